@@ -16,11 +16,9 @@ const struct stored_field stored_fields[] = {
 	{STORE_MONITOR, "retargeted_at", SINCE_ANY},
 	{STORE_MONITOR, "quorum.second_opinion", SINCE_0_2_1},
 	{STORE_MONITOR, "quorum.dispute", SINCE_0_3_0},
-	{STORE_MONITOR, "alert.differs_after", SINCE_0_2_1},
-	{STORE_MONITOR, "alert.changed", SINCE_0_2_1},
 	{STORE_MONITOR, "alert.unusual", SINCE_0_2_1},
 	{STORE_MONITOR, "request.credential_hosts", SINCE_0_3_0},
-	{STORE_MONITOR, "expect.same", SINCE_0_2_1},
+	{STORE_MONITOR, "expect.same", SINCE_0_2_1}, /* its two options in `alert` require it */
 	{STORE_MONITOR, "expect.allow_downgrade", SINCE_0_3_0}, /* 0.2 has it for some types only */
 	{STORE_MONITOR, "expect.early", SINCE_0_3_0},
 	{STORE_MONITOR, "steps.optional", SINCE_0_3_0},
