@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
-/* JOB: as GET /monitors/ID/heartbeat answers. */
-void job_script_print(FILE *out, const json_t *job);
+/* JOB: as GET /monitors/ID/heartbeat returns it. Returns -1, and prints nothing, if its address cannot be quoted. */
+int job_script_print(FILE *out, const json_t *job);
 
 #endif

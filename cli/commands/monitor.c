@@ -244,8 +244,11 @@ static int command_monitor_heartbeat(struct cli *cli, const struct args *args)
 
 	if (!job || cli->json || !args_has(args, "script"))
 		return cli_show(cli, job, print_heartbeat);
-	job_script_print(cli->out, job);
-	return cli_finish(job);
+	if (job_script_print(cli->out, job) == 0)
+		return cli_finish(job);
+	json_decref(job);
+	return cli_fail(cli, "cannot generate a script for the URL and pins of this heartbeat; "
+			     "accepted: ASCII without spaces, double quotes, backticks, $ and \\");
 }
 
 /* ---- pause, resume, remove */
@@ -383,7 +386,7 @@ static const struct cli_option monitor_show_options[] = {
 static const struct cli_option monitor_heartbeat_options[] = {
 	{"script", 0, NULL,
 		"print a shell script that runs a command and reports its start, exit status and "
-		"output"},
+		"standard error"},
 	{"new-address", 0, NULL, "generate a new URL and invalidate the old one"},
 	{0},
 };
@@ -437,7 +440,8 @@ const struct command monitor_commands[] = {
 		.details = "The job sends requests to the URL, or runs under a generated script:\n"
 			"  curl -fsS -m 10 --retry 5 ADDRESS/start\n"
 			"  curl -fsS -m 10 --retry 5 ADDRESS/$?\n"
-			"  quorate monitor heartbeat 'nightly backup' --script >report-backup"},
+			"  quorate monitor heartbeat 'nightly backup' --script >report-backup\n\n"
+			"'report-backup --with-stdout COMMAND' also reports the end of standard output."},
 	{"monitor", "pause", "[MONITOR]", 0, 1, .options = monitor_pause_options, .run = command_monitor_pause,
 		.summary = "Stop checking a monitor, for a period or until it is resumed",
 		.details = "Its open alerts are closed. The pause survives 'quorate apply' and restarts."},

@@ -9,6 +9,7 @@ PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils
 PACKAGES_long    := kmod $(if $(filter x86_64,$(shell uname -m)),user-mode-linux)
 PACKAGES_browser := chromium chromium-driver fonts-ipafont-gothic
 PACKAGES_providers := python3-botocore
+PACKAGES_busybox := busybox
 PACKAGES_spreadsheet := gnumeric
 
 .PHONY: e2e released cluster mutants cluster-mutants

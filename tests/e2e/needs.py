@@ -50,6 +50,7 @@ NEEDS = {
     "dashboard": Need("a coordinator with the dashboard (not WEB=0)", present=has_dashboard),
     "browser": Need("Chromium and the dashboard (not WEB=0)", "build/deps/browser build/web/.packages", "build/web/.packages", has_dashboard),
     "chromium": Need("Chromium and ChromeDriver", "build/deps/browser", "/usr/bin/chromedriver"),
+    "busybox": Need("BusyBox", "build/deps/busybox"),
     "spreadsheet": Need("Gnumeric", "build/deps/spreadsheet"),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),

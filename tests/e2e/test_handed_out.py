@@ -60,7 +60,7 @@ def script(w: World) -> Use:
 
     def use() -> None:
         word = w.name()
-        equal(w.run(path, "echo", word).stderr, "", "the script's errors")
+        equal(w.run(path, "--with-stdout", "echo", word).stderr, "", "the script's errors")
         equal(w.c.api.must("GET", HEARTBEAT)["output"], word, "the reported output")
     return use
 

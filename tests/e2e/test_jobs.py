@@ -205,8 +205,8 @@ def test_job_script(lab: Lab) -> None:
     def run(*command: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([script, *command], capture_output=True, text=True, timeout=30, env={**os.environ, "TMPDIR": lab.dir})
 
-    failed = run("sh", "-c", "echo 'no \"space\" left'; exit 4")
-    equal((failed.returncode, failed.stdout, failed.stderr), (4, 'no "space" left\n', ""), "a job that fails")
+    failed = run("sh", "-c", "echo 'no \"space\" left' >&2; exit 4")
+    equal((failed.returncode, failed.stdout, failed.stderr), (4, "", 'no "space" left\n'), "a job that fails")
     job = c.api.must("GET", f"{V1}/monitors/backup/heartbeat")
     equal((job["state"], job["exit_status"], job["output"]), ("failed", 4, 'no "space" left'), "what was reported")
     check(job["ran_ms"] is not None, "the start was reported, too")
