@@ -4,6 +4,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { Field } from '../form.jsx';
 import { Choice, Control } from '../forms/controls.jsx';
+import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { getAll } from '../forms/object_page.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { exists, withValue } from '../forms/schemas.js';
@@ -29,6 +30,7 @@ export const PARTS = {
 const KEYWORD = 'expect.body_contains',
   SLOW = 'expect.response_time.warning',
   CERTIFICATE = 'expect.certificate_days',
+  ZONE = 'expect.time_zone',
   ADDRESSES = 'request.addresses';
 
 /** These fields mean something only with a token URL. */
@@ -44,7 +46,7 @@ const USUAL = {
   program: ['request.host'],
   udp: ['request.send', KEYWORD],
   grpc: ['request.tls', 'request.grpc_service'],
-  heartbeat: ['expect.grace'],
+  heartbeat: [ZONE, 'expect.grace'],
   journey: ['steps'],
   browser: [KEYWORD, 'request.hosts', 'steps'],
 };
@@ -164,6 +166,7 @@ export function MonitorFields({ schema: builtIn, value, write, refusal, isNew, o
       />
     ),
     [SLOW]: (props) => <ResponseTime {...props} />,
+    [ZONE]: (props) => <InheritedZone {...props} />,
     [ADDRESSES]: (props) => <Addresses {...props} count={offers.addresses ?? 0} />,
     'expect.follow': (props) => <Control {...props} value={props.value === true ? 5 : props.value} />,
   };

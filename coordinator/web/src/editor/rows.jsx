@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Registers the rows of a spreadsheet: first the coordinator says what it would do with each of them, then all are saved, or none.
+// Creates the monitors of a spreadsheet's rows, all or none. A row whose name exists is skipped, because /apply would replace that monitor.
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { send } from '../api.js';
@@ -11,20 +11,32 @@ import { go } from '../place.js';
 import { withDefaults } from '../targets.js';
 /** @import { Refused } from '../api.js' */
 /** @import { Target } from '../targets.js' */
+/** @import { Planned } from './yaml.jsx' */
 
-/** @typedef {{ kind: string }} Planned */
+/** @param {Planned} item */
+const isNew = (item) => item.kind === 'create';
+
+/** @param {Planned} item */
+const outcome = (item) => t(isNew(item) ? 'p_create' : item.changes.some((x) => x.path === 'target') ? 'p_other_target' : 'p_exists');
 
 /** @param {{ found: Target[] }} props */
 export function List({ found }) {
   const [organization, choose] = useState(/** @type {string | undefined} */ (undefined)),
     [error, fail] = useState(/** @type {Refused | null} */ (null));
-  const monitors = found.map((target) => ({ ...withDefaults(target), interval: '60s', organization }));
-  const { value: plan, refused } = useAnswer(
-    /** @returns {Promise<{ items: Planned[] }>} */ () => send('POST', '/apply', { monitors, dry_run: true }),
-    [organization],
-  );
-  const save = () =>
-    send('POST', '/apply', { monitors }).then(() => go(organization ? `/?org=${encodeURIComponent(organization)}` : '/'), fail);
+  const monitors = found.map((target) => ({ ...withDefaults(target), organization }));
+  /** @returns {Promise<{ items: Planned[] }>} */
+  const dryRun = () => send('POST', '/apply', { monitors, dry_run: true });
+  const { value: plan, refused } = useAnswer(dryRun, [organization]);
+  const count = plan && !refused ? plan.items.filter(isNew).length : found.length;
+  async function save() {
+    const { items } = await dryRun(); // the preview may be outdated
+    const rows = [...monitors.keys()].filter((i) => isNew(items[i]));
+    await send('POST', '/apply', { monitors: rows.map((i) => monitors[i]) }).catch((/** @type {Refused} */ rejected) => {
+      for (const x of rejected.mistakes ?? []) x.path = x.path.replace(/^monitors\[(\d+)\]/, (_, i) => `monitors[${rows[i]}]`);
+      throw rejected;
+    });
+    go(organization ? `/?org=${encodeURIComponent(organization)}` : '/');
+  }
   const problem = error ?? refused,
     wrong = problem?.mistakes.find((x) => x.path.endsWith('.organization'));
   /** What is wrong with row I alone. @param {number} i */
@@ -58,7 +70,7 @@ export function List({ found }) {
                     <bdi>{mistake(i)}</bdi>
                   </span>
                 ) : (
-                  plan?.items[i] && t(`p_${plan.items[i].kind}`)
+                  plan?.items[i] && outcome(plan.items[i])
                 )}
               </td>
             </tr>
@@ -66,8 +78,8 @@ export function List({ found }) {
         </tbody>
       </table>
       <p>
-        <button type="button" class="main" disabled={!plan || Boolean(refused)} onClick={save}>
-          {t('watch_all', { n: number(found.length) })}
+        <button type="button" class="main" disabled={!plan || Boolean(refused) || count === 0} onClick={() => save().catch(fail)}>
+          {t(count === 1 ? 'watch_it' : 'watch_all', { n: number(count) })}
         </button>
       </p>
     </section>

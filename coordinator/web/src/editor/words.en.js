@@ -99,6 +99,7 @@ export default {
   'h_registration.monitor.target': 'The domain whose expiry is checked.',
   'h_program.monitor.target': 'Its name in the configuration of the probes.',
   'h_websocket.monitor.target': 'A ws:// or wss:// URL.',
+  'h_heartbeat.monitor.expect.time_zone': 'Choose that of the host that runs the job. It has no effect on an interval.',
   'h_heartbeat.monitor.target': 'An interval such as 1h, or a cron expression such as 30 2 * * *.',
   'l_monitor.request.headers': 'Request headers',
   'l_monitor.expect.headers': 'Expected response headers',

@@ -100,6 +100,7 @@ export default {
   'h_registration.monitor.target': '有効期限を確認するドメイン。',
   'h_program.monitor.target': 'プローブの設定にあるプログラム名。',
   'h_websocket.monitor.target': 'ws:// または wss:// の URL。',
+  'h_heartbeat.monitor.expect.time_zone': 'ジョブを実行するホストのタイムゾーンを選びます。間隔には影響しません。',
   'h_heartbeat.monitor.target': '間隔（例：1h）または cron 式（例：30 2 * * *）。',
   'l_monitor.request.headers': 'リクエストヘッダー',
   'l_monitor.expect.headers': '期待するレスポンスヘッダー',

@@ -8,6 +8,7 @@ import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { Problem } from '../form.jsx';
 import { Labelled } from '../forms/controls.jsx';
+import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { browserZone } from '../forms/time_zones.js';
 import { lang, moment, t } from '../i18n.js';
@@ -162,6 +163,7 @@ const options = () => ({
   first: ['name', 'members', 'from', 'turn', 'at', 'zone'],
   omit: ['exceptions'],
   controls: {
+    zone: (/** @type {ControlProps} */ props) => <InheritedZone {...props} />,
     from: (/** @type {ControlProps} */ { write, ...props }) => (
       <Labelled {...props}>
         {(attributes) => (

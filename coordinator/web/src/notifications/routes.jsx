@@ -5,6 +5,7 @@ import { useAnswer } from '../answer.js';
 import { may, send } from '../api.js';
 import { Field } from '../form.jsx';
 import { Control } from '../forms/controls.jsx';
+import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { useSchemas } from '../forms/schemas.js';
 import { milliseconds } from '../history.js';
 import { afterWords, duration, has, t } from '../i18n.js';
@@ -24,6 +25,7 @@ import {
   editedList,
   useSettled,
 } from './receivers.jsx';
+/** @import { ControlProps } from '../forms/types' */
 /** @import { Telling } from '../types' */
 /** @import { Receivers, Route } from './types' */
 
@@ -123,7 +125,12 @@ function Editor({ receivers, reload, list }) {
       only_these: ['severities', 'kinds', 'services', 'labels', 'reasons', 'default'],
       route_hours: ['every', 'at', 'for', 'zone'],
     },
-    controls: { severities: boxes(SEVERITIES, t), kinds: boxes(kinds, kindWords), every: boxes(DAYS, dayWords) },
+    controls: {
+      severities: boxes(SEVERITIES, t),
+      kinds: boxes(kinds, kindWords),
+      every: boxes(DAYS, dayWords),
+      zone: (/** @type {ControlProps} */ props) => <InheritedZone {...props} />,
+    },
   });
   return list === 'groups' ? (
     <ItemEditor {...common} list="groups" create={t('new_group')} options={() => ({})} />

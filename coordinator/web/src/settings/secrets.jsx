@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Secrets: their names and what uses them. A value can be replaced, but never read.
 import { useAnswer } from '../answer.js';
-import { get, may, send } from '../api.js';
+import { Refused, get, may, send, session } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { Problem } from '../form.jsx';
@@ -22,19 +22,29 @@ const SCHEMA = {
   properties: { name: { type: 'string' }, value: { type: 'string', maxLength: 65536, 'x-secret': true } },
 };
 
-/** NAME is null for a new secret, which must not replace one of TAKEN. @param {{ name: string | null, taken: string[] }} props */
-function Editor({ name, taken }) {
+/** Whether the secret NAME exists. A key of one organization may omit that from the name. @param {string} name */
+async function exists(name) {
+  const limited = session.value?.organizations,
+    owner = limited?.length === 1 ? limited[0] : 'default';
+  const whole = (/** @type {string} */ x) => (x.includes('/') ? x : `${owner}/${x}`);
+  return (await get('/secrets')).items.some((/** @type {Secret} */ s) => whole(s.name) === whole(name));
+}
+
+/** NAME is null for a new secret, which must not replace another. @param {{ name: string | null }} props */
+function Editor({ name }) {
   const draft = useDraft({
     key: `secrets/${name ?? ''}`,
     first: { name: name ?? '', value: '' },
     schema: SCHEMA,
-    store: (x) => send('PUT', `/secrets/${encodeURIComponent(x.name)}`, { value: x.value }),
+    async store(x) {
+      if (!name && (await exists(x.name))) throw new Refused({ errors: [{ path: 'name', message: t('secret_exists') }] });
+      return send('PUT', `/secrets/${encodeURIComponent(x.name)}`, { value: x.value });
+    },
     saved: () => go('/settings/secrets'),
   });
   const { value: secret, write, refusal } = draft;
   const id = encodeURIComponent(secret.name ?? ''),
     users = useAnswer(async () => name && get(`/secrets/${id}`), []).value?.used_by ?? [];
-  const exists = !name && taken.includes(secret.name?.replace(/^default\//, ''));
   return (
     <>
       <p class="crumb">
@@ -42,9 +52,8 @@ function Editor({ name, taken }) {
       </p>
       <h1>{name ? shortName(name) : t('secret_new')}</h1>
       {users.length > 0 && <p>{t('secret_users', { names: users.join(', ') })}</p>}
-      <EditorFrame draft={draft} disabled={!id || exists} back="/settings/secrets">
+      <EditorFrame draft={draft} disabled={!id} back="/settings/secrets">
         <SchemaForm schema={SCHEMA} words="secret" value={secret} {...{ write, refusal }} omit={name ? ['name'] : []} />
-        <Problem error={exists ? t('secret_exists') : ''} />
       </EditorFrame>
     </>
   );
@@ -58,7 +67,7 @@ export function Secrets() {
   if (!value) return <Problem error={error} />;
   /** @type {[{ items: Secret[] }, { items: Receivers[] }]} */
   const [{ items }, receivers] = value;
-  if (editable && (query.has('new') || query.has('edit'))) return <Editor name={query.get('edit')} taken={items.map((s) => s.name)} />;
+  if (editable && (query.has('new') || query.has('edit'))) return <Editor name={query.get('edit')} />;
   /** The channels and senders that use the secret NAME. @param {string} name */
   const users = (name) => {
     const uses = (/** @type {object} */ item) => secretsOf([item]).includes(name);
