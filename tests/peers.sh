@@ -1,6 +1,7 @@
 #!/bin/sh
 # usage: peers.sh SET     fetches the real servers that the demo and the tests talk to, and the tools that ours are compared with.
 # They are Debian's packages, unpacked and never installed, so that none becomes a service of this machine. Needs no root.
+# The lists name no libraries and no versions, which differ between releases: apt adds the dependencies that this machine lacks.
 #
 #   basic       nginx, unbound and libfaketime, in build/peers; without apt, the system's
 #   more        haproxy, squid, nsd, chronyd, Alertmanager and monitoring plugins, added to build/peers
@@ -16,44 +17,50 @@ set -eu
 set=${1:?usage: peers.sh SET} dir=build/peers-$1
 linked= # programs that need no other package
 wrapped= # programs that need unpacked libraries
+meta= # empty packages, which stand for their direct dependencies that are not virtual
+rival= # a package that conflicts with another one of the set
 case $set in
 basic)
     dir=build/peers linked=sbin/nginx wrapped=sbin/unbound
-    packages="nginx libnginx-mod-stream unbound libpython3.11 libprotobuf-c1 libfstrm0 libfaketime" ;;
+    packages="nginx libnginx-mod-stream unbound libfaketime" ;;
 more)
     dir=build/peers linked="lib/nagios/plugins/check_http lib/nagios/plugins/check_tcp bin/prometheus-alertmanager"
     wrapped="sbin/squid sbin/haproxy sbin/chronyd sbin/nsd bin/ldns-keygen bin/ldns-signzone"
-    packages="haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 squid squid-common squid-langpack libecap3 libltdl7
-        libnetfilter-conntrack3 libnfnetlink0 libmnl0 libtdb1 monitoring-plugins-basic monitoring-plugins-standard
-        prometheus-alertmanager chrony nsd libprotobuf-c1 libfstrm0 ldnsutils libldns3 python3-websockets python3-django python3-asgiref python3-sqlparse" ;;
+    packages="haproxy squid squid-common squid-langpack monitoring-plugins-basic monitoring-plugins-standard prometheus-alertmanager
+        chrony nsd ldnsutils python3-websockets python3-django" ;;
 monitoring) packages="prometheus etcd-server" linked="bin/prometheus bin/promtool bin/etcd" ;;
 exporter) packages="prometheus-blackbox-exporter" linked="bin/prometheus-blackbox-exporter" ;;
 quic) packages="caddy" linked="bin/caddy" ;;
 acme) packages="pebble" linked="bin/pebble bin/pebble-challtestsrv" ;;
 bench) packages="prometheus-blackbox-exporter fping" linked="bin/prometheus-blackbox-exporter bin/fping" ;;
-pgbouncer) packages="pgbouncer libevent-2.1-7" wrapped="sbin/pgbouncer" ;;
-counted) packages="busybox-static linux-image-amd64" ;;
+pgbouncer) packages="pgbouncer" wrapped="sbin/pgbouncer" ;;
+counted) packages=busybox-static meta=linux-image-amd64 ;;
 servers) # run where they were built for, in a mount namespace
-    packages="exim4-daemon-light libidn12 postfix libicu72 libnsl2 libtirpc3 dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd
-        dovecot-managesieved dovecot-sieve vsftpd libwrap0 slapd libltdl7 postgresql-15 postgresql-client-15 libreadline8
-        mariadb-server-core mariadb-common liburing2 libaio1 prosody lua5.4 liblua5.4-0 lua-expat lua-filesystem lua-socket lua-sec
-        lua-bitop lua-unbound libunbound8 patroni python3-psycopg2 python3-etcd python3-cdiff python3-click python3-colorama
-        python3-dateutil python3-dnspython python3-pkg-resources python3-prettytable python3-psutil python3-six python3-urllib3
-        python3-wcwidth" ;;
+    meta="postgresql postgresql-client" rival=postfix
+    packages="exim4-daemon-light dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd dovecot-managesieved dovecot-sieve vsftpd slapd
+        mariadb-server-core prosody lua5.4 lua-unbound patroni python3-etcd" ;;
 *) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, acme, servers, pgbouncer, bench, counted" >&2; exit 2 ;;
 esac
 
 fail() { echo "$0: $1" >&2; exit 1; }
-download() { # as root apt wants to drop to _apt, which may not write here
-    [ "$set" != counted ] || kernel=$(apt-cache depends linux-image-amd64 | sed -n 's/.*Depends: //p') # that package is empty
-    # shellcheck disable=SC2086
-    (cd "$dir/deb" && apt-get -qq -o APT::Sandbox::User="$(id -un)" "$@" download $packages ${kernel:-}) >"$dir/log" 2>&1
+# Upgrades, which have the installed version in brackets, are left out: a newer C library would not work with this machine's loader.
+missing_for() { # APT-OPTION… PACKAGE…
+    plan=$(apt-get --simulate --no-install-recommends install "$@") || { echo "$plan" >&2; return 1; }
+    echo "$plan" | awk '$1 == "Inst" && $3 !~ /^\[/ { print $2 }'
+}
+# shellcheck disable=SC2086
+download() { # APT-OPTION…
+    wanted=$packages
+    [ -z "$meta" ] || wanted="$wanted $(apt-cache "$@" depends $meta | sed -n 's/^ *Depends: \([^<]\)/\1/p')"
+    dependencies=$(missing_for "$@" $wanted && { [ -z "$rival" ] || missing_for "$@" $rival; }) || return 1
+    # As root, apt wants to drop to _apt, which may not write here.
+    (cd "$dir/deb" && apt-get -qq -o APT::Sandbox::User="$(id -un)" "$@" download $wanted $rival $dependencies)
 }
 download_with_own_lists() { # the system's lists may be missing or outdated, and only root can refresh those
     lists=$PWD/build/apt-lists
     mkdir -p "$lists/partial"
     set -- -o Dir::State::Lists="$lists" -o Dir::Cache="$lists"
-    apt-get -qq -o APT::Sandbox::User="$(id -un)" "$@" update >>"$dir/log" 2>&1 && download "$@"
+    apt-get -qq -o APT::Sandbox::User="$(id -un)" "$@" update && download "$@"
 }
 unpack() {
     if [ "$set" = counted ]; then # only what the kernel needs to boot, of 400 MB
@@ -62,8 +69,12 @@ unpack() {
             '*/kernel/drivers/virtio' '*/kernel/net/9p' '*/kernel/fs/9p' '*/kernel/fs/netfs' '*/kernel/fs/fscache'
     else
         for deb in "$dir"/deb/*.deb; do dpkg-deb -x "$deb" "$dir/root"; done
+        [ ! -d "$dir/root/lib" ] || cp -a --remove-destination "$dir/root/lib" "$dir/root/usr" # Debian 12 still has libraries in /lib
     fi
     root=$(cd "$dir/root" && pwd -P)
+    for program in sbin/squid-gnutls lib/nagios/plugins/check_http.deprecated; do # Debian 13 links these on installation
+        [ ! -e "$root/usr/$program" ] || ln -sf "${program##*/}" "$root/usr/${program%[-.]*}"
+    done
     libraries=$root/usr/lib/$(uname -m)-linux-gnu
     for program in $linked; do ln -sf "../root/usr/$program" "$dir/bin"; done
     for program in $wrapped; do
@@ -71,18 +82,20 @@ unpack() {
         chmod +x "$dir/bin/${program#*/}"
     done
     for program in $linked $wrapped; do
+        [ -x "$root/usr/$program" ] || fail "the packages of the set '$set' have no /usr/$program"
         ! LD_LIBRARY_PATH=$libraries ldd "$root/usr/$program" 2>/dev/null | grep 'not found' >&2 || fail "$program lacks these libraries"
     done
 }
 
 mkdir -p "$dir/bin" "$dir/root"
 exec 9>build/.apt.lock && flock 9
-[ "$(cat "$dir/.$set" 2>/dev/null)" != "$packages" ] || exit 0
+named="$packages${meta:+ $meta}${rival:+ $rival}"
+[ "$(cat "$dir/.$set" 2>/dev/null)" != "$named" ] || exit 0
 if command -v apt-get >/dev/null; then
     # shellcheck disable=SC2086
-    echo "Unpacking under $dir:" $packages
+    echo "Unpacking under $dir:" $named
     rm -rf "$dir/deb" && mkdir "$dir/deb"
-    download || download_with_own_lists || { cat "$dir/log" >&2; fail "cannot download the packages"; }
+    { download || download_with_own_lists; } >"$dir/log" 2>&1 || { cat "$dir/log" >&2; fail "cannot download the packages"; }
     unpack
     rm -rf "$dir/deb"
 elif [ "$set" = basic ]; then
@@ -95,4 +108,4 @@ elif [ "$set" = basic ]; then
 else
     fail "the set '$set' consists of Debian's packages, and this system has no apt"
 fi
-echo "$packages" >"$dir/.$set"
+echo "$named" >"$dir/.$set"

@@ -12,9 +12,9 @@ import threading
 from collections.abc import Sequence
 
 from lab import ROOT, Child, Failure, Lab, wait_for, write
-from test_starttls import Servers
+from test_starttls import POSTGRESQL, Servers
 
-PROGRAMS = "/usr/lib/postgresql/15/bin/"
+PROGRAMS = POSTGRESQL
 NOBODY = ("setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups")
 READY = "database system is ready to accept"  # "connections", or "read-only connections" of a standby
 

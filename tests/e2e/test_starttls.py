@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """STARTTLS with the real servers of each protocol: Debian's, unpacked by tests/peers.sh, each beside one without TLS."""
+import glob
 import json
 import os
 import shutil
@@ -11,6 +12,8 @@ from needs import needs
 from peers import certificates, port_open
 
 SERVERS = os.path.join(ROOT, "build/peers-servers/root")
+# As seen in the servers' mount namespace. The version depends on the release of Debian.
+POSTGRESQL = max(glob.glob(SERVERS + "/usr/lib/postgresql/*/bin/"), default="").removeprefix(SERVERS)
 ACCOUNTS = ("Debian-exim", "dovecot", "dovenull")
 
 
@@ -115,9 +118,8 @@ class Servers:
             os.chmod(path, mode)
             shutil.chown(path, "nobody")
         nobody = ("setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups")
-        program = "/usr/lib/postgresql/15/bin/"
-        self.run(*nobody, program + "initdb", "-D", folder + "/data", "-A", "trust", "--no-sync")
-        return {"postgres": self.start(name, port, *nobody, program + "postgres", "-D", folder + "/data", "-p", str(port), "-h", "127.0.0.1",
+        self.run(*nobody, POSTGRESQL + "initdb", "-D", folder + "/data", "-A", "trust", "--no-sync")
+        return {"postgres": self.start(name, port, *nobody, POSTGRESQL + "postgres", "-D", folder + "/data", "-p", str(port), "-h", "127.0.0.1",
                                        "-k", folder, "-c", f"ssl={'on' if tls else 'off'}", "-c", f"ssl_cert_file={self.cert}", "-c", f"ssl_key_file={key}")}
 
     def mariadb(self, tls):
