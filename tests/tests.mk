@@ -1,10 +1,10 @@
 ##
-## More tests (tests/README.md); .ci/run runs make check and the first four:
+## More tests (tests/README.md); .ci/run runs make check and the first five:
 ## make lint            include rules, format, analyzers, Python, JavaScript, pages (LINT=quick: without the slow analyzers)
 ## make check-e2e       the end-to-end and unit tests that need root, namespaces or more servers
 ## make check-services  the tests that need a browser, mail servers, directories or databases
 ## make packages        the Debian packages and their tests (PACKAGE_TESTS=name: these end-to-end tests, confined as by their units)
-## make check-next      the tests of the checks with the newest c-ares, libcurl and OpenSSL (needs micromamba)
+## make check-libraries the tests of the probe with Debian 13's libraries (LIBRARIES=ubuntu-24.04, newest or newest-headers: needs micromamba)
 ## make check-all       all of these, the long tests, fuzzing, and new random seeds: hours
 ## make check-chroot    demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
 ## make unit            unit and property tests (T=name: one of them)
@@ -21,7 +21,7 @@
 PACKAGES_check := $(PACKAGES_demo) libcmocka-dev python3-jsonschema python3-fastjsonschema python3-yaml curl xz-utils systemd
 PACKAGES_lint  := clang clang-format clang-tidy cppcheck shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
 	$(PACKAGES_check)
-PACKAGES_fuzz  := clang libclang-rt-14-dev
+PACKAGES_fuzz  := clang libclang-rt-dev
 
 # A test program that needs more than `make check` provides says so in a line of its head: "// needs: namespaces".
 UNIT_SRC    := $(wildcard tests/unit/*.c tests/prop/*.c)
@@ -33,7 +33,7 @@ FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/
 SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/analyzer/*/*/*.h)
 
-.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-next check-all check-chroot test-programs unit unit-namespaces sim \
+.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-libraries check-all check-chroot test-programs unit unit-namespaces sim \
 	fleet year leases planner fuzz fuzz-run fuzz-replay lint format pages
 
 deps: build/deps/build build/deps/check
@@ -71,6 +71,11 @@ $(FUZZ): $(BUILD)/tests/%: $(BUILD)/obj/tests/fuzz/%.o $(call obj,tests/fuzz/rep
 	$(call link,$^ $(USE_SHARED))
 endif
 test-programs: $(UNIT) $(FUZZ) $(SIMULATORS)
+# tests/libraries.sh links the objects of another build with other libraries. This rule precedes the one that compiles.
+ifdef OBJECTS_FROM
+$(BUILD)/obj/%.o: $(OBJECTS_FROM)/obj/%.o $(BUILD)/.flags
+	$(Q)mkdir -p $(@D) && cp $< $@
+endif
 
 # ---- single kinds of tests
 unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
@@ -114,15 +119,18 @@ check-e2e-parts:
 	+$(Q)$(MAKE) unit-namespaces; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
 check-services:
 	+$(call suite,e2e SET=services)
-check-next: | build/deps/check build/deps/peers-basic
-	+$(Q)MAKE="$(MAKE)" sh tests/next.sh
+LIBRARIES ?= debian-13
+check-libraries: | build/deps/e2e build/deps/peers-basic
+	+$(Q)MAKE="$(MAKE)" PACKAGES="$(filter %-dev,$(PACKAGES_build) $(PACKAGES_check))" \
+		bash tests/summary.sh $@-$(LIBRARIES) sh tests/libraries.sh $(LIBRARIES)
 check-chroot:
 	$(Q)tests/chroot.sh
 # FULL=1 gives the tests their largest cases. Each line runs even if an earlier one has failed.
 check-all: export FULL := 1
 check-all: export SEED := $(or $(SEED),$(shell date +%s))
 check-all:
-	+$(Q)echo "SEED=$$SEED"; failed=; for goal in check check-e2e check-services check-next packages "lint LINT_NODES=225000" \
+	+$(Q)echo "SEED=$$SEED"; failed=; for goal in check check-e2e check-services packages "lint LINT_NODES=225000" \
+		$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)") \
 		"SANITIZE=address cluster RUNS=30" cluster-mutants whole-mutants "CC=clang CI=true all test-programs" "SANITIZE=address e2e SET=long" \
 		"packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static e2e-upgrade "fleet MEASURED=" year fuzz; do \
 		$(MAKE) $$goal || failed="$$failed\n  make $$goal"; \

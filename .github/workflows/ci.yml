@@ -22,7 +22,7 @@ jobs:
       matrix:
         cc: [gcc, clang]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make clang libclang-rt-14-dev
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make clang libclang-rt-dev
       - uses: actions/checkout@v6
       - run: make deps && make clean && useradd --create-home tester && chown -R tester .
       - run: runuser -u tester -- env CC=${{ matrix.cc }} .ci/run check
@@ -37,7 +37,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, check-e2e, check-services, packages]
+        job: [lint, check-e2e, check-services, packages, check-libraries]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v6

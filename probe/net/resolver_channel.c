@@ -5,7 +5,7 @@
  *
  * A program that was built on Debian 12 (c-ares 1.18) also runs with later versions, which behave
  * differently. So the header decides only which functions can be called, and the loaded library
- * decides everything else. `make check-next` tests both combinations.
+ * decides everything else. `make check-libraries` tests both combinations.
  */
 #include "probe/net/resolver_channel.h"
 

@@ -412,8 +412,6 @@ class Lab:
             "ASAN_OPTIONS": f"log_path={report}:exitcode=77", "LSAN_OPTIONS": f"log_path={report}:exitcode=77:print_suppressions=0:suppressions={ROOT}/tests/e2e/leaks.suppress",
             "UBSAN_OPTIONS": f"log_path={report}:print_stacktrace=1:halt_on_error=1",
         }
-        if "LD_LIBRARY_PATH" in os.environ:  # set by tests/next.sh
-            self.env["LD_LIBRARY_PATH"] = os.environ["LD_LIBRARY_PATH"]
 
     def __enter__(self):
         return self

@@ -1,0 +1,96 @@
+#!/bin/sh
+# usage: libraries.sh SET     (by `make check-libraries`) runs the tests of the probe under ASan with other libraries than this system's.
+# The packages are compiled on Debian 12 and load the libraries of the host. All probes get a library update at about the same time,
+# so a quorum does not protect against one.
+set -eu
+set=${1:?usage: libraries.sh SET}
+make="${MAKE:-make} --no-print-directory SANITIZE=address WEB=0"
+build=build/libraries/$set
+end_to_end='matrix options path_by_name websocket grpc journey_check doctor_faults'
+
+fail() { echo "$0: $1" >&2; exit 1; }
+
+# ---- the sources: each sets lib, the directory of the libraries, and ldflags
+from_debian() { # SUITE
+    # The libraries need the C library of their release, and that needs its loader and the sanitizers that know its functions.
+    # shellcheck disable=SC2086
+    SYSROOT_NAME=$1 SYSROOT_SUITE=$1 sh packaging/debian/sysroot.sh "$(dpkg --print-architecture)" ${PACKAGES:?} libasan8 libubsan1
+    root=$PWD/build/deb/sysroot-$1
+    lib=$root/usr/lib/$(uname -m)-linux-gnu
+    ldflags="-Wl,--dynamic-linker=$(echo "$lib"/ld-linux*.so.*),--allow-shlib-undefined"
+    # shellcheck disable=SC2016
+    dpkg-query --admindir="$root/var/lib/dpkg" -W -f '${source:Package} ${source:Version}\n' | grep -E '^(c-ares|curl|openssl|glibc) ' | sort -u
+}
+
+conda() { # ACTION ARGUMENT…
+    command -v micromamba >/dev/null || fail "the set '$set' needs micromamba in PATH, to install from conda-forge"
+    micromamba "$@" --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge
+}
+conda_versions() {
+    for library in c-ares libcurl openssl; do basename "$prefix/conda-meta/$library"-[0-9]*.json .json; done
+}
+from_conda() { # PACKAGES [PACKAGE that is installed although the others ask for a later version]
+    prefix=$PWD/$build/prefix
+    rm -rf "$prefix"
+    # shellcheck disable=SC2086
+    conda create $1
+    [ -z "${2:-}" ] || conda install --no-deps "$2"
+    lib=$prefix/lib
+    # LD_LIBRARY_PATH instead would make the loader warn on standard error, because this libcurl lacks Debian's symbol versions.
+    ldflags=-L$lib
+    conda_versions
+}
+
+# ---- the sets
+cflags= # if empty, the objects of build/address are linked again
+case $set in
+debian-13) from_debian trixie ;;
+ubuntu-24.04) from_conda "libcurl=8.5 c-ares=1.27" openssl=3.0 ;;
+newest) from_conda "libcurl c-ares openssl" ;;
+newest-headers)
+    from_conda "libcurl c-ares openssl"
+    # The headers of a new version can be older than the objects, so the versions are among the flags, whose change rebuilds everything.
+    cflags="-O0 -g1 -Werror -I$build/prefix/include -DLIBRARY_VERSIONS=$(conda_versions | cksum | cut -d ' ' -f 1)" ;;
+*) echo "$0: no set '$set'; accepted: debian-13, ubuntu-24.04, newest, newest-headers" >&2; exit 2 ;;
+esac
+
+# Unlike RUNPATH, RPATH also applies to the libraries of libraries, such as the libssl of libevent.
+make_with_libraries() {
+    if [ -n "$cflags" ]; then set -- CFLAGS="$cflags" "$@"; else set -- OBJECTS_FROM=build/address "$@"; fi
+    $make BUILD="$build" LDFLAGS="$ldflags -Wl,--disable-new-dtags,-rpath,$lib" "$@"
+}
+
+# The unit tests that include a header of the probe, directly or through fixtures.
+probe_tests() {
+    files='' headers='probe/'
+    while found=$(grep -lE "^#include \"($headers)" tests/unit/*.[ch] tests/prop/*.c) && [ "$found" != "$files" ]; do
+        files=$found
+        headers=$(echo "$files" | sed -n 's/.*\.h$/&|/p' | tr -d '\n')probe/
+    done
+    echo "$files" | sed -n 's/\.c$//p'
+}
+in_directory() { for test in $tests; do echo "$1/$test${2:-}"; done; }
+
+# The tests would also pass with the system's libraries. The variable makes the program's own loader list what it loads.
+assert_loads() { # PROGRAM LIBRARY…
+    program=$1 && shift
+    loaded=$(LD_TRACE_LOADED_OBJECTS=1 "$program")
+    for library; do
+        echo "$loaded" | grep -qF "=> $lib/$library.so" || fail "$program does not load $library from $lib:
+$loaded"
+    done
+}
+
+tests=$(probe_tests)
+programs=$(in_directory "$build")
+# shellcheck disable=SC2046
+[ -n "$cflags" ] || $make BUILD=build/address all build/address/libquorate-test.so $(in_directory build/address/obj .o)
+# shellcheck disable=SC2086
+make_with_libraries --keep-going all $programs
+for program in "$build/quorate-probe" $programs; do assert_loads "$program" libcares libcurl libssl libcrypto; done
+
+failed=0
+# shellcheck disable=SC2086
+bash tests/run.sh $programs || failed=1
+make_with_libraries e2e TEST="$end_to_end" || failed=1
+exit $failed
