@@ -60,6 +60,9 @@ struct resolver {
 	struct stat seen;       /* state of resolv.conf when it was last read */
 	struct hosts_cache hosts;
 	struct resolver_query *queries;
+	/* resolver_find() has not returned yet, so no callback may run. A failed send also ends the
+	 * queries of other look-ups that share the socket. */
+	bool in_call;
 };
 
 /* The question for the addresses of one family. */
@@ -88,7 +91,6 @@ struct resolver_query {
 	resolver_fn done;
 	void *arg;
 	struct timer timer; /* delivers the addresses that have arrived by then */
-	bool in_call;       /* resolver_find() has not returned yet, so the callback must not run */
 };
 
 /* ---- configurations */
@@ -368,12 +370,10 @@ static void conclude(struct question *q, enum reason reason)
 		reason = REASON_INTERNAL_NETWORK;
 	q->reason = reason != REASON_OK && q->first_reason != REASON_OK ? q->first_reason : reason;
 	q->answered = true;
-	if (query->in_call)
-		return;
 	int64_t ms = wait_ms(query);
-	if (ms == 0)
+	if (ms == 0 && !query->resolver->in_call)
 		tell(query);
-	else if (ms > 0)
+	else if (ms >= 0)
 		timer_set(&query->timer, ms);
 }
 
@@ -479,7 +479,7 @@ static struct resolver_query *find(struct resolver *r, const char *host, enum ad
 	q->arg = arg;
 	timer_init(&q->timer, r->loop, waited_cb, q);
 	DL_APPEND(r->queries, q);
-	q->in_call = true;
+	r->in_call = true;
 	if (resolver_literal(host, family, &q->v4.reason, &known) ||
 		(hosts_cache_may_have(&r->hosts, HOSTS_PATH, host) &&
 			hosts_find(HOSTS_PATH, host, families[family], &known))) {
@@ -496,11 +496,11 @@ static struct resolver_query *find(struct resolver *r, const char *host, enum ad
 		if (family != FAMILY_IPV4)
 			ask(q, &q->v6, AF_INET6);
 	}
-	q->in_call = false;
-	// NOLINTEND(clang-analyzer-unix.Malloc)
+	r->in_call = false;
 	if (wait_ms(q) >= 0)
 		timer_set(&q->timer, wait_ms(q));
 	return q;
+	// NOLINTEND(clang-analyzer-unix.Malloc)
 }
 
 struct resolver_query *resolver_find(struct resolver *r, const char *host,

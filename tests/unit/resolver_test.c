@@ -326,6 +326,19 @@ static void a_refusal_is_told_at_once(void **state)
 	assert_bound("refusals, ms", clock_now_ms() - began_at_ms, 1000);
 }
 
+/* With c-ares 1.34, the failed send of the second look-up also ends the first. */
+static void no_callback_runs_within_another_call(void **state)
+{
+	struct found f = {.loop = loop, .wanted = 2};
+	(void)state;
+	dns_write_conf(&dns, "nameserver 127.0.0.9\n");
+	for (int i = 0; i < f.wanted; i++)
+		resolver_find(resolver, "v4.test", FAMILY_IPV4, on_found, &f);
+	assert_int_equal(f.calls, 0);
+	loop_run(loop);
+	assert_string_equal(reason_code(f.reason), "dns.unreachable");
+}
+
 static void no_descriptors_is_our_own_failure(void **state)
 {
 	struct rlimit old, none;
@@ -354,6 +367,7 @@ int main(void)
 		TEST(resolv_conf_is_read_again),
 		TEST(the_next_server_is_asked),
 		TEST(a_refusal_is_told_at_once),
+		TEST(no_callback_runs_within_another_call),
 		TEST(no_descriptors_is_our_own_failure),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
