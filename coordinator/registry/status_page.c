@@ -187,7 +187,7 @@ static void check_component(const struct draft *d, size_t i, struct problems *p)
 		(struct status_component *)page->components.item + i;
 	struct coverage about = within(page, component);
 	struct problems own = {0};
-	char path[32];
+	char path[40];
 
 	snprintf(path, sizeof(path), "components[%zu]", i);
 	if (about.monitors.n + about.services.n + about.labels.n == 0)
