@@ -93,7 +93,7 @@ class Local:
     def play(self, *options: str, refused: str = "", **variables: object) -> Recap:
         """VARIABLES are those of the role, without their prefix. The output goes to a log, which is searched for secrets."""
         book = [{"hosts": "localhost", "connection": "local", "gather_facts": False,
-                 "vars": {f"quorate_{self.role}_{name}": value for name, value in variables.items()},
+                 "vars": {"quorate_probe_coordinator": "localhost", **{f"quorate_{self.role}_{name}": value for name, value in variables.items()}},
                  "tasks": [{"import_role": {"name": f"quorate.quorate.{self.role}", "tasks_from": name}} for name in ("review", "configure")]}]
         path = write(self.lab.file("book.yml"), json.dumps(book), 0o600)
         done = subprocess.run(["ansible-playbook", path, "--diff", "-vvv", *options], env=self.env, cwd=self.lab.dir, text=True, timeout=400,
