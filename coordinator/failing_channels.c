@@ -5,7 +5,6 @@
 #include "coordinator/alerts/fallback.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/explain/bulletin_words.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
@@ -20,8 +19,8 @@ json_t *failing_channel_data(const char *channel, const char *why)
 		slash ? json_stringn(channel, (size_t)(slash - channel)) : NULL);
 }
 
-/* An unhandled critical alert that was sent to the channel of DATA, preferably the one that DATA names. A new reference, or NULL. */
-static json_t *find_critical(const struct coordinator *c, const json_t *data)
+/* An unhandled critical alert that was sent to the channel of DATA, preferably the one that DATA names. Borrowed, or NULL. */
+static const struct alert *find_critical(const struct coordinator *c, const json_t *data)
 {
 	return alerts_find_urgent(c->alerts, value_text(data, "channel", ""),
 		value_text(data, "critical_alert.case", ""));
@@ -29,12 +28,10 @@ static json_t *find_critical(const struct coordinator *c, const json_t *data)
 
 bool failing_channel_is_worse(const struct coordinator *c, const json_t *announced)
 {
-	json_t *alert = find_critical(c, announced);
-	bool worse = alert && strcmp(value_text(alert, "case", "?"),
-				      value_text(announced, "critical_alert.case", "")) != 0;
+	const struct alert *alert = find_critical(c, announced);
 
-	json_decref(alert);
-	return worse;
+	return alert &&
+	       strcmp(alert->case_id, value_text(announced, "critical_alert.case", "")) != 0;
 }
 
 struct candidate {
@@ -50,8 +47,9 @@ static bool is_usable(void *arg, const char *channel)
 	       notify_accepts_notice(candidate->notify, channel, candidate->message);
 }
 
-/* CRITICAL is the document of an alert, or NULL. */
-static json_t *choose_recipients(const struct coordinator *c, json_t *data, const json_t *critical)
+/* CRITICAL may be NULL. */
+static json_t *choose_recipients(
+	const struct coordinator *c, json_t *data, const struct alert *critical)
 {
 	const char *organization = value_text(data, "organization", "");
 	int64_t wall_ms = clock_wall_ms();
@@ -59,9 +57,9 @@ static json_t *choose_recipients(const struct coordinator *c, json_t *data, cons
 		NULL, organization, registry_receivers(c->registry, organization), 0, wall_ms);
 	json_t *message =
 		json_pack("{s:s, s:O}", "type", event_type_names[EVENT_DEGRADED], "data", data);
-	struct planner_alert alert = {.kind = alert_view_of(critical).kind,
+	struct planner_alert alert = {.kind = critical ? critical->kind : ALERT_KIND_COUNT,
 		.severity = SEVERITY_CRITICAL,
-		.reason = value_text(critical, "reason.code", NULL)};
+		.reason = critical ? critical->reason.code : NULL};
 
 	routing_describe_document(&alert, critical);
 	json_t *recipients = fallback_recipients(routing, critical ? &alert : NULL, is_usable,
@@ -74,13 +72,12 @@ static json_t *choose_recipients(const struct coordinator *c, json_t *data, cons
 
 void failing_channel_route(const struct coordinator *c, json_t *data)
 {
-	json_t *critical = find_critical(c, data);
+	const struct alert *critical = find_critical(c, data);
 
 	if (critical)
 		json_object_set_new(data, "critical_alert",
-			json_pack("{s:s, s:s}", "case", value_text(critical, "case", "?"), "name",
-				bulletin_name(critical, "?")));
+			json_pack("{s:s, s:s?}", "case", critical->case_id, "name",
+				alert_subject_name(critical)));
 	if (json_object_get(data, "organization"))
 		json_object_set_new(data, "recipients", choose_recipients(c, data, critical));
-	json_decref(critical);
 }

@@ -5,7 +5,6 @@
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/door/acme.h"
-#include "coordinator/explain/effect.h"
 #include "coordinator/failing_channels.h"
 #include "coordinator/notify/notify.h"
 #include "proto/alert_view.h"
@@ -145,21 +144,8 @@ static void recheck(void *arg)
 
 /* ---- all problems */
 
-/* Listeners get an event before the outbox sends it, so an incident is stored before any receiver knows of it. */
-static void on_event(void *arg, int64_t sequence UNUSED, const json_t *event)
+static void follow_problem(struct incidents *all, bool begins, const json_t *data)
 {
-	struct incidents *all = arg;
-	enum event_type type = event_view_of(event).type;
-	const json_t *data = json_object_get(event, "data");
-	bool begins = type == EVENT_DEGRADED;
-
-	if (all->list && !all->rechecking && alert_view_of(data).severity == SEVERITY_CRITICAL &&
-		effect_of(event) == EFFECT_WAKES) {
-		all->rechecking = true;
-		timer_set(&all->recheck, RECHECK_MS);
-	}
-	if ((!begins && type != EVENT_RECOVERED) || !notify_part_of(data))
-		return;
 	struct incident *one = find(all, data);
 	if (one)
 		one->inherited = false;
@@ -173,6 +159,24 @@ static void on_event(void *arg, int64_t sequence UNUSED, const json_t *event)
 	store_remove(b, STORE_INCIDENT, &one->id);
 	drop(all, one);
 	store_submit(all->c->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+/* Listeners get an event before the outbox sends it, so an incident is stored before any receiver knows of it. */
+static void on_event(void *arg, int64_t sequence UNUSED, const struct published_event *event)
+{
+	struct incidents *all = arg;
+
+	if (all->list && !all->rechecking && event->urgent) {
+		all->rechecking = true;
+		timer_set(&all->recheck, RECHECK_MS);
+	}
+	if (event->type != EVENT_DEGRADED && event->type != EVENT_RECOVERED)
+		return;
+	json_t *message = json_loads(event->text, JSON_ALLOW_NUL, NULL);
+	const json_t *data = json_object_get(message, "data");
+	if (notify_part_of(data))
+		follow_problem(all, event->type == EVENT_DEGRADED, data);
+	json_decref(message);
 }
 
 static bool lasts(const struct coordinator *c, const struct incident *one)

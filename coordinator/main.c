@@ -36,7 +36,6 @@
 
 #include "proto/base/args.h"
 #include "proto/base/clock.h"
-#include "proto/base/json_spares.h"
 #include "proto/base/log.h"
 #include "proto/base/log_switch.h"
 #include "proto/base/mem.h"
@@ -419,7 +418,7 @@ static int open_parts(struct program *p)
 	notify_set_room(c->notify, c->conf.outbox_mib * MIB);
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;
-	notify_set_open_alerts(c->notify, alerts_open_of_channel, alerts_hold_item, c->alerts);
+	alerts_offer_to_outbox(c->alerts);
 	alerts_set_regional_delay(c->alerts, c->conf.regional_delay_ms);
 	alerts_set_registry(c->alerts, c->registry);
 	if (!(p->incidents = incidents_open(c)))
@@ -559,9 +558,6 @@ int main(int argc, char **argv)
 	raise_limits();
 	make_state_dir(p.c.conf.state_dir);
 	json_object_seed(0); /* before the store's thread begins */
-#ifndef __SANITIZE_ADDRESS__ /* the sanitizer has to see each use after free */
-	json_spares_start();
-#endif
 	curl_global_init(CURL_GLOBAL_DEFAULT);
 	do {
 		status = open_parts(&p);

@@ -14,19 +14,25 @@ struct alert_view alert_view_of(const json_t *document)
 		.severity = member_enum(document, "severity", severity_names, SEVERITY_NONE)};
 }
 
-struct event_view event_view_of(const json_t *event)
+enum event_topic event_topic_of(const char *type)
 {
 	static const char *const prefixes[] = {[TOPIC_ALERT] = "alert.",
 		[TOPIC_MANY_ALERTS] = "alerts.",
 		[TOPIC_COORDINATOR] = "coordinator."};
-	const char *type = member_text(event, "type");
-	const json_t *data = json_object_get(event, "data");
-	struct event_view out = {.type = name_index(event_type_names, type, EVENT_UNKNOWN),
-		.data = data,
-		.alert = alert_view_of(data)};
 
 	for (enum event_topic t = TOPIC_ALERT; type && t <= TOPIC_COORDINATOR; t++)
 		if (strncmp(type, prefixes[t], strlen(prefixes[t])) == 0)
-			out.topic = t;
-	return out;
+			return t;
+	return TOPIC_OTHER;
+}
+
+struct event_view event_view_of(const json_t *event)
+{
+	const char *type = member_text(event, "type");
+	const json_t *data = json_object_get(event, "data");
+
+	return (struct event_view){.type = name_index(event_type_names, type, EVENT_UNKNOWN),
+		.topic = event_topic_of(type),
+		.data = data,
+		.alert = alert_view_of(data)};
 }

@@ -38,6 +38,7 @@ extern const char *const event_type_names[]; /* by enum event_type; NULL for EVE
 
 /* What the data of an event is. The prefix of the type says so, also for a type of a later version. */
 enum event_topic { TOPIC_OTHER, TOPIC_ALERT, TOPIC_MANY_ALERTS, TOPIC_COORDINATOR };
+enum event_topic event_topic_of(const char *type); /* TYPE may be NULL */
 
 struct alert_view {
 	enum alert_kind kind;   /* ALERT_KIND_COUNT: absent or unknown */

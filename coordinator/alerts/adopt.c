@@ -27,16 +27,16 @@ static void add_waiting(void *memo, const char *channel, bool opening)
 
 json_t *alerts_memo(struct alerts *a, const struct id *monitor)
 {
-	const struct open_alert *alert = alert_unpack(a, alert_find(a->open, ALERT_DOWN, monitor));
+	const struct open_alert *alert = alert_find(a->open, ALERT_DOWN, monitor);
 	char text[ID_TEXT_SIZE];
 	json_t *memo;
 
 	if (!alert)
 		return NULL;
-	memo = json_pack("{s:O, s:O?, s:s, s:[], s:[]}", "alert", alert->document, "history",
-		alert->history, "event", id_format(&alert->opening_event, text), "unopened",
-		"behind");
-	notify_each_waiting(a->notify, id_format(&alert->id, text), add_waiting, memo);
+	memo = json_pack("{s:o, s:o?, s:s, s:[], s:[]}", "alert", alert_encode(&alert->doc),
+		"history", alert->history ? history_encode(alert->history) : NULL, "event",
+		id_format(&alert->opening_event, text), "unopened", "behind");
+	notify_each_waiting(a->notify, id_format(&alert->doc.id, text), add_waiting, memo);
 	return memo;
 }
 
@@ -84,7 +84,7 @@ static const struct open_alert *make_way(
 		const struct open_alert *other = alert_find(a->open, kinds[i], monitor);
 		if (!other)
 			other = alert_find(a->hushed, kinds[i], monitor);
-		if (other && withdraws && id_compare(&other->id, id) < 0)
+		if (other && withdraws && id_compare(&other->doc.id, id) < 0)
 			alerts_withdraw(a, kinds[i], monitor,
 				"it ended while the database was unavailable");
 		else if (other)
@@ -108,15 +108,15 @@ bool alerts_adopt(struct alerts *a, const json_t *memo, bool goes_on)
 	}
 	if (a->registry && !registry_monitor(a->registry, &monitor))
 		return false; /* its organization may have been purged */
-	for (alert = a->cases; alert; alert = alert->hh_case.next)
-		if (id_equal(&alert->id, &id))
-			return true;
+	HASH_FIND(hh_id, a->ids, &id, sizeof(id), alert);
+	if (alert)
+		return true;
 	const struct open_alert *other = make_way(a, &monitor, &id, goes_on);
 	if (other)
-		snprintf(why, sizeof(why), "it continues as case %s", other->case_id);
+		snprintf(why, sizeof(why), "it continues as case %s", other->doc.case_id);
 	if (!(alert = alert_load(a, &id, json_object_get(memo, "alert"))))
 		return false;
-	alert->history = json_deep_copy(json_object_get(memo, "history"));
+	alert->history = history_decode(json_object_get(memo, "history"));
 	alert_log(alert, "alert.adopted", NULL, NULL);
 	repeat(a, alert, opening, MESSAGE_OPENING, json_object_get(memo, "unopened"));
 	if (json_array_size(behind) > 0)

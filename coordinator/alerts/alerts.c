@@ -7,12 +7,10 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/explain/bulletin_words.h"
-#include "coordinator/explain/json.h"
-#include "proto/alert_view.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
 #include "proto/monitor/monitor.h"
 #include "proto/base/rand.h"
 #include "quorate/monitor.h"
@@ -25,7 +23,7 @@
 
 /* ---- names */
 
-#define KEY_BYTES offsetof(struct open_alert, id)
+#define KEY_BYTES offsetof(struct open_alert, opening_event)
 _Static_assert(KEY_BYTES == sizeof(enum alert_kind) + sizeof(struct id), "a key has no padding");
 
 struct open_alert *alert_find(
@@ -37,12 +35,6 @@ struct open_alert *alert_find(
 	key.subject = *subject;
 	HASH_FIND(hh, table, &key, KEY_BYTES, alert);
 	return alert;
-}
-
-static struct open_alert *find_open(
-	struct alerts *a, enum alert_kind kind, const struct id *subject)
-{
-	return alert_unpack(a, alert_find(a->open, kind, subject));
 }
 
 /* Six characters that cannot be mistaken for each other on the phone. */
@@ -61,17 +53,6 @@ static void make_case(const struct alerts *a, char case_id[ALERT_CASE_SIZE])
 	} while (other);
 }
 
-const char *alert_text_of_subject(const json_t *document, const char *name)
-{
-	static const char *const subjects[] = {"monitor", "probe", "objective"};
-	const char *text = NULL;
-
-	for (size_t i = 0; i < ARRAY_LEN(subjects) && !text; i++)
-		text = json_string_value(
-			json_object_get(json_object_get(document, subjects[i]), name));
-	return text;
-}
-
 void alert_put_hush_mark(struct store_batch *b, const struct id *alert)
 {
 	json_t *empty = json_object();
@@ -83,49 +64,43 @@ void alert_put_hush_mark(struct store_batch *b, const struct id *alert)
 static void keep_hush(struct store_batch *b, struct open_alert *alert)
 {
 	if (alert->hushed)
-		alert_put_hush_mark(b, &alert->id);
+		alert_put_hush_mark(b, &alert->doc.id);
 	else if (alert->kept)
-		store_remove(b, STORE_HUSHED, &alert->id);
+		store_remove(b, STORE_HUSHED, &alert->doc.id);
 	alert->kept = alert->hushed;
 }
 
-/* Adds the alert's present state to B. */
-static void put_alert(struct store_batch *b, struct open_alert *alert)
+/* Adds the alert's present state to B. Returns its text, which the caller frees. */
+static char *put_alert(struct store_batch *b, struct open_alert *alert)
 {
-	const char *monitor = NULL,
-		   *opened = json_string_value(json_object_get(alert->document, "opened_at"));
-	bool closed = alert_view_of(alert->document).state == ALERT_CLOSED;
-	int64_t opened_wall_ms = 0;
+	const struct alert *doc = &alert->doc;
+	char *text = alert_text(doc);
 
-	(void)json_unpack(alert->document, "{s:{s:s}}", "monitor", "id", &monitor);
-	if (time_parse(opened, &opened_wall_ms) == -1)
-		opened_wall_ms = clock_wall_ms();
-	store_put_alert(b, &alert->id, alert->case_id, !closed, opened_wall_ms,
-		alert_kind_names[alert->kind], monitor, alert->document);
+	store_put_alert(b, doc, text);
 	keep_hush(b, alert);
-	if (!alert->hushed && closed)
-		store_remove(b, STORE_NOTIFIED, &alert->id);
+	if (!alert->hushed && doc->state == ALERT_CLOSED)
+		store_remove(b, STORE_NOTIFIED, &doc->id);
 	else if (alert->history)
-		store_put(b, STORE_NOTIFIED, &alert->id, alert->case_id, alert->history);
+		store_put_new(
+			b, STORE_NOTIFIED, &doc->id, doc->case_id, history_encode(alert->history));
+	return text;
 }
 
 void alert_save(struct alerts *a, struct open_alert *alert)
 {
 	struct store_batch *b = store_batch_new(a->store);
 
-	put_alert(b, alert);
+	free(put_alert(b, alert));
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t)
 {
 	struct store_batch *b = store_batch_new(a->store);
+	char *text = put_alert(b, alert);
 
-	t->kind = alert_kind_names[alert->kind];
-	t->id = alert->id;
-	t->data = alert->document;
-	put_alert(b, alert);
-	alerts_publish(a, b, t);
+	alerts_publish(a, b, &alert->doc, text, t);
+	free(text);
 }
 
 static void commit(struct alerts *a, struct open_alert *alert, struct transition t)
@@ -171,28 +146,22 @@ static void commit_transition(
 bool alerts_hold_back(
 	struct alerts *a, enum alert_kind kind, const struct id *subject, const char *name)
 {
-	struct open_alert *alert = find_open(a, kind, subject);
-	json_t *list;
+	struct open_alert *alert = alert_find(a->open, kind, subject);
 
 	if (!alert)
 		return false;
-	list = json_object_get(alert->document, "holds_back");
-	if (!list) {
-		list = json_array();
-		json_object_set_new(alert->document, "holds_back", list);
-	}
-	if (json_array_size(list) >= HELD_NAMES_MAX)
+	if (alert->doc.holds_back.n >= HELD_NAMES_MAX)
 		return true;
-	json_array_append_new(list, json_string(name));
+	strings_add(&alert->doc.holds_back, mem_strdup(name));
 	alert_save(a, alert);
 	return true;
 }
 
 struct open_alert *alert_find_outage(struct alerts *a, const struct id *subject)
 {
-	struct open_alert *alert = find_open(a, ALERT_DOWN, subject);
+	struct open_alert *alert = alert_find(a->open, ALERT_DOWN, subject);
 
-	return alert ? alert : find_open(a, ALERT_REGIONAL, subject);
+	return alert ? alert : alert_find(a->open, ALERT_REGIONAL, subject);
 }
 
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
@@ -201,7 +170,7 @@ void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
 
 	if (!alert)
 		return;
-	json_object_set(alert->document, "paths", paths);
+	json_block_set(&alert->doc.paths, paths);
 	alert_save(a, alert);
 }
 
@@ -209,29 +178,26 @@ json_t *alerts_paths(struct alerts *a, const struct id *subject)
 {
 	const struct open_alert *alert = alert_find_outage(a, subject);
 
-	return alert ? json_object_get(alert->document, "paths") : NULL;
+	return alert ? json_block_load(&alert->doc.paths) : NULL;
 }
 
 /* ---- what is open, what was closed by hand */
 
 void alert_log(const struct open_alert *alert, const char *what, const char *from, const char *by)
 {
-	const char *subject = alert_text_of_subject(alert->document, "name"), *severity = NULL,
-		   *code = NULL;
+	const struct alert *doc = &alert->doc;
 
-	(void)json_unpack(
-		alert->document, "{s:s, s:{s:s}}", "severity", &severity, "reason", "code", &code);
-	log_info("%s case=%s kind=%s%s%s severity=%s of=%s reason=%s%s%s", what, alert->case_id,
+	log_info("%s case=%s kind=%s%s%s severity=%s of=%s reason=%s%s%s", what, alert->doc.case_id,
 		alert_kind_names[alert->kind], from ? " was=" : "", from ? from : "",
-		severity ? severity : "none", log_quote(subject), code ? code : "none",
-		by ? " by=" : "", by ? log_quote(by) : "");
+		severity_names[doc->severity], log_quote(alert_subject_name(doc)),
+		doc->reason.code ? doc->reason.code : "none", by ? " by=" : "",
+		by ? log_quote(by) : "");
 }
 
 void alert_count_unreached(struct alerts *a, struct open_alert *alert)
 {
 	a->n_unreached -= alert->unreached;
-	alert->unreached =
-		!alert->hushed && json_is_true(json_object_get(alert->document, "reaches_nobody"));
+	alert->unreached = !alert->hushed && alert->doc.reaches_nobody;
 	a->n_unreached += alert->unreached;
 }
 
@@ -267,26 +233,22 @@ void alert_free_open(struct alerts *a, struct open_alert *alert)
 	HASH_DELETE(hh_case, a->cases, alert);
 	HASH_DELETE(hh_id, a->ids, alert);
 	a->n_unreached -= alert->unreached;
-	alert_packing_remove(a, alert);
-	free(alert->organization);
+	alert_clear(&alert->doc);
+	free(alert->history);
 	free(alert);
 }
 
-struct open_alert *alert_add_open(struct alerts *a, enum alert_kind kind, const struct id *subject,
-	const struct id *id, const char *case_id, json_t *take)
+struct open_alert *alert_add_open(
+	struct alerts *a, const struct id *subject, const struct alert *doc)
 {
 	struct open_alert *alert = mem_alloc(sizeof(*alert));
 
-	alert->kind = kind;
-	alert->id = *id;
-	snprintf(alert->case_id, sizeof(alert->case_id), "%s", case_id);
+	alert->kind = doc->kind;
 	alert->subject = *subject;
-	alert->document = take;
-	alert->organization = mem_strdup(member_text(take, "organization"));
-	alert_packing_add(a, alert);
+	alert->doc = *doc;
 	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
-	HASH_ADD(hh_case, a->cases, case_id, strlen(alert->case_id), alert);
-	HASH_ADD(hh_id, a->ids, id, sizeof(alert->id), alert);
+	HASH_ADD_KEYPTR(hh_case, a->cases, doc->case_id, ALERT_CASE_SIZE - 1, alert);
+	HASH_ADD(hh_id, a->ids, doc.id, sizeof(doc->id), alert);
 	alert_count_unreached(a, alert);
 	return alert;
 }
@@ -299,11 +261,11 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
 
 	if (!alert)
 		return;
-	log_info("alert.over case=%s kind=%s msg=\"closed manually earlier\"", alert->case_id,
+	log_info("alert.over case=%s kind=%s msg=\"closed manually earlier\"", alert->doc.case_id,
 		alert_kind_names[kind]);
 	b = store_batch_new(a->store);
-	store_remove(b, STORE_HUSHED, &alert->id);
-	store_remove(b, STORE_NOTIFIED, &alert->id);
+	store_remove(b, STORE_HUSHED, &alert->doc.id);
+	store_remove(b, STORE_NOTIFIED, &alert->doc.id);
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 	alert_free_open(a, alert);
 }
@@ -314,20 +276,17 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
  */
 static bool hush_is_outgrown(struct alerts *a, const struct alert_facts *f)
 {
-	const struct open_alert *alert =
-		alert_unpack(a, alert_find(a->hushed, f->kind, &f->subject));
-	const char *code;
+	const struct open_alert *alert = alert_find(a->hushed, f->kind, &f->subject);
 
 	if (!alert)
 		return false;
-	code = member_text(json_object_get(alert->document, "reason"), "code");
+	const char *code = alert->doc.reason.code;
 	if (f->kind == ALERT_PROBE && f->reason_code && code && strcmp(f->reason_code, code) != 0)
 		return true;
 	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
-		!json_is_true(json_object_get(
-			json_object_get(alert->document, "objective"), "exhausted")))
+		!alert->doc.objective.exhausted)
 		return true;
-	return f->severity > alert_view_of(alert->document).severity;
+	return f->severity > alert->doc.severity;
 }
 
 /* ---- transitions */
@@ -336,16 +295,16 @@ static bool hush_is_outgrown(struct alerts *a, const struct alert_facts *f)
  * Closes the alerts that the down alert of F replaces. They close first, so that the last message of each recipient says that the
  * monitor is down. Returns the history with which the escalation of a flapping alert continues; NULL: there is none.
  */
-static json_t *close_replaced(struct alerts *a, const struct alert_facts *f)
+static struct planner_history *close_replaced(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert;
-	json_t *history = NULL;
+	struct planner_history *history = NULL;
 
 	if (f->kind != ALERT_DOWN)
 		return NULL;
-	if ((alert = find_open(a, ALERT_UNDETERMINED, &f->subject)))
+	if ((alert = alert_find(a->open, ALERT_UNDETERMINED, &f->subject)))
 		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
-	if ((alert = find_open(a, ALERT_FLAPPING, &f->subject))) {
+	if ((alert = alert_find(a->open, ALERT_FLAPPING, &f->subject))) {
 		history = history_continue(alert->history);
 		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
 	}
@@ -354,20 +313,21 @@ static json_t *close_replaced(struct alerts *a, const struct alert_facts *f)
 
 const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = find_open(a, f->kind, &f->subject);
-	char text[ID_TEXT_SIZE], case_id[ALERT_CASE_SIZE];
-	struct id id;
+	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
+	char case_id[ALERT_CASE_SIZE];
+	struct alert doc;
 
 	if (alert)
-		return alert->case_id;
+		return alert->doc.case_id;
 	end_hush(a, f->kind, &f->subject);
-	json_t *history = close_replaced(a, f);
-	id = id_new();
+	struct planner_history *history = close_replaced(a, f);
+	alert_init(&doc);
+	doc.id = id_new();
+	doc.kind = f->kind;
 	make_case(a, case_id);
-	alert = alert_add_open(a, f->kind, &f->subject, &id, case_id,
-		json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&id, text), "case", case_id,
-			"organization", f->organization ? f->organization : ORGANIZATION_DEFAULT,
-			"state", alert_state_names[ALERT_OPEN]));
+	doc.case_id = mem_strdup(case_id);
+	doc.organization = mem_strdup(f->organization ? f->organization : ORGANIZATION_DEFAULT);
+	alert = alert_add_open(a, &f->subject, &doc);
 	alert->history = history;
 	alert->opened_at_ms = clock_now_ms();
 	alert_fill_document(a, alert, f);
@@ -378,24 +338,25 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 			.wall_ms = clock_wall_ms(),
 			.event = alert->opening_event,
 			.mass_flip = f->mass_flip});
-	/* Packing is much faster while the document is still in the processor's cache. */
-	if (HASH_CNT(hh_id, a->ids) > a->packing_from)
-		(void)alert_pack(a, alert);
-	return alert->case_id;
+	return alert->doc.case_id;
 }
 
 /* Whether F reports another value than the one for which ALERT was acknowledged. Such a value is no worse, but it is news. */
 static bool replaces_acknowledged_value(const struct open_alert *alert, const struct alert_facts *f)
 {
-	return f->kind == ALERT_CHANGED &&
-	       alert_view_of(alert->document).state == ALERT_ACKNOWLEDGED &&
-	       !json_equal(json_object_get(f->observed, "seen"),
-		       json_object_get(json_object_get(alert->document, "observed"), "seen"));
+	if (f->kind != ALERT_CHANGED || alert->doc.state != ALERT_ACKNOWLEDGED)
+		return false;
+	json_t *observed = json_block_load(&alert->doc.observed);
+	bool same =
+		json_equal(json_object_get(f->observed, "seen"), json_object_get(observed, "seen"));
+
+	json_decref(observed);
+	return !same;
 }
 
 void alerts_change(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = find_open(a, f->kind, &f->subject);
+	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 
 	if (hush_is_outgrown(a, f))
 		(void)alerts_raise(a, f);
@@ -414,7 +375,7 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 
 void alerts_refresh(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = find_open(a, f->kind, &f->subject);
+	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 
 	if (alert && alert_refresh_document(alert, f))
 		alert_save(a, alert);
@@ -422,14 +383,14 @@ void alerts_refresh(struct alerts *a, const struct alert_facts *f)
 
 void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_facts *f)
 {
-	struct open_alert *alert = find_open(a, from, &f->subject);
+	struct open_alert *alert = alert_find(a->open, from, &f->subject);
 
 	end_hush(a, from, &f->subject);
-	if (!alert || find_open(a, f->kind, &f->subject)) {
+	if (!alert || alert_find(a->open, f->kind, &f->subject)) {
 		alerts_raise(a, f);
 		return;
 	}
-	json_decref(close_replaced(a, f));
+	free(close_replaced(a, f));
 	take_out(a, alert);
 	alert->kind = f->kind;
 	alert->opened_at_ms = clock_now_ms();
@@ -441,8 +402,8 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 
 static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass_flip)
 {
-	json_object_set_new(alert->document, "state", json_string(alert_state_names[ALERT_CLOSED]));
-	json_object_set_new(alert->document, "closed_at", json_time(clock_wall_ms()));
+	alert->doc.state = ALERT_CLOSED;
+	alert->doc.closed.wall_ms = clock_wall_ms();
 	alert_log(alert, event_type_names[EVENT_CLOSED], NULL, NULL);
 	commit_transition(a, alert, EVENT_CLOSED, mass_flip);
 	alert_free_open(a, alert);
@@ -450,7 +411,7 @@ static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass
 
 void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = find_open(a, f->kind, &f->subject);
+	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 	struct alert_facts kept = *f;
 
 	end_hush(a, f->kind, &f->subject);
@@ -470,10 +431,10 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 	 * beside it.
 	 */
 	if (f->votes)
-		json_object_set_new(alert->document, "recovery",
+		json_block_take(&alert->doc.recovery,
 			json_pack("{s:O, s:O}", "quorum", f->quorum, "votes", f->votes));
 	kept.votes = kept.quorum = NULL;
-	kept.severity = alert_view_of(alert->document).severity;
+	kept.severity = alert->doc.severity;
 	kept.reason_code = NULL;
 	kept.observed = NULL;
 	kept.started_wall_ms = UNSET;
@@ -484,16 +445,15 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
 {
 	if (a->condition)
-		alert_rename_monitor(
-			a, alert, a->condition(a->condition_arg, &alert->subject).name);
-	json_object_set_new(alert->document, "closed_because", json_string(why));
+		alert_rename_monitor(alert, a->condition(a->condition_arg, &alert->subject).name);
+	mem_set(&alert->doc.closed_because, why);
 	close_alert(a, alert, NULL);
 }
 
 void alerts_withdraw(
 	struct alerts *a, enum alert_kind kind, const struct id *subject, const char *why)
 {
-	struct open_alert *alert = find_open(a, kind, subject);
+	struct open_alert *alert = alert_find(a->open, kind, subject);
 
 	end_hush(a, kind, subject);
 	if (alert)
@@ -504,25 +464,18 @@ const char *alerts_case(const struct alerts *a, enum alert_kind kind, const stru
 {
 	const struct open_alert *alert = alert_find(a->open, kind, subject);
 
-	return alert ? alert->case_id : NULL;
+	return alert ? alert->doc.case_id : NULL;
 }
 
-typedef void (*each_fn)(void *arg, enum alert_kind kind, const struct id *subject,
-	enum severity severity, const json_t *document);
+typedef void (*each_fn)(void *arg, const struct alert *alert);
 
 static void each_in(struct open_alert *table, enum alert_subject about, each_fn fn, void *arg)
 {
 	struct open_alert *alert, *next;
 
-	HASH_ITER (hh, table, alert, next) {
-		if (alert_traits(alert->kind)->subject != about)
-			continue;
-		json_t *document = alert_peek(alert);
-		enum severity severity = alert_view_of(document).severity;
-		fn(arg, alert->kind, &alert->subject,
-			severity == SEVERITY_NONE ? SEVERITY_WARNING : severity, document);
-		json_decref(document);
-	}
+	HASH_ITER (hh, table, alert, next)
+		if (alert_traits(alert->kind)->subject == about)
+			fn(arg, &alert->doc);
 }
 
 void alerts_each_lasting(const struct alerts *a, enum alert_subject about, each_fn fn, void *arg)
@@ -538,5 +491,5 @@ void alerts_each_outage(const struct alerts *a, int64_t since_ms,
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
 		if (alert->kind == ALERT_DOWN && alert->opened_at_ms >= since_ms)
-			fn(arg, &alert->subject, id_format(&alert->id, text));
+			fn(arg, &alert->subject, id_format(&alert->doc.id, text));
 }

@@ -10,15 +10,21 @@
 #include "coordinator/core/outage.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/store/store.h"
-#include "proto/alert_view.h"
+#include "proto/alert.h"
 
 struct alerts;
 struct registry;
 struct alert_listener;
 
-/* An event of the stream: {"type": "alert.opened", "timestamp", "data": {alert}}. EVENT is
- * borrowed. SEQUENCE is its number; 0: it has none yet, since the store is broken. */
-typedef void (*alert_event_fn)(void *arg, int64_t sequence, const json_t *event);
+/* An event of the stream. */
+struct published_event {
+	enum event_type type;
+	const char *organization; /* of an alert; NULL: the event is about something else */
+	bool urgent;              /* it wakes people for a critical alert */
+	const char *text;         /* {"type": "alert.opened", "timestamp", "data": {alert}} */
+};
+/* EVENT is borrowed. SEQUENCE is its number; 0: it has none yet, since the store is broken. */
+typedef void (*alert_event_fn)(void *arg, int64_t sequence, const struct published_event *event);
 /* Events from now on, each after its commit (or after the store turned out to be degraded). For
  * what was before, store_query_events(after): a listener that began first sees no gap (drop repeats
  * by sequence). */
@@ -70,7 +76,7 @@ void alerts_withdraw(
 bool alerts_hold_back(
 	struct alerts *a, enum alert_kind kind, const struct id *subject, const char *name);
 /* Keeps PATHS (paths_compare()), which is borrowed, in the open alert about monitor SUBJECT being down, everywhere or in some
- * regions; no message. The second function finds them again, borrowed; NULL: there are none. */
+ * regions; no message. The second function finds them again, as a new reference; NULL: there are none. */
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths);
 json_t *alerts_paths(struct alerts *a, const struct id *subject);
 /* What the verdicts know about the subject of an alert. */
@@ -110,9 +116,7 @@ const char *alerts_case(const struct alerts *a, enum alert_kind kind, const stru
 /* Walks what has to be restored at start-up: the open alerts ABOUT one kind of subject, and those that people closed while
  * their cause lasts. FN may withdraw the one it is given. */
 void alerts_each_lasting(const struct alerts *a, enum alert_subject about,
-	void (*fn)(void *arg, enum alert_kind kind, const struct id *subject,
-		enum severity severity, const json_t *document),
-	void *arg);
+	void (*fn)(void *arg, const struct alert *alert), void *arg);
 /* About the coordinator itself (EVENT_DEGRADED): to the stream and every channel. DATA is
  * taken. */
 void alerts_announce(struct alerts *a, enum event_type type, json_t *data);
@@ -156,7 +160,9 @@ typedef void (*alert_done_fn)(void *arg, enum store_error error);
 MUST_CHECK enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case,
 	const struct alert_act *act, json_t **document, char why[ALERT_WHY_SIZE],
 	alert_done_fn done, void *arg);
-/* A copy of the alert in memory with this id or case, which may be closed by hand; a new reference. NULL: ask the store. */
+/* The alert in memory with this id or case, which may be closed by hand; borrowed until it changes. NULL: ask the store. */
+const struct alert *alerts_get(const struct alerts *a, const char *id_or_case);
+/* The same as a document, a new reference. */
 json_t *alerts_find(const struct alerts *a, const char *id_or_case);
 /* The case id of the hushed alert of this kind and subject, closed by hand; or NULL. */
 const char *alerts_hushed_case(
@@ -164,17 +170,13 @@ const char *alerts_hushed_case(
 
 /* The open alerts that F selects, newest first; a new reference. A limit of 0 is none. (Closed ones: store_query_alerts.) */
 json_t *alerts_open_list(struct alerts *a, const struct alert_filter *f);
-/* All of them without an order, fast: the list has the documents themselves, which go on changing. Of thousands of alerts, it has
- * most only as an outline, {"id", "state"}. A is a struct alerts. */
-json_t *alerts_open_documents(void *a);
-/* Those of them of which CHANNEL has got an opening; NULL: all. */
-json_t *alerts_open_of_channel(void *a, const char *channel);
-/* The whole document of an ITEM of these lists, a new reference; NULL: the alert of an outline has ended. The result of the second
- * function, which is slower, goes on changing while it is held. */
-json_t *alerts_read_item(const struct alerts *a, json_t *item);
-json_t *alerts_hold_item(void *a, json_t *item);
-/* An unhandled critical alert of which CHANNEL has got an opening, if possible the case PREFERRED. A new reference, or NULL. */
-json_t *alerts_find_urgent(const struct alerts *a, const char *channel, const char *preferred);
+/* The cases of those of which CHANNEL has got an opening (NULL: of all), without an order, in a new array. */
+json_t *alerts_open_cases(const struct alerts *a, const char *channel);
+/* Lets the outbox read the open alerts, which it repeats to receivers that forget them. */
+void alerts_offer_to_outbox(struct alerts *a);
+/* An unhandled critical alert of which CHANNEL has got an opening, if possible the case PREFERRED. Borrowed, or NULL. */
+const struct alert *alerts_find_urgent(
+	const struct alerts *a, const char *channel, const char *preferred);
 /* The number of open alerts that SCOPE owns, and how many of them reach nobody. */
 size_t alerts_count_owned(const struct alerts *a, const char *scope, size_t *unreached);
 size_t alerts_count_open(const struct alerts *a);

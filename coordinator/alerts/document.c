@@ -5,68 +5,105 @@
  */
 #include "coordinator/alerts/internal.h"
 
-#include "coordinator/explain/alert_story.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
+#include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 
 #define SUPERSEDED_MAX 16 /* so that a message stays small */
 
-static void set_member(json_t *doc, const char *name, json_t *borrowed)
+/* Replaces PART, which SCHEMA describes, unless VALUE is NULL. */
+static void set_part(const struct schema *schema, void *part, const json_t *value)
 {
-	if (borrowed)
-		json_object_set(doc, name, borrowed);
-	else if (!json_object_get(doc, name))
-		json_object_set_new(doc, name, json_null());
+	struct problems problems;
+
+	if (!value)
+		return;
+	problems.n = problems.total = 0;
+	schema_release(schema, part);
+	ensure(schema_decode(schema, SCHEMA_WIRE, value, part, &problems) == 0);
 }
 
-/*
- * Receivers route by the code and its class. The text says what was seen, and "ja" is the Japanese
- * sentence.
- */
-static json_t *reason_document(const struct alert_facts *f)
+static bool is_part(const struct schema *schema, const void *part, const json_t *value)
 {
-	json_t *out = json_pack("{s:s, s:s}", "code", f->reason_code, "text", f->reason_text);
-	enum reason reason = reason_find(f->reason_code);
+	json_t *present = schema_encode(schema, SCHEMA_WIRE, part);
+	bool same = json_equal(present, value);
 
-	if (f->blocked)
-		json_object_set_new(out, "blocked", json_true());
-	if (reason == REASON_COUNT) /* the reason of a quorum or a probe, not of a check */
-		return out;
-	json_object_set_new(out, "class", json_string(reason_class_names[reason_class(reason)]));
-	json_object_set_new(out, "ja", json_string(reason_text_ja(reason)));
-	return out;
+	json_decref(present);
+	return same;
+}
+
+static void set_block(struct json_block *block, const json_t *value)
+{
+	if (value)
+		json_block_set(block, value);
+}
+
+static void set_reason(struct alert_reason *out, const char *code, const char *text, bool blocked)
+{
+	enum reason reason = reason_find(code);
+	bool of_check = reason != REASON_COUNT;
+
+	mem_set(&out->code, code);
+	mem_set(&out->text, text);
+	out->blocked = blocked;
+	mem_set(&out->class, of_check ? reason_class_names[reason_class(reason)] : NULL);
+	mem_set(&out->ja, of_check ? reason_text_ja(reason) : NULL);
+	json_block_set(&out->others, NULL);
+}
+
+static bool has_new_reason(const struct alert *doc, const struct alert_facts *f)
+{
+	return f->reason_code && (!text_same(f->reason_code, doc->reason.code) ||
+					 !text_same(f->reason_text, doc->reason.text) ||
+					 f->blocked != doc->reason.blocked);
+}
+
+/* ---- what the alert has been */
+
+/* NULL for an object without members. */
+static json_t *unless_empty(json_t *object)
+{
+	if (json_object_size(object) > 0)
+		return object;
+	json_decref(object);
+	return NULL;
 }
 
 /* The members of DOC by which a receiver such as Alertmanager may identify the alert; a new reference. */
-static json_t *identity_of(const json_t *doc)
+static json_t *identity_of(const struct alert *doc)
 {
-	static const char *const members[] = {"kind", "severity", "organization", "labels"};
-	static const char *const inner[][2] = {{"monitor", "name"}, {"monitor", "target"},
-		{"monitor", "service"}, {"probe", "name"}, {"probe", "region"},
-		{"objective", "name"}};
-	json_t *out = json_object(), *value;
+	const struct alert_monitor *m = &doc->monitor;
 
-	for (size_t i = 0; i < ARRAY_LEN(members); i++)
-		if ((value = json_object_get(doc, members[i])))
-			json_object_set(out, members[i], value);
-	for (size_t i = 0; i < ARRAY_LEN(inner); i++) {
-		value = json_object_get(json_object_get(doc, inner[i][0]), inner[i][1]);
-		if (!json_is_string(value))
-			continue;
-		if (!json_object_get(out, inner[i][0]))
-			json_object_set_new(out, inner[i][0], json_object());
-		json_object_set(json_object_get(out, inner[i][0]), inner[i][1], value);
-	}
-	return out;
+	return json_pack("{s:s, s:s, s:s*, s:o?, s:o*, s:o*, s:o*}", "kind",
+		alert_kind_names[doc->kind], "severity", severity_names[doc->severity],
+		"organization", doc->organization, "labels", json_block_load(&doc->labels),
+		"monitor",
+		unless_empty(json_pack("{s:s*, s:s*, s:s*}", "name", m->name, "target", m->target,
+			"service", m->service)),
+		"probe",
+		unless_empty(json_pack(
+			"{s:s*, s:s*}", "name", doc->probe.name, "region", doc->probe.region)),
+		"objective", unless_empty(json_pack("{s:s*}", "name", doc->objective.name)));
 }
 
-/* Appends BEFORE to the list "superseded" if DOC has another identity now. The list is replaced, since events share it. */
-static void keep_superseded(json_t *doc, const json_t *before)
+static bool has_identity(json_t *entry, const json_t *identity)
+{
+	json_t *own = json_copy(entry);
+
+	json_object_del(own, "until");
+	bool same = json_equal(own, identity);
+	json_decref(own);
+	return same;
+}
+
+/* Appends BEFORE to the list "superseded" if DOC has another identity now. */
+static void keep_superseded(struct alert *doc, json_t *before)
 {
 	json_t *now = identity_of(doc), *earlier;
 	bool same = json_equal(now, before);
@@ -75,56 +112,71 @@ static void keep_superseded(json_t *doc, const json_t *before)
 	json_decref(now);
 	if (same)
 		return;
-	json_t *list = json_array(), *entry = json_deep_copy(before);
-	json_array_foreach (json_object_get(doc, "superseded"), i, earlier) {
-		json_t *identity = identity_of(earlier);
-		if (!json_equal(identity, before))
+	json_t *old = json_block_load(&doc->superseded), *list = json_array();
+	json_array_foreach (old, i, earlier)
+		if (!has_identity(earlier, before))
 			json_array_append(list, earlier);
-		json_decref(identity);
-	}
+	json_decref(old);
 	if (json_array_size(list) >= SUPERSEDED_MAX)
 		json_array_remove(list, 0);
-	json_object_set_new(entry, "until", json_time(clock_wall_ms()));
-	json_array_append_new(list, entry);
-	json_object_set_new(doc, "superseded", list);
+	json_object_set_new(before, "until", json_time(clock_wall_ms()));
+	json_array_append(list, before);
+	json_block_take(&doc->superseded, list);
 }
+
+/* The story of the alert needs only who voted what, so the findings of the votes are left out. */
+static void keep_opening(struct alert *doc)
+{
+	static const char *const kept[] = {"probe", "region", "seat", "verdict", "reason", "at",
+		"age_ms", "fate", "why", "second_opinion", NULL};
+	struct alert_opening *o = &doc->opening;
+	size_t i;
+
+	if (o->wall_ms != UNSET)
+		return;
+	o->wall_ms = doc->opened_wall_ms;
+	o->kind = doc->kind;
+	o->severity = doc->severity;
+	if (doc->reason.code)
+		set_reason(&o->reason, doc->reason.code, doc->reason.text, doc->reason.blocked);
+	json_block_copy(&o->quorum, &doc->quorum);
+	json_t *votes = json_block_load(&doc->votes), *slim = json_array(), *vote;
+	json_array_foreach (votes, i, vote)
+		json_array_append_new(slim, json_pick(vote, kept));
+	json_decref(votes);
+	json_block_take(&o->votes, slim);
+}
+
+/* ---- what it is now */
 
 void alert_fill_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
-	json_t *doc = alert->document;
-	json_t *before = json_object_get(doc, "opened_at") ? identity_of(doc) : NULL;
-	char url[512];
+	struct alert *doc = &alert->doc;
+	json_t *before = doc->opened_wall_ms != UNSET ? identity_of(doc) : NULL;
 
-	json_object_set_new(doc, "severity", json_string(severity_names[f->severity]));
-	json_object_set_new(doc, "kind", json_string(alert_kind_names[f->kind]));
-	set_member(doc, "monitor", f->monitor);
-	set_member(doc, "probe", f->probe);
-	if (f->objective)
-		json_object_set(doc, "objective", f->objective);
+	doc->severity = f->severity;
+	doc->kind = f->kind;
+	set_part(&alert_monitor_schema, &doc->monitor, f->monitor);
+	set_part(&alert_probe_schema, &doc->probe, f->probe);
+	set_part(&alert_objective_schema, &doc->objective, f->objective);
 	if (f->reason_code)
-		json_object_set_new(doc, "reason", reason_document(f));
+		set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
 	if (f->started_wall_ms != UNSET)
-		json_object_set_new(doc, "started_at", json_time(f->started_wall_ms));
-	if (!json_object_get(doc, "opened_at")) {
-		json_object_set_new(doc, "opened_at", json_time(clock_wall_ms()));
-		json_object_set_new(doc, "acknowledged_at", json_null());
-		json_object_set_new(doc, "acknowledged_by", json_null());
-		json_object_set_new(doc, "closed_at", json_null());
-		json_object_set_new(doc, "closed_by", json_null());
-		json_object_set_new(doc, "held_ms", json_integer(f->held_ms));
+		doc->started_wall_ms = f->started_wall_ms;
+	if (!before) {
+		doc->opened_wall_ms = clock_wall_ms();
+		doc->held_ms = f->held_ms;
 	}
-	set_member(doc, "observed", f->observed);
-	set_member(doc, "quorum", f->quorum);
-	snprintf(url, sizeof(url), "%s/alerts/%s", a->url, alert->case_id);
-	json_object_set_new(doc, "url", json_string(url));
-	set_member(doc, "labels", f->labels);
-	if (f->monitors)
-		json_object_set(doc, "monitors", f->monitors);
-	if (f->votes)
-		json_object_set(doc, "votes", f->votes);
-	else if (!json_object_get(doc, "votes")) /* about a probe: nobody votes on that */
-		json_object_set_new(doc, "votes", json_array());
+	set_block(&doc->observed, f->observed);
+	set_block(&doc->quorum, f->quorum);
+	set_block(&doc->labels, f->labels);
+	set_block(&doc->monitors, f->monitors);
+	set_block(&doc->votes, f->votes);
+	if (!doc->votes.text) /* about a probe: nobody votes on that */
+		json_block_take(&doc->votes, json_array());
+	free(doc->url);
+	doc->url = mem_printf("%s/alerts/%s", a->url, doc->case_id);
 	if (before)
 		keep_superseded(doc, before);
 	json_decref(before);
@@ -133,54 +185,44 @@ void alert_fill_document(
 void alert_change_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
-	alert_keep_opening(alert->document);
-	json_object_set_new(alert->document, "changed_at", json_time(clock_wall_ms()));
+	keep_opening(&alert->doc);
+	alert->doc.changed_wall_ms = clock_wall_ms();
 	alert_fill_document(a, alert, f);
 }
 
-void alert_rename_monitor(const struct alerts *a, struct open_alert *alert, const char *name)
+void alert_rename_monitor(struct open_alert *alert, const char *name)
 {
-	json_t *monitor = json_object_get(alert->document, "monitor");
+	struct alert *doc = &alert->doc;
 
-	if (!name || strcmp(value_text(monitor, "name", name), name) == 0)
+	if (!name || !doc->monitor.name || strcmp(doc->monitor.name, name) == 0)
 		return;
-	/* A copy, because events share the member. */
-	const struct alert_facts present = {.kind = alert->kind,
-		.severity = alert_view_of(alert->document).severity,
-		.monitor = json_copy(monitor),
-		.started_wall_ms = UNSET};
+	json_t *before = identity_of(doc);
 
-	json_object_set_new(present.monitor, "name", json_string(name));
-	alert_fill_document(a, alert, &present);
-	json_decref(present.monitor);
+	mem_set(&doc->monitor.name, name);
+	keep_superseded(doc, before);
+	json_decref(before);
 }
 
 void alerts_restate(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = alert_unpack(a, alert_find(a->open, f->kind, &f->subject));
+	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 
-	if (!alert)
+	if (!alert || (!has_new_reason(&alert->doc, f) &&
+			      is_part(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
 		return;
-	json_t *doc = alert->document, *reason = f->reason_code ? reason_document(f) : NULL;
-	if ((reason && !json_equal(reason, json_object_get(doc, "reason"))) ||
-		!json_equal(f->monitor, json_object_get(doc, "monitor"))) {
-		alert_change_document(a, alert, f);
-		alert->fingerprint = 0; /* routes can select by the reason */
-	}
-	json_decref(reason);
+	alert_change_document(a, alert, f);
+	alert->fingerprint = 0; /* routes can select by the reason */
 }
 
 bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f)
 {
-	json_t *doc = alert->document, *reason = reason_document(f);
-	bool is_new = !json_equal(reason, json_object_get(doc, "reason")) ||
-		      !json_equal(f->objective, json_object_get(doc, "objective"));
+	struct alert *doc = &alert->doc;
 
-	if (is_new) {
-		alert_keep_opening(doc);
-		json_object_set(doc, "reason", reason);
-		json_object_set(doc, "objective", f->objective);
-	}
-	json_decref(reason);
-	return is_new;
+	if (!has_new_reason(doc, f) &&
+		is_part(&alert_objective_schema, &doc->objective, f->objective))
+		return false;
+	keep_opening(doc);
+	set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
+	set_part(&alert_objective_schema, &doc->objective, f->objective);
+	return true;
 }

@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "quorate/monitor.h"
 
 #include <string.h>
 
@@ -31,6 +32,82 @@ static int64_t instant(const json_t *object, const char *name)
 	return text && time_parse(text, &wall_ms) == 0 ? wall_ms : 0;
 }
 
+/* ---- in memory */
+
+static size_t room_for(const char *name)
+{
+	return name ? strlen(name) + 1 : 0;
+}
+
+static const char *copy_name(char **end, const char *name)
+{
+	char *copy = *end;
+
+	if (!name)
+		return NULL;
+	*end = stpcpy(copy, name) + 1;
+	return copy;
+}
+
+struct planner_history *history_copy(const struct planner_history *h)
+{
+	size_t size_bytes = sizeof(*h) + h->n_recipients * sizeof(*h->recipients) +
+			    h->n_clocks * sizeof(*h->clocks);
+
+	for (size_t i = 0; i < h->n_recipients; i++)
+		size_bytes += room_for(h->recipients[i].channel) + room_for(h->recipients[i].route);
+	for (size_t i = 0; i < h->n_clocks; i++)
+		size_bytes += room_for(h->clocks[i].route);
+	struct planner_history *out = mem_alloc(size_bytes);
+	*out = *h;
+	out->recipients = (void *)(out + 1);
+	out->clocks = (void *)(out->recipients + h->n_recipients);
+	char *names = (char *)(out->clocks + h->n_clocks);
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		struct planner_recipient *one = &out->recipients[i];
+		*one = h->recipients[i];
+		one->channel = copy_name(&names, one->channel);
+		one->route = copy_name(&names, one->route);
+		one->target = one->rota = NULL; /* the routing may go */
+		one->shift = NULL;
+	}
+	for (size_t i = 0; i < h->n_clocks; i++) {
+		out->clocks[i] = h->clocks[i];
+		out->clocks[i].route = copy_name(&names, h->clocks[i].route);
+	}
+	return out;
+}
+
+static void *copy_items(const void *items, size_t n, size_t size_bytes)
+{
+	return n > 0 ? memcpy(mem_array(n, size_bytes), items, n * size_bytes) : NULL;
+}
+
+struct planner_history history_borrow(const struct planner_history *h)
+{
+	struct planner_history out = h ? *h : (struct planner_history){0};
+
+	out.recipients = copy_items(out.recipients, out.n_recipients, sizeof(*out.recipients));
+	out.clocks = copy_items(out.clocks, out.n_clocks, sizeof(*out.clocks));
+	return out;
+}
+
+struct planner_history *history_continue(const struct planner_history *h)
+{
+	return history_copy(&(struct planner_history){.clocks = h->clocks,
+		.n_clocks = h->n_clocks,
+		.run_wall_ms = h->run_wall_ms,
+		.stopped_wall_ms = h->stopped_wall_ms});
+}
+
+bool history_has_notified(const struct planner_history *h, const char *channel)
+{
+	for (size_t i = 0; h && i < h->n_recipients; i++)
+		if (strcmp(h->recipients[i].channel, channel) == 0)
+			return h->recipients[i].notified;
+	return false;
+}
+
 /* ---- writing */
 
 static json_t *cover_json(const struct planner_cover *cover)
@@ -49,6 +126,20 @@ static json_t *recipient_json(const struct planner_recipient *one)
 	if (one->customer_links)
 		json_object_set_new(out, "customer_links", json_true());
 	return out;
+}
+
+json_t *history_own_recipients(const struct planner_history *h)
+{
+	json_t *list = NULL;
+
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		if (!strchr(h->recipients[i].channel, '/'))
+			continue;
+		if (!list)
+			list = json_array();
+		json_array_append_new(list, recipient_json(&h->recipients[i]));
+	}
+	return list;
 }
 
 json_t *history_encode(const struct planner_history *h)
@@ -71,10 +162,17 @@ json_t *history_encode(const struct planner_history *h)
 		h->withheld ? json_true() : NULL, "recipients", recipients, "clocks", clocks);
 }
 
-bool history_same(json_t *old, const json_t *new)
+/* The stored forms are compared, so that a new member cannot be forgotten here. */
+bool history_same(const struct planner_history *old, const struct planner_history *new)
 {
-	json_object_set(old, "run_wall_ms", json_object_get(new, "run_wall_ms"));
-	return json_equal(old, new);
+	struct planner_history then = *old;
+
+	then.run_wall_ms = new->run_wall_ms;
+	json_t *a = history_encode(&then), *b = history_encode(new);
+	bool same = json_equal(a, b);
+	json_decref(a);
+	json_decref(b);
+	return same;
 }
 
 /* ---- reading */
@@ -103,18 +201,7 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.customer_links = flag(one, "customer_links")};
 }
 
-bool history_has_notified(const json_t *stored, const char *channel)
-{
-	const json_t *one;
-	size_t i;
-
-	json_array_foreach (json_object_get(stored, "recipients"), i, one)
-		if (strcmp(member_text_or_empty(one, "channel"), channel) == 0)
-			return flag(one, "told");
-	return false;
-}
-
-struct planner_history history_decode(const json_t *stored)
+struct planner_history *history_decode(const json_t *stored)
 {
 	const json_t *clocks = json_object_get(stored, "clocks"), *one;
 	struct planner_history h = {
@@ -134,18 +221,8 @@ struct planner_history history_decode(const json_t *stored)
 	json_array_foreach (clocks, i, one)
 		h.clocks[i] = (struct planner_clock){member_text_or_empty(one, "route"),
 			number(one, "zero_wall_ms"), number(one, "done_ms")};
-	return h;
-}
-
-json_t *history_continue(const json_t *stored)
-{
-	struct planner_history old = history_decode(stored);
-	json_t *out = history_encode(&(struct planner_history){.clocks = old.clocks,
-		.n_clocks = old.n_clocks,
-		.run_wall_ms = old.run_wall_ms,
-		.stopped_wall_ms = old.stopped_wall_ms});
-
-	routing_clear_history(&old);
+	struct planner_history *out = history_copy(&h);
+	routing_clear_history(&h);
 	return out;
 }
 
@@ -157,20 +234,20 @@ static bool same_route(const char *a, const char *b)
 }
 
 /*
- * When ROUTE began to match, judged by the times in the alert's DOCUMENT. FRESH is the history of a
- * first run, and so has the delay of each channel. Returns 0 if the document does not name the route.
+ * When ROUTE began to match, judged by the times in the alert's RECEIVERS. FRESH is the history of a
+ * first run, and so has the delay of each channel. Returns 0 if they do not name the route.
  */
-static int64_t zero_of(
-	const char *route, const json_t *document, const struct planner_history *fresh)
+static int64_t zero_of(const char *route, const struct alert *doc, const json_t *receivers,
+	const struct planner_history *fresh)
 {
 	int64_t zero_wall_ms = 0;
 	const json_t *one;
 	size_t i;
 
-	json_array_foreach (json_object_get(document, "receivers"), i, one) {
+	json_array_foreach (receivers, i, one) {
 		if (!same_route(member_text(one, "route"), route))
 			continue;
-		zero_wall_ms = instant(document, "opened_at");
+		zero_wall_ms = doc->opened_wall_ms;
 		for (size_t k = 0; k < fresh->n_recipients; k++) {
 			const struct planner_recipient *now = &fresh->recipients[k];
 			if (same_route(now->route, route) &&
@@ -181,21 +258,22 @@ static int64_t zero_of(
 	return zero_wall_ms;
 }
 
-static void recover_clocks(struct planner_history *h, const json_t *document)
+static void recover_clocks(
+	struct planner_history *h, const struct alert *doc, const json_t *receivers)
 {
 	int64_t read_wall_ms = h->stopped_wall_ms != 0 ? h->stopped_wall_ms : h->run_wall_ms;
 
 	for (size_t i = 0; i < h->n_clocks; i++) {
 		struct planner_clock *clock = &h->clocks[i];
-		clock->zero_wall_ms = zero_of(clock->route, document, h);
-		if (clock->zero_wall_ms == 0 || clock->zero_wall_ms > read_wall_ms)
+		clock->zero_wall_ms = zero_of(clock->route, doc, receivers, h);
+		if (clock->zero_wall_ms <= 0 || clock->zero_wall_ms > read_wall_ms)
 			clock->zero_wall_ms = read_wall_ms;
 		clock->done_ms = read_wall_ms - clock->zero_wall_ms;
 	}
 }
 
 /* The channels of coordinator.yml were not recorded: they got every alert that they took. */
-static void recover_recipients(struct planner_history *h, const json_t *document)
+static void recover_recipients(struct planner_history *h, const json_t *receivers)
 {
 	size_t kept = 0;
 
@@ -203,13 +281,18 @@ static void recover_recipients(struct planner_history *h, const json_t *document
 		if (h->recipients[i].target->unrouted)
 			h->recipients[kept++] = h->recipients[i];
 	h->n_recipients = kept;
-	add_recipients(h, json_object_get(document, "receivers"));
+	add_recipients(h, receivers);
 }
 
-json_t *history_recover(const json_t *document, const struct planner_alert *alert,
+struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms)
 {
-	static const char *const reminding[] = {"opened_at", "reopened_at", "reminded_at"};
+	const int64_t reminding[] = {
+		doc->opened_wall_ms, doc->reopened.wall_ms, doc->reminded_wall_ms};
+	const int64_t stopped_wall_ms = doc->acknowledged.wall_ms != UNSET
+						? doc->acknowledged.wall_ms
+						: doc->closed.wall_ms;
+	json_t *receivers = json_block_load(&doc->receivers);
 	struct planner_alert opened = *alert;
 	struct planner_routing undelayed = *routing; /* as those releases notified */
 	struct planner_history h = {0};
@@ -222,15 +305,15 @@ json_t *history_recover(const json_t *document, const struct planner_alert *aler
 	if (alert->state == ALERT_ACKNOWLEDGED)
 		h.acknowledged = (struct planner_cover){alert->kind, alert->severity};
 	if (alert->state != ALERT_OPEN)
-		h.stopped_wall_ms = instant(document,
-			member_text(document, "acknowledged_at") ? "acknowledged_at" : "closed_at");
+		h.stopped_wall_ms = stopped_wall_ms != UNSET ? stopped_wall_ms : 0;
 	h.reminded_wall_ms = 0;
 	for (size_t i = 0; i < ARRAY_LEN(reminding); i++)
-		if (instant(document, reminding[i]) > h.reminded_wall_ms)
-			h.reminded_wall_ms = instant(document, reminding[i]);
-	recover_clocks(&h, document);
-	recover_recipients(&h, document);
-	json_t *stored = history_encode(&h);
+		if (reminding[i] > h.reminded_wall_ms)
+			h.reminded_wall_ms = reminding[i];
+	recover_clocks(&h, doc, receivers);
+	recover_recipients(&h, receivers);
+	struct planner_history *out = history_copy(&h);
 	routing_clear_history(&h);
-	return stored;
+	json_decref(receivers);
+	return out;
 }

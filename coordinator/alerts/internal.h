@@ -17,37 +17,21 @@
  */
 struct open_alert {
 	enum alert_kind kind; /* this and the subject are its key */
-	struct id subject, id;
+	struct id subject;
 	struct id opening_event; /* zero: it was opened in an earlier run */
-	char case_id[ALERT_CASE_SIZE];
 	bool hushed;
 	bool unreached;       /* it counts in alerts.n_unreached */
 	bool kept;            /* the store has it as hushed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
-	json_t *history;      /* of the planner, see history.c; NULL: it has not run yet */
-	uint64_t fingerprint;     /* of the inputs of its last run */
+	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
+	uint64_t fingerprint;            /* of the inputs of its last run */
 	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
 	int64_t next_wall_ms;     /* when the planner has to run again */
-	json_t *document;         /* the alert as the API shows it */
-	char *organization;       /* as in the document */
-	struct packed_alert
-		*packed; /* not NULL: it has `document` and `history`, which are NULL here */
-	struct open_alert *prev, *next; /* neighbours in alerts.unpacked, unless it is packed */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
 	UT_hash_handle hh_id;
+	struct alert doc; /* the alert as the API shows it */
 };
-
-/* The document and the history of an alert as compressed text, and what is asked about all alerts at once. See packing.c. */
-struct packed_alert {
-	enum alert_state state;
-	bool is_urgent;    /* see alert_is_urgent() */
-	bool names_people; /* somebody has acted on it */
-	uint32_t notified_bytes, text_bytes;
-	char data[]; /* the channels that have got an opening, each with a NUL; then the text */
-};
-#define PACKING_FROM 12000
-#define UNPACKED_MAX 2048
 
 /* All alerts that are open or hushed, and who listens to their events. */
 struct alerts {
@@ -60,12 +44,9 @@ struct alerts {
 	struct open_alert *hushed; /* by key */
 	/* where alerts_review() goes on in `open`; NULL: with the first one */
 	struct open_alert *next_look;
-	struct open_alert *cases;    /* both, by case id */
-	struct open_alert *ids;      /* both, by id */
-	struct open_alert *unpacked; /* the least recently used one first */
-	size_t n_unpacked;
-	size_t packing_from; /* with fewer alerts, none is packed */
-	size_t n_unreached;  /* open ones whose document has reaches_nobody */
+	struct open_alert *cases; /* both, by case id */
+	struct open_alert *ids;   /* both, by id */
+	size_t n_unreached;       /* open ones that reach nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	void *condition_arg;             /* of both */
@@ -76,13 +57,11 @@ struct alerts {
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;
-	size_t n_publications;
 	bool ahead_of_store; /* the last event was published without a commit */
 };
 
 /* ---- document.c */
-/* Writes what F knows into ALERT's document; the order of a new document's members is the
- * specification's. */
+/* Writes what F knows into the document of ALERT. */
 void alert_fill_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
 /* The same, and what it was opened with is kept beside what it says now. */
@@ -91,34 +70,23 @@ void alert_change_document(
 /* Returns whether the reason or the objective of F is new. */
 bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f);
 
-/* ---- history.c */
+/* ---- history.c. A history from one of these functions is one allocation with its lists and names, which free() releases. */
+struct planner_history *history_copy(const struct planner_history *h);
+/* H, which may be NULL, as the input of routing_run(). The names are borrowed from it; routing_clear_history() frees the rest. */
+struct planner_history history_borrow(const struct planner_history *h);
+/* A new reference. */
 json_t *history_encode(const struct planner_history *h);
-/* STORED may be NULL. The texts are borrowed from it; routing_clear_history() frees the rest. */
-struct planner_history history_decode(const json_t *stored);
-/* Whether NEW need not be stored if OLD is. May change OLD. */
-bool history_same(json_t *old, const json_t *new);
-/* The history of an alert that continues the escalation of STORED, and has no recipients yet; a new reference. */
-json_t *history_continue(const json_t *stored);
-bool history_has_notified(const json_t *stored, const char *channel);
-/* The history of ALERT, which an earlier release has stored as DOCUMENT; a new reference. */
-json_t *history_recover(const json_t *document, const struct planner_alert *alert,
+/* The recipients that belong to the organization, a new reference; NULL: there are none. */
+json_t *history_own_recipients(const struct planner_history *h);
+struct planner_history *history_decode(const json_t *stored);
+/* Whether NEW need not be stored if OLD is. */
+bool history_same(const struct planner_history *old, const struct planner_history *new);
+/* The history of an alert that continues the escalation of H, and has no recipients yet. */
+struct planner_history *history_continue(const struct planner_history *h);
+bool history_has_notified(const struct planner_history *h, const char *channel);
+/* The history of ALERT, which an earlier release has stored as DOC without one. */
+struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms);
-
-/* ---- packing.c */
-/* Gives ALERT, which may be NULL, its document and its history, and returns it. They stay until hundreds of others were used. */
-struct open_alert *alert_unpack(struct alerts *a, struct open_alert *alert);
-/* Packs ALERT unless somebody else holds its document, or it is of a kind that is never packed. Returns whether it did. */
-bool alert_pack(struct alerts *a, struct open_alert *alert);
-/* To be called when ALERT is new, and before it is freed. */
-void alert_packing_add(struct alerts *a, struct open_alert *alert);
-void alert_packing_remove(struct alerts *a, struct open_alert *alert);
-/* The following ones leave a packed alert as it is. */
-/* The document, which is only to be read; a new reference. */
-json_t *alert_peek(const struct open_alert *alert);
-enum alert_state alert_state_of(const struct open_alert *alert);
-/* Whether ALERT is critical, and is neither acknowledged nor muted. */
-bool alert_is_urgent(const struct open_alert *alert);
-bool alert_has_notified(const struct open_alert *alert, const char *channel);
 
 /* ---- outages.c */
 struct objective;
@@ -140,9 +108,8 @@ void alerts_forget_outages(struct alerts *a, bool all);
 
 /* ---- plan.c */
 /* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
-#define REVIEWS_PER_S 2000
+#define REVIEWS_PER_S 12000
 #define REVIEW_MAX_S  10
-#define SPARES_FROM   500 /* alerts, see json_spares.h */
 #define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
 /* What a run of the planner has found. */
 struct alert_plan {
@@ -157,34 +124,32 @@ void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
 
 /* ---- people.c */
-/* The open or hushed alert with this id or case, which may be packed; NULL: there is none. */
+/* The open or hushed alert with this id or case; NULL: there is none. */
 struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
 /* ALERT has become worse than what was acknowledged, and is open again. */
 void alert_lapse_acknowledgement(struct open_alert *alert);
 
 /* ---- publish.c */
-#define EVENT_TREES_MAX 1000 /* further events wait for their commit as text */
 struct transition {
 	enum event_type type;
-	int64_t wall_ms;    /* when it happens */
-	const char *kind;   /* as channels choose by */
-	struct id id;       /* the alert's; zero: of none */
-	struct id event;    /* the keys of its messages follow from it; zero: a new one */
-	const json_t *data; /* the alert's document as it is now */
-	json_t *mass_flip;  /* borrowed; NULL: of none */
-	const struct alert_plan *plan; /* who gets which message; NULL: see notify_add() */
+	int64_t wall_ms;   /* when it happens */
+	struct id event;   /* the keys of its messages follow from it; zero: a new one */
+	json_t *mass_flip; /* borrowed; NULL: of none */
+	const struct alert_plan *plan; /* who gets which message */
 	bool by_person;                /* a mute does not withhold it */
 	bool lapsed; /* it ends an acknowledgement, for a reason that the planner does not know */
 	alert_done_fn done; /* NULL: nobody waits for it */
 	void *arg;
 };
-/* Takes B and commits it together with the event and the messages of T. Listeners get the event after the commit. */
-void alerts_publish(struct alerts *a, struct store_batch *b, const struct transition *t);
+/* Takes B and commits it together with the event T of ALERT, which has the JSON text DATA, and with its messages. Listeners get the
+ * event after the commit. */
+void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert *alert,
+	const char *data, const struct transition *t);
 /* Frees the listeners and what is still being committed. */
 void alerts_publish_end(struct alerts *a);
 
 /* ---- alerts.c */
-/* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the hushed ones. It may be packed. NULL: there is none. */
+/* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the hushed ones. NULL: there is none. */
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject);
 /* The open alert about the monitor SUBJECT being down, everywhere or in some regions; NULL: there is none. */
@@ -196,7 +161,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
 /* Gives the monitor in the document of ALERT its present NAME, which may be NULL. The evidence stays. */
-void alert_rename_monitor(const struct alerts *a, struct open_alert *alert, const char *name);
+void alert_rename_monitor(struct open_alert *alert, const char *name);
 /* To be called when reaches_nobody in the document of ALERT may have changed. */
 void alert_count_unreached(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the hushed ones, and back. */
@@ -214,15 +179,14 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_ty
 void alert_save(struct alerts *a, struct open_alert *alert);
 
 /* ---- alerts.c, for load.c */
-/* The member NAME of what the alert is about; NULL: there is none. */
-const char *alert_text_of_subject(const json_t *document, const char *name);
 /*
  * The mark lets the coordinator find a hushed alert at the next start. It has no content: a copy of
  * the alert would miss what the store changes in the alert's row, such as a forgotten name.
  */
 void alert_put_hush_mark(struct store_batch *b, const struct id *alert);
 void alert_free_open(struct alerts *a, struct open_alert *alert);
-struct open_alert *alert_add_open(struct alerts *a, enum alert_kind kind, const struct id *subject,
-	const struct id *id, const char *case_id, json_t *take);
+/* Takes the contents of DOC, which has an id, a case and a kind. */
+struct open_alert *alert_add_open(
+	struct alerts *a, const struct id *subject, const struct alert *doc);
 
 #endif

@@ -9,7 +9,7 @@
 
 static int newer_first(const struct open_alert *a, const struct open_alert *b)
 {
-	return id_compare(&b->id, &a->id);
+	return id_compare(&b->doc.id, &a->doc.id);
 }
 
 /* KIND is that of F; ALERT_KIND_COUNT: any. */
@@ -18,8 +18,8 @@ static bool fits(const struct open_alert *alert, const struct alert_filter *f, e
 	char subject[ID_TEXT_SIZE];
 
 	return (kind == ALERT_KIND_COUNT || alert->kind == kind) &&
-	       registry_owns(f->scope, alert->organization) &&
-	       (id_is_zero(&f->before) || id_compare(&alert->id, &f->before) < 0) &&
+	       registry_owns(f->scope, alert->doc.organization) &&
+	       (id_is_zero(&f->before) || id_compare(&alert->doc.id, &f->before) < 0) &&
 	       (!f->monitor_id ||
 		       (alert_traits(alert->kind)->subject == SUBJECT_MONITOR &&
 			       strcmp(id_format(&alert->subject, subject), f->monitor_id) == 0));
@@ -27,77 +27,60 @@ static bool fits(const struct open_alert *alert, const struct alert_filter *f, e
 
 json_t *alerts_open_list(struct alerts *a, const struct alert_filter *f)
 {
-	json_t *list = json_array(), *wanted = json_pack("{s:s?}", "kind", f->kind);
-	enum alert_kind kind = alert_view_of(wanted).kind;
+	enum alert_kind kind = name_index(alert_kind_names, f->kind, ALERT_KIND_COUNT);
+	json_t *list = json_array();
 
-	json_decref(wanted);
 	HASH_SORT(a->open, newer_first);
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next) {
 		if (fits(alert, f, kind))
-			json_array_append_new(list, alerts_find(a, alert->case_id));
+			json_array_append_new(list, alert_encode(&alert->doc));
 		if (f->limit > 0 && json_array_size(list) == (size_t)f->limit)
 			break;
 	}
 	return list;
 }
 
-static json_t *outline_of(const struct open_alert *alert)
-{
-	char id[ID_TEXT_SIZE];
-
-	return json_pack("{s:s, s:s}", "id", id_format(&alert->id, id), "state",
-		alert_state_names[alert_state_of(alert)]);
-}
-
-json_t *alerts_open_of_channel(void *a, const char *channel)
+json_t *alerts_open_cases(const struct alerts *a, const char *channel)
 {
 	json_t *list = json_array();
 
-	for (struct open_alert *alert = ((struct alerts *)a)->open; alert; alert = alert->hh.next)
-		if (!channel || alert_has_notified(alert, channel))
-			json_array_append_new(list,
-				alert->packed ? outline_of(alert) : json_incref(alert->document));
+	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
+		if (!channel || history_has_notified(alert->history, channel))
+			json_array_append_new(list, json_string(alert->doc.case_id));
 	return list;
 }
 
-json_t *alerts_open_documents(void *a)
+static json_t *list_cases(void *a, const char *channel)
 {
-	return alerts_open_of_channel(a, NULL);
+	return alerts_open_cases(a, channel);
 }
 
-static bool is_outline(const json_t *item)
+static json_t *find_case(void *a, const char *case_id)
 {
-	return !json_object_get(item, "case");
+	return alerts_find(a, case_id);
 }
 
-json_t *alerts_read_item(const struct alerts *a, json_t *item)
+void alerts_offer_to_outbox(struct alerts *a)
 {
-	if (!is_outline(item))
-		return json_incref(item);
-	const struct open_alert *alert = alert_find_named(a, member_text_or_empty(item, "id"));
-
-	return alert ? alert_peek(alert) : NULL;
+	notify_set_open_alerts(a->notify, list_cases, find_case, a);
 }
 
-json_t *alerts_hold_item(void *a, json_t *item)
+static bool is_urgent(const struct alert *doc)
 {
-	if (!is_outline(item))
-		return json_incref(item);
-	const struct open_alert *alert =
-		alert_unpack(a, alert_find_named(a, member_text_or_empty(item, "id")));
-
-	return alert ? json_incref(alert->document) : NULL;
+	return doc->severity == SEVERITY_CRITICAL && doc->state == ALERT_OPEN &&
+	       doc->muted_until_wall_ms == UNSET;
 }
 
-json_t *alerts_find_urgent(const struct alerts *a, const char *channel, const char *preferred)
+const struct alert *alerts_find_urgent(
+	const struct alerts *a, const char *channel, const char *preferred)
 {
-	const struct open_alert *found = NULL;
+	const struct alert *found = NULL;
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
-		if ((!found || strcmp(alert->case_id, preferred) == 0) && alert_is_urgent(alert) &&
-			alert_has_notified(alert, channel))
-			found = alert;
-	return found ? alert_peek(found) : NULL;
+		if ((!found || strcmp(alert->doc.case_id, preferred) == 0) &&
+			is_urgent(&alert->doc) && history_has_notified(alert->history, channel))
+			found = &alert->doc;
+	return found;
 }
 
 size_t alerts_count_owned(const struct alerts *a, const char *scope, size_t *unreached)
@@ -106,7 +89,7 @@ size_t alerts_count_owned(const struct alerts *a, const char *scope, size_t *unr
 
 	*unreached = 0;
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next) {
-		if (!registry_owns(scope, alert->organization))
+		if (!registry_owns(scope, alert->doc.organization))
 			continue;
 		n++;
 		*unreached += alert->unreached;

@@ -49,7 +49,7 @@ static struct subject_state own_state(
 		s.condition = a->condition(a->condition_arg, subject);
 	s.condition.outage.muted = mute != NULL;
 	s.view = outage_is_down(&s.condition.outage) ? view_of(a, subject) : NULL;
-	s.condition.outage.acknowledged = s.view && alert_state_of(s.view) != ALERT_OPEN;
+	s.condition.outage.acknowledged = s.view && s.view->doc.state != ALERT_OPEN;
 	return s;
 }
 
@@ -107,7 +107,7 @@ void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down)
 	struct subject_state s = alerts_subject_state(a, monitor, clock_wall_ms());
 	if (!down) { /* the alert has not closed yet */
 		s.view = view_of(a, monitor);
-		s.condition.outage.acknowledged = s.view && alert_state_of(s.view) != ALERT_OPEN;
+		s.condition.outage.acknowledged = s.view && s.view->doc.state != ALERT_OPEN;
 	}
 	enum cause cause = cause_of(&s);
 	if (cause != CAUSE_NONE || (down && known->ended_at_ms != 0))

@@ -5,13 +5,14 @@
  */
 #include "coordinator/alerts/internal.h"
 
-#include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
-#include "proto/base/member.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "quorate/monitor.h"
 
 #include <ctype.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- finding: case ids in either case of letters, as people type them */
@@ -39,13 +40,18 @@ struct open_alert *alert_find_named(const struct alerts *a, const char *text)
 	return alert;
 }
 
-json_t *alerts_find(const struct alerts *a, const char *id_or_case)
+const struct alert *alerts_get(const struct alerts *a, const char *id_or_case)
 {
 	const struct open_alert *alert = alert_find_named(a, id_or_case);
 
-	if (!alert)
-		return NULL;
-	return alert->packed ? alert_peek(alert) : json_deep_copy(alert->document);
+	return alert ? &alert->doc : NULL;
+}
+
+json_t *alerts_find(const struct alerts *a, const char *id_or_case)
+{
+	const struct alert *doc = alerts_get(a, id_or_case);
+
+	return doc ? alert_encode(doc) : NULL;
 }
 
 const char *alerts_hushed_case(
@@ -53,106 +59,78 @@ const char *alerts_hushed_case(
 {
 	const struct open_alert *alert = alert_find(a->hushed, kind, subject);
 
-	return alert ? alert->case_id : NULL;
+	return alert ? alert->doc.case_id : NULL;
 }
 
 /* ---- parts of the document */
 
-static const char *text_in(const struct open_alert *alert, const char *name)
+/* BY is NULL to clear ACTION. */
+static void set_action(struct alert_action *action, const char *by)
 {
-	return json_string_value(json_object_get(alert->document, name));
+	action->wall_ms = by ? clock_wall_ms() : UNSET;
+	mem_set(&action->by, by);
 }
 
-static void set_state(struct open_alert *alert, enum alert_state state)
+/* Keeps ACTION for the alert's story before it is replaced. The oldest ones go when there are too many. */
+static void keep_action(struct alert *doc, const char *what, const struct alert_action *action)
 {
-	json_object_set_new(alert->document, "state", json_string(alert_state_names[state]));
-}
+	struct list *list = &doc->past_actions;
+	struct alert_past_action *past = list->item;
 
-/* Sets "acknowledged_at", "acknowledged_by" and the like. BY is NULL to clear them. */
-static void set_act(struct open_alert *alert, const char *what, const char *by)
-{
-	char name[32];
-
-	snprintf(name, sizeof(name), "%s_at", what);
-	json_object_set_new(alert->document, name, by ? json_time(clock_wall_ms()) : json_null());
-	snprintf(name, sizeof(name), "%s_by", what);
-	json_object_set_new(alert->document, name, by ? json_string(by) : json_null());
-}
-
-/*
- * Keeps an act for the alert's story before the members that tell of it are used again. The oldest
- * ones go when there are too many.
- */
-static void keep_act(struct open_alert *alert, const char *what)
-{
-	json_t *acts = json_object_get(alert->document, "past_acts");
-	char at[32], by[32];
-
-	snprintf(at, sizeof(at), "%s_at", what);
-	snprintf(by, sizeof(by), "%s_by", what);
-	if (!text_in(alert, at) || !text_in(alert, by))
+	if (action->wall_ms == UNSET || !action->by)
 		return;
-	if (!acts) {
-		acts = json_array();
-		json_object_set_new(alert->document, "past_acts", acts);
+	if (list->n == PAST_ACTS_MAX) {
+		free(past->what);
+		free(past->action.by);
+		json_block_set(&past->others, NULL);
+		memmove(past, past + 1, --list->n * sizeof(*past));
 	}
-	if (json_array_size(acts) == PAST_ACTS_MAX)
-		json_array_remove(acts, 0);
-	json_array_append_new(acts, json_pack("{s:s, s:s, s:s}", "what", what, "at",
-					    text_in(alert, at), "by", text_in(alert, by)));
+	list->item = past = mem_resize(past, list->n + 1, sizeof(*past));
+	past[list->n++] = (struct alert_past_action){
+		.what = mem_strdup(what), .action = {action->wall_ms, mem_strdup(action->by)}};
 }
 
 void alert_lapse_acknowledgement(struct open_alert *alert)
 {
 	alert_log(alert, "alert.unacknowledged", NULL, NULL);
-	keep_act(alert, "acknowledged");
-	set_state(alert, ALERT_OPEN);
-	set_act(alert, "acknowledged", NULL);
+	keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
+	alert->doc.state = ALERT_OPEN;
+	set_action(&alert->doc.acknowledged, NULL);
 }
 
 /* ---- comments */
-
-static bool same_text(const json_t *object, const char *name, const char *text)
-{
-	const char *value = json_string_value(json_object_get(object, name));
-
-	return value && strcmp(value, text) == 0;
-}
 
 /*
  * Whether the newest comment has the same text by the same person, which means that a command was
  * repeated.
  */
-static bool is_repeated(const struct open_alert *alert, const struct alert_act *act)
+static bool is_repeated(const struct alert *doc, const struct alert_act *act)
 {
-	const json_t *comments = json_object_get(alert->document, "comments");
-	size_t n = json_array_size(comments);
-	const json_t *last = n ? json_array_get(comments, n - 1) : NULL;
+	const struct alert_comment *comments = doc->comments.item;
+	size_t n = doc->comments.n;
 
-	return last && same_text(last, "by", act->by) && same_text(last, "text", act->comment);
+	return n > 0 && text_same(comments[n - 1].action.by, act->by) &&
+	       text_same(comments[n - 1].text, act->comment);
 }
 
-static void add_comment(struct open_alert *alert, const struct alert_act *act)
+static void add_comment(struct alert *doc, const struct alert_act *act)
 {
-	json_t *comments = json_object_get(alert->document, "comments");
+	struct list *list = &doc->comments;
+	struct alert_comment *comments = mem_resize(list->item, list->n + 1, sizeof(*comments));
 
-	if (!comments) {
-		comments = json_array();
-		json_object_set_new(alert->document, "comments", comments);
-	}
-	json_array_append_new(
-		comments, json_pack("{s:o, s:s, s:s}", "at", json_time(clock_wall_ms()), "by",
-				  act->by, "text", act->comment));
+	comments[list->n++] = (struct alert_comment){
+		.action = {clock_wall_ms(), mem_strdup(act->by)}, .text = mem_strdup(act->comment)};
+	list->item = comments;
 }
 
 /* ---- the verbs. Each returns the event's type, EVENT_UNKNOWN when there is nothing to do. */
 
 static enum event_type acknowledge(struct open_alert *alert, const struct alert_act *act)
 {
-	if (alert_state_of(alert) == ALERT_ACKNOWLEDGED)
+	if (alert->doc.state == ALERT_ACKNOWLEDGED)
 		return EVENT_UNKNOWN;
-	set_state(alert, ALERT_ACKNOWLEDGED);
-	set_act(alert, "acknowledged", act->by);
+	alert->doc.state = ALERT_ACKNOWLEDGED;
+	set_action(&alert->doc.acknowledged, act->by);
 	return EVENT_ACKNOWLEDGED;
 }
 
@@ -161,9 +139,9 @@ static enum event_type close_by_hand(
 {
 	if (alert->hushed)
 		return EVENT_UNKNOWN;
-	set_state(alert, ALERT_CLOSED);
-	set_act(alert, "closed", act->by);
-	json_object_set_new(alert->document, "closed_because", json_string("closed by hand"));
+	alert->doc.state = ALERT_CLOSED;
+	set_action(&alert->doc.closed, act->by);
+	mem_set(&alert->doc.closed_because, "closed by hand");
 	alert_hush(a, alert);
 	return EVENT_CLOSED;
 }
@@ -177,19 +155,19 @@ static enum event_type reopen(
 {
 	bool hushed = alert->hushed;
 
-	if (!hushed && alert_state_of(alert) != ALERT_ACKNOWLEDGED)
+	if (!hushed && alert->doc.state != ALERT_ACKNOWLEDGED)
 		return EVENT_UNKNOWN;
-	keep_act(alert, "acknowledged");
-	keep_act(alert, "closed");
-	keep_act(alert, "reopened");
+	keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
+	keep_action(&alert->doc, "closed", &alert->doc.closed);
+	keep_action(&alert->doc, "reopened", &alert->doc.reopened);
 	if (hushed) {
 		alert_unhush(a, alert);
-		set_act(alert, "closed", NULL);
-		json_object_del(alert->document, "closed_because");
+		set_action(&alert->doc.closed, NULL);
+		mem_set(&alert->doc.closed_because, NULL);
 	}
-	set_state(alert, ALERT_OPEN);
-	set_act(alert, "acknowledged", NULL);
-	set_act(alert, "reopened", act->by);
+	alert->doc.state = ALERT_OPEN;
+	set_action(&alert->doc.acknowledged, NULL);
+	set_action(&alert->doc.reopened, act->by);
 	return hushed ? EVENT_OPENED : EVENT_CHANGED;
 }
 
@@ -200,7 +178,7 @@ static enum event_type carry_out(
 	case VERB_ACKNOWLEDGE:
 		return acknowledge(alert, act);
 	case VERB_REQUEST_ACTION:
-		set_act(alert, "action_requested", act->by);
+		set_action(&alert->doc.action_requested, act->by);
 		return EVENT_ACTION;
 	case VERB_CLOSE:
 		return close_by_hand(a, alert, act);
@@ -216,15 +194,14 @@ static bool is_refused(const struct open_alert *alert, const struct alert_act *a
 {
 	if (act->verb == VERB_ACKNOWLEDGE && alert->hushed) {
 		tr_format(why, ALERT_WHY_SIZE,
-			"alert %s was closed manually by %.128s; reopen it first", alert->case_id,
-			text_in(alert, "closed_by"));
+			"alert %s was closed manually by %.128s; reopen it first",
+			alert->doc.case_id, alert->doc.closed.by);
 		return true;
 	}
-	if (commented &&
-		json_array_size(json_object_get(alert->document, "comments")) >= COMMENTS_MAX) {
+	if (commented && alert->doc.comments.n >= COMMENTS_MAX) {
 		tr_format(why, ALERT_WHY_SIZE,
 			"alert %s has reached the limit of %d comments; nothing was changed",
-			alert->case_id, COMMENTS_MAX);
+			alert->doc.case_id, COMMENTS_MAX);
 		return true;
 	}
 	return false;
@@ -233,52 +210,50 @@ static bool is_refused(const struct open_alert *alert, const struct alert_act *a
 enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
 	json_t **document, char why[ALERT_WHY_SIZE], alert_done_fn done, void *arg)
 {
-	struct open_alert *alert = alert_unpack(a, alert_find_named(a, id_or_case));
+	struct open_alert *alert = alert_find_named(a, id_or_case);
 	enum event_type type;
 	bool commented;
 
 	if (!alert)
 		return ALERT_UNKNOWN;
-	commented = act->comment && !is_repeated(alert, act);
+	commented = act->comment && !is_repeated(&alert->doc, act);
 	if (is_refused(alert, act, commented, why))
 		return ALERT_REFUSED;
 	type = carry_out(a, alert, act);
 	if (commented)
-		add_comment(alert, act);
+		add_comment(&alert->doc, act);
 	if (type == EVENT_UNKNOWN && commented)
 		type = EVENT_CHANGED;
 	if (type != EVENT_UNKNOWN) {
 		alert_log(alert, event_type_names[type], NULL, act->by);
 		alert_commit(a, alert, type, done, arg);
 	}
-	*document = json_deep_copy(alert->document);
+	*document = alert_encode(&alert->doc);
 	return type != EVENT_UNKNOWN ? ALERT_ACTED : ALERT_SAME;
 }
 
 /* ---- a person who wants to be forgotten */
 
-/* The depth is bounded, since the documents are our own. */
-static void rename_in(json_t *value, const char *person, const char *somebody)
+static void rename_in(struct alert_action *action, const char *person, const char *somebody)
 {
-	const char *name, *text;
-	json_t *inner;
-	size_t i;
-
-	json_array_foreach (value, i, inner)
-		rename_in(inner, person, somebody);
-	json_object_foreach (value, name, inner) {
-		size_t n = strlen(name);
-		text = json_string_value(inner);
-		if (text && n >= 2 && strcmp(name + n - 2, "by") == 0 && strcmp(text, person) == 0)
-			json_string_set(inner, somebody);
-		else
-			rename_in(inner, person, somebody);
-	}
+	if (action->by && strcmp(action->by, person) == 0)
+		mem_set(&action->by, somebody);
 }
 
 void alerts_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
-	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
-		if (!alert->packed || alert->packed->names_people)
-			rename_in(alert_unpack(a, alert)->document, person, somebody);
+	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
+		struct alert *doc = &alert->doc;
+		struct alert_action *latest[] = {
+			&doc->acknowledged, &doc->closed, &doc->reopened, &doc->action_requested};
+		struct alert_past_action *past = doc->past_actions.item;
+		struct alert_comment *comments = doc->comments.item;
+
+		for (size_t i = 0; i < ARRAY_LEN(latest); i++)
+			rename_in(latest[i], person, somebody);
+		for (size_t i = 0; i < doc->past_actions.n; i++)
+			rename_in(&past[i].action, person, somebody);
+		for (size_t i = 0; i < doc->comments.n; i++)
+			rename_in(&comments[i].action, person, somebody);
+	}
 }

@@ -39,11 +39,11 @@ int alerts_read_picture(const json_t *document, struct buf *jpeg)
 /* The alert is stored afterwards, so it never announces a screenshot that is not there yet. */
 static void store_picture(struct alerts *a, const struct open_alert *alert, const char *base64)
 {
-	const char *organization = member_text_or_empty(alert->document, "organization");
+	const char *organization = alert->doc.organization;
 	struct store_batch *b = store_batch_new(a->store);
 	json_t *document = json_pack("{s:s}", "jpeg", base64);
 
-	store_put(b, STORE_PICTURE, &alert->id, organization, document);
+	store_put(b, STORE_PICTURE, &alert->doc.id, organization, document);
 	store_expire_pictures(
 		b, organization, store_clock_cutoff(store_clock_of(a->store), PICTURES_KEPT_MS));
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
@@ -65,7 +65,7 @@ bool alerts_add_picture(struct alerts *a, const struct id *monitor, const struct
 	if (!valid || !alert)
 		return valid;
 	store_picture(a, alert, picture->jpeg);
-	json_object_set_new(alert->document, "picture",
+	json_block_take(&alert->doc.picture,
 		json_pack("{s:s, s:s, s:o}", "probe", probe->name, "region", probe->region,
 			"taken_at",
 			json_time(picture->taken_wall_ms != UNSET ? picture->taken_wall_ms

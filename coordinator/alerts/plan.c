@@ -7,12 +7,9 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/routing.h"
-#include "coordinator/explain/json.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
-#include "proto/base/json_spares.h"
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -88,7 +85,7 @@ static void drop_routing(struct alerts *a, struct cached_routing *c)
 static const struct cached_routing *routing_of(
 	struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
 {
-	const char *organization = alert->organization ? alert->organization : "";
+	const char *organization = alert->doc.organization ? alert->doc.organization : "";
 	const struct receivers *rc =
 		a->registry ? registry_receivers(a->registry, organization) : NULL;
 	uint64_t source = source_of(a, rc);
@@ -175,78 +172,65 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 /* Completes IN->alert, which then needs routing_forget(). Routes see the monitor as it is now. */
 static void describe(struct inputs *in, const struct open_alert *alert)
 {
-	const json_t *opening = json_object_get(alert->document, "opening");
+	const struct alert *doc = &alert->doc;
 
-	in->alert.state = alert_state_of(alert);
-	in->alert.severity = alert_view_of(alert->document).severity;
+	in->alert.state = doc->state;
+	in->alert.severity = doc->severity;
 	in->alert.reason =
-		member_text(json_object_get(opening ? opening : alert->document, "reason"), "code");
-	in->alert.blocked = json_is_true(
-		json_object_get(json_object_get(alert->document, "reason"), "blocked"));
+		doc->opening.wall_ms != UNSET ? doc->opening.reason.code : doc->reason.code;
+	in->alert.blocked = doc->reason.blocked;
 	if (in->monitor)
 		routing_describe_monitor(&in->alert, in->monitor);
 	else
-		routing_describe_document(&in->alert, alert->document);
+		routing_describe_document(&in->alert, doc);
 }
 
-/* ---- the result */
+/* ---- the result. The functions show_*() return whether the document has changed. */
 
-/* Takes VALUE; NULL removes the member. Returns whether the document has changed. */
-static bool show(json_t *document, const char *name, json_t *value)
+static bool show_flag(bool *flag, bool value)
 {
-	if (!value)
-		return json_object_del(document, name) == 0;
-	bool changed = !json_equal(json_object_get(document, name), value);
-	json_object_set_new(document, name, value);
+	bool changed = *flag != value;
+
+	*flag = value;
 	return changed;
 }
 
-/* The recipients that belong to the organization; NULL: there are none. */
-static json_t *own_recipients(const json_t *history)
+static bool show_time(int64_t *wall_ms, int64_t value)
 {
-	json_t *list = NULL, *one;
-	size_t i;
+	bool changed = *wall_ms != value;
 
-	json_array_foreach (json_object_get(history, "recipients"), i, one) {
-		if (!strchr(member_text(one, "channel"), '/'))
-			continue;
-		if (!list)
-			list = json_array();
-		json_array_append(list, one);
-	}
-	return list;
+	*wall_ms = value;
+	return changed;
 }
 
 /* A time that the document has is kept, since the conversion varies by a millisecond. */
-static bool show_down_since(json_t *document, const struct outage *outage)
+static bool show_down_since(struct alert *doc, const struct outage *outage)
 {
 	if (!outage_is_down(outage))
-		return show(document, "down_since", NULL);
-	return !json_object_get(document, "down_since") &&
-	       show(document, "down_since", json_time(clock_to_wall_ms(outage->since_at_ms)));
+		return show_time(&doc->down_since_wall_ms, UNSET);
+	return doc->down_since_wall_ms == UNSET &&
+	       show_time(&doc->down_since_wall_ms, clock_to_wall_ms(outage->since_at_ms));
 }
 
 static bool show_result(
 	struct open_alert *alert, const struct inputs *in, const struct planner_result *result)
 {
-	bool changed = show(alert->document, "receivers", own_recipients(alert->history));
+	struct alert *doc = &alert->doc;
+	bool changed = json_block_take(&doc->receivers, history_own_recipients(alert->history));
 
 	if (alert->kind == ALERT_FLAPPING)
-		changed |= show_down_since(alert->document, &in->alert.outage);
-	if (alert_state_of(alert) == ALERT_CLOSED) /* it keeps the record of its open time */
+		changed |= show_down_since(doc, &in->alert.outage);
+	if (doc->state == ALERT_CLOSED) /* it keeps the record of its open time */
 		return changed;
-	changed |= show(
-		alert->document, "reaches_nobody", result->reaches_nobody ? json_true() : NULL);
-	changed |= show(
-		alert->document, "follows_outages", result->follows_causes ? json_true() : NULL);
-	changed |= show(alert->document, "muted_until",
-		in->alert.outage.muted ? json_time(in->muted_until_wall_ms) : NULL);
+	changed |= show_flag(&doc->reaches_nobody, result->reaches_nobody);
+	changed |= show_flag(&doc->follows_outages, result->follows_causes);
+	changed |= show_time(&doc->muted_until_wall_ms,
+		in->alert.outage.muted ? in->muted_until_wall_ms : UNSET);
 	return changed;
 }
 
-/* The names are borrowed from STORED, which has the recipients of H in the same order. */
-static void list_messages(
-	struct alert_plan *out, const struct planner_history *h, const json_t *stored)
+/* The names are borrowed from H. */
+static void list_messages(struct alert_plan *out, const struct planner_history *h)
 {
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		struct strings *to = &out->to[h->recipients[i].due];
@@ -255,28 +239,27 @@ static void list_messages(
 		if (!to->item)
 			to->item = mem_array(h->n_recipients, sizeof(*to->item));
 		// NOLINTNEXTLINE(clang-analyzer-unix.Malloc): OUT owns the array
-		to->item[to->n++] = (char *)(uintptr_t)member_text(
-			json_array_get(json_object_get(stored, "recipients"), i), "channel");
+		to->item[to->n++] = (char *)(uintptr_t)h->recipients[i].channel;
 	}
 }
 
-/* The end of the regional delay, while it runs and a channel waits for it; otherwise NULL. */
-static json_t *delayed_until(const struct planner_history *h)
+/* The end of the regional delay, while it runs and a channel waits for it; otherwise UNSET. */
+static int64_t delayed_until(const struct planner_history *h)
 {
 	if (h->stopped_wall_ms != 0 || h->quiet_wall_ms <= h->run_wall_ms)
-		return NULL;
+		return UNSET;
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		const struct planner_recipient *one = &h->recipients[i];
 		if (!one->notified && one->target->waits && one->at_wall_ms >= h->quiet_wall_ms)
-			return json_time(h->quiet_wall_ms);
+			return h->quiet_wall_ms;
 	}
-	return NULL;
+	return UNSET;
 }
 
 static struct alert_plan run(
 	struct alerts *a, struct open_alert *alert, struct inputs *in, int64_t wall_ms)
 {
-	struct planner_history h = history_decode(alert->history);
+	struct planner_history h = history_borrow(alert->history);
 	struct alert_plan plan = {0};
 
 	if (alert->reviewed_wall_ms >
@@ -286,13 +269,15 @@ static struct alert_plan run(
 	describe(in, alert);
 	plan.result = routing_run(in->routing, &in->alert, &h, wall_ms);
 	routing_forget(&in->alert);
-	json_t *stored = history_encode(&h);
-	list_messages(&plan, &h, stored);
-	plan.changed = show(alert->document, "delayed_until", delayed_until(&h));
+	struct planner_history *next = history_copy(&h);
+	list_messages(&plan, next);
+	plan.changed = show_time(&alert->doc.delayed_until_wall_ms, delayed_until(&h));
 	routing_clear_history(&h);
-	plan.changed |= !alert->history || !history_same(alert->history, stored);
-	json_decref(alert->history);
-	alert->history = stored;
+	/* An event stores the alert in any case. */
+	plan.changed |=
+		in->alert.has_news || !alert->history || !history_same(alert->history, next);
+	free(alert->history);
+	alert->history = next;
 	alert->fingerprint = fingerprint_of(in);
 	alert->next_wall_ms = plan.result.next_wall_ms;
 	if (plan.result.lapsed)
@@ -344,18 +329,18 @@ static void commit_step(
 static void commit_reminder(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
 {
-	json_int_t n = json_integer_value(json_object_get(alert->document, "reminders"));
+	struct alert *doc = &alert->doc;
 
 	plan.to[MESSAGE_OPENING].n = 0;
-	json_object_set_new(alert->document, "reminded_at", json_time(wall_ms));
-	json_object_set_new(alert->document, "reminders", json_integer(n + 1));
+	doc->reminded_wall_ms = wall_ms;
+	doc->reminders = doc->reminders == UNSET ? 1 : doc->reminders + 1;
 	alert_log(alert, event_type_names[EVENT_REMINDER], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_REMINDER, &plan, wall_ms);
 }
 
 /*
  * Whether IN differs from the inputs of the last run. The beginning of a recovery is no change: it only withholds what becomes due,
- * and the planner runs at that time anyway. So the end of a large outage does not unpack each alert twice.
+ * and the planner runs at that time anyway. So the end of a large outage does not run it twice for each alert.
  */
 static bool has_changed(const struct open_alert *alert, struct inputs in)
 {
@@ -383,7 +368,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		alert->reviewed_wall_ms = wall_ms;
 		return alert->kind == ALERT_OBJECTIVE;
 	}
-	struct alert_plan plan = run(a, alert_unpack(a, alert), &in, wall_ms);
+	struct alert_plan plan = run(a, alert, &in, wall_ms);
 	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))
 		a->restate(a->condition_arg, alert->kind, &alert->subject);
 	if (plan.result.caught_up)
@@ -418,7 +403,6 @@ bool alerts_review(struct alerts *a, int64_t wall_ms)
 	}
 	if (a->next_look)
 		return true;
-	json_spares_keep(HASH_CNT(hh_id, a->ids) >= SPARES_FROM);
 	drop_old_routings(a, wall_ms);
 	alerts_forget_outages(a, false);
 	return false;
@@ -431,7 +415,7 @@ static void recover_history(struct alerts *a, struct open_alert *alert, int64_t 
 	struct inputs in = gather(a, alert, wall_ms);
 
 	describe(&in, alert);
-	alert->history = history_recover(alert->document, &in.alert, in.routing, wall_ms);
+	alert->history = history_recover(&alert->doc, &in.alert, in.routing, wall_ms);
 	routing_forget(&in.alert);
 	alert_save(a, alert);
 }
@@ -440,7 +424,7 @@ void alerts_set_registry(struct alerts *a, struct registry *registry)
 {
 	a->registry = registry;
 	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
-		if (!alert->packed && !alert->history)
+		if (!alert->history)
 			recover_history(a, alert, clock_wall_ms());
 }
 

@@ -5,7 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
-#include "coordinator/explain/json.h"
+#include "coordinator/explain/effect.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -25,8 +25,9 @@ struct publication {
 	struct alerts *alerts;
 	/* to the channels, for each type of message; borrowed until they are released */
 	struct notify_posting *postings[MESSAGE_TYPES];
-	json_t *event; /* NULL: TEXT has it */
-	char *text;
+	enum event_type type;
+	char *organization, *text;
+	bool urgent;
 	alert_done_fn done; /* NULL: nobody waits for the commit */
 	void *arg;
 	struct publication *prev, *next;
@@ -34,13 +35,12 @@ struct publication {
 
 static void publish(struct publication *p, int64_t sequence)
 {
+	const struct published_event event = {p->type, p->organization, p->urgent, p->text};
 	struct alert_listener *l, *next;
 
 	p->alerts->ahead_of_store = sequence == 0;
-	if (!p->event)
-		ensure((p->event = json_loads(p->text, JSON_ALLOW_NUL, NULL)));
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
-		l->fn(l->arg, sequence, p->event);
+		l->fn(l->arg, sequence, &event);
 	for (size_t i = 0; i < MESSAGE_TYPES; i++)
 		if (p->postings[i])
 			notify_release(p->alerts->notify, p->postings[i]);
@@ -48,7 +48,7 @@ static void publish(struct publication *p, int64_t sequence)
 
 static void publication_free(struct publication *p)
 {
-	json_decref(p->event);
+	free(p->organization);
 	free(p->text);
 	free(p);
 }
@@ -59,91 +59,81 @@ static void publication_done(void *arg, enum store_error error, int64_t sequence
 
 	/* A broken store does not hold an alert back: it goes on from memory. */
 	DL_DELETE(p->alerts->publications, p);
-	p->alerts->n_publications--;
 	publish(p, sequence);
 	if (p->done)
 		p->done(p->arg, error);
 	publication_free(p);
 }
 
-/* What DATA says now. An alert replaces the members of its document, which can be shared therefore, except for a few lists
- * that grow. */
-static json_t *snapshot(const json_t *data)
+/* Adds EVENT, whose data has the JSON text DATA, to B. */
+static struct publication *publication_new(
+	struct alerts *a, struct store_batch *b, const struct alert_event *event, const char *data)
 {
-	static const char *const growing[] = {"holds_back", "past_acts", "comments"};
-	json_t *out = json_copy((json_t *)(uintptr_t)data);
+	struct publication *p = mem_alloc(sizeof(*p));
 
-	for (size_t i = 0; i < ARRAY_LEN(growing); i++) {
-		const json_t *list = json_object_get(data, growing[i]);
-		if (list)
-			json_object_set_new(out, growing[i], json_deep_copy(list));
-	}
-	return out;
+	p->alerts = a;
+	p->type = event->type;
+	p->organization = mem_strdup(event->alert.organization);
+	p->urgent = event->alert.severity == SEVERITY_CRITICAL && effect_of(event) == EFFECT_WAKES;
+	p->text = alert_event_text(event, data);
+	DL_APPEND(a->publications, p);
+	store_add_event(b, event, p->text);
+	return p;
 }
 
 /* One event can be a different message for each channel: to those that have not seen the alert, it opens. */
-static void post(
-	struct publication *p, struct store_batch *b, const char *key, const struct transition *t)
+static void post(struct publication *p, struct store_batch *b, struct alert_event message,
+	const char *data, const struct transition *t)
 {
+	/* The number that the store gives an event cannot name it: one that a full disk cannot take yet is sent without a number. */
+	const struct id id = id_is_zero(&t->event) ? id_new() : t->event;
+	char key[ID_TEXT_SIZE];
+
+	id_format(&id, key);
 	for (size_t i = 0; i < MESSAGE_TYPES; i++) {
 		const struct notify_choice choice = {.channels = t->plan->to[i]};
 		if (choice.channels.n == 0)
 			continue;
-		enum event_type type = i == MESSAGE_OPENING    ? EVENT_OPENED
-				       : i == MESSAGE_REMINDER ? EVENT_REMINDER
-							       : t->type;
-		json_t *message = json_copy(p->event);
-		json_object_set_new(message, "type", json_string(event_type_names[type]));
-		p->postings[i] = notify_add(p->alerts->notify, b, key, t->kind, message, &choice);
-		json_decref(message);
+		message.type = i == MESSAGE_OPENING    ? EVENT_OPENED
+			       : i == MESSAGE_REMINDER ? EVENT_REMINDER
+						       : t->type;
+		p->postings[i] = notify_add(p->alerts->notify, b, key, &message, data, &choice);
 	}
 }
 
-/*
- * Channels name an event by an id of its own. The number that the store gives it would not do: an event
- * that a full disk cannot take yet is sent without one.
- */
-void alerts_publish(struct alerts *a, struct store_batch *b, const struct transition *t)
+void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert *alert,
+	const char *data, const struct transition *t)
 {
-	struct id id = id_is_zero(&t->event) ? id_new() : t->event;
-	char key[ID_TEXT_SIZE];
-	struct publication *p = mem_alloc(sizeof(*p));
-	int64_t wall_ms = t->wall_ms;
+	const struct alert_event event = {.type = t->type,
+		.topic = TOPIC_ALERT,
+		.wall_ms = t->wall_ms,
+		.alert = *alert,
+		.mass_flip = t->mass_flip,
+		.lapsed = t->lapsed || t->plan->result.lapsed};
+	struct publication *p = publication_new(a, b, &event, data);
 
-	p->alerts = a;
-	p->event = json_pack("{s:s, s:o, s:o}", "type", event_type_names[t->type], "timestamp",
-		json_time(wall_ms), "data", snapshot(t->data));
-	if (t->mass_flip)
-		json_object_set(p->event, "mass_flip", t->mass_flip);
-	if (t->lapsed || (t->plan && t->plan->result.lapsed))
-		json_object_set_new(p->event, "acknowledgement_lapsed", json_true());
 	p->done = t->done;
 	p->arg = t->arg;
-	store_add_event(b, event_type_names[t->type], &t->id, wall_ms, p->event);
-	id_format(&id, key);
-	if (t->plan)
-		post(p, b, key, t);
-	else
-		p->postings[MESSAGE_UPDATE] =
-			notify_add(a->notify, b, key, t->kind, p->event, NULL);
-	/* In a large outage the disk can be many thousand events behind, and a tree takes several times as much as its text. */
-	if (a->n_publications++ >= EVENT_TREES_MAX) {
-		p->text = wire_tree(p->event);
-		json_decref(p->event);
-		p->event = NULL;
-	}
-	DL_APPEND(a->publications, p);
+	post(p, b, event, data, t);
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
 }
 
 void alerts_announce(struct alerts *a, enum event_type type, json_t *data)
 {
-	struct transition t = {.type = type,
+	struct alert_event event = {.type = type,
+		.topic = event_topic_of(event_type_names[type]),
 		.wall_ms = clock_wall_ms(),
-		.kind = NOTIFY_KIND_COORDINATOR,
 		.data = data};
+	struct store_batch *b = store_batch_new(a->store);
+	const struct id id = id_new();
+	char key[ID_TEXT_SIZE], *text = wire_tree(data);
 
-	alerts_publish(a, store_batch_new(a->store), &t);
+	alert_init(&event.alert);
+	struct publication *p = publication_new(a, b, &event, text);
+	p->postings[MESSAGE_UPDATE] =
+		notify_add(a->notify, b, id_format(&id, key), &event, text, NULL);
+	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
+	free(text);
 	json_decref(data);
 }
 

@@ -397,11 +397,11 @@ void routing_describe_monitor(struct planner_alert *alert, const struct monitor 
 }
 
 /* The alert of an objective is about all services that the objective covers. */
-void routing_describe_document(struct planner_alert *out, const json_t *document)
+void routing_describe_document(struct planner_alert *out, const struct alert *doc)
 {
-	json_t *list = json_object_get(json_object_get(document, "objective"), "services"),
-	       *object = json_object_get(document, "labels"), *one;
-	const char *service = member_text(json_object_get(document, "monitor"), "service"), *name;
+	json_t *list = doc ? json_block_load(&doc->objective.services) : NULL,
+	       *object = doc ? json_block_load(&doc->labels) : NULL, *one;
+	const char *service = doc ? doc->monitor.service : NULL, *name;
 	struct strings services = {mem_array(json_array_size(list) + 1, sizeof(char *)), 0};
 	struct pairs labels = {mem_array(json_object_size(object) + 1, sizeof(struct pair)), 0};
 	size_t i;
@@ -418,6 +418,8 @@ void routing_describe_document(struct planner_alert *out, const json_t *document
 	routing_describe(out, &services, &labels);
 	free(services.item);
 	free(labels.item);
+	json_decref(object);
+	json_decref(list);
 }
 
 void routing_forget(struct planner_alert *alert)

@@ -26,8 +26,8 @@ void routing_free(struct planner_routing *routing);
 void routing_describe(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels);
 void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m);
-/* DOCUMENT is that of an alert, or NULL. */
-void routing_describe_document(struct planner_alert *out, const json_t *document);
+/* DOC may be NULL. */
+void routing_describe_document(struct planner_alert *out, const struct alert *doc);
 /* Frees what the functions above have set. */
 void routing_forget(struct planner_alert *alert);
 

@@ -48,9 +48,6 @@ struct follower {
 	bool has_gap;  /* the reader came back after events that the store did not have yet */
 	bool outdated; /* the store may have got these events after the present query */
 	json_t *kept;  /* [[sequence, event]] that came during the replay */
-	/* Of the first one in the list: the newest event, as text for all who see everything. */
-	json_t *written;
-	char *text;
 	struct follower *prev, *next; /* in the coordinator's list */
 };
 
@@ -60,8 +57,6 @@ static void follower_free(struct follower *f)
 	timer_clear(&f->wait);
 	timer_clear(&f->beat);
 	json_decref(f->kept);
-	json_decref(f->written);
-	free(f->text);
 	free(f->scope);
 	free(f);
 }
@@ -92,36 +87,22 @@ static char *text_for_customer(const struct follower *f, const json_t *event)
 	return text;
 }
 
-/* EVENT for everybody else, which is written once for all of them. Borrowed until the next call. */
-static const char *text_for_all(struct follower *first, const json_t *event)
+/* Repeats are left out. When the reader is too slow the server cuts it off, and closed_cb follows. */
+static void send_text(struct follower *f, int64_t sequence, const char *type, const char *text)
 {
-	if (first->written == event) /* the reference keeps its address from being used again */
-		return first->text;
-	json_decref(first->written);
-	free(first->text);
-	first->written = json_incref((json_t *)(uintptr_t)event);
-	first->text = dump_json(event, JSON_COMPACT);
-	return first->text;
-}
-
-/* Repeats are left out. When the reader is too slow the server cuts it off, and closed_cb follows.
- */
-static void send_event(struct follower *f, int64_t sequence, const json_t *event)
-{
-	const char *type = json_string_value(json_object_get(event, "type"));
-	const char *text;
-	char *own = NULL;
-
-	if (sequence != 0 && sequence <= f->sent)
-		return;
-	if (f->scope)
-		text = own = text_for_customer(f, event);
-	else
-		text = text_for_all(f->coordinator->followers, event);
-	if (text && api_stream_event(f->stream, sequence, type ? type : "message", text) == 0 &&
+	if ((sequence == 0 || sequence > f->sent) &&
+		api_stream_event(f->stream, sequence, type ? type : "message", text) == 0 &&
 		sequence != 0)
 		f->sent = sequence;
-	free(own);
+}
+
+static void send_event(struct follower *f, int64_t sequence, const json_t *event)
+{
+	char *text = f->scope ? text_for_customer(f, event) : dump_json(event, JSON_COMPACT);
+
+	if (text)
+		send_text(f, sequence, json_string_value(json_object_get(event, "type")), text);
+	free(text);
 }
 
 static uint64_t mix(uint64_t hash, int64_t more)
@@ -187,18 +168,30 @@ static void fill_gap(struct follower *f)
 		timer_set(&f->wait, 0);
 }
 
-static void event_cb(void *arg, int64_t sequence, const json_t *event)
+/* Most readers get the text as it is, and in a large outage nobody parses the events of other organizations. */
+static void event_cb(void *arg, int64_t sequence, const struct published_event *published)
 {
 	struct follower *f = arg;
 
-	if (f->has_gap && sequence != 0)
+	if (f->has_gap && sequence != 0) {
 		fill_gap(f);
-	else if (!f->replaying)
+		return;
+	}
+	if (!f->replaying && !f->scope) {
+		send_text(f, sequence, event_type_names[published->type], published->text);
+		return;
+	}
+	if (published->organization && !registry_owns(f->scope, published->organization))
+		return;
+	if (json_array_size(f->kept) ==
+		KEPT_MAX) /* the store has it, and the replay will find it */
+		return;
+	json_t *event = json_loads(published->text, JSON_ALLOW_NUL, NULL);
+	if (f->replaying)
+		json_array_append_new(f->kept, json_pack("[I, O]", (json_int_t)sequence, event));
+	else
 		send_event(f, sequence, event);
-	else if (json_array_size(f->kept) < KEPT_MAX)
-		json_array_append_new(f->kept,
-			json_pack("[I, O]", (json_int_t)sequence, (json_t *)(uintptr_t)event));
-	/* else: the store has it, and the replay will find it */
+	json_decref(event);
 }
 
 static void replay_cb(void *arg, enum store_error error, const json_t *list);

@@ -363,23 +363,6 @@ static json_t *head_of(const json_t *alert)
 	return json_pick(alert, members);
 }
 
-void alert_keep_opening(json_t *alert)
-{
-	static const char *const kept[] = {"probe", "region", "seat", "verdict", "reason", "at",
-		"age_ms", "fate", "why", "second_opinion", NULL};
-	json_t *opening, *slim, *vote;
-	size_t i;
-
-	if (json_object_get(alert, "opening"))
-		return;
-	opening = evidence_of(alert, "opened_at");
-	slim = json_array();
-	json_array_foreach (json_object_get(alert, "votes"), i, vote)
-		json_array_append_new(slim, json_pick(vote, kept));
-	json_object_set_new(opening, "votes", slim);
-	json_object_set_new(alert, "opening", opening);
-}
-
 json_t *alert_story(const json_t *alert)
 {
 	json_t *kept = json_object_get(alert, "opening"), *opening;

@@ -15,8 +15,4 @@
  */
 json_t *alert_story(const json_t *alert);
 
-/* ALERT is about to change: keeps in it, as "opening", what it was opened with, the votes without
- * their details; once. */
-void alert_keep_opening(json_t *alert);
-
 #endif

@@ -243,28 +243,32 @@ json_t *audience_own_alert(const json_t *alert)
 
 /* ---- events and messages */
 
-/* Whether the instant at PATH in DATA is less than a second from WALL_MS. */
-static bool is_near(const json_t *data, const char *path, int64_t wall_ms)
+static bool is_near(int64_t at_wall_ms, int64_t wall_ms)
 {
-	int64_t at_ms;
-
-	return time_parse(value_text(data, path, ""), &at_ms) == 0 &&
-	       llabs(at_ms - wall_ms) < SECOND_MS;
+	return at_wall_ms != UNSET && llabs(at_wall_ms - wall_ms) < SECOND_MS;
 }
 
 /* Each cause of alert.changed leaves its time in the alert. In doubt the event counts as a change. */
-bool audience_is_comment(const json_t *event)
+bool audience_is_comment(const struct alert_event *event)
 {
-	const json_t *alert = json_object_get(event, "data"),
-		     *comments = json_object_get(alert, "comments");
-	size_t n = json_array_size(comments);
-	int64_t wall_ms;
+	const struct alert *alert = &event->alert;
+	const struct alert_comment *comments = alert->comments.item;
+	size_t n = alert->comments.n;
 
-	if (n == 0 || event_view_of(event).type != EVENT_CHANGED ||
-		time_parse(member_text_or_empty(event, "timestamp"), &wall_ms) == -1)
-		return false;
-	return is_near(json_array_get(comments, n - 1), "at", wall_ms) &&
-	       !is_near(alert, "changed_at", wall_ms) && !is_near(alert, "reopened_at", wall_ms);
+	return n > 0 && event->type == EVENT_CHANGED && event->wall_ms != UNSET &&
+	       is_near(comments[n - 1].action.wall_ms, event->wall_ms) &&
+	       !is_near(alert->changed_wall_ms, event->wall_ms) &&
+	       !is_near(alert->reopened.wall_ms, event->wall_ms);
+}
+
+static bool is_comment(const json_t *message)
+{
+	struct alert_event event;
+
+	alert_event_decode(message, &event);
+	bool comment = audience_is_comment(&event);
+	alert_event_clear(&event);
+	return comment;
 }
 
 bool audience_may_read(const json_t *event, const char *scope)
@@ -274,9 +278,9 @@ bool audience_may_read(const json_t *event, const char *scope)
 
 	if (view.topic == TOPIC_COORDINATOR)
 		return strchr(channel, '/') && registry_owns_named(scope, channel, NULL);
-	return view.topic == TOPIC_ALERT && !audience_is_comment(event) &&
+	return view.topic == TOPIC_ALERT &&
 	       registry_owns(scope, member_text(view.data, "organization")) &&
-	       !is_about_shared_probe(view.data);
+	       !is_about_shared_probe(view.data) && !is_comment(event);
 }
 
 /* An address that alerts have in common may be that of a proxy or a resolver. */

@@ -8,8 +8,7 @@
 #ifndef QUORATE_AUDIENCE_H
 #define QUORATE_AUDIENCE_H
 
-#include <jansson.h>
-#include <stdbool.h>
+#include "proto/alert.h"
 
 /* An alert, or the explanation of a monitor (verdicts_explain()), for a customer; new references.
  * NULL for an alert about a probe: that is none of theirs. */
@@ -23,7 +22,7 @@ json_t *audience_explanation(const json_t *explanation);
  */
 json_t *audience_own_alert(const json_t *alert);
 /* Whether EVENT says only that an alert has a new comment. Customers see no comments. */
-bool audience_is_comment(const json_t *event);
+bool audience_is_comment(const struct alert_event *event);
 /* Whether the organizations in SCOPE (registry_owns()) may read EVENT, an event of the stream or a message about one. */
 bool audience_may_read(const json_t *event, const char *scope);
 /* What they may read of such an event, or of a message that lists several; a new reference. */

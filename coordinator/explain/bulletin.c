@@ -432,14 +432,13 @@ static json_t *shown_to(const struct event_view *event, bool customer)
 	return copy;
 }
 
-bool bulletin_is_for(const json_t *message, const struct bulletin_style *style)
+bool bulletin_is_for(const struct alert_event *message, const struct bulletin_style *style)
 {
-	struct event_view event = event_view_of(message);
-	if (style->audience != BULLETIN_FOR_CUSTOMERS || event.type == EVENT_TEST)
+	if (style->audience != BULLETIN_FOR_CUSTOMERS || message->type == EVENT_TEST)
 		return true;
-	return event.topic == TOPIC_MANY_ALERTS ||
-	       (event.topic == TOPIC_ALERT && !audience_is_comment(message) &&
-		       alert_traits(event.alert.kind)->subject != SUBJECT_PROBE);
+	return message->topic == TOPIC_MANY_ALERTS ||
+	       (message->topic == TOPIC_ALERT && !audience_is_comment(message) &&
+		       alert_traits(message->alert.kind)->subject != SUBJECT_PROBE);
 }
 
 struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style)
@@ -462,8 +461,11 @@ struct bulletin *bulletin_new(const char *body, const struct bulletin_style *sty
 			n->repeated = bulletin_from_memory[n->language];
 		if (time_parse(value_text(message, "timestamp", ""), &n->wall_ms) == -1)
 			n->wall_ms = clock_wall_ms();
-		n->comment_only = audience_is_comment(message);
-		n->effect = effect_of(message);
+		struct alert_event decoded;
+		alert_event_decode(message, &decoded);
+		n->comment_only = audience_is_comment(&decoded);
+		n->effect = effect_of(&decoded);
+		alert_event_clear(&decoded);
 		n->shown = json_incref(data);
 		n->event = event;
 		n->event.data = data;

@@ -72,14 +72,14 @@ struct bulletin {
 	char *own_text; /* what the template of the channel makes of it, with marks around the values; NULL: there is no template for it */
 };
 
-/* Whether MESSAGE, which has the form of BODY below, has something for the audience of STYLE. */
-bool bulletin_is_for(const json_t *message, const struct bulletin_style *style);
+/* Whether MESSAGE has something for the audience of STYLE. */
+bool bulletin_is_for(const struct alert_event *message, const struct bulletin_style *style);
 /* Problems with the template in STYLE, that of a channel at PATH. */
 void bulletin_check_style(
 	const struct bulletin_style *style, const char *path, struct problems *problems);
 /* The hears() of a channel type whose options are of TYPE, with a member `style`. */
 #define BULLETIN_HEARS(type)                                                                       \
-	static bool hears(const void *options, const json_t *message)                              \
+	static bool hears(const void *options, const struct alert_event *message)                  \
 	{                                                                                          \
 		return bulletin_is_for(message, &((const type *)options)->style);                  \
 	}

@@ -41,10 +41,16 @@ static bool is_accepted_by_hand(const json_t *alert)
 	       strcmp(value_text(alert, "closed_because", ""), BY_HAND) == 0;
 }
 
+bool closing_is_acceptance(enum alert_kind kind, const char *because)
+{
+	return (kind == ALERT_CHANGED && strcmp(because, BY_HAND) == 0) ||
+	       strcmp(because, ACCEPTED_IN_MAINTENANCE) == 0;
+}
+
 bool bulletin_is_accepted(const json_t *alert)
 {
-	return is_accepted_by_hand(alert) ||
-	       strcmp(value_text(alert, "closed_because", ""), ACCEPTED_IN_MAINTENANCE) == 0;
+	return closing_is_acceptance(
+		alert_view_of(alert).kind, value_text(alert, "closed_because", ""));
 }
 
 const char *bulletin_closed_because(const json_t *alert, enum bulletin_language language)

@@ -23,6 +23,7 @@ bool bulletin_is_withdrawn(const json_t *alert);
 #define CLOSED_IN_OUTAGE "the monitor is down or unstable"
 /* Whether ALERT has closed because its new value was accepted. That is its regular end, although it is withdrawn. */
 bool bulletin_is_accepted(const json_t *alert);
+bool closing_is_acceptance(enum alert_kind kind, const char *because);
 /* Why ALERT was withdrawn, in LANGUAGE; NULL: it was not. */
 const char *bulletin_closed_because(const json_t *alert, enum bulletin_language language);
 

@@ -2,26 +2,23 @@
 #include "coordinator/explain/effect.h"
 
 #include "coordinator/explain/audience.h"
-#include "proto/alert_view.h"
+#include "quorate/monitor.h"
 
-static bool has_become_worse(const json_t *message, const struct event_view *event)
+static bool has_become_worse(const struct alert_event *event)
 {
-	const json_t *opening = json_object_get(event->data, "opening");
+	const struct alert *alert = &event->alert;
 
-	if (json_is_true(json_object_get(message, "acknowledgement_lapsed")))
+	if (event->lapsed)
 		return true;
-	return opening && event->alert.state == ALERT_OPEN &&
-	       event->alert.severity == SEVERITY_CRITICAL &&
-	       alert_view_of(opening).severity != SEVERITY_CRITICAL &&
-	       !audience_is_comment(message);
+	return alert->opening.wall_ms != UNSET && alert->state == ALERT_OPEN &&
+	       alert->severity == SEVERITY_CRITICAL &&
+	       alert->opening.severity != SEVERITY_CRITICAL && !audience_is_comment(event);
 }
 
 /* There is no default case, so that the compiler asks for the effect of a new type. */
-static bool wakes(const json_t *message)
+static bool wakes(const struct alert_event *event)
 {
-	struct event_view event = event_view_of(message);
-
-	switch (event.type) {
+	switch (event->type) {
 	case EVENT_OPENED:
 	case EVENT_ESCALATED:
 	case EVENT_REMINDER:
@@ -29,10 +26,10 @@ static bool wakes(const json_t *message)
 	case EVENT_TEST:
 		return true;
 	case EVENT_CHANGED:
-		return has_become_worse(message, &event);
+		return has_become_worse(event);
 	case EVENT_DEGRADED: /* a failing channel is as urgent as the alerts that depend on it */
-		return !json_object_get(event.data, "channel") ||
-		       json_object_get(event.data, "critical_alert");
+		return !json_object_get(event->data, "channel") ||
+		       json_object_get(event->data, "critical_alert");
 	case EVENT_ACKNOWLEDGED:
 	case EVENT_ACTION:
 	case EVENT_CLOSED:
@@ -48,9 +45,7 @@ static bool wakes(const json_t *message)
 	return false;
 }
 
-enum message_effect effect_of(const json_t *message)
+enum message_effect effect_of(const struct alert_event *message)
 {
-	return json_is_true(json_object_get(message, EFFECT_WAKES_MEMBER)) || wakes(message)
-		       ? EFFECT_WAKES
-		       : EFFECT_INFORMS;
+	return message->wakes || wakes(message) ? EFFECT_WAKES : EFFECT_INFORMS;
 }

@@ -6,17 +6,14 @@
 #ifndef QUORATE_EXPLAIN_EFFECT_H
 #define QUORATE_EXPLAIN_EFFECT_H
 
-#include <jansson.h>
+#include "proto/alert.h"
 
 enum message_effect {
 	EFFECT_INFORMS, /* it can wait until somebody reads it */
 	EFFECT_WAKES    /* it asks its recipient to act */
 };
 
-/* A message that stands for several, such as a digest, has this member, which is true, if one of them still wakes. */
-#define EFFECT_WAKES_MEMBER "wakes"
-
-/* MESSAGE is {"type", "data"}, as the outbox sends it; it may be NULL. */
-enum message_effect effect_of(const json_t *message);
+/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. */
+enum message_effect effect_of(const struct alert_event *message);
 
 #endif

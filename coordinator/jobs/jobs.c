@@ -8,7 +8,7 @@
 #include "proto/base/debt.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
+#include "proto/base/text.h"
 #include "proto/base/rand.h"
 
 #include <stdlib.h>
@@ -266,16 +266,11 @@ static void follow_alert(struct heartbeat *h)
 {
 	const struct alerts *alerts = h->jobs->c->alerts;
 	const char *case_id = alerts_case(alerts, ALERT_DOWN, &h->id);
-	json_t *alert = case_id ? alerts_find(alerts, case_id) : NULL;
-	enum reason reason =
-		reason_find(member_text_or_empty(json_object_get(alert, "reason"), "code"));
+	const struct alert *alert = case_id ? alerts_get(alerts, case_id) : NULL;
 	struct heartbeat_job *job = &h->record.job;
-	int64_t opened_wall_ms;
 
-	if (alert && job->state <= JOB_UP &&
-		time_parse(member_text_or_empty(alert, "opened_at"), &opened_wall_ms) == 0 &&
-		opened_wall_ms > job->ended_wall_ms) {
-		if (reason == REASON_HEARTBEAT_FAILED) {
+	if (alert && job->state <= JOB_UP && alert->opened_wall_ms > job->ended_wall_ms) {
+		if (text_same(alert->reason.code, reason_code(REASON_HEARTBEAT_FAILED))) {
 			job->state = JOB_FAILED;
 			job->exit_status = job->ran_ms = UNSET;
 		} else {
@@ -283,7 +278,6 @@ static void follow_alert(struct heartbeat *h)
 		}
 		save(h, NULL, NULL);
 	}
-	json_decref(alert);
 }
 
 /* Follows the loading: heartbeats without a record get one. */

@@ -110,8 +110,8 @@ struct channel_type {
 	bool pages;
 	/* Each message costs money, so `digest: 0s` is refused. */
 	bool needs_digests;
-	/* Whether the receiver is told of MESSAGE, which has the form of a message as sent. NULL: of everything. */
-	bool (*hears)(const void *options, const json_t *message);
+	/* Whether the receiver gets MESSAGE. NULL: it gets everything. */
+	bool (*hears)(const void *options, const struct alert_event *message);
 	/* For receivers that forget an alert which is not repeated: how often all open alerts are sent to them, as a message
 	 * {"type": "alerts.open", "data": {"alerts": [the alerts]}}. An alert in it may have closed. NULL: they remember. */
 	int64_t (*repeat_ms)(const void *options);

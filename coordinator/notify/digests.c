@@ -266,7 +266,7 @@ char *digest_text(const struct bundle *b)
 	free(items);
 	if (!wakes || !b->channel->type || !b->channel->type->for_people)
 		return text;
-	char *marked = message_mark(text, EFFECT_WAKES_MEMBER);
+	char *marked = message_mark(text, EVENT_WAKES_MEMBER);
 	free(text);
 	return marked;
 }

@@ -48,7 +48,10 @@ static bool add(struct channel *c, struct store_batch *b, struct notify_posting 
 		c, text, c->notify->room_bytes / 2); /* the other half is for alerts */
 
 	if (fits) {
-		struct content *content = content_new(text, body);
+		struct alert_event message;
+		alert_event_decode(body, &message);
+		struct content *content = content_new(mem_strdup(text), &message);
+		alert_event_clear(&message);
 		store_add_message(b, &m);
 		message_add(c, person, &m, content, posting);
 		content_unref(content);

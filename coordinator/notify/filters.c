@@ -4,7 +4,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/notify/channel_view.h"
-#include "proto/alert_view.h"
+#include "proto/base/mem.h"
 #include "proto/base/member.h"
 
 #include <string.h>
@@ -37,43 +37,51 @@ static bool takes(const struct channel_conf *conf, const char *kind, const char 
 		       (organization && strings_have(&conf->organizations, organization)));
 }
 
-bool channel_hears(const struct channel *c, const json_t *body)
+bool channel_hears(const struct channel *c, const struct alert_event *message)
 {
-	if (channel_view_is_limited(c) && audience_is_comment(body))
+	if (channel_view_is_limited(c) && audience_is_comment(message))
 		return false;
-	return !c->conf || !c->type || !c->type->hears || c->type->hears(c->conf->to.object, body);
+	return !c->conf || !c->type || !c->type->hears ||
+	       c->type->hears(c->conf->to.object, message);
 }
 
-bool channel_wants(const struct channel *c, const char *kind, const json_t *body)
+bool channel_wants(const struct channel *c, const struct alert_event *message)
 {
 	size_t size_bytes;
-	const json_t *data = json_object_get(body, "data");
-	const char *about = member_text(data, "channel");
+	const struct alert *alert = &message->alert;
+	const char *about = member_text(message->data, "channel");
 	if (!c->conf || c->unusable ||
 		(channel_owner(c, &size_bytes) &&
-			!(is_about_sibling(c, about) && is_recipient(c, data))))
+			!(is_about_sibling(c, about) && is_recipient(c, message->data))))
 		return false;
-	return takes(c->conf, kind, member_text(data, "organization")) &&
-	       (!about || strcmp(about, c->name) != 0) && channel_hears(c, body);
+	bool taken = alert->kind != ALERT_KIND_COUNT
+			     ? takes(c->conf, alert_kind_names[alert->kind], alert->organization)
+			     : takes(c->conf, NOTIFY_KIND_COORDINATOR,
+				       member_text(message->data, "organization"));
+	return taken && (!about || strcmp(about, c->name) != 0) && channel_hears(c, message);
 }
 
 bool notify_accepts_notice(const struct notify *n, const char *channel, const json_t *body)
 {
 	const struct channel *c = channel_find(n, channel);
-	return c && channel_wants(c, NOTIFY_KIND_COORDINATOR, body);
+	struct alert_event message;
+	alert_event_decode(body, &message);
+	bool accepts = c && channel_wants(c, &message);
+	alert_event_clear(&message);
+	return accepts;
 }
 
 static unsigned ignored_kinds_of(const struct channel *c, const char *organization)
 {
+	struct alert_event opening = {.type = EVENT_OPENED, .topic = TOPIC_ALERT};
 	unsigned ignored = 0;
-	for (unsigned kind = 0; kind < ALERT_KIND_COUNT; kind++) {
-		json_t *body = json_pack("{s:s, s:{s:s, s:s}}", "type",
-			event_type_names[EVENT_OPENED], "data", "kind", alert_kind_names[kind],
-			"organization", organization);
-		if (!channel_wants(c, alert_kind_names[kind], body))
-			ignored |= 1U << kind;
-		json_decref(body);
+	alert_init(&opening.alert);
+	opening.alert.organization = mem_strdup(organization);
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		opening.alert.kind = kind;
+		ignored |= channel_wants(c, &opening) ? 0 : 1U << kind;
 	}
+	alert_event_clear(&opening);
 	return ignored;
 }
 

@@ -8,7 +8,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/schema/wire.h"
+#include "proto/base/member.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -22,24 +22,23 @@
 
 /* ---- the outbox */
 
-/* The id of the alert that BODY is about, "" for none. Messages with the same id stay in order. */
-static const char *alert_of(const json_t *body)
+/* The id of the alert or the person that M is about, "" for none. Messages with the same id stay in order. */
+static const char *queue_key(const struct alert_event *m, char text[ID_TEXT_SIZE])
 {
-	struct id id;
-	const char *text = json_string_value(json_object_get(json_object_get(body, "data"), "id"));
-	return text && id_parse(text, &id) == 0 ? text : "";
+	struct id id = m->alert.id;
+	if (m->data && id_parse(member_text_or_empty(m->data, "id"), &id) == -1)
+		return "";
+	return id_is_zero(&id) ? "" : id_format(&id, text);
 }
 
-/* Sets the members of M that decide with which other messages it can be told. BODY is the text of M. */
-static void describe(struct queued_message *m, const json_t *body)
+/* Sets the members of M that decide with which other messages it can be grouped. */
+static void describe(struct queued_message *m, const struct alert_event *message)
 {
-	const json_t *data = json_object_get(body, "data");
-	const char *type = json_string_value(json_object_get(body, "type")),
-		   *organization = json_string_value(json_object_get(data, "organization"));
-	if (!type || !organization || !json_object_get(body, "mass_flip"))
+	const struct alert *alert = &message->alert;
+	if (message->type == EVENT_UNKNOWN || !alert->organization || !message->mass_flip)
 		return;
-	m->topic = mem_printf("%s %s", type, organization);
-	m->held_ms = json_integer_value(json_object_get(data, "held_ms"));
+	m->topic = mem_printf("%s %s", event_type_names[message->type], alert->organization);
+	m->held_ms = alert->held_ms > 0 ? alert->held_ms : 0;
 }
 
 /* A dead letter has no text: if it is sent again later, the text is read from its event. */
@@ -54,22 +53,14 @@ static void add_dead(
 		log_quote(why));
 }
 
-/* BODY as text, with what a digest has to know of it. */
-static struct content *make_content(const json_t *body)
-{
-	char *text = wire_tree(body);
-	struct content *content = content_new(text, body);
-	free(text);
-	return content;
-}
-
 /* One call of notify_add(). */
 struct addition {
 	struct notify *notify;
 	struct store_batch *batch;
 	struct notify_posting *posting;
 	const char *event;
-	const json_t *body;
+	const struct alert_event *message;
+	const char *data;
 	struct content *content; /* made for the first channel */
 };
 
@@ -77,8 +68,8 @@ struct addition {
 static void add_message(struct addition *a, const char *name, struct channel *c)
 {
 	if (!a->content)
-		a->content = make_content(a->body);
-	char *key = message_key(a->event, name);
+		a->content = content_new(alert_event_text(a->message, a->data), a->message);
+	char id[ID_TEXT_SIZE], *key = message_key(a->event, name);
 	int64_t now_wall_ms = clock_wall_ms();
 	const struct store_message m = {.channel = name,
 		.key = key,
@@ -91,23 +82,26 @@ static void add_message(struct addition *a, const char *name, struct channel *c)
 		add_dead(a->notify, a->batch, m, refusal);
 	} else {
 		store_add_message(a->batch, &m);
-		describe(message_add(c, alert_of(a->body), &m, a->content, a->posting), a->body);
+		describe(message_add(c, queue_key(a->message, id), &m, a->content, a->posting),
+			a->message);
 	}
 	free(key);
 }
 
 struct notify_posting *notify_add(struct notify *n, struct store_batch *b, const char *event,
-	const char *kind, const json_t *body, const struct notify_choice *choice)
+	const struct alert_event *message, const char *data, const struct notify_choice *choice)
 {
-	struct addition a = {n, b, mem_alloc(sizeof(*a.posting)), event, body, NULL};
+	struct addition a = {n, b, mem_alloc(sizeof(*a.posting)), event, message, data, NULL};
 	DL_APPEND(n->postings, a.posting);
 	for (size_t i = 0; choice && i < choice->channels.n; i++) {
 		struct channel *c = channel_find(n, choice->channels.item[i]);
-		if (!c || channel_hears(c, body))
+		if (c && message->type == EVENT_CLOSED)
+			repeating_note_end(c, message->alert.case_id, data);
+		if (!c || channel_hears(c, message))
 			add_message(&a, c ? c->name : choice->channels.item[i], c);
 	}
 	for (struct channel *c = n->channels; c && !choice; c = c->next)
-		if (channel_wants(c, kind, body))
+		if (channel_wants(c, message))
 			add_message(&a, c->name, c);
 	content_unref(a.content);
 	return a.posting;
@@ -127,26 +121,30 @@ void notify_release(struct notify *n, struct notify_posting *posting)
 	free(posting);
 }
 
-/* The content of the message FROM, whose text is that of BODY. Messages of one event follow each other, and share it. */
+/* The content of FROM, which is MESSAGE as the store has it. Messages of one event follow each other, and share it. */
 static struct content *load_content(
-	struct notify *n, const struct store_message *from, const json_t *body)
+	struct notify *n, const struct store_message *from, const struct alert_event *message)
 {
 	char *text = from->claimed ? message_repeat(from->body) : mem_strdup(from->body);
-	if (!n->loaded || strcmp(n->loaded->text, text) != 0) {
-		content_unref(n->loaded);
-		n->loaded = content_new(text, body);
+	if (n->loaded && strcmp(n->loaded->text, text) == 0) {
+		free(text);
+		return n->loaded;
 	}
-	free(text);
-	return n->loaded;
+	content_unref(n->loaded);
+	return n->loaded = content_new(text, message);
 }
 
 void message_load(struct notify *n, const struct store_message *from)
 {
 	struct channel *c = channel_get(n, from->channel);
 	json_t *body = json_loads(from->body, 0, NULL);
-	struct queued_message *m =
-		message_add(c, alert_of(body), from, load_content(n, from, body), NULL);
-	describe(m, body);
+	struct alert_event message;
+	char id[ID_TEXT_SIZE];
+	alert_event_decode(body, &message);
+	struct queued_message *m = message_add(
+		c, queue_key(&message, id), from, load_content(n, from, &message), NULL);
+	describe(m, &message);
+	alert_event_clear(&message);
 	json_decref(body);
 	if (!m->content->direct)
 		digests_resume(c);

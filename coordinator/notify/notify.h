@@ -9,6 +9,7 @@
 #define QUORATE_NOTIFY_H
 
 #include "coordinator/store/store.h"
+#include "proto/alert.h"
 #include "proto/base/loop.h"
 #include "proto/schema/schema.h"
 #include "proto/curl_loop.h"
@@ -90,14 +91,15 @@ struct notify_choice {
 };
 /*
  * Adds a message for each interested channel to B, the batch that stores the event itself. KEY is a unique name of the
- * event, of letters, digits and '-', by which receivers recognize a repeated message. KIND is the name of the alert's
- * kind, and BODY is the message as sent. Without a CHOICE (NULL), the operator's channels get what they take,
+ * event, of letters, digits and '-', by which receivers recognize a repeated message. DATA is the JSON text of the
+ * data of MESSAGE. Without a CHOICE (NULL), the operator's channels get what they take,
  * and channels of organizations get only what is about another
  * channel of theirs, if they are among its "recipients". The messages are sent after notify_release(), which is called when the batch is committed, or when the
  * store reports STORE_DEGRADED: an alert does not wait for a broken disk.
  */
 MUST_CHECK struct notify_posting *notify_add(struct notify *notify, struct store_batch *b,
-	const char *key, const char *kind, const json_t *body, const struct notify_choice *choice);
+	const char *key, const struct alert_event *message, const char *data,
+	const struct notify_choice *choice);
 void notify_release(struct notify *notify, struct notify_posting *taken);
 
 /* Whether CHANNEL would get BODY, a message about the coordinator itself, if it were among its recipients. */
@@ -120,11 +122,11 @@ void notify_on_trouble(struct notify *notify, notify_trouble_fn fn, void *arg);
 void notify_resume_trouble(struct notify *notify, const char *channel, const char *why);
 bool notify_has_trouble(const struct notify *notify, const char *channel);
 
-/* Returns the documents of the open alerts of which CHANNEL has got an opening (NULL: of all) in a new array. The documents go on
- * changing with their alerts, also behind their end. They are sent again to receivers that would forget them. */
+/* Returns the cases of the open alerts of which CHANNEL has got an opening in a new array. These alerts are sent again to receivers
+ * that would forget them. */
 typedef json_t *(*notify_open_alerts_fn)(void *arg, const char *channel);
-/* An ITEM of that array may have only "id" and "state". Returns its whole document, a new reference; NULL: the alert has ended. */
-typedef json_t *(*notify_whole_alert_fn)(void *arg, json_t *item);
+/* Returns the document of such an alert, a new reference; NULL: the alert has ended. */
+typedef json_t *(*notify_whole_alert_fn)(void *arg, const char *case_id);
 void notify_set_open_alerts(
 	struct notify *notify, notify_open_alerts_fn fn, notify_whole_alert_fn whole, void *arg);
 

@@ -266,8 +266,8 @@ enum callback_verdict trials_answer(
 void trials_free(struct notify *n);
 
 /* ---- content.c */
-/* BODY is the value of TEXT. */
-struct content *content_new(const char *text, const json_t *body);
+/* Takes TEXT, which is that of MESSAGE. */
+struct content *content_new(char *text, const struct alert_event *message);
 struct content *content_ref(struct content *content);
 void content_unref(struct content *content); /* NULL: nothing happens */
 
@@ -359,6 +359,8 @@ void channel_give_up(struct channel *c);
 /* Sends open alerts to C again and again, if its type wants this. */
 void repeating_start(struct channel *c);
 void repeating_stop(struct channel *c);
+/* To be called when the alert CASE_ID, whose document has the JSON text DATA now, has closed. */
+void repeating_note_end(struct channel *c, const char *case_id, const char *data);
 
 /* ---- ack_links.c */
 /* Makes the link of what QUEUE sends in B, if the message or the digest is to have one and has none yet. */
@@ -428,8 +430,8 @@ void heard_drop_settled(struct bundle *b);
 char *bundle_compose(const char *const *body, size_t n, int64_t held_ms);
 
 /* ---- filters.c */
-bool channel_hears(const struct channel *c, const json_t *body);
-/* Whether C gets BODY, for which the planner has not chosen the channels. */
-bool channel_wants(const struct channel *c, const char *kind, const json_t *body);
+bool channel_hears(const struct channel *c, const struct alert_event *message);
+/* Whether C gets MESSAGE, for which the planner has not chosen the channels. */
+bool channel_wants(const struct channel *c, const struct alert_event *message);
 
 #endif

@@ -11,6 +11,8 @@
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 
@@ -22,9 +24,9 @@ struct repeating {
 	const struct channel_type *type;
 	int64_t every_ms;
 	struct timer timer; /* runs until the next round begins */
-	json_t *alerts; /* the alerts of this round, whose documents go on changing; NULL: there is no round */
-	size_t sent;               /* how many of them the receiver has */
-	size_t n;                  /* how many are in the message that is on its way */
+	json_t *alerts; /* of this round: their cases, or their documents; NULL: there is no round */
+	size_t sent;    /* how many of them the receiver has */
+	size_t n;       /* how many are in the message that is on its way */
 	bool open[SLICE_MAX];      /* which of these were open when the message was made */
 	struct delivery *delivery; /* the message that is on its way; NULL: there is none */
 	char *body;
@@ -49,7 +51,9 @@ static void complete_slice(struct repeating *r)
 	const struct notify *n = r->channel->notify;
 	json_t *item;
 	for (r->n = 0; r->n < SLICE_MAX && (item = json_array_get(r->alerts, r->sent + r->n));) {
-		json_t *alert = n->whole_alert(n->open_alerts_arg, item);
+		json_t *alert = json_is_string(item) ? n->whole_alert(n->open_alerts_arg,
+							       json_string_value(item))
+						     : json_incref(item);
 		if (alert) {
 			json_array_set_new(r->alerts, r->sent + r->n++, alert);
 			continue;
@@ -88,9 +92,17 @@ static void repeat_ends(struct repeating *r)
 		json_t *alert = json_array_get(r->alerts, r->sent + i);
 		if (r->open[i] && !is_open(alert))
 			json_array_append(r->alerts, alert);
-		json_array_set_new(
-			r->alerts, r->sent + i, json_null()); /* so it can be packed again */
+		json_array_set_new(r->alerts, r->sent + i, json_null()); /* saves memory */
 	}
+}
+
+void repeating_note_end(struct channel *c, const char *case_id, const char *data)
+{
+	struct repeating *r = c->repeating;
+	for (size_t i = 0; r && r->delivery && i < r->n; i++)
+		if (text_same(member_text(json_array_get(r->alerts, r->sent + i), "case"), case_id))
+			json_array_set_new(
+				r->alerts, r->sent + i, json_loads(data, JSON_ALLOW_NUL, NULL));
 }
 
 static void send_slice(struct repeating *r);

@@ -329,19 +329,18 @@ static void on_ledger(void *arg, const struct id *monitor, int64_t from_s, enum 
 
 /* ---- start and end */
 
-static void restore(void *arg, enum alert_kind kind, const struct id *subject,
-	enum severity severity, const json_t *document)
+static void restore(void *arg, const struct alert *alert)
 {
 	struct objectives *os = arg;
+	const struct id id = alert->objective.id;
 
-	if (!objects_get(os->c->registry, &objective_type, subject)) {
-		alerts_withdraw(os->c->alerts, kind, subject, "the objective was removed");
+	if (!objects_get(os->c->registry, &objective_type, &id)) {
+		alerts_withdraw(os->c->alerts, alert->kind, &id, "the objective was removed");
 		return;
 	}
-	struct standing *s = make_standing(os, subject);
-	s->slot = (struct alert_slot){.open = true, .severity = severity};
-	s->exhausted =
-		json_is_true(json_object_get(json_object_get(document, "objective"), "exhausted"));
+	struct standing *s = make_standing(os, &id);
+	s->slot = (struct alert_slot){.open = true, .severity = alert->severity};
+	s->exhausted = alert->objective.exhausted;
 }
 
 struct objectives *objectives_new(struct coordinator *c)

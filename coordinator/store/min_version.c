@@ -3,6 +3,7 @@
 
 #include "coordinator/store/sql.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* What was added to stored documents after 0.2.0. stored_documents_test fails for an addition without a row. */
@@ -83,6 +84,32 @@ enum min_version min_version_of(enum store_kind kind, const json_t *document)
 		if (f->kind == kind && f->since > version && has(document, f->path))
 			version = f->since;
 	return version;
+}
+
+/* Whether TEXT contains the last name or value of PATH as a JSON string. */
+static bool may_have(const char *text, const char *path)
+{
+	const char *last = path + strlen(path);
+	char quoted[64];
+
+	while (last > path && !strchr(".=", last[-1]))
+		last--;
+	snprintf(quoted, sizeof(quoted), "\"%s\"", last);
+	return !*last || strstr(text, quoted);
+}
+
+enum min_version min_version_of_text(enum store_kind kind, const char *text)
+{
+	for (const struct stored_field *f = stored_fields; f < stored_fields + stored_fields_n;
+		f++) {
+		if (f->kind != kind || f->since == SINCE_ANY || !may_have(text, f->path))
+			continue;
+		json_t *document = json_loads(text, JSON_ALLOW_NUL, NULL);
+		enum min_version version = min_version_of(kind, document);
+		json_decref(document);
+		return version;
+	}
+	return SINCE_ANY;
 }
 
 struct scan {

@@ -31,6 +31,8 @@ extern const size_t stored_fields_n;
 
 /* The oldest version that reads DOCUMENT correctly. */
 enum min_version min_version_of(enum store_kind kind, const json_t *document);
+/* The same for the JSON text of a document, which is parsed only if it may have one of the fields. */
+enum min_version min_version_of_text(enum store_kind kind, const char *text);
 
 /* The same for all objects and open alerts of a store, since versions up to 0.3.0 did not record it. -1: they cannot be read. */
 struct sql_reader;

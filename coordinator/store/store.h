@@ -162,12 +162,12 @@ void store_put(struct store_batch *b, enum store_kind kind, const struct id *id,
 void store_put_new(struct store_batch *b, enum store_kind kind, const struct id *id,
 	const char *name, json_t *document);
 void store_remove(struct store_batch *b, enum store_kind kind, const struct id *id);
-void store_put_alert(struct store_batch *b, const struct id *id, const char *case_id, bool open,
-	int64_t opened_wall_ms, const char *kind, const char *monitor_id, const json_t *document);
-/* Adds an event about ALERT, which may be NULL. An event gets its number when it is committed: numbers rise by one, in the
- * order of the commits. */
-void store_add_event(struct store_batch *b, const char *type, const struct id *alert,
-	int64_t wall_ms, const json_t *document);
+/* TEXT is the document of ALERT (proto/alert.h). */
+struct alert;
+void store_put_alert(struct store_batch *b, const struct alert *alert, const char *text);
+/* TEXT is the document of EVENT. An event gets its number when it is committed: numbers rise by one, in the order of the commits. */
+struct alert_event;
+void store_add_event(struct store_batch *b, const struct alert_event *event, const char *text);
 void store_add_message(struct store_batch *b, const struct store_message *m);
 void store_mark_message(struct store_batch *b, const char *key, enum message_state state,
 	int64_t attempts, const char *last_error);

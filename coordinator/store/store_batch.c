@@ -8,6 +8,7 @@
 #include "coordinator/store/expect.h"
 #include "coordinator/store/min_version.h"
 
+#include "proto/alert.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/schema/wire.h"
@@ -100,10 +101,8 @@ static const char *op_json(struct op *op, const json_t *document)
 }
 
 /* Each batch repeats this, since an earlier one may fail, or be lost in a failover of the database. */
-static void require_version(struct store_batch *b, enum store_kind kind, const json_t *document)
+static void require_version(struct store_batch *b, int version)
 {
-	int version = (int)min_version_of(kind, document);
-
 	if (version > b->min_version)
 		batch_add(b, OP_MIN_VERSION)->u.min_version = b->min_version = version;
 }
@@ -112,7 +111,7 @@ void store_put(struct store_batch *b, enum store_kind kind, const struct id *id,
 	const json_t *document)
 {
 	ensure(kind < STORE_KIND_COUNT || kind == STORE_CLOCK_KIND);
-	require_version(b, kind, document);
+	require_version(b, min_version_of(kind, document));
 	struct op *op = batch_add(b, OP_PUT);
 	op->u.object.kind = kind;
 	op->u.object.id = *id;
@@ -134,33 +133,31 @@ void store_remove(struct store_batch *b, enum store_kind kind, const struct id *
 	op->u.object.id = *id;
 }
 
-void store_put_alert(struct store_batch *b, const struct id *id, const char *case_id, bool open,
-	int64_t opened_wall_ms, const char *kind, const char *monitor_id, const json_t *document)
+void store_put_alert(struct store_batch *b, const struct alert *alert, const char *text)
 {
-	require_version(b, STORE_ALERT_KIND, document);
+	require_version(b, min_version_of_text(STORE_ALERT_KIND, text));
+	char monitor[ID_TEXT_SIZE];
 	struct op *op = batch_add(b, OP_ALERT);
-	op->u.alert.id = *id;
-	op->u.alert.case_id = op_text(op, case_id);
-	op->u.alert.open = open;
-	op->u.alert.opened_wall_ms = opened_wall_ms;
-	op->u.alert.kind = op_text(op, kind);
-	op->u.alert.monitor_id = op_text(op, monitor_id);
-	op->u.alert.organization = op_text(op, member_text(document, "organization"));
-	op->u.alert.document = op_json(op, document);
+	op->u.alert.id = alert->id;
+	op->u.alert.case_id = op_text(op, alert->case_id);
+	op->u.alert.open = alert->state != ALERT_CLOSED;
+	op->u.alert.opened_wall_ms = alert->opened_wall_ms;
+	op->u.alert.kind = op_text(op, alert_kind_names[alert->kind]);
+	op->u.alert.monitor_id = op_text(
+		op, id_is_zero(&alert->monitor.id) ? NULL : id_format(&alert->monitor.id, monitor));
+	op->u.alert.organization = op_text(op, alert->organization);
+	op->u.alert.document = op_text(op, text);
 }
 
-void store_add_event(struct store_batch *b, const char *type, const struct id *alert,
-	int64_t wall_ms, const json_t *document)
+void store_add_event(struct store_batch *b, const struct alert_event *event, const char *text)
 {
+	const char *organization = event->alert.organization;
 	struct op *op = batch_add(b, OP_EVENT);
-	op->u.event.wall_ms = wall_ms;
-	op->u.event.type = op_text(op, type);
-	if (alert)
-		op->u.event.alert = *alert;
-	const char *organization = member_text(json_object_get(document, "data"), "organization");
-	op->u.event.organization =
-		op_text(op, organization && !id_is_zero(&op->u.event.alert) ? organization : "");
-	op->u.event.document = op_json(op, document);
+	op->u.event.wall_ms = event->wall_ms;
+	op->u.event.type = op_text(op, event_type_names[event->type]);
+	op->u.event.alert = event->alert.id;
+	op->u.event.organization = op_text(op, organization ? organization : "");
+	op->u.event.document = op_text(op, text);
 }
 
 void store_add_message(struct store_batch *b, const struct store_message *m)

@@ -97,18 +97,20 @@ void agreements_load(struct verdicts *v)
 			"agreements.load msg=\"the accepted values cannot be read, and the next agreed ones replace them\"");
 }
 
-void agreements_restore(
-	struct verdicts *v, enum alert_kind kind, const struct id *monitor, const json_t *alert)
+void agreements_restore(struct verdicts *v, const struct alert *alert)
 {
-	struct comparison *c = find(v, monitor);
-	const json_t *value = json_object_get(json_object_get(alert, "observed"), "seen");
+	const struct id monitor = alert->monitor.id;
+	struct comparison *c = find(v, &monitor);
+	json_t *observed = json_block_load(&alert->observed),
+	       *value = json_object_get(observed, "seen");
 
-	if (!c || (kind == ALERT_CHANGED && (!c->accepted || !value))) {
-		alerts_withdraw(v->c->alerts, kind, monitor, REVISED);
-	} else if (kind == ALERT_CHANGED) {
-		c->announced = json_deep_copy(value);
+	if (!c || (alert->kind == ALERT_CHANGED && (!c->accepted || !value))) {
+		alerts_withdraw(v->c->alerts, alert->kind, &monitor, REVISED);
+	} else if (alert->kind == ALERT_CHANGED) {
+		c->announced = json_incref(value);
 		c->a.announced = seen_hash_in(value);
 	}
+	json_decref(observed);
 }
 
 /* ---- monitors come, change and go */

@@ -23,8 +23,7 @@ void agreements_follow(struct verdicts *v, const struct registered *entry);
 void agreements_remove(struct verdicts *v, const struct id *monitor);
 /* At the start: reads the accepted values, and then takes each ALERT of the kinds differs and changed. */
 void agreements_load(struct verdicts *v);
-void agreements_restore(
-	struct verdicts *v, enum alert_kind kind, const struct id *monitor, const json_t *alert);
+void agreements_restore(struct verdicts *v, const struct alert *alert);
 void agreements_clear(struct verdicts *v);
 /* The watch of WD has just taken VOTE of probe KEY, whose result has SEEN. */
 void agreements_take(struct watched_monitor *wd, uint32_t key, const struct vote *vote,

@@ -492,7 +492,7 @@ static json_t *explain_paths(const struct verdicts *v, const struct id *monitor)
 {
 	json_t *paths = alerts_paths(v->c->alerts, monitor);
 
-	return paths ? json_incref(paths) : json_null();
+	return paths ? paths : json_null();
 }
 
 static json_t *explain_hushed(const struct verdicts *v, const struct id *monitor)

@@ -412,8 +412,8 @@ void quarantine_forget(const struct verdicts *v, const struct probe *probe);
 /* Adds to VOTE what the silent voter V counts as while an alert is open: "crossed" (severities by
  * kind of alert), and "last_said". FATE is the fate of its vote. */
 void silent_votes_write(const struct watch_voter *v, enum fate fate, json_t *vote);
-/* Restores what the voters of WD said last from ALERT, which was open before the restart. */
-void silent_votes_load(struct watched_monitor *wd, const json_t *alert);
+/* Restores what the voters of WD said last from the VOTES of an alert that was open before the restart. */
+void silent_votes_load(struct watched_monitor *wd, const json_t *votes);
 /* Writes a list of the regions whose voters are silent to TEXT. Returns their number. */
 int silent_votes_regions(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
 

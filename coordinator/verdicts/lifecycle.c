@@ -322,36 +322,34 @@ void verdicts_set_hooks(struct verdicts *v, const struct verdicts_hooks *hooks)
 	v->hooks = *hooks;
 }
 
-static void restore_alert(void *arg, enum alert_kind kind, const struct id *subject,
-	enum severity severity, const json_t *document)
+static void restore_alert(void *arg, const struct alert *alert)
 {
 	struct verdicts *v = arg;
-	struct watched_monitor *wd = verdicts_find(v, subject);
-	const char *opened = json_string_value(json_object_get(document, "opened_at"));
-	const char *down_since = json_string_value(json_object_get(document, "down_since"));
-	int64_t opened_wall_ms, down_wall_ms;
+	const struct id subject = alert->monitor.id;
+	const enum alert_kind kind = alert->kind;
+	struct watched_monitor *wd = verdicts_find(v, &subject);
 
 	/* The coordinator was stopped between the two commits that removed the monitor. */
 	if (!wd) {
-		alerts_withdraw(v->c->alerts, kind, subject, why_gone(v, subject));
+		alerts_withdraw(v->c->alerts, kind, &subject, why_gone(v, &subject));
 		return;
 	}
 	if (alert_traits(kind)->compares)
-		agreements_restore(v, kind, subject, document);
+		agreements_restore(v, alert);
 	if (kind >= ALERT_VOTED_COUNT)
 		return;
-	if (!opened || time_parse(opened, &opened_wall_ms) == -1)
-		opened_wall_ms = clock_wall_ms();
 	seating_acquire_notes(wd);
-	watch_restore(wd->w, kind, severity, clock_from_wall_ms(opened_wall_ms));
-	if (down_since && time_parse(down_since, &down_wall_ms) == 0)
-		watch_restore_down(wd->w, clock_from_wall_ms(down_wall_ms));
+	watch_restore(wd->w, kind, alert->severity, clock_from_wall_ms(alert->opened_wall_ms));
+	if (alert->down_since_wall_ms != UNSET)
+		watch_restore_down(wd->w, clock_from_wall_ms(alert->down_since_wall_ms));
 	if (wd->w->down)
-		alerts_note_outage(v->c->alerts, subject, true);
-	silent_votes_load(wd, document);
-	pictures_restore(wd, kind, document);
+		alerts_note_outage(v->c->alerts, &subject, true);
+	json_t *votes = json_block_load(&alert->votes);
+	silent_votes_load(wd, votes);
+	pictures_restore(wd, alert, votes);
+	json_decref(votes);
 	if (kind == ALERT_DOWN)
-		wd->state_since_wall_ms = opened_wall_ms;
+		wd->state_since_wall_ms = alert->opened_wall_ms;
 }
 
 void verdicts_start(struct verdicts *v)

@@ -126,14 +126,14 @@ void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts)
 	ask_next(request_new(wd, facts));
 }
 
-void pictures_restore(struct watched_monitor *wd, enum alert_kind kind, const json_t *alert)
+void pictures_restore(struct watched_monitor *wd, const struct alert *alert, json_t *votes)
 {
-	const struct alert_facts facts = {.kind = kind,
-		.votes = json_object_get(alert, "votes"),
-		.reason_code = member_text_or_empty(json_object_get(alert, "reason"), "code")};
+	const struct alert_facts facts = {.kind = alert->kind,
+		.votes = votes,
+		.reason_code = alert->reason.code ? alert->reason.code : ""};
 
-	if (check_traits(wd->entry->m.type)->needs_browser && alert_traits(kind)->outage &&
-		!json_is_object(json_object_get(alert, "picture")))
+	if (check_traits(wd->entry->m.type)->needs_browser && alert_traits(alert->kind)->outage &&
+		!alert->picture.text)
 		timer_set(&request_new(wd, &facts)->next_probe, RETRY_MS);
 }
 

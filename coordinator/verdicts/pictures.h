@@ -5,7 +5,7 @@
 
 #include "coordinator/verdicts/internal.h"
 
-/* After a start: asks for the screenshot that the open ALERT, of KIND and about WD, should have but lacks. */
-void pictures_restore(struct watched_monitor *wd, enum alert_kind kind, const json_t *alert);
+/* After a start: asks for the screenshot that the open ALERT, about WD and with VOTES, should have but lacks. */
+void pictures_restore(struct watched_monitor *wd, const struct alert *alert, json_t *votes);
 
 #endif

@@ -366,9 +366,10 @@ static enum probe_fault fault_of(const char *name)
 	return FAULT_LOST;
 }
 
-static void restore(void *arg, enum alert_kind kind UNUSED, const struct id *subject,
-	enum severity severity, const json_t *document)
+static void restore(void *arg, const struct alert *alert)
 {
+	const struct id id = alert->probe.id, *subject = &id;
+	const enum severity severity = alert->severity;
 	struct verdicts *v = arg;
 	struct probe *probe = NULL;
 	struct watched_monitor *wd, *next;
@@ -389,8 +390,7 @@ static void restore(void *arg, enum alert_kind kind UNUSED, const struct id *sub
 		return;
 	}
 	struct probe_record *s = verdicts_record(v, probe->key);
-	enum probe_fault fault = fault_of(
-		json_string_value(json_object_get(json_object_get(document, "probe"), "fault")));
+	enum probe_fault fault = fault_of(alert->probe.fault);
 	if (fault == FAULT_QUARANTINE && !quarantine_lasts(s))
 		fault = FAULT_DISSENT; /* the best guess until it has been judged again */
 	probe_health_restore(&s->health, fault, severity, clock_now_ms());

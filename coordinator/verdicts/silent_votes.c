@@ -83,12 +83,12 @@ static void load_vote(struct watched_monitor *wd, const json_t *stored)
 			crossed, alert_kind_names[ALERT_FAILURES], severity_names, SEVERITY_NONE));
 }
 
-void silent_votes_load(struct watched_monitor *wd, const json_t *alert)
+void silent_votes_load(struct watched_monitor *wd, const json_t *votes)
 {
 	const json_t *vote;
 	size_t i;
 
-	json_array_foreach (json_object_get(alert, "votes"), i, vote)
+	json_array_foreach (votes, i, vote)
 		load_vote(wd, vote);
 }
 

@@ -75,6 +75,10 @@ enum field_type {
 /* Left out at its default even with SCHEMA_FULL: the command line of an older version reads this object, and would refuse a name
  * that it does not know. */
 #define FIELD_SPARSE 32u
+/* Written also when it is not set: as false, or else as null. An object with nothing but such members counts as not set. */
+#define FIELD_ALWAYS 64u
+/* The last field of a table, a JSON block without a name. It keeps the members for which the table has no field. */
+#define FIELD_OTHERS 128u
 
 struct schema;
 

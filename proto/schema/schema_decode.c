@@ -6,6 +6,7 @@
  */
 #include "proto/base/mem.h"
 #include "proto/base/i18n.h"
+#include "proto/schema/block.h"
 #include "proto/schema/schema.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/base/utf8.h"
@@ -291,7 +292,22 @@ static void select_variant(const struct schema *schema, const json_t *in, struct
 	json_decref(fallback);
 }
 
-/* Decodes the members of IN that SCHEMA knows, and ignores all others. */
+static void keep_others(const struct schema *schema, const json_t *in, struct json_block *out)
+{
+	json_t *others = NULL, *value;
+	const char *name;
+
+	json_object_foreach ((json_t *)(uintptr_t)in, name, value) {
+		if (*name != '\0' && field_find(schema, name) != NULL)
+			continue;
+		if (others == NULL)
+			others = json_object();
+		json_object_set(others, name, value);
+	}
+	json_block_take(out, others);
+}
+
+/* Decodes the members of IN that SCHEMA knows. All others are ignored, unless it has FIELD_OTHERS. */
 static void decode_fields(const struct decoder *d, const struct schema *schema,
 	const struct scope *scope, const json_t *in, void *out, const char *path)
 {
@@ -302,7 +318,10 @@ static void decode_fields(const struct decoder *d, const struct schema *schema,
 			.f = f, .in = json_object_get(in, f->name), .path = inner};
 
 		schema_join_path(inner, path, f->name);
-		decode_field(d, &at, scope, field_at(f, out));
+		if ((f->flags & FIELD_OTHERS) != 0)
+			keep_others(schema, in, field_at(f, out));
+		else
+			decode_field(d, &at, scope, field_at(f, out));
 	}
 }
 

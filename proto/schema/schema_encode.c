@@ -224,6 +224,16 @@ static bool is_default(const struct field *f, const json_t *value)
 	return same;
 }
 
+/* Adds F, which is not set, to OUT if it is FIELD_ALWAYS. Returns whether it is. */
+static bool add_filler(json_t *out, const struct field *f)
+{
+	if ((f->flags & FIELD_ALWAYS) == 0)
+		return false;
+	json_object_set_new_nocheck(
+		out, f->name, f->type == FIELD_BOOL ? json_false() : json_null());
+	return true;
+}
+
 static void select_encoded(const struct schema *schema, const void *in, struct scope *scope)
 {
 	const struct field *f;
@@ -242,6 +252,7 @@ static json_t *encode_object(
 {
 	const struct schema_form *form = form_at(schema, in);
 	json_t *out = json_object(), *more;
+	size_t fillers = 0; /* members that are there only because of FIELD_ALWAYS */
 
 	ensure(out != NULL);
 	select_encoded(schema, in, &scope);
@@ -255,11 +266,17 @@ static json_t *encode_object(
 		bool full = (flags & SCHEMA_FULL) != 0 && (f->flags & FIELD_SPARSE) == 0 &&
 			    (f->sparse_variants & scope.mask) == 0;
 		value = encode_value(f, flags, &scope, field_in(f, in));
-		if (value != NULL && (full || !is_default(f, value)))
+		if (value != NULL && (f->flags & FIELD_OTHERS) != 0) {
+			ensure(json_object_update_new(out, value) == 0);
+		} else if (value != NULL && (full || !is_default(f, value))) {
 			ensure(json_object_set_new_nocheck(out, f->name, value) == 0);
-		else
+		} else {
 			json_decref(value);
+			fillers += add_filler(out, f);
+		}
 	}
+	if (fillers == json_object_size(out))
+		json_object_clear(out);
 	if (form != NULL && form->schema != NULL) {
 		more = encode_object(form->schema, flags, scope, form->object);
 		ensure(json_object_update(out, more) == 0);

@@ -5,6 +5,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/schema/block.h"
 #include "proto/schema/schema_field.h"
 #include "proto/schema/pen.h"
 #include "quorate/id.h"
@@ -93,6 +94,18 @@ static int write_enum(struct pen *pen, const struct field *f, int value)
 	return 0;
 }
 
+static int write_custom(struct pen *pen, const struct field *f, const void *in)
+{
+	const struct json_block *block = in;
+
+	if (f->custom != &json_block_custom)
+		return write_tree(pen, f, in);
+	if (block->text == NULL)
+		return -1;
+	pen_put(pen, block->text, strlen(block->text));
+	return 0;
+}
+
 /* Returns -1 if the value is not set. */
 static int write_value(struct pen *pen, const struct field *f, const void *in)
 {
@@ -114,6 +127,8 @@ static int write_value(struct pen *pen, const struct field *f, const void *in)
 		return write_list(pen, f->sub, in);
 	case FIELD_OBJECT:
 		return write_object(pen, f->sub, in);
+	case FIELD_CUSTOM:
+		return write_custom(pen, f, in);
 	default:
 		return write_tree(pen, f, in);
 	}
@@ -156,30 +171,60 @@ static bool is_default(const struct field *f, const char *text, size_t size_byte
 		       same_text(text, size_bytes, "false"));
 }
 
+static void write_name(struct pen *pen, const struct field *f)
+{
+	pen_quoted(pen, f->name, strlen(f->name));
+	pen_put(pen, ":", 1);
+}
+
+/* Returns whether F is set. Otherwise the caller takes back what was written. */
+static bool write_member(struct pen *pen, const struct field *f, const void *in)
+{
+	const struct buf *b = pen->out;
+
+	if ((f->flags & FIELD_OTHERS) != 0) {
+		const char *others = ((const struct json_block *)in)->text;
+		if (others != NULL) /* without its braces */
+			pen_put(pen, others + 1, strlen(others) - 2);
+		return others != NULL;
+	}
+	write_name(pen, f);
+	size_t value_at = b->size_bytes;
+	return write_value(pen, f, in) == 0 &&
+	       !is_default(f, b->data + value_at, b->size_bytes - value_at);
+}
+
 static int write_object(struct pen *pen, const struct schema *schema, const void *in)
 {
 	struct buf *b = pen->out;
-	bool first = true;
+	bool is_set = false;
 
 	ensure(schema->selector == NULL && schema->form == NULL);
 	pen_put(pen, "{", 1);
+	const size_t members_at = b->size_bytes;
 	for (size_t i = 0; i < schema->n_fields; i++) {
 		const struct field *f = &schema->fields[i];
-		size_t before = b->size_bytes, value_at;
+		const bool always = (f->flags & FIELD_ALWAYS) != 0;
+		const size_t before = b->size_bytes;
 
-		if (is_unset(f, field_in(f, in)))
+		if (!always && is_unset(f, field_in(f, in)))
 			continue;
-		if (!first)
+		if (before > members_at)
 			pen_put(pen, ",", 1);
-		pen_quoted(pen, f->name, strlen(f->name));
-		pen_put(pen, ":", 1);
-		value_at = b->size_bytes;
-		if (write_value(pen, f, field_in(f, in)) == -1 ||
-			is_default(f, b->data + value_at, b->size_bytes - value_at))
-			b->size_bytes = before;
-		else
-			first = false;
+		const size_t name_at = b->size_bytes;
+		if (write_member(pen, f, field_in(f, in))) {
+			is_set = true;
+			continue;
+		}
+		b->size_bytes = always ? name_at : before;
+		if (always) {
+			const char *filler = f->type == FIELD_BOOL ? "false" : "null";
+			write_name(pen, f);
+			pen_put(pen, filler, strlen(filler));
+		}
 	}
+	if (!is_set)
+		b->size_bytes = members_at;
 	pen_put(pen, "}", 1);
 	return 0;
 }

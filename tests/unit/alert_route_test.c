@@ -25,10 +25,10 @@ static struct id monitor_id, parent_id;
 static char told[512];
 
 struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b UNUSED,
-	const char *key UNUSED, const char *kind UNUSED, const json_t *body,
+	const char *key UNUSED, const struct alert_event *message, const char *data UNUSED,
 	const struct notify_choice *choice)
 {
-	const char *type = json_string_value(json_object_get(body, "type"));
+	const char *type = event_type_names[message->type];
 	size_t size = strlen(told);
 	assert_non_null(choice);
 	size += (size_t)snprintf(told + size, sizeof(told) - size, "%s%s", size ? "; " : "",
@@ -651,7 +651,7 @@ static void test_alert_without_history(void **state UNUSED)
 
 static size_t count_open_of(const char *channel)
 {
-	json_t *list = alerts_open_of_channel(alerts, channel);
+	json_t *list = alerts_open_cases(alerts, channel);
 	size_t n = json_array_size(list);
 	json_decref(list);
 	return n;

@@ -166,29 +166,11 @@ static void test_outlook_and_evidence(void **state UNUSED)
 	json_decref(alert);
 }
 
-static void test_opening_is_kept_once_and_small(void **state UNUSED)
-{
-	json_t *alert = parsed(table[0].alert), *opening, *vote;
-
-	alert_keep_opening(alert);
-	json_object_set_new(alert, "severity", json_string("unknown"));
-	alert_keep_opening(alert);
-	opening = json_object_get(alert, "opening");
-	assert_string_equal(json_string_value(json_object_get(opening, "severity")), "critical");
-	assert_string_equal(
-		json_string_value(json_object_get(opening, "at")), "2026-11-21T18:30:53.156Z");
-	vote = json_array_get(json_object_get(opening, "votes"), 1);
-	assert_string_equal(json_string_value(json_object_get(vote, "probe")), "paris-1");
-	assert_null(json_object_get(vote, "detail"));
-	json_decref(alert);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_stories),
 		cmocka_unit_test(test_outlook_and_evidence),
-		cmocka_unit_test(test_opening_is_kept_once_and_small),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -107,19 +107,20 @@ static json_t *open_alerts(void *arg UNUSED, const char *channel)
 	json_array_foreach (open_now, i, alert)
 		if (!channel || strcmp(json_string_value(json_object_get(alert, "organization")),
 					"acme") == 0)
-			json_array_append(list, alert);
+			json_array_append(list, json_object_get(alert, "case"));
 	return list;
 }
 
-static json_t *whole_alert(void *arg UNUSED, json_t *item)
+static json_t *whole_alert(void *arg UNUSED, const char *case_id)
 {
-	return json_object_get(item, "ended") ? NULL : json_incref(item);
+	json_t *alert = item_with(open_now, "case", case_id);
+	return json_object_get(alert, "ended") ? NULL : json_deep_copy(alert);
 }
 
 static json_t *add_document(const char *name, const char *organization)
 {
-	json_t *alert = json_pack("{s:s, s:s, s:s, s:{s:s}}", "kind", "down", "state", "open",
-		"organization", organization, "monitor", "name", name);
+	json_t *alert = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "case", name, "kind", "down",
+		"state", "open", "organization", organization, "monitor", "name", name);
 	json_array_append_new(open_now, alert);
 	return alert;
 }
@@ -207,6 +208,9 @@ static void what_closes_meanwhile_ends_once_more(void **state)
 	wait_requests(s, 1);
 	json_object_set_new(shop, "state", json_string("closed"));
 	json_object_set_new(shop, "closed_at", json_string("2026-11-21T18:40:00.000Z"));
+	char *closed = wire_tree(shop);
+	repeating_note_end(s->notify->channels, "shop", closed);
+	free(closed);
 	answer(s, OK200);
 	wait_requests(s, 2);
 	assert_request(s, 0, "shop pay ");

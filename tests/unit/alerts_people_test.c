@@ -28,12 +28,11 @@ static char told[64][24]; /* the types of all messages */
 static int n_told;
 
 struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b UNUSED,
-	const char *key UNUSED, const char *kind UNUSED, const json_t *body,
+	const char *key UNUSED, const struct alert_event *message, const char *data UNUSED,
 	const struct notify_choice *choice UNUSED)
 {
 	assert_true(n_told < 64);
-	snprintf(told[n_told++], sizeof(told[0]), "%s",
-		json_string_value(json_object_get(body, "type")));
+	snprintf(told[n_told++], sizeof(told[0]), "%s", event_type_names[message->type]);
 	return NULL;
 }
 

@@ -240,7 +240,7 @@ int door_port(const struct door *d UNUSED)
 }
 
 struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b UNUSED,
-	const char *key UNUSED, const char *kind UNUSED, const json_t *body UNUSED,
+	const char *key UNUSED, const struct alert_event *message UNUSED, const char *data UNUSED,
 	const struct notify_choice *choice UNUSED)
 {
 	return NULL;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The API's resources. */
 #include "tests/unit/api_kit.h"
+#include "tests/unit/alert_kit.h"
 
 #include "coordinator/api/metrics/scrape.h"
 #include "proto/base/text.h"
@@ -950,7 +951,7 @@ static void test_alert_without_votes(void **state UNUSED)
 		"severity", "warning", "votes", "opened_at", "2026-11-21T18:30:00.000Z");
 	bool committed = false;
 
-	store_put_alert(b, &id, "OLD-001", false, 1000, "probe", NULL, old);
+	kit_put_alert(b, &id, "OLD-001", false, 1000, "probe", NULL, old);
 	store_submit(co.store, b, STORE_EVENTUALLY, committed_cb, &committed);
 	json_decref(old);
 	assert_true(client_wait(&c, committed));

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "tests/unit/alert_kit.h"
 #include "coordinator/explain/bulletin.h"
 #include "quorate/attr.h"
 
@@ -322,11 +323,11 @@ static void customers_get_changes_but_no_comments(void **state UNUSED)
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		json_t *message = json_loads(table[i].body, 0, NULL);
-		assert_int_equal(
-			bulletin_is_for(message, &(struct bulletin_style){.audience = CUSTOMER}),
+		assert_int_equal(bulletin_is_for(kit_event(message),
+					 &(struct bulletin_style){.audience = CUSTOMER}),
 			table[i].sent);
-		assert_true(
-			bulletin_is_for(message, &(struct bulletin_style){.audience = OPERATOR}));
+		assert_true(bulletin_is_for(
+			kit_event(message), &(struct bulletin_style){.audience = OPERATOR}));
 		json_decref(message);
 	}
 }

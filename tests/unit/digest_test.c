@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "tests/unit/alert_kit.h"
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/mem.h"
@@ -79,7 +80,10 @@ static void traits_of_an_alert(void **state)
 		json_t *alert = json_loads(text, 0, NULL);
 		struct traits t;
 		assert_non_null(alert);
-		traits_read(alert, &t);
+		struct alert decoded;
+		(void)alert_decode(alert, &decoded);
+		traits_read(&decoded, &t);
+		alert_clear(&decoded);
 		for (int k = 0; k < TRAIT_COUNT; k++) {
 			if (table[i].expected[k])
 				assert_string_equal(t.text[k], table[i].expected[k]);
@@ -182,10 +186,10 @@ static char *compose(const struct told *groups, size_t n_groups)
 				told->organization, "url", "https://q.example/alerts/X", "case",
 				"K7F-2QX", "monitor", "name", "shop <b>", "target",
 				"https://a.example.com/", "observed", "address", "192.0.2.10:443");
-			digest_facts_read(body, &facts[n]);
+			digest_facts_read(kit_event(body), &facts[n]);
 			if (told->before)
 				json_object_set_new(body, "type", json_string(told->before));
-			digest_facts_read(body, &first[n]);
+			digest_facts_read(kit_event(body), &first[n]);
 			json_object_set_new(body, "type", json_string(told->type));
 			bodies[n] = json_dumps(body, 0);
 			items[n] =
@@ -266,7 +270,7 @@ static void assert_common(size_t timeouts, const struct bulletin_style *style, c
 			"data", "kind", "down", "reason", "code",
 			i < timeouts ? "dns.timeout" : "tcp.refused", "observed", "address",
 			"192.0.2.10");
-		digest_facts_read(body, &facts[i]);
+		digest_facts_read(kit_event(body), &facts[i]);
 		bodies[i] = json_dumps(body, 0);
 		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], (int64_t)i};
 		json_decref(body);
@@ -309,7 +313,7 @@ static void probes_and_objectives_have_names(void **state)
 	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		json_t *body = json_loads(bodies[i], 0, NULL);
-		digest_facts_read(body, &facts[i]);
+		digest_facts_read(kit_event(body), &facts[i]);
 		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], (int64_t)i};
 		json_decref(body);
 	}
@@ -331,7 +335,7 @@ static void an_accepted_value_is_a_regular_end(void **state)
 	struct digest_facts facts;
 
 	(void)state;
-	digest_facts_read(parsed, &facts);
+	digest_facts_read(kit_event(parsed), &facts);
 	char *digest = digest_compose(&(struct digest_item){&facts, &facts, event, 0}, 1,
 		&(struct digest_frame){.id = "1"});
 	const char *const table[][2] = {{digest, "1 alert is over\nOver: a"},
@@ -372,7 +376,7 @@ static void a_pause_is_no_recovery(void **state)
 	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		json_t *body = json_loads(bodies[i], 0, NULL);
-		digest_facts_read(body, &facts[i]);
+		digest_facts_read(kit_event(body), &facts[i]);
 		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], (int64_t)i};
 		json_decref(body);
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Which messages wake, for all event types, alert kinds and channel types; and what short messages about many alerts say. */
 #include "tests/unit/channel_kit.h"
+#include "tests/unit/alert_kit.h"
 
 #include "coordinator/notify/channels/pager.h"
 #include "coordinator/notify/channels/phone_words.h"
@@ -91,7 +92,7 @@ static void check_row(const struct row *row, enum alert_kind kind)
 	json_t *message = json_loads(body, 0, NULL);
 
 	assert_non_null(message);
-	if (effect_of(message) != row->effect)
+	if (effect_of(kit_event(message)) != row->effect)
 		fail_msg("the effect of %s", body);
 	for (size_t i = 0; i < ARRAY_LEN(types); i++)
 		if (types[i].obeys && !types[i].obeys(row, body))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Digests: people get the first message at once, and then one message in each window, in which nothing is missing. */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/alert_kit.h"
 #include "tests/unit/bound.h"
 #include "tests/unit/size.h"
 #include "tests/unit/virtual_time.h"
@@ -181,13 +182,14 @@ static enum message_effect effect_of_digest(const char *const *types, size_t n)
 		json_t *event = make_event(types[i], 1, "critical");
 		char *text = json_dumps(event, JSON_COMPACT);
 		messages[i] = (struct queued_message){
-			.content = content_new(text, event), .next = &messages[i + 1]};
+			.content = content_new(mem_strdup(text), kit_event(event)),
+			.next = &messages[i + 1]};
 		free(text);
 		json_decref(event);
 	}
 	char *text = digest_text(&(struct bundle){.channel = &channel, .queue = &all, .n = 1});
 	json_t *body = json_loads(text, 0, NULL);
-	enum message_effect effect = effect_of(body);
+	enum message_effect effect = effect_of(kit_event(body));
 	for (size_t i = 0; i < n; i++)
 		content_unref(messages[i].content);
 	json_decref(body);
@@ -448,7 +450,7 @@ static void a_storm_is_two_messages(void **state)
 
 		body = make_event("alert.opened", i, "critical");
 		snprintf(key, sizeof(key), "event-%d", i);
-		posting[i] = notify_add(s->notify, b, key, "down", body, NULL);
+		posting[i] = kit_notify(s->notify, b, key, "down", body, NULL);
 		store_submit(s->f->store, b, STORE_EVENTUALLY, NULL, NULL);
 		json_decref(body);
 	}

@@ -6,6 +6,7 @@
 #ifndef QUORATE_TESTS_NOTIFY_KIT_H
 #define QUORATE_TESTS_NOTIFY_KIT_H
 
+#include "tests/unit/alert_kit.h"
 #include "quorate/duration.h"
 #include "tests/unit/store_fixture.h"
 
@@ -298,8 +299,8 @@ static inline void post(
 	char key[64], text[ID_TEXT_SIZE];
 	snprintf(key, sizeof(key), "%s_%d", id_format(&id, text), (int)number);
 	assert_in_range(number, 0, POSTINGS_MAX - 1);
-	store_add_event(b, "alert.opened", alert ? &id : NULL, 1, body);
-	s->posting[number] = notify_add(s->notify, b, key, kind, body, NULL);
+	kit_add_event(b, alert ? &id : NULL, 1, body);
+	s->posting[number] = kit_notify(s->notify, b, key, kind, body, NULL);
 	store_submit(s->f->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 

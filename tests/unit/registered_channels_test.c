@@ -3,6 +3,7 @@
 /* The kit and the registry both have a struct of this name. */
 #define request kit_request
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/alert_kit.h"
 #undef request
 
 #include "coordinator/notify/channels/post.h"
@@ -117,8 +118,8 @@ static void tell(struct own_stage *s, const char *organization, const char *chan
 	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:s}}", "type", "alert.opened", "timestamp",
 		"2026-11-21T18:30:49.310Z", "data", "id", id_format(&id, text), "organization",
 		organization);
-	store_add_event(b, "alert.opened", &id, 1, body);
-	s->posting = notify_add(s->notify, b, id_format(&id, key), "down", body, &choice);
+	kit_add_event(b, &id, 1, body);
+	s->posting = kit_notify(s->notify, b, id_format(&id, key), "down", body, &choice);
 	store_submit(s->f->store, b, STORE_EVENTUALLY, NULL, NULL);
 	notify_release(s->notify, s->posting);
 	json_decref(body);
@@ -192,7 +193,7 @@ static void test_no_message_about_a_comment(void **state)
 	struct store_batch *b = store_batch_new(s->f->store);
 	json_t *body = json_pack("{s:s, s:s, s:{s:[{s:s}]}}", "type", "alert.changed", "timestamp",
 		"2026-11-21T18:30:49.310Z", "data", "comments", "at", "2026-11-21T18:30:49.310Z");
-	notify_release(s->notify, notify_add(s->notify, b, "key", "down", body,
+	notify_release(s->notify, kit_notify(s->notify, b, "key", "down", body,
 					  &(struct notify_choice){.channels = {names, 1}}));
 	notify_counts(s->notify, &counts);
 	assert_int_equal(counts.pending, 0);

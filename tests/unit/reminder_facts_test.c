@@ -12,12 +12,14 @@
 static struct coordinator_kit kit;
 static json_t *reminder; /* the latest one */
 
-static void on_event(void *arg UNUSED, int64_t sequence UNUSED, const json_t *event)
+static void on_event(void *arg UNUSED, int64_t sequence UNUSED, const struct published_event *event)
 {
-	if (strcmp(json_string_value(json_object_get(event, "type")), "alert.reminder") != 0)
+	if (event->type != EVENT_REMINDER)
 		return;
+	json_t *message = json_loads(event->text, 0, NULL);
 	json_decref(reminder);
-	reminder = json_deep_copy(json_object_get(event, "data"));
+	reminder = json_incref(json_object_get(message, "data"));
+	json_decref(message);
 }
 
 static void fail_for(int seconds, enum reason reason)

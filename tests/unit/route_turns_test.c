@@ -232,7 +232,7 @@ static bool never(void *arg UNUSED)
 	return false;
 }
 
-static void event_cb(void *arg, int64_t sequence UNUSED, const json_t *event UNUSED)
+static void event_cb(void *arg, int64_t sequence UNUSED, const struct published_event *event UNUSED)
 {
 	struct stage *s = arg;
 

@@ -4,6 +4,7 @@
  * server in QUORATE_TEST_POSTGRESQL, the tests run over its database only, which they empty.
  */
 #include "tests/unit/store_fixture.h"
+#include "tests/unit/alert_kit.h"
 
 /* A new backend is a row here. */
 static const char *const locations[] = {"sqlite:FOLDER", "memory:"};
@@ -35,7 +36,7 @@ static void add_event(struct store_batch *b, int64_t sequence, const char *text)
 {
 	struct id alert = id_of(1);
 	json_t *document = json_pack("{s:s}", "text", text);
-	store_add_event(b, "alert.opened", &alert, 1000 + sequence, document);
+	kit_add_event(b, &alert, 1000 + sequence, document);
 	json_decref(document);
 }
 
@@ -72,7 +73,7 @@ static void add_alert(struct store_batch *b, int n, const char *case_id, bool op
 	struct id id = id_of(n);
 	json_t *document =
 		json_pack("{s:i, s:s}", "n", n, "organization", n % 2 ? "acme" : "globex");
-	store_put_alert(b, &id, case_id, open, 1000 + n, kind, monitor, document);
+	kit_put_alert(b, &id, case_id, open, 1000 + n, kind, monitor, document);
 	json_decref(document);
 }
 
@@ -288,7 +289,7 @@ static void alerts_are_found_by_their_bundle(void **state)
 		json_t *document = json_pack("{s:i}", "n", i);
 		snprintf(key, sizeof(key), "%d.chat", i);
 		b = store_batch_new(f->store);
-		store_add_event(b, "alert.opened", &alert, 1000, document);
+		kit_add_event(b, &alert, 1000, document);
 		store_add_message(b, &m);
 		commit_ok(f, b);
 		json_decref(document);
@@ -368,7 +369,7 @@ static void events_of_other_organizations_are_left_out(void **state)
 		bool of_alert = i < ARRAY_LEN(owners);
 		json_t *event = json_pack(
 			"{s:{s:s?}}", "data", "organization", of_alert ? owners[i] : "globex");
-		store_add_event(b, "any", of_alert ? &alert : NULL, 1000, event);
+		kit_add_event(b, of_alert ? &alert : NULL, 1000, event);
 		json_decref(event);
 	}
 	commit_ok(f, b);
@@ -440,7 +441,7 @@ static void a_person_is_found_and_forgotten(void **state)
 	       *alert = json_pack(
 		       "{s:s, s:[{s:s}]}", "acknowledged_by", "Jo", "comments", "by", "Jo");
 	store_add_audit(b, clock_wall_ms(), NULL, &id, change);
-	store_put_alert(b, &id, "K7F-2QX", true, 1, "down", NULL, alert);
+	kit_put_alert(b, &id, "K7F-2QX", true, 1, "down", NULL, alert);
 	commit_ok(f, b);
 	store_query_person(f->store, "Jo", 10, fixture_on_list, f);
 	fixture_wait_count(f, &f->lists, 1);
@@ -476,8 +477,8 @@ static void what_people_did_expires(void **state)
 			i & 1 ? "acme" : "globex", "closed_by", "Jo");
 		char case_id[24];
 		snprintf(case_id, sizeof(case_id), "AAA-AA%d", i % 10);
-		store_put_alert(b, &id, case_id, !(i & 4), i & 2 ? old_wall_ms : now_wall_ms,
-			"down", NULL, document);
+		kit_put_alert(b, &id, case_id, !(i & 4), i & 2 ? old_wall_ms : now_wall_ms, "down",
+			NULL, document);
 		store_add_audit(b, i & 2 ? old_wall_ms : now_wall_ms, i & 1 ? "acme" : "globex",
 			&id, document);
 		json_decref(document);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The store "memory:" beyond store_conformance_test.c: no file, a bound, shared connections. And SQLite's query plans. */
 #include "tests/unit/store_fixture.h"
+#include "tests/unit/alert_kit.h"
 #include "tests/unit/store_plans.h"
 
 #include "coordinator/store/sqlite/sqlite.h"
@@ -67,7 +68,7 @@ static void readers_see_only_whole_batches(void **state)
 	for (int i = 0; i < BATCHES; i++) {
 		struct store_batch *b = store_batch_new(f->store);
 		for (int k = 0; k < EVENTS; k++)
-			store_add_event(b, "any", NULL, 1, document);
+			kit_add_event(b, NULL, 1, document);
 		store_submit(f->store, b, STORE_OR_FAIL, NULL, NULL);
 	}
 	for (int64_t last = 0; last < BATCHES * EVENTS; last = store_last_sequence(f->store))

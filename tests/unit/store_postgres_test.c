@@ -5,6 +5,7 @@
  * address of a database that the tests empty; without it, they are skipped.
  */
 #include "tests/unit/store_fixture.h"
+#include "tests/unit/alert_kit.h"
 #include "proto/base/version.h"
 #include "tests/unit/store_plans.h"
 
@@ -113,7 +114,7 @@ static struct store_batch *event_batch(const char *key)
 	struct store_batch *b = store_batch_new(NULL);
 	json_t *document = json_pack("{s:s}", "text", key);
 	struct store_message m = {.channel = "chat", .key = key, .body = "{}"};
-	store_add_event(b, "alert.opened", NULL, 1, document);
+	kit_add_event(b, NULL, 1, document);
 	store_add_message(b, &m);
 	json_decref(document);
 	return b;

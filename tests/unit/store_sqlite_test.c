@@ -4,6 +4,7 @@
  * retention, and kill -9 in the middle of commits. The program runs itself as the victim of the
  * last (argument "--writer FOLDER").
  */
+#include "tests/unit/alert_kit.h"
 #include "coordinator/store/min_version.h"
 #include "quorate/duration.h"
 #include "tests/unit/store_sqlite_kit.h"
@@ -25,7 +26,7 @@ static void add_event(struct store_batch *b, int64_t sequence)
 {
 	struct id id = id_of(1);
 	json_t *document = json_pack("{s:I}", "n", (json_int_t)sequence);
-	store_add_event(b, "alert.opened", &id, 1000, document);
+	kit_add_event(b, &id, 1000, document);
 	json_decref(document);
 }
 

@@ -100,22 +100,27 @@ static json_t *alert_json(const json_t *alert)
 	return out;
 }
 
-/* ALERT as the reader may see it, a new reference; NULL: not at all. */
-static json_t *shown(const char *scope, const json_t *alert)
+/* ALERT without its evidence, as the reader may see it; a new reference. NULL: not at all. */
+static json_t *shown(const char *scope, struct alert alert)
 {
-	const char *owner = json_string_value(json_object_get(alert, "organization"));
-
+	if (!registry_owns(scope, alert.organization))
+		return NULL;
+	alert.observed = alert.quorum = alert.votes = alert.labels = alert.paths = alert.receivers =
+		alert.opening.votes = (struct json_block){0};
+	json_t *whole = alert_encode(&alert);
 	if (!scope)
-		return json_incref((json_t *)(uintptr_t)alert);
-	return registry_owns(scope, owner) ? audience_own_alert(alert) : NULL;
+		return whole;
+	json_t *own = audience_own_alert(whole);
+	json_decref(whole);
+	return own;
 }
 
-static void add_alert(struct overview *o, json_t *item)
+static void add_alert(struct overview *o, const json_t *case_id)
 {
-	json_t *alert = alerts_read_item(o->r->coordinator->alerts, item);
-	json_t *seen = alert ? shown(o->r->scope, alert) : NULL;
+	const struct alert *alert =
+		alerts_get(o->r->coordinator->alerts, json_string_value(case_id));
+	json_t *seen = alert ? shown(o->r->scope, *alert) : NULL;
 
-	json_decref(alert);
 	if (!seen)
 		return;
 	attention_add_alert(&o->attention, seen);
@@ -165,7 +170,7 @@ static void end_monitors(struct overview *o)
 	o->reading.versions = NULL;
 	snprintf(text, sizeof(text), "],\"revision\":\"%s\",\"total\":%lld,\"alerts\":[", revision,
 		(long long)o->total);
-	o->alerts = alerts_open_documents(o->r->coordinator->alerts);
+	o->alerts = alerts_open_cases(o->r->coordinator->alerts, NULL);
 	go_on(o, text, write_alerts);
 }
 

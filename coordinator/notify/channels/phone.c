@@ -389,7 +389,7 @@ static enum callback_verdict phone_answer(
 	return verdict;
 }
 
-static bool hears(const void *options, const json_t *message)
+static bool hears(const void *options, const struct alert_event *message)
 {
 	return phone_cause_in(message) != PHONE_NO_CAUSE &&
 	       bulletin_is_for(message, &((const struct phone_options *)options)->style);

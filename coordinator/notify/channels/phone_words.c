@@ -42,17 +42,20 @@ bool phone_has_menu(enum phone_phrase phrase)
 	return phrase != PHONE_THANKS && phrase != PHONE_NEXT;
 }
 
-enum phone_cause phone_cause_in(const json_t *message)
+enum phone_cause phone_cause_in(const struct alert_event *message)
 {
 	if (effect_of(message) == EFFECT_INFORMS)
 		return PHONE_NO_CAUSE;
-	return event_view_of(message).type == EVENT_TEST ? PHONE_TEST : PHONE_ALARM;
+	return message->type == EVENT_TEST ? PHONE_TEST : PHONE_ALARM;
 }
 
 enum phone_cause phone_cause_of(const char *body)
 {
 	json_t *message = json_loads(body, 0, NULL);
-	enum phone_cause cause = phone_cause_in(message);
+	struct alert_event event;
+	alert_event_decode(message, &event);
+	enum phone_cause cause = phone_cause_in(&event);
+	alert_event_clear(&event);
 	json_decref(message);
 	return cause;
 }

@@ -29,6 +29,6 @@ enum phone_cause { PHONE_NO_CAUSE, PHONE_TEST, PHONE_ALARM };
 /* Whether BODY, a message of the outbox, is one to call people for. */
 enum phone_cause phone_cause_of(const char *body);
 /* The same for the value of BODY. */
-enum phone_cause phone_cause_in(const json_t *message);
+enum phone_cause phone_cause_in(const struct alert_event *message);
 
 #endif

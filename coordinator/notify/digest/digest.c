@@ -24,21 +24,21 @@
 
 /* ---- what one message says */
 
-void digest_facts_read(const json_t *body, struct digest_facts *out)
+void digest_facts_read(const struct alert_event *message, struct digest_facts *out)
 {
-	struct event_view event = event_view_of(body);
-	const json_t *alert = event.data;
+	const struct alert *alert = &message->alert;
 	*out = (struct digest_facts){.event = DIGEST_NOTICE};
-	if (event.topic != TOPIC_ALERT)
+	if (message->topic != TOPIC_ALERT)
 		return;
-	out->event = event.type == EVENT_OPENED   ? DIGEST_OPENED
-		     : event.type == EVENT_CLOSED ? DIGEST_CLOSED
-						  : DIGEST_CHANGED;
-	out->down = event.alert.kind == ALERT_DOWN;
-	out->withdrawn = bulletin_is_withdrawn(alert) && !bulletin_is_accepted(alert);
-	out->severity = (int)event.alert.severity;
-	snprintf(out->case_id, sizeof(out->case_id), "%s", value_text(alert, "case", ""));
-	out->organization = mem_strdup(value_text(alert, "organization", ""));
+	out->event = message->type == EVENT_OPENED   ? DIGEST_OPENED
+		     : message->type == EVENT_CLOSED ? DIGEST_CLOSED
+						     : DIGEST_CHANGED;
+	out->down = alert->kind == ALERT_DOWN;
+	out->withdrawn =
+		alert->closed_because && !closing_is_acceptance(alert->kind, alert->closed_because);
+	out->severity = (int)alert->severity;
+	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
+	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	if (out->event == DIGEST_OPENED)
 		traits_read(alert, &out->traits);
 }

@@ -26,8 +26,8 @@ struct digest_facts {
 	char *organization;   /* whose alert it is; NULL: the message is a notice */
 	struct traits traits; /* only those of DIGEST_OPENED are read */
 };
-/* Reads the facts of the message BODY. OUT is owned by the caller. */
-void digest_facts_read(const json_t *body, struct digest_facts *out);
+/* OUT is owned by the caller. */
+void digest_facts_read(const struct alert_event *message, struct digest_facts *out);
 void digest_facts_clear(struct digest_facts *facts);
 
 /* An alert, with the first and the newest of its messages in the digest; or a notice. All is borrowed. */

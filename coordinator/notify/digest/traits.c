@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/digest/traits.h"
 
-#include "proto/alert_view.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -61,14 +60,14 @@ static bool speaks(const json_t *vote, const char *kind)
 	       json_object_get(json_object_get(vote, "crossed"), kind);
 }
 
-/* The region that alone sees what ALERT says; NULL: several do, or there is no other region. */
-static const char *lone_region(const json_t *alert)
+/* The region that alone votes for an alert of KIND; NULL: several do, or there is no other region. */
+static const char *lone_region(const json_t *votes, const char *kind)
 {
-	const char *kind = value_text(alert, "kind", ""), *seen = NULL;
+	const char *seen = NULL;
 	const json_t *vote;
 	bool others = false;
 	size_t i;
-	json_array_foreach (json_object_get(alert, "votes"), i, vote) {
+	json_array_foreach (votes, i, vote) {
 		const char *region = json_string_value(json_object_get(vote, "region"));
 		if (!region || strcmp(value_text(vote, "fate", ""), "counted") != 0)
 			continue;
@@ -82,32 +81,30 @@ static const char *lone_region(const json_t *alert)
 	return others ? seen : NULL;
 }
 
-static bool is_about_certificate(const json_t *alert)
+void traits_read(const struct alert *alert, struct traits *out)
 {
-	return alert_view_of(alert).kind == ALERT_CERTIFICATE ||
-	       strncmp(value_text(alert, "reason.code", ""), "tls.", 4) == 0;
-}
-
-void traits_read(const json_t *alert, struct traits *out)
-{
-	const char *address = value_text(alert, "observed.address", NULL),
-		   *target = value_text(alert, "monitor.target", NULL),
-		   *reason = value_text(alert, "reason.code", "");
+	json_t *observed = json_block_load(&alert->observed),
+	       *votes = json_block_load(&alert->votes);
+	const char *address = value_text(observed, "address", NULL),
+		   *reason = alert->reason.code ? alert->reason.code : "";
 	*out = (struct traits){{NULL}};
 	if (address) {
 		out->text[TRAIT_ADDRESS] = host_of(address);
 		out->text[TRAIT_NETWORK] = network_of(out->text[TRAIT_ADDRESS]);
 	}
-	if (is_about_certificate(alert))
+	if (alert->kind == ALERT_CERTIFICATE || strncmp(reason, "tls.", 4) == 0)
 		out->text[TRAIT_ISSUER] =
-			mem_strdup(value_text(alert, "observed.certificate.issuer", NULL));
-	if (target)
-		out->text[TRAIT_HOST] = target_host(target);
-	out->text[TRAIT_SERVICE] = mem_strdup(value_text(alert, "monitor.service", NULL));
-	out->text[TRAIT_REGION] = mem_strdup(lone_region(alert));
+			mem_strdup(value_text(observed, "certificate.issuer", NULL));
+	if (alert->monitor.target)
+		out->text[TRAIT_HOST] = target_host(alert->monitor.target);
+	out->text[TRAIT_SERVICE] = mem_strdup(alert->monitor.service);
+	out->text[TRAIT_REGION] = mem_strdup(lone_region(
+		votes, alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : ""));
 	/* Other reasons, such as quorum.flapping, only repeat the kind of the alert. */
 	if (reason_find(reason) != REASON_COUNT)
 		out->text[TRAIT_REASON] = mem_strdup(reason);
+	json_decref(votes);
+	json_decref(observed);
 }
 
 void traits_clear(struct traits *t)

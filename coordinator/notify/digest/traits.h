@@ -6,7 +6,8 @@
 #ifndef QUORATE_NOTIFY_TRAITS_H
 #define QUORATE_NOTIFY_TRAITS_H
 
-#include <jansson.h>
+#include "proto/alert.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -28,7 +29,7 @@ struct traits {
 	char *text[TRAIT_COUNT];
 };
 /* Reads the traits of ALERT, the document of an alert. OUT is owned by the caller. */
-void traits_read(const json_t *alert, struct traits *out);
+void traits_read(const struct alert *alert, struct traits *out);
 void traits_clear(struct traits *t);
 /* The host name in TARGET, as monitors have it: "https://shop.example.com/cart" or "shop.example.com:443". It is "" for an address.
  * The caller frees it. */

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A JSON value that is kept as compact text in one allocation. It suits parts of a document that are passed on much more often
+ * than they are read: a block takes a tenth of the memory of a tree, and wire_write() only copies it.
+ */
+#ifndef QUORATE_SCHEMA_BLOCK_H
+#define QUORATE_SCHEMA_BLOCK_H
+
+#include "proto/schema/schema.h"
+
+struct json_block {
+	char *text; /* NULL: not set */
+};
+extern const struct field_custom json_block_custom;
+
+/* VALUE is borrowed; NULL and JSON null clear B. */
+void json_block_set(struct json_block *b, const json_t *value);
+/* The same, but VALUE is taken. Returns whether the text has changed. */
+bool json_block_take(struct json_block *b, json_t *value);
+void json_block_copy(struct json_block *to, const struct json_block *from);
+/* A new reference; NULL: B is not set. */
+json_t *json_block_load(const struct json_block *b);
+
+#endif

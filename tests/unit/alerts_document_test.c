@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: MIT
+/* An alert as a struct and as a document, and how often open alerts are reviewed. The store is real, and the outbox is faked. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <setjmp.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "coordinator/alerts/internal.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/rand.h"
+#include "quorate/monitor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b UNUSED,
+	const char *key UNUSED, const struct alert_event *message UNUSED, const char *data UNUSED,
+	const struct notify_choice *choice UNUSED)
+{
+	return NULL;
+}
+
+void notify_each_operator_channel(const struct notify *n UNUSED, const char *organization UNUSED,
+	notify_channel_fn fn, void *arg)
+{
+	static char name[] = "ops";
+
+	fn(arg, &(struct channel_conf){.name = name}, 0);
+}
+
+void notify_each_waiting(const struct notify *n UNUSED, const char *alert UNUSED,
+	void (*fn)(void *arg, const char *channel, bool opening) UNUSED, void *arg UNUSED)
+{
+}
+
+uint64_t notify_revision(const struct notify *n UNUSED)
+{
+	return 0;
+}
+
+static struct loop *loop;
+static struct store *store;
+static struct alerts *alerts;
+static struct alert_facts facts;
+static char case_id[ALERT_CASE_SIZE];
+
+static void health_cb(void *arg UNUSED, enum store_part part UNUSED, const char *detail UNUSED)
+{
+}
+
+static void start(void)
+{
+	loop = loop_new();
+	assert_int_equal(store_open(&store, loop, "memory:", health_cb, NULL), 0);
+	alerts = alerts_new(store, (struct notify *)&facts /* only the fakes get it */, "http://q");
+	facts = (struct alert_facts){.kind = ALERT_DOWN,
+		.severity = SEVERITY_CRITICAL,
+		.subject = {{1}},
+		.monitor = json_pack("{s:s, s:s}", "id", "01000000-0000-0000-0000-000000000000",
+			"name", "店 \"1\"\n"),
+		.observed = json_pack("{s:f, s:f, s:n}", "value", 19.99, "whole", 2.0, "seen"),
+		.reason_code = "tcp.refused",
+		.reason_text = "refused",
+		.started_wall_ms = UNSET};
+	snprintf(case_id, sizeof(case_id), "%s", alerts_raise(alerts, &facts));
+}
+
+static void stop(void)
+{
+	store_close(store);
+	alerts_free(alerts);
+	loop_free(loop);
+	json_decref(facts.monitor);
+	json_decref(facts.observed);
+}
+
+/* TEXT has ' in the place of ". */
+static json_t *parsed(const char *text)
+{
+	char *copy = mem_strdup(text);
+
+	for (char *c = copy; (c = strchr(c, '\''));)
+		*c = '"';
+	json_t *value = json_loads(copy, JSON_ALLOW_NUL, NULL);
+	assert_non_null(value);
+	free(copy);
+	return value;
+}
+
+#define ID "'id':'01000000-0000-0000-0000-000000000000'"
+#define AT "'2026-11-21T18:30:53.156Z'"
+#define HEAD                                                                                       \
+	ID ",'case':'K7F-2QX','organization':'acme','opened_at':" AT                               \
+	   ",'url':'http://q/','votes':[],'held_ms':0"
+#define NOBODY                                                                                     \
+	"'state':'open','acknowledged_at':null,'acknowledged_by':null,'closed_at':null,'closed_by':null"
+#define LATER "'later':{'a':[1,2.5,null]}"
+
+// clang-format off
+static const char *const documents[] = {
+	"{" HEAD "," NOBODY ",'kind':'probe','severity':'warning','monitor':null,'probe':{" ID ",'name':'p','region':'r','fault':'lost'},"
+		"'observed':null,'quorum':null,'labels':null,'monitors':[],'reason':{'code':'probe.lost','text':''}}",
+	"{" HEAD "," NOBODY ",'kind':'objective','severity':'critical','monitor':null,'probe':null,'observed':null,'quorum':null,'labels':{},"
+		"'objective':{" ID ",'name':'o','target':99.95,'period':'month','services':[],'exhausted':false},'follows_outages':true}",
+	/* Each object has a member of a later version. */
+	"{" HEAD "," LATER ",'kind':'down','severity':'unknown','state':'closed','probe':null,'labels':{'a':'b'},'quorum':{'seats':3},"
+		"'monitor':{" ID ",'name':'店 \\'1\\'\\n','type':'http','target':'t','service':null,'external_id':null,'memo':'m'," LATER "},"
+		"'reason':{'code':'tcp.refused','text':'x','class':'c','ja':'拒否','blocked':true," LATER "},"
+		"'observed':{'value':19.99,'whole':2.0,'seen':null,'body_excerpt':'a\\u0000b'},"
+		"'acknowledged_at':" AT ",'acknowledged_by':'ana','closed_at':" AT ",'closed_by':'bo','closed_because':'closed by hand',"
+		"'reopened_at':" AT ",'reopened_by':'cy','action_requested_at':" AT ",'action_requested_by':'di','reminders':2,"
+		"'comments':[{'at':" AT ",'by':'ana','text':'seen'," LATER "}],'past_acts':[{'what':'closed','at':" AT ",'by':'bo'," LATER "}],"
+		"'opening':{'at':" AT ",'kind':'regional','severity':'warning','quorum':null,'votes':[]," LATER "},'holds_back':['a','b']}",
+};
+// clang-format on
+
+static void test_a_document_loses_nothing(void **state UNUSED)
+{
+	for (size_t i = 0; i < ARRAY_LEN(documents); i++) {
+		json_t *document = parsed(documents[i]);
+		struct alert alert;
+
+		assert_true(alert_decode(document, &alert));
+		char *text = alert_text(&alert);
+		json_t *written = json_loads(text, JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, NULL),
+		       *encoded = alert_encode(&alert);
+		if (!json_equal(written, document) || !json_equal(encoded, document))
+			fail_msg("document %zu became %s", i, text);
+		json_decref(encoded);
+		json_decref(written);
+		free(text);
+		alert_clear(&alert);
+		json_decref(document);
+	}
+}
+
+static void test_the_opening_is_kept_once_and_small(void **state UNUSED)
+{
+	start();
+	alerts_withdraw(alerts, ALERT_DOWN, &facts.subject, "again");
+	facts.votes = parsed("[{'probe':'paris-1','detail':'refused'}]");
+	const struct alert *alert = alerts_get(alerts, alerts_raise(alerts, &facts));
+	for (facts.severity = SEVERITY_WARNING; facts.severity > SEVERITY_NONE; facts.severity--)
+		alerts_change(alerts, &facts);
+	assert_int_equal(alert->opening.severity, SEVERITY_CRITICAL);
+	assert_int_equal(alert->opening.wall_ms, alert->opened_wall_ms);
+	assert_string_equal(alert->opening.votes.text, "[{\"probe\":\"paris-1\"}]");
+	json_decref(facts.votes);
+	stop();
+}
+
+static void raise_many(int n)
+{
+	for (int i = 0; i < n; i++) {
+		facts.subject = id_new();
+		(void)alerts_raise(alerts, &facts);
+	}
+}
+
+static struct alert_condition condition;
+static size_t n_compared;
+
+static struct alert_condition condition_cb(void *arg UNUSED, const struct id *subject UNUSED)
+{
+	n_compared++;
+	return condition;
+}
+
+/* Returns the number of alerts whose inputs were compared. */
+static size_t review_all(int64_t wall_ms)
+{
+	n_compared = 0;
+	while (alerts_review(alerts, wall_ms))
+		;
+	return n_compared;
+}
+
+static void test_many_alerts_are_reviewed_less_often(void **state UNUSED)
+{
+	start();
+	alerts_set_conditions(alerts, condition_cb, NULL, NULL);
+	raise_many(REVIEWS_PER_S - 1);
+	int64_t wall_ms = clock_wall_ms() + 1000;
+	assert_int_equal(review_all(wall_ms), REVIEWS_PER_S);
+	assert_int_equal(review_all(wall_ms + 1), 0);
+	alerts->open->next_wall_ms = wall_ms + 2;
+	assert_int_equal(review_all(wall_ms + 2), 1);
+	assert_int_equal(review_all(wall_ms + 1002), REVIEWS_PER_S);
+	stop();
+}
+
+static void test_the_beginning_of_a_recovery_runs_no_planner(void **state UNUSED)
+{
+	int64_t wall_ms = clock_wall_ms() + 1000;
+
+	start();
+	alerts_set_conditions(alerts, condition_cb, NULL, NULL);
+	condition.outage.phase = OUTAGE_DOWN;
+	(void)review_all(wall_ms);
+	condition.outage.phase = OUTAGE_ENDING;
+	(void)review_all(wall_ms + 1);
+	assert_int_equal(alerts->open->history->run_wall_ms, wall_ms);
+	condition.outage.in_maintenance = true;
+	(void)review_all(wall_ms + 2);
+	assert_int_equal(alerts->open->history->run_wall_ms, wall_ms + 2);
+	stop();
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_a_document_loses_nothing),
+		cmocka_unit_test(test_the_opening_is_kept_once_and_small),
+		cmocka_unit_test(test_many_alerts_are_reviewed_less_often),
+		cmocka_unit_test(test_the_beginning_of_a_recovery_runs_no_planner),
+	};
+
+	log_set_level(LOG_LEVEL_ERROR);
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
