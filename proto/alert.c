@@ -171,7 +171,8 @@ void alert_event_decode(const json_t *message, struct alert_event *out)
 		.topic = view.topic,
 		.mass_flip = json_object_get(message, "mass_flip"),
 		.lapsed = member_is_true(message, "acknowledgement_lapsed"),
-		.wakes = member_is_true(message, EVENT_WAKES_MEMBER)};
+		.wakes = member_is_true(message, EVENT_WAKES_MEMBER),
+		.quiet = json_is_false(json_object_get(message, EVENT_WAKES_MEMBER))};
 	if (time_parse(member_text_or_empty(message, "timestamp"), &out->wall_ms) == -1)
 		out->wall_ms = UNSET;
 	if (view.topic == TOPIC_ALERT) {
@@ -194,7 +195,8 @@ char *alert_event_text(const struct alert_event *e, const char *data)
 		"\",\"timestamp\":\"", time_format(e->wall_ms, at), "\",\"data\":", data,
 		flip ? ",\"mass_flip\":" : "", flip ? flip : "",
 		e->lapsed ? ",\"acknowledgement_lapsed\":true" : "",
-		e->wakes ? ",\"" EVENT_WAKES_MEMBER "\":true" : "", "}"};
+		e->wakes ? ",\"" EVENT_WAKES_MEMBER "\":true" : "",
+		e->quiet ? ",\"" EVENT_WAKES_MEMBER "\":false" : "", "}"};
 	size_t size_bytes = 1;
 
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)

@@ -138,7 +138,8 @@ struct alert_event {
 	const json_t *data;      /* borrowed: the data of other topics */
 	const json_t *mass_flip; /* borrowed: the mass flip that has held it back; NULL: none */
 	bool lapsed;             /* it ends an acknowledgement */
-	bool wakes;              /* it is marked as a message that wakes its recipient */
+	/* It is marked as a message that wakes its recipient, or as one that does not, whatever its type. */
+	bool wakes, quiet;
 };
 #define EVENT_WAKES_MEMBER "wakes"
 

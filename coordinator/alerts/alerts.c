@@ -96,6 +96,10 @@ void alert_save(struct alerts *a, struct open_alert *alert)
 
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t)
 {
+	if (a->condition) {
+		const struct alert_condition now = a->condition(a->condition_arg, &alert->subject);
+		alert_rename_monitor(alert, &now);
+	}
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);
 
@@ -281,7 +285,8 @@ static bool hush_is_outgrown(struct alerts *a, const struct alert_facts *f)
 	if (!alert)
 		return false;
 	const char *code = alert->doc.reason.code;
-	if (f->kind == ALERT_PROBE && f->reason_code && code && strcmp(f->reason_code, code) != 0)
+	if (alert_traits(f->kind)->cause_is_reason && f->reason_code && code &&
+		strcmp(f->reason_code, code) != 0)
 		return true;
 	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
 		!alert->doc.objective.exhausted)
@@ -297,15 +302,18 @@ static bool hush_is_outgrown(struct alerts *a, const struct alert_facts *f)
  */
 static struct planner_history *close_replaced(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert;
 	struct planner_history *history = NULL;
 
-	if (f->kind != ALERT_DOWN)
+	if (alert_traits(f->kind)->relation != RELATION_OUTAGE)
 		return NULL;
-	if ((alert = alert_find(a->open, ALERT_UNDETERMINED, &f->subject)))
-		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
-	if ((alert = alert_find(a->open, ALERT_FLAPPING, &f->subject))) {
-		history = history_continue(alert->history);
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		const struct alert_traits *traits = alert_traits(kind);
+		struct open_alert *alert =
+			traits->replaced_by_down ? alert_find(a->open, kind, &f->subject) : NULL;
+		if (!alert)
+			continue;
+		if (traits->stands_for_down)
+			history = history_continue(alert->history);
 		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
 	}
 	return history;
@@ -344,7 +352,7 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 /* Whether F reports another value than the one for which ALERT was acknowledged. Such a value is no worse, but it is news. */
 static bool replaces_acknowledged_value(const struct open_alert *alert, const struct alert_facts *f)
 {
-	if (f->kind != ALERT_CHANGED || alert->doc.state != ALERT_ACKNOWLEDGED)
+	if (!alert_traits(f->kind)->close_accepts || alert->doc.state != ALERT_ACKNOWLEDGED)
 		return false;
 	json_t *observed = json_block_load(&alert->doc.observed);
 	bool same =
@@ -444,8 +452,6 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
 {
-	if (a->condition)
-		alert_rename_monitor(alert, a->condition(a->condition_arg, &alert->subject).name);
 	mem_set(&alert->doc.closed_because, why);
 	close_alert(a, alert, NULL);
 }

@@ -85,6 +85,7 @@ struct alert_condition {
 	const struct id *parent; /* the ancestor whose outage explains it; NULL: none is down */
 	int64_t remind_ms;       /* 0: never */
 	const char *name; /* of the monitor now; NULL: the subject is no monitor, or is gone */
+	const char *memo;
 };
 typedef struct alert_condition (*alert_condition_fn)(void *arg, const struct id *subject);
 /* Precedes a message that no event has caused, such as a reminder. It may call alerts_restate() with the present facts. */

@@ -149,12 +149,21 @@ static void keep_opening(struct alert *doc)
 
 /* ---- what it is now */
 
+/* Neither a change of severity nor, for most kinds, another reason moves the start of an alert. */
+static bool has_another_cause(const struct alert *doc, const struct alert_facts *f)
+{
+	return f->kind != doc->kind || (alert_traits(f->kind)->cause_is_reason && f->reason_code &&
+					       !text_same(f->reason_code, doc->reason.code));
+}
+
 void alert_fill_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
 	struct alert *doc = &alert->doc;
 	json_t *before = doc->opened_wall_ms != UNSET ? identity_of(doc) : NULL;
 
+	if (f->started_wall_ms != UNSET && (!before || has_another_cause(doc, f)))
+		doc->started_wall_ms = f->started_wall_ms;
 	doc->severity = f->severity;
 	doc->kind = f->kind;
 	set_part(&alert_monitor_schema, &doc->monitor, f->monitor);
@@ -162,8 +171,6 @@ void alert_fill_document(
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
 	if (f->reason_code)
 		set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
-	if (f->started_wall_ms != UNSET)
-		doc->started_wall_ms = f->started_wall_ms;
 	if (!before) {
 		doc->opened_wall_ms = clock_wall_ms();
 		doc->held_ms = f->held_ms;
@@ -190,15 +197,18 @@ void alert_change_document(
 	alert_fill_document(a, alert, f);
 }
 
-void alert_rename_monitor(struct open_alert *alert, const char *name)
+void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c)
 {
 	struct alert *doc = &alert->doc;
 
-	if (!name || !doc->monitor.name || strcmp(doc->monitor.name, name) == 0)
+	if (!c->name || !doc->monitor.name)
+		return;
+	mem_set(&doc->monitor.memo, c->memo);
+	if (strcmp(doc->monitor.name, c->name) == 0)
 		return;
 	json_t *before = identity_of(doc);
 
-	mem_set(&doc->monitor.name, name);
+	mem_set(&doc->monitor.name, c->name);
 	keep_superseded(doc, before);
 	json_decref(before);
 }

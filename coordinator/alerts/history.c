@@ -153,13 +153,14 @@ json_t *history_encode(const struct planner_history *h)
 			clocks, json_pack("{s:s, s:I, s:I}", "route", h->clocks[i].route,
 					"zero_wall_ms", (json_int_t)h->clocks[i].zero_wall_ms,
 					"done_ms", (json_int_t)h->clocks[i].done_ms));
-	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o, s:o}", "state",
+	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}", "state",
 		alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
 		"stopped_wall_ms", (json_int_t)h->stopped_wall_ms, "reminded_wall_ms",
 		(json_int_t)h->reminded_wall_ms, "quiet_wall_ms",
 		h->quiet_wall_ms ? json_integer(h->quiet_wall_ms) : NULL, "acknowledged",
 		cover_json(&h->acknowledged), "followed", cover_json(&h->followed), "withheld",
-		h->withheld ? json_true() : NULL, "recipients", recipients, "clocks", clocks);
+		h->withheld ? json_true() : NULL, "withheld_lapse",
+		h->withheld_lapse ? json_true() : NULL, "recipients", recipients, "clocks", clocks);
 }
 
 /* The stored forms are compared, so that a new member cannot be forgotten here. */
@@ -213,6 +214,7 @@ struct planner_history *history_decode(const json_t *stored)
 		.acknowledged = cover_of(json_object_get(stored, "acknowledged")),
 		.followed = cover_of(json_object_get(stored, "followed")),
 		.withheld = flag(stored, "withheld"),
+		.withheld_lapse = flag(stored, "withheld_lapse"),
 		.clocks = mem_array(json_array_size(clocks) + 1, sizeof(*h.clocks)),
 		.n_clocks = json_array_size(clocks)};
 	size_t i;

@@ -108,9 +108,10 @@ void alerts_forget_outages(struct alerts *a, bool all);
 
 /* ---- plan.c */
 /* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
-#define REVIEWS_PER_S 12000
-#define REVIEW_MAX_S  10
-#define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
+#define REVIEWS_PER_S    12000
+#define REVIEW_MAX_S     10
+#define MESSAGE_OFF_DUTY (MESSAGE_CLOSING + 1) /* an update for a recipient that it must not wake */
+#define MESSAGE_TYPES    (MESSAGE_OFF_DUTY + 1)
 /* What a run of the planner has found. */
 struct alert_plan {
 	struct planner_result result;
@@ -160,8 +161,8 @@ struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
-/* Gives the monitor in the document of ALERT its present NAME, which may be NULL. The evidence stays. */
-void alert_rename_monitor(struct open_alert *alert, const char *name);
+/* Gives the monitor in the document of ALERT the present name and memo in C. The evidence, and so the target, stays. */
+void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c);
 /* To be called when reaches_nobody in the document of ALERT may have changed. */
 void alert_count_unreached(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the hushed ones, and back. */

@@ -151,7 +151,7 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 {
 	const struct cached_routing *cached = routing_of(a, alert, wall_ms);
 	const struct objective *objective =
-		a->registry && alert->kind == ALERT_OBJECTIVE
+		a->registry && alert_traits(alert->kind)->follows_outages
 			? objects_get(a->registry, &objective_type, &alert->subject)
 			: NULL;
 	const struct subject_state subject = alerts_subject_state(a, &alert->subject, wall_ms);
@@ -218,7 +218,7 @@ static bool show_result(
 	struct alert *doc = &alert->doc;
 	bool changed = json_block_take(&doc->receivers, history_own_recipients(alert->history));
 
-	if (alert->kind == ALERT_FLAPPING)
+	if (alert_traits(alert->kind)->stands_for_down)
 		changed |= show_down_since(doc, &in->alert.outage);
 	if (doc->state == ALERT_CLOSED) /* it keeps the record of its open time */
 		return changed;
@@ -233,13 +233,15 @@ static bool show_result(
 static void list_messages(struct alert_plan *out, const struct planner_history *h)
 {
 	for (size_t i = 0; i < h->n_recipients; i++) {
-		struct strings *to = &out->to[h->recipients[i].due];
-		if (h->recipients[i].due == MESSAGE_NONE)
+		const struct planner_recipient *one = &h->recipients[i];
+		bool off_duty = one->due == MESSAGE_UPDATE && !one->on_duty;
+		struct strings *to = &out->to[off_duty ? MESSAGE_OFF_DUTY : one->due];
+		if (one->due == MESSAGE_NONE)
 			continue;
 		if (!to->item)
 			to->item = mem_array(h->n_recipients, sizeof(*to->item));
 		// NOLINTNEXTLINE(clang-analyzer-unix.Malloc): OUT owns the array
-		to->item[to->n++] = (char *)(uintptr_t)h->recipients[i].channel;
+		to->item[to->n++] = (char *)(uintptr_t)one->channel;
 	}
 }
 
@@ -312,7 +314,9 @@ static void commit_catch_up(
 	struct alert_plan updates = {.result = plan->result};
 
 	updates.to[MESSAGE_UPDATE] = plan->to[MESSAGE_UPDATE];
-	plan->to[MESSAGE_UPDATE].n = 0;
+	updates.to[MESSAGE_OFF_DUTY] = plan->to[MESSAGE_OFF_DUTY];
+	plan->to[MESSAGE_UPDATE].n = plan->to[MESSAGE_OFF_DUTY].n = 0;
+	plan->result.caught_up_lapse = false;
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_CHANGED, &updates, wall_ms);
 }
@@ -346,7 +350,8 @@ static bool has_changed(const struct open_alert *alert, struct inputs in)
 {
 	if (fingerprint_of(&in) == alert->fingerprint)
 		return false;
-	if (alert->kind != ALERT_DOWN || in.alert.outage.phase != OUTAGE_ENDING)
+	if (alert_traits(alert->kind)->relation != RELATION_OUTAGE ||
+		in.alert.outage.phase != OUTAGE_ENDING)
 		return true;
 	in.alert.outage.phase = OUTAGE_DOWN;
 	return fingerprint_of(&in) != alert->fingerprint;
@@ -366,7 +371,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 
 	if (!is_due && !has_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
-		return alert->kind == ALERT_OBJECTIVE;
+		return alert_traits(alert->kind)->follows_outages;
 	}
 	struct alert_plan plan = run(a, alert, &in, wall_ms);
 	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))

@@ -97,6 +97,7 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 		message.type = i == MESSAGE_OPENING    ? EVENT_OPENED
 			       : i == MESSAGE_REMINDER ? EVENT_REMINDER
 						       : t->type;
+		message.quiet = i == MESSAGE_OFF_DUTY && effect_of(&message) == EFFECT_WAKES;
 		p->postings[i] = notify_add(p->alerts->notify, b, key, &message, data, &choice);
 	}
 }
@@ -109,7 +110,7 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert 
 		.wall_ms = t->wall_ms,
 		.alert = *alert,
 		.mass_flip = t->mass_flip,
-		.lapsed = t->lapsed || t->plan->result.lapsed};
+		.lapsed = t->lapsed || t->plan->result.lapsed || t->plan->result.caught_up_lapse};
 	struct publication *p = publication_new(a, b, &event, data);
 
 	p->done = t->done;

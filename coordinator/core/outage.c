@@ -54,32 +54,42 @@ bool outage_is_handled(const struct outage *o)
 	return o->acknowledged || o->muted || o->in_maintenance || o->parent_handled;
 }
 
+static bool is_outage(enum alert_kind kind)
+{
+	return alert_traits(kind)->relation == RELATION_OUTAGE;
+}
+
 unsigned outage_kinds(const struct outage *o, enum alert_kind kind)
 {
-	bool stands_for_down = kind == ALERT_FLAPPING && o->phase == OUTAGE_DOWN;
+	bool stands_for_down = alert_traits(kind)->stands_for_down && o->phase == OUTAGE_DOWN;
 
 	return 1U << kind | (stands_for_down ? 1U << ALERT_DOWN : 0);
 }
 
 enum severity outage_severity(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
-	return kind == ALERT_DOWN && o->severity > shown ? o->severity : shown;
+	return is_outage(kind) && o->severity > shown ? o->severity : shown;
 }
 
 bool outage_supports(const struct outage *o, enum alert_kind kind)
 {
 	return !o->unconfirmed && !(o->damped & 1U << kind) &&
-	       !(kind == ALERT_DOWN && o->phase == OUTAGE_ENDING);
+	       !(is_outage(kind) && o->phase == OUTAGE_ENDING);
+}
+
+bool outage_suspends(const struct outage *o, enum alert_kind kind)
+{
+	return o->in_maintenance || o->muted || o->parent_handled ||
+	       (alert_traits(kind)->yields && o->phase != OUTAGE_NONE);
 }
 
 bool outage_overshadows(const struct outage *o, enum alert_kind kind)
 {
 	return (o->phase != OUTAGE_NONE || o->flapping) &&
-	       (kind == ALERT_SLOW || kind == ALERT_LOSS);
+	       alert_traits(kind)->relation == RELATION_SYMPTOM;
 }
 
 bool outage_outlasts(const struct outage *o, enum alert_kind kind)
 {
-	return outage_is_down(o) && (kind == ALERT_FLAPPING || kind == ALERT_UNDETERMINED ||
-					    kind == ALERT_FAILURES || kind == ALERT_REGIONAL);
+	return outage_is_down(o) && alert_traits(kind)->relation == RELATION_PART;
 }

@@ -54,6 +54,8 @@ unsigned outage_kinds(const struct outage *o, enum alert_kind kind);
 enum severity outage_severity(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether the votes support the alert now, so that a person may be woken for it. */
 bool outage_supports(const struct outage *o, enum alert_kind kind);
+/* Whether something other than its own acknowledgement handles the alert: a mute, a window, a parent, or the outage itself. */
+bool outage_suspends(const struct outage *o, enum alert_kind kind);
 /* Whether the end of the alert is no recovery, because the monitor is down. */
 bool outage_outlasts(const struct outage *o, enum alert_kind kind);
 /* Whether the end of the alert would read as a recovery, although an outage goes on or may resume without a message. */

@@ -11,9 +11,11 @@ struct run {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
-	size_t visit;               /* counts the steps, so that a step follows each target once */
-	bool has_update;            /* the recipients get an update in this run */
-	bool wakes;                 /* the alert is active, and the votes support it */
+	size_t visit;           /* counts the steps, so that a step follows each target once */
+	bool has_update;        /* the recipients get an update in this run */
+	bool wakes;             /* the alert is active, and the votes support it */
+	bool outlasts_causes;   /* law 5: they have ended, so only first steps are carried out */
+	bool awaits_first_step; /* a first step is still to come */
 	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
 	struct planner_result result;
 };
@@ -101,10 +103,12 @@ static bool follows_causes(struct run *r)
 	return cover->severity != SEVERITY_NONE;
 }
 
-/* An acknowledgement of the outage is left out, because each alert has its own. */
-static bool is_suspended(const struct outage *outage)
+static bool outlasts_causes(const struct planner_alert *alert)
 {
-	return outage->in_maintenance || outage->muted || outage->parent_handled;
+	const struct planner_causes *c = &alert->causes;
+
+	return alert_traits(alert->kind)->follows_outages &&
+	       c->handled + c->unconfirmed + c->unhandled == 0;
 }
 
 /* An event that no person has caused comes from the present votes. */
@@ -157,7 +161,8 @@ static int64_t reading_wall_ms(const struct run *r)
 /* The delay begins with the first run. Afterwards it can only become shorter. */
 static void judge_quiet(struct run *r, bool first_run)
 {
-	int64_t delay_ms = r->alert->kind == ALERT_REGIONAL ? r->routing->regional_delay_ms : 0;
+	int64_t delay_ms =
+		alert_traits(r->alert->kind)->delayed ? r->routing->regional_delay_ms : 0;
 	int64_t latest_wall_ms = reading_wall_ms(r) + delay_ms;
 
 	if (first_run ? delay_ms > 0 : r->history->quiet_wall_ms > latest_wall_ms)
@@ -169,7 +174,7 @@ static void judge_reminder(struct run *r)
 	struct planner_history *h = r->history;
 	int64_t every_ms = r->alert->remind_ms;
 
-	if (!r->wakes || every_ms <= 0)
+	if (!r->wakes || r->outlasts_causes || every_ms <= 0)
 		return;
 	if (r->now_wall_ms - h->reminded_wall_ms < every_ms) {
 		wake_at(r, h->reminded_wall_ms + every_ms);
@@ -272,6 +277,7 @@ static void recall_recipients(struct run *r)
 			continue;
 		one.target = find_channel(r->routing, one.channel);
 		one.due = MESSAGE_NONE;
+		one.on_duty = false;
 		one.rota = NULL;
 		one.shift = NULL;
 		if (one.target) {
@@ -326,6 +332,7 @@ static void reach_channel(struct run *r, size_t index, const struct lead *lead)
 	if (!mark->named)
 		one->reminders = one->customer_links = false;
 	mark->named = true;
+	one->on_duty |= lead->due;
 	one->recoveries |= !route || route->recoveries;
 	one->reminders |= reminders;
 	one->customer_links |= route && route->customer_links;
@@ -425,6 +432,9 @@ static int64_t follow_steps(struct run *r, const struct planner_route *route,
 		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
 			break;
 		lead.due = r->wakes && lead.at_wall_ms <= r->now_wall_ms;
+		if (r->outlasts_causes && step->delay_ms > route->steps[0].delay_ms)
+			lead.due = false;
+		r->awaits_first_step |= i == 0 && !lead.due;
 		lead.repeats = lead.due && i > 0 && delay_ms > clock->done_ms;
 		if (lead.due && delay_ms > done_ms)
 			done_ms = delay_ms;
@@ -475,13 +485,28 @@ static void send_closings(struct planner_history *h)
 			h->recipients[i].due = MESSAGE_CLOSING;
 }
 
-static bool judge_update(const struct planner_alert *alert, struct planner_history *h)
+/* LAPSES: the alert was acknowledged before this run, and is open now. */
+static bool judge_update(struct run *r, bool lapses)
 {
-	bool withheld = h->withheld, quiet = alert->outage.muted || !is_supported(alert);
+	const struct planner_alert *alert = r->alert;
+	struct planner_history *h = r->history;
+	bool withheld = h->withheld;
+	bool quiet = outage_suspends(&alert->outage, alert->kind) || !is_supported(alert);
 
+	r->result.caught_up_lapse = !quiet && h->withheld_lapse && h->state == ALERT_OPEN;
 	h->withheld = quiet && alert->state != ALERT_CLOSED &&
 		      (withheld || (alert->has_news && !alert->by_person));
+	h->withheld_lapse = h->withheld && (h->withheld_lapse || (lapses && !alert->by_person));
 	return quiet ? alert->has_news && alert->by_person : alert->has_news || withheld;
+}
+
+/* Law 5: the first steps of an alert whose causes have ended are done. */
+static void rest(struct run *r)
+{
+	r->history->followed = (struct planner_cover){r->alert->kind, r->alert->severity};
+	r->history->stopped_wall_ms = r->now_wall_ms;
+	r->result.follows_causes = true;
+	wake_at(r, r->now_wall_ms + 1); /* the planned steps move */
 }
 
 static void send_updates(struct run *r)
@@ -514,10 +539,11 @@ struct planner_result planner_run(const struct planner_alert *alert,
 
 	history->state = state;
 	r.result.follows_causes = follows_causes(&r);
-	r.result.active =
-		state == ALERT_OPEN && !is_suspended(&alert->outage) && !r.result.follows_causes;
+	r.outlasts_causes = outlasts_causes(alert);
+	r.result.active = state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
+			  !r.result.follows_causes;
 	r.wakes = r.result.active && is_supported(alert);
-	r.has_update = judge_update(alert, history);
+	r.has_update = judge_update(&r, before == ALERT_ACKNOWLEDGED && state == ALERT_OPEN);
 	follow_wall_clock(history, now_wall_ms);
 	start_or_stop_clocks(history, r.result.active, now_wall_ms);
 	judge_quiet(&r, history->reminded_wall_ms == 0);
@@ -536,6 +562,8 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	follow_routes(&r);
 	if (r.has_update)
 		send_updates(&r);
+	if (r.wakes && r.outlasts_causes && !r.awaits_first_step)
+		rest(&r);
 	r.result.reaches_nobody = history->n_recipients == 0;
 	return r.result;
 }

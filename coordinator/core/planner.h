@@ -6,9 +6,9 @@
  * every change of an input, and at that time. Any further run is harmless.
  *
  * An alert is a view of the outage of its monitor (outage.h). Routes and channels match the kind
- * and the severity of both. An alert is *active* while it is open, not acknowledged, not in
- * maintenance, not muted, not explained by the handled outage of a parent, and does not follow its
- * causes (law 5).
+ * and the severity of both. An alert is *suspended* by a mute, a maintenance, the handled outage of
+ * a parent, and, if its kind yields, an outage of its own monitor. It is *active* while it is open,
+ * neither acknowledged nor suspended, and does not follow its causes (law 5).
  *
  * 1. While an alert is active, every channel that a matching route names now has got an opening,
  *    once the delay of the step is over. Openings and reminders are sent only while it is active.
@@ -22,18 +22,20 @@
  *    when it ceases to. A route is known by its name. Clocks stand still while the alert is not
  *    active, and a step of the wall clock backwards takes no time. A step other than the first one
  *    sends a reminder to those of its channels that have the alert already. Periodic reminders go
- *    only to channels that a step whose delay is over names now.
+ *    only to channels that a step whose delay is over names now. Only those are on duty: an update
+ *    wakes no other recipient.
  * 5. An alert that has causes is not active while all of them are acknowledged, closed by hand,
  *    muted or in maintenance. If the last ones end in that condition, it stays so until it gets
- *    worse or has a new cause.
+ *    worse or has a new cause. If they end unhandled, only first steps are still carried out, and
+ *    after them the alert follows its causes in the same way.
  * 6. An alert that nobody has got, and that no step is going to send, reaches nobody.
- * 7. While an alert is muted, its recipients get only what people do with it, and its closing.
- *    If it has changed meanwhile, they get one update when the mute ends.
+ * 7. While an alert is suspended, its recipients get only what people do with it, and its closing.
+ *    If it has changed meanwhile, they get one update when that ends.
  * 8. An alert that opens as `regional` is information first. For a channel that `waits`, no clock
  *    starts until the alert has been active for the regional delay, or has become another kind.
  *    This does not apply to the steps of a route that names `regional`.
  * 9. While the votes support neither an alert nor an unhandled cause of it, its recipients get only
- *    what they would get during a mute. Its clocks run, so overdue steps follow a confirmation at once.
+ *    what they would get if it were suspended. Its clocks run, so overdue steps follow a confirmation at once.
  */
 #ifndef QUORATE_CORE_PLANNER_H
 #define QUORATE_CORE_PLANNER_H
@@ -153,6 +155,7 @@ struct planner_recipient {
 	bool recoveries, reminders, customer_links;
 	/* These are results of a run. */
 	enum planner_message due;
+	bool on_duty;
 	const struct planner_target *target; /* NULL: the channel was removed */
 	const struct planner_target *rota;   /* that leads to a new or planned opening; or NULL */
 	const struct planner_span *shift;    /* of that rota */
@@ -187,6 +190,7 @@ struct planner_history {
 	struct planner_cover acknowledged;
 	struct planner_cover followed; /* law 5 */
 	bool withheld;                 /* law 7: an event was not sent */
+	bool withheld_lapse;           /* that event has ended an acknowledgement */
 };
 
 /* ---- a run */
@@ -201,10 +205,11 @@ struct planner_mark {
 struct planner_result {
 	int64_t next_wall_ms; /* later than now; INT64_MAX: time alone changes nothing */
 	bool active;
-	bool lapsed;    /* law 3: the caller sets the state of the alert to open */
-	bool stepped;   /* an opening, or the reminder of a step, is due */
-	bool reminded;  /* the periodic reminder is due, even if no recipient gets it */
-	bool caught_up; /* law 7: updates are due for events that were withheld */
+	bool lapsed;          /* law 3: the caller sets the state of the alert to open */
+	bool stepped;         /* an opening, or the reminder of a step, is due */
+	bool reminded;        /* the periodic reminder is due, even if no recipient gets it */
+	bool caught_up;       /* law 7: updates are due for events that were withheld */
+	bool caught_up_lapse; /* one of them has ended an acknowledgement */
 	bool follows_causes;
 	bool reaches_nobody; /* false for a closed alert */
 };

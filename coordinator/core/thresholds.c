@@ -62,6 +62,15 @@ static bool is_reason_of(int reason, enum threshold t)
 	}
 }
 
+/* Whether voter I says that threshold T is crossed at the severity of its alert. */
+static bool supports(const struct watch *w, const struct evaluation *s, int i, enum threshold t)
+{
+	int severity = s->ballot[i].vote.severity[t];
+
+	return speaks(s, i) && severity >= SEVERITY_WARNING &&
+	       severity >= (int)w->slot[kind_of(t)].severity;
+}
+
 /* The most frequent reason of threshold T. Votes that cross two thresholds, or say down, have
  * another reason. If there are only such votes, it is the usual reason of T. */
 static int reason_of(const struct watch *w, const struct evaluation *s, enum threshold t)
@@ -78,7 +87,7 @@ static int reason_of(const struct watch *w, const struct evaluation *s, enum thr
 		int reason =
 			t == THRESHOLD_SLOW && vote->unusual ? REASON_SLOW_UNUSUAL : vote->reason;
 
-		if (speaks(s, i) && is_reason_of(reason, t))
+		if (supports(w, s, i, t) && is_reason_of(reason, t))
 			count[reason]++;
 	}
 	for (int r = 0; r < REASON_COUNT; r++)
@@ -90,7 +99,7 @@ static int reason_of(const struct watch *w, const struct evaluation *s, enum thr
 int thresholds_reason(const struct watch *w, const struct evaluation *s, enum threshold t)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		if (speaks(s, i) && s->ballot[i].vote.severity[t] >= SEVERITY_WARNING)
+		if (supports(w, s, i, t))
 			return reason_of(w, s, t);
 	return REASON_OK;
 }

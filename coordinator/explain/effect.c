@@ -47,5 +47,6 @@ static bool wakes(const struct alert_event *event)
 
 enum message_effect effect_of(const struct alert_event *message)
 {
-	return message->wakes || wakes(message) ? EFFECT_WAKES : EFFECT_INFORMS;
+	return message->wakes || (!message->quiet && wakes(message)) ? EFFECT_WAKES
+								     : EFFECT_INFORMS;
 }

@@ -13,7 +13,8 @@ enum message_effect {
 	EFFECT_WAKES    /* it asks its recipient to act */
 };
 
-/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. */
+/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. So is
+ * a message for a recipient who is off duty, with the value false. */
 enum message_effect effect_of(const struct alert_event *message);
 
 #endif

@@ -185,7 +185,8 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, number, now_ms),
 		.observed = action->type == WATCH_CLOSE
 				    ? NULL /* the alert keeps that of the failure */
-				    : evidence_observed(wd, action->reason, text, sizeof(text)),
+				    : evidence_observed(
+					      wd, action->kind, action->reason, text, sizeof(text)),
 		.quorum = evidence_quorum(wd, number, action->rounds, now_ms),
 		.labels = carry_out_labels(m),
 		.votes = votes,
@@ -293,6 +294,7 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 	return (struct alert_condition){.outage = outage,
 		.parent = parents_down(wd),
 		.name = entry->m.name,
+		.memo = entry->m.memo,
 		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
 }
 

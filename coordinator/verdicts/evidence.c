@@ -208,17 +208,40 @@ json_t *evidence_quorum(
 		(json_int_t)wd->w->rule.revision);
 }
 
-/* The result of a voter that found REASON, as a new reference; NULL: there is none. */
-static json_t *result_with(const struct watched_monitor *wd, int reason)
+/* How well the newest vote of voter I supports the open alert of KIND. 0: it does not. */
+static int support_of(const struct watch *w, int i, enum fate fate, enum alert_kind kind)
 {
+	int rank = fate == FATE_COUNTED                              ? 3
+		   : fate == FATE_SAME_SEAT || fate == FATE_OUTVOTED ? 2
+								     : 1;
+
+	if (!alert_traits(kind)->crosses_limit)
+		return rank;
+	int above = w->voter[i].scheduled.severity[kind - ALERT_SLOW] - (int)w->slot[kind].severity;
+	return above < 0 ? 0 : 2 * rank + (above == 0);
+}
+
+/* The result of the voter that found REASON and supports the alert of KIND best, as a new reference; NULL: there is none. */
+static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kind, int reason)
+{
+	enum fate fates[VOTERS_MAX];
+	struct tally tally;
+	int best = -1, best_support = 0;
 	json_t *result;
 
+	(void)watch_explain(wd->w, clock_now_ms(), fates, &tally);
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		const struct vote *vote = &wd->w->voter[i].scheduled;
-		if (vote->present && vote->reason == reason &&
-			(result = result_of(wd, wd->w->voter[i].key)))
-			return result;
+		int support = vote->present && vote->reason == reason && wd->evidence[i].shorthand
+				      ? support_of(wd->w, i, fates[i], kind)
+				      : 0;
+		if (support > best_support) {
+			best = i;
+			best_support = support;
+		}
 	}
+	if (best >= 0)
+		return result_of(wd, wd->w->voter[best].key);
 	for (int i = 0; i < wd->w->n_voters && reason != REASON_OK; i++) {
 		result = result_of(wd, wd->w->voter[i].key);
 		if (evidence_addresses_show(result, (enum reason)reason))
@@ -228,11 +251,12 @@ static json_t *result_with(const struct watched_monitor *wd, int reason)
 	return NULL;
 }
 
-json_t *evidence_observed(const struct watched_monitor *wd, int reason, char *text, size_t room)
+json_t *evidence_observed(
+	const struct watched_monitor *wd, enum alert_kind kind, int reason, char *text, size_t room)
 {
 	static const char *const members[] = {"address", "status", "value", "body_excerpt",
 		"certificate", "ping", "dns", "hops", "journey", NULL};
-	json_t *out = json_object(), *result = result_with(wd, reason), *member;
+	json_t *out = json_object(), *result = result_with(wd, kind, reason), *member;
 
 	snprintf(text, room, "%s", reason_text_en((enum reason)reason));
 	for (int k = 0; members[k]; k++) {

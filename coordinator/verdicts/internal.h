@@ -493,7 +493,8 @@ bool evidence_blocked(const struct watched_monitor *wd, int64_t number, int64_t 
 json_t *evidence_quorum(
 	const struct watched_monitor *wd, int64_t number, int rounds, int64_t now_ms);
 /* What the voter found whose reason is REASON. TEXT receives its detail. */
-json_t *evidence_observed(const struct watched_monitor *wd, int reason, char *text, size_t room);
+json_t *evidence_observed(const struct watched_monitor *wd, enum alert_kind kind, int reason,
+	char *text, size_t room);
 /* In words: "11 of 75 checks failed in 15m", "changed 6 times between up and down in 1h". */
 void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
 void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);

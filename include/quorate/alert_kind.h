@@ -10,34 +10,58 @@
 
 enum alert_subject { SUBJECT_MONITOR, SUBJECT_PROBE, SUBJECT_OBJECTIVE };
 
+/* How an alert relates to an outage of its monitor. */
+enum alert_relation {
+	RELATION_NONE,   /* it has a cause of its own, which needs attention in any case */
+	RELATION_OUTAGE, /* it is the outage */
+	RELATION_PART,   /* it shows a part of an outage, so its end during one is no recovery */
+	RELATION_SYMPTOM, /* it is about a target that responds, and its end during an outage says nothing */
+};
+
+/*
+ * A row says all that differs between the life cycles of the kinds. Acknowledgements, mutes, maintenance, parents, reminders and
+ * renames apply to every kind alike. The source of an alert only says when its cause begins, changes and ends.
+ */
 struct alert_traits {
+	/* What are its facts? */
 	enum alert_subject subject;
 	bool counts_down;   /* its evidence is the number of seats that vote down */
 	bool outage;        /* the target is down, everywhere or in some regions */
 	bool crosses_limit; /* a quorum of seats measured a number beyond a threshold */
 	bool compares;      /* it is about the values that seats see (expect.same) */
-	bool close_accepts; /* closing it by hand accepts its cause as the new normal */
+	/* Do the votes still support it, and what handles it? */
+	bool yields;          /* an outage of its monitor suspends it */
+	bool stands_for_down; /* it reports the outages of its monitor in the place of `down` */
+	bool follows_outages; /* it escalates only while an unhandled outage causes it */
+	bool delayed;         /* people get it only after the regional delay */
+	/* When did its cause begin? */
+	bool cause_is_reason; /* another reason code is another cause, with a start of its own */
+	/* Why did it end? */
+	enum alert_relation relation;
+	bool replaced_by_down; /* it closes when the down alert opens */
+	bool close_accepts;    /* closing it by hand accepts its cause as the new normal */
 };
 
 // clang-format off
+#define SYMPTOM_ .relation = RELATION_SYMPTOM, .yields = true
 /* X(enum, name, its struct alert_traits); FIRST is X of the first row, for lists with separators. THRESHOLD_x maps to
  * ALERT_SLOW + x, so those rows stay together and in that order. */
 #define ALERT_KIND_ROWS(FIRST, X) \
-	FIRST(DOWN, "down", .counts_down = true, .outage = true) \
-	X(SLOW, "slow", .crosses_limit = true) \
+	FIRST(DOWN, "down", .counts_down = true, .outage = true, .relation = RELATION_OUTAGE) \
+	X(SLOW, "slow", .crosses_limit = true, SYMPTOM_) \
 	X(CERTIFICATE, "certificate", .crosses_limit = true) \
-	X(LOSS, "loss", .crosses_limit = true) \
-	X(VALUE, "value", .crosses_limit = true) \
-	X(ADDRESSES, "addresses", .subject = SUBJECT_MONITOR) \
-	X(FAILURES, "failures", .subject = SUBJECT_MONITOR) \
-	X(REGIONAL, "regional", .counts_down = true, .outage = true) \
-	X(UNDETERMINED, "undetermined", .counts_down = true) \
-	X(FLAPPING, "flapping", .subject = SUBJECT_MONITOR) \
-	X(PROBE, "probe", .subject = SUBJECT_PROBE) \
-	X(OBJECTIVE, "objective", .subject = SUBJECT_OBJECTIVE) /* an error budget is spent too fast */ \
-	X(FORECAST, "forecast", .subject = SUBJECT_MONITOR)     /* a threshold will be reached */ \
-	X(DIFFERS, "differs", .compares = true)                 /* seats see different values */ \
-	X(CHANGED, "changed", .compares = true, .close_accepts = true) /* most seats see a new value */
+	X(LOSS, "loss", .crosses_limit = true, SYMPTOM_) \
+	X(VALUE, "value", .crosses_limit = true, SYMPTOM_) \
+	X(ADDRESSES, "addresses", SYMPTOM_) \
+	X(FAILURES, "failures", .relation = RELATION_PART, .yields = true) \
+	X(REGIONAL, "regional", .counts_down = true, .outage = true, .relation = RELATION_PART, .delayed = true) \
+	X(UNDETERMINED, "undetermined", .counts_down = true, .relation = RELATION_PART, .replaced_by_down = true) \
+	X(FLAPPING, "flapping", .relation = RELATION_PART, .replaced_by_down = true, .stands_for_down = true) \
+	X(PROBE, "probe", .subject = SUBJECT_PROBE, .cause_is_reason = true) \
+	X(OBJECTIVE, "objective", .subject = SUBJECT_OBJECTIVE, .follows_outages = true) /* an error budget is spent too fast */ \
+	X(FORECAST, "forecast", SYMPTOM_)                 /* a threshold will be reached */ \
+	X(DIFFERS, "differs", .compares = true, SYMPTOM_) /* seats see different values */ \
+	X(CHANGED, "changed", .compares = true, .close_accepts = true, SYMPTOM_) /* most seats see a new value */
 // clang-format on
 
 #define ALERT_KIND_ENUM(e, name, ...) ALERT_##e,

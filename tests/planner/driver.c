@@ -234,6 +234,7 @@ void driver_restart(struct driver *d)
 static struct outcome observe(const struct planner_history *h, const struct planner_result *result)
 {
 	struct outcome out = {.lapsed = result->lapsed,
+		.announces_lapse = result->caught_up_lapse,
 		.reminded = result->reminded,
 		.reaches_nobody = result->reaches_nobody,
 		.next_wall_ms = result->next_wall_ms};
@@ -245,6 +246,7 @@ static struct outcome observe(const struct planner_history *h, const struct plan
 		if (out.message[channel] != MESSAGE_NONE)
 			out.twice |= BIT(channel);
 		out.message[channel] = h->recipients[i].due;
+		out.on_duty |= h->recipients[i].on_duty ? BIT(channel) : 0;
 	}
 	return out;
 }

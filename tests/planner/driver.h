@@ -13,8 +13,9 @@ typedef struct planner_result planner_fn(const struct planner_alert *alert,
 /* What users can see of a run. */
 struct outcome {
 	enum planner_message message[CHANNELS];
-	unsigned twice; /* the channels that have got more than one message */
-	bool lapsed, reminded, reaches_nobody;
+	unsigned twice;   /* the channels that have got more than one message */
+	unsigned on_duty; /* the channels that their message may wake */
+	bool lapsed, announces_lapse, reminded, reaches_nobody;
 	int64_t next_wall_ms;
 };
 

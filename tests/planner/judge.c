@@ -23,15 +23,19 @@ const struct premise_name premise_names[PREMISE_COUNT] = {
 	[REMINDER] = {4, "a periodic reminder is owed"},
 	[OFF_DUTY] = {4, "a recipient is off duty at a reminder"},
 	[NAMED_AGAIN] = {4, "a step names a recipient again"},
+	[OFF_DUTY_UPDATE] = {4, "a recipient is off duty at an update"},
+	[STILL_IN_OUTAGE] = {4, "a step of a slow alert waits during an outage"},
 	[CAUSES_HANDLED] = {5, "all causes of an open alert are handled"},
 	[CAUSES_ENDED] = {5, "an open alert outlasts its handled causes"},
 	[CAUSES_OUTGROWN] = {5, "it gets worse, or has a new cause"},
+	[CAUSES_ENDED_UNHANDLED] = {5, "an active alert has no cause any more"},
 	[REACHES_NOBODY] = {6, "an alert reaches nobody"},
 	[ONLY_PLANNED] = {6, "nobody has the alert, but a step is going to send it"},
 	[MUTED_CHANGE] = {7, "a muted alert that somebody has got changes"},
 	[MUTED_ACTION] = {7, "a person acts on a muted alert that somebody has got"},
 	[MUTED_CLOSING] = {7, "a closing is owed during a mute"},
 	[CAUGHT_UP] = {7, "a mute ends during which a recipient has missed a change"},
+	[MISSED_LAPSE] = {7, "the acknowledgement has lapsed during that mute"},
 	[DELAYED] = {8, "only the regional delay keeps an alert from a channel"},
 	[DELAY_OVER] = {8, "a channel gets the alert at the end of the regional delay"},
 	[DELAY_CUT_SHORT] = {8, "a delayed alert becomes another kind"},
@@ -53,6 +57,7 @@ struct duty {
 	unsigned possible;     /* by any step, at any time */
 	unsigned too_soon;     /* by a step still to come, of a route of the worse alert only */
 	unsigned delayed;      /* by a step that would be due without the regional delay */
+	bool awaits_first_step;
 };
 
 static void count(struct judge *j, enum premise premise, bool occurs)
@@ -196,6 +201,12 @@ static bool matches(const struct world *w, const struct world_route *route)
 
 /* ---- laws 3 and 5: whether the alert is active */
 
+static bool is_suspended(const struct world *w)
+{
+	return w->in_maintenance || w->muted || w->parent_handled ||
+	       (w->kind == ALERT_SLOW && w->down);
+}
+
 static struct level level_of(const struct world *w)
 {
 	return (struct level){true, w->kind, w->severity};
@@ -235,6 +246,7 @@ static bool judge_causes(struct judge *j, const struct world *w)
 		handled |= w->causes[i] == CAUSE_HANDLED;
 		unhandled |= w->causes[i] == CAUSE_UNHANDLED;
 	}
+	j->outlasts = w->kind == ALERT_OBJECTIVE && !handled && !unhandled;
 	if (handled)
 		j->handled = level_of(w);
 	j->follows = !unhandled && (handled || (followed && !is_beyond(w, j->handled)));
@@ -286,10 +298,11 @@ static void add_step(struct duty *d, const struct judge *j, const struct world *
 
 	d->possible |= ever;
 	d->maybe_closed |= route->recoveries ? ever : 0;
-	if (left_ms > 0) {
+	d->awaits_first_step |= step == 0 && left_ms > 0;
+	if (left_ms > 0 || (j->outlasts && delay_ms > route->steps[0].delay_ms)) {
 		d->planned |= has_hours_until(w, route, minute) ? named : 0;
 		d->too_soon |= e->since_worse ? named : 0;
-		d->delayed |= left_ms <= late_ms ? named : 0;
+		d->delayed |= left_ms > 0 && left_ms <= late_ms ? named : 0;
 		return;
 	}
 	d->due |= named;
@@ -338,7 +351,11 @@ static struct duty find_duty(struct judge *j, const struct world *w)
 			add_step(&d, j, w, i, step, ~waiting, 0);
 			add_step(&d, j, w, i, step, waiting, lateness_ms(j, w, i));
 		}
-		if (j->wakes) {
+		int64_t first_ms = w->routes[i].steps[0].delay_ms;
+		if (j->wakes && j->outlasts) {
+			if (e->elapsed_ms >= first_ms && e->judged_ms < first_ms)
+				e->judged_ms = first_ms;
+		} else if (j->wakes) {
 			e->judged_ms = e->elapsed_ms;
 			e->revision = w->routes[i].revision;
 		}
@@ -354,12 +371,13 @@ void judge_wait(struct judge *j, const struct world *w, int64_t ms)
 		bool waits = e->name && route->steps[route->n_steps - 1].delay_ms > e->elapsed_ms;
 		count(j, STILL_ACKNOWLEDGED, waits && ms > 0 && j->acknowledged.valid);
 		count(j, STILL_IN_MAINTENANCE, waits && ms > 0 && w->in_maintenance);
+		count(j, STILL_IN_OUTAGE, waits && ms > 0 && w->kind == ALERT_SLOW && w->down);
 		count(j, CLOCK_BACK, waits && ms < 0);
 		e->elapsed_ms += j->active && ms > 0 ? ms : 0;
 	}
 	j->quiet_ms -= j->active && ms > 0 ? ms : 0;
 	j->since_reminder_ms += ms > 0 ? ms : 0;
-	j->silent_ms += j->wakes && ms > 0 ? ms : 0;
+	j->silent_ms += j->wakes && !j->outlasts && ms > 0 ? ms : 0;
 }
 
 static void judge_reminders(
@@ -376,8 +394,18 @@ static void judge_reminders(
 	forbid(j, 4, owed & ~(got | who_gets(o, MESSAGE_UPDATE)), "misses a step or a reminder");
 	require(j, 4, !o->reminded || (w->remind_ms && j->since_reminder_ms >= w->remind_ms),
 		"the periodic reminder is early");
+	require(j, 5, !o->reminded || !j->outlasts, "it reminds of outages that have ended");
 	if (o->reminded)
 		j->since_reminder_ms = j->silent_ms = 0;
+}
+
+static void judge_updates(struct judge *j, const struct outcome *o, const struct duty *d)
+{
+	unsigned got = who_gets(o, MESSAGE_UPDATE);
+
+	count(j, OFF_DUTY_UPDATE, got & ~d->due);
+	forbid(j, 4, got & o->on_duty & ~d->due, "may be woken by an update while it is off duty");
+	forbid(j, 4, got & ~o->on_duty & d->due, "is on duty, but the update may not wake it");
 }
 
 /* ---- laws 1 and 2: openings and closings */
@@ -471,19 +499,24 @@ static bool judge_mute(
 	unsigned updates = who_gets(o, MESSAGE_UPDATE);
 	bool action = has_news && w->by_person, missed = j->missed && !j->closed;
 
-	if (!w->muted && j->supported) {
+	if (!is_suspended(w) && j->supported) {
+		bool lapsed = j->missed_lapse && missed && !j->acknowledged.valid;
+		count(j, MISSED_LAPSE, lapsed && present);
+		require(j, 7, lapsed == o->announces_lapse,
+			"the update is wrong about the acknowledgement");
 		count(j, CAUGHT_UP, missed && present);
 		forbid(j, 7, missed ? present & ~updates : 0, "gets no update after the mute");
-		j->missed = false;
+		j->missed = j->missed_lapse = false;
 		return has_news || missed;
 	}
 	count(j, MUTED_CHANGE, has_news && !action && present);
 	count(j, MUTED_ACTION, action && present);
 	count(j, MUTED_CLOSING, j->closed && j->owed);
-	forbid(j, w->muted ? 7 : 9,
+	forbid(j, is_suspended(w) ? 7 : 9,
 		who_gets_any(o) & ~who_gets(o, MESSAGE_CLOSING) & ~(action ? updates : 0),
 		"is notified during a mute, or without votes");
 	j->missed = !j->closed && (missed || (has_news && !action));
+	j->missed_lapse = j->missed && (j->missed_lapse || (o->lapsed && !w->by_person));
 	return action;
 }
 
@@ -503,17 +536,23 @@ static void judge_open_alert(struct judge *j, const struct world *w, const struc
 		count(j, CHANGED_ROUTING, changed && d.due & ~j->opened);
 		judge_openings(j, o, &d, outgrown ? 5 : 1);
 		judge_reminders(j, w, o, &d);
-		require(j, 4, has_news || !w->remind_ms || j->silent_ms < w->remind_ms,
+		judge_updates(j, o, &d);
+		require(j, 4,
+			has_news || !w->remind_ms || j->outlasts || j->silent_ms < w->remind_ms,
 			"the periodic reminder is late");
 	} else {
-		int law = j->acknowledged.valid                    ? 3
-			  : w->in_maintenance || w->parent_handled ? 4
-								   : 5;
+		int law = j->acknowledged.valid ? 3 : is_suspended(w) ? 4 : 5;
 		forbid(j, law, who_gets(o, MESSAGE_OPENING) | who_gets(o, MESSAGE_REMINDER),
 			"is paged while the alert is not active");
 	}
 	note_openings(j, w, o, &d);
 	judge_reach(j, o, &d);
+	if (!j->wakes || !j->outlasts || d.awaits_first_step)
+		return;
+	count(j, CAUSES_ENDED_UNHANDLED, true);
+	j->handled = level_of(w);
+	j->follows = true;
+	j->active = j->wakes = false;
 }
 
 void judge_outcome(struct judge *j, const struct world *w, const struct outcome *o, bool has_news)
@@ -522,8 +561,7 @@ void judge_outcome(struct judge *j, const struct world *w, const struct outcome 
 
 	count(j, NEWS_AFTER_CLOSING, j->closed && w->state == ALERT_CLOSED && has_news);
 	j->closed = w->state == ALERT_CLOSED;
-	j->active = !j->closed && !covered && !w->in_maintenance && !w->muted &&
-		    !w->parent_handled && !j->follows;
+	j->active = !j->closed && !covered && !is_suspended(w) && !j->follows;
 	j->supported = !w->unconfirmed || (has_news && !w->by_person);
 	j->wakes = j->active && j->supported;
 	if (!j->wakes)

@@ -35,15 +35,19 @@ enum premise {
 	REMINDER,
 	OFF_DUTY,
 	NAMED_AGAIN,
+	OFF_DUTY_UPDATE,
+	STILL_IN_OUTAGE,
 	CAUSES_HANDLED,
 	CAUSES_ENDED,
 	CAUSES_OUTGROWN,
+	CAUSES_ENDED_UNHANDLED,
 	REACHES_NOBODY,
 	ONLY_PLANNED,
 	MUTED_CHANGE,
 	MUTED_ACTION,
 	MUTED_CLOSING,
 	CAUGHT_UP,
+	MISSED_LAPSE,
 	DELAYED,
 	DELAY_OVER,
 	DELAY_CUT_SHORT,
@@ -81,8 +85,10 @@ struct judge {
 	char why[160];
 
 	bool active, closed, follows;
+	bool outlasts;         /* it is an objective's alert, and its outages have ended */
 	bool supported, wakes; /* by the votes; and it is active, too */
 	bool missed;           /* the alert has changed during the present mute */
+	bool missed_lapse;     /* its acknowledgement has lapsed meanwhile */
 	int revision;          /* of the configuration */
 	struct level last, acknowledged, handled;
 	struct escalation escalations[ROUTES];

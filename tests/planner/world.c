@@ -4,7 +4,7 @@
 #include <stdarg.h>
 
 static const enum alert_kind kinds[] = {
-	ALERT_DOWN, ALERT_REGIONAL, ALERT_OBJECTIVE, ALERT_FLAPPING};
+	ALERT_DOWN, ALERT_REGIONAL, ALERT_OBJECTIVE, ALERT_FLAPPING, ALERT_SLOW};
 
 int world_minute(int64_t wall_ms)
 {
@@ -320,7 +320,7 @@ bool world_change(struct world *w)
 		change_cause(w);
 		return false;
 	}
-	if (what < 62 && w->kind == ALERT_FLAPPING) {
+	if (what < 62 && (w->kind == ALERT_FLAPPING || w->kind == ALERT_SLOW)) {
 		w->down = !w->down;
 		world_trace(w, "the monitor is %s", w->down ? "down" : "up");
 		return false;
@@ -353,7 +353,7 @@ void world_init(struct world *w, uint64_t seed, bool traces)
 	for (int i = 0; i < ROUTES; i++)
 		if (world_chance(w, 60))
 			add_route(w, &w->routes[i]);
-	w->kind = kinds[below(w, 4)];
+	w->kind = kinds[below(w, 5)];
 	w->down = w->kind != ALERT_OBJECTIVE && world_chance(w, 30);
 	world_trace(w, "the monitor is %s", w->down ? "down" : "not down");
 	w->reason = (enum code)below(w, CODE_COUNT);

@@ -123,10 +123,41 @@ static void test_undetermined_lasts_until_down_is_confirmed(void **state)
 	kit_clear(&k);
 }
 
+static void test_what_an_outage_does_to_each_kind(void **state)
+{
+	/* Whether it is suspended, and whether its end is no recovery. */
+	static const bool expected[ALERT_KIND_COUNT][2] = {[ALERT_SLOW] = {true, true},
+		[ALERT_LOSS] = {true, true},
+		[ALERT_VALUE] = {true, true},
+		[ALERT_ADDRESSES] = {true, true},
+		[ALERT_FAILURES] = {true, true},
+		[ALERT_FORECAST] = {true, true},
+		[ALERT_DIFFERS] = {true, true},
+		[ALERT_CHANGED] = {true, true},
+		[ALERT_REGIONAL] = {false, true},
+		[ALERT_UNDETERMINED] = {false, true},
+		[ALERT_FLAPPING] = {false, true}};
+	const struct outage none = {0}, down = {.phase = OUTAGE_DOWN},
+			    handled[] = {{.muted = true}, {.in_maintenance = true},
+				    {.parent_handled = true}};
+
+	(void)state;
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		assert_int_equal(outage_suspends(&down, kind), expected[kind][0]);
+		assert_int_equal(outage_outlasts(&down, kind) || outage_overshadows(&down, kind),
+			expected[kind][1]);
+		assert_false(outage_suspends(&none, kind) || outage_outlasts(&none, kind) ||
+			     outage_overshadows(&none, kind));
+		for (size_t i = 0; i < sizeof(handled) / sizeof(*handled); i++)
+			assert_true(outage_suspends(&handled[i], kind));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_phases),
+		cmocka_unit_test(test_what_an_outage_does_to_each_kind),
 		cmocka_unit_test(test_undetermined_lasts_until_down_is_confirmed),
 		cmocka_unit_test(test_only_agreeing_votes_confirm_a_restored_outage),
 		cmocka_unit_test(test_the_wait_for_votes_is_limited),

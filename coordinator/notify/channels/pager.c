@@ -170,8 +170,15 @@ static struct delivery *pager_start(
 	return post_start(pager->curl, &post, done, arg);
 }
 
+/* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty. */
+static bool hears(const void *options UNUSED, const struct alert_event *message)
+{
+	return !message->quiet;
+}
+
 /* An integration takes about 120 events a minute. */
 const struct channel_type pagerduty_channel = {
+	.hears = hears,
 	.options = &options_schema,
 	.ignores_grouping = true,
 	.pages = true,
