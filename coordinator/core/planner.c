@@ -431,9 +431,9 @@ static int64_t follow_steps(struct run *r, const struct planner_route *route,
 			.part = part, .route = route, .at_wall_ms = clock->zero_wall_ms + delay_ms};
 		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
 			break;
-		lead.due = r->wakes && lead.at_wall_ms <= r->now_wall_ms;
 		if (r->outlasts_causes && step->delay_ms > route->steps[0].delay_ms)
-			lead.due = false;
+			break;
+		lead.due = r->wakes && lead.at_wall_ms <= r->now_wall_ms;
 		r->awaits_first_step |= i == 0 && !lead.due;
 		lead.repeats = lead.due && i > 0 && delay_ms > clock->done_ms;
 		if (lead.due && delay_ms > done_ms)

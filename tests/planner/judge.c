@@ -299,10 +299,12 @@ static void add_step(struct duty *d, const struct judge *j, const struct world *
 	d->possible |= ever;
 	d->maybe_closed |= route->recoveries ? ever : 0;
 	d->awaits_first_step |= step == 0 && left_ms > 0;
-	if (left_ms > 0 || (j->outlasts && delay_ms > route->steps[0].delay_ms)) {
+	if (j->outlasts && delay_ms > route->steps[0].delay_ms)
+		return;
+	if (left_ms > 0) {
 		d->planned |= has_hours_until(w, route, minute) ? named : 0;
 		d->too_soon |= e->since_worse ? named : 0;
-		d->delayed |= left_ms > 0 && left_ms <= late_ms ? named : 0;
+		d->delayed |= left_ms <= late_ms ? named : 0;
 		return;
 	}
 	d->due |= named;

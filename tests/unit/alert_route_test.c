@@ -548,14 +548,30 @@ static void test_objective_awaits_the_votes_of_its_outage(void **state UNUSED)
 static void test_objective_is_counted_before_overdue_steps(void **state UNUSED)
 {
 	add_objective();
+	set_down(true);
+	(void)raise_alert(SEVERITY_CRITICAL);
 	raise_objective();
-	assert_told("opened acme/chat");
+	assert_told("opened acme/chat; opened acme/chat");
 	test_spend_us(60 * MINUTE * 1000);
 	restart();
+	set_down(true);
 	pass(29999);
-	assert_told("");
+	assert_told("opened acme/phone");
 	pass(1);
 	assert_told("opened acme/phone");
+}
+
+static void test_objective_does_not_escalate_after_its_outage(void **state UNUSED)
+{
+	add_objective();
+	set_down(true);
+	(void)raise_alert(SEVERITY_CRITICAL);
+	set_down(false);
+	resolve();
+	raise_objective();
+	pass(0);
+	pass(60 * MINUTE);
+	assert_told("opened acme/chat; closed acme/chat; opened acme/chat");
 }
 
 static void test_handled_parent_stops_the_escalation(void **state UNUSED)
@@ -695,6 +711,7 @@ int main(void)
 		TEST(test_objective_opens_after_its_handled_outage),
 		TEST(test_objective_awaits_the_votes_of_its_outage),
 		TEST(test_objective_is_counted_before_overdue_steps),
+		TEST(test_objective_does_not_escalate_after_its_outage),
 		TEST(test_handled_parent_stops_the_escalation),
 		TEST(test_overdue_steps_wait_for_votes),
 		TEST(test_missing_votes_do_not_lower_the_outage),

@@ -8,9 +8,10 @@
 #include "coordinator/notify/channels/sms_text.h"
 #include "coordinator/notify/channels/urgency.h"
 
-#define CRITICAL "\"severity\":\"critical\","
-#define WORSE    CRITICAL "\"opening\":{\"severity\":\"warning\"},"
-#define NOW      "\"2026-11-21T18:30:49.310Z\""
+#define CRITICAL  "\"severity\":\"critical\","
+#define OPENED_AT "\"at\":\"2026-11-21T18:20:00.000Z\","
+#define WORSE     CRITICAL "\"opening\":{" OPENED_AT "\"severity\":\"warning\"},"
+#define NOW       "\"2026-11-21T18:30:49.310Z\""
 
 static const struct row {
 	enum event_type type;
@@ -24,7 +25,8 @@ static const struct row {
 	{EVENT_CHANGED, EFFECT_WAKES, WORSE, ""},
 	{EVENT_CHANGED, EFFECT_WAKES, CRITICAL, "\"acknowledgement_lapsed\":true,"},
 	{EVENT_CHANGED, EFFECT_WAKES, CRITICAL, "\"wakes\":true,"},
-	{EVENT_CHANGED, EFFECT_INFORMS, CRITICAL "\"opening\":{\"severity\":\"critical\"},", ""},
+	{EVENT_CHANGED, EFFECT_INFORMS,
+		CRITICAL "\"opening\":{" OPENED_AT "\"severity\":\"critical\"},", ""},
 	{EVENT_CHANGED, EFFECT_INFORMS, WORSE "\"state\":\"acknowledged\",", ""},
 	{EVENT_CHANGED, EFFECT_INFORMS, WORSE "\"comments\":[{\"at\":" NOW "}],", ""},
 	{EVENT_ACKNOWLEDGED, EFFECT_INFORMS, CRITICAL "\"state\":\"acknowledged\",", ""},

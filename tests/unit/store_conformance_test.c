@@ -67,6 +67,9 @@ static void add_result(struct store_batch *b, int probe, int boot, int64_t seque
 	store_add_result(b, &r);
 }
 
+#define MONITOR_1 "01000000-0000-0000-0000-000000000000"
+#define MONITOR_2 "02000000-0000-0000-0000-000000000000"
+
 static void add_alert(struct store_batch *b, int n, const char *case_id, bool open,
 	const char *kind, const char *monitor)
 {
@@ -223,14 +226,14 @@ static void documents_come_back_as_they_were(void **state)
 static void put_some_alerts(struct fixture *f)
 {
 	struct store_batch *b = store_batch_new(f->store);
-	add_alert(b, 1, "K7F-2QX", true, "down", "m1");
-	add_alert(b, 2, "AAA-AAA", false, "down", "m1");
-	add_alert(b, 3, "BBB-BBB", true, "slow", "m2");
+	add_alert(b, 1, "K7F-2QX", true, "down", MONITOR_1);
+	add_alert(b, 2, "AAA-AAA", false, "down", MONITOR_1);
+	add_alert(b, 3, "BBB-BBB", true, "slow", MONITOR_2);
 	add_alert(b, 4, "CCC-CCC", true, "probe", NULL);
-	add_alert(b, 5, "DDD-DDD", true, "down", "m2");
+	add_alert(b, 5, "DDD-DDD", true, "down", MONITOR_2);
 	commit_ok(f, b);
 	b = store_batch_new(f->store);
-	add_alert(b, 5, "DDD-DDD", false, "down", "m2"); /* closed now */
+	add_alert(b, 5, "DDD-DDD", false, "down", MONITOR_2); /* closed now */
 	commit_ok(f, b);
 }
 
@@ -249,8 +252,8 @@ static void alerts_are_found_by_filters(void **state)
 		{{.state = -1, .limit = 100}, 1, ""},
 		{{.state = -1, .kind = "down", .limit = 100}, 0, "5 2 1 "},
 		{{.state = 1, .kind = "down", .limit = 100}, 0, "1 "},
-		{{.state = -1, .monitor_id = "m2", .limit = 100}, 0, "5 3 "},
-		{{.state = -1, .kind = "slow", .monitor_id = "m2", .limit = 100}, 5, "3 "},
+		{{.state = -1, .monitor_id = MONITOR_2, .limit = 100}, 0, "5 3 "},
+		{{.state = -1, .kind = "slow", .monitor_id = MONITOR_2, .limit = 100}, 5, "3 "},
 		{{.state = -1, .kind = "none", .limit = 100}, 0, ""},
 		{{.state = -1, .scope = "acme", .limit = 2}, 0, "5 3 "},
 		{{.state = 1, .scope = "globex", .limit = 100}, 0, "4 "},
