@@ -165,22 +165,23 @@ const char *alert_subject_name(const struct alert *a)
 
 void alert_event_decode(const json_t *message, struct alert_event *out)
 {
-	const struct event_view view = event_view_of(message);
+	const char *type = member_text(message, "type");
+	const json_t *data = json_object_get(message, "data");
 
-	*out = (struct alert_event){.type = view.type,
-		.topic = view.topic,
+	*out = (struct alert_event){.type = name_index(event_type_names, type, EVENT_UNKNOWN),
+		.topic = event_topic_of(type),
 		.mass_flip = json_object_get(message, "mass_flip"),
 		.lapsed = member_is_true(message, "acknowledgement_lapsed"),
 		.wakes = member_is_true(message, EVENT_WAKES_MEMBER),
 		.quiet = json_is_false(json_object_get(message, EVENT_WAKES_MEMBER))};
 	if (time_parse(member_text_or_empty(message, "timestamp"), &out->wall_ms) == -1)
 		out->wall_ms = UNSET;
-	if (view.topic == TOPIC_ALERT) {
-		(void)alert_decode(view.data, &out->alert);
+	if (out->topic == TOPIC_ALERT) {
+		(void)alert_decode(data, &out->alert);
 		return;
 	}
 	alert_init(&out->alert);
-	out->data = view.data;
+	out->data = data;
 }
 
 void alert_event_clear(struct alert_event *e)

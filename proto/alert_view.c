@@ -25,14 +25,3 @@ enum event_topic event_topic_of(const char *type)
 			return t;
 	return TOPIC_OTHER;
 }
-
-struct event_view event_view_of(const json_t *event)
-{
-	const char *type = member_text(event, "type");
-	const json_t *data = json_object_get(event, "data");
-
-	return (struct event_view){.type = name_index(event_type_names, type, EVENT_UNKNOWN),
-		.topic = event_topic_of(type),
-		.data = data,
-		.alert = alert_view_of(data)};
-}

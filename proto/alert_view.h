@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Typed views of the two released documents: an alert, and an event {"type", "timestamp", "data"}. They are stored and sent as JSON.
- * Code that decides by their type, kind, state or severity parses a view once and compares enums; tests/layers.awk enforces this.
- * A view borrows from its document, and does not follow later changes to it.
+ * The types of events, and a view of the enums in the document of an alert. The view is for code that passes documents on, and
+ * only selects them; all other code decodes them (alert.h). tests/layers.awk rejects comparisons of these members as strings.
  */
 #ifndef QUORATE_ALERT_VIEW_H
 #define QUORATE_ALERT_VIEW_H
@@ -46,15 +45,7 @@ struct alert_view {
 	enum severity severity; /* SEVERITY_NONE if absent */
 };
 
-struct event_view {
-	enum event_type type;
-	enum event_topic topic;
-	const json_t *data;
-	struct alert_view alert; /* of `data` */
-};
-
-/* DOCUMENT and EVENT may be NULL, or lack any member. */
+/* DOCUMENT may be NULL, or lack any member. */
 struct alert_view alert_view_of(const json_t *document);
-struct event_view event_view_of(const json_t *event);
 
 #endif

@@ -5,7 +5,7 @@
 #include "cli/commands/cli.h"
 #include "cli/commands/evidence.h"
 #include "coordinator/explain/bulletin_words.h"
-#include "proto/alert_view.h"
+#include "proto/alert.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
@@ -164,7 +164,9 @@ void cli_print_routing(struct cli *cli, const json_t *alert)
 static void print_page(struct cli *cli, const json_t *alert)
 {
 	char lasted[TEXT_SIZE];
+	struct alert decoded;
 
+	(void)alert_decode(alert, &decoded);
 	print_headline(cli, alert);
 	print_subject(cli, alert);
 	if (value_at(alert, "reason.code"))
@@ -176,10 +178,10 @@ static void print_page(struct cli *cli, const json_t *alert)
 	print_act(cli, alert, "taken", "acknowledged_at", "acknowledged_by");
 	print_act(cli, alert, "closed", "closed_at", "closed_by");
 	print_act(cli, alert, "reopened", "reopened_at", "reopened_by");
-	evidence_line(cli, "because", bulletin_closed_because(alert, BULLETIN_ENGLISH));
+	evidence_line(cli, "because", bulletin_closed_because(&decoded, BULLETIN_ENGLISH));
 	evidence_line(cli, "lasted", alert_lasted(alert, lasted));
 	print_comments(cli, value_at(alert, "comments"));
-	if (alert_traits(alert_view_of(alert).kind)->counts_down)
+	if (alert_traits(decoded.kind)->counts_down)
 		evidence_print_quorum(cli, value_at(alert, "quorum"));
 	evidence_print_observed(cli, value_at(alert, "observed"));
 	alert_picture_print(cli, alert);
@@ -191,6 +193,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	evidence_print_votes(cli, value_at(alert, "votes"));
 	evidence_print_paths(cli, value_at(alert, "paths"));
 	cli_print_deliveries(cli, cli->args->operand[0]);
+	alert_clear(&decoded);
 }
 
 /* ---- the command line */

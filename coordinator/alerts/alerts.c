@@ -6,7 +6,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
-#include "coordinator/explain/bulletin_words.h"
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/log.h"

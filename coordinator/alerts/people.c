@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
@@ -141,7 +142,7 @@ static enum event_type close_by_hand(
 		return EVENT_UNKNOWN;
 	alert->doc.state = ALERT_CLOSED;
 	set_action(&alert->doc.closed, act->by);
-	mem_set(&alert->doc.closed_because, "closed by hand");
+	mem_set(&alert->doc.closed_because, CLOSED_BY_HAND);
 	alert_hush(a, alert);
 	return EVENT_CLOSED;
 }

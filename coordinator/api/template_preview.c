@@ -53,17 +53,16 @@ const struct schema template_preview_schema = {.name = "template_preview",
 
 /* ---- the answer */
 
-/* The message about ALERT that channels get when it is as it is now; the caller frees it. */
-static char *make_message(const json_t *alert, struct registry *registry)
+/* The message about ALERT that channels get when it is as it is now; a new reference. */
+static json_t *make_message(const json_t *alert, struct registry *registry)
 {
 	static const enum event_type types[] = {[ALERT_OPEN] = EVENT_OPENED,
 		[ALERT_ACKNOWLEDGED] = EVENT_ACKNOWLEDGED,
 		[ALERT_CLOSED] = EVENT_CLOSED};
-	json_t *message = json_pack("{s:s, s:o, s:o}", "type",
+
+	return json_pack("{s:s, s:o, s:o}", "type",
 		event_type_names[types[alert_view_of(alert).state]], "timestamp",
 		json_time(clock_wall_ms()), "data", bulletin_with_zone(alert, registry));
-
-	return json_text(message, 0);
 }
 
 static void forget(void *arg)
@@ -75,9 +74,9 @@ static void forget(void *arg)
 static void answer(struct api_request *r, const json_t *alert)
 {
 	const struct preview *p = r->context;
-	char *message = make_message(alert, r->coordinator->registry);
-	struct bulletin *b = bulletin_new(message, &p->style);
-	free(message);
+	json_t *message = make_message(alert, r->coordinator->registry);
+	struct bulletin *b = bulletin_of(message, &p->style);
+	json_decref(message);
 	if (!b) {
 		reply_not_found(r, "alert");
 		return;

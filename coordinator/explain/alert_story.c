@@ -5,8 +5,9 @@
  */
 #include "coordinator/explain/alert_story.h"
 
+#include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
-#include "proto/alert_view.h"
+#include "proto/alert.h"
 #include "proto/base/buf.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
@@ -28,6 +29,44 @@ static bool is(const json_t *object, const char *name, const char *text)
 
 /* A text that does not fit is cut; names and reasons have ceilings of their own. */
 #define say(words, ...) ((void)!buf_printf((words), __VA_ARGS__))
+
+/* The facts with which an alert has opened, or its latest ones. */
+struct evidence {
+	enum alert_kind kind;
+	enum severity severity;
+	const struct alert_reason *reason;
+	json_t *quorum, *votes;
+};
+
+static struct evidence latest_evidence(const struct alert *a)
+{
+	return (struct evidence){a->kind, a->severity, &a->reason, json_block_load(&a->quorum),
+		json_block_load(&a->votes)};
+}
+
+/* An alert that has never changed has these facts in its own members. */
+static struct evidence first_evidence(const struct alert *a)
+{
+	const struct alert_opening *o = &a->opening;
+
+	if ((int)o->kind < 0 || (int)o->severity < 0)
+		return latest_evidence(a);
+	return (struct evidence){o->kind, o->severity, &o->reason, json_block_load(&o->quorum),
+		json_block_load(&o->votes)};
+}
+
+static void evidence_clear(struct evidence *e)
+{
+	json_decref(e->quorum);
+	json_decref(e->votes);
+}
+
+/* "critical down" */
+static void say_what(struct buf *words, const struct evidence *e)
+{
+	say(words, "%s %s", severity_names[e->severity],
+		e->kind < ALERT_KIND_COUNT ? alert_kind_names[e->kind] : "alert");
+}
 
 /* ---- who said what */
 
@@ -71,15 +110,13 @@ static void say_who(struct buf *words, const json_t *votes)
 
 /* ---- why it opened */
 
-static void say_reason(struct buf *words, const json_t *reason)
+static void say_reason(struct buf *words, const struct alert_reason *reason)
 {
-	const char *text = member_text(reason, "text"), *code = member_text(reason, "code");
-
-	if (text)
-		say(words, ". Seen: %s", text);
-	if (code)
-		say(words, " (%s)", code);
-	if (json_is_true(json_object_get(reason, "blocked")))
+	if (reason->text)
+		say(words, ". Seen: %s", reason->text);
+	if (reason->code)
+		say(words, " (%s)", reason->code);
+	if (reason->blocked)
 		say(words, ". All seats were refused, so the probes may be blocked");
 }
 
@@ -93,21 +130,21 @@ static void say_rounds(struct buf *words, int rounds)
 		say(words, ", by scheduled checks");
 }
 
-static void why_down(struct buf *words, const json_t *e)
+static void why_down(struct buf *words, const struct evidence *e)
 {
-	const json_t *quorum = json_object_get(e, "quorum");
+	const json_t *quorum = e->quorum;
 
 	say(words, "it is DOWN: %d of %d seats voted down, %d are needed",
 		int_of(json_object_get(quorum, "counted"), "down"), int_of(quorum, "seats"),
 		int_of(quorum, "down"));
 	say_rounds(words, int_of(quorum, "rounds"));
-	say_who(words, json_object_get(e, "votes"));
-	say_reason(words, json_object_get(e, "reason"));
+	say_who(words, e->votes);
+	say_reason(words, e->reason);
 }
 
-static void why_regional(struct buf *words, const json_t *e)
+static void why_regional(struct buf *words, const struct evidence *e)
 {
-	const json_t *quorum = json_object_get(e, "quorum");
+	const json_t *quorum = e->quorum;
 
 	int down = int_of(json_object_get(quorum, "counted"), "down");
 
@@ -116,14 +153,13 @@ static void why_regional(struct buf *words, const json_t *e)
 		say(words, "fewer than the %d that make it DOWN", int_of(quorum, "down"));
 	else
 		say(words, "but other checks did not confirm an outage");
-	say_who(words, json_object_get(e, "votes"));
-	say_reason(words, json_object_get(e, "reason"));
+	say_who(words, e->votes);
+	say_reason(words, e->reason);
 }
 
-static void why_undetermined(struct buf *words, const json_t *e)
+static void why_undetermined(struct buf *words, const struct evidence *e)
 {
-	const json_t *quorum = json_object_get(e, "quorum"),
-		     *counted = json_object_get(quorum, "counted");
+	const json_t *quorum = e->quorum, *counted = json_object_get(quorum, "counted");
 
 	say(words,
 		"the state was undetermined: of %d seats %d voted up (%d are needed), %d voted down (%d are needed), %d were silent",
@@ -132,27 +168,27 @@ static void why_undetermined(struct buf *words, const json_t *e)
 		int_of(counted, "absent") + int_of(counted, "split"));
 }
 
-static void why_threshold(struct buf *words, const json_t *e)
+static void why_threshold(struct buf *words, const struct evidence *e)
 {
-	const json_t *quorum = json_object_get(e, "quorum");
+	const json_t *quorum = e->quorum;
 
 	say(words, "%d or more of %d seats saw it cross its threshold", int_of(quorum, "down"),
 		int_of(quorum, "seats"));
-	say_reason(words, json_object_get(e, "reason"));
+	say_reason(words, e->reason);
 }
 
 /* The reason alone says everything. */
-static void why_told(struct buf *words, const json_t *e)
+static void why_told(struct buf *words, const struct evidence *e)
 {
-	const char *text = member_text(json_object_get(e, "reason"), "text");
+	const char *text = e->reason->text;
 
 	say(words, "%s", text ? text : "no reason was recorded");
 }
 
 /* The budget, which follows the semicolon, would be out of date in a story. */
-static void why_objective(struct buf *words, const json_t *e)
+static void why_objective(struct buf *words, const struct evidence *e)
 {
-	const char *text = member_text(json_object_get(e, "reason"), "text");
+	const char *text = e->reason->text;
 
 	if (text)
 		say(words, "%.*s", (int)strcspn(text, ";"), text);
@@ -160,15 +196,16 @@ static void why_objective(struct buf *words, const json_t *e)
 		why_told(words, e);
 }
 
-static void say_why(struct buf *words, const json_t *e)
+static void say_why(struct buf *words, const struct evidence *e)
 {
-	static void (*const own[ALERT_KIND_COUNT + 1])(struct buf * words, const json_t *e) = {
+	static void (*const own[ALERT_KIND_COUNT + 1])(
+		struct buf * words, const struct evidence *e) = {
 		[ALERT_DOWN] = why_down,
 		[ALERT_REGIONAL] = why_regional,
 		[ALERT_UNDETERMINED] = why_undetermined,
 		[ALERT_OBJECTIVE] = why_objective,
 	};
-	enum alert_kind kind = alert_view_of(e).kind;
+	enum alert_kind kind = e->kind;
 
 	if (own[kind])
 		own[kind](words, e);
@@ -185,119 +222,112 @@ struct story {
 	struct buf words; /* of the next entry */
 };
 
-/* Makes the words an entry if the event has happened, that is if AT is set. */
-static void add(struct story *s, const char *at)
+/* Makes the words an entry if the event has happened, that is if WALL_MS is set. */
+static void add(struct story *s, int64_t wall_ms)
 {
-	if (at)
-		json_array_append_new(s->entries,
-			json_pack("{s:s, s:s}", "at", at, "words", buf_text(&s->words)));
+	if (wall_ms != UNSET)
+		json_array_append_new(s->entries, json_pack("{s:o, s:s}", "at", json_time(wall_ms),
+							  "words", buf_text(&s->words)));
 	buf_reset(&s->words);
 }
 
-static void tell_opening(struct story *s, const json_t *alert, const json_t *opening)
+static void tell_opening(struct story *s, const struct alert *alert, const struct evidence *first)
 {
-	int64_t held_ms = json_integer_value(json_object_get(alert, "held_ms"));
-
 	say(&s->words, "the first check that showed it began");
-	add(s, member_text(alert, "started_at"));
-	say(&s->words, "opened: %s %s", member_text(opening, "severity"),
-		member_text(opening, "kind"));
-	if (held_ms >= 1000)
+	add(s, alert->started_wall_ms);
+	say(&s->words, "opened: ");
+	say_what(&s->words, first);
+	if (alert->held_ms >= 1000)
 		say(&s->words, ", after it had been held back for %lld s",
-			(long long)(held_ms / 1000));
-	add(s, member_text(alert, "opened_at"));
+			(long long)(alert->held_ms / 1000));
+	add(s, alert->opened_wall_ms);
 }
 
-static void tell_change(struct story *s, const json_t *alert)
+static void tell_change(struct story *s, const struct alert *alert)
 {
-	say(&s->words, "changed, now %s %s, because ", member_text(alert, "severity"),
-		member_text(alert, "kind"));
-	say_why(&s->words, alert);
-	add(s, member_text(alert, "changed_at"));
+	struct evidence latest = latest_evidence(alert);
+
+	say(&s->words, "changed, now ");
+	say_what(&s->words, &latest);
+	say(&s->words, ", because ");
+	say_why(&s->words, &latest);
+	add(s, alert->changed_wall_ms);
+	evidence_clear(&latest);
 }
 
-static void tell_act(
-	struct story *s, const json_t *alert, const char *at, const char *by, const char *what)
+static void tell_act(struct story *s, const struct alert_action *action, const char *what)
 {
-	const char *who = by ? member_text(alert, by) : NULL;
-
-	say(&s->words, "%s%s%s", what, who ? " by " : "", who ? who : "");
-	add(s, member_text(alert, at));
+	say(&s->words, "%s%s%s", what, action->by ? " by " : "", action->by ? action->by : "");
+	add(s, action->wall_ms);
 }
 
 /* A close by hand while the cause of the alert goes on. */
-static void say_closed_by(struct buf *words, const json_t *alert, const char *by)
+static void say_closed_by(struct buf *words, const struct alert *alert, const char *by)
 {
-	bool accepts = alert_traits(alert_view_of(alert).kind)->close_accepts;
+	bool accepts = alert_traits(alert->kind)->close_accepts;
 
 	say(words, "closed manually by %s, %s", by,
 		accepts ? "which accepted the new value" : "while its cause persisted");
 }
 
 /* What people did before the alert was reopened. */
-static void tell_past_acts(struct story *s, const json_t *alert)
+static void tell_past_acts(struct story *s, const struct alert *alert)
 {
-	json_t *act;
-	size_t i;
+	const struct alert_past_action *past = alert->past_actions.item;
 
-	json_array_foreach (json_object_get(alert, "past_acts"), i, act) {
-		if (is(act, "what", "closed"))
-			say_closed_by(&s->words, alert, member_text(act, "by"));
+	for (size_t i = 0; i < alert->past_actions.n; i++) {
+		if (text_same(past[i].what, "closed"))
+			say_closed_by(&s->words, alert, past[i].action.by);
 		else
-			say(&s->words, "%s by %s", member_text(act, "what"),
-				member_text(act, "by"));
-		add(s, member_text(act, "at"));
+			say(&s->words, "%s by %s", past[i].what, past[i].action.by);
+		add(s, past[i].action.wall_ms);
 	}
 }
 
-static void tell_comments(struct story *s, const json_t *alert)
+static void tell_comments(struct story *s, const struct alert *alert)
 {
-	json_t *comment;
-	size_t i;
+	const struct alert_comment *comments = alert->comments.item;
 
-	json_array_foreach (json_object_get(alert, "comments"), i, comment) {
-		say(&s->words, "%s: %s", member_text(comment, "by"), member_text(comment, "text"));
-		add(s, member_text(comment, "at"));
+	for (size_t i = 0; i < alert->comments.n; i++) {
+		say(&s->words, "%s: %s", comments[i].action.by, comments[i].text);
+		add(s, comments[i].action.wall_ms);
 	}
 }
 
-static void tell_reminders(struct story *s, const json_t *alert)
+static void tell_reminders(struct story *s, const struct alert *alert)
 {
-	int n = int_of(alert, "reminders");
-
-	if (n == 1)
-		say(&s->words, "the reminder was sent");
+	if (alert->reminders > 1)
+		say(&s->words, "the last of %lld reminders was sent", (long long)alert->reminders);
 	else
-		say(&s->words, "the last of %d reminders was sent", n);
-	add(s, member_text(alert, "reminded_at"));
+		say(&s->words, "the reminder was sent");
+	add(s, alert->reminded_wall_ms);
 }
 
-static void say_recovery(struct buf *words, const json_t *alert)
+static void say_recovery(struct buf *words, const struct alert *alert)
 {
-	const json_t *quorum = json_object_get(json_object_get(alert, "recovery"), "quorum"),
+	json_t *recovery = json_block_load(&alert->recovery);
+	const json_t *quorum = json_object_get(recovery, "quorum"),
 		     *counted = json_object_get(quorum, "counted");
 
 	say(words, "closed, because its cause ended");
-	if (!quorum || alert_view_of(alert).kind != ALERT_DOWN)
-		return;
-	say(words, ": %d of %d seats voted up, %d are needed, and %d voted down",
-		int_of(counted, "up") + int_of(counted, "warning"), int_of(quorum, "seats"),
-		int_of(quorum, "up"), int_of(counted, "down"));
-	say_rounds(words, int_of(quorum, "rounds"));
+	if (quorum && alert->kind == ALERT_DOWN) {
+		say(words, ": %d of %d seats voted up, %d are needed, and %d voted down",
+			int_of(counted, "up") + int_of(counted, "warning"), int_of(quorum, "seats"),
+			int_of(quorum, "up"), int_of(counted, "down"));
+		say_rounds(words, int_of(quorum, "rounds"));
+	}
+	json_decref(recovery);
 }
 
-static void tell_close(struct story *s, const json_t *alert)
+static void tell_close(struct story *s, const struct alert *alert)
 {
-	const char *by = member_text(alert, "closed_by"),
-		   *because = member_text(alert, "closed_because");
-
-	if (by)
-		say_closed_by(&s->words, alert, by);
-	else if (because)
-		say(&s->words, "closed, because %s", because);
+	if (alert->closed.by)
+		say_closed_by(&s->words, alert, alert->closed.by);
+	else if (alert->closed_because)
+		say(&s->words, "closed, because %s", alert->closed_because);
 	else
 		say_recovery(&s->words, alert);
-	add(s, member_text(alert, "closed_at"));
+	add(s, alert->closed.wall_ms);
 }
 
 /* All times have the same format, so they can be compared as texts. */
@@ -316,16 +346,14 @@ static void sort(json_t *story)
 
 /* ---- the whole */
 
-/*
- * The state in which the alert opened. An alert that has never changed has it in its own members.
- */
-static json_t *evidence_of(const json_t *alert, const char *at)
+/* The latest facts in DOCUMENT, in the form of its "opening". */
+static json_t *evidence_json(const json_t *document, int64_t wall_ms)
 {
 	static const char *const members[] = {
 		"kind", "severity", "reason", "quorum", "votes", NULL};
-	json_t *out = json_pack("{s:O*}", "at", json_object_get(alert, at));
+	json_t *out = json_pack("{s:o*}", "at", wall_ms == UNSET ? NULL : json_time(wall_ms));
 
-	json_object_update_new(out, json_pick(alert, members));
+	json_object_update_new(out, json_pick(document, members));
 	return out;
 }
 
@@ -333,10 +361,9 @@ static json_t *evidence_of(const json_t *alert, const char *at)
  * Only decisions about a monitor come from votes of seats; the other kinds of alerts have other
  * counts.
  */
-static json_t *outlook_of(const json_t *opening)
+static json_t *outlook_of(const struct evidence *first)
 {
-	const json_t *quorum = json_object_get(opening, "quorum"),
-		     *counted = json_object_get(quorum, "counted");
+	const json_t *quorum = first->quorum, *counted = json_object_get(quorum, "counted");
 	struct quorum_rule rule = {
 		int_of(quorum, "seats"), int_of(quorum, "down"), int_of(quorum, "up")};
 	struct tally tally = {.down = int_of(counted, "down"),
@@ -346,9 +373,8 @@ static json_t *outlook_of(const json_t *opening)
 		.absent = int_of(counted, "absent")};
 	int sum = tally.down + tally.up + tally.warning + tally.split + tally.absent;
 
-	if (!alert_traits(alert_view_of(opening).kind)->counts_down || rule.seats < 1 ||
-		sum != rule.seats || rule.down < 1 || rule.down > rule.seats || rule.up < 1 ||
-		rule.up > rule.seats)
+	if (!alert_traits(first->kind)->counts_down || rule.seats < 1 || sum != rule.seats ||
+		rule.down < 1 || rule.down > rule.seats || rule.up < 1 || rule.up > rule.seats)
 		return json_array();
 	return outlook_json(&rule, &tally);
 }
@@ -363,32 +389,42 @@ static json_t *head_of(const json_t *alert)
 	return json_pick(alert, members);
 }
 
-json_t *alert_story(const json_t *alert)
+static void tell_all(struct story *s, const struct alert *alert, const struct evidence *first)
 {
-	json_t *kept = json_object_get(alert, "opening"), *opening;
-	bool changed = member_text(alert, "changed_at") != NULL;
-	struct story s = {.entries = json_array()};
+	tell_opening(s, alert, first);
+	tell_change(s, alert);
+	tell_act(s, &alert->acknowledged, "acknowledged");
+	tell_act(s, &alert->action_requested, "action requested");
+	tell_past_acts(s, alert);
+	tell_comments(s, alert);
+	tell_reminders(s, alert);
+	tell_act(s, &alert->reopened, "reopened");
+	tell_close(s, alert);
+	sort(s->entries);
+}
 
-	opening = kept ? json_incref(kept) : evidence_of(alert, "opened_at");
+json_t *alert_story(const json_t *document)
+{
+	json_t *kept = json_object_get(document, "opening");
+	struct story s = {.entries = json_array()};
+	struct alert alert;
+
+	(void)alert_decode(document, &alert);
+	struct evidence first = first_evidence(&alert);
 	buf_init(&s.words, WORDS_MAX_BYTES);
-	tell_opening(&s, alert, opening);
-	tell_change(&s, alert);
-	tell_act(&s, alert, "acknowledged_at", "acknowledged_by", "acknowledged");
-	tell_act(&s, alert, "action_requested_at", "action_requested_by", "action requested");
-	tell_past_acts(&s, alert);
-	tell_comments(&s, alert);
-	tell_reminders(&s, alert);
-	tell_act(&s, alert, "reopened_at", "reopened_by", "reopened");
-	tell_close(&s, alert);
-	sort(s.entries);
+	tell_all(&s, &alert, &first);
 	say(&s.words, "It opened because ");
-	say_why(&s.words, opening);
+	say_why(&s.words, &first);
 	say(&s.words, ".");
-	json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o, s:O?}", "alert", head_of(alert),
-		"sentence", buf_text(&s.words), "story", s.entries, "outlook", outlook_of(opening),
-		"opening", opening, "latest",
-		changed ? evidence_of(alert, "changed_at") : json_null(), "closing",
-		json_object_get(alert, "recovery"));
+	json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o?, s:o?}", "alert", head_of(document),
+		"sentence", buf_text(&s.words), "story", s.entries, "outlook", outlook_of(&first),
+		"opening", kept ? json_incref(kept) : evidence_json(document, alert.opened_wall_ms),
+		"latest",
+		alert.changed_wall_ms != UNSET ? evidence_json(document, alert.changed_wall_ms)
+					       : NULL,
+		"closing", json_block_load(&alert.recovery));
 	buf_clear(&s.words);
+	evidence_clear(&first);
+	alert_clear(&alert);
 	return out;
 }

@@ -13,6 +13,6 @@
  * have turned the decision when it opened, as of a monitor}; a new reference. Of an alert made for
  * an audience it tells no more than that shows.
  */
-json_t *alert_story(const json_t *alert);
+json_t *alert_story(const json_t *document);
 
 #endif

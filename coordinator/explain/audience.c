@@ -273,14 +273,14 @@ static bool is_comment(const json_t *message)
 
 bool audience_may_read(const json_t *event, const char *scope)
 {
-	struct event_view view = event_view_of(event);
-	const char *channel = member_text_or_empty(view.data, "channel");
+	enum event_topic topic = event_topic_of(member_text(event, "type"));
+	const json_t *data = json_object_get(event, "data");
+	const char *channel = member_text_or_empty(data, "channel");
 
-	if (view.topic == TOPIC_COORDINATOR)
+	if (topic == TOPIC_COORDINATOR)
 		return strchr(channel, '/') && registry_owns_named(scope, channel, NULL);
-	return view.topic == TOPIC_ALERT &&
-	       registry_owns(scope, member_text(view.data, "organization")) &&
-	       !is_about_shared_probe(view.data) && !is_comment(event);
+	return topic == TOPIC_ALERT && registry_owns(scope, member_text(data, "organization")) &&
+	       !is_about_shared_probe(data) && !is_comment(event);
 }
 
 /* An address that alerts have in common may be that of a proxy or a resolver. */
@@ -318,13 +318,14 @@ json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert))
 
 json_t *audience_event(const json_t *event)
 {
-	struct event_view view = event_view_of(event);
+	enum event_topic topic = event_topic_of(member_text(event, "type"));
+	const json_t *data = json_object_get(event, "data");
 	json_t *out = json_copy((json_t *)(uintptr_t)event), *shown;
 
-	if (view.topic == TOPIC_ALERT)
-		shown = audience_own_alert(view.data);
-	else if (view.topic == TOPIC_MANY_ALERTS)
-		shown = audience_list(view.data, audience_own_alert);
+	if (topic == TOPIC_ALERT)
+		shown = audience_own_alert(data);
+	else if (topic == TOPIC_MANY_ALERTS)
+		shown = audience_list(data, audience_own_alert);
 	else /* The trouble of the customer's own channel has nothing of the operator's. */
 		return out;
 	json_object_set_new(out, "data", shown ? shown : json_object());

@@ -32,6 +32,8 @@ json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert));
 
 /* The Japanese text of REASON, that of an alert, with every figure of the English one. The caller frees it. NULL: there is none. */
 char *audience_reason_japanese(const json_t *reason);
+/* The same from the members of a reason, each of which may be NULL. */
+char *audience_reason_in_japanese(const char *code, const char *ja, const char *english);
 /* Puts the Japanese sentence of each reason in the place of its English one, at any depth. A new
  * reference. */
 json_t *audience_japanese(const json_t *document);

@@ -64,14 +64,18 @@ static char *with_facts(const char *ja, const char *code, const char *english)
 	return whole;
 }
 
-char *audience_reason_japanese(const json_t *reason)
+char *audience_reason_in_japanese(const char *code, const char *ja, const char *english)
 {
-	const char *code = member_text(reason, "code"), *ja = member_text(reason, "ja");
-
 	for (size_t i = 0; code && !ja && i < ARRAY_LEN(other_reasons); i++)
 		if (strcmp(code, other_reasons[i][0]) == 0)
 			ja = other_reasons[i][1];
-	return ja ? with_facts(ja, code, member_text(reason, "text")) : NULL;
+	return ja ? with_facts(ja, code, english) : NULL;
+}
+
+char *audience_reason_japanese(const json_t *reason)
+{
+	return audience_reason_in_japanese(member_text(reason, "code"), member_text(reason, "ja"),
+		member_text(reason, "text"));
 }
 
 /* Takes TEXT; NULL leaves the member as it is. */

@@ -7,10 +7,12 @@
 #include "coordinator/explain/bulletin_template.h"
 
 #include "coordinator/explain/audience.h"
+#include "proto/alert_closing.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
@@ -57,62 +59,53 @@ static bool is_japanese(const struct bulletin *n)
 /* ---- alerts */
 
 /* "shop front of acme". The organization is named only where there are several. The caller frees the text. */
-static char *subject_of(const struct bulletin *n, const json_t *alert)
+static char *subject_of(const struct bulletin *n, const struct alert *alert)
 {
-	const char *name = value_text(
-			   alert, "monitor.name", value_text(alert, "objective.name", NULL)),
-		   *organization = value_text(alert, "organization", ORGANIZATION_DEFAULT);
+	const char *name = alert->monitor.name ? alert->monitor.name : alert->objective.name,
+		   *organization = alert->organization ? alert->organization : ORGANIZATION_DEFAULT;
 	if (!name)
 		return mem_printf(is_japanese(n) ? "プローブ%s" : "The probe %s",
-			value_text(alert, "probe.name", "?"));
+			bulletin_or_unknown(alert->probe.name));
 	if (strcmp(organization, ORGANIZATION_DEFAULT) == 0)
 		return mem_strdup(name);
 	return is_japanese(n) ? mem_printf("%sの%s", organization, name)
 			      : mem_printf("%s of %s", name, organization);
 }
 
-static const char *began_at(const json_t *alert)
-{
-	return value_text(alert, "started_at", value_text(alert, "opened_at", NULL));
-}
-
 /* "shop front of acme has been down since 2026-11-21 18:30:49 UTC" */
-static char *say_lasts(const struct bulletin *n, const json_t *alert, const char *subject)
+static char *say_lasts(const struct bulletin *n, const struct alert *alert, const char *subject)
 {
 	const char *words = bulletin_words_of(alert)->lasts[n->language];
 	char since[TEXT_SIZE];
-	bulletin_time(since, alert, began_at(alert));
+	bulletin_time(since, n->time_zone, bulletin_began_wall_ms(alert));
 	return is_japanese(n) ? mem_printf("%s%s（%sから）", subject, words, since)
 			      : mem_printf("%s %s since %s", subject, words, since);
 }
 
 /* "shop front of acme works again, after 3m 18s" */
-static char *say_over(const struct bulletin *n, const json_t *alert, const char *subject)
+static char *say_over(const struct bulletin *n, const struct alert *alert, const char *subject)
 {
-	const char *words = bulletin_words_of(alert)->over[n->language], *from = began_at(alert),
-		   *to = value_text(alert, "closed_at", NULL);
-	int64_t from_ms, to_ms;
+	const char *words = bulletin_words_of(alert)->over[n->language];
 	char lasted[TEXT_SIZE];
-	if (strcmp(value_text(alert, "closed_because", ""), CLOSED_WHILE_DOWN) == 0)
+	if (text_same(alert->closed_because, CLOSED_WHILE_DOWN))
 		return mem_printf(is_japanese(n)
 					  ? "%sが停止しています。アラート「%s」は終了しました"
 					  : "%s is down; its alert \"%s\" is closed",
 			subject, bulletin_words_of(alert)->noun[n->language]);
-	if (bulletin_is_withdrawn(alert))
+	if (alert->closed_because)
 		return mem_printf(is_japanese(n) ? "%sのアラートは終了しました"
 						 : "The alert about %s is closed",
 			subject);
-	if (!from || !to || time_parse(from, &from_ms) == -1 || time_parse(to, &to_ms) == -1)
+	if (!bulletin_lasted(lasted, alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
-	text_duration(lasted, to_ms - from_ms);
 	return mem_printf(
 		is_japanese(n) ? "%s%s（%s後）" : "%s %s, after %s", subject, words, lasted);
 }
 
 /* What has happened to the alert: goes before the sentence about its subject. */
-static char *say_event(const struct bulletin *n, const json_t *alert)
+static char *say_event(const struct bulletin *n, const struct alert *alert)
 {
-	const char *by = value_text(alert, "acknowledged_by", NULL);
+	const char *by = alert->acknowledged.by;
 	if (n->event.type == EVENT_REMINDER)
 		return mem_strdup(is_japanese(n) ? "再通知: " : "Reminder: ");
 	if (n->comment_only)
@@ -129,11 +122,10 @@ static char *say_event(const struct bulletin *n, const json_t *alert)
 }
 
 /* A Japanese sentence has no details, so operators get the English one, too. */
-static void add_reason(struct bulletin *n, const json_t *alert, bool customer)
+static void add_reason(struct bulletin *n, const struct alert *alert, bool customer)
 {
-	const char *text = value_text(alert, "reason.text", NULL),
-		   *ja = value_text(alert, "reason.ja", NULL);
-	const char *code = value_text(alert, "reason.code", "");
+	const char *text = alert->reason.text, *ja = alert->reason.ja;
+	const char *code = alert->reason.code ? alert->reason.code : "";
 	/* The coordinator writes the texts of these reasons itself, so their details can be translated. */
 	bool compared = strncmp(code, "same.", 5) == 0 ||
 			strcmp(code, reason_code(REASON_SLOW_UNUSUAL)) == 0;
@@ -141,7 +133,7 @@ static void add_reason(struct bulletin *n, const json_t *alert, bool customer)
 		bulletin_add_row(n, LABEL_REASON, text);
 		return;
 	}
-	char *both = compared ? audience_reason_japanese(json_object_get(alert, "reason"))
+	char *both = compared            ? audience_reason_in_japanese(code, ja, text)
 		     : customer || !text ? mem_strdup(ja)
 					 : mem_printf("%s（%s）", ja, text);
 	bulletin_add_row(n, LABEL_REASON, both);
@@ -162,10 +154,10 @@ static bool has_opinion(const json_t *vote, const char *state)
 }
 
 /* Adds a row with the regions of the votes for which IS_LISTED(vote, WORD) holds. */
-static void add_regions(struct bulletin *n, enum bulletin_label label, const json_t *alert,
+static void add_regions(struct bulletin *n, enum bulletin_label label, const json_t *votes,
 	bool (*is_listed)(const json_t *vote, const char *word), const char *word)
 {
-	json_t *votes = json_object_get(alert, "votes"), *vote, *seen = json_object();
+	json_t *vote, *seen = json_object();
 	struct buf list;
 	size_t i;
 	buf_init(&list, TEXT_MAX_BYTES);
@@ -183,9 +175,10 @@ static void add_regions(struct bulletin *n, enum bulletin_label label, const jso
 }
 
 /* The first requests that failed in a browser. */
-static void add_failed_requests(struct bulletin *n, const json_t *alert)
+static void add_failed_requests(struct bulletin *n, const struct alert *alert)
 {
-	const json_t *all = value_at(alert, "observed.failed_requests");
+	json_t *observed = json_block_load(&alert->observed);
+	const json_t *all = json_object_get(observed, "failed_requests");
 	struct buf list;
 	buf_init(&list, TEXT_MAX_BYTES);
 	for (size_t i = 0; i < json_array_size(all) && i < FAILED_REQUESTS_SHOWN; i++)
@@ -194,18 +187,18 @@ static void add_failed_requests(struct bulletin *n, const json_t *alert)
 			       value_text(json_array_get(all, i), "error", "?")) == 0);
 	bulletin_add_row(n, LABEL_REQUESTS, buf_text(&list));
 	buf_clear(&list);
+	json_decref(observed);
 }
 
 /* The newest comment, if the event may be about it. */
-static void add_comment(struct bulletin *n, const json_t *alert)
+static void add_comment(struct bulletin *n, const struct alert *alert)
 {
-	const json_t *comments = json_object_get(alert, "comments");
-	size_t count = json_array_size(comments);
-	const json_t *last = count ? json_array_get(comments, count - 1) : NULL;
-	if (!last || n->event.type == EVENT_REMINDER)
+	const struct alert_comment *comments = alert->comments.item;
+	if (alert->comments.n == 0 || n->event.type == EVENT_REMINDER)
 		return;
-	char *text =
-		mem_printf("%s (%s)", value_text(last, "text", ""), value_text(last, "by", "?"));
+	const struct alert_comment *last = &comments[alert->comments.n - 1];
+	char *text = mem_printf(
+		"%s (%s)", last->text ? last->text : "", bulletin_or_unknown(last->action.by));
 	bulletin_add_row(n, LABEL_COMMENT, text);
 	free(text);
 }
@@ -216,52 +209,55 @@ static bool is_closed(const struct bulletin *n)
 	return n->event.type == EVENT_CLOSED || n->event.alert.state == ALERT_CLOSED;
 }
 
-static void add_rows(struct bulletin *n, const json_t *alert, bool customer)
+static void add_rows(struct bulletin *n, const struct alert *alert, bool customer)
 {
 	bool closed = is_closed(n);
 	const char *because = bulletin_closed_because(alert, n->language);
-	enum severity severity = n->event.alert.severity;
-	bulletin_add_row(n, LABEL_TARGET, value_text(alert, "monitor.target", NULL));
+	enum severity severity = alert->severity;
+	bulletin_add_row(n, LABEL_TARGET, alert->monitor.target);
 	if (closed && because)
 		bulletin_add_row(n, LABEL_REASON, because);
 	else
 		add_reason(n, alert, customer);
 	if (!closed) {
+		json_t *votes = json_block_load(&alert->votes);
 		add_failed_requests(n, alert);
-		add_regions(n, LABEL_REGIONS, alert, speaks_for, value_text(alert, "kind", ""));
-		add_regions(n, LABEL_CONFIRMED, alert, has_opinion, "confirms");
-		add_regions(n, LABEL_OVERRULED, alert, has_opinion, "overrules");
+		add_regions(n, LABEL_REGIONS, votes, speaks_for,
+			alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : "");
+		add_regions(n, LABEL_CONFIRMED, votes, has_opinion, "confirms");
+		add_regions(n, LABEL_OVERRULED, votes, has_opinion, "overrules");
+		json_decref(votes);
 	}
 	if (!closed && severity != SEVERITY_NONE)
 		bulletin_add_row(n, LABEL_SEVERITY, bulletin_severities[severity][n->language]);
-	bulletin_add_row(n, LABEL_CASE, value_text(alert, "case", NULL));
-	bulletin_add_row(n, LABEL_BY, value_text(alert, "closed_by", NULL));
+	bulletin_add_row(n, LABEL_CASE, alert->case_id);
+	bulletin_add_row(n, LABEL_BY, alert->closed.by);
 	add_comment(n, alert);
-	bulletin_add_row(n, LABEL_SERVICE, value_text(alert, "monitor.service", NULL));
-	bulletin_add_row(n, LABEL_MEMO, value_text(alert, "monitor.memo", NULL));
+	bulletin_add_row(n, LABEL_SERVICE, alert->monitor.service);
+	bulletin_add_row(n, LABEL_MEMO, alert->monitor.memo);
 }
 
 void bulletin_add_response(struct bulletin *n)
 {
-	if (!is_closed(n))
-		bulletin_add_row(
-			n, LABEL_RESPONSE, value_text(n->shown, "observed.body_excerpt", NULL));
+	json_t *observed = is_closed(n) ? NULL : json_block_load(&n->event.alert.observed);
+	bulletin_add_row(n, LABEL_RESPONSE, member_text(observed, "body_excerpt"));
+	json_decref(observed);
 }
 
-static const char *subject_tag(const struct bulletin *n, const json_t *alert)
+static const char *subject_tag(const struct bulletin *n, const struct alert *alert)
 {
 	if (!is_closed(n))
 		return "";
-	if (!bulletin_is_withdrawn(alert))
+	if (!alert->closed_because)
 		return recovered_tags[n->language];
 	return is_japanese(n) ? "[終了] " : "[Closed] ";
 }
 
-static void describe_alert(struct bulletin *n, const json_t *alert, bool customer)
+static void describe_alert(struct bulletin *n, const struct alert *alert, bool customer)
 {
 	char *subject = subject_of(n, alert), *event = say_event(n, alert);
 	char *words = is_closed(n) ? say_over(n, alert, subject) : say_lasts(n, alert, subject);
-	const char *case_id = value_text(alert, "case", "?");
+	const char *case_id = bulletin_or_unknown(alert->case_id);
 	n->mood = is_closed(n)                          ? BULLETIN_GOOD
 		  : n->event.type == EVENT_ACKNOWLEDGED ? BULLETIN_NEUTRAL
 							: BULLETIN_BAD;
@@ -269,8 +265,8 @@ static void describe_alert(struct bulletin *n, const json_t *alert, bool custome
 	n->subject = mem_printf(is_japanese(n) ? "%s%s: %s（%s）" : "%s%s: %s (%s)",
 		subject_tag(n, alert), subject, bulletin_words_of(alert)->noun[n->language],
 		case_id);
-	n->case_id = mem_strdup(value_text(alert, "case", NULL));
-	n->alert = mem_strdup(value_text(alert, "id", NULL));
+	n->case_id = mem_strdup(alert->case_id);
+	n->alert = mem_strdup(value_text(n->message, "data.id", NULL));
 	add_rows(n, alert, customer);
 	free(words);
 	free(event);
@@ -281,15 +277,13 @@ static void describe_alert(struct bulletin *n, const json_t *alert, bool custome
 
 static void add_monitors(struct bulletin *n, const json_t *data)
 {
-	json_t *alerts = json_object_get(data, "alerts"), *alert;
 	int64_t more = value_int(data, "more", 0);
 	struct buf list;
-	size_t i;
 	buf_init(&list, TEXT_MAX_BYTES);
-	json_array_foreach (alerts, i, alert)
+	for (size_t i = 0; i < n->n_items; i++)
 		if (buf_printf(&list, "%s%s (%s)", i ? ", " : "",
-			    value_text(alert, "monitor.name", "?"),
-			    value_text(alert, "case", "?")) == -1)
+			    bulletin_or_unknown(n->items[i].alert.monitor.name),
+			    bulletin_or_unknown(n->items[i].alert.case_id)) == -1)
 			break;
 	if (more > 0 && buf_printf(&list, is_japanese(n) ? "、他%lld件" : " and %lld more",
 				(long long)more) == -1)
@@ -395,13 +389,13 @@ static void describe_other(struct bulletin *n, const char *type)
 
 /* ---- all of them */
 
-void bulletin_describe(struct bulletin *n, const json_t *message, bool customer)
+static void describe(struct bulletin *n, bool customer)
 {
 	const json_t *data = n->event.data;
 	if (n->event.topic == TOPIC_ALERT)
-		describe_alert(n, data, customer);
+		describe_alert(n, &n->event.alert, customer);
 	else if (n->event.type == EVENT_DIGEST)
-		bulletin_describe_digest(n, data, customer);
+		bulletin_describe_digest(n, customer);
 	else if (n->event.topic == TOPIC_MANY_ALERTS)
 		describe_bundle(n, data);
 	else if (n->event.topic == TOPIC_COORDINATOR)
@@ -411,25 +405,57 @@ void bulletin_describe(struct bulletin *n, const json_t *message, bool customer)
 	else if (n->event.type == EVENT_TEST)
 		describe_test(n, data);
 	else
-		describe_other(n, value_text(message, "type", "?"));
+		describe_other(n, value_text(n->message, "type", "?"));
 	clean(n->headline, false);
 	clean(n->subject, false);
 }
 
-/* What the audience may see of the data of EVENT, a new reference; NULL: nothing. A bundle has the names of the customer's own
+/* What a customer may see of DATA, that of EVENT, as a new reference; NULL: nothing. A bundle has the names of the customer's own
  * monitors. */
-static json_t *shown_to(const struct event_view *event, bool customer)
+static json_t *shown_to_customer(const struct alert_event *event, const json_t *data)
 {
-	if (!customer || event->type == EVENT_TEST)
-		return json_incref((json_t *)(uintptr_t)event->data);
 	if (event->topic == TOPIC_ALERT)
-		return audience_alert(event->data);
+		return audience_alert(data);
 	if (event->topic != TOPIC_MANY_ALERTS)
 		return NULL;
-	json_t *copy = audience_list(event->data, audience_alert);
+	json_t *copy = audience_list(data, audience_alert);
 	json_object_del(copy, "url");
 	json_object_del(copy, "notices");
 	return copy;
+}
+
+/* Sets the message of N to what the audience may see of MESSAGE, and decodes that. Returns false if it is nothing. */
+static bool read_message(struct bulletin *n, json_t *message, bool customer)
+{
+	const json_t *data = json_object_get(message, "data");
+	alert_event_decode(message, &n->event);
+	/* These two depend on members that a customer does not see. */
+	n->comment_only = audience_is_comment(&n->event);
+	n->effect = effect_of(&n->event);
+	if (!customer || n->event.type == EVENT_TEST) {
+		n->message = json_incref(message);
+		return data != NULL;
+	}
+	json_t *shown = shown_to_customer(&n->event, data);
+	if (!shown)
+		return false;
+	n->message = json_copy(message);
+	json_object_set_new(n->message, "data", shown);
+	alert_event_clear(&n->event);
+	alert_event_decode(n->message, &n->event);
+	return true;
+}
+
+static void read_items(struct bulletin *n)
+{
+	const json_t *list = json_object_get(n->event.data, "alerts");
+	n->n_items = json_array_size(list);
+	n->items = n->n_items ? mem_array(n->n_items, sizeof(*n->items)) : NULL;
+	for (size_t i = 0; i < n->n_items; i++) {
+		const json_t *item = json_array_get(list, i);
+		(void)alert_decode(item, &n->items[i].alert);
+		n->items[i].event = member_text(item, "event");
+	}
 }
 
 bool bulletin_is_for(const struct alert_event *message, const struct bulletin_style *style)
@@ -441,67 +467,65 @@ bool bulletin_is_for(const struct alert_event *message, const struct bulletin_st
 		       alert_traits(message->alert.kind)->subject != SUBJECT_PROBE);
 }
 
-struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style)
+struct bulletin *bulletin_of(json_t *message, const struct bulletin_style *style)
 {
 	bool customer = style->audience == BULLETIN_FOR_CUSTOMERS;
-	json_t *message = json_loads(body, 0, NULL);
-	struct event_view event = event_view_of(message);
-	json_t *data = shown_to(&event, customer);
-	struct bulletin *n = NULL;
-	if (data) {
-		n = mem_alloc(sizeof(*n));
-		n->language = (enum bulletin_language)style->language;
-		n->url_label = bulletin_labels[LABEL_LINK][n->language];
-		n->url = mem_strdup(value_text(data, "url", NULL));
-		n->ack_label = bulletin_labels[LABEL_ACKNOWLEDGE][n->language];
-		n->ack_url = mem_strdup(value_text(message, "acknowledge", NULL));
-		if (json_is_true(json_object_get(message, "repeated")))
-			n->repeated = bulletin_repeated[n->language];
-		else if (json_is_true(json_object_get(message, "from_memory")))
-			n->repeated = bulletin_from_memory[n->language];
-		if (time_parse(value_text(message, "timestamp", ""), &n->wall_ms) == -1)
-			n->wall_ms = clock_wall_ms();
-		struct alert_event decoded;
-		alert_event_decode(message, &decoded);
-		n->comment_only = audience_is_comment(&decoded);
-		n->effect = effect_of(&decoded);
-		alert_event_clear(&decoded);
-		n->shown = json_incref(data);
-		n->event = event;
-		n->event.data = data;
-		bulletin_describe(n, message, customer);
-		n->own_text = bulletin_fill(n, style->text, BULLETIN_MARKED);
+	struct bulletin *n = mem_alloc(sizeof(*n));
+	const struct alert_event *e = &n->event;
+	if (!read_message(n, message, customer)) {
+		bulletin_free(n);
+		return NULL;
 	}
-	json_decref(data);
+	read_items(n);
+	n->language = (enum bulletin_language)style->language;
+	n->time_zone = e->data ? member_text(e->data, "time_zone") : e->alert.time_zone;
+	n->wall_ms = e->wall_ms != UNSET ? e->wall_ms : clock_wall_ms();
+	n->url_label = bulletin_labels[LABEL_LINK][n->language];
+	n->url = mem_strdup(e->data ? member_text(e->data, "url") : e->alert.url);
+	n->ack_label = bulletin_labels[LABEL_ACKNOWLEDGE][n->language];
+	n->ack_url = mem_strdup(member_text(message, "acknowledge"));
+	if (member_is_true(message, "repeated"))
+		n->repeated = bulletin_repeated[n->language];
+	else if (member_is_true(message, "from_memory"))
+		n->repeated = bulletin_from_memory[n->language];
+	describe(n, customer);
+	n->own_text = bulletin_fill(n, style->text, BULLETIN_MARKED);
+	return n;
+}
+
+struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style)
+{
+	json_t *message = json_loads(body, 0, NULL);
+	struct bulletin *n = bulletin_of(message, style);
 	json_decref(message);
 	return n;
 }
 
-void bulletin_clear(struct bulletin *n)
+void bulletin_free(struct bulletin *n)
 {
+	if (!n)
+		return;
 	for (size_t i = 0; i < n->n; i++)
 		free(n->row[i].text);
+	for (size_t i = 0; i < n->n_items; i++)
+		alert_clear(&n->items[i].alert);
+	free(n->items);
 	free(n->subject);
 	free(n->headline);
 	free(n->case_id);
 	free(n->alert);
 	free(n->url);
 	free(n->own_text);
-	json_decref(n->shown);
 	free(n->ack_url);
-}
-
-void bulletin_free(struct bulletin *n)
-{
-	if (n)
-		bulletin_clear(n);
+	alert_event_clear(&n->event);
+	json_decref(n->message);
 	free(n);
 }
 
 enum bulletin_mood bulletin_color(const struct bulletin *n)
 {
-	bool withdrawn = bulletin_is_withdrawn(n->shown) ||
-			 value_int(n->shown, "groups.withdrawn.alerts", 0) > 0;
+	bool withdrawn = n->event.alert.closed_because ||
+			 value_int(n->event.data, "groups.withdrawn.alerts", 0) > 0;
 	return withdrawn && n->mood == BULLETIN_GOOD ? BULLETIN_NEUTRAL : n->mood;
 }
 

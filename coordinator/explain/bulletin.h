@@ -8,7 +8,6 @@
 #define QUORATE_BULLETIN_H
 
 #include "coordinator/explain/effect.h"
-#include "proto/alert_view.h"
 #include "proto/base/text.h"
 #include "proto/schema/schema.h"
 
@@ -50,6 +49,13 @@ struct bulletin_row {
 };
 #define BULLETIN_ROWS_MAX 14
 
+/* An alert that a digest or a bundle lists. It has only the members that the list has. */
+struct bulletin_item {
+	struct alert alert;
+	const char
+		*event; /* what has become of it in a digest, such as "opened"; NULL in a bundle */
+};
+
 struct bulletin {
 	enum bulletin_language language;
 	enum bulletin_mood mood;
@@ -64,11 +70,14 @@ struct bulletin {
 	char *url;             /* where to see more; NULL: there is no link */
 	const char *url_label; /* static */
 	char *ack_url; /* whoever opens it can acknowledge the alert; NULL: there is no such link */
-	const char *ack_label;   /* static */
-	const char *repeated;    /* says that the message may have come before; NULL: it has not */
-	json_t *shown;           /* what the message says, as far as this audience may see it */
-	bool comment_only;       /* the alert has a new comment, and is unchanged otherwise */
-	struct event_view event; /* of the message; its data is `shown` */
+	const char *ack_label;    /* static */
+	const char *repeated;     /* says that the message may have come before; NULL: it has not */
+	json_t *message;          /* as far as this audience may see it */
+	struct alert_event event; /* `message`, decoded */
+	struct bulletin_item *items; /* the alerts that it lists */
+	size_t n_items;
+	const char *time_zone; /* of its organization; NULL: that of this machine */
+	bool comment_only;     /* the alert has a new comment, and is unchanged otherwise */
 	char *own_text; /* what the template of the channel makes of it, with marks around the values; NULL: there is no template for it */
 };
 
@@ -91,13 +100,19 @@ void bulletin_check_style(
 	}
 
 struct registry;
+/* The time zone of ORGANIZATION; NULL: it has none. Both arguments may be NULL. */
+const char *bulletin_zone(struct registry *registry, const char *organization);
 /* A copy of DATA, an alert or a digest, with the "time_zone" of its organization if that has one. REGISTRY may be NULL. */
 json_t *bulletin_with_zone(const json_t *data, struct registry *registry);
-/* Writes the instant RFC3339 to TEXT in the "time_zone" of DATA, or else in that of this machine, and names the zone. Returns TEXT. */
-char *bulletin_time(char text[TEXT_SIZE], const json_t *data, const char *rfc3339);
+/* Writes WALL_MS to TEXT in ZONE, or in that of this machine if ZONE is NULL, and names the zone. Returns TEXT. */
+char *bulletin_time(char text[TEXT_SIZE], const char *zone, int64_t wall_ms);
 
 /* Makes the bulletin of BODY, a message of the outbox. NULL: there is nothing in it for this audience. */
 struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style);
+/* The same for a MESSAGE that is parsed already. The bulletin may keep a reference to it. */
+struct bulletin *bulletin_of(json_t *message, const struct bulletin_style *style);
+/* The style for receivers that are programs. */
+extern const struct bulletin_style bulletin_for_programs;
 /* Adds the beginning of the failed response as a row, if N is about an open alert that has one. Short messages have no space for it. */
 void bulletin_add_response(struct bulletin *n);
 void bulletin_free(struct bulletin *bulletin);

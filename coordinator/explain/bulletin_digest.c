@@ -84,24 +84,28 @@ static void say_count(
 	put(out, "%lld%s", count, is_japanese(n) ? words[2] : count == 1 ? words[0] : words[1]);
 }
 
-/* The group of ALERT, an item of a digest; "" in a bundle. */
-static const char *group_of(const json_t *alert)
+/* Whether ITEM belongs to GROUP. The items of a bundle belong to none. */
+static bool is_in_group(const struct bulletin_item *item, const char *group)
 {
-	return bulletin_is_withdrawn(alert) && !bulletin_is_accepted(alert)
-		       ? "withdrawn"
-		       : value_text(alert, "event", "");
+	return text_same(bulletin_is_withdrawn(&item->alert) ? "withdrawn" : item->event, group);
 }
 
-static void put_name(const struct bulletin *n, struct buf *out, const json_t *alert, bool owners)
+/* Adds "acme/" if the message is about several organizations. */
+static void put_owner(const struct bulletin *n, struct buf *out, const struct alert *alert)
 {
-	const char *name = bulletin_name(alert, "?"),
-		   *owner = value_text(alert, "organization", ORGANIZATION_DEFAULT);
+	if (json_is_null(json_object_get(n->event.data, "organization")) && alert->organization &&
+		strcmp(alert->organization, ORGANIZATION_DEFAULT) != 0)
+		put(out, "%s/", alert->organization);
+}
+
+static void put_name(const struct bulletin *n, struct buf *out, const struct alert *alert)
+{
+	const char *name = bulletin_or_unknown(alert_subject_name(alert));
 	bool cut = strlen(name) > NAME_SHOWN_MAX_BYTES;
-	if (owners && strcmp(owner, ORGANIZATION_DEFAULT) != 0)
-		put(out, "%s/", owner);
+	put_owner(n, out, alert);
 	put(out, "%.*s%s", (int)(cut ? utf8_whole(name, NAME_SHOWN_MAX_BYTES) : strlen(name)), name,
 		cut ? "..." : "");
-	if (json_object_get(alert, "kind") && alert_view_of(alert).kind != ALERT_DOWN)
+	if (alert->kind != ALERT_KIND_COUNT && alert->kind != ALERT_DOWN)
 		put(out, is_japanese(n) ? "（%s）" : " (%s)",
 			bulletin_words_of(alert)->noun[n->language]);
 }
@@ -110,15 +114,12 @@ static void put_name(const struct bulletin *n, struct buf *out, const json_t *al
 static void put_names(const struct bulletin *n, struct buf *out, const char *group, long long count,
 	size_t *names)
 {
-	const json_t *data = n->event.data, *alert;
-	bool owners = json_is_null(json_object_get(data, "organization"));
 	long long named = 0;
-	size_t i;
-	json_array_foreach (json_object_get(data, "alerts"), i, alert) {
-		if (*names == 0 || (group && strcmp(group_of(alert), group) != 0))
+	for (size_t i = 0; i < n->n_items; i++) {
+		if (*names == 0 || (group && !is_in_group(&n->items[i], group)))
 			continue;
 		put(out, "%s", named++ == 0 ? ": " : is_japanese(n) ? "、" : ", ");
-		put_name(n, out, alert, owners);
+		put_name(n, out, &n->items[i].alert);
 		--*names;
 	}
 	if (named > 0 && named < count)
@@ -128,15 +129,20 @@ static void put_names(const struct bulletin *n, struct buf *out, const char *gro
 /* Adds at most MAX of the messages that are about no alert, in their own words. FIRST goes before the first one. */
 static void put_notices(const struct bulletin *n, struct buf *out, const char *first, size_t max)
 {
-	const json_t *notice;
+	const struct bulletin_style style = {.language = (int)n->language};
+	json_t *notice;
 	size_t i;
 	json_array_foreach (json_object_get(n->event.data, "notices"), i, notice) {
 		if (i == max)
 			return;
-		struct bulletin one = {.language = n->language, .event = event_view_of(notice)};
-		bulletin_describe(&one, notice, false);
-		put(out, "%s%s", i == 0 ? first : is_japanese(n) ? "、" : "; ", one.headline);
-		bulletin_clear(&one);
+		struct bulletin *one = bulletin_of(notice, &style);
+		if (one)
+			put(out, "%s%s",
+				i == 0           ? first
+				: is_japanese(n) ? "、"
+						 : "; ",
+				one->headline);
+		bulletin_free(one);
 	}
 }
 
@@ -199,8 +205,7 @@ static char *say_brief(const struct bulletin *n, size_t names)
 /* The last name can make the text shorter, since it replaces "and 1 more". The search therefore begins with all of them. */
 char *bulletin_brief(const struct bulletin *n, bulletin_fits_fn fits, const void *arg)
 {
-	size_t names = json_array_size(json_object_get(n->event.data, "alerts")) +
-		       json_array_size(json_object_get(n->event.data, "notices"));
+	size_t names = n->n_items + json_array_size(json_object_get(n->event.data, "notices"));
 	if (n->event.topic != TOPIC_MANY_ALERTS)
 		return mem_strdup(n->headline);
 	for (;; names--) {
@@ -301,16 +306,13 @@ static void add_common(struct bulletin *n, const json_t *data, bool customer)
 /* ---- lists */
 
 /* Adds "shop front (K7F-2QX)" to OUT. Kinds other than "down" are named, and organizations where there are several. */
-static void put_alert(const struct bulletin *n, struct buf *out, const json_t *alert, bool owners)
+static void put_alert(const struct bulletin *n, struct buf *out, const struct alert *alert)
 {
-	const char *name = bulletin_name(alert, "?"),
-		   *owner = value_text(alert, "organization", ORGANIZATION_DEFAULT),
-
-		   *case_id = value_text(alert, "case", "?");
+	const char *name = bulletin_or_unknown(alert_subject_name(alert)),
+		   *case_id = bulletin_or_unknown(alert->case_id);
 	next_part(out, is_japanese(n) ? "、" : ", ");
-	if (owners && strcmp(owner, ORGANIZATION_DEFAULT) != 0)
-		put(out, "%s/", owner);
-	if (alert_view_of(alert).kind == ALERT_DOWN)
+	put_owner(n, out, alert);
+	if (alert->kind == ALERT_DOWN)
 		put(out, is_japanese(n) ? "%s（%s）" : "%s (%s)", name, case_id);
 	else
 		put(out, is_japanese(n) ? "%s: %s（%s）" : "%s: %s (%s)", name,
@@ -324,10 +326,10 @@ struct part {
 	int critical;      /* 1: only those; 0: only the others; -1: all */
 };
 
-static bool is_in(const json_t *alert, const struct part *part)
+static bool is_in(const struct bulletin_item *item, const struct part *part)
 {
-	bool critical = alert_view_of(alert).severity == SEVERITY_CRITICAL;
-	return strcmp(group_of(alert), part->event) == 0 &&
+	bool critical = item->alert.severity == SEVERITY_CRITICAL;
+	return is_in_group(item, part->event) &&
 	       (part->critical == -1 || part->critical == critical);
 }
 
@@ -337,15 +339,12 @@ static void add_part(struct bulletin *n, const json_t *data, const struct part *
 	long long left = part->critical == -1 ? group.alerts
 			 : part->critical     ? group.critical
 					      : group.alerts - group.critical;
-	bool owners = json_is_null(json_object_get(data, "organization"));
-	const json_t *alert;
 	struct buf list;
-	size_t i;
 	buf_init(&list, TEXT_MAX_BYTES);
-	json_array_foreach (json_object_get(data, "alerts"), i, alert) {
-		if (!is_in(alert, part))
+	for (size_t i = 0; i < n->n_items; i++) {
+		if (!is_in(&n->items[i], part))
 			continue;
-		put_alert(n, &list, alert, owners);
+		put_alert(n, &list, &n->items[i].alert);
 		left--;
 	}
 	if (left > 0 && list.size_bytes > 0)
@@ -365,11 +364,12 @@ static void add_notices(struct bulletin *n)
 	buf_clear(&list);
 }
 
-void bulletin_describe_digest(struct bulletin *n, const json_t *data, bool customer)
+void bulletin_describe_digest(struct bulletin *n, bool customer)
 {
 	static const struct part parts[] = {{LABEL_CRITICAL, "opened", 1}, {LABEL_NEW, "opened", 0},
 		{LABEL_CHANGED, "changed", -1}, {LABEL_BRIEF, "brief", -1},
 		{LABEL_CLOSED, "closed", -1}, {LABEL_WITHDRAWN, "withdrawn", -1}};
+	const json_t *data = n->event.data;
 	bool opened = group_in(data, "opened").alerts > 0,
 	     closed = group_in(data, "closed").alerts + group_in(data, "brief").alerts > 0;
 	bool withdrawn = group_in(data, "withdrawn").alerts > 0;

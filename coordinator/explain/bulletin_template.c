@@ -6,11 +6,11 @@
 #include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin_words.h"
 #include "coordinator/explain/mustache.h"
-#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
+#include "quorate/monitor.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -94,38 +94,26 @@ static void set(json_t *out, const char *name, const char *text)
 	free(clean);
 }
 
-static void set_time(const struct bulletin *n, json_t *out, const char *name, const char *rfc3339)
+static void set_time(const struct bulletin *n, json_t *out, const char *name, int64_t wall_ms)
 {
 	char text[TEXT_SIZE];
-	if (rfc3339)
-		set(out, name, bulletin_time(text, n->shown, rfc3339));
+	if (wall_ms != UNSET)
+		set(out, name, bulletin_time(text, n->time_zone, wall_ms));
 }
 
 /* Sets the names that an alert has by itself and in a digest. */
-static void set_alert(const struct bulletin *n, json_t *out, const json_t *alert)
+static void set_alert(const struct bulletin *n, json_t *out, const struct alert *alert)
 {
-	struct alert_view view = alert_view_of(alert);
 	bool closed = n->event.type == EVENT_CLOSED || n->event.type == EVENT_BUNDLE_CLOSED ||
-		      view.state == ALERT_CLOSED;
-	set(out, "monitor", bulletin_name(alert, NULL));
-	set(out, "case", value_text(alert, "case", NULL));
-	set(out, "organization", value_text(alert, "organization", NULL));
+		      alert->state == ALERT_CLOSED;
+	set(out, "monitor", alert_subject_name(alert));
+	set(out, "case", alert->case_id);
+	set(out, "organization", alert->organization);
 	set(out, "kind", bulletin_words_of(alert)->noun[n->language]);
-	set(out, "severity", bulletin_severities[view.severity][n->language]);
-	set(out, "url", value_text(alert, "url", NULL));
-	json_object_set_new(
-		out, "recovered", json_boolean(closed && !bulletin_is_withdrawn(alert)));
-	json_object_set_new(out, "critical", json_boolean(view.severity == SEVERITY_CRITICAL));
-}
-
-static void set_duration(json_t *out, const json_t *alert)
-{
-	const char *from = value_text(alert, "started_at", value_text(alert, "opened_at", "")),
-		   *to = value_text(alert, "closed_at", "");
-	int64_t from_ms, to_ms;
-	char text[TEXT_SIZE];
-	if (time_parse(from, &from_ms) == 0 && time_parse(to, &to_ms) == 0)
-		set(out, "duration", text_duration(text, to_ms - from_ms));
+	set(out, "severity", bulletin_severities[alert->severity][n->language]);
+	set(out, "url", alert->url);
+	json_object_set_new(out, "recovered", json_boolean(closed && !alert->closed_because));
+	json_object_set_new(out, "critical", json_boolean(alert->severity == SEVERITY_CRITICAL));
 }
 
 /* The text of the row with this LABEL, as the usual message has it; NULL: it has none. */
@@ -137,28 +125,26 @@ static const char *row_text(const struct bulletin *n, enum bulletin_label label)
 	return NULL;
 }
 
-static void set_details(const struct bulletin *n, json_t *out, const json_t *alert)
+static void set_details(const struct bulletin *n, json_t *out, const struct alert *alert)
 {
-	static const struct {
-		const char *name, *path;
-	} plain[] = {{"target", "monitor.target"}, {"service", "monitor.service"},
-		{"probe", "probe.name"}, {"state", "state"}, {"reason_code", "reason.code"}};
-	const char *by = value_text(alert, "closed_by", value_text(alert, "acknowledged_by", NULL)),
-		   *memo = row_text(n, LABEL_MEMO);
-	for (size_t i = 0; i < ARRAY_LEN(plain); i++)
-		set(out, plain[i].name, value_text(alert, plain[i].path, NULL));
+	const char *memo = row_text(n, LABEL_MEMO);
+	char lasted[TEXT_SIZE];
+	set(out, "target", alert->monitor.target);
+	set(out, "service", alert->monitor.service);
+	set(out, "probe", alert->probe.name);
+	set(out, "state", alert_state_names[alert->state]);
+	set(out, "reason_code", alert->reason.code);
 	set(out, "reason", row_text(n, LABEL_REASON));
 	set(out, "regions", row_text(n, LABEL_REGIONS));
 	set(out, "comment", row_text(n, LABEL_COMMENT));
-	set(out, "by", by);
+	set(out, "by", alert->closed.by ? alert->closed.by : alert->acknowledged.by);
 	if (memo) /* the only value with several lines */
 		json_object_set_new(out, "memo", json_string(memo));
-	set_time(n, out, "since",
-		value_text(alert, "started_at", value_text(alert, "opened_at", NULL)));
-	set_time(n, out, "ended", value_text(alert, "closed_at", NULL));
-	set_duration(out, alert);
-	if (json_object_get(alert, "labels"))
-		json_object_set(out, "label", json_object_get(alert, "labels"));
+	set_time(n, out, "since", bulletin_began_wall_ms(alert));
+	set_time(n, out, "ended", alert->closed.wall_ms);
+	set(out, "duration", bulletin_lasted(lasted, alert));
+	if (alert->labels.text)
+		json_object_set_new(out, "label", json_block_load(&alert->labels));
 }
 
 /* Sets the names that say what has happened. */
@@ -175,17 +161,15 @@ static void set_event(json_t *out, enum event_type type)
 static void set_list(const struct bulletin *n, json_t *out)
 {
 	json_t *list = json_array();
-	const json_t *alert;
-	size_t i;
-	json_array_foreach (json_object_get(n->shown, "alerts"), i, alert) {
+	for (size_t i = 0; i < n->n_items; i++) {
 		json_t *one = json_object();
-		set_alert(n, one, alert);
-		set(one, "event", value_text(alert, "event", NULL));
+		set_alert(n, one, &n->items[i].alert);
+		set(one, "event", n->items[i].event);
 		json_array_append_new(list, one);
 	}
 	json_object_set_new(out, "alerts", list);
-	json_object_set_new(out, "count", json_integer(value_int(n->shown, "count", 0)));
-	json_object_set_new(out, "more", json_integer(value_int(n->shown, "more", 0)));
+	json_object_set_new(out, "count", json_integer(value_int(n->event.data, "count", 0)));
+	json_object_set_new(out, "more", json_integer(value_int(n->event.data, "more", 0)));
 }
 
 static json_t *make_rows(const struct bulletin *n)
@@ -201,7 +185,7 @@ static json_t *make_values(const struct bulletin *n, bool single)
 {
 	struct bulletin usual = *n;
 	json_t *out = json_object();
-	char *text, now[TIME_TEXT_SIZE];
+	char *text;
 	usual.own_text = NULL;
 	text = bulletin_text(&usual);
 	size_t size_bytes = strlen(text);
@@ -211,11 +195,11 @@ static json_t *make_values(const struct bulletin *n, bool single)
 	set(out, "headline", n->headline);
 	set(out, "subject", n->subject);
 	set(out, "repeated", n->repeated);
-	set_time(n, out, "time", time_format(n->wall_ms, now));
+	set_time(n, out, "time", n->wall_ms);
 	json_object_set_new(out, "rows", make_rows(n));
 	if (single) {
-		set_alert(n, out, n->shown);
-		set_details(n, out, n->shown);
+		set_alert(n, out, &n->event.alert);
+		set_details(n, out, &n->event.alert);
 		set_event(out, n->event.type);
 	} else {
 		set_list(n, out);

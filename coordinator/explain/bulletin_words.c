@@ -3,15 +3,16 @@
 
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/registry/registry.h"
-#include "proto/alert_view.h"
-#include "proto/base/clock.h"
 #include "proto/base/text.h"
 #include "quorate/reason.h"
 
 #include <stdio.h>
+#include <time.h>
 
 const char *const bulletin_languages[] = {"en", "ja", NULL};
 const char *const bulletin_audiences[] = {"operator", "customer", NULL};
+const struct bulletin_style bulletin_for_programs = {
+	.language = BULLETIN_ENGLISH, .audience = BULLETIN_FOR_OPERATORS};
 
 // clang-format off
 static const struct kind_words kinds[] = {
@@ -121,15 +122,15 @@ const char *const bulletin_from_memory[BULLETIN_LANGUAGES] = {
 	"quorateのデータベースが応答しないため、メモリー上の情報から通知しています。同じ内容が再度届く可能性があります。"};
 // clang-format on
 
-const struct kind_words *bulletin_words_of(const json_t *alert)
+const struct kind_words *bulletin_words_of(const struct alert *alert)
 {
-	enum alert_kind kind = alert_view_of(alert).kind;
-	enum reason reason = reason_find(value_text(alert, "reason.code", ""));
-	if (json_is_true(value_at(alert, "objective.exhausted")))
+	enum alert_kind kind = alert->kind;
+	enum reason reason = alert->reason.code ? reason_find(alert->reason.code) : REASON_COUNT;
+	if (alert->objective.exhausted)
 		return &exhausted;
-	if (json_is_true(value_at(alert, "reason.blocked")))
+	if (alert->reason.blocked)
 		return &blocked;
-	if (value_text(alert, "down_since", NULL))
+	if (alert->down_since_wall_ms != UNSET)
 		return &flapping_down;
 	if (kind == ALERT_KIND_COUNT)
 		kind = ALERT_DOWN;
@@ -139,31 +140,44 @@ const struct kind_words *bulletin_words_of(const json_t *alert)
 	return &kinds[kind];
 }
 
+const char *bulletin_zone(struct registry *registry, const char *organization)
+{
+	const struct organization *o =
+		registry && organization ? registry_organization(registry, organization) : NULL;
+	return o ? o->time_zone : NULL;
+}
+
 json_t *bulletin_with_zone(const json_t *data, struct registry *registry)
 {
-	const char *name = value_text(data, "organization", NULL);
-	const struct organization *o =
-		registry && name ? registry_organization(registry, name) : NULL;
+	const char *zone = bulletin_zone(registry, value_text(data, "organization", NULL));
 	json_t *out = json_copy((json_t *)(uintptr_t)data);
-	if (o && o->time_zone)
-		json_object_set_new(out, "time_zone", json_string(o->time_zone));
+	if (zone)
+		json_object_set_new(out, "time_zone", json_string(zone));
 	return out;
 }
 
-char *bulletin_time(char text[TEXT_SIZE], const json_t *data, const char *rfc3339)
+char *bulletin_time(char text[TEXT_SIZE], const char *zone, int64_t wall_ms)
 {
-	const char *zone = value_text(data, "time_zone", NULL);
-	int64_t wall_ms;
-	if (!zone || !rfc3339 || time_parse(rfc3339, &wall_ms) == -1)
-		return text_local(text, rfc3339);
-	struct wall_time t = wall_time(zone, wall_ms);
-	snprintf(text, TEXT_SIZE, "%04d-%02d-%02d %02d:%02d:%02d %s", t.year, t.month, t.day,
-		t.hour, t.minute, (int)(wall_ms / 1000 % 60), t.zone);
+	time_t seconds = (time_t)(wall_ms / 1000);
+	struct tm tm;
+	if (wall_ms != UNSET && zone) {
+		struct wall_time t = wall_time(zone, wall_ms);
+		snprintf(text, TEXT_SIZE, "%04d-%02d-%02d %02d:%02d:%02d %s", t.year, t.month,
+			t.day, t.hour, t.minute, (int)(seconds % 60), t.zone);
+	} else if (wall_ms == UNSET || !localtime_r(&seconds, &tm) ||
+		   strftime(text, TEXT_SIZE, "%Y-%m-%d %H:%M:%S %Z", &tm) == 0) {
+		snprintf(text, TEXT_SIZE, "-");
+	}
 	return text;
 }
 
-const char *bulletin_name(const json_t *alert, const char *otherwise)
+int64_t bulletin_began_wall_ms(const struct alert *alert)
 {
-	return value_text(alert, "monitor.name",
-		value_text(alert, "objective.name", value_text(alert, "probe.name", otherwise)));
+	return alert->started_wall_ms != UNSET ? alert->started_wall_ms : alert->opened_wall_ms;
+}
+
+char *bulletin_lasted(char text[TEXT_SIZE], const struct alert *alert)
+{
+	int64_t from_ms = bulletin_began_wall_ms(alert), to_ms = alert->closed.wall_ms;
+	return from_ms == UNSET || to_ms == UNSET ? NULL : text_duration(text, to_ms - from_ms);
 }

@@ -14,18 +14,20 @@ struct kind_words {
 	const char *noun[BULLETIN_LANGUAGES];  /* for the subject: "down" */
 };
 /* The words for the kind of ALERT, or more exact ones for its reason. */
-const struct kind_words *bulletin_words_of(const json_t *alert);
-/* Whether ALERT has closed without a recovery: by hand, or because its monitor was paused, changed or removed. */
-bool bulletin_is_withdrawn(const json_t *alert);
-/* The "closed_because" of an alert, such as `flapping`, that has ended although its monitor is down. */
-#define CLOSED_WHILE_DOWN "the monitor is down"
-/* The same for `slow` and `loss`, which also end like this while the monitor flaps or is recovering. */
-#define CLOSED_IN_OUTAGE "the monitor is down or unstable"
-/* Whether ALERT has closed because its new value was accepted. That is its regular end, although it is withdrawn. */
-bool bulletin_is_accepted(const json_t *alert);
-bool closing_is_acceptance(enum alert_kind kind, const char *because);
-/* Why ALERT was withdrawn, in LANGUAGE; NULL: it was not. */
-const char *bulletin_closed_because(const json_t *alert, enum bulletin_language language);
+const struct kind_words *bulletin_words_of(const struct alert *alert);
+/* Whether ALERT has closed without its regular end, which is a recovery or the acceptance of its new value. */
+bool bulletin_is_withdrawn(const struct alert *alert);
+/* Why ALERT has closed without a recovery, in LANGUAGE; NULL: it has not. */
+const char *bulletin_closed_because(const struct alert *alert, enum bulletin_language language);
+/* When the cause of ALERT began; UNSET: it has no times. */
+int64_t bulletin_began_wall_ms(const struct alert *alert);
+/* Writes how long ALERT has lasted to TEXT, and returns TEXT. NULL: it has not closed. */
+char *bulletin_lasted(char text[TEXT_SIZE], const struct alert *alert);
+/* TEXT, or "?" in the place of NULL. */
+static inline const char *bulletin_or_unknown(const char *text)
+{
+	return text ? text : "?";
+}
 
 enum bulletin_label {
 	LABEL_TARGET,
@@ -57,8 +59,6 @@ enum bulletin_label {
 };
 extern const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES];
 extern const char *const bulletin_severities[][BULLETIN_LANGUAGES]; /* by enum severity */
-/* The name of what ALERT is about: a monitor, a probe or an objective. OTHERWISE, if it has none. */
-const char *bulletin_name(const json_t *alert, const char *otherwise);
 extern const char *const bulletin_repeated[BULLETIN_LANGUAGES];
 /* The same of a message that is told without the database. */
 extern const char *const bulletin_from_memory[BULLETIN_LANGUAGES];

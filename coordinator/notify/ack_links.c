@@ -8,13 +8,13 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/explain/json.h"
 #include "coordinator/notify/channel_view.h"
 #include "coordinator/registry/links.h"
-#include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
-#include "proto/base/text.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,79 +33,77 @@ static bool is_for_customers(const struct schema_form *options)
 	return false;
 }
 
-/* Whether a route says that customers may acknowledge the alert with the document DATA by the messages of C. */
-static bool lets_customers(const struct channel *c, const json_t *data)
+/* Whether a route says that customers may acknowledge ALERT by the messages of C. */
+static bool lets_customers(const struct channel *c, const struct alert *alert)
 {
-	const json_t *one;
-	size_t i;
-	json_array_foreach (json_object_get(data, "receivers"), i, one)
-		if (strcmp(value_text(one, "channel", ""), c->name) == 0)
-			return json_is_true(json_object_get(one, "customer_links"));
-	return false;
+	json_t *receivers = json_block_load(&alert->receivers);
+	bool lets = member_is_true(item_with(receivers, "channel", c->name), "customer_links");
+	json_decref(receivers);
+	return lets;
 }
 
 /* Whether a message says that somebody is needed. */
-static bool calls_somebody(const json_t *body)
+static bool calls_somebody(const struct alert_event *event)
 {
-	struct event_view event = event_view_of(body);
-	return event.alert.state == ALERT_OPEN &&
-	       (event.type == EVENT_OPENED || event.type == EVENT_CHANGED ||
-		       event.type == EVENT_REMINDER);
+	return event->alert.state == ALERT_OPEN &&
+	       (event->type == EVENT_OPENED || event->type == EVENT_CHANGED ||
+		       event->type == EVENT_REMINDER);
 }
 
 /* ---- which alerts */
 
-/* The document of the alert CASE_ID in the newest message about it that B sends, a new reference. */
-static json_t *newest_document(const struct bundle *b, const char *case_id)
+/* The same as lets_customers() for the alert CASE_ID, by the newest message about it that B sends. */
+static bool newest_lets_customers(const struct bundle *b, const char *case_id)
 {
 	size_t i = 0;
 	while (i < b->n && strcmp(b->queue[i]->first->content->facts.case_id, case_id) != 0)
 		i++;
 	if (i == b->n)
-		return NULL;
+		return false;
 	const struct queued_message *m = b->queue[i]->first;
 	for (size_t k = 1; k < b->queue[i]->bundled; k++)
 		m = m->next;
-	json_t *body = json_loads(m->content->text, 0, NULL),
-	       *data = json_incref(json_object_get(body, "data"));
+	json_t *body = json_loads(m->content->text, 0, NULL);
+	struct alert_event newest;
+	alert_event_decode(body, &newest);
+	bool lets = lets_customers(b->channel, &newest.alert);
+	alert_event_clear(&newest);
 	json_decref(body);
-	return data;
+	return lets;
 }
 
-/* The cases that the digest BODY lists, and that need somebody. CUSTOMER: only those that customers may acknowledge. */
-static json_t *list_cases(const struct bundle *b, const json_t *body, bool customer)
+/* The cases that DIGEST lists, and that need somebody. CUSTOMER: only those that customers may acknowledge. */
+static json_t *list_cases(const struct bundle *b, const struct alert_event *digest, bool customer)
 {
 	json_t *out = json_array();
-	const json_t *alert;
+	const json_t *item;
 	size_t i;
-	json_array_foreach (json_object_get(json_object_get(body, "data"), "alerts"), i, alert) {
-		const char *case_id = value_text(alert, "case", "");
-		if (alert_view_of(alert).state != ALERT_OPEN)
-			continue;
-		json_t *data = customer ? newest_document(b, case_id) : NULL;
-		if (!customer || lets_customers(b->channel, data))
-			json_array_append_new(out, json_string(case_id));
-		json_decref(data);
+	json_array_foreach (json_object_get(digest->data, "alerts"), i, item) {
+		struct alert alert;
+		(void)alert_decode(item, &alert);
+		if (alert.case_id && alert.state == ALERT_OPEN &&
+			(!customer || newest_lets_customers(b, alert.case_id)))
+			json_array_append_new(out, json_string(alert.case_id));
+		alert_clear(&alert);
 	}
 	return out;
 }
 
-/* What the link of BODY, the text that QUEUE sends, may acknowledge: {"alert": ID} or {"cases": [CASE, …]}. NULL: nothing. */
-static json_t *choose_alerts(const struct delivery_queue *queue, const json_t *body, bool customer)
+/* What the link of EVENT, which QUEUE sends, may acknowledge: {"alert": ID} or {"cases": [CASE, …]}. NULL: nothing. */
+static json_t *choose_alerts(
+	const struct delivery_queue *queue, const struct alert_event *event, bool customer)
 {
-	const struct channel *c = queue->channel;
-	const char *alert = value_text(body, "data.id", NULL);
-	if (event_view_of(body).type == EVENT_DIGEST) {
-		json_t *cases = list_cases(queue->bundle, body, customer);
+	if (event->type == EVENT_DIGEST) {
+		json_t *cases = list_cases(queue->bundle, event, customer);
 		if (json_array_size(cases) > 0)
 			return json_pack("{s:o}", "cases", cases);
 		json_decref(cases);
 		return NULL;
 	}
-	if (!alert || !calls_somebody(body) ||
-		(customer && !lets_customers(c, json_object_get(body, "data"))))
+	if (id_is_zero(&event->alert.id) || !calls_somebody(event) ||
+		(customer && !lets_customers(queue->channel, &event->alert)))
 		return NULL;
-	return json_pack("{s:s}", "alert", alert);
+	return json_pack("{s:o}", "alert", json_id(&event->alert.id));
 }
 
 /* ---- the link */
@@ -147,8 +145,11 @@ void ack_link_make(struct delivery_queue *queue, struct store_batch *b)
 	if (!c->notify->links || !c->type->for_people || c->type->answer || !c->conf || *link)
 		return;
 	bool customer = is_for_customers(&c->conf->to);
-	json_t *body = json_loads(plain_body(queue), 0, NULL),
-	       *details = choose_alerts(queue, body, customer);
+	json_t *body = json_loads(plain_body(queue), 0, NULL);
+	struct alert_event event;
+	alert_event_decode(body, &event);
+	json_t *details = choose_alerts(queue, &event, customer);
+	alert_event_clear(&event);
 	if (details)
 		*link = make_link(c, b, details, customer || channel_view_is_limited(c));
 	json_decref(details);

@@ -5,9 +5,9 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
-#include "proto/alert_view.h"
 #include "proto/base/buf.h"
 #include "proto/base/dump.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <stdio.h>
@@ -21,26 +21,13 @@
 /* The buffer cannot overflow, because LISTED_MAX_BYTES is far below its limit. */
 #define say(text, ...) ensure(buf_printf((text), __VA_ARGS__) == 0)
 
-static const char *text_at(const json_t *object, const char *outer, const char *name)
-{
-	if (outer)
-		object = json_object_get(object, outer);
-	return json_string_value(json_object_get(object, name));
-}
-
 /* What the list says of ALERT; a new reference. */
 static json_t *list_entry(const json_t *alert)
 {
 	static const char *const members[] = {
-		"case", "kind", "severity", "reason", "held_ms", "url"};
-	json_t *entry = json_object(), *monitor = json_object_get(alert, "monitor");
+		"case", "kind", "severity", "reason", "held_ms", "url", NULL};
+	json_t *entry = json_pick(alert, members), *monitor = json_object_get(alert, "monitor");
 
-	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
-		json_t *value = json_object_get(alert, members[i]);
-
-		if (value)
-			json_object_set(entry, members[i], value);
-	}
 	json_object_set_new(entry, "monitor",
 		json_pack("{s:O?, s:O?, s:O?}", "id", json_object_get(monitor, "id"), "name",
 			json_object_get(monitor, "name"), "target",
@@ -48,11 +35,12 @@ static json_t *list_entry(const json_t *alert)
 	return entry;
 }
 
-/* Appends ALERT to LIST and its name to TEXT, unless that would be too much. */
-static bool list_add(json_t *list, struct buf *text, const json_t *alert, size_t *used_bytes)
+/* Appends the alert with this DOCUMENT to LIST and its name to TEXT, unless that would be too much. */
+static bool list_add(json_t *list, struct buf *text, const json_t *document,
+	const struct alert *alert, size_t *used_bytes)
 {
-	json_t *entry = list_entry(alert);
-	const char *name = text_at(alert, "monitor", "name"), *id = text_at(alert, NULL, "case");
+	json_t *entry = list_entry(document);
+	const char *name = alert->monitor.name, *id = alert->case_id;
 	size_t size_bytes =
 		json_dumpb(entry, NULL, 0, JSON_COMPACT) + (name ? 2 * strlen(name) : 0);
 
@@ -74,8 +62,12 @@ static json_t *list_all(const char *const *body, size_t n, struct buf *text)
 
 	for (size_t i = 0; i < n && i < LISTED_MAX; i++) {
 		json_t *event = json_loads(body[i], 0, NULL);
-		bool fits = list_add(list, text, json_object_get(event, "data"), &used_bytes);
+		const json_t *document = json_object_get(event, "data");
+		struct alert alert;
 
+		(void)alert_decode(document, &alert);
+		bool fits = list_add(list, text, document, &alert, &used_bytes);
+		alert_clear(&alert);
 		json_decref(event);
 		if (!fits)
 			break;
@@ -109,29 +101,30 @@ static void text_end(struct buf *text, size_t more, int64_t held_ms, const char 
 char *bundle_compose(const char *const *body, size_t n, int64_t held_ms)
 {
 	json_t *first = json_loads(body[0], 0, NULL), *last = json_loads(body[n - 1], 0, NULL);
-	const json_t *alert = json_object_get(first, "data");
-	const char *type = text_at(first, NULL, "type"),
-		   *organization = text_at(alert, NULL, "organization");
-	bool closed = event_view_of(first).type == EVENT_CLOSED;
-	json_t *url = list_url(text_at(alert, NULL, "url")), *list, *data;
+	struct alert_event event;
 	struct buf text;
 	char *out, plural[40];
 
+	alert_event_decode(first, &event);
+	const char *organization = event.alert.organization ? event.alert.organization : "?";
+	bool closed = event.type == EVENT_CLOSED;
+	json_t *url = list_url(event.alert.url), *list, *data;
 	buf_init(&text, TEXT_MAX_BYTES);
-	text_begin(&text, n, organization ? organization : "?", closed);
+	text_begin(&text, n, organization, closed);
 	list = list_all(body, n, &text);
 	text_end(&text, n - json_array_size(list), closed ? 0 : held_ms, json_string_value(url));
-	snprintf(plural, sizeof(plural), "alerts%s", type ? type + strcspn(type, ".") : "");
-	data = json_pack("{s:s, s:I, s:I, s:O?, s:s, s:o, s:I, s:o}", "organization",
-		organization ? organization : "?", "count", (json_int_t)n, "held_ms",
-		(json_int_t)(closed ? 0 : held_ms), "mass_flip",
-		json_object_get(first, "mass_flip"), "text", buf_text(&text), "alerts", list,
-		"more", (json_int_t)(n - json_array_size(list)), "url", url);
+	snprintf(plural, sizeof(plural), "alerts%s",
+		event.type != EVENT_UNKNOWN ? strchr(event_type_names[event.type], '.') : "");
+	data = json_pack("{s:s, s:I, s:I, s:O?, s:s, s:o, s:I, s:o}", "organization", organization,
+		"count", (json_int_t)n, "held_ms", (json_int_t)(closed ? 0 : held_ms), "mass_flip",
+		event.mass_flip, "text", buf_text(&text), "alerts", list, "more",
+		(json_int_t)(n - json_array_size(list)), "url", url);
 	json_t *message = json_pack("{s:s, s:O?, s:o}", "type", plural, "timestamp",
 		json_object_get(last, "timestamp"), "data", data);
 	out = dump_json(message, JSON_COMPACT);
 	ensure(out);
 	json_decref(message);
+	alert_event_clear(&event);
 	json_decref(first);
 	json_decref(last);
 	buf_clear(&text);

@@ -10,6 +10,7 @@
 #include "coordinator/coordinator.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "coordinator/registry/past.h"
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/grow.h"
 #include "quorate/duration.h"
@@ -302,8 +303,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 	} else if (change == REMOVED_OBJECTIVE) {
 		const struct objective *o = object;
 		struct standing *s = standing_of(os, &o->id);
-		alerts_withdraw(
-			os->c->alerts, ALERT_OBJECTIVE, &o->id, "the objective was removed");
+		alerts_withdraw(os->c->alerts, ALERT_OBJECTIVE, &o->id, CLOSED_OBJECTIVE_REMOVED);
 		if (s)
 			drop_standing(os, s);
 		objectives_count(os);
@@ -335,7 +335,7 @@ static void restore(void *arg, const struct alert *alert)
 	const struct id id = alert->objective.id;
 
 	if (!objects_get(os->c->registry, &objective_type, &id)) {
-		alerts_withdraw(os->c->alerts, alert->kind, &id, "the objective was removed");
+		alerts_withdraw(os->c->alerts, alert->kind, &id, CLOSED_OBJECTIVE_REMOVED);
 		return;
 	}
 	struct standing *s = make_standing(os, &id);

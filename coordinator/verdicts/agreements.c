@@ -6,6 +6,7 @@
 #include "coordinator/verdicts/agreements.h"
 
 #include "coordinator/explain/agreement_words.h"
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -13,8 +14,6 @@
 #include "proto/seen.h"
 
 #include <stdlib.h>
-
-#define REVISED "the monitor was changed"
 
 static struct comparison *find(const struct verdicts *v, const struct id *monitor)
 {
@@ -105,7 +104,7 @@ void agreements_restore(struct verdicts *v, const struct alert *alert)
 	       *value = json_object_get(observed, "seen");
 
 	if (!c || (alert->kind == ALERT_CHANGED && (!c->accepted || !value))) {
-		alerts_withdraw(v->c->alerts, alert->kind, &monitor, REVISED);
+		alerts_withdraw(v->c->alerts, alert->kind, &monitor, CLOSED_MONITOR_CHANGED);
 	} else if (alert->kind == ALERT_CHANGED) {
 		c->announced = json_incref(value);
 		c->a.announced = seen_hash_in(value);
@@ -149,11 +148,11 @@ void agreements_follow(struct verdicts *v, const struct registered *entry)
 	struct comparison *c = find(v, &m->id);
 
 	if (c && (c->revision != m->revision || !m->alert.changed)) {
-		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &m->id, REVISED);
+		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &m->id, CLOSED_MONITOR_CHANGED);
 		forget_accepted(v, c);
 	}
 	if (c && c->revision != m->revision) {
-		alerts_withdraw(v->c->alerts, ALERT_DIFFERS, &m->id, REVISED);
+		alerts_withdraw(v->c->alerts, ALERT_DIFFERS, &m->id, CLOSED_MONITOR_CHANGED);
 		comparison_free(v, c);
 		c = NULL;
 	}
@@ -339,8 +338,8 @@ int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t nex
 	if (o.actions.differs != ALERT_STEP_NONE)
 		publish_differs(&o);
 	if (o.actions.changed == ALERT_STEP_CLOSE && o.actions.accepted_agreed)
-		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &c->id,
-			"a new value was accepted during maintenance");
+		alerts_withdraw(
+			v->c->alerts, ALERT_CHANGED, &c->id, CLOSED_ACCEPTED_IN_MAINTENANCE);
 	else if (o.actions.changed != ALERT_STEP_NONE)
 		publish_changed(&o);
 	return due_ms < next_ms ? due_ms : next_ms;

@@ -6,6 +6,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -272,8 +273,7 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 		if (action->explained)
 			wd->explained &= !undetermined;
 		else if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
-			alerts_withdraw(wd->v->c->alerts, ALERT_SLOW, &wd->id,
-				"responses are not faster, but the limit has risen");
+			alerts_withdraw(wd->v->c->alerts, ALERT_SLOW, &wd->id, CLOSED_LIMIT_RISEN);
 		else if (!action->promoted)
 			with_facts(wd, m, action, alerts_resolve);
 		break;

@@ -10,6 +10,7 @@
 #include "coordinator/store/history.h"
 #include "coordinator/verdicts/internal.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -166,8 +167,7 @@ static bool step(void *arg)
 		}
 		fs->last = entry->m.id;
 		if (!forecast_rule_of(&entry->m, &rule)) {
-			alerts_withdraw(alerts, ALERT_FORECAST, &fs->last,
-				"the monitor does not look ahead any more");
+			alerts_withdraw(alerts, ALERT_FORECAST, &fs->last, CLOSED_FORECAST_OFF);
 			continue;
 		}
 		if (rule.response_us > 0) {

@@ -8,6 +8,7 @@
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/pictures.h"
 #include "coordinator/verdicts/second_opinions.h"
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -89,7 +90,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	agreements_follow(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
-		withdraw_alerts(wd, "the monitor was paused");
+		withdraw_alerts(wd, CLOSED_MONITOR_PAUSED);
 		ledger_pause(v, &entry->m.id);
 		watched_free(wd);
 		return;
@@ -108,9 +109,8 @@ static const char *why_gone(const struct verdicts *v, const struct id *monitor)
 {
 	char id[ID_TEXT_SIZE];
 
-	return tenures_find_moved(v->c->registry, id_format(monitor, id))
-		       ? "the monitor was moved to another organization"
-		       : "the monitor was deleted";
+	return tenures_find_moved(v->c->registry, id_format(monitor, id)) ? CLOSED_MONITOR_MOVED
+									  : CLOSED_MONITOR_DELETED;
 }
 
 static bool has_alert(const struct verdicts *v, const struct id *monitor)

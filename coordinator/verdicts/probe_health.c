@@ -9,6 +9,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
@@ -386,7 +387,7 @@ static void restore(void *arg, const struct alert *alert)
 		!id_equal(&probe->id, subject))
 		;
 	if (!probe) {
-		alerts_withdraw(v->c->alerts, ALERT_PROBE, subject, "the probe was removed");
+		alerts_withdraw(v->c->alerts, ALERT_PROBE, subject, CLOSED_PROBE_REMOVED);
 		return;
 	}
 	struct probe_record *s = verdicts_record(v, probe->key);
@@ -405,5 +406,5 @@ void probe_health_load(struct verdicts *v)
 
 void probe_health_withdraw(struct verdicts *v, const struct probe *probe)
 {
-	alerts_withdraw(v->c->alerts, ALERT_PROBE, &probe->id, "the probe was removed");
+	alerts_withdraw(v->c->alerts, ALERT_PROBE, &probe->id, CLOSED_PROBE_REMOVED);
 }

@@ -17,6 +17,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
@@ -79,7 +80,7 @@ static void withdraw_revised(
 		wd->open_when_revised[action->kind] = false;
 		if (!action->promoted && now_ms - wd->revised_at_ms <= within_ms)
 			alerts_withdraw(
-				wd->v->c->alerts, action->kind, &wd->id, "the monitor was changed");
+				wd->v->c->alerts, action->kind, &wd->id, CLOSED_MONITOR_CHANGED);
 	}
 }
 

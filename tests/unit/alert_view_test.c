@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: MIT
-/* The typed views of events and alerts, and the table of alert kinds. */
+/* The types of events, the view of an alert, and the table of alert kinds. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "proto/alert_view.h"
+#include "proto/alert.h"
 #include "quorate/attr.h"
 
-static struct event_view parse(const char *text)
+static struct alert_view parse(const char *text)
 {
 	json_t *event = json_loads(text, 0, NULL);
-	struct event_view view = event_view_of(event);
+	struct alert_view view = alert_view_of(json_object_get(event, "data"));
 
-	assert_ptr_equal(view.data, json_object_get(event, "data"));
 	json_decref(event);
 	return view;
 }
@@ -38,16 +37,21 @@ static void the_type_and_its_topic_are_read(void **state UNUSED)
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		assert_int_equal(parse(rows[i].event).type, rows[i].type);
-		assert_int_equal(parse(rows[i].event).topic, rows[i].topic);
+		json_t *message = json_loads(rows[i].event, 0, NULL);
+		struct alert_event event;
+
+		alert_event_decode(message, &event);
+		assert_int_equal(event.type, rows[i].type);
+		assert_int_equal(event.topic, rows[i].topic);
+		alert_event_clear(&event);
+		json_decref(message);
 	}
 }
 
 static void the_alert_is_read(void **state UNUSED)
 {
 	struct alert_view alert = parse(
-		"{\"data\": {\"kind\": \"regional\", \"state\": \"acknowledged\", \"severity\": \"warning\"}}")
-					  .alert;
+		"{\"data\": {\"kind\": \"regional\", \"state\": \"acknowledged\", \"severity\": \"warning\"}}");
 
 	assert_int_equal(alert.kind, ALERT_REGIONAL);
 	assert_int_equal(alert.state, ALERT_ACKNOWLEDGED);
@@ -56,7 +60,7 @@ static void the_alert_is_read(void **state UNUSED)
 
 static void an_unknown_kind_is_no_outage(void **state UNUSED)
 {
-	struct alert_view alert = parse("{\"data\": {\"kind\": \"later\"}}").alert;
+	struct alert_view alert = parse("{\"data\": {\"kind\": \"later\"}}");
 
 	assert_int_equal(alert.kind, ALERT_KIND_COUNT);
 	assert_int_equal(alert.state, ALERT_OPEN);

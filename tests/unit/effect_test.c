@@ -50,7 +50,10 @@ static const struct row {
 
 static bool calls(const struct row *row, const char *body)
 {
-	return (phone_cause_of(body) != PHONE_NO_CAUSE) == (row->effect == EFFECT_WAKES);
+	struct bulletin *b = bulletin_new(body, &(struct bulletin_style){0});
+	enum phone_cause cause = phone_cause_of(b->event.type, b->effect);
+	bulletin_free(b);
+	return (cause != PHONE_NO_CAUSE) == (row->effect == EFFECT_WAKES);
 }
 
 /* Mobile applications are loud for all that wakes, except for warnings. */

@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/phone_words.h"
 #include "coordinator/notify/channels/twilio.h"
 #include "quorate/attr.h"
+#include "tests/unit/alert_kit.h"
 
 #include <stdlib.h>
 
@@ -85,8 +86,12 @@ static void people_are_called_for_what_begins(void **state UNUSED)
 		{"{\"type\":\"alert.acknowledged\"}", PHONE_NO_CAUSE},
 		{"{\"type\":\"alert.action\"}", PHONE_NO_CAUSE},
 	};
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
-		assert_int_equal(phone_cause_of(cases[i].body), cases[i].cause);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		json_t *message = json_loads(cases[i].body, 0, NULL);
+		const struct alert_event *event = kit_event(message);
+		assert_int_equal(phone_cause_of(event->type, effect_of(event)), cases[i].cause);
+		json_decref(message);
+	}
 }
 
 int main(void)

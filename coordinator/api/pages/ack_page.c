@@ -173,17 +173,19 @@ static bool is_in_state(const json_t *alert, enum alert_state state)
 	return alert_view_of(alert).state == state;
 }
 
-static void put_who(struct buf *out, const struct ack_page *page, const json_t *alert)
+static void put_who(struct buf *out, const struct ack_page *page, const json_t *document)
 {
-	const char *by = value_text(alert, "acknowledged_by", "?");
+	struct alert alert;
+	(void)alert_decode(document, &alert);
+	const char *by = alert.acknowledged.by ? alert.acknowledged.by : "?";
 	enum phrase phrase = strcmp(by, page->by) == 0 ? BY_YOU
 			     : page->customer          ? BY_SOMEBODY
 						       : BY_OTHER;
 	char at[TEXT_SIZE];
-	json_t *zoned = bulletin_with_zone(alert, page->registry);
-	bulletin_time(at, zoned, value_text(alert, "acknowledged_at", ""));
-	json_decref(zoned);
+	bulletin_time(
+		at, bulletin_zone(page->registry, alert.organization), alert.acknowledged.wall_ms);
 	put_phrase(out, phrases[phrase][page->language], &(struct filling){.at = at, .who = by});
+	alert_clear(&alert);
 }
 
 static void put_button(struct buf *out, const struct ack_page *page, enum phrase label)
@@ -208,9 +210,8 @@ static struct bulletin *describe(const struct ack_page *page, const json_t *aler
 	json_t *message = json_pack("{s:s, s:o}", "type",
 		event_type_names[is_in_state(alert, ALERT_CLOSED) ? EVENT_CLOSED : EVENT_OPENED],
 		"data", bulletin_with_zone(alert, page->registry));
-	char *body = json_text(message, 0);
-	struct bulletin *b = bulletin_new(body, &how);
-	free(body);
+	struct bulletin *b = bulletin_of(message, &how);
+	json_decref(message);
 	return b;
 }
 

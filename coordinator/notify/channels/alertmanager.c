@@ -5,15 +5,16 @@
  */
 #include "coordinator/notify/channels/alertmanager.h"
 
-#include "coordinator/explain/bulletin.h"
+#include "coordinator/explain/bulletin_words.h"
+#include "coordinator/explain/json.h"
 #include "coordinator/notify/channels/webhook.h"
-#include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 #include "quorate/limits.h"
+#include "quorate/monitor.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -64,166 +65,159 @@ static void set_label(json_t *labels, const char *name, const char *value)
 }
 
 /* The labels of a monitor go first: ours are right if both have the same name. */
-static json_t *labels_of(const json_t *alert, const char *kind, const char *severity)
+static json_t *labels_of(const struct alert *alert, enum alert_kind kind, enum severity severity)
 {
-	static const char *const paths[][2] = {{"monitor", "monitor.name"},
-		{"instance", "monitor.target"}, {"service", "monitor.service"},
-		{"probe", "probe.name"}, {"region", "probe.region"},
-		{"objective", "objective.name"}, {"organization", "organization"}};
-	json_t *out = json_object(), *value;
+	json_t *out = json_object(), *own = json_block_load(&alert->labels), *value;
 	const char *name;
-	json_object_foreach (json_object_get(alert, "labels"), name, value)
+	json_object_foreach (own, name, value)
 		set_label(out, name, json_string_value(value));
-	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
-		set_label(out, paths[i][0], value_text(alert, paths[i][1], NULL));
-	set_label(out, "alertname", kind);
-	set_label(out, "severity", severity);
+	json_decref(own);
+	set_label(out, "monitor", alert->monitor.name);
+	set_label(out, "instance", alert->monitor.target);
+	set_label(out, "service", alert->monitor.service);
+	set_label(out, "probe", alert->probe.name);
+	set_label(out, "region", alert->probe.region);
+	set_label(out, "objective", alert->objective.name);
+	set_label(out, "organization", alert->organization);
+	set_label(out, "alertname", kind < ALERT_KIND_COUNT ? alert_kind_names[kind] : "alert");
+	set_label(out, "severity", severity != SEVERITY_NONE ? severity_names[severity] : NULL);
 	return out;
 }
 
 /* ---- alerts */
 
-/* What people read of MESSAGE, which has the members "type" and "data". */
-static json_t *annotations_of(const json_t *message)
+/* What people read of B. */
+static json_t *annotations_of(const struct bulletin *b)
 {
-	static const struct bulletin_style style = {
-		.language = BULLETIN_ENGLISH, .audience = BULLETIN_FOR_OPERATORS};
-	char *body = dump_json(message, JSON_COMPACT);
-	ensure(body);
-	struct bulletin *bulletin = bulletin_new(body, &style);
-	ensure(bulletin);          /* operators may see everything */
-	bulletin->repeated = NULL; /* Alertmanager knows an alert by its labels */
-	char *text = bulletin_text(bulletin);
-	json_t *out = json_pack("{s:s, s:s}", "summary", bulletin->headline, "description", text);
-	if (bulletin->case_id)
-		json_object_set_new(out, "case", json_string(bulletin->case_id));
+	struct bulletin once = *b;
+	once.repeated = NULL; /* Alertmanager knows an alert by its labels */
+	char *text = bulletin_text(&once);
+	json_t *out = json_pack("{s:s, s:s, s:s*}", "summary", b->headline, "description", text,
+		"case", b->case_id);
 	free(text);
-	bulletin_free(bulletin);
-	free(body);
 	return out;
 }
 
-static void add_alert(json_t *list, json_t *labels, const json_t *message, const char *ends_at)
+/* Takes LABELS. ENDS_WALL_MS is UNSET if the alert lasts. */
+static void add_alert(json_t *list, json_t *labels, const struct bulletin *b, int64_t ends_wall_ms)
 {
-	const json_t *data = json_object_get(message, "data");
-	const char *url = value_text(data, "url", NULL),
-		   *starts_at = value_text(data, "started_at",
-			   value_text(data, "opened_at", value_text(message, "timestamp", NULL)));
-	json_t *alert =
-		json_pack("{s:o, s:o}", "labels", labels, "annotations", annotations_of(message));
-	if (starts_at)
-		json_object_set_new(alert, "startsAt", json_string(starts_at));
-	if (ends_at)
-		json_object_set_new(alert, "endsAt", json_string(ends_at));
-	if (url)
-		json_object_set_new(alert, "generatorURL", json_string(url));
+	int64_t starts_wall_ms = bulletin_began_wall_ms(&b->event.alert);
+	json_t *alert = json_pack("{s:o, s:o}", "labels", labels, "annotations", annotations_of(b));
+	if (starts_wall_ms == UNSET)
+		starts_wall_ms = b->event.wall_ms;
+	if (starts_wall_ms != UNSET)
+		json_object_set_new(alert, "startsAt", json_time(starts_wall_ms));
+	if (ends_wall_ms != UNSET)
+		json_object_set_new(alert, "endsAt", json_time(ends_wall_ms));
+	if (b->url)
+		json_object_set_new(alert, "generatorURL", json_string(b->url));
 	json_array_append_new(list, alert);
 }
 
 /* An alert that changed under an older version has no list "superseded". Only its first kind and severity are known. */
-static void end_opening(json_t *list, const json_t *data, const json_t *message)
+static void end_opening(json_t *list, const struct bulletin *b)
 {
-	const char *kind = value_text(data, "opening.kind", NULL),
-		   *severity = value_text(data, "opening.severity", NULL);
-	struct alert_view first = alert_view_of(json_object_get(data, "opening")),
-			  now = alert_view_of(data);
-	if (!kind || !severity || (first.kind == now.kind && first.severity == now.severity))
+	const struct alert *alert = &b->event.alert;
+	const struct alert_opening *first = &alert->opening;
+	if ((int)first->kind < 0 || (int)first->severity < 0 ||
+		(first->kind == alert->kind && first->severity == alert->severity))
 		return;
-	add_alert(list, labels_of(data, kind, severity), message,
-		value_text(data, "changed_at", value_text(message, "timestamp", NULL)));
-}
-
-static json_t *present_labels(const json_t *alert)
-{
-	return labels_of(
-		alert, value_text(alert, "kind", "alert"), value_text(alert, "severity", NULL));
+	add_alert(list, labels_of(alert, first->kind, first->severity), b,
+		alert->changed_wall_ms != UNSET ? alert->changed_wall_ms : b->event.wall_ms);
 }
 
 /* Ends the labels that the latest change has replaced by PRESENT. The closing ends ALL earlier ones, because a channel need
  * not have got every change. */
-static void end_superseded(json_t *list, const json_t *present, const json_t *message, bool all)
+static void end_superseded(json_t *list, const json_t *present, const struct bulletin *b, bool all)
 {
-	const json_t *superseded = value_at(message, "data.superseded");
+	json_t *superseded = json_block_load(&b->event.alert.superseded);
 	size_t n = json_array_size(superseded);
 	for (size_t i = all || n == 0 ? 0 : n - 1; i < n; i++) {
-		const json_t *earlier = json_array_get(superseded, i);
-		json_t *labels = present_labels(earlier);
+		const json_t *item = json_array_get(superseded, i);
+		struct alert earlier;
+		int64_t until_wall_ms;
+		(void)alert_decode(item, &earlier);
+		if (time_parse(value_text(item, "until", ""), &until_wall_ms) == -1)
+			until_wall_ms = UNSET;
+		json_t *labels = labels_of(&earlier, earlier.kind, earlier.severity);
 		if (json_equal(labels, present))
 			json_decref(labels);
 		else
-			add_alert(list, labels, message, value_text(earlier, "until", NULL));
+			add_alert(list, labels, b, until_wall_ms);
+		alert_clear(&earlier);
 	}
+	json_decref(superseded);
 }
 
-static void add_document(json_t *list, const json_t *message, enum event_type type)
+static void add_document(json_t *list, const struct bulletin *b)
 {
-	const json_t *data = json_object_get(message, "data");
-	const char *closed_at = value_text(data, "closed_at", NULL);
-	bool closing = type == EVENT_CLOSED;
-	if (closed_at && !closing) /* a comment on an alert that has ended already */
+	const struct alert *alert = &b->event.alert;
+	bool closing = b->event.type == EVENT_CLOSED;
+	if (alert->closed.wall_ms != UNSET &&
+		!closing) /* a comment on an alert that has ended already */
 		return;
-	json_t *labels = present_labels(data);
-	if (closing || type == EVENT_CHANGED) {
-		if (json_object_get(data, "superseded"))
-			end_superseded(list, labels, message, closing);
+	json_t *labels = labels_of(alert, alert->kind, alert->severity);
+	if (closing || b->event.type == EVENT_CHANGED) {
+		if (alert->superseded.text)
+			end_superseded(list, labels, b, closing);
 		else
-			end_opening(list, data, message);
+			end_opening(list, b);
 	}
-	add_alert(list, labels, message, closed_at);
+	add_alert(list, labels, b, alert->closed.wall_ms);
 }
 
 /* All open alerts. Each gets the text of an alert that has just opened or closed. */
-static void add_open(json_t *list, const json_t *data)
+static void add_open(json_t *list, const struct bulletin *all)
 {
-	json_t *alert;
-	size_t i;
-	json_array_foreach (json_object_get(data, "alerts"), i, alert) {
+	const json_t *documents = json_object_get(all->event.data, "alerts");
+	for (size_t i = 0; i < all->n_items; i++) {
 		enum event_type type =
-			value_text(alert, "closed_at", NULL) ? EVENT_CLOSED : EVENT_OPENED;
-		json_t *message =
-			json_pack("{s:s, s:O}", "type", event_type_names[type], "data", alert);
-		add_document(list, message, type);
+			all->items[i].alert.closed.wall_ms != UNSET ? EVENT_CLOSED : EVENT_OPENED;
+		json_t *message = json_pack("{s:s, s:O}", "type", event_type_names[type], "data",
+			json_array_get(documents, i));
+		struct bulletin *one = bulletin_of(message, &bulletin_for_programs);
+		add_document(list, one);
+		bulletin_free(one);
 		json_decref(message);
 	}
 }
 
 /* A message about the coordinator, or a test. It is not repeated, so it says itself how long it lasts. */
-static void add_own(json_t *list, const json_t *message, enum event_type type)
+static void add_own(json_t *list, const struct bulletin *b)
 {
-	const json_t *data = json_object_get(message, "data");
-	bool test = type == EVENT_TEST,
-	     ended = type == EVENT_RECOVERED || json_is_true(json_object_get(data, "ended"));
+	const json_t *data = b->event.data;
+	bool test = b->event.type == EVENT_TEST,
+	     ended = b->event.type == EVENT_RECOVERED ||
+		     json_is_true(json_object_get(data, "ended"));
 	const char *part = notify_part_of(data);
-	char later[TIME_TEXT_SIZE];
-	time_format(clock_wall_ms() + (test ? MINUTE_MS : DAY_MS), later);
-	json_t *labels = labels_of(NULL, test ? "test" : "coordinator", test ? NULL : "warning");
+	json_t *labels = json_pack("{s:s, s:s*}", "alertname", test ? "test" : "coordinator",
+		"severity", test ? NULL : "warning");
 	set_label(labels, "channel", value_text(data, "tested", NULL));
 	if (part)
 		set_label(labels, part, value_text(data, part, NULL));
-	add_alert(list, labels, message, ended ? value_text(message, "timestamp", NULL) : later);
+	add_alert(list, labels, b,
+		ended ? b->event.wall_ms : clock_wall_ms() + (test ? MINUTE_MS : DAY_MS));
 }
 
-json_t *alertmanager_list(const json_t *message)
+json_t *alertmanager_list(const struct bulletin *b)
 {
 	json_t *list = json_array();
-	struct event_view event = event_view_of(message);
-	if (event.type == EVENT_STILL_OPEN)
-		add_open(list, event.data);
-	else if (event.topic == TOPIC_ALERT)
-		add_document(list, message, event.type);
-	else if (event.topic == TOPIC_COORDINATOR || event.type == EVENT_TEST)
-		add_own(list, message, event.type);
+	if (b->event.type == EVENT_STILL_OPEN)
+		add_open(list, b);
+	else if (b->event.topic == TOPIC_ALERT)
+		add_document(list, b);
+	else if (b->event.topic == TOPIC_COORDINATOR || b->event.type == EVENT_TEST)
+		add_own(list, b);
 	return list;
 }
 
 char *alertmanager_alerts(const char *body)
 {
-	json_t *message = json_loads(body, 0, NULL), *list = alertmanager_list(message);
-	char *out = NULL;
-	if (json_array_size(list) > 0)
-		out = dump_json(list, JSON_COMPACT);
+	struct bulletin *b = bulletin_new(body, &bulletin_for_programs);
+	json_t *list = b ? alertmanager_list(b) : NULL;
+	char *out = json_array_size(list) > 0 ? dump_json(list, JSON_COMPACT) : NULL;
 	json_decref(list);
-	json_decref(message);
+	bulletin_free(b);
 	return out;
 }
 

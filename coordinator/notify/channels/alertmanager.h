@@ -4,6 +4,7 @@
 #define QUORATE_NOTIFY_ALERTMANAGER_H
 
 #include "coordinator/notify/channels/post.h"
+#include "coordinator/explain/bulletin.h"
 
 struct alertmanager_options {
 	char *url;         /* SECRET, since it may have a password; without /api/v2/alerts */
@@ -12,8 +13,8 @@ struct alertmanager_options {
 
 extern const struct channel_type alertmanager_channel;
 
-/* The alerts that Alertmanager knows by MESSAGE, one of the outbox: a new array, which may be empty. */
-json_t *alertmanager_list(const json_t *message);
+/* The alerts that Alertmanager knows by the message of BULLETIN: a new array, which may be empty. */
+json_t *alertmanager_list(const struct bulletin *bulletin);
 /* BODY, a message of the outbox, as a JSON array of alerts for Alertmanager; the caller frees it. NULL: the message is about
  * no alert. */
 char *alertmanager_alerts(const char *body);

@@ -61,27 +61,26 @@ static void add_all(json_t *links, const char *text)
 	}
 }
 
-static void add_alert(json_t *links, const json_t *alert)
+static void add_alert(json_t *links, const struct alert *alert)
 {
+	json_t *labels = json_block_load(&alert->labels), *label;
 	const char *name;
-	json_t *label;
-	add_all(links, value_text(alert, "url", NULL));
-	add_all(links, value_text(alert, "monitor.target", NULL));
-	json_object_foreach (json_object_get(alert, "labels"), name, label)
+	add_all(links, alert->url);
+	add_all(links, alert->monitor.target);
+	json_object_foreach (labels, name, label)
 		add_all(links, json_string_value(label));
+	json_decref(labels);
 }
 
 json_t *chat_links_new(const struct bulletin *bulletin)
 {
 	json_t *links = json_object();
-	const json_t *alert;
-	size_t i;
 	add_all(links, bulletin->url);
 	add_all(links, bulletin->ack_url);
-	add_alert(links, bulletin->shown);
-	json_array_foreach (json_object_get(bulletin->shown, "alerts"), i, alert)
-		add_alert(links, alert);
-	for (i = 0; i < bulletin->n; i++) {
+	add_alert(links, &bulletin->event.alert);
+	for (size_t i = 0; i < bulletin->n_items; i++)
+		add_alert(links, &bulletin->items[i].alert);
+	for (size_t i = 0; i < bulletin->n; i++) {
 		const char *label = bulletin->row[i].label;
 		if (strcmp(label, bulletin_labels[LABEL_MEMO][bulletin->language]) == 0 ||
 			strcmp(label, bulletin_labels[LABEL_COMMENT][bulletin->language]) == 0)

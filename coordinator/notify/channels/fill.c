@@ -20,7 +20,6 @@
 
 struct facts {
 	const char *id;
-	json_t *message;
 	size_t size_bytes; /* of the message */
 	struct bulletin *bulletin;
 	char *text;        /* the whole bulletin */
@@ -44,14 +43,11 @@ _Static_assert(ARRAY_LEN(paths) + 1 == ARRAY_LEN(fill_names), "each name has a p
 
 struct facts *facts_new(const char *id, const char *body)
 {
-	static const struct bulletin_style style = {
-		.language = BULLETIN_ENGLISH, .audience = BULLETIN_FOR_OPERATORS};
 	struct facts *facts = mem_alloc(sizeof(*facts));
 	facts->id = id;
 	facts->left_bytes = FILL_MAX_BYTES;
-	facts->message = json_loads(body, 0, NULL);
 	facts->size_bytes = strlen(body);
-	facts->bulletin = bulletin_new(body, &style);
+	facts->bulletin = bulletin_new(body, &bulletin_for_programs);
 	ensure(facts->bulletin);          /* operators may see everything */
 	facts->bulletin->repeated = NULL; /* the receiver knows this from the id */
 	facts->text = bulletin_text(facts->bulletin);
@@ -62,7 +58,6 @@ void facts_free(struct facts *facts)
 {
 	free(facts->text);
 	bulletin_free(facts->bulletin);
-	json_decref(facts->message);
 	free(facts);
 }
 
@@ -70,8 +65,8 @@ void facts_free(struct facts *facts)
 static char *value_of(struct facts *facts, const char *name)
 {
 	if (strncmp(name, LABEL, strlen(LABEL)) == 0) {
-		const json_t *labels =
-			json_object_get(json_object_get(facts->message, "data"), "labels");
+		const json_t *labels = json_object_get(
+			json_object_get(facts->bulletin->message, "data"), "labels");
 		const char *value =
 			json_string_value(json_object_get(labels, name + strlen(LABEL)));
 		return mem_strdup(value ? value : "");
@@ -84,8 +79,8 @@ static char *value_of(struct facts *facts, const char *name)
 		return mem_strdup(facts->id);
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
 		if (paths[i] && strcmp(name, fill_names[i]) == 0)
-			return mem_strdup(value_text(facts->message, paths[i], ""));
-	return dump_json(facts->message, JSON_COMPACT); /* "message" */
+			return mem_strdup(value_text(facts->bulletin->message, paths[i], ""));
+	return dump_json(facts->bulletin->message, JSON_COMPACT); /* "message" */
 }
 
 /* ---- places */
@@ -164,7 +159,7 @@ char *fill_text(const char *template, struct facts *facts, enum fill_place place
 static json_t *fill_string(const char *template, struct facts *facts)
 {
 	if (strcmp(template, "{{message}}") == 0 && has_room(facts, facts->size_bytes))
-		return json_incref(facts->message);
+		return json_incref(facts->bulletin->message);
 	char *text = fill_text(template, facts, FILL_TEXT);
 	json_t *out = json_string(text);
 	ensure(out);

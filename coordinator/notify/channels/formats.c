@@ -7,19 +7,18 @@
 
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/channels/alertmanager.h"
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/monitor.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 const char *const webhook_formats[] = {"standard", "cloudevents", "alertmanager", "mackerel", NULL};
-
-static const struct bulletin_style for_operators = {
-	.language = BULLETIN_ENGLISH, .audience = BULLETIN_FOR_OPERATORS};
 
 /* Sets the member NAME of OUT to VALUE, if there is one. */
 static void set_text(json_t *out, const char *name, const char *value)
@@ -30,18 +29,18 @@ static void set_text(json_t *out, const char *name, const char *value)
 
 /* ---- CloudEvents */
 
-static json_t *make_cloudevent(
-	const char *id, const json_t *message, const struct bulletin *bulletin)
+static json_t *make_cloudevent(const char *id, const struct bulletin *bulletin)
 {
+	json_t *message = bulletin->message;
 	char *type = mem_printf("quorate.%s", value_text(message, "type", "event")),
 	     *text = bulletin_text(bulletin);
-	json_t *data = json_copy((json_t *)(uintptr_t)message);
+	json_t *data = json_copy(message);
 	json_object_set_new(data, "text", json_string(text));
 	json_t *out = json_pack("{s:s, s:s, s:s, s:s, s:s, s:o}", "specversion", "1.0", "id", id,
 		"source", "/quorate", "type", type, "datacontenttype", "application/json", "data",
 		data);
 	set_text(out, "time", value_text(message, "timestamp", NULL));
-	set_text(out, "subject", value_text(message, "data.monitor.name", NULL));
+	set_text(out, "subject", bulletin->event.alert.monitor.name);
 	free(text);
 	free(type);
 	return out;
@@ -95,10 +94,9 @@ static json_t *common_to(const json_t *alerts, const char *name)
 	return out;
 }
 
-static json_t *make_alertmanager(
-	const char *id UNUSED, const json_t *message, const struct bulletin *bulletin UNUSED)
+static json_t *make_alertmanager(const char *id UNUSED, const struct bulletin *bulletin)
 {
-	json_t *alerts = alertmanager_list(message), *alert;
+	json_t *alerts = alertmanager_list(bulletin), *alert;
 	bool firing = false;
 	size_t i;
 	if (json_array_size(alerts) == 0) {
@@ -122,10 +120,9 @@ static json_t *make_alertmanager(
 
 /* ---- Mackerel */
 
-static void set_instant(json_t *out, const char *name, const char *text)
+static void set_instant(json_t *out, const char *name, int64_t wall_ms)
 {
-	int64_t wall_ms;
-	if (text && time_parse(text, &wall_ms) == 0)
+	if (wall_ms != UNSET)
 		json_object_set_new(out, name, json_integer(wall_ms / 1000));
 }
 
@@ -140,39 +137,35 @@ static const char *status_of(const struct bulletin *bulletin)
 	return severity_names[severity == SEVERITY_NONE ? SEVERITY_UNKNOWN : severity];
 }
 
-static json_t *make_mackerel(const char *id, const json_t *message, const struct bulletin *bulletin)
+static json_t *make_mackerel(const char *id, const struct bulletin *bulletin)
 {
-	const json_t *data = json_object_get(message, "data");
-	const char *status = status_of(bulletin);
+	const struct alert *a = &bulletin->event.alert;
+	const json_t *data = bulletin->event.data;
+	const char *status = status_of(bulletin), *name = alert_subject_name(a);
 	/* The channels of customers get no names of people. */
-	bool by_hand = value_text(data, "closed_by", NULL) ||
-		       strcmp(value_text(data, "closed_because", ""), "closed by hand") == 0;
-	int64_t opened_wall_ms;
+	bool by_hand = a->closed.by || text_same(a->closed_because, CLOSED_BY_HAND);
 	if (json_is_true(
 		    json_object_get(data, "ended"))) /* a test has the status "ok" from the start */
 		return NULL;
-	json_t *alert =
-		json_pack("{s:s, s:s, s:b, s:s, s:s}", "id", bulletin->alert ? bulletin->alert : id,
-			"status", status, "isOpen", strcmp(status, "ok") != 0, "trigger",
-			by_hand ? "manual close" : "monitor", "monitorName",
-			value_text(data, "monitor.name",
-				value_text(data, "probe.name",
-					value_text(data, "objective.name", "quorate"))));
+	json_t *alert = json_pack("{s:s, s:s, s:b, s:s, s:s}", "id",
+		bulletin->alert ? bulletin->alert : id, "status", status, "isOpen",
+		strcmp(status, "ok") != 0, "trigger", by_hand ? "manual close" : "monitor",
+		"monitorName", name ? name : "quorate");
 	set_text(alert, "url", bulletin->url);
-	set_instant(alert, "openedAt", value_text(data, "opened_at", NULL));
-	if (time_parse(value_text(data, "opened_at", ""), &opened_wall_ms) == 0)
-		json_object_set_new(alert, "createdAt", json_integer(opened_wall_ms));
-	set_instant(alert, "closedAt", value_text(data, "closed_at", NULL));
-	set_instant(alert, "statusChangedAt", value_text(message, "timestamp", NULL));
+	set_instant(alert, "openedAt", a->opened_wall_ms);
+	if (a->opened_wall_ms != UNSET)
+		json_object_set_new(alert, "createdAt", json_integer(a->opened_wall_ms));
+	set_instant(alert, "closedAt", a->closed.wall_ms);
+	set_instant(alert, "statusChangedAt", bulletin->event.wall_ms);
 	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:n, s:o}", "orgName",
-		value_text(data, "organization", "quorate"), "event", "alert", "type", "external",
-		"message", bulletin->headline, "memo", value_text(data, "monitor.memo", ""),
-		"imageUrl", "alert", alert);
+		a->organization ? a->organization : value_text(data, "organization", "quorate"),
+		"event", "alert", "type", "external", "message", bulletin->headline, "memo",
+		a->monitor.memo ? a->monitor.memo : "", "imageUrl", "alert", alert);
 }
 
 /* ---- all of them */
 
-typedef json_t *(*make_fn)(const char *id, const json_t *message, const struct bulletin *bulletin);
+typedef json_t *(*make_fn)(const char *id, const struct bulletin *bulletin);
 
 static const struct {
 	const char *content_type;
@@ -187,14 +180,12 @@ static const struct {
 
 char *format_message(enum webhook_format format, const char *id, const char *body)
 {
-	struct bulletin *bulletin = bulletin_new(body, &for_operators);
-	json_t *message = json_loads(body, 0, NULL);
+	struct bulletin *bulletin = bulletin_new(body, &bulletin_for_programs);
 	ensure(bulletin && formats[format].make);
 	bulletin->repeated = NULL; /* the receiver knows this from the id */
-	json_t *out = formats[format].make(id, message, bulletin);
+	json_t *out = formats[format].make(id, bulletin);
 	char *text = out ? dump_json(out, JSON_COMPACT) : NULL;
 	json_decref(out);
-	json_decref(message);
 	bulletin_free(bulletin);
 	return text;
 }

@@ -44,7 +44,7 @@ static const struct schema options_schema = {.name = "pagerduty", .fields = opti
  * NULL: PagerDuty gets no event. A trigger after a resolve opens a new incident, so only messages whose incident will be
  * resolved may trigger: a comment on an acknowledged or closed alert does not.
  */
-static const char *action_of(const struct event_view *event, enum message_effect effect)
+static const char *action_of(const struct alert_event *event, enum message_effect effect)
 {
 	static const char *const actions[EVENT_UNKNOWN + 1] = {[EVENT_ACKNOWLEDGED] = "acknowledge",
 		[EVENT_CLOSED] = "resolve",
@@ -61,9 +61,9 @@ static const char *action_of(const struct event_view *event, enum message_effect
 }
 
 /* The dedup key: that of an alert, of one test, or of a part of the coordinator such as "channel-chat". */
-static char *incident_of(const struct bulletin *bulletin, const json_t *message)
+static char *incident_of(const struct bulletin *bulletin)
 {
-	const json_t *data = json_object_get(message, "data");
+	const json_t *data = bulletin->event.data;
 	const char *part = notify_part_of(data);
 
 	if (bulletin->alert)
@@ -71,7 +71,7 @@ static char *incident_of(const struct bulletin *bulletin, const json_t *message)
 	if (part)
 		return mem_printf("quorate-%s-%.200s", part, value_text(data, part, ""));
 	return mem_printf("quorate-tested-%.200s-%s", value_text(data, "tested", ""),
-		value_text(message, "timestamp", ""));
+		value_text(bulletin->message, "timestamp", ""));
 }
 
 /* PagerDuty accepts critical, error, warning and info. It rejects quorate's "unknown". */
@@ -81,16 +81,16 @@ static const char *severity_of(enum severity severity)
 }
 
 /* What people see of the incident. */
-static json_t *payload_of(const struct bulletin *bulletin, const json_t *message)
+static json_t *payload_of(const struct bulletin *bulletin)
 {
-	const json_t *data = json_object_get(message, "data");
+	const struct alert *alert = &bulletin->event.alert;
 	char *text = bulletin_text(bulletin);
 	char *summary =
 		utf8_clean(bulletin->headline, strlen(bulletin->headline), SUMMARY_MAX_BYTES);
 	json_t *payload = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "summary", summary, "source",
-		value_text(json_object_get(data, "monitor"), "name", "quorate"), "severity",
-		severity_of(bulletin->event.alert.severity), "timestamp",
-		value_text(message, "timestamp", ""), "custom_details", "text", text);
+		alert->monitor.name ? alert->monitor.name : "quorate", "severity",
+		severity_of(alert->severity), "timestamp",
+		value_text(bulletin->message, "timestamp", ""), "custom_details", "text", text);
 
 	free(summary);
 	free(text);
@@ -100,16 +100,15 @@ static json_t *payload_of(const struct bulletin *bulletin, const json_t *message
 char *pager_event(const struct pager_options *options, const char *body)
 {
 	struct bulletin *bulletin = bulletin_new(body, &options->style);
-	json_t *message = json_loads(body, 0, NULL);
 	const char *action = bulletin ? action_of(&bulletin->event, bulletin->effect) : NULL;
 	char *out = NULL;
 
 	if (action) {
-		char *incident = incident_of(bulletin, message);
+		char *incident = incident_of(bulletin);
 		json_t *event = json_pack("{s:s, s:s, s:s}", "routing_key", options->key,
 			"event_action", action, "dedup_key", incident);
 		if (strcmp(action, "trigger") == 0)
-			json_object_set_new(event, "payload", payload_of(bulletin, message));
+			json_object_set_new(event, "payload", payload_of(bulletin));
 		if (bulletin->url)
 			json_object_set_new(event, "links",
 				json_pack("[{s:s, s:s}]", "href", bulletin->url, "text",
@@ -119,7 +118,6 @@ char *pager_event(const struct pager_options *options, const char *body)
 		json_decref(event);
 		free(incident);
 	}
-	json_decref(message);
 	bulletin_free(bulletin);
 	return out;
 }

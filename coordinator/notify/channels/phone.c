@@ -254,11 +254,13 @@ static struct delivery *phone_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	struct phone *phone = state;
-	enum phone_cause cause = phone_cause_of(m->body);
-	struct bulletin *bulletin =
-		cause == PHONE_NO_CAUSE ? NULL : bulletin_new(m->body, &phone->style);
-	if (!bulletin)
+	struct bulletin *bulletin = bulletin_new(m->body, &phone->style);
+	enum phone_cause cause =
+		bulletin ? phone_cause_of(bulletin->event.type, bulletin->effect) : PHONE_NO_CAUSE;
+	if (cause == PHONE_NO_CAUSE) {
+		bulletin_free(bulletin);
 		return NULL;
+	}
 	struct delivery *d = mem_alloc(sizeof(*d));
 	d->phone = phone;
 	phone->refs++;
@@ -391,7 +393,7 @@ static enum callback_verdict phone_answer(
 
 static bool hears(const void *options, const struct alert_event *message)
 {
-	return phone_cause_in(message) != PHONE_NO_CAUSE &&
+	return phone_cause_of(message->type, effect_of(message)) != PHONE_NO_CAUSE &&
 	       bulletin_is_for(message, &((const struct phone_options *)options)->style);
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/phone_words.h"
 
-#include "proto/alert_view.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -42,20 +41,9 @@ bool phone_has_menu(enum phone_phrase phrase)
 	return phrase != PHONE_THANKS && phrase != PHONE_NEXT;
 }
 
-enum phone_cause phone_cause_in(const struct alert_event *message)
+enum phone_cause phone_cause_of(enum event_type type, enum message_effect effect)
 {
-	if (effect_of(message) == EFFECT_INFORMS)
+	if (effect == EFFECT_INFORMS)
 		return PHONE_NO_CAUSE;
-	return message->type == EVENT_TEST ? PHONE_TEST : PHONE_ALARM;
-}
-
-enum phone_cause phone_cause_of(const char *body)
-{
-	json_t *message = json_loads(body, 0, NULL);
-	struct alert_event event;
-	alert_event_decode(message, &event);
-	enum phone_cause cause = phone_cause_in(&event);
-	alert_event_clear(&event);
-	json_decref(message);
-	return cause;
+	return type == EVENT_TEST ? PHONE_TEST : PHONE_ALARM;
 }

@@ -26,9 +26,7 @@ char *phone_say_more(size_t more, enum bulletin_language language);
 bool phone_has_menu(enum phone_phrase phrase);
 /* Why people are called. */
 enum phone_cause { PHONE_NO_CAUSE, PHONE_TEST, PHONE_ALARM };
-/* Whether BODY, a message of the outbox, is one to call people for. */
-enum phone_cause phone_cause_of(const char *body);
-/* The same for the value of BODY. */
-enum phone_cause phone_cause_in(const struct alert_event *message);
+/* Whether a message of this TYPE and EFFECT is one to call people for. */
+enum phone_cause phone_cause_of(enum event_type type, enum message_effect effect);
 
 #endif

@@ -115,9 +115,7 @@ static void webhook_close(void *state)
  * caller frees the result. */
 static char *add_text(const char *body)
 {
-	static const struct bulletin_style style = {
-		.language = BULLETIN_ENGLISH, .audience = BULLETIN_FOR_OPERATORS};
-	struct bulletin *bulletin = bulletin_new(body, &style);
+	struct bulletin *bulletin = bulletin_new(body, &bulletin_for_programs);
 	if (!bulletin)
 		return mem_strdup(body);
 	bulletin->repeated = NULL; /* the receiver knows this from the message's id */

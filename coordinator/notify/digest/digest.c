@@ -6,10 +6,8 @@
 #include "coordinator/notify/digest/digest.h"
 
 #include "coordinator/explain/bulletin_words.h"
-#include "proto/alert_view.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
-#include "proto/base/text.h"
 #include "quorate/attr.h"
 #include "quorate/verdict.h"
 
@@ -34,8 +32,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 		     : message->type == EVENT_CLOSED ? DIGEST_CLOSED
 						     : DIGEST_CHANGED;
 	out->down = alert->kind == ALERT_DOWN;
-	out->withdrawn =
-		alert->closed_because && !closing_is_acceptance(alert->kind, alert->closed_because);
+	out->withdrawn = bulletin_is_withdrawn(alert);
 	out->severity = (int)alert->severity;
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
@@ -174,12 +171,15 @@ struct lists {
 static void list_alert(struct lists *l, const json_t *data, enum group group)
 {
 	json_t *entry = list_entry(data, group);
+	struct alert alert;
+	(void)alert_decode(entry, &alert);
 	l->used_bytes += json_dumpb(entry, NULL, 0, JSON_COMPACT) + NAMED_BYTES +
-			 strlen(value_text(data, "monitor.name", ""));
+			 (alert.monitor.name ? strlen(alert.monitor.name) : 0);
 	if (json_array_size(l->alerts) == 0 || l->used_bytes <= LISTED_MAX_BYTES)
 		json_array_append(l->alerts, entry);
 	if (!l->url)
-		l->url = mem_strdup(value_text(data, "url", NULL));
+		l->url = mem_strdup(alert.url);
+	alert_clear(&alert);
 	json_decref(entry);
 }
 
