@@ -122,7 +122,8 @@ bool alert_decode(const json_t *document, struct alert *out)
 	struct problems problems;
 
 	problems.n = problems.total = 0;
-	bool valid = schema_decode(&alert_schema, SCHEMA_WIRE, document, out, &problems) == 0;
+	bool valid = schema_decode(&alert_schema, SCHEMA_WIRE, document ? document : json_null(),
+			     out, &problems) == 0;
 	complete_enums(out);
 	return valid;
 }

@@ -2,7 +2,6 @@
 #include "coordinator/explain/effect.h"
 
 #include "coordinator/explain/audience.h"
-#include "quorate/monitor.h"
 
 static bool has_become_worse(const struct alert_event *event)
 {
@@ -10,7 +9,7 @@ static bool has_become_worse(const struct alert_event *event)
 
 	if (event->lapsed)
 		return true;
-	return alert->opening.wall_ms != UNSET && alert->state == ALERT_OPEN &&
+	return (int)alert->opening.severity >= 0 && alert->state == ALERT_OPEN &&
 	       alert->severity == SEVERITY_CRITICAL &&
 	       alert->opening.severity != SEVERITY_CRITICAL && !audience_is_comment(event);
 }

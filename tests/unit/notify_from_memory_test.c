@@ -17,7 +17,7 @@ static void let_database(struct stage *s, bool answer)
 	store_inject_fault(s->f->store, QUEUE_STATE, answer ? 0 : FAULT_LASTING);
 }
 
-static void alert_text(char text[ID_TEXT_SIZE], int alert)
+static void alert_id_text(char text[ID_TEXT_SIZE], int alert)
 {
 	struct id id = id_of(alert);
 	id_format(&id, text);
@@ -26,7 +26,7 @@ static void alert_text(char text[ID_TEXT_SIZE], int alert)
 static void tell(struct stage *s, int alert)
 {
 	char text[ID_TEXT_SIZE];
-	alert_text(text, alert);
+	alert_id_text(text, alert);
 	assert_true(notify_has_news(s->notify, text));
 	notify_tell_from_memory(s->notify, text);
 	assert_false(notify_has_news(s->notify, text));
@@ -80,7 +80,7 @@ static void only_the_news_is_told(void **state)
 	s->n_left = 1;
 	fixture_wait(s->f, has_left, s);
 	char text[ID_TEXT_SIZE];
-	alert_text(text, 1);
+	alert_id_text(text, 1);
 	assert_false(notify_has_news(s->notify, text));
 	assert_arrived(s, "1 ");
 	let_database(s, true);

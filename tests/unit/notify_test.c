@@ -834,7 +834,8 @@ static void a_message_that_is_too_large_is_dead_at_once(void **state)
 	struct stage *s = *state;
 	char *large = mem_alloc(300001);
 	memset(large, 'x', 300000);
-	json_t *body = json_pack("{s:s}", "text", large);
+	json_t *body =
+		json_pack("{s:s, s:{s:s}}", "type", "coordinator.degraded", "data", "text", large);
 	post(s, 0, 1, NOTIFY_KIND_COORDINATOR, body);
 	release(s, 1);
 	assert_counts(s, 0, 0, 0, 1);
