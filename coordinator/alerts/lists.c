@@ -55,14 +55,14 @@ static json_t *list_cases(void *a, const char *channel)
 	return alerts_open_cases(a, channel);
 }
 
-static json_t *find_case(void *a, const char *case_id)
+static const struct alert *find_alert(void *a, const char *id_or_case)
 {
-	return alerts_find(a, case_id);
+	return alerts_get(a, id_or_case);
 }
 
 void alerts_offer_to_outbox(struct alerts *a)
 {
-	notify_set_open_alerts(a->notify, list_cases, find_case, a);
+	notify_set_open_alerts(a->notify, list_cases, find_alert, a);
 }
 
 static bool is_urgent(const struct alert *doc)

@@ -10,15 +10,10 @@
 bool callbacks_need_people(void *notify, const char *id)
 {
 	const struct notify *n = notify;
-	bool needed = !n->open_alerts;
-	json_t *alerts = n->open_alerts ? n->open_alerts(n->open_alerts_arg, NULL) : NULL, *alert;
-	size_t i;
-	json_array_foreach (alerts, i, alert) {
-		if (strcmp(member_text_or_empty(alert, "id"), id) == 0)
-			needed = alert_view_of(alert).state == ALERT_OPEN;
-	}
-	json_decref(alerts);
-	return needed;
+	if (!n->whole_alert)
+		return true;
+	const struct alert *alert = n->whole_alert(n->open_alerts_arg, id);
+	return alert && alert->state == ALERT_OPEN;
 }
 
 enum callback_verdict callback_try(const struct channel_type *type, struct delivery *d,

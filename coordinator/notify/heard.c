@@ -75,28 +75,6 @@ void heard_react(struct delivery_queue *queue, struct callback_reaction *reactio
 
 /* ---- alerts that need nobody any more */
 
-static int by_text(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-/* The sorted ids of those of ALERTS that are open, and not acknowledged. The caller frees the list. */
-static const char **list_open(const json_t *alerts, size_t *n)
-{
-	const char **ids = mem_array(json_array_size(alerts) + 1, sizeof(*ids));
-	const json_t *alert;
-	size_t i;
-	*n = 0;
-	json_array_foreach (alerts, i, alert) {
-		const char *id = json_string_value(json_object_get(alert, "id"));
-		if (id && alert_view_of(alert).state == ALERT_OPEN)
-			ids[(*n)++] = id;
-	}
-	if (*n > 1)
-		qsort(ids, *n, sizeof(*ids), by_text);
-	return ids;
-}
-
 /* Takes QUEUE out of its digest, and ends its messages. */
 static void settle(struct store_batch *batch, struct delivery_queue *queue)
 {
@@ -109,22 +87,17 @@ static void settle(struct store_batch *batch, struct delivery_queue *queue)
 void heard_drop_settled(struct bundle *b)
 {
 	struct notify *n = b->channel->notify;
-	size_t open, kept = 0;
-	if (!b->channel->type || !b->channel->type->answer || !n->open_alerts)
+	size_t kept = 0;
+	if (!b->channel->type || !b->channel->type->answer)
 		return;
-	json_t *alerts = n->open_alerts(n->open_alerts_arg, NULL);
-	const char **ids = list_open(alerts, &open);
 	struct store_batch *batch = store_batch_new(n->store);
 	for (size_t i = 0; i < b->n; i++) {
 		struct delivery_queue *queue = b->queue[i];
-		const char *id = queue->alert;
-		if (*id && !bsearch(&id, ids, open, sizeof(*ids), by_text))
+		if (queue->alert[0] && !callbacks_need_people(n, queue->alert))
 			settle(batch, queue);
 		else
 			b->queue[kept++] = queue;
 	}
 	b->n = kept;
 	store_submit(n->store, batch, STORE_EVENTUALLY, NULL, NULL);
-	free(ids);
-	json_decref(alerts);
 }

@@ -125,8 +125,8 @@ bool notify_has_trouble(const struct notify *notify, const char *channel);
 /* Returns the cases of the open alerts of which CHANNEL has got an opening in a new array. These alerts are sent again to receivers
  * that would forget them. */
 typedef json_t *(*notify_open_alerts_fn)(void *arg, const char *channel);
-/* Returns the document of such an alert, a new reference; NULL: the alert has ended. */
-typedef json_t *(*notify_whole_alert_fn)(void *arg, const char *case_id);
+/* Returns the alert with this id or case, borrowed; NULL: it has ended. */
+typedef const struct alert *(*notify_whole_alert_fn)(void *arg, const char *id_or_case);
 void notify_set_open_alerts(
 	struct notify *notify, notify_open_alerts_fn fn, notify_whole_alert_fn whole, void *arg);
 

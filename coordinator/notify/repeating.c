@@ -45,15 +45,22 @@ static void end_round(struct repeating *r)
 	timer_set(&r->timer, r->every_ms);
 }
 
+/* ITEM is a case or a document. A new reference; NULL: the alert has ended. */
+static json_t *document_of(const struct notify *n, json_t *item)
+{
+	if (!json_is_string(item))
+		return json_incref(item);
+	const struct alert *alert = n->whole_alert(n->open_alerts_arg, json_string_value(item));
+	return alert ? alert_encode(alert) : NULL;
+}
+
 /* Replaces the next items of the round by whole documents, and removes those of which there are none. */
 static void complete_slice(struct repeating *r)
 {
 	const struct notify *n = r->channel->notify;
 	json_t *item;
 	for (r->n = 0; r->n < SLICE_MAX && (item = json_array_get(r->alerts, r->sent + r->n));) {
-		json_t *alert = json_is_string(item) ? n->whole_alert(n->open_alerts_arg,
-							       json_string_value(item))
-						     : json_incref(item);
+		json_t *alert = document_of(n, item);
 		if (alert) {
 			json_array_set_new(r->alerts, r->sent + r->n++, alert);
 			continue;

@@ -111,10 +111,13 @@ static json_t *open_alerts(void *arg UNUSED, const char *channel)
 	return list;
 }
 
-static json_t *whole_alert(void *arg UNUSED, const char *case_id)
+static const struct alert *whole_alert(void *arg UNUSED, const char *case_id)
 {
-	json_t *alert = item_with(open_now, "case", case_id);
-	return json_object_get(alert, "ended") ? NULL : json_deep_copy(alert);
+	static struct alert alert;
+	json_t *document = item_with(open_now, "case", case_id);
+	alert_clear(&alert);
+	(void)alert_decode(document, &alert);
+	return json_object_get(document, "ended") ? NULL : &alert;
 }
 
 static json_t *add_document(const char *name, const char *organization)
