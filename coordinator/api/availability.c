@@ -133,11 +133,28 @@ static void add_labels(struct availability_report *p, const struct portion *s)
 		add_to(p, NULL, s);
 }
 
-static void add_objectives(struct availability_report *p, const struct portion *s)
+static void add_objective(
+	struct availability_report *p, const struct portion *s, const struct objective *o)
 {
-	OBJECTS_FOREACH (p->listing.r->coordinator->registry, &objective_type, struct objective, o)
-		if (coverage_has(&o->about, s->as))
-			add_to(p, o->name, s)->target = objective_target(o);
+	if (coverage_has(&o->about, s->as))
+		add_to(p, o->name, s)->target = objective_target(o);
+}
+
+static void add_objectives(
+	struct availability_report *p, const struct portion *s, const struct sealed_month *seal)
+{
+	if (!seal || !seal->has_objectives) {
+		OBJECTS_FOREACH (
+			p->listing.r->coordinator->registry, &objective_type, struct objective, o)
+			add_objective(p, s, o);
+		return;
+	}
+	for (size_t i = 0; i < seal->objectives.n; i++) {
+		struct objective o = ((const struct objective *)seal->objectives.item)[i];
+
+		o.about.organization = seal->organization;
+		add_objective(p, s, &o);
+	}
 }
 
 /* A monitor has one line, with the name that it had at the end of the period. */
@@ -199,7 +216,7 @@ static void add_monitor(
 		if (p->by == BY_LABEL)
 			add_labels(p, &s);
 		else if (p->by == BY_OBJECTIVE)
-			add_objectives(p, &s);
+			add_objectives(p, &s, seal);
 		else
 			add_to(p, p->by == BY_SERVICE ? w.as.service : name, &s);
 		json_decref(s.corrections);

@@ -31,6 +31,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_OBJECTIVE, "match", SINCE_0_3_0},
 	{STORE_MUTE, "match", SINCE_0_3_0},
 	{STORE_SEAL, "since_creation", SINCE_0_3_0},
+	{STORE_SEAL, "has_objectives", SINCE_ANY},
+	{STORE_SEAL, "objectives", SINCE_0_4_0}, /* 0.3 would report the month by the present targets */
 
 	{STORE_RECEIVERS, "people", SINCE_0_3_0},
 	{STORE_RECEIVERS, "senders", SINCE_0_3_0},

@@ -172,6 +172,8 @@ def seals(site: Site) -> None:
     site.restart(days_later=18)
     early = site.quorate("report exclude front --org acme --from 2027-01-20T00:00:00Z --for 1h --reason early").split()[0]
     unsealed = site.report()[0]
+    for name in ("edited", "removed"):
+        site.quorate(f"objective add {name} --org acme --service shop --target 99.999%")
     site.quorate(f"report seal {JANUARY} --org acme --note sent")
     site.quorate(f"report seal {JANUARY} --org acme", status=1)
     check("sent" in site.quorate("report sealed"), "the list of seals")
@@ -184,7 +186,12 @@ def seals(site: Site) -> None:
     late = api.must("POST", f"{V1}/exclusions", {"organization": "acme", "services": ["shop"], "from": "2027-01-15T00:00:00Z", "for": "1d",
                                                  "reason": "power cut"})
     site.quorate("org set acme --zone Asia/Tokyo")
+    api.must("PUT", f"{V1}/objectives/edited", {"organization": "acme", "services": ["archive"], "target": "1%"})
+    site.quorate("objective remove removed")
+    site.quorate("objective add later --org acme --service shop --target 1%")
     site.restart()
+    equal([(o["name"], o["target"], o["met"]) for o in site.report("objective")], [("edited", 99.999, False), ("removed", 99.999, False)],
+          "the objectives of the sealed month")
     row = site.report()[0]
     seal = row.pop("seal")
     equal(row, unsealed, "the sealed figures after an exclusion, in another time zone")
@@ -196,6 +203,9 @@ def seals(site: Site) -> None:
     check("corrections" in site.quorate(f"report availability --month {JANUARY} --csv"), "the note beside a CSV file")
     site.quorate(f"report unseal {JANUARY} --org acme")
     equal((site.down()["shop"], "seal" in site.report()[0]), (0, False), "without the seal")
+    equal([o["name"] for o in site.report("objective")], ["later"], "the objectives without the seal")
+    for name in ("edited", "later"):
+        site.quorate(f"objective remove {name}")
 
     site.quorate(f"report seal {JANUARY} --org acme")
     for monitor in site.ids.values():
