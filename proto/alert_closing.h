@@ -16,6 +16,14 @@
 #define CLOSED_LIMIT_RISEN             "responses are not faster, but the limit has risen"
 #define CLOSED_PROBE_REMOVED           "the probe was removed"
 #define CLOSED_OBJECTIVE_REMOVED       "the objective was removed"
+#define CLOSED_CAME_TRUE               "the threshold has been reached"
+#define CLOSED_NEW_MONTH               "a new month has begun"
+#define CLOSED_OBJECTIVE_CHANGED       "the objective was changed"
+#define CLOSED_MORE_MONITORS           "the objective covers more monitors"
+#define CLOSED_EXCLUDED                "the downtime was excluded"
+#define CLOSED_CUT_OFF                 "a monitor was paused, changed or removed while it was down"
+#define CLOSED_MONITORS_CHANGED        "the affected monitors were paused, changed or removed"
+#define CLOSED_OUT_OF_SERVICE          "a probe was taken out of service"
 /* An alert, such as `flapping`, has ended although its monitor is down. */
 #define CLOSED_WHILE_DOWN "the monitor is down"
 /* The same for `slow` and `loss`, which also end like this while the monitor flaps or is recovering. */

@@ -5,6 +5,8 @@
 
 #include "quorate/duration.h"
 
+#include <math.h>
+
 const char *const forecast_of_names[] = {"certificate", "response", "value"};
 
 #define COUNT_MIN_S  (2 * DAY_S)
@@ -64,18 +66,26 @@ static double slope_of(const struct forecast_point *p, size_t n)
 	return m > 0 && rising * 4 >= m * 3 ? median(slope, m) : 0;
 }
 
+/* The value at NOW_S of the line with SLOPE through the N points of P. */
+static double level_of(const struct forecast_point *p, size_t n, double slope, int64_t now_s)
+{
+	double level[FORECAST_POINTS_MAX];
+
+	for (size_t i = 0; i < n; i++)
+		level[i] = p[i].value + slope * (double)(now_s - p[i].at_s);
+	return median(level, n);
+}
+
 int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, int64_t now_s)
 {
-	double level[FORECAST_POINTS_MAX], slope, now;
+	double slope, now;
 
 	if (n < FORECAST_POINTS_MIN || n > FORECAST_POINTS_MAX)
 		return FORECAST_NEVER;
 	slope = slope_of(p, n);
 	if (!(slope > 0))
 		return FORECAST_NEVER;
-	for (size_t i = 0; i < n; i++)
-		level[i] = p[i].value + slope * (double)(now_s - p[i].at_s);
-	now = median(level, n);
+	now = level_of(p, n, slope, now_s);
 	return now < limit ? later(now_s, (limit - now) / slope) : FORECAST_NEVER;
 }
 
@@ -137,6 +147,36 @@ bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts
 	if (open)
 		look(rule, facts, HOLD_LIMIT, now_s, out);
 	return out->at_s != FORECAST_NEVER && (double)(out->at_s - now_s) <= within_s;
+}
+
+struct forecast_rule forecast_rule_for(const struct forecast_rule *rule, enum forecast_of of)
+{
+	struct forecast_rule out = *rule;
+
+	if (of != FORECAST_CERTIFICATE)
+		out.certificate_days = -1;
+	if (of != FORECAST_RESPONSE)
+		out.response_us = -1;
+	if (of != FORECAST_VALUE)
+		out.value = NAN;
+	return out;
+}
+
+bool forecast_came_true(
+	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s)
+{
+	const struct forecast_point *p = facts->response;
+	size_t n = facts->n_responses;
+
+	if (rule->certificate_days >= 0 && facts->certificate_to_s > 0 &&
+		(double)(facts->certificate_to_s - now_s) <=
+			forecast_certificate_days(rule, facts) * DAY_S)
+		return true;
+	if (rule->response_us > 0 && n > 0 &&
+		(p[n - 1].value >= rule->response_us ||
+			level_of(p, n, slope_of(p, n), now_s) >= rule->response_us))
+		return true;
+	return facts->month_to_s > 0 && facts->value >= rule->value;
 }
 
 bool forecast_is_due(

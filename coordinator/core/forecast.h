@@ -77,6 +77,11 @@ struct forecast {
  * not so. Returns false if there is none. */
 bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts *facts, bool open,
 	int64_t now_s, struct forecast *out);
+/* RULE without its thresholds other than that of OF. */
+struct forecast_rule forecast_rule_for(const struct forecast_rule *rule, enum forecast_of of);
+/* Whether a threshold of RULE has been reached. forecast_find() returns false then, too. */
+bool forecast_came_true(
+	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s);
 /* Whether the alert, which is OPEN or not, is to be open after forecast_find() has returned FOUND. The newest results can
  * alternate, for example between two certificates, so it is damped with the monitor's RULE, on a longer scale. */
 bool forecast_is_due(

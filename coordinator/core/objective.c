@@ -31,7 +31,7 @@ static int64_t recent_s(
 	return down_s(&a);
 }
 
-/* How much time of a monitor that is still checked will count once the period is complete. */
+/* How much time of a monitor will count once the period is complete. */
 static int64_t to_come_s(const struct span *span, size_t n, const struct objective_period *period)
 {
 	if (period->to_s > 0)
@@ -39,16 +39,49 @@ static int64_t to_come_s(const struct span *span, size_t n, const struct objecti
 	return n > 0 && span[0].from_s > period->from_s ? span[0].from_s - period->from_s : 0;
 }
 
+/*
+ * Whether the rest of the period counts for a monitor. A paused one can resume. A retired one keeps its share while its downtime can
+ * support an alert, because that downtime would otherwise be compared with a much smaller budget.
+ */
+static bool has_time_to_come(const struct span *span, size_t n,
+	const struct objective_period *period, enum objective_member member)
+{
+	struct availability own = {{0}};
+
+	if (member == MEMBER_CHECKED)
+		return true;
+	availability_add(&own, span, n, period->from_s, period->now_s);
+	if (n == 0 || counted_s(&own) == 0)
+		return false;
+	return member == MEMBER_PAUSED ||
+	       span[n - 1].to_s > period->now_s - objective_paces[PACE_COUNT - 1].short_s;
+}
+
+static void note_last_downtime(struct objective_sums *sums, const struct span *span, size_t n,
+	enum objective_member member)
+{
+	bool cut_off = member != MEMBER_CHECKED;
+
+	while (n-- > 0 && span[n].to_s > sums->down_until_s) {
+		if (span[n].state == LEDGER_DOWN || span[n].state == LEDGER_DOWN_UNSEEN) {
+			sums->down_until_s = span[n].to_s;
+			sums->cut_off = cut_off;
+		}
+		cut_off &= span[n].state != LEDGER_UP && span[n].state != LEDGER_DEGRADED;
+	}
+}
+
 void objective_add(struct objective_sums *sums, const struct span *span, size_t n,
-	const struct objective_period *period, bool ended)
+	const struct objective_period *period, enum objective_member member)
 {
 	availability_add(&sums->period, span, n, period->from_s, period->now_s);
 	for (int i = 0; i < PACE_COUNT; i++) {
 		sums->long_s[i] += recent_s(span, n, period, objective_paces[i].long_s);
 		sums->short_s[i] += recent_s(span, n, period, objective_paces[i].short_s);
 	}
-	if (!ended)
+	if (has_time_to_come(span, n, period, member))
 		sums->rest_s += to_come_s(span, n, period);
+	note_last_downtime(sums, span, n, member);
 }
 
 struct error_budget objective_budget(const struct objective_sums *sums, int64_t target)
@@ -95,4 +128,19 @@ enum severity objective_severity(const struct objective_sums *sums, int64_t targ
 	return objective_is_exhausted(sums, target) && sums->short_s[PACE_COUNT - 1] > 0
 		       ? SEVERITY_WARNING
 		       : SEVERITY_NONE;
+}
+
+/* In a rolling period the sum alone does not show it, since old downtime leaves while new downtime arrives. */
+bool objective_has_new_downtime(
+	const struct objective_sums *before, const struct objective_sums *now)
+{
+	return now->down_until_s > before->down_until_s ||
+	       down_s(&now->period) > down_s(&before->period);
+}
+
+bool objective_has_excluded_downtime(
+	const struct objective_sums *before, const struct objective_sums *now)
+{
+	return now->period.seconds[LEDGER_EXCLUDED] > before->period.seconds[LEDGER_EXCLUDED] &&
+	       down_s(&now->period) < down_s(&before->period);
 }

@@ -35,10 +35,18 @@ struct objective_sums {
 	 * the period. */
 	int64_t rest_s;
 	int64_t long_s[PACE_COUNT], short_s[PACE_COUNT]; /* downtime in these windows */
+	int64_t down_until_s; /* the end of the latest downtime; 0: there was none */
+	bool cut_off;         /* that downtime ended because its monitor was paused or retired */
 };
-/* Adds a monitor with the N resolved spans SPAN. ENDED: it was removed, or is not checked now, so no time of it is to come. */
+
+enum objective_member {
+	MEMBER_CHECKED,
+	MEMBER_PAUSED, /* or disabled */
+	MEMBER_RETIRED /* removed, moved, or no longer selected */
+};
+/* Adds a monitor with the N resolved spans SPAN. */
 void objective_add(struct objective_sums *sums, const struct span *span, size_t n,
-	const struct objective_period *period, bool ended);
+	const struct objective_period *period, enum objective_member member);
 
 /* TARGET is in thousandths of a percent, as AVAILABILITY_WHOLE is. */
 struct error_budget {
@@ -57,5 +65,12 @@ bool objective_is_exhausted(const struct objective_sums *sums, int64_t target);
  * downtime in the short window of the last pace is a warning. The alert thus closes after an outage, and opens again for the next one.
  */
 enum severity objective_severity(const struct objective_sums *sums, int64_t target);
+
+/* Whether NOW has downtime that the earlier count BEFORE lacks. */
+bool objective_has_new_downtime(
+	const struct objective_sums *before, const struct objective_sums *now);
+/* Whether an exclusion has taken away downtime that BEFORE had. */
+bool objective_has_excluded_downtime(
+	const struct objective_sums *before, const struct objective_sums *now);
 
 #endif

@@ -25,6 +25,14 @@ static const char *const closings[][BULLETIN_LANGUAGES] = {
 	{CLOSED_LIMIT_RISEN, "応答時間は改善していませんが、学習したしきい値が上がりました"},
 	{CLOSED_PROBE_REMOVED, "プローブが削除されました"},
 	{CLOSED_OBJECTIVE_REMOVED, "目標が削除されました"},
+	{CLOSED_CAME_TRUE, "しきい値に達しました"},
+	{CLOSED_NEW_MONTH, "新しい月が始まりました"},
+	{CLOSED_OBJECTIVE_CHANGED, "目標の設定が変更されました"},
+	{CLOSED_MORE_MONITORS, "目標の対象モニターが増えました"},
+	{CLOSED_EXCLUDED, "停止時間が集計から除外されました"},
+	{CLOSED_CUT_OFF, "停止中のモニターが一時停止、変更、または削除されました"},
+	{CLOSED_MONITORS_CHANGED, "影響を受けていたモニターが一時停止、変更、または削除されました"},
+	{CLOSED_OUT_OF_SERVICE, "プローブが運用から外されました"},
 };
 // clang-format on
 

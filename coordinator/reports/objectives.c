@@ -107,8 +107,9 @@ static void add_covered(struct objectives *os, const struct objective *o, struct
 		ledger_cut(&os->covered_spans, &os->spans, &w);
 		covered_now = w.lasts;
 	}
+	enum objective_member present = checked ? MEMBER_CHECKED : MEMBER_PAUSED;
 	objective_add(&s->next.sums, os->covered_spans.span, os->covered_spans.n, &s->next.period,
-		!checked || !covered_now);
+		covered_now ? present : MEMBER_RETIRED);
 	s->next.monitors += covered_now;
 }
 
@@ -170,12 +171,14 @@ static void finish(struct objectives *os)
 		struct standing *s = standing_of(os, &o->id);
 		if (!s || (s->next.unknown > 0 && !s->counted))
 			continue;
+		const struct standing before = *s;
 		s->counted = true;
+		s->revised = false;
 		s->at_wall_s = os->now_s;
 		s->monitors = s->next.monitors;
 		s->period = s->next.period;
 		s->sums = s->next.sums;
-		objective_judge(os, o, s);
+		objective_judge(os, o, s, &before);
 	}
 	os->counts = false;
 	if (os->n_missing > 0) {
@@ -289,6 +292,7 @@ static void on_objective(struct objectives *os, const struct objective *o)
 
 	if (s) {
 		s->counted = false;
+		s->revised = true;
 		s->next.unknown++; /* what the running count has so far is of no use */
 	}
 	objectives_count(os);
@@ -341,6 +345,7 @@ static void restore(void *arg, const struct alert *alert)
 	struct standing *s = make_standing(os, &id);
 	s->slot = (struct alert_slot){.open = true, .severity = alert->severity};
 	s->exhausted = alert->objective.exhausted;
+	s->at_wall_s = alert->opened_wall_ms / 1000;
 }
 
 struct objectives *objectives_new(struct coordinator *c)

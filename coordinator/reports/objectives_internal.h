@@ -48,12 +48,13 @@ void timeline_clear(struct timeline *t);
 struct standing {
 	struct id objective;
 	bool counted;      /* `sums` has the figures of a whole count */
-	int64_t at_wall_s; /* of that count */
+	int64_t at_wall_s; /* of that count; before the first one, when the restored alert opened */
 	int64_t monitors;
 	struct objective_period period;
 	struct objective_sums sums;
 	struct alert_slot slot;
 	bool exhausted; /* the open alert has notified that the budget is used up */
+	bool revised;   /* the objective was changed after the last count */
 
 	/* What the running count has so far. */
 	struct {
@@ -107,7 +108,8 @@ void objectives_read(struct objectives *os);
 void objectives_lose(struct objectives *os, const struct registered *entry);
 
 /* ---- tell.c */
-/* Opens, changes or closes the alert of O after a count. */
-void objective_judge(struct objectives *os, const struct objective *o, struct standing *s);
+/* Opens, changes or closes the alert of O after a count. BEFORE is S as it was before that count. */
+void objective_judge(struct objectives *os, const struct objective *o, struct standing *s,
+	const struct standing *before);
 
 #endif

@@ -164,6 +164,8 @@ void objectives_lose(struct objectives *os, const struct registered *entry)
 	ensure(schema_decode(&former_monitor_schema, SCHEMA_WIRE, copy, t->former, &problems) == 0);
 	json_decref(copy);
 	HASH_ADD(hh, os->formers, monitor, sizeof(t->monitor), t);
+	if (os->counts && !os->former) /* the running count must not miss it */
+		os->former = t;
 }
 
 /* ---- both */

@@ -5,6 +5,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/explain/json.h"
+#include "proto/alert_closing.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -189,19 +190,45 @@ static void tell(struct objectives *os, const struct objective *o, const struct 
 	free(text);
 }
 
-void objective_judge(struct objectives *os, const struct objective *o, struct standing *s)
+/* Why the count S ends the alert. NULL: the monitors have recovered. */
+static const char *why_closed(const struct standing *s, const struct standing *before)
+{
+	if (before->revised)
+		return CLOSED_OBJECTIVE_CHANGED;
+	if (s->period.to_s > 0 && before->at_wall_s < s->period.from_s)
+		return CLOSED_NEW_MONTH;
+	if (objective_has_excluded_downtime(&before->sums, &s->sums))
+		return CLOSED_EXCLUDED;
+	if (s->sums.cut_off)
+		return CLOSED_CUT_OFF;
+	return before->counted && s->monitors > before->monitors ? CLOSED_MORE_MONITORS : NULL;
+}
+
+void objective_judge(struct objectives *os, const struct objective *o, struct standing *s,
+	const struct standing *before)
 {
 	bool exhausted = objective_is_exhausted(&s->sums, objective_target(o));
 	struct alert_signal signal = {
 		.clear = true, .severity = objective_severity(&s->sums, objective_target(o))};
-	enum alert_step step = alert_step(&s->slot, &signal, 0, s->at_wall_s * 1000);
 
+	/* The budget shrinks with all time that is not observed. That alone is no reason to notify anybody. */
+	if (before->counted && !objective_has_new_downtime(&before->sums, &s->sums)) {
+		enum severity shown = s->slot.open ? s->slot.severity : SEVERITY_NONE;
+		if (signal.severity > shown)
+			signal.severity = shown;
+		exhausted &= s->exhausted;
+	}
+	enum alert_step step = alert_step(&s->slot, &signal, 0, s->at_wall_s * 1000);
 	if (step == ALERT_STEP_CLOSE) {
 		/* The closing message has the current budget, too. */
 		s->exhausted = exhausted;
 		tell(os, o, s, ALERT_STEP_NONE);
-		alerts_resolve(os->c->alerts,
-			&(struct alert_facts){.kind = ALERT_OBJECTIVE, .subject = o->id});
+		const char *why = why_closed(s, before);
+		if (why)
+			alerts_withdraw(os->c->alerts, ALERT_OBJECTIVE, &o->id, why);
+		else
+			alerts_resolve(os->c->alerts,
+				&(struct alert_facts){.kind = ALERT_OBJECTIVE, .subject = o->id});
 	} else if (s->slot.open) {
 		if (step == ALERT_STEP_NONE && exhausted && !s->exhausted)
 			step = ALERT_STEP_CHANGE;

@@ -11,9 +11,12 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
 #include "proto/seen.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static struct comparison *find(const struct verdicts *v, const struct id *monitor)
 {
@@ -49,17 +52,22 @@ static void remove_stored(struct verdicts *v, const struct id *monitor)
 	store_submit(v->c->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-static void accept_value(struct verdicts *v, struct comparison *c, json_t *value)
+static void store_accepted(struct verdicts *v, const struct comparison *c)
 {
 	struct store_batch *b = store_batch_new(v->c->store);
 	json_t *document =
-		json_pack("{s:I, s:O}", "revision", (json_int_t)c->revision, "value", value);
+		json_pack("{s:I, s:O}", "revision", (json_int_t)c->revision, "value", c->accepted);
 
-	set_value(&c->accepted, value);
-	c->a.accepted = seen_hash_in(value);
 	store_put(b, STORE_ACCEPTED, &c->id, NULL, document);
 	store_submit(v->c->store, b, STORE_EVENTUALLY, NULL, NULL);
 	json_decref(document);
+}
+
+static void accept_value(struct verdicts *v, struct comparison *c, json_t *value)
+{
+	set_value(&c->accepted, value);
+	c->a.accepted = seen_hash_in(value);
+	store_accepted(v, c);
 	log_info("monitor.accepted name=%s hash=%s",
 		log_quote(registry_monitor(v->c->registry, &c->id)->m.name),
 		member_text(value, "hash"));
@@ -142,16 +150,52 @@ void agreements_remove(struct verdicts *v, const struct id *monitor)
 	comparison_free(v, c);
 }
 
+/* Hashes what M requests and which part of the response it compares. When, from where and against which limits it checks is left out. */
+static void hash_source(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENGTH])
+{
+	static const char *const paths[] = {
+		"type", "target", "request", "steps", "expect.same", "expect.follow"};
+	json_t *all = schema_encode(&monitor_schema, SCHEMA_WIRE | SCHEMA_FULL, m),
+	       *source = json_object();
+
+	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
+		json_object_set_new(source, paths[i], json_deep_copy(value_at(all, paths[i])));
+	char *text = json_dumps(source, JSON_COMPACT | JSON_SORT_KEYS);
+	ensure(text);
+	SHA256((const unsigned char *)text, strlen(text), hash);
+	free(text);
+	json_decref(source);
+	json_decref(all);
+}
+
+/* Takes C over to the revision of M, unless that compares something else. */
+static bool carry_over(struct verdicts *v, struct comparison *c, const struct monitor *m)
+{
+	uint8_t source[SHA256_DIGEST_LENGTH];
+
+	if (c->revision == m->revision)
+		return true;
+	hash_source(m, source);
+	if (memcmp(source, c->source, sizeof(source)) != 0)
+		return false;
+	c->revision = m->revision;
+	c->a.differs = (struct damper){0};
+	if (c->accepted)
+		store_accepted(v, c);
+	return true;
+}
+
 void agreements_follow(struct verdicts *v, const struct registered *entry)
 {
 	const struct monitor *m = &entry->m;
 	struct comparison *c = find(v, &m->id);
+	bool anew = c && !carry_over(v, c, m);
 
-	if (c && (c->revision != m->revision || !m->alert.changed)) {
+	if (c && (anew || !m->alert.changed)) {
 		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &m->id, CLOSED_MONITOR_CHANGED);
 		forget_accepted(v, c);
 	}
-	if (c && c->revision != m->revision) {
+	if (anew) {
 		alerts_withdraw(v->c->alerts, ALERT_DIFFERS, &m->id, CLOSED_MONITOR_CHANGED);
 		comparison_free(v, c);
 		c = NULL;
@@ -162,6 +206,7 @@ void agreements_follow(struct verdicts *v, const struct registered *entry)
 		c = mem_alloc(sizeof(*c));
 		c->id = m->id;
 		c->revision = m->revision;
+		hash_source(m, c->source);
 		HASH_ADD(hh, v->comparisons, id, sizeof(c->id), c);
 	}
 	c->rule = (struct agreement_rule){.changed = m->alert.changed,
@@ -269,6 +314,8 @@ static void publish(
 	f->votes = step == ALERT_STEP_CLOSE ? evidence_votes(o->wd, 0, o->now_ms)
 					    : marked_votes(o, f->kind);
 	f->reason_text = json_string_value(text);
+	if (step == ALERT_STEP_CLOSE)
+		revised_withdraw(o->wd, f->kind, o->now_ms);
 	if (step == ALERT_STEP_OPEN)
 		(void)alerts_raise(alerts, f);
 	else if (step == ALERT_STEP_CHANGE)

@@ -6,10 +6,14 @@
 #include "coordinator/core/agreement.h"
 #include "coordinator/verdicts/internal.h"
 
+#include <openssl/sha.h>
+
 /* The state of one monitor. Unlike its watch it outlasts a pause, so that a change during the pause is noticed. */
 struct comparison {
 	struct id id;
-	int64_t revision; /* of the monitor; a new one begins anew */
+	int64_t revision; /* of the monitor */
+	uint8_t source
+		[SHA256_DIGEST_LENGTH]; /* a hash of the options that determine the value; another one begins anew */
 	struct agreement_rule rule;
 	struct agreement a;
 	json_t *accepted, *announced; /* the values of `a` as in results; NULL: there is none */

@@ -15,12 +15,16 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
+#include <string.h>
 
-#define ROUND_MS   INT64_C(600000)
-#define RETRY_MS   INT64_C(30000) /* the same after a round in which some monitors were not calm */
+#define ROUND_MS INT64_C(600000)
+#define RETRY_MS                                                                                   \
+	INT64_C(30000) /* the same after a round in which some monitors were not calm, or changed */
 #define SOON_MS    5000
 #define PAUSE_PART 100
 #define AT_ONCE    50 /* monitors in one step that want no forecast */
+
+#define CODE_PREFIX "forecast."
 
 struct forecasts {
 	struct verdicts *v;
@@ -29,7 +33,7 @@ struct forecasts {
 	struct stopwatch work;
 	struct id last; /* the monitor that was looked at last */
 	bool looks;     /* a round is under way */
-	bool skipped;   /* it has left out a monitor that was not calm */
+	bool skipped;   /* a monitor needs another round soon */
 };
 
 /* ---- one monitor */
@@ -59,7 +63,7 @@ static void tell(struct verdicts *v, const struct monitor *m, const struct forec
 {
 	char day[CALENDAR_DAY_SIZE], code[32];
 	char *text;
-	json_t *monitor = evidence_monitor(m), *labels = json_object();
+	json_t *monitor = carry_out_monitor(m), *labels = carry_out_labels(m);
 	struct alert_facts facts = {.kind = ALERT_FORECAST,
 		.severity = SEVERITY_WARNING,
 		.subject = m->id,
@@ -70,15 +74,49 @@ static void tell(struct verdicts *v, const struct monitor *m, const struct forec
 		.started_wall_ms = clock_wall_ms()};
 
 	calendar_day(registry_time_zone(v->c->registry, m->organization), found->at_s * 1000, day);
-	snprintf(code, sizeof(code), "forecast.%s", forecast_of_names[found->of]);
+	snprintf(code, sizeof(code), CODE_PREFIX "%s", forecast_of_names[found->of]);
 	facts.reason_text = text = forecast_words(m, f, found, day);
-	for (size_t i = 0; i < m->labels.n; i++)
-		json_object_set_new(
-			labels, m->labels.item[i].name, json_string(m->labels.item[i].value));
 	(void)alerts_raise(v->c->alerts, &facts);
 	json_decref(monitor);
 	json_decref(labels);
 	free(text);
+}
+
+/* The open alert, or the one that was closed by hand while its cause lasts; NULL: there is none. */
+static const struct alert *lasting_alert(const struct alerts *alerts, const struct id *monitor)
+{
+	const char *case_id = alerts_case(alerts, ALERT_FORECAST, monitor);
+
+	if (!case_id)
+		case_id = alerts_hushed_case(alerts, ALERT_FORECAST, monitor);
+	return case_id ? alerts_get(alerts, case_id) : NULL;
+}
+
+static bool is_about(const struct alert *alert, enum forecast_of of)
+{
+	const char *code = alert->reason.code;
+
+	return code && strncmp(code, CODE_PREFIX, strlen(CODE_PREFIX)) == 0 &&
+	       strcmp(code + strlen(CODE_PREFIX), forecast_of_names[of]) == 0;
+}
+
+/* Closes ALERT, whose forecast by RULE is no longer found. */
+static void end(struct watched_monitor *wd, const struct alert *alert,
+	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s)
+{
+	struct alerts *alerts = wd->v->c->alerts;
+
+	if (forecast_came_true(rule, facts, now_s)) {
+		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_CAME_TRUE);
+	} else if (is_about(alert, FORECAST_VALUE) &&
+		   alert->opened_wall_ms / 1000 < facts->month_from_s) {
+		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_NEW_MONTH);
+	} else {
+		revised_withdraw(wd, ALERT_FORECAST, clock_now_ms());
+		alerts_resolve(
+			alerts, &(struct alert_facts){.kind = ALERT_FORECAST, .subject = wd->id});
+	}
+	wd->v->forecasts->skipped = true; /* another threshold may be near */
 }
 
 /* STEPS: the days of its history; NULL: response times do not matter. */
@@ -89,13 +127,17 @@ static void judge(struct verdicts *v, const struct monitor *m, const json_t *ste
 	struct forecast_facts facts = {.n_responses = 0};
 	struct forecast_rule rule;
 	struct forecast found;
-	bool open = alerts_case(v->c->alerts, ALERT_FORECAST, &m->id) ||
-		    alerts_hushed_case(v->c->alerts, ALERT_FORECAST, &m->id);
+	const struct alert *alert = lasting_alert(v->c->alerts, &m->id);
+	bool open = alert != NULL;
 	json_t *results;
 
 	v->forecasts->skipped |= wd && !is_calm(wd);
 	if (!wd || !is_calm(wd) || !forecast_rule_of(m, &rule))
 		return;
+	/* An alert is about the threshold that its reason names, and another one does not keep it open. */
+	for (enum forecast_of of = 0; open && of <= FORECAST_VALUE; of++)
+		if (is_about(alert, of))
+			rule = forecast_rule_for(&rule, of);
 	results = verdicts_results(v, &m->id);
 	forecast_take_results(&facts, results);
 	json_decref(results);
@@ -107,8 +149,8 @@ static void judge(struct verdicts *v, const struct monitor *m, const json_t *ste
 	if (foreseen && !open)
 		tell(v, m, &facts, &found);
 	else if (!foreseen && open)
-		alerts_resolve(v->c->alerts,
-			&(struct alert_facts){.kind = ALERT_FORECAST, .subject = m->id});
+		end(wd, alert, &rule, &facts, now_s);
+	wd->open_when_revised[ALERT_FORECAST] = false;
 }
 
 /* ---- all of them */
@@ -193,7 +235,9 @@ static void begin(void *arg)
 
 void forecasts_soon(struct verdicts *v)
 {
-	if (!v->forecasts->looks)
+	if (v->forecasts->looks)
+		v->forecasts->skipped = true;
+	else
 		timer_set(&v->forecasts->timer, SOON_MS);
 }
 

@@ -67,10 +67,12 @@ struct watched_monitor {
 	struct evidence *evidence; /* the newest result of each voter, in their order */
 	struct timer timer;        /* the next evaluation that no vote causes */
 	int64_t revised_at_ms; /* when the check of the monitor last changed; 0: not in this run */
-	bool open_when_revised[ALERT_VOTED_COUNT]; /* the alerts that have been open since then */
-	bool ready;                                /* waits in the queue verdicts.ready */
-	bool lacks_quorum;                         /* quorum_loss_add() at the last session */
-	int margin;                                /* tolerance_margin() at the last session */
+	bool open_when_revised[ALERT_KIND_COUNT]; /* the alerts that have been open since then */
+	int64_t forecast_within_ms;               /* of alert.forecast, to notice its changes */
+	int forecast_value;
+	bool ready;        /* waits in the queue verdicts.ready */
+	bool lacks_quorum; /* quorum_loss_add() at the last session */
+	int margin;        /* tolerance_margin() at the last session */
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
 
@@ -206,6 +208,8 @@ struct verdicts {
 	ledger_fn follow;     /* NULL: nobody follows it */
 	void *follow_arg;
 
+	int silence_probes; /* how many probes the last test for a mass silence expected */
+	int64_t quorum_edited_at_ms; /* when a monitor without a quorum was changed or removed; 0: that has been judged */
 	struct forecasts *forecasts; /* NULL until the start; see forecasts.c */
 	struct learner *learner;     /* NULL until a monitor has alert.unusual; see baselines.c */
 	/* Of monitors with expect.same, by id; see agreements.c. */
@@ -345,6 +349,8 @@ bool mass_silence_is_subject(const struct id *subject);
 /* To be called once a second, after the facts were gathered. */
 void quorum_loss_session(struct verdicts *v, bool held, int64_t now_ms);
 /* Whether the alert is about monitors without a quorum. */
+/* The monitor of WD is being changed, paused or removed. */
+void quorum_loss_note_edit(const struct watched_monitor *wd);
 bool quorum_loss_is_subject(const struct id *subject);
 
 /* ---- unreachable.c */
@@ -450,6 +456,12 @@ void ledger_start(struct verdicts *v);
 /* Once a second: writes what was noted, and how far the ledger is complete. */
 void ledger_session(struct verdicts *v, int64_t now_ms);
 void ledger_stop(struct verdicts *v);
+
+/* ---- revised.c */
+/* To be called at the start and after each change of a monitor, before its watch gets the definition M. */
+void revised_note(struct watched_monitor *wd, const struct monitor *m);
+/* To be called before the alert of KIND is resolved. Withdraws it if its end is due to a change of the monitor. */
+void revised_withdraw(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms);
 
 /* ---- forecasts.c */
 void forecasts_start(struct verdicts *v);

@@ -65,18 +65,6 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why)
 	wd->explained = false;
 }
 
-static void note_revision(struct watched_monitor *wd, const struct monitor *m)
-{
-	/* alert.unusual is no part of the check, but without it the next votes close its alert. */
-	bool stops_comparing = wd->baseline && !unusual_is_on(&m->alert.unusual);
-
-	if (!wd->w || (wd->w->rule.revision == m->revision && !stops_comparing))
-		return;
-	wd->revised_at_ms = clock_now_ms();
-	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
-		wd->open_when_revised[kind] = wd->w->slot[kind].open;
-}
-
 static void monitor_changed(struct verdicts *v, const struct registered *entry)
 {
 	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
@@ -86,7 +74,8 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 		wd = watched_new(v, &entry->m);
 	parents_changed(wd);
 	mass_flips_count(wd);
-	note_revision(wd, &entry->m);
+	revised_note(wd, &entry->m);
+	quorum_loss_note_edit(wd);
 	agreements_follow(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
@@ -132,6 +121,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	for (int i = 0; i < wd->w->n_voters; i++)
 		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
 	second_opinions_withdraw(wd);
+	quorum_loss_note_edit(wd);
 	/* The search for a move is too slow for each of many removed monitors. */
 	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "");
 	watched_free(wd);
@@ -369,6 +359,7 @@ void verdicts_start(struct verdicts *v)
 			continue;
 		wd = watched_new(v, &entry->m);
 		wd->restarted_wall_s = wd->written_from_s;
+		revised_note(wd, &entry->m);
 		parents_changed(wd);
 		mass_flips_count(wd);
 		seating_assign(wd, entry, true);

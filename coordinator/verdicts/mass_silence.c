@@ -6,6 +6,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
@@ -62,6 +63,8 @@ static void tell(struct verdicts *v, enum alert_step step, const struct mass_sil
 		(void)alerts_raise(v->c->alerts, &facts);
 	else if (step == ALERT_STEP_CHANGE)
 		alerts_change(v->c->alerts, &facts);
+	else if (f->probes < v->silence_probes)
+		alerts_withdraw(v->c->alerts, ALERT_PROBE, &mass_silence_id, CLOSED_OUT_OF_SERVICE);
 	else
 		alerts_resolve(v->c->alerts, &facts);
 	json_decref(several);
@@ -102,6 +105,8 @@ void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms)
 	enum alert_step step = mass_silence_tick(&v->silence, &facts, now_ms);
 	if (step != ALERT_STEP_NONE)
 		tell(v, step, &facts);
+	if (!held)
+		v->silence_probes = facts.probes;
 	update_silent(v, now_ms);
 }
 

@@ -242,7 +242,11 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 		alerts_change(v->c->alerts, &facts);
 		break;
 	case ALERT_STEP_CLOSE:
-		alerts_resolve(v->c->alerts, &facts);
+		if (s->facts.drained)
+			alerts_withdraw(
+				v->c->alerts, ALERT_PROBE, &probe->id, CLOSED_OUT_OF_SERVICE);
+		else
+			alerts_resolve(v->c->alerts, &facts);
 		break;
 	default:
 		break;

@@ -5,6 +5,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 
 #include <stdio.h>
@@ -20,6 +21,11 @@ void quorum_loss_session(struct verdicts *v, bool held, int64_t now_ms)
 	int n = v->without_quorum.monitors;
 	char id[ID_TEXT_SIZE], text[256];
 
+	if (step == ALERT_STEP_CLOSE && v->quorum_edited_at_ms != 0)
+		alerts_withdraw(
+			v->c->alerts, ALERT_PROBE, &quorum_loss_id, CLOSED_MONITORS_CHANGED);
+	if (v->quorum_edited_at_ms < now_ms) /* the facts were gathered after the edit */
+		v->quorum_edited_at_ms = 0;
 	if (step == ALERT_STEP_NONE)
 		return;
 	json_t *several = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&quorum_loss_id, id),
@@ -46,6 +52,12 @@ void quorum_loss_session(struct verdicts *v, bool held, int64_t now_ms)
 		alerts_resolve(v->c->alerts, &facts);
 	}
 	json_decref(several);
+}
+
+void quorum_loss_note_edit(const struct watched_monitor *wd)
+{
+	if (wd->lacks_quorum)
+		wd->v->quorum_edited_at_ms = clock_now_ms();
 }
 
 bool quorum_loss_is_subject(const struct id *subject)

@@ -17,7 +17,6 @@
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
-#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
@@ -64,23 +63,17 @@ static bool has_heard_all(const struct watched_monitor *wd, int64_t now_ms)
 	return wd->held_from_ms == wd->v->started_at_ms && watch_heard_all(wd->w, now_ms);
 }
 
-/* If the first checks after a change of the monitor close an alert that was open then, that is no recovery: the target may be as it was. */
 static void withdraw_revised(
 	struct watched_monitor *wd, const struct watch_actions *actions, int64_t now_ms)
 {
-	const struct watch_rule *rule = &wd->w->rule;
-
 	for (int i = 0; i < actions->n; i++) {
 		const struct watch_action *action = &actions->item[i];
-		int64_t within_ms = watch_fresh_ms(rule) +
-				    (action->kind == ALERT_DOWN ? rule->recovered_after_ms : 0);
 
-		if (action->type != WATCH_CLOSE || !wd->open_when_revised[action->kind])
+		if (action->type != WATCH_CLOSE)
 			continue;
-		wd->open_when_revised[action->kind] = false;
-		if (!action->promoted && now_ms - wd->revised_at_ms <= within_ms)
-			alerts_withdraw(
-				wd->v->c->alerts, action->kind, &wd->id, CLOSED_MONITOR_CHANGED);
+		if (action->promoted)
+			wd->open_when_revised[action->kind] = false;
+		revised_withdraw(wd, action->kind, now_ms);
 	}
 }
 

@@ -151,6 +151,11 @@ def test_agreement_stale_cache(lab):
     misspelled = lab.monitor(c, "misspelled", "http", c.api.must("GET", f"{V1}/monitors/{fresh}")["target"], expect={"same": {"json": "/verison"}})
     wait_for(lambda: "expect.same" in findings(c, misspelled).get("absent", ""), "a value that no response has", 30)
 
+    c.api.must("POST", f"{V1}/alerts/{alert['case']}/ack", {})
+    equal(lab.cli(c, "monitor", "set", "stale", "--interval", "3s").returncode, 0, "another interval")
+    wait_for(lambda: findings(c, stale).get("values") == sentence, "the results after the edit", 30)
+    equal([a["case"] for a in c.alerts(kind="differs", state="acknowledged")], [alert["case"]], "the alert after the edit")
+
     cdn.probes[0].stop()
     restart(lab, c)
     wait_for(lambda: findings(c, stale)["values"] == '2 of 3 seats see "42"', "the others to agree", 30)
@@ -159,7 +164,7 @@ def test_agreement_stale_cache(lab):
     cdn.probes[0].start()
     closed = receiver.wait("the end", 40, type="alert.closed").alert
     equal([v["seen"]["text"] for v in closed["recovery"]["votes"]], ["42"] * 3, "the votes that closed it")
-    equal(notified(receiver, "differs", "changed"), [("alert.opened", "stale"), ("alert.closed", "stale")], "all notifications")
+    equal(notified(receiver, "differs", "changed"), [(f"alert.{event}", "stale") for event in ("opened", "acknowledged", "closed")], "all notifications")
 
 
 @needs("peers", seconds=60)
@@ -204,8 +209,13 @@ def test_agreement_changed_zone(lab):
     c.api.must("DELETE", f"{V1}/maintenances/{window['id']}")
     lab.wait_state(c, monitor, "up")
     zone.change("5 third")
-    opened(3, THIRD, OLD)
-    equal(lab.cli(c, "monitor", "set", "mail", "--interval", "3s").returncode, 0, "another check")
+    case = opened(3, THIRD, OLD)
+    equal(lab.cli(c, "monitor", "set", "mail", "--interval", "3s").returncode, 0, "another interval")
+    restart(lab, c)
+    wait_seen(c, monitor, THIRD)
+    wait_accepted(c, monitor, OLD)
+    equal([a["case"] for a in c.alerts(kind="changed", state="open")], [case], "the alert after an edit of the interval")
+    c.api.must("PUT", f"{V1}/monitors/{monitor}", {**c.api.must("GET", f"{V1}/monitors/{monitor}"), "request": {**zone.request, "transport": "tcp"}})
     withdrawn = receiver.wait("the end", count=3, type="alert.closed", kind="changed").alert
     equal(withdrawn["closed_because"], "the monitor was changed", "why it is closed")
     wait_accepted(c, monitor, THIRD)

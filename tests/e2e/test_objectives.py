@@ -134,4 +134,5 @@ def test_objective_exhausted(lab: Lab) -> None:
     c.api.must("POST", f"{V1}/exclusions", {"monitors": ["shop"], "from": f"{MONTH}-01T00:00:00Z", "for": "31d", "reason": "power cut"})
     told = wait_for(lambda: receiver.messages(type="alert.closed", kind="objective"), "the closing", 60)[0].json
     check(told["data"]["reason"]["text"].startswith("0 s of downtime") and "used up" not in told["text"], f"the budget at the closing: {told}")
+    equal(told["data"]["closed_because"], "the downtime was excluded", "why it closed")
     equal(len(changes()), 1, "messages about the budget that was used up")

@@ -86,7 +86,7 @@ static void check_alert(
 static void laws(void **state)
 {
 	static const int64_t targets[] = {50000, 99000, 99500, 99900, 99990, 99999};
-	struct objective_period period = {NOW_S - PERIOD_S, NOW_S, 0};
+	struct objective_period period = {NOW_S - PERIOD_S, NOW_S, NOW_S};
 	int kept = 0, burning = 0;
 
 	(void)state;
@@ -95,7 +95,7 @@ static void laws(void **state)
 		struct objective_sums sums = {.rest_s = 0};
 		struct span span[SPANS];
 		size_t n = make_history(span);
-		objective_add(&sums, span, n, &period, true);
+		objective_add(&sums, span, n, &period, MEMBER_CHECKED);
 		struct error_budget b = objective_budget(&sums, target);
 		int64_t share = availability_share(&sums.period);
 		assert_int_equal(sums.rest_s, 0);

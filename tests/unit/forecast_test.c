@@ -172,6 +172,29 @@ static void the_first_threshold_is_told(void **state)
 	}
 }
 
+static void a_forecast_comes_true_with_its_own_threshold(void **state)
+{
+	const struct forecast_rule rule = {14 * DAY_S, 21, 1000, 20, false};
+	struct forecast_facts reached[] = {
+		[FORECAST_CERTIFICATE] = {.certificate_to_s = 49 * DAY_S},
+		[FORECAST_RESPONSE] = {.response = {{27 * DAY_S, 1000}}, .n_responses = 1},
+		[FORECAST_VALUE] = {.value = 20, .month_to_s = 31 * DAY_S}};
+	const struct forecast_facts near = {.certificate_to_s = 49 * DAY_S + 1,
+		.response = {{27 * DAY_S, 999}},
+		.n_responses = 1,
+		.value = 19,
+		.month_to_s = 31 * DAY_S};
+
+	(void)state;
+	assert_false(forecast_came_true(&rule, &near, 28 * DAY_S));
+	for (enum forecast_of of = 0; of < ARRAY_LEN(reached); of++) {
+		const struct forecast_rule own = forecast_rule_for(&rule, of);
+		for (size_t i = 0; i < ARRAY_LEN(reached); i++)
+			assert_int_equal(
+				forecast_came_true(&own, &reached[i], 28 * DAY_S), i == of);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -179,6 +202,7 @@ int main(void)
 		cmocka_unit_test(a_drift_is_no_noise),
 		cmocka_unit_test(a_certificate_is_renewed_in_time),
 		cmocka_unit_test(the_first_threshold_is_told),
+		cmocka_unit_test(a_forecast_comes_true_with_its_own_threshold),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

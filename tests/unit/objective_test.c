@@ -21,7 +21,7 @@ static struct objective_sums sums_of(
 {
 	struct objective_sums sums = {.rest_s = 0};
 
-	objective_add(&sums, span, n, period, false);
+	objective_add(&sums, span, n, period, MEMBER_CHECKED);
 	return sums;
 }
 
@@ -70,10 +70,52 @@ static void time_to_come_has_its_budget(void **state)
 	assert_int_equal(objective_budget(&sums, TARGET).whole_s, 2592);
 	sums = sums_of(day, 1, &month);
 	assert_int_equal(objective_budget(&sums, TARGET).whole_s, 31 * DAY_S / 1000);
-	/* Nothing more comes of a monitor that was removed. */
-	sums = (struct objective_sums){.rest_s = 0};
-	objective_add(&sums, day, 1, &month, true);
-	assert_int_equal(objective_budget(&sums, TARGET).whole_s, DAY_S / 1000);
+}
+
+static void time_to_come_of_monitors_that_are_not_checked(void **state)
+{
+	static const struct {
+		const char *what;
+		enum objective_member member;
+		int64_t stopped_s; /* before now */
+		bool counts;
+	} cases[] = {
+		{"paused just now", MEMBER_PAUSED, 0, true},
+		{"paused earlier in the period", MEMBER_PAUSED, 12 * HOUR_S, true},
+		{"paused before the period", MEMBER_PAUSED, DAY_S, false},
+		{"retired just now", MEMBER_RETIRED, 0, true},
+		{"retired within the longest short window", MEMBER_RETIRED, 6 * HOUR_S - 1, true},
+		{"retired before that window", MEMBER_RETIRED, 6 * HOUR_S, false},
+		{"retired before the period", MEMBER_RETIRED, DAY_S, false},
+	};
+	const struct objective_period month = {NOW_S - DAY_S, NOW_S, NOW_S + 30 * DAY_S};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		int64_t stopped_s = NOW_S - cases[i].stopped_s;
+		const struct span span[] = {{NOW_S - 2 * DAY_S, stopped_s, UP, ""},
+			{stopped_s, NOW_S, LEDGER_PAUSED, ""}};
+		struct objective_sums sums = {.rest_s = 0};
+
+		objective_add(&sums, span, cases[i].member == MEMBER_PAUSED ? 2 : 1, &month,
+			cases[i].member);
+		if (sums.rest_s != (cases[i].counts ? 30 * DAY_S : 0))
+			fail_msg("%s: %lld s to come", cases[i].what, (long long)sums.rest_s);
+	}
+}
+
+/* The same amount of downtime leaves the period as arrives. */
+static void new_downtime_is_noticed_in_a_rolling_period(void **state)
+{
+	const struct objective_period earlier = {NOW_S - 30 * DAY_S - 10, NOW_S - 10, 0},
+				      now = {NOW_S - 30 * DAY_S, NOW_S, 0};
+	const struct span span[] = {{earlier.from_s, now.from_s, DOWN, ""},
+		{now.from_s, NOW_S - 10, UP, ""}, {NOW_S - 10, NOW_S, DOWN, ""}};
+	struct objective_sums before = sums_of(span, 2, &earlier), after = sums_of(span, 3, &now);
+
+	(void)state;
+	assert_true(objective_has_new_downtime(&before, &after));
+	assert_false(objective_has_new_downtime(&after, &after));
 }
 
 /* Of a month that began an hour ago, the windows have this hour only. */
@@ -128,6 +170,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(paces_have_exact_limits),
 		cmocka_unit_test(time_to_come_has_its_budget),
+		cmocka_unit_test(time_to_come_of_monitors_that_are_not_checked),
+		cmocka_unit_test(new_downtime_is_noticed_in_a_rolling_period),
 		cmocka_unit_test(a_month_pays_for_itself),
 		cmocka_unit_test(other_time_costs_nothing),
 		cmocka_unit_test(a_budget_that_is_used_up_slowly_is_a_warning),

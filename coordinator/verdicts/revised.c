@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MIT
+/* If the first decision after a change of a monitor closes an alert that was open then, that is no recovery: the target may be as it was. */
+#include "coordinator/verdicts/internal.h"
+
+#include "coordinator/core/unusual.h"
+#include "proto/alert_closing.h"
+#include "proto/base/clock.h"
+
+static bool is_open(const struct watched_monitor *wd, enum alert_kind kind)
+{
+	return kind < ALERT_VOTED_COUNT ? wd->w->slot[kind].open
+					: alerts_case(wd->v->c->alerts, kind, &wd->id) != NULL;
+}
+
+void revised_note(struct watched_monitor *wd, const struct monitor *m)
+{
+	/* alert.unusual and alert.forecast are no part of the check, but decide about their alerts. */
+	bool stops_comparing = wd->baseline && !unusual_is_on(&m->alert.unusual);
+	bool other_forecast = wd->forecast_within_ms != m->alert.forecast.within_ms ||
+			      wd->forecast_value != m->alert.forecast.value;
+
+	wd->forecast_within_ms = m->alert.forecast.within_ms;
+	wd->forecast_value = m->alert.forecast.value;
+	if (!wd->w)
+		return;
+	if (other_forecast) {
+		wd->open_when_revised[ALERT_FORECAST] = is_open(wd, ALERT_FORECAST);
+		wd->w->forecast_damper = (struct damper){0};
+	}
+	if (wd->w->rule.revision == m->revision && !stops_comparing)
+		return;
+	wd->revised_at_ms = clock_now_ms();
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
+		wd->open_when_revised[kind] = is_open(wd, kind);
+}
+
+/* How long the first decision can take. Forecasts have rounds of their own, each of which clears the mark. */
+static int64_t decided_within_ms(const struct watch_rule *rule, enum alert_kind kind)
+{
+	if (kind == ALERT_FORECAST)
+		return INT64_MAX;
+	return watch_fresh_ms(rule) + (kind == ALERT_DOWN ? rule->recovered_after_ms : 0);
+}
+
+void revised_withdraw(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms)
+{
+	if (wd->open_when_revised[kind] &&
+		now_ms - wd->revised_at_ms <= decided_within_ms(&wd->w->rule, kind))
+		alerts_withdraw(wd->v->c->alerts, kind, &wd->id, CLOSED_MONITOR_CHANGED);
+	wd->open_when_revised[kind] = false;
+}
