@@ -58,6 +58,12 @@ static bool is_japanese(const struct bulletin *n)
 
 /* ---- alerts */
 
+/* An alert that was closed by hand can still get comments. */
+static bool is_closed(const struct bulletin *n)
+{
+	return n->event.type == EVENT_CLOSED || n->event.alert.state == ALERT_CLOSED;
+}
+
 /* "shop front of acme". The organization is named only where there are several. The caller frees the text. */
 static char *subject_of(const struct bulletin *n, const struct alert *alert)
 {
@@ -140,10 +146,15 @@ static void add_reason(struct bulletin *n, const struct alert *alert, bool custo
 	free(both);
 }
 
+static bool has_fate(const json_t *vote, const char *fate)
+{
+	return strcmp(value_text(vote, "fate", ""), fate) == 0;
+}
+
 /* Whether VOTE counted and speaks for an alert of this KIND. */
 static bool speaks_for(const json_t *vote, const char *kind)
 {
-	return strcmp(value_text(vote, "fate", ""), "counted") == 0 &&
+	return has_fate(vote, "counted") &&
 	       (strcmp(value_text(vote, "verdict", ""), verdict_names[VERDICT_DOWN]) == 0 ||
 		       json_object_get(json_object_get(vote, "crossed"), kind));
 }
@@ -153,11 +164,14 @@ static bool has_opinion(const json_t *vote, const char *state)
 	return strcmp(value_text(vote, "second_opinion.state", ""), state) == 0;
 }
 
-/* Adds a row with the regions of the votes for which IS_LISTED(vote, WORD) holds. */
-static void add_regions(struct bulletin *n, enum bulletin_label label, const json_t *votes,
+/*
+ * The regions of the votes for which IS_LISTED(vote, WORD) holds, as text that the caller frees. Regions that are keys of SEEN are left
+ * out, and the listed ones are added to it.
+ */
+static char *list_regions(const json_t *votes, json_t *seen,
 	bool (*is_listed)(const json_t *vote, const char *word), const char *word)
 {
-	json_t *vote, *seen = json_object();
+	json_t *vote;
 	struct buf list;
 	size_t i;
 	buf_init(&list, TEXT_MAX_BYTES);
@@ -169,9 +183,46 @@ static void add_regions(struct bulletin *n, enum bulletin_label label, const jso
 		if (buf_printf(&list, "%s%s", list.size_bytes ? ", " : "", region) == -1)
 			break;
 	}
-	bulletin_add_row(n, label, buf_text(&list));
+	char *text = mem_strdup(buf_text(&list));
 	buf_clear(&list);
+	return text;
+}
+
+static void add_regions(struct bulletin *n, enum bulletin_label label, const json_t *votes,
+	bool (*is_listed)(const json_t *vote, const char *word), const char *word)
+{
+	json_t *seen = json_object();
+	char *regions = list_regions(votes, seen, is_listed, word);
+	bulletin_add_row(n, label, regions);
+	free(regions);
 	json_decref(seen);
+}
+
+/*
+ * What follows "works again" if the quorum has confirmed the recovery without some regions. It belongs to the headline, since an SMS
+ * or a call has nothing else. A check that runs into its timeout has no result yet at the confirmation. The caller frees the text.
+ */
+static char *say_exceptions(const struct bulletin *n, const struct alert *alert)
+{
+	if (!is_closed(n) || alert->closed_because ||
+		alert_traits(alert->kind)->relation != RELATION_OUTAGE)
+		return mem_strdup("");
+	json_t *recovery = json_block_load(&alert->recovery), *seen = json_object();
+	const json_t *votes = json_object_get(recovery, "votes");
+	char *down = list_regions(votes, seen, speaks_for, alert_kind_names[alert->kind]);
+	free(list_regions(votes, seen, has_fate, "counted")); /* these have reported */
+	char *absent = list_regions(votes, seen, has_fate, "absent");
+	char *text = is_japanese(n) ? mem_printf("%s%s%s%s%s%s", *down ? "。" : "", down,
+					      *down ? "からは引き続き停止しています" : "",
+					      *absent ? "。" : "", absent,
+					      *absent ? "からは復旧を確認できていません" : "")
+				    : mem_printf("%s%s%s%s", *down ? "; still down from " : "",
+					      down, *absent ? "; not confirmed from " : "", absent);
+	free(absent);
+	free(down);
+	json_decref(seen);
+	json_decref(recovery);
+	return text;
 }
 
 /* The first requests that failed in a browser. */
@@ -201,12 +252,6 @@ static void add_comment(struct bulletin *n, const struct alert *alert)
 		"%s (%s)", last->text ? last->text : "", bulletin_or_unknown(last->action.by));
 	bulletin_add_row(n, LABEL_COMMENT, text);
 	free(text);
-}
-
-/* An alert that was closed by hand can still get comments. */
-static bool is_closed(const struct bulletin *n)
-{
-	return n->event.type == EVENT_CLOSED || n->event.alert.state == ALERT_CLOSED;
 }
 
 static void add_rows(struct bulletin *n, const struct alert *alert, bool customer)
@@ -261,7 +306,9 @@ static void describe_alert(struct bulletin *n, const struct alert *alert, bool c
 	n->mood = is_closed(n)                          ? BULLETIN_GOOD
 		  : n->event.type == EVENT_ACKNOWLEDGED ? BULLETIN_NEUTRAL
 							: BULLETIN_BAD;
-	n->headline = mem_printf("%s%s", event, words);
+	char *exceptions = say_exceptions(n, alert);
+	n->headline = mem_printf("%s%s%s", event, words, exceptions);
+	free(exceptions);
 	n->subject = mem_printf(is_japanese(n) ? "%s%s: %s（%s）" : "%s%s: %s (%s)",
 		subject_tag(n, alert), subject, bulletin_words_of(alert)->noun[n->language],
 		case_id);

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""Alerts that votes do not decide: only a recovery closes them as good news, and only downtime opens that of an SLO."""
+"""Only a recovery closes an alert as good news, and only downtime opens that of an SLO."""
 import datetime
 import os
 
-from lab import check, equal, free_port, wait_for, write
+from lab import REGIONS, check, equal, free_port, wait_for, write
+from names import Unbound
 from needs import needs
 from peers import Nginx, Receiver, Taker, server
 from test_anchors import reload
@@ -78,11 +79,12 @@ def test_objective_needs_downtime(lab):
 
 @needs(seconds=40)
 def test_objective_endings(lab):
-    """An edit, an exclusion, a new month and a pause during the outage are no recovery."""
+    """An edit, an exclusion, more monitors, a new month and a pause during the outage are no recovery."""
     clock = noon_of(lab, datetime.date(2027, 1, 28))
     c = lab.coordinator(prefix=clock.prefix).start()
     lab.wait_settled(c)
-    periods = {"target": "month", "selector": "month", "excluded": "month", "monthly": "month", "paused": "30d", "recovered": "30d"}
+    periods = {"target": "month", "selector": "month", "excluded": "month", "grown": "month",
+               "monthly": "month", "paused": "30d", "recovered": "30d"}
     have_outages(lab, c, periods, lasting=["paused"])
     for name, period in periods.items():
         cli(lab, c, f"objective add {name} --service {name} --target 99.999% --period {period}")
@@ -91,8 +93,10 @@ def test_objective_endings(lab):
     c.api.must("PUT", f"{V1}/objectives/target", {"services": ["target"], "target": "50%"})
     c.api.must("PUT", f"{V1}/objectives/selector", {"services": ["other"], "target": "99.999%"})
     cli(lab, c, "report exclude excluded --from 2027-01-01T00:00:00Z --for 31d --reason test")
+    for n in range(100):
+        c.api.must("POST", f"{V1}/monitors", {"name": f"new-{n}", "service": "grown", "heartbeat": "90d"})
     wait_closed(c, "objective", "objective", {"target": "the objective was changed", "selector": "the objective was changed",
-                                              "excluded": "the downtime was excluded"})
+                                              "excluded": "the downtime was excluded", "grown": "the objective covers more monitors"})
     c.stop()
     clock.set(clock.offset_s + 4 * 86400)
     c.start()
@@ -168,3 +172,20 @@ def test_probe_endings(lab):
         cli(lab, c, f"probe drain {name}")
     closed = wait_for(lambda: [a for a in c.alerts(kind="probe", state="closed") if a["id"] == silence["id"]], "its end", 30)[0]
     equal(closed.get("closed_because"), "a probe was taken out of service", "why the mass silence ended")
+
+
+@needs(seconds=30)
+def test_partial_recovery(lab):
+    """The name leads each region to a server of its own. Two of the three come back, and the message names the third."""
+    receiver, port = Receiver(lab), free_port()
+    c = lab.coordinator(channels=[receiver.channel]).start()
+    lab.regions(c)
+    addresses = {city: f"127.0.1.{n}" for n, city in enumerate(REGIONS, 1)}
+    lab.wait_connected(c, *(lab.probe(c, city, region, name_servers=[Unbound(lab, f"dns-{city}", {"shop.test": addresses[city]}).run().address]).start()
+                            for city, region in REGIONS.items()))
+    lab.monitor(c, "shop", "http", f"http://shop.test:{port}/")
+    receiver.wait("the outage", 60, type="alert.opened", kind="down")
+    working = [address for city, address in addresses.items() if city != "tokyo"]
+    Nginx(lab, "shop", [server(f"{address}:{port}", "return 200;") for address in working]).start((working[0], port))
+    headline = receiver.wait("the recovery", 60, type="alert.closed", kind="down").json["text"].splitlines()[0]
+    check("shop works again" in headline and headline.endswith(f" from {REGIONS['tokyo']}"), headline)

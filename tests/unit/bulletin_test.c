@@ -241,6 +241,10 @@ static void names_stay_in_their_line(void **state UNUSED)
 	"\"reason\":{\"code\":\"" reason "\"},\"started_at\":\"2026-07-01T11:30:49Z\"}}"
 #define PAUSED                                                                                     \
 	ABOUT("closed", "down", "tcp.refused", "\"closed_because\":\"the monitor was paused\",")
+#define RECOVERED(votes)                                                                           \
+	ABOUT("closed", "down", "tcp.refused",                                                     \
+		"\"recovery\":{\"votes\":[" VOTE("paris", "up", "counted") "," votes "]},")
+#define PARTLY RECOVERED(VOTE("tokyo", "down", "counted") "," VOTE("ohio", "", "absent"))
 #define COMMENT                                                                                    \
 	"\"comments\":[{\"at\":\"2026-07-01T12:00:00.001Z\",\"by\":\"anna\",\"text\":\"x\"}],"
 
@@ -255,6 +259,12 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 			"[Recovered] m: down (K)", "m works again\n"},
 		{JA, BULLETIN_GOOD, ABOUT("closed", "down", "tcp.refused", ""),
 			"[復旧] m: 停止（K）", "mが復旧しました\n"},
+		{EN, BULLETIN_GOOD, PARTLY, "[Recovered] m: down (K)",
+			"m works again; still down from tokyo; not confirmed from ohio\n"},
+		{JA, BULLETIN_GOOD, PARTLY, "[復旧] m: 停止（K）",
+			"mが復旧しました。tokyoからは引き続き停止しています。ohioからは復旧を確認できていません\n"},
+		{EN, BULLETIN_GOOD, RECOVERED(VOTE("paris", "", "absent")),
+			"[Recovered] m: down (K)", "m works again\n"},
 		{EN, BULLETIN_NEUTRAL, PAUSED, "[Closed] m: down (K)",
 			"The alert about m is closed\nReason: the monitor was paused\n"},
 		{EN, BULLETIN_NEUTRAL,
