@@ -22,19 +22,14 @@ from_debian() { # SUITE
     dpkg-query --admindir="$root/var/lib/dpkg" -W -f '${source:Package} ${source:Version}\n' | grep -E '^(c-ares|curl|openssl|glibc) ' | sort -u
 }
 
-conda() { # ACTION ARGUMENT…
-    command -v micromamba >/dev/null || fail "the set '$set' needs micromamba in PATH, to install from conda-forge"
-    micromamba "$@" --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge
-}
 conda_versions() {
     for library in c-ares libcurl openssl; do basename "$prefix/conda-meta/$library"-[0-9]*.json .json; done
 }
-from_conda() { # PACKAGES [PACKAGE that is installed although the others ask for a later version]
+from_conda() { # PACKAGE…
+    command -v micromamba >/dev/null || fail "the set '$set' needs micromamba in PATH, to install from conda-forge"
     prefix=$PWD/$build/prefix
     rm -rf "$prefix"
-    # shellcheck disable=SC2086
-    conda create $1
-    [ -z "${2:-}" ] || conda install --no-deps "$2"
+    micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "$@"
     lib=$prefix/lib
     # LD_LIBRARY_PATH instead would make the loader warn on standard error, because this libcurl lacks Debian's symbol versions.
     ldflags=-L$lib
@@ -45,10 +40,10 @@ from_conda() { # PACKAGES [PACKAGE that is installed although the others ask for
 cflags= # if empty, the objects of build/address are linked again
 case $set in
 debian-13) from_debian trixie ;;
-ubuntu-24.04) from_conda "libcurl=8.5 c-ares=1.27" openssl=3.0 ;;
-newest) from_conda "libcurl c-ares openssl" ;;
+ubuntu-24.04) from_conda libcurl=8.5 c-ares=1.27 openssl=3.2 ;; # this build of libcurl does not load with OpenSSL 3.0
+newest) from_conda libcurl c-ares openssl ;;
 newest-headers)
-    from_conda "libcurl c-ares openssl"
+    from_conda libcurl c-ares openssl
     # The headers of a new version can be older than the objects, so the versions are among the flags, whose change rebuilds everything.
     cflags="-O0 -g1 -Werror -I$build/prefix/include -DLIBRARY_VERSIONS=$(conda_versions | cksum | cut -d ' ' -f 1)" ;;
 *) echo "$0: no set '$set'; accepted: debian-13, ubuntu-24.04, newest, newest-headers" >&2; exit 2 ;;
@@ -74,7 +69,8 @@ in_directory() { for test in $tests; do echo "$1/$test${2:-}"; done; }
 # The tests would also pass with the system's libraries. The variable makes the program's own loader list what it loads.
 assert_loads() { # PROGRAM LIBRARY…
     program=$1 && shift
-    loaded=$(LD_TRACE_LOADED_OBJECTS=1 "$program")
+    loaded=$(LD_TRACE_LOADED_OBJECTS=1 "$program" 2>&1)
+    case $loaded in *"not found"*) fail "$program cannot be loaded: $loaded" ;; esac
     for library; do
         echo "$loaded" | grep -qF "=> $lib/$library.so" || fail "$program does not load $library from $lib:
 $loaded"
@@ -84,7 +80,7 @@ $loaded"
 tests=$(probe_tests)
 programs=$(in_directory "$build")
 # shellcheck disable=SC2046
-[ -n "$cflags" ] || $make BUILD=build/address all build/address/libquorate-test.so $(in_directory build/address/obj .o)
+[ -n "$cflags" ] || $make --silent BUILD=build/address all build/address/libquorate-test.so $(in_directory build/address/obj .o)
 # shellcheck disable=SC2086
 make_with_libraries --keep-going all $programs
 for program in "$build/quorate-probe" $programs; do assert_loads "$program" libcares libcurl libssl libcrypto; done
