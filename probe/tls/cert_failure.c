@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define RECORD_LAYER_FAILURE 313 /* SSL_R_RECORD_LAYER_FAILURE, which OpenSSL 3.0 lacks */
+
 /* What a server that wants to see a client's certificate says when it gets none, or a wrong one;
  * only the last one says just that. */
 static bool may_mean_client_certificate(int alert)
@@ -96,6 +98,10 @@ enum reason cert_check_failure(
 	}
 	if (check->alert_received == TLS1_AD_NO_APPLICATION_PROTOCOL && check->alpn != NULL)
 		return cert_check_no_alpn(check, detail);
+	/* OpenSSL 3.2 adds this general error to the queue after the specific one. */
+	if (ERR_GET_LIB(error) == ERR_LIB_SSL && ERR_GET_REASON(error) == RECORD_LAYER_FAILURE &&
+		ERR_peek_error() != 0)
+		error = ERR_peek_error();
 	enum reason reason = reason_of(check, error);
 	const char *words = ERR_reason_error_string(error);
 	const char *alert = check->alert_received == UNSET ? NULL
