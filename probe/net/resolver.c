@@ -450,7 +450,8 @@ bool resolver_literal(
 {
 	struct sockaddr_storage literal;
 	found->n = found->left_out = 0;
-	if (strcasecmp(host, "localhost") == 0) { /* RFC 6761 */
+	if (strcasecmp(host, "localhost") == 0 ||
+		strcasecmp(host, "localhost.") == 0) { /* RFC 6761 */
 		ensure(net_parse_literal("::1", &literal));
 		add_known(&literal, family, found);
 		ensure(net_parse_literal("127.0.0.1", &literal));
