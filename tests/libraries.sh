@@ -82,7 +82,7 @@ programs=$(in_directory "$build")
 # shellcheck disable=SC2046
 [ -n "$cflags" ] || $make --silent BUILD=build/address all build/address/libquorate-test.so $(in_directory build/address/obj .o)
 # shellcheck disable=SC2086
-make_with_libraries --keep-going all $programs
+make_with_libraries --silent --keep-going all $programs
 for program in "$build/quorate-probe" $programs; do assert_loads "$program" libcares libcurl libssl libcrypto; done
 
 failed=0

@@ -54,6 +54,9 @@ $(call obj,$(wildcard tests/unit/*.c)): private SAN += $(if $(SANITIZE),-fno-san
 $(call obj,tests/unit/store_postgres_test.c): OWN_CFLAGS = $(LIBPQ_CFLAGS)
 $(UNIT): $(BUILD)/%: $(BUILD)/obj/%.o | $(SHARED)
 	$(call link,$< $(USE_SHARED) -lcmocka)
+# It starts itself as another user, who may be unable to read the shared library, as in a clone below /root.
+$(BUILD)/tests/unit/programs_test: private USE_SHARED = $(USE_STATIC)
+$(BUILD)/tests/unit/programs_test: $(STATIC)
 $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATIC)
 	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
 # All mutants of the planner are in one file. Their mistakes leave code unused, hence -w.

@@ -67,8 +67,9 @@ def test_receiver_restarts_long(lab: Lab) -> None:
     coordinator, _ = outage(lab, receiver, 1)
     wait_for(lambda: coordinator.status()["outbox"]["failed_attempts"], "a first attempt", 20)
     channel = coordinator.status()["outbox"]["channels"][0]
-    equal((channel["name"], channel["problem"], channel["stopped"]), ("ops", "Couldn't connect to server", False), "the channel's status")
-    check("ops: Couldn't connect to server" in lab.cli(coordinator, "status").stdout, "`quorate status` names the channel")
+    equal((channel["name"], channel["stopped"]), ("ops", False), "the channel's status")
+    check(channel["problem"] in ("Couldn't connect to server", "Could not connect to server"), f"the message of libcurl 7 or 8: {channel}")
+    check(f"ops: {channel['problem']}" in lab.cli(coordinator, "status").stdout, "`quorate status` names the channel")
     time.sleep(12)  # as long as the restart takes
     receiver.start()
     back = time.monotonic()

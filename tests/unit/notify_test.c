@@ -3,6 +3,8 @@
 #include "tests/unit/notify_kit.h"
 #include "tests/unit/virtual_time.h"
 
+#include <curl/curl.h>
+
 /* ---- tests: pure parts */
 
 static void signatures_match_the_standard(void **state)
@@ -334,9 +336,9 @@ static void nobody_there_is_a_failure_without_secrets(void **state)
 	notify_set_times(s->notify, &hasty);
 	send_one(s, 1, 1);
 	fixture_wait(s->f, has_failed, s);
-	assert_string_equal(find_trouble(s).trouble, "Couldn't connect to server");
+	assert_string_equal(find_trouble(s).trouble, curl_easy_strerror(CURLE_COULDNT_CONNECT));
 	fixture_wait(s->f, has_ended, s);
-	assert_one_dead(s, "Couldn't connect to server");
+	assert_one_dead(s, curl_easy_strerror(CURLE_COULDNT_CONNECT));
 }
 
 /* The first message of alert 1 fails: that of alert 2 need not wait for it, and wakes it. */

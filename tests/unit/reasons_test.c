@@ -79,7 +79,8 @@ static void codes_of_curl(void **state)
 			     strstr(words, "Illegal") || strstr(words, "PORT");
 		bool internal = reason_class(reason) == REASON_CLASS_INTERNAL;
 		assert_int_not_equal(reason, REASON_OK);
-		if (internal != among((CURLcode)code, ours, ARRAY_LEN(ours)))
+		/* Codes after CURLE_TOO_LARGE are of features that the probe does not use, such as ECH. */
+		if (internal != (code > 100 || among((CURLcode)code, ours, ARRAY_LEN(ours))))
 			fail_msg("%d (%s): %s", code, words, reason_code(reason));
 		if (reason == REASON_HTTP_PROTOCOL && !other &&
 			!among((CURLcode)code, general, ARRAY_LEN(general)))

@@ -4,8 +4,8 @@
 #include "tests/unit/check_kit.h"
 
 #include "tests/unit/bound.h"
+#include "tests/unit/cares_kit.h"
 
-#include <ares.h>
 #include <sys/resource.h>
 
 static const struct dns_entry names[] = {
@@ -83,14 +83,6 @@ static int teardown(void **state)
 	return 0;
 }
 
-/* c-ares 1.21 to 1.33 discards a datagram that it cannot parse, and waits for another one. */
-static const char *reason_of_garbage(void)
-{
-	int version;
-	ares_version(&version);
-	return version >= 0x011500 && version < 0x012200 ? "dns.timeout" : "dns.bad_response";
-}
-
 static void answers(void **state)
 {
 	const struct {
@@ -122,6 +114,7 @@ static void answers(void **state)
 		{"fails4.test", FAMILY_AUTO, "dns.servfail", ""},
 		{"a..test", FAMILY_AUTO, "dns.nxdomain", ""},
 		{"localhost", FAMILY_IPV4, "ok", "127.0.0.1"},
+		{"Localhost.", FAMILY_IPV4, "ok", "127.0.0.1"},
 		{"LocalHost", FAMILY_AUTO, "ok", "::1 127.0.0.1"},
 	};
 	(void)state;
