@@ -43,10 +43,10 @@ class Site:
         programs.run(self.c)
         self.lab.wait_settled(self.c.start(60))
 
-    def restart(self, days_later: int = 0) -> None:
+    def restart(self, days_later: int = 0, programs: Programs = NOW) -> None:
         self.c.stop()
         self.clock.set(self.clock.offset_s + days_later * 86400)
-        self.start()
+        self.start(programs)
 
     def quorate(self, line: str, status: int = 0) -> str:
         done = self.programs.quorate(self.lab, self.c, *line.split())
@@ -225,3 +225,15 @@ def seals(site: Site) -> None:
 def test_sealed_month(lab):
     """Sealed figures stay, a later exclusion is a dated correction, and a seal is part of its organization's history."""
     seals(Site(lab, False))
+
+
+@needs("released", seconds=40)
+def test_sealed_month_upgrade(lab):
+    """A seal of version 0.3.0 has no objectives, so its month is reported with the present ones."""
+    site = Site(lab, False, Released("0.3.0"))
+    site.restart(days_later=18, programs=site.programs)
+    site.quorate("objective add shop --org acme --service shop --target 99.999%")
+    site.quorate(f"report seal {JANUARY} --org acme")
+    before = site.report("objective")
+    site.restart()
+    equal((len(before), site.report("objective")), (1, before), "the report after the upgrade")
