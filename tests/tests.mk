@@ -119,7 +119,7 @@ check-parts: all | build/deps/check build/deps/peers-basic
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:
-	+$(Q)$(MAKE) unit-namespaces; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
+	+$(Q)$(MAKE) --keep-going unit-namespaces whole-pairs; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
 check-services:
 	+$(call suite,e2e SET=services)
 LIBRARIES ?= debian-13

@@ -3,17 +3,20 @@
  * Draws a history from a seed. Each history uses only some of the verbs, and mostly one monitor (swarm
  * testing): with all verbs at once, no outage would be left alone for long enough to escalate.
  */
-#include "tests/whole/world.h"
+#include "tests/whole/scenes.h"
 
+#include "proto/base/mem.h"
 #include "tests/prop/rng.h"
 
-#define BUSY_S           3000 /* no action is drawn after this time */
-#define QUIET_S          960 /* the history goes on for this time, which is enough for the last step */
-#define STEP_MAX_ACTIONS 12
+#define BUSY_S            3000 /* no action is drawn after this time */
+#define QUIET_S           960 /* the history goes on for this time, which is enough for the last step */
+#define STEP_MAX_ACTIONS  12
+#define SCENE_MAX_ACTIONS 24
 
 struct drawing {
 	struct rng rng;
 	struct history *h;
+	struct world world; /* as it is at first */
 	int now_s;
 	int focus; /* the monitor that most actions are about */
 	int weight[VERBS], total;
@@ -21,6 +24,11 @@ struct drawing {
 
 static const int weights[VERBS] = {[DO_SITE] = 12,
 	[DO_LIMIT] = 1,
+	[DO_CERTIFICATE] = 4,
+	[DO_LOSS] = 4,
+	[DO_VALUE] = 4,
+	[DO_ADDRESSES] = 2,
+	[DO_CONTENT] = 4,
 	[DO_PROBE] = 5,
 	[DO_ACK] = 4,
 	[DO_CLOSE] = 2,
@@ -37,6 +45,7 @@ static const int weights[VERBS] = {[DO_SITE] = 12,
 	[DO_SET] = 1,
 	[DO_ROUTE] = 2,
 	[DO_EDIT] = 2,
+	[DO_RETIME] = 2,
 	[DO_RENAME] = 2,
 	[DO_RENAME_CHANNEL] = 2,
 	[DO_MOVE] = 2,
@@ -61,7 +70,10 @@ static int draw_seconds(struct drawing *d, int max_s)
 
 static void add(struct drawing *d, enum verb verb, int object, int value)
 {
-	d->h->action[d->h->n++] = (struct action){d->now_s, verb, object, value};
+	struct action a = {d->now_s, verb, object, value};
+
+	if (world_allows(&d->world, &a))
+		history_add(d->h, a);
 }
 
 static int draw_operand(struct drawing *d, const struct operand *form)
@@ -70,7 +82,8 @@ static int draw_operand(struct drawing *d, const struct operand *form)
 
 	if (!form->names)
 		return form->max ? draw_seconds(d, form->max) : 0;
-	if ((form->names == monitor_names || form->names == subject_names) && chance(d, 60))
+	if ((form->names == monitor_names || form->names == subject_names) &&
+		chance(d, world_has(&d->world, WIKI) ? 60 : 90))
 		return d->focus;
 	while (form->names[n])
 		n++;
@@ -82,7 +95,8 @@ static void set_site(struct drawing *d, int monitor, int site)
 {
 	bool slow = site == SITE_SLOW || site == SITE_CRAWLS;
 
-	if (monitor == WIKI && site != SITE_UP && site != SITE_CUT_ONCE && !slow)
+	if (monitor == WIKI && site != SITE_UP && site != SITE_CUT_ONCE && site < SITE_UNCHECKED &&
+		!slow)
 		site = site == SITE_503 ? SITE_SLOW : SITE_CRAWLS;
 	add(d, DO_SITE, monitor, site);
 }
@@ -160,12 +174,63 @@ static void add_step(struct drawing *d)
 		set_site(d, d->focus, chance(d, 70) ? SITE_UP : SITE_503);
 }
 
+static void add_script(struct drawing *d, const char *script, enum kind kind)
+{
+	d->h->end_s = d->now_s;
+	scenes_append(d->h, script, kind);
+	d->now_s = d->h->end_s;
+}
+
+/* An alert opens, is handled, and then changes. */
+static void add_scene(struct drawing *d, const struct scene *s)
+{
+	static const char *const handlings[] = {"ack ALERT", "close ALERT", "mute shop 600",
+		"window shop 600", "ack ALERT; mute shop 600", "ack ALERT; window shop 600",
+		"ack ALERT; take ken 1200"};
+
+	add_script(d, s->opens, s->kind);
+	d->now_s += draw_seconds(d, 600);
+	add_script(d, handlings[rng_below(&d->rng, ARRAY_LEN(handlings))], s->kind);
+	d->now_s += draw_seconds(d, 120);
+	add_script(d, s->changes && chance(d, 80) ? s->changes : "site shop 503", s->kind);
+	if (chance(d, 30))
+		add_script(d, "wait 200; ack shop", s->kind);
+	d->now_s += draw_seconds(d, 600);
+	if (chance(d, 50))
+		add_script(d, s->ends, s->kind);
+}
+
+static void add_variants(struct drawing *d, const struct scene *scene)
+{
+	static const int percents[VARIANTS] = {
+		[WITH_ONE_MONITOR] = 40, [WITH_PING] = 15, [WITH_JOB] = 15, [WITH_MONTH_END] = 25};
+
+	for (enum variant v = 0; v < VARIANTS; v++)
+		if (chance(d, percents[v]) && (!scene || (v != WITH_PING && v != WITH_JOB)))
+			add(d, DO_WITH, (int)v, 0);
+	if (scene)
+		add_script(d, scene->needs, scene->kind);
+	world_begin(&d->world, d->h);
+}
+
+static void add_steps(struct drawing *d, int gap_max_s, int until_s)
+{
+	for (int gap_s; d->now_s + (gap_s = draw_seconds(d, gap_max_s)) < until_s &&
+			d->h->n + STEP_MAX_ACTIONS + SCENE_MAX_ACTIONS < ACTIONS_MAX;) {
+		d->now_s += gap_s;
+		add_step(d);
+	}
+}
+
+/* The histories of even seeds have a scene. */
 void history_draw(struct history *h, uint64_t seed)
 {
 	struct drawing d = {.rng = {seed}, .h = h};
+	const struct scene *scene = seed % 2 ? NULL : &scenes[rng_below(&d.rng, (int)n_scenes)];
 
 	*h = (struct history){0};
-	d.focus = chance(&d, 60) ? SHOP : SWITCH;
+	add_variants(&d, scene);
+	d.focus = scene || !world_has(&d.world, SWITCH) || chance(&d, 60) ? SHOP : SWITCH;
 	for (enum verb verb = 0; verb < VERBS; verb++)
 		d.weight[verb] = verb == DO_SITE || chance(&d, 40) ? weights[verb] : 0;
 	if (d.weight[DO_RESTORE])
@@ -173,17 +238,21 @@ void history_draw(struct history *h, uint64_t seed)
 	for (enum verb verb = 0; verb < VERBS; verb++)
 		d.total += d.weight[verb];
 	for (int option = 0; option < OPTIONS; option++)
-		if (chance(&d,
-			    option == OPTION_AFTER || option == OPTION_RECOVERED_AFTER ? 15 : 50))
+		if (chance(&d, option == OPTION_AFTER || option == OPTION_RECOVERED_AFTER ||
+					       option == OPTION_FAILURES
+				       ? 15
+				       : 50))
 			add(&d, DO_SET, option, true);
 	for (int route = 0; route < ROUTES; route++)
 		if (chance(&d, 45))
 			add(&d, DO_ROUTE, route, true);
 	int gap_max_s = 200 + rng_below(&d.rng, 600);
-	while ((d.now_s += draw_seconds(&d, gap_max_s)) < BUSY_S &&
-		h->n + STEP_MAX_ACTIONS < ACTIONS_MAX)
-		add_step(&d);
-	d.now_s = (h->n ? h->action[h->n - 1].at_s : 0) + QUIET_S;
+	if (scene) {
+		d.now_s = 40 + draw_seconds(&d, 900);
+		add_scene(&d, scene);
+	}
+	add_steps(&d, gap_max_s, BUSY_S);
+	d.now_s = h->end_s + QUIET_S;
 	add(&d, DO_LOOK, 0, 0);
 	h->end_s = d.now_s + 1;
 }

@@ -20,6 +20,7 @@
 /* The memory that all processes of a play share. */
 static struct play {
 	const struct history *h;
+	unsigned options;
 	struct world world;
 	int next;            /* the index of the next action */
 	int crash;           /* that of a crash which waits for a message; -1: there is none */
@@ -44,8 +45,16 @@ static void note(int index, json_t *saw)
 
 static void run_until(struct loop *loop, int until_s)
 {
+	static int64_t job_at_ms;
+
 	while (machine_now_ms() < until_s * INT64_C(1000)) {
-		machine_step(loop, until_s * INT64_C(1000));
+		if (play->world.with[WITH_JOB] && machine_now_ms() >= job_at_ms) {
+			job_at_ms = machine_now_ms() + INTERVAL_S * 1000;
+			people_run_job(&play->world);
+		}
+		machine_step(loop, play->world.with[WITH_JOB] && job_at_ms < until_s * INT64_C(1000)
+					   ? job_at_ms
+					   : until_s * INT64_C(1000));
 		if (play->crash != -1 && recipients_are_busy()) {
 			note(play->crash, NULL);
 			_exit(0);
@@ -58,6 +67,8 @@ static bool act(int index)
 {
 	const struct action *a = &play->h->action[index];
 
+	if (!world_allows(&play->world, a))
+		return true;
 	if (a->verb == DO_CRASH) {
 		play->crash = index;
 	} else if (a->verb <= DO_PROBE) {
@@ -113,7 +124,7 @@ static bool run_program(char *words)
 	for (char *word = strtok(words, " "); word; word = strtok(NULL, " "))
 		argv[argc++] = word;
 	status = coordinator_main(argc, argv);
-	if (play->over)
+	if (play->over && play->options & PLAY_FINDS_LEAKS)
 		exit(status);
 	_exit(status);
 }
@@ -157,17 +168,20 @@ static void wait_for_start(void)
 	for (; play->next < h->n && h->action[play->next].at_s < play->world.started_s;
 		play->next++) {
 		machine_boot(h->action[play->next].at_s);
-		if (h->action[play->next].verb <= DO_PROBE)
+		if (h->action[play->next].verb <= DO_PROBE &&
+			world_allows(&play->world, &h->action[play->next]))
 			note(play->next, NULL);
 	}
 }
 
-bool driver_play(const struct history *h, bool logs)
+bool driver_play(const struct history *h, unsigned options)
 {
 	play = mmap(NULL, sizeof(*play), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	ensure(play != MAP_FAILED);
 	play->h = h;
-	write_configuration(logs);
+	play->options = options;
+	world_begin(&play->world, h);
+	write_configuration(options & PLAY_LOGS);
 	while (play->world.started_s <= h->end_s) {
 		play->crash = -1;
 		machine_boot(play->world.started_s);

@@ -9,11 +9,17 @@
 #include "proto/base/loop.h"
 #include "tests/whole/history.h"
 
+enum {
+	PLAY_TRACES = 1, /* actions and messages are printed as comments */
+	PLAY_LOGS = 2,   /* the coordinator's log is shown */
+	PLAY_FINDS_LEAKS = 4
+};
+
 /*
- * Plays H in the current directory, which is empty, and leaves the record there. LOGS: the coordinator's
- * log is shown. Returns false if the coordinator has crashed or hung, or has refused a request.
+ * Plays H in the current directory, which is empty, and leaves the record there.
+ * Returns false if the coordinator has crashed or hung, or has refused a request.
  */
-bool driver_play(const struct history *h, bool logs);
+bool driver_play(const struct history *h, unsigned options);
 
 /* The Makefile gives these names to main() and loop_run() in coordinator/main.c. */
 int coordinator_main(int argc, char **argv);

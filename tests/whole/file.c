@@ -11,7 +11,7 @@ static json_t *seconds(int n)
 
 static json_t *time_of_day(int at_s)
 {
-	int minute = (int)(ORIGIN_WALL_MS / 60000 % 1440) + at_s / 60;
+	int minute = (int)((world_origin_wall_ms() / 60000 + at_s / 60) % 1440);
 
 	return json_sprintf("%02d:%02d", minute / 60, minute % 60);
 }
@@ -35,18 +35,53 @@ static json_t *alert_options(const bool *option)
 					: NULL);
 }
 
+static json_t *thresholds(const char *warning, const char *critical)
+{
+	return json_pack("{s:s, s:s}", "warning", warning, "critical", critical);
+}
+
+static void add_http(const struct world *w, int m, json_t *out)
+{
+	json_object_set_new(out, "http",
+		json_sprintf(
+			"https://%s.example.com/%d", monitor_names[m], w->set.monitor[m].edits));
+	json_object_set_new(out, "request", json_pack("{s:s}", "addresses", "all"));
+	json_object_set_new(out, "expect",
+		json_pack("{s:o, s:{s:s, s:{s:i, s:i}}, s:{s:s}}", "response_time",
+			thresholds("1s", "5s"), "value", "json", "/used", "above", "warning", 80,
+			"critical", 90, "same", "json", "/version"));
+	json_object_update_new(json_object_get(out, "alert"),
+		json_pack("{s:o, s:b, s:{s:s, s:s}}", "differs_after", seconds(DIFFERS_AFTER_S),
+			"changed", true, "forecast", "within", "14d", "value", "month"));
+}
+
+static void add_ping(const struct world *w, int m, json_t *out)
+{
+	json_object_set_new(out, "ping",
+		json_sprintf("%s.%d.example.com", monitor_names[m], w->set.monitor[m].edits));
+	json_object_set_new(out, "expect", json_pack("{s:o}", "loss", thresholds("20%", "60%")));
+}
+
 static json_t *monitor(const struct world *w, int m)
 {
-	json_t *out = json_pack("{s:o, s:s, s:o, s:s, s:{s:{s:s, s:s}}, s:o}", "name",
-		monitor_name(w, m), "external_id", monitor_names[m], "http",
-		json_sprintf(
-			"https://%s.example.com/%d", monitor_names[m], w->set.monitor[m].edits),
-		"service", world_in_shop_service(w, m) ? "shop" : "office", "expect",
-		"response_time", "warning", "1s", "critical", "5s", "alert",
-		alert_options(w->set.option));
+	json_t *out = json_pack("{s:o, s:s, s:s, s:o}", "name", monitor_name(w, m), "external_id",
+		monitor_names[m], "service", world_in_shop_service(w, m) ? "shop" : "office",
+		"alert", alert_options(w->set.option));
 
 	if (m == SHOP && w->set.option[OPTION_PARENT])
 		json_object_set_new(out, "parents", json_pack("[o]", monitor_name(w, SWITCH)));
+	if (world_is(w, m, WITH_JOB)) {
+		json_object_update_new(out, json_pack("{s:o, s:{s:s}}", "heartbeat",
+						    seconds(INTERVAL_S), "expect", "grace", "30s"));
+		return out;
+	}
+	(world_is(w, m, WITH_PING) ? add_ping : add_http)(w, m, out);
+	json_object_set_new(out, "interval", seconds(INTERVAL_S - w->set.monitor[m].retimed));
+	if (w->set.option[OPTION_FAILURES]) {
+		json_t *failures = thresholds("5%", "25%");
+		json_object_set_new(failures, "window", seconds(FAILURES_WINDOW_S));
+		json_object_set_new(json_object_get(out, "expect"), "failures", failures);
+	}
 	return out;
 }
 
@@ -119,6 +154,8 @@ json_t *file_of(const struct world *w)
 	unsigned members = BIT(TO_YUKI) | BIT(TO_KEN);
 
 	for (int m = 0; m < MONITORS; m++) {
+		if (!world_has(w, m))
+			continue;
 		json_array_append_new(monitors, monitor(w, m));
 		json_array_append_new(
 			components, json_pack("{s:s, s:[o]}", "name", monitor_names[m], "monitors",
@@ -140,7 +177,8 @@ json_t *file_of(const struct world *w)
 		json_pack("[{s:s, s:o}]", "name", "team", "members", recipients(w, members)));
 	json_object_set_new(out, "rotas",
 		json_pack("[{s:s, s:o, s:s, s:s, s:o}]", "name", "oncall", "members",
-			recipients(w, members), "from", "2026-01-04", "turn", "1d", "at",
+			recipients(w, members), "from",
+			w->with[WITH_MONTH_END] ? "2026-01-30" : "2026-01-04", "turn", "1d", "at",
 			time_of_day(HANDOVER_S)));
 	json_object_set_new(out, "status_pages",
 		json_pack("[{s:s, s:o}]", "name", "page", "components", components));

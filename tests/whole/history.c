@@ -2,21 +2,35 @@
 /* Histories as text. */
 #include "tests/whole/world.h"
 
+#include "proto/base/mem.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 static const char *const off_on[] = {"off", "on", NULL};
 static const char *const members[] = {"yuki", "ken", NULL};
+static const char *const address_grades[] = {"fine", "warning", NULL};
+static const char *const loss_grades[] = {"fine", "warning", "critical", NULL};
+static const char *const value_grades[] = {"fine", "warning", "critical", "foreseen", NULL};
+static const char *const certificate_grades[] = {
+	"fine", "warning", "critical", "foreseen", "intercepted", "partly-renewed", NULL};
+static const char *const contents[] = {"first", "differs", "second", "third", NULL};
 
 // clang-format off
 const struct verb_form verb_forms[VERBS] = {
+	[DO_WITH]           = {"with",           {variant_names, 0}, {NULL, 0}},
 	[DO_SITE]           = {"site",           {monitor_names, 0}, {site_names, 0}},
 	[DO_LIMIT]          = {"limit",          {monitor_names, 0}, {off_on, 0}},
+	[DO_CERTIFICATE]    = {"certificate",    {monitor_names, 0}, {certificate_grades, 0}},
+	[DO_LOSS]           = {"loss",           {monitor_names, 0}, {loss_grades, 0}},
+	[DO_VALUE]          = {"value",          {monitor_names, 0}, {value_grades, 0}},
+	[DO_ADDRESSES]      = {"addresses",      {monitor_names, 0}, {address_grades, 0}},
+	[DO_CONTENT]        = {"content",        {monitor_names, 0}, {contents, 0}},
 	[DO_PROBE]          = {"probe",          {probe_names, 0},   {conduct_names, 0}},
 	[DO_ACK]            = {"ack",            {subject_names, 0}, {NULL, 0}},
-	[DO_CLOSE]          = {"close",          {monitor_names, 0}, {NULL, 0}},
-	[DO_REOPEN]         = {"reopen",         {monitor_names, 0}, {NULL, 0}},
-	[DO_COMMENT]        = {"comment",        {monitor_names, 0}, {NULL, 0}},
+	[DO_CLOSE]          = {"close",          {subject_names, 0}, {NULL, 0}},
+	[DO_REOPEN]         = {"reopen",         {subject_names, 0}, {NULL, 0}},
+	[DO_COMMENT]        = {"comment",        {subject_names, 0}, {NULL, 0}},
 	[DO_MUTE]           = {"mute",           {monitor_names, 0}, {NULL, 1800}},
 	[DO_UNMUTE]         = {"unmute",         {monitor_names, 0}, {NULL, 0}},
 	[DO_WINDOW]         = {"window",         {monitor_names, 0}, {NULL, 1800}},
@@ -28,6 +42,7 @@ const struct verb_form verb_forms[VERBS] = {
 	[DO_SET]            = {"set",            {option_names, 0},  {off_on, 0}},
 	[DO_ROUTE]          = {"route",          {route_names, 0},   {off_on, 0}},
 	[DO_EDIT]           = {"edit",           {monitor_names, 0}, {NULL, 0}},
+	[DO_RETIME]         = {"retime",         {monitor_names, 0}, {NULL, 0}},
 	[DO_RENAME]         = {"rename",         {monitor_names, 0}, {NULL, 0}},
 	[DO_RENAME_CHANNEL] = {"rename-channel", {channel_names, 0}, {NULL, 0}},
 	[DO_MOVE]           = {"move",           {monitor_names, 0}, {NULL, 0}},
@@ -82,25 +97,52 @@ static bool read_operand(const struct operand *form, int *out)
 	return false;
 }
 
+void history_add(struct history *h, struct action a)
+{
+	ensure(h->n < ACTIONS_MAX && a.at_s >= h->end_s && a.at_s <= HISTORY_MAX_S);
+	h->action[h->n++] = a;
+	h->end_s = a.at_s;
+}
+
+/* Adds VERB at the end of H. Its operands are the rest of the line that strtok() has begun. */
+static bool read_action(struct history *h, const char *verb)
+{
+	struct action a = {.at_s = h->end_s};
+
+	while (a.verb < VERBS && strcmp(verb_forms[a.verb].name, verb) != 0)
+		a.verb++;
+	if (h->n == ACTIONS_MAX || a.verb == VERBS ||
+		!read_operand(&verb_forms[a.verb].object, &a.object) ||
+		!read_operand(&verb_forms[a.verb].value, &a.value))
+		return false;
+	history_add(h, a);
+	return !strtok(NULL, " \n");
+}
+
 static bool read_line(struct history *h, char *line)
 {
 	const char *second = strtok(line, " \n"), *verb = strtok(NULL, " \n");
 
 	if (!second || second[0] == '#')
 		return true;
-	struct action a = {.at_s = atoi(second)};
-	if (!verb || a.at_s < h->end_s || a.at_s > HISTORY_MAX_S || h->n == ACTIONS_MAX)
+	if (!verb || atoi(second) < h->end_s || atoi(second) > HISTORY_MAX_S)
 		return false;
-	h->end_s = a.at_s;
-	if (strcmp(verb, "end") == 0)
-		return true;
-	while (a.verb < VERBS && strcmp(verb_forms[a.verb].name, verb) != 0)
-		a.verb++;
-	if (a.verb == VERBS || !read_operand(&verb_forms[a.verb].object, &a.object) ||
-		!read_operand(&verb_forms[a.verb].value, &a.value))
-		return false;
-	h->action[h->n++] = a;
-	return !strtok(NULL, " \n");
+	h->end_s = atoi(second);
+	return strcmp(verb, "end") == 0 || read_action(h, verb);
+}
+
+void history_append(struct history *h, const char *script)
+{
+	char *copy = mem_strdup(script), *rest = copy;
+
+	for (char *part; (part = strsep(&rest, ";"));) {
+		const char *verb = strtok(part, " ");
+		if (verb && strcmp(verb, "wait") == 0)
+			h->end_s += atoi(verb + strlen("wait "));
+		else
+			ensure(!verb || read_action(h, verb));
+	}
+	free(copy);
 }
 
 int history_read(struct history *h, const char *path)

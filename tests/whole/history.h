@@ -16,9 +16,15 @@
 #define HISTORY_MAX_S 7200
 
 enum verb {
+	DO_WITH, /* a variant of the world, for the whole history */
 	/* Targets and probes. These actions also happen while the coordinator is stopped. */
 	DO_SITE,
 	DO_LIMIT, /* the site serves one request in two seconds */
+	DO_CERTIFICATE,
+	DO_LOSS,
+	DO_VALUE,
+	DO_ADDRESSES,
+	DO_CONTENT,
 	DO_PROBE,
 	/* Responders. */
 	DO_ACK,
@@ -36,7 +42,8 @@ enum verb {
 	/* Changes of the file, which is then applied. */
 	DO_SET,
 	DO_ROUTE,
-	DO_EDIT, /* a change that invalidates the votes */
+	DO_EDIT,   /* a change that invalidates the votes */
+	DO_RETIME, /* a change of the interval, which keeps them */
 	DO_RENAME,
 	DO_RENAME_CHANNEL,
 	DO_MOVE, /* into the service "shop", or out of it */
@@ -72,6 +79,10 @@ struct verb_form {
 };
 extern const struct verb_form verb_forms[VERBS];
 
+/* Adds A, but not before the last action. */
+void history_add(struct history *h, struct action a);
+/* Adds the actions of SCRIPT, such as "mute shop 600; wait 90; unmute shop", from the end of H on. */
+void history_append(struct history *h, const char *script);
 void history_draw(struct history *h, uint64_t seed);
 void history_print_action(FILE *out, const struct action *a);
 void history_print(FILE *out, const struct history *h);

@@ -35,9 +35,9 @@ struct case_file *judge_case(struct judge *j, const char *id)
 		c++;
 	if (c == j->cases + j->n_cases) {
 		ensure(j->n_cases++ < CASES_MAX);
-		*c = (struct case_file){.subject = -1, .kind = KIND_OTHER};
-		c->opened_s = c->acknowledged_s = c->commented_s = c->reopened_s = c->closed_s =
-			NEVER;
+		*c = (struct case_file){.subject = -1, .kind = KINDS, .since_s = -1};
+		c->opened_s = c->touched_s = c->reopened_s = c->closed_s = NEVER;
+		duty_init(&c->duty, 0);
 		c->restored = j->restored_s != NEVER;
 		snprintf(c->id, sizeof(c->id), "%s", id);
 	}
@@ -60,42 +60,44 @@ bool judge_is_settled(const struct judge *j)
 	return j->now_s >= j->world.started_s + UNDETERMINED_S + SLACK_S;
 }
 
+static void trace(const struct message *m)
+{
+	static const char *const severities[] = {"", " warning", " critical"};
+
+	printf("#%8d %s: %s %s %s %s%s%s%s%s", m->at_s, recipient_names[m->to], m->case_id, m->name,
+		m->kind == KINDS ? "?" : kind_names[m->kind], event_names[m->event],
+		m->unknown ? " unknown" : severities[m->severity],
+		m->good_news ? " (good news)" : "", m->lapsed ? " (lapsed)" : "",
+		m->informs ? " (informs)" : "");
+	if (m->since_s != -1)
+		printf(" since %d", m->since_s);
+	if (m->until_s != -1)
+		printf(" until %d", m->until_s);
+	printf(" %.*s\n", (int)strcspn(m->reason, "\n"), m->reason);
+}
+
 static void take_message(struct judge *j, struct message *m, bool traces)
 {
 	struct case_file *c = judge_case(j, m->case_id);
-	bool closes = m->event >= EVENT_CLOSING;
+	bool unknown = c->subject == -1 || c->kind == KINDS;
 
 	if (m->subject != -1)
 		c->subject = m->subject;
-	if (m->kind != KIND_OTHER && (c->kind != KIND_DOWN || m->to == TO_LOG))
+	if (m->kind != KINDS && (c->kind != KIND_DOWN || m->to == TO_LOG))
 		c->kind = m->kind;
-	if (m->to == TO_LOG && m->event == EVENT_OPENING && m->since_s > j->restored_s)
+	if (m->to == TO_LOG && m->event == EVENT_OPENING && m->opened_s > j->restored_s)
 		c->restored = false;
 	if (m->to == TO_LOG && m->kind == KIND_DOWN && c->opened_s == NEVER)
 		c->opened_s = j->now_s;
+	if (unknown && c->subject != -1 && c->kind != KINDS)
+		cases_begin(j, c);
 	m->subject = c->subject;
+	if (m->kind == KINDS)
+		m->kind = c->kind;
 	if (traces)
-		printf("#%8d %s: %s %s %s %s%s %.*s\n", m->at_s, recipient_names[m->to], m->case_id,
-			m->name, kind_names[c->kind], event_names[m->event],
-			m->good_news ? " (good news)"
-			: m->unknown ? " (unknown)"
-				     : "",
-			(int)strcspn(m->reason, "\n"), m->reason);
+		trace(m);
 	laws_of_message(j, m, c);
-	c->open = closes ? c->open & ~BIT(m->to) : c->open | BIT(m->to);
-	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
-	if (closes)
-		c->closed_s = j->now_s;
-	if (m->subject == -1 || m->subject == SLO)
-		return;
-	struct duty *d = &j->duty[m->subject];
-	/* One digest can have both good and bad news of a monitor, and begins with the latter. */
-	d->relieved[m->to] = m->good_news && !(m->to == TO_CHAT && d->woken_s[m->to] == j->now_s);
-	/* The closing says that the site is down, and the down alert may follow in the next digest. */
-	if (closes && c->kind == KIND_FLAPPING && !m->good_news)
-		d->owed_for_s[m->to] = 0;
-	if (m->event <= EVENT_UPDATE)
-		d->woken_s[m->to] = j->now_s;
+	cases_take(j, m, c);
 }
 
 static void take_action(struct judge *j, struct action a, const json_t *saw, bool traces)
@@ -105,9 +107,13 @@ static void take_action(struct judge *j, struct action a, const json_t *saw, boo
 		printf("#");
 		history_print_action(stdout, &a);
 	}
+	if (a.verb >= DO_STOP && j->now_s >= j->world.started_s + RESEND_S)
+		j->stopped_s = j->now_s;
 	world_apply(&j->world, &a);
 	j->killed[j->now_s] |= a.verb == DO_KILL || a.verb == DO_CRASH;
+	cases_act(j, &a, saw);
 	knowledge_act(j, &a, saw);
+	causes_act(j, &a);
 }
 
 static bool is_now(const struct judge *j, const json_t *entry)
@@ -127,10 +133,10 @@ static void judge_second(struct judge *j, const struct history *h, const json_t 
 			take_action(j, h->action[value_int(entry, "action", 0)],
 				json_object_get(entry, "saw"), traces);
 	}
-	for (int m = 0; m < MONITORS; m++) {
+	for (int m = 0; m < MONITORS; m++)
 		knowledge_step(j, m);
-		duty_step(j, m);
-	}
+	causes_step(j);
+	cases_step(j);
 	for (size_t i = first; i < end; i++) {
 		const json_t *entry = json_array_get(record, i),
 			     *saw = json_object_get(entry, "saw");
@@ -138,10 +144,10 @@ static void judge_second(struct judge *j, const struct history *h, const json_t 
 		for (int k = 0; k < n; k++)
 			take_message(j, &messages[k], traces);
 		for (size_t m = 0; m < json_array_size(saw); m++)
-			laws_of_look(j, (int)m, json_array_get(saw, m), record);
+			if (!json_is_null(json_array_get(saw, m)))
+				laws_of_look(j, (int)m, json_array_get(saw, m), record);
 	}
-	for (int m = 0; m < MONITORS; m++)
-		laws_each_second(j, m);
+	laws_each_second(j);
 }
 
 void judge_record(const struct history *h, const json_t *record, bool traces, struct ruling *out)
@@ -150,8 +156,9 @@ void judge_record(const struct history *h, const json_t *record, bool traces, st
 	size_t next = 0;
 
 	j->ruling = out;
+	world_begin(&j->world, h);
 	knowledge_init(j);
-	duty_init(j);
+	causes_init(j);
 	for (; j->now_s < h->end_s && !out->broken; j->now_s++) {
 		size_t first = next;
 		while (is_now(j, json_array_get(record, next)))

@@ -3,7 +3,7 @@
 #ifndef QUORATE_TESTS_WHOLE_JUDGE_H
 #define QUORATE_TESTS_WHOLE_JUDGE_H
 
-#include "tests/whole/history.h"
+#include "tests/whole/world.h"
 
 #include <jansson.h>
 
@@ -25,7 +25,8 @@ struct ruling {
 	int at_s;
 	const char *rule; /* static; the part of the law that is broken */
 	char why[200];
-	long judged[LAWS]; /* how often each law has applied */
+	long judged[LAWS];     /* how often each law has applied */
+	int met[KINDS][VERBS]; /* how often each action has met an alert of each kind */
 };
 
 /* Stops at the first law that is broken. TRACES: actions and messages are printed. */

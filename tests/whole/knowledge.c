@@ -6,9 +6,6 @@
 
 #include <string.h>
 
-#define QUORUM 2
-#define VOTE_S (DETECT_S - 5) /* for which a vote may count */
-
 void knowledge_init(struct judge *j)
 {
 	j->restored_s = NEVER;
@@ -18,7 +15,8 @@ void knowledge_init(struct judge *j)
 		for (int p = 0; p < PROBES; p++)
 			k->voted_s[p][false] = k->voted_s[p][true] = NEVER;
 		k->disputed_s = k->limited_s = k->troubled_s = k->maybe_down_s = NEVER;
-		k->maybe_handled_s = k->renamed_s = NEVER;
+		k->maybe_handled_s = k->renamed_s = k->edited_s = k->content_s = NEVER;
+		duty_init(&j->duty[k - j->of], 0);
 	}
 }
 
@@ -30,14 +28,7 @@ static void act_on_alert(struct judge *j, const struct action *a, const json_t *
 	int kind = world_find(kind_names, value_text(alert, "kind", ""));
 	bool critical = strcmp(value_text(alert, "severity", ""), "critical") == 0;
 
-	if (a->verb == DO_COMMENT) {
-		c->commented_s = j->now_s;
-		return;
-	}
-	if (a->verb == DO_REOPEN)
-		c->reopened_s = j->now_s;
-	c->acknowledged_s = a->verb == DO_ACK && critical ? j->now_s : NEVER;
-	if (a->object == SLO || (kind != KIND_DOWN && kind != KIND_FLAPPING))
+	if (a->object >= MONITORS || (kind != KIND_DOWN && kind != KIND_FLAPPING))
 		return;
 	struct knowledge *k = &j->of[a->object];
 	k->flapping_taken |= kind == KIND_FLAPPING;
@@ -51,15 +42,11 @@ static void act_on_alert(struct judge *j, const struct action *a, const json_t *
 static void forget(struct judge *j)
 {
 	j->restored_s = j->now_s;
-	for (int i = 0; i < j->n_cases; i++) {
-		j->cases[i].restored = true;
-		j->cases[i].acknowledged_s = NEVER;
-	}
 	for (struct knowledge *k = j->of; k < j->of + MONITORS; k++) {
 		k->down = k->taken = MAYBE;
 		k->alerted = false;
 		k->taken_case[0] = '\0';
-		k->renamed_s = k->troubled_s = j->now_s;
+		k->renamed_s = k->edited_s = k->troubled_s = j->now_s;
 		for (int f = 0; f < FINDINGS; f++)
 			k->found_s[f] = k->stands_s[f] = j->now_s;
 		memset(k->timeline, MAYBE, (size_t)j->now_s);
@@ -68,12 +55,19 @@ static void forget(struct judge *j)
 
 void knowledge_act(struct judge *j, const struct action *a, const json_t *saw)
 {
-	if (a->verb >= DO_ACK && a->verb <= DO_COMMENT)
+	if (a->verb >= DO_ACK && a->verb <= DO_REOPEN)
 		act_on_alert(j, a, saw);
 	if (a->verb == DO_RENAME)
 		j->of[a->object].renamed_s = j->now_s;
+	if (a->verb == DO_EDIT)
+		j->of[a->object].edited_s = j->now_s;
 	if (a->verb == DO_RESTORE)
 		forget(j);
+	/* After a start, an outage that has no alert is confirmed anew. */
+	for (int m = 0; m < MONITORS && a->verb >= DO_STOP; m++)
+		if (j->of[m].down == YES && !j->of[m].alerted &&
+			!judge_open_alert(j, m, KIND_DOWN, TO_LOG))
+			j->of[m].down = MAYBE;
 	/* A new revision of a monitor needs new votes. */
 	for (int m = 0; m < MONITORS; m++)
 		if (a->verb == DO_SET ||
@@ -96,14 +90,20 @@ static int count_votes(const struct knowledge *k, bool down, int since_s)
 	return n;
 }
 
+bool knowledge_is_checked(const struct judge *j, int monitor)
+{
+	return world_has(&j->world, monitor) && j->now_s >= j->world.started_s &&
+	       !j->world.set.monitor[monitor].paused;
+}
+
 static void take_votes(struct judge *j, int monitor)
 {
 	const struct world *w = &j->world;
 	struct knowledge *k = &j->of[monitor];
-	bool checked = j->now_s >= w->started_s && !w->set.monitor[monitor].paused;
+	bool checked = knowledge_is_checked(j, monitor);
 
 	for (int p = 0; p < PROBES; p++) {
-		if (checked && w->probe[p] != PROBE_SILENT && w->probe[p] != PROBE_LATE) {
+		if (checked && world_reports(w, p, monitor)) {
 			k->last[p] = world_finding(w, p, monitor);
 			k->found_s[k->last[p]] = k->voted_s[p][k->last[p] >= FINDS_503] = j->now_s;
 			continue;
@@ -115,6 +115,8 @@ static void take_votes(struct judge *j, int monitor)
 	}
 	if (w->limited[monitor])
 		k->limited_s = k->found_s[FINDS_429] = j->now_s;
+	if (w->site[monitor] >= SITE_FLAKY)
+		k->found_s[FINDS_503] = k->found_s[FINDS_NO_REPLY] = j->now_s;
 	for (int f = 0; f < FINDINGS; f++) {
 		if (j->now_s - k->found_s[f] > DETECT_S)
 			continue;
@@ -147,6 +149,30 @@ static void decide(struct judge *j, struct knowledge *k)
 		k->maybe_down_s = k->troubled_s = j->now_s;
 	if (k->down != YES)
 		k->maybe_up_s = j->now_s;
+}
+
+static void note_checks(struct judge *j, int monitor)
+{
+	const struct world *w = &j->world;
+	struct knowledge *k = &j->of[monitor];
+	bool erratic = w->limited[monitor] || w->site[monitor] >= SITE_FLAKY;
+	int down = count_votes(k, true, j->now_s), up = count_votes(k, false, j->now_s);
+	unsigned flags = 0;
+
+	if (up > 0)
+		flags |= SOME_WORK;
+	if (up >= QUORUM && !erratic)
+		flags |= QUORUM_WORKS;
+	if (down >= QUORUM)
+		flags |= QUORUM_FAILS;
+	if (count_votes(k, true, j->now_s - VOTE_S) >= QUORUM || erratic)
+		flags |= QUORUM_MAY_FAIL;
+	if (j->now_s < w->set.monitor[monitor].window_until_s || w->set.monitor[monitor].paused)
+		flags |= EXEMPT;
+	if (j->now_s <= w->started_s + DELIVERY_S || k->edited_s >= j->now_s - DELIVERY_S ||
+		w->limited[monitor] || k->blind_s == j->now_s)
+		flags |= INTERRUPTED;
+	k->checks[j->now_s] = (unsigned char)flags;
 }
 
 static void follow_alert(struct judge *j, int monitor, const struct knowledge *parent)
@@ -213,6 +239,7 @@ void knowledge_step(struct judge *j, int monitor)
 
 	take_votes(j, monitor);
 	decide(j, k);
+	note_checks(j, monitor);
 	follow_alert(j, monitor, parent);
 	if (monitor == SHOP)
 		follow_cause(j, parent);
@@ -221,8 +248,8 @@ void knowledge_step(struct judge *j, int monitor)
 			     !j->world.set.monitor[SWITCH].paused;
 	if (!silenced)
 		k->unsilenced_s = j->now_s;
-	if (j->now_s >= j->world.set.monitor[monitor].muted_until_s)
-		k->unmuted_s = j->now_s;
+	if (!silenced && !cause_handled)
+		k->unsuspended_s = j->now_s;
 	if (!silenced && k->taken != YES && !cause_handled)
 		k->maybe_unhandled_s = j->now_s;
 	/* A flapping alert that a person has acknowledged or closed covers outages until one lasts for a sixth of its window. */

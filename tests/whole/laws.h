@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * What the files of the judge share. The judge goes through a history second by second. It does not
- * predict messages: it keeps bounds of what the coordinator could know (knowledge.c), and of how far an
- * escalation could be (duty.c). A law applies only where these bounds leave no doubt.
+ * predict messages: it keeps bounds of what the coordinator could know of outages (knowledge.c) and of all
+ * other causes (causes.c), and of how far an escalation could be (cases.c, duty.c). A law applies only where these bounds leave no doubt.
  */
 #ifndef QUORATE_TESTS_WHOLE_LAWS_H
 #define QUORATE_TESTS_WHOLE_LAWS_H
@@ -12,23 +12,93 @@
 #include "tests/whole/message.h"
 
 /* A change is known after two intervals (docs/quorum.md), the timeout and the confirmation. */
-#define DETECT_S            (2 * INTERVAL_S + 30)
-#define SLACK_S             3 /* for things that the coordinator does once a second */
+#define DETECT_S   (2 * INTERVAL_S + 30)
+#define SLACK_S    3 /* for things that the coordinator does once a second */
+#define QUORUM     2
+#define VOTE_S     (DETECT_S - 5) /* for which a vote may count */
+#define DELIVERY_S 15
+#define COLLECT_S  300 /* for which a digest collects regional alerts */
+#define RESEND_S                                                                                   \
+	65 /* after a start, for a message that was in flight; only webhooks have its time */
 #define NEVER               (-100000)
 #define CASES_MAX           256
 #define FLAPPING_CALM_MAX_S 600
 
 enum sure { NO, MAYBE, YES };
 
+/* The escalation of one alert, or of all alerts about the outage of a monitor. */
+struct duty {
+	/* Bounds of each route's clock. The last one runs whatever matches. */
+	int least_for_s[ROUTES + 1], most_for_s[ROUTES + 1];
+	int matched_s[ROUTES + 1]; /* the route may have matched */
+	int due_s[CHANNELS];       /* a step that names it may have been due */
+	int owed_for_s[CHANNELS],
+		reminded_for_s[CHANNELS]; /* it has surely been due, and with reminders */
+	int woken_s[CHANNELS];
+	unsigned without_closing; /* channels that a route without recoveries may have named */
+};
+
+/* What routes see of an alert. */
+struct selectors {
+	enum sure down, critical;
+	bool shop;
+};
+
+/* What the escalation depends on, in this second. */
+struct standing {
+	struct selectors owed_as, due_as; /* for the lower bounds, and for the upper ones */
+	enum sure open;
+	enum sure runs;   /* it is not handled */
+	bool owed;        /* it is surely open and unhandled, and the votes support it */
+	bool first_steps; /* no later step is due */
+	bool reminds;
+	int delay_s; /* for people */
+};
+
 struct case_file {
 	char id[CASE_SIZE];
 	int subject;
 	enum kind kind;
-	unsigned open, closed; /* channels that have its opening, or its closing */
+	unsigned open, closed;         /* channels that have its opening, or its closing */
+	enum level severity[CHANNELS]; /* the last one that each has read */
+	int since_s, since_told_s;     /* the start that the log has read last, and when */
 
-	bool restored;      /* it is older than a restore, which may repeat or omit its messages */
-	int acknowledged_s; /* NEVER: it is not, or it may have got worse since */
-	int opened_s, commented_s, reopened_s, closed_s;
+	bool restored; /* it is older than a restore, which may repeat or omit its messages */
+	enum sure
+		taken; /* a person has acknowledged or closed it, and it has not got worse since */
+	bool hushed;   /* by closing it */
+	enum level taken_level;
+	int taken_s, touched_s; /* the latter is the last action of a person on it */
+	int opened_s, reopened_s, closed_s;
+	struct duty duty; /* of every kind but `down` */
+};
+
+/* Bounds of the cause of one kind of alert about one subject. Arrays are by level, which means that one or a higher one. */
+struct cause {
+	enum level least, most; /* that the votes support */
+	enum level shown; /* the most that an alert may have, since an improvement can be damped */
+	int vote_s[PROBES][LEVELS + 1]; /* the vote of the probe may have had exactly this level */
+	int sure_for_s[LEVELS], gone_for_s[LEVELS];
+	int most_s[LEVELS], shown_s[LEVELS];
+	int below_s[LEVELS];         /* `least` was lower */
+	int reported_s[LEVELS];      /* a vote may have had exactly this level */
+	int fine_s;                  /* a recovery may have been true */
+	int falls, fell_s;           /* at least as many as the damping has counted */
+	enum level last[PROBES + 1]; /* in the previous second: of each probe, and of the quorum */
+	int unsuspended_s, maybe_suspended_s;
+	int age_s;                                 /* for which its alert may have been active */
+	int owed_for_s;                            /* for which its alert has had to be open */
+	unsigned char timeline[HISTORY_MAX_S + 1]; /* enum sure: whether checks could see it */
+};
+
+/* What the checks of a monitor find in one second. */
+enum {
+	SOME_WORK = 1,
+	QUORUM_WORKS = 2,
+	QUORUM_MAY_FAIL = 4,
+	QUORUM_FAILS = 8,
+	EXEMPT = 16,     /* maintenance or a pause */
+	INTERRUPTED = 32 /* votes are missing, or have become invalid */
 };
 
 /* Members that end in _s are the last second at which something was true, or NEVER; those in _for_s are durations. */
@@ -46,32 +116,28 @@ struct knowledge {
 	enum sure taken; /* a person has acknowledged or closed the alert of the outage */
 	char taken_case[CASE_SIZE];
 	bool flapping_taken; /* the same for a flapping alert, since the last down alert */
-	int maybe_unhandled_s, maybe_handled_s, unsilenced_s, unmuted_s;
-	int renamed_s;
+	int maybe_unhandled_s, maybe_handled_s, unsilenced_s;
+	int renamed_s, edited_s;
+	int unsuspended_s;       /* neither silenced, nor below a parent whose outage is handled */
+	int content_s;           /* the content has changed */
+	int contents;            /* how often */
+	unsigned accepted;       /* the contents that may be the accepted one */
+	int compared_for_s;      /* for which a quorum has seen the content of this check */
+	bool relieved[CHANNELS]; /* its last message about the outage is good news */
+	unsigned char checks[HISTORY_MAX_S + 1];
 	unsigned char timeline[HISTORY_MAX_S + 1]; /* enum sure: whether the ledger has downtime */
-};
-
-/* The escalation of one monitor, and what the channels have of it. */
-struct duty {
-	int least_for_s[ROUTES], most_for_s[ROUTES]; /* bounds of the route's clock */
-	int matched_s[ROUTES];                       /* the route may have matched */
-	int on_duty_s[CHANNELS];                     /* it may have been due an alert of any kind */
-	int due_s[CHANNELS];                         /* the same for the kind down */
-	int owed_for_s[CHANNELS],
-		reminded_for_s[CHANNELS]; /* it has surely been due, and with reminders */
-	int woken_s[CHANNELS];
-	bool relieved[CHANNELS];  /* its last message about the monitor is good news */
-	unsigned without_closing; /* channels that a route without recoveries may have named */
 };
 
 struct judge {
 	struct world world;
 	int now_s, restored_s;
+	int stopped_s; /* the last time that the coordinator may have left messages in its outbox */
 	/* For which every probe has seen both the shop and its parent down, while the parent was muted or in maintenance. */
 	int explained_for_s;
 	bool killed[HISTORY_MAX_S + 1]; /* in each second */
 	struct knowledge of[MONITORS];
 	struct duty duty[MONITORS];
+	struct cause cause[SUBJECTS][KINDS];
 
 	struct case_file cases[CASES_MAX];
 	int n_cases;
@@ -89,17 +155,34 @@ const struct case_file *judge_open_alert(
 /* The coordinator runs, and has had the time to get votes or to do without them. */
 bool judge_is_settled(const struct judge *j);
 
-/* ---- knowledge.c and duty.c; the steps are taken each second, in this order */
+/* ---- knowledge.c, causes.c and cases.c; the steps are taken each second, in this order */
 void knowledge_init(struct judge *j);
 void knowledge_act(struct judge *j, const struct action *a, const json_t *saw);
 void knowledge_step(struct judge *j, int monitor);
-void duty_init(struct judge *j);
-void duty_step(struct judge *j, int monitor);
+/* The coordinator runs, and the monitor is not paused. */
+bool knowledge_is_checked(const struct judge *j, int monitor);
+void causes_init(struct judge *j);
+void causes_act(struct judge *j, const struct action *a);
+void causes_step(struct judge *j);
+/* For which a cause of KIND has to last until it is surely known. */
+int causes_detect_s(enum kind kind);
+void cases_act(struct judge *j, const struct action *a, const json_t *saw);
+void cases_step(struct judge *j);
+/* To be called when the subject and the kind of C have become known. */
+void cases_begin(struct judge *j, struct case_file *c);
+void cases_take(struct judge *j, const struct message *m, struct case_file *c);
+
+/* ---- duty.c */
+/* The alert may have been active for AGE_S. */
+void duty_init(struct duty *d, int age_s);
+void duty_step(const struct judge *j, struct duty *d, const struct standing *s);
 
 /* ---- laws_*.c */
-void laws_each_second(struct judge *j, int monitor);
+void laws_each_second(struct judge *j);
 /* C is as it was before M. */
 void laws_of_message(struct judge *j, const struct message *m, const struct case_file *c);
-void laws_of_look(struct judge *j, int monitor, const json_t *saw, const json_t *record);
+/* Whether M wakes its recipient, by the table in docs/channels.md. */
+bool laws_wakes(const struct message *m, const struct case_file *c);
+void laws_of_look(struct judge *j, int subject, const json_t *saw, const json_t *record);
 
 #endif

@@ -35,11 +35,10 @@ static void require_state(struct judge *j, int monitor, const json_t *saw)
 			"%s is up, but explain or the status page say that it is down", name);
 }
 
-/* Marks the downtime of LEDGER in DOWN, and returns its sum. */
-static int read_ledger(const struct judge *j, const json_t *ledger, bool *down)
+/* Marks the downtime of LEDGER in DOWN. */
+static void read_ledger(const struct judge *j, const json_t *ledger, bool *down)
 {
 	const json_t *span;
-	int sum_s = 0;
 	size_t i;
 
 	json_array_foreach (ledger, i, span) {
@@ -47,10 +46,17 @@ static int read_ledger(const struct judge *j, const json_t *ledger, bool *down)
 		    for_s = (int)value_int(span, "seconds", 0);
 		if (!says(span, "state", "down"))
 			continue;
-		sum_s += for_s;
 		for (int s = from_s; s < from_s + for_s && s <= j->now_s; s++)
 			down[s] = true;
 	}
+}
+
+static int sum_of(const bool *down, int from_s, int to_s)
+{
+	int sum_s = 0;
+
+	for (int s = from_s; s < to_s; s++)
+		sum_s += down[s];
 	return sum_s;
 }
 
@@ -88,10 +94,14 @@ static void require_messages(struct judge *j, int monitor, const bool *down, con
 	}
 }
 
-void laws_of_look(struct judge *j, int monitor, const json_t *saw, const json_t *record)
+static void require_monitor(struct judge *j, int monitor, const json_t *saw, const json_t *record)
 {
 	bool down[HISTORY_MAX_S + 1] = {0};
-	int ledger_s = read_ledger(j, json_object_get(saw, "ledger"), down);
+	bool february = j->world.with[WITH_MONTH_END] && j->now_s >= MONTH_END_S;
+
+	read_ledger(j, json_object_get(saw, "ledger"), down);
+	int ledger_s = sum_of(down, february ? MONTH_END_S : 0, j->now_s + 1);
+	int january_s = sum_of(down, 0, february ? MONTH_END_S : j->now_s + 1);
 	int report_s = (int)value_int(saw, "report.down", 0);
 	int page_s = (int)value_int(saw, "today.down_s", ledger_s);
 
@@ -101,9 +111,38 @@ void laws_of_look(struct judge *j, int monitor, const json_t *saw, const json_t 
 	judge_require(j, LAW_AGREED, report_s == ledger_s,
 		"%s was down for %d s by the ledger, but for %d s by the report",
 		monitor_names[monitor], ledger_s, report_s);
+	judge_require(j, LAW_AGREED, value_int(saw, "january.down", 0) == january_s,
+		"%s was down for %d s of January by the ledger, but not by the report",
+		monitor_names[monitor], january_s);
 	judge_require(j, LAW_AGREED,
 		abs(page_s - ledger_s) <=
 			(j->of[monitor].maybe_down_s < j->now_s - PAGE_AGE_S ? 0 : PAGE_AGE_S),
 		"%s was down for %d s by the ledger, but for %d s by the status page",
 		monitor_names[monitor], ledger_s, page_s);
+}
+
+/* The rest of the month counts as observed, also while the monitor is paused. */
+static void require_budget(struct judge *j, const json_t *objective)
+{
+	const int january_s = j->world.with[WITH_MONTH_END] ? MONTH_END_S : (26 * 24 + 14) * 3600;
+	int first_s = j->now_s < january_s ? 0 : january_s, observed_s = 0;
+	int rest_s = january_s + (first_s ? 28 * 86400 : 0) - j->now_s;
+	int budget_s = (int)value_int(objective, "standing.budget.seconds", -1);
+
+	for (int s = first_s; s < j->now_s; s++)
+		observed_s += (j->of[SHOP].checks[s] & QUORUM_WORKS) != 0;
+	if (budget_s != -1 && observed_s > DETECT_S && j->restored_s == NEVER)
+		judge_require(j, LAW_AGREED,
+			budget_s >= rest_s / 1000 - 1 &&
+				budget_s <= (rest_s + j->now_s - first_s) / 1000 + 1,
+			"the error budget is %d s, but the rest of the month allows %d s", budget_s,
+			rest_s / 1000);
+}
+
+void laws_of_look(struct judge *j, int subject, const json_t *saw, const json_t *record)
+{
+	if (subject < MONITORS)
+		require_monitor(j, subject, saw, record);
+	else
+		require_budget(j, saw);
 }

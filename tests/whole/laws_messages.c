@@ -4,10 +4,6 @@
 
 #include <string.h>
 
-#define COLLECT_S 300 /* for which a digest collects regional alerts */
-#define RESEND_S                                                                                   \
-	65 /* after a start, for a message that was in flight; only webhooks have its time */
-
 static void require_order(struct judge *j, const struct message *m, const struct case_file *c)
 {
 	bool open = c->open & BIT(m->to), closed = c->closed & BIT(m->to);
@@ -34,31 +30,25 @@ static bool is_confirmed_since_start(const struct judge *j, const struct knowled
 		       k->blind_s >= j->world.started_s);
 }
 
-static void require_need(struct judge *j, const struct message *m, int since_s)
+/* ---- undisturbed */
+
+bool laws_wakes(const struct message *m, const struct case_file *c)
+{
+	bool worse = m->severity == LEVEL_CRITICAL && c->severity[m->to] == LEVEL_WARNING;
+
+	if (m->event == EVENT_UPDATE) /* only a webhook shows whether a change wakes */
+		return m->to > TO_PAGER && !m->informs && (m->lapsed || worse);
+	return m->event == EVENT_OPENING || m->event == EVENT_REMINDER ||
+	       (m->event == EVENT_TRIGGER && (worse || !(c->open & BIT(m->to))));
+}
+
+static void require_outage_need(struct judge *j, const struct message *m, int since_s)
 {
 	const struct knowledge *k = &j->of[m->subject];
-	const struct duty *d = &j->duty[m->subject];
 	const char *to = recipient_names[m->to], *name = monitor_names[m->subject];
 
-	judge_require(j, LAW_UNDISTURBED, k->unsilenced_s >= since_s,
-		"%s is woken for %s, which is muted, paused or in maintenance", to, name);
-	judge_require(j, LAW_UNDISTURBED, d->on_duty_s[m->to] >= since_s,
-		"%s is woken for %s, but is off duty", to, name);
-	/* The last two kinds are views of an outage only while it lasts. */
-	if (m->kind == KIND_DOWN ||
-		(k->down == YES && (m->kind == KIND_FLAPPING || m->kind == KIND_UNDETERMINED)))
-		judge_require(j, LAW_UNDISTURBED, k->maybe_unhandled_s >= since_s,
-			"%s is woken for %s, although its outage or that of its parent is handled",
-			to, name);
-	if (m->kind == KIND_SLOW || m->kind == KIND_REGIONAL || m->kind == KIND_UNDETERMINED)
-		judge_require(j, LAW_UNDISTURBED, k->troubled_s >= since_s - DETECT_S,
-			"%s is woken for %s, which has no problem any more", to, name);
-	if (m->kind != KIND_DOWN)
-		return;
 	judge_require(j, LAW_UNDISTURBED, k->maybe_down_s >= since_s,
 		"%s is woken for an outage of %s that is over", to, name);
-	judge_require(j, LAW_UNDISTURBED, d->due_s[m->to] >= since_s,
-		"%s is woken for %s before its step", to, name);
 	if (m->made_s >= j->world.started_s)
 		judge_require(j, LAW_UNDISTURBED, is_confirmed_since_start(j, k),
 			"%s is woken for %s, which no probe has seen down since the start", to,
@@ -68,76 +58,199 @@ static void require_need(struct judge *j, const struct message *m, int since_s)
 static void require_budget_need(struct judge *j, const struct message *m, int since_s)
 {
 	const struct knowledge *k = &j->of[SHOP];
+	const char *to = recipient_names[m->to];
 
 	judge_require(j, LAW_UNDISTURBED, j->now_s - j->explained_for_s + INTERVAL_S >= since_s,
 		"%s is woken for the SLO, although a muted parent or one in maintenance explains it",
-		recipient_names[m->to]);
+		to);
 	if (k->down == YES)
 		judge_require(j, LAW_UNDISTURBED, k->maybe_unhandled_s >= since_s - 10,
 			"%s is woken for the SLO, although the outage that burns it is handled",
-			recipient_names[m->to]);
+			to);
+	if (m->event == EVENT_REMINDER)
+		judge_require(j, LAW_UNDISTURBED, k->maybe_down_s >= since_s,
+			"%s is reminded of the SLO after its outage", to);
 }
 
-static void require_truth(struct judge *j, const struct message *m, int since_s)
+/* An alert that a person has acknowledged or closed also wakes nobody under another case. */
+static void require_untaken(struct judge *j, const struct message *m, int since_s)
+{
+	for (const struct case_file *c = j->cases; c < j->cases + j->n_cases; c++)
+		if (c->subject == m->subject && c->kind == m->kind && c->taken == YES &&
+			(m->subject != FLEET || strcmp(c->id, m->case_id) == 0))
+			judge_require(j, LAW_UNDISTURBED, c->taken_s >= since_s,
+				"%s is woken, although the alert %s was acknowledged or closed",
+				recipient_names[m->to], c->id);
+}
+
+static void require_need(
+	struct judge *j, const struct message *m, const struct case_file *c, int since_s)
+{
+	const struct cause *cause = &j->cause[m->subject][m->kind];
+	const struct duty *d = c->kind == KIND_DOWN ? &j->duty[m->subject] : &c->duty;
+	const char *to = recipient_names[m->to], *name = subject_names[m->subject],
+		   *kind = kind_names[m->kind];
+
+	require_untaken(j, m, since_s);
+	judge_require(j, LAW_UNDISTURBED, cause->unsuspended_s >= since_s,
+		"%s is woken for %s (%s) during a mute, a pause, maintenance or an outage that suspends it",
+		to, name, kind);
+	judge_require(j, LAW_UNDISTURBED, d->due_s[m->to] >= since_s,
+		"%s is woken for %s (%s), but is off duty, or its step is not due", to, name, kind);
+	/* Reminders of these two kinds do not wait while an improvement is damped. */
+	bool damped =
+		m->kind == KIND_DIFFERS || m->kind == KIND_FORECAST || m->kind == KIND_CHANGED;
+	judge_require(j, LAW_UNDISTURBED,
+		(damped ? cause->shown_s : cause->most_s)[LEVEL_WARNING] >= since_s,
+		"%s is woken for %s (%s), although the cause has ended", to, name, kind);
+	/* The last two kinds are views of an outage only while it lasts. */
+	if (m->kind == KIND_DOWN || ((m->kind == KIND_FLAPPING || m->kind == KIND_UNDETERMINED) &&
+					    j->of[m->subject].down == YES))
+		judge_require(j, LAW_UNDISTURBED, j->of[m->subject].maybe_unhandled_s >= since_s,
+			"%s is woken for %s, although its outage or that of its parent is handled",
+			to, name);
+	if (m->kind == KIND_DOWN)
+		require_outage_need(j, m, since_s);
+	if (m->subject == SLO)
+		require_budget_need(j, m, since_s);
+}
+
+/* ---- true */
+
+static bool begins(const char *text, const char *start)
+{
+	return start && strncmp(text, start, strlen(start)) == 0;
+}
+
+static void require_outage_reason(struct judge *j, const struct message *m, int since_s)
 {
 	const struct knowledge *k = &j->of[m->subject];
 	const char *to = recipient_names[m->to], *name = monitor_names[m->subject];
-	char present[NAME_SIZE];
 
-	if (m->kind != KIND_SLOW && m->good_news)
-		judge_require(j, LAW_TRUE, k->maybe_up_s >= since_s,
-			"%s reads that %s has recovered, but it is down", to, name);
-	if (m->to > TO_PAGER) /* Webhooks get events as they were stored. */
-		return;
-	if (m->kind == KIND_DOWN && m->event <= EVENT_TRIGGER && !m->unknown)
+	if (!m->unknown)
 		judge_require(j, LAW_TRUE, k->maybe_down_s >= since_s,
 			"%s reads that %s is down, but it is up", to, name);
-	world_name(present, name, j->world.set.monitor[m->subject].renames);
-	if (m->name[0] && k->renamed_s < since_s)
-		judge_require(j, LAW_TRUE, strcmp(m->name, present) == 0,
-			"%s reads of %s, whose name is %s now", to, m->name, present);
-	int finding = -1;
-	for (int f = 0; f < FINDINGS; f++)
-		if (strncmp(m->reason, finding_details[f], strlen(finding_details[f])) == 0)
-			finding = f;
-	if (finding == -1 || m->event > EVENT_TRIGGER)
-		return;
 	/* While a recovery is being confirmed, the reason is that of the last failure. */
-	if (m->kind == KIND_DOWN ? k->maybe_up_s < since_s
-				 : k->stands_s[FINDS_UP] < since_s && k->maybe_down_s < since_s)
-		judge_require(j, LAW_TRUE, k->stands_s[finding] >= since_s,
-			"%s reads \"%s\" about %s, which no probe reports any more", to,
-			finding_details[finding], name);
-	judge_require(j, LAW_TRUE, finding != FINDS_UP,
+	for (int f = FINDS_503; f < FINDINGS && k->maybe_up_s < since_s; f++)
+		if (begins(m->reason, finding_details[f]))
+			judge_require(j, LAW_TRUE, k->stands_s[f] >= since_s,
+				"%s reads \"%s\" about %s, which no probe reports any more", to,
+				finding_details[f], name);
+}
+
+static void require_reason(struct judge *j, const struct message *m, int since_s)
+{
+	const struct cause *cause = &j->cause[m->subject][m->kind];
+	const char *to = recipient_names[m->to], *name = subject_names[m->subject];
+
+	judge_require(j, LAW_TRUE, !begins(m->reason, finding_details[FINDS_UP]),
 		"%s reads a successful check as the reason for an alert about %s", to, name);
+	for (enum kind kind = 0; kind < KINDS; kind++) {
+		for (enum level level = LEVEL_WARNING; level < LEVELS; level++) {
+			const char *detail = level_details[kind][level];
+			if (!begins(m->reason, detail))
+				continue;
+			judge_require(j, LAW_TRUE, kind == m->kind && level >= m->severity,
+				"%s reads \"%s\" about %s, which does not support an alert of this kind and severity",
+				to, detail, name);
+			/* While an improvement is damped, the reason is that of the last votes that supported the alert. */
+			if (cause->below_s[m->severity] < since_s)
+				judge_require(j, LAW_TRUE, cause->reported_s[level] >= since_s,
+					"%s reads \"%s\" about %s, which no probe reports any more",
+					to, detail, name);
+		}
+	}
+	if (m->kind == KIND_DOWN)
+		require_outage_reason(j, m, since_s);
+}
+
+static void require_severity(struct judge *j, const struct message *m, int since_s)
+{
+	const struct cause *cause = &j->cause[m->subject][m->kind];
+	const char *to = recipient_names[m->to], *name = subject_names[m->subject],
+		   *kind = kind_names[m->kind];
+
+	judge_require(j, LAW_TRUE, cause->shown_s[m->severity] >= since_s,
+		"%s reads a severity of %s (%s) that the votes do not support", to, name, kind);
+	if (m->severity == LEVEL_WARNING)
+		judge_require(j, LAW_TRUE, cause->below_s[LEVEL_CRITICAL] >= since_s,
+			"%s reads that %s (%s) is a warning, but it is critical", to, name, kind);
+}
+
+static void require_ending(
+	struct judge *j, const struct message *m, const struct case_file *c, int since_s)
+{
+	const struct cause *cause = &j->cause[m->subject][m->kind];
+	const char *to = recipient_names[m->to], *name = subject_names[m->subject],
+		   *kind = kind_names[m->kind];
+
+	if (!c->hushed && c->touched_s < since_s && m->subject != FLEET)
+		judge_require(j, LAW_TRUE, cause->below_s[LEVEL_WARNING] >= since_s,
+			"%s reads that the alert about %s (%s) is closed, but its cause lasts", to,
+			name, kind);
+	/* A digest lists an accepted value as over, and does not say how a brief alert has ended. */
+	if (!m->good_news || (m->to == TO_CHAT && m->kind == KIND_CHANGED))
+		return;
+	judge_require(j, LAW_TRUE, cause->fine_s >= since_s,
+		"%s reads that %s (%s) has recovered, but it has not", to, name, kind);
+	if (m->subject < MONITORS && m->kind != KIND_CERTIFICATE)
+		judge_require(j, LAW_TRUE, j->of[m->subject].maybe_up_s >= since_s,
+			"%s reads that %s (%s) has recovered, but it is down", to, name, kind);
+}
+
+static void require_truth(
+	struct judge *j, const struct message *m, const struct case_file *c, int since_s)
+{
+	char present[NAME_SIZE];
+
+	if (m->event <= EVENT_TRIGGER) {
+		require_severity(j, m, since_s);
+		require_reason(j, m, since_s);
+	}
+	if (m->event >= EVENT_CLOSING)
+		require_ending(j, m, c, since_s);
+	if (m->subject >= MONITORS || !m->name[0] || j->of[m->subject].renamed_s >= since_s)
+		return;
+	world_name(present, monitor_names[m->subject], j->world.set.monitor[m->subject].renames);
+	judge_require(j, LAW_TRUE, strcmp(m->name, present) == 0,
+		"%s reads of %s, whose name is %s now", recipient_names[m->to], m->name, present);
+}
+
+/* ---- a message */
+
+/* The earliest time at which M may have been right. */
+static int earliest_s(const struct judge *j, const struct message *m)
+{
+	int since_s = m->made_s - SLACK_S;
+
+	/* It may have waited in the outbox while the coordinator was stopped. */
+	if (m->to <= TO_PAGER && m->made_s < j->world.started_s + RESEND_S &&
+		j->world.started_s > 0)
+		since_s = j->stopped_s - (m->at_s - since_s) - RESEND_S;
+	if (m->to == TO_CHAT && m->kind == KIND_REGIONAL)
+		since_s -= COLLECT_S;
+	return since_s;
 }
 
 void laws_of_message(struct judge *j, const struct message *m, const struct case_file *c)
 {
-	bool wakes = m->event == EVENT_OPENING || m->event == EVENT_REMINDER ||
-		     (m->event == EVENT_TRIGGER && !(c->open & BIT(m->to)));
-	int since_s = m->made_s - SLACK_S;
+	int since_s = earliest_s(j, m);
 
-	if (m->to == TO_CHAT && m->kind == KIND_REGIONAL && m->event == EVENT_OPENING)
-		since_s -= COLLECT_S;
 	require_order(j, m, c);
-	/* The message may have waited in the outbox while the coordinator was stopped, or in a backup. */
-	if (m->subject == -1 || m->made_s < j->world.started_s + (m->to <= TO_PAGER ? RESEND_S : 0))
+	/* A backup has an outbox, too. */
+	if (m->subject == -1 || m->kind == KINDS || since_s <= j->restored_s)
 		return;
-	if (wakes && c->acknowledged_s != NEVER)
-		judge_require(j, LAW_UNDISTURBED, c->acknowledged_s >= since_s,
-			"%s is woken for an alert that is acknowledged", recipient_names[m->to]);
-	if (m->subject == SLO) {
-		if (wakes)
-			require_budget_need(j, m, since_s);
-		return;
-	}
-	if (wakes)
-		require_need(j, m, since_s);
-	if (m->event == EVENT_UPDATE && m->to != TO_CHAT && c->commented_s < since_s &&
-		c->reopened_s < since_s)
-		judge_require(j, LAW_UNDISTURBED, j->of[m->subject].unmuted_s >= since_s,
-			"%s gets an update about %s, which is muted", recipient_names[m->to],
-			monitor_names[m->subject]);
-	require_truth(j, m, since_s);
+	if (laws_wakes(m, c))
+		require_need(j, m, c, since_s);
+	/* What a person does with an alert is always sent. */
+	if ((m->event == EVENT_UPDATE || m->event == EVENT_TRIGGER) && c->touched_s < since_s)
+		judge_require(j, LAW_UNDISTURBED,
+			j->cause[m->subject][m->kind].unsuspended_s >= since_s,
+			"%s gets an update about %s (%s), which is suspended",
+			recipient_names[m->to], subject_names[m->subject], kind_names[m->kind]);
+	if (m->informs && c->kind != KIND_DOWN)
+		judge_require(j, LAW_NOTIFIED, c->duty.owed_for_s[m->to] <= m->at_s - since_s,
+			"%s is on duty, but is not woken when %s (%s) gets worse",
+			recipient_names[m->to], subject_names[m->subject], kind_names[m->kind]);
+	require_truth(j, m, c, since_s);
 }

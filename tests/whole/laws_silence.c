@@ -2,44 +2,97 @@
 /* The laws that a missing message breaks. */
 #include "tests/whole/laws.h"
 
-#define DELIVERY_S 15
+static int delay_of(int channel, enum kind kind)
+{
+	if (channel != TO_CHAT)
+		return DELIVERY_S;
+	return DELIVERY_S + DIGEST_S + (kind == KIND_REGIONAL ? COLLECT_S : 0);
+}
 
-static void require_outage(struct judge *j, int monitor, int c, int delay_s)
+/* PagerDuty reminds by itself, and a digest does not mark reminders. */
+static void require_reminder(
+	struct judge *j, const struct duty *d, int c, int subject, enum kind kind)
+{
+	if (d->reminded_for_s[c] > REMIND_S + DELIVERY_S && c != TO_PAGER && c != TO_CHAT)
+		judge_require(j, LAW_NOTIFIED, j->now_s - d->woken_s[c] <= REMIND_S + DELIVERY_S,
+			"%s (%s) is not handled, but %s has got no reminder",
+			subject_names[subject], kind_names[kind], recipient_names[c]);
+}
+
+static void require_outage(struct judge *j, int monitor, int c)
 {
 	const struct duty *d = &j->duty[monitor];
 	const char *name = monitor_names[monitor], *to = recipient_names[c];
 
-	if (d->owed_for_s[c] > delay_s) {
+	if (d->owed_for_s[c] > delay_of(c, KIND_DOWN)) {
 		/* A flapping alert stands for the outage, and exists so that no change is notified. */
 		judge_require(j, LAW_NOTIFIED,
 			judge_open_alert(j, monitor, KIND_DOWN, c) ||
 				judge_open_alert(j, monitor, KIND_FLAPPING, c),
 			"%s is down and not handled, but %s has no open alert about it", name, to);
-		judge_require(j, LAW_NOTIFIED, !d->relieved[c] || c > TO_BOSS,
+		judge_require(j, LAW_NOTIFIED, !j->of[monitor].relieved[c] || c > TO_BOSS,
 			"%s is down, but the last message to %s is good news", name, to);
 	}
-	/* PagerDuty reminds by itself, and a digest does not mark reminders. */
-	if (d->reminded_for_s[c] > REMIND_S + delay_s && c != TO_PAGER && c != TO_CHAT)
-		judge_require(j, LAW_NOTIFIED, j->now_s - d->woken_s[c] <= REMIND_S + delay_s,
-			"%s is down and not handled, but %s has got no reminder", name, to);
+	require_reminder(j, d, c, monitor, KIND_DOWN);
 }
 
-static void require_closing(struct judge *j, int monitor, int c, int delay_s)
+/* An alert that is open reaches each of its recipients, with its present severity. */
+static void require_recipient(struct judge *j, const struct case_file *a, int c)
 {
-	const struct case_file *open = judge_open_alert(j, monitor, KIND_DOWN, c);
+	const struct cause *cause = &j->cause[a->subject][a->kind];
+	const char *name = subject_names[a->subject], *kind = kind_names[a->kind],
+		   *to = recipient_names[c];
 
-	if (j->now_s - j->of[monitor].maybe_down_s != delay_s || !judge_is_settled(j))
+	if (a->duty.owed_for_s[c] <= delay_of(c, a->kind) || a->closed_s >= j->now_s - DELIVERY_S)
 		return;
-	judge_require(j, LAW_ORDERED,
-		!open || open->restored || j->duty[monitor].without_closing & BIT(c),
-		"%s is up, but %s has got no closing", monitor_names[monitor], recipient_names[c]);
+	judge_require(j, LAW_NOTIFIED, a->open & BIT(c),
+		"%s (%s) is not handled, but %s has no open alert about it", name, kind, to);
+	/* A digest has no severity in its row of changes. */
+	if (c != TO_CHAT && cause->below_s[LEVEL_CRITICAL] < j->now_s - DELIVERY_S)
+		judge_require(j, LAW_NOTIFIED, a->severity[c] == LEVEL_CRITICAL,
+			"%s (%s) is critical and not handled, but %s has only a warning", name,
+			kind, to);
+	require_reminder(j, &a->duty, c, a->subject, a->kind);
 }
 
-void laws_each_second(struct judge *j, int monitor)
+static void require_closing(struct judge *j, const struct case_file *a, int c)
 {
+	const struct duty *d = a->kind == KIND_DOWN ? &j->duty[a->subject] : &a->duty;
+	int ended_s = j->cause[a->subject][a->kind].shown_s[LEVEL_WARNING];
+
+	if (j->now_s - ended_s == delay_of(c, a->kind) && judge_is_settled(j) && !a->restored &&
+		!(d->without_closing & BIT(c)))
+		judge_require(j, LAW_ORDERED, !(a->open & BIT(c)),
+			"%s (%s) is over, but %s has got no closing", subject_names[a->subject],
+			kind_names[a->kind], recipient_names[c]);
+}
+
+/* The log gets every alert. After a suspension, the cause may have to be detected again. */
+static void require_alert(struct judge *j, int subject, enum kind kind)
+{
+	const struct cause *cause = &j->cause[subject][kind];
+
+	if (cause->owed_for_s > DELIVERY_S &&
+		cause->maybe_suspended_s < j->now_s - causes_detect_s(kind) - DELIVERY_S)
+		judge_require(j, LAW_NOTIFIED, judge_open_alert(j, subject, kind, TO_LOG),
+			"%s has the cause of an alert of the kind %s, but none is open",
+			subject_names[subject], kind_names[kind]);
+}
+
+void laws_each_second(struct judge *j)
+{
+	for (int subject = 0; subject < SUBJECTS; subject++)
+		for (enum kind kind = KIND_DOWN + 1; kind < KINDS; kind++)
+			require_alert(j, subject, kind);
 	for (int c = 0; c < CHANNELS; c++) {
-		int delay_s = DELIVERY_S + (c == TO_CHAT ? DIGEST_S : 0);
-		require_outage(j, monitor, c, delay_s);
-		require_closing(j, monitor, c, delay_s);
+		for (int monitor = 0; monitor < MONITORS; monitor++)
+			require_outage(j, monitor, c);
+		for (const struct case_file *a = j->cases; a < j->cases + j->n_cases; a++) {
+			if (a->subject == -1 || a->kind == KINDS)
+				continue;
+			if (a->kind != KIND_DOWN)
+				require_recipient(j, a, c);
+			require_closing(j, a, c);
+		}
 	}
 }

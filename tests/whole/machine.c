@@ -50,7 +50,7 @@ void machine_step(struct loop *loop, int64_t until_ms)
 REPLACES int clock_gettime(clockid_t id, struct timespec *out)
 {
 	bool wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE;
-	int64_t us = now_us + (wall ? ORIGIN_WALL_MS * 1000 : UPTIME_US);
+	int64_t us = now_us + (wall ? world_origin_wall_ms() * 1000 : UPTIME_US);
 
 	if (id == CLOCK_THREAD_CPUTIME_ID || id == CLOCK_PROCESS_CPUTIME_ID)
 		us = 0;

@@ -3,8 +3,9 @@
  * whole FILE…       plays these histories; a single one is traced
  * whole random [N]  plays N random histories, and shrinks the first that breaks a law
  * whole survey N    the same, but it only lists all that break a law
+ * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
  * whole draw        prints one random history
- * whole kill LAW    succeeds if a random history breaks LAW, as it has to for a mutant
+ * whole kill LAW [PAIR]  succeeds if PAIR, or else a random history, breaks LAW, as it has to for a mutant
  *
  * The random histories have the seeds SEED, SEED + 1, and so on.
  */
@@ -12,10 +13,15 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
-#include "tests/whole/world.h"
+#include "tests/whole/pairs.h"
 
 #define HISTORIES      6
 #define HISTORIES_FULL 400
+
+static unsigned traced(void)
+{
+	return PLAY_TRACES | (getenv("LOG") ? PLAY_LOGS : 0);
+}
 
 static void print_ruling(const struct ruling *r)
 {
@@ -27,7 +33,7 @@ static void print_shrunk(struct history *h, const struct ruling *ruling)
 {
 	trial_shrink(h, ruling);
 	history_print(stdout, h);
-	struct trial again = trial_run(h, true);
+	struct trial again = trial_run(h, traced());
 	print_ruling(&again.ruling);
 }
 
@@ -39,7 +45,7 @@ static bool files_pass(char **paths, int n)
 	for (int i = 0; i < n; i++) {
 		if (history_read(&h, paths[i]) == -1)
 			exit(2);
-		struct trial t = trial_run(&h, n == 1);
+		struct trial t = trial_run(&h, PLAY_FINDS_LEAKS | (n == 1 ? traced() : 0));
 		if (!t.ruling.broken)
 			continue;
 		printf("FAIL: %s\n", paths[i]);
@@ -50,22 +56,70 @@ static bool files_pass(char **paths, int n)
 	return failed == 0;
 }
 
+static void add_counts(struct ruling *sum, const struct ruling *r)
+{
+	for (int law = 0; law < LAWS; law++)
+		sum->judged[law] += r->judged[law];
+	for (enum kind kind = 0; kind < KINDS; kind++)
+		for (enum verb verb = 0; verb < VERBS; verb++)
+			sum->met[kind][verb] += r->met[kind][verb];
+}
+
+static void print_met(const struct ruling *sum)
+{
+	printf("How often each action has met an alert of each kind:\n%14s", "");
+	for (enum kind kind = 0; kind < KINDS; kind++)
+		printf(" %5.5s", kind_names[kind]);
+	for (enum verb verb = DO_WITH + 1; verb < VERBS; verb++) {
+		printf("\n%14s", verb_forms[verb].name);
+		for (enum kind kind = 0; kind < KINDS; kind++)
+			printf(" %5d", sum->met[kind][verb]);
+	}
+	putchar('\n');
+}
+
+static bool pairs_pass(const char *text)
+{
+	struct pair_history p;
+	int passed = 0, failed = 0;
+
+	for (int i = 0; i < pairs_count(); i++) {
+		pairs_make(&p, i);
+		if (!p.name[0] || !strstr(p.name, text))
+			continue;
+		struct ruling r =
+			trial_run(&p.history, strcmp(p.name, text) == 0 ? traced() : 0).ruling;
+		if (!r.broken && r.met[p.kind][p.verb] > 0) {
+			passed++;
+			continue;
+		}
+		failed++;
+		printf("FAIL: PAIR=%s ", p.name);
+		if (r.broken)
+			print_ruling(&r);
+		else
+			printf("# the action has met no alert of the kind %s\n",
+				kind_names[p.kind]);
+	}
+	printf("%d passed, %d failed\n", passed, failed);
+	return passed > 0 && failed == 0;
+}
+
 /* Also fails if a law never applies, or if the first history does not replay exactly. */
 static bool random_histories_pass(uint64_t seed, int n, bool surveys)
 {
-	long judged[LAWS] = {0};
+	struct ruling sum = {0};
 	struct history h;
 	int failed = 0;
 
 	for (int i = 0; i < n; i++) {
 		history_draw(&h, seed + (uint64_t)i);
-		struct trial t = trial_run(&h, false);
-		if (i == 0 && trial_run(&h, false).checksum != t.checksum) {
+		struct trial t = trial_run(&h, surveys ? 0 : PLAY_FINDS_LEAKS);
+		if (i == 0 && !surveys && trial_run(&h, 0).checksum != t.checksum) {
 			puts("FAIL: the same history has left another record");
 			return false;
 		}
-		for (int law = 0; law < LAWS; law++)
-			judged[law] += t.ruling.judged[law];
+		add_counts(&sum, &t.ruling);
 		if (!t.ruling.broken)
 			continue;
 		printf("FAIL: SEED=%llu ", (unsigned long long)seed + (unsigned)i);
@@ -77,9 +131,10 @@ static bool random_histories_pass(uint64_t seed, int n, bool surveys)
 		}
 	}
 	printf("%d passed, %d failed\n", n - failed, failed);
+	print_met(&sum);
 	for (int law = LAW_NONE + 1; law < LAWS; law++) {
-		bool idle = judged[law] == 0 && n >= HISTORIES;
-		printf("%s %9ld times: %s\n", idle ? "FAIL:" : "     ", judged[law],
+		bool idle = sum.judged[law] == 0 && n >= HISTORIES;
+		printf("%s %9ld times: %s\n", idle ? "FAIL:" : "     ", sum.judged[law],
 			law_names[law]);
 		failed += idle;
 	}
@@ -92,7 +147,7 @@ static bool is_killed(uint64_t seed, const char *law)
 
 	for (int i = 0; i < HISTORIES_FULL; i++) {
 		history_draw(&h, seed + (uint64_t)i);
-		struct ruling r = trial_run(&h, false).ruling;
+		struct ruling r = trial_run(&h, 0).ruling;
 		if (strcmp(law_names[r.broken], law) != 0)
 			continue;
 		printf("killed by SEED=%llu ", (unsigned long long)seed + (unsigned)i);
@@ -100,6 +155,25 @@ static bool is_killed(uint64_t seed, const char *law)
 		return true;
 	}
 	printf("FAIL: no history breaks the law \"%s\"\n", law);
+	return false;
+}
+
+static bool is_killed_by_pair(const char *name, const char *law)
+{
+	struct pair_history p;
+
+	for (int i = 0; i < pairs_count(); i++) {
+		pairs_make(&p, i);
+		if (strcmp(p.name, name) != 0)
+			continue;
+		struct ruling r = trial_run(&p.history, 0).ruling;
+		if (strcmp(law_names[r.broken], law) != 0)
+			break;
+		printf("killed by PAIR=%s ", name);
+		print_ruling(&r);
+		return true;
+	}
+	printf("FAIL: no pair %s breaks the law \"%s\"\n", name, law);
 	return false;
 }
 
@@ -117,6 +191,10 @@ int main(int argc, char **argv)
 		history_print(stdout, &h);
 		return 0;
 	}
+	if (strcmp(mode, "pairs") == 0)
+		return !pairs_pass(argc > 2 ? argv[2] : "");
+	if (strcmp(mode, "kill") == 0 && argc == 4)
+		return !is_killed_by_pair(argv[3], argv[2]);
 	if (strcmp(mode, "kill") == 0 && argc == 3)
 		return !is_killed(rng_seed(0, argv), argv[2]);
 	if (strcmp(mode, "random") == 0 || surveys)

@@ -11,14 +11,13 @@
 
 const char *const event_names[] = {
 	"opening", "reminder", "update", "trigger", "acknowledged", "closing", "brief", NULL};
-const char *const kind_names[] = {
-	"down", "slow", "regional", "flapping", "undetermined", "objective", "other", NULL};
 
 int message_second(const char *rfc3339)
 {
 	int64_t wall_ms;
 
-	return time_parse(rfc3339, &wall_ms) == 0 ? (int)((wall_ms - ORIGIN_WALL_MS) / 1000) : -1;
+	return time_parse(rfc3339, &wall_ms) == 0 ? (int)((wall_ms - world_origin_wall_ms()) / 1000)
+						  : -1;
 }
 
 static bool begins(const char *text, const char *start)
@@ -44,7 +43,32 @@ static const char *row(const char *text, const char *label)
 static void read_name(struct message *m, const char *text)
 {
 	snprintf(m->name, sizeof(m->name), "%.*s", (int)strcspn(text, " :\n"), text);
-	m->subject = world_find(subject_names, m->name);
+	m->subject = m->kind == KIND_PROBE ? FLEET : world_find(subject_names, m->name);
+}
+
+static void read_severity(struct message *m, const char *text)
+{
+	m->unknown = begins(text, "unknown");
+	m->severity = begins(text, "critical")  ? LEVEL_CRITICAL
+		      : begins(text, "warning") ? LEVEL_WARNING
+						: LEVEL_NONE;
+}
+
+/* A headline ends like "since 2026-01-05 10:02:15 UTC", or like "after 3m 18s". Only durations with seconds are read. */
+static void read_times(struct message *m, const char *line)
+{
+	char day[11], time[9], rfc3339[TIME_TEXT_SIZE], unit;
+	const char *after = line_has(line, ", after ") ? row(line, ", after ") : "";
+	int minutes, seconds;
+
+	if (line_has(line, " since ") && sscanf(row(line, " since "), "%10s %8s", day, time) == 2) {
+		snprintf(rfc3339, sizeof(rfc3339), "%sT%sZ", day, time);
+		m->since_s = message_second(rfc3339);
+	}
+	if (sscanf(after, "%dm %d%c", &minutes, &seconds, &unit) == 3 && unit == 's')
+		m->lasted_s = 60 * minutes + seconds;
+	else if (sscanf(after, "%d %c", &seconds, &unit) == 2 && unit == 's')
+		m->lasted_s = seconds;
 }
 
 static int read_webhook(const json_t *body, struct message *m)
@@ -57,10 +81,15 @@ static int read_webhook(const json_t *body, struct message *m)
 		   : strcmp(type, "alert.acknowledged") == 0 ? EVENT_ACKNOWLEDGED
 		   : strcmp(type, "alert.closed") == 0       ? EVENT_CLOSING
 							     : EVENT_UPDATE;
-	m->kind = kind == -1 ? KIND_OTHER : (enum kind)kind;
+	m->kind = kind == -1 ? KINDS : (enum kind)kind;
 	m->made_s = message_second(value_text(body, "timestamp", ""));
 	m->since_s = message_second(value_text(body, "data.started_at", ""));
-	m->unknown = strcmp(value_text(body, "data.severity", ""), "unknown") == 0;
+	m->until_s = message_second(value_text(body, "data.ended_at", ""));
+	m->opened_s = message_second(value_text(body, "data.opened_at", ""));
+	read_severity(m, value_text(body, "data.severity", ""));
+	m->reason = m->event == EVENT_CLOSING ? "" : value_text(body, "data.reason.text", "");
+	m->lapsed = json_is_true(json_object_get(body, "acknowledgement_lapsed"));
+	m->informs = json_is_false(json_object_get(body, "wakes"));
 	m->good_news = m->event == EVENT_CLOSING && !value_text(body, "data.closed_because", NULL);
 	m->repeated = json_is_true(json_object_get(body, "repeated"));
 	read_name(m,
@@ -69,28 +98,49 @@ static int read_webhook(const json_t *body, struct message *m)
 	return begins(type, "alert.");
 }
 
-/* The first phrase that a headline has decides. */
+/* What a headline says while an alert of each kind is open and after its recovery, and the noun in a digest. */
+static const struct {
+	enum kind kind;
+	const char *lasts, *over, *noun;
+} phrases[] = {
+	{KIND_DOWN, "has been down since", "works again,", "down ("},
+	{KIND_DOWN, "has been overdue", "works again,", "overdue"},
+	{KIND_DOWN, "has been failing since", "works again,", "job failed"},
+	{KIND_SLOW, "has been slow", "is fast again", "slow"},
+	{KIND_CERTIFICATE, "with its certificate", "valid certificate again", "certificate"},
+	{KIND_LOSS, "has lost packets", "no longer loses packets", "packet loss"},
+	{KIND_VALUE, "beyond its threshold", "within the threshold again", "value ("},
+	{KIND_ADDRESSES, "been failing at some", "no longer fails at some", "some addresses"},
+	{KIND_FAILURES, "failed some of its checks", "passes its checks again", "some checks"},
+	{KIND_REGIONAL, "down in some regions", "works again in all", "down in some"},
+	{KIND_UNDETERMINED, "an unknown state", "a known state", "unknown state"},
+	{KIND_FLAPPING, "between up and down", "stable again", "flapping"},
+	{KIND_PROBE, "has had a problem since", "no longer has a problem", "problem"},
+	{KIND_OBJECTIVE, "has spent its error", "no longer spends its error", "error budget"},
+	{KIND_FORECAST, "will reach a threshold", "will not reach", "forecast"},
+	{KIND_DIFFERS, "different values to", "the same value to all", "regions differ"},
+	{KIND_CHANGED, "a new value", "accepted value again", "value changed"},
+};
+
 static void read_headline(struct message *m, const char *line)
 {
-	static const struct {
-		const char *words;
-		enum kind kind;
-		bool good_news;
-	} phrases[] = {{"down in some regions", KIND_REGIONAL, false},
-		{"works again in all", KIND_REGIONAL, true}, {"has been down", KIND_DOWN, false},
-		{"works again", KIND_DOWN, true}, {"has been slow", KIND_SLOW, false},
-		{"is fast again", KIND_SLOW, true}, {"between up and down", KIND_FLAPPING, false},
-		{"stable again", KIND_FLAPPING, true},
-		{"an unknown state", KIND_UNDETERMINED, false},
-		{"a known state", KIND_UNDETERMINED, true},
-		{"error budget", KIND_OBJECTIVE, false}};
-
-	for (size_t i = 0; i < ARRAY_LEN(phrases) && m->kind == KIND_OTHER; i++) {
-		if (line_has(line, phrases[i].words)) {
+	for (size_t i = 0; i < ARRAY_LEN(phrases) && m->kind == KINDS; i++) {
+		bool over = line_has(line, phrases[i].over);
+		if (over || line_has(line, phrases[i].lasts))
 			m->kind = phrases[i].kind;
-			m->good_news |= phrases[i].good_news;
-		}
+		m->good_news |= over;
 	}
+}
+
+/* ITEM is like "shop (K7F-2QX)" or "wiki: slow (K7F-3RM)". */
+static enum kind kind_of_item(const char *item)
+{
+	const char *end = item + strcspn(item, ":(");
+
+	for (size_t i = 0; *end == ':' && i < ARRAY_LEN(phrases); i++)
+		if (begins(end + strlen(": "), phrases[i].noun))
+			return phrases[i].kind;
+	return *end == ':' ? KINDS : KIND_DOWN;
 }
 
 static int read_text(const char *text, struct message *m)
@@ -112,7 +162,8 @@ static int read_text(const char *text, struct message *m)
 		line = strstr(line, ": ") + 2;
 	read_name(m, begins(line, "The alert about ") ? line + strlen("The alert about ") : line);
 	m->reason = m->event == EVENT_CLOSING ? "" : row(text, "\nReason: ");
-	m->unknown = begins(row(text, "\nSeverity: "), "unknown");
+	read_severity(m, row(text, "\nSeverity: "));
+	read_times(m, line);
 	m->repeated = strstr(text, "may have reached you before");
 	snprintf(m->case_id, sizeof(m->case_id), "%s", row(text, "\nCase: "));
 	return m->case_id[0] != '\0';
@@ -129,8 +180,6 @@ static int read_digest(const char *text, struct message out[MESSAGES_MAX])
 		{"\nChanged: ", EVENT_UPDATE, false}, {"\nOpened and closed: ", EVENT_BRIEF, true},
 		{"\nOver: ", EVENT_CLOSING, true},
 		{"\nClosed without recovery: ", EVENT_CLOSING, false}};
-	static const char *const nouns[] = {": down (", ": slow", ": down in some", ": flapping",
-		": unknown state", ": error budget", ": ", NULL};
 	const struct message shared = out[0];
 	int n = 0;
 
@@ -143,8 +192,9 @@ static int read_digest(const char *text, struct message out[MESSAGES_MAX])
 			m->good_news = rows[i].good_news;
 			m->repeated = strstr(text, "may have reached you before");
 			read_name(m, item);
-			int noun = world_find(nouns, item + strlen(m->name));
-			m->kind = noun == -1 ? KIND_DOWN : (enum kind)noun;
+			m->kind = kind_of_item(item);
+			m->subject = m->kind == KIND_PROBE ? FLEET : m->subject;
+			m->severity = i == 0 ? LEVEL_CRITICAL : LEVEL_NONE;
 			snprintf(m->case_id, sizeof(m->case_id), "%s", strchr(item, '(') + 1);
 			item = strchr(item, ')') + 1;
 			item += strspn(item, ", ");
@@ -178,12 +228,18 @@ int message_read(const json_t *entry, struct message out[MESSAGES_MAX])
 	*out = (struct message){.to = to,
 		.at_s = at_s,
 		.made_s = at_s - QUEUE_S - (to == TO_CHAT ? DIGEST_S : 0),
-		.kind = KIND_OTHER,
+		.kind = KINDS,
 		.reason = "",
-		.since_s = -1};
-	if (to == TO_PAGER)
-		return read_pager(body, out);
-	if (to > TO_PAGER)
-		return read_webhook(body, out);
-	return *row(text, "\nCase: ") ? read_text(text, out) : read_digest(text, out);
+		.since_s = -1,
+		.until_s = -1,
+		.opened_s = -1,
+		.lasted_s = -1};
+	int n = to == TO_PAGER           ? read_pager(body, out)
+		: to > TO_PAGER          ? read_webhook(body, out)
+		: *row(text, "\nCase: ") ? read_text(text, out)
+					 : read_digest(text, out);
+
+	if (begins(out->reason, WORKING_ADDRESS ": "))
+		out->reason += strlen(WORKING_ADDRESS ": ");
+	return n;
 }

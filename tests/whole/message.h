@@ -19,16 +19,7 @@ enum event {
 	EVENT_CLOSING,
 	EVENT_BRIEF /* of a digest: an opening and a closing */
 };
-enum kind {
-	KIND_DOWN,
-	KIND_SLOW,
-	KIND_REGIONAL,
-	KIND_FLAPPING,
-	KIND_UNDETERMINED,
-	KIND_OBJECTIVE,
-	KIND_OTHER
-};
-extern const char *const event_names[], *const kind_names[];
+extern const char *const event_names[];
 
 /* The texts are borrowed from the request. */
 struct message {
@@ -36,11 +27,16 @@ struct message {
 	int at_s, made_s; /* the latter is the earliest time at which it may have been made */
 	enum event event;
 	enum kind kind;
-	int subject; /* -1: a probe, or PagerDuty's event does not name it */
+	int subject; /* -1: PagerDuty's event does not name it */
 	char case_id[CASE_SIZE];
 	char name[NAME_SIZE]; /* of the subject; "": not given */
 	const char *reason;   /* up to the end of the line; "": not given */
-	int since_s;          /* -1: not given */
+	int since_s, until_s; /* the start and the end of the cause; -1: not given */
+	int opened_s;         /* -1: not given */
+	int lasted_s;         /* -1: not given */
+	enum level severity;  /* LEVEL_NONE: not given, or unknown */
+	bool lapsed;          /* it ends an acknowledgement */
+	bool informs;         /* it is marked as a message that does not wake */
 	bool unknown;         /* it says that the state is not known */
 	bool good_news;       /* it announces a recovery */
 	bool repeated;

@@ -44,10 +44,28 @@ void people_install(const struct world *w, char (*tokens)[PROBES_TOKEN_SIZE])
 	apply(w);
 }
 
+void people_run_job(const struct world *w)
+{
+	static char path[256];
+
+	if (w->site[SHOP] == SITE_REFUSES)
+		return;
+	if (!path[0]) {
+		json_t *job =
+			client_call(NULL, "GET " V1 "/monitors/%s/heartbeat", monitor_names[SHOP]);
+		snprintf(path, sizeof(path), "%s",
+			strstr(value_text(job, "address", "/beat/"), "/beat/"));
+		json_decref(job);
+	}
+	json_decref(client_call(NULL, "GET %s%s", path, w->site[SHOP] == SITE_UP ? "" : "/fail"));
+}
+
 /* ---- alerts */
 
 static bool is_about(const json_t *alert, int subject)
 {
+	if (subject == FLEET)
+		return strcmp(value_text(alert, "kind", ""), kind_names[KIND_PROBE]) == 0;
 	const char *name =
 		value_text(alert, subject == SLO ? "objective.name" : "monitor.name", "");
 
@@ -122,44 +140,66 @@ static json_t *take_over(const struct world *w, const struct action *a)
 
 /* ---- what the coordinator shows */
 
-static json_t *look_at_monitor(const char *name, const json_t *component, const json_t *report)
+static json_t *seconds_in(const json_t *report, const json_t *explanation)
 {
-	json_t *explanation = client_call(NULL, "GET " V1 "/monitors/%s/explain", name),
-	       *ledger = client_call(NULL, "GET " V1 "/monitors/%s/ledger", name), *row,
-	       *seconds = NULL;
-	const json_t *days = json_object_get(component, "days");
+	const json_t *row;
 	size_t i;
 
 	json_array_foreach (json_object_get(report, "items"), i, row)
-		if (strcmp(value_text(row, "name", ""), name) == 0)
-			seconds = json_object_get(row, "seconds");
-	json_t *out = json_pack("{s:O, s:O, s:O?, s:O, s:O}", "explain",
+		if (strcmp(value_text(row, "monitor_id", ""),
+			    value_text(explanation, "monitor.id", "")) == 0)
+			return json_object_get(row, "seconds");
+	return NULL;
+}
+
+static json_t *look_at_monitor(
+	const char *name, const json_t *component, const json_t *report, const json_t *january)
+{
+	json_t *explanation = client_call(NULL, "GET " V1 "/monitors/%s/explain", name),
+	       *ledger = client_call(
+		       NULL, "GET " V1 "/monitors/%s/ledger?from=2026-01-01T00:00:00Z", name);
+	const json_t *days = json_object_get(component, "days");
+	json_t *out = json_pack("{s:O, s:O, s:O?, s:O, s:O?, s:O?}", "explain",
 		json_object_get(explanation, "state"), "page", json_object_get(component, "state"),
 		"today", json_array_get(days, json_array_size(days) - 1), "ledger",
-		json_object_get(ledger, "items"), "report", seconds);
+		json_object_get(ledger, "items"), "report", seconds_in(report, explanation),
+		"january", seconds_in(january, explanation));
+
 	ensure(out);
 	json_decref(explanation);
 	json_decref(ledger);
 	return out;
 }
 
+/* An array with an item for each monitor, and then one for the objective. Those that do not exist are null. */
 static json_t *look(const struct world *w)
 {
 	json_t *about = client_call(NULL, "GET " V1 "/status-pages/page"),
 	       *page = client_call(
 		       NULL, "GET %sstatus.json", strstr(value_text(about, "url", "/s/"), "/s/")),
-	       *report = client_call(NULL, "GET " V1 "/reports/availability"), *out = json_array();
+	       *report = client_call(NULL, "GET " V1 "/reports/availability"),
+	       *january = client_call(NULL, "GET " V1 "/reports/availability?month=2026-01"),
+	       *out = json_array();
 	char name[NAME_SIZE];
+	size_t shown = 0;
 
 	for (int m = 0; m < MONITORS; m++)
 		json_array_append_new(
-			out, look_at_monitor(
-				     world_name(name, monitor_names[m], w->set.monitor[m].renames),
-				     json_array_get(json_object_get(page, "components"), (size_t)m),
-				     report));
+			out, !world_has(w, m)
+				     ? json_null()
+				     : look_at_monitor(world_name(name, monitor_names[m],
+							       w->set.monitor[m].renames),
+					       json_array_get(json_object_get(page, "components"),
+						       shown++),
+					       report, january));
+	json_array_append_new(
+		out, w->set.option[OPTION_SLO]
+			     ? client_call(NULL, "GET " V1 "/objectives/%s", subject_names[SLO])
+			     : json_null());
 	json_decref(about);
 	json_decref(page);
 	json_decref(report);
+	json_decref(january);
 	return out;
 }
 

@@ -8,6 +8,7 @@
 #include "proto/link/link.h"
 #include "proto/monitor/monitor.h"
 #include "tests/whole/machine.h"
+#include "tests/whole/results.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +33,7 @@ struct voter {
 	struct timer contact; /* the next hello or heartbeat */
 	struct schedule *schedule;
 	struct attempt *checks;
+	int checked[MONITORS], scheduled[MONITORS]; /* numbers of checks */
 };
 
 struct link_held {
@@ -92,7 +94,7 @@ static void contact_cb(void *arg)
 		return;
 	}
 	schema_defaults(&capabilities_schema, &hello.capabilities);
-	hello.capabilities.ipv4 = true;
+	hello.capabilities.ipv4 = hello.capabilities.icmp = hello.capabilities.compares = true;
 	send_message(v, MESSAGE_HELLO, &hello);
 }
 
@@ -116,12 +118,17 @@ static void attempt_end_cb(void *arg)
 	attempt_free(c);
 }
 
-static enum finding find(const struct voter *v, int monitor)
+static enum finding find(const struct voter *v, int monitor, int64_t round)
 {
 	enum finding finding = world_finding(lab.world, v->index, monitor);
+	enum site site = lab.world->site[monitor];
 
-	if (!lab.world->limited[monitor] || lab.world->probe[v->index] == PROBE_LIES ||
-		finding == FINDS_REFUSAL || finding == FINDS_TIMEOUT)
+	if (lab.world->probe[v->index] == PROBE_LIES || finding > FINDS_503)
+		return finding;
+	if (site >= SITE_FLAKY && round == 0 &&
+		(v->scheduled[monitor] + v->index) % (site == SITE_FLAKY ? 8 : 3) == 0)
+		return world_is(lab.world, monitor, WITH_PING) ? FINDS_NO_REPLY : FINDS_503;
+	if (!lab.world->limited[monitor])
 		return finding;
 	if (clock_now_ms() - lab.served_at_ms[monitor] < LIMIT_GAP_MS)
 		return FINDS_429;
@@ -129,39 +136,19 @@ static enum finding find(const struct voter *v, int monitor)
 	return finding;
 }
 
-static void fill_result(struct result *r, enum finding finding)
-{
-	static const struct {
-		enum verdict verdict;
-		enum reason reason;
-		int64_t status, duration_ms;
-		enum severity slow;
-	} forms[FINDINGS] = {
-		[FINDS_UP] = {VERDICT_UP, REASON_OK, 200, 80, SEVERITY_NONE},
-		[FINDS_SLOW] = {VERDICT_WARNING, REASON_SLOW_RESPONSE, 200, 1500, SEVERITY_WARNING},
-		[FINDS_CRAWLING] = {VERDICT_WARNING, REASON_SLOW_RESPONSE, 200, 6000,
-			SEVERITY_CRITICAL},
-		[FINDS_503] = {VERDICT_DOWN, REASON_HTTP_STATUS, 503, 80, SEVERITY_NONE},
-		[FINDS_REFUSAL] = {VERDICT_DOWN, REASON_TCP_REFUSED, UNSET, 40, SEVERITY_NONE},
-		[FINDS_TIMEOUT] = {VERDICT_DOWN, REASON_TCP_TIMEOUT, UNSET, 9000, SEVERITY_NONE},
-		[FINDS_429] = {VERDICT_DOWN, REASON_HTTP_STATUS, 429, 80, SEVERITY_NONE},
-	};
-
-	r->verdict = forms[finding].verdict;
-	r->reason = forms[finding].reason;
-	r->status = forms[finding].status;
-	r->duration_ms = forms[finding].duration_ms;
-	r->phases.total_us = r->duration_ms * 1000;
-	r->severity[THRESHOLD_SLOW] = forms[finding].slow;
-	r->detail = mem_strdup(finding_details[finding]);
-}
-
 static void attempt_start(void *arg, struct job *job, int64_t round)
 {
+	struct voter *v = arg;
+	const char *scheme_end = strstr(job->monitor->target, "//");
+	int monitor = world_find(monitor_names, scheme_end ? scheme_end + 2 : job->monitor->target);
+
+	if (lab.world->site[monitor] == SITE_UNCHECKED && v->index < PROBES - 1)
+		return;
 	struct attempt *c = mem_alloc(sizeof(*c));
-	struct voter *v = c->voter = arg;
 	struct result *r = &c->result;
 
+	c->voter = v;
+	v->scheduled[monitor] += round == 0;
 	result_unset(r);
 	r->monitor = job->monitor->id;
 	r->monitor_revision = job->monitor->revision;
@@ -169,7 +156,8 @@ static void attempt_start(void *arg, struct job *job, int64_t round)
 	r->round = round;
 	r->started_wall_ms = clock_wall_ms();
 	r->age_ms = lab.world->probe[v->index] == PROBE_LATE ? LATE_MS : 0;
-	fill_result(r, find(v, world_find(monitor_names, strstr(job->monitor->target, "//") + 2)));
+	results_fill(
+		r, lab.world, v->index, monitor, find(v, monitor, round), v->checked[monitor]++);
 	DL_APPEND(v->checks, c);
 	timer_init(&c->end, lab.loop, attempt_end_cb, c);
 	timer_set(&c->end, r->duration_ms + r->age_ms);

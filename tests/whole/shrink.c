@@ -19,7 +19,7 @@ static bool try_without(struct history *h, int first, int n, const struct ruling
 	less.n -= n;
 	memmove(less.action + first, less.action + first + n,
 		(size_t)(less.n - first) * sizeof(*less.action));
-	struct ruling got = trial_run(&less, false).ruling;
+	struct ruling got = trial_run(&less, 0).ruling;
 	if (got.broken != wanted->broken || got.rule != wanted->rule)
 		return false;
 	*h = less;

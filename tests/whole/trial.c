@@ -2,7 +2,6 @@
 #include "tests/whole/trial.h"
 
 #include "proto/base/mem.h"
-#include "tests/whole/driver.h"
 #include "tests/whole/record.h"
 
 #include <ftw.h>
@@ -20,13 +19,13 @@ static int add_to_checksum(const char *text, size_t size_bytes, void *arg)
 	return 0;
 }
 
-static void play_and_judge(const struct history *h, bool traces, struct trial *out)
+static void play_and_judge(const struct history *h, unsigned options, struct trial *out)
 {
-	bool ran = driver_play(h, traces && getenv("LOG"));
+	bool ran = driver_play(h, options);
 	json_t *record = record_read();
 
 	if (ran)
-		judge_record(h, record, traces, &out->ruling);
+		judge_record(h, record, options & PLAY_TRACES, &out->ruling);
 	else
 		out->ruling = (struct ruling){.broken = LAW_RUNS,
 			.at_s = h->end_s,
@@ -42,7 +41,7 @@ static int remove_cb(
 	return remove(path);
 }
 
-struct trial trial_run(const struct history *h, bool traces)
+struct trial trial_run(const struct history *h, unsigned options)
 {
 	struct trial *shared = mmap(
 		NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -55,7 +54,7 @@ struct trial trial_run(const struct history *h, bool traces)
 	pid_t pid = fork();
 	if (pid == 0) {
 		ensure(chdir(dir) == 0);
-		play_and_judge(h, traces, shared);
+		play_and_judge(h, options, shared);
 		fflush(stdout);
 		_exit(0);
 	}

@@ -3,6 +3,7 @@
 #ifndef QUORATE_TESTS_WHOLE_TRIAL_H
 #define QUORATE_TESTS_WHOLE_TRIAL_H
 
+#include "tests/whole/driver.h"
 #include "tests/whole/judge.h"
 
 struct trial {
@@ -10,8 +11,8 @@ struct trial {
 	uint64_t checksum; /* of the record */
 };
 
-/* TRACES: actions and messages are printed as comments; with LOG=1 in the environment, the coordinator's log too. */
-struct trial trial_run(const struct history *h, bool traces);
+/* OPTIONS are those of driver.h. */
+struct trial trial_run(const struct history *h, unsigned options);
 /* Makes H as small as it can be while it breaks the same rule as in RULING. In shrink.c. */
 void trial_shrink(struct history *h, const struct ruling *ruling);
 

@@ -1,7 +1,8 @@
 ## make whole           random histories of the whole coordinator against its laws (SEED=7, FULL=1; HISTORY=file: one history)
+## make whole-pairs     a short history for each pair of a kind of alert and an action (PAIR=slow/: those with this in their names)
 ## make whole-mutants   shows that these histories find a deliberate mistake for each law (MUTANT=name: one of them)
 
-.PHONY: whole whole-mutants
+.PHONY: whole whole-pairs whole-mutants
 
 WHOLE_OBJ := $(call obj,$(wildcard tests/whole/*.c)) $(BUILD)/obj/tests/whole/coordinator.o
 $(WHOLE_OBJ): OWN_CFLAGS = -fvisibility=hidden
@@ -15,6 +16,10 @@ test-programs: $(BUILD)/tests/whole
 whole: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$< $(or $(HISTORY),$(wildcard tests/whole/histories/*))
 	$(Q)$(if $(HISTORY),,$< random $(HISTORIES))
+
+# AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
+whole-pairs: $(BUILD)/tests/whole | $(SHARED)
+	$(Q)ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4 $< pairs $(PAIR)
 
 # The changed copy of a file takes the place of the original in the shared library. Its mistake may leave code unused, hence -w.
 WHOLE_MUTANTS := $(PYTHON) tests/whole/whole_mutants.py

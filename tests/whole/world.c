@@ -1,23 +1,40 @@
 // SPDX-License-Identifier: MIT
 #include "tests/whole/world.h"
 
+#include "quorate/alert_kind.h"
+
 #include <string.h>
 
 const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
-const char *const subject_names[] = {"switch", "shop", "wiki", "slo", NULL};
+const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
+const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", NULL};
+const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
+	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
+	"differs", "changed", NULL};
+_Static_assert((int)KINDS == (int)ALERT_KIND_COUNT,
+	"a new kind of alert needs a row in causes.c and in scenes.c");
 const char *const probe_names[] = {"tokyo", "frankfurt", "virginia", NULL};
-const char *const site_names[] = {
-	"up", "503", "refuses", "slow", "crawls", "cut-once", "cut-twice", NULL};
+const char *const site_names[] = {"up", "503", "refuses", "slow", "crawls", "cut-once", "cut-twice",
+	"unchecked", "flaky", "shaky", NULL};
 const char *const conduct_names[] = {"works", "silent", "late", "blocked", "lies", NULL};
 const char *const option_names[] = {
-	"parent", "slo", "remind", "after", "recovered-after", "flapping", NULL};
+	"parent", "slo", "remind", "after", "recovered-after", "flapping", "failures", NULL};
 const char *const channel_names[] = {"chat", "boss", "pager", "hook", "yuki", "ken", NULL};
 const char *const recipient_names[] = {
 	"chat", "boss", "pager", "hook", "yuki", "ken", "log", "team", "oncall", NULL};
 const char *const route_names[] = {"all", "critical", "shop", "night", "rest", NULL};
 
 const char *const finding_details[FINDINGS] = {"status 200", "took 1500 ms", "took 6000 ms",
-	"status 503", "connection refused", "no connection in time", "status 429"};
+	"status 503", "connection refused", "no connection in time", "status 429",
+	"no reply to 10 pings", "the job reported a failure"};
+const char *const level_details[KINDS][LEVELS] = {
+	[KIND_SLOW] = {NULL, "took 1500 ms", "took 6000 ms"},
+	[KIND_CERTIFICATE] = {NULL, "the certificate expires in 15 days",
+		"the certificate expires in 5 days"},
+	[KIND_LOSS] = {NULL, "lost 3 of 10 pings", "lost 7 of 10 pings"},
+	[KIND_VALUE] = {NULL, "the value is 85", "the value is 95"},
+	[KIND_ADDRESSES] = {NULL, "1 of 2 addresses fails", NULL},
+};
 
 const struct route_form route_forms[ROUTES] = {
 	[ROUTE_ALL] = {.step = {{0, BIT(TO_CHAT)}, {300, BIT(TO_ONCALL)}, {900, BIT(TO_BOSS)}}},
@@ -31,6 +48,69 @@ const struct route_form route_forms[ROUTES] = {
 		.step = {{0, BIT(TO_TEAM)}}},
 	[ROUTE_REST] = {.fallback = true, .no_recoveries = true, .step = {{120, BIT(TO_HOOK)}}},
 };
+
+static int64_t origin_wall_ms;
+
+void world_begin(struct world *w, const struct history *h)
+{
+	*w = (struct world){0};
+	for (int i = 0; i < h->n; i++)
+		if (h->action[i].verb == DO_WITH)
+			w->with[h->action[i].object] = true;
+	w->with[WITH_PING] &= !w->with[WITH_JOB];
+	/* 2026-02-01 00:00 UTC, or 2026-01-05 10:00 UTC */
+	origin_wall_ms = 1000 * (w->with[WITH_MONTH_END] ? INT64_C(1769904000) - MONTH_END_S
+							 : INT64_C(1767607200));
+}
+
+int64_t world_origin_wall_ms(void)
+{
+	return origin_wall_ms;
+}
+
+bool world_has(const struct world *w, int monitor)
+{
+	return monitor == SHOP || !w->with[WITH_ONE_MONITOR];
+}
+
+bool world_is(const struct world *w, int monitor, enum variant type)
+{
+	return monitor == SHOP && w->with[type];
+}
+
+bool world_allows(const struct world *w, const struct action *a)
+{
+	const char *const *names = verb_forms[a->verb].object.names;
+	bool ping = world_is(w, a->object, WITH_PING), job = world_is(w, a->object, WITH_JOB);
+
+	if (a->verb == DO_SET && a->object == OPTION_PARENT)
+		return world_has(w, SWITCH);
+	if ((names != monitor_names && names != subject_names) || a->object >= MONITORS)
+		return true;
+	if (!world_has(w, a->object))
+		return false;
+	if (a->verb == DO_SITE && job)
+		return a->value <= SITE_REFUSES;
+	if (a->verb == DO_SITE && ping)
+		return a->value != SITE_SLOW && a->value != SITE_CRAWLS;
+	if (a->verb == DO_LOSS)
+		return ping;
+	if (a->verb == DO_EDIT || a->verb == DO_RETIME)
+		return !job;
+	return a->verb < DO_LIMIT || a->verb > DO_CONTENT || (!ping && !job);
+}
+
+static void set_grade(struct world *w, const struct action *a, enum kind kind)
+{
+	enum grade *grade = &w->grade[a->object][kind];
+	bool crossed = a->value != GRADE_FINE && a->value != GRADE_FORESEEN;
+
+	if (crossed && *grade == GRADE_FORESEEN)
+		w->came_true[a->object] = kind;
+	else if (!crossed && w->came_true[a->object] == kind)
+		w->came_true[a->object] = KIND_DOWN;
+	*grade = (enum grade)a->value;
+}
 
 static void extend(int *until_s, const struct action *a)
 {
@@ -70,6 +150,9 @@ static void apply_to_settings(struct settings *s, const struct action *a)
 	case DO_EDIT:
 		s->monitor[a->object].edits++;
 		break;
+	case DO_RETIME:
+		s->monitor[a->object].retimed ^= true;
+		break;
 	case DO_RENAME:
 		s->monitor[a->object].renames++;
 		break;
@@ -95,6 +178,15 @@ void world_apply(struct world *w, const struct action *a)
 	case DO_LIMIT:
 		w->limited[a->object] = a->value;
 		break;
+	case DO_CERTIFICATE:
+	case DO_LOSS:
+	case DO_VALUE:
+	case DO_ADDRESSES:
+		set_grade(w, a, KIND_CERTIFICATE + (a->verb - DO_CERTIFICATE));
+		break;
+	case DO_CONTENT:
+		w->content[a->object] = (enum content)a->value;
+		break;
 	case DO_PROBE:
 		w->probe[a->object] = (enum conduct)a->value;
 		break;
@@ -110,21 +202,51 @@ void world_apply(struct world *w, const struct action *a)
 	}
 }
 
+bool world_reports(const struct world *w, int probe, int monitor)
+{
+	return world_is(w, monitor, WITH_JOB) ||
+	       (w->probe[probe] != PROBE_SILENT && w->probe[probe] != PROBE_LATE &&
+		       (w->site[monitor] != SITE_UNCHECKED || probe == PROBES - 1));
+}
+
 enum finding world_finding(const struct world *w, int probe, int monitor)
 {
 	static const enum finding of_site[] = {[SITE_503] = FINDS_503,
 		[SITE_REFUSES] = FINDS_REFUSAL,
 		[SITE_SLOW] = FINDS_SLOW,
 		[SITE_CRAWLS] = FINDS_CRAWLING,
-		[SITE_CUT_TWICE] = FINDS_UP};
+		[SITE_SHAKY] = FINDS_UP};
 	enum site site = w->site[monitor];
+	enum finding finding = of_site[site];
 
+	if (world_is(w, monitor, WITH_JOB))
+		return site == SITE_UP ? FINDS_UP : FINDS_FAILED_JOB;
 	if (w->probe[probe] == PROBE_LIES)
 		return FINDS_UP;
 	if (w->probe[probe] == PROBE_BLOCKED || (site == SITE_CUT_ONCE && probe < 1) ||
 		(site == SITE_CUT_TWICE && probe < 2))
-		return FINDS_TIMEOUT;
-	return of_site[site];
+		finding = FINDS_TIMEOUT;
+	return finding >= FINDS_503 && world_is(w, monitor, WITH_PING) ? FINDS_NO_REPLY : finding;
+}
+
+enum level world_level(const struct world *w, int probe, int monitor, enum kind kind)
+{
+	enum finding finding = world_finding(w, probe, monitor);
+	enum grade grade = w->grade[monitor][kind];
+
+	if (finding >= FINDS_503 && (kind != KIND_CERTIFICATE || finding != FINDS_503))
+		return LEVEL_UNSEEN;
+	if (kind == KIND_SLOW)
+		return (enum level)finding;
+	if (grade == GRADE_PARTLY || (grade == GRADE_INTERCEPTED && probe == 0))
+		return LEVEL_WARNING;
+	return grade <= GRADE_CRITICAL ? (enum level)grade : LEVEL_NONE;
+}
+
+enum content world_content(const struct world *w, int probe, int monitor)
+{
+	return w->content[monitor] == CONTENT_DIFFERS && probe > 0 ? CONTENT_FIRST
+								   : w->content[monitor];
 }
 
 bool world_in_shop_service(const struct world *w, int monitor)

@@ -8,37 +8,92 @@
 
 #include "tests/whole/history.h"
 
-#define BIT(n)         (1U << (n))
-#define ORIGIN_WALL_MS INT64_C(1767607200000) /* second 0: Monday 2026-01-05 10:00 UTC */
-#define NAME_SIZE      32
+#define BIT(n)          (1U << (n))
+#define WORKING_ADDRESS "192.0.2.1:443"
+#define NAME_SIZE       32
 
 /* Defaults of the product. */
-#define INTERVAL_S     60
-#define UNDETERMINED_S 120
-#define DISPUTE_S      60
-#define DIGEST_S       60
+#define INTERVAL_S       60
+#define UNDETERMINED_S   120
+#define DISPUTE_S        60
+#define DIGEST_S         60
+#define REGIONAL_DELAY_S 900
+#define FORECAST_ROUND_S 600
 /* Values of the options. */
 #define REMIND_S          600
 #define AFTER_S           120
 #define RECOVERED_AFTER_S 180
+#define DIFFERS_AFTER_S   120
+#define FAILURES_WINDOW_S 720
+#define MONTH_END_S       1800 /* with the variant month-end */
 /* Hours of the route "night", and the handover of the rota from yuki to ken. */
 #define NIGHT_FROM_S 900
 #define NIGHT_TO_S   2400
 #define HANDOVER_S   1500
 
-/* The subjects of alerts: monitors, and an objective that covers the shop. */
-enum { SWITCH, SHOP, WIKI, MONITORS, SLO = MONITORS, SUBJECTS };
+/* The subjects of alerts: monitors, an objective that covers the shop, and any of the probes. */
+enum { SWITCH, SHOP, WIKI, MONITORS, SLO = MONITORS, FLEET, SUBJECTS };
 enum { PROBES = 3 };
 extern const char *const monitor_names[], *const subject_names[], *const probe_names[];
+
+enum variant {
+	WITH_ONE_MONITOR, /* only the shop */
+	WITH_PING,        /* the type of the shop's monitor; otherwise it is http */
+	WITH_JOB,
+	WITH_MONTH_END,
+	VARIANTS
+};
+extern const char *const variant_names[];
+
+/* The kinds of alerts, as in docs/alerts.md. */
+enum kind {
+	KIND_DOWN,
+	KIND_SLOW,
+	KIND_CERTIFICATE,
+	KIND_LOSS,
+	KIND_VALUE,
+	KIND_ADDRESSES,
+	KIND_FAILURES,
+	KIND_REGIONAL,
+	KIND_UNDETERMINED,
+	KIND_FLAPPING,
+	KIND_PROBE,
+	KIND_OBJECTIVE,
+	KIND_FORECAST,
+	KIND_DIFFERS,
+	KIND_CHANGED,
+	KINDS /* also: the message does not say */
+};
+extern const char *const kind_names[];
+
+/* How far a threshold is crossed, and the severity of an alert. */
+enum level { LEVEL_NONE, LEVEL_WARNING, LEVEL_CRITICAL, LEVELS, LEVEL_UNSEEN = LEVELS };
+/* The detail of a check that has crossed the threshold of a kind; NULL: there is no such check. */
+extern const char *const level_details[KINDS][LEVELS];
+
+/* The state of a certificate, of the packet loss, of a value or of the addresses. The first three are levels. */
+enum grade {
+	GRADE_FINE,
+	GRADE_WARNING,
+	GRADE_CRITICAL,
+	GRADE_FORESEEN,    /* it will reach the warning threshold within days */
+	GRADE_INTERCEPTED, /* only the first probe sees the certificate that has the warning */
+	GRADE_PARTLY       /* every probe sees that one in a third of its checks */
+};
+/* The version that a site serves. With CONTENT_DIFFERS, the first probe gets one of its own, and the others the first. */
+enum content { CONTENT_FIRST, CONTENT_DIFFERS, CONTENT_SECOND, CONTENT_THIRD };
 
 enum site {
 	SITE_UP,
 	SITE_503,
 	SITE_REFUSES,
-	SITE_SLOW,     /* beyond the warning threshold */
-	SITE_CRAWLS,   /* beyond the critical one */
-	SITE_CUT_ONCE, /* the first probe cannot reach it */
-	SITE_CUT_TWICE /* the first two cannot */
+	SITE_SLOW,      /* beyond the warning threshold */
+	SITE_CRAWLS,    /* beyond the critical one */
+	SITE_CUT_ONCE,  /* the first probe cannot reach it */
+	SITE_CUT_TWICE, /* the first two cannot */
+	SITE_UNCHECKED, /* the first two have no results for it */
+	SITE_FLAKY,     /* every eighth scheduled check fails, and no other one */
+	SITE_SHAKY      /* every third one */
 };
 enum conduct {
 	PROBE_WORKS,
@@ -58,6 +113,8 @@ enum finding {
 	FINDS_REFUSAL,
 	FINDS_TIMEOUT,
 	FINDS_429,
+	FINDS_NO_REPLY,
+	FINDS_FAILED_JOB,
 	FINDINGS
 };
 extern const char *const finding_details[FINDINGS];
@@ -69,6 +126,7 @@ enum option {
 	OPTION_AFTER,
 	OPTION_RECOVERED_AFTER,
 	OPTION_FLAPPING, /* fewer changes count as flapping */
+	OPTION_FAILURES,
 	OPTIONS
 };
 extern const char *const option_names[];
@@ -106,15 +164,19 @@ struct settings {
 	bool option[OPTIONS], route[ROUTES];
 	struct {
 		int renames, edits, muted_until_s, window_until_s;
-		bool moved, paused;
+		bool moved, paused, retimed;
 	} monitor[MONITORS];
 	int channel_renames[CHANNELS];
 	enum recipient substitute; /* is on call until substitute_until_s */
 	int substitute_until_s;
 };
 
-/* All zero at first. */
 struct world {
+	bool with[VARIANTS];
+	enum grade grade[MONITORS][KINDS];
+	enum content content[MONITORS];
+	enum kind came_true
+		[MONITORS]; /* the threshold that was foreseen, and is crossed now; KIND_DOWN: none */
 	enum site site[MONITORS];
 	bool limited[MONITORS];
 	enum conduct probe[PROBES];
@@ -123,6 +185,19 @@ struct world {
 	int started_s; /* of the coordinator; in the future while it is stopped */
 };
 
+/* Also sets the date of second 0 for this process. */
+void world_begin(struct world *w, const struct history *h);
+int64_t world_origin_wall_ms(void);
+/* Whether W has the monitor, and its type has the measure, that A is about. */
+bool world_allows(const struct world *w, const struct action *a);
+bool world_has(const struct world *w, int monitor);
+bool world_is(const struct world *w, int monitor, enum variant type);
+/* Whether the results of PROBE for MONITOR arrive in time. A job counts as three probes that agree. */
+bool world_reports(const struct world *w, int probe, int monitor);
+/* What a check finds of the threshold of KIND, but never less than any other check of this probe. */
+enum level world_level(const struct world *w, int probe, int monitor, enum kind kind);
+/* What is served to PROBE, even if its check fails. */
+enum content world_content(const struct world *w, int probe, int monitor);
 void world_apply(struct world *w, const struct action *a);
 /* Without the rate limit, which depends on the other checks. */
 enum finding world_finding(const struct world *w, int probe, int monitor);

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: MIT
+/* Follows each alert that a channel has received: what people have done with it, and how it stands for its escalation. */
+#include "tests/whole/laws.h"
+
+#include "proto/base/text.h"
+
+#include <string.h>
+
+#define MEETS_S                                                                                    \
+	120 /* for which an action still meets an alert that is closed, as `reopen` and `resume` do */
+
+/* ---- actions */
+
+static bool is_met(const struct judge *j, const struct case_file *c, const struct action *a)
+{
+	const char *const *names = verb_forms[a->verb].object.names;
+
+	if (c->kind == KINDS || !(c->open || c->closed_s >= j->now_s - MEETS_S))
+		return false;
+	if (names == subject_names)
+		return a->object == c->subject;
+	return names != monitor_names || c->subject >= MONITORS || a->object == c->subject ||
+	       (a->object == SWITCH && c->subject == SHOP && j->world.set.option[OPTION_PARENT]);
+}
+
+static void act_on_case(struct judge *j, const struct action *a, const json_t *alert)
+{
+	struct case_file *c = judge_case(j, value_text(alert, "case", ""));
+	bool unknown = c->kind == KINDS;
+
+	c->subject = a->object;
+	c->kind = (enum kind)world_find(kind_names, value_text(alert, "kind", ""));
+	c->touched_s = j->now_s;
+	if (unknown)
+		cases_begin(j, c);
+	if (a->verb == DO_COMMENT)
+		return;
+	c->hushed = a->verb == DO_CLOSE;
+	c->taken = a->verb == DO_REOPEN ? NO : YES;
+	c->taken_s = j->now_s;
+	c->taken_level = strcmp(value_text(alert, "severity", ""), "critical") == 0 ? LEVEL_CRITICAL
+										    : LEVEL_WARNING;
+	if (a->verb == DO_REOPEN) {
+		c->reopened_s = j->now_s;
+		duty_init(&c->duty, HISTORY_MAX_S);
+	}
+	if (c->hushed && c->kind == KIND_CHANGED)
+		j->of[c->subject].accepted = ~0U;
+}
+
+void cases_act(struct judge *j, const struct action *a, const json_t *saw)
+{
+	for (struct case_file *c = j->cases; c < j->cases + j->n_cases; c++) {
+		if (is_met(j, c, a))
+			j->ruling->met[c->kind][a->verb]++;
+		if (a->verb == DO_RESTORE) {
+			c->restored = c->hushed = true;
+			c->taken = MAYBE;
+			c->taken_level = LEVEL_CRITICAL;
+		}
+	}
+	if (a->verb >= DO_ACK && a->verb <= DO_COMMENT)
+		act_on_case(j, a, saw);
+}
+
+/* ---- messages */
+
+void cases_take(struct judge *j, const struct message *m, struct case_file *c)
+{
+	bool closes = m->event >= EVENT_CLOSING;
+
+	c->open = closes ? c->open & ~BIT(m->to) : c->open | BIT(m->to);
+	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
+	if (closes)
+		c->closed_s = j->now_s;
+	if (m->severity != LEVEL_NONE)
+		c->severity[m->to] = m->severity;
+	if (m->to == TO_LOG && m->lapsed && m->made_s >= c->taken_s)
+		c->taken = c->taken == YES ? YES : NO;
+	if (m->to == TO_LOG) {
+		c->since_s = m->since_s;
+		c->since_told_s = j->now_s;
+	}
+	if (m->event <= EVENT_UPDATE)
+		c->duty.woken_s[m->to] = j->now_s;
+	if (m->subject == -1 || m->subject >= MONITORS ||
+		(c->kind != KIND_DOWN && c->kind != KIND_FLAPPING && !m->good_news))
+		return;
+	struct duty *d = &j->duty[m->subject];
+	/* One digest can have both good and bad news of a monitor, and begins with the latter. */
+	if (c->kind != KIND_CERTIFICATE)
+		j->of[m->subject].relieved[m->to] =
+			m->good_news && !(m->to == TO_CHAT && d->woken_s[m->to] == j->now_s);
+	/* The closing says that the site is down, and the down alert may follow in the next digest. */
+	if (closes && c->kind == KIND_FLAPPING && !m->good_news)
+		d->owed_for_s[m->to] = 0;
+	if (m->event <= EVENT_UPDATE)
+		d->woken_s[m->to] = j->now_s;
+}
+
+/* ---- each second */
+
+/* An acknowledgement covers one kind and severity, and one value. A closing covers the cause until it has ended. */
+static void follow_taken(struct judge *j, struct case_file *c)
+{
+	const struct cause *cause = &j->cause[c->subject][c->kind];
+	const struct knowledge *k = c->subject < MONITORS ? &j->of[c->subject] : NULL;
+	bool renewed =
+		k && ((c->kind == KIND_REGIONAL && k->down != NO) ||
+			     (c->kind == KIND_CHANGED &&
+				     k->content_s >= c->taken_s - 2 * DETECT_S && k->contents > 1));
+	bool may_end = cause->least == LEVEL_NONE && (c->hushed || !(c->open & BIT(TO_LOG)));
+
+	if (c->taken == YES && (cause->most > c->taken_level || renewed || may_end))
+		c->taken = MAYBE;
+	if (cause->least > c->taken_level && cause->below_s[cause->least] > c->taken_s)
+		c->taken = NO;
+	if (cause->shown == LEVEL_NONE)
+		c->taken = NO;
+}
+
+static enum sure is_critical(
+	const struct judge *j, const struct case_file *c, const struct cause *cause)
+{
+	bool current = cause->maybe_suspended_s < j->now_s - DELIVERY_S &&
+		       c->since_told_s < j->now_s - SLACK_S && judge_is_settled(j) &&
+		       c->open & BIT(TO_LOG) && !c->restored;
+
+	if (cause->shown < LEVEL_CRITICAL)
+		return NO;
+	if (!current)
+		return cause->least == LEVEL_CRITICAL ? YES : MAYBE;
+	return c->severity[TO_LOG] == LEVEL_CRITICAL ? YES : NO;
+}
+
+static void step_case(struct judge *j, struct case_file *c)
+{
+	const struct cause *cause = &j->cause[c->subject][c->kind];
+	bool monitor = c->subject < MONITORS;
+	struct selectors selectors = {.critical = is_critical(j, c, cause),
+		.down = c->kind == KIND_FLAPPING && j->of[c->subject].down != NO ? MAYBE : NO,
+		.shop = monitor && world_in_shop_service(&j->world, c->subject)};
+	struct standing s = {.owed_as = selectors,
+		.due_as = selectors,
+		.open = c->open & BIT(TO_LOG) && !c->restored ? YES : MAYBE,
+		.runs = MAYBE,
+		.first_steps =
+			c->subject == SLO && j->of[SHOP].maybe_down_s < j->now_s - DELIVERY_S,
+		.reminds = monitor && j->world.set.option[OPTION_REMIND],
+		.delay_s = c->kind == KIND_REGIONAL ? REGIONAL_DELAY_S : 0};
+
+	if (cause->unsuspended_s < j->now_s - SLACK_S ||
+		(c->taken == YES && c->taken_s < j->now_s - SLACK_S))
+		s.runs = NO;
+	if (cause->maybe_suspended_s < j->now_s - SLACK_S && c->taken == NO)
+		s.runs = YES;
+	/* These two kinds have no damping, so they are supported for as long as they are open. */
+	s.owed = s.open == YES && s.runs == YES &&
+		 (cause->least > LEVEL_NONE || c->kind == KIND_FLAPPING || c->kind == KIND_PROBE);
+	duty_step(j, &c->duty, &s);
+}
+
+/*
+ * The clock of an outage runs at least from the opening that the log has got, and at most from the first sign of
+ * trouble, since a down alert can continue a regional or a flapping one.
+ */
+static void step_outage(struct judge *j, int monitor)
+{
+	const struct knowledge *k = &j->of[monitor];
+	const struct case_file *open = judge_open_alert(j, monitor, KIND_DOWN, TO_LOG);
+	bool shop = world_in_shop_service(&j->world, monitor);
+
+	duty_step(j, &j->duty[monitor],
+		&(struct standing){.owed_as = {YES, YES, shop},
+			.due_as = {MAYBE, MAYBE, shop},
+			.open = k->alerted || (open && !open->restored) ? YES
+				: k->troubled_s < j->now_s              ? NO
+									: MAYBE,
+			.runs = k->maybe_handled_s < j->now_s - SLACK_S ? YES
+				: k->unsilenced_s < j->now_s - SLACK_S  ? NO
+									: MAYBE,
+			.owed = k->alerted && k->maybe_handled_s < j->now_s,
+			.reminds = j->world.set.option[OPTION_REMIND]});
+}
+
+void cases_step(struct judge *j)
+{
+	for (int m = 0; m < MONITORS; m++)
+		step_outage(j, m);
+	for (struct case_file *c = j->cases; c < j->cases + j->n_cases; c++) {
+		if (c->subject == -1 || c->kind == KINDS)
+			continue;
+		follow_taken(j, c);
+		if (c->kind != KIND_DOWN)
+			step_case(j, c);
+	}
+}
+
+void cases_begin(struct judge *j, struct case_file *c)
+{
+	duty_init(&c->duty, j->cause[c->subject][c->kind].age_s);
+	step_case(j, c);
+}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: MIT
+/* The results that checks have in the world. */
+#ifndef QUORATE_TESTS_WHOLE_RESULTS_H
+#define QUORATE_TESTS_WHOLE_RESULTS_H
+
+#include "quorate/result.h"
+#include "tests/whole/world.h"
+
+/* Sets the finding and the evidence of R, which is the check NUMBER of PROBE. */
+void results_fill(struct result *r, const struct world *w, int probe, int monitor,
+	enum finding finding, int number);
+
+#endif
