@@ -81,7 +81,7 @@ static const struct field alert_fields[] = {
 	ROW("reason", reason, .type = FIELD_OBJECT, .sub = &reason_schema),
 	TIME("started_at", started_wall_ms, 0), TIME("opened_at", opened_wall_ms, 0),
 	TIME("acknowledged_at", acknowledged.wall_ms, FIELD_ALWAYS), TEXT("acknowledged_by", acknowledged.by, FIELD_ALWAYS),
-	TIME("closed_at", closed.wall_ms, FIELD_ALWAYS), TEXT("closed_by", closed.by, FIELD_ALWAYS),
+	TIME("ended_at", ended_wall_ms, 0), TIME("closed_at", closed.wall_ms, FIELD_ALWAYS), TEXT("closed_by", closed.by, FIELD_ALWAYS),
 	ROW("held_ms", held_ms, .type = FIELD_INT),
 	BLOCK("observed", observed, FIELD_ALWAYS), BLOCK("quorum", quorum, FIELD_ALWAYS), TEXT("url", url, 0),
 	BLOCK("labels", labels, FIELD_ALWAYS), BLOCK("monitors", monitors, 0), BLOCK("votes", votes, 0),

@@ -88,6 +88,7 @@ struct alert {
 	char *url;
 
 	int64_t started_wall_ms; /* when its cause began */
+	int64_t ended_wall_ms;   /* when its cause ended; UNSET: it lasts, or that is not known */
 	int64_t opened_wall_ms, changed_wall_ms;
 	int64_t held_ms;            /* how long its opening was held back */
 	int64_t down_since_wall_ms; /* of a flapping alert, while the monitor is down */

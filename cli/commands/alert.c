@@ -176,6 +176,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	print_act(cli, alert, "opened", "opened_at", NULL);
 	print_act(cli, alert, "reminded", "reminded_at", NULL);
 	print_act(cli, alert, "taken", "acknowledged_at", "acknowledged_by");
+	print_act(cli, alert, "ended", "ended_at", NULL);
 	print_act(cli, alert, "closed", "closed_at", "closed_by");
 	print_act(cli, alert, "reopened", "reopened_at", "reopened_by");
 	evidence_line(cli, "because", bulletin_closed_because(&decoded, BULLETIN_ENGLISH));

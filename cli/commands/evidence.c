@@ -287,11 +287,11 @@ void evidence_print_votes(struct cli *cli, const json_t *votes)
 
 char *alert_lasted(const json_t *alert, char text[TEXT_SIZE])
 {
-	const char *closed = value_text(alert, "closed_at", NULL);
+	const char *started = value_text(alert, "started_at", value_text(alert, "opened_at", "")),
+		   *ended = value_text(alert, "ended_at", value_text(alert, "closed_at", NULL));
 	int64_t from, to = clock_wall_ms();
 
-	if (time_parse(value_text(alert, "opened_at", ""), &from) == -1 ||
-		(closed && time_parse(closed, &to) == -1))
+	if (time_parse(started, &from) == -1 || (ended && time_parse(ended, &to) == -1))
 		snprintf(text, TEXT_SIZE, "-");
 	else
 		text_duration(text, to > from ? to - from : 0);

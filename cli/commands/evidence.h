@@ -23,7 +23,7 @@ void evidence_print_paths(struct cli *cli, const json_t *paths);
 void evidence_print_votes(struct cli *cli, const json_t *votes);
 /* Prints alerts as a table. */
 void evidence_alerts(struct cli *cli, const json_t *alerts);
-/* Writes for how long an alert has been open, or was. Returns TEXT. */
+/* Writes for how long the cause of an alert has lasted. Returns TEXT. */
 char *alert_lasted(const json_t *alert, char text[TEXT_SIZE]);
 
 #endif

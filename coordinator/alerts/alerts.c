@@ -447,6 +447,10 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 	kept.observed = NULL;
 	kept.started_wall_ms = UNSET;
 	alert_fill_document(a, alert, &kept);
+	if (f->ended_wall_ms > 0) /* the wall clock may have been set back */
+		alert->doc.ended_wall_ms = f->ended_wall_ms > alert->doc.started_wall_ms
+						   ? f->ended_wall_ms
+						   : alert->doc.started_wall_ms;
 	close_alert(a, alert, f->mass_flip);
 }
 

@@ -48,6 +48,7 @@ struct alert_facts {
 	const char *reason_code, *reason_text;
 	bool blocked;            /* with a reason: the target refuses all seats */
 	int64_t started_wall_ms; /* UNSET: as it was */
+	int64_t ended_wall_ms;   /* for alerts_resolve(): when the cause ended; 0: not known */
 	int64_t held_ms;         /* of a new one: how long it was held back */
 	json_t *observed, *quorum, *votes, *labels;
 	json_t *monitors;  /* names listed in a probe's alert */

@@ -182,7 +182,8 @@ OBJECT(alert) = {
 	{"probe?", "faulty_probe|null", "null: it is about something else."},
 	{"objective?", "missed", "The objective that it is about."},
 	{"reason?", "cause|null", NULL},
-	{"started_at?", "time|null", "When the first check that showed it began."},
+	{"started_at?", "time|null", "When its cause began, according to the checks."},
+	{"ended_at?", "time", "When its cause ended. Absent while it is open, and if that is not known."},
 	{"opened_at", "time", NULL},
 	{"acknowledged_at", "time|null", NULL},
 	{"acknowledged_by?", "text|null", "The name of an API key."},
@@ -308,7 +309,7 @@ OBJECT(alert_head) = {
 	{"id", "id", NULL}, {"case", "text", NULL}, {"organization?", "text", NULL}, {"kind", "alert_kind", NULL},
 	{"state", "alert_state", NULL}, {"severity", "severity", NULL}, {"monitor?", "subject|null", NULL},
 	{"probe?", "faulty_probe|null", NULL}, {"objective?", "missed", NULL}, {"reason?", "cause|null", NULL}, {"started_at?", "time|null", NULL},
-	{"opened_at", "time", NULL}, {"closed_at?", "time|null", NULL}, {"url?", "text", NULL}, {"paths?", "paths", NULL},
+	{"opened_at", "time", NULL}, {"ended_at?", "time", NULL}, {"closed_at?", "time|null", NULL}, {"url?", "text", NULL}, {"paths?", "paths", NULL},
 	{"picture?", "picture", NULL},
 	{"reaches_nobody?", "boolean", NULL}, {"follows_outages?", "boolean", NULL}, {"delayed_until?", "time", NULL}, END};
 OBJECT(moment) = {{"at", "time", NULL}, {"words", "text", NULL}, END};

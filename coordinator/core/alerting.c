@@ -221,6 +221,16 @@ static void damp(struct watch *w, enum alert_kind kind, struct alert_signal *sig
 		signal->severity = shown;
 }
 
+/* When the cause of the alert KIND ended, if the alert closes now. Damping and clear_after_ms delay only the alert. */
+static int64_t cause_ended_at(const struct watch *w, enum alert_kind kind, int64_t now_ms)
+{
+	if (kind == ALERT_DOWN || kind == ALERT_FLAPPING)
+		return w->down ? 0 : w->up_since_ms;
+	if (w->damper[kind].holds)
+		return w->damper[kind].fell_at_ms;
+	return w->slot[kind].clear_since_ms != 0 ? w->slot[kind].clear_since_ms : now_ms;
+}
+
 struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum alert_kind kind,
 	const struct alert_signal *signal, int64_t after_ms)
 {
@@ -234,6 +244,7 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 	if (signal->severity == SEVERITY_NONE && is_idle(&w->slot[kind]))
 		return NULL;
 	judged.held = signal->held || held_back(w, s, kind);
+	int64_t ended_at_ms = signal->superseded ? 0 : cause_ended_at(w, kind, s->now_ms);
 	damp(w, kind, &judged, s->now_ms);
 	int64_t since_ms = w->slot[kind].since_ms != 0 ? w->slot[kind].since_ms : s->now_ms;
 	enum alert_step step = alert_step(&w->slot[kind], &judged, after_ms, s->now_ms);
@@ -245,6 +256,8 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 	action->severity = w->slot[kind].severity;
 	if (step == ALERT_STEP_OPEN)
 		action->held_ms = s->now_ms - since_ms - after_ms;
+	if (step == ALERT_STEP_CLOSE)
+		action->ended_at_ms = ended_at_ms;
 	return action;
 }
 
@@ -346,7 +359,7 @@ static void apply_suspicion(
 	}
 	if (!action || action->type == WATCH_CLOSE)
 		return;
-	action->started_at_ms = started_at_ms;
+	action->started_at_ms = outage_times_limit(w, started_at_ms);
 	action->reason = c->of_votes ? alerting_reason(w, s, true) : REASON_OK;
 }
 

@@ -115,25 +115,6 @@ static enum burst_outcome close_rounds(struct watch *w, int64_t now_ms)
 	return outcome;
 }
 
-/* Start of the earliest vote that says down: in the burst's rounds, or, if ROUNDS is 0, among the
- * scheduled votes. */
-static int64_t first_bad(const struct watch *w, const struct evaluation *s, int rounds)
-{
-	int64_t first_ms = s->now_ms;
-
-	for (int i = 0; i < w->n_voters; i++) {
-		const struct watch_voter *v = &w->voter[i];
-		if (rounds == 0 && evaluation_says(s, i, true) &&
-			v->scheduled.started_at_ms < first_ms)
-			first_ms = v->scheduled.started_at_ms;
-		for (int r = 0; r < rounds; r++)
-			if (v->round[r].present && v->round[r].verdict == VERDICT_DOWN &&
-				v->excluded == EXCLUDED_NOT && v->round[r].started_at_ms < first_ms)
-				first_ms = v->round[r].started_at_ms;
-	}
-	return first_ms;
-}
-
 static void forget_back_off(struct watch *w)
 {
 	w->backoff_ms = w->no_burst_before_ms = 0;
@@ -150,10 +131,9 @@ static void decide(struct watch *w, const struct evaluation *s, int rounds)
 	if (rounds == 0)
 		w->suspected_at_ms = w->agreed_since_ms != 0 ? w->agreed_since_ms : s->now_ms;
 	w->confirmed_first = rounds > 0 ? w->burst.first_round : 0;
-	if (w->down) {
-		w->down_since_ms = first_bad(w, s, rounds);
+	outage_times_decide(w, s->now_ms);
+	if (w->down)
 		failures_were_an_outage(w);
-	}
 	w->calm_since_ms = w->agreed_since_ms = w->steady_since_ms = 0;
 	forget_back_off(w);
 	burst_cancel(w);

@@ -174,8 +174,10 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 		succeed(w, v, key);
 	if (at < 0 || old->rule.revision != w->rule.revision)
 		v->waits_since_ms = 0; /* that check was for another revision or by another probe */
-	if (old->rule.revision != w->rule.revision)
+	if (old->rule.revision != w->rule.revision) {
 		v->regular_verdict = VERDICT_NONE;
+		v->failing = v->working = (struct streak){0};
+	}
 	v->seat = seat;
 }
 
@@ -509,6 +511,7 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 		return INT64_MAX;
 	}
 	evaluate(w, &s, now_ms, actions);
+	outage_times_follow(w, &s);
 	burst_advance(w, &s);
 	/* Silent voters count only while the monitor is down, so the decision may have changed. */
 	if (w->down != was_down)
@@ -601,6 +604,8 @@ bool watch_take(
 		return false;
 	bool in_round = take_round(w, v, round, &taken);
 	bool newest = take_scheduled(w, v, &taken);
+	if (newest || in_round)
+		outage_times_take(w, v, &taken);
 	if (newest && round == 0) {
 		v->regular_verdict = taken.verdict;
 		v->regular_started_ms = taken.started_at_ms;

@@ -132,6 +132,11 @@ struct burst {
 	int64_t settled_at_ms[ROUNDS_MAX];
 };
 
+/* The newest unbroken series of a voter's checks that failed, or that did not: the starts of its first and last check. 0: none. */
+struct streak {
+	int64_t first_ms, last_ms;
+};
+
 /* One voter: a probe on a seat, and what it has said. */
 struct watch_voter {
 	/* The caller sets these members, through watch_seat(), watch_suspect() and
@@ -159,6 +164,8 @@ struct watch_voter {
 	 * what they say. */
 	enum severity last_failing; /* severity of its rate of failures */
 	struct vote last_counted;
+
+	struct streak failing, working; /* outage_times.c sets these */
 };
 
 /* The part of a watch that is all zero while its monitor has no trouble. It is half of the watch, so the caller may keep it
@@ -199,8 +206,14 @@ struct watch {
 	int confirmed_rounds; /* number of rounds that confirmed the change; 0: scheduled votes did */
 	int64_t confirmed_first; /* number of the first of these rounds */
 	int64_t decided_at_ms;   /* last change of `down`; INT64_MIN: none yet */
-	int64_t down_since_ms;   /* start of the earliest vote that helped to confirm down */
 	int64_t suspected_at_ms; /* start of the burst or agreement that led to `down` */
+
+	/* The times of outages: changed by outage_times.c. 0: there is none. */
+	int64_t down_since_ms, up_since_ms; /* beginning and end of the present or last one */
+	/* Since when q seats have failed, confirmed or not, and when their results had arrived. */
+	int64_t onset_ms, onset_noticed_ms;
+	int64_t failed_at_ms;     /* q seats failed then or later, even if their voters are gone */
+	int64_t excused_until_ms; /* no outage and no alert starts earlier */
 
 	/* Bursts: changed by burst.c. */
 	struct burst burst;
@@ -272,7 +285,8 @@ struct watch_action {
 	/* CLOSE of a regional alert: it continues as the down alert that opens in the same call */
 	bool promoted;
 	enum monitor_state from, to;
-	int64_t started_at_ms; /* OPEN: start of the first vote for the alert */
+	int64_t started_at_ms; /* OPEN: when the cause began */
+	int64_t ended_at_ms;   /* CLOSE: when it ended; 0: it goes on under another alert */
 	int64_t held_ms;       /* OPEN: for how long the alert was held back, for any reason */
 	/* ORDER_BURST: rounds to run. OPEN and CLOSE: rounds that confirmed it; 0: scheduled votes
 	 * did. */
@@ -334,7 +348,7 @@ void watch_suspect(struct watch *w, uint32_t key, enum suspect suspect);
  * confirmed down, so the alert closes in the usual way. */
 void watch_restore(
 	struct watch *w, enum alert_kind kind, enum severity severity, int64_t opened_at_ms);
-/* Restores that the monitor was confirmed as down, while a flapping alert stood for its down alert. */
+/* Restores when the outage began that a down alert reports, or a flapping alert in its place. */
 void watch_restore_down(struct watch *w, int64_t since_ms);
 
 /* Restores what probe KEY last said before a restart, and the severity of its rate of failures,

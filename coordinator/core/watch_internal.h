@@ -74,6 +74,14 @@ void burst_begin(
 void burst_cancel(struct watch *w);
 void burst_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
+/* ---- outage_times.c */
+void outage_times_take(const struct watch *w, struct watch_voter *v, const struct vote *vote);
+/* In each evaluation, before `down` may change. */
+void outage_times_follow(struct watch *w, const struct evaluation *s);
+void outage_times_decide(struct watch *w, int64_t now_ms); /* `down` has just changed */
+/* AT_MS, or the end of the last maintenance or pause if that is later. */
+int64_t outage_times_limit(const struct watch *w, int64_t at_ms);
+
 /* ---- dispute.c */
 /* Returns the outcome of the running burst towards DOWN, whose rounds alone have OUTCOME. */
 enum burst_outcome dispute_review(

@@ -105,6 +105,30 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 	return last;
 }
 
+static int64_t last_end(const struct maintenance *mt, int64_t wall_ms)
+{
+	int64_t from_wall_ms = wall_ms - KEEP_MS, end_wall_ms = UNSET;
+	struct window window;
+
+	if (mt->ended_wall_ms > from_wall_ms && mt->ended_wall_ms <= wall_ms)
+		end_wall_ms = from_wall_ms = mt->ended_wall_ms;
+	while (window_at(mt, from_wall_ms, &window) && window.to_wall_ms <= wall_ms)
+		end_wall_ms = from_wall_ms = window.to_wall_ms;
+	return end_wall_ms;
+}
+
+int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *m, int64_t wall_ms)
+{
+	int64_t latest_wall_ms = UNSET;
+
+	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt) {
+		int64_t end_wall_ms = coverage_has(&mt->about, m) ? last_end(mt, wall_ms) : UNSET;
+		if (end_wall_ms > latest_wall_ms)
+			latest_wall_ms = end_wall_ms;
+	}
+	return latest_wall_ms;
+}
+
 static void tell(struct registry *r, struct maintenance *mt, const char *what)
 {
 	char id[ID_TEXT_SIZE], to[TIME_TEXT_SIZE] = "-";

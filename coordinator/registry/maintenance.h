@@ -39,6 +39,8 @@ extern const struct schema maintenance_schema;
 
 /* The one that M is in now, of several the one that ends last; NULL: none. */
 const struct maintenance *registry_maintenance_of(struct registry *r, const struct monitor *m);
+/* The end of M's last window that was over at WALL_MS; UNSET: there was none in the week before. */
+int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *m, int64_t wall_ms);
 
 /* Ends the window under way, for all that MT is about. -1: there is none under way. */
 MUST_CHECK int registry_end_maintenance(

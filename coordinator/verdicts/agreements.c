@@ -335,7 +335,8 @@ static void publish_differs(const struct outcome *o)
 	bool opens = o->actions.differs == ALERT_STEP_OPEN;
 	struct alert_facts facts = {.kind = ALERT_DIFFERS,
 		.reason_code = "same.differs",
-		.started_wall_ms = opens ? clock_to_wall_ms(o->actions.differs_since_ms) : UNSET};
+		.started_wall_ms = opens ? clock_to_wall_ms(o->actions.differs_since_ms) : UNSET,
+		.ended_wall_ms = clock_to_wall_ms(o->c->a.differs.fell_at_ms)};
 
 	publish(o, o->actions.differs, &facts,
 		agreement_sentence(seats, o->wd->w->rule.quorum.seats));

@@ -47,11 +47,21 @@ static void order_burst(struct watched_monitor *wd, const struct watch_action *a
 		order_voter(wd, action, i);
 }
 
+/* The start or end of an outage is older than its confirmation. */
+static int64_t state_began_wall_ms(const struct watch *w, const struct watch_action *action)
+{
+	if (action->to == STATE_DOWN)
+		return clock_to_wall_ms(w->down_since_ms);
+	if (action->from == STATE_DOWN && !w->down)
+		return clock_to_wall_ms(w->up_since_ms);
+	return clock_wall_ms();
+}
+
 static void change_state(
 	struct watched_monitor *wd, const struct monitor *m, const struct watch_action *action)
 {
 	wd->v->counts.transitions++;
-	wd->state_since_wall_ms = clock_wall_ms();
+	wd->state_since_wall_ms = state_began_wall_ms(wd->w, action);
 	state_since_recall(wd, action->to);
 	log_info("monitor.state name=%s from=%s to=%s", log_quote(m->name),
 		monitor_state_names[action->from], monitor_state_names[action->to]);
@@ -182,6 +192,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.monitor = carry_out_monitor(m),
 		.started_wall_ms =
 			action->started_at_ms ? clock_to_wall_ms(action->started_at_ms) : UNSET,
+		.ended_wall_ms = action->ended_at_ms ? clock_to_wall_ms(action->ended_at_ms) : 0,
 		.held_ms = action->held_ms,
 		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, number, now_ms),
 		.observed = action->type == WATCH_CLOSE

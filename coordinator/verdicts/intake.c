@@ -2,6 +2,7 @@
 /* What the fleet reports: the state of probes, and results, which become votes. */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/core/outage_times.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/early_checks.h"
@@ -165,9 +166,13 @@ enum vote_outcome verdicts_result(
 
 	if (!wd || watch_find(wd->w, probe->key) < 0)
 		return VOTE_NOT_ASSIGNED;
-	if (is_late(wd, probe->key, r))
-		return VOTE_LATE;
 	struct vote vote = verdicts_vote_of(r, now_ms);
+	if (r->verdict != VERDICT_UP && wd->missed_windows)
+		maintenance_now_recall(wd);
+	if (is_late(wd, probe->key, r)) {
+		outage_times_take_late(wd->w, probe->key, &vote, now_ms);
+		return VOTE_LATE;
+	}
 	if (wd->baseline)
 		baselines_judge(wd, probe, r, &vote);
 	v->counts.votes++;

@@ -107,6 +107,7 @@ struct watched_monitor {
 	int64_t excused_until_wall_ms; /* end of the last maintenance that was no outage; 0: none */
 	/* The watch began within a window at this time, and has not found the target up; 0: not so. */
 	int64_t joined_window_wall_s;
+	bool missed_windows; /* those that ended before the start have not been looked up yet */
 	/* In the verdicts' lists `maintained` and `unplaced`; `prev` is NULL outside of the list. */
 	struct watched_monitor *maintained_prev, *maintained_next, *unplaced_prev, *unplaced_next;
 
@@ -115,6 +116,9 @@ struct watched_monitor {
 	bool written_case; /* with the case of its down alert */
 	/* No later knowledge changes what the ledger says before this time: then it was not watched, or in maintenance. */
 	int64_t written_from_s;
+	/* When the coordinator started, while buffered results may show downtime before that; otherwise 0. */
+	int64_t gap_until_s;
+	int64_t down_from_s; /* the ledger has the outage from then on; only with gap_until_s */
 
 	struct baseline *baseline; /* of baselines.c; NULL without alert.unusual */
 
@@ -269,7 +273,7 @@ void carry_out_reminders(struct verdicts *v);
 
 /* ---- state_since.c */
 /* WD has just changed to STATE. If that is its first state since the start, and the ledger has the same one before, corrects
- * state_since_wall_ms later. */
+ * state_since_wall_ms later, and the beginning or the end of its outage. */
 void state_since_recall(struct watched_monitor *wd, enum monitor_state state);
 /* Frees the queries that the store, which is closed next, will not complete. */
 void state_since_stop(struct verdicts *v);
@@ -442,6 +446,8 @@ void maintenance_now_stop(struct verdicts *v);
 void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m);
 /* To be called when a maintenance was added or removed, begins or ends. */
 void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt);
+/* Before a failure counts after a restart: excuses the windows that ended before it, since buffered results reach back into them. */
+void maintenance_now_recall(struct watched_monitor *wd);
 /* WD is about to be freed. */
 void maintenance_now_leave(struct watched_monitor *wd);
 

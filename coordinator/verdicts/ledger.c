@@ -5,14 +5,18 @@
  * BEAT_MS. What lasts when the coordinator is killed ends at the last beat.
  *
  * The ledger begins anew when the time of the wall clock between two sessions is too long or negative: this machine was stopped,
- * or its clock was changed. A time that nobody has watched is a gap.
+ * or its clock was changed. A time that nobody has watched is a gap. After a restart, the results that the probes have buffered
+ * fill it as far as they show an outage and its end.
  */
+#include "coordinator/core/outage_times.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/seals.h"
 #include "coordinator/store/ledger.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "quorate/duration.h"
 
 #define BEAT_MS    10000
 #define GAP_S      30
@@ -95,35 +99,26 @@ static enum ledger_state state_of(const struct watched_monitor *wd)
 	return state;
 }
 
-/* Whether VOTE says that the target works. */
-static bool says_up(const struct vote *vote)
-{
-	return vote->present && (vote->verdict == VERDICT_UP || vote->verdict == VERDICT_WARNING);
-}
-
-/* Start of the first vote that helped to confirm that the target works again. */
-static int64_t first_up_ms(const struct watch *w)
-{
-	int64_t first_ms = w->decided_at_ms;
-
-	for (int i = 0; i < w->n_voters; i++) {
-		const struct watch_voter *v = &w->voter[i];
-		const struct vote *votes = w->confirmed_rounds > 0 ? v->round : &v->scheduled;
-		int n = w->confirmed_rounds > 0 ? w->confirmed_rounds : 1;
-		for (int k = 0; k < n && v->excluded == EXCLUDED_NOT; k++)
-			if (says_up(&votes[k]) && votes[k].started_at_ms < first_ms)
-				first_ms = votes[k].started_at_ms;
-	}
-	return first_ms;
-}
-
 static bool is_down(enum ledger_state state)
 {
 	return state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 }
 
-/* When STATE began. A change between up and down began with the first vote that has confirmed it. */
-static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state, int64_t now_ms)
+/* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not change. */
+static int64_t open_past_s(struct verdicts *v, int64_t at_ms)
+{
+	int64_t now_s = wall_s(), at_s = clock_to_wall_ms(at_ms) / 1000;
+
+	if (now_s - at_s < HOUR_MS / 1000) /* a month cannot be sealed sooner */
+		return at_s < now_s ? at_s : now_s;
+	OBJECTS_FOREACH (v->c->registry, &seal_type, const struct sealed_month, seal)
+		if (seal->to_wall_ms / 1000 > at_s)
+			at_s = seal->to_wall_ms / 1000;
+	return at_s;
+}
+
+/* When STATE began. CHANGED: `down` has just changed, which the checks date earlier. */
+static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state, bool changed)
 {
 	int64_t now_s = wall_s(), from_s = now_s;
 	const struct maintenance *mt = NULL;
@@ -134,20 +129,74 @@ static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state
 		mt = registry_maintenance_of(wd->v->c->registry, &wd->entry->m);
 	if (mt && now_s - mt->window.from_wall_ms / 1000 < RECENTLY_S)
 		from_s = mt->window.from_wall_ms / 1000;
-	else if (!window_begins && wd->w->decided_at_ms == now_ms)
-		from_s = clock_to_wall_ms(wd->w->down ? wd->w->down_since_ms : first_up_ms(wd->w)) /
-			 1000;
+	else if (!window_begins && changed)
+		from_s =
+			open_past_s(wd->v, wd->w->down ? wd->w->down_since_ms : wd->w->up_since_ms);
 	if (from_s < wd->written_from_s)
 		from_s = wd->written_from_s;
 	return from_s < now_s ? from_s : now_s;
 }
 
+static const char *case_of(const struct watched_monitor *wd)
+{
+	return alerts_case(wd->v->c->alerts, ALERT_DOWN, &wd->id);
+}
+
+/*
+ * From when buffered results show the outage; INT64_MAX: they do not. The first one is up to an interval later than the stop, which
+ * must not divide an outage that had begun before.
+ */
+static int64_t shown_from_s(const struct watched_monitor *wd)
+{
+	int64_t shown_ms = outage_times_shown_since(wd->w), since_ms = wd->w->down_since_ms;
+
+	if (shown_ms >= wd->v->started_at_ms)
+		return INT64_MAX;
+	shown_ms -= wd->w->rule.interval_ms;
+	return open_past_s(wd->v, shown_ms > since_ms ? shown_ms : since_ms);
+}
+
+/*
+ * Extends the first outage after a restart into the gap before it, as far as the results show it. They arrive newest first, so this
+ * can happen several times. If it has ended within the gap, the rest of that is up.
+ */
+static void fill_gap(struct watched_monitor *wd, enum ledger_state state, bool recovered)
+{
+	const struct watch *w = wd->w;
+	int64_t gap_until_s = wd->gap_until_s;
+
+	if (state != LEDGER_DOWN && !recovered) {
+		if (state != LEDGER_DOWN_UNSEEN && state != LEDGER_NOT_WATCHED &&
+			state != LEDGER_UNDETERMINED)
+			wd->gap_until_s = 0;
+		return;
+	}
+	int64_t from_s = shown_from_s(wd);
+	if (from_s < gap_until_s && from_s < wd->down_from_s) {
+		/* The store would not begin a span with the state of the lasting one. */
+		note(wd->v, &wd->id, LEDGER_NOT_WATCHED, from_s, NULL);
+		note(wd->v, &wd->id, LEDGER_DOWN, from_s, case_of(wd));
+		wd->written = LEDGER_DOWN;
+		wd->written_case = case_of(wd) != NULL;
+		wd->down_from_s = from_s;
+	}
+	if (!recovered)
+		return;
+	int64_t ended_s = open_past_s(wd->v, w->up_since_ms);
+	if (wd->down_from_s < gap_until_s && ended_s < gap_until_s)
+		note(wd->v, &wd->id, LEDGER_UP,
+			ended_s > wd->down_from_s ? ended_s : wd->down_from_s, NULL);
+	wd->gap_until_s = 0;
+}
+
 void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 {
 	enum ledger_state state = state_of(wd);
-	const char *alert_case =
-		is_down(state) ? alerts_case(wd->v->c->alerts, ALERT_DOWN, &wd->id) : NULL;
+	const char *alert_case = is_down(state) ? case_of(wd) : NULL;
+	bool changed = wd->w->decided_at_ms == now_ms;
 
+	if (wd->gap_until_s != 0)
+		fill_gap(wd, state, changed && !wd->w->down);
 	if (state == wd->written) {
 		if (alert_case && !wd->written_case)
 			store_name_span(notes(wd->v), &wd->id, alert_case);
@@ -157,7 +206,7 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 	/* An outage that is confirmed within the window but began before it covers its start. */
 	if (wd->written == LEDGER_MAINTENANCE && !wd->maintained)
 		wd->written_from_s = wall_s();
-	note(wd->v, &wd->id, state, began_s(wd, state, now_ms), alert_case);
+	note(wd->v, &wd->id, state, began_s(wd, state, changed), alert_case);
 	wd->written = state;
 	wd->written_case = alert_case != NULL;
 }
@@ -203,6 +252,7 @@ static void begin_one(struct watched_monitor *wd)
 {
 	wd->written = LEDGER_NOT_WATCHED;
 	wd->written_from_s = wd->v->ledger_wall_s;
+	wd->gap_until_s = 0;
 	verdicts_evaluate(wd);
 }
 

@@ -2,6 +2,7 @@
 /* Creates and frees the watches of monitors and the records of probes: at the start, and when the registry changes. */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/core/outage_times.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
@@ -84,8 +85,10 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 		watched_free(wd);
 		return;
 	}
-	if (fresh) /* its pause is over, if there was one */
+	if (fresh) { /* its pause is over, if there was one */
 		ledger_leave(v, &entry->m.id);
+		outage_times_excuse(wd->w, clock_now_ms());
+	}
 	maintenance_now_place(wd, &entry->m);
 	baselines_changed(wd);
 	if (entry->m.alert.forecast.within_ms > 0)
@@ -332,6 +335,8 @@ static void restore_alert(void *arg, const struct alert *alert)
 	watch_restore(wd->w, kind, alert->severity, clock_from_wall_ms(alert->opened_wall_ms));
 	if (alert->down_since_wall_ms != UNSET)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->down_since_wall_ms));
+	else if (kind == ALERT_DOWN && alert->started_wall_ms != UNSET)
+		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
 		alerts_note_outage(v->c->alerts, &subject, true);
 	json_t *votes = json_block_load(&alert->votes);
@@ -358,7 +363,9 @@ void verdicts_start(struct verdicts *v)
 		if (!registry_is_checked(entry))
 			continue;
 		wd = watched_new(v, &entry->m);
-		wd->restarted_wall_s = wd->written_from_s;
+		wd->restarted_wall_s = wd->gap_until_s = wd->written_from_s;
+		wd->down_from_s = INT64_MAX;
+		wd->missed_windows = true;
 		revised_note(wd, &entry->m);
 		parents_changed(wd);
 		mass_flips_count(wd);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Knows which monitors are in maintenance now, and describes it for people. The registry knows the
  * times, and core/watch.c decides what a maintenance means for alerts. */
+#include "coordinator/core/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/internal.h"
 
@@ -62,9 +63,12 @@ void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms)
 bool maintenance_now_excuses(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
+	int64_t noticed_ms = w->onset_noticed_ms != 0 && w->onset_noticed_ms < w->suspected_at_ms
+				     ? w->onset_noticed_ms /* earlier bursts were disputed */
+				     : w->suspected_at_ms;
 
 	return wd->maintained &&
-	       !(w->down && (w->slot[ALERT_DOWN].open || w->suspected_at_ms < wd->excused_from_ms));
+	       !(w->down && (w->slot[ALERT_DOWN].open || noticed_ms < wd->excused_from_ms));
 }
 
 /* A start in the past does not turn a known outage into maintenance. */
@@ -85,8 +89,10 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 	wd->maintained_until_wall_ms = mt ? mt->window.to_wall_ms : 0;
 	if (maintained == wd->maintained)
 		return;
-	if (maintenance_now_excuses(wd))
+	if (maintenance_now_excuses(wd)) {
 		wd->excused_until_wall_ms = clock_wall_ms();
+		outage_times_excuse(wd->w, clock_now_ms());
+	}
 	wd->maintained = maintained;
 	if (mt)
 		wd->excused_from_ms = excused_from_ms(wd, mt);
@@ -95,6 +101,16 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 	log_info("monitor.maintenance name=%s is=%s", log_quote(m->name),
 		maintained ? "begun" : "over");
 	verdicts_evaluate(wd);
+}
+
+void maintenance_now_recall(struct watched_monitor *wd)
+{
+	int64_t ended_wall_ms = registry_maintenance_ended_at(
+		wd->v->c->registry, &wd->entry->m, clock_to_wall_ms(wd->v->started_at_ms));
+
+	wd->missed_windows = false;
+	if (ended_wall_ms != UNSET && !wd->w->down)
+		outage_times_excuse(wd->w, clock_from_wall_ms(ended_wall_ms));
 }
 
 static bool place_some(void *arg)

@@ -212,6 +212,12 @@ static int64_t started_at_ms(const struct probe_health *h, enum probe_fault faul
 	return fault == FAULT_EXCLUDED && h->excluded_since_ms != 0 ? h->excluded_since_ms : now_ms;
 }
 
+/* A dissent has to be over for some time before its alert closes. */
+static int64_t ended_at_ms(const struct probe_health *h, enum probe_fault fault, int64_t now_ms)
+{
+	return fault == FAULT_DISSENT && h->agree_since_ms != 0 ? h->agree_since_ms : now_ms;
+}
+
 static void carry_out(struct verdicts *v, struct probe_record *s, const struct probe *probe,
 	const struct probe_health_action *action, int64_t now_ms)
 {
@@ -229,6 +235,7 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 		.reason_text = text,
 		.started_wall_ms =
 			clock_to_wall_ms(started_at_ms(&s->health, action->fault, now_ms)),
+		.ended_wall_ms = clock_to_wall_ms(ended_at_ms(&s->health, action->fault, now_ms)),
 		.monitors = s->undetermined,
 	};
 

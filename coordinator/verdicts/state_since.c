@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * After a restart, finds in the ledger since when a monitor has been in the state that its first votes show. The ledgers are read
- * one at a time, so that other queries do not wait behind those of all monitors.
+ * After a restart, finds in the ledger since when a monitor has been in the state that its first votes show. That also dates an
+ * outage whose alert had not opened yet, and a recovery whose alert had not closed yet. The ledgers are read one at a time, so that
+ * other queries do not wait behind those of all monitors.
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/core/outage_times.h"
 #include "coordinator/store/ledger.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -21,6 +24,8 @@ struct since_lookup {
 	int64_t changed_wall_ms;   /* when the monitor left the state pending */
 	int64_t from_s, to_s;      /* the latest run of spans in that state; 0: there is none */
 	bool interrupted;          /* the beginning of that run is among the spans that were read */
+	int64_t recovered_s;       /* the end of the last outage; 0: it lasts, or there was none */
+	bool was_down;             /* the last span that was read is an outage */
 	struct since_lookup *prev, *next;
 };
 
@@ -28,9 +33,14 @@ static void take_span(struct since_lookup *l, const json_t *row)
 {
 	const json_t *to = json_object_get(row, "to");
 	int64_t from_s = json_integer_value(json_object_get(row, "from"));
+	json_int_t state = json_integer_value(json_object_get(row, "state"));
+	bool down = state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 
 	l->filter.after = json_integer_value(json_object_get(row, "number"));
-	if (json_integer_value(json_object_get(row, "state")) != l->state) {
+	if (down || l->was_down)
+		l->recovered_s = down ? 0 : from_s;
+	l->was_down = down;
+	if (state != l->state) {
 		l->from_s = l->to_s = 0;
 		l->interrupted = true;
 		return;
@@ -45,6 +55,9 @@ static bool conclude(struct verdicts *v, struct since_lookup *l)
 {
 	struct watched_monitor *wd = verdicts_find(v, &l->filter.monitor);
 
+	if (wd && wd->w->slot[ALERT_DOWN].open && l->recovered_s != 0 &&
+		clock_from_wall_ms(l->recovered_s * 1000) > wd->w->down_since_ms)
+		(void)outage_times_recall(wd->w, false, clock_from_wall_ms(l->recovered_s * 1000));
 	if (!wd || wd->state_since_wall_ms != l->changed_wall_ms ||
 		l->filter.to_wall_s - l->to_s > GAP_MAX_S)
 		return false;
@@ -53,7 +66,10 @@ static bool conclude(struct verdicts *v, struct since_lookup *l)
 		l->filter.from_wall_s = l->filter.after = l->from_s = l->to_s = 0;
 		return true;
 	}
-	wd->state_since_wall_ms = l->from_s * 1000;
+	if (l->state != LEDGER_DOWN)
+		wd->state_since_wall_ms = l->from_s * 1000;
+	else if (outage_times_recall(wd->w, true, clock_from_wall_ms(l->from_s * 1000)))
+		wd->state_since_wall_ms = clock_to_wall_ms(wd->w->down_since_ms);
 	return false;
 }
 

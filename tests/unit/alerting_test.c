@@ -40,7 +40,7 @@ static void test_open_tells_when_and_why(void **state)
 	assert_int_equal(k.actions.item[0].reason, REASON_HTTP_STATUS);
 	const struct watch_action *open = &k.actions.item[1];
 	assert_int_equal(open->type, WATCH_OPEN);
-	assert_int_equal(open->started_at_ms, first_ms - 150);
+	assert_int_equal(open->started_at_ms, first_ms);    /* of the second seat that failed */
 	assert_int_equal(open->reason, REASON_HTTP_STATUS); /* two of three */
 	assert_int_equal(open->rounds, 2);
 	assert_int_equal(open->first_round, 1);

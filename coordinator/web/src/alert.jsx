@@ -6,7 +6,7 @@ import { Budget } from './alert/budget.jsx';
 import { Decision, Excerpt, Runbook, SlowPhase } from './alert/cause.jsx';
 import { Graph } from './alert/graph.jsx';
 import { Recipients } from './alert/recipients.jsx';
-import { reasonOf, signOf, summaryOf } from './alerts.jsx';
+import { lastedOf, reasonOf, signOf, summaryOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
 import { get, may, send } from './api.js';
 import { FailedRequests, Redirects, Steps } from './chains.jsx';
@@ -213,7 +213,7 @@ function Actions({ a, changed }) {
 /** @param {{ a: Document }} props */
 function Head({ a }) {
   const sign = a.closed_at ? 'up' : signOf(a),
-    time = duration((a.closed_at ? Date.parse(a.closed_at) : now.value) - Date.parse(a.opened_at));
+    time = lastedOf(a, now.value);
   return (
     <>
       <p class="crumb">

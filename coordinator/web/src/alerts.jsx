@@ -22,6 +22,12 @@ export const signOf = (a) => (a.severity === 'critical' ? 'down' : a.severity ==
 /** @param {Alert} a */
 export const summaryOf = (a) => [kindOf(a), t(a.severity), isNamed(a.organization) && a.organization].filter(Boolean).join(' · ');
 
+/** How long the cause has lasted, until nowMs if the alert is open. @param {Alert} a @param {number} nowMs */
+export function lastedOf(a, nowMs = Date.now()) {
+  const end = a.ended_at ?? a.closed_at;
+  return duration((end ? Date.parse(end) : nowMs) - Date.parse(a.started_at ?? a.opened_at));
+}
+
 /** @param {{ a: Alert }} props */
 const Row = ({ a }) => (
   <tr class={a.closed_at ? 'closed' : undefined}>
@@ -45,7 +51,7 @@ const Row = ({ a }) => (
     <td class="c-why">
       <bdi>{reasonOf(a)}</bdi>
     </td>
-    <td class="c-for num">{a.closed_at ? duration(Date.parse(a.closed_at) - Date.parse(a.opened_at)) : <Age at={a.opened_at} />}</td>
+    <td class="c-for num">{a.closed_at ? lastedOf(a) : <Age at={a.started_at ?? a.opened_at} />}</td>
     <td class="c-case">
       {t(a.state)}
       <small>

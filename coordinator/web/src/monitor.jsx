@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import { Actions } from './actions.jsx';
 import { Agreement } from './agreement.jsx';
+import { lastedOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
 import { get, present, session } from './api.js';
 import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
@@ -95,8 +96,7 @@ const PastAlert = ({ a }) => (
     <a class="case" href={`/alerts/${a.case}`}>
       {a.case}
     </a>{' '}
-    {has(`k_${a.kind}`) ? t(`k_${a.kind}`) : a.kind} · <When at={a.opened_at} /> ·{' '}
-    {a.closed_at ? duration(Date.parse(a.closed_at) - Date.parse(a.opened_at)) : t(a.state)}
+    {has(`k_${a.kind}`) ? t(`k_${a.kind}`) : a.kind} · <When at={a.opened_at} /> · {a.closed_at ? lastedOf(a) : t(a.state)}
   </li>
 );
 

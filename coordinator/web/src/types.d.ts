@@ -173,6 +173,7 @@ export interface Alert extends Evidence {
   objective?: { id: string; name: string };
   reason?: { code?: string; text?: string; ja?: string } | null;
   started_at?: string | null;
+  ended_at?: string;
   opened_at: string;
   acknowledged_at: string | null;
   acknowledged_by?: string | null;

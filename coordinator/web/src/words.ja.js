@@ -176,7 +176,7 @@ export default {
   t_ack: '{who} が対応を開始',
   t_closed: '終了：復旧',
   t_closed_by: '{who} が手動で終了',
-  took: '最初の異常からアラートまで{time}でした。',
+  took: '異常の発生からアラートまで{time}でした。',
   over: '{time}で終了しました',
   was: '原因：{why}。',
   lasts: '{time}続いています。',

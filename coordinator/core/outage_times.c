@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: MIT
+/* Instants before the start of this machine are negative, so 0 ("none") must not be compared with them. */
+#include "coordinator/core/outage_times.h"
+
+#include "coordinator/core/second_opinion.h"
+#include "coordinator/core/watch_internal.h"
+
+#define NEVER INT64_MAX
+
+static int64_t later(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms > b_ms ? a_ms : b_ms;
+}
+
+static int64_t or_earliest(int64_t at_ms)
+{
+	return at_ms != 0 ? at_ms : -NEVER;
+}
+
+/* ---- the streaks of one voter */
+
+static bool is_between(int64_t at_ms, int64_t from_ms, int64_t to_ms)
+{
+	return at_ms != 0 && at_ms > from_ms && at_ms < to_ms;
+}
+
+/* Whether two checks with the same outcome belong to one streak. OTHER is the streak of the other outcome. */
+static bool adjoin(
+	const struct watch *w, const struct streak *other, int64_t from_ms, int64_t to_ms)
+{
+	return to_ms - from_ms <= watch_fresh_ms(&w->rule) &&
+	       !is_between(other->first_ms, from_ms, to_ms) &&
+	       !is_between(other->last_ms, from_ms, to_ms);
+}
+
+void outage_times_take(const struct watch *w, struct watch_voter *v, const struct vote *vote)
+{
+	bool failed = vote->verdict == VERDICT_DOWN;
+	struct streak *own = failed ? &v->failing : &v->working,
+		      *other = failed ? &v->working : &v->failing;
+	int64_t at_ms = vote->started_at_ms;
+
+	if (vote->verdict < VERDICT_UP || vote->verdict > VERDICT_DOWN)
+		return;
+	if (at_ms > or_earliest(own->last_ms)) {
+		if (own->last_ms == 0 || !adjoin(w, other, own->last_ms, at_ms))
+			own->first_ms = at_ms;
+		own->last_ms = at_ms;
+	} else if (at_ms < own->first_ms && adjoin(w, other, at_ms, own->first_ms)) {
+		own->first_ms = at_ms;
+	}
+	if (is_between(at_ms, other->first_ms, other->last_ms))
+		other->first_ms =
+			other->last_ms; /* only that check is known to be after the break */
+}
+
+void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms)
+{
+	int i = watch_find(w, key);
+
+	/* A confirmation may have caused the status 429, which pace.c can judge only at the time. */
+	if (i < 0 || vote->revision != w->rule.revision || vote_is_throttled(vote))
+		return;
+	struct vote taken = watch_admit(w, vote, now_ms);
+	outage_times_take(w, &w->voter[i], &taken);
+}
+
+static bool fails(const struct watch_voter *v)
+{
+	return or_earliest(v->failing.last_ms) > or_earliest(v->working.last_ms);
+}
+
+static bool works(const struct watch_voter *v)
+{
+	return or_earliest(v->working.last_ms) > or_earliest(v->failing.last_ms);
+}
+
+/* ---- seats */
+
+/* The lowest of the voters' VALUES such that the voters up to it make SEATS seats; NEVER: there is none. */
+static int64_t reached_at(const struct watch *w, const int64_t *values, int seats)
+{
+	const struct quorum_view view = {0};
+	struct ballot ballots[VOTERS_MAX];
+	int64_t lowest = NEVER;
+	struct tally tally;
+
+	for (int candidate = 0; candidate < w->n_voters; candidate++) {
+		if (values[candidate] >= lowest)
+			continue;
+		for (int i = 0; i < w->n_voters; i++)
+			ballots[i] = (struct ballot){w->voter[i].seat, w->voter[i].excluded,
+				{.present = values[i] <= values[candidate],
+					.verdict = VERDICT_DOWN}};
+		quorum_count(&w->rule.quorum, &view, ballots, w->n_voters, NULL, &tally);
+		if (tally.down >= seats)
+			lowest = values[candidate];
+	}
+	return lowest;
+}
+
+/* The latest instant at which q seats had a failure still ahead; -NEVER: they have had none. */
+static int64_t failed_until(const struct watch *w)
+{
+	int64_t negated[VOTERS_MAX];
+
+	for (int i = 0; i < w->n_voters; i++)
+		negated[i] = -or_earliest(w->voter[i].failing.last_ms);
+	return later(-reached_at(w, negated, w->rule.quorum.down), or_earliest(w->failed_at_ms));
+}
+
+/* ---- the beginning */
+
+/* Since when q of the seats that say down in S have failed. */
+static int64_t failing_since(const struct watch *w, const struct evaluation *s)
+{
+	int64_t first_ms[VOTERS_MAX];
+
+	for (int i = 0; i < w->n_voters; i++)
+		first_ms[i] = evaluation_says(s, i, true) && fails(&w->voter[i])
+				      ? w->voter[i].failing.first_ms
+				      : NEVER;
+	return reached_at(w, first_ms, w->rule.quorum.down);
+}
+
+/* The streaks alone would lose the beginning when a seat takes the place of another among the failing ones. */
+static void follow_onset(struct watch *w, const struct evaluation *s)
+{
+	int64_t since_ms = s->decision == DECISION_DOWN ? failing_since(w, s) : NEVER;
+
+	if (since_ms == NEVER) {
+		w->onset_ms = w->onset_noticed_ms = 0;
+		return;
+	}
+	if (w->onset_ms == 0)
+		w->onset_noticed_ms = s->now_ms;
+	if (w->onset_ms == 0 || since_ms < w->onset_ms)
+		w->onset_ms = since_ms;
+}
+
+/* Second opinions that decide have found that the failures before the newest burst were the probes' own. */
+static void forget_overruled(struct watch *w)
+{
+	if (w->rule.opinions != OPINIONS_DECIDE || !w->opinions || !w->opinions->overruled)
+		return;
+	w->onset_ms = 0;
+	for (int i = 0; i < w->n_voters; i++) {
+		struct streak *failing = &w->voter[i].failing;
+		if (failing->last_ms <= w->burst.started_at_ms)
+			failing->first_ms = failing->last_ms;
+	}
+}
+
+void outage_times_follow(struct watch *w, const struct evaluation *s)
+{
+	int64_t oldest_ms = NEVER;
+
+	if (!w->down) {
+		forget_overruled(w);
+		follow_onset(w, s);
+	}
+	if (s->decision != DECISION_DOWN)
+		return;
+	for (int i = 0; i < w->n_voters; i++)
+		if (evaluation_says(s, i, true) && s->ballot[i].vote.started_at_ms < oldest_ms)
+			oldest_ms = s->ballot[i].vote.started_at_ms;
+	w->failed_at_ms = later(oldest_ms, or_earliest(w->failed_at_ms));
+}
+
+int64_t outage_times_limit(const struct watch *w, int64_t at_ms)
+{
+	return later(at_ms, or_earliest(w->excused_until_ms));
+}
+
+void outage_times_excuse(struct watch *w, int64_t at_ms)
+{
+	w->excused_until_ms = outage_times_limit(w, at_ms);
+	if (w->down && !w->slot[ALERT_DOWN].open)
+		w->down_since_ms = outage_times_limit(w, w->down_since_ms);
+}
+
+/* ---- the end */
+
+static int64_t recovered_at(const struct watch *w, int64_t now_ms)
+{
+	const struct quorum_rule *rule = &w->rule.quorum;
+	int needed = (int)later(rule->up, rule->seats - rule->down + 1);
+	int64_t first_ms[VOTERS_MAX], end_ms = now_ms;
+
+	for (int i = 0; i < w->n_voters; i++)
+		first_ms[i] = works(&w->voter[i]) && w->voter[i].excluded == EXCLUDED_NOT
+				      ? w->voter[i].working.first_ms
+				      : NEVER;
+	/* While the other seats were silent, the votes of a few confirmed nothing. */
+	int64_t enough_ms = reached_at(w, first_ms, needed);
+	int64_t after_ms = later(failed_until(w),
+		(enough_ms != NEVER ? enough_ms : now_ms) - watch_fresh_ms(&w->rule));
+	for (int i = 0; i < w->n_voters; i++)
+		if (first_ms[i] > after_ms && first_ms[i] < end_ms)
+			end_ms = first_ms[i];
+	return end_ms;
+}
+
+void outage_times_decide(struct watch *w, int64_t now_ms)
+{
+	if (w->down) {
+		int64_t since_ms = w->onset_ms != 0 ? w->onset_ms : now_ms;
+		w->down_since_ms =
+			outage_times_limit(w, later(since_ms, or_earliest(w->up_since_ms)));
+		w->up_since_ms = 0;
+		return;
+	}
+	/* Only outage_times_recall() sets up_since_ms during an outage. */
+	if (w->up_since_ms == 0 || w->up_since_ms < failed_until(w))
+		w->up_since_ms = later(recovered_at(w, now_ms), w->down_since_ms);
+	w->onset_ms = w->onset_noticed_ms = 0;
+}
+
+/* ---- after a restart */
+
+bool outage_times_recall(struct watch *w, bool down, int64_t since_ms)
+{
+	int64_t worked_ms[VOTERS_MAX];
+
+	if (!down) {
+		if (failed_until(w) > since_ms)
+			return false;
+		w->up_since_ms = later(since_ms, w->down_since_ms);
+		return true;
+	}
+	if (!w->down)
+		return false;
+	if (since_ms >= w->down_since_ms)
+		return true;
+	for (int i = 0; i < w->n_voters; i++)
+		worked_ms[i] = or_earliest(w->voter[i].working.last_ms);
+	if (reached_at(w, worked_ms, w->rule.quorum.down) > since_ms)
+		return false;
+	w->down_since_ms = since_ms;
+	return true;
+}
+
+int64_t outage_times_shown_since(const struct watch *w)
+{
+	int64_t first_ms[VOTERS_MAX];
+
+	for (int i = 0; i < w->n_voters; i++)
+		first_ms[i] =
+			w->voter[i].failing.last_ms != 0 ? w->voter[i].failing.first_ms : NEVER;
+	return later(reached_at(w, first_ms, w->rule.quorum.down), w->down_since_ms);
+}

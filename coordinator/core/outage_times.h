@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: MIT
+/*
+ * When an outage began and ended, according to the checks. Pure. These times do not depend on when
+ * the change was confirmed, or when an alert followed. All are starts of checks.
+ *
+ * BEGINNING. The instant from which q seats have failed without a break. A voter's checks have a
+ * break where one succeeded, or where the results of more than an interval are missing.
+ *
+ * END. The first vote of the confirmed recovery. A seat that worked while q others still failed is
+ * no part of the recovery.
+ *
+ * Results that arrive too late to vote, such as those buffered during a restart, count for both.
+ */
+#ifndef QUORATE_CORE_OUTAGE_TIMES_H
+#define QUORATE_CORE_OUTAGE_TIMES_H
+
+#include "coordinator/core/watch.h"
+
+/* Takes a result of probe KEY that is too old to vote. Such results should arrive newest first, or oldest first. */
+void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms);
+/* What failed before AT_MS is no outage, because of a maintenance or a pause. No alert starts earlier. */
+void outage_times_excuse(struct watch *w, int64_t at_ms);
+
+/* ---- after a restart */
+
+/* The earlier run had confirmed a change to DOWN (false: to up) that began at SINCE_MS. It counts unless the checks of this run
+ * contradict it. Returns whether it does. */
+bool outage_times_recall(struct watch *w, bool down, int64_t since_ms);
+/* Since when the results of this run show the present or last outage; INT64_MAX: they do not show it. */
+int64_t outage_times_shown_since(const struct watch *w);
+
+#endif
