@@ -233,7 +233,7 @@ static void add(struct story *s, int64_t wall_ms)
 
 static void tell_opening(struct story *s, const struct alert *alert, const struct evidence *first)
 {
-	say(&s->words, "the first check that showed it began");
+	say(&s->words, "its cause began");
 	add(s, alert->started_wall_ms);
 	say(&s->words, "opened: ");
 	say_what(&s->words, first);
@@ -321,6 +321,8 @@ static void say_recovery(struct buf *words, const struct alert *alert)
 
 static void tell_close(struct story *s, const struct alert *alert)
 {
+	say(&s->words, "its cause ended");
+	add(s, alert->ended_wall_ms);
 	if (alert->closed.by)
 		say_closed_by(&s->words, alert, alert->closed.by);
 	else if (alert->closed_because)
@@ -383,8 +385,8 @@ static json_t *head_of(const json_t *alert)
 {
 	static const char *const members[] = {"id", "case", "organization", "kind", "state",
 		"severity", "monitor", "probe", "objective", "reason", "started_at", "opened_at",
-		"closed_at", "url", "paths", "picture", "reaches_nobody", "follows_outages",
-		"muted_until", "delayed_until", NULL};
+		"ended_at", "closed_at", "url", "paths", "picture", "reaches_nobody",
+		"follows_outages", "muted_until", "delayed_until", NULL};
 
 	return json_pick(alert, members);
 }

@@ -141,7 +141,7 @@ static void set_details(const struct bulletin *n, json_t *out, const struct aler
 	if (memo) /* the only value with several lines */
 		json_object_set_new(out, "memo", json_string(memo));
 	set_time(n, out, "since", bulletin_began_wall_ms(alert));
-	set_time(n, out, "ended", alert->closed.wall_ms);
+	set_time(n, out, "ended", bulletin_ended_wall_ms(alert));
 	set(out, "duration", bulletin_lasted(lasted, alert));
 	if (alert->labels.text)
 		json_object_set_new(out, "label", json_block_load(&alert->labels));

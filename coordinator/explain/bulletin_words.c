@@ -176,8 +176,13 @@ int64_t bulletin_began_wall_ms(const struct alert *alert)
 	return alert->started_wall_ms != UNSET ? alert->started_wall_ms : alert->opened_wall_ms;
 }
 
+int64_t bulletin_ended_wall_ms(const struct alert *alert)
+{
+	return alert->ended_wall_ms != UNSET ? alert->ended_wall_ms : alert->closed.wall_ms;
+}
+
 char *bulletin_lasted(char text[TEXT_SIZE], const struct alert *alert)
 {
-	int64_t from_ms = bulletin_began_wall_ms(alert), to_ms = alert->closed.wall_ms;
+	int64_t from_ms = bulletin_began_wall_ms(alert), to_ms = bulletin_ended_wall_ms(alert);
 	return from_ms == UNSET || to_ms == UNSET ? NULL : text_duration(text, to_ms - from_ms);
 }

@@ -21,6 +21,8 @@ bool bulletin_is_withdrawn(const struct alert *alert);
 const char *bulletin_closed_because(const struct alert *alert, enum bulletin_language language);
 /* When the cause of ALERT began; UNSET: it has no times. */
 int64_t bulletin_began_wall_ms(const struct alert *alert);
+/* When it ended or, if that is not known, when ALERT closed; UNSET: it is open. */
+int64_t bulletin_ended_wall_ms(const struct alert *alert);
 /* Writes how long ALERT has lasted to TEXT, and returns TEXT. NULL: it has not closed. */
 char *bulletin_lasted(char text[TEXT_SIZE], const struct alert *alert);
 /* TEXT, or "?" in the place of NULL. */

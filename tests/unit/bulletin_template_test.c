@@ -20,7 +20,8 @@
 	"{\"type\":\"" type "\",\"timestamp\":\"2026-11-21T18:40:00Z\",\"data\":{\"id\":"          \
 	"\"01000000-0000-0000-0000-000000000001\",\"case\":\"K7F-2QX\",\"organization\":\"acme\"," \
 	"\"kind\":\"down\",\"severity\":\"critical\",\"state\":\"open\",\"started_at\":"           \
-	"\"2026-11-21T18:30:00Z\",\"closed_at\":\"2026-11-21T18:33:18Z\",\"url\":"                 \
+	"\"2026-11-21T18:30:00Z\",\"ended_at\":\"2026-11-21T18:33:18Z\","                          \
+	"\"closed_at\":\"2026-11-21T18:38:18Z\",\"url\":"                                          \
 	"\"https://q.example/alerts/K7F-2QX\",\"acknowledged_by\":\"jane\",\"labels\":{\"team\":"  \
 	"\"web\"},\"reason\":{\"code\":\"tcp.refused\",\"text\":\"connection refused by "          \
 	"10.0.0.7:443\"},\"monitor\":{\"name\":\"shop <b>&\\r\\nBcc: x@y.z\",\"target\":"          \

@@ -37,7 +37,7 @@ const char *const fill_names[] = {"headline", "text", "id", "type", "time", "cas
 static const char *const paths[] = {NULL, NULL, NULL, "type", "timestamp", "data.case", "data.kind",
 	"data.severity", "data.state", "data.monitor.name", "data.monitor.target",
 	"data.monitor.service", "data.monitor.memo", "data.probe.name", "data.organization",
-	"data.reason.text", "data.reason.code", "data.started_at", "data.closed_at", "data.url",
+	"data.reason.text", "data.reason.code", "data.started_at", "data.ended_at", "data.url",
 	NULL};
 _Static_assert(ARRAY_LEN(paths) + 1 == ARRAY_LEN(fill_names), "each name has a place");
 
@@ -77,10 +77,13 @@ static char *value_of(struct facts *facts, const char *name)
 		return mem_strdup(facts->text);
 	if (strcmp(name, "id") == 0)
 		return mem_strdup(facts->id);
+	const json_t *message = facts->bulletin->message;
+	const char *absent =
+		strcmp(name, "ended") == 0 ? value_text(message, "data.closed_at", "") : "";
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
 		if (paths[i] && strcmp(name, fill_names[i]) == 0)
-			return mem_strdup(value_text(facts->bulletin->message, paths[i], ""));
-	return dump_json(facts->bulletin->message, JSON_COMPACT); /* "message" */
+			return mem_strdup(value_text(message, paths[i], absent));
+	return dump_json(message, JSON_COMPACT); /* "message" */
 }
 
 /* ---- places */

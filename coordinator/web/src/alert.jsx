@@ -46,6 +46,7 @@ function story(a) {
     { at: a.acknowledged_at, state: 'maintenance', text: a.acknowledged_by ? t('t_ack', { who: a.acknowledged_by }) : t('alert_taken') },
     ...(a.past_acts ?? []).map((x) => ({ at: x.at, state: PAST[x.what].state, text: t(PAST[x.what].text, { who: x.by }) })),
     ...(a.comments ?? []).map((c) => ({ at: c.at, state: 'pending', text: c.text, by: c.by })),
+    { at: a.ended_at, state: 'up', text: t('t_ended') },
     { at: a.closed_at, state: 'up', text: a.closed_by ? t('t_closed_by', { who: a.closed_by }) : t('t_closed'), votes: a.recovery?.votes },
     { at: a.reopened_at, state: signOf(a), text: a.reopened_by ? t('t_reopened', { who: a.reopened_by }) : t('alert_reopened') },
   ];
