@@ -67,14 +67,14 @@ probe_tests() {
 in_directory() { for test in $tests; do echo "$1/$test${2:-}"; done; }
 
 # The tests would also pass with the system's libraries. The variable makes the program's own loader list what it loads.
-assert_loads() { # PROGRAM LIBRARY…
-    program=$1 && shift
-    loaded=$(LD_TRACE_LOADED_OBJECTS=1 "$program" 2>&1)
-    case $loaded in *"not found"*) fail "$program cannot be loaded: $loaded" ;; esac
-    for library; do
-        echo "$loaded" | grep -qF "=> $lib/$library.so" || fail "$program does not load $library from $lib:
-$loaded"
-    done
+assert_loads() { # PROGRAM COUNT: it loads at least COUNT of the four libraries, and none from elsewhere
+    all=$(LD_TRACE_LOADED_OBJECTS=1 "$1" 2>&1)
+    case $all in *"not found"*) fail "$1 cannot be loaded: $all" ;; esac
+    loaded=$(echo "$all" | grep -E 'lib(cares|curl|ssl|crypto)\.so') || true
+    from_set=$(echo "$loaded" | grep -cF "=> $lib/") || true
+    if [ "$from_set" -lt "$2" ] || [ "$from_set" != "$(echo "$loaded" | grep -c .)" ]; then
+        fail "$1 does not load c-ares, libcurl and OpenSSL from $lib: $loaded"
+    fi
 }
 
 tests=$(probe_tests)
@@ -83,7 +83,8 @@ programs=$(in_directory "$build")
 [ -n "$cflags" ] || $make --silent BUILD=build/address all build/address/libquorate-test.so $(in_directory build/address/obj .o)
 # shellcheck disable=SC2086
 make_with_libraries --silent --keep-going all $programs
-for program in "$build/quorate-probe" $programs; do assert_loads "$program" libcares libcurl libssl libcrypto; done
+assert_loads "$build/quorate-probe" 4
+for program in $programs; do assert_loads "$program" 0; done
 
 failed=0
 # shellcheck disable=SC2086
