@@ -117,7 +117,7 @@ static void test_read_back(void **state)
 		assert_non_null(alert);
 		v->last_counted = (struct vote){0};
 		v->last_failing = SEVERITY_NONE;
-		silent_votes_load(watched(k), alert);
+		silent_votes_load(watched(k), json_object_get(alert, "votes"));
 		assert_int_equal(v->last_counted.present, table[i].verdict != VERDICT_NONE);
 		assert_int_equal(v->last_counted.verdict, table[i].verdict);
 		assert_int_equal(v->last_counted.severity[THRESHOLD_SLOW], table[i].slow);
@@ -139,7 +139,7 @@ static void test_newest_is_read_back(void **state)
 		json_t *alert =
 			json_pack("{s:[{s:s, s:s, s:s}]}", "votes", "probe", "probe-1", "verdict",
 				verdicts[i], "at", time_format(now_wall_ms - 60000 * (i + 1), at));
-		silent_votes_load(watched(k), alert);
+		silent_votes_load(watched(k), json_object_get(alert, "votes"));
 		json_decref(alert);
 	}
 	assert_int_equal(voter(k, 1)->last_counted.verdict, VERDICT_DOWN);
