@@ -111,7 +111,7 @@ $(BUILD)/quorate-browser: $(call obj,probe/browser/main.c) $(call lib,browser pr
 	$(call link,$^)
 $(call obj,probe/browser/page.c): probe/browser/page.js
 # `quorate rehearse` runs the coordinator's decisions on stored results.
-$(BUILD)/quorate: $(call obj,cli/main.c $(addprefix coordinator/explain/,bulletin_closings.c forecast_facts.c usual_times.c)) $(call lib,cli core proto)
+$(BUILD)/quorate: $(call obj,cli/main.c $(addprefix coordinator/explain/,bulletin_closings.c certificate_facts.c forecast_facts.c usual_times.c)) $(call lib,cli core proto)
 	$(call link,$^)
 
 # ---- the two commands

@@ -45,8 +45,16 @@ const struct schema alert_objective_schema = SCHEMA("alert_objective", objective
 #define OF alert_reason
 static const struct field reason_fields[] = {
 	TEXT("code", code, 0), TEXT("text", text, 0), ROW("blocked", blocked, .type = FIELD_BOOL), TEXT("class", class, 0),
-	TEXT("ja", ja, 0), OTHERS};
+	TEXT("ja", ja, 0), ROW("unconfirmed", unconfirmed, .type = FIELD_BOOL), OTHERS};
 static const struct schema reason_schema = SCHEMA("alert_reason", reason_fields);
+#undef OF
+
+#define OF alert_certificate
+static const struct field certificate_fields[] = {
+	TEXT("fingerprint", fingerprint, 0), TEXT("name", name, 0), TIME("expires_at", expires_wall_ms, 0), TEXT("probe", probe, 0),
+	TEXT("region", region, 0), ROW("partial", partial, .type = FIELD_BOOL), ROW("intermittent", intermittent, .type = FIELD_BOOL),
+	ROW("longest_gap", longest_gap, .type = FIELD_INT), OTHERS};
+const struct schema alert_certificate_schema = SCHEMA("alert_certificate", certificate_fields);
 #undef OF
 
 #define OF alert_opening
@@ -79,6 +87,7 @@ static const struct field alert_fields[] = {
 	ROW("probe", probe, .type = FIELD_OBJECT, .sub = &alert_probe_schema, .flags = FIELD_ALWAYS),
 	ROW("objective", objective, .type = FIELD_OBJECT, .sub = &alert_objective_schema),
 	ROW("reason", reason, .type = FIELD_OBJECT, .sub = &reason_schema),
+	ROW("certificate", certificate, .type = FIELD_OBJECT, .sub = &alert_certificate_schema),
 	TIME("started_at", started_wall_ms, 0), TIME("opened_at", opened_wall_ms, 0),
 	TIME("acknowledged_at", acknowledged.wall_ms, FIELD_ALWAYS), TEXT("acknowledged_by", acknowledged.by, FIELD_ALWAYS),
 	TIME("ended_at", ended_wall_ms, 0), TIME("closed_at", closed.wall_ms, FIELD_ALWAYS), TEXT("closed_by", closed.by, FIELD_ALWAYS),

@@ -40,7 +40,19 @@ struct alert_reason {
 	char *code; /* of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping" */
 	char *text;       /* what was seen */
 	bool blocked;     /* the target refuses all seats */
+	bool unconfirmed; /* only one seat has ever seen its certificate, so the alert only informs */
 	char *class, *ja; /* of the reason of a check: its class, and its Japanese sentence */
+	struct json_block others;
+};
+
+/* The certificate that an alert of that kind is about. The last members are those of struct sighting (core/sightings.h). */
+struct alert_certificate {
+	char *fingerprint; /* NULL: the alert names no certificate */
+	char *name;
+	int64_t expires_wall_ms;
+	char *probe, *region; /* of the only seat that has seen it; NULL: it is confirmed */
+	bool partial, intermittent;
+	int64_t longest_gap;
 	struct json_block others;
 };
 
@@ -85,6 +97,7 @@ struct alert {
 	struct alert_probe probe;
 	struct alert_objective objective;
 	struct alert_reason reason;
+	struct alert_certificate certificate;
 	char *url;
 
 	int64_t started_wall_ms; /* when its cause began */
@@ -115,7 +128,7 @@ struct alert {
 	struct json_block others;
 };
 extern const struct schema alert_schema, alert_monitor_schema, alert_probe_schema,
-	alert_objective_schema;
+	alert_objective_schema, alert_certificate_schema;
 
 /* Makes A an open alert in which nothing is set. */
 void alert_init(struct alert *a);

@@ -2,6 +2,7 @@
 #include "cli/commands/rehearse_history.h"
 
 #include "coordinator/core/assign.h"
+#include "coordinator/explain/certificate_facts.h"
 #include "coordinator/explain/usual_times.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -106,6 +107,7 @@ static void add_result(struct rehearsal_history *h, const json_t *monitor, const
 			name_index(verdict_names, value_text(result, "verdict", ""), VERDICT_NONE),
 		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason,
 		.refusal = refusal_of_status(value_int(result, "status", 0)),
+		.certificate = certificate_facts_fingerprint(result),
 		.sample.response_us = usual_times_response_us(result),
 	};
 	read_severities(result, v);

@@ -291,7 +291,8 @@ static bool hush_is_outgrown(struct alerts *a, const struct alert_facts *f)
 	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
 		!alert->doc.objective.exhausted)
 		return true;
-	return f->severity > alert->doc.severity;
+	return f->severity > alert->doc.severity ||
+	       (alert->doc.reason.unconfirmed && f->reason_code && !f->unconfirmed);
 }
 
 /* ---- transitions */

@@ -47,6 +47,8 @@ struct alert_facts {
 	json_t *objective; /* {id, name, target, period, services, exhausted}; NULL for others */
 	const char *reason_code, *reason_text;
 	bool blocked;            /* with a reason: the target refuses all seats */
+	bool unconfirmed;        /* with a reason: only one seat has seen the certificate */
+	json_t *certificate;     /* struct alert_certificate */
 	int64_t started_wall_ms; /* UNSET: as it was */
 	int64_t ended_wall_ms;   /* for alerts_resolve(): when the cause ended; 0: not known */
 	int64_t held_ms;         /* of a new one: how long it was held back */
@@ -80,6 +82,11 @@ bool alerts_hold_back(
  * regions; no message. The second function finds them again, as a new reference; NULL: there are none. */
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths);
 json_t *alerts_paths(struct alerts *a, const struct id *subject);
+/* The certificate of the certificate alert of SUBJECT, also if that was closed by hand; borrowed. NULL: there is no such alert.
+ * The second function replaces and stores it; no message. */
+const struct alert_certificate *alerts_certificate(
+	const struct alerts *a, const struct id *subject);
+void alerts_set_certificate(struct alerts *a, const struct id *subject, const json_t *certificate);
 /* What the verdicts know about the subject of an alert. */
 struct alert_condition {
 	struct outage outage;    /* of what handles it, only in_maintenance is set */

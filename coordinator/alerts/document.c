@@ -61,7 +61,8 @@ static bool has_new_reason(const struct alert *doc, const struct alert_facts *f)
 {
 	return f->reason_code && (!text_same(f->reason_code, doc->reason.code) ||
 					 !text_same(f->reason_text, doc->reason.text) ||
-					 f->blocked != doc->reason.blocked);
+					 f->blocked != doc->reason.blocked ||
+					 f->unconfirmed != doc->reason.unconfirmed);
 }
 
 /* ---- what the alert has been */
@@ -139,6 +140,7 @@ static void keep_opening(struct alert *doc)
 	o->severity = doc->severity;
 	if (doc->reason.code)
 		set_reason(&o->reason, doc->reason.code, doc->reason.text, doc->reason.blocked);
+	o->reason.unconfirmed = doc->reason.unconfirmed;
 	json_block_copy(&o->quorum, &doc->quorum);
 	json_t *votes = json_block_load(&doc->votes), *slim = json_array(), *vote;
 	json_array_foreach (votes, i, vote)
@@ -169,8 +171,11 @@ void alert_fill_document(
 	set_part(&alert_monitor_schema, &doc->monitor, f->monitor);
 	set_part(&alert_probe_schema, &doc->probe, f->probe);
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
-	if (f->reason_code)
+	set_part(&alert_certificate_schema, &doc->certificate, f->certificate);
+	if (f->reason_code) {
 		set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
+		doc->reason.unconfirmed = f->unconfirmed;
+	}
 	if (!before) {
 		doc->opened_wall_ms = clock_wall_ms();
 		doc->held_ms = f->held_ms;
@@ -222,6 +227,30 @@ void alerts_restate(struct alerts *a, const struct alert_facts *f)
 		return;
 	alert_change_document(a, alert, f);
 	alert->fingerprint = 0; /* routes can select by the reason */
+}
+
+static struct open_alert *find_certificate_alert(const struct alerts *a, const struct id *subject)
+{
+	struct open_alert *alert = alert_find(a->open, ALERT_CERTIFICATE, subject);
+
+	return alert ? alert : alert_find(a->hushed, ALERT_CERTIFICATE, subject);
+}
+
+const struct alert_certificate *alerts_certificate(const struct alerts *a, const struct id *subject)
+{
+	const struct open_alert *alert = find_certificate_alert(a, subject);
+
+	return alert ? &alert->doc.certificate : NULL;
+}
+
+void alerts_set_certificate(struct alerts *a, const struct id *subject, const json_t *certificate)
+{
+	struct open_alert *alert = find_certificate_alert(a, subject);
+
+	if (!alert)
+		return;
+	set_part(&alert_certificate_schema, &alert->doc.certificate, certificate);
+	alert_save(a, alert);
 }
 
 bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f)

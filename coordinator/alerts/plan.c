@@ -179,6 +179,7 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 	in->alert.reason =
 		doc->opening.wall_ms != UNSET ? doc->opening.reason.code : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
+	in->alert.informs_only = doc->reason.unconfirmed;
 	if (in->monitor)
 		routing_describe_monitor(&in->alert, in->monitor);
 	else
@@ -223,7 +224,8 @@ static bool show_result(
 	if (doc->state == ALERT_CLOSED) /* it keeps the record of its open time */
 		return changed;
 	changed |= show_flag(&doc->reaches_nobody, result->reaches_nobody);
-	changed |= show_flag(&doc->follows_outages, result->follows_causes);
+	changed |=
+		show_flag(&doc->follows_outages, result->follows_causes && !in->alert.informs_only);
 	changed |= show_time(&doc->muted_until_wall_ms,
 		in->alert.outage.muted ? in->muted_until_wall_ms : UNSET);
 	return changed;

@@ -136,6 +136,7 @@ OBJECT(cause) = {
 	{"text?", "text", "What was observed."},
 	{"class?", "reason_class", "Absent when the reason is not that of a check."},
 	{"ja?", "text", "The same in Japanese."},
+	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate. Such an alert wakes nobody."},
 	{"blocked?", "boolean", "Present if all seats got status 403 or 429, or a bot challenge: the probes may be blocked."},
 	END};
 OBJECT(evidence) = {
@@ -171,6 +172,16 @@ OBJECT(paths) = {
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
 	END};
 OBJECT(picture) = {{"probe?", "text", NULL}, {"region", "text", NULL}, {"taken_at", "time", "By the probe's clock."}, END};
+OBJECT(expiring_certificate) = {
+	{"fingerprint", "text", "Identifies it by its names, issuer and expiry. This is not its SHA-256 fingerprint."},
+	{"name?", "text", "Its first alternative name, or its subject."},
+	{"expires_at", "time", "When it expires, or another certificate of its chain."},
+	{"probe?", "text", "The probe that has seen it, while no second seat has."},
+	{"region?", "text", "The region of that probe."},
+	{"partial?", "boolean", "Some checks get another certificate."},
+	{"intermittent?", "boolean", "Only some checks of a seat get it, as behind a load balancer."},
+	{"longest_gap?", "integer", "Of an intermittent one: the most checks in a row that got another certificate."},
+	END};
 OBJECT(alert) = {
 	{"id", "id", NULL},
 	{"case", "text", "A short identifier, such as K7F-2QX."},
@@ -216,6 +227,7 @@ OBJECT(alert) = {
 	{"labels", "{text}|null", "Those of the monitor."},
 	{"paths?", "paths", "The network paths to the target, when some probes vote down and others do not."},
 	{"picture?", "picture", "Of a browser monitor: a screenshot was stored, shortly after the alert opened. See getAlertPicture."},
+	{"certificate?", "expiring_certificate", "Of an alert of the kind certificate."},
 	{"monitors?", "[text]", "Of an alert about a probe: monitors that are undetermined without it, the first 100."},
 	{"votes", "[object&vote]", NULL},
 	END};
@@ -833,7 +845,7 @@ OBJECT(status_files) = {
 
 #define PART(name) {#name, name, NULL}
 static const struct object objects[] = {
-	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture),
+	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture), PART(expiring_certificate),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(second_opinion), PART(second_opinions), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(omission), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),

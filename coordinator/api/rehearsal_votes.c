@@ -2,6 +2,7 @@
 #include "coordinator/api/rehearsal_votes.h"
 
 #include "coordinator/core/assign.h"
+#include "coordinator/explain/certificate_facts.h"
 #include "coordinator/explain/usual_times.h"
 #include "coordinator/registry/enrolment.h"
 #include "proto/base/grow.h"
@@ -108,6 +109,7 @@ static void add(
 			verdict_names, member_text_or_empty(result, "verdict"), VERDICT_NONE),
 		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason,
 		.refusal = refusal_of_status(member_int(result, "status")),
+		.certificate = certificate_facts_fingerprint(result),
 		.sample.response_us = usual_times_response_us(result)};
 	if (v->verdict == VERDICT_UP || v->verdict == VERDICT_WARNING)
 		judge(v, m, result);

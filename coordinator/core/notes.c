@@ -44,6 +44,11 @@ struct watch_notes *watch_notes(const struct watch *w)
 	return (const void *)w->slot == (const void *)empty ? NULL : notes_of(w);
 }
 
+const struct certificate_notes *watch_certificate(const struct watch *w)
+{
+	return &notes_of(w)->certificate;
+}
+
 /* Changes and falls count within the windows of the rule. The hour covers a rule that has none, or that gets longer ones. */
 static bool is_recent(const struct watch *w, int64_t at_ms, int64_t now_ms)
 {
@@ -54,8 +59,8 @@ static bool is_recent(const struct watch *w, int64_t at_ms, int64_t now_ms)
 
 bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 {
-	if (w->down || w->flapping || w->burst.goal != BURST_NONE ||
-		is_recent(w, w->burst.started_at_ms, now_ms) ||
+	if (w->down || w->flapping || watch_certificate(w)->has_lead ||
+		w->burst.goal != BURST_NONE || is_recent(w, w->burst.started_at_ms, now_ms) ||
 		is_recent(w, w->changed_at_ms[0], now_ms))
 		return true;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)

@@ -26,7 +26,7 @@ static bool awaits_votes(const struct watch *w, int64_t started_at_ms, int64_t n
 
 static unsigned damped_kinds(const struct watch *w)
 {
-	unsigned kinds = 0;
+	unsigned kinds = watch_certificate(w)->is_missed ? 1U << ALERT_CERTIFICATE : 0;
 
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->damper[kind].holds && w->slot[kind].since_ms == 0)

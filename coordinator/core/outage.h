@@ -32,7 +32,7 @@ struct outage {
 	enum severity severity; /* the worst confirmed one, which missing votes do not lower */
 	bool unconfirmed;       /* it is known only from before this start, and may be over */
 	bool flapping;          /* it may resume without a message */
-	unsigned damped;        /* 1 << kind for each alert that only damping keeps open */
+	unsigned damped;        /* 1 << kind for each open alert whose cause is not seen now */
 
 	/* What handles it. The caller sets these. */
 	bool acknowledged; /* its alert is acknowledged, or was closed by hand */

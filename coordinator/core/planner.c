@@ -11,11 +11,11 @@ struct run {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
-	size_t visit;           /* counts the steps, so that a step follows each target once */
-	bool has_update;        /* the recipients get an update in this run */
-	bool wakes;             /* the alert is active, and the votes support it */
-	bool outlasts_causes;   /* law 5: they have ended, so only first steps are carried out */
-	bool awaits_first_step; /* a first step is still to come */
+	size_t visit;               /* counts the steps, so that a step follows each target once */
+	bool has_update;            /* the recipients get an update in this run */
+	bool wakes;                 /* the alert is active, and the votes support it */
+	bool outlasts_causes;       /* law 5: only first steps are carried out */
+	bool awaits_first_step;     /* a first step is still to come */
 	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
 	struct planner_result result;
 };
@@ -100,6 +100,9 @@ static bool follows_causes(struct run *r)
 		*cover = (struct planner_cover){alert->kind, alert->severity};
 	if (unhandled || !covers(cover, alert))
 		*cover = (struct planner_cover){0};
+	if (!alert_traits(alert->kind)->follows_outages && alert->causes.handled == 0 &&
+		!alert->informs_only)
+		*cover = (struct planner_cover){0}; /* law 5 */
 	return cover->severity != SEVERITY_NONE;
 }
 
@@ -539,7 +542,7 @@ struct planner_result planner_run(const struct planner_alert *alert,
 
 	history->state = state;
 	r.result.follows_causes = follows_causes(&r);
-	r.outlasts_causes = outlasts_causes(alert);
+	r.outlasts_causes = outlasts_causes(alert) || alert->informs_only;
 	r.result.active = state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
 			  !r.result.follows_causes;
 	r.wakes = r.result.active && is_supported(alert);

@@ -27,7 +27,8 @@
  * 5. An alert that has causes is not active while all of them are acknowledged, closed by hand,
  *    muted or in maintenance. If the last ones end in that condition, it stays so until it gets
  *    worse or has a new cause. If they end unhandled, only first steps are still carried out, and
- *    after them the alert follows its causes in the same way.
+ *    after them the alert follows its causes in the same way. An alert that only informs also has
+ *    only its first steps, and is then not active until it no longer only informs.
  * 6. An alert that nobody has got, and that no step is going to send, reaches nobody.
  * 7. While an alert is suspended, its recipients get only what people do with it, and its closing.
  *    If it has changed meanwhile, they get one update when that ends.
@@ -126,6 +127,7 @@ struct planner_alert {
 	const char *
 		reason; /* its code at the opening, which a later one does not replace; NULL: none */
 	bool blocked;   /* the target refuses all seats; it matches "blocked" besides its code */
+	bool informs_only; /* law 5 */
 	struct strings services;
 	struct pairs labels;
 	struct outage outage; /* of its monitor */

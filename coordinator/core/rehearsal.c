@@ -147,7 +147,8 @@ static void take(struct stage *s, const struct rehearsal_vote *v)
 		vote.severity[t] = v->severity[t];
 	unusual_judge(
 		&s->unusual[sit_down(s, v->key, v->seat)], s->w, &v->sample, v->round == 0, &vote);
-	watch_take(s->w, v->key, round_here(s, v->round, &vote), &vote, s->now_ms);
+	if (watch_take(s->w, v->key, round_here(s, v->round, &vote), &vote, s->now_ms))
+		watch_identify(s->w, v->key, &vote, v->certificate);
 }
 
 static void play(struct stage *s, int64_t end_ms)

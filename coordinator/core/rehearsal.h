@@ -23,6 +23,7 @@ struct rehearsal_vote {
 	int verdict, reason;
 	enum refusal refusal;
 	uint8_t severity[THRESHOLD_COUNT];
+	uint32_t certificate; /* its fingerprint; 0: none */
 	struct unusual_sample sample;
 };
 

@@ -47,6 +47,7 @@ static bool is_reason_of(int reason, enum threshold t)
 	case REASON_SLOW_JITTER:
 	case REASON_SLOW_UNUSUAL:
 		return t == THRESHOLD_SLOW;
+	case REASON_TLS_EXPIRED:
 	case REASON_TLS_EXPIRES_SOON:
 		return t == THRESHOLD_CERTIFICATE;
 	case REASON_L3_LOSS:
@@ -67,6 +68,9 @@ static bool supports(const struct watch *w, const struct evaluation *s, int i, e
 {
 	int severity = s->ballot[i].vote.severity[t];
 
+	/* A check that fails because the certificate has expired need not have a severity. */
+	if (t == THRESHOLD_CERTIFICATE && watch_leading_certificate(w))
+		return speaks(s, i) && watch_sees_certificate(w, i);
 	return speaks(s, i) && severity >= SEVERITY_WARNING &&
 	       severity >= (int)w->slot[kind_of(t)].severity;
 }
@@ -128,16 +132,36 @@ static bool any_crosses(const struct watch *w, const struct evaluation *s, enum 
 	return false;
 }
 
+/* The confirmation by a second seat is a change of the alert, even if its severity stays. */
+static struct watch_action *report_certificate(
+	struct watch *w, struct evaluation *s, struct alert_signal *signal)
+{
+	const struct alert_slot *slot = &w->slot[ALERT_CERTIFICATE];
+	bool was_unconfirmed = watch_certificate(w)->is_unconfirmed;
+
+	certificate_alert_judge(w, s, signal);
+	struct watch_action *action = alerting_report(w, s, ALERT_CERTIFICATE, signal, 0);
+	if (action || !slot->open || watch_certificate(w)->is_unconfirmed == was_unconfirmed)
+		return action;
+	action = evaluation_act(s, WATCH_CHANGE);
+	action->kind = ALERT_CERTIFICATE;
+	action->severity = slot->severity;
+	return action;
+}
+
 static void apply(struct watch *w, struct evaluation *s, enum threshold t)
 {
 	const struct alert_slot *slot = &w->slot[kind_of(t)];
 	struct ballot ballots[VOTERS_MAX];
 
-	if (!slot->open && slot->since_ms == 0 && !any_crosses(w, s, t))
+	if (!slot->open && slot->since_ms == 0 && !any_crosses(w, s, t) &&
+		(t != THRESHOLD_CERTIFICATE || certificate_alert_is_idle(w)))
 		return; /* the usual case; saves the work below */
 	leave_out_same_cause(w, s, t, ballots);
 	struct alert_signal signal = remembered_signal(w, s->now_ms, kind_of(t), ballots, s->fate);
-	struct watch_action *action = alerting_report(w, s, kind_of(t), &signal, 0);
+	struct watch_action *action = t == THRESHOLD_CERTIFICATE
+					      ? report_certificate(w, s, &signal)
+					      : alerting_report(w, s, kind_of(t), &signal, 0);
 	if (!action || action->type == WATCH_CLOSE)
 		return;
 	action->reason = reason_of(w, s, t);
@@ -148,6 +172,15 @@ void thresholds_apply(struct watch *w, struct evaluation *s)
 {
 	for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
 		apply(w, s, t);
+	for (int i = 0; i < w->n_voters; i++)
+		w->voter[i].is_unsighted = false;
+}
+
+/* An alert that only informs must not replace one that can wake people. */
+static bool can_explain(const struct watch *w, enum threshold t)
+{
+	return w->slot[kind_of(t)].open &&
+	       (t != THRESHOLD_CERTIFICATE || !watch_certificate(w)->is_unconfirmed);
 }
 
 bool thresholds_tell(const struct watch *w, const struct evaluation *s)
@@ -156,7 +189,7 @@ bool thresholds_tell(const struct watch *w, const struct evaluation *s)
 		const struct vote *vote = &s->ballot[i].vote;
 		bool told = !evaluation_says(s, i, true);
 		for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
-			told |= w->slot[kind_of(t)].open && is_same_cause(vote, t) &&
+			told |= can_explain(w, t) && is_same_cause(vote, t) &&
 				vote->severity[t] >= SEVERITY_WARNING;
 		if (!told)
 			return false;

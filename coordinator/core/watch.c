@@ -196,6 +196,7 @@ void watch_carry(struct watch *w, const struct watch *old)
 		w->state = STATE_PENDING;
 		w->disputed_since_ms = 0;
 		w->forecast_damper = (struct damper){0};
+		sightings_revise(&notes->certificate.sightings);
 		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 			w->damper[kind] = (struct damper){0};
 	}
@@ -493,6 +494,7 @@ static int64_t next_look(const struct watch *w, const struct evaluation *s)
 	burst_wake(w, s, &next_ms);
 	alerting_wake(w, s, &next_ms);
 	trends_wake(w, s, &next_ms);
+	certificate_alert_wake(w, s->now_ms, &next_ms);
 	return next_ms;
 }
 
@@ -538,6 +540,8 @@ static bool take_scheduled(const struct watch *w, struct watch_voter *v, const s
 	if (!v->inherited && !replaces(w, &v->scheduled, vote))
 		return false;
 	v->scheduled = *vote;
+	v->certificate = 0;
+	v->is_unsighted = true;
 	v->waits_since_ms = 0;
 	v->inherited = false;
 	return true;

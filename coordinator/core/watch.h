@@ -75,6 +75,7 @@
 #include "coordinator/core/failures.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/quorum.h"
+#include "coordinator/core/sightings.h"
 
 #include <stddef.h>
 
@@ -143,8 +144,11 @@ struct watch_voter {
 	 * watch_exclude(). */
 	int seat;
 	uint32_t key; /* the caller's number for the probe */
-	enum suspect suspect;
-	enum exclusion excluded; /* why its votes do not count */
+	enum suspect suspect : 8;
+	enum exclusion excluded : 8; /* why its votes do not count */
+
+	bool is_unsighted : 1; /* the sightings have not counted `scheduled` yet */
+	uint32_t certificate;  /* the fingerprint in its result, see watch_identify(); 0: none */
 
 	/* watch_take() sets these from the results of the probe, and watch_suspicion() the last. */
 	struct vote scheduled;         /* the newest vote, of a round or not */
@@ -168,12 +172,24 @@ struct watch_voter {
 	struct streak failing, working; /* outage_times.c sets these */
 };
 
+/* Changed by certificate_alert.c. */
+struct certificate_notes {
+	struct sightings sightings;
+	bool has_lead;
+	uint8_t lead;        /* index into the sightings */
+	bool is_unconfirmed; /* the alert rests on a certificate that only one seat has seen */
+	bool is_missed;      /* the newest checks have got other certificates */
+	bool awaits;         /* a decision waits for the next checks of some voters */
+	uint64_t to_check;   /* a bit for each voter that should check now; the caller clears it */
+};
+
 /* The part of a watch that is all zero while its monitor has no trouble. It is half of the watch, so the caller may keep it
  * apart, and only while it is needed: see watch_set_notes(). */
 struct watch_notes {
 	struct alert_slot slot[ALERT_VOTED_COUNT];
 	struct damper damper[ALERT_VOTED_COUNT];
 	int64_t changed_at_ms[FLAPPING_CHANGES_MAX];
+	struct certificate_notes certificate;
 	struct vote round[]; /* `round_room` entries for each voter */
 };
 
@@ -398,6 +414,18 @@ void watch_deny_burst(struct watch *w, int64_t now_ms);
 /* Evaluates W at NOW_MS. Returns when to call again if no vote arrives before: later than NOW_MS,
  * or INT64_MAX for never. */
 int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *actions);
+
+/* ---- certificates, see sightings.h */
+
+/* Gives VOTE, which watch_take() has just taken from probe KEY, the FINGERPRINT of its certificate. */
+void watch_identify(struct watch *w, uint32_t key, const struct vote *vote, uint32_t fingerprint);
+const struct certificate_notes *watch_certificate(const struct watch *w);
+/* The lead at the last evaluation; NULL: there was none. */
+const struct sighting *watch_leading_certificate(const struct watch *w);
+/* Whether the newest vote of voter INDEX is a hit of the lead. */
+bool watch_sees_certificate(const struct watch *w, int index);
+/* Follows watch_restore() for an alert of the kind certificate. */
+void watch_restore_certificate(struct watch *w, const struct sighting *stored, int64_t now_ms);
 
 /* ---- dependencies and maintenance, see parents.h */
 

@@ -132,6 +132,14 @@ int thresholds_reason(const struct watch *w, const struct evaluation *s, enum th
  * of its checks time out. */
 bool thresholds_tell(const struct watch *w, const struct evaluation *s);
 
+/* ---- certificate_alert.c */
+/* Counts the new votes, and adds the sightings to SIGNAL, which is that of the quorum. */
+void certificate_alert_judge(
+	struct watch *w, const struct evaluation *s, struct alert_signal *signal);
+/* Whether no certificate is tracked. */
+bool certificate_alert_is_idle(const struct watch *w);
+void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+
 /* ---- alerting.c: states and alerts */
 void alerting_apply(struct watch *w, struct evaluation *s);
 /* Passes SIGNAL to the alert of KIND. Returns the resulting action; NULL: none. */

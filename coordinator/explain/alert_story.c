@@ -209,7 +209,8 @@ static void say_why(struct buf *words, const struct evidence *e)
 
 	if (own[kind])
 		own[kind](words, e);
-	else if (alert_traits(kind)->crosses_limit)
+	else if (alert_traits(kind)->crosses_limit &&
+		 kind != ALERT_CERTIFICATE) /* that needs no quorum */
 		why_threshold(words, e);
 	else if (kind != ALERT_KIND_COUNT)
 		why_told(words, e);

@@ -106,7 +106,11 @@ static json_t *finding_detail(const json_t *text, const json_t *finding)
 }
 
 static const struct shown reason_shown[] = {{.name = "code"}, {.name = "text", .make = reason_text},
-	{.name = "class"}, {.name = "ja"}, {.name = "blocked"}, {0}};
+	{.name = "class"}, {.name = "ja"}, {.name = "blocked"}, {.name = "unconfirmed"}, {0}};
+
+static const struct shown certificate_shown[] = {{.name = "fingerprint"}, {.name = "name"},
+	{.name = "expires_at"}, {.name = "region"}, {.name = "partial"}, {.name = "intermittent"},
+	{.name = "longest_gap"}, {0}};
 
 static const struct shown hop_shown[] = {{.name = "url"}, {.name = "status"}, {.name = "location"},
 	{.name = "total_us"}, {.name = "phases"}, {.name = "certificate_days"},
@@ -195,6 +199,7 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "labels"}, {.name = "picture", .inside = picture_shown}, {.name = "holds_back"},
 	{.name = "reaches_nobody"}, {.name = "follows_outages"}, {.name = "muted_until"},
 	{.name = "delayed_until"}, {.name = "down_since"},
+	{.name = "certificate", .inside = certificate_shown},
 	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};

@@ -9,9 +9,11 @@ static bool has_become_worse(const struct alert_event *event)
 
 	if (event->lapsed)
 		return true;
-	return (int)alert->opening.severity >= 0 && alert->state == ALERT_OPEN &&
-	       alert->severity == SEVERITY_CRITICAL &&
-	       alert->opening.severity != SEVERITY_CRITICAL && !audience_is_comment(event);
+	if (alert->state != ALERT_OPEN || audience_is_comment(event))
+		return false;
+	return alert->opening.reason.unconfirmed ||
+	       ((int)alert->opening.severity >= 0 && alert->severity == SEVERITY_CRITICAL &&
+		       alert->opening.severity != SEVERITY_CRITICAL);
 }
 
 /* There is no default case, so that the compiler asks for the effect of a new type. */
@@ -46,6 +48,8 @@ static bool wakes(const struct alert_event *event)
 
 enum message_effect effect_of(const struct alert_event *message)
 {
+	if (message->topic == TOPIC_ALERT && message->alert.reason.unconfirmed)
+		return EFFECT_INFORMS;
 	return message->wakes || (!message->quiet && wakes(message)) ? EFFECT_WAKES
 								     : EFFECT_INFORMS;
 }

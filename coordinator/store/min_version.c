@@ -49,6 +49,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "kind=differs", SINCE_0_2_1},
 	{STORE_ALERT_KIND, "kind=changed", SINCE_0_2_1},
 	{STORE_ALERT_KIND, "ended_at", SINCE_ANY},
+	{STORE_ALERT_KIND, "certificate", SINCE_ANY},
+	{STORE_ALERT_KIND, "reason.unconfirmed", SINCE_ANY},
 	{STORE_NOTIFIED, "quiet_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "withheld_lapse", SINCE_ANY},
 

@@ -2,6 +2,7 @@
 /* Carries out what a watch has decided: sends bursts to the fleet, writes new states to the log,
  * and passes alerts with their evidence to alerts.c. No other file does that. */
 #include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -108,6 +109,9 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 		if (action->reason == REASON_SLOW_UNUSUAL)
 			baselines_reason(wd, text, room);
 		break;
+	case ALERT_CERTIFICATE:
+		certificates_name_seat(wd, text, room);
+		break;
 	case ALERT_ADDRESSES:
 		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, room);
 		break;
@@ -206,6 +210,10 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	};
 
 	reason_of(wd, action, votes, text, sizeof(text));
+	if (action->kind == ALERT_CERTIFICATE && action->type != WATCH_CLOSE) {
+		facts.certificate = certificates_describe(wd);
+		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
+	}
 	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
 		facts.started_wall_ms =
 			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));
@@ -226,6 +234,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	}
 	json_decref(facts.monitor);
 	json_decref(facts.observed);
+	json_decref(facts.certificate);
 	json_decref(facts.quorum);
 	json_decref(facts.labels);
 	json_decref(facts.mass_flip);

@@ -215,6 +215,10 @@ static int support_of(const struct watch *w, int i, enum fate fate, enum alert_k
 		   : fate == FATE_SAME_SEAT || fate == FATE_OUTVOTED ? 2
 								     : 1;
 
+	if (kind == ALERT_CERTIFICATE && watch_leading_certificate(w))
+		return watch_sees_certificate(w, i)
+			       ? 3 * w->voter[i].scheduled.severity[THRESHOLD_CERTIFICATE] + rank
+			       : 0;
 	if (!alert_traits(kind)->crosses_limit)
 		return rank;
 	int above = w->voter[i].scheduled.severity[kind - ALERT_SLOW] - (int)w->slot[kind].severity;

@@ -5,6 +5,7 @@
 #include "coordinator/core/outage_times.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/early_checks.h"
 #include "coordinator/verdicts/shorthand.h"
 #include "proto/base/clock.h"
@@ -177,6 +178,7 @@ enum vote_outcome verdicts_result(
 		baselines_judge(wd, probe, r, &vote);
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
+		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));
 		keep_evidence(wd, probe->key, r, text);
 		agreements_take(wd, probe->key, &vote, &r->seen);
 		if (vote_is_throttled(&vote))

@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/browser_load.h"
+#include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/pictures.h"
 #include "coordinator/verdicts/second_opinions.h"
 #include "proto/alert_closing.h"
@@ -339,6 +340,7 @@ static void restore_alert(void *arg, const struct alert *alert)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
 		alerts_note_outage(v->c->alerts, &subject, true);
+	certificates_restore(wd, alert);
 	json_t *votes = json_block_load(&alert->votes);
 	silent_votes_load(wd, votes);
 	pictures_restore(wd, alert, votes);

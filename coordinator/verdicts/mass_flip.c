@@ -84,24 +84,9 @@ static uint64_t lookers(const struct watch *w)
 	return voters;
 }
 
-/* Asks for one more check, if the budgets allow it, and returns whether they do. */
 static bool look_again(struct watched_monitor *wd)
 {
-	struct burst_order order = {
-		.monitor = wd->id,
-		.monitor_revision = wd->w->rule.revision,
-		.first_round = wd->w->next_round,
-		.rounds = 1,
-	};
-	struct burst_cost cost = {BUDGET_MASS_FLIP, 1, lookers(wd->w)};
-
-	if (wd->w->rule.rounds == 0 || wd->w->pace != PACE_TOGETHER || !bursts_afford(wd, &cost))
-		return false;
-	wd->w->next_round++;
-	for (int i = 0; i < wd->n_seated; i++)
-		if (cost.voters >> i & 1)
-			wd->v->hooks.burst(wd->v->hooks.arg, wd->w->voter[i].key, &order);
-	return true;
+	return bursts_check_once(wd, lookers(wd->w));
 }
 
 static void doubt(struct watched_monitor *wd, const struct mass *mass, int64_t now_ms)

@@ -14,6 +14,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
@@ -95,6 +96,7 @@ static void evaluate(struct watched_monitor *wd)
 		alerts_note_outage(wd->v->c->alerts, &wd->id, wd->w->down);
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
+	certificates_follow(wd);
 	second_opinions_release(wd);
 	next_ms = agreements_judge(wd, now_ms, next_ms);
 	maintenance_now_follow(wd);

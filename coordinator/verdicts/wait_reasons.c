@@ -127,6 +127,18 @@ static void hold_damped(struct watched_monitor *wd, int64_t now_ms, struct wait_
 	}
 }
 
+static void hold_certificate(
+	struct watched_monitor *wd, int64_t now_ms UNUSED, struct wait_reason *h)
+{
+	const struct sighting *c = watch_leading_certificate(wd->w);
+
+	if (c && wd->w->slot[ALERT_CERTIFICATE].open && c->intermittent &&
+		watch_certificate(wd->w)->is_missed)
+		h->words = mem_printf("only some checks get the expiring certificate, so its alert "
+				      "closes when %d more checks in a row have got another one",
+			sighting_patience(c, &wd->w->rule.quorum) - c->misses);
+}
+
 static void hold_after(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
 {
 	const struct alert_slot *slot = &wd->w->slot[ALERT_DOWN];
@@ -316,6 +328,7 @@ static const struct {
 	{"mass_flip", hold_mass_flip},
 	{"flapping", hold_flapping},
 	{"flapping", hold_damped},
+	{"flapping", hold_certificate},
 	{"after", hold_after},
 	{"recovered_after", hold_recovery},
 	{"silence", hold_silence},

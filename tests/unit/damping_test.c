@@ -29,7 +29,7 @@ static const struct row {
 	{ALERT_SLOW, "wwa", "waa", 9, 5, 11},
 	{ALERT_SLOW, "CCC", "www", 1, 5, 11},
 	{ALERT_SLOW, "uuu", "aaa", 8, 5, 14},
-	{ALERT_CERTIFICATE, "www", "aaa", 2, 5, 11},
+	{ALERT_CERTIFICATE, "www", "aaa", 2, 3, 10}, /* it is intermittent after its first return */
 	{ALERT_LOSS, "CCC", "aaa", 2, 5, 11},
 	{ALERT_VALUE, "www", "aaa", 2, 5, 11},
 	{ALERT_ADDRESSES, "www", "aaa", 2, 5, 11},

@@ -11,6 +11,7 @@
 #define CRITICAL  "\"severity\":\"critical\","
 #define OPENED_AT "\"at\":\"2026-11-21T18:20:00.000Z\","
 #define WORSE     CRITICAL "\"opening\":{" OPENED_AT "\"severity\":\"warning\"},"
+#define LONE      "\"reason\":{\"unconfirmed\":true}"
 #define NOW       "\"2026-11-21T18:30:49.310Z\""
 
 static const struct row {
@@ -20,6 +21,9 @@ static const struct row {
 } rows[] = {
 	{EVENT_OPENED, EFFECT_WAKES, CRITICAL, ""},
 	{EVENT_OPENED, EFFECT_WAKES, "\"severity\":\"warning\",", ""},
+	{EVENT_OPENED, EFFECT_INFORMS, LONE ",", ""},
+	{EVENT_REMINDER, EFFECT_INFORMS, LONE ",", ""},
+	{EVENT_CHANGED, EFFECT_WAKES, "\"opening\":{" OPENED_AT LONE "},", ""},
 	{EVENT_ESCALATED, EFFECT_WAKES, CRITICAL, ""},
 	{EVENT_REMINDER, EFFECT_WAKES, CRITICAL, ""},
 	{EVENT_CHANGED, EFFECT_WAKES, WORSE, ""},

@@ -26,9 +26,6 @@ static void test_threshold_alert(void **state)
 	} table[] = {
 		{THRESHOLD_SLOW, "up>degraded; open slow warning", "change slow critical",
 			"change slow warning", "degraded>up; close slow"},
-		{THRESHOLD_CERTIFICATE, "up>degraded; open certificate warning",
-			"change certificate critical", "change certificate warning",
-			"degraded>up; close certificate"},
 		{THRESHOLD_LOSS, "up>degraded; open loss warning", "change loss critical",
 			"change loss warning", "degraded>up; close loss"},
 	};

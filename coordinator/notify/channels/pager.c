@@ -168,10 +168,12 @@ static struct delivery *pager_start(
 	return post_start(pager->curl, &post, done, arg);
 }
 
-/* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty. */
+/* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty. An alert that only
+ * informs has no incident that a change could update. */
 static bool hears(const void *options UNUSED, const struct alert_event *message)
 {
-	return !message->quiet;
+	return !message->quiet &&
+	       !(message->type == EVENT_CHANGED && message->alert.reason.unconfirmed);
 }
 
 /* An integration takes about 120 events a minute. */

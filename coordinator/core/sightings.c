@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/core/sightings.h"
+
+#define LEAST_SEATS                                                                                \
+	3 /* with fewer, the patience would be too few checks to find a rare certificate */
+
+/* ---- fingerprints (FNV-1a) */
+
+static uint32_t mix_byte(uint32_t sum, unsigned char byte)
+{
+	return (sum ^ byte) * UINT32_C(16777619);
+}
+
+static uint32_t mix_text(uint32_t sum, const char *text)
+{
+	for (; text && *text; text++)
+		sum = mix_byte(sum, (unsigned char)*text);
+	return mix_byte(sum, 0);
+}
+
+uint32_t sightings_fingerprint(
+	const char *subject, const char *issuer, const char *names, int64_t ends_wall_ms)
+{
+	uint32_t sum = mix_text(mix_text(mix_text(UINT32_C(2166136261), subject), issuer), names);
+
+	for (int shift = 0; shift < 64; shift += 8)
+		sum = mix_byte(sum, (unsigned char)((uint64_t)ends_wall_ms >> shift));
+	return sum != 0 ? sum : 1;
+}
+
+/* ---- one certificate */
+
+static uint16_t bit_of(int seat)
+{
+	return (uint16_t)(1U << seat);
+}
+
+static bool is_used(const struct sighting *c)
+{
+	return c->severity != SEVERITY_NONE;
+}
+
+bool sighting_is_hit(const struct sighting *c, const struct sighting_vote *vote)
+{
+	return vote->fingerprint == c->fingerprint &&
+	       (vote->severity >= SEVERITY_WARNING || vote->fatal);
+}
+
+static bool is_miss(const struct sighting *c, const struct sighting_vote *vote)
+{
+	return !sighting_is_hit(c, vote) && (!vote->fails || vote->severity >= SEVERITY_WARNING);
+}
+
+/* Whether VOTE has got the certificate, even if it is within the thresholds for that check. */
+static bool shows(const struct sighting *c, const struct sighting_vote *vote)
+{
+	return sighting_is_hit(c, vote) ||
+	       (vote->fingerprint != 0 && vote->fingerprint == c->fingerprint);
+}
+
+enum severity sighting_severity(const struct sighting *c)
+{
+	return c->confirmed ? c->severity : SEVERITY_WARNING;
+}
+
+int sighting_patience(const struct sighting *c, const struct quorum_rule *rule)
+{
+	int least = SIGHTINGS_ROUNDS * (rule->seats > LEAST_SEATS ? rule->seats : LEAST_SEATS);
+	int learned = SIGHTINGS_GAP_FACTOR * c->longest_gap;
+
+	return learned > least ? learned : least;
+}
+
+/* A witness that has moved to another seat is no second seat. */
+static void confirm(struct sighting *c, const struct sighting_vote *votes, int n)
+{
+	for (int i = 0; i < n; i++)
+		if (votes[i].key == c->witness)
+			c->witness_seat = votes[i].seat;
+	for (int i = 0; i < n; i++)
+		c->confirmed |= shows(c, &votes[i]) && votes[i].seat != c->witness_seat;
+}
+
+/* Whether at least q seats have it now, and no voter has another one. */
+static bool is_everywhere(const struct sighting *c, const struct quorum_rule *rule,
+	const struct sighting_vote *votes, int n)
+{
+	unsigned seats = 0;
+
+	for (int i = 0; i < n; i++) {
+		if (shows(c, &votes[i]))
+			seats |= bit_of(votes[i].seat);
+		else if (is_miss(c, &votes[i]))
+			return false;
+	}
+	return __builtin_popcount(seats) >= rule->down;
+}
+
+static void note_gap(struct sighting *c, uint16_t seat)
+{
+	c->partial |= c->misses > 0;
+	if (c->seen & ~c->holders & seat)
+		c->returned = c->intermittent = true;
+	if (c->returned && c->misses > c->longest_gap)
+		c->longest_gap = c->misses < SIGHTINGS_GAP_MAX ? c->misses : SIGHTINGS_GAP_MAX;
+	c->misses = 0;
+}
+
+/* The worst of the fresh hits counts, since a probe with a slow clock crosses a threshold later. */
+static void note_severity(struct sighting *c, const struct sighting_vote *votes, int n)
+{
+	enum severity worst = SEVERITY_NONE;
+
+	for (int i = 0; i < n; i++)
+		if (sighting_is_hit(c, &votes[i]) && votes[i].severity > worst)
+			worst = votes[i].severity;
+	if (worst != SEVERITY_NONE)
+		c->severity = worst;
+}
+
+static void take_hit(struct sighting *c, const struct quorum_rule *rule,
+	const struct sighting_vote *vote, const struct sighting_vote *votes, int n)
+{
+	uint16_t seat = bit_of(vote->seat);
+	bool everywhere = is_everywhere(c, rule, votes, n);
+
+	note_gap(c, seat);
+	if (!vote->fatal)
+		note_severity(c, votes, n);
+	confirm(c, votes, n);
+	c->seen |= seat;
+	c->holders |= seat;
+	c->checked |= seat;
+	c->hits += c->hits < INT32_MAX;
+	if (vote->started_at_ms > c->last_at_ms)
+		c->last_at_ms = vote->started_at_ms;
+	c->partial &= !everywhere;
+	if (c->returned ? c->hits >= sighting_patience(c, rule)
+			: everywhere || c->hits >= SIGHTINGS_STEADY) {
+		c->intermittent = c->returned = false;
+		c->longest_gap = 0;
+		c->seen = c->holders;
+	}
+}
+
+static void take_miss(struct sighting *c, const struct sighting_vote *vote)
+{
+	uint16_t seat = bit_of(vote->seat);
+
+	c->checked |= seat;
+	if (shows(c, vote)) { /* it is still served, but no longer beyond a threshold */
+		c->confirmed |= vote->seat != c->witness_seat;
+		c->intermittent &= !(c->holders & seat);
+		c->returned &= c->intermittent;
+		c->seen &= (uint16_t)~seat;
+	} else {
+		c->misses += c->misses < INT32_MAX;
+		if (c->holders & seat)
+			c->hits = 0;
+	}
+	c->holders &= (uint16_t)~seat;
+}
+
+/* ---- all of them */
+
+static bool is_tracked(const struct sightings *all, uint32_t fingerprint)
+{
+	for (int i = 0; i < SIGHTINGS_MAX; i++)
+		if (is_used(&all->item[i]) && all->item[i].fingerprint == fingerprint)
+			return true;
+	return false;
+}
+
+/* An intercepting proxy may make a certificate for each connection. These must not displace a confirmed one. */
+static struct sighting *least_needed(struct sightings *all)
+{
+	struct sighting *least = &all->item[0];
+
+	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++) {
+		if (!is_used(c))
+			return c;
+		if (c->confirmed != least->confirmed ? least->confirmed
+						     : c->last_at_ms < least->last_at_ms)
+			least = c;
+	}
+	return least;
+}
+
+static void track(
+	struct sightings *all, const struct quorum_rule *rule, const struct sighting_vote *vote)
+{
+	*least_needed(all) = (struct sighting){.severity = vote->severity,
+		.fingerprint = vote->fingerprint,
+		.witness = vote->key,
+		.witness_seat = vote->seat,
+		.confirmed = rule->down <= 1,
+		.intermittent = true,
+		.first_at_ms = vote->started_at_ms,
+		.last_at_ms = vote->started_at_ms};
+}
+
+void sightings_take(struct sightings *all, const struct quorum_rule *rule,
+	const struct sighting_vote *votes, int n)
+{
+	for (const struct sighting_vote *vote = votes; vote < votes + n; vote++)
+		if (vote->is_new && vote->severity >= SEVERITY_WARNING && !vote->fatal &&
+			!is_tracked(all, vote->fingerprint))
+			track(all, rule, vote);
+	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++) {
+		/* The order of votes that arrive together is unknown. Hits come last, which errs towards the alert. */
+		for (int i = 0; i < n && is_used(c); i++)
+			if (votes[i].is_new && is_miss(c, &votes[i]))
+				take_miss(c, &votes[i]);
+		for (int i = 0; i < n && is_used(c); i++)
+			if (votes[i].is_new && sighting_is_hit(c, &votes[i]))
+				take_hit(c, rule, &votes[i], votes, n);
+	}
+}
+
+void sightings_revise(struct sightings *all)
+{
+	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++)
+		c->intermittent = c->returned = false;
+}
+
+void sightings_restore(struct sightings *all, const struct quorum_rule *rule,
+	const struct sighting *stored, int64_t now_ms)
+{
+	uint16_t seats = (uint16_t)((1U << rule->seats) - 1);
+
+	/* Any seat may be the one that has it, until its next check. */
+	*least_needed(all) = (struct sighting){.severity = stored->severity,
+		.fingerprint = stored->fingerprint,
+		.witness = stored->witness,
+		.witness_seat = stored->witness_seat,
+		.confirmed = stored->confirmed,
+		.intermittent = stored->intermittent,
+		.returned = stored->intermittent && stored->longest_gap > 0,
+		.partial = stored->partial,
+		.seen = seats,
+		.holders = seats,
+		.checked = seats,
+		.longest_gap = stored->longest_gap,
+		.first_at_ms = now_ms,
+		.last_at_ms = now_ms};
+}
+
+static bool is_present(const struct sighting *c, const struct quorum_rule *rule,
+	const struct sighting_vote *votes, int n, int64_t now_ms)
+{
+	for (int i = 0; i < n; i++)
+		if (sighting_is_hit(c, &votes[i]))
+			return true;
+	return (c->intermittent && c->misses < sighting_patience(c, rule)) ||
+	       (c->partial && c->holders != 0 && now_ms - c->last_at_ms < SIGHTINGS_SILENT_MS);
+}
+
+static bool outranks(const struct sighting *c, const struct sighting *other)
+{
+	if (c->confirmed != other->confirmed)
+		return c->confirmed;
+	if (c->severity != other->severity)
+		return c->severity > other->severity;
+	return c->first_at_ms < other->first_at_ms;
+}
+
+int sightings_lead(const struct sightings *all, const struct quorum_rule *rule,
+	const struct sighting_vote *votes, int n, int64_t now_ms)
+{
+	int lead = -1;
+
+	for (int i = 0; i < SIGHTINGS_MAX; i++) {
+		const struct sighting *c = &all->item[i];
+		if (is_used(c) && is_present(c, rule, votes, n, now_ms) &&
+			(lead < 0 || outranks(c, &all->item[lead])))
+			lead = i;
+	}
+	return lead;
+}

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: MIT
+"""Alerts about certificates that differ between the regions."""
+import socketserver
+import ssl
+import threading
+
+from lab import REGIONS, Coordinator, Lab, check, equal, free_port, wait_for
+from needs import needs
+from peers import Receiver
+from test_certificates import Bank
+
+
+class Front(socketserver.ThreadingTCPServer):
+    """The proxy of one probe. It responds to the tunnelled request itself, with the certificate that serve() has chosen."""
+
+    daemon_threads = True
+
+    class Handler(socketserver.StreamRequestHandler):
+        def handle(self):
+            self.request.recv(4096)
+            self.request.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
+            self.server.checks += 1
+            with self.server.context.wrap_socket(self.request, server_side=True) as tls:
+                tls.recv(4096)
+                tls.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+
+    def __init__(self, bank):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.bank, self.checks = bank, 0
+        self.serve("new")
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def handle_error(self, *_):
+        pass
+
+    def serve(self, name):
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(self.bank.path(name), self.bank.path(name, "key"))
+        self.context = context
+
+
+def start(lab: Lab, hook: Receiver) -> tuple[Coordinator, list[Front]]:
+    bank = Bank(lab)
+    bank.issue("new", "ca", days=90)
+    bank.issue("old", "ca", days=90, at="-85d")
+    c = lab.coordinator(channels=[hook.channel]).start()
+    lab.regions(c)
+    fronts = [Front(bank) for _ in REGIONS]
+    probes = [lab.probe(c, city, region, env={**lab.env, "SSL_CERT_FILE": bank.path("ca")},
+                        proxies={"way": f"http://127.0.0.1:{front.server_address[1]}"}).start()
+              for (city, region), front in zip(REGIONS.items(), fronts)]
+    lab.wait_connected(c, *probes)
+    return c, fronts
+
+
+def wait_checks(fronts: list[Front], n: int) -> None:
+    goals = [front.checks + n for front in fronts]
+    wait_for(lambda: all(front.checks >= goal for front, goal in zip(fronts, goals)), f"{n} checks of each probe", 60)
+
+
+@needs(seconds=30)
+def test_certificate_in_one_region(lab: Lab) -> None:
+    """One seat's sighting warns, a second seat makes it critical, and a partial renewal leaves it open; each across a restart."""
+    hook = Receiver(lab)
+    c, fronts = start(lab, hook)
+    monitor = lab.monitor(c, "shop", "http", f"https://localhost:{free_port()}/", request={"proxy": "way"})
+    lab.wait_all_votes(c, monitor)
+
+    def restart() -> None:
+        c.stop()
+        c.start()
+        lab.wait_all_votes(c, monitor, 40)
+        wait_checks(fronts, 3)
+
+    def types() -> list[str]:
+        return [m.type for m in hook.messages(kind="certificate")]
+
+    fronts[0].serve("old")
+    alert = hook.wait("the warning", kind="certificate").alert
+    region = next(iter(REGIONS.values()))
+    equal((alert["severity"], alert["reason"].get("unconfirmed"), alert["certificate"]["region"]), ("warning", True, region), "one seat's alert")
+    check(f"seen only from {region}" in alert["reason"]["text"], f"the reason: {alert['reason']}")
+    restart()
+    equal(types(), ["alert.opened"], "messages after a restart")
+
+    fronts[1].serve("old")
+    alert = hook.wait("the confirmation", type="alert.changed").alert
+    equal((alert["severity"], alert["reason"].get("unconfirmed"), alert["certificate"]["name"]), ("critical", None, "localhost"), "two seats' alert")
+    fronts[0].serve("new")
+    wait_checks(fronts, 3)
+    restart()
+    equal(types(), ["alert.opened", "alert.changed"], "messages while one region has the old certificate")
+
+    fronts[1].serve("new")
+    equal(hook.wait("the recovery", 40, type="alert.closed").alert.get("closed_because"), None, "why it has closed")
+    for front in fronts:
+        front.shutdown()

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MIT
+/* Law 5 of the planner: an alert that only informs. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <setjmp.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "coordinator/core/planner.h"
+
+static const size_t first = 0, backup = 1;
+static const struct planner_target targets[] = {{.name = "first"}, {.name = "backup"}};
+static const struct planner_step steps[] = {{0, {&first, 1}}, {10 * MINUTE_MS, {&backup, 1}}};
+static const struct planner_route route = {
+	.name = "all", .steps = steps, .n_steps = 2, .reminders = true};
+static const struct planner_routing routing = {targets, 2, &route, 1, 0};
+
+static void test_steps_begin_with_the_confirmation(void **state)
+{
+	static const struct {
+		int64_t minute;
+		bool informs_only, has_news;
+		enum planner_message due[2];
+	} runs[] = {
+		{1, true, true, {MESSAGE_OPENING, MESSAGE_NONE}},
+		{11, true, false, {MESSAGE_NONE, MESSAGE_NONE}},
+		{100, true, false, {MESSAGE_NONE, MESSAGE_NONE}},
+		{200, false, true, {MESSAGE_UPDATE, MESSAGE_NONE}},
+		{209, false, false, {MESSAGE_REMINDER, MESSAGE_NONE}},
+		{210, false, false, {MESSAGE_NONE, MESSAGE_OPENING}},
+	};
+	struct planner_recipient recipients[4];
+	struct planner_clock clocks[2];
+	struct planner_mark marks[2];
+	struct planner_history h = {.recipients = recipients, .clocks = clocks};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
+		const struct planner_alert alert = {.kind = ALERT_CERTIFICATE,
+			.severity = SEVERITY_WARNING,
+			.informs_only = runs[i].informs_only,
+			.has_news = runs[i].has_news,
+			.remind_ms = HOUR_MS};
+		(void)planner_run(&alert, &routing, &h, marks, runs[i].minute * MINUTE_MS);
+		for (size_t k = 0; k < 2; k++)
+			assert_int_equal(k < h.n_recipients ? recipients[k].due : MESSAGE_NONE,
+				runs[i].due[k]);
+		if (!runs[i].informs_only)
+			assert_true(recipients[0].on_duty);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_steps_begin_with_the_confirmation)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
