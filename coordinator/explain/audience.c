@@ -313,6 +313,7 @@ json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert))
 		if (!shown)
 			continue;
 		copy_member(shown, alert, "event");
+		copy_member(shown, alert, "worse");
 		json_array_append_new(list, shown);
 	}
 	json_object_set_new(out, "alerts", list);

@@ -3,6 +3,7 @@
  * Makes bulletins from messages. What a customer may see is decided by coordinator/explain/audience.c: the bulletin is made
  * from what that leaves of the alert.
  */
+#include "coordinator/explain/bulletin_certificate.h"
 #include "coordinator/explain/bulletin_digest.h"
 #include "coordinator/explain/bulletin_template.h"
 
@@ -78,11 +79,23 @@ static char *subject_of(const struct bulletin *n, const struct alert *alert)
 			      : mem_printf("%s of %s", name, organization);
 }
 
+/* "The certificate of shop expires in 5 days, on 3 January" */
+static char *say_expires(const struct bulletin *n, const struct alert *alert, const char *subject)
+{
+	char *expiry = bulletin_expiry(n, &alert->certificate);
+	char *words = mem_printf(
+		is_japanese(n) ? "%sの証明書%s" : "The certificate of %s%s", subject, expiry);
+	free(expiry);
+	return words;
+}
+
 /* "shop front of acme has been down since 2026-11-21 18:30:49 UTC" */
 static char *say_lasts(const struct bulletin *n, const struct alert *alert, const char *subject)
 {
 	const char *words = bulletin_words_of(alert)->lasts[n->language];
 	char since[TEXT_SIZE];
+	if (bulletin_knows_expiry(alert))
+		return say_expires(n, alert, subject);
 	bulletin_time(since, n->time_zone, bulletin_began_wall_ms(alert));
 	return is_japanese(n) ? mem_printf("%s%s（%sから）", subject, words, since)
 			      : mem_printf("%s %s since %s", subject, words, since);
@@ -135,6 +148,12 @@ static void add_reason(struct bulletin *n, const struct alert *alert, bool custo
 	/* The coordinator writes the texts of these reasons itself, so their details can be translated. */
 	bool compared = strncmp(code, "same.", 5) == 0 ||
 			strcmp(code, reason_code(REASON_SLOW_UNUSUAL)) == 0;
+	/* The newest result that has shown the certificate may be from before its expiry. */
+	if (bulletin_knows_expiry(alert) && alert->certificate.expires_wall_ms <= n->wall_ms) {
+		bulletin_add_row(n, LABEL_REASON,
+			(is_japanese(n) ? reason_text_ja : reason_text_en)(REASON_TLS_EXPIRED));
+		return;
+	}
 	if (!is_japanese(n) || (!ja && !compared)) {
 		bulletin_add_row(n, LABEL_REASON, text);
 		return;
@@ -260,6 +279,8 @@ static void add_rows(struct bulletin *n, const struct alert *alert, bool custome
 	const char *because = bulletin_closed_because(alert, n->language);
 	enum severity severity = alert->severity;
 	bulletin_add_row(n, LABEL_TARGET, alert->monitor.target);
+	if (!closed)
+		bulletin_add_row(n, LABEL_CERTIFICATE, alert->certificate.name);
 	if (closed && because)
 		bulletin_add_row(n, LABEL_REASON, because);
 	else
@@ -302,6 +323,9 @@ static void describe_alert(struct bulletin *n, const struct alert *alert, bool c
 {
 	char *subject = subject_of(n, alert), *event = say_event(n, alert);
 	char *words = is_closed(n) ? say_over(n, alert, subject) : say_lasts(n, alert, subject);
+	char *noun = bulletin_knows_expiry(alert)
+			     ? bulletin_expiry_noun(n, &alert->certificate)
+			     : mem_strdup(bulletin_words_of(alert)->noun[n->language]);
 	const char *case_id = bulletin_or_unknown(alert->case_id);
 	n->mood = is_closed(n)                          ? BULLETIN_GOOD
 		  : n->event.type == EVENT_ACKNOWLEDGED ? BULLETIN_NEUTRAL
@@ -310,11 +334,11 @@ static void describe_alert(struct bulletin *n, const struct alert *alert, bool c
 	n->headline = mem_printf("%s%s%s", event, words, exceptions);
 	free(exceptions);
 	n->subject = mem_printf(is_japanese(n) ? "%s%s: %s（%s）" : "%s%s: %s (%s)",
-		subject_tag(n, alert), subject, bulletin_words_of(alert)->noun[n->language],
-		case_id);
+		subject_tag(n, alert), subject, noun, case_id);
 	n->case_id = mem_strdup(alert->case_id);
 	n->alert = mem_strdup(value_text(n->message, "data.id", NULL));
 	add_rows(n, alert, customer);
+	free(noun);
 	free(words);
 	free(event);
 	free(subject);
@@ -501,7 +525,8 @@ static void read_items(struct bulletin *n)
 	for (size_t i = 0; i < n->n_items; i++) {
 		const json_t *item = json_array_get(list, i);
 		(void)alert_decode(item, &n->items[i].alert);
-		n->items[i].event = member_text(item, "event");
+		n->items[i].event =
+			member_is_true(item, "worse") ? "worse" : member_text(item, "event");
 	}
 }
 

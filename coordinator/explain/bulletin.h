@@ -47,7 +47,7 @@ struct bulletin_row {
 	const char *label; /* static */
 	char *text;        /* owned; only that of the memo may have several lines */
 };
-#define BULLETIN_ROWS_MAX 14
+#define BULLETIN_ROWS_MAX 15
 
 /* An alert that a digest or a bundle lists. It has only the members that the list has. */
 struct bulletin_item {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/bulletin_digest.h"
 
+#include "coordinator/explain/bulletin_certificate.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -14,6 +15,8 @@
 #define TEXT_MAX_BYTES 65536 /* a digest has less than 20 kB */
 
 #define NAME_SHOWN_MAX_BYTES 48 /* in a brief, so that one name leaves room for others */
+
+#define SHARING_SHOWN_MAX 5 /* monitors of one certificate; the other rows name all */
 
 /* A digest has a limit far below that of the buffer. */
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
@@ -32,8 +35,12 @@ struct group {
 static struct group group_in(const json_t *data, const char *name)
 {
 	const json_t *group = json_object_get(json_object_get(data, "groups"), name);
-	return (struct group){value_int(group, "alerts", 0), value_int(group, "down", 0),
-		value_int(group, "critical", 0)};
+	/* Those that have become critical count as changed, too, but are named apart. */
+	const struct group worse =
+		strcmp(name, "changed") == 0 ? group_in(data, "worse") : (struct group){0};
+	return (struct group){value_int(group, "alerts", 0) - worse.alerts,
+		value_int(group, "down", 0) - worse.down,
+		value_int(group, "critical", 0) - worse.critical};
 }
 
 /* Begins the next part of a list. */
@@ -146,11 +153,44 @@ static void put_notices(const struct bulletin *n, struct buf *out, const char *f
 	}
 }
 
+/* "*.example.com expires in 6 days, on 4 January" */
+static void put_expiry(const struct bulletin *n, struct buf *out, const struct alert_certificate *c)
+{
+	char *expiry = bulletin_expiry(n, c);
+	const char *name = bulletin_or_unknown(c->name);
+	bool cut = strlen(name) > NAME_SHOWN_MAX_BYTES;
+	put(out, "%.*s%s%s", (int)(cut ? utf8_whole(name, NAME_SHOWN_MAX_BYTES) : strlen(name)),
+		name, cut ? "..." : "", expiry);
+	free(expiry);
+}
+
+/* Names the certificate that is most urgent, and counts the others. */
+static void say_certificates(const struct bulletin *n, struct buf *out, const json_t *data)
+{
+	static const char *const others[] = {
+		" more certificate", " more certificates", "件の証明書も対象です"};
+	const json_t *list = json_object_get(data, "certificates");
+	struct alert first;
+	(void)alert_decode(json_array_get(list, 0), &first);
+	if (bulletin_knows_expiry(&first)) {
+		put(out, "%s", is_japanese(n) ? "、証明書" : "; certificate ");
+		put_expiry(n, out, &first.certificate);
+		say_count(n, out,
+			(long long)json_array_size(list) - 1 +
+				value_int(data, "more_certificates", 0),
+			others);
+	}
+	alert_clear(&first);
+}
+
 /* The first NAMES alerts and notices are named. */
 static char *say_headline(const struct bulletin *n, const json_t *data, size_t names)
 {
 	static const char *const brief[] = {" alert has opened and closed",
 		" alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
+				 *const worse[] = {" alert is now critical",
+					 " alerts are now critical",
+					 "件のアラートが重大になりました"},
 				 *const changed[] = {" alert was updated", " alerts were updated",
 					 "件のアラートに更新があります"},
 				 *const withdrawn[] = {" alert is closed without recovery",
@@ -161,6 +201,7 @@ static char *say_headline(const struct bulletin *n, const json_t *data, size_t n
 	const char *owner = value_text(data, "organization", ORGANIZATION_DEFAULT);
 	struct group opened = group_in(data, "opened"), closed = group_in(data, "closed");
 	long long n_brief = group_in(data, "brief").alerts,
+		  n_worse = group_in(data, "worse").alerts,
 		  n_changed = group_in(data, "changed").alerts,
 		  n_withdrawn = group_in(data, "withdrawn").alerts,
 		  n_others = value_int(data, "other_messages", 0);
@@ -172,6 +213,8 @@ static char *say_headline(const struct bulletin *n, const json_t *data, size_t n
 	if (opened.alerts > 0)
 		say_opened(n, &out, opened, of);
 	put_names(n, &out, "opened", opened.alerts, &names);
+	say_count(n, &out, n_worse, worse);
+	put_names(n, &out, "worse", n_worse, &names);
 	if (closed.alerts > 0) {
 		next_part(&out, is_japanese(n) ? "、" : "; ");
 		say_closed(n, &out, closed, of);
@@ -183,6 +226,7 @@ static char *say_headline(const struct bulletin *n, const json_t *data, size_t n
 	put_names(n, &out, "brief", n_brief, &names);
 	say_count(n, &out, n_changed, changed);
 	put_names(n, &out, "changed", n_changed, &names);
+	say_certificates(n, &out, data);
 	say_count(n, &out, n_others, others);
 	put_notices(n, &out, ": ", names);
 	free(of);
@@ -355,6 +399,43 @@ static void add_part(struct bulletin *n, const json_t *data, const struct part *
 	buf_clear(&list);
 }
 
+/* "*.example.com expires in 6 days, on 4 January: shop, wiki and 8 more". SHARED is an item of the list "certificates". */
+static void put_certificate(const struct bulletin *n, struct buf *out, const json_t *shared)
+{
+	long long named = 0, count = (long long)value_int(shared, "alerts", 0);
+	struct alert one;
+	(void)alert_decode(shared, &one);
+	if (bulletin_knows_expiry(&one)) {
+		next_part(out, is_japanese(n) ? "。" : "; ");
+		put_expiry(n, out, &one.certificate);
+	}
+	for (size_t i = 0;
+		i < n->n_items && named < SHARING_SHOWN_MAX && bulletin_knows_expiry(&one); i++) {
+		const struct alert *alert = &n->items[i].alert;
+		if (alert->state == ALERT_CLOSED ||
+			!text_same(alert->certificate.fingerprint, one.certificate.fingerprint))
+			continue;
+		put(out, "%s", named++ == 0 ? ": " : is_japanese(n) ? "、" : ", ");
+		put_owner(n, out, alert);
+		put(out, "%s", bulletin_or_unknown(alert_subject_name(alert)));
+	}
+	if (named > 0 && named < count)
+		put(out, is_japanese(n) ? "、他%lld件" : " and %lld more", count - named);
+	alert_clear(&one);
+}
+
+static void add_certificates(struct bulletin *n, const json_t *data)
+{
+	const json_t *shared;
+	struct buf list;
+	size_t i;
+	buf_init(&list, TEXT_MAX_BYTES);
+	json_array_foreach (json_object_get(data, "certificates"), i, shared)
+		put_certificate(n, &list, shared);
+	bulletin_add_row(n, LABEL_CERTIFICATE, buf_text(&list));
+	buf_clear(&list);
+}
+
 static void add_notices(struct bulletin *n)
 {
 	struct buf list;
@@ -367,17 +448,19 @@ static void add_notices(struct bulletin *n)
 void bulletin_describe_digest(struct bulletin *n, bool customer)
 {
 	static const struct part parts[] = {{LABEL_CRITICAL, "opened", 1}, {LABEL_NEW, "opened", 0},
-		{LABEL_CHANGED, "changed", -1}, {LABEL_BRIEF, "brief", -1},
-		{LABEL_CLOSED, "closed", -1}, {LABEL_WITHDRAWN, "withdrawn", -1}};
+		{LABEL_WORSE, "worse", -1}, {LABEL_CHANGED, "changed", -1},
+		{LABEL_BRIEF, "brief", -1}, {LABEL_CLOSED, "closed", -1},
+		{LABEL_WITHDRAWN, "withdrawn", -1}};
 	const json_t *data = n->event.data;
-	bool opened = group_in(data, "opened").alerts > 0,
+	bool bad = group_in(data, "opened").alerts + group_in(data, "worse").alerts > 0,
 	     closed = group_in(data, "closed").alerts + group_in(data, "brief").alerts > 0;
 	bool withdrawn = group_in(data, "withdrawn").alerts > 0;
-	n->mood = opened ? BULLETIN_BAD : closed || withdrawn ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
+	n->mood = bad ? BULLETIN_BAD : closed || withdrawn ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
 	n->headline = say_headline(n, data, 0);
 	n->subject = bulletin_brief_within(n, BULLETIN_SUBJECT_MAX_BYTES);
 	n->url_label = bulletin_labels[LABEL_LIST][n->language];
 	add_common(n, data, customer);
+	add_certificates(n, data);
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		add_part(n, data, &parts[i]);
 	if (!customer)

@@ -85,6 +85,7 @@ static const struct {
 
 const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
 	[LABEL_TARGET] = {"Target", "対象"},
+	[LABEL_CERTIFICATE] = {"Certificate", "証明書"},
 	[LABEL_REASON] = {"Reason", "原因"},
 	[LABEL_REGIONS] = {"Seen from", "検知リージョン"},
 	[LABEL_CONFIRMED] = {"Second probe fails", "別のプローブも失敗"},
@@ -102,6 +103,7 @@ const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
 	[LABEL_COMMON] = {"In common", "共通点"},
 	[LABEL_CRITICAL] = {"Critical", "重大"},
 	[LABEL_NEW] = {"New", "新規"},
+	[LABEL_WORSE] = {"Now critical", "重大に変更"},
 	[LABEL_CHANGED] = {"Changed", "更新"},
 	[LABEL_BRIEF] = {"Opened and closed", "発生・終了"},
 	[LABEL_CLOSED] = {"Over", "終了"},

@@ -33,6 +33,7 @@ static inline const char *bulletin_or_unknown(const char *text)
 
 enum bulletin_label {
 	LABEL_TARGET,
+	LABEL_CERTIFICATE,
 	LABEL_REASON,
 	LABEL_REGIONS,
 	LABEL_CONFIRMED,
@@ -50,6 +51,7 @@ enum bulletin_label {
 	LABEL_COMMON,
 	LABEL_CRITICAL,
 	LABEL_NEW,
+	LABEL_WORSE,
 	LABEL_CHANGED,
 	LABEL_BRIEF,
 	LABEL_CLOSED,

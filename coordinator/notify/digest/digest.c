@@ -5,10 +5,15 @@
  */
 #include "coordinator/notify/digest/digest.h"
 
+#include "coordinator/explain/audience.h"
+#include "coordinator/explain/bulletin_certificate.h"
 #include "coordinator/explain/bulletin_words.h"
+#include "coordinator/notify/digest/shared_certificates.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/attr.h"
+#include "quorate/monitor.h"
 #include "quorate/verdict.h"
 
 #include <stdio.h>
@@ -22,6 +27,20 @@
 
 /* ---- what one message says */
 
+/* The newest of the former identities of ALERT shows whether it has returned to the severity of its opening. */
+static bool was_milder(const struct alert *alert)
+{
+	json_t *former = json_block_load(&alert->superseded);
+	const json_t *newest = json_array_get(former, json_array_size(former) - 1);
+	bool milder =
+		(alert->opening.wall_ms != UNSET && alert->opening.severity != SEVERITY_CRITICAL) ||
+		member_enum(newest, "severity", severity_names, SEVERITY_CRITICAL) !=
+			SEVERITY_CRITICAL;
+
+	json_decref(former);
+	return milder;
+}
+
 void digest_facts_read(const struct alert_event *message, struct digest_facts *out)
 {
 	const struct alert *alert = &message->alert;
@@ -34,6 +53,16 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	out->down = alert->kind == ALERT_DOWN;
 	out->withdrawn = bulletin_is_withdrawn(alert);
 	out->severity = (int)alert->severity;
+	out->became_critical = message->type == EVENT_CHANGED &&
+			       alert->severity == SEVERITY_CRITICAL &&
+			       !audience_is_comment(message) && was_milder(alert);
+	if (bulletin_knows_expiry(alert) && out->event != DIGEST_CLOSED &&
+		alert->state != ALERT_CLOSED) {
+		snprintf(out->fingerprint, sizeof(out->fingerprint), "%s",
+			alert->certificate.fingerprint);
+		out->unconfirmed = alert->reason.unconfirmed;
+		out->expires_wall_ms = alert->certificate.expires_wall_ms;
+	}
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	if (out->event == DIGEST_OPENED)
@@ -52,6 +81,7 @@ void digest_facts_clear(struct digest_facts *facts)
 /* What has become of an alert, in the order in which a digest names them. */
 enum group {
 	GROUP_OPENED,
+	GROUP_WORSE, /* it has become critical */
 	GROUP_CHANGED,
 	GROUP_BRIEF,
 	GROUP_CLOSED,
@@ -60,7 +90,14 @@ enum group {
 	GROUP_COUNT
 };
 static const char *const group_names[] = {
-	"opened", "changed", "brief", "closed", "withdrawn", NULL};
+	"opened", "worse", "changed", "brief", "closed", "withdrawn", NULL};
+
+static bool has_become_critical(const struct digest_item *item)
+{
+	return item->last->severity == SEVERITY_CRITICAL &&
+	       (item->first->severity != SEVERITY_CRITICAL || item->first->became_critical ||
+		       item->last->became_critical);
+}
 
 static enum group group_of(const struct digest_item *item)
 {
@@ -71,7 +108,9 @@ static enum group group_of(const struct digest_item *item)
 		return GROUP_WITHDRAWN;
 	if (item->last->event == DIGEST_CLOSED)
 		return opened ? GROUP_BRIEF : GROUP_CLOSED;
-	return opened ? GROUP_OPENED : GROUP_CHANGED;
+	if (opened)
+		return GROUP_OPENED;
+	return has_become_critical(item) ? GROUP_WORSE : GROUP_CHANGED;
 }
 
 static int by_weight(const void *a, const void *b)
@@ -86,7 +125,8 @@ static int by_weight(const void *a, const void *b)
 	return (x->number > y->number) - (x->number < y->number);
 }
 
-/* {"opened": {"alerts": 312, "down": 312, "critical": 290}, …} without the groups that are empty. */
+/* {"opened": {"alerts": 312, "down": 312, "critical": 290}, …} without the groups that are empty. "worse" is a part of
+ * "changed", which templates may use. */
 static json_t *count_groups(const struct digest_item *items, size_t n)
 {
 	json_int_t all[GROUP_COUNT] = {0}, down[GROUP_COUNT] = {0}, critical[GROUP_COUNT] = {0};
@@ -97,6 +137,9 @@ static json_t *count_groups(const struct digest_item *items, size_t n)
 		down[group] += items[i].last->down;
 		critical[group] += items[i].last->severity == SEVERITY_CRITICAL;
 	}
+	all[GROUP_CHANGED] += all[GROUP_WORSE];
+	down[GROUP_CHANGED] += down[GROUP_WORSE];
+	critical[GROUP_CHANGED] += critical[GROUP_WORSE];
 	for (int group = 0; group_names[group]; group++)
 		if (all[group] > 0)
 			json_object_set_new(out, group_names[group],
@@ -145,8 +188,12 @@ static json_t *list_entry(const json_t *alert, enum group group)
 				 *const subjects[] = {"monitor", "probe", "objective"},
 				 *const subject[] = {"id", "name", "target"};
 	/* Programs know one event for the end of an alert; "closed_because" tells the two apart. */
-	json_t *entry = json_pack(
-		"{s:s}", "event", group_names[group == GROUP_WITHDRAWN ? GROUP_CLOSED : group]);
+	enum group event = group == GROUP_WITHDRAWN ? GROUP_CLOSED
+			   : group == GROUP_WORSE   ? GROUP_CHANGED
+						    : group;
+	json_t *entry = json_pack("{s:s, s:o*, s:o*}", "event", group_names[event], "worse",
+		group == GROUP_WORSE ? json_true() : NULL, "certificate",
+		shared_certificates_pick(alert));
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		copy_member(entry, alert, members[i]);
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {
@@ -247,6 +294,7 @@ char *digest_compose(struct digest_item *items, size_t n, const struct digest_fr
 		(json_int_t)(n - notices - json_array_size(l.alerts)), "other_messages",
 		(json_int_t)notices);
 	json_object_set_new(data, "organization", only_organization(items, n));
+	shared_certificates_add(data, items, n);
 	json_object_set_new(data, "alerts", l.alerts);
 	json_object_set_new(data, "notices", l.notices);
 	json_object_set_new(data, "url", list_url(l.url, frame->id));

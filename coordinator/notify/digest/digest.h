@@ -22,6 +22,11 @@ struct digest_facts {
 	bool down;            /* the kind of the alert is "down" */
 	bool withdrawn;       /* the alert has closed without a recovery */
 	int severity;         /* enum severity */
+	bool became_critical; /* the message reports that change */
+	/* Of the certificate of an alert that is not closed; "": it has none. */
+	char fingerprint[9];
+	bool unconfirmed;
+	int64_t expires_wall_ms;
 	char case_id[8];      /* "K7F-2QX" */
 	char *organization;   /* whose alert it is; NULL: the message is a notice */
 	struct traits traits; /* only those of DIGEST_OPENED are read */
