@@ -328,7 +328,7 @@ static const struct {
 	{"mass_flip", hold_mass_flip},
 	{"flapping", hold_flapping},
 	{"flapping", hold_damped},
-	{"flapping", hold_certificate},
+	{"certificate", hold_certificate},
 	{"after", hold_after},
 	{"recovered_after", hold_recovery},
 	{"silence", hold_silence},

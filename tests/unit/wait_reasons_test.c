@@ -68,6 +68,14 @@ static void flapping(struct watched_monitor *wd)
 		wd->w->changed_at_ms[i] = NOW - 60000 * (i + 1);
 }
 
+static void certificate(struct watched_monitor *wd)
+{
+	wd->w->slot[ALERT_CERTIFICATE].open = true;
+	watch_notes(wd->w)->certificate = (struct certificate_notes){.has_lead = true,
+		.is_missed = true,
+		.sightings.item = {{.intermittent = true, .misses = 4}}};
+}
+
 static void flapping_restored(struct watched_monitor *wd)
 {
 	flapping(wd);
@@ -161,6 +169,8 @@ static const struct {
 	{flapping_restored, "flapping", NOW + 540000,
 		"changed repeatedly between up and down: one flapping alert covers them, until "
 		"the state has been stable for 10m"},
+	{certificate, "certificate", 0,
+		"only some checks get the expiring certificate, so its alert closes when 26 more checks in a row have got another one"},
 	{after, "after", NOW + 240000,
 		"its down alert opens when it has been down for 5m, as configured (alert.after): "
 		"in 4 min"},
