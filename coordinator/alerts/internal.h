@@ -51,6 +51,7 @@ struct alerts {
 	alert_restate_fn restate;
 	void *condition_arg;             /* of both */
 	struct known_outage *outages;    /* by monitor, see outages.c */
+	int64_t forgot_at_ms;            /* when the ended ones were last freed */
 	struct cached_routing *routings; /* by organization */
 	int64_t regional_delay_ms;       /* that they are made with */
 	uint64_t n_routings;             /* how many were ever made */
@@ -103,7 +104,7 @@ struct subject_state alerts_subject_state(
 /* The outages that OBJECTIVE covers. If its alert OPENS, those that have just ended count, too. */
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms);
-/* Frees those that no longer count, or ALL. */
+/* Frees ALL, or now and then those that no longer count. */
 void alerts_forget_outages(struct alerts *a, bool all);
 
 /* ---- plan.c */

@@ -142,6 +142,9 @@ void alerts_forget_outages(struct alerts *a, bool all)
 {
 	struct known_outage *known, *next;
 
+	if (!all && clock_now_ms() - a->forgot_at_ms < AFTERMATH_MS)
+		return;
+	a->forgot_at_ms = clock_now_ms();
 	HASH_ITER (hh, a->outages, known, next)
 		if (all || (known->ended_at_ms != 0 && !has_aftermath(known)))
 			forget(a, known);

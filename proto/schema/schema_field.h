@@ -15,6 +15,10 @@ json_t *schema_encode_value(const struct field *f, unsigned flags, const void *i
 MUST_CHECK int schema_decode_value(const struct field *f, unsigned flags, const json_t *in,
 	void *out, struct problems *problems);
 
+/* The JSON text of B (block.h), which the caller frees; NULL: B is not set. */
+struct json_block;
+char *json_block_text(const struct json_block *b);
+
 static inline void *field_at(const struct field *f, void *object)
 {
 	return (f->behind ? *(char **)((char *)object + f->behind) : (char *)object) + f->offset;

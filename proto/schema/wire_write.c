@@ -94,15 +94,15 @@ static int write_enum(struct pen *pen, const struct field *f, int value)
 	return 0;
 }
 
-static int write_custom(struct pen *pen, const struct field *f, const void *in)
+/* Leaves out MARGIN characters at each end. */
+static int write_block(struct pen *pen, const struct json_block *block, size_t margin)
 {
-	const struct json_block *block = in;
+	char *text = json_block_text(block);
 
-	if (f->custom != &json_block_custom)
-		return write_tree(pen, f, in);
-	if (block->text == NULL)
+	if (text == NULL)
 		return -1;
-	pen_put(pen, block->text, strlen(block->text));
+	pen_put(pen, text + margin, strlen(text) - 2 * margin);
+	free(text);
 	return 0;
 }
 
@@ -128,7 +128,8 @@ static int write_value(struct pen *pen, const struct field *f, const void *in)
 	case FIELD_OBJECT:
 		return write_object(pen, f->sub, in);
 	case FIELD_CUSTOM:
-		return write_custom(pen, f, in);
+		return f->custom == &json_block_custom ? write_block(pen, in, 0)
+						       : write_tree(pen, f, in);
 	default:
 		return write_tree(pen, f, in);
 	}
@@ -182,12 +183,8 @@ static bool write_member(struct pen *pen, const struct field *f, const void *in)
 {
 	const struct buf *b = pen->out;
 
-	if ((f->flags & FIELD_OTHERS) != 0) {
-		const char *others = ((const struct json_block *)in)->text;
-		if (others != NULL) /* without its braces */
-			pen_put(pen, others + 1, strlen(others) - 2);
-		return others != NULL;
-	}
+	if ((f->flags & FIELD_OTHERS) != 0)
+		return write_block(pen, in, 1) == 0; /* without its braces */
 	write_name(pen, f);
 	size_t value_at = b->size_bytes;
 	return write_value(pen, f, in) == 0 &&

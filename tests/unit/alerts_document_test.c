@@ -137,6 +137,32 @@ static void test_a_document_loses_nothing(void **state UNUSED)
 	}
 }
 
+/* Blocks are compressed from one length on and up to another, unless that saves nothing. */
+static void test_a_block_of_any_length_keeps_its_value(void **state UNUSED)
+{
+	static const size_t lengths[] = {0, 117, 118, 119, 1000, 65533, 65534, 100000};
+	struct json_block block = {0}, copy = {0};
+	uint32_t noise = 1;
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(lengths); i++) {
+		size_t n = lengths[i / 2];
+		char *text = mem_alloc(n + 1);
+		for (size_t k = 0; k < n; k++, noise = noise * 1664525 + 1013904223)
+			text[k] = (char)(i % 2 ? ']' + (noise >> 27) : 'a');
+		json_t *value = json_string(text);
+		assert_int_equal(json_block_take(&block, json_incref(value)), i != 1);
+		assert_false(json_block_take(&block, json_incref(value)));
+		json_block_copy(&copy, &block);
+		json_t *loaded = json_block_load(&copy);
+		assert_true(json_equal(loaded, value));
+		json_decref(loaded);
+		json_decref(value);
+		free(text);
+	}
+	json_block_set(&block, NULL);
+	json_block_set(&copy, NULL);
+}
+
 static void test_the_opening_is_kept_once_and_small(void **state UNUSED)
 {
 	start();
@@ -213,6 +239,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_document_loses_nothing),
+		cmocka_unit_test(test_a_block_of_any_length_keeps_its_value),
 		cmocka_unit_test(test_the_opening_is_kept_once_and_small),
 		cmocka_unit_test(test_many_alerts_are_reviewed_less_often),
 		cmocka_unit_test(test_the_beginning_of_a_recovery_runs_no_planner),
