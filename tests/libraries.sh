@@ -6,7 +6,7 @@ set -eu
 set=${1:?usage: libraries.sh SET}
 make="${MAKE:-make} --no-print-directory SANITIZE=address WEB=0"
 build=build/libraries/$set
-end_to_end='matrix options path_by_name websocket grpc journey_check doctor_faults'
+end_to_end='options path_by_name websocket grpc journey_check doctor_faults'
 
 fail() { echo "$0: $1" >&2; exit 1; }
 
@@ -90,4 +90,5 @@ failed=0
 # shellcheck disable=SC2086
 bash tests/run.sh $programs || failed=1
 make_with_libraries e2e TEST="$end_to_end" || failed=1
+make_with_libraries e2e TEST=matrix || failed=1 # alone, because it keeps two processors busy, and its checks have timeouts
 exit $failed
