@@ -11,6 +11,7 @@
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/monitor/discovery_pause.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -138,20 +139,41 @@ static void print_recipients(struct cli *cli, const json_t *routing)
 		evidence_line(cli, "notifies", "nobody");
 }
 
+/* Prints when the checks of M resume, which is the end of its last pause, and then each pause. */
+static void print_pauses(struct cli *cli, const json_t *m)
+{
+	const char *end = pauses_end(m);
+	const json_t *pause;
+	char local[TEXT_SIZE], ago[TEXT_SIZE];
+
+	if (json_is_false(value_at(m, "enabled")))
+		evidence_printf(cli, "resumes", "when it is enabled in its definition%s",
+			pauses_get(m, 0) ? " and all pauses have ended" : "");
+	else if (end)
+		evidence_printf(
+			cli, "resumes", "%s (%s)", text_local(local, end), text_ago(ago, end));
+	else if (pauses_get(m, 0))
+		evidence_line(cli, "resumes", "only when it is resumed: a pause has no end");
+	for (size_t i = 0; (pause = pauses_get(m, i)); i++) {
+		evidence_line(cli, "paused by", value_text(pause, "by", NULL));
+		if (value_at(pause, "until"))
+			print_moment(cli, "until", pause, "until");
+		else
+			evidence_line(cli, "until", "no end");
+		evidence_line(cli, "reason", value_text(pause, "reason", NULL));
+	}
+}
+
 /* M has all defaults. */
 static void print_summary(struct cli *cli, const json_t *m, const json_t *routing)
 {
-	const json_t *warning, *pause;
+	const json_t *warning;
 	size_t i;
 
 	evidence_line(cli, "name", value_text(m, "name", NULL));
 	evidence_line(cli, "state", state_of(m));
 	print_moment(cli, "since", m, "since");
-	for (i = 0; (pause = pauses_get(m, i)); i++) {
-		evidence_line(cli, "paused by", value_text(pause, "by", NULL));
-		print_moment(cli, "until", pause, "until");
-		evidence_line(cli, "reason", value_text(pause, "reason", NULL));
-	}
+	print_pauses(cli, m);
 	evidence_line(cli, "", value_text(m, "maintenance.words", NULL));
 	evidence_line(cli, "type", value_text(m, "type", NULL));
 	evidence_line(cli, "target", value_text(m, "target", NULL));
@@ -323,11 +345,44 @@ static int command_monitor_pause(struct cli *cli, const struct args *args)
 	return monitor_each(cli, args, "paused", pause_one);
 }
 
-static int resume_one(struct cli *cli, const struct args *args UNUSED, const char *monitor,
-	const char *name UNUSED)
+/* A coordinator up to 0.3.0 cannot choose among pauses, and holds only one for each monitor. */
+static json_t *resume_unless_missing(struct cli *cli, const char *monitor)
 {
-	json_t *m = cli_call(cli, NULL, "POST /monitors/%s/resume", monitor);
+	json_t *m = cli_call(cli, NULL, "GET /monitors/%s", monitor);
 
+	if (!m || is_discovery_pause(value_text(m, "pause.reason", NULL)))
+		return m;
+	json_decref(m);
+	return cli_call(cli, NULL, "POST /monitors/%s/resume", monitor);
+}
+
+/* Resumes one of many monitors. If its target has disappeared it stays paused, because it would alert. */
+static json_t *resume_in_bulk(struct cli *cli, const char *monitor)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/monitors/%s/resume", monitor);
+	json_t *body = json_pack("{s:b}", "keep_discovery", 1), *response = NULL;
+	int status = client_request(client, "POST", path, body, &response);
+
+	json_decref(body);
+	free(path);
+	if (status == 200)
+		return response;
+	if (status != -1 && status != 400)
+		client_print_problem(client, status, response);
+	json_decref(response);
+	return status == 400 ? resume_unless_missing(cli, monitor) : NULL;
+}
+
+static int resume_one(
+	struct cli *cli, const struct args *args, const char *monitor, const char *name UNUSED)
+{
+	json_t *m = args->n_operands > 0 ? cli_call(cli, NULL, "POST /monitors/%s/resume", monitor)
+					 : resume_in_bulk(cli, monitor);
+
+	if (pauses_get(m, 0))
+		return cli_confirm(cli, m, "Monitor %s stays paused: %s.",
+			value_text(m, "name", "?"), value_text(m, "pause.reason", "?"));
 	return cli_confirm(cli, m, "Monitor %s is checked%s.", value_text(m, "name", "?"),
 		json_is_false(value_at(m, "enabled")) ? " when it is enabled in its definition"
 						      : " again");
@@ -418,7 +473,7 @@ static int print_moved(struct cli *cli, const json_t *monitor)
 	cli_print_warnings(cli, value_text(monitor, "name", "?"), monitor);
 	if (text_same(value_text(monitor, "type", NULL), "heartbeat"))
 		cli_note(cli,
-			"Its job must report to the URL that 'quorate monitor heartbeat' shows now.");
+			"Its job keeps its URL; 'quorate monitor heartbeat --new-address' replaces it.");
 	return CLI_OK;
 }
 
@@ -446,7 +501,8 @@ const struct command monitor_commands[] = {
 		.summary = "Stop checking a monitor, for a period or until it is resumed",
 		.details = "Its open alerts are closed. The pause survives 'quorate apply' and restarts."},
 	{"monitor", "resume", "[MONITOR]", 0, 1, .options = monitor_choice_options,
-		.run = command_monitor_resume, .summary = "End all pauses of a monitor, and resume its checks"},
+		.run = command_monitor_resume, .summary = "End all pauses of a monitor, and resume its checks",
+		.details = "With a filter, a monitor that 'quorate discover' has paused stays paused."},
 	{"monitor", "move", "MONITOR ORG", 2, 2, .call = "PUT /monitors/%s", .run = command_monitor_move,
 		.summary = "Move a monitor to another organization",
 		.details = "  quorate monitor move acme/shop globex\n\n"

@@ -10,12 +10,21 @@
 
 /* ---- one objective */
 
+/* The API gives some targets as a number, such as 90, and the others as a string with the sign. */
+static const char *target_of(const json_t *o, char text[TEXT_SIZE])
+{
+	if (!json_is_number(value_at(o, "target")))
+		return value_text(o, "target", "?");
+	snprintf(text, TEXT_SIZE, "%g%%", json_number_value(value_at(o, "target")));
+	return text;
+}
+
 /* "99.9% of the time in a month, for shop, blog; of acme" */
 static char *words_of(const json_t *o)
 {
 	const char *period = value_text(o, "period", "month");
-	char *whom = cli_coverage_words(o);
-	char *out = mem_printf("%s of the time in %s, for %s", value_text(o, "target", "?"),
+	char *whom = cli_coverage_words(o), text[TEXT_SIZE];
+	char *out = mem_printf("%s of the time in %s, for %s", target_of(o, text),
 		strcmp(period, "month") == 0 ? "a month" : period, whom);
 
 	free(whom);
@@ -106,11 +115,16 @@ static void add_row(struct table *t, const json_t *o)
 	table_add(t, value_text(o, "name", NULL));
 	table_add(t, whom);
 	free(whom);
-	table_add(t, value_text(o, "target", NULL));
+	table_add(t, target_of(o, text));
 	table_add(t, value_text(o, "period", NULL));
 	if (!left) {
 		table_add(t, "is counted");
 		table_add(t, NULL);
+		table_add(t, NULL);
+	} else if (left_s == 0 && value_int(o, "standing.budget.seconds", 0) == 0) {
+		/* No time counts, and "0.0 %" would read as an exhausted budget. */
+		report_add_percent(t, available, "");
+		table_add(t, "no figure");
 		table_add(t, NULL);
 	} else {
 		report_add_percent(t, available, "");

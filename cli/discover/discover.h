@@ -41,8 +41,7 @@ struct watched_source {
 	json_t *sent; /* by external_id: the digest of a monitor as the coordinator has taken it */
 	uint64_t digest;             /* of the texts with which everything was done; 0: not yet */
 	int64_t all_again_at_ms;     /* then everything is sent again */
-	int64_t refused_again_at_ms; /* then what was refused is tried again */
-	int64_t next_removal_at_ms;  /* INT64_MAX: no monitor waits for its removal */
+	int64_t refused_again_at_ms; /* then what was refused is tried again; 0: nothing was */
 	int64_t next_at_ms;          /* the next look */
 	char problem[DISCOVER_WHY_SIZE]; /* the last one that was reported; "": none */
 	int64_t reported_at_ms;
@@ -74,12 +73,14 @@ struct look {
 	struct look_counts *counts;
 	char name[64]; /* "discover/NAME" */
 	bool again;    /* the source says the same as at the last look, so the same is refused */
+	bool backoff; /* it is too early to repeat what was refused, so monitors are only paused and resumed */
 	bool hopeless; /* nearly everything is refused: to try again soon is useless */
 	struct made_monitors made;
 	struct wanted_monitor *wanted; /* one for each of `made` */
 	json_t *list;                  /* from the coordinator; `known` points into it */
 	struct known_monitor *known;
 	size_t n_known;
+	json_t *removed; /* with dry_run: the ids of the monitors that would be removed, as keys */
 	int64_t now_wall_ms;
 };
 

@@ -16,6 +16,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
+#include "proto/monitor/discovery_pause.h"
 #include "quorate/monitor.h"
 
 #include <stdlib.h>
@@ -34,7 +35,7 @@ void watched_source_clear(struct watched_source *source)
 
 static const char *gone_reason(const struct look *look, char text[128])
 {
-	snprintf(text, 128, "its target is not in %s any more", look->name);
+	snprintf(text, 128, DISCOVERY_PAUSE_FORMAT, look->source->conf->name);
 	return text;
 }
 
@@ -101,7 +102,7 @@ static int send_step(struct look *look, const struct known_monitor *known, json_
 	return status;
 }
 
-/* A response with `warnings`. Errors are left to the removal; a coordinator up to 0.3.0 lacks the route. */
+/* A response with `warnings` and `children`. Errors are left to the removal; a coordinator up to 0.3.0 lacks the route. */
 static json_t *read_removal_warnings(struct look *look, const struct known_monitor *known)
 {
 	char *path = mem_printf("/api/v1/monitors/%s/removal-warnings", known->id),
@@ -113,6 +114,26 @@ static json_t *read_removal_warnings(struct look *look, const struct known_monit
 	return answer;
 }
 
+/* The status that send_step() would return, with an ANSWER of the same form. A parent is removed only after its children. */
+static int simulate_step(
+	struct look *look, const struct known_monitor *known, json_t *warnings, json_t **answer)
+{
+	const char *id;
+	json_t *name;
+
+	json_object_foreach (json_object_get(warnings, "children"), id, name) {
+		if (json_object_get(look->removed, id))
+			continue;
+		*answer = json_pack("{s:[{s:o}]}", "errors", "message",
+			json_sprintf("monitor '%s' names it in 'parents'; change that first",
+				json_is_string(name) ? json_string_value(name) : id));
+		return 422;
+	}
+	if (known->step == STEP_REMOVE)
+		json_object_set_new(look->removed, known->id, json_true());
+	return 200;
+}
+
 enum outcome { DONE, REJECTED, FAILED };
 
 /* One monitor. Somebody may have removed it meanwhile, which is no problem. WHY is set unless it is DONE. */
@@ -121,7 +142,8 @@ static enum outcome carry_out(struct look *look, const struct known_monitor *kno
 {
 	json_t *warnings = known->step == STEP_REMOVE ? read_removal_warnings(look, known) : NULL,
 	       *answer = NULL;
-	int status = look->options->dry_run ? 200 : send_step(look, known, &answer, why);
+	int status = look->options->dry_run ? simulate_step(look, known, warnings, &answer)
+					    : send_step(look, known, &answer, why);
 	enum outcome outcome = FAILED;
 
 	if ((status >= 200 && status <= 299) || status == 404) {
@@ -174,11 +196,12 @@ static int change_all(struct look *look, char why[DISCOVER_WHY_SIZE])
 {
 	struct look_counts *c = look->counts;
 
-	if (take_steps(look, STEP_REMOVE, &c->removed, "- remove     ", why) == -1)
+	if (!look->backoff &&
+		take_steps(look, STEP_REMOVE, &c->removed, "- remove     ", why) == -1)
 		return -1;
 	if (take_steps(look, STEP_RESUME, &c->resumed, "> resume     ", why) == -1)
 		return -1;
-	if (look_apply(look, why) == -1)
+	if (!look->backoff && look_apply(look, why) == -1)
 		return -1;
 	return take_steps(look, STEP_PAUSE, &c->paused, "! pause      ", why);
 }
@@ -208,26 +231,6 @@ static int decide(struct look *look, char why[DISCOVER_WHY_SIZE])
 
 /* ---- the look */
 
-/* When a removal is due although the source stays as it is. */
-static void note_next_removal(struct look *look)
-{
-	int64_t wait_ms = INT64_MAX, at_ms = clock_now_ms();
-
-	for (size_t i = 0; i < look->n_known; i++) {
-		const struct known_monitor *known = &look->known[i];
-		int64_t gone_ms =
-			known->step == STEP_PAUSE ? 0 : look->now_wall_ms - known->gone_wall_ms;
-		int64_t left_ms = look->source->conf->remove_after_ms - gone_ms;
-
-		if (known->step != STEP_PAUSE &&
-			(known->step != STEP_KEEP || known->gone_wall_ms == UNSET || known->held ||
-				known->held_for_now))
-			continue;
-		wait_ms = left_ms < wait_ms ? left_ms : wait_ms;
-	}
-	look->source->next_removal_at_ms = wait_ms == INT64_MAX ? INT64_MAX : at_ms + wait_ms;
-}
-
 static int compare(struct look *look, const struct texts *texts, char why[DISCOVER_WHY_SIZE])
 {
 	struct targets targets;
@@ -250,64 +253,55 @@ static int compare(struct look *look, const struct texts *texts, char why[DISCOV
 	if (look->now_wall_ms == -1)
 		look->now_wall_ms = clock_wall_ms();
 	read_known(look);
-	if (decide(look, why) == -1 || change_all(look, why) == -1)
-		return -1;
-	note_next_removal(look);
-	return 0;
+	return decide(look, why) == -1 ? -1 : change_all(look, why);
 }
 
-/* Whether the source says the same as when everything was last done, and no removal is due. */
-static bool has_nothing_to_do(struct watched_source *s, uint64_t digest)
+/* Compares also if the source is unchanged: anybody can resume or remove a monitor, and removals become due. */
+static int compare_and_note(
+	struct look *look, const struct texts *texts, char why[DISCOVER_WHY_SIZE])
 {
+	struct watched_source *s = look->source;
+	uint64_t digest = texts_digest(texts);
 	int64_t now_ms = clock_now_ms();
+	int result;
 
 	if (now_ms >= s->all_again_at_ms) {
 		look_forget_sent(s);
 		s->all_again_at_ms = now_ms + ALL_AGAIN_MS;
-		return false;
 	}
-	return digest == s->digest && now_ms < s->next_removal_at_ms &&
-	       now_ms < s->refused_again_at_ms;
-}
-
-/* Compares everything, and notes when this is to be done again. */
-static int compare_and_note(
-	struct look *look, const struct texts *texts, uint64_t digest, char why[DISCOVER_WHY_SIZE])
-{
-	struct watched_source *s = look->source;
-	int result;
-
 	look->again = digest == s->digest;
+	look->backoff = look->again && now_ms < s->refused_again_at_ms;
 	result = compare(look, texts, why);
 	/* What was refused will be refused at the next look, too; any other failure may have passed by then. */
 	s->digest = result == 0 || look->hopeless ? digest : 0;
-	s->refused_again_at_ms =
-		look->counts->refused ? clock_now_ms() + REFUSED_AGAIN_MS : INT64_MAX;
+	if (!look->backoff)
+		s->refused_again_at_ms =
+			look->counts->refused ? clock_now_ms() + REFUSED_AGAIN_MS : 0;
 	return result;
 }
 
 int discover_look(struct watched_source *source, const struct look_options *options,
 	struct look_counts *counts)
 {
-	struct look look = {.source = source, .options = options, .counts = counts};
+	struct look look = {
+		.source = source, .options = options, .counts = counts, .removed = json_object()};
 	char why[DISCOVER_WHY_SIZE] = "";
 	struct texts texts = {0};
 	int result = reader_read(source->conf, &source->memory, &texts, why);
-	uint64_t digest = texts_digest(&texts);
-	bool idle = result == 0 && has_nothing_to_do(source, digest);
 
 	*counts = (struct look_counts){0};
 	snprintf(look.name, sizeof(look.name), "discover/%s", source->conf->name);
-	if (result == 0 && !idle)
-		result = compare_and_note(&look, &texts, digest, why);
+	if (result == 0)
+		result = compare_and_note(&look, &texts, why);
 	if (result == -1)
 		look_report(&look, why);
-	else if (!idle || source->refused_again_at_ms == INT64_MAX)
+	else
 		look_report_success(&look);
 	monitors_clear(&look.made);
 	json_decref(look.list);
+	json_decref(look.removed);
 	free(look.wanted);
 	free(look.known);
 	texts_clear(&texts);
-	return result == 0 && counts->refused == 0 ? 0 : -1;
+	return result == 0 && (counts->refused == 0 || look.backoff) ? 0 : -1;
 }

@@ -36,9 +36,10 @@ void look_report_success(const struct look *look)
 
 	if (look->options->once)
 		return;
-	if (s->problem[0])
+	if (s->problem[0] && !look->backoff) {
 		log_info("discover.works source=%s", log_quote(s->conf->name));
-	s->problem[0] = '\0';
+		s->problem[0] = '\0';
+	}
 	if (c->created + c->updated + c->resumed + c->paused + c->removed > 0 ||
 		(c->refused && !look->again))
 		log_info("discover.changed source=%s targets=%" PRId64
@@ -67,7 +68,7 @@ void look_refuse_step(struct look *look, const struct known_monitor *known, cons
 		[STEP_RESUME] = "resume", [STEP_PAUSE] = "pause", [STEP_REMOVE] = "remove"};
 	const char *source = look->source->conf->name;
 
-	if (look->counts->refused++ >= COMPLAINTS_MAX)
+	if (look->counts->refused++ >= COMPLAINTS_MAX || look->backoff)
 		return;
 	if (look->options->once)
 		cli_fail(look->options->cli, "%s: cannot %s monitor '%s': %s", source,

@@ -2,6 +2,7 @@
 /* Pausing a monitor, for a while or until it is resumed. */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/registry/pause.h"
 #include "proto/base/clock.h"
 
 #define PAUSE_MIN_MS INT64_C(1000)
@@ -16,6 +17,7 @@ struct pause_request {
 
 struct resume_request {
 	char *reason;
+	bool keep_discovery;
 };
 
 // clang-format off
@@ -34,6 +36,8 @@ const struct schema pause_request_schema = {.name = "pause request", .fields = r
 static const struct field resume_fields[] = {
 	{.name = "reason", .type = FIELD_STRING, .offset = offsetof(struct resume_request, reason), .min = 1, .max = REASON_MAX,
 		.doc = "End only the pauses with this reason; the default is all."},
+	{.name = "keep_discovery", .type = FIELD_BOOL, .offset = offsetof(struct resume_request, keep_discovery), .fallback = "false",
+		.doc = "Keep the pauses that quorate discover has added for missing targets. Set this when resuming many monitors."},
 };
 const struct schema resume_request_schema = {.name = "resume request", .fields = resume_fields,
 	.n_fields = ARRAY_LEN(resume_fields), .size_bytes = sizeof(struct resume_request)};
@@ -114,6 +118,9 @@ static void handle_monitor_resume(struct api_request *r)
 		api_refuse(r, 409, "disabled",
 			"the monitor is not paused but disabled in its definition: set 'enabled' "
 			"to true there");
+	else if (q.keep_discovery)
+		registry_resume_keeping_discovery(
+			r->coordinator->registry, found, r->key->name, q.reason, changed_cb, r);
 	else
 		registry_resume(
 			r->coordinator->registry, found, r->key->name, q.reason, changed_cb, r);

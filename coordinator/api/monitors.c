@@ -10,6 +10,7 @@
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/referrers.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -559,7 +560,8 @@ static void handle_removal_warnings(struct api_request *r)
 
 	if (!found)
 		return;
-	out = json_pack("{s:[]}", "warnings");
+	out = json_pack("{s:[], s:o}", "warnings", "children",
+		referrers_children(r->coordinator->registry, &found->m));
 	listings_warn(r->coordinator->registry, &found->m.id, "name", out);
 	api_reply_json(r, 200, out);
 }
@@ -606,7 +608,7 @@ static const struct route routes[] = {
 		.statuses = "409 412 422 503", .summary = "Removes a monitor, unless it is a parent. Selectors that list it keep its id."},
 	{"GET", API_V1 "/monitors/{monitor}/removal-warnings", "getMonitorRemovalWarnings", ROLE_VIEWER, handle_removal_warnings,
 		.by_organization = true, .gives = "removal_warnings", .statuses = "409",
-		.summary = "The status pages and objectives that would lose the monitor if it were removed."},
+		.summary = "The status pages and objectives that would lose the monitor if it were removed, and the monitors that prevent its removal."},
 	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER, handle_monitor_explain,
 		.by_organization = true, .query = "audience lang", .gives = "explanation", .statuses = "409",
 		.summary = "The votes, whether they count, the rule, the decision and what would change it."},

@@ -346,7 +346,10 @@ OBJECT(applied_one) = {
 	{"warnings?", "[mistake]", NULL},
 	END};
 OBJECT(dry_run) = {{"changes", "[change]", NULL}, {"warnings?", "[mistake]", NULL}, END};
-OBJECT(removal_warnings) = {{"warnings", "[mistake]", "One for each status page and objective that lists the monitor."}, END};
+OBJECT(removal_warnings) = {
+	{"warnings", "[mistake]", "One for each status page and objective that lists the monitor."},
+	{"children", "{text}", "The names of the monitors that have it as a parent, by their ids. They prevent its removal."},
+	END};
 OBJECT(yaml_text) = {{"text", "text", NULL}, END};
 OBJECT(yaml_value) = {{"value", "any", NULL}, END};
 OBJECT(yaml_input) = {

@@ -5,11 +5,13 @@
  */
 #include "coordinator/registry/internal.h"
 
+#include "coordinator/registry/pause.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/monitor/discovery_pause.h"
 
 #include <stdlib.h>
 
@@ -265,21 +267,34 @@ int registry_pause(struct registry *r, const struct registered *entry, const str
 	return 0;
 }
 
-void registry_resume(struct registry *r, const struct registered *entry, const char *by,
-	const char *reason, registry_done_fn done, void *arg)
+static void resume(struct registry *r, const struct registered *entry, const char *by,
+	const char *reason, bool keep_discovery, registry_done_fn done, void *arg)
 {
 	const struct list *before = latest(r, entry);
 	const struct pause *ended = NULL;
 	struct pause_change c = {.resumed_by = mem_strdup(by)};
 
 	PAUSES_FOREACH (before, p) {
-		if (reason && !text_same(p->reason, reason))
+		if ((reason && !text_same(p->reason, reason)) ||
+			(keep_discovery && is_discovery_pause(p->reason)))
 			append_copy(&c.pauses, p);
 		else if (!p->lapsed)
 			ended = p;
 	}
 	c.ends_any = ended != NULL;
 	submit(change_new(r, STORE_PAUSE, &entry->m.id, done, arg), &c, ended, NULL);
+}
+
+void registry_resume(struct registry *r, const struct registered *entry, const char *by,
+	const char *reason, registry_done_fn done, void *arg)
+{
+	resume(r, entry, by, reason, false, done, arg);
+}
+
+void registry_resume_keeping_discovery(struct registry *r, const struct registered *entry,
+	const char *by, const char *reason, registry_done_fn done, void *arg)
+{
+	resume(r, entry, by, reason, true, done, arg);
 }
 
 /* ---- moved monitors */

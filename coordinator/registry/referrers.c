@@ -166,6 +166,38 @@ void referrers_check_monitors(struct registry *r, const struct monitor *old,
 	}
 }
 
+static void add_children(
+	struct registry *r, const struct monitor *parent, const char *text, json_t *out)
+{
+	char id[ID_TEXT_SIZE];
+
+	for (const struct reference *at = references_first(r, REFERENT_PARENT, text); at;
+		at = at->next) {
+		const struct monitor *child = &at->entry->m;
+		const struct registered *found = registry_parent(r, child, text);
+
+		if (found && &found->m == parent)
+			json_object_set_new(
+				out, id_format(&child->id, id), json_string(child->name));
+	}
+}
+
+json_t *referrers_children(struct registry *r, const struct monitor *parent)
+{
+	char id[ID_TEXT_SIZE];
+	const char *texts[] = {id_format(&parent->id, id), parent->name, parent->external_id};
+	json_t *out = json_object();
+
+	for (size_t i = 0; i < ARRAY_LEN(texts) && texts[i]; i++) {
+		char *qualified = mem_printf("%s/%s", parent->organization, texts[i]);
+
+		add_children(r, parent, texts[i], out);
+		add_children(r, parent, qualified, out);
+		free(qualified);
+	}
+	return out;
+}
+
 /* ---- monitors that other objects name */
 
 static void check_monitor(void *arg, const char *id)

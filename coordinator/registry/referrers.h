@@ -42,6 +42,8 @@ struct receivers;
 void referrers_check_channels(struct registry *r, const struct receivers *old,
 	const struct receivers *now, struct problems *p);
 
+/* The monitors that have PARENT as a parent: a new object with their names by their ids. */
+json_t *referrers_children(struct registry *r, const struct monitor *parent);
 /* Whether NAME, as ORGANIZATION/NAME, leads to an email channel of RC (may be NULL), possibly through `formerly`. */
 bool referrers_find_email(const struct receivers *rc, const char *name);
 

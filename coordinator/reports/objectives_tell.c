@@ -47,6 +47,10 @@ static char *say_budget(const struct objective *o, const struct standing *s)
 	char whole[TEXT_SIZE], spent[TEXT_SIZE], left[TEXT_SIZE];
 	const char *together = s->monitors > 1 ? " of all monitors together" : "";
 
+	if (b.whole_s == 0 && b.spent_s == 0)
+		return mem_printf(
+			"Too little time counts for an error budget of %s, and nothing is spent.",
+			periods[o->period]);
 	downtime(whole, b.whole_s);
 	downtime(spent, b.spent_s);
 	downtime(left, left_s(&b));

@@ -541,7 +541,7 @@ static json_t *paused_sentence(const struct registered *entry)
 	const struct pause *p = registry_longest_pause(entry);
 	char until[TIME_TEXT_SIZE] = "it is resumed";
 
-	if (!p)
+	if (!p || (!entry->m.enabled && p->until_wall_ms != UNSET))
 		return json_string("PAUSED by its definition (enabled: false): it is not checked.");
 	if (p->until_wall_ms != UNSET)
 		time_format(p->until_wall_ms, until);

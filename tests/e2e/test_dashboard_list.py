@@ -7,6 +7,7 @@ from lab import Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Nginx, Receiver, Site, certificates, server
 from test_dashboard import ENTER, PICTURES, log_in, look
+from test_discover import GONE
 from test_rdap import Registry
 from test_status_pages import remember
 from ui_list import act, column, confirm, select, sort_by, wait_order
@@ -113,8 +114,12 @@ def test_dashboard_bulk(lab: Lab) -> None:
     select(browser, "a", "b")
     act(browser, "Pause", {"Reason": "move"}, "2 of 2")
     check("until" not in must("GET", f"{V1}/monitors/a")["pause"], "a bulk pause shortens none")
+    must("POST", f"{V1}/monitors/b/pause", {"reason": GONE})
     select(browser, "a", "b")
     act(browser, "Resume", {}, "2 of 2")
+    browser.wait_text(".bulk li", "b: Stays paused")
+    equal(having("state", "paused"), ["b"], "a bulk resume keeps the pause of discovery")
+    must("POST", f"{V1}/monitors/b/resume")
     equal(having("state", "paused"), [], "what is paused")
     select(browser, "a", "b")
     act(browser, "Mute", {"Reason": "move"}, "2 of 2")

@@ -3,6 +3,7 @@
 import http.server
 import json
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -133,6 +134,9 @@ def test_discover_pauses(lab: Lab) -> None:
     run("pause", "--source", "discover/fleet", "--for", "1d", "--yes")
     shown = run("show", "gone")
     check(shown.count("paused by") == 2 and GONE in shown, shown)
+    check(re.search(r"^resumes +only when it is resumed: a pause has no end", shown, re.M) and re.search(r"^until +no end", shown, re.M), shown)
+    check("until it is resumed" in coordinator.explain("gone")["sentence"], "explain names the pause without an end")
+    check(re.search(r"^resumes +\d{4}-", run("show", "live"), re.M), "the end of a timed pause")
     equal({line.split()[0] for line in run("list").splitlines() if "ends in" in line}, {"live", "leaves"}, "monitors that resume by themselves")
     d.list("live", "retired", "returns")
     check("1 resumed, 1 paused" in d.look(), "one target returns, and one leaves")
@@ -148,6 +152,38 @@ def test_discover_pauses(lab: Lab) -> None:
     run("pause", "retired", "--reason", "a second one")
     run("resume", "retired")
     equal(d.monitors()["retired"], "on", "resume ends all pauses")
+    coordinator.api.must("POST", "/api/v1/monitors", {"name": "off", "tcp": "127.0.0.1:9", "enabled": False})
+    run("pause", "off", "--for", "1h")
+    check("when it is enabled" in run("show", "off") and "by its definition" in coordinator.explain("off")["sentence"], "a disabled monitor")
+
+
+@needs()
+def test_discover_resume(lab: Lab) -> None:
+    """A resume by filter keeps discovery's pause. The service restores it after a resume by name, with an unchanged source and a rejected target."""
+    coordinator = lab.coordinator().start()
+    lab.regions(coordinator, ["tokyo"])
+    d = Discovery(lab, coordinator)
+    d.list("live", "gone")
+    d.look()
+    d.list("live")
+    d.look()
+    lab.cli(coordinator, "monitor", "pause", "--org", "default", "--yes", "--reason", "deploy")
+    done = lab.cli(coordinator, "monitor", "resume", "--org", "default", "--yes")
+    check(done.returncode == 0 and f"Monitor gone stays paused: {GONE}." in done.stderr and "live is checked again" in done.stderr, done.stderr)
+    equal(d.monitors(), {"live": "on", "gone": GONE}, "the monitors after a resume by filter")
+
+    key = write(lab.file("key"), coordinator.api.key + "\n", 0o600)
+    write(d.conf, json.dumps({"url": f"http://127.0.0.1:{coordinator.port}", "key_file": key, "sources": [d.source]}))
+    service = Child(lab, "discover", [os.path.join(BUILD, "quorate"), "discover", "-c", d.conf])
+    service.ends = (-signal.SIGTERM,)
+    service.start()
+    for names in (["live", "new"], ["live", "new", "newer", "no host"]):
+        d.list(*names)
+        wait_for(lambda: len(d.monitors()) == len({*names, "gone"} - {"no host"}), "the new monitor")
+        for _ in range(2):
+            check("gone is checked again" in lab.cli(coordinator, "monitor", "resume", "gone").stderr, "a resume by name")
+            wait_for(lambda: d.monitors()["gone"] == GONE, "the pause to return")
+    equal(service.text().count("discover.refused"), 1, "reports of the rejected target")
 
 
 @needs("released")
@@ -164,6 +200,10 @@ def test_discover_pauses_released(lab: Lab) -> None:
     done = lab.cli(coordinator, "monitor", "pause", "--source", "discover/fleet", "--for", "1d", "--reason", "work", "--yes")
     check(done.returncode == 0 and "Monitor b keeps its pause" in done.stderr, done.stderr)
     equal(d.monitors(), {"a": "work", "b": GONE}, "the pauses")
+    done = lab.cli(coordinator, "monitor", "resume", "--source", "discover/fleet", "--yes")
+    check(done.returncode == 0 and "Monitor b stays paused" in done.stderr, done.stderr)
+    equal(d.monitors(), {"a": "on", "b": GONE}, "the pauses after a resume by filter")
+    lab.cli(coordinator, "monitor", "pause", "a", "--reason", "work")
     d.list("a", "b")
     d.look()
     equal(d.monitors(), {"a": "work", "b": "on"}, "the target has returned")
@@ -254,7 +294,7 @@ class Inventory:
 
 @needs(seconds=12)
 def test_discover_service(lab: Lab) -> None:
-    """The service waits for a coordinator that is away, follows an http_sd source, asks nothing of anybody while all stays the same, and reports a failure once."""
+    """The service waits for a coordinator that is away, follows an http_sd source, only lists the monitors while all stays the same, and reports a failure once."""
     coordinator = lab.coordinator().start()
     lab.regions(coordinator, ["tokyo"])
     inventory = Inventory(lab)
@@ -273,9 +313,10 @@ def test_discover_service(lab: Lab) -> None:
     wait_for(lambda: inventory.answers[-3:] == [304] * 3, "three answers without a change")
     requests = lambda: sum(float(line.split()[-1]) for line in coordinator.api.get("/metrics").body.decode().splitlines()
                            if line.startswith("quorate_api_requests_total"))
-    before, seen = requests(), len(inventory.answers)
-    wait_for(lambda: len(inventory.answers) >= seen + 2, "two more looks")
-    equal(requests() - before, 1, "requests to the coordinator meanwhile: this test's own")
+    seen, before = len(inventory.answers), requests()
+    wait_for(lambda: len(inventory.answers) >= seen + 5, "five more looks")
+    # One request is this test's own, and a look that had already read the source may add another.
+    check(requests() - before <= len(inventory.answers) - seen + 2, "one request to the coordinator for each look")
     inventory.names.append("b")
     wait_for(lambda: sorted(d.monitors()) == ["a.example", "b.example"], "another target")
     inventory.token += "x"

@@ -130,8 +130,8 @@ def test_moved_monitor(lab):
     path = f"{V1}/monitors/{monitor['id']}"
     address = c.api.must("GET", f"{path}/heartbeat")["address"]
     c.api.must("POST", f"{path}/pause", {"reason": "migration"})
-    for org in ("acme", "globex"):
-        c.api.must("PUT", path, {"name": "backup", "heartbeat": "1d", "organization": org})
+    check("Its job keeps its URL" in lab.cli(c, "monitor", "move", "backup", "acme").stderr, "the note about the job")
+    c.api.must("PUT", path, {"name": "backup", "heartbeat": "1d", "organization": "globex"})
     for _ in range(2):
         moved = c.api.must("GET", path)
         equal((moved["organization"], moved["pause"]["reason"]), ("globex", "migration"), "the monitor by its first id")

@@ -77,6 +77,18 @@ def test_listings(lab: Lab) -> None:
 
 
 @needs()
+def test_listings_no_budget(lab: Lab) -> None:
+    """An objective without counted time does not look exhausted, and a round target keeps its sign."""
+    c = lab.coordinator().start()
+    added = lab.cli(c, "objective", "add", "empty", "--service", "shop", "--org", "default", "--target", "90%")
+    check("90% of the time" in added.stderr, added.stderr)
+    wait_for(lambda: c.api.must("GET", f"{V1}/objectives/empty")["standing"], "the figures", 60)
+    row = lab.cli(c, "objective", "list").stdout.splitlines()[1]
+    check(" 90% " in row and row.count("no figure") == 2 and "0.0 %" not in row, row)
+    check("Too little time counts for an error budget" in lab.cli(c, "objective", "show", "empty").stdout, "the sentence")
+
+
+@needs()
 def test_listings_discover(lab: Lab) -> None:
     """Discovery removes a listed monitor, and a parent together with its child; a parent that has to stay stops nothing."""
     c = lab.coordinator().start()
@@ -90,6 +102,9 @@ def test_listings_discover(lab: Lab) -> None:
     d.look()
     c.api.must("PUT", f"{V1}/monitors/child", {**c.api.must("GET", f"{V1}/monitors/child"), "parents": ["switch"]})
     d.list("stays", "new")
+    output = wait_for(lambda: "3 removed" in (text := d.begin("--dry-run").communicate(timeout=120)[0]) and text, "a dry run with the removals")
+    check("- remove     switch" in output and "- remove     router" not in output, output)
+    check("cannot remove monitor 'router': monitor 'manual' names it in 'parents'" in d.look("--dry-run", code=1), "the dry run predicts the rejection")
     output = ""
 
     def removed() -> bool:  # the coordinator's time has whole seconds in responses, so a pause may seem to begin in the future

@@ -7,6 +7,7 @@
 #include "proto/base/member.h"
 
 #define HOUR_MS INT64_C(3600000)
+#define GONE    "its target is not in discover/fleet any more"
 #define SHOP    "{\"name\": \"shop\", \"tcp\": \"a.example:1\""
 
 static void post(int role, const char *verb, const char *text)
@@ -92,6 +93,8 @@ static void test_requests(void **state UNUSED)
 		{ROLE_EDITOR, "pause", NULL, "editor/old editor/ "},
 		{ROLE_EDITOR, "pause", "{'for': '1h', 'keep_longer': true}", "editor/old editor/ "},
 		{ROLE_EDITOR, "pause", "{'for': '1h'}", "editor/old editor//1 "},
+		{ROLE_EDITOR, "pause", "{'reason': '" GONE "'}", "editor/old editor//1 editor/" GONE " "},
+		{ROLE_ADMIN, "resume", "{'keep_discovery': true}", "editor/" GONE " "},
 		{ROLE_ADMIN, "resume", NULL, ""},
 	};
 	// clang-format on

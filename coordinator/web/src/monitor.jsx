@@ -34,12 +34,18 @@ async function ask(id) {
   return { m, e, results: results.items, past: past.items, told, at: present() };
 }
 
+/** Why M is not checked, and until when: checks resume at the end of its last pause. @param {Registered} m */
+function pauseWords(m) {
+  const pauses = m.pause ? [...(m.pause.others ?? []), m.pause] : [],
+    why = pauses.flatMap(({ reason }) => reason || []).join('; ') || '–',
+    end = Math.max(...pauses.map(({ until }) => (until ? Date.parse(until) : Infinity)));
+  if (!m.pause || m.enabled === false) return t('d_paused', { why });
+  return end === Infinity ? t('d_pause_no_end', { why }) : t('d_pause_ends', { why, time: moment(end, now.value) });
+}
+
 /** The decision and its rule in words. @param {Explanation} e @param {Registered} m */
 function decision(e, m) {
-  if (m.state === 'paused' || !e.tally) {
-    const reasons = [...(m.pause?.others ?? []), m.pause].map((pause) => pause?.reason).filter(Boolean);
-    return t('d_paused', { why: reasons.join('; ') || '–' });
-  }
+  if (m.state === 'paused' || !e.tally) return pauseWords(m);
   if (m.type === 'heartbeat') return t(m.state === 'pending' ? 'd_no_job' : 'd_job');
   const { seats, down, up } = e.rule,
     c = e.tally,

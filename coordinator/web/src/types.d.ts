@@ -34,8 +34,13 @@ export interface Monitor {
   interval?: string;
   timeout?: string;
   labels?: Record<string, string>;
-  pause?: { reason?: string; others?: { reason?: string }[] };
+  enabled?: boolean;
+  pause?: Pause & { others?: Pause[] };
   expect?: { response_time?: { warning?: string }; rtt?: { warning?: string } };
+}
+export interface Pause {
+  reason?: string;
+  until?: string;
 }
 export interface Hop {
   url: string;

@@ -84,6 +84,8 @@ export default {
   d_none:
     'Down needs {down} {down|vote|votes} and up needs {up}; {d} {d|reports|report} down, {u} {u|reports|report} up, and {a} {a|has|have} no result.',
   d_paused: 'Not checked: {why}',
+  d_pause_ends: 'Not checked until {time}: {why}',
+  d_pause_no_end: 'Not checked until it is resumed (a pause has no end): {why}',
   d_job: 'The job sends heartbeats. Last heartbeat:',
   d_no_job: 'The job has not sent a heartbeat yet.',
   change: 'What would change the state',

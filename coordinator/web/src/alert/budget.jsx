@@ -33,7 +33,7 @@ export function Budget({ id }) {
     <section aria-labelledby="budget">
       <h2 id="budget">{t('alert_budget')}</h2>
       {error && <p class="quiet">{error}</p>}
-      {budget && (
+      {budget && (budget.seconds > 0 || budget.left_seconds < 0) && (
         <p class="lead">
           {t(budget.left_seconds < 0 ? 'alert_budget_exceeded' : 'alert_budget_left', {
             time: duration(Math.abs(budget.left_seconds) * 1000),

@@ -60,7 +60,14 @@ export const OPERATIONS = [
     hint: 'bulk_pause_hint',
     run: ([m], { time, reason }) => send('POST', `/monitors/${m.id}/pause`, { for: time || undefined, reason, keep_longer: true }),
   },
-  { title: 'resume', role: 'editor', run: ([m]) => send('POST', `/monitors/${m.id}/resume`) },
+  {
+    title: 'resume',
+    role: 'editor',
+    async run([m], _, note) {
+      const { pause } = await send('POST', `/monitors/${m.id}/resume`, { keep_discovery: true });
+      if (pause) note(m, t('bulk_stays_paused'));
+    },
+  },
   {
     title: 'mute',
     role: 'responder',

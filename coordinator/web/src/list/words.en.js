@@ -36,6 +36,7 @@ export default {
   bulk_labels_set: 'Set labels',
   bulk_labels_remove: 'Remove labels',
   bulk_label_hint: 'A label that is set replaces one with the same name. Other labels stay.',
+  bulk_stays_paused: 'Stays paused, because discovery no longer finds its target.',
   bulk_pause_hint: 'Checks stop, and open alerts are closed. Existing pauses are not shortened.',
   bulk_mute_hint: 'Nobody is notified. Checks continue, and outages still count.',
   bulk_maintenance_hint: 'Starts now. No alert opens, status pages show maintenance, and the time does not count in reports.',

@@ -36,6 +36,7 @@ export default {
   bulk_labels_set: '設定するラベル',
   bulk_labels_remove: '削除するラベル',
   bulk_label_hint: '同じ名前のラベルは置き換えられます。ほかのラベルは変わりません。',
+  bulk_stays_paused: 'ディスカバリーで対象が見つからないため、一時停止のままです。',
   bulk_pause_hint: 'チェックを停止し、未解決のアラートを終了します。既存の一時停止は短縮されません。',
   bulk_mute_hint: '通知を止めます。チェックは続き、停止時間は可用性に反映されます。',
   bulk_maintenance_hint:

@@ -39,7 +39,7 @@ export const Objectives = () => (
         selectorWords(o),
         `${Number.parseFloat(o.target)} % · ${o.period === 'month' ? t('seal_month') : duration(Number.parseInt(o.period, 10) * 86400000)}`,
         percent(o.standing?.available),
-        o.standing ? <Budget budget={o.standing.budget} /> : '–',
+        o.standing?.budget.seconds || o.standing?.budget.spent_seconds ? <Budget budget={o.standing.budget} /> : '–',
       ],
       actions: (o) =>
         o.standing?.alert && (
