@@ -103,6 +103,8 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);
 
+	t->worse = alert->got_worse && !t->by_person && alert->doc.state == ALERT_OPEN;
+	alert->got_worse &= alert->history && alert->history->withheld;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);
 }

@@ -194,12 +194,25 @@ void alert_fill_document(
 	json_decref(before);
 }
 
+/* An outage is critical even while its severity is unknown. */
+static bool is_critical(const struct alert *doc)
+{
+	return doc->severity == SEVERITY_CRITICAL ||
+	       alert_traits(doc->kind)->relation == RELATION_OUTAGE;
+}
+
 void alert_change_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
-	keep_opening(&alert->doc);
-	alert->doc.changed_wall_ms = clock_wall_ms();
+	struct alert *doc = &alert->doc;
+	bool was_critical = is_critical(doc), was_unconfirmed = doc->reason.unconfirmed;
+
+	keep_opening(doc);
+	doc->changed_wall_ms = clock_wall_ms();
 	alert_fill_document(a, alert, f);
+	if (is_critical(doc) != was_critical)
+		alert->got_worse = !was_critical;
+	alert->got_worse |= was_unconfirmed && !doc->reason.unconfirmed;
 }
 
 void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c)

@@ -21,6 +21,7 @@ struct open_alert {
 	struct id opening_event; /* zero: it was opened in an earlier run */
 	bool hushed;
 	bool unreached;       /* it counts in alerts.n_unreached */
+	bool got_worse;       /* since the last update that its recipients have got */
 	bool kept;            /* the store has it as hushed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
@@ -140,6 +141,7 @@ struct transition {
 	const struct alert_plan *plan; /* who gets which message */
 	bool by_person;                /* a mute does not withhold it */
 	bool lapsed; /* it ends an acknowledgement, for a reason that the planner does not know */
+	bool worse;  /* an update wakes those on duty; alert_publish() sets it */
 	alert_done_fn done; /* NULL: nobody waits for it */
 	void *arg;
 };

@@ -77,10 +77,18 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 	struct open_alert *alert;
 
 	HASH_FIND(hh_id, l->alerts->ids, id, sizeof(*id), alert);
-	if (alert)
-		alert->history = history_decode(document);
-	else
+	if (!alert) {
 		store_remove(l->orphans, STORE_NOTIFIED, id);
+		return;
+	}
+	alert->history = history_decode(document);
+	/* What a withheld change was is not stored. If it can have been a rise, it is taken for one. */
+	const struct alert *doc = &alert->doc;
+	alert->got_worse =
+		alert->history->withheld &&
+		(doc->opening.reason.unconfirmed ||
+			(doc->severity == SEVERITY_CRITICAL &&
+				(doc->kind != ALERT_DOWN || doc->opening.kind == ALERT_REGIONAL)));
 }
 
 /* The hushed alerts are loaded first, since they pass through the table of the open ones. */

@@ -97,7 +97,10 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 		message.type = i == MESSAGE_OPENING    ? EVENT_OPENED
 			       : i == MESSAGE_REMINDER ? EVENT_REMINDER
 						       : t->type;
-		message.quiet = i == MESSAGE_OFF_DUTY && effect_of(&message) == EFFECT_WAKES;
+		message.wakes = message.quiet = false;
+		if (message.type == EVENT_CHANGED)
+			effect_mark(
+				&message, i != MESSAGE_OFF_DUTY && (message.lapsed || t->worse));
 		p->postings[i] = notify_add(p->alerts->notify, b, key, &message, data, &choice);
 	}
 }

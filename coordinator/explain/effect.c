@@ -53,3 +53,9 @@ enum message_effect effect_of(const struct alert_event *message)
 	return message->wakes || (!message->quiet && wakes(message)) ? EFFECT_WAKES
 								     : EFFECT_INFORMS;
 }
+
+void effect_mark(struct alert_event *message, bool must_wake)
+{
+	message->wakes = must_wake && !wakes(message);
+	message->quiet = !must_wake && wakes(message);
+}

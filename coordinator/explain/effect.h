@@ -13,8 +13,9 @@ enum message_effect {
 	EFFECT_WAKES    /* it asks its recipient to act */
 };
 
-/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. So is
- * a message for a recipient who is off duty, with the value false. */
+/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. */
 enum message_effect effect_of(const struct alert_event *message);
+/* The alert in a change shows neither its previous severity nor who is on duty. Marks MESSAGE if it would have the wrong effect. */
+void effect_mark(struct alert_event *message, bool must_wake);
 
 #endif
