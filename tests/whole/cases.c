@@ -38,6 +38,7 @@ static void act_on_case(struct judge *j, const struct action *a, const json_t *a
 	c->hushed = a->verb == DO_CLOSE;
 	c->taken = a->verb == DO_REOPEN ? NO : YES;
 	c->taken_s = j->now_s;
+	c->unconfirmed = json_is_true(value_at(alert, "reason.unconfirmed"));
 	c->taken_level = strcmp(value_text(alert, "severity", ""), "critical") == 0 ? LEVEL_CRITICAL
 										    : LEVEL_WARNING;
 	if (a->verb == DO_REOPEN) {
@@ -73,13 +74,16 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
 	if (closes)
 		c->closed_s = j->now_s;
+	c->read_s[m->to] = j->now_s;
 	if (m->severity != LEVEL_NONE)
 		c->severity[m->to] = m->severity;
 	if (m->to == TO_LOG && m->lapsed && m->made_s >= c->taken_s)
 		c->taken = c->taken == YES ? YES : NO;
 	if (m->to == TO_LOG) {
 		c->since_s = m->since_s;
-		c->since_told_s = j->now_s;
+		c->logged_s = j->now_s;
+		c->logged_kind = m->kind;
+		c->logged_unconfirmed = m->unconfirmed;
 	}
 	if (m->event <= EVENT_UPDATE)
 		c->duty.woken_s[m->to] = j->now_s;
@@ -109,6 +113,7 @@ static void follow_taken(struct judge *j, struct case_file *c)
 		k && ((c->kind == KIND_REGIONAL && k->down != NO) ||
 			     (c->kind == KIND_CHANGED &&
 				     k->content_s >= c->taken_s - 2 * DETECT_S && k->contents > 1));
+	renewed |= c->kind == KIND_CERTIFICATE && c->unconfirmed && k->certificate_confirmed;
 	bool may_end = cause->least == LEVEL_NONE && (c->hushed || !(c->open & BIT(TO_LOG)));
 
 	if (c->taken == YES && (cause->most > c->taken_level || renewed || may_end))
@@ -123,7 +128,7 @@ static enum sure is_critical(
 	const struct judge *j, const struct case_file *c, const struct cause *cause)
 {
 	bool current = cause->maybe_suspended_s < j->now_s - DELIVERY_S &&
-		       c->since_told_s < j->now_s - SLACK_S && judge_is_settled(j) &&
+		       c->logged_s < j->now_s - SLACK_S && judge_is_settled(j) &&
 		       c->open & BIT(TO_LOG) && !c->restored;
 
 	if (cause->shown < LEVEL_CRITICAL)
@@ -157,6 +162,13 @@ static void step_case(struct judge *j, struct case_file *c)
 	/* These two kinds have no damping, so they are supported for as long as they are open. */
 	s.owed = s.open == YES && s.runs == YES &&
 		 (cause->least > LEVEL_NONE || c->kind == KIND_FLAPPING || c->kind == KIND_PROBE);
+	if (c->kind == KIND_CERTIFICATE) {
+		s.first_steps = !j->of[c->subject].certificate_confirmed;
+		s.runs = c->logged_unconfirmed && s.runs == YES ? MAYBE : s.runs;
+		/* Steps wait while no latest check has got it. */
+		s.owed &= cause->sure_for_s[LEVEL_WARNING] > INTERVAL_S &&
+			  j->world.grade[c->subject][c->kind] != GRADE_PARTLY;
+	}
 	duty_step(j, &c->duty, &s);
 }
 

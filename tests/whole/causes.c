@@ -116,6 +116,39 @@ static struct sight see_threshold(struct judge *j, int monitor, enum kind kind)
 	return s;
 }
 
+/* One sighting proves a certificate, and a check without a certificate proves nothing. */
+static struct sight see_certificate(struct judge *j, int monitor, enum kind kind)
+{
+	struct cause *c = &j->cause[monitor][kind];
+	struct knowledge *k = &j->of[monitor];
+	enum grade grade = j->world.grade[monitor][kind];
+	int falls = c->falls, witnesses = 0;
+	struct sight s = {.sure = see_threshold(j, monitor, kind).sure, .kept = LEVEL_CRITICAL};
+
+	/* Until the old certificate has returned, a partial renewal looks like an ordinary one. */
+	k->partly_for_s = grade == GRADE_PARTLY && count_served(j, monitor) == PROBES
+				  ? k->partly_for_s + 1
+				  : 0;
+	for (int p = 0; p < PROBES; p++) {
+		if (grade == GRADE_PARTLY && k->partly_for_s < 2 * INTERVAL_S)
+			c->vote_s[p][LEVEL_NONE] = j->now_s;
+		for (enum level l = 0; l < LEVELS; l++) {
+			s.kept = may_vote(j, c, p, l) && l < s.kept ? l : s.kept;
+			s.possible = may_vote(j, c, p, l) && l > s.possible ? l : s.possible;
+		}
+		witnesses += c->vote_s[p][LEVEL_WARNING] > 0 || c->vote_s[p][LEVEL_CRITICAL] > 0;
+	}
+	k->certificate_confirmed = witnesses >= QUORUM;
+	s.ceiling = count_served(j, monitor) == PROBES ? s.possible : LEVEL_CRITICAL;
+	s.fine = s.kept == LEVEL_NONE;
+	/* It closes at once only if all seats have seen it, and its renewal. */
+	if (c->falls > falls && (c->least == LEVEL_NONE || k->partly_for_s > 0 ||
+					count_served(j, monitor) < PROBES))
+		c->falls++;
+	c->falls += grade == GRADE_PARTLY;
+	return s;
+}
+
 /* ---- outages and their parts */
 
 static struct sight see_down(struct judge *j, int monitor, enum kind kind UNUSED)
@@ -273,7 +306,7 @@ static const struct rule {
 } rules[KINDS] = {
 	[KIND_DOWN]         = {see_down,         0, 0, 0, false},
 	[KIND_SLOW]         = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
-	[KIND_CERTIFICATE]  = {see_threshold,    DETECT_S, DETECT_S, CALM_S, false},
+	[KIND_CERTIFICATE]  = {see_certificate,  2 * DETECT_S, SLACK_S, HISTORY_MAX_S, false},
 	[KIND_LOSS]         = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
 	[KIND_VALUE]        = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
 	[KIND_ADDRESSES]    = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
@@ -352,8 +385,8 @@ static void follow_levels(struct judge *j, int subject, enum kind kind, const st
 	const struct rule *rule = &rules[kind];
 	int calm_s = may_be_damped(j, subject, kind) ? rule->calm_s : 0;
 
-	c->falls +=
-		s->ceiling < c->last[PROBES] && c->most > s->ceiling && rule->see != see_threshold;
+	c->falls += s->ceiling < c->last[PROBES] && c->most > s->ceiling &&
+		    (kind < KIND_SLOW || kind > KIND_ADDRESSES);
 	c->last[PROBES] = s->ceiling;
 	c->least = s->kept < c->least ? s->kept : c->least;
 	c->most = s->possible > c->most ? s->possible : c->most;

@@ -102,7 +102,10 @@ static json_t *recipients(const struct world *w, unsigned to)
 
 static json_t *channel(const struct world *w, int c)
 {
-	const char *type = c == TO_PAGER ? "pagerduty" : c < TO_PAGER ? "slack" : "webhook";
+	const char *type = c == TO_PAGER  ? "pagerduty"
+			   : c == TO_BOSS ? "ntfy"
+			   : c == TO_CHAT ? "slack"
+					  : "webhook";
 	int renames = w->set.channel_renames[c];
 	char name[NAME_SIZE];
 	json_t *out = json_pack("{s:s, s:{s:s}}", "name",

@@ -60,14 +60,19 @@ struct case_file {
 	int subject;
 	enum kind kind;
 	unsigned open, closed;         /* channels that have its opening, or its closing */
+	int read_s[CHANNELS];          /* when each has got its last message */
 	enum level severity[CHANNELS]; /* the last one that each has read */
-	int since_s, since_told_s;     /* the start that the log has read last, and when */
+	int since_s,
+		logged_s; /* the start in the last message to the log, and the time of that message */
+	enum kind logged_kind;
+	bool logged_unconfirmed;
 
 	bool restored; /* it is older than a restore, which may repeat or omit its messages */
 	enum sure
 		taken; /* a person has acknowledged or closed it, and it has not got worse since */
 	bool hushed;   /* by closing it */
 	enum level taken_level;
+	bool unconfirmed;       /* when it was taken, only one seat had seen its certificate */
 	int taken_s, touched_s; /* the latter is the last action of a person on it */
 	int opened_s, reopened_s, closed_s;
 	struct duty duty; /* of every kind but `down` */
@@ -118,12 +123,14 @@ struct knowledge {
 	bool flapping_taken; /* the same for a flapping alert, since the last down alert */
 	int maybe_unhandled_s, maybe_handled_s, unsilenced_s;
 	int renamed_s, edited_s;
-	int unsuspended_s;       /* neither silenced, nor below a parent whose outage is handled */
-	int content_s;           /* the content has changed */
-	int contents;            /* how often */
-	unsigned accepted;       /* the contents that may be the accepted one */
-	int compared_for_s;      /* for which a quorum has seen the content of this check */
-	bool relieved[CHANNELS]; /* its last message about the outage is good news */
+	int unsuspended_s; /* neither silenced, nor below a parent whose outage is handled */
+	int content_s;     /* the content has changed */
+	int contents;      /* how often */
+	unsigned accepted; /* the contents that may be the accepted one */
+	int partly_for_s;  /* for which all probes have got two certificates in turn */
+	bool certificate_confirmed; /* two probes may have seen one that expires */
+	int compared_for_s;         /* for which a quorum has seen the content of this check */
+	bool relieved[CHANNELS];    /* its last message about the outage is good news */
 	unsigned char checks[HISTORY_MAX_S + 1];
 	unsigned char timeline[HISTORY_MAX_S + 1]; /* enum sure: whether the ledger has downtime */
 };
@@ -181,8 +188,9 @@ void duty_step(const struct judge *j, struct duty *d, const struct standing *s);
 void laws_each_second(struct judge *j);
 /* C is as it was before M. */
 void laws_of_message(struct judge *j, const struct message *m, const struct case_file *c);
-/* Whether M wakes its recipient, by the table in docs/channels.md. */
-bool laws_wakes(const struct message *m, const struct case_file *c);
+void laws_of_times(struct judge *j, const struct message *m, const struct case_file *c);
+/* DOWN: whether the ledger has downtime, for each second. */
+void laws_of_ledger(struct judge *j, int monitor, const bool *down);
 void laws_of_look(struct judge *j, int subject, const json_t *saw, const json_t *record);
 
 #endif

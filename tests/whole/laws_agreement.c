@@ -107,6 +107,7 @@ static void require_monitor(struct judge *j, int monitor, const json_t *saw, con
 
 	require_state(j, monitor, saw);
 	require_ledger(j, monitor, down);
+	laws_of_ledger(j, monitor, down);
 	require_messages(j, monitor, down, record);
 	judge_require(j, LAW_AGREED, report_s == ledger_s,
 		"%s was down for %d s by the ledger, but for %d s by the report",
@@ -130,8 +131,8 @@ static void require_budget(struct judge *j, const json_t *objective)
 	int budget_s = (int)value_int(objective, "standing.budget.seconds", -1);
 
 	for (int s = first_s; s < j->now_s; s++)
-		observed_s += (j->of[SHOP].checks[s] & QUORUM_WORKS) != 0;
-	if (budget_s != -1 && observed_s > DETECT_S && j->restored_s == NEVER)
+		observed_s += (j->of[SHOP].checks[s] & (QUORUM_WORKS | QUORUM_FAILS)) != 0;
+	if (budget_s != -1 && observed_s > INTERVAL_S && j->restored_s == NEVER)
 		judge_require(j, LAW_AGREED,
 			budget_s >= rest_s / 1000 - 1 &&
 				budget_s <= (rest_s + j->now_s - first_s) / 1000 + 1,

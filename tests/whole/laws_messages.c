@@ -32,12 +32,18 @@ static bool is_confirmed_since_start(const struct judge *j, const struct knowled
 
 /* ---- undisturbed */
 
-bool laws_wakes(const struct message *m, const struct case_file *c)
+static bool is_worse(const struct message *m, const struct case_file *c)
 {
-	bool worse = m->severity == LEVEL_CRITICAL && c->severity[m->to] == LEVEL_WARNING;
+	return m->severity == LEVEL_CRITICAL && c->severity[m->to] == LEVEL_WARNING &&
+	       !m->acknowledged;
+}
 
-	if (m->event == EVENT_UPDATE) /* only a webhook shows whether a change wakes */
-		return m->to > TO_PAGER && !m->informs && (m->lapsed || worse);
+static bool wakes(const struct message *m, const struct case_file *c)
+{
+	bool worse = is_worse(m, c);
+
+	if (m->event == EVENT_UPDATE) /* Slack does not show whether a change wakes */
+		return m->loud || (m->to > TO_PAGER && !m->informs && (m->lapsed || worse));
 	return m->event == EVENT_OPENING || m->event == EVENT_REMINDER ||
 	       (m->event == EVENT_TRIGGER && (worse || !(c->open & BIT(m->to))));
 }
@@ -109,10 +115,38 @@ static void require_need(
 		judge_require(j, LAW_UNDISTURBED, j->of[m->subject].maybe_unhandled_s >= since_s,
 			"%s is woken for %s, although its outage or that of its parent is handled",
 			to, name);
+	if (m->kind == KIND_CERTIFICATE && m->to > TO_PAGER)
+		judge_require(j, LAW_UNDISTURBED,
+			j->of[m->subject].certificate_confirmed ||
+				(m->unconfirmed && m->event != EVENT_REMINDER),
+			"%s is woken for a certificate of %s that only one seat has seen", to,
+			name);
 	if (m->kind == KIND_DOWN)
 		require_outage_need(j, m, since_s);
 	if (m->subject == SLO)
 		require_budget_need(j, m, since_s);
+}
+
+/* A change wakes those on duty if the alert has become critical or its acknowledgement has lapsed, and no other change does. */
+static void require_loudness(
+	struct judge *j, const struct message *m, const struct case_file *c, int since_s)
+{
+	const struct duty *d = c->kind == KIND_DOWN ? &j->duty[m->subject] : &c->duty;
+	const char *to = recipient_names[m->to], *name = subject_names[m->subject],
+		   *kind = kind_names[m->kind];
+
+	if (m->informs && (m->event <= EVENT_REMINDER ||
+				  (m->event == EVENT_UPDATE && (m->lapsed || is_worse(m, c)))))
+		judge_require(j, LAW_NOTIFIED, d->owed_for_s[m->to] <= m->at_s - since_s,
+			"%s is on duty, but is not woken for %s (%s)", to, name, kind);
+	/* While it was suspended, it may have improved and got worse again. */
+	bool meanwhile = m->kind != KIND_DOWN &&
+			 j->cause[m->subject][m->kind].below_s[LEVEL_CRITICAL] >= c->read_s[m->to];
+	if (m->loud && m->event > EVENT_REMINDER && !m->repeated && !c->restored)
+		judge_require(j, LAW_UNDISTURBED,
+			m->event == EVENT_UPDATE && (is_worse(m, c) || meanwhile || c->taken_s > 0),
+			"%s is woken by a change of %s (%s) that is not for the worse", to, name,
+			kind);
 }
 
 /* ---- true */
@@ -240,7 +274,7 @@ void laws_of_message(struct judge *j, const struct message *m, const struct case
 	/* A backup has an outbox, too. */
 	if (m->subject == -1 || m->kind == KINDS || since_s <= j->restored_s)
 		return;
-	if (laws_wakes(m, c))
+	if (wakes(m, c))
 		require_need(j, m, c, since_s);
 	/* What a person does with an alert is always sent. */
 	if ((m->event == EVENT_UPDATE || m->event == EVENT_TRIGGER) && c->touched_s < since_s)
@@ -248,9 +282,7 @@ void laws_of_message(struct judge *j, const struct message *m, const struct case
 			j->cause[m->subject][m->kind].unsuspended_s >= since_s,
 			"%s gets an update about %s (%s), which is suspended",
 			recipient_names[m->to], subject_names[m->subject], kind_names[m->kind]);
-	if (m->informs && c->kind != KIND_DOWN)
-		judge_require(j, LAW_NOTIFIED, c->duty.owed_for_s[m->to] <= m->at_s - since_s,
-			"%s is on duty, but is not woken when %s (%s) gets worse",
-			recipient_names[m->to], subject_names[m->subject], kind_names[m->kind]);
+	require_loudness(j, m, c, since_s);
 	require_truth(j, m, c, since_s);
+	laws_of_times(j, m, c);
 }

@@ -25,6 +25,12 @@ static bool begins(const char *text, const char *start)
 	return strncmp(text, start, strlen(start)) == 0;
 }
 
+/* TEXT without START, if it has that. */
+static const char *after(const char *text, const char *start)
+{
+	return begins(text, start) ? text + strlen(start) : text;
+}
+
 static bool line_has(const char *line, const char *words)
 {
 	const char *found = strstr(line, words);
@@ -58,16 +64,16 @@ static void read_severity(struct message *m, const char *text)
 static void read_times(struct message *m, const char *line)
 {
 	char day[11], time[9], rfc3339[TIME_TEXT_SIZE], unit;
-	const char *after = line_has(line, ", after ") ? row(line, ", after ") : "";
+	const char *lasted = line_has(line, ", after ") ? row(line, ", after ") : "";
 	int minutes, seconds;
 
 	if (line_has(line, " since ") && sscanf(row(line, " since "), "%10s %8s", day, time) == 2) {
 		snprintf(rfc3339, sizeof(rfc3339), "%sT%sZ", day, time);
 		m->since_s = message_second(rfc3339);
 	}
-	if (sscanf(after, "%dm %d%c", &minutes, &seconds, &unit) == 3 && unit == 's')
+	if (sscanf(lasted, "%dm %d%c", &minutes, &seconds, &unit) == 3 && unit == 's')
 		m->lasted_s = 60 * minutes + seconds;
-	else if (sscanf(after, "%d %c", &seconds, &unit) == 2 && unit == 's')
+	else if (sscanf(lasted, "%d %c", &seconds, &unit) == 2 && unit == 's')
 		m->lasted_s = seconds;
 }
 
@@ -88,7 +94,9 @@ static int read_webhook(const json_t *body, struct message *m)
 	m->opened_s = message_second(value_text(body, "data.opened_at", ""));
 	read_severity(m, value_text(body, "data.severity", ""));
 	m->reason = m->event == EVENT_CLOSING ? "" : value_text(body, "data.reason.text", "");
+	m->acknowledged = begins(value_text(body, "data.state", ""), "acknowledged");
 	m->lapsed = json_is_true(json_object_get(body, "acknowledgement_lapsed"));
+	m->unconfirmed = json_is_true(value_at(body, "data.reason.unconfirmed"));
 	m->informs = json_is_false(json_object_get(body, "wakes"));
 	m->good_news = m->event == EVENT_CLOSING && !value_text(body, "data.closed_because", NULL);
 	m->repeated = json_is_true(json_object_get(body, "repeated"));
@@ -107,7 +115,7 @@ static const struct {
 	{KIND_DOWN, "has been overdue", "works again,", "overdue"},
 	{KIND_DOWN, "has been failing since", "works again,", "job failed"},
 	{KIND_SLOW, "has been slow", "is fast again", "slow"},
-	{KIND_CERTIFICATE, "with its certificate", "valid certificate again", "certificate"},
+	{KIND_CERTIFICATE, "The certificate of ", "valid certificate again", "certificate"},
 	{KIND_LOSS, "has lost packets", "no longer loses packets", "packet loss"},
 	{KIND_VALUE, "beyond its threshold", "within the threshold again", "value ("},
 	{KIND_ADDRESSES, "been failing at some", "no longer fails at some", "some addresses"},
@@ -160,7 +168,7 @@ static int read_text(const char *text, struct message *m)
 		m->event = *row(text, "\nSeverity: ") ? EVENT_OPENING : EVENT_CLOSING;
 	if (prefix != -1)
 		line = strstr(line, ": ") + 2;
-	read_name(m, begins(line, "The alert about ") ? line + strlen("The alert about ") : line);
+	read_name(m, after(after(line, "The alert about "), "The certificate of "));
 	m->reason = m->event == EVENT_CLOSING ? "" : row(text, "\nReason: ");
 	read_severity(m, row(text, "\nSeverity: "));
 	read_times(m, line);
@@ -177,8 +185,8 @@ static int read_digest(const char *text, struct message out[MESSAGES_MAX])
 		enum event event;
 		bool good_news;
 	} rows[] = {{"\nCritical: ", EVENT_OPENING, false}, {"\nNew: ", EVENT_OPENING, false},
-		{"\nChanged: ", EVENT_UPDATE, false}, {"\nOpened and closed: ", EVENT_BRIEF, true},
-		{"\nOver: ", EVENT_CLOSING, true},
+		{"\nNow critical: ", EVENT_UPDATE, false}, {"\nChanged: ", EVENT_UPDATE, false},
+		{"\nOpened and closed: ", EVENT_BRIEF, true}, {"\nOver: ", EVENT_CLOSING, true},
 		{"\nClosed without recovery: ", EVENT_CLOSING, false}};
 	const struct message shared = out[0];
 	int n = 0;
@@ -194,7 +202,8 @@ static int read_digest(const char *text, struct message out[MESSAGES_MAX])
 			read_name(m, item);
 			m->kind = kind_of_item(item);
 			m->subject = m->kind == KIND_PROBE ? FLEET : m->subject;
-			m->severity = i == 0 ? LEVEL_CRITICAL : LEVEL_NONE;
+			m->severity =
+				strstr(rows[i].label, "ritical") ? LEVEL_CRITICAL : LEVEL_NONE;
 			snprintf(m->case_id, sizeof(m->case_id), "%s", strchr(item, '(') + 1);
 			item = strchr(item, ')') + 1;
 			item += strspn(item, ", ");
@@ -221,7 +230,7 @@ static int read_pager(const json_t *body, struct message *m)
 int message_read(const json_t *entry, struct message out[MESSAGES_MAX])
 {
 	const json_t *body = json_object_get(entry, "body");
-	const char *text = value_text(body, "text", "");
+	const char *text = value_text(body, "text", value_text(body, "message", ""));
 	enum recipient to = (enum recipient)value_int(entry, "to", 0);
 	int at_s = (int)(value_int(entry, "at_ms", 0) / 1000);
 
@@ -239,7 +248,10 @@ int message_read(const json_t *entry, struct message out[MESSAGES_MAX])
 		: *row(text, "\nCase: ") ? read_text(text, out)
 					 : read_digest(text, out);
 
-	if (begins(out->reason, WORKING_ADDRESS ": "))
-		out->reason += strlen(WORKING_ADDRESS ": ");
+	if (to == TO_BOSS) {
+		out->loud = value_int(body, "priority", 0) == 5;
+		out->informs = out->severity == LEVEL_CRITICAL && !out->loud;
+	}
+	out->reason = after(out->reason, WORKING_ADDRESS ": ");
 	return n;
 }

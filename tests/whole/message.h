@@ -35,7 +35,10 @@ struct message {
 	int opened_s;         /* -1: not given */
 	int lasted_s;         /* -1: not given */
 	enum level severity;  /* LEVEL_NONE: not given, or unknown */
+	bool unconfirmed;     /* it says that only one seat has seen the certificate */
+	bool acknowledged;    /* it says that the alert still is */
 	bool lapsed;          /* it ends an acknowledgement */
+	bool loud;            /* it is marked as critical, and as a message that wakes */
 	bool informs;         /* it is marked as a message that does not wake */
 	bool unknown;         /* it says that the state is not known */
 	bool good_news;       /* it announces a recovery */

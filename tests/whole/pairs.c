@@ -4,8 +4,6 @@
 #include "proto/base/mem.h"
 #include "tests/whole/scenes.h"
 
-#include <string.h>
-
 #define ESCALATION_S 335 /* from the opening to the second step, and its delivery */
 #define CLOSING_S    170
 
@@ -27,14 +25,14 @@ static const struct deed {
 	{DO_WINDOW, true, "window shop 280", NULL, NULL},
 	{DO_END_WINDOW, false, "window shop 900; wait 30; end-window shop", NULL, NULL},
 	{DO_RESUME, false, "pause shop; wait 90; look; resume shop", "pause", NULL},
-	{DO_TAKE, true, "wait 260; ack ALERT; take ken 900", NULL, NULL},
+	{DO_TAKE, true, "wait 300; ack ALERT; take ken 900", NULL, NULL},
 	{DO_SET, false, "set remind on", NULL, NULL},
-	{DO_ROUTE, false, "route shop on", NULL, NULL},
+	{DO_ROUTE, false, "route shop off; wait 20; route shop on", NULL, NULL},
 	{DO_EDIT, false, "edit shop", NULL, NULL},
 	{DO_RETIME, false, "wait 100; ack ALERT; retime shop", NULL, NULL},
 	{DO_RENAME, false, "rename shop", NULL, NULL},
 	{DO_RENAME_CHANNEL, false, "rename-channel chat", NULL, NULL},
-	{DO_MOVE, false, "route shop on; wait 20; move shop", NULL, NULL},
+	{DO_MOVE, false, "move shop", NULL, NULL},
 	{DO_STOP, false, "stop 30; wait 30", NULL, NULL},
 	{DO_KILL, false, "kill 30; wait 30", NULL, NULL},
 	{DO_CRASH, false, "crash 30; comment ALERT; wait 40", NULL, NULL},
@@ -51,13 +49,15 @@ int pairs_count(void)
 	return (int)(n_scenes * ARRAY_LEN(deeds) * ORDERS);
 }
 
-/* Scenes that open their alert in the same way differ only in their change. */
-static bool is_repeated(const struct scene *s)
+static bool is_wanted(const struct scene *s, const struct deed *d, enum order order)
 {
-	for (const struct scene *earlier = scenes; earlier < s; earlier++)
-		if (earlier->kind == s->kind && strcmp(earlier->needs, s->needs) == 0)
-			return true;
-	return false;
+	bool few = d->handles || d->verb == DO_COMMENT;
+
+	if (order == ALONE)
+		return s->pairs != FEW_ACTIONS || few;
+	if (order == AFTER_CHANGE)
+		return s->changes && (s->pairs == ALL_AFTER_CHANGE || few);
+	return s->changes && d->handles;
 }
 
 static bool is_possible(const struct history *h, enum verb verb)
@@ -82,14 +82,13 @@ void pairs_make(struct pair_history *out, int index)
 			  : s->kind == KIND_UNDETERMINED ? ""
 							 : "with one-monitor");
 	history_append(h, s->needs);
-	if ((order == ALONE ? is_repeated(s) : !s->changes) ||
-		(order == BEFORE_CHANGE && !d->handles) || !is_possible(h, d->verb))
+	if (!is_wanted(s, d, order) || !is_possible(h, d->verb))
 		return;
 	snprintf(out->name, sizeof(out->name), "%s/%s%s%s", s->name,
 		order == AFTER_CHANGE ? "change/" : "",
 		d->name ? d->name : verb_forms[d->verb].name,
 		order == BEFORE_CHANGE ? "/change" : "");
-	history_append(h, "route all on; route critical on; wait 40");
+	history_append(h, "route all on; route critical on; route shop on; wait 40");
 	history_append(h, s->opens);
 	int opened_s = h->end_s;
 	if (order == AFTER_CHANGE)

@@ -36,11 +36,12 @@ void people_install(const struct world *w, char (*tokens)[PROBES_TOKEN_SIZE])
 		json_decref(probe);
 	}
 	for (int c = 0; channel_names[c]; c++)
-		json_decref(client_call(json_pack("{s:o}", "value",
-						c == TO_PAGER ? json_sprintf("%032d", 0)
-							      : json_sprintf(RECIPIENTS_URL "%s",
-									channel_names[c])),
-			"PUT " V1 "/secrets/%s", channel_names[c]));
+		json_decref(
+			client_call(json_pack("{s:o}", "value",
+					    c == TO_PAGER ? json_sprintf("%032d", 0)
+							  : json_sprintf(RECIPIENTS_URL "%s/alerts",
+								    channel_names[c])),
+				"PUT " V1 "/secrets/%s", channel_names[c]));
 	apply(w);
 }
 

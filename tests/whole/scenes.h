@@ -11,7 +11,12 @@
 struct scene {
 	const char *name;
 	enum kind kind, changed_kind; /* of the alert after `opens`, and after `changes` */
-	const char *needs;            /* at second 0 */
+	enum {
+		FEW_ACTIONS,
+		ALL_ACTIONS,
+		ALL_AFTER_CHANGE
+	} pairs;           /* the last one includes the second */
+	const char *needs; /* at second 0 */
 	const char *opens;
 	const char *
 		changes; /* its severity, or the state of the monitor; NULL: the scene has no change */

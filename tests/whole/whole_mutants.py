@@ -30,6 +30,11 @@ MUTANTS = {
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
     "wakes_off_duty": ("undisturbed", "coordinator/alerts/plan.c", "one->due == MESSAGE_UPDATE && !one->on_duty", "false"),
     "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = outlasts_causes(alert);", "r.outlasts_causes = false;"),
+    "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
+    "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
+    "lasts_until_closed": ("agreed", "coordinator/explain/bulletin_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
+    "partial_renewal_closes": ("notified", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
+    "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
 }
 # Random histories have to find the other mutants.
 PAIRS = {
@@ -38,6 +43,11 @@ PAIRS = {
     "reason_of_the_warning": "slow/change/comment",
     "wakes_off_duty": "slow/take/change",
     "slo_outlasts_outage": "objective/change/comment",
+    "pause_shrinks_budget": "objective/pause",
+    "only_first_rise_wakes": "crawling/change/comment",
+    "partial_renewal_closes": "partly-renewed/comment",
+    "starts_when_confirmed": "delayed/comment",
+    "lasts_until_closed": "delayed/comment",
 }
 
 

@@ -134,7 +134,7 @@ extern const char *const option_names[];
 /* Channels, and then what else a route can name. A set of them is a bit mask. */
 enum recipient {
 	TO_CHAT,  /* Slack, with digests */
-	TO_BOSS,  /* Slack, without digests; the text begins with the subject that a mail has */
+	TO_BOSS,  /* ntfy, without digests; the text begins with the subject that a mail has */
 	TO_PAGER, /* PagerDuty, for the kind down */
 	TO_HOOK,  /* this channel and the following ones are webhooks */
 	TO_YUKI,
