@@ -234,7 +234,7 @@ static void add(struct story *s, int64_t wall_ms)
 
 static void tell_opening(struct story *s, const struct alert *alert, const struct evidence *first)
 {
-	say(&s->words, "its cause began");
+	say(&s->words, "the first check that showed it began");
 	add(s, alert->started_wall_ms);
 	say(&s->words, "opened: ");
 	say_what(&s->words, first);

@@ -53,7 +53,7 @@ static const struct {
 		"It opened because it is DOWN: 3 of 5 seats voted down, 3 are needed, in each of 2 "
 		"rounds: tokyo-1, osaka-1 (tcp.refused); paris-1 (tcp.timeout). Seen: connection "
 		"refused by x (tcp.refused).",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: critical down\n"},
 	{"{" HEAD("down", "critical") "'held_ms':12800,'quorum':" QUORUM("4", "0",
 		 "0") ",'acknowledged_at':'2026-11-21T18:30:55.000Z','acknowledged_by':'anna',"
@@ -66,7 +66,7 @@ static const struct {
 				   "'closed_at':'2026-11-21T18:30:59.000Z','closed_by':null}",
 		"It opened because it is DOWN: 4 of 5 seats voted down, 3 are needed, by scheduled "
 		"checks.",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: critical down, after it had been held back for 12 s\n"
 		"54.000 ben: the switch\n"
 		"55.000 acknowledged by anna\n"
@@ -84,7 +84,7 @@ static const struct {
 		"It opened because 1 of 5 seats kept voting down, fewer than the 3 that make it "
 		"DOWN: tokyo-1, osaka-1 (tcp.refused); paris-1 (tcp.timeout). Seen: from r "
 		"(tcp.refused).",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning regional\n"
 		"55.000 changed, now unknown down, because it is DOWN: 0 of 5 seats voted down, 3 "
 		"are needed, confirmed by a round of checks\n"
@@ -94,20 +94,20 @@ static const struct {
 				"'closed_because':'the monitor was deleted'}",
 		"It opened because 3 or more of 5 seats saw it cross its threshold. Seen: 1.2 s "
 		"(slow.response).",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning slow\n"
 		"59.000 closed, because the monitor was deleted\n"},
 	{"{" HEAD("undetermined", "unknown") "'quorum':{'seats':5,'down':3,'up':2,'counted':"
 					     "{'down':1,'up':1,'warning':0,'split':1,'absent':2}}}",
 		"It opened because the state was undetermined: of 5 seats 1 voted up (2 are needed), 1 voted "
 		"down (3 are needed), 3 were silent.",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: unknown undetermined\n"},
 	{"{" HEAD("failures", "warning") REASON("quorum.failures",
 		 "11 of 75 checks failed in the "
 		 "last 15m") "'closed_at':'2026-11-21T18:30:59.000Z'}",
 		"It opened because 11 of 75 checks failed in the last 15m.",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning failures\n"
 		"59.000 closed, because its cause ended\n"},
 	{"{" HEAD("probe", "warning") REASON("probe.lost",
@@ -117,7 +117,7 @@ static const struct {
 			       ","
 			       "{'what':'closed','at':'2026-11-21T18:30:55.000Z','by':'anna'}]}",
 		"It opened because it is gone.",
-		"49.310 its cause began\n"
+		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning probe\n"
 		"54.000 acknowledged by anna\n"
 		"55.000 closed manually by anna, while its cause persisted\n"
