@@ -8,6 +8,7 @@
 #include "coordinator/explain/agreement_words.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -160,7 +161,7 @@ static void hash_source(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENG
 
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
 		json_object_set_new(source, paths[i], json_deep_copy(value_at(all, paths[i])));
-	char *text = json_dumps(source, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = dump_json(source, JSON_COMPACT | JSON_SORT_KEYS);
 	ensure(text);
 	SHA256((const unsigned char *)text, strlen(text), hash);
 	free(text);
