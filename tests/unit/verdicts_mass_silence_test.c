@@ -94,23 +94,21 @@ struct found {
 	size_t monitors;
 };
 
-static void find_cb(void *arg, enum alert_kind kind, const struct id *subject,
-	enum severity severity, const json_t *document)
+static void find_cb(void *arg, const struct alert *alert)
 {
 	struct found *f = arg;
-	const json_t *about = json_object_get(document, "probe"),
-		     *reason = json_object_get(document, "reason");
 
-	assert_int_equal(kind, ALERT_PROBE);
-	if (!mass_silence_is_subject(subject))
+	assert_int_equal(alert->kind, ALERT_PROBE);
+	if (!mass_silence_is_subject(&alert->probe.id))
 		return;
+	json_t *monitors = json_block_load(&alert->monitors);
 	f->n++;
-	f->severity = severity;
-	f->monitors = json_array_size(json_object_get(document, "monitors"));
-	assert_string_equal(json_string_value(json_object_get(about, "name")), "several probes");
-	assert_string_equal(json_string_value(json_object_get(reason, "code")), "probe.sight");
-	snprintf(
-		f->text, sizeof(f->text), "%s", json_string_value(json_object_get(reason, "text")));
+	f->severity = alert->severity;
+	f->monitors = json_array_size(monitors);
+	json_decref(monitors);
+	assert_string_equal(alert->probe.name, "several probes");
+	assert_string_equal(alert->reason.code, "probe.sight");
+	snprintf(f->text, sizeof(f->text), "%s", alert->reason.text);
 }
 
 static struct found alert(const struct world *w)
