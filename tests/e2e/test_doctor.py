@@ -173,10 +173,10 @@ def plain_server(lab, address):
 
 
 def fake_clock(seconds):
-    """The environment of a program whose wall clock is off."""
+    """The environment of a program whose wall clock is off. With half a second more, an error of measurement changes no digit before the point."""
     library = glob.glob(os.path.join(os.path.dirname(PEERS), "root/usr/lib/*/faketime/libfaketime.so.1"))
     check(library, "build/peers lacks libfaketime: run sh tests/peers.sh")
-    return {"LD_PRELOAD": library[0], "FAKETIME": f"{seconds:+d}s", "DONT_FAKE_MONOTONIC": "1"}
+    return {"LD_PRELOAD": library[0], "FAKETIME": f"{seconds:+}s", "DONT_FAKE_MONOTONIC": "1"}
 
 
 @needs("netns", "root", "peers", "idle", seconds=18)
@@ -222,8 +222,8 @@ def test_doctor_faults(lab):
         ("no proxy there", coordinator(here, proxy=f"http://10.77.0.1:{nobody}"), {}, "proxy", "fail", ["coordinator.proxy", "none"]),
         ("environment's proxy", "", {"env": {"https_proxy": f"http://probe:correct-horse-battery@10.77.0.1:{squid.port}"}}, "proxy", "warn",
          ["https_proxy", "different environment", "coordinator: {proxy:"]),
-        ("clock 30 s ahead", "", {"env": fake_clock(30)}, "clock", "warn", ["30.", "ahead of", "timedatectl"]),
-        ("clock 120 s behind", "", {"env": fake_clock(-120)}, "clock", "fail", ["120.", "behind", "timedatectl", "certificates"]),
+        ("clock 30 s ahead", "", {"env": fake_clock(30.5)}, "clock", "warn", ["30.", "ahead of", "timedatectl"]),
+        ("clock 120 s behind", "", {"env": fake_clock(-120.5)}, "clock", "fail", ["120.", "behind", "timedatectl", "certificates"]),
         ("no pings", "", {"prefix": ["setpriv", "--bounding-set", "-net_raw", "--"]}, "ping", "warn",
          ["sysctl -w net.ipv4.ping_group_range", "setcap cap_net_raw+ep", "AmbientCapabilities"]),
         ("few files", "", {"prefix": ["prlimit", "--nofile=256", "--"]}, "files", "warn", ["256", "LimitNOFILE="]),
