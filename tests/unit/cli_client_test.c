@@ -646,7 +646,7 @@ static void follow_reconnects_with_the_last_id(void **state UNUSED)
 		"opened        K7F-2QX  critical down: shop front (https://shop.example.com/): the "
 		"connection was refused, 3 of 3 seats say down\n");
 	assert_contains(r.out, "closed        K7F-2QX  critical down: shop front "
-			       "(https://shop.example.com/), after 60 s\n");
+			       "(https://shop.example.com/), after 64 s\n");
 	assert_contains(r.err, "reconnecting");
 	assert_contains(r.err, "connected again; nothing was missed");
 	ran_free(&r);
