@@ -24,9 +24,17 @@ static bool awaits_votes(const struct watch *w, int64_t started_at_ms, int64_t n
 	return w->restored && now_ms - started_at_ms < limit_ms;
 }
 
-static unsigned damped_kinds(const struct watch *w)
+/* Once a certificate has expired and the monitor is down for that reason, the outage reports it. */
+static bool is_certificate_unsupported(const struct watch *w, int64_t now_ms)
 {
-	unsigned kinds = watch_certificate(w)->is_missed ? 1U << ALERT_CERTIFICATE : 0;
+	return watch_certificate(w)->is_missed ||
+	       (w->down && w->slot[ALERT_CERTIFICATE].open &&
+		       watch_reason(w, ALERT_DOWN, now_ms) == REASON_TLS_EXPIRED);
+}
+
+static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
+{
+	unsigned kinds = is_certificate_unsupported(w, now_ms) ? 1U << ALERT_CERTIFICATE : 0;
 
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->damper[kind].holds && w->slot[kind].since_ms == 0)
@@ -39,7 +47,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 	return (struct outage){.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
-		.damped = damped_kinds(w),
+		.damped = damped_kinds(w, now_ms),
 		.flapping = w->slot[ALERT_FLAPPING].open,
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 }

@@ -153,10 +153,29 @@ static void test_what_an_outage_does_to_each_kind(void **state)
 	}
 }
 
+static void test_an_expired_certificate_is_reported_by_its_outage(void **state)
+{
+	static const enum reason reasons[] = {REASON_TCP_REFUSED, REASON_TLS_EXPIRED};
+	struct kit k;
+
+	(void)state;
+	start(&k);
+	turn(&k, "DDD");
+	k.w->slot[ALERT_CERTIFICATE] = (struct alert_slot){.open = true, .since_ms = k.now_ms};
+	for (int i = 0; i < 2; i++) {
+		for (int voter = 0; voter < k.w->n_voters; voter++)
+			k.w->voter[voter].scheduled.reason = reasons[i];
+		const struct outage o = now(&k);
+		assert_int_equal(outage_supports(&o, ALERT_CERTIFICATE), i == 0);
+	}
+	kit_clear(&k);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_phases),
+		cmocka_unit_test(test_an_expired_certificate_is_reported_by_its_outage),
 		cmocka_unit_test(test_what_an_outage_does_to_each_kind),
 		cmocka_unit_test(test_undetermined_lasts_until_down_is_confirmed),
 		cmocka_unit_test(test_only_agreeing_votes_confirm_a_restored_outage),
