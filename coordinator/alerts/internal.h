@@ -25,6 +25,7 @@ struct open_alert {
 	bool kept;            /* the store has it as hushed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
+	struct planner_cover announced;  /* the kind and severity that its recipients know */
 	uint64_t fingerprint;            /* of the inputs of its last run */
 	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
 	int64_t next_wall_ms;     /* when the planner has to run again */
@@ -56,6 +57,7 @@ struct alerts {
 	struct cached_routing *routings; /* by organization */
 	int64_t regional_delay_ms;       /* that they are made with */
 	uint64_t n_routings;             /* how many were ever made */
+	struct alert repeated;           /* a shallow copy, see lists.c */
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;

@@ -55,9 +55,34 @@ static json_t *list_cases(void *a, const char *channel)
 	return alerts_open_cases(a, channel);
 }
 
-static const struct alert *find_alert(void *a, const char *id_or_case)
+/* What the recipients of ALERT know. After a start, that is taken to be what it was before its last change. */
+static struct planner_cover announced_of(const struct open_alert *alert)
 {
-	return alerts_get(a, id_or_case);
+	if (alert->announced.severity != SEVERITY_NONE)
+		return alert->announced;
+	json_t *superseded = json_block_load(&alert->doc.superseded);
+	struct alert_view last =
+		alert_view_of(json_array_get(superseded, json_array_size(superseded) - 1));
+
+	json_decref(superseded);
+	return last.severity != SEVERITY_NONE && last.kind != ALERT_KIND_COUNT
+		       ? (struct planner_cover){last.kind, last.severity}
+		       : (struct planner_cover){alert->kind, alert->doc.severity};
+}
+
+/* A change that is withheld from the channels must not reach them in a repetition, where it would be a new alert. */
+static const struct alert *find_alert(void *arg, const char *id_or_case)
+{
+	struct alerts *a = arg;
+	const struct open_alert *alert = alert_find_named(a, id_or_case);
+
+	if (!alert || !alert->history || !alert->history->withheld)
+		return alert ? &alert->doc : NULL;
+	const struct planner_cover announced = announced_of(alert);
+	a->repeated = alert->doc;
+	a->repeated.kind = announced.kind;
+	a->repeated.severity = announced.severity;
+	return &a->repeated;
 }
 
 void alerts_offer_to_outbox(struct alerts *a)

@@ -282,6 +282,8 @@ static struct alert_plan run(
 		in->alert.has_news || !alert->history || !history_same(alert->history, next);
 	free(alert->history);
 	alert->history = next;
+	if (!next->withheld)
+		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};
 	alert->fingerprint = fingerprint_of(in);
 	alert->next_wall_ms = plan.result.next_wall_ms;
 	if (plan.result.lapsed)

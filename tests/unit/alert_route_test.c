@@ -690,6 +690,33 @@ static void test_only_opened_alerts_are_repeated(void **state UNUSED)
 	assert_int_equal(count_open_of("other"), 0);
 }
 
+static notify_whole_alert_fn repeated;
+
+void notify_set_open_alerts(struct notify *n UNUSED, notify_open_alerts_fn fn UNUSED,
+	notify_whole_alert_fn whole, void *arg UNUSED)
+{
+	repeated = whole;
+}
+
+/* To Alertmanager, another severity is another alert. */
+static void test_a_withheld_change_is_not_repeated(void **state UNUSED)
+{
+	static char name[] = "ops";
+	char case_id[16];
+	operator_channel.name = name;
+	alerts_offer_to_outbox(alerts);
+	snprintf(case_id, sizeof(case_id), "%s", raise_alert(SEVERITY_WARNING));
+	condition.outage.in_maintenance = true;
+	change(SEVERITY_CRITICAL);
+	assert_int_equal(repeated(alerts, case_id)->severity, SEVERITY_WARNING);
+	restart();
+	assert_int_equal(repeated(alerts, case_id)->severity, SEVERITY_WARNING);
+	condition.outage.in_maintenance = false;
+	pass(0);
+	assert_told("opened ops; changed ops");
+	assert_int_equal(repeated(alerts, case_id)->severity, SEVERITY_CRITICAL);
+}
+
 #define TEST(fn) cmocka_unit_test_setup_teardown(fn, open_stage, close_stage)
 
 int main(void)
@@ -697,6 +724,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_reaches_nobody_until_a_route_matches),
 		TEST(test_a_closed_alert_is_not_unreached),
+		TEST(test_a_withheld_change_is_not_repeated),
 		TEST(test_clock_stands_still),
 		TEST(test_mute_withholds_changes),
 		TEST(test_worse_than_acknowledged),

@@ -68,6 +68,28 @@ static void an_alert_ends_when_it_closes_or_gets_other_labels(void **state UNUSE
 	json_decref(list);
 }
 
+static void a_repetition_ends_the_labels_of_a_recent_rename(void **state UNUSED)
+{
+	static const char *const times[] = {"18:39:59", "18:40:00"};
+	for (size_t i = 0; i < ARRAY_LEN(times); i++) {
+		char *body = mem_printf(
+			"{\"type\":\"alerts.open\",\"timestamp\":\"2026-11-21T%sZ\",\"data\":{\"alerts\":[{"
+			"\"kind\":\"down\",\"monitor\":{\"name\":\"new\"},\"superseded\":[{\"kind\":\"down\","
+			"\"monitor\":{\"name\":\"old\"},\"until\":\"2026-11-21T18:35:00.000Z\"}]}]}}",
+			times[i]);
+		json_t *list = convert(body);
+		assert_int_equal(json_array_size(list), 2 - i);
+		if (i == 0)
+			assert_alert(json_array_get(list, 0),
+				"{\"monitor\":\"old\",\"alertname\":\"down\"}",
+				"2026-11-21T18:35:00.000Z");
+		assert_alert(json_array_get(list, 1 - i),
+			"{\"monitor\":\"new\",\"alertname\":\"down\"}", NULL);
+		json_decref(list);
+		free(body);
+	}
+}
+
 static void what_is_no_alert_is_not_sent(void **state UNUSED)
 {
 	json_t *list = convert("{\"type\":\"channel.test\",\"data\":{\"tested\":\"am\"}}");
@@ -248,6 +270,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(labels_are_the_identity_of_an_alert),
 		cmocka_unit_test(an_alert_ends_when_it_closes_or_gets_other_labels),
+		cmocka_unit_test(a_repetition_ends_the_labels_of_a_recent_rename),
 		cmocka_unit_test(what_is_no_alert_is_not_sent),
 		cmocka_unit_test(each_problem_of_the_coordinator_has_its_labels_and_start),
 		STAGED(open_alerts_are_sent_again),

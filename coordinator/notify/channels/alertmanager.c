@@ -32,6 +32,9 @@ static int check_url(const void *value, const char **why)
 	return -1;
 }
 
+/* Older labels have expired by Alertmanager's default resolve_timeout. */
+#define RECENTLY_MS (5 * MINUTE_MS)
+
 #define OPTION(member) offsetof(struct alertmanager_options, member)
 
 // clang-format off
@@ -166,6 +169,22 @@ static void add_document(json_t *list, const struct bulletin *b)
 	add_alert(list, labels, b, alert->closed.wall_ms);
 }
 
+/* A rename supersedes labels without an event for this channel, so the repetitions that follow end them. */
+static void end_recently_superseded(json_t *list, const struct bulletin *b, int64_t wall_ms)
+{
+	const struct alert *alert = &b->event.alert;
+	json_t *superseded = json_block_load(&alert->superseded);
+	const json_t *last = json_array_get(superseded, json_array_size(superseded) - 1);
+	int64_t until_wall_ms;
+	if (time_parse(value_text(last, "until", ""), &until_wall_ms) == 0 &&
+		wall_ms - until_wall_ms < RECENTLY_MS) {
+		json_t *labels = labels_of(alert, alert->kind, alert->severity);
+		end_superseded(list, labels, b, false);
+		json_decref(labels);
+	}
+	json_decref(superseded);
+}
+
 /* All open alerts. Each gets the text of an alert that has just opened or closed. */
 static void add_open(json_t *list, const struct bulletin *all)
 {
@@ -176,6 +195,8 @@ static void add_open(json_t *list, const struct bulletin *all)
 		json_t *message = json_pack("{s:s, s:O}", "type", event_type_names[type], "data",
 			json_array_get(documents, i));
 		struct bulletin *one = bulletin_of(message, &bulletin_for_programs);
+		if (type == EVENT_OPENED)
+			end_recently_superseded(list, one, all->event.wall_ms);
 		add_document(list, one);
 		bulletin_free(one);
 		json_decref(message);
