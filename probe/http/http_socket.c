@@ -52,8 +52,7 @@ static void use(struct http_hop *hop, int fd)
 		return;
 	if ((size_t)fd >= n_users) {
 		size_t n = 2 * (size_t)fd + 1;
-		users = reallocarray(users, n, sizeof(*users));
-		ensure(users != NULL);
+		users = mem_resize(users, n, sizeof(*users));
 		memset(users + n_users, 0, (n - n_users) * sizeof(*users));
 		n_users = n;
 	}
