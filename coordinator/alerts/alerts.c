@@ -397,6 +397,11 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 	struct open_alert *alert = alert_find(a->open, from, &f->subject);
 
 	end_hush(a, from, &f->subject);
+	/* The down alert has to continue the escalation of the alert that has stood for it. */
+	if (alert && alert_find(a->open, ALERT_FLAPPING, &f->subject)) {
+		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
+		alert = NULL;
+	}
 	if (!alert || alert_find(a->open, f->kind, &f->subject)) {
 		alerts_raise(a, f);
 		return;
