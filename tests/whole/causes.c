@@ -130,7 +130,7 @@ static struct sight see_certificate(struct judge *j, int monitor, enum kind kind
 				  ? k->partly_for_s + 1
 				  : 0;
 	for (int p = 0; p < PROBES; p++) {
-		if (grade == GRADE_PARTLY && k->partly_for_s < 2 * INTERVAL_S)
+		if (grade == GRADE_PARTLY && k->partly_for_s < PARTLY_CHECKS * INTERVAL_S)
 			c->vote_s[p][LEVEL_NONE] = j->now_s;
 		for (enum level l = 0; l < LEVELS; l++) {
 			s.kept = may_vote(j, c, p, l) && l < s.kept ? l : s.kept;
@@ -138,9 +138,14 @@ static struct sight see_certificate(struct judge *j, int monitor, enum kind kind
 		}
 		witnesses += c->vote_s[p][LEVEL_WARNING] > 0 || c->vote_s[p][LEVEL_CRITICAL] > 0;
 	}
+	if (grade == GRADE_PARTLY && s.kept == LEVEL_NONE)
+		s.sure = LEVEL_NONE;
 	k->certificate_confirmed = witnesses >= QUORUM;
 	s.ceiling = count_served(j, monitor) == PROBES ? s.possible : LEVEL_CRITICAL;
-	s.fine = s.kept == LEVEL_NONE;
+	/* If only that one has ever expired, it was never seen steadily, and its absence proves nothing. */
+	k->only_partly =
+		grade == GRADE_PARTLY && (k->only_partly || c->most_s[LEVEL_WARNING] == NEVER);
+	s.fine = s.kept == LEVEL_NONE && !(k->only_partly);
 	/* It closes at once only if all seats have seen it, and its renewal. */
 	if (c->falls > falls && (c->least == LEVEL_NONE || k->partly_for_s > 0 ||
 					count_served(j, monitor) < PROBES))
@@ -306,7 +311,7 @@ static const struct rule {
 } rules[KINDS] = {
 	[KIND_DOWN]         = {see_down,         0, 0, 0, false},
 	[KIND_SLOW]         = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
-	[KIND_CERTIFICATE]  = {see_certificate,  2 * DETECT_S, SLACK_S, HISTORY_MAX_S, false},
+	[KIND_CERTIFICATE]  = {see_certificate,  DETECT_S, SLACK_S, HISTORY_MAX_S, false},
 	[KIND_LOSS]         = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
 	[KIND_VALUE]        = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},
 	[KIND_ADDRESSES]    = {see_threshold,    DETECT_S, DETECT_S, CALM_S, true},

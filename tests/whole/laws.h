@@ -127,7 +127,8 @@ struct knowledge {
 	int content_s;     /* the content has changed */
 	int contents;      /* how often */
 	unsigned accepted; /* the contents that may be the accepted one */
-	int partly_for_s;  /* for which all probes have got two certificates in turn */
+	bool only_partly;
+	int partly_for_s;           /* for which all probes have got two certificates in turn */
 	bool certificate_confirmed; /* two probes may have seen one that expires */
 	int compared_for_s;         /* for which a quorum has seen the content of this check */
 	bool relieved[CHANNELS];    /* its last message about the outage is good news */

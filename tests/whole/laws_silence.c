@@ -72,6 +72,11 @@ static void require_alert(struct judge *j, int subject, enum kind kind)
 {
 	const struct cause *cause = &j->cause[subject][kind];
 
+	/* When the alert about several probes closes, those that are still silent get their own. */
+	for (const struct case_file *a = j->cases; subject == FLEET && a < j->cases + j->n_cases;
+		a++)
+		if (a->subject == FLEET && a->closed_s >= j->now_s - INTERVAL_S)
+			return;
 	if (cause->owed_for_s > DELIVERY_S &&
 		cause->maybe_suspended_s < j->now_s - causes_detect_s(kind) - DELIVERY_S)
 		judge_require(j, LAW_NOTIFIED, judge_open_alert(j, subject, kind, TO_LOG),

@@ -44,12 +44,12 @@ static void require_start(struct judge *j, int monitor, int at_s, const char *so
 		"%s has an outage of %s from second %d, but it began earlier", source, name, at_s);
 }
 
-static void require_end(struct judge *j, int monitor, int at_s, const char *source)
+static void require_end(struct judge *j, int monitor, int at_s, int unit_s, const char *source)
 {
 	const char *name = monitor_names[monitor];
 
 	judge_require(j, LAW_AGREED,
-		checks_of(j, monitor, at_s - DELIVERY_S, at_s + DELIVERY_S, false) &
+		checks_of(j, monitor, at_s - DELIVERY_S, at_s + unit_s + DELIVERY_S, false) &
 			(SOME_WORK | INTERRUPTED),
 		"%s has an outage of %s until second %d, when no check has worked", source, name,
 		at_s);
@@ -60,8 +60,10 @@ static void require_end(struct judge *j, int monitor, int at_s, const char *sour
 void laws_of_ledger(struct judge *j, int monitor, const bool *down)
 {
 	for (int s = j->restored_s == NEVER ? 1 : j->restored_s + 1; s < j->now_s - DETECT_S; s++)
-		if (down[s] != down[s - 1])
-			(down[s] ? require_start : require_end)(j, monitor, s, "the ledger");
+		if (down[s] && !down[s - 1])
+			require_start(j, monitor, s, "the ledger");
+		else if (!down[s] && down[s - 1])
+			require_end(j, monitor, s, 0, "the ledger");
 }
 
 /* Whether checks could see the cause in the way SEEN at some time near AT_S. */
@@ -111,7 +113,7 @@ void laws_of_times(struct judge *j, const struct message *m, const struct case_f
 		judge_require(j, LAW_AGREED, m->until_s != -1,
 			"%s reads of a recovery without its time", to);
 	if (m->kind == KIND_DOWN && until_s != -1)
-		require_end(j, m->subject, until_s, to);
+		require_end(j, m->subject, until_s, m->lasted_unit_s, to);
 	if (m->kind >= KIND_SLOW && m->kind <= KIND_ADDRESSES && m->kind != KIND_CERTIFICATE)
-		require_threshold(j, m, m->good_news ? until_s : -1);
+		require_threshold(j, m, m->good_news && !m->lasted_unit_s ? until_s : -1);
 }

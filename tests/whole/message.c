@@ -60,7 +60,7 @@ static void read_severity(struct message *m, const char *text)
 						: LEVEL_NONE;
 }
 
-/* A headline ends like "since 2026-01-05 10:02:15 UTC", or like "after 3m 18s". Only durations with seconds are read. */
+/* A headline ends like "since 2026-01-05 10:02:15 UTC", or like "after 3m 18s". */
 static void read_times(struct message *m, const char *line)
 {
 	char day[11], time[9], rfc3339[TIME_TEXT_SIZE], unit;
@@ -75,6 +75,8 @@ static void read_times(struct message *m, const char *line)
 		m->lasted_s = 60 * minutes + seconds;
 	else if (sscanf(lasted, "%d %c", &seconds, &unit) == 2 && unit == 's')
 		m->lasted_s = seconds;
+	else if (sscanf(lasted, "%d%c", &minutes, &unit) == 2 && unit == 'm')
+		m->lasted_s = (m->lasted_unit_s = 60) * minutes;
 }
 
 static int read_webhook(const json_t *body, struct message *m)

@@ -33,6 +33,7 @@ struct message {
 	const char *reason;   /* up to the end of the line; "": not given */
 	int since_s, until_s; /* the start and the end of the cause; -1: not given */
 	int opened_s;         /* -1: not given */
+	int lasted_unit_s;    /* to which the next member is rounded down */
 	int lasted_s;         /* -1: not given */
 	enum level severity;  /* LEVEL_NONE: not given, or unknown */
 	bool unconfirmed;     /* it says that only one seat has seen the certificate */

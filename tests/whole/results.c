@@ -71,7 +71,7 @@ static enum grade certificate_of(const struct world *w, int probe, int monitor, 
 	if (grade == GRADE_INTERCEPTED)
 		return probe == 0 ? GRADE_WARNING : GRADE_FINE;
 	if (grade == GRADE_PARTLY)
-		return (number + probe) % 3 == 0 ? GRADE_WARNING : GRADE_FINE;
+		return (number + probe) % PARTLY_CHECKS == 0 ? GRADE_WARNING : GRADE_FINE;
 	return grade;
 }
 

@@ -29,7 +29,7 @@ const struct scene scenes[] = {
 	{"certificate", KIND_CERTIFICATE, KIND_CERTIFICATE, ALL_AFTER_CHANGE, "",
 		"certificate shop warning; wait 70", "certificate shop critical; wait 70", "certificate shop fine"},
 	{"partly-renewed", KIND_CERTIFICATE, KIND_CERTIFICATE, FEW_ACTIONS, "",
-		"certificate shop partly-renewed; wait 330", "certificate shop critical; wait 70", "certificate shop fine"},
+		"certificate shop partly-renewed; wait 700", "certificate shop critical; wait 70", "certificate shop fine"},
 	{"intercepted", KIND_CERTIFICATE, KIND_CERTIFICATE, FEW_ACTIONS, "",
 		"certificate shop intercepted; wait 70", "certificate shop warning; wait 70", "certificate shop fine"},
 	{"loss", KIND_LOSS, KIND_LOSS, ALL_AFTER_CHANGE, "with ping",

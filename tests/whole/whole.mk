@@ -21,7 +21,8 @@ whole: $(BUILD)/tests/whole | $(SHARED)
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4 $< pairs $(PAIR)
 
-# The changed copy of a file takes the place of the original in the shared library. Its mistake may leave code unused, hence -w.
+# The changed copy of a file takes the place of the original in the shared library. Its mistake may leave code unused, hence -w,
+# and its tables exist twice, which AddressSanitizer has to allow.
 WHOLE_MUTANTS := $(PYTHON) tests/whole/whole_mutants.py
 $(BUILD)/tests/whole-mutants/%: tests/whole/whole_mutants.py $(WHOLE_OBJ) $(SHARED)
 	$(Q)mkdir -p $(@D) && $(WHOLE_MUTANTS) source $* >$@.c
@@ -29,5 +30,5 @@ $(BUILD)/tests/whole-mutants/%: tests/whole/whole_mutants.py $(WHOLE_OBJ) $(SHAR
 whole-mutants:
 	+$(Q)failed=0; for name in $(or $(MUTANT),$$($(WHOLE_MUTANTS))); do \
 		$(MAKE) $(BUILD)/tests/whole-mutants/$$name && \
-			$(BUILD)/tests/whole-mutants/$$name kill $$($(WHOLE_MUTANTS) law $$name) || failed=1; \
+			ASAN_OPTIONS=$$ASAN_OPTIONS:detect_odr_violation=0 $(BUILD)/tests/whole-mutants/$$name kill $$($(WHOLE_MUTANTS) law $$name) || failed=1; \
 	done; exit $$failed

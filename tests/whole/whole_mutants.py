@@ -33,7 +33,7 @@ MUTANTS = {
     "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
     "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
     "lasts_until_closed": ("agreed", "coordinator/explain/bulletin_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
-    "partial_renewal_closes": ("notified", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
+    "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
     "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
 }
 # Random histories have to find the other mutants.
