@@ -106,7 +106,10 @@ static void end(struct watched_monitor *wd, const struct alert *alert,
 {
 	struct alerts *alerts = wd->v->c->alerts;
 
-	if (forecast_came_true(rule, facts, now_s)) {
+	/* The newest results can miss a certificate that only some servers still have. */
+	if (forecast_came_true(rule, facts, now_s) ||
+		(is_about(alert, FORECAST_CERTIFICATE) &&
+			alerts_case(alerts, ALERT_CERTIFICATE, &wd->id))) {
 		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_CAME_TRUE);
 	} else if (is_about(alert, FORECAST_VALUE) &&
 		   alert->opened_wall_ms / 1000 < facts->month_from_s) {
