@@ -269,7 +269,9 @@ static struct sight see_forecast(struct judge *j, int monitor, enum kind kind)
 	struct sight s = plain(sure && calm && !came_true,
 		c->reported_s[LEVEL_WARNING] >= j->now_s - DETECT_S, !may && calm, LEVEL_WARNING);
 
-	s.fine &= !came_true;
+	/* A certificate that only some servers have may not have been seen yet. */
+	s.fine &= !came_true || (w->grade[monitor][KIND_CERTIFICATE] == GRADE_PARTLY &&
+					!judge_open_alert(j, monitor, KIND_CERTIFICATE, TO_LOG));
 	return s;
 }
 
