@@ -183,6 +183,26 @@ static bool is_told(const struct watch *w, const struct evaluation *s, enum aler
 	       (disagree && w->slot[ALERT_UNDETERMINED].open);
 }
 
+static bool works(enum decision decision)
+{
+	return decision == DECISION_UP || decision == DECISION_DEGRADED;
+}
+
+/*
+ * Whether the votes show a recovery that is not confirmed yet: they say that the target works, or a burst is checking what a voter
+ * says that failed in this outage. A failed burst marks all such voters as `in_vain`, so the next one does not prolong the wait.
+ */
+static bool is_recovering(const struct watch *w, const struct evaluation *s)
+{
+	for (int i = 0; w->burst.goal == BURST_UP && i < w->n_voters; i++) {
+		const struct watch_voter *v = &w->voter[i];
+		if (evaluation_says(s, i, false) && !v->in_vain && v->failing.last_ms != 0 &&
+			v->failing.last_ms >= w->down_since_ms)
+			return true;
+	}
+	return works(s->decision);
+}
+
 /* Whether an alert of KIND must not open now. */
 static bool held_back(const struct watch *w, const struct evaluation *s, enum alert_kind kind)
 {
@@ -190,7 +210,7 @@ static bool held_back(const struct watch *w, const struct evaluation *s, enum al
 		return true;
 	if (kind == ALERT_DOWN)
 		return w->flapping || w->restored || w->released_at_ms != 0 ||
-		       w->doubt_since_ms != 0;
+		       w->doubt_since_ms != 0 || is_recovering(w, s);
 	return (w->released_at_ms != 0 && !all_new(w, s)) || is_told(w, s, kind);
 }
 
@@ -390,11 +410,6 @@ static bool undetermined_explained(const struct watch *w, const struct evaluatio
 		suspects += w->voter[i].suspect != SUSPECT_NOT;
 	}
 	return silent > 0 ? suspects == silent : regional_explained(w, s);
-}
-
-static bool works(enum decision decision)
-{
-	return decision == DECISION_UP || decision == DECISION_DEGRADED;
 }
 
 /* Whether all votes say down, and only the confirmation is missing. That is no matter of regions. */

@@ -495,6 +495,79 @@ static void test_hold_restarts_after(void **state)
 	kit_clear(&k);
 }
 
+/* The seats that say 'D' in LETTERS have confirmed an outage. Its alert is due in a second, at the returned instant. */
+static int64_t start_nearly_due(struct kit *k, const char *letters)
+{
+	kit_start_up(k);
+	k->w->rule.after_ms = 20000;
+	k->now_ms += 20000;
+	kit_says(k, 1, 0, 'D');
+	assert_string_equal(kit_rounds(k, 1, letters), "up>down");
+	assert_string_equal(kit_run(k, k->now_ms + 19000), "");
+	return k->now_ms + 1000;
+}
+
+static void test_no_alert_opens_while_a_recovery_is_confirmed(void **state)
+{
+	/* The votes of the first round that have arrived when the alert is due. */
+	static const char *const arrived[] = {"---", "U--", "UU-", "UUU"};
+	struct kit k;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(arrived) / sizeof(arrived[0]); i++) {
+		int64_t due_ms = start_nearly_due(&k, "DDD");
+		assert_string_equal(kit_says(&k, 1, 0, 'U'), "burst 3+2");
+		k.now_ms += 200;
+		assert_string_equal(kit_all(&k, 3, arrived[i]), "");
+		assert_string_equal(kit_run(&k, due_ms), "");
+		assert_string_equal(kit_rounds(&k, 3, "UUU"), "down>up");
+		kit_clear(&k);
+	}
+}
+
+static void test_no_alert_opens_while_scheduled_votes_confirm_a_recovery(void **state)
+{
+	struct kit k;
+
+	(void)state;
+	start_nearly_due(&k, "DDD");
+	k.w->rule.rounds = 0;
+	assert_string_equal(kit_all(&k, 0, "UUU"), "");
+	assert_string_equal(kit_run(&k, k.now_ms + 3000), "down>up");
+	kit_clear(&k);
+}
+
+static void test_the_alert_opens_when_a_recovery_fails(void **state)
+{
+	struct kit k;
+
+	(void)state;
+	int64_t due_ms = start_nearly_due(&k, "DDD");
+	kit_says(&k, 1, 0, 'U');
+	k.now_ms += 200;
+	kit_all(&k, 3, "UUU");
+	assert_string_equal(kit_run(&k, due_ms + 2000), "");
+	assert_string_equal(kit_all(&k, 4, "UD-"), "");
+	struct vote vote = kit_vote(&k, VERDICT_DOWN);
+	watch_vote(k.w, 3, 4, &vote, k.now_ms, &k.actions);
+	assert_int_equal(k.actions.n, 1);
+	assert_int_equal(k.actions.item[0].reason, REASON_TCP_REFUSED);
+	kit_note(&k);
+	assert_string_equal(kit_log(&k), "open down critical");
+	kit_clear(&k);
+}
+
+static void test_a_seat_that_never_failed_shows_no_recovery(void **state)
+{
+	struct kit k;
+
+	(void)state;
+	int64_t due_ms = start_nearly_due(&k, "DDU");
+	assert_string_equal(kit_says(&k, 3, 0, 'U'), "burst 3+2");
+	assert_string_equal(kit_run(&k, due_ms), "open down critical");
+	kit_clear(&k);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -521,6 +594,10 @@ int main(void)
 		cmocka_unit_test(test_undetermined_by_one_honest_absentee_is_not_explained),
 		cmocka_unit_test(test_undetermined_by_disagreement),
 		cmocka_unit_test(test_hold_restarts_after),
+		cmocka_unit_test(test_no_alert_opens_while_a_recovery_is_confirmed),
+		cmocka_unit_test(test_no_alert_opens_while_scheduled_votes_confirm_a_recovery),
+		cmocka_unit_test(test_the_alert_opens_when_a_recovery_fails),
+		cmocka_unit_test(test_a_seat_that_never_failed_shows_no_recovery),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
