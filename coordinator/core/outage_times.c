@@ -240,6 +240,26 @@ bool outage_times_recall(struct watch *w, bool down, int64_t since_ms)
 	return true;
 }
 
+bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t now_ms)
+{
+	struct alert_slot *slot = &w->slot[ALERT_DOWN];
+	int64_t *timer_ms = w->down ? &slot->since_ms : &slot->clear_since_ms;
+	int64_t changed_ms = w->down ? w->down_since_ms : w->up_since_ms;
+	int64_t delay_ms = w->down ? w->rule.after_ms : w->rule.recovered_after_ms;
+
+	if (slot->open == w->down || *timer_ms == 0 || changed_ms == 0 ||
+		changed_ms >= started_at_ms)
+		return false;
+	/* An alert that is overdue must not report the time of the restart as time for which it was held back. */
+	int64_t from_ms = later(changed_ms, now_ms - delay_ms);
+	if (from_ms == 0) /* that would stop the timer */
+		from_ms = -1;
+	if (from_ms >= *timer_ms)
+		return false;
+	*timer_ms = from_ms;
+	return true;
+}
+
 int64_t outage_times_shown_since(const struct watch *w)
 {
 	int64_t first_ms[VOTERS_MAX];

@@ -26,6 +26,9 @@ void outage_times_excuse(struct watch *w, int64_t at_ms);
 /* The earlier run had confirmed a change to DOWN (false: to up) that began at SINCE_MS. It counts unless the checks of this run
  * contradict it. Returns whether it does. */
 bool outage_times_recall(struct watch *w, bool down, int64_t since_ms);
+/* Lets rule.after_ms and rule.recovered_after_ms count from a beginning or an end before STARTED_AT_MS, the start of this run. To be
+ * called after watch_tick(). Returns whether the caller has to call that again. */
+bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t now_ms);
 /* Since when the results of this run show the present or last outage; INT64_MAX: they do not show it. */
 int64_t outage_times_shown_since(const struct watch *w);
 

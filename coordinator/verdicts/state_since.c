@@ -37,6 +37,9 @@ static void take_span(struct since_lookup *l, const json_t *row)
 	bool down = state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 
 	l->filter.after = json_integer_value(json_object_get(row, "number"));
+	/* An earlier restart leaves an empty span for a restored outage that had already ended. */
+	if (json_is_integer(to) && json_integer_value(to) <= from_s)
+		return;
 	if (down || l->was_down)
 		l->recovered_s = down ? 0 : from_s;
 	l->was_down = down;
@@ -50,6 +53,13 @@ static void take_span(struct since_lookup *l, const json_t *row)
 	l->to_s = json_is_integer(to) ? json_integer_value(to) : l->filter.to_wall_s;
 }
 
+/* The earlier time may make the down alert due to open or close. */
+static bool recall(struct watched_monitor *wd, bool down, int64_t since_s)
+{
+	verdicts_evaluate(wd);
+	return outage_times_recall(wd->w, down, clock_from_wall_ms(since_s * 1000));
+}
+
 /* Returns whether the filter of L has been set for another query. */
 static bool conclude(struct verdicts *v, struct since_lookup *l)
 {
@@ -57,7 +67,7 @@ static bool conclude(struct verdicts *v, struct since_lookup *l)
 
 	if (wd && wd->w->slot[ALERT_DOWN].open && l->recovered_s != 0 &&
 		clock_from_wall_ms(l->recovered_s * 1000) > wd->w->down_since_ms)
-		(void)outage_times_recall(wd->w, false, clock_from_wall_ms(l->recovered_s * 1000));
+		(void)recall(wd, false, l->recovered_s);
 	if (!wd || wd->state_since_wall_ms != l->changed_wall_ms ||
 		l->filter.to_wall_s - l->to_s > GAP_MAX_S)
 		return false;
@@ -68,7 +78,7 @@ static bool conclude(struct verdicts *v, struct since_lookup *l)
 	}
 	if (l->state != LEDGER_DOWN)
 		wd->state_since_wall_ms = l->from_s * 1000;
-	else if (outage_times_recall(wd->w, true, clock_from_wall_ms(l->from_s * 1000)))
+	else if (recall(wd, true, l->from_s))
 		wd->state_since_wall_ms = clock_to_wall_ms(wd->w->down_since_ms);
 	return false;
 }

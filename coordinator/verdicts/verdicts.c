@@ -10,6 +10,7 @@
  * probes have had the time to report: for as long as a vote is fresh, 30 s at most. After a start the
  * probes repeat their newest results, and the hold ends as soon as all voters were heard.
  */
+#include "coordinator/core/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/shared_graphs.h"
@@ -92,6 +93,8 @@ static void evaluate(struct watched_monitor *wd)
 	next_ms = watch_tick(wd->w, now_ms, &actions);
 	if (wd->w->held)
 		next_ms = wd->hold_until_ms;
+	if (outage_times_resume_delay(wd->w, wd->v->started_at_ms, now_ms))
+		verdicts_evaluate(wd);
 	if (wd->w->down != was_down || (wd->w->down && wd->w->block == BLOCK_PARENT))
 		alerts_note_outage(wd->v->c->alerts, &wd->id, wd->w->down);
 	withdraw_revised(wd, &actions, now_ms);

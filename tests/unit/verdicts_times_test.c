@@ -371,6 +371,63 @@ static void a_restart_during_the_delays_moves_no_time(void **state)
 	expect_ledger(w, "down 30-50 down 50-160 "); /* the first span had no alert yet */
 }
 
+static void restarts_do_not_prolong_the_delays(void **state)
+{
+	struct world *w = *state;
+
+	begin(w, "145s", "145s");
+	for (int64_t until_s = 60; until_s <= 140; until_s += 40) {
+		keep(w, "DDD", until_s);
+		restart(w, "D");
+	}
+	keep(w, "DDD", 170);
+	expect_alert(w, -1, -1);
+	keep(w, "DDD", 180);
+	expect_alert(w, 30, -1);
+	for (int64_t until_s = 210; until_s <= 290; until_s += 40) {
+		keep(w, "UUU", until_s);
+		restart(w, "U");
+	}
+	keep(w, "UUU", 320);
+	expect_alert(w, 30, -1);
+	keep(w, "UUU", 330);
+	expect_alert(w, 30, 180);
+}
+
+static void delays_that_end_during_a_restart_are_over(void **state)
+{
+	struct world *w = *state;
+
+	begin(w, "60s", "60s");
+	keep(w, "DDD", 60);
+	restart(w, "----");
+	keep(w, "DDD", 120);
+	expect_alert(w, 30, -1);
+	keep(w, "UUU", 150);
+	restart(w, "----");
+	keep(w, "UUU", 210);
+	expect_alert(w, 30, 120);
+}
+
+static void a_change_during_a_restart_begins_the_delay_again(void **state)
+{
+	struct world *w = *state;
+
+	begin(w, "65s", "65s");
+	keep(w, "DDD", 60);
+	restart(w, "DUUD");
+	keep(w, "DDD", 150);
+	expect_alert(w, -1, -1);
+	keep(w, "DDD", 160);
+	expect_alert(w, 90, -1);
+	keep(w, "UUU", 190);
+	restart(w, "UDDU");
+	keep(w, "UUU", 280);
+	expect_alert(w, 90, -1);
+	keep(w, "UUU", 290);
+	expect_alert(w, 90, 220);
+}
+
 static void a_sealed_month_does_not_change(void **state)
 {
 	struct world *w = *state;
@@ -422,6 +479,9 @@ int main(void)
 		TEST(a_gap_without_results_is_no_downtime),
 		TEST(buffered_failures_within_a_window_are_excused),
 		TEST(a_restart_during_the_delays_moves_no_time),
+		TEST(restarts_do_not_prolong_the_delays),
+		TEST(delays_that_end_during_a_restart_are_over),
+		TEST(a_change_during_a_restart_begins_the_delay_again),
 		TEST(a_sealed_month_does_not_change),
 	};
 
