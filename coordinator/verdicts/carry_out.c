@@ -4,6 +4,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
+#include "coordinator/verdicts/forecasts.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
@@ -298,6 +299,9 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 			with_facts(wd, m, action, alerts_resolve);
 		break;
 	}
+	if ((action->type == WATCH_OPEN || action->type == WATCH_CHANGE) &&
+		alert_traits(action->kind)->crosses_limit)
+		forecasts_close_if_reached(wd->v->c->alerts, &wd->id);
 }
 
 struct alert_condition carry_out_condition(void *arg, const struct id *subject)

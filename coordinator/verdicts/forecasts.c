@@ -5,6 +5,8 @@
  *
  * Between two rounds there is a pause of ROUND_MS, or longer where a round takes long: it gets a hundredth of a processor at most.
  */
+#include "coordinator/verdicts/forecasts.h"
+
 #include "coordinator/calendar/month.h"
 #include "coordinator/explain/forecast_facts.h"
 #include "coordinator/store/history.h"
@@ -13,7 +15,9 @@
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -83,12 +87,13 @@ static void tell(struct verdicts *v, const struct monitor *m, const struct forec
 }
 
 /* The open alert, or the one that was closed by hand while its cause lasts; NULL: there is none. */
-static const struct alert *lasting_alert(const struct alerts *alerts, const struct id *monitor)
+static const struct alert *lasting_alert(
+	const struct alerts *alerts, enum alert_kind kind, const struct id *monitor)
 {
-	const char *case_id = alerts_case(alerts, ALERT_FORECAST, monitor);
+	const char *case_id = alerts_case(alerts, kind, monitor);
 
 	if (!case_id)
-		case_id = alerts_hushed_case(alerts, ALERT_FORECAST, monitor);
+		case_id = alerts_hushed_case(alerts, kind, monitor);
 	return case_id ? alerts_get(alerts, case_id) : NULL;
 }
 
@@ -98,6 +103,55 @@ static bool is_about(const struct alert *alert, enum forecast_of of)
 
 	return code && strncmp(code, CODE_PREFIX, strlen(CODE_PREFIX)) == 0 &&
 	       strcmp(code + strlen(CODE_PREFIX), forecast_of_names[of]) == 0;
+}
+
+/* Whether an alert reports that MONITOR has reached the threshold of OF. A certificate that only one seat has seen does not count. */
+static bool is_reached(const struct alerts *alerts, const struct id *monitor, enum forecast_of of)
+{
+	static const struct {
+		enum forecast_of of;
+		enum alert_kind kind;
+		enum reason reason;
+	} thresholds[] = {
+		{FORECAST_CERTIFICATE, ALERT_CERTIFICATE, REASON_TLS_EXPIRES_SOON},
+		{FORECAST_RESPONSE, ALERT_SLOW, REASON_SLOW_RESPONSE},
+		{FORECAST_RESPONSE, ALERT_SLOW, REASON_SLOW_RTT},
+		{FORECAST_VALUE, ALERT_VALUE, REASON_CONTENT_VALUE},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(thresholds); i++) {
+		if (thresholds[i].of != of)
+			continue;
+		const struct alert *alert = lasting_alert(alerts, thresholds[i].kind, monitor);
+		if (alert && !alert->reason.unconfirmed &&
+			text_same(alert->reason.code, reason_code(thresholds[i].reason)))
+			return true;
+	}
+	return false;
+}
+
+void forecasts_close_if_reached(struct alerts *alerts, const struct id *monitor)
+{
+	const struct alert *alert = lasting_alert(alerts, ALERT_FORECAST, monitor);
+
+	for (enum forecast_of of = 0; alert && of <= FORECAST_VALUE; of++) {
+		if (is_about(alert, of) && is_reached(alerts, monitor, of)) {
+			alerts_withdraw(alerts, ALERT_FORECAST, monitor, CLOSED_CAME_TRUE);
+			return;
+		}
+	}
+}
+
+/* The history lags behind the votes, so it can still predict a threshold whose alert is open. */
+static void omit_reached(
+	struct forecast_rule *rule, const struct alerts *alerts, const struct id *monitor)
+{
+	if (is_reached(alerts, monitor, FORECAST_CERTIFICATE))
+		rule->certificate_days = -1;
+	if (is_reached(alerts, monitor, FORECAST_RESPONSE))
+		rule->response_us = -1;
+	if (is_reached(alerts, monitor, FORECAST_VALUE))
+		rule->value = NAN;
 }
 
 /* Closes ALERT, whose forecast by RULE is no longer found. */
@@ -130,13 +184,16 @@ static void judge(struct verdicts *v, const struct monitor *m, const json_t *ste
 	struct forecast_facts facts = {.n_responses = 0};
 	struct forecast_rule rule;
 	struct forecast found;
-	const struct alert *alert = lasting_alert(v->c->alerts, &m->id);
-	bool open = alert != NULL;
 	json_t *results;
+
+	forecasts_close_if_reached(v->c->alerts, &m->id);
+	const struct alert *alert = lasting_alert(v->c->alerts, ALERT_FORECAST, &m->id);
+	bool open = alert != NULL;
 
 	v->forecasts->skipped |= wd && !is_calm(wd);
 	if (!wd || !is_calm(wd) || !forecast_rule_of(m, &rule))
 		return;
+	omit_reached(&rule, v->c->alerts, &m->id);
 	/* An alert is about the threshold that its reason names, and another one does not keep it open. */
 	for (enum forecast_of of = 0; open && of <= FORECAST_VALUE; of++)
 		if (is_about(alert, of))

@@ -214,6 +214,59 @@ static void test_rounds_are_numbered_by_the_clock(void **state)
 		assert_in_range(wd->w->next_round, w->opened_wall_ms, now_ms);
 }
 
+static void test_a_forecast_closes_when_its_threshold_alerts(void **state)
+{
+	static const struct {
+		const char *forecast;
+		enum threshold threshold;
+		enum reason reason;
+		bool came_true;
+	} table[] = {
+		{"forecast.certificate", THRESHOLD_CERTIFICATE, REASON_TLS_EXPIRES_SOON, true},
+		{"forecast.response", THRESHOLD_SLOW, REASON_SLOW_RESPONSE, true},
+		{"forecast.response", THRESHOLD_SLOW, REASON_SLOW_RTT, true},
+		{"forecast.value", THRESHOLD_VALUE, REASON_CONTENT_VALUE, true},
+		{"forecast.response", THRESHOLD_SLOW, REASON_SLOW_JITTER, false},
+		{"forecast.certificate", THRESHOLD_SLOW, REASON_SLOW_RESPONSE, false},
+	};
+	struct world *w = *state;
+	struct coordinator *c = &w->k.c;
+	const struct registered *entry = NULL;
+
+	forecasts_stop(c->verdicts); /* so that no round of forecasts closes them */
+	timer_init(&w->pulse, c->loop, (void (*)(void *))loop_stop, c->loop);
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		entry = registry_next_monitor(c->registry, entry ? &entry->m.id : NULL);
+		const struct monitor *m = &entry->m;
+		enum alert_kind kind = (enum alert_kind)(ALERT_SLOW + table[i].threshold);
+		json_t *monitor = carry_out_monitor(m);
+		struct result r = {.monitor = m->id,
+			.monitor_revision = m->revision,
+			.verdict = VERDICT_WARNING,
+			.reason = (int)table[i].reason,
+			.duration_ms = 1};
+
+		(void)alerts_raise(c->alerts, &(struct alert_facts){.kind = ALERT_FORECAST,
+						      .severity = SEVERITY_WARNING,
+						      .subject = m->id,
+						      .monitor = monitor,
+						      .reason_code = table[i].forecast,
+						      .reason_text = "soon"});
+		json_decref(monitor);
+		r.severity[table[i].threshold] = SEVERITY_WARNING;
+		for (int k = 0; k < 1000 && !alerts_case(c->alerts, kind, &m->id); k++) {
+			assert_non_null(alerts_case(c->alerts, ALERT_FORECAST, &m->id));
+			(void)verdicts_result(
+				c->verdicts, registry_probe(c->registry, "probe-0"), &r, "{}");
+			timer_set(&w->pulse, 10);
+			loop_run(c->loop);
+		}
+		assert_non_null(alerts_case(c->alerts, kind, &m->id));
+		assert_int_equal(
+			!alerts_case(c->alerts, ALERT_FORECAST, &m->id), table[i].came_true);
+	}
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -223,6 +276,7 @@ int main(void)
 		TEST(test_an_alert_has_memo_service_and_labels),
 		TEST(test_monitors_go_while_they_wait_for_their_turn),
 		TEST(test_a_paused_monitor_is_not_watched),
+		TEST(test_a_forecast_closes_when_its_threshold_alerts),
 		TEST(test_rounds_are_numbered_by_the_clock),
 	};
 
