@@ -8,8 +8,10 @@
 #include "cli/commands/evidence.h"
 #include "cli/commands/runner.h"
 #include "proto/base/dump.h"
+#include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
+#include "quorate/alert_kind.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -50,6 +52,7 @@ static void print_alert(struct cli *cli, const char *what, const json_t *alert)
 	const char *severity = value_text(alert, "severity", "?");
 	const char *reason = value_text(alert, "reason.text", NULL);
 	bool closed = strcmp(what, "closed") == 0;
+	enum alert_kind kind = member_enum(alert, "kind", alert_kind_names, ALERT_KIND_COUNT);
 	char word[16], lasted[TEXT_SIZE];
 
 	snprintf(word, sizeof(word), "%-12s", what);
@@ -64,7 +67,7 @@ static void print_alert(struct cli *cli, const char *what, const json_t *alert)
 	}
 	if (reason)
 		text_printf(cli->out, ": %s", reason);
-	if (json_is_object(value_at(alert, "quorum.counted")))
+	if (alert_traits(kind)->counts_down && json_is_object(value_at(alert, "quorum.counted")))
 		text_printf(cli->out, ", %s of %s seats say down",
 			value_text(alert, "quorum.counted.down", "?"),
 			value_text(alert, "quorum.seats", "?"));

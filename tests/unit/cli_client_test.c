@@ -652,6 +652,22 @@ static void follow_reconnects_with_the_last_id(void **state UNUSED)
 	ran_free(&r);
 }
 
+static void follow_counts_down_votes_only_where_they_matter(void **state UNUSED)
+{
+	static const char *const answers[] = {
+		STREAM(EVENT("41", "opened",
+			"{\"kind\": \"slow\", \"reason\": {\"text\": \"it took 3 s\"}, "
+			"\"quorum\": {\"seats\": 3, \"counted\": {\"down\": 0}}}")),
+		NULL};
+	struct recorded server;
+
+	recorded_start(&server, answers);
+	struct ran r = run("alert", "follow", "--count", "1");
+	recorded_stop(&server);
+	assert_contains(r.out, ": it took 3 s\n");
+	ran_free(&r);
+}
+
 static void follow_prints_one_json_per_line(void **state UNUSED)
 {
 	static const char *const answers[] = {
@@ -792,6 +808,7 @@ int main(void)
 		cmocka_unit_test(what_is_explained_is_found),
 		cmocka_unit_test(status_has_an_exit_code),
 		cmocka_unit_test(follow_reconnects_with_the_last_id),
+		cmocka_unit_test(follow_counts_down_votes_only_where_they_matter),
 		cmocka_unit_test(follow_prints_one_json_per_line),
 		cmocka_unit_test(follow_runs_a_program),
 		cmocka_unit_test(follow_ends_where_trying_is_useless),
