@@ -65,14 +65,16 @@ static bool is_closed(const struct bulletin *n)
 	return n->event.type == EVENT_CLOSED || n->event.alert.state == ALERT_CLOSED;
 }
 
-/* "shop front of acme". The organization is named only where there are several. The caller frees the text. */
-static char *subject_of(const struct bulletin *n, const struct alert *alert)
+/* "shop front of acme". The organization is named only where there are several. ARTICLE precedes "probe" in English.
+ * The caller frees the text. */
+static char *subject_of(const struct bulletin *n, const struct alert *alert, const char *article)
 {
 	const char *name = alert->monitor.name ? alert->monitor.name : alert->objective.name,
 		   *organization = alert->organization ? alert->organization : ORGANIZATION_DEFAULT;
+	const char *probe = bulletin_or_unknown(alert->probe.name);
 	if (!name)
-		return mem_printf(is_japanese(n) ? "プローブ%s" : "The probe %s",
-			bulletin_or_unknown(alert->probe.name));
+		return is_japanese(n) ? mem_printf("プローブ%s", probe)
+				      : mem_printf("%s probe %s", article, probe);
 	if (strcmp(organization, ORGANIZATION_DEFAULT) == 0)
 		return mem_strdup(name);
 	return is_japanese(n) ? mem_printf("%sの%s", organization, name)
@@ -96,9 +98,28 @@ static char *say_lasts(const struct bulletin *n, const struct alert *alert, cons
 	char since[TEXT_SIZE];
 	if (bulletin_knows_expiry(alert))
 		return say_expires(n, alert, subject);
+	/* A forecast is about the future, so the time when it was made would mislead. */
+	if (alert->kind == ALERT_FORECAST)
+		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	bulletin_time(since, n->time_zone, bulletin_began_wall_ms(alert));
 	return is_japanese(n) ? mem_printf("%s%s（%sから）", subject, words, since)
 			      : mem_printf("%s %s since %s", subject, words, since);
+}
+
+/* "The alert about shop is closed". BRIEF adds the kind and the reason, which other messages have in their subject and rows. */
+static char *say_withdrawn(const struct bulletin *n, const struct alert *alert, bool brief)
+{
+	char *subject = subject_of(n, alert, "the");
+	char *text =
+		brief ? mem_printf(is_japanese(n) ? "%sのアラート「%s」は終了しました。理由: %s"
+						  : "The alert about %s (%s) is closed. Reason: %s",
+				subject, bulletin_words_of(alert)->noun[n->language],
+				bulletin_closed_because(alert, n->language))
+		      : mem_printf(is_japanese(n) ? "%sのアラートは終了しました"
+						  : "The alert about %s is closed",
+				subject);
+	free(subject);
+	return text;
 }
 
 /* "shop front of acme works again, after 3m 18s" */
@@ -112,13 +133,33 @@ static char *say_over(const struct bulletin *n, const struct alert *alert, const
 					  : "%s is down; its alert \"%s\" is closed",
 			subject, bulletin_words_of(alert)->noun[n->language]);
 	if (alert->closed_because)
-		return mem_printf(is_japanese(n) ? "%sのアラートは終了しました"
-						 : "The alert about %s is closed",
-			subject);
+		return say_withdrawn(n, alert, false);
 	if (!bulletin_lasted(lasted, alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	return mem_printf(
 		is_japanese(n) ? "%s%s（%s後）" : "%s %s, after %s", subject, words, lasted);
+}
+
+/* The severity of ALERT before its latest change. */
+static enum severity severity_before(const struct alert *alert)
+{
+	json_t *superseded = json_block_load(&alert->superseded);
+	const json_t *last = json_array_get(superseded, json_array_size(superseded) - 1);
+	enum severity before = member_enum(last, "severity", severity_names, (int)alert->severity);
+	json_decref(superseded);
+	return before;
+}
+
+/* The severity of a down alert follows from its state, which the rest of the headline says. */
+static const char *say_change(const struct bulletin *n, const struct alert *alert)
+{
+	bool graded = alert->kind != ALERT_DOWN && !is_closed(n) &&
+		      severity_before(alert) != alert->severity;
+	if (graded && alert->severity == SEVERITY_CRITICAL)
+		return is_japanese(n) ? "重大に変更: " : "Now critical: ";
+	if (graded && alert->severity == SEVERITY_WARNING)
+		return is_japanese(n) ? "警告に変更: " : "Now a warning: ";
+	return is_japanese(n) ? "変更: " : "Changed: ";
 }
 
 /* What has happened to the alert: goes before the sentence about its subject. */
@@ -130,7 +171,7 @@ static char *say_event(const struct bulletin *n, const struct alert *alert)
 	if (n->comment_only)
 		return mem_strdup(is_japanese(n) ? "コメント: " : "Comment: ");
 	if (n->event.type == EVENT_CHANGED)
-		return mem_strdup(is_japanese(n) ? "変更: " : "Changed: ");
+		return mem_strdup(say_change(n, alert));
 	if (n->event.type == EVENT_ACTION)
 		return mem_strdup(is_japanese(n) ? "操作の依頼: " : "Action requested: ");
 	if (n->event.type != EVENT_ACKNOWLEDGED)
@@ -138,6 +179,19 @@ static char *say_event(const struct bulletin *n, const struct alert *alert)
 	if (!by)
 		return mem_strdup(is_japanese(n) ? "対応中: " : "Acknowledged: ");
 	return mem_printf(is_japanese(n) ? "対応中（%s）: " : "Acknowledged by %s: ", by);
+}
+
+char *bulletin_say_alone(const struct bulletin *n)
+{
+	const struct alert *alert = &n->event.alert;
+	if (n->event.topic != TOPIC_ALERT || !is_closed(n) || !alert->closed_because ||
+		text_same(alert->closed_because, CLOSED_WHILE_DOWN))
+		return mem_strdup(n->headline);
+	char *event = say_event(n, alert), *words = say_withdrawn(n, alert, true);
+	char *text = clean(mem_printf("%s%s", event, words), false);
+	free(words);
+	free(event);
+	return text;
 }
 
 /* A Japanese sentence has no details, so operators get the English one, too. */
@@ -321,7 +375,7 @@ static const char *subject_tag(const struct bulletin *n, const struct alert *ale
 
 static void describe_alert(struct bulletin *n, const struct alert *alert, bool customer)
 {
-	char *subject = subject_of(n, alert), *event = say_event(n, alert);
+	char *subject = subject_of(n, alert, "The"), *event = say_event(n, alert);
 	char *words = is_closed(n) ? say_over(n, alert, subject) : say_lasts(n, alert, subject);
 	char *noun = bulletin_knows_expiry(alert)
 			     ? bulletin_expiry_noun(n, &alert->certificate)
@@ -512,8 +566,12 @@ static bool read_message(struct bulletin *n, json_t *message, bool customer)
 		return false;
 	n->message = json_copy(message);
 	json_object_set_new(n->message, "data", shown);
+	enum severity before = severity_before(&n->event.alert);
 	alert_event_clear(&n->event);
 	alert_event_decode(n->message, &n->event);
+	/* Of what the alert has been, a customer sees only the severity. */
+	json_block_take(&n->event.alert.superseded,
+		json_pack("[{s:s}]", "severity", severity_names[before]));
 	return true;
 }
 

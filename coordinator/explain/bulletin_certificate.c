@@ -62,6 +62,10 @@ static void write_left(const struct bulletin *n, int64_t left_ms, char out[WORDS
 
 	while (i < ARRAY_LEN(units) - 1 && left_ms < 2 * units[i].ms)
 		i++;
+	if (left_ms < MINUTE_MS) {
+		snprintf(out, WORDS_SIZE, "%s", is_japanese(n) ? "1分未満" : "less than a minute");
+		return;
+	}
 	long long count = left_ms / units[i].ms;
 	snprintf(out, WORDS_SIZE, "%lld%s%s%s", count, is_japanese(n) ? "" : " ",
 		units[i].name[n->language], is_japanese(n) || count == 1 ? "" : "s");

@@ -251,7 +251,7 @@ char *bulletin_brief(const struct bulletin *n, bulletin_fits_fn fits, const void
 {
 	size_t names = n->n_items + json_array_size(json_object_get(n->event.data, "notices"));
 	if (n->event.topic != TOPIC_MANY_ALERTS)
-		return mem_strdup(n->headline);
+		return bulletin_say_alone(n);
 	for (;; names--) {
 		char *text = say_brief(n, names);
 		if (names <= 1 || fits(arg, text))

@@ -16,5 +16,7 @@ void bulletin_describe_digest(struct bulletin *n, bool customer);
 /* ---- bulletin.c: for all kinds of bulletins */
 /* Adds a row, unless there is no TEXT. */
 void bulletin_add_row(struct bulletin *n, enum bulletin_label label, const char *text);
+/* The headline of N, which lists no alerts, for receivers that show no rows. The caller frees it. */
+char *bulletin_say_alone(const struct bulletin *n);
 
 #endif

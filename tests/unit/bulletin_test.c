@@ -314,6 +314,60 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 	}
 }
 
+#define GRADED(kind, before, now)                                                                  \
+	ABOUT("changed", kind, "ok",                                                               \
+		"\"severity\":\"" now "\",\"superseded\":[{\"severity\":\"" before "\"}],")
+#define PROBE_REMOVED                                                                              \
+	"{\"type\":\"alert.closed\",\"data\":{\"kind\":\"probe\",\"probe\":{\"name\":\"p\"},"      \
+	"\"closed_because\":\"the probe was removed\"}}"
+
+/* An SMS or a call has no subject and no rows. */
+static void short_forms_stand_alone(void **state UNUSED)
+{
+	static const struct {
+		const char *body, *text[BULLETIN_LANGUAGES];
+	} table[] = {
+		{ABOUT("closed", "forecast", "forecast.value",
+			 "\"closed_because\":\"the threshold has been reached\","),
+			{"The alert about m (forecast) is closed. Reason: the threshold has been reached",
+				"mのアラート「予測」は終了しました。理由: しきい値に達しました"}},
+		{PAUSED,
+			{"The alert about m (down) is closed. Reason: the monitor was paused",
+				"mのアラート「停止」は終了しました。理由: モニターが一時停止されました"}},
+		{PROBE_REMOVED,
+			{"The alert about the probe p (problem) is closed. Reason: the probe was removed",
+				"プローブpのアラート「問題」は終了しました。理由: プローブが削除されました"}},
+		{ABOUT("closed", "down", "tcp.refused", ""), {"m works again", "mが復旧しました"}},
+		{ABOUT("opened", "forecast", "forecast.value", ""),
+			{"m will reach a threshold if its trend continues",
+				"mがこのままではしきい値に達します"}},
+		{GRADED("slow", "warning", "critical"),
+			{"Now critical: m has been slow since 2026-07-01 11:30:49 UTC",
+				"重大に変更: mの応答が遅くなっています（2026-07-01 11:30:49 UTCから）"}},
+		{GRADED("slow", "critical", "warning"),
+			{"Now a warning: m has been slow since 2026-07-01 11:30:49 UTC",
+				"警告に変更: mの応答が遅くなっています（2026-07-01 11:30:49 UTCから）"}},
+		{GRADED("slow", "warning", "warning"),
+			{"Changed: m has been slow since 2026-07-01 11:30:49 UTC",
+				"変更: mの応答が遅くなっています（2026-07-01 11:30:49 UTCから）"}},
+		{GRADED("down", "unknown", "critical"),
+			{"Changed: m has been down since 2026-07-01 11:30:49 UTC",
+				"変更: mが停止しています（2026-07-01 11:30:49 UTCから）"}},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		for (int k = 0; k < 2 * BULLETIN_LANGUAGES; k++) {
+			struct bulletin_style style = {.language = k / 2, .audience = k % 2};
+			if (style.audience == CUSTOMER && strcmp(table[i].body, PROBE_REMOVED) == 0)
+				continue;
+			struct bulletin *b = bulletin_new(table[i].body, &style);
+			char *text = bulletin_brief_within(b, 200);
+			assert_string_equal(text, table[i].text[style.language]);
+			free(text);
+			bulletin_free(b);
+		}
+	}
+}
+
 static void customers_get_changes_but_no_comments(void **state UNUSED)
 {
 	static const struct {
@@ -348,6 +402,7 @@ int main(void)
 		cmocka_unit_test(each_message_has_its_text),
 		cmocka_unit_test(each_event_says_so),
 		cmocka_unit_test(subjects_and_headlines_are_true),
+		cmocka_unit_test(short_forms_stand_alone),
 		cmocka_unit_test(customers_get_changes_but_no_comments),
 		cmocka_unit_test(names_stay_in_their_line),
 	};

@@ -155,8 +155,8 @@ static enum kind kind_of_item(const char *item)
 
 static int read_text(const char *text, struct message *m)
 {
-	static const char *const prefixes[] = {
-		"Reminder: ", "Acknowledged", "Changed: ", "Comment: ", NULL};
+	static const char *const prefixes[] = {"Reminder: ", "Acknowledged",
+		"Changed: ", "Now critical: ", "Now a warning: ", "Comment: ", NULL};
 	const char *line = begins(text, "Subject: ") ? strchr(text, '\n') + 1 : text;
 	int prefix = world_find(prefixes, line);
 
