@@ -208,6 +208,10 @@ static bool held_back(const struct watch *w, const struct evaluation *s, enum al
 {
 	if (w->block != BLOCK_NONE)
 		return true;
+	/* An outage that the flapping alert has reported is not reported again while its recovery is being confirmed. */
+	if (kind == ALERT_DOWN && w->slot[ALERT_FLAPPING].open &&
+		(s->decision == DECISION_UP || s->decision == DECISION_DEGRADED))
+		return true;
 	if (kind == ALERT_DOWN)
 		return w->flapping || w->restored || w->released_at_ms != 0 ||
 		       w->doubt_since_ms != 0 || is_recovering(w, s);
