@@ -5,7 +5,7 @@
  * whole survey N    the same, but it only lists all that break a law
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
  * whole draw        prints one random history
- * whole kill LAW [PAIR]  succeeds if PAIR, or else a random history, breaks LAW, as it has to for a mutant
+ * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
  *
  * The random histories have the seeds SEED, SEED + 1, and so on.
  */
@@ -158,23 +158,23 @@ static bool is_killed(uint64_t seed, const char *law)
 	return false;
 }
 
-static bool is_killed_by_pair(const char *name, const char *law)
+/* NAME is that of a pair, or of a file. */
+static bool is_killed_by(const char *name, const char *law)
 {
-	struct pair_history p;
+	struct pair_history p = {0};
 
-	for (int i = 0; i < pairs_count(); i++) {
+	for (int i = 0; i < pairs_count() && strcmp(p.name, name) != 0; i++)
 		pairs_make(&p, i);
-		if (strcmp(p.name, name) != 0)
-			continue;
-		struct ruling r = trial_run(&p.history, 0).ruling;
-		if (strcmp(law_names[r.broken], law) != 0)
-			break;
-		printf("killed by PAIR=%s ", name);
-		print_ruling(&r);
-		return true;
+	if (strcmp(p.name, name) != 0 && history_read(&p.history, name) == -1)
+		return false;
+	struct ruling r = trial_run(&p.history, 0).ruling;
+	if (strcmp(law_names[r.broken], law) != 0) {
+		printf("FAIL: %s does not break the law \"%s\"\n", name, law);
+		return false;
 	}
-	printf("FAIL: no pair %s breaks the law \"%s\"\n", name, law);
-	return false;
+	printf("killed by %s ", name);
+	print_ruling(&r);
+	return true;
 }
 
 int main(int argc, char **argv)
@@ -194,7 +194,7 @@ int main(int argc, char **argv)
 	if (strcmp(mode, "pairs") == 0)
 		return !pairs_pass(argc > 2 ? argv[2] : "");
 	if (strcmp(mode, "kill") == 0 && argc == 4)
-		return !is_killed_by_pair(argv[3], argv[2]);
+		return !is_killed_by(argv[3], argv[2]);
 	if (strcmp(mode, "kill") == 0 && argc == 3)
 		return !is_killed(rng_seed(0, argv), argv[2]);
 	if (strcmp(mode, "random") == 0 || surveys)

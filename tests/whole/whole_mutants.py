@@ -3,7 +3,7 @@
 """Coordinators with one mistake each, which the simulation has to find. The product itself has no switch for this.
 
 whole_mutants.py               prints the names of all mutants
-whole_mutants.py law NAME      prints the law that one breaks, and the pair that shows it, if there is one
+whole_mutants.py law NAME      prints the law that one breaks, and the script that shows it, if there is one
 whole_mutants.py source NAME   prints the changed copy of its source file
 """
 import sys
@@ -36,8 +36,10 @@ MUTANTS = {
     "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
     "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
 }
-# Random histories have to find the other mutants.
-PAIRS = {
+# A pair, or a file with a history. Random histories have to find the other mutants.
+SCRIPTS = {
+    "silence_stops_escalation": "tests/whole/histories/silence_after_opening",
+    "steps_without_votes": "tests/whole/histories/recovery_while_stopped",
     "slow_escalates_in_outage": "slow-then-down/change/ack",
     "worse_pages_in_window": "slow/window/change",
     "reason_of_the_warning": "slow/change/comment",
@@ -64,6 +66,6 @@ if __name__ == "__main__":
     if len(sys.argv) == 1:
         print(*MUTANTS)
     elif sys.argv[1] == "law":
-        print(MUTANTS[sys.argv[2]][0], PAIRS.get(sys.argv[2], ""))
+        print(MUTANTS[sys.argv[2]][0], SCRIPTS.get(sys.argv[2], ""))
     else:
         print(mutate(sys.argv[2]))
