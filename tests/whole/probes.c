@@ -33,7 +33,7 @@ struct voter {
 	struct timer contact; /* the next hello or heartbeat */
 	struct schedule *schedule;
 	struct attempt *checks;
-	int checked[MONITORS], scheduled[MONITORS]; /* numbers of checks */
+	int scheduled[MONITORS]; /* numbers of checks */
 };
 
 struct link_held {
@@ -156,8 +156,7 @@ static void attempt_start(void *arg, struct job *job, int64_t round)
 	r->round = round;
 	r->started_wall_ms = clock_wall_ms();
 	r->age_ms = lab.world->probe[v->index] == PROBE_LATE ? LATE_MS : 0;
-	results_fill(
-		r, lab.world, v->index, monitor, find(v, monitor, round), v->checked[monitor]++);
+	results_fill(r, lab.world, v->index, monitor, find(v, monitor, round));
 	DL_APPEND(v->checks, c);
 	timer_init(&c->end, lab.loop, attempt_end_cb, c);
 	timer_set(&c->end, r->duration_ms + r->age_ms);

@@ -64,14 +64,14 @@ static void show_certificate(struct result *r, enum grade grade)
 		cross(r, KIND_CERTIFICATE, (enum level)grade);
 }
 
-static enum grade certificate_of(const struct world *w, int probe, int monitor, int number)
+static enum grade certificate_of(const struct world *w, int probe, int monitor, int64_t minute)
 {
 	enum grade grade = w->grade[monitor][KIND_CERTIFICATE];
 
 	if (grade == GRADE_INTERCEPTED)
 		return probe == 0 ? GRADE_WARNING : GRADE_FINE;
 	if (grade == GRADE_PARTLY)
-		return (number + probe) % PARTLY_CHECKS == 0 ? GRADE_WARNING : GRADE_FINE;
+		return (minute + 2 * probe) % PARTLY_CHECKS == 0 ? GRADE_WARNING : GRADE_FINE;
 	return grade;
 }
 
@@ -88,8 +88,8 @@ static void show_body(struct result *r, enum grade value, enum content content)
 	r->seen.hash.byte[0] = (uint8_t)(1 + content);
 }
 
-void results_fill(struct result *r, const struct world *w, int probe, int monitor,
-	enum finding finding, int number)
+void results_fill(
+	struct result *r, const struct world *w, int probe, int monitor, enum finding finding)
 {
 	static const struct {
 		enum reason reason;
@@ -116,7 +116,7 @@ void results_fill(struct result *r, const struct world *w, int probe, int monito
 		if (kind != KIND_CERTIFICATE)
 			cross(r, kind, world_level(w, probe, monitor, kind));
 	if (r->status != UNSET)
-		show_certificate(r, certificate_of(w, probe, monitor, number));
+		show_certificate(r, certificate_of(w, probe, monitor, r->started_wall_ms / 60000));
 	if (http && works)
 		show_body(r, w->grade[monitor][KIND_VALUE], world_content(w, probe, monitor));
 	if (world_level(w, probe, monitor, KIND_ADDRESSES) == LEVEL_WARNING && works)

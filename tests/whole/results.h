@@ -6,8 +6,8 @@
 #include "quorate/result.h"
 #include "tests/whole/world.h"
 
-/* Sets the finding and the evidence of R, which is the check NUMBER of PROBE. */
-void results_fill(struct result *r, const struct world *w, int probe, int monitor,
-	enum finding finding, int number);
+/* Sets the finding and the evidence of R, which has its start time. */
+void results_fill(
+	struct result *r, const struct world *w, int probe, int monitor, enum finding finding);
 
 #endif

@@ -40,6 +40,8 @@ MUTANTS = {
 SCRIPTS = {
     "silence_stops_escalation": "tests/whole/histories/silence_after_opening",
     "steps_without_votes": "tests/whole/histories/recovery_while_stopped",
+    "ignores_parent": "down/parent",
+    "reason_of_the_opening": "down/outage",
     "slow_escalates_in_outage": "slow-then-down/change/ack",
     "worse_pages_in_window": "slow/window/change",
     "reason_of_the_warning": "slow/change/comment",

@@ -79,7 +79,7 @@ enum grade {
 	GRADE_CRITICAL,
 	GRADE_FORESEEN,    /* it will reach the warning threshold within days */
 	GRADE_INTERCEPTED, /* only the first probe sees the certificate that has the warning */
-	GRADE_PARTLY       /* every probe sees that one in one of PARTLY_CHECKS checks */
+	GRADE_PARTLY /* every probe sees that one in one of PARTLY_CHECKS minutes, and never all at once */
 };
 /* The version that a site serves. With CONTENT_DIFFERS, the first probe gets one of its own, and the others the first. */
 enum content { CONTENT_FIRST, CONTENT_DIFFERS, CONTENT_SECOND, CONTENT_THIRD };
