@@ -29,11 +29,12 @@ MUTANTS = {
     "worse_pages_in_window": ("undisturbed", PLANNER, "quiet = outage_suspends(&alert->outage, alert->kind)", "quiet = alert->outage.muted"),
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
     "wakes_off_duty": ("undisturbed", "coordinator/alerts/plan.c", "one->due == MESSAGE_UPDATE && !one->on_duty", "false"),
-    "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = outlasts_causes(alert);", "r.outlasts_causes = false;"),
+    "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = outlasts_causes(alert) ||", "r.outlasts_causes ="),
     "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
     "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
     "lasts_until_closed": ("agreed", "coordinator/explain/bulletin_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
     "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
+    "forecast_misses_certificate": ("true", "coordinator/verdicts/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
     "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
 }
 # A pair, or a file with a history. Random histories have to find the other mutants.
@@ -50,6 +51,7 @@ SCRIPTS = {
     "pause_shrinks_budget": "objective/pause",
     "only_first_rise_wakes": "crawling/change/comment",
     "partial_renewal_closes": "partly-renewed/comment",
+    "forecast_misses_certificate": "tests/whole/histories/forecast_partly_renewed",
     "starts_when_confirmed": "delayed/comment",
     "lasts_until_closed": "delayed/comment",
 }
