@@ -564,6 +564,31 @@ void channel_send(void *channel)
 	digests_look(channel);
 }
 
+/* The receiver may have got M. Other channels share its content, so it gets one of its own. */
+static void mark_repeated(struct queued_message *m)
+{
+	if (m->repeated || m->content->direct)
+		return;
+	json_t *body = json_loads(m->content->text, JSON_ALLOW_NUL, NULL);
+	struct alert_event message;
+	alert_event_decode(body, &message);
+	struct content *marked = content_new(message_repeat(m->content->text), &message);
+	content_unref(m->content);
+	m->content = marked;
+	m->repeated = true;
+	alert_event_clear(&message);
+	json_decref(body);
+}
+
+static void cancel_attempt(struct delivery_queue *queue)
+{
+	const struct bundle *b = queue->bundle;
+	queue->channel->type->cancel(queue->sending);
+	mark_repeated(queue->first);
+	for (size_t i = 0; b && i < b->n; i++)
+		mark_repeated(b->queue[i]->first);
+}
+
 void channel_interrupt(struct channel *c)
 {
 	struct delivery_queue *queue, *next;
@@ -571,7 +596,7 @@ void channel_interrupt(struct channel *c)
 		if (queue->state != QUEUE_SENDING)
 			continue;
 		if (queue->sending)
-			c->type->cancel(queue->sending);
+			cancel_attempt(queue);
 		if (queue->claim)
 			queue->claim->queue = NULL;
 		queue->sending = NULL;
