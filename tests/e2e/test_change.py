@@ -64,8 +64,9 @@ def test_monitor_show(lab: Lab) -> None:
 
     c = with_shop(lab)
     summary, settings = shown()
-    equal([line for line in summary if not line.startswith("since")][:7],
-          ["name shop", "state paused", "type http", "target http://127.0.0.1:9/", "interval 1m", "timeout 10s", "notifies nobody"], "the summary")
+    equal([line for line in summary if not line.startswith("since")][:8],
+          ["name shop", "state paused", "resumes when it is enabled in its definition", "type http", "target http://127.0.0.1:9/",
+           "interval 1m", "timeout 10s", "notifies nobody"], "the summary")
     equal({line.split(":")[0] for line in settings},
           {"enabled", "memo", "labels.a", "request.headers.Authorization", "expect.body_contains"}, "the settings")
     check("quorum.seats: 5" in shown("--effective")[1], "--effective has the defaults")

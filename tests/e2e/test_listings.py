@@ -65,7 +65,8 @@ def leave(lab: Lab, way: str) -> None:
     check("0 to create, 0 to update" in lab.cli(c, "apply", "-f", "-", "--dry-run", input=exported.stdout).stdout, "the own export")
     if way == "move":
         c.api.key = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": "theirs", "role": "editor", "organization": "acme"})["secret"])
-        equal(c.api.must("GET", f"{V1}/monitors/{web}/removal-warnings"), {"warnings": []}, "what the new organization learns of the former one")
+        equal(c.api.must("GET", f"{V1}/monitors/{web}/removal-warnings"), {"warnings": [], "children": {}},
+              "what the new organization learns of the former one")
     equal(c.stop(), 0, "the exit status")
 
 
