@@ -154,7 +154,7 @@ def review(files: list[dict[str, Any]], found: dict[str, Any], discard: Any, var
     if errors:
         argument = f"{variable}={','.join(names)}"
         errors.append("This role has changed nothing. To keep the settings, add them to the inventory; see 'Adopt an existing host' "
-                      f"in docs/ansible.md. To remove them, run once with -e {shlex.quote(argument)}")
+                      f"in the manual, under 'Deploy with Ansible'. To remove them, run once with -e {shlex.quote(argument)}")
     return {"errors": errors, "files": reviewed}
 
 
