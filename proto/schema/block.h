@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A JSON value that is kept as compact text in one allocation. It suits parts of a document that are passed on much more often
- * than they are read: a block takes a tenth of the memory of a tree, and wire_write() only copies it.
+ * A JSON value that is kept as text in one allocation, compressed unless it is short. It suits parts of a document that are passed
+ * on much more often than they are read: it takes a fraction of the memory of a tree, and wire_write() does not parse it.
  */
 #ifndef QUORATE_SCHEMA_BLOCK_H
 #define QUORATE_SCHEMA_BLOCK_H
@@ -9,7 +9,7 @@
 #include "proto/schema/schema.h"
 
 struct json_block {
-	char *text; /* NULL: not set */
+	char *text; /* NULL: not set. Possibly compressed, so only block.c reads it. */
 };
 extern const struct field_custom json_block_custom;
 
