@@ -32,6 +32,9 @@ struct alert_listener *alerts_listen(struct alerts *a, alert_event_fn fn, void *
 void alerts_unlisten(struct alerts *a, struct alert_listener *l);
 /* Whether listeners have got events that store_query_events() may not find yet. */
 bool alerts_ahead_of_store(const struct alerts *a);
+/* Whether so many events wait for their commit that a further one would only take memory: nobody is notified before the commit. */
+#define ALERTS_BACKLOG_EVENTS 2000
+bool alerts_has_backlog(const struct alerts *a);
 
 /* ---- for the verdicts: what happened to one monitor or probe */
 

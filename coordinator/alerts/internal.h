@@ -61,6 +61,7 @@ struct alerts {
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;
+	size_t n_publications;
 	bool ahead_of_store; /* the last event was published without a commit */
 };
 

@@ -59,6 +59,7 @@ static void publication_done(void *arg, enum store_error error, int64_t sequence
 
 	/* A broken store does not hold an alert back: it goes on from memory. */
 	DL_DELETE(p->alerts->publications, p);
+	p->alerts->n_publications--;
 	publish(p, sequence);
 	if (p->done)
 		p->done(p->arg, error);
@@ -77,6 +78,7 @@ static struct publication *publication_new(
 	p->urgent = event->alert.severity == SEVERITY_CRITICAL && effect_of(event) == EFFECT_WAKES;
 	p->text = alert_event_text(event, data);
 	DL_APPEND(a->publications, p);
+	a->n_publications++;
 	store_add_event(b, event, p->text);
 	return p;
 }
@@ -160,6 +162,11 @@ void alerts_unlisten(struct alerts *a, struct alert_listener *l)
 bool alerts_ahead_of_store(const struct alerts *a)
 {
 	return a->ahead_of_store;
+}
+
+bool alerts_has_backlog(const struct alerts *a)
+{
+	return a->n_publications >= ALERTS_BACKLOG_EVENTS;
 }
 
 void alerts_publish_end(struct alerts *a)

@@ -30,6 +30,8 @@
 /* Evaluations in one turn of the loop, and the time for them: one that opens or closes an alert can take a millisecond. */
 #define SLICE    100
 #define SLICE_US 20000
+/* Between slices while the store is behind. Evaluation slows down but never stops, so a store that hangs hides no outage. */
+#define BACKLOG_PAUSE_MS 50
 
 struct watched_monitor *verdicts_find(const struct verdicts *v, const struct id *monitor)
 {
@@ -120,6 +122,11 @@ void verdicts_unready(struct watched_monitor *wd)
 	wd->ready = false;
 }
 
+static void schedule_slice(struct verdicts *v)
+{
+	timer_set(&v->evaluate, alerts_has_backlog(v->c->alerts) ? BACKLOG_PAUSE_MS : 0);
+}
+
 void verdicts_evaluate_slice(void *arg)
 {
 	struct verdicts *v = arg;
@@ -131,7 +138,7 @@ void verdicts_evaluate_slice(void *arg)
 		evaluate(wd);
 	}
 	if (v->ready)
-		timer_set(&v->evaluate, 0);
+		schedule_slice(v);
 }
 
 void verdicts_evaluate(struct watched_monitor *wd)
@@ -141,7 +148,7 @@ void verdicts_evaluate(struct watched_monitor *wd)
 	wd->ready = true;
 	DL_APPEND(wd->v->ready, wd);
 	if (!timer_is_set(&wd->v->evaluate))
-		timer_set(&wd->v->evaluate, 0);
+		schedule_slice(wd->v);
 }
 
 void verdicts_evaluate_due(void *arg)

@@ -220,6 +220,20 @@ static void a_changed_route_does_not_hold_the_loop(void **state)
 		TURN_MAX_MS);
 }
 
+/* A commit ends in a turn of the loop, so all events wait until then. */
+static void uncommitted_events_are_a_backlog(void **state)
+{
+	struct stage *s = *state;
+
+	for (int i = 0; i < ALERTS_BACKLOG_EVENTS; i++) {
+		assert_false(alerts_has_backlog(s->alerts));
+		raise_alert(s, "default", i);
+	}
+	assert_true(alerts_has_backlog(s->alerts));
+	settle(s, ALERTS_BACKLOG_EVENTS);
+	assert_false(alerts_has_backlog(s->alerts));
+}
+
 /* ---- the stage */
 
 static void health_cb(void *arg UNUSED, enum store_part part UNUSED, const char *detail)
@@ -292,8 +306,12 @@ static int close_stage(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test_setup_teardown(
-		a_changed_route_does_not_hold_the_loop, open_stage, close_stage)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			a_changed_route_does_not_hold_the_loop, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			uncommitted_events_are_a_backlog, open_stage, close_stage),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
