@@ -215,6 +215,24 @@ class Bench:
             self.tell_longest_turn(name)
             if wanted:
                 self.tell("memory while all monitors are down", f"{memory_mb(self.c.pid):.0f} MB (peak {memory_mb(self.c.pid, 'VmHWM'):.0f} MB)")
+                self.mute_all()
+
+    def mute_all(self) -> None:
+        """Alerts are reviewed in the order of their list, so those at its ends are the first and the last to show a change."""
+        must = self.c.api.must
+        newest = must("GET", "/api/v1/alerts?state=open&limit=1", timeout=60)["items"][0]["case"]
+        with open(self.c.log) as log:
+            cases = [newest, next(line.split("case=")[1].split()[0] for line in log if "msg=alert.opened" in line)]
+
+        def count_muted() -> int:
+            return sum("muted_until" in must("GET", f"/api/v1/alerts/{case}", timeout=60) for case in cases)
+
+        began, spent = time.monotonic(), loop_s(self.c)
+        mute = must("POST", "/api/v1/mutes", {"organization": "default", "for": "1h"}, timeout=60)
+        wait_for(lambda: count_muted() == len(cases), "the mute to apply", 300)
+        self.tell_time("a mute, until it applies to all alerts", loop_s(self.c) - spent, began)
+        must("DELETE", f"/api/v1/mutes/{mute['id']}", timeout=60)
+        wait_for(lambda: count_muted() == 0, "the mute to end", 300)
 
     def full_speed(self, seconds: float) -> None:
         """As many results as the coordinator takes, and beside it the least that they can cost."""
