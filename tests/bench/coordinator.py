@@ -221,6 +221,7 @@ class Bench:
         """Alerts are reviewed in the order of their list, so those at its ends are the first and the last to show a change."""
         must = self.c.api.must
         newest = must("GET", "/api/v1/alerts?state=open&limit=1", timeout=60)["items"][0]["case"]
+        self.tell_longest_turn("first list of the open alerts")
         with open(self.c.log) as log:
             cases = [newest, next(line.split("case=")[1].split()[0] for line in log if "msg=alert.opened" in line)]
 
@@ -233,6 +234,7 @@ class Bench:
         self.tell_time("a mute, until it applies to all alerts", loop_s(self.c) - spent, began)
         must("DELETE", f"/api/v1/mutes/{mute['id']}", timeout=60)
         wait_for(lambda: count_muted() == 0, "the mute to end", 300)
+        self.tell_longest_turn("a mute begins and ends")
 
     def full_speed(self, seconds: float) -> None:
         """As many results as the coordinator takes, and beside it the least that they can cost."""
