@@ -3,6 +3,7 @@
  * A changed route does not hold the event loop, even if it sends every open alert to somebody new.
  * Processor time of the loop's thread is what counts. An organization has at most RECEIVERS_MAX
  * routes, so there are several. Messages are stored in the outbox, and not delivered.
+ * The same stage shows when the events that wait for their commit are a backlog.
  *
  * With BOUNDS=1 there are 10,000 alerts and 1,000 routes, and the bound is enforced.
  */
