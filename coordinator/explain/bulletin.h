@@ -125,6 +125,8 @@ typedef bool (*bulletin_fits_fn)(const void *arg, const char *text);
 char *bulletin_brief(const struct bulletin *bulletin, bulletin_fits_fn fits, const void *arg);
 /* The same with a limit in bytes. */
 char *bulletin_brief_within(const struct bulletin *bulletin, size_t max_bytes);
+/* What a call says of BULLETIN, without a full stop. It names up to three organizations in any case. The caller frees it. */
+char *phone_say_alert(const struct bulletin *bulletin);
 /* The whole bulletin as lines of plain text; the caller frees it. */
 char *bulletin_text(const struct bulletin *bulletin);
 

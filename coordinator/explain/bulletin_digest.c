@@ -270,6 +270,13 @@ char *bulletin_brief_within(const struct bulletin *n, size_t max_bytes)
 	return bulletin_brief(n, fits_bytes, &max_bytes);
 }
 
+#define SPOKEN_MAX_BYTES 200 /* the menu follows the names, and must not come late */
+
+char *phone_say_alert(const struct bulletin *n)
+{
+	return bulletin_brief_within(n, SPOKEN_MAX_BYTES);
+}
+
 /* ---- what they have in common */
 
 struct trait_words {

@@ -22,13 +22,6 @@ const char *const phone_phrases[PHONE_PHRASES][BULLETIN_LANGUAGES] = {
 	[PHONE_REQUESTED] = {"The action is requested.", "操作を依頼しました。"},
 };
 
-#define SPOKEN_MAX_BYTES 200 /* the menu follows the names, and must not come late */
-
-char *phone_say_alert(const struct bulletin *bulletin)
-{
-	return bulletin_brief_within(bulletin, SPOKEN_MAX_BYTES);
-}
-
 char *phone_say_more(size_t more, enum bulletin_language language)
 {
 	if (language == BULLETIN_JAPANESE)
