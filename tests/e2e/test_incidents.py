@@ -13,7 +13,7 @@ from test_receivers import keep_secrets, said
 def test_incidents(lab: Lab) -> None:
     """Channels that reject everything are reported to PagerDuty. After a kill -9, an incident is resolved when its channel is gone or works."""
     pager, chat, site = Receiver(lab, "pager"), Receiver(lab, "chat"), Site(lab)
-    chat.answer = 400
+    chat.answer = 413
     channels = [{"name": "pager", "pagerduty": "0123456789abcdef" * 2, "events_url": pager.url, "kinds": ["coordinator"]},
                 *({"name": name, "slack": chat.url, "digest": "0s", "kinds": ["down", "regional"]} for name in ("kept", "removed"))]
     c = lab.coordinator(channels=channels).start()
@@ -31,7 +31,7 @@ def test_incidents(lab: Lab) -> None:
     wait_for(lambda: incidents() == {"kept": "trigger", "removed": "trigger"}, "an incident for each channel", 60)
     equal(failing(), {"kept", "removed"}, "failing channels")
     status = lab.cli(c, "status").stdout
-    check("HTTP status 400" in status, status)
+    check("HTTP status 413" in status, status)
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "an empty outbox")
     c.kill()
     c.configure(channels=channels[:2])

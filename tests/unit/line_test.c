@@ -76,7 +76,7 @@ static void each_answer_has_its_meaning(void **state UNUSED)
 		{429, "{\"message\":\"The API rate limit has been exceeded. Try again later.\"}",
 			DELIVERY_BUSY},
 		{429, "{\"message\":\"You have reached your monthly limit.\"}", DELIVERY_DENIED},
-		{400, "{}", DELIVERY_DEAD},
+		{400, "{}", DELIVERY_DENIED},
 		{401, "{}", DELIVERY_DENIED},
 		{500, "{}", DELIVERY_FAILED},
 	};

@@ -5,7 +5,7 @@
 #include "coordinator/notify/channels/pager.h"
 #include "proto/base/text.h"
 
-#define BAD400    "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+#define BAD400    "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\ninvalid event"
 #define WRONG_KEY "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nInvalid routing key"
 
 static char reports[16]; /* '-' for each failure that was reported, '+' for each recovery */

@@ -63,6 +63,7 @@ struct receiver {
 	struct watch_fd watch;
 	int fd, port;
 	const char *const *script; /* an answer per request; the last one for all that follow */
+	const char *(*respond)(const char *body); /* replaces the script; may be NULL */
 	struct request request[REQUESTS_MAX];
 	int n;
 	struct connection connection[REQUESTS_MAX];
@@ -94,9 +95,9 @@ static inline void serve(struct connection *c, const char *body)
 	char number[32];
 	assert_in_range(r->n, 0, REQUESTS_MAX - 1);
 	int i = 0;
-	while (i < r->n && r->script[i] && r->script[i + 1])
+	while (!r->respond && i < r->n && r->script[i] && r->script[i + 1])
 		i++;
-	const char *answer = r->script[i];
+	const char *answer = r->respond ? r->respond(body) : r->script[i];
 	struct request *q = &r->request[r->n++];
 	assert_int_equal(sscanf(text, "%7s %63s HTTP/1.1", q->method, q->path), 2);
 	assert_string_equal(q->method, !*body ? "GET" : r->method ? r->method : "POST");

@@ -60,7 +60,7 @@ static void each_answer_has_its_meaning(void **state)
 
 	s->channel[0].to = (struct schema_form){pagerduty_channel.options, &options};
 	notify_configure(s->notify, s->channel, 1);
-	SCRIPT(s, BUSY429, ERROR500, "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n",
+	SCRIPT(s, BUSY429, ERROR500, "HTTP/1.1 400 Bad Request\r\n\r\ninvalid event",
 		"HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n");
 	for (int alert = 1; alert <= 2; alert++) {
 		json_t *body = make_body(alert, alert);

@@ -39,6 +39,8 @@ static void the_status_decides(void **state)
 			"30034"},
 		{ONE, {RESOURCE(201, SID, "failed", 30002)}, 1, 0, DELIVERY_DENIED, false, false,
 			"30002"},
+		{ONE, {QUEUED, UNDELIVERED(30003)}, 2, 1000, DELIVERY_DENIED, false, false,
+			"30003"},
 		{ONE, {QUEUED, UNDELIVERED(30006)}, 2, 1000, DELIVERY_DEAD, false, false, "30006"},
 		{TWO, {QUEUED, QUEUED, DELIVERED}, 4, 1000, DELIVERY_DONE, true, false, ""},
 		{TWO, {QUEUED, QUEUED, DELIVERED, SENT}, 8, 30000, DELIVERY_DONE, false, false, ""},

@@ -6,7 +6,7 @@
 #include "tests/unit/notify_kit.h"
 
 #define LATER "450 later\r\n"
-#define NEVER "550 never\r\n"
+#define NEVER "550 5.1.1 never\r\n"
 #define QUOTA "550 5.4.5 Daily user sending limit exceeded.\r\n"
 #define CUT   "" /* the server closes the connection instead of an answer */
 

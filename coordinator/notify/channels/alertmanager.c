@@ -7,7 +7,6 @@
 
 #include "coordinator/explain/bulletin_words.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/notify/channels/webhook.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
@@ -279,14 +278,12 @@ static void alertmanager_close(void *state)
 	free(a);
 }
 
-/* 200: it has the alerts; 400: it never takes them; others: try again. */
+/* Alertmanager has 400 for an alert that fails its validation, and also for plain HTTP on a port with TLS. */
 static void judge(const struct post_answer *answer, struct delivery_result *out)
 {
-	webhook_judge(answer, out);
-	if (answer->code != CURLE_OK || answer->status != 400)
-		return;
-	out->outcome = DELIVERY_DEAD;
-	post_explain(out, "Alertmanager does not accept this alert");
+	static const char *const invalid[] = {
+		"invalid label", "invalid annotations", "label pair", "start time", NULL};
+	post_judge_refusal(answer, invalid, out);
 }
 
 static struct delivery *alertmanager_start(

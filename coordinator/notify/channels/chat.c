@@ -7,7 +7,6 @@
 
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/slack_blocks.h"
-#include "coordinator/notify/channels/webhook.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
@@ -132,30 +131,39 @@ static void *teams_open(
 
 /* ---- an attempt */
 
-/* The error codes with which chats refuse the account, although the status is 400. */
+/* The parts of responses that concern one message. Teams, Chatwork and LINE WORKS have none that could not be about the account. */
+// clang-format off
+static const char *const message_errors[] = {
+	"invalid_payload", "invalid_blocks", "no_text", "too_many_attachments", "msg_too_long", /* Slack */
+	"incoming_webhook.text.app_error", "incoming_webhook.split_props_length", /* Mattermost; newer versions have one id for all errors */
+	"Cannot send an empty message", "or fewer in length", "blocked by automatic moderation", "harmful links filter", /* Discord */
+	"Invalid JSON payload", /* Google Chat */
+	"\"messages[", /* LINE names the invalid property */
+	"must be UTF-8 encoded", /* ntfy */
+	NULL};
+// clang-format on
+
+/* Refusals of the account with the status 400 for which there is better advice than the general one. */
 static const struct {
 	const char *code, *meaning;
 } account_errors[] = {
 	{"web.incoming_webhook.invalid.app_error", "the Mattermost webhook does not exist"},
 	{"WorkflowTriggerIsNotEnabled", "the Teams workflow is turned off or deleted"},
 	{"API key not valid", "Google Chat does not accept the key in the URL"},
+	{"220001", "the Discord webhook belongs to a forum; add thread_id to its URL"},
 };
 
 /*
- * Slack documents: 400, the message is wrong; 403 and 404, the hook may not post, or its room is gone; 410, the room is
- * archived; 429 with Retry-After, too many messages; 500, try again. While a hook is refused, its messages wait for an
+ * Slack documents: 400, the message is wrong or its user is gone; 403 and 404, the hook may not post, or its room is gone; 410, the
+ * room is archived; 429 with Retry-After, too many messages; 500, try again. While a hook is refused, its messages wait for an
  * operator, who can repair it.
  */
 void chat_judge(const struct post_answer *answer, struct delivery_result *out)
 {
 	long status = answer->code == CURLE_OK ? answer->status : 0;
-	webhook_judge(answer, out);
-	if (status == 400 || status == 413 || status == 422) {
-		out->outcome = DELIVERY_DEAD;
-		post_explain(out, "the chat does not accept this message");
-	} else if (status == 401 || status == 403 || status == 404) {
+	post_judge_refusal(answer, message_errors, out);
+	if (status == 401 || status == 403 || status == 404)
 		post_deny(answer, "the chat does not accept this URL or token", out);
-	}
 	for (size_t i = 0; status == 400 && i < ARRAY_LEN(account_errors); i++)
 		if (strstr(answer->text, account_errors[i].code))
 			post_deny(answer, account_errors[i].meaning, out);

@@ -5,7 +5,6 @@
  */
 #include "coordinator/notify/channels/eventbridge.h"
 
-#include "coordinator/notify/channels/webhook.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -91,14 +90,12 @@ static void *eventbridge_open(
 
 /* ---- an attempt */
 
-/* The other codes of an entry, such as AccessDeniedException, concern the account. */
+/* The other codes of an entry, such as AccessDeniedException and InvalidArgument, can concern the account or the bus. */
 static enum delivery_outcome outcome_of_entry(const char *code)
 {
 	if (!code || strcmp(code, "ThrottlingException") == 0 || strncmp(code, "Internal", 8) == 0)
 		return DELIVERY_FAILED;
-	return strcmp(code, "MalformedDetail") == 0 || strcmp(code, "InvalidArgument") == 0
-		       ? DELIVERY_DEAD
-		       : DELIVERY_DENIED;
+	return strcmp(code, "MalformedDetail") == 0 ? DELIVERY_DEAD : DELIVERY_DENIED;
 }
 
 /* The status 200 may say that the event was not accepted. */
@@ -118,21 +115,18 @@ static void judge_entry(const char *text, struct delivery_result *out)
 /* 400 is the answer to a wrong signature, a wrong event, and too many events alike; its body names the exception. */
 static void judge(const struct post_answer *answer, struct delivery_result *out)
 {
+	static const char *const too_large[] = {"Total size of the entries", NULL};
 	long status = answer->code == CURLE_OK ? answer->status : 0;
-	webhook_judge(answer, out);
+	post_judge_refusal(answer, too_large, out);
 	if (status == 200) {
 		judge_entry(answer->text, out);
 	} else if (status == 400 && strstr(answer->text, "ThrottlingException")) {
 		out->outcome = DELIVERY_BUSY;
-	} else if (status == 400 && strstr(answer->text, "ValidationException")) {
-		out->outcome = DELIVERY_DEAD;
-		post_explain(out, "EventBridge does not accept this event");
-	} else if (status == 400 || status == 403) {
+		post_error(answer, out);
+	} else if (out->outcome != DELIVERY_DEAD && (status == 400 || status == 403)) {
 		post_deny(answer,
 			"AWS does not accept the access key, its permissions, or the name of the bus",
 			out);
-	} else if (status == 413) {
-		out->outcome = DELIVERY_DEAD;
 	}
 }
 

@@ -2,7 +2,7 @@
 #include "coordinator/notify/channels/oauth.h"
 
 #include "coordinator/notify/channels/jwt.h"
-#include "coordinator/notify/channels/webhook.h"
+#include "coordinator/notify/channels/post.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -192,7 +192,7 @@ static void add_error_code(const json_t *body, struct delivery_result *out)
 static void judge(const struct post_answer *answer, struct delivery_result *out)
 {
 	json_t *body = json_loads(answer->text, 0, NULL);
-	webhook_judge(answer, out);
+	post_judge(answer, out);
 	if (out->outcome != DELIVERY_DONE || !take_token(answer->arg, body)) {
 		struct delivery_result cause = {0};
 		post_error(answer, &cause);

@@ -5,7 +5,6 @@
  */
 #include "coordinator/notify/channels/pager.h"
 
-#include "coordinator/notify/channels/webhook.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -141,15 +140,12 @@ static void *pager_open(
 /* 202: accepted; 400: the event or its key is wrong; 429: too many; others: try again. */
 static void judge(const struct post_answer *answer, struct delivery_result *out)
 {
-	webhook_judge(answer, out);
-	if (answer->code != CURLE_OK || answer->status != 400)
-		return;
-	if (strcasestr(answer->text, "routing key") || strstr(answer->text, "routing_key")) {
+	static const char *const invalid[] = {"invalid event", NULL};
+
+	post_judge_refusal(answer, invalid, out);
+	if (answer->code == CURLE_OK && answer->status == 400 &&
+		(strcasestr(answer->text, "routing key") || strstr(answer->text, "routing_key")))
 		post_deny(answer, "PagerDuty does not accept the integration key", out);
-		return;
-	}
-	out->outcome = DELIVERY_DEAD;
-	post_explain(out, "PagerDuty does not accept this event; is the integration key right?");
 }
 
 static struct delivery *pager_start(

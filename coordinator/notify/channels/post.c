@@ -11,8 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWER_MAX_BYTES 65536
-#define CONNECT_MAX_MS   10000
+#define ANSWER_MAX_BYTES  65536
+#define CONNECT_MAX_MS    10000
+#define RETRY_AFTER_MAX_S 3600 /* nobody should wait a day for an alert */
 
 struct delivery {
 	struct curl_loop *curl;
@@ -122,6 +123,51 @@ void post_deny(const struct post_answer *answer, const char *meaning, struct del
 	*out = (struct delivery_result){.outcome = DELIVERY_DENIED};
 	post_error(answer, out);
 	post_explain(out, meaning);
+}
+
+/* Whether the receiver asks for a pause: with 429, or with 502, 503 or 504 if it says for how long. */
+static bool asks_for_pause(long status, int64_t retry_after_s)
+{
+	return status == 429 || ((status >= 502 && status <= 504) && retry_after_s > 0);
+}
+
+void post_judge(const struct post_answer *answer, struct delivery_result *out)
+{
+	long status = answer->code == CURLE_OK ? answer->status : 0;
+	int64_t retry_after_s = answer->retry_after_s;
+	out->outcome = DELIVERY_FAILED;
+	if (status >= 200 && status < 300) {
+		out->outcome = DELIVERY_DONE;
+		return;
+	}
+	post_error(answer, out);
+	if (asks_for_pause(status, retry_after_s)) {
+		out->outcome = DELIVERY_BUSY;
+		out->pause_ms = 1000 * (retry_after_s < RETRY_AFTER_MAX_S ? retry_after_s
+									  : RETRY_AFTER_MAX_S);
+	} else if (status == 410) {
+		post_deny(answer, "the receiver is gone", out);
+	} else if (status >= 300 && status < 400) {
+		post_explain(out, "redirects are not followed");
+	}
+}
+
+void post_judge_refusal(
+	const struct post_answer *answer, const char *const *final, struct delivery_result *out)
+{
+	long status = answer->code == CURLE_OK ? answer->status : 0;
+	post_judge(answer, out);
+	if (status != 400 && status != 413 && status != 422)
+		return;
+	while (*final && !strstr(answer->text, *final))
+		final++;
+	if (status == 413 || *final) {
+		out->outcome = DELIVERY_DEAD;
+		post_explain(out, "the receiver does not accept this message");
+	} else {
+		post_deny(answer, "the receiver refuses the request; check the channel's settings",
+			out);
+	}
 }
 
 /* ---- the URL */

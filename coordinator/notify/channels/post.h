@@ -65,5 +65,11 @@ void post_error(const struct post_answer *answer, struct delivery_result *out);
 void post_explain(struct delivery_result *out, const char *meaning);
 /* Makes OUT a refusal of the account, whose error has the status of ANSWER and MEANING. */
 void post_deny(const struct post_answer *answer, const char *meaning, struct delivery_result *out);
+/* The meaning of a status that all receivers share. No result is final: an archived room, for example, can be restored. */
+void post_judge(const struct post_answer *answer, struct delivery_result *out);
+/* The same for receivers that have the statuses 400 and 422 both for a wrong message and for a wrong account. Only 413, and a response that
+ * contains one of the texts in FINAL (NULL behind the last), concern the message. */
+void post_judge_refusal(
+	const struct post_answer *answer, const char *const *final, struct delivery_result *out);
 
 #endif

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/twilio_response.h"
 
-#include "coordinator/notify/channels/webhook.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -10,7 +9,8 @@
 
 #define ERROR_MAX 999999
 
-/* Twilio has hundreds of codes, and adds new ones. So only those that are known to be final are listed. */
+/* Twilio has hundreds of codes, and adds new ones. So only those that are known to be final are listed. An unreachable
+ * handset (30003) is not among them, since it may only be switched off. */
 static const int errors_of_message[] = {
 	21211, /* the number is invalid */
 	21214, /* the number cannot be reached */
@@ -20,7 +20,6 @@ static const int errors_of_message[] = {
 	21610, /* the recipient has unsubscribed */
 	21614, /* the number is no mobile number */
 	21617, /* the text is too long */
-	30003, /* the handset is unreachable */
 	30004, /* the recipient blocks the message */
 	30005, /* the handset is unknown */
 	30006, /* the number is a landline */
@@ -45,7 +44,7 @@ static int error_in(const json_t *body, const char *member)
 int twilio_judge(const struct post_answer *answer, const char *refusal, struct delivery_result *out)
 {
 	long status = answer->code == CURLE_OK ? answer->status : 0;
-	webhook_judge(answer, out);
+	post_judge(answer, out);
 	if (status == 401 || status == 403 || status == 404)
 		post_deny(answer, "Twilio does not accept the account or its token", out);
 	if (status != 400)

@@ -18,8 +18,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RETRY_AFTER_MAX_S 3600 /* nobody should wait a day for an alert */
-
 /* ---- its keys in coordinator.yml */
 
 static int check_secret(const void *value, const char **why)
@@ -132,32 +130,11 @@ static char *add_text(const char *body)
 	return out;
 }
 
-/* Whether the receiver asks for a pause: with 429, or with 502, 503 or 504 if it says for how long. */
-static bool asks_for_pause(long status, int64_t retry_after_s)
-{
-	return status == 429 || ((status >= 502 && status <= 504) && retry_after_s > 0);
-}
-
 void webhook_judge(const struct post_answer *answer, struct delivery_result *out)
 {
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	int64_t retry_after_s = answer->retry_after_s;
-	out->outcome = DELIVERY_FAILED;
-	if (status >= 200 && status < 300) {
-		out->outcome = DELIVERY_DONE;
-		return;
-	}
-	post_error(answer, out);
-	if (asks_for_pause(status, retry_after_s)) {
-		out->outcome = DELIVERY_BUSY;
-		out->pause_ms = 1000 * (retry_after_s < RETRY_AFTER_MAX_S ? retry_after_s
-									  : RETRY_AFTER_MAX_S);
-	} else if (status == 410) {
+	post_judge(answer, out);
+	if (answer->code == CURLE_OK && answer->status == 410)
 		out->outcome = DELIVERY_GONE;
-		post_explain(out, "the receiver is gone");
-	} else if (status >= 300 && status < 400) {
-		post_explain(out, "redirects are not followed");
-	}
 }
 
 static struct curl_slist *make_headers(
