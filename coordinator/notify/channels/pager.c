@@ -2,6 +2,10 @@
 /*
  * PagerDuty, Events API v2 (developer.pagerduty.com). Events with the same key are about one incident: it is opened, acknowledged
  * and resolved as the alert is, and an event that comes twice does no harm. PagerDuty reminds people by itself.
+ *
+ * An acknowledged incident notifies nobody again, and quorate does not learn of an acknowledgement in PagerDuty. So a new reason to
+ * wake people resolves the incident, and then triggers another one. Both have the same key, so no state is needed to find the incident
+ * later. An interrupted attempt is repeated whole: it may page twice, but cannot stay silent.
  */
 #include "coordinator/notify/channels/pager.h"
 
@@ -59,6 +63,18 @@ static const char *action_of(const struct alert_event *event, enum message_effec
 	return actions[event->type];
 }
 
+/* Whether the message wakes people although its incident may exist already. */
+static bool needs_new_incident(const struct bulletin *bulletin)
+{
+	const struct alert_event *event = &bulletin->event;
+
+	if (bulletin->effect != EFFECT_WAKES)
+		return false;
+	if (event->type == EVENT_DEGRADED) /* it is repeated for another critical alert */
+		return json_object_get(event->data, "critical_alert") != NULL;
+	return event->type == EVENT_CHANGED && event->alert.state == ALERT_OPEN;
+}
+
 /* The dedup key: that of an alert, of one test, or of a part of the coordinator such as "channel-chat". */
 static char *incident_of(const struct bulletin *bulletin)
 {
@@ -96,6 +112,27 @@ static json_t *payload_of(const struct bulletin *bulletin)
 	return payload;
 }
 
+static json_t *event_new(
+	const struct pager_options *options, const struct bulletin *bulletin, const char *action)
+{
+	char *incident = incident_of(bulletin);
+	json_t *event = json_pack("{s:s, s:s, s:s}", "routing_key", options->key, "event_action",
+		action, "dedup_key", incident);
+
+	free(incident);
+	return event;
+}
+
+/* Takes EVENT. */
+static char *text_of(json_t *event)
+{
+	char *text = dump_json(event, JSON_COMPACT);
+
+	ensure(text);
+	json_decref(event);
+	return text;
+}
+
 char *pager_event(const struct pager_options *options, const char *body)
 {
 	struct bulletin *bulletin = bulletin_new(body, &options->style);
@@ -103,20 +140,27 @@ char *pager_event(const struct pager_options *options, const char *body)
 	char *out = NULL;
 
 	if (action) {
-		char *incident = incident_of(bulletin);
-		json_t *event = json_pack("{s:s, s:s, s:s}", "routing_key", options->key,
-			"event_action", action, "dedup_key", incident);
+		json_t *event = event_new(options, bulletin, action);
 		if (strcmp(action, "trigger") == 0)
 			json_object_set_new(event, "payload", payload_of(bulletin));
 		if (bulletin->url)
 			json_object_set_new(event, "links",
 				json_pack("[{s:s, s:s}]", "href", bulletin->url, "text",
 					bulletin->url_label));
-		out = dump_json(event, JSON_COMPACT);
-		ensure(out);
-		json_decref(event);
-		free(incident);
+		out = text_of(event);
 	}
+	bulletin_free(bulletin);
+	return out;
+}
+
+/* The event that has to precede that of BODY; the caller frees it. NULL: there is none. */
+static char *preceding_event(const struct pager_options *options, const char *body)
+{
+	struct bulletin *bulletin = bulletin_new(body, &options->style);
+	char *out = bulletin && needs_new_incident(bulletin)
+			    ? text_of(event_new(options, bulletin, "resolve"))
+			    : NULL;
+
 	bulletin_free(bulletin);
 	return out;
 }
@@ -148,6 +192,52 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 		post_deny(answer, "PagerDuty does not accept the integration key", out);
 }
 
+struct delivery {
+	struct curl_loop *curl;
+	char *url;
+	int64_t timeout_ms;
+	struct delivery *request;
+	char *next; /* the event that follows the one under way; NULL: none */
+	delivery_fn done;
+	void *arg;
+};
+
+static void delivery_free(struct delivery *d)
+{
+	free(d->url);
+	free(d->next);
+	free(d);
+}
+
+static void on_response(void *arg, const struct delivery_result *result);
+
+/* Takes EVENT. */
+static void send_event(struct delivery *d, char *event)
+{
+	struct post post = {.url = d->url,
+		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
+		.body = event,
+		.timeout_ms = d->timeout_ms,
+		.judge = judge};
+
+	d->request = post_start(d->curl, &post, on_response, d);
+}
+
+static void on_response(void *arg, const struct delivery_result *result)
+{
+	struct delivery *d = arg;
+	delivery_fn done = d->done;
+	void *done_arg = d->arg;
+
+	if (result->outcome == DELIVERY_DONE && d->next) {
+		send_event(d, d->next);
+		d->next = NULL;
+		return;
+	}
+	delivery_free(d);
+	done(done_arg, result);
+}
+
 static struct delivery *pager_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
@@ -156,12 +246,22 @@ static struct delivery *pager_start(
 
 	if (!event)
 		return NULL;
-	struct post post = {.url = pager->options->url,
-		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
-		.body = event,
+	char *first = preceding_event(pager->options, m->body);
+	struct delivery *d = mem_alloc(sizeof(*d));
+	*d = (struct delivery){.curl = pager->curl,
+		.url = mem_strdup(pager->options->url),
 		.timeout_ms = m->timeout_ms,
-		.judge = judge};
-	return post_start(pager->curl, &post, done, arg);
+		.next = first ? event : NULL,
+		.done = done,
+		.arg = arg};
+	send_event(d, first ? first : event);
+	return d;
+}
+
+static void pager_cancel(struct delivery *d)
+{
+	post_cancel(d->request);
+	delivery_free(d);
 }
 
 /* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty. An alert that only
@@ -182,5 +282,5 @@ const struct channel_type pagerduty_channel = {
 	.open = pager_open,
 	.close = free,
 	.start = pager_start,
-	.cancel = post_cancel,
+	.cancel = pager_cancel,
 };
