@@ -465,6 +465,8 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 {
 	apply_state(w, s);
 	run_timers(w, s);
+	if (w->down && !is_recovering(w, s))
+		flapping_count_outage(w, s->now_ms);
 	flapping_end(w, s);
 	end_release(w, s);
 	end_doubt(w, s);

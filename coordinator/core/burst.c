@@ -126,12 +126,12 @@ static void decide(struct watch *w, const struct evaluation *s, int rounds)
 {
 	w->down = !w->down;
 	w->decided_at_ms = s->now_ms;
-	flapping_note(w, s->now_ms);
 	w->confirmed_rounds = rounds;
 	if (rounds == 0)
 		w->suspected_at_ms = w->agreed_since_ms != 0 ? w->agreed_since_ms : s->now_ms;
 	w->confirmed_first = rounds > 0 ? w->burst.first_round : 0;
 	outage_times_decide(w, s->now_ms);
+	flapping_note(w, s->now_ms);
 	if (w->down)
 		failures_were_an_outage(w);
 	w->calm_since_ms = w->agreed_since_ms = w->steady_since_ms = 0;

@@ -16,7 +16,7 @@ static void point_to(struct watch *w, struct watch_notes *notes)
 {
 	w->slot = notes->slot;
 	w->damper = notes->damper;
-	w->changed_at_ms = notes->changed_at_ms;
+	w->flaps = &notes->flaps;
 }
 
 void notes_copy(struct watch *w, struct watch_notes *notes, const struct watch *from)
@@ -61,7 +61,8 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 {
 	if (w->down || w->flapping || watch_certificate(w)->has_lead ||
 		w->burst.goal != BURST_NONE || is_recent(w, w->burst.started_at_ms, now_ms) ||
-		is_recent(w, w->changed_at_ms[0], now_ms))
+		is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
+		is_recent(w, w->flaps->brief_at_ms[0], now_ms))
 		return true;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->slot[kind].open || w->slot[kind].since_ms != 0 || w->damper[kind].holds ||

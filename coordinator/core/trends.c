@@ -1,86 +1,8 @@
 // SPDX-License-Identifier: MIT
-/*
- * Findings that need time: a target that changes between up and down (flapping), and one that fails
- * now and then without ever being down (failures).
- */
+/* A finding that needs time: a target that fails now and then without ever being down. */
 #include "coordinator/core/watch_internal.h"
 
 #define CLEAR_PART 2 /* a failures alert closes after 1/2 of the window below the thresholds */
-
-/* ---- flapping */
-
-int watch_changes(const struct watch *w, int64_t now_ms)
-{
-	int n = 0;
-
-	while (n < FLAPPING_CHANGES_MAX && w->changed_at_ms[n] != 0 &&
-		now_ms - w->changed_at_ms[n] < w->rule.flap_window_ms)
-		n++;
-	return n;
-}
-
-void flapping_note(struct watch *w, int64_t now_ms)
-{
-	for (int i = FLAPPING_CHANGES_MAX - 1; i > 0; i--)
-		w->changed_at_ms[i] = w->changed_at_ms[i - 1];
-	w->changed_at_ms[0] = w->flap_from_ms = now_ms;
-	/* With flap_changes 0 (never) this is always true, but flapping_end() resets it before it
-	 * has an effect. */
-	w->flapping |= watch_changes(w, now_ms) >= w->rule.flap_changes;
-}
-
-void flapping_rest(struct watch *w, int64_t now_ms)
-{
-	w->flap_from_ms = now_ms;
-}
-
-void flapping_forget(struct watch *w)
-{
-	for (int i = 0; i < FLAPPING_CHANGES_MAX; i++)
-		w->changed_at_ms[i] = 0;
-	w->flapping &= w->slot[ALERT_FLAPPING].open;
-}
-
-int64_t watch_calm_ms(const struct watch_rule *rule)
-{
-	return rule->flap_window_ms / DAMPING_CALM_PART;
-}
-
-struct damping watch_damping(const struct watch_rule *rule)
-{
-	return damping_of(rule->flap_changes, rule->flap_window_ms, rule->interval_ms);
-}
-
-static int64_t calm_at(const struct watch *w)
-{
-	return w->flap_from_ms + watch_calm_ms(&w->rule);
-}
-
-/* To be called before the down alert, which waits for the end of flapping. */
-void flapping_end(struct watch *w, const struct evaluation *s)
-{
-	if (w->rule.flap_changes == 0 || s->now_ms >= calm_at(w))
-		w->flapping = false;
-}
-
-void flapping_apply(struct watch *w, struct evaluation *s)
-{
-	/* The alert stands for an outage until the down alert replaces it. */
-	struct alert_signal signal = {
-		.clear = !w->flapping && (!w->down || w->slot[ALERT_DOWN].open)};
-
-	if (w->flapping && !w->slot[ALERT_DOWN].open)
-		signal.severity = SEVERITY_CRITICAL;
-	struct watch_action *action = alerting_report(w, s, ALERT_FLAPPING, &signal, 0);
-	if (!action || action->type == WATCH_CLOSE)
-		return;
-	/* 0 when all changes are older than the window, after a long hold. */
-	int n = watch_changes(w, s->now_ms);
-	action->reason = alerting_reason(w, s, true);
-	action->started_at_ms = w->changed_at_ms[n > 0 ? n - 1 : 0];
-}
-
-/* ---- failures */
 
 void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 {
@@ -187,8 +109,6 @@ void trends_wake(const struct watch *w, const struct evaluation *s, int64_t *nex
 {
 	wake_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, failures_clear_ms(&w->rule.failures)),
 		s->now_ms, next_ms);
-	if (w->flapping)
-		wake_at(calm_at(w), s->now_ms, next_ms);
 	if (any_failed(w, s->now_ms))
 		wake_at(w->failures_from_ms + failures_next_ms(&w->rule.failures,
 						      s->now_ms - w->failures_from_ms),

@@ -493,6 +493,7 @@ static int64_t next_look(const struct watch *w, const struct evaluation *s)
 				&next_ms);
 	burst_wake(w, s, &next_ms);
 	alerting_wake(w, s, &next_ms);
+	flapping_wake(w, s->now_ms, &next_ms);
 	trends_wake(w, s, &next_ms);
 	certificate_alert_wake(w, s->now_ms, &next_ms);
 	return next_ms;

@@ -39,6 +39,9 @@
  * FLAPPING. When `down` changes flap_changes times within flap_window_ms, one flapping alert opens.
  * No down alert opens until nothing has changed for a sixth of the window; then a monitor that is
  * down gets its alert, and the flapping alert stays open until it does. While a down alert is open, no flapping alert opens.
+ * An outage is *brief* if it ends before its down alert is due (after_ms). Its two changes do not
+ * count, unless the brief outages of the last fifteen minutes add up to five (downtime.h): that is
+ * a crash loop, and all of them count. Once the monitor flaps, every change counts.
  *
  * DAMPING. With the same two settings, every other alert stays open while its condition comes and
  * goes (see damping.h). A new revision begins without that memory.
@@ -72,6 +75,7 @@
 
 #include "coordinator/core/alert.h"
 #include "coordinator/core/damping.h"
+#include "coordinator/core/downtime.h"
 #include "coordinator/core/failures.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/quorum.h"
@@ -183,12 +187,20 @@ struct certificate_notes {
 	uint64_t to_check;   /* a bit for each voter that should check now; the caller clears it */
 };
 
+/* Changed by flapping.c. */
+struct flapping_notes {
+	/* Changes of `down`, the newest first: those that count, and those of brief outages. */
+	int64_t changed_at_ms[FLAPPING_CHANGES_MAX], brief_at_ms[FLAPPING_CHANGES_MAX];
+	int64_t undecided_at_ms; /* the change that began an outage which may yet be brief; 0: none */
+	struct downtime all, brief; /* of the outages that are over */
+};
+
 /* The part of a watch that is all zero while its monitor has no trouble. It is half of the watch, so the caller may keep it
  * apart, and only while it is needed: see watch_set_notes(). */
 struct watch_notes {
 	struct alert_slot slot[ALERT_VOTED_COUNT];
 	struct damper damper[ALERT_VOTED_COUNT];
-	int64_t changed_at_ms[FLAPPING_CHANGES_MAX];
+	struct flapping_notes flaps;
 	struct certificate_notes certificate;
 	struct vote round[]; /* `round_room` entries for each voter */
 };
@@ -271,9 +283,9 @@ struct watch {
 	bool recheck; /* a maintenance has ended: all voters are to check at once */
 	bool asked;   /* a child needs to know the state */
 
-	/* Flapping and failures: changed by trends.c. */
+	/* Flapping and failures: changed by flapping.c and trends.c. */
 	bool flapping;
-	int64_t *changed_at_ms;   /* changes of `down`, the newest first; in the notes */
+	struct flapping_notes *flaps; /* in the notes */
 	int64_t flap_from_ms;     /* start of the calm: the newest change, or the end of a hold */
 	int64_t failures_from_ms; /* when the rings began to count; 0: nothing is counted yet */
 
@@ -451,6 +463,8 @@ int64_t watch_calm_ms(const struct watch_rule *rule);
 struct damping watch_damping(const struct watch_rule *rule);
 /* The number of changes between up and down in the flapping window that ends at NOW_MS. */
 int watch_changes(const struct watch *w, int64_t now_ms);
+/* Whether the monitor was down for five minutes within the last fifteen, in outages of any length. */
+bool watch_is_mostly_down(const struct watch *w, int64_t now_ms);
 /* The scheduled checks of voter INDEX in the failures window that ends at NOW_MS. */
 struct failure_sum watch_failures(const struct watch *w, int index, int64_t now_ms);
 

@@ -107,14 +107,20 @@ bool pace_awaits_scheduled(const struct watch *w, int64_t at_ms);
 bool pace_scheduled_decide(struct watch *w, const struct evaluation *s);
 void pace_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
-/* ---- trends.c: flapping, and the rate of failures */
-void flapping_note(struct watch *w, int64_t now_ms); /* `down` has just changed */
+/* ---- flapping.c */
+/* `down` has just changed, and the times of the outage are set. */
+void flapping_note(struct watch *w, int64_t now_ms);
+/* Counts the present outage if its down alert is due. Not to be called while the votes show a recovery. */
+void flapping_count_outage(struct watch *w, int64_t now_ms);
 /* While W is held: this time does not count as calm. */
 void flapping_rest(struct watch *w, int64_t now_ms);
 /* Forgets all changes; an open alert ends in the usual way. */
 void flapping_forget(struct watch *w);
 void flapping_end(struct watch *w, const struct evaluation *s);
 void flapping_apply(struct watch *w, struct evaluation *s);
+void flapping_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+
+/* ---- trends.c: the rate of failures */
 /* Counts a scheduled result, which has become the vote of V. */
 void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms);
 /* Takes back the failures that led to the confirmation of down, because the down alert reports

@@ -237,6 +237,83 @@ static void test_flapping_tells_since_when(void **state)
 	kit_clear(&k);
 }
 
+/* The votes stay fresh for WAIT_MS, and then turn. Returns all that has happened at the end. */
+static const char *turn_after(struct kit *k, int64_t wait_ms)
+{
+	for (; wait_ms > 30000; wait_ms -= 30000) {
+		assert_string_equal(kit_run(k, k->now_ms + 30000), "");
+		kit_all(k, 0, k->w->down ? "DDD" : "UUU");
+	}
+	return turn(k, wait_ms, k->w->down ? "UUU" : "DDD");
+}
+
+static void test_brief_outages_count_only_in_a_crash_loop(void **state)
+{
+	static const struct {
+		int down_s, up_s;
+		int flaps_after; /* outages; 0: never */
+	} table[] = {{15, 45, 0}, {100, 500, 0}, {10, 10, 30}, {60, 30, 5}, {110, 10, 3}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(table) / sizeof(*table); i++) {
+		struct kit k;
+		int n = 0;
+
+		start_flaps(&k, 6);
+		k.w->rule.after_ms = 120000;
+		k.w->rule.flap_window_ms = 3600000;
+		while (n < 40 && !k.w->slot[ALERT_FLAPPING].open) {
+			assert_int_equal(watch_changes(k.w, k.now_ms), 0);
+			assert_string_equal(turn_after(&k, table[i].up_s * 1000), "up>down");
+			turn_after(&k, table[i].down_s * 1000);
+			n++;
+		}
+		assert_int_equal(k.w->slot[ALERT_FLAPPING].open ? n : 0, table[i].flaps_after);
+		assert_int_equal(watch_is_mostly_down(k.w, k.now_ms), table[i].flaps_after != 0);
+		kit_clear(&k);
+	}
+}
+
+/* The downtime of an outage that had its own alert makes no crash loop of the restarts after it. */
+static void test_a_long_outage_counts_alone(void **state)
+{
+	struct kit k;
+
+	(void)state;
+	start_flaps(&k, 3);
+	k.w->rule.after_ms = 20000;
+	turn(&k, 30000, "DDD");
+	assert_int_equal(watch_changes(k.w, k.now_ms), 0);
+	assert_string_equal(kit_run(&k, k.now_ms + 20000), "open down critical");
+	assert_int_equal(watch_changes(k.w, k.now_ms), 1);
+	assert_false(watch_is_mostly_down(k.w, k.w->down_since_ms + 299999));
+	assert_true(watch_is_mostly_down(k.w, k.w->down_since_ms + 300000));
+	assert_string_equal(turn_after(&k, 300000), "down>up; close down");
+	for (int i = 0; i < 3; i++) {
+		assert_string_equal(turn_after(&k, 10000), "up>down");
+		assert_string_equal(turn_after(&k, 10000), "down>up");
+	}
+	assert_true(watch_is_mostly_down(k.w, k.now_ms));
+	assert_false(watch_is_mostly_down(k.w, k.now_ms + 660000));
+	kit_clear(&k);
+}
+
+/* "Stable again" would be false while the restarts go on. */
+static void test_brief_outages_prolong_flapping(void **state)
+{
+	struct kit k;
+
+	(void)state;
+	start_flaps(&k, 3);
+	k.w->rule.after_ms = 120000;
+	watch_restore(k.w, ALERT_FLAPPING, SEVERITY_CRITICAL, k.now_ms);
+	for (int i = 0; i < 5; i++) {
+		assert_string_equal(turn_after(&k, 60000), "up>down");
+		assert_string_equal(turn_after(&k, 10000), "down>up");
+	}
+	kit_clear(&k);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -249,6 +326,9 @@ int main(void)
 		cmocka_unit_test(test_flapping_after_a_long_hold),
 		cmocka_unit_test(test_maintenance_forgets_changes),
 		cmocka_unit_test(test_flapping_tells_since_when),
+		cmocka_unit_test(test_brief_outages_count_only_in_a_crash_loop),
+		cmocka_unit_test(test_a_long_outage_counts_alone),
+		cmocka_unit_test(test_brief_outages_prolong_flapping),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -65,7 +65,7 @@ static void flapping(struct watched_monitor *wd)
 	wd->w->rule.flap_window_ms = 3600000;
 	wd->w->flap_from_ms = NOW - 60000;
 	for (int i = 0; i < 7; i++)
-		wd->w->changed_at_ms[i] = NOW - 60000 * (i + 1);
+		wd->w->flaps->changed_at_ms[i] = NOW - 60000 * (i + 1);
 }
 
 static void certificate(struct watched_monitor *wd)
@@ -79,7 +79,7 @@ static void certificate(struct watched_monitor *wd)
 static void flapping_restored(struct watched_monitor *wd)
 {
 	flapping(wd);
-	memset(wd->w->changed_at_ms, 0, FLAPPING_CHANGES_MAX * sizeof(int64_t));
+	memset(wd->w->flaps->changed_at_ms, 0, FLAPPING_CHANGES_MAX * sizeof(int64_t));
 }
 
 static void after(struct watched_monitor *wd)

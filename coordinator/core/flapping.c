@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: MIT
+/* A target that changes between up and down: which changes count, and its alert. FLAPPING in watch.h has the rules. */
+#include "coordinator/core/watch_internal.h"
+
+/* ---- counting */
+
+int watch_changes(const struct watch *w, int64_t now_ms)
+{
+	const int64_t *at_ms = w->flaps->changed_at_ms;
+	int n = 0;
+
+	while (n < FLAPPING_CHANGES_MAX && at_ms[n] != 0 &&
+		now_ms - at_ms[n] < w->rule.flap_window_ms)
+		n++;
+	return n;
+}
+
+/* Inserts AT_MS into a list that has the newest change first. A full list loses its oldest one. */
+static void insert(int64_t list[FLAPPING_CHANGES_MAX], int64_t at_ms)
+{
+	for (int i = 0; i < FLAPPING_CHANGES_MAX; i++) {
+		int64_t listed_ms = list[i];
+		if (at_ms > listed_ms) {
+			list[i] = at_ms;
+			at_ms = listed_ms;
+		}
+	}
+}
+
+static void count(struct watch *w, int64_t at_ms, int64_t now_ms)
+{
+	insert(w->flaps->changed_at_ms, at_ms);
+	if (at_ms > w->flap_from_ms)
+		w->flap_from_ms = at_ms;
+	/* With flap_changes 0 (never) this is always true, but flapping_end() resets it before it
+	 * has an effect. */
+	w->flapping |= watch_changes(w, now_ms) >= w->rule.flap_changes;
+}
+
+static bool is_crash_loop(const struct watch *w, int64_t now_ms)
+{
+	return downtime_recent_ms(&w->flaps->brief, now_ms) >= DOWNTIME_MOSTLY_MS;
+}
+
+/* Counts the brief outages that make up a crash loop. Their list has the end of each, then its beginning. */
+static void count_brief(struct watch *w, int64_t now_ms)
+{
+	int64_t *at_ms = w->flaps->brief_at_ms;
+
+	for (int i = 0; i + 1 < FLAPPING_CHANGES_MAX; i += 2) {
+		if (at_ms[i] != 0 && now_ms - at_ms[i] < DOWNTIME_WINDOW_MS) {
+			count(w, at_ms[i + 1], now_ms);
+			count(w, at_ms[i], now_ms);
+		}
+		at_ms[i] = at_ms[i + 1] = 0;
+	}
+}
+
+static void note_beginning(struct watch *w, int64_t now_ms)
+{
+	if (w->rule.after_ms == 0 || w->flapping)
+		count(w, now_ms, now_ms);
+	else
+		w->flaps->undecided_at_ms = now_ms;
+}
+
+static void note_end(struct watch *w, int64_t now_ms)
+{
+	struct flapping_notes *f = w->flaps;
+
+	downtime_add(&f->all, w->down_since_ms, w->up_since_ms);
+	if (f->undecided_at_ms == 0) {
+		count(w, now_ms, now_ms);
+		return;
+	}
+	downtime_add(&f->brief, w->down_since_ms, w->up_since_ms);
+	insert(f->brief_at_ms, f->undecided_at_ms);
+	insert(f->brief_at_ms, now_ms);
+	f->undecided_at_ms = 0;
+	if (is_crash_loop(w, now_ms))
+		count_brief(w, now_ms);
+}
+
+void flapping_note(struct watch *w, int64_t now_ms)
+{
+	if (w->down)
+		note_beginning(w, now_ms);
+	else
+		note_end(w, now_ms);
+}
+
+/* When the present outage ceases to be brief; INT64_MAX: never. It has the timer of the down alert, which a restart resumes. */
+static int64_t counts_at(const struct watch *w)
+{
+	int64_t since_ms = w->slot[ALERT_DOWN].since_ms;
+
+	return w->flaps->undecided_at_ms != 0 && since_ms != 0 ? since_ms + w->rule.after_ms
+							       : INT64_MAX;
+}
+
+void flapping_count_outage(struct watch *w, int64_t now_ms)
+{
+	if (now_ms < counts_at(w))
+		return;
+	count(w, w->flaps->undecided_at_ms, now_ms);
+	w->flaps->undecided_at_ms = 0;
+}
+
+bool watch_is_mostly_down(const struct watch *w, int64_t now_ms)
+{
+	int64_t present_ms = w->down ? now_ms - w->down_since_ms : 0;
+
+	return present_ms + downtime_recent_ms(&w->flaps->all, now_ms) >= DOWNTIME_MOSTLY_MS;
+}
+
+void flapping_rest(struct watch *w, int64_t now_ms)
+{
+	w->flap_from_ms = now_ms;
+}
+
+void flapping_forget(struct watch *w)
+{
+	*w->flaps = (struct flapping_notes){0};
+	w->flapping &= w->slot[ALERT_FLAPPING].open;
+}
+
+/* ---- the alert */
+
+int64_t watch_calm_ms(const struct watch_rule *rule)
+{
+	return rule->flap_window_ms / DAMPING_CALM_PART;
+}
+
+struct damping watch_damping(const struct watch_rule *rule)
+{
+	return damping_of(rule->flap_changes, rule->flap_window_ms, rule->interval_ms);
+}
+
+static int64_t calm_at(const struct watch *w)
+{
+	return w->flap_from_ms + watch_calm_ms(&w->rule);
+}
+
+/* To be called before the down alert, which waits for the end of flapping. */
+void flapping_end(struct watch *w, const struct evaluation *s)
+{
+	if (w->rule.flap_changes == 0 || s->now_ms >= calm_at(w))
+		w->flapping = false;
+}
+
+void flapping_apply(struct watch *w, struct evaluation *s)
+{
+	/* The alert stands for an outage until the down alert replaces it. */
+	struct alert_signal signal = {
+		.clear = !w->flapping && (!w->down || w->slot[ALERT_DOWN].open)};
+
+	if (w->flapping && !w->slot[ALERT_DOWN].open)
+		signal.severity = SEVERITY_CRITICAL;
+	struct watch_action *action = alerting_report(w, s, ALERT_FLAPPING, &signal, 0);
+	if (!action || action->type == WATCH_CLOSE)
+		return;
+	/* 0 when all changes are older than the window, after a long hold. */
+	int n = watch_changes(w, s->now_ms);
+	action->reason = alerting_reason(w, s, true);
+	action->started_at_ms = w->flaps->changed_at_ms[n > 0 ? n - 1 : 0];
+}
+
+void flapping_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+{
+	wake_at(counts_at(w), now_ms, next_ms);
+	if (w->flapping)
+		wake_at(calm_at(w), now_ms, next_ms);
+}
