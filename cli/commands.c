@@ -55,7 +55,7 @@ const struct noun cli_nouns[] = {
 	{"session", "Browsers that are logged in", NULL},
 	{"secret", "Credentials for monitors and channels", NULL},
 	{"audit", "The audit log", NULL},
-	{"person", "Export or erase personal data", NULL},
+	{"person", "List and test people; export or erase personal data", NULL},
 	{"completion", "Shell completion for bash, zsh and fish", "Other"},
 	{"version", "Versions of this program and of the coordinator", NULL},
 	{"help", "Help for a command", NULL},

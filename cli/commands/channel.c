@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate channel test: whether the receivers of messages can be reached. quorate template preview: what they would get. */
-#include "cli/commands/cli.h"
+#include "cli/commands/receivers.h"
 #include "proto/base/file.h"
 #include "proto/base/text.h"
 
@@ -9,7 +9,7 @@
 
 #define TEMPLATE_MAX_BYTES 65536 /* as the coordinator accepts */
 
-static void print_answer(struct cli *cli, const json_t *answer)
+void channel_print_test(struct cli *cli, const json_t *answer)
 {
 	const char *problem = value_text(answer, "problem", NULL);
 
@@ -30,7 +30,7 @@ static int command_channel_test(struct cli *cli, const struct args *args)
 	json_t *answer = cli_call(cli, NULL, "POST /channels/%s/test", args->operand[0]);
 	int status = json_is_true(value_at(answer, "delivered")) ? CLI_OK : CLI_FAILED;
 
-	cli_show(cli, answer, print_answer);
+	cli_show(cli, answer, channel_print_test);
 	return status;
 }
 

@@ -708,6 +708,8 @@ const struct translation catalog_ja[] = {
 	{"the organization has no person, no channel, no rota and no group '%.64s'%s",
 		"この組織には、担当者、チャネル、当番表、グループのどれにも '%.64s' がありません%s"},
 	{"the organization has no channel '%.64s'", "この組織にチャネル '%.64s' はありません"},
+	{"'%s' cannot be removed, because of an override until %s; end it with 'quorate rota cancel %s/%s %s', or use 'formerly' to rename",
+		"'%s' は %s まで当番を交代しているため、削除できません。'quorate rota cancel %s/%s %s' で交代を終了してください。名前の変更には 'formerly' を使います"},
 	{"needs the sender '%s'; add it first", "送信元 '%s' が必要です。先に追加してください"},
 	{"needs the sender '%s' with %s; add it first", "送信元 '%s' とその %s が必要です。先に追加してください"},
 	{"missing; a person needs an email address, a phone number or a channel",

@@ -38,10 +38,8 @@ bool apply_receivers_step(struct applying *a);
 struct receivers;
 struct rota;
 struct rota_exception;
-/* NAME, or the name of the channel of RC that has replaced it with `formerly`. */
-const char *receivers_present_name(const struct receivers *rc, const char *name);
-/* Whether NAME is a channel, a group or a person of RC. */
-bool receivers_have(const struct receivers *rc, const char *name);
+/* NAME, or the name of the channel or person of RC that has replaced it with `formerly`; a new text. */
+char *receivers_present_name(const struct receivers *rc, const char *name);
 /* The next take-over of OLD, behind AFTER (may be NULL), that has not ended at WALL_MS and that no rota of RC has; or NULL. */
 const struct rota_exception *rota_lost_take_over(const struct rota *old,
 	const struct rota_exception *after, const struct receivers *rc, int64_t wall_ms);

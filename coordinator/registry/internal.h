@@ -188,8 +188,8 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 /* Gives the rotas of RC, decoded from IN, the take-overs and running turns that they have in OLD (may be NULL). */
 void rotas_carry_over(
 	struct receivers *rc, const json_t *in, const struct receivers *old, int64_t wall_ms);
-/* Whether the parts of RC, which will be those of ORGANIZATION, fit together. */
-void receivers_check(struct registry *r, const char *organization, const struct receivers *rc,
+/* Whether the parts of RC, which replaces OLD (may be NULL), fit together. */
+void receivers_check(struct registry *r, const struct receivers *rc, const struct receivers *old,
 	struct problems *p);
 
 /* A field rule: a name that stands in URLs, labels and host names. */

@@ -445,7 +445,7 @@ static void check(const struct draft *d, struct problems *p)
 	rc->revision = revision + 1;
 	if (old && old->sources)
 		keep_sources(rc, old);
-	receivers_check(d->registry, rc->organization, rc, p);
+	receivers_check(d->registry, rc, old, p);
 }
 
 /* A later rota of the same name must not appear at the calendar address of a removed one. */

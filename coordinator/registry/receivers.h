@@ -103,6 +103,8 @@ MUST_CHECK int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p);
 /* The first channel or sender of RECEIVERS (may be NULL), and in *NOUN which it is. NULL: nobody can be notified. */
 const char *receivers_first(const struct receivers *receivers, const char **noun);
+/* Whether NAME is a channel, a group or a person of RC. */
+bool receivers_have(const struct receivers *rc, const char *name);
 /* The time zone of a route or a rota of RECEIVERS whose own is ZONE (NULL: it names none). */
 const char *receivers_zone(const struct receivers *receivers, const char *zone);
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* What has to hold between the channels, groups and routes of an organization. */
-#include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -241,22 +241,37 @@ static void check_groups(const struct receivers *rc, struct problems *p)
 
 /* ---- rotas */
 
-static void check_exceptions(
-	const struct receivers *rc, const struct rota *rota, const char *base, struct problems *p)
+/* An override is in no file or form, so the problem is reported at its rota, with the command that ends it. */
+static void refuse_leaving(const struct receivers *rc, const struct rota *rota,
+	const struct rota_exception *e, const char *path, struct problems *p)
+{
+	char until[TIME_TEXT_SIZE];
+	problems_add(p, path,
+		"'%s' cannot be removed, because of an override until %s; end it with 'quorate rota cancel %s/%s %s', "
+		"or use 'formerly' to rename",
+		e->who, time_format(e->to_wall_ms, until), rc->organization, rota->name, e->who);
+}
+
+static void check_exceptions(const struct receivers *rc, const struct receivers *old,
+	const struct rota *rota, const char *base, struct problems *p)
 {
 	const struct rota_exception *e = rota->exceptions.item;
 	for (size_t i = 0; i < rota->exceptions.n; i++) {
 		char *name = e[i].who, path[REGISTRY_PATH_BYTES];
 		const struct strings who = {&name, 1};
 		snprintf(path, sizeof(path), "%s.exceptions[%zu].who", base, i);
-		check_names_known(rc, &who, false, path, p);
+		if (!id_is_zero(&e[i].id) && old && receivers_have(old, name) &&
+			!receivers_have(rc, name))
+			refuse_leaving(rc, rota, &e[i], base, p);
+		else
+			check_names_known(rc, &who, false, path, p);
 		snprintf(path, sizeof(path), "%s.exceptions[%zu].to", base, i);
 		if (e[i].to_wall_ms <= e[i].from_wall_ms)
 			problems_add(p, path, "must be later than 'from'");
 	}
 }
 
-static void check_rotas(const struct receivers *rc, struct problems *p)
+static void check_rotas(const struct receivers *rc, const struct receivers *old, struct problems *p)
 {
 	for (size_t i = 0; i < rc->rotas.n; i++) {
 		const struct rota *rota = rota_number(rc, i);
@@ -265,7 +280,7 @@ static void check_rotas(const struct receivers *rc, struct problems *p)
 		snprintf(members, sizeof(members), "%s.members", path);
 		check_names_known(rc, &rota->members, false, members, p);
 		zones_check_name(rota->zone, path, "zone", p);
-		check_exceptions(rc, rota, path, p);
+		check_exceptions(rc, old, rota, path, p);
 	}
 }
 
@@ -352,17 +367,17 @@ static void check_secret(void *arg, const char *member, const char *name)
 			name, l->organization);
 }
 
-void receivers_check(struct registry *r, const char *organization, const struct receivers *rc,
+void receivers_check(struct registry *r, const struct receivers *rc, const struct receivers *old,
 	struct problems *p)
 {
-	struct looking l = {.registry = r, .organization = organization, .problems = p};
+	struct looking l = {.registry = r, .organization = rc->organization, .problems = p};
 	const json_t *channel;
 	check_names(rc, p);
 	check_senders(rc, p);
 	for (size_t i = 0; i < rc->people.n; i++)
 		check_person(rc, i, p);
 	check_groups(rc, p);
-	check_rotas(rc, p);
+	check_rotas(rc, old, p);
 	check_routes(rc, p);
 	l.list = "senders";
 	json_array_foreach (rc->senders, l.channel, channel)

@@ -6,7 +6,18 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+static int check_names(const void *value, const char **why)
+{
+	const struct strings *names = value;
+
+	for (size_t i = 0; i < names->n; i++)
+		if (registry_check_name(&names->item[i], why) == -1)
+			return -1;
+	return 0;
+}
 
 // clang-format off
 const struct way person_ways[WAY_COUNT] = {
@@ -29,6 +40,8 @@ static const struct field person_fields[] = {
 	 .doc = "The phone number that is called, for example +819012345678."},
 	{.name = "channels", .type = FIELD_STRINGS, .refers = "channel", .offset = OF(channels), .max = RECEIVERS_MAX,
 	 .doc = "Other channels that reach this person, such as a direct chat."},
+	{.name = "formerly", .type = FIELD_STRINGS, .offset = OF(formerly), .max = RECEIVERS_MAX, .check = check_names,
+	 .doc = "Former names of the person. Open alerts, queued messages and overrides follow to the new name."},
 };
 #undef OF
 const struct schema receiver_person_schema = {.name = "person",
@@ -70,6 +83,24 @@ json_t *receivers_way_channel(
 	return out;
 }
 
+/* A former name that is in use again, or still, is ignored: its messages belong to somebody else. */
+json_t *person_channel(
+	const struct receivers *rc, const struct receiver_person *person, enum person_way way)
+{
+	json_t *out =
+		receivers_way_channel(rc, person->name, &person_ways[way], person->address[way]);
+
+	for (size_t i = 0; i < person->formerly.n; i++) {
+		char *name = mem_printf("%s.%s", person->formerly.item[i], person_ways[way].type);
+
+		if (!receivers_have(rc, name))
+			json_array_append_new(
+				member_or_add(out, "formerly", json_array), json_string(name));
+		free(name);
+	}
+	return out;
+}
+
 json_t *receivers_channels(const struct receivers *rc)
 {
 	const struct receiver_person *people = rc->people.item;
@@ -81,9 +112,7 @@ json_t *receivers_channels(const struct receivers *rc)
 	for (i = 0; i < rc->people.n; i++)
 		for (size_t k = 0; k < WAY_COUNT; k++)
 			if (people[i].address[k] && receivers_sender(rc, &person_ways[k]))
-				json_array_append_new(
-					out, receivers_way_channel(rc, people[i].name,
-						     &person_ways[k], people[i].address[k]));
+				json_array_append_new(out, person_channel(rc, &people[i], k));
 	return out;
 }
 
@@ -101,17 +130,25 @@ struct strings person_members(const struct receiver_person *person)
 	return out;
 }
 
-/* Whether NAME is that of PERSON, or of the channel for one of the person's addresses. */
-static bool person_has_name(const struct receiver_person *person, const char *name)
+const struct way *way_of(const char *name, const char *owner)
 {
-	size_t n = strlen(person->name);
+	size_t n = strlen(owner);
 
-	if (strncmp(name, person->name, n) != 0)
-		return false;
-	for (size_t k = 0; k < WAY_COUNT && name[n] == '.'; k++)
-		if (person->address[k] && strcmp(name + n + 1, person_ways[k].type) == 0)
-			return true;
-	return name[n] == '\0';
+	if (strncmp(name, owner, n) != 0 || name[n] != '.')
+		return NULL;
+	for (const struct way *way = person_ways; way < person_ways + WAY_COUNT; way++)
+		if (strcmp(name + n + 1, way->type) == 0)
+			return way;
+	return NULL;
+}
+
+/* Whether NAME is that of PERSON, or of the channel for one of the addresses, while the person is called CALLED. */
+static bool person_has_name(
+	const struct receiver_person *person, const char *called, const char *name)
+{
+	const struct way *way = way_of(name, called);
+
+	return way ? person->address[way - person_ways] != NULL : strcmp(name, called) == 0;
 }
 
 bool people_have_name(const struct receivers *rc, size_t n, const char *name)
@@ -119,9 +156,23 @@ bool people_have_name(const struct receivers *rc, size_t n, const char *name)
 	const struct receiver_person *people = rc->people.item;
 
 	for (size_t i = 0; i < n; i++)
-		if (person_has_name(&people[i], name))
+		if (person_has_name(&people[i], people[i].name, name))
 			return true;
 	return false;
+}
+
+char *people_renamed(const struct receivers *rc, const char *name)
+{
+	const struct receiver_person *people = rc->people.item;
+
+	for (size_t i = 0; i < rc->people.n; i++)
+		for (size_t k = 0; k < people[i].formerly.n; k++) {
+			const char *called = people[i].formerly.item[k];
+
+			if (person_has_name(&people[i], called, name))
+				return mem_printf("%s%s", people[i].name, name + strlen(called));
+		}
+	return NULL;
 }
 
 void people_redact(json_t *people)

@@ -25,6 +25,7 @@ struct receiver_person {
 	char *title;              /* NULL: none */
 	char *address[WAY_COUNT]; /* NULL: none */
 	struct strings channels;  /* further ways, such as a direct chat */
+	struct strings formerly;
 };
 extern const struct schema receiver_person_schema;
 
@@ -35,13 +36,20 @@ json_t *receivers_complete_channel(const struct receivers *rc, const json_t *cha
 /* The complete channel through which the person NAME is reached at ADDRESS; a new reference. */
 json_t *receivers_way_channel(
 	const struct receivers *rc, const char *name, const struct way *way, const char *address);
+/* The same for an address that PERSON of RC has, with the former names of that channel. */
+json_t *person_channel(
+	const struct receivers *rc, const struct receiver_person *person, enum person_way way);
 /* All channels of RC, complete: those that are written, then those of its people; a new reference. */
 json_t *receivers_channels(const struct receivers *rc);
 
 /* The names of the channels of PERSON. The caller frees the list and its items. */
 struct strings person_members(const struct receiver_person *person);
-/* The same for the first N people of RC. */
+/* Whether NAME is one of the first N people of RC, or the channel for one of their addresses. */
 bool people_have_name(const struct receivers *rc, size_t n, const char *name);
+/* The present name of the person or way of RC that was called NAME, a new text; NULL: there is none. */
+char *people_renamed(const struct receivers *rc, const char *name);
+/* The way of NAME, if that is OWNER.email, OWNER.sms or OWNER.phone; otherwise NULL. */
+const struct way *way_of(const char *name, const char *owner);
 
 /* Replaces the addresses in PEOPLE, an encoded list (may be NULL), for callers who may not edit them. */
 void people_redact(json_t *people);

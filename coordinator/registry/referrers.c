@@ -241,8 +241,11 @@ bool referrers_find_email(const struct receivers *rc, const char *name)
 
 	if (!rc || strncmp(name, rc->organization, n) != 0 || name[n] != '/')
 		return false;
-	name = receivers_present_name(rc, name + n + 1);
-	return json_object_get(item_with(rc->channels, "name", name), "email") != NULL;
+	char *present = receivers_present_name(rc, name + n + 1);
+	const json_t *channel = item_with(rc->channels, "name", present);
+
+	free(present);
+	return json_object_get(channel, "email") != NULL;
 }
 
 static void check_channel(void *arg, const char *name)

@@ -27,14 +27,17 @@ static bool was_called(const json_t *channel, const char *name)
 	return text_same(json_string_value(formerly), name);
 }
 
-const char *receivers_present_name(const struct receivers *rc, const char *name)
+char *receivers_present_name(const struct receivers *rc, const char *name)
 {
 	const json_t *channel;
 	size_t i;
-	json_array_foreach (receivers_have(rc, name) ? NULL : rc->channels, i, channel)
+	if (receivers_have(rc, name))
+		return mem_strdup(name);
+	json_array_foreach (rc->channels, i, channel)
 		if (was_called(channel, name))
-			return member_text(channel, "name");
-	return name;
+			return mem_strdup(member_text(channel, "name"));
+	char *person = people_renamed(rc, name);
+	return person ? person : mem_strdup(name);
 }
 
 static bool same_hand_overs(const struct rota *a, const struct rota *b)
@@ -51,11 +54,13 @@ static bool replaces(const struct rota *rota, const struct receivers *rc, const 
 		rota->members.n != before->members.n || !same_hand_overs(rota, before) ||
 		!text_same(rota->zone, before->zone))
 		return false;
-	for (size_t i = 0; i < rota->members.n; i++)
-		if (strcmp(rota->members.item[i],
-			    receivers_present_name(rc, before->members.item[i])) != 0)
-			return false;
-	return true;
+	bool same = true;
+	for (size_t i = 0; same && i < rota->members.n; i++) {
+		char *member = receivers_present_name(rc, before->members.item[i]);
+		same = strcmp(rota->members.item[i], member) == 0;
+		free(member);
+	}
+	return same;
 }
 
 /* The rota of OLD (may be NULL) that ROTA is under a new name. NULL: there is none, or the pairing is ambiguous. */
@@ -99,13 +104,14 @@ const struct rota_exception *rota_lost_take_over(const struct rota *old,
 	return NULL;
 }
 
-static void follow_channels(struct rota *rota, const struct receivers *rc)
+static void follow_renames(struct rota *rota, const struct receivers *rc)
 {
 	struct rota_exception *e = rota->exceptions.item;
 	for (size_t i = 0; i < rota->exceptions.n; i++) {
-		const char *who = receivers_present_name(rc, e[i].who);
-		if (!id_is_zero(&e[i].id) && who != e[i].who)
+		char *who = receivers_present_name(rc, e[i].who);
+		if (!id_is_zero(&e[i].id))
 			mem_set(&e[i].who, who);
+		free(who);
 	}
 }
 
@@ -167,8 +173,8 @@ static const char *member_at(const struct rota *rota, const char *zone, int64_t 
 static void keep_turn(struct rota *rota, const struct rota *old, const struct receivers *rc,
 	const char *zone, int64_t wall_ms)
 {
-	const char *running = receivers_present_name(rc, member_at(old, zone, wall_ms)),
-		   *kept = old->kept_member ? receivers_present_name(rc, old->kept_member) : NULL;
+	char *running = receivers_present_name(rc, member_at(old, zone, wall_ms)),
+	     *kept = old->kept_member ? receivers_present_name(rc, old->kept_member) : NULL;
 	if (kept && strings_have(&rota->members, kept)) {
 		mem_set(&rota->kept_member, kept);
 		rota->kept_wall_ms = old->kept_wall_ms;
@@ -178,6 +184,8 @@ static void keep_turn(struct rota *rota, const struct rota *old, const struct re
 		mem_set(&rota->kept_member, running);
 		rota->kept_wall_ms = wall_ms;
 	}
+	free(running);
+	free(kept);
 }
 
 /* A new rota that comes from an export continues the turn that was running there. */
@@ -208,7 +216,7 @@ void rotas_carry_over(
 		}
 		if (renamed || (written && !json_is_array(exceptions)))
 			copy_take_overs(rota, before);
-		follow_channels(rota, rc);
+		follow_renames(rota, rc);
 		drop_take_overs(rota, before, rc, wall_ms);
 		const char *zone = rota_zone(rota, old);
 		if (rota->members.n > 0 && same_hand_overs(rota, before) &&

@@ -35,6 +35,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_SEAL, "objectives", SINCE_0_4_0}, /* 0.3 would report the month by the present targets */
 
 	{STORE_RECEIVERS, "people", SINCE_0_3_0},
+	{STORE_RECEIVERS, "people.formerly", SINCE_0_4_0},
 	{STORE_RECEIVERS, "senders", SINCE_0_3_0},
 	{STORE_RECEIVERS, "channels.subscribers_a_day", SINCE_0_3_0},
 	{STORE_RECEIVERS, "channels.kinds=differs", SINCE_0_2_1},

@@ -3,11 +3,12 @@
 import json
 from typing import Any
 
-from lab import Lab, check, equal, write
+from lab import Lab, check, equal, wait_for, write
 from needs import needs
+from peers import Site
 from test_mobile_channels import ACCOUNT
 from test_receivers import said
-from test_sms_status import REACHED, MockTwilio
+from test_sms_status import BLOCKED, REACHED, MockTwilio
 
 RECEIVERS = "/api/v1/receivers/default"
 MAIL = {"name": "email", "server": "localhost", "from": "quorate@example.test"}
@@ -62,3 +63,39 @@ def test_on_call_people(lab: Lab) -> None:
     check("unchanged  person default/yuki" in again and "unchanged  sender default/twilio" in again, again)
     kept = c.api.must("PUT", RECEIVERS, {"channels": [], "groups": [], "routes": []})
     equal((len(kept["people"]), len(kept["senders"])), (1, 2), "what a client that knows neither list leaves")
+
+
+@needs(seconds=15)
+def test_person_commands(lab: Lab) -> None:
+    """People are listed and tested. An override prevents a removal, and follows a rename, as the open alert does."""
+    twilio, site = MockTwilio(lab), Site(lab)
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [int(twilio.url.rpartition(":")[2])]}).start()
+    lab.trio(c)
+    for name, value in (("twilio", lab.secret("the token")), ("desk", BLOCKED)):
+        c.api.must("PUT", f"/api/v1/secrets/{name}", {"value": value})
+
+    def apply(*people: dict[str, Any], code: int = 0) -> str:
+        file = {"senders": [{"name": "twilio", "account": ACCOUNT, "token": {"secret": "twilio"}, "from": "+815012345678",
+                             "api_url": f"{twilio.url}/2010-04-01"}],
+                "channels": [{"name": "desk", "sms": {"secret": "desk"}}], "people": [{"name": "ken", "channels": ["desk"]}, *people],
+                "rotas": [{"name": "weekly", "members": ["ken"], "from": "2026-01-05"}], "routes": [{"name": "all", "to": ["weekly"]}]}
+        return said(lab, c, "apply", "--source", "git", "--prune", "-f", write(lab.file("people.yml"), json.dumps(file)), code=code)
+
+    apply({"name": "yuki", "title": "Yuki Mori", "sms": REACHED}, {"name": "mai", "sms": REACHED, "channels": ["desk"]})
+    rows = [line.split() for line in said(lab, c, "person", "list").splitlines()]
+    check(["default/yuki", "Yuki", "Mori", "-", REACHED, "-", "-"] in rows and ["default/ken", "-", "-", "-", "-", "desk"] in rows, str(rows))
+    tested = said(lab, c, "person", "test", "default/mai", code=1)
+    check("default/mai.sms: the test message was delivered" in tested and "default/desk: not delivered" in tested, tested)
+    said(lab, c, "person", "test", "yuki")
+    check("has no person 'desk'" in said(lab, c, "person", "test", "desk", code=1), "a channel is no person")
+
+    said(lab, c, "rota", "take", "weekly", "yuki", "--for", "1h")
+    refused = apply(code=1)
+    check("'yuki' cannot be removed" in refused and "rota cancel default/weekly yuki" in refused and "exceptions" not in refused, refused)
+
+    lab.monitor(c, "shop", "http", site.url, expect={"body_contains": "absent"})
+    alert = wait_for(lambda: c.alerts(kind="down"), "the alert", 90)[0]
+    apply({"name": "yuki.mori", "formerly": ["yuki"], "sms": REACHED})
+    equal(c.api.must("GET", "/api/v1/rotas/weekly")["on_call"]["who"], "yuki.mori", "who has the override")
+    wait_for(lambda: [(r["channel"], r["at"]) for r in c.alerts(kind="down")[0]["receivers"]] == [("default/yuki.mori.sms", alert["receivers"][0]["at"])],
+             "the alert has its recipient under the new name, without another opening")

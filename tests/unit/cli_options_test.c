@@ -16,7 +16,7 @@
 #define ACCEPTED                                                                                   \
 	ANSWER("200",                                                                              \
 		"{" ITEM ",\"items\":[{" ITEM                                                      \
-		"}],\"token\":\"t\",\"secret\":\"s\",\"monitors\":{\"down\":1},\"delivered\":true,\"notices\":[{\"id\":\"1\",\"title\":\"y\"}],\"channels\":[{\"name\":\"x\"}],\"groups\":[{\"name\":\"x\"}],\"routes\":[{\"name\":\"x\"}],\"rotas\":[{\"name\":\"x\"}]}")
+		"}],\"token\":\"t\",\"secret\":\"s\",\"monitors\":{\"down\":1},\"delivered\":true,\"notices\":[{\"id\":\"1\",\"title\":\"y\"}],\"channels\":[{\"name\":\"x\"}],\"groups\":[{\"name\":\"x\"}],\"routes\":[{\"name\":\"x\"}],\"rotas\":[{\"name\":\"x\"}],\"people\":[{\"name\":\"x\",\"sms\":\"1\"}]}")
 #define WORDS_MAX 32
 
 /* The arguments of the commands that need more than an "x" for each operand. */

@@ -126,6 +126,10 @@ static void test_take_overs(void **state UNUSED)
 #define MAI "{'name': 'mai'}"
 #define MAY "{'name': 'may', 'formerly': ['m', 'mai']}"
 
+#define RENAMED_PERSON(rota)                                                                                           \
+	"{'channels': [{'name': 'ken'}], 'people': [{'name': 'may', 'sms': '+1', 'formerly': 'mai'}], 'rotas': [" rota \
+	"]}"
+
 static void test_renames(void **state UNUSED)
 {
 	static const char taken[] =
@@ -149,6 +153,12 @@ static void test_renames(void **state UNUSED)
 		{{taken, RENAMED(MAI, NAMED("r", "'ken'", ", 'exceptions': []"))}, "mai", false},
 		{{taken, RENAMED("{'name': 'may', 'formerly': 'mai'}", NAMED("r", "'ken'", ""))},
 			"may", false},
+		{{taken, RENAMED_PERSON(NAMED("r", "'ken'", ""))}, "may", false},
+		{{ROTA("'mai', 'ken'", ""), RENAMED_PERSON(NAMED("r", "'ken', 'may'", ""))}, "may",
+			false},
+		{{ROTA("'ken'", ", 'exceptions': [" NIGHT("mai.sms", TAKEN) "]"),
+			 RENAMED_PERSON(NAMED("r", "'ken'", ""))},
+			"may.sms", false},
 		/* a copy, another schedule and two candidates are no renames */
 		{{taken, RENAMED(MAI, NAMED("q", "'ken'", "") ", " NAMED("r", "'ken'", ""))}, "ken",
 			false},

@@ -38,7 +38,7 @@ function PersonEditor({ receivers, reload }) {
       list="people"
       title={t('contact_title')}
       create={t('contact_new')}
-      options={() => ({ first: ['title', 'name', ...WAYS, 'channels'], omit })}
+      options={() => ({ first: ['title', 'name', ...WAYS, 'channels'], omit: [...omit, 'formerly'] })}
     />
   );
 }
