@@ -21,8 +21,59 @@ static int tell(struct cli *cli, json_t *alert, const char *sentence, const char
 		value_text(alert, by, NULL) ? ", by " : "", value_text(alert, by, ""));
 }
 
+/* ---- several alerts */
+
+static bool has_selector(const struct args *args)
+{
+	return args_has(args, "monitor") || args_has(args, "service") || args_has(args, "label") ||
+	       args_has(args, "match") || args_has(args, "org");
+}
+
+/* The body of POST /alerts/ack; NULL after an error. The operands are cases here, so monitors are named by an option. */
+static json_t *selection_of(struct cli *cli, const struct args *args)
+{
+	json_t *body = cli_coverage(cli, args), *monitors = json_array();
+	const char *text;
+
+	for (int i = 0; (text = args_nth(args, "monitor", i)); i++)
+		json_array_append_new(monitors, json_string(text));
+	json_t *more = json_pack("{s:O*, s:o, s:b, s:s*}", "alerts",
+		json_object_get(body, "monitors"), "monitors", monitors, "cause",
+		args_has(args, "cause"), "comment", args_value(args, "comment"));
+	if (body && !more)
+		(void)cli_usage(cli, "the comment is not accepted; accepted: UTF-8 text");
+	if (json_object_update_new(body, more) == 0)
+		return body;
+	json_decref(body);
+	return NULL;
+}
+
+static int acknowledge_several(struct cli *cli, const struct args *args)
+{
+	json_t *body = selection_of(cli, args);
+	char until[TEXT_SIZE];
+
+	if (!body)
+		return CLI_USAGE;
+	json_t *result = cli_call(cli, body, "POST /alerts/ack");
+	long long n = value_int(result, "acknowledged", 0);
+	const char *covered = value_text(result, "covered_until", NULL);
+
+	return cli_confirm(cli, result, "Acknowledged %lld %s.%s%s%s", n,
+		n == 1 ? "alert" : "alerts",
+		covered ? " New alerts with the same cause are covered until " : "",
+		covered ? text_local(until, covered) : "", covered ? "." : "");
+}
+
+/* ---- the commands */
+
 static int command_alert_ack(struct cli *cli, const struct args *args)
 {
+	if (args->n_operands == 0 && !has_selector(args))
+		return cli_usage(cli,
+			"alert ack: nothing is selected; accepted: CASE, --monitor, --service, --label or --org");
+	if (args->n_operands != 1 || has_selector(args) || args_has(args, "cause"))
+		return acknowledge_several(cli, args);
 	json_t *alert = act(cli, "ack", args_value(args, "comment"));
 
 	return tell(cli, alert, "is acknowledged", "acknowledged_by");
@@ -59,11 +110,24 @@ static const struct cli_option alert_note_options[] = {
 	{0},
 };
 
+static const struct cli_option alert_ack_options[] = {
+	{"comment", 0, "TEXT", "add a comment"},
+	{"cause", 0, NULL,
+		"also alerts with the same cause that are open, or open within three minutes"},
+	{"monitor", 0, "MONITOR", "the alerts of this monitor; may be repeated"},
+	SELECTOR_OPTIONS,
+	{"org", 0, "ORG", "all monitors of this organization"},
+	{0},
+};
+
 const struct command alert_people_commands[] = {
-	{"alert", "ack", "CASE", 1, 1, .options = alert_note_options, .run = command_alert_ack,
-		.summary = "Acknowledge an alert; its channels are notified once",
+	{"alert", "ack", "[CASE...]", 0, ARGS_MAX, .options = alert_ack_options,
+		.run = command_alert_ack,
+		.summary = "Acknowledge alerts; their channels are notified once",
 		.details =
-			"The name of the API key is recorded. The alert stays open until the quorum "
+			"  quorate alert ack K7F-2QX --cause\n"
+			"  quorate alert ack --service checkout\n\n"
+			"The name of the API key is recorded. An alert stays open until the quorum "
 			"closes it."},
 	{"alert", "comment", "CASE TEXT", 2, 2, .run = command_alert_comment,
 		.summary = "Add a comment to an alert; its channels are notified"},

@@ -6,6 +6,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/causes.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
@@ -140,13 +141,22 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_ty
 	alert_publish(a, alert, &t);
 }
 
-/* MASS_FLIP is the one that has held the alert back; borrowed, NULL when there is none. */
-static void commit_transition(
-	struct alerts *a, struct open_alert *alert, enum event_type type, json_t *mass_flip)
+/* Commits T, by which ALERT opens or becomes an outage. If somebody has just acknowledged its cause, T only informs, and the
+ * acknowledgement follows. */
+static void commit_opening(struct alerts *a, struct open_alert *alert, struct transition t)
 {
-	struct transition t = {.type = type, .wall_ms = clock_wall_ms(), .mass_flip = mass_flip};
+	char *by = causes_covered_by(a, alert);
 
 	commit(a, alert, t);
+	if (by && alert->doc.state == ALERT_OPEN) {
+		alert_set_acknowledged(alert, by);
+		alert_log(alert, event_type_names[EVENT_ACKNOWLEDGED], NULL, by);
+		commit(a, alert,
+			(struct transition){.type = EVENT_ACKNOWLEDGED,
+				.wall_ms = t.wall_ms,
+				.by_person = true});
+	}
+	free(by);
 }
 
 bool alerts_hold_back(
@@ -344,7 +354,7 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 	alert_fill_document(a, alert, f);
 	alert_log(alert, event_type_names[EVENT_OPENED], NULL, NULL);
 	alert->opening_event = id_new();
-	commit(a, alert,
+	commit_opening(a, alert,
 		(struct transition){.type = EVENT_OPENED,
 			.wall_ms = clock_wall_ms(),
 			.event = alert->opening_event,
@@ -413,7 +423,10 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
 	alert_change_document(a, alert, f);
 	alert_log(alert, event_type_names[EVENT_CHANGED], alert_kind_names[from], NULL);
-	commit_transition(a, alert, EVENT_CHANGED, f->mass_flip);
+	commit_opening(a, alert,
+		(struct transition){.type = EVENT_CHANGED,
+			.wall_ms = clock_wall_ms(),
+			.mass_flip = f->mass_flip});
 }
 
 static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass_flip)
@@ -421,7 +434,9 @@ static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass
 	alert->doc.state = ALERT_CLOSED;
 	alert->doc.closed.wall_ms = clock_wall_ms();
 	alert_log(alert, event_type_names[EVENT_CLOSED], NULL, NULL);
-	commit_transition(a, alert, EVENT_CLOSED, mass_flip);
+	commit(a, alert,
+		(struct transition){
+			.type = EVENT_CLOSED, .wall_ms = clock_wall_ms(), .mass_flip = mass_flip});
 	alert_free_open(a, alert);
 }
 

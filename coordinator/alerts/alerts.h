@@ -166,7 +166,7 @@ enum alert_outcome {
 typedef void (*alert_done_fn)(void *arg, enum store_error error);
 /*
  * Does what a person wants with the alert ID_OR_CASE. *DOCUMENT: the alert after it, a new
- * reference, with ALERT_ACTED and ALERT_SAME. An alert closed by hand stays closed until what it is
+ * reference, with ALERT_ACTED and ALERT_SAME; DOCUMENT may be NULL. An alert closed by hand stays closed until what it is
  * about has ended, and may be reopened until then; only what gets worse opens another one.
  */
 MUST_CHECK enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case,

@@ -59,6 +59,7 @@ struct alerts {
 	uint64_t n_routings;             /* how many were ever made */
 	struct alert repeated;           /* a shallow copy, see lists.c */
 	struct alert_listener *listeners;
+	struct acknowledgement *acknowledgements; /* that are under way, see acknowledge.c */
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;
 	size_t n_publications;
@@ -132,6 +133,8 @@ void alerts_plan_end(struct alerts *a);
 /* ---- people.c */
 /* The open or hushed alert with this id or case; NULL: there is none. */
 struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
+/* Changes the document only. */
+void alert_set_acknowledged(struct open_alert *alert, const char *by);
 /* ALERT has become worse than what was acknowledged, and is open again. */
 void alert_lapse_acknowledgement(struct open_alert *alert);
 

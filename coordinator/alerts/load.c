@@ -2,6 +2,7 @@
 /* The start and the end: open alerts, their histories and the marks of those closed by hand are read from the store. */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/acknowledge.h"
 #include "coordinator/store/hushed.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -127,6 +128,7 @@ void alerts_free(struct alerts *a)
 {
 	struct open_alert *alert, *next;
 
+	acknowledge_end(a);
 	HASH_ITER (hh, a->open, alert, next)
 		alert_free_open(a, alert);
 	HASH_ITER (hh, a->hushed, alert, next)

@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/causes.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
@@ -91,6 +92,12 @@ static void keep_action(struct alert *doc, const char *what, const struct alert_
 		.what = mem_strdup(what), .action = {action->wall_ms, mem_strdup(action->by)}};
 }
 
+void alert_set_acknowledged(struct open_alert *alert, const char *by)
+{
+	alert->doc.state = ALERT_ACKNOWLEDGED;
+	set_action(&alert->doc.acknowledged, by);
+}
+
 void alert_lapse_acknowledgement(struct open_alert *alert)
 {
 	alert_log(alert, "alert.unacknowledged", NULL, NULL);
@@ -130,8 +137,7 @@ static enum event_type acknowledge(struct open_alert *alert, const struct alert_
 {
 	if (alert->doc.state == ALERT_ACKNOWLEDGED)
 		return EVENT_UNKNOWN;
-	alert->doc.state = ALERT_ACKNOWLEDGED;
-	set_action(&alert->doc.acknowledged, act->by);
+	alert_set_acknowledged(alert, act->by);
 	return EVENT_ACKNOWLEDGED;
 }
 
@@ -158,6 +164,7 @@ static enum event_type reopen(
 
 	if (!hushed && alert->doc.state != ALERT_ACKNOWLEDGED)
 		return EVENT_UNKNOWN;
+	causes_uncover(a, alert); /* nobody is handling its cause any more */
 	keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
 	keep_action(&alert->doc, "closed", &alert->doc.closed);
 	keep_action(&alert->doc, "reopened", &alert->doc.reopened);
@@ -229,7 +236,8 @@ enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const st
 		alert_log(alert, event_type_names[type], NULL, act->by);
 		alert_commit(a, alert, type, done, arg);
 	}
-	*document = alert_encode(&alert->doc);
+	if (document)
+		*document = alert_encode(&alert->doc);
 	return type != EVENT_UNKNOWN ? ALERT_ACTED : ALERT_SAME;
 }
 
@@ -243,6 +251,7 @@ static void rename_in(struct alert_action *action, const char *person, const cha
 
 void alerts_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
+	causes_forget_person(a, person);
 	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
 		struct alert *doc = &alert->doc;
 		struct alert_action *latest[] = {

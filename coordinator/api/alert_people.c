@@ -15,7 +15,7 @@ struct note {
 };
 
 /* Escaped as JSON, every other control character would take six bytes. */
-static int check_comment(const void *value, const char **why)
+int alert_check_comment(const void *value, const char **why)
 {
 	const char *text = *(char *const *)value;
 
@@ -29,7 +29,7 @@ static int check_comment(const void *value, const char **why)
 // clang-format off
 static const struct field note_fields[] = {
 	{.name = "comment", .type = FIELD_STRING, .offset = offsetof(struct note, comment), .min = 1, .max = COMMENT_MAX_BYTES,
-		.check = check_comment, .doc = "A note for others who handle the alert."},
+		.check = alert_check_comment, .doc = "A note for others who handle the alert."},
 };
 const struct schema alert_note_schema = {.name = "note", .fields = note_fields, .n_fields = ARRAY_LEN(note_fields),
 	.size_bytes = sizeof(struct note)};

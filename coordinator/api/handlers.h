@@ -150,8 +150,10 @@ void coverage_describe(struct registry *r, const struct coverage *c, json_t *out
 /* If an operator's request R has left the organization of C to its default, adds to OUT the others that C would match. */
 void coverage_describe_others(struct api_request *r, const struct coverage *c, json_t *out);
 
-/* ---- alerts.c, alert_people.c, template_preview.c */
+/* ---- alerts.c, alert_people.c, alert_many.c, template_preview.c */
 extern const struct schema alert_note_schema; /* {"comment"} */
+extern const struct schema alert_selection_schema;
+int alert_check_comment(const void *value, const char **why); /* for struct field */
 extern const struct schema template_preview_schema;
 extern const char *const alert_choice_names[]; /* open closed any */
 

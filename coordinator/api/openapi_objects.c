@@ -576,6 +576,10 @@ OBJECT(channel_test) = {
 	{"confirmed", "boolean", "The provider has confirmed the delivery to the people. Only SMS and phone calls can be confirmed."},
 	{"problem", "text|null", "Otherwise its response, or why it was unreachable."},
 	END};
+OBJECT(acknowledgement) = {
+	{"acknowledged", "integer", "The number of alerts that were not acknowledged before."},
+	{"covered_until", "time|null", "Until then, new alerts with the same causes and no higher severity are acknowledged when they open."},
+	END};
 OBJECT(deadletter_count) = {{"messages", "integer", "The number of messages."}, END};
 OBJECT(job_address) = {
 	{"address", "text", "It is a secret."},
@@ -890,6 +894,7 @@ static const struct object objects[] = {
 	{"availability", availability, "The availability of monitors, and the share of the time that was observed."},
 	{"delivery", delivery, "The delivery status of a message about an alert."},
 	{"deadletter", deadletter, "A message that no channel could deliver."},
+	{"acknowledgement", acknowledgement, "The result of acknowledging several alerts."},
 	{"deadletter_count", deadletter_count, "The number of messages that were resent or removed."},
 	{"job_address", job_address, "An address to which a job can report."},
 	{"job", job, "The status of the job of a heartbeat monitor."},

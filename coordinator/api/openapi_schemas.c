@@ -139,6 +139,7 @@ static const struct {
 	{"join", &join_request_schema, NULL, NULL},
 	{"secret", &secret_schema, secret_more, "id name revision created_at changed_at"},
 	{"secret_value", &secret_value_schema, NULL, NULL},
+	{"alert_selection", &alert_selection_schema, NULL, NULL},
 	{"alert_note", &alert_note_schema, NULL, NULL},
 	{"template_preview", &template_preview_schema, NULL, NULL},
 	{"pause_request", &pause_request_schema, NULL, NULL},

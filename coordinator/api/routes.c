@@ -50,6 +50,7 @@
 	X(stream_resource)                                                                         \
 	X(deadletters_resource)                                                                    \
 	X(template_preview_resource)                                                               \
+	X(alert_many_resource)                                                                     \
 	X(alert_people_resource)                                                                   \
 	X(rotas_resource)                                                                          \
 	X(calendar_resource)                                                                       \

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Messages for people have a link that acknowledges their alert. The link of a digest leads to a list, in which each alert has a
- * button of its own.
+ * button of its own. Unless the message is for customers, the page also has a button that acknowledges the causes of its alerts.
  *
  * The secret of a link exists in the message only, and in memory until the message has arrived. So the link is made when the
  * message is sent, and a repeated attempt sends the same one. After a restart a message gets another link, and both work.
@@ -150,6 +150,8 @@ void ack_link_make(struct delivery_queue *queue, struct store_batch *b)
 	alert_event_decode(body, &event);
 	json_t *details = choose_alerts(queue, &event, customer);
 	alert_event_clear(&event);
+	if (details && !customer)
+		json_object_set_new(details, "causes", json_true());
 	if (details)
 		*link = make_link(c, b, details, customer || channel_view_is_limited(c));
 	json_decref(details);

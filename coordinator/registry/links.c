@@ -168,6 +168,23 @@ void links_remove_id(struct links *links, struct store_batch *b, const struct id
 		drop(links, b, link);
 }
 
+static struct link *find_secret(const struct links *links, const char *secret)
+{
+	struct link *link;
+	char *hash = registry_secret_hash(secret);
+
+	HASH_FIND_STR(links->all, hash, link);
+	free(hash);
+	return link;
+}
+
+void links_remove_secret(struct links *links, struct store_batch *b, const char *secret)
+{
+	struct link *link = find_secret(links, secret);
+	if (link)
+		drop(links, b, link);
+}
+
 void links_revoke(struct links *links, const struct id *id, store_done_fn done, void *arg)
 {
 	struct store_batch *b = store_batch_new(links->store);
@@ -251,11 +268,7 @@ size_t links_owned_ids(
 
 json_t *links_find(const struct links *links, const char *what, const char *secret)
 {
-	struct link *link;
-	char *hash = registry_secret_hash(secret);
-
-	HASH_FIND_STR(links->all, hash, link);
-	free(hash);
+	const struct link *link = find_secret(links, secret);
 	return is_valid_for(link, what) ? json_loads(link->details, 0, NULL) : NULL;
 }
 
@@ -290,6 +303,11 @@ static void load(void *arg, const struct id *id, const json_t *document)
 			document, "owner", value_text(document, "details.organization", NULL))};
 	if (strlen(hash) == HASH_SIZE - 1 && json_is_object(use.details))
 		(void)insert(arg, hash, id, &use);
+}
+
+struct links *registry_links(const struct registry *r)
+{
+	return r->links;
 }
 
 struct links *links_open(struct loop *loop, struct store *store)

@@ -15,6 +15,9 @@ struct links;
 /* Reads the links from STORE, which is borrowed. NULL after logging why. */
 MUST_CHECK struct links *links_open(struct loop *loop, struct store *store);
 void links_close(struct links *links);
+/* Those that registry_set_links() has got; NULL: none. */
+struct registry;
+struct links *registry_links(const struct registry *r);
 
 #define LINKS_PER_OWNER_MAX 50000
 
@@ -43,7 +46,9 @@ size_t links_owned_ids(
 	const struct links *links, const char *what, const char *owner, struct buf *ids);
 /* Ends the link with ID, if there is one. */
 void links_remove_id(struct links *links, struct store_batch *b, const struct id *id);
-/* The same in a batch of its own, as STORE_EVENTUALLY. DONE may be NULL. */
+/* Ends the link with SECRET, if there is one. */
+void links_remove_secret(struct links *links, struct store_batch *b, const char *secret);
+/* The same as links_remove_id() in a batch of its own, as STORE_EVENTUALLY. DONE may be NULL. */
 void links_revoke(struct links *links, const struct id *id, store_done_fn done, void *arg);
 /* The details of the link with SECRET, a new reference. NULL: there is no such link for WHAT, or it has ended. */
 json_t *links_find(const struct links *links, const char *what, const char *secret);

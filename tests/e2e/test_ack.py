@@ -5,7 +5,7 @@ import re
 import sqlite3
 
 from browser import Browser
-from lab import ROOT, Coordinator, Lab, check, equal, wait_for, write
+from lab import ROOT, Coordinator, Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Receiver, Site
 
@@ -121,7 +121,7 @@ def test_ack_digest(lab: Lab) -> None:
         return {str(a["case"]) for a in c.alerts(kind="down", acknowledged_by="yuki (link)")}
 
     page = c.api.get(path_of(link), key=None, headers=HTML).body.decode()
-    equal((page.count("<button"), [case for case in cases if case in page], outside in page), (2, cases, False), "the buttons")
+    equal((page.count("<button"), [case for case in cases if case in page], outside in page), (3, cases, False), "the buttons")
     for path, status in ((path_of(link), 303), (f"{path_of(link)}/{outside}", 404)):
         equal(c.api.call("POST", path, raw=b"confirm=yes", headers=FORM, key=None).status, status, f"POST {path}")
     equal(taken(), set(), "what is acknowledged before anybody has pressed a button")
@@ -130,10 +130,10 @@ def test_ack_digest(lab: Lab) -> None:
     browser.open(link)
     browser.wait_text("h1", "These alerts are not acknowledged")
     look(browser, "digest")
-    browser.click("button")
+    browser.click("form[action] button")
     browser.wait_text("main", "You acknowledged it")
     equal((len(taken()), browser.messages()), (1, []), "what one button acknowledges, and what the browser complains about")
-    browser.click("button")
+    browser.click("form[action] button")
     browser.wait_text("h1", "All of these alerts are acknowledged or closed")
     equal(taken(), set(cases), "what is acknowledged in the end")
     site.up()
@@ -167,9 +167,57 @@ routes:
     link = path_of(link_in(told, case))
     message = wait_for(lambda: [d.json["text"] for d in silent.deliveries], "the other message")[0]
     check("/ack/" not in message, message)
+    check('value="causes"' not in c.api.get(link, key=None, headers=HTML).body.decode(), "a customer is offered the cause")
     c.api.must("POST", f"/api/v1/alerts/{case}/ack")
     page = c.api.get(link, key=None, headers=HTML).body.decode()
     check("It was acknowledged at " in page and "admin" not in page, page)
     invented = "/ack/" + "0" * 32
     equal([c.api.call(method, invented, raw=raw, key=None, headers=FORM).status for method, raw in (("GET", None), ("POST", b"confirm=yes"))],
           [404, 404], "an invented link")
+
+
+@needs(seconds=40)
+def test_ack_cause(lab: Lab) -> None:
+    """The second button and the command acknowledge a cause, and a customer's link does not. The page has the organization's time zone."""
+    yuki, customer = Receiver(lab, "yuki"), Receiver(lab, "customer")
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [yuki.port, customer.port]}).start()
+    for receiver in (yuki, customer):
+        c.api.must("PUT", f"/api/v1/secrets/{receiver.name}", {"value": lab.secret(receiver.url)})
+    c.api.must("POST", "/api/v1/organizations", {"name": "default", "time_zone": "Asia/Tokyo"})
+    c.api.must("PUT", "/api/v1/receivers/default", {
+        "channels": [{"name": "yuki", "slack": {"secret": "yuki"}, "digest": "0s"},
+                     {"name": "customer", "slack": {"secret": "customer"}, "digest": "0s", "audience": "customer"}],
+        "routes": [{"name": "all", "to": ["yuki", "customer"], "customer_links": True}]})
+    lab.trio(c)
+    site = Site(lab)
+    site.down()
+    for name in ("shop", "search"):
+        lab.monitor(c, name, "http", f"{site.url}?{name}")
+    lab.monitor(c, "database", "tcp", f"127.0.0.2:{free_port()}", service="db")
+    wait_for(lambda: len(c.alerts(kind="down")) == 3, "the alerts", 60)
+    cases = {a["monitor"]["name"]: a["case"] for a in c.alerts(kind="down")}
+
+    def taken() -> dict[str, str]:
+        return {a["monitor"]["name"]: a["acknowledged_by"] for a in c.alerts(kind="down", state="acknowledged")}
+
+    hers, theirs = (path_of(link_in(receiver, cases["shop"])) for receiver in (yuki, customer))
+    page = c.api.get(hers, key=None, headers=HTML).body.decode()
+    check("Acknowledge all with this cause" in page and " UTC" not in page, page)
+    equal(c.api.call("POST", theirs, raw=b"confirm=causes", headers=FORM, key=None).status, 303, "the customer's form")
+    equal(taken(), {"shop": "customer (link)"}, "what the customer has acknowledged")
+    equal(c.api.call("POST", hers, raw=b"confirm=causes", headers=FORM, key=None).status, 303, "the second button")
+    equal(taken(), {"shop": "customer (link)", "search": "yuki (link)"}, "the alerts of the cause")
+
+    c.kill()
+    c.start()
+    lab.monitor(c, "wiki", "http", f"{site.url}?wiki")
+    wait_for(lambda: taken().get("wiki") == "yuki (link)", "a later alert to be covered after a restart", 60)
+    wait_for(lambda: sum("wiki" in d.json["text"] for d in yuki.deliveries), "the chat to be informed of it")
+
+    for words, error in ((["--cause"], "nothing is selected"), (["AAA-AAA", "--cause"], "there is no open alert 'AAA-AAA'"),
+                         (["--monitor", "nothing"], "there is no monitor 'nothing'")):
+        said = lab.cli(c, "alert", "ack", *words)
+        check(said.returncode != 0 and error in said.stderr, f"alert ack {words}: {said.stderr}")
+    said = lab.cli(c, "alert", "ack", "--service", "db", "--cause", "--comment", "on it")
+    check("Acknowledged 1 alert. New alerts with the same cause are covered until " in said.stderr, said.stderr)
+    equal(len(taken()), 4, "the acknowledged alerts")

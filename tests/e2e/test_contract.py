@@ -78,6 +78,8 @@ def use_alerts(lab: Lab, c: Coordinator, shop: str) -> None:
         must("GET", f"{V1}/alerts/{alert}/explain{view}")
     for act in ("ack", "comment", "reopen", "close", "reopen"):
         must("POST", f"{V1}/alerts/{alert}/{act}", {"comment": f"this is to {act}"})
+    must("POST", f"{V1}/alerts/ack", {"alerts": [alert], "cause": True})
+    must("POST", f"{V1}/alerts/{alert}/reopen")
     for path in ("explain", "deliveries"):
         must("GET", f"{V1}/alerts/{alert}/{path}")
     for body in (None, {"text": "{{monitor}}", "html": "<b>{{monitor}}</b>", "channel": "ops", "language": "ja"}):

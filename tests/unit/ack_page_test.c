@@ -110,10 +110,30 @@ static void test_list(void **state UNUSED)
 	json_decref(list);
 }
 
+static void test_buttons(void **state UNUSED)
+{
+	json_t *alert = json_loads(OPEN, 0, NULL), *list = json_pack("[O]", alert);
+	for (int i = 0; i < 8; i++) {
+		const struct ack_page page = {.alert = i & 1 ? alert : NULL,
+			.list = i & 1 ? NULL : list,
+			.causes = i & 2,
+			.not_stored = i & 4,
+			.secret = "s",
+			.by = "ken (link)"};
+		char *html = ack_page_html(&page);
+		assert_int_equal(
+			strstr(html, "value=\"" ACK_PAGE_CAUSES "\"") != NULL, page.causes);
+		assert_int_equal(strstr(html, "Try again") != NULL, page.not_stored);
+		free(html);
+	}
+	json_decref(list);
+	json_decref(alert);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_page), cmocka_unit_test(test_list)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_page),
+		cmocka_unit_test(test_buttons), cmocka_unit_test(test_list)};
 	setenv("TZ", "UTC", 1);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -198,13 +198,17 @@ static const char *const *bodies_for(const struct route *route)
 		    "{\"monitors\":[\"glx-nam\"],\"for\":\"1h\"}",
 		    "{\"organization\":\"globex\",\"for\":\"1h\"}",
 		    "{\"services\":[\"glx-service\"],\"for\":\"1h\"}", NULL},
+	    *const selections[] = {"{\"monitors\":[\"glx-name\"],\"cause\":true}",
+		    "{\"organization\":\"globex\"}",
+		    "{\"services\":[\"glx-service\"],\"cause\":true}", NULL},
 	    *const notes[] = {"{\"comment\":\"mine\"}", NULL}, *const any[] = {"{}", NULL};
-	return !route->takes                              ? none
-	       : strcmp(route->takes, "monitor") == 0     ? monitors
-	       : strcmp(route->takes, "apply") == 0       ? applies
-	       : strcmp(route->takes, "maintenance") == 0 ? maintenances
-	       : strcmp(route->takes, "alert_note") == 0  ? notes
-							  : any;
+	return !route->takes                                  ? none
+	       : strcmp(route->takes, "monitor") == 0         ? monitors
+	       : strcmp(route->takes, "apply") == 0           ? applies
+	       : strcmp(route->takes, "maintenance") == 0     ? maintenances
+	       : strcmp(route->takes, "alert_selection") == 0 ? selections
+	       : strcmp(route->takes, "alert_note") == 0      ? notes
+							      : any;
 }
 
 /* Asks with each question that ROUTE knows, and without. */

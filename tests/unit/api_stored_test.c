@@ -113,6 +113,7 @@ static const struct sample samples[] = {
 	{"cancelTakeOver", REFUSED, "rotas/oncall/exceptions/$exception"},
 
 	{"acknowledgeAlert", IN_MEMORY, "alerts/$alert/ack", NULL, ACKNOWLEDGED},
+	{"acknowledgeAlerts", IN_MEMORY, "alerts/ack", "{\"alerts\":[\"$case\"],\"cause\":true}", ACKNOWLEDGED},
 	{"commentAlert", IN_MEMORY, "alerts/$alert/comment", "{\"comment\":\"on it\"}", "alerts/$alert", "\"text\":\"on it\""},
 	{"closeAlert", IN_MEMORY, "alerts/$alert/close"},
 	{"reopenAlert", IN_MEMORY, "alerts/$handled/reopen", NULL, "alerts/$handled", "\"state\":\"open\""},

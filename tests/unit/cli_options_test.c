@@ -32,6 +32,7 @@ static const char *const arguments[][2] = {
 	{"monitor resume", "--service s --yes"},
 	{"monitor remove", "--service s --yes"},
 	{"maintenance start", "x --for 1h"},
+	{"alert ack", "x"},
 	{"mute add", "x --for 1h"},
 	{"maintenance add", "x --every day"},
 	{"channel add", "x a=b"},

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/pages/ack_page.h"
 
+#include "coordinator/alerts/acknowledge.h"
 #include "coordinator/api/pages/picture.h"
 #include "coordinator/registry/links.h"
 #include "proto/alert_view.h"
@@ -14,10 +15,41 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Answers with PAGE, of which only what it is about is set. The link's details are the request's context. */
+/* The context of a request. */
+struct visit {
+	json_t *details;             /* of the link; NULL: there is no such link */
+	struct acknowledgement *job; /* of its causes, while that is under way */
+};
+
+static void visit_free(void *arg)
+{
+	struct visit *visit = arg;
+	acknowledge_detach(visit->job);
+	json_decref(visit->details);
+	free(visit);
+}
+
+static const json_t *details_of(const struct api_request *r)
+{
+	return ((const struct visit *)r->context)->details;
+}
+
+/* Links of earlier releases, and those for customers, may not acknowledge causes. */
+static bool offers_causes(const struct api_request *r)
+{
+	return json_is_true(json_object_get(details_of(r), "causes"));
+}
+
+static bool wants_causes(const struct api_request *r)
+{
+	return offers_causes(r) && !r->params[1] &&
+	       strcmp(value_text(r->body, "confirm", ""), ACK_PAGE_CAUSES) == 0;
+}
+
+/* Answers with PAGE, of which only what it is about is set. */
 static void reply_html(struct api_request *r, struct ack_page *page)
 {
-	const json_t *details = r->context;
+	const json_t *details = details_of(r);
 	bool found = page->alert || page->list;
 	int status = page->not_stored ? 503 : found ? 200 : 404;
 	if (!found && !api_is_browser(r)) {
@@ -25,6 +57,8 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 		return;
 	}
 	page->language = api_prefers_japanese(r) ? BULLETIN_JAPANESE : BULLETIN_ENGLISH;
+	page->registry = r->coordinator->registry;
+	page->causes = page->not_stored ? wants_causes(r) : offers_causes(r);
 	page->by = value_text(details, "by", "");
 	page->customer = json_is_true(json_object_get(details, "customer"));
 	char *html = ack_page_html(page);
@@ -41,9 +75,9 @@ static void reply_page(struct api_request *r, const json_t *alert)
 }
 
 /* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */
-static void reply_digest(struct api_request *r, const json_t *cases)
+static void reply_digest(struct api_request *r, const json_t *cases, bool not_stored)
 {
-	struct ack_page page = {.secret = r->params[0], .registry = r->coordinator->registry};
+	struct ack_page page = {.secret = r->params[0], .not_stored = not_stored};
 	json_t *list = json_array();
 	const json_t *one;
 	size_t i;
@@ -70,7 +104,8 @@ static void found_cb(void *arg, enum store_error error UNUSED, const json_t *lis
 static bool knows_link(struct api_request *r)
 {
 	json_t *details = links_find(r->coordinator->links, "ack", r->params[0]);
-	api_keep_json(r, details);
+	struct visit *visit = api_keep(r, mem_alloc(sizeof(*visit)), visit_free);
+	visit->details = details;
 	if (!details)
 		reply_page(r, NULL);
 	return details != NULL;
@@ -80,12 +115,12 @@ static void handle_ack_page(struct api_request *r)
 {
 	if (!knows_link(r))
 		return;
-	const json_t *cases = json_object_get(r->context, "cases");
+	const json_t *cases = json_object_get(details_of(r), "cases");
 	if (cases) {
-		reply_digest(r, cases);
+		reply_digest(r, cases, false);
 		return;
 	}
-	const char *id = value_text(r->context, "alert", "");
+	const char *id = value_text(details_of(r), "alert", "");
 	json_t *alert = alerts_find(r->coordinator->alerts, id);
 	if (alert)
 		reply_page(r, alert);
@@ -103,15 +138,18 @@ static void show_result(struct api_request *r)
 /* The id or the case of the alert that R acknowledges. */
 static const char *subject_of(const struct api_request *r)
 {
-	return r->params[1] ? r->params[1] : value_text(r->context, "alert", "");
+	return r->params[1] ? r->params[1] : value_text(details_of(r), "alert", "");
 }
 
 static void acted_cb(void *arg, enum store_error error)
 {
 	struct api_request *r = arg;
 	json_t *alert = alerts_find(r->coordinator->alerts, subject_of(r));
+	const json_t *cases = json_object_get(details_of(r), "cases");
 	if (error == STORE_OK)
 		show_result(r);
+	else if (cases && wants_causes(r) && api_is_browser(r))
+		reply_digest(r, cases, true);
 	else if (alert && api_is_browser(r))
 		reply_html(r, &(struct ack_page){.alert = alert, .not_stored = true});
 	else
@@ -124,7 +162,7 @@ static void acknowledge(struct api_request *r)
 	char why[ALERT_WHY_SIZE];
 	json_t *alert = NULL;
 	const struct alert_act act = {
-		.verb = VERB_ACKNOWLEDGE, .by = value_text(r->context, "by", "?")};
+		.verb = VERB_ACKNOWLEDGE, .by = value_text(details_of(r), "by", "?")};
 	enum alert_outcome outcome =
 		alerts_act(r->coordinator->alerts, subject_of(r), &act, &alert, why, acted_cb, r);
 	if (outcome == ALERT_SAME)
@@ -134,9 +172,40 @@ static void acknowledge(struct api_request *r)
 	json_decref(alert);
 }
 
+static void progress_cb(void *r)
+{
+	api_still_working(r);
+}
+
+static void causes_done_cb(void *arg, const struct acknowledge_result *result UNUSED)
+{
+	struct api_request *r = arg;
+	((struct visit *)r->context)->job = NULL;
+	when_stored(r, acted_cb);
+}
+
+static void acknowledge_causes(struct api_request *r)
+{
+	struct visit *visit = r->context;
+	json_t *cases = json_object_get(visit->details, "cases");
+	const struct acknowledge_request request = {
+		.alerts = cases ? json_incref(cases) : json_pack("[s]", subject_of(r)),
+		.causes = true,
+		.by = value_text(visit->details, "by", "?"),
+		.progress = progress_cb,
+		.done = causes_done_cb,
+		.arg = r};
+	visit->job = acknowledge_start(r->coordinator->alerts, r->coordinator->loop, &request);
+	json_decref(request.alerts);
+}
+
 static void handle_ack(struct api_request *r)
 {
-	if (knows_link(r))
+	if (!knows_link(r))
+		return;
+	if (wants_causes(r))
+		acknowledge_causes(r);
+	else
 		acknowledge(r);
 }
 
@@ -145,12 +214,12 @@ static bool is_about(const struct api_request *r, const char *case_id)
 {
 	const json_t *one;
 	size_t i;
-	json_array_foreach (json_object_get(r->context, "cases"), i, one)
+	json_array_foreach (json_object_get(details_of(r), "cases"), i, one)
 		if (strcmp(json_string_value(one), case_id) == 0)
 			return true;
 	json_t *alert = alerts_find(r->coordinator->alerts, case_id);
 	bool same = alert && strcmp(value_text(alert, "id", ""),
-				     value_text(r->context, "alert", "none")) == 0;
+				     value_text(details_of(r), "alert", "none")) == 0;
 	json_decref(alert);
 	return same;
 }
@@ -171,7 +240,7 @@ static void handle_ack_picture(struct api_request *r)
 	if (!knows_link(r))
 		return;
 	json_t *alert = alerts_find(r->coordinator->alerts, r->params[1]);
-	if (strcmp(r->params[1], value_text(r->context, "alert", "")) == 0 ||
+	if (strcmp(r->params[1], value_text(details_of(r), "alert", "")) == 0 ||
 		(alert && is_about(r, value_text(alert, "case", ""))))
 		reply_alert_picture(r, r->params[1]);
 	else
@@ -187,7 +256,7 @@ static const struct route routes[] = {
 		.gives = "jpeg", .statuses = "503", .summary = "The screenshot that the acknowledgement page shows."},
 	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY, .form = true,
 		.body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
-		.summary = "The form of the acknowledgement page: acknowledges the alert, and redirects back."},
+		.summary = "The form of the acknowledgement page: acknowledges the alert, or with confirm=causes its causes, and redirects back."},
 	{"POST", "/ack/{link}/{case}", "acknowledgeOneByLink", NO_KEY, handle_ack_one, .query = ANY_QUERY, .form = true,
 		.body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
 		.summary = "Acknowledges one of the alerts of a link; the link of a digest covers several."},

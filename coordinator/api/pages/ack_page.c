@@ -25,6 +25,9 @@ enum phrase {
 	UNKNOWN_WHY,
 	BUTTON,
 	BUTTON_MEANS,
+	BUTTON_CAUSE,
+	BUTTON_CAUSES,
+	CAUSE_MEANS,
 	NOT_STORED,
 	BUTTON_AGAIN,
 	BY_YOU,
@@ -49,6 +52,10 @@ static const char *const phrases[PHRASES][BULLETIN_LANGUAGES] = {
 	[BUTTON] = {"Acknowledge", "対応を始める"},
 	[BUTTON_MEANS] = {"This acknowledges the alert {case}: the others are notified that you are handling it, and the escalation stops.",
 		"アラート{case}を「対応中」にします。ほかの担当者に通知され、以後の呼び出しは止まります。"},
+	[BUTTON_CAUSE] = {"Acknowledge all with this cause", "同じ原因のアラートをすべて対応中にする"},
+	[BUTTON_CAUSES] = {"Acknowledge all of these and their causes", "これらと同じ原因のアラートをすべて対応中にする"},
+	[CAUSE_MEANS] = {"This includes alerts with the same address and reason, or the same parent, that are open or open in the next three minutes.",
+		"アドレスと理由が同じアラートと、親が同じアラートが対象です。今後3分間に発生するものも含みます。"},
 	[NOT_STORED] = {"The acknowledgement is in effect, but it is not saved yet: the database is unavailable. If it is lost, others are called. Please try again in a few seconds.",
 		"「対応中」にしましたが、データベースに書き込めないため、まだ保存されていません。保存されないままだと、ほかの担当者が呼び出されることがあります。数秒後にもう一度お試しください。"},
 	[BUTTON_AGAIN] = {"Try again", "もう一度試す"},
@@ -60,8 +67,8 @@ static const char *const phrases[PHRASES][BULLETIN_LANGUAGES] = {
 	[PICTURE] = {"Screenshot of the failed check", "失敗したチェックのスクリーンショット"},
 	[LIST_OPEN] = {"These alerts are not acknowledged", "対応が必要なアラートがあります"},
 	[LIST_DONE] = {"All of these alerts are acknowledged or closed", "対応が必要なアラートはもうありません"},
-	[LIST_MEANS] = {"Each button acknowledges one alert: the others are notified that you are handling it, and its escalation stops.",
-		"ボタンを押したアラートだけを「対応中」にします。ほかの担当者に通知され、そのアラートの呼び出しは止まります。"},
+	[LIST_MEANS] = {"The button under an alert acknowledges only that one: the others are notified that you are handling it, and its escalation stops.",
+		"各アラートの下のボタンは、そのアラートだけを「対応中」にします。ほかの担当者に通知され、そのアラートの呼び出しは止まります。"},
 	[LIST_OVER] = {"Closed alerts: {n}", "終了したアラート: {n}件"},
 };
 // clang-format on
@@ -188,18 +195,32 @@ static void put_who(struct buf *out, const struct ack_page *page, const json_t *
 	alert_clear(&alert);
 }
 
-static void put_button(struct buf *out, const struct ack_page *page, enum phrase label)
+static void put_button(
+	struct buf *out, const struct ack_page *page, enum phrase label, const char *value)
 {
-	put(out,
-		"<form method=\"post\"><button name=\"confirm\" value=\"yes\">%s</button></form>\n",
-		phrases[label][page->language]);
+	put(out, "<form method=\"post\"><button name=\"confirm\" value=\"%s\">%s</button></form>\n",
+		value, phrases[label][page->language]);
 }
 
 static void put_form(struct buf *out, const struct ack_page *page)
 {
 	const struct filling f = {.case_id = value_text(page->alert, "case", "?")};
-	put_button(out, page, page->not_stored ? BUTTON_AGAIN : BUTTON);
-	put_phrase(out, phrases[page->not_stored ? NOT_STORED : BUTTON_MEANS][page->language], &f);
+	put_button(out, page, BUTTON, ACK_PAGE_ONE);
+	put_phrase(out, phrases[BUTTON_MEANS][page->language], &f);
+}
+
+static void put_cause_form(struct buf *out, const struct ack_page *page, enum phrase label)
+{
+	if (!page->causes)
+		return;
+	put_button(out, page, label, ACK_PAGE_CAUSES);
+	put_phrase(out, phrases[CAUSE_MEANS][page->language], &nothing);
+}
+
+static void put_retry(struct buf *out, const struct ack_page *page)
+{
+	put_button(out, page, BUTTON_AGAIN, page->causes ? ACK_PAGE_CAUSES : ACK_PAGE_ONE);
+	put_phrase(out, phrases[NOT_STORED][page->language], &nothing);
 }
 
 /* ALERT in words, as channels get it. */
@@ -228,12 +249,16 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 	put_head(out, page, moods[bulletin_color(b)]);
 	put_text(out, b->headline);
 	put(out, "</h1>\n");
-	if (page->not_stored || is_in_state(page->alert, ALERT_OPEN))
+	if (page->not_stored)
+		put_retry(out, page);
+	else if (is_in_state(page->alert, ALERT_OPEN))
 		put_form(out, page);
 	else if (is_in_state(page->alert, ALERT_CLOSED))
 		put_phrase(out, phrases[OVER][page->language], &nothing);
 	else
 		put_who(out, page, page->alert);
+	if (!page->not_stored && is_in_state(page->alert, ALERT_OPEN))
+		put_cause_form(out, page, BUTTON_CAUSE);
 	put_rows(out, b, b->n);
 	put_picture(out, page, page->alert);
 	if (b->url) {
@@ -289,8 +314,12 @@ static void put_list(struct buf *out, const struct ack_page *page)
 		needed = needed || is_in_state(alert, ALERT_OPEN);
 	put_head(out, page, moods[needed ? BULLETIN_BAD : BULLETIN_GOOD]);
 	put(out, "%s</h1>\n", phrases[needed ? LIST_OPEN : LIST_DONE][page->language]);
-	if (needed)
+	if (page->not_stored) {
+		put_retry(out, page);
+	} else if (needed) {
+		put_cause_form(out, page, BUTTON_CAUSES);
 		put_phrase(out, phrases[LIST_MEANS][page->language], &nothing);
+	}
 	put_items(out, page, ALERT_OPEN);
 	put_items(out, page, ALERT_ACKNOWLEDGED);
 	snprintf(n, sizeof(n), "%zu", page->over);

@@ -7,6 +7,10 @@
 
 #include <jansson.h>
 
+/* The values of the form field "confirm". */
+#define ACK_PAGE_ONE    "yes"
+#define ACK_PAGE_CAUSES "causes"
+
 struct ack_page {
 	enum bulletin_language language;
 	const json_t *alert; /* NULL: the link is not known, or has ended; or there is a list */
@@ -17,6 +21,7 @@ struct ack_page {
 	struct registry *registry; /* has the time zones of organizations; may be NULL */
 	const char *by;            /* in whose name the link acknowledges */
 	bool not_stored; /* the acknowledgement is in effect, and has to be repeated until it is stored */
+	bool causes; /* the link may acknowledge the causes of its alerts; with not_stored: it has done so */
 	bool customer; /* the link was sent to a customer, who sees no names of people */
 };
 /* The caller frees the text. */

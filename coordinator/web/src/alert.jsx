@@ -143,6 +143,10 @@ function Evidence({ a }) {
 /** @type {Record<string, (id: string, note: object) => Promise<Document>>} */
 const REQUESTS = {
   ack: (id, note) => send('POST', `/alerts/${id}/ack`, note),
+  ack_cause: async (id, note) => {
+    await send('POST', '/alerts/ack', { ...note, alerts: [id], cause: true });
+    return get(`/alerts/${id}`);
+  },
   comment: (id, note) => send('POST', `/alerts/${id}/comment`, note),
   close: (id, note) => send('POST', `/alerts/${id}/close`, note),
   reopen: (id, note) => send('POST', `/alerts/${id}/reopen`, note),
@@ -201,6 +205,13 @@ function Actions({ a, changed }) {
         <button type="submit" class="main" disabled={busy}>
           {t(first === 'comment' ? 'send' : first)}
         </button>{' '}
+        {first === 'ack' && a.monitor && (
+          <>
+            <button type="button" disabled={busy} title={t('ack_cause_hint')} onClick={() => act('ack_cause')}>
+              {t('ack_cause')}
+            </button>{' '}
+          </>
+        )}
         {!a.closed_at && first !== 'close' && (
           <button type="button" disabled={busy} onClick={() => act('close')}>
             {t(a.kind === 'changed' ? 'accept_value' : 'close')}

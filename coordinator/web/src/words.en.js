@@ -170,6 +170,8 @@ export default {
   path_unclear: 'The paths do not show where the fault is.',
   body: 'Beginning of the response',
   ack: 'Acknowledge',
+  ack_cause: 'All with this cause',
+  ack_cause_hint: 'Also acknowledges alerts with the same cause that are open, or open within three minutes',
   comment: 'Comment',
   comment_hint: 'Optional: findings or next steps',
   send: 'Add comment',

@@ -169,6 +169,8 @@ export default {
   path_unclear: '経路からは障害の場所がわかりません。',
   body: '応答の冒頭',
   ack: '対応を始める',
+  ack_cause: '同じ原因もまとめて',
+  ack_cause_hint: '同じ原因で発生中のアラートと、今後3分間に発生するものも対応中にします',
   comment: 'コメント',
   comment_hint: '任意：分かったこと、対応の内容',
   send: 'コメントを追加',

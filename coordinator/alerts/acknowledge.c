@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/acknowledge.h"
+
+#include "coordinator/alerts/causes.h"
+#include "proto/base/chore.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+#include <utlist.h>
+
+#define BACKLOG_WAIT_MS 20
+
+/* Causes are covered before the slow part begins, so an alert that opens meanwhile is not missed. */
+enum phase { PHASE_NAMES, PHASE_SELECT, PHASE_COVER, PHASE_CHOSEN, PHASE_SAME_CAUSE, PHASE_DONE };
+
+/* Alerts open and close between two steps, so they are kept by their ids. */
+struct id_list {
+	struct id *item;
+	size_t n, room;
+};
+
+struct acknowledgement {
+	struct alerts *alerts;
+	struct acknowledge_request request; /* with copies of its texts */
+	char *by, *comment;
+	enum phase phase;
+	size_t next;           /* within the phase */
+	struct id_list chosen; /* named or selected */
+	struct id_list open;   /* all open alerts at the beginning of the phase */
+	json_t *causes;        /* an object with the keys of the chosen alerts */
+	json_t *covers;        /* for causes_cover() */
+	size_t n;              /* alerts that it has acknowledged */
+	struct chore chore;
+	struct timer pause; /* while the store is behind */
+	struct acknowledgement *prev, *next_job;
+};
+
+static void add_id(struct id_list *list, const struct id *id)
+{
+	if (list->n == list->room) {
+		list->room = 2 * list->room + 16;
+		list->item = mem_resize(list->item, list->room, sizeof(*list->item));
+	}
+	list->item[list->n++] = *id;
+}
+
+static void job_free(struct acknowledgement *job)
+{
+	chore_stop(&job->chore);
+	timer_clear(&job->pause);
+	DL_DELETE2(job->alerts->acknowledgements, job, prev, next_job);
+	json_decref(job->request.alerts);
+	json_decref(job->causes);
+	json_decref(job->covers);
+	free(job->chosen.item);
+	free(job->open.item);
+	free(job->by);
+	free(job->comment);
+	free(job);
+}
+
+/* ---- what a phase does with one alert */
+
+static void cover(struct acknowledgement *job, const struct open_alert *alert)
+{
+	struct causes c = causes_of(job->alerts, alert);
+
+	for (int type = 0; type < CAUSE_TYPES; type++)
+		if (c.key[type])
+			json_object_set_new_nocheck(job->causes, c.key[type], json_true());
+	causes_cover(job->alerts, alert, &c, job->by, job->covers);
+	causes_clear(&c);
+}
+
+static bool has_same_cause(const struct acknowledgement *job, const struct open_alert *alert)
+{
+	struct causes c = causes_of(job->alerts, alert);
+	bool same = false;
+
+	for (int type = 0; type < CAUSE_TYPES; type++)
+		same |= c.key[type] && json_object_get(job->causes, c.key[type]);
+	causes_clear(&c);
+	return same;
+}
+
+/* An alert that has no room for the comment is acknowledged without it. */
+static void acknowledge(struct acknowledgement *job, struct open_alert *alert, const char *comment)
+{
+	const struct alert_act act = {
+		VERB_ACKNOWLEDGE, job->by, alert->doc.comments.n < COMMENTS_MAX ? comment : NULL};
+	char why[ALERT_WHY_SIZE];
+
+	job->n += alert->doc.state == ALERT_OPEN;
+	(void)!alerts_act(job->alerts, alert->doc.case_id, &act, NULL, why, NULL, NULL);
+}
+
+static void treat(struct acknowledgement *job, struct open_alert *alert)
+{
+	const struct acknowledge_request *r = &job->request;
+
+	switch (job->phase) {
+	case PHASE_NAMES:
+	case PHASE_SELECT:
+		if (job->phase == PHASE_NAMES || (r->selects && r->selects(r->arg, &alert->doc)))
+			add_id(&job->chosen, &alert->doc.id);
+		break;
+	case PHASE_COVER:
+		cover(job, alert);
+		break;
+	case PHASE_CHOSEN:
+		acknowledge(job, alert, job->comment);
+		break;
+	default:
+		if (alert->doc.state == ALERT_OPEN && has_same_cause(job, alert))
+			acknowledge(job, alert, NULL);
+	}
+}
+
+/* ---- the phases */
+
+static const struct id_list *list_of(const struct acknowledgement *job)
+{
+	return job->phase == PHASE_COVER || job->phase == PHASE_CHOSEN ? &job->chosen : &job->open;
+}
+
+static size_t length_of_phase(const struct acknowledgement *job)
+{
+	if (job->phase == PHASE_NAMES)
+		return json_array_size(job->request.alerts);
+	return job->phase == PHASE_COVER && !job->request.causes ? 0 : list_of(job)->n;
+}
+
+/* NULL: it has ended. */
+static struct open_alert *take_next(struct acknowledgement *job)
+{
+	size_t i = job->next++;
+	struct open_alert *alert = NULL;
+
+	if (job->phase == PHASE_NAMES) {
+		const char *name = json_string_value(json_array_get(job->request.alerts, i));
+		return name ? alert_find_named(job->alerts, name) : NULL;
+	}
+	HASH_FIND(hh_id, job->alerts->ids, &list_of(job)->item[i], sizeof(struct id), alert);
+	return alert;
+}
+
+static void begin_next_phase(struct acknowledgement *job)
+{
+	job->phase++;
+	job->next = job->open.n = 0;
+	if ((job->phase == PHASE_SELECT && job->request.selects) ||
+		(job->phase == PHASE_SAME_CAUSE && json_object_size(job->causes) > 0))
+		for (struct open_alert *alert = job->alerts->open; alert; alert = alert->hh.next)
+			add_id(&job->open, &alert->doc.id);
+}
+
+static void finish(struct acknowledgement *job)
+{
+	const struct acknowledge_request request = job->request;
+	const struct acknowledge_result result = {job->n, json_object_size(job->covers) > 0};
+
+	job_free(job);
+	if (request.done)
+		request.done(request.arg, &result);
+}
+
+static bool step(void *arg)
+{
+	struct acknowledgement *job = arg;
+
+	if (job->request.progress)
+		job->request.progress(job->request.arg);
+	if (job->next == length_of_phase(job)) {
+		begin_next_phase(job);
+		if (job->phase != PHASE_DONE)
+			return true;
+		finish(job);
+		return false;
+	}
+	/* A few alerts do not wait for the store, which may be away. */
+	if (job->n >= ALERTS_BACKLOG_EVENTS && alerts_has_backlog(job->alerts)) {
+		timer_set(&job->pause, BACKLOG_WAIT_MS);
+		return false;
+	}
+	struct open_alert *alert = take_next(job);
+	if (alert && !alert->hushed)
+		treat(job, alert);
+	return true;
+}
+
+static void resume(void *arg)
+{
+	struct acknowledgement *job = arg;
+
+	chore_start(&job->chore, job->pause.loop, step, job);
+}
+
+struct acknowledgement *acknowledge_start(
+	struct alerts *a, struct loop *loop, const struct acknowledge_request *request)
+{
+	struct acknowledgement *job = mem_alloc(sizeof(*job));
+
+	job->alerts = a;
+	job->request = *request;
+	job->request.by = job->by = mem_strdup(request->by);
+	job->request.comment = job->comment = mem_strdup(request->comment);
+	json_incref(job->request.alerts);
+	job->causes = json_object();
+	job->covers = json_object();
+	DL_APPEND2(a->acknowledgements, job, prev, next_job);
+	timer_init(&job->pause, loop, resume, job);
+	resume(job);
+	return job;
+}
+
+void acknowledge_detach(struct acknowledgement *job)
+{
+	if (!job)
+		return;
+	job->request.selects = NULL;
+	job->request.progress = NULL;
+	job->request.done = NULL;
+}
+
+void acknowledge_end(struct alerts *a)
+{
+	struct acknowledgement *job, *next;
+
+	DL_FOREACH_SAFE2(a->acknowledgements, job, next, next_job)
+	job_free(job);
+}

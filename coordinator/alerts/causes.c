@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/causes.h"
+
+#include "coordinator/alerts/acknowledge.h"
+#include "coordinator/registry/links.h"
+#include "coordinator/registry/registry.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/base/url.h"
+#include "quorate/monitor.h"
+
+#include <stdlib.h>
+
+#define COVER_LINK "cover"
+
+/* ---- the causes of an alert */
+
+/* A proxy, a resolver or a registry serves unrelated monitors, so its address says nothing about their cause. */
+static bool contacts_target(enum target_form form, const struct monitor *m)
+{
+	const struct request *request = m ? m->request : NULL;
+
+	if (request && request->proxy)
+		return false;
+	return form != TARGET_NAME || (request && request->server);
+}
+
+/* The address that the probes have contacted, without its port; or else the host of the target. "": there is neither. */
+static void find_address(const struct alert *doc, const struct monitor *m, char out[URL_HOST_SIZE])
+{
+	enum target_form form = check_traits(check_kind_find(doc->monitor.type))->target;
+	json_t *observed = contacts_target(form, m) ? json_block_load(&doc->observed) : NULL;
+	const char *address = value_text(observed, "address", NULL);
+
+	if (!address && form != TARGET_SCHEDULE && form != TARGET_PROGRAM)
+		address = doc->monitor.target;
+	out[0] = '\0';
+	if (address)
+		url_host(address, out);
+	json_decref(observed);
+}
+
+struct causes causes_of(const struct alerts *a, const struct open_alert *alert)
+{
+	const struct alert *doc = &alert->doc;
+	const struct alert_traits *traits = alert_traits(alert->kind);
+	char address[URL_HOST_SIZE], id[ID_TEXT_SIZE];
+	struct causes c = {0};
+
+	if (traits->subject != SUBJECT_MONITOR || !doc->organization || !doc->monitor.type)
+		return c;
+	const struct registered *entry =
+		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
+	find_address(doc, entry ? &entry->m : NULL, address);
+	if (address[0] && doc->reason.code)
+		c.key[CAUSE_BY_ADDRESS] = mem_printf(
+			"%s\naddress %s\n%s", doc->organization, address, doc->reason.code);
+
+	const struct id *parent =
+		a->condition ? a->condition(a->condition_arg, &alert->subject).parent : NULL;
+	c.is_own_parent =
+		!parent && (traits->relation == RELATION_OUTAGE || traits->stands_for_down);
+	if (parent || c.is_own_parent)
+		c.key[CAUSE_BY_PARENT] = mem_printf("%s\nparent %s", doc->organization,
+			id_format(parent ? parent : &alert->subject, id));
+	return c;
+}
+
+void causes_clear(struct causes *c)
+{
+	for (int type = 0; type < CAUSE_TYPES; type++)
+		free(c->key[type]);
+}
+
+/* ---- covers. A cause has one for each severity, so that the acknowledgement of a warning does not replace that of an outage. */
+
+static struct links *links_of(const struct alerts *a)
+{
+	return a->registry ? registry_links(a->registry) : NULL;
+}
+
+/* An outage is critical even while its severity is unknown. */
+static enum severity severity_of(const struct open_alert *alert)
+{
+	return alert_traits(alert->kind)->relation == RELATION_OUTAGE ? SEVERITY_CRITICAL
+								      : alert->doc.severity;
+}
+
+/* The caller frees it. */
+static char *name_cover(const char *key, int severity)
+{
+	return mem_printf("%s\n%s", key, severity_names[severity]);
+}
+
+static json_t *details_of(const char *by)
+{
+	return json_pack("{s:s}", "by", by);
+}
+
+/* Covers have a quota of their own, so that they do not use up that of the links in messages. */
+static void put_cover(struct alerts *a, const struct alert *doc, const char *name, const char *by)
+{
+	struct store_batch *b = store_batch_new(a->store);
+	char *owner = mem_printf("%s/" COVER_LINK, doc->organization);
+	json_t *details = details_of(by);
+	const struct link_use use = {COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
+
+	links_remove_secret(links_of(a), b, name);
+	if (links_count(links_of(a), owner) < LINKS_PER_OWNER_MAX)
+		links_note(links_of(a), b, &use, name);
+	store_submit_later(a->store, b);
+	json_decref(details);
+	free(owner);
+}
+
+/* A monitor that is down suppresses the alerts of its children, so its own outage needs no cover. */
+void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
+	const char *by, json_t *seen)
+{
+	for (int type = 0; type < CAUSE_TYPES && links_of(a); type++) {
+		if (!c->key[type] || (type == CAUSE_BY_PARENT && c->is_own_parent))
+			continue;
+		char *name = name_cover(c->key[type], (int)severity_of(alert));
+		if (!json_object_get(seen, name))
+			put_cover(a, &alert->doc, name, by);
+		json_object_set_new_nocheck(seen, name, json_true());
+		free(name);
+	}
+}
+
+static char *find_cover(const struct links *links, const char *key, enum severity least)
+{
+	char *by = NULL;
+
+	for (int severity = SEVERITY_CRITICAL; !by && severity >= (int)least; severity--) {
+		char *name = name_cover(key, severity);
+		json_t *details = links_find(links, COVER_LINK, name);
+		by = mem_strdup(value_text(details, "by", NULL));
+		json_decref(details);
+		free(name);
+	}
+	return by;
+}
+
+char *causes_covered_by(const struct alerts *a, const struct open_alert *alert)
+{
+	char *by = NULL;
+
+	if (!links_of(a))
+		return NULL;
+	struct causes c = causes_of(a, alert);
+	for (int type = 0; type < CAUSE_TYPES && !by; type++)
+		if (c.key[type])
+			by = find_cover(links_of(a), c.key[type], severity_of(alert));
+	causes_clear(&c);
+	return by;
+}
+
+void causes_uncover(struct alerts *a, const struct open_alert *alert)
+{
+	if (!links_of(a))
+		return;
+	struct store_batch *b = store_batch_new(a->store);
+	struct causes c = causes_of(a, alert);
+
+	for (int type = 0; type < CAUSE_TYPES; type++)
+		for (int severity = 0; c.key[type] && severity <= SEVERITY_CRITICAL; severity++) {
+			char *name = name_cover(c.key[type], severity);
+			links_remove_secret(links_of(a), b, name);
+			free(name);
+		}
+	causes_clear(&c);
+	store_submit_later(a->store, b);
+}
+
+void causes_forget_person(struct alerts *a, const char *by)
+{
+	if (!links_of(a))
+		return;
+	struct store_batch *b = store_batch_new(a->store);
+	json_t *details = details_of(by);
+
+	links_remove(links_of(a), b, COVER_LINK, details);
+	json_decref(details);
+	store_submit_later(a->store, b);
+}

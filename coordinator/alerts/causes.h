@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Alerts of one organization have the same cause if they have the same address and reason, or if the outage of one parent explains
+ * them. A parent that works is no cause: its children fail independently.
+ *
+ * The acknowledgement of a cause leaves a cover. Alerts with that cause and no higher severity that open while the cover lasts are
+ * acknowledged in the same name. Covers are stored as links (registry/links.h), which expire by themselves.
+ */
+#ifndef QUORATE_ALERTS_CAUSES_H
+#define QUORATE_ALERTS_CAUSES_H
+
+#include "coordinator/alerts/internal.h"
+
+enum cause_type { CAUSE_BY_ADDRESS, CAUSE_BY_PARENT, CAUSE_TYPES };
+
+struct causes {
+	/* Equal for alerts with the same cause; NULL: the alert has no cause of this type. */
+	char *key[CAUSE_TYPES];
+	bool is_own_parent; /* CAUSE_BY_PARENT is the outage that the alert itself reports */
+};
+struct causes causes_of(const struct alerts *a, const struct open_alert *alert);
+void causes_clear(struct causes *c);
+
+/* Covers the causes C of ALERT in the name of BY. SEEN is an object that the caller keeps for one acknowledgement, so that each
+ * cover is stored once. */
+void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
+	const char *by, json_t *seen);
+/* The name in which ALERT is covered, which the caller frees; NULL: it is not covered. */
+char *causes_covered_by(const struct alerts *a, const struct open_alert *alert);
+/* Ends the covers of the causes of ALERT. */
+void causes_uncover(struct alerts *a, const struct open_alert *alert);
+/* Ends the covers in the name of BY. */
+void causes_forget_person(struct alerts *a, const char *by);
+
+#endif
