@@ -34,20 +34,17 @@ void client_start(struct loop *loop)
 	the_loop = loop;
 }
 
-static int send_request(const char *line, const json_t *body)
+static int send_request(const char *line, const char *headers, const char *text)
 {
 	const struct sockaddr_un address = {AF_UNIX, STATE_DIR "/api.sock"};
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	char *text = body ? json_dumps(body, JSON_COMPACT) : mem_strdup("");
 	char *request =
-		mem_printf("%s HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n"
-			   "Content-Type: application/json\r\nContent-Length: %zu\r\n\r\n%s",
-			line, key, strlen(text), text);
+		mem_printf("%s HTTP/1.0\r\nHost: localhost\r\n%sContent-Length: %zu\r\n\r\n%s",
+			line, headers, strlen(text), text);
 
 	ensure(connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
 	ensure(write(fd, request, strlen(request)) == (ssize_t)strlen(request));
 	free(request);
-	free(text);
 	return fd;
 }
 
@@ -67,18 +64,12 @@ static void read_response(int fd, struct buf *out)
 	close(fd);
 }
 
-json_t *client_call(json_t *body, const char *format, ...)
+char *client_send(const char *line, const char *headers, const char *body)
 {
 	struct buf response;
-	char line[256];
-	va_list args;
 
-	va_start(args, format);
-	vsnprintf(line, sizeof(line), format, args);
-	va_end(args);
 	buf_init(&response, RESPONSE_MAX_BYTES);
-	read_response(send_request(line, body), &response);
-	json_decref(body);
+	read_response(send_request(line, headers, body), &response);
 	const char *text = buf_text(&response), *content = strstr(text, "\r\n\r\n");
 	ensure(content);
 	int status = atoi(text + strlen("HTTP/1.0 "));
@@ -86,7 +77,27 @@ json_t *client_call(json_t *body, const char *format, ...)
 		fprintf(stderr, "%s: status %d: %s\n", line, status, content + 4);
 		_exit(1);
 	}
-	json_t *out = status == 409 ? NULL : json_loads(content, 0, NULL);
+	char *out = mem_strdup(status == 409 ? "" : content + 4);
 	buf_clear(&response);
+	return out;
+}
+
+json_t *client_call(json_t *body, const char *format, ...)
+{
+	char line[256], headers[256];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(line, sizeof(line), format, args);
+	va_end(args);
+	snprintf(headers, sizeof(headers),
+		"Authorization: Bearer %s\r\nContent-Type: application/json\r\n", key);
+	char *text = body ? json_dumps(body, JSON_COMPACT) : mem_strdup(""),
+	     *response = client_send(line, headers, text);
+	json_t *out = json_loads(response, 0, NULL);
+
+	json_decref(body);
+	free(text);
+	free(response);
 	return out;
 }

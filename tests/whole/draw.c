@@ -205,7 +205,7 @@ static void add_variants(struct drawing *d, const struct scene *scene)
 	static const int percents[VARIANTS] = {
 		[WITH_ONE_MONITOR] = 40, [WITH_PING] = 15, [WITH_JOB] = 15, [WITH_MONTH_END] = 25};
 
-	for (enum variant v = 0; v < VARIANTS; v++)
+	for (enum variant v = 0; v < WITH_PEOPLE; v++)
 		if (chance(d, percents[v]) && (!scene || (v != WITH_PING && v != WITH_JOB)))
 			add(d, DO_WITH, (int)v, 0);
 	if (scene)
@@ -232,7 +232,8 @@ void history_draw(struct history *h, uint64_t seed)
 	add_variants(&d, scene);
 	d.focus = scene || !world_has(&d.world, SWITCH) || chance(&d, 60) ? SHOP : SWITCH;
 	for (enum verb verb = 0; verb < VERBS; verb++)
-		d.weight[verb] = verb == DO_SITE || chance(&d, 40) ? weights[verb] : 0;
+		if (verb != DO_PRESSES && verb != DO_RECEIVER)
+			d.weight[verb] = verb == DO_SITE || chance(&d, 40) ? weights[verb] : 0;
 	if (d.weight[DO_RESTORE])
 		d.weight[DO_BACKUP] = weights[DO_BACKUP];
 	for (enum verb verb = 0; verb < VERBS; verb++)

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "tests/whole/driver.h"
 
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "tests/whole/client.h"
+#include "tests/whole/last_mile/calls.h"
+#include "tests/whole/last_mile/setting.h"
 #include "tests/whole/machine.h"
 #include "tests/whole/people.h"
 #include "tests/whole/recipients.h"
@@ -55,6 +58,7 @@ static void run_until(struct loop *loop, int until_s)
 		machine_step(loop, play->world.with[WITH_JOB] && job_at_ms < until_s * INT64_C(1000)
 					   ? job_at_ms
 					   : until_s * INT64_C(1000));
+		calls_go_on();
 		if (play->crash != -1 && recipients_are_busy()) {
 			note(play->crash, NULL);
 			_exit(0);
@@ -87,12 +91,21 @@ static bool act(int index)
 	return true;
 }
 
+/* Dead letters are errors, but in the last mile they are expected. */
+static bool drop_dead_letter(int priority UNUSED, const char *line)
+{
+	return strstr(line, "notify.dead");
+}
+
 void driver_run_loop(struct loop *loop)
 {
 	const struct history *h = play->h;
 	bool runs = true;
 
-	recipients_start(loop);
+	if (play->world.with[WITH_PEOPLE] && !(play->options & PLAY_LOGS))
+		log_set_sink(drop_dead_letter);
+	recipients_start(loop, &play->world);
+	calls_start(loop, &play->world);
 	client_start(loop);
 	if (!play->tokens[0][0])
 		people_install(&play->world, play->tokens);
@@ -104,6 +117,7 @@ void driver_run_loop(struct loop *loop)
 	if (runs)
 		run_until(loop, h->end_s);
 	play->over = runs;
+	calls_stop();
 	probes_stop();
 }
 
@@ -139,6 +153,8 @@ static void write_configuration(bool logs)
 		"state_dir: %s/" STATE_DIR "\nlog_level: %s\n"
 		"channels: [{name: log, webhook: '" RECIPIENTS_URL "log'}]\n",
 		here, logs ? "info" : "error");
+	if (play->world.with[WITH_WAKE_AFTER])
+		fprintf(out, "wake_after: %ds\n", WAKE_AFTER_S);
 	ensure(fclose(out) == 0);
 }
 

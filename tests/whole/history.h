@@ -17,7 +17,7 @@
 
 enum verb {
 	DO_WITH, /* a variant of the world, for the whole history */
-	/* Targets and probes. These actions also happen while the coordinator is stopped. */
+	/* Targets, receivers and probes. These actions also happen while the coordinator is stopped. */
 	DO_SITE,
 	DO_LIMIT, /* the site serves one request in two seconds */
 	DO_CERTIFICATE,
@@ -25,6 +25,8 @@ enum verb {
 	DO_VALUE,
 	DO_ADDRESSES,
 	DO_CONTENT,
+	DO_PRESSES,  /* the keys that a person presses in each call from now on */
+	DO_RECEIVER, /* how the provider of a way responds from now on */
 	DO_PROBE,
 	/* Responders. */
 	DO_ACK,

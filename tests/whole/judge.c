@@ -8,22 +8,27 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const law_names[] = {
-	"none", "notified", "undisturbed", "true", "agreed", "ordered", "runs", NULL};
+const char *const law_names[] = {"none", "notified", "undisturbed", "true", "agreed", "ordered",
+	"runs", "reached", "spared", "obeyed", "current", "unalarmed", NULL};
 
-void judge_require(struct judge *j, enum law law, bool holds, const char *rule, ...)
+void ruling_require(
+	struct ruling *r, int now_s, enum law law, bool holds, const char *rule, va_list args)
 {
-	struct ruling *r = j->ruling;
-	va_list args;
-
 	r->judged[law]++;
 	if (holds || r->broken)
 		return;
 	r->broken = law;
-	r->at_s = j->now_s;
+	r->at_s = now_s;
 	r->rule = rule;
-	va_start(args, rule);
 	vsnprintf(r->why, sizeof(r->why), rule, args);
+}
+
+void judge_require(struct judge *j, enum law law, bool holds, const char *rule, ...)
+{
+	va_list args;
+
+	va_start(args, rule);
+	ruling_require(j->ruling, j->now_s, law, holds, rule, args);
 	va_end(args);
 }
 

@@ -3,9 +3,11 @@
 #ifndef QUORATE_TESTS_WHOLE_JUDGE_H
 #define QUORATE_TESTS_WHOLE_JUDGE_H
 
+#include "proto/base/mem.h"
 #include "tests/whole/world.h"
 
 #include <jansson.h>
+#include <stdarg.h>
 
 /* tests/README.md states the laws. */
 enum law {
@@ -16,6 +18,12 @@ enum law {
 	LAW_AGREED,
 	LAW_ORDERED,
 	LAW_RUNS,
+	/* The laws of the last mile; LAW_RUNS applies there too. */
+	LAW_REACHED,
+	LAW_SPARED,
+	LAW_OBEYED,
+	LAW_CURRENT,
+	LAW_UNALARMED,
 	LAWS
 };
 extern const char *const law_names[];
@@ -29,6 +37,9 @@ struct ruling {
 	int met[KINDS][VERBS]; /* how often each action has met an alert of each kind */
 };
 
+/* Counts that LAW has applied, and notes the first rule that does not hold. */
+void ruling_require(struct ruling *r, int now_s, enum law law, bool holds, const char *rule,
+	va_list args) PRINTF_LIKE(5, 0);
 /* Stops at the first law that is broken. TRACES: actions and messages are printed. */
 void judge_record(const struct history *h, const json_t *record, bool traces, struct ruling *out);
 

@@ -3,6 +3,7 @@
  * whole FILE…       plays these histories; a single one is traced
  * whole random [N]  plays N random histories, and shrinks the first that breaks a law
  * whole survey N    the same, but it only lists all that break a law
+ * whole last-mile [N], whole last-mile-survey N   the same two with histories of the last mile
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
  * whole draw        prints one random history
  * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
@@ -13,10 +14,19 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
+#include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/pairs.h"
 
 #define HISTORIES      6
 #define HISTORIES_FULL 400
+
+/* A kind of random histories, and the laws by which they are judged. */
+struct family {
+	void (*draw)(struct history *h, uint64_t seed);
+	int first_law, last_law;
+};
+static const struct family general = {history_draw, LAW_NOTIFIED, LAW_RUNS},
+			   last_mile = {last_mile_draw, LAW_RUNS, LAW_UNALARMED};
 
 static unsigned traced(void)
 {
@@ -71,6 +81,8 @@ static void print_met(const struct ruling *sum)
 	for (enum kind kind = 0; kind < KINDS; kind++)
 		printf(" %5.5s", kind_names[kind]);
 	for (enum verb verb = DO_WITH + 1; verb < VERBS; verb++) {
+		if (verb == DO_PRESSES || verb == DO_RECEIVER)
+			continue;
 		printf("\n%14s", verb_forms[verb].name);
 		for (enum kind kind = 0; kind < KINDS; kind++)
 			printf(" %5d", sum->met[kind][verb]);
@@ -106,14 +118,14 @@ static bool pairs_pass(const char *text)
 }
 
 /* Also fails if a law never applies, or if the first history does not replay exactly. */
-static bool random_histories_pass(uint64_t seed, int n, bool surveys)
+static bool random_histories_pass(const struct family *f, uint64_t seed, int n, bool surveys)
 {
 	struct ruling sum = {0};
 	struct history h;
 	int failed = 0;
 
 	for (int i = 0; i < n; i++) {
-		history_draw(&h, seed + (uint64_t)i);
+		f->draw(&h, seed + (uint64_t)i);
 		struct trial t = trial_run(&h, surveys ? 0 : PLAY_FINDS_LEAKS);
 		if (i == 0 && !surveys && trial_run(&h, 0).checksum != t.checksum) {
 			puts("FAIL: the same history has left another record");
@@ -131,8 +143,9 @@ static bool random_histories_pass(uint64_t seed, int n, bool surveys)
 		}
 	}
 	printf("%d passed, %d failed\n", n - failed, failed);
-	print_met(&sum);
-	for (int law = LAW_NONE + 1; law < LAWS; law++) {
+	if (f == &general)
+		print_met(&sum);
+	for (int law = f->first_law; law <= f->last_law; law++) {
 		bool idle = sum.judged[law] == 0 && n >= HISTORIES;
 		printf("%s %9ld times: %s\n", idle ? "FAIL:" : "     ", sum.judged[law],
 			law_names[law]);
@@ -143,10 +156,12 @@ static bool random_histories_pass(uint64_t seed, int n, bool surveys)
 
 static bool is_killed(uint64_t seed, const char *law)
 {
+	const struct family *f =
+		world_find(law_names, law) > general.last_law ? &last_mile : &general;
 	struct history h;
 
 	for (int i = 0; i < HISTORIES_FULL; i++) {
-		history_draw(&h, seed + (uint64_t)i);
+		f->draw(&h, seed + (uint64_t)i);
 		struct ruling r = trial_run(&h, 0).ruling;
 		if (strcmp(law_names[r.broken], law) != 0)
 			continue;
@@ -180,7 +195,8 @@ static bool is_killed_by(const char *name, const char *law)
 int main(int argc, char **argv)
 {
 	const char *mode = argc > 1 ? argv[1] : "random";
-	bool surveys = strcmp(mode, "survey") == 0;
+	bool is_last_mile = strcmp(mode, "last-mile") == 0 || strcmp(mode, "last-mile-survey") == 0,
+	     surveys = strcmp(mode, is_last_mile ? "last-mile-survey" : "survey") == 0;
 
 	setenv("TZ", "UTC", 1);
 	json_object_seed(1);
@@ -197,8 +213,9 @@ int main(int argc, char **argv)
 		return !is_killed_by(argv[3], argv[2]);
 	if (strcmp(mode, "kill") == 0 && argc == 3)
 		return !is_killed(rng_seed(0, argv), argv[2]);
-	if (strcmp(mode, "random") == 0 || surveys)
-		return !random_histories_pass(rng_seed(0, argv),
+	if (strcmp(mode, "random") == 0 || is_last_mile || surveys)
+		return !random_histories_pass(is_last_mile ? &last_mile : &general,
+			rng_seed(0, argv),
 			argc > 2 ? atoi(argv[2]) : test_size(HISTORIES, HISTORIES_FULL), surveys);
 	return !files_pass(argv + 1, argc - 1);
 }

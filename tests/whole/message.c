@@ -233,7 +233,7 @@ int message_read(const json_t *entry, struct message out[MESSAGES_MAX])
 {
 	const json_t *body = json_object_get(entry, "body");
 	const char *text = value_text(body, "text", value_text(body, "message", ""));
-	enum recipient to = (enum recipient)value_int(entry, "to", 0);
+	enum addressee to = (enum addressee)value_int(entry, "to", 0);
 	int at_s = (int)(value_int(entry, "at_ms", 0) / 1000);
 
 	*out = (struct message){.to = to,

@@ -23,7 +23,7 @@ extern const char *const event_names[];
 
 /* The texts are borrowed from the request. */
 struct message {
-	enum recipient to;
+	enum addressee to;
 	int at_s, made_s; /* the latter is the earliest time at which it may have been made */
 	enum event event;
 	enum kind kind;

@@ -6,6 +6,7 @@
 #include "proto/base/text.h"
 #include "tests/whole/client.h"
 #include "tests/whole/file.h"
+#include "tests/whole/last_mile/setting.h"
 #include "tests/whole/recipients.h"
 
 #include <string.h>
@@ -34,6 +35,10 @@ void people_install(const struct world *w, char (*tokens)[PROBES_TOKEN_SIZE])
 			"POST " V1 "/probes");
 		snprintf(tokens[p], PROBES_TOKEN_SIZE, "%s", value_text(probe, "token", ""));
 		json_decref(probe);
+	}
+	if (w->with[WITH_PEOPLE]) {
+		last_mile_install(w);
+		return;
 	}
 	for (int c = 0; channel_names[c]; c++)
 		json_decref(

@@ -9,7 +9,7 @@
 #define RECORD_FILE "record.jsonl" /* in the current directory */
 
 /* The file is closed each time, because the process may be killed at any moment. */
-static void append(json_t *entry)
+void record_add(json_t *entry)
 {
 	FILE *out = fopen(RECORD_FILE, "a");
 
@@ -22,12 +22,12 @@ static void append(json_t *entry)
 
 void record_action(int index, json_t *saw)
 {
-	append(json_pack("{s:i, s:o*}", "action", index, "saw", saw));
+	record_add(json_pack("{s:i, s:o*}", "action", index, "saw", saw));
 }
 
 void record_message(int channel, const char *body)
 {
-	append(json_pack("{s:i, s:o}", "to", channel, "body", json_loads(body, 0, NULL)));
+	record_add(json_pack("{s:i, s:o}", "to", channel, "body", json_loads(body, 0, NULL)));
 }
 
 json_t *record_read(void)

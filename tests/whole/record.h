@@ -5,12 +5,16 @@
  *
  *   "action": its index   the action has happened; "saw": what the person got in response
  *   "to": a channel       the channel has received "body"
+ *   "way": a way          its provider has responded to "text" as "service" says; PagerDuty also has "event"
+ *   "call": a way         the person presses "key", or hears "text"; with neither, the call has ended
  */
 #ifndef QUORATE_TESTS_WHOLE_RECORD_H
 #define QUORATE_TESTS_WHOLE_RECORD_H
 
 #include <jansson.h>
 
+/* ENTRY is taken. */
+void record_add(json_t *entry);
 /* SAW is taken, and may be NULL. */
 void record_action(int index, json_t *saw);
 void record_message(int channel, const char *body);

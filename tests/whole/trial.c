@@ -2,6 +2,7 @@
 #include "tests/whole/trial.h"
 
 #include "proto/base/mem.h"
+#include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/record.h"
 
 #include <ftw.h>
@@ -23,9 +24,12 @@ static void play_and_judge(const struct history *h, unsigned options, struct tri
 {
 	bool ran = driver_play(h, options);
 	json_t *record = record_read();
+	struct world world;
 
+	world_begin(&world, h);
 	if (ran)
-		judge_record(h, record, options & PLAY_TRACES, &out->ruling);
+		(world.with[WITH_PEOPLE] ? last_mile_judge : judge_record)(
+			h, record, options & PLAY_TRACES, &out->ruling);
 	else
 		out->ruling = (struct ruling){.broken = LAW_RUNS,
 			.at_s = h->end_s,

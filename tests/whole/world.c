@@ -7,7 +7,8 @@
 
 const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
 const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
-const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", NULL};
+const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", "people",
+	"wake-after", "customer", "provider", NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};
@@ -23,6 +24,10 @@ const char *const channel_names[] = {"chat", "boss", "pager", "hook", "yuki", "k
 const char *const recipient_names[] = {
 	"chat", "boss", "pager", "hook", "yuki", "ken", "log", "team", "oncall", NULL};
 const char *const route_names[] = {"all", "critical", "shop", "night", "rest", NULL};
+const char *const way_names[] = {"yuki.email", "yuki.sms", "yuki.phone", "ken.email", "ken.sms",
+	"ken.phone", "chat", "pager", "clinic", NULL};
+const char *const service_names[] = {"works", "fails", "hangs", "denies", "rejects", NULL};
+const char *const habit_names[] = {"absent", "listens", "1", "2", "99", "991", "992", NULL};
 
 const char *const finding_details[FINDINGS] = {"status 200", "took 1500 ms", "took 6000 ms",
 	"status 503", "connection refused", "no connection in time", "status 429",
@@ -187,6 +192,12 @@ void world_apply(struct world *w, const struct action *a)
 	case DO_CONTENT:
 		w->content[a->object] = (enum content)a->value;
 		break;
+	case DO_PRESSES:
+		w->habit[a->object] = (enum habit)a->value;
+		break;
+	case DO_RECEIVER:
+		w->service[a->object] = (enum service)a->value;
+		break;
 	case DO_PROBE:
 		w->probe[a->object] = (enum conduct)a->value;
 		break;
@@ -256,7 +267,7 @@ bool world_in_shop_service(const struct world *w, int monitor)
 
 unsigned world_channels(const struct world *w, unsigned to, int now_s)
 {
-	enum recipient on_call = now_s < HANDOVER_S ? TO_YUKI : TO_KEN;
+	enum addressee on_call = now_s < HANDOVER_S ? TO_YUKI : TO_KEN;
 
 	if (now_s < w->set.substitute_until_s)
 		on_call = w->set.substitute;

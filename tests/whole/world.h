@@ -42,6 +42,11 @@ enum variant {
 	WITH_PING,        /* the type of the shop's monitor; otherwise it is http */
 	WITH_JOB,
 	WITH_MONTH_END,
+	/* The configuration and the judge of last_mile/. The variants after this one need it. */
+	WITH_PEOPLE,
+	WITH_WAKE_AFTER,
+	WITH_CUSTOMER, /* the wiki belongs to another organization */
+	WITH_PROVIDER, /* the routes select the alerts of all organizations */
 	VARIANTS
 };
 extern const char *const variant_names[];
@@ -133,7 +138,7 @@ enum option {
 extern const char *const option_names[];
 
 /* Channels, and then what else a route can name. A set of them is a bit mask. */
-enum recipient {
+enum addressee {
 	TO_CHAT,  /* Slack, with digests */
 	TO_BOSS,  /* ntfy, without digests; the text begins with the subject that a mail has */
 	TO_PAGER, /* PagerDuty, for the kind down */
@@ -160,6 +165,31 @@ struct route_form {
 extern const struct route_form route_forms[ROUTES];
 extern const char *const route_names[];
 
+/* The recipients of the last mile. The first six are the ways of yuki and ken. */
+enum way {
+	WAY_YUKI_EMAIL,
+	WAY_YUKI_SMS,
+	WAY_YUKI_PHONE,
+	WAY_KEN_EMAIL,
+	WAY_KEN_SMS,
+	WAY_KEN_PHONE,
+	WAY_CHAT,
+	WAY_PAGER,
+	WAY_CLINIC, /* the customer's own chat */
+	WAYS
+};
+enum { PERSONS = 2 };
+enum service {
+	SERVICE_WORKS,
+	SERVICE_FAILS,
+	SERVICE_HANGS,
+	SERVICE_DENIES, /* it refuses the account */
+	SERVICE_REJECTS /* it refuses the address */
+};
+/* The name of each later habit is the keys that are pressed. */
+enum habit { HABIT_ABSENT, HABIT_LISTENS };
+extern const char *const way_names[], *const service_names[], *const habit_names[];
+
 /* What the coordinator stores, and a restore therefore takes back. */
 struct settings {
 	bool option[OPTIONS], route[ROUTES];
@@ -168,7 +198,7 @@ struct settings {
 		bool moved, paused, retimed;
 	} monitor[MONITORS];
 	int channel_renames[CHANNELS];
-	enum recipient substitute; /* is on call until substitute_until_s */
+	enum addressee substitute; /* is on call until substitute_until_s */
 	int substitute_until_s;
 };
 
@@ -181,6 +211,8 @@ struct world {
 	enum site site[MONITORS];
 	bool limited[MONITORS];
 	enum conduct probe[PROBES];
+	enum service service[WAYS];
+	enum habit habit[PERSONS];
 	struct settings set, backup;
 	bool has_backup;
 	int started_s; /* of the coordinator; in the future while it is stopped */

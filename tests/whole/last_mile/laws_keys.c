@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: MIT
+/* The law `obeyed`: a call offers the keys that do something, and each key does what the call says, and no more. */
+#include "tests/whole/last_mile/laws.h"
+
+#include "proto/base/text.h"
+
+#include <string.h>
+
+/* ---- key 1 */
+
+static bool has_one_bit(unsigned set)
+{
+	return (set & (set - 1)) == 0;
+}
+
+/* A cause is an address and a reason within one organization. An alert whose reason has changed may have either cause. */
+static bool covers(const struct court *c, const struct cover *cover, int monitor, bool surely)
+{
+	const struct trouble *t = &c->trouble[monitor];
+	int after_s = t->opened_s - cover->at_s;
+
+	if (last_mile_server(monitor) != last_mile_server(cover->monitor) ||
+		last_mile_is_customers(&c->world, monitor) !=
+			last_mile_is_customers(&c->world, cover->monitor))
+		return false;
+	if (surely)
+		return cover->sure && t->reasons == cover->reasons && has_one_bit(t->reasons) &&
+		       t->down == cover->down && after_s < COVER_S - SLACK_S;
+	return t->reasons & cover->reasons && after_s <= COVER_S + SLACK_S &&
+	       (after_s <= 0 || cover->down || !t->down);
+}
+
+static void expect_acknowledgement(struct court *c, struct trouble *t)
+{
+	if (t->open && !t->acknowledged && t->ack_due_s == NEVER)
+		t->ack_due_s = c->now_s;
+}
+
+static void press_1(struct court *c, const struct line *line)
+{
+	for (int m = 0; m < MONITORS; m++) {
+		struct trouble *t = &c->trouble[m];
+		if (!(line->named & BIT(m)))
+			continue;
+		ensure(c->n_covers < COVERS_MAX);
+		struct cover *cover = &c->cover[c->n_covers++];
+		*cover = (struct cover){c->now_s, m, t->reasons, t->down,
+			t->open && !t->acknowledged && t->worse_s <= line->placed_s};
+		if (cover->sure)
+			expect_acknowledgement(c, t);
+		for (int other = 0; other < MONITORS; other++)
+			if (covers(c, cover, other, true))
+				expect_acknowledgement(c, &c->trouble[other]);
+	}
+}
+
+void keys_take_opening(struct court *c, int monitor)
+{
+	struct trouble *t = &c->trouble[monitor];
+
+	for (int i = 0; i < c->n_covers; i++)
+		if (c->cover[i].at_s < t->opened_s && covers(c, &c->cover[i], monitor, true))
+			expect_acknowledgement(c, t);
+}
+
+void keys_take_acknowledgement(struct court *c, int monitor)
+{
+	struct trouble *t = &c->trouble[monitor];
+	bool wanted = t->ack_may_s != NEVER;
+
+	for (int i = 0; i < c->n_covers; i++)
+		wanted |= covers(c, &c->cover[i], monitor, false);
+	court_require(c, LAW_OBEYED, wanted,
+		"the alert of %s is acknowledged, but no key covers it", monitor_names[monitor]);
+	t->covered = t->ack_may_s == NEVER && c->now_s <= t->worse_s + SLACK_S;
+	t->ack_may_s = t->ack_due_s = NEVER;
+}
+
+/* ---- key 2 */
+
+/* Whether the alert of MONITOR, surely or perhaps, has a step left that reaches somebody else than the person of WAY. */
+static bool has_next(const struct court *c, int monitor, enum way way, bool surely)
+{
+	int backup = needs_backup(c);
+
+	return way_person(way) != backup && !needs_is_handled(c, monitor) &&
+	       needs_step(c, monitor, way, surely) &&
+	       needs_step(c, monitor, way_of(backup, BY_PHONE), !surely) != 2;
+}
+
+static void press_2(struct court *c, enum way way)
+{
+	for (int m = 0; m < MONITORS; m++) {
+		struct trouble *t = &c->trouble[m];
+		if (!(c->line[way].named & BIT(m)))
+			continue;
+		bool passes = c->line[way].offers_2 && has_next(c, m, way, true) &&
+			      t->worse_s <= c->line[way].placed_s;
+		t->passed |= passes;
+		t->tie[way].declined |= passes;
+		t->may_be_passed = true;
+	}
+}
+
+static void judge_menu(struct court *c, enum way way, const char *text)
+{
+	struct line *line = &c->line[way];
+	bool surely = false, perhaps = false;
+
+	line->offers_2 = reading_offers(text, '2');
+	line->offers_9 = reading_offers(text, '9');
+	for (int m = 0; m < MONITORS; m++) {
+		surely |= line->named & BIT(m) && has_next(c, m, way, true) &&
+			  c->trouble[m].worse_s <= line->placed_s;
+		perhaps |= line->named & BIT(m) &&
+			   (has_next(c, m, way, false) || c->trouble[m].worse_s > line->placed_s);
+	}
+	court_require(c, LAW_OBEYED, line->offers_2 || !surely, "%s is not offered key 2",
+		way_names[way]);
+	court_require(c, LAW_OBEYED, !line->offers_2 || perhaps,
+		"%s is offered key 2, but there is no next person", way_names[way]);
+}
+
+/* ---- a call */
+
+static void take_answer(struct court *c, enum way way, const char *text)
+{
+	struct line *line = &c->line[way];
+
+	line->answered = true;
+	line->named = reading_monitors(text);
+	if (reading_is_about_channel(text)) {
+		for (int m = 0; m < MONITORS; m++)
+			if (line->named & BIT(m))
+				c->trouble[m].ack_may_s = c->now_s;
+		line->about &= line->named;
+		line->named = 0;
+		line->offers_2 = line->offers_9 = false;
+		return;
+	}
+	for (int m = 0; m < MONITORS; m++) {
+		if (!(line->named & BIT(m)))
+			continue;
+		court_require(c, LAW_SPARED, line->about & BIT(m) || needs_lately(c, m, way),
+			"a call to %s names %s, which does not need it", way_names[way],
+			monitor_names[m]);
+		if (last_mile_is_customers(&c->world, m))
+			court_require(c, LAW_CURRENT, strstr(text, CUSTOMER),
+				"a call to %s does not name the customer", way_names[way]);
+	}
+	line->about = line->named;
+	judge_menu(c, way, text);
+}
+
+static void take_key(struct court *c, enum way way, char key)
+{
+	struct line *line = &c->line[way];
+
+	line->pressed = true;
+	if (key == '1')
+		press_1(c, line);
+	if (key == '2')
+		press_2(c, way);
+	if (key == '9' && line->nine && line->offers_9 && line->named) {
+		c->actions_due += c->trouble[__builtin_ctz(line->named)].open;
+		c->action_s = c->now_s;
+	}
+	line->nine = key == '9' && !line->nine;
+}
+
+void keys_end_call(struct court *c, enum way way)
+{
+	struct line *line = &c->line[way];
+
+	line->calling = false;
+	for (int m = 0; m < MONITORS; m++) {
+		struct trouble *t = &c->trouble[m];
+		struct tie *tie = &t->tie[way];
+		if (!(line->about & BIT(m)) || t->worse_s > line->placed_s)
+			continue;
+		tie->has = tie->may_know = true;
+		tie->calls += (line->surely & BIT(m)) != 0;
+	}
+}
+
+void keys_take_call(struct court *c, const json_t *entry)
+{
+	enum way way = (enum way)value_int(entry, "call", 0);
+	const char *key = value_text(entry, "key", NULL), *text = value_text(entry, "text", NULL);
+
+	/* After a key, the next call may be placed before the last words of this one. */
+	if (value_int(entry, "placed_at_ms", 0) / 1000 != c->line[way].placed_s)
+		return;
+	if (key)
+		take_key(c, way, *key);
+	else if (!text)
+		keys_end_call(c, way);
+	else if (!c->line[way].answered)
+		take_answer(c, way, text);
+}
+
+void keys_each_second(struct court *c)
+{
+	if (c->now_s < c->world.started_s + 2 * SLACK_S)
+		return;
+	for (int m = 0; m < MONITORS; m++)
+		if (c->trouble[m].open && c->trouble[m].ack_due_s != NEVER)
+			court_require(c, LAW_OBEYED, c->now_s <= c->trouble[m].ack_due_s + SLACK_S,
+				"key 1 has not acknowledged the alert of %s", monitor_names[m]);
+	if (c->actions_due > 0)
+		court_require(c, LAW_OBEYED, c->now_s <= c->action_s + SLACK_S,
+			"9 9 has requested no action");
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: MIT
+/* Follows the alerts and the timers of the routes, and says who needs which alert. */
+#include "tests/whole/last_mile/laws.h"
+
+#include "proto/base/text.h"
+#include "tests/whole/message.h"
+
+#include <string.h>
+
+#define REPORT_S                                                                                   \
+	300 /* for which the report about a channel, or about its recovery, may wait and ring */
+
+bool needs_wakes(enum way way)
+{
+	return way_medium(way) != BY_EMAIL && way_medium(way) != BY_CHAT;
+}
+
+int needs_on_call(const struct court *c)
+{
+	return world_channels(&c->world, BIT(TO_ONCALL), c->now_s) == BIT(TO_KEN);
+}
+
+int needs_backup(const struct court *c)
+{
+	return c->now_s < HANDOVER_S;
+}
+
+static bool is_silenced(const struct court *c, int monitor)
+{
+	return c->now_s < c->world.set.monitor[monitor].muted_until_s ||
+	       c->now_s < c->world.set.monitor[monitor].window_until_s;
+}
+
+bool needs_is_handled(const struct court *c, int monitor)
+{
+	const struct trouble *t = &c->trouble[monitor];
+
+	return !t->open || t->acknowledged || t->ack_due_s != NEVER || is_silenced(c, monitor);
+}
+
+bool needs_is_routed(const struct court *c, int monitor)
+{
+	return !last_mile_is_customers(&c->world, monitor) || c->world.with[WITH_PROVIDER];
+}
+
+/* Whether the time of the first step has come. The route of the pager names the kind regional. */
+static bool has_begun(const struct court *c, const struct trouble *t, enum way way, int slack_s)
+{
+	if (!needs_wakes(way) || !c->world.with[WITH_WAKE_AFTER])
+		return t->down || way == WAY_PAGER || t->delay_s + slack_s >= REGIONAL_DELAY_S;
+	if (!t->down)
+		return way == WAY_PAGER && (slack_s > 0 || c->now_s >= t->started_s + WAKE_AFTER_S);
+	return c->now_s + slack_s >= t->started_s + WAKE_AFTER_S;
+}
+
+int needs_step(const struct court *c, int monitor, enum way way, bool surely)
+{
+	const struct trouble *t = &c->trouble[monitor];
+	const struct span *span = needs_wakes(way) ? &t->waking : &t->informing;
+	int person = way_person(way);
+
+	if (!t->open || !has_begun(c, t, way, surely ? 0 : SLACK_S))
+		return 0;
+	if (way == WAY_CLINIC)
+		return last_mile_is_customers(&c->world, monitor);
+	if (!needs_is_routed(c, monitor))
+		return 0;
+	if (person == needs_backup(c) &&
+		(surely ? t->passed || span->least_s >= STEP_S
+			: t->may_be_passed || span->most_s + SLACK_S >= STEP_S))
+		return 2;
+	return person == -1 || person == needs_on_call(c);
+}
+
+bool needs_lately(const struct court *c, int monitor, enum way way)
+{
+	return c->now_s <= c->trouble[monitor].tie[way].needed_s + SLACK_S;
+}
+
+bool needs_has_report(const struct court *c)
+{
+	for (enum way way = 0; way < WAYS; way++)
+		if (c->line[way].failing || c->now_s < c->line[way].failed_s + REPORT_S)
+			return true;
+	return false;
+}
+
+/* ---- events of the log */
+
+static void open_alert(struct court *c, struct trouble *t, const json_t *body)
+{
+	struct trouble before = *t;
+
+	*t = (struct trouble){.open = true,
+		.closed_s = before.closed_s,
+		.ack_may_s = NEVER,
+		.ack_due_s = NEVER,
+		.worse_s = c->now_s,
+		.opened_s = message_second(value_text(body, "data.opened_at", ""))};
+	if (before.ack_may_s >= t->opened_s)
+		t->ack_may_s = before.ack_may_s;
+	snprintf(t->case_id, sizeof(t->case_id), "%s", value_text(body, "data.case", ""));
+	for (enum way way = 0; way < WAYS; way++) {
+		const struct tie *old = &before.tie[way];
+		t->tie[way] = (struct tie){.needed_s = old->needed_s,
+			.owed = old->owed,
+			.may_close = old->may_close,
+			.waiting_s = old->owed ? old->waiting_s : 0};
+	}
+}
+
+/* A way that only informs also learns of an outage whose opening it has missed. */
+static void close_alert(struct court *c, int monitor)
+{
+	struct trouble *t = &c->trouble[monitor];
+
+	for (enum way way = 0; way < WAYS; way++) {
+		struct tie *tie = &t->tie[way];
+		bool missed = !needs_wakes(way) && !tie->has && tie->needing_s > 2 * SLACK_S &&
+			      needs_step(c, monitor, way, true);
+		if (way_medium(way) == BY_PHONE || way == WAY_PAGER)
+			continue;
+		tie->owed |= tie->knows || (missed && !tie->refused);
+		tie->may_close |= tie->may_know;
+		tie->knows = tie->may_know = false;
+	}
+	t->open = false;
+	t->closed_s = c->now_s;
+}
+
+/* A regional alert that becomes an outage is news for everybody. */
+static void worsen(struct court *c, struct trouble *t)
+{
+	t->worse_s = c->now_s;
+	t->covered = false;
+	t->ack_due_s = NEVER;
+	for (enum way way = 0; way < WAYS; way++) {
+		t->tie[way].has = t->tie[way].declined = false;
+		t->tie[way].calls = 0;
+	}
+}
+
+void needs_take_event(struct court *c, const json_t *body)
+{
+	int monitor = world_find(monitor_names, value_text(body, "data.monitor.name", "")),
+	    finding = FINDS_503;
+	const char *state = value_text(body, "data.state", ""),
+		   *kind = value_text(body, "data.kind", "");
+	bool down = strcmp(kind, kind_names[KIND_DOWN]) == 0,
+	     acknowledged = strcmp(state, "acknowledged") == 0;
+
+	court_require(c, LAW_RUNS,
+		monitor != -1 && (down || strcmp(kind, kind_names[KIND_REGIONAL]) == 0),
+		"the judge of the last mile cannot follow an alert of the kind %s", kind);
+	if (monitor == -1)
+		return;
+	struct trouble *t = &c->trouble[monitor];
+	bool same = strcmp(t->case_id, value_text(body, "data.case", "")) == 0;
+
+	if (strcmp(state, "closed") == 0) {
+		if (same && t->open)
+			close_alert(c, monitor);
+		return;
+	}
+	if (!same && t->open)
+		close_alert(c, monitor);
+	if (!same)
+		open_alert(c, t, body);
+	else if (down && !t->down)
+		worsen(c, t);
+	while (finding < FINDS_TIMEOUT &&
+		!strstr(value_text(body, "data.reason.text", ""), finding_details[finding]))
+		finding++;
+	t->reasons |= BIT(finding);
+	t->down = down;
+	t->started_s = message_second(value_text(body, "data.started_at", ""));
+	if (!same)
+		keys_take_opening(c, monitor);
+	if (acknowledged && !t->acknowledged)
+		keys_take_acknowledgement(c, monitor);
+	t->acknowledged = acknowledged;
+}
+
+/* ---- time */
+
+/* The second step is due at once if neither an SMS nor a call can reach the person on call. */
+static void follow_refusals(struct court *c, int monitor)
+{
+	struct trouble *t = &c->trouble[monitor];
+	bool surely = true, perhaps = true;
+
+	for (enum medium medium = BY_SMS; medium <= BY_PHONE; medium++) {
+		enum way way = way_of(needs_on_call(c), medium);
+		surely &= t->tie[way].refused && !t->tie[way].may_know &&
+			  c->world.service[way] >= SERVICE_DENIES &&
+			  needs_step(c, monitor, way, true);
+		perhaps &= c->line[way].failing;
+	}
+	t->passed |= surely && t->tie[way_of(needs_on_call(c), BY_PHONE)].needing_s > 2 * SLACK_S;
+	t->may_be_passed |= perhaps || t->passed;
+}
+
+/* An alert that a key has covered from its start still informs the first step. */
+static bool is_needed(const struct court *c, int monitor, enum way way)
+{
+	const struct trouble *t = &c->trouble[monitor];
+
+	if (t->open && t->covered && !needs_wakes(way) && !is_silenced(c, monitor))
+		return needs_step(c, monitor, way, false) == 1;
+	return !needs_is_handled(c, monitor) && needs_step(c, monitor, way, false);
+}
+
+void needs_follow(struct court *c)
+{
+	for (int m = 0; m < MONITORS; m++) {
+		if (!needs_is_handled(c, m))
+			follow_refusals(c, m);
+		for (enum way way = 0; way < WAYS; way++) {
+			struct tie *tie = &c->trouble[m].tie[way];
+			int step = needs_step(c, m, way, false);
+			if (step != tie->step) {
+				tie->calls = 0;
+				tie->declined = false;
+			}
+			tie->step = step;
+			if (!is_needed(c, m, way))
+				continue;
+			tie->needed_s = c->now_s;
+			tie->may_know |= !needs_wakes(way);
+		}
+	}
+}
+
+static void advance(struct span *span, bool surely)
+{
+	span->most_s++;
+	span->least_s += surely;
+}
+
+void needs_pass_second(struct court *c)
+{
+	bool runs = c->now_s >= c->world.started_s;
+
+	for (int m = 0; m < MONITORS; m++) {
+		struct trouble *t = &c->trouble[m];
+		t->handled_at_stop = needs_is_handled(c, m) || (!runs && t->handled_at_stop);
+		for (enum way way = 0; way < WAYS; way++)
+			t->tie[way].needing_s =
+				t->tie[way].needed_s == c->now_s ? t->tie[way].needing_s + 1 : 0;
+		if (needs_is_handled(c, m))
+			continue;
+		if (has_begun(c, t, WAY_YUKI_EMAIL, 0))
+			advance(&t->informing, !t->handled_at_stop);
+		if (has_begun(c, t, WAY_YUKI_PHONE, 0))
+			advance(&t->waking, !t->handled_at_stop);
+		t->delay_s++;
+	}
+}
