@@ -26,6 +26,15 @@ class Driver(Child):
     ends = (0, -signal.SIGKILL, -signal.SIGTERM)
 
 
+AIM = """const aim = window.aim = {};
+    if (x.tagName !== 'OPTION') addEventListener('click', (event) => {
+        if (window.aim !== aim || [x, ...(x.labels ?? [])].some((one) => event.composedPath().includes(one))) return;
+        aim.missed = true;
+        event.preventDefault();
+        event.stopImmediatePropagation();
+    }, { capture: true, once: true });"""
+
+
 class Replaced(Failure):
     """The page has replaced an element since it was found, so the command had no effect."""
 
@@ -95,12 +104,12 @@ class Browser:
         """Runs SCRIPT until it returns true. A script that finds an element and uses it leaves the page no time to change in between."""
         wait_for(lambda: self.run(script, *arguments), what, 60, asserts=False)
 
-    def _use(self, selector: str, command: str, body: dict[str, Any]) -> None:
-        """Gives COMMAND to the first element that SELECTOR finds, as soon as there is one that is not disabled."""
+    def _use(self, selector: str, command: str, body: dict[str, Any], prepare: str = "") -> None:
+        """Gives COMMAND to the first element that SELECTOR finds, as soon as there is one that is not disabled. The script PREPARE gets it as x."""
         def used() -> bool:
             found = self.run("""const x = document.querySelector(arguments[0]);
                 if (document.querySelector('form > .outcome')) x?.scrollIntoView({ block: 'nearest' }); // from under the bar of an editor
-                return x && !x.disabled ? x : null""", selector)
+                if (!x || x.disabled) return null;""" + prepare + "return x", selector)
             if found:
                 with contextlib.suppress(Replaced):
                     self.call("POST", f"{self.session}/element/{found[ELEMENT]}/{command}", body)
@@ -110,7 +119,13 @@ class Browser:
         wait_for(used, f"{selector} in the page", 30, asserts=False)
 
     def click(self, selector: str) -> None:
-        self._use(selector, "click", {})
+        """The driver locates the element, and then clicks at that point. If the page has moved in between, as when a bar appears above it,
+        the stray click is swallowed, and repeated."""
+        def hit() -> bool:
+            self._use(selector, "click", {}, AIM)
+            return not self.run("const missed = window.aim?.missed; window.aim = null; return missed")
+
+        wait_for(hit, f"a click on {selector}", 30, asserts=False)
 
     def type(self, selector: str, text: str) -> None:
         self._use(selector, "value", {"text": text})
