@@ -274,6 +274,10 @@ static const struct field conf_fields[] = {
 		.doc = "How long a regional alert must last before it is sent to people. Webhooks, "
 		       "Alertmanager, EventBridge, and routes and channels whose kinds name regional "
 		       "get it immediately. 0s: all channels do."},
+	{.name = "wake_after", .type = FIELD_DURATION, .offset = CONF(wake_after_ms), .min = 0, .max = DAY_MS,
+		.doc = "How long a critical problem must last before it wakes people by call, SMS, PagerDuty or a loud push "
+		       "notification; chat and email are notified at once. Warnings then wake only where a route or channel "
+		       "names them. If omitted, every alert wakes at once."},
 	{.name = "channels", .type = FIELD_LIST, .offset = CONF(channels), .sub = &channel_conf_schema, .max = 100,
 		.doc = "Where alerts are sent."},
 	{.name = "heartbeats", .type = FIELD_LIST, .offset = CONF(heartbeats), .sub = &heartbeat_conf_schema, .max = 20,

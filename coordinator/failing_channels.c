@@ -53,8 +53,8 @@ static json_t *choose_recipients(
 {
 	const char *organization = value_text(data, "organization", "");
 	int64_t wall_ms = clock_wall_ms();
-	struct planner_routing *routing = routing_new(
-		NULL, organization, registry_receivers(c->registry, organization), 0, wall_ms);
+	struct planner_routing *routing = routing_new(NULL, organization,
+		registry_receivers(c->registry, organization), ROUTING_NO_DELAYS, wall_ms);
 	json_t *message =
 		json_pack("{s:s, s:O}", "type", event_type_names[EVENT_DEGRADED], "data", data);
 	struct planner_alert alert = {.kind = critical ? critical->kind : ALERT_KIND_COUNT,

@@ -259,7 +259,7 @@ static void reload(struct program *p)
 	coordinator_conf_proxy(&conf, &p->proxy);
 	notify_configure(p->c.notify, conf.channels.item, conf.channels.n);
 	notify_set_room(p->c.notify, conf.outbox_mib * MIB);
-	alerts_set_regional_delay(p->c.alerts, conf.regional_delay_ms);
+	alerts_set_delays(p->c.alerts, conf.regional_delay_ms, conf.wake_after_ms);
 	heartbeats_configure(p->c.heartbeats, conf.heartbeats.item, conf.heartbeats.n);
 	registry_set_per_target(p->c.registry, conf.per_target);
 	registry_set_quotas(p->c.registry, &conf.quotas);
@@ -419,7 +419,7 @@ static int open_parts(struct program *p)
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;
 	alerts_offer_to_outbox(c->alerts);
-	alerts_set_regional_delay(c->alerts, c->conf.regional_delay_ms);
+	alerts_set_delays(c->alerts, c->conf.regional_delay_ms, c->conf.wake_after_ms);
 	alerts_set_registry(c->alerts, c->registry);
 	if (!(p->incidents = incidents_open(c)))
 		return -1;

@@ -182,6 +182,7 @@ void alert_event_decode(const json_t *message, struct alert_event *out)
 		.topic = event_topic_of(type),
 		.mass_flip = json_object_get(message, "mass_flip"),
 		.lapsed = member_is_true(message, "acknowledgement_lapsed"),
+		.brief = member_is_true(message, "brief"),
 		.wakes = member_is_true(message, EVENT_WAKES_MEMBER),
 		.quiet = json_is_false(json_object_get(message, EVENT_WAKES_MEMBER))};
 	if (time_parse(member_text_or_empty(message, "timestamp"), &out->wall_ms) == -1)
@@ -206,6 +207,7 @@ char *alert_event_text(const struct alert_event *e, const char *data)
 		"\",\"timestamp\":\"", time_format(e->wall_ms, at), "\",\"data\":", data,
 		flip ? ",\"mass_flip\":" : "", flip ? flip : "",
 		e->lapsed ? ",\"acknowledgement_lapsed\":true" : "",
+		e->brief ? ",\"brief\":true" : "",
 		e->wakes ? ",\"" EVENT_WAKES_MEMBER "\":true" : "",
 		e->quiet ? ",\"" EVENT_WAKES_MEMBER "\":false" : "", "}"};
 	size_t size_bytes = 1;

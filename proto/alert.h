@@ -152,6 +152,7 @@ struct alert_event {
 	const json_t *data;      /* borrowed: the data of other topics */
 	const json_t *mass_flip; /* borrowed: the mass flip that has held it back; NULL: none */
 	bool lapsed;             /* it ends an acknowledgement */
+	bool brief;              /* a closing whose recipient has not received the opening */
 	/* It is marked as a message that wakes its recipient, or as one that does not, whatever its type. */
 	bool wakes, quiet;
 };

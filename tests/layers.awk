@@ -66,7 +66,7 @@ BEGIN {
 	allow("coordinator/registry", "calendar store")
 	allow("coordinator/explain", "core calendar registry")
 	allow("coordinator/notify/digest", "explain")
-	allow("coordinator/notify", "store registry explain notify/digest")
+	allow("coordinator/notify", "core store registry explain notify/digest")
 	allow("coordinator/alerts", "core calendar store registry explain notify")
 	allow("coordinator/signon", "registry")
 	allow("coordinator/api/http", "i18n registry")

@@ -45,7 +45,7 @@ static void repeat(struct alerts *a, struct open_alert *alert, struct transition
 	enum planner_message message, const json_t *names)
 {
 	struct alert_plan plan = {0};
-	struct strings *to = &plan.to[message];
+	struct strings *to = &plan.to[message][message == MESSAGE_OPENING];
 	const json_t *name;
 	size_t i;
 

@@ -104,7 +104,6 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);
 
-	t->worse = alert->got_worse && !t->by_person && alert->doc.state == ALERT_OPEN;
 	alert->got_worse &= alert->history && alert->history->withheld;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);
@@ -112,7 +111,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 
 static void commit(struct alerts *a, struct open_alert *alert, struct transition t)
 {
-	struct alert_plan plan = alert_plan_event(a, alert, t.by_person, t.wall_ms);
+	struct alert_plan plan = alert_plan_event(a, alert, &t);
 
 	t.plan = &plan;
 	alert_publish(a, alert, &t);

@@ -7,6 +7,7 @@
 #ifndef QUORATE_ALERTS_H
 #define QUORATE_ALERTS_H
 
+#include "coordinator/alerts/routing.h"
 #include "coordinator/core/outage.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/store/store.h"
@@ -106,8 +107,9 @@ void alerts_set_conditions(
 	struct alerts *a, alert_condition_fn condition, alert_restate_fn restate, void *arg);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */
 void alerts_restate(struct alerts *a, const struct alert_facts *facts);
-/* Law 8 of the planner; REGIONAL_DELAY_DEFAULT_MS until this is called. */
-void alerts_set_regional_delay(struct alerts *a, int64_t delay_ms);
+/* The options of coordinator.yml; REGIONAL_DELAY_DEFAULT_MS and UNSET until this is called. */
+void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms);
+struct routing_delays alerts_delays(const struct alerts *a);
 /* Notes whether MONITOR is DOWN, with or without an alert. To be called before its alerts follow a change, and now and then while
  * a parent holds them back. */
 void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down);
@@ -172,6 +174,10 @@ typedef void (*alert_done_fn)(void *arg, enum store_error error);
 MUST_CHECK enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case,
 	const struct alert_act *act, json_t **document, char why[ALERT_WHY_SIZE],
 	alert_done_fn done, void *arg);
+/* Whether a later step of the escalation of an alert reaches somebody other than the person of CHANNEL. */
+bool alerts_has_next_step(struct alerts *a, const char *id_or_case, const char *channel);
+/* Makes that step due now, and stores this. */
+void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel);
 /* The alert in memory with this id or case, which may be closed by hand; borrowed until it changes. NULL: ask the store. */
 const struct alert *alerts_get(const struct alerts *a, const char *id_or_case);
 /* The same as a document, a new reference. */

@@ -45,6 +45,7 @@ static bool try_step(struct search *s, const struct planner_routing *from, size_
 			steps[i].to = routes[i].steps[step].to;
 		routes[i].steps = &steps[i];
 		routes[i].n_steps = 1;
+		routes[i].wake.is_set = false;
 	}
 	try_routes(s, routes, from->n_routes);
 	free(steps);

@@ -100,12 +100,19 @@ struct planner_history *history_continue(const struct planner_history *h)
 		.stopped_wall_ms = h->stopped_wall_ms});
 }
 
-bool history_has_notified(const struct planner_history *h, const char *channel)
+struct planner_recipient *history_find(const struct planner_history *h, const char *channel)
 {
 	for (size_t i = 0; h && i < h->n_recipients; i++)
 		if (strcmp(h->recipients[i].channel, channel) == 0)
-			return h->recipients[i].notified;
-	return false;
+			return &h->recipients[i];
+	return NULL;
+}
+
+bool history_has_notified(const struct planner_history *h, const char *channel)
+{
+	const struct planner_recipient *one = history_find(h, channel);
+
+	return one && one->notified;
 }
 
 /* ---- writing */
@@ -118,14 +125,39 @@ static json_t *cover_json(const struct planner_cover *cover)
 		severity_names[cover->severity]);
 }
 
+static void put_flag(json_t *object, const char *name, bool value)
+{
+	if (value)
+		json_object_set_new(object, name, json_true());
+}
+
 static json_t *recipient_json(const struct planner_recipient *one)
 {
 	json_t *out = routing_recipient_json(one);
 
 	json_object_set_new(out, "told", json_boolean(one->notified));
-	if (one->customer_links)
-		json_object_set_new(out, "customer_links", json_true());
+	put_flag(out, "customer_links", one->customer_links);
 	return out;
+}
+
+static json_t *stored_recipient(const struct planner_recipient *one)
+{
+	json_t *out = recipient_json(one);
+
+	if (one->address != 0)
+		json_object_set_new(out, "address", json_integer(one->address));
+	put_flag(out, "foreign", one->foreign);
+	put_flag(out, "unwoken", one->unwoken);
+	put_flag(out, "unreachable", one->unreachable);
+	return out;
+}
+
+static json_t *clock_json(const struct planner_clock *clock)
+{
+	return json_pack("{s:s, s:I, s:I, s:o*, s:o*}", "route", clock->route, "zero_wall_ms",
+		(json_int_t)clock->zero_wall_ms, "done_ms", (json_int_t)clock->done_ms, "ahead_ms",
+		clock->ahead_ms ? json_integer(clock->ahead_ms) : NULL, "late_ms",
+		clock->has_woken ? json_integer(clock->late_ms) : NULL);
 }
 
 json_t *history_own_recipients(const struct planner_history *h)
@@ -133,7 +165,7 @@ json_t *history_own_recipients(const struct planner_history *h)
 	json_t *list = NULL;
 
 	for (size_t i = 0; i < h->n_recipients; i++) {
-		if (!strchr(h->recipients[i].channel, '/'))
+		if (!strchr(h->recipients[i].channel, '/') || h->recipients[i].foreign)
 			continue;
 		if (!list)
 			list = json_array();
@@ -147,12 +179,9 @@ json_t *history_encode(const struct planner_history *h)
 	json_t *recipients = json_array(), *clocks = json_array();
 
 	for (size_t i = 0; i < h->n_recipients; i++)
-		json_array_append_new(recipients, recipient_json(&h->recipients[i]));
+		json_array_append_new(recipients, stored_recipient(&h->recipients[i]));
 	for (size_t i = 0; i < h->n_clocks; i++)
-		json_array_append_new(
-			clocks, json_pack("{s:s, s:I, s:I}", "route", h->clocks[i].route,
-					"zero_wall_ms", (json_int_t)h->clocks[i].zero_wall_ms,
-					"done_ms", (json_int_t)h->clocks[i].done_ms));
+		json_array_append_new(clocks, clock_json(&h->clocks[i]));
 	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}", "state",
 		alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
 		"stopped_wall_ms", (json_int_t)h->stopped_wall_ms, "reminded_wall_ms",
@@ -197,6 +226,11 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.route = member_text(one, "route"),
 				.notified = flag(one, "told"),
 				.at_wall_ms = instant(one, "at"),
+				.wakes_wall_ms = instant(one, "wakes_at"),
+				.address = (uint32_t)number(one, "address"),
+				.foreign = flag(one, "foreign"),
+				.unwoken = flag(one, "unwoken"),
+				.unreachable = flag(one, "unreachable"),
 				.recoveries = flag(one, "recoveries"),
 				.reminders = flag(one, "reminders"),
 				.customer_links = flag(one, "customer_links")};
@@ -221,8 +255,12 @@ struct planner_history *history_decode(const json_t *stored)
 
 	add_recipients(&h, json_object_get(stored, "recipients"));
 	json_array_foreach (clocks, i, one)
-		h.clocks[i] = (struct planner_clock){member_text_or_empty(one, "route"),
-			number(one, "zero_wall_ms"), number(one, "done_ms")};
+		h.clocks[i] = (struct planner_clock){.route = member_text_or_empty(one, "route"),
+			.zero_wall_ms = number(one, "zero_wall_ms"),
+			.done_ms = number(one, "done_ms"),
+			.ahead_ms = number(one, "ahead_ms"),
+			.late_ms = number(one, "late_ms"),
+			.has_woken = json_object_get(one, "late_ms") != NULL};
 	struct planner_history *out = history_copy(&h);
 	routing_clear_history(&h);
 	return out;
@@ -302,6 +340,7 @@ struct planner_history *history_recover(const struct alert *doc, const struct pl
 	opened.state = ALERT_OPEN;
 	opened.outage.unconfirmed = false;
 	undelayed.regional_delay_ms = 0;
+	undelayed.wake.is_set = false;
 	(void)routing_run(&undelayed, &opened, &h, wall_ms);
 	h.state = alert->state;
 	if (alert->state == ALERT_ACKNOWLEDGED)

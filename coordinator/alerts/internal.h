@@ -22,6 +22,7 @@ struct open_alert {
 	bool hushed;
 	bool unreached;       /* it counts in alerts.n_unreached */
 	bool got_worse;       /* since the last update that its recipients have got */
+	bool covered;         /* for the next run of the planner, see struct planner_alert */
 	bool kept;            /* the store has it as hushed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
@@ -55,7 +56,7 @@ struct alerts {
 	struct known_outage *outages;    /* by monitor, see outages.c */
 	int64_t forgot_at_ms;            /* when the ended ones were last freed */
 	struct cached_routing *routings; /* by organization */
-	int64_t regional_delay_ms;       /* that they are made with */
+	struct routing_delays delays;    /* that they are made with */
 	uint64_t n_routings;             /* how many were ever made */
 	struct alert repeated;           /* a shallow copy, see lists.c */
 	struct alert_listener *listeners;
@@ -89,6 +90,8 @@ struct planner_history *history_decode(const json_t *stored);
 bool history_same(const struct planner_history *old, const struct planner_history *new);
 /* The history of an alert that continues the escalation of H, and has no recipients yet. */
 struct planner_history *history_continue(const struct planner_history *h);
+/* NULL: CHANNEL is no recipient in H, which may be NULL. */
+struct planner_recipient *history_find(const struct planner_history *h, const char *channel);
 bool history_has_notified(const struct planner_history *h, const char *channel);
 /* The history of ALERT, which an earlier release has stored as DOC without one. */
 struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
@@ -114,19 +117,22 @@ void alerts_forget_outages(struct alerts *a, bool all);
 
 /* ---- plan.c */
 /* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
-#define REVIEWS_PER_S    12000
-#define REVIEW_MAX_S     10
-#define MESSAGE_OFF_DUTY (MESSAGE_CLOSING + 1) /* an update for a recipient that it must not wake */
-#define MESSAGE_TYPES    (MESSAGE_OFF_DUTY + 1)
+#define REVIEWS_PER_S 12000
+#define REVIEW_MAX_S  10
+#define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
 /* What a run of the planner has found. */
 struct alert_plan {
 	struct planner_result result;
-	struct strings to[MESSAGE_TYPES]; /* channels; the names are borrowed until the next run */
-	bool changed;                     /* the alert has to be stored */
+	/* The channels for each type of message, and whether it wakes them. The names are borrowed until the next run. */
+	struct strings to[MESSAGE_TYPES][2];
+	bool changed; /* the alert has to be stored */
 };
-/* Runs the planner for an event of ALERT, and updates its document and its history. */
+struct transition;
+/* Runs the planner for the event T of ALERT, and updates its document and its history. */
 struct alert_plan alert_plan_event(
-	struct alerts *a, struct open_alert *alert, bool by_person, int64_t wall_ms);
+	struct alerts *a, struct open_alert *alert, const struct transition *t);
+/* Whether a message that waits for CHANNEL may still wake it for ALERT. */
+bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
 void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
 
@@ -147,7 +153,6 @@ struct transition {
 	const struct alert_plan *plan; /* who gets which message */
 	bool by_person;                /* a mute does not withhold it */
 	bool lapsed; /* it ends an acknowledgement, for a reason that the planner does not know */
-	bool worse;  /* an update wakes those on duty; alert_publish() sets it */
 	alert_done_fn done; /* NULL: nobody waits for it */
 	void *arg;
 };

@@ -116,7 +116,7 @@ struct alerts *alerts_new(struct store *store, struct notify *notify, const char
 	a->notify = notify;
 	a->url = mem_strdup(url);
 	a->started_at_ms = clock_now_ms();
-	a->regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS;
+	alerts_set_delays(a, REGIONAL_DELAY_DEFAULT_MS, UNSET);
 	if (!load_all(a)) {
 		alerts_free(a);
 		return NULL;

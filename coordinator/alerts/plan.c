@@ -10,11 +10,13 @@
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define SOURCE_WAIT_MS 30000
+#define FRESH_RUNS_MAX 2000
 #define STRIDE         64 /* so many unchanged alerts take less than a millisecond */
 
 /* The routing of one organization. */
@@ -61,7 +63,7 @@ static uint64_t source_of(const struct alerts *a, const struct receivers *rc)
 {
 	uint64_t sum = mix_number(FINGERPRINT_START, notify_revision(a->notify));
 
-	sum = mix_number(sum, (uint64_t)a->regional_delay_ms);
+	sum = mix(sum, &a->delays, sizeof(a->delays));
 	if (!rc)
 		return sum;
 	sum = mix_number(mix(sum, &rc->id, sizeof(rc->id)), (uint64_t)rc->revision);
@@ -98,7 +100,7 @@ static const struct cached_routing *routing_of(
 		drop_routing(a, c);
 	c = mem_alloc(sizeof(*c));
 	c->organization = mem_strdup(organization);
-	c->routing = routing_new(a->notify, organization, rc, a->regional_delay_ms, wall_ms);
+	c->routing = routing_new(a->notify, organization, rc, a->delays, wall_ms);
 	c->source = source;
 	c->number = ++a->n_routings;
 	c->made_wall_ms = wall_ms;
@@ -130,10 +132,12 @@ static uint64_t fingerprint_of(const struct inputs *in)
 {
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
-	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled,
-		causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0};
+	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->mostly_down,
+		o->is_target_fault, causes->handled > 0, causes->unconfirmed > 0,
+		causes->unhandled > 0};
 	const uint64_t numbers[] = {in->routing_number, o->phase, o->damped,
-		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms};
+		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
+		in->monitor ? (uint64_t)in->monitor->alert.wake_after_ms : 0};
 	uint64_t sum = mix(mix(FINGERPRINT_START, numbers, sizeof(numbers)), flags, sizeof(flags));
 
 	return in->monitor ? mix_labels(mix_text(sum, in->monitor->service), &in->monitor->labels)
@@ -169,6 +173,24 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 	return in;
 }
 
+/* The alerts about a mass silence and about monitors without a quorum. */
+static bool is_blind(const struct alert *doc)
+{
+	return text_same(doc->reason.code, "probe.sight") ||
+	       text_same(doc->reason.code, "probe.quorum");
+}
+
+/* A flapping alert is about the present outage. The time in the document is kept, since the conversion varies by a millisecond. */
+static int64_t began_wall_ms(const struct open_alert *alert, const struct outage *outage)
+{
+	const struct alert *doc = &alert->doc;
+
+	if (alert_traits(alert->kind)->stands_for_down && outage_is_down(outage))
+		return doc->down_since_wall_ms != UNSET ? doc->down_since_wall_ms
+							: clock_to_wall_ms(outage->since_at_ms);
+	return doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
+}
+
 /* Completes IN->alert, which then needs routing_forget(). Routes see the monitor as it is now. */
 static void describe(struct inputs *in, const struct open_alert *alert)
 {
@@ -180,6 +202,11 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 		doc->opening.wall_ms != UNSET ? doc->opening.reason.code : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
 	in->alert.informs_only = doc->reason.unconfirmed;
+	in->alert.blind = is_blind(doc);
+	in->alert.covered = alert->covered;
+	in->alert.got_worse = alert->got_worse;
+	in->alert.began_wall_ms = began_wall_ms(alert, &in->alert.outage);
+	in->alert.opened_wall_ms = doc->opened_wall_ms;
 	if (in->monitor)
 		routing_describe_monitor(&in->alert, in->monitor);
 	else
@@ -236,8 +263,7 @@ static void list_messages(struct alert_plan *out, const struct planner_history *
 {
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		const struct planner_recipient *one = &h->recipients[i];
-		bool off_duty = one->due == MESSAGE_UPDATE && !one->on_duty;
-		struct strings *to = &out->to[off_duty ? MESSAGE_OFF_DUTY : one->due];
+		struct strings *to = &out->to[one->due][one->wakes];
 		if (one->due == MESSAGE_NONE)
 			continue;
 		if (!to->item)
@@ -282,6 +308,7 @@ static struct alert_plan run(
 		in->alert.has_news || !alert->history || !history_same(alert->history, next);
 	free(alert->history);
 	alert->history = next;
+	alert->covered = false;
 	if (!next->withheld)
 		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};
 	alert->fingerprint = fingerprint_of(in);
@@ -294,22 +321,76 @@ static struct alert_plan run(
 }
 
 struct alert_plan alert_plan_event(
-	struct alerts *a, struct open_alert *alert, bool by_person, int64_t wall_ms)
+	struct alerts *a, struct open_alert *alert, const struct transition *t)
 {
-	struct inputs in = gather(a, alert, wall_ms);
+	struct inputs in = gather(a, alert, t->wall_ms);
 
 	in.alert.has_news = true;
-	in.alert.by_person = by_person;
-	return run(a, alert, &in, wall_ms);
+	in.alert.by_person = t->by_person;
+	in.alert.lapsed = t->lapsed;
+	return run(a, alert, &in, t->wall_ms);
 }
 
 void alert_plan_clear(struct alert_plan *plan)
 {
-	for (size_t i = 0; i < ARRAY_LEN(plan->to); i++)
-		free(plan->to[i].item);
+	for (size_t i = 0; i < ARRAY_LEN(plan->to); i++) {
+		free(plan->to[i][false].item);
+		free(plan->to[i][true].item);
+	}
+}
+
+/* ---- questions, which change nothing */
+
+/* Runs the planner on H, a copy of the history of ALERT, which then needs routing_clear_history(). */
+static struct planner_result try_run(struct alerts *a, const struct open_alert *alert,
+	const char *passed_on_by, struct planner_history *h)
+{
+	int64_t wall_ms = clock_wall_ms();
+	struct inputs in = gather(a, alert, wall_ms);
+
+	*h = history_borrow(alert->history);
+	describe(&in, alert);
+	in.alert.passed_on_by = passed_on_by;
+	struct planner_result result = routing_run(in.routing, &in.alert, h, wall_ms);
+	routing_forget(&in.alert);
+	return result;
+}
+
+/* In a large outage, a digest would run the planner too often for one turn of the loop. The last review is used then. */
+bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel)
+{
+	const struct planner_recipient *one = history_find(alert->history, channel);
+	struct planner_history h;
+
+	if (alert->doc.state != ALERT_OPEN)
+		return false;
+	if (HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+		return one && !one->relieved;
+	(void)try_run(a, alert, NULL, &h);
+	one = history_find(&h, channel);
+	bool needed = one && !one->relieved;
+	routing_clear_history(&h);
+	return needed;
+}
+
+bool alerts_has_next_step(struct alerts *a, const char *id_or_case, const char *channel)
+{
+	const struct open_alert *alert = alert_find_named(a, id_or_case);
+	struct planner_history h;
+
+	if (!alert || alert->hushed)
+		return false;
+	bool has_next = try_run(a, alert, channel, &h).passed_on;
+	routing_clear_history(&h);
+	return has_next;
 }
 
 /* ---- the review */
+
+static void leave_out(struct alert_plan *plan, enum planner_message type)
+{
+	plan->to[type][false].n = plan->to[type][true].n = 0;
+}
 
 /* Sends the updates of PLAN, and removes them from it. */
 static void commit_catch_up(
@@ -317,9 +398,8 @@ static void commit_catch_up(
 {
 	struct alert_plan updates = {.result = plan->result};
 
-	updates.to[MESSAGE_UPDATE] = plan->to[MESSAGE_UPDATE];
-	updates.to[MESSAGE_OFF_DUTY] = plan->to[MESSAGE_OFF_DUTY];
-	plan->to[MESSAGE_UPDATE].n = plan->to[MESSAGE_OFF_DUTY].n = 0;
+	memcpy(updates.to[MESSAGE_UPDATE], plan->to[MESSAGE_UPDATE], sizeof(plan->to[0]));
+	leave_out(plan, MESSAGE_UPDATE);
 	plan->result.caught_up_lapse = false;
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_CHANGED, &updates, wall_ms);
@@ -329,7 +409,7 @@ static void commit_step(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
 {
 	if (plan.result.reminded) /* they belong to the event that follows */
-		plan.to[MESSAGE_REMINDER].n = 0;
+		leave_out(&plan, MESSAGE_REMINDER);
 	alert_log(alert, event_type_names[EVENT_ESCALATED], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_ESCALATED, &plan, wall_ms);
 }
@@ -339,7 +419,8 @@ static void commit_reminder(
 {
 	struct alert *doc = &alert->doc;
 
-	plan.to[MESSAGE_OPENING].n = 0;
+	leave_out(&plan, MESSAGE_OPENING);
+	leave_out(&plan, MESSAGE_WAKING);
 	doc->reminded_wall_ms = wall_ms;
 	doc->reminders = doc->reminders == UNSET ? 1 : doc->reminders + 1;
 	alert_log(alert, event_type_names[EVENT_REMINDER], NULL, NULL);
@@ -361,6 +442,37 @@ static bool has_changed(const struct open_alert *alert, struct inputs in)
 	return fingerprint_of(&in) != alert->fingerprint;
 }
 
+/* Runs the planner without an event, and commits what has become due. */
+static void carry_out(
+	struct alerts *a, struct open_alert *alert, struct inputs *in, int64_t wall_ms)
+{
+	struct alert_plan plan = run(a, alert, in, wall_ms);
+
+	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))
+		a->restate(a->condition_arg, alert->kind, &alert->subject);
+	if (plan.result.caught_up)
+		commit_catch_up(a, alert, &plan, wall_ms);
+	if (plan.result.stepped)
+		commit_step(a, alert, plan, wall_ms);
+	if (plan.result.reminded)
+		commit_reminder(a, alert, plan, wall_ms);
+	if (plan.changed && !plan.result.stepped && !plan.result.reminded)
+		alert_save(a, alert);
+	alert_plan_clear(&plan);
+}
+
+void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel)
+{
+	struct open_alert *alert = alert_find_named(a, id_or_case);
+	int64_t wall_ms = clock_wall_ms();
+
+	if (!alert || alert->hushed)
+		return;
+	struct inputs in = gather(a, alert, wall_ms);
+	in.alert.passed_on_by = channel;
+	carry_out(a, alert, &in, wall_ms);
+}
+
 /* Returns whether this took more than a few lookups. */
 static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
@@ -377,18 +489,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages;
 	}
-	struct alert_plan plan = run(a, alert, &in, wall_ms);
-	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))
-		a->restate(a->condition_arg, alert->kind, &alert->subject);
-	if (plan.result.caught_up)
-		commit_catch_up(a, alert, &plan, wall_ms);
-	if (plan.result.stepped)
-		commit_step(a, alert, plan, wall_ms);
-	if (plan.result.reminded)
-		commit_reminder(a, alert, plan, wall_ms);
-	if (plan.changed && !plan.result.stepped && !plan.result.reminded)
-		alert_save(a, alert);
-	alert_plan_clear(&plan);
+	carry_out(a, alert, &in, wall_ms);
 	return true;
 }
 
@@ -437,9 +538,14 @@ void alerts_set_registry(struct alerts *a, struct registry *registry)
 			recover_history(a, alert, clock_wall_ms());
 }
 
-void alerts_set_regional_delay(struct alerts *a, int64_t delay_ms)
+void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms)
 {
-	a->regional_delay_ms = delay_ms;
+	a->delays = (struct routing_delays){regional_ms, wake_after_ms};
+}
+
+struct routing_delays alerts_delays(const struct alerts *a)
+{
+	return a->delays;
 }
 
 void alerts_set_conditions(

@@ -10,6 +10,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/schema/wire.h"
+#include "quorate/attr.h"
 
 #include <stdlib.h>
 #include <utlist.h>
@@ -24,7 +25,7 @@ struct alert_listener {
 struct publication {
 	struct alerts *alerts;
 	/* to the channels, for each type of message; borrowed until they are released */
-	struct notify_posting *postings[MESSAGE_TYPES];
+	struct notify_posting *postings[2 * MESSAGE_TYPES];
 	enum event_type type;
 	char *organization, *text;
 	bool urgent;
@@ -41,7 +42,7 @@ static void publish(struct publication *p, int64_t sequence)
 	p->alerts->ahead_of_store = sequence == 0;
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, &event);
-	for (size_t i = 0; i < MESSAGE_TYPES; i++)
+	for (size_t i = 0; i < ARRAY_LEN(p->postings); i++)
 		if (p->postings[i])
 			notify_release(p->alerts->notify, p->postings[i]);
 }
@@ -92,17 +93,17 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 	char key[ID_TEXT_SIZE];
 
 	id_format(&id, key);
-	for (size_t i = 0; i < MESSAGE_TYPES; i++) {
-		const struct notify_choice choice = {.channels = t->plan->to[i]};
+	for (size_t i = 0; i < ARRAY_LEN(p->postings); i++) {
+		const enum planner_message type = i / 2;
+		const bool wakes = i % 2 == 0;
+		const struct notify_choice choice = {.channels = t->plan->to[type][wakes]};
 		if (choice.channels.n == 0)
 			continue;
-		message.type = i == MESSAGE_OPENING    ? EVENT_OPENED
-			       : i == MESSAGE_REMINDER ? EVENT_REMINDER
-						       : t->type;
-		message.wakes = message.quiet = false;
-		if (message.type == EVENT_CHANGED)
-			effect_mark(
-				&message, i != MESSAGE_OFF_DUTY && (message.lapsed || t->worse));
+		message.type = type == MESSAGE_OPENING    ? EVENT_OPENED
+			       : type == MESSAGE_REMINDER ? EVENT_REMINDER
+			       : type == MESSAGE_WAKING   ? EVENT_CHANGED
+							  : t->type;
+		effect_mark(&message, wakes);
 		p->postings[i] = notify_add(p->alerts->notify, b, key, &message, data, &choice);
 	}
 }
@@ -136,8 +137,7 @@ void alerts_announce(struct alerts *a, enum event_type type, json_t *data)
 
 	alert_init(&event.alert);
 	struct publication *p = publication_new(a, b, &event, text);
-	p->postings[MESSAGE_UPDATE] =
-		notify_add(a->notify, b, id_format(&id, key), &event, text, NULL);
+	p->postings[0] = notify_add(a->notify, b, id_format(&id, key), &event, text, NULL);
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
 	free(text);
 	json_decref(data);

@@ -19,6 +19,7 @@ struct translation {
 	void **blocks;
 	size_t n_blocks;
 	/* These are used during routing_new() only. */
+	const struct notify *notify;
 	const struct receivers *receivers;
 	json_t *indexes;                  /* of the organization's targets, by their names */
 	int64_t from_wall_ms, to_wall_ms; /* what the periods have to cover */
@@ -185,13 +186,22 @@ static struct planner_target *add_target(
 	return &t->targets[n];
 }
 
-/* TYPE is the name of a channel type. */
-static bool reaches_people(const char *type)
+/* TYPE is the name of a channel type, or any other key of a channel. */
+static enum planner_reach reach_of(const char *type)
 {
 	for (size_t i = 0; channel_types[i]; i++)
 		if (strcmp(channel_types[i]->options->name, type) == 0)
-			return channel_types[i]->for_people || channel_types[i]->pages;
-	return false;
+			return channel_types[i]->reach;
+	return REACH_PROGRAM;
+}
+
+static void describe_channel(const struct translation *t, struct planner_target *channel,
+	enum planner_reach reach, unsigned named_kinds)
+{
+	channel->reach = reach;
+	channel->named_kinds = named_kinds;
+	channel->waits = reach != REACH_PROGRAM && !(named_kinds & 1U << ALERT_REGIONAL);
+	channel->address = t->notify ? notify_address(t->notify, channel->name) : 0;
 }
 
 static void add_operator_channel(void *arg, const struct channel_conf *conf, unsigned ignored_kinds)
@@ -205,8 +215,8 @@ static void add_operator_channel(void *arg, const struct channel_conf *conf, uns
 	target->formerly = (struct strings){formerly, conf->formerly.n};
 	target->ignored_kinds = ignored_kinds;
 	target->unrouted = true;
-	target->waits = conf->to.schema && reaches_people(conf->to.schema->name) &&
-			!strings_have(&conf->kinds, alert_kind_names[ALERT_REGIONAL]);
+	describe_channel(t, target, reach_of(conf->to.schema ? conf->to.schema->name : ""),
+		bits_of(alert_kind_names, &conf->kinds));
 }
 
 /* A list in a channel may be written as one text. */
@@ -222,31 +232,34 @@ static const char *text_at(const json_t *list, size_t i)
 	return text ? text : "";
 }
 
-static unsigned ignored_kinds_of(const json_t *channel)
+static unsigned named_kinds_of(const json_t *channel)
 {
 	const json_t *kinds = json_object_get(channel, "kinds");
-	unsigned taken = count_texts(kinds) == 0 ? ~0U : 0;
+	unsigned named = 0;
 
 	for (size_t i = 0; i < count_texts(kinds); i++)
-		taken |= bit_of(alert_kind_names, text_at(kinds, i));
+		named |= bit_of(alert_kind_names, text_at(kinds, i));
+	return named;
+}
+
+static unsigned ignored_kinds_of(const json_t *channel)
+{
+	unsigned named = named_kinds_of(channel), taken = named ? named : ~0U;
+
 	if (strcmp(member_text_or_empty(channel, "audience"), "customer") == 0)
 		taken &= ~(1U << ALERT_PROBE);
 	return ~taken;
 }
 
-static bool waits(const json_t *channel)
+static enum planner_reach written_reach(const json_t *channel)
 {
-	const json_t *kinds = json_object_get(channel, "kinds");
 	const char *key;
 	json_t *value;
 
-	for (size_t i = 0; i < count_texts(kinds); i++)
-		if (name_index(alert_kind_names, text_at(kinds, i), -1) == ALERT_REGIONAL)
-			return false;
 	json_object_foreach ((json_t *)(uintptr_t)channel, key, value)
-		if (reaches_people(key))
-			return true;
-	return false;
+		if (reach_of(key) != REACH_PROGRAM)
+			return reach_of(key);
+	return REACH_PROGRAM;
 }
 
 static struct planner_target *add_named(
@@ -268,7 +281,7 @@ static void add_channel(struct translation *t, const char *organization, const j
 		formerly[i] = own(t, mem_printf("%s/%s", organization, text_at(names, i)));
 	target->formerly = (struct strings){formerly, count_texts(names)};
 	target->ignored_kinds = ignored_kinds_of(channel);
-	target->waits = waits(channel);
+	describe_channel(t, target, written_reach(channel), named_kinds_of(channel));
 }
 
 static void add_targets(struct translation *t, const char *organization)
@@ -285,6 +298,9 @@ static void add_targets(struct translation *t, const char *organization)
 	for (size_t i = 0; i < rc->people.n; i++) {
 		const struct strings members = own_strings(t, person_members(&people[i]));
 		const struct planner_indexes indexes = indexes_of(t, &members);
+		for (size_t k = 0; k < indexes.n; k++) /* a chat may be shared */
+			if (t->targets[indexes.item[k]].reach >= REACH_BOTH)
+				t->targets[indexes.item[k]].person = t->routing.n_targets;
 		add_named(t, TARGET_GROUP, people[i].name, mem_strdup(people[i].name))->members =
 			indexes;
 	}
@@ -300,6 +316,11 @@ static void add_targets(struct translation *t, const char *organization)
 }
 
 /* ---- routes */
+
+static struct planner_wake wake_of(int64_t after_ms)
+{
+	return (struct planner_wake){after_ms != UNSET, after_ms};
+}
 
 static const struct planner_step *steps_of(struct translation *t, const struct alert_route *route)
 {
@@ -321,6 +342,7 @@ static struct planner_route route_of(struct translation *t, const struct alert_r
 		.severities = bits_of(severity_names, &route->severities),
 		.has_hours = route->every.n > 0,
 		.n_steps = route->then.n + 1,
+		.wake = wake_of(route->wake_after_ms),
 		.recoveries = route->recoveries,
 		.reminders = route->reminders,
 		.customer_links = route->customer_links};
@@ -347,19 +369,21 @@ static void add_routes(struct translation *t)
 }
 
 struct planner_routing *routing_new(const struct notify *notify, const char *organization,
-	const struct receivers *receivers, int64_t regional_delay_ms, int64_t wall_ms)
+	const struct receivers *receivers, struct routing_delays delays, int64_t wall_ms)
 {
 	struct translation *t = mem_alloc(sizeof(*t));
 
-	t->routing.regional_delay_ms = regional_delay_ms;
+	t->notify = notify;
+	t->routing.regional_delay_ms = delays.regional_ms;
+	t->routing.wake = wake_of(delays.wake_after_ms);
 	if (notify)
 		notify_each_operator_channel(notify, organization, add_operator_channel, t);
 	if (receivers) {
 		t->receivers = receivers;
 		t->indexes = json_object();
 		t->from_wall_ms = wall_ms;
-		t->to_wall_ms =
-			wall_ms + ROUTING_LIFE_MS + regional_delay_ms + longest_delay_ms(receivers);
+		t->to_wall_ms = wall_ms + ROUTING_LIFE_MS + delays.regional_ms +
+				longest_delay_ms(receivers);
 		add_targets(t, organization);
 		add_routes(t);
 		json_decref(t->indexes);
@@ -394,6 +418,7 @@ void routing_describe_monitor(struct planner_alert *alert, const struct monitor 
 	char *service = m->service;
 
 	routing_describe(alert, &(struct strings){&service, service != NULL}, &m->labels);
+	alert->wake = wake_of(m->alert.wake_after_ms);
 }
 
 /* The alert of an objective is about all services that the objective covers. */
@@ -468,9 +493,10 @@ void routing_clear_history(struct planner_history *history)
 
 json_t *routing_recipient_json(const struct planner_recipient *one)
 {
-	return json_pack("{s:s, s:s?, s:o, s:b, s:b}", "channel", one->channel, "route", one->route,
-		"at", json_time(one->at_wall_ms), "recoveries", one->recoveries, "reminders",
-		one->reminders);
+	return json_pack("{s:s, s:s?, s:o, s:o*, s:b, s:b}", "channel", one->channel, "route",
+		one->route, "at", json_time(one->at_wall_ms), "wakes_at",
+		one->wakes_wall_ms ? json_time(one->wakes_wall_ms) : NULL, "recoveries",
+		one->recoveries, "reminders", one->reminders);
 }
 
 static void add_shift(
@@ -489,9 +515,13 @@ json_t *routing_preview(
 	const struct planner_routing *routing, const struct planner_alert *alert, int64_t wall_ms)
 {
 	struct planner_history h = {0};
+	struct planner_alert opened = *alert;
 	json_t *list = json_array();
 
-	(void)routing_run(routing, alert, &h, wall_ms);
+	opened.began_wall_ms = opened.opened_wall_ms = wall_ms;
+	if (alert_traits(alert->kind)->stands_for_down && alert->severity == SEVERITY_CRITICAL)
+		opened.outage.phase = OUTAGE_DOWN;
+	(void)routing_run(routing, &opened, &h, wall_ms);
 	for (size_t i = 0; i < h.n_recipients; i++) {
 		json_t *one = routing_recipient_json(&h.recipients[i]);
 		if (h.recipients[i].rota)

@@ -14,15 +14,21 @@
 /* The periods of a routing are complete for planner runs within this time after its creation. */
 #define ROUTING_LIFE_MS HOUR_MS
 
+/* The options regional_delay and wake_after of coordinator.yml. The latter may be UNSET. */
+struct routing_delays {
+	int64_t regional_ms, wake_after_ms;
+};
+#define ROUTING_NO_DELAYS ((struct routing_delays){0, UNSET})
+
 /*
  * The channels of coordinator.yml in NOTIFY that take alerts of ORGANIZATION, and its RECEIVERS.
  * Both may be NULL, and nothing is borrowed. A channel of the organization is "ORGANIZATION/NAME".
  */
 struct planner_routing *routing_new(const struct notify *notify, const char *organization,
-	const struct receivers *receivers, int64_t regional_delay_ms, int64_t wall_ms);
+	const struct receivers *receivers, struct routing_delays delays, int64_t wall_ms);
 void routing_free(struct planner_routing *routing);
 
-/* Sets the services and labels of ALERT, in the form in which a routing has them. */
+/* Sets the services and labels of ALERT, in the form in which a routing has them. A monitor also sets its wake_after. */
 void routing_describe(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels);
 void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m);

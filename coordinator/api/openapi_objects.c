@@ -550,6 +550,7 @@ OBJECT(receiver) = {
 	{"channel", "text", "Its name; with ORGANIZATION/ before it if it is not one of coordinator.yml."},
 	{"route", "text|null", "The route that leads there; null: none is needed."},
 	{"at", "time", "When it is notified, if the alert is still open and unacknowledged."},
+	{"wakes_at?", "time", "When it is woken, on the same condition. Omitted for a channel that only informs."},
 	{"told?", "boolean", "It has been notified of the alert."},
 	{"recoveries", "boolean", "It is also notified when the alert closes."},
 	{"reminders", "boolean", "It receives reminders."},

@@ -48,7 +48,7 @@ static struct reach_organization *organization_of(struct reach *reach, const cha
 	memcpy(o->name, name, strlen(name) + 1);
 	o->wall_ms = clock_wall_ms();
 	o->routing = routing_new(c->notify, name, registry_receivers(c->registry, name),
-		c->conf.regional_delay_ms, o->wall_ms);
+		alerts_delays(c->alerts), o->wall_ms);
 	HASH_ADD_STR(reach->organizations, name, o);
 	return o;
 }

@@ -183,7 +183,7 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 		.blocked = blocked};
 	struct planner_routing *routing =
 		routing_new(caller_scope(r) ? NULL : r->coordinator->notify, m->organization, rc,
-			r->coordinator->conf.regional_delay_ms, q->wall_ms);
+			alerts_delays(r->coordinator->alerts), q->wall_ms);
 	routing_describe_monitor(&alert, m);
 	api_reply_json(r, 200,
 		json_pack("{s:s, s:s, s:s, s:s, s:o, s:o}", "monitor", m->name, "organization",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/outage.h"
 
+#include "coordinator/core/dispute.h"
 #include "coordinator/core/watch.h"
 
 static enum outage_phase phase_of(const struct watch *w, int64_t now_ms)
@@ -42,12 +43,24 @@ static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
 	return kinds;
 }
 
+static bool is_target_fault(const struct watch *w)
+{
+	for (int i = 0; w->slot[ALERT_REGIONAL].open && i < w->n_voters; i++) {
+		const struct vote *vote = &w->voter[i].scheduled;
+		if (vote->verdict == VERDICT_DOWN && !w->voter[i].excluded &&
+			!dispute_is_doubtful(vote))
+			return true;
+	}
+	return false;
+}
+
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
 	return (struct outage){.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = damped_kinds(w, now_ms),
+		.is_target_fault = is_target_fault(w),
 		.flapping = w->slot[ALERT_FLAPPING].open,
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 }

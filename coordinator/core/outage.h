@@ -32,7 +32,9 @@ struct outage {
 	enum severity severity; /* the worst confirmed one, which missing votes do not lower */
 	bool unconfirmed;       /* it is known only from before this start, and may be over */
 	bool flapping;          /* it may resume without a message */
-	unsigned damped;        /* 1 << kind for each open alert whose cause is not seen now */
+	bool mostly_down;       /* it was down for five minutes within the last fifteen */
+	bool is_target_fault; /* a seat of its regional alert sees an error that no path can cause */
+	unsigned damped;      /* 1 << kind for each open alert whose cause is not seen now */
 
 	/* What handles it. The caller sets these. */
 	bool acknowledged; /* its alert is acknowledged, or was closed by hand */

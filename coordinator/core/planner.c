@@ -2,6 +2,8 @@
 /* Nothing is planned ahead and kept: each run derives the recipients from the present routing. */
 #include "coordinator/core/planner.h"
 
+#include "coordinator/core/waking.h"
+
 #include <string.h>
 
 /* The arguments and the result of planner_run(). */
@@ -11,27 +13,50 @@ struct run {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
-	size_t visit;               /* counts the steps, so that a step follows each target once */
-	bool has_update;            /* the recipients get an update in this run */
-	bool wakes;                 /* the alert is active, and the votes support it */
-	bool outlasts_causes;       /* law 5: only first steps are carried out */
-	bool awaits_first_step;     /* a first step is still to come */
-	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
+	size_t visit;      /* counts the steps, so that a step follows each target once */
+	bool has_update;   /* the recipients get an update in this run */
+	bool worse;        /* that update wakes those on duty */
+	bool wakes;        /* the alert is active, and the votes support it */
+	bool needs_people; /* it is neither handled nor recovering */
+	bool has_own_routes;
+	/* These two have one element for the organization's own recipients, and one for the foreign ones. */
+	bool informs[2];                     /* one of them can be informed */
+	bool informs_nobody[2];              /* an earlier pass over the routes has found none */
+	bool withholds_waking;               /* a channel is not woken for an alert like this one */
+	const struct planner_target *passer; /* law 11; NULL: nobody passes the alert on */
+	bool outlasts_causes;                /* law 5: only first steps are carried out */
+	bool awaits_first_step;              /* a first step is still to come */
+	unsigned kinds, severities;          /* that selectors match: 1 << value for each one */
 	struct planner_result result;
 };
 
 /* Law 8 can make a step due at two times, each for a part of its channels. */
 enum lead_part { TO_ALL, TO_PROMPT, TO_WAITING };
 
+/* Whom a step reaches in one way: by waking or by informing. */
+struct step_audience {
+	int64_t at_wall_ms; /* the earliest time; 0: it reaches nobody in this way */
+	bool has_other; /* one of them is reachable, and is not the person who passes the alert on */
+};
+
+struct step_summary {
+	struct step_audience woken, informed;
+	bool has_passer;
+};
+
 /* A step on its way to the channels. */
 struct lead {
 	enum lead_part part;
 	const struct planner_route *route; /* NULL: to an unrouted channel */
+	const struct planner_clock *clock; /* of that route */
 	int64_t at_wall_ms;                /* when it is due */
+	int64_t late_ms;                   /* law 10: it wakes so much later */
 	bool due;                          /* the alert wakes, and the delay is over */
+	bool is_later;                     /* it is not the first step */
 	bool repeats;                      /* it is a later step, and carried out in this run */
 	const struct planner_target *rota;
 	const struct planner_span *shift;
+	struct step_summary *summary;
 };
 
 static void wake_at(struct run *r, int64_t wall_ms)
@@ -123,6 +148,16 @@ static bool is_supported(const struct planner_alert *alert)
 	       (alert->has_news && !alert->by_person);
 }
 
+/* A restart leaves the votes unconfirmed for a while, which must not take back a call that was due before it. */
+static bool needs_people(const struct run *r)
+{
+	const struct planner_alert *alert = r->alert;
+
+	return r->history->state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
+	       !(r->result.follows_causes && alert->causes.handled > 0) &&
+	       (alert->outage.unconfirmed || outage_supports(&alert->outage, alert->kind));
+}
+
 /* ---- time */
 
 static void move_clocks(struct planner_history *h, int64_t by_ms)
@@ -164,8 +199,7 @@ static int64_t reading_wall_ms(const struct run *r)
 /* The delay begins with the first run. Afterwards it can only become shorter. */
 static void judge_quiet(struct run *r, bool first_run)
 {
-	int64_t delay_ms =
-		alert_traits(r->alert->kind)->delayed ? r->routing->regional_delay_ms : 0;
+	int64_t delay_ms = waking_delay_ms(r->alert, r->routing);
 	int64_t latest_wall_ms = reading_wall_ms(r) + delay_ms;
 
 	if (first_run ? delay_ms > 0 : r->history->quiet_wall_ms > latest_wall_ms)
@@ -266,6 +300,12 @@ static const struct planner_target *find_channel(
 	return successor;
 }
 
+static bool has_moved(const struct planner_recipient *one)
+{
+	return one->address != 0 && one->target->address != 0 &&
+	       one->address != one->target->address;
+}
+
 /* Keeps the recipients that have got an opening, under the present names of their channels. */
 static void recall_recipients(struct run *r)
 {
@@ -280,11 +320,19 @@ static void recall_recipients(struct run *r)
 			continue;
 		one.target = find_channel(r->routing, one.channel);
 		one.due = MESSAGE_NONE;
-		one.on_duty = false;
+		one.wakes = one.on_duty = false;
+		one.relieved = true;
 		one.rota = NULL;
 		one.shift = NULL;
 		if (one.target) {
 			struct planner_mark *mark = &r->marks[one.target - r->routing->targets];
+			if (r->wakes && has_moved(&one))
+				continue;
+			if (one.address == 0)
+				one.address = one.target->address;
+			one.unwoken = one.target->reach >= REACH_BOTH && (one.unwoken || r->worse);
+			if (one.unwoken) /* this run plans it anew */
+				one.wakes_wall_ms = 0;
 			if (mark->recipient) { /* two channels have become one */
 				mark->recipient->recoveries |= one.recoveries;
 				continue;
@@ -315,37 +363,130 @@ static void plan_opening(struct run *r, struct planner_recipient *one, const str
 	r->result.stepped = true;
 }
 
-static void reach_channel(struct run *r, size_t index, const struct lead *lead)
+/* LEAD as it applies to waking CHANNEL. Its time is WAKING_NEVER if it does not. */
+static struct lead waking_lead(
+	struct run *r, const struct planner_target *channel, struct lead lead)
+{
+	const struct waking_way way = {.routing = r->routing,
+		.route = lead.route,
+		.channel = channel,
+		.has_woken = lead.clock && lead.clock->has_woken,
+		.informs_nobody = r->informs_nobody[channel->foreign]};
+	int64_t earliest_wall_ms =
+		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
+
+	r->withholds_waking |= channel->reach >= REACH_BOTH && earliest_wall_ms == WAKING_NEVER;
+	if (!way.has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
+		earliest_wall_ms < reading_wall_ms(r))
+		earliest_wall_ms = reading_wall_ms(r);
+	lead.at_wall_ms += lead.late_ms;
+	if (lead.at_wall_ms < earliest_wall_ms)
+		lead.at_wall_ms = earliest_wall_ms;
+	lead.due = r->wakes && !r->alert->covered && lead.at_wall_ms <= r->now_wall_ms;
+	lead.repeats = lead.due && lead.is_later &&
+		       lead.at_wall_ms - lead.clock->zero_wall_ms > lead.clock->done_ms;
+	if (r->result.active)
+		wake_at(r, lead.at_wall_ms);
+	return lead;
+}
+
+/* Sends ONE, which has its opening, what the step or the periodic reminder adds. */
+static void remind(struct run *r, struct planner_recipient *one, const struct lead *lead)
+{
+	r->result.stepped |= lead->repeats;
+	if (lead->repeats || (r->result.reminded && (!lead->route || lead->route->reminders)))
+		one->due = MESSAGE_REMINDER;
+}
+
+/* LEAD is due, and may wake ONE. */
+static void wake(struct run *r, struct planner_recipient *one, const struct lead *lead)
+{
+	bool owed = one->unwoken && (r->worse || !one->unreachable);
+
+	if (one->due != MESSAGE_OPENING && one->due != MESSAGE_WAKING) {
+		one->due = one->wakes ? one->due : MESSAGE_NONE;
+		if (owed && r->has_update && !r->worse) /* a recipient gets one message in a run */
+			wake_at(r, r->now_wall_ms + 1);
+		else if (owed)
+			one->due = MESSAGE_WAKING;
+		else
+			remind(r, one, lead);
+		r->result.stepped |= one->due == MESSAGE_WAKING && !r->has_update;
+	}
+	one->wakes = one->due != MESSAGE_NONE;
+	one->unwoken &= !one->wakes;
+}
+
+static void summarize(const struct run *r, const struct planner_recipient *one,
+	const struct lead *lead, bool wakes)
+{
+	struct step_audience *audience = wakes ? &lead->summary->woken : &lead->summary->informed;
+	const struct planner_target *passer = r->passer;
+	bool is_passer =
+		passer && (one->target == passer ||
+				  (passer->person != 0 && passer->person == one->target->person));
+
+	if (audience->at_wall_ms == 0 || lead->at_wall_ms < audience->at_wall_ms)
+		audience->at_wall_ms = lead->at_wall_ms;
+	audience->has_other |= !is_passer && !one->unreachable;
+	lead->summary->has_passer |= is_passer;
+}
+
+static struct planner_recipient *name_recipient(
+	struct run *r, size_t index, const struct planner_route *route)
 {
 	const struct planner_target *channel = &r->routing->targets[index];
-	const struct planner_route *route = lead->route;
 	struct planner_mark *mark = &r->marks[index];
-	bool reminders = !route || route->reminders;
 
-	if ((r->kinds & ~channel->ignored_kinds) == 0)
-		return;
-	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))
-		return;
 	if (!mark->recipient) {
 		mark->recipient = &r->history->recipients[r->history->n_recipients++];
-		*mark->recipient = (struct planner_recipient){
-			.channel = channel->name, .target = channel, .at_wall_ms = INT64_MAX};
+		*mark->recipient = (struct planner_recipient){.channel = channel->name,
+			.target = channel,
+			.at_wall_ms = INT64_MAX,
+			.address = channel->address,
+			.foreign = channel->foreign,
+			.unwoken = channel->reach >= REACH_BOTH,
+			.relieved = true};
 	}
 	struct planner_recipient *one = mark->recipient;
 	if (!mark->named)
 		one->reminders = one->customer_links = false;
 	mark->named = true;
-	one->on_duty |= lead->due;
 	one->recoveries |= !route || route->recoveries;
-	one->reminders |= reminders;
+	one->reminders |= !route || route->reminders;
 	one->customer_links |= route && route->customer_links;
-	if (!one->notified) {
-		plan_opening(r, one, lead);
-	} else if (one->due != MESSAGE_OPENING && lead->due) {
-		r->result.stepped |= lead->repeats;
-		if (lead->repeats || (r->result.reminded && reminders))
-			one->due = MESSAGE_REMINDER;
-	}
+	return one;
+}
+
+static void reach_channel(struct run *r, size_t index, const struct lead *lead)
+{
+	const struct planner_target *channel = &r->routing->targets[index];
+
+	if ((r->kinds & ~channel->ignored_kinds) == 0)
+		return;
+	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))
+		return;
+	const struct lead waking = waking_lead(r, channel, *lead);
+	bool can_wake = waking.at_wall_ms != WAKING_NEVER;
+	if (channel->reach == REACH_WAKES && !can_wake)
+		return;
+	struct planner_recipient *one = name_recipient(r, index, lead->route);
+	const struct lead *duty = can_wake ? &waking : lead;
+	one->on_duty |= duty->due;
+	one->relieved &= !r->needs_people || duty->at_wall_ms > reading_wall_ms(r) ||
+			 (channel->reach >= REACH_BOTH && !can_wake);
+	r->informs[channel->foreign] |= !one->unreachable && (channel->reach == REACH_INFORMS ||
+								     channel->reach == REACH_BOTH);
+	summarize(r, one, duty, can_wake);
+	if (can_wake && (one->wakes_wall_ms == 0 || waking.at_wall_ms < one->wakes_wall_ms) &&
+		one->unwoken)
+		one->wakes_wall_ms = waking.due ? r->now_wall_ms : waking.at_wall_ms;
+	if (!one->notified)
+		plan_opening(r, one, channel->reach == REACH_WAKES ? &waking : lead);
+	if (can_wake && waking.due)
+		wake(r, one, &waking);
+	else if (one->notified && one->due == MESSAGE_NONE && lead->due && !can_wake)
+		remind(r, one, lead);
 }
 
 static void reach(struct run *r, size_t index, const struct lead *lead);
@@ -383,12 +524,15 @@ static void reach_unrouted(struct run *r)
 {
 	for (size_t i = 0; i < r->routing->n_targets; i++) {
 		const struct planner_target *target = &r->routing->targets[i];
-		struct lead lead = {.at_wall_ms = reading_wall_ms(r), .due = r->wakes};
-		if (target->type != TARGET_CHANNEL ||
-			(!target->unrouted && r->routing->n_routes > 0))
+		struct step_summary summary = {0};
+		struct lead lead = {
+			.at_wall_ms = reading_wall_ms(r), .due = r->wakes, .summary = &summary};
+		if (target->type != TARGET_CHANNEL || target->foreign ||
+			(!target->unrouted && r->has_own_routes))
 			continue;
 		if (target->waits && r->history->quiet_wall_ms > lead.at_wall_ms) {
-			lead = (struct lead){.at_wall_ms = r->history->quiet_wall_ms};
+			lead.at_wall_ms = r->history->quiet_wall_ms;
+			lead.due = false;
 			if (r->result.active)
 				wake_at(r, r->history->quiet_wall_ms);
 		}
@@ -418,65 +562,168 @@ static struct planner_clock *take_clock(struct run *r, const struct planner_rout
 	return &h->clocks[n];
 }
 
-/* Follows the steps for PART of their channels, each LATE_MS after its delay. Returns the new done_ms of CLOCK. */
-static int64_t follow_steps(struct run *r, const struct planner_route *route,
+/* What the steps of a route have reached so far, and law 11's choice of the next one. */
+struct progress {
+	int64_t done_ms, late_ms;
+	bool can_wake, has_woken;
+	bool is_passed_on, is_stuck; /* the steps that are due give a reason to go on */
+	bool current_wakes;          /* one of those steps wakes */
+	int64_t next_woken_wall_ms,
+		next_informed_wall_ms; /* 0: no later step reaches somebody else */
+};
+
+static void note_step(const struct run *r, struct progress *p, const struct lead *lead)
+{
+	const struct step_summary *s = lead->summary;
+	bool wakes = s->woken.at_wall_ms != 0;
+	const struct step_audience *audience = wakes ? &s->woken : &s->informed;
+
+	if (wakes && !p->can_wake && !lead->clock->has_woken)
+		p->late_ms = s->woken.at_wall_ms - lead->at_wall_ms;
+	p->can_wake |= wakes;
+	if (audience->at_wall_ms == 0)
+		return;
+	if (audience->at_wall_ms <= r->now_wall_ms) {
+		p->is_passed_on |= s->has_passer;
+		if (wakes || !p->current_wakes)
+			p->is_stuck = !audience->has_other;
+		p->current_wakes |= wakes;
+	} else if (s->woken.has_other && p->next_woken_wall_ms == 0) {
+		p->next_woken_wall_ms = lead->at_wall_ms + lead->late_ms;
+	} else if (s->informed.has_other && p->next_informed_wall_ms == 0) {
+		p->next_informed_wall_ms = lead->at_wall_ms;
+	}
+	if (!wakes || !r->wakes || r->alert->covered || s->woken.at_wall_ms > r->now_wall_ms)
+		return;
+	p->has_woken = true;
+	if (s->woken.at_wall_ms - lead->clock->zero_wall_ms > p->done_ms)
+		p->done_ms = s->woken.at_wall_ms - lead->clock->zero_wall_ms;
+}
+
+/* Follows the steps for PART of their channels, each LATE_MS after its delay. */
+static struct progress follow_steps(struct run *r, const struct planner_route *route,
 	const struct planner_clock *clock, enum lead_part part, int64_t late_ms)
 {
 	const struct planner_span *hours = route->has_hours && !route->fallback
 						   ? span_at(&route->hours, r->now_wall_ms)
 						   : NULL;
-	int64_t done_ms = clock->done_ms;
+	struct progress p = {.done_ms = clock->done_ms, .late_ms = clock->late_ms};
 
 	for (size_t i = 0; i < route->n_steps; i++) {
 		const struct planner_step *step = &route->steps[i];
 		int64_t delay_ms = late_ms + step->delay_ms;
-		struct lead lead = {
-			.part = part, .route = route, .at_wall_ms = clock->zero_wall_ms + delay_ms};
+		struct step_summary summary = {0};
+		delay_ms -= clock->ahead_ms;
+		struct lead lead = {.part = part,
+			.route = route,
+			.clock = clock,
+			.at_wall_ms = clock->zero_wall_ms + delay_ms,
+			.late_ms = p.late_ms,
+			.is_later = i > 0,
+			.summary = &summary};
 		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
 			break;
 		if (r->outlasts_causes && step->delay_ms > route->steps[0].delay_ms)
 			break;
 		lead.due = r->wakes && lead.at_wall_ms <= r->now_wall_ms;
-		r->awaits_first_step |= i == 0 && !lead.due;
 		lead.repeats = lead.due && i > 0 && delay_ms > clock->done_ms;
-		if (lead.due && delay_ms > done_ms)
-			done_ms = delay_ms;
+		if (lead.due && delay_ms > p.done_ms)
+			p.done_ms = delay_ms;
 		if (r->result.active)
 			wake_at(r, lead.at_wall_ms);
 		r->visit++;
 		for (size_t k = 0; k < step->to.n; k++)
 			reach(r, step->to.item[k], &lead);
+		r->awaits_first_step |=
+			i == 0 && (!lead.due || summary.woken.at_wall_ms > r->now_wall_ms);
+		note_step(r, &p, &lead);
 	}
-	return done_ms;
+	return p;
+}
+
+/* Returns by how much law 11 brings the steps forward. */
+static int64_t follow_parts(
+	struct run *r, const struct planner_route *route, struct planner_clock *clock)
+{
+	int64_t late_ms = r->history->quiet_wall_ms - clock->zero_wall_ms;
+	bool is_split = late_ms > 0 && !(route->kinds & 1U << ALERT_REGIONAL);
+	struct progress prompt = {.done_ms = -1};
+
+	if (is_split)
+		prompt = follow_steps(r, route, clock, TO_PROMPT, 0);
+	struct progress p = follow_steps(
+		r, route, clock, is_split ? TO_WAITING : TO_ALL, is_split ? late_ms : 0);
+	clock->done_ms = prompt.done_ms > p.done_ms ? prompt.done_ms : p.done_ms;
+	clock->can_wake |= prompt.can_wake || p.can_wake;
+	if (!clock->has_woken && (prompt.has_woken || p.has_woken) &&
+		waking_option(r->alert, r->routing, route)->is_set) {
+		clock->has_woken = true;
+		clock->late_ms = p.has_woken ? p.late_ms : prompt.late_ms;
+	}
+	int64_t next_wall_ms =
+		p.next_woken_wall_ms ? p.next_woken_wall_ms : p.next_informed_wall_ms;
+	if (!(p.is_passed_on || p.is_stuck) || !r->needs_people || next_wall_ms <= r->now_wall_ms)
+		return 0;
+	r->result.passed_on |= p.is_passed_on;
+	return next_wall_ms - r->now_wall_ms;
 }
 
 static void follow_route(
 	struct run *r, const struct planner_route *route, struct planner_clock *clock)
 {
-	int64_t late_ms = r->history->quiet_wall_ms - clock->zero_wall_ms;
+	int64_t ahead_ms = follow_parts(r, route, clock);
 
-	if (late_ms <= 0 || route->kinds & 1U << ALERT_REGIONAL) {
-		clock->done_ms = follow_steps(r, route, clock, TO_ALL, 0);
+	if (ahead_ms == 0)
 		return;
-	}
-	int64_t prompt_ms = follow_steps(r, route, clock, TO_PROMPT, 0);
-	int64_t waiting_ms = follow_steps(r, route, clock, TO_WAITING, late_ms);
-	clock->done_ms = prompt_ms > waiting_ms ? prompt_ms : waiting_ms;
+	clock->ahead_ms += ahead_ms;
+	clock->done_ms =
+		r->now_wall_ms - clock->zero_wall_ms - 1; /* skipped steps repeat nothing */
+	(void)follow_parts(r, route, clock);
 }
 
+/* The fallback routes of the organization and of its provider do not depend on each other. */
 static void follow_routes(struct run *r)
 {
 	const struct planner_route *routes = r->routing->routes;
+	bool matched[2] = {false, false};
 	size_t n = 0;
 
 	for (size_t i = 0; i < r->routing->n_routes; i++)
-		if (!routes[i].fallback && matches(r, &routes[i]))
+		if (!routes[i].fallback && matches(r, &routes[i])) {
+			matched[routes[i].foreign] = true;
 			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
-	bool matched = n > 0;
-	for (size_t i = 0; i < r->routing->n_routes && !matched; i++)
-		if (routes[i].fallback)
+		}
+	for (size_t i = 0; i < r->routing->n_routes; i++)
+		if (routes[i].fallback && !matched[routes[i].foreign])
 			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
 	r->history->n_clocks = n;
+}
+
+static void reach_all(struct run *r)
+{
+	struct planner_history *h = r->history;
+
+	for (size_t i = 0; i < r->routing->n_routes; i++)
+		r->has_own_routes |= !r->routing->routes[i].foreign;
+	for (size_t i = 0; i < h->n_clocks; i++)
+		h->clocks[i].can_wake = false;
+	if (r->alert->passed_on_by)
+		r->passer = find_channel(r->routing, r->alert->passed_on_by);
+	reach_unrouted(r);
+	follow_routes(r);
+	/* Only the first pass shows whether anybody can be informed. A second one sends nothing twice. */
+	if (r->withholds_waking && !r->result.passed_on && !(r->informs[0] && r->informs[1])) {
+		r->informs_nobody[0] = !r->informs[0];
+		r->informs_nobody[1] = !r->informs[1];
+		reach_unrouted(r);
+		follow_routes(r);
+	}
+	/* If the alert gets worse again, the first person has the whole time of her step again. */
+	for (size_t i = 0; i < h->n_clocks; i++)
+		if (!h->clocks[i].can_wake) {
+			h->clocks[i].has_woken = false;
+			h->clocks[i].late_ms = 0;
+		}
 }
 
 /* ---- a run */
@@ -503,6 +750,15 @@ static bool judge_update(struct run *r, bool lapses)
 	return quiet ? alert->has_news && alert->by_person : alert->has_news || withheld;
 }
 
+static bool is_worse(const struct run *r)
+{
+	const struct planner_alert *alert = r->alert;
+
+	return r->has_update && r->history->state == ALERT_OPEN &&
+	       (r->result.lapsed || r->result.caught_up_lapse || alert->lapsed ||
+		       (alert->got_worse && !alert->by_person));
+}
+
 /* Law 5: the first steps of an alert whose causes have ended are done. */
 static void rest(struct run *r)
 {
@@ -525,6 +781,18 @@ static void send_updates(struct run *r)
 	}
 }
 
+/* A program or a chat is never quiet or loud, but its message says whether it asks for action. */
+static void mark_urgent(const struct run *r)
+{
+	for (size_t i = 0; i < r->history->n_recipients; i++) {
+		struct planner_recipient *one = &r->history->recipients[i];
+		if (one->due == MESSAGE_NONE || one->target->reach >= REACH_BOTH)
+			continue;
+		one->wakes = !r->alert->informs_only && !r->alert->covered &&
+			     (one->due != MESSAGE_UPDATE || (r->worse && one->on_duty));
+	}
+}
+
 struct planner_result planner_run(const struct planner_alert *alert,
 	const struct planner_routing *routing, struct planner_history *history,
 	struct planner_mark *marks, int64_t now_wall_ms)
@@ -535,8 +803,7 @@ struct planner_result planner_run(const struct planner_alert *alert,
 		.marks = marks,
 		.now_wall_ms = now_wall_ms,
 		.kinds = outage_kinds(&alert->outage, alert->kind),
-		.severities = 1U << alert->severity |
-			      1U << outage_severity(&alert->outage, alert->kind, alert->severity),
+		.severities = waking_severities(alert),
 		.result.next_wall_ms = INT64_MAX};
 	enum alert_state before = history->state, state = judge_acknowledgement(&r);
 
@@ -547,6 +814,8 @@ struct planner_result planner_run(const struct planner_alert *alert,
 			  !r.result.follows_causes;
 	r.wakes = r.result.active && is_supported(alert);
 	r.has_update = judge_update(&r, before == ALERT_ACKNOWLEDGED && state == ALERT_OPEN);
+	r.worse = is_worse(&r);
+	r.needs_people = needs_people(&r);
 	follow_wall_clock(history, now_wall_ms);
 	start_or_stop_clocks(history, r.result.active, now_wall_ms);
 	judge_quiet(&r, history->reminded_wall_ms == 0);
@@ -561,10 +830,10 @@ struct planner_result planner_run(const struct planner_alert *alert,
 		return r.result;
 	}
 	judge_reminder(&r);
-	reach_unrouted(&r);
-	follow_routes(&r);
+	reach_all(&r);
 	if (r.has_update)
 		send_updates(&r);
+	mark_urgent(&r);
 	if (r.wakes && r.outlasts_causes && !r.awaits_first_step)
 		rest(&r);
 	r.result.reaches_nobody = history->n_recipients == 0;

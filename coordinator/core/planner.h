@@ -11,11 +11,11 @@
  * neither acknowledged nor suspended, and does not follow its causes (law 5).
  *
  * 1. While an alert is active, every channel that a matching route names now has got an opening,
- *    once the delay of the step is over. Openings and reminders are sent only while it is active.
+ *    once the delay of the step is over (but see law 10). Openings and reminders are sent only while it is active.
  * 2. A recipient's first message is an opening. Each opening gets exactly one closing, unless all
  *    routes that have named the recipient say `recoveries: false`. Nothing follows the closing,
- *    until the alert is reopened. A renamed channel is the same recipient. A removed channel gets
- *    nothing but its closing.
+ *    until the alert is reopened. A renamed channel is the same recipient, and one with another
+ *    address a new one. A removed channel gets nothing but its closing.
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
  *    severities. It lapses when the alert gets worse.
  * 4. Each route has a clock, which starts at 0 when the route begins to match, and is discarded
@@ -37,10 +37,20 @@
  *    This does not apply to the steps of a route that names `regional`.
  * 9. While the votes support neither an alert nor an unhandled cause of it, its recipients get only
  *    what they would get if it were suspended. Its clocks run, so overdue steps follow a confirmation at once.
+ * 10. A channel that can wake is woken no earlier than waking.h permits. If it can do nothing else,
+ *    its opening waits for that time. It is woken once, and again by a later step, a reminder, or
+ *    a change for the worse. With wake_after, the first step of a route that wakes somebody sets
+ *    how late all its steps wake, so that each person has the whole time of a step.
+ * 11. The next step that reaches somebody else is due at once if a recipient passes the alert on,
+ *    or if all recipients of the current step are unreachable. Those who are woken count first.
+ *
+ * A message counts as received when its provider has accepted it. Until then it is in the outbox,
+ * which asks due.h before each attempt, and corrects the history if the message is not sent.
  */
 #ifndef QUORATE_CORE_PLANNER_H
 #define QUORATE_CORE_PLANNER_H
 
+#include "coordinator/core/due.h"
 #include "coordinator/core/outage.h"
 #include "quorate/duration.h"
 #include "quorate/list.h"
@@ -54,6 +64,12 @@
 #define REGIONAL_DELAY_DEFAULT_MS (15 * MINUTE_MS)
 
 /* ---- the routing of one organization. Everything is borrowed, and texts are compared bytewise. */
+
+/* The option wake_after. */
+struct planner_wake {
+	bool is_set;
+	int64_t after_ms;
+};
 
 /* A period: hours of a route, or a shift of a rota. Lists of them are sorted and do not overlap. */
 struct planner_span {
@@ -79,6 +95,11 @@ struct planner_target {
 	unsigned ignored_kinds;  /* of a channel: 1 << kind for each kind that it does not take */
 	bool unrouted; /* of a channel: it gets alerts whatever the routes say (coordinator.yml) */
 	bool waits;    /* of a channel: it reaches people, and does not name `regional` (law 8) */
+	bool foreign;  /* of a channel: it is the provider's, and only foreign routes name it */
+	enum planner_reach reach; /* of a channel */
+	unsigned named_kinds;     /* of a channel: 1 << kind for each one in its `kinds` */
+	uint32_t address;         /* of a channel: a hash of where it sends; 0: not known */
+	size_t person; /* of a channel: equal for the ways of one person; 0: it is nobody's */
 	struct planner_indexes members; /* of a group */
 	struct planner_spans shifts;    /* of a rota; outside of them nobody is on call */
 };
@@ -91,6 +112,7 @@ struct planner_step {
 struct planner_route {
 	const char *name;
 	bool fallback; /* it matches exactly when no route without this flag does */
+	bool foreign;  /* it is the provider's, and the organization's own routing ignores it */
 	/* Selectors; an empty one matches everything. */
 	unsigned kinds, severities; /* 1 << value for each one */
 	struct strings services;    /* the alert has one of them */
@@ -101,15 +123,17 @@ struct planner_route {
 	const struct planner_step *steps;
 	size_t n_steps;
 	bool recoveries, reminders, customer_links;
+	struct planner_wake wake;
 };
 
-/* Without any route, every channel is unrouted. */
+/* If the organization has no route of its own, each of its channels is unrouted. */
 struct planner_routing {
 	const struct planner_target *targets;
 	size_t n_targets;
 	const struct planner_route *routes;
 	size_t n_routes;
 	int64_t regional_delay_ms; /* law 8 */
+	struct planner_wake wake;  /* of the installation */
 };
 
 /* ---- the alert */
@@ -128,6 +152,11 @@ struct planner_alert {
 		reason; /* its code at the opening, which a later one does not replace; NULL: none */
 	bool blocked;   /* the target refuses all seats; it matches "blocked" besides its code */
 	bool informs_only; /* law 5 */
+	bool blind;        /* it says that nothing can be judged */
+	bool covered; /* an acknowledgement of its cause follows this run, which wakes nobody */
+	struct planner_wake wake; /* of its monitor */
+	int64_t began_wall_ms;    /* its cause; of a flapping alert, the present outage */
+	int64_t opened_wall_ms;
 	struct strings services;
 	struct pairs labels;
 	struct outage outage; /* of its monitor */
@@ -136,6 +165,9 @@ struct planner_alert {
 	/* This run is for an event (a change, an acknowledgement, a comment), which all recipients get. */
 	bool has_news;
 	bool by_person; /* the event is an action of a person */
+	bool got_worse; /* since the last update that its recipients have got */
+	bool lapsed;    /* the event has ended an acknowledgement for a reason other than law 3 */
+	const char *passed_on_by; /* law 11: a channel; NULL: none */
 };
 
 /* ---- the history of one alert; all zero before the first run */
@@ -145,6 +177,7 @@ enum planner_message {
 	MESSAGE_OPENING,
 	MESSAGE_UPDATE, /* the event of this run; it also stands for a reminder of a step */
 	MESSAGE_REMINDER,
+	MESSAGE_WAKING, /* law 10: it repeats the present state, and wakes */
 	MESSAGE_CLOSING
 };
 
@@ -154,10 +187,17 @@ struct planner_recipient {
 	const char *route;  /* that led to the opening, or is going to; NULL: it is unrouted */
 	bool notified;      /* it has got an opening; false: a step is going to send one */
 	int64_t at_wall_ms; /* of the opening; a planned one moves when the clocks start again */
+	int64_t wakes_wall_ms; /* when it was woken for the present state, or is going to be; 0: never */
+	uint32_t address;
 	bool recoveries, reminders, customer_links;
+	bool foreign;
+	bool unwoken;     /* it can be woken, and was not for the present state of the alert */
+	bool unreachable; /* its provider has rejected the last attempt */
 	/* These are results of a run. */
-	enum planner_message due;
+	bool wakes; /* the message that is due */
 	bool on_duty;
+	bool relieved; /* a message that still waits for it must not wake it */
+	enum planner_message due;
 	const struct planner_target *target; /* NULL: the channel was removed */
 	const struct planner_target *rota;   /* that leads to a new or planned opening; or NULL */
 	const struct planner_span *shift;    /* of that rota */
@@ -167,6 +207,10 @@ struct planner_clock {
 	const char *route;
 	int64_t zero_wall_ms; /* when it would have shown 0, had it never stood still */
 	int64_t done_ms;      /* steps with a delay up to this one are carried out; -1: none is */
+	int64_t ahead_ms;     /* law 11: its steps are due so much earlier */
+	int64_t late_ms;      /* law 10: if it has woken, its steps wake so much later */
+	bool has_woken;
+	bool can_wake; /* a result of a run: one of its steps wakes, or is going to */
 };
 
 /* What an acknowledgement was given for. */
@@ -208,7 +252,8 @@ struct planner_result {
 	int64_t next_wall_ms; /* later than now; INT64_MAX: time alone changes nothing */
 	bool active;
 	bool lapsed;          /* law 3: the caller sets the state of the alert to open */
-	bool stepped;         /* an opening, or the reminder of a step, is due */
+	bool stepped;         /* an opening, a waking, or the reminder of a step, is due */
+	bool passed_on;       /* law 11: a step was brought forward for passed_on_by */
 	bool reminded;        /* the periodic reminder is due, even if no recipient gets it */
 	bool caught_up;       /* law 7: updates are due for events that were withheld */
 	bool caught_up_lapse; /* one of them has ended an acknowledgement */

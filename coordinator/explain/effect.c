@@ -19,6 +19,8 @@ static bool has_become_worse(const struct alert_event *event)
 /* There is no default case, so that the compiler asks for the effect of a new type. */
 static bool wakes(const struct alert_event *event)
 {
+	if (event->topic == TOPIC_ALERT && event->alert.reason.unconfirmed)
+		return false;
 	switch (event->type) {
 	case EVENT_OPENED:
 	case EVENT_ESCALATED:
@@ -48,8 +50,6 @@ static bool wakes(const struct alert_event *event)
 
 enum message_effect effect_of(const struct alert_event *message)
 {
-	if (message->topic == TOPIC_ALERT && message->alert.reason.unconfirmed)
-		return EFFECT_INFORMS;
 	return message->wakes || (!message->quiet && wakes(message)) ? EFFECT_WAKES
 								     : EFFECT_INFORMS;
 }

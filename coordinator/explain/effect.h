@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Each message either wakes or informs, and only this file decides which. A phone calls, PagerDuty opens an incident and a mobile
- * application is loud only for a message that wakes. Who gets a message is the matter of the planner.
+ * How a message says whether it wakes or informs, which the planner decides. Each type of message has a usual effect, and a mark
+ * gives it the other one. Released versions wrote the same form, so their queued messages keep their effect.
  */
 #ifndef QUORATE_EXPLAIN_EFFECT_H
 #define QUORATE_EXPLAIN_EFFECT_H
@@ -15,7 +15,7 @@ enum message_effect {
 
 /* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. */
 enum message_effect effect_of(const struct alert_event *message);
-/* The alert in a change shows neither its previous severity nor who is on duty. Marks MESSAGE if it would have the wrong effect. */
+/* Marks MESSAGE if its usual effect is the wrong one. */
 void effect_mark(struct alert_event *message, bool must_wake);
 
 #endif

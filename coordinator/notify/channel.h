@@ -7,11 +7,14 @@
 #ifndef QUORATE_NOTIFY_CHANNEL_H
 #define QUORATE_NOTIFY_CHANNEL_H
 
+#include "coordinator/core/due.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/notify/pace.h"
 #include "proto/policy.h"
 
 #define CHANNEL_WHY_SIZE 256
+/* A call names the organizations of its alerts, and so has those of only so many. */
+#define CALL_ORGANIZATIONS_MAX 3
 
 /* The error of a channel whose receiver has no address that the policy permits. */
 #define CHANNEL_NOT_PERMITTED                                                                      \
@@ -36,6 +39,8 @@ enum delivery_outcome {
 	/* The receiver refuses the account: its credentials, rights or quota. Like FAILED, but this is reported at once. */
 	DELIVERY_DENIED,
 	DELIVERY_DEAD, /* the receiver will never accept this message */
+	/* A call has ended and has settled nothing. The next attempt begins at once, with all that is due then. */
+	DELIVERY_UNANSWERED,
 	DELIVERY_GONE /* the receiver will never accept any message; the channel stops until it is configured anew */
 };
 
@@ -47,6 +52,7 @@ struct delivery_result {
 	bool partly_denied; /* DONE: the account is refused for some recipients, as `error` says */
 	/* DEAD: the channel worked, but people did not react. Any other dead letter makes the channel count as failing. */
 	bool unanswered;
+	int calls_max; /* UNANSWERED: a message that has had so many calls becomes a dead letter */
 	char error[CHANNEL_WHY_SIZE]; /* a sentence without secrets; "" when done */
 	/* Which recipients have the message, in one line for people and without secrets; borrowed. NULL: all, or none. */
 	const char *receipts;
@@ -70,6 +76,7 @@ struct outgoing {
 	/* JSON text as Standard Webhooks have it; borrowed until the delivery ends */
 	const char *body;
 	int64_t timeout_ms; /* of the attempt */
+	int calls;          /* that were made for its oldest message, and have settled nothing */
 	const char
 		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
 };
@@ -106,8 +113,8 @@ struct channel_type {
 	/* People read what the receiver gets, so it gets digests unless the configuration says otherwise, and
 	 * links that acknowledge alerts. */
 	bool for_people;
-	/* The receiver is a program whose purpose is to page people. */
-	bool pages;
+	/* Whether its messages can inform, wake, or both. */
+	enum planner_reach reach;
 	/* Each message costs money, so `digest: 0s` is refused. */
 	bool needs_digests;
 	/* Whether the receiver gets MESSAGE. NULL: it gets everything. */

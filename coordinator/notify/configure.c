@@ -152,6 +152,30 @@ static void warn_of_grouping(const struct channel *c)
 			log_quote(c->name), c->type->options->name);
 }
 
+/* The key with the name of the type says where a channel sends. The hash is too short to disclose a phone number. */
+static uint32_t address_of(const struct channel *c)
+{
+	const struct schema *schema = c->conf->to.schema;
+	uint64_t hash = 0;
+	for (const struct field *f = schema->fields; f < schema->fields + schema->n_fields; f++) {
+		const void *value = (const char *)c->conf->to.object + f->offset;
+		const struct strings *list = value;
+		if (strcmp(f->name, schema->name) != 0)
+			continue;
+		if (f->type == FIELD_STRING && *(char *const *)value)
+			hash = hash_text(*(char *const *)value);
+		for (size_t i = 0; f->type == FIELD_STRINGS && i < list->n; i++)
+			hash += hash_text(list->item[i]);
+	}
+	return c->type->reach == REACH_PROGRAM ? 0 : (uint32_t)(hash % 65535) + 1;
+}
+
+uint32_t notify_address(const struct notify *n, const char *channel)
+{
+	const struct channel *c = find_named(n, channel);
+	return c ? c->address : 0;
+}
+
 static void channel_close(struct channel *c)
 {
 	repeating_stop(c);
@@ -173,6 +197,9 @@ static void channel_open(struct channel *c)
 		channel_interrupt(c);
 	in_flight = c->pace.in_flight;
 	c->type = type;
+	uint32_t address = address_of(c);
+	c->notify->revision += c->address != 0 && c->address != address;
+	c->address = address;
 	warn_of_grouping(c);
 	pace_init(&c->pace, &type->rate, c->notify->times->again);
 	c->pace.in_flight = in_flight;

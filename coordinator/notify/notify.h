@@ -110,7 +110,9 @@ typedef void (*notify_channel_fn)(
 	void *arg, const struct channel_conf *conf, unsigned ignored_kinds);
 void notify_each_operator_channel(
 	const struct notify *notify, const char *organization, notify_channel_fn fn, void *arg);
-/* Changes with each notify_configure(). */
+/* A hash of where CHANNEL sends its messages to people; 0: it is unknown, or a program gets them. */
+uint32_t notify_address(const struct notify *notify, const char *channel);
+/* Changes with each notify_configure(), and with the address of any channel. */
 uint64_t notify_revision(const struct notify *notify);
 
 /* CHANNEL has delivered nothing for some minutes, or has stopped, because of WHY. WHY is NULL when it works again. */

@@ -127,6 +127,7 @@ struct channel {
 	/* An organization has the channel, but it cannot be used as it is. Its messages wait until this is repaired. */
 	bool unusable;
 	char *name;
+	uint32_t address; /* see notify_address() */
 	void *state; /* made by the type's open(); NULL: nothing is sent until the channel is configured anew */
 	struct delivery_queue *queues; /* all of them, by alert */
 	struct delivery_queue *ready,

@@ -320,6 +320,7 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 	switch (result->outcome) {
 	case DELIVERY_DONE:
 	case DELIVERY_DEAD:
+	case DELIVERY_UNANSWERED:
 		on_final(queue, result, now_ms);
 		break;
 	case DELIVERY_PARTIAL:

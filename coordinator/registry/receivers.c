@@ -165,6 +165,8 @@ static const struct field route_fields[] = {
 	 .doc = "They are notified after this delay, if the alert is still open and unacknowledged."},
 	{.name = "then", .type = FIELD_LIST, .offset = OF(then), .sub = &step_schema, .max = 20,
 	 .doc = "The escalation steps, which continue until the alert is acknowledged."},
+	{.name = "wake_after", .type = FIELD_DURATION, .offset = OF(wake_after_ms), .min = 0, .max = 86400000, .flags = FIELD_SPARSE,
+	 .doc = "How long a problem must last before this route wakes people; the default is the value of the installation."},
 	{.name = "recoveries", .type = FIELD_BOOL, .offset = OF(recoveries), .fallback = "true",
 	 .doc = "Whether they are also notified when the alert closes."},
 	{.name = "reminders", .type = FIELD_BOOL, .offset = OF(reminders), .fallback = "true",

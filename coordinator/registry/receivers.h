@@ -59,11 +59,12 @@ struct alert_route {
 	struct pairs labels; /* a monitor has to have all of them */
 	/* Alerts of these times only, as in a maintenance; `every` is empty: always. */
 	struct strings every;
-	char *at, *zone;   /* zone NULL: that of the organization */
-	int64_t for_ms;    /* by the clock on the wall */
-	struct strings to; /* names of channels, groups and rotas */
-	int64_t after_ms;  /* they are told if the alert is still open after this time */
-	struct list then;  /* of struct route_step */
+	char *at, *zone;       /* zone NULL: that of the organization */
+	int64_t for_ms;        /* by the clock on the wall */
+	struct strings to;     /* names of channels, groups and rotas */
+	int64_t after_ms;      /* they are told if the alert is still open after this time */
+	struct list then;      /* of struct route_step */
+	int64_t wake_after_ms; /* UNSET: that of the installation */
 	bool recoveries, reminders;
 	bool customer_links; /* messages to customers have a link that acknowledges the alert */
 };

@@ -23,6 +23,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_MONITOR, "expect.allow_downgrade", SINCE_0_3_0}, /* 0.2 has it for some types only */
 	{STORE_MONITOR, "expect.early", SINCE_0_3_0},
 	{STORE_MONITOR, "steps.optional", SINCE_0_3_0},
+	{STORE_MONITOR, "alert.wake_after", SINCE_0_4_0},
 
 	{STORE_PAUSE, "others", SINCE_0_4_0}, /* 0.3 would end all pauses with the newest */
 
@@ -42,6 +43,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "channels.kinds=changed", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.kinds=differs", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.kinds=changed", SINCE_0_2_1},
+	{STORE_RECEIVERS, "routes.wake_after", SINCE_0_4_0},
 
 	{STORE_STATUS_PAGE, "components.match", SINCE_0_3_0},
 	{STORE_STATUS_PAGE, "components.show_response_time", SINCE_0_3_0},
@@ -52,8 +54,15 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "ended_at", SINCE_ANY},
 	{STORE_ALERT_KIND, "certificate", SINCE_ANY},
 	{STORE_ALERT_KIND, "reason.unconfirmed", SINCE_ANY},
+	{STORE_ALERT_KIND, "receivers.wakes_at", SINCE_ANY},
 	{STORE_NOTIFIED, "quiet_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "withheld_lapse", SINCE_ANY},
+	{STORE_NOTIFIED, "recipients.address", SINCE_ANY},
+	{STORE_NOTIFIED, "recipients.foreign", SINCE_ANY},
+	{STORE_NOTIFIED, "recipients.unwoken", SINCE_ANY},
+	{STORE_NOTIFIED, "recipients.unreachable", SINCE_ANY},
+	{STORE_NOTIFIED, "clocks.ahead_ms", SINCE_ANY},
+	{STORE_NOTIFIED, "clocks.late_ms", SINCE_ANY},
 
 	{STORE_PICTURE, "", SINCE_ANY},
 	{STORE_ACCEPTED, "", SINCE_ANY},

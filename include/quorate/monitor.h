@@ -153,7 +153,8 @@ struct unusual_policy {
 struct alert_policy {
 	int64_t after_ms;           /* a decision must have held this long before its alert opens */
 	int64_t recovered_after_ms; /* and up this long before the down alert closes */
-	int64_t remind_ms;          /* of an open alert, again and again; UNSET: not */
+	int64_t wake_after_ms; /* how long a cause lasts before it wakes; UNSET: the route decides */
+	int64_t remind_ms;     /* of an open alert, again and again; UNSET: not */
 	struct flapping_policy flapping;
 	struct forecast_policy forecast;
 	struct unusual_policy unusual;

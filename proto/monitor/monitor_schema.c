@@ -174,6 +174,9 @@ static const struct field alert_fields[] = {
 		.max = 604800000, .fallback = "\"0s\"", .doc = "How long a decision must persist before its alert opens."},
 	{.name = "recovered_after", .type = FIELD_DURATION, .offset = OF(recovered_after_ms), .min = 0,
 		.max = 604800000, .fallback = "\"0s\"", .doc = "How long the monitor must be up before its down alert closes."},
+	{.name = "wake_after", .type = FIELD_DURATION, .offset = OF(wake_after_ms), .min = 0, .max = 86400000, .flags = FIELD_SPARSE,
+		.doc = "How long a problem must last before it wakes people; chat and email are notified at once. "
+		       "If omitted, the value of the route or of the installation applies."},
 	{.name = "remind", .type = FIELD_DURATION, .offset = OF(remind_ms), .min = 10000, .max = INT64_C(2592000000),
 		.doc = "Interval of reminders for an open alert that nobody has acknowledged; "
 		       "none if omitted."},

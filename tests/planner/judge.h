@@ -10,7 +10,8 @@
 #include "tests/planner/driver.h"
 
 /* Laws have their numbers. This one is: a run before the time that the planner named does nothing. */
-enum { LAW_OF_NEXT_RUN = 10 };
+/* The laws between these two are tested by planner_waking_test.c and by tests/whole. */
+enum { LAST_JUDGED_LAW = 9, LAW_OF_NEXT_RUN = 12 };
 
 /* The situations that the laws speak of. A simulation without one of them proves too little. */
 enum premise {

@@ -25,7 +25,8 @@ struct play {
 
 static void run(struct play *p, bool has_news)
 {
-	static const char *const names[] = {"", "opening", "update", "reminder", "closing"};
+	static const char *const names[] = {
+		"", "opening", "update", "reminder", "waking", "closing"};
 
 	p->last = driver_run(p->driver, &p->world, has_news);
 	for (int i = 0; i < CHANNELS; i++)
@@ -210,7 +211,7 @@ static bool each_law_has_a_mutant(void)
 
 	for (const struct mutant *m = mutants; m->name; m++)
 		laws |= BIT(m->law);
-	if (laws == BIT(LAW_OF_NEXT_RUN + 1) - BIT(1))
+	if (laws == ((BIT(LAST_JUDGED_LAW + 1) - BIT(1)) | BIT(LAW_OF_NEXT_RUN)))
 		return true;
 	puts("FAIL: a law has no mutant");
 	return false;

@@ -5,12 +5,12 @@ a changed copy of the planner for each of them, and the table of mutants.h. The 
 import re
 import sys
 
-# For each mutant: the law that it breaks (10: the time of the next run), a text of the planner, and what stands there instead.
+# For each mutant: the law that it breaks (12: the time of the next run), a text of the planner, and what stands there instead.
 MUTANTS = {
     "first_member_only": (1, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
     "shift_of_the_step": (1, "lead.at_wall_ms > r->now_wall_ms ? lead.at_wall_ms : r->now_wall_ms", "lead.at_wall_ms"),
-    "late_step": (1, "lead.at_wall_ms <= r->now_wall_ms", "lead.at_wall_ms < r->now_wall_ms"),
-    "never_default": (1, "bool matched = n > 0;", "bool matched = true;"),
+    "late_step": (1, "r->wakes && lead.at_wall_ms <= r->now_wall_ms", "r->wakes && lead.at_wall_ms < r->now_wall_ms"),
+    "never_default": (1, "bool matched[2] = {false, false};", "bool matched[2] = {true, true};"),
     "rename_forgets": (2, "successor = target;", "successor = NULL;"),
     "removed_not_closed": (2, "if (h->recipients[i].recoveries)", "if (h->recipients[i].recoveries && h->recipients[i].target)"),
     "closes_again": (2, "if (before != ALERT_CLOSED)", "if (before != ALERT_CLOSED || alert->has_news)"),
@@ -23,8 +23,8 @@ MUTANTS = {
     "inherits_clock": (3, "{.zero_wall_ms = reading_wall_ms(r),",
                        "{.zero_wall_ms = h->n_clocks ? h->clocks[0].zero_wall_ms : reading_wall_ms(r),"),
     "clocks_never_stop": (4, "move_clocks(h, now_wall_ms - h->stopped_wall_ms);", ""),
-    "pages_while_suspended": (4, " && !outage_suspends(&alert->outage, alert->kind) &&", " &&"),
-    "wakes_off_duty": (4, "one->on_duty |= lead->due;", "one->on_duty = true;"),
+    "pages_while_suspended": (4, "= state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&", "= state == ALERT_OPEN &&"),
+    "wakes_off_duty": (4, "one->on_duty |= duty->due;", "one->on_duty = true;"),
     "ignores_clock_step": (4, "move_clocks(h, -back_ms);", "(void)0;"),
     "hours_never_end": (4, "return span_at(&route->hours, r->now_wall_ms) != NULL;", "return true;"),
     "reminds_everybody": (4, "one.due = MESSAGE_NONE;",
@@ -48,15 +48,15 @@ MUTANTS = {
     "quiet_runs_on": (8, "h->quiet_wall_ms += by_ms;", "(void)0;"),
     "all_steps_at_once": (8, "late_ms + step->delay_ms;", "late_ms > step->delay_ms ? late_ms : step->delay_ms;"),
     "outage_stays_quiet": (1, "r->history->quiet_wall_ms > latest_wall_ms", "false"),
-    "named_route_waits": (1, " || route->kinds & 1U << ALERT_REGIONAL", ""),
+    "named_route_waits": (1, " && !(route->kinds & 1U << ALERT_REGIONAL)", ""),
     "matches_own_kind": (1, "outage_kinds(&alert->outage, alert->kind)", "1U << alert->kind"),
-    "matches_own_severity": (1, "1U << outage_severity(&alert->outage, alert->kind, alert->severity)", "0"),
+    "matches_own_severity": (1, "waking_severities(alert)", "1U << alert->severity"),
     "pages_without_votes": (9, "r.result.active && is_supported(alert)", "r.result.active"),
-    "sleeps_through_delay": (10, "wake_at(r, r->history->quiet_wall_ms);", "(void)0;"),
-    "sleeps_through_step": (10, "wake_at(r, lead.at_wall_ms);", "wake_at(r, lead.at_wall_ms + 1);"),
-    "sleeps_into_hours": (10, "wake_at_boundary(r, &route->hours);", ""),
-    "sleeps_in_maintenance": (10, "lead.due || !r->wakes", "lead.due"),
-    "sleeps_through_hand_over": (10, "wake_at_boundary(r, &rota->shifts);", "(void)0;"),
+    "sleeps_through_delay": (12, "wake_at(r, r->history->quiet_wall_ms);", "(void)0;"),
+    "sleeps_through_step": (12, "wake_at(r, lead.at_wall_ms);\n\t\tr->visit++;", "wake_at(r, lead.at_wall_ms + 1);\n\t\tr->visit++;"),
+    "sleeps_into_hours": (12, "wake_at_boundary(r, &route->hours);", ""),
+    "sleeps_in_maintenance": (12, "lead.due || !r->wakes", "lead.due"),
+    "sleeps_through_hand_over": (12, "wake_at_boundary(r, &rota->shifts);", "(void)0;"),
 }
 
 

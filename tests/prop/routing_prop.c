@@ -160,7 +160,7 @@ static void test_against_model(void **state)
 		char *name = (char *)(uintptr_t)services[service];
 		const struct planner_alert alert = {
 			.kind = ALERT_DOWN, .severity = SEVERITY_CRITICAL, .services = {&name, 1}};
-		struct planner_routing *routing = routing_new(NULL, "o", &rc, 0, 1);
+		struct planner_routing *routing = routing_new(NULL, "o", &rc, ROUTING_NO_DELAYS, 1);
 		expect(&m, service, expected_ms);
 		(void)routing_run(routing, &alert, &h, 1);
 		for (size_t i = 0; i < h.n_recipients; i++) {

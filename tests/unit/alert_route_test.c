@@ -53,6 +53,11 @@ void notify_each_operator_channel(const struct notify *n UNUSED, const char *org
 		fn(arg, &operator_channel, 0);
 }
 
+uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return 0;
+}
+
 uint64_t notify_revision(const struct notify *n UNUSED)
 {
 	return revision;
@@ -290,7 +295,7 @@ static void test_regional_is_information_first(void **state UNUSED)
 
 	regional(open_alert);
 	told[0] = '\0';
-	alerts_set_regional_delay(alerts, 0);
+	alerts_set_delays(alerts, 0, UNSET);
 	pass(0);
 	assert_told("opened acme/chat acme/pager");
 }

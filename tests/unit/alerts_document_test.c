@@ -36,6 +36,11 @@ void notify_each_waiting(const struct notify *n UNUSED, const char *alert UNUSED
 {
 }
 
+uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return 0;
+}
+
 uint64_t notify_revision(const struct notify *n UNUSED)
 {
 	return 0;

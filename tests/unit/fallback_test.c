@@ -56,7 +56,8 @@ static void the_nearest_recipients_are_notified(void **state UNUSED)
 		struct receivers rc = {0};
 		if (schema_decode(&receivers_schema, SCHEMA_STRICT, in, &rc, &p) == -1)
 			fail_msg("%s: %s", p.item[0].path, p.item[0].message);
-		struct planner_routing *routing = routing_new(NULL, "o", &rc, 0, NOW_WALL_MS);
+		struct planner_routing *routing =
+			routing_new(NULL, "o", &rc, ROUTING_NO_DELAYS, NOW_WALL_MS);
 		json_t *found = fallback_recipients(routing, table[i].critical ? &down : NULL,
 			is_usable, (void *)(uintptr_t)table[i].failing, NOW_WALL_MS);
 		char *names = json_dumps(found, JSON_COMPACT);

@@ -13,7 +13,8 @@ static const struct planner_target targets[] = {{.name = "first"}, {.name = "bac
 static const struct planner_step steps[] = {{0, {&first, 1}}, {10 * MINUTE_MS, {&backup, 1}}};
 static const struct planner_route route = {
 	.name = "all", .steps = steps, .n_steps = 2, .reminders = true};
-static const struct planner_routing routing = {targets, 2, &route, 1, 0};
+static const struct planner_routing routing = {
+	.targets = targets, .n_targets = 2, .routes = &route, .n_routes = 1};
 
 static void test_steps_begin_with_the_confirmation(void **state)
 {

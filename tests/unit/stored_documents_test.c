@@ -40,6 +40,8 @@ static const struct {
 	{STORE_HUSHED, "alerts/alerts.c", "void alert_put_hush_mark("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *cover_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *recipient_json("},
+	{STORE_NOTIFIED, "alerts/history.c", "json_t *stored_recipient("},
+	{STORE_NOTIFIED, "alerts/history.c", "json_t *clock_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *history_encode("},
 	{STORE_PICTURE, "alerts/pictures.c", "void store_picture("},
 	{STORE_INCIDENT, "incidents.c", NULL},

@@ -212,6 +212,7 @@ BULLETIN_HEARS(struct chat_options)
 		.hears = hears,                                                                    \
 		.rate = {.interval_ms = 1000, .burst = 3},                                         \
 		.for_people = true,                                                                \
+		.reach = REACH_INFORMS,                                                            \
 		.open = type##_open,                                                               \
 		.close = free,                                                                     \
 		.start = chat_start,                                                               \

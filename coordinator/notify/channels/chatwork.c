@@ -98,6 +98,7 @@ BULLETIN_HEARS(struct chatwork_options)
 const struct channel_type chatwork_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_INFORMS,
 	.hears = hears,
 	.rate = {.interval_ms = 1500, .burst = 3},
 	.open = chatwork_open,

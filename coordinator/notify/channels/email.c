@@ -446,6 +446,7 @@ const struct channel_type email_channel = {
 	.rate = {.in_flight_max = 3},
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_INFORMS,
 	.hears = hears,
 	.open = email_open,
 	.close = email_unref,

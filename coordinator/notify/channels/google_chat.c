@@ -97,6 +97,7 @@ BULLETIN_HEARS(struct chat_options)
 const struct channel_type google_chat_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_INFORMS,
 	.hears = hears,
 	.rate = {.interval_ms = 1000, .burst = 1},
 	.open = google_chat_open,

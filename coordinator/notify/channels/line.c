@@ -123,6 +123,7 @@ BULLETIN_HEARS(struct line_options)
 const struct channel_type line_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_INFORMS,
 	.hears = hears,
 	.rate = {.interval_ms = 200, .burst = 5},
 	.open = line_open,

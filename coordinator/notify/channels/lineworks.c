@@ -274,6 +274,7 @@ BULLETIN_HEARS(struct lineworks_options)
 const struct channel_type lineworks_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_INFORMS,
 	.hears = hears,
 	.rate = {.interval_ms = 500, .burst = 5},
 	.open = lineworks_open,

@@ -173,6 +173,7 @@ BULLETIN_HEARS(struct ntfy_options)
 const struct channel_type ntfy_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_BOTH,
 	.hears = hears,
 	.rate = {.interval_ms = 5000, .burst = 10},
 	.open = ntfy_open,

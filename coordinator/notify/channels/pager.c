@@ -277,7 +277,7 @@ const struct channel_type pagerduty_channel = {
 	.hears = hears,
 	.options = &options_schema,
 	.ignores_grouping = true,
-	.pages = true,
+	.reach = REACH_WAKES,
 	.rate = {.interval_ms = 500, .burst = 20},
 	.open = pager_open,
 	.close = free,

@@ -401,6 +401,7 @@ static bool hears(const void *options, const struct alert_event *message)
 const struct channel_type phone_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_WAKES,
 	.hears = hears,
 	.rate = {.interval_ms = 1000, .burst = 1},
 	.open = phone_open,

@@ -426,6 +426,7 @@ BULLETIN_HEARS(struct sms_options)
 const struct channel_type sms_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_WAKES,
 	.needs_digests = true,
 	.hears = hears,
 	.rate = {.interval_ms = 1000, .burst = 3},

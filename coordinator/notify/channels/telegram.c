@@ -189,6 +189,7 @@ BULLETIN_HEARS(struct telegram_options)
 const struct channel_type telegram_channel = {
 	.options = &options_schema,
 	.for_people = true,
+	.reach = REACH_BOTH,
 	.hears = hears,
 	.rate = {.interval_ms = 3400, .burst = 3},
 	.open = telegram_open,

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/core/due.h"
+
+struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, bool needed)
+{
+	struct due due = {.sends = true,
+		.wakes = backlog->wakes && needed && !backlog->closes,
+		.brief = backlog->opens && backlog->closes};
+
+	if (due.wakes || !backlog->wakes || reach < REACH_BOTH)
+		return due;
+	due.retraction = RETRACT_WAKING;
+	if (reach == REACH_BOTH)
+		return due;
+	/* An outage that a failing channel has hidden is reported even after its end. */
+	if (backlog->opens && !backlog->attempted && !(due.brief && backlog->delayed))
+		return (struct due){.retraction = RETRACT_OPENING};
+	due.sends = backlog->informs;
+	return due;
+}

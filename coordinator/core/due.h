@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The last step of the planner: what a channel sends about an alert at the moment when it is ready.
+ * Pure. The outbox keeps the messages that the provider has not accepted yet. For a channel that
+ * people read they only record what the recipient lacks, and due_now() turns them into one message.
+ */
+#ifndef QUORATE_CORE_DUE_H
+#define QUORATE_CORE_DUE_H
+
+#include <stdbool.h>
+
+/* What a message of a channel can do. */
+enum planner_reach {
+	REACH_PROGRAM, /* a program gets every event, in order */
+	REACH_INFORMS, /* chat and email */
+	REACH_BOTH,    /* a push notification, which is quiet or loud */
+	REACH_WAKES    /* a call, an SMS or a page, which is never quiet */
+};
+
+/* The messages about one alert that a recipient has not received. */
+struct due_backlog {
+	bool opens;     /* the first one is its opening */
+	bool closes;    /* the last one is its closing */
+	bool wakes;     /* one of them was planned to wake the recipient */
+	bool informs;   /* the last one was not */
+	bool attempted; /* the recipient may have received the first one */
+	bool delayed;   /* the channel has been failing */
+};
+
+/* How the history of the alert changes, because a planned message is not sent. */
+enum due_retraction {
+	RETRACT_NOTHING,
+	RETRACT_WAKING, /* the recipient is woken when the alert needs it again */
+	RETRACT_OPENING /* the recipient knows nothing of the alert */
+};
+
+struct due {
+	bool sends; /* false: the backlog ends without a message */
+	bool wakes;
+	bool brief; /* the alert has begun and ended since the recipient's last message */
+	enum due_retraction retraction;
+};
+
+/* NEEDED: the alert is open and unhandled, and the recipient is on duty for it. */
+struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, bool needed);
+
+#endif

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MIT
+/*
+ * When an alert informs, and when it may wake: the table of docs/routing.md as functions. Pure. The
+ * planner adds the delays of the routes.
+ */
+#ifndef QUORATE_CORE_WAKING_H
+#define QUORATE_CORE_WAKING_H
+
+#include "coordinator/core/planner.h"
+
+/* A regional alert about a fault of the target waits at most so long. */
+#define REGIONAL_FAULT_DELAY_MS (5 * MINUTE_MS)
+/* An alert that informs nobody wakes after this time, whatever its severity. */
+#define UNINFORMED_WAKE_MS (15 * MINUTE_MS)
+#define WAKING_NEVER       INT64_MAX
+
+/* How long channels that wait get nothing of ALERT (law 8 of the planner). */
+int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing);
+/* The severities that routes match, as 1 << severity for each. */
+unsigned waking_severities(const struct planner_alert *alert);
+
+/* One way from an alert to a channel that can wake. */
+struct waking_way {
+	const struct planner_routing *routing;
+	const struct planner_route *route; /* NULL: the channel is unrouted */
+	const struct planner_target *channel;
+	bool has_woken;      /* the route has woken somebody already */
+	bool informs_nobody; /* no recipient of the alert can be informed */
+};
+
+/* The value of wake_after that applies to ALERT on ROUTE, which may be NULL. */
+const struct planner_wake *waking_option(const struct planner_alert *alert,
+	const struct planner_routing *routing, const struct planner_route *route);
+/* The earliest time at which ALERT may wake by WAY: a wall time, 0 or WAKING_NEVER. */
+int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
+
+#endif

@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: MIT
+/* Laws 10 and 11 of the planner, and due.h: who is informed, who is woken, and when. */
+#include <setjmp.h>
+#include <stdint.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "coordinator/core/waking.h"
+#include "quorate/attr.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define ZERO_WALL_MS (1000 * HOUR_MS)
+#define TWO_MINUTES                                                                                \
+	{                                                                                          \
+		true, 2 * MINUTE_MS                                                                \
+	}
+
+enum { HOOK, CHAT, PUSH, ANA, ANA_SMS, BEN, CHO, TARGETS };
+#define TO(...)                                                                                    \
+	{                                                                                          \
+		(const size_t[]){__VA_ARGS__}, ARRAY_LEN(((const size_t[]){__VA_ARGS__}))          \
+	}
+
+/* One alert with one route. Messages are recorded as "SECOND CHANNEL TYPE", with "!" if they wake a channel that can. */
+struct stage {
+	struct planner_target targets[TARGETS];
+	struct planner_route route;
+	struct planner_routing routing;
+	struct planner_alert alert;
+	struct planner_recipient recipients[2 * TARGETS];
+	struct planner_clock clocks[2];
+	struct planner_history history;
+	struct planner_result result;
+	int64_t now_wall_ms;
+	char log[512];
+};
+
+static void begin(struct stage *s, const struct planner_step *steps, size_t n)
+{
+	*s = (struct stage){
+		.targets = {[HOOK] = {.name = "hook"},
+			[CHAT] = {.name = "chat", .reach = REACH_INFORMS},
+			[PUSH] = {.name = "push", .reach = REACH_BOTH},
+			[ANA] = {.name = "ana", .reach = REACH_WAKES, .person = 1},
+			[ANA_SMS] = {.name = "ana.sms", .reach = REACH_WAKES, .person = 1},
+			[BEN] = {.name = "ben", .reach = REACH_WAKES},
+			[CHO] = {.name = "cho", .reach = REACH_WAKES}},
+		.route = {.name = "all", .steps = steps, .n_steps = n, .recoveries = true},
+		.alert = {.kind = ALERT_DOWN,
+			.severity = SEVERITY_CRITICAL,
+			.began_wall_ms = ZERO_WALL_MS - 20 * SECOND_MS,
+			.opened_wall_ms = ZERO_WALL_MS},
+		.now_wall_ms = ZERO_WALL_MS};
+	for (size_t i = CHAT; i < TARGETS; i++)
+		s->targets[i].waits = true;
+	s->routing = (struct planner_routing){
+		s->targets, TARGETS, &s->route, 1, REGIONAL_DELAY_DEFAULT_MS, TWO_MINUTES};
+	s->history = (struct planner_history){.recipients = s->recipients, .clocks = s->clocks};
+}
+
+static void run(struct stage *s)
+{
+	static const char *const types[] = {
+		NULL, "opening", "update", "reminder", "waking", "closing"};
+	struct planner_mark marks[TARGETS];
+
+	s->result = planner_run(&s->alert, &s->routing, &s->history, marks, s->now_wall_ms);
+	for (size_t i = 0; i < s->history.n_recipients; i++) {
+		const struct planner_recipient *one = &s->recipients[i];
+		size_t n = strlen(s->log);
+		if (one->due != MESSAGE_NONE)
+			snprintf(s->log + n, sizeof(s->log) - n, "%s%d %s %s%s", n ? ", " : "",
+				(int)((s->now_wall_ms - ZERO_WALL_MS) / 1000), one->channel,
+				types[one->due],
+				one->wakes && one->target->reach >= REACH_BOTH ? "!" : "");
+	}
+	s->alert.has_news = s->alert.got_worse = s->alert.covered = false;
+	s->alert.passed_on_by = NULL;
+}
+
+/* Runs now, and whenever the planner asks for it. A second run must add nothing. */
+static void run_until(struct stage *s, int second)
+{
+	int64_t end_wall_ms = ZERO_WALL_MS + second * SECOND_MS;
+
+	for (; s->now_wall_ms <= end_wall_ms; s->now_wall_ms = s->result.next_wall_ms) {
+		run(s);
+		run(s);
+	}
+	s->now_wall_ms = end_wall_ms;
+}
+
+static struct planner_recipient *recipient(struct stage *s, int target)
+{
+	for (size_t i = 0; i < s->history.n_recipients; i++)
+		if (s->recipients[i].target == &s->targets[target])
+			return &s->recipients[i];
+	fail();
+	return NULL;
+}
+
+#define assert_sent(s, text)                                                                       \
+	do {                                                                                       \
+		assert_string_equal((s)->log, text);                                               \
+		(s)->log[0] = '\0';                                                                \
+	} while (0)
+
+static const struct planner_step everybody[] = {{0, TO(HOOK, CHAT, PUSH, ANA)}};
+static const struct planner_step only_ana[] = {{0, TO(HOOK, ANA)}};
+static const struct planner_step three[] = {
+	{0, TO(CHAT, ANA)}, {MINUTE_MS, TO(BEN)}, {10 * MINUTE_MS, TO(CHO)}};
+
+#define INFORMED "0 hook opening, 0 chat opening, 0 push opening"
+#define AT_ONCE  INFORMED "!, 0 ana opening!"
+#define LATER    INFORMED ", 100 push waking!, 100 ana opening!"
+
+static void the_table_of_the_manual_holds(void **state UNUSED)
+{
+	// clang-format off
+	static const struct row {
+		const char *sent;
+		enum alert_kind kind;
+		enum severity severity;
+		struct outage outage;
+		bool unset, blind, informs_only, uninformed;
+		struct planner_wake of_route, of_monitor;
+		unsigned route_kinds, route_severities, ana_kinds;
+	} rows[] = {
+		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL},
+		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL},
+		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .unset = true},
+		{.sent = AT_ONCE, ALERT_PROBE, SEVERITY_WARNING, .unset = true},
+		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .of_route = {true, 0}},
+		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL, .unset = true, .of_route = {true, 0}, .of_monitor = TWO_MINUTES},
+		{.sent = LATER, ALERT_DOWN, SEVERITY_UNKNOWN, .outage.severity = SEVERITY_CRITICAL},
+		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN},
+		{.sent = INFORMED, ALERT_PROBE, SEVERITY_WARNING},
+		{.sent = LATER, ALERT_PROBE, SEVERITY_UNKNOWN, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
+		{.sent = AT_ONCE, ALERT_PROBE, SEVERITY_UNKNOWN, .unset = true, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
+		{.sent = LATER, ALERT_SLOW, SEVERITY_WARNING, .route_kinds = 1U << ALERT_SLOW},
+		{.sent = LATER, ALERT_SLOW, SEVERITY_WARNING, .route_severities = 1U << SEVERITY_WARNING},
+		{.sent = INFORMED ", 100 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .ana_kinds = 1U << ALERT_SLOW},
+		{.sent = "0 hook opening, 900 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .uninformed = true},
+		{.sent = "0 hook opening", ALERT_CERTIFICATE, SEVERITY_WARNING, .informs_only = true, .uninformed = true},
+		{.sent = INFORMED, ALERT_FLAPPING, SEVERITY_CRITICAL},
+		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage.phase = OUTAGE_DOWN},
+		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage.mostly_down = true},
+		{.sent = "0 hook opening, 900 chat opening, 900 push opening", ALERT_REGIONAL, SEVERITY_WARNING},
+		{.sent = "0 hook opening, 300 chat opening, 300 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.is_target_fault = true},
+		{.sent = "0 hook opening, 900 ana opening!", ALERT_REGIONAL, SEVERITY_WARNING, .uninformed = true},
+	};
+	// clang-format on
+	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
+		struct stage s;
+		begin(&s, row->uninformed ? only_ana : everybody, 1);
+		s.alert.kind = row->kind;
+		s.alert.severity = row->severity;
+		s.alert.outage = row->outage;
+		s.alert.blind = row->blind;
+		s.alert.informs_only = row->informs_only;
+		s.alert.wake = row->of_monitor;
+		s.routing.wake.is_set = !row->unset;
+		s.route.wake = row->of_route;
+		s.route.kinds = row->route_kinds;
+		s.route.severities = row->route_severities;
+		s.targets[ANA].named_kinds = row->ana_kinds;
+		run_until(&s, 7200);
+		if (strcmp(s.log, row->sent) != 0)
+			fail_msg("row %d: %s", (int)(row - rows), s.log);
+	}
+}
+
+static void a_brief_outage_only_informs(void **state UNUSED)
+{
+	struct stage s;
+
+	begin(&s, everybody, 1);
+	run_until(&s, 60);
+	assert_int_equal(recipient(&s, ANA)->wakes_wall_ms, ZERO_WALL_MS + 100 * SECOND_MS);
+	s.alert.outage.phase = OUTAGE_ENDING;
+	run_until(&s, 200);
+	s.alert.state = ALERT_CLOSED;
+	run_until(&s, 900);
+	assert_sent(&s, INFORMED ", 200 hook closing, 200 chat closing, 200 push closing");
+}
+
+static void no_step_is_overtaken(void **state UNUSED)
+{
+	const struct planner_step chat_first[] = {{0, TO(CHAT)}, {5 * MINUTE_MS, TO(ANA)}};
+	struct stage s;
+
+	begin(&s, three, 3);
+	run_until(&s, 3600);
+	assert_sent(&s, "0 chat opening, 100 ana opening!, 160 ben opening!, 700 cho opening!");
+
+	begin(&s, chat_first, 2);
+	run_until(&s, 3600);
+	assert_sent(&s, "0 chat opening, 300 ana opening!");
+
+	begin(&s, three, 3);
+	s.alert.kind = ALERT_SLOW;
+	s.alert.severity = SEVERITY_WARNING;
+	run_until(&s, 1000);
+	s.alert.severity = SEVERITY_CRITICAL;
+	s.alert.has_news = s.alert.got_worse = true;
+	run_until(&s, 1030);
+	s.alert.outage.muted = true;
+	run_until(&s, 2000);
+	s.alert.outage.muted = false;
+	run_until(&s, 3600);
+	assert_sent(&s, "0 chat opening, 1000 chat update, 1000 ana opening!, 2030 ben opening!, "
+			"2570 cho opening!");
+}
+
+static void passing_on_reaches_somebody_else(void **state UNUSED)
+{
+	const struct planner_step steps[] = {{0, TO(ANA)}, {5 * MINUTE_MS, TO(CHAT)},
+		{10 * MINUTE_MS, TO(ANA_SMS)}, {15 * MINUTE_MS, TO(BEN)},
+		{20 * MINUTE_MS, TO(CHO)}};
+
+	for (int is_set = 0; is_set < 2; is_set++) {
+		struct stage s;
+		begin(&s, steps, 5);
+		s.routing.wake.is_set = is_set;
+		run_until(&s, 110);
+		s.log[0] = '\0';
+		s.alert.passed_on_by = "ana";
+		run(&s);
+		assert_true(s.result.passed_on);
+		run_until(&s, 500);
+		assert_non_null(strstr(s.log, "110 ben opening!, 410 cho opening!"));
+		s.alert.passed_on_by = "cho";
+		run(&s);
+		assert_false(s.result.passed_on);
+	}
+}
+
+static void an_unreachable_step_is_over(void **state UNUSED)
+{
+	const struct planner_step steps[] = {
+		{0, TO(CHAT, ANA, ANA_SMS)}, {15 * MINUTE_MS, TO(BEN)}, {20 * MINUTE_MS, TO(CHO)}};
+	struct stage s;
+
+	begin(&s, steps, 3);
+	run_until(&s, 110);
+	s.log[0] = '\0';
+	recipient(&s, ANA)->unreachable = true;
+	run_until(&s, 120);
+	assert_sent(&s, "");
+	recipient(&s, ANA_SMS)->unreachable = true;
+	run_until(&s, 3600);
+	assert_sent(&s, "120 ben opening!, 420 cho opening!");
+}
+
+static void another_address_is_another_recipient(void **state UNUSED)
+{
+	struct stage s;
+
+	begin(&s, three, 1);
+	s.targets[ANA].address = 1;
+	run_until(&s, 200);
+	s.targets[ANA].address = 2;
+	run_until(&s, 300);
+	assert_sent(&s, "0 chat opening, 100 ana opening!, 200 ana opening!");
+}
+
+static void a_covered_alert_wakes_nobody(void **state UNUSED)
+{
+	struct stage s;
+
+	begin(&s, everybody, 1);
+	s.routing.wake.is_set = false;
+	s.alert.covered = true;
+	run(&s);
+	assert_false(s.result.reaches_nobody);
+	assert_sent(&s, INFORMED);
+}
+
+static void a_handled_alert_relieves_its_recipients(void **state UNUSED)
+{
+	// clang-format off
+	static const struct { struct outage outage; enum alert_state state; bool relieved; } rows[] = {
+		{.relieved = false}, {.outage.unconfirmed = true},
+		{.state = ALERT_ACKNOWLEDGED, .relieved = true}, {.outage.muted = true, .relieved = true},
+		{.outage.in_maintenance = true, .relieved = true}, {.outage.parent_handled = true, .relieved = true},
+		{.outage.phase = OUTAGE_ENDING, .relieved = true}};
+	// clang-format on
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct stage s;
+		begin(&s, three, 1);
+		run_until(&s, 110);
+		s.alert.outage = rows[i].outage;
+		s.alert.state = rows[i].state;
+		run(&s);
+		assert_int_equal(recipient(&s, ANA)->relieved, rows[i].relieved);
+	}
+}
+
+static void the_backlog_becomes_one_message(void **state UNUSED)
+{
+	// clang-format off
+	static const struct { enum planner_reach reach; struct due_backlog backlog; bool needed; struct due due; } rows[] = {
+		{REACH_WAKES, {.opens = true, .wakes = true}, true, {.sends = true, .wakes = true}},
+		{REACH_WAKES, {.opens = true, .wakes = true}, false, {.retraction = RETRACT_OPENING}},
+		{REACH_WAKES, {.opens = true, .wakes = true, .attempted = true}, false, {.retraction = RETRACT_WAKING}},
+		{REACH_WAKES, {.wakes = true, .informs = true}, false, {.sends = true, .retraction = RETRACT_WAKING}},
+		{REACH_WAKES, {.informs = true, .closes = true}, false, {.sends = true}},
+		{REACH_WAKES, {true, true, true, true, false, false}, false, {.retraction = RETRACT_OPENING}},
+		{REACH_WAKES, {true, true, true, true, false, true}, false, {.sends = true, .brief = true, .retraction = RETRACT_WAKING}},
+		{REACH_BOTH, {.opens = true, .wakes = true}, false, {.sends = true, .retraction = RETRACT_WAKING}},
+		{REACH_INFORMS, {true, true, true, true, false, false}, false, {.sends = true, .brief = true}},
+	};
+	// clang-format on
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct due due = due_now(rows[i].reach, &rows[i].backlog, rows[i].needed);
+		if (due.sends != rows[i].due.sends || due.wakes != rows[i].due.wakes ||
+			due.brief != rows[i].due.brief || due.retraction != rows[i].due.retraction)
+			fail_msg("row %zu", i);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_table_of_the_manual_holds),
+		cmocka_unit_test(a_brief_outage_only_informs),
+		cmocka_unit_test(no_step_is_overtaken),
+		cmocka_unit_test(passing_on_reaches_somebody_else),
+		cmocka_unit_test(an_unreachable_step_is_over),
+		cmocka_unit_test(another_address_is_another_recipient),
+		cmocka_unit_test(a_covered_alert_wakes_nobody),
+		cmocka_unit_test(a_handled_alert_relieves_its_recipients),
+		cmocka_unit_test(the_backlog_becomes_one_message),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
