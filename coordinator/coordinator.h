@@ -62,6 +62,8 @@ struct coordinator {
 	const char *cluster_secret;
 	/* The present problem of the regular backups; NULL: there is none. */
 	const char *backup_problem;
+	/* Which notification the watchdog finds overdue; NULL: none. */
+	const char *overdue_problem;
 	/* The shared database has not answered for long: new outages are told from memory. */
 	bool tells_from_memory;
 	/* Why no other coordinator would take over; NULL: one would, or this one works alone on purpose. */

@@ -187,6 +187,8 @@ static bool lasts(const struct coordinator *c, const struct incident *one)
 		return notify_has_trouble(c->notify, name);
 	if (strcmp(one->part, "backup") == 0)
 		return c->backup_problem != NULL;
+	if (strcmp(one->part, "notifications") == 0)
+		return c->overdue_problem != NULL;
 	if (strcmp(one->part, "certificate") == 0)
 		return door_acme_is_urgent(c->door, name);
 	if (strcmp(one->part, "standby") == 0)

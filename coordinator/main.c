@@ -15,6 +15,7 @@
 #include "coordinator/registry/past.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/verdicts.h"
+#include "coordinator/watchdog.h"
 #include "coordinator/jobs/jobs.h"
 #include "coordinator/notify/heartbeats.h"
 #include "coordinator/notify/notify.h"
@@ -66,6 +67,7 @@ struct options {
 
 struct program {
 	struct incidents *incidents;
+	struct watchdog *watchdog;
 	struct coordinator c;
 	struct options options;
 	struct watch_signal term, interrupt, hangup;
@@ -447,6 +449,7 @@ static int open_parts(struct program *p)
 	coordinator_set_join(c);
 	c->heartbeats = heartbeats_new(c->loop, c->curl, worked_at_ms, c);
 	heartbeats_configure(c->heartbeats, c->conf.heartbeats.item, c->conf.heartbeats.n);
+	p->watchdog = watchdog_open(c);
 	return 0;
 }
 
@@ -454,6 +457,8 @@ static void close_parts(struct program *p)
 {
 	struct coordinator *c = &p->c;
 
+	watchdog_close(p->watchdog);
+	p->watchdog = NULL;
 	heartbeats_free(c->heartbeats);
 	door_close(c->door);
 	c->door = NULL; /* the API asks it for the addresses of its clients until the end */

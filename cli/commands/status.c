@@ -118,6 +118,7 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	if (json_is_true(value_at(status, "standby.from_memory")))
 		evidence_line(cli, "database",
 			"it does not respond: new outages are reported from memory, and all other messages wait");
+	evidence_line(cli, "overdue", value_text(status, "outbox.overdue", NULL));
 	if (pending > 0 || dead > 0)
 		evidence_printf(cli, "messages",
 			"%" PRId64 " waiting to be delivered, %" PRId64 " undeliverable", pending,

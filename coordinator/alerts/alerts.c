@@ -220,6 +220,8 @@ static void take_out(struct alerts *a, struct open_alert *alert)
 {
 	if (a->next_look == alert)
 		a->next_look = alert->hh.next;
+	if (a->next_read == alert)
+		a->next_read = alert->hh.next;
 	HASH_DEL(a->open, alert);
 }
 

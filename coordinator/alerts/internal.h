@@ -47,9 +47,10 @@ struct alerts {
 	struct open_alert *hushed; /* by key */
 	/* where alerts_review() goes on in `open`; NULL: with the first one */
 	struct open_alert *next_look;
-	struct open_alert *cases; /* both, by case id */
-	struct open_alert *ids;   /* both, by id */
-	size_t n_unreached;       /* open ones that reach nobody */
+	struct open_alert *next_read; /* the same for alerts_read_record() */
+	struct open_alert *cases;     /* both, by case id */
+	struct open_alert *ids;       /* both, by id */
+	size_t n_unreached;           /* open ones that reach nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	void *condition_arg;             /* of both */

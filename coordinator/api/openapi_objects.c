@@ -669,6 +669,7 @@ OBJECT(heartbeat) = {
 	END};
 OBJECT(outbox) = {
 	{"pending", "integer", NULL}, {"sent", "integer", NULL}, {"failed_attempts", "integer", NULL}, {"dead", "integer", NULL},
+	{"overdue?", "text|null", "A notification that is overdue, although its channel works and no delivery was attempted."},
 	{"channels", "[channel]", NULL}, END};
 OBJECT(verdict_counts) = {
 	{"votes", "integer", NULL}, {"bursts", "integer", NULL}, {"bursts_denied", "integer", NULL}, {"transitions", "integer", NULL},
@@ -704,7 +705,7 @@ OBJECT(figures) = {
 	{"available?", "number|null", "In the last 30 days, in percent, counted as in reports."},
 	END};
 OBJECT(status) = {
-	{"status", "text", "ok, starting, or degraded: and a part (store, quorum)."},
+	{"status", "text", "ok, starting, or degraded: and a part (store, quorum, notifications)."},
 	{"version", "text", NULL},
 	{"started_at?", "time", NULL},
 	{"monitors", "{integer}", "The number in each state, and the total."},

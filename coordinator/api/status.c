@@ -133,9 +133,9 @@ static json_t *outbox_json(struct coordinator *c)
 
 	notify_counts(c->notify, &n);
 	notify_each_channel(c->notify, add_channel, channels);
-	return json_pack("{s:I, s:I, s:I, s:I, s:o}", "pending", (json_int_t)n.pending, "sent",
-		(json_int_t)n.sent, "failed_attempts", (json_int_t)n.failed_attempts, "dead",
-		(json_int_t)n.dead, "channels", channels);
+	return json_pack("{s:I, s:I, s:I, s:I, s:s?, s:o}", "pending", (json_int_t)n.pending,
+		"sent", (json_int_t)n.sent, "failed_attempts", (json_int_t)n.failed_attempts,
+		"dead", (json_int_t)n.dead, "overdue", c->overdue_problem, "channels", channels);
 }
 
 static void add_heartbeat(void *list, const struct heartbeat_facts *facts)
@@ -215,6 +215,8 @@ static void handle_status(struct api_request *r)
 		status = "degraded: store";
 	else if (counts.blind > 0)
 		status = "degraded: quorum";
+	else if (c->overdue_problem)
+		status = "degraded: notifications";
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "

@@ -97,6 +97,8 @@ static char *part_of(const struct bulletin *n, const json_t *data)
 	if (value_text(data, "certificate", NULL))
 		return mem_printf(is_japanese(n) ? "%sの証明書" : "the certificate for %s",
 			value_text(data, "certificate", NULL));
+	if (value_text(data, "notifications", NULL))
+		return mem_strdup(is_japanese(n) ? "通知の送信" : "its notifications");
 	if (value_text(data, "standby", NULL))
 		return mem_strdup(
 			is_japanese(n) ? "待機系コーディネーター" : "the second coordinator");

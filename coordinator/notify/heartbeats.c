@@ -30,6 +30,7 @@ struct heartbeats {
 	void *arg;
 	struct heartbeat *service;
 	size_t n;
+	const char *withheld; /* why no requests are sent; NULL: they are */
 };
 
 /* ---- configuration */
@@ -122,6 +123,8 @@ static void beat(void *arg)
 	if (clock_now_ms() - h->worked(h->arg) > WORKED_MS)
 		note(b, mem_strdup(
 				"withheld, because monitors are not being evaluated or the store does not respond"));
+	else if (h->withheld)
+		note(b, mem_printf("withheld, because %s", h->withheld));
 	else if (!b->easy) /* a service has one request at a time */
 		request(b);
 }
@@ -180,6 +183,11 @@ void heartbeats_configure(struct heartbeats *h, const struct heartbeat_conf *con
 	if (n == 0)
 		log_warning(
 			"heartbeats.none msg=\"a failure of this coordinator would go unnoticed; see `heartbeats` in quorate-coordinator(8)\"");
+}
+
+void heartbeats_withhold(struct heartbeats *h, const char *why)
+{
+	h->withheld = why;
 }
 
 void heartbeats_each(const struct heartbeats *h,

@@ -26,6 +26,8 @@ struct heartbeats *heartbeats_new(
 void heartbeats_free(struct heartbeats *h); /* accepts NULL */
 /* Sends requests to the N services of CONF from now on, and none to others. */
 void heartbeats_configure(struct heartbeats *h, const struct heartbeat_conf *conf, size_t n);
+/* Sends no requests from now on, because of WHY, which is static. NULL: sends them again. */
+void heartbeats_withhold(struct heartbeats *h, const char *why);
 
 struct heartbeat_facts {
 	const char *host;      /* of the URL */

@@ -34,7 +34,7 @@ extern const struct schema channel_conf_schema;
 
 /* The kind of messages about the coordinator itself; the others have the kinds of alerts. */
 #define NOTIFY_KIND_COORDINATOR "coordinator"
-/* The member of DATA that names the failing part in such a message: "channel", "store", "backup" or "standby". With its value it
+/* The member of DATA that names the failing part in such a message: "channel", "store", "backup" and so on. With its value it
  * identifies the problem. NULL: DATA has none of them. */
 const char *notify_part_of(const json_t *data);
 

@@ -104,7 +104,8 @@ bool notify_has_trouble(const struct notify *n, const char *channel)
 
 const char *notify_part_of(const json_t *data)
 {
-	static const char *const parts[] = {"channel", "store", "backup", "standby", "certificate"};
+	static const char *const parts[] = {
+		"channel", "store", "backup", "standby", "certificate", "notifications"};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (json_is_string(json_object_get(data, parts[i])))
 			return parts[i];

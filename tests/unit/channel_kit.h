@@ -84,7 +84,7 @@ static inline enum delivery_outcome lone_send(
 /* The body of the mock's last request, without the encoding of a form. The caller frees it. */
 static inline char *last_body(const struct stage *s)
 {
-	const struct request *q = &s->receiver.request[s->receiver.n - 1];
+	const struct received *q = &s->receiver.request[s->receiver.n - 1];
 	if (strstr(q->type, "json"))
 		return mem_strdup(q->body);
 	char *plain = curl_easy_unescape(NULL, q->body, 0, NULL), *out = mem_strdup(plain);

@@ -36,7 +36,7 @@ static void a_message_is_a_form(void **state)
 	SCRIPT(s, OK200);
 	send_named(s, "[toall] a&self_unread=1 店");
 	fixture_wait(s->f, has_ended, s);
-	const struct request *got = &s->receiver.request[0];
+	const struct received *got = &s->receiver.request[0];
 	assert_string_equal(got->path, "/hook/TOKEN0/rooms/42/messages");
 	assert_string_equal(got->type, "application/x-www-form-urlencoded");
 	assert_non_null(strstr(got->head, "\r\nX-ChatWorkToken: 0123abcd\r\n"));

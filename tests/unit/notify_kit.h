@@ -42,7 +42,7 @@
 
 #define REQUESTS_MAX 64
 
-struct request {
+struct received {
 	char method[8], path[64], id[200], signature[400], type[64];
 	long long timestamp;
 	int64_t at_ms;
@@ -64,7 +64,7 @@ struct receiver {
 	int fd, port;
 	const char *const *script; /* an answer per request; the last one for all that follow */
 	const char *(*respond)(const char *body); /* replaces the script; may be NULL */
-	struct request request[REQUESTS_MAX];
+	struct received request[REQUESTS_MAX];
 	int n;
 	struct connection connection[REQUESTS_MAX];
 	int most_open;
@@ -98,7 +98,7 @@ static inline void serve(struct connection *c, const char *body)
 	while (!r->respond && i < r->n && r->script[i] && r->script[i + 1])
 		i++;
 	const char *answer = r->respond ? r->respond(body) : r->script[i];
-	struct request *q = &r->request[r->n++];
+	struct received *q = &r->request[r->n++];
 	assert_int_equal(sscanf(text, "%7s %63s HTTP/1.1", q->method, q->path), 2);
 	assert_string_equal(q->method, !*body ? "GET" : r->method ? r->method : "POST");
 	q->head = mem_printf("%.*s", (int)(body - text), text);

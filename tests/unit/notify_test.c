@@ -181,7 +181,7 @@ static void channels_are_checked(void **state)
 /* ---- tests: deliveries */
 
 /* What `openssl dgst` makes of it, as an independent witness. */
-static void openssl_signature(const struct request *q, char out[128])
+static void openssl_signature(const struct received *q, char out[128])
 {
 	char command[1024], path[] = "/tmp/qsign.XXXXXX";
 	int fd = mkstemp(path);
@@ -210,7 +210,7 @@ static void a_message_arrives_signed(void **state)
 	SCRIPT(s, OK200);
 	send_one(s, 1, 7);
 	fixture_wait(s->f, has_ended, s);
-	const struct request *q = &s->receiver.request[0];
+	const struct received *q = &s->receiver.request[0];
 	snprintf(key, sizeof(key), "%s_7_chat", id_format(&id, id_text));
 	assert_int_equal(s->receiver.n, 1);
 	assert_string_equal(q->path, "/hook/TOKEN0");
