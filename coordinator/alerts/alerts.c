@@ -146,6 +146,7 @@ static void commit_opening(struct alerts *a, struct open_alert *alert, struct tr
 {
 	char *by = causes_covered_by(a, alert);
 
+	alert->covered = by != NULL;
 	commit(a, alert, t);
 	if (by && alert->doc.state == ALERT_OPEN) {
 		alert_set_acknowledged(alert, by);
