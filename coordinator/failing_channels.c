@@ -5,6 +5,7 @@
 #include "coordinator/alerts/fallback.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/registry/provider.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
@@ -47,14 +48,10 @@ static bool is_usable(void *arg, const char *channel)
 	       notify_accepts_notice(candidate->notify, channel, candidate->message);
 }
 
-/* CRITICAL may be NULL. */
-static json_t *choose_recipients(
-	const struct coordinator *c, json_t *data, const struct alert *critical)
+/* Takes ROUTING. CRITICAL may be NULL. */
+static json_t *choose_in(const struct coordinator *c, struct planner_routing *routing, json_t *data,
+	const struct alert *critical, int64_t wall_ms)
 {
-	const char *organization = value_text(data, "organization", "");
-	int64_t wall_ms = clock_wall_ms();
-	struct planner_routing *routing = routing_new(NULL, organization,
-		registry_receivers(c->registry, organization), ROUTING_NO_DELAYS, wall_ms);
 	json_t *message =
 		json_pack("{s:s, s:O}", "type", event_type_names[EVENT_DEGRADED], "data", data);
 	struct planner_alert alert = {.kind = critical ? critical->kind : ALERT_KIND_COUNT,
@@ -70,14 +67,41 @@ static json_t *choose_recipients(
 	return recipients;
 }
 
+/* For a customer's alert, the provider's channels that may know of it are preferred. */
+static json_t *choose_recipients(
+	const struct coordinator *c, json_t *data, const struct alert *critical)
+{
+	const char *owner = value_text(data, "organization", ""),
+		   *customer = value_text(data, "critical_alert.organization", NULL);
+	int64_t wall_ms = clock_wall_ms();
+
+	if (customer) {
+		struct planner_routing *routing =
+			routing_new(NULL, customer, NULL, ROUTING_NO_DELAYS, wall_ms);
+		routing_add_provider(routing, customer, provider_of(c->registry, customer));
+		json_t *recipients = choose_in(c, routing, data, critical, wall_ms);
+		if (json_array_size(recipients) > 0)
+			return recipients;
+		json_decref(recipients);
+	}
+	return choose_in(c,
+		routing_new(NULL, owner, registry_receivers(c->registry, owner), ROUTING_NO_DELAYS,
+			wall_ms),
+		data, critical, wall_ms);
+}
+
 void failing_channel_route(const struct coordinator *c, json_t *data)
 {
 	const struct alert *critical = find_critical(c, data);
+	const char *owner = value_text(data, "organization", NULL);
 
 	if (critical)
 		json_object_set_new(data, "critical_alert",
-			json_pack("{s:s, s:s?}", "case", critical->case_id, "name",
-				alert_subject_name(critical)));
-	if (json_object_get(data, "organization"))
+			json_pack("{s:s, s:s?, s:s*}", "case", critical->case_id, "name",
+				alert_subject_name(critical), "organization",
+				owner && !text_same(owner, critical->organization)
+					? critical->organization
+					: NULL));
+	if (owner)
 		json_object_set_new(data, "recipients", choose_recipients(c, data, critical));
 }

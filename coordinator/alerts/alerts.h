@@ -195,6 +195,8 @@ void alerts_offer_to_outbox(struct alerts *a);
 /* An unhandled critical alert of which CHANNEL has got an opening, if possible the case PREFERRED. Borrowed, or NULL. */
 const struct alert *alerts_find_urgent(
 	const struct alerts *a, const char *channel, const char *preferred);
+/* The channels of the organization `default` that are recipients of open alerts from outside of SCOPE, as the keys of a new object. */
+json_t *alerts_provider_channels(const struct alerts *a, const char *scope);
 /* The number of open alerts that SCOPE owns, and how many of them reach nobody. */
 size_t alerts_count_owned(const struct alerts *a, const char *scope, size_t *unreached);
 size_t alerts_count_open(const struct alerts *a);

@@ -108,6 +108,23 @@ const struct alert *alerts_find_urgent(
 	return found;
 }
 
+json_t *alerts_provider_channels(const struct alerts *a, const char *scope)
+{
+	static const char prefix[] = ORGANIZATION_DEFAULT "/";
+	json_t *names = json_object();
+
+	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next) {
+		const struct planner_history *h = alert->history;
+		if (!h || registry_sees(scope, alert->doc.organization))
+			continue;
+		for (size_t i = 0; i < h->n_recipients; i++)
+			if (strncmp(h->recipients[i].channel, prefix, strlen(prefix)) == 0)
+				json_object_set_new(names,
+					h->recipients[i].channel + strlen(prefix), json_true());
+	}
+	return names;
+}
+
 size_t alerts_count_owned(const struct alerts *a, const char *scope, size_t *unreached)
 {
 	size_t n = 0;

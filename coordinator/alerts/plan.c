@@ -8,6 +8,7 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/registry/objectives.h"
+#include "coordinator/registry/provider.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -59,15 +60,22 @@ static uint64_t mix_labels(uint64_t sum, const struct pairs *labels)
 
 /* ---- routings */
 
-static uint64_t source_of(const struct alerts *a, const struct receivers *rc)
+static uint64_t mix_receivers(uint64_t sum, const struct receivers *rc)
 {
-	uint64_t sum = mix_number(FINGERPRINT_START, notify_revision(a->notify));
-
-	sum = mix(sum, &a->delays, sizeof(a->delays));
 	if (!rc)
 		return sum;
 	sum = mix_number(mix(sum, &rc->id, sizeof(rc->id)), (uint64_t)rc->revision);
 	return mix_text(sum, rc->zone);
+}
+
+/* All of the provider's receivers count, because finding the routes that select an organization takes too long for each review. */
+static uint64_t source_of(const struct alerts *a, const struct receivers *rc)
+{
+	uint64_t sum = mix_number(FINGERPRINT_START, notify_revision(a->notify));
+
+	sum = mix_receivers(mix(sum, &a->delays, sizeof(a->delays)), rc);
+	return mix_receivers(
+		sum, a->registry ? registry_receivers(a->registry, ORGANIZATION_DEFAULT) : NULL);
 }
 
 static bool is_current(const struct cached_routing *c, int64_t wall_ms)
@@ -101,6 +109,9 @@ static const struct cached_routing *routing_of(
 	c = mem_alloc(sizeof(*c));
 	c->organization = mem_strdup(organization);
 	c->routing = routing_new(a->notify, organization, rc, a->delays, wall_ms);
+	if (a->registry)
+		routing_add_provider(
+			c->routing, organization, provider_of(a->registry, organization));
 	c->source = source;
 	c->number = ++a->n_routings;
 	c->made_wall_ms = wall_ms;

@@ -5,7 +5,8 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/names.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/provider.h"
+#include "coordinator/registry/rota_ways.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -16,11 +17,14 @@
 struct translation {
 	struct planner_routing routing; /* first, see routing_free() */
 	struct planner_target *targets;
+	struct planner_route *routes;
 	void **blocks;
 	size_t n_blocks;
-	/* These are used during routing_new() only. */
+	/* These are used while it is built. */
 	const struct notify *notify;
 	const struct receivers *receivers;
+	const char *owner; /* of the receivers */
+	json_t *wanted; /* of a provider's receivers, the names that are translated; otherwise NULL */
 	json_t *indexes;                  /* of the organization's targets, by their names */
 	int64_t from_wall_ms, to_wall_ms; /* what the periods have to cover */
 };
@@ -108,6 +112,11 @@ static bool find_target(const struct translation *t, const char *name, size_t *i
 	return found != NULL;
 }
 
+static bool is_wanted(const struct translation *t, const char *name)
+{
+	return !t->wanted || json_object_get(t->wanted, name);
+}
+
 static struct planner_indexes indexes_of(struct translation *t, const struct strings *names)
 {
 	size_t *item = own_array(t, names->n, sizeof(*item)), n = 0;
@@ -141,7 +150,12 @@ static struct planner_spans hours_of(struct translation *t, const struct alert_r
 	return (struct planner_spans){own(t, item), n};
 }
 
-static struct planner_spans shifts_of(struct translation *t, const struct rota *rota)
+static bool find_member(
+	struct translation *t, const char *who, const struct way *way, size_t *index);
+
+/* WAY may be NULL. */
+static struct planner_spans shifts_of(
+	struct translation *t, const struct rota *rota, const struct way *way)
 {
 	struct planner_span *item = NULL;
 	size_t n = 0;
@@ -151,7 +165,7 @@ static struct planner_spans shifts_of(struct translation *t, const struct rota *
 		item = mem_resize(item, n + 1, sizeof(*item));
 		item[n] = (struct planner_span){.from_wall_ms = n > 0 ? at_wall_ms : s.from_wall_ms,
 			.to_wall_ms = s.to_wall_ms};
-		n += find_target(t, s.who, &item[n].target);
+		n += find_member(t, s.who, way, &item[n].target);
 		at_wall_ms = s.to_wall_ms;
 	}
 	return (struct planner_spans){own(t, item), n};
@@ -182,7 +196,9 @@ static struct planner_target *add_target(
 	size_t n = t->routing.n_targets++;
 
 	t->targets = mem_resize(t->targets, n + 1, sizeof(*t->targets));
-	t->targets[n] = (struct planner_target){.type = type, .name = own(t, name)};
+	t->targets[n] = (struct planner_target){
+		.type = type, .name = own(t, name), .foreign = t->wanted != NULL};
+	t->routing.targets = t->targets;
 	return &t->targets[n];
 }
 
@@ -269,22 +285,52 @@ static struct planner_target *add_named(
 	return add_target(t, type, shown);
 }
 
-static void add_channel(struct translation *t, const char *organization, const json_t *channel)
+static void add_channel(struct translation *t, const json_t *channel)
 {
 	const char *name = member_text_or_empty(channel, "name");
 	const json_t *names = json_object_get(channel, "formerly");
 	struct planner_target *target =
-		add_named(t, TARGET_CHANNEL, name, mem_printf("%s/%s", organization, name));
+		add_named(t, TARGET_CHANNEL, name, mem_printf("%s/%s", t->owner, name));
 	char **formerly = own_array(t, count_texts(names), sizeof(*formerly));
 
 	for (size_t i = 0; i < count_texts(names); i++)
-		formerly[i] = own(t, mem_printf("%s/%s", organization, text_at(names, i)));
+		formerly[i] = own(t, mem_printf("%s/%s", t->owner, text_at(names, i)));
 	target->formerly = (struct strings){formerly, count_texts(names)};
 	target->ignored_kinds = ignored_kinds_of(channel);
 	describe_channel(t, target, written_reach(channel), named_kinds_of(channel));
 }
 
-static void add_targets(struct translation *t, const char *organization)
+/* The target for WHO, a member of a rota. For one WAY of it, this is a group of the same name, which is added when it is first needed. */
+static bool find_member(
+	struct translation *t, const char *who, const struct way *way, size_t *index)
+{
+	if (!way)
+		return find_target(t, who, index);
+	char *key = own(t, mem_printf("%s/%s", who, way->type)); /* no name has a slash */
+	if (find_target(t, key, index))
+		return true;
+	json_t *names = rota_way_recipients(t->receivers, who, way), *value;
+	size_t *item = own_array(t, json_object_size(names), sizeof(*item)), n = 0;
+	const char *name;
+
+	json_object_foreach (names, name, value)
+		n += find_target(t, name, &item[n]);
+	json_decref(names);
+	add_named(t, TARGET_GROUP, key, mem_strdup(who))->members =
+		(struct planner_indexes){item, n};
+	return find_target(t, key, index);
+}
+
+/* NAME is that of ROTA, or of one WAY of it. */
+static void add_rota(
+	struct translation *t, const char *name, const struct rota *rota, const struct way *way)
+{
+	const struct planner_spans shifts = shifts_of(t, rota, way);
+
+	add_named(t, TARGET_ROTA, name, mem_strdup(rota->name))->shifts = shifts;
+}
+
+static void add_targets(struct translation *t)
 {
 	const struct receivers *rc = t->receivers;
 	const struct channel_group *groups = rc->groups.item;
@@ -293,26 +339,29 @@ static void add_targets(struct translation *t, const char *organization)
 	json_t *channels = receivers_channels(rc);
 
 	for (size_t i = 0; i < json_array_size(channels); i++)
-		add_channel(t, organization, json_array_get(channels, i));
+		if (is_wanted(t, member_text_or_empty(json_array_get(channels, i), "name")))
+			add_channel(t, json_array_get(channels, i));
 	json_decref(channels);
 	for (size_t i = 0; i < rc->people.n; i++) {
 		const struct strings members = own_strings(t, person_members(&people[i]));
 		const struct planner_indexes indexes = indexes_of(t, &members);
+		if (t->wanted && indexes.n == 0)
+			continue;
 		for (size_t k = 0; k < indexes.n; k++) /* a chat may be shared */
 			if (t->targets[indexes.item[k]].reach >= REACH_BOTH)
 				t->targets[indexes.item[k]].person = t->routing.n_targets;
 		add_named(t, TARGET_GROUP, people[i].name, mem_strdup(people[i].name))->members =
 			indexes;
 	}
-	size_t first_group = t->routing.n_targets, first_rota = first_group + rc->groups.n;
 	for (size_t i = 0; i < rc->groups.n; i++)
-		add_named(t, TARGET_GROUP, groups[i].name, mem_strdup(groups[i].name));
+		if (is_wanted(t, groups[i].name))
+			add_named(t, TARGET_GROUP, groups[i].name, mem_strdup(groups[i].name));
+	for (size_t i = 0, index; i < rc->groups.n; i++)
+		if (find_target(t, groups[i].name, &index))
+			t->targets[index].members = indexes_of(t, &groups[i].members);
 	for (size_t i = 0; i < rc->rotas.n; i++)
-		add_named(t, TARGET_ROTA, rotas[i].name, mem_strdup(rotas[i].name));
-	for (size_t i = 0; i < rc->groups.n; i++)
-		t->targets[first_group + i].members = indexes_of(t, &groups[i].members);
-	for (size_t i = 0; i < rc->rotas.n; i++)
-		t->targets[first_rota + i].shifts = shifts_of(t, &rotas[i]);
+		if (is_wanted(t, rotas[i].name))
+			add_rota(t, rotas[i].name, &rotas[i], NULL);
 }
 
 /* ---- routes */
@@ -322,21 +371,37 @@ static struct planner_wake wake_of(int64_t after_ms)
 	return (struct planner_wake){after_ms != UNSET, after_ms};
 }
 
+/* Adds the ways of rotas among NAMES when they are first needed. */
+static struct planner_indexes recipients_of(struct translation *t, const struct strings *names)
+{
+	for (size_t i = 0, index; i < names->n; i++) {
+		if (find_target(t, names->item[i], &index))
+			continue;
+		const struct rota_way found = rota_way_find(t->receivers, names->item[i]);
+		if (found.rota)
+			add_rota(t, names->item[i], found.rota, found.way);
+	}
+	return indexes_of(t, names);
+}
+
 static const struct planner_step *steps_of(struct translation *t, const struct alert_route *route)
 {
 	const struct route_step *then = route->then.item;
 	struct planner_step *steps = own_array(t, route->then.n + 1, sizeof(*steps));
 
-	steps[0] = (struct planner_step){route->after_ms, indexes_of(t, &route->to)};
+	steps[0] = (struct planner_step){route->after_ms, recipients_of(t, &route->to)};
 	for (size_t i = 0; i < route->then.n; i++)
 		steps[i + 1] = (struct planner_step){
-			steps[i].delay_ms + then[i].after_ms, indexes_of(t, &then[i].to)};
+			steps[i].delay_ms + then[i].after_ms, recipients_of(t, &then[i].to)};
 	return steps;
 }
 
 static struct planner_route route_of(struct translation *t, const struct alert_route *route)
 {
-	struct planner_route out = {.name = own(t, mem_strdup(route->name)),
+	char *name =
+		t->wanted ? mem_printf("%s/%s", t->owner, route->name) : mem_strdup(route->name);
+	struct planner_route out = {.name = own(t, name),
+		.foreign = t->wanted != NULL,
 		.fallback = route->fallback,
 		.kinds = bits_of(alert_kind_names, &route->kinds),
 		.severities = bits_of(severity_names, &route->severities),
@@ -356,16 +421,25 @@ static struct planner_route route_of(struct translation *t, const struct alert_r
 	return out;
 }
 
-static void add_routes(struct translation *t)
+/* Adds the targets of RC, which belong to OWNER, and those of its routes that select ORGANIZATION. */
+static void add_receivers(struct translation *t, const struct receivers *rc, const char *owner,
+	const char *organization)
 {
-	const struct alert_route *from = t->receivers->routes.item;
-	size_t n = t->receivers->routes.n;
-	struct planner_route *routes = own_array(t, n, sizeof(*routes));
+	const struct alert_route *routes = rc->routes.item;
 
-	for (size_t i = 0; i < n; i++)
-		routes[i] = route_of(t, &from[i]);
-	t->routing.routes = routes;
-	t->routing.n_routes = n;
+	t->receivers = rc;
+	t->owner = owner;
+	t->indexes = json_object();
+	t->to_wall_ms = t->from_wall_ms + ROUTING_LIFE_MS + t->routing.regional_delay_ms +
+			longest_delay_ms(rc);
+	add_targets(t);
+	t->routes =
+		mem_resize(t->routes, t->routing.n_routes + rc->routes.n + 1, sizeof(*t->routes));
+	for (size_t i = 0; i < rc->routes.n; i++)
+		if (route_selects(&routes[i], owner, organization))
+			t->routes[t->routing.n_routes++] = route_of(t, &routes[i]);
+	json_decref(t->indexes);
+	t->routing.routes = t->routes;
 }
 
 struct planner_routing *routing_new(const struct notify *notify, const char *organization,
@@ -374,22 +448,31 @@ struct planner_routing *routing_new(const struct notify *notify, const char *org
 	struct translation *t = mem_alloc(sizeof(*t));
 
 	t->notify = notify;
+	t->from_wall_ms = wall_ms;
 	t->routing.regional_delay_ms = delays.regional_ms;
 	t->routing.wake = wake_of(delays.wake_after_ms);
 	if (notify)
 		notify_each_operator_channel(notify, organization, add_operator_channel, t);
-	if (receivers) {
-		t->receivers = receivers;
-		t->indexes = json_object();
-		t->from_wall_ms = wall_ms;
-		t->to_wall_ms = wall_ms + ROUTING_LIFE_MS + delays.regional_ms +
-				longest_delay_ms(receivers);
-		add_targets(t, organization);
-		add_routes(t);
-		json_decref(t->indexes);
-	}
-	t->routing.targets = own(t, t->targets);
+	if (receivers)
+		add_receivers(t, receivers, organization, organization);
 	return &t->routing;
+}
+
+/* Only what the routes lead to is added, so that any other channel of the provider gets nothing more than a closing. */
+void routing_add_provider(
+	struct planner_routing *routing, const char *organization, const struct receivers *provider)
+{
+	struct translation *t = (struct translation *)routing;
+
+	if (!provider)
+		return;
+	const struct alert_route *routes = provider->routes.item;
+	t->wanted = json_object();
+	for (size_t i = 0; i < provider->routes.n; i++)
+		if (route_selects(&routes[i], ORGANIZATION_DEFAULT, organization))
+			route_add_names(&routes[i], provider, t->wanted);
+	add_receivers(t, provider, ORGANIZATION_DEFAULT, organization);
+	json_decref(t->wanted);
 }
 
 void routing_free(struct planner_routing *routing)
@@ -401,6 +484,8 @@ void routing_free(struct planner_routing *routing)
 	for (size_t i = 0; i < t->n_blocks; i++)
 		free(t->blocks[i]);
 	free(t->blocks);
+	free(t->targets);
+	free(t->routes);
 	free(t);
 }
 

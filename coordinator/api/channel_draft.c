@@ -6,8 +6,10 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/registry/receivers_people.h"
+#include "proto/base/mem.h"
 #include "proto/base/member.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static void reply_tried(void *arg, const char *problem, bool confirmed)
@@ -46,7 +48,8 @@ static int check_references(struct api_request *r, struct problems *p)
 		return -1;
 	}
 	json_t *document = document_with(registry_receivers(registry, r->params[0]), channel);
-	int result = registry_set_receivers(registry, r->params[0], document, true, p, NULL, NULL);
+	int result = registry_set_receivers_as(
+		registry, caller_scope(r), r->params[0], document, true, p, NULL, NULL);
 
 	json_decref(document);
 	return result;
@@ -113,10 +116,13 @@ static bool has_credentials(const json_t *channel)
 
 static void handle_draft_test(struct api_request *r)
 {
+	char *name = mem_printf("%s/%s", r->params[0], member_text_or_empty(r->body, "name"));
+
 	if (!registry_owns(caller_scope(r), r->params[0]))
 		reply_not_found(r, "organization");
-	else if (!has_credentials(r->body) || may_change_secrets(r))
+	else if (may_test_channel(r, name) && (!has_credentials(r->body) || may_change_secrets(r)))
 		try_channel(r);
+	free(name);
 }
 
 static const struct route routes[] = {

@@ -6,6 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/provider_guard.h"
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/chore.h"
 #include "proto/base/clock.h"
@@ -70,11 +71,22 @@ static void audit_secrets(struct registry *registry, const char *name)
 	free(owner);
 }
 
+bool may_test_channel(struct api_request *r, const char *name)
+{
+	if (!guard_hides_channel(r->coordinator->registry, caller_scope(r), name))
+		return true;
+	api_refuse(
+		r, 403, "forbidden", "the channel is used for alerts that this key may not read");
+	return false;
+}
+
 /* False: the caller has no channel NAME. */
 static bool try_registered(struct api_request *r, const char *name)
 {
 	if (!registry_owns_named(caller_scope(r), name, NULL))
 		return false;
+	if (!may_test_channel(r, name))
+		return true;
 	audit_secrets(r->coordinator->registry, name);
 	return notify_try(r->coordinator->notify, name, tried_cb, r);
 }
@@ -96,6 +108,36 @@ static void handle_channel_test(struct api_request *r)
 }
 
 /* ---- the list */
+
+struct channel_filter {
+	const struct api_request *r;
+	void (*fn)(void *arg, const struct channel_facts *facts);
+	void *arg;
+};
+
+/* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */
+static void filter_channel(void *arg, const struct channel_facts *facts)
+{
+	const struct channel_filter *f = arg;
+	const char *scope = caller_scope(f->r);
+	struct channel_facts shown = *facts;
+
+	if (!registry_owns_named(scope, facts->name, NULL))
+		return;
+	if ((facts->pending > 0 || facts->trouble) &&
+		guard_hides_channel(f->r->coordinator->registry, scope, facts->name)) {
+		shown.pending = 0;
+		shown.trouble = facts->trouble ? GUARD_HIDDEN_ERROR : NULL;
+	}
+	f->fn(f->arg, &shown);
+}
+
+void caller_each_channel(const struct api_request *r,
+	void (*fn)(void *arg, const struct channel_facts *facts), void *arg)
+{
+	notify_each_channel(
+		r->coordinator->notify, filter_channel, &(struct channel_filter){r, fn, arg});
+}
 
 struct channel_listing {
 	const struct api_request *r;
@@ -120,13 +162,9 @@ json_t *channel_json(const struct channel_facts *facts)
 		"since", since, "stopped", facts->stopped);
 }
 
-/* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */
 static void list_channel(void *arg, const struct channel_facts *facts)
 {
 	const struct channel_listing *l = arg;
-
-	if (!registry_owns_named(caller_scope(l->r), facts->name, NULL))
-		return;
 	json_t *out = channel_json(facts), *recipients = recipients_json(l->r, facts);
 
 	if (recipients)
@@ -138,7 +176,7 @@ static void handle_channels_list(struct api_request *r)
 {
 	struct channel_listing l = {r, json_array()};
 
-	notify_each_channel(r->coordinator->notify, list_channel, &l);
+	caller_each_channel(r, list_channel, &l);
 	reply_list(r, l.items, NULL);
 }
 

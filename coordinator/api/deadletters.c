@@ -6,6 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/provider_guard.h"
 #include "coordinator/store/deliveries.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -150,7 +151,11 @@ static const char *problem_of(const struct api_request *r, const json_t *row)
 	struct search search = {.channel = member_text(row, "channel")};
 	if (!error && member_int(row, "state") == OUTBOX_PENDING)
 		notify_each_channel(r->coordinator->notify, compare_channel, &search);
-	return error ? error : search.trouble;
+	if (!error)
+		error = search.trouble;
+	if (error && guard_hides_channel(r->coordinator->registry, caller_scope(r), search.channel))
+		return GUARD_HIDDEN_ERROR;
+	return error;
 }
 
 static json_t *delivery_json(const struct api_request *r, const json_t *row)

@@ -113,6 +113,13 @@ struct plan *monitor_plan_body(struct api_request *r, const struct monitor *stor
 struct plan *monitor_plan(struct api_request *r, json_t *input, const struct monitor *stored,
 	struct problems *problems);
 
+/* ---- channels.c */
+/* Returns false after responding with 403, if the channel NAME of an organization has alerts that the caller may not read. */
+bool may_test_channel(struct api_request *r, const char *name);
+/* Like notify_each_channel(), for the channels of the caller, and without anything about alerts that it may not read. */
+void caller_each_channel(const struct api_request *r,
+	void (*fn)(void *arg, const struct channel_facts *facts), void *arg);
+
 /* ---- secrets.c */
 /* In an organization only its admins change secrets. Returns false after responding. */
 bool may_change_secrets(struct api_request *r);

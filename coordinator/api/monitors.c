@@ -8,6 +8,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/registry/provider_guard.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/referrers.h"
 #include "coordinator/registry/referrers.h"
@@ -471,6 +472,7 @@ json_t *monitor_input(struct registry *registry, const char *scope, const json_t
 	if (json_is_object(out))
 		set_organization(scope, out, stored, path, problems);
 	out = monitor_fill_in(registry, out);
+	guard_check_monitor(registry, scope, out, path, problems);
 	if (redacted)
 		refuse_redacted(out, path, problems);
 	json_decref(restored);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/objects.h"
 
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/provider_guard.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -14,12 +14,32 @@
 
 #define ETAG_SIZE 24
 
+/* A channel that no route leads to any more still gets the recoveries of the alerts that it has, so it stays guarded until then. */
+static void check_guard(const struct coordinator *c, const struct object_type *type,
+	const struct draft *d, struct problems *p)
+{
+	if (!d->scope || !registry_owns(d->scope, ORGANIZATION_DEFAULT))
+		return;
+	json_t *held = alerts_provider_channels(c->alerts, d->scope);
+
+	if (type == &secret_type)
+		guard_check_secret(
+			d->registry, d->scope, object_name(type, d->object), held, "name", p);
+	else if (json_object_size(held) > 0)
+		guard_check_receivers(d->scope, d->old, d->object, held, p);
+	json_decref(held);
+}
+
 static void check(
 	void *arg, const struct object_type *type, const struct draft *d, struct problems *p)
 {
 	const struct receivers *receivers = d->object;
 	const struct secret *secret = d->object;
 
+	if (type == &receivers_type || type == &secret_type)
+		check_guard(arg, type, d, p);
+	if (p->total)
+		return;
 	if (type == &receivers_type)
 		notify_check_receivers(d->registry, receivers, p);
 	else if (type == &secret_type)

@@ -8,6 +8,7 @@
 #include "coordinator/alerts/routing.h"
 #include "coordinator/api/http/server.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/provider.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
@@ -49,6 +50,7 @@ static struct reach_organization *organization_of(struct reach *reach, const cha
 	o->wall_ms = clock_wall_ms();
 	o->routing = routing_new(c->notify, name, registry_receivers(c->registry, name),
 		alerts_delays(c->alerts), o->wall_ms);
+	routing_add_provider(o->routing, name, provider_of(c->registry, name));
 	HASH_ADD_STR(reach->organizations, name, o);
 	return o;
 }
@@ -80,7 +82,6 @@ static void count(struct reach *reach, const struct registered *entry)
 }
 
 struct channel_walk {
-	const char *scope;
 	bool found;
 	json_t *failing;
 };
@@ -89,8 +90,6 @@ static void add_channel(void *arg, const struct channel_facts *facts)
 {
 	struct channel_walk *w = arg;
 
-	if (!registry_owns_named(w->scope, facts->name, NULL))
-		return;
 	w->found |= facts->type != NULL;
 	if (facts->trouble && json_array_size(w->failing) < NAMED_MAX)
 		json_array_append_new(
@@ -124,9 +123,9 @@ static json_t *count_json(const struct reach *reach)
 /* Takes STATUS and COUNTED. */
 static void reply(struct api_request *r, json_t *status, json_t *counted)
 {
-	struct channel_walk w = {.scope = caller_scope(r), .failing = json_array()};
+	struct channel_walk w = {.failing = json_array()};
 
-	notify_each_channel(r->coordinator->notify, add_channel, &w);
+	caller_each_channel(r, add_channel, &w);
 	if (w.found)
 		json_object_set_new(counted, "has_channel", json_true());
 	json_object_set_new(counted, "failing_channels", w.failing);

@@ -7,6 +7,7 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/provider.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
@@ -184,6 +185,9 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 	struct planner_routing *routing =
 		routing_new(caller_scope(r) ? NULL : r->coordinator->notify, m->organization, rc,
 			alerts_delays(r->coordinator->alerts), q->wall_ms);
+	if (registry_owns(caller_scope(r), ORGANIZATION_DEFAULT))
+		routing_add_provider(routing, m->organization,
+			provider_of(r->coordinator->registry, m->organization));
 	routing_describe_monitor(&alert, m);
 	api_reply_json(r, 200,
 		json_pack("{s:s, s:s, s:s, s:s, s:o, s:o}", "monitor", m->name, "organization",
@@ -212,8 +216,8 @@ static void handle_monitor_receivers_try(struct api_request *r)
 	if (!read_question(r, &q))
 		return;
 	const char *organization = q.entry->m.organization;
-	if (registry_set_receivers(registry, organization, r->body, true, &problems, NULL, NULL) ==
-		-1) {
+	if (registry_set_receivers_as(registry, caller_scope(r), organization, r->body, true,
+		    &problems, NULL, NULL) == -1) {
 		reply_invalid(r, &problems);
 		return;
 	}

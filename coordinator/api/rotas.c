@@ -192,8 +192,8 @@ static void add_exception(
 	json_array_append_new(list,
 		json_pack("{s:s, s:o, s:o, s:o}", "who", t->who, "from", json_time(from_wall_ms),
 			"to", json_time(to_wall_ms), "id", json_id(&id)));
-	(void)!registry_set_receivers(r->coordinator->registry, f->receivers->organization,
-		document, false, p, taken_over_cb, r);
+	(void)!registry_set_receivers_as(r->coordinator->registry, caller_scope(r),
+		f->receivers->organization, document, false, p, taken_over_cb, r);
 	json_decref(document);
 }
 
@@ -245,8 +245,8 @@ static void handle_rota_cancel(struct api_request *r)
 		json_object_set_new(json_array_get(list, number), "to", json_time(now_wall_ms));
 	else
 		json_array_remove(list, number);
-	if (registry_set_receivers(r->coordinator->registry, f.receivers->organization, document,
-		    false, &problems, taken_over_cb, r) == -1)
+	if (registry_set_receivers_as(r->coordinator->registry, caller_scope(r),
+		    f.receivers->organization, document, false, &problems, taken_over_cb, r) == -1)
 		reply_invalid(r, &problems);
 	json_decref(document);
 }

@@ -17,6 +17,7 @@
 #include "coordinator/api/http/server.h"
 #include "coordinator/explain/audience.h"
 
+#include "coordinator/registry/provider_guard.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/log.h"
@@ -73,6 +74,17 @@ static void closed_cb(void *arg)
 		follower_free(f);
 }
 
+/* The report DATA of a failing channel, without a trace of alerts that the follower may not read; a new reference. */
+static json_t *reduce_report(const struct follower *f, const json_t *data)
+{
+	json_t *out = json_deep_copy(data);
+
+	guard_reduce_report(f->coordinator->registry, f->scope, out);
+	if (json_object_size(json_object_get(out, "critical_alert")) == 0)
+		json_object_del(out, "critical_alert");
+	return out;
+}
+
 /* EVENT for a customer: its own alerts, without the operator's side. To be freed; NULL: not at all. */
 static char *text_for_customer(const struct follower *f, const json_t *event)
 {
@@ -82,6 +94,8 @@ static char *text_for_customer(const struct follower *f, const json_t *event)
 	if (!audience_may_read(event, f->scope))
 		return NULL;
 	out = audience_event(event);
+	if (json_object_get(json_object_get(out, "data"), "channel"))
+		json_object_set_new(out, "data", reduce_report(f, json_object_get(out, "data")));
 	text = dump_json(out, JSON_COMPACT);
 	json_decref(out);
 	return text;

@@ -111,6 +111,9 @@ static char *say_critical_alert(const struct bulletin *n, const json_t *data)
 	const json_t *alert = json_object_get(data, "critical_alert");
 	if (!alert)
 		return mem_strdup("");
+	if (json_object_size(alert) == 0) /* the reader may not know it */
+		return mem_strdup(is_japanese(n) ? "。重大なアラートが届いていない可能性があります"
+						 : "; it may not have delivered a critical alert");
 	return mem_printf(is_japanese(n)
 				  ? "。%sの重大なアラート（%s）が届いていない可能性があります"
 				  : "; it may not have delivered the critical alert for %s (%s)",

@@ -4,10 +4,12 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/notify_internal.h"
+#include "coordinator/registry/provider_guard.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 bool channel_view_is_limited(const struct channel *c)
@@ -27,11 +29,24 @@ static json_t *with_zones(const json_t *data, struct registry *registry)
 	return out;
 }
 
+/* A channel of `default` learns only of those customers' alerts that are routed to it, too. DATA reports a failing channel. */
+static void reduce_report(const struct channel *c, json_t *data)
+{
+	size_t size_bytes;
+	if (!channel_owner(c, &size_bytes) || channel_view_is_limited(c))
+		return;
+	char *scope = guard_scope_of_channel(c->notify->registry, c->name);
+	guard_reduce_report(c->notify->registry, scope, data);
+	free(scope);
+}
+
 char *channel_view_text(const struct channel *c, const char *body)
 {
 	json_t *whole = json_loads(body, 0, NULL);
 	json_t *view = channel_view_is_limited(c) ? audience_event(whole) : json_deep_copy(whole);
-	const json_t *data = json_object_get(view, "data");
+	json_t *data = json_object_get(view, "data");
+	if (json_object_get(data, "channel") && json_object_get(data, "detail"))
+		reduce_report(c, data);
 	if (data)
 		json_object_set_new(view, "data", with_zones(data, c->notify->registry));
 	char *text =

@@ -8,7 +8,7 @@
 #include "coordinator/registry/zones.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/provider.h"
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/dump.h"
@@ -226,6 +226,11 @@ void registry_refuse_organization_removal(struct registry *r, const char *name, 
 	const char *noun, *first = receivers_first(rc, &noun);
 	if (first)
 		refuse_owned(noun, first, p);
+	const struct alert_route *route =
+		route_naming(registry_receivers(r, ORGANIZATION_DEFAULT), name);
+	if (route)
+		problems_add(p, "name", "route 'default/%s' selects its alerts; change it first",
+			route->name);
 	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
 		if (key->scope && registry_sees(key->scope, name))
 			problems_add(p, "name", "the API key '%s' is for it; remove it first",

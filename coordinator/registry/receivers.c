@@ -2,6 +2,7 @@
 /* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/links.h"
+#include "coordinator/registry/provider_guard.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/calendar/recurrence.h"
 
@@ -14,7 +15,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FORMAT 2 /* of stored documents */
+#define FORMAT                  2 /* of stored documents */
+#define ROUTE_ORGANIZATIONS_MAX 1000
 
 /* ---- rules for single fields */
 
@@ -128,7 +130,7 @@ static const struct field step_fields[] = {
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .flags = FIELD_REQUIRED, .min = 1000, .max = ROUTE_AFTER_MAX_MS,
 	 .doc = "The delay after the previous step."},
 	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
-	 .doc = "Names of people, channels, groups and rotas."},
+	 .doc = "Names of people, channels, groups and rotas, or of one of their ways, such as oncall.phone."},
 };
 #undef OF
 static const struct schema step_schema = {.name = "step",
@@ -140,6 +142,9 @@ static const struct field route_fields[] = {
 	 .check = registry_check_name, .doc = "Unique among the routes of the organization."},
 	{.name = "default", .type = FIELD_BOOL, .offset = OF(fallback), .fallback = "false",
 	 .doc = "For alerts that no other route matches. One route may be the default."},
+	{.name = "organizations", .type = FIELD_STRINGS, .refers = "selected_organization", .offset = OF(organizations), .max = ROUTE_ORGANIZATIONS_MAX,
+	 .doc = "For a route of the organization default: it selects the alerts of these organizations, or of all with [all]. "
+	        "If omitted, only those of its own organization."},
 	{.name = "services", .type = FIELD_STRINGS, .refers = "service", .offset = OF(services), .max = RECEIVERS_MAX,
 	 .doc = "Only alerts of monitors of these services."},
 	{.name = "labels", .type = FIELD_PAIRS, .refers = "label", .offset = OF(labels), .max = LABELS_MAX,
@@ -160,7 +165,7 @@ static const struct field route_fields[] = {
 	{.name = "zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(zone), .min = 1, .max = 64,
 	 .doc = "With every: the IANA time zone, such as Asia/Tokyo; the default is the one of the organization."},
 	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
-	 .doc = "Names of people, channels, groups and rotas."},
+	 .doc = "Names of people, channels, groups and rotas, or of one of their ways, such as oncall.phone."},
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0, .max = ROUTE_AFTER_MAX_MS, .fallback = "\"0s\"",
 	 .doc = "They are notified after this delay, if the alert is still open and unacknowledged."},
 	{.name = "then", .type = FIELD_LIST, .offset = OF(then), .sub = &step_schema, .max = 20,
@@ -447,7 +452,11 @@ static void check(const struct draft *d, struct problems *p)
 	rc->revision = revision + 1;
 	if (old && old->sources)
 		keep_sources(rc, old);
-	receivers_check(d->registry, rc, old, p);
+	/* This comes first, because the other checks reveal which organizations exist. */
+	size_t before = p->total;
+	guard_check_receivers(d->scope, old, rc, NULL, p);
+	if (p->total == before)
+		receivers_check(d->registry, rc, old, p);
 }
 
 /* A later rota of the same name must not appear at the calendar address of a removed one. */
@@ -498,7 +507,13 @@ const struct object_type receivers_type = {
 int registry_set_receivers(struct registry *r, const char *organization, const json_t *in,
 	bool only_check, struct problems *p, registry_done_fn done, void *arg)
 {
-	return registry_put(r, NULL,
+	return registry_set_receivers_as(r, NULL, organization, in, only_check, p, done, arg);
+}
+
+int registry_set_receivers_as(struct registry *r, const char *scope, const char *organization,
+	const json_t *in, bool only_check, struct problems *p, registry_done_fn done, void *arg)
+{
+	return registry_put(r, &(struct actor){.scope = scope},
 		&(struct put){.type = &receivers_type,
 			.in = in,
 			.name = organization,

@@ -51,7 +51,8 @@ struct route_step {
 
 struct alert_route {
 	char *name;
-	bool fallback; /* `default`: for alerts that no other route matches */
+	bool fallback;                /* `default`: for alerts that no other route matches */
+	struct strings organizations; /* see provider.h; empty: only its own */
 	/* What it matches. An empty list matches everything. */
 	struct strings services, kinds, severities;
 	struct strings
@@ -97,6 +98,10 @@ const struct receivers *registry_next_receivers(
  */
 MUST_CHECK int registry_set_receivers(struct registry *r, const char *organization,
 	const json_t *in, bool only_check, struct problems *p, registry_done_fn done, void *arg);
+/* The same for a key with SCOPE. */
+MUST_CHECK int registry_set_receivers_as(struct registry *r, const char *scope,
+	const char *organization, const json_t *in, bool only_check, struct problems *p,
+	registry_done_fn done, void *arg);
 
 /* Decodes IN into OUT, with all that it keeps of OLD (may be NULL): lists that IN leaves out, take-overs and running turns. The
  * caller clears OUT, also after a failure. */
@@ -106,6 +111,8 @@ MUST_CHECK int receivers_decode(
 const char *receivers_first(const struct receivers *receivers, const char **noun);
 /* Whether NAME is a channel, a group or a person of RC. */
 bool receivers_have(const struct receivers *rc, const char *name);
+/* NULL: RC has no group NAME. */
+const struct channel_group *group_find(const struct receivers *rc, const char *name);
 /* The time zone of a route or a rota of RECEIVERS whose own is ZONE (NULL: it names none). */
 const char *receivers_zone(const struct receivers *receivers, const char *zone);
 

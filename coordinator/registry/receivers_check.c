@@ -3,7 +3,8 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/provider.h"
+#include "coordinator/registry/rota_ways.h"
 #include "coordinator/registry/route_reasons.h"
 
 #include "proto/base/clock.h"
@@ -48,6 +49,12 @@ static size_t find_group(const struct receivers *rc, const char *name)
 	while (i < rc->groups.n && strcmp(group_at(rc, i)->name, name) != 0)
 		i++;
 	return i;
+}
+
+const struct channel_group *group_find(const struct receivers *rc, const char *name)
+{
+	size_t i = find_group(rc, name);
+	return i < rc->groups.n ? group_at(rc, i) : NULL;
 }
 
 static bool has_rota(const struct receivers *rc, size_t n, const char *name)
@@ -110,7 +117,7 @@ static const char *nearest(const struct receivers *rc, const char *name, bool ro
 	return nearest_name(name, names, n);
 }
 
-/* Whether each of TO is a person, a channel, a group or (ROTAS) a rota. */
+/* Whether each of TO is a person, a channel, a group or (ROTAS) a rota or one of its ways. */
 static void check_names_known(const struct receivers *rc, const struct strings *to, bool rotas,
 	const char *path, struct problems *p)
 {
@@ -121,7 +128,8 @@ static void check_names_known(const struct receivers *rc, const struct strings *
 			      : "is empty; accepted: names of people, channels and groups");
 	for (size_t i = 0; i < to->n; i++) {
 		const char *name = to->item[i];
-		if (!receivers_have(rc, name) && !(rotas && has_rota(rc, rc->rotas.n, name)))
+		if (!receivers_have(rc, name) &&
+			!(rotas && (rota_find(rc, name) || rota_way_find(rc, name).rota)))
 			problems_add(p, path,
 				rotas ? "the organization has no person, no channel, no rota and no group '%.64s'%s"
 				      : "the organization has no person, no channel and no group '%.64s'%s",
@@ -304,7 +312,7 @@ static void check_hours(const struct alert_route *route, const char *path, struc
 static bool has_conditions(const struct alert_route *route)
 {
 	return route->services.n + route->labels.n + route->kinds.n + route->severities.n +
-		       route->reasons.n + route->every.n >
+		       route->reasons.n + route->every.n + route->organizations.n >
 	       0;
 }
 
@@ -323,7 +331,34 @@ static void check_default(
 				route_at(rc, k)->name);
 }
 
-static void check_routes(const struct receivers *rc, struct problems *p)
+/* An unregistered organization can end at any time, which must not prevent other changes. So only new names have to exist. */
+static void check_organizations(struct registry *r, const struct receivers *rc,
+	const struct receivers *old, const struct strings *names, const char *path,
+	struct problems *p)
+{
+	if (names->n > 0 && strcmp(rc->organization, ORGANIZATION_DEFAULT) != 0) {
+		problems_add(p, path,
+			"is for routes of the organization 'default'; this route selects the alerts of its own organization");
+		return;
+	}
+	if (strings_have(names, ROUTE_ORGANIZATIONS_ALL)) {
+		if (names->n > 1)
+			problems_add(p, path,
+				"'all' means every organization; accepted: either 'all' or names");
+		return;
+	}
+	for (size_t i = 0; i < names->n; i++) {
+		const char *why;
+		if (organization_check(&names->item[i], &why) == -1)
+			problems_add(p, path, "'%.64s' is not accepted; accepted: %s",
+				names->item[i], why);
+		else if (!route_naming(old, names->item[i]))
+			registry_check_organization(r, path, names->item[i], p);
+	}
+}
+
+static void check_routes(struct registry *r, const struct receivers *rc,
+	const struct receivers *old, struct problems *p)
 {
 	for (size_t i = 0; i < rc->routes.n; i++) {
 		const struct alert_route *route = route_at(rc, i);
@@ -339,6 +374,8 @@ static void check_routes(const struct receivers *rc, struct problems *p)
 		snprintf(to, sizeof(to), "%s.reasons", path);
 		for (size_t k = 0; k < route->reasons.n; k++)
 			route_reason_check(route->reasons.item[k], true, to, p);
+		snprintf(to, sizeof(to), "%s.organizations", path);
+		check_organizations(r, rc, old, &route->organizations, to, p);
 		check_hours(route, path, p);
 		check_default(rc, i, path, p);
 	}
@@ -378,7 +415,7 @@ void receivers_check(struct registry *r, const struct receivers *rc, const struc
 		check_person(rc, i, p);
 	check_groups(rc, p);
 	check_rotas(rc, old, p);
-	check_routes(rc, p);
+	check_routes(r, rc, old, p);
 	l.list = "senders";
 	json_array_foreach (rc->senders, l.channel, channel)
 		channel_each_secret(channel, check_secret, &l);

@@ -57,13 +57,18 @@ const json_t *receivers_sender(const struct receivers *rc, const struct way *way
 	return !way->needs || json_object_get(sender, way->needs) ? sender : NULL;
 }
 
+bool channel_needs_sender(const json_t *channel, const struct way *way)
+{
+	return json_object_get(channel, way->type) && !json_object_get(channel, way->account);
+}
+
 json_t *receivers_complete_channel(const struct receivers *rc, const json_t *channel)
 {
 	json_t *out = json_deep_copy(channel), *value;
 	const char *key;
 
 	for (const struct way *way = person_ways; way < person_ways + WAY_COUNT; way++) {
-		if (!json_object_get(channel, way->type) || json_object_get(channel, way->account))
+		if (!channel_needs_sender(channel, way))
 			continue;
 		json_object_foreach ((json_t *)(uintptr_t)receivers_sender(rc, way), key, value)
 			if (!json_object_get(out, key) && !text_same(key, way->ignores))
@@ -117,6 +122,16 @@ json_t *receivers_channels(const struct receivers *rc)
 }
 
 /* ---- names */
+
+const struct receiver_person *person_find(const struct receivers *rc, const char *name)
+{
+	const struct receiver_person *people = rc->people.item;
+
+	for (size_t i = 0; i < rc->people.n; i++)
+		if (strcmp(people[i].name, name) == 0)
+			return &people[i];
+	return NULL;
+}
 
 struct strings person_members(const struct receiver_person *person)
 {

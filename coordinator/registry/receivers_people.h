@@ -31,6 +31,8 @@ extern const struct schema receiver_person_schema;
 
 /* The sender of RC that can deliver by WAY; NULL: there is none. */
 const json_t *receivers_sender(const struct receivers *rc, const struct way *way);
+/* Whether CHANNEL has the type of WAY, and takes its account from the sender. */
+bool channel_needs_sender(const json_t *channel, const struct way *way);
 /* CHANNEL with the keys that it takes from a sender of RC (may be NULL); a new reference. */
 json_t *receivers_complete_channel(const struct receivers *rc, const json_t *channel);
 /* The complete channel through which the person NAME is reached at ADDRESS; a new reference. */
@@ -42,6 +44,8 @@ json_t *person_channel(
 /* All channels of RC, complete: those that are written, then those of its people; a new reference. */
 json_t *receivers_channels(const struct receivers *rc);
 
+/* NULL: RC has no person NAME. */
+const struct receiver_person *person_find(const struct receivers *rc, const char *name);
 /* The names of the channels of PERSON. The caller frees the list and its items. */
 struct strings person_members(const struct receiver_person *person);
 /* Whether NAME is one of the first N people of RC, or the channel for one of their addresses. */

@@ -41,6 +41,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "channels.subscribers_a_day", SINCE_0_3_0},
 	{STORE_RECEIVERS, "channels.kinds=differs", SINCE_0_2_1},
 	{STORE_RECEIVERS, "channels.kinds=changed", SINCE_0_2_1},
+	{STORE_RECEIVERS, "routes.organizations", SINCE_0_4_0},
 	{STORE_RECEIVERS, "routes.kinds=differs", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.kinds=changed", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.wake_after", SINCE_0_4_0},

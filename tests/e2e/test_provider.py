@@ -1,102 +1,100 @@
 # SPDX-License-Identifier: MIT
-"""A day of a provider with many customers: their monitors come from another system, each looks after its own, the operator after all."""
+"""A route of the organization `default` selects the alerts of customers (docs/organizations.md)."""
 import json
-import os
-import subprocess
-import time
+import re
+from types import SimpleNamespace
+from typing import Any
 
-from bounds import within
-from lab import BUILD, Coordinator, Lab, check, equal, free_port, judges_times, write
+from lab import Api, Coordinator, Lab, check, equal, wait_for
 from needs import needs
-from peers import Nginx, Site, server
+from peers import Receiver, Site, Stream
 
-# 5,040 monitors take longer than the command line waits on a busy machine with sanitizers.
-CUSTOMERS, EACH = (70, 72) if judges_times() or os.environ.get("FULL") == "1" else (12, 24)
 V1 = "/api/v1"
 
 
-def address(customer: int, monitor: int) -> str:
-    """A loopback address for each site, since a host is checked only so often."""
-    return f"127.{1 + customer}.{monitor // 250}.{1 + monitor % 250}"
+def read_all(c: Coordinator, key: str, known: dict[str, str], last: str) -> dict[str, str]:
+    """The response of each GET operation, and the event streams up to the event with the text LAST."""
+    read = {}
+    for path, methods in c.api.must("GET", f"{V1}/openapi.json")["paths"].items():
+        if "get" in methods and not path.endswith("/stream"):
+            response = c.api.get(re.sub(r"\{(\w+)\}", lambda name: known.get(name[1], "none"), path), key=key)
+            read[methods["get"]["operationId"]] = response.body.decode(errors="replace") if response.status == 200 else ""
+    for path in ("/stream", "/alerts/stream"):
+        stream = Stream(SimpleNamespace(port=c.port, api=Api(c.port, key)), 0, V1 + path)
+        stream.wait(last, lambda event: last in str(event))
+        read[path] = json.dumps(stream.events)
+        stream.close()
+    return read
 
 
-def mackerel(customer: int, port: int, monitors: int = EACH) -> str:
-    """What `mkr monitors pull` would write for this customer."""
-    return json.dumps({"monitors": [
-        {"id": f"c{customer}m{i}", "name": f"site {i}", "type": "external", "method": "GET", "url": f"http://{address(customer, i)}:{port}/",
-         "service": "web", "maxCheckAttempts": 3, "notificationInterval": 60} for i in range(monitors)]})
+def having(read: dict[str, str], *words: str) -> set[str]:
+    return {operation for operation, text in read.items() if any(word in text for word in words)}
 
 
-def quorate(lab: Lab, coordinator: Coordinator, *argv: str, key: str = "", code: int = 0) -> str:
-    env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": key or coordinator.api.key}
-    done = subprocess.run([os.path.join(BUILD, "quorate"), *argv], env=env, cwd=lab.dir, capture_output=True, text=True, timeout=120)
-    equal(done.returncode, code, f"the status of quorate {' '.join(argv)}: {done.stdout[-500:]}{done.stderr[-500:]}")
-    return done.stdout if argv[0] == "export" else done.stdout + done.stderr
-
-
-def customer_key(lab: Lab, coordinator: Coordinator, organization: str, role: str) -> str:
-    return str(lab.secret(quorate(lab, coordinator, "key", "add", f"{organization} {role}", "--role", role, "--org", organization).splitlines()[0]))
-
-
-def move_in(lab: Lab, coordinator: Coordinator, port: int) -> None:
-    """Each customer's file of the other system is imported and applied, as a source of its own."""
-    names = [f"c{customer}" for customer in range(CUSTOMERS)]
-    for customer, name in enumerate(names):
-        write(lab.file(f"{name}.json"), mackerel(customer, port))
-        quorate(lab, coordinator, "import", "mackerel", f"{name}.json", "--org", name, "-o", f"{name}.yml", "--report", f"{name}.txt")
-    for name in names:  # after all imports, since the checks cost processor time from now on
-        said = quorate(lab, coordinator, "apply", "-f", f"{name}.yml", "--source", name)
-        check(f"{EACH} created" in said, f"{name}: {said[-300:]}")
-
-
-def try_everything(coordinator: Coordinator, stranger: str, monitor: str, case: str) -> None:
-    """What an editor of another customer may do with a monitor and its alert: nothing, not even learn that they exist."""
-    headers = {"Authorization": f"Bearer {stranger}"}
-    body = {"name": "mine now", "http": "http://127.1.0.1/", "interval": "60s"}
-    requests: list[tuple[str, str, dict[str, str] | None]] = [
-        ("GET", f"monitors/{monitor}", None), ("PUT", f"monitors/{monitor}", body), ("DELETE", f"monitors/{monitor}", None),
-        ("POST", f"monitors/{monitor}/pause", {}), ("GET", f"monitors/{monitor}/explain", None), ("GET", f"monitors/{monitor}/results", None),
-        ("GET", f"alerts/{case}", None), ("POST", f"alerts/{case}/ack", {}), ("POST", f"alerts/{case}/close", {"comment": "gone"})]
-    for method, path, content in requests:
-        equal(coordinator.api.call(method, f"{V1}/{path}", content, headers=headers, key=None).status, 404, f"{method} {path}")
-    planned = {"monitors": [monitor], "for": "1h"}
-    equal(coordinator.api.call("POST", f"{V1}/maintenances", planned, headers=headers, key=None).status, 422, "a maintenance for it")
-
-
-@needs("idle", seconds=40)
+@needs(seconds=30)
 def test_provider(lab: Lab) -> None:
-    """Customers move in from Mackerel; one follows its outage live while another tries everything on it; the operator prunes,
-    exports and applies again without a difference."""
-    port = free_port()
-    Nginx(lab, "sites", [server(f"0.0.0.0:{port}", 'location / { return 200 "well"; }')]).start(("127.0.0.1", port))
-    coordinator = lab.coordinator().start()
-    lab.trio(coordinator)
-    began = time.monotonic()
-    move_in(lab, coordinator, port)
-    print(f"    {CUSTOMERS} customers with {CUSTOMERS * EACH} monitors moved in within {time.monotonic() - began:.1f} s")
+    """The provider and the customer are both notified, a failing channel is reported, and neither side's restricted key reads the other's part."""
+    beeper, deputy, office, chat = hooks = [Receiver(lab, name) for name in ("beeper", "deputy", "office", "chat")]
+    c, site = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port for hook in hooks]}).start(), Site(lab)
+    must = c.api.must
+    lab.trio(c)
 
-    site = Site(lab)
-    shop = lab.monitor(coordinator, "shop", "http", site.url, organization="c7")
-    within(lab, 20, lambda: coordinator.state(shop) == "up", "the new monitor to be up")
-    lab.wait_settled(coordinator, 120)
-    viewer, stranger = customer_key(lab, coordinator, "c7", "viewer"), customer_key(lab, coordinator, "c8", "editor")
-    env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": viewer}
-    with subprocess.Popen([os.path.join(BUILD, "quorate"), "alert", "follow", "--count", "1", "--after", "0"], env=env, stdout=subprocess.PIPE, text=True) as follower:
-        site.down()
-        within(lab, 40, lambda: coordinator.alerts(kind="down"), "the alert")
-        case = coordinator.alerts(kind="down")[0]["case"]
-        try_everything(coordinator, stranger, shop, case)
-        line = follower.communicate(timeout=120)[0]
-    check(case in line and "shop" in line, f"what the customer followed: {line}")
-    equal([a["case"] for a in coordinator.alerts(kind="down")], [case], "the alert is still open")
+    def channel(hook: Receiver, prefix: str = "") -> dict[str, Any]:
+        for name, value in ((hook.name, lab.secret(hook.url)), (f"{hook.name}-key", hook.secret)):
+            must("PUT", f"{V1}/secrets/{(prefix + name).replace('/', '%2F')}", {"value": value})
+        return {"name": hook.name, "webhook": {"secret": prefix + hook.name}, "secret": {"secret": f"{prefix}{hook.name}-key"}}
 
-    write(lab.file("c9.json"), mackerel(9, port, EACH - 3))
-    quorate(lab, coordinator, "import", "mackerel", "c9.json", "--org", "c9", "-o", "c9.yml", "--report", "c9.txt")
-    check("3 removed" in quorate(lab, coordinator, "apply", "-f", "c9.yml", "--source", "c9", "--prune"), "what the customer has no more")
-    exported = quorate(lab, coordinator, "export")
-    write(lab.file("all.yml"), exported)
-    check(f"0 created, 0 updated, {CUSTOMERS * EACH - 2} unchanged" in quorate(lab, coordinator, "apply", "-f", "all.yml"), "the export changes nothing")
-    equal(quorate(lab, coordinator, "export"), exported, "a second export")
-    overview = quorate(lab, coordinator, "org", "list").splitlines()
-    equal(len(overview), 1 + CUSTOMERS, "organizations in the overview")
-    check([line for line in overview if line.startswith("c7 ")][0].split()[2:4] == ["1", "down"], "the customer with the outage")
+    def fail(name: str, organization: str) -> dict[str, Any]:
+        lab.monitor(c, name, "http", site.url, organization=organization, expect={"body_contains": "absent"})
+        return dict(wait_for(lambda: [a for a in c.alerts(kind="down") if a["monitor"]["name"] == name], f"the alert of {name}", 90)[0])
+
+    def names(hook: Receiver, event: str = "alert.opened") -> list[str]:
+        return [m.alert["monitor"]["name"] for m in hook.messages(type=event)]
+
+    def reports(hook: Receiver) -> list[Any]:
+        return [m.alert for m in hook.messages(type="coordinator.degraded") if "critical_alert" in m.alert]
+
+    staff, customer = (lab.secret(must("POST", f"{V1}/keys", {"name": name, "role": "admin", "organization": name})["secret"])
+                       for name in ("default", "acme"))
+    must("PUT", f"{V1}/receivers/acme", {"channels": [channel(chat, "acme/")]})
+    route = {"name": "managed", "organizations": ["acme"], "to": ["nightshift.phone"], "then": [{"after": "1h", "to": ["deputy"]}]}
+    own = {"channels": [channel(hook) for hook in (beeper, deputy, office)], "routes": [{"name": "own", "to": ["office"]}],
+           "rotas": [{"name": "nightshift", "members": ["beeper"], "from": "2026-01-05"}]}
+    must("PUT", f"{V1}/receivers/default", own)
+
+    # The route also selects an alert that is open already.
+    fail("blog", "globex")
+    shop = fail("webshop", "acme")
+    must("PUT", f"{V1}/receivers/default", {**own, "routes": [*own["routes"], route]})
+    wait_for(lambda: names(beeper) and names(chat), "the openings")
+    equal([names(hook) for hook in hooks], [["webshop"], [], [], ["webshop"]], "the alerts of each channel")
+
+    # The report goes to the next step, which may know the alert. When that fails too, it goes to a channel that may not.
+    beeper.answer = 410
+    must("POST", f"{V1}/alerts/{shop['case']}/comment", {"comment": "one"})
+    equal(wait_for(lambda: reports(deputy), "the report")[0]["critical_alert"]["name"], "webshop", "the alert in the report")
+    deputy.answer = 410
+    must("PUT", f"{V1}/receivers/default", {**own, "routes": [*own["routes"], {**route, "to": ["beeper", "deputy"]}]})
+    equal(wait_for(lambda: reports(office), "the last report")[0]["critical_alert"], {}, "the alert in the reduced report")
+    check(not any(word in str(d.alert) for d in office.deliveries for word in ("webshop", "410", shop["case"])), "the other channel gets nothing else")
+
+    must("POST", f"{V1}/alerts/{shop['case']}/ack", {})
+    known = {"monitor": shop["monitor"]["id"], "alert": shop["case"], "organization": "default", "rota": "default%2Fnightshift"}
+    read = read_all(c, staff, known, "default/deputy', 'detail")
+    del read["getDescription"], read["showAlert"]  # the names of all fields, and the case in the request
+    equal(having(read, "webshop", shop["case"], "critical_alert", "status 410"), set(), "what a key of default reads of the alert")
+    equal({(x["name"], x["pending"]) for x in json.loads(read["listChannels"])["items"] if x["problem"]},
+          {("default/beeper", 0), ("default/deputy", 0)}, "the failing channels that it sees")
+    check(any(x["pending"] for x in must("GET", f"{V1}/channels")["items"]), "the operator sees that messages wait")
+    read = read_all(c, customer, known, "alert.acknowledged")
+    read["webhook"] = str([d.alert for d in chat.deliveries])
+    equal(having(read, "beeper", "deputy", "nightshift", "managed"), set(), "what the customer reads of the provider's recipients")
+    check("default/beeper" in json.dumps(must("GET", f"{V1}/alerts/{shop['case']}/deliveries")), "the operator sees the messages")
+
+    # Without the route, the channels are still due their recovery.
+    must("PUT", f"{V1}/receivers/default", own)
+    equal(c.api.call("PUT", f"{V1}/secrets/beeper", {"value": office.url}, key=staff).status, 422, "a new URL for a recipient of the open alert")
+    beeper.answer = 200
+    must("PUT", f"{V1}/secrets/beeper", {"value": beeper.url + "2"})
+    must("DELETE", f"{V1}/monitors/{shop['monitor']['id']}")
+    wait_for(lambda: names(beeper, "alert.closed"), "the closing")

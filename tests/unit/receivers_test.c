@@ -160,6 +160,11 @@ static const struct {
 	{"{" CHANNELS
 	 ", \"senders\": [{\"name\": \"email\", \"password\": {\"secret\": \"globex/hook\"}}]}",
 		"senders[0].password", "does not belong to organization 'acme'"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"r\", \"to\": \"chat\", \"organizations\": \"globex\"}]}",
+		"routes[0].organizations", "is for routes of the organization 'default'"},
+	{"{" CHANNELS ", \"routes\": [{\"name\": \"r\", \"to\": \"chat.phone\"}]}", "routes[0].to",
+		"no group 'chat.phone'"},
 	{"{\"revision\": 7}", "revision", "the current one is 0"},
 };
 
@@ -302,6 +307,44 @@ static void test_rota(void **state)
 	assert_int_equal(set(w, "acme", "{" CHANNELS ", \"rotas\": []}")->rotas.n, 0);
 }
 
+static void test_ways_of_a_rota(void **state)
+{
+	// clang-format off
+	static const struct {
+		const char *member, *to, *told;
+	} table[] = {
+		{"aiko", "oncall.email", "aiko.email +0s"},
+		{"aiko", "oncall.phone", "aiko.phone +0s"},
+		{"aiko", "oncall", "aiko.email +0s, aiko.phone +0s"},
+		{"ben", "oncall.phone", "ben.email +0s, chat +0s"}, /* he lacks the way */
+		{"cho", "oncall.phone", "desk +0s"},
+		{"chat", "oncall.phone", "chat +0s"},
+		{"aiko.email", "oncall.phone", "aiko.email +0s"},
+		{"pair", "oncall.phone", "aiko.phone +0s, ben.email +0s, chat +0s"},
+		{"office", "oncall.phone", "desk +0s"},
+		{"office", "oncall.email", "chat +0s, desk +0s"},
+		{"aiko", "oncall.sms", "oncall.sms +0s"}, /* a channel has this name */
+	};
+	// clang-format on
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		char *text = mem_printf(
+			"{'channels': [{'name': 'chat'}, {'name': 'desk', 'phone': '+3'}, {'name': 'oncall.sms'}], "
+			"'senders': [{'name': 'email'}, {'name': 'twilio', 'callback_url': 'u'}], "
+			"'people': [{'name': 'aiko', 'email': 'a', 'phone': '+1'}, {'name': 'ben', 'email': 'b', 'channels': 'chat'}, "
+			"{'name': 'cho', 'email': 'c', 'channels': 'desk'}], "
+			"'groups': [{'name': 'pair', 'members': ['aiko', 'ben']}, {'name': 'office', 'members': ['chat', 'desk']}], "
+			"'rotas': [{'name': 'oncall', 'members': '%s', 'from': '2026-01-01'}], 'routes': [{'name': 'r', 'to': '%s'}]}",
+			table[i].member, table[i].to);
+		for (char *at = text; *at; at++)
+			*at = *at == '\'' ? '"' : *at;
+		char *who = told(
+			set(*state, "acme", text), ALERT("down", "critical", "null", ""), NIGHT);
+		assert_string_equal(who, table[i].told);
+		free(who);
+		free(text);
+	}
+}
+
 /* Without routes each channel gets what its own keys choose. */
 static void test_without_routes(void **state)
 {
@@ -385,6 +428,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_refusals, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_decisions, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_rota, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_ways_of_a_rota, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_without_routes, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_revisions, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_secrets, setup, teardown),

@@ -52,6 +52,35 @@ const receivers = (...lists) => ({
   },
 });
 
+/** @type {Record<string, string>} */
+const WAY_WORDS = { email: 'pick_by_email', sms: 'pick_by_sms', phone: 'pick_by_phone' };
+
+/** The single ways of the people and rotas in the receivers OWN. @param {any} own @returns {Option[]} */
+function ways(own) {
+  /** @type {any[]} */
+  const people = own?.people ?? [];
+  /** @param {{ name: string, title?: string }} x @param {string} way @param {string} list */
+  const option = (x, way, list) => ({
+    value: `${x.name}.${way}`,
+    text: t(WAY_WORDS[way], { who: x.title ?? x.name }),
+    note: t(RECEIVER_WORDS[list]),
+  });
+  const inUse = Object.keys(WAY_WORDS).filter((way) => [...people, ...(own?.channels ?? [])].some((x) => x[way]));
+  return [
+    ...people.flatMap((person) => inUse.filter((way) => person[way]).map((way) => option(person, way, 'people'))),
+    ...(own?.rotas ?? []).flatMap((/** @type {{ name: string }} */ rota) => inUse.map((way) => option(rota, way, 'rotas'))),
+  ];
+}
+
+/** An item whose name looks like a way has precedence. @type {ReferenceKind['options']} */
+const recipients = (all, organization = ownOrganization.value) => {
+  const named = receivers('people', 'channels', 'groups', 'rotas').options(all, organization);
+  return [...named, ...ways(all.find((r) => r.organization === organization)).filter((way) => !named.some((x) => x.value === way.value))];
+};
+
+/** @type {ReferenceKind['options']} */
+const organizations = (all) => all.map((o) => ({ value: o.name, text: o.title || o.name, note: o.title && o.name }));
+
 /** @param {any[]} all @param {string} [organization] */
 const usable = (all, organization) => all.filter((r) => !organization || !r.organization || r.organization === organization);
 /** @type {ReferenceKind['options']} */
@@ -73,7 +102,7 @@ export const REFERENCES = {
   // Channels of people, members of groups and rotas, and recipients of routes.
   channel: receivers('channels'),
   member: receivers('people', 'channels', 'groups'),
-  recipient: receivers('people', 'channels', 'groups', 'rotas'),
+  recipient: { path: '/receivers', options: recipients },
   email_channel: {
     path: '/channels',
     options: (all, organization = ownOrganization.value) =>
@@ -94,9 +123,11 @@ export const REFERENCES = {
       ...sets(usable(all, organization)).map(({ value }) => ({ value: `@${value}`, text: `@${value}`, note: t('pick_set') })),
     ],
   },
-  organization: {
+  organization: { path: '/organizations', options: organizations },
+  // Whose alerts a route selects.
+  selected_organization: {
     path: '/organizations',
-    options: (all) => all.map((o) => ({ value: o.name, text: o.title || o.name, note: o.title && o.name })),
+    options: (all) => [{ value: 'all', text: t('pick_all_organizations') }, ...organizations(all).filter((o) => o.value !== 'all')],
   },
   secret: {
     path: '/secrets',

@@ -42,6 +42,7 @@ const later = (after) => afterWords(milliseconds(after, 0));
 const aboutWords = (r) =>
   [
     r.default && t('rest'),
+    ...(r.organizations ?? []).map((name) => (name === 'all' ? t('pick_all_organizations') : name)),
     ...(r.severities ?? []).map((s) => t(s)),
     ...(r.kinds ?? []).map(kindWords),
     ...(r.reasons ?? []),
@@ -121,8 +122,9 @@ function Editor({ receivers, reload, list }) {
   const common = { receivers, reload, title: t('s_ways'), beside: (/** @type {Receivers} */ r) => <Recipients receivers={r} /> };
   const routeOptions = () => ({
     first: ['name', 'to', 'after', 'then'],
+    omit: receivers.organization === 'default' ? [] : ['organizations'],
     parts: {
-      only_these: ['severities', 'kinds', 'services', 'labels', 'reasons', 'default'],
+      only_these: ['organizations', 'severities', 'kinds', 'services', 'labels', 'reasons', 'default'],
       route_hours: ['every', 'at', 'for', 'zone'],
     },
     controls: {

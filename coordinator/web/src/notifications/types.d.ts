@@ -19,6 +19,7 @@ export interface Route {
   after?: string;
   then?: { after: string; to: string[] }[];
   default?: boolean;
+  organizations?: string[];
   services?: string[];
   labels?: Record<string, string>;
   kinds?: string[];

@@ -139,6 +139,7 @@ export default {
   'l_routes.then.to': 'Escalate to',
   'h_routes.then.to': 'People, channels, groups or on-call schedules.',
   'h_routes.then.after': 'After the previous step, such as 10m.',
+  'h_routes.organizations': 'Alerts of these organizations. Empty: only your own.',
   'h_routes.services': 'Only monitors of these services.',
   'h_routes.labels': 'Only monitors with all of these labels.',
   'l_routes.reasons': 'Reasons',

@@ -139,6 +139,7 @@ export default {
   'l_routes.then.to': 'エスカレーション先',
   'h_routes.then.to': '担当者、チャネル、グループ、または当番表。',
   'h_routes.then.after': '前のステップからの時間。例：10m。',
+  'h_routes.organizations': 'これらの組織のアラートが対象です。空欄の場合は自分の組織だけです。',
   'h_routes.services': 'これらのサービスのモニターに限定します。',
   'h_routes.labels': 'これらのラベルをすべて持つモニターに限定します。',
   'l_routes.reasons': '理由',
