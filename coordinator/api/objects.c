@@ -14,7 +14,7 @@
 
 #define ETAG_SIZE 24
 
-/* A channel that no route leads to any more still gets the recoveries of the alerts that it has, so it stays guarded until then. */
+/* A channel that no route leads to any more still gets its queued messages and recoveries, so it stays guarded until then. */
 static void check_guard(const struct coordinator *c, const struct object_type *type,
 	const struct draft *d, struct problems *p)
 {
@@ -22,6 +22,7 @@ static void check_guard(const struct coordinator *c, const struct object_type *t
 		return;
 	json_t *held = alerts_provider_channels(c->alerts, d->scope);
 
+	notify_add_provider_channels(c->notify, d->scope, held);
 	if (type == &secret_type)
 		guard_check_secret(
 			d->registry, d->scope, object_name(type, d->object), held, "name", p);

@@ -56,3 +56,21 @@ char *channel_view_text(const struct channel *c, const char *body)
 	json_decref(whole);
 	return text;
 }
+
+static bool has_foreign_messages(const struct channel *c, const char *scope)
+{
+	for (const struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next)
+		if (queue->first &&
+			!registry_sees(scope, queue->first->content->facts.organization))
+			return true;
+	return false;
+}
+
+void notify_add_provider_channels(const struct notify *n, const char *scope, json_t *names)
+{
+	size_t size_bytes;
+	for (const struct channel *c = n->channels; c; c = c->next)
+		if (channel_owner(c, &size_bytes) && !channel_view_is_limited(c) &&
+			has_foreign_messages(c, scope))
+			json_object_set_new(names, c->name + size_bytes + 1, json_true());
+}

@@ -148,6 +148,9 @@ struct channel_facts {
  * reference; NULL: no channel has this name. */
 json_t *notify_texts_of(const struct notify *notify, const char *channel);
 
+/* Adds to the keys of NAMES the channels of the organization `default` for which messages about alerts from outside of SCOPE wait. */
+void notify_add_provider_channels(const struct notify *notify, const char *scope, json_t *names);
+
 /* Calls FN with each channel. */
 void notify_each_channel(const struct notify *notify,
 	void (*fn)(void *arg, const struct channel_facts *facts), void *arg);

@@ -94,7 +94,10 @@ def test_provider(lab: Lab) -> None:
     # Without the route, the channels are still due their recovery.
     must("PUT", f"{V1}/receivers/default", own)
     equal(c.api.call("PUT", f"{V1}/secrets/beeper", {"value": office.url}, key=staff).status, 422, "a new URL for a recipient of the open alert")
+    must("DELETE", f"{V1}/monitors/{shop['monitor']['id']}")
+    wait_for(lambda: names(chat, "alert.closed"), "the customer's closing")
+    equal(c.api.call("PUT", f"{V1}/secrets/beeper", {"value": office.url}, key=staff).status, 422, "a new URL while the closing is queued")
     beeper.answer = 200
     must("PUT", f"{V1}/secrets/beeper", {"value": beeper.url + "2"})
-    must("DELETE", f"{V1}/monitors/{shop['monitor']['id']}")
     wait_for(lambda: names(beeper, "alert.closed"), "the closing")
+    wait_for(lambda: c.api.call("PUT", f"{V1}/secrets/beeper", {"value": beeper.url}, key=staff).status == 200, "the end of the protection")

@@ -68,6 +68,30 @@ def test_routes_written(lab: Lab) -> None:
 
 
 @needs("browser", seconds=30)
+def test_routes_for_customers(lab: Lab) -> None:
+    """The pickers of a route offer the ways of people and rotas, and all organizations."""
+    c = lab.coordinator().start()
+    c.api.must("PUT", f"{V1}/receivers/default", {
+        "senders": [{"name": "email", "server": "localhost", "from": "quorate@example.test"}],
+        "people": [{"name": "yuki", "title": "Yuki Mori", "email": "yuki@example.test"}],
+        "rotas": [{"name": "oncall", "members": ["yuki"], "from": "2026-01-05"}]})
+    lab.monitor(c, "shop front", "tcp", "127.0.0.1:9")
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    browser.wait_text("main", "shop front", 60)
+    open_settings(browser, "routes")
+    press(browser, "New route", "main")
+    fill(browser, "Name", "customers")
+    pick(browser, "Notify", "oncall (Email)", "Yuki Mori (Email)")
+    open_details(browser, "Match alerts by")
+    pick(browser, "Organizations", "All organizations")
+    press(browser, "Save", "main")
+    browser.wait_text("main tbody", "All organizations", 60)
+    route = c.api.must("GET", f"{V1}/receivers/default")["routes"][0]
+    equal((route["to"], route["organizations"]), (["oncall.email", "yuki.email"], ["all"]), "the route")
+
+
+@needs("browser", seconds=30)
 def test_routes_reasons_and_take_overs(lab: Lab) -> None:
     """A route selects by reasons, and a mistyped one is refused with the nearest. The recipients include who has taken over."""
     coordinator = lab.coordinator().start()

@@ -302,6 +302,11 @@ void notify_each_channel(const struct notify *n UNUSED,
 	fn(arg, &facts[1]);
 }
 
+void notify_add_provider_channels(
+	const struct notify *n UNUSED, const char *scope UNUSED, json_t *names UNUSED)
+{
+}
+
 json_t *notify_texts_of(const struct notify *n UNUSED, const char *name UNUSED)
 {
 	return NULL;

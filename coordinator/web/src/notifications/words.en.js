@@ -47,6 +47,7 @@ export default {
   'l_people.email': 'Email address',
   'l_people.sms': 'Number for SMS',
   'l_people.phone': 'Number for calls',
+  'l_people.formerly': 'Former names',
   'l_people.channels': 'Other channels',
   'l_senders.email.channels.from': 'Sender address',
   'h_senders.email.channels.from': 'Such as quorate@example.com.',

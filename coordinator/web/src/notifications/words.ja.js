@@ -47,6 +47,7 @@ export default {
   'l_people.email': 'メールアドレス',
   'l_people.sms': 'SMS の電話番号',
   'l_people.phone': '通話の電話番号',
+  'l_people.formerly': '以前の ID',
   'l_people.channels': 'ほかのチャネル',
   'l_senders.email.channels.from': '送信元アドレス',
   'h_senders.email.channels.from': '例：quorate@example.com',
