@@ -421,6 +421,7 @@ static int open_parts(struct program *p)
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;
 	alerts_offer_to_outbox(c->alerts);
+	notify_set_planner(c->notify, alerts_as_planner(c->alerts));
 	alerts_set_delays(c->alerts, c->conf.regional_delay_ms, c->conf.wake_after_ms);
 	alerts_set_registry(c->alerts, c->registry);
 	if (!(p->incidents = incidents_open(c)))

@@ -71,6 +71,12 @@ static void keep_hush(struct store_batch *b, struct open_alert *alert)
 	alert->kept = alert->hushed;
 }
 
+void alert_put_history(struct store_batch *b, const struct open_alert *alert)
+{
+	store_put_new(b, STORE_NOTIFIED, &alert->doc.id, alert->doc.case_id,
+		history_encode(alert->history));
+}
+
 /* Adds the alert's present state to B. Returns its text, which the caller frees. */
 static char *put_alert(struct store_batch *b, struct open_alert *alert)
 {
@@ -82,8 +88,7 @@ static char *put_alert(struct store_batch *b, struct open_alert *alert)
 	if (!alert->hushed && doc->state == ALERT_CLOSED)
 		store_remove(b, STORE_NOTIFIED, &doc->id);
 	else if (alert->history)
-		store_put_new(
-			b, STORE_NOTIFIED, &doc->id, doc->case_id, history_encode(alert->history));
+		alert_put_history(b, alert);
 	return text;
 }
 

@@ -192,6 +192,8 @@ json_t *alerts_open_list(struct alerts *a, const struct alert_filter *f);
 json_t *alerts_open_cases(const struct alerts *a, const char *channel);
 /* Lets the outbox read the open alerts, which it repeats to receivers that forget them. */
 void alerts_offer_to_outbox(struct alerts *a);
+/* For notify_set_planner(). */
+struct notify_planner alerts_as_planner(struct alerts *a);
 /* An unhandled critical alert of which CHANNEL has got an opening, if possible the case PREFERRED. Borrowed, or NULL. */
 const struct alert *alerts_find_urgent(
 	const struct alerts *a, const char *channel, const char *preferred);

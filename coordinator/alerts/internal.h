@@ -4,7 +4,7 @@
 #define QUORATE_ALERTS_INTERNAL_H
 
 #include "coordinator/alerts/alerts.h"
-#include "coordinator/core/planner.h"
+#include "coordinator/alerts/routing.h"
 
 #include <uthash.h>
 
@@ -191,6 +191,7 @@ void alert_commit(struct alerts *a, struct open_alert *alert, enum event_type ty
 /* The same for an event that PLAN, the last run of the planner, has caused. */
 void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_type type,
 	const struct alert_plan *plan, int64_t wall_ms);
+void alert_put_history(struct store_batch *b, const struct open_alert *alert);
 /* Stores ALERT without an event. */
 void alert_save(struct alerts *a, struct open_alert *alert);
 

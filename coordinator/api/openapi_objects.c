@@ -529,7 +529,7 @@ OBJECT(delivery) = {
 	{"channel", "text", NULL},
 	{"event", "text", "Such as alert.opened."},
 	{"at", "time", "When the message was created."},
-	{"state", "text", "waiting, sending, delivered, or given up. delivered means that the receiver accepted the message."},
+	{"state", "text", "waiting, sending, delivered, withdrawn, or given up. delivered means that the receiver accepted the message, and withdrawn that it was no longer due."},
 	{"confirmed", "boolean", "The provider has confirmed the delivery to the people. Only SMS and phone calls can be confirmed."},
 	{"attempts", "integer", "How many have failed."},
 	{"error", "text|null", "Why the last one failed, or why the channel sends nothing."},

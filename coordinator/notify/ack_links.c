@@ -126,9 +126,9 @@ static char *make_link(
 }
 
 /* The text that QUEUE sends, without its link. */
-static const char *plain_body(const struct delivery_queue *queue)
+static const char *plain_body(struct delivery_queue *queue)
 {
-	return queue->bundle ? bundle_outgoing(queue).body : queue->first->content->text;
+	return queue->bundle ? bundle_outgoing(queue).body : due_text(queue);
 }
 
 /* Where the secret of its link is. */

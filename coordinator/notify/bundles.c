@@ -143,15 +143,15 @@ static void on_committed(void *arg, enum store_error error UNUSED)
 	delivery_queue_schedule(b->queue[0]);
 }
 
-/* Only one message came: it is sent as usual. */
+/* Only one message came: it is sent as usual, and waits for no other. */
 static void go_alone(struct bundle *b)
 {
-	struct queued_message *m = b->queue[0]->first;
+	struct delivery_queue *queue = b->queue[0];
 
-	free(m->topic);
-	m->topic = NULL;
-	m->gathered = true;
-	bundle_free(b);
+	mem_set(&queue->first->topic, NULL);
+	detach(b);
+	destroy(b);
+	delivery_queue_move(queue, QUEUE_READY);
 }
 
 static int by_number(const void *a, const void *b)
@@ -162,17 +162,70 @@ static int by_number(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Notes in BATCH which messages B consists of. A digest takes all that there are about its alerts. */
-static void note_messages(struct bundle *b, struct store_batch *batch)
+void bundle_renew(struct bundle *b, struct store_batch *batch)
 {
+	b->id = id_new();
+	mem_set(&b->body, NULL);
+	mem_set(&b->link, NULL);
 	for (size_t i = 0; i < b->n; i++) {
-		struct delivery_queue *queue = b->queue[i];
-		const struct queued_message *m = queue->first;
+		const struct queued_message *m = b->queue[i]->first;
 
-		if (b->digest)
-			queue->bundled = delivery_queue_count_ready(queue);
-		for (size_t k = 0; k < queue->bundled; k++, m = m->next)
+		for (size_t k = 0; k < b->queue[i]->bundled; k++, m = m->next)
 			store_bundle_message(batch, m->key, &b->id);
+	}
+}
+
+void bundle_split(struct bundle *b)
+{
+	struct store *store = b->channel->notify->store;
+	struct store_batch *batch = store_batch_new(store);
+	struct bundle *half = bundle_new(b->channel);
+
+	for (size_t i = b->n / 2; i < b->n; i++) {
+		size_t bundled = b->queue[i]->bundled;
+
+		bundle_add(half, b->queue[i]);
+		b->queue[i]->bundled = bundled;
+	}
+	b->n /= 2;
+	half->digest = b->digest;
+	half->committed = true;
+	bundle_renew(b, batch);
+	bundle_renew(half, batch);
+	store_submit(store, batch, STORE_EVENTUALLY, NULL, NULL);
+	delivery_queue_schedule(half->queue[0]);
+}
+
+/* Whether ORGANIZATION is among the N in NAMED, or can be added. */
+static bool has_room(const char **named, size_t *n, const char *organization)
+{
+	for (size_t i = 0; i < *n; i++)
+		if (strcmp(named[i], organization) == 0)
+			return true;
+	if (*n == CALL_ORGANIZATIONS_MAX)
+		return false;
+	named[(*n)++] = organization;
+	return true;
+}
+
+/* Leaves the alerts of the organizations that a call cannot name to the next one. */
+static void fit_into_call(struct bundle *b)
+{
+	const char *named[CALL_ORGANIZATIONS_MAX];
+	size_t n = b->n, n_named = 0;
+
+	b->n = 0;
+	for (size_t i = 0; i < n; i++) {
+		struct delivery_queue *queue = b->queue[i];
+		const char *organization = queue->first->content->facts.organization;
+
+		if (!organization || has_room(named, &n_named, organization)) {
+			b->queue[b->n++] = queue;
+			continue;
+		}
+		queue->bundle = NULL;
+		queue->bundled = 0;
+		delivery_queue_schedule(queue);
 	}
 }
 
@@ -183,12 +236,6 @@ void bundle_commit(void *arg)
 	struct store *store = b->channel->notify->store;
 	struct store_batch *batch;
 
-	if (b->digest)
-		heard_drop_settled(b);
-	if (b->n == 0) {
-		bundle_free(b);
-		return;
-	}
 	if (b->n == 1 && (!b->digest || delivery_queue_count_ready(b->queue[0]) == 1)) {
 		go_alone(b);
 		return;
@@ -196,10 +243,13 @@ void bundle_commit(void *arg)
 	qsort(b->queue, b->n, sizeof(struct delivery_queue *), by_number);
 	free(b->topic);
 	b->topic = NULL;
-	b->id = id_new();
 	b->committing = true;
+	if (b->channel->type && b->channel->type->answer)
+		fit_into_call(b);
+	for (size_t i = 0; b->digest && i < b->n; i++)
+		b->queue[i]->bundled = delivery_queue_count_ready(b->queue[i]);
 	batch = store_batch_new(store);
-	note_messages(b, batch);
+	bundle_renew(b, batch);
 	log_info("notify.bundle channel=%s messages=%zu", log_quote(b->channel->name), b->n);
 	store_submit(store, batch, STORE_EVENTUALLY, on_committed, b);
 }
@@ -253,7 +303,7 @@ static char *mass_text(const struct bundle *b)
 {
 	const char **body = mem_array(b->n, sizeof(*body));
 	int64_t held_ms = 0;
-	bool repeated = false;
+	bool repeated = false, wakes = false;
 
 	for (size_t i = 0; i < b->n; i++) {
 		const struct queued_message *m = b->queue[i]->first;
@@ -261,11 +311,17 @@ static char *mass_text(const struct bundle *b)
 		body[i] = m->content->text;
 		held_ms = m->held_ms > held_ms ? m->held_ms : held_ms;
 		repeated = repeated || m->repeated;
+		wakes = wakes || b->queue[i]->due.wakes;
 	}
 	char *composed = bundle_compose(body, b->n, held_ms),
 	     *out = repeated ? message_repeat(composed) : mem_strdup(composed);
 	free(composed);
 	free(body);
+	if (wakes || b->channel->type->reach < REACH_BOTH)
+		return out;
+	composed = out;
+	out = mem_printf("{\"" EVENT_WAKES_MEMBER "\":false,%s", composed + 1);
+	free(composed);
 	return out;
 }
 
@@ -274,7 +330,7 @@ static void compose(struct bundle *b)
 	char text[ID_TEXT_SIZE];
 
 	/* The channel may have another name after a restart, so the name is no part of the key. */
-	b->key = mem_strdup(id_format(&b->id, text));
+	mem_set(&b->key, id_format(&b->id, text));
 	b->body = is_mass(b) ? mass_text(b) : digest_text(b);
 }
 

@@ -2,19 +2,7 @@
 /* Finds the delivery that a receiver asks about. Few deliveries are on their way at a time, so they are tried one by one. */
 #include "coordinator/notify/notify_internal.h"
 
-#include "proto/alert_view.h"
-#include "proto/base/member.h"
-
 #include <string.h>
-
-bool callbacks_need_people(void *notify, const char *id)
-{
-	const struct notify *n = notify;
-	if (!n->whole_alert)
-		return true;
-	const struct alert *alert = n->whole_alert(n->open_alerts_arg, id);
-	return alert && alert->state == ALERT_OPEN;
-}
 
 enum callback_verdict callback_try(const struct channel_type *type, struct delivery *d,
 	const struct callback *callback, struct callback_reaction *out)
@@ -26,12 +14,16 @@ enum callback_verdict callback_try(const struct channel_type *type, struct deliv
 static enum callback_verdict ask(struct delivery_queue *queue, const struct callback *callback,
 	struct callback_reaction *out)
 {
-	struct callback with_count = *callback;
-	with_count.more = heard_count(queue->channel);
+	const struct bundle *b = queue->bundle;
 	enum callback_verdict verdict =
-		callback_try(queue->channel->type, queue->sending, &with_count, out);
-	if (verdict == CALLBACK_GENUINE)
-		heard_react(queue, out);
+		callback_try(queue->channel->type, queue->sending, callback, out);
+	if (verdict != CALLBACK_GENUINE || out->act != CALLBACK_ACKNOWLEDGE || !b)
+		return verdict;
+	out->more = json_array();
+	for (size_t i = 0; i < b->n; i++)
+		if (b->queue[i]->alert[0])
+			json_array_append_new(
+				out->more, json_string(b->queue[i]->first->content->facts.case_id));
 	return verdict;
 }
 

@@ -52,7 +52,8 @@ struct delivery_result {
 	bool partly_denied; /* DONE: the account is refused for some recipients, as `error` says */
 	/* DEAD: the channel worked, but people did not react. Any other dead letter makes the channel count as failing. */
 	bool unanswered;
-	int calls_max; /* UNANSWERED: a message that has had so many calls becomes a dead letter */
+	/* UNANSWERED: the calls of this attempt, refused ones included. A message that has had calls_max becomes a dead letter. */
+	int calls, calls_max;
 	char error[CHANNEL_WHY_SIZE]; /* a sentence without secrets; "" when done */
 	/* Which recipients have the message, in one line for people and without secrets; borrowed. NULL: all, or none. */
 	const char *receipts;
@@ -90,9 +91,6 @@ struct channel_tools {
 	const struct policy *policy;
 	/* on the way to the receivers of organizations; NULL, or without an address: none */
 	const struct proxy *proxy;
-	/* Whether the alert with the id ALERT is open, and not acknowledged. */
-	bool (*needs_people)(void *arg, const char *alert);
-	void *arg;
 };
 
 struct delivery; /* one attempt with one message; each type has a struct of its own */
@@ -115,6 +113,8 @@ struct channel_type {
 	bool for_people;
 	/* Whether its messages can inform, wake, or both. */
 	enum planner_reach reach;
+	/* The provider recognizes the key of a message that it has accepted, so a failed attempt is repeated unchanged. */
+	bool deduplicates;
 	/* Each message costs money, so `digest: 0s` is refused. */
 	bool needs_digests;
 	/* Whether the receiver gets MESSAGE. NULL: it gets everything. */

@@ -50,6 +50,7 @@ void delivery_queue_free(struct delivery_queue *queue)
 	timer_clear(&queue->timer);
 	HASH_DEL(queue->channel->queues, queue);
 	free(queue->linked);
+	free(queue->worded);
 	free(queue->aside);
 	free(queue);
 }
@@ -99,6 +100,8 @@ void delivery_queue_schedule(struct delivery_queue *queue)
 
 void delivery_queue_go_on(struct delivery_queue *queue)
 {
+	queue->bundled = 0;
+	queue->delayed = false;
 	if (queue->first)
 		delivery_queue_schedule(queue);
 	else
@@ -176,6 +179,25 @@ static struct delivery_queue *queue_for(
 	return queue;
 }
 
+/* The count of calls is stored with the last error, where people see it too. */
+#define CALL_PREFIX "call "
+
+void message_note_calls(struct queued_message *m, int n, const char *error)
+{
+	m->calls += n;
+	free(m->error);
+	m->error = mem_printf(CALL_PREFIX "%d: %s", m->calls, error);
+}
+
+static void load_calls(struct queued_message *m, const char *stored)
+{
+	if (!stored || strncmp(stored, CALL_PREFIX, strlen(CALL_PREFIX)) != 0)
+		return;
+	long calls = strtol(stored + strlen(CALL_PREFIX), NULL, 10);
+	m->calls = calls > 0 && calls <= INT16_MAX ? (int)calls : 0;
+	m->error = mem_strdup(stored);
+}
+
 struct queued_message *message_add(struct channel *c, const char *alert,
 	const struct store_message *from, struct content *content, struct notify_posting *posting)
 {
@@ -187,6 +209,7 @@ struct queued_message *message_add(struct channel *c, const char *alert,
 	m->content = content_ref(content);
 	m->size_bytes = message_size(from->body);
 	m->attempts = from->attempts;
+	load_calls(m, from->last_error);
 	m->give_up_at_ms = give_up_at_ms(n, from);
 	m->posting = posting;
 	if (posting) {
@@ -244,6 +267,13 @@ void message_end(struct store_batch *b, struct delivery_queue *queue, const char
 	message_drop(queue);
 }
 
+void message_withdraw(struct store_batch *b, struct delivery_queue *queue)
+{
+	mem_set(&queue->first->receipts, RECEIPTS_WITHDRAWN);
+	message_store_state(b, queue->first, OUTBOX_SENT, NULL);
+	message_drop(queue);
+}
+
 /* ---- another channel takes them over */
 
 /* Puts M into QUEUE by its number, at AT or later. */
@@ -262,7 +292,7 @@ static void insert_message(
 /* The first place that other messages may take: behind those that may be on their way. */
 static struct queued_message **first_place(struct delivery_queue *queue)
 {
-	size_t taken = queue->bundle ? queue->bundled : queue->state == QUEUE_SENDING;
+	size_t taken = queue->bundled > 0 ? queue->bundled : queue->state == QUEUE_SENDING;
 	struct queued_message **at = &queue->first;
 	for (; taken > 0 && *at; taken--)
 		at = &(*at)->next;
@@ -272,7 +302,7 @@ static struct queued_message **first_place(struct delivery_queue *queue)
 void delivery_queue_sort_head(struct delivery_queue *queue)
 {
 	struct queued_message *head = queue->first;
-	if (queue->bundle || !head->next || head->number < head->next->number)
+	if (queue->bundle || queue->bundled > 1 || !head->next || head->number < head->next->number)
 		return;
 	queue->first = head->next;
 	insert_message(queue, &queue->first, head);

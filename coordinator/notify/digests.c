@@ -4,10 +4,8 @@
  * digest. So nobody gets more than one message in a window, however many alerts there are. While a message is on its way, or
  * the receiver fails, the digest goes on gathering.
  *
- * A region that fails opens alerts for many monitors, one after another. These have waited for the regional delay, so the first
- * one can also wait for the others: a digest of nothing else lingers until none has come for a window.
- *
- * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first one.
+ * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first one. This file only says when
+ * the channel is ready; due.c asks what it sends then.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -22,8 +20,7 @@
 
 #define WINDOW_MS     60000
 #define WINDOW_MAX_MS 600000 /* no window is longer, whatever the clock of another run said */
-#define LINGER_MAX_MS 300000
-#define RESUME_MS     5000 /* after a start, what waited before comes as one message */
+#define RESUME_MS     5000   /* after a start, what waited before comes as one message */
 
 int64_t channel_window_ms(const struct channel *c)
 {
@@ -36,7 +33,7 @@ int64_t channel_window_ms(const struct channel *c)
 
 /* ---- gathering */
 
-struct bundle *digest_gathering(const struct channel *c)
+static struct bundle *digest_gathering(const struct channel *c)
 {
 	struct bundle *b = c->bundles;
 	while (b && (!b->digest || b->committing || b->committed))
@@ -55,46 +52,20 @@ static bool is_busy(const struct channel *c)
 	       (c->again && c->again->next && !c->again->next->direct);
 }
 
-static void linger(struct bundle *b)
-{
-	int64_t until_ms = clock_now_ms() + channel_window_ms(b->channel),
-		latest_ms = b->began_at_ms + LINGER_MAX_MS;
-	b->linger_until_ms = until_ms < latest_ms ? until_ms : latest_ms;
-}
-
-/* Whether the head of QUEUE can wait for others. After a restart, more messages may stand behind it. */
-static bool is_patient(const struct delivery_queue *queue)
-{
-	const struct queued_message *head = queue->first;
-	return head->content->delayed && !head->gathered && !head->next;
-}
-
-void digests_follow(const struct queued_message *m)
-{
-	struct bundle *b = m->queue->bundle;
-	if (!b || b->linger_until_ms == 0 || m->content->effect != EFFECT_WAKES)
-		return;
-	b->linger_until_ms = 0;
-	digests_look(b->channel);
-}
-
+/* After a call that has settled nothing, the next one is about all alerts that wait. */
 bool digest_gather(struct delivery_queue *queue)
 {
 	struct channel *c = queue->channel;
 	struct bundle *b = digest_gathering(c);
-	if (queue->first->attempts > 0)
+	bool was_called = queue->first->calls > 0;
+	if (queue->first->attempts > 0 && !was_called)
 		return false;
-	if (!b && !is_patient(queue) && !is_busy(c) && clock_now_ms() >= c->calm_until_ms)
+	if (!b && !was_called && !is_busy(c) && clock_now_ms() >= c->calm_until_ms)
 		return false;
 	if (!b) {
 		b = bundle_new(c);
 		b->digest = true;
-		b->began_at_ms = clock_now_ms();
 	}
-	if (is_patient(queue) && (b->n == 0 || b->linger_until_ms != 0))
-		linger(b);
-	else
-		b->linger_until_ms = 0;
 	bundle_add(b, queue);
 	digests_look(c);
 	return true;
@@ -107,8 +78,9 @@ static void stay_calm(struct channel *c, int64_t for_ms)
 		c->calm_until_ms = until_ms;
 }
 
-void digests_hold(struct channel *c, int64_t for_ms)
+void digests_told(struct channel *c)
 {
+	int64_t for_ms = channel_window_ms(c);
 	if (for_ms == 0)
 		return;
 	stay_calm(c, for_ms);
@@ -119,11 +91,6 @@ void digests_hold(struct channel *c, int64_t for_ms)
 	store_put(b, STORE_DIGEST_WINDOW, &id, "", window);
 	store_submit(c->notify->store, b, STORE_EVENTUALLY, NULL, NULL);
 	json_decref(window);
-}
-
-void digests_told(struct channel *c)
-{
-	digests_hold(c, channel_window_ms(c));
 }
 
 struct loading {
@@ -163,9 +130,7 @@ void digests_look(struct channel *c)
 	struct bundle *b = digest_gathering(c);
 	if (!b)
 		return;
-	int64_t until_ms = b->linger_until_ms > c->calm_until_ms ? b->linger_until_ms
-								 : c->calm_until_ms,
-		left_ms = until_ms - clock_now_ms();
+	int64_t left_ms = c->calm_until_ms - clock_now_ms();
 	if (is_busy(c))
 		timer_stop(&b->timer);
 	else
@@ -235,17 +200,6 @@ static size_t add_items(struct digest_item *items, const struct delivery_queue *
 	return n;
 }
 
-/* Whether QUEUE has a message in the digest that wakes, and no later one that settles its alert. */
-static bool still_wakes(const struct delivery_queue *queue)
-{
-	const struct queued_message *m = queue->first;
-	bool wakes = false;
-	for (size_t k = 0; k < queue->bundled; k++, m = m->next)
-		wakes = (wakes || m->content->effect == EFFECT_WAKES) && !m->content->settled;
-	return wakes;
-}
-
-/* If all messages are about one alert, the newest says enough. */
 char *digest_text(const struct bundle *b)
 {
 	struct digest_frame frame = {
@@ -255,16 +209,16 @@ char *digest_text(const struct bundle *b)
 	bool wakes = false;
 	char *text;
 	for (size_t i = 0; i < b->n; i++) {
-		wakes = wakes || still_wakes(b->queue[i]);
+		wakes = wakes || b->queue[i]->due.wakes;
 		room += b->queue[i]->bundled;
 		frame.repeated = frame.repeated || b->queue[i]->first->repeated;
 	}
 	items = mem_array(room, sizeof(*items));
 	for (size_t i = 0; i < b->n; i++)
 		n += add_items(items + n, b->queue[i]);
-	text = n == 1 ? mem_strdup(items[0].body) : digest_compose(items, n, &frame);
+	text = n == 1 ? mem_strdup(due_text(b->queue[0])) : digest_compose(items, n, &frame);
 	free(items);
-	if (!wakes || !b->channel->type || !b->channel->type->for_people)
+	if (n == 1 || !wakes || !b->channel->type || !b->channel->type->for_people)
 		return text;
 	char *marked = message_mark(text, EVENT_WAKES_MEMBER);
 	free(text);

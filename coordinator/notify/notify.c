@@ -114,8 +114,6 @@ void notify_release(struct notify *n, struct notify_posting *posting)
 		m->posting = NULL;
 		if (m == m->queue->first)
 			delivery_queue_schedule(m->queue);
-		else
-			digests_follow(m);
 	}
 	DL_DELETE(n->postings, posting);
 	free(posting);
@@ -134,7 +132,7 @@ static struct content *load_content(
 	return n->loaded = content_new(text, message);
 }
 
-void message_load(struct notify *n, const struct store_message *from)
+struct queued_message *message_load(struct notify *n, const struct store_message *from)
 {
 	struct channel *c = channel_get(n, from->channel);
 	json_t *body = json_loads(from->body, 0, NULL);
@@ -152,13 +150,12 @@ void message_load(struct notify *n, const struct store_message *from)
 		bundle_restore(m, &from->bundle);
 	if (m == m->queue->first)
 		delivery_queue_schedule(m->queue);
-	else
-		digests_follow(m);
+	return m;
 }
 
 static void load_message(void *arg, const struct store_message *from)
 {
-	message_load(arg, from);
+	(void)message_load(arg, from);
 }
 
 static void look_for_old(void *arg)
@@ -178,10 +175,7 @@ static bool permits(void *policy, const struct sockaddr *address)
 /* Channels of organizations have connections of their own, so that none is used that the policy would not permit. */
 static void make_tools(struct notify *n, const struct notify_setup *setup)
 {
-	n->tools = (struct channel_tools){.loop = setup->loop,
-		.curl = setup->curl,
-		.needs_people = callbacks_need_people,
-		.arg = n};
+	n->tools = (struct channel_tools){.loop = setup->loop, .curl = setup->curl};
 	if (!setup->registry)
 		return;
 	n->own_tools = n->tools;
@@ -278,6 +272,11 @@ void notify_set_open_alerts(
 	n->open_alerts = fn;
 	n->whole_alert = whole;
 	n->open_alerts_arg = arg;
+}
+
+void notify_set_planner(struct notify *n, struct notify_planner planner)
+{
+	n->planner = planner;
 }
 
 void notify_set_gather(struct notify *n, const struct gather_times *times)

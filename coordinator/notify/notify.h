@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
  * The outbox sends messages about alerts to channels. Each message is stored together with its event, and is delivered at
- * least once, always with the same idempotency key. Messages of one alert arrive in order, one at a time. A message that
+ * least once, always with the same idempotency key. Messages of one alert arrive in order, one at a time. People get only
+ * what the planner finds due when their channel is ready (due.c). A message that
  * cannot be delivered becomes a dead letter, which an operator can send again. How to reach a kind of receiver is the
  * matter of channel types (channel.h).
  */
 #ifndef QUORATE_NOTIFY_H
 #define QUORATE_NOTIFY_H
 
+#include "coordinator/core/due.h"
 #include "coordinator/store/store.h"
 #include "proto/alert.h"
 #include "proto/base/loop.h"
@@ -132,6 +134,19 @@ typedef const struct alert *(*notify_whole_alert_fn)(void *arg, const char *id_o
 void notify_set_open_alerts(
 	struct notify *notify, notify_open_alerts_fn fn, notify_whole_alert_fn whole, void *arg);
 
+/* The planner, as the outbox uses it for channels of people. ALERT is an id. Until it is set, every message is due. */
+struct notify_planner {
+	/* Whether the alert may still wake the recipient. */
+	bool (*needs)(void *arg, const char *alert, const char *channel);
+	/* A planned message is not sent, or does not wake; B notes this. */
+	void (*retract)(void *arg, struct store_batch *b, const char *alert, const char *channel,
+		enum due_retraction what);
+	/* The provider has accepted a message, or rejects it. */
+	void (*reached)(void *arg, const char *alert, const char *channel, bool is_reached);
+	void *arg;
+};
+void notify_set_planner(struct notify *notify, struct notify_planner planner);
+
 /* The condition of a channel. Texts are borrowed. */
 struct channel_facts {
 	const char *name;
@@ -163,7 +178,6 @@ struct callback {
 	const char *secret;    /* from the address of the request: it names the delivery */
 	const char *signature; /* NULL: there is none */
 	const json_t *form;    /* the fields, as texts */
-	size_t more;           /* how many more alerts wait for the channel; the outbox sets it */
 };
 enum callback_verdict {
 	CALLBACK_UNKNOWN, /* no delivery has this secret, or it has ended */
@@ -175,9 +189,8 @@ struct callback_reaction {
 	/* What the person wants to be done with the alert. */
 	enum { CALLBACK_NOTHING, CALLBACK_ACKNOWLEDGE, CALLBACK_REQUEST_ACTION } act;
 	char *alert; /* its id, owned by the caller; NULL: the message is about no alert, or about several */
-	char by[40];  /* the person */
-	bool counted; /* the answer says how many more alerts wait */
-	/* With CALLBACK_ACKNOWLEDGE: the cases of further alerts that the person has heard of. The outbox makes this list, and the
+	char by[40]; /* the person */
+	/* With CALLBACK_ACKNOWLEDGE: the cases of a call about several alerts. The outbox makes this list, and the
 	 * caller owns it. NULL: there are none. */
 	json_t *more;
 };
@@ -224,6 +237,8 @@ bool notify_has_channel(const struct notify *notify, const char *name);
 
 /* Whether LAST_ERROR (may be NULL), as stored with a sent message, is no error but the provider's confirmation of its delivery. */
 bool notify_is_confirmed(const char *last_error);
+/* Whether it says that the message was not sent, because it was no longer due. */
+bool notify_is_withdrawn(const char *last_error);
 
 /* PROBLEM is the receiver's response, or why it was not reached; NULL: it accepted the message. CONFIRMED: the provider has
  * confirmed the delivery, too. */

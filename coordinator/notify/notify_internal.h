@@ -21,9 +21,9 @@ struct content {
 	int refs;
 	char *text;
 	struct digest_facts facts;
+	enum event_type type;
 	enum message_effect effect;
 	bool settled; /* its alert is acknowledged or closed */
-	bool delayed; /* it opens a regional alert that has waited already */
 	bool direct;  /* see direct.h */
 };
 
@@ -39,13 +39,14 @@ struct queued_message {
 	struct content *content;            /* the text as sent */
 	int64_t size_bytes;                 /* the room that the message takes on disk, about */
 	int64_t attempts;                   /* failed ones, also those of earlier runs */
+	int calls;      /* that have settled nothing, also those of earlier runs */
 	int refusals;   /* attempts that failed while the receiver accepted other messages */
 	char *error;    /* why the last attempt of this run failed; NULL: none has failed */
 	char *receipts; /* which recipients have the message (receipts.c); NULL: none has it */
 	int64_t give_up_at_ms; /* the message becomes a dead letter at this instant */
 	int64_t held_ms;       /* how long a mass flip held the alert back */
 	bool from_memory;      /* it may be sent while the database does not answer */
-	bool gathered;         /* it has waited for other messages once, and none came */
+	bool revived;          /* it was a dead letter */
 	bool repeated; /* the last run ended while the message was being sent, so its receiver may have it */
 	char *link; /* SECRET: that of the link which acknowledges the alert; NULL: the message has none (yet) */
 	char *topic; /* of a mass flip: "TYPE ORGANIZATION"; messages with the same topic can be told together. NULL: none */
@@ -71,7 +72,10 @@ struct delivery_queue {
 	struct timer timer; /* runs in the state ALONE */
 	/* the bundle that the first message goes out with; NULL: the message goes out by itself */
 	struct bundle *bundle;
-	size_t bundled;      /* how many of the first messages go out with it */
+	size_t bundled;      /* how many of the first messages go out together; 0 stands for one */
+	struct due due;      /* what the planner has made of them for the last attempt */
+	char *worded;        /* their text, if it is not that of the newest one; see due_text() */
+	bool delayed;        /* the channel has failed while they were waiting */
 	struct claim *claim; /* SENDING: the commit of the claim is awaited; NULL: it is done */
 	/* SENDING: the attempt with the first message, or with the bundle that the queue leads */
 	struct delivery *sending;
@@ -95,11 +99,10 @@ struct bundle {
 	char *topic;                /* what it gathers; NULL: it gathers no more */
 	bool digest; /* it gathers, or has gathered, all that comes within a window (digests.c) */
 	struct delivery_queue **queue;
-	size_t n, room;          /* queues that are in it, and for how many there is room */
-	struct timer timer;      /* ends the gathering */
-	int64_t began_at_ms;     /* when the gathering began */
-	int64_t linger_until_ms; /* of a digest that has only delayed messages; 0: it has others */
-	struct id id;            /* names it in the store, and is its idempotency key */
+	size_t n, room;      /* queues that are in it, and for how many there is room */
+	struct timer timer;  /* ends the gathering */
+	int64_t began_at_ms; /* when the gathering began */
+	struct id id;        /* names it in the store, and is its idempotency key */
 	bool committing,
 		committed; /* whether the store is writing its list, and whether it has it */
 	char *key, *body;  /* as sent; made at the first attempt */
@@ -137,13 +140,13 @@ struct channel {
 	struct timer timer;     /* runs until the pace allows the next message */
 	struct bundle *bundles; /* those that gather, and those that wait to be sent */
 	int64_t calm_until_ms; /* people have got a message; the next one comes at this instant or later */
-	int64_t counted_until; /* a person on the phone has been told how many messages up to this number wait; 0: nobody */
 	int64_t pending,
 		pending_bytes; /* the messages that wait, and the room that they take on disk, about */
 	/* why nothing can be delivered; "": nothing is known to be wrong */
 	char trouble[CHANNEL_WHY_SIZE];
 	int64_t trouble_since_ms;
 	int rejections; /* messages rejected for good since the receiver last accepted one */
+	int64_t refused_number;  /* of the only message that it has refused since then; 0: none */
 	int64_t paused_since_ms; /* when the first of the pauses in pace.pauses began */
 	bool trouble_told;       /* the operator has got a message about the trouble */
 	/* sends open alerts again; NULL: the receiver remembers them */
@@ -195,6 +198,7 @@ struct notify {
 	uint64_t revision;                 /* see notify_revision() */
 	notify_trouble_fn on_trouble;      /* is called with trouble of channels; may be NULL */
 	void *arg;                         /* its argument */
+	struct notify_planner planner;     /* its functions may be NULL */
 	notify_open_alerts_fn open_alerts; /* may be NULL */
 	notify_whole_alert_fn whole_alert;
 	void *open_alerts_arg;
@@ -212,7 +216,7 @@ void notify_set_times(struct notify *notify, const struct outbox_times *times);
 /* ---- notify.c */
 /* Takes a message from the store into memory: one that an earlier run did not finish, or a dead letter that is sent
  * again. */
-void message_load(struct notify *n, const struct store_message *from);
+struct queued_message *message_load(struct notify *n, const struct store_message *from);
 
 /* ---- registered.c */
 /* Configures the channels that organizations have registered, now and whenever they change. */
@@ -254,8 +258,6 @@ void channel_free(struct channel *c);
 void treatment_free(struct treatment *t);
 
 /* ---- callbacks.c */
-/* The needs_people() of the tools; N is a struct notify. */
-bool callbacks_need_people(void *n, const char *alert);
 /* Asks the delivery D of a channel of TYPE about CALLBACK. D may be NULL. */
 enum callback_verdict callback_try(const struct channel_type *type, struct delivery *d,
 	const struct callback *callback, struct callback_reaction *out);
@@ -287,6 +289,10 @@ struct queued_message *message_add(struct channel *c, const char *alert,
 	const struct store_message *from, struct content *content, struct notify_posting *posting);
 /* Ends the head of QUEUE, which was sent (ERROR NULL) or is given up, and notes this in B. Every message ends here. */
 void message_end(struct store_batch *b, struct delivery_queue *queue, const char *error);
+/* Ends the head of QUEUE, which is no longer due. */
+void message_withdraw(struct store_batch *b, struct delivery_queue *queue);
+/* Notes that N calls for M have settled nothing, the last one because of ERROR. */
+void message_note_calls(struct queued_message *m, int n, const char *error);
 /* Frees the head of QUEUE; the store is not changed. */
 void message_drop(struct delivery_queue *queue);
 /* Moves the messages of QUEUE, which is idle, to the channel TO, and frees QUEUE. Messages of one alert stay in order. */
@@ -328,6 +334,8 @@ void renewal_stop(struct channel *c);
 /* ---- receipts.c */
 /* The receipts of a message whose delivery the provider has confirmed. */
 #define RECEIPTS_CONFIRMED "all confirmed"
+/* Those of a message that was no longer due. */
+#define RECEIPTS_WITHDRAWN "none, it was no longer due"
 /* ERROR and RECEIPTS as one text, which the caller frees. NULL: both are NULL. */
 char *receipts_join(const char *error, const char *receipts);
 /* The receipts in such a text (may be NULL), which the caller frees; NULL: it has none. */
@@ -378,6 +386,10 @@ void bundle_restore(struct queued_message *m, const struct id *id);
 bool bundle_leads(const struct delivery_queue *queue);
 /* The message of the bundle that QUEUE leads; borrowed. */
 struct outgoing bundle_outgoing(const struct delivery_queue *queue);
+/* B has other messages now. Gives it another key, and notes its list in BATCH. */
+void bundle_renew(struct bundle *b, struct store_batch *batch);
+/* Moves the second half of B, which is committed, into a bundle of its own. */
+void bundle_split(struct bundle *b);
 /* Frees B and schedules its queues. */
 void bundle_free(struct bundle *b);
 /* Frees the bundles of C; their messages stay in their queues. STAYING: the program goes on, and commits that have begun
@@ -397,10 +409,6 @@ size_t delivery_queue_count_ready(const struct delivery_queue *queue);
 int64_t channel_window_ms(const struct channel *c);
 /* The same as bundle_gather() for a channel that has a window. */
 bool digest_gather(struct delivery_queue *queue);
-/* To be called when M has joined a queue behind its head. */
-void digests_follow(const struct queued_message *m);
-/* C gathers its messages for FOR_MS at least, also after a restart or a failover. */
-void digests_hold(struct channel *c, int64_t for_ms);
 /* Restores the windows that the last run has left open. Blocks; -1: the store cannot be read. */
 MUST_CHECK int digests_load(struct notify *n);
 /* Notes that people have got a message of C. */
@@ -414,16 +422,17 @@ char *digest_text(const struct bundle *b);
 /* Gives the messages that wait to be sent one by one to a digest, if the channel has digests now. */
 void digests_regather(struct channel *c);
 
-/* The digest of C that gathers; NULL: there is none. */
-struct bundle *digest_gathering(const struct channel *c);
-
-/* ---- heard.c */
-/* How many alerts wait for C besides those that are being sent. */
-size_t heard_count(const struct channel *c);
-/* Acts upon what a person on the phone does, who was called because of the messages that QUEUE sends. */
-void heard_react(struct delivery_queue *queue, struct callback_reaction *reaction);
-/* Takes the alerts out of B, a digest that gathers, that need nobody any more. People would be called for nothing. */
-void heard_drop_settled(struct bundle *b);
+/* ---- due.c */
+/* Precedes each attempt of QUEUE, and notes in B what is no longer due. Returns the queue that sends the rest, which is another
+ * one if QUEUE has led a bundle and has left it. NULL: nothing is due, and QUEUE may be freed. */
+struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *queue);
+/* The newest of the messages of QUEUE that go out together, and the text that stands for them, borrowed until the next attempt. */
+struct queued_message *due_newest(const struct delivery_queue *queue);
+const char *due_text(struct delivery_queue *queue);
+/* The provider has accepted or rejected the messages of QUEUE. */
+void due_report(const struct delivery_queue *queue, bool reached);
+/* C has failed, or cannot send. IS_REFUSED: its provider refuses the account. */
+void due_report_trouble(struct channel *c, bool is_refused);
 
 /* ---- bundle_text.c */
 /* Makes one message out of N with the same topic, whose texts are BODY. HELD_MS is the longest time that one of their

@@ -34,6 +34,11 @@ bool notify_is_confirmed(const char *last_error)
 	return last_error && strcmp(last_error, OPENING RECEIPTS_CONFIRMED "]") == 0;
 }
 
+bool notify_is_withdrawn(const char *last_error)
+{
+	return last_error && strcmp(last_error, OPENING RECEIPTS_WITHDRAWN "]") == 0;
+}
+
 void message_store_state(struct store_batch *b, const struct queued_message *m,
 	enum message_state state, const char *error)
 {

@@ -131,7 +131,7 @@ static struct delivery_queue **sent_by(struct delivery_queue **queue, size_t *n)
 /* How many of the first messages of QUEUE, one of those queues, are sent. */
 static size_t count_sent(const struct delivery_queue *queue)
 {
-	return queue->bundle ? queue->bundled : 1;
+	return queue->bundled > 0 ? queue->bundled : 1;
 }
 
 /* Notes in B that the messages that QUEUE sends are in STATE. */
@@ -157,6 +157,15 @@ static void unclaim(struct delivery_queue *queue)
 	delivery_queue_sort_head(queue);
 }
 
+/* The messages that QUEUE sends, and that have not ended, wait for their turn like new ones. */
+static void release(struct delivery_queue *queue)
+{
+	if (queue->bundle)
+		bundle_free(queue->bundle);
+	else
+		delivery_queue_go_on(queue);
+}
+
 /* Ends the messages that QUEUE sends. They were accepted (ERROR NULL) or are given up. */
 static void end_messages(struct delivery_queue *queue, const char *error)
 {
@@ -169,10 +178,7 @@ static void end_messages(struct delivery_queue *queue, const char *error)
 		for (size_t k = count_sent(sent[i]); k > 0; k--)
 			message_end(b, sent[i], error);
 	store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
-	if (queue->bundle)
-		bundle_free(queue->bundle);
-	else
-		delivery_queue_go_on(queue);
+	release(queue);
 }
 
 static void note_failure(struct delivery_queue *queue, const char *error)
@@ -203,25 +209,24 @@ static void wait_alone(struct delivery_queue *queue)
 		pace_wait_ms(queue->channel->notify->times->alone, ++queue->first->refusals));
 }
 
-/* An attempt with the messages that QUEUE sends has failed because of ERROR. WELL: the receiver had accepted the message
- * before this one. */
-static void fail_messages(struct delivery_queue *queue, const char *error, bool well)
+/* An attempt with the messages that QUEUE sends has failed because of ERROR. ALONE: the receiver accepts other messages. */
+static void fail_messages(struct delivery_queue *queue, const char *error, bool is_alone)
 {
-	struct queued_message *head = queue->first;
 	size_t n;
 	struct delivery_queue **sent = sent_by(&queue, &n);
 	for (size_t i = 0; i < n; i++)
 		note_failure(sent[i], error);
 	unclaim(queue);
-	if (!well || head->attempts == 1)
-		delivery_queue_move(queue, QUEUE_AGAIN);
-	else
+	if (is_alone)
 		wait_alone(queue);
+	else
+		delivery_queue_move(queue, QUEUE_AGAIN);
 }
 
 /* The receiver of C has accepted a message, so the messages that had failed before are sent at once. */
 static void wake_all(struct channel *c)
 {
+	c->refused_number = 0;
 	while (c->again)
 		delivery_queue_move(c->again, QUEUE_READY);
 }
@@ -261,7 +266,11 @@ static void on_final(
 	struct channel *c = queue->channel;
 	bool accepted = result->outcome == DELIVERY_DONE,
 	     rejected = !accepted && !result->unanswered;
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
 	pace_taken(&c->pace, now_ms);
+	for (size_t i = 0; i < n; i++)
+		due_report(sent[i], !rejected);
 	if (accepted && !queue->direct)
 		digests_told(c);
 	if (queue->direct)
@@ -274,6 +283,57 @@ static void on_final(
 	else
 		judge_channel(c, rejected ? result->error : NULL);
 	wake_all(c);
+}
+
+/* A call has settled nothing. Messages that have had all their calls are given up, and they are the oldest of their queues. */
+static void on_unanswered(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	struct store_batch *b = store_batch_new(c->notify->store);
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	pace_taken(&c->pace, now_ms);
+	delivery_queue_move(queue, QUEUE_IDLE);
+	for (size_t i = 0; i < n; i++) {
+		struct queued_message *m = sent[i]->first, *next;
+		due_report(sent[i], true);
+		for (size_t k = count_sent(sent[i]); k > 0; k--, m = next) {
+			next = m->next;
+			message_note_calls(m, result->calls, result->error);
+			if (m == sent[i]->first && m->calls >= result->calls_max)
+				message_end(b, sent[i], result->error);
+			else
+				message_store_state(b, m, OUTBOX_PENDING, m->error);
+		}
+	}
+	store_submit(c->notify->store, b, STORE_EVENTUALLY, NULL, NULL);
+	release(queue);
+	judge_channel(c, NULL);
+	wake_all(c);
+}
+
+/* Two messages that are refused in a row show that the account is refused again. */
+static bool is_only_one_refused(const struct delivery_queue *queue)
+{
+	const struct channel *c = queue->channel;
+	return queue->first->error && !c->trouble[0] &&
+	       (c->refused_number == 0 || c->refused_number == queue->first->number);
+}
+
+/* The receiver accepts other messages, so its refusal is not about the account. One alert must not hold up a whole digest. */
+static void on_refused_alone(struct delivery_queue *queue, const struct delivery_result *result)
+{
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	queue->channel->refused_number = queue->first->number;
+	pace_cancelled(&queue->channel->pace);
+	fail_messages(queue, result->error, true);
+	if (n > 1 && queue->channel->type->for_people && !queue->first->receipts)
+		bundle_split(queue->bundle);
+	else
+		for (size_t i = 0; i < n; i++)
+			due_report(sent[i], false);
 }
 
 /* Some recipients still wait for the messages that QUEUE sends. The others must get newer messages meanwhile. */
@@ -315,26 +375,33 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 	struct delivery_queue *queue = arg;
 	struct channel *c = queue->channel;
 	int64_t now_ms = clock_now_ms();
-	bool well = c->pace.failures == 0;
+	/* The receiver has accepted another message since this one has failed. */
+	bool is_alone = c->pace.failures == 0 && queue->first->attempts > 0;
 	queue->sending = NULL;
 	mem_set(&queue->linked, NULL);
 	switch (result->outcome) {
 	case DELIVERY_DONE:
 	case DELIVERY_DEAD:
-	case DELIVERY_UNANSWERED:
 		on_final(queue, result, now_ms);
+		break;
+	case DELIVERY_UNANSWERED:
+		on_unanswered(queue, result, now_ms);
 		break;
 	case DELIVERY_PARTIAL:
 		on_partial(queue, result, now_ms);
 		break;
 	case DELIVERY_FAILED:
 		pace_failed(&c->pace, now_ms);
-		fail_messages(queue, result->error, well);
+		fail_messages(queue, result->error, is_alone);
 		judge_channel(c, result->error);
 		break;
 	case DELIVERY_DENIED:
+		if (is_alone && is_only_one_refused(queue)) {
+			on_refused_alone(queue, result);
+			break;
+		}
 		pace_failed_for(&c->pace, result->pause_ms, now_ms);
-		fail_messages(queue, result->error, well);
+		fail_messages(queue, result->error, is_alone);
 		channel_set_denied(c, result->error);
 		break;
 	case DELIVERY_BUSY:
@@ -354,8 +421,11 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 		    result->outcome == DELIVERY_BUSY) &&
 		is_overdue(queue, now_ms))
 		end_messages(queue, result->error);
-	c->notify->counts.failed_attempts +=
-		result->outcome != DELIVERY_DONE && result->outcome != DELIVERY_BUSY;
+	if (c->trouble[0] && result->outcome != DELIVERY_DEAD)
+		due_report_trouble(c, result->outcome == DELIVERY_DENIED);
+	c->notify->counts.failed_attempts += result->outcome != DELIVERY_DONE &&
+					     result->outcome != DELIVERY_BUSY &&
+					     result->outcome != DELIVERY_UNANSWERED;
 	channel_send(c);
 }
 
@@ -399,7 +469,7 @@ void claims_free(struct notify *n)
 static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_memory)
 {
 	struct outgoing out = queue->bundle ? bundle_outgoing(queue)
-					    : (struct outgoing){.key = queue->first->key};
+					    : (struct outgoing){.key = due_newest(queue)->key};
 	out.body = ack_link_body(queue);
 	if (from_memory) {
 		char *marked = message_mark(out.body, "from_memory");
@@ -407,6 +477,7 @@ static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_mem
 		out.body = queue->linked = marked;
 	}
 	out.receipts = queue->first->receipts;
+	out.calls = queue->first->calls;
 	out.timeout_ms = queue->channel->conf->timeout_ms;
 	return out;
 }
@@ -491,18 +562,30 @@ static struct delivery_queue *find_memory(struct delivery_queue *list)
 	return list;
 }
 
+/* Adds to B the claim of what is due now. Returns the queue that sends it; NULL: nothing is due. */
+static struct delivery_queue *claim_due(
+	struct store_batch *b, struct delivery_queue *queue, int64_t now_ms)
+{
+	if (!(queue = due_settle(b, queue)))
+		return NULL;
+	delivery_queue_move(queue, QUEUE_SENDING);
+	pace_began(&queue->channel->pace, now_ms);
+	mark_messages(b, queue, OUTBOX_CLAIMED);
+	ack_link_make(queue, b);
+	return queue;
+}
+
 /* The store gets the claim, and later what became of the message, in its order, as soon as the database answers. */
 static void tell_from_memory(struct delivery_queue *queue, int64_t now_ms)
 {
 	struct store *store = queue->channel->notify->store;
 	struct store_batch *b = store_batch_new(store);
+	queue = claim_due(b, queue, now_ms);
+	store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
+	if (!queue)
+		return;
 	log_warning("notify.from_memory channel=%s alert=%s", log_quote(queue->channel->name),
 		queue->alert[0] ? queue->alert : "none");
-	delivery_queue_move(queue, QUEUE_SENDING);
-	pace_began(&queue->channel->pace, now_ms);
-	mark_messages(b, queue, OUTBOX_CLAIMED);
-	ack_link_make(queue, b);
-	store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
 	start_delivery(queue, true);
 }
 
@@ -522,12 +605,10 @@ static void begin_delivery(struct delivery_queue *queue, int64_t now_ms)
 {
 	struct store *store = queue->channel->notify->store;
 	struct store_batch *b = store_batch_new(store);
-	delivery_queue_move(queue, QUEUE_SENDING);
-	pace_began(&queue->channel->pace, now_ms);
-	mark_messages(b, queue, OUTBOX_CLAIMED);
-	ack_link_make(queue, b);
-	queue->claim = claim_new(queue);
-	store_submit(store, b, STORE_EVENTUALLY, on_claimed, queue->claim);
+	if ((queue = claim_due(b, queue, now_ms)))
+		queue->claim = claim_new(queue);
+	store_submit(
+		store, b, STORE_EVENTUALLY, queue ? on_claimed : NULL, queue ? queue->claim : NULL);
 }
 
 /* The first queue of LIST, unless it has direct mails and their budget is used up. Alerts stand before all direct mails. */
@@ -550,7 +631,8 @@ static void send_ready(struct channel *c)
 				      *next = ready ? ready : first_allowed(c->again);
 		int64_t at_ms =
 			next ? pace_next_at(&c->pace, !ready, now_ms) : now_ms + BUDGET_RECHECK_MS;
-		if (at_ms == PACE_AFTER_ANSWER)
+		/* A second call would find the line busy, and would be worded too early. */
+		if (at_ms == PACE_AFTER_ANSWER || (c->type->answer && c->pace.in_flight > 0))
 			return;
 		if (at_ms > now_ms) {
 			timer_set(&c->timer, at_ms - now_ms);
@@ -637,6 +719,8 @@ void channel_give_up(struct channel *c)
 		if (!queue->bundle && is_overdue(queue, now_ms))
 			give_up(queue);
 	}
+	if (!c->state)
+		due_report_trouble(c, false);
 	channel_tell_trouble(c); /* after a rejection, no retry would report it */
 	digests_look(c);
 }

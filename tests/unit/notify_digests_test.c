@@ -112,101 +112,6 @@ static void a_single_one_behind_it_is_told_as_usual(void **state)
 	assert_true(s->receiver.request[1].at_ms - s->receiver.request[0].at_ms >= WINDOW);
 }
 
-/* The opening of a regional alert at the end of its delay. */
-static void tell_regional(struct stage *s, int n)
-{
-	json_t *body = make_event("alert.opened", n, "warning"),
-	       *data = json_object_get(body, "data");
-
-	json_object_set_new(data, "kind", json_string("regional"));
-	json_object_set_new(data, "opened_at", json_string("2026-11-21T18:15:49.310Z"));
-	post(s, n, n, "regional", body);
-	json_decref(body);
-	release(s, n);
-}
-
-static void a_failing_region_is_one_message(void **state)
-{
-	static const int monitors[] = {1, 2, 5, 1};
-	struct stage *s = *state;
-	int n = 0;
-
-	digest(s);
-	SCRIPT(s, OK200);
-	for (size_t i = 0; i < ARRAY_LEN(monitors); i++) {
-		for (int k = 0; k < monitors[i]; k++) {
-			tell_regional(s, ++n);
-			test_advance(s->f->loop, WINDOW / 2);
-		}
-		assert_int_equal(s->receiver.n, i);
-		test_advance(s->f->loop, WINDOW);
-		assert_null(digest_gathering(s->notify->channels));
-		fixture_wait(s->f, has_ended, s);
-		assert_int_equal(s->receiver.n, i + 1);
-		json_t *body = request_body(
-			s, (int)i, monitors[i] == 1 ? "alert.opened" : "alerts.digest");
-		assert_int_equal(value_int(body, "data.count", 1), monitors[i]);
-		json_decref(body);
-		test_advance(s->f->loop, WINDOW);
-	}
-}
-
-static void an_outage_does_not_wait_for_regional_alerts(void **state)
-{
-	struct stage *s = *state;
-
-	digest(s);
-	SCRIPT(s, OK200);
-	for (int n = 1; n <= 2; n++) { /* of another monitor, and then of the same one */
-		tell_regional(s, n);
-		int64_t began_ms = clock_now_ms();
-		tell(s, n == 1 ? "alert.opened" : "alert.reminder", n == 1 ? 10 : n, 10 * n);
-		fixture_wait(s->f, has_ended, s);
-		assert_int_equal(s->receiver.n, n);
-		assert_true(s->receiver.request[n - 1].at_ms - began_ms < WINDOW);
-		test_advance(s->f->loop, WINDOW);
-	}
-}
-
-/* The effect of the digest with the events TYPES of one alert, as a channel for people gets it. */
-static enum message_effect effect_of_digest(const char *const *types, size_t n)
-{
-	struct queued_message messages[2] = {{0}};
-	struct notify notify = {0};
-	struct channel channel = {
-		.notify = &notify, .type = &(struct channel_type){.for_people = true}};
-	struct delivery_queue queue = {.first = messages, .bundled = n, .alert = "1"},
-			      *all = &queue;
-
-	for (size_t i = 0; i < n; i++) {
-		json_t *event = make_event(types[i], 1, "critical");
-		char *text = json_dumps(event, JSON_COMPACT);
-		messages[i] = (struct queued_message){
-			.content = content_new(mem_strdup(text), kit_event(event)),
-			.next = &messages[i + 1]};
-		free(text);
-		json_decref(event);
-	}
-	char *text = digest_text(&(struct bundle){.channel = &channel, .queue = &all, .n = 1});
-	json_t *body = json_loads(text, 0, NULL);
-	enum message_effect effect = effect_of(kit_event(body));
-	for (size_t i = 0; i < n; i++)
-		content_unref(messages[i].content);
-	json_decref(body);
-	free(text);
-	return effect;
-}
-
-static void a_digest_wakes_for_what_is_not_settled(void **state UNUSED)
-{
-	assert_int_equal(effect_of_digest((const char *[]){"alert.opened", "alert.changed"}, 2),
-		EFFECT_WAKES);
-	assert_int_equal(effect_of_digest((const char *[]){"alert.opened", "alert.closed"}, 2),
-		EFFECT_INFORMS);
-	assert_int_equal(effect_of_digest((const char *[]){"alert.changed", "alert.changed"}, 2),
-		EFFECT_INFORMS);
-}
-
 /* Nobody has to read that an alert opened which is over. */
 static void of_one_alert_the_newest_is_enough(void **state)
 {
@@ -353,7 +258,7 @@ static void a_restart_keeps_the_window(void **state)
 	/* The instant has passed through the wall clock twice. */
 	assert_in_range(s->notify->channels->calm_until_ms, until_ms - 5000, until_ms + 5000);
 	open_many(s, 2, 2);
-	assert_non_null(digest_gathering(s->notify->channels));
+	assert_non_null(s->notify->channels->bundles);
 	assert_int_equal(s->receiver.n, 1);
 }
 
@@ -484,9 +389,6 @@ int main(void)
 		STAGED(the_first_at_once_the_others_as_one),
 		STAGED(a_single_one_behind_it_is_told_as_usual),
 		STAGED(of_one_alert_the_newest_is_enough),
-		STAGED(a_failing_region_is_one_message),
-		STAGED(an_outage_does_not_wait_for_regional_alerts),
-		cmocka_unit_test(a_digest_wakes_for_what_is_not_settled),
 		STAGED(each_alert_is_named_once),
 		STAGED(after_a_quiet_window_the_next_is_the_first),
 		STAGED(programs_get_each),

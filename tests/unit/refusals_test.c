@@ -115,11 +115,6 @@ static const struct type_refusals {
 };
 /* clang-format on */
 
-static bool needs_people(void *arg UNUSED, const char *alert UNUSED)
-{
-	return true;
-}
-
 /* KEYS and a new private key; the caller frees them. */
 static char *with_private_key(const char *keys)
 {
@@ -169,7 +164,6 @@ static const struct type_refusals *refusals_of(const char *type)
 static void only_a_refused_message_is_given_up(void **state)
 {
 	struct stage *s = *state;
-	s->notify->tools.needs_people = needs_people;
 	for (size_t i = 0; channel_types[i]; i++) {
 		const struct type_refusals *t = refusals_of(channel_types[i]->options->name);
 		for (size_t k = 0; k < ARRAY_LEN(t->row) && t->row[k].response; k++) {
@@ -190,7 +184,6 @@ static void an_unknown_refusal_is_retried(void **state)
 			continue;
 		assert_int_equal(setup(state), 0);
 		struct stage *s = *state;
-		s->notify->tools.needs_people = needs_people;
 		for (size_t k = 0; k < ARRAY_LEN(unknown); k++) {
 			enum delivery_outcome outcome =
 				outcome_of(s, &table[i], &(struct refusal){.response = unknown[k]});

@@ -45,7 +45,7 @@ static const struct {
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *history_encode("},
 	{STORE_PICTURE, "alerts/pictures.c", "void store_picture("},
 	{STORE_INCIDENT, "incidents.c", NULL},
-	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_hold("},
+	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_told("},
 	{STORE_MAIL_BUDGET, "notify/mail_budget.c", "void mail_budget_spend("},
 	{STORE_CENSUS, "registry/census.c", NULL},
 	{STORE_LINK, "registry/links.c", "void links_put("},

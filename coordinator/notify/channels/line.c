@@ -124,6 +124,7 @@ const struct channel_type line_channel = {
 	.options = &options_schema,
 	.for_people = true,
 	.reach = REACH_INFORMS,
+	.deduplicates = true,
 	.hears = hears,
 	.rate = {.interval_ms = 200, .burst = 5},
 	.open = line_open,

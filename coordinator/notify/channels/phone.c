@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * A delivery is a chain of calls, which ends when somebody has pressed a key. Twilio asks the coordinator what to say, and
+ * A delivery is one call, to the next number that Twilio accepts. The outbox counts the calls, and begins the next one. Twilio asks the coordinator what to say, and
  * tells it the pressed keys, at an address with a secret that each call has for itself. A channel has one call at a time, so
  * that one alert does not find the line busy with another. Deliveries go on when the configuration changes, so they share
  * what they need of it.
@@ -80,12 +80,11 @@ struct phone {
 struct delivery {
 	struct delivery *prev, *next; /* in phone.deliveries */
 	struct phone *phone;
-	char *alert;  /* the id of the alert; NULL: the message is about none */
-	char *text;   /* what people hear */
-	size_t calls; /* that were begun */
+	char *alert;           /* the id of the alert; NULL: the message is about none */
+	char *text;            /* what people hear */
+	size_t earlier, calls; /* of earlier attempts, and with those that this one has begun */
 	char secret[2 * SECRET_BYTES + 1]; /* of the present call; "": there is none */
 	bool nine;                         /* the last key of this call was a 9 */
-	size_t more;             /* how many more alerts the person of this call has heard of */
 	bool test;               /* the first number is called once, and only hears the message */
 	bool placed;             /* Twilio has accepted a call */
 	bool reacted;            /* somebody has pressed a key that counts, or has heard the test */
@@ -154,7 +153,7 @@ static void delivery_free(struct delivery *d)
 		post_cancel(d->asking);
 	timer_clear(&d->timer);
 	DL_DELETE(phone->deliveries, d);
-	if (phone->deliveries && !phone->deliveries->calls)
+	if (phone->deliveries && phone->deliveries->calls == phone->deliveries->earlier)
 		timer_set(&phone->deliveries->timer, 0);
 	free(d->alert);
 	free(d->text);
@@ -172,6 +171,8 @@ static void finish(struct delivery *d, enum delivery_outcome outcome, const char
 	result.outcome = outcome;
 	result.unanswered = d->placed;
 	result.confirmed = d->reacted;
+	result.calls = (int)(d->calls - d->earlier);
+	result.calls_max = (int)(ROUNDS * d->phone->n);
 	delivery_free(d);
 	done(arg, &result);
 }
@@ -183,17 +184,15 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 	twilio_judge(answer, "Twilio does not call this number", out);
 }
 
-/* A number that cannot be called must not keep the others from being called. If Twilio does not answer at the first call, the
- * outbox tries again later; but a chain that has begun goes on, so that the same people are not called again. The account
- * may be refused for some numbers only, such as those of one country, so the message waits only when no number can be called. */
+/* A number that cannot be called must not keep the others from being called. The account may be refused for some numbers only,
+ * such as those of one country, so the message waits only when no number can be called. */
 static void on_asked(void *arg, const struct delivery_result *result)
 {
 	struct delivery *d = arg;
 	d->asking = NULL;
 	if (result->outcome == DELIVERY_DONE) {
 		d->placed = true;
-		d->refused = 0;
-		d->denial = (struct delivery_result){0};
+		d->result.error[0] = '\0';
 		timer_set(&d->timer, TALK_MAX_MS);
 		return;
 	}
@@ -204,8 +203,8 @@ static void on_asked(void *arg, const struct delivery_result *result)
 		d->denial = *result;
 	if (++d->refused >= d->phone->n && d->denial.outcome == DELIVERY_DENIED)
 		finish(d, DELIVERY_DENIED, d->denial.error);
-	else if (result->outcome == DELIVERY_DEAD || result->outcome == DELIVERY_DENIED ||
-		 d->calls > 1)
+	else if (d->refused < d->phone->n && !d->test &&
+		 (result->outcome == DELIVERY_DEAD || result->outcome == DELIVERY_DENIED))
 		timer_set(&d->timer, REFUSED_WAIT_MS);
 	else
 		finish(d, result->outcome, NULL);
@@ -216,7 +215,6 @@ static void ask_for_call(struct delivery *d)
 	struct phone *phone = d->phone;
 	rand_hex(d->secret, SECRET_BYTES);
 	d->nine = false;
-	d->more = 0;
 	char *url = mem_printf("%s%s", phone->callback_url, d->secret);
 	struct post_pair form[] = {{"To", phone->number[d->calls++ % phone->n]},
 		{"From", phone->from}, {"Url", url}, {"StatusCallback", url}, {"Timeout", RING_S},
@@ -237,17 +235,15 @@ static void ask_for_call(struct delivery *d)
 static void go_on(void *arg)
 {
 	struct delivery *d = arg;
-	struct phone *phone = d->phone;
 	d->secret[0] = '\0';
-	if (d->reacted || (d->alert && !phone->tools.needs_people(phone->tools.arg, d->alert)))
+	if (d->reacted)
 		finish(d, DELIVERY_DONE, NULL);
-	else if (d->calls == (d->test ? 1 : ROUNDS * phone->n))
-		finish(d, DELIVERY_DEAD,
-			d->result.error[0] ? NULL
-			: d->test          ? "nobody has answered"
-					   : "nobody has pressed a key");
-	else
+	else if (!d->placed)
 		ask_for_call(d);
+	else if (d->test)
+		finish(d, DELIVERY_DEAD, d->result.error[0] ? NULL : "nobody has answered");
+	else
+		finish(d, DELIVERY_UNANSWERED, "nobody has pressed a key");
 }
 
 static struct delivery *phone_start(
@@ -266,6 +262,7 @@ static struct delivery *phone_start(
 	phone->refs++;
 	d->alert = bulletin->alert ? mem_strdup(bulletin->alert) : NULL;
 	d->text = bulletin->own_text ? bulletin_text(bulletin) : phone_say_alert(bulletin);
+	d->earlier = d->calls = (size_t)m->calls;
 	d->test = cause == PHONE_TEST;
 	d->timeout_ms = m->timeout_ms;
 	d->done = done;
@@ -329,18 +326,12 @@ static bool is_machine(const char *answered_by)
 static char *say(const struct delivery *d, enum phone_phrase phrase, const char *url)
 {
 	enum bulletin_language language = (enum bulletin_language)d->phone->style.language;
-	enum phone_phrase menu = d->more > 0 || !d->alert ? PHONE_MENU_ALL : PHONE_MENU;
-	char *more = d->more > 0 ? phone_say_more(d->more, language) : mem_strdup(""),
-	     *text = phrase == PHONE_ALERT ? mem_printf("%s%s", d->text, more)
-					   : mem_strdup(phone_phrases[phrase][language]);
+	enum phone_phrase menu = d->alert ? PHONE_MENU : PHONE_MENU_ALL;
 	const struct twilio_speech speech = {.language = phone_languages[language],
-		.text = text,
+		.text = phrase == PHONE_ALERT ? d->text : phone_phrases[phrase][language],
 		.menu = phone_has_menu(phrase) && !d->test ? phone_phrases[menu][language] : NULL,
 		.url = url};
-	char *out = twilio_say(&speech);
-	free(text);
-	free(more);
-	return out;
+	return twilio_say(&speech);
 }
 
 /* Acts upon the fields of a genuine request. Returns what is said then. */
@@ -381,10 +372,6 @@ static enum callback_verdict phone_answer(
 		enum phone_phrase phrase;
 		name_person(d, out);
 		phrase = react(d, callback->form, out);
-		if (phrase == PHONE_ALERT && !d->test) {
-			d->more = callback->more;
-			out->counted = true;
-		}
 		out->text = say(d, phrase, url);
 	}
 	free(url);

@@ -22,13 +22,6 @@ const char *const phone_phrases[PHONE_PHRASES][BULLETIN_LANGUAGES] = {
 	[PHONE_REQUESTED] = {"The action is requested.", "操作を依頼しました。"},
 };
 
-char *phone_say_more(size_t more, enum bulletin_language language)
-{
-	if (language == BULLETIN_JAPANESE)
-		return mem_printf("。ほかに%zu件のアラートがあります。", more);
-	return mem_printf(". %zu more alert%s open.", more, more == 1 ? " is" : "s are");
-}
-
 bool phone_has_menu(enum phone_phrase phrase)
 {
 	return phrase != PHONE_THANKS && phrase != PHONE_NEXT;

@@ -18,8 +18,6 @@ enum phone_phrase {
 extern const char *const phone_phrases[PHONE_PHRASES][BULLETIN_LANGUAGES],
 	*const phone_languages[BULLETIN_LANGUAGES]; /* as Twilio names them */
 
-/* What follows the text of an alert when MORE of them wait: " 12 more alerts are open." The caller frees it. */
-char *phone_say_more(size_t more, enum bulletin_language language);
 /* Whether the menu follows PHRASE; if not, the call ends. */
 bool phone_has_menu(enum phone_phrase phrase);
 /* Why people are called. */

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+/* Lets the outbox ask the planner what is still due, and corrects the history of an alert by what has become of its messages. */
+#include "coordinator/alerts/internal.h"
+
+static bool needs(void *arg, const char *id, const char *channel)
+{
+	const struct open_alert *alert = alert_find_named(arg, id);
+
+	return alert && alert_needs(arg, alert, channel);
+}
+
+/* The next review runs the planner, which also updates the document. */
+static void store_correction(struct store_batch *b, struct open_alert *alert)
+{
+	alert_put_history(b, alert);
+	alert->next_wall_ms = 0;
+}
+
+static void retract(void *arg, struct store_batch *b, const char *id, const char *channel,
+	enum due_retraction what)
+{
+	struct open_alert *alert = alert_find_named(arg, id);
+	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
+
+	if (!one)
+		return;
+	one->unwoken = true;
+	one->notified &= what != RETRACT_OPENING;
+	store_correction(b, alert);
+}
+
+static void reached(void *arg, const char *id, const char *channel, bool is_reached)
+{
+	struct alerts *a = arg;
+	struct open_alert *alert = alert_find_named(a, id);
+	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
+
+	if (!one || one->unreachable != is_reached)
+		return;
+	struct store_batch *b = store_batch_new(a->store);
+	one->unreachable = !is_reached;
+	store_correction(b, alert);
+	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+struct notify_planner alerts_as_planner(struct alerts *a)
+{
+	return (struct notify_planner){needs, retract, reached, a};
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The messages that wait for a channel of people are the record of what its recipients lack. Before each attempt, this file
+ * describes them to the planner (core/due.h), and words one message for each alert from its decision. It decides nothing itself.
+ *
+ * Programs get their events as they are. So does a provider that may have a part of an attempt, and recognizes its repetition.
+ */
+#include "coordinator/notify/notify_internal.h"
+
+#include "coordinator/explain/json.h"
+#include "proto/base/clock.h"
+#include "proto/base/dump.h"
+#include "proto/base/mem.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A channel that has been failing for so long cannot reach its people. */
+#define UNREACHABLE_MS MINUTE_MS
+
+static enum planner_reach reach_of(const struct channel *c)
+{
+	return c->type ? c->type->reach : REACH_PROGRAM;
+}
+
+struct queued_message *due_newest(const struct delivery_queue *queue)
+{
+	struct queued_message *m = queue->first;
+
+	for (size_t k = 1; k < queue->bundled; k++)
+		m = m->next;
+	return m;
+}
+
+/* ---- the question */
+
+static bool is_repetition(const struct delivery_queue *queue)
+{
+	const struct queued_message *head = queue->first;
+
+	return head->receipts ||
+	       (queue->channel->type->deduplicates && (head->attempts > 0 || head->repeated));
+}
+
+/* Without digests, each message is sent by itself as long as the channel works. */
+static size_t count_merged(const struct delivery_queue *queue)
+{
+	bool merges = queue->bundle ? channel_window_ms(queue->channel) > 0
+				    : queue->channel->type->for_people && queue->alert[0] &&
+					      (queue->delayed || queue->first->calls > 0);
+
+	return merges ? delivery_queue_count_ready(queue) : 1;
+}
+
+static struct due_backlog backlog_of(const struct delivery_queue *queue)
+{
+	const struct queued_message *head = queue->first, *m = head, *last = due_newest(queue);
+	struct due_backlog backlog = {.opens = head->content->type == EVENT_OPENED,
+		.closes = last->content->type == EVENT_CLOSED,
+		.informs = last->content->effect == EFFECT_INFORMS,
+		.attempted = head->attempts > 0 || head->calls > 0 || head->repeated,
+		.delayed = queue->delayed};
+
+	for (; m != last->next; m = m->next)
+		backlog.wakes |= m->content->effect == EFFECT_WAKES;
+	return backlog;
+}
+
+/* A dead letter is sent again because an operator wants it. */
+static bool is_needed(const struct delivery_queue *queue)
+{
+	const struct channel *c = queue->channel;
+	const struct notify_planner *planner = &c->notify->planner;
+
+	if (!queue->alert[0] || queue->first->revived)
+		return true;
+	if (due_newest(queue)->content->settled)
+		return false;
+	return !planner->needs || reach_of(c) < REACH_BOTH ||
+	       planner->needs(planner->arg, queue->alert, c->name);
+}
+
+/* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the alert go too. */
+static void withdraw(struct store_batch *b, struct delivery_queue *queue)
+{
+	bool whole = queue->due.retraction == RETRACT_OPENING, closed = false;
+
+	for (size_t k = queue->bundled; queue->first && (k > 0 || (whole && !closed)); k -= k > 0) {
+		closed = queue->first->content->type == EVENT_CLOSED;
+		message_withdraw(b, queue);
+	}
+}
+
+/* Decides what QUEUE sends, and notes the consequences in B. Returns whether it has other messages than at its last attempt. */
+static bool settle(struct store_batch *b, struct delivery_queue *queue, bool repeats)
+{
+	const struct channel *c = queue->channel;
+	const struct notify_planner *planner = &c->notify->planner;
+	size_t before = queue->bundled;
+
+	if (!repeats || before == 0)
+		queue->bundled = repeats ? 1 : count_merged(queue);
+	const struct due_backlog backlog = backlog_of(queue);
+	queue->due = due_now(reach_of(c), &backlog, repeats || is_needed(queue));
+	queue->due.sends |= repeats;
+	if (queue->due.retraction != RETRACT_NOTHING && planner->retract && !repeats)
+		planner->retract(planner->arg, b, queue->alert, c->name, queue->due.retraction);
+	if (!queue->due.sends)
+		withdraw(b, queue);
+	return !queue->due.sends || queue->bundled != before;
+}
+
+static struct delivery_queue *settle_alone(struct store_batch *b, struct delivery_queue *queue)
+{
+	if (settle(b, queue, is_repetition(queue)) && queue->first)
+		mem_set(&queue->first->link, NULL);
+	if (queue->due.sends)
+		return queue;
+	delivery_queue_move(queue, QUEUE_IDLE);
+	delivery_queue_go_on(queue);
+	return NULL;
+}
+
+static struct delivery_queue *settle_bundle(struct store_batch *b, struct bundle *bundle)
+{
+	struct delivery_queue **left = mem_array(bundle->n, sizeof(struct delivery_queue *));
+	bool repeats = is_repetition(bundle->queue[0]), changed = false;
+	size_t kept = 0, n_left = 0;
+
+	delivery_queue_move(bundle->queue[0], QUEUE_IDLE);
+	for (size_t i = 0; i < bundle->n; i++) {
+		struct delivery_queue *queue = bundle->queue[i];
+		changed |= settle(b, queue, repeats);
+		if (queue->due.sends)
+			bundle->queue[kept++] = queue;
+		else
+			left[n_left++] = queue;
+	}
+	bundle->n = kept;
+	if (!repeats)
+		mem_set(&bundle->body, NULL);
+	if (changed && kept > 0)
+		bundle_renew(bundle, b);
+	for (size_t i = 0; i < n_left; i++) {
+		left[i]->bundle = NULL;
+		delivery_queue_go_on(left[i]);
+	}
+	free(left);
+	if (kept > 0)
+		return bundle->queue[0];
+	bundle_free(bundle);
+	return NULL;
+}
+
+struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *queue)
+{
+	mem_set(&queue->worded, NULL);
+	if (queue->direct || reach_of(queue->channel) == REACH_PROGRAM) {
+		queue->bundled = queue->bundle ? queue->bundled : 0;
+		return queue;
+	}
+	return queue->bundle ? settle_bundle(b, queue->bundle) : settle_alone(b, queue);
+}
+
+/* ---- the message */
+
+/* The newest message has the facts, but an earlier one may say better why the recipient is notified. */
+static enum event_type type_of(const struct delivery_queue *queue)
+{
+	const struct queued_message *m = queue->first, *last = due_newest(queue);
+
+	if (last->content->settled)
+		return last->content->type;
+	if (m->content->type == EVENT_OPENED)
+		return EVENT_OPENED;
+	while (m != last && !(queue->due.wakes && m->content->effect == EFFECT_WAKES))
+		m = m->next;
+	return m->content->type;
+}
+
+static void set_flag(json_t *message, const char *name, bool is_set, bool value)
+{
+	if (is_set)
+		json_object_set_new(message, name, json_boolean(value));
+	else
+		json_object_del(message, name);
+}
+
+/* A call or an SMS says for how long the problem has lasted. */
+static bool has_present_time(const struct delivery_queue *queue)
+{
+	const struct channel_type *type = queue->channel->type;
+
+	return queue->due.wakes && type->for_people && type->reach == REACH_WAKES;
+}
+
+static char *word(const struct delivery_queue *queue)
+{
+	json_t *message = json_loads(due_newest(queue)->content->text, JSON_ALLOW_NUL, NULL);
+	struct alert_event event;
+
+	alert_event_decode(message, &event);
+	event.type = type_of(queue);
+	effect_mark(&event, queue->due.wakes);
+	json_object_set_new(message, "type", json_string(event_type_names[event.type]));
+	set_flag(message, EVENT_WAKES_MEMBER, event.wakes || event.quiet, event.wakes);
+	set_flag(message, "brief", queue->due.brief, true);
+	set_flag(message, "repeated", queue->first->repeated, true);
+	if (has_present_time(queue))
+		json_object_set_new(message, "timestamp", json_time(clock_wall_ms()));
+	alert_event_clear(&event);
+	char *text = dump_json(message, JSON_COMPACT);
+	ensure(text);
+	json_decref(message);
+	return text;
+}
+
+const char *due_text(struct delivery_queue *queue)
+{
+	const struct content *newest = due_newest(queue)->content;
+
+	if (!queue->alert[0] || queue->direct || reach_of(queue->channel) == REACH_PROGRAM ||
+		newest->type == EVENT_UNKNOWN ||
+		(queue->bundled <= 1 && queue->due.wakes == (newest->effect == EFFECT_WAKES) &&
+			!has_present_time(queue)))
+		return newest->text;
+	if (!queue->worded)
+		queue->worded = word(queue);
+	return queue->worded;
+}
+
+/* ---- what the planner learns */
+
+static bool has_waking(const struct delivery_queue *queue)
+{
+	const struct queued_message *m = queue->first;
+
+	while (m && m->content->effect != EFFECT_WAKES)
+		m = m->next;
+	return m != NULL;
+}
+
+void due_report(const struct delivery_queue *queue, bool reached)
+{
+	const struct channel *c = queue->channel;
+	const struct notify_planner *planner = &c->notify->planner;
+
+	if (planner->reached && queue->alert[0] && !queue->direct && reach_of(c) != REACH_PROGRAM &&
+		(reached || has_waking(queue)))
+		planner->reached(planner->arg, queue->alert, c->name, reached);
+}
+
+void due_report_trouble(struct channel *c, bool is_refused)
+{
+	bool unreachable =
+		is_refused || !c->state || clock_now_ms() - c->trouble_since_ms >= UNREACHABLE_MS;
+
+	if (reach_of(c) == REACH_PROGRAM)
+		return;
+	for (struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next) {
+		queue->delayed = true;
+		if (unreachable)
+			due_report(queue, false);
+	}
+}
