@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/core/outage.h"
 #include "tests/unit/watch_kit.h"
 
 static void start_flaps(struct kit *k, int changes)
@@ -269,7 +270,8 @@ static void test_brief_outages_count_only_in_a_crash_loop(void **state)
 			n++;
 		}
 		assert_int_equal(k.w->slot[ALERT_FLAPPING].open ? n : 0, table[i].flaps_after);
-		assert_int_equal(watch_is_mostly_down(k.w, k.now_ms), table[i].flaps_after != 0);
+		assert_int_equal(
+			outage_of(k.w, 0, k.now_ms).mostly_down, table[i].flaps_after != 0);
 		kit_clear(&k);
 	}
 }
