@@ -18,7 +18,7 @@ from typing import Any
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PAGE, README = (os.path.join(ROOT, name) for name in ("docs/benchmarks.md", "README.md"))
 PREFIX = "figures: "
-SIMULATED = {"fleet", "fleet costs", "harder fleet", "replay"}
+SIMULATED = {"fleet", "fleet costs", "harder fleet", "replay", "recorded outages", "restored outages"}
 # README's words -> how the cells (table, row, column) are put into them
 HEADLINES = [
     *((f"Outage to alert, five probes, 60 s interval, target {how}", "median {} s, 99th percentile {} s", [("detection", how, "median"), ("detection", how, "99 %")])
@@ -42,6 +42,9 @@ VERDICTS = [
     ("Doubtful `down` alerts on recorded Internet paths", "replay", "doubtful `down` alerts"),
     ("Doubtful alerts of all kinds on those paths", "replay", "doubtful alerts of all kinds"),
 ]
+WAKE_UPS = ("On [recorded outages of 334 sites](docs/benchmarks.md#wake-ups), with brief ones restored by a model, 50 monitors wake their owner {} times a month\n"
+            "with `wake_after: 2m`, which `quorate setup` sets, and {} times without it; models of the default rules of Uptime Kuma and Gatus give {} and {}.\n")
+WAKE_UP_ROWS = ["quorate, `wake_after: 2m`", "quorate without `wake_after`", "Uptime Kuma, default (no retry)", "Gatus, default (3 failures)"]
 
 
 def read(path: str) -> str:
@@ -110,6 +113,8 @@ def with_headlines(readme: str, page: str) -> str:
                 for words, table, column in VERDICTS]
     measured = [[words, form.format(*(cell(page, *at) for at in cells))] for words, form, cells in HEADLINES]
     readme = with_table(readme, "verdicts", [["per monitor and year", *(fleet[0] for fleet in FLEETS)], *verdicts])
+    begin, end = part(readme, "wake-ups")
+    readme = readme[:begin] + WAKE_UPS.format(*(cell(page, "restored outages", row, "wake-ups") for row in WAKE_UP_ROWS)) + readme[end:]
     return with_table(readme, "headlines", [["measured on two cores", "figure"], *measured])
 
 

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: MIT
+/* Gives the planner the alerts of a watch, as coordinator/alerts does, and notes what it sends. Nobody acknowledges. */
+#include "quorate/monitor.h"
+#include "tests/outages/outages.h"
+
+enum { CHAT, PAGER };
+
+static const struct planner_target channels[CHANNELS] = {
+	[CHAT] = {.name = "chat", .unrouted = true, .waits = true, .reach = REACH_INFORMS},
+	[PAGER] = {.name = "pager", .unrouted = true, .waits = true, .reach = REACH_WAKES},
+};
+
+/* Notes the last message to CHANNEL, if there is one. It has been current until now. */
+static void note_sent(struct routing *r, struct routed_alert *a, ptrdiff_t channel, int64_t now_ms)
+{
+	if (a->sent_ms[channel] != 0)
+		spans_add(channel == CHAT ? &r->out->to_chat : &r->out->to_pager,
+			(struct span){.from_ms = a->sent_ms[channel], .to_ms = now_ms});
+	a->sent_ms[channel] = 0;
+}
+
+static void close_alert(struct routing *r, struct routed_alert *a, int64_t now_ms)
+{
+	note_sent(r, a, CHAT, now_ms);
+	note_sent(r, a, PAGER, now_ms);
+	a->is_open = false;
+}
+
+static void open_alert(struct routed_alert *a, const struct watch_action *action, int64_t now_ms)
+{
+	if (!a->is_open) /* otherwise it continues a regional alert */
+		*a = (struct routed_alert){
+			.is_open = true, .alert = {.state = ALERT_OPEN, .opened_wall_ms = now_ms}};
+	else
+		a->alert.got_worse = true;
+	a->alert.kind = action->kind;
+	a->alert.severity = action->severity;
+	a->alert.has_news = true;
+	a->started_at_ms = action->started_at_ms;
+}
+
+static void take(struct routing *r, const struct watch_action *action, int64_t now_ms)
+{
+	struct routed_alert *a = &r->of_kind[action->kind];
+
+	if (action->type == WATCH_OPEN) {
+		open_alert(a, action, now_ms);
+	} else if (action->type == WATCH_CLOSE && action->promoted &&
+		   !r->of_kind[ALERT_FLAPPING].is_open) {
+		r->of_kind[ALERT_DOWN] = *a;
+		*a = (struct routed_alert){0};
+	} else if (action->type == WATCH_CLOSE) {
+		close_alert(r, a, now_ms);
+	}
+}
+
+static int64_t plan(
+	struct routing *r, struct routed_alert *a, const struct watch *w, int64_t now_ms)
+{
+	const struct planner_routing routing = {.targets = channels,
+		.n_targets = CHANNELS,
+		.regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS,
+		.wake = {r->wake_after_ms != UNSET, r->wake_after_ms}};
+	struct planner_mark marks[CHANNELS];
+	struct outage outage = outage_of(w, 0, now_ms);
+	bool is_of_outage = alert_traits(a->alert.kind)->stands_for_down && outage_is_down(&outage);
+
+	a->alert.outage = outage;
+	a->alert.began_wall_ms = is_of_outage ? outage.since_at_ms : a->started_at_ms;
+	a->history.recipients = a->recipients;
+	a->history.clocks = a->clocks;
+	int64_t next_ms = planner_run(&a->alert, &routing, &a->history, marks, now_ms).next_wall_ms;
+	a->alert.has_news = a->alert.got_worse = false;
+	for (size_t i = 0; i < a->history.n_recipients; i++) {
+		const struct planner_recipient *one = &a->recipients[i];
+		ptrdiff_t channel = one->target - channels;
+		if (one->due == MESSAGE_NONE || (channel == PAGER && !one->wakes))
+			continue;
+		note_sent(r, a, channel, now_ms);
+		a->sent_ms[channel] = now_ms;
+	}
+	return next_ms;
+}
+
+int64_t routing_follow(struct routing *r, const struct watch *w,
+	const struct watch_actions *actions, int64_t now_ms)
+{
+	int64_t next_ms = INT64_MAX;
+
+	for (int i = 0; i < actions->n; i++)
+		take(r, &actions->item[i], now_ms);
+	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
+		int64_t at_ms = r->of_kind[kind].is_open ? plan(r, &r->of_kind[kind], w, now_ms)
+							 : INT64_MAX;
+		next_ms = at_ms < next_ms ? at_ms : next_ms;
+	}
+	return next_ms;
+}
