@@ -9,6 +9,7 @@
 #include "coordinator/door/door.h"
 #include "coordinator/signon/conf.h"
 
+#include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/secret.h"
@@ -21,6 +22,7 @@
 #include "quorate/duration.h"
 #include "quorate/limits.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -277,7 +279,8 @@ static const struct field conf_fields[] = {
 	{.name = "wake_after", .type = FIELD_DURATION, .offset = CONF(wake_after_ms), .min = 0, .max = DAY_MS,
 		.doc = "How long a critical problem must last before it wakes people by call, SMS, PagerDuty or a loud push "
 		       "notification; chat and email are notified at once. Warnings then wake only where a route or channel "
-		       "names them. If omitted, every alert wakes at once."},
+		       "names them. If omitted, the file wake_after in state_dir applies, which Docker Compose writes; "
+		       "without that, every alert wakes at once."},
 	{.name = "channels", .type = FIELD_LIST, .offset = CONF(channels), .sub = &channel_conf_schema, .max = 100,
 		.doc = "Where alerts are sent."},
 	{.name = "heartbeats", .type = FIELD_LIST, .offset = CONF(heartbeats), .sub = &heartbeat_conf_schema, .max = 20,
@@ -372,10 +375,36 @@ static void lead_links_to_door(struct coordinator_conf *conf)
 		conf->url = mem_printf("https://%s", listen);
 }
 
+/*
+ * The Compose file sets wake_after of a new installation in the state directory, because its
+ * coordinator.yml is a tracked file, which an upgrade would change. An empty file sets nothing.
+ */
+static int read_wake_after(struct coordinator_conf *conf)
+{
+	char *path = mem_printf("%s/wake_after", conf->state_dir);
+	char *text = conf->wake_after_ms == UNSET ? file_read_text(path, O_NONBLOCK, 4096) : NULL;
+	int result = 0;
+
+	if (text)
+		text[strcspn(text, "\r\n")] = '\0';
+	if (text && *text &&
+		(duration_parse(text, &conf->wake_after_ms) == -1 ||
+			conf->wake_after_ms > DAY_MS)) {
+		fprintf(stderr,
+			"%s: the content is not accepted; accepted: a duration from 0s to 1d, such as 2m, or an empty file\n",
+			path);
+		result = -1;
+	}
+	free(text);
+	free(path);
+	return result;
+}
+
 int coordinator_conf_load(const char *path, bool missing_ok, struct coordinator_conf *conf)
 {
 	if (conf_load_prepared(path, missing_ok, &coordinator_conf_schema, secret_keys_read_files,
-		    conf) == -1) {
+		    conf) == -1 ||
+		read_wake_after(conf) == -1) {
 		schema_clear(&coordinator_conf_schema, conf);
 		return -1;
 	}

@@ -78,7 +78,8 @@ const struct command setup_commands[] = {
 		.details =
 			"  sudo quorate setup --address monitor.example.net --region tokyo\n\n"
 			"Writes the address into /etc/quorate/coordinator.yml, restarts the coordinator, "
-			"joins the local probe, and prints a login link for the dashboard. A second run "
+			"joins the local probe, and prints a login link for the dashboard. A new "
+			"installation also gets wake_after: 2m. A second run "
 			"changes nothing. After a change of the port, the former one stays open while "
 			"the probes move."},
 	{0},

@@ -20,6 +20,8 @@ char *setup_text_set_listen(const char *text, const char *listen);
 char *setup_text_set_address(const char *text, const char *address);
 /* PORTS is an array of integers. Replaces door.former_ports only if it is written in brackets. */
 char *setup_text_set_former_ports(const char *text, const json_t *ports);
+/* Adds the key, which TEXT must not have. */
+char *setup_text_add_wake_after(const char *text, const char *duration);
 
 /* ---- setup_system.c */
 
@@ -44,7 +46,7 @@ json_t *setup_read(struct cli *cli, const char *path);
 
 /* ---- setup_door.c */
 
-/* Configures the door, makes sure that the coordinator runs, and connects CLI to it. ADDRESS is
+/* Configures the door, and wake_after if the installation is new. Makes sure that the coordinator runs, and connects CLI to it. ADDRESS is
  * HOST[:PORT] or NULL. *LOCAL, which the caller frees, is the address of the door for the probe of
  * this machine; NULL: the same as for other probes. */
 int setup_coordinator(struct cli *cli, const char *address, char **local);

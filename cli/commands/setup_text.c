@@ -70,15 +70,11 @@ static char *insert_entry(const char *text, struct yaml_doc *doc, const char *en
 		json_object_size(door) > 0 ? (int)indent : 2, "", entry, rest);
 }
 
-/* Returns EDITED if it is the document DOC with door.KEY set to VALUE. Frees DOC and VALUE. */
-static char *verified(char *edited, struct yaml_doc *doc, const char *key, json_t *value)
+/* Returns EDITED if it is the document WANTED. Frees DOC and WANTED. */
+static char *if_equal(char *edited, struct yaml_doc *doc, json_t *wanted)
 {
-	json_t *wanted = json_deep_copy(yaml_root(doc));
 	struct yaml_doc *result = edited ? parse(edited) : NULL;
 
-	if (!json_is_object(json_object_get(wanted, "door")))
-		json_object_set_new(wanted, "door", json_object());
-	json_object_set_new(json_object_get(wanted, "door"), key, value);
 	if (!result || !json_equal(wanted, yaml_root(result))) {
 		free(edited);
 		edited = NULL;
@@ -88,6 +84,17 @@ static char *verified(char *edited, struct yaml_doc *doc, const char *key, json_
 	yaml_doc_free(doc);
 	json_decref(wanted);
 	return edited;
+}
+
+/* Returns EDITED if it is the document DOC with door.KEY set to VALUE. Frees DOC and VALUE. */
+static char *verified(char *edited, struct yaml_doc *doc, const char *key, json_t *value)
+{
+	json_t *wanted = json_deep_copy(yaml_root(doc));
+
+	if (!json_is_object(json_object_get(wanted, "door")))
+		json_object_set_new(wanted, "door", json_object());
+	json_object_set_new(json_object_get(wanted, "door"), key, value);
+	return if_equal(edited, doc, wanted);
 }
 
 char *setup_text_set_listen(const char *text, const char *listen)
@@ -140,4 +147,20 @@ char *setup_text_set_former_ports(const char *text, const json_t *ports)
 	free(entry);
 	free(list);
 	return verified(edited, doc, "former_ports", json_deep_copy(ports));
+}
+
+char *setup_text_add_wake_after(const char *text, const char *duration)
+{
+	struct yaml_doc *doc = parse(text);
+
+	if (!doc)
+		return NULL;
+	json_t *wanted = json_deep_copy(yaml_root(doc));
+	json_object_set_new(wanted, "wake_after", json_string(duration));
+	return if_equal(
+		mem_printf(
+			"%s\n# Calls, SMS and pages wait until a problem has lasted this long; chat and email do not.\n"
+			"wake_after: %s\n",
+			text, duration),
+		doc, wanted);
 }

@@ -27,8 +27,22 @@ x-probe: &probe
     net.ipv4.ping_group_range: 7443 7443 # the probe's group may send pings
 
 services:
+  # Gives a new installation, whose volume is empty, its wake_after. In coordinator.yml, an upgrade of the clone would delay existing pages.
+  init:
+    <<: *coordinator
+    restart: "no"
+    volumes:
+      - coordinator:/var/lib/quorate-coordinator
+    entrypoint: [/bin/sh, -euc]
+    command:
+      - |
+        set -- /var/lib/quorate-coordinator/*
+        [ -e "$$1" ] || echo 2m >/var/lib/quorate-coordinator/wake_after
+
   coordinator:
     <<: *coordinator
+    depends_on:
+      init: {condition: service_completed_successfully}
     ports: ["127.0.0.1:7443:7443"] # the dashboard and the API, for this machine
     volumes:
       - ./coordinator.yml:/etc/quorate/coordinator.yml:ro

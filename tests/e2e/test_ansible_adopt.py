@@ -147,6 +147,26 @@ def test_ansible_adopt_coordinator(lab: Lab) -> None:
     equal((channels(), len(host.copies()), "is copied" in recap.text), ([], 2, False), "after the variable was removed")
 
 
+def wake_after() -> str | None:
+    return yaml.safe_load(read(COORDINATOR)).get("wake_after")
+
+
+@needs("netns", "root", "peers", seconds=50)
+def test_ansible_wake_after(lab: Lab) -> None:
+    """Only a new installation gets wake_after. Later runs neither add nor remove it, and the inventory wins."""
+    host = Local(lab, "coordinator")
+    door = {"listen": "0.0.0.0:7443", "addresses": ["coordinator.example.net:7443"]}
+    example = read(COORDINATOR)
+    for options, settings, expected in (([], {}, "2m"), ([], {}, "2m"), ([], {"wake_after": "0s"}, "0s"),
+                                        (["-e", "quorate_coordinator_discard=wake_after"], {}, None), ([], {}, None)):
+        host.play(*options, settings=settings, **door)
+        equal(wake_after(), expected, f"wake_after after run {host.runs}")
+    write(COORDINATOR, example)
+    host.machine.sh("quorate region add home; quorate probe add home-1 --region home", "a probe")
+    host.play(**door)
+    equal(wake_after(), None, "wake_after of an adopted coordinator that is in use")
+
+
 @needs("netns", "root", "peers", seconds=40)
 def test_ansible_adopt_probe(lab: Lab) -> None:
     """An adopted probe keeps its operator's drop-in and password file. One that release 0.3.0 configured needs no change of the inventory."""

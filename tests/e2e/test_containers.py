@@ -120,11 +120,21 @@ def test_containers(lab: Lab) -> None:
 
     again = composed.services["setup"].command()
     equal(subprocess.run(again, capture_output=True, timeout=60).returncode, 0, "the status of setup at the second start")
+    first_wake_after(composed)
     tokyo = composed.children["tokyo"]
     equal(tokyo.stop(), 0, "the exit code of a probe")
     tokyo.start()
     wait_for(lambda: tokyo.text().count("new=open") == 2, "the probe's session after a restart", 20)
     pod(lab, composed)
+
+
+def first_wake_after(composed: Composed) -> None:
+    """The first start has set wake_after. A volume that lacks it, as one of 0.3.0 does, does not get it later."""
+    path, = glob.glob(composed.lab.file("volumes", "*", "wake_after"))
+    equal(read(path), "2m\n", "wake_after of a new installation")
+    os.remove(path)
+    again = subprocess.run(composed.services["init"].command(), capture_output=True, timeout=60)
+    equal((again.returncode, os.path.exists(path)), (0, False), "init at the second start")
 
 
 def pod(lab: Lab, composed: Composed) -> None:

@@ -77,7 +77,9 @@ def test_setup_again(lab: Lab) -> None:
     before = read(COORDINATOR) + "retention_days: 9  # mine\n"
     write(COORDINATOR, before)
     m.sh("quorate setup --address coordinator.example.net --region home", "setup", timeout=120)
-    equal(read(COORDINATOR).replace('  addresses: ["coordinator.example.net:7443"]\n', ""), before, "the rest of the file")
+    kept, added = re.subn(r"\n#.*\nwake_after: 2m\n$", "", read(COORDINATOR))
+    equal((added, kept.replace('  addresses: ["coordinator.example.net:7443"]\n', "")), (1, before), "wake_after, and the rest of the file")
+    write(COORDINATOR, kept)  # as in an installation of 0.3.0, which must not get the key
     for host in ("127.0.0.1", "::1"):
         socket.create_connection((host, 7443)).close()
     state = snapshot(m)
@@ -118,10 +120,11 @@ def test_setup_errors(lab: Lab) -> None:
     equal(read(COORDINATOR), before, "the file after the errors")
     write(COORDINATOR, before + "retention: 9\n")
     fails(m, "quorate setup", "retention_days", "is unchanged")
-    write(COORDINATOR, before)
+    write(COORDINATOR, before + "wake_after: 0s\n")
     run("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1", "net.ipv6.bindv6only=1")
     shown = m.sh(f"quorate setup --address {m.world.address} 2>&1", "an address that the machine cannot reach", timeout=120)
     check("local-1 votes" in shown and f"cannot connect to {m.world.address}:7443" in shown, shown)
+    equal(re.findall(r"(?m)^wake_after.*", read(COORDINATOR)), ["wake_after: 0s"], "the user's own value")
     check(f"runs at {m.world.address}:7443" in m.sh("quorate setup", "setup again"), "a given address stays")
     check("Warning" not in m.sh("quorate setup --address 10.77.0.1 2>&1", "setup", timeout=120), "an address that works")
 

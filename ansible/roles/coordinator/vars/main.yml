@@ -1,8 +1,8 @@
 ---
 quorate_coordinator_port: "{{ quorate_coordinator_listen | split(':') | last }}"
+quorate_coordinator_installed_config: "{{ quorate_coordinator_installed.content | default('') | b64decode | from_yaml | default({}, true) }}"
 # The ports of the installed configuration, which probes and enrolment keys may still use. One without addresses is the package's example.
-quorate_coordinator_installed_door: >-
-  {{ (quorate_coordinator_installed.content | default('') | b64decode | from_yaml | default({}, true)).door | default({}, true) }}
+quorate_coordinator_installed_door: "{{ quorate_coordinator_installed_config.door | default({}, true) }}"
 quorate_coordinator_open_ports: >-
   {{ [quorate_coordinator_installed_door.former_ports | default([], true), quorate_coordinator_installed_door.listen | default('') | split(':') | last]
      | flatten | map('int') | select | unique | list if quorate_coordinator_installed_door.addresses is defined else [] }}
@@ -18,6 +18,10 @@ quorate_coordinator_doors: >-
   {%- set _ = doors.append(('[' ~ host ~ ']' if ':' in host else host) ~ ':' ~ quorate_coordinator_port) -%}
   {%- endfor -%}
   {{ doors }}
+# The installed value stays until it is discarded. tasks/wake_after.yml chooses the first one.
+quorate_coordinator_kept_wake_after: >-
+  {{ '' if 'wake_after' in [quorate_coordinator_discard] | flatten | join(',') | split(',') | map('trim') | list
+     else quorate_coordinator_installed_config.wake_after | default(quorate_coordinator_first_wake_after | default('')) }}
 quorate_coordinator_config: >-
   {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses}, 'url': quorate_coordinator_url}
      | combine({'door': {'former_ports': quorate_coordinator_former_ports}} if quorate_coordinator_former_ports else {}, recursive=true)
@@ -28,6 +32,7 @@ quorate_coordinator_config: >-
      | combine({'store_password_file': '/etc/quorate/store.password'} if quorate_coordinator_store_password else {})
      | combine({'cluster_address': quorate_coordinator_cluster_address} if quorate_coordinator_cluster_address else {})
      | combine({'channels': quorate_coordinator_channels} if quorate_coordinator_channels else {})
+     | combine({'wake_after': quorate_coordinator_kept_wake_after} if quorate_coordinator_kept_wake_after else {})
      | combine(quorate_coordinator_settings, recursive=true) }}
 quorate_coordinator_drop_ins: /etc/systemd/system/quorate-coordinator.service.d
 quorate_coordinator_password_line: "{{ quorate_coordinator_store_password }}\n"
