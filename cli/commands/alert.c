@@ -4,6 +4,7 @@
 #include "cli/commands/alert_picture.h"
 #include "cli/commands/cli.h"
 #include "cli/commands/evidence.h"
+#include "cli/commands/recipients.h"
 #include "coordinator/explain/bulletin_words.h"
 #include "proto/alert.h"
 #include "proto/base/table.h"
@@ -189,6 +190,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	evidence_members(cli, "labels", value_at(alert, "labels"));
 	evidence_list(cli, "monitors", value_at(alert, "monitors"));
 	cli_print_routing(cli, alert);
+	recipients_print_of_alert(cli, cli->args->operand[0]);
 	evidence_list(cli, "holds back", value_at(alert, "holds_back"));
 	evidence_line(cli, "page", value_text(alert, "url", NULL));
 	evidence_print_votes(cli, value_at(alert, "votes"));

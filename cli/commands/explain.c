@@ -4,6 +4,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
+#include "cli/commands/recipients.h"
 #include "proto/base/table.h"
 
 #include <ctype.h>
@@ -123,6 +124,8 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_words(cli, "quarantine", value_at(x, "quarantine"));
 	evidence_line(cli, "self-test", value_text(x, "self_test.words", NULL));
 	evidence_list(cli, "alerts", value_at(x, "alerts"));
+	if (!args_has(cli->args, "audience"))
+		recipients_print_of_monitor(cli, cli->args->operand[0]);
 	print_hushed(cli, value_at(x, "closed_by_hand"));
 	print_refusals(cli, value_at(x, "refusals"));
 	evidence_print_votes(cli, value_at(x, "votes"));
@@ -176,6 +179,8 @@ static void print_alert_page(struct cli *cli, const json_t *x)
 			value_text(x, "alert.reason.text", NULL));
 	print_words(cli, "what if", value_at(x, "outlook"));
 	cli_print_routing(cli, value_at(x, "alert"));
+	if (!args_has(cli->args, "audience"))
+		recipients_print_of_alert(cli, cli->args->operand[0]);
 	alert_picture_print(cli, value_at(x, "alert"));
 	print_story(cli, value_at(x, "story"));
 	print_seat_words(cli, "When it opened", value_at(x, "opening"));

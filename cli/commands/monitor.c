@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/pauses.h"
+#include "cli/commands/recipients.h"
 #include "cli/commands/change.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/job_script.h"
@@ -115,30 +116,6 @@ static void print_leaves(struct cli *cli, const char *path, const json_t *value)
 	}
 }
 
-/* Prints a line for each channel in ROUTING, a response of GET /monitors/{monitor}/receivers. */
-static void print_recipients(struct cli *cli, const json_t *routing)
-{
-	int64_t opens_wall_ms = 0, sent_wall_ms;
-	const json_t *one;
-	size_t i;
-
-	if (!json_is_array(value_at(routing, "receivers")) ||
-		time_parse(value_text(routing, "at", ""), &opens_wall_ms) == -1)
-		return;
-	json_array_foreach (value_at(routing, "receivers"), i, one) {
-		const char *rota = value_text(one, "rota", NULL);
-		char delay[DURATION_TEXT_SIZE];
-		bool later = time_parse(value_text(one, "at", ""), &sent_wall_ms) == 0 &&
-			     sent_wall_ms > opens_wall_ms;
-		evidence_printf(cli, i == 0 ? "notifies" : "", "%s%s%s%s%s",
-			value_text(one, "channel", "?"), rota ? ", on call in " : "",
-			rota ? rota : "", later ? ", after " : "",
-			later ? duration_format(sent_wall_ms - opens_wall_ms, delay) : "");
-	}
-	if (i == 0)
-		evidence_line(cli, "notifies", "nobody");
-}
-
 /* Prints when the checks of M resume, which is the end of its last pause, and then each pause. */
 static void print_pauses(struct cli *cli, const json_t *m)
 {
@@ -179,7 +156,7 @@ static void print_summary(struct cli *cli, const json_t *m, const json_t *routin
 	evidence_line(cli, "target", value_text(m, "target", NULL));
 	evidence_line(cli, "interval", value_text(m, "interval", NULL));
 	evidence_line(cli, "timeout", value_text(m, "timeout", NULL));
-	print_recipients(cli, routing);
+	recipients_print_preview(cli, routing);
 	evidence_line(cli, "quorum", value_text(m, "rule.words", NULL));
 	json_array_foreach (value_at(m, "warnings"), i, warning)
 		evidence_line(cli, "warning", value_text(warning, "message", NULL));

@@ -3,6 +3,7 @@
  * Routes and rotas themselves are registered in receivers.c. */
 #include "cli/commands/change.h"
 #include "cli/commands/cli.h"
+#include "cli/commands/recipients.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -11,17 +12,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* "at once", or "after 5m, if it is still open". */
-static void add_time(struct table *t, const char *opens, const char *told)
+/* "at once", or "after 5m" and CONDITION. */
+static void add_delay(struct table *t, int64_t delay_ms, const char *condition)
 {
-	int64_t from_wall_ms = 0, to_wall_ms = 0;
 	char text[DURATION_TEXT_SIZE];
-	if (time_parse(opens, &from_wall_ms) == -1 || time_parse(told, &to_wall_ms) == -1 ||
-		to_wall_ms <= from_wall_ms)
-		table_add(t, "at once");
+	if (delay_ms > 0)
+		table_printf(t, "after %s%s", duration_format(delay_ms, text), condition);
 	else
-		table_printf(t, "after %s, if it is still open",
-			duration_format(to_wall_ms - from_wall_ms, text));
+		table_add(t, delay_ms == 0 ? "at once" : "no");
 }
 
 /* "yuki, until 2026-12-28 09:00:00 JST (oncall)", if a rota leads there. */
@@ -39,7 +37,7 @@ static void add_on_call(struct table *t, const json_t *told)
 static void print_told(struct cli *cli, const json_t *answer)
 {
 	static const char *const headers[] = {
-		"CHANNEL", "WHEN", "ROUTE", "RECOVERY", "REMINDERS", "ON CALL", NULL};
+		"CHANNEL", "WHEN", "WAKES", "ROUTE", "RECOVERY", "REMINDERS", "ON CALL", NULL};
 	const json_t *one;
 	struct table *t = table_new(headers);
 	size_t i;
@@ -52,7 +50,8 @@ static void print_told(struct cli *cli, const json_t *answer)
 		cli->out);
 	json_array_foreach (value_at(answer, "receivers"), i, one) {
 		table_add(t, value_text(one, "channel", NULL));
-		add_time(t, value_text(answer, "at", ""), value_text(one, "at", ""));
+		add_delay(t, recipients_delay_ms(answer, one, "at"), ", if it is still open");
+		add_delay(t, recipients_delay_ms(answer, one, "wakes_at"), "");
 		table_add(t, value_text(one, "route", NULL));
 		table_add(t, json_is_true(value_at(one, "recoveries")) ? "yes" : "no");
 		table_add(t, json_is_true(value_at(one, "reminders")) ? "yes" : "no");

@@ -182,6 +182,8 @@ void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channe
 const struct alert *alerts_get(const struct alerts *a, const char *id_or_case);
 /* The same as a document, a new reference. */
 json_t *alerts_find(const struct alerts *a, const char *id_or_case);
+/* All channels that have got this alert, or are going to, as a new array. It is empty if the alert is not in memory. */
+json_t *alerts_recipients(const struct alerts *a, const char *id_or_case);
 /* The case id of the hushed alert of this kind and subject, closed by hand; or NULL. */
 const char *alerts_hushed_case(
 	const struct alerts *a, enum alert_kind kind, const struct id *subject);

@@ -2,6 +2,7 @@
 /* Lists and counts of the open alerts. */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/routing.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/member.h"
 
@@ -147,4 +148,26 @@ size_t alerts_count_open(const struct alerts *a)
 size_t alerts_count_unreached(const struct alerts *a)
 {
 	return a->n_unreached;
+}
+
+json_t *alerts_recipients(const struct alerts *a, const char *id_or_case)
+{
+	const struct open_alert *alert = alert_find_named(a, id_or_case);
+	const struct planner_history *h = alert ? alert->history : NULL;
+	json_t *list = json_array();
+
+	for (size_t i = 0; h && i < h->n_recipients; i++) {
+		struct planner_recipient one = h->recipients[i];
+		bool woken = one.notified && !one.unwoken && one.wakes_wall_ms != 0;
+		/* While the clocks stand still, the planned times mean nothing. */
+		if (h->stopped_wall_ms != 0 && !one.notified)
+			continue;
+		if (h->stopped_wall_ms != 0 && !woken)
+			one.wakes_wall_ms = 0;
+		json_t *item = routing_recipient_json(&one);
+		json_object_set_new(item, "told", json_boolean(one.notified));
+		json_object_set_new(item, "woken", json_boolean(woken));
+		json_array_append_new(list, item);
+	}
+	return list;
 }

@@ -552,6 +552,7 @@ OBJECT(receiver) = {
 	{"at", "time", "When it is notified, if the alert is still open and unacknowledged."},
 	{"wakes_at?", "time", "When it is woken, on the same condition. Omitted for a channel that only informs."},
 	{"told?", "boolean", "It has been notified of the alert."},
+	{"woken?", "boolean", "It has been woken for the present state of the alert. Only from listAlertReceivers."},
 	{"recoveries", "boolean", "It is also notified when the alert closes."},
 	{"reminders", "boolean", "It receives reminders."},
 	{"customer_links?", "boolean", "Customers, too, get a link that acknowledges the alert."},
@@ -694,6 +695,7 @@ OBJECT(reach) = {
 	{"has_channel", "boolean", "The caller has a channel, or the alerts of one of its monitors go to a channel of the operator."},
 	{"unrouted_monitors", "integer", "If one of these went down now, nobody would be notified. Paused monitors do not count."},
 	{"unrouted_organizations", "[text]", "The organizations of those monitors, at most 20."},
+	{"wakes_at_once?", "boolean", "A channel can wake people, and the installation has no wake_after. Only for keys of all organizations."},
 	{"failing_channels", "[failing_channel]", "The caller's channels that cannot deliver, at most 20."},
 	END};
 OBJECT(figures) = {
@@ -857,7 +859,7 @@ static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture), PART(expiring_certificate),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(second_opinion), PART(second_opinions), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
-	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(omission), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
+	PART(moment), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(omission), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(learned_limit), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),
@@ -870,6 +872,7 @@ static const struct object objects[] = {
 	{"evidence", evidence, "The evidence of an alert at one time."},
 	{"alert", alert, "An open or closed alert."},
 	{"event", event, "An event, as sent to the stream and the channels."},
+	{"receiver", receiver, "A channel that an alert reaches, and when."},
 	{"turn", turn, "The fewest seats that would have to change their vote to change the decision."},
 	{"explanation", explanation, "The decision and its evidence."},
 	{"story", story, "An alert explained."},

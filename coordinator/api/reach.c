@@ -82,7 +82,7 @@ static void count(struct reach *reach, const struct registered *entry)
 }
 
 struct channel_walk {
-	bool found;
+	bool found, can_wake;
 	json_t *failing;
 };
 
@@ -91,6 +91,7 @@ static void add_channel(void *arg, const struct channel_facts *facts)
 	struct channel_walk *w = arg;
 
 	w->found |= facts->type != NULL;
+	w->can_wake |= facts->can_wake;
 	if (facts->trouble && json_array_size(w->failing) < NAMED_MAX)
 		json_array_append_new(
 			w->failing, json_pack("{s:s, s:o, s:I}", "name", facts->name, "since",
@@ -128,6 +129,8 @@ static void reply(struct api_request *r, json_t *status, json_t *counted)
 	caller_each_channel(r, add_channel, &w);
 	if (w.found)
 		json_object_set_new(counted, "has_channel", json_true());
+	if (!caller_scope(r) && w.can_wake && r->coordinator->conf.wake_after_ms == UNSET)
+		json_object_set_new(counted, "wakes_at_once", json_true());
 	json_object_set_new(counted, "failing_channels", w.failing);
 	json_object_set_new(status, "notifications", counted);
 	api_reply_json(r, 200, status);

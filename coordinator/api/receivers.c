@@ -226,6 +226,30 @@ static void handle_monitor_receivers_try(struct api_request *r)
 	schema_clear(&receivers_schema, &rc);
 }
 
+/* The document of an alert lacks the operator's channels, because customers get it. An organization sees its own channels only. */
+static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *list)
+{
+	struct api_request *r = arg;
+	const json_t *alert = alert_found(r, list);
+	json_t *one;
+	size_t i;
+
+	if (!alert)
+		return;
+	json_t *all = alerts_recipients(r->coordinator->alerts, member_text_or_empty(alert, "id"));
+	json_t *items = json_array();
+	json_array_foreach (all, i, one)
+		if (registry_owns_named(caller_scope(r), member_text(one, "channel"), NULL))
+			json_array_append(items, one);
+	json_decref(all);
+	reply_list(r, items, NULL);
+}
+
+static void handle_alert_receivers(struct api_request *r)
+{
+	alert_fetch(r, alert_cb);
+}
+
 // clang-format off
 static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/receivers", "explainReceivers", ROLE_VIEWER, handle_monitor_receivers,
@@ -235,6 +259,9 @@ static const struct route routes[] = {
 		.by_organization = true, .query = "kind severity reason at", .takes = "receivers",
 		.body_max_bytes = BODY_LARGE_BYTES, .gives = "told", .statuses = "409 422",
 		.summary = "Which channels would be notified if the monitor's organization had these channels, groups, routes and rotas. Nothing is stored."},
+	{"GET", API_V1 "/alerts/{alert}/receivers", "listAlertReceivers", ROLE_VIEWER, handle_alert_receivers,
+		.by_organization = true, .gives = "[receiver]", .statuses = "503", .tag = "alerts",
+		.summary = "Which channels are informed of an open alert, which are woken, and when."},
 	{"GET", API_V1 "/receivers", "listReceivers", ROLE_VIEWER, handle_receivers_list,
 		.by_organization = true, .query = "sources", .gives = "[receivers]",
 		.summary = "The people, channels, groups, routes and rotas of organizations."},

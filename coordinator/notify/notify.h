@@ -152,6 +152,7 @@ struct channel_facts {
 	const char *name;
 	/* NULL: the channel is not configured any more, and messages wait for it */
 	const char *type;
+	bool can_wake;
 	int64_t pending;
 	const char *trouble; /* why nothing can be delivered; NULL: nothing is known to be wrong */
 	int64_t trouble_ms;  /* how long the trouble has lasted */

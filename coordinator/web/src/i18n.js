@@ -47,6 +47,14 @@ export function duration(ms) {
 /** How long after something that is. @param {number} ms */
 export const afterWords = (ms) => (ms > 0 ? t('told_after', { time: duration(ms) }) : t('at_once'));
 
+/** When R is informed, and when it is woken, if an alert opens AT. @param {{ at: string, wakes_at?: string }} r @param {string} at */
+export function deliveryWords(r, at) {
+  /** @param {string} instant */
+  const when = (instant) => afterWords(Date.parse(instant) - Date.parse(at));
+  if (!r.wakes_at) return when(r.at);
+  return t(r.at === r.wakes_at ? 'told_wakes' : 'told_then_wakes', { first: when(r.at), when: when(r.wakes_at) });
+}
+
 /** Made once, since that takes longer than to use them. @type {Record<string, Intl.NumberFormat>} */
 const numbers = { en: new Intl.NumberFormat('en'), ja: new Intl.NumberFormat('ja') };
 /** @type {Map<string, Intl.DateTimeFormat>} */

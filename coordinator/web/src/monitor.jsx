@@ -10,7 +10,7 @@ import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx
 import { milliseconds } from './history.js';
 import { Heartbeat } from './history/heartbeat.jsx';
 import { Availability, History } from './history/history.jsx';
-import { afterWords, duration, has, lang, moment, t } from './i18n.js';
+import { deliveryWords, duration, has, lang, moment, t } from './i18n.js';
 import { Mark, When, byRegion, colour, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { isNamed, shortName } from './organizations.js';
@@ -120,7 +120,7 @@ export const Told = ({ told: { receivers, at } }) => (
     <ul class="plain">
       {receivers.map((r) => (
         <li key={r.channel}>
-          <bdi>{shortName(r.channel)}</bdi> · {afterWords(Date.parse(r.at) - Date.parse(at))}
+          <bdi>{shortName(r.channel)}</bdi> · {deliveryWords(r, at)}
         </li>
       ))}
     </ul>

@@ -241,6 +241,9 @@ export interface Receiver {
   channel: string;
   route: string | null;
   at: string;
+  wakes_at?: string;
+  told?: boolean;
+  woken?: boolean;
 }
 /** Who would be told of an alert that opens AT this time. */
 export interface Telling {

@@ -18,7 +18,6 @@ export interface Delivery {
 export interface Whole extends Alert {
   monitor: { id: string; name: string; type: string; target?: string; memo?: string } | null;
   muted_until?: string;
-  receivers?: { channel: string; at: string; told: boolean }[];
   votes?: (Vote & Timed)[];
 }
 export interface Objective {

@@ -129,6 +129,7 @@ export default {
   'l_quorum.undetermined_after': 'Alert when undetermined for',
   'l_alert.after': 'An alert opens after',
   'l_alert.recovered_after': 'An alert closes after',
+  'l_alert.wake_after': 'Wake people after',
   'l_alert.remind': 'Reminder interval',
   'l_alert.differs_after': 'Alert when regions differ for',
   'l_alert.changed': 'Alert when the compared value changes',

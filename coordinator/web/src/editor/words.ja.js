@@ -130,6 +130,7 @@ export default {
   'l_quorum.undetermined_after': '判定不能のアラートまで',
   'l_alert.after': 'アラート発生まで',
   'l_alert.recovered_after': 'アラート終了まで',
+  'l_alert.wake_after': '呼び出しまで',
   'l_alert.remind': '再通知の間隔',
   'l_alert.differs_after': 'リージョン間の不一致を許容する時間',
   'l_alert.changed': '比較する値が変わったら通知',

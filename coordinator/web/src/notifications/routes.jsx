@@ -8,7 +8,7 @@ import { Control } from '../forms/controls.jsx';
 import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { useSchemas } from '../forms/schemas.js';
 import { milliseconds } from '../history.js';
-import { afterWords, duration, has, t } from '../i18n.js';
+import { afterWords, deliveryWords, duration, has, t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { monitors } from '../store.js';
 import { hasRecipients, recipientWords } from './contacts.js';
@@ -106,8 +106,7 @@ function Recipients({ receivers }) {
       {told?.receivers.length === 0 && <p class="t-degraded">{t('route_nobody')}</p>}
       {told?.receivers.map((r) => (
         <div key={r.channel}>
-          <bdi>{recipientWords(receivers, r.channel.replace(`${receivers.organization}/`, ''))}</bdi> ·{' '}
-          {afterWords(Date.parse(r.at) - Date.parse(told.at))}
+          <bdi>{recipientWords(receivers, r.channel.replace(`${receivers.organization}/`, ''))}</bdi> · {deliveryWords(r, told.at)}
         </div>
       ))}
     </section>
@@ -121,7 +120,7 @@ function Editor({ receivers, reload, list }) {
   const kinds = useKinds();
   const common = { receivers, reload, title: t('s_ways'), beside: (/** @type {Receivers} */ r) => <Recipients receivers={r} /> };
   const routeOptions = () => ({
-    first: ['name', 'to', 'after', 'then'],
+    first: ['name', 'to', 'after', 'then', 'wake_after'],
     omit: receivers.organization === 'default' ? [] : ['organizations'],
     parts: {
       only_these: ['organizations', 'severities', 'kinds', 'services', 'labels', 'reasons', 'default'],

@@ -150,6 +150,7 @@ export default {
   'h_routes.at': 'When the hours begin, such as 18:00.',
   'h_routes.for': 'Such as 15h.',
   'h_routes.zone': 'Such as Asia/Tokyo. Empty: that of the organization.',
+  'l_routes.wake_after': 'Wake people after',
   'l_routes.recoveries': 'Send recoveries',
   'l_routes.reminders': 'Send reminders',
   'l_routes.customer_links': 'Acknowledgement links for customers',

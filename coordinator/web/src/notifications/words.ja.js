@@ -151,6 +151,7 @@ export default {
   'h_routes.at': '時間帯の開始時刻。例：18:00。',
   'h_routes.for': '例：15h。',
   'h_routes.zone': '例：Asia/Tokyo。空欄の場合は組織のタイムゾーンです。',
+  'l_routes.wake_after': '呼び出しまで',
   'l_routes.recoveries': '復旧も通知',
   'l_routes.reminders': 'リマインダーも通知',
   'l_routes.customer_links': '顧客にも確認用リンクを送信',
