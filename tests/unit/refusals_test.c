@@ -196,12 +196,14 @@ static void an_unknown_refusal_is_retried(void **state)
 }
 
 static int n_accepted;
+static bool has_companion; /* the alert that was in one digest with the refused one */
 
 static const char *refuse_one_monitor(const char *body)
 {
 	if (strstr(body, "unwelcome"))
 		return HTTP(400, "unheard of");
-	n_accepted++;
+	has_companion |= strstr(body, "companion") != NULL;
+	n_accepted += strstr(body, "shop") != NULL;
 	return OK200;
 }
 
@@ -233,7 +235,12 @@ static void a_message_that_is_always_refused_delays_no_other(void **state)
 		notify_set_times(s->notify, &outbox_times_standard);
 		s->receiver.respond = refuse_one_monitor;
 		n_accepted = 0;
+		has_companion = false;
+		open_alert(s, 10, "first");
+		test_advance(s->f->loop, 2 * SECOND_MS);
 		open_alert(s, 1, "unwelcome");
+		open_alert(s, 11, "companion");
+		test_advance(s->f->loop, 30 * SECOND_MS);
 		for (int k = 1; k <= 4; k++) {
 			test_advance(s->f->loop, 47 * SECOND_MS);
 			open_alert(s, 1 + k, "shop");
@@ -242,6 +249,7 @@ static void a_message_that_is_always_refused_delays_no_other(void **state)
 		}
 		s->n_left = 1;
 		test_wait(s->f->loop, has_left(s));
+		assert_true(has_companion);
 		teardown(state);
 		schema_clear(&channel_conf_schema, &conf);
 		free(keys);
