@@ -95,6 +95,14 @@ static json_t *tell(const json_t *text, const char *code)
 	return json_string(reason_text_en(reason));
 }
 
+bool audience_has_details(const struct alert_reason *reason)
+{
+	enum reason known = reason->code ? reason_find(reason->code) : REASON_COUNT;
+
+	return reason->code && reason->text &&
+	       (known == REASON_COUNT || strcmp(reason->text, reason_text_en(known)) != 0);
+}
+
 static json_t *reason_text(const json_t *text, const json_t *reason)
 {
 	return tell(text, member_text(reason, "code"));
@@ -194,11 +202,11 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "reason", .inside = reason_shown}, {.name = "started_at"}, {.name = "opened_at"},
 	{.name = "changed_at"}, {.name = "acknowledged_at"}, {.name = "ended_at"},
 	{.name = "closed_at"}, {.name = "closed_because"}, {.name = "time_zone"},
-	{.name = "reopened_at"}, {.name = "reminded_at"}, {.name = "reminders"},
-	{.name = "held_ms"}, {.name = "observed", .inside = observed_shown}, {.name = "quorum"},
-	{.name = "labels"}, {.name = "picture", .inside = picture_shown}, {.name = "holds_back"},
-	{.name = "reaches_nobody"}, {.name = "follows_outages"}, {.name = "muted_until"},
-	{.name = "delayed_until"}, {.name = "down_since"},
+	{.name = "organization_title"}, {.name = "reopened_at"}, {.name = "reminded_at"},
+	{.name = "reminders"}, {.name = "held_ms"}, {.name = "observed", .inside = observed_shown},
+	{.name = "quorum"}, {.name = "labels"}, {.name = "picture", .inside = picture_shown},
+	{.name = "holds_back"}, {.name = "reaches_nobody"}, {.name = "follows_outages"},
+	{.name = "muted_until"}, {.name = "delayed_until"}, {.name = "down_since"},
 	{.name = "certificate", .inside = certificate_shown},
 	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
@@ -314,6 +322,7 @@ json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert))
 			continue;
 		copy_member(shown, alert, "event");
 		copy_member(shown, alert, "worse");
+		copy_member(shown, alert, "first_of");
 		json_array_append_new(list, shown);
 	}
 	json_object_set_new(out, "alerts", list);

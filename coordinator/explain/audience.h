@@ -30,10 +30,15 @@ json_t *audience_event(const json_t *event);
 /* DATA, that of a message which lists alerts, with each alert reduced by VIEW, and without addresses; a new reference. */
 json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert));
 
+/* Whether the text of REASON has details. For some reasons, a customer gets only their fixed sentence. */
+bool audience_has_details(const struct alert_reason *reason);
+
 /* The Japanese text of REASON, that of an alert, with every figure of the English one. The caller frees it. NULL: there is none. */
 char *audience_reason_japanese(const json_t *reason);
 /* The same from the members of a reason, each of which may be NULL. */
 char *audience_reason_in_japanese(const char *code, const char *ja, const char *english);
+/* The same for a message. It omits details that exist only in English, except for quotations and addresses. */
+char *audience_reason_only_japanese(const struct alert_reason *reason);
 /* Puts the Japanese sentence of each reason in the place of its English one, at any depth. A new
  * reference. */
 json_t *audience_japanese(const json_t *document);

@@ -38,23 +38,25 @@ static const char *const other_reasons[][2] = {
 /*
  * JA, the sentence for the reason CODE, with the facts of the ENGLISH text: the name of a journey's step ("step 'NAME': …") comes
  * before it, and the first line that a program wrote after it. The other facts follow in parentheses: in Japanese if the form of
- * the text is known, else in English if it has figures or quoted names.
+ * the text is known, else in English if it has figures or quoted names, unless the text has to be ONLY_JAPANESE.
  */
-static char *with_facts(const char *ja, const char *code, const char *english)
+static char *with_facts(const char *ja, const char *code, const char *english, bool only_japanese)
 {
 	const char *end = english ? strstr(english, "': ") : NULL;
 
 	if (!english)
 		return mem_strdup(ja);
-	if (code && strncmp(code, "program.", 8) == 0)
+	if (code && strncmp(code, "program.", 8) == 0 &&
+		!(only_japanese && strcmp(code, reason_code(REASON_PROGRAM_TIMEOUT)) == 0))
 		return mem_printf("%s：%s", ja, english);
 	bool has_step = end && strncmp(english, "step '", 6) == 0;
 	const char *rest = has_step ? end + 3 : english;
 	bool has_facts = strpbrk(rest, "0123456789\"") || strstr(rest, " '") ||
 			 (code && strncmp(code, "probe.", 6) == 0);
-	char *facts = facts_japanese(rest);
-	char *text = facts || has_facts ? mem_printf("%s（%s）", ja, facts ? facts : rest)
-					: mem_strdup(ja);
+	char *facts = only_japanese ? facts_only_japanese(rest) : facts_japanese(rest);
+	char *text = facts || (has_facts && !only_japanese)
+			     ? mem_printf("%s（%s）", ja, facts ? facts : rest)
+			     : mem_strdup(ja);
 
 	free(facts);
 	if (!has_step)
@@ -64,12 +66,29 @@ static char *with_facts(const char *ja, const char *code, const char *english)
 	return whole;
 }
 
-char *audience_reason_in_japanese(const char *code, const char *ja, const char *english)
+/* JA, or else the sentence for CODE; NULL: there is none. */
+static const char *sentence_of(const char *code, const char *ja)
 {
 	for (size_t i = 0; code && !ja && i < ARRAY_LEN(other_reasons); i++)
 		if (strcmp(code, other_reasons[i][0]) == 0)
 			ja = other_reasons[i][1];
-	return ja ? with_facts(ja, code, english) : NULL;
+	return ja;
+}
+
+char *audience_reason_in_japanese(const char *code, const char *ja, const char *english)
+{
+	ja = sentence_of(code, ja);
+	return ja ? with_facts(ja, code, english, false) : NULL;
+}
+
+char *audience_reason_only_japanese(const struct alert_reason *reason)
+{
+	enum reason known = reason->code ? reason_find(reason->code) : REASON_COUNT;
+	const char *ja = known != REASON_COUNT ? reason_text_ja(known)
+					       : sentence_of(reason->code, reason->ja);
+	const char *details = audience_has_details(reason) ? reason->text : NULL;
+
+	return ja ? with_facts(ja, reason->code, details, true) : NULL;
 }
 
 char *audience_reason_japanese(const json_t *reason)
@@ -170,7 +189,8 @@ static void say_in_japanese(json_t *object)
 		say_success(object);
 	else if (reason != REASON_COUNT)
 		replace(object, "detail",
-			with_facts(reason_text_ja(reason), code, member_text(object, "detail")));
+			with_facts(reason_text_ja(reason), code, member_text(object, "detail"),
+				false));
 }
 
 void audience_speak_japanese(json_t *value)

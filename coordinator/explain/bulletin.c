@@ -7,6 +7,7 @@
 #include "coordinator/explain/bulletin_template.h"
 
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/facts_ja.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -44,6 +45,19 @@ void bulletin_add_row(struct bulletin *n, enum bulletin_label label, const char 
 		bulletin_clean(mem_strdup(text), label == LABEL_MEMO)};
 }
 
+const char *bulletin_row_text(const struct bulletin *n, enum bulletin_label label)
+{
+	for (size_t i = 0; i < n->n; i++)
+		if (n->row[i].label == bulletin_labels[label][n->language])
+			return n->row[i].text;
+	return NULL;
+}
+
+const char *bulletin_owner(const struct bulletin *n, const char *organization)
+{
+	return n->for_customer && n->title ? n->title : organization;
+}
+
 static bool is_japanese(const struct bulletin *n)
 {
 	return n->language == BULLETIN_JAPANESE;
@@ -70,7 +84,7 @@ static void add_monitors(struct bulletin *n, const json_t *data)
 
 static void describe_bundle(struct bulletin *n, const json_t *data)
 {
-	const char *organization = value_text(data, "organization", "?");
+	const char *organization = bulletin_owner(n, value_text(data, "organization", "?"));
 	long long count = (long long)value_int(data, "count", 0);
 	n->mood = n->event.type == EVENT_BUNDLE_CLOSED ? BULLETIN_GOOD : BULLETIN_BAD;
 	if (is_japanese(n))
@@ -79,11 +93,19 @@ static void describe_bundle(struct bulletin *n, const json_t *data)
 	else
 		n->headline = mem_printf("%lld monitors of %s %s", count, organization,
 			n->mood == BULLETIN_GOOD ? "work again" : "are down");
-	n->subject = bulletin_brief_within(n, BULLETIN_SUBJECT_MAX_BYTES);
+	n->subject = bulletin_say_list_subject(n);
+	bulletin_add_causes(n);
 	add_monitors(n, data);
 }
 
 /* ---- the coordinator itself */
+
+/* TEXT (may be NULL) in the language of N. An error of a server or a library stays as it is. The caller frees it. */
+static char *say_term(const struct bulletin *n, const char *text)
+{
+	char *ja = text && is_japanese(n) ? facts_japanese_term(text) : NULL;
+	return ja ? ja : mem_strdup(text);
+}
 
 /* What a message coordinator.* is about: "the channel chat". */
 static char *part_of(const struct bulletin *n, const json_t *data)
@@ -92,8 +114,13 @@ static char *part_of(const struct bulletin *n, const json_t *data)
 		   *store = value_text(data, "store", NULL);
 	if (channel)
 		return mem_printf(is_japanese(n) ? "チャネル%s" : "the channel %s", channel);
-	if (store)
-		return mem_printf(is_japanese(n) ? "データベース（%s）" : "its store (%s)", store);
+	if (store) {
+		char *part = say_term(n, store),
+		     *text = mem_printf(
+			     is_japanese(n) ? "データベース（%s）" : "its store (%s)", part);
+		free(part);
+		return text;
+	}
 	if (value_text(data, "certificate", NULL))
 		return mem_printf(is_japanese(n) ? "%sの証明書" : "the certificate for %s",
 			value_text(data, "certificate", NULL));
@@ -129,11 +156,14 @@ static void describe_coordinator(struct bulletin *n, const json_t *data)
 		n->headline = mem_printf("quorate: %s%s%s", part,
 			recovered ? "の問題が解消しました" : "に問題があります", alert);
 	else
-		n->headline = mem_printf("quorate has %s with %s%s",
-			recovered ? "no problem any more" : "a problem", part, alert);
-	n->subject = mem_printf(
-		"%squorate: %s", recovered ? bulletin_recovered_tags[n->language] : "", part);
-	bulletin_add_row(n, LABEL_REASON, value_text(data, "detail", NULL));
+		n->headline = mem_printf("quorate %s a problem with %s%s",
+			recovered ? "no longer has" : "has", part, alert);
+	n->subject =
+		mem_printf(is_japanese(n) ? "%squorate: %sの問題" : "%squorate: a problem with %s",
+			recovered ? bulletin_recovered_tags[n->language] : "", part);
+	char *detail = say_term(n, value_text(data, "detail", NULL));
+	bulletin_add_row(n, LABEL_REASON, detail);
+	free(detail);
 	free(alert);
 	free(part);
 }
@@ -170,13 +200,13 @@ static void describe_other(struct bulletin *n, const char *type)
 
 /* ---- all of them */
 
-static void describe(struct bulletin *n, bool customer)
+static void describe(struct bulletin *n)
 {
 	const json_t *data = n->event.data;
 	if (n->event.topic == TOPIC_ALERT)
-		bulletin_describe_alert(n, &n->event.alert, customer);
+		bulletin_describe_alert(n, &n->event.alert);
 	else if (n->event.type == EVENT_DIGEST)
-		bulletin_describe_digest(n, customer);
+		bulletin_describe_digest(n);
 	else if (n->event.topic == TOPIC_MANY_ALERTS)
 		describe_bundle(n, data);
 	else if (n->event.topic == TOPIC_COORDINATOR)
@@ -241,6 +271,9 @@ static void read_items(struct bulletin *n)
 		(void)alert_decode(item, &n->items[i].alert);
 		n->items[i].event =
 			member_is_true(item, "worse") ? "worse" : member_text(item, "event");
+		n->items[i].of_organization = value_int(item, "first_of.organization", 0);
+		n->items[i].of_reason = value_int(item, "first_of.reason", 0);
+		n->items[i].of_cause = value_int(item, "first_of.cause", 0);
 	}
 }
 
@@ -265,7 +298,10 @@ struct bulletin *bulletin_of(json_t *message, const struct bulletin_style *style
 	read_items(n);
 	n->language = (enum bulletin_language)style->language;
 	n->time_zone = e->data ? member_text(e->data, "time_zone") : e->alert.time_zone;
-	n->wall_ms = e->wall_ms != UNSET ? e->wall_ms : clock_wall_ms();
+	n->title = value_text(n->message, "data.organization_title", NULL);
+	n->for_customer = customer;
+	n->worded_wall_ms = clock_wall_ms();
+	n->wall_ms = e->wall_ms != UNSET ? e->wall_ms : n->worded_wall_ms;
 	n->url_label = bulletin_labels[LABEL_LINK][n->language];
 	n->url = mem_strdup(e->data ? member_text(e->data, "url") : e->alert.url);
 	n->ack_label = bulletin_labels[LABEL_ACKNOWLEDGE][n->language];
@@ -274,7 +310,7 @@ struct bulletin *bulletin_of(json_t *message, const struct bulletin_style *style
 		n->repeated = bulletin_repeated[n->language];
 	else if (member_is_true(message, "from_memory"))
 		n->repeated = bulletin_from_memory[n->language];
-	describe(n, customer);
+	describe(n);
 	n->own_text = bulletin_fill(n, style->text, BULLETIN_MARKED);
 	return n;
 }

@@ -28,7 +28,8 @@ extern const char *const bulletin_languages[], *const bulletin_audiences[];
 // clang-format off
 #define BULLETIN_STYLE_FIELDS(at) \
 	{.name = "language", .type = FIELD_ENUM, .offset = (at) + offsetof(struct bulletin_style, language), \
-		.names = bulletin_languages, .fallback = "\"en\"", .doc = "The language of the messages."}, \
+		.names = bulletin_languages, .fallback = "\"en\"", .doc = "The language of the messages. A new channel of an organization defaults to the language of its sender, " \
+			"or else of the organization."}, \
 	{.name = "audience", .type = FIELD_ENUM, .offset = (at) + offsetof(struct bulletin_style, audience), \
 		.names = bulletin_audiences, .fallback = "\"operator\"", \
 		.doc = "For a customer, names of probes and people, internal addresses, memos and links are omitted, and so " \
@@ -54,13 +55,16 @@ struct bulletin_item {
 	struct alert alert;
 	const char
 		*event; /* what has become of it in a digest, such as "opened"; NULL in a bundle */
+	/* If it is the first of the digest with its organization, its reason or its cause: the number of such alerts. Otherwise 0. */
+	long long of_organization, of_reason, of_cause;
 };
 
 struct bulletin {
 	enum bulletin_language language;
 	enum bulletin_mood mood;
 	enum message_effect effect;
-	int64_t wall_ms; /* when it happened */
+	int64_t wall_ms;        /* when it happened */
+	int64_t worded_wall_ms; /* when the bulletin was made; a message may have waited */
 	char *subject; /* the same for all messages about an alert, except for a tag such as [Recovered], which threads ignore (RFC 5256, 2.1) */
 	char *headline;
 	struct bulletin_row row[BULLETIN_ROWS_MAX];
@@ -77,7 +81,9 @@ struct bulletin {
 	struct bulletin_item *items; /* the alerts that it lists */
 	size_t n_items;
 	const char *time_zone; /* of its organization; NULL: that of this machine */
-	bool comment_only;     /* the alert has a new comment, and is unchanged otherwise */
+	const char *title;     /* of its organization; NULL: that has none */
+	bool for_customer;
+	bool comment_only; /* the alert has a new comment, and is unchanged otherwise */
 	char *own_text; /* what the template of the channel makes of it, with marks around the values; NULL: there is no template for it */
 };
 
@@ -102,7 +108,7 @@ void bulletin_check_style(
 struct registry;
 /* The time zone of ORGANIZATION; NULL: it has none. Both arguments may be NULL. */
 const char *bulletin_zone(struct registry *registry, const char *organization);
-/* A copy of DATA, an alert or a digest, with the "time_zone" of its organization if that has one. REGISTRY may be NULL. */
+/* A copy of DATA, an alert or a digest, with the "time_zone" and the "organization_title" of its organization, as far as it has them. REGISTRY may be NULL. */
 json_t *bulletin_with_zone(const json_t *data, struct registry *registry);
 /* Writes WALL_MS to TEXT in ZONE, or in that of this machine if ZONE is NULL, and names the zone. Returns TEXT. */
 char *bulletin_time(char text[TEXT_SIZE], const char *zone, int64_t wall_ms);
@@ -120,11 +126,11 @@ void bulletin_free(struct bulletin *bulletin);
 enum bulletin_mood bulletin_color(const struct bulletin *bulletin);
 /* Whether a receiver has room for TEXT. */
 typedef bool (*bulletin_fits_fn)(const void *arg, const char *text);
-/* The headline for receivers that show nothing else. That of a message about many alerts names as many of them as FITS permits,
- * and at least one. The caller frees it. */
+/* The text for receivers that show nothing else, with the reason. That of a message about many alerts names as many of them as FITS
+ * permits, and at least one. The caller frees it. */
 char *bulletin_brief(const struct bulletin *bulletin, bulletin_fits_fn fits, const void *arg);
-/* The same with a limit in bytes. */
-char *bulletin_brief_within(const struct bulletin *bulletin, size_t max_bytes);
+/* The same, but NULL unless the text fits with every organization and every reason. */
+char *bulletin_brief_whole(const struct bulletin *bulletin, bulletin_fits_fn fits, const void *arg);
 /* What a call says of BULLETIN, without a full stop. It names up to three organizations in any case. The caller frees it. */
 char *phone_say_alert(const struct bulletin *bulletin);
 /* The whole bulletin as lines of plain text; the caller frees it. */

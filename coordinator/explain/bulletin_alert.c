@@ -4,6 +4,8 @@
 #include "coordinator/explain/bulletin_digest.h"
 
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/facts_ja.h"
+#include "coordinator/explain/short_reason.h"
 #include "proto/alert_closing.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
@@ -24,31 +26,86 @@ static bool is_japanese(const struct bulletin *n)
 }
 
 /* An alert that was closed by hand can still get comments. */
-static bool is_closed(const struct bulletin *n)
+bool bulletin_is_closed(const struct bulletin *n)
 {
 	return n->event.type == EVENT_CLOSED || n->event.alert.state == ALERT_CLOSED;
 }
 
-/* "shop front of acme". The organization is named only where there are several. ARTICLE precedes "probe" in English.
- * The caller frees the text. */
-static char *subject_of(const struct bulletin *n, const struct alert *alert, const char *article)
+bool bulletin_is_brief(const struct bulletin *n)
 {
-	const char *name = alert->monitor.name ? alert->monitor.name : alert->objective.name,
-		   *organization = alert->organization ? alert->organization : ORGANIZATION_DEFAULT;
-	const char *probe = bulletin_or_unknown(alert->probe.name);
+	const struct alert *alert = &n->event.alert;
+	return n->event.type == EVENT_CLOSED && n->event.brief &&
+	       bulletin_began_wall_ms(alert) != UNSET && bulletin_ended_wall_ms(alert) != UNSET;
+}
+
+/* A forecast is about the future, so the time when it was made would mislead. */
+bool bulletin_names_start(const struct alert *alert)
+{
+	return alert->kind != ALERT_FORECAST;
+}
+
+/* Only the text of the alert about a mass silence has the number of the SILENT probes, and that of ALL. */
+static bool count_silent(const struct alert *alert, long *silent, long *all)
+{
+	char *rest;
+	if (!text_same(alert->reason.code, "probe.sight") || !alert->reason.text)
+		return false;
+	*silent = strtol(alert->reason.text, &rest, 10);
+	*all = strncmp(rest, " of ", 4) == 0 ? strtol(rest + 4, NULL, 10) : 0;
+	return *silent > 1 && *all >= *silent;
+}
+
+static char *say_probes(const struct bulletin *n, bool leading)
+{
+	const struct alert *alert = &n->event.alert;
+	const char *article = leading ? "The" : "the",
+		   *name = bulletin_or_unknown(alert->probe.name);
+	long silent, all;
+	if (!bulletin_is_about_fleet(alert))
+		return is_japanese(n) ? mem_printf("プローブ%s", name)
+				      : mem_printf("%s probe %s", article, name);
+	if (!leading || bulletin_is_closed(n) || !count_silent(alert, &silent, &all))
+		return is_japanese(n) ? mem_strdup("プローブ") : mem_printf("%s probes", article);
+	if (silent == all)
+		return mem_printf(is_japanese(n) ? "%ld台すべてのプローブ" : "All %ld probes", all);
+	return is_japanese(n) ? mem_printf("%ld台中%ld台のプローブ", all, silent)
+			      : mem_printf("%ld of %ld probes", silent, all);
+}
+
+/* The organization `default` is not named. */
+char *bulletin_say_subject(const struct bulletin *n, bool leading)
+{
+	const struct alert *alert = &n->event.alert;
+	const char *name = alert->monitor.name ? alert->monitor.name : alert->objective.name;
 	if (!name)
-		return is_japanese(n) ? mem_printf("プローブ%s", probe)
-				      : mem_printf("%s probe %s", article, probe);
-	if (strcmp(organization, ORGANIZATION_DEFAULT) == 0)
+		return say_probes(n, leading);
+	if (!alert->organization || strcmp(alert->organization, ORGANIZATION_DEFAULT) == 0)
 		return mem_strdup(name);
-	return is_japanese(n) ? mem_printf("%sの%s", organization, name)
-			      : mem_printf("%s of %s", name, organization);
+	const char *owner = bulletin_owner(n, alert->organization);
+	return is_japanese(n) ? mem_printf("%sの%s", owner, name)
+			      : mem_printf("%s of %s", name, owner);
+}
+
+char *bulletin_say_reason(const struct bulletin *n)
+{
+	long silent, all;
+	if (count_silent(&n->event.alert, &silent, &all) && silent == all)
+		return mem_strdup(
+			is_japanese(n) ? "何も監視できていません" : "nothing is being monitored");
+	return short_reason(&n->event.alert, n->language);
+}
+
+/* Whoever has used a link or a phone is recorded with a few English words. A name has no blank. */
+char *bulletin_say_person(const struct bulletin *n, const char *by)
+{
+	char *ja = by && is_japanese(n) && strchr(by, ' ') ? facts_japanese_term(by) : NULL;
+	return ja ? ja : mem_strdup(bulletin_or_unknown(by));
 }
 
 /* "The certificate of shop expires in 5 days, on 3 January" */
-static char *say_expires(const struct bulletin *n, const struct alert *alert, const char *subject)
+char *bulletin_say_expires(const struct bulletin *n, const char *subject)
 {
-	char *expiry = bulletin_expiry(n, &alert->certificate);
+	char *expiry = bulletin_expiry(n, &n->event.alert.certificate);
 	char *words = mem_printf(
 		is_japanese(n) ? "%sの証明書%s" : "The certificate of %s%s", subject, expiry);
 	free(expiry);
@@ -61,21 +118,20 @@ static char *say_lasts(const struct bulletin *n, const struct alert *alert, cons
 	const char *words = bulletin_words_of(alert)->lasts[n->language];
 	char since[TEXT_SIZE];
 	if (bulletin_knows_expiry(alert))
-		return say_expires(n, alert, subject);
-	/* A forecast is about the future, so the time when it was made would mislead. */
-	if (alert->kind == ALERT_FORECAST)
+		return bulletin_say_expires(n, subject);
+	if (!bulletin_names_start(alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	bulletin_time(since, n->time_zone, bulletin_began_wall_ms(alert));
 	return is_japanese(n) ? mem_printf("%s%s（%sから）", subject, words, since)
 			      : mem_printf("%s %s since %s", subject, words, since);
 }
 
-/* "The alert about shop is closed". BRIEF adds the kind and the reason, which other messages have in their subject and rows. */
-static char *say_withdrawn(const struct bulletin *n, const struct alert *alert, bool brief)
+char *bulletin_say_withdrawn(const struct bulletin *n, bool alone)
 {
-	char *subject = subject_of(n, alert, "the");
+	const struct alert *alert = &n->event.alert;
+	char *subject = bulletin_say_subject(n, false);
 	char *text =
-		brief ? mem_printf(is_japanese(n) ? "%sのアラート「%s」は終了しました。理由: %s"
+		alone ? mem_printf(is_japanese(n) ? "%sのアラート「%s」は終了しました。理由: %s"
 						  : "The alert about %s (%s) is closed. Reason: %s",
 				subject, bulletin_words_of(alert)->noun[n->language],
 				bulletin_closed_because(alert, n->language))
@@ -86,22 +142,55 @@ static char *say_withdrawn(const struct bulletin *n, const struct alert *alert, 
 	return text;
 }
 
-/* "shop front of acme works again, after 3m 18s" */
-static char *say_over(const struct bulletin *n, const struct alert *alert, const char *subject)
+char *bulletin_say_over(const struct bulletin *n, const char *subject, const char *lasted)
 {
+	const struct alert *alert = &n->event.alert;
 	const char *words = bulletin_words_of(alert)->over[n->language];
-	char lasted[TEXT_SIZE];
 	if (text_same(alert->closed_because, CLOSED_WHILE_DOWN))
 		return mem_printf(is_japanese(n)
 					  ? "%sが停止しています。アラート「%s」は終了しました"
 					  : "%s is down; its alert \"%s\" is closed",
 			subject, bulletin_words_of(alert)->noun[n->language]);
 	if (alert->closed_because)
-		return say_withdrawn(n, alert, false);
-	if (!bulletin_lasted(lasted, alert))
+		return bulletin_say_withdrawn(n, false);
+	if (!lasted)
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	return mem_printf(
 		is_japanese(n) ? "%s%s（%s後）" : "%s %s, after %s", subject, words, lasted);
+}
+
+char *bulletin_say_brief(const struct bulletin *n, const char *subject, const char *period)
+{
+	const struct kind_words *words = bulletin_words_of(&n->event.alert);
+	const char *because = bulletin_closed_because(&n->event.alert, n->language);
+	char *was = bulletin_past(words, n->language), *text;
+	if (because)
+		text = mem_printf(is_japanese(n) ? "%s%s（%s）。アラートは終了しました（%s）"
+						 : "%s %s %s; the alert is closed (%s)",
+			subject, was, period, because);
+	else if (is_japanese(n) && n->event.alert.objective.exhausted) /* that is not over */
+		text = mem_printf("%s%s（%s）。停止は収まりました", subject, was, period);
+	else if (is_japanese(n))
+		text = mem_printf("%s%s（%s）。現在は解消しています", subject, was, period);
+	else
+		text = mem_printf(
+			"%s %s %s, and %s", subject, was, period, words->over[n->language]);
+	free(was);
+	return text;
+}
+
+static char *say_closed(const struct bulletin *n, const struct alert *alert, const char *subject)
+{
+	char from[TEXT_SIZE], to[TEXT_SIZE], text[TEXT_SIZE];
+	const char *lasted = bulletin_lasted(text, alert, n->language);
+	if (!bulletin_is_brief(n))
+		return bulletin_say_over(n, subject, lasted);
+	char *period = mem_printf(is_japanese(n) ? "%sから%sまで、%s" : "from %s to %s (%s)",
+		bulletin_time(from, n->time_zone, bulletin_began_wall_ms(alert)),
+		bulletin_time(to, n->time_zone, bulletin_ended_wall_ms(alert)), lasted);
+	char *words = bulletin_say_brief(n, subject, period);
+	free(period);
+	return words;
 }
 
 enum severity bulletin_severity_before(const struct alert *alert)
@@ -116,7 +205,7 @@ enum severity bulletin_severity_before(const struct alert *alert)
 /* The severity of a down alert follows from its state, which the rest of the headline says. */
 static const char *say_change(const struct bulletin *n, const struct alert *alert)
 {
-	bool graded = alert->kind != ALERT_DOWN && !is_closed(n) &&
+	bool graded = alert->kind != ALERT_DOWN && !bulletin_is_closed(n) &&
 		      bulletin_severity_before(alert) != alert->severity;
 	if (graded && alert->severity == SEVERITY_CRITICAL)
 		return is_japanese(n) ? "重大に変更: " : "Now critical: ";
@@ -126,9 +215,9 @@ static const char *say_change(const struct bulletin *n, const struct alert *aler
 }
 
 /* What has happened to the alert: goes before the sentence about its subject. */
-static char *say_event(const struct bulletin *n, const struct alert *alert)
+char *bulletin_say_event(const struct bulletin *n)
 {
-	const char *by = alert->acknowledged.by;
+	const struct alert *alert = &n->event.alert;
 	if (n->event.type == EVENT_REMINDER)
 		return mem_strdup(is_japanese(n) ? "再通知: " : "Reminder: ");
 	if (n->comment_only)
@@ -139,47 +228,25 @@ static char *say_event(const struct bulletin *n, const struct alert *alert)
 		return mem_strdup(is_japanese(n) ? "操作の依頼: " : "Action requested: ");
 	if (n->event.type != EVENT_ACKNOWLEDGED)
 		return mem_strdup("");
-	if (!by)
+	if (!alert->acknowledged.by)
 		return mem_strdup(is_japanese(n) ? "対応中: " : "Acknowledged: ");
-	return mem_printf(is_japanese(n) ? "対応中（%s）: " : "Acknowledged by %s: ", by);
-}
-
-char *bulletin_say_alone(const struct bulletin *n)
-{
-	const struct alert *alert = &n->event.alert;
-	if (n->event.topic != TOPIC_ALERT || !is_closed(n) || !alert->closed_because ||
-		text_same(alert->closed_because, CLOSED_WHILE_DOWN))
-		return mem_strdup(n->headline);
-	char *event = say_event(n, alert), *words = say_withdrawn(n, alert, true);
-	char *text = bulletin_clean(mem_printf("%s%s", event, words), false);
-	free(words);
-	free(event);
+	char *by = bulletin_say_person(n, alert->acknowledged.by),
+	     *text = mem_printf(is_japanese(n) ? "対応中（%s）: " : "Acknowledged by %s: ", by);
+	free(by);
 	return text;
 }
 
-/* A Japanese sentence has no details, so operators get the English one, too. */
-static void add_reason(struct bulletin *n, const struct alert *alert, bool customer)
+static void add_reason(struct bulletin *n, const struct alert *alert)
 {
-	const char *text = alert->reason.text, *ja = alert->reason.ja;
-	const char *code = alert->reason.code ? alert->reason.code : "";
-	/* The coordinator writes the texts of these reasons itself, so their details can be translated. */
-	bool compared = strncmp(code, "same.", 5) == 0 ||
-			strcmp(code, reason_code(REASON_SLOW_UNUSUAL)) == 0;
 	/* The newest result that has shown the certificate may be from before its expiry. */
 	if (bulletin_knows_expiry(alert) && alert->certificate.expires_wall_ms <= n->wall_ms) {
 		bulletin_add_row(n, LABEL_REASON,
 			(is_japanese(n) ? reason_text_ja : reason_text_en)(REASON_TLS_EXPIRED));
 		return;
 	}
-	if (!is_japanese(n) || (!ja && !compared)) {
-		bulletin_add_row(n, LABEL_REASON, text);
-		return;
-	}
-	char *both = compared            ? audience_reason_in_japanese(code, ja, text)
-		     : customer || !text ? mem_strdup(ja)
-					 : mem_printf("%s（%s）", ja, text);
-	bulletin_add_row(n, LABEL_REASON, both);
-	free(both);
+	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
+	bulletin_add_row(n, LABEL_REASON, ja ? ja : alert->reason.text);
+	free(ja);
 }
 
 static bool has_fate(const json_t *vote, const char *fate)
@@ -234,13 +301,37 @@ static void add_regions(struct bulletin *n, enum bulletin_label label, const jso
 	json_decref(seen);
 }
 
+char *bulletin_say_regions(const struct bulletin *n)
+{
+	const struct alert *alert = &n->event.alert;
+	if (!alert_traits(alert->kind)->outage)
+		return NULL;
+	json_t *votes = json_block_load(&alert->votes), *seen = json_object();
+	char *failing = list_regions(votes, seen, speaks_for, alert_kind_names[alert->kind]),
+	     *text = NULL;
+	size_t down = json_object_size(seen);
+	free(list_regions(votes, seen, has_fate, "counted"));
+	free(list_regions(votes, seen, has_fate, "absent"));
+	size_t all = json_object_size(seen);
+	if (down == 1 && all > 1)
+		text = mem_printf(is_japanese(n) ? "%sからのみ検知" : "only from %s", failing);
+	else if (down > 1)
+		text = is_japanese(n) ? mem_printf("%zuリージョン中%zuで検知", all, down)
+				      : mem_printf("from %zu of %zu regions", down, all);
+	free(failing);
+	json_decref(seen);
+	json_decref(votes);
+	return text;
+}
+
 /*
  * What follows "works again" if the quorum has confirmed the recovery without some regions. It belongs to the headline, since an SMS
  * or a call has nothing else. A check that runs into its timeout has no result yet at the confirmation. The caller frees the text.
  */
-static char *say_exceptions(const struct bulletin *n, const struct alert *alert)
+char *bulletin_say_exceptions(const struct bulletin *n)
 {
-	if (!is_closed(n) || alert->closed_because ||
+	const struct alert *alert = &n->event.alert;
+	if (!bulletin_is_closed(n) || alert->closed_because ||
 		alert_traits(alert->kind)->relation != RELATION_OUTAGE)
 		return mem_strdup("");
 	json_t *recovery = json_block_load(&alert->recovery), *seen = json_object();
@@ -290,18 +381,18 @@ static void add_comment(struct bulletin *n, const struct alert *alert)
 	free(text);
 }
 
-static void add_rows(struct bulletin *n, const struct alert *alert, bool customer)
+static void add_rows(struct bulletin *n, const struct alert *alert)
 {
-	bool closed = is_closed(n);
+	bool closed = bulletin_is_closed(n);
 	const char *because = bulletin_closed_because(alert, n->language);
 	enum severity severity = alert->severity;
 	bulletin_add_row(n, LABEL_TARGET, alert->monitor.target);
 	if (!closed)
 		bulletin_add_row(n, LABEL_CERTIFICATE, alert->certificate.name);
-	if (closed && because)
+	if (closed && because && !bulletin_is_brief(n))
 		bulletin_add_row(n, LABEL_REASON, because);
 	else
-		add_reason(n, alert, customer);
+		add_reason(n, alert);
 	if (!closed) {
 		json_t *votes = json_block_load(&alert->votes);
 		add_failed_requests(n, alert);
@@ -322,40 +413,58 @@ static void add_rows(struct bulletin *n, const struct alert *alert, bool custome
 
 void bulletin_add_response(struct bulletin *n)
 {
-	json_t *observed = is_closed(n) ? NULL : json_block_load(&n->event.alert.observed);
+	json_t *observed = bulletin_is_closed(n) ? NULL : json_block_load(&n->event.alert.observed);
 	bulletin_add_row(n, LABEL_RESPONSE, member_text(observed, "body_excerpt"));
 	json_decref(observed);
 }
 
 static const char *subject_tag(const struct bulletin *n, const struct alert *alert)
 {
-	if (!is_closed(n))
+	if (!bulletin_is_closed(n))
 		return "";
 	if (!alert->closed_because)
 		return bulletin_recovered_tags[n->language];
 	return is_japanese(n) ? "[終了] " : "[Closed] ";
 }
 
-void bulletin_describe_alert(struct bulletin *n, const struct alert *alert, bool customer)
+/* "[Recovered] shop: down, status 503 (K7F-2QX)" */
+static char *say_mail_subject(const struct bulletin *n, const struct alert *alert)
 {
-	char *subject = subject_of(n, alert, "The"), *event = say_event(n, alert);
-	char *words = is_closed(n) ? say_over(n, alert, subject) : say_lasts(n, alert, subject);
+	bool ja = is_japanese(n), fleet = bulletin_is_about_fleet(alert);
+	char *subject =
+		fleet ? mem_strdup(ja ? bulletin_name_of(alert, n->language) : "Several probes")
+		      : bulletin_say_subject(n, true);
 	char *noun = bulletin_knows_expiry(alert)
 			     ? bulletin_expiry_noun(n, &alert->certificate)
 			     : mem_strdup(bulletin_words_of(alert)->noun[n->language]);
-	const char *case_id = bulletin_or_unknown(alert->case_id);
-	n->mood = is_closed(n)                          ? BULLETIN_GOOD
+	char *reason = short_reason_constant(alert, n->language);
+	char *text = mem_printf(ja ? "%s%s: %s%s%s（%s）" : "%s%s: %s%s%s (%s)",
+		subject_tag(n, alert), subject, noun,
+		!reason ? ""
+		: ja    ? "、"
+			: ", ",
+		reason ? reason : "", bulletin_or_unknown(alert->case_id));
+	free(reason);
+	free(noun);
+	free(subject);
+	return text;
+}
+
+void bulletin_describe_alert(struct bulletin *n, const struct alert *alert)
+{
+	bool closed = bulletin_is_closed(n);
+	char *subject = bulletin_say_subject(n, true), *event = bulletin_say_event(n);
+	char *words = closed ? say_closed(n, alert, subject) : say_lasts(n, alert, subject);
+	char *exceptions = bulletin_say_exceptions(n);
+	n->mood = closed                                ? BULLETIN_GOOD
 		  : n->event.type == EVENT_ACKNOWLEDGED ? BULLETIN_NEUTRAL
 							: BULLETIN_BAD;
-	char *exceptions = say_exceptions(n, alert);
 	n->headline = mem_printf("%s%s%s", event, words, exceptions);
-	free(exceptions);
-	n->subject = mem_printf(is_japanese(n) ? "%s%s: %s（%s）" : "%s%s: %s (%s)",
-		subject_tag(n, alert), subject, noun, case_id);
+	n->subject = say_mail_subject(n, alert);
 	n->case_id = mem_strdup(alert->case_id);
 	n->alert = mem_strdup(value_text(n->message, "data.id", NULL));
-	add_rows(n, alert, customer);
-	free(noun);
+	add_rows(n, alert);
+	free(exceptions);
 	free(words);
 	free(event);
 	free(subject);

@@ -5,7 +5,6 @@
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/reason.h"
 
@@ -13,8 +12,6 @@
 #include <string.h>
 
 #define TEXT_MAX_BYTES 65536 /* a digest has less than 20 kB */
-
-#define NAME_SHOWN_MAX_BYTES 48 /* in a brief, so that one name leaves room for others */
 
 #define SHARING_SHOWN_MAX 5 /* monitors of one certificate; the other rows name all */
 
@@ -53,16 +50,19 @@ static void next_part(struct buf *out, const char *separator)
 /* OF names the organization whose alerts they are: " of acme", in Japanese "acmeの", or "". */
 static void say_opened(const struct bulletin *n, struct buf *out, struct group g, const char *of)
 {
+	const char *many = g.alerts == 1 ? "" : "s";
+	bool critical = g.critical == g.alerts;
 	if (is_japanese(n) && g.down == g.alerts)
 		put(out, "%sモニター%lld件が停止しています", of, g.alerts);
 	else if (is_japanese(n))
-		put(out, "%s新しいアラート%lld件（重大%lld件）", of, g.alerts, g.critical);
+		put(out, "%s新しい%sアラート%lld件", of, critical ? "重大" : "", g.alerts);
 	else if (g.down == g.alerts)
-		put(out, "%lld monitor%s%s %s down", g.alerts, g.alerts == 1 ? "" : "s", of,
+		put(out, "%lld monitor%s%s %s down", g.alerts, many, of,
 			g.alerts == 1 ? "is" : "are");
 	else
-		put(out, "%lld new alert%s%s, %lld critical", g.alerts, g.alerts == 1 ? "" : "s",
-			of, g.critical);
+		put(out, "%lld new %salert%s%s", g.alerts, critical ? "critical " : "", many, of);
+	if (g.down != g.alerts && g.critical > 0 && !critical)
+		put(out, is_japanese(n) ? "（重大%lld件）" : ", %lld critical", g.critical);
 }
 
 static void say_closed(const struct bulletin *n, struct buf *out, struct group g, const char *of)
@@ -81,20 +81,62 @@ static void say_closed(const struct bulletin *n, struct buf *out, struct group g
 			g.alerts == 1 ? "is" : "are");
 }
 
-/* Says COUNT in one of two sentences, depending on whether it is one; nothing if it is 0. */
-static void say_count(
-	const struct bulletin *n, struct buf *out, long long count, const char *const words[3])
+const char *const bulletin_groups[] = {
+	"opened", "worse", "closed", "withdrawn", "brief", "changed", "notices", NULL};
+
+long long bulletin_group_size(const struct bulletin *n, const char *group)
 {
-	if (count == 0)
-		return;
-	next_part(out, is_japanese(n) ? "、" : "; ");
-	put(out, "%lld%s", count, is_japanese(n) ? words[2] : count == 1 ? words[0] : words[1]);
+	return strcmp(group, "notices") == 0 ? value_int(n->event.data, "other_messages", 0)
+					     : group_in(n->event.data, group).alerts;
 }
 
-/* Whether ITEM belongs to GROUP. The items of a bundle belong to none. */
-static bool is_in_group(const struct bulletin_item *item, const char *group)
+bool bulletin_group_is_down(const struct bulletin *n, const char *group)
 {
-	return text_same(bulletin_is_withdrawn(&item->alert) ? "withdrawn" : item->event, group);
+	if (!text_same(group, "opened") && !text_same(group, "closed"))
+		return !group;
+	struct group g = group_in(n->event.data, group);
+	return g.down == g.alerts;
+}
+
+const char *bulletin_group_of(const struct bulletin_item *item)
+{
+	return item->event && bulletin_is_withdrawn(&item->alert) ? "withdrawn" : item->event;
+}
+
+void bulletin_put_group(const struct bulletin *n, struct buf *out, const char *group)
+{
+	// clang-format off
+	static const struct {
+		const char *group, *one, *many, *ja;
+	} words[] = {
+		{"worse", " alert is now critical", " alerts are now critical", "件のアラートが重大になりました"},
+		{"withdrawn", " alert is closed without recovery", " alerts are closed without recovery", "件のアラートが復旧未確認のまま終了しました"},
+		{"brief", " alert has opened and closed", " alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
+		{"changed", " alert was updated", " alerts were updated", "件のアラートに更新があります"},
+		{"notices", " message about quorate", " messages about quorate", "件のquorateに関する通知"},
+	};
+	// clang-format on
+	const char *owner = value_text(n->event.data, "organization", ORGANIZATION_DEFAULT);
+	long long count = bulletin_group_size(n, group);
+	char *of =
+		strcmp(owner, ORGANIZATION_DEFAULT) == 0 || strcmp(group, "notices") == 0
+			? mem_strdup("")
+			: mem_printf(is_japanese(n) ? "%sの" : " of %s", bulletin_owner(n, owner));
+	size_t i = 0;
+
+	while (i < ARRAY_LEN(words) && strcmp(words[i].group, group) != 0)
+		i++;
+	if (i == ARRAY_LEN(words)) {
+		(strcmp(group, "opened") == 0 ? say_opened : say_closed)(
+			n, out, group_in(n->event.data, group), of);
+	} else if (is_japanese(n)) {
+		put(out, "%s%lld%s", of, count, words[i].ja);
+	} else {
+		const char *text = count == 1 ? words[i].one : words[i].many;
+		int noun_bytes = 1 + (int)strcspn(text + 1, " ");
+		put(out, "%lld%.*s%s%s", count, noun_bytes, text, of, text + noun_bytes);
+	}
+	free(of);
 }
 
 /* Adds "acme/" if the message is about several organizations. */
@@ -105,36 +147,7 @@ static void put_owner(const struct bulletin *n, struct buf *out, const struct al
 		put(out, "%s/", alert->organization);
 }
 
-static void put_name(const struct bulletin *n, struct buf *out, const struct alert *alert)
-{
-	const char *name = bulletin_or_unknown(alert_subject_name(alert));
-	bool cut = strlen(name) > NAME_SHOWN_MAX_BYTES;
-	put_owner(n, out, alert);
-	put(out, "%.*s%s", (int)(cut ? utf8_whole(name, NAME_SHOWN_MAX_BYTES) : strlen(name)), name,
-		cut ? "..." : "");
-	if (alert->kind != ALERT_KIND_COUNT && alert->kind != ALERT_DOWN)
-		put(out, is_japanese(n) ? "（%s）" : " (%s)",
-			bulletin_words_of(alert)->noun[n->language]);
-}
-
-/* Names the alerts of GROUP, which has COUNT of them: ": shop, wiki and 3 more". Each name takes one of *NAMES. NULL: all groups. */
-static void put_names(const struct bulletin *n, struct buf *out, const char *group, long long count,
-	size_t *names)
-{
-	long long named = 0;
-	for (size_t i = 0; i < n->n_items; i++) {
-		if (*names == 0 || (group && !is_in_group(&n->items[i], group)))
-			continue;
-		put(out, "%s", named++ == 0 ? ": " : is_japanese(n) ? "、" : ", ");
-		put_name(n, out, &n->items[i].alert);
-		--*names;
-	}
-	if (named > 0 && named < count)
-		put(out, is_japanese(n) ? "、他%lld件" : " and %lld more", count - named);
-}
-
-/* Adds at most MAX of the messages that are about no alert, in their own words. FIRST goes before the first one. */
-static void put_notices(const struct bulletin *n, struct buf *out, const char *first, size_t max)
+void bulletin_put_notices(const struct bulletin *n, struct buf *out, const char *first, size_t max)
 {
 	const struct bulletin_style style = {.language = (int)n->language};
 	json_t *notice;
@@ -153,128 +166,38 @@ static void put_notices(const struct bulletin *n, struct buf *out, const char *f
 	}
 }
 
-/* "*.example.com expires in 6 days, on 4 January" */
-static void put_expiry(const struct bulletin *n, struct buf *out, const struct alert_certificate *c)
-{
-	char *expiry = bulletin_expiry(n, c);
-	const char *name = bulletin_or_unknown(c->name);
-	bool cut = strlen(name) > NAME_SHOWN_MAX_BYTES;
-	put(out, "%.*s%s%s", (int)(cut ? utf8_whole(name, NAME_SHOWN_MAX_BYTES) : strlen(name)),
-		name, cut ? "..." : "", expiry);
-	free(expiry);
-}
-
 /* Names the certificate that is most urgent, and counts the others. */
 static void say_certificates(const struct bulletin *n, struct buf *out, const json_t *data)
 {
-	static const char *const others[] = {
-		" more certificate", " more certificates", "件の証明書も対象です"};
 	const json_t *list = json_object_get(data, "certificates");
 	struct alert first;
 	(void)alert_decode(json_array_get(list, 0), &first);
 	if (bulletin_knows_expiry(&first)) {
 		put(out, "%s", is_japanese(n) ? "、証明書" : "; certificate ");
-		put_expiry(n, out, &first.certificate);
-		say_count(n, out,
-			(long long)json_array_size(list) - 1 +
-				value_int(data, "more_certificates", 0),
-			others);
+		bulletin_put_expiry(n, out, &first.certificate);
+		long long more = (long long)json_array_size(list) - 1 +
+				 value_int(data, "more_certificates", 0);
+		if (more > 0 && is_japanese(n))
+			put(out, "、%lld件の証明書も対象です", more);
+		else if (more > 0)
+			put(out, "; %lld more certificate%s", more, more == 1 ? "" : "s");
 	}
 	alert_clear(&first);
 }
 
-/* The first NAMES alerts and notices are named. */
-static char *say_headline(const struct bulletin *n, const json_t *data, size_t names)
+static char *say_headline(const struct bulletin *n)
 {
-	static const char *const brief[] = {" alert has opened and closed",
-		" alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
-				 *const worse[] = {" alert is now critical",
-					 " alerts are now critical",
-					 "件のアラートが重大になりました"},
-				 *const changed[] = {" alert was updated", " alerts were updated",
-					 "件のアラートに更新があります"},
-				 *const withdrawn[] = {" alert is closed without recovery",
-					 " alerts are closed without recovery",
-					 "件のアラートが復旧未確認のまま終了しました"},
-				 *const others[] = {" message about quorate",
-					 " messages about quorate", "件のquorateに関する通知"};
-	const char *owner = value_text(data, "organization", ORGANIZATION_DEFAULT);
-	struct group opened = group_in(data, "opened"), closed = group_in(data, "closed");
-	long long n_brief = group_in(data, "brief").alerts,
-		  n_worse = group_in(data, "worse").alerts,
-		  n_changed = group_in(data, "changed").alerts,
-		  n_withdrawn = group_in(data, "withdrawn").alerts,
-		  n_others = value_int(data, "other_messages", 0);
 	struct buf out;
-	char *of = strcmp(owner, ORGANIZATION_DEFAULT) == 0
-			   ? mem_strdup("")
-			   : mem_printf(is_japanese(n) ? "%sの" : " of %s", owner);
 	buf_init(&out, TEXT_MAX_BYTES);
-	if (opened.alerts > 0)
-		say_opened(n, &out, opened, of);
-	put_names(n, &out, "opened", opened.alerts, &names);
-	say_count(n, &out, n_worse, worse);
-	put_names(n, &out, "worse", n_worse, &names);
-	if (closed.alerts > 0) {
+	for (const char *const *group = bulletin_groups; *group; group++) {
+		if (!group[1])
+			say_certificates(n, &out, n->event.data);
+		if (bulletin_group_size(n, *group) == 0)
+			continue;
 		next_part(&out, is_japanese(n) ? "、" : "; ");
-		say_closed(n, &out, closed, of);
+		bulletin_put_group(n, &out, *group);
 	}
-	put_names(n, &out, "closed", closed.alerts, &names);
-	say_count(n, &out, n_withdrawn, withdrawn);
-	put_names(n, &out, "withdrawn", n_withdrawn, &names);
-	say_count(n, &out, n_brief, brief);
-	put_names(n, &out, "brief", n_brief, &names);
-	say_count(n, &out, n_changed, changed);
-	put_names(n, &out, "changed", n_changed, &names);
-	say_certificates(n, &out, data);
-	say_count(n, &out, n_others, others);
-	put_notices(n, &out, ": ", names);
-	free(of);
 	return buf_take(&out);
-}
-
-/* ---- the headline for receivers that show nothing else */
-
-static char *say_brief(const struct bulletin *n, size_t names)
-{
-	struct buf out;
-	if (n->event.type == EVENT_DIGEST)
-		return utf8_replace_controls(say_headline(n, n->event.data, names), ' ');
-	buf_init(&out, TEXT_MAX_BYTES);
-	put(&out, "%s", n->headline);
-	put_names(n, &out, NULL, value_int(n->event.data, "count", 0), &names);
-	return utf8_replace_controls(buf_take(&out), ' ');
-}
-
-/* The last name can make the text shorter, since it replaces "and 1 more". The search therefore begins with all of them. */
-char *bulletin_brief(const struct bulletin *n, bulletin_fits_fn fits, const void *arg)
-{
-	size_t names = n->n_items + json_array_size(json_object_get(n->event.data, "notices"));
-	if (n->event.topic != TOPIC_MANY_ALERTS)
-		return bulletin_say_alone(n);
-	for (;; names--) {
-		char *text = say_brief(n, names);
-		if (names <= 1 || fits(arg, text))
-			return text;
-		free(text);
-	}
-}
-
-static bool fits_bytes(const void *max_bytes, const char *text)
-{
-	return strlen(text) <= *(const size_t *)max_bytes;
-}
-
-char *bulletin_brief_within(const struct bulletin *n, size_t max_bytes)
-{
-	return bulletin_brief(n, fits_bytes, &max_bytes);
-}
-
-#define SPOKEN_MAX_BYTES 200 /* the menu follows the names, and must not come late */
-
-char *phone_say_alert(const struct bulletin *n)
-{
-	return bulletin_brief_within(n, SPOKEN_MAX_BYTES);
 }
 
 /* ---- what they have in common */
@@ -359,7 +282,7 @@ static void add_common(struct bulletin *n, const json_t *data, bool customer)
 /* Adds "shop front (K7F-2QX)" to OUT. Kinds other than "down" are named, and organizations where there are several. */
 static void put_alert(const struct bulletin *n, struct buf *out, const struct alert *alert)
 {
-	const char *name = bulletin_or_unknown(alert_subject_name(alert)),
+	const char *name = bulletin_name_of(alert, n->language),
 		   *case_id = bulletin_or_unknown(alert->case_id);
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
@@ -380,7 +303,7 @@ struct part {
 static bool is_in(const struct bulletin_item *item, const struct part *part)
 {
 	bool critical = item->alert.severity == SEVERITY_CRITICAL;
-	return is_in_group(item, part->event) &&
+	return text_same(bulletin_group_of(item), part->event) &&
 	       (part->critical == -1 || part->critical == critical);
 }
 
@@ -414,7 +337,7 @@ static void put_certificate(const struct bulletin *n, struct buf *out, const jso
 	(void)alert_decode(shared, &one);
 	if (bulletin_knows_expiry(&one)) {
 		next_part(out, is_japanese(n) ? "。" : "; ");
-		put_expiry(n, out, &one.certificate);
+		bulletin_put_expiry(n, out, &one.certificate);
 	}
 	for (size_t i = 0;
 		i < n->n_items && named < SHARING_SHOWN_MAX && bulletin_knows_expiry(&one); i++) {
@@ -424,7 +347,7 @@ static void put_certificate(const struct bulletin *n, struct buf *out, const jso
 			continue;
 		put(out, "%s", named++ == 0 ? ": " : is_japanese(n) ? "、" : ", ");
 		put_owner(n, out, alert);
-		put(out, "%s", bulletin_or_unknown(alert_subject_name(alert)));
+		put(out, "%s", bulletin_name_of(alert, n->language));
 	}
 	if (named > 0 && named < count)
 		put(out, is_japanese(n) ? "、他%lld件" : " and %lld more", count - named);
@@ -447,12 +370,12 @@ static void add_notices(struct bulletin *n)
 {
 	struct buf list;
 	buf_init(&list, TEXT_MAX_BYTES);
-	put_notices(n, &list, "", SIZE_MAX);
+	bulletin_put_notices(n, &list, "", SIZE_MAX);
 	bulletin_add_row(n, LABEL_NOTICES, buf_text(&list));
 	buf_clear(&list);
 }
 
-void bulletin_describe_digest(struct bulletin *n, bool customer)
+void bulletin_describe_digest(struct bulletin *n)
 {
 	static const struct part parts[] = {{LABEL_CRITICAL, "opened", 1}, {LABEL_NEW, "opened", 0},
 		{LABEL_WORSE, "worse", -1}, {LABEL_CHANGED, "changed", -1},
@@ -463,13 +386,14 @@ void bulletin_describe_digest(struct bulletin *n, bool customer)
 	     closed = group_in(data, "closed").alerts + group_in(data, "brief").alerts > 0;
 	bool withdrawn = group_in(data, "withdrawn").alerts > 0;
 	n->mood = bad ? BULLETIN_BAD : closed || withdrawn ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
-	n->headline = say_headline(n, data, 0);
-	n->subject = bulletin_brief_within(n, BULLETIN_SUBJECT_MAX_BYTES);
+	n->headline = say_headline(n);
+	n->subject = bulletin_say_list_subject(n);
 	n->url_label = bulletin_labels[LABEL_LIST][n->language];
-	add_common(n, data, customer);
+	bulletin_add_causes(n);
+	add_common(n, data, n->for_customer);
 	add_certificates(n, data);
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		add_part(n, data, &parts[i]);
-	if (!customer)
+	if (!n->for_customer)
 		add_notices(n);
 }

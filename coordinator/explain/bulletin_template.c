@@ -4,7 +4,7 @@
 #include "proto/base/html.h"
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
-#include "coordinator/explain/bulletin_words.h"
+#include "coordinator/explain/bulletin_digest.h"
 #include "coordinator/explain/mustache.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -21,12 +21,12 @@
 /* ---- names */
 
 const char *const bulletin_names[] = {"headline", "text", "subject", "time", "monitor", "target",
-	"service", "organization", "probe", "kind", "severity", "state", "case", "reason",
-	"reason_code", "regions", "since", "ended", "duration", "by", "comment", "memo", "url",
-	"repeated", "opened", "closed", "recovered", "acknowledged", "changed", "reminder",
-	"critical", "rows", "rows.label", "rows.text", "alerts", "alerts.monitor", "alerts.case",
-	"alerts.organization", "alerts.kind", "alerts.severity", "alerts.event", "alerts.recovered",
-	"alerts.url", "count", "more", NULL};
+	"service", "organization", "organization_title", "probe", "kind", "severity", "state",
+	"case", "reason", "reason_code", "regions", "since", "ended", "duration", "by", "comment",
+	"memo", "url", "repeated", "opened", "closed", "recovered", "acknowledged", "changed",
+	"reminder", "critical", "rows", "rows.label", "rows.text", "alerts", "alerts.monitor",
+	"alerts.case", "alerts.organization", "alerts.kind", "alerts.severity", "alerts.event",
+	"alerts.recovered", "alerts.url", "count", "more", NULL};
 
 static bool is_listed(const char *name)
 {
@@ -106,7 +106,8 @@ static void set_alert(const struct bulletin *n, json_t *out, const struct alert 
 {
 	bool closed = n->event.type == EVENT_CLOSED || n->event.type == EVENT_BUNDLE_CLOSED ||
 		      alert->state == ALERT_CLOSED;
-	set(out, "monitor", alert_subject_name(alert));
+	set(out, "monitor",
+		alert_subject_name(alert) ? bulletin_name_of(alert, n->language) : NULL);
 	set(out, "case", alert->case_id);
 	set(out, "organization", alert->organization);
 	set(out, "kind", bulletin_words_of(alert)->noun[n->language]);
@@ -116,33 +117,24 @@ static void set_alert(const struct bulletin *n, json_t *out, const struct alert 
 	json_object_set_new(out, "critical", json_boolean(alert->severity == SEVERITY_CRITICAL));
 }
 
-/* The text of the row with this LABEL, as the usual message has it; NULL: it has none. */
-static const char *row_text(const struct bulletin *n, enum bulletin_label label)
-{
-	for (size_t i = 0; i < n->n; i++)
-		if (n->row[i].label == bulletin_labels[label][n->language])
-			return n->row[i].text;
-	return NULL;
-}
-
 static void set_details(const struct bulletin *n, json_t *out, const struct alert *alert)
 {
-	const char *memo = row_text(n, LABEL_MEMO);
+	const char *memo = bulletin_row_text(n, LABEL_MEMO);
 	char lasted[TEXT_SIZE];
 	set(out, "target", alert->monitor.target);
 	set(out, "service", alert->monitor.service);
 	set(out, "probe", alert->probe.name);
 	set(out, "state", alert_state_names[alert->state]);
 	set(out, "reason_code", alert->reason.code);
-	set(out, "reason", row_text(n, LABEL_REASON));
-	set(out, "regions", row_text(n, LABEL_REGIONS));
-	set(out, "comment", row_text(n, LABEL_COMMENT));
+	set(out, "reason", bulletin_row_text(n, LABEL_REASON));
+	set(out, "regions", bulletin_row_text(n, LABEL_REGIONS));
+	set(out, "comment", bulletin_row_text(n, LABEL_COMMENT));
 	set(out, "by", alert->closed.by ? alert->closed.by : alert->acknowledged.by);
 	if (memo) /* the only value with several lines */
 		json_object_set_new(out, "memo", json_string(memo));
 	set_time(n, out, "since", bulletin_began_wall_ms(alert));
 	set_time(n, out, "ended", bulletin_ended_wall_ms(alert));
-	set(out, "duration", bulletin_lasted(lasted, alert));
+	set(out, "duration", bulletin_lasted(lasted, alert, n->language));
 	if (alert->labels.text)
 		json_object_set_new(out, "label", json_block_load(&alert->labels));
 }
@@ -205,6 +197,8 @@ static json_t *make_values(const struct bulletin *n, bool single)
 		set_list(n, out);
 	}
 	set(out, "url", n->url);
+	set(out, "organization_title",
+		n->title ? n->title : value_text(n->message, "data.organization", NULL));
 	return out;
 }
 

@@ -2,11 +2,14 @@
 #include "coordinator/explain/bulletin_words.h"
 
 #include "coordinator/calendar/recurrence.h"
+#include "coordinator/explain/facts_ja.h"
 #include "coordinator/registry/registry.h"
+#include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "quorate/reason.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 const char *const bulletin_languages[] = {"en", "ja", NULL};
@@ -16,71 +19,91 @@ const struct bulletin_style bulletin_for_programs = {
 
 // clang-format off
 static const struct kind_words kinds[] = {
-	[ALERT_DOWN] = {{"has been down", "が停止しています"}, {"works again", "が復旧しました"}, {"down", "停止"}},
-	[ALERT_SLOW] = {{"has been slow", "の応答が遅くなっています"}, {"is fast again", "の応答時間が正常に戻りました"}, {"slow", "応答遅延"}},
-	[ALERT_CERTIFICATE] = {{"has had a problem with its certificate", "の証明書に問題があります"},
+	[ALERT_DOWN] = {.lasts = {"has been down", "が停止しています"}, {"works again", "が復旧しました"}, {"down", "停止"}, .written = "is DOWN"},
+	[ALERT_SLOW] = {.lasts = {"has been slow", "の応答が遅くなっています"}, {"is fast again", "の応答時間が正常に戻りました"}, {"slow", "応答遅延"}},
+	[ALERT_CERTIFICATE] = {.lasts = {"has had a problem with its certificate", "の証明書に問題があります"},
 		{"has a valid certificate again", "の証明書の問題が解消しました"}, {"certificate", "証明書"}},
-	[ALERT_LOSS] = {{"has lost packets", "でパケット損失が発生しています"}, {"no longer loses packets", "のパケット損失が解消しました"}, {"packet loss", "パケット損失"}},
-	[ALERT_VALUE] = {{"has had a value beyond its threshold", "の値がしきい値を超えています"},
+	[ALERT_LOSS] = {.lasts = {"has lost packets", "でパケット損失が発生しています"}, {"no longer loses packets", "のパケット損失が解消しました"}, {"packet loss", "パケット損失"}},
+	[ALERT_VALUE] = {.lasts = {"has had a value beyond its threshold", "の値がしきい値を超えています"},
 		{"has its value within the threshold again", "の値が正常に戻りました"}, {"value", "値の異常"}},
-	[ALERT_ADDRESSES] = {{"has been failing at some of its addresses", "の一部のアドレスで障害が発生しています"},
+	[ALERT_ADDRESSES] = {.lasts = {"has been failing at some of its addresses", "の一部のアドレスで障害が発生しています"},
 		{"no longer fails at some of its addresses", "の一部のアドレスの障害が解消しました"}, {"some addresses fail", "一部のアドレスで障害"}},
-	[ALERT_FAILURES] = {{"has failed some of its checks", "のチェックが一部失敗しています"},
+	[ALERT_FAILURES] = {.lasts = {"has failed some of its checks", "のチェックが一部失敗しています"},
 		{"passes its checks again", "のチェックが正常に戻りました"}, {"some checks fail", "一部のチェックが失敗"}},
-	[ALERT_REGIONAL] = {{"has been down in some regions", "が一部のリージョンから利用できません"},
+	[ALERT_REGIONAL] = {.lasts = {"has been down in some regions", "が一部のリージョンから利用できません"},
 		{"works again in all regions", "がすべてのリージョンから利用できるようになりました"}, {"down in some regions", "一部のリージョンで停止"}},
-	[ALERT_UNDETERMINED] = {{"has been in an unknown state", "の状態を判定できません"},
+	[ALERT_UNDETERMINED] = {.lasts = {"has been in an unknown state", "の状態を判定できません"},
 		{"is in a known state again", "の状態を判定できるようになりました"}, {"unknown state", "状態不明"}},
-	[ALERT_FLAPPING] = {{"has been flapping between up and down", "が停止と復旧を繰り返しています"},
+	[ALERT_FLAPPING] = {.lasts = {"has been flapping between up and down", "が停止と復旧を繰り返しています"},
 		{"is stable again", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"}},
-	[ALERT_PROBE] = {{"has had a problem", "に問題があります"}, {"no longer has a problem", "の問題が解消しました"}, {"problem", "問題"}},
-	[ALERT_OBJECTIVE] = {{"has spent its error budget too fast", "がエラーバジェットを速く消費しすぎています"},
+	[ALERT_PROBE] = {.lasts = {"has had a problem", "に問題があります"}, {"no longer has a problem", "の問題が解消しました"}, {"problem", "問題"}},
+	[ALERT_OBJECTIVE] = {.lasts = {"has spent its error budget too fast", "がエラーバジェットを速く消費しすぎています"},
 		{"no longer spends its error budget too fast", "のエラーバジェットの消費が正常に戻りました"}, {"error budget", "エラーバジェット"}},
-	[ALERT_FORECAST] = {{"will reach a threshold if its trend continues", "がこのままではしきい値に達します"},
-		{"will not reach its threshold soon", "がしきい値に達する見込みはなくなりました"}, {"forecast", "予測"}},
-	[ALERT_DIFFERS] = {{"has returned different values to different regions", "の値がリージョンによって異なります"},
+	[ALERT_FORECAST] = {.lasts = {"will reach a threshold if its trend continues", "がこのままではしきい値に達します"},
+		{"will not reach its threshold soon", "がしきい値に達する見込みはなくなりました"}, {"forecast", "予測"},
+		{"was expected to reach a threshold", "がしきい値に達する見込みでした"}},
+	[ALERT_DIFFERS] = {.lasts = {"has returned different values to different regions", "の値がリージョンによって異なります"},
 		{"returns the same value to all regions again", "の値がすべてのリージョンで一致しました"}, {"regions differ", "リージョン間の不一致"}},
-	[ALERT_CHANGED] = {{"has returned a new value", "の値が変更されました"},
-		{"returns its accepted value again", "の値が元に戻りました"}, {"value changed", "値の変更"}},
+	[ALERT_CHANGED] = {.lasts = {"has returned a new value", "の値が変更されました"},
+		{"returns its accepted value again", "の値が元に戻りました"}, {"value changed", "値の変更"}, .timeless = "returns a new value"},
 };
 _Static_assert(ARRAY_LEN(kinds) == ALERT_KIND_COUNT, "words for each kind");
 
-static const struct kind_words blocked = {{"has been down (the probes may be blocked)", "が停止しているか、プローブがブロックされている可能性があります"},
+static const struct kind_words blocked = {.lasts = {"has been down (the probes may be blocked)", "が停止しているか、プローブがブロックされている可能性があります"},
 	{"works again", "が復旧しました"}, {"down, or probes blocked", "停止またはプローブのブロック"}};
 
-static const struct kind_words exhausted = {{"has used up its error budget; its alert has been open", "がエラーバジェットを使い切りました"},
+static const struct kind_words exhausted = {.lasts = {"has used up its error budget; its alert has been open", "がエラーバジェットを使い切りました"},
 	{"has no recent downtime (its error budget stays used up)", "の停止は収まりましたが、エラーバジェットは残っていません"},
-	{"error budget used up", "エラーバジェットの枯渇"}};
+	{"error budget used up", "エラーバジェットの枯渇"}, {"had used up its error budget", "がエラーバジェットを使い切っていました"},
+	.timeless = "has used up its error budget"};
 
-static const struct kind_words flapping_down = {{"is down, and has been flapping between up and down", "が停止と復旧を繰り返し、現在は停止しています"},
-	{"is stable again", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"}};
+static const struct kind_words flapping_down = {.lasts = {"is down, and has been flapping between up and down", "が停止と復旧を繰り返し、現在は停止しています"},
+	{"is stable again", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"},
+	{"was flapping between up and down", "が停止と復旧を繰り返していました"}};
 
 /* The reasons for which the words of the kind would mislead. */
 static const struct {
 	enum alert_kind kind;
-	enum reason reason;
+	const char *code;
 	struct kind_words words;
 } reasons[] = {
-	{ALERT_VALUE, REASON_DOMAIN_EXPIRES, {{"has had a domain registration close to expiry", "のドメインの登録期限が近づいています"},
-		{"has a domain registration that is no longer close to expiry", "のドメインの登録期限の問題が解消しました"}, {"domain expires", "ドメインの登録期限"}}},
-	{ALERT_VALUE, REASON_PROGRAM_WARNING, {{"has had a warning from its program", "のプログラムが警告を出しています"},
+	{ALERT_VALUE, "domain.expires", {.lasts = {"has had a domain registration close to expiry", "のドメインの登録期限が近づいています"},
+		{"has a domain registration that is no longer close to expiry", "のドメインの登録期限の問題が解消しました"}, {"domain expires", "ドメインの登録期限"},
+		.timeless = "has a domain registration close to expiry"}},
+	{ALERT_VALUE, "program.warning", {.lasts = {"has had a warning from its program", "のプログラムが警告を出しています"},
 		{"no longer has a warning from its program", "のプログラムの警告が解消しました"}, {"program warning", "プログラムの警告"}}},
-	{ALERT_SLOW, REASON_SLOW_JITTER, {{"has had too much jitter", "のジッターがしきい値を超えています"},
+	{ALERT_SLOW, "slow.jitter", {.lasts = {"has had too much jitter", "のジッターがしきい値を超えています"},
 		{"has normal jitter again", "のジッターが正常に戻りました"}, {"jitter", "ジッター"}}},
-	{ALERT_SLOW, REASON_SLOW_UNUSUAL, {{"has been slower than usual", "の応答が通常より遅くなっています"},
+	{ALERT_SLOW, "slow.unusual", {.lasts = {"has been slower than usual", "の応答が通常より遅くなっています"},
 		{"is as fast as usual again", "の応答時間が通常に戻りました"}, {"slower than usual", "通常より遅い応答"}}},
-	{ALERT_DOWN, REASON_TCP_OPEN, {{"has had an open port that must be closed", "の閉じているべきポートが開いています"},
-		{"has its port closed again", "のポートが閉じられました"}, {"open port", "ポート開放"}}},
-	{ALERT_DOWN, REASON_DOMAIN_UNREGISTERED, {{"has had no domain registration", "のドメインが登録されていません"},
+	{ALERT_DOWN, "tcp.open", {.lasts = {"has had an open port that must be closed", "の閉じているべきポートが開いています"},
+		{"has its port closed again", "のポートが閉じられました"}, {"open port", "ポート開放"}, .timeless = "has an open port that must be closed"}},
+	{ALERT_DOWN, "domain.unregistered", {.lasts = {"has had no domain registration", "のドメインが登録されていません"},
 		{"has a domain registration again", "のドメインの登録が確認されました"}, {"domain not registered", "ドメイン未登録"}}},
-	{ALERT_DOWN, REASON_DOMAIN_ON_HOLD, {{"has had its domain on hold", "のドメインがレジストリにより停止されています"},
+	{ALERT_DOWN, "domain.on_hold", {.lasts = {"has had its domain on hold", "のドメインがレジストリにより停止されています"},
 		{"has an active domain again", "のドメインの停止が解除されました"}, {"domain on hold", "ドメイン停止"}}},
-	{ALERT_DOWN, REASON_HEARTBEAT_MISSING, {{"has been overdue", "からの報告が期限までに届いていません"},
+	{ALERT_DOWN, "heartbeat.missing", {.lasts = {"has been overdue", "からの報告が期限までに届いていません"},
 		{"works again", "が復旧しました"}, {"overdue", "報告なし"}}},
-	{ALERT_DOWN, REASON_HEARTBEAT_FAILED, {{"has been failing", "のジョブが失敗しています"},
+	{ALERT_DOWN, "heartbeat.failed", {.lasts = {"has been failing", "のジョブが失敗しています"},
 		{"works again", "が復旧しました"}, {"job failed", "ジョブの失敗"}}},
-	{ALERT_DOWN, REASON_HEARTBEAT_TOO_LONG, {{"has been running for too long", "のジョブが時間内に終了していません"},
-		{"works again", "が復旧しました"}, {"job runs too long", "ジョブの時間超過"}}},
+	{ALERT_DOWN, "heartbeat.too_long", {.lasts = {"has been running for too long", "のジョブが時間内に終了していません"},
+		{"works again", "が復旧しました"}, {"job runs too long", "ジョブの時間超過"}, .timeless = "is running for too long"}},
+	{ALERT_PROBE, "probe.lost", {.lasts = {"has been silent", "から応答がありません"},
+		{"is reporting again", "の応答が戻りました"}, {"silent", "応答なし"}}},
+	{ALERT_PROBE, "probe.dissent", {.lasts = {"has been contradicting the quorum", "の結果が他のリージョンと矛盾しています"},
+		{"agrees with the quorum again", "の結果が他のリージョンと一致するようになりました"}, {"contradicts the quorum", "結果の矛盾"}}},
+	{ALERT_PROBE, "probe.quarantine", {.lasts = {"has been in quarantine", "が隔離されています"},
+		{"is out of quarantine", "の隔離が解除されました"}, {"in quarantine", "隔離"}}},
+	{ALERT_PROBE, "probe.excluded", {.lasts = {"has been excluded from voting", "が投票から除外されています"},
+		{"is voting again", "が投票を再開しました"}, {"excluded from voting", "投票から除外"}}},
+	{ALERT_PROBE, "probe.twins", {.lasts = {"has been sharing its token with another process", "のトークンを2つのプロセスが使っています"},
+		{"no longer shares its token", "のトークンの重複が解消しました"}, {"token used twice", "トークンの重複"}}},
+	{ALERT_PROBE, "probe.flood", {.lasts = {"has been exceeding its rate limits", "の送信量が上限を超えています"},
+		{"is within its rate limits again", "の送信量が正常に戻りました"}, {"rate limit exceeded", "送信量の超過"}}},
+	{ALERT_PROBE, "probe.sight", {.lasts = {"have been silent", "から応答がありません"},
+		{"are reporting again", "の応答が戻りました"}, {"silent", "応答なし"}}},
+	{ALERT_PROBE, "probe.quorum", {.lasts = {"have had too few votes", "の投票が不足しています"},
+		{"have enough votes again", "の投票の不足が解消しました"}, {"too few votes", "投票の不足"}}},
 };
 
 const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
@@ -100,6 +123,8 @@ const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
 	[LABEL_RESPONSE] = {"Response", "応答の冒頭"},
 	[LABEL_REQUESTS] = {"Failed requests", "失敗したリクエスト"},
 	[LABEL_LINK] = {"Link", "リンク"},
+	[LABEL_ORGANIZATIONS] = {"Organizations", "組織"},
+	[LABEL_CAUSES] = {"Causes", "原因別"},
 	[LABEL_COMMON] = {"In common", "共通点"},
 	[LABEL_CRITICAL] = {"Critical", "重大"},
 	[LABEL_NEW] = {"New", "新規"},
@@ -124,22 +149,65 @@ const char *const bulletin_from_memory[BULLETIN_LANGUAGES] = {
 	"quorateのデータベースが応答しないため、メモリー上の情報から通知しています。同じ内容が再度届く可能性があります。"};
 // clang-format on
 
+static const struct kind_words *own_words(enum alert_kind kind, const char *code)
+{
+	for (size_t i = 0; i < ARRAY_LEN(reasons); i++)
+		if (reasons[i].kind == kind && text_same(reasons[i].code, code))
+			return &reasons[i].words;
+	return NULL;
+}
+
+bool bulletin_has_own_words(enum alert_kind kind, const char *code)
+{
+	return own_words(kind, code) != NULL;
+}
+
 const struct kind_words *bulletin_words_of(const struct alert *alert)
 {
-	enum alert_kind kind = alert->kind;
-	enum reason reason = alert->reason.code ? reason_find(alert->reason.code) : REASON_COUNT;
+	enum alert_kind kind = alert->kind == ALERT_KIND_COUNT ? ALERT_DOWN : alert->kind;
+	const struct kind_words *own = own_words(kind, alert->reason.code);
 	if (alert->objective.exhausted)
 		return &exhausted;
 	if (alert->reason.blocked)
 		return &blocked;
 	if (alert->down_since_wall_ms != UNSET)
 		return &flapping_down;
-	if (kind == ALERT_KIND_COUNT)
-		kind = ALERT_DOWN;
-	for (size_t i = 0; i < ARRAY_LEN(reasons); i++)
-		if (reasons[i].kind == kind && reasons[i].reason == reason)
-			return &reasons[i].words;
-	return &kinds[kind];
+	return own ? own : &kinds[kind];
+}
+
+char *bulletin_past(const struct kind_words *words, enum bulletin_language language)
+{
+	static const char *const beginnings[][2] = {
+		{"has been ", "was "}, {"have been ", "were "}, {"has ", ""}, {"have ", ""}};
+	static const char *const endings[][2] = {{"ません", "ませんでした"}, {"ます", "ました"}};
+	const char *lasts = words->lasts[language];
+
+	if (words->was[language])
+		return mem_strdup(words->was[language]);
+	for (size_t i = 0; i < ARRAY_LEN(beginnings); i++) {
+		size_t n = strlen(beginnings[i][0]);
+		if (strncmp(lasts, beginnings[i][0], n) == 0)
+			return mem_printf("%s%s", beginnings[i][1], lasts + n);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(endings); i++) {
+		int stem = (int)strlen(lasts) - (int)strlen(endings[i][0]);
+		if (stem > 0 && strcmp(lasts + stem, endings[i][0]) == 0)
+			return mem_printf("%.*s%s", stem, lasts, endings[i][1]);
+	}
+	return mem_strdup(lasts);
+}
+
+bool bulletin_is_about_fleet(const struct alert *alert)
+{
+	return text_same(alert->reason.code, "probe.sight") ||
+	       text_same(alert->reason.code, "probe.quorum");
+}
+
+const char *bulletin_name_of(const struct alert *alert, enum bulletin_language language)
+{
+	if (language == BULLETIN_JAPANESE && bulletin_is_about_fleet(alert))
+		return "複数のプローブ";
+	return bulletin_or_unknown(alert_subject_name(alert));
 }
 
 const char *bulletin_zone(struct registry *registry, const char *organization)
@@ -151,10 +219,14 @@ const char *bulletin_zone(struct registry *registry, const char *organization)
 
 json_t *bulletin_with_zone(const json_t *data, struct registry *registry)
 {
-	const char *zone = bulletin_zone(registry, value_text(data, "organization", NULL));
+	const char *name = value_text(data, "organization", NULL);
+	const struct organization *o =
+		registry && name ? registry_organization(registry, name) : NULL;
 	json_t *out = json_copy((json_t *)(uintptr_t)data);
-	if (zone)
-		json_object_set_new(out, "time_zone", json_string(zone));
+	if (o && o->time_zone)
+		json_object_set_new(out, "time_zone", json_string(o->time_zone));
+	if (o && o->title)
+		json_object_set_new(out, "organization_title", json_string(o->title));
 	return out;
 }
 
@@ -183,8 +255,16 @@ int64_t bulletin_ended_wall_ms(const struct alert *alert)
 	return alert->ended_wall_ms != UNSET ? alert->ended_wall_ms : alert->closed.wall_ms;
 }
 
-char *bulletin_lasted(char text[TEXT_SIZE], const struct alert *alert)
+char *bulletin_lasted(
+	char text[TEXT_SIZE], const struct alert *alert, enum bulletin_language language)
 {
 	int64_t from_ms = bulletin_began_wall_ms(alert), to_ms = bulletin_ended_wall_ms(alert);
-	return from_ms == UNSET || to_ms == UNSET ? NULL : text_duration(text, to_ms - from_ms);
+	if (from_ms == UNSET || to_ms == UNSET)
+		return NULL;
+	text_duration(text, to_ms - from_ms);
+	char *ja = language == BULLETIN_JAPANESE ? facts_japanese_term(text) : NULL;
+	if (ja)
+		snprintf(text, TEXT_SIZE, "%s", ja);
+	free(ja);
+	return text;
 }

@@ -12,9 +12,21 @@ struct kind_words {
 	const char *lasts[BULLETIN_LANGUAGES]; /* the alert is open: "has been down" */
 	const char *over[BULLETIN_LANGUAGES];  /* it has closed: "works again" */
 	const char *noun[BULLETIN_LANGUAGES];  /* for the subject: "down" */
+	/* The rest is optional. */
+	const char *was[BULLETIN_LANGUAGES]; /* the past of `lasts`, if it is not regular */
+	const char *written;                 /* replaces the English `lasts` in an SMS */
+	const char *timeless; /* replaces it in an SMS and a call, which then omit the time */
 };
 /* The words for the kind of ALERT, or more exact ones for its reason. */
 const struct kind_words *bulletin_words_of(const struct alert *alert);
+/* Whether the words for an alert of KIND with the reason CODE (may be NULL) are those of that reason. */
+bool bulletin_has_own_words(enum alert_kind kind, const char *code);
+/* The past tense of `lasts`: "was down". The caller frees it. */
+char *bulletin_past(const struct kind_words *words, enum bulletin_language language);
+/* Whether ALERT is about the probes as a whole. */
+bool bulletin_is_about_fleet(const struct alert *alert);
+/* The name of the monitor, probe or objective of ALERT, or "?". */
+const char *bulletin_name_of(const struct alert *alert, enum bulletin_language language);
 /* Whether ALERT has closed without its regular end, which is a recovery or the acceptance of its new value. */
 bool bulletin_is_withdrawn(const struct alert *alert);
 /* Why ALERT has closed without a recovery, in LANGUAGE; NULL: it has not. */
@@ -24,7 +36,8 @@ int64_t bulletin_began_wall_ms(const struct alert *alert);
 /* When it ended or, if that is not known, when ALERT closed; UNSET: it is open. */
 int64_t bulletin_ended_wall_ms(const struct alert *alert);
 /* Writes how long ALERT has lasted to TEXT, and returns TEXT. NULL: it has not closed. */
-char *bulletin_lasted(char text[TEXT_SIZE], const struct alert *alert);
+char *bulletin_lasted(
+	char text[TEXT_SIZE], const struct alert *alert, enum bulletin_language language);
 /* TEXT, or "?" in the place of NULL. */
 static inline const char *bulletin_or_unknown(const char *text)
 {
@@ -48,6 +61,8 @@ enum bulletin_label {
 	LABEL_RESPONSE,
 	LABEL_REQUESTS,
 	LABEL_LINK,
+	LABEL_ORGANIZATIONS,
+	LABEL_CAUSES,
 	LABEL_COMMON,
 	LABEL_CRITICAL,
 	LABEL_NEW,

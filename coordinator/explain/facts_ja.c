@@ -5,9 +5,13 @@
  */
 #include "coordinator/explain/facts_ja.h"
 
+#include "coordinator/explain/time_words.h"
 #include "proto/base/buf.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/reason.h"
 
+#include <ctype.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,10 +20,7 @@
 #define DEPTH_MAX      3
 #define TEXT_MAX_BYTES 4096
 
-/*
- * In `english`, * stands for a value. In `ja`, $1 is the first value as it is, and @1 its
- * translation, without which the form does not apply. The first form that applies counts.
- */
+/* facts_rewrite() has the syntax. The first form that applies counts. */
 struct form {
 	const char *english, *ja;
 };
@@ -42,6 +43,13 @@ static const struct form sentences[] = {
 	{"no response has the value: check the spelling of expect.same", "どのレスポンスにも値がありません。expect.same の綴りを確認してください"},
 	{"with fewer than 3 seats, no majority can outvote a wrong one", "リージョンが 3 未満のため、誤った値を多数決で除外できません"},
 
+	{"the body (* bytes) lacks *", "$2"},
+	{"the body (* bytes) has \"*\"*", "\"$2\""},
+	{"* is * instead of *", "$1 は $2、期待値は $3"},
+	{"the number in the body is *, * from * *", "値 $1、@2のしきい値 $3"},
+	{"* is *, * from * *", "$1 は $2、@3のしきい値 $4"},
+
+	{"status * from *; expected: *", "ステータスコード $1、$2、期待値は $3"},
 	{"status * from *", "ステータスコード $1、$2"},
 	{"the chain ends with status * at *", "ステータスコード $1、$2"},
 	{"connection refused by *", "$1"},
@@ -50,6 +58,16 @@ static const struct form sentences[] = {
 	{"no response from * to * datagram*", "$1、データグラム $2 個"},
 	{"no response from *", "$1"},
 	{"no answer from *", "$1"}, /* probes up to version 0.2 */
+	{"* of * pings to * were lost (*), * from *", "$3、$2 回中 $1 回、@5のしきい値 $6"},
+	{"round trips to * differ by * ms on average, * from * ms", "$1、平均 $2 ms、@3のしきい値 $4 ms"},
+	{"exit status * after *", "終了コード $1、実行時間 @2"},
+	{"exit status *", "終了コード $1"},
+	{"a report was due at *, and none has ever arrived", "期限 $1、報告は一度も届いていません"},
+	{"a report was due at *; the last one arrived at *", "期限 $1、前回の報告 $2"},
+	{"started at *, and has not finished within *", "開始 $1、上限 @2"},
+	{"the certificate was not renewed in time, and will have only * days left on *", "@2に残り $1 日"},
+	{"the response time rises from day to day, and will reach * ms on *", "@2に $1 ms"},
+	{"the value of this month is *, and will reach * on *", "現在 $1、@3に $2"},
 	{"* took * ms, * from * ms", "@1 $2 ms、@3のしきい値 $4 ms"},
 	{"the certificate of * depends on *, which expires in *, * below *", "$1 が依存する $2、残り @3、@4のしきい値 @5"},
 	{"the certificate of * expires in *, * below *", "$1、残り @2、@3のしきい値 @4"},
@@ -71,6 +89,9 @@ static const struct form sentences[] = {
 	{"nothing heard from probe * (*) for *", "$1、リージョン $2、応答なし @3"},
 	{"probe * (*) is registered but never joined", "$1、リージョン $2、登録後に一度も接続していません"},
 	{"probe * (*) contradicts the quorum on * of its * monitors", "$1、リージョン $2、モニター $4 件中 $3 件"},
+	{"probe * (*) contradicts the quorum on * of its * monitors; its votes do not count*", "$1、リージョン $2、モニター $4 件中 $3 件。投票から除外されています"},
+	{"probe * (*) is connected, but its results are not votes: *; run *", "$1、リージョン $2、@3。'quorate-probe doctor' で確認できます"},
+	{"token used twice: two programs claim to be probe * (*); *", "$1、リージョン $2。'quorate probe token $1' で新しいトークンを発行できます"},
 	{"* monitor* cannot be judged: too few probes vote to confirm an outage; see 'quorate probe list'", "$1 件、'quorate probe list' で確認できます"},
 	{"* of * probes fell silent at once: *. Nobody knows how the monitors are", "$2 台中 $1 台、@3。モニターの状態は不明です"},
 	{"too few probes voted to confirm an outage", "停止の確認に必要な投票がありませんでした"},
@@ -94,6 +115,8 @@ static const struct form terms[] = {
 	{"the average round trip", "平均往復時間"},
 	{"*, on average over * (* check*),", "@1（@2の平均、チェック $3 回）"},
 	{"step '*'", "ステップ '$1'"},
+	{"the largest paint", "最大コンテンツの描画"},
+	{"it was excluded", "除外されています"},
 	{"hour", "1 時間"},
 	{"the month", "今月"},
 	{"* day", "$1 日"},
@@ -105,11 +128,31 @@ static const struct form terms[] = {
 	{"most likely the network of the coordinator itself", "コーディネーター側のネットワークが原因と考えられます"},
 	{"most of them have closed their connections, so their programs have ended (a new configuration or version?)",
 		"多くが接続を閉じたため、設定やバージョンの変更などでプロセスが終了したと考えられます"},
+
+	/* Who has acknowledged an alert. */
+	{"the phone …*", "電話 …$1"},
+	{"* (link)", "$1（リンク）"},
+
+	/* Problems of the coordinator. */
+	{"state", "状態"},
+	{"results", "結果"},
+	{"disk", "ディスク"},
+	{"speed", "速度"},
+	{"history", "履歴"},
+	{"HTTP status *: *", "HTTPステータス $1"},
+	{"HTTP status *", "HTTPステータス $1"},
+	{"Could*connect to server", "サーバーに接続できません"},
+	{"Could*resolve host*", "ホスト名を解決できません"},
+	{"Timeout was reached", "タイムアウトしました"},
+	{"the limit of * messages in 24 hours is reached (most_a_day)", "24 時間の上限 $1 件（most_a_day）に達しました"},
+	{"it failed", "送信に失敗しました"},
 	{0},
 };
 
 /* "ms" has to come before "m". */
-static const struct form units[] = {{"ms", "ms"}, {"d", "日"}, {"h", "時間"}, {"m", "分"}, {"s", "秒"}, {0}};
+static const struct unit {
+	const char *symbol, *english, *ja;
+} units[] = {{"ms", "millisecond", "ms"}, {"d", "day", "日"}, {"h", "hour", "時間"}, {"m", "minute", "分"}, {"s", "second", "秒"}, {0}};
 // clang-format on
 
 struct span {
@@ -151,38 +194,65 @@ static char *finish(struct buf *b, bool complete)
 }
 
 /* TEXT is a duration such as "3m 20s", "1h30m" or "4.0 s"; else the result is NULL. */
-static char *say_duration(const char *text)
+static char *say_duration(const char *text, enum bulletin_language language)
 {
-	bool fits = *text != '\0';
+	bool fits = *text != '\0', ja = language == BULLETIN_JAPANESE;
 	struct buf out;
 
 	buf_init(&out, TEXT_MAX_BYTES);
 	while (fits && *text) {
+		while (text[0] == '0' && isdigit((unsigned char)text[1]))
+			text++;
 		size_t digits = strspn(text, "0123456789.");
 		const char *name = text + digits + (text[digits] == ' ');
-		const struct form *unit = units;
-		while (unit->english && strncmp(name, unit->english, strlen(unit->english)) != 0)
+		const struct unit *unit = units;
+		while (unit->symbol && strncmp(name, unit->symbol, strlen(unit->symbol)) != 0)
 			unit++;
-		if (digits == 0 || !unit->english)
+		if (digits == 0 || !unit->symbol)
 			return finish(&out, false);
-		fits = buf_printf(&out, "%s%.*s %s", *buf_text(&out) ? " " : "", (int)digits, text,
-			       unit->ja) == 0;
-		text = name + strlen(unit->english);
+		fits = buf_printf(&out, "%s%.*s %s%s", *buf_text(&out) ? " " : "", (int)digits,
+			       text, ja ? unit->ja : unit->english,
+			       ja || (digits == 1 && *text == '1') ? "" : "s") == 0;
+		text = name + strlen(unit->symbol);
 		text += *text == ' ';
 	}
 	return finish(&out, fits);
 }
 
+/* TEXT is a duration, or a date such as "2027-01-03"; else the result is NULL. */
+static char *say_time(const char *text, enum bulletin_language language)
+{
+	char *instant = mem_printf("%sT00:00:00Z", text), day[TIME_WORDS_SIZE];
+	int64_t wall_ms;
+	bool is_date = time_parse(instant, &wall_ms) == 0;
+
+	free(instant);
+	if (!is_date)
+		return say_duration(text, language);
+	const struct wall_time t = wall_time("UTC", wall_ms);
+	return mem_strdup(time_words_day(day, language, 0, t.month, t.day));
+}
+
 static char *translate(const struct form *forms, const char *english, int depth);
 
-static bool add_term(struct buf *out, struct span value, int depth)
+static char *say_term(const char *english, int depth)
 {
-	char *english = mem_printf("%.*s", (int)value.n, value.at), *ja = say_duration(english);
+	char *ja = say_time(english, BULLETIN_JAPANESE);
 
-	if (!ja && depth < DEPTH_MAX)
-		ja = translate(terms, english, depth + 1);
-	bool added = ja && buf_add(out, ja, strlen(ja)) == 0;
-	free(ja);
+	for (enum reason reason = 0; !ja && reason < REASON_COUNT; reason++)
+		if (strcmp(english, reason_text_en(reason)) == 0)
+			ja = mem_strdup(reason_text_ja(reason));
+	return ja || depth == DEPTH_MAX ? ja : translate(terms, english, depth + 1);
+}
+
+/* MARK is that of the value in the form: '@' or '#'. */
+static bool add_term(struct buf *out, char mark, struct span value, int depth)
+{
+	char *english = mem_printf("%.*s", (int)value.n, value.at),
+	     *words = mark == '@' ? say_term(english, depth) : say_time(english, BULLETIN_ENGLISH);
+	bool added = words && buf_add(out, words, strlen(words)) == 0;
+
+	free(words);
 	free(english);
 	return added;
 }
@@ -194,8 +264,9 @@ static char *fill(const char *ja, const struct span values[VALUES_MAX], int dept
 
 	buf_init(&out, TEXT_MAX_BYTES);
 	for (; fits && *ja; ja++) {
-		if (*ja == '@') {
-			fits = add_term(&out, values[*++ja - '1'], depth);
+		if (*ja == '@' || *ja == '#') {
+			fits = add_term(&out, ja[0], values[ja[1] - '1'], depth);
+			ja++;
 		} else if (*ja == '$') {
 			struct span value = values[*++ja - '1'];
 			fits = buf_add(&out, value.at, value.n) == 0;
@@ -220,4 +291,116 @@ static char *translate(const struct form *forms, const char *english, int depth)
 char *facts_japanese(const char *english)
 {
 	return translate(sentences, english, 0);
+}
+
+char *facts_japanese_term(const char *english)
+{
+	char *ja = say_term(english, 0);
+
+	return ja ? facts_tidy(ja) : NULL;
+}
+
+char *facts_rewrite(const char *english, const char *pattern, const char *words)
+{
+	return translate((const struct form[]){{pattern, words}, {0}}, english, 0);
+}
+
+/* ---- texts without English */
+
+/* The length of the quotation with which TEXT begins; 0: it begins with none. A long one may have lost its end. */
+static size_t quotation_length(const char *text)
+{
+	size_t n = 1;
+
+	if (*text != '"')
+		return 0;
+	while (text[n] && text[n] != '"')
+		n += text[n] == '\\' && text[n + 1] ? 2 : 1;
+	return n + (text[n] == '"');
+}
+
+/* Whether a message has no blank between the bytes BEFORE and AFTER. The dashboard, which shares the forms, has one. */
+static bool is_joined(char before, char after)
+{
+	bool wide_before = (unsigned char)before >= 0x80, wide_after = (unsigned char)after >= 0x80;
+
+	return (wide_before || isdigit((unsigned char)before)) &&
+	       (wide_after || isdigit((unsigned char)after)) && (wide_before || wide_after);
+}
+
+char *facts_tidy(char *text)
+{
+	char *out = mem_alloc(4 * strlen(text) + 1), *end = out;
+
+	for (const char *c = text; *c;) {
+		size_t n = quotation_length(c);
+		if (c > text && isdigit((unsigned char)c[-1]) && strncmp(c, " ms", 3) == 0 &&
+			!isalpha((unsigned char)c[3])) {
+			end = stpcpy(end, "ミリ秒");
+			c += strlen(" ms");
+		} else if (strncmp(c, "(absent)", strlen("(absent)")) == 0) {
+			end = stpcpy(end - (end > out && end[-1] == ' '), "（なし）");
+			c += strlen("(absent)");
+		} else if (*c == ' ' && end > out && is_joined(end[-1], c[1])) {
+			c++;
+		} else {
+			n = n > 0 ? n : 1;
+			end = mempcpy(end, c, n);
+			c += n;
+		}
+	}
+	free(text);
+	return out;
+}
+
+/* A value of a form may have taken in the rest of an English sentence. Commands and names of steps are in single quotes. */
+static bool has_prose(const char *text)
+{
+	bool quoted = false;
+
+	for (const char *c = text; *c; c += quotation_length(c) ? quotation_length(c) : 1) {
+		quoted ^= *c == '\'';
+		if (!quoted && islower((unsigned char)c[0]) && c[1] == ' ' &&
+			islower((unsigned char)c[2]))
+			return true;
+	}
+	return false;
+}
+
+/* Whether the N bytes of WORD are a URL, a host name or an IP address. A number such as 3.5 is none. */
+static bool is_address(const char *word, size_t n)
+{
+	size_t marks = 0;
+
+	for (size_t i = 0; i < n; i++)
+		marks += word[i] == '.' || word[i] == ':';
+	return marks > 1 || (marks == 1 && isalpha((unsigned char)*word));
+}
+
+static char *pick_values(const char *english)
+{
+	struct buf out;
+
+	buf_init(&out, TEXT_MAX_BYTES);
+	for (const char *c = english; *(c += strspn(c, " ("));) {
+		size_t quoted = quotation_length(c), whole = quoted ? quoted : strcspn(c, " \""),
+		       n = whole;
+		while (!quoted && n > 0 && strchr(".,:;)", c[n - 1]))
+			n--;
+		if ((quoted || is_address(c, n)) &&
+			buf_printf(&out, "%s%.*s", out.size_bytes ? "、" : "", (int)n, c) == -1)
+			break;
+		c += whole;
+	}
+	return finish(&out, out.size_bytes > 0);
+}
+
+char *facts_only_japanese(const char *english)
+{
+	char *ja = facts_japanese(english);
+
+	if (ja && !has_prose(ja))
+		return facts_tidy(ja);
+	free(ja);
+	return pick_values(english);
 }

@@ -5,7 +5,9 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/explain/bulletin.h"
 #include "coordinator/registry/past.h"
+#include "coordinator/registry/receivers_language.h"
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -21,6 +23,7 @@ struct own_channels {
 	char *organization;
 	struct channel_conf *conf;
 	size_t n;
+	int language;      /* of the organization when they were configured */
 	UT_hash_handle hh; /* in notify.own, by organization */
 };
 
@@ -150,6 +153,19 @@ static int decode(struct registry *r, const json_t *channel, const char *organiz
 {
 	return decode_filled(
 		channel, registry_fill_channel(r, channel), organization, path, out, p);
+}
+
+/* The same for a channel that is going to send messages, for which its language matters. */
+static int decode_for_use(struct registry *r, const json_t *channel, const char *organization,
+	struct channel_conf *out, struct problems *p)
+{
+	const struct organization *o = registry_organization(r, organization);
+	const struct schema *type = type_of(channel);
+	json_t *filled = registry_fill_channel(r, channel);
+	if (o && o->language != BULLETIN_ENGLISH && type && find_field(type, "language") &&
+		receivers_follows_language(registry_receivers(r, organization), channel))
+		json_object_set_new(filled, "language", json_string(language_names[o->language]));
+	return decode_filled(channel, filled, organization, "channel", out, p);
 }
 
 void notify_check_channels(struct registry *r, const json_t *channels, struct problems *p)
@@ -307,7 +323,7 @@ static void add_channel(struct own_channels *own, struct registry *r, const json
 {
 	struct channel_conf *conf = &own->conf[own->n];
 	struct problems p = {0};
-	if (decode(r, channel, own->organization, "channel", conf, &p) == -1) {
+	if (decode_for_use(r, channel, own->organization, conf, &p) == -1) {
 		schema_clear(&channel_conf_schema, conf);
 		return;
 	}
@@ -347,6 +363,12 @@ static void report_unusable(struct notify *n, const char *organization, const js
 	schema_clear(&channel_conf_schema, &conf);
 }
 
+static int language_of(struct notify *n, const char *organization)
+{
+	const struct organization *o = registry_organization(n->registry, organization);
+	return o ? o->language : BULLETIN_ENGLISH;
+}
+
 static void configure(struct notify *n, const struct receivers *rc)
 {
 	struct own_channels *own = own_channels_get(n, rc->organization), old = *own;
@@ -354,6 +376,7 @@ static void configure(struct notify *n, const struct receivers *rc)
 	size_t i;
 	own->conf = mem_array(json_array_size(channels) + 1, sizeof(*own->conf));
 	own->n = 0;
+	own->language = language_of(n, rc->organization);
 	json_array_foreach (channels, i, channel)
 		add_channel(own, n->registry, channel);
 	channels_forget_unusable(n, own->organization);
@@ -387,7 +410,7 @@ int notify_decode_draft(struct registry *r, const char *organization, const json
 			check_member(type, member, value, "channel", p);
 	if (p->total)
 		return -1;
-	if (decode(r, channel, organization, "channel", out, p) == -1) {
+	if (decode_for_use(r, channel, organization, out, p) == -1) {
 		schema_clear(&channel_conf_schema, out);
 		return -1;
 	}
@@ -413,6 +436,15 @@ static void change_secret(struct notify *n, const struct secret *secret)
 	}
 }
 
+static void change_organization(struct notify *n, const struct organization *o)
+{
+	const struct receivers *rc = registry_receivers(n->registry, o->name);
+	const struct own_channels *own;
+	HASH_FIND_STR(n->own, o->name, own);
+	if (rc && own && own->language != language_of(n, o->name))
+		configure(n, rc);
+}
+
 static void on_registry(void *arg, enum registry_change change, void *object)
 {
 	const struct former_organization *former = object;
@@ -421,6 +453,8 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 		configure(arg, object);
 	else if (change == CHANGED_SECRET)
 		change_secret(arg, object);
+	else if (change == CHANGED_ORGANIZATION)
+		change_organization(arg, object);
 	else if (change == RENAMED_ORGANIZATION)
 		channels_rename_owner(arg, former->original, former->name);
 	else if (change == PURGED_ORGANIZATION)

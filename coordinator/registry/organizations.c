@@ -52,7 +52,7 @@ static const struct field organization_fields[] = {
 	 .max = ORGANIZATION_MAX_BYTES, .check = organization_check, .doc = "Unique name, for example acme."},
 	{.name = "title", .type = FIELD_STRING, .offset = OF(title), .min = 1, .max = 128, .doc = "Display name, for example ACME Ltd."},
 	{.name = "language", .type = FIELD_ENUM, .offset = OF(language), .names = language_names, .fallback = "\"en\"",
-	 .doc = "The language of explanations that are read with its keys."},
+	 .doc = "The language of explanations that are read with its keys, and the default for its new channels."},
 	{.name = "time_zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(time_zone), .min = 1, .max = 64,
 	 .doc = "The IANA time zone of its people, such as Asia/Tokyo; UTC if omitted."},
 	{.name = "contacts", .type = FIELD_STRINGS, .offset = OF(contacts), .max = 32, .doc = "Contacts: names, addresses, phone numbers."},

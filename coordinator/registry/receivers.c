@@ -3,6 +3,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/provider_guard.h"
+#include "coordinator/registry/receivers_language.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/calendar/recurrence.h"
 
@@ -210,6 +211,8 @@ static const struct field receivers_fields[] = {
 		"In a request: if omitted, they stay as they are."},
 	{.name = "sources", .type = FIELD_CUSTOM, .offset = OF(sources), .flags = FIELD_WIRE, .custom = &sources_custom,
 	 .doc = "The source with which each item was last applied."},
+	{.name = "follow_language", .type = FIELD_STRINGS, .offset = OF(follow_language), .flags = FIELD_WIRE,
+	 .max = (int64_t)(1 + WAY_COUNT) * RECEIVERS_MAX, .doc = "The channels that have the language of the organization."},
 };
 #undef OF
 // clang-format on
@@ -404,6 +407,7 @@ int receivers_decode(
 		out->channels = json_array();
 	out->format = FORMAT;
 	rotas_carry_over(out, in, old, clock_wall_ms());
+	receivers_carry_languages(out, old);
 	return 0;
 }
 

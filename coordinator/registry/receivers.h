@@ -82,6 +82,7 @@ struct receivers {
 	json_t *senders;    /* a list like `channels`, without recipients; may be NULL */
 	/* {"routes/NAME": SOURCE} for the items that were applied with a source; may be NULL */
 	json_t *sources;
+	struct strings follow_language; /* names of channels; see receivers_language.h */
 	/* of the organization, borrowed; NULL: UTC. registry_receivers() sets it. */
 	const char *zone;
 };

@@ -39,6 +39,9 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "people.formerly", SINCE_0_4_0},
 	{STORE_RECEIVERS, "senders", SINCE_0_3_0},
 	{STORE_RECEIVERS, "channels.subscribers_a_day", SINCE_0_3_0},
+	{STORE_RECEIVERS, "channels.from_name", SINCE_0_4_0},
+	{STORE_RECEIVERS, "senders.from_name", SINCE_0_4_0},
+	{STORE_RECEIVERS, "follow_language", SINCE_ANY}, /* without it, these channels write English */
 	{STORE_RECEIVERS, "channels.kinds=differs", SINCE_0_2_1},
 	{STORE_RECEIVERS, "channels.kinds=changed", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.organizations", SINCE_0_4_0},

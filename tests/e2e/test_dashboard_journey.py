@@ -135,7 +135,8 @@ def test_dashboard_journey_people(lab: Lab) -> None:
     equal([(mail["Delivered-To"], mail["To"]) for mail in (first, second)], [(f"{name}@example.test",) * 2 for name in ("yuki", "ken")],
           "the recipients: who is on call, then the escalation")
     case = c.alerts(kind="down")[0]["case"]
-    equal([mail["Subject"] for mail in (first, second)], [f"shop: down ({case})"] * 2, "the subjects")
+    equal(second["Subject"], first["Subject"], "the subjects")
+    check(first["Subject"].startswith("shop: down, ") and first["Subject"].endswith(f"({case})"), first["Subject"])
     visit(browser, "/s/public")
     browser.wait_text("body", "Online store", 60)
 

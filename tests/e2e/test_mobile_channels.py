@@ -187,7 +187,7 @@ def test_mobile_requests(lab: Lab) -> None:
     equal([r.body.get("thread") for r in mock.got["google"]], [None, {"threadKey": case}, {"threadKey": case}], "the threads in Google Chat")
     equal(mock.got["google"][1].query, {"key": "K", "token": hook, "messageReplyOption": "REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD"}, "its parameters")
     sms = mock.got["twilio"][1]
-    check(sms.body["Body"].startswith("shop has been down") and sms.body["Body"].endswith(case), sms.body["Body"])
+    check(sms.body["Body"].startswith("shop is DOWN since") and f"\n{case}\nAcknowledge: " in sms.body["Body"], sms.body["Body"])
     os.symlink(PACKAGES, lab.file("node_modules"))
     equal(sms, twilio_request(lab, token, sms.body["Body"]), "the request for an SMS")
     check_types(lab, mock)

@@ -240,10 +240,10 @@ static void test_japanese_has_frequent_facts_without_english(void **state UNUSED
 			"直近 1 時間の停止時間 4.0 秒は、今月のエラーバジェットの 2.1 %、アラートのしきい値 2 %。残り 3 分 10 秒"},
 		{"4.0 s of downtime in the last hour: that is 2.1 % of the error budget of the month, and 2 % is too much in this time; 3m 10s of the budget is left",
 			"直近 1 時間の停止時間 4.0 秒は、今月のエラーバジェットの 2.1 %、上限 2 %。残り 3 分 10 秒"},
-		{"50m of downtime in 30 days; the budget is used up, and exceeded by 7m 00s", "30 日の停止時間 50 分。7 分 00 秒の超過"},
+		{"50m of downtime in 30 days; the budget is used up, and exceeded by 7m 00s", "30 日の停止時間 50 分。7 分 0 秒の超過"},
 		/* A text of which a part is unknown stays whole. */
 		{"the handshake took 812 ms, warning from 500 ms", NULL},
-		{"probe p (r) contradicts the quorum on 3 of its 4 monitors; its votes do not count", NULL},
+		{"probe p (r) contradicts the quorum on 3 of its 4 monitors; its votes do not count", "p、リージョン r、モニター 4 件中 3 件。投票から除外されています"},
 		{"status 503", NULL},
 		// clang-format on
 	};

@@ -70,8 +70,8 @@ static void test_headlines(void **state)
 		{AT("2026-12-29T12:01:00Z"),
 			{"The certificate of shop expires in 1 minute, on 29 December"}},
 		{AT("2026-12-29T12:00:59Z"),
-			{"The certificate of shop expires in less than a minute, on 29 December",
-				"shopの証明書はあと1分未満で、12月29日に有効期限が切れます"}},
+			{"The certificate of shop expires in 59 seconds, on 29 December",
+				"shopの証明書はあと59秒で、12月29日に有効期限が切れます"}},
 		{AT("2026-12-29T12:00:00Z"),
 			{"The certificate of shop expired on 29 December",
 				"shopの証明書は12月29日に有効期限が切れました"}},
@@ -144,13 +144,13 @@ static void test_digest_groups_by_certificate(void **state)
 		struct bulletin *b = digest_of(messages, BULLETIN_ENGLISH, audience);
 		char *text = bulletin_text(b);
 		assert_string_equal(text,
-			"2 new alerts, 0 critical; 2 alerts are now critical; 1 alert is over; "
+			"2 new alerts; 2 alerts are now critical; 1 alert is over; "
 			"certificate *.shop.test expires in 5 days, on 3 January; 2 more certificates\n"
 			"Certificate: *.shop.test expires in 5 days, on 3 January: c, d; wiki.test expires in 12 days, on 10 January: b; "
 			"proxy.test expires in 3 hours, on 29 December (seen only from osaka): a\n"
 			"New: a: certificate (K), b: certificate (K)\nNow critical: c: certificate (K), d: certificate (K)\n"
 			"Over: e: certificate (K)\n");
-		assert_non_null(strstr(b->subject, "on 3 January"));
+		assert_non_null(strstr(b->subject, "expires in"));
 		free(text);
 		bulletin_free(b);
 	}
@@ -174,7 +174,7 @@ static void test_digest_counts_what_has_become_critical(void **state)
 
 	(void)state;
 	assert_string_equal(b->subject,
-		"3 alerts are now critical: a (slow), b, again (packet loss); 3 alerts were updated: old (slow), same, milder (slow)");
+		"3 alerts are now critical: a (slow); b (down); again (packet loss) (+3 updates)");
 	assert_int_equal(b->mood, BULLETIN_BAD);
 	bulletin_free(b);
 }

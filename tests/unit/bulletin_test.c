@@ -68,18 +68,19 @@ static const struct {
 	{EN, OPERATOR, BLOCKED,
 		"shop has been down (the probes may be blocked) since 2026-11-21 18:30:49 UTC\n"},
 	{JA, CUSTOMER, BLOCKED,
-		"shopが停止しているか、プローブがブロックされている可能性があります（2026-11-21 18:30:49 UTCから）\n"},
+		"shopが停止しているか、プローブがブロックされている可能性があります（2026-11-21 18:30:49 UTCから）\n"
+		"原因: ステータスコードが期待と異なります\n"},
 	{EN, CUSTOMER, DIFFERS,
 		"shop has returned different values to different regions since 2026-11-21 18:30:49 UTC\n"
 		"Reason: 2 of 3 seats see \"42\"; others: \"41\" (tokyo)\n"
 		"Seen from: tokyo\nSeverity: warning\nCase: K7F-2QX\n"},
 	{JA, OPERATOR, DIFFERS,
 		"shopの値がリージョンによって異なります（2026-11-21 18:30:49 UTCから）\n"
-		"原因: リージョンによって値が異なります（3 リージョン中 2 は \"42\"、その他は \"41\" (tokyo)）\n"
+		"原因: リージョンによって値が異なります（3リージョン中2は \"42\"、その他は \"41\" (tokyo)）\n"
 		"検知リージョン: tokyo\n重要度: 警告\nケース: K7F-2QX\n"},
 	{JA, CUSTOMER, CHANGED,
 		"shopの値が変更されました（2026-11-21 18:30:49 UTCから）\n"
-		"原因: 承認されていない値です（3 リージョン中 2 で (absent) から \"b\" に変更）\n"
+		"原因: 承認されていない値です（3リージョン中2で（なし）から \"b\" に変更）\n"
 		"検知リージョン: tokyo\n重要度: 警告\nケース: K7F-2QX\n"},
 	{EN, OPERATOR, OPENED,
 		"shop front of acme has been down since 2026-11-21 18:30:49 UTC\n"
@@ -93,7 +94,7 @@ static const struct {
 	{JA, OPERATOR, OPENED,
 		"acmeのshop frontが停止しています（2026-11-21 18:30:49 UTCから）\n"
 		"対象: https://shop.example.com/\n"
-		"原因: 接続が拒否されました（connection refused by 10.0.0.1:443）\n"
+		"原因: 接続が拒否されました（10.0.0.1:443）\n"
 		"検知リージョン: ap-northeast-1, eu-central-1\n"
 		"重要度: 重大\n"
 		"ケース: K7F-2QX\n"
@@ -162,7 +163,7 @@ static const struct {
 	{JA, OPERATOR,
 		"{\"type\":\"coordinator.recovered\",\"data\":{\"store\":\"disk\",\"detail\":null}"
 		"}",
-		"quorate: データベース（disk）の問題が解消しました\n"},
+		"quorate: データベース（ディスク）の問題が解消しました\n"},
 	{EN, CUSTOMER, "{\"type\":\"coordinator.degraded\",\"data\":{\"backup\":\"regular\"}}",
 		NULL},
 	{EN, OPERATOR, "{\"type\":\"coordinator.degraded\",\"data\":{\"standby\":\"missing\"}}",
@@ -230,8 +231,8 @@ static void names_stay_in_their_line(void **state UNUSED)
 		ALERT("alert.opened", "down", "a\\r\\nBcc: x@example.com\\u202eb\\u0085", ""),
 		&style);
 	assert_null(strpbrk(bulletin->headline, "\r\n"));
-	assert_string_equal(
-		bulletin->subject, "a  Bcc: x@example.com   b   of acme: down (K7F-2QX)");
+	assert_string_equal(bulletin->subject,
+		"a  Bcc: x@example.com   b   of acme: down, the connection was refused (K7F-2QX)");
 	bulletin_free(bulletin);
 }
 
@@ -256,16 +257,16 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 		const char *body, *subject, *text;
 	} table[] = {
 		{EN, BULLETIN_GOOD, ABOUT("closed", "down", "tcp.refused", ""),
-			"[Recovered] m: down (K)", "m works again\n"},
+			"[Recovered] m: down, the connection was refused (K)", "m works again\n"},
 		{JA, BULLETIN_GOOD, ABOUT("closed", "down", "tcp.refused", ""),
-			"[復旧] m: 停止（K）", "mが復旧しました\n"},
-		{EN, BULLETIN_GOOD, PARTLY, "[Recovered] m: down (K)",
+			"[復旧] m: 停止、接続が拒否されました（K）", "mが復旧しました\n"},
+		{EN, BULLETIN_GOOD, PARTLY, "[Recovered] m: down, the connection was refused (K)",
 			"m works again; still down from tokyo; not confirmed from ohio\n"},
-		{JA, BULLETIN_GOOD, PARTLY, "[復旧] m: 停止（K）",
+		{JA, BULLETIN_GOOD, PARTLY, "[復旧] m: 停止、接続が拒否されました（K）",
 			"mが復旧しました。tokyoからは引き続き停止しています。ohioからは復旧を確認できていません\n"},
 		{EN, BULLETIN_GOOD, RECOVERED(VOTE("paris", "", "absent")),
-			"[Recovered] m: down (K)", "m works again\n"},
-		{EN, BULLETIN_NEUTRAL, PAUSED, "[Closed] m: down (K)",
+			"[Recovered] m: down, the connection was refused (K)", "m works again\n"},
+		{EN, BULLETIN_NEUTRAL, PAUSED, "[Closed] m: down, the connection was refused (K)",
 			"The alert about m is closed\nReason: the monitor was paused\n"},
 		{EN, BULLETIN_NEUTRAL,
 			ABOUT("closed", "flapping", "quorum.flapping",
@@ -276,13 +277,14 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 			ABOUT("opened", "flapping", "quorum.flapping",
 				"\"down_since\":\"2026-07-01T11:59:00Z\","),
 			"m: flapping (K)", "m is down, and has been flapping between up and down"},
-		{JA, BULLETIN_NEUTRAL, PAUSED, "[終了] m: 停止（K）",
+		{JA, BULLETIN_NEUTRAL, PAUSED, "[終了] m: 停止、接続が拒否されました（K）",
 			"mのアラートは終了しました\n原因: モニターが一時停止されました\n"},
 		{EN, BULLETIN_NEUTRAL,
 			ABOUT("changed", "down", "tcp.refused",
 				COMMENT
 				"\"state\":\"closed\",\"closed_because\":\"closed by hand\","),
-			"[Closed] m: down (K)", "Comment: The alert about m is closed\n"},
+			"[Closed] m: down, the connection was refused (K)",
+			"Comment: The alert about m is closed\n"},
 		{EN, BULLETIN_BAD,
 			ABOUT("opened", "value", "domain.expires", "\"time_zone\":\"Asia/Tokyo\","),
 			"m: domain expires (K)",
@@ -297,7 +299,8 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 			"m: open port (K)",
 			"m has had an open port that must be closed since 2026-07-01 18:30:49 UTC+07\n"},
 		{EN, BULLETIN_BAD, ABOUT("opened", "regional", "tcp.open", ""),
-			"m: down in some regions (K)", "m has been down in some regions since"},
+			"m: down in some regions, the port is open but must be closed (K)",
+			"m has been down in some regions since"},
 		{EN, BULLETIN_BAD, ABOUT("opened", "down", "heartbeat.missing", ""),
 			"m: overdue (K)", "m has been overdue since"},
 	};
@@ -337,22 +340,24 @@ static void short_forms_stand_alone(void **state UNUSED)
 		{PROBE_REMOVED,
 			{"The alert about the probe p (problem) is closed. Reason: the probe was removed",
 				"プローブpのアラート「問題」は終了しました。理由: プローブが削除されました"}},
-		{ABOUT("closed", "down", "tcp.refused", ""), {"m works again", "mが復旧しました"}},
+		{ABOUT("closed", "down", "tcp.refused", ""),
+			{"m works again. The problem was: the connection was refused",
+				"mが復旧しました。障害の内容: 接続が拒否されました"}},
 		{ABOUT("opened", "forecast", "forecast.value", ""),
 			{"m will reach a threshold if its trend continues",
 				"mがこのままではしきい値に達します"}},
 		{GRADED("slow", "warning", "critical"),
-			{"Now critical: m has been slow since 2026-07-01 11:30:49 UTC",
-				"重大に変更: mの応答が遅くなっています（2026-07-01 11:30:49 UTCから）"}},
+			{"Now critical: m has been slow since 11:30 UTC (29 min)",
+				"重大に変更: mの応答が遅くなっています（11:30 UTCから29分）"}},
 		{GRADED("slow", "critical", "warning"),
-			{"Now a warning: m has been slow since 2026-07-01 11:30:49 UTC",
-				"警告に変更: mの応答が遅くなっています（2026-07-01 11:30:49 UTCから）"}},
+			{"Now a warning: m has been slow since 11:30 UTC (29 min)",
+				"警告に変更: mの応答が遅くなっています（11:30 UTCから29分）"}},
 		{GRADED("slow", "warning", "warning"),
-			{"Changed: m has been slow since 2026-07-01 11:30:49 UTC",
-				"変更: mの応答が遅くなっています（2026-07-01 11:30:49 UTCから）"}},
+			{"Changed: m has been slow since 11:30 UTC (29 min)",
+				"変更: mの応答が遅くなっています（11:30 UTCから29分）"}},
 		{GRADED("down", "unknown", "critical"),
-			{"Changed: m has been down since 2026-07-01 11:30:49 UTC",
-				"変更: mが停止しています（2026-07-01 11:30:49 UTCから）"}},
+			{"Changed: m is DOWN since 11:30 UTC (29 min)",
+				"変更: mが停止しています（11:30 UTCから29分）"}},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		for (int k = 0; k < 2 * BULLETIN_LANGUAGES; k++) {
@@ -360,7 +365,8 @@ static void short_forms_stand_alone(void **state UNUSED)
 			if (style.audience == CUSTOMER && strcmp(table[i].body, PROBE_REMOVED) == 0)
 				continue;
 			struct bulletin *b = bulletin_new(table[i].body, &style);
-			char *text = bulletin_brief_within(b, 200);
+			b->worded_wall_ms = b->wall_ms;
+			char *text = bulletin_brief(b, NULL, NULL);
 			assert_string_equal(text, table[i].text[style.language]);
 			free(text);
 			bulletin_free(b);

@@ -250,6 +250,7 @@ static void it_reads_well(void **state)
 	assert_text(mixed, ARRAY_LEN(mixed), &english,
 		"3 new alerts, 1 critical; 1 monitor works again; 1 alert has opened and closed; "
 		"1 alert was updated; 1 message about quorate\n"
+		"Organizations: acme (4), default (2)\n"
 		"In common: the address 192.0.2.10 (3 of 3)\n"
 		"Critical: acme/shop <b> (K7F-2QX)\n"
 		"New: shop <b>: certificate (K7F-2QX), shop <b>: certificate (K7F-2QX)\n"
@@ -401,9 +402,9 @@ static void a_long_list_says_how_many_more(void **state)
 	struct bulletin *b = bulletin_new(body, &english);
 	(void)state;
 	assert_string_equal(b->headline, "60 monitors of acme are down; 7 alerts of acme are over");
-	assert_non_null(strstr(b->row[1].text, "shop <b> (K7F-2QX) and 10 more"));
+	assert_non_null(strstr(b->row[1].text, "shop <b> (K7F-2QX) and 11 more"));
 	assert_string_equal(b->row[2].label, "Over");
-	assert_string_equal(b->row[2].text, "7");
+	assert_string_equal(b->row[2].text, "shop <b>: slow (K7F-2QX) and 6 more");
 	bulletin_free(b);
 	free(body);
 }

@@ -61,6 +61,18 @@ static void headers_are_as_promised(void **state UNUSED)
 	free(mail);
 }
 
+static void the_display_name_adds_no_header(void **state UNUSED)
+{
+	struct strings to = {.item = both, .n = 2};
+	struct mail mail = {.from = from, .from_name = "監視\r\nBcc: <a@b>", .to = &to, .key = "1"};
+	struct bulletin *bulletin = bulletin_new(opened, &(struct bulletin_style){0});
+	char *text = mail_compose(&mail, bulletin);
+	assert_non_null(strstr(text,
+		"\r\nFrom: =?UTF-8?B?55uj6KaWICBCY2M6IDxhQGI+?=\r\n <quorate@example.com>\r\nTo: "));
+	free(text);
+	bulletin_free(bulletin);
+}
+
 /* Lines are short ASCII, none begins with a dot, and each ends with CRLF. */
 static void the_body_suits_every_server(void **state UNUSED)
 {
@@ -296,6 +308,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(headers_are_as_promised),
+		cmocka_unit_test(the_display_name_adds_no_header),
 		cmocka_unit_test(the_body_suits_every_server),
 		cmocka_unit_test(names_are_no_markup),
 		cmocka_unit_test(encoded_text_has_crlf),

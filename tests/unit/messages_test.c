@@ -1,347 +1,484 @@
 // SPDX-License-Identifier: MIT
-/* Messages: what is accepted, what is refused and how it is said; ceilings on both ways. */
+/*
+ * Prints the SMS, the call, the subject and the digest of every kind of alert in both languages, and compares them with
+ * messages.txt. After a change of wording, run `RECORD=1 make unit T=messages_test`, and read the difference.
+ */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "tests/unit/page_kit.h"
-
-#include "proto/schema/schema_internal.h"
-#include "proto/messages.h"
-#include "proto/monitor/monitor.h"
-#include "quorate/reason.h"
+#include "tests/unit/alert_kit.h"
+#include "coordinator/explain/bulletin_words.h"
+#include "coordinator/notify/channels/sms_text.h"
+#include "coordinator/notify/digest/digest.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "quorate/attr.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
-#define SESSION "0123456789abcdef0123456789abcdef"
-#define ID      "01930000-0000-7000-8000-000000000001"
-/* A result that is whole, but for MORE. */
-#define RESULT_AT(more)                                                                            \
-	"{\"monitor\":\"" ID "\",\"monitor_revision\":1,\"started_at\":\"2026-11-21T18:30:49Z\","  \
-	"\"duration_ms\":5,\"age_ms\":5,\"verdict\":\"up\"," more "}"
+#define EXPECTED  "tests/unit/messages.txt"
+#define NOW       "2026-12-29T10:04:30Z"
+#define LINK      "https://q.example/ack/0123456789abcdef0123456789abcdef"
+#define ITEMS_MAX 400
 
-static struct message *decode(const char *text, struct problems *problems)
+/* ---- alerts */
+
+/* In MORE, which has further members of the alert, ' stands for a double quote. */
+struct sample {
+	const char *kind, *code, *text, *more;
+};
+
+#define VOTE(region, verdict) "{'region':'" region "','verdict':'" verdict "','fate':'counted'}"
+#define VOTES(a, b, c)        "'votes':[" VOTE("tokyo", a) "," VOTE("paris", b) "," VOTE("ohio", c) "]"
+#define ALL_DOWN              VOTES("down", "down", "down")
+#define PROBE                 "'monitor':null,'probe':{'name':'tokyo-1'}"
+#define FLEET                 "'monitor':null,'probe':{'name':'several probes'}"
+#define STATUS_503            "down", "http.status", "status 503 from https://shop.example/"
+
+// clang-format off
+static const struct sample samples[] = {
+	{STATUS_503, ALL_DOWN},
+	{"down", "tcp.refused", "connection refused by 192.0.2.10:443", VOTES("down", "down", "up")},
+	{"down", "content.missing", "the body (512 bytes) lacks \"Add to cart\"", ALL_DOWN},
+	{"down", "dns.no_record", "shop.example has no MX record, according to 192.0.2.53", ALL_DOWN},
+	{"down", "tcp.open", "192.0.2.10:23 accepts connections but must be closed", ALL_DOWN},
+	{"down", "program.critical", "\"DISK CRITICAL - 98 % used\"", ""},
+	{"down", "heartbeat.missing", "a report was due at 2026-12-29T10:00:00Z; the last one arrived at 2026-12-28T10:00:00Z", ""},
+	{"down", "heartbeat.failed", "exit status 2 after 1m5s", ""},
+	{"down", "heartbeat.too_long", "started at 2026-12-29T09:00:00Z, and has not finished within 1h", ""},
+	{"slow", "slow.response", "the response took 3200 ms, critical from 3000 ms", ""},
+	{"slow", "slow.unusual", "900 ms from tokyo, usually below 200 ms at this hour; 2 of 3 seats have been above their limit for 10m", ""},
+	{"certificate", "tls.expires_soon", "the certificate of shop.example expires in 5 days, critical below 7 days",
+		"'certificate':{'fingerprint':'0badcafe','name':'shop.example','expires_at':'2027-01-03T12:00:00Z'}"},
+	{"loss", "l3.loss", "3 of 10 pings to 192.0.2.10 were lost (30%), critical from 20%", ""},
+	{"value", "content.value", "queue is 1200, critical from 1000 up", ""},
+	{"value", "domain.expires", "the registration of shop.example expires on 2027-01-10, in 12 days", ""},
+	{"addresses", "addresses.failing", "192.0.2.11: connection refused by 192.0.2.11:443, 3 of 3 seats say so", ""},
+	{"failures", "quorum.failures", "7 of 30 checks failed in the last 10m", ""},
+	{"regional", "http.status", "down only as seen from tokyo", VOTES("down", "up", "up") ",'observed':{'status':502}"},
+	{"undetermined", "quorum.undetermined", "too few votes to determine whether it is up or down", ""},
+	{"flapping", "quorum.flapping", "changed 6 times between up and down in the last 15m", ""},
+	{"probe", "probe.lost", "nothing heard from probe tokyo-1 (tokyo) for 135 s", PROBE},
+	{"probe", "probe.dissent", "probe tokyo-1 (tokyo) contradicts the quorum on 12 of its 40 monitors", PROBE},
+	{"probe", "probe.quarantine", "probe tokyo-1 (tokyo) contradicts the quorum on 12 of its 40 monitors; its votes do not count until it agrees again", PROBE},
+	{"probe", "probe.excluded", "probe tokyo-1 (tokyo) is connected, but its results are not votes: the probe itself has no network; run 'quorate-probe doctor' on it", PROBE},
+	{"probe", "probe.twins", "token used twice: two programs claim to be probe tokyo-1 (tokyo); both are rejected. 'quorate probe token tokyo-1' issues a new token", PROBE},
+	{"probe", "probe.flood", "probe tokyo-1 (tokyo) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them", PROBE},
+	{"probe", "probe.sight", "3 of 3 probes fell silent at once: most likely the network of the coordinator itself. Nobody knows how the monitors are", FLEET},
+	{"probe", "probe.quorum", "5 monitors cannot be judged: too few probes vote to confirm an outage; see 'quorate probe list'", FLEET},
+	{"objective", "objective.burn", "3m 20s of downtime in the last hour: that is 7.7 % of the error budget of 30 days, and the alert threshold is 2 %; 39m of the budget is left",
+		"'monitor':null,'objective':{'name':'checkout'}"},
+	{"objective", "objective.exhausted", "50m of downtime in the month; the budget is used up, and exceeded by 6m 48s",
+		"'monitor':null,'objective':{'name':'checkout','exhausted':true}"},
+	{"forecast", "forecast.response", "the response time rises from day to day, and will reach 3000 ms on 2027-01-08", ""},
+	{"forecast", "forecast.value", "the value of this month is 18 TB, and will reach 20 TB on 2026-12-31", ""},
+	{"forecast", "forecast.certificate", "the certificate was not renewed in time, and will have only 14 days left on 2027-01-08", ""},
+	{"differs", "same.differs", "2 of 3 seats see \"42\"; others: \"41\" (tokyo)", ""},
+	{"changed", "same.changed", "3 of 3 seats see \"42\" in place of (absent)", ""},
+};
+
+#define CLOSED "'state':'closed','ended_at':'2026-12-29T10:04:20Z','closed_at':'" NOW "'"
+#define PAUSED CLOSED ",'closed_because':'the monitor was paused'"
+
+/* The first three are printed for every sample, the others for the first one. */
+static const struct event {
+	const char *title, *type, *more;
+	bool brief;
+} events[] = {
+	{"opened", "alert.opened", "", false},
+	{"recovered", "alert.closed", CLOSED, false},
+	{"opened and recovered", "alert.closed", CLOSED, true},
+	{"of an organization", "alert.opened", "'organization':'acme','time_zone':'Asia/Tokyo'", false},
+	{"reminder", "alert.reminder", "'started_at':'2026-12-26T09:00:00Z'", false},
+	{"changed", "alert.changed", "'changed_at':'" NOW "'", false},
+	{"acknowledged", "alert.acknowledged", "'state':'acknowledged','acknowledged_at':'" NOW "','acknowledged_by':'the phone …0101'", false},
+	{"comment", "alert.changed", "'comments':[{'at':'" NOW "','by':'anna','text':'db2'}]", false},
+	{"action", "alert.action", "", false},
+	{"withdrawn", "alert.closed", PAUSED, false},
+	{"opened and withdrawn", "alert.closed", PAUSED, true},
+};
+#define EVENTS_OF_ALL 3
+
+/* Alerts of a digest. Each has an address of its own if ADDRESS is NULL. */
+struct batch {
+	int n;
+	const char *organization, *name, *address;
+	size_t sample, event;
+};
+static const struct {
+	const char *title;
+	struct batch batches[7];
+} digests[] = {
+	{"one server", {{312, "acme", "shop", "192.0.2.10", 0, 0}}},
+	{"a large outage and a small one", {{60, "hosting", "vm", NULL, 0, 0}, {1, "clinic", "booking", NULL, 0, 0}}},
+	{"three causes", {{200, "default", "vm", "192.0.2.10", 0, 0}, {3, "default", "wiki", "192.0.2.20", 0, 0}, {2, "default", "mail", "192.0.2.30", 1, 0}}},
+	{"six organizations", {{100, "hosting", "vm", NULL, 0, 0}, {1, "clinic", "booking", NULL, 1, 0}, {2, "school", "wiki", NULL, 2, 0},
+		{1, "bakery", "shop", NULL, 3, 0}, {1, "library", "search", NULL, 1, 0}, {1, "museum", "tickets", NULL, 9, 0}}},
+	{"mixed", {{2, "default", "shop", NULL, 0, 0}, {1, "default", "wiki", NULL, 9, 0}, {2, "default", "mail", NULL, 1, 1},
+		{1, "default", "search", NULL, 0, 2}, {1, "default", "vm", NULL, 0, 4}, {1, "default", "booking", NULL, 0, 9}}},
+	{"one certificate", {{49, "default", "shop", "192.0.2.10", 11, 0}}},
+};
+
+static const char *const others[] = {
+	"{'type':'coordinator.degraded','data':{'channel':'mail','detail':'HTTP status 500'}}",
+	"{'type':'coordinator.recovered','data':{'store':'disk'}}",
+	"{'type':'organization.jumped','data':{'organization':'acme','monitors_before':10,'monitors':5000}}",
+	"{'type':'channel.test','data':{'tested':'mail'}}",
+};
+// clang-format on
+
+static json_t *parse(const char *before, const char *text, const char *after)
 {
-	*problems = (struct problems){0};
-	return message_decode(text, strlen(text), problems);
+	char *whole = mem_printf("%s%s%s", before, text, after);
+	for (char *c = whole; (c = strchr(c, '\''));)
+		*c = '"';
+	json_t *out = json_loads(whole, 0, NULL);
+	assert_non_null(out);
+	free(whole);
+	return out;
 }
 
-static void tables_fit_the_names(void **state)
+static json_t *message_of(const struct sample *s, const struct event *e)
 {
-	(void)state;
-	for (int type = 0; type < MESSAGE_TYPE_COUNT; type++)
-		assert_string_equal(
-			message_schema((enum message_type)type)->name, message_type_names[type]);
-	assert_null(message_type_names[MESSAGE_TYPE_COUNT]);
+	json_t *alert = json_pack("{s:s, s:s, s:s, s:s, s:s, s:{s:s}, s:{s:s, s:s}}", "case",
+		"K7F-2QX", "organization", "default", "kind", s->kind, "severity", "critical",
+		"started_at", "2026-12-29T10:02:15Z", "monitor", "name", "shop", "reason", "code",
+		s->code, "text", s->text);
+	json_object_update_new(alert, parse("{", s->more, "}"));
+	json_object_update_new(alert, parse("{", e->more, "}"));
+	if (json_is_null(json_object_get(alert, "monitor")))
+		json_object_del(alert, "monitor");
+	return json_pack("{s:s, s:s, s:o, s:o*}", "type", e->type, "timestamp", NOW, "data", alert,
+		"brief", e->brief ? json_true() : NULL);
 }
 
-/* ---- the specification */
-
-static void the_specification_lists_every_field(void **state)
+/* Takes the N MESSAGES. */
+static json_t *digest_of(json_t **messages, size_t n)
 {
-	(void)state;
-	char *page = read_page("docs/protocol.md");
-	for (int type = 0; type < MESSAGE_TYPE_COUNT; type++)
-		section_fits(page, message_schema((enum message_type)type));
-	free(page);
-}
+	static struct digest_facts facts[ITEMS_MAX];
+	struct digest_item items[ITEMS_MAX];
+	char *bodies[ITEMS_MAX];
 
-/* What a probe needs of a monitor: these members, and all that is inside of them. */
-static void the_specification_says_what_to_check(void **state)
-{
-	(void)state;
-	static const char *const needed[] = {"id", "revision", "type", "target", "interval",
-		"timeout", "request", "expect", NULL};
-	char *page = read_page("docs/protocol.md"), *section = section_of(page, "monitor");
-	for (int i = 0; needed[i]; i++)
-		row_fits(section, "monitor", field_find(&monitor_schema, needed[i]));
-	section_fits(page, field_find(&monitor_schema, "request")->sub);
-	section_fits(page, field_find(&monitor_schema, "expect")->sub);
-	free(section);
-	free(page);
-}
-
-static void the_specification_lists_every_reason(void **state)
-{
-	(void)state;
-	static const char *const class_names[] = {"ok", "down", "warning", "internal"};
-	char *page = read_page("docs/protocol.md"), *section = section_of(page, "reasons");
-	char row[256];
-	assert_int_equal(rows_of(section), REASON_COUNT);
-	for (int i = 0; i < REASON_COUNT; i++) {
-		enum reason r = (enum reason)i;
-		snprintf(row, sizeof row, "\n| `%s` | %s | %s |\n", reason_code(r),
-			class_names[reason_class(r)], reason_text_en(r));
-		if (!strstr(section, row))
-			fail_msg("no row:%s", row);
+	for (size_t i = 0; i < n; i++) {
+		digest_facts_read(kit_event(messages[i]), &facts[i]);
+		bodies[i] = json_dumps(messages[i], 0);
+		items[i] = (struct digest_item){.first = &facts[i],
+			.last = &facts[i],
+			.body = bodies[i],
+			.number = (int64_t)i};
 	}
-	free(section);
-	free(page);
+	char *text = digest_compose(items, n, &(struct digest_frame){.id = "1"});
+	json_t *digest = json_loads(text, 0, NULL);
+	for (size_t i = 0; i < n; i++) {
+		digest_facts_clear(&facts[i]);
+		json_decref(messages[i]);
+		free(bodies[i]);
+	}
+	free(text);
+	return digest;
 }
 
-/* ---- judging */
-
-static void inputs_are_judged(void **state)
+static json_t *digest_of_batches(const struct batch *b)
 {
-	(void)state;
-	const struct {
-		const char *text;
-		const char *path; /* NULL: accepted */
-		const char *words;
-	} table[] = {
-		{"{\"type\":\"poll\",\"session\":\"" SESSION "\"}", NULL, NULL},
-		{"{\"type\":\"poll\",\"session\":\"" SESSION
-		 "\",\"revision\":7,\"of\":{\"the\":[\"future\"]}}",
-			NULL, NULL},
-		{" \n{\"session\":\"" SESSION "\",\"type\":\"report\"} ", NULL, NULL},
-		{"", "", "JSON"},
-		{"{", "", "JSON"},
-		{"[]", "", "object"},
-		{"null", "", "JSON"},
-		{"{\"type\":\"poll\",\"session\":\"" SESSION "\"}x", "", "JSON"},
-		{"{\"type\":\"poll\",\"type\":\"poll\",\"session\":\"" SESSION "\"}", "", "JSON"},
-		{"{\"type\":\"poll\",\"session\":\"\xff\"}", "", "JSON"},
-		{"{}", "type", "missing"},
-		{"{\"type\":5}", "type", "missing"},
-		{"{\"type\":\"Poll\"}", "type", "not a message"},
-		{"{\"type\":\"teleport\"}", "type", "teleport"},
-		{"{\"type\":\"poll\"}", "session", ""},
-		{"{\"type\":\"poll\",\"session\":5}", "session", ""},
-		{"{\"type\":\"poll\",\"session\":\"0123\"}", "session", ""},
-		{"{\"type\":\"poll\",\"session\":\"0123456789ABCDEF0123456789abcdef\"}", "session",
-			""},
-		{"{\"type\":\"poll\",\"session\":\"" SESSION "\",\"revision\":-1}", "revision", ""},
-		{"{\"type\":\"poll\",\"session\":\"" SESSION "\",\"revision\":1.5}", "revision",
-			""},
-		{"{\"type\":\"poll\",\"session\":\"" SESSION "\",\"revision\":\"1\"}", "revision",
-			""},
-		{"{\"type\":\"receipt\",\"status\":\"lost\"}", "status", ""},
-		{"{\"type\":\"receipt\",\"status\":\"stale_session\"}", NULL, NULL},
-		{"{\"type\":\"report\",\"session\":\"" SESSION
-		 "\",\"results\":[" RESULT_AT("\"sequence\":1") "]}",
-			NULL, NULL},
-		{"{\"type\":\"report\",\"session\":\"" SESSION
-		 "\",\"results\":[" RESULT_AT("\"sequence\":0") "]}",
-			"results[0].sequence", ""},
-		{"{\"type\":\"report\",\"session\":\"" SESSION
-		 "\",\"results\":[" RESULT_AT("\"no\":1") "]}",
-			"results[0].sequence", "required"},
-		{"{\"type\":\"orders\",\"drop\":[\"x\",5]}", "drop", ""},
-		{"{\"type\":\"orders\",\"assign\":[{\"monitor\":[],\"assignment\":1}]}",
-			"assign[0].monitor", "object"},
-		{"{\"type\":\"orders\",\"assign\":[{\"assignment\":1}]}", "assign[0].monitor", ""},
-		{"{\"type\":\"orders\",\"assign\":[{\"monitor\":{\"odd\":1},\"assignment\":1}]}",
-			NULL, NULL},
-		{"{\"type\":\"orders\",\"bursts\":[{\"monitor\":\"" ID
-		 "\",\"monitor_revision\":1,\"first_round\":1,\"rounds\":6}]}",
-			"bursts[0].rounds", ""},
-		{"{\"type\":\"hello\",\"version\":1,\"probe\":\"a\",\"boot\":\"" ID
-		 "\",\"token\":\"short\"}",
-			"token", ""},
-		{"{\"type\":\"hello\",\"version\":2,\"probe\":\"a\",\"boot\":\"" ID
-		 "\",\"token\":\"0123456789abcdef\"}",
-			NULL, NULL},
-	};
-	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		struct problems problems;
-		struct message *m = decode(table[i].text, &problems);
-		if (!m != !!table[i].path)
-			fail_msg("row %zu: %s: %s", i, problems.item[0].path,
-				problems.item[0].message);
-		message_free(m);
-		if (!table[i].path)
+	json_t *messages[ITEMS_MAX];
+	size_t n = 0;
+
+	for (; b->n > 0; b++)
+		for (int i = 1; i <= b->n; i++, n++) {
+			messages[n] = message_of(&samples[b->sample], &events[b->event]);
+			json_object_update_new(json_object_get(messages[n], "data"),
+				json_pack("{s:s, s:o, s:{s:o}, s:{s:o}}", "organization",
+					b->organization, "case", json_sprintf("K7F-%03zu", n),
+					"monitor", "name",
+					b->n > 1 ? json_sprintf("%s%d", b->name, i)
+						 : json_string(b->name),
+					"observed", "address",
+					b->address ? json_string(b->address)
+						   : json_sprintf("10.%zu.0.1", n)));
+		}
+	return digest_of(messages, n);
+}
+
+/* The digest of the alert of S, and of an outage. */
+static json_t *digest_with(const struct sample *s, const struct event *e)
+{
+	json_t *messages[] = {message_of(s, e), message_of(&samples[0], &events[0])};
+	json_object_set_new(json_object_get(messages[1], "data"), "monitor",
+		json_pack("{s:s}", "name", "wiki"));
+	return digest_of(messages, 2);
+}
+
+static struct bulletin *bulletin_now(json_t *message, int language, int audience)
+{
+	struct bulletin *b =
+		bulletin_of(message, &(struct bulletin_style){language, audience, NULL});
+	if (b)
+		assert_int_equal(time_parse(NOW, &b->worded_wall_ms), 0);
+	return b;
+}
+
+/* ---- the file */
+
+/* Takes TEXT. */
+static void print_line(FILE *out, const char *label, char *text)
+{
+	fprintf(out, "%-8s ", label);
+	for (const char *c = text; *c; c++)
+		if (*c != '\n')
+			fputc(*c, out);
+		else if (c[1])
+			fputs(" | ", out);
+	fputc('\n', out);
+	free(text);
+}
+
+enum { SMS = 1, CALL = 2, SUBJECT = 4, MAIL = 8, DIGEST = 16 };
+
+/* Takes MESSAGE. */
+static void print_forms(FILE *out, json_t *message, unsigned forms)
+{
+	for (int language = 0; language < BULLETIN_LANGUAGES; language++) {
+		struct bulletin *b = bulletin_now(message, language, BULLETIN_FOR_OPERATORS);
+		if (forms & SMS)
+			print_line(out, "SMS", sms_text(b, false));
+		if (forms & DIGEST)
+			print_line(out, "digest", sms_text(b, false));
+		if (forms & CALL)
+			print_line(out, "call", phone_say_alert(b));
+		if (forms & SUBJECT)
+			print_line(out, "subject", mem_strdup(b->subject));
+		if (forms & MAIL)
+			print_line(out, "mail", mem_strdup(b->headline));
+		for (size_t i = 0; (forms & MAIL) && i < b->n; i++)
+			if (b->row[i].label == bulletin_labels[LABEL_CAUSES][language] ||
+				b->row[i].label == bulletin_labels[LABEL_ORGANIZATIONS][language] ||
+				(language == BULLETIN_JAPANESE && (forms & CALL) &&
+					b->row[i].label == bulletin_labels[LABEL_REASON][language]))
+				print_line(out, "",
+					mem_printf("%s: %s", b->row[i].label, b->row[i].text));
+		bulletin_free(b);
+	}
+	json_decref(message);
+}
+
+static json_t *linked(json_t *message)
+{
+	json_object_set_new(message, "acknowledge", json_string(LINK));
+	return message;
+}
+
+static void print_all(FILE *out)
+{
+	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
+		fprintf(out, "\n== %s, %s\n", samples[i].kind, samples[i].code);
+		print_forms(out, message_of(&samples[i], &events[0]), SMS | CALL | SUBJECT | MAIL);
+		print_forms(out, digest_with(&samples[i], &events[0]), DIGEST);
+		for (size_t k = 1; k < EVENTS_OF_ALL; k++)
+			print_forms(out, message_of(&samples[i], &events[k]), SMS);
+	}
+	for (size_t k = 0; k < ARRAY_LEN(events); k++) {
+		json_t *message = message_of(&samples[0], &events[k]);
+		fprintf(out, "\n== event: %s\n", events[k].title);
+		print_forms(out, k == 0 ? linked(message) : message, SMS | CALL | SUBJECT | MAIL);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
+		fprintf(out, "\n== digest: %s\n", digests[i].title);
+		print_forms(out, linked(digest_of_batches(digests[i].batches)),
+			SMS | CALL | SUBJECT | MAIL);
+	}
+	fprintf(out, "\n== about quorate\n");
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		print_forms(out, parse("", others[i], ""), SMS | SUBJECT);
+}
+
+static void messages_are_as_recorded(void **state UNUSED)
+{
+	char *text, *line = NULL;
+	size_t size_bytes, room = 0;
+	FILE *out = open_memstream(&text, &size_bytes);
+
+	fputs("Generated by messages_test.c. A line break in a message is shown as |.\n", out);
+	print_all(out);
+	assert_int_equal(fclose(out), 0);
+	FILE *file = fopen(EXPECTED, getenv("RECORD") ? "w+" : "r");
+	assert_non_null(file);
+	if (getenv("RECORD")) {
+		fputs(text, file);
+		rewind(file);
+	}
+	const char *at = text;
+	for (ssize_t n; (n = getline(&line, &room, file)) > 0; at += n)
+		if (strncmp(at, line, (size_t)n) != 0)
+			fail_msg(EXPECTED " has\n%sin the place of\n%.*s", line,
+				(int)strcspn(at, "\n"), at);
+	assert_string_equal(at, "");
+	assert_int_equal(fclose(file), 0);
+	free(line);
+	free(text);
+}
+
+/* ---- rules */
+
+static void every_kind_has_a_sample(void **state UNUSED)
+{
+	for (int kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		size_t i = 0;
+		while (i < ARRAY_LEN(samples) &&
+			strcmp(samples[i].kind, alert_kind_names[kind]) != 0)
+			i++;
+		if (i == ARRAY_LEN(samples))
+			fail_msg("no sample of the kind %s", alert_kind_names[kind]);
+	}
+}
+
+/* Takes TEXT. Outside of quotations, each word with a small letter has to be a name that the samples have. */
+static void assert_japanese(char *text)
+{
+	static const char *const names[] = {"quorate", "shop", "wiki", "mail", "checkout", "queue",
+		"default", "tokyo", "paris", "ohio", "acme", "anna", "db", "https", "example",
+		"ping", NULL};
+	char quote = '\0';
+
+	for (const char *c = text; *c; c++) {
+		size_t n = strspn(c, "abcdefghijklmnopqrstuvwxyz");
+		if (quote ? *c == quote : *c == '"' || *c == '\'')
+			quote = quote ? '\0' : *c;
+		if (quote || n == 0)
 			continue;
-		assert_true(problems.n > 0);
-		if (strncmp(problems.item[0].path, table[i].path, strlen(table[i].path)) != 0 ||
-			!strstr(problems.item[0].message, table[i].words))
-			fail_msg("row %zu says: %s: %s", i, problems.item[0].path,
-				problems.item[0].message);
+		char *word = mem_strndup(c, n);
+		if (name_index(names, word, -1) == -1)
+			fail_msg("'%s' is English in: %s", word, text);
+		free(word);
+		c += n - 1;
 	}
+	free(text);
 }
 
-static void secrets_stay_out_of_errors(void **state)
+/* Takes MESSAGE. */
+static void assert_all_japanese(json_t *message)
 {
-	(void)state;
-	static const char *const texts[] = {
-		"{\"type\":\"hello\",\"version\":1,\"probe\":\"a\",\"boot\":\"" ID
-		"\",\"token\":\"S3CRET\"}",
-		"{\"type\":\"poll\",\"session\":\"S3CRET\"}",
-		"{\"type\":\"hello\",\"token\":\"S3CRETS3CRETS3CRET\",}",
-	};
-	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
-		struct problems problems;
-		assert_null(decode(texts[i], &problems));
-		for (size_t k = 0; k < problems.n; k++)
-			assert_null(strstr(problems.item[k].message, "S3CRET"));
+	for (int audience = 0; audience < 2; audience++) {
+		struct bulletin *b = bulletin_now(message, BULLETIN_JAPANESE, audience);
+		if (!b)
+			continue;
+		assert_japanese(bulletin_text(b));
+		assert_japanese(sms_text(b, true));
+		assert_japanese(phone_say_alert(b));
+		assert_japanese(mem_strdup(b->subject));
+		bulletin_free(b);
 	}
+	json_decref(message);
 }
 
-/* {"type":"orders","x":[[[…]]]} of DEPTH levels in all. */
-static char *nested(int depth, size_t *size_bytes)
+static void japanese_messages_have_no_english(void **state UNUSED)
 {
-	char *text = mem_alloc((size_t)depth * 2 + 64), *p = text;
-	p += sprintf(p, "{\"type\":\"orders\",\"s\":\"[[[[{{{{\\\"[[[[\",\"x\":");
-	for (int i = 1; i < depth; i++)
-		*p++ = '[';
-	for (int i = 1; i < depth; i++)
-		*p++ = ']';
-	*p++ = '}';
-	*size_bytes = (size_t)(p - text);
-	return text;
+	for (size_t i = 0; i < ARRAY_LEN(samples); i++)
+		for (size_t k = 0; k < ARRAY_LEN(events); k++) {
+			assert_all_japanese(message_of(&samples[i], &events[k]));
+			assert_all_japanese(digest_with(&samples[i], &events[k]));
+		}
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		assert_all_japanese(parse("", others[i], ""));
+	/* A probe of a later version may have any text. */
+	assert_all_japanese(message_of(&(struct sample){"down", "tcp.failed",
+					       "no response from the far end after 3 tries", ""},
+		&events[0]));
 }
 
-static void depth_is_limited(void **state)
+static void calls_have_no_timestamp(void **state UNUSED)
 {
-	(void)state;
-	const struct {
-		int depth;
-		bool accepted;
-	} table[] = {{2, true}, {24, true}, {25, false}, {2000, false}, {100000, false}};
-	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		struct problems problems = {0};
-		size_t size_bytes;
-		char *text = nested(table[i].depth, &size_bytes);
-		struct message *m = message_decode(text, size_bytes, &problems);
-		assert_int_equal(m != NULL, table[i].accepted);
-		if (!m)
-			assert_non_null(strstr(problems.item[0].message, "deep"));
-		message_free(m);
+	for (size_t i = 0; i < ARRAY_LEN(samples); i++)
+		for (size_t k = 0; k < BULLETIN_LANGUAGES * ARRAY_LEN(events); k++) {
+			json_t *message = message_of(&samples[i], &events[k / BULLETIN_LANGUAGES]);
+			struct bulletin *b =
+				bulletin_now(message, (int)(k % BULLETIN_LANGUAGES), 0);
+			char *text = phone_say_alert(b);
+			if (strstr(text, "202") || strstr(text, "10:0") || strstr(text, "://"))
+				fail_msg("%s", text);
+			free(text);
+			bulletin_free(b);
+			json_decref(message);
+		}
+}
+
+static void the_subject_keeps_the_first_reason(void **state UNUSED)
+{
+	json_t *message = message_of(
+		&(struct sample){"down", "tcp.refused", "connection refused by 192.0.2.10:443",
+			"'opening':{'at':'" NOW "','kind':'down','severity':'critical',"
+			"'reason':{'code':'http.status','text':'status 503 from https://shop.example/'}}"},
+		&events[1]);
+	struct bulletin *b = bulletin_now(message, BULLETIN_ENGLISH, BULLETIN_FOR_OPERATORS);
+
+	assert_string_equal(b->subject, "[Recovered] shop: down, status 503 (K7F-2QX)");
+	bulletin_free(b);
+	json_decref(message);
+}
+
+#define LONG(letter) letter "23456789-123456789-123456789-123456789-123456789-123456789"
+
+/* Key 1 acknowledges what a call is about, so no length of names may push an organization out. */
+static void a_call_names_three_organizations(void **state UNUSED)
+{
+	static const struct batch batches[] = {{300, LONG("a"), LONG("x"), NULL, 0, 0},
+		{1, LONG("b"), LONG("y"), NULL, 3, 0}, {1, LONG("c"), LONG("z"), NULL, 1, 4}, {0}};
+	json_t *digest = digest_of_batches(batches);
+
+	for (int language = 0; language < BULLETIN_LANGUAGES; language++) {
+		struct bulletin *b = bulletin_now(digest, language, BULLETIN_FOR_OPERATORS);
+		char *call = phone_say_alert(b), *mail = bulletin_text(b);
+		for (const struct batch *one = batches; one->n > 0; one++) {
+			assert_non_null(strstr(call, one->organization));
+			assert_non_null(strstr(mail, one->organization));
+		}
+		free(mail);
+		free(call);
+		bulletin_free(b);
+	}
+	json_decref(digest);
+}
+
+static void customers_read_their_title(void **state UNUSED)
+{
+	static char template[] = "{{organization_title}} ({{organization}})";
+	json_t *message =
+		message_of(&(struct sample){STATUS_503,
+				   "'organization':'acme','organization_title':'ACME Ltd.'"},
+			&events[0]);
+
+	for (int audience = 0; audience < 2; audience++) {
+		struct bulletin *b = bulletin_of(
+			message, &(struct bulletin_style){.audience = audience, .text = template});
+		char *text = bulletin_text(b);
+		assert_string_equal(text, "ACME Ltd. (acme)");
+		assert_non_null(
+			strstr(b->subject, audience == BULLETIN_FOR_CUSTOMERS ? "shop of ACME Ltd.:"
+									      : "shop of acme:"));
 		free(text);
+		bulletin_free(b);
 	}
-}
-
-/* A receipt whose whole text has SIZE_BYTES, with a detail that the schema would refuse if it
- * looked. */
-static void size_is_limited_before_parsing(void **state)
-{
-	(void)state;
-	for (int over = 0; over <= 1; over++) {
-		size_t size_bytes = MESSAGE_MAX_BYTES + (size_t)over;
-		char *text = mem_alloc(size_bytes + 1);
-		memset(text, ' ', size_bytes);
-		memcpy(text, "{\"type\":\"orders\"}", 17);
-		struct problems problems = {0};
-		struct message *m = message_decode(text, size_bytes, &problems);
-		assert_int_equal(m != NULL, !over);
-		if (over)
-			assert_non_null(strstr(problems.item[0].message, "240000"));
-		message_free(m);
-		free(text);
-	}
-}
-
-/* Drops of N ids, one of them lengthened by PAD bytes. */
-static char *encode_drops(size_t n, size_t pad, size_t *size_bytes)
-{
-	struct orders orders = {.revision = 1};
-	orders.drop.item = mem_array(n, sizeof(char *));
-	orders.drop.n = n;
-	for (size_t i = 0; i < n; i++)
-		orders.drop.item[i] = mem_printf("%0*d", (int)(36 + (i ? 0 : pad)), (int)i);
-	char *text = message_encode(MESSAGE_ORDERS, &orders, size_bytes);
-	for (size_t i = 0; i < n; i++)
-		free(orders.drop.item[i]);
-	free(orders.drop.item);
-	return text;
-}
-
-static void the_encoder_keeps_the_ceiling(void **state)
-{
-	(void)state;
-	size_t size_bytes = 0, n = 4900;
-	char *text = encode_drops(n, 0, &size_bytes);
-	assert_non_null(text);
-	free(text);
-	size_t pad = MESSAGE_MAX_BYTES - size_bytes;
-	text = encode_drops(n, pad, &size_bytes);
-	assert_non_null(text);
-	assert_int_equal(size_bytes, MESSAGE_MAX_BYTES);
-	free(text);
-	assert_null(encode_drops(n, pad + 1, &size_bytes));
-}
-
-static void the_type_comes_first(void **state)
-{
-	(void)state;
-	struct refused refused = {.code = mem_strdup("version"), .detail = mem_strdup("too old")};
-	size_t size_bytes;
-	char *text = message_encode(MESSAGE_REFUSED, &refused, &size_bytes);
-	assert_string_equal(
-		text, "{\"type\":\"refused\",\"code\":\"version\",\"detail\":\"too old\"}");
-	assert_int_equal(size_bytes, strlen(text));
-	free(text);
-	schema_clear(&refused_schema, &refused);
-}
-
-static void a_monitor_passes_as_it_is(void **state)
-{
-	(void)state;
-	struct assignment a = {.monitor = json_pack("{s:s, s:{s:i}}", "name", "x", "later", "y", 1),
-		.assignment = 9,
-		.next_in_ms = 1234};
-	struct orders orders = {.revision = 3, .reset = true, .assign = {.item = &a, .n = 1}};
-	size_t size_bytes;
-	char *text = message_encode(MESSAGE_ORDERS, &orders, &size_bytes);
-	struct problems problems = {0};
-	struct message *m = message_decode(text, size_bytes, &problems);
-	assert_non_null(m);
-	assert_int_equal(m->u.orders.assign.n, 1);
-	const struct assignment *got = m->u.orders.assign.item;
-	assert_true(json_equal(got->monitor, a.monitor));
-	assert_int_equal(got->assignment, 9);
-	assert_int_equal(got->next_in_ms, 1234);
-	assert_true(m->u.orders.reset);
-	assert_false(m->u.orders.complete);
-	message_free(m);
-	free(text);
-	json_decref(a.monitor);
-}
-
-/* A heartbeat and a full report both stay what they are. */
-static void results_are_bounded_in_number(void **state)
-{
-	(void)state;
-	for (int n = RESULTS_PER_REPORT_MAX; n <= RESULTS_PER_REPORT_MAX + 1; n++) {
-		json_t *results = json_array();
-		for (int i = 0; i < n; i++)
-			json_array_append_new(
-				results, json_pack("{s:s, s:i, s:i, s:s, s:i, s:i, s:s}", "monitor",
-						 ID, "monitor_revision", 1, "sequence", i + 1,
-						 "started_at", "2026-11-21T18:30:49Z",
-						 "duration_ms", 5, "age_ms", 5, "verdict", "up"));
-		json_t *whole = json_pack("{s:s, s:s, s:o}", "type", "report", "session", SESSION,
-			"results", results);
-		char *text = json_dumps(whole, JSON_COMPACT);
-		struct problems problems;
-		struct message *m = decode(text, &problems);
-		if (!m && n == RESULTS_PER_REPORT_MAX)
-			fail_msg("%s: %s", problems.item[0].path, problems.item[0].message);
-		assert_int_equal(m != NULL, n == RESULTS_PER_REPORT_MAX);
-		message_free(m);
-		free(text);
-		json_decref(whole);
-	}
+	json_decref(message);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tables_fit_the_names),
-		cmocka_unit_test(the_specification_lists_every_field),
-		cmocka_unit_test(the_specification_says_what_to_check),
-		cmocka_unit_test(the_specification_lists_every_reason),
-		cmocka_unit_test(inputs_are_judged),
-		cmocka_unit_test(secrets_stay_out_of_errors),
-		cmocka_unit_test(depth_is_limited),
-		cmocka_unit_test(size_is_limited_before_parsing),
-		cmocka_unit_test(the_encoder_keeps_the_ceiling),
-		cmocka_unit_test(the_type_comes_first),
-		cmocka_unit_test(a_monitor_passes_as_it_is),
-		cmocka_unit_test(results_are_bounded_in_number),
+		cmocka_unit_test(messages_are_as_recorded),
+		cmocka_unit_test(every_kind_has_a_sample),
+		cmocka_unit_test(japanese_messages_have_no_english),
+		cmocka_unit_test(calls_have_no_timestamp),
+		cmocka_unit_test(the_subject_keeps_the_first_reason),
+		cmocka_unit_test(a_call_names_three_organizations),
+		cmocka_unit_test(customers_read_their_title),
 	};
+	setenv("TZ", "UTC", 1);
+	tzset();
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

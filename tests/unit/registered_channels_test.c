@@ -8,6 +8,7 @@
 
 #include "coordinator/notify/channels/post.h"
 #include "coordinator/registry/receivers.h"
+#include "proto/base/text.h"
 #include "proto/fence.h"
 #include "tests/unit/registry_shortcuts.h"
 
@@ -31,6 +32,11 @@ static void on_done(void *arg, enum store_error error, const struct id *id UNUSE
 	struct own_stage *s = arg;
 	assert_int_equal(error, STORE_OK);
 	s->done++;
+}
+
+static void on_stored(void *arg, enum store_error error)
+{
+	on_done(arg, error, NULL);
 }
 
 static void settle(struct own_stage *s)
@@ -73,6 +79,24 @@ static void permit(struct own_stage *s, const char *network, int port)
 		assert_int_equal(policy_allow(&s->policy, network, &why), 0);
 }
 
+static void start(struct own_stage *s)
+{
+	s->registry = registry_open(s->f->store, 1000);
+	const struct notify_setup setup_with = {.loop = s->f->loop,
+		.store = s->f->store,
+		.curl = s->curl,
+		.registry = s->registry,
+		.policy = &s->policy};
+	assert_int_equal(notify_open_with(&s->notify, &setup_with, NULL, 0), 0);
+}
+
+static void reopen(struct own_stage *s)
+{
+	notify_close(s->notify);
+	registry_close(s->registry);
+	start(s);
+}
+
 static int open_stage(void **state)
 {
 	struct own_stage *s = mem_alloc(sizeof(*s));
@@ -80,14 +104,8 @@ static int open_stage(void **state)
 	s->f = fixture_new("sqlite:FOLDER");
 	receiver_open(&s->receiver, s->f->loop);
 	s->curl = curl_loop_new(s->f->loop);
-	s->registry = registry_open(s->f->store, 1000);
 	permit(s, "127.0.0.1/32", s->receiver.port);
-	const struct notify_setup setup_with = {.loop = s->f->loop,
-		.store = s->f->store,
-		.curl = s->curl,
-		.registry = s->registry,
-		.policy = &s->policy};
-	assert_int_equal(notify_open_with(&s->notify, &setup_with, NULL, 0), 0);
+	start(s);
 	snprintf(url, sizeof(url), "http://localhost:%d/hook/TOKEN", s->receiver.port);
 	set_secret(s, "acme/hook", url);
 	SCRIPT(s, OK200);
@@ -494,6 +512,75 @@ static void test_every_type(void **state)
 		free(samples.value[i]);
 }
 
+static void set_language(struct own_stage *s, const char *language)
+{
+	struct problems p = {0};
+	json_t *in = json_pack("{s:s, s:s}", "name", "acme", "language", language);
+	const struct put put = {.type = &organization_type, .in = in, .name = "acme"};
+	if (registry_put(s->registry, NULL, &put, &p, on_done, s) == -1)
+		fail_msg("%s: %s", p.item[0].path, p.item[0].message);
+	json_decref(in);
+	settle(s);
+}
+
+static void assert_language(struct own_stage *s, const char *channel, const char *language)
+{
+	json_t *texts = notify_texts_of(s->notify, channel);
+	assert_string_equal(value_text(texts, "language", "none"), language);
+	json_decref(texts);
+}
+
+/* Stores the receivers of acme as version 0.3 did, and restarts. */
+static void store_as_released(struct own_stage *s)
+{
+	const struct receivers *rc = registry_receivers(s->registry, "acme");
+	json_t *document = schema_encode(&receivers_schema, SCHEMA_WIRE, rc);
+	struct store_batch *b = store_batch_new(s->f->store);
+	assert_int_equal(json_object_del(document, "follow_language"), 0);
+	store_put_new(b, STORE_RECEIVERS, &rc->id, "acme", document);
+	store_submit(s->f->store, b, STORE_OR_FAIL, on_stored, s);
+	settle(s);
+	reopen(s);
+}
+
+#define CHAT(name, more) "{\"name\": \"" name "\", \"slack\": {\"secret\": \"acme/hook\"}" more "}"
+#define WITH_YUKI(channels, sender)                                                                              \
+	"{\"channels\": [" channels                                                                              \
+	"], \"people\": [{\"name\": \"yuki\", \"email\": \"yuki@example.com\"}],"                                \
+	"\"senders\": [{\"name\": \"email\", \"server\": \"localhost:2525\", \"from\": \"q@example.com\"" sender \
+	"}]}"
+#define IN_ENGLISH ", \"language\": \"en\""
+
+static void test_language_of_the_organization(void **state)
+{
+	struct own_stage *s = *state;
+	set_language(s, "ja");
+	set_receivers(s, "acme", WITH_YUKI(CHAT("old", ""), ""));
+	assert_language(s, "acme/old", "ja");
+	assert_language(s, "acme/yuki.email", "ja");
+
+	store_as_released(s);
+	for (int applied = 0; applied < 2; applied++) {
+		set_receivers(s, "acme",
+			WITH_YUKI(CHAT("old", "") "," CHAT("new", "") "," CHAT("own", IN_ENGLISH),
+				""));
+		assert_language(s, "acme/old", "en");
+		assert_language(s, "acme/yuki.email", "en");
+		assert_language(s, "acme/new", "ja");
+		assert_language(s, "acme/own", "en");
+		reopen(s);
+	}
+
+	set_receivers(s, "acme",
+		WITH_YUKI(CHAT("renamed", ", \"formerly\": [\"old\"]") "," CHAT("own", ""),
+			IN_ENGLISH));
+	assert_language(s, "acme/renamed", "en");
+	assert_language(s, "acme/yuki.email", "en");
+	assert_language(s, "acme/own", "ja");
+	set_language(s, "en");
+	assert_language(s, "acme/own", "en");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -507,6 +594,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_removed, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_refusals, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_every_type, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			test_language_of_the_organization, open_stage, close_stage),
 		cmocka_unit_test(test_files_are_recognized),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -335,7 +335,12 @@ static void rows_name_existing_fields(void **state UNUSED)
 
 	for (const struct stored_field *row = stored_fields; row < stored_fields + stored_fields_n;
 		row++) {
-		char *key = key_of(row->kind, row->path);
+		/* A sender has the keys of a channel. */
+		char *path = strncmp(row->path, "senders.", strlen("senders.")) == 0
+				     ? mem_printf("channels%s", strchr(row->path, '.'))
+				     : mem_strdup(row->path);
+		char *key = key_of(row->kind, path);
+		free(path);
 		const char *last = strrchr(row->path, '.');
 		char *flat = key_of(row->kind, last ? last + 1 : row->path);
 

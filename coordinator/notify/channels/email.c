@@ -116,6 +116,8 @@ static const struct field option_fields[] = {
 		.check = check_recipients, .doc = "The recipient addresses."},
 	{.name = "from", .type = FIELD_STRING, .offset = EMAIL(from), .flags = FIELD_REQUIRED, .max = 254, .check = check_address,
 		.doc = "The sender address."},
+	{.name = "from_name", .type = FIELD_STRING, .offset = EMAIL(from_name), .min = 1, .max = 128,
+		.doc = "The sender's display name in notifications. Default: quorate."},
 	{.name = "reply_to", .type = FIELD_STRING, .offset = EMAIL(reply_to), .max = 254, .check = check_address,
 		.doc = "The Reply-To address."},
 	{.name = "server", .type = FIELD_STRING, .offset = EMAIL(server), .flags = FIELD_REQUIRED, .max = 300,
@@ -360,6 +362,7 @@ static char *compose(const struct email_options *o, const struct outgoing *m)
 	if (o->style.audience == BULLETIN_FOR_OPERATORS)
 		bulletin_add_response(bulletin);
 	const struct mail mail = {.from = o->from,
+		.from_name = o->from_name,
 		.reply_to = o->reply_to,
 		.to = &o->email,
 		.key = m->key,

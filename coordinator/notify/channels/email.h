@@ -9,7 +9,7 @@
 
 struct email_options {
 	struct strings email; /* the recipients */
-	char *from, *reply_to;
+	char *from, *from_name, *reply_to;
 	char *server; /* HOST or HOST:PORT */
 	int tls;      /* of email_tls_names */
 	char *user;

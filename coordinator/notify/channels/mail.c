@@ -190,7 +190,9 @@ char *mail_compose(const struct mail *mail, const struct bulletin *b)
 	struct buf out;
 	buf_init(&out, MAIL_MAX_BYTES);
 	put_date(&out, b->wall_ms);
-	put(&out, "From: quorate <%s>\r\n", mail->from);
+	if (mail->from_name)
+		put_line(&out, "From", mail->from_name);
+	put(&out, "%s <%s>\r\n", mail->from_name ? "" : "From: quorate", mail->from);
 	if (mail->reply_to)
 		put(&out, "Reply-To: %s\r\n", mail->reply_to);
 	put_recipients(&out, mail->to);

@@ -10,8 +10,9 @@
 #include "coordinator/notify/direct.h"
 
 struct mail {
-	const char *from;     /* an address that mail_check_address() accepts */
-	const char *reply_to; /* the same; NULL: answers go to the sender */
+	const char *from;      /* an address that mail_check_address() accepts */
+	const char *reply_to;  /* the same; NULL: answers go to the sender */
+	const char *from_name; /* any text; NULL: "quorate" */
 	const struct strings *to;
 	const char *key; /* of the outbox: the same for each attempt, and so is the Message-ID */
 	const char *subject, *html; /* templates; NULL: the usual texts */

@@ -43,22 +43,66 @@ static const struct chat_markup gsm = {
 	.max_chars = GSM_MAX_SEPTETS, .width = septets, .separator = " ", .ellipsis = "..."};
 static const struct chat_markup ucs2 = {.max_chars = UCS2_MAX_UNITS, .separator = " "};
 
-static bool fits(const void *markup, const char *text)
+/* The room for the text of BULLETIN before END, which is never cut. */
+struct room {
+	const struct bulletin *bulletin;
+	struct chat_markup markup;
+	const char *end;
+};
+
+static struct room room_before(
+	const struct bulletin *bulletin, struct chat_markup markup, const char *end)
 {
-	return chat_width(markup, text) <= ((const struct chat_markup *)markup)->max_chars;
+	size_t taken = chat_width(&markup, end);
+	markup.max_chars = taken < markup.max_chars ? markup.max_chars - taken : 0;
+	return (struct room){bulletin, markup, end};
 }
 
-/* END is never cut. */
-static char *compose(const struct bulletin *bulletin, struct chat_markup markup, const char *end)
+/* Escaping lengthens a text with host names. */
+static bool fits(const void *arg, const char *text)
 {
-	markup.max_chars -= chat_width(&markup, end);
-	char *brief = bulletin_brief(bulletin, fits, &markup);
-	char *head = bulletin->own_text
-			     ? chat_escape(bulletin, &markup, bulletin->own_text, CHAT_TEMPLATE)
-			     : chat_escape(bulletin, &markup, brief, CHAT_VALUE),
-	     *text = mem_printf("%s%s", head, end);
-	free(brief);
+	const struct room *room = arg;
+	struct chat_markup unlimited = room->markup;
+	if (chat_width(&room->markup, text) > room->markup.max_chars)
+		return false;
+	unlimited.max_chars = 4 * GSM_MAX_SEPTETS;
+	char *escaped = chat_escape(room->bulletin, &unlimited, text, CHAT_VALUE);
+	size_t width = chat_width(&room->markup, escaped);
+	free(escaped);
+	return width <= room->markup.max_chars;
+}
+
+static char *finish(const struct room *room, const char *text, enum chat_source source)
+{
+	char *head = chat_escape(room->bulletin, &room->markup, text, source),
+	     *whole = mem_printf("%s%s", head, room->end);
 	free(head);
+	return whole;
+}
+
+/* NULL: the link would take the room of a reason or an organization. */
+static char *compose_linked(const struct bulletin *b, struct chat_markup markup, const char *end)
+{
+	char *linked = mem_printf("%s\n%s: %s", end, b->ack_label, b->ack_url);
+	const struct room room = room_before(b, markup, linked);
+	char *brief = bulletin_brief_whole(b, fits, &room),
+	     *text = brief ? finish(&room, brief, CHAT_VALUE) : NULL;
+	free(brief);
+	free(linked);
+	return text;
+}
+
+static char *compose(const struct bulletin *b, struct chat_markup markup, const char *end)
+{
+	const struct room room = room_before(b, markup, end);
+	if (b->own_text)
+		return finish(&room, b->own_text, CHAT_TEMPLATE);
+	char *text = b->ack_url ? compose_linked(b, markup, end) : NULL;
+	if (text)
+		return text;
+	char *brief = bulletin_brief(b, fits, &room);
+	text = finish(&room, brief, CHAT_VALUE);
+	free(brief);
 	return text;
 }
 

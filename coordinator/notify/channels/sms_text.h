@@ -5,7 +5,7 @@
 
 #include "coordinator/explain/bulletin.h"
 
-/* The headline and the case of BULLETIN, or the result of its template. LAST adds that the limit of the day is reached. The
+/* The short text and the case of BULLETIN, with the link that acknowledges it if that fits; or the result of its template. LAST adds that the limit of the day is reached. The
  * caller frees the text. */
 char *sms_text(const struct bulletin *bulletin, bool last);
 

@@ -8,10 +8,13 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/bulletin_certificate.h"
 #include "coordinator/explain/bulletin_words.h"
+#include "coordinator/explain/short_reason.h"
+#include "coordinator/notify/digest/listing.h"
 #include "coordinator/notify/digest/shared_certificates.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/base/url.h"
 #include "quorate/attr.h"
 #include "quorate/monitor.h"
 #include "quorate/verdict.h"
@@ -41,6 +44,21 @@ static bool was_milder(const struct alert *alert)
 	return milder;
 }
 
+static void read_cause(const struct alert *alert, struct digest_facts *out)
+{
+	json_t *observed = json_block_load(&alert->observed);
+	char *words = short_reason_shared(alert, BULLETIN_ENGLISH), host[URL_HOST_SIZE];
+
+	url_host(value_text(observed, "address", ""), host);
+	out->reason = out->withdrawn ? mem_strdup(alert->closed_because)
+				     : mem_printf("%s %s %s",
+					       bulletin_words_of(alert)->noun[BULLETIN_ENGLISH],
+					       words ? words : "", out->fingerprint);
+	out->cause = mem_printf("%s %s", out->reason, *host ? host : out->case_id);
+	free(words);
+	json_decref(observed);
+}
+
 void digest_facts_read(const struct alert_event *message, struct digest_facts *out)
 {
 	const struct alert *alert = &message->alert;
@@ -52,6 +70,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 						     : DIGEST_CHANGED;
 	out->down = alert->kind == ALERT_DOWN;
 	out->withdrawn = bulletin_is_withdrawn(alert);
+	out->brief = message->brief;
 	out->severity = (int)alert->severity;
 	out->became_critical = message->type == EVENT_CHANGED &&
 			       alert->severity == SEVERITY_CRITICAL &&
@@ -65,6 +84,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	}
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
+	read_cause(alert, out);
 	if (out->event == DIGEST_OPENED)
 		traits_read(alert, &out->traits);
 }
@@ -73,7 +93,9 @@ void digest_facts_clear(struct digest_facts *facts)
 {
 	traits_clear(&facts->traits);
 	free(facts->organization);
-	facts->organization = NULL;
+	free(facts->reason);
+	free(facts->cause);
+	facts->organization = facts->reason = facts->cause = NULL;
 }
 
 /* ---- groups of alerts */
@@ -107,7 +129,7 @@ static enum group group_of(const struct digest_item *item)
 	if (item->last->withdrawn)
 		return GROUP_WITHDRAWN;
 	if (item->last->event == DIGEST_CLOSED)
-		return opened ? GROUP_BRIEF : GROUP_CLOSED;
+		return opened || item->last->brief ? GROUP_BRIEF : GROUP_CLOSED;
 	if (opened)
 		return GROUP_OPENED;
 	return has_become_critical(item) ? GROUP_WORSE : GROUP_CHANGED;
@@ -186,7 +208,7 @@ static json_t *list_entry(const json_t *alert, enum group group)
 	static const char *const members[] = {"case", "organization", "state", "kind", "severity",
 		"reason", "closed_because", "held_ms", "url"},
 				 *const subjects[] = {"monitor", "probe", "objective"},
-				 *const subject[] = {"id", "name", "target"};
+				 *const subject[] = {"id", "name", "target", "exhausted"};
 	/* Programs know one event for the end of an alert; "closed_because" tells the two apart. */
 	enum group event = group == GROUP_WITHDRAWN ? GROUP_CLOSED
 			   : group == GROUP_WORSE   ? GROUP_CHANGED
@@ -210,42 +232,62 @@ static json_t *list_entry(const json_t *alert, enum group group)
 
 struct lists {
 	json_t *alerts, *notices;
-	size_t used_bytes; /* by the alerts */
-	char *url;         /* of one alert; NULL: none has one */
+	char *url; /* of one alert; NULL: none has one */
 };
 
-/* Adds the alert with the document DATA, unless the list would be too long. */
-static void list_alert(struct lists *l, const json_t *data, enum group group)
+/* The entry of ITEM; a new reference. Adds the room that it takes to *USED_BYTES. */
+static json_t *make_entry(
+	const struct digest_item *item, const struct listing_place *place, size_t *used_bytes)
 {
-	json_t *entry = list_entry(data, group);
-	struct alert alert;
-	(void)alert_decode(entry, &alert);
-	l->used_bytes += json_dumpb(entry, NULL, 0, JSON_COMPACT) + NAMED_BYTES +
-			 (alert.monitor.name ? strlen(alert.monitor.name) : 0);
-	if (json_array_size(l->alerts) == 0 || l->used_bytes <= LISTED_MAX_BYTES)
-		json_array_append(l->alerts, entry);
-	if (!l->url)
-		l->url = mem_strdup(alert.url);
-	alert_clear(&alert);
-	json_decref(entry);
+	json_t *body = json_loads(item->body, 0, NULL),
+	       *entry = list_entry(json_object_get(body, "data"), group_of(item)),
+	       *first_of = listing_encode(place);
+	if (first_of)
+		json_object_set_new(entry, "first_of", first_of);
+	*used_bytes += json_dumpb(entry, NULL, 0, JSON_COMPACT) + NAMED_BYTES +
+		       strlen(value_text(entry, "monitor.name", ""));
+	json_decref(body);
+	return entry;
 }
 
-/* Only items that the lists have room for are read. */
-static void list_item(struct lists *l, const struct digest_item *item)
+/* Lists those of the N alerts that have the first places, in the order of ITEMS. Only these are read. Returns the number of organizations. */
+static size_t list_alerts(struct lists *l, const struct digest_item *items, size_t n)
 {
-	enum group group = group_of(item);
-	bool notice = group == GROUP_NOTICE;
-	if (notice ? json_array_size(l->notices) >= NOTICES_MAX
-		   : json_array_size(l->alerts) >= LISTED_MAX || l->used_bytes > LISTED_MAX_BYTES)
-		return;
-	json_t *body = json_loads(item->body, 0, NULL), *data = json_object_get(body, "data");
-	if (notice)
+	struct listing_place *places = mem_array(n + 1, sizeof(*places));
+	json_t **entries = mem_array(n + 1, sizeof(json_t *));
+	size_t used_bytes = 0;
+	for (size_t i = 0; i < n; i++)
+		places[i] = (struct listing_place){
+			.index = i, .group = (int)group_of(&items[i]), .facts = items[i].last};
+	size_t organizations = listing_sort(places, n);
+	for (size_t i = 0; i < n && i < LISTED_MAX && used_bytes <= LISTED_MAX_BYTES; i++) {
+		json_t *entry = make_entry(&items[places[i].index], &places[i], &used_bytes);
+		if (i == 0 || used_bytes <= LISTED_MAX_BYTES)
+			entries[places[i].index] = entry;
+		else
+			json_decref(entry);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!entries[i])
+			continue;
+		if (!l->url)
+			l->url = mem_strdup(member_text(entries[i], "url"));
+		json_array_append_new(l->alerts, entries[i]);
+	}
+	free(entries);
+	free(places);
+	return organizations;
+}
+
+static void list_notices(struct lists *l, const struct digest_item *items, size_t n)
+{
+	for (size_t i = 0; i < n && i < NOTICES_MAX; i++) {
+		json_t *body = json_loads(items[i].body, 0, NULL);
 		json_array_append_new(
 			l->notices, json_pack("{s:O?, s:O?}", "type", json_object_get(body, "type"),
-					    "data", data));
-	else
-		list_alert(l, data, group);
-	json_decref(body);
+					    "data", json_object_get(body, "data")));
+		json_decref(body);
+	}
 }
 
 /* Where all alerts of the digest ID are, from the URL of one: ".../alerts/K7F-2QX". */
@@ -284,16 +326,17 @@ char *digest_compose(struct digest_item *items, size_t n, const struct digest_fr
 	struct lists l = {.alerts = json_array(), .notices = json_array()};
 	size_t notices = 0;
 	qsort(items, n, sizeof(*items), by_weight);
-	for (size_t i = 0; i < n; i++) {
-		list_item(&l, &items[i]);
+	for (size_t i = 0; i < n; i++)
 		notices += group_of(&items[i]) == GROUP_NOTICE;
-	}
+	size_t organizations = list_alerts(&l, items, n - notices);
+	list_notices(&l, items + n - notices, notices);
 	json_t *data = json_pack("{s:s, s:I, s:o, s:o, s:I, s:I}", "digest", frame->id, "count",
 		(json_int_t)(n - notices), "groups", count_groups(items, n), "in_common",
 		list_common(items, n, frame), "more",
 		(json_int_t)(n - notices - json_array_size(l.alerts)), "other_messages",
 		(json_int_t)notices);
 	json_object_set_new(data, "organization", only_organization(items, n));
+	json_object_set_new(data, "organizations", json_integer((json_int_t)organizations));
 	shared_certificates_add(data, items, n);
 	json_object_set_new(data, "alerts", l.alerts);
 	json_object_set_new(data, "notices", l.notices);

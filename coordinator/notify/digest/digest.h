@@ -21,6 +21,7 @@ struct digest_facts {
 	enum digest_event event;
 	bool down;            /* the kind of the alert is "down" */
 	bool withdrawn;       /* the alert has closed without a recovery */
+	bool brief;           /* the closing stands for the opening, too */
 	int severity;         /* enum severity */
 	bool became_critical; /* the message reports that change */
 	/* Of the certificate of an alert that is not closed; "": it has none. */
@@ -29,6 +30,8 @@ struct digest_facts {
 	int64_t expires_wall_ms;
 	char case_id[8];      /* "K7F-2QX" */
 	char *organization;   /* whose alert it is; NULL: the message is a notice */
+	char *reason;         /* the same for alerts that a message describes in the same words */
+	char *cause;          /* the same for alerts with the same address and reason */
 	struct traits traits; /* only those of DIGEST_OPENED are read */
 };
 /* OUT is owned by the caller. */

@@ -222,7 +222,7 @@ export default {
   'channels.digest':
     '最初のメッセージはすぐに送り、この時間内（30s〜10m）に続くメッセージは 1 通にまとめます。0s ではまとめません。デフォルトは、人が読むチャネルでは 1m、プログラム向けでは 0s です。',
   'channels.timeout': '1 回の送信のタイムアウトです。',
-  'channels.language': 'メッセージの言語です。',
+  'channels.language': 'メッセージの言語です。組織の新しいチャネルで省略すると、送信元の言語、それもなければ組織の言語になります。',
   'channels.audience':
     '顧客向けでは、プローブ名、ユーザー名、内部のアドレス、メモ、リンクを省きます。プローブとコーディネーターに関するメッセージも送りません。',
   'channels.api_url': 'サービスの API のベース URL です。',
@@ -233,6 +233,7 @@ export default {
   'channels.headers': '追加のヘッダーです。値には {{name}} も使えます。',
   'channels.method': 'HTTP メソッドです。',
   'channels.email': '宛先のメールアドレスです。',
+  'channels.from_name': '通知の差出人の表示名です。省略すると quorate になります。',
   'channels.reply_to': '返信先（Reply-To）のメールアドレスです。',
   'channels.tls':
     '接続の暗号化方式です。「自動」では、ポート 465 は最初から TLS、それ以外は STARTTLS を使います。「なし」は同じマシン上のメールサーバー向けです。',

@@ -111,6 +111,7 @@ export default {
   l_sets: 'Sets',
   l_note: 'Note',
   l_format: 'Format',
+  l_from_name: 'Sender name',
   l_reply_to: 'Reply to',
   l_auth: 'Authentication',
   l_oauth: 'OAuth provider',

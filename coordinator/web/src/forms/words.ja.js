@@ -110,6 +110,7 @@ export default {
   l_sets: 'セット',
   l_note: 'メモ',
   l_format: '形式',
+  l_from_name: '差出人の表示名',
   l_reply_to: '返信先',
   l_auth: '認証方式',
   l_oauth: 'OAuth プロバイダー',

@@ -1,0 +1,419 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Names the alerts of a digest or a bundle where there is little room: in an SMS, a call or a subject. An alert of each organization
+ * is named first, then one of each reason and of each cause, and then further ones. So a large outage hides no small one.
+ */
+#include "coordinator/explain/bulletin_certificate.h"
+#include "coordinator/explain/bulletin_digest.h"
+#include "coordinator/explain/short_reason.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/utf8.h"
+#include "proto/monitor/monitor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NAME_SHOWN_MAX_BYTES 48  /* so that one name leaves room for others */
+#define SUBJECT_MAX_COLUMNS  120 /* lists of mail and notifications on a phone show about so much */
+#define SPOKEN_MAX_COLUMNS   240 /* the menu follows the names, and must not come late */
+#define SPOKEN_ORGANIZATIONS 3   /* a key acknowledges their alerts, so the call must name them */
+#define ROW_NAMES_MAX        10
+#define ALIKE_NAMED_MAX      3 /* except in an SMS; more would delay the next reason */
+
+/* A digest has a limit far below that of the buffer. */
+#define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
+
+enum rank { RANK_ORGANIZATION, RANK_REASON, RANK_CAUSE, RANK_FURTHER };
+
+struct entry {
+	const struct bulletin_item *item;
+	const char *group; /* NULL in a bundle */
+	enum rank rank;
+	size_t turn;   /* it is named if there is room for more than so many names */
+	char *reason;  /* "slow", "status 503" or "" */
+	size_t leader; /* the first entry with the same group, organization and reason */
+	long long
+		alike; /* of a leader: the number of such alerts, with those that are not listed */
+	size_t turns;  /* of a leader: how many of them have a turn */
+};
+
+struct naming {
+	const struct bulletin *n;
+	bool ja, several; /* the alerts are of several organizations */
+	struct entry *entry;
+	size_t up_to[RANK_FURTHER + 1]; /* the number of entries with at most this rank */
+};
+
+/* ---- the order */
+
+static void put_cut(struct buf *out, const char *name)
+{
+	bool cut = strlen(name) > NAME_SHOWN_MAX_BYTES;
+	put(out, "%.*s%s", (int)(cut ? utf8_whole(name, NAME_SHOWN_MAX_BYTES) : strlen(name)), name,
+		cut ? "..." : "");
+}
+
+void bulletin_put_expiry(
+	const struct bulletin *n, struct buf *out, const struct alert_certificate *c)
+{
+	char *expiry = bulletin_expiry(n, c);
+	put_cut(out, bulletin_or_unknown(c->name));
+	put(out, "%s", expiry);
+	free(expiry);
+}
+
+/* The kind, unless the sentence of its group has it, and the reason. FIGURES: the text is for this alert alone. */
+static char *say_reason(const struct naming *g, const struct bulletin_item *item, bool figures)
+{
+	const struct bulletin *n = g->n;
+	const struct alert *alert = &item->alert;
+	if (bulletin_is_withdrawn(alert))
+		return mem_strdup(bulletin_closed_because(alert, n->language));
+	bool plain = alert->kind == ALERT_KIND_COUNT ||
+		     (bulletin_group_is_down(n, item->event) && !alert->reason.blocked &&
+			     !bulletin_has_own_words(alert->kind, alert->reason.code));
+	struct buf out;
+
+	buf_init(&out, BULLETIN_TEXT_MAX_BYTES);
+	if (bulletin_knows_expiry(alert) && alert->state != ALERT_CLOSED) {
+		put(&out, "%s", g->ja ? "証明書" : "certificate ");
+		bulletin_put_expiry(n, &out, &alert->certificate);
+		return buf_take(&out);
+	}
+	char *reason = (figures ? short_reason : short_reason_shared)(alert, n->language);
+	put(&out, "%s%s%s", plain ? "" : bulletin_words_of(alert)->noun[n->language],
+		plain || !reason ? "" : ": ", reason ? reason : "");
+	free(reason);
+	return buf_take(&out);
+}
+
+static bool is_alike(const struct entry *a, const struct entry *b)
+{
+	return text_same(a->group, b->group) &&
+	       text_same(a->item->alert.organization, b->item->alert.organization) &&
+	       strcmp(a->reason, b->reason) == 0;
+}
+
+static void add_entry(struct naming *g, size_t i)
+{
+	const struct bulletin_item *item = &g->n->items[i];
+	struct entry *e = &g->entry[i];
+
+	*e = (struct entry){.item = item,
+		.group = bulletin_group_of(item),
+		.rank = item->of_organization || i == 0 ? RANK_ORGANIZATION
+			: item->of_reason               ? RANK_REASON
+			: item->of_cause                ? RANK_CAUSE
+							: RANK_FURTHER,
+		.reason = say_reason(g, item, item->of_reason == 1)};
+	while (!is_alike(&g->entry[e->leader], e))
+		e->leader++;
+	if (e->leader == i && e->rank > RANK_REASON)
+		e->rank = RANK_REASON;
+	g->entry[e->leader].alike += item->of_reason;
+}
+
+/* At most ALIKE_MAX alerts with the same reason get a turn. */
+static void naming_init(struct naming *g, const struct bulletin *n, size_t alike_max)
+{
+	size_t turn = 0;
+
+	*g = (struct naming){.n = n,
+		.ja = n->language == BULLETIN_JAPANESE,
+		.several = json_is_null(json_object_get(n->event.data, "organization")),
+		.entry = mem_array(n->n_items + 1, sizeof(struct entry))};
+	for (size_t i = 0; i < n->n_items; i++)
+		add_entry(g, i);
+	for (enum rank rank = RANK_ORGANIZATION; rank <= RANK_FURTHER; rank++) {
+		for (struct entry *e = g->entry; e < g->entry + n->n_items; e++)
+			if (e->rank == rank)
+				e->turn =
+					g->entry[e->leader].turns++ < alike_max ? turn++ : SIZE_MAX;
+		g->up_to[rank] = turn;
+	}
+}
+
+static void naming_clear(struct naming *g)
+{
+	for (size_t i = 0; i < g->n->n_items; i++)
+		free(g->entry[i].reason);
+	free(g->entry);
+}
+
+/* ---- lists */
+
+static void put_more(const struct naming *g, struct buf *out, long long more)
+{
+	if (more > 0)
+		put(out, g->ja ? "、他%lld件" : " and %lld more", more);
+}
+
+/* "shop, wiki and 57 more of acme (status 503)". Returns the number of alerts that this accounts for. */
+static long long put_alike(const struct naming *g, struct buf *out, size_t leader, size_t names)
+{
+	const struct entry *first = &g->entry[leader];
+	const char *owner = first->item->alert.organization;
+	bool owned = g->several && owner && *owner && strcmp(owner, ORGANIZATION_DEFAULT) != 0;
+	long long named = 0;
+
+	if (owned && g->ja)
+		put(out, "%sの", owner);
+	for (size_t i = leader; i < g->n->n_items; i++) {
+		if (g->entry[i].leader != leader || g->entry[i].turn >= names)
+			continue;
+		put(out, "%s", named++ == 0 ? "" : g->ja ? "、" : ", ");
+		put_cut(out, bulletin_name_of(&g->entry[i].item->alert, g->n->language));
+	}
+	put_more(g, out, first->alike - named);
+	if (owned && !g->ja)
+		put(out, " of %s", owner);
+	if (*first->reason)
+		put(out, g->ja ? "（%s）" : " (%s)", first->reason);
+	return first->alike > named ? first->alike : named;
+}
+
+/* Names those of the COUNT alerts of GROUP that are among the first NAMES, after FIRST, and counts the rest. */
+static void put_group(const struct naming *g, struct buf *out, const char *first, const char *group,
+	long long count, size_t names)
+{
+	long long covered = 0;
+	bool has_reason = false;
+
+	for (size_t i = 0; i < g->n->n_items; i++) {
+		const struct entry *e = &g->entry[i];
+		if (e->leader != i || e->turn >= names || (group && !text_same(e->group, group)))
+			continue;
+		put(out, "%s", covered == 0 ? first : g->ja ? "、" : "; ");
+		covered += put_alike(g, out, i, names);
+		has_reason = *e->reason;
+	}
+	if (has_reason && covered < count)
+		put(out, g->ja ? "、その他%lld件" : "; and %lld more", count - covered);
+	else if (covered > 0)
+		put_more(g, out, count - covered);
+}
+
+/* "acme (312), clinic (1) and 4 more" */
+static void put_organizations(const struct naming *g, struct buf *out, size_t names)
+{
+	long long named = 0;
+
+	for (size_t i = 0; i < g->n->n_items; i++) {
+		const struct bulletin_item *item = g->entry[i].item;
+		if (!item->of_organization || g->entry[i].turn >= names)
+			continue;
+		put(out, g->ja ? "%s%s（%lld件）" : "%s%s (%lld)",
+			named++ == 0 ? ""
+			: g->ja      ? "、"
+				     : ", ",
+			item->alert.organization ? item->alert.organization : ORGANIZATION_DEFAULT,
+			item->of_organization);
+	}
+	long long more = value_int(g->n->event.data, "organizations", 0) - named;
+	if (more > 0)
+		put(out, g->ja ? "、他%lld組織" : " and %lld more", more);
+}
+
+/* ---- whole texts */
+
+enum detail {
+	DETAIL_ALL,          /* a sentence for each group */
+	DETAIL_FIRST,        /* one for the first group; the others are counted */
+	DETAIL_ORGANIZATIONS /* the same, with organizations in the place of alerts */
+};
+
+/* Returns the number of alerts and notices that no sentence is about. */
+static long long put_sentences(
+	const struct naming *g, struct buf *out, enum detail detail, size_t names)
+{
+	long long left = 0;
+
+	for (const char *const *group = bulletin_groups; *group; group++) {
+		long long count = bulletin_group_size(g->n, *group);
+		if (count == 0 || (detail != DETAIL_ALL && out->size_bytes > 0)) {
+			left += count;
+			continue;
+		}
+		put(out, "%s", out->size_bytes == 0 ? "" : g->ja ? "。" : ". ");
+		bulletin_put_group(g->n, out, *group);
+		if (detail != DETAIL_ORGANIZATIONS)
+			put_group(g, out, ": ", *group, count, names);
+		if (!group[1])
+			bulletin_put_notices(g->n, out, ": ",
+				names > g->up_to[RANK_FURTHER] ? names - g->up_to[RANK_FURTHER]
+							       : 0);
+	}
+	return left;
+}
+
+static char *say(const struct naming *g, enum detail detail, size_t names)
+{
+	const struct bulletin *n = g->n;
+	long long left = 0;
+	struct buf out;
+
+	buf_init(&out, BULLETIN_TEXT_MAX_BYTES);
+	if (n->event.type == EVENT_DIGEST) {
+		left = put_sentences(g, &out, detail, names);
+	} else {
+		put(&out, "%s", n->headline);
+		put_group(g, &out, ": ", NULL, value_int(n->event.data, "count", 0), names);
+	}
+	if (left > 0)
+		put(&out,
+			g->ja       ? "（ほかに更新%lld件）"
+			: left == 1 ? " (+%lld update)"
+				    : " (+%lld updates)",
+			left);
+	if (detail == DETAIL_ORGANIZATIONS) {
+		put(&out, "%s", g->ja ? "。組織: " : ". Organizations: ");
+		put_organizations(g, &out, names);
+	}
+	return utf8_replace_controls(buf_take(&out), ' ');
+}
+
+struct room {
+	bulletin_fits_fn fits;
+	const void *arg;
+	size_t alike_max;
+};
+
+/* The text with as many names as fit, from MOST down to LEAST; NULL: none does. A further name can shorten the text, since it
+ * replaces "and 1 more". */
+static char *fit(const struct naming *g, const struct room *room, enum detail detail, size_t most,
+	size_t least)
+{
+	for (size_t names = most + 1; names-- > least;) {
+		char *text = say(g, detail, names);
+		if (room->fits(room->arg, text))
+			return text;
+		free(text);
+	}
+	return NULL;
+}
+
+static size_t count_names(const struct naming *g)
+{
+	return g->up_to[RANK_FURTHER] +
+	       json_array_size(json_object_get(g->n->event.data, "notices"));
+}
+
+/* The number of names, at least LEAST, with which the most urgent group has all of its reasons. */
+static size_t count_urgent(const struct naming *g, size_t least)
+{
+	for (const struct entry *e = g->entry; e < g->entry + g->n->n_items; e++)
+		if (text_same(e->group, g->entry->group) && e->rank == RANK_REASON &&
+			e->turn != SIZE_MAX && e->turn >= least)
+			least = e->turn + 1;
+	return least;
+}
+
+/* If an alert of each organization is too much, the organizations are named alone, and at least KEPT of them. */
+static char *say_within(
+	const struct bulletin *n, const struct room *room, enum detail detail, size_t kept)
+{
+	struct naming g;
+
+	naming_init(&g, n, room->alike_max);
+	size_t owners = g.up_to[RANK_ORGANIZATION], least = owners > 0 ? owners : 1;
+	char *text = fit(&g, room, detail, count_names(&g), count_urgent(&g, least));
+	if (!text) /* the other groups give way, unless they may have another organization */
+		text = fit(&g, room, owners > 1 ? detail : DETAIL_FIRST, count_names(&g), least);
+	if (!text && owners > kept)
+		text = fit(&g, room, DETAIL_ORGANIZATIONS, owners, kept);
+	if (!text && owners > kept)
+		text = say(&g, DETAIL_ORGANIZATIONS, kept);
+	if (!text)
+		text = say(&g, owners > 1 ? DETAIL_ALL : DETAIL_FIRST, least);
+	naming_clear(&g);
+	return text;
+}
+
+char *bulletin_brief(const struct bulletin *n, bulletin_fits_fn fits, const void *arg)
+{
+	if (n->event.topic != TOPIC_MANY_ALERTS)
+		return bulletin_say_alone(n, false);
+	return say_within(n, &(struct room){fits, arg, SIZE_MAX}, DETAIL_ALL, 1);
+}
+
+char *bulletin_brief_whole(const struct bulletin *n, bulletin_fits_fn fits, const void *arg)
+{
+	struct naming g;
+	char *text;
+
+	if (n->event.topic != TOPIC_MANY_ALERTS) {
+		text = bulletin_say_alone(n, false);
+		if (fits(arg, text))
+			return text;
+		free(text);
+		return NULL;
+	}
+	naming_init(&g, n, SIZE_MAX);
+	text = fit(&g, &(struct room){fits, arg, SIZE_MAX}, DETAIL_ALL, count_names(&g),
+		g.up_to[RANK_REASON]);
+	naming_clear(&g);
+	return text;
+}
+
+/* A character beyond ASCII counts twice. text_width() would depend on the locale. */
+static bool fits_columns(const void *max_columns, const char *text)
+{
+	int columns = 0;
+	uint32_t c;
+
+	while (*text) {
+		text += utf8_decode(text, &c);
+		columns += c < 0x80 ? 1 : 2;
+	}
+	return columns <= *(const int *)max_columns;
+}
+
+char *phone_say_alert(const struct bulletin *n)
+{
+	if (n->event.topic != TOPIC_MANY_ALERTS)
+		return bulletin_say_alone(n, true);
+	return say_within(n,
+		&(struct room){fits_columns, &(int){SPOKEN_MAX_COLUMNS}, ALIKE_NAMED_MAX},
+		DETAIL_ALL, SPOKEN_ORGANIZATIONS);
+}
+
+char *bulletin_say_list_subject(const struct bulletin *n)
+{
+	return say_within(n,
+		&(struct room){fits_columns, &(int){SUBJECT_MAX_COLUMNS}, ALIKE_NAMED_MAX},
+		DETAIL_FIRST, 1);
+}
+
+/* ---- rows */
+
+void bulletin_add_causes(struct bulletin *n)
+{
+	static const char *const urgent[] = {"opened", "worse"};
+	struct naming g;
+	struct buf row;
+	bool has_reason = false;
+
+	naming_init(&g, n, ALIKE_NAMED_MAX);
+	buf_init(&row, BULLETIN_TEXT_MAX_BYTES);
+	if (g.up_to[RANK_ORGANIZATION] > 1)
+		put_organizations(&g, &row, n->n_items);
+	bulletin_add_row(n, LABEL_ORGANIZATIONS, buf_text(&row));
+	buf_reset(&row);
+	for (size_t i = 0; i < n->n_items; i++)
+		has_reason |= n->items[i].alert.reason.code != NULL;
+	size_t names = g.up_to[RANK_CAUSE] < ROW_NAMES_MAX ? g.up_to[RANK_CAUSE] : ROW_NAMES_MAX;
+	if (names < g.up_to[RANK_ORGANIZATION])
+		names = g.up_to[RANK_ORGANIZATION];
+	if (has_reason && n->event.type != EVENT_DIGEST)
+		put_group(&g, &row, "", NULL, value_int(n->event.data, "count", 0), names);
+	for (size_t i = 0; has_reason && i < ARRAY_LEN(urgent); i++)
+		put_group(&g, &row,
+			row.size_bytes == 0 ? ""
+			: g.ja              ? "、"
+					    : "; ",
+			urgent[i], bulletin_group_size(n, urgent[i]), names);
+	bulletin_add_row(n, LABEL_CAUSES, buf_text(&row));
+	buf_clear(&row);
+	naming_clear(&g);
+}
