@@ -1,17 +1,28 @@
 # SPDX-License-Identifier: MIT
-"""Where wake_after comes from, and how the command line says who is informed, who is woken, and when."""
+"""Where wake_after comes from, and how the command line and the dashboard say who is informed, who is woken, and when."""
 import os
 import re
 import subprocess
 
-from lab import BUILD, Lab, check, equal, wait_for, write
+from browser import Browser, fill, pick, press
+from lab import BUILD, Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Receiver
+from test_dashboard import log_in, look, speak
 from test_email import reload
+from ui_notifications import open_settings
 
 
 def channels(chat: Receiver, pager: Receiver) -> list[dict[str, str]]:
     return [{"name": "chat", "slack": chat.url}, {"name": "pager", "pagerduty": "a" * 32, "events_url": pager.url}]
+
+
+def fail_job(c: Coordinator) -> str:
+    """Adds a monitor whose job fails. Returns the case of its alert."""
+    c.api.must("POST", "/api/v1/monitors", {"name": "job", "heartbeat": "1h"})
+    address = c.api.must("GET", "/api/v1/monitors/job/heartbeat")["address"]
+    equal(c.api.get("/" + address.split("/", 3)[3] + "/fail", key=None).status, 200, "the job's report")
+    return str(wait_for(lambda: c.alerts(kind="down"), "the alert", 60)[0]["case"])
 
 
 @needs(seconds=5)
@@ -49,10 +60,7 @@ def test_wake_after_of_an_alert(lab: Lab) -> None:
     """`alert show` and `explain` name the planned and the past wake-ups, and no planned one after an acknowledgement."""
     chat, pager = Receiver(lab, "chat"), Receiver(lab, "pager")
     c = lab.coordinator(channels=channels(chat, pager), wake_after="1h").start()
-    c.api.must("POST", "/api/v1/monitors", {"name": "job", "heartbeat": "1h"})
-    address = c.api.must("GET", "/api/v1/monitors/job/heartbeat")["address"]
-    equal(c.api.get("/" + address.split("/", 3)[3] + "/fail", key=None).status, 200, "the job's report")
-    case = wait_for(lambda: c.alerts(kind="down"), "the alert", 60)[0]["case"]
+    case = fail_job(c)
 
     def shown() -> list[str]:
         pages = [re.findall(r"\b(?:chat|pager): .*?(?= at )", lab.cli(c, *words, case).stdout) for words in (["alert", "show"], ["explain"])]
@@ -65,3 +73,32 @@ def test_wake_after_of_an_alert(lab: Lab) -> None:
     reload(c, wake_after="0s")
     lab.cli(c, "alert", "reopen", case)
     wait_for(lambda: shown() == ["chat: informed", "pager: woken"], "the page")
+
+
+@needs("browser", seconds=20)
+def test_dashboard_wake_after(lab: Lab) -> None:
+    """The page of an alert says who is woken when, and the form of a route previews its own wake_after."""
+    chat, pager = Receiver(lab, "chat"), Receiver(lab, "pager")
+    c = lab.coordinator(channels=channels(chat, pager), wake_after="1h", receivers={"allow": ["127.0.0.1/32"], "ports": [pager.port]}).start()
+    fail_job(c)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    browser.wait_text(".problems", "job", 60)
+    browser.click(".problems .case")
+    browser.wait_text(".recipients", "Wakes in 5", 60)
+    look(browser, "alert-wakes")
+    reload(c, wake_after="0s")
+    browser.wait_text(".recipients", "Woken (", 60)
+    speak(browser, "ja")
+    browser.wait_text(".recipients", "呼び出し済み", 60)
+    speak(browser, "en")
+
+    c.api.must("PUT", "/api/v1/secrets/key", {"value": "b" * 32})
+    c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "duty", "pagerduty": {"secret": "key"}, "events_url": pager.url}]})
+    open_settings(browser, "routes")
+    press(browser, "New route")
+    fill(browser, "Name", "all")
+    pick(browser, "Notify", "duty")
+    fill(browser, "Wake people after", "10m")
+    browser.wait_text("[aria-labelledby=told]", "duty · wakes after 10 min", 60)
+    look(browser, "route-wakes")
