@@ -33,7 +33,7 @@ TESTS = sorted(f[len(ROOT) + 7:-2] for f in glob.glob(ROOT + "/tests/unit/*_test
 UNIT = [t for t in TESTS if t.startswith("unit/")]
 PROP = [t for t in TESTS if t.startswith("prop/")]
 # Besides tests of the same name, those that know most about a file; they come first.
-FIRST = {"burst.c": ["unit/agreement_test", "unit/back_off_test", "unit/suspicion_test"], "trends.c": ["unit/flapping_test"],
+FIRST = {"burst.c": ["unit/agreement_test", "unit/back_off_test", "unit/suspicion_test"], "flapping.c": ["unit/flapping_test"],
          "alerting.c": ["unit/thresholds_test", "unit/parents_test", "unit/maintenance_now_test", "unit/mass_flip_test"],
          "tolerance.c": ["prop/quorum_prop", "prop/second_opinion_prop"], "watch.c": ["unit/seating_test", "unit/maintenance_now_test"]}
 # A test that takes this much longer than without the mutant does not end. These are processor times: by the clock, other work
