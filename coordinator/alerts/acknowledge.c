@@ -22,14 +22,14 @@ struct id_list {
 struct acknowledgement {
 	struct alerts *alerts;
 	struct acknowledge_request request; /* with copies of its texts */
-	char *by, *comment;
+	char *by, *comment, *passed_on_by;
 	enum phase phase;
 	size_t next;           /* within the phase */
 	struct id_list chosen; /* named or selected */
 	struct id_list open;   /* all open alerts at the beginning of the phase */
 	json_t *causes;        /* an object with the keys of the chosen alerts */
 	json_t *covers;        /* for causes_cover() */
-	size_t n;              /* alerts that it has acknowledged */
+	size_t n;              /* alerts that it has acknowledged or passed on */
 	struct chore chore;
 	struct timer pause; /* while the store is behind */
 	struct acknowledgement *prev, *next_job;
@@ -55,6 +55,7 @@ static void job_free(struct acknowledgement *job)
 	free(job->chosen.item);
 	free(job->open.item);
 	free(job->by);
+	free(job->passed_on_by);
 	free(job->comment);
 	free(job);
 }
@@ -94,6 +95,12 @@ static void acknowledge(struct acknowledgement *job, struct open_alert *alert, c
 	(void)!alerts_act(job->alerts, alert->doc.case_id, &act, NULL, why, NULL, NULL);
 }
 
+static void pass_on(struct acknowledgement *job, const struct open_alert *alert)
+{
+	job->n++;
+	alerts_pass_on(job->alerts, alert->doc.case_id, job->passed_on_by);
+}
+
 static void treat(struct acknowledgement *job, struct open_alert *alert)
 {
 	const struct acknowledge_request *r = &job->request;
@@ -108,7 +115,10 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 		cover(job, alert);
 		break;
 	case PHASE_CHOSEN:
-		acknowledge(job, alert, job->comment);
+		if (job->passed_on_by)
+			pass_on(job, alert);
+		else
+			acknowledge(job, alert, job->comment);
 		break;
 	default:
 		if (alert->doc.state == ALERT_OPEN && has_same_cause(job, alert))
@@ -204,6 +214,7 @@ struct acknowledgement *acknowledge_start(
 	job->request = *request;
 	job->request.by = job->by = mem_strdup(request->by);
 	job->request.comment = job->comment = mem_strdup(request->comment);
+	job->request.passed_on_by = job->passed_on_by = mem_strdup(request->passed_on_by);
 	json_incref(job->request.alerts);
 	job->causes = json_object();
 	job->covers = json_object();

@@ -19,6 +19,8 @@ struct acknowledge_request {
 	/* Whether a further open alert is meant. NULL: none is. */
 	bool (*selects)(void *arg, const struct alert *alert);
 	bool causes;
+	/* The channel whose person passes the alerts on to their next step instead (alerts_pass_on()); NULL: none. */
+	const char *passed_on_by;
 	const char *by;
 	const char *comment; /* for the named and the selected alerts; NULL: none */
 	/* Called often while the work lasts; may be NULL. */

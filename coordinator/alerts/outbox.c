@@ -43,7 +43,24 @@ static void reached(void *arg, const char *id, const char *channel, bool is_reac
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
+static bool has_next_step(void *a, const char *id, const char *channel)
+{
+	return alerts_has_next_step(a, id, channel);
+}
+
+static bool has_notified(void *a, const char *id, const char *channel)
+{
+	const struct open_alert *alert = alert_find_named(a, id);
+
+	return alert && history_has_notified(alert->history, channel);
+}
+
 struct notify_planner alerts_as_planner(struct alerts *a)
 {
-	return (struct notify_planner){needs, retract, reached, a};
+	return (struct notify_planner){.needs = needs,
+		.retract = retract,
+		.reached = reached,
+		.has_next_step = has_next_step,
+		.has_notified = has_notified,
+		.arg = a};
 }

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: MIT
-/*
- * Lists and tries channels: those of coordinator.yml, and those of organizations, see receivers.c. And receivers that ask back are answered
- * here.
- */
+/* Lists and tries channels: those of coordinator.yml, and those of organizations, see receivers.c. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/provider_guard.h"
 #include "coordinator/registry/receivers_people.h"
-#include "proto/base/chore.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -180,98 +176,6 @@ static void handle_channels_list(struct api_request *r)
 	reply_list(r, l.items, NULL);
 }
 
-/* ---- calls */
-
-/* A request of Twilio. A person on the phone may acknowledge thousands of alerts together, which is done some at a time. Twilio
- * gets its response when all are stored, and waits for 15 s. */
-struct call {
-	struct chore chore;
-	struct api_request *r;
-	struct callback_reaction reaction;
-	size_t next; /* of reaction.more */
-};
-
-#define ALERTS_AT_ONCE 5
-
-static void answer_call(void *arg, enum store_error error)
-{
-	struct api_request *r = arg;
-	const char *text = ((const struct call *)r->context)->reaction.text;
-
-	if (error == STORE_OK)
-		api_reply_text(r, 200, "text/xml", text ? text : "<Response><Hangup/></Response>");
-	else
-		reply_not_stored(r);
-}
-
-static void call_free(void *arg)
-{
-	struct call *call = arg;
-
-	if (call->reaction.more)
-		chore_stop(&call->chore);
-	free(call->reaction.text);
-	free(call->reaction.alert);
-	json_decref(call->reaction.more);
-	free(call);
-}
-
-/* Does what a person on the phone wants. An alert that has closed meanwhile needs nothing any more. */
-static void carry_out(const struct call *call, const char *alert)
-{
-	const struct alert_act act = {.by = call->reaction.by,
-		.verb = call->reaction.act == CALLBACK_ACKNOWLEDGE ? VERB_ACKNOWLEDGE
-								   : VERB_REQUEST_ACTION};
-	char why[ALERT_WHY_SIZE];
-	json_t *document = NULL;
-
-	(void)!alerts_act(call->r->coordinator->alerts, alert, &act, &document, why, NULL, NULL);
-	json_decref(document);
-}
-
-static bool acknowledge_some(void *arg)
-{
-	struct call *call = arg;
-	const json_t *more = call->reaction.more;
-
-	for (int i = 0; i < ALERTS_AT_ONCE && call->next < json_array_size(more); i++)
-		carry_out(call, json_string_value(json_array_get(more, call->next++)));
-	if (call->next < json_array_size(more))
-		return true;
-	when_stored(call->r, answer_call);
-	return false;
-}
-
-/* Twilio also reports the end of calls that are over for us. These get a hang-up, and that is no error. A key that is pressed in
- * such a call may be the repetition of an acknowledgement that is not stored yet. */
-static void handle_call(struct api_request *r)
-{
-	const struct callback callback = {.secret = r->params[0],
-		.signature = api_header(r, "X-Twilio-Signature"),
-		.form = r->body};
-	struct callback_reaction reaction;
-	enum callback_verdict verdict = notify_answer(r->coordinator->notify, &callback, &reaction);
-
-	if (verdict == CALLBACK_FORGED) {
-		api_refuse(r, 403, "wrong-signature",
-			"the request does not have the signature of the Twilio account");
-		return;
-	}
-	struct call *call = api_keep(r, mem_alloc(sizeof(*call)), call_free);
-	bool acts = verdict == CALLBACK_GENUINE && reaction.act != CALLBACK_NOTHING;
-
-	call->r = r;
-	call->reaction = reaction;
-	if (acts && reaction.alert)
-		carry_out(call, reaction.alert);
-	if (reaction.more)
-		api_start_chore(r, &call->chore, acknowledge_some, call);
-	else if (acts || (verdict == CALLBACK_UNKNOWN && json_object_get(r->body, "Digits")))
-		when_stored(r, answer_call);
-	else
-		answer_call(r, STORE_OK);
-}
-
 static const struct route routes[] = {
 	{"GET", API_V1 "/channels", "listChannels", ROLE_VIEWER, handle_channels_list,
 		.by_organization = true, .gives = "[channel]",
@@ -281,10 +185,6 @@ static const struct route routes[] = {
 		.by_organization = true, .gives = "channel_test",
 		.summary =
 			"Sends a test notification through a channel, and waits for the receiver's response."},
-	{"POST", API_V1 "/calls/{call}", "answerCall", NO_KEY, handle_call, .form = true,
-		.body_max_bytes = BODY_SMALL_BYTES, .gives = "xml",
-		.summary = "For Twilio: what a person on the phone hears, and which key was "
-			   "pressed. Requests must have the account's signature."},
 	{0},
 };
 const struct api_resource channels_resource = {"channels", routes};

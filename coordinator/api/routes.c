@@ -56,6 +56,7 @@
 	X(calendar_resource)                                                                       \
 	X(channel_draft_resource)                                                                  \
 	X(channels_resource)                                                                       \
+	X(calls_resource)                                                                          \
 	X(figures_resource)                                                                        \
 	X(overview_resource)                                                                       \
 	X(status_resource)                                                                         \

@@ -82,6 +82,8 @@ struct outgoing {
 		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
 };
 
+struct delivery; /* one attempt with one message; each type has a struct of its own */
+
 /* What channels of all types work with. Borrowed; the tools outlive all channels. */
 struct channel_tools {
 	struct loop *loop;
@@ -91,9 +93,11 @@ struct channel_tools {
 	const struct policy *policy;
 	/* on the way to the receivers of organizations; NULL, or without an address: none */
 	const struct proxy *proxy;
+	/* Stores that D has placed a call with SECRET, so that its keys work after a restart. MEMO is borrowed, and is for resume(). */
+	void (*store_call)(void *arg, const struct delivery *d, const char *secret, json_t *memo);
+	void (*forget_call)(void *arg, const char *secret);
+	void *arg;
 };
-
-struct delivery; /* one attempt with one message; each type has a struct of its own */
 
 struct channel_type {
 	/*
@@ -152,6 +156,10 @@ struct channel_type {
 	/* For receivers that ask back. OUT is zeroed before the call; D may not end before it returns. NULL: they do not. */
 	enum callback_verdict (*answer)(
 		struct delivery *d, const struct callback *callback, struct callback_reaction *out);
+	/* Continues a stored call, like start(). It ends if the receiver asks nothing within WAIT_MS. The outbox checks its secret
+	 * before answer(). A type has this function if it uses store_call(). */
+	struct delivery *(*resume)(
+		void *state, const json_t *memo, int64_t wait_ms, delivery_fn done, void *arg);
 };
 
 /* All types; NULL behind the last. In channels/types.c. */

@@ -175,7 +175,11 @@ static bool permits(void *policy, const struct sockaddr *address)
 /* Channels of organizations have connections of their own, so that none is used that the policy would not permit. */
 static void make_tools(struct notify *n, const struct notify_setup *setup)
 {
-	n->tools = (struct channel_tools){.loop = setup->loop, .curl = setup->curl};
+	n->tools = (struct channel_tools){.loop = setup->loop,
+		.curl = setup->curl,
+		.store_call = callbacks_store_call,
+		.forget_call = callbacks_forget_call,
+		.arg = n};
 	if (!setup->registry)
 		return;
 	n->own_tools = n->tools;
@@ -222,6 +226,7 @@ int notify_open_with(struct notify **out, const struct notify_setup *setup,
 		notify_close(n);
 		return -1;
 	}
+	callbacks_open(n);
 	if (n->counts.pending > 0)
 		log_info("notify.resumed pending=%" PRId64, n->counts.pending);
 	*out = n;
@@ -237,6 +242,7 @@ void notify_close(struct notify *n)
 		next = c->next;
 		channel_free(c);
 	}
+	callbacks_close(n);
 	trials_free(n);
 	treatment_free(n->treatment);
 	claims_free(n);

@@ -144,6 +144,9 @@ struct notify_planner {
 	/* The provider has accepted a message, or rejects it. */
 	void (*reached)(void *arg, const char *alert, const char *channel, bool is_reached);
 	void *arg;
+	/* For the keys of a call: whether a later step reaches somebody else, and whether CHANNEL has got the opening. */
+	bool (*has_next_step)(void *arg, const char *alert, const char *channel);
+	bool (*has_notified)(void *arg, const char *alert, const char *channel);
 };
 void notify_set_planner(struct notify *notify, struct notify_planner planner);
 
@@ -171,6 +174,12 @@ void notify_add_provider_channels(const struct notify *notify, const char *scope
 void notify_each_channel(const struct notify *notify,
 	void (*fn)(void *arg, const struct channel_facts *facts), void *arg);
 
+/* What keys can do in a call. */
+struct call_offer {
+	size_t alerts;  /* that the call is about; a large number is capped */
+	bool next_step; /* of their escalation reaches somebody else */
+	bool action;    /* a program gets the request for an action */
+};
 /*
  * A request of a receiver about a message that is on its way, as a telephone service makes: it asks what to say to a person,
  * and tells which key was pressed.
@@ -179,21 +188,29 @@ struct callback {
 	const char *secret;    /* from the address of the request: it names the delivery */
 	const char *signature; /* NULL: there is none */
 	const json_t *form;    /* the fields, as texts */
+	/* The outbox sets these for the channel type, except for a test. */
+	struct call_offer (*offer)(const void *arg);
+	const void *offer_arg;
 };
 enum callback_verdict {
 	CALLBACK_UNKNOWN, /* no delivery has this secret, or it has ended */
 	CALLBACK_FORGED,  /* the signature is wrong */
 	CALLBACK_GENUINE
 };
+enum callback_act {
+	CALLBACK_NOTHING,
+	CALLBACK_ACKNOWLEDGE,
+	CALLBACK_PASS_ON,
+	CALLBACK_REQUEST_ACTION
+};
+/* The caller owns all pointers. */
 struct callback_reaction {
-	char *text; /* the answer, as XML; owned by the caller */
-	/* What the person wants to be done with the alert. */
-	enum { CALLBACK_NOTHING, CALLBACK_ACKNOWLEDGE, CALLBACK_REQUEST_ACTION } act;
-	char *alert; /* its id, owned by the caller; NULL: the message is about no alert, or about several */
-	char by[40]; /* the person */
-	/* With CALLBACK_ACKNOWLEDGE: the cases of a call about several alerts. The outbox makes this list, and the
-	 * caller owns it. NULL: there are none. */
-	json_t *more;
+	char *text;            /* the response, as XML */
+	enum callback_act act; /* what the person wants to be done with the alerts */
+	char by[40];           /* the person */
+	/* With an act, the outbox adds the cases of the call's alerts, and the name of its channel. */
+	json_t *alerts;
+	char *channel;
 };
 /* OUT is set for genuine requests only. */
 enum callback_verdict notify_answer(

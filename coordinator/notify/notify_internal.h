@@ -190,7 +190,8 @@ struct notify {
 	struct claim *claims;   /* all claims whose commits are awaited (sending.c) */
 	/* dead letters that are being sent again or removed; NULL: none */
 	struct treatment *treatment;
-	struct trial *trials; /* test messages that are on their way */
+	struct trial *trials;               /* test messages that are on their way */
+	struct resumed_call *resumed_calls; /* see callbacks.c */
 	const struct outbox_times *times;
 	struct gather_times gather;
 	struct timer look; /* runs until the outbox looks for messages that it has to give up */
@@ -258,6 +259,12 @@ void channel_free(struct channel *c);
 void treatment_free(struct treatment *t);
 
 /* ---- callbacks.c */
+/* Resumes the calls of the last run, once the channels are configured. */
+void callbacks_open(struct notify *n);
+void callbacks_close(struct notify *n);
+/* For struct channel_tools; N is a struct notify. */
+void callbacks_store_call(void *n, const struct delivery *d, const char *secret, json_t *memo);
+void callbacks_forget_call(void *n, const char *secret);
 /* Asks the delivery D of a channel of TYPE about CALLBACK. D may be NULL. */
 enum callback_verdict callback_try(const struct channel_type *type, struct delivery *d,
 	const struct callback *callback, struct callback_reaction *out);

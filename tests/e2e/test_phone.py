@@ -119,36 +119,6 @@ def test_phone_answered_elsewhere(lab: Lab) -> None:
 
 
 @needs()
-def test_phone_storm(lab: Lab) -> None:
-    """Twelve monitors go down at once: one person is called once, hears of all, and acknowledges all with one key."""
-    n, more = 12, "11 more alerts are open."
-
-    def heard_all(call: Call) -> bool:
-        call.press("7")  # this repeats the text
-        return more in " ".join(call.heard[-4:])
-
-    def act(call: Call) -> None:
-        call.answer()
-        wait_for(lambda: heard_all(call), "all others to be counted", 60)
-        call.press("1")
-        call.end()
-
-    site = Site(lab)
-    twilio = Twilio(lab, {AWAKE: act, ASLEEP: sleep})
-    c = start(lab, twilio, [AWAKE, ASLEEP])
-    lab.trio(c)
-    shops = [lab.monitor(c, f"shop {i}", "http", f"{site.url}{i}") for i in range(n)]
-    for shop in shops:
-        lab.wait_state(c, shop, "up")
-    lab.wait_settled(c)
-    site.down()
-    wait_for(lambda: [a["acknowledged_by"] for a in c.alerts(kind="down")] == ["the phone …0003"] * n, "all alerts to be acknowledged", 90)
-    wait_for(lambda: c.status()["outbox"]["channels"][0]["pending"] == 0, "the end of all messages")
-    equal(([call.fields["To"] for call in twilio.calls], twilio.problems), ([AWAKE], []), "the calls")
-    check("Press 1 to acknowledge all of them" in " ".join(twilio.calls[0].heard), f"the menu: {twilio.calls[0].heard[-4:]}")
-
-
-@needs()
 def test_phone_try(lab: Lab) -> None:
     """A test calls the first number only, and says whether somebody has answered."""
     def listen(call: Call) -> None:

@@ -345,17 +345,14 @@ json_t *notify_redact_draft(const json_t *channel)
 	return json_deep_copy(channel);
 }
 
-/* The secret of a call is the alert that it acknowledges: "alert-ID", or "digest-CASE" for one among several. */
+/* The secret of a call is the alert that it acknowledges: "alert-ID". */
 enum callback_verdict notify_answer(
 	struct notify *n UNUSED, const struct callback *callback, struct callback_reaction *out)
 {
 	*out = (struct callback_reaction){0};
-	if (strncmp(callback->secret, "alert-", 6) == 0)
-		out->alert = mem_strdup(callback->secret + 6);
-	else if (strncmp(callback->secret, "digest-", 7) == 0)
-		out->more = json_pack("[s]", callback->secret + 7);
-	else
+	if (strncmp(callback->secret, "alert-", 6) != 0)
 		return CALLBACK_UNKNOWN;
+	out->alerts = json_pack("[s]", callback->secret + 6);
 	out->act = CALLBACK_ACKNOWLEDGE;
 	snprintf(out->by, sizeof(out->by), "the phone");
 	return CALLBACK_GENUINE;

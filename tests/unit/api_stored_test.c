@@ -20,6 +20,7 @@
 enum effect {
 	REFUSED,   /* 503, and nothing has changed */
 	IN_MEMORY, /* 503, and the change is in effect */
+	HONOURED,  /* success, since the request cannot be repeated; the change is stored later */
 	STORES_NOTHING
 };
 
@@ -119,9 +120,8 @@ static const struct sample samples[] = {
 	{"reopenAlert", IN_MEMORY, "alerts/$handled/reopen", NULL, "alerts/$handled", "\"state\":\"open\""},
 	{"acknowledgeByLink", IN_MEMORY, "/ack/$link", "confirm=yes", ACKNOWLEDGED},
 	{"acknowledgeOneByLink", IN_MEMORY, "/ack/$link/$case", "confirm=yes", ACKNOWLEDGED},
-	{"answerCall", IN_MEMORY, "calls/alert-$alert", "Digits=1", ACKNOWLEDGED},
-	{"answerCall", IN_MEMORY, "calls/digest-$case", "Digits=1", ACKNOWLEDGED},
-	{"answerCall", IN_MEMORY, "calls/ended", "Digits=1"},
+	{"answerCall", HONOURED, "calls/alert-$alert", "Digits=1", ACKNOWLEDGED},
+	{"answerCall", HONOURED, "calls/ended", "Digits=1"},
 	{"reportSuccess", IN_MEMORY, "/beat/$beat", NULL, JOB("up")},
 	{"reportSuccessWithOutput", IN_MEMORY, "/beat/$beat", "done", JOB("up")},
 	{"reportEvent", IN_MEMORY, "/beat/$beat/fail", NULL, JOB("failed")},
@@ -540,14 +540,18 @@ static void success_follows_the_commit(void **state)
 			expect_status(success, send_sample(s));
 		return;
 	}
-	expect_refusal(s);
-	expect_refusal(s);
+	for (int i = 0; i < 2; i++) {
+		if (s->effect == HONOURED)
+			expect_status(success, send_sample(s));
+		else
+			expect_refusal(s);
+	}
 	expect_shown(s);
 	repair_store();
 	expect_status(success, send_sample(s));
 	if (strcmp(s->operation, "rotateDoor") == 0)
 		assert_int_equal(polls, 3);
-	if (s->effect != IN_MEMORY)
+	if (s->effect == REFUSED)
 		return;
 	restart();
 	expect_shown(s);

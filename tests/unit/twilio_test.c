@@ -6,12 +6,13 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/notify/channels/phone_words.h"
+#include "coordinator/notify/channels/phone_keys.h"
 #include "coordinator/notify/channels/twilio.h"
 #include "quorate/attr.h"
 #include "tests/unit/alert_kit.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* The request that Twilio's own page about security has as its example. */
 #define EXAMPLE_URL "https://mycompany.com/myapp.php?foo=1&bar=2"
@@ -94,12 +95,78 @@ static void people_are_called_for_what_begins(void **state UNUSED)
 	}
 }
 
+// clang-format off
+static const struct {
+	const char *keys;
+	struct call_offer offer;
+	bool has_next_number;
+	enum callback_act act; /* of the last key */
+	enum phone_phrase phrase;
+	bool settled;
+	const char *menu; /* the keys that it names */
+} presses[] = {
+	{"1", {.alerts = 1}, false, CALLBACK_ACKNOWLEDGE, PHONE_COVERED, true, "1"},
+	{"1", {.alerts = 0}, false, CALLBACK_ACKNOWLEDGE, PHONE_THANKS, true, "1"},
+	{"2", {.alerts = 1}, false, CALLBACK_NOTHING, PHONE_ALERT, false, "1"},
+	{"2", {.alerts = 1, .next_step = true}, true, CALLBACK_NOTHING, PHONE_NEXT, false, "12"},
+	{"2", {.alerts = 5, .next_step = true}, false, CALLBACK_PASS_ON, PHONE_NEXT, true, "12"},
+	{"9", {.alerts = 1, .action = true}, false, CALLBACK_NOTHING, PHONE_SURE, false, "19"},
+	{"979", {.alerts = 1, .action = true}, false, CALLBACK_NOTHING, PHONE_SURE, false, "19"},
+	{"99", {.alerts = 1, .action = true}, false, CALLBACK_REQUEST_ACTION, PHONE_REQUESTED, true, "19"},
+	{"99", {.alerts = 1}, false, CALLBACK_REQUEST_ACTION, PHONE_NO_ACTION, false, "1"},
+	{"99", {.alerts = 5}, false, CALLBACK_NOTHING, PHONE_ALERT, false, "1"},
+	{"992", {.alerts = 1, .action = true}, true, CALLBACK_NOTHING, PHONE_NEXT, false, "129"},
+	{"992", {.alerts = 1, .next_step = true, .action = true}, false, CALLBACK_PASS_ON, PHONE_NEXT, true, "129"},
+};
+// clang-format on
+
+static void keys_do_what_the_menu_offers(void **state UNUSED)
+{
+	for (size_t i = 0; i < ARRAY_LEN(presses); i++) {
+		struct phone_keys keys = {0};
+		struct phone_step step = {0};
+		for (const char *key = presses[i].keys; *key; key++)
+			step = phone_keys_press(
+				&keys, *key, &presses[i].offer, presses[i].has_next_number);
+		if (step.act != presses[i].act || step.phrase != presses[i].phrase ||
+			keys.settled != presses[i].settled)
+			fail_msg("row %zu", i);
+		char *menu =
+			phone_menu(&presses[i].offer, presses[i].has_next_number, BULLETIN_ENGLISH);
+		for (const char *key = "129"; *key; key++)
+			assert_int_equal(
+				strchr(menu, *key) != NULL, strchr(presses[i].menu, *key) != NULL);
+		free(menu);
+	}
+}
+
+#define OPENED(organization, case_id)                                                              \
+	"{\"event\":\"opened\",\"case\":\"" case_id "\",\"organization\":\"" organization          \
+	"\",\"kind\":\"down\","                                                                    \
+	"\"severity\":\"critical\",\"state\":\"open\",\"monitor\":{\"name\":\"shop\"}}"
+
+static void a_template_cannot_hide_an_organization(void **state UNUSED)
+{
+	static char template[] = "{{#alerts}}wake up {{/alerts}}";
+	struct bulletin *bulletin = bulletin_new(
+		"{\"type\":\"alerts.digest\",\"data\":{\"count\":2,\"organizations\":2,\"groups\":{\"opened\":{\"alerts\":2,\"down\":2}},"
+		"\"alerts\":[" OPENED("hosting", "AAA-AAA") "," OPENED("clinic", "BBB-BBB") "]}}",
+		&(struct bulletin_style){.text = template});
+	char *text = phone_text(bulletin);
+	if (!strstr(text, "hosting") || !strstr(text, "clinic") || !strstr(text, "wake up"))
+		fail_msg("%s", text);
+	free(text);
+	bulletin_free(bulletin);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(signatures_are_verified),
 		cmocka_unit_test(a_name_cannot_become_a_command),
 		cmocka_unit_test(japanese_has_a_voice_that_speaks_it),
+		cmocka_unit_test(keys_do_what_the_menu_offers),
+		cmocka_unit_test(a_template_cannot_hide_an_organization),
 		cmocka_unit_test(people_are_called_for_what_begins),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

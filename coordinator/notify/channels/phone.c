@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * A delivery is one call, to the next number that Twilio accepts. The outbox counts the calls, and begins the next one. Twilio asks the coordinator what to say, and
- * tells it the pressed keys, at an address with a secret that each call has for itself. A channel has one call at a time, so
- * that one alert does not find the line busy with another. Deliveries go on when the configuration changes, so they share
- * what they need of it.
+ * A delivery is one call, to the next number that Twilio accepts. The outbox counts the calls, and begins the next one. Twilio asks
+ * the coordinator what to say, and reports the pressed keys, at an address with a secret that each call has for itself. A channel
+ * has one call at a time, so that one alert does not find the line busy with another. Deliveries go on when the configuration
+ * changes, so they share what they need of it.
+ *
+ * After a restart the outbox repeats its attempt, while the call may go on. That call is resumed, and its outcome is that of the
+ * repeated attempt.
  */
 #include "coordinator/notify/channels/phone.h"
 
-#include "coordinator/notify/channels/phone_words.h"
+#include "coordinator/notify/channels/phone_keys.h"
 #include "coordinator/notify/channels/twilio.h"
 #include "coordinator/notify/channels/twilio_account.h"
 #include "coordinator/notify/channels/twilio_response.h"
@@ -75,19 +78,23 @@ struct phone {
 	struct bulletin_style style;
 	struct channel_tools tools;
 	struct delivery *deliveries; /* the first one calls, and the others wait for their turn */
+	char *resumed_key; /* of the attempt whose resumed call has ended; NULL: there is none */
+	size_t resumed_calls;
+	bool resumed_settled;
 };
 
 struct delivery {
 	struct delivery *prev, *next; /* in phone.deliveries */
 	struct phone *phone;
-	char *alert;           /* the id of the alert; NULL: the message is about none */
+	char *key;             /* of the attempt */
 	char *text;            /* what people hear */
 	size_t earlier, calls; /* of earlier attempts, and with those that this one has begun */
 	char secret[2 * SECRET_BYTES + 1]; /* of the present call; "": there is none */
-	bool nine;                         /* the last key of this call was a 9 */
+	struct phone_keys keys;            /* a test is settled when somebody has heard it */
+	bool resumed; /* an earlier run has placed the call; its secret comes with Twilio's next request */
+	bool waited;             /* another call had the line at its start */
 	bool test;               /* the first number is called once, and only hears the message */
 	bool placed;             /* Twilio has accepted a call */
-	bool reacted;            /* somebody has pressed a key that counts, or has heard the test */
 	struct delivery *asking; /* the request for a call, while Twilio has not answered */
 	struct timer timer;      /* begins the next call, or ends the delivery */
 	int64_t timeout_ms;      /* of a request */
@@ -105,6 +112,7 @@ static void phone_unref(struct phone *phone)
 		return;
 	for (size_t i = 0; i < phone->n; i++)
 		free(phone->number[i]);
+	free(phone->resumed_key);
 	free(phone->from);
 	free(phone->url);
 	free(phone->callback_url);
@@ -153,9 +161,10 @@ static void delivery_free(struct delivery *d)
 		post_cancel(d->asking);
 	timer_clear(&d->timer);
 	DL_DELETE(phone->deliveries, d);
-	if (phone->deliveries && phone->deliveries->calls == phone->deliveries->earlier)
+	if (phone->deliveries && !phone->deliveries->resumed &&
+		phone->deliveries->calls == phone->deliveries->earlier)
 		timer_set(&phone->deliveries->timer, 0);
-	free(d->alert);
+	free(d->key);
 	free(d->text);
 	free(d);
 	phone_unref(phone);
@@ -170,7 +179,7 @@ static void finish(struct delivery *d, enum delivery_outcome outcome, const char
 		snprintf(result.error, sizeof(result.error), "%s", error);
 	result.outcome = outcome;
 	result.unanswered = d->placed;
-	result.confirmed = d->reacted;
+	result.confirmed = d->keys.settled;
 	result.calls = (int)(d->calls - d->earlier);
 	result.calls_max = (int)(ROUNDS * d->phone->n);
 	delivery_free(d);
@@ -184,16 +193,29 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 	twilio_judge(answer, "Twilio does not call this number", out);
 }
 
+static void store_call(struct delivery *d)
+{
+	const struct channel_tools *tools = &d->phone->tools;
+	json_t *memo = json_pack(
+		"{s:s, s:s, s:I}", "key", d->key, "text", d->text, "calls", (json_int_t)d->calls);
+	if (memo && tools->store_call && !d->test)
+		tools->store_call(tools->arg, d, d->secret, memo);
+	json_decref(memo);
+}
+
 /* A number that cannot be called must not keep the others from being called. The account may be refused for some numbers only,
  * such as those of one country, so the message waits only when no number can be called. */
 static void on_asked(void *arg, const struct delivery_result *result)
 {
 	struct delivery *d = arg;
 	d->asking = NULL;
-	if (result->outcome == DELIVERY_DONE) {
+	if (result->outcome == DELIVERY_DONE || d->placed) {
 		d->placed = true;
-		d->result.error[0] = '\0';
-		timer_set(&d->timer, TALK_MAX_MS);
+		if (!d->test)
+			d->result.error[0] = '\0';
+		store_call(d);
+		if (!timer_is_set(&d->timer)) /* a short call may be over already */
+			timer_set(&d->timer, TALK_MAX_MS);
 		return;
 	}
 	log_warning("phone.refused number=%zu error=%s", (d->calls - 1) % d->phone->n + 1,
@@ -214,7 +236,6 @@ static void ask_for_call(struct delivery *d)
 {
 	struct phone *phone = d->phone;
 	rand_hex(d->secret, SECRET_BYTES);
-	d->nine = false;
 	char *url = mem_printf("%s%s", phone->callback_url, d->secret);
 	struct post_pair form[] = {{"To", phone->number[d->calls++ % phone->n]},
 		{"From", phone->from}, {"Url", url}, {"StatusCallback", url}, {"Timeout", RING_S},
@@ -231,19 +252,65 @@ static void ask_for_call(struct delivery *d)
 	free(url);
 }
 
-/* The turn of D has come, or a call has ended. */
-static void go_on(void *arg)
+static void end_call(struct delivery *d)
 {
-	struct delivery *d = arg;
-	d->secret[0] = '\0';
-	if (d->reacted)
+	struct phone *phone = d->phone;
+	if (d->secret[0] && phone->tools.forget_call)
+		phone->tools.forget_call(phone->tools.arg, d->secret);
+	if (d->secret[0] && d->resumed) {
+		mem_set(&phone->resumed_key, d->key);
+		phone->resumed_calls = d->calls;
+		phone->resumed_settled = d->keys.settled;
+	}
+	if (d->keys.settled)
 		finish(d, DELIVERY_DONE, NULL);
-	else if (!d->placed)
-		ask_for_call(d);
 	else if (d->test)
 		finish(d, DELIVERY_DEAD, d->result.error[0] ? NULL : "nobody has answered");
 	else
 		finish(d, DELIVERY_UNANSWERED, "nobody has pressed a key");
+}
+
+/* Lets a resumed call that has ended stand for D, if D repeats its attempt. */
+static void take_resumed_outcome(struct delivery *d)
+{
+	struct phone *phone = d->phone;
+	if (d->test)
+		return;
+	if (text_same(phone->resumed_key, d->key) && phone->resumed_calls > d->calls) {
+		d->calls = phone->resumed_calls;
+		d->keys.settled = phone->resumed_settled;
+		d->placed = true;
+	}
+	mem_set(&phone->resumed_key, NULL);
+}
+
+/* The turn of D has come, or its call has ended. After a wait the message may no longer be due, so the outbox decides again. */
+static void go_on(void *arg)
+{
+	struct delivery *d = arg;
+	if (!d->placed)
+		take_resumed_outcome(d);
+	if (d->placed) {
+		end_call(d);
+	} else if (d->waited && !d->test) {
+		d->result.pause_ms = 1;
+		finish(d, DELIVERY_BUSY, "the channel was making another call");
+	} else {
+		ask_for_call(d);
+	}
+}
+
+static struct delivery *delivery_new(struct phone *phone, delivery_fn done, void *arg)
+{
+	struct delivery *d = mem_alloc(sizeof(*d));
+	d->phone = phone;
+	phone->refs++;
+	d->done = done;
+	d->arg = arg;
+	d->waited = phone->deliveries != NULL;
+	timer_init(&d->timer, phone->tools.loop, go_on, d);
+	DL_APPEND(phone->deliveries, d);
+	return d;
 }
 
 static struct delivery *phone_start(
@@ -257,54 +324,48 @@ static struct delivery *phone_start(
 		bulletin_free(bulletin);
 		return NULL;
 	}
-	struct delivery *d = mem_alloc(sizeof(*d));
-	d->phone = phone;
-	phone->refs++;
-	d->alert = bulletin->alert ? mem_strdup(bulletin->alert) : NULL;
-	d->text = bulletin->own_text ? bulletin_text(bulletin) : phone_say_alert(bulletin);
+	struct delivery *d = delivery_new(phone, done, arg);
+	d->key = mem_strdup(m->key);
+	d->text = phone_text(bulletin);
 	d->earlier = d->calls = (size_t)m->calls;
 	d->test = cause == PHONE_TEST;
 	d->timeout_ms = m->timeout_ms;
-	d->done = done;
-	d->arg = arg;
-	timer_init(&d->timer, phone->tools.loop, go_on, d);
-	DL_APPEND(phone->deliveries, d);
-	if (phone->deliveries == d)
+	if (!d->waited)
 		timer_set(&d->timer, 0);
 	bulletin_free(bulletin);
 	return d;
 }
 
-/* ---- what Twilio asks and tells */
+static struct delivery *phone_resume(
+	void *state, const json_t *memo, int64_t wait_ms, delivery_fn done, void *arg)
+{
+	struct delivery *d = delivery_new(state, done, arg);
+	int64_t calls = value_int(memo, "calls", 1);
+	d->key = mem_strdup(value_text(memo, "key", ""));
+	d->text = mem_strdup(value_text(memo, "text", ""));
+	d->calls = calls > 0 ? (size_t)calls : 1;
+	d->placed = d->resumed = true;
+	timer_set(&d->timer, wait_ms);
+	return d;
+}
+
+/* ---- Twilio's requests */
+
+static size_t present_number(const struct delivery *d)
+{
+	return (d->calls - 1) % d->phone->n;
+}
+
+static bool has_next_number(const struct delivery *d)
+{
+	return present_number(d) + 1 < d->phone->n;
+}
 
 /* The digits of the present number that other people may see. */
 static void name_person(const struct delivery *d, struct callback_reaction *out)
 {
-	const char *number = d->phone->number[(d->calls - 1) % d->phone->n];
+	const char *number = d->phone->number[present_number(d)];
 	snprintf(out->by, sizeof(out->by), "the phone …%s", number + strlen(number) - 4);
-	out->alert = d->alert ? mem_strdup(d->alert) : NULL;
-}
-
-/* Acts upon the pressed KEY. Returns what is said then. */
-static enum phone_phrase press(struct delivery *d, char key, struct callback_reaction *out)
-{
-	bool again = d->nine;
-	d->nine = key == '9';
-	if (key == '1') {
-		out->act = CALLBACK_ACKNOWLEDGE;
-		d->reacted = true;
-		return PHONE_THANKS;
-	}
-	if (key == '2')
-		return PHONE_NEXT;
-	if (key != '9' || !d->alert)
-		return PHONE_ALERT;
-	if (!again)
-		return PHONE_SURE;
-	out->act = CALLBACK_REQUEST_ACTION;
-	d->nine = false;
-	d->reacted = true;
-	return PHONE_REQUESTED;
 }
 
 /* Whether STATUS is that of a call that is over. */
@@ -323,34 +384,44 @@ static bool is_machine(const char *answered_by)
 	return strncmp(answered_by, "machine", 7) == 0 || strcmp(answered_by, "fax") == 0;
 }
 
-static char *say(const struct delivery *d, enum phone_phrase phrase, const char *url)
+static char *say(const struct delivery *d, enum phone_phrase phrase, const struct call_offer *offer,
+	const char *url)
 {
 	enum bulletin_language language = (enum bulletin_language)d->phone->style.language;
-	enum phone_phrase menu = d->alert ? PHONE_MENU : PHONE_MENU_ALL;
+	char *menu = phone_has_menu(phrase) && !d->test
+			     ? phone_menu(offer, has_next_number(d), language)
+			     : NULL;
 	const struct twilio_speech speech = {.language = phone_languages[language],
 		.text = phrase == PHONE_ALERT ? d->text : phone_phrases[phrase][language],
-		.menu = phone_has_menu(phrase) && !d->test ? phone_phrases[menu][language] : NULL,
+		.menu = menu,
 		.url = url};
-	return twilio_say(&speech);
+	char *out = twilio_say(&speech);
+	free(menu);
+	return out;
 }
 
-/* Acts upon the fields of a genuine request. Returns what is said then. */
-static enum phone_phrase react(
-	struct delivery *d, const json_t *form, struct callback_reaction *out)
+/* Acts upon a genuine request, which has come to URL. */
+static void react(struct delivery *d, const struct callback *callback, const char *url,
+	struct callback_reaction *out)
 {
-	const char *keys = value_text(form, "Digits", "");
-	bool over = is_over(value_text(form, "CallStatus", ""));
-	enum phone_phrase phrase = PHONE_ALERT;
-	if (d->test && is_machine(value_text(form, "AnsweredBy", "")))
+	const char *keys = value_text(callback->form, "Digits", "");
+	bool over = is_over(value_text(callback->form, "CallStatus", ""));
+	const struct call_offer offer = callback->offer && !over
+						? callback->offer(callback->offer_arg)
+						: (struct call_offer){0};
+	struct phone_step step = {CALLBACK_NOTHING, PHONE_ALERT};
+	if (d->test && is_machine(value_text(callback->form, "AnsweredBy", "")))
 		snprintf(d->result.error, sizeof(d->result.error),
 			"a voicemail or a fax has answered");
 	else if (d->test)
-		d->reacted = d->reacted || !over;
+		d->keys.settled |= !over;
 	else if (!over && keys[0])
-		phrase = press(d, keys[0], out);
-	if (over || phrase == PHONE_THANKS || phrase == PHONE_NEXT)
-		timer_set(&d->timer, 0);
-	return phrase;
+		step = phone_keys_press(&d->keys, keys[0], &offer, has_next_number(d));
+	d->placed = true; /* this request may overtake the response that says so */
+	timer_set(&d->timer, over || !phone_has_menu(step.phrase) ? 0 : TALK_MAX_MS);
+	name_person(d, out);
+	out->act = step.act;
+	out->text = say(d, step.phrase, &offer, url);
 }
 
 static bool is_secret_of(const struct delivery *d, const char *secret)
@@ -362,20 +433,17 @@ static bool is_secret_of(const struct delivery *d, const char *secret)
 static enum callback_verdict phone_answer(
 	struct delivery *d, const struct callback *callback, struct callback_reaction *out)
 {
-	if (!is_secret_of(d, callback->secret))
+	if (!d->resumed && !is_secret_of(d, callback->secret))
 		return CALLBACK_UNKNOWN;
-	char *url = mem_printf("%s%s", d->phone->callback_url, d->secret);
-	enum callback_verdict verdict = CALLBACK_FORGED;
-	if (callback->signature &&
-		twilio_verify(d->phone->token, url, callback->form, callback->signature)) {
-		verdict = CALLBACK_GENUINE;
-		enum phone_phrase phrase;
-		name_person(d, out);
-		phrase = react(d, callback->form, out);
-		out->text = say(d, phrase, url);
+	char *url = mem_printf("%s%s", d->phone->callback_url, callback->secret);
+	bool genuine = callback->signature &&
+		       twilio_verify(d->phone->token, url, callback->form, callback->signature);
+	if (genuine) {
+		snprintf(d->secret, sizeof(d->secret), "%s", callback->secret);
+		react(d, callback, url, out);
 	}
 	free(url);
-	return verdict;
+	return genuine ? CALLBACK_GENUINE : CALLBACK_FORGED;
 }
 
 static bool hears(const void *options, const struct alert_event *message)
@@ -396,4 +464,5 @@ const struct channel_type phone_channel = {
 	.start = phone_start,
 	.cancel = delivery_free,
 	.answer = phone_answer,
+	.resume = phone_resume,
 };

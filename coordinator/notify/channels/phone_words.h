@@ -4,20 +4,30 @@
 #define QUORATE_NOTIFY_PHONE_WORDS_H
 
 #include "coordinator/explain/bulletin.h"
+#include "coordinator/notify/notify.h"
 
 enum phone_phrase {
-	PHONE_ALERT, /* the alert itself */
-	PHONE_MENU,
-	PHONE_MENU_ALL, /* the same, if the call is about several alerts */
+	PHONE_ALERT,   /* the alert itself */
+	PHONE_KEY_ONE, /* the parts of the menu */
+	PHONE_KEY_ONE_ALL,
+	PHONE_KEY_TWO,
+	PHONE_KEY_NINE,
 	PHONE_THANKS,
+	PHONE_COVERED,
 	PHONE_NEXT,
 	PHONE_SURE,
 	PHONE_REQUESTED,
+	PHONE_NO_ACTION,
 	PHONE_PHRASES
 };
 extern const char *const phone_phrases[PHONE_PHRASES][BULLETIN_LANGUAGES],
 	*const phone_languages[BULLETIN_LANGUAGES]; /* as Twilio names them */
 
+/* What a call says before its menu. The caller frees it. */
+char *phone_text(const struct bulletin *bulletin);
+/* Names the keys that do something. The caller frees it. */
+char *phone_menu(
+	const struct call_offer *offer, bool has_next_number, enum bulletin_language language);
 /* Whether the menu follows PHRASE; if not, the call ends. */
 bool phone_has_menu(enum phone_phrase phrase);
 /* Why people are called. */
