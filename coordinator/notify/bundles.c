@@ -175,6 +175,25 @@ void bundle_renew(struct bundle *b, struct store_batch *batch)
 	}
 }
 
+/* The next attempt finds that the list has changed, and stores it. */
+void bundle_merge(struct delivery_queue *leader, struct delivery_queue *other)
+{
+	struct bundle *from = other->bundle;
+
+	if (!leader->bundle) {
+		bundle_add(bundle_new(leader->channel), leader);
+		leader->bundle->digest = leader->bundle->committed = true;
+	}
+	leader->bundled = 0;
+	delivery_queue_move(other, QUEUE_IDLE);
+	for (size_t i = 0; i < (from ? from->n : 1); i++)
+		bundle_add(leader->bundle, from ? from->queue[i] : other);
+	if (!from)
+		return;
+	from->n = 0;
+	bundle_free(from);
+}
+
 void bundle_split(struct bundle *b)
 {
 	struct store *store = b->channel->notify->store;
@@ -194,6 +213,7 @@ void bundle_split(struct bundle *b)
 	bundle_renew(half, batch);
 	store_submit(store, batch, STORE_EVENTUALLY, NULL, NULL);
 	delivery_queue_schedule(half->queue[0]);
+	delivery_queue_move(b->queue[0], QUEUE_READY);
 }
 
 /* Whether ORGANIZATION is among the N in NAMED, or can be added. */
@@ -236,6 +256,8 @@ void bundle_commit(void *arg)
 	struct store *store = b->channel->notify->store;
 	struct store_batch *batch;
 
+	if (b->digest)
+		digests_merge_failed(b->channel);
 	if (b->n == 1 && (!b->digest || delivery_queue_count_ready(b->queue[0]) == 1)) {
 		go_alone(b);
 		return;

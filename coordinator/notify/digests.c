@@ -41,15 +41,26 @@ static struct bundle *digest_gathering(const struct channel *c)
 	return b;
 }
 
-/* Whether another message has to end before a new one is sent. One that has failed does not count: if the receiver refuses
- * only this one, it must not hold up the others. */
+static bool has_several_failed(const struct channel *c)
+{
+	return c->again && c->again->next && !c->again->next->direct;
+}
+
+/* Other receivers must get the same message again, and a call has room for only a few organizations. */
+static bool can_merge_failed(const struct channel *c)
+{
+	return c->type && c->type->for_people && !c->type->deduplicates && !c->type->answer;
+}
+
+/* Whether another message has to end before a new one is sent. Those that have failed do not count, as far as they do not pile
+ * up: if the receiver refuses only these, they must not hold up the others. */
 static bool is_busy(const struct channel *c)
 {
 	const struct bundle *b = c->bundles;
 	while (b && !b->committing)
 		b = b->next;
 	return b || (c->ready && !c->ready->direct) || c->pace.in_flight > c->direct_sending ||
-	       (c->again && c->again->next && !c->again->next->direct);
+	       (has_several_failed(c) && !can_merge_failed(c));
 }
 
 /* After a call that has settled nothing, the next one is about all alerts that wait. */
@@ -60,7 +71,8 @@ bool digest_gather(struct delivery_queue *queue)
 	bool was_called = queue->first->calls > 0;
 	if (queue->first->attempts > 0 && !was_called)
 		return false;
-	if (!b && !was_called && !is_busy(c) && clock_now_ms() >= c->calm_until_ms)
+	if (!b && !was_called && !is_busy(c) && !has_several_failed(c) &&
+		clock_now_ms() >= c->calm_until_ms)
 		return false;
 	if (!b) {
 		b = bundle_new(c);
@@ -76,6 +88,22 @@ static void stay_calm(struct channel *c, int64_t for_ms)
 	int64_t until_ms = clock_now_ms() + for_ms;
 	if (c->calm_until_ms < until_ms)
 		c->calm_until_ms = until_ms;
+}
+
+void digests_merge_failed(struct channel *c)
+{
+	struct delivery_queue *leader = NULL, *queue, *next;
+	if (!has_several_failed(c) || !can_merge_failed(c))
+		return;
+	DL_FOREACH_SAFE (c->again, queue, next) {
+		if (queue->direct || queue->first->receipts)
+			continue;
+		if (leader)
+			bundle_merge(leader, queue);
+		else
+			leader = queue;
+	}
+	stay_calm(c, channel_window_ms(c));
 }
 
 void digests_told(struct channel *c)

@@ -145,8 +145,8 @@ struct channel {
 	/* why nothing can be delivered; "": nothing is known to be wrong */
 	char trouble[CHANNEL_WHY_SIZE];
 	int64_t trouble_since_ms;
-	int rejections; /* messages rejected for good since the receiver last accepted one */
-	int64_t refused_number;  /* of the only message that it has refused since then; 0: none */
+	int rejections;    /* messages rejected for good since the receiver last accepted one */
+	int refused_alone; /* refusals since then that were taken to be about their messages */
 	int64_t paused_since_ms; /* when the first of the pauses in pace.pauses began */
 	bool trouble_told;       /* the operator has got a message about the trouble */
 	/* sends open alerts again; NULL: the receiver remembers them */
@@ -395,7 +395,9 @@ bool bundle_leads(const struct delivery_queue *queue);
 struct outgoing bundle_outgoing(const struct delivery_queue *queue);
 /* B has other messages now. Gives it another key, and notes its list in BATCH. */
 void bundle_renew(struct bundle *b, struct store_batch *batch);
-/* Moves the second half of B, which is committed, into a bundle of its own. */
+/* The messages that OTHER sends go out with those of LEADER from now on. Both are waiting for another attempt. */
+void bundle_merge(struct delivery_queue *leader, struct delivery_queue *other);
+/* Moves the second half of B, which is committed, into a bundle of its own. Both are sent at once. */
 void bundle_split(struct bundle *b);
 /* Frees B and schedules its queues. */
 void bundle_free(struct bundle *b);
@@ -418,6 +420,8 @@ int64_t channel_window_ms(const struct channel *c);
 bool digest_gather(struct delivery_queue *queue);
 /* Restores the windows that the last run has left open. Blocks; -1: the store cannot be read. */
 MUST_CHECK int digests_load(struct notify *n);
+/* Precedes a new digest of a failing channel: the messages that have failed become one, and the next digest waits for a window. */
+void digests_merge_failed(struct channel *c);
 /* Notes that people have got a message of C. */
 void digests_told(struct channel *c);
 /* C gets messages from before the start: they are gathered for a moment. */

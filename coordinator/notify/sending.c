@@ -25,6 +25,8 @@
 #define PAUSE_USUAL_MS MINUTE_MS
 /* After this many rejections in a row the channel is reported at once. */
 #define REJECTIONS_MAX 3
+/* After this many refusals of old messages in a row, it is the account that is refused again. */
+#define REFUSED_ALONE_MAX 6
 /* When other coordinators may send as well, and this one must not at the moment, it looks again after this time. */
 #define NOT_NOW_MS 500
 
@@ -226,7 +228,7 @@ static void fail_messages(struct delivery_queue *queue, const char *error, bool 
 /* The receiver of C has accepted a message, so the messages that had failed before are sent at once. */
 static void wake_all(struct channel *c)
 {
-	c->refused_number = 0;
+	c->refused_alone = 0;
 	while (c->again)
 		delivery_queue_move(c->again, QUEUE_READY);
 }
@@ -313,20 +315,12 @@ static void on_unanswered(
 	wake_all(c);
 }
 
-/* Two messages that are refused in a row show that the account is refused again. */
-static bool is_only_one_refused(const struct delivery_queue *queue)
-{
-	const struct channel *c = queue->channel;
-	return queue->first->error && !c->trouble[0] &&
-	       (c->refused_number == 0 || c->refused_number == queue->first->number);
-}
-
 /* The receiver accepts other messages, so its refusal is not about the account. One alert must not hold up a whole digest. */
 static void on_refused_alone(struct delivery_queue *queue, const struct delivery_result *result)
 {
 	size_t n;
 	struct delivery_queue **sent = sent_by(&queue, &n);
-	queue->channel->refused_number = queue->first->number;
+	queue->channel->refused_alone++;
 	pace_cancelled(&queue->channel->pace);
 	fail_messages(queue, result->error, true);
 	if (n > 1 && queue->channel->type->for_people && !queue->first->receipts)
@@ -396,7 +390,8 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 		judge_channel(c, result->error);
 		break;
 	case DELIVERY_DENIED:
-		if (is_alone && is_only_one_refused(queue)) {
+		if (is_alone && queue->first->error && !c->trouble[0] &&
+			c->refused_alone < REFUSED_ALONE_MAX) {
 			on_refused_alone(queue, result);
 			break;
 		}

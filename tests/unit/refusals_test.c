@@ -240,6 +240,8 @@ static void a_message_that_is_always_refused_delays_no_other(void **state)
 		test_advance(s->f->loop, 2 * SECOND_MS);
 		open_alert(s, 1, "unwelcome");
 		open_alert(s, 11, "companion");
+		test_advance(s->f->loop, 40000);
+		open_alert(s, 12, "unwelcome");
 		test_advance(s->f->loop, 30 * SECOND_MS);
 		for (int k = 1; k <= 4; k++) {
 			test_advance(s->f->loop, 47 * SECOND_MS);
@@ -247,7 +249,7 @@ static void a_message_that_is_always_refused_delays_no_other(void **state)
 			assert_in_range(
 				test_advance_until(s->f->loop, n_accepted == k), 0, 3 * SECOND_MS);
 		}
-		s->n_left = 1;
+		s->n_left = 2;
 		test_wait(s->f->loop, has_left(s));
 		assert_true(has_companion);
 		teardown(state);
