@@ -143,13 +143,13 @@ static void keys_do_what_the_menu_offers(void **state UNUSED)
 #define OPENED(organization, case_id)                                                              \
 	"{\"event\":\"opened\",\"case\":\"" case_id "\",\"organization\":\"" organization          \
 	"\",\"kind\":\"down\","                                                                    \
-	"\"severity\":\"critical\",\"state\":\"open\",\"monitor\":{\"name\":\"shop\"}}"
+	"\"severity\":\"critical\",\"state\":\"open\",\"first_of\":{\"organization\":1},\"monitor\":{\"name\":\"shop\"}}"
 
 static void a_template_cannot_hide_an_organization(void **state UNUSED)
 {
 	static char template[] = "{{#alerts}}wake up {{/alerts}}";
 	struct bulletin *bulletin = bulletin_new(
-		"{\"type\":\"alerts.digest\",\"data\":{\"count\":2,\"organizations\":2,\"groups\":{\"opened\":{\"alerts\":2,\"down\":2}},"
+		"{\"type\":\"alerts.digest\",\"data\":{\"count\":2,\"organization\":null,\"organizations\":2,\"groups\":{\"opened\":{\"alerts\":2,\"down\":2}},"
 		"\"alerts\":[" OPENED("hosting", "AAA-AAA") "," OPENED("clinic", "BBB-BBB") "]}}",
 		&(struct bulletin_style){.text = template});
 	char *text = phone_text(bulletin);
