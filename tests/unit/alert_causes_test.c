@@ -4,6 +4,7 @@
 #include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/explain/effect.h"
 #include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -13,12 +14,15 @@
 
 #define TEST(fn) cmocka_unit_test_setup_teardown(fn, open_stage, close_stage)
 
-/* ---- an outbox without channels */
+/* ---- an outbox with one webhook */
+
+static int messages[2]; /* by whether they wake */
 
 struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b UNUSED,
-	const char *key UNUSED, const struct alert_event *message UNUSED, const char *data UNUSED,
+	const char *key UNUSED, const struct alert_event *message, const char *data UNUSED,
 	const struct notify_choice *choice UNUSED)
 {
+	messages[effect_of(message) == EFFECT_WAKES]++;
 	return NULL;
 }
 
@@ -27,8 +31,16 @@ void notify_release(struct notify *n UNUSED, struct notify_posting *posting UNUS
 }
 
 void notify_each_operator_channel(const struct notify *n UNUSED, const char *organization UNUSED,
-	notify_channel_fn fn UNUSED, void *arg UNUSED)
+	notify_channel_fn fn, void *arg)
 {
+	static char name[] = "ops";
+
+	fn(arg, &(struct channel_conf){.name = name}, 0);
+}
+
+uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return 0;
 }
 
 uint64_t notify_revision(const struct notify *n UNUSED)
@@ -54,7 +66,8 @@ static void start(void)
 {
 	links = links_open(world->loop, world->store);
 	registry_set_links(world->registry, links);
-	alerts = alerts_new(world->store, NULL, "http://q");
+	alerts = alerts_new(
+		world->store, (struct notify *)messages /* only the fakes get it */, "http://q");
 	alerts_set_registry(alerts, world->registry);
 	alerts_set_conditions(alerts, condition_of, NULL, NULL);
 }
@@ -253,6 +266,21 @@ static void a_cover_survives_a_restart_and_ends(void **state UNUSED)
 	assert_false(is_taken(RAISE(OUTAGE)));
 }
 
+static void a_covered_alert_informs_and_wakes_nobody(void **state UNUSED)
+{
+	const struct id monitor_id = id_new();
+
+	acknowledge(RAISE(OUTAGE), true);
+	messages[false] = messages[true] = 0;
+	(void)RAISE(OUTAGE);
+	assert_int_equal(messages[false], 2); /* the opening and the acknowledgement */
+	(void)RAISE(REGIONAL, .monitor = &monitor_id);
+	(void)RAISE(.monitor = &monitor_id, .promoted = true);
+	assert_int_equal(messages[true], 0);
+	(void)RAISE(.address = "192.0.2.2:443");
+	assert_int_equal(messages[true], 1);
+}
+
 static void a_promotion_counts_as_an_opening(void **state UNUSED)
 {
 	const struct id early = id_new(), late = id_new();
@@ -302,6 +330,7 @@ int main(void)
 		TEST(the_address_of_a_proxy_is_no_cause),
 		TEST(without_its_cause_one_alert_is_acknowledged),
 		TEST(a_cover_survives_a_restart_and_ends),
+		TEST(a_covered_alert_informs_and_wakes_nobody),
 		TEST(a_promotion_counts_as_an_opening),
 		TEST(reopening_or_forgetting_ends_a_cover),
 		TEST(a_large_outage_is_acknowledged_although_the_caller_leaves),
