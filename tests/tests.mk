@@ -61,9 +61,10 @@ $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATI
 	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
 # All mutants of the planner are in one file. Their mistakes leave code unused, hence -w.
 $(BUILD)/tests/planner: $(BUILD)/obj/tests/planner/mutants.o
-$(BUILD)/obj/tests/planner/mutants.o: tests/planner/planner_mutants.py coordinator/core/planner.c $(BUILD)/.flags | build/deps/check
+PLANNER_SRC := coordinator/core/planner_pass.h $(wildcard coordinator/core/planner*.c)
+$(BUILD)/obj/tests/planner/mutants.o: tests/planner/planner_mutants.py $(PLANNER_SRC) $(BUILD)/.flags | build/deps/check
 	@mkdir -p $(@D)
-	$(Q)$(PYTHON) $< coordinator/core/planner.c >$(BUILD)/planner-mutants.c
+	$(Q)$(PYTHON) $< $(PLANNER_SRC) >$(BUILD)/planner-mutants.c
 	$(Q)$(CC) $(ALL_CFLAGS) -O0 -w -fno-sanitize=all -MMD -MP -c -o $@ $(BUILD)/planner-mutants.c
 # The replay of the corpora and libFuzzer differ only in who calls the target.
 ifeq ($(SANITIZE),fuzzer)

@@ -119,7 +119,7 @@ struct mail_budget {
 
 /*
  * A channel of coordinator.yml, or one that stood there and that messages still wait for. configure.c makes and frees
- * channels, and sets `type`, `conf` and `state`; sending.c changes the pace and the trouble.
+ * channels, and sets `type`, `conf` and `state`; outcomes.c changes the pace, and trouble.c the trouble.
  */
 struct channel {
 	struct channel *next; /* in notify.channels */
@@ -358,6 +358,24 @@ bool notify_may_send(const struct notify *n);
 void channel_send(void *channel);
 /* Ends all attempts of C without an answer; their messages wait for their next turn. */
 void channel_interrupt(struct channel *c);
+/* Frees the claims whose commits are not awaited any more, because the program ends. */
+void claims_free(struct notify *n);
+
+/* ---- outcomes.c. An attempt has the messages that one queue sends: its own, or those of the bundle that it leads. */
+/* Notes in B that the messages are in STATE. */
+void attempt_mark(struct store_batch *b, struct delivery_queue *queue, enum message_state state);
+/* Notes in the store that they are not being sent any more, and will be tried again. */
+void attempt_unclaim(struct delivery_queue *queue);
+/* Ends them. They were accepted (ERROR NULL) or are given up. */
+void attempt_end(struct delivery_queue *queue, const char *error);
+/* The delivery_fn of the queue ARG. */
+void attempt_done(void *arg, const struct delivery_result *result);
+/* Gives up the messages that C could not deliver in time. */
+void channel_give_up(struct channel *c);
+
+/* ---- trouble.c */
+/* After this many rejections in a row the channel is reported at once. */
+#define REJECTIONS_MAX 3
 /* Notes that C cannot deliver anything because of WHY, or (NULL) that it can. */
 void channel_set_trouble(struct channel *c, const char *why);
 /* Notes that the receiver of C refuses the account because of WHY, and reports this at once. */
@@ -366,10 +384,6 @@ void channel_set_denied(struct channel *c, const char *why);
 void channel_note_success(struct channel *c);
 /* Reports C's trouble once: when C has stopped, when it keeps rejecting messages, or when the trouble lasts. */
 void channel_tell_trouble(struct channel *c);
-/* Frees the claims whose commits are not awaited any more, because the program ends. */
-void claims_free(struct notify *n);
-/* Gives up the messages that C could not deliver in time. */
-void channel_give_up(struct channel *c);
 
 /* ---- repeating.c */
 /* Sends open alerts to C again and again, if its type wants this. */

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Planners with one mistake each, which the simulation has to find. `planner_mutants.py PLANNER.c` prints one C file with
+"""Planners with one mistake each, which the simulation has to find. `planner_mutants.py HEADER SOURCE…` prints one C file with
 a changed copy of the planner for each of them, and the table of mutants.h. The product itself has no switch for this."""
+import pathlib
 import re
 import sys
 
@@ -73,9 +74,9 @@ def mutate(source: str, name: str) -> str:
     return f"planner_fn {name}_planner_run;\n" + re.sub(rf"\bstruct ({types})\b", rf"struct {name}_\1", text)
 
 
-def main(path: str) -> None:
-    with open(path) as f:
-        source = f.read()
+def main(paths: list[str]) -> None:
+    source = "".join(pathlib.Path(path).read_text() for path in paths)
+    source = re.sub(r"^#(ifndef|define QUORATE_|endif|include .*planner_pass).*", "", source, flags=re.M)
     print('#include "tests/planner/mutants.h"')
     for name in MUTANTS:
         print(mutate(source, name))
@@ -86,4 +87,4 @@ def main(path: str) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(sys.argv[1:])

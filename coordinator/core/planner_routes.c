@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: MIT
+/* Finds the routes that match an alert, and the times of their steps (laws 4, 8, 10 and 11 of planner.h). */
+#include "coordinator/core/planner_pass.h"
+
+#include <string.h>
+
+/* ---- which routes match */
+
+static bool has_any(unsigned selector, unsigned values)
+{
+	return selector == 0 || (selector & values) != 0;
+}
+
+static bool has_service(const struct planner_alert *alert, const struct strings *wanted)
+{
+	for (size_t i = 0; i < alert->services.n; i++)
+		if (strings_have(wanted, alert->services.item[i]))
+			return true;
+	return wanted->n == 0;
+}
+
+static bool has_label(const struct planner_alert *alert, const struct pair *wanted)
+{
+	for (size_t i = 0; i < alert->labels.n; i++)
+		if (strcmp(alert->labels.item[i].name, wanted->name) == 0)
+			return strcmp(alert->labels.item[i].value, wanted->value) == 0;
+	return false;
+}
+
+static bool has_reason(const struct planner_alert *alert, const struct strings *wanted)
+{
+	for (size_t i = 0; i < wanted->n && alert->reason; i++) {
+		const char *pattern = wanted->item[i], *star = strchr(pattern, '*');
+		if (star ? strncmp(pattern, alert->reason, (size_t)(star - pattern)) == 0
+			 : strcmp(pattern, alert->reason) == 0)
+			return true;
+	}
+	return wanted->n == 0 || (alert->blocked && strings_have(wanted, "blocked"));
+}
+
+/* Whether ROUTE matches the alert during its hours. */
+static bool selects(const struct planner_pass *r, const struct planner_route *route)
+{
+	const struct planner_alert *alert = r->alert;
+
+	for (size_t i = 0; i < route->labels.n; i++)
+		if (!has_label(alert, &route->labels.item[i]))
+			return false;
+	return has_any(route->kinds, r->kinds) && has_any(route->severities, r->severities) &&
+	       has_service(alert, &route->services) && has_reason(alert, &route->reasons);
+}
+
+static bool matches(struct planner_pass *r, const struct planner_route *route)
+{
+	if (!selects(r, route))
+		return false;
+	if (!route->has_hours)
+		return true;
+	wake_at_boundary(r, &route->hours);
+	return span_at(&route->hours, r->now_wall_ms) != NULL;
+}
+
+/* ---- their steps */
+
+/* Moves the clock of ROUTE to the place N, behind those that this run has used, or starts it there. */
+static struct planner_clock *take_clock(
+	struct planner_pass *r, const struct planner_route *route, size_t n)
+{
+	struct planner_history *h = r->history;
+	struct planner_clock clock = {.zero_wall_ms = reading_wall_ms(r), .done_ms = -1};
+	size_t i = n;
+
+	while (i < h->n_clocks && strcmp(h->clocks[i].route, route->name) != 0)
+		i++;
+	if (i < h->n_clocks)
+		clock = h->clocks[i];
+	else
+		h->n_clocks++;
+	if (i != n)
+		h->clocks[i] = h->clocks[n];
+	clock.route = route->name;
+	h->clocks[n] = clock;
+	return &h->clocks[n];
+}
+
+/* What the steps of a route have reached so far, and law 11's choice of the next one. */
+struct progress {
+	int64_t done_ms, late_ms;
+	bool can_wake, has_woken;
+	bool is_passed_on, is_stuck; /* the steps that are due give a reason to go on */
+	bool current_wakes;          /* one of those steps wakes */
+	int64_t next_woken_wall_ms,
+		next_informed_wall_ms; /* 0: no later step reaches somebody else */
+};
+
+static void note_step(
+	const struct planner_pass *r, struct progress *p, const struct planner_lead *lead)
+{
+	const struct step_summary *s = lead->summary;
+	bool wakes = s->woken.at_wall_ms != 0;
+	const struct step_audience *audience = wakes ? &s->woken : &s->informed;
+
+	if (wakes && !p->can_wake && !lead->clock->has_woken)
+		p->late_ms = s->woken.at_wall_ms - lead->at_wall_ms;
+	p->can_wake |= wakes;
+	if (audience->at_wall_ms == 0)
+		return;
+	if (audience->at_wall_ms <= r->now_wall_ms) {
+		p->is_passed_on |= s->has_passer;
+		if (wakes || !p->current_wakes)
+			p->is_stuck = !audience->has_other;
+		p->current_wakes |= wakes;
+	} else if (s->woken.has_other && p->next_woken_wall_ms == 0) {
+		p->next_woken_wall_ms = lead->at_wall_ms + lead->late_ms;
+	} else if (s->informed.has_other && p->next_informed_wall_ms == 0) {
+		p->next_informed_wall_ms = lead->at_wall_ms;
+	}
+	if (!wakes || !r->wakes || r->alert->covered || s->woken.at_wall_ms > r->now_wall_ms)
+		return;
+	p->has_woken = true;
+	if (s->woken.at_wall_ms - lead->clock->zero_wall_ms > p->done_ms)
+		p->done_ms = s->woken.at_wall_ms - lead->clock->zero_wall_ms;
+}
+
+/* Follows the steps for PART of their channels, each LATE_MS after its delay. */
+static struct progress follow_steps(struct planner_pass *r, const struct planner_route *route,
+	const struct planner_clock *clock, enum lead_part part, int64_t late_ms)
+{
+	const struct planner_span *hours = route->has_hours && !route->fallback
+						   ? span_at(&route->hours, r->now_wall_ms)
+						   : NULL;
+	struct progress p = {.done_ms = clock->done_ms, .late_ms = clock->late_ms};
+
+	for (size_t i = 0; i < route->n_steps; i++) {
+		const struct planner_step *step = &route->steps[i];
+		int64_t delay_ms = late_ms + step->delay_ms;
+		struct step_summary summary = {0};
+		delay_ms -= clock->ahead_ms;
+		struct planner_lead lead = {.part = part,
+			.route = route,
+			.clock = clock,
+			.at_wall_ms = clock->zero_wall_ms + delay_ms,
+			.late_ms = p.late_ms,
+			.is_later = i > 0,
+			.summary = &summary};
+		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
+			break;
+		if (r->outlasts_causes && step->delay_ms > route->steps[0].delay_ms)
+			break;
+		lead.due = r->wakes && lead.at_wall_ms <= r->now_wall_ms;
+		lead.repeats = lead.due && i > 0 && delay_ms > clock->done_ms;
+		if (lead.due && delay_ms > p.done_ms)
+			p.done_ms = delay_ms;
+		if (r->result.active)
+			wake_at(r, lead.at_wall_ms);
+		r->visit++;
+		for (size_t k = 0; k < step->to.n; k++)
+			planner_follow_lead(r, step->to.item[k], &lead);
+		r->awaits_first_step |=
+			i == 0 && (!lead.due || summary.woken.at_wall_ms > r->now_wall_ms);
+		note_step(r, &p, &lead);
+	}
+	return p;
+}
+
+/* Returns by how much law 11 brings the steps forward. */
+static int64_t follow_parts(
+	struct planner_pass *r, const struct planner_route *route, struct planner_clock *clock)
+{
+	int64_t late_ms = r->history->quiet_wall_ms - clock->zero_wall_ms;
+	bool is_split = late_ms > 0 && !(route->kinds & 1U << ALERT_REGIONAL);
+	struct progress prompt = {.done_ms = -1};
+
+	if (is_split)
+		prompt = follow_steps(r, route, clock, TO_PROMPT, 0);
+	struct progress p = follow_steps(
+		r, route, clock, is_split ? TO_WAITING : TO_ALL, is_split ? late_ms : 0);
+	clock->done_ms = prompt.done_ms > p.done_ms ? prompt.done_ms : p.done_ms;
+	clock->can_wake |= prompt.can_wake || p.can_wake;
+	if (!clock->has_woken && (prompt.has_woken || p.has_woken) &&
+		waking_option(r->alert, r->routing, route)->is_set) {
+		clock->has_woken = true;
+		clock->late_ms = p.has_woken ? p.late_ms : prompt.late_ms;
+	}
+	int64_t next_wall_ms =
+		p.next_woken_wall_ms ? p.next_woken_wall_ms : p.next_informed_wall_ms;
+	if (!(p.is_passed_on || p.is_stuck) || !r->needs_people || next_wall_ms <= r->now_wall_ms)
+		return 0;
+	r->result.passed_on |= p.is_passed_on;
+	return next_wall_ms - r->now_wall_ms;
+}
+
+static void follow_route(
+	struct planner_pass *r, const struct planner_route *route, struct planner_clock *clock)
+{
+	int64_t ahead_ms = follow_parts(r, route, clock);
+
+	if (ahead_ms == 0)
+		return;
+	clock->ahead_ms += ahead_ms;
+	clock->done_ms =
+		r->now_wall_ms - clock->zero_wall_ms - 1; /* skipped steps repeat nothing */
+	(void)follow_parts(r, route, clock);
+}
+
+/* The fallback routes of the organization and of its provider do not depend on each other. */
+static void follow_routes(struct planner_pass *r)
+{
+	const struct planner_route *routes = r->routing->routes;
+	bool matched[2] = {false, false};
+	size_t n = 0;
+
+	for (size_t i = 0; i < r->routing->n_routes; i++)
+		if (!routes[i].fallback && matches(r, &routes[i])) {
+			matched[routes[i].foreign] = true;
+			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+		}
+	for (size_t i = 0; i < r->routing->n_routes; i++)
+		if (routes[i].fallback && !matched[routes[i].foreign])
+			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+	r->history->n_clocks = n;
+}
+
+void planner_reach_all(struct planner_pass *r)
+{
+	struct planner_history *h = r->history;
+
+	for (size_t i = 0; i < r->routing->n_routes; i++)
+		r->has_own_routes |= !r->routing->routes[i].foreign;
+	for (size_t i = 0; i < h->n_clocks; i++)
+		h->clocks[i].can_wake = false;
+	if (r->alert->passed_on_by)
+		r->passer = planner_find_channel(r->routing, r->alert->passed_on_by);
+	planner_reach_unrouted(r);
+	follow_routes(r);
+	/* Only the first pass shows whether anybody can be informed. A second one sends nothing twice. */
+	if (r->withholds_waking && !r->result.passed_on && !(r->informs[0] && r->informs[1])) {
+		r->informs_nobody[0] = !r->informs[0];
+		r->informs_nobody[1] = !r->informs[1];
+		planner_reach_unrouted(r);
+		follow_routes(r);
+	}
+	/* If the alert gets worse again, the first person has the whole time of her step again. */
+	for (size_t i = 0; i < h->n_clocks; i++)
+		if (!h->clocks[i].can_wake) {
+			h->clocks[i].has_woken = false;
+			h->clocks[i].late_ms = 0;
+		}
+}

@@ -1,0 +1,371 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Acts on the outcome of an attempt: its messages end, or wait for another one.
+ *
+ * While a receiver fails, each new message is tried once. Of the messages that failed, one at a time is tried again. As
+ * soon as the receiver accepts a message, all others are sent. A message that fails while the receiver accepts others
+ * waits by itself, so that it does not hold up messages about other alerts.
+ *
+ * A refusal of the account is such a failure, and is reported at once. The rejection of a message may be a refusal of the
+ * account that its type does not recognize, so a channel counts as failing from any rejection until its receiver accepts a message.
+ */
+#include "coordinator/notify/notify_internal.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "quorate/duration.h"
+
+#include <stdio.h>
+#include <utlist.h>
+
+/* A receiver may ask for pauses. If they add up to more than this without an accepted message, the channel is failing. */
+#define PAUSE_USUAL_MS MINUTE_MS
+/* After this many refusals of old messages in a row, it is the account that is refused again. */
+#define REFUSED_ALONE_MAX 6
+
+static const int64_t alone_ms[] = {
+	5 * SECOND_MS, 30 * SECOND_MS, 5 * MINUTE_MS, 30 * MINUTE_MS, 2 * HOUR_MS};
+static const struct pace_waits alone = {alone_ms, ARRAY_LEN(alone_ms)};
+const struct outbox_times outbox_times_standard = {
+	.again = &pace_again,
+	.alone = &alone,
+	.give_up_ms = 72 * HOUR_MS,
+	.look_ms = MINUTE_MS,
+	.tell_ms = 5 * MINUTE_MS,
+};
+
+/* ---- what becomes of messages */
+
+/* The N queues whose messages are sent when *QUEUE sends: *QUEUE alone, or all queues of the bundle that it leads. */
+static struct delivery_queue **sent_by(struct delivery_queue **queue, size_t *n)
+{
+	struct bundle *bundle = (*queue)->bundle;
+	*n = bundle ? bundle->n : 1;
+	return bundle ? bundle->queue : queue;
+}
+
+/* How many of the first messages of QUEUE, one of those queues, are sent. */
+static size_t count_sent(const struct delivery_queue *queue)
+{
+	return queue->bundled > 0 ? queue->bundled : 1;
+}
+
+void attempt_mark(struct store_batch *b, struct delivery_queue *queue, enum message_state state)
+{
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	for (size_t i = 0; i < n; i++) {
+		const struct queued_message *m = sent[i]->first;
+		for (size_t k = count_sent(sent[i]); k > 0; k--, m = m->next)
+			message_store_state(b, m, state, m->error);
+	}
+}
+
+void attempt_unclaim(struct delivery_queue *queue)
+{
+	struct store *store = queue->channel->notify->store;
+	struct store_batch *b = store_batch_new(store);
+	attempt_mark(b, queue, OUTBOX_PENDING);
+	store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
+	delivery_queue_sort_head(queue);
+}
+
+/* The messages that QUEUE sends, and that have not ended, wait for their turn like new ones. */
+static void release(struct delivery_queue *queue)
+{
+	if (queue->bundle)
+		bundle_free(queue->bundle);
+	else
+		delivery_queue_go_on(queue);
+}
+
+void attempt_end(struct delivery_queue *queue, const char *error)
+{
+	struct store *store = queue->channel->notify->store;
+	struct store_batch *b = store_batch_new(store);
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	delivery_queue_move(queue, QUEUE_IDLE);
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = count_sent(sent[i]); k > 0; k--)
+			message_end(b, sent[i], error);
+	store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
+	release(queue);
+}
+
+static void note_failure(struct delivery_queue *queue, const char *error)
+{
+	struct queued_message *m = queue->first;
+	for (size_t k = count_sent(queue); k > 0; k--, m = m->next) {
+		m->attempts++;
+		mem_set(&m->error, error);
+	}
+}
+
+/* The messages that QUEUE sends have reached the recipients that RECEIPTS name. */
+static void note_receipts(struct delivery_queue *queue, const char *receipts)
+{
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	for (size_t i = 0; i < n; i++) {
+		struct queued_message *m = sent[i]->first;
+		for (size_t k = count_sent(sent[i]); k > 0; k--, m = m->next)
+			mem_set(&m->receipts, receipts);
+	}
+}
+
+static void wait_alone(struct delivery_queue *queue)
+{
+	delivery_queue_move(queue, QUEUE_ALONE);
+	timer_set(&queue->timer,
+		pace_wait_ms(queue->channel->notify->times->alone, ++queue->first->refusals));
+}
+
+/* An attempt with the messages that QUEUE sends has failed because of ERROR. ALONE: the receiver accepts other messages. */
+static void fail_messages(struct delivery_queue *queue, const char *error, bool is_alone)
+{
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	for (size_t i = 0; i < n; i++)
+		note_failure(sent[i], error);
+	attempt_unclaim(queue);
+	if (is_alone)
+		wait_alone(queue);
+	else
+		delivery_queue_move(queue, QUEUE_AGAIN);
+}
+
+/* The receiver of C has accepted a message, so the messages that had failed before are sent at once. */
+static void retry_all(struct channel *c)
+{
+	c->refused_alone = 0;
+	while (c->again)
+		delivery_queue_move(c->again, QUEUE_READY);
+}
+
+/* Stops C because of WHY. Its messages wait until an operator has the configuration read again. */
+static void stop_channel(struct channel *c, const char *why)
+{
+	if (c->state)
+		c->type->close(c->state);
+	c->state = NULL;
+	log_error("notify.stopped channel=%s error=%s", log_quote(c->name), log_quote(why));
+	channel_set_trouble(c, why);
+}
+
+/* ---- responses */
+
+static void on_busy(struct channel *c, const struct delivery_result *result, int64_t now_ms)
+{
+	if (c->pace.pauses == 0)
+		c->paused_since_ms = now_ms;
+	pace_paused(&c->pace, result->pause_ms, now_ms);
+	if (c->pace.pause_until_ms - c->paused_since_ms > PAUSE_USUAL_MS)
+		channel_set_trouble(c, result->error);
+}
+
+/* A channel that has stopped keeps the reason, whatever becomes of messages that were on their way. */
+static void judge_channel(struct channel *c, const char *why)
+{
+	if (c->state)
+		channel_set_trouble(c, why);
+}
+
+/* The receiver has accepted the messages that QUEUE sends, or has rejected them for good. */
+static void on_final(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	bool accepted = result->outcome == DELIVERY_DONE,
+	     rejected = !accepted && !result->unanswered;
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	pace_taken(&c->pace, now_ms);
+	for (size_t i = 0; i < n; i++)
+		due_report(sent[i], !rejected);
+	if (accepted && !queue->direct)
+		digests_told(c);
+	if (queue->direct)
+		mail_budget_spend(c);
+	note_receipts(queue, result->confirmed ? RECEIPTS_CONFIRMED : result->receipts);
+	attempt_end(queue, accepted ? NULL : result->error);
+	c->rejections += rejected && c->rejections < REJECTIONS_MAX;
+	if (result->partly_denied)
+		channel_set_denied(c, result->error);
+	else
+		judge_channel(c, rejected ? result->error : NULL);
+	retry_all(c);
+}
+
+/* A call has settled nothing. Messages that have had all their calls are given up, and they are the oldest of their queues. */
+static void on_unanswered(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	struct store_batch *b = store_batch_new(c->notify->store);
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	pace_taken(&c->pace, now_ms);
+	delivery_queue_move(queue, QUEUE_IDLE);
+	for (size_t i = 0; i < n; i++) {
+		struct queued_message *m = sent[i]->first, *next;
+		due_report(sent[i], true);
+		for (size_t k = count_sent(sent[i]); k > 0; k--, m = next) {
+			next = m->next;
+			message_note_calls(m, result->calls, result->error);
+			if (m == sent[i]->first && m->calls >= result->calls_max)
+				message_end(b, sent[i], result->error);
+			else
+				message_store_state(b, m, OUTBOX_PENDING, m->error);
+		}
+	}
+	store_submit(c->notify->store, b, STORE_EVENTUALLY, NULL, NULL);
+	release(queue);
+	judge_channel(c, NULL);
+	retry_all(c);
+}
+
+/* The receiver accepts other messages, so its refusal is not about the account. One alert must not hold up a whole digest. */
+static void on_refused_alone(struct delivery_queue *queue, const struct delivery_result *result)
+{
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	queue->channel->refused_alone++;
+	pace_cancelled(&queue->channel->pace);
+	fail_messages(queue, result->error, true);
+	if (n > 1 && queue->channel->type->for_people && !queue->first->receipts)
+		bundle_split(queue->bundle);
+	else
+		for (size_t i = 0; i < n; i++)
+			due_report(sent[i], false);
+}
+
+/* Some recipients still wait for the messages that QUEUE sends. The others must get newer messages meanwhile. */
+static void on_partial(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	bool direct =
+		queue->direct; /* its only recipient was deferred, which shows nothing about the channel */
+	if (direct)
+		pace_cancelled(&c->pace);
+	else
+		pace_taken(&c->pace, now_ms);
+	if (!queue->first->receipts && !direct)
+		digests_told(c);
+	note_receipts(queue, result->receipts);
+	for (size_t i = 0; i < n; i++) {
+		note_failure(sent[i], result->error);
+		delivery_queue_set_aside(sent[i], count_sent(sent[i]));
+	}
+	attempt_unclaim(queue);
+	wait_alone(queue);
+	if (direct)
+		return;
+	judge_channel(c, NULL);
+	retry_all(c);
+}
+
+static bool is_overdue(const struct delivery_queue *queue, int64_t now_ms)
+{
+	return queue->first && !queue->first->posting && queue->state != QUEUE_SENDING &&
+	       now_ms >= queue->first->give_up_at_ms;
+}
+
+void attempt_done(void *arg, const struct delivery_result *result)
+{
+	struct delivery_queue *queue = arg;
+	struct channel *c = queue->channel;
+	int64_t now_ms = clock_now_ms();
+	/* The receiver has accepted another message since this one has failed. */
+	bool is_alone = c->pace.failures == 0 && queue->first->attempts > 0;
+	queue->sending = NULL;
+	mem_set(&queue->linked, NULL);
+	switch (result->outcome) {
+	case DELIVERY_DONE:
+	case DELIVERY_DEAD:
+		on_final(queue, result, now_ms);
+		break;
+	case DELIVERY_UNANSWERED:
+		on_unanswered(queue, result, now_ms);
+		break;
+	case DELIVERY_PARTIAL:
+		on_partial(queue, result, now_ms);
+		break;
+	case DELIVERY_FAILED:
+		pace_failed(&c->pace, now_ms);
+		fail_messages(queue, result->error, is_alone);
+		judge_channel(c, result->error);
+		break;
+	case DELIVERY_DENIED:
+		if (is_alone && queue->first->error && !c->trouble[0] &&
+			c->refused_alone < REFUSED_ALONE_MAX) {
+			on_refused_alone(queue, result);
+			break;
+		}
+		pace_failed_for(&c->pace, result->pause_ms, now_ms);
+		fail_messages(queue, result->error, is_alone);
+		channel_set_denied(c, result->error);
+		break;
+	case DELIVERY_BUSY:
+		on_busy(c, result, now_ms);
+		attempt_unclaim(queue);
+		delivery_queue_move(queue, QUEUE_READY);
+		break;
+	case DELIVERY_GONE:
+		pace_failed(&c->pace, now_ms);
+		attempt_unclaim(queue);
+		delivery_queue_move(queue, QUEUE_READY);
+		stop_channel(c, result->error);
+		break;
+	}
+	/* channel_give_up() skips messages in flight, and against a silent receiver a message is in flight nearly all the time. */
+	if ((result->outcome == DELIVERY_FAILED || result->outcome == DELIVERY_DENIED ||
+		    result->outcome == DELIVERY_BUSY) &&
+		is_overdue(queue, now_ms))
+		attempt_end(queue, result->error);
+	if (c->trouble[0] && result->outcome != DELIVERY_DEAD)
+		due_report_trouble(c, result->outcome == DELIVERY_DENIED);
+	c->notify->counts.failed_attempts += result->outcome != DELIVERY_DONE &&
+					     result->outcome != DELIVERY_BUSY &&
+					     result->outcome != DELIVERY_UNANSWERED;
+	channel_send(c);
+}
+
+/* ---- giving up */
+
+static void give_up(struct delivery_queue *queue)
+{
+	const struct channel *c = queue->channel;
+	const char *error = queue->first->error;
+	char why[CHANNEL_WHY_SIZE];
+	if (!error && queue->direct && c->budget.exhausted)
+		error = BUDGET_EXHAUSTED;
+	if (!error)
+		error = c->trouble[0] ? c->trouble
+				      : "messages of higher priority were always ahead of it";
+	snprintf(why, sizeof(why), "%s", error);
+	attempt_end(queue, why);
+}
+
+void channel_give_up(struct channel *c)
+{
+	int64_t now_ms = clock_now_ms();
+	struct delivery_queue *queue, *next_queue;
+	struct bundle *bundle, *next;
+	DL_FOREACH_SAFE (c->bundles, bundle, next) {
+		if (bundle->committed && is_overdue(bundle->queue[0], now_ms))
+			give_up(bundle->queue[0]);
+	}
+	HASH_ITER (hh, c->queues, queue, next_queue) {
+		if (!queue->bundle && is_overdue(queue, now_ms))
+			give_up(queue);
+	}
+	if (!c->state)
+		due_report_trouble(c, false);
+	channel_tell_trouble(c); /* after a rejection, no retry would report it */
+	digests_look(c);
+}
