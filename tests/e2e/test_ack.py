@@ -4,10 +4,11 @@ import os
 import re
 import sqlite3
 
-from browser import Browser
+from browser import Browser, press
 from lab import ROOT, Coordinator, Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Receiver, Site
+from test_dashboard import log_in
 
 PICTURES = os.path.join(ROOT, "build/ack")  # for people who want to see the page
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
@@ -221,3 +222,19 @@ def test_ack_cause(lab: Lab) -> None:
     said = lab.cli(c, "alert", "ack", "--service", "db", "--cause", "--comment", "on it")
     check("Acknowledged 1 alert. New alerts with the same cause are covered until " in said.stderr, said.stderr)
     equal(len(taken()), 4, "the acknowledged alerts")
+
+
+@needs("browser", seconds=30)
+def test_ack_cause_dashboard(lab: Lab) -> None:
+    """The page of an alert acknowledges all alerts with its cause."""
+    c = lab.coordinator().start()
+    lab.trio(c)
+    for name in ("shop", "search"):
+        lab.monitor(c, name, "tcp", f"127.0.0.1:{free_port()}")
+    wait_for(lambda: len(c.alerts(kind="down")) == 2, "the alerts", 90)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    browser.click(".problems .case")
+    press(browser, "All with this cause")
+    browser.wait_text(".timeline", "Acknowledged by first admin", 60)
+    equal([a["state"] for a in c.alerts(kind="down")], ["acknowledged"] * 2, "the alerts")
