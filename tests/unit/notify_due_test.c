@@ -60,7 +60,8 @@ static void begin(struct stage *s, enum planner_reach reach, int64_t window_ms)
 	type.reach = reach;
 	type.for_people = true;
 	s->notify->channels->type = &type;
-	notify_set_planner(s->notify, (struct notify_planner){needs, retract, reached, NULL});
+	notify_set_planner(s->notify,
+		(struct notify_planner){.needs = needs, .retract = retract, .reached = reached});
 	memset(handled, 0, sizeof(handled));
 	reports[0] = '\0';
 }
