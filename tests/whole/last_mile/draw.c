@@ -88,7 +88,7 @@ static void add_action(struct drawing *d, enum verb verb)
 		int object = below(d, verb == DO_ACK ? MONITORS : count(form->object.names));
 		add(d, verb, object,
 			form->value.names ? below(d, count(form->value.names))
-			: form->value.max ? 30 + below(d, 600)
+			: form->value.max ? 60 + below(d, 600)
 					  : 0);
 	}
 }

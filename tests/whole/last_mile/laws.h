@@ -31,6 +31,7 @@ struct tie {
 	bool may_know;        /* the same, but perhaps */
 	bool owed, may_close; /* the closing of an earlier alert must come, or may */
 	int waiting_s;        /* for how long a message has been due while it could be sent */
+	bool missed;  /* an attempt has failed, so the way may learn of the outage after its end */
 	bool refused; /* the provider has refused the account or the address for this alert */
 	int calls;
 	bool declined; /* the person has passed the alert on */
@@ -54,7 +55,7 @@ struct trouble {
 struct line {
 	int accepted_s; /* when the provider last accepted a message */
 	int working_s;  /* since when the provider works */
-	int failed_s;   /* of the last attempt that failed */
+	int failed_s;   /* of the last attempt that failed, or of the success after it */
 	bool failing;   /* no message has been accepted since then */
 	bool repeats;   /* the outcome of the last attempt is unknown to the coordinator */
 	/* The present call. The sets are of monitors. */

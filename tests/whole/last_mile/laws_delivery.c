@@ -21,7 +21,8 @@ static void judge_text(struct court *c, enum way way, const char *text)
 		court_require(c, LAW_SPARED,
 			!(named & ~BIT(WIKI)) && !strstr(text, "yuki") && !strstr(text, "ken."),
 			"the customer learns of the operator's monitors or people");
-	if (!line->repeats)
+	/* As soon as a provider accepts one of the messages that have failed, all of them are sent. */
+	if (!line->repeats && c->now_s > line->failed_s + SLACK_S)
 		court_require(c, LAW_SPARED,
 			report || c->now_s + SLACK_S >= line->accepted_s + DIGEST_S,
 			"%s gets two messages within %d s", way_names[way],
@@ -54,9 +55,10 @@ static void take_text(struct court *c, enum way way, enum service service, const
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		struct tie *tie = &t->tie[way];
-		if (!(named & BIT(m)) || service == SERVICE_FAILS)
+		if (!(named & BIT(m)))
 			continue;
 		tie->refused = service >= SERVICE_DENIES;
+		tie->missed |= service != SERVICE_WORKS;
 		if (service == SERVICE_WORKS || service == SERVICE_HANGS)
 			*(t->open ? &tie->may_know : &tie->may_close) = true;
 		if (service == SERVICE_REJECTS) { /* a dead letter is not retried */

@@ -116,12 +116,12 @@ static void close_alert(struct court *c, int monitor)
 
 	for (enum way way = 0; way < WAYS; way++) {
 		struct tie *tie = &t->tie[way];
-		bool missed = !needs_wakes(way) && !tie->has && tie->needing_s > 2 * SLACK_S &&
-			      needs_step(c, monitor, way, true);
+		bool lacks = !needs_wakes(way) && !tie->has && tie->needing_s > 2 * SLACK_S &&
+			     needs_step(c, monitor, way, true);
 		if (way_medium(way) == BY_PHONE || way == WAY_PAGER)
 			continue;
-		tie->owed |= tie->knows || (missed && !tie->refused);
-		tie->may_close |= tie->may_know;
+		tie->owed |= tie->knows || (lacks && !tie->refused);
+		tie->may_close |= tie->may_know || tie->missed || c->line[way].failing;
 		tie->knows = tie->may_know = false;
 	}
 	t->open = false;
