@@ -123,6 +123,7 @@ static void succeed(const struct watch *w, struct watch_voter *v, uint32_t key)
 	if (v->failures)
 		*v->failures = (struct failure_ring){0};
 	v->key = key;
+	v->provider = v->host = 0;
 	v->suspect = SUSPECT_NOT;
 	v->inherited = vote_stands;
 }
@@ -140,7 +141,7 @@ void watch_seat(struct watch *w, int index, int seat, uint32_t key)
 	} else if (elsewhere < 0) {
 		succeed(w, v, key);
 	}
-	v->seat = seat;
+	v->seat = (int16_t)seat;
 }
 
 /* Finds the voter of OLD that left the seat which the voter INDEX of W has taken. The first
@@ -178,7 +179,7 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 		v->regular_verdict = VERDICT_NONE;
 		v->failing = v->working = (struct streak){0};
 	}
-	v->seat = seat;
+	v->seat = (int16_t)seat;
 }
 
 void watch_carry(struct watch *w, const struct watch *old)
@@ -204,6 +205,17 @@ void watch_carry(struct watch *w, const struct watch *old)
 		carry_voter(w, i, old);
 	if (old->rule.revision != rule.revision)
 		failures_forget(w);
+}
+
+void watch_place(struct watch *w, uint32_t key, unsigned provider, unsigned host)
+{
+	int i = watch_find(w, key);
+
+	assert(provider <= UINT8_MAX && host <= UINT8_MAX);
+	if (i < 0)
+		return;
+	w->voter[i].provider = (uint8_t)provider;
+	w->voter[i].host = (uint8_t)host;
 }
 
 void watch_exclude(struct watch *w, uint32_t key, enum exclusion why)

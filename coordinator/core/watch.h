@@ -144,9 +144,11 @@ struct streak {
 
 /* One voter: a probe on a seat, and what it has said. */
 struct watch_voter {
-	/* The caller sets these members, through watch_seat(), watch_suspect() and
+	/* The caller sets these members, through watch_seat(), watch_place(), watch_suspect() and
 	 * watch_exclude(). */
-	int seat;
+	int16_t seat;
+	/* Voters of one watch with the same number are at one provider, or on one host; 0: unknown. */
+	uint8_t provider, host;
 	uint32_t key; /* the caller's number for the probe */
 	enum suspect suspect : 8;
 	enum exclusion excluded : 8; /* why its votes do not count */
@@ -370,6 +372,8 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms);
 void watch_seat(struct watch *w, int index, int seat, uint32_t key);
 /* The index of the voter KEY, or -1. */
 int watch_find(const struct watch *w, uint32_t key);
+/* Says where probe KEY runs. PROVIDER and HOST are at most 255. Both are unknown for a probe that has just got its place. */
+void watch_place(struct watch *w, uint32_t key, unsigned provider, unsigned host);
 void watch_exclude(struct watch *w, uint32_t key, enum exclusion why);
 void watch_suspect(struct watch *w, uint32_t key, enum suspect suspect);
 /* Restores an alert that was open before a restart. After a down alert the monitor counts as

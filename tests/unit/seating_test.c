@@ -16,7 +16,10 @@ static void test_newcomer_inherits_the_vote(void **state)
 	(void)state;
 	kit_start_up(&k);
 	watch_suspect(k.w, 2, SUSPECT_WRONG);
+	watch_place(k.w, 2, 7, 8);
+	assert_true(k.w->voter[1].provider == 7 && k.w->voter[1].host == 8);
 	watch_seat(k.w, 1, 1, 20);
+	assert_true(k.w->voter[1].provider == 0 && k.w->voter[1].host == 0);
 	assert_int_equal(watch_find(k.w, 2), -1);
 	assert_int_equal(watch_find(k.w, 20), 1);
 	assert_true(k.w->voter[1].inherited);
