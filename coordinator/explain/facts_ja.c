@@ -145,6 +145,7 @@ static const struct form terms[] = {
 	{"Could*resolve host*", "ホスト名を解決できません"},
 	{"Timeout was reached", "タイムアウトしました"},
 	{"the limit of * messages in 24 hours is reached (most_a_day)", "24 時間の上限 $1 件（most_a_day）に達しました"},
+	{"the notification of * about the alert * is overdue, and no delivery was attempted", "アラート$2の$1への通知が遅れており、送信は試みられていません"},
 	{"it failed", "送信に失敗しました"},
 	{0},
 };

@@ -128,6 +128,8 @@ static const struct {
 
 static const char *const others[] = {
 	"{'type':'coordinator.degraded','data':{'channel':'mail','detail':'HTTP status 500'}}",
+	"{'type':'coordinator.degraded','data':{'notifications':'overdue',"
+		"'detail':'the notification of mail about the alert K7F-2QX is overdue, and no delivery was attempted'}}",
 	"{'type':'coordinator.recovered','data':{'store':'disk'}}",
 	"{'type':'organization.jumped','data':{'organization':'acme','monitors_before':10,'monitors':5000}}",
 	"{'type':'channel.test','data':{'tested':'mail'}}",
