@@ -554,13 +554,15 @@ static void an_alert_is_explained(void **state UNUSED)
 	ran_free(&r);
 }
 
+#define NO_RECIPIENTS ANSWER("404", NO_SUCH)
+
 /* A monitor may be called as a case is, and an alert has an id as a monitor has. */
 static void what_is_explained_is_found(void **state UNUSED)
 {
 	static const char *const answers[] = {ANSWER("404", NO_SUCH),
-		ANSWER("200", "{\"monitor\": {\"name\": \"ABC-123\"}}"), ANSWER("404", NO_SUCH),
-		ANSWER("200", STORY), ANSWER("404", NO_SUCH), ANSWER("404", NO_SUCH),
-		ANSWER("404", NO_SUCH), NULL};
+		ANSWER("200", "{\"monitor\": {\"name\": \"ABC-123\"}}"), NO_RECIPIENTS,
+		ANSWER("404", NO_SUCH), ANSWER("200", STORY), NO_RECIPIENTS, ANSWER("404", NO_SUCH),
+		ANSWER("404", NO_SUCH), ANSWER("404", NO_SUCH), NULL};
 	struct recorded server;
 	struct ran r;
 
@@ -582,10 +584,10 @@ static void what_is_explained_is_found(void **state UNUSED)
 	r = run("explain", "nobody");
 	recorded_stop(&server);
 	assert_int_equal(r.status, CLI_FAILED);
-	assert_int_equal(server.n_requests, 7);
-	assert_contains(server.request[2], "GET /api/v1/monitors/0193a000");
-	assert_contains(server.request[3], "GET /api/v1/alerts/0193a000");
-	assert_contains(server.request[6], "GET /api/v1/monitors/nobody/explain ");
+	assert_int_equal(server.n_requests, 9);
+	assert_contains(server.request[3], "GET /api/v1/monitors/0193a000");
+	assert_contains(server.request[4], "GET /api/v1/alerts/0193a000");
+	assert_contains(server.request[8], "GET /api/v1/monitors/nobody/explain ");
 	ran_free(&r);
 }
 
