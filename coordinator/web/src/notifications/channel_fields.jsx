@@ -101,7 +101,7 @@ export function channelFields(channel, schema, c) {
   const inherited = sender ? [...Object.keys(sender), ...account.logIn, 'tls', 'auth', 'oauth'] : [];
   const hidden = [...unused(type, channel), ...inherited].filter((key) => !channel[key] && key !== 'name' && key !== account?.key);
   /** @type {FormOptions['controls']} */
-  const controls = { kinds: kindPicker(c), ...credentialControls(c.stored) };
+  const controls = { language: InheritedLanguage, kinds: kindPicker(c), ...credentialControls(c.stored) };
   if (properties[type]?.type === 'array') controls[type] = recipients(c);
   if (sender) controls[account.key] = senderNote(c, sender);
   return {
@@ -111,3 +111,6 @@ export function channelFields(channel, schema, c) {
     controls,
   };
 }
+
+/** Without a language, the sender's or the organization's applies, and not the schema's default. @param {ControlProps} props */
+export const InheritedLanguage = (props) => <Control {...props} schema={{ ...props.schema, default: undefined }} />;

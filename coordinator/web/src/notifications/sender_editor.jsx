@@ -9,7 +9,7 @@ import { SchemaForm } from '../forms/schema_form.jsx';
 import { useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { go, where } from '../place.js';
-import { credentialControls } from './channel_fields.jsx';
+import { InheritedLanguage, credentialControls } from './channel_fields.jsx';
 import { storeWithSecrets } from './channel_secrets.js';
 import { SENDERS, senderOf, senderSchema } from './contacts.js';
 import { read } from './receivers.jsx';
@@ -53,7 +53,7 @@ export function SenderEditor({ receivers, reload, name }) {
             <SchemaForm
               {...{ schema, words, first }}
               parts={{ channel_message: ['language', 'audience', 'subject', 'text', 'html'] }}
-              controls={credentialControls(senderOf(receivers, name))}
+              controls={{ language: InheritedLanguage, ...credentialControls(senderOf(receivers, name)) }}
               value={draft.value}
               write={draft.write}
               refusal={draft.refusal}
