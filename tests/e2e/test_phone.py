@@ -63,7 +63,7 @@ def test_phone(lab: Lab) -> None:
     equal([call.fields["To"] for call in twilio.calls], [ASLEEP, PASSES_ON, AWAKE], "the calls")
     equal(len({call.fields["Url"] for call in twilio.calls}), 3, "a secret for each call")
     heard = twilio.calls[-1].heard
-    check(heard[0].startswith("shop <Dial> has been down for ") and "Press 1" in heard[1], f"what is said: {heard}")
+    check(heard[0].startswith("This is quorate. shop <Dial> has been down for ") and "Press 1" in heard[1], f"what is said: {heard}")
     equal((refused, twilio.problems, receiver.problems), ([403], [], []), "wrong signatures, and problems")
     wait_for(lambda: c.status()["outbox"]["channels"][0]["pending"] == 0, "the end of the message")
 

@@ -152,7 +152,7 @@ static void a_template_cannot_hide_an_organization(void **state UNUSED)
 		"{\"type\":\"alerts.digest\",\"data\":{\"count\":2,\"organization\":null,\"organizations\":2,\"groups\":{\"opened\":{\"alerts\":2,\"down\":2}},"
 		"\"alerts\":[" OPENED("hosting", "AAA-AAA") "," OPENED("clinic", "BBB-BBB") "]}}",
 		&(struct bulletin_style){.text = template});
-	char *text = phone_text(bulletin);
+	char *text = phone_text(bulletin, false);
 	if (!strstr(text, "hosting") || !strstr(text, "clinic") || !strstr(text, "wake up"))
 		fail_msg("%s", text);
 	free(text);

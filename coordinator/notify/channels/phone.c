@@ -326,7 +326,7 @@ static struct delivery *phone_start(
 	}
 	struct delivery *d = delivery_new(phone, done, arg);
 	d->key = mem_strdup(m->key);
-	d->text = phone_text(bulletin);
+	d->text = phone_text(bulletin, phone->style.audience == BULLETIN_FOR_OPERATORS);
 	d->earlier = d->calls = (size_t)m->calls;
 	d->test = cause == PHONE_TEST;
 	d->timeout_ms = m->timeout_ms;

@@ -30,10 +30,18 @@ const char *const phone_phrases[PHONE_PHRASES][BULLETIN_LANGUAGES] = {
 };
 
 /* Key 1 acts in all organizations of the call, so a template must not leave one of them unnamed. */
-char *phone_text(const struct bulletin *bulletin)
+char *phone_text(const struct bulletin *bulletin, bool names_caller)
 {
-	if (!bulletin->own_text)
-		return phone_say_alert(bulletin);
+	static const char *const callers[BULLETIN_LANGUAGES] = {
+		"This is quorate. ", "quorateです。"};
+
+	if (!bulletin->own_text) {
+		bool greets = names_caller && bulletin->event.type != EVENT_TEST;
+		char *alert = phone_say_alert(bulletin),
+		     *text = mem_printf("%s%s", greets ? callers[bulletin->language] : "", alert);
+		free(alert);
+		return text;
+	}
 	char *own = bulletin_text(bulletin);
 	if (value_int(bulletin->event.data, "organizations", 0) <= 1)
 		return own;

@@ -24,7 +24,7 @@ extern const char *const phone_phrases[PHONE_PHRASES][BULLETIN_LANGUAGES],
 	*const phone_languages[BULLETIN_LANGUAGES]; /* as Twilio names them */
 
 /* What a call says before its menu. The caller frees it. */
-char *phone_text(const struct bulletin *bulletin);
+char *phone_text(const struct bulletin *bulletin, bool names_caller);
 /* Names the keys that do something. The caller frees it. */
 char *phone_menu(
 	const struct call_offer *offer, bool has_next_number, enum bulletin_language language);
