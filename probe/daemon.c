@@ -53,6 +53,13 @@ static void learn_cb(void *arg, const struct sockaddr *address)
 	policy_learn(&d->policy, address);
 }
 
+/* Anchors replace the test of the line. */
+static void set_self_test(struct daemon *d)
+{
+	anchors_set(d->anchors, &d->conf.anchors);
+	line_guard_enable(d->line_guard, !anchors_judge(d->anchors));
+}
+
 static void reload(struct daemon *d)
 {
 	struct probe_conf wanted;
@@ -79,7 +86,7 @@ static void reload(struct daemon *d)
 	browsers_set(engine_browsers(d->engine), d->conf.browser_socket, d->conf.browsers_at_once);
 	if (d->schedule)
 		schedule_set_min_interval(d->schedule, d->conf.min_interval_ms);
-	anchors_set(d->anchors, &d->conf.anchors);
+	set_self_test(d);
 	agent_set_results_max(d->agent, d->conf.results_max);
 	if (spool_max_bytes != d->conf.spool_max_bytes)
 		agent_set_spool_max(d->agent, d->conf.spool_max_bytes);
@@ -197,7 +204,11 @@ static int open_parts(struct daemon *d)
 		.changed = daemon_self_test_cb,
 		.arg = d};
 	d->anchors = anchors_new(d->loop, d->engine, &self_test);
-	anchors_set(d->anchors, &d->conf.anchors);
+	struct line_guard_hooks line = {
+		.judged = daemon_line_judged_cb, .changed = daemon_self_test_cb, .arg = d};
+	d->line_guard =
+		line_guard_new(d->loop, engine_resolver(d->engine), d->conf.state_dir, &line);
+	set_self_test(d);
 	return 0;
 }
 
@@ -207,6 +218,7 @@ static void close_parts(struct daemon *d)
 	coordinator_addresses_free(d->coordinator_addresses);
 	tracer_free(d->tracer);
 	resolver_guard_free(d->resolver_guard);
+	line_guard_free(d->line_guard);
 	engine_free(d->engine);
 	programs_free(d->programs);
 	anchors_free(d->anchors);

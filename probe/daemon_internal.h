@@ -10,6 +10,7 @@
 #include "probe/engine/tracer.h"
 #include "probe/link/agent.h"
 #include "probe/selftest/anchors.h"
+#include "probe/selftest/line_guard.h"
 #include "probe/selftest/resolver_guard.h"
 #include "proto/base/log_switch.h"
 #include "proto/base/loop.h"
@@ -35,6 +36,7 @@ struct daemon {
 	struct uplinks *uplinks; /* NULL: the coordinator is on this machine */
 	struct agent *agent;     /* NULL, like the other parts, until the probe has enrolled */
 	struct resolver_guard *resolver_guard;
+	struct line_guard *line_guard;
 	struct anchors *anchors;
 	struct clock_jump clock_jump;
 	int64_t memory_limit_bytes; /* the memory limit of this process */
@@ -52,6 +54,8 @@ void daemon_look_for_jump(struct daemon *d);
 bool daemon_believed_cb(void *arg, const struct result *r);
 void daemon_judged_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed);
 void daemon_guarded_cb(
+	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault);
+void daemon_line_judged_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault);
 void daemon_self_test_cb(void *arg);
 void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us);

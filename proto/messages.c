@@ -138,7 +138,7 @@ static const struct field report_fields[] = {
 	{.name = "pins_kept", .type = FIELD_BOOL, .offset = offsetof(struct report, pins_kept),
 	 .doc = "The latest pins are on the probe's disk, or it needs none: a dial to the next key will succeed."},
 	{.name = "self_test", .type = FIELD_ENUM, .offset = offsetof(struct report, self_test), .names = self_test_names,
-	 .fallback = "\"not_judged\"", .doc = "Whether the probe's own network works, by its anchors."},
+	 .fallback = "\"not_judged\"", .doc = "Whether the probe's own network works, by its anchors or else by control queries."},
 };
 
 const struct schema report_schema = {

@@ -41,7 +41,7 @@ static void print_self_test(struct cli *cli, const json_t *probe)
 					       "respond; run 'quorate-probe doctor' on it"
 		: strcmp(state, "ok") == 0
 			? "ok"
-			: "not run: fewer than three anchors of an address family in its probe.yml, or none could be checked yet";
+			: "not run: fewer than three anchors of an address family in its probe.yml, or none could be checked yet, and no working control query";
 
 	evidence_line(cli, "self-test", words);
 }

@@ -296,7 +296,7 @@ OBJECT(explanation) = {
 	{"decision?", "decision", "Absent, as all below, while the monitor is paused."},
 	{"tally?", "tally", NULL},
 	{"quarantine?", "[quarantined]", "The voters that are in quarantine; for operators."},
-	{"self_test?", "not_judged|null", "The voters whose network self-test does not run, for lack of anchors; null: there are none."},
+	{"self_test?", "not_judged|null", "The voters whose network self-test does not run, for lack of anchors and of a working control query; null: there are none."},
 	{"refusals?", "[refusal]", "Probes that would have a seat, but cannot check it."},
 	{"burst?", "burst|null", "The confirmation rounds in progress."},
 	{"failures?", "failures|null", NULL},

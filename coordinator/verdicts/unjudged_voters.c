@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Finds voters without enough anchors. An outage of their own network looks like one of the
+/* Finds voters without a self-test. An outage of their own network looks like one of the
  * target. */
 #include "coordinator/verdicts/internal.h"
 
@@ -21,7 +21,7 @@ static json_t *words_of(const json_t *names)
 	}
 	out = json_sprintf(
 		"not run for %s: fewer than three anchors of an address family in probe.yml, or none could be "
-		"checked yet; an outage of %s own counts as the target's",
+		"checked yet, and no working control query; an outage of %s own counts as the target's",
 		list, json_array_size(names) == 1 ? "its" : "their");
 	free(list);
 	return out;

@@ -104,7 +104,7 @@ void doctor_anchors_report(struct doctor *d)
 		return;
 	if (!all) {
 		doctor_say(d, MARK_NOTE, "anchors",
-			"not configured: the self-test does not run (anchors: in the file)");
+			"not configured: the self-test relies on control queries, and does not run in a closed network (anchors: in the file)");
 		return;
 	}
 	for (int i = 0; i < all->n; i++) {

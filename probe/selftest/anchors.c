@@ -193,6 +193,11 @@ void anchors_set(struct anchors *a, const struct list *conf)
 	plan(a);
 }
 
+bool anchors_judge(const struct anchors *a)
+{
+	return a->judges;
+}
+
 const struct self_test_state *anchors_state(const struct anchors *a)
 {
 	return &a->state;

@@ -38,6 +38,8 @@ void anchors_set(struct anchors *a, const struct list *conf);
 void anchors_take(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Delivers all waiting results, judged by the last round. */
 void anchors_flush(struct anchors *a);
+/* Whether there are enough anchors to judge by. */
+bool anchors_judge(const struct anchors *a);
 const struct self_test_state *anchors_state(const struct anchors *a);
 
 #endif

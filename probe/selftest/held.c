@@ -46,6 +46,14 @@ void held_release(struct held *h, int64_t until_ms)
 			release(h, r);
 }
 
+void held_release_begun(struct held *h, int64_t until_ms)
+{
+	struct held_result *r, *next;
+	DL_FOREACH_SAFE (h->first, r, next)
+		if (r->ended_at_ms - r->result.duration_ms <= until_ms)
+			release(h, r);
+}
+
 void held_clear(struct held *h)
 {
 	struct held_result *r, *next;

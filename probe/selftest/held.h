@@ -28,6 +28,8 @@ struct held {
 void held_add(struct held *h, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Releases the results whose checks had ended by UNTIL_MS. */
 void held_release(struct held *h, int64_t until_ms);
+/* Releases the results whose checks had begun by UNTIL_MS. */
+void held_release_begun(struct held *h, int64_t until_ms);
 /* Drops all results. */
 void held_clear(struct held *h);
 

@@ -303,7 +303,8 @@ static const char *const advice[REASON_COUNT] = {
 	[REASON_INTERNAL_OVERLOAD] = "The probe's machine is overloaded or was frozen: give it "
 				     "fewer monitors or more processor time",
 	[REASON_INTERNAL_CLOCK] = "Enable clock synchronization on the probe's machine",
-	[REASON_INTERNAL_SELF_TEST] = "Too few anchors respond: check the probe's own network",
+	[REASON_INTERNAL_SELF_TEST] =
+		"Its anchors or its control query fail: check the probe's own network",
 };
 
 static void man_reasons(struct buf *page)

@@ -25,10 +25,10 @@ static void only_those_that_voted_and_are_not_judged(void **state)
 	} table[] = {
 		{"---", NULL},
 		{"-n-", "not run for osaka-1: fewer than three anchors of an address family in "
-			"probe.yml, or none could be checked yet; an outage of its own counts as the "
+			"probe.yml, or none could be checked yet, and no working control query; an outage of its own counts as the "
 			"target's"},
 		{"n-n", "not run for tokyo-1, virginia-1: fewer than three anchors of an "
-			"address family in probe.yml, or none could be checked yet; an outage of their own "
+			"address family in probe.yml, or none could be checked yet, and no working control query; an outage of their own "
 			"counts as the target's"},
 	};
 	static const char *const names[] = {"tokyo-1", "osaka-1", "virginia-1"};

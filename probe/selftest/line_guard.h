@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Runs the test of the probe's own line (line.h), which needs no configuration. It sends a control
+ * query at the start, hourly, and before the silence of a public target becomes a vote. Until a check
+ * has led to a public address by a name, it sends nothing.
+ *
+ * Once a query has worked, its zones are kept in the file `line` of the state folder. So a probe that
+ * starts while its line is down does not take its network for a closed one.
+ */
+#ifndef QUORATE_PROBE_LINE_GUARD_H
+#define QUORATE_PROBE_LINE_GUARD_H
+
+#include "probe/selftest/line.h"
+#include "probe/selftest/resolver_guard.h"
+
+struct line_guard;
+
+struct line_guard_hooks {
+	resolver_guard_fn judged;
+	void (*changed)(void *arg); /* line_guard_state() has changed */
+	void *arg;
+};
+
+/* RESOLVER is borrowed, and has to outlive the guard. The guard is disabled at first. */
+struct line_guard *line_guard_new(struct loop *loop, struct resolver *resolver,
+	const char *state_dir, const struct line_guard_hooks *hooks);
+void line_guard_free(struct line_guard *g); /* held results are lost */
+/* A disabled guard sends no query, and delivers every result as it is. */
+void line_guard_enable(struct line_guard *g, bool enabled);
+/* Takes the result of a check of JOB. It is delivered at once, or after a control query. */
+void line_guard_take(
+	struct line_guard *g, struct job *job, struct result *take, int64_t ended_at_ms);
+/* Delivers all held results now, judged by the last query. */
+void line_guard_flush(struct line_guard *g);
+enum self_test line_guard_state(const struct line_guard *g);
+
+#endif
