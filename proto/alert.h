@@ -38,9 +38,9 @@ struct alert_objective {
 
 struct alert_reason {
 	char *code; /* of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping" */
-	char *text;       /* what was seen */
-	bool blocked;     /* the target refuses all seats */
-	bool unconfirmed; /* only one seat has ever seen its certificate, so the alert only informs */
+	char *text;   /* what was seen */
+	bool blocked; /* the target refuses all seats */
+	bool unconfirmed; /* the alert only informs: one seat saw its certificate, or its seats fail together */
 	char *class, *ja; /* of the reason of a check: its class, and its Japanese sentence */
 	struct json_block others;
 };

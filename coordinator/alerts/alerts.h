@@ -50,9 +50,9 @@ struct alert_facts {
 	json_t *probe;            /* {id, name, region, fault}; NULL for a monitor's */
 	json_t *objective; /* {id, name, target, period, services, exhausted}; NULL for others */
 	const char *reason_code, *reason_text;
-	bool blocked;            /* with a reason: the target refuses all seats */
-	bool unconfirmed;        /* with a reason: only one seat has seen the certificate */
-	json_t *certificate;     /* struct alert_certificate */
+	bool blocked;        /* with a reason: the target refuses all seats */
+	bool unconfirmed;    /* with a reason: the alert only informs, see struct alert_reason */
+	json_t *certificate; /* struct alert_certificate */
 	int64_t started_wall_ms; /* UNSET: as it was */
 	int64_t ended_wall_ms;   /* for alerts_resolve(): when the cause ended; 0: not known */
 	int64_t held_ms;         /* of a new one: how long it was held back */

@@ -439,8 +439,14 @@ static void apply_regional(struct watch *w, struct evaluation *s)
 		.explained = regional_explained(w, s),
 		.of_votes = true,
 	};
+	bool was_open = w->slot[ALERT_REGIONAL].open;
 
+	if (w->shared.has_held) {
+		c.after_ms = 0;
+		c.explained = false;
+	}
 	apply_suspicion(w, s, &c, w->split_started_ms);
+	shared_fault_report(w, s, was_open);
 }
 
 static void apply_undetermined(struct watch *w, struct evaluation *s)

@@ -2,15 +2,17 @@
 #include "coordinator/core/dispute.h"
 
 #include "coordinator/core/second_opinion.h"
+#include "coordinator/core/shared_fault.h"
 #include "coordinator/core/watch_internal.h"
 
 #define DISPUTE_DEFAULT_MS 60000
 
 void dispute_resolve(const struct quorum_policy *policy, struct watch_rule *rule)
 {
-	bool defaults = policy->second_opinion == SECOND_OPINION_AUTO &&
-			(policy->down.kind == SHARE_MAJORITY || policy->down.kind == SHARE_AUTO);
+	bool majority = policy->down.kind == SHARE_MAJORITY || policy->down.kind == SHARE_AUTO;
+	bool defaults = majority && policy->second_opinion == SECOND_OPINION_AUTO;
 
+	rule->waits_for_shared = majority && policy->dispute_ms != 0;
 	rule->dispute_ms = policy->dispute_ms != UNSET ? policy->dispute_ms
 			   : defaults                  ? DISPUTE_DEFAULT_MS
 						       : 0;
@@ -80,6 +82,7 @@ struct seats {
 	uint32_t doubtful[SEATS_MAX]; /* the key of a voter for which the seat is; otherwise 0 */
 	bool awaited[SEATS_MAX];      /* it does not say down, but its last round may still do so */
 	int certain;                  /* seats that say down and are not doubtful */
+	bool is_shared;               /* see shared_fault.h */
 };
 
 /* Fills SEATS, except `awaited`. Returns whether the outage is disputed. */
@@ -88,6 +91,7 @@ static bool is_disputed(const struct watch *w, const struct ballot *ballots, con
 {
 	if (tally->down < w->rule.quorum.down || tally->up + tally->warning == 0)
 		return false;
+	seats->is_shared = shared_fault_of(w, ballots, fates).place != SHARED_NOTHING;
 	for (int i = 0; i < w->n_voters; i++) {
 		if (fates[i] != FATE_COUNTED || ballots[i].vote.verdict != VERDICT_DOWN)
 			continue;
@@ -133,14 +137,32 @@ static bool burst_is_after(const struct watch *w, int64_t after_ms)
 	return burst_round_at(w, w->burst.rounds - 1) >= since_ms + after_ms;
 }
 
+/* When a check after the newest burst found a failure that no path can cause; 0: none did. */
+static int64_t certain_at(const struct watch *w)
+{
+	for (int i = 0; i < w->n_voters; i++) {
+		const struct vote *vote = &w->voter[i].scheduled;
+		if (w->voter[i].excluded == EXCLUDED_NOT && vote->verdict == VERDICT_DOWN &&
+			!dispute_is_doubtful(vote) &&
+			vote->started_at_ms >
+				burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS)
+			return vote->ended_at_ms;
+	}
+	return 0;
+}
+
 int64_t dispute_due_at(const struct watch *w)
 {
 	if (w->disputed_since_ms == 0)
 		return 0;
+	if (w->shared.has_held && certain_at(w) != 0)
+		return certain_at(w);
 	if (!burst_is_after(w, w->rule.dispute_ms))
 		return w->disputed_since_ms + w->rule.dispute_ms;
 	if (w->rule.opinions == OPINIONS_DELAY && !burst_is_after(w, DISPUTE_MAX_MS))
 		return w->disputed_since_ms + DISPUTE_MAX_MS;
+	if (w->shared.has_held && !burst_is_after(w, SHARED_FAULT_WAIT_MS))
+		return w->disputed_since_ms + SHARED_FAULT_WAIT_MS;
 	return 0;
 }
 
@@ -176,6 +198,13 @@ static enum burst_outcome weigh(struct watch *w, const struct seats *seats, int6
 	return BURST_FAILED;
 }
 
+static void hold_shared(struct watch *w, int64_t since_ms)
+{
+	if (w->disputed_since_ms == 0)
+		w->disputed_since_ms = since_ms;
+	w->shared.has_held = true;
+}
+
 enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum burst_outcome outcome)
 {
 	struct seats seats;
@@ -183,8 +212,15 @@ enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum bu
 	/* Opinions are wanted with the last round, so that they and its votes are about the same moment. */
 	if (outcome == BURST_FAILED ||
 		(outcome == BURST_GOING_ON && s->now_ms < burst_round_at(w, w->burst.rounds - 1)) ||
-		(w->rule.opinions != OPINIONS_DECIDE && burst_is_after(w, DISPUTE_MAX_MS)) ||
 		!burst_is_disputed(w, s->now_ms, &seats))
+		return outcome;
+	if (seats.is_shared && !burst_is_after(w, SHARED_FAULT_WAIT_MS)) {
+		if (outcome == BURST_GOING_ON)
+			return outcome;
+		hold_shared(w, w->burst.started_at_ms);
+		return BURST_FAILED;
+	}
+	if (w->rule.opinions != OPINIONS_DECIDE && burst_is_after(w, DISPUTE_MAX_MS))
 		return outcome;
 	if (w->opinions)
 		second_opinion_want(w, s, seats.doubtful);
@@ -207,8 +243,18 @@ bool dispute_delays(struct watch *w, const struct evaluation *s)
 {
 	struct seats seats = {0};
 
-	if (w->rule.dispute_ms == 0 || !has_witness(w, s) ||
-		!is_disputed(w, s->ballot, s->fate, &s->tally, &seats))
+	if (!is_disputed(w, s->ballot, s->fate, &s->tally, &seats))
+		return false;
+	/* The fault of a provider affects so many monitors that it can use up the budget for bursts. So
+	 * the next check of the seat outside has to show whether it is one. */
+	if (!has_witness(w, s))
+		return seats.is_shared;
+	if (seats.is_shared) {
+		hold_shared(w, w->agreed_since_ms);
+		return evaluation_decision_since(
+			       w, s, w->disputed_since_ms + SHARED_FAULT_WAIT_MS) != DECISION_DOWN;
+	}
+	if (w->rule.dispute_ms == 0)
 		return false;
 	if (w->disputed_since_ms == 0)
 		w->disputed_since_ms = w->agreed_since_ms;
@@ -222,8 +268,10 @@ bool dispute_delays(struct watch *w, const struct evaluation *s)
 /* A probe that is silent for a moment does not begin the wait anew. */
 void dispute_follow(struct watch *w, const struct evaluation *s)
 {
-	if (w->down || s->decision == DECISION_UP || s->decision == DECISION_DEGRADED)
+	if (w->down || s->decision == DECISION_UP || s->decision == DECISION_DEGRADED) {
 		w->disputed_since_ms = 0;
+		w->shared.has_held = w->shared.is_reported = false;
+	}
 	if (w->opinions && (w->down || s->decision != DECISION_DOWN))
 		w->opinions->overruled = false;
 }

@@ -20,6 +20,8 @@
  *
  * With OPINIONS_DELAY all of this only delays: after DISPUTE_MAX_MS a burst is confirmed by its
  * rounds alone. Without bursts there are no second opinions, and scheduled checks end the wait.
+ *
+ * The wait for a shared fault (shared_fault.h) precedes all of this, and needs no second opinions.
  */
 #ifndef QUORATE_CORE_DISPUTE_H
 #define QUORATE_CORE_DISPUTE_H

@@ -34,7 +34,7 @@
  *    If it has changed meanwhile, they get one update when that ends.
  * 8. An alert that opens as `regional` is information first. For a channel that `waits`, no clock
  *    starts until the alert has been active for the regional delay, or has become another kind.
- *    This does not apply to the steps of a route that names `regional`.
+ *    This does not apply to the steps of a route that names `regional`, nor to an alert that only informs.
  * 9. While the votes support neither an alert nor an unhandled cause of it, its recipients get only
  *    what they would get if it were suspended. Its clocks run, so overdue steps follow a confirmation at once.
  * 10. A channel that can wake is woken no earlier than waking.h permits. If it can do nothing else,

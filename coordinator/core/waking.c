@@ -3,7 +3,7 @@
 
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing)
 {
-	if (!alert_traits(alert->kind)->delayed)
+	if (!alert_traits(alert->kind)->delayed || alert->informs_only)
 		return 0;
 	return alert->outage.is_target_fault && routing->regional_delay_ms > REGIONAL_FAULT_DELAY_MS
 		       ? REGIONAL_FAULT_DELAY_MS

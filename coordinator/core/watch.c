@@ -6,6 +6,7 @@
  */
 #include "coordinator/core/pace.h"
 #include "coordinator/core/second_opinion.h"
+#include "coordinator/core/shared_fault.h"
 #include "coordinator/core/watch_internal.h"
 
 #include <assert.h>
@@ -196,6 +197,7 @@ void watch_carry(struct watch *w, const struct watch *old)
 	if (old->rule.revision != rule.revision) {
 		w->state = STATE_PENDING;
 		w->disputed_since_ms = 0;
+		w->shared.has_held = false;
 		w->forecast_damper = (struct damper){0};
 		sightings_revise(&notes->certificate.sightings);
 		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
@@ -469,6 +471,8 @@ void watch_stances(const struct watch *w, int64_t now_ms, enum stance *stances, 
 {
 	enum decision decision = watch_explain(w, now_ms, NULL, tally);
 
+	if (decision == DECISION_DOWN && shared_fault_now(w, now_ms).place != SHARED_NOTHING)
+		decision = DECISION_UNDETERMINED;
 	/* Opinions that only delay must not cost the failing seats their votes. */
 	if (decision == DECISION_DOWN && w->rule.opinions == OPINIONS_DECIDE && w->opinions &&
 		w->opinions->overruled)

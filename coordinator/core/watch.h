@@ -27,7 +27,7 @@
  * - With rounds = 0 no burst is ordered. The scheduled votes must then give the same decision at
  *   two evaluations that are at least gap_ms apart. They also decide in this way after a burst that
  *   nobody answered, until a burst is answered again: results arrive, but orders seem to be lost.
- * - If a seat says up against the quorum, the outage may need more evidence (see dispute.h).
+ * - If a seat says up against the quorum, the outage may need more evidence (see dispute.h and shared_fault.h).
  * - Bursts are slowed down for a target that needs it, and never veto for long (see pace.h).
  * - A vote that crosses a critical threshold of rule.counts_as_down counts as down from the start.
  *
@@ -100,6 +100,7 @@ struct watch_rule {
 	int flap_changes; /* so many changes of `down` within the window are flapping; 0: never */
 	unsigned counts_as_down; /* a bit for each threshold whose critical severity means down */
 	bool witnessed;          /* the coordinator itself votes, whenever its finding changes */
+	bool waits_for_shared;   /* see shared_fault.h */
 	struct failure_rule failures;
 	int64_t undetermined_after_ms; /* WATCH_NEVER_MS: it has no such alert */
 };
@@ -258,6 +259,13 @@ struct watch {
 	 * they do not. */
 	int64_t agreed_since_ms;
 	bool unanswered; /* nobody answered the last burst, so scheduled votes decide */
+
+	/* Changed by dispute.c and shared_fault.c. */
+	struct {
+		bool has_held : 1;     /* the present dispute has waited for a shared fault */
+		bool is_reported : 1;  /* the regional alert has said so */
+		bool informs_only : 1; /* the open regional alert has reported such a fault */
+	} shared;
 
 	/* Changed by pace.c. */
 	uint8_t pace; /* enum confirm_pace */
@@ -486,7 +494,7 @@ bool watch_heard_all(const struct watch *w, int64_t now_ms);
 /*
  * Compares each voter (n_voters entries) with the decision. A voter dissents when the decision is
  * UP or DEGRADED and it freshly says down, or when the decision is DOWN and it freshly says that
- * the target works. NONE: there is no decision, or the voter has no fresh vote of its own. A voter
+ * the target works. NONE: there is no decision, the fault is shared, or the voter has no fresh vote of its own. A voter
  * in quarantine is compared with what the others decided. TALLY is the same as from
  * watch_explain(). If second opinions that decide have overruled the quorum, the decision is UP.
  */

@@ -92,6 +92,10 @@ bool dispute_delays(struct watch *w, const struct evaluation *s);
 void dispute_follow(struct watch *w, const struct evaluation *s);
 void dispute_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
+/* ---- shared_fault.c */
+/* Follows each decision about the regional alert. WAS_OPEN: it was open before. */
+void shared_fault_report(struct watch *w, struct evaluation *s, bool was_open);
+
 /* ---- second_opinion.c: only for a watch that has `opinions` */
 /* Wants an opinion about each seat that has none in the running burst, and whose entry in VOTERS is not 0. */
 void second_opinion_want(struct watch *w, struct evaluation *s, const uint32_t voters[SEATS_MAX]);

@@ -354,8 +354,8 @@ json_t *audience_event(const json_t *event)
  * of other customers.
  */
 static const char *const tellable_holds[] = {"maintenance", "parent", "flapping", "after",
-	"recovered_after", "certificate", "silence", "second_opinion", "overruled", "dispute",
-	"pace", "backoff", "undetermined_after"};
+	"recovered_after", "certificate", "silence", "second_opinion", "shared_fault", "overruled",
+	"dispute", "pace", "backoff", "undetermined_after"};
 
 static json_t *own_holds(const json_t *list, const json_t *whole UNUSED)
 {

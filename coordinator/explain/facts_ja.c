@@ -74,6 +74,8 @@ static const struct form sentences[] = {
 	{"the registration of * expires on *, in *", "$1、期限 $2、残り @3"},
 	{"the registration of * expired on *, * ago", "$1、期限 $2、@3経過"},
 
+	{"down only as seen from *; their probes share the provider *", "停止を検知したリージョンは $1 のみで、プロバイダーはいずれも $2"},
+	{"down only as seen from *; their probes share one host", "停止を検知したリージョンは $1 のみで、プローブは同じホストで動作"},
 	{"down only as seen from *", "停止を検知したリージョンは $1 のみ"},
 	{"* ms from *, usually below * ms at this hour; * of * seats have been above their limit for *",
 		"$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 リージョン中 $4 で @6にわたりしきい値を超過"},
@@ -90,6 +92,8 @@ static const struct form sentences[] = {
 	{"probe * (*) is registered but never joined", "$1、リージョン $2、登録後に一度も接続していません"},
 	{"probe * (*) contradicts the quorum on * of its * monitors", "$1、リージョン $2、モニター $4 件中 $3 件"},
 	{"probe * (*) contradicts the quorum on * of its * monitors; its votes do not count*", "$1、リージョン $2、モニター $4 件中 $3 件。投票から除外されています"},
+	{"probe * (*) contradicted the quorum, but does not now", "$1、リージョン $2、現在は矛盾なし"},
+	{"probe * (*) contradicted the quorum, but does not now; its votes do not count*", "$1、リージョン $2、現在は矛盾なし。投票から除外されています"},
 	{"probe * (*) is connected, but its results are not votes: *; run *", "$1、リージョン $2、@3。'quorate-probe doctor' で確認できます"},
 	{"token used twice: two programs claim to be probe * (*); *", "$1、リージョン $2。'quorate probe token $1' で新しいトークンを発行できます"},
 	{"* monitor* cannot be judged: too few probes vote to confirm an outage; see 'quorate probe list'", "$1 件、'quorate probe list' で確認できます"},

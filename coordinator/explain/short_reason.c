@@ -19,6 +19,8 @@
 static const struct {
 	const char *code, *pattern, *words[BULLETIN_LANGUAGES];
 } forms[] = {
+	{"", "down only as seen from *; their probes share the provider *", {"only probes at the provider $2 fail", "失敗はプロバイダー$2のプローブのみ"}},
+	{"", "down only as seen from *; their probes share one host", {"only probes on one host fail", "失敗は同じホストのプローブのみ"}},
 	{"slow.unusual", "* ms*usually below * ms*", {"$1 ms, usually below $3 ms", "$1ミリ秒、通常は$3ミリ秒未満"}},
 	{"slow.jitter", "*differ by * ms*", {"$2 ms on average", "平均$2ミリ秒"}},
 	{"slow.", "*, on average over *took * ms*", {"$1 took $3 ms on average", "@1に平均$3ミリ秒"}},

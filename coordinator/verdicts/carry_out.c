@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Carries out what a watch has decided: sends bursts to the fleet, writes new states to the log,
  * and passes alerts with their evidence to alerts.c. No other file does that. */
+#include "coordinator/core/shared_fault.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
@@ -94,6 +95,27 @@ static void seen_from(json_t *votes, char *text, size_t room)
 	}
 }
 
+/* Appends to TEXT what the failing seats have in common. A host has no name, only a fingerprint. */
+static void name_shared_fault(const struct watched_monitor *wd, char *text, size_t room)
+{
+	struct shared_fault fault = shared_fault_now(wd->w, clock_now_ms());
+	const struct probe *probe = fault.place == SHARED_PROVIDER
+					    ? verdicts_voter(wd->v, wd->w->voter[fault.voter].key)
+					    : NULL;
+	const struct region *region =
+		probe ? registry_region(wd->v->c->registry, probe->region) : NULL;
+	const char *provider = probe && probe->provider ? probe->provider
+			       : region                 ? region->provider
+							: NULL;
+	size_t used = strlen(text);
+
+	if (fault.place == SHARED_HOST)
+		snprintf(text + used, room - used, "; their probes share one host");
+	else if (provider)
+		snprintf(
+			text + used, room - used, "; their probes share the provider %s", provider);
+}
+
 /* Writes the reason of an alert to TEXT. Alerts that rest on several checks have their own words;
  * for the others it is what the voters found. */
 static void reason_of(const struct watched_monitor *wd, const struct watch_action *action,
@@ -105,6 +127,7 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 		break;
 	case ALERT_REGIONAL:
 		seen_from(votes, text, room);
+		name_shared_fault(wd, text, room);
 		break;
 	case ALERT_SLOW:
 		if (action->reason == REASON_SLOW_UNUSUAL)
@@ -211,6 +234,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	};
 
 	reason_of(wd, action, votes, text, sizeof(text));
+	facts.unconfirmed = action->kind == ALERT_REGIONAL && wd->w->shared.informs_only;
 	if (action->kind == ALERT_CERTIFICATE && action->type != WATCH_CLOSE) {
 		facts.certificate = certificates_describe(wd);
 		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;

@@ -3,6 +3,7 @@
 #include "coordinator/verdicts/internal.h"
 
 #include "coordinator/core/outage_times.h"
+#include "coordinator/core/shared_fault.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
@@ -340,6 +341,8 @@ static void restore_alert(void *arg, const struct alert *alert)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
 		alerts_note_outage(v->c->alerts, &subject, true);
+	if (kind == ALERT_REGIONAL && alert->reason.unconfirmed)
+		shared_fault_restore(wd->w);
 	certificates_restore(wd, alert);
 	json_t *votes = json_block_load(&alert->votes);
 	silent_votes_load(wd, votes);

@@ -199,6 +199,9 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 		snprintf(text, room,
 			"probe %s (%s) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them",
 			probe->name, probe->region);
+	else if (s->facts.dissents == 0) /* the alert outlasts its cause */
+		snprintf(text, room, "probe %s (%s) contradicted the quorum, but does not now%s",
+			probe->name, probe->region, where);
 	else
 		snprintf(text, room,
 			"probe %s (%s) contradicts the quorum on %d of its %d monitors%s",

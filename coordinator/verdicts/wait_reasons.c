@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/wait_reasons.h"
 
 #include "coordinator/core/pace.h"
+#include "coordinator/core/shared_fault.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -223,6 +224,26 @@ static void hold_opinions(struct watched_monitor *wd, int64_t now_ms, struct wai
 			span(h->until_ms - now_ms, left));
 }
 
+static bool is_shared(const struct watch *w, int64_t now_ms)
+{
+	return w->shared.has_held && now_ms < w->disputed_since_ms + SHARED_FAULT_WAIT_MS &&
+	       shared_fault_now(w, now_ms).place != SHARED_NOTHING;
+}
+
+static void hold_shared(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
+{
+	char left[SPAN_SIZE];
+
+	if (!is_shared(wd->w, now_ms))
+		return;
+	h->until_ms = wd->w->disputed_since_ms + SHARED_FAULT_WAIT_MS;
+	h->words = mem_printf(
+		"the failing seats share one %s, and a seat outside it reaches the target: the down alert "
+		"opens if they still fail in %s",
+		shared_fault_now(wd->w, now_ms).place == SHARED_HOST ? "host" : "provider",
+		span(h->until_ms - now_ms, left));
+}
+
 static bool is_overruled(const struct watch *w)
 {
 	return w->opinions && w->opinions->overruled;
@@ -232,7 +253,7 @@ static void hold_overruled(struct watched_monitor *wd, int64_t now_ms, struct wa
 {
 	char left[SPAN_SIZE];
 
-	if (!is_overruled(wd->w))
+	if (!is_overruled(wd->w) || is_shared(wd->w, now_ms))
 		return;
 	if (wd->w->rule.opinions == OPINIONS_DECIDE) {
 		h->words =
@@ -251,7 +272,8 @@ static void hold_dispute(struct watched_monitor *wd, int64_t now_ms, struct wait
 {
 	char left[SPAN_SIZE];
 
-	if (wd->w->disputed_since_ms == 0 || wd->w->rule.dispute_ms == 0 || is_overruled(wd->w))
+	if (wd->w->disputed_since_ms == 0 || wd->w->rule.dispute_ms == 0 || is_overruled(wd->w) ||
+		is_shared(wd->w, now_ms))
 		return;
 	h->until_ms = wd->w->disputed_since_ms + wd->w->rule.dispute_ms;
 	h->words = mem_printf(
@@ -335,6 +357,7 @@ static const struct {
 	{"budget", hold_budget},
 	{"unanswered", hold_unanswered},
 	{"second_opinion", hold_opinions},
+	{"shared_fault", hold_shared},
 	{"overruled", hold_overruled},
 	{"dispute", hold_dispute},
 	{"pace", hold_pace},

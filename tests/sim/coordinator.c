@@ -288,6 +288,10 @@ static struct watch *seat_watch(struct world *wo, struct sim_monitor *mo)
 	w->opinions = rule.opinions != OPINIONS_NONE ? &mo->opinions : NULL;
 	for (int i = 0; i < mo->n_voters; i++)
 		watch_suspect(w, mo->seats[i].key, suspect_of(&wo->probe[mo->seats[i].key - 1]));
+	for (int i = 0; i < mo->n_voters; i++) {
+		uint32_t key = mo->seats[i].key;
+		watch_place(w, key, wo->s->at_provider[key - 1], wo->s->on_host[key - 1]);
+	}
 	free(mo->w);
 	return w;
 }

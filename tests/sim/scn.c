@@ -85,6 +85,17 @@ static void read_probes(struct reader *r)
 		reader_fail(r, "1 to %d probes", SCN_PROBES_MAX);
 }
 
+static void read_place(struct reader *r, bool is_there[SCN_PROBES_MAX])
+{
+	while (!r->failed && r->i < r->n) {
+		int probe = reader_number(r);
+		if (probe < 1 || probe > r->s->probes)
+			reader_fail(r, "probes are 1 to %d", r->s->probes);
+		else
+			is_there[probe - 1] = true;
+	}
+}
+
 static void read_option(struct reader *r, struct scn_monitor *m)
 {
 	static const char *const names[] = {"interval", "timeout", "after", "gap", "rounds",
@@ -295,8 +306,8 @@ static void read_at(struct reader *r)
 
 static void read_line(struct reader *r, const char *text)
 {
-	static const char *const words[] = {
-		"probes", "monitor", "monitors", "latency", "at", "expect", "end", NULL};
+	static const char *const words[] = {"probes", "monitor", "monitors", "latency", "at",
+		"expect", "end", "provider", "host", NULL};
 
 	switch (reader_one_of(r, words, reader_next(r))) {
 	case 0:
@@ -319,6 +330,12 @@ static void read_line(struct reader *r, const char *text)
 		break;
 	case 6:
 		r->s->end_ms = reader_duration(r);
+		break;
+	case 7:
+		read_place(r, r->s->at_provider);
+		break;
+	case 8:
+		read_place(r, r->s->on_host);
 		break;
 	}
 	if (!r->failed && r->i < r->n)

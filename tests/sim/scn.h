@@ -5,6 +5,7 @@
  *
  *   probes 3 regions
  *   probes 6 in 3 regions
+ *   provider 1 2   or   host 1 2   these probes share one
  *   monitor NAME [interval 60s] [timeout 10s] [after 0s] [rounds 2] [gap 3s]
  *                [seats 5] [per_seat 1] [down Q] [up U] [undetermined_after 2m]
  *                [recovered_after 0s] [flapping CHANGES WINDOW] (default 6 1h)
@@ -171,6 +172,7 @@ struct scn_expect {
 struct scn {
 	const char *file;
 	int probes, regions;
+	bool at_provider[SCN_PROBES_MAX], on_host[SCN_PROBES_MAX];
 	int64_t latency_ms;
 	int64_t end_ms;
 	struct scn_monitor monitor[SCN_MONITORS_MAX];

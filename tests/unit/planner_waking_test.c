@@ -151,6 +151,8 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage.mostly_down = true},
 		{.sent = "0 hook opening, 900 chat opening, 900 push opening", ALERT_REGIONAL, SEVERITY_WARNING},
 		{.sent = "0 hook opening, 300 chat opening, 300 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.is_target_fault = true},
+		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true},
+		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true, .unset = true},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_REGIONAL, SEVERITY_WARNING, .uninformed = true},
 	};
 	// clang-format on
