@@ -26,6 +26,12 @@ static bool reaches(const json_t *path)
 	return json_is_true(json_object_get(path, "reached"));
 }
 
+/* Why no packet was sent, as after a failed lookup; NULL: the path was traced. */
+static const char *obstacle_of(const json_t *path)
+{
+	return member_text(path, "address") == NULL ? member_text(path, "error") : NULL;
+}
+
 /* The place of ADDRESS on PATH; 0: it is not on it. */
 static size_t place_of(const json_t *path, const char *address)
 {
@@ -57,7 +63,7 @@ static bool end_together(const json_t *failing, const json_t *passing)
 
 static const char *finding_of(const json_t *failing, const json_t *passing)
 {
-	if (failing == NULL)
+	if (failing == NULL || obstacle_of(failing) != NULL)
 		return "unclear";
 	if (reaches(failing))
 		return "reached";
@@ -86,6 +92,8 @@ static char *words_of(const char *finding, const json_t *failing, const json_t *
 
 	if (failing == NULL)
 		return mem_strdup("the failing probe did not report its path");
+	if (obstacle_of(failing) != NULL)
+		return mem_printf("%s could not trace its path: %s", a, obstacle_of(failing));
 	if (strcmp(finding, "reached") == 0)
 		return mem_printf(
 			"pings of %s reach the target, so the fault is not on the path", a);
@@ -114,9 +122,10 @@ static char *words_of(const char *finding, const json_t *failing, const json_t *
 
 json_t *paths_compare(json_t *failing, json_t *passing)
 {
-	const char *finding = finding_of(failing, passing);
-	const char *common = strcmp(finding, "common") == 0 ? last_router(failing, passing) : NULL;
-	char *words = words_of(finding, failing, passing);
+	const json_t *other = obstacle_of(passing) == NULL ? passing : NULL;
+	const char *finding = finding_of(failing, other);
+	const char *common = strcmp(finding, "common") == 0 ? last_router(failing, other) : NULL;
+	char *words = words_of(finding, failing, other);
 	json_t *out = json_pack("{s:O?, s:O?, s:s, s:s?, s:s}", "failing", failing, "passing",
 		passing, "finding", finding, "last_common", common, "words", words);
 	free(words);

@@ -18,7 +18,7 @@ extern const char *const path_finding_names[]; /* reached common apart silent un
  *   common     last_common is the last router on both paths
  *   apart      the paths have no router in common
  *   silent     no router answers the failing probe
- *   unclear    both paths end behind the same router, or only one of them is known
+ *   unclear    both paths end behind the same router, or one of them is missing or could not be traced
  */
 json_t *paths_compare(json_t *failing, json_t *passing);
 

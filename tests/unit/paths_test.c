@@ -12,13 +12,17 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* "10.0.0.1 * 10.0.0.2 !" : hops with blanks between them, * for one that is silent, ! when the last one is the target. */
+/* "10.0.0.1 * 10.0.0.2 !" : hops with blanks between them, * for one that is silent, ! when the last one is the target;
+ * ? alone: the lookup failed. */
 static json_t *path_of(const char *probe, const char *text)
 {
 	json_t *hops = text != NULL ? json_array() : NULL, *path;
 	bool reached = false;
 	if (text == NULL)
 		return NULL;
+	if (strcmp(text, "?") == 0)
+		return json_pack("{s:s, s:n, s:b, s:o, s:s}", "probe", probe, "address", "reached",
+			false, "hops", hops, "error", "SERVFAIL");
 	for (const char *at = text; *at != '\0';) {
 		size_t n = strcspn(at, " ");
 		if (*at == '!')
@@ -58,6 +62,9 @@ static void test_findings(void **state UNUSED)
 		{"10.0.1.1 10.0.9.1", "10.0.2.1 10.0.9.1", "unclear", NULL,
 			"do not show the fault"},
 		{"10.0.1.1", NULL, "unclear", NULL, "responds to a is 10.0.1.1 (hop 1)"},
+		{"?", "10.0.2.1 192.0.2.1 !", "unclear", NULL,
+			"a could not trace its path: SERVFAIL"},
+		{"10.0.1.1", "?", "unclear", NULL, "only one path is known"},
 		{NULL, "10.0.1.1 192.0.2.1 !", "unclear", NULL, "did not report"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
