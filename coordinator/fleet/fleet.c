@@ -369,7 +369,7 @@ static bool hung_up_hook(void *arg, uint32_t key)
 {
 	const struct member *m = fleet_find(arg, key);
 
-	return m && m->seen && !m->session[0];
+	return m && m->hung_up;
 }
 
 void fleet_set_wire(struct fleet *f, const struct fleet_wire *wire)
@@ -436,8 +436,11 @@ void fleet_disconnected(struct fleet *f, uint32_t probe_key)
 {
 	struct member *m = fleet_find(f, probe_key);
 
-	if (m)
-		session_end(m);
+	if (!m || !m->session[0])
+		return;
+	/* After missed heartbeats, it is a timeout that has closed the connection. */
+	m->hung_up = clock_now_ms() - m->reported_at_ms < 2 * HEARTBEAT_MS;
+	session_end(m);
 }
 
 /* ---- for people */

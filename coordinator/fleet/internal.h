@@ -64,6 +64,7 @@ struct member {
 	/* What the probe said of itself when it opened the last session; the token is wiped. */
 	struct hello hello;
 	bool seen;         /* the probe has opened a session since the coordinator started */
+	bool hung_up;      /* the probe ended its last session; its network did not just fail */
 	int looked_around; /* how often it had to, see fleet_look_around() */
 	int64_t heard_wall_ms;
 	int64_t opened_at_ms, reported_at_ms; /* the last session, and the last report in it */

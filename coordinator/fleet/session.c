@@ -43,6 +43,7 @@ void session_silent(void *arg)
 	log_warning("probe.silent name=%s silent_ms=%d msg=\"no heartbeat: its session has ended\"",
 		log_quote(probe ? probe->name : NULL), SESSION_SILENT_MS);
 	f->counts.silent_sessions++;
+	m->hung_up = m->links == 0; /* without the door, there is no network that could fail */
 	session_end(m);
 	if (f->wire.cut_silent)
 		f->wire.cut_silent(f->wire.arg, m->key);
@@ -88,6 +89,7 @@ static void begin_session(struct member *m, struct hello *take)
 	HASH_ADD(hh_session, m->fleet->sessions, session_index, SESSION_INDEX_BYTES, m);
 	m->fleet->counts.sessions++;
 	m->seen = true;
+	m->hung_up = false;
 	m->opened_at_ms = m->reported_at_ms = clock_now_ms();
 	m->looked_around = m->fleet->look_around;
 	m->reset = m->snapshot = true;

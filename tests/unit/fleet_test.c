@@ -856,6 +856,32 @@ static void test_a_session_without_heartbeats_ends_after_exactly_its_deadline(vo
 	}
 }
 
+/* A network that fails closes no connection: it is the coordinator that ends such a session. */
+static void test_silence_at_the_door_is_no_hang_up(void **state)
+{
+	static const struct {
+		bool door;
+		int64_t closed_after_ms;
+		bool hung_up;
+	} cases[] = {{true, 1000, true}, {true, 29000, false}, {true, 31000, false},
+		{false, 31000, true}};
+	struct world *w = *state;
+	uint32_t key = registry_probe(w->c.registry, "tokyo-1")->key;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		if (cases[i].door)
+			fleet_link_opened(w->c.fleet, key);
+		join(w);
+		assert_false(fleet_find(w->c.fleet, key)->hung_up);
+		test_advance(w->c.loop, cases[i].closed_after_ms);
+		if (cases[i].door) {
+			fleet_link_closed(w->c.fleet, key);
+			fleet_disconnected(w->c.fleet, key);
+		}
+		assert_int_equal(fleet_find(w->c.fleet, key)->hung_up, cases[i].hung_up);
+	}
+}
+
 /* ---- an idle link */
 
 #define SETTLING_MONITORS 4
@@ -946,6 +972,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_results_are_taken_for_assigned_monitors_only,
 			setup_without_monitor, teardown),
 		TEST(test_a_session_without_heartbeats_ends_after_exactly_its_deadline),
+		TEST(test_silence_at_the_door_is_no_hang_up),
 		TEST(test_a_probe_above_its_limits_is_held_back),
 		cmocka_unit_test_setup_teardown(
 			test_the_link_settles, setup_without_monitor, teardown),
