@@ -44,46 +44,126 @@ int assign_domains(const struct candidate *c, size_t n)
 /* ---- which domains get a seat */
 
 struct chosen {
-	uint64_t domain[SEATS_MAX];
+	const struct candidate *first[SEATS_MAX]; /* the first voter of each domain */
 	int n;
 };
 
 static int chosen_find(const struct chosen *chosen, uint64_t domain)
 {
 	for (int i = 0; i < chosen->n; i++)
-		if (chosen->domain[i] == domain)
+		if (chosen->first[i]->domain == domain)
 			return i;
 	return -1;
 }
 
-/* The heaviest domain that is not chosen yet, among the available candidates or among all; NULL:
- * none is left. */
-static const struct candidate *best_domain(uint64_t monitor_hash, const struct candidate *c,
-	size_t n, bool available, const struct chosen *chosen)
+/*
+ * A region can have probes at several providers, so spreading the seats is a bipartite matching of
+ * domains and providers. It is found by augmenting paths, with a limit of seats per provider that
+ * rises only when no domain fits any more.
+ */
+struct search {
+	uint64_t monitor_hash;
+	const struct candidate *c;
+	size_t n;
+	struct chosen *chosen;
+	bool available; /* only available probes are considered, and the limit applies */
+	int limit;
+	/* The providers at their limit that were tried. Each has a seat, so the room suffices. */
+	uint64_t full[SEATS_MAX];
+	int n_full;
+};
+
+static bool is_considered(const struct search *s, const struct candidate *c)
+{
+	for (int i = 0; i < s->n_full; i++)
+		if (s->full[i] == c->provider)
+			return false;
+	return c->available || !s->available;
+}
+
+/* The heaviest probe in the heaviest domain that is not chosen yet; NULL: none is left. */
+static const struct candidate *best_domain(const struct search *s)
 {
 	const struct candidate *best = NULL;
 
-	for (size_t i = 0; i < n; i++) {
-		if ((available && !c[i].available) || chosen_find(chosen, c[i].domain) >= 0)
+	for (const struct candidate *c = s->c; s->n > 0 && c < s->c + s->n; c++) {
+		if (!is_considered(s, c) || chosen_find(s->chosen, c->domain) >= 0)
 			continue;
-		if (!best || assign_is_heavier(monitor_hash, c[i].domain, best->domain))
-			best = &c[i];
+		if (!best || (c->domain == best->domain ? assign_is_heavier(s->monitor_hash,
+								  c->hash, best->hash)
+							: assign_is_heavier(s->monitor_hash,
+								  c->domain, best->domain)))
+			best = c;
 	}
 	return best;
+}
+
+static const struct candidate *best_probe(const struct search *s, uint64_t domain)
+{
+	const struct candidate *best = NULL;
+
+	for (const struct candidate *c = s->c; c < s->c + s->n; c++)
+		if (c->domain == domain && is_considered(s, c) &&
+			(!best || assign_is_heavier(s->monitor_hash, c->hash, best->hash)))
+			best = c;
+	return best;
+}
+
+/* Whether PROVIDER can take one more seat, if necessary after one of its domains has changed to a
+ * probe at another provider. If not, it is noted as full. */
+static bool make_room(struct search *s, uint64_t provider)
+{
+	const struct candidate **first = s->chosen->first, *other;
+	int seats = 0;
+
+	for (int i = 0; i < s->chosen->n; i++)
+		seats += first[i]->provider == provider;
+	if (provider == 0 || !s->available || seats < s->limit)
+		return true;
+	s->full[s->n_full++] = provider;
+	for (int i = 0; i < s->chosen->n; i++) {
+		while (first[i]->provider == provider &&
+			(other = best_probe(s, first[i]->domain))) {
+			if (make_room(s, other->provider)) {
+				first[i] = other;
+				return true;
+			}
+		}
+	}
+	return false;
+}
+
+/* Adds domains up to SEATS. Returns whether the limit has kept one out. */
+static bool add_domains(struct search *s, int seats)
+{
+	const struct candidate *best;
+
+	s->n_full = 0;
+	while (s->chosen->n < seats && (best = best_domain(s))) {
+		int n_full = s->n_full;
+		if (!make_room(s, best->provider))
+			continue;
+		s->n_full = n_full; /* those on the path may be able to make room again */
+		s->chosen->first[s->chosen->n++] = best;
+	}
+	return s->chosen->n < seats && s->n_full > 0;
 }
 
 static void choose_domains(uint64_t monitor_hash, const struct candidate *c, size_t n, int seats,
 	struct chosen *chosen)
 {
+	struct search s = {.monitor_hash = monitor_hash,
+		.c = c,
+		.n = n,
+		.chosen = chosen,
+		.available = true,
+		.limit = 1};
+
 	chosen->n = 0;
-	while (chosen->n < seats) {
-		const struct candidate *best = best_domain(monitor_hash, c, n, true, chosen);
-		if (!best)
-			best = best_domain(monitor_hash, c, n, false, chosen);
-		if (!best)
-			return;
-		chosen->domain[chosen->n++] = best->domain;
-	}
+	while (add_domains(&s, seats))
+		s.limit++;
+	s.available = false;
+	add_domains(&s, seats);
 }
 
 /* ---- which seat each domain gets */
@@ -101,7 +181,7 @@ static const struct candidate *find_key(const struct candidate *c, size_t n, uin
 static void number_seats(const struct candidate *c, size_t n, const struct assigned *previous,
 	int n_previous, struct chosen *chosen)
 {
-	uint64_t at[SEATS_MAX];
+	const struct candidate *at[SEATS_MAX];
 	bool taken[SEATS_MAX] = {false}, placed[SEATS_MAX] = {false};
 
 	for (int i = 0; i < n_previous; i++) {
@@ -110,7 +190,7 @@ static void number_seats(const struct candidate *c, size_t n, const struct assig
 		int seat = previous[i].seat;
 		if (which < 0 || placed[which] || seat < 0 || seat >= chosen->n || taken[seat])
 			continue;
-		at[seat] = was->domain;
+		at[seat] = chosen->first[which];
 		taken[seat] = placed[which] = true;
 	}
 	int seat = 0;
@@ -119,10 +199,10 @@ static void number_seats(const struct candidate *c, size_t n, const struct assig
 			continue;
 		while (taken[seat])
 			seat++;
-		at[seat++] = chosen->domain[i];
+		at[seat++] = chosen->first[i];
 	}
 	for (int i = 0; i < chosen->n; i++)
-		chosen->domain[i] = at[i];
+		chosen->first[i] = at[i];
 }
 
 /* ---- which probes vote for a seat */
@@ -135,15 +215,16 @@ static bool has_key(const struct assigned *out, int n, uint32_t key)
 	return false;
 }
 
-static int fill_seat(uint64_t monitor_hash, const struct candidate *c, size_t n, uint64_t domain,
-	int per_seat, struct assigned *out)
+static int fill_seat(uint64_t monitor_hash, const struct candidate *c, size_t n,
+	const struct candidate *first, int per_seat, struct assigned *out)
 {
 	int filled = 0;
 
+	out[filled++] = (struct assigned){.key = first->key};
 	while (filled < per_seat) {
 		const struct candidate *best = NULL;
 		for (size_t i = 0; i < n; i++) {
-			if (c[i].domain != domain || has_key(out, filled, c[i].key))
+			if (c[i].domain != first->domain || has_key(out, filled, c[i].key))
 				continue;
 			if (!best || c[i].available > best->available ||
 				(c[i].available == best->available &&
@@ -168,7 +249,7 @@ int assign_seats(uint64_t monitor_hash, const struct candidate *c, size_t n, int
 	number_seats(c, n, previous, previous ? n_previous : 0, &chosen);
 	for (int seat = 0; seat < chosen.n; seat++) {
 		int filled =
-			fill_seat(monitor_hash, c, n, chosen.domain[seat], per_seat, out + voters);
+			fill_seat(monitor_hash, c, n, chosen.first[seat], per_seat, out + voters);
 		for (int i = 0; i < filled; i++)
 			out[voters + i].seat = seat;
 		voters += filled;

@@ -5,6 +5,9 @@
  * Failure domains get seats by rendezvous hashing (highest random weight): when a probe or a domain
  * comes or goes, no more seats move than necessary. Within a seat's domain the probes with the
  * highest weights vote.
+ *
+ * Providers come before weights: among the available probes, no other choice of domains, and of the
+ * first voter in each, gives the provider with the most seats fewer of them.
  */
 #ifndef QUORATE_CORE_ASSIGN_H
 #define QUORATE_CORE_ASSIGN_H
@@ -25,6 +28,8 @@ struct candidate {
 	bool available;
 	/* In quarantine itself, so it may not replace another probe that is in quarantine. */
 	bool barred;
+	uint64_t
+		provider; /* hash of its provider; 0: unknown, which it shares with no other probe */
 };
 
 struct assigned {
@@ -42,7 +47,7 @@ int assign_domains(const struct candidate *c, size_t n);
  * Fills min(seats, domains) seats with up to PER_SEAT probes each. OUT has room for seats *
  * per_seat entries. PREVIOUS (may be NULL) is the last result: domains that stay keep the number of
  * their seat, and new ones get the free numbers. Domains with an available probe are preferred,
- * then those with the highest weight; the same holds for the probes of a seat. The order of C does
+ * then those that spread the seats over providers, then those with the highest weight; the same holds for the probes of a seat. The order of C does
  * not matter. Returns the number of voters, and in *N_SEATS the number of filled seats.
  */
 int assign_seats(uint64_t monitor_hash, const struct candidate *c, size_t n, int seats,

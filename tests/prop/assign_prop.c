@@ -370,6 +370,75 @@ static void test_phases(void **state)
 		assert_in_range(tenth[i], 390, 610);
 }
 
+#define PROVIDERS 4
+
+static int most_seats(const int seats[PROVIDERS + 1])
+{
+	int most = 1; /* probes without a provider share none */
+
+	for (int p = 1; p <= PROVIDERS; p++)
+		most = seats[p] > most ? seats[p] : most;
+	return most;
+}
+
+/* Tries each choice of WANTED available probes from FROM on, in different domains that are not in TAKEN. */
+static int best_spread(
+	const struct trial *t, size_t from, int wanted, unsigned taken, int seats[PROVIDERS + 1])
+{
+	int best = wanted == 0 ? most_seats(seats) : SEATS_MAX + 1;
+
+	for (size_t i = from; wanted > 0 && i < t->n; i++) {
+		unsigned domain = 1U << t->c[i].domain / 7919;
+		if (!t->c[i].available || (taken & domain))
+			continue;
+		seats[t->c[i].provider]++;
+		int most = best_spread(t, i + 1, wanted - 1, taken | domain, seats);
+		seats[t->c[i].provider]--;
+		best = most < best ? most : best;
+	}
+	return best;
+}
+
+static void test_no_choice_spreads_better_over_providers(void **state)
+{
+	struct rng r = {seed};
+
+	(void)state;
+	for (int run = 0; run < RUNS; run++) {
+		struct trial t = random_trial(&r), reversed;
+		int providers = 1 + rng_below(&r, PROVIDERS), unknown = rng_below(&r, 2);
+		int seats[PROVIDERS + 1] = {0}, none[PROVIDERS + 1] = {0}, available = 0;
+
+		t.n /= 2;
+		t.per_seat = 1;
+		assign(&t, NULL);
+		for (int i = 0; i < t.n_out; i++)
+			available += candidate(&t, t.out[i].key)->available;
+		int n_seats = t.n_seats, left = available;
+		for (size_t i = 0; i < t.n; i++)
+			t.c[i].provider =
+				(uint64_t)(1 - unknown + rng_below(&r, providers + unknown));
+		assign(&t, NULL);
+		for (int i = 0; i < t.n_out; i++) {
+			const struct candidate *c = candidate(&t, t.out[i].key);
+			assert_int_equal(seat_of_domain(&t, c->domain), t.out[i].seat);
+			seats[c->provider] += c->available;
+			left -= c->available;
+		}
+		/* Spreading costs neither a seat nor an available voter. */
+		assert_int_equal(t.n_seats, n_seats);
+		assert_int_equal(left, 0);
+		assert_int_equal(most_seats(seats), best_spread(&t, 0, available, 0, none));
+
+		reversed = t;
+		for (size_t i = 0; i < t.n; i++)
+			reversed.c[i] = t.c[t.n - 1 - i];
+		assign(&reversed, NULL);
+		for (int i = 0; i < t.n_out; i++)
+			assert_int_equal(reversed.out[i].key, t.out[i].key);
+	}
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
@@ -381,6 +450,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(test_coming_back),
 		cmocka_unit_test(test_replaced),
 		cmocka_unit_test(test_even_shares),
+		cmocka_unit_test(test_no_choice_spreads_better_over_providers),
 		cmocka_unit_test(test_phases),
 	};
 	seed = rng_seed(argc, argv);
