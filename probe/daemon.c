@@ -6,6 +6,7 @@
 #include "probe/daemon.h"
 
 #include "probe/daemon_internal.h"
+#include "probe/host_id.h"
 #include "probe/link/agent.h"
 #include "probe/selftest/anchors.h"
 #include "probe/selftest/resolver_guard.h"
@@ -180,6 +181,7 @@ static int open_parts(struct daemon *d)
 	struct agent_config config = {.probe = d->conf.name,
 		.token = d->token,
 		.software = version_of_probe,
+		.host = host_id(),
 		.report_address = d->conf.report_address,
 		.orders_address = d->conf.orders_address,
 		.results_max = d->conf.results_max,

@@ -64,6 +64,8 @@ static const struct field hello_fields[] = {
 	 .doc = "Generated at each start of the probe: (probe, boot, sequence) identifies a result permanently."},
 	{.name = "software", .type = FIELD_STRING, .offset = offsetof(struct hello, software), .max = 128,
 	 .doc = "Program and version, for people."},
+	{.name = "host", .type = FIELD_STRING, .offset = offsetof(struct hello, host), .min = 1, .max = 64,
+	 .doc = "A salted hash of the kernel's boot id, equal for the probes of one host. Without it, the host is unknown."},
 	{.name = "capabilities", .type = FIELD_OBJECT, .offset = offsetof(struct hello, capabilities),
 	 .sub = &capabilities_schema, .doc = "What the probe can and is willing to do."},
 };

@@ -42,6 +42,7 @@ struct hello {
 	char *token;    /* secret: never logged */
 	struct id boot; /* of this run of the probe; (probe, boot, sequence) names a result */
 	char *software; /* "quorate-probe/0.1.0" */
+	char *host;     /* equal for the probes of one host; NULL: unknown */
 	struct capabilities capabilities;
 };
 

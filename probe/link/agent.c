@@ -91,12 +91,14 @@ static void send_hello(struct agent *a)
 	hello.probe = mem_strdup(a->config.probe);
 	hello.token = mem_strdup(a->config.token);
 	hello.software = mem_strdup(a->config.software);
+	mem_set(&hello.host, a->config.host);
 	a->hooks.capabilities(a->hooks.arg, &hello.capabilities);
 	size_t size_bytes = 0;
 	char *text = message_encode(MESSAGE_HELLO, &hello, &size_bytes);
 	free(hello.probe);
 	mem_free_secret(hello.token);
 	free(hello.software);
+	free(hello.host);
 	ensure(text); /* all parts have limits far below that of a message */
 
 	int64_t wait_ms = agent_backoff_ms(HELLO_WAIT_FROM + a->silences, rand_below(UINT32_MAX));

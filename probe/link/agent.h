@@ -15,6 +15,7 @@ struct agent;
 
 struct agent_config { /* borrowed as long as the agent exists */
 	const char *probe, *token, *software;
+	const char *host; /* see host_id.h; NULL: unknown */
 	const char *report_address, *orders_address;
 	int64_t results_max;
 	const char *state_dir;   /* the folder of the spool */
