@@ -93,6 +93,18 @@ static void print_words(struct cli *cli, const char *label, const json_t *list)
 		evidence_line(cli, i == 0 ? label : "", value_text(one, "words", NULL));
 }
 
+static void print_shared_places(struct cli *cli, const json_t *x)
+{
+	const json_t *left = value_at(x, "tolerance_left");
+
+	print_words(cli, "shared", value_at(x, "shared_places"));
+	if (left)
+		evidence_printf(cli, "",
+			"so it really tolerates %s lying, or %s with a broken path and %s silent",
+			value_text(left, "lying", "?"), value_text(left, "broken_path", "?"),
+			value_text(left, "silent", "?"));
+}
+
 /* Says what would change the decision, and what is needed for a change. */
 static void print_outlook(struct cli *cli, const json_t *x)
 {
@@ -111,7 +123,9 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_headline(cli, x);
 	evidence_line(cli, "decision", value_text(x, "sentence", value_text(x, "decision", NULL)));
 	print_rule(cli, value_at(x, "rule"));
+	print_shared_places(cli, x);
 	print_tally(cli, value_at(x, "tally"));
+	evidence_line(cli, "addresses", value_text(x, "different_addresses", NULL));
 	print_burst(cli, value_at(x, "burst"));
 	evidence_line(cli, "failures", value_text(x, "failures.words", NULL));
 	print_words(cli, "unusual", value_at(x, "unusual"));

@@ -159,6 +159,13 @@ static void print_margin(struct cli *cli, const json_t *status)
 			blind == 1 ? "" : "s");
 }
 
+static void print_shared_places(struct cli *cli, const json_t *places)
+{
+	for (size_t i = 0; i < json_array_size(places); i++)
+		evidence_line(cli, i == 0 ? "shared" : "",
+			value_text(json_array_get(places, i), "words", NULL));
+}
+
 static void print_acme(struct cli *cli, const json_t *certificate)
 {
 	const char *expires_at = value_text(certificate, "expires_at", NULL);
@@ -246,6 +253,7 @@ static void print_page(struct cli *cli, const json_t *status)
 	print_headline(cli, status);
 	print_counts(cli, "monitors", value_at(status, "monitors"), states);
 	print_margin(cli, status);
+	print_shared_places(cli, value_at(status, "shared_places"));
 	print_counts(cli, "probes", value_at(status, "probes"), standings);
 	evidence_printf(cli, "alerts", "%" PRId64 " open", value_int(status, "alerts.open", 0));
 	if (value_int(status, "alerts.reach_nobody", 0) > 0)

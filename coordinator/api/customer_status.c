@@ -3,6 +3,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/reach.h"
+#include "coordinator/verdicts/places.h"
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
 
@@ -14,6 +15,7 @@ struct customer_status {
 	struct id last; /* the monitor that was looked at last */
 	struct verdict_counts counts;
 	size_t total;
+	json_t *places; /* see places_count() */
 };
 
 static void release(void *arg)
@@ -21,6 +23,7 @@ static void release(void *arg)
 	struct customer_status *s = arg;
 
 	chore_stop(&s->chore);
+	json_decref(s->places);
 	free(s);
 }
 
@@ -30,9 +33,11 @@ static void finish(const struct customer_status *s)
 				  s->r->coordinator->alerts, caller_scope(s->r), &unreached);
 
 	reach_reply(s->r,
-		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}}", "status", "ok", "version",
+		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}, s:o}", "status", "ok", "version",
 			version_of_build, "monitors", monitor_counts_json(&s->counts, s->total),
-			"alerts", "open", (json_int_t)open, "reach_nobody", (json_int_t)unreached));
+			"alerts", "open", (json_int_t)open, "reach_nobody", (json_int_t)unreached,
+			"shared_places",
+			places_list(s->r->coordinator->verdicts, s->places, caller_scope(s->r))));
 }
 
 static bool count_next(void *arg)
@@ -51,6 +56,7 @@ static bool count_next(void *arg)
 		return true;
 	s->counts.by_state[verdicts_state(c->verdicts, &entry->m.id, &since_wall_ms)]++;
 	s->total++;
+	places_count(c->verdicts, &entry->m.id, s->places);
 	return true;
 }
 
@@ -59,5 +65,6 @@ void reply_customer_status(struct api_request *r)
 	struct customer_status *s = api_keep(r, mem_alloc(sizeof(*s)), release);
 
 	s->r = r;
+	s->places = json_object();
 	api_start_chore(r, &s->chore, count_next, s);
 }

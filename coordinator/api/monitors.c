@@ -85,6 +85,9 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 		show_default_status(out, m);
 	else
 		monitor_restate(c->registry, m, out);
+	if (json_object_get(out, "domain"))
+		json_object_set_new(out, "domain",
+			json_string(failure_domain_names[registry_seat_domain(c->registry, m)]));
 	json_object_set_new(out, "state", json_string(monitor_state_names[state]));
 	json_object_set_new(out, "since", json_time(since_wall_ms));
 	if (registry_longest_pause(entry))

@@ -82,7 +82,7 @@ static bool has_inline_credentials(const struct monitor *m)
 	return differ;
 }
 
-static void add_monitor(json_t *found, const struct registered *entry)
+static void add_monitor(json_t *found, struct registry *r, const struct registered *entry)
 {
 	const struct monitor *m = &entry->m;
 	const char *owner = m->organization;
@@ -93,7 +93,8 @@ static void add_monitor(json_t *found, const struct registered *entry)
 	add(found, "sources of monitors", m->source != NULL, owner, m->name);
 	/* A coordinator that has no probes yet chooses regions, which may give the monitor fewer seats. */
 	add(found, "automatic failure domains",
-		m->quorum.domain == DOMAIN_AUTO && m->domain > DOMAIN_REGION, owner, m->name);
+		m->quorum.domain == DOMAIN_AUTO && registry_seat_domain(r, m) > DOMAIN_REGION,
+		owner, m->name);
 }
 
 static void add_page(json_t *found, struct coordinator *c, const struct status_page *page)
@@ -115,7 +116,7 @@ json_t *omissions_list(struct coordinator *c, const char *scope)
 
 	OBJECTS_FOREACH (r, &monitor_type, const struct registered, monitor)
 		if (registry_owns(scope, monitor->m.organization))
-			add_monitor(found, monitor);
+			add_monitor(found, c->registry, monitor);
 	OBJECTS_FOREACH (r, &status_page_type, const struct status_page, page)
 		if (registry_owns(scope, page->organization))
 			add_page(found, c, page);

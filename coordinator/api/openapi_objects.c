@@ -37,6 +37,16 @@ OBJECT(muted) = {
 	{"words", "text", NULL},
 	END};
 OBJECT(tolerated) = {{"lying", "integer", NULL}, {"broken_path", "integer", NULL}, {"silent", "integer", NULL}, END};
+OBJECT(shared_place) = {
+	{"kind", "text", "provider, host or address."},
+	{"name?", "text", "Of the provider; for operators, also the address."},
+	{"probes?", "[text]", "For operators."},
+	{"regions", "[text]", NULL},
+	{"seats?", "integer", "In an explanation: the number of seats that it holds."},
+	{"holds_quorum?", "boolean", "In an explanation."},
+	{"monitors?", "integer", "In the status: the number of monitors whose quorum it holds."},
+	{"words", "text", NULL},
+	END};
 OBJECT(rule) = {
 	{"seats", "integer", NULL},
 	{"down", "integer", "Votes needed for down."},
@@ -297,6 +307,9 @@ OBJECT(explanation) = {
 	{"tally?", "tally", NULL},
 	{"quarantine?", "[quarantined]", "The voters that are in quarantine; for operators."},
 	{"self_test?", "not_judged|null", "The voters whose network self-test does not run, for lack of anchors and of a working control query; null: there are none."},
+	{"shared_places?", "[shared_place]", "The providers, hosts and source addresses that several seats share."},
+	{"tolerance_left?", "tolerated", "The fault tolerance if those seats fail together."},
+	{"different_addresses?", "text", "For operators: says that the seats used different addresses of the target."},
 	{"refusals?", "[refusal]", "Probes that would have a seat, but cannot check it."},
 	{"burst?", "burst|null", "The confirmation rounds in progress."},
 	{"failures?", "failures|null", NULL},
@@ -712,6 +725,7 @@ OBJECT(status) = {
 	{"started_at?", "time", NULL},
 	{"monitors", "{integer}", "The number in each state, and the total."},
 	{"margin?", "margin", "Monitors by the number of further silent seats that their quorum tolerates; blind: the quorum is unreachable."},
+	{"shared_places?", "[shared_place]", "The providers, hosts and source addresses that hold the quorum of a monitor."},
 	{"sight_lost?", "boolean", "More than half of the probes fell silent at once."},
 	{"probes?", "{integer}", "The number in each state, and the total."},
 	{"alerts", "open_alerts", NULL},
@@ -868,6 +882,7 @@ static const struct object objects[] = {
 	PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
 	{"problem", problem, "An error (RFC 9457)."},
 	{"rule", rule, "The quorum with the seats that are registered now, its fault tolerance, and a description."},
+	{"shared_place", shared_place, "A provider, host or source address whose seats can fail together."},
 	{"vote", vote, "The vote of one probe, and whether it counted."},
 	{"evidence", evidence, "The evidence of an alert at one time."},
 	{"alert", alert, "An open or closed alert."},

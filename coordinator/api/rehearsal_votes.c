@@ -164,14 +164,14 @@ int played_votes_seat(struct played_votes *p, struct registry *registry, const s
 {
 	struct candidate c[PLAYED_PROBES_MAX];
 	struct assigned seats[VOTERS_MAX];
+	enum failure_domain level = registry_seat_domain(registry, m);
 	size_t kept = 0;
 	int n, n_seats;
 
 	for (size_t i = 0; i < p->n_probes; i++)
 		c[i] = (struct candidate){.key = (uint32_t)i + 1,
 			.hash = id_hash(&p->probes[i]),
-			.domain =
-				domain_of(registry, &p->probes[i], (enum failure_domain)m->domain),
+			.domain = domain_of(registry, &p->probes[i], level),
 			.available = true};
 	n = assign_seats(
 		id_hash(&m->id), c, p->n_probes, (int)m->quorum.seats, 1, NULL, 0, seats, &n_seats);

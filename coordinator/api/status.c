@@ -15,6 +15,7 @@
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
+#include "coordinator/verdicts/places.h"
 #include "proto/base/version.h"
 #include "quorate/duration.h"
 
@@ -220,7 +221,7 @@ static void handle_status(struct api_request *r)
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o}",
 			"status", status, "single_sign_on", sign_on_json(c), "version",
 			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
 			"started_at", json_time(c->started_wall_ms), "monitors",
@@ -234,7 +235,8 @@ static void handle_status(struct api_request *r)
 			"link", link_json(c), "door", door_json(c), "verdicts", "votes",
 			(json_int_t)counts.votes, "bursts", (json_int_t)counts.bursts,
 			"bursts_denied", (json_int_t)counts.bursts_denied, "transitions",
-			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip));
+			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip,
+			"shared_places", places_list_all(c->verdicts)));
 }
 
 static const struct route routes[] = {

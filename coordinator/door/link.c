@@ -163,13 +163,24 @@ static void write_accepted(struct visitor *v)
 	bufferevent_write(v->near, line, (size_t)size);
 }
 
+/* A loopback address is that of a tunnel or a proxy, unless the probe runs here, which its host shows. */
+static void note_source(const struct visitor *v)
+{
+	bool is_loopback = IN6_IS_ADDR_LOOPBACK(&v->address) ||
+			   (IN6_IS_ADDR_V4MAPPED(&v->address) && v->address.s6_addr[12] == 127);
+
+	fleet_note_source(v->door->c->fleet, v->probe_key, is_loopback ? NULL : visitor_address(v));
+}
+
 static void accept_link(struct visitor *v)
 {
 	struct fleet *f = v->door->c->fleet;
 
 	replace_older(v);
-	if (v->stream == LINK_REPORT)
+	if (v->stream == LINK_REPORT) {
 		thin_stream_set(bufferevent_getfd(v->near));
+		note_source(v);
+	}
 	write_accepted(v);
 	v->linked_at_ms = v->heard_at_ms = clock_now_ms();
 	log_info("door.linked probe=%s stream=%s address=%s", log_quote(v->probe),

@@ -6,6 +6,7 @@
 #include "coordinator/explain/audience.h"
 
 #include "coordinator/registry/registry.h"
+#include "coordinator/explain/place_words.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
@@ -381,13 +382,19 @@ static json_t *sentence(const json_t *text, const json_t *explanation)
 	return json_deep_copy(text);
 }
 
+static json_t *shared_places(const json_t *places, const json_t *explanation UNUSED)
+{
+	return place_words_for_customer(places);
+}
+
 static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "state"},
 	{.name = "since"}, {.name = "rule"}, {.name = "decision"}, {.name = "tally"},
 	{.name = "votes", .inside = vote_shown}, {.name = "burst"}, {.name = "failures"},
 	{.name = "flapping"}, {.name = "agreement"}, {.name = "unusual"}, {.name = "held_back"},
 	{.name = "mute"}, {.name = "holding", .make = own_holds}, {.name = "outlook"},
 	{.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
-	{.name = "closed_by_hand"}, {.name = "sentence", .make = sentence}, {0}};
+	{.name = "closed_by_hand"}, {.name = "shared_places", .make = shared_places},
+	{.name = "tolerance_left"}, {.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)
 {

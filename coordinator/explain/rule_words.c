@@ -20,7 +20,8 @@ const char *rule_words(const struct quorum_rule *rule, char words[RULE_WORDS_SIZ
 	return words;
 }
 
-json_t *rule_json(const struct quorum_rule *rule, const struct monitor *m)
+json_t *rule_json(
+	const struct quorum_rule *rule, const struct monitor *m, enum failure_domain domain)
 {
 	struct seat_faults most = tolerance_of(rule);
 	char words[RULE_WORDS_SIZE];
@@ -28,9 +29,8 @@ json_t *rule_json(const struct quorum_rule *rule, const struct monitor *m)
 
 	return json_pack("{s:i, s:i, s:i, s:i, s:s, s:{s:i, s:i, s:i}, s:s}", "seats", rule->seats,
 		"down", rule->down, "up", rule->up, "requested_seats", (int)m->quorum.seats,
-		"domain", failure_domain_names[m->domain < 0 ? DOMAIN_REGION : m->domain],
-		"tolerates", "lying", most.lying, "broken_path", most.broken, "silent", most.silent,
-		"words",
+		"domain", failure_domain_names[domain], "tolerates", "lying", most.lying,
+		"broken_path", most.broken, "silent", most.silent, "words",
 		witnessed ? "no quorum: its job reports to the coordinator itself"
 			  : rule_words(rule, words));
 }
@@ -46,7 +46,7 @@ json_t *rule_of_monitor(struct registry *r, const struct monitor *m)
 	 * accepted. It is then reduced.
 	 */
 	(void)!quorum_resolve(&m->quorum, seats > 0 ? seats : 1, &rule);
-	out = rule_json(&rule, m);
+	out = rule_json(&rule, m, registry_seat_domain(r, m));
 	if (seats == 0 && !check_traits(m->type)->witnessed)
 		json_object_set_new(out, "words",
 			json_string("no registered probe may check it: it is not monitored"));

@@ -17,7 +17,8 @@ extern const char *const decision_words[];
  * "whoever", "words"}]; DEGRADED only where somebody warns. A new reference. */
 json_t *outlook_json(const struct quorum_rule *rule, const struct tally *tally);
 /* RULE of monitor M; a new reference. */
-json_t *rule_json(const struct quorum_rule *rule, const struct monitor *m);
+json_t *rule_json(
+	const struct quorum_rule *rule, const struct monitor *m, enum failure_domain domain);
 /* The rule that M has with what is registered now; a new reference. */
 json_t *rule_of_monitor(struct registry *r, const struct monitor *m);
 

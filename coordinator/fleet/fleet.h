@@ -72,6 +72,8 @@ void fleet_disconnected(struct fleet *f, uint32_t probe_key);
 
 void fleet_link_opened(struct fleet *f, uint32_t probe_key);
 void fleet_link_closed(struct fleet *f, uint32_t probe_key);
+/* The probe has connected from ADDRESS; NULL: it is unknown. */
+void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address);
 /* Counts MESSAGES and BYTES that have come in; the fleet then holds the connection if they are too many. */
 void fleet_charge(struct fleet *f, uint32_t probe_key, int64_t messages, int64_t bytes);
 /* How long it is held back from now on. */

@@ -147,6 +147,20 @@ void session_pins(struct member *m, struct strings *out, char *room[FLEET_PINS])
 	*out = (struct strings){.item = room, .n = n};
 }
 
+static void locate(struct fleet *f, struct probe *probe, const char *host, const char *address)
+{
+	if (registry_locate_probe(f->c->registry, probe, host, address))
+		verdicts_capable(f->c->verdicts, probe);
+}
+
+void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address)
+{
+	struct probe *probe = registry_probe_by_key(f->c->registry, probe_key);
+
+	if (probe)
+		locate(f, probe, probe->host, address);
+}
+
 void session_hello(struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes)
 {
 	struct probe *probe = registry_probe(f->c->registry, hello->probe);
@@ -193,6 +207,8 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 		log_info("probe.announced name=%s", probe->name);
 		verdicts_capable(f->c->verdicts, probe);
 	}
+	/* Only the door knows the address of a probe. */
+	locate(f, probe, m->hello.host, m->links > 0 ? probe->source_address : NULL);
 	verdicts_heard(f->c->verdicts, probe);
 }
 

@@ -12,6 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SEATS_DEFAULT      5 /* of quorum.seats */
+#define REGIONS_FOR_QUORUM 3 /* the fewest that tolerate the fault of one */
+
 void registry_path(char out[REGISTRY_PATH_BYTES], const char *base, const char *member)
 {
 	snprintf(out, REGISTRY_PATH_BYTES, "%s%s%s", base, base[0] ? "." : "", member);
@@ -102,6 +105,13 @@ static const struct probe *first_registered(struct registry *r, const char *regi
 	return probe;
 }
 
+const char *registry_provider_of(struct registry *r, const struct probe *probe)
+{
+	const struct region *region = probe->provider ? NULL : registry_region(r, probe->region);
+
+	return region ? region->provider : probe->provider;
+}
+
 /*
  * The failure domain of PROBE at LEVEL, as a name. Anybody with an enrolment key can add probes. So at every level the enrolled
  * probes of a region are one domain, which they share with a registered probe if the region has one.
@@ -109,8 +119,6 @@ static const struct probe *first_registered(struct registry *r, const char *regi
 static const char *domain_name(
 	struct registry *r, const struct probe *probe, enum failure_domain level)
 {
-	const struct region *region = registry_region(r, probe->region);
-
 	if (probe->enrolment_key && level != DOMAIN_REGION) {
 		const struct probe *registered = first_registered(r, probe->region);
 
@@ -120,19 +128,19 @@ static const char *domain_name(
 		return probe->enrolment_key ? probe->region : probe->name;
 	if (level == DOMAIN_REGION)
 		return probe->region;
-	if (probe->provider)
-		return probe->provider;
-	return region && region->provider ? region->provider : probe->region;
+	const char *provider = registry_provider_of(r, probe);
+	return provider ? provider : probe->region;
 }
 
-/* Distinct domains among the registered probes that may check M; at most SEATS_MAX are told apart. */
-static int count_domains(struct registry *r, const struct monitor *m, enum failure_domain level)
+/* Distinct domains among the registered probes that may check M, or among those of them that have JOINED; at most SEATS_MAX. */
+static int count_domains(
+	struct registry *r, const struct monitor *m, enum failure_domain level, bool joined)
 {
 	const char *seen[SEATS_MAX];
 	int n = 0, i;
 
 	for (struct probe *probe = r->probes; probe && n < SEATS_MAX; probe = probe->hh.next) {
-		if (!registry_eligible(r, probe, m))
+		if ((joined && probe->joined_wall_ms == UNSET) || !registry_eligible(r, probe, m))
 			continue;
 		const char *name = domain_name(r, probe, level);
 		for (i = 0; i < n && strcmp(seen[i], name) != 0; i++)
@@ -151,7 +159,7 @@ enum failure_domain registry_choose_domain(struct registry *r, const struct moni
 	if (m->quorum.domain != DOMAIN_AUTO)
 		return (enum failure_domain)m->quorum.domain;
 	for (enum failure_domain level = DOMAIN_REGION; level <= DOMAIN_PROBE; level++) {
-		int n = count_domains(r, m, level);
+		int n = count_domains(r, m, level, false);
 		if (n >= m->quorum.seats)
 			return level;
 		if (n > most) {
@@ -160,6 +168,31 @@ enum failure_domain registry_choose_domain(struct registry *r, const struct moni
 		}
 	}
 	return best;
+}
+
+/* Whether POLICY leaves the number of seats, their domain and both thresholds to the defaults. */
+static bool is_default(const struct quorum_policy *policy)
+{
+	return policy->domain == DOMAIN_AUTO && policy->seats == SEATS_DEFAULT &&
+	       policy->down.kind == SHARE_MAJORITY && policy->up.kind == SHARE_AUTO;
+}
+
+/* Only probes that have joined count, because two regions that are still being installed would take the quorum from one that works. */
+enum failure_domain registry_seat_domain(struct registry *r, const struct monitor *m)
+{
+	enum failure_domain saved =
+		m->domain < 0 ? registry_choose_domain(r, m) : (enum failure_domain)m->domain;
+
+	if (saved != DOMAIN_REGION && is_default(&m->quorum) &&
+		count_domains(r, m, DOMAIN_REGION, true) >= REGIONS_FOR_QUORUM)
+		return DOMAIN_REGION;
+	return saved;
+}
+
+void registry_keep_stated_seats(struct monitor *m)
+{
+	if (m->domain != DOMAIN_REGION && is_default(&m->quorum))
+		m->quorum.domain = m->domain;
 }
 
 uint64_t registry_domain(struct registry *r, const struct probe *probe, enum failure_domain level)
@@ -171,9 +204,7 @@ uint64_t registry_domain(struct registry *r, const struct probe *probe, enum fai
 
 int registry_count_seats(struct registry *r, const struct monitor *m)
 {
-	enum failure_domain level =
-		m->domain < 0 ? registry_choose_domain(r, m) : (enum failure_domain)m->domain;
-	int n = count_domains(r, m, level);
+	int n = count_domains(r, m, registry_seat_domain(r, m), false);
 
 	return n < m->quorum.seats ? n : (int)m->quorum.seats;
 }

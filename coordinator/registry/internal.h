@@ -302,6 +302,8 @@ void registry_check_regions(
 /* The level that M asks for; else the coarsest with at least the requested seats; when none has,
  * the one with the most domains. */
 enum failure_domain registry_choose_domain(struct registry *r, const struct monitor *m);
+/* For a monitor that states `seats`. A stated default is not stored, so this states the domain that yields these seats. */
+void registry_keep_stated_seats(struct monitor *m);
 /* A policy that M's registered domains cannot fulfil. SEATS_GIVEN: somebody asked for their number. */
 void registry_check_policy(struct registry *r, const struct monitor *m, bool seats_given,
 	const char *base, struct problems *p);

@@ -207,8 +207,26 @@ static bool same_policy(const struct monitor *a, const struct monitor *b)
 	       a->quorum.up.kind == b->quorum.up.kind && a->quorum.up.value == b->quorum.up.value;
 }
 
-/* Gives the parsed monitor its identity, revision and failure domain. */
-static void plan_identify(struct registry *r, struct plan_item *item, const struct registered *old)
+/* Whether the monitor IN states its number of seats. One that was read with all its defaults, and is sent back, does not. */
+static bool states_seats(const json_t *in)
+{
+	const json_t *quorum = json_object_get(in, "quorum");
+
+	return json_is_integer(json_object_get(quorum, "seats")) &&
+	       !(json_object_get(in, "revision") && json_object_get(quorum, "domain"));
+}
+
+static void plan_domain(
+	struct registry *r, const json_t *in, struct monitor *m, const struct registered *old)
+{
+	m->domain = old && same_electorate(m, &old->m) ? old->m.domain
+						       : (int)registry_choose_domain(r, m);
+	if (states_seats(in))
+		registry_keep_stated_seats(m);
+}
+
+/* Gives the parsed monitor its identity and revision. */
+static void plan_identify(struct plan_item *item, const struct registered *old)
 {
 	struct monitor *m = &item->m;
 
@@ -216,7 +234,6 @@ static void plan_identify(struct registry *r, struct plan_item *item, const stru
 		item->kind = PLAN_CREATE;
 		m->id = id_new();
 		m->revision = 1;
-		m->domain = registry_choose_domain(r, m);
 		return;
 	}
 	m->id = old->m.id;
@@ -224,7 +241,6 @@ static void plan_identify(struct registry *r, struct plan_item *item, const stru
 	m->retargeted_wall_ms = m->type == old->m.type && strcmp(m->target, old->m.target) == 0
 					? old->m.retargeted_wall_ms
 					: clock_wall_ms();
-	m->domain = same_electorate(m, &old->m) ? old->m.domain : (int)registry_choose_domain(r, m);
 	item->kind = same_document(m, &old->m) ? PLAN_UNCHANGED : PLAN_UPDATE;
 	if (!monitor_same_check(m, &old->m))
 		m->revision++;
@@ -290,7 +306,8 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 		item->moved_from = old->m.id;
 		old = NULL;
 	}
-	plan_identify(r, item, old);
+	plan_domain(r, in, &item->m, old);
+	plan_identify(item, old);
 	if (!old || !same_policy(&item->m, &old->m))
 		registry_check_policy(r, &item->m, seats && !json_is_null(seats), base, p);
 	if (item->m.enabled && (!old || item->m.revision != old->m.revision))

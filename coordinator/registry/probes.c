@@ -42,6 +42,9 @@ static const struct field probe_fields[] = {
 	{.name = "joined_at", .type = FIELD_TIME, .offset = offsetof(struct probe, joined_wall_ms), .flags = FIELD_READONLY,
 		.doc = "When it was first seen."},
 	{.name = "known_pin", .type = FIELD_STRING, .offset = offsetof(struct probe, known_pin), .flags = FIELD_WIRE, .max = 64},
+	{.name = "host", .type = FIELD_STRING, .offset = offsetof(struct probe, host), .flags = FIELD_WIRE, .max = 64},
+	{.name = "source_address", .type = FIELD_STRING, .offset = offsetof(struct probe, source_address), .flags = FIELD_WIRE,
+		.max = 64},
 	{.name = "announced", .type = FIELD_OBJECT, .offset = offsetof(struct probe, announced), .flags = FIELD_WIRE,
 		.sub = &capabilities_schema},
 	{.name = "announced_at", .type = FIELD_TIME, .offset = offsetof(struct probe, announced_wall_ms), .flags = FIELD_READONLY,
@@ -77,6 +80,18 @@ void registry_store_probe(struct registry *r, const struct probe *probe)
 	store_submit_later(r->store, b);
 }
 
+static bool copy_place(struct probe *probe, const char *host, const char *source_address)
+{
+	bool is_other_host = !text_same(probe->host, host),
+	     is_other_address = !text_same(probe->source_address, source_address);
+
+	if (is_other_host)
+		mem_set(&probe->host, host);
+	if (is_other_address)
+		mem_set(&probe->source_address, source_address);
+	return is_other_host || is_other_address;
+}
+
 /* What the probe itself brought about meanwhile is newer than in the copy that was changed. */
 static bool keep_news(struct probe *take, struct probe *old)
 {
@@ -89,6 +104,7 @@ static bool keep_news(struct probe *take, struct probe *old)
 		mem_set(&take->known_pin, old->known_pin);
 		news = true;
 	}
+	news |= copy_place(take, old->host, old->source_address);
 	if (old->announced_wall_ms <= take->announced_wall_ms)
 		return news;
 	take->announced = old->announced;
@@ -315,6 +331,15 @@ void registry_probe_pinned(struct registry *r, struct probe *probe, const char *
 		return;
 	mem_set(&probe->known_pin, pin);
 	registry_store_probe(r, probe);
+}
+
+bool registry_locate_probe(
+	struct registry *r, struct probe *probe, const char *host, const char *source_address)
+{
+	if (!copy_place(probe, host, source_address))
+		return false;
+	registry_store_probe(r, probe);
+	return true;
 }
 
 void registry_probe_joined(struct registry *r, struct probe *probe, int64_t wall_ms)

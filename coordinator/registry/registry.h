@@ -51,6 +51,8 @@ struct probe {
 	struct policy policy;          /* of announced */
 	/* Pin of the door's next key, as the probe last confirmed it; NULL: none. */
 	char *known_pin;
+	/* Where it last ran: the host in its hello, and the address from which it reached the door; NULL: unknown. */
+	char *host, *source_address;
 	UT_hash_handle hh; /* by name */
 	UT_hash_handle hh_key;
 };
@@ -473,6 +475,13 @@ bool registry_announce(
 /* The monitor that M names as its parent by TEXT; NULL when there is none. */
 const struct registered *registry_parent(
 	struct registry *r, const struct monitor *m, const char *text);
+/* The provider of PROBE, or else that of its region; NULL: none is declared. */
+const char *registry_provider_of(struct registry *r, const struct probe *probe);
+/* Stores the host and the source address of PROBE; NULL: unknown. Returns whether one of them has changed. */
+bool registry_locate_probe(
+	struct registry *r, struct probe *probe, const char *host, const char *source_address);
+/* What has a seat on M now: the domain that was chosen when M was saved, or the region if its default policy finds three. */
+enum failure_domain registry_seat_domain(struct registry *r, const struct monitor *m);
 /* How many seats M gets from the registered failure domains: as many as it asks for, or fewer. */
 int registry_count_seats(struct registry *r, const struct monitor *m);
 /* The failure domain of PROBE at LEVEL, as a hash for core/assign. */

@@ -10,6 +10,8 @@
 // clang-format off
 const struct stored_field stored_fields[] = {
 	{STORE_ORGANIZATION, "quotas.browser_checks", SINCE_0_2_1},
+	{STORE_PROBE, "host", SINCE_ANY},
+	{STORE_PROBE, "source_address", SINCE_ANY},
 	{STORE_PROBE, "announced.compares", SINCE_ANY},
 	{STORE_PROBE, "announced.browser_checks_per_minute", SINCE_ANY},
 

@@ -137,8 +137,7 @@ void browser_load_plan(
 	if (!check_traits(m->type)->needs_browser ||
 		(!wd && registry_monitor(v->c->registry, &m->id)))
 		return; /* the latter is paused */
-	size_t n = seating_candidates(
-		v, m, m->domain < 0 ? DOMAIN_REGION : (enum failure_domain)m->domain, &c);
+	size_t n = seating_candidates(v, m, registry_seat_domain(v->c->registry, m), &c);
 	(void)assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
 		NULL, 0, voters, &possible);
 	n = browser_load_keep_fitting(v, m, planned, c, n);

@@ -3,6 +3,7 @@
  * and what the probes found. Changes nothing. */
 #include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/places.h"
 #include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/shorthand.h"
 
@@ -13,6 +14,7 @@
 #include "coordinator/verdicts/wait_reasons.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/explain/target_addresses.h"
 #include "proto/base/clock.h"
 #include "quorate/duration.h"
 
@@ -603,18 +605,24 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 		"s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o}",
 		"monitor", evidence_monitor(&entry->m), "state", monitor_state_names[state],
 		"since", json_time(since_wall_ms), "rule",
-		rule_json(&wd->w->rule.quorum, &entry->m), "decision", decision_names[decision],
-		"tally", json_tally(&tally), "votes", evidence_votes(wd, 0, now_ms), "quarantine",
-		quarantine_explain(wd), "self_test", unjudged_voters_explain(wd), "refusals",
-		explain_refusals(v, &entry->m), "burst", explain_burst(wd, now_ms), "failures",
-		explain_failures(wd, now_ms), "flapping", explain_flapping(wd, now_ms), "unusual",
-		baselines_explain(wd), "held_back", parents_explain(wd), "maintenance",
-		explain_maintenance(v, monitor), "mute", explain_mute(v, &entry->m), "holding",
-		wait_reasons_explain(wd, now_ms), "outlook", explain_outlook(wd, decision, &tally),
-		"without_news", explain_silence(wd, decision, now_ms), "confirmation",
-		explain_confirmation(wd), "alerts", explain_alerts(v, monitor), "closed_by_hand",
-		explain_hushed(v, monitor), "paths", explain_paths(v, monitor), "held", wd->w->held,
-		"sentence", explain_sentence(wd, decision, &tally));
+		rule_json(&wd->w->rule.quorum, &entry->m,
+			registry_seat_domain(v->c->registry, &entry->m)),
+		"decision", decision_names[decision], "tally", json_tally(&tally), "votes",
+		evidence_votes(wd, 0, now_ms), "quarantine", quarantine_explain(wd), "self_test",
+		unjudged_voters_explain(wd), "refusals", explain_refusals(v, &entry->m), "burst",
+		explain_burst(wd, now_ms), "failures", explain_failures(wd, now_ms), "flapping",
+		explain_flapping(wd, now_ms), "unusual", baselines_explain(wd), "held_back",
+		parents_explain(wd), "maintenance", explain_maintenance(v, monitor), "mute",
+		explain_mute(v, &entry->m), "holding", wait_reasons_explain(wd, now_ms), "outlook",
+		explain_outlook(wd, decision, &tally), "without_news",
+		explain_silence(wd, decision, now_ms), "confirmation", explain_confirmation(wd),
+		"alerts", explain_alerts(v, monitor), "closed_by_hand", explain_hushed(v, monitor),
+		"paths", explain_paths(v, monitor), "held", wd->w->held, "sentence",
+		explain_sentence(wd, decision, &tally));
+	places_explain(wd, out);
+	json_t *addresses = target_addresses_words(json_object_get(out, "votes"));
+	if (addresses)
+		json_object_set_new(out, "different_addresses", addresses);
 	json_t *agreement = agreement_evidence_explain(wd, now_ms);
 	if (agreement)
 		json_object_set_new(out, "agreement", agreement);

@@ -10,6 +10,7 @@
 #include "coordinator/verdicts/measured.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/messages.h"
+#include "coordinator/core/concentration.h"
 #include "coordinator/core/assign.h"
 #include "coordinator/core/budget.h"
 #include "coordinator/core/ledger.h"
@@ -56,7 +57,9 @@ struct watched_monitor {
 	int64_t seated_at_ms; /* when the voters or the monitor last changed */
 	bool by_name;         /* its checks need the probe's resolver */
 	bool has_vacancy;     /* even a probe that is not available could get a seat */
-	int browser_load;     /* on each voter, see browser_load.h */
+	/* A voter, counted from 1, at the place that holds a quorum; 0: none does. Set by places.c. */
+	uint8_t quorum_holder[PLACE_KIND_COUNT];
+	int browser_load; /* on each voter, see browser_load.h */
 
 	/* The keys of the probes that cannot reach the target: changed by unreachable.c. */
 	uint32_t *unreachable;

@@ -10,6 +10,7 @@
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/early_checks.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/places.h"
 #include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
@@ -32,6 +33,7 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 		const struct probe_record *s = verdicts_record(v, probe->key);
 		if (!registry_eligible(r, probe, m))
 			continue;
+		const char *provider = registry_provider_of(r, probe);
 		list = mem_resize(list, n + 1, sizeof(*list));
 		list[n++] = (struct candidate){
 			.key = probe->key,
@@ -39,6 +41,7 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 			.domain = registry_domain(r, probe, level),
 			.available = s && s->available && !probe->drained && probe->token_hash &&
 				     s->health.fault != FAULT_TWINS,
+			.provider = provider ? hash_text(provider) : 0,
 			.barred = quarantine_since(s, m) != 0,
 		};
 	}
@@ -207,9 +210,8 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		seats[0].key = verdicts_witness_probe.key;
 		n = n_seats = 1;
 	} else if (registry_is_checked(entry)) {
-		size_t n_candidates = seating_candidates(wd->v, m,
-			m->domain < 0 ? DOMAIN_REGION : (enum failure_domain)m->domain,
-			&candidates);
+		size_t n_candidates = seating_candidates(
+			wd->v, m, registry_seat_domain(wd->v->c->registry, m), &candidates);
 		n_candidates = browser_load_keep_fitting(wd->v, m, NULL, candidates, n_candidates);
 		n_candidates = keep_reaching(wd, candidates, n_candidates);
 		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
@@ -242,5 +244,6 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 {
 	browser_load_remove(wd);
 	assign(wd, entry, revised);
+	places_update(wd);
 	browser_load_add(wd, &entry->m);
 }

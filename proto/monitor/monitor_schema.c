@@ -120,7 +120,7 @@ static const struct field quorum_fields[] = {
 		.doc = "How long a disputed outage must last before it alerts; by default 1m, or 0s if down or second_opinion is set."},
 	{.name = "domain", .type = FIELD_ENUM, .offset = OF(domain), .names = domain_request_names, .fallback = "\"auto\"",
 		.doc = "The failure domain of a seat: region, provider or probe; auto: the "
-		       "coarsest that yields enough seats."},
+		       "coarsest that yields enough seats, and always the region if there are three and seats, down and up are omitted."},
 	{.name = "undetermined_after", .type = FIELD_DURATION, .offset = OF(undetermined_after_ms), .min = 1000,
 		.max = INTERVAL_MAX_MS,
 		.doc = "How long there may be too few votes before an alert opens; by default "
@@ -515,7 +515,7 @@ static const struct field monitor_fields[] = {
 	{.name = "quorum", .type = FIELD_OBJECT, .offset = OF(quorum), .sub = &quorum_schema,
 		.variants = OF_PROBED, .doc = "How many locations must agree."},
 	{.name = "domain", .type = FIELD_ENUM, .offset = OF(domain), .flags = FIELD_READONLY,
-		.names = failure_domain_names, .doc = "The failure domain of a seat, fixed when the monitor is saved."},
+		.names = failure_domain_names, .doc = "The failure domain of a seat, as chosen for quorum.domain."},
 	{.name = "parents", .type = FIELD_STRINGS, .refers = "monitor_name", .offset = OF(parents), .max = PARENTS_MAX, .check = parents_check,
 		.doc = "Monitors that this one depends on, by name or external_id: while one is "
 		       "down, no alert opens for this one."},

@@ -292,6 +292,11 @@ static void a_link_comes_through_a_front(void **state)
 	assert_false(c.failed);
 	client_preface(&c, LINK_REPORT, "tokyo-1", w->token, PREFACE_VERSION);
 	assert_true(client_wait(&c, strstr(c.in, "accepted")));
+	assert_string_equal(registry_probe(w->c.registry, "tokyo-1")->source_address, "192.0.2.1");
+	client_close(&c);
+	test_advance(w->c.loop, 2000);
+	client_link(&c, w, LINK_REPORT); /* a loopback address says nothing */
+	assert_null(registry_probe(w->c.registry, "tokyo-1")->source_address);
 	client_close(&c);
 	/* who is not a front has no say in where he is from */
 	client_open(&c, w, 3);

@@ -47,7 +47,7 @@ static void test_numbers(void **state)
 {
 	struct monitor m = {.quorum.seats = 5, .domain = DOMAIN_PROVIDER};
 	struct quorum_rule rule = {4, 3, 1};
-	json_t *out = rule_json(&rule, &m);
+	json_t *out = rule_json(&rule, &m, DOMAIN_PROVIDER);
 	int lying, broken, silent, seats, requested;
 	const char *domain;
 

@@ -15,6 +15,7 @@ import { Mark, When, byRegion, colour, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { isNamed, shortName } from './organizations.js';
 import { Regions, refuses } from './regions.jsx';
+import { SharedPlaces } from './shared_places.jsx';
 import { monitors, now } from './store.js';
 /** @import { Alert, Explanation, Monitor as Registered, Result, Telling } from './types' */
 
@@ -277,6 +278,7 @@ export function Monitor({ id }) {
         <>
           <Lead e={known.e} m={m} />
           <Refusals e={known.e} />
+          <SharedPlaces places={known.e.shared_places} left={known.e.tolerance_left} />
           {known.e.mute && <p role="status">{t('muted_until', { time: moment(known.e.mute.until, now.value) })}</p>}
           <Actions m={m} mute={known.e.mute} changed={renew} />
         </>

@@ -10,6 +10,7 @@ import { isNamed, organizationTitle, organizations } from './organizations.js';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
 import { Steps } from './start/steps.jsx';
+import { SharedPlaces } from './shared_places.jsx';
 import { alerted, alerts, isIll, monitors, needsAttention, probes, rank, ready, shownState, status, votes } from './store.js';
 /** @import { AlertHead, Attention, Monitor } from './types' */
 
@@ -263,6 +264,7 @@ export function Overview() {
         <>
           <Counts />
           <Problems />
+          <SharedPlaces places={status.value?.shared_places} />
           {!filtered.value && <Steps />}
           <div hidden={filtered.value || (arranged.value && many)}>
             <Everything listed={!many} />

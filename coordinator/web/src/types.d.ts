@@ -146,7 +146,20 @@ export interface Rule {
   down: number;
   up: number;
 }
+export interface SharedPlace {
+  kind: string;
+  name?: string;
+  probes?: string[];
+  regions: string[];
+  seats?: number;
+  holds_quorum?: boolean;
+  monitors?: number;
+  words: string;
+}
+
 export interface Explanation {
+  shared_places?: SharedPlace[];
+  tolerance_left?: { broken_path: number; silent: number };
   agreement?: Agreement;
   votes: Vote[];
   rule: Rule;
@@ -298,6 +311,7 @@ export interface Status {
   probes?: Record<string, number>;
   hold?: boolean;
   sight_lost?: boolean;
+  shared_places?: SharedPlace[];
   store?: { ok: boolean; problem: string | null };
   verdicts?: { transitions: number };
 }
