@@ -68,7 +68,7 @@ void concentration_find(const struct quorum_rule *rule, const struct placed_vote
 			if (__builtin_popcount(held) < 2)
 				continue;
 			out->shared[out->n_shared++] =
-				(struct shared_place){kind, i, __builtin_popcount(held)};
+				(struct seat_holder){kind, i, __builtin_popcount(held)};
 			merge_groups(group, held);
 		}
 	}

@@ -24,7 +24,7 @@ struct placed_voter {
 };
 
 /* A place that holds several seats. */
-struct shared_place {
+struct seat_holder {
 	enum place_kind kind;
 	int voter; /* the index of its first voter */
 	int seats;
@@ -32,7 +32,7 @@ struct shared_place {
 
 struct concentration {
 	/* By kind, and then by voter. A seat is held by one place of each kind at most. */
-	struct shared_place shared[PLACE_KIND_COUNT * (SEATS_MAX / 2)];
+	struct seat_holder shared[PLACE_KIND_COUNT * (SEATS_MAX / 2)];
 	int n_shared;
 	struct seat_faults left;
 };

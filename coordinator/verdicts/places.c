@@ -56,7 +56,7 @@ void places_update(struct watched_monitor *wd)
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
 	for (enum place_kind kind = 0; kind < PLACE_KIND_COUNT; kind++)
 		wd->quorum_holder[kind] = 0;
-	for (const struct shared_place *p = found.shared; p < found.shared + found.n_shared; p++) {
+	for (const struct seat_holder *p = found.shared; p < found.shared + found.n_shared; p++) {
 		if (p->seats < wd->w->rule.quorum.down || p->seats <= most[p->kind])
 			continue;
 		most[p->kind] = p->seats;
@@ -86,7 +86,7 @@ static void add_probe(json_t *place, const struct probe *probe)
 }
 
 static json_t *explain_place(const struct watched_monitor *wd, const struct placed_voter *voters,
-	const struct shared_place *p)
+	const struct seat_holder *p)
 {
 	json_t *out = place_new(p->kind, place_of(wd->v, probe_of(wd, p->voter), p->kind));
 

@@ -56,7 +56,7 @@ static void test_the_tolerance_left_holds(void **state)
 		}
 		concentration_find(&rule, v, n, &found);
 		for (int i = 0; i < found.n_shared; i++) {
-			const struct shared_place *p = &found.shared[i];
+			const struct seat_holder *p = &found.shared[i];
 			assert_int_equal(p->seats,
 				__builtin_popcount(fault_of(v, n, p->voter, (int)p->kind)));
 			largest = p->seats > largest ? p->seats : largest;
