@@ -330,6 +330,14 @@ static void add_rota(
 	add_named(t, TARGET_ROTA, name, mem_strdup(rota->name))->shifts = shifts;
 }
 
+/* Whether CHANNEL, a member of PERSON, reaches nobody else. A chat may be shared. */
+static bool is_personal(const struct planner_target *channel, const struct receiver_person *person)
+{
+	const char *slash = strchr(channel->name, '/');
+
+	return channel->reach >= REACH_BOTH || (slash && way_of(slash + 1, person->name));
+}
+
 static void add_targets(struct translation *t)
 {
 	const struct receivers *rc = t->receivers;
@@ -347,8 +355,8 @@ static void add_targets(struct translation *t)
 		const struct planner_indexes indexes = indexes_of(t, &members);
 		if (t->wanted && indexes.n == 0)
 			continue;
-		for (size_t k = 0; k < indexes.n; k++) /* a chat may be shared */
-			if (t->targets[indexes.item[k]].reach >= REACH_BOTH)
+		for (size_t k = 0; k < indexes.n; k++)
+			if (is_personal(&t->targets[indexes.item[k]], &people[i]))
 				t->targets[indexes.item[k]].person = t->routing.n_targets;
 		add_named(t, TARGET_GROUP, people[i].name, mem_strdup(people[i].name))->members =
 			indexes;

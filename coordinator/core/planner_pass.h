@@ -52,7 +52,8 @@ struct planner_lead {
 	int64_t late_ms;                   /* law 10: it wakes so much later */
 	bool due;                          /* the alert wakes, and the delay is over */
 	bool is_later;                     /* it is not the first step */
-	bool repeats;                      /* it is a later step, and carried out in this run */
+	bool may_advance; /* law 11: it is due now if it reaches somebody else now */
+	bool repeats;     /* it is a later step, and carried out in this run */
 	const struct planner_target *rota;
 	const struct planner_span *shift;
 	struct step_summary *summary;

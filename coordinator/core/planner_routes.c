@@ -142,6 +142,8 @@ static struct progress follow_steps(struct planner_pass *r, const struct planner
 			.at_wall_ms = clock->zero_wall_ms + delay_ms,
 			.late_ms = p.late_ms,
 			.is_later = i > 0,
+			.may_advance = (p.is_passed_on || p.is_stuck) && r->needs_people &&
+				       p.next_woken_wall_ms == 0,
 			.summary = &summary};
 		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
 			break;
