@@ -20,6 +20,7 @@ whole: $(BUILD)/tests/whole | $(SHARED)
 
 whole-last-mile: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$< $(wildcard tests/whole/last_mile/histories/*)
+	$(Q)$< last-mile $(HISTORIES)
 
 # AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)

@@ -9,6 +9,11 @@ whole_mutants.py source NAME   prints the changed copy of its source file
 import sys
 
 OUTAGE, PLANNER = "coordinator/core/outage.c", "coordinator/core/planner.c"
+RECIPIENTS, ROUTES = "coordinator/core/planner_recipients.c", "coordinator/core/planner_routes.c"
+LAST_MILE = "tests/whole/last_mile/histories/"
+# The regional alert is taken for a digest, but is added to none.
+LONE_REGIONAL_WAITS = ("coordinator/notify/digests.c", "if (!b && !was_called &&",
+                       "if (!b && queue->alert[0] && !queue->first->content->facts.down)\n\t\treturn true;\n\tif (!b && !was_called &&")
 
 # For each mutant: the law that it breaks, a file, a text in it, and what stands there instead.
 MUTANTS = {
@@ -16,19 +21,19 @@ MUTANTS = {
     "flapping_ends_as_recovery": ("true", "coordinator/alerts/alerts.c", "history);\n\t\talert_withdraw(a, alert, CLOSED_WHILE_DOWN);",
                                   "history);\n\t\talert_withdraw(a, alert, NULL);"),
     "silence_stops_escalation": ("notified", OUTAGE, "o->severity > shown ? o->severity : shown", "false ? o->severity : shown"),
-    "first_member_only": ("notified", PLANNER, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
+    "first_member_only": ("notified", RECIPIENTS, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
     "steps_without_votes": ("undisturbed", OUTAGE, "w->held || awaits_votes(w, started_at_ms, now_ms)", "w->held"),
     "ignores_parent": ("undisturbed", "coordinator/alerts/outages.c", "outage_is_handled(&parent.condition.outage)", "false"),
     "pages_while_muted": ("undisturbed", OUTAGE, "return o->in_maintenance || o->muted ||", "return o->in_maintenance ||"),
-    "pages_when_acknowledged": ("undisturbed", PLANNER, "state == ALERT_OPEN && !outage_suspends", "state != ALERT_CLOSED && !outage_suspends"),
-    "hours_never_end": ("undisturbed", PLANNER, "return span_at(&route->hours, r->now_wall_ms) != NULL;", "return true;"),
+    "pages_when_acknowledged": ("undisturbed", PLANNER, "active = state == ALERT_OPEN", "active = state != ALERT_CLOSED"),
+    "hours_never_end": ("undisturbed", ROUTES, "return span_at(&route->hours, r->now_wall_ms) != NULL;", "return true;"),
     "reason_of_the_opening": ("true", "coordinator/alerts/plan.c", "if (a->restate && (", "if (false && ("),
     "page_counts_twice": ("agreed", "coordinator/statuspages/view.c", "since_s > unread_s ? since_s : unread_s", "since_s"),
-    "rename_forgets": ("ordered", PLANNER, "successor = target;", "successor = NULL;"),
+    "rename_forgets": ("ordered", RECIPIENTS, "successor = target;", "successor = NULL;"),
     "slow_escalates_in_outage": ("undisturbed", OUTAGE, "alert_traits(kind)->yields && o->phase != OUTAGE_NONE", "false"),
     "worse_pages_in_window": ("undisturbed", PLANNER, "quiet = outage_suspends(&alert->outage, alert->kind)", "quiet = alert->outage.muted"),
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
-    "wakes_off_duty": ("undisturbed", "coordinator/alerts/plan.c", "one->due == MESSAGE_UPDATE && !one->on_duty", "false"),
+    "wakes_off_duty": ("undisturbed", PLANNER, "r->worse && one->on_duty", "r->worse"),
     "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = outlasts_causes(alert) ||", "r.outlasts_causes ="),
     "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
     "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
@@ -36,6 +41,17 @@ MUTANTS = {
     "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
     "forecast_misses_certificate": ("true", "coordinator/verdicts/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
     "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
+    # The last mile.
+    "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
+    "watchdog_finds_lone_regional": ("unalarmed", *LONE_REGIONAL_WAITS),
+    "key_2_passes_nothing": ("reached", "coordinator/alerts/plan.c", "in.alert.passed_on_by = channel;\n\tcarry_out", "carry_out"),
+    "key_2_reads_later_shift": ("obeyed", RECIPIENTS, "&& !lead.may_advance", ""),
+    "own_email_is_next_person": ("obeyed", "coordinator/alerts/routing.c", "slash && way_of(", "false && way_of("),
+    "cause_is_not_covered": ("spared", "coordinator/alerts/alerts.c", "causes_covered_by(a, alert)", "NULL"),
+    "cover_ignores_organization": ("obeyed", "coordinator/alerts/causes.c", "doc->organization, address,", '"", address,'),
+    "calls_go_on": ("spared", "coordinator/notify/due.c", "!planner->needs ||", "true ||"),
+    "retry_repeats_old_text": ("current", "coordinator/notify/due.c", "merges ? delivery_queue_count_ready(queue) : 1", "1"),
+    "incident_stays_acknowledged": ("reached", "coordinator/notify/channels/pager.c", "bulletin && needs_new_incident(bulletin)", "false"),
 }
 # A pair, or a file with a history. Random histories have to find the other mutants.
 SCRIPTS = {
@@ -54,6 +70,16 @@ SCRIPTS = {
     "forecast_misses_certificate": "tests/whole/histories/forecast_partly_renewed",
     "starts_when_confirmed": "delayed/comment",
     "lasts_until_closed": "delayed/comment",
+    "lone_regional_waits": LAST_MILE + "lone_regional_alert",
+    "watchdog_finds_lone_regional": LAST_MILE + "lone_regional_alert_watched",
+    "key_2_passes_nothing": LAST_MILE + "key_2_calls_backup",
+    "key_2_reads_later_shift": LAST_MILE + "key_2_before_handover",
+    "own_email_is_next_person": LAST_MILE + "key_2_without_next_person",
+    "cause_is_not_covered": LAST_MILE + "key_1_covers_cause",
+    "cover_ignores_organization": LAST_MILE + "customer_on_same_server",
+    "calls_go_on": LAST_MILE + "calls_after_mute",
+    "retry_repeats_old_text": LAST_MILE + "over_while_unreachable",
+    "incident_stays_acknowledged": LAST_MILE + "pagerduty_after_acknowledged_warning",
 }
 
 

@@ -33,8 +33,8 @@ struct tie {
 	int waiting_s;        /* for how long a message has been due while it could be sent */
 	bool missed;  /* an attempt has failed, so the way may learn of the outage after its end */
 	bool refused; /* the provider has refused the account or the address for this alert */
-	int calls;
-	bool declined; /* the person has passed the alert on */
+	int calls, counts_s; /* calls since this time */
+	bool declined;       /* the person has passed the alert on */
 };
 
 struct trouble {
@@ -61,6 +61,7 @@ struct line {
 	/* The present call. The sets are of monitors. */
 	bool calling, answered, pressed, offers_2, offers_9, nine;
 	int placed_s;
+	unsigned next_surely, next_perhaps; /* what had a next person when it rang */
 	unsigned about, surely, named; /* what needed the person when it rang, perhaps and surely */
 };
 
@@ -123,6 +124,7 @@ void delivery_each_second(struct court *c);
 
 /* laws_keys.c */
 void keys_take_call(struct court *c, const json_t *entry);
+void keys_begin_call(struct court *c, enum way way);
 void keys_end_call(struct court *c, enum way way);
 void keys_take_acknowledgement(struct court *c, int monitor);
 void keys_take_opening(struct court *c, int monitor);

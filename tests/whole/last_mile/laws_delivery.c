@@ -84,7 +84,7 @@ static void take_ring(struct court *c, enum way way, enum service service)
 
 	if (line->calling && line->pressed)
 		keys_end_call(c, way);
-	line->about = line->surely = line->named = 0;
+	line->about = line->named = 0;
 	for (int m = 0; m < MONITORS; m++) {
 		struct tie *tie = &c->trouble[m].tie[way];
 		if (!needs_lately(c, m, way))
@@ -92,7 +92,7 @@ static void take_ring(struct court *c, enum way way, enum service service)
 		needed = true;
 		wanted |= !tie->declined && tie->calls < CALLS_EACH;
 		line->about |= BIT(m);
-		line->surely |= needs_step(c, m, way, true) ? BIT(m) : 0;
+
 		tie->refused = service >= SERVICE_DENIES;
 		tie->has |= service == SERVICE_REJECTS;
 	}
@@ -106,9 +106,7 @@ static void take_ring(struct court *c, enum way way, enum service service)
 		court_require(c, LAW_SPARED, wanted,
 			"%s is called again after key 2, or after the last call", way_names[way]);
 	}
-	line->calling = true;
-	line->answered = line->pressed = line->nine = false;
-	line->placed_s = c->now_s;
+	keys_begin_call(c, way);
 }
 
 /* ---- PagerDuty, as the documents of its Events API v2 describe it */

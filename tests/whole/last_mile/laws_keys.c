@@ -102,15 +102,16 @@ static void press_2(struct court *c, enum way way)
 	}
 }
 
+/* The menu may be that of the time when the phone began to ring. */
 static void judge_menu(struct court *c, enum way way, const char *text)
 {
 	struct line *line = &c->line[way];
-	bool surely = false, perhaps = false;
+	bool surely = false, perhaps = line->named & line->next_perhaps;
 
 	line->offers_2 = reading_offers(text, '2');
 	line->offers_9 = reading_offers(text, '9');
 	for (int m = 0; m < MONITORS; m++) {
-		surely |= line->named & BIT(m) && has_next(c, m, way, true) &&
+		surely |= line->named & line->next_surely & BIT(m) && has_next(c, m, way, true) &&
 			  c->trouble[m].worse_s <= line->placed_s;
 		perhaps |= line->named & BIT(m) &&
 			   (has_next(c, m, way, false) || c->trouble[m].worse_s > line->placed_s);
@@ -122,6 +123,25 @@ static void judge_menu(struct court *c, enum way way, const char *text)
 }
 
 /* ---- a call */
+
+/* Of several alerts that become due at one time, the first call may have only one. */
+void keys_begin_call(struct court *c, enum way way)
+{
+	struct line *line = &c->line[way];
+
+	line->calling = true;
+	line->answered = line->pressed = line->nine = false;
+	line->placed_s = c->now_s;
+	line->surely = line->next_surely = line->next_perhaps = 0;
+	for (int m = 0; m < MONITORS; m++) {
+		if (needs_step(c, m, way, true) &&
+			(has_one_bit(line->about) ||
+				c->now_s > c->trouble[m].tie[way].counts_s + 2 * SLACK_S))
+			line->surely |= line->about & BIT(m);
+		line->next_surely |= has_next(c, m, way, true) ? BIT(m) : 0;
+		line->next_perhaps |= has_next(c, m, way, false) ? BIT(m) : 0;
+	}
+}
 
 static void take_answer(struct court *c, enum way way, const char *text)
 {

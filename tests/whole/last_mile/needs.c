@@ -137,6 +137,7 @@ static void worsen(struct court *c, struct trouble *t)
 	for (enum way way = 0; way < WAYS; way++) {
 		t->tie[way].has = t->tie[way].declined = false;
 		t->tie[way].calls = 0;
+		t->tie[way].counts_s = c->now_s;
 	}
 }
 
@@ -200,13 +201,14 @@ static void follow_refusals(struct court *c, int monitor)
 	t->may_be_passed |= perhaps || t->passed;
 }
 
-/* An alert that a key has covered from its start still informs the first step. */
+/* An alert that a key has covered from its start still informs those who have the first step then. */
 static bool is_needed(const struct court *c, int monitor, enum way way)
 {
 	const struct trouble *t = &c->trouble[monitor];
 
 	if (t->open && t->covered && !needs_wakes(way) && !is_silenced(c, monitor))
-		return needs_step(c, monitor, way, false) == 1;
+		return needs_step(c, monitor, way, false) == 1 &&
+		       (c->now_s <= t->worse_s + SLACK_S || t->tie[way].may_know);
 	return !needs_is_handled(c, monitor) && needs_step(c, monitor, way, false);
 }
 
@@ -218,9 +220,11 @@ void needs_follow(struct court *c)
 		for (enum way way = 0; way < WAYS; way++) {
 			struct tie *tie = &c->trouble[m].tie[way];
 			int step = needs_step(c, m, way, false);
-			if (step != tie->step) {
-				tie->calls = 0;
+			if (step != tie->step)
 				tie->declined = false;
+			if (step != tie->step || !needs_lately(c, m, way)) {
+				tie->calls = 0;
+				tie->counts_s = c->now_s;
 			}
 			tie->step = step;
 			if (!is_needed(c, m, way))
