@@ -146,7 +146,7 @@ OBJECT(cause) = {
 	{"text?", "text", "What was observed."},
 	{"class?", "reason_class", "Absent when the reason is not that of a check."},
 	{"ja?", "text", "The same in Japanese."},
-	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, or if the failing seats of a regional alert shared a provider or a host. Such an alert wakes nobody."},
+	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, if the failing seats of a regional alert shared a provider or a host, or if a failures alert has opened without expect.failures. Such an alert wakes nobody."},
 	{"blocked?", "boolean", "Present if all seats got status 403 or 429, or a bot challenge: the probes may be blocked."},
 	END};
 OBJECT(evidence) = {

@@ -179,8 +179,8 @@ static bool is_told(const struct watch *w, const struct evaluation *s, enum aler
 		return disagree && w->slot[ALERT_REGIONAL].open;
 	if (kind != ALERT_REGIONAL)
 		return false;
-	return w->slot[ALERT_FAILURES].open || thresholds_tell(w, s) ||
-	       (disagree && w->slot[ALERT_UNDETERMINED].open);
+	return (w->slot[ALERT_FAILURES].open && !failure_share_applies(w)) ||
+	       thresholds_tell(w, s) || (disagree && w->slot[ALERT_UNDETERMINED].open);
 }
 
 static bool works(enum decision decision)
@@ -423,6 +423,19 @@ static bool is_unanimous(const struct watch *w, const struct evaluation *s)
 	       !(w->opinions && w->opinions->overruled);
 }
 
+/* Since when one of the voters that say down has failed without a break. */
+static int64_t first_failure(const struct watch *w, const struct evaluation *s)
+{
+	int64_t first_ms = first_start(w, s);
+
+	for (int i = 0; i < w->n_voters; i++) {
+		int64_t since_ms = w->voter[i].failing.first_ms;
+		if (evaluation_says(s, i, true) && since_ms != 0 && since_ms < first_ms)
+			first_ms = since_ms;
+	}
+	return first_ms;
+}
+
 static void apply_regional(struct watch *w, struct evaluation *s)
 {
 	/* A recovering target also has some votes that say down, and its down alert is still
@@ -444,6 +457,10 @@ static void apply_regional(struct watch *w, struct evaluation *s)
 	if (w->shared.has_held) {
 		c.after_ms = 0;
 		c.explained = false;
+	} else if (!w->down && failure_share_explains(w, s->now_ms)) {
+		c.ready = false;
+		c.clear |= w->slot[ALERT_FAILURES].open && works(s->decision);
+		w->split_started_ms = first_failure(w, s);
 	}
 	apply_suspicion(w, s, &c, w->split_started_ms);
 	shared_fault_report(w, s, was_open);

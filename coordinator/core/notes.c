@@ -64,6 +64,8 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 		is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
 		is_recent(w, w->flaps->brief_at_ms[0], now_ms))
 		return true;
+	if (failure_share_needs_notes(w, now_ms))
+		return true;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->slot[kind].open || w->slot[kind].since_ms != 0 || w->damper[kind].holds ||
 			is_recent(w, w->damper[kind].fell_at_ms, now_ms))

@@ -19,6 +19,7 @@ void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 
 void failures_were_an_outage(struct watch *w)
 {
+	failure_share_forget(w, false);
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].failures)
 			failures_take_back(w->voter[i].failures);
@@ -26,6 +27,7 @@ void failures_were_an_outage(struct watch *w)
 
 void failures_forget(struct watch *w)
 {
+	failure_share_forget(w, true);
 	w->failures_from_ms = 0;
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].failures)
@@ -68,31 +70,41 @@ static int64_t failures_clear_ms(const struct failure_rule *rule)
 	return rule->window_ms / CLEAR_PART;
 }
 
-void failures_apply(struct watch *w, struct evaluation *s)
+static struct alert_signal rates_signal(struct watch *w, const struct evaluation *s)
 {
 	struct ballot ballots[VOTERS_MAX];
 	enum fate fates[VOTERS_MAX];
-	const struct alert_slot *slot = &w->slot[ALERT_FAILURES];
-	struct alert_signal signal = {
-		.held = w->down || s->decision == DECISION_DOWN, .clear = true};
 
-	if (w->rule.failures.window_ms > 0) {
-		failures_ballots(w, s, ballots, fates);
-		struct alert_signal rates =
-			remembered_signal(w, s->now_ms, ALERT_FAILURES, ballots, fates);
-		signal.severity = rates.severity;
-		signal.clear = rates.clear;
-		signal.clear_after_ms = failures_clear_ms(&w->rule.failures);
-	}
+	if (w->rule.failures.window_ms == 0)
+		return (struct alert_signal){.clear = true};
+	failures_ballots(w, s, ballots, fates);
+	struct alert_signal signal =
+		remembered_signal(w, s->now_ms, ALERT_FAILURES, ballots, fates);
+	signal.clear_after_ms = failures_clear_ms(&w->rule.failures);
+	return signal;
+}
+
+void failures_apply(struct watch *w, struct evaluation *s)
+{
+	const struct alert_slot *slot = &w->slot[ALERT_FAILURES];
+	struct failure_share *share = &watch_notes(w)->share;
+	bool by_share = failure_share_applies(w);
+	struct alert_signal signal = by_share ? failure_share_signal(w, s) : rates_signal(w, s);
+
+	/* Only one of the two rules may wake, so an edit does not pass an alert on to the other. */
+	if (slot->open && share->has_alert != by_share)
+		signal = (struct alert_signal){.clear = true};
+	signal.held |= w->down || s->decision == DECISION_DOWN;
 	/* The severity of an open alert never falls, because a rate close to a threshold crosses it
 	 * again and again. */
 	if (signal.severity != SEVERITY_NONE && slot->open && slot->severity > signal.severity)
 		signal.severity = slot->severity;
 	struct watch_action *action = alerting_report(w, s, ALERT_FAILURES, &signal, 0);
-	if (action && action->type != WATCH_CLOSE) {
-		action->reason = alerting_reason(w, s, true);
-		action->started_at_ms = s->now_ms;
-	}
+	if (!action || action->type == WATCH_CLOSE)
+		return;
+	share->has_alert = by_share;
+	action->reason = by_share ? share->reason : alerting_reason(w, s, true);
+	action->started_at_ms = by_share ? outage_times_limit(w, share->first_ms) : s->now_ms;
 }
 
 /* ---- when time alone may change something */
@@ -107,6 +119,10 @@ static bool any_failed(const struct watch *w, int64_t now_ms)
 
 void trends_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
 {
+	if (failure_share_applies(w)) {
+		failure_share_wake(w, s->now_ms, next_ms);
+		return;
+	}
 	wake_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, failures_clear_ms(&w->rule.failures)),
 		s->now_ms, next_ms);
 	if (any_failed(w, s->now_ms))

@@ -5,9 +5,16 @@ int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_
 {
 	if (!alert_traits(alert->kind)->delayed || alert->informs_only)
 		return 0;
-	return alert->outage.is_target_fault && routing->regional_delay_ms > REGIONAL_FAULT_DELAY_MS
-		       ? REGIONAL_FAULT_DELAY_MS
-		       : routing->regional_delay_ms;
+	int64_t delay_ms = routing->regional_delay_ms,
+		passed_ms = alert->opened_wall_ms - alert->began_wall_ms;
+
+	if (!alert->outage.is_target_fault)
+		return delay_ms;
+	if (delay_ms > REGIONAL_FAULT_DELAY_MS)
+		delay_ms = REGIONAL_FAULT_DELAY_MS;
+	if (passed_ms > 0)
+		delay_ms -= passed_ms;
+	return delay_ms > 0 ? delay_ms : 0;
 }
 
 unsigned waking_severities(const struct planner_alert *alert)

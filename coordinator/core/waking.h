@@ -8,7 +8,7 @@
 
 #include "coordinator/core/planner.h"
 
-/* A regional alert about a fault of the target waits at most so long. */
+/* A regional alert about a fault of the target waits at most so long from the beginning of that fault. */
 #define REGIONAL_FAULT_DELAY_MS (5 * MINUTE_MS)
 /* An alert that informs nobody wakes after this time, whatever its severity. */
 #define UNINFORMED_WAKE_MS (15 * MINUTE_MS)

@@ -248,6 +248,8 @@ void watch_restore(
 	w->slot[kind] = (struct alert_slot){
 		.open = true, .severity = severity, .opened_at_ms = opened_at_ms};
 	w->restored = true;
+	if (kind == ALERT_FAILURES)
+		watch_notes(w)->share.has_alert = failure_share_applies(w);
 	if (kind == ALERT_DOWN)
 		watch_restore_down(w, opened_at_ms);
 	if (kind == ALERT_FLAPPING) {
@@ -408,6 +410,7 @@ static void evaluate(
 	count_votes(w, s, now_ms);
 	remembered_note(w, s);
 	decide(w, s);
+	failure_share_follow(w, s);
 }
 
 int watch_reason(const struct watch *w, enum alert_kind kind, int64_t now_ms)
@@ -632,6 +635,8 @@ bool watch_take(
 		v->regular_started_ms = taken.started_at_ms;
 		failures_note(w, v, now_ms);
 	}
+	if (newest)
+		failure_share_take(w, v, round == 0);
 	return newest || in_round;
 }
 

@@ -49,7 +49,8 @@
  * FAILURES (see failures.h). Only scheduled checks count, and none while down is confirmed. The
  * alert opens only while the monitor is not down. Its severity never falls. It closes when the
  * rates have been below the thresholds for half of the window; no regional alert opens until then.
- * Counting begins anew with a new revision, for a new probe, and after a restart.
+ * Counting begins anew with a new revision, for a new probe, and after a restart. Without
+ * rule.failures, failure_share.h applies instead.
  *
  * MAINTENANCE. Votes are counted and decisions made as usual, and open alerts change and close, but
  * no alert opens. After the end the voters check once more (watch_wants_look()), and only checks
@@ -76,6 +77,7 @@
 #include "coordinator/core/alert.h"
 #include "coordinator/core/damping.h"
 #include "coordinator/core/downtime.h"
+#include "coordinator/core/failure_share.h"
 #include "coordinator/core/failures.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/quorum.h"
@@ -154,6 +156,9 @@ struct watch_voter {
 	enum suspect suspect : 8;
 	enum exclusion excluded : 8; /* why its votes do not count */
 
+	/* failure_share.c: failed scheduled checks in a row; and what the next evaluation has to count. */
+	unsigned share_run : 3, share_ended : 2;
+	bool share_worked : 1;
 	bool is_unsighted : 1; /* the sightings have not counted `scheduled` yet */
 	uint32_t certificate;  /* the fingerprint in its result, see watch_identify(); 0: none */
 
@@ -205,6 +210,7 @@ struct watch_notes {
 	struct damper damper[ALERT_VOTED_COUNT];
 	struct flapping_notes flaps;
 	struct certificate_notes certificate;
+	struct failure_share share;
 	struct vote round[]; /* `round_room` entries for each voter */
 };
 

@@ -84,6 +84,7 @@ static const struct form sentences[] = {
 	{"*: usually below * ms at this hour, limit * ms; slow", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms（超過中）"},
 	{"*: no limit yet, the history has not been read", "$1：履歴の読み込み前のため、しきい値はまだありません"},
 	{"*: no limit yet, this hour needs two days of results", "$1：しきい値の学習には、この時間帯の結果が 2 日分必要です"},
+	{"* of * checks failed in the last *: *; seen from *", "直近 @3のチェック $2 回中 $1 回、@4、検知したリージョンは $5"},
 	{"* of * checks failed in the last *", "直近 @3のチェック $2 回中 $1 回"},
 	{"changed * times between up and down in the last *", "直近 @2に $1 回"},
 	{"changed repeatedly between up and down", "状態が繰り返し変化"},

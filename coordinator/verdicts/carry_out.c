@@ -239,6 +239,8 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		facts.certificate = certificates_describe(wd);
 		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
 	}
+	if (action->kind == ALERT_FAILURES)
+		facts.unconfirmed = failure_share_of(wd->w)->has_alert;
 	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
 		facts.started_wall_ms =
 			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));

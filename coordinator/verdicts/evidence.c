@@ -5,6 +5,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/places.h"
 #include "coordinator/verdicts/second_opinions.h"
+#include "coordinator/verdicts/share_evidence.h"
 #include "coordinator/verdicts/shorthand.h"
 
 #include "coordinator/verdicts/baselines.h"
@@ -284,10 +285,14 @@ json_t *evidence_observed(
 
 /* ---- findings over a longer time */
 
-static struct failure_sum count_failures(const struct watched_monitor *wd, int64_t now_ms)
+static struct failure_sum count_failures(
+	const struct watched_monitor *wd, int64_t now_ms, int64_t *period_ms)
 {
 	struct failure_sum all = {0, 0}, one;
 
+	if (failure_share_applies(wd->w))
+		return failure_share_sum(wd->w, now_ms, period_ms);
+	*period_ms = wd->w->rule.failures.window_ms;
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		one = watch_failures(wd->w, i, now_ms);
 		all.checks += one.checks;
@@ -298,11 +303,14 @@ static struct failure_sum count_failures(const struct watched_monitor *wd, int64
 
 void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room)
 {
-	struct failure_sum all = count_failures(wd, now_ms);
-	char window[DURATION_TEXT_SIZE];
+	int64_t period_ms;
+	struct failure_sum all = count_failures(wd, now_ms, &period_ms);
+	char period[DURATION_TEXT_SIZE];
 
 	snprintf(text, room, "%d of %d checks failed in the last %s", all.failed, all.checks,
-		duration_format(wd->w->rule.failures.window_ms, window));
+		duration_format(period_ms, period));
+	if (all.failed > 0 && failure_share_applies(wd->w))
+		share_evidence_append(wd, text, room);
 }
 
 void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room)
@@ -322,14 +330,14 @@ void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *t
 
 static json_t *explain_failures(const struct watched_monitor *wd, int64_t now_ms)
 {
-	const struct failure_rule *rule = &wd->w->rule.failures;
-	struct failure_sum all = count_failures(wd, now_ms);
+	int64_t period_ms;
+	struct failure_sum all = count_failures(wd, now_ms, &period_ms);
 	char window[DURATION_TEXT_SIZE], words[RULE_WORDS_SIZE];
 
-	if (rule->window_ms == 0)
+	if (wd->w->rule.failures.window_ms == 0 && all.failed == 0)
 		return json_null();
 	evidence_failures(wd, now_ms, words, sizeof(words));
-	return json_pack("{s:s, s:i, s:i, s:s}", "window", duration_format(rule->window_ms, window),
+	return json_pack("{s:s, s:i, s:i, s:s}", "window", duration_format(period_ms, window),
 		"checks", all.checks, "failed", all.failed, "words", words);
 }
 

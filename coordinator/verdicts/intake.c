@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/early_checks.h"
+#include "coordinator/verdicts/share_evidence.h"
 #include "coordinator/verdicts/shorthand.h"
 #include "proto/base/clock.h"
 
@@ -180,6 +181,7 @@ enum vote_outcome verdicts_result(
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));
 		keep_evidence(wd, probe->key, r, text);
+		share_evidence_take(wd, &vote, r);
 		agreements_take(wd, probe->key, &vote, &r->seen);
 		if (vote_is_throttled(&vote))
 			early_checks_throttled(wd, watch_find(wd->w, probe->key));

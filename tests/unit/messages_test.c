@@ -62,6 +62,8 @@ static const struct sample samples[] = {
 	{"value", "domain.expires", "the registration of shop.example expires on 2027-01-10, in 12 days", ""},
 	{"addresses", "addresses.failing", "192.0.2.11: connection refused by 192.0.2.11:443, 3 of 3 seats say so", ""},
 	{"failures", "quorum.failures", "7 of 30 checks failed in the last 10m", ""},
+	{"failures", "quorum.failures", "7 of 24 checks failed in the last 8m: HTTP status 502; seen from paris, tokyo", ""},
+	{"failures", "quorum.failures", "7 of 24 checks failed in the last 8m: the body lacks the expected text; seen from tokyo", ""},
 	{"regional", "http.status", "down only as seen from tokyo", VOTES("down", "up", "up") ",'observed':{'status':502}"},
 	{"regional", "tcp.timeout", "down only as seen from tokyo frankfurt; their probes share the provider acme", VOTES("down", "down", "up")},
 	{"regional", "tcp.timeout", "down only as seen from tokyo frankfurt; their probes share one host", VOTES("down", "down", "up")},

@@ -150,7 +150,7 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage.phase = OUTAGE_DOWN},
 		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage.mostly_down = true},
 		{.sent = "0 hook opening, 900 chat opening, 900 push opening", ALERT_REGIONAL, SEVERITY_WARNING},
-		{.sent = "0 hook opening, 300 chat opening, 300 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.is_target_fault = true},
+		{.sent = "0 hook opening, 280 chat opening, 280 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.is_target_fault = true},
 		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true},
 		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true, .unset = true},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_REGIONAL, SEVERITY_WARNING, .uninformed = true},
@@ -173,6 +173,30 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		run_until(&s, 7200);
 		if (strcmp(s.log, row->sent) != 0)
 			fail_msg("row %d: %s", (int)(row - rows), s.log);
+	}
+}
+
+static void the_delay_of_a_fault_counts_from_its_beginning(void **state UNUSED)
+{
+	static const struct {
+		int delay_s, lasted_s;
+		const char *sent;
+	} rows[] = {
+		{900, 130, "0 hook opening, 170 chat opening, 170 push opening"},
+		{180, 130, "0 hook opening, 50 chat opening, 50 push opening"},
+		{900, 610, INFORMED},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct stage s;
+		begin(&s, everybody, 1);
+		s.alert.kind = ALERT_REGIONAL;
+		s.alert.severity = SEVERITY_WARNING;
+		s.alert.outage = (struct outage){.is_target_fault = true};
+		s.alert.began_wall_ms = s.alert.opened_wall_ms - rows[i].lasted_s * SECOND_MS;
+		s.routing.regional_delay_ms = rows[i].delay_s * SECOND_MS;
+		run_until(&s, 7200);
+		assert_sent(&s, rows[i].sent);
 	}
 }
 
@@ -329,6 +353,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_table_of_the_manual_holds),
+		cmocka_unit_test(the_delay_of_a_fault_counts_from_its_beginning),
 		cmocka_unit_test(a_brief_outage_only_informs),
 		cmocka_unit_test(no_step_is_overtaken),
 		cmocka_unit_test(passing_on_reaches_somebody_else),

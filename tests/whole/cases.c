@@ -169,6 +169,10 @@ static void step_case(struct judge *j, struct case_file *c)
 		s.owed &= cause->sure_for_s[LEVEL_WARNING] > INTERVAL_S &&
 			  j->world.grade[c->subject][c->kind] != GRADE_PARTLY;
 	}
+	if (c->kind == KIND_FAILURES && c->logged_unconfirmed) {
+		s.first_steps = true;
+		s.runs = s.runs == YES ? MAYBE : s.runs;
+	}
 	duty_step(j, &c->duty, &s);
 }
 

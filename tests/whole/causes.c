@@ -2,7 +2,8 @@
 /* What the coordinator could know of the cause of each kind of alert. The conditions are those of the table in docs/alerts.md. */
 #include "tests/whole/laws.h"
 
-#define CALM_S        600  /* the longest wait of the damping */
+#define CALM_S        600 /* the longest wait of the damping */
+#define SHARE_S       1920 /* for which `failures` stays open by default: two windows and two intervals */
 #define ALTERNATION_S 1800 /* for which `changed` stays open after values have alternated */
 #define PROBE_S       600 /* from a fault of a probe to its alert, and from its end to the closing */
 #define BURN_S        90 /* of downtime: more than 2 % of any budget here, and a round of the evaluation */
@@ -173,16 +174,24 @@ static bool may_have_failed(const struct judge *j, int monitor, int since_s)
 	return false;
 }
 
-static struct sight see_failures(struct judge *j, int monitor, enum kind kind UNUSED)
+static struct sight see_failures(struct judge *j, int monitor, enum kind kind)
 {
-	bool on = j->world.set.option[OPTION_FAILURES] && !world_is(&j->world, monitor, WITH_JOB);
-	bool sure = on && j->world.site[monitor] >= SITE_FLAKY && !is_probe_suspect(j) &&
+	const struct world *w = &j->world;
+	int *flaky_s = &j->cause[monitor][kind].reported_s[LEVEL_WARNING];
+	bool is_job = world_is(w, monitor, WITH_JOB);
+	bool sure = !is_job && w->site[monitor] >= SITE_FLAKY && !is_probe_suspect(j) &&
 		    knowledge_is_checked(j, monitor) &&
 		    j->of[monitor].maybe_down_s < j->now_s - FAILURES_WINDOW_S;
-	bool failed = may_have_failed(j, monitor, j->now_s);
+	bool gone = !may_have_failed(j, monitor, j->now_s) && count_served(j, monitor) >= QUORUM;
 
-	return plain(sure, on && may_have_failed(j, monitor, j->now_s - FAILURES_WINDOW_S),
-		!failed && count_served(j, monitor) >= QUORUM, LEVEL_CRITICAL);
+	if (w->site[monitor] >= SITE_FLAKY && !is_job && !world_is(w, monitor, WITH_PING))
+		*flaky_s = j->now_s;
+	/* Without the option only a site that fails some requests with a status has such an alert. */
+	if (!w->set.option[OPTION_FAILURES])
+		return plain(sure && *flaky_s == j->now_s && w->site[monitor] == SITE_SHAKY,
+			*flaky_s >= j->now_s - SHARE_S, gone, LEVEL_WARNING);
+	return plain(sure, !is_job && may_have_failed(j, monitor, j->now_s - FAILURES_WINDOW_S),
+		gone, LEVEL_CRITICAL);
 }
 
 /* An alert about a probe can take the place of this kind and the next one. */

@@ -40,6 +40,8 @@ const struct scene scenes[] = {
 		"addresses shop warning; wait 70", NULL, "addresses shop fine"},
 	{"failures", KIND_FAILURES, KIND_FAILURES, ALL_AFTER_CHANGE, "set failures on",
 		"site shop flaky; wait 680", "site shop shaky; wait 480", "site shop up"},
+	{"share", KIND_FAILURES, KIND_FAILURES, FEW_ACTIONS, "",
+		"site shop shaky; wait 480", NULL, "site shop up"},
 	{"regional", KIND_REGIONAL, KIND_DOWN, ALL_AFTER_CHANGE, "",
 		"site shop cut-once; wait 210", "site shop 503; wait 60", "site shop up"},
 	{"undetermined", KIND_UNDETERMINED, KIND_UNDETERMINED, ALL_ACTIONS, "",

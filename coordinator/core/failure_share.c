@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: MIT
+/* Decisions depend on failures and time only. Successes are counted for the words of the alert. */
+#include "coordinator/core/failure_share.h"
+
+#include "coordinator/core/dispute.h"
+#include "coordinator/core/watch_internal.h"
+
+#include "quorate/duration.h"
+
+#define WINDOW_INTERVALS    15
+#define WINDOW_CHECKS       45
+#define WINDOW_MIN_MS       150000
+#define OPEN_PART           10 /* of the checks in a window */
+#define CLEAR_PART          10 /* of the failures that open the alert */
+#define CLEAR_MIN_MS        (15 * MINUTE_MS)
+#define SUSTAINED_INTERVALS 4
+#define SUSTAINED_MIN_MS    30000
+#define OUTAGE_INTERVALS    3
+#define WANDERING_FAILURES  2
+
+_Static_assert(SEATS_MAX <= 32, "a bit for each seat");
+
+static int64_t larger(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* ---- the rule */
+
+bool failure_share_applies(const struct watch *w)
+{
+	return w->rule.failures.window_ms == 0 && !w->rule.witnessed;
+}
+
+bool failure_share_counts(const struct vote *vote)
+{
+	return vote->verdict == VERDICT_DOWN && !dispute_is_doubtful(vote);
+}
+
+static int64_t window_ms(const struct watch *w)
+{
+	int64_t intervals = larger(WINDOW_INTERVALS, WINDOW_CHECKS / larger(w->n_voters, 1));
+
+	return larger(intervals * w->rule.interval_ms, WINDOW_MIN_MS);
+}
+
+static struct failure_rule ring_rule(const struct watch *w)
+{
+	return (struct failure_rule){.window_ms = window_ms(w)};
+}
+
+static int failures_needed(const struct watch *w)
+{
+	int64_t due = larger(w->n_voters * window_ms(w) / w->rule.interval_ms, WINDOW_CHECKS);
+
+	return (int)((due + OPEN_PART - 1) / OPEN_PART);
+}
+
+static int64_t clear_ms(const struct watch *w)
+{
+	return larger(window_ms(w), CLEAR_MIN_MS);
+}
+
+/* ---- counting */
+
+const struct failure_share *failure_share_of(const struct watch *w)
+{
+	return &((const struct watch_notes *)(const void *)w->slot)->share;
+}
+
+static bool has_alert(const struct watch *w)
+{
+	return w->slot[ALERT_FAILURES].open && failure_share_of(w)->has_alert;
+}
+
+static bool goes_on(const struct watch *w, int64_t now_ms)
+{
+	const struct failure_share *share = failure_share_of(w);
+
+	return share->first_ms != 0 && (now_ms - share->last_ms < window_ms(w) || has_alert(w));
+}
+
+void failure_share_take(const struct watch *w, struct watch_voter *v, bool is_scheduled)
+{
+	const struct vote *vote = &v->scheduled;
+
+	if (!failure_share_applies(w) || w->down || v->excluded != EXCLUDED_NOT ||
+		v->suspect == SUSPECT_WRONG) {
+		v->share_run = 0;
+	} else if (vote->verdict == VERDICT_UP || vote->verdict == VERDICT_WARNING) {
+		if (v->share_run > 0 && v->share_run < SHARE_STEADY_CHECKS)
+			v->share_ended = v->share_run & 3U;
+		v->share_run = 0;
+		v->share_worked |= is_scheduled;
+	} else if (is_scheduled && failure_share_counts(vote) &&
+		   v->share_run < SHARE_STEADY_CHECKS) {
+		v->share_run++;
+	}
+}
+
+static void restart(struct failure_share *share, int64_t first_ms)
+{
+	share->ring = (struct failure_ring){0};
+	share->first_ms = share->last_ms = first_ms;
+	share->seats = 0;
+}
+
+static void add(const struct watch *w, struct failure_share *share, int64_t now_ms, bool failed)
+{
+	struct failure_rule rule = ring_rule(w);
+
+	failures_add(&share->ring, &rule, now_ms - share->first_ms, failed);
+}
+
+static void count_voter(struct watch *w, struct watch_voter *v, int64_t now_ms)
+{
+	struct failure_share *share = &watch_notes(w)->share;
+
+	if (v->share_run > 0 && failure_share_counts(&v->scheduled))
+		share->reason = v->scheduled.reason;
+	if (v->share_ended > 0) {
+		if (!goes_on(w, now_ms))
+			restart(share, v->failing.first_ms != 0 ? v->failing.first_ms : now_ms);
+		share->last_ms = larger(share->last_ms, v->failing.last_ms);
+		share->seats |= UINT32_C(1) << v->seat;
+	}
+	for (; v->share_ended > 0; v->share_ended--)
+		add(w, share, now_ms, true);
+	if (v->share_worked && goes_on(w, now_ms))
+		add(w, share, now_ms, false);
+	v->share_worked = false;
+}
+
+void failure_share_follow(struct watch *w, const struct evaluation *s)
+{
+	struct failure_share *share = &watch_notes(w)->share;
+
+	if (has_alert(w) && share->first_ms == 0) /* the counts do not survive a restart */
+		restart(share, s->now_ms);
+	if (w->down && w->slot[ALERT_DOWN].open && !has_alert(w) &&
+		s->now_ms - w->down_since_ms >= OUTAGE_INTERVALS * w->rule.interval_ms)
+		restart(share, 0);
+	for (int i = 0; i < w->n_voters; i++)
+		count_voter(w, &w->voter[i], s->now_ms);
+}
+
+void failure_share_forget(struct watch *w, bool all)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		w->voter[i].share_run = w->voter[i].share_ended = 0;
+	if (all && watch_notes(w))
+		restart(&watch_notes(w)->share, 0);
+}
+
+static struct failure_sum sum_at(const struct watch *w, int64_t now_ms)
+{
+	const struct failure_share *share = failure_share_of(w);
+
+	if (!goes_on(w, now_ms))
+		return (struct failure_sum){0, 0};
+	struct failure_rule rule = ring_rule(w);
+	return failures_in(&share->ring, &rule, now_ms - share->first_ms);
+}
+
+struct failure_sum failure_share_sum(const struct watch *w, int64_t now_ms, int64_t *period_ms)
+{
+	int64_t minutes = (now_ms - failure_share_of(w)->first_ms) / MINUTE_MS + 1;
+
+	*period_ms = minutes * MINUTE_MS < window_ms(w) ? minutes * MINUTE_MS : window_ms(w);
+	return sum_at(w, now_ms);
+}
+
+bool failure_share_needs_notes(const struct watch *w, int64_t now_ms)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		if (w->voter[i].share_run > 0)
+			return true;
+	return goes_on(w, now_ms);
+}
+
+/* ---- alerts */
+
+struct alert_signal failure_share_signal(const struct watch *w, const struct evaluation *s)
+{
+	const struct failure_share *share = failure_share_of(w);
+
+	if (!goes_on(w, s->now_ms))
+		return (struct alert_signal){0};
+	int failed = sum_at(w, s->now_ms).failed, needed = failures_needed(w);
+	bool is_sustained = share->last_ms - share->first_ms >=
+			    larger(SUSTAINED_INTERVALS * w->rule.interval_ms, SUSTAINED_MIN_MS);
+
+	return (struct alert_signal){
+		.severity = failed >= needed && is_sustained ? SEVERITY_WARNING : SEVERITY_NONE,
+		.held = w->flapping || w->slot[ALERT_DOWN].open,
+		.clear = failed <= needed / CLEAR_PART && s->decision != DECISION_UNDETERMINED,
+		.clear_after_ms = clear_ms(w),
+	};
+}
+
+/* When V will have failed SHARE_STEADY_CHECKS scheduled checks in a row, if it goes on failing. */
+static int64_t steady_at(const struct watch *w, const struct watch_voter *v)
+{
+	return v->failing.first_ms + (SHARE_STEADY_CHECKS - 1) * w->rule.interval_ms +
+	       w->rule.timeout_ms;
+}
+
+/* A silent voter counts with its last vote, so that silence closes no regional alert. */
+bool failure_share_explains(const struct watch *w, int64_t now_ms)
+{
+	bool any = false;
+
+	if (!has_alert(w) && sum_at(w, now_ms).failed < WANDERING_FAILURES)
+		return false;
+	for (int i = 0; i < w->n_voters; i++) {
+		const struct watch_voter *v = &w->voter[i];
+		if (v->last_counted.verdict != VERDICT_DOWN)
+			continue;
+		if (!failure_share_counts(&v->last_counted) || now_ms >= steady_at(w, v))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
+void failure_share_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+{
+	const struct failure_share *share = failure_share_of(w);
+
+	if (!goes_on(w, now_ms))
+		return;
+	struct failure_rule rule = ring_rule(w);
+	wake_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, clear_ms(w)), now_ms, next_ms);
+	if (sum_at(w, now_ms).failed < WANDERING_FAILURES && !has_alert(w))
+		return;
+	wake_at(share->last_ms + window_ms(w), now_ms, next_ms);
+	if (sum_at(w, now_ms).failed > 0)
+		wake_at(share->first_ms + failures_next_ms(&rule, now_ms - share->first_ms), now_ms,
+			next_ms);
+	for (int i = 0; i < w->n_voters; i++)
+		if (w->voter[i].last_counted.verdict == VERDICT_DOWN)
+			wake_at(steady_at(w, &w->voter[i]), now_ms, next_ms);
+}

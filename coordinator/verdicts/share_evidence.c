@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/share_evidence.h"
+
+#include <stdio.h>
+#include <string.h>
+
+void share_evidence_take(
+	struct watched_monitor *wd, const struct vote *vote, const struct result *r)
+{
+	if (vote->reason != REASON_HTTP_STATUS || !failure_share_counts(vote))
+		return;
+	seating_acquire_notes(wd);
+	watch_notes(wd->w)->share.status = r->status > 0 ? (uint16_t)r->status : 0;
+}
+
+/* The region of voter I, if its seat has seen failures; otherwise NULL. */
+static const char *failing_region(const struct watched_monitor *wd, int i)
+{
+	const struct watch_voter *voter = &wd->w->voter[i];
+	const struct probe *probe = verdicts_voter(wd->v, voter->key);
+
+	return probe && failure_share_of(wd->w)->seats >> voter->seat & 1 ? probe->region : NULL;
+}
+
+static bool is_named_before(const struct watched_monitor *wd, int n, const char *region)
+{
+	for (int i = 0; i < n; i++) {
+		const char *other = failing_region(wd, i);
+		if (other && strcmp(other, region) == 0)
+			return true;
+	}
+	return false;
+}
+
+void share_evidence_append(const struct watched_monitor *wd, char *text, size_t room)
+{
+	const struct failure_share *share = failure_share_of(wd->w);
+	const char *separator = "; seen from ";
+	size_t start = strlen(text), used = start;
+	bool has_region = false;
+
+	if (share->reason == REASON_HTTP_STATUS && share->status != 0)
+		snprintf(text + used, room - used, ": HTTP status %d", share->status);
+	else
+		snprintf(text + used, room - used, ": %s",
+			reason_text_en((enum reason)share->reason));
+	for (int i = 0; i < wd->w->n_voters; i++) {
+		const char *region = failing_region(wd, i);
+		if (!region || is_named_before(wd, i, region))
+			continue;
+		used = strlen(text);
+		snprintf(text + used, room - used, "%s%s", has_region ? ", " : separator, region);
+		has_region = true;
+	}
+	if (!has_region || share->reason == REASON_OK) /* half of the form has no translation */
+		text[start] = '\0';
+}

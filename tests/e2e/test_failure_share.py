@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: MIT
+"""A site of which a share of the requests fails."""
+import json
+import re
+
+from lab import REGIONS, Lab, check, equal, free_port, wait_for
+from needs import needs
+from peers import Nginx, Receiver, server
+
+
+def start_balancer(lab: Lab) -> str:
+    """An nginx that passes requests to two back ends in turn, of which one responds with 502. Returns its URL."""
+    front, good, bad = (("127.0.0.1", free_port()) for _ in range(3))
+    Nginx(lab, "balancer", [
+        f"upstream pool {{ server 127.0.0.1:{good[1]}; server 127.0.0.1:{bad[1]}; }}\n",
+        server(f"127.0.0.1:{front[1]}", "location / { proxy_pass http://pool; }"),
+        server(f"127.0.0.1:{good[1]}", "return 200 welcome;"),
+        server(f"127.0.0.1:{bad[1]}", "return 502;")]).start(front, good, bad)
+    return f"http://127.0.0.1:{front[1]}/"
+
+
+@needs(seconds=60)
+def test_one_of_two_back_ends(lab: Lab) -> None:
+    """One broken back end behind a round-robin balancer informs by default, also across a restart, and a rehearsal agrees."""
+    hook = Receiver(lab)
+    c = lab.coordinator(channels=[hook.channel]).start()
+    lab.trio(c)
+    monitor = lab.monitor(c, "shop", "http", start_balancer(lab), interval="3s")
+
+    alert = hook.wait("the share of failures", 120, kind="failures").alert
+    equal((alert["severity"], alert["reason"].get("unconfirmed")), ("warning", True), "an alert that only informs")
+    words = re.fullmatch(r"(\d+) of (\d+) checks failed in the last \w+: HTTP status 502; seen from (.+)", alert["reason"]["text"])
+    check(words is not None and int(words[1]) < int(words[2]) and set(words[3].split(", ")) <= set(REGIONS.values()),
+          f"the reason: {alert['reason']}")
+    check(c.explain(monitor)["failures"]["failed"] > 0, "explain has the failures")
+
+    def rehearsed() -> bool:
+        report = json.loads(lab.cli(c, "rehearse", "shop", "--from", "1h", "-o", "json").stdout)
+        return any(a["kind"] == "failures" for a in report["alerts"])
+
+    wait_for(rehearsed, "the same alert in a rehearsal", 60)
+    c.stop()
+    c.start()
+    lab.wait_settled(c)
+    wait_for(lambda: c.explain(monitor)["failures"], "new failures after the restart", 40)
+    equal([m.type for m in hook.messages(kind="failures")], ["alert.opened"], "the messages")

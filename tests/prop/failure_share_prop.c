@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: MIT
+/* The law of core/failure_share.h, and the figures that docs/alerts.md states for it. The seeds are fixed, since the bounds are statistical. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <setjmp.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "coordinator/core/dispute.h"
+#include "quorate/duration.h"
+#include "tests/prop/rng.h"
+#include "tests/unit/size.h"
+#include "tests/unit/watch_kit.h"
+
+#define LINK_MS    100
+#define SEATS_USED 5
+#define ALL_SEATS  (~0U)
+
+struct target {
+	int per_mille;   /* of the requests fail at random */
+	int back_ends;   /* they take turns, and one of them fails; 0: there is no balancer */
+	unsigned steady; /* a bit for each seat whose requests all fail */
+	enum reason reason;
+};
+
+struct stage {
+	struct kit k;
+	struct rng rng;
+	struct target target;
+	int requests;
+	int64_t check_at_ms[SEATS_USED], round_at_ms[SEATS_USED], round[SEATS_USED];
+	int rounds_left[SEATS_USED];
+	int64_t gap_ms;
+	int opened[ALERT_VOTED_COUNT];
+	int64_t started_at_ms[ALERT_VOTED_COUNT];
+};
+
+/* ---- a monitor with the default settings */
+
+static bool fails(struct stage *s, int seat)
+{
+	const struct target *t = &s->target;
+
+	return t->steady >> seat & 1 || (t->back_ends > 0 && s->requests++ % t->back_ends == 0) ||
+	       rng_below(&s->rng, 1000) < t->per_mille;
+}
+
+static void check(struct stage *s, int seat, int64_t round)
+{
+	struct vote vote = kit_vote(&s->k, fails(s, seat) ? VERDICT_DOWN : VERDICT_UP);
+
+	if (vote.verdict == VERDICT_DOWN)
+		vote.reason = s->target.reason != REASON_OK ? s->target.reason : REASON_HTTP_STATUS;
+	vote.started_at_ms = s->k.now_ms;
+	watch_take(s->k.w, (uint32_t)seat + 1, round, &vote, s->k.now_ms);
+}
+
+static void carry_out(struct stage *s, const struct watch_action *a)
+{
+	if (a->type == WATCH_OPEN) {
+		s->opened[a->kind]++;
+		s->started_at_ms[a->kind] = a->started_at_ms;
+	}
+	for (int seat = 0; seat < s->k.w->n_voters; seat++) {
+		if (a->type == WATCH_ORDER_BURST ? a->staggered
+						 : a->type != WATCH_ORDER_VOTER || a->voter != seat)
+			continue;
+		s->round[seat] = a->first_round;
+		s->rounds_left[seat] = a->rounds;
+		s->round_at_ms[seat] = s->k.now_ms + LINK_MS + rng_below(&s->rng, LINK_MS);
+		s->gap_ms = a->gap_ms;
+	}
+}
+
+static int64_t next_event_at(const struct stage *s)
+{
+	int64_t at_ms = s->k.next_ms;
+
+	for (int seat = 0; seat < s->k.w->n_voters; seat++) {
+		if (s->check_at_ms[seat] < at_ms)
+			at_ms = s->check_at_ms[seat];
+		if (s->rounds_left[seat] > 0 && s->round_at_ms[seat] < at_ms)
+			at_ms = s->round_at_ms[seat];
+	}
+	return at_ms;
+}
+
+static void play(struct stage *s, struct target target, int64_t for_ms)
+{
+	int64_t end_ms = s->k.now_ms + for_ms;
+
+	s->target = target;
+	while ((s->k.now_ms = next_event_at(s)) < end_ms) {
+		for (int seat = 0; seat < s->k.w->n_voters; seat++) {
+			if (s->check_at_ms[seat] == s->k.now_ms) {
+				s->check_at_ms[seat] += s->k.w->rule.interval_ms;
+				check(s, seat, 0);
+			}
+			if (s->rounds_left[seat] > 0 && s->round_at_ms[seat] == s->k.now_ms) {
+				s->rounds_left[seat]--;
+				s->round_at_ms[seat] += s->gap_ms;
+				check(s, seat, s->round[seat]++);
+			}
+		}
+		s->k.actions.n = 0;
+		s->k.next_ms = watch_tick(s->k.w, s->k.now_ms, &s->k.actions);
+		for (int i = 0; i < s->k.actions.n; i++)
+			carry_out(s, &s->k.actions.item[i]);
+	}
+	s->k.now_ms = end_ms;
+}
+
+static void start(struct stage *s, int seats, int64_t interval_ms, int seed)
+{
+	const struct quorum_policy policy = {.dispute_ms = UNSET};
+	struct watch_rule rule = kit_rule(seats, 0, 0);
+
+	*s = (struct stage){.rng = {(uint64_t)seed * 1000003}};
+	assert_int_equal(quorum_resolve(&policy, seats, &rule.quorum), 0);
+	dispute_resolve(&policy, &rule);
+	rule.interval_ms = interval_ms;
+	rule.flap_changes = 6;
+	rule.flap_window_ms = HOUR_MS;
+	kit_init(&s->k, &rule, seats);
+	for (int seat = 0; seat < seats; seat++)
+		s->check_at_ms[seat] = s->k.now_ms + seat * interval_ms / seats;
+	play(s, (struct target){0}, interval_ms + rng_ms(&s->rng, interval_ms));
+}
+
+static bool is_open(const struct stage *s, enum alert_kind kind)
+{
+	return s->k.w->slot[kind].open;
+}
+
+/* ---- what is reported */
+
+static void test_a_quarter_is_reported_within_15_minutes(void **state UNUSED)
+{
+	static const struct {
+		int seats, least_percent;
+	} rows[] = {{1, 20}, {3, 97}, {5, 98}};
+	int runs = test_size(1000, 10000);
+	struct stage s;
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		int shares = 0, reported = 0;
+		for (int run = 0; run < runs; run++) {
+			start(&s, rows[i].seats, MINUTE_MS, run);
+			play(&s, (struct target){.per_mille = 250}, 15 * MINUTE_MS);
+			shares += s.opened[ALERT_FAILURES] > 0;
+			reported += s.opened[ALERT_FAILURES] + s.opened[ALERT_DOWN] > 0;
+			kit_clear(&s.k);
+		}
+		printf("%d seats: %.1f %% reported, %.1f %% as failures\n", rows[i].seats,
+			100.0 * reported / runs, 100.0 * shares / runs);
+		assert_true(100 * reported >= rows[i].least_percent * runs);
+	}
+}
+
+/* If the back ends and the seats keep in step, one seat gets all failures, and that looks like a regional fault. */
+static void test_a_round_robin_balancer_is_reported(void **state UNUSED)
+{
+	struct stage s;
+
+	for (int seats = 1; seats <= SEATS_USED; seats++)
+		for (int back_ends = 2; back_ends <= 4; back_ends++)
+			for (int run = 0; run < 20; run++) {
+				start(&s, seats, MINUTE_MS, run);
+				play(&s, (struct target){.back_ends = back_ends},
+					(seats == 1 ? 25 : 15) * MINUTE_MS);
+				if (s.opened[ALERT_FAILURES] + s.opened[ALERT_DOWN] == 0 &&
+					!is_open(&s, ALERT_REGIONAL))
+					fail_msg("%d seats, %d back ends, run %d", seats, back_ends,
+						run);
+				if (seats % 2 == 1 && back_ends == 2) {
+					assert_int_equal(s.opened[ALERT_FAILURES], 1);
+					assert_int_equal(s.opened[ALERT_REGIONAL], 0);
+				}
+				kit_clear(&s.k);
+			}
+}
+
+static void test_the_alert_does_not_flap(void **state UNUSED)
+{
+	static const struct {
+		int per_mille, most_a_day;
+	} rows[] = {{250, 1}, {150, 1}, {100, 1}, {50, 4}, {20, 3}};
+	int days = test_size(4, 40);
+	struct stage s;
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		start(&s, 3, MINUTE_MS, 1);
+		play(&s, (struct target){.per_mille = rows[i].per_mille}, (int64_t)days * DAY_MS);
+		printf("%.1f %% fail: %.2f failures and %.2f regional alerts a day\n",
+			rows[i].per_mille / 10.0, (double)s.opened[ALERT_FAILURES] / days,
+			(double)s.opened[ALERT_REGIONAL] / days);
+		assert_in_range(s.opened[ALERT_FAILURES], 0, rows[i].most_a_day * days);
+		play(&s, (struct target){0}, 32 * MINUTE_MS);
+		assert_false(is_open(&s, ALERT_FAILURES));
+		kit_clear(&s.k);
+	}
+}
+
+/* ---- what is not */
+
+/* A day with 0.1 % of failures, and five restarts of 10 to 60 s that follow each other within minutes. */
+static void play_a_day(struct stage *s)
+{
+	const struct target usual = {.per_mille = 1};
+	int64_t end_ms = s->k.now_ms + DAY_MS;
+
+	for (int i = 0; i < 5; i++) {
+		play(s, (struct target){.steady = ALL_SEATS}, 10000 + rng_ms(&s->rng, 50001));
+		play(s, usual, MINUTE_MS + rng_ms(&s->rng, 30 * MINUTE_MS));
+	}
+	play(s, usual, end_ms - s->k.now_ms);
+}
+
+static void test_noise_and_restarts_are_no_share(void **state UNUSED)
+{
+	int days = test_size(60, 3650);
+	struct stage s;
+
+	for (int seats = 1; seats <= SEATS_USED; seats += 2) {
+		start(&s, seats, MINUTE_MS, seats);
+		for (int day = 0; day < days; day++)
+			play_a_day(&s);
+		printf("%d seats: %d alerts in %d days\n", seats, s.opened[ALERT_FAILURES], days);
+		assert_in_range(s.opened[ALERT_FAILURES], 0, days / 365);
+		kit_clear(&s.k);
+	}
+}
+
+static void test_outages_regions_and_paths_are_no_share(void **state UNUSED)
+{
+	static const struct {
+		int seats;
+		struct target target;
+		int regional;
+	} rows[] = {
+		{3, {.steady = ALL_SEATS}, 0},
+		{5, {.steady = ALL_SEATS}, 0},
+		{3, {.steady = 1, .per_mille = 1}, 1},
+		{5, {.steady = 3, .per_mille = 1}, 1},
+		{3, {.per_mille = 250, .reason = REASON_TCP_TIMEOUT}, -1},
+	};
+	struct stage s;
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
+		for (int run = 0; run < 100; run++) {
+			start(&s, rows[i].seats, run % 2 ? MINUTE_MS : 10000, run);
+			play(&s, rows[i].target, (5 + run / 5) * s.k.w->rule.interval_ms);
+			play(&s, (struct target){0}, 20 * s.k.w->rule.interval_ms);
+			assert_int_equal(s.opened[ALERT_FAILURES], 0);
+			if (rows[i].regional >= 0)
+				assert_int_equal(s.opened[ALERT_REGIONAL], rows[i].regional);
+			kit_clear(&s.k);
+		}
+}
+
+/* ---- other alerts */
+
+static void test_the_alert_hides_no_other(void **state UNUSED)
+{
+	static const struct {
+		struct target then;
+		enum alert_kind kind;
+		int64_t within_ms;
+	} rows[] = {
+		{{.steady = ALL_SEATS}, ALERT_DOWN, 70000},
+		{{.steady = 1}, ALERT_REGIONAL, 255000},
+		{{.steady = 1, .reason = REASON_TCP_TIMEOUT}, ALERT_REGIONAL, 195000},
+	};
+	struct stage s;
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
+		for (int run = 0; run < 50; run++) {
+			start(&s, 3, MINUTE_MS, run);
+			play(&s, (struct target){.back_ends = 2}, 15 * MINUTE_MS);
+			int64_t since_ms = s.k.now_ms;
+			play(&s, rows[i].then, rows[i].within_ms);
+			assert_true(is_open(&s, ALERT_FAILURES) && is_open(&s, rows[i].kind));
+			assert_true(s.started_at_ms[rows[i].kind] >= since_ms - 3 * MINUTE_MS);
+			kit_clear(&s.k);
+		}
+}
+
+static void test_stated_thresholds_close_the_alert(void **state UNUSED)
+{
+	struct stage s;
+
+	start(&s, 3, MINUTE_MS, 1);
+	play(&s, (struct target){.back_ends = 2}, 15 * MINUTE_MS);
+	assert_true(is_open(&s, ALERT_FAILURES));
+	s.k.w->rule.failures = (struct failure_rule){DAY_MS, -1, 100};
+	play(&s, (struct target){.back_ends = 2}, HOUR_MS);
+	assert_false(is_open(&s, ALERT_FAILURES));
+	assert_int_equal(s.opened[ALERT_FAILURES], 1);
+	kit_clear(&s.k);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_a_quarter_is_reported_within_15_minutes),
+		cmocka_unit_test(test_a_round_robin_balancer_is_reported),
+		cmocka_unit_test(test_the_alert_does_not_flap),
+		cmocka_unit_test(test_noise_and_restarts_are_no_share),
+		cmocka_unit_test(test_outages_regions_and_paths_are_no_share),
+		cmocka_unit_test(test_the_alert_hides_no_other),
+		cmocka_unit_test(test_stated_thresholds_close_the_alert),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
