@@ -53,13 +53,14 @@ struct alerts {
 	size_t n_unreached;           /* open ones that reach nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
-	void *condition_arg;             /* of both */
-	struct known_outage *outages;    /* by monitor, see outages.c */
-	int64_t forgot_at_ms;            /* when the ended ones were last freed */
-	struct cached_routing *routings; /* by organization */
-	struct routing_delays delays;    /* that they are made with */
-	uint64_t n_routings;             /* how many were ever made */
-	struct alert repeated;           /* a shallow copy, see lists.c */
+	void *condition_arg;                /* of both */
+	struct known_outage *outages;       /* by monitor, see outages.c */
+	int64_t forgot_at_ms;               /* when the ended ones were last freed */
+	struct cached_routing *routings;    /* by organization */
+	struct routing_delays delays;       /* that they are made with */
+	uint64_t n_routings;                /* how many were ever made */
+	struct alert repeated;              /* a shallow copy, see lists.c */
+	struct channel_stand_in *stand_ins; /* by channel */
 	struct alert_listener *listeners;
 	struct acknowledgement *acknowledgements; /* that are under way, see acknowledge.c */
 	/* Given to the store; listeners get them after the commit. */

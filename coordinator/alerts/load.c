@@ -2,6 +2,7 @@
 /* The start and the end: open alerts, their histories and the marks of those closed by hand are read from the store. */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/stand_ins.h"
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/store/hushed.h"
 #include "proto/base/clock.h"
@@ -133,6 +134,7 @@ void alerts_free(struct alerts *a)
 		alert_free_open(a, alert);
 	HASH_ITER (hh, a->hushed, alert, next)
 		alert_free_open(a, alert);
+	stand_ins_clear(a);
 	alerts_plan_end(a);
 	alerts_publish_end(a);
 	free(a->url);

@@ -7,6 +7,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/routing.h"
+#include "coordinator/alerts/stand_ins.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/provider.h"
 #include "proto/base/clock.h"
@@ -136,6 +137,7 @@ struct inputs {
 	const struct monitor *monitor; /* NULL: the alert is about something else, or it is gone */
 	int64_t muted_until_wall_ms;   /* 0: it is not muted */
 	uint64_t routing_number;
+	size_t n_spared; /* channels on which another alert stands in for this one */
 };
 
 /* Covers all that can change without an event of the alert. */
@@ -146,7 +148,7 @@ static uint64_t fingerprint_of(const struct inputs *in)
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->mostly_down,
 		o->is_target_fault, causes->handled > 0, causes->unconfirmed > 0,
 		causes->unhandled > 0};
-	const uint64_t numbers[] = {in->routing_number, o->phase, o->damped,
+	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
 		in->monitor ? (uint64_t)in->monitor->alert.wake_after_ms : 0};
 	uint64_t sum = mix(mix(FINGERPRINT_START, numbers, sizeof(numbers)), flags, sizeof(flags));
@@ -172,6 +174,7 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 	const struct subject_state subject = alerts_subject_state(a, &alert->subject, wall_ms);
 	struct inputs in = {.routing = cached->routing,
 		.routing_number = cached->number,
+		.n_spared = stand_ins_find(a, alert, cached->routing, wall_ms, NULL),
 		.monitor = subject.monitor,
 		.muted_until_wall_ms = subject.muted_until_wall_ms,
 		.alert = {.kind = alert->kind,
@@ -182,13 +185,6 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 	if (objective)
 		in.alert.causes = alerts_count_causes(a, objective, !alert->history, wall_ms);
 	return in;
-}
-
-/* The alerts about a mass silence and about monitors without a quorum. */
-static bool is_blind(const struct alert *doc)
-{
-	return text_same(doc->reason.code, "probe.sight") ||
-	       text_same(doc->reason.code, "probe.quorum");
 }
 
 /* A flapping alert is about the present outage. The time in the document is kept, since the conversion varies by a millisecond. */
@@ -213,7 +209,7 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 		doc->opening.wall_ms != UNSET ? doc->opening.reason.code : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
 	in->alert.informs_only = doc->reason.unconfirmed;
-	in->alert.blind = is_blind(doc);
+	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
 	in->alert.covered = alert->covered;
 	in->alert.got_worse = alert->got_worse;
 	in->alert.began_wall_ms = began_wall_ms(alert, &in->alert.outage);
@@ -308,6 +304,7 @@ static struct alert_plan run(
 		h.run_wall_ms = alert->reviewed_wall_ms;
 	alert->reviewed_wall_ms = wall_ms;
 	describe(in, alert);
+	(void)stand_ins_find(a, alert, in->routing, wall_ms, &in->alert.spared);
 	plan.result = routing_run(in->routing, &in->alert, &h, wall_ms);
 	routing_forget(&in->alert);
 	struct planner_history *next = history_copy(&h);
@@ -319,6 +316,7 @@ static struct alert_plan run(
 		in->alert.has_news || !alert->history || !history_same(alert->history, next);
 	free(alert->history);
 	alert->history = next;
+	stand_ins_follow(a, alert, in->routing, wall_ms);
 	alert->covered = false;
 	if (!next->withheld)
 		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};

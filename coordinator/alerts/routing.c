@@ -202,19 +202,22 @@ static struct planner_target *add_target(
 	return &t->targets[n];
 }
 
-/* TYPE is the name of a channel type, or any other key of a channel. */
-static enum planner_reach reach_of(const char *type)
+/* NAME is that of a channel type, or any other key of a channel; then the result is NULL. */
+static const struct channel_type *type_named(const char *name)
 {
 	for (size_t i = 0; channel_types[i]; i++)
-		if (strcmp(channel_types[i]->options->name, type) == 0)
-			return channel_types[i]->reach;
-	return REACH_PROGRAM;
+		if (strcmp(channel_types[i]->options->name, name) == 0)
+			return channel_types[i];
+	return NULL;
 }
 
 static void describe_channel(const struct translation *t, struct planner_target *channel,
-	enum planner_reach reach, unsigned named_kinds)
+	const struct channel_type *type, unsigned named_kinds)
 {
+	enum planner_reach reach = type ? type->reach : REACH_PROGRAM;
+
 	channel->reach = reach;
+	channel->is_pager = reach == REACH_WAKES && type->ignores_grouping;
 	channel->named_kinds = named_kinds;
 	channel->waits = reach != REACH_PROGRAM && !(named_kinds & 1U << ALERT_REGIONAL);
 	channel->address = t->notify ? notify_address(t->notify, channel->name) : 0;
@@ -231,7 +234,7 @@ static void add_operator_channel(void *arg, const struct channel_conf *conf, uns
 	target->formerly = (struct strings){formerly, conf->formerly.n};
 	target->ignored_kinds = ignored_kinds;
 	target->unrouted = true;
-	describe_channel(t, target, reach_of(conf->to.schema ? conf->to.schema->name : ""),
+	describe_channel(t, target, type_named(conf->to.schema ? conf->to.schema->name : ""),
 		bits_of(alert_kind_names, &conf->kinds));
 }
 
@@ -267,15 +270,17 @@ static unsigned ignored_kinds_of(const json_t *channel)
 	return ~taken;
 }
 
-static enum planner_reach written_reach(const json_t *channel)
+static const struct channel_type *written_type(const json_t *channel)
 {
 	const char *key;
 	json_t *value;
 
-	json_object_foreach ((json_t *)(uintptr_t)channel, key, value)
-		if (reach_of(key) != REACH_PROGRAM)
-			return reach_of(key);
-	return REACH_PROGRAM;
+	json_object_foreach ((json_t *)(uintptr_t)channel, key, value) {
+		const struct channel_type *type = type_named(key);
+		if (type && type->reach != REACH_PROGRAM)
+			return type;
+	}
+	return NULL;
 }
 
 static struct planner_target *add_named(
@@ -297,7 +302,7 @@ static void add_channel(struct translation *t, const json_t *channel)
 		formerly[i] = own(t, mem_printf("%s/%s", t->owner, text_at(names, i)));
 	target->formerly = (struct strings){formerly, count_texts(names)};
 	target->ignored_kinds = ignored_kinds_of(channel);
-	describe_channel(t, target, written_reach(channel), named_kinds_of(channel));
+	describe_channel(t, target, written_type(channel), named_kinds_of(channel));
 }
 
 /* The target for WHO, a member of a rota. For one WAY of it, this is a group of the same name, which is added when it is first needed. */
@@ -548,6 +553,7 @@ void routing_forget(struct planner_alert *alert)
 		free(alert->labels.item[i].name);
 		free(alert->labels.item[i].value);
 	}
+	free(alert->spared.item);
 	free(alert->services.item);
 	free(alert->labels.item);
 }

@@ -5,13 +5,8 @@
  * (promoting the regional alert), regional, undetermined, thresholds, failures, flapping.
  */
 #include "coordinator/core/second_opinion.h"
+#include "coordinator/core/unjudged.h"
 #include "coordinator/core/watch_internal.h"
-
-/* Whether a condition that began at SINCE_MS (0: it does not hold) has lasted for AFTER_MS. */
-static bool lasted(int64_t since_ms, int64_t after_ms, int64_t now_ms)
-{
-	return since_ms != 0 && now_ms - since_ms >= after_ms;
-}
 
 /* ---- state */
 
@@ -109,7 +104,8 @@ static void run_timers(struct watch *w, const struct evaluation *s)
 	if (split && w->split_since_ms == 0)
 		w->split_started_ms = first_start(w, s);
 	run_timer(&w->split_since_ms, split, s->now_ms);
-	run_timer(&w->undetermined_since_ms, s->decision == DECISION_UNDETERMINED, s->now_ms);
+	run_timer(&w->undetermined_since_ms,
+		unjudged_applies(&w->rule.quorum, s->decision, &s->tally), s->now_ms);
 }
 
 void alerting_rest(struct watch *w)
@@ -176,7 +172,8 @@ static bool is_told(const struct watch *w, const struct evaluation *s, enum aler
 	bool disagree = s->tally.absent == 0;
 
 	if (kind == ALERT_UNDETERMINED)
-		return disagree && w->slot[ALERT_REGIONAL].open;
+		return disagree && w->slot[ALERT_REGIONAL].open &&
+		       !unjudged_lacks_up(s->decision, &s->tally);
 	if (kind != ALERT_REGIONAL)
 		return false;
 	return (w->slot[ALERT_FAILURES].open && !failure_share_applies(w)) ||
@@ -285,13 +282,13 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 	return action;
 }
 
-static struct watch_action *report_explained(
-	struct watch *w, struct evaluation *s, enum alert_kind kind, bool explained)
+static struct watch_action *report_explained(struct watch *w, struct evaluation *s, bool explained)
 {
 	struct watch_action *action = evaluation_act(s, explained ? WATCH_OPEN : WATCH_CLOSE);
 
-	w->explained[kind] = explained;
-	action->kind = kind;
+	w->explained = explained;
+	action->kind = ALERT_REGIONAL;
+	action->severity = explained ? SEVERITY_WARNING : SEVERITY_NONE;
 	action->explained = true;
 	return action;
 }
@@ -319,8 +316,8 @@ static void promote(struct watch *w, struct evaluation *s)
 {
 	static const struct alert_signal over = {.clear = true, .superseded = true};
 
-	if (w->explained[ALERT_REGIONAL])
-		report_explained(w, s, ALERT_REGIONAL, false);
+	if (w->explained)
+		report_explained(w, s, false);
 	struct watch_action *action = alerting_report(w, s, ALERT_REGIONAL, &over, 0);
 	if (action)
 		action->promoted = true;
@@ -343,49 +340,7 @@ static void apply_down(struct watch *w, struct evaluation *s)
 		action->reason = alerting_reason(w, s, true);
 }
 
-/* ---- regional and undetermined: alerts of their own, or explained by alerts about probes */
-
-/* The condition for an alert that alerts about probes may explain. */
-struct suspicion {
-	enum alert_kind kind;
-	enum severity severity;
-	int64_t *since_ms;
-	int64_t after_ms;
-	bool ready; /* it may be reported once it has lasted long enough */
-	bool clear;
-	bool explained; /* all voters responsible are suspects */
-	bool of_votes;  /* its reason is the most frequent one among the votes that say down */
-};
-
-static void apply_suspicion(
-	struct watch *w, struct evaluation *s, const struct suspicion *c, int64_t started_at_ms)
-{
-	bool on = *c->since_ms != 0;
-	struct watch_action *action = NULL;
-
-	if (w->explained[c->kind] && (c->clear || (on && !c->explained))) {
-		report_explained(w, s, c->kind, false);
-		if (on)
-			/* The monitor's own alert has to wait for its full time again. */
-			*c->since_ms = s->now_ms;
-	}
-	bool due = c->ready && lasted(*c->since_ms, c->after_ms, s->now_ms);
-	struct alert_signal signal = {.severity = due ? c->severity : SEVERITY_NONE,
-		.clear = c->clear,
-		.superseded = w->slot[ALERT_DOWN].open};
-	if (due && c->explained)
-		signal = (struct alert_signal){.clear = true, .superseded = true};
-	if (!w->explained[c->kind])
-		action = alerting_report(w, s, c->kind, &signal, 0);
-	if (due && c->explained && !w->explained[c->kind]) {
-		action = report_explained(w, s, c->kind, true);
-		action->severity = c->severity;
-	}
-	if (!action || action->type == WATCH_CLOSE)
-		return;
-	action->started_at_ms = outage_times_limit(w, started_at_ms);
-	action->reason = c->of_votes ? alerting_reason(w, s, true) : REASON_OK;
-}
+/* ---- regional and undetermined */
 
 /* Whether the probes of all voters that say down have an open alert which says that they are wrong.
  * False if no voter says down. */
@@ -400,20 +355,6 @@ static bool regional_explained(const struct watch *w, const struct evaluation *s
 		suspects += w->voter[i].suspect == SUSPECT_WRONG;
 	}
 	return responsible > 0 && suspects == responsible;
-}
-
-static bool undetermined_explained(const struct watch *w, const struct evaluation *s)
-{
-	int silent = 0, suspects = 0;
-
-	for (int i = 0; i < w->n_voters; i++) {
-		if (evaluation_says(s, i, true) || evaluation_says(s, i, false) ||
-			w->voter[i].excluded == EXCLUDED_REPLACED)
-			continue;
-		silent++;
-		suspects += w->voter[i].suspect != SUSPECT_NOT;
-	}
-	return silent > 0 ? suspects == silent : regional_explained(w, s);
 }
 
 /* Whether all votes say down, and only the confirmation is missing. That is no matter of regions. */
@@ -440,48 +381,58 @@ static void apply_regional(struct watch *w, struct evaluation *s)
 {
 	/* A recovering target also has some votes that say down, and its down alert is still
 	 * open. */
-	int64_t none = 0;
-	bool part_of_down = w->slot[ALERT_DOWN].open;
-	struct suspicion c = {
-		.kind = ALERT_REGIONAL,
-		.severity = SEVERITY_WARNING,
-		.since_ms = part_of_down ? &none : &w->split_since_ms,
-		.after_ms = split_after_ms(w),
-		.ready = w->burst.goal == BURST_NONE && !is_unanimous(w, s),
-		.clear = !w->down && works(s->decision) && remembered_down(w, s) == 0,
-		.explained = regional_explained(w, s),
-		.of_votes = true,
-	};
+	bool part_of_down = w->slot[ALERT_DOWN].open, on = !part_of_down && w->split_since_ms != 0;
 	bool was_open = w->slot[ALERT_REGIONAL].open;
+	bool explained = !w->shared.has_held && regional_explained(w, s);
+	bool is_share = !w->shared.has_held && !w->down && failure_share_explains(w, s->now_ms);
+	int64_t after_ms = w->shared.has_held ? 0 : split_after_ms(w);
+	struct alert_signal signal = {.superseded = part_of_down,
+		.clear = !w->down && works(s->decision) && remembered_down(w, s) == 0};
+	struct watch_action *action = NULL;
 
-	if (w->shared.has_held) {
-		c.after_ms = 0;
-		c.explained = false;
-	} else if (!w->down && failure_share_explains(w, s->now_ms)) {
-		c.ready = false;
-		c.clear |= w->slot[ALERT_FAILURES].open && works(s->decision);
+	if (is_share) {
+		signal.clear |= w->slot[ALERT_FAILURES].open && works(s->decision);
 		w->split_started_ms = first_failure(w, s);
 	}
-	apply_suspicion(w, s, &c, w->split_started_ms);
+	if (w->explained && (signal.clear || (on && !explained))) {
+		report_explained(w, s, false);
+		if (on) /* The monitor's own alert has to wait for its full time again. */
+			w->split_since_ms = s->now_ms;
+	}
+	bool due = on && !is_share && lasted(w->split_since_ms, after_ms, s->now_ms) &&
+		   w->burst.goal == BURST_NONE && !is_unanimous(w, s) &&
+		   !unjudged_lacks_up(s->decision, &s->tally);
+	if (due && explained)
+		signal.clear = signal.superseded = true;
+	else if (due)
+		signal.severity = SEVERITY_WARNING;
+	if (!w->explained)
+		action = alerting_report(w, s, ALERT_REGIONAL, &signal, 0);
+	if (due && explained && !w->explained)
+		action = report_explained(w, s, true);
+	if (action && action->type != WATCH_CLOSE) {
+		action->started_at_ms = outage_times_limit(w, w->split_started_ms);
+		action->reason = alerting_reason(w, s, true);
+	}
 	shared_fault_report(w, s, was_open);
 }
 
 static void apply_undetermined(struct watch *w, struct evaluation *s)
 {
-	int64_t none = 0; /* while a down alert is open, its severity changes instead */
+	/* While a down alert is open, its severity changes instead. */
 	bool part_of_down = w->slot[ALERT_DOWN].open;
-	struct suspicion c = {
-		.kind = ALERT_UNDETERMINED,
-		.severity = SEVERITY_UNKNOWN,
-		.since_ms = part_of_down ? &none : &w->undetermined_since_ms,
-		.after_ms = w->rule.undetermined_after_ms,
-		.ready = true,
-		.clear = part_of_down ||
-			 (s->decision != DECISION_UNDETERMINED && w->state != STATE_UNDETERMINED),
-		.explained = undetermined_explained(w, s),
-	};
+	bool is_known = w->undetermined_since_ms == 0 && w->state != STATE_UNDETERMINED;
+	const struct alert_signal signal = {
+		.severity = part_of_down ? SEVERITY_NONE : unjudged_severity(w, s),
+		.clear = part_of_down || is_known,
+		.superseded = part_of_down};
+	struct watch_action *action = alerting_report(w, s, ALERT_UNDETERMINED, &signal, 0);
 
-	apply_suspicion(w, s, &c, w->undetermined_since_ms);
+	if (!action || action->type == WATCH_CLOSE)
+		return;
+	action->started_at_ms = outage_times_limit(w, w->undetermined_since_ms);
+	if (action->severity == SEVERITY_CRITICAL)
+		action->reason = alerting_reason(w, s, true);
 }
 
 void alerting_apply(struct watch *w, struct evaluation *s)
@@ -516,4 +467,6 @@ void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *n
 	wake_at(all_new_at(w), s->now_ms, next_ms);
 	wake_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
 	wake_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
+	if (w->split_since_ms != 0 && w->undetermined_since_ms != 0)
+		wake_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 }

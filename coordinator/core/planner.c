@@ -241,6 +241,6 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	mark_urgent(&r);
 	if (r.wakes && r.outlasts_causes && !r.awaits_first_step)
 		rest(&r);
-	r.result.reaches_nobody = history->n_recipients == 0;
+	r.result.reaches_nobody = history->n_recipients == 0 && !r.is_represented;
 	return r.result;
 }

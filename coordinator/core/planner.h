@@ -29,7 +29,8 @@
  *    worse or has a new cause. If they end unhandled, only first steps are still carried out, and
  *    after them the alert follows its causes in the same way. An alert that only informs also has
  *    only its first steps, and is then not active until it no longer only informs.
- * 6. An alert that nobody has got, and that no step is going to send, reaches nobody.
+ * 6. An alert that nobody has got, and that no step is going to send, reaches nobody. A channel on
+ *    which another alert stands in for it gets no opening, and counts as reached.
  * 7. While an alert is suspended, its recipients get only what people do with it, and its closing.
  *    If it has changed meanwhile, they get one update when that ends.
  * 8. An alert that opens as `regional` is information first. For a channel that `waits`, no clock
@@ -96,6 +97,7 @@ struct planner_target {
 	bool unrouted; /* of a channel: it gets alerts whatever the routes say (coordinator.yml) */
 	bool waits;    /* of a channel: it reaches people, and does not name `regional` (law 8) */
 	bool foreign;  /* of a channel: it is the provider's, and only foreign routes name it */
+	bool is_pager; /* of a channel: it opens an incident for each alert */
 	enum planner_reach reach; /* of a channel */
 	unsigned named_kinds;     /* of a channel: 1 << kind for each one in its `kinds` */
 	uint32_t address;         /* of a channel: a hash of where it sends; 0: not known */
@@ -152,11 +154,12 @@ struct planner_alert {
 		reason; /* its code at the opening, which a later one does not replace; NULL: none */
 	bool blocked;   /* the target refuses all seats; it matches "blocked" besides its code */
 	bool informs_only; /* law 5 */
-	bool blind;        /* it says that nothing can be judged */
+	bool blind;        /* it says that its monitor cannot be judged */
 	bool covered; /* an acknowledgement of its cause follows this run, which wakes nobody */
 	struct planner_wake wake; /* of its monitor */
 	int64_t began_wall_ms;    /* its cause; of a flapping alert, the present outage */
 	int64_t opened_wall_ms;
+	struct strings spared; /* channels that need no opening, see stand_in.h */
 	struct strings services;
 	struct pairs labels;
 	struct outage outage; /* of its monitor */

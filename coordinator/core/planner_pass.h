@@ -23,9 +23,10 @@ struct planner_pass {
 	bool informs_nobody[2];              /* an earlier pass over the routes has found none */
 	bool withholds_waking;               /* a channel is not woken for an alert like this one */
 	const struct planner_target *passer; /* law 11; NULL: nobody passes the alert on */
-	bool outlasts_causes;                /* law 5: only first steps are carried out */
-	bool awaits_first_step;              /* a first step is still to come */
-	unsigned kinds, severities;          /* that selectors match: 1 << value for each one */
+	bool is_represented;        /* law 6: another alert stands in for it on a channel */
+	bool outlasts_causes;       /* law 5: only first steps are carried out */
+	bool awaits_first_step;     /* a first step is still to come */
+	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
 	struct planner_result result;
 };
 

@@ -193,6 +193,10 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 	bool can_wake = waking.at_wall_ms != WAKING_NEVER;
 	if (channel->reach == REACH_WAKES && !can_wake)
 		return;
+	if (!r->marks[index].recipient && strings_have(&r->alert->spared, channel->name)) {
+		r->is_represented = true;
+		return;
+	}
 	struct planner_recipient *one = name_recipient(r, index, lead->route);
 	const struct planner_lead *duty = can_wake ? &waking : lead;
 	one->on_duty |= duty->due;

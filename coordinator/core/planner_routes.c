@@ -46,8 +46,12 @@ static bool selects(const struct planner_pass *r, const struct planner_route *ro
 	for (size_t i = 0; i < route->labels.n; i++)
 		if (!has_label(alert, &route->labels.item[i]))
 			return false;
-	return has_any(route->kinds, r->kinds) && has_any(route->severities, r->severities) &&
-	       has_service(alert, &route->services) && has_reason(alert, &route->reasons);
+	/* Up to version 0.3, an alert of the kind `probe` reported these monitors with that code. */
+	bool by_old_code = alert->blind && strings_have(&route->reasons, "probe.quorum");
+
+	return has_any(route->severities, r->severities) && has_service(alert, &route->services) &&
+	       (by_old_code ||
+		       (has_any(route->kinds, r->kinds) && has_reason(alert, &route->reasons)));
 }
 
 static bool matches(struct planner_pass *r, const struct planner_route *route)

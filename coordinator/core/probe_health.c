@@ -96,8 +96,7 @@ static bool exclusion_is_due(
 				      now_ms - c->excluded_since_ms >= PROBE_EXCLUDED_MS);
 }
 
-/* An exclusion explains missing votes before its alert opens. Otherwise each of the probe's monitors
- * would open an alert of its own a moment earlier. */
+/* An exclusion explains missing votes before its alert opens, which an undetermined monitor then brings forward. */
 enum suspect probe_health_suspect(const struct probe_health *c)
 {
 	if (c->slot.open && c->fault != FAULT_LOST && c->fault != FAULT_EXCLUDED)

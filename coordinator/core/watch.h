@@ -57,19 +57,16 @@
  * from then on can open an alert. The counts of failures and changes begin anew, since the
  * maintenance caused them.
  *
- * UNDETERMINED. After undetermined_after_ms an alert of severity UNKNOWN opens.
+ * UNDETERMINED. This alert reports a monitor that cannot be judged (see unjudged.h).
  *
  * REGIONAL. A warning opens when some seats say down, but fewer than q, for 2 x interval + timeout,
  * and no burst is under way. If the monitor is later confirmed as down, the regional alert becomes
  * the down alert: its CLOSE has .promoted set, and the OPEN of the down alert follows.
  *
- * EXPLAINED. An open alert about a probe (enum suspect) can explain a regional or undetermined
- * alert. If it does so for each probe responsible, the action has .explained set, and the caller
- * lists the monitor in the alerts of these probes instead of opening one of its own. Responsible
- * for a regional alert are the voters that say down; for an undetermined one those without a fresh
- * vote, or, if there are none, those that say down. When the explanation ends but the condition
- * lasts, the monitor gets its own alert after the full time. An open alert that becomes explained
- * closes, and is reported as explained.
+ * EXPLAINED. An open alert about a probe (enum suspect) can explain a regional alert. If it does so
+ * for each voter that says down, the action has .explained set, and the caller opens no alert. When
+ * the explanation ends but the condition lasts, the monitor gets its own alert after the full time.
+ * An open alert that becomes explained closes, and is reported as explained.
  */
 #ifndef QUORATE_CORE_WATCH_H
 #define QUORATE_CORE_WATCH_H
@@ -227,10 +224,10 @@ struct watch {
 	struct damper forecast_damper; /* for the caller, which decides about that alert */
 
 	/* The result: alerting.c sets these in each evaluation. */
-	struct alert_slot *slot;           /* by kind; in the notes */
-	struct damper *damper;             /* likewise */
-	enum monitor_state state;          /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
-	bool explained[ALERT_VOTED_COUNT]; /* reported as explained by alerts about probes */
+	struct alert_slot *slot;  /* by kind; in the notes */
+	struct damper *damper;    /* likewise */
+	enum monitor_state state; /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
+	bool explained;           /* alerts about probes replace the regional alert */
 
 	/* Set by the caller after a start, until enough probes have reported. Meanwhile no alert
 	 * opens or closes and no burst begins. The caller calls watch_tick() when it ends. */
@@ -282,9 +279,9 @@ struct watch {
 
 	/* Timers towards an alert: alerting.c starts and stops them. 0: the condition is not
 	 * met. */
-	int64_t split_since_ms;   /* some seats say down, but down is not confirmed */
-	int64_t split_started_ms; /* start of the earliest of these votes */
-	int64_t undetermined_since_ms;
+	int64_t split_since_ms;        /* some seats say down, but down is not confirmed */
+	int64_t split_started_ms;      /* start of the earliest of these votes */
+	int64_t undetermined_since_ms; /* it cannot be judged */
 
 	/* Mass flips: watch_tick() sets `turning` when the newest votes contradict the known state.
 	 * watch_doubt() begins a doubt, and alerting.c ends it. */

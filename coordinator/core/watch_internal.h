@@ -27,6 +27,12 @@ static inline bool evaluation_says(const struct evaluation *s, int i, bool down)
 	return (down ? s->down : s->working) >> i & 1;
 }
 
+/* Whether a condition that began at SINCE_MS (0: it does not hold) has lasted for AFTER_MS. */
+static inline bool lasted(int64_t since_ms, int64_t after_ms, int64_t now_ms)
+{
+	return since_ms != 0 && now_ms - since_ms >= after_ms;
+}
+
 /* ---- watch.c */
 struct quorum_view watch_view(const struct watch *w, int64_t now_ms);
 /* VOTE as the watch keeps it: without instants after NOW_MS, and with rule.counts_as_down applied. */
@@ -149,6 +155,10 @@ void certificate_alert_judge(
 /* Whether no certificate is tracked. */
 bool certificate_alert_is_idle(const struct watch *w);
 void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+
+/* ---- unjudged.c */
+/* The severity that the undetermined alert should have; NONE: it is not due. */
+enum severity unjudged_severity(const struct watch *w, const struct evaluation *s);
 
 /* ---- alerting.c: states and alerts */
 void alerting_apply(struct watch *w, struct evaluation *s);

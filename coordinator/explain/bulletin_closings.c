@@ -32,6 +32,7 @@ static const char *const closings[][BULLETIN_LANGUAGES] = {
 	{CLOSED_EXCLUDED, "停止時間が集計から除外されました"},
 	{CLOSED_CUT_OFF, "停止中のモニターが一時停止、変更、または削除されました"},
 	{CLOSED_MONITORS_CHANGED, "影響を受けていたモニターが一時停止、変更、または削除されました"},
+	{CLOSED_PER_MONITOR, "判定できないモニターごとにアラートが発生します"},
 	{CLOSED_OUT_OF_SERVICE, "プローブが運用から外されました"},
 };
 // clang-format on

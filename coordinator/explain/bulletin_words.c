@@ -52,6 +52,10 @@ _Static_assert(ARRAY_LEN(kinds) == ALERT_KIND_COUNT, "words for each kind");
 static const struct kind_words blocked = {.lasts = {"has been down (the probes may be blocked)", "が停止しているか、プローブがブロックされている可能性があります"},
 	{"works again", "が復旧しました"}, {"down, or probes blocked", "停止またはプローブのブロック"}};
 
+static const struct kind_words seen_down = {.lasts = {"appears to be down, and has been in an unknown state", "が停止している可能性があり、状態を判定できません"},
+	{"is in a known state again", "の状態を判定できるようになりました"}, {"unknown state, appears down", "状態不明、停止の可能性"},
+	{"appeared to be down, and was in an unknown state", "が停止していた可能性があり、状態を判定できませんでした"}};
+
 static const struct kind_words exhausted = {.lasts = {"has used up its error budget; its alert has been open", "がエラーバジェットを使い切りました"},
 	{"has no recent downtime (its error budget stays used up)", "の停止は収まりましたが、エラーバジェットは残っていません"},
 	{"error budget used up", "エラーバジェットの枯渇"}, {"had used up its error budget", "がエラーバジェットを使い切っていました"},
@@ -170,6 +174,8 @@ const struct kind_words *bulletin_words_of(const struct alert *alert)
 		return &exhausted;
 	if (alert->reason.blocked)
 		return &blocked;
+	if (kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_CRITICAL)
+		return &seen_down;
 	if (alert->down_since_wall_ms != UNSET)
 		return &flapping_down;
 	return own ? own : &kinds[kind];

@@ -37,6 +37,7 @@ static const struct {
 	{"heartbeat.failed", "exit status *", {"exit status $1", "終了コード$1"}},
 	{"heartbeat.missing", "*none has ever arrived", {"no report has ever arrived", "報告は一度も届いていません"}},
 	{"heartbeat.too_long", "* within *", {"not finished within #2", "上限は@2"}},
+	{"quorum.undetermined", "*; * monitors cannot*", {"too few probes vote on $2 monitors", "モニター$2件で投票するプローブが足りません"}},
 	{"quorum.undetermined", "*", {"too few probes vote", "投票するプローブが足りません"}},
 	{"quorum.failures", "* of * checks failed in the last *: *; seen from *", {"$1 of $2 in the last #3, $4", "直近@3に$2回中$1回、@4"}},
 	{"quorum.failures", "* of * checks failed in the last *", {"$1 of $2 in the last #3", "直近@3に$2回中$1回"}},

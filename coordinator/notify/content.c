@@ -14,6 +14,9 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->settled = message->alert.state != ALERT_OPEN;
 	content->type = message->type;
 	content->direct = message->type == EVENT_DIRECT_MAIL;
+	content->in_wave = message->alert.kind == ALERT_UNDETERMINED &&
+			   message->alert.severity == SEVERITY_UNKNOWN &&
+			   (message->type == EVENT_OPENED || message->type == EVENT_CLOSED);
 	digest_facts_read(message, &content->facts);
 	return content;
 }

@@ -20,6 +20,7 @@
 
 #define WINDOW_MS     60000
 #define WINDOW_MAX_MS 600000 /* no window is longer, whatever the clock of another run said */
+#define WAVE_MS       62000  /* the default interval of a monitor, and some slack */
 #define RESUME_MS     5000   /* after a start, what waited before comes as one message */
 
 int64_t channel_window_ms(const struct channel *c)
@@ -63,6 +64,28 @@ static bool is_busy(const struct channel *c)
 	       (has_several_failed(c) && !can_merge_failed(c));
 }
 
+/* When probes fail, the votes of their monitors expire over one interval, and they return in the same way. So the first of these
+ * messages waits for the others, unless a critical one joins it. */
+static void follow_wave(struct bundle *b, const struct content *content)
+{
+	int64_t window_ms = channel_window_ms(b->channel);
+
+	if (content->facts.severity == SEVERITY_CRITICAL)
+		b->wave_until_ms = clock_now_ms();
+	else if (content->in_wave && b->wave_until_ms == 0)
+		b->wave_until_ms = clock_now_ms() + (window_ms < WINDOW_MS ? window_ms : WAVE_MS);
+}
+
+void digests_note(const struct queued_message *m)
+{
+	struct bundle *b = m->queue->bundle;
+
+	if (!b || b->wave_until_ms == 0)
+		return;
+	follow_wave(b, m->content);
+	digests_look(b->channel);
+}
+
 /* After a call that has settled nothing, the next one is about all alerts that wait. */
 bool digest_gather(struct delivery_queue *queue)
 {
@@ -71,14 +94,15 @@ bool digest_gather(struct delivery_queue *queue)
 	bool was_called = queue->first->calls > 0;
 	if (queue->first->attempts > 0 && !was_called)
 		return false;
-	if (!b && !was_called && !is_busy(c) && !has_several_failed(c) &&
-		clock_now_ms() >= c->calm_until_ms)
+	if (!b && !was_called && !queue->first->content->in_wave && !is_busy(c) &&
+		!has_several_failed(c) && clock_now_ms() >= c->calm_until_ms)
 		return false;
 	if (!b) {
 		b = bundle_new(c);
 		b->digest = true;
 	}
 	bundle_add(b, queue);
+	follow_wave(b, queue->first->content);
 	digests_look(c);
 	return true;
 }
@@ -158,7 +182,9 @@ void digests_look(struct channel *c)
 	struct bundle *b = digest_gathering(c);
 	if (!b)
 		return;
-	int64_t left_ms = c->calm_until_ms - clock_now_ms();
+	int64_t until_ms =
+		c->calm_until_ms > b->wave_until_ms ? c->calm_until_ms : b->wave_until_ms;
+	int64_t left_ms = until_ms - clock_now_ms();
 	if (is_busy(c))
 		timer_stop(&b->timer);
 	else

@@ -114,6 +114,8 @@ void notify_release(struct notify *n, struct notify_posting *posting)
 		m->posting = NULL;
 		if (m == m->queue->first)
 			delivery_queue_schedule(m->queue);
+		else
+			digests_note(m);
 	}
 	DL_DELETE(n->postings, posting);
 	free(posting);

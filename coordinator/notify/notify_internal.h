@@ -25,6 +25,7 @@ struct content {
 	enum message_effect effect;
 	bool settled; /* its alert is acknowledged or closed */
 	bool direct;  /* see direct.h */
+	bool in_wave; /* its monitor cannot be judged, or can again, and others will follow */
 };
 
 /* A message that waits for its channel. message_add() makes it, and message_drop() frees it when it is sent or dead. */
@@ -99,10 +100,11 @@ struct bundle {
 	char *topic;                /* what it gathers; NULL: it gathers no more */
 	bool digest; /* it gathers, or has gathered, all that comes within a window (digests.c) */
 	struct delivery_queue **queue;
-	size_t n, room;      /* queues that are in it, and for how many there is room */
-	struct timer timer;  /* ends the gathering */
-	int64_t began_at_ms; /* when the gathering began */
-	struct id id;        /* names it in the store, and is its idempotency key */
+	size_t n, room;        /* queues that are in it, and for how many there is room */
+	struct timer timer;    /* ends the gathering */
+	int64_t began_at_ms;   /* when the gathering began */
+	int64_t wave_until_ms; /* of a digest: it awaits the rest of a wave; 0: none has begun */
+	struct id id;          /* names it in the store, and is its idempotency key */
 	bool committing,
 		committed; /* whether the store is writing its list, and whether it has it */
 	char *key, *body;  /* as sent; made at the first attempt */
@@ -432,6 +434,8 @@ size_t delivery_queue_count_ready(const struct delivery_queue *queue);
 int64_t channel_window_ms(const struct channel *c);
 /* The same as bundle_gather() for a channel that has a window. */
 bool digest_gather(struct delivery_queue *queue);
+/* M has joined the earlier messages of its alert, which may wait in a digest. */
+void digests_note(const struct queued_message *m);
 /* Restores the windows that the last run has left open. Blocks; -1: the store cannot be read. */
 MUST_CHECK int digests_load(struct notify *n);
 /* Precedes a new digest of a failing channel: the messages that have failed become one, and the next digest waits for a window. */

@@ -116,6 +116,18 @@ static void name_shared_fault(const struct watched_monitor *wd, char *text, size
 			text + used, room - used, "; their probes share the provider %s", provider);
 }
 
+/* A pager gets only one of these alerts (core/stand_in.h), so each says how many there are. */
+static void too_few_votes(const struct watched_monitor *wd, char *text, size_t room)
+{
+	int others = wd->counted ? wd->counted->unjudged - wd->is_unjudged : 0;
+	bool works = wd->w->state == STATE_UP || wd->w->state == STATE_DEGRADED;
+	size_t used = (size_t)snprintf(text, room, "too few votes to %s",
+		works ? "confirm an outage" : "determine whether it is up or down");
+
+	if (others > 0 && used < room)
+		snprintf(text + used, room - used, "; %d monitors cannot be judged", others + 1);
+}
+
 /* Writes the reason of an alert to TEXT. Alerts that rest on several checks have their own words;
  * for the others it is what the voters found. */
 static void reason_of(const struct watched_monitor *wd, const struct watch_action *action,
@@ -123,7 +135,8 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 {
 	switch (action->kind) {
 	case ALERT_UNDETERMINED:
-		snprintf(text, room, "too few votes to determine whether it is up or down");
+		if (action->severity != SEVERITY_CRITICAL)
+			too_few_votes(wd, text, room);
 		break;
 	case ALERT_REGIONAL:
 		seen_from(votes, text, room);
@@ -154,7 +167,9 @@ static const char *reason_code_of(const struct watch_action *action)
 {
 	switch (action->kind) {
 	case ALERT_UNDETERMINED:
-		return "quorum.undetermined";
+		return action->severity == SEVERITY_CRITICAL
+			       ? reason_code((enum reason)action->reason)
+			       : "quorum.undetermined";
 	case ALERT_FAILURES:
 		return "quorum.failures";
 	case ALERT_FLAPPING:
@@ -290,8 +305,8 @@ static bool promotes(const struct watch_actions *actions)
 static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 	const struct watch_action *action, bool promoted)
 {
-	bool undetermined = action->kind == ALERT_UNDETERMINED;
-
+	if (action->explained) /* the alerts of the probes responsible report it */
+		return;
 	switch (action->type) {
 	case WATCH_ORDER_BURST:
 		order_burst(wd, action);
@@ -306,20 +321,14 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 		change_state(wd, m, action);
 		break;
 	case WATCH_OPEN:
-		if (action->explained) /* the alerts of the probes responsible report it */
-			wd->explained |= undetermined;
-		else
-			with_facts(wd, m, action,
-				promoted && action->kind == ALERT_DOWN ? promote_regional
-								       : raise_alert);
+		with_facts(wd, m, action,
+			promoted && action->kind == ALERT_DOWN ? promote_regional : raise_alert);
 		break;
 	case WATCH_CHANGE:
 		with_facts(wd, m, action, alerts_change);
 		break;
 	case WATCH_CLOSE:
-		if (action->explained)
-			wd->explained &= !undetermined;
-		else if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
+		if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
 			alerts_withdraw(wd->v->c->alerts, ALERT_SLOW, &wd->id, CLOSED_LIMIT_RISEN);
 		else if (!action->promoted)
 			with_facts(wd, m, action, alerts_resolve);

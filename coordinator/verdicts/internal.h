@@ -19,7 +19,6 @@
 #include "coordinator/core/quarantine.h"
 #include "coordinator/core/mass_silence.h"
 #include "coordinator/core/participation.h"
-#include "coordinator/core/quorum_loss.h"
 #include "coordinator/core/watch.h"
 #include "proto/base/chore.h"
 
@@ -74,7 +73,7 @@ struct watched_monitor {
 	int64_t forecast_within_ms;               /* of alert.forecast, to notice its changes */
 	int forecast_value;
 	bool ready;        /* waits in the queue verdicts.ready */
-	bool lacks_quorum; /* quorum_loss_add() at the last session */
+	bool lacks_quorum; /* unjudged_lacks_quorum() at the last session */
 	int margin;        /* tolerance_margin() at the last session */
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
@@ -84,7 +83,7 @@ struct watched_monitor {
 	int64_t restarted_wall_s; /* when the coordinator started; 0 after the first state, and for later monitors */
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
 	int64_t asked_at_ms;  /* when verdicts_confirm_down() last let the voters check */
-	bool explained;       /* undetermined, and listed in the alerts of its probes */
+	bool is_unjudged;     /* it is part of counted->unjudged */
 
 	/* Mass flips: changed by mass_flip.c. */
 	bool looked_again; /* was checked once more since the doubt began */
@@ -215,8 +214,7 @@ struct verdicts {
 	ledger_fn follow;     /* NULL: nobody follows it */
 	void *follow_arg;
 
-	int silence_probes; /* how many probes the last test for a mass silence expected */
-	int64_t quorum_edited_at_ms; /* when a monitor without a quorum was changed or removed; 0: that has been judged */
+	int silence_probes;          /* how many probes the last test for a mass silence expected */
 	struct forecasts *forecasts; /* NULL until the start; see forecasts.c */
 	struct learner *learner;     /* NULL until a monitor has alert.unusual; see baselines.c */
 	/* Of monitors with expect.same, by id; see agreements.c. */
@@ -225,10 +223,6 @@ struct verdicts {
 	struct mass_silence silence;
 	int n_unseen;   /* monitors that are undetermined because of the mass silence */
 	json_t *unseen; /* their names; NULL: none */
-
-	struct alert_slot quorum_loss;
-	struct quorum_loss_facts without_quorum; /* collected anew in each session */
-	json_t *without_quorum_names;            /* NULL: none */
 
 	bool started;
 	/* The monitors that have parents, and those that are ancestors of others. */
@@ -298,6 +292,7 @@ struct mass_flips {
 	char *organization;
 	struct mass_flip flip;
 	int enabled;      /* monitors that are watched */
+	int unjudged;     /* those that could not be judged at the last session */
 	int64_t since_ms; /* start of the present mass flip; 0: there is none */
 	struct mass mass;
 	UT_hash_handle hh;
@@ -308,6 +303,7 @@ void mass_flips_session(struct verdicts *v, int64_t now_ms); /* once a second */
 /* To be called when WD is new, or its monitor has changed, and before WD is removed. */
 void mass_flips_count(struct watched_monitor *wd);
 void mass_flips_uncount(struct watched_monitor *wd);
+void mass_flips_count_unjudged(struct watched_monitor *wd, bool is_unjudged);
 void mass_flips_clear(struct verdicts *v);
 /* Describes the mass flip in which WD changed: {"id", "of", "since", "changed", "monitors"}, a new
  * reference. NULL: there was none. */
@@ -354,14 +350,6 @@ json_t *parents_explain(struct watched_monitor *wd);
 void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms);
 /* Whether the alert is about a mass silence. */
 bool mass_silence_is_subject(const struct id *subject);
-
-/* ---- quorum_loss.c */
-/* To be called once a second, after the facts were gathered. */
-void quorum_loss_session(struct verdicts *v, bool held, int64_t now_ms);
-/* Whether the alert is about monitors without a quorum. */
-/* The monitor of WD is being changed, paused or removed. */
-void quorum_loss_note_edit(const struct watched_monitor *wd);
-bool quorum_loss_is_subject(const struct id *subject);
 
 /* ---- unreachable.c */
 /* Unseats the voters of WD that lack the address family of its target, and lets them try again after

@@ -65,7 +65,6 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why)
 		if (wd->w && watch_notes(wd->w) && kind < ALERT_VOTED_COUNT)
 			wd->w->slot[kind] = (struct alert_slot){0};
 	}
-	wd->explained = false;
 }
 
 static void monitor_changed(struct verdicts *v, const struct registered *entry)
@@ -78,7 +77,6 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	parents_changed(wd);
 	mass_flips_count(wd);
 	revised_note(wd, &entry->m);
-	quorum_loss_note_edit(wd);
 	agreements_follow(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
@@ -126,7 +124,6 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	for (int i = 0; i < wd->w->n_voters; i++)
 		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
 	second_opinions_withdraw(wd);
-	quorum_loss_note_edit(wd);
 	/* The search for a move is too slow for each of many removed monitors. */
 	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "");
 	watched_free(wd);
@@ -407,7 +404,6 @@ void verdicts_free(struct verdicts *v)
 		record_free(v, s);
 	baselines_stop(v);
 	json_decref(v->unseen);
-	json_decref(v->without_quorum_names);
 	bursts_clear(v);
 	mass_flips_clear(v);
 	timer_clear(&v->session);

@@ -126,11 +126,20 @@ static void stop_waiting(struct watched_monitor *wd)
 	wd->waits_for_look = false;
 }
 
+void mass_flips_count_unjudged(struct watched_monitor *wd, bool is_unjudged)
+{
+	if (!wd->counted)
+		return;
+	wd->counted->unjudged += is_unjudged - wd->is_unjudged;
+	wd->is_unjudged = is_unjudged;
+}
+
 void mass_flips_uncount(struct watched_monitor *wd)
 {
 	stop_waiting(wd);
 	if (!wd->counted)
 		return;
+	mass_flips_count_unjudged(wd, false);
 	wd->counted->enabled--;
 	mass_flips_of(wd->v, ALL)->enabled--;
 	wd->counted = NULL;

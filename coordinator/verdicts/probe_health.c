@@ -5,6 +5,7 @@
  * decision. A probe with an open alert is a suspect in all watches in which it votes.
  */
 #include "coordinator/core/tolerance.h"
+#include "coordinator/core/unjudged.h"
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -12,6 +13,7 @@
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -34,23 +36,14 @@ static void clear_facts(struct verdicts *v, bool held)
 	json_decref(v->unseen);
 	v->unseen = NULL;
 	v->n_unseen = 0;
-	v->without_quorum = (struct quorum_loss_facts){0};
-	json_decref(v->without_quorum_names);
-	v->without_quorum_names = NULL;
-}
-
-static void add_name(json_t **names, const struct monitor *m)
-{
-	if (!*names)
-		*names = json_array();
-	if (json_array_size(*names) < LISTED_MAX)
-		json_array_append_new(*names, json_string(m->name));
 }
 
 static void list(json_t **names, int *n, const struct monitor *m)
 {
-	(*n)++;
-	add_name(names, m);
+	if (!*names)
+		*names = json_array();
+	if ((*n)++ < LISTED_MAX)
+		json_array_append_new(*names, json_string(m->name));
 }
 
 static void gather_participation(struct probe_record *s, const struct watched_monitor *wd, int i)
@@ -85,11 +78,10 @@ static void gather(struct watched_monitor *wd)
 	unreachable_judge(wd, wd->v->session_at_ms);
 	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
 	wd->margin = tolerance_margin(&wd->w->rule.quorum, &tally);
-	wd->lacks_quorum = quorum_loss_add(
-		&wd->v->without_quorum, wd->w, wd->margin, wd->seated_at_ms, wd->v->session_at_ms);
-	if (wd->lacks_quorum)
-		add_name(&wd->v->without_quorum_names, &entry->m);
-	bool unseen = false;
+	wd->lacks_quorum =
+		unjudged_lacks_quorum(wd->w, wd->margin, wd->seated_at_ms, wd->v->session_at_ms);
+	mass_flips_count_unjudged(wd, wd->w->undetermined_since_ms != 0);
+	bool is_reported = wd->w->slot[ALERT_UNDETERMINED].open, unseen = false;
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		struct probe_record *s = verdicts_record(wd->v, wd->w->voter[i].key);
 		if (!s)
@@ -100,10 +92,10 @@ static void gather(struct watched_monitor *wd)
 		s->gathered.dissents += stance[i] == STANCE_DISSENTS;
 		if (wd->w->rule.interval_ms > s->gathered.dissent_after_ms)
 			s->gathered.dissent_after_ms = wd->w->rule.interval_ms;
-		if (wd->explained && wd->w->voter[i].suspect && !s->in_mass_silence &&
+		if (is_reported && wd->w->voter[i].suspect && !s->in_mass_silence &&
 			i < wd->n_seated)
 			list(&s->undetermined, &s->gathered.undetermined, &entry->m);
-		unseen |= wd->explained && s->in_mass_silence;
+		unseen |= is_reported && s->in_mass_silence;
 	}
 	gather_opinions(wd);
 	if (unseen)
@@ -342,7 +334,6 @@ static void judge_all(struct verdicts *v)
 	bool reseat = quarantine_judge(v, now_ms);
 
 	mass_silence_session(v, is_held(v), now_ms);
-	quorum_loss_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		reseat |= judge(v, s, now_ms);
 	v->reseats_all |= reseat;
@@ -393,8 +384,8 @@ static void restore(void *arg, const struct alert *alert)
 		mass_silence_restore(&v->silence, severity, clock_now_ms());
 		return;
 	}
-	if (quorum_loss_is_subject(subject)) {
-		quorum_loss_restore(&v->quorum_loss, clock_now_ms());
+	if (text_same(alert->reason.code, "probe.quorum")) { /* from version 0.3 */
+		alerts_withdraw(v->c->alerts, ALERT_PROBE, subject, CLOSED_PER_MONITOR);
 		return;
 	}
 	while ((probe = registry_next_probe(v->c->registry, probe)) &&

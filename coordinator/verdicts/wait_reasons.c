@@ -317,13 +317,14 @@ static void hold_undetermined(struct watched_monitor *wd, int64_t now_ms, struct
 	char left[SPAN_SIZE];
 
 	if (w->undetermined_since_ms == 0 || w->rule.undetermined_after_ms == WATCH_NEVER_MS ||
-		w->slot[ALERT_DOWN].open || w->slot[ALERT_UNDETERMINED].open ||
-		w->explained[ALERT_UNDETERMINED])
+		w->slot[ALERT_DOWN].open || w->slot[ALERT_UNDETERMINED].open)
 		return;
 	h->until_ms = w->undetermined_since_ms + w->rule.undetermined_after_ms;
 	if (h->until_ms > now_ms)
-		h->words = mem_printf(
-			"it has been undetermined for %s: an alert opens if that persists, in %s",
+		h->words = mem_printf("it has %s for %s: an alert opens if that persists, in %s",
+			w->state == STATE_UP || w->state == STATE_DEGRADED
+				? "had too few votes to confirm an outage"
+				: "been undetermined",
 			span(now_ms - w->undetermined_since_ms, (char[SPAN_SIZE]){0}),
 			span(h->until_ms - now_ms, left));
 }
@@ -331,10 +332,7 @@ static void hold_undetermined(struct watched_monitor *wd, int64_t now_ms, struct
 static void hold_told_by_probes(
 	struct watched_monitor *wd, int64_t now_ms UNUSED, struct wait_reason *h)
 {
-	if (wd->w->explained[ALERT_UNDETERMINED])
-		h->words = mem_strdup(
-			"no separate undetermined alert opens: the alerts about the silent probes cover it");
-	else if (wd->w->explained[ALERT_REGIONAL])
+	if (wd->w->explained)
 		h->words = mem_strdup(
 			"no separate regional alert opens: the alerts about the probes that see it down cover it");
 }

@@ -159,11 +159,11 @@ def test_probe_endings(lab):
     wait_for(lambda: c.status()["margin"]["one"] == 1, "four votes", 30)
     for probe in probes[:3]:
         reload(probe, anchors=[{"tcp": f"127.0.0.1:{free_port()}"} for _ in range(3)])
-    wait_for(lambda: len(c.alerts(kind="probe")) == 4, "an alert for each excluded probe, and one for the quorum", 210)
+    wait_for(lambda: len(c.alerts(kind="probe")) == 3 and c.alerts(kind="undetermined"), "an alert for each excluded probe, and one for the monitor", 210)
     cli(lab, c, "monitor pause shop")
     cli(lab, c, "probe drain one")
-    wait_closed(c, "probe", "probe", {"one": "a probe was taken out of service",
-                                      "several probes": "the affected monitors were paused, changed or removed"})
+    wait_closed(c, "probe", "probe", {"one": "a probe was taken out of service"})
+    wait_closed(c, "undetermined", "monitor", {"shop": "the monitor was paused"})
 
     for probe in probes:
         probe.stop()

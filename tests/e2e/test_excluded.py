@@ -22,7 +22,7 @@ def test_excluded(lab: Lab) -> None:
     equal(coordinator.status()["status"], "ok", "the status at first")
 
     def alerts(state: str) -> list[tuple[str, str]]:
-        return sorted((a["reason"]["code"], a.get("probe", {}).get("name")) for a in coordinator.alerts(state=state))
+        return sorted((a["reason"]["code"], (a.get("probe") or a["monitor"])["name"]) for a in coordinator.alerts(state=state))
 
     for probe in probes[:3]:
         reload(probe, anchors=[{"tcp": f"127.0.0.1:{free_port()}"} for _ in range(3)])
@@ -36,9 +36,8 @@ def test_excluded(lab: Lab) -> None:
     equal(coordinator.state(shop), "up", "the monitor")
     equal(alerts("open"), [], "alerts before two minutes have passed")
 
-    expected = [("probe.excluded", name) for name in ("one-1", "three-1", "two-1")] + [("probe.quorum", "several probes")]
-    wait_for(lambda: alerts("open") == expected, "an alert for each probe, and one for the quorum", 180)
-    equal([a["monitors"] for a in coordinator.alerts() if a["reason"]["code"] == "probe.quorum"], [["shop"]], "the monitors that it lists")
+    expected = [("probe.excluded", name) for name in ("one-1", "three-1", "two-1")] + [("quorum.undetermined", "shop")]
+    wait_for(lambda: alerts("open") == expected, "an alert for each probe, and one for the monitor", 180)
 
     for probe in probes[:3]:
         reload(probe, anchors=[])

@@ -232,7 +232,7 @@ static void check_alert(struct living *v, const struct watch_action *a)
 		assert_int_equal(*open, 1);
 		*open = a->type == WATCH_CHANGE;
 	}
-	assert_true(!a->explained || a->kind == ALERT_REGIONAL || a->kind == ALERT_UNDETERMINED);
+	assert_true(!a->explained || a->kind == ALERT_REGIONAL);
 	assert_true(!a->promoted || (a->kind == ALERT_REGIONAL && a->type == WATCH_CLOSE));
 }
 
@@ -269,14 +269,39 @@ static void check_actions(struct living *v)
 	v->k.actions.n = 0;
 }
 
+/* The laws of unjudged.h. */
+static void check_unjudged(const struct watch *w, int64_t now_ms)
+{
+	const struct alert_slot *slot = &w->slot[ALERT_UNDETERMINED];
+	const struct quorum_rule *rule = &w->rule.quorum;
+	int64_t after_ms = w->rule.undetermined_after_ms;
+	struct tally t;
+	bool unjudged = watch_explain(w, now_ms, NULL, &t) == DECISION_UNDETERMINED ||
+			rule->seats - t.absent < rule->down;
+
+	if (w->held)
+		return;
+	assert_int_equal(w->undetermined_since_ms != 0, unjudged);
+	if (!unjudged || now_ms - w->undetermined_since_ms < after_ms || w->block != BLOCK_NONE ||
+		w->released_at_ms != 0 || w->slot[ALERT_DOWN].open)
+		return;
+	assert_true(slot->open || (t.absent == 0 && w->slot[ALERT_REGIONAL].open));
+	if (t.up + t.warning > 0)
+		assert_true(
+			slot->severity != SEVERITY_CRITICAL || w->damper[ALERT_UNDETERMINED].holds);
+	else if (t.down > 0 && now_ms - w->split_since_ms >= after_ms)
+		assert_int_equal(slot->severity, SEVERITY_CRITICAL);
+}
+
 /* What holds after every evaluation. */
 static void check_watch(struct living *v)
 {
 	const struct watch *w = v->k.w;
 
+	check_unjudged(w, v->k.now_ms);
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
 		assert_int_equal(w->slot[kind].open, v->open[kind]);
-		assert_int_equal(w->explained[kind], v->explained[kind]);
+		assert_int_equal(kind == ALERT_REGIONAL && w->explained, v->explained[kind]);
 		assert_false(v->open[kind] && v->explained[kind]);
 	}
 	assert_true(

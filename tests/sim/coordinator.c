@@ -76,8 +76,6 @@ static void carry_out(struct world *wo, int monitor, const struct watch_action *
 		store_votes(mo);
 	if (a->explained) {
 		wo->out->explained[monitor][a->kind] += a->type == WATCH_OPEN;
-		if (a->kind == ALERT_UNDETERMINED)
-			mo->undetermined_explained = a->type == WATCH_OPEN;
 	} else if (a->type == WATCH_OPEN) {
 		record_open(wo, a->kind, monitor, SCN_ALL, a->severity);
 	} else if (a->type == WATCH_CHANGE) {
@@ -374,8 +372,8 @@ static struct probe_health_facts facts_of(struct world *wo, int probe)
 		participation_add(&part, mo->w, voter, true,
 			h->heard_since_ms > mo->seated_at_ms ? h->heard_since_ms : mo->seated_at_ms,
 			h->heard_at_ms);
-		f.undetermined += mo->undetermined_explained && mo->w->voter[voter].suspect &&
-				  !wo->probe[probe].in_mass_silence;
+		f.undetermined += mo->w->slot[ALERT_UNDETERMINED].open &&
+				  mo->w->voter[voter].suspect && !wo->probe[probe].in_mass_silence;
 	}
 	f.excluded = participation_obstacle(&part, false, h->heard_at_ms) != REASON_OK;
 	return f;
@@ -439,31 +437,11 @@ static void reseat_all(struct world *wo)
 	}
 }
 
-static void judge_quorums(struct world *wo)
-{
-	struct quorum_loss_facts facts = {.mass_silence = wo->silence.lost};
-	struct tally tally;
-
-	for (int i = 0; i < wo->s->n_monitors; i++) {
-		const struct sim_monitor *mo = &wo->monitor[i];
-		watch_explain(mo->w, wo->now_ms, NULL, &tally);
-		quorum_loss_add(&facts, mo->w, tolerance_margin(&mo->w->rule.quorum, &tally),
-			mo->seated_at_ms, wo->now_ms);
-	}
-	enum alert_step step = quorum_loss_tick(
-		&wo->quorum_loss, &facts, wo->now_ms < wo->hold_from_ms + HOLD_MS, wo->now_ms);
-	if (step == ALERT_STEP_OPEN)
-		record_open(wo, ALERT_PROBE, SCN_ALL, SCN_QUORUM, wo->quorum_loss.severity);
-	else if (step == ALERT_STEP_CLOSE)
-		record_close(wo, ALERT_PROBE, SCN_ALL, SCN_QUORUM, false);
-}
-
 void coordinator_judge_probes(struct world *wo)
 {
 	bool changed = false;
 
 	mass_silence_look(wo);
-	judge_quorums(wo);
 	for (int i = 0; i < wo->s->probes; i++)
 		changed |= hear_probe(wo, i);
 	if (changed)
@@ -504,8 +482,6 @@ static void restore(struct world *wo)
 			continue;
 		if (r->kind == ALERT_PROBE && r->probe == SCN_ALL)
 			mass_silence_restore(&wo->silence, r->severity, wo->now_ms);
-		else if (r->kind == ALERT_PROBE && r->probe == SCN_QUORUM)
-			quorum_loss_restore(&wo->quorum_loss, wo->now_ms);
 		else if (r->kind == ALERT_PROBE)
 			probe_health_restore(&wo->probe[r->probe].health,
 				fault_of(&wo->probe[r->probe]), r->severity, wo->now_ms);
@@ -521,7 +497,6 @@ void coordinator_start(struct world *wo)
 	wo->coordinator_up = true;
 	wo->probe_health_at_ms = wo->now_ms + PROBE_HEALTH_MS;
 	wo->silence = (struct mass_silence){0};
-	wo->quorum_loss = (struct alert_slot){0};
 	for (int i = 0; i < wo->s->probes; i++) {
 		probe_health_init(&wo->probe[i].health, wo->now_ms);
 		quarantine_restart(wo, i);
@@ -546,6 +521,5 @@ void coordinator_stop(struct world *wo)
 		free(mo->w);
 		mo->w = NULL;
 		mo->n_voters = mo->n_seats = 0;
-		mo->undetermined_explained = false;
 	}
 }

@@ -18,7 +18,7 @@ static struct mass_silence_facts silence_of(const struct world *wo)
 		bool unseen = false;
 		for (int k = 0; k < mo->n_voters; k++)
 			unseen |= wo->probe[mo->seats[k].key - 1].in_mass_silence;
-		f.undetermined += mo->undetermined_explained && unseen;
+		f.undetermined += mo->w->slot[ALERT_UNDETERMINED].open && unseen;
 	}
 	return f;
 }

@@ -37,7 +37,7 @@
  *   at 10m coordinator restart [for 20s]
  *   at 10m coordinator hold 20s
  *
- * what is expected (KINDS: down|regional|...; SUBJECT: a monitor, "of probe 2", or "of quorum"):
+ * what is expected (KINDS: down|regional|...; SUBJECT: a monitor, or "of probe 2"):
  *
  *   expect no alert KINDS [SUBJECT]
  *   expect exactly|at least|at most N alert KINDS [SUBJECT] [open at 20m]
@@ -68,7 +68,6 @@
 #define SCN_EXPECTS_MAX  60
 #define SCN_PARENTS_MAX  4
 #define SCN_ORGS_MAX     10
-#define SCN_QUORUM       (-2) /* in place of a probe: the alert about monitors without a quorum */
 #define SCN_ALL          (-1) /* every probe, every monitor */
 
 struct scn_monitor {

@@ -26,8 +26,6 @@ static void read_subject(struct reader *r, struct scn_expect *e)
 		(r->i < r->n && reader_find_monitor(r->s, r->word[r->i]) != SCN_ALL)) {
 		if (reader_accept(r, "probe"))
 			e->probe = reader_probe(r);
-		else if (reader_accept(r, "quorum"))
-			e->probe = SCN_QUORUM;
 		else
 			e->monitor = reader_monitor(r);
 	}

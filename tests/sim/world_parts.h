@@ -10,7 +10,6 @@
 #include "coordinator/core/mass_flip.h"
 #include "coordinator/core/mass_silence.h"
 #include "coordinator/core/participation.h"
-#include "coordinator/core/quorum_loss.h"
 #include "coordinator/core/second_opinion.h"
 #include "probe/clock_jump.h"
 
@@ -94,8 +93,7 @@ struct sim_monitor {
 	bool seated[SCN_PROBES_MAX];     /* the seats as recorded last */
 	int64_t seated_at_ms, next_ms, hold_until_ms;
 	int64_t maintenance_until_ms; /* a maintenance continues over a restart */
-	bool undetermined_explained;
-	struct scn_vote { /* what each probe had said when an alert was last stored */
+	struct scn_vote {             /* what each probe had said when an alert was last stored */
 		struct vote vote;
 		enum severity failing;
 	} stored[SCN_PROBES_MAX];
@@ -115,7 +113,6 @@ struct world {
 	int64_t hold_from_ms, probe_health_at_ms;
 	struct mass_flip flip;
 	struct mass_silence silence;
-	struct alert_slot quorum_loss;
 	bool mass; /* a mass flip is under way */
 	struct sim_probe probe[SCN_PROBES_MAX];
 	struct sim_monitor monitor[SCN_MONITORS_MAX];

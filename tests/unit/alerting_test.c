@@ -313,7 +313,7 @@ static void test_regional_of_a_suspect_is_explained(void **state)
 	int64_t since_ms = k.now_ms + 10000;
 	kit_keep(&k, "DUU", since_ms + 129000);
 	assert_string_equal(kit_run(&k, since_ms + 130000), "open regional warning explained");
-	assert_true(k.w->explained[ALERT_REGIONAL]);
+	assert_true(k.w->explained);
 	assert_false(k.w->slot[ALERT_REGIONAL].open);
 	kit_keep(&k, "DUU", k.now_ms + 300000);
 	assert_string_equal(kit_run(&k, k.now_ms), "");
@@ -358,7 +358,7 @@ static void test_explained_regional_is_promoted_too(void **state)
 	watch_suspect(k.w, 1, SUSPECT_WRONG);
 	watch_suspect(k.w, 2, SUSPECT_WRONG);
 	kit_keep(&k, "DUU", k.now_ms + 200000);
-	assert_true(k.w->explained[ALERT_REGIONAL]);
+	assert_true(k.w->explained);
 	int64_t first = k.w->next_round;
 	while (k.w->burst.goal == BURST_NONE) {
 		k.now_ms += 10000;
@@ -367,100 +367,17 @@ static void test_explained_regional_is_promoted_too(void **state)
 	kit_all(&k, first, "DDU");
 	assert_string_equal(kit_all(&k, first + 1, "DDU"),
 		"up>down; close regional explained; open down critical");
-	assert_false(k.w->explained[ALERT_REGIONAL]);
+	assert_false(k.w->explained);
 	kit_clear(&k);
 }
 
-static void test_undetermined_of_suspects_is_explained(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	kit_start_up(&k);
-	k.now_ms += 60000;
-	kit_all(&k, 0, "U");
-	watch_suspect(k.w, 2, SUSPECT_WRONG);
-	watch_suspect(k.w, 3, SUSPECT_WRONG);
-	int64_t since_ms = k.now_ms + 15001;
-	kit_keep(&k, "U--", since_ms + 119999);
-	assert_string_equal(kit_run(&k, since_ms + 120000), "open undetermined unknown explained");
-	assert_true(k.w->explained[ALERT_UNDETERMINED]);
-	watch_suspect(k.w, 3, SUSPECT_NOT); /* heard again, but has not voted yet */
-	since_ms = k.now_ms + 1;
-	assert_string_equal(kit_tick(&k, since_ms), "close undetermined explained");
-	kit_keep(&k, "U--", since_ms + 119999);
-	assert_string_equal(kit_run(&k, since_ms + 120000), "open undetermined unknown");
-	watch_suspect(k.w, 3, SUSPECT_WRONG);
-	assert_string_equal(kit_tick(&k, since_ms + 120001),
-		"close undetermined; open undetermined unknown explained");
-	k.now_ms += 10;
-	assert_string_equal(
-		kit_says(&k, 3, 0, 'U'), "undetermined>up; close undetermined explained");
-	kit_clear(&k);
-}
-
-/* A shadow has no seat: its silence explains nothing. */
-static void test_undetermined_is_not_explained_by_a_shadow(void **state)
-{
-	static const struct {
-		enum exclusion why;
-		bool explained;
-	} table[] = {{EXCLUDED_QUARANTINE, true}, {EXCLUDED_REPLACED, false}};
-
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		struct watch_rule rule = kit_rule(4, 3, 3);
-		struct kit k;
-		kit_init(&k, &rule, 5);
-		k.w->voter[4].seat = 3;
-		kit_all(&k, 0, "UUUUU");
-		k.now_ms += 60000;
-		watch_suspect(k.w, 5, SUSPECT_WRONG);
-		watch_exclude(k.w, 5, table[i].why);
-		kit_keep(&k, "UDUDU", k.now_ms + 200000);
-		assert_int_equal(k.w->explained[ALERT_UNDETERMINED], table[i].explained);
-		assert_int_equal(k.w->slot[ALERT_UNDETERMINED].open, !table[i].explained);
-		kit_clear(&k);
-	}
-}
-
-/* One up, one down (that is regional's business), one suspect silent: the suspect explains it. */
-static void test_undetermined_by_the_silent_not_by_the_down(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	kit_start_up(&k);
-	k.now_ms += 60000;
-	kit_all(&k, 0, "UD-");
-	watch_suspect(k.w, 3, SUSPECT_WRONG);
-	kit_keep(&k, "UD-", k.now_ms + 15001 + 130000);
-	assert_true(k.w->explained[ALERT_UNDETERMINED]);
-	assert_false(k.w->slot[ALERT_UNDETERMINED].open);
-	kit_clear(&k);
-}
-
-static void test_undetermined_by_one_honest_absentee_is_not_explained(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	kit_start_up(&k);
-	watch_suspect(k.w, 2, SUSPECT_WRONG);
-	int64_t since_ms = k.now_ms + 75001;
-	kit_keep(&k, "U--", since_ms + 119999);
-	assert_string_equal(kit_run(&k, since_ms + 120000), "open undetermined unknown");
-	kit_clear(&k);
-}
-
-/* Everybody answers and it is undetermined all the same (u = n): those that say down are
- * responsible. */
+/* Everybody answers and it is undetermined all the same (u = n), whatever is known of the probes. */
 static void test_undetermined_by_disagreement(void **state)
 {
 	static const struct {
 		enum suspect suspect;
 		const char *log;
-	} table[] = {{SUSPECT_WRONG, "pending>undetermined; open undetermined unknown explained"},
+	} table[] = {{SUSPECT_WRONG, "pending>undetermined; open undetermined unknown"},
 		{SUSPECT_SILENT, "pending>undetermined; open undetermined unknown"},
 		{SUSPECT_NOT, "pending>undetermined; open undetermined unknown"}};
 
@@ -588,10 +505,6 @@ int main(void)
 		cmocka_unit_test(test_regional_of_a_suspect_is_explained),
 		cmocka_unit_test(test_regional_with_one_honest_voter_is_not_explained),
 		cmocka_unit_test(test_explained_regional_is_promoted_too),
-		cmocka_unit_test(test_undetermined_of_suspects_is_explained),
-		cmocka_unit_test(test_undetermined_is_not_explained_by_a_shadow),
-		cmocka_unit_test(test_undetermined_by_the_silent_not_by_the_down),
-		cmocka_unit_test(test_undetermined_by_one_honest_absentee_is_not_explained),
 		cmocka_unit_test(test_undetermined_by_disagreement),
 		cmocka_unit_test(test_hold_restarts_after),
 		cmocka_unit_test(test_no_alert_opens_while_a_recovery_is_confirmed),

@@ -99,6 +99,46 @@ static void the_first_at_once_the_others_as_one(void **state)
 	assert_int_equal(stored_pending(s), 0);
 }
 
+static void tell_undetermined(
+	struct stage *s, const char *type, int n, const char *severity, int64_t sequence)
+{
+	json_t *body = make_event(type, n, severity);
+
+	json_object_set_new(json_object_get(body, "data"), "kind", json_string("undetermined"));
+	post(s, n, sequence, "undetermined", body);
+	json_decref(body);
+	release(s, sequence);
+}
+
+static void a_wave_is_one_message(void **state)
+{
+	struct stage *s = *state;
+
+	digest(s);
+	SCRIPT(s, OK200);
+	for (int i = 1; i <= N; i++)
+		tell_undetermined(s, "alert.opened", i, "unknown", i);
+	fixture_wait(s->f, has_ended, s);
+	assert_int_equal(s->receiver.n, 1);
+	assert_counts(s, 0, N, 0, 0);
+}
+
+static void a_critical_alert_ends_the_wait_for_a_wave(void **state)
+{
+	struct stage *s = *state;
+
+	s->channel[0].digest_ms = 600000;
+	notify_configure(s->notify, s->channel, s->n_channels);
+	SCRIPT(s, OK200);
+	tell_undetermined(s, "alert.opened", 1, "unknown", 1);
+	tell_undetermined(s, "alert.opened", 2, "unknown", 2);
+	int64_t began_at_ms = clock_now_ms();
+	tell_undetermined(s, "alert.changed", 2, "critical", 3);
+	fixture_wait(s->f, has_ended, s);
+	assert_int_equal(s->receiver.n, 1);
+	assert_true(clock_now_ms() - began_at_ms < 60000);
+}
+
 static void a_single_one_behind_it_is_told_as_usual(void **state)
 {
 	struct stage *s = *state;
@@ -387,6 +427,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		STAGED(the_first_at_once_the_others_as_one),
+		STAGED(a_wave_is_one_message),
+		STAGED(a_critical_alert_ends_the_wait_for_a_wave),
 		STAGED(a_single_one_behind_it_is_told_as_usual),
 		STAGED(of_one_alert_the_newest_is_enough),
 		STAGED(each_alert_is_named_once),

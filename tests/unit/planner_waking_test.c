@@ -120,6 +120,7 @@ static const struct planner_step three[] = {
 
 static void the_table_of_the_manual_holds(void **state UNUSED)
 {
+	static char code[] = "probe.quorum", *old_code[] = {code};
 	// clang-format off
 	static const struct row {
 		const char *sent;
@@ -129,6 +130,7 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		bool unset, blind, informs_only, uninformed;
 		struct planner_wake of_route, of_monitor;
 		unsigned route_kinds, route_severities, ana_kinds;
+		struct strings route_reasons;
 	} rows[] = {
 		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL},
 		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL},
@@ -137,10 +139,11 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .of_route = {true, 0}},
 		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL, .unset = true, .of_route = {true, 0}, .of_monitor = TWO_MINUTES},
 		{.sent = LATER, ALERT_DOWN, SEVERITY_UNKNOWN, .outage.severity = SEVERITY_CRITICAL},
-		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN},
+		{.sent = INFORMED, ALERT_PROBE, SEVERITY_UNKNOWN},
 		{.sent = INFORMED, ALERT_PROBE, SEVERITY_WARNING},
-		{.sent = LATER, ALERT_PROBE, SEVERITY_UNKNOWN, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
-		{.sent = AT_ONCE, ALERT_PROBE, SEVERITY_UNKNOWN, .unset = true, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
+		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
+		{.sent = AT_ONCE, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .unset = true, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
+		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_kinds = 1U << ALERT_PROBE, .route_reasons = {old_code, 1}},
 		{.sent = LATER, ALERT_SLOW, SEVERITY_WARNING, .route_kinds = 1U << ALERT_SLOW},
 		{.sent = LATER, ALERT_SLOW, SEVERITY_WARNING, .route_severities = 1U << SEVERITY_WARNING},
 		{.sent = INFORMED ", 100 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .ana_kinds = 1U << ALERT_SLOW},
@@ -169,6 +172,7 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		s.route.wake = row->of_route;
 		s.route.kinds = row->route_kinds;
 		s.route.severities = row->route_severities;
+		s.route.reasons = row->route_reasons;
 		s.targets[ANA].named_kinds = row->ana_kinds;
 		run_until(&s, 7200);
 		if (strcmp(s.log, row->sent) != 0)

@@ -260,6 +260,30 @@ static void test_over_a_restart(void **state)
 	assert_false(verdicts(w)->silence.lost);
 }
 
+/* Version 0.3 had one alert for all monitors without a quorum, which nothing else would close. */
+static void test_released_quorum_alert_ends(void **state)
+{
+	struct world *w = *state;
+	const struct id subject = {
+		{0, 0, 0, 0, 0, 0, 0x70, 0, 0x80, 0, 'q', 'u', 'o', 'r', 'u', 'm'}};
+	char id[ID_TEXT_SIZE];
+	json_t *several = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&subject, id), "name",
+		"several probes", "region", "*", "fault", "quorum");
+
+	(void)alerts_raise(w->k.c.alerts, &(struct alert_facts){.kind = ALERT_PROBE,
+						  .severity = SEVERITY_UNKNOWN,
+						  .subject = subject,
+						  .probe = several,
+						  .reason_code = "probe.quorum",
+						  .reason_text = "",
+						  .started_wall_ms = UNSET});
+	json_decref(several);
+	assert_non_null(alerts_case(w->k.c.alerts, ALERT_PROBE, &subject));
+	kit_close(&w->k);
+	kit_open(&w->k, w->location, NULL);
+	assert_null(alerts_case(w->k.c.alerts, ALERT_PROBE, &subject));
+}
+
 static void test_subject(void **state)
 {
 	struct world *w = *state;
@@ -279,6 +303,7 @@ int main(void)
 		TEST(test_who_is_missed),
 		TEST(test_severity),
 		TEST(test_over_a_restart),
+		TEST(test_released_quorum_alert_ends),
 		TEST(test_subject),
 	};
 

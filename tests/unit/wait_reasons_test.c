@@ -129,15 +129,9 @@ static void undetermined(struct watched_monitor *wd)
 	wd->w->undetermined_since_ms = NOW - 30000;
 }
 
-static void undetermined_told(struct watched_monitor *wd)
-{
-	undetermined(wd);
-	wd->w->explained[ALERT_UNDETERMINED] = true;
-}
-
 static void regional_told(struct watched_monitor *wd)
 {
-	wd->w->explained[ALERT_REGIONAL] = true;
+	wd->w->explained = true;
 }
 
 static const struct {
@@ -190,9 +184,6 @@ static const struct {
 	{backoff_and_calm, NULL, 0, NULL},
 	{undetermined, "undetermined_after", NOW + 90000,
 		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
-	{undetermined_told, "told_by_probes", 0,
-		"no separate undetermined alert opens: the alerts about the silent probes cover "
-		"it"},
 	{regional_told, "told_by_probes", 0,
 		"no separate regional alert opens: the alerts about the probes that see it down "
 		"cover it"},

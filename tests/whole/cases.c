@@ -131,6 +131,8 @@ static enum sure is_critical(
 		       c->logged_s < j->now_s - SLACK_S && judge_is_settled(j) &&
 		       c->open & BIT(TO_LOG) && !c->restored;
 
+	if (c->kind == KIND_UNDETERMINED) /* it matches such routes with any severity */
+		return YES;
 	if (cause->shown < LEVEL_CRITICAL)
 		return NO;
 	if (!current)

@@ -213,11 +213,26 @@ static struct sight see_regional(struct judge *j, int monitor, enum kind kind)
 static struct sight see_undetermined(struct judge *j, int monitor, enum kind kind UNUSED)
 {
 	const struct knowledge *k = &j->of[monitor];
-	bool sure = j->world.site[monitor] == SITE_UNCHECKED && knowledge_is_checked(j, monitor) &&
-		    !is_probe_suspect(j) && k->down == NO;
-	bool blind = k->blind_s >= j->now_s - DETECT_S || k->limited_s == j->now_s;
+	int voting = 0, served = 0;
 
-	return plain(sure, blind, !blind, LEVEL_WARNING);
+	for (int p = 0; p < PROBES; p++) {
+		voting += reports(j, p, monitor);
+		served +=
+			reports(j, p, monitor) && world_finding(&j->world, p, monitor) < FINDS_503;
+	}
+	/* No alert about a probe replaces this one. */
+	bool sure = (j->world.site[monitor] == SITE_UNCHECKED || voting < QUORUM) &&
+		    knowledge_is_checked(j, monitor) && k->down == NO;
+	bool blind = k->blind_s >= j->now_s - DETECT_S || k->limited_s == j->now_s;
+	bool failed = may_have_failed(j, monitor, j->now_s);
+	struct sight s = plain(sure, blind, !blind, failed ? LEVEL_CRITICAL : LEVEL_WARNING);
+
+	if (sure && voting > 0 && served == 0 && j->world.site[monitor] < SITE_FLAKY)
+		s.sure = s.kept = LEVEL_CRITICAL;
+	/* A silent seat keeps its last vote. */
+	if (blind && count_served(j, monitor) == 0)
+		s.ceiling = LEVEL_CRITICAL;
+	return s;
 }
 
 static struct sight see_flapping(struct judge *j, int monitor, enum kind kind UNUSED)

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Monitors that cannot be judged. Pure. The rule counts only votes, so it covers every cause of their absence.
+ *
+ * 1. A monitor is *unjudged* while its decision is UNDETERMINED, or while fewer than q seats vote. In the second case it can
+ *    still be up, but no outage could be confirmed.
+ * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the severity UNKNOWN. No alert about a
+ *    probe replaces it.
+ * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It stays so if that seat falls
+ *    silent, but not if its votes are excluded.
+ * 4. While no seat says up in an undetermined decision, no regional alert opens.
+ */
+#ifndef QUORATE_CORE_UNJUDGED_H
+#define QUORATE_CORE_UNJUDGED_H
+
+#include "coordinator/core/watch.h"
+
+/* Law 1. */
+bool unjudged_applies(
+	const struct quorum_rule *rule, enum decision decision, const struct tally *tally);
+/* The condition of law 4. */
+bool unjudged_lacks_up(enum decision decision, const struct tally *tally);
+/* For the status: whether W, whose tolerance_margin() is MARGIN, could not confirm an outage. Voters that were seated at
+ * SEATED_AT_MS get the time for a first result. */
+bool unjudged_lacks_quorum(const struct watch *w, int margin, int64_t seated_at_ms, int64_t now_ms);
+
+#endif
