@@ -25,6 +25,7 @@
 #include "coordinator/notify/direct.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
+#include "coordinator/verdicts/places.h"
 #include "coordinator/verdicts/shorthand.h"
 #include "proto/base/log.h"
 #include "proto/pin.h"
@@ -111,6 +112,15 @@ void verdicts_counts(struct verdicts *v UNUSED, struct verdict_counts *out)
 {
 	*out = (struct verdict_counts){
 		.by_state[STATE_UP] = 3, .votes = 42, .held = held, .lag_us = 1500};
+}
+
+void places_count(struct verdicts *v UNUSED, const struct id *monitor UNUSED, json_t *counts UNUSED)
+{
+}
+
+json_t *places_list_all(struct verdicts *v UNUSED)
+{
+	return json_array();
 }
 
 bool verdicts_is_blind(const struct verdicts *v UNUSED)

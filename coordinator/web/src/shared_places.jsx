@@ -4,11 +4,14 @@ import { t } from './i18n.js';
 import { title } from './marks.jsx';
 /** @import { Explanation, SharedPlace } from './types' */
 
+/** @type {Record<string, string>} */
+const WORDS = { provider: 'place_provider', host: 'place_host', address: 'place_address' };
+
 /** @param {SharedPlace} p */
 function describe(p) {
   const names = (p.probes ?? p.regions.map(title)).join(', '),
     members = p.kind === 'address' && p.name ? `${p.name}: ${names}` : names,
-    place = t(`place_${p.kind}`, { name: p.name ?? '', members });
+    place = t(WORDS[p.kind], { name: p.name ?? '', members });
   if (p.monitors) return t('place_monitors', { place, n: p.monitors });
   return t(p.holds_quorum ? 'place_quorum' : 'place_votes', { place, n: p.seats ?? 0 });
 }
