@@ -58,8 +58,9 @@ def test_line(lab: Lab) -> None:
     drop(*PUBLIC.values())
     wait_discarded()
     wait_for(lambda: self_test() == "failed", "the probe to report its line", 30)
-    wait_for(lambda: all(any(host.encode() in delivery.body for delivery in receiver.deliveries) for host in PUBLIC),
-             "notifications that name the sites", 90)
+    receiver.wait("the notifications that the sites cannot be judged", 90, count=2, type="alert.opened", kind="undetermined")
+    equal({(alert["monitor"]["name"], alert["severity"]) for alert in coordinator.alerts(kind="undetermined")},
+          {(host, "unknown") for host in PUBLIC}, "the monitors that cannot be judged")
     probe.stop()
     probe.start()
     wait_discarded()
