@@ -9,7 +9,7 @@ import sys
 # For each mutant: the law that it breaks (12: the time of the next run), a text of the planner, and what stands there instead.
 MUTANTS = {
     "first_member_only": (1, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
-    "shift_of_the_step": (1, "lead.at_wall_ms > r->now_wall_ms ? lead.at_wall_ms : r->now_wall_ms", "lead.at_wall_ms"),
+    "shift_of_the_step": (1, "lead.at_wall_ms > r->now_wall_ms && !lead.may_advance", "true"),
     "late_step": (1, "r->wakes && lead.at_wall_ms <= r->now_wall_ms", "r->wakes && lead.at_wall_ms < r->now_wall_ms"),
     "never_default": (1, "bool matched[2] = {false, false};", "bool matched[2] = {true, true};"),
     "rename_forgets": (2, "successor = target;", "successor = NULL;"),
