@@ -220,7 +220,7 @@ static void reach_rota(
 	struct planner_pass *r, const struct planner_target *rota, struct planner_lead lead)
 {
 	/* While no step is sent, a hand-over can change whether the alert reaches nobody. */
-	if (lead.due || lead.may_advance || !r->wakes)
+	if (lead.may_advance || lead.due || !r->wakes)
 		wake_at_boundary(r, &rota->shifts);
 	lead.rota = rota;
 	lead.shift = span_at(&rota->shifts, lead.at_wall_ms > r->now_wall_ms && !lead.may_advance
