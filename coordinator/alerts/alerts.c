@@ -6,6 +6,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/causes.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -440,6 +441,7 @@ static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass
 {
 	alert->doc.state = ALERT_CLOSED;
 	alert->doc.closed.wall_ms = clock_wall_ms();
+	alert_owe_closings(a, alert);
 	alert_log(alert, event_type_names[EVENT_CLOSED], NULL, NULL);
 	commit(a, alert,
 		(struct transition){
@@ -481,6 +483,8 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 		alert->doc.ended_wall_ms = f->ended_wall_ms > alert->doc.started_wall_ms
 						   ? f->ended_wall_ms
 						   : alert->doc.started_wall_ms;
+	if (alert->doc.acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS)
+		causes_uncover(a, alert); /* a failure after a recovery is a new outage */
 	close_alert(a, alert, f->mass_flip);
 }
 

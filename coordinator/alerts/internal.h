@@ -121,7 +121,9 @@ void alerts_forget_outages(struct alerts *a, bool all);
 /* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
 #define REVIEWS_PER_S 12000
 #define REVIEW_MAX_S  10
-#define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
+/* With more open alerts, a digest cannot run the planner for each one within a turn of the loop. */
+#define FRESH_RUNS_MAX 2000
+#define MESSAGE_TYPES  (MESSAGE_CLOSING + 1)
 /* What a run of the planner has found. */
 struct alert_plan {
 	struct planner_result result;
@@ -137,6 +139,11 @@ struct alert_plan alert_plan_event(
 bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
 void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
+
+/* ---- outbox.c */
+/* Precedes the closing of ALERT. People whose opening still waits get the closing whatever their routes say, so that both become one
+ * message in the past tense. */
+void alert_owe_closings(const struct alerts *a, struct open_alert *alert);
 
 /* ---- people.c */
 /* The open or hushed alert with this id or case; NULL: there is none. */

@@ -159,6 +159,11 @@ json_t *alerts_recipients(const struct alerts *a, const char *id_or_case)
 	for (size_t i = 0; h && i < h->n_recipients; i++) {
 		struct planner_recipient one = h->recipients[i];
 		bool woken = one.notified && !one.unwoken && one.wakes_wall_ms != 0;
+		/* Its calls were cut short, or it has missed a change. */
+		if (one.notified && one.unwoken && notify_only_wakes(a->notify, one.channel)) {
+			one.wakes_wall_ms = one.at_wall_ms;
+			woken = true;
+		}
 		/* While the clocks stand still, the planned times mean nothing. */
 		if (h->stopped_wall_ms != 0 && !one.notified)
 			continue;

@@ -2,6 +2,10 @@
 /* Lets the outbox ask the planner what is still due, and corrects the history of an alert by what has become of its messages. */
 #include "coordinator/alerts/internal.h"
 
+#include "proto/base/clock.h"
+
+#define LATE_MS 5000
+
 static bool needs(void *arg, const char *id, const char *channel)
 {
 	const struct open_alert *alert = alert_find_named(arg, id);
@@ -43,6 +47,35 @@ static void reached(void *arg, const char *id, const char *channel, bool is_reac
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
+/* The history has the time at which the message became due. In a large outage that has to do, since each alert would be stored again. */
+static void waking(void *arg, struct store_batch *b, const char *id, const char *channel)
+{
+	struct alerts *a = arg;
+	struct open_alert *alert = alert_find_named(a, id);
+	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
+	int64_t wall_ms = clock_wall_ms();
+
+	if (!one || one->wakes_wall_ms == 0 || wall_ms - one->wakes_wall_ms < LATE_MS ||
+		HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+		return;
+	if (one->at_wall_ms == one->wakes_wall_ms)
+		one->at_wall_ms = wall_ms;
+	one->wakes_wall_ms = wall_ms;
+	store_correction(b, alert);
+}
+
+void alert_owe_closings(const struct alerts *a, struct open_alert *alert)
+{
+	char id[ID_TEXT_SIZE];
+
+	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
+		struct planner_recipient *one = &alert->history->recipients[i];
+		if (one->notified && !one->recoveries && one->address != 0)
+			one->recoveries = notify_has_opening(
+				a->notify, one->channel, id_format(&alert->doc.id, id));
+	}
+}
+
 static bool has_next_step(void *a, const char *id, const char *channel)
 {
 	return alerts_has_next_step(a, id, channel);
@@ -60,6 +93,7 @@ struct notify_planner alerts_as_planner(struct alerts *a)
 	return (struct notify_planner){.needs = needs,
 		.retract = retract,
 		.reached = reached,
+		.waking = waking,
 		.has_next_step = has_next_step,
 		.has_notified = has_notified,
 		.arg = a};

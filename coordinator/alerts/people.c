@@ -149,6 +149,7 @@ static enum event_type close_by_hand(
 	alert->doc.state = ALERT_CLOSED;
 	set_action(&alert->doc.closed, act->by);
 	mem_set(&alert->doc.closed_because, CLOSED_BY_HAND);
+	alert_owe_closings(a, alert);
 	alert_hush(a, alert);
 	return EVENT_CLOSED;
 }

@@ -18,7 +18,6 @@
 #include <string.h>
 
 #define SOURCE_WAIT_MS 30000
-#define FRESH_RUNS_MAX 2000
 #define STRIDE         64 /* so many unchanged alerts take less than a millisecond */
 
 /* The routing of one organization. */
@@ -365,7 +364,7 @@ static struct planner_result try_run(struct alerts *a, const struct open_alert *
 	return result;
 }
 
-/* In a large outage, a digest would run the planner too often for one turn of the loop. The last review is used then. */
+/* In a large outage, the last review is used. */
 bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel)
 {
 	const struct planner_recipient *one = history_find(alert->history, channel);

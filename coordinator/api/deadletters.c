@@ -163,12 +163,13 @@ static json_t *delivery_json(const struct api_request *r, const json_t *row)
 	bool confirmed = member_int(row, "state") == OUTBOX_SENT &&
 			 notify_is_confirmed(member_text(row, "last_error"));
 	bool withdrawn = notify_is_withdrawn(member_text(row, "last_error"));
+	bool is_plain = confirmed || (withdrawn && member_text(row, "last_error")[0] == '[');
 	return json_pack("{s:O, s:O, s:o, s:s, s:b, s:O, s:s?}", "channel",
 		json_object_get(row, "channel"), "event", json_object_get(row, "type"), "at",
 		json_time(member_int(row, "created_wall_ms")), "state",
 		withdrawn ? "withdrawn" : state_words[member_int(row, "state")], "confirmed",
 		confirmed, "attempts", json_object_get(row, "attempts"), "error",
-		confirmed || withdrawn ? NULL : problem_of(r, row));
+		is_plain ? NULL : problem_of(r, row));
 }
 
 /* An organization sees its own channels only. */

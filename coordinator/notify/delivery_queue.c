@@ -270,7 +270,7 @@ void message_end(struct store_batch *b, struct delivery_queue *queue, const char
 void message_withdraw(struct store_batch *b, struct delivery_queue *queue)
 {
 	mem_set(&queue->first->receipts, RECEIPTS_WITHDRAWN);
-	message_store_state(b, queue->first, OUTBOX_SENT, NULL);
+	message_store_state(b, queue->first, OUTBOX_SENT, queue->first->error);
 	message_drop(queue);
 }
 

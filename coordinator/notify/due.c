@@ -106,6 +106,9 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	queue->due.sends |= repeats;
 	if (queue->due.retraction != RETRACT_NOTHING && planner->retract && !repeats)
 		planner->retract(planner->arg, b, queue->alert, c->name, queue->due.retraction);
+	if (queue->due.wakes && !backlog.attempted && planner->waking &&
+		reach_of(c) >= REACH_BOTH && queue->first->content->type != EVENT_REMINDER)
+		planner->waking(planner->arg, b, queue->alert, c->name);
 	if (!queue->due.sends)
 		withdraw(b, queue);
 	return !queue->due.sends || queue->bundled != before;
@@ -231,6 +234,23 @@ const char *due_text(struct delivery_queue *queue)
 }
 
 /* ---- what the planner learns */
+
+bool notify_has_opening(const struct notify *n, const char *channel, const char *alert)
+{
+	const struct channel *c = channel_find(n, channel);
+	const struct delivery_queue *queue = NULL;
+
+	if (c)
+		HASH_FIND_STR(c->queues, alert, queue);
+	return queue && queue->first && queue->first->content->type == EVENT_OPENED;
+}
+
+bool notify_only_wakes(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+
+	return c && reach_of(c) == REACH_WAKES;
+}
 
 static bool has_waking(const struct delivery_queue *queue)
 {

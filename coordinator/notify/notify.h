@@ -141,6 +141,8 @@ struct notify_planner {
 	/* A planned message is not sent, or does not wake; B notes this. */
 	void (*retract)(void *arg, struct store_batch *b, const char *alert, const char *channel,
 		enum due_retraction what);
+	/* The first attempt to wake the recipient for the present state begins. */
+	void (*waking)(void *arg, struct store_batch *b, const char *alert, const char *channel);
 	/* The provider has accepted a message, or rejects it. */
 	void (*reached)(void *arg, const char *alert, const char *channel, bool is_reached);
 	void *arg;
@@ -149,6 +151,11 @@ struct notify_planner {
 	bool (*has_notified)(void *arg, const char *alert, const char *channel);
 };
 void notify_set_planner(struct notify *notify, struct notify_planner planner);
+
+/* Whether the opening of ALERT waits for CHANNEL. */
+bool notify_has_opening(const struct notify *notify, const char *channel, const char *alert);
+/* Whether CHANNEL can only wake. */
+bool notify_only_wakes(const struct notify *notify, const char *channel);
 
 /* The condition of a channel. Texts are borrowed. */
 struct channel_facts {
@@ -255,7 +262,7 @@ bool notify_has_channel(const struct notify *notify, const char *name);
 
 /* Whether LAST_ERROR (may be NULL), as stored with a sent message, is no error but the provider's confirmation of its delivery. */
 bool notify_is_confirmed(const char *last_error);
-/* Whether it says that the message was not sent, because it was no longer due. */
+/* Whether it says that the message was not sent, or not sent again, because it was no longer due. */
 bool notify_is_withdrawn(const char *last_error);
 
 /* PROBLEM is the receiver's response, or why it was not reached; NULL: it accepted the message. CONFIRMED: the provider has

@@ -36,7 +36,7 @@ bool notify_is_confirmed(const char *last_error)
 
 bool notify_is_withdrawn(const char *last_error)
 {
-	return last_error && strcmp(last_error, OPENING RECEIPTS_WITHDRAWN "]") == 0;
+	return last_error && strstr(last_error, OPENING RECEIPTS_WITHDRAWN "]");
 }
 
 void message_store_state(struct store_batch *b, const struct queued_message *m,

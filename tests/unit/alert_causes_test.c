@@ -308,6 +308,15 @@ static void reopening_or_forgetting_ends_a_cover(void **state UNUSED)
 	assert_false(is_taken(RAISE(OUTAGE)));
 }
 
+static void an_outage_that_returns_is_not_covered(void **state UNUSED)
+{
+	const struct id shop = id_new();
+
+	acknowledge(RAISE(OUTAGE, .monitor = &shop), true);
+	alerts_resolve(alerts, &(struct alert_facts){.kind = ALERT_DOWN, .subject = shop});
+	assert_false(is_taken(RAISE(OUTAGE, .monitor = &shop)));
+}
+
 /* More alerts than may wait for the store at a time. */
 static void a_large_outage_is_acknowledged_although_the_caller_leaves(void **state UNUSED)
 {
@@ -333,6 +342,7 @@ int main(void)
 		TEST(a_covered_alert_informs_and_wakes_nobody),
 		TEST(a_promotion_counts_as_an_opening),
 		TEST(reopening_or_forgetting_ends_a_cover),
+		TEST(an_outage_that_returns_is_not_covered),
 		TEST(a_large_outage_is_acknowledged_although_the_caller_leaves),
 	};
 

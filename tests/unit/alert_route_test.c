@@ -5,12 +5,14 @@
 #include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/notify/channels/phone.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <stdio.h>
 
@@ -53,9 +55,22 @@ void notify_each_operator_channel(const struct notify *n UNUSED, const char *org
 		fn(arg, &operator_channel, 0);
 }
 
-uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
+static const char *unopened; /* a channel of people, for which the opening still waits */
+
+uint32_t notify_address(const struct notify *n UNUSED, const char *channel)
 {
-	return 0;
+	return unopened && strcmp(channel, unopened) == 0;
+}
+
+bool notify_has_opening(
+	const struct notify *n UNUSED, const char *channel UNUSED, const char *alert UNUSED)
+{
+	return true;
+}
+
+bool notify_only_wakes(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return true;
 }
 
 uint64_t notify_revision(const struct notify *n UNUSED)
@@ -106,6 +121,7 @@ static int open_stage(void **state)
 	told[0] = '\0';
 	condition = (struct alert_condition){0};
 	operator_channel.name = NULL;
+	unopened = NULL;
 	start();
 	return 0;
 }
@@ -695,6 +711,39 @@ static void test_only_opened_alerts_are_repeated(void **state UNUSED)
 	assert_int_equal(count_open_of("other"), 0);
 }
 
+static void test_an_unsent_opening_gets_its_closing(void **state UNUSED)
+{
+	unopened = "acme/chat";
+	receivers(ROUTES(ROUTE("a", "chat", ", \"recoveries\": false") ", " ROUTE(
+		"b", "phone", ", \"recoveries\": false")));
+	(void)raise_alert(SEVERITY_CRITICAL);
+	told[0] = '\0';
+	alerts_resolve(alerts, &(struct alert_facts){.kind = ALERT_DOWN, .subject = monitor_id});
+	assert_told("closed acme/chat");
+}
+
+/* A call has waited for a minute, and its alert is muted while it rings. */
+static void test_the_record_has_the_time_of_the_call(void **state UNUSED)
+{
+	char name[] = "night", at[TIME_TEXT_SIZE];
+	const struct notify_planner planner = alerts_as_planner(alerts);
+	struct store_batch *b = store_batch_new(world->store);
+
+	operator_channel = (struct channel_conf){.name = name, .to.schema = phone_channel.options};
+	const char *case_id = raise_alert(SEVERITY_CRITICAL);
+	test_advance(world->loop, MINUTE);
+	planner.waking(alerts, b, case_id, "night");
+	time_format(clock_wall_ms(), at);
+	planner.retract(alerts, b, case_id, "night", RETRACT_WAKING);
+	store_batch_free(b);
+	condition.outage.in_maintenance = true;
+	pass(MINUTE);
+	json_t *list = alerts_recipients(alerts, case_id);
+	assert_string_equal(value_text(json_array_get(list, 0), "wakes_at", ""), at);
+	json_decref(list);
+	operator_channel = (struct channel_conf){0};
+}
+
 static notify_whole_alert_fn repeated;
 
 void notify_set_open_alerts(struct notify *n UNUSED, notify_open_alerts_fn fn UNUSED,
@@ -730,6 +779,8 @@ int main(void)
 		TEST(test_reaches_nobody_until_a_route_matches),
 		TEST(test_a_closed_alert_is_not_unreached),
 		TEST(test_a_withheld_change_is_not_repeated),
+		TEST(test_an_unsent_opening_gets_its_closing),
+		TEST(test_the_record_has_the_time_of_the_call),
 		TEST(test_clock_stands_still),
 		TEST(test_mute_withholds_changes),
 		TEST(test_worse_than_acknowledged),

@@ -476,9 +476,21 @@ static void customers_read_their_title(void **state UNUSED)
 	json_decref(message);
 }
 
+static void a_repeated_sms_is_marked(void **state UNUSED)
+{
+	char headline[] = "shop is down";
+	json_t *message = json_pack("{s:b}", "repeated", true);
+	char *text = sms_text(&(struct bulletin){.headline = headline, .message = message}, false);
+
+	assert_string_equal(text, "shop is down (sent again)");
+	free(text);
+	json_decref(message);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_repeated_sms_is_marked),
 		cmocka_unit_test(messages_are_as_recorded),
 		cmocka_unit_test(every_kind_has_a_sample),
 		cmocka_unit_test(japanese_messages_have_no_english),

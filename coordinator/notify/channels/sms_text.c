@@ -7,6 +7,7 @@
 
 #include "coordinator/notify/channels/chat_text.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/utf8.h"
 
 #include <stdlib.h>
@@ -19,6 +20,8 @@
 static const char *const last_words[BULLETIN_LANGUAGES] = {
 	"\nDaily limit reached: no more SMS for now.",
 	"\n1日の上限に達したためSMSを一時停止します"};
+
+static const char *const again[BULLETIN_LANGUAGES] = {" (sent again)", "（再送）"};
 
 static bool is_gsm(const char *text)
 {
@@ -109,7 +112,8 @@ static char *compose(const struct bulletin *b, struct chat_markup markup, const 
 char *sms_text(const struct bulletin *bulletin, bool last)
 {
 	const char *case_id = bulletin->own_text ? NULL : bulletin->case_id;
-	char *end = mem_printf("%s%.16s%s", case_id ? "\n" : "", case_id ? case_id : "",
+	char *end = mem_printf("%s%.16s%s%s", case_id ? "\n" : "", case_id ? case_id : "",
+		     member_is_true(bulletin->message, "repeated") ? again[bulletin->language] : "",
 		     last ? last_words[bulletin->language] : ""),
 	     *text = compose(bulletin, gsm, end);
 	if (!is_gsm(text)) {

@@ -23,6 +23,16 @@ static bool covers(const struct court *c, const struct cover *cover, int monitor
 		last_mile_is_customers(&c->world, monitor) !=
 			last_mile_is_customers(&c->world, cover->monitor))
 		return false;
+	/* The recovery of an alert on the same server may have ended the cover, and that of the named one has. */
+	for (int m = 0; m < MONITORS && after_s > 0; m++) {
+		const struct trouble *other = &c->trouble[m];
+		if (other->closed_s <= cover->at_s || other->closed_s > t->opened_s + SLACK_S ||
+			last_mile_server(m) != last_mile_server(monitor))
+			continue;
+		if (surely || (m == monitor && m == cover->monitor &&
+				      t->reasons == cover->reasons && has_one_bit(t->reasons)))
+			return false;
+	}
 	if (surely)
 		return cover->sure && t->reasons == cover->reasons && has_one_bit(t->reasons) &&
 		       t->down == cover->down && after_s < COVER_S - SLACK_S;
