@@ -284,13 +284,15 @@ static void put_alert(const struct bulletin *n, struct buf *out, const struct al
 {
 	const char *name = bulletin_name_of(alert, n->language),
 		   *case_id = bulletin_or_unknown(alert->case_id);
+	const char *taken = alert->state != ALERT_ACKNOWLEDGED ? ""
+			    : is_japanese(n)                   ? "、対応中"
+							       : ", acknowledged";
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
-	if (alert->kind == ALERT_DOWN)
-		put(out, is_japanese(n) ? "%s（%s）" : "%s (%s)", name, case_id);
-	else
-		put(out, is_japanese(n) ? "%s: %s（%s）" : "%s: %s (%s)", name,
-			bulletin_words_of(alert)->noun[n->language], case_id);
+	put(out, "%s", name);
+	if (alert->kind != ALERT_DOWN)
+		put(out, ": %s", bulletin_words_of(alert)->noun[n->language]);
+	put(out, is_japanese(n) ? "（%s%s）" : " (%s%s)", case_id, taken);
 }
 
 /* Which alerts of a digest are in a row. */

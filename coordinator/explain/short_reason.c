@@ -117,8 +117,28 @@ char *short_reason_shared(const struct alert *alert, enum bulletin_language lang
 	return say_check(alert, &alert->reason, status_in(alert->reason.text), language);
 }
 
+/* The reason of a flapping alert only counts the changes, so that of its present outage comes from a vote. NULL: there is none. */
+static char *say_outage(const struct alert *alert, enum bulletin_language language)
+{
+	json_t *votes = alert->down_since_wall_ms != UNSET ? json_block_load(&alert->votes) : NULL;
+	char *words = NULL;
+
+	for (size_t i = 0; !words && i < json_array_size(votes); i++) {
+		const json_t *vote = json_array_get(votes, i);
+		char *code = mem_strdup(value_text(vote, "reason", NULL));
+		words = say_check(alert, &(struct alert_reason){.code = code},
+			(int)value_int(vote, "status", 0), language);
+		free(code);
+	}
+	json_decref(votes);
+	return words;
+}
+
 char *short_reason(const struct alert *alert, enum bulletin_language language)
 {
+	char *outage = say_outage(alert, language);
+	if (outage)
+		return outage;
 	char *figures = say_figures(&alert->reason, language);
 	int status = status_in(alert->reason.text);
 

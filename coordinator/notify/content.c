@@ -2,8 +2,15 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
+
+char *content_problem(const struct alert_event *message)
+{
+	const char *part = notify_part_of(message->data);
+	return part ? mem_printf("%s %s", part, value_text(message->data, part, "")) : NULL;
+}
 
 struct content *content_new(char *text, const struct alert_event *message)
 {
@@ -13,6 +20,8 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->effect = effect_of(message);
 	content->settled = message->alert.state != ALERT_OPEN;
 	content->type = message->type;
+	content->problem = content_problem(message);
+	content->critical = mem_strdup(value_text(message->data, "critical_alert.case", NULL));
 	content->direct = message->type == EVENT_DIRECT_MAIL;
 	content->in_wave = message->alert.kind == ALERT_UNDETERMINED &&
 			   message->alert.severity == SEVERITY_UNKNOWN &&
@@ -33,5 +42,7 @@ void content_unref(struct content *content)
 		return;
 	digest_facts_clear(&content->facts);
 	free(content->text);
+	free(content->problem);
+	free(content->critical);
 	free(content);
 }

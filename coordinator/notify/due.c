@@ -11,6 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -67,14 +68,35 @@ static struct due_backlog backlog_of(const struct delivery_queue *queue)
 	return backlog;
 }
 
+static bool is_urgent_problem(const struct notify *n, const struct content *report)
+{
+	if (report->effect != EFFECT_WAKES || report->settled)
+		return false;
+	if (!report->critical || !n->whole_alert)
+		return true;
+	const struct alert *alert = n->whole_alert(n->open_alerts_arg, report->critical);
+	return alert && alert->state == ALERT_OPEN;
+}
+
+static bool has_urgent_problem(const struct delivery_queue *queue)
+{
+	const struct queued_message *m = queue->first, *end = due_newest(queue)->next;
+
+	while (m != end && !is_urgent_problem(queue->channel->notify, m->content))
+		m = m->next;
+	return m != end;
+}
+
 /* A dead letter is sent again because an operator wants it. */
 static bool is_needed(const struct delivery_queue *queue)
 {
 	const struct channel *c = queue->channel;
 	const struct notify_planner *planner = &c->notify->planner;
 
-	if (!queue->alert[0] || queue->first->revived)
+	if (queue->first->revived)
 		return true;
+	if (!queue->alert[0])
+		return has_urgent_problem(queue);
 	if (due_newest(queue)->content->settled)
 		return false;
 	return !planner->needs || reach_of(c) < REACH_BOTH ||
@@ -104,9 +126,10 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	const struct due_backlog backlog = backlog_of(queue);
 	queue->due = due_now(reach_of(c), &backlog, repeats || is_needed(queue));
 	queue->due.sends |= repeats;
-	if (queue->due.retraction != RETRACT_NOTHING && planner->retract && !repeats)
+	bool is_planned = queue->alert[0] && !repeats;
+	if (is_planned && queue->due.retraction != RETRACT_NOTHING && planner->retract)
 		planner->retract(planner->arg, b, queue->alert, c->name, queue->due.retraction);
-	if (queue->due.wakes && !backlog.attempted && planner->waking &&
+	if (is_planned && queue->due.wakes && !backlog.attempted && planner->waking &&
 		reach_of(c) >= REACH_BOTH && queue->first->content->type != EVENT_REMINDER)
 		planner->waking(planner->arg, b, queue->alert, c->name);
 	if (!queue->due.sends)
@@ -234,6 +257,19 @@ const char *due_text(struct delivery_queue *queue)
 }
 
 /* ---- what the planner learns */
+
+void due_end_problem(struct notify *n, const struct alert_event *message)
+{
+	char *problem = content_problem(message);
+
+	for (const struct channel *c = n->channels; problem && c; c = c->next) {
+		const struct delivery_queue *queue;
+		HASH_FIND_STR(c->queues, "", queue);
+		for (const struct queued_message *m = queue ? queue->first : NULL; m; m = m->next)
+			m->content->settled |= text_same(m->content->problem, problem);
+	}
+	free(problem);
+}
 
 bool notify_has_opening(const struct notify *n, const char *channel, const char *alert)
 {

@@ -93,6 +93,8 @@ struct notify_posting *notify_add(struct notify *n, struct store_batch *b, const
 {
 	struct addition a = {n, b, mem_alloc(sizeof(*a.posting)), event, message, data, NULL};
 	DL_APPEND(n->postings, a.posting);
+	if (message->type == EVENT_RECOVERED)
+		due_end_problem(n, message);
 	for (size_t i = 0; choice && i < choice->channels.n; i++) {
 		struct channel *c = channel_find(n, choice->channels.item[i]);
 		if (c && message->type == EVENT_CLOSED)

@@ -23,9 +23,11 @@ struct content {
 	struct digest_facts facts;
 	enum event_type type;
 	enum message_effect effect;
-	bool settled; /* its alert is acknowledged or closed */
-	bool direct;  /* see direct.h */
-	bool in_wave; /* its monitor cannot be judged, or can again, and others will follow */
+	bool settled;   /* its alert is acknowledged or closed, or its problem is over */
+	char *problem;  /* of the coordinator, which it reports: "channel chat"; NULL: none */
+	char *critical; /* the case of the alert that makes this problem urgent; NULL: none does */
+	bool direct;    /* see direct.h */
+	bool in_wave;   /* its monitor cannot be judged, or can again, and others will follow */
 };
 
 /* A message that waits for its channel. message_add() makes it, and message_drop() frees it when it is sent or dead. */
@@ -280,6 +282,8 @@ void trials_free(struct notify *n);
 /* ---- content.c */
 /* Takes TEXT, which is that of MESSAGE. */
 struct content *content_new(char *text, const struct alert_event *message);
+/* The problem of the coordinator that MESSAGE is about, which the caller frees; NULL: there is none. */
+char *content_problem(const struct alert_event *message);
 struct content *content_ref(struct content *content);
 void content_unref(struct content *content); /* NULL: nothing happens */
 
@@ -458,6 +462,8 @@ struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *
 /* The newest of the messages of QUEUE that go out together, and the text that stands for them, borrowed until the next attempt. */
 struct queued_message *due_newest(const struct delivery_queue *queue);
 const char *due_text(struct delivery_queue *queue);
+/* MESSAGE says that a problem of the coordinator is over, so the reports of it that still wait wake nobody. */
+void due_end_problem(struct notify *n, const struct alert_event *message);
 /* The provider has accepted or rejected the messages of QUEUE. */
 void due_report(const struct delivery_queue *queue, bool reached);
 /* C has failed, or cannot send. IS_REFUSED: its provider refuses the account. */

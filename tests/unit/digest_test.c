@@ -186,6 +186,9 @@ static char *compose(const struct told *groups, size_t n_groups)
 				told->organization, "url", "https://q.example/alerts/X", "case",
 				"K7F-2QX", "monitor", "name", "shop <b>", "target",
 				"https://a.example.com/", "observed", "address", "192.0.2.10:443");
+			if (strcmp(told->type, "alert.acknowledged") == 0)
+				json_object_set_new(json_object_get(body, "data"), "state",
+					json_string("acknowledged"));
 			digest_facts_read(kit_event(body), &facts[n]);
 			if (told->before)
 				json_object_set_new(body, "type", json_string(told->before));
@@ -222,6 +225,16 @@ static void assert_text(const struct told *groups, size_t n, const struct bullet
 	free(text);
 	bulletin_free(b);
 	free(body);
+}
+
+static void the_unacknowledged_alert_stands_out(void **state)
+{
+	static const struct told two[] = {
+		{"alert.acknowledged", "down", "critical", "acme", 1, "alert.opened"},
+		{"alert.opened", "down", "critical", "acme", 1, NULL}};
+	(void)state;
+	assert_text(two, 2, &customer,
+		"2 monitors of acme are down\nCritical: shop <b> (K7F-2QX), shop <b> (K7F-2QX, acknowledged)\n");
 }
 
 static void it_reads_well(void **state)
@@ -412,6 +425,7 @@ static void a_long_list_says_how_many_more(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_unacknowledged_alert_stands_out),
 		cmocka_unit_test(hosts_of_targets),
 		cmocka_unit_test(traits_of_an_alert),
 		cmocka_unit_test(most_have_to_have_it),

@@ -11,6 +11,7 @@
 
 #include "tests/unit/alert_kit.h"
 #include "coordinator/explain/bulletin_words.h"
+#include "coordinator/explain/short_reason.h"
 #include "coordinator/notify/channels/sms_text.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/clock.h"
@@ -476,6 +477,21 @@ static void customers_read_their_title(void **state UNUSED)
 	json_decref(message);
 }
 
+static void a_flapping_monitor_that_is_down_says_why(void **state UNUSED)
+{
+	json_t *document = json_pack("{s:s, s:s, s:[{s:s}, {s:s, s:i}]}", "kind", "flapping",
+		"down_since", "2026-12-29T10:02:15Z", "votes", "reason", "ok", "reason",
+		"http.status", "status", 503);
+	struct alert alert;
+
+	(void)alert_decode(document, &alert);
+	char *reason = short_reason(&alert, BULLETIN_ENGLISH);
+	assert_string_equal(reason, "status 503");
+	free(reason);
+	alert_clear(&alert);
+	json_decref(document);
+}
+
 static void a_repeated_sms_is_marked(void **state UNUSED)
 {
 	char headline[] = "shop is down";
@@ -490,6 +506,7 @@ static void a_repeated_sms_is_marked(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_flapping_monitor_that_is_down_says_why),
 		cmocka_unit_test(a_repeated_sms_is_marked),
 		cmocka_unit_test(messages_are_as_recorded),
 		cmocka_unit_test(every_kind_has_a_sample),

@@ -183,6 +183,29 @@ static void a_program_gets_every_event(void **state)
 	play_failure(*state, REACH_PROGRAM, false, "alert.opened 1!;alert.closed 1;");
 }
 
+static void tell_problem(struct stage *s, enum event_type event)
+{
+	json_t *body = json_pack("{s:s, s:s, s:{s:s}}", "type", event_type_names[event],
+		"timestamp", "2026-11-21T18:30:49.310Z", "data", "store", "state");
+
+	post(s, 0, ++sequence, "coordinator", body);
+	json_decref(body);
+	release(s, sequence);
+}
+
+static void a_problem_that_is_over_wakes_nobody(void **state)
+{
+	struct stage *s = *state;
+
+	begin(s, REACH_WAKES, 0);
+	SCRIPT(s, ERROR500, OK200);
+	tell_problem(s, EVENT_DEGRADED);
+	fixture_wait(s->f, has_failed, s);
+	tell_problem(s, EVENT_RECOVERED);
+	test_advance(s->f->loop, MINUTE_MS);
+	assert_sent(s, 0, "coordinator.degraded 0!;coordinator.recovered 0;");
+}
+
 static bool is_reported(void *arg UNUSED)
 {
 	return reports[0] != '\0';
@@ -257,6 +280,7 @@ int main(void)
 		STAGED(so_it_is_by_sms),
 		STAGED(a_provider_that_deduplicates_gets_the_same_again),
 		STAGED(a_program_gets_every_event),
+		STAGED(a_problem_that_is_over_wakes_nobody),
 		STAGED(a_stopped_channel_is_unreachable),
 		STAGED(a_refused_digest_is_split),
 	};

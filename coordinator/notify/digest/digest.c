@@ -69,6 +69,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 		     : message->type == EVENT_CLOSED ? DIGEST_CLOSED
 						     : DIGEST_CHANGED;
 	out->down = alert->kind == ALERT_DOWN;
+	out->acknowledged = alert->state == ALERT_ACKNOWLEDGED;
 	out->withdrawn = bulletin_is_withdrawn(alert);
 	out->brief = message->brief;
 	out->severity = (int)alert->severity;
@@ -142,6 +143,8 @@ static int by_weight(const void *a, const void *b)
 	    severities = y->last->severity - x->last->severity;
 	if (groups != 0)
 		return groups;
+	if (x->last->acknowledged != y->last->acknowledged)
+		return x->last->acknowledged ? 1 : -1;
 	if (severities != 0)
 		return severities;
 	return (x->number > y->number) - (x->number < y->number);

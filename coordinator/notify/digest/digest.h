@@ -19,7 +19,8 @@ enum digest_event {
 };
 struct digest_facts {
 	enum digest_event event;
-	bool down;            /* the kind of the alert is "down" */
+	bool down; /* the kind of the alert is "down" */
+	bool acknowledged;
 	bool withdrawn;       /* the alert has closed without a recovery */
 	bool brief;           /* the closing stands for the opening, too */
 	int severity;         /* enum severity */
