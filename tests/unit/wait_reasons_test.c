@@ -129,6 +129,12 @@ static void undetermined(struct watched_monitor *wd)
 	wd->w->undetermined_since_ms = NOW - 30000;
 }
 
+static void up_without_quorum(struct watched_monitor *wd)
+{
+	undetermined(wd);
+	wd->w->state = STATE_UP;
+}
+
 static void regional_told(struct watched_monitor *wd)
 {
 	wd->w->explained = true;
@@ -184,6 +190,8 @@ static const struct {
 	{backoff_and_calm, NULL, 0, NULL},
 	{undetermined, "undetermined_after", NOW + 90000,
 		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
+	{up_without_quorum, "undetermined_after", NOW + 90000,
+		"it has had too few votes to confirm an outage for 30 s: an alert opens if that persists, in 90 s"},
 	{regional_told, "told_by_probes", 0,
 		"no separate regional alert opens: the alerts about the probes that see it down "
 		"cover it"},
