@@ -102,11 +102,7 @@ static void name_shared_fault(const struct watched_monitor *wd, char *text, size
 	const struct probe *probe = fault.place == SHARED_PROVIDER
 					    ? verdicts_voter(wd->v, wd->w->voter[fault.voter].key)
 					    : NULL;
-	const struct region *region =
-		probe ? registry_region(wd->v->c->registry, probe->region) : NULL;
-	const char *provider = probe && probe->provider ? probe->provider
-			       : region                 ? region->provider
-							: NULL;
+	const char *provider = probe ? registry_provider_of(wd->v->c->registry, probe) : NULL;
 	size_t used = strlen(text);
 
 	if (fault.place == SHARED_HOST)
