@@ -145,7 +145,7 @@ static uint64_t fingerprint_of(const struct inputs *in)
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->mostly_down,
-		o->is_target_fault, causes->handled > 0, causes->unconfirmed > 0,
+		o->is_target_fault, o->is_disputed, causes->handled > 0, causes->unconfirmed > 0,
 		causes->unhandled > 0};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,

@@ -126,6 +126,22 @@ static bool burst_is_disputed(const struct watch *w, int64_t now_ms, struct seat
 	return is_disputed(w, ballots, fates, &tally, seats);
 }
 
+/* Fewer than q failures count too, since a recovery takes some seconds to confirm. */
+bool dispute_outlasts(const struct watch *w, int64_t now_ms)
+{
+	enum fate fates[VOTERS_MAX];
+	struct tally tally;
+
+	if (!w->down || w->rule.dispute_ms == 0)
+		return false;
+	(void)watch_explain(w, now_ms, fates, &tally);
+	for (int i = 0; i < w->n_voters; i++)
+		if (fates[i] == FATE_COUNTED && w->voter[i].scheduled.verdict == VERDICT_DOWN &&
+			!dispute_is_doubtful(&w->voter[i].scheduled))
+			return false;
+	return tally.up + tally.warning > 0;
+}
+
 /* ---- with bursts */
 
 /* Whether the last round of the newest burst begins when the dispute has lasted for AFTER_MS. */

@@ -60,6 +60,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = damped_kinds(w, now_ms),
+		.is_disputed = dispute_outlasts(w, now_ms),
 		.is_target_fault = is_target_fault(w),
 		.flapping = w->slot[ALERT_FLAPPING].open,
 		.mostly_down = watch_is_mostly_down(w, now_ms),

@@ -96,7 +96,8 @@ static struct planner_lead waking_lead(
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
 
-	r->withholds_waking |= channel->reach >= REACH_BOTH && earliest_wall_ms == WAKING_NEVER;
+	r->withholds_waking |= channel->reach >= REACH_BOTH &&
+			       (earliest_wall_ms == WAKING_NEVER || r->alert->outage.is_disputed);
 	if (!way.has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
 		earliest_wall_ms < reading_wall_ms(r))
 		earliest_wall_ms = reading_wall_ms(r);

@@ -41,6 +41,17 @@ static bool is_named(const struct planner_alert *alert, const struct waking_way 
 	       (way->route && way->route->severities & 1U << alert->severity);
 }
 
+/* Two broken paths often overlap for some minutes. The longer wait needs a recipient who is informed meanwhile. */
+static int64_t outage_wait_ms(
+	const struct outage *o, const struct waking_way *way, int64_t after_ms)
+{
+	int64_t extra_ms = (DISPUTED_WAKE_TIMES - 1) * after_ms;
+
+	if (!o->is_disputed || way->informs_nobody)
+		return after_ms;
+	return after_ms + (extra_ms < DISPUTED_EXTRA_MAX_MS ? extra_ms : DISPUTED_EXTRA_MAX_MS);
+}
+
 static int64_t by_table(
 	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
 {
@@ -49,10 +60,14 @@ static int64_t by_table(
 	if (alert_traits(alert->kind)->stands_for_down) {
 		if (way->has_woken || o->mostly_down)
 			return 0;
-		return o->phase == OUTAGE_DOWN ? alert->began_wall_ms + after_ms : WAKING_NEVER;
+		return o->phase == OUTAGE_DOWN
+			       ? alert->began_wall_ms + outage_wait_ms(o, way, after_ms)
+			       : WAKING_NEVER;
 	}
 	if (!(waking_severities(alert) & 1U << SEVERITY_CRITICAL) && !is_named(alert, way))
 		return WAKING_NEVER;
+	if (alert->kind == ALERT_DOWN)
+		after_ms = outage_wait_ms(o, way, after_ms);
 	return way->has_woken ? 0 : alert->began_wall_ms + after_ms;
 }
 

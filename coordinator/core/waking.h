@@ -12,7 +12,10 @@
 #define REGIONAL_FAULT_DELAY_MS (5 * MINUTE_MS)
 /* An alert that informs nobody wakes after this time, whatever its severity. */
 #define UNINFORMED_WAKE_MS (15 * MINUTE_MS)
-#define WAKING_NEVER       INT64_MAX
+/* A disputed outage has to last so many times wake_after. That adds at most DISPUTED_EXTRA_MAX_MS. */
+#define DISPUTED_WAKE_TIMES   4
+#define DISPUTED_EXTRA_MAX_MS (10 * MINUTE_MS)
+#define WAKING_NEVER          INT64_MAX
 
 /* How long channels that wait get nothing of ALERT (law 8 of the planner). */
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing);

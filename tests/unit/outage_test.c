@@ -35,6 +35,25 @@ static const char *turn(struct kit *k, const char *letters)
 	return kit_run(k, k->now_ms + 1000);
 }
 
+static void test_disputed(void **state UNUSED)
+{
+	struct kit k;
+
+	start(&k);
+	turn(&k, "DDD");
+	turn(&k, "DDU");
+	assert_false(now(&k).is_disputed); /* the user has chosen the quorum */
+	k.w->rule.dispute_ms = 60000;
+	assert_true(now(&k).is_disputed);
+	kit_all(&k, 0, "DUU");
+	assert_true(now(&k).is_disputed);
+	k.w->voter[0].scheduled.reason = REASON_HTTP_STATUS;
+	assert_false(now(&k).is_disputed);
+	turn(&k, "DDD");
+	assert_false(now(&k).is_disputed);
+	kit_clear(&k);
+}
+
 static void test_phases(void **state)
 {
 	struct kit k;
@@ -175,6 +194,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_phases),
+		cmocka_unit_test(test_disputed),
 		cmocka_unit_test(test_an_expired_certificate_is_reported_by_its_outage),
 		cmocka_unit_test(test_what_an_outage_does_to_each_kind),
 		cmocka_unit_test(test_undetermined_lasts_until_down_is_confirmed),
