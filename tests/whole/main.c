@@ -5,7 +5,7 @@
  * whole survey N    the same, but it only lists all that break a law
  * whole last-mile [N], whole last-mile-survey N   the same two with histories of the last mile
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
- * whole draw        prints one random history
+ * whole draw [last-mile]  prints one random history
  * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
  *
  * The random histories have the seeds SEED, SEED + 1, and so on.
@@ -203,7 +203,8 @@ int main(int argc, char **argv)
 	if (strcmp(mode, "draw") == 0) {
 		struct history h;
 		printf("# ");
-		history_draw(&h, rng_seed(0, argv));
+		(argc > 2 && strcmp(argv[2], "last-mile") == 0 ? last_mile : general)
+			.draw(&h, rng_seed(0, argv));
 		history_print(stdout, &h);
 		return 0;
 	}

@@ -98,14 +98,26 @@ static bool has_next(const struct court *c, int monitor, enum way way, bool sure
 	       needs_step(c, monitor, way_of(backup, BY_PHONE), !surely) != 2;
 }
 
+/* Key 2 has to work only if each alert of the call has a next person. */
+static bool can_pass_on(const struct court *c, enum way way)
+{
+	const struct line *line = &c->line[way];
+
+	for (int m = 0; m < MONITORS; m++)
+		if (line->named & BIT(m) &&
+			(!has_next(c, m, way, true) || c->trouble[m].worse_s > line->placed_s))
+			return false;
+	return line->named != 0;
+}
+
 static void press_2(struct court *c, enum way way)
 {
+	bool passes = c->line[way].offers_2 && can_pass_on(c, way);
+
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		if (!(c->line[way].named & BIT(m)))
 			continue;
-		bool passes = c->line[way].offers_2 && has_next(c, m, way, true) &&
-			      t->worse_s <= c->line[way].placed_s;
 		t->passed |= passes;
 		t->tie[way].declined |= passes;
 		t->may_be_passed = true;
@@ -116,16 +128,14 @@ static void press_2(struct court *c, enum way way)
 static void judge_menu(struct court *c, enum way way, const char *text)
 {
 	struct line *line = &c->line[way];
-	bool surely = false, perhaps = line->named & line->next_perhaps;
+	bool surely = can_pass_on(c, way) && !(line->named & ~line->next_surely),
+	     perhaps = line->named & line->next_perhaps;
 
 	line->offers_2 = reading_offers(text, '2');
 	line->offers_9 = reading_offers(text, '9');
-	for (int m = 0; m < MONITORS; m++) {
-		surely |= line->named & line->next_surely & BIT(m) && has_next(c, m, way, true) &&
-			  c->trouble[m].worse_s <= line->placed_s;
+	for (int m = 0; m < MONITORS; m++)
 		perhaps |= line->named & BIT(m) &&
 			   (has_next(c, m, way, false) || c->trouble[m].worse_s > line->placed_s);
-	}
 	court_require(c, LAW_OBEYED, line->offers_2 || !surely, "%s is not offered key 2",
 		way_names[way]);
 	court_require(c, LAW_OBEYED, !line->offers_2 || perhaps,
