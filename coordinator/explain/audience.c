@@ -356,7 +356,7 @@ json_t *audience_event(const json_t *event)
  */
 static const char *const tellable_holds[] = {"maintenance", "parent", "flapping", "after",
 	"recovered_after", "certificate", "silence", "second_opinion", "shared_fault", "overruled",
-	"dispute", "pace", "backoff", "undetermined_after"};
+	"dispute", "pace", "backoff", "intermittent", "undetermined_after"};
 
 static json_t *own_holds(const json_t *list, const json_t *whole UNUSED)
 {

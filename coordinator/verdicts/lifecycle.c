@@ -338,6 +338,8 @@ static void restore_alert(void *arg, const struct alert *alert)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
 		alerts_note_outage(v->c->alerts, &subject, true);
+	if (kind == ALERT_FAILURES)
+		watch_notes(wd->w)->share.has_alert = alert->reason.unconfirmed;
 	if (kind == ALERT_REGIONAL && alert->reason.unconfirmed)
 		shared_fault_restore(wd->w);
 	certificates_restore(wd, alert);

@@ -337,6 +337,17 @@ static void hold_told_by_probes(
 			"no separate regional alert opens: the alerts about the probes that see it down cover it");
 }
 
+static void hold_share(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
+{
+	const struct watch *w = wd->w;
+
+	if (!w->down && !w->slot[ALERT_REGIONAL].open && failure_share_explains(w, now_ms))
+		h->words = mem_printf(
+			"no regional alert opens until a seat fails %d checks in a row: the failures come and go, "
+			"and count towards a failures alert",
+			SHARE_STEADY_CHECKS);
+}
+
 /* In the order of the answer. */
 static const struct {
 	const char *why;
@@ -362,6 +373,7 @@ static const struct {
 	{"backoff", hold_backoff},
 	{"undetermined_after", hold_undetermined},
 	{"told_by_probes", hold_told_by_probes},
+	{"intermittent", hold_share},
 };
 
 json_t *wait_reasons_explain(struct watched_monitor *wd, int64_t now_ms)

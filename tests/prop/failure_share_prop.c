@@ -157,6 +157,25 @@ static void test_a_quarter_is_reported_within_15_minutes(void **state UNUSED)
 	}
 }
 
+static void test_half_for_ten_minutes_is_reported(void **state UNUSED)
+{
+	int runs = test_size(500, 10000);
+	struct stage s;
+
+	for (int seats = 3; seats <= SEATS_USED; seats += 2) {
+		int reported = 0;
+		for (int run = 0; run < runs; run++) {
+			start(&s, seats, MINUTE_MS, run);
+			play(&s, (struct target){.per_mille = 500}, 10 * MINUTE_MS);
+			play(&s, (struct target){0}, MINUTE_MS);
+			reported += s.opened[ALERT_FAILURES] + s.opened[ALERT_DOWN] > 0;
+			kit_clear(&s.k);
+		}
+		printf("%d seats: %d of %d reported\n", seats, reported, runs);
+		assert_true(100 * reported >= 99 * runs);
+	}
+}
+
 /* If the back ends and the seats keep in step, one seat gets all failures, and that looks like a regional fault. */
 static void test_a_round_robin_balancer_is_reported(void **state UNUSED)
 {
@@ -303,6 +322,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_quarter_is_reported_within_15_minutes),
+		cmocka_unit_test(test_half_for_ten_minutes_is_reported),
 		cmocka_unit_test(test_a_round_robin_balancer_is_reported),
 		cmocka_unit_test(test_the_alert_does_not_flap),
 		cmocka_unit_test(test_noise_and_restarts_are_no_share),

@@ -287,6 +287,7 @@ static void test_failures_not_wanted(void **state)
 	(void)state;
 	kit_start_up(&k);
 	watch_restore(k.w, ALERT_FAILURES, SEVERITY_WARNING, k.now_ms);
+	watch_notes(k.w)->share.has_alert = false; /* it has opened under thresholds */
 	assert_string_equal(kit_tick(&k, k.now_ms + 1), "close failures");
 	kit_clear(&k);
 }

@@ -135,6 +135,14 @@ static void up_without_quorum(struct watched_monitor *wd)
 	wd->w->state = STATE_UP;
 }
 
+static void intermittent(struct watched_monitor *wd)
+{
+	wd->w->slot[ALERT_FAILURES].open = watch_notes(wd->w)->share.has_alert = true;
+	wd->w->voter[0].failing.first_ms = NOW;
+	wd->w->voter[0].last_counted =
+		(struct vote){.verdict = VERDICT_DOWN, .reason = REASON_HTTP_STATUS};
+}
+
 static void regional_told(struct watched_monitor *wd)
 {
 	wd->w->explained = true;
@@ -192,6 +200,9 @@ static const struct {
 		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
 	{up_without_quorum, "undetermined_after", NOW + 90000,
 		"it has had too few votes to confirm an outage for 30 s: an alert opens if that persists, in 90 s"},
+	{intermittent, "intermittent", 0,
+		"no regional alert opens until a seat fails 4 checks in a row: the failures come and go, "
+		"and count towards a failures alert"},
 	{regional_told, "told_by_probes", 0,
 		"no separate regional alert opens: the alerts about the probes that see it down "
 		"cover it"},

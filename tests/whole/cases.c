@@ -175,6 +175,9 @@ static void step_case(struct judge *j, struct case_file *c)
 		s.first_steps = true;
 		s.runs = s.runs == YES ? MAYBE : s.runs;
 	}
+	/* The five minutes for a fault of the target may be over when the alert opens. */
+	s.may_hurry = c->kind == KIND_REGIONAL &&
+		      j->of[c->subject].stands_s[FINDS_503] >= j->now_s - cause->age_s;
 	duty_step(j, &c->duty, &s);
 }
 

@@ -58,7 +58,8 @@ static unsigned reached(
 	const struct judge *j, const struct standing *s, const int *clocks, int r, int slack_s)
 {
 	const unsigned people = BIT(TO_CHAT) | BIT(TO_BOSS) | BIT(TO_PAGER);
-	int steps = s->first_steps ? 1 : STEPS_MAX, late_s = clocks[UNROUTED] - s->delay_s;
+	int steps = s->first_steps ? 1 : STEPS_MAX,
+	    late_s = clocks[UNROUTED] - (s->may_hurry && slack_s > 0 ? 0 : s->delay_s);
 
 	return (named_after(j, r, steps, clocks[r] + slack_s) & ~people) |
 	       (named_after(j, r, steps, (late_s < clocks[r] ? late_s : clocks[r]) + slack_s) &

@@ -52,7 +52,8 @@ struct standing {
 	bool owed;        /* it is surely open and unhandled, and the votes support it */
 	bool first_steps; /* no later step is due */
 	bool reminds;
-	int delay_s; /* for people */
+	int delay_s;    /* for people */
+	bool may_hurry; /* people may get it before that, but need not */
 };
 
 struct case_file {
