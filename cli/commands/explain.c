@@ -135,6 +135,7 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_words(cli, "held back", value_at(x, "holding"));
 	print_outlook(cli, x);
 	evidence_line(cli, "disputes", value_text(x, "second_opinion.words", NULL));
+	evidence_line(cli, "unproven", value_text(x, "unproven.words", NULL));
 	print_words(cli, "quarantine", value_at(x, "quarantine"));
 	evidence_line(cli, "self-test", value_text(x, "self_test.words", NULL));
 	evidence_list(cli, "alerts", value_at(x, "alerts"));

@@ -166,6 +166,18 @@ static void print_shared_places(struct cli *cli, const json_t *places)
 			value_text(json_array_get(places, i), "words", NULL));
 }
 
+static void print_unproven(struct cli *cli, const json_t *status)
+{
+	int64_t n = value_int(status, "margin.unproven", 0);
+
+	if (n > 0)
+		evidence_printf(cli, "unproven",
+			"%" PRId64
+			" monitor%s judged without the seats that cannot reach the target; "
+			"see 'quorate alert list'",
+			n, n == 1 ? " is" : "s are");
+}
+
 static void print_acme(struct cli *cli, const json_t *certificate)
 {
 	const char *expires_at = value_text(certificate, "expires_at", NULL);
@@ -254,6 +266,7 @@ static void print_page(struct cli *cli, const json_t *status)
 	print_counts(cli, "monitors", value_at(status, "monitors"), states);
 	print_margin(cli, status);
 	print_shared_places(cli, value_at(status, "shared_places"));
+	print_unproven(cli, status);
 	print_counts(cli, "probes", value_at(status, "probes"), standings);
 	evidence_printf(cli, "alerts", "%" PRId64 " open", value_int(status, "alerts.open", 0));
 	if (value_int(status, "alerts.reach_nobody", 0) > 0)

@@ -70,7 +70,7 @@ void alerts_set_registry(struct alerts *a, struct registry *registry);
 /* Opens, unless one of this kind and subject is open already. Returns its case id. */
 const char *alerts_raise(struct alerts *a, const struct alert_facts *facts);
 void alerts_change(struct alerts *a, const struct alert_facts *facts);
-/* Gives the open alert the reason and the objective of FACTS, whose figures change all the time; no message. */
+/* Gives the open alert the reason, the objective and the monitors of FACTS, whose figures change all the time; no message. */
 void alerts_refresh(struct alerts *a, const struct alert_facts *facts);
 /* The open alert of kind FROM goes on, in the same case, as facts->kind. */
 void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_facts *facts);

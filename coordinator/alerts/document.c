@@ -276,5 +276,6 @@ bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *
 	keep_opening(doc);
 	set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
+	set_block(&doc->monitors, f->monitors);
 	return true;
 }

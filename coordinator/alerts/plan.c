@@ -207,7 +207,8 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 	in->alert.reason =
 		doc->opening.wall_ms != UNSET ? doc->opening.reason.code : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
-	in->alert.informs_only = doc->reason.unconfirmed;
+	in->alert.informs_only =
+		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");
 	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
 	in->alert.covered = alert->covered;
 	in->alert.got_worse = alert->got_worse;

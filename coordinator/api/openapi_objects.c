@@ -161,7 +161,7 @@ OBJECT(faulty_probe) = {
 	{"id", "id", NULL},
 	{"name", "text", NULL},
 	{"region", "text", "* for several probes."},
-	{"fault", "text", "The problem: lost, dissent, twins, flood, quarantine, excluded; sight: several are silent at once; quorum: too few vote to confirm an outage."},
+	{"fault", "text", "The problem: lost, dissent, twins, flood, quarantine, excluded; sight: several are silent at once; unproven: some cannot reach the targets of the listed monitors; quorum: too few vote to confirm an outage."},
 	END};
 OBJECT(past_act) = {{"what", "text", "acknowledged, closed or reopened."}, {"at", "time", NULL}, {"by", "text", NULL}, END};
 OBJECT(comment) = {{"at", "time", NULL}, {"by", "text", NULL}, {"text", "text", NULL}, END};
@@ -283,6 +283,7 @@ OBJECT(second_opinions) = {
 	{"words", "text", NULL},
 	END};
 OBJECT(not_judged) = {{"not_judged", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
+OBJECT(unproven) = {{"probes", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
 OBJECT(refusal) = {{"probe", "text", NULL}, {"region", "text", NULL}, {"why", "text", NULL}, {"remedy", "text", NULL}, END};
 OBJECT(burst) = {{"goal", "text", "down or up."}, {"rounds", "integer", NULL}, {"first_round", "integer", NULL}, {"running_ms", "integer", NULL}, END};
 OBJECT(failures) = {{"window", "text", NULL}, {"checks", "integer", NULL}, {"failed", "integer", NULL}, {"words", "text", NULL}, END};
@@ -310,6 +311,7 @@ OBJECT(explanation) = {
 	{"shared_places?", "[shared_place]", "The providers, hosts and source addresses that several seats share."},
 	{"tolerance_left?", "tolerated", "The fault tolerance if those seats fail together."},
 	{"different_addresses?", "text", "For operators: says that the seats used different addresses of the target."},
+	{"unproven?", "unproven", "The probes that do not count, because they cannot reach the target; absent: there are none."},
 	{"refusals?", "[refusal]", "Probes that would have a seat, but cannot check it."},
 	{"burst?", "burst|null", "The confirmation rounds in progress."},
 	{"failures?", "failures|null", NULL},
@@ -627,7 +629,8 @@ OBJECT(door) = {
 	{"unaware", "[text]", "Probes that do not know the next pin yet."},
 	END};
 
-OBJECT(margin) = {{"blind", "integer", NULL}, {"none", "integer", NULL}, {"one", "integer", NULL}, {"more", "integer", NULL}, END};
+OBJECT(margin) = {{"blind", "integer", NULL}, {"none", "integer", NULL}, {"one", "integer", NULL}, {"more", "integer", NULL},
+	{"unproven?", "integer", "Monitors that are judged without the seats that cannot reach the target."}, END};
 OBJECT(open_alerts) = {{"open", "integer", NULL}, {"reach_nobody?", "integer", "How many of them no channel has received or will receive."}, END};
 OBJECT(results_room) = {
 	{"used_bytes", "integer", "The disk space that stored results use."},
@@ -872,7 +875,7 @@ OBJECT(status_files) = {
 static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture), PART(expiring_certificate),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(second_opinion), PART(second_opinions), PART(quarantined),
-	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
+	PART(not_judged), PART(unproven), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(omission), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(learned_limit), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state),

@@ -57,9 +57,9 @@ json_t *monitor_counts_json(const struct verdict_counts *counts, size_t total)
 
 static json_t *margin_json(const struct verdict_counts *counts)
 {
-	return json_pack("{s:I, s:I, s:I, s:I}", "blind", (json_int_t)counts->blind, "none",
-		(json_int_t)counts->margin_0, "one", (json_int_t)counts->margin_1, "more",
-		(json_int_t)counts->margin_more);
+	return json_pack("{s:I, s:I, s:I, s:I, s:I}", "unproven", (json_int_t)counts->unproven,
+		"blind", (json_int_t)counts->blind, "none", (json_int_t)counts->margin_0, "one",
+		(json_int_t)counts->margin_1, "more", (json_int_t)counts->margin_more);
 }
 
 static json_t *probes_json(struct coordinator *c)

@@ -140,9 +140,9 @@ void agreement_look(const struct agreement *a, const struct watch *w, int64_t no
 	for (int i = 0; i < a->n_voters; i++)
 		if (speaks_for_seat(a, w, view->counts, i))
 			view->speaker[w->voter[i].seat] = i;
-	for (int s = 0; s < w->rule.quorum.seats; s++) {
+	for (int s = 0; s < SEATS_MAX; s++) {
 		int i = view->speaker[s], alike = 0;
-		for (int t = 0; t < w->rule.quorum.seats; t++)
+		for (int t = 0; i >= 0 && t < SEATS_MAX; t++)
 			alike += same_value(a, i, view->speaker[t]);
 		if (2 * alike > w->rule.quorum.seats && !a->voter[i].mixed) {
 			view->agreed = i;

@@ -65,6 +65,8 @@ static struct round_look look(const struct watch *w, int round, int64_t now_ms)
 			l.waiting = true;
 	l.settled = !l.waiting || round_reaches(w, round, VERDICT_UP, now_ms) ==
 					  round_reaches(w, round, VERDICT_DOWN, now_ms);
+	if (l.waiting && proof_is_awaited(w))
+		l.settled = false;
 	return l;
 }
 

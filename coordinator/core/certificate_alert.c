@@ -162,5 +162,8 @@ void watch_restore_certificate(struct watch *w, const struct sighting *stored, i
 	struct certificate_notes *notes = &watch_notes(w)->certificate;
 
 	*notes = (struct certificate_notes){.has_lead = true, .is_unconfirmed = !stored->confirmed};
-	sightings_restore(&notes->sightings, &w->rule.quorum, stored, now_ms);
+	struct quorum_rule rule = w->rule.quorum;
+
+	rule.seats += __builtin_popcount(proof_aside(w)); /* the numbers of all seats */
+	sightings_restore(&notes->sightings, &rule, stored, now_ms);
 }

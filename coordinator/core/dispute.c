@@ -188,7 +188,7 @@ static enum burst_outcome weigh(struct watch *w, const struct seats *seats, int6
 {
 	int standing = seats->certain, waiting = 0, open = 0, q = w->rule.quorum.down;
 
-	for (int seat = 0; seat < w->rule.quorum.seats; seat++) {
+	for (int seat = 0; seat < SEATS_MAX; seat++) {
 		enum opinion_state state = second_opinion_of_seat(w, seat, now_ms);
 
 		if (state == OPINION_OVERRULES)

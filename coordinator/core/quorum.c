@@ -9,8 +9,8 @@
 #include <assert.h>
 #include <stddef.h>
 
-const char *const exclusion_names[] = {
-	"none", "self_test", "clock", "overload", "quarantine", "replaced", "internal", NULL};
+const char *const exclusion_names[] = {"none", "self_test", "clock", "overload", "quarantine",
+	"replaced", "internal", "unproven", NULL};
 const char *const fate_names[] = {
 	"counted", "same-seat", "outvoted", "stale", "absent", "outdated", "excluded", NULL};
 const char *const decision_names[] = {"undetermined", "up", "degraded", "down", NULL};
@@ -131,10 +131,7 @@ static void tally_seat(struct tally *tally, const struct seat *seat)
 		tally->up++;
 		break;
 	case VERDICT_NONE:
-		if (seat->down > 0 && seat->up + seat->warning > 0)
-			tally->split++;
-		else
-			tally->absent++;
+		tally->split += seat->down > 0 && seat->up + seat->warning > 0;
 		break;
 	}
 }
@@ -151,9 +148,11 @@ void quorum_count(const struct quorum_rule *rule, const struct quorum_view *view
 {
 	struct seat seats[SEATS_MAX] = {{0}};
 	bool spoken[SEATS_MAX] = {false};
+	int last = -1;
 
 	for (int i = 0; i < n; i++) {
-		assert(ballots[i].seat >= 0 && ballots[i].seat < rule->seats);
+		assert(ballots[i].seat >= 0 && ballots[i].seat < SEATS_MAX);
+		last = ballots[i].seat > last ? ballots[i].seat : last;
 		enum fate fate = admit(view, &ballots[i]);
 		seats[ballots[i].seat].assigned += holds_seat(&ballots[i]);
 		if (fates)
@@ -162,8 +161,9 @@ void quorum_count(const struct quorum_rule *rule, const struct quorum_view *view
 			seat_hear(&seats[ballots[i].seat], &ballots[i].vote);
 	}
 	*tally = (struct tally){0};
-	for (int i = 0; i < rule->seats; i++)
+	for (int i = 0; i <= last; i++)
 		tally_seat(tally, &seats[i]);
+	tally->absent = rule->seats - tally->down - tally->up - tally->warning - tally->split;
 	for (int i = 0; fates && i < n; i++) {
 		int seat = ballots[i].seat;
 		if (fates[i] != FATE_COUNTED)
@@ -207,7 +207,7 @@ enum severity quorum_threshold(const struct quorum_rule *rule, const struct quor
 		if (admit(view, &ballots[i]) == FATE_COUNTED)
 			opinion_hear(o, &ballots[i].vote, t);
 	}
-	for (int i = 0; i < rule->seats; i++) {
+	for (int i = 0; i < SEATS_MAX; i++) {
 		none += most(seats[i].none, &seats[i].seat);
 		warning += most(seats[i].warning, &seats[i].seat);
 		critical += most(seats[i].critical, &seats[i].seat);

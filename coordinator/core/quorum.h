@@ -61,7 +61,8 @@ enum exclusion {
 	EXCLUDED_QUARANTINE,
 	/* In quarantine, and another probe has its seat: it only goes on checking. */
 	EXCLUDED_REPLACED,
-	EXCLUDED_INTERNAL
+	EXCLUDED_INTERNAL,
+	EXCLUDED_UNPROVEN /* its seat is set aside, see proof.h; the watch itself sets this */
 };
 extern const char *const exclusion_names[];
 
@@ -80,7 +81,8 @@ enum fate {
 /* counted same-seat outvoted stale absent outdated excluded */
 extern const char *const fate_names[];
 
-/* A voter with its vote, as the quorum sees it. Seats are numbered from 0. */
+/* A voter with its vote, as the quorum sees it. Seats are numbered from 0. Seats that are set aside keep their
+ * numbers, so a number may be n or more. */
 struct ballot {
 	int seat;
 	enum exclusion excluded;

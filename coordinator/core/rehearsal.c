@@ -126,7 +126,11 @@ static int sit_down(struct stage *s, uint32_t key, int seat)
 			if (s->w->voter[i].seat == seat &&
 				(place < 0 || s->heard_at_ms[i] < s->heard_at_ms[place]))
 				place = i;
+		/* The probes of a seat are of one failure domain, whose proof stays. */
+		enum proof proof = s->w->voter[place].proof;
 		watch_seat(s->w, place, seat, key);
+		proof_set(s->w, place, proof);
+		proof_apply(s->w);
 		s->unusual[place] = (struct unusual_voter){0};
 	}
 	s->heard_at_ms[place] = s->now_ms;

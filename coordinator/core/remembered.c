@@ -17,7 +17,8 @@ void remembered_note(struct watch *w, const struct evaluation *s)
 		struct watch_voter *v = &w->voter[i];
 		if (fate_speaks(s->fate[i]))
 			v->last_counted = s->ballot[i].vote;
-		if (v->excluded != EXCLUDED_QUARANTINE && v->excluded != EXCLUDED_REPLACED)
+		if (v->excluded != EXCLUDED_QUARANTINE && v->excluded != EXCLUDED_REPLACED &&
+			v->excluded != EXCLUDED_UNPROVEN)
 			continue;
 		v->last_counted = (struct vote){0}; /* its earlier votes were probably wrong, too */
 		v->last_failing = SEVERITY_NONE;

@@ -174,7 +174,7 @@ void second_opinion_want(struct watch *w, struct evaluation *s, const uint32_t v
 		all->n = 0;
 	all->first_round = w->burst.first_round;
 	int first = all->n;
-	for (int seat = 0; seat < w->rule.quorum.seats && all->n < SEATS_MAX; seat++)
+	for (int seat = 0; seat < SEATS_MAX && all->n < SEATS_MAX; seat++)
 		if (voters[seat] != 0 && find_seat(w, seat) < 0)
 			all->item[all->n++] = (struct second_opinion){
 				.voter = voters[seat], .asked_at_ms = s->now_ms};

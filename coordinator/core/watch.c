@@ -126,6 +126,7 @@ static void succeed(const struct watch *w, struct watch_voter *v, uint32_t key)
 	v->key = key;
 	v->provider = v->host = 0;
 	v->suspect = SUSPECT_NOT;
+	v->proof = PROOF_NONE;
 	v->inherited = vote_stands;
 }
 
@@ -205,6 +206,7 @@ void watch_carry(struct watch *w, const struct watch *old)
 	}
 	for (int i = 0; i < n_voters; i++)
 		carry_voter(w, i, old);
+	proof_apply(w);
 	if (old->rule.revision != rule.revision)
 		failures_forget(w);
 }
@@ -224,8 +226,10 @@ void watch_exclude(struct watch *w, uint32_t key, enum exclusion why)
 {
 	int i = watch_find(w, key);
 
-	if (i >= 0)
-		w->voter[i].excluded = why;
+	if (i < 0)
+		return;
+	w->voter[i].excluded = why;
+	proof_apply(w);
 }
 
 void watch_suspect(struct watch *w, uint32_t key, enum suspect suspect)
@@ -628,6 +632,9 @@ bool watch_take(
 		return false;
 	bool in_round = take_round(w, v, round, &taken);
 	bool newest = take_scheduled(w, v, &taken);
+	/* A vote that only a threshold turns into down has reached the target. */
+	if (newest || in_round)
+		proof_take(w, v, taken.verdict == VERDICT_NONE ? &taken : vote);
 	if (newest || in_round)
 		outage_times_take(w, v, &taken);
 	if (newest && round == 0) {

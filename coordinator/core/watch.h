@@ -77,6 +77,7 @@
 #include "coordinator/core/failure_share.h"
 #include "coordinator/core/failures.h"
 #include "coordinator/core/probe_health.h"
+#include "coordinator/core/proof.h"
 #include "coordinator/core/quorum.h"
 #include "coordinator/core/sightings.h"
 
@@ -87,7 +88,8 @@ enum opinion_rule { OPINIONS_NONE, OPINIONS_DELAY, OPINIONS_DECIDE };
 
 /* The settings of the monitor that matter here. rule_of() makes them. */
 struct watch_rule {
-	struct quorum_rule quorum;
+	struct quorum_rule quorum; /* for the seats that count, see proof.h */
+	struct proof_rule proof;
 	int64_t revision; /* of the monitor: votes about another one do not count */
 	int64_t interval_ms, timeout_ms;
 	int rounds; /* rounds of a burst, 0 … ROUNDS_MAX */
@@ -156,6 +158,7 @@ struct watch_voter {
 	/* failure_share.c: failed scheduled checks in a row; and what the next evaluation has to count. */
 	unsigned share_run : 3, share_ended : 2;
 	bool share_worked : 1;
+	enum proof proof : 2;  /* changed by proof.c */
 	bool is_unsighted : 1; /* the sightings have not counted `scheduled` yet */
 	uint32_t certificate;  /* the fingerprint in its result, see watch_identify(); 0: none */
 

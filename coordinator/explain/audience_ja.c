@@ -23,6 +23,7 @@ static const char *const other_reasons[][2] = {
 	{"probe.twins", "同じトークンを 2 つのプロセスが使っています"},
 	{"probe.flood", "プローブの送信量が上限を超えています"},
 	{"probe.excluded", "プローブは接続中ですが、結果を投票に使えません"},
+	{"probe.unproven", "対象に到達できないリージョンを除いて判定しているモニターがあります"},
 	{"probe.sight", "複数のプローブが同時に途絶しました"},
 	{"probe.quorum", "投票するプローブが足りないため、判定できないモニターがあります"},
 	{"objective.burn", "エラーバジェットの消費が速すぎます"},

@@ -104,6 +104,8 @@ static const struct {
 		{"no longer shares its token", "のトークンの重複が解消しました"}, {"token used twice", "トークンの重複"}}},
 	{ALERT_PROBE, "probe.flood", {.lasts = {"has been exceeding its rate limits", "の送信量が上限を超えています"},
 		{"is within its rate limits again", "の送信量が正常に戻りました"}, {"rate limit exceeded", "送信量の超過"}}},
+	{ALERT_PROBE, "probe.unproven", {.lasts = {"have been unable to reach some targets", "から到達できない対象があります"},
+		{"no longer have unreachable targets", "から到達できない対象はなくなりました"}, {"targets unreachable", "到達できない対象"}}},
 	{ALERT_PROBE, "probe.sight", {.lasts = {"have been silent", "から応答がありません"},
 		{"are reporting again", "の応答が戻りました"}, {"silent", "応答なし"}}},
 	{ALERT_PROBE, "probe.quorum", {.lasts = {"have had too few votes", "の投票が不足しています"},
@@ -206,6 +208,7 @@ char *bulletin_past(const struct kind_words *words, enum bulletin_language langu
 bool bulletin_is_about_fleet(const struct alert *alert)
 {
 	return text_same(alert->reason.code, "probe.sight") ||
+	       text_same(alert->reason.code, "probe.unproven") ||
 	       text_same(alert->reason.code, "probe.quorum");
 }
 

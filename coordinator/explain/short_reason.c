@@ -54,6 +54,8 @@ static const struct {
 	{"probe.lost", "*but never joined", {"it has never joined", "一度も接続していません"}},
 	{"probe.", "* on * of its * monitors*", {"it disagrees on $2 of its $3 monitors", "モニター$3件中$2件で矛盾"}},
 	{"probe.excluded", "* are not votes: *; run *", {"$2", "@2"}},
+	{"probe.unproven", "1 monitor is*", {"1 monitor has fewer seats", "モニター1件の投票数が減っています"}},
+	{"probe.unproven", "* monitors are*", {"$1 monitors have fewer seats", "モニター$1件の投票数が減っています"}},
 	{"probe.sight", "*", {"the state of the monitors is unknown", "モニターの状態は不明です"}},
 	{"probe.quorum", "1 monitor cannot*", {"1 monitor cannot be judged", "モニター1件を判定できません"}},
 	{"probe.quorum", "* monitors cannot*", {"$1 monitors cannot be judged", "モニター$1件を判定できません"}},

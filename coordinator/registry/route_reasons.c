@@ -13,7 +13,7 @@
 /* The reasons of alerts that no single check causes. */
 static const char *const derived[] = {"quorum.undetermined", "quorum.failures", "quorum.flapping",
 	"probe.lost", "probe.dissent", "probe.twins", "probe.flood", "probe.quarantine",
-	"probe.excluded", "probe.sight", "probe.quorum", "forecast.certificate",
+	"probe.excluded", "probe.sight", "probe.unproven", "probe.quorum", "forecast.certificate",
 	"forecast.response", "forecast.value", "same.differs", "same.changed", "objective.burn",
 	"objective.exhausted"};
 #define CODES_MAX (REASON_COUNT + ARRAY_LEN(derived))

@@ -75,6 +75,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_PICTURE, "", SINCE_ANY},
 	{STORE_ACCEPTED, "", SINCE_ANY},
 	{STORE_MAIL_BUDGET, "", SINCE_ANY},
+	{STORE_PROOFS, "", SINCE_ANY},
 };
 // clang-format on
 const size_t stored_fields_n = ARRAY_LEN(stored_fields);

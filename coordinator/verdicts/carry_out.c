@@ -13,6 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -89,7 +90,9 @@ static void seen_from(json_t *votes, char *text, size_t room)
 	used = (size_t)snprintf(text, room, "down only as seen from");
 	json_array_foreach (votes, i, vote) {
 		const char *verdict = json_string_value(json_object_get(vote, "verdict"));
-		if (verdict && strcmp(verdict, "down") == 0 && used < room)
+		if (verdict && strcmp(verdict, "down") == 0 && used < room &&
+			!text_same(json_string_value(json_object_get(vote, "fate")),
+				fate_names[FATE_EXCLUDED]))
 			used += (size_t)snprintf(text + used, room - used, " %s",
 				json_string_value(json_object_get(vote, "region")));
 	}

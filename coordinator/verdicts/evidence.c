@@ -68,6 +68,8 @@ static const char *fate_why(
 	default:
 		if (voter->excluded == EXCLUDED_REPLACED)
 			return "quarantined, and another probe has its seat";
+		if (voter->excluded == EXCLUDED_UNPROVEN)
+			return "its seat has never reached the target";
 		if (voter->excluded != EXCLUDED_NOT)
 			return exclusion_names[voter->excluded];
 		if (vote->present && vote->reason == REASON_INTERNAL_SELF_TEST)
@@ -631,6 +633,9 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	json_t *addresses = target_addresses_words(json_object_get(out, "votes"));
 	if (addresses)
 		json_object_set_new(out, "different_addresses", addresses);
+	json_t *unproven = unproven_explain(wd);
+	if (unproven)
+		json_object_set_new(out, "unproven", unproven);
 	json_t *agreement = agreement_evidence_explain(wd, now_ms);
 	if (agreement)
 		json_object_set_new(out, "agreement", agreement);

@@ -46,7 +46,10 @@ enum reason verdicts_obstacle(const struct verdicts *v, uint32_t probe_key)
 
 void verdicts_capable(struct verdicts *v, const struct probe *probe)
 {
-	(void)probe;
+	struct probe_record *s = verdicts_record(v, probe->key);
+
+	if (s)
+		s->announced_at_ms = clock_now_ms();
 	verdicts_reseat_soon(v);
 }
 

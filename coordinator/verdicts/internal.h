@@ -8,6 +8,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/measured.h"
+#include "coordinator/verdicts/proofs.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/messages.h"
 #include "coordinator/core/concentration.h"
@@ -64,6 +65,12 @@ struct watched_monitor {
 	uint32_t *unreachable;
 	size_t n_unreachable;
 	int64_t unreachable_since_ms;
+	struct {
+		bool is_known;    /* the policy of some of these probes refuses the target */
+		uint32_t address; /* of the target at that time, as a hash; 0: not known */
+		int64_t since_ms; /* since when some voters refuse it, but not all; 0: they do not */
+	} refusal;
+	struct proofs proofs;
 
 	/* Results and evaluation: changed by intake.c and verdicts.c. */
 	struct evidence *evidence; /* the newest result of each voter, in their order */
@@ -136,6 +143,7 @@ struct probe_record {
 	bool was_seated;            /* it has been a voter in this run; set by seating.c */
 	/* for checks beyond the schedule; taken by bursts.c */
 	struct budget budget[BUDGET_PURPOSE_COUNT];
+	int64_t announced_at_ms; /* when its capabilities or its policy last changed; 0: not in this run */
 	bool in_mass_silence;               /* its silence is explained; set by mass_silence.c */
 	struct quarantine_case *quarantine; /* NULL: no evidence against it; see quarantine.c */
 
@@ -223,6 +231,8 @@ struct verdicts {
 	struct mass_silence silence;
 	int n_unseen;   /* monitors that are undetermined because of the mass silence */
 	json_t *unseen; /* their names; NULL: none */
+
+	struct all_proofs proofs;
 
 	bool started;
 	/* The monitors that have parents, and those that are ancestors of others. */
@@ -352,8 +362,8 @@ void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms);
 bool mass_silence_is_subject(const struct id *subject);
 
 /* ---- unreachable.c */
-/* Unseats the voters of WD that lack the address family of its target, and lets them try again after
- * some time. To be called once a second. */
+/* Unseats the voters of WD that lack the address family of its target, or whose policy refuses it, and lets them try again
+ * later. To be called once a second. */
 void unreachable_judge(struct watched_monitor *wd, int64_t now_ms);
 bool unreachable_has(const struct watched_monitor *wd, uint32_t key);
 

@@ -30,6 +30,7 @@ static struct watched_monitor *watched_new(struct verdicts *v, const struct moni
 	wd->held_from_ms = v->hold_from_ms;
 	timer_init(&wd->timer, v->c->loop, verdicts_evaluate_due, wd);
 	HASH_ADD(hh, v->watched, id, sizeof(wd->id), wd);
+	proofs_adopt(wd);
 	return wd;
 }
 
@@ -42,6 +43,7 @@ static void watched_free(struct watched_monitor *wd)
 	maintenance_now_leave(wd);
 	parents_leave(wd);
 	baselines_leave(wd);
+	proofs_park(wd);
 	mass_flips_uncount(wd);
 	verdicts_unready(wd);
 	timer_clear(&wd->timer);
@@ -119,14 +121,17 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 
 	agreements_remove(v, &entry->m.id);
 	ledger_leave(v, &entry->m.id);
-	if (!wd)
+	if (!wd) {
+		proofs_remove(v, &entry->m.id);
 		return;
+	}
 	for (int i = 0; i < wd->w->n_voters; i++)
 		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
 	second_opinions_withdraw(wd);
 	/* The search for a move is too slow for each of many removed monitors. */
 	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "");
 	watched_free(wd);
+	proofs_remove(v, &entry->m.id);
 }
 
 static void reseat_one(struct watched_monitor *wd)
@@ -362,6 +367,7 @@ void verdicts_start(struct verdicts *v)
 	while ((probe = registry_next_probe(v->c->registry, probe)))
 		probe_changed(v, probe);
 	quarantine_load(v);
+	proofs_load(v);
 	while ((entry = registry_next_monitor(v->c->registry, entry ? &entry->m.id : NULL))) {
 		agreements_follow(v, entry);
 		if (!registry_is_checked(entry))
@@ -405,6 +411,7 @@ void verdicts_free(struct verdicts *v)
 	HASH_ITER (hh, v->probes, s, s_next)
 		record_free(v, s);
 	baselines_stop(v);
+	proofs_stop(v);
 	json_decref(v->unseen);
 	bursts_clear(v);
 	mass_flips_clear(v);

@@ -43,6 +43,18 @@ static void number_places(const struct watched_monitor *wd, struct placed_voter 
 	}
 }
 
+/* Takes the seats that are set aside (core/proof.h) out of all places, and numbers the others from 0. */
+static void leave_out_unproven(const struct watch *w, struct placed_voter *voters)
+{
+	unsigned aside = proof_aside(w);
+
+	for (int i = 0; aside != 0 && i < w->n_voters; i++)
+		if (aside >> voters[i].seat & 1)
+			voters[i] = (struct placed_voter){.seat = SEATS_MAX - 1};
+		else
+			voters[i].seat -= __builtin_popcount(aside & ((1U << voters[i].seat) - 1));
+}
+
 void places_update(struct watched_monitor *wd)
 {
 	struct placed_voter voters[VOTERS_MAX];
@@ -53,6 +65,7 @@ void places_update(struct watched_monitor *wd)
 	for (int i = 0; i < wd->w->n_voters; i++)
 		watch_place(wd->w, wd->w->voter[i].key, voters[i].place[PLACE_PROVIDER],
 			voters[i].place[PLACE_HOST]);
+	leave_out_unproven(wd->w, voters);
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
 	for (enum place_kind kind = 0; kind < PLACE_KIND_COUNT; kind++)
 		wd->quorum_holder[kind] = 0;
@@ -105,6 +118,7 @@ void places_explain(const struct watched_monitor *wd, json_t *explanation)
 	struct concentration found;
 
 	number_places(wd, voters);
+	leave_out_unproven(wd->w, voters);
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
 	if (found.n_shared == 0)
 		return;

@@ -76,6 +76,8 @@ static void gather(struct watched_monitor *wd)
 	struct tally tally;
 
 	unreachable_judge(wd, wd->v->session_at_ms);
+	proofs_save(wd, wd->v->session_at_ms);
+	unproven_gather(wd);
 	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
 	wd->margin = tolerance_margin(&wd->w->rule.quorum, &tally);
 	wd->lacks_quorum =
@@ -333,6 +335,7 @@ static void judge_all(struct verdicts *v)
 	int64_t now_ms = v->session_at_ms;
 	bool reseat = quarantine_judge(v, now_ms);
 
+	unproven_session(v, is_held(v), now_ms);
 	mass_silence_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		reseat |= judge(v, s, now_ms);
@@ -380,6 +383,8 @@ static void restore(void *arg, const struct alert *alert)
 	struct probe *probe = NULL;
 	struct watched_monitor *wd, *next;
 
+	if (unproven_restore(v, alert))
+		return;
 	if (mass_silence_is_subject(subject)) {
 		mass_silence_restore(&v->silence, severity, clock_now_ms());
 		return;

@@ -161,6 +161,7 @@ static void replace_watch(struct watched_monitor *wd, const struct monitor *m, i
 	struct watch_rule rule;
 
 	rule_of(m, wd->n_seats, &rule);
+	rule.proof.suspended = wd->proofs.is_incomplete;
 	watch_init(w, &rule, n);
 	for (int i = 0; i < n; i++)
 		watch_seat(w, i, wd->seats[i].seat, wd->seats[i].key);
@@ -210,12 +211,19 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		seats[0].key = verdicts_witness_probe.key;
 		n = n_seats = 1;
 	} else if (registry_is_checked(entry)) {
-		size_t n_candidates = seating_candidates(
-			wd->v, m, registry_seat_domain(wd->v->c->registry, m), &candidates);
+		enum failure_domain level = registry_seat_domain(wd->v->c->registry, m);
+		size_t n_candidates = seating_candidates(wd->v, m, level, &candidates);
+		proofs_prepare(wd, level);
 		n_candidates = browser_load_keep_fitting(wd->v, m, NULL, candidates, n_candidates);
 		n_candidates = keep_reaching(wd, candidates, n_candidates);
-		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
-			(int)m->quorum.per_seat, old, n_old, seats, &n_seats);
+		for (int attempt = 0; attempt < 2; attempt++) {
+			n = assign_seats(id_hash(&m->id), candidates, n_candidates,
+				(int)m->quorum.seats, (int)m->quorum.per_seat, old, n_old, seats,
+				&n_seats);
+			if (attempt == 0 &&
+				!proofs_make_room(wd, candidates, &n_candidates, seats, n))
+				break;
+		}
 		n = quarantine_reseat(wd->v, m, candidates, n_candidates, seats, n, n_seats);
 		wd->v->n_vacant -= wd->has_vacancy;
 		wd->has_vacancy = has_vacancy(wd, candidates, n_candidates, seats, n);
@@ -234,6 +242,7 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 	for (int i = 0; i < n; i++)
 		note_voter(wd, seats[i].key);
 	quarantine_apply(wd);
+	proofs_restore(wd);
 	second_opinions_setup(wd, entry);
 	carry_evidence(wd, old, n_old);
 	tell_fleet(wd, old, n_old, old_seats, n, revised);

@@ -4,6 +4,9 @@
  * The coordinator resolves no names, so it learns this from results: the probe reports that it has
  * no route, and another voter has used an address of that family. No probe can take the seat from
  * another one in this way, since the first result has to come from the probe itself.
+ *
+ * The same happens to a probe whose policy refuses the address to which the name resolves. It tries again when its policy or the
+ * monitor changes, or when another voter finds the target in another network.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -11,6 +14,8 @@
 #include "proto/base/mem.h"
 
 #define RETRY_MS 3600000 /* the name may have other addresses by then */
+/* A name may alternate between networks. */
+#define RETRY_MOVED_MS 60000
 
 bool unreachable_has(const struct watched_monitor *wd, uint32_t key)
 {
@@ -28,11 +33,15 @@ static bool lacks_family(const struct probe *probe, enum address_family family)
 		       (family == FAMILY_IPV6 && !probe->announced.ipv6));
 }
 
+static bool has_result(const struct watched_monitor *wd, const struct watch_voter *voter)
+{
+	return voter->scheduled.present && !voter->inherited &&
+	       voter->scheduled.revision == wd->w->rule.revision;
+}
+
 static bool cannot_reach(const struct watched_monitor *wd, const struct watch_voter *voter)
 {
-	if (!voter->scheduled.present || voter->inherited ||
-		voter->scheduled.revision != wd->w->rule.revision ||
-		voter->scheduled.reason != REASON_INTERNAL_NETWORK)
+	if (voter->scheduled.reason != REASON_INTERNAL_NETWORK || !has_result(wd, voter))
 		return false;
 	const struct probe *probe = registry_probe_by_key(wd->v->c->registry, voter->key);
 	for (int i = 0; i < wd->n_seated; i++) {
@@ -43,12 +52,76 @@ static bool cannot_reach(const struct watched_monitor *wd, const struct watch_vo
 	return false;
 }
 
+static bool refuses(const struct watched_monitor *wd, const struct watch_voter *voter)
+{
+	return wd->by_name && voter->scheduled.reason == REASON_INTERNAL_POLICY &&
+	       has_result(wd, voter);
+}
+
+/*
+ * Refusals of checks that began after the returned instant cost the seat. If all voters refuse, that is any refusal: other domains
+ * get the seats, or else all keep theirs. Otherwise a refusal has to last for about an interval, because the name may just be
+ * moving to or from an address that all probes refuse.
+ */
+static int64_t refusals_count_after(struct watched_monitor *wd, int64_t now_ms)
+{
+	int refusing = 0, heard = 0;
+
+	for (int i = 0; i < wd->n_seated; i++) {
+		refusing += refuses(wd, &wd->w->voter[i]);
+		heard += has_result(wd, &wd->w->voter[i]);
+	}
+	if (refusing == wd->n_seated ||
+		(refusing == 0 && heard == wd->n_seated && wd->n_unreachable == 0))
+		wd->refusal.since_ms = 0;
+	else if (refusing > 0 && wd->refusal.since_ms == 0)
+		wd->refusal.since_ms = now_ms;
+	return refusing == wd->n_seated ? INT64_MIN
+					: wd->refusal.since_ms + wd->w->rule.interval_ms * 3 / 4;
+}
+
+/* The networks that the voters have connected to, as one number that does not depend on how many agree. 0: none. */
+static uint32_t address_of(const struct watched_monitor *wd)
+{
+	uint32_t highest = 0;
+
+	for (int i = 0; i < wd->n_seated; i++)
+		if ((uint32_t)wd->evidence[i].network > highest)
+			highest = (uint32_t)wd->evidence[i].network;
+	return highest;
+}
+
+static bool is_time_to_retry(struct watched_monitor *wd, int64_t now_ms)
+{
+	int64_t waited_ms = now_ms - wd->unreachable_since_ms;
+	uint32_t address = address_of(wd);
+
+	if (waited_ms >= RETRY_MS || !wd->refusal.is_known)
+		return waited_ms >= RETRY_MS;
+	for (size_t i = 0; i < wd->n_unreachable; i++) {
+		const struct probe_record *s = verdicts_record(wd->v, wd->unreachable[i]);
+		if (s && s->announced_at_ms > wd->unreachable_since_ms)
+			return true;
+	}
+	/* If all candidates refuse, they keep their seats, and one of them may succeed. */
+	for (int i = 0; i < wd->n_seated; i++)
+		if (wd->evidence[i].network != 0 && unreachable_has(wd, wd->seats[i].key) &&
+			wd->w->voter[i].scheduled.verdict != VERDICT_NONE)
+			return true;
+	if (wd->refusal.address == 0)
+		wd->refusal.address = address;
+	return address != 0 && address != wd->refusal.address && waited_ms >= RETRY_MOVED_MS;
+}
+
 static void add(struct watched_monitor *wd, uint32_t key, int64_t now_ms)
 {
 	log_info("probe.unreachable name=%s monitor=%s",
 		log_quote(verdicts_voter(wd->v, key)->name), log_quote(wd->entry->m.name));
-	if (wd->n_unreachable == 0)
+	if (wd->n_unreachable == 0) {
 		wd->unreachable_since_ms = now_ms;
+		wd->refusal.is_known = false;
+		wd->refusal.address = 0;
+	}
 	wd->unreachable =
 		mem_resize(wd->unreachable, wd->n_unreachable + 1, sizeof(*wd->unreachable));
 	wd->unreachable[wd->n_unreachable++] = key;
@@ -57,13 +130,21 @@ static void add(struct watched_monitor *wd, uint32_t key, int64_t now_ms)
 void unreachable_judge(struct watched_monitor *wd, int64_t now_ms)
 {
 	size_t before = wd->n_unreachable;
+	int64_t after_ms = refusals_count_after(wd, now_ms);
 
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct watch_voter *voter = &wd->w->voter[i];
-		if (cannot_reach(wd, voter) && !unreachable_has(wd, voter->key))
-			add(wd, voter->key, now_ms);
+		bool is_refused = refuses(wd, voter) && voter->scheduled.started_at_ms > after_ms;
+		if ((!is_refused && !cannot_reach(wd, voter)) || unreachable_has(wd, voter->key) ||
+			!verdicts_voter(wd->v, voter->key))
+			continue;
+		add(wd, voter->key, now_ms);
+		wd->refusal.is_known |= is_refused;
+		/* When it tries again, its seat must not count as absent. */
+		if (is_refused && proof_seats(wd->w, PROOF_REACHED) != 0)
+			proofs_add(wd, voter->key, PROOF_BLOCKED);
 	}
-	if (now_ms - wd->unreachable_since_ms >= RETRY_MS)
+	if (wd->n_unreachable > 0 && is_time_to_retry(wd, now_ms))
 		wd->n_unreachable = 0;
 	if (wd->n_unreachable == before)
 		return;

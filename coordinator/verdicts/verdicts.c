@@ -102,6 +102,7 @@ static void evaluate(struct watched_monitor *wd)
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
 	certificates_follow(wd);
+	proofs_follow(wd);
 	second_opinions_release(wd);
 	next_ms = agreements_judge(wd, now_ms, next_ms);
 	maintenance_now_follow(wd);
@@ -182,6 +183,7 @@ void verdicts_session_rest(void *arg)
 	bursts_sweep(v, now_ms);
 	mass_flips_session(v, now_ms);
 	ledger_session(v, now_ms);
+	proofs_submit(v);
 	registry_end_pauses(v->c->registry, clock_wall_ms());
 	registry_step_maintenances(v->c->registry, clock_wall_ms());
 	registry_expire_mutes(v->c->registry);
@@ -212,6 +214,7 @@ void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
 	struct watched_monitor *wd, *next;
 
 	*out = v->counts;
+	out->unproven = unproven_count(v);
 	out->sight_lost = v->silence.lost;
 	memset(out->by_state, 0, sizeof(out->by_state));
 	HASH_ITER (hh, v->watched, wd, next) {

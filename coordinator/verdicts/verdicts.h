@@ -150,8 +150,9 @@ struct verdict_counts {
 	 * more seat, two more, or even more seats fell silent. Counted once a second, without
 	 * monitors that were never checked. */
 	int64_t blind, margin_0, margin_1, margin_more;
-	bool sight_lost; /* most probes fell silent at the same time */
-	bool held;       /* the pause after a start */
+	int64_t unproven; /* monitors with seats that cannot reach the target, and do not count */
+	bool sight_lost;  /* most probes fell silent at the same time */
+	bool held;        /* the pause after a start */
 	/* Many monitors changed at once, so each change is checked once more. */
 	bool mass_flip;
 	int64_t lag_us; /* the loop's greatest recent delay */

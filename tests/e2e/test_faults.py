@@ -33,6 +33,7 @@ class System:
     def settle(self):
         for monitor in self.monitors:
             self.lab.wait_state(self.coordinator, monitor, "up")
+            self.lab.wait_all_votes(self.coordinator, monitor)
         self.lab.wait_settled(self.coordinator)
         equal(self.coordinator.alerts(), [], f"{self.name}: alerts before the fault")
         return self

@@ -54,12 +54,15 @@ def test_regional_alerts_wait(lab: Lab) -> None:
     c = lab.coordinator(channels=[hook.channel, {"name": "chat", "slack": chat.url, "digest": "30s"}], **ipc(lab, "wait")).start()
     lab.regions(c)
     lab.wait_connected(c, *(lab.probe(c, city, region, prefix=far.prefix if city == "virginia" else ()).start() for city, region in REGIONS.items()))
-    far.firewall(f"ip daddr 10.77.0.1 tcp dport {site.port} reject with tcp reset")
     healthy = Site(lab, "healthy", "10.77.0.1")
     for i in range(6):  # or the probe would be blamed
         lab.monitor(c, f"healthy {i}", "http", f"{healthy.url}{i}")
     for name in ("shop", "wiki"):
-        lab.monitor(c, name, "http", site.url + name)
+        lab.wait_all_votes(c, lab.monitor(c, name, "http", site.url + name))
+        c.api.must("POST", f"/api/v1/monitors/{name}/pause", {})
+    far.firewall(f"ip daddr 10.77.0.1 tcp dport {site.port} reject with tcp reset")
+    for name in ("shop", "wiki"):  # the first checks after a pause fail at the same time
+        c.api.must("POST", f"/api/v1/monitors/{name}/resume")
     wait_for(lambda: len(hook.messages(type="alert.opened", kind="regional")) == 2, "both alerts", 60)
     case = hook.deliveries[0].alert["case"]
     for words in (lab.cli(c, "explain", case).stdout, lab.cli(c, "alert", "show", case).stdout):

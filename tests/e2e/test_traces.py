@@ -52,6 +52,7 @@ def test_traces(lab: Lab) -> None:
     lab.wait_settled(c)
     lab.monitor(c, "far", "tcp", f"{TARGET}:80")
     lab.wait_state(c, "far", "up", 40)
+    lab.wait_all_votes(c, "far")
     behind.cut(sites["tokyo"])
     alert = wait_for(lambda: next((a for a in c.alerts(state="open") if a.get("paths")), None), "an alert with the paths", 90)
     equal(alert["kind"], "regional", "the alert")

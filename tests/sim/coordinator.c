@@ -35,6 +35,20 @@ static void store_votes(struct sim_monitor *mo)
 	}
 }
 
+static enum proof *stored_proof(const struct world *wo, struct sim_monitor *mo, uint32_t key)
+{
+	return &mo->proof[(key - 1) % (uint32_t)wo->s->regions];
+}
+
+static void store_proofs(const struct world *wo, struct sim_monitor *mo)
+{
+	for (int i = 0; i < mo->w->n_voters; i++) {
+		enum proof *stored = stored_proof(wo, mo, mo->w->voter[i].key);
+		if (mo->w->voter[i].proof > *stored)
+			*stored = mo->w->voter[i].proof;
+	}
+}
+
 static void carry_out(struct world *wo, int monitor, const struct watch_action *a)
 {
 	struct sim_monitor *mo = &wo->monitor[monitor];
@@ -202,6 +216,7 @@ void coordinator_evaluate(struct world *wo, int monitor, struct watch_actions *a
 	look_at_blocks(wo, monitor);
 	mo->w->held = wo->now_ms < mo->hold_until_ms;
 	mo->next_ms = watch_tick(mo->w, wo->now_ms, actions);
+	store_proofs(wo, mo);
 	if (mo->w->held)
 		mo->next_ms = mo->hold_until_ms;
 	if (wo->now_ms < mo->maintenance_until_ms && mo->next_ms > mo->maintenance_until_ms)
@@ -276,6 +291,7 @@ static struct watch *seat_watch(struct world *wo, struct sim_monitor *mo)
 	if (quorum_resolve(&mo->m->policy, mo->n_seats, &rule.quorum) == -1)
 		world_broken(wo, "the quorum does not fit %d seats", mo->n_seats);
 	dispute_resolve(&mo->m->policy, &rule);
+	rule.proof = proof_rule_of(&mo->m->policy, rule.quorum.seats);
 	watch_init(w, &rule, mo->n_voters);
 	for (int i = 0; i < mo->n_voters; i++)
 		watch_seat(w, i, mo->seats[i].seat, mo->seats[i].key);
@@ -283,6 +299,9 @@ static struct watch *seat_watch(struct world *wo, struct sim_monitor *mo)
 		watch_carry(w, mo->w);
 	else
 		mo->opinions = (struct second_opinions){0};
+	for (int i = 0; i < mo->n_voters; i++)
+		proof_set(w, i, *stored_proof(wo, mo, mo->seats[i].key));
+	proof_apply(w);
 	w->opinions = rule.opinions != OPINIONS_NONE ? &mo->opinions : NULL;
 	for (int i = 0; i < mo->n_voters; i++)
 		watch_suspect(w, mo->seats[i].key, suspect_of(&wo->probe[mo->seats[i].key - 1]));

@@ -97,6 +97,7 @@ struct sim_monitor {
 		struct vote vote;
 		enum severity failing;
 	} stored[SCN_PROBES_MAX];
+	enum proof proof[SCN_PROBES_MAX]; /* by region; stored, so it survives a restart */
 	bool turning, looked_again;
 	int64_t turned_at_ms;
 };

@@ -6,6 +6,7 @@
 #ifndef QUORATE_TESTS_COORDINATOR_KIT_H
 #define QUORATE_TESTS_COORDINATOR_KIT_H
 
+#include "coordinator/core/watch.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/door/door.h"
@@ -150,6 +151,14 @@ static inline void kit_add_monitors(struct coordinator_kit *k, int n, json_t *op
 	json_decref(list);
 	json_decref(options);
 	loop_run(k->c.loop);
+}
+
+/* Lets each voter of W count as one that has reached the target before. */
+static inline void kit_prove_voters(struct watch *w)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		proof_set(w, i, PROOF_REACHED);
+	proof_apply(w);
 }
 
 /* What probe-PROBE says about MONITOR in ROUND (0: scheduled), just now. */

@@ -361,7 +361,7 @@ static void test_names(void **state)
 	assert_string_equal(decision_names[DECISION_DOWN], "down");
 	assert_null(decision_names[DECISION_DOWN + 1]);
 	assert_string_equal(exclusion_names[EXCLUDED_INTERNAL], "internal");
-	assert_null(exclusion_names[EXCLUDED_INTERNAL + 1]);
+	assert_null(exclusion_names[EXCLUDED_UNPROVEN + 1]);
 }
 
 int main(void)

@@ -169,6 +169,7 @@ static void test_silent_regions_are_named(void **state)
 
 	seating_acquire_notes(wd);
 	watch_restore(wd->w, ALERT_DOWN, SEVERITY_CRITICAL, clock_now_ms());
+	kit_prove_voters(wd->w);
 	voter(k, 3)->last_counted = down;
 	for (int i = 0; i < PROBES; i++)
 		if (i != 3)

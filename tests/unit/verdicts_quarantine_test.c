@@ -130,6 +130,7 @@ static void say(struct world *w, int probe, const struct monitor *m, enum verdic
 		.address = (char *)(uintptr_t)address};
 
 	snprintf(name, sizeof(name), "probe-%d", probe);
+	kit_prove_voters(verdicts_find(verdicts(w), &m->id)->w);
 	assert_int_equal(verdicts_result(verdicts(w), registry_probe(w->k.c.registry, name), &r,
 				 "{\"duration_ms\":1}"),
 		VOTE_TAKEN);

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A seat proves that it can judge by reaching the target once. Pure.
+ *
+ * LAW. While some seat of a watch is proven, each seat that is not, and that has reported an error of a path, a resolver or a
+ * firewall (dispute_is_doubtful()) or a refusal by its probe's policy, is SET ASIDE: it counts in none of n, q and u, and the rule
+ * is that of the policy for the remaining seats. Its voters go on checking, and the seat counts from its first proof on.
+ *
+ * - Every other result with a verdict is a proof, also a 5xx. A proof is never lost while the target stays the same.
+ * - While no seat is proven, all seats count. So a target that is down from the start alerts, and so does one whose proven seats
+ *   have been removed. If they are only silent, the monitor is undetermined.
+ * - A seat that has reported nothing counts, as an absent one.
+ *
+ * The watch knows only its present voters. The caller remembers proofs by failure domain, and restores them with proof_set().
+ */
+#ifndef QUORATE_CORE_PROOF_H
+#define QUORATE_CORE_PROOF_H
+
+#include "coordinator/core/quorum.h"
+
+struct watch;
+struct watch_voter;
+
+/* What is known about a voter. It only rises. */
+enum proof { PROOF_NONE, PROOF_BLOCKED, PROOF_REACHED };
+
+/* What is needed to resolve the policy for fewer seats. All zero: no seat is ever set aside. */
+struct proof_rule {
+	uint8_t seats;                        /* including those that are set aside */
+	uint8_t down_kind, down, up_kind, up; /* two struct share */
+	bool suspended; /* the earlier proofs are not known yet, so all seats count */
+};
+
+struct proof_rule proof_rule_of(const struct quorum_policy *policy, int seats);
+/* What VOTE, as the probe has reported it, shows. */
+enum proof proof_of_vote(const struct vote *vote);
+
+/* Replaces what is known about voter INDEX. proof_apply() has to follow. */
+void proof_set(struct watch *w, int index, enum proof proof);
+/* Sets seats aside or lets them count, and resolves w->rule.quorum. The watch calls this whenever it changes a voter. */
+void proof_apply(struct watch *w);
+/* Learns from VOTE of V. */
+void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote);
+
+/* A bit for each seat whose voters have at best PROOF. Shadows do not speak for a seat. */
+unsigned proof_seats(const struct watch *w, enum proof proof);
+/* A bit for each seat that is set aside. */
+unsigned proof_aside(const struct watch *w);
+/* Whether no seat is proven, and the first result of some voter could still set the failing seats aside. */
+bool proof_is_awaited(const struct watch *w);
+
+#endif

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Reports the monitors that have seats which do not count, because they have never reached the target or were given up. One alert
+ * lists all those of an organization. It has the kind of an alert about a probe, and a subject that is no probe.
+ */
+#include "coordinator/verdicts/internal.h"
+
+#include "proto/alert_closing.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LISTED_MAX 100
+#define REMEDY                                                                                     \
+	"set 'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall"
+/* A new region affects many monitors, one after the other. The message waits until the list is complete, but not for ever. */
+#define STEADY_MS   10000
+#define WAIT_MAX_MS 300000
+
+struct unproven_list {
+	int n, n_unsettled; /* the latter may soon be listed */
+	uint64_t sum;       /* of the hashes of the monitors' ids */
+	json_t *names;      /* NULL: none */
+};
+
+/* Exists while an organization has such monitors, or an alert about them. */
+struct unproven_report {
+	char *organization;
+	struct unproven_list gathered, listed; /* in the running session, and in the last one */
+	bool has_alert;
+	int n_reported; /* 0: nothing in this run */
+	uint64_t reported_sum;
+	int64_t changed_at_ms; /* when `listed` last changed */
+	int64_t due_since_ms; /* since when it has differed from what was reported; 0: it does not */
+	UT_hash_handle hh;
+};
+
+/* A UUID that no probe has. */
+static struct id subject_of(const char *organization)
+{
+	struct id id = {{0, 0, 0, 0, 0, 0, 0x70, 0, 0x80}};
+	uint64_t hash = hash_text(organization);
+
+	for (int i = 9; i < 16; i++, hash >>= 8)
+		id.byte[i] = (uint8_t)hash;
+	return id;
+}
+
+static struct unproven_report *report_of(struct verdicts *v, const char *organization)
+{
+	struct unproven_report *r;
+
+	HASH_FIND_STR(v->proofs.reports, organization, r);
+	if (r)
+		return r;
+	r = mem_alloc(sizeof(*r));
+	r->organization = mem_strdup(organization);
+	HASH_ADD_KEYPTR(hh, v->proofs.reports, r->organization, strlen(r->organization), r);
+	return r;
+}
+
+static void report_free(struct verdicts *v, struct unproven_report *r)
+{
+	HASH_DEL(v->proofs.reports, r);
+	json_decref(r->gathered.names);
+	json_decref(r->listed.names);
+	free(r->organization);
+	free(r);
+}
+
+void unproven_clear(struct verdicts *v)
+{
+	struct unproven_report *r, *next;
+
+	HASH_ITER (hh, v->proofs.reports, r, next)
+		report_free(v, r);
+}
+
+bool unproven_restore(struct verdicts *v, const struct alert *alert)
+{
+	const char *organization = alert->organization ? alert->organization : ORGANIZATION_DEFAULT;
+
+	if (!text_same(alert->reason.code, "probe.unproven"))
+		return false;
+	struct id subject = subject_of(organization);
+	/* The alerts of a removed organization get another owner. */
+	if (id_equal(&subject, &alert->probe.id))
+		report_of(v, organization)->has_alert = true;
+	else
+		alerts_withdraw(
+			v->c->alerts, ALERT_PROBE, &alert->probe.id, CLOSED_MONITORS_CHANGED);
+	return true;
+}
+
+int unproven_count(const struct verdicts *v)
+{
+	int n = 0;
+
+	for (const struct unproven_report *r = v->proofs.reports; r; r = r->hh.next)
+		n += r->listed.n;
+	return n;
+}
+
+/* ---- the list */
+
+/* The probe of entry I in wd->unreachable, if its policy has cost its domain the seat; otherwise NULL. */
+static const struct probe *given_up(const struct watched_monitor *wd, size_t i)
+{
+	const struct probe *probe =
+		wd->refusal.is_known ? registry_probe_by_key(wd->v->c->registry, wd->unreachable[i])
+				     : NULL;
+
+	return probe && !proofs_has_seat(wd, probe) ? probe : NULL;
+}
+
+static bool has_given_up(const struct watched_monitor *wd)
+{
+	for (size_t i = 0; i < wd->n_unreachable; i++)
+		if (given_up(wd, i))
+			return true;
+	return false;
+}
+
+void unproven_gather(const struct watched_monitor *wd)
+{
+	const struct watch *w = wd->w;
+	unsigned aside = w->rule.quorum.seats < w->rule.proof.seats ? proof_aside(w) : 0;
+	bool is_listed = (aside & wd->proofs.blocked) || has_given_up(wd);
+
+	if (!is_listed && (aside == 0 || w->down))
+		return;
+	struct unproven_list *list =
+		&report_of(wd->v, monitor_organization(&wd->entry->m))->gathered;
+	if (!is_listed) {
+		list->n_unsettled++;
+		return;
+	}
+	if (!list->names)
+		list->names = json_array();
+	if (list->n++ < LISTED_MAX)
+		json_array_append_new(list->names, json_string(wd->entry->m.name));
+	list->sum += id_hash(&wd->id);
+}
+
+/* ---- the alert */
+
+static void report(struct verdicts *v, struct unproven_report *r)
+{
+	const struct id subject = subject_of(r->organization);
+	int n = r->listed.n;
+	char id[ID_TEXT_SIZE], text[256];
+	json_t *several = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&subject, id), "name",
+		"several probes", "region", "*", "fault", "unproven");
+	struct alert_facts facts = {
+		.kind = ALERT_PROBE,
+		.severity = SEVERITY_WARNING,
+		.subject = subject,
+		.organization =
+			text_same(r->organization, ORGANIZATION_DEFAULT) ? NULL : r->organization,
+		.probe = several,
+		.reason_code = "probe.unproven",
+		.reason_text = text,
+		.started_wall_ms = r->has_alert ? UNSET : clock_to_wall_ms(r->due_since_ms),
+		.monitors = r->listed.names,
+	};
+
+	snprintf(text, sizeof(text),
+		"%d monitor%s judged without the seats that cannot reach the target; %s", n,
+		n == 1 ? " is" : "s are", REMEDY);
+	if (n == 0)
+		alerts_resolve(v->c->alerts, &facts);
+	else if (!r->has_alert)
+		(void)alerts_raise(v->c->alerts, &facts);
+	else if (r->n_reported > 0 && n >= r->n_reported)
+		alerts_change(v->c->alerts, &facts);
+	else /* a shorter list is no news, and neither is the first one after a start */
+		alerts_refresh(v->c->alerts, &facts);
+	json_decref(several);
+	r->has_alert = n > 0;
+	r->n_reported = n;
+	r->reported_sum = r->listed.sum;
+	r->due_since_ms = 0;
+}
+
+static void follow(struct verdicts *v, struct unproven_report *r, bool held, int64_t now_ms)
+{
+	if (r->gathered.sum != r->listed.sum)
+		r->changed_at_ms = now_ms;
+	json_decref(r->listed.names);
+	r->listed = r->gathered;
+	r->gathered = (struct unproven_list){0};
+	if (held || (r->listed.n > 0 ? r->listed.sum == r->reported_sum : !r->has_alert)) {
+		r->due_since_ms = 0;
+		return;
+	}
+	if (r->due_since_ms == 0)
+		r->due_since_ms = now_ms;
+	if ((r->listed.n_unsettled == 0 && now_ms - r->changed_at_ms >= STEADY_MS) ||
+		now_ms - r->due_since_ms >= WAIT_MAX_MS)
+		report(v, r);
+}
+
+void unproven_session(struct verdicts *v, bool held, int64_t now_ms)
+{
+	struct unproven_report *r, *next;
+
+	HASH_ITER (hh, v->proofs.reports, r, next) {
+		follow(v, r, held, now_ms);
+		if (r->listed.n == 0 && !r->has_alert)
+			report_free(v, r);
+	}
+}
+
+/* ---- for `explain` */
+
+/* Appends NAME to the list in *TEXT, and to NAMES. */
+static void add_name(char **text, json_t *names, const char *name)
+{
+	char *more = mem_printf("%s%s%s", *text ? *text : "", *text ? ", " : "", name);
+
+	free(*text);
+	*text = more;
+	json_array_append_new(names, json_string(name));
+}
+
+json_t *unproven_explain(const struct watched_monitor *wd)
+{
+	unsigned aside = proof_aside(wd->w);
+	char *failing = NULL, *refusing = NULL;
+	json_t *names = json_array(), *out = NULL;
+	const struct probe *probe;
+
+	for (int i = 0; i < wd->n_seated; i++)
+		if (aside >> wd->seats[i].seat & 1 &&
+			(probe = verdicts_voter(wd->v, wd->seats[i].key)))
+			add_name(&failing, names, probe->name);
+	for (size_t i = 0; i < wd->n_unreachable; i++)
+		if ((probe = given_up(wd, i)))
+			add_name(&refusing, names, probe->name);
+	if (failing || refusing)
+		out = json_pack("{s:O, s:o}", "probes", names, "words",
+			json_sprintf("%s%s%s%s" REMEDY, failing ? failing : "",
+				failing ? ": not counted before a first response of the target; "
+					: "",
+				refusing ? refusing : "",
+				refusing
+					? ": no seat, because the probe's policy refuses the target; "
+					: ""));
+	json_decref(names);
+	free(failing);
+	free(refusing);
+	return out;
+}
