@@ -269,7 +269,7 @@ bool audience_is_comment(const struct alert_event *event)
 	const struct alert_comment *comments = alert->comments.item;
 	size_t n = alert->comments.n;
 
-	return n > 0 && event->type == EVENT_CHANGED && event->wall_ms != UNSET &&
+	return n > 0 && event->type == EVENT_CHANGED && !event->wakes && event->wall_ms != UNSET &&
 	       is_near(comments[n - 1].action.wall_ms, event->wall_ms) &&
 	       !is_near(alert->changed_wall_ms, event->wall_ms) &&
 	       !is_near(alert->reopened.wall_ms, event->wall_ms);

@@ -218,7 +218,10 @@ static const char *say_change(const struct bulletin *n, const struct alert *aler
 char *bulletin_say_event(const struct bulletin *n)
 {
 	const struct alert *alert = &n->event.alert;
-	if (n->event.type == EVENT_REMINDER)
+	/* A change that only wakes its recipient, as the loud message after a quiet one does. */
+	bool repeats = n->event.type == EVENT_CHANGED && n->event.wakes && !n->event.lapsed &&
+		       alert->changed_wall_ms == UNSET;
+	if (repeats || n->event.type == EVENT_REMINDER)
 		return mem_strdup(is_japanese(n) ? "再通知: " : "Reminder: ");
 	if (n->comment_only)
 		return mem_strdup(is_japanese(n) ? "コメント: " : "Comment: ");

@@ -56,6 +56,7 @@ enum message_effect effect_of(const struct alert_event *message)
 
 void effect_mark(struct alert_event *message, bool must_wake)
 {
-	message->wakes = must_wake && !wakes(message);
+	message->wakes = false;
 	message->quiet = !must_wake && wakes(message);
+	message->wakes = must_wake && !wakes(message);
 }

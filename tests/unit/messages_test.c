@@ -493,6 +493,18 @@ static void a_flapping_monitor_that_is_down_says_why(void **state UNUSED)
 	json_decref(document);
 }
 
+static void a_waking_without_a_change_is_a_reminder(void **state UNUSED)
+{
+	json_t *message = message_of(&samples[0], &events[0]);
+
+	json_object_set_new(message, "type", json_string(event_type_names[EVENT_CHANGED]));
+	json_object_set_new(message, EVENT_WAKES_MEMBER, json_true());
+	struct bulletin *b = bulletin_now(message, BULLETIN_ENGLISH, BULLETIN_FOR_OPERATORS);
+	assert_ptr_equal(strstr(b->headline, "Reminder: shop"), b->headline);
+	bulletin_free(b);
+	json_decref(message);
+}
+
 static void a_repeated_sms_is_marked(void **state UNUSED)
 {
 	char headline[] = "shop is down";
@@ -507,6 +519,7 @@ static void a_repeated_sms_is_marked(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_waking_without_a_change_is_a_reminder),
 		cmocka_unit_test(a_flapping_monitor_that_is_down_says_why),
 		cmocka_unit_test(a_repeated_sms_is_marked),
 		cmocka_unit_test(messages_are_as_recorded),
