@@ -19,9 +19,9 @@ struct planner_pass {
 	bool needs_people; /* it is neither handled nor recovering */
 	bool has_own_routes;
 	/* These two have one element for the organization's own recipients, and one for the foreign ones. */
-	bool informs[2];                     /* one of them can be informed */
-	bool informs_nobody[2];              /* an earlier pass over the routes has found none */
-	bool withholds_waking;               /* a channel is not woken for an alert like this one, or later */
+	bool informs[2];        /* one of them can be informed */
+	bool informs_nobody[2]; /* an earlier pass over the routes has found none */
+	bool withholds_waking;  /* a channel is not woken for an alert like this one, or later */
 	const struct planner_target *passer; /* law 11; NULL: nobody passes the alert on */
 	bool is_represented;        /* law 6: another alert stands in for it on a channel */
 	bool outlasts_causes;       /* law 5: only first steps are carried out */

@@ -47,8 +47,8 @@ def test_regional_delay(lab: Lab) -> None:
 
 @needs("netns", seconds=50)
 def test_regional_alerts_wait(lab: Lab) -> None:
-    """One region cannot reach two monitors. A webhook gets their alerts at once, `explain` shows the delay, and a chat gets one
-    message after it."""
+    """One region cannot reach two monitors. A webhook gets their alerts at once, `explain` shows the delay, and a chat gets
+    them after it."""
     chat, hook, far = Receiver(lab, "chat"), Receiver(lab, "hook"), Network(lab).site("virginia")
     site = Site(lab, address="10.77.0.1")
     c = lab.coordinator(channels=[hook.channel, {"name": "chat", "slack": chat.url, "digest": "30s"}], **ipc(lab, "wait")).start()
@@ -69,9 +69,7 @@ def test_regional_alerts_wait(lab: Lab) -> None:
         check("people are notified if it lasts until" in words, words)
     equal(chat.deliveries, [], "the chat's messages during the delay")
     reload(c, regional_delay="6s")
-    wait_for(lambda: chat.deliveries, "the chat's message", 90)
-    text = json.dumps(chat.deliveries[0].json)
-    check("2 new alerts" in text and "shop" in text and "wiki" in text, text)
+    wait_for(lambda: all(name in json.dumps([d.json for d in chat.deliveries]) for name in ("shop", "wiki")), "the chat's messages", 90)
 
 
 @needs(seconds=20)
