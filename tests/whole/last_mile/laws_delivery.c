@@ -70,7 +70,10 @@ static void take_text(struct court *c, enum way way, enum service service, const
 		tie->knows |= t->open && !report && !tie->may_close;
 		tie->has = true;
 		tie->owed = false;
-		tie->may_close &= report || c->now_s <= t->closed_s + SLACK_S;
+		/* After a failure, the closings of several alerts of a monitor may come one by one. */
+		tie->may_close &= report || c->line[way].failing ||
+				  c->now_s <= c->line[way].failed_s + SLACK_S ||
+				  c->now_s <= t->closed_s + SLACK_S;
 		tie->waiting_s = 0;
 	}
 }

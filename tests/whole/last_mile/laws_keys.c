@@ -116,11 +116,11 @@ static void press_2(struct court *c, enum way way)
 
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
+		t->may_be_passed |= (c->line[way].about & BIT(m)) != 0;
 		if (!(c->line[way].named & BIT(m)))
 			continue;
 		t->passed |= passes;
 		t->tie[way].declined |= passes;
-		t->may_be_passed = true;
 	}
 }
 
