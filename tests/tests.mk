@@ -9,7 +9,7 @@
 ## make check-chroot    demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
 ## make unit            unit and property tests (T=name: one of them)
 ## make sim             scenarios on virtual time (T=name: one of them)
-## make fleet           2,000 monitors through a simulated month, in 20 worlds: false alerts, missed outages (FLEET="-m 500 -d 1": less)
+## make fleet           2,000 monitors through a simulated month, in 30 worlds: wake-ups, false alerts, missed outages (FLEET="-m 500 -d 1": less)
 ## make year            a year of 1,000 monitors in the store, compared with a table of every second (YEAR_MONITORS=10: less)
 ## make leases          12 coordinators and 64 slots through a month of faults, 100 times: an hour (LEASES="-d 1 -n 3": less)
 ## make planner         random histories of an alert against the laws of notification, and their mutants (FULL=1: 10,000)
@@ -59,6 +59,7 @@ $(BUILD)/tests/unit/programs_test: private USE_SHARED = $(USE_STATIC)
 $(BUILD)/tests/unit/programs_test: $(STATIC)
 $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATIC)
 	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
+$(BUILD)/tests/fleet: $(call obj,tests/outages/routing.c)
 # All mutants of the planner are in one file. Their mistakes leave code unused, hence -w.
 $(BUILD)/tests/planner: $(BUILD)/obj/tests/planner/mutants.o
 PLANNER_SRC := coordinator/core/planner_pass.h $(wildcard coordinator/core/planner*.c)

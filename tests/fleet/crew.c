@@ -202,6 +202,7 @@ static void add_tally(struct tally_of *sum, const struct tally_of *t)
 	sum->true_alerts += t->true_alerts;
 	sum->brief_alerts += t->brief_alerts;
 	sum->needless += t->needless;
+	sum->wake_ups += t->wake_ups;
 	sum->false_inside += t->false_inside;
 	sum->false_short += t->false_short;
 	sum->false_outside += t->false_outside;

@@ -12,6 +12,7 @@
 #define QUORATE_TESTS_FLEET_H
 
 #include "coordinator/core/quarantine.h"
+#include "coordinator/core/watch.h"
 #include "quorate/monitor.h"
 
 #include <stdbool.h>
@@ -34,6 +35,9 @@
 #define LINK_MS        20     /* one way */
 #define SUSPECT_MS     1500   /* delay after which a hanging check counts as late */
 #define OUTAGE_LONG_MS 600000 /* an outage of this length must not be missed */
+#define NOTICE_MS      900000 /* a longer one is missed if it has had no message by then */
+#define WAKE_AFTER_MS  120000
+#define ODD_PROBE      1 /* the one that is dead, or never reaches the targets */
 
 /* Lengths of the faults, all of which occur in the same run. */
 enum fault_length { FAULT_1S, FAULT_10S, FAULT_60S, FAULT_600S, FAULT_6000S, FAULT_LENGTHS };
@@ -48,19 +52,29 @@ enum hardship {
 	HALF_FAILS,  /* in the long outages, half of the requests get status 503 */
 	RESTARTS,    /* the only short outage is a restart of ten seconds, once a day */
 	RATE_LIMIT,  /* the target serves one request a second, and responds with 429 to others */
-	RECORDED     /* instead of all faults and outages of the model, the losses of real paths */
+	QUARTER_FAILS, /* the long outages last 100 minutes, and a quarter of the requests get status 503 */
+	BACK_END,   /* in the long outages, every second request gets status 503 */
+	ONE_REGION, /* once a day the first region sees everything down, for up to 100 minutes */
+	ONE_PROVIDER, /* the same for the first two probes, which are at one provider, for under 15 minutes */
+	ONE_HOST,      /* likewise, on one host */
+	DEAD_PROBE,    /* ODD_PROBE stops after ten minutes */
+	NEVER_REACHES, /* ODD_PROBE sees everything down from the start */
+	RECORDED /* instead of all faults and outages of the model, the losses of real paths */
 };
 
 struct world {
 	const char *name; /* its row in docs/benchmarks.md */
-	int regions, probes_in_region, seats;
+	int regions, probes_in_region;
+	int spares; /* further probes in the first region */
+	int seats;  /* quorum.seats; 0: the default */
+	bool quiet; /* paths and regions have no faults but those of the hardship */
 	enum hardship hardship;
 	enum second_opinion_option second_opinion;
 	int64_t after_ms;   /* alert.after */
 	bool liar;          /* a probe says the opposite of what it sees */
 	bool no_quarantine; /* probes are not put into quarantine as by the coordinator */
 	bool rivals;
-	double most_false, most_needless; /* per monitor and year; 0: no bound */
+	double most_false, most_needless, most_wake_ups; /* per monitor and year; 0: no bound */
 };
 
 struct fleet_setup {
@@ -79,7 +93,10 @@ struct fleet_setup {
 
 	/* Set by world_prepare(). */
 	int liar; /* NOBODY: none */
-	int probes;
+	int probes, seats;
+	uint64_t domain[PROBES]; /* of the seats */
+	struct watch_rule rule;
+	enum fault_length outage_length; /* of the long outages */
 	bool quarantine;
 	uint32_t path_share[FAULT_LENGTHS], region_share[FAULT_LENGTHS],
 		shared_share[FAULT_LENGTHS];
@@ -87,6 +104,9 @@ struct fleet_setup {
 	uint32_t *seated;
 	uint8_t *ill_minutes;
 };
+
+/* ---- policy.c: sets the seats, the domains and the rule of S, as the coordinator would */
+void policy_resolve(struct fleet_setup *s);
 
 /* ---- world.c: the state of the world at any instant; pure functions of setup and seed */
 
@@ -97,12 +117,14 @@ void world_clear(struct fleet_setup *s);
 unsigned faults_at(const struct fleet_setup *s, int monitor, int probe, int64_t at_ms);
 bool is_silent(const struct fleet_setup *s, int probe, int64_t at_ms);
 int region_of(const struct fleet_setup *s, int probe);
+/* Whether PROBE is one of those that fail together, in a world that has such a hardship. */
+bool is_inside(const struct fleet_setup *s, int probe);
 bool is_in_long_outage(const struct fleet_setup *s, int monitor, int64_t at_ms);
 /* Whether the region of PROBE sees every target down. */
 bool is_blind(const struct fleet_setup *s, int probe, int64_t at_ms);
 bool is_out(const struct fleet_setup *s, int monitor, int64_t at_ms);
 bool was_out(const struct fleet_setup *s, int monitor, int64_t from_ms, int64_t to_ms);
-/* The first outage of OUTAGE_LONG_MS that begins after FROM_MS; -1: none before the end. */
+/* The first long outage that begins after FROM_MS; -1: none before the end. */
 int64_t next_long_outage(const struct fleet_setup *s, int monitor, int64_t from_ms);
 uint64_t monitor_hash(const struct fleet_setup *s, int monitor);
 
@@ -131,17 +153,18 @@ bool recording_most_fail(const struct recording *r, int monitor, uint32_t except
 
 enum method { QUORATE, SINGLE, TWO_OF_THREE, RESPONDERS, METHODS };
 
-#define DETECTION_MAX 6000 /* histogram of the time to the alert, in steps of 100 ms */
+#define DETECTION_MAX (NOTICE_MS / 100) /* histogram of the time to the alert, in steps of 100 ms */
 
 struct tally_of {
 	int64_t alerts, true_alerts;
 	int64_t brief_alerts; /* true ones, for an outage of a minute or less */
 	int64_t needless; /* alerts of any kind that are sent to people by default, without an outage */
+	int64_t wake_ups; /* of the pager, outside the long outages */
 	/* False alerts, by the number of broken seats in the rounds that confirmed them. */
 	int64_t false_inside; /* fewer seats than the quorum, without those that were to be overruled */
-	int64_t false_short;   /* enough for the quorum, but no fault was longer than the gap */
+	int64_t false_short; /* enough for the quorum, in one fault that was shorter than the gap */
 	int64_t false_outside; /* enough for the quorum */
-	/* Outages of OUTAGE_LONG_MS that ended without an alert. */
+	/* Long outages, and those that were missed. */
 	int64_t outages, missed_inside, missed_outside;
 	int64_t detection[DETECTION_MAX + 1];
 };
@@ -194,8 +217,11 @@ int32_t quarantines_due(const struct quarantines *c);
 /* Since when the votes of PROBE have not counted for ORGANIZATION; 0: they count. */
 int64_t quarantines_since(const struct quarantines *c, int probe, int organization);
 
-/* ---- probe_alerts.c: the number of alerts about the probes of the fleet */
-int64_t probe_alerts_count(const struct fleet_setup *s);
+/* ---- probe_alerts.c: the alerts about the probes of the fleet */
+struct probe_alerts {
+	int64_t opened, wake_ups;
+};
+struct probe_alerts probe_alerts_count(const struct fleet_setup *s);
 
 /* ---- seats.c: a bit for the probe of each of the first N seats of MONITOR */
 uint32_t seats_probes(const struct fleet_setup *s, int monitor, int n);
@@ -213,7 +239,7 @@ struct totals crew_play(const struct fleet_setup *s, struct quarantines *quarant
 struct rivals {
 	bool has[SEATS], down[SEATS], open[METHODS];
 	int64_t at_ms[SEATS];
-	int64_t opened_at_ms[METHODS];
+	int failures, successes; /* of the first seat, in a row */
 };
 /* Takes a scheduled vote of SEAT. Calls OPENED for each method that opens an alert now. */
 void rivals_take(struct rivals *r, int seat, bool down, int64_t now_ms,

@@ -3,9 +3,16 @@
  * detected. */
 #include "tests/fleet/play.h"
 
-#include "coordinator/core/planner.h"
-
 /* ---- alerts */
+
+/* Whether voter I is dead, or never reaches the target. The world says that, not the watch. */
+static bool cannot_judge(const struct play *p, int i)
+{
+	enum hardship hardship = p->s->world->hardship;
+
+	return (hardship == DEAD_PROBE || hardship == NEVER_REACHES) &&
+	       p->voter[i].probe == ODD_PROBE;
+}
 
 /* The number of broken voters among those that count for METHOD. */
 static int broken_at(const struct play *p, enum method method, int64_t at_ms, bool *longer_than_gap)
@@ -17,7 +24,7 @@ static int broken_at(const struct play *p, enum method method, int64_t at_ms, bo
 		bool lies = p->voter[i].probe == p->s->liar;
 		bool counts = method != QUORATE ? !p->voter[i].shadow
 						: p->w->voter[i].excluded == EXCLUDED_NOT;
-		if ((faults == 0 && !lies) || !counts)
+		if ((faults == 0 && !lies) || !counts || cannot_judge(p, i))
 			continue;
 		broken++;
 		if (lies || (faults & ~(1U << FAULT_1S)) != 0)
@@ -80,7 +87,8 @@ static int cleared_at(const struct play *p, int64_t first_ms, int64_t at_ms)
 	return cleared;
 }
 
-/* Counts a false alert by whether enough seats were broken in all rounds that confirmed it. */
+/* Counts a false alert by whether enough seats were broken in all rounds that confirmed it. The gap protects against one short
+ * fault, but not against a separate one in each round. */
 static void judge_false(struct play *p, enum method method, int rounds, int64_t first_ms)
 {
 	struct tally_of *t = &p->notes->totals->of[method];
@@ -96,7 +104,7 @@ static void judge_false(struct play *p, enum method method, int rounds, int64_t 
 	}
 	if (!enough)
 		t->false_inside++;
-	else if (longer)
+	else if (longer || rounds > 1)
 		t->false_outside++;
 	else
 		t->false_short++;
@@ -112,47 +120,88 @@ static void detect(struct play *p, struct tally_of *t, enum method method)
 	t->detection[took_ms / 100 < DETECTION_MAX ? took_ms / 100 : DETECTION_MAX]++;
 }
 
+/* Whether a long outage lasts, or has only just ended. Recorded paths have only outages of several minutes. */
+static bool follows_long_outage(const struct play *p)
+{
+	int64_t from_ms = p->now_ms - INTERVAL_MS - TIMEOUT_MS;
+
+	if (p->s->recording)
+		return was_out(p->s, p->monitor, from_ms, p->now_ms);
+	return is_in_long_outage(p->s, p->monitor, from_ms) ||
+	       is_in_long_outage(p->s, p->monitor, p->now_ms);
+}
+
 void judge_alert(struct play *p, enum method method, int rounds, int64_t first_ms)
 {
 	struct tally_of *t = &p->notes->totals->of[method];
 	/* Scheduled votes are up to one interval old. */
 	int64_t oldest_ms = rounds > 0 ? first_ms : p->now_ms - INTERVAL_MS - TIMEOUT_MS;
+	bool is_true = was_out(p->s, p->monitor, oldest_ms, p->now_ms);
 
 	t->alerts++;
 	detect(p, t, method);
-	if (was_out(p->s, p->monitor, oldest_ms, p->now_ms)) {
+	if (is_true) {
 		t->true_alerts++;
 		t->brief_alerts += !is_in_long_outage(p->s, p->monitor, oldest_ms) &&
 				   !is_in_long_outage(p->s, p->monitor, p->now_ms);
 	} else {
 		judge_false(p, method, rounds > 0 ? rounds : 1, first_ms);
-		t->needless += method != QUORATE || !p->was_sent;
 	}
-	if (method == QUORATE)
-		p->was_sent = false;
+	if (method == QUORATE) {
+		p->is_false = !is_true;
+		return;
+	}
+	t->needless += !is_true;
+	t->wake_ups += !follows_long_outage(p);
+}
+
+/* ---- messages */
+
+/* Whether a quorum can fail to see a long outage, so that any message about it will do. */
+static bool is_below_quorum(const struct world *world)
+{
+	return world->hardship == HALF_FAILS || world->hardship == QUARTER_FAILS ||
+	       world->hardship == BACK_END || world->hardship == DEAD_PROBE ||
+	       world->hardship == NEVER_REACHES;
+}
+
+static bool is_needless(const struct play *p, enum alert_kind kind)
+{
+	if (kind == ALERT_DOWN)
+		return p->is_false;
+	if (kind == ALERT_FLAPPING)
+		return !was_out(p->s, p->monitor, p->now_ms - p->w->rule.flap_window_ms, p->now_ms);
+	return !follows_long_outage(p);
+}
+
+/* Whether the alert of KIND only says that the dead probe is missing, which is true. */
+static bool is_about_death(const struct play *p, enum alert_kind kind)
+{
+	return p->s->world->hardship == DEAD_PROBE && kind == ALERT_UNDETERMINED &&
+	       p->w->slot[kind].severity != SEVERITY_CRITICAL;
 }
 
 /* A regional alert is counted although an alert about the probe, or one message for the whole region, may stand for it. */
-void judge_other(struct play *p, const struct watch_action *a)
+void judge_messages(struct play *p)
 {
 	struct tally_of *t = &p->notes->totals->of[QUORATE];
+	const struct routing *r = &p->routing;
 
-	if (a->kind == ALERT_REGIONAL && a->type == WATCH_OPEN) {
-		p->regional_since_ms = p->now_ms;
-	} else if (a->kind == ALERT_REGIONAL && a->type == WATCH_CLOSE) {
-		bool sent = p->regional_since_ms != 0 &&
-			    p->now_ms - p->regional_since_ms >= REGIONAL_DELAY_DEFAULT_MS;
-		t->needless += sent;
-		p->was_sent = sent && a->promoted;
-		p->regional_since_ms = 0;
-	} else if (a->type == WATCH_OPEN && a->kind == ALERT_FLAPPING) {
-		detect(p, t, QUORATE);
-		t->needless += !was_out(
-			p->s, p->monitor, p->now_ms - p->w->rule.flap_window_ms, p->now_ms);
-	} else if (a->type == WATCH_OPEN) {
-		t->needless += !is_in_long_outage(p->s, p->monitor, p->now_ms);
+	for (enum alert_kind kind = 0; (r->sent[CHAT] | r->sent[PAGER]) >> kind != 0; kind++) {
+		if (is_about_death(p, kind))
+			continue;
+		if (r->sent[CHAT] >> kind & 1 &&
+			(kind == ALERT_FLAPPING || is_below_quorum(p->s->world)))
+			detect(p, t, QUORATE);
+		/* The alert about a dead probe stays open, and reports an outage by a change. */
+		unsigned news =
+			p->s->world->hardship == DEAD_PROBE ? r->sent[CHAT] : r->opened[CHAT];
+		t->needless += news >> kind & 1 && is_needless(p, kind);
+		t->wake_ups += r->sent[PAGER] >> kind & 1 && !follows_long_outage(p);
 	}
 }
+
+/* ---- bursts */
 
 /* Faults that are shorter than the gap affect each round independently. So the probability that
  * both rounds are affected follows from the figures for each of them. */
@@ -173,8 +222,15 @@ void judge_burst(struct play *p, int64_t first_ms)
 
 static bool is_open(const struct play *p, enum method method)
 {
-	return method == QUORATE ? p->w->slot[ALERT_DOWN].open || p->w->slot[ALERT_FLAPPING].open
-				 : p->rivals.open[method];
+	const struct alert_slot *slot = p->w->slot;
+
+	if (method != QUORATE)
+		return p->rivals.open[method];
+	return slot[ALERT_DOWN].open || slot[ALERT_FLAPPING].open ||
+	       (is_below_quorum(p->s->world) &&
+		       (slot[ALERT_FAILURES].open ||
+			       (slot[ALERT_UNDETERMINED].open &&
+				       !is_about_death(p, ALERT_UNDETERMINED))));
 }
 
 static bool is_set_aside(const struct seated *v, int64_t at_ms)
@@ -191,12 +247,12 @@ static bool was_inside(const struct play *p)
 		at_ms += 1000) {
 		int lost = 0;
 		for (int i = 0; i < p->w->n_voters; i++)
-			lost += !p->voter[i].shadow &&
+			lost += !p->voter[i].shadow && !cannot_judge(p, i) &&
 				(p->voter[i].probe == p->s->liar ||
 					p->voter[i].liar_asked_at_ms > p->outage_at_ms ||
 					is_set_aside(&p->voter[i], at_ms) ||
 					is_silent(p->s, p->voter[i].probe, at_ms));
-		if (lost > p->s->world->seats - p->w->rule.quorum.down)
+		if (lost > p->w->rule.quorum.seats - p->w->rule.quorum.down)
 			return false;
 	}
 	return true;
@@ -204,7 +260,10 @@ static bool was_inside(const struct play *p)
 
 void judge_outages(struct play *p, int64_t at_ms)
 {
-	while (p->outage_at_ms >= 0 && p->outage_at_ms + OUTAGE_LONG_MS <= at_ms) {
+	int64_t length_ms = fault_ms[p->s->outage_length];
+
+	while (p->outage_at_ms >= 0 &&
+		p->outage_at_ms + (length_ms < NOTICE_MS ? length_ms : NOTICE_MS) <= at_ms) {
 		bool inside = was_inside(p);
 		for (enum method m = QUORATE; m < (p->s->world->rivals ? METHODS : SINGLE); m++) {
 			struct tally_of *t = &p->notes->totals->of[m];
@@ -213,7 +272,6 @@ void judge_outages(struct play *p, int64_t at_ms)
 				*(inside ? &t->missed_inside : &t->missed_outside) += 1;
 			p->detected[m] = false;
 		}
-		p->outage_at_ms =
-			next_long_outage(p->s, p->monitor, p->outage_at_ms + OUTAGE_LONG_MS);
+		p->outage_at_ms = next_long_outage(p->s, p->monitor, p->outage_at_ms + length_ms);
 	}
 }

@@ -3,10 +3,10 @@
  * fleet [-m MONITORS] [-d DAYS] [-s SEED] [-p PATH%] [-r REGION%] [-l SECONDS] [-w WORLD]
  *       [-j THREADS] [-D FOLDER] [-e|-c]
  *
- * Counts needless alerts and missed outages per monitor and year, in each of the worlds below. The
+ * Counts needless wake-ups and alerts, and missed outages per monitor and year, in each of the worlds below. The
  * exit status is 1 when a world exceeds its bounds, or the quorum does not keep its promise: no wrong
- * decision while fewer seats are broken than it tolerates, and none because of faults that are
- * shorter than the gap.
+ * decision while fewer seats are broken than it tolerates, and none because of one fault that is
+ * shorter than the gap, or confined to one region, provider or host.
  *
  *   -m  worlds with a hardship, a liar or other settings have an eighth of these monitors
  *   -s  the seed; default: SEED of the environment, or 1
@@ -28,13 +28,14 @@
 #include <unistd.h>
 
 /* A shorter run has too few events to compare a rate with its bound. */
-#define BOUNDED_YEARS 100
+#define BOUNDED_YEARS   100
+#define BOUNDED_OUTAGES 500
 
 /* ---- the worlds */
 
-#define THREE_PROBES .regions = 3, .probes_in_region = 1, .seats = 3
+#define THREE_PROBES .regions = 3, .probes_in_region = 1
 #define THREE_SEATS  .regions = REGIONS, .probes_in_region = PROBES_IN_REGION, .seats = 3
-#define FIVE_SEATS   .regions = REGIONS, .probes_in_region = PROBES_IN_REGION, .seats = 5
+#define FIVE_SEATS   .regions = REGIONS, .probes_in_region = PROBES_IN_REGION
 /* The monitors are at different dates, so they are no evidence about a common probe. */
 #define REPLAY(n, size)                                                                            \
 	.regions = n, .probes_in_region = size, .seats = n, .hardship = RECORDED,                  \
@@ -42,7 +43,7 @@
 
 static const struct world worlds[] = {
 	// clang-format off
-	{"three probes", THREE_PROBES, .rivals = true, .most_false = 5, .most_needless = 12},
+	{"three probes", THREE_PROBES, .rivals = true, .most_false = 5, .most_needless = 12, .most_wake_ups = 1},
 	{"three seats among 24 probes", THREE_SEATS, .most_false = 5, .most_needless = 12},
 	{"five seats among 24 probes", FIVE_SEATS, .most_false = 0.1, .most_needless = 12},
 	{"three probes, `second_opinion: false`", THREE_PROBES, .second_opinion = SECOND_OPINION_OFF},
@@ -62,6 +63,16 @@ static const struct world worlds[] = {
 	{"restarts, three probes", THREE_PROBES, .hardship = RESTARTS},
 	{"restarts, three probes, `alert.after: 30s`", THREE_PROBES, .hardship = RESTARTS, .after_ms = 30000},
 	{"rate limit, three probes", THREE_PROBES, .hardship = RATE_LIMIT},
+	{"a quarter fails, three probes", THREE_PROBES, .hardship = QUARTER_FAILS},
+	{"a quarter fails, five seats", FIVE_SEATS, .hardship = QUARTER_FAILS},
+	{"back end, three probes", THREE_PROBES, .hardship = BACK_END},
+	{"one region, no other faults", THREE_PROBES, .spares = 2, .hardship = ONE_REGION, .quiet = true},
+	{"one region, three probes and two spare ones", THREE_PROBES, .spares = 2, .hardship = ONE_REGION},
+	{"one provider, no other faults", THREE_PROBES, .hardship = ONE_PROVIDER, .quiet = true},
+	{"one host, no other faults", THREE_PROBES, .hardship = ONE_HOST, .quiet = true},
+	{"one provider, three probes", THREE_PROBES, .hardship = ONE_PROVIDER},
+	{"dead probe, two probes", .regions = 2, .probes_in_region = 1, .hardship = DEAD_PROBE},
+	{"never reaches, three probes", THREE_PROBES, .hardship = NEVER_REACHES},
 	{"three probes", REPLAY(3, 1)},
 	{"three seats, a spare probe in each region", REPLAY(3, 2)},
 	{"five seats, a spare probe in each region", REPLAY(5, 2)},
@@ -74,11 +85,27 @@ static const struct world worlds[] = {
 static bool keeps_promise(const struct fleet_setup *s, const struct tally_of *t)
 {
 	enum hardship hardship = s->world->hardship;
+	bool by_chance = hardship == HALF_FAILS || hardship == QUARTER_FAILS;
+	int64_t missed = t->missed_inside + t->missed_outside;
 
-	return (hardship == RECORDED || (t->outages > 0 && t->true_alerts > 0)) &&
-	       (hardship == RATE_LIMIT || hardship == HALF_FAILS ||
-		       (t->false_inside == 0 && t->false_short == 0)) &&
-	       (hardship == HALF_FAILS || hardship == TWO_REGIONS || t->missed_inside == 0);
+	if (by_chance)
+		return t->outages < BOUNDED_OUTAGES || 20 * missed <= t->outages;
+	if (hardship != RECORDED &&
+		(t->outages == 0 || (hardship != DEAD_PROBE && t->true_alerts == 0)))
+		return false;
+	return (hardship == RATE_LIMIT || (t->false_inside == 0 && t->false_short == 0)) &&
+	       (hardship == TWO_REGIONS || t->missed_inside == 0) &&
+	       (!s->world->quiet || t->false_outside == 0);
+}
+
+/* Whether a fault of a provider or host has put a probe into quarantine. */
+static bool blames(const struct fleet_setup *s, const struct quarantines *quarantines)
+{
+	int times = 0;
+
+	for (int probe = 0; probe < s->probes; probe++)
+		times += quarantines->history[probe].times;
+	return s->world->quiet && s->world->hardship != ONE_REGION && times > 0;
 }
 
 static bool is_within_bounds(const struct fleet_setup *s, const struct tally_of *t)
@@ -87,7 +114,9 @@ static bool is_within_bounds(const struct fleet_setup *s, const struct tally_of 
 
 	return s->world->most_false == 0 || years < BOUNDED_YEARS ||
 	       ((double)(t->alerts - t->true_alerts) <= s->world->most_false * years &&
-		       (double)t->needless <= s->world->most_needless * years);
+		       (double)t->needless <= s->world->most_needless * years &&
+		       (s->world->most_wake_ups == 0 ||
+			       (double)t->wake_ups <= s->world->most_wake_ups * years));
 }
 
 static bool play(struct fleet_setup *s)
@@ -95,8 +124,8 @@ static bool play(struct fleet_setup *s)
 	clock_t began = clock();
 	struct quarantines quarantines;
 	struct totals totals = crew_play(s, &quarantines);
-	bool kept =
-		keeps_promise(s, &totals.of[QUORATE]) && is_within_bounds(s, &totals.of[QUORATE]);
+	bool kept = keeps_promise(s, &totals.of[QUORATE]) &&
+		    is_within_bounds(s, &totals.of[QUORATE]) && !blames(s, &quarantines);
 
 	report_world(s, &quarantines, &totals);
 	printf("  %.1f s of CPU time%s\n", (double)(clock() - began) / CLOCKS_PER_SEC,

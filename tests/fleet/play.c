@@ -256,9 +256,11 @@ void play_evaluate(struct play *p)
 			opinions_ask(p, a->first_opinion);
 		else if (a->type == WATCH_OPEN && a->kind == ALERT_DOWN)
 			judge_alert(p, QUORATE, a->rounds, began_at(p, a));
-		else if (a->type != WATCH_STATE && !a->explained)
-			judge_other(p, a);
 	}
+	int64_t planned_ms = routing_follow(&p->routing, p->w, &actions, p->now_ms);
+	if (planned_ms < p->tick_at_ms)
+		p->tick_at_ms = planned_ms;
+	judge_messages(p);
 	if (!p->s->quarantine)
 		return;
 	wake_for_evidence(p);
@@ -279,7 +281,7 @@ static bool repeats(const struct play *p, const struct watch_voter *v, bool down
 	const struct vote *held = &v->scheduled;
 
 	return !p->s->every && p->w->burst.goal == BURST_NONE && !p->w->unanswered &&
-	       p->w->pace == PACE_TOGETHER && p->w->steady_since_ms == 0 &&
+	       p->w->pace == PACE_TOGETHER && p->w->steady_since_ms == 0 && p->w->onset_ms == 0 &&
 	       v->regular_verdict == held->verdict && held->present &&
 	       (held->verdict == VERDICT_DOWN) == down &&
 	       held->ended_at_ms + watch_fresh_ms(&p->w->rule) >= p->now_ms &&
@@ -329,6 +331,8 @@ static bool take_arrived(struct play *p, int64_t now_ms)
 	while (p->n_pending > 0 && p->pending[p->n_pending - 1].at_ms <= now_ms) {
 		struct arrival a = p->pending[--p->n_pending];
 		p->now_ms = a.at_ms;
+		if (a.how == FAILS_503 && p->s->world->hardship == BACK_END)
+			a.down = p->requests++ % 2 == 0;
 		news |= take(p, &a);
 	}
 	return news;

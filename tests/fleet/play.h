@@ -7,6 +7,7 @@
 #include "coordinator/core/assign.h"
 #include "coordinator/core/second_opinion.h"
 #include "tests/fleet/fleet.h"
+#include "tests/outages/routing.h"
 
 #include <stddef.h>
 
@@ -73,9 +74,10 @@ struct play {
 	struct rivals rivals;
 	int64_t served_at_ms[SERVED_KEPT]; /* a ring with the checks that a rate limit let pass */
 	int n_served;
-	int64_t regional_since_ms; /* of the open regional alert; 0: there is none */
-	bool was_sent;             /* the regional alert that is being promoted */
-	int64_t outage_at_ms;      /* the present or next long outage; -1: there is none */
+	unsigned requests; /* that the balancer has passed on while a back end was broken */
+	struct routing routing;
+	bool is_false;        /* the last down alert */
+	int64_t outage_at_ms; /* the present or next long outage; -1: there is none */
 	bool detected[METHODS];
 	struct second_opinions opinions;
 	uint8_t opinion_stance[PROBES]; /* enum stance, at the last session */
@@ -125,8 +127,8 @@ void opinions_wake(struct play *p);
 /* Counts an alert that METHOD raises now. It rests on ROUNDS rounds, the first of which began at
  * FIRST_MS, or on scheduled votes if ROUNDS is 0. */
 void judge_alert(struct play *p, enum method method, int rounds, int64_t first_ms);
-/* Counts an action of the watch about an alert of another kind than down. */
-void judge_other(struct play *p, const struct watch_action *a);
+/* Counts the messages that p->routing has just sent. */
+void judge_messages(struct play *p);
 /* Counts a burst towards down whose first round begins at FIRST_MS. */
 void judge_burst(struct play *p, int64_t first_ms);
 /* Counts the outages that are over at AT_MS. */

@@ -4,6 +4,7 @@
 #include "tests/fleet/fleet.h"
 
 #include "coordinator/core/probe_health.h"
+#include "coordinator/core/waking.h"
 
 #define HEARTBEAT_MS 10000
 #define SAMPLES      (INTERVAL_MS / HEARTBEAT_MS)
@@ -20,9 +21,20 @@ static struct probe_health_facts facts_at(const struct fleet_setup *s, int probe
 	return facts;
 }
 
-int64_t probe_alerts_count(const struct fleet_setup *s)
+/* Whether the pager gets such an alert if it lasts. */
+static bool wakes(enum severity severity)
 {
-	int64_t alerts = 0;
+	static const struct planner_target pager = {.reach = REACH_WAKES};
+	static const struct planner_routing routing = {.wake = {true, WAKE_AFTER_MS}};
+	const struct planner_alert alert = {.kind = ALERT_PROBE, .severity = severity};
+
+	return waking_wall_ms(&alert, &(struct waking_way){.routing = &routing,
+					      .channel = &pager}) != WAKING_NEVER;
+}
+
+struct probe_alerts probe_alerts_count(const struct fleet_setup *s)
+{
+	struct probe_alerts alerts = {0};
 
 	for (int probe = 0; probe < s->probes; probe++) {
 		struct probe_health health;
@@ -33,7 +45,10 @@ int64_t probe_alerts_count(const struct fleet_setup *s)
 
 			if (!is_silent(s, probe, at_ms))
 				probe_health_heard(&health, at_ms);
-			alerts += probe_health_tick(&health, &facts, at_ms).step == ALERT_STEP_OPEN;
+			struct probe_health_action action =
+				probe_health_tick(&health, &facts, at_ms);
+			alerts.opened += action.step == ALERT_STEP_OPEN;
+			alerts.wake_ups += action.step == ALERT_STEP_OPEN && wakes(action.severity);
 		}
 	}
 	return alerts;

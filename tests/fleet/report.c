@@ -47,17 +47,18 @@ void report_head(const struct fleet_setup *s)
 		printf("recorded paths; a brief outage is a time in which most other paths failed too");
 	else
 		print_model(s);
-	printf("\n\nper monitor-year   false: few  enough but  enough  needless  for brief  missed:            seconds to\n"
-	       "                 seats broken  all <= 1 s  broken  all kinds   outages  few ill  many ill  alert 50%%  99%%\n");
+	printf("\n\nper monitor-year   needless  false: few  enough but  enough  needless  for brief  missed:            seconds to\n"
+	       "                   wake-ups  seats broken  for <= 1 s  broken  all kinds   outages  few ill  many ill  alert 50%%  99%%\n");
 }
 
 static void print_method(const char *name, const struct tally_of *t, double years)
 {
-	printf("  %-22s %5.3g %11.3g %7.3g %10.3g %9.3g %8.3g %9.3g %10.1f %5.1f\n", name,
-		(double)t->false_inside / years, (double)t->false_short / years,
-		(double)t->false_outside / years, (double)t->needless / years,
-		(double)t->brief_alerts / years, (double)t->missed_inside / years,
-		(double)t->missed_outside / years, quantile(t, 0.5), quantile(t, 0.99));
+	printf("  %-21s %5.3g %12.3g %11.3g %7.3g %10.3g %9.3g %8.3g %9.3g %10.1f %5.1f\n", name,
+		(double)t->wake_ups / years, (double)t->false_inside / years,
+		(double)t->false_short / years, (double)t->false_outside / years,
+		(double)t->needless / years, (double)t->brief_alerts / years,
+		(double)t->missed_inside / years, (double)t->missed_outside / years,
+		quantile(t, 0.5), quantile(t, 0.99));
 }
 
 static void print_figures(const struct fleet_setup *s, const char *row, const struct tally_of *t)
@@ -65,16 +66,18 @@ static void print_figures(const struct fleet_setup *s, const char *row, const st
 	double years = report_years(s);
 
 	if (s->recording) {
-		printf("figures: {\"table\": \"replay\", \"rows\": {\"%s\": {\"doubtful `down` alerts\": %.9f, "
-		       "\"doubtful alerts of all kinds\": %.9f, \"`down` alerts while most paths failed\": %.9f}}}\n",
-			row, (double)(t->alerts - t->true_alerts) / years,
-			(double)t->needless / years, (double)t->true_alerts / years);
+		printf("figures: {\"table\": \"replay\", \"rows\": {\"%s\": {\"doubtful wake-ups\": %.9f, \"doubtful `down` alerts\": %.9f, "
+		       "\"doubtful alerts about the monitor\": %.9f, \"`down` alerts while most paths failed\": %.9f}}}\n",
+			row, (double)t->wake_ups / years,
+			(double)(t->alerts - t->true_alerts) / years, (double)t->needless / years,
+			(double)t->true_alerts / years);
 		return;
 	}
-	printf("figures: {\"table\": \"%s\", \"rows\": {\"%s\": {\"false `down` alerts\": %.9f, "
-	       "\"needless alerts of all kinds\": %.9f, \"alerts for outages of a minute or less\": %.9f, "
-	       "\"missed outages of ten minutes\": %.9f, \"median to alert\": \"%.1f s\", \"99th percentile\": \"%.1f s\"}}}\n",
+	printf("figures: {\"table\": \"%s\", \"rows\": {\"%s\": {\"needless wake-ups\": %.9f, \"false `down` alerts\": %.9f, "
+	       "\"needless alerts about the monitor\": %.9f, \"alerts for outages of a minute or less\": %.9f, "
+	       "\"missed long outages\": %.9f, \"median to alert\": \"%.1f s\", \"99th percentile\": \"%.1f s\"}}}\n",
 		s->world->hardship == PLAIN ? "fleet" : "harder fleet", row,
+		(double)t->wake_ups / years,
 		(double)(t->false_inside + t->false_short + t->false_outside) / years,
 		(double)t->needless / years, (double)t->brief_alerts / years,
 		(double)(t->missed_inside + t->missed_outside) / years, quantile(t, 0.5),
@@ -84,15 +87,17 @@ static void print_figures(const struct fleet_setup *s, const char *row, const st
 /* For the three fleets with default settings. */
 static void print_costs(const struct fleet_setup *s, const struct totals *totals)
 {
-	double years = report_years(s),
-	       alerts = (double)probe_alerts_count(s) / (years / s->monitors);
+	struct probe_alerts counted = probe_alerts_count(s);
+	double years = report_years(s), alerts = (double)counted.opened / (years / s->monitors),
+	       wake_ups = (double)counted.wake_ups / (years / s->monitors);
 
-	printf("  %.0f alerts about probes per fleet and year\n", alerts);
+	printf("  %.0f alerts about probes per fleet and year, of which %.0f wake\n", alerts,
+		wake_ups);
 	if (getenv("FIGURES"))
 		printf("figures: {\"table\": \"fleet costs\", \"rows\": {\"%s\": {\"confirmations per monitor\": %.3f, "
-		       "\"second opinions per monitor\": %.3f, \"`probe` alerts per fleet\": %.3f}}}\n",
+		       "\"second opinions per monitor\": %.3f, \"`probe` alerts per fleet\": %.3f, \"of these, wake-ups\": %.3f}}}\n",
 			s->world->name, (double)totals->bursts / years,
-			(double)totals->opinions / years, alerts);
+			(double)totals->opinions / years, alerts, wake_ups);
 }
 
 static void print_quarantines(const struct fleet_setup *s, const struct quarantines *quarantines,
@@ -142,7 +147,7 @@ void report_world(const struct fleet_setup *s, const struct quarantines *quarant
 	const struct totals *totals)
 {
 	static const char *const names[METHODS] = {
-		"quorate", "one probe alone", "two of three probes", "majority of responses"};
+		"quorate", "one probe, as Gatus", "two of three probes", "majority of responses"};
 	const struct world *w = s->world;
 	const struct tally_of *t = &totals->of[QUORATE];
 	double years = report_years(s);

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * Other ways to decide, on scheduled votes: the first "down" of a single probe; two of three probes
- * by their newest votes; the majority of those that have answered lately, however few these are.
+ * Other ways to decide, on scheduled votes: a single probe that counts results in a row, as Gatus
+ * does by default; two of three probes by their newest votes; the majority of those that have answered lately, however few these are.
  */
 #include "tests/fleet/fleet.h"
 
-#include <string.h>
-
 #define FRESH_MS (INTERVAL_MS + TIMEOUT_MS + 5000)
+/* Results in a row that open and close the alert of the single probe. */
+#define SINGLE_FAILURES  3
+#define SINGLE_SUCCESSES 2
 
 static int downs(const struct rivals *r, int seats, int64_t now_ms, int *answered)
 {
@@ -29,7 +30,8 @@ static bool says_down(const struct rivals *r, enum method method, int64_t now_ms
 
 	switch (method) {
 	case SINGLE:
-		return downs(r, 1, now_ms, &answered) == 1;
+		return r->open[SINGLE] ? r->successes < SINGLE_SUCCESSES
+				       : r->failures >= SINGLE_FAILURES;
 	case TWO_OF_THREE:
 		return downs(r, 3, now_ms, &answered) >= 2;
 	default: {
@@ -45,13 +47,15 @@ void rivals_take(struct rivals *r, int seat, bool down, int64_t now_ms,
 	r->has[seat] = true;
 	r->down[seat] = down;
 	r->at_ms[seat] = now_ms;
+	if (seat == 0) {
+		r->failures = down ? r->failures + 1 : 0;
+		r->successes = down ? 0 : r->successes + 1;
+	}
 	for (enum method m = SINGLE; m < METHODS; m++) {
 		bool before = r->open[m];
 		r->open[m] = says_down(r, m, now_ms);
-		if (r->open[m] && !before) {
-			r->opened_at_ms[m] = now_ms;
+		if (r->open[m] && !before)
 			opened(arg, m);
-		}
 	}
 }
 

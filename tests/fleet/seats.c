@@ -3,8 +3,6 @@
  * quarantine, as coordinator/verdicts/quarantine.c and seating.c do. */
 #include "tests/fleet/play.h"
 
-#include "coordinator/core/dispute.h"
-
 #include <assert.h>
 #include <string.h>
 
@@ -30,7 +28,7 @@ static struct excluded excluded_of(const struct play *p, const struct quarantine
 			.since_ms = since_ms,
 			.key = seats[i].key};
 	}
-	quarantine_take(d, n, p->s->world->seats, taken);
+	quarantine_take(d, n, p->s->seats, taken);
 	for (int i = 0; i < n; i++)
 		if (taken[i])
 			excluded = (struct excluded){(int)d[i].key - 1,
@@ -42,7 +40,7 @@ static void all_probes(const struct fleet_setup *s, struct candidate c[PROBES])
 {
 	for (int i = 0; i < PROBES; i++)
 		c[i] = (struct candidate){play_key(i), 0x9e3779b97f4a7c15U * (uint64_t)(i + 1),
-			(uint64_t)region_of(s, i) + 1, .available = true};
+			s->domain[i], .available = true};
 }
 
 void play_candidates(
@@ -64,9 +62,9 @@ static int seats_by_right(const struct play *p, struct assigned seats[VOTERS_MAX
 	for (int i = 0; i < p->w->n_voters; i++)
 		old[i] = (struct assigned){
 			p->voter[i].seat, play_key(p->voter[i].probe), p->voter[i].shadow};
-	int n = assign_seats(monitor_hash(p->s, p->monitor), c, (size_t)p->s->probes,
-		p->s->world->seats, 1, old, p->w->n_voters, seats, &n_seats);
-	assert(n == p->s->world->seats && n_seats == n);
+	int n = assign_seats(monitor_hash(p->s, p->monitor), c, (size_t)p->s->probes, p->s->seats,
+		1, old, p->w->n_voters, seats, &n_seats);
+	assert(n == p->s->seats && n_seats == n);
 	return n;
 }
 
@@ -78,8 +76,8 @@ uint32_t seats_probes(const struct fleet_setup *s, int monitor, int n)
 	int n_seats;
 
 	all_probes(s, c);
-	assign_seats(monitor_hash(s, monitor), c, (size_t)s->probes, s->world->seats, 1, NULL, 0,
-		seats, &n_seats);
+	assign_seats(monitor_hash(s, monitor), c, (size_t)s->probes, s->seats, 1, NULL, 0, seats,
+		&n_seats);
 	for (int i = 0; i < n; i++)
 		probes |= 1U << (seats[i].key - 1);
 	return probes;
@@ -87,8 +85,8 @@ uint32_t seats_probes(const struct fleet_setup *s, int monitor, int n)
 
 static struct seated newcomer(const struct play *p, const struct assigned *a, int64_t now_ms)
 {
-	int64_t phase_ms = assign_phase_ms(
-		monitor_hash(p->s, p->monitor), a->seat, p->s->world->seats, INTERVAL_MS);
+	int64_t phase_ms =
+		assign_phase_ms(monitor_hash(p->s, p->monitor), a->seat, p->s->seats, INTERVAL_MS);
 
 	return (struct seated){
 		.probe = (int)a->key - 1,
@@ -126,6 +124,11 @@ static void seat(struct play *p, const struct assigned *seats, int n, int64_t no
 			stays[before] = true;
 	}
 	watch_carry(p->w, old.w);
+	for (int i = 0; i < n; i++) {
+		enum hardship shares =
+			is_inside(p->s, p->voter[i].probe) ? p->s->world->hardship : PLAIN;
+		watch_place(p->w, seats[i].key, shares == ONE_PROVIDER, shares == ONE_HOST);
+	}
 	if (p->s->liar != NOBODY) /* its own alert stands for what it says about each monitor */
 		watch_suspect(p->w, play_key(p->s->liar), SUSPECT_WRONG);
 	for (int i = 0; i < old.w->n_voters; i++)
@@ -176,7 +179,7 @@ void play_quarantine(struct play *p, const struct quarantines *quarantines, int6
 			taken[i] = taken[i] && excluded.replaced;
 		play_candidates(p, quarantines, c);
 		n = assign_replace(monitor_hash(p->s, p->monitor), c, (size_t)p->s->probes, 1,
-			taken, seats, n, p->s->world->seats);
+			taken, seats, n, p->s->seats);
 		seat(p, seats, n, now_ms);
 	}
 	exclude(p, excluded.probe, now_ms);
@@ -188,42 +191,20 @@ void play_quarantine(struct play *p, const struct quarantines *quarantines, int6
 
 /* ---- beginning and end */
 
-/* The rule of a monitor that has the default settings, except those that WORLD names. */
-static struct watch_rule rule_in(const struct world *world)
-{
-	const struct quorum_policy policy = {
-		.second_opinion = (int)world->second_opinion, .dispute_ms = UNSET};
-	struct watch_rule rule = {
-		.revision = 1,
-		.interval_ms = INTERVAL_MS,
-		.timeout_ms = TIMEOUT_MS,
-		.rounds = ROUNDS,
-		.gap_ms = GAP_MS,
-		.after_ms = world->after_ms,
-		.flap_changes = 6,
-		.flap_window_ms = 3600000,
-		.undetermined_after_ms = watch_undetermined_after_ms(INTERVAL_MS, UNSET),
-	};
-
-	quorum_resolve_unlimited(&policy, world->seats, &rule.quorum);
-	dispute_resolve(&policy, &rule);
-	return rule;
-}
-
 void play_begin(struct play *p, const struct fleet_setup *s, int monitor, struct notes *notes)
 {
-	const struct watch_rule rule = rule_in(s->world);
 	struct assigned seats[VOTERS_MAX];
 
 	*p = (struct play){.s = s,
 		.monitor = monitor,
 		.notes = notes,
+		.routing.wake_after_ms = WAKE_AFTER_MS,
 		.excluded_probe = NOBODY,
 		.tick_at_ms = INT64_MAX,
 		.evaluated_ms = -1};
 	p->w = (struct watch *)(void *)p->room;
-	watch_init(p->w, &rule, 0);
-	p->w->opinions = rule.opinions != OPINIONS_NONE ? &p->opinions : NULL;
+	watch_init(p->w, &s->rule, 0);
+	p->w->opinions = s->rule.opinions != OPINIONS_NONE ? &p->opinions : NULL;
 	seat(p, seats, seats_by_right(p, seats), 0);
 	p->n_right = p->w->n_voters;
 	memcpy(p->right, seats, (size_t)p->n_right * sizeof(*seats));
@@ -236,7 +217,6 @@ void play_end(struct play *p)
 
 	judge_outages(p, end_ms);
 	p->now_ms = end_ms;
-	judge_other(p, &(struct watch_action){.type = WATCH_CLOSE, .kind = ALERT_REGIONAL});
 	for (int i = 0; i < p->w->n_voters; i++) {
 		if (p->voter[i].probe != p->s->liar)
 			continue;

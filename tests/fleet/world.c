@@ -22,12 +22,14 @@ enum {
 	KIND_MONITOR,
 	KIND_SHARED,
 	KIND_HALF,
-	KIND_RESTART
+	KIND_RESTART,
+	KIND_TOGETHER
 };
 
 #define LIAR          4
 #define SHARED_ONE_IN 3
 #define RESTART_MS    10000
+#define DEATH_AT_MS   (10 * MINUTE_MS)
 #define SHARE(x)      ((uint32_t)((x)*4294967296.0))
 
 /* Outages of a target. The longest begin once in three days; in one of 526 minutes there is one of
@@ -57,10 +59,11 @@ static uint64_t hash_of(const struct fleet_setup *s, int kind, uint64_t subject,
 
 /* ---- cells */
 
-/* Where the cells of one length begin, modulo that length. */
+/* Where the cells of one length begin, modulo that length. The streams of neighbouring subjects are equally far apart, so without
+ * mix() their faults would always overlap by the same time. */
 static int64_t offset_ms(uint64_t stream, enum fault_length l)
 {
-	return (int64_t)((stream >> (8 + l) & 0xffffffU) * (uint64_t)fault_ms[l] >> 24);
+	return (int64_t)((mix(stream) >> (8 + l) & 0xffffffU) * (uint64_t)fault_ms[l] >> 24);
 }
 
 static uint64_t cell_at(uint64_t stream, enum fault_length l, int64_t at_ms)
@@ -120,7 +123,9 @@ static uint64_t region_stream(const struct fleet_setup *s, int kind, int region)
 
 int region_of(const struct fleet_setup *s, int probe)
 {
-	return probe / s->world->probes_in_region;
+	int region = probe / s->world->probes_in_region;
+
+	return region < s->world->regions ? region : 0;
 }
 
 static int64_t minutes_of(const struct fleet_setup *s)
@@ -157,15 +162,17 @@ void world_prepare(struct fleet_setup *s)
 	double shared = w->hardship == SHARED_FAULTS ? 0.25 : 0;
 
 	s->liar = w->liar ? LIAR : NOBODY;
-	s->probes = w->regions * w->probes_in_region;
+	s->probes = w->regions * w->probes_in_region + w->spares;
+	s->outage_length = w->hardship == QUARTER_FAILS ? FAULT_6000S : FAULT_600S;
+	policy_resolve(s);
 	s->quarantine = !w->no_quarantine;
 	s->ill_minutes = calloc((size_t)minutes_of(s), 2);
 	s->seated = calloc((size_t)s->monitors, sizeof(*s->seated));
 	if (!s->ill_minutes || !s->seated)
 		abort();
 	for (int m = 0; m < s->monitors; m++)
-		s->seated[m] = seats_probes(s, m, w->hardship == TWO_REGIONS ? 2 : w->seats);
-	for (enum fault_length l = 0; !s->recording && l < FAULT_LENGTHS; l++) {
+		s->seated[m] = seats_probes(s, m, w->hardship == TWO_REGIONS ? 2 : s->seats);
+	for (enum fault_length l = 0; !s->recording && !w->quiet && l < FAULT_LENGTHS; l++) {
 		double part = w->hardship != LONG_TAIL ? s->part[l]
 			      : l == FAULT_6000S       ? 0.2
 						       : 0.8 * s->part[l];
@@ -224,6 +231,32 @@ static unsigned shared_faults(const struct fleet_setup *s, int monitor, int prob
 	return on;
 }
 
+bool is_inside(const struct fleet_setup *s, int probe)
+{
+	enum hardship hardship = s->world->hardship;
+
+	if (hardship == ONE_REGION)
+		return region_of(s, probe) == 0;
+	return (hardship == ONE_PROVIDER || hardship == ONE_HOST) && probe < 2;
+}
+
+/* Each day's fault begins after its first hour, so that two of them never join. */
+static bool fails_with_others(const struct fleet_setup *s, int probe, int64_t at_ms)
+{
+	if (!is_inside(s, probe))
+		return false;
+	uint64_t day = hash_of(s, KIND_TOGETHER, 0, (uint64_t)(at_ms / DAY_MS));
+	uint64_t longest_ms = s->world->hardship == ONE_REGION ? 100 * MINUTE_MS : 15 * MINUTE_MS;
+	int64_t into_ms = at_ms % DAY_MS - HOUR_MS - (int64_t)(day % (20 * HOUR_MS));
+
+	return into_ms >= 0 && into_ms < (int64_t)(mix(day) % longest_ms);
+}
+
+static bool is_odd(const struct fleet_setup *s, enum hardship hardship, int probe)
+{
+	return s->world->hardship == hardship && probe == ODD_PROBE;
+}
+
 bool is_blind(const struct fleet_setup *s, int probe, int64_t at_ms)
 {
 	return region_faults(s, KIND_REGION_BLIND, probe, at_ms) != 0;
@@ -237,13 +270,16 @@ unsigned faults_at(const struct fleet_setup *s, int monitor, int probe, int64_t 
 		return recording_next_loss(s->recording, monitor, probe, at_ms) == at_ms
 			       ? 1U << FAULT_600S
 			       : 0;
+	if (fails_with_others(s, probe, at_ms) || is_odd(s, NEVER_REACHES, probe))
+		return 1U << FAULT_600S;
 	return faults_of(path, s->path_share, at_ms) | shared_faults(s, monitor, probe, at_ms) |
 	       region_faults(s, KIND_REGION_BLIND, probe, at_ms);
 }
 
 bool is_silent(const struct fleet_setup *s, int probe, int64_t at_ms)
 {
-	return region_faults(s, KIND_REGION_CUT, probe, at_ms) != 0;
+	return region_faults(s, KIND_REGION_CUT, probe, at_ms) != 0 ||
+	       (is_odd(s, DEAD_PROBE, probe) && at_ms >= DEATH_AT_MS);
 }
 
 static uint64_t outages_of(const struct fleet_setup *s, int monitor)
@@ -253,8 +289,10 @@ static uint64_t outages_of(const struct fleet_setup *s, int monitor)
 
 bool is_in_long_outage(const struct fleet_setup *s, int monitor, int64_t at_ms)
 {
-	return !s->recording &&
-	       is_faulty(cell_at(outages_of(s, monitor), FAULT_600S, at_ms), OUTAGE_LONG);
+	uint32_t share = s->outage_length == FAULT_600S ? OUTAGE_LONG : 10 * OUTAGE_LONG;
+
+	return !s->recording && at_ms >= 0 &&
+	       is_faulty(cell_at(outages_of(s, monitor), s->outage_length, at_ms), share);
 }
 
 static bool restarts(const struct fleet_setup *s, int monitor, int64_t at_ms)
@@ -297,7 +335,7 @@ bool was_out(const struct fleet_setup *s, int monitor, int64_t from_ms, int64_t 
 
 int64_t next_long_outage(const struct fleet_setup *s, int monitor, int64_t from_ms)
 {
-	const enum fault_length l = FAULT_600S;
+	const enum fault_length l = s->outage_length;
 	uint64_t stream = outages_of(s, monitor);
 	int64_t at_ms = from_ms + fault_ms[l] - (from_ms + offset_ms(stream, l)) % fault_ms[l];
 
@@ -322,6 +360,13 @@ static bool sees_long_outages(const struct fleet_setup *s, int monitor, int prob
 	       (s->seated[monitor] >> (probe / size * size) & ((1U << size) - 1)) != 0;
 }
 
+/* Of how many requests one gets status 503 in a long outage; 0: none gets a response. For a balancer the order of the requests
+ * matters, so play.c lets every second one succeed. */
+static unsigned fails_one_in(enum hardship hardship)
+{
+	return hardship == QUARTER_FAILS ? 4 : hardship == HALF_FAILS ? 2 : hardship == BACK_END;
+}
+
 enum view seen_at(
 	const struct fleet_setup *s, int monitor, int probe, int64_t at_ms, enum failure *how)
 {
@@ -330,9 +375,11 @@ enum view seen_at(
 		faults_at(s, monitor, probe, at_ms) != 0 || is_in_short_outage(s, monitor, at_ms);
 	bool in_outage = !down && sees_long_outages(s, monitor, probe) &&
 			 is_in_long_outage(s, monitor, at_ms);
-	bool partial = in_outage && s->world->hardship == HALF_FAILS;
+	unsigned one_in = fails_one_in(s->world->hardship);
+	bool partial = in_outage && one_in != 0;
 
-	down |= partial ? hash_of(s, KIND_HALF, path, (uint64_t)at_ms) & 1 : in_outage;
+	down |= partial ? hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % one_in == one_in - 1
+			: in_outage;
 	down = down != (probe == s->liar);
 	*how = FAILS_AT_ONCE;
 	if (down && partial)
@@ -347,8 +394,13 @@ enum view seen_at(
 
 static bool has_more_trouble(const struct fleet_setup *s, int monitor, int probe, int64_t at_ms)
 {
-	if (s->world->hardship == LONG_TAIL)
+	if (s->world->hardship == LONG_TAIL || is_inside(s, probe) ||
+		is_odd(s, NEVER_REACHES, probe))
 		return faults_at(s, monitor, probe, at_ms) != 0;
+	if (s->world->hardship == DEAD_PROBE)
+		return is_silent(s, probe, at_ms + LATENCY_MS);
+	if (s->world->hardship == QUARTER_FAILS)
+		return is_in_long_outage(s, monitor, at_ms);
 	if (s->world->hardship == RESTARTS)
 		return restarts(s, monitor, at_ms);
 	return shared_faults(s, monitor, probe, at_ms) != 0;

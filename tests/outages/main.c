@@ -96,6 +96,14 @@ static void score_owner(struct score *score)
 	spans_clear(&score->pages);
 }
 
+static void note_message(void *arg, enum routed_channel channel, int64_t sent_ms, int64_t now_ms)
+{
+	struct sent *out = arg;
+
+	spans_add(channel == CHAT ? &out->to_chat : &out->to_pager,
+		(struct span){.from_ms = sent_ms, .to_ms = now_ms});
+}
+
 static void play_site(const struct site *site, struct rng *rng, struct score scores[RULES])
 {
 	struct routing routings[ARRAY_LEN(quorums)];
@@ -105,7 +113,8 @@ static void play_site(const struct site *site, struct rng *rng, struct score sco
 		single_play(site, &singles[i].rule, rng, &sent[i]);
 	for (size_t i = 0; i < ARRAY_LEN(quorums); i++)
 		routings[i] = (struct routing){.wake_after_ms = quorums[i].wake_after_ms,
-			.out = &sent[ARRAY_LEN(singles) + i]};
+			.outdated = note_message,
+			.arg = &sent[ARRAY_LEN(singles) + i]};
 	seats_play(site, rng, routings, ARRAY_LEN(quorums));
 	for (size_t i = 0; i < RULES; i++)
 		score_site(&scores[i], site, &sent[i]);

@@ -10,8 +10,7 @@
 #ifndef QUORATE_TESTS_OUTAGES_H
 #define QUORATE_TESTS_OUTAGES_H
 
-#include "coordinator/core/planner.h"
-#include "coordinator/core/watch.h"
+#include "tests/outages/routing.h"
 #include "tests/prop/rng.h"
 
 #define INTERVAL_MS 60000
@@ -77,30 +76,6 @@ struct single_rule {
 };
 void single_play(
 	const struct site *s, const struct single_rule *rule, struct rng *rng, struct sent *out);
-
-/* ---- routing.c: the alerts of one monitor, in an installation with a chat and a pager */
-
-#define CHANNELS 2
-
-struct routed_alert {
-	bool is_open;
-	struct planner_alert alert;
-	struct planner_history history;
-	struct planner_recipient recipients[2 * CHANNELS];
-	struct planner_clock clocks[1];
-	int64_t started_at_ms;
-	int64_t sent_ms[CHANNELS]; /* the last message; 0: there was none */
-};
-
-struct routing {
-	int64_t wake_after_ms; /* UNSET: the option is not set */
-	struct sent *out;
-	struct routed_alert of_kind[ALERT_VOTED_COUNT];
-};
-
-/* Follows the ACTIONS of an evaluation of W. Returns when it has to be called again. */
-int64_t routing_follow(struct routing *r, const struct watch *w,
-	const struct watch_actions *actions, int64_t now_ms);
 
 /* ---- seats.c */
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Gives the planner the alerts of a watch, as coordinator/alerts does, and notes what it sends. Nobody acknowledges. */
-#include "quorate/monitor.h"
-#include "tests/outages/outages.h"
+#include "tests/outages/routing.h"
 
-enum { CHAT, PAGER };
+#include "quorate/monitor.h"
 
 static const struct planner_target channels[CHANNELS] = {
 	[CHAT] = {.name = "chat", .unrouted = true, .waits = true, .reach = REACH_INFORMS},
@@ -13,9 +12,8 @@ static const struct planner_target channels[CHANNELS] = {
 /* Notes the last message to CHANNEL, if there is one. It has been current until now. */
 static void note_sent(struct routing *r, struct routed_alert *a, ptrdiff_t channel, int64_t now_ms)
 {
-	if (a->sent_ms[channel] != 0)
-		spans_add(channel == CHAT ? &r->out->to_chat : &r->out->to_pager,
-			(struct span){.from_ms = a->sent_ms[channel], .to_ms = now_ms});
+	if (a->sent_ms[channel] != 0 && r->outdated)
+		r->outdated(r->arg, (enum routed_channel)channel, a->sent_ms[channel], now_ms);
 	a->sent_ms[channel] = 0;
 }
 
@@ -39,12 +37,30 @@ static void open_alert(struct routed_alert *a, const struct watch_action *action
 	a->started_at_ms = action->started_at_ms;
 }
 
+/* An outage is critical even while its severity is unknown. */
+static void change_alert(struct routed_alert *a, const struct watch_action *action)
+{
+	a->alert.got_worse = action->kind != ALERT_DOWN && action->severity == SEVERITY_CRITICAL;
+	a->alert.severity = action->severity;
+	a->alert.has_news = true;
+}
+
+static bool informs_only(const struct watch *w, enum alert_kind kind)
+{
+	return (kind == ALERT_REGIONAL && w->shared.informs_only) ||
+	       (kind == ALERT_FAILURES && failure_share_of(w)->has_alert);
+}
+
 static void take(struct routing *r, const struct watch_action *action, int64_t now_ms)
 {
 	struct routed_alert *a = &r->of_kind[action->kind];
 
+	if (action->explained)
+		return;
 	if (action->type == WATCH_OPEN) {
 		open_alert(a, action, now_ms);
+	} else if (action->type == WATCH_CHANGE) {
+		change_alert(a, action);
 	} else if (action->type == WATCH_CLOSE && action->promoted &&
 		   !r->of_kind[ALERT_FLAPPING].is_open) {
 		r->of_kind[ALERT_DOWN] = *a;
@@ -66,6 +82,8 @@ static int64_t plan(
 	bool is_of_outage = alert_traits(a->alert.kind)->stands_for_down && outage_is_down(&outage);
 
 	a->alert.outage = outage;
+	a->alert.informs_only = informs_only(w, a->alert.kind);
+	a->alert.blind = a->alert.kind == ALERT_UNDETERMINED;
 	a->alert.began_wall_ms = is_of_outage ? outage.since_at_ms : a->started_at_ms;
 	a->history.recipients = a->recipients;
 	a->history.clocks = a->clocks;
@@ -76,6 +94,9 @@ static int64_t plan(
 		ptrdiff_t channel = one->target - channels;
 		if (one->due == MESSAGE_NONE || (channel == PAGER && !one->wakes))
 			continue;
+		r->sent[channel] |= 1U << a->alert.kind;
+		if (one->due == MESSAGE_OPENING)
+			r->opened[channel] |= 1U << a->alert.kind;
 		note_sent(r, a, channel, now_ms);
 		a->sent_ms[channel] = now_ms;
 	}
@@ -87,6 +108,7 @@ int64_t routing_follow(struct routing *r, const struct watch *w,
 {
 	int64_t next_ms = INT64_MAX;
 
+	r->sent[CHAT] = r->sent[PAGER] = r->opened[CHAT] = r->opened[PAGER] = 0;
 	for (int i = 0; i < actions->n; i++)
 		take(r, &actions->item[i], now_ms);
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
