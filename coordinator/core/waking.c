@@ -66,9 +66,9 @@ static int64_t by_table(
 	}
 	if (!(waking_severities(alert) & 1U << SEVERITY_CRITICAL) && !is_named(alert, way))
 		return WAKING_NEVER;
-	if (alert->kind == ALERT_DOWN)
+	if (alert->kind == ALERT_DOWN && !way->has_woken)
 		after_ms = outage_wait_ms(o, way, after_ms);
-	return way->has_woken ? 0 : alert->began_wall_ms + after_ms;
+	return alert->began_wall_ms + after_ms;
 }
 
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)

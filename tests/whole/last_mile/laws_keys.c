@@ -116,7 +116,8 @@ static void press_2(struct court *c, enum way way)
 
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
-		t->may_be_passed |= (c->line[way].about & BIT(m)) != 0;
+		t->may_be_passed |= c->line[way].about & BIT(m) &&
+				    (c->line[way].offers_2 || needs_has_report(c));
 		if (!(c->line[way].named & BIT(m)))
 			continue;
 		t->passed |= passes;
