@@ -475,6 +475,11 @@ class Lab:
 
     def wait_state(self, coordinator, monitor, state, timeout=20):
         wait_for(lambda: coordinator.state(monitor) == state or None, f"monitor {monitor} to be {state}", timeout)
+        # A quorum makes it up before the last seat has reached the target. A fault that the test begins then would leave that seat unproven.
+        # The wait is no assertion, because some tests have a seat that never votes.
+        deadline = time.monotonic() + 5
+        while state == "up" and time.monotonic() < deadline and any(v["fate"] == "absent" for v in coordinator.explain(monitor).get("votes") or []):
+            time.sleep(0.05)
 
     def wait_all_votes(self, coordinator: Coordinator, monitor: str, timeout: float = 20) -> None:
         """Until the vote of every seat counts. A monitor is "up" earlier than that, as soon as a quorum says so."""
