@@ -69,7 +69,7 @@ static void announce(struct watchdog *w, const struct finding *f)
 {
 	json_t *data = json_pack("{s:s, s:s?}", "notifications", "overdue", "detail", w->problem);
 
-	if (f->level == CRITICAL_OVERDUE)
+	if (f->alert && f->level == CRITICAL_OVERDUE)
 		json_object_set_new(data, "critical_alert",
 			json_pack("{s:s, s:s?}", "case", f->alert->case_id, "name",
 				alert_subject_name(f->alert)));

@@ -92,7 +92,7 @@ static bool is_alike(const struct entry *a, const struct entry *b)
 {
 	return text_same(a->group, b->group) &&
 	       text_same(a->item->alert.organization, b->item->alert.organization) &&
-	       strcmp(a->reason, b->reason) == 0;
+	       text_same(a->reason, b->reason);
 }
 
 static void add_entry(struct naming *g, size_t i)

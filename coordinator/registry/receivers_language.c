@@ -36,7 +36,7 @@ static bool follows(const struct receivers *stored, const json_t *channels, cons
 	const json_t *earlier = find_earlier(channels, channel);
 
 	return !member_text(channel, "language") &&
-	       (!earlier || member_text(earlier, "language") ||
+	       (!stored || !earlier || member_text(earlier, "language") ||
 		       is_listed(&stored->follow_language, member_text_or_empty(earlier, "name")));
 }
 

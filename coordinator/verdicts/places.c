@@ -114,7 +114,7 @@ static json_t *explain_place(const struct watched_monitor *wd, const struct plac
 
 void places_explain(const struct watched_monitor *wd, json_t *explanation)
 {
-	struct placed_voter voters[VOTERS_MAX];
+	struct placed_voter voters[VOTERS_MAX] = {{0}};
 	struct concentration found;
 
 	number_places(wd, voters);

@@ -182,7 +182,7 @@ static bool has_vacancy(const struct watched_monitor *wd, const struct candidate
 	const struct quorum_policy *wanted = &wd->entry->m.quorum;
 	int available = 0;
 
-	for (size_t i = 0; i < n_candidates; i++)
+	for (size_t i = 0; c && i < n_candidates; i++)
 		available += c[i].available && seat_of(seats, n, c[i].key);
 	return available < n || n < wanted->seats * wanted->per_seat || wd->n_unreachable > 0;
 }
