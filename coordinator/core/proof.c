@@ -19,8 +19,9 @@ enum proof proof_of_vote(const struct vote *vote)
 {
 	if (vote->verdict == VERDICT_NONE)
 		return vote->reason == REASON_INTERNAL_POLICY ? PROOF_BLOCKED : PROOF_NONE;
-	return vote->verdict == VERDICT_DOWN && dispute_is_doubtful(vote) ? PROOF_BLOCKED
-									  : PROOF_REACHED;
+	if (vote->verdict != VERDICT_DOWN)
+		return PROOF_REACHED;
+	return dispute_is_doubtful(vote) ? PROOF_BLOCKED : PROOF_NONE;
 }
 
 unsigned proof_seats(const struct watch *w, enum proof proof)
@@ -86,7 +87,7 @@ void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote)
 		(v->excluded != EXCLUDED_NOT && v->excluded != EXCLUDED_UNPROVEN))
 		return;
 	enum proof proof = proof_of_vote(vote);
-	if (proof <= v->proof)
+	if (proof == v->proof || (proof == PROOF_NONE && vote->verdict == VERDICT_NONE))
 		return;
 	v->proof = proof;
 	proof_apply(w);

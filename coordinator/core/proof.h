@@ -6,7 +6,8 @@
  * firewall (dispute_is_doubtful()) or a refusal by its probe's policy, is SET ASIDE: it counts in none of n, q and u, and the rule
  * is that of the policy for the remaining seats. Its voters go on checking, and the seat counts from its first proof on.
  *
- * - Every other result with a verdict is a proof, also a 5xx. A proof is never lost while the target stays the same.
+ * - A check that succeeds is a proof, which is never lost while the target stays the same. Any other failure, such as a 5xx, counts
+ *   but proves nothing: a proxy in front of the target gives it to banned probes too.
  * - While no seat is proven, all seats count. So a target that is down from the start alerts, and so does one whose proven seats
  *   have been removed. If they are only silent, the monitor is undetermined.
  * - A seat that has reported nothing counts, as an absent one.
@@ -21,7 +22,7 @@
 struct watch;
 struct watch_voter;
 
-/* What is known about a voter. It only rises. */
+/* What is known about a voter. */
 enum proof { PROOF_NONE, PROOF_BLOCKED, PROOF_REACHED };
 
 /* What is needed to resolve the policy for fewer seats. All zero: no seat is ever set aside. */

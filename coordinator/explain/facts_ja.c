@@ -98,7 +98,7 @@ static const struct form sentences[] = {
 	{"probe * (*) contradicted the quorum, but does not now; its votes do not count*", "$1、リージョン $2、現在は矛盾なし。投票から除外されています"},
 	{"probe * (*) is connected, but its results are not votes: *; run *", "$1、リージョン $2、@3。'quorate-probe doctor' で確認できます"},
 	{"token used twice: two programs claim to be probe * (*); *", "$1、リージョン $2。'quorate probe token $1' で新しいトークンを発行できます"},
-	{"* monitor* judged without the seats that cannot reach the target; *", "$1 件、モニターの 'regions' かプローブの 'allow' を設定するか、対象のファイアウォールでプローブを許可してください"},
+	{"* monitor* judged without the seats that cannot reach the target (*); set *", "$1 件（$3）、モニターの 'regions' かプローブの 'allow' を設定するか、対象のファイアウォールでプローブを許可してください"},
 	{"* monitor* cannot be judged: too few probes vote to confirm an outage; see 'quorate probe list'", "$1 件、'quorate probe list' で確認できます"},
 	{"* of * probes fell silent at once: *. Nobody knows how the monitors are", "$2 台中 $1 台、@3。モニターの状態は不明です"},
 	{"too few probes voted to confirm an outage", "停止の確認に必要な投票がありませんでした"},

@@ -16,6 +16,7 @@
 #include <string.h>
 
 #define LISTED_MAX 100
+#define NAMED_MAX  5
 #define REMEDY                                                                                     \
 	"set 'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall"
 /* A new region affects many monitors, one after the other. The message waits until the list is complete, but not for ever. */
@@ -149,11 +150,25 @@ void unproven_gather(const struct watched_monitor *wd)
 
 /* ---- the alert */
 
+/* The caller frees it. */
+static char *describe(const struct unproven_list *list)
+{
+	char *text =
+		mem_printf("%d monitor%s judged without the seats that cannot reach the target (",
+			list->n, list->n == 1 ? " is" : "s are");
+
+	for (size_t i = 0; i < NAMED_MAX && i < json_array_size(list->names); i++)
+		mem_append(&text, "%s%s", i > 0 ? ", " : "",
+			json_string_value(json_array_get(list->names, i)));
+	mem_append(&text, "%s); %s", list->n > NAMED_MAX ? ", ..." : "", REMEDY);
+	return text;
+}
+
 static void report(struct verdicts *v, struct unproven_report *r)
 {
 	const struct id subject = subject_of(r->organization);
 	int n = r->listed.n;
-	char id[ID_TEXT_SIZE], text[256];
+	char id[ID_TEXT_SIZE], *text = describe(&r->listed);
 	json_t *several = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&subject, id), "name",
 		"several probes", "region", "*", "fault", "unproven");
 	struct alert_facts facts = {
@@ -169,9 +184,6 @@ static void report(struct verdicts *v, struct unproven_report *r)
 		.monitors = r->listed.names,
 	};
 
-	snprintf(text, sizeof(text),
-		"%d monitor%s judged without the seats that cannot reach the target; %s", n,
-		n == 1 ? " is" : "s are", REMEDY);
 	if (n == 0)
 		alerts_resolve(v->c->alerts, &facts);
 	else if (!r->has_alert)
@@ -181,6 +193,7 @@ static void report(struct verdicts *v, struct unproven_report *r)
 	else /* a shorter list is no news, and neither is the first one after a start */
 		alerts_refresh(v->c->alerts, &facts);
 	json_decref(several);
+	free(text);
 	r->has_alert = n > 0;
 	r->n_reported = n;
 	r->reported_sum = r->listed.sum;

@@ -58,6 +58,7 @@ def test_proof(lab: Lab) -> None:
 
     alert = receiver.wait("the message about both monitors", 90, type="alert.opened").alert
     equal((alert["reason"]["code"], alert["severity"], sorted(alert["monitors"])), ("probe.unproven", "warning", ["docs", "wiki"]), "the alert")
+    check("docs" in alert["reason"]["text"], f"the message names the monitors: {alert['reason']}")
     check("2 monitors are judged without" in lab.cli(coordinator, "status").stdout, "status counts the monitors")
     check("'regions'" in lab.cli(coordinator, "explain", "wiki").stdout, "explain names the remedy")
     equal(kinds(coordinator), [], "alerts of the monitors")

@@ -21,7 +21,7 @@ static const struct result_kind {
 } kinds[] = {
 	{VERDICT_UP, REASON_OK, 200, PROOF_REACHED},
 	{VERDICT_WARNING, REASON_SLOW_RESPONSE, 200, PROOF_REACHED},
-	{VERDICT_DOWN, REASON_HTTP_STATUS, 503, PROOF_REACHED},
+	{VERDICT_DOWN, REASON_HTTP_STATUS, 503, PROOF_NONE},
 	{VERDICT_DOWN, REASON_HTTP_STATUS, 403, PROOF_BLOCKED},
 	{VERDICT_DOWN, REASON_DNS_NXDOMAIN, 0, PROOF_BLOCKED},
 	{VERDICT_DOWN, REASON_TCP_TIMEOUT, 0, PROOF_BLOCKED},
@@ -104,7 +104,8 @@ static void only_seats_that_can_judge_count(void **state)
 			int seat = rng_below(&r, n);
 			const struct result_kind *kind = &kinds[rng_below(&r, KINDS)];
 			votes[seat] = say(&k, seat, kind);
-			known[seat] = kind->proof > known[seat] ? kind->proof : known[seat];
+			if (known[seat] != PROOF_REACHED && kind->reason != REASON_INTERNAL_ERROR)
+				known[seat] = kind->proof;
 			check_law(&k, &policy, known, votes);
 		}
 		kit_clear(&k);

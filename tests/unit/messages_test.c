@@ -79,7 +79,7 @@ static const struct sample samples[] = {
 	{"probe", "probe.excluded", "probe tokyo-1 (tokyo) is connected, but its results are not votes: the probe itself has no network; run 'quorate-probe doctor' on it", PROBE},
 	{"probe", "probe.twins", "token used twice: two programs claim to be probe tokyo-1 (tokyo); both are rejected. 'quorate probe token tokyo-1' issues a new token", PROBE},
 	{"probe", "probe.flood", "probe tokyo-1 (tokyo) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them", PROBE},
-	{"probe", "probe.unproven", "2 monitors are judged without the seats that cannot reach the target; set 'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall", FLEET},
+	{"probe", "probe.unproven", "2 monitors are judged without the seats that cannot reach the target (shop, wiki); set 'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall", FLEET},
 	{"probe", "probe.sight", "3 of 3 probes fell silent at once: most likely the network of the coordinator itself. Nobody knows how the monitors are", FLEET},
 	{"probe", "probe.quorum", "5 monitors cannot be judged: too few probes vote to confirm an outage; see 'quorate probe list'", FLEET},
 	{"objective", "objective.burn", "3m 20s of downtime in the last hour: that is 7.7 % of the error budget of 30 days, and the alert threshold is 2 %; 39m of the budget is left",
