@@ -27,21 +27,21 @@ HEADLINES = [
     ("CPU time of an HTTPS check by host name", "{} (blackbox_exporter: {})",
      [("by name", "HTTPS, P-256", column) for column in ("by host name", "blackbox_exporter, by host name")]),
 ]
-# README's words -> the rows of the simulation and of the replay
+# README's words -> the row of the simulation, the end of the names of its harder worlds, and the row of the replay
 FLEETS = [
-    ("three probes", "three probes", "three probes"),
-    ("five seats, with spare probes", "five seats among 24 probes", "five seats, a spare probe in each region"),
+    ("three probes", "three probes", ", three probes", "three probes"),
+    ("five seats, with spare probes", "five seats among 24 probes", ", five seats", "five seats, a spare probe in each region"),
 ]
-# README's words -> the table and its column
+# README's words -> the table and its column; "harder fleet" adds the range over those worlds to the figure of "fleet"
 VERDICTS = [
-    ("False `down` alerts, simulated", "fleet", "false `down` alerts"),
-    ("Needless alerts of all kinds, simulated", "fleet", "needless alerts of all kinds"),
-    ("Missed outages of ten minutes, of about 120, simulated", "fleet", "missed outages of ten minutes"),
-    ("Alerts for real outages of a minute or less, of about 1,000, simulated", "fleet", "alerts for outages of a minute or less"),
-    ("Median time to the alert, simulated", "fleet", "median to alert"),
-    ("Doubtful `down` alerts on recorded Internet paths", "replay", "doubtful `down` alerts"),
-    ("Doubtful alerts of all kinds on those paths", "replay", "doubtful alerts of all kinds"),
+    ("Needless wake-ups", "harder fleet", "needless wake-ups"),
+    ("Doubtful wake-ups on recorded Internet paths", "replay", "doubtful wake-ups"),
+    ("False `down` alerts", "harder fleet", "false `down` alerts"),
+    ("Alerts about probes, per fleet; they wake nobody", "fleet costs", "`probe` alerts per fleet"),
+    ("Missed outages of ten minutes or more, of about 120", "harder fleet", "missed long outages"),
+    ("Median time to the alert", "harder fleet", "median to alert"),
 ]
+SINGLE = "A single probe that retries as Gatus does would wake you needlessly {} times per monitor and year in the same simulation.\n"
 WAKE_UPS = ("On [recorded outages of 334 sites](docs/benchmarks.md#wake-ups), with brief ones restored by a model, 50 monitors wake their owner {} times a month\n"
             "with `wake_after: 2m`, which `quorate setup` sets, and {} times without it; models of the default rules of Uptime Kuma and Gatus give {} and {}.\n")
 WAKE_UP_ROWS = ["quorate, `wake_after: 2m`", "quorate without `wake_after`", "Uptime Kuma, default (no retry)", "Gatus, default (3 failures)"]
@@ -96,10 +96,24 @@ def put(page: str, figures: dict[str, Any]) -> str:
     return page[:begin] + "\n".join(lines) + page[end:]
 
 
-def cell(page: str, table: str, row: str, column: str) -> str:
+def column_of(page: str, table: str, column: str) -> dict[str, str]:
+    """The cells of COLUMN by their rows."""
     begin, end = part(page, table)
     rows = [cells_of(line) for line in page[begin:end].split("\n") if line.startswith("|")]
-    return next(r for r in rows if r[0] == row)[rows[0].index(column)]
+    return {row[0]: row[rows[0].index(column)] for row in rows[2:]}
+
+
+def cell(page: str, table: str, row: str, column: str) -> str:
+    return column_of(page, table, column)[row]
+
+
+def verdict(page: str, table: str, column: str, simulated: str, harder: str, replayed: str) -> str:
+    if table != "harder fleet":
+        return cell(page, table, replayed if table == "replay" else simulated, column)
+    standard = cell(page, "fleet", simulated, column)
+    figures = [standard, *(text for row, text in column_of(page, table, column).items() if row.endswith(harder))]
+    low, *_, high = sorted(figures, key=lambda text: float(text.split()[0].replace(",", "")))
+    return standard if low == high else f"{standard} ({low} to {high})"
 
 
 def with_table(readme: str, table: str, rows: list[list[str]]) -> str:
@@ -109,10 +123,11 @@ def with_table(readme: str, table: str, rows: list[list[str]]) -> str:
 
 
 def with_headlines(readme: str, page: str) -> str:
-    verdicts = [[words, *(cell(page, table, simulated if table == "fleet" else replayed, column) for _, simulated, replayed in FLEETS)]
-                for words, table, column in VERDICTS]
+    verdicts = [[words, *(verdict(page, table, column, *fleet[1:]) for fleet in FLEETS)] for words, table, column in VERDICTS]
     measured = [[words, form.format(*(cell(page, *at) for at in cells))] for words, form, cells in HEADLINES]
     readme = with_table(readme, "verdicts", [["per monitor and year", *(fleet[0] for fleet in FLEETS)], *verdicts])
+    begin, end = part(readme, "single probe")
+    readme = readme[:begin] + SINGLE.format(cell(page, "fleet", "one probe, as Gatus", "needless wake-ups")) + readme[end:]
     begin, end = part(readme, "wake-ups")
     readme = readme[:begin] + WAKE_UPS.format(*(cell(page, "restored outages", row, "wake-ups") for row in WAKE_UP_ROWS)) + readme[end:]
     return with_table(readme, "headlines", [["measured on two cores", "figure"], *measured])
