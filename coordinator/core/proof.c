@@ -38,10 +38,14 @@ unsigned proof_seats(const struct watch *w, enum proof proof)
 	return equal & ~better;
 }
 
+static bool has_proof(const struct watch *w)
+{
+	return w->rule.proof.was_reached || proof_seats(w, PROOF_REACHED) != 0;
+}
+
 unsigned proof_aside(const struct watch *w)
 {
-	if (w->rule.proof.seats == 0 || w->rule.proof.suspended ||
-		proof_seats(w, PROOF_REACHED) == 0)
+	if (w->rule.proof.seats == 0 || w->rule.proof.suspended || !has_proof(w))
 		return 0;
 	return proof_seats(w, PROOF_BLOCKED);
 }
@@ -95,8 +99,7 @@ void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote)
 
 bool proof_is_awaited(const struct watch *w)
 {
-	if (w->rule.proof.seats == 0 || w->rule.proof.suspended ||
-		proof_seats(w, PROOF_REACHED) != 0)
+	if (w->rule.proof.seats == 0 || w->rule.proof.suspended || has_proof(w))
 		return false;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct watch_voter *v = &w->voter[i];

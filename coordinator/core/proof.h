@@ -8,8 +8,8 @@
  *
  * - A check that succeeds is a proof, which is never lost while the target stays the same. Any other failure, such as a 5xx, counts
  *   but proves nothing: a proxy in front of the target gives it to banned probes too.
- * - While no seat is proven, all seats count. So a target that is down from the start alerts, and so does one whose proven seats
- *   have been removed. If they are only silent, the monitor is undetermined.
+ * - Until some domain is proven, all seats count, so a target that is down from the start alerts. While the proven domains are
+ *   silent or have no seat, and the others fail, the monitor is undetermined.
  * - A seat that has reported nothing counts, as an absent one.
  *
  * The watch knows only its present voters. The caller remembers proofs by failure domain, and restores them with proof_set().
@@ -29,6 +29,7 @@ enum proof { PROOF_NONE, PROOF_BLOCKED, PROOF_REACHED };
 struct proof_rule {
 	uint8_t seats;                        /* including those that are set aside */
 	uint8_t down_kind, down, up_kind, up; /* two struct share */
+	bool was_reached;                     /* by some domain, which need not have a seat now */
 	bool suspended; /* the earlier proofs are not known yet, so all seats count */
 };
 

@@ -187,6 +187,9 @@ void proofs_restore(struct watched_monitor *wd)
 			p->blocked |= (uint16_t)(1U << w->voter[i].seat);
 	}
 	p->has_new_target = false;
+	w->rule.proof.was_reached = false;
+	for (int i = 0; i < p->n; i++)
+		w->rule.proof.was_reached |= !(p->domain[i] & PROOF_IS_BLOCKED);
 	w->rule.proof.suspended = p->is_incomplete;
 	proof_apply(w);
 }

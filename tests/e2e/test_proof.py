@@ -76,6 +76,12 @@ def test_proof(lab: Lab) -> None:
     wait_seats(coordinator, wiki, 1, ["paris-1", "tokyo-1"])
     equal([a["state"] for a in coordinator.alerts() if a["reason"]["code"] == "probe.unproven"], ["open"], "the alert after a restart")
 
+    # Without the only region that has reached it, the monitor cannot be judged, and is not down.
+    edit(coordinator, docs, {"regions": ["tokyo", "paris"], "quorum": {"undetermined_after": "10s"}})
+    lab.wait_state(coordinator, docs, "undetermined", 60)
+    edit(coordinator, docs, {})
+    wait_seats(coordinator, docs, 1, ["paris-1", "tokyo-1"])
+
     # A new target forgets the proofs, so one that nobody can reach is down with all seats.
     edit(coordinator, wiki, {"target": f"http://{SHOP}:1/"})
     wait_seats(coordinator, wiki, 3, [], "down")
