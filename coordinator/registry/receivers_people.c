@@ -40,7 +40,7 @@ static const struct field person_fields[] = {
 	 .doc = "The phone number that is called, for example +819012345678."},
 	{.name = "channels", .type = FIELD_STRINGS, .refers = "channel", .offset = OF(channels), .max = RECEIVERS_MAX,
 	 .doc = "Other channels that reach this person, such as a direct chat."},
-	{.name = "formerly", .type = FIELD_STRINGS, .offset = OF(formerly), .max = RECEIVERS_MAX, .check = check_names,
+	{.name = "formerly", .type = FIELD_STRINGS, .offset = OF(formerly), .flags = FIELD_SPARSE, .max = RECEIVERS_MAX, .check = check_names,
 	 .doc = "Former names of the person. Open alerts, queued messages and overrides follow to the new name."},
 };
 #undef OF
