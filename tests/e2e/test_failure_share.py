@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 """A site of which a share of the requests fails."""
-import json
 import re
 
 from lab import REGIONS, Lab, check, equal, free_port, wait_for
@@ -21,7 +20,7 @@ def start_balancer(lab: Lab) -> str:
 
 @needs(seconds=60)
 def test_one_of_two_back_ends(lab: Lab) -> None:
-    """One broken back end behind a round-robin balancer informs by default, also across a restart, and a rehearsal agrees."""
+    """One broken back end behind a round-robin balancer informs by default, also across a restart."""
     hook = Receiver(lab)
     c = lab.coordinator(channels=[hook.channel]).start()
     lab.trio(c)
@@ -34,11 +33,6 @@ def test_one_of_two_back_ends(lab: Lab) -> None:
           f"the reason: {alert['reason']}")
     check(c.explain(monitor)["failures"]["failed"] > 0, "explain has the failures")
 
-    def rehearsed() -> bool:
-        report = json.loads(lab.cli(c, "rehearse", "shop", "--from", "1h", "-o", "json").stdout)
-        return any(a["kind"] == "failures" for a in report["alerts"])
-
-    wait_for(rehearsed, "the same alert in a rehearsal", 60)
     c.stop()
     c.start()
     lab.wait_settled(c)

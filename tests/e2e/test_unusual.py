@@ -123,7 +123,7 @@ def test_unusual(lab):
     explained = shop.run("explain", "shop")
     check(all(f"{region}: usually below" in explained for region in REGIONS.values()), explained)
     check("この時間帯は通常" in shop.run("explain", "shop", "--lang", "ja", "--audience", "customer"), "the limits in Japanese, for a customer")
-    for language, words in (("en", ("has been slower than usual", "usually below")), ("ja", ("通常より遅く", "5 分にわたり"))):
+    for language, words in (("en", ("has been slower than usual", "usually below")), ("ja", ("通常より遅く", "5分にわたり"))):
         message = shop.run("template", "preview", "--case", alert["case"], "--lang", language)
         check(all(word in message for word in words), message)
 
