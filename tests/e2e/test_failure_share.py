@@ -24,7 +24,8 @@ def test_one_of_two_back_ends(lab: Lab) -> None:
     hook = Receiver(lab)
     c = lab.coordinator(channels=[hook.channel]).start()
     lab.trio(c)
-    monitor = lab.monitor(c, "shop", "http", start_balancer(lab), interval="3s")
+    # With this short interval, scheduled checks between the rounds can make two of three seats fail in both, which is an outage.
+    monitor = lab.monitor(c, "shop", "http", start_balancer(lab), interval="3s", quorum={"down": 3, "up": 1})
 
     alert = hook.wait("the share of failures", 120, kind="failures").alert
     equal((alert["severity"], alert["reason"].get("unconfirmed")), ("warning", True), "an alert that only informs")
