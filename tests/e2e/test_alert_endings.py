@@ -183,7 +183,9 @@ def test_partial_recovery(lab):
     addresses = {city: f"127.0.1.{n}" for n, city in enumerate(REGIONS, 1)}
     lab.wait_connected(c, *(lab.probe(c, city, region, name_servers=[Unbound(lab, f"dns-{city}", {"shop.test": addresses[city]}).run().address]).start()
                             for city, region in REGIONS.items()))
-    lab.monitor(c, "shop", "http", f"http://shop.test:{port}/")
+    everywhere = Nginx(lab, "all", [server(f"{address}:{port}", "return 200;") for address in addresses.values()]).start((addresses["tokyo"], port))
+    lab.wait_state(c, lab.monitor(c, "shop", "http", f"http://shop.test:{port}/"), "up")
+    everywhere.stop()
     receiver.wait("the outage", 60, type="alert.opened", kind="down")
     working = [address for city, address in addresses.items() if city != "tokyo"]
     Nginx(lab, "shop", [server(f"{address}:{port}", "return 200;") for address in working]).start((working[0], port))

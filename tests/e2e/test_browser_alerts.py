@@ -267,6 +267,9 @@ def test_browser_second_opinion(lab: Lab) -> None:
     equal(c.explain(monitor)["second_opinion"]["without"], ["oslo"], "the regions without a second probe")
 
     voters = {vote["probe"]: vote["region"] for vote in c.explain(monitor)["votes"]}
+    for name in voters:  # a seat counts only after it has reached the target
+        probes[name].vote(monitor, "up")
+    lab.wait_all_votes(c, monitor)
     for name in voters:
         probes[name].vote(monitor, "up") if name == "oslo" else probes[name].vote(monitor, "down", reason="browser.timeout")
     for name in voters:

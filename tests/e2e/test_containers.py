@@ -109,7 +109,7 @@ def test_containers(lab: Lab) -> None:
     composed.quorate("monitor", "add", "shop", "--http", f"http://127.0.0.1:{port}/", "--interval", "10s")
     composed.quorate("monitor", "add", "host", "--ping", "127.0.0.1", "--interval", "10s")
     wait_for(lambda: composed.quorate("monitor", "list").count(" up ") == 2, "both monitors to be up", 60)
-    wait_for(lambda: "hold" not in composed.quorate("status"), "the end of the hold", 60)
+    wait_for(lambda: "hold" not in composed.quorate("status").replace("holds", ""), "the end of the hold", 60)
     shop.stop()
     wait_for(lambda: "3 of 3 seats say down" in composed.quorate("explain", "shop") and "shop" in composed.quorate("alert", "list"), "the alert", 60)
 

@@ -217,7 +217,7 @@ def test_page_alerts(lab: Lab) -> None:
     write(COORDINATOR, read(COORDINATOR) + "channels: [{name: automation, webhook: 'http://127.0.0.1:8080/', secret_file: /etc/quorate/automation.secret}]\n")
     m.sh("systemctl reload quorate-coordinator\nquorate monitor add shop --http https://shop.example.com/ --interval 1s --timeout 1s", "channel and monitor")
     wait_for(lambda: " up " in m.sh("quorate monitor list", "the list"), "the monitor to be up", 20)
-    wait_for(lambda: "hold" not in m.sh("quorate status", "the status"), "the end of the coordinator's hold", 40)
+    wait_for(lambda: not re.search(r"\bhold\b", m.sh("quorate status", "the status")), "the end of the coordinator's hold", 40)
     m.world.nginx.stop()
     case = wait_for(lambda: re.search(r"\b([0-9A-Z]{3}-[0-9A-Z]{3}) down open", receiver.text()), "the message at the page's receiver", 30).group(1)
     m.env["QUORATE_API_KEY"] = read("/var/lib/quorate-coordinator/admin.key").strip()
