@@ -277,9 +277,9 @@ static void test_overruled_voters_dissent(void **state)
 static void test_choice(void **state)
 {
 	/* The voters 1 and 2 share a region, as with `domain: probe`. */
-	static const struct candidate c[] = {{1, 11, 7, true, false}, {2, 12, 7, true, false},
-		{3, 13, 8, true, false}, {4, 14, 7, false, false}, {5, 15, 7, true, true},
-		{6, 16, 8, true, false}, {7, 17, 7, true, false}, {8, 18, 7, true, false}};
+	static const struct candidate c[] = {{1, 11, 7, true, false, 0}, {2, 12, 7, true, false, 0},
+		{3, 13, 8, true, false, 0}, {4, 14, 7, false, false, 0}, {5, 15, 7, true, true, 0},
+		{6, 16, 8, true, false, 0}, {7, 17, 7, true, false, 0}, {8, 18, 7, true, false, 0}};
 	unsigned chosen = 0;
 	struct stage s;
 
@@ -297,9 +297,9 @@ static void test_choice(void **state)
 /* By default, a region without a seat stands in for one that has no second probe. */
 static void test_choice_of_another_region(void **state)
 {
-	static const struct candidate c[] = {{1, 11, 7, true, false}, {2, 12, 8, true, false},
-		{3, 13, 9, true, false}, {4, 14, 9, true, false}, {5, 15, 10, true, false},
-		{6, 16, 7, true, false}};
+	static const struct candidate c[] = {{1, 11, 7, true, false, 0}, {2, 12, 8, true, false, 0},
+		{3, 13, 9, true, false, 0}, {4, 14, 9, true, false, 0}, {5, 15, 10, true, false, 0},
+		{6, 16, 7, true, false, 0}};
 	struct stage s;
 
 	(void)state;
