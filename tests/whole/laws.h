@@ -17,7 +17,6 @@
 #define QUORUM     2
 #define VOTE_S     (DETECT_S - 5) /* for which a vote may count */
 #define DELIVERY_S 15
-#define COLLECT_S  300 /* for which a digest collects regional alerts */
 #define RESEND_S                                                                                   \
 	65 /* after a start, for a message that was in flight; only webhooks have its time */
 #define NEVER               (-100000)

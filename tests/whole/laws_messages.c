@@ -261,8 +261,6 @@ static int earliest_s(const struct judge *j, const struct message *m)
 	if (m->to <= TO_PAGER && m->made_s < j->world.started_s + RESEND_S &&
 		j->world.started_s > 0)
 		since_s = j->stopped_s - (m->at_s - since_s) - RESEND_S;
-	if (m->to == TO_CHAT && m->kind == KIND_REGIONAL)
-		since_s -= COLLECT_S;
 	return since_s;
 }
 
