@@ -10,13 +10,16 @@ import urllib.error
 import urllib.request
 from typing import Any
 
-from lab import ROOT, Child, Failure, Lab, free_port, wait_for
+from lab import ROOT, Child, Failure, Lab, free_port, judges_times, read, wait_for
 
 AXE = os.path.join(ROOT, "build/web/node_modules/axe-core/axe.min.js")
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the name that the standard gives to references to elements
 # Nothing of the browser's own may ask for hosts outside.
-ARGUMENTS = ["--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--disable-quic", "--no-first-run", "--disable-background-networking",
+ARGUMENTS = ["--disable-gpu", "--disable-dev-shm-usage", "--disable-quic", "--no-first-run", "--disable-background-networking",
              "--disable-component-update", "--disable-sync", "--force-color-profile=srgb", "--hide-scrollbars"]
+# Chromium's engine without its user interface starts much faster. The whole browser is used as the reference for checks, for
+# measurements, and with FULL=1.
+HEADLESS_SHELL = "/usr/bin/chromium-headless-shell"
 # Each answer reaches the page this much later, as over a real network. A test that forgets to wait for one then fails at once, and not
 # only on a busy machine.
 LATENCY_MS = int(os.environ.get("BROWSER_LATENCY_MS", 100))
@@ -43,15 +46,18 @@ class Browser:
     """One window. Texts are those that a person sees."""
 
     def __init__(self, lab: Lab, width: int = 1440, height: int = 900, language: str = "en", latency_ms: int = LATENCY_MS) -> None:
-        lab.declares("chromium" if "chromium" in (lab.needs or ()) else "browser")
+        is_reference = "chromium" in (lab.needs or ())
+        lab.declares("chromium" if is_reference else "browser")
         port = free_port()
         self.base = f"http://127.0.0.1:{port}"
-        self.driver = Driver(lab, "chromedriver", ["chromedriver", f"--port={port}"]).start()
+        self.driver = Driver(lab, "chromedriver", ["env", f"TMPDIR={lab.dir}", "chromedriver", f"--port={port}"]).start()
         wait_for(lambda: self._answers(), "chromedriver", 60, asserts=False)
-        arguments = [*ARGUMENTS, f"--window-size={width},{height}", f"--lang={language}", f"--user-data-dir={lab.file('chromium')}"]
+        arguments = [*ARGUMENTS, f"--window-size={width},{height}", f"--lang={language}"]
         if os.geteuid() == 0:  # Chromium refuses to start as root otherwise
             arguments.append("--no-sandbox")
-        options = {"args": arguments, "prefs": {"intl.accept_languages": language}}
+        options: dict[str, Any] = {"args": [*arguments, "--headless=new"], "prefs": {"intl.accept_languages": language}}
+        if lab.needs and not (is_reference or judges_times() or os.environ.get("FULL")):
+            options = {"args": [*arguments, f"--accept-lang={language}"], "binary": HEADLESS_SHELL}
         wanted = {"browserName": "chrome", "acceptInsecureCerts": True, "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}
         self.session, self.counting = "", False
         self.session = "/session/" + self.call("POST", "/session", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
@@ -182,8 +188,8 @@ class Browser:
 
     def faults(self) -> list[str]:
         """What axe finds in the page as it is now: breaches of WCAG 2.2 A and AA, and of good practice."""
-        with open(AXE) as f:
-            self.run(f.read())
+        if not self.run("return 'axe' in window"):
+            self.run(read(AXE))
         script = """const done = arguments[0];
             axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'] }).then((r) =>
               done(r.violations.flatMap((v) => v.nodes.map((n) => `${v.id}: ${n.target} ${n.failureSummary ?? ''}`))), (e) => done([String(e)]))"""

@@ -7,7 +7,7 @@
 PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping fping nftables iptables sqlite3 strace systemd \
 	dnsmasq-base man-db ansible-core python3-junitparser bash-completion zsh fish
 PACKAGES_long    := kmod $(if $(filter x86_64,$(shell uname -m)),user-mode-linux)
-PACKAGES_browser := chromium chromium-driver fonts-ipafont-gothic
+PACKAGES_browser := chromium chromium-driver chromium-headless-shell fonts-ipafont-gothic
 PACKAGES_xvfb    := xvfb
 PACKAGES_providers := python3-botocore
 PACKAGES_busybox := busybox
