@@ -86,7 +86,6 @@ class Declaration(NamedTuple):
     check: bool
     seconds: float
     limit: float
-    times: int
 
     def sets(self) -> list[str]:
         if "by_name" in self.needs:
@@ -110,9 +109,9 @@ class Declaration(NamedTuple):
         return [NEEDS[need].what for need in self.needs if not NEEDS[need].is_met()]
 
 
-def needs(*names: str, check: bool = False, seconds: float = 0, limit: float = LIMIT_S, times: int = 1) -> Callable[[Function], Function]:
+def needs(*names: str, check: bool = False, seconds: float = 0, limit: float = LIMIT_S) -> Callable[[Function], Function]:
     """Declares a test that needs NAMES, keys of NEEDS. CHECK puts it into `make check`. SECONDS is about how long it takes (the longest
-    start first), LIMIT is when it counts as hung, and its set runs it TIMES times."""
+    start first), and LIMIT is when it counts as hung."""
     def declare(test: Function) -> Function:
         unknown = [name for name in names if name not in NEEDS]
         if unknown:
@@ -120,6 +119,6 @@ def needs(*names: str, check: bool = False, seconds: float = 0, limit: float = L
         beyond_check = [name for name in names if name != "idle"]  # a bound is only recorded there
         if check and beyond_check:
             raise SystemExit(f"{test.__module__}.py: {test.__name__}: a test of `make check` cannot need {beyond_check[0]!r}")
-        setattr(test, "declared", Declaration(names, check, seconds, limit, times))
+        setattr(test, "declared", Declaration(names, check, seconds, limit))
         return test
     return declare

@@ -27,7 +27,7 @@ def local(lab, tasks, *options, **variables):
         {"name": str(i), "ignore_errors": True, **({t[0]: t[1]} if isinstance(t, tuple) else t)} for i, t in enumerate(tasks)]}]
     path = write(lab.file("book.yml"), json.dumps(book), 0o600)
     callbacks = os.path.join(ROOT, "tests/e2e/callbacks")
-    env = environment(lab, ANSIBLE_STDOUT_CALLBACK="results", ANSIBLE_CALLBACK_PLUGINS=callbacks)
+    env = environment(lab, ANSIBLE_STDOUT_CALLBACK="results", ANSIBLE_CALLBACK_PLUGINS=callbacks, ANSIBLE_PIPELINING="1")
     done = subprocess.run(["ansible-playbook", path, *options], env=env, capture_output=True, text=True, cwd=lab.dir, timeout=400)
     try:
         return json.loads(done.stdout[done.stdout.index("[{"):])

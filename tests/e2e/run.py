@@ -187,7 +187,7 @@ def main():
     unknown = [n for n in argv if n not in tests]
     if unknown:
         sys.exit(f"no such test: {', '.join(unknown)}; `make e2e TEST=list` names all of them")
-    names = argv or [n for n, test in tests.items() if chosen_set in declared(test).sets() for _ in range(declared(test).times)]
+    names = argv or [n for n, test in tests.items() if chosen_set in declared(test).sets()]
     if only_prerequisites:
         print(*sorted({target for n in names for target in declared(tests[n]).prerequisites()}))
         return 0

@@ -151,7 +151,7 @@ def wake_after() -> str | None:
     return yaml.safe_load(read(COORDINATOR)).get("wake_after")
 
 
-@needs("netns", "root", "peers", seconds=50)
+@needs("netns", "root", "peers", "long", seconds=50)
 def test_ansible_wake_after(lab: Lab) -> None:
     """Only a new installation gets wake_after. Later runs neither add nor remove it, and the inventory wins."""
     host = Local(lab, "coordinator")

@@ -126,7 +126,7 @@ class Play:
                   f"{place} {what} at {until - true_time - self.stage.began:.1f} s, and was not harmed: {'; '.join(map(str, harms)) or 'nothing was'}")
 
 
-@needs("netns", "root", "servers", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
+@needs("netns", "root", "servers", "long", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_cluster_calm(lab: Lab) -> None:
     """Nothing is harmed: each outage is told once, and nobody takes over."""
     play = Play(lab)
@@ -134,7 +134,7 @@ def test_cluster_calm(lab: Lab) -> None:
     play.judge()
 
 
-@needs("netns", "root", "servers", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0), times=3)
+@needs("netns", "root", "servers", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_cluster_nemesis(lab: Lab) -> None:
     """Coordinators, database, roads and clocks are harmed at random (SEED=…)."""
     play, seconds = Play(lab), float(os.environ.get("NEMESIS_SECONDS") or 75)

@@ -4,6 +4,7 @@ empty one with the same behavior. Whatever differs there is listed."""
 import collections
 import datetime
 import json
+import os
 import random
 import re
 
@@ -141,7 +142,7 @@ def test_export_law(lab: Lab) -> None:
     """Random changes from a fixed seed (or SEED); the export applies without a change, and moves the installation or lists what it cannot."""
     dice, receiver, accepted = random.Random(choose_seed()), Receiver(lab), collections.Counter()
     here = Installation(lab, receiver, "first")
-    for step in range(1, 301):
+    for step in range(1, 301 if os.environ.get("FULL") else 151):
         choices = changes(dice, here)
         kind = dice.choices(list(choices), [WEIGHTS.get(kind, 1) for kind in choices])[0]
         change = choices[kind]

@@ -13,7 +13,7 @@ from peers import Nginx, port_open
 from test_grpc import etcd
 from test_starttls import SERVERS, Servers
 
-CHECKS = 200
+CHECKS = 200 if os.environ.get("FULL") else 110  # MariaDB blocks a client after 100
 FEW = 10  # for variants of a conversation that another row has repeated CHECKS times
 
 

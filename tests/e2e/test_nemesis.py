@@ -104,7 +104,7 @@ def test_nemesis(lab: Lab) -> None:
     play(lab, 60, lambda _: "127.0.0.1")
 
 
-@needs(seconds=90, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
+@needs("long", seconds=90, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_nemesis_many(lab: Lab) -> None:
     """The same with an address for each site."""
     play(lab, 60, lambda i: f"127.0.1.{i + 1}")

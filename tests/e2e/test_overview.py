@@ -136,7 +136,7 @@ def heap_mb(browser: Browser) -> float:
     return browser.spent()["JSHeapUsedSize"] / 1e6
 
 
-@needs("browser", "idle", seconds=100, limit=1000)
+@needs("browser", "idle", "long", seconds=100, limit=1000)
 def test_overview_many(lab: Lab) -> None:
     """With 10,000 monitors the overview takes 1.0 s of processor time, a key press in the filter looks at each of them only a few times and draws few
     rows, and the heap has 40 MB."""

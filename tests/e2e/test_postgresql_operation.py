@@ -128,7 +128,7 @@ def test_postgresql_tls(lab):
     as_a_managed_service(lab, Postgresql)
 
 
-@needs("netns", "root", "servers", "current_postgresql", "store_tests", seconds=30)
+@needs("netns", "root", "servers", "current_postgresql", "store_tests", "long", seconds=30)
 def test_postgresql_current(lab):
     """The manual's set-up and the tests of the store, on a current version of PostgreSQL."""
     server = as_a_managed_service(lab, CurrentPostgresql)
