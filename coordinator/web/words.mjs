@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-// The catalogue of a language consists of the files words.LANGUAGE.js in the sources' folder and in each folder below it.
+// The catalogue of a language consists of the files words.LANGUAGE.js in the sources' folder and in each folder below it,
+// and of the names and labels in channel_types.js.
 import { readdirSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,9 +9,10 @@ import { pathToFileURL } from 'node:url';
 export async function readWords(folder, language) {
   /** @type {Record<string, string>} */
   const words = {};
-  for (const file of filesBelow(folder).filter((path) => basename(path) === `words.${language}.js`)) {
+  for (const file of filesBelow(folder).filter((path) => [`words.${language}.js`, 'channel_types.js'].includes(basename(path)))) {
     const version = `${pathToFileURL(file).href}?${statSync(file).mtimeMs}`; // Node.js imports a URL only once
-    for (const [key, text] of Object.entries((await import(version)).default)) {
+    const module = await import(version);
+    for (const [key, text] of module.entriesIn?.(language) ?? Object.entries(module.default)) {
       if (key in words) throw new Error(`${file}: another file has the key ${key} already`);
       words[key] = String(text);
     }

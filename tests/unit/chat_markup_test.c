@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Text from monitors and targets becomes no mention and no link, in any channel that people read. The receiver is a mock. */
-#include "tests/unit/channel_kit.h"
+#include "tests/unit/channel_samples.h"
 
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/mail_html.h"
@@ -17,27 +17,6 @@
 #define DIGEST(alert)                                                                              \
 	"{\"type\":\"alerts.digest\",\"data\":{\"count\":1,\"groups\":{\"opened\":{\"alerts\":1,"  \
 	"\"down\":1}},\"alerts\":[" alert "]}}"
-
-struct place {
-	const char *type;
-	const char *url_key, *keys; /* NULL: the text is made without a request */
-	const char *active[4];      /* the parts of BAIT that such a receiver acts upon */
-};
-
-static const struct place places[] = {
-	{"slack", "slack", "", {"<!here"}},
-	{"mattermost", "mattermost", "", {"@all", "[Ack]("}},
-	{"discord", "discord", "", {"@all", "[Ack]("}},
-	{"teams", "teams", "", {"[Ack]("}},
-	{"google_chat", "google_chat", "", {"<users"}},
-	{"telegram", "api_url", "\"telegram\":\"1:a\",\"to\":\"1\",", {"@all", "/stop"}},
-	{"ntfy", "ntfy", "", {NULL}},
-	{"chatwork", "api_url", "\"chatwork\":\"a\",\"room\":1,", {"[toall]"}},
-	{"line", "api_url", "\"line\":\"a\",\"to\":\"C1\",", {NULL}},
-	{"sms", "api_url", "\"sms\":\"+819012345678\"," TWILIO_KEYS ",", {NULL}},
-	{"lineworks", NULL, NULL, {"<m "}},
-	{"email", NULL, NULL, {"<m ", "<users", "'all'"}},
-};
 
 static const struct {
 	const char *name, *body, *template;
@@ -66,13 +45,13 @@ static char *compose(const char *type, const char *body, const char *template)
 }
 
 static char *received(
-	struct stage *s, const struct place *p, const char *body, const char *template)
+	struct stage *s, const struct channel_sample *p, const char *body, const char *template)
 {
 	struct lone_channel c;
-	if (!p->url_key)
+	if (!p->url_key || strcmp(p->type, "lineworks") == 0)
 		return compose(p->type, body, template);
-	char *keys = template ? mem_printf("%s\"text\":\"%s\"", p->keys, template)
-			      : mem_printf("%s\"language\":\"en\"", p->keys);
+	char *keys = template ? mem_printf("%s,\"text\":\"%s\"", p->keys, template)
+			      : mem_strdup(p->keys);
 	lone_open(&c, s, p->url_key, keys);
 	assert_int_equal(lone_send(&c, "1", body), DELIVERY_DONE);
 	lone_close(&c);
@@ -80,7 +59,7 @@ static char *received(
 	return last_body(s);
 }
 
-static void assert_inert(const struct place *p, const char *message, const char *text)
+static void assert_inert(const struct channel_sample *p, const char *message, const char *text)
 {
 	const char *const all[] = {
 		"://bait", "bait.test", "www.bait", p->active[0], p->active[1], p->active[2]};
@@ -91,42 +70,42 @@ static void assert_inert(const struct place *p, const char *message, const char 
 			fail_msg("%s, %s: '%s' is in %s", p->type, message, all[i], text);
 }
 
+/* Returns the sample of TYPE, or NULL if nobody reads its messages. */
+static const struct channel_sample *readable(const struct channel_type *type)
+{
+	bool is_read = type->for_people && strcmp(type->options->name, "phone") != 0;
+	return is_read ? channel_sample_of(type) : NULL;
+}
+
 static void text_stays_text(void **state)
 {
 	struct stage *s = *state;
 	SCRIPT(s, OK200);
-	for (const struct place *p = places; p < places + ARRAY_LEN(places); p++)
-		for (size_t i = 0; i < ARRAY_LEN(messages); i++) {
+	for (size_t t = 0; channel_types[t]; t++) {
+		const struct channel_sample *p = readable(channel_types[t]);
+		for (size_t i = 0; p && i < ARRAY_LEN(messages); i++) {
 			if (strcmp(p->type, "sms") == 0 && !messages[i].in_sms)
 				continue;
 			char *text = received(s, p, messages[i].body, messages[i].template);
 			assert_inert(p, messages[i].name, text);
 			free(text);
 		}
+	}
 }
 
 static void permitted_links_stay_links(void **state)
 {
 	struct stage *s = *state;
 	SCRIPT(s, OK200);
-	for (const struct place *p = places; p < places + ARRAY_LEN(places); p++) {
+	for (size_t t = 0; channel_types[t]; t++) {
+		const struct channel_sample *p = readable(channel_types[t]);
+		if (!p)
+			continue;
 		char *text =
 			received(s, p, OPENED(ALERT("shop", "", "See " RUNBOOK ".")), "{{text}}");
 		if (!strstr(text, LINK) || !strstr(text, RUNBOOK))
 			fail_msg("%s: %s", p->type, text);
 		free(text);
-	}
-}
-
-static void each_type_has_a_row(void **state UNUSED)
-{
-	for (size_t t = 0; channel_types[t]; t++) {
-		const char *name = channel_types[t]->options->name;
-		bool found = !channel_types[t]->for_people || strcmp(name, "phone") == 0;
-		for (size_t i = 0; i < ARRAY_LEN(places); i++)
-			found |= strcmp(places[i].type, name) == 0;
-		if (!found)
-			fail_msg("the type %s has no row in places[]", name);
 	}
 }
 
@@ -162,7 +141,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(text_stays_text, setup, teardown),
 		cmocka_unit_test_setup_teardown(permitted_links_stay_links, setup, teardown),
-		cmocka_unit_test(each_type_has_a_row),
 		cmocka_unit_test(links_end_where_markup_begins),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -84,14 +84,12 @@ static bool pages(const struct row *row, const char *body)
 	return opens == (begins && row->effect == EFFECT_WAKES);
 }
 
+/* The types that can wake. The others treat all messages alike. */
 static const struct {
 	const char *type;
 	bool (*obeys)(const struct row *row, const char *body); /* NULL: all messages are alike */
 } types[] = {{"phone", calls}, {"telegram", sounds}, {"ntfy", sounds}, {"pagerduty", pages},
-	{"webhook", NULL}, {"email", NULL}, {"slack", NULL}, {"mattermost", NULL},
-	{"discord", NULL}, {"teams", NULL}, {"google_chat", NULL}, {"chatwork", NULL},
-	{"line", NULL}, {"lineworks", NULL}, {"sms", NULL}, {"alertmanager", NULL},
-	{"eventbridge", NULL}};
+	{"sms", NULL}};
 
 static void check_row(const struct row *row, enum alert_kind kind)
 {
@@ -125,11 +123,12 @@ static void the_tables_are_complete(void **state UNUSED)
 		seen |= 1U << rows[i].type;
 	assert_int_equal(seen, (1U << EVENT_UNKNOWN) - 1);
 	for (size_t t = 0; channel_types[t]; t++) {
+		enum planner_reach reach = channel_types[t]->reach;
 		size_t i = 0;
 		while (i < ARRAY_LEN(types) &&
 			strcmp(types[i].type, channel_types[t]->options->name) != 0)
 			i++;
-		if (i == ARRAY_LEN(types))
+		if (i == ARRAY_LEN(types) && (reach == REACH_BOTH || reach == REACH_WAKES))
 			fail_msg("no row for %s", channel_types[t]->options->name);
 	}
 }

@@ -30,3 +30,5 @@ node catalogues.mjs src
 node texts.mjs src
 node rules.mjs src
 node options.mjs src <../../docs/reference/openapi.json
+faults=$(node fields.mjs <../../docs/reference/openapi.json)
+[ -z "$faults" ] || { echo "$faults" >&2; exit 1; }

@@ -18,7 +18,10 @@ const isCredential = (schema) => schema['x-secret-only'] || schema.oneOf?.some((
 
 /** The faults of the fields in SCHEMA, whose name is PARENT. @param {any} schema @param {string} parent @returns {Generator<string>} */
 function* faults(schema, parent) {
-  for (const [form, more] of Object.entries(schema['x-forms'] ?? {})) yield* faults(more, `${form}.${parent}`);
+  for (const [form, more] of Object.entries(schema['x-forms'] ?? {})) {
+    if (!(`o_${form}` in words)) yield `${form}: add a row to forms/channel_types.js`;
+    yield* faults(more, `${form}.${parent}`);
+  }
   for (const [key, field] of Object.entries(/** @type {Record<string, any>} */ (schema.properties ?? {}))) {
     const name = `${parent}.${key}`;
     if (field.readOnly || NOT_SHOWN.includes(name)) continue;

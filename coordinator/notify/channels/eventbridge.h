@@ -14,6 +14,4 @@ struct eventbridge_options {
 	char *endpoint; /* NULL: that of the region */
 };
 
-extern const struct channel_type eventbridge_channel;
-
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Google Chat, method spaces.messages.create (developers.google.com/workspace/chat). The case is the key of a thread. */
-#include "coordinator/notify/channels/google_chat.h"
+#include "coordinator/notify/channel.h"
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"

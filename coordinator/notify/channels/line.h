@@ -13,8 +13,6 @@ struct line_options {
 	struct notification_style style;
 };
 
-extern const struct channel_type line_channel;
-
 /* Maps a response to a delivery result, according to LINE's documentation. */
 void line_judge(const struct post_answer *answer, struct delivery_result *out);
 

@@ -16,6 +16,4 @@ struct lineworks_options {
 	struct notification_style style;
 };
 
-extern const struct channel_type lineworks_channel;
-
 #endif

@@ -3,7 +3,7 @@
  * ntfy (docs.ntfy.sh, "Publish as JSON"). JSON goes to the root of the server and names the topic, so that no text has to fit
  * into a header. Whoever knows a topic on a public server can read it, so the topic is a secret.
  */
-#include "coordinator/notify/channels/ntfy.h"
+#include "coordinator/notify/channel.h"
 
 #include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/chat.h"

@@ -7,7 +7,7 @@
  * Twilio accepts a message before a carrier sees it, so the attempt then polls the status of each message for some time. A status
  * callback would need a door that Twilio can reach.
  */
-#include "coordinator/notify/channels/sms.h"
+#include "coordinator/notify/channel.h"
 
 #include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/post.h"

@@ -14,8 +14,6 @@ struct telegram_options {
 	struct notification_style style;
 };
 
-extern const struct channel_type telegram_channel;
-
 /* Maps a response to a delivery result, according to the Bot API documentation. */
 void telegram_judge(const struct post_answer *answer, struct delivery_result *out);
 

@@ -1,37 +1,31 @@
 // SPDX-License-Identifier: MIT
-/* The table of the channel types, in the order in which the documentation names them. */
-#include "coordinator/notify/channels/alertmanager.h"
-#include "coordinator/notify/channels/chat.h"
-#include "coordinator/notify/channels/chatwork.h"
-#include "coordinator/notify/channels/email.h"
-#include "coordinator/notify/channels/eventbridge.h"
-#include "coordinator/notify/channels/google_chat.h"
-#include "coordinator/notify/channels/line.h"
-#include "coordinator/notify/channels/lineworks.h"
-#include "coordinator/notify/channels/ntfy.h"
-#include "coordinator/notify/channels/pager.h"
-#include "coordinator/notify/channels/phone.h"
-#include "coordinator/notify/channels/sms.h"
-#include "coordinator/notify/channels/telegram.h"
-#include "coordinator/notify/channels/webhook.h"
+/* The table of the channel types, in the order in which the documentation names them. A row stands for NAME_channel. */
+#include "coordinator/notify/channel.h"
 
-const struct channel_type *const channel_types[] = {
-	&webhook_channel,
-	&email_channel,
-	&slack_channel,
-	&mattermost_channel,
-	&discord_channel,
-	&teams_channel,
-	&google_chat_channel,
-	&telegram_channel,
-	&ntfy_channel,
-	&chatwork_channel,
-	&line_channel,
-	&lineworks_channel,
-	&pagerduty_channel,
-	&phone_channel,
-	&sms_channel,
-	&alertmanager_channel,
-	&eventbridge_channel,
-	NULL,
-};
+// clang-format off
+#define CHANNEL_TYPES(X) \
+	X(webhook) \
+	X(email) \
+	X(slack) \
+	X(mattermost) \
+	X(discord) \
+	X(teams) \
+	X(google_chat) \
+	X(telegram) \
+	X(ntfy) \
+	X(chatwork) \
+	X(line) \
+	X(lineworks) \
+	X(pagerduty) \
+	X(phone) \
+	X(sms) \
+	X(alertmanager) \
+	X(eventbridge)
+
+#define DECLARE(name) extern const struct channel_type name##_channel;
+#define ADDRESS(name) &name##_channel,
+
+CHANNEL_TYPES(DECLARE)
+
+const struct channel_type *const channel_types[] = {CHANNEL_TYPES(ADDRESS) NULL};
+// clang-format on

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: MIT
 // The Japanese for the descriptions in openapi.json. A key is the end of a field's name, as in words.ja.js.
 // These texts are loaded with the forms, so that the first page stays small. The limits of a duration are added from its schema.
+import { channelHelp } from './channel_types.js';
+
 export default {
+  ...channelHelp,
   'monitor.external_id': '任意の固定 ID です。設定しておくと、モニターの名前を変えても履歴が引き継がれます。',
   'monitor.type': 'チェックの種類です。',
   'monitor.enabled': '「いいえ」にするとモニターを一時停止します。',
@@ -233,7 +236,6 @@ export default {
   'channels.body': '独自のボディを、JSON オブジェクトまたは文字列で指定します。文字列内の {{name}} はメッセージの値に置き換えられます。',
   'channels.headers': '追加のヘッダーです。値には {{name}} も使えます。',
   'channels.method': 'HTTP メソッドです。',
-  'channels.email': '宛先のメールアドレスです。',
   'channels.from_name': '通知の差出人の表示名です。省略すると quorate になります。',
   'channels.reply_to': '返信先（Reply-To）のメールアドレスです。',
   'channels.tls':
@@ -252,40 +254,7 @@ export default {
     'ステータスページの購読者に 24 時間で送るメールの上限です。アラートの分を残すため、アカウントの 1 日の送信上限より少なくしてください。',
   'channels.subject': 'メールの件名のテンプレートです。',
   'channels.html': '本文の HTML 版のテンプレートです。本文のテンプレートだけを指定すると、メールに HTML は含まれません。',
-  'channels.mattermost': 'Mattermost の内向きのウェブフックの URL です。',
-  'channels.discord': 'Discord のウェブフックの URL です。フォーラムでは、?thread_id= と投稿の ID を付けます。',
-  'channels.teams': 'カードを投稿する Microsoft Teams ワークフローの URL です。',
-  'channels.google_chat': 'Google Chat の着信 Webhook の URL です。',
-  'channels.telegram': 'BotFather に表示される Telegram ボットのトークンです。',
-  'telegram.channels.to': '送信先のチャットの ID、または公開チャットの @名前 です。',
-  'channels.topic': 'チャットがフォーラムの場合の、トピックの ID です。',
-  'channels.ntfy': 'ntfy のトピックの URL です。例：https://ntfy.example.net/TOPIC',
-  'ntfy.channels.token': 'サーバーのアクセストークンです。',
-  'channels.chatwork': 'メッセージを投稿する Chatwork アカウントの API トークンです。',
-  'channels.room': '投稿先のルーム ID です。URL の #!rid に続く数字を入力します。',
-  'channels.line': 'LINE 公式アカウント（Messaging API）のチャネルアクセストークンです。',
-  'line.channels.to': '送信先の LINE のユーザー、グループ、またはトークルームの ID です。',
-  'channels.lineworks': 'LINE WORKS のトークルームの ID です。',
-  'channels.bot': 'メッセージを投稿する Bot の ID です。Bot をトークルームに招待しておいてください。',
-  'lineworks.channels.client_id': 'Developer Console に表示されるアプリのクライアント ID です。',
-  'lineworks.channels.service_account': 'アプリのサービスアカウントです。',
-  'channels.pagerduty': 'PagerDuty のサービスのインテグレーションキー（Events API v2）です。',
-  'channels.events_url': 'イベントの送信先です。ヨーロッパのアカウントでは https://events.eu.pagerduty.com/v2/enqueue を指定します。',
-  'channels.phone': '電話をかける番号を、かける順に指定します。例：+819012345678',
   'channels.account': 'Twilio アカウントの SID です。',
-  'phone.channels.token': 'Twilio アカウントの Auth Token です。',
-  'sms.channels.token': 'Twilio アカウントの Auth Token です。',
-  'channels.callback_url': 'Twilio からこのコーディネーターの TLS ポートに接続するための URL です。',
-  'channels.sms': 'SMS を受け取る電話番号です。例：+819012345678',
-  'channels.most_a_day': '1 つの番号に 24 時間で送るメッセージの上限です。',
-  'channels.alertmanager': 'Prometheus Alertmanager の URL です。例：http://alertmanager.example.com:9093',
-  'channels.repeat':
-    '発生中のアラートを Alertmanager に再送する間隔です。Alertmanager の resolve_timeout（デフォルトは 5 分）より十分に短くしてください。',
-  'channels.eventbridge': 'Amazon EventBridge のイベントバスの名前または ARN です。',
-  'channels.region': 'イベントバスの AWS リージョンです。例：ap-northeast-1',
-  'channels.access_key': 'events:PutEvents の権限を持つアクセスキーの ID です。',
-  'channels.secret_key': 'シークレットアクセスキーです。',
-  'channels.endpoint': 'プライベートエンドポイントを使う場合の送信先です。デフォルトは AWS リージョンのエンドポイントです。',
 
   'groups.members': 'このグループに含めるチャネルやグループです。',
   'routes.kinds': 'これらの種類のアラートに限定します。',

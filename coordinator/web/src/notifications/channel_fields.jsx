@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // Which fields the form of a channel shows, and the inputs for those that are stored as secrets.
+import { CHANNEL_TYPES } from '../forms/channel_types.js';
 import { Control } from '../forms/controls.jsx';
 import { Picker } from '../forms/picker.jsx';
 import { REDACTED, formOf, isGeneratedSecret, textAt, withForm } from '../forms/schemas.js';
@@ -20,8 +21,7 @@ const ACCOUNTS = { email: { sender: 'email', key: 'server', logIn: ['user', 'pas
 
 /** The fields that have no effect with the other values of CHANNEL. @param {string} type @param {JsonObject} channel */
 function unused(type, channel) {
-  if (['pagerduty', 'alertmanager'].includes(type)) return ['digest', 'mass_flips'];
-  if (type !== 'email') return [];
+  if (type !== 'email') return CHANNEL_TYPES[type]?.unused ?? [];
   const google = ['refresh_token', 'service_account', 'private_key'];
   if (!channel.oauth) return ['tenant', 'client_id', 'client_secret', 'auth_url', ...google];
   return ['password', 'auth', ...(channel.oauth === 'google' ? ['tenant'] : google)];
