@@ -3,6 +3,7 @@
 #include "coordinator/status_line.h"
 
 #include "coordinator/store/store.h"
+#include "proto/base/plural.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -19,11 +20,6 @@ static void add(char text[SERVICE_STATUS_SIZE], const char *format, ...)
 	va_start(ap, format);
 	vsnprintf(text + n, SERVICE_STATUS_SIZE - n, format, ap);
 	va_end(ap);
-}
-
-static const char *plural(int64_t n)
-{
-	return n == 1 ? "" : "s";
 }
 
 static void add_probes(char text[SERVICE_STATUS_SIZE], const struct coordinator *c)
@@ -45,7 +41,7 @@ static void add_monitors(char text[SERVICE_STATUS_SIZE], const struct coordinato
 	const char *sign = ":";
 
 	verdicts_counts(c->verdicts, &counts);
-	add(text, "; %" PRId64 " monitor%s", total, plural(total));
+	add(text, "; %" PRId64 " monitor%s", total, PLURAL_S(total));
 	for (int state = 0; state <= STATE_MAINTENANCE; state++) {
 		if (counts.by_state[state] == 0)
 			continue;
@@ -65,7 +61,7 @@ void status_line(const struct coordinator *c, char text[SERVICE_STATUS_SIZE])
 	add_probes(text, c);
 	add_monitors(text, c);
 	if (open)
-		add(text, "; %zu alert%s open", open, plural((int64_t)open));
+		add(text, "; %zu alert%s open", open, PLURAL_S(open));
 	if (c->tells_from_memory)
 		add(text, "; outages are notified from memory");
 	for (int part = 0; part < STORE_PART_COUNT; part++)

@@ -33,6 +33,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/service.h"
 #include "proto/base/journal.h"
+#include "proto/base/plural.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -258,9 +259,10 @@ static int begin(struct daemon *d)
 static void status_cb(void *arg, char text[SERVICE_STATUS_SIZE])
 {
 	struct daemon *d = arg;
-	snprintf(text, SERVICE_STATUS_SIZE, "probe %s, %s; %" PRId64 " monitors", d->conf.name,
-		d->agent && agent_in_session(d->agent) ? "connected" : "not connected",
-		d->schedule ? schedule_count(d->schedule) : 0);
+	int64_t n = d->schedule ? schedule_count(d->schedule) : 0;
+	snprintf(text, SERVICE_STATUS_SIZE, "probe %s, %s; %" PRId64 " monitor%s", d->conf.name,
+		d->agent && agent_in_session(d->agent) ? "connected" : "not connected", n,
+		PLURAL_S(n));
 }
 
 static void watch(struct daemon *d)

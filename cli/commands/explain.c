@@ -5,6 +5,7 @@
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/recipients.h"
+#include "proto/base/plural.h"
 #include "proto/base/table.h"
 
 #include <ctype.h>
@@ -52,7 +53,7 @@ static void print_burst(struct cli *cli, const json_t *burst)
 	if (!json_is_object(burst))
 		return;
 	evidence_printf(cli, "confirming", "that it is %s, in %d round%s of checks; running for %s",
-		value_text(burst, "goal", "?"), rounds, rounds == 1 ? "" : "s",
+		value_text(burst, "goal", "?"), rounds, PLURAL_S(rounds),
 		text_duration(running, value_int(burst, "running_ms", 0)));
 }
 
@@ -96,13 +97,15 @@ static void print_words(struct cli *cli, const char *label, const json_t *list)
 static void print_shared_places(struct cli *cli, const json_t *x)
 {
 	const json_t *left = value_at(x, "tolerance_left");
+	int lying = (int)value_int(left, "lying", 0),
+	    broken = (int)value_int(left, "broken_path", 0),
+	    silent = (int)value_int(left, "silent", 0);
 
 	print_words(cli, "shared", value_at(x, "shared_places"));
 	if (left)
 		evidence_printf(cli, "",
-			"so it really tolerates %s lying, or %s with a broken path and %s silent",
-			value_text(left, "lying", "?"), value_text(left, "broken_path", "?"),
-			value_text(left, "silent", "?"));
+			"so it really tolerates %d lying seat%s, or %d broken path%s and %d silent seat%s",
+			lying, PLURAL_S(lying), broken, PLURAL_S(broken), silent, PLURAL_S(silent));
 }
 
 /* Says what would change the decision, and what is needed for a change. */

@@ -5,6 +5,7 @@
 #include "cli/commands/first_verdict.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
+#include "proto/base/plural.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/monitor/files.h"
@@ -96,8 +97,10 @@ static bool exceeds_quota(struct cli *cli, json_t *monitors)
 		if (!exceeds && strstr(value_text(error, "message", ""), "quotas.")) {
 			exceeds = true;
 			cli_fail(cli, "%s", value_text(error, "message", ""));
-			cli_fail(cli, "the %zu monitors exceed a quota, so no monitor was created",
-				json_array_size(monitors));
+			cli_fail(cli, "the %zu %s a quota, so no monitor was created",
+				json_array_size(monitors),
+				PLURAL(json_array_size(monitors), "monitor exceeds",
+					"monitors exceed"));
 		}
 	json_decref(response);
 	json_decref(body);

@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
@@ -119,8 +120,10 @@ static int ask_for_yes(struct cli *cli, const json_t *items, const char *done)
 	}
 	if (json_array_size(items) > NAMED_MAX)
 		fprintf(cli->out, "… and %zu more\n", json_array_size(items) - NAMED_MAX);
-	cli_note(cli, "quorate: %zu monitors match; with --yes they are %s. Nothing was changed",
-		json_array_size(items), done);
+	cli_note(cli, "quorate: %zu %s %s. Nothing was changed", json_array_size(items),
+		PLURAL(json_array_size(items), "monitor matches; with --yes it is",
+			"monitors match; with --yes they are"),
+		done);
 	return CLI_USAGE;
 }
 

@@ -12,6 +12,7 @@
 #include "cli/commands/rehearse_history.h"
 #include "coordinator/core/watch.h"
 #include "proto/base/clock.h"
+#include "proto/base/plural.h"
 #include "proto/base/table.h"
 #include "proto/schema/yaml.h"
 #include "proto/monitor/monitor.h"
@@ -197,9 +198,9 @@ static void note_history(
 		cli_note(re->cli, "%s: no results are stored for this period.", re->name);
 	else if (seats < m->quorum.seats)
 		cli_note(re->cli,
-			"%s: its results came from %d %s; the policy requires %lld seats, and %d are replayed.",
-			re->name, h->domains, h->domains == 1 ? "place" : "places",
-			(long long)m->quorum.seats, seats);
+			"%s: its results came from %d %s; the policy requires %lld seats, and %d %s replayed.",
+			re->name, h->domains, PLURAL(h->domains, "place", "places"),
+			(long long)m->quorum.seats, seats, PLURAL(seats, "is", "are"));
 	if (m->quorum.second_opinion == SECOND_OPINION_ON && !monitor_second_opinion_obstacle(m))
 		cli_note(re->cli,
 			"%s: second opinions are not stored and cannot be replayed; alerts that they "
@@ -209,8 +210,9 @@ static void note_history(
 		cli_note(
 			re->cli, "%s: the alerts differs and changed are not rehearsed.", re->name);
 	if (h->late > 0)
-		cli_note(re->cli, "%s: %lld results arrived too late to vote, and are ignored.",
-			re->name, (long long)h->late);
+		cli_note(re->cli, "%s: %lld result%s arrived too late to vote, and %s ignored.",
+			re->name, (long long)h->late, PLURAL_S(h->late),
+			PLURAL(h->late, "is", "are"));
 }
 
 /* Says so if results could not be compared, because a rehearsal without alerts would then prove little. */

@@ -7,6 +7,7 @@
 #include "cli/import/blackbox_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
@@ -236,8 +237,8 @@ static void take_discovery(struct import *im, const char *field, const json_t *v
 		import_say(im, IMPORT_MAPPED, field, NULL, "the files of targets that were given");
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"%zu sources whose files were not given; pass them on the command line, too",
-			json_array_size(value));
+			"%zu source%s whose files were not given; pass them on the command line, too",
+			json_array_size(value), PLURAL_S(json_array_size(value)));
 }
 
 static const struct import_field job_fields[] = {

@@ -2,6 +2,7 @@
 /* When Gatus tells people, and when it does not: thresholds of failures in a row, and windows. */
 #include "cli/import/gatus_internal.h"
 
+#include "proto/base/plural.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
@@ -91,9 +92,10 @@ void gatus_alerts(
 			"the first failed or missing report opens the alert");
 	else
 		import_say(im, IMPORT_APPROXIMATED, field, t.failures > 1 ? "alert.after" : NULL,
-			"%lld failures in a row, and %lld successes: the quorum confirms both within seconds, and the alert "
+			"%lld failure%s in a row, and %lld %s: the quorum confirms both within seconds, and the alert "
 			"opens and closes when they have lasted for that many intervals",
-			(long long)t.failures, (long long)t.successes);
+			(long long)t.failures, PLURAL_S(t.failures), (long long)t.successes,
+			PLURAL(t.successes, "success", "successes"));
 	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL, IMPORT_CHANNELS);
 }
 

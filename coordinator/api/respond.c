@@ -140,12 +140,14 @@ void reply_invalid(struct api_request *r, const struct problems *problems)
 {
 	const struct problem *first = &problems->item[0];
 	const struct translation *previous = i18n_use(api_catalog(r)); /* R may have been kept */
+	/* A removal has no body, so the error concerns no field that the user wrote. */
+	const char *path = !r->body && strcmp(first->path, "name") == 0 ? "" : first->path;
 	char more[64] = "", detail[640];
 
 	if (problems->total > 1)
 		tr_format(more, sizeof(more), " (and %zu more)", problems->total - 1);
-	tr_format(detail, sizeof(detail), "%s%s%s%s; nothing was stored", first->path,
-		first->path[0] ? ": " : "", first->message, more);
+	tr_format(detail, sizeof(detail), "%s%s%s%s; nothing was stored", path, path[0] ? ": " : "",
+		first->message, more);
 	i18n_use(previous);
 	api_problem(r, 422, "invalid", detail, problems);
 }

@@ -5,6 +5,7 @@
 #include "coordinator/store/sqlite/archive.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -42,9 +43,10 @@ static void print_state(const struct archive_state *s)
 	printf("%-*swhole, schema %d: ", NAME_COLUMNS, "state.db", s->schema);
 	for (size_t i = 0; s->key == KEY_FITS && i < ARRAY_LEN(object_names); i++)
 		printf("%" PRId64 " %s, ", s->objects[i], object_names[i]);
-	printf("%" PRId64 " alerts (%" PRId64 " open), %" PRId64 " messages waiting, %" PRId64
+	printf("%" PRId64 " alert%s (%" PRId64 " open), %" PRId64 " message%s waiting, %" PRId64
 	       " undeliverable\n",
-		s->alerts, s->open_alerts, s->pending, s->dead);
+		s->alerts, PLURAL_S(s->alerts), s->open_alerts, s->pending, PLURAL_S(s->pending),
+		s->dead);
 }
 
 static void print_results(const struct archive_results *r)

@@ -11,6 +11,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
+#include "proto/base/plural.h"
 #include "proto/base/text.h"
 
 #include <string.h>
@@ -134,9 +135,9 @@ static void why_down(struct buf *words, const struct evidence *e)
 {
 	const json_t *quorum = e->quorum;
 
-	say(words, "it is DOWN: %d of %d seats voted down, %d are needed",
+	say(words, "it is DOWN: %d of %d seats voted down, %d %s needed",
 		int_of(json_object_get(quorum, "counted"), "down"), int_of(quorum, "seats"),
-		int_of(quorum, "down"));
+		int_of(quorum, "down"), PLURAL(int_of(quorum, "down"), "is", "are"));
 	say_rounds(words, int_of(quorum, "rounds"));
 	say_who(words, e->votes);
 	say_reason(words, e->reason);
@@ -312,9 +313,10 @@ static void say_recovery(struct buf *words, const struct alert *alert)
 
 	say(words, "closed, because its cause ended");
 	if (quorum && alert->kind == ALERT_DOWN) {
-		say(words, ": %d of %d seats voted up, %d are needed, and %d voted down",
+		say(words, ": %d of %d seats voted up, %d %s needed, and %d voted down",
 			int_of(counted, "up") + int_of(counted, "warning"), int_of(quorum, "seats"),
-			int_of(quorum, "up"), int_of(counted, "down"));
+			int_of(quorum, "up"), PLURAL(int_of(quorum, "up"), "is", "are"),
+			int_of(counted, "down"));
 		say_rounds(words, int_of(quorum, "rounds"));
 	}
 	json_decref(recovery);

@@ -54,7 +54,7 @@ static const struct form sentences[] = {
 	{"the chain ends with status * at *", "ステータスコード $1、$2"},
 	{"connection refused by *", "$1"},
 	{"connection reset by *", "$1"},
-	{"no response from * to * queries", "$1、クエリ $2 回"},
+	{"no response from * to * quer*", "$1、クエリ $2 回"},
 	{"no response from * to * datagram*", "$1、データグラム $2 個"},
 	{"no response from *", "$1"},
 	{"no answer from *", "$1"}, /* probes up to version 0.2 */

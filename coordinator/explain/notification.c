@@ -13,6 +13,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/base/plural.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
@@ -176,8 +177,8 @@ static void describe_jump(struct notification *n, const json_t *data)
 	n->mood = NOTIFICATION_NEUTRAL;
 	n->headline = is_japanese(n) ? mem_printf("%sのモニター数が%lldから%lldに変わりました",
 					       organization, before, now)
-				     : mem_printf("%s has %lld monitors now, and had %lld before",
-					       organization, now, before);
+				     : mem_printf("%s has %lld monitor%s now, and had %lld before",
+					       organization, now, PLURAL_S(now), before);
 	n->subject = mem_strdup(n->headline);
 }
 

@@ -2,6 +2,7 @@
 #include "coordinator/explain/rule_words.h"
 
 #include "coordinator/core/tolerance.h"
+#include "proto/base/plural.h"
 
 #include <stdio.h>
 
@@ -13,10 +14,11 @@ const char *rule_words(const struct quorum_rule *rule, char words[RULE_WORDS_SIZ
 		snprintf(words, RULE_WORDS_SIZE, "no quorum: one probe decides");
 	else
 		snprintf(words, RULE_WORDS_SIZE,
-			"DOWN when %d of %d seats say down, UP when %d say up; tolerates %d lying "
-			"of %d; %s%d with a broken path and %d silent",
-			rule->down, rule->seats, rule->up, most.lying, rule->seats,
-			most.lying > 0 ? "with none lying, " : "", most.broken, most.silent);
+			"DOWN when %d of %d seats %s down, UP when %d %s up; tolerates %d lying seat%s, "
+			"or %d broken path%s and %d silent seat%s",
+			rule->down, rule->seats, PLURAL(rule->down, "says", "say"), rule->up,
+			PLURAL(rule->up, "says", "say"), most.lying, PLURAL_S(most.lying),
+			most.broken, PLURAL_S(most.broken), most.silent, PLURAL_S(most.silent));
 	return words;
 }
 
@@ -65,8 +67,7 @@ static int any_seats(char *text, size_t room, const struct quorum_rule *rule, in
 {
 	if (seats == rule->seats)
 		return snprintf(text, room, seats == 1 ? "its one seat" : "all %d seats", seats);
-	return snprintf(
-		text, room, "%d %sseat%s", seats, say > 0 ? "more " : "", seats == 1 ? "" : "s");
+	return snprintf(text, room, "%d %sseat%s", seats, say > 0 ? "more " : "", PLURAL_S(seats));
 }
 
 /* "1 of the 3 up seats" */

@@ -18,6 +18,7 @@
 #include "coordinator/explain/target_addresses.h"
 #include "coordinator/explain/unfollowed_redirect.h"
 #include "proto/base/clock.h"
+#include "proto/base/plural.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>
@@ -408,17 +409,18 @@ static json_t *explain_sentence(
 				"NOT CONFIRMED: %d of %d seats say down, but another seat "
 				"reaches the target.",
 				t->down, rule->seats);
-		return json_sprintf("DOWN: %d of %d seats say down, %d are needed.%s", t->down,
-			rule->seats, rule->down,
+		return json_sprintf("DOWN: %d of %d seats say down, %d %s needed.%s", t->down,
+			rule->seats, rule->down, PLURAL(rule->down, "is", "are"),
 			evidence_blocked(wd, 0, clock_now_ms())
 				? " All seats are refused, so the probes may be blocked."
 				: "");
 	case DECISION_UP:
 	case DECISION_DEGRADED:
-		return json_sprintf("%s: %d of %d seats say up (%d of them with a warning), %d are "
+		return json_sprintf("%s: %d of %d seats say up (%d of them with a warning), %d %s "
 				    "needed, and %d say down, fewer than %d.",
 			decision == DECISION_UP ? "UP" : "DEGRADED", t->up + t->warning,
-			rule->seats, t->warning, rule->up, t->down, rule->down);
+			rule->seats, t->warning, rule->up, PLURAL(rule->up, "is", "are"), t->down,
+			rule->down);
 	default:
 		if (quorum_decide(rule, t) != DECISION_UNDETERMINED)
 			return json_sprintf(

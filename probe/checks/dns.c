@@ -22,6 +22,7 @@
 #include "probe/net/waits.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
 
@@ -140,11 +141,12 @@ static enum reason explain_silence(struct race_attempt *base, char **detail)
 						  : REASON_DNS_TIMEOUT,
 			NULL, detail);
 	if (s->foreign > 0) {
-		*detail = mem_printf(
-			"%s responded %d times, but never to this query", base->at, s->foreign);
+		*detail = mem_printf("%s responded %d time%s, but never to this query", base->at,
+			s->foreign, PLURAL_S(s->foreign));
 		return REASON_DNS_BAD_RESPONSE;
 	}
-	*detail = mem_printf("no response from %s to %d queries", base->at, s->tries);
+	*detail = mem_printf("no response from %s to %d %s", base->at, s->tries,
+		PLURAL(s->tries, "query", "queries"));
 	return REASON_DNS_TIMEOUT;
 }
 

@@ -13,6 +13,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/journey.h"
 
@@ -139,8 +140,8 @@ static void succeed(struct journey *j)
 	char value[48] = "";
 	if (!isnan(check->result.value))
 		snprintf(value, sizeof(value), ", value %.10g", check->result.value);
-	check_end(check, REASON_OK, "%zu steps, final status %lld%s", check->monitor->steps.n,
-		(long long)j->chain.hop.status, value);
+	check_end(check, REASON_OK, "%zu step%s, final status %lld%s", check->monitor->steps.n,
+		PLURAL_S(check->monitor->steps.n), (long long)j->chain.hop.status, value);
 }
 
 /* ---- steps */

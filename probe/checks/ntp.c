@@ -17,6 +17,7 @@
 #include "probe/tls/certs.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
 
@@ -275,8 +276,8 @@ static void ntp_failed(void *arg, const struct exchange_attempt *server)
 
 	if (server->base.reason == REASON_UDP_NO_ANSWER && server->answers > 0)
 		check_end(s->check, REASON_NTP_MALFORMED,
-			"%s responded %d times, but never with a valid NTP response to this request",
-			server->base.at, server->answers);
+			"%s responded %d time%s, but never with a valid NTP response to this request",
+			server->base.at, server->answers, PLURAL_S(server->answers));
 	else
 		check_end(s->check, server->base.reason, "%s", server->base.detail);
 }

@@ -6,6 +6,7 @@
  */
 #include "probe/engine/check.h"
 #include "probe/http/http_chain.h"
+#include "proto/base/plural.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -83,8 +84,8 @@ static void judge(
 		check_end(check, REASON_HTTP_STATUS, "the chain ends with status %lld at %.120s%s",
 			(long long)status, chain->url, http_chain_withheld_note(chain));
 	} else {
-		check_end(check, REASON_OK, "%zu redirects to %.200s, status %lld", followed,
-			chain->url, (long long)status);
+		check_end(check, REASON_OK, "%zu redirect%s to %.200s, status %lld", followed,
+			PLURAL_S(followed), chain->url, (long long)status);
 	}
 }
 

@@ -13,6 +13,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>
@@ -94,15 +95,15 @@ static void judge_days(struct registration_check *d, int64_t ends_wall_ms)
 	check->result.value = (double)left_days;
 	snprintf(text, sizeof(text), "the registration of %.100s %s on %.10s, %s%lld day%s%s",
 		d->domain, left_ms < 0 ? "expired" : "expires", date, left_ms < 0 ? "" : "in ",
-		days, days == 1 ? "" : "s", left_ms < 0 ? " ago" : "");
+		days, PLURAL_S(days), left_ms < 0 ? " ago" : "");
 	if (critical || (t->warning_days != UNSET && left_days < t->warning_days))
 		check_cross(check, THRESHOLD_VALUE, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
 			REASON_DOMAIN_EXPIRES, "%s", text);
 	if (left_ms < 0)
 		check_end(check, REASON_OK, "%s", text);
 	else
-		check_end(check, REASON_OK, "%.100s is registered until %.10s, for %lld more days",
-			d->domain, date, days);
+		check_end(check, REASON_OK, "%.100s is registered until %.10s, for %lld more day%s",
+			d->domain, date, days, PLURAL_S(days));
 }
 
 /* In the grace period the registry's date is a year ahead, whether or not the customer has paid. */

@@ -16,6 +16,7 @@
 #include "proto/base/encoding.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/base/rand.h"
 #include "proto/base/utf8.h"
 
@@ -370,8 +371,8 @@ static enum reason websocket_expired(struct check *check)
 		return reason;
 	if (s->reason != REASON_OK)
 		check_end(check, REASON_CONTENT_TIMEOUT,
-			"%d messages arrived, and none is as expected; the first one: %.160s",
-			s->judged, s->detail);
+			"%d message%s arrived, and none is as expected; the first one: %.160s",
+			s->judged, PLURAL_S(s->judged), s->detail);
 	else
 		check_end(check, REASON_CONTENT_TIMEOUT, "no message arrived in time");
 	return REASON_CONTENT_TIMEOUT;

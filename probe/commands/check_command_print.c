@@ -10,6 +10,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
+#include "proto/base/plural.h"
 #include "proto/seen.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -204,7 +205,8 @@ static void print_hops(struct check_command *o, const struct list *hops)
 		table_add(t, hop->address);
 		table_add(t, hop->total_us >= 0 ? milliseconds(text, hop->total_us) : NULL);
 		if (hop->certificate_days != UNSET)
-			table_printf(t, "%" PRId64 " days", hop->certificate_days);
+			table_printf(t, "%" PRId64 " day%s", hop->certificate_days,
+				PLURAL_S(hop->certificate_days));
 		else
 			table_add(t, NULL);
 	}
@@ -333,7 +335,7 @@ static void print_validity(struct check_command *o, const struct certificate *c)
 				  time_format(c->chain_ends_wall_ms, ends));
 	char *text = mem_printf("from %.10s until %.10s%s: %" PRId64 " day%s left",
 		time_format(c->not_before_wall_ms, from), time_format(c->not_after_wall_ms, until),
-		other, c->days, c->days == 1 ? "" : "s");
+		other, c->days, PLURAL_S(c->days));
 	line(o, "valid", text);
 	free(other);
 	free(text);
@@ -370,8 +372,7 @@ static void print_answer(struct check_command *o, const struct result *r)
 		line(o, "status", text);
 	}
 	if (r->bytes >= 0) {
-		snprintf(text, sizeof(text), "%" PRId64 " byte%s", r->bytes,
-			r->bytes == 1 ? "" : "s");
+		snprintf(text, sizeof(text), "%" PRId64 " byte%s", r->bytes, PLURAL_S(r->bytes));
 		line(o, "body", text);
 	}
 	line(o, r->bytes >= 0 ? "" : "body", r->body_excerpt);
@@ -496,7 +497,7 @@ static void table_end(struct check_command *o)
 	for (size_t i = 0; i < ARRAY_LEN(o->found); i++)
 		all += o->found[i];
 	fprintf(o->out, "%s%" PRId64 " check%s", args_has(&o->args, "explain") ? "" : "\n", all,
-		all == 1 ? "" : "s");
+		PLURAL_S(all));
 	for (size_t i = 0; i < ARRAY_LEN(o->found); i++) {
 		if (o->found[i] == 0)
 			continue;

@@ -369,6 +369,6 @@ def test_apply_parents_in_use(lab: Lab) -> None:
     here = Installation(lab)
     family = [("a", []), ("b", ["id-a"]), ("c", ["default/b", "a"]), ("d", ["c"])]
     here.apply({"monitors": [{"name": name, "external_id": f"id-{name}", "heartbeat": "1d", "parents": parents} for name, parents in family]})
-    check("monitor 'd' names it in 'parents'" in lab.cli(here.c, "monitor", "remove", "c").stderr, "the error names the child")
+    check("quorate: monitor 'c' is in use: monitor 'd' names it in 'parents'" in lab.cli(here.c, "monitor", "remove", "c").stderr, "the error names the child")
     here.run("monitor", "remove", "--org", "default", "--yes")
     equal(here.c.api.items(f"{V1}/monitors"), [], "the monitors that are left")

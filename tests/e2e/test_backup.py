@@ -44,7 +44,7 @@ def test_backup_restore(lab):
 
     folder = lab.file("backup")
     said = run(old, "backup", folder)
-    for words in ("3 regions", "3 probes, 2 monitors", "1 alerts (1 open)", "results since", "The link key and the secret key are inside"):
+    for words in ("3 regions", "3 probes, 2 monitors", "1 alert (1 open)", "results since", "The link key and the secret key are inside"):
         check(words in said, f"'{words}' in {said}")
     equal(said, run(old, "check", folder), "what check says of it")
     check("whole" in run(old, "check"), "check of the running coordinator")

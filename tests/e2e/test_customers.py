@@ -55,7 +55,7 @@ def test_customers(lab: Lab) -> None:
     check("its quota is 4" in said(lab, coordinator, "apply", "-f", acme, code=1), "the quota")
     check("0 created, 0 updated, 5 unchanged" in said(lab, coordinator, "apply", "-f", texts), "others are not concerned")
 
-    check("1 monitors match" in said(lab, coordinator, "monitor", "pause", "--label", "tier=gold", code=2), "nothing without --yes")
+    check("1 monitor matches; with --yes it is paused" in said(lab, coordinator, "monitor", "pause", "--label", "tier=gold", code=2), "nothing without --yes")
     said(lab, coordinator, "monitor", "pause", "--label", "tier=gold", "--yes")
     paused = said(lab, coordinator, "monitor", "list", "--state", "paused")
     check("website" in paused and "shop" not in paused, paused)

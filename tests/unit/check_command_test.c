@@ -200,7 +200,7 @@ static void people_are_told(void **state UNUSED)
 		TOLD("https://127.0.0.1:%s/", 2, "tls.wrong_name", "names        localhost"),
 		SAID("https://127.0.0.1:%s/ --no-verify --certificate-days-warning 3", 0, "UP "),
 		SAID("redirect http://localhost:%p/up --certificate-days-warning 3", 0,
-			"1 redirects to https://localhost:"),
+			"1 redirect to https://localhost:"),
 		TOLD("redirect http://localhost:%p/up --hop status:~302", 2, "http.redirect_hop",
 			"instead of 302"),
 		TOLD("redirect http://localhost:%p/out", 2, "dns.forbidden_address", "--allow"),

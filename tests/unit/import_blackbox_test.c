@@ -161,7 +161,7 @@ static void jobs_give_interval_and_module(void **state UNUSED)
 		"  timeout: 5s\n  service: a\n");
 	assert_contains(r.err, "its module is in none of the files");
 	assert_contains(r.err, "not a job of blackbox_exporter");
-	assert_contains(r.err, "1 sources whose files were not given");
+	assert_contains(r.err, "1 source whose files were not given");
 	assert_contains(r.err, "the job sets no __param_target");
 	assert_applies(r.out);
 	ran_free(&r);

@@ -84,7 +84,7 @@ static const struct import_case endpoints[] = {
 		  "minimum-reminder-interval: 1h}\n"),
 		SHOP "  interval: 30s\n  memo: call Bob\n  alert:\n    after: 1m\n    remind: "
 		     "1h\n" EXPECT("200", ""),
-		{"3 failures in a row, and 1 successes"}},
+		{"3 failures in a row, and 1 success:"}},
 	{"alerting: {slack: {default-alert: {failure-threshold: 2}}}\n" ENDPOINT(
 		 STATUS "  alerts: [{type: slack}]\n"),
 		SHOP "  alert:\n    after: 1m\n    recovered_after: 1m\n" EXPECT("200", ""), {0}},

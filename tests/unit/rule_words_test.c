@@ -18,23 +18,18 @@ static void test_words(void **state)
 		const char *words;
 	} table[] = {
 		{{1, 1, 1}, "no quorum: one probe decides"},
-		{{2, 2, 1},
-			"DOWN when 2 of 2 seats say down, UP when 1 say up; tolerates 0 lying of "
-			"2; 1 with a broken path and 0 silent"},
-		{{3, 2, 2},
-			"DOWN when 2 of 3 seats say down, UP when 2 say up; tolerates 1 lying of "
-			"3; with none lying, 1 with a broken path and 1 silent"},
-		{{3, 3, 2},
-			"DOWN when 3 of 3 seats say down, UP when 2 say up; tolerates 0 lying of "
-			"3; 2 with a broken path and 0 silent"},
-		{{3, 1, 1},
-			"DOWN when 1 of 3 seats say down, UP when 1 say up; tolerates 0 lying of "
-			"3; 0 with a broken path and 2 silent"},
-		{{5, 3, 2},
-			"DOWN when 3 of 5 seats say down, UP when 2 say up; tolerates 2 lying of "
-			"5; with none lying, 2 with a broken path and 2 silent"},
-		{{15, 10, 4}, "DOWN when 10 of 15 seats say down, UP when 4 say up; tolerates 5 "
-			      "lying of 15; with none lying, 9 with a broken path and 5 silent"},
+		{{2, 2, 1}, "DOWN when 2 of 2 seats say down, UP when 1 says up; "
+			    "tolerates 0 lying seats, or 1 broken path and 0 silent seats"},
+		{{3, 2, 2}, "DOWN when 2 of 3 seats say down, UP when 2 say up; "
+			    "tolerates 1 lying seat, or 1 broken path and 1 silent seat"},
+		{{3, 3, 2}, "DOWN when 3 of 3 seats say down, UP when 2 say up; "
+			    "tolerates 0 lying seats, or 2 broken paths and 0 silent seats"},
+		{{3, 1, 1}, "DOWN when 1 of 3 seats says down, UP when 1 says up; "
+			    "tolerates 0 lying seats, or 0 broken paths and 2 silent seats"},
+		{{5, 3, 2}, "DOWN when 3 of 5 seats say down, UP when 2 say up; "
+			    "tolerates 2 lying seats, or 2 broken paths and 2 silent seats"},
+		{{15, 10, 4}, "DOWN when 10 of 15 seats say down, UP when 4 say up; "
+			      "tolerates 5 lying seats, or 9 broken paths and 5 silent seats"},
 	};
 	char words[RULE_WORDS_SIZE];
 
