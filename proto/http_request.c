@@ -20,18 +20,17 @@ const char *http_response_error(const struct http_response *response, CURLcode c
 	return response->error[0] ? response->error : curl_easy_strerror(code);
 }
 
-CURL *http_request_new(const struct http_call *request)
+void http_request_reset(CURL *easy, const struct http_call *request)
 {
-	CURL *easy = curl_easy_init();
-
-	ensure(easy);
+	curl_easy_reset(easy);
 	CURL_SET(easy, URL, request->url);
 	CURL_SET(easy, PROTOCOLS_STR, request->https_only ? "https" : "http,https");
 	CURL_SET(easy, USERAGENT, "quorate/" QUORATE_VERSION);
 	CURL_SET(easy, NOSIGNAL, 1L);
 	CURL_SET(easy, HTTPHEADER, request->headers);
 	/* With Debian's default, libcurl parses the CA certificates for each connection: 95 ms of CPU. */
-	CURL_SET(easy, CAPATH, NULL);
+	if (!request->trusts_ca_directory)
+		CURL_SET(easy, CAPATH, NULL);
 	if (request->ca_file) {
 		CURL_SET(easy, CAINFO, request->ca_file);
 		CURL_SET(easy, CA_CACHE_TIMEOUT, 0L); /* so that a replaced file is used at once */
@@ -40,5 +39,13 @@ CURL *http_request_new(const struct http_call *request)
 		CURL_SET(easy, POSTFIELDS, request->body);
 	if (request->response)
 		http_response_attach(easy, request->response);
+}
+
+CURL *http_request_new(const struct http_call *request)
+{
+	CURL *easy = curl_easy_init();
+
+	ensure(easy);
+	http_request_reset(easy, request);
 	return easy;
 }

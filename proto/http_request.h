@@ -17,19 +17,23 @@ struct http_response {
 	char error[CURL_ERROR_SIZE];
 };
 
-/* Only the URL is required. */
+/* Only the URL is required, and it may be set later. */
 struct http_call {
 	const char *url;
 	bool https_only;
 	const char *ca_file; /* replaces the trusted certificates of the system */
+	/* Trusts the system's directory of certificates besides its bundle, as curl(1) does. This is too slow for a daemon. */
+	bool trusts_ca_directory;
 	/* These are borrowed until the transfer ends. */
 	struct curl_slist *headers;
 	const char *body;               /* makes it a POST */
 	struct http_response *response; /* NULL: the caller sets CURLOPT_WRITEFUNCTION */
 };
 
-/* A handle for curl_loop_start_within(), which the caller frees. Redirects are not followed. */
+/* Returns a handle, which the caller frees. Redirects are not followed. */
 CURL *http_request_new(const struct http_call *request);
+/* Replaces all options of EASY by those of REQUEST. EASY keeps its connections. */
+void http_request_reset(CURL *easy, const struct http_call *request);
 /* Empties RESPONSE, and lets EASY write to it. */
 void http_response_attach(CURL *easy, struct http_response *response);
 /* Describes CODE, which is not CURLE_OK. */

@@ -24,8 +24,7 @@ struct client *client_open(const struct client_options *options, FILE *err)
 	struct client *c = mem_alloc(sizeof(*c));
 
 	c->err = err;
-	c->curl = curl_easy_init();
-	ensure(c->curl != NULL);
+	c->curl = http_request_new(&(struct http_call){0});
 	if (client_take_url(c, options) == -1 || client_take_trust(c, options) == -1 ||
 		client_take_key(c, options) == -1) {
 		client_close(c);
@@ -132,15 +131,11 @@ struct curl_slist *client_prepare(struct client *c, const char *method, const ch
 	struct curl_slist *headers = NULL;
 	char *url = mem_printf("%s%s", c->base, path);
 
-	curl_easy_reset(c->curl);
+	http_request_reset(c->curl, &(struct http_call){.url = url, .trusts_ca_directory = true});
 	c->problem[0] = '\0';
-	curl_easy_setopt(c->curl, CURLOPT_URL, url);
-	curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(c->curl, CURLOPT_CUSTOMREQUEST, method);
-	curl_easy_setopt(c->curl, CURLOPT_USERAGENT, "quorate/" QUORATE_VERSION);
 	curl_easy_setopt(c->curl, CURLOPT_ERRORBUFFER, c->problem);
 	curl_easy_setopt(c->curl, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_TIMEOUT_MS);
-	curl_easy_setopt(c->curl, CURLOPT_NOSIGNAL, 1L);
 	client_set_trust(c);
 	if (c->socket)
 		curl_easy_setopt(c->curl, CURLOPT_UNIX_SOCKET_PATH, c->socket);

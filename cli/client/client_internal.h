@@ -7,10 +7,10 @@
 #include "cli/client/client.h"
 #include "cli/client/login_file.h"
 #include "proto/base/buf.h"
+#include "proto/http_request.h"
 #include "proto/pin.h"
 #include "proto/tls_owner.h"
 
-#include <curl/curl.h>
 #include <stdbool.h>
 #include <stdio.h>
 

@@ -44,14 +44,14 @@ void pool_post(struct pool *pool, const char *path, const json_t *body, void *ar
 {
 	struct transfer *t = mem_alloc(sizeof(*t));
 	char *text = body ? dump_json(body, JSON_COMPACT) : mem_strdup("");
-	CURL *curl = curl_easy_init();
+	CURL *curl = http_request_new(&(struct http_call){0});
 
 	t->arg = arg;
 	t->client = *pool->client;
 	t->client.curl = curl;
 	t->client.tls = (struct tls_owner){0};
 	t->client.err = open_memstream(&t->messages, &t->messages_bytes);
-	ensure(text && curl && t->client.err);
+	ensure(text && t->client.err);
 	t->headers = curl_slist_append(
 		client_prepare(&t->client, "POST", path), "Content-Type: application/json");
 	client_collect(&t->client, &t->received);

@@ -7,8 +7,8 @@
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/permission.h"
+#include "proto/http_request.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -93,16 +93,12 @@ static struct curl_slist *prepare(
 	if (condition)
 		headers = curl_slist_append(headers, condition);
 	free(condition);
-	curl_easy_setopt(curl, CURLOPT_URL, source->http_sd);
 	curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-	curl_easy_setopt(curl, CURLOPT_USERAGENT, "quorate/" QUORATE_VERSION);
-	curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 1L);
 	curl_easy_setopt(curl, CURLOPT_MAXREDIRS, REDIRECTS_MAX);
 	curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
 	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)source->timeout_ms);
-	curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, write_cb);
 	curl_easy_setopt(curl, CURLOPT_WRITEDATA, a);
 	curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, header_cb);
@@ -153,12 +149,11 @@ int reader_http(const struct discover_source *source, struct reader_memory *memo
 {
 	char token[INPUT_ROOM(TOKEN_MAX_BYTES)];
 	struct answer a = {.text = texts_add(out, source->http_sd)};
-	CURL *curl = curl_easy_init();
-	struct curl_slist *headers;
+	CURL *curl = http_request_new(
+		&(struct http_call){.url = source->http_sd, .trusts_ca_directory = true});
+	struct curl_slist *headers = prepare(curl, source, memory->body ? memory->etag : NULL, &a);
 	int result = 0;
 
-	ensure(curl);
-	headers = prepare(curl, source, memory->body ? memory->etag : NULL, &a);
 	if (source->token_file)
 		result = read_token(source->token_file, token, why);
 	if (result == 0 && source->token_file) {

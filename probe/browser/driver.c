@@ -6,8 +6,8 @@
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/http_request.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -28,7 +28,7 @@ struct driver {
 	atomic_bool is_broken;
 	CURL *curl;
 	struct curl_slist *headers;
-	struct buf response;
+	struct http_response response;
 	char *session, *version;
 	int64_t deadline_at_ms;
 	char error[256];
@@ -54,11 +54,6 @@ static int spawn(pid_t *pid)
 	return error;
 }
 
-static size_t on_data(char *data, size_t size, size_t n, void *arg)
-{
-	return buf_add(arg, data, size * n) == 0 ? size * n : 0;
-}
-
 struct driver *driver_new(void)
 {
 	pid_t pid;
@@ -66,16 +61,13 @@ struct driver *driver_new(void)
 		return NULL;
 	struct driver *d = mem_alloc(sizeof(*d));
 	d->pid = pid;
-	buf_init(&d->response, RESPONSE_MAX_BYTES);
-	d->curl = curl_easy_init();
+	buf_init(&d->response.body, RESPONSE_MAX_BYTES);
 	d->headers = curl_slist_append(
 		curl_slist_append(NULL, "Content-Type: application/json"), "Expect:");
-	ensure(d->curl != NULL && d->headers != NULL);
-	curl_easy_setopt(d->curl, CURLOPT_HTTPHEADER, d->headers);
+	ensure(d->headers != NULL);
+	d->curl = http_request_new(
+		&(struct http_call){.headers = d->headers, .response = &d->response});
 	curl_easy_setopt(d->curl, CURLOPT_PROXY, "");
-	curl_easy_setopt(d->curl, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(d->curl, CURLOPT_WRITEFUNCTION, on_data);
-	curl_easy_setopt(d->curl, CURLOPT_WRITEDATA, &d->response);
 	return d;
 }
 
@@ -93,7 +85,7 @@ void driver_free(struct driver *d)
 	waitpid(d->pid, NULL, 0);
 	curl_easy_cleanup(d->curl);
 	curl_slist_free_all(d->headers);
-	buf_clear(&d->response);
+	buf_clear(&d->response.body);
 	free(d->session);
 	free(d->version);
 	free(d);
@@ -139,7 +131,7 @@ static CURLcode transfer(struct driver *d, const char *path, const json_t *body)
 	char *url = mem_printf("http://127.0.0.1:" PORT "/session%s", path);
 	char *text = dump_json(body, JSON_COMPACT);
 	ensure(text != NULL);
-	buf_reset(&d->response);
+	buf_reset(&d->response.body);
 	curl_easy_setopt(d->curl, CURLOPT_URL, url);
 	curl_easy_setopt(d->curl, CURLOPT_POSTFIELDS, text);
 	curl_easy_setopt(d->curl, CURLOPT_TIMEOUT_MS, (long)left_ms);
@@ -177,8 +169,8 @@ static json_t *post(struct driver *d, const char *path, const json_t *body)
 		return NULL;
 	}
 	curl_easy_getinfo(d->curl, CURLINFO_RESPONSE_CODE, &status);
-	json_t *response =
-		json_loadb(buf_text(&d->response), d->response.size_bytes, JSON_ALLOW_NUL, NULL);
+	json_t *response = json_loadb(
+		buf_text(&d->response.body), d->response.body.size_bytes, JSON_ALLOW_NUL, NULL);
 	json_t *value = json_object_get(response, "value");
 	if (status != 200 || value == NULL) {
 		note_refusal(d, value);
@@ -251,7 +243,7 @@ const char *driver_open(struct driver *d, int proxy_port, bool verify, const cha
 {
 	json_t *wanted = capabilities(proxy_port, verify, extension), *value;
 	/* The driver does not listen at once. */
-	while ((value = post(d, "", wanted)) == NULL && d->response.size_bytes == 0 &&
+	while ((value = post(d, "", wanted)) == NULL && d->response.body.size_bytes == 0 &&
 		driver_pause(d))
 		continue;
 	json_decref(wanted);
