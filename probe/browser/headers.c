@@ -2,6 +2,7 @@
 #include "probe/browser/headers.h"
 
 #include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -32,7 +33,9 @@ char *headers_extension_new(void)
 	json_t *manifest = json_pack("{si ss ss ss s[s] s[s]}", "manifest_version", 3, "name",
 		"quorate", "version", "1", "key", key, "permissions", "declarativeNetRequest",
 		"host_permissions", "<all_urls>");
-	int status = json_dump_file(manifest, path, 0), error = errno;
+	char *text = dump_json(manifest, 0);
+	int status = file_replace_text(path, text, 0666, FILE_NO_SYNC), error = errno;
+	free(text);
 	json_decref(manifest);
 	free(path);
 	if (status == 0)

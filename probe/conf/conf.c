@@ -10,6 +10,7 @@
 #include "proto/capabilities.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "proto/schema/yaml.h"
 #include "proto/joinstring.h"
 #include "proto/link/link.h"
@@ -71,9 +72,9 @@ static int check_proxies(const void *value, const char **why)
 	int port;
 	*why = "NAME: http://HOST:PORT, without a path or credentials";
 	for (size_t i = 0; i < proxies->n; i++) {
-		const char *address = proxies->item[i].value;
-		if (strncmp(address, "http://", 7) != 0 || strchr(address, '@') != NULL ||
-			net_split_target(address + 7, host, &port) != 0)
+		const char *address = url_after(proxies->item[i].value, "http");
+		if (address == NULL || strchr(address, '@') != NULL ||
+			net_split_target(address, host, &port) != 0)
 			return -1;
 	}
 	return 0;

@@ -8,10 +8,10 @@
 #include "coordinator/store/sqlite/export.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -242,18 +242,10 @@ static int import_into(struct import *im, import_fn told, void *arg)
 /* A key that is there already stays. */
 static int write_key(const char *file, const struct seal_key *key, char why[WHY_SIZE])
 {
-	if (access(file, F_OK) == 0)
+	if (access(file, F_OK) == 0 || file_create(file, key->byte, sizeof(key->byte), 0600) == 0)
 		return 0;
-	int fd = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	bool written = fd != -1 &&
-		       write(fd, key->byte, sizeof(key->byte)) == (ssize_t)sizeof(key->byte) &&
-		       fsync(fd) == 0;
-
-	if (!written)
-		snprintf(why, WHY_SIZE, "%s: %s", file, strerrordesc_np(errno));
-	if (fd != -1)
-		close(fd);
-	return written ? 0 : -1;
+	snprintf(why, WHY_SIZE, "%s: %s", file, strerrordesc_np(errno));
+	return -1;
 }
 
 int postgres_import(const char *folder, const struct store_place *to, import_fn told, void *arg,
