@@ -161,7 +161,7 @@ layer == "" { next }
 }
 
 # A string that is only a scheme, or only its delimiter, serves to take a URL apart. Formats and messages have more in them.
-FILENAME != "proto/base/url.c" && FILENAME != "probe/conf/conf.c" {
+FILENAME != "proto/base/url.c" {
 	code = $0
 	gsub(/\/\*.*(\*\/|$)|^[ \t]*\*[ \/].*$/, "", code)
 	if (code ~ /"([A-Za-z]*:\/\/|https?:|wss?:)"/)
@@ -181,20 +181,76 @@ layer ~ /^coordinator/ {
 		fault("the kind, state and severity of an alert are compared as enums: see alert_view_of()")
 }
 
-# Each of these jobs is done in one place. The exceptions move files or folders that are complete, or are not HTTP of our own.
+# Adds a job that is done in one place. A line that matches CALLS breaks RULE, unless except() names its file.
+function job(calls, rule) {
+	job_calls[++jobs] = "(^|[^A-Za-z0-9_.>])(" calls ")"
+	job_rule[jobs] = rule
+}
+
+# FILES, which are separated by spaces, may make the calls of the job that was added last.
+function except(files, i, n, name) {
+	n = split(files, name, " ")
+	for (i = 1; i <= n; i++) excepted[jobs, name[i]] = 1
+}
+
+# The file that does a job comes first. Each other exception says why its job is a different one.
+BEGIN {
+	job("SSL_CTX_new(_ex)? *[(]", "TLS is set up by probe/tls/tls_setup.c")
+	except("probe/tls/tls_setup.c")
+	except("coordinator/door/tls.c")      # the server side
+	except("coordinator/door/handover.c") # between coordinators, which trust only their own key
+	except("probe/tls/openssl_trim.c proto/monitor/client_certificate.c") # test a configuration or a key, and never connect
+
+	job("(connect|bufferevent_socket_connect(_hostname)?|BIO_(new_|do_)?connect) *[(]", "connections are opened by probe/engine/connector.c")
+	except("probe/engine/connector.c")
+	except("probe/checks/exchange.c probe/commands/doctor_dns.c") # UDP
+	except("probe/checks/dns.c")           # an attempt of a race that can change between UDP and TCP
+	except("probe/net/resolver_channel.c") # for c-ares
+	except("probe/net/net.c probe/daemon_requests.c") # route lookups, which send nothing
+	except("proto/base/unix_socket.c probe/checks/browser.c probe/commands/doctor_browser.c coordinator/door/visitor.c") # Unix sockets
+	except("coordinator/door/handover.c coordinator/door/snapshot_link.c") # between coordinators
+	except("probe/commands/doctor_link.c probe/commands/doctor_visit.c cli/commands/setup_system.c") # test a path to the coordinator
+
+	job("curl_easy_(init|duphandle) *[(]", "an HTTP request is made with http_request_new()")
+	except("proto/http_request.c")
+	except("probe/engine/curl_handles.c")              # for checks, whose monitor decides every option
+	except("coordinator/notify/channels/submission.c") # SMTP
+	except("probe/link/dial.c probe/link/enroller.c probe/commands/join.c") # to the door: dial_set() sets their options
+
+	job("f(re)?open *[(]|creat *[(]|O_(CREAT|TRUNC|TMPFILE)|BIO_new_file *[(]", "files are written with file_replace() or file_create()")
+	except("proto/base/file.c")
+	except("cli/commands/alert_picture.c cli/commands/import.c probe/commands/check_command.c") # the user may name a pipe or a device
+	except("cli/commands/cli.c")  # prints a secret if, and only if, its file cannot be created
+	except("cli/commands/edit.c") # streams YAML into a temporary file
+	except("probe/link/spool.c")  # appends to segments
+	except("coordinator/store/postgres/postgres.c") # opens the key file, which seal_key_load() fills only if it is empty
+	# These create files without content: locks, markers, reserved space, and databases for SQLite to fill.
+	except("coordinator/backup/restore.c coordinator/door/default_certificate.c coordinator/store/sqlite/disk.c")
+	except("coordinator/store/sqlite/folder.c coordinator/store/sqlite/archive.c coordinator/store/sqlite/archive_history.c")
+
+	job("(rename|mko?stemp)[(]", "files are replaced with file_replace()")
+	except("proto/base/file.c")
+	# These move files or folders that are complete.
+	except("coordinator/admin.c coordinator/door/own_certificate.c coordinator/store/sqlite/sqlite.c")
+	except("coordinator/backup/backup.c coordinator/backup/import.c coordinator/backup/machine_files.c coordinator/backup/restore.c")
+
+	job("(fread|getdelim)[(]", "files are read with file_read()")
+	except("proto/base/file.c")
+	except("cli/import/sqlite.c") # reads only a file's header
+
+	job("json_dump(s|f|fd|_file)[(]", "JSON is written with dump_json(), which keeps decimals short")
+	except("proto/base/dump.c")
+	except("probe/http/http_same.c") # probes of all versions must compute the same digest
+}
+
 {
 	code = $0
 	gsub(/\/\*.*(\*\/|$)|^[ \t]*\*[ \/].*$/, "", code)
-	if (code ~ /(^|[^A-Za-z0-9_.>])(rename|mko?stemp)\(/ &&
-		FILENAME !~ /^(proto\/base\/file|coordinator\/(admin|backup\/(backup|import|machine_files|restore)|door\/own_certificate|store\/sqlite\/sqlite))\.c$/)
-		fault("files are replaced with file_replace()")
-	if (code ~ /(^|[^A-Za-z0-9_])(fread|getdelim)\(/ && FILENAME != "cli/import/sqlite.c")
-		fault("files are read with file_read()")
-	# http_same.c: probes of all versions must compute the same digest.
-	if (code ~ /(^|[^A-Za-z0-9_])json_dump(s|f|fd)\(/ && FILENAME !~ /^(proto\/base\/dump|probe\/http\/http_same)\.c$/)
-		fault("JSON is written with dump_json(), which keeps decimals short")
-	if (layer ~ /^coordinator/ && code ~ /curl_easy_init\(/ && FILENAME != "coordinator/notify/channels/submission.c")
-		fault("an HTTP request is made with http_request_new()")
+	# Opening a file to read it, or to discard output, writes nothing.
+	gsub(/fopen\(([^;]*, "r[be]*"|"\/dev\/null", "we")\)/, "", code)
+	for (i = 1; i <= jobs; i++)
+		if (code ~ job_calls[i] && !((i, FILENAME) in excepted))
+			fault(job_rule[i])
 }
 
 # clang-format would give each member of a row its own line, and the table could no longer be read as one.

@@ -47,6 +47,7 @@ expect cli/x.c 'takes URLs apart' '	host = strstr(url, "://") + 3;'
 expect cli/x.c 'takes URLs apart' '	*tls = strncmp(url, "https://", 8) == 0;'
 expect cli/x.c 'takes URLs apart' '	tls = strncasecmp(url, "https:", 6) == 0;'
 expect cli/x.c '' '	url = mem_printf("https://%s/", host); /* not "://" */'
+expect probe/conf/conf.c 'takes URLs apart' '	if (strncmp(address, "http://", 7) != 0)'
 expect proto/base/url.c '' '	host = strstr(url, "://") + 3;'
 expect coordinator/x.c 'must not be included by coordinator/' '#include "probe/engine/check.h"'
 
@@ -96,8 +97,29 @@ expect coordinator/api/x.c '' '	set(out, "severity", severity_names[view.severit
 expect cli/commands/x.c 'replaced with file_replace' '	return rename(part, path);'
 expect cli/commands/x.c 'read with file_read' '	n = fread(text, 1, sizeof(text), file);'
 expect cli/commands/x.c 'written with dump_json' '	char *text = json_dumps(value, 0);'
-expect coordinator/notify/x.c 'made with http_request_new' '	CURL *easy = curl_easy_init();'
+expect probe/checks/x.c 'written with dump_json' '	status = json_dump_file(value, path, 0);'
 expect cli/commands/x.c '' '	monitor_rename(m); /* not json_dumps() */'
+
+for file in probe/checks/x.c coordinator/notify/x.c cli/client/x.c proto/x.c; do
+	expect $file 'TLS is set up by' '	SSL_CTX *ctx = SSL_CTX_new(TLS_client_method());'
+	expect $file 'connections are opened by' '	if (connect(fd, to, n) == -1)'
+	expect $file 'made with http_request_new' '	CURL *easy = curl_easy_init();'
+	expect $file 'files are written with' '	FILE *out = fopen(path, "we");'
+done
+expect probe/checks/x.c 'TLS is set up by' '	ctx = SSL_CTX_new_ex(NULL, NULL, method);'
+expect probe/checks/x.c 'connections are opened by' '	BIO *bio = BIO_new_connect(target);'
+expect coordinator/door/x.c 'connections are opened by' '	bufferevent_socket_connect(bev, to, n);'
+expect probe/checks/x.c '' '	curl_loop_connect(cl, easy); type->connect(c); /* not connect() */'
+expect cli/client/x.c 'made with http_request_new' '	copy = curl_easy_duphandle(easy);'
+expect cli/commands/x.c 'files are written with' '	FILE *out = fopen(path, "r+e");'
+expect cli/commands/x.c 'files are written with' '	FILE *out = fopen('
+expect cli/commands/x.c 'files are written with' '	fd = open(path, O_WRONLY | O_TRUNC);'
+expect cli/commands/x.c 'files are written with' '	fd = open(path, O_WRONLY|O_CREAT|O_EXCL, 0600);'
+expect cli/commands/x.c '' '	FILE *in = fopen(path, "re");'
+expect cli/commands/x.c '' '	FILE *quiet = fopen("/dev/null", "we");'
+# An exception holds for one job only.
+expect probe/checks/dns.c '' '	if (connect(fd, to, n) == -1)'
+expect probe/checks/dns.c 'TLS is set up by' '	SSL_CTX *ctx = SSL_CTX_new(TLS_client_method());'
 
 expect coordinator/registry/x.c 'several members on a line' 'static const struct field fields[] = {'
 expect coordinator/registry/x.c 'several members on a line' '		.type = FIELD_STRING,'
