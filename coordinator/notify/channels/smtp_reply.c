@@ -1,7 +1,34 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/smtp_reply.h"
 
+#include "proto/base/utf8.h"
+
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+int smtp_reply_status(const char *line, size_t n)
+{
+	int status = 0;
+	for (size_t i = 0; i < 3; i++) {
+		if (i == n || line[i] < '0' || line[i] > '9')
+			return 0;
+		status = 10 * status + line[i] - '0';
+	}
+	return status;
+}
+
+bool smtp_reply_read_refusal(const char *line, size_t n, char out[CHANNEL_WHY_SIZE])
+{
+	if (n < 4 || (line[0] != '4' && line[0] != '5'))
+		return false;
+	char *clean = utf8_clean(line, n, CHANNEL_WHY_SIZE - 1);
+	clean[strcspn(clean, "\r\n")] = '\0';
+	snprintf(out, CHANNEL_WHY_SIZE, "%s", utf8_replace_controls(clean, ' '));
+	utf8_trim(out);
+	free(clean);
+	return true;
+}
 
 #define AT(stage) (1u << (stage))
 #define ANYWHERE  (AT(SMTP_SESSION) | AT(SMTP_RECIPIENT) | AT(SMTP_CONTENT))

@@ -5,7 +5,6 @@
 #include "proto/base/thread_task.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/utf8.h"
 #include "proto/http_request.h"
 
 #include <pthread.h>
@@ -117,31 +116,14 @@ static int on_trace(CURL *easy UNUSED, curl_infotype type, char *data, size_t n,
 	return 0;
 }
 
-/* The status at the beginning of LINE, which has N bytes; 0: there is none. */
-static int status_of(const char *line, size_t n)
-{
-	int status = 0;
-	for (size_t i = 0; i < 3; i++) {
-		if (i == n || line[i] < '0' || line[i] > '9')
-			return 0;
-		status = 10 * status + line[i] - '0';
-	}
-	return status;
-}
-
 /* Keeps the status for each recipient, and for people the answers that refuse something: "550 5.1.1 no such user". */
 static size_t on_answer(char *line, size_t one, size_t n, void *arg)
 {
 	struct smtp_session *d = arg;
 	if (d->stage == SMTP_RECIPIENT)
-		d->rcpt_status[d->n_rcpt - 1] = status_of(line, one * n);
-	if (one * n < 4 || (line[0] != '4' && line[0] != '5'))
+		d->rcpt_status[d->n_rcpt - 1] = smtp_reply_status(line, one * n);
+	if (!smtp_reply_read_refusal(line, one * n, d->answer))
 		return one * n;
-	char *clean = utf8_clean(line, one * n, sizeof(d->answer) - 1);
-	clean[strcspn(clean, "\r\n")] = '\0';
-	snprintf(d->answer, sizeof(d->answer), "%s", utf8_replace_controls(clean, ' '));
-	utf8_trim(d->answer);
-	free(clean);
 	d->refusal = smtp_reply_judge(d->stage, d->answer);
 	d->refused_at = d->stage;
 	if (d->stage == SMTP_RECIPIENT)
@@ -290,7 +272,8 @@ static enum delivery_outcome judge(const struct smtp_session *d)
 		return d->refusal == DELIVERY_DEAD ? DELIVERY_FAILED : d->refusal;
 	}
 	/* The last refusal counts only if it ended the session. It may be that of one recipient. */
-	bool ended_it = d->status >= 400 && d->status == status_of(d->answer, strlen(d->answer)) &&
+	bool ended_it = d->status >= 400 &&
+			d->status == smtp_reply_status(d->answer, strlen(d->answer)) &&
 			(d->refused_at != SMTP_RECIPIENT || d->refusal != DELIVERY_DEAD);
 	return ended_it ? d->refusal : DELIVERY_FAILED;
 }
