@@ -26,7 +26,7 @@ json_t *openapi_parameters(const struct route *route);
  *   [TYPE] {TYPE}        a list; an object whose members have any name
  *   &NAME                the schema of this name; object&NAME says besides that it is an object
  *   result               what the member of this name is in a result
- *   NAME                 an object of openapi_objects.c, written in this place
+ *   NAME                 an object of openapi_objects.h, written in this place
  */
 struct openapi_member {
 	const char *name, *type, *doc;
@@ -45,8 +45,9 @@ json_t *openapi_object(const json_t *schemas, const struct object *object);
 void openapi_extend(json_t *schemas, const char *name, const struct openapi_member *members);
 
 /* ---- openapi_objects.c */
-const struct object *openapi_find_object(const char *name);            /* or NULL */
-const struct object *openapi_objects_next(const struct object *after); /* NULL: the first */
+const struct object *openapi_find_object(const char *name); /* or NULL */
+/* Adds the objects that have a schema of their own to SCHEMAS. */
+void openapi_add_objects(json_t *schemas);
 
 /* ---- openapi_schemas.c: all schemas of the document, a new reference. Where an answer always has
  * members that a request may leave out, the schema X has a companion "X_answer". */

@@ -341,9 +341,7 @@ json_t *openapi_schemas(void)
 	json_t *out = json_object();
 
 	add_resources(out);
-	for (const struct object *o = NULL; (o = openapi_objects_next(o));)
-		if (o->doc)
-			json_object_set_new(out, o->name, openapi_object(out, o));
+	openapi_add_objects(out);
 	json_object_set_new(json_object_get(out, "apply"), "additionalProperties", json_false());
 	json_object_set_new(json_object_get(out, "status_files"), "additionalProperties",
 		json_pack("{s:s}", "type", "string"));
