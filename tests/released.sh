@@ -1,14 +1,25 @@
 #!/bin/sh
-# Builds the programs of each version that tests/released names, into build/released/VERSION, for the tests that run them
+# Builds the programs of versions that tests/released names, into build/released/VERSION, for the tests that run them
 # beside the current ones. A second run does nothing. Where the history does not reach back to a version (a shallow clone, an
 # unpacked archive) build/released/VERSION/missing says so, and those tests report that they were skipped.
 #
 #   make released          (MAKE=…: the make that called, whose jobs are shared)
 #
+# It builds the oldest version, the two newest, and those that a test names as Released("VERSION"). With FULL=1, it builds all.
+# --list only prints these versions.
+#
 # With --packages, it also builds what operators installed then: the version's packages, in build/released/VERSION/packages/, and its
 # Ansible collection, in build/released/VERSION/ansible/. A version after --packages limits the run to that version.
 set -eu
 cd "$(dirname "$0")/.."
+
+all() { awk '/^[^#]/ { print $1 }' tests/released; }
+is_wanted() { # VERSION
+    [ "${FULL:-}" = 1 ] || { all | head -n 1 && all | tail -n 2; } | grep -Fqx "$1" || grep -Fq "Released(\"$1\")" tests/e2e/*.py
+}
+wanted() { for version in $(all); do if is_wanted "$version"; then echo "$version"; fi; done; }
+if [ "${1:-}" = --list ]; then wanted && exit; fi
+
 mkdir -p build/released
 exec 9>build/released/.lock && flock 9 # two makes may want them at once
 
@@ -62,8 +73,9 @@ package() { # VERSION COMMIT FOLDER
     rm -rf "$3/source"
 }
 
-grep -v '^#' tests/released | while read -r version commit; do
-    [ "${2:-$version}" = "$version" ] || continue
+for version in ${2:-$(wanted)}; do
+    commit=$(awk -v version="$version" '$1 == version { print $2 }' tests/released)
+    [ -n "$commit" ] || { echo "tests/released.sh: no version $version; accepted: $(all | xargs)" >&2; exit 2; }
     folder=build/released/$version
     [ "$(cat "$folder/.done" 2>/dev/null)" = "$commit" ] || build "$version" "$commit" "$folder"
     if [ "${1:-}" = --packages ] && [ -e "$folder/.done" ] && [ ! -e "$folder/packages" ]; then package "$version" "$commit" "$folder"; fi

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Released versions, beside the current one: their programs (`make released`), and what tests/released-interface says of them."""
+import functools
 import json
 import os
 import re
@@ -9,7 +10,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from lab import BUILD, REGIONS, ROOT, WAIT_S, Child, Coordinator, Failure, Lab, Skip, equal, read, wait_for
+from lab import BUILD, REGIONS, ROOT, WAIT_S, Child, Coordinator, Failure, Lab, Skip, check, equal, read, wait_for
 from test_join import Joined
 
 
@@ -38,6 +39,7 @@ class Released(Programs):
     def __init__(self, version: str) -> None:
         super().__init__(os.path.join(ROOT, "build/released", version))
         self.interface = os.path.join(ROOT, "tests/released-interface", version)
+        check(version in built_versions(), f"{version} is built only with FULL=1; see tests/released.sh")
         missing, done = os.path.join(self.folder, "missing"), os.path.join(self.folder, ".done")
         wait_for(lambda: os.path.exists(done) or os.path.exists(missing), f"{self.folder} (make released)", 90, asserts=False)
         if os.path.exists(missing):
@@ -55,16 +57,33 @@ def versions() -> list[str]:
     return [line.split()[0] for line in lines if line and not line.startswith("#")]
 
 
+@functools.cache
+def built_versions() -> list[str]:
+    """The versions whose programs `make released` builds, the oldest first."""
+    return subprocess.run(["sh", os.path.join(ROOT, "tests/released.sh"), "--list"], capture_output=True, text=True, check=True).stdout.split()
+
+
 def has_option(version: str, option: str) -> bool:
     return f"monitors.yml {option}" in json.loads(read(os.path.join(ROOT, "tests/released-interface", version, "quorate-coordinator.json")))
 
 
 def each_version(lab: Lab, test: Callable[[Lab, str], None], without: str | None = None) -> None:
-    """Runs TEST for every released version, each in a lab of its own; or only for those WITHOUT a monitor option."""
+    """Runs TEST, which needs a version's programs, for the oldest version and the two newest, or with FULL=1 for all.
+    With WITHOUT, it chooses among the built versions that lack this monitor option."""
+    chosen = [version for version in built_versions() if not (without and has_option(version, without))]
+    run_each(lab, test, chosen if os.environ.get("FULL") == "1" else chosen[:1] + chosen[1:][-2:])
+
+
+def each_record(lab: Lab, test: Callable[[Lab, str], None]) -> None:
+    """Runs TEST, which needs only a version's files in tests/released-interface, for every released version."""
+    run_each(lab, test, versions())
+
+
+def run_each(lab: Lab, test: Callable[[Lab, str], None], chosen: list[str]) -> None:
+    """Each version gets a lab of its own."""
+    check(chosen, "a version to test")
     os.chmod(lab.dir, 0o711)  # servers that run as nobody have their files below it
-    for version in versions():
-        if without and has_option(version, without):
-            continue
+    for version in chosen:
         with Lab(lab.file(version)) as own:
             try:
                 test(own, version)

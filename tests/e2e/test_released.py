@@ -7,7 +7,7 @@ import subprocess
 from lab import ROOT, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Receiver, Site, run
-from released import NOW, Programs, Released, certificate, each_version, joined, tour
+from released import NOW, Programs, Released, certificate, each_record, each_version, joined, tour
 from stored import load_state, open_state, save_state, state_sample, write_state
 
 
@@ -97,7 +97,7 @@ def check_files(lab: Lab, folder: str, programs: Programs) -> None:
 @needs(check=True)
 def test_released_files(lab: Lab) -> None:
     """Configuration and monitors of each released version, with every key that it had, are accepted as they stand."""
-    each_version(lab, lambda lab, version: check_files(lab, os.path.join(ROOT, "tests/released-interface", version), NOW))
+    each_record(lab, lambda lab, version: check_files(lab, os.path.join(ROOT, "tests/released-interface", version), NOW))
 
 
 @needs("netns", "released")
@@ -115,7 +115,7 @@ def test_released_state(lab: Lab) -> None:
 @needs(check=True)
 def test_released_sample(lab: Lab) -> None:
     """The same of what lies in tests/released-interface, for which no old program is needed."""
-    each_version(lab, lambda lab, version: open_state(load_state(lab, state_sample(version)), NOW))
+    each_record(lab, lambda lab, version: open_state(load_state(lab, state_sample(version)), NOW))
 
 
 @needs("released")
