@@ -3,7 +3,7 @@
 from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Site
-from released import NOW, Released, each_version, versions
+from released import NOW, Released, each_version
 from test_join import Joined
 
 MONITORS = "/api/v1/monitors"
@@ -80,7 +80,7 @@ def add(c, **monitors):
 @needs("released")
 def test_follow_stored(lab: Lab) -> None:
     """Stored monitors keep their meaning in an upgrade, an export, an edit and a rollback, and `--follow` can be turned off again."""
-    released = Released(versions()[-1])
+    released = Released("0.3.0")
     c = released.run(lab.coordinator()).start(60)
     lab.regions(c, ["tokyo"])
     add(c, old=FOLLOW, old_step=step(), switched={})

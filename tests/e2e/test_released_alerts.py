@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The state of the coordinator 0.3.0 with an open alert of every kind. `make e2e TEST=write_open_alerts` has written the sample."""
+"""The state of released coordinators with an open alert of every kind. `make e2e TEST=write_open_alerts` writes the newest one's sample."""
 import calendar
 import functools
 import json
@@ -10,13 +10,12 @@ from typing import Any
 from lab import REGIONS, ROOT, Lab, check, equal, read, wait_for
 from needs import needs
 from peers import Receiver, run
-from released import NOW, Programs, Released
+from released import NOW, Programs, Released, run_each, versions
 from scripted import ScriptedProbe
 from test_clock import WallClock
 from test_released_objects import save
 
-VERSION = "0.3.0"
-SAMPLE = os.path.join(ROOT, f"tests/e2e/samples/open-alerts-{VERSION}.tar.xz")
+FIRST = "0.3.0"  # this version and all later ones have a sample
 BEGIN = calendar.timegm((2027, 1, 27, 12, 0, 0))  # by the coordinator's clock; the error budget for the rest of this month is 3 s
 HOUR_S = 3600
 LOST = "osaka"  # this probe has no seats
@@ -48,6 +47,10 @@ objectives:
   - {name: objective, monitors: [flapping], target: 99.999%}
 """
 DOWN = {"verdict": "down", "reason": "http.status", "status": 503, "detail": "status 503"}
+
+
+def sample_of(version: str) -> str:
+    return os.path.join(ROOT, f"tests/e2e/samples/open-alerts-{version}.tar.xz")
 
 
 def crossed(threshold: str, reason: str, **more: Any) -> dict[str, Any]:
@@ -125,9 +128,10 @@ class World:
 
 @needs("released", "by_name")
 def test_write_open_alerts(lab: Lab) -> None:
-    """Lets the released coordinator write the sample of released_alerts."""
-    check(not os.path.exists(SAMPLE), f"{SAMPLE} exists, and stays as it is")
-    released, world = Released(VERSION), World(lab, {})
+    """Lets the newest released coordinator write its sample for released_alerts."""
+    sample = sample_of(versions()[-1])
+    check(not os.path.exists(sample), f"{sample} exists, and stays as it is")
+    released, world = Released(versions()[-1]), World(lab, {})
     c, names = world.coordinator, [*REGIONS, LOST]
     world.healthy = {"changed"}  # its first value is the accepted one
     world.start(released, BEGIN)
@@ -150,13 +154,11 @@ def test_write_open_alerts(lab: Lab) -> None:
     world.wait_delivered()
     alerts = world.open_alerts()
     world.stop()
-    save(lab, {"written_at": world.clock.now(), "tokens": world.tokens, "alerts": alerts}, SAMPLE)
+    save(lab, {"written_at": world.clock.now(), "tokens": world.tokens, "alerts": alerts}, sample)
 
 
-@needs(seconds=70)
-def test_released_alerts(lab: Lab) -> None:
-    """An open alert of every kind that 0.3.0 has stored is shown as before, is not notified again, and closes when its cause ends."""
-    run("tar", "-C", lab.dir, "--no-same-owner", "-xJf", SAMPLE)
+def open_sample(lab: Lab, version: str) -> None:
+    run("tar", "-C", lab.dir, "--no-same-owner", "-xJf", sample_of(version))
     facts = json.loads(read(lab.file("facts.json")))
     world, stored = World(lab, facts["tokens"]), {alert["kind"]: alert for alert in facts["alerts"]}
     c, receiver = world.coordinator, world.receiver
@@ -165,6 +167,8 @@ def test_released_alerts(lab: Lab) -> None:
     equal(set(stored), KINDS, "the kinds in the sample")
     for kind, alert in stored.items():
         equal(shown.get(kind), alert, f"the {kind} alert")
+    if version != FIRST and os.environ.get("FULL") != "1":  # the rest takes a minute
+        return
 
     world.connect(*REGIONS)
     lab.wait_settled(c)
@@ -186,3 +190,10 @@ def test_released_alerts(lab: Lab) -> None:
     world.wait_delivered()
     equal([m for m in receiver.messages() if m.type != "alert.closed"], [], "other messages")
     equal(world.open_alerts(), [], "alerts that are still open")
+
+
+@needs(seconds=70)
+def test_released_alerts(lab: Lab) -> None:
+    """An open alert of every kind that a release has stored is shown as before. Those of 0.3.0, and with FULL=1 those of all later versions,
+    are also not notified again, and close when their causes end."""
+    run_each(lab, open_sample, versions()[versions().index(FIRST):])

@@ -18,7 +18,7 @@ from lab import ROOT, Lab, check, equal, read, used_ports, wait_for, write
 from needs import needs
 from peers import Receiver, run
 from postgresql import Postgresql
-from released import NOW, Programs, Released, each_version
+from released import NOW, Programs, Released, each_record
 from stored import lacks, without
 from test_clock import WallClock
 
@@ -31,34 +31,64 @@ organization: acme
 monitors:
   - {name: taken, heartbeat: 30d, service: shop}
   - {name: waiting, heartbeat: 30d, service: shop}
-  - {name: steady, heartbeat: 30d, service: office, labels: {team: office}, expect: {early: 2m}}
+  - {name: steady, heartbeat: 30d, service: office, labels: {team: office}, expect: {early: 2m}, alert: {wake_after: 5m}}
   - {name: former, heartbeat: 30d}
   - {name: moved, http: "https://example.com/", enabled: false, quorum: {second_opinion: false, dispute: 2m},
      request: {credential_hosts: [www.example.com]}, expect: {follow: true, allow_downgrade: true}}
+  - {name: billing, http: "https://example.com/", enabled: false,
+     request: {auth: {token_url: "https://example.com/token", user: "urn:acme:monitor", password: {secret: acme/key}}}}
+  - {name: cellar, heartbeat: 30d}
   - {name: banner, browser: "https://example.com/", enabled: false, interval: 10m, steps: [{name: accept, click: "#accept", optional: true}]}
 channels:
-  - {name: chat, webhook: {secret: acme/chat}, secret: {secret: acme/key}}
+  - {name: chat, title: 運用チャット, webhook: {secret: acme/chat}, secret: {secret: acme/key}}
   - {name: yuki, webhook: {secret: acme/yuki}, secret: {secret: acme/key}}
   - {name: ken, webhook: {secret: acme/ken}, secret: {secret: acme/key}}
+  - {name: mail, email: {secret: acme/address}, from_name: ACME Status}
 senders:
-  - {name: email, server: mail.example.com, from: quorate@example.com, subscribers_a_day: 500}
+  - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500}
   - {name: twilio, account: AC0123456789abcdef0123456789abcdef, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
 people:
   - {name: aiko, channels: [yuki]}
   - {name: ben, channels: [ken]}
-  - {name: unrouted, title: Chie Sato, email: chie@example.com, sms: "+819012345678", phone: "+819012345678"}
+  - {name: unrouted, formerly: [chie], title: Chie Sato, email: chie@example.com, sms: "+819012345678", phone: "+819012345678"}
 groups:
-  - {name: team, members: [yuki, ken]}
+  - {name: team, title: The team, members: [yuki, ken]}
 rotas:
-  - {name: oncall, members: [aiko, ben], from: 2026-12-14, turn: 1w, at: "09:00"}
+  - {name: oncall, title: On call, members: [aiko, ben], from: 2026-12-14, turn: 1w, at: "09:00"}
 routes:
   - {name: shop, services: [shop], to: [chat], then: [{after: 1h, to: [oncall]}]}
   - {name: night, labels: {team: office}, every: day, at: "18:00", for: 15h, zone: Asia/Tokyo, severities: [critical], to: [team], reminders: false}
-  - {name: firewall, reasons: [blocked], to: [aiko]}
+  - {name: firewall, title: Blocked probes, reasons: [blocked], to: [aiko], wake_after: 10m}
   - {name: rest, default: true, to: [chat], after: 5m, recoveries: false}
+objectives:
+  - {name: hours, title: Office hours, services: [office], target: 99.5%}
 status_pages:
   - {name: office, components: [{name: Office, services: office, labels: {team: office}, match: all, show_response_time: true}]}
 """
+PROVIDER_FILE = """
+channels:
+  - {name: provider, webhook: {secret: provider}, secret: {secret: key}}
+routes:
+  - {name: customers, organizations: [acme], services: [office], to: [provider]}
+"""
+IMAGE = "data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAUwAOw=="
+
+
+def update(day: int, minute: int, stage: str, text: str) -> dict[str, str]:
+    return {"at": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(WRITTEN_AT - day * 24 * HOUR_S + minute * 60)), "stage": stage, "text": text}
+
+
+# This page has more incidents and updates, and longer texts, than 0.3.0 accepts.
+PAGE = {
+    "name": "brand", "logo": IMAGE, "dark_logo": IMAGE, "icon": IMAGE, "language": "ja", "time_zone": "Europe/Berlin",
+    "links": [{"text": "Privacy", "url": "https://acme.example.com/privacy"}], "embed_origins": ["https://app.acme.example.com"],
+    "components": [{"name": "Shop", "group": "Online store", "services": "shop"}],
+    "incidents": [
+        *({"title": f"Outage {day}", "updates": [update(day, 0, "resolved", "It is over.")]} for day in range(10, 110)),
+        {"title": "A long title " * 8 + "ends.", "components": ["Shop"],
+         "updates": [*(update(5, minute, "monitoring", f"Update {minute}") for minute in range(50)), update(5, 50, "resolved", "A long text " * 90 + "ends.")]},
+    ],
+}
 COMMANDS = (
     "rota take oncall ben --for 12h --org acme",
     "monitor remove former",
@@ -70,13 +100,18 @@ COMMANDS = (
     "report exclude steady --from 2026-12-03T02:00:00Z --for 2h --reason power",
     "status-page add acme --org acme --component Shop=service:shop --component Office=monitor:steady",
     "status-page notice acme Bookings Investigating",
+    "status-page notice brand Payments **Cards** --stage identified --component Shop --format markdown",
+    "status-page edit-notice brand Payments --text *Cards*",
+    "objective set hours --target 99% --org acme",  # the sealed month keeps the former target
+    "monitor pause cellar --reason retired",
+    "monitor pause cellar --reason moving --for 7d",
 )
 # Commands whose output has to stay, and the members in it that are about the moment.
 SHOWN = {
     "org show acme": (), "channel list": (), "route list": (), "rota list": (), "secret list": (), "maintenance list": (),
     "rota show oncall --org acme --from 2026-12-14T00:00:00Z --to 2027-01-14T00:00:00Z": (),
     "objective list": ("standing",), "report excluded": (), "status-page show acme": (), "monitor list": ("since",), "alert list": (),
-    "audit --org acme": (), "status-page list": (), "mute list": (), "report sealed": (),
+    "audit --org acme": (), "status-page list": (), "mute list": (), "report sealed": (), "person list": (),
 }
 
 
@@ -119,6 +154,11 @@ class Installation:
         out = {c: without(json.loads(self.quorate("-o", "json", *c.split())), names) for c, names in SHOWN.items()}
         out["results"] = without(self.coordinator.api.items(f"{V1}/monitors/steady/results"), ("row",))
         out["receivers"] = self.coordinator.api.must("GET", f"{V1}/receivers/acme")
+        out["installation"] = self.coordinator.status()["installation"]
+        out["default receivers"] = self.coordinator.api.must("GET", f"{V1}/receivers/default")
+        out["notices"] = {page["name"]: json.loads(self.quorate("-o", "json", "status-page", "notices", page["name"]))
+                          for page in self.coordinator.api.items(f"{V1}/status-pages")}
+        out["sealed objectives"] = json.loads(self.quorate(*"-o json report availability --month 2026-11 --org acme --by objective".split()))
         return out
 
 
@@ -127,11 +167,18 @@ class Installation:
 def fill(site: Installation, released: Released, ask: Callable[[str, str], list[Any]]) -> dict[str, Any]:
     """Lets RELEASED store one of everything, and returns what a later version has to find. ASK(FILE, SQL) queries the store."""
     c, chat = site.coordinator, site.receivers["chat"]
-    site.start(released, -6 * HOUR_S)
+    site.start(released, -16 * 24 * HOUR_S)  # the report of the sealed month has only monitors that existed in it
     site.quorate(*"org add acme --title ACME --zone Asia/Tokyo --contact it@acme.example.com --quota monitors=500".split())
-    for name, value in (*((r.name, r.url) for r in site.receivers.values()), ("key", chat.secret)):
+    for name, value in (*((r.name, r.url) for r in site.receivers.values()), ("key", chat.secret), ("address", "it@acme.example.com")):
         site.quorate("secret", "set", f"acme/{name}", input=value)
+    site.quorate("secret", "set", "provider", input=chat.url)
+    site.quorate("secret", "set", "key", input=chat.secret)
     site.quorate("apply", "-f", "-", input=FILE)
+    site.stop()
+
+    site.start(released, -6 * HOUR_S)
+    for file in PROVIDER_FILE, json.dumps({"organization": "acme", "status_pages": [PAGE]}):
+        site.quorate("apply", "-f", "-", input=file)
     jobs = {name: c.api.must("GET", f"{V1}/monitors/{name}/heartbeat")["address"] for name in ("taken", "waiting", "steady")}
     for name, address in jobs.items():
         equal(site.get(address), 200, f"a report of {name}")
@@ -153,6 +200,7 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
     wait_for(lambda: chat.deliveries[-1].answered == 503, "a message that has to wait")
     documents = site.documents()
     check(documents["results"], "packed results are listed")
+    check(documents["sealed objectives"]["items"], "the sealed month has objectives")
     site.stop()
     return {"ports": {r.name: r.port for r in site.receivers.values()}, "documents": documents, "jobs": jobs, "feed": feed, "cases": cases,
             "waits": chat.deliveries[-1].id}
@@ -198,7 +246,7 @@ def each_sample(lab: Lab, name: str, writer: Callable[[Lab, Released, str], None
         run("tar", "-C", lab.dir, "--no-same-owner", "-xJf", sample)
         test(lab, json.loads(read(lab.file("facts.json"))))
 
-    each_version(lab, of_version)
+    each_record(lab, of_version)
 
 
 def goes_on(site: Installation, facts: dict[str, Any]) -> None:

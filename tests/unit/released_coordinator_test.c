@@ -176,18 +176,6 @@ static void its_file_means_what_it_did(void **state UNUSED)
 	assert_int_equal(rmdir(folder), 0);
 }
 
-static json_t *load_monitors(const char *path)
-{
-	struct files *files = files_new();
-	files_add(files, path);
-	files_check(files);
-	files_print_complaints(files, stderr);
-	assert_int_equal(files_complaints(files), 0);
-	json_t *monitors = json_incref(files_monitors(files));
-	files_free(files);
-	return monitors;
-}
-
 /* Until 0.3.0, "follow: true" and a step without `follow` meant five redirects. That was changed on purpose, and is an upgrade step in
  * CHANGELOG.md. Returns MONITOR with that number stated, a new reference. */
 static json_t *with_former_follow(const json_t *monitor)
@@ -205,16 +193,31 @@ static json_t *with_former_follow(const json_t *monitor)
 	return out;
 }
 
+static json_t *load_monitors(const char *path)
+{
+	struct files *files = files_new();
+	json_t *monitors = json_array(), *monitor;
+	bool former = strverscmp(path, RELEASED "0.4.0/") < 0;
+	size_t i;
+	files_add(files, path);
+	files_check(files);
+	files_print_complaints(files, stderr);
+	assert_int_equal(files_complaints(files), 0);
+	json_array_foreach (files_monitors(files), i, monitor)
+		json_array_append_new(
+			monitors, former ? with_former_follow(monitor) : json_incref(monitor));
+	files_free(files);
+	return monitors;
+}
+
 static json_t *decode_monitor(const json_t *object)
 {
 	struct monitor monitor;
 	struct problems problems = {.n = 0};
-	json_t *stated = with_former_follow(object);
-	if (monitor_decode(stated, SCHEMA_STRICT, "", &monitor, &problems) == -1)
+	if (monitor_decode(object, SCHEMA_STRICT, "", &monitor, &problems) == -1)
 		fail_msg("%s: %s", problems.item[0].path, problems.item[0].message);
 	json_t *out = monitor_encode(&monitor, SCHEMA_FULL);
 	monitor_clear(&monitor);
-	json_decref(stated);
 	return out;
 }
 
