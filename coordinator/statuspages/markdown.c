@@ -284,7 +284,27 @@ static size_t put_cell(struct buf *out, const struct inlines *s, size_t at, bool
 	return c->url_bytes + (c->role == ROLE_ANGLE_URL ? 2 : 0);
 }
 
-static void put_inlines(struct buf *out, const char *text, bool markdown)
+/* Adds the scanned text without its syntax. The URL of a link follows its words, unless they are that URL. */
+static void put_without_syntax(struct buf *out, const struct inlines *s)
+{
+	for (size_t at = 0, link_at = 0; s->text[at]; at++) {
+		enum role role = s->cell[at].role;
+		if (role == ROLE_LINK) {
+			link_at = at;
+		} else if (role == ROLE_LINK_END) {
+			const char *url = s->text + s->cell[link_at].url_at;
+			size_t n = s->cell[link_at].url_bytes;
+			if (at - link_at - 1 != n || memcmp(s->text + link_at + 1, url, n) != 0)
+				markup_put(out, " <%.*s>", (int)n, url);
+		} else if (role == ROLE_TEXT || role == ROLE_BREAK || role > ROLE_LINK) {
+			ensure(buf_add(out, s->text + at, 1) == 0);
+		}
+	}
+	markup_put(out, "\n");
+}
+
+/* PLAIN may be NULL. */
+static void put_inlines(struct buf *out, struct buf *plain, const char *text, bool markdown)
 {
 	size_t n = strlen(text);
 	struct inlines s = {.text = text,
@@ -299,6 +319,8 @@ static void put_inlines(struct buf *out, const char *text, bool markdown)
 		at += put_cell(out, &s, at, in_link);
 		in_link = role == ROLE_LINK || (in_link && role != ROLE_LINK_END);
 	}
+	if (plain)
+		put_without_syntax(plain, &s);
 	free(s.cell);
 	free(s.run);
 	free(s.bracket);
@@ -306,7 +328,7 @@ static void put_inlines(struct buf *out, const char *text, bool markdown)
 
 void markdown_put_plain(struct buf *out, const char *text)
 {
-	put_inlines(out, text, false);
+	put_inlines(out, NULL, text, false);
 }
 
 /* ---- paragraphs and lists */
@@ -319,6 +341,7 @@ struct marker {
 
 struct blocks {
 	struct buf *out;
+	struct buf *plain; /* NULL: only HTML is written */
 	struct buf paragraph;
 	bool item_is_empty;
 	struct level {
@@ -349,7 +372,7 @@ static void end_paragraph(struct blocks *b)
 	if (b->paragraph.size_bytes == 0)
 		return;
 	markup_put(b->out, "%s", b->item_is_empty ? "" : "<p>");
-	put_inlines(b->out, buf_text(&b->paragraph), true);
+	put_inlines(b->out, b->plain, buf_text(&b->paragraph), true);
 	markup_put(b->out, "%s", b->item_is_empty ? "" : "</p>");
 	b->item_is_empty = false;
 	buf_reset(&b->paragraph);
@@ -393,6 +416,7 @@ static void begin_item(struct blocks *b, size_t depth, const struct marker *m, s
 
 static void add_line(struct blocks *b, const char *line)
 {
+	const char *start = line;
 	size_t indent = 0, depth = 0;
 
 	for (; *line == ' ' || *line == '\t'; line++)
@@ -412,12 +436,14 @@ static void add_line(struct blocks *b, const char *line)
 	}
 	if (b->paragraph.size_bytes == 0)
 		end_lists(b, depth);
+	if (b->paragraph.size_bytes == 0 && b->plain) /* the indentation and the list markers */
+		markup_put(b->plain, "%.*s", (int)(line - start), start);
 	markup_put(&b->paragraph, "%s%s", b->paragraph.size_bytes > 0 ? "\n" : "", line);
 }
 
-void markdown_put(struct buf *out, const char *text)
+void markdown_put_both(struct buf *out, struct buf *plain, const char *text)
 {
-	struct blocks b = {.out = out};
+	struct blocks b = {.out = out, .plain = plain};
 
 	buf_init(&b.paragraph, strlen(text) + 1);
 	while (*text) {
@@ -429,9 +455,16 @@ void markdown_put(struct buf *out, const char *text)
 			end_paragraph(&b);
 		else
 			add_line(&b, line);
+		if (n == 0 && plain)
+			markup_put(plain, "\n");
 		free(line);
 		text += length + (text[length] == '\n');
 	}
 	end_lists(&b, 0);
 	buf_clear(&b.paragraph);
+}
+
+void markdown_put(struct buf *out, const char *text)
+{
+	markdown_put_both(out, NULL, text);
 }

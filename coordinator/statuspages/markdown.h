@@ -14,6 +14,8 @@
 
 /* Adds TEXT as HTML with the elements p, br, ul, ol, li, em, strong and a. */
 void markdown_put(struct buf *out, const char *text);
+/* The same, and adds TEXT to PLAIN as whole lines of plain text: without marks of emphasis and escapes, and with links as "words <URL>". */
+void markdown_put_both(struct buf *out, struct buf *plain, const char *text);
 /* Adds TEXT, which is no Markdown, with br for its line breaks and with links for its URLs. */
 void markdown_put_plain(struct buf *out, const char *text);
 

@@ -77,7 +77,6 @@ static void copy_text(struct news *news)
 	news->copied_bytes = news->text.size_bytes;
 }
 
-/* The text part has Markdown as it was written, which is made to be read that way. */
 static void add_update(
 	struct news *news, const struct view *v, const struct status_notice *notice, size_t i)
 {
@@ -86,13 +85,15 @@ static void add_update(
 	if (text->stage != STAGE_NONE)
 		markup_put(&news->text, "%s · ", notice_words_stage(v, notice, i));
 	words_time(&news->text, v, text->at_wall_ms);
-	if (text->format == STATUS_FORMAT_MARKDOWN) {
-		copy_text(news);
-		markdown_put(&news->html, text->text);
+	if (text->format != STATUS_FORMAT_MARKDOWN) {
+		markup_put(&news->text, "\n%s\n\n", text->text);
+		return;
 	}
-	markup_put(&news->text, "\n%s\n\n", text->text);
-	if (text->format == STATUS_FORMAT_MARKDOWN)
-		news->copied_bytes = news->text.size_bytes;
+	copy_text(news);
+	markup_put(&news->text, "\n");
+	markdown_put_both(&news->html, &news->text, text->text);
+	markup_put(&news->text, "\n");
+	news->copied_bytes = news->text.size_bytes;
 }
 
 /* A file may bring incidents that were resolved long ago, which are no news. */

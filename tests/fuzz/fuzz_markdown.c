@@ -93,12 +93,17 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	char *text = mem_strndup(size_bytes > 0 ? (const char *)data : "", size_bytes);
 
 	for (int plain = 0; plain < 2 && utf8_is_text(text, strlen(text)); plain++) {
-		struct buf html;
+		struct buf html, lines;
 		buf_init(&html, MARKDOWN_HTML_MAX_BYTES(strlen(text)));
-		(plain ? markdown_put_plain : markdown_put)(&html, text);
+		buf_init(&lines, strlen(text) + 2);
+		if (plain)
+			markdown_put_plain(&html, text);
+		else
+			markdown_put_both(&html, &lines, text);
 		check_elements(buf_text(&html));
 		check_letters(text, buf_text(&html));
 		buf_clear(&html);
+		buf_clear(&lines);
 	}
 	free(text);
 	return 0;

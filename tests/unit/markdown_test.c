@@ -146,12 +146,37 @@ static void everything_else_stays_visible(void **state UNUSED)
 	}
 }
 
+static void plain_text_has_no_syntax(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{"*a* __b__ ***c*** \\*d\\* **「予約」**です", "a b c *d* 「予約」です\n"},
+		{"Use [the *form*](https://a.example/x_y_z).",
+			"Use the form <https://a.example/x_y_z>.\n"},
+		{"[http://a](http://a) <http://b> **http://c/_d_/e**",
+			"http://a <http://b> http://c/_d_/e\n"},
+		{"A:\r\n* **a**\n  1. b\nc\n\nd", "A:\n* a\n  1. b\nc\n\nd\n"},
+		{"- *a\n- b*\n\n*c\n\nd*", "- *a\n- b*\n\n*c\n\nd*\n"},
+		{"2*3*4 `*a*` <b> & [c](/d)", "2*3*4 `*a*` <b> & [c](/d)\n"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct buf html, plain;
+		buf_init(&html, 1000);
+		buf_init(&plain, 1000);
+		markdown_put_both(&html, &plain, cases[i][0]);
+		assert_string_equal(buf_text(&plain), cases[i][1]);
+		buf_clear(&html);
+		buf_clear(&plain);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_subset_is_commonmark),
 		cmocka_unit_test(random_emphasis_is_commonmark),
 		cmocka_unit_test(everything_else_stays_visible),
+		cmocka_unit_test(plain_text_has_no_syntax),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
