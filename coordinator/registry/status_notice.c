@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/status_notice.h"
 
+#include "coordinator/registry/status_incident.h"
 #include "coordinator/registry/status_page.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
@@ -96,14 +97,13 @@ static const struct status_component *find_component(
 
 /* ---- the steps of all changes */
 
-/* Inserts a notice without updates at position I. ID may be zero. */
-static struct status_notice *insert(
-	struct status_page *page, size_t i, const struct id *id, const char *title)
+/* Appends a notice without updates. ID may be zero. */
+static struct status_notice *add_notice(
+	struct status_page *page, const struct id *id, const char *title)
 {
-	page->notices.item =
-		mem_resize(page->notices.item, page->notices.n + 1, sizeof(struct status_notice));
-	memmove(notice_at(page, i + 1), notice_at(page, i),
-		(page->notices.n++ - i) * sizeof(struct status_notice));
+	size_t i = page->notices.n++;
+
+	page->notices.item = mem_resize(page->notices.item, i + 1, sizeof(struct status_notice));
 	*notice_at(page, i) = (struct status_notice){.id = id_is_zero(id) ? id_new() : *id,
 		.title = mem_strdup(title),
 		.ended_wall_ms = UNSET,
@@ -267,7 +267,7 @@ static struct status_notice *notice_of(
 	}
 	if (note->title) {
 		notice = find_open(page, note->title, NULL);
-		return notice ? notice : insert(page, page->notices.n, &note->notice, note->title);
+		return notice ? notice : add_notice(page, &note->notice, note->title);
 	}
 	notice = status_notice_find(page, &note->notice);
 	if (!notice)
@@ -386,27 +386,27 @@ void status_notices_follow_renames(struct status_page *page, const struct status
 
 /* ---- files */
 
-static bool is_same_incident(const struct status_notice *given, const struct status_notice *other)
-{
-	if (!id_is_zero(&given->id))
-		return id_equal(&given->id, &other->id);
-	return other->texts.n > 0 &&
-	       status_notice_began_wall_ms(given) == status_notice_began_wall_ms(other);
-}
-
-/* The notice that GIVEN describes. A new one is inserted in the order of time. */
+/* The notice that GIVEN describes, which may be a new one. */
 static struct status_notice *notice_for(struct status_page *page, const struct status_notice *given)
 {
-	size_t place = 0;
-
-	for (size_t i = 0; i < page->notices.n; i++) {
-		if (is_same_incident(given, notice_at(page, i)))
+	for (size_t i = 0; i < page->notices.n; i++)
+		if (status_incident_is(given, notice_at(page, i)))
 			return notice_at(page, i);
-		if (status_notice_began_wall_ms(notice_at(page, i)) <=
-			status_notice_began_wall_ms(given))
-			place = i + 1;
-	}
-	return insert(page, place, &given->id, given->title);
+	return add_notice(page, &given->id, given->title);
+}
+
+/* Moves NOTICE to its place in the order of time. */
+static void sort_in(struct status_page *page, struct status_notice *notice)
+{
+	struct status_notice moved = *notice, *first = notice_at(page, 0),
+			     *last = notice_at(page, page->notices.n - 1);
+	int64_t began_wall_ms = status_notice_began_wall_ms(notice);
+
+	for (; notice > first && status_notice_began_wall_ms(notice - 1) > began_wall_ms; notice--)
+		*notice = notice[-1];
+	for (; notice < last && status_notice_began_wall_ms(notice + 1) < began_wall_ms; notice++)
+		*notice = notice[1];
+	*notice = moved;
 }
 
 /* The number of an update never changes, because subscribers are notified of those after the last known one. */
@@ -448,7 +448,7 @@ static bool check_incident(const struct status_notice *given, size_t i, int64_t 
 				time_format(at_wall_ms, at));
 	}
 	for (size_t k = 0; k < i; k++)
-		if (is_same_incident(&given[i], &given[k]))
+		if (status_incident_is(&given[i], &given[k]))
 			problems_add_at(p, path, "id",
 				"the list has this incident twice; two that begin at the same time need different ids");
 	return p->total == before;
@@ -460,6 +460,7 @@ void status_notices_merge(struct status_page *page, int64_t now_wall_ms, struct 
 	bool grown = false;
 	char path[40];
 
+	status_incidents_identify(page, p);
 	for (size_t i = 0; i < page->incidents.n; i++) {
 		snprintf(path, sizeof(path), "incidents[%zu]", i);
 		if (!check_incident(given, i, now_wall_ms, path, p))
@@ -468,12 +469,14 @@ void status_notices_merge(struct status_page *page, int64_t now_wall_ms, struct 
 		size_t n = notice->texts.n, bytes = count_bytes(notice);
 		bool was_open = n > 0 && is_open(notice);
 		mem_set(&notice->title, given[i].title);
+		status_incident_correct_times(notice, &given[i], now_wall_ms, path, p);
 		for (size_t k = 0; k < given[i].texts.n; k++)
 			merge_update(notice, text_at(&given[i], k), now_wall_ms, path, p);
 		set_components(page, notice, &given[i].components, !is_open(notice), path, p);
 		check_notice(page, notice, was_open, path, p);
 		grown |= !was_open &&
 			 (is_open(notice) || notice->texts.n > n || count_bytes(notice) > bytes);
+		sort_in(page, notice);
 	}
 	if (grown)
 		check_room(page, path, p);

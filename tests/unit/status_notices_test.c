@@ -361,6 +361,68 @@ static void a_file_adds_and_edits_but_removes_nothing(void **state UNUSED)
 	json_decref(announced);
 }
 
+#define UPDATE(time, text)  "{'at':'2026-12-01T" time ":00Z','text':'" text "'}"
+#define RESOLVED(time)      "{'at':'2026-12-01T" time ":00Z','text':'2','stage':'resolved'}"
+#define AT_MS(hour, minute) (INT64_C(1796083200000) + ((hour)*60 + (minute)) * INT64_C(60000))
+
+/* Applies a file whose only incident has ID and UPDATES. */
+static const char *apply_with_id(const struct id *id, const char *updates)
+{
+	char text[ID_TEXT_SIZE], file[600];
+
+	snprintf(file, sizeof(file), PAGE ",'incidents':[{'id':'%s','title':'Old','updates':[%s]}]",
+		id_format(id, text), updates);
+	return apply(file);
+}
+
+static void a_file_corrects_times(void **state UNUSED)
+{
+	assert_done(apply(IN_FILE(
+		FIRST "," RESOLVED("11:00") "]},{'title':'Other','updates':[" RESOLVED("09:30"))));
+	struct id id = notice(1)->id;
+	for (int i = 0; i < 2; i++)
+		assert_done(apply(IN_FILE(UPDATE("09:00", "1") "," RESOLVED("11:00"))));
+	assert_true(
+		page->notices.n == 2 && notice(0)->texts.n == 2 && id_equal(&id, &notice(0)->id));
+	assert_int_equal(text(0, 0)->at_wall_ms, AT_MS(9, 0));
+	assert_int_equal(text(0, 0)->edited_wall_ms, now_wall_ms);
+	assert_int_equal(text(0, 1)->edited_wall_ms, UNSET);
+
+	assert_done(apply(IN_FILE(UPDATE("09:00", "1") "," RESOLVED("12:00"))));
+	assert_int_equal(notice(0)->texts.n, 2);
+	assert_int_equal(notice(0)->ended_wall_ms, AT_MS(12, 0));
+	assert_has(apply(IN_FILE(UPDATE("08:00", "One") "," RESOLVED("12:00"))), "older than");
+	assert_has(apply_with_id(&id, UPDATE("13:00", "1")), "change the order");
+
+	assert_done(apply_with_id(&id, UPDATE("12:00", "1") "," RESOLVED("15:00")));
+	assert_true(notice(1)->texts.n == 2 && id_equal(&id, &notice(1)->id));
+	assert_string_equal(text(1, 0)->text, "1");
+	assert_int_equal(text(1, 0)->at_wall_ms, AT_MS(12, 0));
+	assert_int_equal(notice(1)->ended_wall_ms, AT_MS(15, 0));
+}
+
+static void a_file_says_whether_an_incident_has_recurred(void **state UNUSED)
+{
+	char id[ID_TEXT_SIZE];
+
+	assert_done(apply(IN_FILE(RESOLVED("10:00"))));
+	assert_has(apply(IN_FILE(RESOLVED("11:00"))), id_format(&notice(0)->id, id));
+	assert_done(apply_with_id(&notice(0)->id, RESOLVED("11:00")));
+	assert_true(page->notices.n == 1 && notice(0)->texts.n == 1);
+	assert_done(apply(
+		IN_FILE(RESOLVED("12:00") "]},{'title':'Old','updates':[" RESOLVED("11:00"))));
+	assert_int_equal(page->notices.n, 2);
+	assert_int_equal(notice(0)->ended_wall_ms, AT_MS(11, 0));
+}
+
+static void a_repeated_text_corrects_no_time(void **state UNUSED)
+{
+	assert_done(apply(IN_FILE(UPDATE("10:00", "1") "," UPDATE("11:00", "1"))));
+	assert_done(apply(IN_FILE(UPDATE("11:00", "1"))));
+	assert_true(page->notices.n == 1 && notice(0)->texts.n == 2);
+	assert_int_equal(text(0, 0)->at_wall_ms, AT_MS(10, 0));
+}
+
 static void an_update_is_mailed_and_an_edit_is_not(void **state UNUSED)
 {
 	json_t *announced = news_baseline(page);
@@ -374,6 +436,7 @@ static void an_update_is_mailed_and_an_edit_is_not(void **state UNUSED)
 	char *link =
 		mem_printf("<a href=\"https://s.example/%s\">", notice_file_name(notice(0), name));
 	assert_has(buf_text(&news.text), name);
+	assert_has(buf_text(&news.text), "\n- b\n\nAffected: API\n");
 	assert_has(buf_text(&news.html), "<p>&lt;A&gt;<br>Identified · ");
 	assert_has(buf_text(&news.html),
 		"</p><ul><li><strong>b</strong></li></ul><p>Affected: API<br>");
@@ -464,6 +527,9 @@ int main(void)
 		TEST(only_history_may_name_a_former_component),
 		TEST(a_notice_follows_a_rename_and_outlives_a_removal),
 		TEST(a_file_adds_and_edits_but_removes_nothing),
+		TEST(a_file_corrects_times),
+		TEST(a_file_says_whether_an_incident_has_recurred),
+		TEST(a_repeated_text_corrects_no_time),
 		TEST(an_update_is_mailed_and_an_edit_is_not),
 		TEST(a_day_names_only_the_notices_about_its_component),
 		TEST(released_notices_read_as_before),
