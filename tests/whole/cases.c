@@ -86,6 +86,9 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 		c->logged_kind = m->kind;
 		c->logged_unconfirmed = m->unconfirmed;
 	}
+	if (m->to == TO_LOG && m->kind == KIND_FORECAST && m->event == EVENT_OPENING)
+		c->threshold =
+			BIT(strstr(m->reason, "certificate") ? KIND_CERTIFICATE : KIND_VALUE);
 	if (m->event <= EVENT_UPDATE)
 		c->duty.woken_s[m->to] = j->now_s;
 	if (m->subject == -1 || m->subject >= MONITORS ||

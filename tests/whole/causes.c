@@ -272,6 +272,25 @@ static struct sight see_objective(struct judge *j, int subject UNUSED, enum kind
 		on && k->maybe_down_s != NEVER, !on, LEVEL_CRITICAL);
 }
 
+/*
+ * A forecast is about one threshold, and another threshold gets its own alert afterwards. Returns the bit of the threshold whose alert
+ * is open or was closed by hand, or those of all that a restore may have brought back; 0: there is no such alert.
+ */
+static unsigned reported_thresholds(const struct judge *j, int monitor)
+{
+	unsigned thresholds = 0;
+
+	for (const struct case_file *c = j->cases; c < j->cases + j->n_cases; c++) {
+		if (c->subject != monitor || c->kind != KIND_FORECAST)
+			continue;
+		if (!c->restored)
+			thresholds = 0;
+		if (c->open & BIT(TO_LOG) || (c->dismissed && c->taken != NO))
+			thresholds |= c->threshold;
+	}
+	return thresholds;
+}
+
 static struct sight see_forecast(struct judge *j, int monitor, enum kind kind)
 {
 	const struct world *w = &j->world;
@@ -281,15 +300,18 @@ static struct sight see_forecast(struct judge *j, int monitor, enum kind kind)
 	bool calm = count_served(j, monitor) == PROBES && j->of[monitor].down == NO &&
 		    j->now_s >= w->set.monitor[monitor].window_until_s;
 	bool may = certificate || (value && (!w->with[WITH_MONTH_END] || j->now_s < MONTH_END_S));
-	bool sure = certificate ||
-		    (value && (!w->with[WITH_MONTH_END] || j->now_s < MONTH_END_S - 400));
+	bool value_is_sure = value && (!w->with[WITH_MONTH_END] || j->now_s < MONTH_END_S - 400);
+	unsigned foreseen = (certificate ? BIT(KIND_CERTIFICATE) : 0) |
+			    (value_is_sure ? BIT(KIND_VALUE) : 0),
+		 reported = reported_thresholds(j, monitor);
+	bool sure = foreseen != 0 && (reported & ~foreseen) == 0;
 	struct cause *c = &j->cause[monitor][kind];
 
 	/* The last result of a silent probe counts, too. */
 	if (may || (count_served(j, monitor) < PROBES &&
 			   c->reported_s[LEVEL_WARNING] >= j->now_s - DETECT_S))
 		c->reported_s[LEVEL_WARNING] = j->now_s;
-	bool came_true = w->came_true[monitor] != KIND_DOWN;
+	bool came_true = (w->came_true[monitor] & (reported ? reported : ~0U)) != 0;
 	struct sight s = plain(sure && calm && !came_true,
 		c->reported_s[LEVEL_WARNING] >= j->now_s - DETECT_S, !may && calm, LEVEL_WARNING);
 

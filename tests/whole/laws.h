@@ -66,6 +66,8 @@ struct case_file {
 		logged_s; /* the start in the last message to the log, and the time of that message */
 	enum kind logged_kind;
 	bool logged_unconfirmed;
+	unsigned
+		threshold; /* of a forecast: the bit of the kind that its reason names; 0: unknown */
 
 	bool restored; /* it is older than a restore, which may repeat or omit its messages */
 	enum sure

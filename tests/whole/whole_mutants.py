@@ -41,6 +41,7 @@ MUTANTS = {
     "lasts_until_closed": ("agreed", "coordinator/explain/notification_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
     "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
     "forecast_misses_certificate": ("true", "coordinator/verdicts/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
+    "forecast_follows_other_threshold": ("true", "coordinator/verdicts/forecasts.c", "if (is_about(alert, of))\n", "if (of == FORECAST_VALUE)\n"),
     "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
     # The last mile.
     "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
@@ -69,6 +70,7 @@ SCRIPTS = {
     "only_first_rise_wakes": "crawling/change/comment",
     "partial_renewal_closes": "partly-renewed/comment",
     "forecast_misses_certificate": "tests/whole/histories/forecast_partly_renewed",
+    "forecast_follows_other_threshold": "tests/whole/histories/forecast_of_other_threshold",
     "unsent_change_lapses": "tests/whole/histories/worse_and_back_in_window",
     "starts_when_confirmed": "delayed/comment",
     "lasts_until_closed": "delayed/comment",

@@ -111,9 +111,9 @@ static void set_grade(struct world *w, const struct action *a, enum kind kind)
 	bool crossed = a->value != GRADE_FINE && a->value != GRADE_FORESEEN;
 
 	if (crossed && *grade == GRADE_FORESEEN)
-		w->came_true[a->object] = kind;
-	else if (!crossed && w->came_true[a->object] == kind)
-		w->came_true[a->object] = KIND_DOWN;
+		w->came_true[a->object] |= BIT(kind);
+	else if (!crossed)
+		w->came_true[a->object] &= ~BIT(kind);
 	*grade = (enum grade)a->value;
 }
 

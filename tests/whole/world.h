@@ -206,8 +206,8 @@ struct world {
 	bool with[VARIANTS];
 	enum grade grade[MONITORS][KINDS];
 	enum content content[MONITORS];
-	enum kind came_true
-		[MONITORS]; /* the threshold that was foreseen, and is crossed now; KIND_DOWN: none */
+	unsigned came_true
+		[MONITORS]; /* the kinds whose threshold was foreseen, and is crossed now */
 	enum site site[MONITORS];
 	bool limited[MONITORS];
 	enum conduct probe[PROBES];
