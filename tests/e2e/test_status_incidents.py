@@ -93,6 +93,16 @@ def test_status_incident_commands(lab: Lab) -> None:
     for options in (("--dry-run",), ()):
         run(0, "its incidents (33) and subscribers (0) are removed", *apply("acme2"), "--prune", *options)
 
+    def outage(day: int) -> dict[str, object]:
+        return {"title": "Outage", "updates": [{"at": f"2020-01-0{day}T00:00:00Z", "text": "Over.", "stage": "resolved"}]}
+
+    run(0, "", *apply("acme2", outage(1)))
+    first = c.api.must("GET", f"{V1}/status-pages/acme2")["notices"][0]["id"]
+    run(1, f"to correct its time, add id: {first}", *apply("acme2", outage(2)))
+    run(0, "", *apply("acme2", {**outage(2), "id": first}))
+    equal([(n["id"], [t["at"][:10] for t in n["texts"]]) for n in c.api.must("GET", f"{V1}/status-pages/acme2")["notices"]], [(first, ["2020-01-02"])],
+          "the incident after its time was corrected")
+
 
 @needs("browser", seconds=15)
 def test_status_incidents_browser(lab: Lab) -> None:
