@@ -38,12 +38,15 @@ class Host:
 
     def __init__(self, lab, network, name, *nspawn_options):
         if os.geteuid() or not os.path.exists(os.path.join(HOSTS, ".done")):
-            raise Skip("needs root and the tree of tests/hosttree.sh: make e2e-ansible")
+            raise Skip("needs root and the tree of tests/hosttree.sh: make hosts")
         self.lab, self.name = lab, name
         self.site = network.site(name)
         self.address = f"10.77.{network.n}.2"
         self.root = lab.file("hosts", name, "root")
         upper, work = lab.file("hosts", name, "upper"), lab.file("hosts", name, "work")
+        os.makedirs(lab.file("hosts", name))
+        # dpkg then waits for no disk. Also, the overlay of a container could not hold the upper layer of another overlay.
+        run("mount", "-t", "tmpfs", "-o", "mode=755", name, lab.file("hosts", name))
         for folder in (self.root, upper, work):
             os.makedirs(folder)
         run("mount", "-t", "overlay", name, "-o", f"lowerdir={TREE},upperdir={upper},workdir={work}", self.root)
@@ -125,7 +128,7 @@ class Host:
                 self.child.process.wait(20)
             except subprocess.TimeoutExpired:
                 self.child.kill()
-        subprocess.run(["umount", "-l", self.root], capture_output=True)
+        subprocess.run(["umount", "-l", os.path.dirname(self.root)], capture_output=True)
         # Where the machine also has the legacy hierarchy, systemd-nspawn makes a cgroup of the same name there.
         for cgroup in (self.cgroup, os.path.join("/sys/fs/cgroup/systemd", os.path.basename(self.cgroup))):
             for folder, _, _ in os.walk(cgroup, topdown=False):

@@ -8,6 +8,9 @@ import subprocess
 
 from lab import ROOT, Failure, Skip, read, write
 
+# The example's ansible.cfg gives up on a host within seconds, which is too short for a busy machine.
+PATIENT = {"ANSIBLE_TIMEOUT": "120", "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=300s"}
+
 
 def environment(lab, **more):
     if not shutil.which("ansible-playbook"):
@@ -66,13 +69,15 @@ def install(lab, collection=ROOT + "/ansible"):
         raise Failure(f"ansible-galaxy: {done.stdout}{done.stderr}")
 
 
-def playbook(lab, folder, name, *options, log=None, timeout=1800):
+def playbook(lab, folder, name, *options, log=None, timeout=1800, patient=True):
     """`ansible-playbook quorate.quorate.NAME` in FOLDER, as a user runs it; its output is kept in a log of the laboratory, where
-    secrets are looked for at the end. The collection of this tree is installed, if none is."""
+    secrets are looked for at the end. The collection of this tree is installed, if none is. A play that has to notice an
+    unreachable host is not PATIENT."""
     if not os.path.exists(lab.file(".ansible/collections")):
         install(lab)
     argv = ["ansible-playbook", f"quorate.quorate.{name}", *options]
     path = lab.file("log", f"ansible-{log or name}.log")
+    env = {**as_user(lab), **(PATIENT if patient else {})}
     with open(path, "w") as out:
-        done = subprocess.run(argv, env=as_user(lab), stdin=subprocess.DEVNULL, stdout=out, stderr=out, timeout=timeout, cwd=folder)
+        done = subprocess.run(argv, env=env, stdin=subprocess.DEVNULL, stdout=out, stderr=out, timeout=timeout, cwd=folder)
     return Recap(done.returncode, read(path))

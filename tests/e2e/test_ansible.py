@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""The collection on real hosts, from bare machines to nothing left: `make e2e-ansible`."""
+"""The collection on real hosts, from bare machines to nothing left: `make e2e-ansible`. `make check-fleet` runs the short form."""
 import json
 import os
 import time
 
-from fleet import Fleet
+from fleet import HERE, Fleet
 from lab import check, equal, read, wait_for, write
 from needs import needs
 
@@ -25,8 +25,6 @@ def stage_deploy(fleet):
     """one run makes a coordinator and three probes of four bare hosts"""
     recap = fleet.play("site", "-vvv", log="deploy")
     equal((recap.code, recap.sum("failed"), recap.sum("unreachable")), (0, 0, 0), recap.text[-3000:])
-
-
     check("quorate-join-1" not in recap.text, "a join string is in the output")
     fleet.connect().wait_states("up")
     log = fleet.squid_log()
@@ -100,15 +98,16 @@ def stage_cut_off(fleet):
     fleet.hang_up()
     tokyo.firewall("drop")
     began = time.monotonic()
-    recap = fleet.play("probes", log="cut-off")
+    recap = fleet.play("probes", log="cut-off", patient=False)
     print(f"             cut off before: {time.monotonic() - began:.0f} s in all")
     equal({n: (h["unreachable"], h["failed"]) for n, h in recap.hosts.items() if n != "coordinator"},
           {"tokyo-1": (1, 0), "frankfurt-1": (0, 0), "office-1": (0, 0)}, recap.text[-3000:])
     check("[tokyo-1]: UNREACHABLE!" in recap.text, f"no clear message: {recap.text}")
     equal(recap.hosts["tokyo-1"]["ok"], 1, "what went well with tokyo-1: its variables were checked, which does not need the host")
     tokyo.heal()
-    recap, seconds = fleet.play_and("probes", "Compare with what", lambda: frankfurt.firewall("drop"), log="cut-off-within")
+    recap, seconds = fleet.play_and("probes", "Compare with what", lambda: frankfurt.firewall("drop"), log="cut-off-within", patient=False)
     frankfurt.heal()
+    fleet.hang_up()
     print(f"             cut off within: done {seconds:.0f} s later")
     equal({n: (h["unreachable"], h["failed"]) for n, h in recap.hosts.items() if n != "coordinator"},
           {"tokyo-1": (0, 0), "frankfurt-1": (1, 0), "office-1": (0, 0)}, recap.text[-3000:])
@@ -194,3 +193,17 @@ def test_ansible(lab):
             began = time.monotonic()
             stage(fleet)
             print(f"    {time.monotonic() - began:6.1f} s  {stage.__doc__}", flush=True)
+
+
+@needs("netns", "root", "peers", "hosts", "by_name", limit=1800)
+def test_ansible_fleet(lab):
+    """One run of `site` makes a coordinator and probes in three regions of bare hosts. All three vote, and an outage reaches the channel."""
+    fleet = Fleet(lab)
+    # The other tests' timeout of a second would report a busy machine as an outage.
+    write(os.path.join(fleet.folder, "monitors.yml"), f"monitors: [{{name: shop, http: 'http://{HERE}/', interval: 10s, timeout: 10s}}]\n")
+    stage_deploy(fleet)
+
+    def voters():
+        return sorted(vote["region"] for vote in fleet.api.must("GET", "/api/v1/monitors/shop/explain")["votes"] if vote["fate"] == "counted")
+    wait_for(lambda: voters() == ["frankfurt", "office", "tokyo"], "the votes of all regions", 60)
+    stage_outage(fleet)

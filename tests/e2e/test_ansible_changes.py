@@ -55,10 +55,10 @@ class Mixed(Fleet):
             "quorate_probe_egress": ["10.77.0.0/16"], "quorate_coordinator_monitors": ["monitors.yml"], **self.variables,
         }, "children": {"quorate_coordinator": group("coordinator"), "quorate_probes": group(*self.probe_names), "quorate_cli": group()}}}
 
-    def run(self, log, name, *options, fails=False, **variables):
+    def run(self, log, name, *options, fails=False, patient=True, **variables):
         """Plays NAME; VARIABLES hold for this run only."""
         write(self.folder + "/inventory.yml", json.dumps(self.inventory(), indent=1))
-        recap = self.play(name, *options, "-e", json.dumps(variables), log=log)
+        recap = self.play(name, *options, "-e", json.dumps(variables), log=log, patient=patient)
         equal(recap.code != 0, fails, f"whether {log} fails: {recap.text[-4000:]}")
         return recap
 
@@ -146,7 +146,7 @@ def stage_remove(fleet):
     fleet.probe_names = list(fleet.hosts)[1:]
     fleet.hang_up()
     fleet.debian.site.firewall("drop")
-    recap = fleet.run("remove", "remove", "--limit", "quorate_probes", quorate_remove=True)
+    recap = fleet.run("remove", "remove", "--limit", "quorate_probes", patient=False, quorate_remove=True)
     check("debian-1 is unreachable" in recap.text, recap.text[-4000:])
     equal(fleet.connect().api.items("/api/v1/probes"), [], "registered probes")
     equal(sorted(fleet.other.files() ^ fleet.bare), [], "files that differ on the host without apt")

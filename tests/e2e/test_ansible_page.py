@@ -8,7 +8,7 @@ from fleet import MONITORS, PROXY_PASSWORD, Fleet
 from lab import ROOT, Lab, check, equal, read, write
 from needs import needs
 from peers import run
-from playbook import Recap, as_user
+from playbook import PATIENT, Recap, as_user
 from published import release
 from test_pages import blocks
 
@@ -36,7 +36,7 @@ class Controller:
         write(lab.file("typed", "vault"), f"vault_quorate_webhook_secret: {fleet.receiver.secret}\n")
         write(lab.file("bin", "editor"), EDITOR.format(lab.file("typed")), 0o755)
         write(lab.file("bin", "sudo"), '#!/bin/sh\nexec "$@"\n', 0o755)  # the test is root, and its machine may have no sudo
-        self.env = {**as_user(lab), "PATH": f"{lab.file('bin')}:{os.environ['PATH']}", "EDITOR": "editor"}
+        self.env = {**as_user(lab), **PATIENT, "PATH": f"{lab.file('bin')}:{os.environ['PATH']}", "EDITOR": "editor"}
         run("mount", "-t", "overlay", "clone", "-o", f"lowerdir={ROOT},upperdir={upper},workdir={work}", ROOT)
         lab.closers.append(lambda: run("umount", "-l", ROOT))
 
