@@ -7,8 +7,9 @@
 ## make images          images of probe and coordinator for Docker, Podman and Kubernetes, in build/images/ (ARCH=arm64)
 ## make containers      the images, and a test of the Compose file's services (needs root)
 ## make e2e-docker      docs/containers.md with a real Docker in a guest system, and the upgrade from 0.3.0 (needs root)
+## make check-fleet     Ansible deploys the packages on four bare hosts, and an outage reaches a channel (needs root)
 ## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root; half an hour)
-## make e2e-upgrade     a bare host upgrades from the previous release through the package repository, and rolls back (needs root)
+## make e2e-upgrade     a bare host upgrades from the previous release and rolls back, on SQLite and on PostgreSQL (needs root)
 ## make e2e-journey     one server is upgraded, rolled back, and grows into a fleet that Ansible manages (needs root)
 ## make e2e-ansible-current   the test of later changes, with the ansible-core of conda-forge (needs root and micromamba)
 
@@ -23,7 +24,7 @@ ARCHES ?= amd64 arm64
 
 include packaging/static/static.mk
 
-.PHONY: install-system deb release images containers docker-host e2e-docker packages hosts e2e-ansible e2e-ansible-current \
+.PHONY: install-system deb release images containers docker-host e2e-docker packages hosts check-fleet e2e-ansible e2e-ansible-current \
 	previous-packages e2e-upgrade e2e-journey
 
 # What the packages bring besides `make install`: units, their users and directories, examples of configuration.
@@ -60,15 +61,17 @@ e2e-docker: docker-host | build/deps/e2e build/deps/peers-basic
 hosts: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
 	$(Q)sh tests/hosttree.sh
 	$(Q)sh tests/ansible.sh --packages
+check-fleet: hosts
+	$(Q)bash tests/summary.sh $@ $(PYTHON) tests/e2e/run.py ansible_fleet
 previous-packages: hosts
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages "$$(tail -n 1 tests/released | cut -d' ' -f1)"
 e2e-upgrade: previous-packages
-	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade
+	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade hosts_upgrade_postgresql
 e2e-journey: previous-packages
 	$(Q)$(PYTHON) tests/e2e/run.py hosts_journey
 e2e-ansible: hosts static
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
-	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_after_quickstart ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart hosts_upgrade ansible_first_time
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_after_quickstart ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart ansible_first_time
 e2e-ansible-current: hosts static
 	$(Q)[ -e build/ansible/bin/ansible-playbook ] || \
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/ansible --override-channels --channel conda-forge ansible-core=2.20

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """From one server to a fleet, with the manual's own commands on real hosts: `make e2e-journey`.
 
-The server starts with the previous release and is upgraded before it grows, because 0.3.0 has faults in the later steps.
+The server starts with the previous release, and is upgraded before it grows.
 """
 import json
 import os
@@ -19,7 +19,7 @@ from playbook import Recap, playbook
 from published import debian_packages, release
 from released import Released, versions
 from test_hosts_manual import HERE, SITES, as_user, block, bring_packages, furnish
-from test_hosts_upgrade import check_running, roll_back, upgrade, version_in
+from test_hosts_upgrade import OnSqlite, check_running, version_in
 from test_pages import COORDINATOR, PROBE
 
 QUICKSTART, ANSIBLE = "docs/quickstart.md", "docs/ansible.md"
@@ -47,6 +47,7 @@ class Journey:
         run("sysctl", "-qw", "net.ipv4.ip_forward=1")
         os.chmod(lab.dir, 0o711)
         self.server = Host(lab, network, "coordinator")
+        self.manual = OnSqlite(self.server)
         self.probes = {region: Host(lab, network, f"{region}-1") for region in REGIONS}
         self.hosts = [self.server, *self.probes.values()]
         ca, *tls = certificates(lab, names=",".join("DNS:" + name for name in (*SITES, "packages.example.net")))
@@ -99,8 +100,6 @@ class Journey:
         write(self.folder + "/inventory.yml", json.dumps({**self.inventory, "quorate_cli": {"hosts": {}}, "all": {"vars": {
             "ansible_user": "admin", "ansible_ssh_private_key_file": user, "ansible_python_interpreter": "/usr/bin/python3",
             "ansible_ssh_common_args": f"-o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes",
-            # The example's timeouts of a few seconds are too short for a busy machine.
-            "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=300s", "ansible_ssh_timeout": 120,
             "quorate_packages": self.release, "quorate_packages_cache": os.path.join(HOSTS, "cache")}}}))
         recap: Recap = playbook(self.lab, self.folder, "site", *options, log=log)
         equal((recap.code != 0, refused in recap.text), (bool(refused), True), f"whether {log} fails, and why: {recap.text[-4000:]}")
@@ -168,21 +167,21 @@ def step_quick_start(j: Journey) -> None:
 
 def step_upgrade(j: Journey) -> None:
     """the upgrade from the package repository"""
-    upgrade(j.server)
+    j.manual.upgrade()
     check_running(j.server, j.new, j.all_up())
     j.outage("www.example.com")
 
 
 def step_roll_back(j: Journey) -> None:
     """the rollback"""
-    roll_back(j.server, j.old)
+    j.manual.roll_back(j.old)
     check_running(j.server, j.old, j.all_up())
     j.outage("shop.example.com")
 
 
 def step_upgrade_again(j: Journey) -> None:
     """the second upgrade, of a state that both versions have written"""
-    upgrade(j.server)
+    j.manual.upgrade()
     check_running(j.server, j.new, j.all_up())
     j.outage("blog.example.com")
 
