@@ -58,10 +58,10 @@ docker-host: images | build/deps/docker
 	$(Q)sh tests/released-images.sh 0.3.0
 e2e-docker: docker-host | build/deps/e2e build/deps/peers-basic
 	$(Q)$(PYTHON) tests/e2e/run.py docker_settings docker_restore docker_upgrade
-hosts: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
-	$(Q)sh tests/hosttree.sh
+hosts: deb build/hosts/.done | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
+	$(Q)sh tests/ansible.sh --packages quorate-browser
+check-fleet: deb build/hosts/.done | build/deps/hosts $(addprefix build/deps/peers-,basic more)
 	$(Q)sh tests/ansible.sh --packages
-check-fleet: hosts
 	$(Q)bash tests/summary.sh $@ $(PYTHON) tests/e2e/run.py ansible_fleet
 previous-packages: hosts
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages "$$(tail -n 1 tests/released | cut -d' ' -f1)"

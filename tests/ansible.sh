@@ -1,9 +1,9 @@
 #!/bin/sh
-# usage: ansible.sh [--collections | --packages]   The short form of the collection's test: ansible-lint with its production profile,
+# usage: ansible.sh [--collections | --packages [NAME]]   The short form of the collection's test: ansible-lint with its production profile,
 # syntax of the playbooks with the example inventory, documentation of modules and roles, and that it can be packed.
 # Silent when all is well, and run again only after a change. --collections only makes the folder that
 # ANSIBLE_COLLECTIONS_PATH wants, and prints it; --packages only downloads what a bare host (tests/hosttree.sh) lacks for the
-# packages in build/deb, to where the test's controller looks for it when it has no way out.
+# three programs in build/deb and for the package NAME, to where the test's controller looks for it when it has no way out.
 set -eu
 cd "$(dirname "$0")/.."
 folder=$PWD/build/collections
@@ -15,7 +15,7 @@ export ANSIBLE_COLLECTIONS_PATH="$folder" ANSIBLE_COLLECTIONS_PATHS="$folder" AN
     ANSIBLE_DEVEL_WARNING=false PYTHONDONTWRITEBYTECODE=1
 if [ "${1:-}" = --packages ]; then
     out=$(ansible localhost -i localhost, -c local -e ansible_python_interpreter=/usr/bin/python3 -m quorate.quorate.package_offer -a "{
-        \"folder\": \"build/deb\", \"names\": [\"quorate\", \"quorate-coordinator\", \"quorate-probe\", \"quorate-browser\"], \"also\": [\"libpq5\", \"curl\"],
+        \"folder\": \"build/deb\", \"names\": [\"quorate\", \"quorate-coordinator\", \"quorate-probe\"${2:+, \"$2\"}], \"also\": [\"libpq5\", \"curl\"],
         \"architecture\": \"$(dpkg --print-architecture)\", \"status\": \"build/hosts/tree/var/lib/dpkg/status\",
         \"cache\": \"$PWD/build/hosts/cache\"}" 2>&1) || { printf '%s\n' "$out"; exit 1; }
     exit 0

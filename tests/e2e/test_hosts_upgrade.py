@@ -135,19 +135,21 @@ def upgrade_during_outage(lab: Lab, postgresql: bool) -> None:
     manual.set_up()
     host.put(COORDINATOR, read(host.root + COORDINATOR) + f"channels: {json.dumps([receiver.channel])}\n", 0o640)
     host.sh("systemctl restart quorate-coordinator && quorate monitor add shop --http https://shop.example.com/ --interval 10s")
-    check_running(host, old, {"shop": "up"})
+    host.sh("quorate monitor add job --heartbeat 1d && quorate monitor pause job --reason moving")
+    check_running(host, old, {"shop": "up", "job": "paused"})
     shop.stop()
     case = receiver.wait("the alert", timeout=120, type="alert.opened", kind="down").alert["case"]
 
     manual.upgrade()
-    check_running(host, new, {"shop": "down"})
+    monitors = {"shop": "down", "job": "paused"}
+    check_running(host, new, monitors)
     equal(open_cases(host), [case], "open alerts after the upgrade")
-    # 0.3.0 would misread two pauses, so it does not start on this state.
-    host.sh("quorate monitor add job --heartbeat 1d && quorate monitor pause job --reason moving && quorate monitor pause job --reason retired")
+    host.sh("quorate monitor pause job --reason retired")  # 0.3.0 would misread a second pause, so it does not start on this state
+    host.sh("quorate monitor add later --heartbeat 1d && quorate monitor pause later")
 
     is_earlier = manual.roll_back(old)
     check(is_earlier or not old.startswith("0.3."), "0.3.0 has no copy of the database")
-    check_running(host, old, {"shop": "down"} if is_earlier else {"shop": "down", "job": "paused"})
+    check_running(host, old, monitors if is_earlier else {**monitors, "later": "paused"})
     equal(open_cases(host), [case], "open alerts after the rollback")
 
     shop.start((PUBLIC, 443))
