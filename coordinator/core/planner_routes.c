@@ -66,6 +66,19 @@ static bool matches(struct planner_pass *r, const struct planner_route *route)
 
 /* ---- their steps */
 
+/* Release 0.3.0 woke with each opening, and stored that neither for recipients nor for clocks. */
+static bool has_woken_unrecorded(const struct planner_history *h, const struct planner_route *route)
+{
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		const struct planner_recipient *one = &h->recipients[i];
+		if (one->target && one->target->reach >= REACH_BOTH && !one->unwoken &&
+			one->wakes_wall_ms == 0 && one->route &&
+			strcmp(one->route, route->name) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Moves the clock of ROUTE to the place N, behind those that this run has used, or starts it there. */
 static struct planner_clock *take_clock(
 	struct planner_pass *r, const struct planner_route *route, size_t n)
@@ -83,6 +96,7 @@ static struct planner_clock *take_clock(
 	if (i != n)
 		h->clocks[i] = h->clocks[n];
 	clock.route = route->name;
+	clock.has_woken = clock.has_woken || has_woken_unrecorded(h, route);
 	h->clocks[n] = clock;
 	return &h->clocks[n];
 }
@@ -183,8 +197,8 @@ static int64_t follow_parts(
 		r, route, clock, is_split ? TO_WAITING : TO_ALL, is_split ? late_ms : 0);
 	clock->done_ms = prompt.done_ms > p.done_ms ? prompt.done_ms : p.done_ms;
 	clock->can_wake |= prompt.can_wake || p.can_wake;
-	if (!clock->has_woken && (prompt.has_woken || p.has_woken) &&
-		waking_option(r->alert, r->routing, route)->is_set) {
+	/* This also applies without wake_after, which may be set while the alert is open. */
+	if (!clock->has_woken && (prompt.has_woken || p.has_woken)) {
 		clock->has_woken = true;
 		clock->late_ms = p.has_woken ? p.late_ms : prompt.late_ms;
 	}

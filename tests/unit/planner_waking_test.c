@@ -250,6 +250,27 @@ static void no_step_is_overtaken(void **state UNUSED)
 			"2570 cho opening!");
 }
 
+static void turning_wake_after_on_delays_no_escalation(void **state UNUSED)
+{
+	const struct planner_step steps[] = {
+		{0, TO(CHAT, ANA)}, {5 * MINUTE_MS, TO(BEN)}, {10 * MINUTE_MS, TO(CHO)}};
+
+	for (int is_from_0_3_0 = 0; is_from_0_3_0 < 2; is_from_0_3_0++) {
+		struct stage s;
+		begin(&s, steps, 3);
+		s.routing.wake.is_set = false;
+		run_until(&s, 500);
+		assert_sent(&s, "0 chat opening, 0 ana opening!, 300 ben opening!");
+		if (is_from_0_3_0) {
+			s.clocks[0].has_woken = false;
+			recipient(&s, ANA)->wakes_wall_ms = recipient(&s, BEN)->wakes_wall_ms = 0;
+		}
+		s.routing.wake.is_set = true;
+		run_until(&s, 7200);
+		assert_sent(&s, "600 cho opening!");
+	}
+}
+
 static void passing_on_reaches_somebody_else(void **state UNUSED)
 {
 	const struct planner_step steps[] = {{0, TO(ANA)}, {5 * MINUTE_MS, TO(CHAT)},
@@ -364,6 +385,7 @@ int main(void)
 		cmocka_unit_test(the_delay_of_a_fault_counts_from_its_beginning),
 		cmocka_unit_test(a_brief_outage_only_informs),
 		cmocka_unit_test(no_step_is_overtaken),
+		cmocka_unit_test(turning_wake_after_on_delays_no_escalation),
 		cmocka_unit_test(passing_on_reaches_somebody_else),
 		cmocka_unit_test(an_unreachable_step_is_over),
 		cmocka_unit_test(another_address_is_another_recipient),
