@@ -457,7 +457,7 @@ static int print_moved(struct cli *cli, const json_t *monitor)
 	else
 		text_printf(cli->out, "%s\n", value_text(monitor, "id", "?"));
 	cli_note(cli, "%s belongs to %s now.", value_text(monitor, "name", "?"),
-		value_text(monitor, "organization", "?"));
+		cli->args->operand[1]);
 	cli_print_warnings(cli, value_text(monitor, "name", "?"), monitor);
 	if (text_same(value_text(monitor, "type", NULL), "heartbeat"))
 		cli_note(cli,

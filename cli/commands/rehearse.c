@@ -198,7 +198,7 @@ static void note_history(
 		cli_note(re->cli, "%s: no results are stored for this period.", re->name);
 	else if (seats < m->quorum.seats)
 		cli_note(re->cli,
-			"%s: its results came from %d %s; the policy requires %lld seats, and %d %s replayed.",
+			"%s: its results came from %d %s; the policy asks for up to %lld seats, and %d %s replayed.",
 			re->name, h->domains, PLURAL(h->domains, "place", "places"),
 			(long long)m->quorum.seats, seats, PLURAL(seats, "is", "are"));
 	if (m->quorum.second_opinion == SECOND_OPINION_ON && !monitor_second_opinion_obstacle(m))

@@ -131,6 +131,7 @@ def test_moved_monitor(lab):
     address = c.api.must("GET", f"{path}/heartbeat")["address"]
     c.api.must("POST", f"{path}/pause", {"reason": "migration"})
     check("Its job keeps its URL" in lab.cli(c, "monitor", "move", "backup", "acme").stderr, "the note about the job")
+    check("backup belongs to default now" in lab.cli(c, "monitor", "move", "acme/backup", "default").stderr, "the way back")
     c.api.must("PUT", path, {"name": "backup", "heartbeat": "1d", "organization": "globex"})
     for _ in range(2):
         moved = c.api.must("GET", path)
