@@ -384,7 +384,7 @@ static void lead_links_to_door(struct coordinator_conf *conf)
  * The Compose file sets wake_after of a new installation in the state directory, because its
  * coordinator.yml is a tracked file, which an upgrade would change. An empty file sets nothing.
  */
-static int read_wake_after(struct coordinator_conf *conf)
+static int read_wake_after(struct coordinator_conf *conf, FILE *out)
 {
 	char *path = mem_printf("%s/wake_after", conf->state_dir);
 	char *text = conf->wake_after_ms == UNSET ? file_read_text(path, O_NONBLOCK, 4096) : NULL;
@@ -395,7 +395,7 @@ static int read_wake_after(struct coordinator_conf *conf)
 	if (text && *text &&
 		(duration_parse(text, &conf->wake_after_ms) == -1 ||
 			conf->wake_after_ms > DAY_MS)) {
-		fprintf(stderr,
+		fprintf(out,
 			"%s: the content is not accepted; accepted: a duration from 0s to 1d, such as 2m, or an empty file\n",
 			path);
 		result = -1;
@@ -407,9 +407,15 @@ static int read_wake_after(struct coordinator_conf *conf)
 
 int coordinator_conf_load(const char *path, bool missing_ok, struct coordinator_conf *conf)
 {
+	return coordinator_conf_load_to(path, missing_ok, conf, stderr);
+}
+
+int coordinator_conf_load_to(
+	const char *path, bool missing_ok, struct coordinator_conf *conf, FILE *out)
+{
 	if (conf_load_prepared(path, missing_ok, &coordinator_conf_schema, secret_keys_read_files,
-		    conf) == -1 ||
-		read_wake_after(conf) == -1) {
+		    conf, out) == -1 ||
+		read_wake_after(conf, out) == -1) {
 		schema_clear(&coordinator_conf_schema, conf);
 		return -1;
 	}

@@ -105,6 +105,9 @@ extern const struct schema coordinator_conf_schema;
  * depend on state_dir. 0, or -1 after every problem was printed with file and line. */
 MUST_CHECK int coordinator_conf_load(
 	const char *path, bool missing_ok, struct coordinator_conf *conf);
+/* Like coordinator_conf_load(), but prints the problems to OUT. */
+MUST_CHECK int coordinator_conf_load_to(
+	const char *path, bool missing_ok, struct coordinator_conf *conf, FILE *out);
 void coordinator_conf_clear(struct coordinator_conf *conf);
 /* Puts what the channels of organizations may contact into OUT, whose old content is cleared. */
 void coordinator_conf_policy(const struct coordinator_conf *conf, struct policy *out);

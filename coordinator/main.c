@@ -43,6 +43,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
 #include "proto/schema/schema.h"
+#include "proto/schema/yaml.h"
 #include "proto/base/service.h"
 #include "proto/base/journal.h"
 #include "proto/base/text.h"
@@ -157,11 +158,11 @@ static void parse_options(int argc, char **argv, struct options *o)
 }
 
 /* The default file may be missing, but not disappear: a reload would then apply the defaults, and prune by their retention. */
-static int load_conf(struct options *o, struct coordinator_conf *conf)
+static int load_conf(struct options *o, struct coordinator_conf *conf, FILE *errors)
 {
 	if (access(o->config, F_OK) == 0)
 		o->config_needed = true;
-	if (coordinator_conf_load(o->config, !o->config_needed, conf) == -1)
+	if (coordinator_conf_load_to(o->config, !o->config_needed, conf, errors) == -1)
 		return -1;
 	/* This is no error, because released versions accepted it. */
 	if (url_split(conf->url).path.n > 1)
@@ -170,6 +171,19 @@ static int load_conf(struct options *o, struct coordinator_conf *conf)
 			log_quote(conf->url));
 	door_warn_of_change(conf);
 	return 0;
+}
+
+static int reload_conf(struct options *o, struct coordinator_conf *conf)
+{
+	FILE *errors = conf_log_open();
+	int result = load_conf(o, conf, errors);
+
+	fclose(errors);
+	if (result == -1)
+		log_error(
+			"config.refused file=%s detail=\"the previous configuration stays in effect\"",
+			log_quote(o->config));
+	return result;
 }
 
 /* ---- the store's health */
@@ -240,12 +254,8 @@ static void reload(struct program *p)
 {
 	struct coordinator_conf *old = &p->c.conf, conf;
 
-	if (load_conf(&p->options, &conf) == -1) {
-		log_error(
-			"config.refused file=%s detail=\"the previous configuration stays in effect\"",
-			log_quote(p->options.config));
+	if (reload_conf(&p->options, &conf) == -1)
 		return;
-	}
 	say_fixed("store", old->store, conf.store);
 	say_fixed("store_password_file", old->store_password_file, conf.store_password_file);
 	say_fixed("cluster_address", old->cluster_address, conf.cluster_address);
@@ -338,12 +348,8 @@ static void read_again(struct program *p)
 {
 	struct coordinator_conf conf;
 
-	if (load_conf(&p->options, &conf) == -1) {
-		log_error(
-			"config.refused file=%s detail=\"the previous configuration stays in effect\"",
-			log_quote(p->options.config));
+	if (reload_conf(&p->options, &conf) == -1)
 		return;
-	}
 	coordinator_conf_clear(&p->c.conf);
 	p->c.conf = conf;
 	log_info("config.reloaded file=%s", log_quote(p->options.config));
@@ -545,7 +551,7 @@ int main(int argc, char **argv)
 	if (argc > 1 && backup_is_command(argv[1]))
 		return backup_main(argc - 1, argv + 1);
 	parse_options(argc, argv, &p.options);
-	if (load_conf(&p.options, &p.c.conf) == -1)
+	if (load_conf(&p.options, &p.c.conf, stderr) == -1)
 		return 1;
 	if (p.options.check_config) {
 		printf("%s: the configuration is valid\n", p.options.config);

@@ -66,7 +66,7 @@ static void reload(struct daemon *d)
 {
 	struct probe_conf wanted;
 	char why[TOKEN_WHY_SIZE] = "the file has errors";
-	if (probe_conf_load(d->conf_path, d->enrolment != NULL, &wanted) ||
+	if (probe_conf_reload(d->conf_path, d->enrolment != NULL, &wanted) ||
 		(d->enrolment ? enrolment_complete(d->enrolment, &wanted, why)
 			      : join_state_complete(&wanted, why))) {
 		log_error("probe.conf note=\"not changed\" error=%s", log_quote(why));

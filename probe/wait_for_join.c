@@ -127,7 +127,7 @@ static void reload_cb(void *arg, int signal)
 	struct probe_conf fresh;
 	(void)signal;
 	service_reloading();
-	if (probe_conf_load(w->path, true, &fresh) == 0) {
+	if (probe_conf_reload(w->path, true, &fresh) == 0) {
 		schema_clear(&probe_conf_schema, w->conf);
 		*w->conf = fresh;
 		log_set_level((enum log_level)fresh.log_level);

@@ -388,7 +388,7 @@ int door_open(struct door **out, struct coordinator *c)
 					 .pins = pins_hook,
 					 .arg = d});
 	log_info("door.opened listen=%s port=%d pin=%s", log_quote(c->conf.door_listen), d->port,
-		d->tls.pin);
+		log_quote(d->tls.pin));
 	*out = d;
 	return 0;
 }
@@ -448,7 +448,7 @@ int door_open_standby(struct door **out, struct coordinator *c, const struct han
 	}
 	door_acme_configure(d, &c->conf);
 	log_info("door.opened listen=%s port=%d pin=%s standby=1", log_quote(c->conf.door_listen),
-		d->port, d->tls.pin);
+		d->port, log_quote(d->tls.pin));
 	*out = d;
 	return 0;
 }
@@ -519,7 +519,8 @@ int door_rotate(struct door *d, const struct coordinator_conf *conf)
 	memcpy(before, d->tls.pin, sizeof(before));
 	if (own_certificate_rotate(conf) == -1 || door_tls_load_own(&d->tls, conf) == -1)
 		return -1;
-	log_info("door.rotated before=%s now=%s next=%s", before, d->tls.pin, d->tls.next_pin);
+	log_info("door.rotated before=%s now=%s next=%s", log_quote(before), log_quote(d->tls.pin),
+		log_quote(d->tls.next_pin));
 	return 0;
 }
 

@@ -278,6 +278,15 @@ int probe_conf_load(const char *path, bool missing_ok, struct probe_conf *conf)
 	return probe_conf_load_to(path, missing_ok, conf, stderr);
 }
 
+int probe_conf_reload(const char *path, bool missing_ok, struct probe_conf *conf)
+{
+	FILE *errors = conf_log_open();
+	int result = probe_conf_load_to(path, missing_ok, conf, errors);
+
+	fclose(errors);
+	return result;
+}
+
 int probe_conf_load_to(const char *path, bool missing_ok, struct probe_conf *conf, FILE *out)
 {
 	json_t *given;

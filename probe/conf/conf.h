@@ -58,6 +58,8 @@ extern const struct schema probe_conf_schema;
 /* Reads PATH, and sets the keys whose default depends on other keys. Returns 0, or -1 after
  * printing every problem. CONF is then clear. */
 MUST_CHECK int probe_conf_load(const char *path, bool missing_ok, struct probe_conf *conf);
+/* Like probe_conf_load(), but logs the problems. */
+MUST_CHECK int probe_conf_reload(const char *path, bool missing_ok, struct probe_conf *conf);
 /* Like probe_conf_load(), but prints the problems to OUT. */
 MUST_CHECK int probe_conf_load_to(
 	const char *path, bool missing_ok, struct probe_conf *conf, FILE *out);

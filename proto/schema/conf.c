@@ -2,7 +2,12 @@
 /* Reads a configuration file by its schema. All mistakes are reported, each with its place. */
 #include "proto/schema/yaml.h"
 
+#include "proto/base/log.h"
+#include "proto/base/log_long.h"
+#include "proto/base/mem.h"
+
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -18,7 +23,7 @@ static int decode(const struct yaml_doc *doc, const json_t *root, const struct s
 	return -1;
 }
 
-static int load(const char *path, bool missing_ok, const struct schema *schema,
+int conf_load_prepared(const char *path, bool missing_ok, const struct schema *schema,
 	conf_prepare_fn prepare, void *object, FILE *out)
 {
 	bool absent = missing_ok && access(path, F_OK) == -1 && errno == ENOENT;
@@ -45,11 +50,23 @@ static int load(const char *path, bool missing_ok, const struct schema *schema,
 int conf_load_to(
 	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out)
 {
-	return load(path, missing_ok, schema, NULL, object, out);
+	return conf_load_prepared(path, missing_ok, schema, NULL, object, out);
 }
 
-int conf_load_prepared(const char *path, bool missing_ok, const struct schema *schema,
-	conf_prepare_fn prepare, void *object)
+static ssize_t log_lines(void *cookie UNUSED, const char *data, size_t size)
 {
-	return load(path, missing_ok, schema, prepare, object, stderr);
+	char *text = mem_strndup(data, size), *rest = NULL;
+
+	for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+		log_error("config.invalid detail=%s", log_quote_long(line));
+	free(text);
+	return (ssize_t)size;
+}
+
+FILE *conf_log_open(void)
+{
+	FILE *out = fopencookie(NULL, "w", (cookie_io_functions_t){.write = log_lines});
+
+	ensure(out != NULL && setvbuf(out, NULL, _IOLBF, 0) == 0);
+	return out;
 }

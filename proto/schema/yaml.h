@@ -63,10 +63,12 @@ void yaml_write(const json_t *value, FILE *out);
  */
 MUST_CHECK int conf_load_to(
 	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out);
-/* Like conf_load_to(), but prints to standard error. PREPARE may change the document before it
+/* Like conf_load_to(). PREPARE may change the document before it
  * is decoded; if it adds problems, loading fails with those. */
 typedef void (*conf_prepare_fn)(json_t *root, struct problems *problems);
 MUST_CHECK int conf_load_prepared(const char *path, bool missing_ok, const struct schema *schema,
-	conf_prepare_fn prepare, void *object);
+	conf_prepare_fn prepare, void *object, FILE *out);
+/* Returns an OUT for a running daemon, which logs each problem as an event. The caller closes it. */
+FILE *conf_log_open(void);
 
 #endif

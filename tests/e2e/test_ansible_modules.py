@@ -17,7 +17,7 @@ def coordinator_and_ways(lab):
     """A coordinator, and the options by which modules find it: by socket, by door and pin, by loopback."""
     port = free_port()
     c = lab.coordinator(door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]}).start()
-    pin = next(word[4:] for word in c.text().split() if word.startswith("pin=sha256//"))
+    pin = next(word[5:-1] for word in c.text().split() if word.startswith('pin="sha256//'))
     key = os.path.join(c.dir, "admin.key")
     return c, {"url": "unix:" + c.conf["api"]["socket"], "api_key_file": key}, {
         "url": f"https://127.0.0.1:{port}", "api_key": c.api.key, "pins": [pin]}, {
