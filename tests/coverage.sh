@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/.."
 build=build/coverage
 
-instrumented() { ${MAKE:-make} BUILD=$build SANITIZE= CFLAGS='-O0 -U_FORTIFY_SOURCE --coverage' LDFLAGS=--coverage "$@"; }
+instrumented() { ${MAKE:-make} BUILD=$build SANITIZE= CFLAGS='-O0 -U_FORTIFY_SOURCE --coverage -fprofile-update=atomic' LDFLAGS=--coverage "$@"; }
 
 failed=0
 if [ "${1:-}" != --report ]; then
@@ -21,7 +21,8 @@ fi
 
 find $build/obj -name '*.gcda' -empty -delete
 mkdir -p $build/report
-gcovr --root . -j "$(nproc)" --filter '(cli|coordinator|probe|proto)/' --html-details $build/report/index.html --csv $build/report/files.csv \
+# With several threads, gcovr 5.2 hangs after an error. A process that is killed while it writes can leave a negative count of a branch.
+gcovr --root . --gcov-ignore-parse-errors --filter '(cli|coordinator|probe|proto)/' --html-details $build/report/index.html --csv $build/report/files.csv \
     --txt $build/report/missing.txt $build/obj/cli $build/obj/coordinator $build/obj/probe $build/obj/proto
 awk -F, 'function add(name) { lines[name] += $2; executed[name] += $3 }
     NR > 1 { n = split($1, part, "/"); add(part[1]); if (n > 2) add(part[1] "/" part[2]) }
