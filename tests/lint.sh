@@ -96,6 +96,7 @@ step "operations that the dashboard uses" python3 tests/web_operations.py
 step "dashboard" sh tests/web/check.sh
 step "translations, and their test" sh -c 'sh tests/translations_test.sh && python3 tests/translations.py'
 step "log lines, and their test" sh -c 'sh tests/log_lines_test.sh && python3 -B tests/log_lines.py "$@"' sh "$@"
+step "every suite runs, and its test" sh -c 'sh tests/suites_test.sh && python3 -B tests/suites.py'
 step "man pages" man_pages
 step "version" sh tests/version_test.sh
 step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && python3 tests/links.py'

@@ -1,11 +1,11 @@
 ##
-## More tests (tests/README.md); .ci/run runs make check and the first five:
+## More tests (tests/README.md); .ci/run runs make check, the first five, and check-fleet:
 ## make lint            include rules, format, analyzers, Python, JavaScript, pages (LINT=quick: without the slow analyzers)
 ## make check-e2e       the end-to-end and unit tests that need root, namespaces or more servers
 ## make check-services  the tests that need a browser, mail servers, directories or databases
 ## make packages        the Debian packages and their tests (PACKAGE_TESTS=name: these end-to-end tests, confined as by their units)
 ## make check-libraries the tests of the probe with Debian 13's libraries (LIBRARIES=ubuntu-24.04, newest or newest-headers: needs micromamba)
-## make check-all       all of these, the long tests, fuzzing, and new random seeds: hours
+## make check-all       every suite, with its largest cases and a new seed: many hours (PART=code, hosts, long or bounds: a quarter)
 ## make coverage        the lines that check, check-e2e and check-services execute, by directory; details in build/coverage/report/ (needs root)
 ## make check-chroot    demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
 ## make unit            unit and property tests (T=name: one of them)
@@ -134,16 +134,22 @@ coverage: | build/deps/coverage
 	+$(Q)MAKE="$(MAKE)" sh tests/coverage.sh
 check-chroot:
 	$(Q)tests/chroot.sh
-# FULL=1 gives the tests their largest cases. Each line runs even if an earlier one has failed.
+
+# The arguments of make for each part of check-all. A part fits the six hours of a hosted job.
+ALL_code   := check check-e2e check-services "lint LINT_NODES=225000" "CC=clang CI=true all test-programs" whole-mutants cluster-mutants fuzz \
+	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
+ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
+	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot
+ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
+ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
+ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))
+# FULL=1 gives the tests their largest cases. Each goal runs even if an earlier one has failed.
 check-all: export FULL := 1
 check-all: export SEED := $(or $(SEED),$(shell date +%s))
 check-all:
-	+$(Q)echo "SEED=$$SEED"; failed=; for goal in check check-e2e check-services packages "lint LINT_NODES=225000" \
-		$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)") \
-		"SANITIZE=address cluster RUNS=30" cluster-mutants whole-mutants "CC=clang CI=true all test-programs" "SANITIZE=address e2e SET=long" \
-		"packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static e2e-upgrade e2e-journey "fleet MEASURED=" year fuzz; do \
-		$(MAKE) $$goal || failed="$$failed\n  make $$goal"; \
-	done; [ -z "$$failed" ] || { printf "Failed:$$failed\n"; exit 1; }
+	$(if $(filter-out code hosts long bounds,$(PART)),$(error PART=$(PART); accepted: code, hosts, long, bounds))
+	+$(Q)echo "SEED=$$SEED"; failed=; for goal in $(ALL_goals); do $(MAKE) $$goal || failed="$$failed\n  make $$goal"; done; \
+		[ -z "$$failed" ] || { printf "Failed:$$failed\n"; exit 1; }
 
 # ---- the sources
 lint: | build/deps/lint build/web/openapi.d.ts

@@ -37,7 +37,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, check-e2e, check-services, packages, check-libraries]
+        job: [lint, check-e2e, check-services, packages, check-fleet, check-libraries]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v6
@@ -56,6 +56,10 @@ jobs:
     container:
       image: debian:12
       options: --privileged
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [code, hosts, long, bounds]
     steps:
       - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends bzip2 ca-certificates git make
       - uses: actions/checkout@v6
@@ -65,4 +69,4 @@ jobs:
       - name: Allow the user namespaces of Chromium's sandbox, which Ubuntu restricts
         run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e "$f" ] || echo 0 >"$f"
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/run check-all
+      - run: PART=${{ matrix.part }} .ci/run check-all

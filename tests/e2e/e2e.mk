@@ -2,7 +2,7 @@
 ## make cluster         two coordinators and nine probes on a database with a standby, under a nemesis
 ##                      (SEED=7; SECONDS=3600; RUNS=30: with consecutive seeds; HARMS="kill stop": only these faults)
 ## make cluster-mutants shows that the nemesis finds deliberate mistakes
-## make released        the programs of the versions in tests/released, in build/released/
+## make released        the programs of the released versions that tests use, in build/released/ (FULL=1: of all)
 
 PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping fping nftables iptables sqlite3 strace systemd \
 	dnsmasq-base man-db ansible-core python3-junitparser bash-completion zsh fish
@@ -67,5 +67,6 @@ $(BUILD)/mutants/%/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)
 	$(Q)$(PYTHON) tests/e2e/mutants.py $* $(@D)
 	$(call link,$(ALL_CFLAGS) $(LIBPQ_CFLAGS) $(@D)/*.c $(filter %.o %.a,$^))
 mutants: $(MUTANTS:%=$(BUILD)/mutants/%/quorate-coordinator)
+MUTANT_TESTS := $(addprefix cluster_,$(MUTANTS))
 cluster-mutants:
-	+$(Q)$(MAKE) e2e TEST="$(addprefix cluster_,$(MUTANTS))"
+	+$(Q)$(MAKE) e2e TEST="$(MUTANT_TESTS)"
