@@ -588,7 +588,8 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 		return;
 	}
 	const char *proxy = check->monitor->request->proxy;
-	if (proxy != NULL && (hop->proxy = engine_proxy(check->engine, proxy)) == NULL) {
+	mem_set(&hop->proxy, proxy != NULL ? engine_proxy(check->engine, proxy) : NULL);
+	if (proxy != NULL && hop->proxy == NULL) {
 		http_hop_finish(hop, REASON_INTERNAL_POLICY,
 			"this probe's configuration has no such proxy");
 		return;
@@ -631,6 +632,7 @@ void http_hop_clear(struct http_hop *hop)
 	hop->headers = hop->pins = hop->connect_to = NULL;
 	http_socket_clear(hop);
 	mem_set(&hop->location, NULL);
+	mem_set(&hop->proxy, NULL);
 	if (hop->own_authorization != NULL)
 		explicit_bzero(hop->own_authorization, strlen(hop->own_authorization));
 	mem_set(&hop->own_authorization, NULL);

@@ -70,8 +70,9 @@ struct http_hop {
 	char host[NET_HOST_SIZE]; /* host of the URL */
 	char to[NET_HOST_SIZE];   /* host to connect to: the same, or that of connect_to */
 	int port;                 /* port of `to` */
-	/* Address of the proxy, which then connects to `to`; NULL: there is none. */
-	const char *proxy;
+	/* Address of the proxy, which then connects to `to`; NULL: there is none. It is a copy, because a reload frees the
+	 * configuration while checks are running. */
+	char *proxy;
 	bool https;
 	struct resolver_query *query;
 	struct connector connector; /* for `to`, or for the proxy */

@@ -6,6 +6,7 @@
 #include "tests/unit/nginx_kit.h"
 #include "tests/unit/pki.h"
 
+#include "proto/base/lists.h"
 #include "proto/schema/yaml.h"
 
 #include <math.h>
@@ -227,6 +228,11 @@ static void bodies_are_judged(void **state UNUSED)
 		{"/long", "expect: {body_regex: '(a+)+$'}", "content.missing", NULL},
 		{"/long", "expect: {value: {regex: '(a+)+$'}}", "internal.limit",
 			"could not be searched for \"(a+)+$\" within the limits"},
+		{"/long", "expect: {body_not_regex: '(a+)+\\1$'}", "internal.limit",
+			"within the limits"},
+		{"/long", "expect: {same: {regex: '(a+)+$'}}", "ok",
+			"no value to compare: the body could not be searched"},
+		{"/text", "expect: {value: {regex: 'cart,(\\D+\\d+ )'}}", "ok", "value 12"},
 		{"/empty", "expect: {body_regex: '^$'}", "ok", NULL},
 		{"/empty", "expect: {body_contains: x}", "content.missing", "(0 bytes)"},
 	};
@@ -254,6 +260,8 @@ static void large_bodies_are_judged_by_what_was_read(void **state UNUSED)
 		{"/large", "expect: {value: {regex: '(\\d+) errors'}}", "internal.limit", NULL},
 		{"/large", "expect: {value: {json: /n}}", "internal.limit", "\"/n\" needs"},
 		{"/large", "expect: {json: [{pointer: /n}]}", "internal.limit", "\"/n\" needs"},
+		{"/large", "expect: {same: {regex: 'x+'}}", "ok", "no value to compare"},
+		{"/large", "expect: {same: {regex: end}}", "ok", "no value to compare"},
 		{"/large", "expect: {status: 404}", "http.status", NULL},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
@@ -863,6 +871,28 @@ static void the_proxy_is_exempt_from_the_policy(void **state UNUSED)
 	assert_int_equal(asked, 1);
 }
 
+static void drop_proxies(void *proxies, const struct check *check UNUSED, const char *step)
+{
+	if (strstr(step, "through the proxy") != NULL)
+		pairs_clear(proxies);
+}
+
+/* A reload frees the configuration, here while the proxy's name is being resolved. */
+static void a_check_keeps_its_proxy_through_a_reload(void **state UNUSED)
+{
+	struct peer p;
+	struct pairs proxies = {0};
+	int asked = 0;
+	peer_start(&p, proxy, &asked);
+	pairs_add(&proxies, "dmz", mem_printf("http://other.test:%d", p.port));
+	engine_set_proxies(kit.engine, &proxies);
+	engine_trace(kit.engine, drop_proxies, &proxies);
+	assert_reason(get_by("http://gone.test:80/", "dmz", true), "ok");
+	assert_reason(get_by("http://gone.test:80/", "dmz", true), "internal.policy");
+	peer_stop(&p);
+	assert_int_equal(asked, 1);
+}
+
 /* ---- digest: nginx has none */
 
 #define CHALLENGE                                                                                  \
@@ -927,6 +957,7 @@ int main(void)
 		TEST(nothing_of_ours_follows_to_another_host),
 		TEST(proxies_of_the_file_are_asked),
 		TEST(the_proxy_is_exempt_from_the_policy),
+		TEST(a_check_keeps_its_proxy_through_a_reload),
 		TEST(digest_answers_its_challenge),
 	};
 	return cmocka_run_group_tests(tests, group_setup, group_teardown);
