@@ -713,6 +713,22 @@ static void nonsense_makes_no_storm(void **state)
 	assert_int_equal(w->hellos, 1);
 }
 
+static void unreadable_orders_are_requested_again(void **state)
+{
+	struct world *w = talking(state);
+	for (int readable = 0; readable < 2; readable++) {
+		struct link_held *held = w->held_poll;
+		w->held_poll = NULL;
+		if (readable) /* but of the other stream */
+			say_receipt(w, held, RECEIPT_STORED);
+		else
+			link_reply(held, "{\"type\":\"fog\"}", 14);
+		assert_int_equal(wait_for(w, polled, 0), 1000);
+	}
+	assert_int_equal(w->orders_applied, 0);
+	assert_int_equal(w->hellos, 1);
+}
+
 /* Two probes with one token: each log-in ends the other's session. */
 static void a_session_that_never_lasts_makes_no_storm(void **state)
 {
@@ -892,6 +908,7 @@ int main(void)
 		TEST(a_busy_coordinator_is_given_time),
 		TEST(a_refusal_is_asked_again),
 		TEST(nonsense_makes_no_storm),
+		TEST(unreadable_orders_are_requested_again),
 		TEST(a_session_that_never_lasts_makes_no_storm),
 		TEST(large_results_are_split),
 		TEST(silence_is_told_when_it_lasts),

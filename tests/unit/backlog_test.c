@@ -417,6 +417,24 @@ static void the_newest_comes_back_from_the_disk_once(void **state)
 	disk_free(&d, &b);
 }
 
+static void an_unreadable_result_on_disk_costs_no_other(void **state UNUSED)
+{
+	struct backlog b;
+	struct disk d = disk_new(&b, 10);
+	char json[] = "{\"verdict\":\"fog\"}";
+	struct spool_text text = {.text = json, .size_bytes = strlen(json)};
+	struct spool_place place;
+	add_whole(&b, 1, 1000);
+	backlog_spool_all(&b, NOW_MS);
+	assert_int_equal(spool_append(d.spool, &text, 1, &place), 0);
+	disk_restart(&d, &b);
+	expect_take(&b, 10, true, "1");
+	assert_int_equal(backlog_dropped(&b), 1);
+	backlog_flight_stored(&b);
+	assert_int_equal(spool_size_bytes(d.spool), 0);
+	disk_free(&d, &b);
+}
+
 static void what_an_earlier_boot_left_is_history(void **state)
 {
 	(void)state;
@@ -538,6 +556,7 @@ int main(void)
 		cmocka_unit_test(memory_holds_the_newest_and_the_disk_the_rest),
 		cmocka_unit_test(the_newest_comes_back_from_the_disk_once),
 		cmocka_unit_test(what_an_earlier_boot_left_is_history),
+		cmocka_unit_test(an_unreadable_result_on_disk_costs_no_other),
 		cmocka_unit_test(the_wall_clock_says_how_old_history_is),
 		cmocka_unit_test(a_broken_disk_is_asked_again_later),
 		cmocka_unit_test(a_disk_that_works_again_says_so_by_itself),

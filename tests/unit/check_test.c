@@ -49,11 +49,32 @@ static void what_is_too_long_is_cut(void **state UNUSED)
 	}
 }
 
+static void the_first_of_the_worst_thresholds_is_reported(void **state UNUSED)
+{
+	static const struct {
+		enum severity first, second;
+		const char *detail;
+	} cases[] = {{SEVERITY_WARNING, SEVERITY_WARNING, "slow"},
+		{SEVERITY_WARNING, SEVERITY_CRITICAL, "expires"},
+		{SEVERITY_CRITICAL, SEVERITY_WARNING, "slow"}};
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct check check = {0};
+		check_cross(&check, THRESHOLD_SLOW, cases[i].first, REASON_SLOW_RESPONSE, "slow");
+		check_cross(&check, THRESHOLD_CERTIFICATE, cases[i].second, REASON_TLS_EXPIRES_SOON,
+			"expires");
+		assert_string_equal(check.crossed_detail, cases[i].detail);
+		assert_int_equal(check.result.severity[THRESHOLD_SLOW], cases[i].first);
+		assert_int_equal(check.result.severity[THRESHOLD_CERTIFICATE], cases[i].second);
+		free(check.crossed_detail);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_printable_ascii_stays_as_it_is),
 		cmocka_unit_test(what_is_too_long_is_cut),
+		cmocka_unit_test(the_first_of_the_worst_thresholds_is_reported),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

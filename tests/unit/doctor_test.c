@@ -212,6 +212,8 @@ static void configurations_are_judged(void **state)
 		{"name: tokyo-1\ncoordinator: {proxy_password_file: /nowhere/pw}\n", "password",
 			"fail", "/nowhere/pw", "0600"},
 		{"name: tokyo-1\n", "anchors", "note", "does not run", NULL},
+		{"name: tokyo-1\nbrowser_socket: /dev/null\n", "browser", "fail",
+			"/dev/null: ", "quorate-browser.socket"},
 	};
 	struct world *w = *state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
@@ -219,6 +221,30 @@ static void configurations_are_judged(void **state)
 		expect(w, table[i].conf ? table[i].conf : "no file", table[i].step, table[i].mark,
 			table[i].words, table[i].remedy);
 	}
+}
+
+static void anchors_are_tried(void **state)
+{
+	struct world *w = *state;
+	struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	socklen_t n = sizeof at;
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	assert_int_equal(bind(fd, (struct sockaddr *)&at, n), 0);
+	assert_int_equal(getsockname(fd, (struct sockaddr *)&at, &n), 0);
+	assert_int_equal(listen(fd, 16), 0);
+	int port = ntohs(at.sin_port);
+	/* The last anchor is refused by the address policy. */
+	char *conf =
+		mem_printf("name: tokyo-1\nallow: [127.0.0.1]\nanchors: [{tcp: '127.0.0.1:%d'}, "
+			   "{tcp: 'localhost:%d'}, {tcp: '127.0.0.2:%d'}]\n",
+			port, port, port);
+	see(w, conf);
+	expect(w, conf, "anchor", "ok", "localhost:", NULL);
+	expect(w, conf, "anchor", "warn", "127.0.0.2:", "choose another one");
+	expect(w, conf, "anchors", "ok", "2 of 3", NULL);
+	expect(w, conf, "anchors", "note", "0 for ", NULL);
+	close(fd);
+	free(conf);
 }
 
 static void the_state_folder_is_judged(void **state)
@@ -451,6 +477,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WORLD(configurations_are_judged),
+		WORLD(anchors_are_tried),
 		WORLD(the_state_folder_is_judged),
 		WORLD(name_servers_are_judged),
 		WORLD(the_control_query_is_shown),

@@ -198,6 +198,27 @@ static void the_addresses_make_one_vote(void **state)
 	}
 }
 
+static void each_family_needs_a_working_address(void **state UNUSED)
+{
+	static const char *const cases[][2] = {/* two addresses of IPv4, then two of IPv6 */
+		{"uuuu", "up"}, {"udud", "warning"}, {"uudd", "down"}, {"ddun", "down"},
+		{"uudn", "none"}, {"udun", "warning"}};
+	const struct monitor m = {.request = &(struct request){.family = FAMILY_BOTH},
+		.expect = &(struct expect){.working_addresses = UNSET}};
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct addresses checked = {.n = 0};
+		struct result result[4], *part[4];
+		for (int k = 0; k < 4; k++) {
+			add(&checked, k < 2 ? "192.0.2." : "2001:db8::", k + 1);
+			make_part(part[k] = &result[k], cases[i][0][k]);
+		}
+		address_merge(&m, &checked, part);
+		assert_string_equal(verdict_names[result[0].verdict], cases[i][1]);
+		for (int k = 0; k < 4; k++)
+			result_clear(&result[k]);
+	}
+}
+
 /* ---- the engine. "localhost" has two addresses. */
 
 struct tally {
@@ -278,6 +299,7 @@ int main(void)
 		cmocka_unit_test(options_that_do_not_fit_are_refused),
 		cmocka_unit_test(the_choice_does_not_depend_on_the_order),
 		cmocka_unit_test(the_addresses_make_one_vote),
+		cmocka_unit_test(each_family_needs_a_working_address),
 		cmocka_unit_test_setup_teardown(each_address_takes_a_place, setup, teardown),
 		cmocka_unit_test_setup_teardown(each_address_counts_in_the_rate, setup, teardown),
 		cmocka_unit_test_setup_teardown(unfinished_checks_are_freed, setup, teardown),

@@ -38,6 +38,11 @@ static void answers_have_a_status(void **state)
 		{"\0\0\0\0\0", 5, GRPC_UNKNOWN},
 		{"\0\0\0\0\x07\x12\x03new\x08\x01", 12, GRPC_SERVING}, /* with another field */
 		{"\0\0\0\0\x03\x08\x01", 7, -1},                       /* it is cut off */
+		{"\0\0\0\0\x05\x10\x81\x01\x08\x01", 10, GRPC_SERVING},
+		{"\0\0\0\0\x0b\x11zzzzzzzz\x08\x01", 16, GRPC_SERVING},
+		{"\0\0\0\0\x07\x15zzzz\x08\x01", 12, GRPC_SERVING},
+		{"\0\0\0\0\x04\x15zzz", 9, -1},
+		{"\0\0\0\0\x01\x88", 6, -1},
 		{"\0\0\0\0\x02\x08\x81", 7, -1},
 		{"\0\0\0\0\x03\x12\x7fx", 8, -1},
 		{"\0\0\0\0\x02\x0b\x01", 7, -1},

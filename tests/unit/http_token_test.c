@@ -147,11 +147,23 @@ static void only_a_client_id_may_have_a_colon(void **state UNUSED)
 	assert_null(job_with("http", "", ""));
 }
 
+static void an_unreachable_provider_is_named(void **state UNUSED)
+{
+	char auth[64];
+	snprintf(auth, sizeof(auth), ",\"token_url\":\"http://127.0.0.1:%d/token\"", free_port());
+	struct job *job = job_with("http", "", auth);
+	run(job);
+	assert_reason(&kit.result, "tcp.refused");
+	assert_non_null(strstr(kit.result.detail, "requesting an access token from 127.0.0.1: "));
+	job_unref(job);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(every_type_replaces_a_rejected_token),
 		cmocka_unit_test(other_statuses_keep_the_token),
 		cmocka_unit_test(the_wait_grows_to_five_minutes),
+		cmocka_unit_test(an_unreachable_provider_is_named),
 		cmocka_unit_test(only_a_client_id_may_have_a_colon)};
 	kit_open(&kit);
 	peer_start(&peer, serve, NULL);

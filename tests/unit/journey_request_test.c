@@ -124,6 +124,27 @@ static void what_breaks_a_request_is_told(void **state UNUSED)
 		REASON_OK);
 }
 
+static void saved_values_that_are_too_long_are_no_outage(void **state UNUSED)
+{
+#define FIVE "{{token}}{{token}}{{token}}{{token}}{{token}}"
+	static const char *const rows[][2] = {
+		{"{\"name\": \"s\", \"url\": \"/" FIVE "\"}", "the URL would have"},
+		{"{\"name\": \"s\", \"headers\": {\"X\": \"" FIVE "\"}}", "X would have"},
+		{"{\"name\": \"s\", \"body\": \"" FIVE "\"}", "the body would have"},
+		{"{\"name\": \"s\", \"json\": [\"" FIVE "\"]}", "the body would have"},
+		/* Each member fits, but not all of them. */
+		{"{\"name\": \"s\", \"json\": [\"{{token}}{{token}}\", \"{{token}}{{token}}\"]}",
+			"the body would have"},
+	};
+	char *longest = memset(mem_alloc(JOURNEY_VALUE_BYTES + 1), 'x', JOURNEY_VALUE_BYTES);
+	save("/", longest);
+	free(longest);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		assert_int_equal(make("{}", rows[i][0]), REASON_INTERNAL_LIMIT);
+		assert_non_null(strstr(detail, rows[i][1]));
+	}
+}
+
 static int teardown(void **state UNUSED)
 {
 	journey_request_clear(&request);
@@ -138,6 +159,7 @@ int main(void)
 		cmocka_unit_test(headers_of_all_steps_stay_with_the_target),
 		cmocka_unit_test(an_answer_cannot_lead_credentials_away),
 		cmocka_unit_test(what_breaks_a_request_is_told),
+		cmocka_unit_test(saved_values_that_are_too_long_are_no_outage),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, teardown);

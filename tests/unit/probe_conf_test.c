@@ -149,6 +149,18 @@ static void mistakes_are_named(void **state)
 		{"name: x\nbody_max: 1MiB", "body_max", ""},
 		{"name: x\nlog_level: loud", "log_level", "warning"},
 		{"name: x\nalow: []", "alow", "allow"},
+		{"proxies: {dmz: 'socks5://p:1'}", "proxies", "http://HOST:PORT"},
+		{"proxies: {dmz: 'http://u:p@p:1'}", "proxies", "credentials"},
+		{"programs: [{name: a, command: [/a]}, {name: a, command: [/b]}]",
+			"programs[1].name", "another program"},
+		{"anchors: [{family: ipv4}]", "anchors[0]", "one host"},
+		{"anchors: [{ping: a.test, tcp: 'a.test:1'}]", "anchors[0]", "one host"},
+		{"anchors: [{tcp: a.test}]", "anchors[0].tcp", "accepted"},
+		{"anchors: [{ping: a.test, proxy: dmz}]", "anchors[0].proxy",
+			"only an anchor of http"},
+		{"anchors: [{http: 'http://a.test/', proxy: dmz}]", "anchors[0].proxy",
+			"not one of"},
+		{"anchors: [{ping: 192.0.2.1, family: ipv6}]", "anchors[0].", "family"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		struct probe_conf conf;

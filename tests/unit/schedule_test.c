@@ -246,6 +246,10 @@ static void the_local_smallest_interval_holds(void **state)
 	assign(w, 1, 1, 0);
 	wait_runs(w, 2);
 	assert_in_range(w->run[1].at_ms - began_at_ms, 1500, 1500 + JITTER_MS(1500));
+	schedule_set_min_interval(
+		w->schedule, 5000); /* a reload: the next start is planned already */
+	wait_runs(w, 4);
+	assert_in_range(w->run[3].at_ms - w->run[2].at_ms, 5000, 5000 + JITTER_MS(5000));
 }
 
 /* A phase further away than an interval would be a hole. */
