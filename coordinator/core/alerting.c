@@ -302,9 +302,13 @@ static struct alert_signal down_signal(const struct watch *w, const struct evalu
 	signal.clear_after_ms = w->rule.recovered_after_ms;
 	if (!w->down)
 		return signal;
-	if (s->decision != DECISION_UNDETERMINED)
+	const struct alert_slot *slot = &w->slot[ALERT_DOWN];
+	/* Votes for a recovery that is not confirmed yet are no reason to wake people again. */
+	if (slot->open && slot->severity == SEVERITY_UNKNOWN && s->decision != DECISION_DOWN)
+		signal.severity = SEVERITY_UNKNOWN;
+	else if (s->decision != DECISION_UNDETERMINED)
 		signal.severity = SEVERITY_CRITICAL;
-	else if (w->slot[ALERT_DOWN].open &&
+	else if (slot->open &&
 		 lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms))
 		signal.severity = SEVERITY_UNKNOWN;
 	return signal;
