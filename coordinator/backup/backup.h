@@ -47,6 +47,8 @@ char *backup_own_path(const struct coordinator_conf *conf, const struct backup_f
 const char *backup_store_folder(const struct coordinator_conf *conf);
 /* Copies a small file with mode 0600. Returns 1 if FROM does not exist, or -1 after printing the error. */
 int backup_copy_file(const char *from, const char *to);
+/* The same, but TO appears atomically, and belongs to the owner of its directory. */
+int backup_replace_file(const char *from, const char *to);
 int backup_sync(const char *folder);
 bool backup_is_there(const char *path);
 /* Prints "quorate-coordinator: …" on standard error, and returns -1. */

@@ -91,7 +91,9 @@ static bool is_foreign_link(const char *path)
 	return geteuid() == 0 && lstat(path, &st) == 0 && S_ISLNK(st.st_mode) && st.st_uid != 0;
 }
 
-int backup_copy_file(const char *from, const char *to)
+typedef int (*write_fn)(const char *path, const void *data, size_t size_bytes, mode_t mode);
+
+static int copy(const char *from, const char *to, write_fn write_file)
 {
 	struct buf bytes;
 	int rc = 0;
@@ -104,12 +106,27 @@ int backup_copy_file(const char *from, const char *to)
 		     : errno == EFBIG
 			     ? backup_fail("%s: larger than %d bytes", from, FILE_MAX_BYTES)
 			     : backup_fail_file(from);
-	else if (file_create(to, buf_text(&bytes), bytes.size_bytes, 0600) == -1)
+	else if (write_file(to, buf_text(&bytes), bytes.size_bytes, 0600) == -1)
 		rc = backup_fail_file(to);
 	if (bytes.data)
 		explicit_bzero(bytes.data, bytes.size_bytes);
 	buf_clear(&bytes);
 	return rc;
+}
+
+int backup_copy_file(const char *from, const char *to)
+{
+	return copy(from, to, file_create);
+}
+
+static int replace(const char *path, const void *data, size_t size_bytes, mode_t mode)
+{
+	return file_replace(path, data, size_bytes, mode, FILE_FOLDER_OWNER);
+}
+
+int backup_replace_file(const char *from, const char *to)
+{
+	return copy(from, to, replace);
 }
 
 int backup_sync(const char *folder)

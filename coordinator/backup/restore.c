@@ -181,11 +181,23 @@ static int keep_results(struct restore *r)
 	return rc;
 }
 
+/* If the store is elsewhere, a new machine may not have the directory of the keys yet. */
+static int prepare_state_dir(const struct restore *r)
+{
+	const char *folder = r->conf->state_dir;
+
+	if (mkdir(folder, 0700) == 0)
+		return give_away(r, folder);
+	return errno == EEXIST ? 0 : backup_fail_directory(folder);
+}
+
 static int prepare(struct restore *r)
 {
 	bool secret_key = false, link_key = false;
 	char why[WHY_SIZE];
 
+	if (prepare_state_dir(r) == -1)
+		return -1;
 	if (mkdir(r->prepared, 0700) == -1 && errno != EEXIST)
 		return backup_fail_directory(r->prepared);
 	for (size_t i = 0; i < backup_files_n; i++)
@@ -200,14 +212,17 @@ static int prepare(struct restore *r)
 	return keep_results(r) == 0 ? backup_sync(r->prepared) : -1;
 }
 
-/* Keys may be on another disk than the store. */
+/* Keys may be on another disk than the store. Then rename() reports EXDEV even if FROM does not exist. */
 static int move(const char *from, const char *to)
 {
 	if (rename(from, to) == 0 || errno == ENOENT)
 		return 0;
-	if (errno == EXDEV && backup_copy_file(from, to) == 0)
-		return unlink(from);
-	return backup_fail("%s -> %s: %s", from, to, strerror(errno));
+	if (errno != EXDEV)
+		return backup_fail("%s -> %s: %s", from, to, strerror(errno));
+	int rc = backup_replace_file(from, to);
+	if (rc == 0 && unlink(from) == -1)
+		return backup_fail_file(from);
+	return rc == -1 ? -1 : 0;
 }
 
 /* Moves the old file and its log aside, unless an interrupted restore has done that. */

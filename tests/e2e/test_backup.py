@@ -5,9 +5,10 @@ import shutil
 import sqlite3
 import stat
 import subprocess
+import tempfile
 
-from lab import BUILD, REGIONS, Skip, check, equal, write
-from needs import needs
+from lab import BUILD, REGIONS, Skip, check, equal, read, write
+from needs import is_root, needs
 from peers import Receiver, Site
 from test_link import dialler, with_door
 
@@ -208,3 +209,24 @@ def test_restore_directory(lab):
     shutil.rmtree(os.path.dirname(password))
     run(lab.coordinator(name="elsewhere"), "restore", lab.file("backup"))
     equal([stat.S_IMODE(os.stat(path).st_mode) for path in (os.path.dirname(password), password)], [0o755, 0o600], "the modes of directory and file")
+
+
+@needs()
+def test_restore_other_disk(lab):
+    """The store is on another file system than state_dir. The keys are restored with the right owner, both into a missing state_dir and over existing keys."""
+    disk = tempfile.TemporaryDirectory(dir="/dev/shm")
+    lab.closers.append(disk.cleanup)
+    check(os.stat(disk.name).st_dev != os.stat(lab.dir).st_dev, "two file systems")
+    old, folder = with_door(lab), lab.file("backup")
+    run(old, "backup", folder)
+    old.stop()
+    new = lab.coordinator(name="elsewhere", store="sqlite:" + disk.name)
+    os.rmdir(new.dir)
+    if is_root():
+        os.chown(disk.name, 990, 990)
+    for options in ((), ("--replace",)):
+        run(new, "restore", *options, folder)
+        for name in ("door.key", "door.next.key", "admin.key"):
+            path = os.path.join(new.dir, name)
+            equal((read(path), os.stat(path).st_uid, stat.S_IMODE(os.stat(path).st_mode)), (read(os.path.join(folder, name)), os.stat(disk.name).st_uid, 0o600), name)
+    check(os.path.exists(os.path.join(disk.name, "before-restore", "door.key")), "the former key is kept")
