@@ -292,6 +292,31 @@ static void of_both_families_one_that_failed_and_is_believed_is_enough(void **st
 	}
 }
 
+static void a_vote_of_every_address_needs_each_of_its_families(void **state UNUSED)
+{
+	static const struct {
+		const char *anchors;
+		size_t n_addresses; /* the second one is of IPv6 */
+		int spoilt;
+	} table[] = {{"aaaAAA", 2, -1}, {"aaaSSS", 1, -1}, {"aaaSSS", 2, SELF_TEST_IPV6},
+		{"sssAAA", 2, SELF_TEST_IPV4}};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		struct self_test_state s = SELF_TEST_NEW;
+		struct seen_anchor anchor[ANCHORS_MAX];
+		char target[] = "a.test:80";
+		struct family_finding each[] = {{.family = FAMILY_IPV4, .verdict = VERDICT_DOWN},
+			{.family = FAMILY_IPV6, .verdict = VERDICT_DOWN}};
+		struct monitor m = {.type = CHECK_TCP,
+			.target = target,
+			.request = &(struct request){.addresses = ADDRESSES_ALL}};
+		struct result r = {.verdict = VERDICT_DOWN,
+			.reason = REASON_TCP_TIMEOUT,
+			.addresses = {.item = each, .n = table[i].n_addresses}};
+		self_test_round(&s, anchor, read_anchors(table[i].anchors, anchor), 1000);
+		assert_int_equal(self_test_spoils(&s, &m, &r, 2000), table[i].spoilt);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -301,6 +326,7 @@ int main(void)
 		cmocka_unit_test(after_a_failure_only_a_fresh_check_counts),
 		cmocka_unit_test(a_result_belongs_to_its_family),
 		cmocka_unit_test(of_both_families_one_that_failed_and_is_believed_is_enough),
+		cmocka_unit_test(a_vote_of_every_address_needs_each_of_its_families),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
