@@ -231,6 +231,9 @@ static const struct {
 		"Cookies matter only if redirects are followed.", "Cookie はリダイレクトをたどる場合にのみ有効です。"},
 	{"a header's name: letters, digits and - (RFC 9110)",
 		"a name of letters, digits and -", "英数字と - からなる名前"},
+	{"the name of a proxy in the probe configuration, not its address",
+		"the name of a proxy in the probe configuration, not its address",
+		"プローブの設定にあるプロキシの名前（アドレスは不可）"},
 	{"names of lower-case letters, digits, _ and -, as in the probe's configuration; request.host is a separate option",
 		"names of lower-case letters, digits, _ and -", "英小文字、数字、_、- からなる名前"},
 };

@@ -11,6 +11,14 @@
 #include "proto/monitor/monitor_internal.h"
 #include "proto/monitor/same_rules.h"
 
+static int check_proxy(const void *value, const char **why)
+{
+	int rc = token_check(value, why);
+
+	*why = "the name of a proxy in the probe configuration, not its address";
+	return rc;
+}
+
 // clang-format off
 #define FIELDS(table) .fields = (table), .n_fields = ARRAY_LEN(table)
 
@@ -241,7 +249,7 @@ static const struct field request_fields[] = {
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_BROWSER, .check = credential_hosts_check,
 		.doc = "Hosts that receive the monitor's headers and other credentials, besides the target's origin: exact names, on any port."},
 	{.name = "proxy", .type = FIELD_STRING, .offset = OF(proxy), .min = 1, .max = NAME_MAX_BYTES,
-		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .check = token_check,
+		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .check = check_proxy,
 		.doc = "The HTTP proxy to use, by its name in the probe configuration; only "
 		       "probes that define it run the check."},
 	{.name = "connect_to", .type = FIELD_STRING, .offset = OF(connect_to), .min = 3, .max = SERVER_MAX_BYTES,
