@@ -86,6 +86,7 @@ static const struct channel_sample {
 	{"chatwork", "api_url", "\"chatwork\":\"a\",\"room\":1", {"[toall]"}, {ROW(HTTP(401, ""), ACCOUNT), ROW(HTTP(413, ""), MESSAGE)}},
 	{"line", "api_url", "\"line\":\"a\",\"to\":\"C0123456789abcdef0123456789abcdef\"", {NULL}, {
 		ROW(HTTP(429, "{\"message\":\"You have reached your monthly limit.\"}"), ACCOUNT),
+		ROW(HTTP(409, "{\"message\":\"The retry key is already accepted\"}"), DELIVERY_DONE),
 		ROW(HTTP(400, "{\"message\":\"Failed to send messages\"}"), ACCOUNT),
 		ROW(HTTP(400, "{\"details\":[{\"message\":\"May not be empty\",\"property\":\"messages[0].text\"}]}"), MESSAGE)}},
 	{"lineworks", "auth_url", "\"lineworks\":\"12345a12-b12c-12d3-e123-f0123456789a\",\"bot\":1,\"client_id\":\"a\","
@@ -103,6 +104,7 @@ static const struct channel_sample {
 		ROW(HTTP(400, "\"start time must be before end time\""), MESSAGE)}},
 	{"eventbridge", "endpoint", "\"eventbridge\":\"default\",\"region\":\"us-east-1\",\"access_key\":\"AKIAIOSFODNN7EXAMPLE\",\"secret_key\":\"a\"", {NULL}, {
 		ROW(HTTP(400, "{\"__type\":\"UnrecognizedClientException\"}"), ACCOUNT),
+		ROW(HTTP(400, "{\"__type\":\"ThrottlingException\"}"), DELIVERY_BUSY),
 		ROW(HTTP(200, "{\"FailedEntryCount\":1,\"Entries\":[{\"ErrorCode\":\"AccessDeniedException\"}]}"), ACCOUNT),
 		ROW(HTTP(200, "{\"FailedEntryCount\":1,\"Entries\":[{\"ErrorCode\":\"InvalidArgument\"}]}"), ACCOUNT),
 		ROW(HTTP(400, "{\"__type\":\"ValidationException\",\"message\":\"eventBusName failed to satisfy constraint\"}"), ACCOUNT),

@@ -348,6 +348,44 @@ static void a_restart_repeats_what_was_sent_with_its_key(void **state)
 	assert_int_equal(stored_pending(s), 0);
 }
 
+static void a_restart_keeps_two_bundles_apart(void **state)
+{
+	struct stage *s = *state;
+
+	group(s);
+	SCRIPT(s, SILENCE, SILENCE, OK200);
+	open_many(s, 1, 3);
+	wait_requests(s, 1);
+	open_many(s, 4, 6);
+	wait_requests(s, 2);
+	restart_grouped(s);
+	fixture_wait(s->f, has_ended, s);
+	assert_int_equal(s->receiver.n, 4);
+	for (int i = 2; i < 4; i++) {
+		bool first = strcmp(s->receiver.request[i].id, s->receiver.request[0].id) == 0;
+		json_t *data = request_data(s, i, "alerts.opened");
+
+		assert_names(data, first ? 1 : 4, first ? 3 : 6);
+		json_decref(data);
+	}
+	assert_counts(s, 0, 6, 0, 0);
+}
+
+/* The bundle is not in flight when its time is over. */
+static void a_bundle_that_waits_is_given_up(void **state)
+{
+	static const struct outbox_times waiting = {&endless, &endless, 200, 23, DAY_MS};
+	struct stage *s = *state;
+
+	group(s);
+	notify_set_times(s->notify, &waiting);
+	SCRIPT(s, ERROR500);
+	open_many(s, 1, 3);
+	fixture_wait(s->f, has_ended, s);
+	assert_counts(s, 0, 0, 1, 3);
+	assert_int_equal(stored_pending(s), 0);
+}
+
 static void what_nobody_took_is_dead_one_by_one(void **state)
 {
 	struct stage *s = *state;
@@ -528,6 +566,8 @@ int main(void)
 		STAGED(a_failure_is_tried_again_as_it_was),
 		STAGED(a_restart_gathers_anew),
 		STAGED(a_restart_repeats_what_was_sent_with_its_key),
+		STAGED(a_restart_keeps_two_bundles_apart),
+		STAGED(a_bundle_that_waits_is_given_up),
 		STAGED(what_nobody_took_is_dead_one_by_one),
 		STAGED(a_broken_store_holds_no_bundle_back),
 		STAGED(a_channel_that_comes_back_sends_its_bundle),

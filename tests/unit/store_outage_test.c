@@ -158,6 +158,13 @@ static void flip(struct fixture *f, int alert, bool open, int64_t at_s, enum mes
 		b, &(struct store_span){id_of(alert % MONITORS), at_s, open ? DOWN : UP, NULL});
 	store_beat(b, at_s);
 	store_submit_later(f->store, b);
+	for (int n = 1; fate == OUTBOX_PENDING && n <= 2; n++) { /* the later bundle counts */
+		const struct id bundle = id_of(n);
+
+		b = store_batch_new(f->store);
+		store_bundle_message(b, key, &bundle);
+		store_submit_later(f->store, b);
+	}
 	mark(f, key, OUTBOX_CLAIMED);
 	mark(f, key, fate);
 	json_decref(document);
@@ -207,7 +214,10 @@ static json_int_t number_at(const json_t *list, size_t i, const char *name)
 
 static void check_pending(void *count, const struct store_message *m)
 {
+	const struct id bundle = id_of(2);
+
 	assert_string_equal(m->key, "25-opened");
+	assert_true(id_equal(&m->bundle, &bundle));
 	assert_string_equal(
 		m->body, "{\"alert\":25,\"open\":true}"); /* the text of its own event */
 	++*(int *)count;

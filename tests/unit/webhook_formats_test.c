@@ -4,6 +4,7 @@
 
 #include "coordinator/conf.h"
 #include "coordinator/notify/channels/fill.h"
+#include "coordinator/notify/channels/own_request.h"
 
 #define NASTY "shop\\\"},\\\"x\\\":{\\r\\nX-Evil: 1 <b>&{{url}}"
 #define MESSAGE(type, more)                                                                        \
@@ -190,6 +191,32 @@ static void a_request_of_ones_own_is_sent(void **state)
 	json_decref(want);
 }
 
+static void a_text_body_is_escaped_for_its_type(void **state UNUSED)
+{
+	static const struct {
+		char type[40];
+		const char *body;
+	} cases[] = {
+		{"text/plain", "e_ops shop\"},"},
+		{"text/XML; charset=utf-8", "e_ops shop&quot;},"},
+		{"text/html", "e_ops shop&quot;},"},
+		{"application/x-www-form-urlencoded", "e_ops shop%22%7D%2C"},
+	};
+	struct facts *facts = facts_new("e_ops", OPENED);
+	json_t *template = json_string("{{id}} {{monitor}}");
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		char name[] = "content-type", type[sizeof(cases[i].type)];
+		struct pair header = {.name = name, .value = strcpy(type, cases[i].type)};
+		char *body =
+			own_request_body(template, &(struct pairs){.item = &header, .n = 1}, facts);
+		if (strncmp(body, cases[i].body, strlen(cases[i].body)) != 0)
+			fail_msg("%s: %s", type, body);
+		free(body);
+	}
+	json_decref(template);
+	facts_free(facts);
+}
+
 static void a_format_is_sent_with_its_type(void **state)
 {
 	struct stage *s = *state;
@@ -266,6 +293,7 @@ int main(void)
 		cmocka_unit_test(what_is_filled_in_has_a_limit),
 		STAGED(a_request_of_ones_own_is_sent),
 		STAGED(a_format_is_sent_with_its_type),
+		cmocka_unit_test(a_text_body_is_escaped_for_its_type),
 		cmocka_unit_test(mistakes_are_named),
 		cmocka_unit_test(the_manual_lists_all_names),
 	};
