@@ -34,6 +34,25 @@ static enum alert_state judge_acknowledgement(struct planner_pass *r)
 	return ALERT_ACKNOWLEDGED;
 }
 
+/* An event that no person has caused comes from the present votes. */
+static bool is_supported(const struct planner_alert *alert)
+{
+	if (alert->causes.unconfirmed > 0 && alert->causes.unhandled == 0)
+		return false;
+	return outage_supports(&alert->outage, alert->kind) ||
+	       (alert->has_news && !alert->by_person);
+}
+
+/* An alert that only informs rests between runs, but a route may have begun to match, or may name somebody else. */
+static bool stays_at_rest(const struct planner_pass *r)
+{
+	const struct planner_alert *alert = r->alert;
+
+	return alert->informs_only &&
+	       (r->history->state != ALERT_OPEN || outage_suspends(&alert->outage, alert->kind) ||
+		       !is_supported(alert));
+}
+
 /* The alert of an objective outlasts its outages, and must not escalate because they have ended. */
 static bool follows_causes(struct planner_pass *r)
 {
@@ -46,7 +65,7 @@ static bool follows_causes(struct planner_pass *r)
 	if (unhandled || !covers(cover, alert))
 		*cover = (struct planner_cover){0};
 	if (!alert_traits(alert->kind)->follows_outages && alert->causes.handled == 0 &&
-		!alert->informs_only)
+		!stays_at_rest(r))
 		*cover = (struct planner_cover){0}; /* law 5 */
 	return cover->severity != SEVERITY_NONE;
 }
@@ -57,15 +76,6 @@ static bool outlasts_causes(const struct planner_alert *alert)
 
 	return alert_traits(alert->kind)->follows_outages &&
 	       c->handled + c->unconfirmed + c->unhandled == 0;
-}
-
-/* An event that no person has caused comes from the present votes. */
-static bool is_supported(const struct planner_alert *alert)
-{
-	if (alert->causes.unconfirmed > 0 && alert->causes.unhandled == 0)
-		return false;
-	return outage_supports(&alert->outage, alert->kind) ||
-	       (alert->has_news && !alert->by_person);
 }
 
 /* A restart leaves the votes unconfirmed for a while, which must not take back a call that was due before it. */
@@ -171,13 +181,14 @@ static bool is_worse(const struct planner_pass *r)
 		       (alert->got_worse && !alert->by_person));
 }
 
-/* Law 5: the first steps of an alert whose causes have ended are done. */
+/* Law 5: the first steps of an alert that only informs, or whose causes have ended, are done. */
 static void rest(struct planner_pass *r)
 {
 	r->history->followed = (struct planner_cover){r->alert->kind, r->alert->severity};
 	r->history->stopped_wall_ms = r->now_wall_ms;
 	r->result.follows_causes = true;
-	wake_at(r, r->now_wall_ms + 1); /* the planned steps move */
+	if (!r->alert->informs_only)            /* its next run would only rest again */
+		wake_at(r, r->now_wall_ms + 1); /* the planned steps move */
 }
 
 static void send_updates(struct planner_pass *r)

@@ -29,7 +29,7 @@
  *    muted or in maintenance. If the last ones end in that condition, it stays so until it gets
  *    worse or has a new cause. If they end unhandled, only first steps are still carried out, and
  *    after them the alert follows its causes in the same way. An alert that only informs also has
- *    only its first steps, and is then not active until it no longer only informs.
+ *    only first steps, of each route whenever it matches. Its clocks stand still while none is to come.
  * 6. An alert that nobody has got, and that no step is going to send, reaches nobody. A channel on
  *    which another alert stands in for it gets no opening, and counts as reached.
  * 7. While an alert is suspended, its recipients get only what people do with it, and its closing.
