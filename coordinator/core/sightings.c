@@ -51,6 +51,19 @@ static bool is_miss(const struct sighting *c, const struct sighting_vote *vote)
 	return !sighting_is_hit(c, vote) && (!vote->fails || vote->severity >= SEVERITY_WARNING);
 }
 
+/*
+ * Whether a check has failed with another certificate. That is no miss, since an outage may end before the server that has C.
+ * But beside a hit it shows that not every check gets C.
+ */
+static bool is_contradicted(const struct sighting *c, const struct sighting_vote *votes, int n)
+{
+	for (const struct sighting_vote *vote = votes; vote < votes + n; vote++)
+		if (vote->fingerprint != 0 && vote->fingerprint != c->fingerprint &&
+			!is_miss(c, vote))
+			return true;
+	return false;
+}
+
 /* Whether VOTE has got the certificate, even if it is within the thresholds for that check. */
 static bool shows(const struct sighting *c, const struct sighting_vote *vote)
 {
@@ -135,8 +148,11 @@ static void take_hit(struct sighting *c, const struct quorum_rule *rule,
 	if (vote->started_at_ms > c->last_at_ms)
 		c->last_at_ms = vote->started_at_ms;
 	c->partial &= !everywhere;
-	if (c->returned ? c->hits >= sighting_patience(c, rule)
-			: everywhere || c->hits >= SIGHTINGS_STEADY) {
+	if (is_contradicted(c, votes, n)) {
+		c->intermittent = true;
+		c->hits = 0;
+	} else if (c->returned ? c->hits >= sighting_patience(c, rule)
+			       : everywhere || c->hits >= SIGHTINGS_STEADY) {
 		c->intermittent = c->returned = false;
 		c->longest_gap = 0;
 		c->seen = c->holders;

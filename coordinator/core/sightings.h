@@ -3,14 +3,14 @@
  * The expiring certificates of one monitor, by fingerprint. Pure. A certificate is a fact and no noisy measurement: one check
  * proves that a server has it, and a check that gets another one says nothing about the other servers.
  *
- * A HIT is a check that gets the certificate. A MISS is a check that gets another one, or works without one. A check that fails
- * before it has a certificate is neither.
+ * A HIT is a check that gets the certificate. A MISS is a check that works with another one or without one, or that gets
+ * another one beyond a threshold. Any other check that fails is neither.
  *
  * 1. A hit beyond a threshold begins to track the certificate. Its severity changes only with a hit.
  * 2. It is *confirmed* once a second seat has seen it, also before it crossed the threshold. One seat suffices where q is 1.
  *    An unconfirmed certificate is a warning at most.
  * 3. It is *intermittent* until it has been seen by all seats at once or SIGHTINGS_STEADY times in a row, and again when a seat
- *    gets it after a miss. That ends with as many hits in a row as its patience.
+ *    gets it after a miss, which ends with as many hits in a row as its patience, or while a check fails with another one.
  * 4. The *patience* is SIGHTINGS_ROUNDS checks for each seat (at least three seats), or SIGHTINGS_GAP_FACTOR times the longest
  *    run of misses between two hits, if that is more. It counts checks, so silence and outages do not use it up.
  * 5. A certificate is *present* while the fresh vote of a voter is a hit; while it is intermittent, and has had fewer misses

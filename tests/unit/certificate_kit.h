@@ -4,6 +4,7 @@
  *   n  a new certificate               o  the old one, within the thresholds     -  no result
  *   w  the old one, with a warning     c  the old one, critical                  e  the old one has expired
  *   x  another one, critical           D  the check fails without a certificate
+ *   N  the check fails with the new one
  */
 #ifndef QUORATE_TESTS_CERTIFICATE_KIT_H
 #define QUORATE_TESTS_CERTIFICATE_KIT_H
@@ -15,7 +16,7 @@ enum { KIT_NO_CERTIFICATE, KIT_NEW, KIT_OLD, KIT_OTHER };
 /* Voter INDEX finds LETTER, and the watch is evaluated. */
 static inline void kit_find(struct kit *k, int index, char letter)
 {
-	bool crosses = strchr("wcx", letter), fails = strchr("eD", letter);
+	bool crosses = strchr("wcx", letter), fails = strchr("eDN", letter);
 	struct vote vote = kit_vote(k, fails     ? VERDICT_DOWN
 				       : crosses ? VERDICT_WARNING
 						 : VERDICT_UP);
@@ -30,10 +31,10 @@ static inline void kit_find(struct kit *k, int index, char letter)
 		vote.reason = REASON_TLS_EXPIRED;
 	if (letter != '-' && watch_take(k->w, key, 0, &vote, k->now_ms))
 		watch_identify(k->w, key, &vote,
-			letter == 'D'   ? KIT_NO_CERTIFICATE
-			: letter == 'n' ? KIT_NEW
-			: letter == 'x' ? KIT_OTHER
-					: KIT_OLD);
+			letter == 'D'          ? KIT_NO_CERTIFICATE
+			: strchr("nN", letter) ? KIT_NEW
+			: letter == 'x'        ? KIT_OTHER
+					       : KIT_OLD);
 	k->actions.n = 0;
 	k->next_ms = watch_tick(k->w, k->now_ms, &k->actions);
 }
