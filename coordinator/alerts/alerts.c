@@ -7,6 +7,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/alerts/cause_end.h"
 #include "coordinator/alerts/causes.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -74,8 +75,11 @@ static void store_dismissal(struct store_batch *b, struct open_alert *alert)
 
 void alert_put_history(struct store_batch *b, const struct open_alert *alert)
 {
-	store_put_new(b, STORE_NOTIFIED, &alert->doc.id, alert->doc.case_id,
-		history_encode(alert->history));
+	json_t *stored = history_encode(alert->history);
+
+	if (alert->ended_wall_ms != 0)
+		json_object_set_new(stored, "ended_wall_ms", json_integer(alert->ended_wall_ms));
+	store_put_new(b, STORE_NOTIFIED, &alert->doc.id, alert->doc.case_id, stored);
 }
 
 /* Adds the alert's present state to B. Returns its text, which the caller frees. */
@@ -427,6 +431,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 	free(close_replaced(a, f));
 	take_out(a, alert);
 	alert->kind = f->kind;
+	alert->ended_wall_ms = 0;
 	alert->opened_at_ms = clock_now_ms();
 	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
 	alert_change_document(a, alert, f);
@@ -447,6 +452,21 @@ static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass
 		(struct transition){
 			.type = EVENT_CLOSED, .wall_ms = clock_wall_ms(), .mass_flip = mass_flip});
 	alert_free_open(a, alert);
+}
+
+void alerts_note_cause_end(
+	struct alerts *a, enum alert_kind kind, const struct id *subject, int64_t at_ms)
+{
+	struct open_alert *alert = alert_find(a->open, kind, subject);
+	int64_t wall_ms = at_ms != 0 ? clock_to_wall_ms(at_ms) : 0;
+
+	if (!alert)
+		alert = alert_find(a->dismissed, kind, subject);
+	/* The conversion varies slightly, which is no reason to store the alert again. */
+	if (!alert || llabs(wall_ms - alert->ended_wall_ms) < 1000)
+		return;
+	alert->ended_wall_ms = wall_ms;
+	alert_save(a, alert);
 }
 
 void alerts_resolve(struct alerts *a, const struct alert_facts *f)
@@ -479,9 +499,10 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 	kept.observed = NULL;
 	kept.started_wall_ms = UNSET;
 	alert_fill_document(a, alert, &kept);
+	int64_t ended_wall_ms = alert->ended_wall_ms != 0 ? alert->ended_wall_ms : f->ended_wall_ms;
 	if (f->ended_wall_ms > 0) /* the wall clock may have been set back */
-		alert->doc.ended_wall_ms = f->ended_wall_ms > alert->doc.started_wall_ms
-						   ? f->ended_wall_ms
+		alert->doc.ended_wall_ms = ended_wall_ms > alert->doc.started_wall_ms
+						   ? ended_wall_ms
 						   : alert->doc.started_wall_ms;
 	if (alert->doc.acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS)
 		causes_uncover(a, alert); /* a failure after a recovery is a new outage */

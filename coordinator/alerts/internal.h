@@ -30,6 +30,7 @@ struct open_alert {
 	uint64_t fingerprint;            /* of the inputs of its last run */
 	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
 	int64_t next_wall_ms;     /* when the planner has to run again */
+	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
 	UT_hash_handle hh_id;

@@ -84,6 +84,7 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 		return;
 	}
 	alert->history = history_decode(document);
+	alert->ended_wall_ms = json_integer_value(json_object_get(document, "ended_wall_ms"));
 	/* What a withheld change was is not stored. If it can have been a rise, it is taken for one. */
 	const struct alert *doc = &alert->doc;
 	alert->got_worse =

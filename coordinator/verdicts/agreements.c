@@ -5,6 +5,7 @@
  */
 #include "coordinator/verdicts/agreements.h"
 
+#include "coordinator/alerts/cause_end.h"
 #include "coordinator/explain/agreement_words.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -369,6 +370,23 @@ static void publish_changed(const struct outcome *o)
 	free(old);
 }
 
+/* Whether two seats have different values now. A missing value, as after a restart, is no difference. */
+static bool sees_difference(const struct outcome *o)
+{
+	const struct seen_hash *first = NULL;
+
+	for (int seat = 0; seat < o->wd->w->rule.quorum.seats; seat++) {
+		int i = o->actions.view.speaker[seat];
+		if (i < 0)
+			continue;
+		if (!first)
+			first = &o->c->a.voter[i].value;
+		if (!seen_hash_equal(first, &o->c->a.voter[i].value))
+			return true;
+	}
+	return false;
+}
+
 int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms)
 {
 	struct comparison *c = agreements_of(wd);
@@ -386,6 +404,9 @@ int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t nex
 		accept_value(v, c, o.actions.accepted_agreed ? o.agreed : c->announced);
 	if (o.actions.differs != ALERT_STEP_NONE)
 		publish_differs(&o);
+	if (c->a.differs.holds || sees_difference(&o))
+		alerts_note_cause_end(v->c->alerts, ALERT_DIFFERS, &c->id,
+			c->a.differs.holds ? c->a.differs.fell_at_ms : 0);
 	if (o.actions.changed == ALERT_STEP_CLOSE && o.actions.accepted_agreed)
 		alerts_withdraw(
 			v->c->alerts, ALERT_CHANGED, &c->id, CLOSED_ACCEPTED_IN_MAINTENANCE);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Carries out what a watch has decided: sends bursts to the fleet, writes new states to the log,
  * and passes alerts with their evidence to alerts.c. No other file does that. */
+#include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
@@ -382,10 +383,23 @@ void carry_out_reminders(struct verdicts *v)
 		task_start(&v->reminders, v->c->loop, review_some, v);
 }
 
+/* Without a finding, as after a restart, an alert keeps the end that it has. */
+static void note_cause_ends(const struct watched_monitor *wd)
+{
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
+		const struct damper *d = &wd->w->damper[kind];
+		bool is_seen = wd->w->slot[kind].since_ms != 0;
+		if (wd->w->slot[kind].open && (is_seen || d->holds))
+			alerts_note_cause_end(
+				wd->v->c->alerts, kind, &wd->id, is_seen ? 0 : d->fell_at_ms);
+	}
+}
+
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions)
 {
 	bool promoted = promotes(actions);
 
 	for (int i = 0; i < actions->n; i++)
 		carry_out(wd, &wd->entry->m, &actions->item[i], promoted);
+	note_cause_ends(wd);
 }

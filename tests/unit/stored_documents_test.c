@@ -38,6 +38,7 @@ static const struct {
 	const char *file, *start;
 } writers[] = {
 	{STORE_DISMISSED, "alerts/alerts.c", "void alert_put_dismissal("},
+	{STORE_NOTIFIED, "alerts/alerts.c", "void alert_put_history("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *cover_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *recipient_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *stored_recipient("},
