@@ -107,7 +107,7 @@ def test_goodbye_smtp(lab):
     t.judge(*postfix, FEW, "tcp", "localhost:25", "--dialogue", '{expect: "220"}')
     t.judge(*postfix, FEW, "tcp", "localhost:25", "--dialogue", '{expect: "220"}', "--dialogue", r'{send: "QUIT\r\n"}')
     port, log = t.exim(True)["smtp"], lab.file("exim-True/mainlog")
-    wait_for(lambda: "SMTP connection from" in read(log) and " lost" in read(log), "the end of the test's own connection")
+    wait_for(lambda: os.path.exists(log) and "SMTP connection from" in read(log) and " lost" in read(log), "the end of the test's own connection")
     t.starttls("smtp", port, log, "closed by QUIT", r"lost|error|unexpected")
 
 
