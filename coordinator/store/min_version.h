@@ -14,7 +14,8 @@ enum min_version {
 	SINCE_0_2_1 = 12,
 	SINCE_0_3_0 = 13,
 	SINCE_0_4_0 = 14,
-	SINCE_THIS_VERSION = SINCE_0_4_0
+	SINCE_0_5_0 = 15,
+	SINCE_THIS_VERSION = SINCE_0_5_0
 };
 
 /* Alerts have a table of their own, and so no kind of object. */
