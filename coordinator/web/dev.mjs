@@ -25,8 +25,10 @@ const bundler = await context({
   nodePaths: [resolve('node_modules')],
   logLevel: 'warning',
 });
-await bundler.watch();
 const assets = new URL(`http://127.0.0.1:${(await bundler.serve({ host: '127.0.0.1', port: 0 })).port}`);
+// The first build of the server counts as a change, which would reload a page during its login. esbuild prints the errors itself.
+await bundler.rebuild().catch(() => {});
+await bundler.watch();
 
 /** It is a file, because the page keeps the coordinator's Content-Security-Policy. */
 const RELOAD = "new EventSource('/esbuild').addEventListener('change', () => location.reload());\n";
