@@ -112,7 +112,7 @@ def test_released_state(lab: Lab) -> None:
     each_version(lab, test)
 
 
-@needs(check=True)
+@needs(seconds=25)
 def test_released_sample(lab: Lab) -> None:
     """The same of what lies in tests/released-interface, for which no old program is needed."""
     each_record(lab, lambda lab, version: open_state(load_state(lab, state_sample(version)), NOW))

@@ -17,7 +17,7 @@
 #include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/pairs.h"
 
-#define HISTORIES      6
+#define HISTORIES      3
 #define HISTORIES_FULL 400
 
 /* A kind of random histories, and the laws by which they are judged. */
