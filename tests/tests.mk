@@ -122,9 +122,8 @@ check-parts: all | build/deps/check build/deps/peers-basic
 	+$(call beside_e2e,check,whole whole-last-mile sim fuzz-replay unit)
 check-e2e:
 	+$(call suite,check-e2e-parts)
-# What both makes need is built first.
-check-e2e-parts: all $(SHARED) $(call needing,namespaces) | build/deps/e2e build/deps/peers-basic
-	+$(call beside_e2e,e2e,unit-namespaces whole-pairs)
+check-e2e-parts:
+	+$(Q)$(MAKE) --keep-going unit-namespaces whole-pairs; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
 check-services:
 	+$(call suite,e2e SET=services)
 LIBRARIES ?= debian-13
