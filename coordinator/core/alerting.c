@@ -303,14 +303,15 @@ static struct alert_signal down_signal(const struct watch *w, const struct evalu
 	if (!w->down)
 		return signal;
 	const struct alert_slot *slot = &w->slot[ALERT_DOWN];
+	bool is_undetermined = s->decision == DECISION_UNDETERMINED;
+	bool becomes_unknown = is_undetermined && lasted(w->undetermined_since_ms,
+							  w->rule.undetermined_after_ms, s->now_ms);
 	/* Votes for a recovery that is not confirmed yet are no reason to wake people again. */
-	if (slot->open && slot->severity == SEVERITY_UNKNOWN && s->decision != DECISION_DOWN)
+	bool stays_unknown = slot->severity == SEVERITY_UNKNOWN && s->decision != DECISION_DOWN;
+	if (slot->open && (becomes_unknown || stays_unknown))
 		signal.severity = SEVERITY_UNKNOWN;
-	else if (s->decision != DECISION_UNDETERMINED)
+	else if (!is_undetermined)
 		signal.severity = SEVERITY_CRITICAL;
-	else if (slot->open &&
-		 lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms))
-		signal.severity = SEVERITY_UNKNOWN;
 	return signal;
 }
 

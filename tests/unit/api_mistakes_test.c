@@ -90,7 +90,7 @@ static void each_mistake_is_explained(void **state UNUSED)
 static void a_list_continues_after_a_removed_monitor(void **state UNUSED)
 {
 	add_region_and_probe();
-	for (char name = 'a'; name <= 'c'; name++) {
+	for (int name = 'a'; name <= 'c'; name++) {
 		char *body = mem_printf("{\"name\":\"%c\",\"ping\":\"%c.example\"}", name, name);
 
 		expect_status(201, ask("POST", "/api/v1/monitors", body));
