@@ -8,7 +8,7 @@
 ## make containers      the images, and a test of the Compose file's services (needs root)
 ## make e2e-docker      docs/containers.md with a real Docker in a guest system, and the upgrade from 0.3.0 (needs root)
 ## make check-fleet     Ansible deploys the packages on four bare hosts, and an outage reaches a channel (needs root)
-## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root; an hour or more)
+## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root)
 ## make e2e-upgrade     a bare host upgrades from the previous release and rolls back, on SQLite and on PostgreSQL (needs root)
 ## make e2e-journey     one server is upgraded, rolled back, and grows into a fleet that Ansible manages (needs root)
 ## make e2e-ansible-current   the test of later changes, with the ansible-core of conda-forge (needs root and micromamba)

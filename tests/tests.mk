@@ -135,7 +135,7 @@ coverage: | build/deps/coverage
 check-chroot:
 	$(Q)tests/chroot.sh
 
-# The arguments of make for each part of check-all. A part fits the six hours of a hosted job.
+# The arguments of make for each part of check-all. The parts exist because a hosted job ends after six hours.
 ALL_code   := check check-e2e check-services "lint LINT_NODES=225000" "CC=clang CI=true all test-programs" whole-mutants cluster-mutants fuzz \
 	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \

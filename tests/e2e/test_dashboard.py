@@ -114,7 +114,7 @@ def speak(browser: Browser, language: str) -> None:
 # Each width has both themes and both languages, and so has each theme both languages.
 VIEWS = [(width, *view) for width, views in (
     (390, (("light", "ja"), ("dark", "en"))), (1440, (("light", "en"), ("dark", "ja"))), (1920, (("dark", "en"), ("light", "ja")))) for view in views]
-# Screenshots and axe take about a second for a view.
+# Screenshots and axe cost much more than the other checks of a view.
 AUDITED = VIEWS if os.environ.get("FULL") else [(390, "dark", "en"), (1440, "light", "en")]
 
 
