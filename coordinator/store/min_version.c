@@ -4,6 +4,9 @@
 #include "coordinator/store/sql.h"
 #include "coordinator/store/store_clock.h"
 
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -53,6 +56,15 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "routes.kinds=differs", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.kinds=changed", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.wake_after", SINCE_0_4_0},
+	{STORE_RECEIVERS, "routes.to@rota", SINCE_0_4_0}, /* 0.3 would notify nobody */
+	{STORE_RECEIVERS, "routes.then.to@rota", SINCE_0_4_0},
+	{STORE_RECEIVERS, "routes.reasons=probe.unproven", SINCE_0_4_0}, /* 0.3 would reject every edit */
+	{STORE_RECEIVERS, "channels.subject~organization_title", SINCE_0_4_0}, /* 0.3 rejects such a template */
+	{STORE_RECEIVERS, "channels.text~organization_title", SINCE_0_4_0},
+	{STORE_RECEIVERS, "channels.html~organization_title", SINCE_0_4_0},
+	{STORE_RECEIVERS, "senders.subject~organization_title", SINCE_0_4_0},
+	{STORE_RECEIVERS, "senders.text~organization_title", SINCE_0_4_0},
+	{STORE_RECEIVERS, "senders.html~organization_title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "channels.title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "groups.title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "routes.title", SINCE_0_4_0},
@@ -112,8 +124,36 @@ const struct stored_field stored_fields[] = {
 // clang-format on
 const size_t stored_fields_n = ARRAY_LEN(stored_fields);
 
-/* Whether VALUE has PATH. Null and an empty list count as absent. */
-static bool has(const json_t *value, const char *path)
+int min_version_accepted(void)
+{
+	int version = sqlite_state_steps_n;
+
+	for (size_t i = 0; i < stored_fields_n; i++)
+		if ((int)stored_fields[i].since > version)
+			version = (int)stored_fields[i].since;
+	return version;
+}
+
+/* Whether the recipient NAME is ROTA.WAY. Names may contain dots, and an item with the whole name takes precedence. */
+static bool is_way_of_rota(const json_t *receivers, const char *name)
+{
+	static const char *const lists[] = {"channels", "groups", "people", "rotas"};
+	const char *dot = strrchr(name, '.');
+
+	if (!dot)
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		if (item_with(json_object_get(receivers, lists[i]), "name", name))
+			return false;
+	char *rota = mem_printf("%.*s", (int)(dot - name), name);
+	bool found = item_with(json_object_get(receivers, "rotas"), "name", rota) != NULL;
+
+	free(rota);
+	return found;
+}
+
+/* Whether VALUE, a part of DOCUMENT, has PATH. Null and an empty list count as absent. */
+static bool has(const json_t *document, const json_t *value, const char *path)
 {
 	if (path[0] == '>')
 		return (json_is_string(value)
@@ -121,7 +161,7 @@ static bool has(const json_t *value, const char *path)
 				       : json_array_size(value)) > strtoul(path + 1, NULL, 10);
 	if (json_is_array(value)) {
 		for (size_t i = 0; i < json_array_size(value); i++)
-			if (has(json_array_get(value, i), path))
+			if (has(document, json_array_get(value, i), path))
 				return true;
 		return false;
 	}
@@ -133,18 +173,23 @@ static bool has(const json_t *value, const char *path)
 		return json_is_string(value) && strcmp(json_string_value(value), path + 1) == 0;
 	if (path[0] == '~')
 		return json_is_string(value) && strstr(json_string_value(value), path + 1);
+	if (strcmp(path, "@rota") == 0)
+		return json_is_string(value) && is_way_of_rota(document, json_string_value(value));
 	path += path[0] == '.';
-	size_t length = strcspn(path, ".=~>");
+	size_t length = strcspn(path, ".=~>@");
 
-	return has(json_object_getn(value, path, length), path + length);
+	return has(document, json_object_getn(value, path, length), path + length);
 }
 
 enum min_version min_version_of(enum store_kind kind, const json_t *document)
 {
 	enum min_version version = SINCE_ANY;
 
+	/* An older version rejects every new monitor of an organization whose defaults have an unknown option. */
+	if (kind == STORE_ORGANIZATION)
+		version = min_version_of(STORE_MONITOR, json_object_get(document, "defaults"));
 	for (const struct stored_field *f = stored_fields; f < stored_fields + stored_fields_n; f++)
-		if (f->kind == kind && f->since > version && has(document, f->path))
+		if (f->kind == kind && f->since > version && has(document, document, f->path))
 			version = f->since;
 	return version;
 }
@@ -152,10 +197,10 @@ enum min_version min_version_of(enum store_kind kind, const json_t *document)
 /* Whether TEXT contains the last name or value of PATH as a JSON string. */
 static bool may_have(const char *text, const char *path)
 {
-	const char *end = path + strcspn(path, "~>"), *last = end;
-	char quoted[64];
+	const char *end = path + strcspn(path, "~>@"), *last = end;
+	char separator = strchr(path, '=') ? '=' : '.', quoted[64];
 
-	while (last > path && !strchr(".=", last[-1]))
+	while (last > path && last[-1] != separator)
 		last--;
 	snprintf(quoted, sizeof(quoted), "\"%.*s\"", (int)(end - last), last);
 	return !*last || strstr(text, quoted);
@@ -165,7 +210,10 @@ enum min_version min_version_of_text(enum store_kind kind, const char *text)
 {
 	for (const struct stored_field *f = stored_fields; f < stored_fields + stored_fields_n;
 		f++) {
-		if (f->kind != kind || f->since == SINCE_ANY || !may_have(text, f->path))
+		bool applies =
+			f->kind == kind || (f->kind == STORE_MONITOR && kind == STORE_ORGANIZATION);
+
+		if (!applies || f->since == SINCE_ANY || !may_have(text, f->path))
 			continue;
 		json_t *document = json_loads(text, JSON_ALLOW_NUL, NULL);
 		enum min_version version = min_version_of(kind, document);
@@ -189,22 +237,29 @@ static void scan_document(void *arg, const struct id *id UNUSED, const json_t *d
 		scan->version = version;
 }
 
-static bool can_raise(const struct scan *scan)
+/* Whether documents of KIND can need a higher version than the RECORDED one. */
+static bool may_be_unrecorded(enum store_kind kind, int recorded)
 {
+	if (recorded >= SINCE_0_3_0)
+		return recorded < SINCE_0_4_0 &&
+		       (kind == STORE_RECEIVERS || kind == STORE_ORGANIZATION);
 	for (size_t i = 0; i < stored_fields_n; i++)
-		if (stored_fields[i].kind == scan->kind && stored_fields[i].since > scan->version)
+		if (stored_fields[i].kind == kind && (int)stored_fields[i].since > recorded)
 			return true;
-	return false;
+	return kind == STORE_ORGANIZATION;
 }
 
-int min_version_of_store(const struct sql_reader *reader)
+int min_version_of_store(const struct sql_reader *reader, int recorded)
 {
-	struct scan scan = {0};
+	struct scan scan = {.version = (enum min_version)recorded};
 
 	for (; scan.kind < STORE_KIND_COUNT; scan.kind++)
-		if (can_raise(&scan) &&
+		if (may_be_unrecorded(scan.kind, recorded) &&
 			sql_each_object(reader, scan.kind, NULL, scan_document, &scan) == -1)
 			return -1;
 	scan.kind = STORE_ALERT_KIND;
-	return sql_each_open_alert(reader, scan_document, &scan) == -1 ? -1 : (int)scan.version;
+	if (may_be_unrecorded(scan.kind, recorded) &&
+		sql_each_open_alert(reader, scan_document, &scan) == -1)
+		return -1;
+	return (int)scan.version;
 }

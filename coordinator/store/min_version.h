@@ -14,9 +14,12 @@ enum min_version {
 	SINCE_0_2_1 = 12,
 	SINCE_0_3_0 = 13,
 	SINCE_0_4_0 = 14,
-	SINCE_0_5_0 = 15,
-	SINCE_THIS_VERSION = SINCE_0_5_0
+	SINCE_0_5_0 = 16, /* some builds of 0.4.0 accept 15 */
 };
+
+/* The highest version that this program accepts, in any database: that of its newest field, or of its last step of state.db. */
+int min_version_accepted(void);
+extern const int sqlite_state_steps_n;
 
 /* Alerts have a table of their own, and so no kind of object. */
 #define STORE_ALERT_KIND STORE_KIND_COUNT
@@ -25,7 +28,7 @@ struct stored_field {
 	enum store_kind kind;
 	/* "a.b": the field b of a, or of any item if a is a list; "a.b=text": only with this value;
 	 * "a.b~text": only with a value that contains this; "a>9": only a longer list or text;
-	 * "": any document of the kind */
+	 * "a@rota": only with a value that names one way of a rota; "": any document of the kind */
 	const char *path;
 	enum min_version since;
 };
@@ -37,8 +40,11 @@ enum min_version min_version_of(enum store_kind kind, const json_t *document);
 /* The same for the JSON text of a document, which is parsed only if it may have one of the fields. */
 enum min_version min_version_of_text(enum store_kind kind, const char *text);
 
-/* The same for all objects and open alerts of a store, since versions up to 0.3.0 did not record it. -1: they cannot be read. */
+/*
+ * The same for a store, whose RECORDED version can be too low: versions up to 0.3.0 recorded none, and 0.4.0 lacked some rows for
+ * receivers and organizations. The result is at least RECORDED. -1: the documents cannot be read.
+ */
 struct sql_reader;
-int min_version_of_store(const struct sql_reader *reader);
+int min_version_of_store(const struct sql_reader *reader, int recorded);
 
 #endif

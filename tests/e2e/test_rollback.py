@@ -14,6 +14,12 @@ from test_postgresql import coordinator_on
 from test_postgresql_operation import refusal
 
 NEWER = "written by a newer quorate"
+WAY_OF_A_ROTA = """
+senders: [{name: email, server: 'mail.example.test:587', from: quorate@example.test}]
+people: [{name: aiko, email: aiko@example.test}]
+rotas: [{name: oncall, members: [aiko], from: 2026-01-05}]
+routes: [{name: all, to: [oncall.email]}]
+"""
 
 
 def mute(coordinator, **more):
@@ -109,6 +115,20 @@ def test_rollback_after_unmarked_version(lab):
     c.stop()
     equal(count_mutes(NOW, c), 1, "mutes")
     rejects("0.2.1", c)
+
+
+@needs("netns", "root", "servers", "released", seconds=10)
+def test_rollback_way_of_a_rota(lab):
+    """0.3.0 would notify nobody for `oncall.email`. 0.4.0 stored that without raising the version, which the upgrade makes up for."""
+    for name, writer in (("new", NOW), ("old", Released("0.4.0")), ("pg", Released("0.4.0"))):
+        with laboratory.Lab(lab.file(name)) as own:
+            c = coordinator_on(lab, Postgresql(lab).start()) if name == "pg" else own.coordinator(store="sqlite:" + own.file("store"))
+            done = writer.quorate(lab, writer.run(c).start(60), "apply", "-f", "-", input=WAY_OF_A_ROTA)
+            equal(done.returncode, 0, f"apply: {done.stderr}")
+            c.stop()
+            if writer is not NOW:
+                NOW.run(c).start(60).stop()
+            rejects("0.3.0", c)
 
 
 @needs("netns", "root", "servers", "released", seconds=30)

@@ -449,14 +449,20 @@ static void files_are_for_their_owner_only(void **state)
 static void a_newer_store_is_refused(void **state)
 {
 	struct fixture *f = *state;
-	char ours[40];
+	char ours[40], error[64];
+	int newest = sqlite_state_schema.n_steps;
+
+	for (size_t i = 0; i < stored_fields_n; i++)
+		if ((int)stored_fields[i].since > newest)
+			newest = (int)stored_fields[i].since;
 	fixture_close(f);
 	sqlite3 *db = open_file(path_in(f, "state.db"));
-	run_sql(db, "PRAGMA user_version=99");
+	assert_int_equal(sqlite_require_version(db, newest + 1), SQLITE_OK);
 	sqlite3_close(db);
-	assert_refused(f->folder, "written by a newer quorate (its schema is 99");
+	snprintf(error, sizeof(error), "written by a newer quorate (its schema is %d", newest + 1);
+	assert_refused(f->folder, error);
 	db = open_file(path_in(f, "state.db"));
-	snprintf(ours, sizeof(ours), "PRAGMA user_version=%d", sqlite_state_schema.n_steps);
+	snprintf(ours, sizeof(ours), "PRAGMA user_version=%d", newest);
 	run_sql(db, ours);
 	sqlite3_close(db);
 	fixture_open(f);
@@ -502,14 +508,14 @@ static void a_new_field_raises_the_version_after_a_copy(void **state)
 	assert_int_equal(number_of_file(f, "state.db", VERSION), old);
 	assert_int_equal(access(path_in(f, copy), F_OK), -1);
 	for (int n = 2; n <= 3; n++) {
-		assert_int_equal(
-			fixture_commit(f, mute_of_version(f, n, SINCE_THIS_VERSION), STORE_OR_FAIL),
+		assert_int_equal(fixture_commit(f, mute_of_version(f, n, min_version_accepted()),
+					 STORE_OR_FAIL),
 			STORE_OK);
 		assert_int_equal(
 			fixture_commit(f, mute_of_version(f, n, old), STORE_OR_FAIL), STORE_OK);
 		fixture_close(f);
 		fixture_open(f);
-		assert_int_equal(number_of_file(f, "state.db", VERSION), SINCE_THIS_VERSION);
+		assert_int_equal(number_of_file(f, "state.db", VERSION), min_version_accepted());
 		assert_int_equal(number_of_file(f, copy, VERSION), old);
 		assert_int_equal(number_of_file(f, copy, COUNT_MUTES), 1);
 	}
@@ -518,7 +524,7 @@ static void a_new_field_raises_the_version_after_a_copy(void **state)
 static void a_refused_batch_raises_no_version(void **state)
 {
 	struct fixture *f = *state;
-	struct store_batch *b = mute_of_version(f, 1, SINCE_THIS_VERSION);
+	struct store_batch *b = mute_of_version(f, 1, min_version_accepted());
 	const struct store_message twice = {.sequence = 1, .channel = "a", .key = "a", .body = "a"};
 
 	store_add_message(b, &twice);
@@ -533,12 +539,12 @@ static void a_failed_copy_is_reported_and_stops_no_writes(void **state)
 
 	assert_int_equal(mkdir(path_in(f, "rollback.partial"), 0700), 0);
 	assert_int_equal(
-		fixture_commit(f, mute_of_version(f, 1, SINCE_THIS_VERSION), STORE_EVENTUALLY),
+		fixture_commit(f, mute_of_version(f, 1, min_version_accepted()), STORE_EVENTUALLY),
 		STORE_DEGRADED);
 	fixture_wait_count(f, &f->health_good[STORE_PART_STATE], 1);
 	assert_non_null(strstr(f->detail[STORE_PART_STATE], "cannot be copied for a rollback"));
 	assert_int_equal(number_of_file(f, "state.db", COUNT_MUTES), 1);
-	assert_int_equal(number_of_file(f, "state.db", VERSION), SINCE_THIS_VERSION);
+	assert_int_equal(number_of_file(f, "state.db", VERSION), min_version_accepted());
 	assert_int_equal(access(path_in(f, copy_name()), F_OK), -1);
 }
 

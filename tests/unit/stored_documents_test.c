@@ -255,9 +255,9 @@ static json_t *read_record(void)
 
 static void write_record(const char *release)
 {
-	json_t *record =
-		json_pack("{s:s, s:i, s:i, s:o}", "release", release, "version", SINCE_THIS_VERSION,
-			"sqlite_steps", sqlite_state_schema.n_steps, "fields", present_fields());
+	json_t *record = json_pack("{s:s, s:i, s:i, s:o}", "release", release, "version",
+		min_version_accepted(), "sqlite_steps", sqlite_state_schema.n_steps, "fields",
+		present_fields());
 
 	ensure(json_dump_file(record, RECORD, JSON_INDENT(1)) == 0);
 	json_decref(record);
@@ -346,11 +346,10 @@ static void rows_name_existing_fields(void **state UNUSED)
 		const char *last = strrchr(row->path, '.');
 		char *flat = key_of(row->kind, last ? last + 1 : row->path);
 
-		key[strcspn(key, "=~>")] = '\0';
+		key[strcspn(key, "=~>@")] = '\0';
 		const char *type = json_string_value(json_object_get(fields, flat));
 		if (!json_object_get(fields, key) && !(type && strcmp(type, IN_SOURCE) == 0))
 			fail_msg("no document has the field %s", key);
-		assert_true(row->since <= SINCE_THIS_VERSION);
 		free(key);
 		free(flat);
 	}
@@ -370,6 +369,7 @@ static void the_record_is_of_the_latest_release(void **state UNUSED)
 		fail_msg(
 			"a released state.db can have the version %d, and would skip that step: insert empty steps before it",
 			steps);
+	assert_int_not_equal(steps, 15); /* see SINCE_0_5_0 */
 	free(releases);
 	json_decref(record);
 }
@@ -392,6 +392,15 @@ static void a_document_needs_its_newest_field(void **state UNUSED)
 		{STORE_MONITOR, SINCE_0_4_0, "{\"request\": {\"auth\": {\"user\": \"urn:shop\"}}}"},
 		{STORE_RECEIVERS, SINCE_ANY, "{\"people\": [], \"routes\": [{\"kinds\": [\"down\"]}]}"},
 		{STORE_RECEIVERS, SINCE_0_2_1, "{\"routes\": [{\"kinds\": [\"down\", \"differs\"]}]}"},
+		{STORE_RECEIVERS, SINCE_ANY, "{\"rotas\": [{\"name\": \"on.call\"}], \"routes\": [{\"to\": [\"on.call\", \"aiko.email\"]}]}"},
+		{STORE_RECEIVERS, SINCE_0_4_0, "{\"rotas\": [{\"name\": \"on.call\"}], \"routes\": [{\"to\": [\"chat\", \"on.call.email\"]}]}"},
+		{STORE_RECEIVERS, SINCE_0_4_0, "{\"rotas\": [{\"name\": \"on.call\"}], \"routes\": [{\"then\": [{\"to\": [\"on.call.sms\"]}]}]}"},
+		{STORE_RECEIVERS, SINCE_ANY, "{\"rotas\": [{\"name\": \"on.call\"}], \"groups\": [{\"name\": \"on.call.sms\"}], \"routes\": [{\"to\": [\"on.call.sms\"]}]}"},
+		{STORE_RECEIVERS, SINCE_0_4_0, "{\"routes\": [{\"reasons\": [\"probe.unproven\"]}]}"},
+		{STORE_RECEIVERS, SINCE_ANY, "{\"channels\": [{\"text\": \"{{organization}}\"}]}"},
+		{STORE_RECEIVERS, SINCE_0_4_0, "{\"channels\": [{\"text\": \"{{organization_title}}\"}]}"},
+		{STORE_ORGANIZATION, SINCE_ANY, "{\"defaults\": {\"alert\": {\"after\": \"2m\"}}}"},
+		{STORE_ORGANIZATION, SINCE_0_4_0, "{\"defaults\": {\"alert\": {\"wake_after\": \"2m\"}}}"},
 		{STORE_ALERT_KIND, SINCE_0_2_1, "{\"kind\": \"changed\"}"},
 	};
 	// clang-format on
@@ -399,7 +408,8 @@ static void a_document_needs_its_newest_field(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		json_t *document = json_loads(cases[i].document, 0, NULL);
 		assert_non_null(document);
-		if (min_version_of(cases[i].kind, document) != cases[i].version)
+		if (min_version_of(cases[i].kind, document) != cases[i].version ||
+			min_version_of_text(cases[i].kind, cases[i].document) != cases[i].version)
 			fail_msg("%s", cases[i].document);
 		json_decref(document);
 	}

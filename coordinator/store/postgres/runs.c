@@ -34,7 +34,7 @@ static void take_node(void *node, const PGresult *row)
 static int add_run(struct runs *r, const char *address, char why[WHY_SIZE])
 {
 	const struct sql_value args[] = {sql_id(&r->me.boot), sql_text(address),
-		sql_text(version_of_build), sql_int(SINCE_THIS_VERSION)};
+		sql_text(version_of_build), sql_int(min_version_accepted())};
 
 	/* The setting is for the trigger admit, see schema.c. */
 	return pg_ask(&r->session,

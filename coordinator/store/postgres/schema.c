@@ -291,20 +291,20 @@ int postgres_min_version(struct pg_session *s, char why[WHY_SIZE])
 	if (pg_ask(s, "SELECT version FROM min_version", NULL, pg_take_number, &version, why) !=
 		PG_DONE)
 		return -1;
-	if (version <= SINCE_THIS_VERSION)
+	if (version <= min_version_accepted())
 		return (int)version;
 	snprintf(why, WHY_SIZE,
 		"the database was written by a newer quorate (its documents have the version %d, this program "
 		"knows up to %d): use that version, or restore a dump from before the upgrade",
-		(int)version, SINCE_THIS_VERSION);
+		(int)version, min_version_accepted());
 	return -1;
 }
 
 int postgres_require_version(
 	struct pg_session *s, const struct sql_reader *content, int recorded, char why[WHY_SIZE])
 {
-	int found = recorded >= SINCE_0_3_0 ? recorded : min_version_of_store(content);
-	const struct sql_value args[] = {sql_int(found > recorded ? found : recorded)};
+	int found = min_version_of_store(content, recorded);
+	const struct sql_value args[] = {sql_int(found)};
 
 	if (found == -1) {
 		snprintf(why, WHY_SIZE, "the stored objects and alerts cannot be read");

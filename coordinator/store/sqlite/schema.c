@@ -96,7 +96,7 @@ static const char *const state_steps[] = {
 	"",
 };
 
-_Static_assert(ARRAY_LEN(state_steps) <= SINCE_THIS_VERSION, "raise it in min_version.h");
+const int sqlite_state_steps_n = ARRAY_LEN(state_steps);
 
 static const char *const results_steps[] = {
 	/* A number stands for each long key: the id of a monitor (16 bytes), or probe and boot of a source (32 bytes). */
@@ -170,7 +170,7 @@ static int read_number(sqlite3 *db, const char *sql, int64_t *out)
 
 int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY_SIZE])
 {
-	int newest = schema == &sqlite_state_schema ? SINCE_THIS_VERSION : schema->n_steps;
+	int newest = schema == &sqlite_state_schema ? min_version_accepted() : schema->n_steps;
 	int64_t version, application, tables;
 	if (read_number(db, "PRAGMA user_version", &version) == -1 ||
 		read_number(db, "PRAGMA application_id", &application) == -1 ||
