@@ -68,6 +68,7 @@ struct alerts {
 	struct publication *publications;
 	size_t n_publications;
 	bool ahead_of_store; /* the last event was published without a commit */
+	json_t *positions;   /* {organization or "": the sequence of its last event} */
 };
 
 /* ---- document.c */

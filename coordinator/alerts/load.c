@@ -4,6 +4,7 @@
 
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/alerts/position.h"
 #include "coordinator/store/dismissed.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -113,13 +114,16 @@ static bool load_all(struct alerts *a)
 struct alerts *alerts_new(struct store *store, struct notify *notify, const char *url)
 {
 	struct alerts *a = mem_alloc(sizeof(*a));
+	int64_t last_sequence = store_last_sequence(store);
 
 	a->store = store;
 	a->notify = notify;
 	a->url = mem_strdup(url);
 	a->started_at_ms = clock_now_ms();
 	alerts_set_delays(a, REGIONAL_DELAY_DEFAULT_MS, UNSET);
-	if (!load_all(a)) {
+	a->positions = json_object();
+	position_advance(a, NULL, last_sequence);
+	if (last_sequence == -1 || !load_all(a)) {
 		alerts_free(a);
 		return NULL;
 	}
@@ -138,6 +142,7 @@ void alerts_free(struct alerts *a)
 	stand_ins_clear(a);
 	alerts_plan_end(a);
 	alerts_publish_end(a);
+	json_decref(a->positions);
 	free(a->url);
 	free(a);
 }

@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/position.h"
 #include "coordinator/explain/effect.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -40,6 +41,8 @@ static void publish(struct publication *p, int64_t sequence)
 	struct alert_listener *l, *next;
 
 	p->alerts->ahead_of_store = sequence == 0;
+	if (sequence != 0)
+		position_advance(p->alerts, p->organization, sequence);
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, &event);
 	for (size_t i = 0; i < ARRAY_LEN(p->postings); i++)

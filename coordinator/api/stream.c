@@ -4,7 +4,8 @@
  * now on, or after Last-Event-ID without a gap and without a repeat: first listen and keep what
  * comes, then replay the store page by page until it has no more, then send what was kept, then go
  * live. An event's id is its sequence. While the store cannot commit, events are sent without an
- * id; a reader that comes back meanwhile gets a second replay when the store has them.
+ * id; a reader that comes back meanwhile gets a second replay when the store has them. Each stream begins
+ * with the id of its position, so that a reader can resume before it has had an event.
  *
  * GET /api/v1/stream has the same events, and every BEAT_MS one more, "beat": {"at", "judged_at": when monitors were last judged,
  * "mark": a text that changes with the state of any monitor or probe; for customers there is none}. A page in a browser does not
@@ -14,6 +15,7 @@
  * follow is cut off and comes back with Last-Event-ID.
  */
 #include "coordinator/api/handlers.h"
+#include "coordinator/alerts/position.h"
 #include "coordinator/api/http/server.h"
 #include "coordinator/explain/audience.h"
 
@@ -256,14 +258,22 @@ static void replay_cb(void *arg, enum store_error error, const json_t *list)
 	send_kept(f);
 }
 
-/* Returns -1 for nonsense; UNSET: from now on. */
+/* The standard lets an id stand without an event, but Firefox discards it. Other readers may expect only the documented events. */
+static bool needs_position_event(struct api_request *r)
+{
+	const char *agent = api_header(r, "User-Agent");
+
+	return agent && strstr(agent, "Gecko/");
+}
+
+/* Returns -1 for nonsense; UNSET: from now on. The header comes first, because an EventSource reconnects with its original URL. */
 static int read_last_id(struct api_request *r, int64_t *out)
 {
-	const char *text = api_query(r, "last_event_id");
+	const char *text = api_header(r, "Last-Event-ID");
 	char *end;
 
-	if (!text)
-		text = api_header(r, "Last-Event-ID");
+	if (!text || !*text)
+		text = api_query(r, "last_event_id");
 	*out = UNSET;
 	if (!text || !*text)
 		return 0;
@@ -274,7 +284,7 @@ static int read_last_id(struct api_request *r, int64_t *out)
 
 static void handle_follow(struct api_request *r)
 {
-	bool beats = r->variant;
+	bool beats = r->variant, as_event = needs_position_event(r);
 	struct coordinator *c = r->coordinator;
 	struct follower *f;
 	int64_t last;
@@ -293,6 +303,10 @@ static void handle_follow(struct api_request *r)
 		free(f);
 		return;
 	}
+	/* An id beyond the present one can be of another store, and would hide events at the next reconnect. */
+	int64_t present = position_of(c->alerts, f->scope);
+	api_stream_send_position(
+		f->stream, last != UNSET && last < present ? last : present, as_event);
 	f->coordinator = c;
 	f->kept = json_array();
 	DL_APPEND(c->followers, f);

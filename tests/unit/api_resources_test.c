@@ -1180,7 +1180,7 @@ static void test_stream_replays_and_goes_live(void **state UNUSED)
 	/* From after the third event on: no gap, no repeat, and while it replays two more come in.
 	 */
 	const char *at = live.in;
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < 1 + 3; i++) /* the first id is the position */
 		at = strstr(at + 1, "id: ");
 	int64_t third = strtoll(at + 4, NULL, 10);
 	snprintf(header, sizeof(header), "Last-Event-ID: %" PRId64 "\r\n", third);
@@ -1200,7 +1200,7 @@ static void test_stream_replays_and_goes_live(void **state UNUSED)
 		assert_true(client_wait(
 			f, strstr(f->in, i == 0 ? "\"kind\":\"slow\"" : "\"kind\":\"loss\"")));
 		assert_int_equal(count_text(f->in, "\nevent: alert."), 260 + i);
-		for (at = f->in; (at = strstr(at, "\nid: ")); at++) {
+		for (at = strstr(f->in, "retry: "); (at = strstr(at, "\nid: ")); at++) {
 			int64_t sequence = strtoll(at + 5, NULL, 10);
 
 			assert_true(sequence > before);

@@ -109,6 +109,8 @@ static void stream_closed(void *arg UNUSED)
 static void handle_stream(struct api_request *r)
 {
 	stream = api_stream_begin(r, stream_closed, NULL);
+	if (stream)
+		api_stream_send_position(stream, 0, false);
 }
 
 static const struct route routes[] = {

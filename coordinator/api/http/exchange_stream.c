@@ -67,10 +67,18 @@ struct api_stream *api_stream_begin(struct api_request *r, void (*closed)(void *
 	api_set_header(r, "Cache-Control", "no-store");
 	api_set_header(r, "X-Accel-Buffering", "no"); /* otherwise nginx would hold events back */
 	evhttp_send_reply_start(s->ev, 200, exchange_phrase(200));
-	stream_send(s, "retry: 1000\n\n", 13);
 	rq->ev = NULL;
 	exchange_free(rq);
 	return s;
+}
+
+void api_stream_send_position(struct api_stream *s, int64_t after, bool as_event)
+{
+	char *text = mem_printf("id: %" PRId64 "\nretry: 1000\n%s\n", after,
+		as_event ? "event: position\ndata: {}\n" : "");
+
+	stream_send(s, text, strlen(text));
+	free(text);
 }
 
 size_t api_stream_backlog(const struct api_stream *s)

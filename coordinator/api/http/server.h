@@ -197,6 +197,8 @@ void stream_lost(struct api_stream *s, bool ours);
 /* Also ends a stream whose key or session has ended. */
 void stream_heartbeat(struct api_stream *s, int64_t now_ms);
 
+/* Sends the first block of a stream: when to reconnect, and the id AFTER which to continue. AS_EVENT makes it an event `position`. */
+void api_stream_send_position(struct api_stream *s, int64_t after, bool as_event);
 /* Bytes sent that the client has not taken yet (a replay paces itself by it). */
 size_t api_stream_backlog(const struct api_stream *s);
 
