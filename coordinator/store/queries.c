@@ -7,6 +7,7 @@
 
 #include "proto/base/json_edit.h"
 #include "proto/base/buf.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
@@ -411,9 +412,14 @@ static void visit_object(void *select, const void *row)
 	struct select *s = select;
 	struct id id = id_at(s, row, 0);
 	json_t *document = unseal_object(s, row, &id);
+	char text[ID_TEXT_SIZE];
 
 	if (document)
 		s->document_fn(s->arg, &id, document);
+	else if (!s->damaged)
+		log_error(
+			"store.object_damaged kind=%d id=%s detail=\"the stored state is damaged, and this object cannot be decrypted: restore a backup\"",
+			(int)s->kind, id_format(&id, text));
 	s->damaged |= !document;
 	json_decref(document);
 }

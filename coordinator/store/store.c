@@ -338,33 +338,45 @@ void store_inject_fault(struct store *store, enum queue_kind queue, int times)
 
 /* ---- start-up */
 
+/* Returns RESULT. A failure is logged here, so that no caller can end the start without a message. */
+static int report_read(int result, const char *what)
+{
+	if (result == -1)
+		log_error(
+			"store.read_failed what=%s detail=\"the database is damaged or unavailable\"",
+			what);
+	return result;
+}
+
 int store_each(struct store *store, enum store_kind kind,
 	void (*fn)(void *arg, const struct id *id, const json_t *document), void *arg)
 {
-	return sql_each_object(&store->reader, kind, NULL, fn, arg);
+	return report_read(sql_each_object(&store->reader, kind, NULL, fn, arg), "objects");
 }
 
 int store_each_open_alert(struct store *store,
 	void (*fn)(void *arg, const struct id *id, const json_t *document), void *arg)
 {
-	return sql_each_open_alert(&store->reader, fn, arg);
+	return report_read(sql_each_open_alert(&store->reader, fn, arg), "alerts");
 }
 
 int store_each_dismissed_alert(struct store *store,
 	void (*fn)(void *arg, const struct id *id, const json_t *document), void *arg)
 {
-	return sql_each_dismissed_alert(&store->reader, fn, arg);
+	return report_read(sql_each_dismissed_alert(&store->reader, fn, arg), "alerts");
 }
 
 int store_each_pending_message(
 	struct store *store, void (*fn)(void *arg, const struct store_message *m), void *arg)
 {
-	return sql_each_pending(&store->reader, fn, arg);
+	return report_read(sql_each_pending(&store->reader, fn, arg), "messages");
 }
 
 int64_t store_last_sequence(struct store *store)
 {
-	return sql_last_sequence(&store->reader);
+	int64_t sequence = sql_last_sequence(&store->reader);
+
+	return sequence == -1 ? report_read(-1, "events") : sequence;
 }
 
 int64_t store_count_dead(struct store *store)

@@ -8,6 +8,7 @@
 #include "probe/browser/relay.h"
 #include "probe/browser/visit.h"
 #include "proto/base/mem.h"
+#include "proto/base/output.h"
 #include "proto/base/version.h"
 
 #include <errno.h>
@@ -141,10 +142,14 @@ int main(int argc, char **argv)
 {
 	struct browser_message m = {0};
 	struct problems problems = {0};
-	if (argc == 2 && strcmp(argv[1], "--version") == 0)
-		return printf("quorate-browser %s\n", version_of_build) < 0;
-	if (argc == 2 && strcmp(argv[1], "--help") == 0)
-		return fputs(usage, stdout) == EOF;
+	if (argc == 2 && strcmp(argv[1], "--version") == 0) {
+		printf("quorate-browser %s\n", version_of_build);
+		return output_flush("quorate-browser") == -1;
+	}
+	if (argc == 2 && strcmp(argv[1], "--help") == 0) {
+		fputs(usage, stdout);
+		return output_flush("quorate-browser") == -1;
+	}
 	if (argc > 1 || !input_is_packet_socket()) {
 		fputs(usage, stderr);
 		return 2;
