@@ -105,7 +105,7 @@ static int restart(struct cli *cli)
 						   "' shows why");
 }
 
-/* A probe that cannot join is removed again, since it would hold a seat. */
+/* A probe that cannot join is removed again, so that the next run can use its name. */
 static int add_probe(
 	struct cli *cli, const struct local_probe *local, const char *name, const char *region)
 {

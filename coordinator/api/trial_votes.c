@@ -4,12 +4,14 @@
 #include "coordinator/core/rule.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/encoding.h"
+#include "proto/base/lists.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 
 #include <string.h>
 
-#define NO_PROBE "no probe may run this check"
+#define NO_PROBE   "no probe may run this check"
+#define NOT_JOINED "no probe has joined yet"
 
 /* VOTES is an object with a member for each region. */
 static void set_vote(
@@ -37,7 +39,11 @@ json_t *trial_votes_new(
 		if (registry_region(registry, m->regions.item[i]))
 			set_vote(votes, m->regions.item[i], true, VERDICT_NONE, NO_PROBE);
 	for (p = NULL; (p = registry_next_probe(registry, p));)
-		if (registry_eligible(registry, p, m))
+		if (p->joined_wall_ms == UNSET && registry_eligible(registry, p, m))
+			set_vote(votes, p->region, strings_have(&m->regions, p->region),
+				VERDICT_NONE, NOT_JOINED);
+	for (p = NULL; (p = registry_next_probe(registry, p));)
+		if (p->joined_wall_ms != UNSET && registry_eligible(registry, p, m))
 			set_vote(votes, p->region, true, VERDICT_NONE, unasked);
 	for (int i = 0; i < trial_pending(trial); i++)
 		set_vote(votes, trial_silent(trial, i)->region, true, VERDICT_NONE,
@@ -87,7 +93,7 @@ void trial_votes_describe(json_t *votes, const struct monitor *m, json_t *respon
 	json_t *list = json_array(), *vote;
 	struct quorum_rule rule;
 	const char *region;
-	int n = 0;
+	int n = 0, awaited = 0;
 
 	json_object_foreach (votes, region, vote) {
 		size_t at = json_array_size(list);
@@ -96,9 +102,13 @@ void trial_votes_describe(json_t *votes, const struct monitor *m, json_t *respon
 			strcmp(value_text(json_array_get(list, at - 1), "region", ""), region) > 0)
 			at--;
 		json_array_insert(list, at, vote);
-		n += json_is_true(json_object_get(vote, "counts"));
+		if (json_is_true(json_object_get(vote, "counts")))
+			n++;
+		else
+			awaited += text_same(value_text(vote, "detail", NULL), NOT_JOINED);
 	}
 	quorum_resolve_unlimited(&m->quorum, n > 0 ? n : 1, &rule);
+	quorum_reserve(&m->quorum, awaited, &rule);
 	json_object_set_new(response, "votes", list);
 	json_object_set_new(
 		response, "quorum", json_pack("{s:i, s:i}", "down", rule.down, "up", rule.up));

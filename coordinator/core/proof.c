@@ -50,6 +50,13 @@ unsigned proof_aside(const struct watch *w)
 	return proof_seats(w, PROOF_BLOCKED);
 }
 
+bool proof_all_count(const struct watch *w)
+{
+	/* Empty seats can take the place of those that are set aside. */
+	return w->rule.proof.awaited > 0 ? proof_aside(w) == 0
+					 : w->rule.quorum.seats >= w->rule.proof.seats;
+}
+
 static void follow_seat(struct watch_voter *v, bool is_aside)
 {
 	if (is_aside && v->excluded == EXCLUDED_NOT)
@@ -77,6 +84,7 @@ void proof_apply(struct watch *w)
 		follow_seat(&w->voter[i], aside >> w->voter[i].seat & 1);
 	/* A stated q or u that the remaining seats cannot meet is limited to their number. */
 	(void)!quorum_resolve(&policy, rule->seats - __builtin_popcount(aside), &w->rule.quorum);
+	quorum_reserve(&policy, rule->awaited, &w->rule.quorum);
 }
 
 void proof_set(struct watch *w, int index, enum proof proof)

@@ -28,6 +28,7 @@ enum proof { PROOF_NONE, PROOF_BLOCKED, PROOF_REACHED };
 /* What is needed to resolve the policy for fewer seats. All zero: no seat is ever set aside. */
 struct proof_rule {
 	uint8_t seats;                        /* including those that are set aside */
+	uint8_t awaited;                      /* see quorum_reserve() */
 	uint8_t down_kind, down, up_kind, up; /* two struct share */
 	bool was_reached;                     /* by some domain, which need not have a seat now */
 	bool suspended; /* the earlier proofs are not known yet, so all seats count */
@@ -48,6 +49,8 @@ void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote)
 unsigned proof_seats(const struct watch *w, enum proof proof);
 /* A bit for each seat that is set aside. */
 unsigned proof_aside(const struct watch *w);
+/* Whether no seat is set aside; usually faster than proof_aside(). */
+bool proof_all_count(const struct watch *w);
 /* Whether no seat is proven, and the first result of some voter could still set the failing seats aside. */
 bool proof_is_awaited(const struct watch *w);
 

@@ -73,6 +73,24 @@ int quorum_resolve_unlimited(
 	return down_fits && up_fits ? 0 : -1;
 }
 
+static void reserve(const struct share *share, int possible, int *needed, int *seats)
+{
+	if (share->kind != SHARE_NUMBER)
+		return;
+	*needed = share->value;
+	clamp(needed, possible);
+	if (*seats < *needed)
+		*seats = *needed;
+}
+
+void quorum_reserve(const struct quorum_policy *policy, int awaited, struct quorum_rule *rule)
+{
+	int possible = rule->seats + awaited;
+
+	reserve(&policy->down, possible, &rule->down, &rule->seats);
+	reserve(&policy->up, possible, &rule->up, &rule->seats);
+}
+
 /* ---- from ballots to seats */
 
 /* FATE_COUNTED if the ballot may speak for its seat; otherwise the reason why not. */

@@ -118,6 +118,11 @@ MUST_CHECK int quorum_resolve(
 /* Like quorum_resolve(), for any number of SEATS from 1. Such a rule must not be passed to quorum_count(). */
 int quorum_resolve_unlimited(
 	const struct quorum_policy *policy, int seats, struct quorum_rule *rule);
+/*
+ * Restores the stated numbers of POLICY in the resolved RULE, as far as AWAITED more seats, whose probes have not joined yet, can
+ * meet them. RULE gets the empty seats that this takes. Majorities and percentages stay those of the filled seats.
+ */
+void quorum_reserve(const struct quorum_policy *policy, int awaited, struct quorum_rule *rule);
 
 /* Counts N ballots into TALLY, and writes the fate of each to FATES (N entries, may be NULL). Seats
  * without a voter are absent. */

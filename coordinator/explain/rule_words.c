@@ -2,6 +2,7 @@
 #include "coordinator/explain/rule_words.h"
 
 #include "coordinator/core/tolerance.h"
+#include "coordinator/registry/domains.h"
 #include "proto/base/plural.h"
 
 #include <stdio.h>
@@ -39,7 +40,7 @@ json_t *rule_json(
 
 json_t *rule_of_monitor(struct registry *r, const struct monitor *m)
 {
-	int seats = registry_count_seats(r, m);
+	int seats = registry_count_joined_seats(r, m);
 	struct quorum_rule rule;
 	json_t *out;
 
@@ -48,10 +49,14 @@ json_t *rule_of_monitor(struct registry *r, const struct monitor *m)
 	 * accepted. It is then reduced.
 	 */
 	(void)!quorum_resolve(&m->quorum, seats > 0 ? seats : 1, &rule);
+	quorum_reserve(&m->quorum, registry_count_awaited_seats(r, m, seats), &rule);
 	out = rule_json(&rule, m, registry_seat_domain(r, m));
 	if (seats == 0 && !check_traits(m->type)->witnessed)
 		json_object_set_new(out, "words",
-			json_string("no registered probe may check it: it is not monitored"));
+			json_string(
+				registry_count_seats(r, m) > 0
+					? "no probe that may check it has joined: it is not monitored yet"
+					: "no registered probe may check it: it is not monitored"));
 	return out;
 }
 

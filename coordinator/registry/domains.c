@@ -3,6 +3,8 @@
  * What a monitor's electorate is made of: the regions it names, and the failure domains among the
  * registered probes that may check it. Who is alive has no say in any of it.
  */
+#include "coordinator/registry/domains.h"
+
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
@@ -207,6 +209,26 @@ int registry_count_seats(struct registry *r, const struct monitor *m)
 	int n = count_domains(r, m, registry_seat_domain(r, m), false);
 
 	return n < m->quorum.seats ? n : (int)m->quorum.seats;
+}
+
+int registry_count_joined_seats(struct registry *r, const struct monitor *m)
+{
+	int n = count_domains(r, m, registry_seat_domain(r, m), true);
+
+	return n < m->quorum.seats ? n : (int)m->quorum.seats;
+}
+
+int registry_count_awaited_seats(struct registry *r, const struct monitor *m, int filled)
+{
+	if (m->quorum.down.kind != SHARE_NUMBER && m->quorum.up.kind != SHARE_NUMBER)
+		return 0;
+	enum failure_domain level = registry_seat_domain(r, m);
+	int all = filled + count_domains(r, m, level, false) - count_domains(r, m, level, true);
+	int in_rule = filled > 0 ? filled : 1; /* see quorum_resolve() */
+
+	if (all > m->quorum.seats)
+		all = (int)m->quorum.seats;
+	return all > in_rule ? all - in_rule : 0;
 }
 
 /* "region", "regions" */

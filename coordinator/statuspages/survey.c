@@ -7,6 +7,7 @@
 #include "coordinator/statuspages/view.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/registry/domains.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/store/history.h"
@@ -319,7 +320,7 @@ static void add_member(struct survey *g, const struct monitor *m)
 
 	if (!member.components)
 		return;
-	places = registry_count_seats(g->all->coordinator->registry, m);
+	places = registry_count_joined_seats(g->all->coordinator->registry, m);
 	if (g->past->n_members == 0 || places < g->past->places)
 		g->past->places = places;
 	g->past->member =

@@ -495,6 +495,8 @@ static json_t *explain_confirmation(const struct watched_monitor *wd)
  * monitor, with the reason. It explains why a seat is empty. */
 static json_t *explain_refusals(const struct verdicts *v, const struct monitor *m)
 {
+	const struct watched_monitor *wd = verdicts_find(v, &m->id);
+	bool has_empty_seat = wd && wd->n_seats < wd->w->rule.quorum.seats;
 	struct registry *r = v->c->registry;
 	json_t *out = json_array();
 	char words[RESTRICTION_TEXT_SIZE], remedy[RESTRICTION_TEXT_SIZE];
@@ -505,6 +507,13 @@ static json_t *explain_refusals(const struct verdicts *v, const struct monitor *
 						       : RESTRICTION_NONE;
 		if (json_array_size(out) == REFUSALS_MAX)
 			break;
+		if (has_empty_seat && probe->joined_wall_ms == UNSET &&
+			registry_eligible(r, probe, m)) {
+			json_array_append_new(out,
+				json_pack("{s:s, s:s, s:s, s:s}", "probe", probe->name, "region",
+					probe->region, "why", "has not joined yet", "remedy", ""));
+			continue;
+		}
 		if (restriction == RESTRICTION_NONE) {
 			json_t *full = browser_load_explain(v, probe, m);
 			if (full)

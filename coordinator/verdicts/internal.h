@@ -495,8 +495,7 @@ void seating_free_watch(struct watched_monitor *wd);
 /* ---- probe_health.c */
 /* Gathers facts about all probes in the next turns of the loop, judges them, and sets the timer session_rest. */
 void probe_health_session(struct verdicts *v, int64_t now_ms);
-/* What an open alert about the probe KEY explains. The silence of a probe that has never joined is
- * explained, too. */
+/* What an open alert about the probe KEY explains. */
 enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key);
 enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key);
 /* Soon tells all watches in which the probe votes whether it is a suspect, and whether its votes count.

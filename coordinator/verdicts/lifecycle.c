@@ -177,7 +177,7 @@ struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
 	return s;
 }
 
-/* Such a probe has no votes, and can only get a seat that no available probe takes. This is so until a new probe joins. */
+/* Such a probe has no votes, and matters only to monitors with a vacancy. This is so until a new probe joins. */
 static bool is_bystander(const struct probe_record *s)
 {
 	return s && !s->available && !s->was_seated;

@@ -107,12 +107,10 @@ static void gather(struct watched_monitor *wd)
 enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
 {
 	const struct probe_record *s = verdicts_record(v, key);
-	const struct probe *probe = registry_probe_by_key(v->c->registry, key);
-	bool never_joined = probe && probe->joined_wall_ms == UNSET && !probe->enrolment_key;
 
 	if (s && probe_health_suspect(&s->health) != SUSPECT_NOT)
 		return probe_health_suspect(&s->health);
-	return never_joined || (s && s->in_mass_silence) ? SUSPECT_SILENT : SUSPECT_NOT;
+	return s && s->in_mass_silence ? SUSPECT_SILENT : SUSPECT_NOT;
 }
 
 /* Whether the votes of a probe are excluded. When two programs share a token, neither's votes
@@ -172,10 +170,7 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 	char where[QUARANTINE_WORDS_SIZE];
 
 	quarantine_words(v, s, where, sizeof(where));
-	if (fault == FAULT_LOST && probe->joined_wall_ms == UNSET)
-		snprintf(text, room, "probe %s (%s) is registered but never joined", probe->name,
-			probe->region);
-	else if (fault == FAULT_LOST)
+	if (fault == FAULT_LOST)
 		snprintf(text, room, "nothing heard from probe %s (%s) for %lld s", probe->name,
 			probe->region, (long long)silent_s);
 	else if (fault == FAULT_TWINS)
@@ -300,12 +295,8 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 		return false;
 	if (probe->enrolment_key)
 		expire(v, s, probe, now_ms);
-	/* It has never joined, and no monitor needs it yet. */
-	if (probe->joined_wall_ms == UNSET && !probe->enrolment_key && s->facts.undetermined == 0) {
-		probe_health_heard(&s->health, now_ms);
-		return false;
-	}
-	s->facts.drained = probe->drained || !probe->token_hash || has_left(s, probe, now_ms);
+	s->facts.drained = probe->drained || !probe->token_hash || probe->joined_wall_ms == UNSET ||
+			   has_left(s, probe, now_ms);
 	s->facts.quarantined = quarantine_lasts(s);
 	s->facts.quarantine_changed = s->quarantine && s->quarantine->changed;
 	s->facts.floods = v->hooks.floods(v->hooks.arg, s->key);

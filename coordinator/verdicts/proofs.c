@@ -233,7 +233,7 @@ void proofs_follow(struct watched_monitor *wd)
 		return;
 	if (p->is_incomplete)
 		complete(wd, reached);
-	if (reached == p->reached && w->rule.quorum.seats == w->rule.proof.seats)
+	if (reached == p->reached && proof_all_count(w))
 		return;
 	unsigned aside = proof_aside(w), blocked = p->blocked;
 	for (int i = 0; i < wd->n_seated; i++) {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * Determines which probes vote on a monitor: core/assign.c chooses among the registered probes that
+ * Determines which probes vote on a monitor: core/assign.c chooses among the probes that have joined and
  * may check it. A probe keeps its seat for the first five minutes of being lost or in quarantine.
- * The number of seats depends on registered probes, never on which ones are connected. The only voter on a monitor that no
+ * The number of seats depends on the probes that have ever connected, never on which ones are connected now. The only voter on a monitor that no
  * probe checks is the coordinator itself.
  */
 #include "coordinator/core/watch.h"
 #include "coordinator/core/rule.h"
+#include "coordinator/registry/domains.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/early_checks.h"
 #include "coordinator/verdicts/internal.h"
@@ -31,7 +32,7 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 
 	while ((probe = registry_next_probe(r, probe))) {
 		const struct probe_record *s = verdicts_record(v, probe->key);
-		if (!registry_eligible(r, probe, m))
+		if (probe->joined_wall_ms == UNSET || !registry_eligible(r, probe, m))
 			continue;
 		const char *provider = registry_provider_of(r, probe);
 		list = mem_resize(list, n + 1, sizeof(*list));
@@ -154,13 +155,15 @@ void seating_free_watch(struct watched_monitor *wd)
 }
 
 /* Gives WD a watch for its N new voters, with all that the old one knew. */
-static void replace_watch(struct watched_monitor *wd, const struct monitor *m, int n)
+static void replace_watch(struct watched_monitor *wd, const struct monitor *m, int n, int awaited)
 {
 	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
 	struct watch *w = (struct watch *)memory;
 	struct watch_rule rule;
 
 	rule_of(m, wd->n_seats, &rule);
+	quorum_reserve(&m->quorum, awaited, &rule.quorum);
+	rule.proof.awaited = (uint8_t)awaited;
 	rule.proof.suspended = wd->proofs.is_incomplete;
 	watch_init(w, &rule, n);
 	for (int i = 0; i < n; i++)
@@ -230,7 +233,8 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		wd->v->n_vacant += wd->has_vacancy;
 		free(candidates);
 	}
-	if (!revised && same_seats(wd, seats, n, n_seats))
+	int awaited = registry_count_awaited_seats(wd->v->c->registry, m, n_seats);
+	if (!revised && same_seats(wd, seats, n, n_seats) && awaited == wd->w->rule.proof.awaited)
 		return;
 	wd->seats = mem_array((size_t)n, sizeof(*seats));
 	memcpy(wd->seats, seats, (size_t)n * sizeof(*seats));
@@ -238,7 +242,7 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 	wd->seated_at_ms = clock_now_ms();
 	for (wd->n_seated = 0; wd->n_seated < n && !seats[wd->n_seated].shadow;)
 		wd->n_seated++;
-	replace_watch(wd, m, n);
+	replace_watch(wd, m, n, awaited);
 	for (int i = 0; i < n; i++)
 		note_voter(wd, seats[i].key);
 	quarantine_apply(wd);

@@ -130,7 +130,7 @@ static bool has_given_up(const struct watched_monitor *wd)
 void unproven_gather(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
-	unsigned aside = w->rule.quorum.seats < w->rule.proof.seats ? proof_aside(w) : 0;
+	unsigned aside = proof_all_count(w) ? 0 : proof_aside(w);
 	bool is_listed = (aside & wd->proofs.blocked) || has_given_up(wd);
 
 	if (!is_listed && (aside == 0 || w->down))

@@ -160,7 +160,7 @@ def test_acme_issue(lab: Lab) -> None:
     line, pin = add(lab, c, "tokyo-2", "tokyo"), c.status()["door"]["pin"]
     probe = lab.probe(c, "tokyo-1", "tokyo", coordinator={"addresses": [f"127.0.0.1:{port}"], "pin": [pin]}).start()
     shop.down()
-    lab.monitor(c, "shop", "http", shop.url, quorum={"undetermined_after": "10s"})  # the second seat has not joined
+    lab.monitor(c, "shop", "http", shop.url)
     receiver.wait("an alert while the CA is down", 60, type="alert.opened")
     equal(c.text().count("acme.ordering"), 1, "orders before the backoff has passed")
 

@@ -198,12 +198,15 @@ static const struct message *say_hello(struct world *w, const char *name, const 
 
 static void join_as(struct world *w, const char *name, const char *token)
 {
+	bool is_new = registry_probe(w->c.registry, name)->joined_wall_ms == UNSET;
 	const struct message *reply = say_hello(w, name, token);
 
 	assert_int_equal(reply->type, MESSAGE_WELCOME);
 	assert_int_equal(strlen(reply->u.welcome.session), SESSION_TEXT_SIZE - 1);
 	strcpy(w->session, reply->u.welcome.session);
 	w->probe_id = reply->u.welcome.probe_id;
+	if (is_new)
+		test_advance(w->c.loop, 100); /* until it has its seats */
 }
 
 static void join(struct world *w)
@@ -733,6 +736,7 @@ static void test_a_removed_probe_leaves_no_vote(void **state)
 	assert_int_equal(registry_remove_probe(w->c.registry, "tokyo-1", &p, on_done, w), 0);
 	wait_for(w);
 	assert_string_equal(fate_of(w), "excluded"); /* at once, before anybody sits there */
+	assert_int_equal(say_hello(w, "tokyo-2", other)->type, MESSAGE_WELCOME);
 	wait_voter(w, "tokyo-2");
 	assert_string_equal(fate_of(w), "absent"); /* and nobody inherits it */
 	assert_int_equal(say_report(w, w->session, &r, 1)->u.receipt.status, RECEIPT_STALE_SESSION);

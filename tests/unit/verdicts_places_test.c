@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/rule_words.h"
 #include "coordinator/explain/target_addresses.h"
 #include "coordinator/verdicts/places.h"
 #include "proto/base/member.h"
@@ -57,18 +58,23 @@ static struct probe *probe(const struct world *w, int n)
 	return registry_probe(w->k.c.registry, name);
 }
 
+static void settle(struct world *w)
+{
+	test_advance(w->k.c.loop, 100);
+	finish_walks(w->k.c.verdicts);
+}
+
 static void reseat(struct world *w)
 {
 	verdicts_reseat_soon(w->k.c.verdicts);
-	test_advance(w->k.c.loop, 100);
-	finish_walks(w->k.c.verdicts);
+	settle(w);
 }
 
 static void join(struct world *w, int n)
 {
 	registry_probe_joined(w->k.c.registry, probe(w, n), clock_wall_ms());
-	verdicts_record(w->k.c.verdicts, probe(w, n)->key)->available = true;
-	reseat(w);
+	verdicts_heard(w->k.c.verdicts, probe(w, n));
+	settle(w);
 }
 
 static void register_probe(struct world *w, int n, const char *region, const char *provider)
@@ -174,6 +180,8 @@ static void check_for_a_minute(struct world *w, unsigned down)
 	for (int turn = 0; turn < 12; turn++) {
 		const struct watched_monitor *wd = watched(w, "shop");
 		for (int i = 0; probe(w, i); i++) {
+			if (probe(w, i)->joined_wall_ms == UNSET)
+				continue;
 			verdicts_heard(w->k.c.verdicts, probe(w, i));
 			if (watch_find(wd->w, probe(w, i)->key) >= 0)
 				kit_report(&w->k, i, &wd->entry->m, 0,
@@ -197,7 +205,7 @@ static void test_an_alert_outlasts_the_third_region(void **state)
 	save(w, "shop", "{\"rounds\": 0, \"dispute\": \"0s\"}");
 	register_probe(w, 4, "c", NULL);
 	reseat(w);
-	assert_int_equal(watched(w, "shop")->n_seats, 5); /* its probe has not joined */
+	assert_int_equal(watched(w, "shop")->n_seats, 4); /* its probe has not joined */
 	check_for_a_minute(w, ~0U);
 	assert_non_null(down_case(w));
 	char *before = mem_strdup(down_case(w));
@@ -213,6 +221,131 @@ static void test_an_alert_outlasts_the_third_region(void **state)
 	check_for_a_minute(w, 7); /* only region a still fails */
 	check_for_a_minute(w, 7);
 	assert_null(down_case(w));
+}
+
+/* A bit for each kind of alert that is open about the monitor or a probe. */
+static unsigned open_alerts(const struct world *w)
+{
+	unsigned kinds = 0;
+
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
+		if (alerts_case(w->k.c.alerts, kind, &watched(w, "shop")->id))
+			kinds |= 1U << kind;
+	for (int i = 0; probe(w, i); i++)
+		if (alerts_case(w->k.c.alerts, ALERT_PROBE, &probe(w, i)->id))
+			kinds |= 1U << ALERT_PROBE;
+	return kinds;
+}
+
+static unsigned alerts_after(struct world *w, int minutes, unsigned down)
+{
+	while (minutes-- > 0)
+		check_for_a_minute(w, down);
+	return open_alerts(w);
+}
+
+static void expect_only_outages_to_alert(struct world *w, int seats)
+{
+	for (int minute = 0; minute < 30; minute++) /* so that the outages are no flapping */
+		assert_int_equal(alerts_after(w, 1, 0), 0);
+	assert_int_equal(watched(w, "shop")->w->rule.quorum.seats, seats);
+	assert_int_equal(alerts_after(w, 1, ~0U), 1U << ALERT_DOWN);
+	assert_int_equal(alerts_after(w, 5, 0), 0);
+}
+
+static void test_one_server_grows_to_three_regions(void **state)
+{
+	struct world *w = *state;
+
+	add_probes(w, "a");
+	save(w, "shop", "{\"rounds\": 0}");
+	expect_only_outages_to_alert(w, 1);
+	for (int n = 1; n <= 2; n++) {
+		register_probe(w, n, n == 1 ? "b" : "c", NULL);
+		expect_only_outages_to_alert(w, n);
+		join(w, n);
+		expect_only_outages_to_alert(w, n + 1);
+	}
+}
+
+static void test_policies_while_probes_join(void **state)
+{
+	/* Seats, q and u with none to all of three registered probes joined. */
+	static const struct {
+		const char *quorum;
+		struct quorum_rule rule[4];
+	} table[] = {
+		{"{}", {{1, 1, 1}, {1, 1, 1}, {2, 2, 1}, {3, 2, 2}}},
+		{"{\"seats\": 3}", {{1, 1, 1}, {1, 1, 1}, {2, 2, 1}, {3, 2, 2}}},
+		{"{\"down\": \"100%\"}", {{1, 1, 1}, {1, 1, 1}, {2, 2, 1}, {3, 3, 2}}},
+		{"{\"down\": 1}", {{1, 1, 1}, {1, 1, 1}, {2, 1, 1}, {3, 1, 2}}},
+		{"{\"down\": 2}", {{2, 2, 1}, {2, 2, 1}, {2, 2, 1}, {3, 2, 2}}},
+		{"{\"down\": 3}", {{3, 3, 1}, {3, 3, 1}, {3, 3, 1}, {3, 3, 2}}},
+		{"{\"up\": 3}", {{3, 1, 3}, {3, 1, 3}, {3, 2, 3}, {3, 2, 3}}},
+	};
+	struct world *w = *state;
+
+	for (int n = 0; n < 3; n++)
+		register_probe(w, n, (char[]){"abc"[n], '\0'}, NULL);
+	for (size_t i = 0; i < ARRAY_LEN(table); i++)
+		save(w, table[i].quorum, table[i].quorum);
+	for (int step = 0; step < 8; step++) {
+		int joined = step / 2;
+		if (step % 2)
+			restart(w);
+		else if (joined > 0)
+			join(w, joined - 1);
+		for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+			const struct watched_monitor *wd = watched(w, table[i].quorum);
+			const struct quorum_rule *rule = &table[i].rule[joined];
+			json_t *shown = rule_of_monitor(w->k.c.registry, &wd->entry->m);
+			assert_int_equal(wd->w->n_voters, joined);
+			assert_memory_equal(&wd->w->rule.quorum, rule, sizeof(*rule));
+			assert_int_equal(
+				json_integer_value(json_object_get(shown, "down")), rule->down);
+			json_decref(shown);
+			shown = verdicts_explain(w->k.c.verdicts, &wd->id);
+			assert_int_equal(json_array_size(json_object_get(shown, "refusals")),
+				joined < rule->seats ? 3 - joined : 0);
+			json_decref(shown);
+		}
+	}
+}
+
+static void test_a_stated_number_waits_for_its_probes(void **state)
+{
+	struct world *w = *state;
+
+	register_probe(w, 0, "a", NULL);
+	save(w, "shop", "{}");
+	assert_int_equal(alerts_after(w, 5, 0), 1U << ALERT_UNDETERMINED);
+	register_probe(w, 1, "b", NULL);
+	save(w, "shop", "{\"rounds\": 0, \"down\": 2}");
+	join(w, 0);
+	assert_true(alerts_after(w, 5, ~0U) & 1U << ALERT_UNDETERMINED);
+	assert_null(down_case(w));
+	join(w, 1);
+	assert_int_equal(alerts_after(w, 5, ~0U), 1U << ALERT_DOWN);
+}
+
+/* Version 0.4 stored these alerts about a probe that had not joined, and about the monitors on which it had a seat. */
+static void test_an_upgrade_closes_the_alerts_about_an_unused_seat(void **state)
+{
+	struct world *w = *state;
+
+	add_probes(w, "ab");
+	save(w, "shop", "{\"rounds\": 0}");
+	for (int turn = 0; turn < 120; turn++) {
+		verdicts_heard(w->k.c.verdicts, probe(w, 0));
+		kit_report(&w->k, 0, &watched(w, "shop")->entry->m, 0, VERDICT_UP);
+		test_advance(w->k.c.loop, 5000);
+	}
+	restart(w);
+	assert_int_equal(watched(w, "shop")->n_seats, 2); /* a lost probe keeps its seat */
+	assert_int_equal(open_alerts(w), 1U << ALERT_UNDETERMINED | 1U << ALERT_PROBE);
+	registry_probe_joined(w->k.c.registry, probe(w, 1), UNSET);
+	restart(w);
+	assert_int_equal(alerts_after(w, 5, 0), 0);
 }
 
 static void locate(struct world *w, int n, const char *host, const char *address)
@@ -348,6 +481,10 @@ int main(void)
 		IN_WORLD(test_only_a_stated_policy_gives_a_region_two_seats),
 		IN_WORLD(test_five_seats_can_be_stated_and_withdrawn),
 		IN_WORLD(test_an_alert_outlasts_the_third_region),
+		IN_WORLD(test_one_server_grows_to_three_regions),
+		IN_WORLD(test_policies_while_probes_join),
+		IN_WORLD(test_a_stated_number_waits_for_its_probes),
+		IN_WORLD(test_an_upgrade_closes_the_alerts_about_an_unused_seat),
 		IN_WORLD(test_the_watch_follows_a_reboot),
 		IN_WORLD(test_a_spare_at_another_provider_gets_the_seat),
 		IN_WORLD(test_warnings_name_the_place),
