@@ -37,7 +37,7 @@ OBJECT(list_column) = {
 OBJECT(list_item) = {
 	{"line", "integer", NULL},
 	{"monitor", "any object", "The body for createMonitor, which validates it."},
-	{"ignored?", "[text]", "Unused cells without a heading."},
+	{"ignored?", "[text]", "Unused cells without a heading, and durations without a unit."},
 	END};
 OBJECT(list_skipped) = {
 	{"line", "integer", NULL},

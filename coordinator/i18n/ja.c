@@ -65,6 +65,7 @@ const struct translation catalog_ja[] = {
 	{"a number", "数値"},
 	{"a boolean", "真偽値"},
 	{" (for a string, put it in quotes)", "（文字列は引用符で囲んでください）"},
+	{"no unit, such as s or m", "s や m などの単位がありません"},
 	{"needs a unit, for example %ss", "には単位が必要です（例：%ss）"},
 	{"is not a duration: a number with a unit (ms, s, m, h, d), or several, such as 1m30s",
 		"は時間の長さではありません。30s や 1m30s のように、単位（ms、s、m、h、d）を付けてください"},

@@ -215,10 +215,21 @@ static const char *option_text(const struct list_reader *r, const struct row *ro
 	return forms_match(r->forms, FORM_NOTHING, text) ? "" : text;
 }
 
+/* A duration of "5" means minutes in one system's export and seconds in another's, so it is not used. */
+static bool lacks_unit(const struct list_reader *r, const struct row *row, size_t column)
+{
+	if (column >= r->header.row.n)
+		return false;
+	const struct column_option *o = &r->header.option[column];
+
+	return o->field && o->field->type == FIELD_DURATION && !*o->unit &&
+	       forms_match(r->forms, FORM_NUMBER, option_text(r, row, column));
+}
+
 static bool sets_field(const struct list_reader *r, const struct row *row, size_t column)
 {
 	return r->header.option[column].field && column != r->header.type &&
-	       *option_text(r, row, column);
+	       *option_text(r, row, column) && !lacks_unit(r, row, column);
 }
 
 /* Returns false and WHY if a cell is invalid. A target that a type or a port has changed is validated too. */
@@ -286,16 +297,21 @@ static json_t *monitor_of(
 	return NULL;
 }
 
-/* The unused cells that no heading accounts for, or NULL. */
+/* The unused cells that no ignored column accounts for, or NULL. */
 static json_t *ignored_cells(const struct list_reader *r, const struct row_reading *reading)
 {
 	json_t *cells = NULL;
 
 	for (size_t i = 0; (i = row_filled(&reading->row, i, reading->target)) != NO_COLUMN; i++) {
-		if (i == reading->name || *row_text(&r->header.row, i))
+		const char *heading = row_text(&r->header.row, i),
+			   *text = row_text(&reading->row, i);
+
+		if (i == reading->name || (*heading && !lacks_unit(r, &reading->row, i)))
 			continue;
 		cells = cells ? cells : json_array();
-		json_array_append_new(cells, json_string(row_text(&reading->row, i)));
+		json_array_append_new(cells, *heading ? json_sprintf("%s: %s (%s)", heading, text,
+								tr("no unit, such as s or m"))
+						      : json_string(text));
 	}
 	return cells;
 }
