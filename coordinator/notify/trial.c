@@ -86,9 +86,13 @@ static void finish(struct trial *t, const char *problem)
 
 static char *make_body(const struct trial *t)
 {
-	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:o*}}", "type", event_type_names[EVENT_TEST],
-		"timestamp", t->began, "data", "tested", t->channel, "ended",
-		t->step == TRIAL_ENDING ? json_true() : NULL);
+	/* Some carriers drop a text with a link without reporting it, so a test SMS has one too. */
+	const char *url = t->type->for_people && t->type->reach == REACH_WAKES && !t->type->answer
+				  ? t->notify->url
+				  : NULL;
+	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:s*, s:o*}}", "type",
+		event_type_names[EVENT_TEST], "timestamp", t->began, "data", "tested", t->channel,
+		"url", url, "ended", t->step == TRIAL_ENDING ? json_true() : NULL);
 	char *text = dump_json(body, JSON_COMPACT);
 	ensure(text);
 	json_decref(body);

@@ -22,6 +22,7 @@ class MockTwilio:
 
     def __init__(self, lab: Lab) -> None:
         self.numbers: list[str] = []
+        self.texts: list[str] = []
         self.fetches: list[tuple[str, str]] = []  # the path and the credentials
         twilio = self
 
@@ -37,6 +38,7 @@ class MockTwilio:
             def do_POST(self) -> None:
                 form = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers["content-length"])).decode()))
                 twilio.numbers.append(form.get("To", ""))
+                twilio.texts.append(form.get("Body", ""))
                 self.respond(201, len(twilio.numbers) - 1, "queued", None)
 
             def do_GET(self) -> None:
@@ -71,6 +73,7 @@ def test_sms_status(lab: Lab) -> None:
         {"name": "reached", "sms": REACHED, **common}, {"name": "blocked", "sms": BLOCKED, **common},
         {"name": "both", "sms": [REACHED, BLOCKED], **common}, {"name": "hook", "webhook": f"{twilio.url}/hook"}]).start()
     check("was delivered" in said(lab, coordinator, "channel", "test", "reached"), "a confirmed test")
+    check("http://" in twilio.texts[0], f"a test has a link, like an alert: {twilio.texts}")
     check("30034" in said(lab, coordinator, "channel", "test", "blocked", code=1), "a blocked test")
     check("not confirmed" in said(lab, coordinator, "channel", "test", "hook"), "an accepted test")
     os.symlink(PACKAGES, lab.file("node_modules"))

@@ -67,6 +67,53 @@ static void the_status_decides(void **state)
 	}
 }
 
+static void a_filtered_sms_is_repeated_without_its_link(void **state)
+{
+	static const char linked[] =
+		"{\"type\":\"alert.opened\",\"acknowledge\":\"https://q.example/a\","
+		"\"data\":{\"case\":\"K7F-2QX\",\"monitor\":{\"name\":\"shop\"}}}";
+	static const struct {
+		const char *keys, *body, *script[9];
+		const char *requests; /* L: a text with the link; T: one without; s: a status */
+		enum delivery_outcome outcome;
+	} table[] = {
+		{ONE, linked, {QUEUED, UNDELIVERED(30007), QUEUED, DELIVERED}, "LsTs",
+			DELIVERY_DONE},
+		{ONE, linked, {UNDELIVERED(30008), QUEUED, DELIVERED}, "LTs", DELIVERY_DONE},
+		{ONE, linked,
+			{QUEUED, SENT, SENT, SENT, SENT, UNDELIVERED(30004), QUEUED, DELIVERED},
+			"LsssssTs", DELIVERY_DONE},
+		{ONE, linked, {UNDELIVERED(30007)}, "LT", DELIVERY_DEAD},
+		{ONE, linked, {UNDELIVERED(30007), ERROR500}, "LT", DELIVERY_FAILED},
+		{ONE, linked, {UNDELIVERED(30034)}, "L", DELIVERY_DENIED},
+		{ONE, OPENED, {UNDELIVERED(30007)}, "T", DELIVERY_DEAD},
+		{TWO, linked, {UNDELIVERED(30007), DELIVERED}, "LTL", DELIVERY_DONE},
+		{TWO, linked, {QUEUED, QUEUED, UNDELIVERED(30007), QUEUED, DELIVERED}, "LLsTss",
+			DELIVERY_DONE},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		struct lone_channel c;
+		char requests[REQUESTS_MAX + 1] = "";
+		assert_int_equal(setup(state), 0);
+		struct stage *s = *state;
+		s->receiver.script = table[i].script;
+		lone_open(&c, s, "api_url", table[i].keys);
+		lone_start(&c, "a", table[i].body);
+		test_advance_until(s->f->loop, c.ended);
+		for (int k = 0; k < s->receiver.n; k++) {
+			const char *body = s->receiver.request[k].body;
+			requests[k] = strstr(body, "q.example") ? 'L'
+				      : strstr(body, "Body=")   ? 'T'
+								: 's';
+		}
+		assert_string_equal(requests, table[i].requests);
+		assert_int_equal(c.result.outcome, table[i].outcome);
+		assert_int_equal(c.result.confirmed, table[i].outcome == DELIVERY_DONE);
+		lone_close(&c);
+		teardown(state);
+	}
+}
+
 static void note_error(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	*(char **)arg = mem_strdup(value_text(json_array_get(list, 0), "last_error", ""));
@@ -104,6 +151,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_status_decides),
+		cmocka_unit_test(a_filtered_sms_is_repeated_without_its_link),
 		cmocka_unit_test_setup_teardown(
 			a_blocked_sms_waits_and_is_confirmed_later, setup, teardown),
 	};

@@ -5,7 +5,7 @@
  * a later attempt skips them. This record and the count of the day are in memory, and last as long as the configuration.
  *
  * Twilio accepts a message before a carrier sees it, so the attempt then polls the status of each message for some time. A status
- * callback would need a door that Twilio can reach.
+ * callback would need a door that Twilio can reach. Some carriers block texts with a link, so a filtered one is repeated without it.
  */
 #include "coordinator/notify/channel.h"
 
@@ -36,7 +36,7 @@
 static const int64_t undelivered_ms[] = {MINUTE_MS, 5 * MINUTE_MS, 30 * MINUTE_MS};
 static const struct throttle_waits undelivered_waits = {undelivered_ms, ARRAY_LEN(undelivered_ms)};
 
-/* The waits before the rounds of status requests. A channel test must end within the minute that clients wait. */
+/* The waits before the rounds of status requests. */
 static const int64_t poll_waits_ms[] = {1000, 2000, 4000, 8000, 15000};
 #define POLLING_MAX_MS  (35 * SECOND_MS)
 #define POLL_TIMEOUT_MS (5 * SECOND_MS)
@@ -155,9 +155,11 @@ static bool count_message(struct sms *sms, int64_t now_ms)
 struct delivery {
 	struct sms *sms;
 	char *key, *text;
-	bool test;    /* every refused number is reported to the person who tests */
-	bool counted; /* this attempt has added the message to sms.today */
-	bool billed;  /* Twilio has accepted a message of this attempt */
+	char *unlinked_text;
+	unsigned unlinked; /* a bit for each number that gets unlinked_text */
+	bool test;         /* every refused number is reported to the person who tests */
+	bool counted;      /* this attempt has added the message to sms.today */
+	bool billed;       /* Twilio has accepted a message of this attempt */
 	unsigned
 		reached; /* a bit for each number whose message Twilio has accepted, unless it is undelivered */
 	struct twilio_message message[NUMBERS_MAX]; /* those of this attempt */
@@ -184,6 +186,7 @@ static void delivery_free(struct delivery *d)
 	sms_unref(d->sms);
 	free(d->key);
 	free(d->text);
+	free(d->unlinked_text);
 	free(d);
 }
 
@@ -324,11 +327,35 @@ static void end_round(struct delivery *d)
 }
 
 static void go_on(void *arg);
+static void send_text(struct delivery *d, const char *text);
+
+static bool may_arrive_unlinked(const struct delivery *d)
+{
+	return twilio_may_be_filter(d->message[d->next].error) && !(d->unlinked & 1u << d->next) &&
+	       strcmp(d->text, d->unlinked_text) != 0;
+}
+
+/* The new message is polled for as long as the first one. */
+static void repeat_unlinked(struct delivery *d)
+{
+	log_warning("sms.link_removed number=%zu error=%d", d->next + 1, d->message[d->next].error);
+	d->unlinked |= 1u << d->next;
+	d->message[d->next] = (struct twilio_message){0};
+	if (d->polls > 0) {
+		d->polls = 1;
+		d->polling_ends_at_ms = clock_now_ms() + POLLING_MAX_MS;
+	}
+	send_text(d, d->unlinked_text);
+}
 
 static void on_response(void *arg, const struct delivery_result *result)
 {
 	struct delivery *d = arg;
 	d->request = NULL;
+	if (result->outcome != DELIVERY_DONE && may_arrive_unlinked(d)) {
+		repeat_unlinked(d);
+		return;
+	}
 	if (result->outcome != DELIVERY_DONE)
 		note_failure(d, result);
 	d->next++;
@@ -358,19 +385,23 @@ static void judge_sending(const struct post_answer *answer, struct delivery_resu
 	take_status(d, answer, out);
 }
 
+static void send_text(struct delivery *d, const char *text)
+{
+	struct post_pair form[] = {
+		{"To", d->sms->number[d->next]}, {"From", d->sms->from}, {"Body", text}};
+	request(d, NULL, post_form(form, ARRAY_LEN(form)), judge_sending, on_response);
+}
+
 /* A pause concerns all numbers. */
 static void send_next(struct delivery *d)
 {
 	const struct sms *sms = d->sms;
 	while (d->next < sms->n && (d->reached & 1u << d->next))
 		d->next++;
-	if (d->next == sms->n || d->result.outcome == DELIVERY_BUSY) {
+	if (d->next == sms->n || d->result.outcome == DELIVERY_BUSY)
 		end_round(d);
-		return;
-	}
-	struct post_pair form[] = {
-		{"To", sms->number[d->next]}, {"From", sms->from}, {"Body", d->text}};
-	request(d, NULL, post_form(form, ARRAY_LEN(form)), judge_sending, on_response);
+	else
+		send_text(d, d->text);
 }
 
 static void go_on(void *arg)
@@ -414,6 +445,7 @@ static struct delivery *sms_start(
 	if (!d->reached && !d->counted)
 		hold_back(d, now_ms);
 	d->text = sms_text(notification, sms->today == sms->most_a_day);
+	d->unlinked_text = sms_text_unlinked(notification, sms->today == sms->most_a_day);
 	timer_init(&d->timer, sms->tools.loop, go_on, d);
 	timer_set(&d->timer, 0);
 	notification_free(notification);

@@ -83,11 +83,15 @@ static char *finish(const struct room *room, const char *text, enum chat_source 
 	return whole;
 }
 
-/* NULL: the link would take the room of a reason or an organization. */
+/* NULL: there is no link, or it would take the room of a reason or an organization. */
 static char *compose_linked(
 	const struct notification *b, struct chat_markup markup, const char *end)
 {
-	char *linked = mem_printf("%s\n%s: %s", end, b->ack_label, b->ack_url);
+	bool test = b->event.type == EVENT_TEST;
+	const char *url = test ? b->url : b->ack_url;
+	if (!url)
+		return NULL;
+	char *linked = mem_printf("%s\n%s: %s", end, test ? b->url_label : b->ack_label, url);
 	const struct room room = room_before(b, markup, linked);
 	char *brief = notification_brief_whole(b, fits, &room),
 	     *text = brief ? finish(&room, brief, CHAT_VALUE) : NULL;
@@ -101,7 +105,7 @@ static char *compose(const struct notification *b, struct chat_markup markup, co
 	const struct room room = room_before(b, markup, end);
 	if (b->own_text)
 		return finish(&room, b->own_text, CHAT_TEMPLATE);
-	char *text = b->ack_url ? compose_linked(b, markup, end) : NULL;
+	char *text = compose_linked(b, markup, end);
 	if (text)
 		return text;
 	char *brief = notification_brief(b, fits, &room);
@@ -125,4 +129,12 @@ char *sms_text(const struct notification *notification, bool last)
 	}
 	free(end);
 	return text;
+}
+
+char *sms_text_unlinked(const struct notification *notification, bool last)
+{
+	struct notification unlinked = *notification;
+	if (!unlinked.own_text)
+		unlinked.url = unlinked.ack_url = NULL;
+	return sms_text(&unlinked, last);
 }

@@ -34,6 +34,12 @@ enum delivery_outcome twilio_outcome_of(int error)
 	return DELIVERY_DENIED;
 }
 
+/* Not every carrier says that it has filtered a text: 30004 is "blocked", and 30008 "unknown error". */
+bool twilio_may_be_filter(int error)
+{
+	return error == 30004 || error == 30007 || error == 30008;
+}
+
 static int error_in(const json_t *body, const char *member)
 {
 	int64_t error = value_int(body, member, 0);

@@ -9,6 +9,8 @@
 
 /* DELIVERY_DEAD if Twilio's ERROR concerns the recipient or the text, and otherwise DELIVERY_DENIED. */
 enum delivery_outcome twilio_outcome_of(int error);
+/* Whether a carrier that blocks links can be the cause of ERROR. */
+bool twilio_may_be_filter(int error);
 /* Judges the response to a request for a call or an SMS. REFUSAL begins the explanation of the status 400. Returns Twilio's
  * error code; 0: there is none. */
 int twilio_judge(
