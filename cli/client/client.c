@@ -24,6 +24,7 @@ struct client *client_open(const struct client_options *options, FILE *err)
 	struct client *c = mem_alloc(sizeof(*c));
 
 	c->err = err;
+	c->timeout_ms = REQUEST_TIMEOUT_MS;
 	c->curl = http_request_new(&(struct http_call){0});
 	if (client_take_url(c, options) == -1 || client_take_trust(c, options) == -1 ||
 		client_take_key(c, options) == -1) {
@@ -31,6 +32,11 @@ struct client *client_open(const struct client_options *options, FILE *err)
 		return NULL;
 	}
 	return c;
+}
+
+void client_set_timeout(struct client *c, long timeout_ms)
+{
+	c->timeout_ms = timeout_ms;
 }
 
 void client_close(struct client *c)
@@ -253,7 +259,7 @@ static int perform(
 		headers = curl_slist_append(headers, "Content-Type: application/json");
 		curl_easy_setopt(c->curl, CURLOPT_POSTFIELDS, text);
 	}
-	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT_MS, REQUEST_TIMEOUT_MS);
+	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT_MS, c->timeout_ms);
 	curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, headers);
 	result = client_finish(c, curl_easy_perform(c->curl), &got, answer);
 out:
@@ -285,7 +291,7 @@ int client_download(struct client *c, const char *path, const char *type, struct
 	long status = 0;
 
 	client_collect(c, out);
-	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT_MS, REQUEST_TIMEOUT_MS);
+	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT_MS, c->timeout_ms);
 	curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, headers);
 	CURLcode code = curl_easy_perform(c->curl);
 	curl_slist_free_all(headers);

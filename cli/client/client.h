@@ -36,6 +36,8 @@ struct client_options {
 /* Returns NULL after printing an error to ERR. */
 struct client *client_open(const struct client_options *options, FILE *err);
 void client_close(struct client *client);
+/* Sets the timeout of later requests, which is a minute by default. */
+void client_set_timeout(struct client *client, long timeout_ms);
 /* Returns the coordinator's URL, for messages. */
 const char *client_url(const struct client *client);
 /* Sends later messages to ERR. */

@@ -8,6 +8,18 @@
 #include <string.h>
 
 #define TEMPLATE_MAX_BYTES 65536 /* as the coordinator accepts */
+/* A test call may wait for another call, and the coordinator gives each up to five minutes. */
+#define TEST_TIMEOUT_MS (12 * 60000L)
+
+json_t *channel_run_test(struct cli *cli, const char *name)
+{
+	struct client *client = cli_client(cli);
+
+	if (!client)
+		return NULL;
+	client_set_timeout(client, TEST_TIMEOUT_MS);
+	return cli_call(cli, NULL, "POST /channels/%s/test", name);
+}
 
 void channel_print_test(struct cli *cli, const json_t *answer)
 {
@@ -27,7 +39,7 @@ void channel_print_test(struct cli *cli, const json_t *answer)
 
 static int command_channel_test(struct cli *cli, const struct args *args)
 {
-	json_t *answer = cli_call(cli, NULL, "POST /channels/%s/test", args->operand[0]);
+	json_t *answer = channel_run_test(cli, args->operand[0]);
 	int status = json_is_true(value_at(answer, "delivered")) ? CLI_OK : CLI_FAILED;
 
 	cli_show(cli, answer, channel_print_test);

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/keep_open.h"
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -99,6 +100,7 @@ static void try_channel(struct api_request *r)
 		reply_problems(r, &problems);
 	} else {
 		audit(r, rc, channel);
+		api_keep_open(r);
 		notify_try_draft(c->notify, &conf, reply_tried, r);
 	}
 	json_decref(channel);

@@ -2,6 +2,7 @@
 /* Lists and tries channels: those of coordinator.yml, and those of organizations, see receivers.c. */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/keep_open.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/provider_guard.h"
 #include "coordinator/registry/receivers_people.h"
@@ -93,6 +94,7 @@ static void handle_channel_test(struct api_request *r)
 	struct notify *notify = r->coordinator->notify;
 	char *name = whole_name(r);
 
+	api_keep_open(r);
 	if (!(!caller_scope(r) && !strchr(r->params[0], '/') &&
 		    notify_try(notify, r->params[0], tried_cb, r)) &&
 		!try_registered(r, name))

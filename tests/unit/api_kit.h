@@ -334,12 +334,27 @@ bool notify_has_channel(const struct notify *n UNUSED, const char *name)
 	return strcmp(name, "ops") == 0;
 }
 
+/* The test of a channel. If it `waits`, the caller ends it. */
+static struct {
+	bool waits;
+	notify_tried_fn done;
+	void *arg;
+} channel_trial;
+
+static inline void pass_channel_trial(notify_tried_fn done, void *arg)
+{
+	channel_trial.done = done;
+	channel_trial.arg = arg;
+	if (!channel_trial.waits)
+		done(arg, NULL, false);
+}
+
 bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, void *arg)
 {
 	if (strcmp(channel, "chat") == 0)
 		done(arg, "HTTP status 410: the receiver is gone", false);
 	else if (notify_has_channel(n, channel))
-		done(arg, NULL, false);
+		pass_channel_trial(done, arg);
 	else
 		return false;
 	return true;
@@ -354,7 +369,7 @@ int notify_decode_draft(struct registry *r UNUSED, const char *organization UNUS
 void notify_try_draft(struct notify *n UNUSED, const struct channel_conf *conf UNUSED,
 	notify_tried_fn done, void *arg)
 {
-	done(arg, NULL, false);
+	pass_channel_trial(done, arg);
 }
 
 json_t *notify_redact_draft(const json_t *channel)

@@ -7,8 +7,8 @@ import { t } from '../i18n.js';
 /** @import { JsonObject } from '../forms/types' */
 /** @import { Api, Input } from '../types' */
 
-/** A channel's timeout can be 60 s. */
-const TIMEOUT_MS = 70000;
+/** A test call may wait for another call, and the coordinator gives each up to five minutes. */
+const TIMEOUT_MS = 12 * 60000;
 
 /** @param {Api<'channel_test'>} r */
 const resultWords = (r) => (r.delivered ? t(r.confirmed ? 'test_ok' : 'test_accepted') : t('test_failed', { why: r.problem ?? '' }));
