@@ -2,6 +2,7 @@
 /* The command lines of backup, restore, check and import. */
 #include "coordinator/backup/backup.h"
 #include "coordinator/backup/import.h"
+#include "coordinator/backup/invalid_config.h"
 #include "proto/base/args.h"
 
 #include <getopt.h>
@@ -135,8 +136,11 @@ int backup_main(int argc, char **argv)
 		print_short_usage(argv[0]);
 		return EXIT_USAGE;
 	}
-	if (coordinator_conf_load(o.config, !o.config_given, &conf) == -1)
+	if (coordinator_conf_load(o.config, !o.config_given, &conf) == -1) {
+		if (commands[command].run == backup_make && o.keep > 0)
+			backup_record_invalid_config(o.config);
 		return 1;
+	}
 	umask(0077);
 	if (backup_store_folder(&conf) || commands[command].run == import_run)
 		status = commands[command].run(&conf, &o);

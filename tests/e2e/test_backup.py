@@ -7,7 +7,7 @@ import stat
 import subprocess
 import tempfile
 
-from lab import BUILD, REGIONS, Skip, check, equal, read, write
+from lab import BUILD, REGIONS, Lab, Skip, check, equal, read, wait_for, write
 from needs import is_root, needs
 from peers import Receiver, Site
 from test_link import dialler, with_door
@@ -181,6 +181,22 @@ def test_backup_several(lab):
         made, = set(os.listdir(folder)) - set(names)
         os.rename(os.path.join(folder, made), os.path.join(folder, name))
         equal(sorted(os.listdir(folder), reverse=True), names[:i + 1][-2:], "the last two that were made")
+
+
+@needs(seconds=12)
+def test_backup_invalid_config(lab: Lab) -> None:
+    """A regular backup that fails on a typo in coordinator.yml is reported like any other failure."""
+    coordinator = lab.coordinator().start()
+    valid, record = read(coordinator.path), os.path.join(coordinator.dir, "last-backup")
+    state = f"state_dir: {coordinator.dir} # a comment\n"
+    for text, recorded in ((state + "store: postgresql://db/q?sslmode=require\nchannels: [", False), (state + "chanels: []", True),
+                           (state + "wake_after: soon", True), ("url: 'open\n" + state, True), (valid + "]", True)):
+        if os.path.exists(record):
+            os.remove(record)
+        write(coordinator.path, text, 0o600)
+        run(coordinator, "backup", "--keep", "2", lab.file("backups"), status=1)
+        equal(os.path.exists(record), recorded, f"the record for {text!r}")
+    wait_for(lambda: f"{coordinator.path} is invalid" in lab.cli(coordinator, "status").stdout, "the failure in the status", 60)
 
 
 @needs("root")
