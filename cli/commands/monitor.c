@@ -317,7 +317,15 @@ static int pause_one(
 	json_t *m = args->n_operands > 0 ? cli_call(cli, body, "POST /monitors/%s/pause", monitor)
 					 : pause_in_bulk(cli, body, monitor);
 	const char *until = pauses_end(m);
-	if (pauses_get(m, 1))
+	const json_t *longest = pauses_longest(m);
+
+	if (longest != pauses_get(m, 0))
+		cli_note(cli,
+			"Monitor %s will stay paused after this pause, because an earlier one %s (by %s, reason: %s). "
+			"'quorate monitor resume' ends all pauses.",
+			value_text(m, "name", "?"), until ? "ends later" : "has no end",
+			value_text(longest, "by", "?"), value_text(longest, "reason", "none"));
+	else if (pauses_get(m, 1))
 		cli_note(cli,
 			"Monitor %s has other pauses, which stay; 'quorate monitor show' lists them.",
 			value_text(m, "name", "?"));

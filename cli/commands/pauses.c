@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/pauses.h"
 
+#include "proto/base/member.h"
+
 #include <string.h>
 
 const json_t *pauses_get(const json_t *monitor, size_t i)
@@ -14,19 +16,23 @@ const json_t *pauses_get(const json_t *monitor, size_t i)
 					    : NULL;
 }
 
-const char *pauses_end(const json_t *monitor)
+const json_t *pauses_longest(const json_t *monitor)
 {
-	const json_t *pause;
-	const char *last = NULL;
+	const json_t *pause, *longest = NULL;
 
 	for (size_t i = 0; (pause = pauses_get(monitor, i)); i++) {
-		const char *until = json_string_value(json_object_get(pause, "until"));
+		const char *until = member_text(pause, "until");
 
 		if (!until)
-			return NULL;
+			return pause;
 		/* The API writes all times in UTC and with the same number of digits. */
-		if (!last || strcmp(until, last) > 0)
-			last = until;
+		if (!longest || strcmp(until, member_text(longest, "until")) > 0)
+			longest = pause;
 	}
-	return last;
+	return longest;
+}
+
+const char *pauses_end(const json_t *monitor)
+{
+	return member_text(pauses_longest(monitor), "until");
 }
