@@ -199,9 +199,13 @@ static void add_rows(struct table *t, const json_t *document, const char *noun)
 static void print_lists(struct cli *cli, const json_t *answer)
 {
 	struct table *t = table_new((const char *const[]){"NAME", "KEYS", NULL});
-	const json_t *document;
+	const json_t *document, *channel;
 	size_t i;
 
+	json_array_foreach (value_at(answer, "configured"), i, channel) {
+		table_add(t, value_text(channel, "name", "?"));
+		table_printf(t, "%s, in coordinator.yml", value_text(channel, "type", "?"));
+	}
 	json_array_foreach (value_at(answer, "items"), i, document) {
 		add_rows(t, document, cli->command->noun);
 		if (text_same(cli->command->noun, "channel"))
@@ -213,6 +217,35 @@ static void print_lists(struct cli *cli, const json_t *answer)
 static int command_list(struct cli *cli, const struct args *args UNUSED)
 {
 	return cli_show(cli, cli_list(cli, 0, "GET /receivers"), print_lists);
+}
+
+/* Adds the channels of coordinator.yml that the key may see to LIST. Returns -1 after printing an error. */
+static int add_configured(struct client *client, json_t *list)
+{
+	json_t *response = NULL, *channel;
+	int status = client_request(client, "GET", "/api/v1/channels", NULL, &response);
+	bool ok = status == 200 || status == 404; /* coordinators before 0.2.0 lack the operation */
+	size_t i;
+
+	/* A removed channel is listed without a type while it has messages. */
+	json_array_foreach (value_at(response, "items"), i, channel)
+		if (!strchr(value_text(channel, "name", ""), '/') && member_text(channel, "type"))
+			json_array_append(member_or_add(list, "configured", json_array), channel);
+	if (!ok && status != -1)
+		client_print_problem(client, status, response);
+	json_decref(response);
+	return ok ? 0 : -1;
+}
+
+static int command_channel_list(struct cli *cli, const struct args *args UNUSED)
+{
+	json_t *list = cli_list(cli, 0, "GET /receivers");
+
+	if (list && add_configured(cli_client(cli), list) == -1) {
+		json_decref(list);
+		return CLI_FAILED;
+	}
+	return cli_show(cli, list, print_lists);
 }
 
 /* ---- the command line */
@@ -229,7 +262,8 @@ const struct command receivers_commands[] = {
 		.details = "  quorate channel add chat 'slack={secret: chat-hook}' digest=5m\n\n"
 			"The keys are those of channels in coordinator.yml. URLs, addresses and tokens are "
 			"secrets: 'quorate secret set chat-hook'."},
-	{"channel", "list", .run = command_list, .summary = "List the channels and groups of organizations"},
+	{"channel", "list", .run = command_channel_list, .summary = "List channels and groups",
+		.details = "Only an operator's key sees the channels of coordinator.yml. In JSON, they are in 'configured'."},
 	{"channel", "remove", "NAME", 1, 1, .options = receivers_options,
 		.run = command_remove, .summary = "Remove a channel of an organization"},
 	{"group", "add", "NAME MEMBER...", 2, ARGS_MAX, .options = receivers_options, .run = command_group_add,

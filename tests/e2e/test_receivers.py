@@ -120,6 +120,17 @@ def test_receivers_fenced(lab: Lab) -> None:
     check("acme/chat" in listed and chat.url not in listed, listed)
 
 
+@needs()
+def test_channel_list_configured(lab: Lab) -> None:
+    """`channel list` shows the channels of coordinator.yml, without their secrets."""
+    ops = Receiver(lab, "ops")
+    coordinator = lab.coordinator(channels=[ops.channel]).start()
+    listed = said(lab, coordinator, "channel", "list")
+    check(re.search(r"^ops +webhook, in coordinator.yml$", listed, re.M), listed)
+    listed = said(lab, coordinator, "-o", "json", "channel", "list")
+    check('"ops"' in listed and ops.url not in listed, listed)
+
+
 @needs("netns", "root", "peers")
 def test_receivers_proxy(lab: Lab) -> None:
     """Where squid is the only way out, it is asked for the checked address of a receiver and never for its name. The operator's own channels use the environment."""
