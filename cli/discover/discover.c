@@ -92,13 +92,22 @@ static int64_t next_look_at_ms(const struct watched_source *source, bool worked)
 	return clock_now_ms() + ms - (int64_t)rand_below((uint64_t)ms / 10 + 1);
 }
 
-static NORETURN void look_for_ever(struct discovery *d)
+/* Whether every source was tried, and none has ever been read. */
+static bool lacks_source(const struct discovery *d)
+{
+	for (size_t i = 0; i < d->n; i++)
+		if (d->sources[i].was_read || d->sources[i].next_at_ms == 0)
+			return false;
+	return true;
+}
+
+static int look_for_ever(struct discovery *d, bool require_source)
 {
 	struct look_counts counts;
 
 	log_info("discover.started sources=%zu coordinator=%s", d->n,
 		log_quote(client_url(d->api.client)));
-	for (;;) {
+	while (!require_source || !lacks_source(d)) {
 		struct watched_source *next = &d->sources[0];
 
 		for (size_t i = 1; i < d->n; i++)
@@ -108,6 +117,7 @@ static NORETURN void look_for_ever(struct discovery *d)
 		bool worked = discover_sync(next, &d->options, &counts) == 0;
 		next->next_at_ms = next_look_at_ms(next, worked);
 	}
+	return cli_fail(d->options.cli, "discover: no source could be read");
 }
 
 /* ---- the command */
@@ -159,6 +169,7 @@ static int command_discover(struct cli *cli, const struct args *args)
 				      .once = args_has(args, "once"),
 				      .dry_run = args_has(args, "dry-run"),
 				      .any_loss = args_has(args, "any-loss")}};
+	bool require_source = !d.options.once && args_has(args, "require-source");
 	int status;
 
 	if (!d.options.once && (d.options.dry_run || d.options.any_loss))
@@ -171,10 +182,8 @@ static int command_discover(struct cli *cli, const struct args *args)
 		status = CLI_FAILED;
 	if (status == CLI_OK && !d.options.once)
 		status = cli_check_unused(cli);
-	if (status == CLI_OK && !d.options.once)
-		look_for_ever(&d);
 	if (status == CLI_OK)
-		status = look_once(&d);
+		status = d.options.once ? look_once(&d) : look_for_ever(&d, require_source);
 	clear(&d);
 	return status;
 }
@@ -188,6 +197,7 @@ static const struct cli_option discover_options[] = {
 	{"only", 0, "NAME", "read only this source"},
 	{"dry-run", 'n', NULL, "with --once: show what would change, and change nothing"},
 	{"any-loss", 0, NULL, "with --once: accept any number of disappeared targets"},
+	{"require-source", 0, NULL, "without --once: fail if no source can be read at the start"},
 	{0},
 };
 

@@ -50,6 +50,7 @@ struct watched_source {
 	int64_t next_at_ms;              /* the next scan */
 	char problem[DISCOVER_WHY_SIZE]; /* the last one that was reported; "": none */
 	int64_t reported_at_ms;
+	bool was_read; /* at least once */
 };
 
 struct look_options {

@@ -296,6 +296,7 @@ int discover_sync(struct watched_source *source, const struct look_options *opti
 	struct texts texts = {0};
 	int result = reader_read(source->conf, &source->memory, &texts, why);
 
+	source->was_read |= result == 0;
 	*counts = (struct look_counts){0};
 	snprintf(look.name, sizeof(look.name), "discover/%s", source->conf->name);
 	if (result == 0)

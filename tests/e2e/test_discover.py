@@ -151,6 +151,9 @@ def test_discover_pauses(lab: Lab) -> None:
     equal(d.monitors(), {"live": "on", "retired": "?", "gone": GONE, "leaves": GONE, "returns": "on"}, "the other pauses")
     check("2 removed" in d.look(), "the removal, counted from discovery's own pause")
     run("pause", "retired", "--reason", "a second one")
+    timed = run("pause", "retired", "--for", "1h", "--reason", "warm-up")
+    check(re.search(r"will stay paused .* has no end .*reason: a second one", timed), timed)
+    check("will stay" not in run("pause", "retired", "--reason", "a third one"), "a pause that no other outlasts")
     run("resume", "retired")
     equal(d.monitors()["retired"], "on", "resume ends all pauses")
     coordinator.api.must("POST", "/api/v1/monitors", {"name": "off", "tcp": "127.0.0.1:9", "enabled": False})
@@ -351,6 +354,27 @@ def test_discover_service(lab: Lab) -> None:
     wait_for(lambda: len(inventory.answers) >= seen + 2, "two more looks")
     equal(service.text().count("status 401"), 1, "reports of it")
     equal(set(d.monitors().values()), {"on"}, "the monitors stay")
+
+
+@needs()
+def test_discover_unreadable_sources(lab: Lab) -> None:
+    """The unit's command fails if it can read no source, and goes on if it can read one."""
+    coordinator = lab.coordinator().start()
+    lab.regions(coordinator, ["tokyo"])
+    d = Discovery(lab, coordinator)
+    broken = {**d.source, "name": "broken", "file_sd": None, "program": ["false"]}
+    conf = {"url": f"http://127.0.0.1:{coordinator.port}", "key_file": write(lab.file("key"), coordinator.api.key + "\n", 0o600)}
+    argv = ["discover", "--require-source", "-c", write(d.conf, json.dumps({**conf, "sources": [broken]}))]
+    done = lab.cli(coordinator, *argv)
+    check(done.returncode == 1 and "no source could be read" in done.stderr, str(done))
+    write(d.conf, json.dumps({**conf, "sources": [broken, d.source]}))
+    d.list("a")
+    service = Child(lab, "discover", [os.path.join(BUILD, "quorate"), *argv])
+    service.ends = (-signal.SIGTERM,)
+    service.start()
+    wait_for(lambda: "a" in d.monitors(), "the first scan")
+    d.list("a", "b")
+    wait_for(lambda: "b" in d.monitors(), "a later scan")
 
 
 PROGRAMS = {

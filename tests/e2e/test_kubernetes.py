@@ -44,7 +44,7 @@ def test_discover_kubernetes(lab: Lab) -> None:
         f"--tls-cert-file={cert}", f"--tls-private-key-file={key}", f"--token-auth-file={tokens}", "--authorization-mode=RBAC",
         f"--service-account-key-file={cert}", f"--service-account-signing-key-file={key}", "--service-account-issuer=https://cluster.test"]).start()
     api.ends = (0, -signal.SIGKILL)
-    config = write(lab.file("kubeconfig"), json.dumps({
+    config = write(lab.file("discover.kubeconfig"), json.dumps({
         "apiVersion": "v1", "kind": "Config", "current-context": "reader",
         "clusters": [{"name": "lab", "cluster": {"server": f"https://127.0.0.1:{port}", "certificate-authority": ca}}],
         "users": [{"name": user, "user": {"token": f"{user}-token"}} for user in ("admin", "reader")],
@@ -96,6 +96,8 @@ def test_discover_kubernetes(lab: Lab) -> None:
     wanted["blog.test"] = ("https://blog.test/", "web")
     equal(monitors(), wanted, "the monitors with HTTPRoutes")
     equal([group["targets"] for group in json.loads(run("sh", SCRIPT, "--namespace", "web").stdout)], [["blog.test"], ["shop.test"]], "one namespace")
+    as_service = run("env", "-u", "KUBECONFIG", f"CREDENTIALS_DIRECTORY={os.path.dirname(config)}", "sh", SCRIPT)
+    check("blog.test" in as_service.stdout, f"with the unit's credential: {as_service}")
 
     api.kill()
     d.look(code=1)
