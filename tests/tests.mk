@@ -10,7 +10,7 @@
 ## make check-chroot    demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
 ## make unit            unit and property tests (T=name: one of them)
 ## make sim             scenarios on virtual time (T=name: one of them)
-## make fleet           2,000 monitors through a simulated month, in 30 worlds: wake-ups, false alerts, missed outages (FLEET="-m 500 -d 1": less)
+## make fleet           400 monitors through a simulated month, in 35 worlds with five seeds: pages, false alerts, missed outages (FLEET="-d 1": less)
 ## make year            a year of 1,000 monitors in the store, compared with a table of every second (YEAR_MONITORS=10: less)
 ## make leases          12 coordinators and 64 slots through a month of faults, 100 times: an hour (LEASES="-d 1 -n 3": less)
 ## make planner         random histories of an alert against the laws of notification, and their mutants (FULL=1: 10,000)
@@ -91,7 +91,7 @@ unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic b
 	$(Q)bash tests/run.sh $^
 LIMIT := timeout --kill-after=10 600
 sim: $(SIMULATORS)
-	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 200 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
+	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 160 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
 	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" "-d 0.1 -t" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/planner)
 	$(Q)$(LIMIT) $< tests/sim/$(or $(T),*).scn
@@ -107,7 +107,7 @@ fuzz-run: $(if $(T),$(BUILD)/tests/$(T),$(FUZZ))
 	$(Q)sh tests/fuzz/run.sh $(or $(FUZZ_SECONDS),60) $^
 # These three are meant for a build without SANITIZE.
 fleet: $(BUILD)/tests/fleet
-	$(Q)$(if $(FLEET),,$(MEASURED)) $< $(FLEET)
+	$(Q)$(if $(FLEET),,$(MEASURED)) $< $(or $(FLEET),-n 5)
 leases: $(BUILD)/tests/lease
 	$(Q)$(if $(LEASES),$< $(LEASES),seq 100 | xargs -P $(shell nproc) -n 1 $< -d 30 -s)
 year: $(BUILD)/tests/unit/store_year_test | $(SHARED)

@@ -32,10 +32,10 @@ struct shard {
 struct crew {
 	const struct fleet_setup *s;
 	pthread_barrier_t barrier;
-	struct shard shard[WORKERS_MAX];
 	struct quarantines *quarantines, quarantines_before;
 	int32_t end, until; /* last session of the run, and of the stretch */
 	bool taken_back, changed, done;
+	struct shard shard[];
 };
 
 static void *must(void *memory)
@@ -196,6 +196,17 @@ static void *work(void *arg)
 
 /* ---- all */
 
+static void add_pages(struct page_tally *sum, const struct page_tally *t)
+{
+	sum->outages += t->outages;
+	sum->not_paged += t->not_paged;
+	sum->sent += t->sent;
+	if (t->longest_s > sum->longest_s)
+		sum->longest_s = t->longest_s;
+	for (int i = 0; i <= FIRST_PAGE_MAX; i++)
+		sum->first[i] += t->first[i];
+}
+
 static void add_tally(struct tally_of *sum, const struct tally_of *t)
 {
 	sum->alerts += t->alerts;
@@ -211,6 +222,7 @@ static void add_tally(struct tally_of *sum, const struct tally_of *t)
 	sum->missed_outside += t->missed_outside;
 	for (int i = 0; i <= DETECTION_MAX; i++)
 		sum->detection[i] += t->detection[i];
+	add_pages(&sum->pages, &t->pages);
 }
 
 static void add_totals(struct totals *sum, const struct totals *t)
@@ -230,10 +242,10 @@ static void add_totals(struct totals *sum, const struct totals *t)
 
 struct totals crew_play(const struct fleet_setup *s, struct quarantines *quarantines)
 {
-	struct crew *c = must(calloc(1, sizeof(*c)));
+	struct crew *c = must(calloc(1, sizeof(*c) + (size_t)s->workers * sizeof(*c->shard)));
 	struct totals sum = {0};
 
-	quarantines_init(quarantines);
+	quarantines_init(quarantines, s->interval_ms);
 	c->s = s;
 	c->quarantines = quarantines;
 	c->quarantines_before = *quarantines;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A fleet on virtual time: thousands of monitors over weeks, with faults of paths and regions, real
+ * A fleet on virtual time: hundreds of monitors over weeks, with faults of paths and regions, real
  * outages, and a probe that lies. All votes go through the real coordinator/core, and so does the
- * quarantine of probes. The result is the number of false alerts and missed outages, compared with
+ * quarantine of probes. The result is the number of pages, false alerts and missed outages, compared with
  * other ways to decide on the same votes.
  *
  * Monitors affect each other only through the quarantine of probes. So each one is played by
@@ -27,7 +27,6 @@
 #define ORGANIZATIONS    20
 #define NETWORK_MONITORS 4 /* targets in one network, all of one organization */
 
-#define INTERVAL_MS    60000
 #define TIMEOUT_MS     10000
 #define GAP_MS         3000
 #define ROUNDS         2
@@ -59,8 +58,12 @@ enum hardship {
 	ONE_HOST,      /* likewise, on one host */
 	DEAD_PROBE,    /* ODD_PROBE stops after ten minutes */
 	NEVER_REACHES, /* ODD_PROBE sees everything down from the start */
+	OVERLOADED,    /* the long outages last an hour, and a share of the requests time out */
 	RECORDED /* instead of all faults and outages of the model, the losses of real paths */
 };
+
+enum method { QUORATE, SINGLE, TWO_OF_THREE, RESPONDERS, METHODS };
+extern const char *const method_names[METHODS];
 
 struct world {
 	const char *name; /* its row in docs/benchmarks.md */
@@ -69,11 +72,13 @@ struct world {
 	int seats;  /* quorum.seats; 0: the default */
 	bool quiet; /* paths and regions have no faults but those of the hardship */
 	enum hardship hardship;
+	unsigned timeout_percent; /* for OVERLOADED */
+	int interval_minutes;     /* at most 10; 0: the default */
 	enum second_opinion_option second_opinion;
 	int64_t after_ms;   /* alert.after */
 	bool liar;          /* a probe says the opposite of what it sees */
 	bool no_quarantine; /* probes are not put into quarantine as by the coordinator */
-	bool rivals;
+	enum method rivals; /* the last method that is played */
 	double most_false, most_needless, most_wake_ups; /* per monitor and year; 0: no bound */
 };
 
@@ -96,7 +101,10 @@ struct fleet_setup {
 	int probes, seats;
 	uint64_t domain[PROBES]; /* of the seats */
 	struct watch_rule rule;
-	enum fault_length outage_length; /* of the long outages */
+	int64_t interval_ms;
+	/* A long outage takes the first outage_ms of a cell of this length. */
+	enum fault_length outage_length;
+	int64_t outage_ms;
 	bool quarantine;
 	uint32_t path_share[FAULT_LENGTHS], region_share[FAULT_LENGTHS],
 		shared_share[FAULT_LENGTHS];
@@ -105,7 +113,7 @@ struct fleet_setup {
 	uint8_t *ill_minutes;
 };
 
-/* ---- policy.c: sets the seats, the domains and the rule of S, as the coordinator would */
+/* ---- policy.c: sets the interval, the seats, the domains and the rule of S, as the coordinator would */
 void policy_resolve(struct fleet_setup *s);
 
 /* ---- world.c: the state of the world at any instant; pure functions of setup and seed */
@@ -151,9 +159,15 @@ bool recording_most_fail(const struct recording *r, int monitor, uint32_t except
 
 /* ---- results */
 
-enum method { QUORATE, SINGLE, TWO_OF_THREE, RESPONDERS, METHODS };
+#define DETECTION_MAX  (NOTICE_MS / 100) /* histogram of the time to the alert, in steps of 100 ms */
+#define FIRST_PAGE_MAX 6000              /* of the time to the page, in seconds */
 
-#define DETECTION_MAX (NOTICE_MS / 100) /* histogram of the time to the alert, in steps of 100 ms */
+/* The pages for long outages. */
+struct page_tally {
+	int32_t outages, not_paged, sent;
+	int32_t longest_s; /* until the first page */
+	int32_t first[FIRST_PAGE_MAX + 1];
+};
 
 struct tally_of {
 	int64_t alerts, true_alerts;
@@ -166,7 +180,8 @@ struct tally_of {
 	int64_t false_outside; /* enough for the quorum */
 	/* Long outages, and those that were missed. */
 	int64_t outages, missed_inside, missed_outside;
-	int64_t detection[DETECTION_MAX + 1];
+	int32_t detection[DETECTION_MAX + 1];
+	struct page_tally pages;
 };
 
 struct totals {
@@ -199,15 +214,16 @@ struct history {
 };
 
 struct quarantines {
-	int32_t session; /* the newest session */
-	int32_t ripe;    /* the session in which other probes get seats next; INT32_MAX: none */
-	int turning;     /* number of cases that may change as time passes */
+	int64_t interval_ms; /* of all monitors */
+	int32_t session;     /* the newest session */
+	int32_t ripe;        /* the session in which other probes get seats next; INT32_MAX: none */
+	int turning;         /* number of cases that may change as time passes */
 	int16_t networks[PROBES][ORGANIZATIONS], against[PROBES][ORGANIZATIONS];
 	struct organization_case cases[PROBES][ORGANIZATIONS];
 	struct history history[PROBES];
 };
 
-void quarantines_init(struct quarantines *c);
+void quarantines_init(struct quarantines *c, int64_t interval_ms);
 /* Runs the sessions up to second UNTIL, or to the first one that changes a quarantine or a seat.
  * EVIDENCE has N lists with N_EVIDENCE entries in any order. Returns whether something changed. */
 bool quarantines_run(struct quarantines *c, int32_t until, struct evidence *const *evidence,
@@ -228,15 +244,51 @@ uint32_t seats_probes(const struct fleet_setup *s, int monitor, int n);
 
 /* ---- report.c */
 double report_years(const struct fleet_setup *s);
+/* The seconds within which SHARE of the detected outages had an alert, and half of the paged ones a page; NAN: there were none. */
+double report_to_alert(const struct tally_of *t, double share);
+double report_median_to_page(const struct page_tally *t);
 void report_head(const struct fleet_setup *s);
 void report_world(const struct fleet_setup *s, const struct quarantines *quarantines,
 	const struct totals *totals);
+
+/* ---- figures.c: the results of one world over several seeds */
+enum figure {
+	FIGURE_WAKE_UPS,
+	FIGURE_NOT_PAGED,
+	FIGURE_PAGES,
+	FIGURE_MEDIAN_TO_PAGE,
+	FIGURE_LONGEST_TO_PAGE,
+	FIGURE_FALSE,
+	FIGURE_TRUE,
+	FIGURE_NEEDLESS,
+	FIGURE_BRIEF,
+	FIGURE_MISSED,
+	FIGURE_MEDIAN_TO_ALERT,
+	FIGURE_BURSTS,
+	FIGURE_OPINIONS,
+	FIGURE_PROBE_ALERTS,
+	FIGURE_PROBE_WAKE_UPS,
+	FIGURES
+};
+
+struct spread {
+	int n;
+	double mean, least, most;
+};
+
+struct figures {
+	int seeds;
+	struct spread of[METHODS][FIGURES];
+};
+void figures_add(struct figures *f, const struct fleet_setup *s, const struct totals *totals);
+void figures_print(const struct figures *f, const struct fleet_setup *s);
 
 /* ---- crew.c: all monitors, on several threads */
 struct totals crew_play(const struct fleet_setup *s, struct quarantines *quarantines);
 
 /* ---- rivals.c: other ways to decide, on scheduled votes only */
 struct rivals {
+	const struct fleet_setup *s;
 	bool has[SEATS], down[SEATS], open[METHODS];
 	int64_t at_ms[SEATS];
 	int failures, successes; /* of the first seat, in a row */

@@ -123,7 +123,7 @@ static void detect(struct play *p, struct tally_of *t, enum method method)
 /* Whether a long outage lasts, or has only just ended. Recorded paths have only outages of several minutes. */
 static bool follows_long_outage(const struct play *p)
 {
-	int64_t from_ms = p->now_ms - INTERVAL_MS - TIMEOUT_MS;
+	int64_t from_ms = p->now_ms - p->s->interval_ms - TIMEOUT_MS;
 
 	if (p->s->recording)
 		return was_out(p->s, p->monitor, from_ms, p->now_ms);
@@ -131,11 +131,19 @@ static bool follows_long_outage(const struct play *p)
 	       is_in_long_outage(p->s, p->monitor, p->now_ms);
 }
 
+static void judge_page(struct play *p, enum method method)
+{
+	if (follows_long_outage(p))
+		pages_take(p, method);
+	else
+		p->notes->totals->of[method].wake_ups++;
+}
+
 void judge_alert(struct play *p, enum method method, int rounds, int64_t first_ms)
 {
 	struct tally_of *t = &p->notes->totals->of[method];
 	/* Scheduled votes are up to one interval old. */
-	int64_t oldest_ms = rounds > 0 ? first_ms : p->now_ms - INTERVAL_MS - TIMEOUT_MS;
+	int64_t oldest_ms = rounds > 0 ? first_ms : p->now_ms - p->s->interval_ms - TIMEOUT_MS;
 	bool is_true = was_out(p->s, p->monitor, oldest_ms, p->now_ms);
 
 	t->alerts++;
@@ -152,7 +160,7 @@ void judge_alert(struct play *p, enum method method, int rounds, int64_t first_m
 		return;
 	}
 	t->needless += !is_true;
-	t->wake_ups += !follows_long_outage(p);
+	judge_page(p, method);
 }
 
 /* ---- messages */
@@ -162,7 +170,7 @@ static bool is_below_quorum(const struct world *world)
 {
 	return world->hardship == HALF_FAILS || world->hardship == QUARTER_FAILS ||
 	       world->hardship == BACK_END || world->hardship == DEAD_PROBE ||
-	       world->hardship == NEVER_REACHES;
+	       world->hardship == NEVER_REACHES || world->hardship == OVERLOADED;
 }
 
 static bool is_needless(const struct play *p, enum alert_kind kind)
@@ -197,7 +205,8 @@ void judge_messages(struct play *p)
 		unsigned news =
 			p->s->world->hardship == DEAD_PROBE ? r->sent[CHAT] : r->opened[CHAT];
 		t->needless += news >> kind & 1 && is_needless(p, kind);
-		t->wake_ups += r->sent[PAGER] >> kind & 1 && !follows_long_outage(p);
+		if (r->sent[PAGER] >> kind & 1)
+			judge_page(p, QUORATE);
 	}
 }
 
@@ -260,12 +269,12 @@ static bool was_inside(const struct play *p)
 
 void judge_outages(struct play *p, int64_t at_ms)
 {
-	int64_t length_ms = fault_ms[p->s->outage_length];
+	int64_t length_ms = p->s->outage_ms;
 
 	while (p->outage_at_ms >= 0 &&
 		p->outage_at_ms + (length_ms < NOTICE_MS ? length_ms : NOTICE_MS) <= at_ms) {
 		bool inside = was_inside(p);
-		for (enum method m = QUORATE; m < (p->s->world->rivals ? METHODS : SINGLE); m++) {
+		for (enum method m = QUORATE; m <= p->s->world->rivals; m++) {
 			struct tally_of *t = &p->notes->totals->of[m];
 			t->outages++;
 			if (!p->detected[m] && !is_open(p, m))

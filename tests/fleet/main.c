@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * fleet [-m MONITORS] [-d DAYS] [-s SEED] [-p PATH%] [-r REGION%] [-l SECONDS] [-w WORLD]
+ * fleet [-m MONITORS] [-d DAYS] [-s SEED] [-n SEEDS] [-p PATH%] [-r REGION%] [-l SECONDS] [-w WORLD]
  *       [-j THREADS] [-D FOLDER] [-e|-c]
  *
- * Counts needless wake-ups and alerts, and missed outages per monitor and year, in each of the worlds below. The
+ * Counts needless wake-ups and alerts, and outages without an alert or a page, per monitor and year, in each of the worlds below. The
  * exit status is 1 when a world exceeds its bounds, or the quorum does not keep its promise: no wrong
  * decision while fewer seats are broken than it tolerates, and none because of one fault that is
  * shorter than the gap, or confined to one region, provider or host.
  *
- *   -m  worlds with a hardship, a liar or other settings have an eighth of these monitors
+ *   -m  all worlds but the first three have an eighth of these monitors
  *   -s  the seed; default: SEED of the environment, or 1
+ *   -n  play this many seeds from that one on, and print their mean and range; bounds apply to the mean (not with -D)
  *   -l  only faults of 1, 10, 60 or 600 s
  *   -w  only the world with this number
  *   -D  play the worlds with recorded paths (recorded.c), and no others
@@ -29,10 +30,11 @@
 
 /* A shorter run has too few events to compare a rate with its bound. */
 #define BOUNDED_YEARS   100
-#define BOUNDED_OUTAGES 500
+#define BOUNDED_OUTAGES 400
 
 /* ---- the worlds */
 
+#define ONE_PROBE    .regions = 1, .probes_in_region = 1, .rivals = SINGLE
 #define THREE_PROBES .regions = 3, .probes_in_region = 1
 #define THREE_SEATS  .regions = REGIONS, .probes_in_region = PROBES_IN_REGION, .seats = 3
 #define FIVE_SEATS   .regions = REGIONS, .probes_in_region = PROBES_IN_REGION
@@ -43,7 +45,7 @@
 
 static const struct world worlds[] = {
 	// clang-format off
-	{"three probes", THREE_PROBES, .rivals = true, .most_false = 5, .most_needless = 12, .most_wake_ups = 1},
+	{"three probes", THREE_PROBES, .rivals = RESPONDERS, .most_false = 5, .most_needless = 12, .most_wake_ups = 1},
 	{"three seats among 24 probes", THREE_SEATS, .most_false = 5, .most_needless = 12},
 	{"five seats among 24 probes", FIVE_SEATS, .most_false = 0.1, .most_needless = 12},
 	{"three probes, `second_opinion: false`", THREE_PROBES, .second_opinion = SECOND_OPINION_OFF},
@@ -77,23 +79,32 @@ static const struct world worlds[] = {
 	{"three seats, a spare probe in each region", REPLAY(3, 2)},
 	{"five seats, a spare probe in each region", REPLAY(5, 2)},
 	{"three seats, `second_opinion: false`", REPLAY(3, 2), .second_opinion = SECOND_OPINION_OFF},
+	{"one probe", ONE_PROBE},
+	{"60 % time out, three probes", THREE_PROBES, .hardship = OVERLOADED, .timeout_percent = 60},
+	{"50 % time out, three probes", THREE_PROBES, .hardship = OVERLOADED, .timeout_percent = 50},
+	{"three probes, `interval: 5m`", THREE_PROBES, .interval_minutes = 5},
+	{"one probe, `interval: 5m`", ONE_PROBE, .interval_minutes = 5},
 	// clang-format on
 };
 
 /* The judge assumes simultaneous rounds, which a target that fails only some requests staggers, and
- * outages that every seat sees in each check. */
+ * outages that every seat sees in each check. Scheduled checks decide in place of rounds under a rate
+ * limit, and at times for a single probe (core/confirm_pace.h). An overloaded target is only measured. */
 static bool keeps_promise(const struct fleet_setup *s, const struct tally_of *t)
 {
 	enum hardship hardship = s->world->hardship;
 	bool by_chance = hardship == HALF_FAILS || hardship == QUARTER_FAILS;
+	bool by_rounds = hardship != RATE_LIMIT && s->probes > 1;
 	int64_t missed = t->missed_inside + t->missed_outside;
 
+	if (hardship == OVERLOADED)
+		return true;
 	if (by_chance)
 		return t->outages < BOUNDED_OUTAGES || 20 * missed <= t->outages;
 	if (hardship != RECORDED &&
 		(t->outages == 0 || (hardship != DEAD_PROBE && t->true_alerts == 0)))
 		return false;
-	return (hardship == RATE_LIMIT || (t->false_inside == 0 && t->false_short == 0)) &&
+	return (!by_rounds || (t->false_inside == 0 && t->false_short == 0)) &&
 	       (hardship == TWO_REGIONS || t->missed_inside == 0) &&
 	       (!s->world->quiet || t->false_outside == 0);
 }
@@ -108,28 +119,28 @@ static bool blames(const struct fleet_setup *s, const struct quarantines *quaran
 	return s->world->quiet && s->world->hardship != ONE_REGION && times > 0;
 }
 
-static bool is_within_bounds(const struct fleet_setup *s, const struct tally_of *t)
+static bool is_within_bounds(const struct fleet_setup *s, const struct figures *f)
 {
-	double years = report_years(s);
+	const struct world *w = s->world;
+	const struct spread *of = f->of[QUORATE];
 
-	return s->world->most_false == 0 || years < BOUNDED_YEARS ||
-	       ((double)(t->alerts - t->true_alerts) <= s->world->most_false * years &&
-		       (double)t->needless <= s->world->most_needless * years &&
-		       (s->world->most_wake_ups == 0 ||
-			       (double)t->wake_ups <= s->world->most_wake_ups * years));
+	return w->most_false == 0 || f->seeds * report_years(s) < BOUNDED_YEARS ||
+	       (of[FIGURE_FALSE].mean <= w->most_false &&
+		       of[FIGURE_NEEDLESS].mean <= w->most_needless &&
+		       (w->most_wake_ups == 0 || of[FIGURE_WAKE_UPS].mean <= w->most_wake_ups));
 }
 
-static bool play(struct fleet_setup *s)
+static bool play(const struct fleet_setup *s, struct figures *figures)
 {
 	clock_t began = clock();
 	struct quarantines quarantines;
 	struct totals totals = crew_play(s, &quarantines);
-	bool kept = keeps_promise(s, &totals.of[QUORATE]) &&
-		    is_within_bounds(s, &totals.of[QUORATE]) && !blames(s, &quarantines);
+	bool kept = keeps_promise(s, &totals.of[QUORATE]) && !blames(s, &quarantines);
 
 	report_world(s, &quarantines, &totals);
+	figures_add(figures, s, &totals);
 	printf("  %.1f s of CPU time%s\n", (double)(clock() - began) / CLOCKS_PER_SEC,
-		kept ? "" : "\n  NOT KEPT: the promise or a bound");
+		kept ? "" : "\n  NOT KEPT: the promise");
 	return kept;
 }
 
@@ -166,6 +177,7 @@ static bool compare(struct fleet_setup *s)
 	bool same = true;
 
 	s->workers = 1;
+	s->every = false;
 	struct totals one = crew_play(s, &quarantines);
 	for (size_t k = 0; k < (s->world->hardship == RATE_LIMIT ? 1 : ARRAY_LEN(ways)); k++) {
 		s->workers = ways[k].workers;
@@ -181,20 +193,6 @@ static bool compare(struct fleet_setup *s)
 		same &= equal;
 	}
 	return same;
-}
-
-static bool run_world(struct fleet_setup s, int number, bool (*run)(struct fleet_setup *s))
-{
-	s.world = &worlds[number];
-	if (s.world->most_false == 0 && !s.recording)
-		s.monitors = (s.monitors + 7) / 8;
-	printf("\n%d. %s: %d monitors, %lld days\n", number, s.world->name, s.monitors,
-		(long long)(s.end_ms / DAY_MS));
-	fflush(stdout);
-	world_prepare(&s);
-	bool passed = run(&s);
-	world_clear(&s);
-	return passed;
 }
 
 /* ---- options */
@@ -213,19 +211,22 @@ static bool only_length(struct fleet_setup *s, const char *text)
 
 struct options {
 	bool compares;
+	int seeds;
 	int only; /* the number of a world; -1: all */
 	const char *folder;
 };
 
 static bool read_options(int argc, char **argv, struct fleet_setup *s, struct options *o)
 {
-	for (int c; (c = getopt(argc, argv, "m:d:s:p:r:l:w:j:D:ec")) != -1;) {
+	for (int c; (c = getopt(argc, argv, "m:d:s:n:p:r:l:w:j:D:ec")) != -1;) {
 		if (c == 'm')
 			s->monitors = atoi(optarg);
 		else if (c == 'd')
 			s->end_ms = atoll(optarg) * DAY_MS;
 		else if (c == 's')
 			s->seed = strtoull(optarg, NULL, 10);
+		else if (c == 'n')
+			o->seeds = atoi(optarg);
 		else if (c == 'p')
 			s->path = atof(optarg) / 100;
 		else if (c == 'r')
@@ -244,20 +245,45 @@ static bool read_options(int argc, char **argv, struct fleet_setup *s, struct op
 			return false;
 	}
 	return s->monitors > 0 && s->end_ms > 0 && s->workers > 0 &&
-	       o->only < (int)ARRAY_LEN(worlds);
+	       (o->folder ? o->seeds == 1 : o->seeds > 0) && o->only < (int)ARRAY_LEN(worlds);
+}
+
+static bool run_world(struct fleet_setup s, int number, const struct options *o)
+{
+	struct figures figures = {0};
+	bool passed = true;
+
+	s.world = &worlds[number];
+	if (s.world->most_false == 0 && !s.recording)
+		s.monitors = (s.monitors + 7) / 8;
+	for (int i = 0; i < o->seeds; i++, s.seed++) {
+		printf("\n%d. %s: %d monitors, %lld days, seed %llu\n", number, s.world->name,
+			s.monitors, (long long)(s.end_ms / DAY_MS), (unsigned long long)s.seed);
+		fflush(stdout);
+		world_prepare(&s);
+		passed &= o->compares ? compare(&s) : play(&s, &figures);
+		world_clear(&s);
+	}
+	if (o->compares)
+		return passed;
+	figures_print(&figures, &s);
+	if (is_within_bounds(&s, &figures))
+		return passed;
+	printf("  NOT KEPT: a bound\n");
+	return false;
 }
 
 int main(int argc, char **argv)
 {
 	const char *seed = getenv("SEED");
-	struct fleet_setup s = {.monitors = 2000,
+	struct fleet_setup s = {.monitors = 400,
 		.end_ms = 30LL * DAY_MS,
 		.seed = seed && *seed ? strtoull(seed, NULL, 10) : 1,
 		.workers = (int)sysconf(_SC_NPROCESSORS_ONLN),
 		.path = 0.01,
 		.region = 0.002,
 		.part = {0.25, 0.25, 0.25, 0.25}};
-	struct options o = {.only = -1};
+	struct options o = {.seeds = 1, .only = -1};
 	bool kept = true;
 
 	if (!read_options(argc, argv, &s, &o) ||
@@ -267,7 +293,7 @@ int main(int argc, char **argv)
 	for (int i = 0; i < (int)ARRAY_LEN(worlds); i++)
 		if ((o.only < 0 || o.only == i) &&
 			(worlds[i].hardship == RECORDED) == (o.folder != NULL))
-			kept &= run_world(s, i, o.compares ? compare : play);
+			kept &= run_world(s, i, &o);
 	recording_free(s.recording);
 	return kept ? 0 : 1;
 }

@@ -76,7 +76,7 @@ size_t play_contradiction(const struct play *p, int probe, struct contradiction 
 		.organization = (uint64_t)play_organization(p->monitor) + 1,
 		.network = (uint64_t)play_network(p->monitor) + 1,
 		.dissents = stance == STANCE_DISSENTS,
-		.interval_ms = INTERVAL_MS,
+		.interval_ms = p->s->interval_ms,
 	};
 	return 1;
 }
@@ -360,7 +360,7 @@ static bool step(struct play *p, int64_t until_ms)
 	int64_t next_ms = result_ms < p->tick_at_ms ? result_ms : p->tick_at_ms;
 
 	if (start_ms <= next_ms && start_ms <= until_ms) {
-		v->next_start_ms += INTERVAL_MS;
+		v->next_start_ms += p->s->interval_ms;
 		push_check(p, v, 0, start_ms);
 		return true;
 	}
@@ -405,11 +405,11 @@ bool play_is_calm(const struct play *p)
 static void catch_up(struct play *p, struct seated *v, int64_t at_ms)
 {
 	int64_t takes_ms = LINK_MS + (v->newest == SEES_UP ? LATENCY_MS : TIMEOUT_MS);
-	int64_t over = (at_ms - takes_ms - v->next_start_ms) / INTERVAL_MS;
+	int64_t over = (at_ms - takes_ms - v->next_start_ms) / p->s->interval_ms;
 
 	if (over > 0)
-		v->next_start_ms += over * INTERVAL_MS;
-	for (; v->next_start_ms < at_ms; v->next_start_ms += INTERVAL_MS)
+		v->next_start_ms += over * p->s->interval_ms;
+	for (; v->next_start_ms < at_ms; v->next_start_ms += p->s->interval_ms)
 		push_check(p, v, 0, v->next_start_ms);
 }
 

@@ -52,6 +52,11 @@ struct seated {
 	int64_t liar_asked_at_ms; /* for a second opinion about its seat; 0: never */
 };
 
+struct paged_outage {
+	int64_t from_ms, until_ms; /* INT64_MAX: there is none */
+	bool is_paged[METHODS];
+};
+
 struct play {
 	const struct fleet_setup *s;
 	struct notes *notes;
@@ -79,6 +84,7 @@ struct play {
 	bool is_false;        /* the last down alert */
 	int64_t outage_at_ms; /* the present or next long outage; -1: there is none */
 	bool detected[METHODS];
+	struct paged_outage outage; /* the first one that pages.c has not counted */
 	struct second_opinions opinions;
 	uint8_t opinion_stance[PROBES]; /* enum stance, at the last session */
 	struct watch *w;
@@ -122,6 +128,14 @@ void opinions_ask(struct play *p, int first);
 void opinions_report(struct play *p, int32_t session);
 /* Has the monitor evaluated when such a stance lapses. */
 void opinions_wake(struct play *p);
+
+/* ---- pages.c */
+/* Only the outages that begin after AT_MS will be counted. */
+void pages_begin(struct play *p, int64_t at_ms);
+/* Counts a page that METHOD sends now, during or just after a long outage. */
+void pages_take(struct play *p, enum method method);
+/* Counts the outages that are over at AT_MS. */
+void pages_settle(struct play *p, int64_t at_ms);
 
 /* ---- judge.c */
 /* Counts an alert that METHOD raises now. It rests on ROUNDS rounds, the first of which began at

@@ -5,6 +5,7 @@
 #include "coordinator/core/rule.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/duration.h"
 #include "tests/unit/registry_shortcuts.h"
 
 #include <stdio.h>
@@ -53,9 +54,11 @@ static void decode_monitor(const struct world *world, struct monitor *m)
 	json_t *in = json_pack("{s:s, s:s}", "name", "shop", "http", "https://shop.example/");
 	struct problems problems = {0};
 
+	if (world->interval_minutes != 0)
+		json_object_set_new(in, "interval", json_sprintf("%dm", world->interval_minutes));
 	ensure(monitor_decode(in, SCHEMA_STRICT, "", m, &problems) == 0);
 	json_decref(in);
-	ensure(m->interval_ms == INTERVAL_MS && m->timeout_ms == TIMEOUT_MS &&
+	ensure(m->interval_ms % MINUTE_MS == 0 && m->timeout_ms == TIMEOUT_MS &&
 		m->quorum.rounds == ROUNDS && m->quorum.gap_ms == GAP_MS);
 	m->revision = 1;
 	m->alert.after_ms = world->after_ms;
@@ -79,6 +82,7 @@ void policy_resolve(struct fleet_setup *s)
 		probe->joined_wall_ms = 1;
 	for (int i = 0; (probe = registry_next_probe(r, probe)); i++) /* sorted by name */
 		s->domain[i] = registry_domain(r, probe, registry_seat_domain(r, &m));
+	s->interval_ms = m.interval_ms;
 	s->seats = registry_count_seats(r, &m);
 	rule_of(&m, s->seats, &s->rule);
 	monitor_clear(&m);

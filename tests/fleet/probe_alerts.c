@@ -7,15 +7,15 @@
 #include "coordinator/core/waking.h"
 
 #define HEARTBEAT_MS 10000
-#define SAMPLES      (INTERVAL_MS / HEARTBEAT_MS)
 
 /* The checks of a probe are spread over the interval, so each sample stands for a share of its newest votes. */
 static struct probe_health_facts facts_at(const struct fleet_setup *s, int probe, int64_t at_ms)
 {
+	int samples = (int)(s->interval_ms / HEARTBEAT_MS);
 	struct probe_health_facts facts = {
-		.monitors = 100 * SAMPLES, .dissent_after_ms = INTERVAL_MS};
+		.monitors = 100 * samples, .dissent_after_ms = s->interval_ms};
 
-	for (int i = 0; i < SAMPLES; i++)
+	for (int i = 0; i < samples; i++)
 		if (is_blind(s, probe, at_ms - i * HEARTBEAT_MS) != (probe == s->liar))
 			facts.dissents += 100;
 	return facts;
@@ -39,8 +39,8 @@ struct probe_alerts probe_alerts_count(const struct fleet_setup *s)
 	for (int probe = 0; probe < s->probes; probe++) {
 		struct probe_health health;
 
-		probe_health_init(&health, INTERVAL_MS);
-		for (int64_t at_ms = INTERVAL_MS; at_ms < s->end_ms; at_ms += HEARTBEAT_MS) {
+		probe_health_init(&health, s->interval_ms);
+		for (int64_t at_ms = s->interval_ms; at_ms < s->end_ms; at_ms += HEARTBEAT_MS) {
 			struct probe_health_facts facts = facts_at(s, probe, at_ms);
 
 			if (!is_silent(s, probe, at_ms))

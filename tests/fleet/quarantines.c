@@ -9,9 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-void quarantines_init(struct quarantines *c)
+void quarantines_init(struct quarantines *c, int64_t interval_ms)
 {
 	*c = (struct quarantines){.ripe = INT32_MAX};
+	c->interval_ms = interval_ms;
 	for (int p = 0; p < PROBES; p++)
 		for (int o = 0; o < ORGANIZATIONS; o++)
 			c->cases[p][o].organization = (uint64_t)o + 1;
@@ -28,18 +29,18 @@ int64_t quarantines_since(const struct quarantines *c, int probe, int organizati
 
 /* ---- changes that need only time */
 
-static int32_t turns_at(const struct lasting *l)
+static int32_t turns_at(const struct quarantines *c, const struct lasting *l)
 {
 	int rounds = l->on ? QUARANTINE_CALM_ROUNDS : QUARANTINE_ROUNDS;
 
 	return l->turning_ms == 0
 		       ? INT32_MAX
-		       : (int32_t)((l->turning_ms + rounds * (int64_t)INTERVAL_MS + 999) / 1000);
+		       : (int32_t)((l->turning_ms + rounds * c->interval_ms + 999) / 1000);
 }
 
-static int32_t case_due(const struct organization_case *one)
+static int32_t case_due(const struct quarantines *c, const struct organization_case *one)
 {
-	int32_t disputes = turns_at(&one->disputes), wide = turns_at(&one->wide);
+	int32_t disputes = turns_at(c, &one->disputes), wide = turns_at(c, &one->wide);
 
 	return disputes < wide ? disputes : wide;
 }
@@ -65,7 +66,7 @@ int32_t quarantines_due(const struct quarantines *c)
 
 	for (int p = 0; c->turning > 0 && p < PROBES; p++)
 		for (int o = 0; o < ORGANIZATIONS; o++) {
-			int32_t at = case_due(&c->cases[p][o]);
+			int32_t at = case_due(c, &c->cases[p][o]);
 			if (at > c->session && at < due)
 				due = at;
 		}
@@ -77,7 +78,7 @@ int32_t quarantines_due(const struct quarantines *c)
 static bool follow(struct quarantines *c, int probe, int organization)
 {
 	struct organization_case *one = &c->cases[probe][organization];
-	bool was_turning = case_due(one) != INT32_MAX;
+	bool was_turning = case_due(c, one) != INT32_MAX;
 	int64_t was_ms = one->own_since_ms;
 	struct organization_tally found = {
 		.organization = (uint64_t)organization + 1,
@@ -85,13 +86,13 @@ static bool follow(struct quarantines *c, int probe, int organization)
 		.against = c->against[probe][organization],
 		/* In this world no two organizations share a network. */
 		.network = (uint64_t)organization + 1,
-		.interval_ms = INTERVAL_MS,
+		.interval_ms = c->interval_ms,
 	};
 
 	if (found.networks == 0)
 		return false;
 	quarantine_follow(one, &found, c->session * INT64_C(1000));
-	c->turning += (case_due(one) != INT32_MAX) - was_turning;
+	c->turning += (case_due(c, one) != INT32_MAX) - was_turning;
 	return was_ms != one->own_since_ms;
 }
 
@@ -125,7 +126,7 @@ static bool judge(struct quarantines *c, const uint32_t touched[PROBES])
 	for (int p = 0; p < PROBES; p++) {
 		bool any = touched[p] != 0;
 		for (int o = 0; o < ORGANIZATIONS; o++) {
-			bool due = c->turning > 0 && case_due(&c->cases[p][o]) <= c->session;
+			bool due = c->turning > 0 && case_due(c, &c->cases[p][o]) <= c->session;
 			any |= due;
 			if (due || (touched[p] >> o & 1))
 				changed |= follow(c, p, o);

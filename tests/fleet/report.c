@@ -1,25 +1,38 @@
 // SPDX-License-Identifier: MIT
-/* Prints the totals of a world, and its figures for docs/benchmarks.md when tests/bench/page.py asks for them. */
+/* Prints the totals of a world with one seed. */
 #include "tests/fleet/fleet.h"
 
 #include "quorate/duration.h"
 
+#include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define YEAR_DAYS 365.25
 
-/* The time in seconds within which SHARE of the detected outages had an alert. */
-static double quantile(const struct tally_of *t, double share)
+const char *const method_names[METHODS] = {
+	"quorate", "one probe, as Gatus", "two of three probes", "majority of responses"};
+
+/* The step of HISTOGRAM, from 0 to LAST, that completes SHARE of its entries; NAN if it is empty. */
+static double quantile(const int32_t *histogram, int last, double share)
 {
 	int64_t n = 0, seen = 0;
 
-	for (int i = 0; i <= DETECTION_MAX; i++)
-		n += t->detection[i];
-	for (int i = 0; i <= DETECTION_MAX; i++)
-		if ((double)(seen += t->detection[i]) >= share * (double)n)
-			return (i + 1) / 10.0;
-	return 0;
+	for (int i = 0; i <= last; i++)
+		n += histogram[i];
+	for (int i = 0; n > 0 && i <= last; i++)
+		if ((double)(seen += histogram[i]) >= share * (double)n)
+			return i;
+	return NAN;
+}
+
+double report_to_alert(const struct tally_of *t, double share)
+{
+	return (quantile(t->detection, DETECTION_MAX, share) + 1) / 10;
+}
+
+double report_median_to_page(const struct page_tally *t)
+{
+	return quantile(t->first, FIRST_PAGE_MAX, 0.5);
 }
 
 double report_years(const struct fleet_setup *s)
@@ -41,8 +54,7 @@ static void print_model(const struct fleet_setup *s)
 
 void report_head(const struct fleet_setup *s)
 {
-	printf("every %d s, %d rounds %d s apart; seed %llu; ", INTERVAL_MS / 1000, ROUNDS,
-		GAP_MS / 1000, (unsigned long long)s->seed);
+	printf("%d rounds %d s apart; ", ROUNDS, GAP_MS / 1000);
 	if (s->recording)
 		printf("recorded paths; a brief outage is a time in which most other paths failed too");
 	else
@@ -58,46 +70,20 @@ static void print_method(const char *name, const struct tally_of *t, double year
 		(double)t->false_short / years, (double)t->false_outside / years,
 		(double)t->needless / years, (double)t->brief_alerts / years,
 		(double)t->missed_inside / years, (double)t->missed_outside / years,
-		quantile(t, 0.5), quantile(t, 0.99));
+		report_to_alert(t, 0.5), report_to_alert(t, 0.99));
 }
 
-static void print_figures(const struct fleet_setup *s, const char *row, const struct tally_of *t)
+static void print_pages(const struct page_tally *t)
 {
-	double years = report_years(s);
-
-	if (s->recording) {
-		printf("figures: {\"table\": \"replay\", \"rows\": {\"%s\": {\"doubtful wake-ups\": %.9f, \"doubtful `down` alerts\": %.9f, "
-		       "\"doubtful alerts about the monitor\": %.9f, \"`down` alerts while most paths failed\": %.9f}}}\n",
-			row, (double)t->wake_ups / years,
-			(double)(t->alerts - t->true_alerts) / years, (double)t->needless / years,
-			(double)t->true_alerts / years);
+	if (t->outages == 0)
 		return;
-	}
-	printf("figures: {\"table\": \"%s\", \"rows\": {\"%s\": {\"needless wake-ups\": %.9f, \"false `down` alerts\": %.9f, "
-	       "\"needless alerts about the monitor\": %.9f, \"alerts for outages of a minute or less\": %.9f, "
-	       "\"missed long outages\": %.9f, \"median to alert\": \"%.1f s\", \"99th percentile\": \"%.1f s\"}}}\n",
-		s->world->hardship == PLAIN ? "fleet" : "harder fleet", row,
-		(double)t->wake_ups / years,
-		(double)(t->false_inside + t->false_short + t->false_outside) / years,
-		(double)t->needless / years, (double)t->brief_alerts / years,
-		(double)(t->missed_inside + t->missed_outside) / years, quantile(t, 0.5),
-		quantile(t, 0.99));
-}
-
-/* For the three fleets with default settings. */
-static void print_costs(const struct fleet_setup *s, const struct totals *totals)
-{
-	struct probe_alerts counted = probe_alerts_count(s);
-	double years = report_years(s), alerts = (double)counted.opened / (years / s->monitors),
-	       wake_ups = (double)counted.wake_ups / (years / s->monitors);
-
-	printf("  %.0f alerts about probes per fleet and year, of which %.0f wake\n", alerts,
-		wake_ups);
-	if (getenv("FIGURES"))
-		printf("figures: {\"table\": \"fleet costs\", \"rows\": {\"%s\": {\"confirmations per monitor\": %.3f, "
-		       "\"second opinions per monitor\": %.3f, \"`probe` alerts per fleet\": %.3f, \"of these, wake-ups\": %.3f}}}\n",
-			s->world->name, (double)totals->bursts / years,
-			(double)totals->opinions / years, alerts, wake_ups);
+	printf("    not paged: %lld of %lld long outages; %.2f pages per outage",
+		(long long)t->not_paged, (long long)t->outages,
+		(double)t->sent / (double)t->outages);
+	if (t->not_paged < t->outages)
+		printf("; to the first: median %.0f s, longest %lld s", report_median_to_page(t),
+			(long long)t->longest_s);
+	printf("\n");
 }
 
 static void print_quarantines(const struct fleet_setup *s, const struct quarantines *quarantines,
@@ -146,19 +132,13 @@ static void print_short(const struct totals *t, double years)
 void report_world(const struct fleet_setup *s, const struct quarantines *quarantines,
 	const struct totals *totals)
 {
-	static const char *const names[METHODS] = {
-		"quorate", "one probe, as Gatus", "two of three probes", "majority of responses"};
-	const struct world *w = s->world;
 	const struct tally_of *t = &totals->of[QUORATE];
 	double years = report_years(s);
 
-	for (enum method m = QUORATE; m < (w->rivals ? METHODS : SINGLE); m++) {
-		print_method(names[m], &totals->of[m], years);
-		if (getenv("FIGURES"))
-			print_figures(s, m == QUORATE ? w->name : names[m], &totals->of[m]);
+	for (enum method m = QUORATE; m <= s->world->rivals; m++) {
+		print_method(method_names[m], &totals->of[m], years);
+		print_pages(&totals->of[m].pages);
 	}
-	if (w->hardship == PLAIN && w->second_opinion == SECOND_OPINION_AUTO && !w->liar)
-		print_costs(s, totals);
 	if (s->quarantine)
 		print_quarantines(s, quarantines, totals);
 	if (s->part[FAULT_1S] >= 1)

@@ -5,7 +5,7 @@
  */
 #include "tests/fleet/fleet.h"
 
-#define FRESH_MS (INTERVAL_MS + TIMEOUT_MS + 5000)
+#define GRACE_MS (TIMEOUT_MS + 5000) /* how long a vote outlasts its interval */
 /* Results in a row that open and close the alert of the single probe. */
 #define SINGLE_FAILURES  3
 #define SINGLE_SUCCESSES 2
@@ -16,7 +16,7 @@ static int downs(const struct rivals *r, int seats, int64_t now_ms, int *answere
 
 	*answered = 0;
 	for (int i = 0; i < seats; i++) {
-		if (!r->has[i] || r->at_ms[i] + FRESH_MS < now_ms)
+		if (!r->has[i] || r->at_ms[i] + r->s->interval_ms + GRACE_MS < now_ms)
 			continue;
 		(*answered)++;
 		down += r->down[i];
@@ -51,7 +51,7 @@ void rivals_take(struct rivals *r, int seat, bool down, int64_t now_ms,
 		r->failures = down ? r->failures + 1 : 0;
 		r->successes = down ? 0 : r->successes + 1;
 	}
-	for (enum method m = SINGLE; m < METHODS; m++) {
+	for (enum method m = SINGLE; m <= r->s->world->rivals; m++) {
 		bool before = r->open[m];
 		r->open[m] = says_down(r, m, now_ms);
 		if (r->open[m] && !before)

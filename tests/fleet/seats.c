@@ -85,12 +85,12 @@ uint32_t seats_probes(const struct fleet_setup *s, int monitor, int n)
 
 static struct seated newcomer(const struct play *p, const struct assigned *a, int64_t now_ms)
 {
-	int64_t phase_ms =
-		assign_phase_ms(monitor_hash(p->s, p->monitor), a->seat, p->s->seats, INTERVAL_MS);
+	int64_t phase_ms = assign_phase_ms(
+		monitor_hash(p->s, p->monitor), a->seat, p->s->seats, p->s->interval_ms);
 
 	return (struct seated){
 		.probe = (int)a->key - 1,
-		.next_start_ms = now_ms + assign_next_in_ms(phase_ms, INTERVAL_MS, now_ms),
+		.next_start_ms = now_ms + assign_next_in_ms(phase_ms, p->s->interval_ms, now_ms),
 		.next_other_ms = -1,
 		.newest = SEES_NOTHING,
 		.counted_since_ms = now_ms,
@@ -198,6 +198,7 @@ void play_begin(struct play *p, const struct fleet_setup *s, int monitor, struct
 	*p = (struct play){.s = s,
 		.monitor = monitor,
 		.notes = notes,
+		.rivals.s = s,
 		.routing.wake_after_ms = WAKE_AFTER_MS,
 		.excluded_probe = NOBODY,
 		.tick_at_ms = INT64_MAX,
@@ -208,7 +209,8 @@ void play_begin(struct play *p, const struct fleet_setup *s, int monitor, struct
 	seat(p, seats, seats_by_right(p, seats), 0);
 	p->n_right = p->w->n_voters;
 	memcpy(p->right, seats, (size_t)p->n_right * sizeof(*seats));
-	p->outage_at_ms = next_long_outage(s, monitor, 2 * INTERVAL_MS);
+	p->outage_at_ms = next_long_outage(s, monitor, 2 * s->interval_ms);
+	pages_begin(p, 2 * s->interval_ms);
 }
 
 void play_end(struct play *p)
@@ -216,6 +218,7 @@ void play_end(struct play *p)
 	int64_t end_ms = p->s->end_ms;
 
 	judge_outages(p, end_ms);
+	pages_settle(p, end_ms);
 	p->now_ms = end_ms;
 	for (int i = 0; i < p->w->n_voters; i++) {
 		if (p->voter[i].probe != p->s->liar)

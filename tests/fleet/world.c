@@ -105,9 +105,9 @@ static void walk_begin(struct walk *w, uint64_t stream, uint32_t share, int64_t 
 	w->faulty = is_faulty(w->cell, share);
 }
 
-static void walk_on(struct walk *w)
+static void walk_on(struct walk *w, int64_t interval_ms)
 {
-	w->into_ms += INTERVAL_MS;
+	w->into_ms += interval_ms;
 	if (w->into_ms < fault_ms[FAULT_600S])
 		return;
 	w->into_ms -= fault_ms[FAULT_600S];
@@ -163,7 +163,9 @@ void world_prepare(struct fleet_setup *s)
 
 	s->liar = w->liar ? LIAR : NOBODY;
 	s->probes = w->regions * w->probes_in_region + w->spares;
-	s->outage_length = w->hardship == QUARTER_FAILS ? FAULT_6000S : FAULT_600S;
+	s->outage_length = w->hardship == QUARTER_FAILS || w->hardship == OVERLOADED ? FAULT_6000S
+										     : FAULT_600S;
+	s->outage_ms = w->hardship == OVERLOADED ? HOUR_MS : fault_ms[s->outage_length];
 	policy_resolve(s);
 	s->quarantine = !w->no_quarantine;
 	s->ill_minutes = calloc((size_t)minutes_of(s), 2);
@@ -289,10 +291,12 @@ static uint64_t outages_of(const struct fleet_setup *s, int monitor)
 
 bool is_in_long_outage(const struct fleet_setup *s, int monitor, int64_t at_ms)
 {
-	uint32_t share = s->outage_length == FAULT_600S ? OUTAGE_LONG : 10 * OUTAGE_LONG;
+	const enum fault_length l = s->outage_length;
+	uint32_t share = l == FAULT_600S ? OUTAGE_LONG : 10 * OUTAGE_LONG;
+	uint64_t stream = outages_of(s, monitor);
 
-	return !s->recording && at_ms >= 0 &&
-	       is_faulty(cell_at(outages_of(s, monitor), s->outage_length, at_ms), share);
+	return !s->recording && at_ms >= 0 && is_faulty(cell_at(stream, l, at_ms), share) &&
+	       (at_ms + offset_ms(stream, l)) % fault_ms[l] < s->outage_ms;
 }
 
 static bool restarts(const struct fleet_setup *s, int monitor, int64_t at_ms)
@@ -377,14 +381,21 @@ enum view seen_at(
 			 is_in_long_outage(s, monitor, at_ms);
 	unsigned one_in = fails_one_in(s->world->hardship);
 	bool partial = in_outage && one_in != 0;
+	bool overloaded = in_outage && s->world->hardship == OVERLOADED;
 
-	down |= partial ? hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % one_in == one_in - 1
-			: in_outage;
+	if (overloaded)
+		down = hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % 100 <
+		       s->world->timeout_percent;
+	else
+		down |= partial ? hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % one_in ==
+					  one_in - 1
+				: in_outage;
 	down = down != (probe == s->liar);
 	*how = FAILS_AT_ONCE;
 	if (down && partial)
 		*how = FAILS_503;
-	else if (down && (s->recording || hash_of(s, KIND_HANG, path, (uint64_t)at_ms) & 1))
+	else if (down &&
+		 (s->recording || overloaded || hash_of(s, KIND_HANG, path, (uint64_t)at_ms) & 1))
 		*how = FAILS_HANGING;
 	if (is_silent(s, probe, at_ms) ||
 		is_silent(s, probe, at_ms + (*how == FAILS_HANGING ? TIMEOUT_MS : LATENCY_MS)))
@@ -399,7 +410,7 @@ static bool has_more_trouble(const struct fleet_setup *s, int monitor, int probe
 		return faults_at(s, monitor, probe, at_ms) != 0;
 	if (s->world->hardship == DEAD_PROBE)
 		return is_silent(s, probe, at_ms + LATENCY_MS);
-	if (s->world->hardship == QUARTER_FAILS)
+	if (s->outage_length != FAULT_600S)
 		return is_in_long_outage(s, monitor, at_ms);
 	if (s->world->hardship == RESTARTS)
 		return restarts(s, monitor, at_ms);
@@ -415,11 +426,12 @@ static int64_t next_trouble(const struct fleet_setup *s, int monitor, int probe,
 		 cell_10s = cell_at(path, FAULT_10S, at_ms),
 		 cell_60s = cell_at(path, FAULT_60S, at_ms);
 	const uint32_t *share = s->path_share;
+	uint64_t minutes = (uint64_t)(s->interval_ms / MINUTE_MS);
 	struct walk way, outage;
 
 	walk_begin(&way, path, share[FAULT_600S], at_ms);
 	walk_begin(&outage, target, OUTAGE_LONG, at_ms);
-	for (; at_ms < s->end_ms; at_ms += INTERVAL_MS) {
+	for (; at_ms < s->end_ms; at_ms += s->interval_ms) {
 		if (way.faulty | outage.faulty | is_faulty(cell_1s, share[FAULT_1S]) |
 			is_faulty(cell_10s, share[FAULT_10S]) |
 			is_faulty(cell_60s, share[FAULT_60S]) | is_faulty(minute, OUTAGE_MINUTE) |
@@ -429,12 +441,12 @@ static int64_t next_trouble(const struct fleet_setup *s, int monitor, int probe,
 			break;
 		if (s->world->hardship != PLAIN && has_more_trouble(s, monitor, probe, at_ms))
 			break;
-		cell_1s += INTERVAL_MS / 1000;
-		cell_10s += INTERVAL_MS / 10000;
-		cell_60s++;
-		minute++;
-		walk_on(&way);
-		walk_on(&outage);
+		cell_1s += 60 * minutes;
+		cell_10s += 6 * minutes;
+		cell_60s += minutes;
+		minute += minutes;
+		walk_on(&way, s->interval_ms);
+		walk_on(&outage, s->interval_ms);
 	}
 	return at_ms;
 }
@@ -444,7 +456,7 @@ static int64_t next_recorded(const struct fleet_setup *s, int monitor, int probe
 	int64_t loss_ms = recording_next_loss(s->recording, monitor, probe, at_ms);
 	int64_t in_ms = (loss_ms < s->end_ms ? loss_ms : s->end_ms) - at_ms;
 
-	return at_ms + (in_ms + INTERVAL_MS - 1) / INTERVAL_MS * INTERVAL_MS;
+	return at_ms + (in_ms + s->interval_ms - 1) / s->interval_ms * s->interval_ms;
 }
 
 int64_t next_other(
@@ -452,7 +464,7 @@ int64_t next_other(
 {
 	enum failure how;
 
-	for (; at_ms < s->end_ms; at_ms += INTERVAL_MS) {
+	for (; at_ms < s->end_ms; at_ms += s->interval_ms) {
 		if (view == SEES_UP && probe != s->liar)
 			at_ms = (s->recording ? next_recorded : next_trouble)(
 				s, monitor, probe, at_ms);
