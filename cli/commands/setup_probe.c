@@ -15,13 +15,15 @@
 
 #define UNIT           "quorate-probe"
 #define DEFAULT_REGION "local"
+#define RESTORED       "/etc/quorate/probe.restored" /* written by coordinator/backup/local_probe.c */
 #define POLL_MS        200
 #define POLLS_MAX      300
 #define POLLS_SHORT    25 /* until setup looks for the reason why the probe does not vote */
 
 struct local_probe {
-	json_t *conf;  /* probe.yml */
-	json_t *state; /* what an earlier join has stored */
+	json_t *conf;     /* probe.yml */
+	json_t *state;    /* what an earlier join has stored */
+	json_t *restored; /* names the probe of the machine that this one replaces */
 	char *state_path;
 	const char *address; /* of the door; NULL: those in the join string */
 };
@@ -242,7 +244,8 @@ static int await_vote(struct cli *cli, const char *name)
 static int set_up(struct cli *cli, const struct local_probe *local, const char *region)
 {
 	const char *joined = value_text(local->state, "probe", NULL);
-	char *name = mem_strdup(value_text(local->conf, "name", joined));
+	char *name = mem_strdup(value_text(
+		local->conf, "name", joined ? joined : value_text(local->restored, "probe", NULL)));
 	json_t *probe = NULL;
 	int status = CLI_FAILED;
 
@@ -276,8 +279,12 @@ int setup_probe(struct cli *cli, const char *region, const char *local)
 	p.state_path = mem_printf(
 		"%s/coordinator.json", value_text(p.conf, "state_dir", "/var/lib/" UNIT));
 	p.state = p.conf ? setup_read(cli, p.state_path) : NULL;
-	int status = p.state ? set_up(cli, &p, region) : CLI_FAILED;
+	p.restored = p.state ? setup_read(cli, RESTORED) : NULL;
+	int status = p.restored ? set_up(cli, &p, region) : CLI_FAILED;
 
+	if (status == CLI_OK)
+		(void)unlink(RESTORED);
+	json_decref(p.restored);
 	json_decref(p.state);
 	json_decref(p.conf);
 	free(p.state_path);

@@ -13,7 +13,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#define EXAMPLE "/usr/share/quorate-coordinator/coordinator.yml"
+#define EXAMPLE       "/usr/share/quorate-coordinator/coordinator.yml"
+#define PROBE_EXAMPLE "/usr/share/quorate-probe/probe.yml"
 
 /* Makes the folders above PATH that are missing, each with MODE despite the umask: the coordinator must get through those of root. */
 static int make_folders(const char *path, size_t from, mode_t mode)
@@ -94,6 +95,8 @@ int machine_files_save(const struct backup_options *o, const char *folder)
 	}
 	if (rc != -1 && o->of_unit)
 		rc = save_drop_ins(folder);
+	if (rc != -1 && o->of_unit)
+		rc = local_probe_save(folder);
 	free(copy);
 	return rc == -1 ? -1 : 0;
 }
@@ -106,6 +109,7 @@ void machine_files_remove(const char *folder)
 	FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
 
 	(void)unlink(copy);
+	local_probe_remove(folder);
 	for (FTSENT *at; walk && (at = fts_read(walk));) {
 		if (at->fts_info == FTS_DP)
 			(void)rmdir(at->fts_path);
@@ -136,16 +140,17 @@ static bool same_content(const char *a, const char *b)
 	return x == y;
 }
 
-/* The unit's drop-ins are root's, and systemd wants them to be readable by all. The configuration
+/* The unit's drop-ins are root's, and systemd wants them to be readable by all, as probe.yml is. The configuration
  * is root's, and the coordinator's group may read it. The coordinator owns its secrets. */
-static int give(const char *path, bool is_config, const struct stat *owner)
+static int give(const char *part, const char *path, bool is_config, const struct stat *owner)
 {
-	bool drop_in = strncmp(path, MACHINE_DROP_INS "/", sizeof(MACHINE_DROP_INS)) == 0;
-	mode_t mode = drop_in ? 0644 : is_config ? 0640 : 0600;
-	int rc = chmod(path, mode);
+	bool is_public = strcmp(path, LOCAL_PROBE_CONFIG) == 0 ||
+			 strncmp(path, MACHINE_DROP_INS "/", sizeof(MACHINE_DROP_INS)) == 0;
+	mode_t mode = is_public ? 0644 : is_config ? 0640 : 0600;
+	int rc = chmod(part, mode);
 
-	if (rc == 0 && geteuid() == 0 && !drop_in)
-		rc = chown(path, is_config ? 0 : owner->st_uid, owner->st_gid);
+	if (rc == 0 && geteuid() == 0 && !is_public)
+		rc = chown(part, is_config ? 0 : owner->st_uid, owner->st_gid);
 	return rc == 0 ? 0 : backup_fail_file(path);
 }
 
@@ -159,7 +164,7 @@ static int put(const char *from, const char *path, bool is_config, const struct 
 	if (rc == 0)
 		rc = backup_copy_file(from, part);
 	if (rc == 0)
-		rc = give(part, is_config, owner);
+		rc = give(part, path, is_config, owner);
 	if (rc == 0 && rename(part, path) == -1)
 		rc = backup_fail_file(path);
 	free(part);
@@ -203,6 +208,27 @@ static int put_tree(const struct backup_options *o, char *tree, const struct sta
 	return rc;
 }
 
+static int put_probe(const char *folder, const struct stat *owner, struct machine_files *out)
+{
+	char *copy = mem_printf("%s/probe.yml", folder);
+	int rc = local_probe_restore(folder, &out->probe);
+
+	if (rc == 0 && out->probe.name && backup_is_there(copy) &&
+		!same_content(copy, LOCAL_PROBE_CONFIG)) {
+		bool is_edited = backup_is_there(LOCAL_PROBE_CONFIG) &&
+				 !same_content(LOCAL_PROBE_CONFIG, PROBE_EXAMPLE);
+
+		out->lacks_probe_config =
+			is_edited || !out->probe.is_from_setup || !out->probe.is_config_public;
+		if (!out->lacks_probe_config) {
+			strings_add(&out->placed, mem_strdup(LOCAL_PROBE_CONFIG));
+			rc = put(copy, LOCAL_PROBE_CONFIG, false, owner);
+		}
+	}
+	free(copy);
+	return rc;
+}
+
 int machine_files_put(
 	const struct backup_options *o, const struct stat *owner, struct machine_files *out)
 {
@@ -212,6 +238,8 @@ int machine_files_put(
 
 	if (rc == 0 && backup_is_there(copy))
 		rc = consider(copy, o->config, true, owner, out);
+	if (rc == 0 && o->of_unit)
+		rc = put_probe(o->folder, owner, out);
 	free(copy);
 	free(tree);
 	return rc;
@@ -219,6 +247,7 @@ int machine_files_put(
 
 void machine_files_clear(struct machine_files *files)
 {
+	free(files->probe.name);
 	strings_clear(&files->placed);
 	strings_clear(&files->different);
 }

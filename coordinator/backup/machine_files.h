@@ -8,6 +8,7 @@
 #define QUORATE_COORDINATOR_MACHINE_FILES_H
 
 #include "coordinator/backup/backup.h"
+#include "coordinator/backup/local_probe.h"
 
 #include <sys/stat.h>
 
@@ -22,6 +23,8 @@ void machine_files_remove(const char *folder);
 struct machine_files {
 	struct strings placed;    /* it was absent */
 	struct strings different; /* it has another content here, and stays */
+	struct local_probe probe;
+	bool lacks_probe_config; /* the backup's probe.yml is left to the operator */
 };
 /*
  * Puts the files that this machine lacks into their places; an example of coordinator.yml that

@@ -101,6 +101,24 @@ static void print_id(const struct coordinator_conf *conf, const struct backup_op
 	free(path);
 }
 
+static void print_probe(
+	const struct backup_options *o, const struct machine_files *files, bool has_unit)
+{
+	const char *name = files->probe.name;
+
+	if (!name)
+		return;
+	if (files->lacks_probe_config)
+		item("To run probe %s here, copy its settings from %s/probe.yml to " LOCAL_PROBE_CONFIG
+		     ".",
+			name, o->folder);
+	if (files->probe.is_from_setup && has_unit)
+		item("Let probe %s join again from this machine: quorate setup", name);
+	else
+		item("If this machine also replaces probe %s: quorate probe token %s | quorate-probe join",
+			name, name);
+}
+
 void remaining_print(const struct coordinator_conf *conf, const struct backup_options *o,
 	const struct machine_files *files, enum door_keys_source door)
 {
@@ -128,4 +146,5 @@ void remaining_print(const struct coordinator_conf *conf, const struct backup_op
 	if (has_unit)
 		item("systemctl daemon-reload");
 	item("%s", has_unit ? "systemctl start quorate-coordinator" : "Start quorate-coordinator.");
+	print_probe(o, files, has_unit);
 }

@@ -101,6 +101,29 @@ def test_setup_again(lab: Lab) -> None:
     check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
 
 
+@needs("netns", "root", "peers", seconds=25)
+def test_setup_restored(lab: Lab) -> None:
+    """After a restore on a new machine and the printed steps, the local probe has its name and its settings, and checks again."""
+    m, config = installed(lab), "/etc/quorate/probe.yml"
+    settings = read(config) + "# mine\n"
+    write(config, settings, 0o644)
+    m.sh("quorate setup --region home; quorate monitor add shop --http https://example.com/ --interval 10s", "the old server", timeout=120)
+    m.sh(f"quorate-coordinator backup --without-results /var/backups/night && ! grep -rqFf {TOKEN} /var/backups/night", "a backup without the token")
+    restore = "systemctl stop quorate-coordinator; rm -rf /var/lib/quorate-coordinator/before-restore; quorate-coordinator restore --replace /var/backups/night"
+    check("quorate setup" not in m.sh(restore, "a restore on the same machine"), "a probe that exists needs no step")
+
+    m.replace("/var/backups")
+    os.makedirs("/run/systemd/system", exist_ok=True)
+    m.sh("systemctl start quorate-probe", "the unit, which the package starts")
+    check("/var/backups/night/probe.yml" in m.sh(restore, "a restore") and read(config) != settings, "an edited probe.yml stays")
+    write("/usr/share/quorate-probe/probe.yml", read(config))
+    steps = m.sh(restore, "a restore over the package's example").partition("What remains to do:")[2]
+    m.sh("\n".join(re.findall(r"(?m)(?:^-|:) ((?:echo|systemctl|quorate) .*)$", steps)), "the printed commands", timeout=120)
+    equal(read(config), settings, "probe.yml")
+    equal(re.findall(r"(?m)^(\S+) +(\w+) +all +(\S+)", m.sh("quorate probe list", "the list")), [("home-1", "home", "voting")], "the probes")
+    wait_for(lambda: re.search(r"home-1 .* up .* counted", m.sh("quorate explain shop", "the votes")), "a vote", 60)
+
+
 @needs("netns", "root", "peers", seconds=20)
 def test_setup_errors(lab: Lab) -> None:
     """Each error says what to do, and setup succeeds after it, also with IPv6 disabled."""
