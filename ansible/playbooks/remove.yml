@@ -13,6 +13,24 @@
       run_once: true
       any_errors_fatal: true
 
+    - name: Choose what each host loses
+      ansible.builtin.import_tasks: tasks/remove_scope.yml
+
+# Before the probes are deregistered, so that the backup has them.
+- name: Backup
+  hosts: quorate_coordinator
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Back up the coordinator
+      ansible.builtin.include_role:
+        name: quorate.quorate.coordinator
+        tasks_from: last_backup
+        apply:
+          ignore_unreachable: "{{ quorate_probe_coordinator | default(none) == '' }}"
+      when: quorate_removes_coordinator
+
 - name: Probes
   hosts: quorate_probes
   become: true
@@ -32,6 +50,7 @@
       ansible.builtin.include_role:
         name: quorate.quorate.cli
         tasks_from: remove
+      when: quorate_removes_cli
 
 - name: Coordinator
   hosts: quorate_coordinator
@@ -42,3 +61,9 @@
       ansible.builtin.include_role:
         name: quorate.quorate.coordinator
         tasks_from: remove
+      when: quorate_removes_coordinator
+
+    - name: Report a coordinator that stays
+      ansible.builtin.debug:
+        msg: The coordinator on {{ inventory_hostname }} stays, because --limit does not name the group quorate_coordinator
+      when: not quorate_removes_coordinator

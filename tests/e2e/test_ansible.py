@@ -5,7 +5,7 @@ import os
 import time
 
 from fleet import HERE, Fleet
-from lab import check, equal, read, wait_for, write
+from lab import ROOT, check, equal, read, wait_for, write
 from needs import needs
 
 BACKUPS = "/var/backups/quorate-coordinator"
@@ -135,6 +135,8 @@ def stage_upgrade(fleet):
     equal([repr(d) for d in fleet.receiver.messages()[said:]], [], "messages during the upgrade")
     check("state.db" in fleet.coordinator.sh(f"ls {BACKUPS}/before-upgrade-from-*"), "no backup before the upgrade")
     fleet.check_no_repeats()
+    recap = fleet.play("site", "-e", f"quorate_packages={ROOT}/build/deb", log="downgrade")
+    equal((recap.code != 0, "would downgrade" in recap.text, recap.sum("changed")), (True, True, 0), recap.text[-3000:])
     recap = fleet.play("upgrade", log="upgrade-again")
     equal((recap.code, recap.sum("failed"), recap.sum("changed")), (0, 0, 0), recap.text[-3000:])
 

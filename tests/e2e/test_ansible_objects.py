@@ -242,6 +242,18 @@ def test_ansible_register_errors(lab: Lab) -> None:
     equal((names(c, "monitors"), names(c, "secrets")), ([], []), "what is stored")
 
 
+@needs(seconds=5)
+def test_ansible_renamed_monitor(lab: Lab) -> None:
+    """A run names the monitor that a rename leaves behind, but not those of another source."""
+    c, _, _, _ = start(lab)
+    controller, path = Controller(lab, c), lab.file("fleet", "shop.yml")
+    for name, *options in (("shop",), ("discovered", "--source", "kubernetes")):
+        equal(lab.cli(c, "apply", "-f", write(path, SHOP.replace("shop", name) % TOKEN), *options).returncode, 0, "apply")
+    write(path, SHOP.replace("shop", "store") % TOKEN)
+    text = controller.play({"quorate_coordinator_monitors": ["shop.yml"]}).text
+    check("not in the inventory: shop. " in text, text[-3000:])
+
+
 def register_files(lab, programs):
     """With the variable of the released collections alone. The playbook site leaves the programs at their version."""
     lab.env["PATH"] = ":".join(filter(None, [os.environ.get("ANSIBLE_BIN"), programs.folder, lab.env["PATH"]]))

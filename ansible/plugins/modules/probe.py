@@ -24,8 +24,11 @@ options:
       - C(present) registers it and puts it into service.
       - C(drained) gives its seats to others, for maintenance; its absence is no alert.
       - C(absent) removes it; its token is worth nothing then, and its votes count no more.
+      - C(registered) is like C(present), but a drained or revoked probe stays so, and one whose token is used twice gets a join string.
+        With I(join), it fails if the probe is connected, so stop it on the host that is to join. That test takes up to 15 s.
+      - C(query) changes nothing. It does not I(wait) for a drained, revoked or quarantined probe, but warns.
     type: str
-    choices: [present, drained, absent]
+    choices: [present, drained, absent, registered, query]
     default: present
   region:
     description:
@@ -49,6 +52,12 @@ options:
       - Asks for a join string also for a probe that is registered already. Its old token is void then.
     type: bool
     default: false
+  former_name:
+    description:
+      - With C(registered), the name under which the host has joined so far. If that probe is drained or revoked, this stays in effect.
+      - The former probe is removed, unless it is still connected, or I(join) says that the host has no valid token for it.
+    type: str
+    version_added: 0.5.0
   valid:
     description:
       - How long the join string is good, for example C(10m).
@@ -116,6 +125,10 @@ created:
   description: Whether it was registered by this task, or would be.
   returned: success
   type: bool
+former_removed:
+  description: Whether the probe I(former_name) was removed.
+  returned: when it was registered
+  type: bool
 standing:
   description: How the probe is doing, or None for one that is not registered.
   returned: success
@@ -143,6 +156,12 @@ REASONS = {
     "twins": "two programs use its token",
     "excluded": "it is connected, but its results are not votes",
 }
+KEPT = {
+    "drained": "probe '{0}' stays drained; 'quorate probe undrain {0}' puts it into service",
+    "revoked": "probe '{0}' stays revoked; after 'quorate probe token {0}', the next run lets it join again",
+    "quarantined": "probe '{0}' stays in quarantine until it agrees with the other probes",
+}
+SILENCE_S = 15  # a connected probe reports within this time
 SELF_TEST_MS = 9000  # a report this long after connecting has the result of the first self-test
 SELF_TEST_PATIENCE_S = 25  # a probe reports at least every 10 s
 
@@ -208,6 +227,8 @@ def wait_voting(client, module):
     while True:
         found = client.find(path)
         standing = found["standing"] if found else "not registered"
+        if standing in KEPT and module.params["state"] == "query":
+            return found
         if standing == "voting" and heard and found["heard_at"] == heard:
             standing = "silent"  # the coordinator takes it for lost only after a while
         if standing == "voting" and found.get("session_age_ms", SELF_TEST_MS) >= SELF_TEST_MS:
@@ -220,21 +241,63 @@ def wait_voting(client, module):
         time.sleep(0.2)
 
 
-def present(client, module, found):
+def is_connected(client, probe):
+    """Waits for its next message. The standing does not show this: it lags by half a minute, and "drained" hides it."""
+    if not probe.get("joined_at") or (probe["standing"] == "lost" and probe.get("heard_at")):
+        return False
+    deadline = time.monotonic() + SILENCE_S
+    while time.monotonic() < deadline:
+        time.sleep(0.5)
+        if (client.find(path_of("probes", probe["name"])) or probe).get("heard_at") != probe.get("heard_at"):
+            return True
+    return False
+
+
+def register(client, module, found, join, drain):
     wanted = dict((f, module.params[f]) for f in FIELDS)
     result = dict(changed=False, created=False)
     replaced = found and differs(found, wanted)
     if found and not replaced:
-        result["changed"] = set_drained(client, module, found, False) or module.params["join"]
-        if module.params["join"]:
+        result["changed"] = set_drained(client, module, found, drain) or join
+        if join:
             result.update(join_string(client, module, path_of("probes", found["name"]) + "/token"))
     else:
         result.update(changed=True, created=True, region_created=ensure_region(client, module))
         if replaced and not module.check_mode:
             client.call("DELETE", path_of("probes", found["name"]))
         result.update(join_string(client, module, "/probes", dict((k, v) for k, v in wanted.items() if v is not None)))
+        set_drained(client, module, wanted, drain)
     after = dict((k, v) for k, v in wanted.items() if v is not None)
-    result["diff"] = dict(before=facts(found) if found else {}, after=dict(facts(found) if found else {}, drained=False, **after))
+    result["diff"] = dict(before=facts(found) if found else {}, after=dict(facts(found) if found else {}, drained=drain, **after))
+    return result
+
+
+def present(client, module, found):
+    return register(client, module, found, module.params["join"], False)
+
+
+def query(client, module, found):
+    return dict(changed=False, created=False)
+
+
+def registered(client, module, found):
+    former_name = module.params["former_name"]
+    former = client.find(path_of("probes", former_name)) if former_name else None
+    known, join = found or former or {}, module.params["join"] or bool(former_name)
+    if known.get("standing") == "revoked":
+        if not found:
+            raise ApiError("its host has joined as '{0}', which is revoked. To admit the host again, run 'quorate probe remove {0}'".format(former_name))
+        return query(client, module, found)
+    twins = known.get("standing") == "twins"
+    if found and join and (twins or is_connected(client, found)):
+        raise ApiError("is connected from another host. Stop it there, or run 'quorate probe token %s' to disconnect it, or choose another name"
+                       % found["name"])
+    retire = former and not module.params["join"] and former["standing"] != "twins" and not is_connected(client, former)
+    result = register(client, module, found, join or twins, bool(known.get("drained")))
+    if retire:
+        absent(client, module, former)
+    if former:
+        result["former_removed"] = bool(retire)
     return result
 
 
@@ -254,11 +317,13 @@ def absent(client, module, found):
 def run(client, module):
     state = module.params["state"]
     found = client.find(path_of("probes", module.params["name"]))
-    result = {"present": present, "drained": drained, "absent": absent}[state](client, module, found)
-    if state == "present" and module.params["wait"] and not module.check_mode:
+    result = {"present": present, "drained": drained, "absent": absent, "registered": registered, "query": query}[state](client, module, found)
+    if state not in ("drained", "absent") and module.params["wait"] and not module.check_mode:
         found = wait_voting(client, module)
     else:
         found = client.find(path_of("probes", module.params["name"]))
+    if state == "query" and found and found["standing"] in KEPT:
+        module.warn(KEPT[found["standing"]].format(found["name"]))
     result.update(standing=found["standing"] if found else None, software=found.get("software") if found else None)
     return result
 
@@ -266,7 +331,8 @@ def run(client, module):
 def main():
     spec = argument_spec(
         name=dict(type="str", required=True),
-        state=dict(type="str", choices=["present", "drained", "absent"], default="present"),
+        state=dict(type="str", choices=["present", "drained", "absent", "registered", "query"], default="present"),
+        former_name=dict(type="str"),
         region=dict(type="str"),
         provider=dict(type="str"),
         organization=dict(type="str"),
@@ -277,7 +343,7 @@ def main():
         wait=dict(type="int", default=0),
         anew=dict(type="bool", default=False),
     )
-    module = AnsibleModule(argument_spec=spec, supports_check_mode=True, required_if=[("state", "present", ("region",))])
+    module = AnsibleModule(argument_spec=spec, supports_check_mode=True, required_if=[("state", s, ("region",)) for s in ("present", "registered")])
     try:
         module.exit_json(**run(Client(module.params), module))
     except ApiError as e:

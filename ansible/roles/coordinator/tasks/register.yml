@@ -38,6 +38,11 @@
              | map(attribute='name') | list }}
         pending_key_removals: "{{ quorate_coordinator_key_changes.results | default([]) | select('changed') | map(attribute='item.name') | list }}"
       loop: "{{ quorate_coordinator_transactions }}"
+      register: quorate_coordinator_applied
+
+    - name: Report the monitors that the inventory lacks
+      ansible.builtin.include_tasks: undeclared.yml
+      when: quorate_coordinator_applied_monitors | length > 0 and not quorate_coordinator_prune | bool
 
     - name: Create the API keys
       quorate.quorate.api_key:

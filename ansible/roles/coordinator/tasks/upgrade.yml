@@ -9,20 +9,9 @@
 # Each upgrade has a backup of its own: whoever goes back to an older version needs the one from before the newer version.
 - name: Back its state up before another version touches it
   when: not ansible_check_mode and quorate_packages_plan.diff.before != quorate_packages_plan.diff.after and quorate_coordinator_store | length == 0
-  block:
-    - name: Make a place for the backups
-      ansible.builtin.file:
-        path: /var/backups/quorate-coordinator
-        state: directory
-        owner: root
-        group: root
-        mode: "0700"
-
-    - name: Back up
-      ansible.builtin.command: >-
-        quorate-coordinator backup --without-results /var/backups/quorate-coordinator/before-upgrade-from-{{
-        quorate_packages_plan.diff.before['quorate-coordinator'] }}-{{ now(utc=true, fmt='%Y-%m-%dT%H-%M-%SZ') }}
-      changed_when: true
+  ansible.builtin.include_tasks: backup.yml
+  vars:
+    quorate_coordinator_occasion: before-upgrade-from-{{ quorate_packages_plan.diff.before['quorate-coordinator'] }}
 
 - name: Hand over before the packages restart it
   ansible.builtin.include_tasks: hand_over.yml

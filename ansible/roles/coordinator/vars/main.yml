@@ -64,3 +64,6 @@ quorate_coordinator_transactions: >-
   {{ [quorate_coordinator_monitors]
      if (quorate_coordinator_source and quorate_coordinator_monitors) or quorate_coordinator_objects or quorate_coordinator_prune | bool
      else quorate_coordinator_monitors | batch(1) | list }}
+quorate_coordinator_applied_monitors: >-
+  {{ quorate_coordinator_applied.results | default([]) | selectattr('objects', 'defined') | map(attribute='objects') | flatten
+     | selectattr('type', 'equalto', 'monitor') | map(attribute='id', default='') | list }}

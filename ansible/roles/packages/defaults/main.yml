@@ -7,3 +7,4 @@ quorate_packages_dependencies: controller
 quorate_packages_sources: []
 quorate_packages_proxy: ""
 quorate_packages_cache: ~/.cache/quorate-ansible
+quorate_packages_allow_downgrade: false

@@ -51,6 +51,10 @@ argument_specs:
         description: Folder on the controller for downloaded dependencies.
         type: path
         default: ~/.cache/quorate-ansible
+      quorate_packages_allow_downgrade:
+        description: Whether a package or the static probe may be replaced by an older version.
+        type: bool
+        default: false
   plan:
     short_description: Only see what is to be done
     description: Leaves it in the variable C(quorate_packages_plan).

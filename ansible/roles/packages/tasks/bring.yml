@@ -12,7 +12,8 @@
     state: directory
     prefix: quorate-
   delegate_to: localhost
-  become: false
+  vars: &unprivileged
+    ansible_become: false # the keyword become would lose against this variable in the inventory
   register: quorate_packages_here
   changed_when: false
 
@@ -39,7 +40,7 @@
         cache: "{{ quorate_packages_cache }}"
         bundle: "{{ quorate_packages_here.path }}/bundle.tar"
       delegate_to: localhost
-      become: false
+      vars: *unprivileged
 
     - name: Copy the packages to the host
       ansible.builtin.copy:
@@ -68,5 +69,5 @@
         path: "{{ quorate_packages_here.path }}"
         state: absent
       delegate_to: localhost
-      become: false
+      vars: *unprivileged
       changed_when: false

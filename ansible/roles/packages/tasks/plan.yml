@@ -23,7 +23,8 @@
     architecture: "{{ quorate_packages_architecture.stdout }}"
     folder: "{{ quorate_packages_folder }}"
   delegate_to: localhost
-  become: false
+  vars: &unprivileged
+    ansible_become: false # the keyword become would lose against this variable in the inventory
   when: quorate_packages_repository | length > 0
   changed_when: false
   check_mode: false
@@ -34,7 +35,7 @@
     names: "{{ quorate_packages_names }}"
     architecture: "{{ quorate_packages_architecture.stdout }}"
   delegate_to: localhost
-  become: false
+  vars: *unprivileged
   register: quorate_packages_offer
 
 - name: Compare with what the host has
@@ -44,3 +45,6 @@
   check_mode: true
   register: quorate_packages_plan
   changed_when: ansible_check_mode and quorate_packages_plan.diff.before != quorate_packages_plan.diff.after
+
+- name: Check the direction of the change
+  ansible.builtin.import_tasks: downgrade.yml

@@ -1,11 +1,19 @@
 ---
-# With quorate_probe_planning it only validates and compares.
+# With quorate_probe_planning it only validates and compares the configuration.
 - name: See what it joined as
   ansible.builtin.command: cat {{ quorate_probe_join_file }}
   register: quorate_probe_joined
   changed_when: false
   failed_when: false
   check_mode: false
+
+- name: Remove a token with which it cannot start, so that it joins again
+  ansible.builtin.shell: >-
+    case $(quorate-probe --wait --check-config 2>&1) in *"token file /var/lib/quorate-probe/token"*)
+    systemctl -q is-active quorate-probe || rm -fv /var/lib/quorate-probe/token ;; esac
+  register: quorate_probe_damaged
+  changed_when: quorate_probe_damaged.stdout | default('') | length > 0
+  when: quorate_probe_joined.rc == 0
 
 - name: Read the addresses that the coordinator announces
   ansible.builtin.slurp:

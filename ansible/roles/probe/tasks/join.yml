@@ -1,47 +1,75 @@
 ---
-# A join string is asked for when the probe is new at the coordinator, or when this machine is not joined as what the
-# inventory says. The string goes from the coordinator to the probe's standard input and is kept nowhere.
-- name: See whether it has a token
-  ansible.builtin.stat:
-    path: /var/lib/quorate-probe/token
-    get_checksum: false
-  register: quorate_probe_token
-
-- name: Register it at the coordinator
-  quorate.quorate.probe:
-    name: "{{ quorate_probe_name }}"
-    region: "{{ quorate_probe_region }}"
-    provider: "{{ quorate_probe_provider | default(omit, true) }}"
-    organization: "{{ quorate_probe_organization | default(omit, true) }}"
-    create_region: true
-    addresses: "{{ quorate_probe_addresses }}"
-    join: "{{ not (quorate_probe_token.stat.exists and quorate_probe_here.probe | default('') == quorate_probe_name) }}"
-  delegate_to: "{{ quorate_probe_coordinator }}"
-  register: quorate_probe_registered
+# The module decides whether this host gets a join string. The string goes from the coordinator to the probe's standard input and is
+# kept nowhere.
+- name: Test its token
+  ansible.builtin.command: quorate-probe doctor
+  register: quorate_probe_diagnosis
+  changed_when: false
   failed_when: false
-  no_log: true
+  check_mode: false
+  when: quorate_probe_here.probe is defined
 
-- name: Say what the coordinator says of it
-  ansible.builtin.assert:
-    that: quorate_probe_registered.msg is not defined
-    fail_msg: "{{ quorate_probe_registered.msg | default('') }}"
-    quiet: true
+- name: Stop it, so that further messages can only come from another host
+  ansible.builtin.systemd:
+    name: quorate-probe
+    state: stopped
+  register: quorate_probe_stopped
+  changed_when: false
+  when: quorate_probe_needs_token or quorate_probe_has_other_name
 
-- name: Join
-  ansible.builtin.command:
-    cmd: quorate-probe join --force
-    stdin: "{{ quorate_probe_registered.join }}"
-  when: quorate_probe_registered.join is defined
-  register: quorate_probe_join
-  changed_when: true
-  failed_when: false
-  no_log: true
-  notify: Restart the probe
+- name: Register and join
+  block:
+    - name: Register it at the coordinator
+      quorate.quorate.probe:
+        name: "{{ quorate_probe_name }}"
+        region: "{{ quorate_probe_region }}"
+        provider: "{{ quorate_probe_provider | default(omit, true) }}"
+        organization: "{{ quorate_probe_organization | default(omit, true) }}"
+        create_region: true
+        addresses: "{{ quorate_probe_addresses }}"
+        state: registered
+        join: "{{ quorate_probe_needs_token }}"
+        former_name: "{{ quorate_probe_former_name | default(omit, true) }}"
+      delegate_to: "{{ quorate_probe_coordinator }}"
+      register: quorate_probe_registered
+      failed_when: false
+      no_log: true
 
-- name: Say what came of joining
-  ansible.builtin.assert:
-    that: quorate_probe_join.rc | default(0) == 0
-    fail_msg: >-
-      {{ quorate_probe_join.stderr | default('') }}.
-      The probe uses the addresses in quorate_coordinator_addresses, or quorate_probe_url if that is set
-    quiet: true
+    - name: Say what the coordinator says of it
+      ansible.builtin.assert:
+        that: quorate_probe_registered.msg is not defined
+        fail_msg: "{{ quorate_probe_registered.msg | default('') }}"
+        quiet: true
+
+    - name: Report a rename
+      ansible.builtin.debug:
+        msg: >-
+          {{ quorate_probe_former_name }} is now {{ quorate_probe_name }}. The old probe
+          {{ 'is removed' if quorate_probe_registered.former_removed else 'stays registered, because another host may use it' }}
+      when: quorate_probe_registered.former_removed is defined and not ansible_check_mode
+
+    - name: Join
+      ansible.builtin.command:
+        cmd: quorate-probe join --force
+        stdin: "{{ quorate_probe_registered.join }}"
+      when: quorate_probe_registered.join is defined
+      register: quorate_probe_join
+      changed_when: true
+      failed_when: false
+      no_log: true
+
+    - name: Say what came of joining
+      ansible.builtin.assert:
+        that: quorate_probe_join.rc | default(0) == 0
+        fail_msg: >-
+          {{ quorate_probe_join.stderr | default('') }}.
+          The probe uses the addresses in quorate_coordinator_addresses, or quorate_probe_url if that is set
+        quiet: true
+
+  always:
+    - name: Restart the probe
+      ansible.builtin.systemd:
+        name: quorate-probe
+        state: restarted
+      changed_when: false
+      when: quorate_probe_stopped is not skipped or quorate_probe_registered.join is defined

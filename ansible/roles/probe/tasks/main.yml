@@ -1,12 +1,9 @@
 ---
 - name: See whether it votes before the change
   quorate.quorate.probe:
-    name: "{{ quorate_probe_name }}"
-    region: "{{ quorate_probe_region }}"
-    create_region: true
+    name: "{{ quorate_probe_former_name or quorate_probe_name }}"
+    state: query
   delegate_to: "{{ quorate_probe_coordinator }}"
-  check_mode: true
-  changed_when: false
   register: quorate_probe_before
   when: quorate_probe_turn | default('') | length > 0
 
@@ -24,9 +21,6 @@
 
     - name: Give it a browser, or none
       ansible.builtin.include_tasks: browser.yml
-
-    - name: Let it join the coordinator
-      ansible.builtin.include_tasks: join.yml
 
     - name: Start it
       ansible.builtin.include_tasks: start.yml

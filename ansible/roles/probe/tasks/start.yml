@@ -1,15 +1,15 @@
 ---
-- name: Restart it now if it has joined
-  ansible.builtin.meta: flush_handlers
-
 - name: See that it votes
   block:
+    - name: Let it join the coordinator
+      ansible.builtin.import_tasks: join.yml
+
     - name: Wait until it votes
       quorate.quorate.probe:
         name: "{{ quorate_probe_name }}"
-        region: "{{ quorate_probe_region }}"
+        state: query
         wait: "{{ quorate_probe_patience }}"
-        anew: "{{ quorate_probe_turn | default('') | length > 0 }}"
+        anew: "{{ quorate_probe_turn | default('') | length > 0 or quorate_probe_registered.join is defined }}"
       delegate_to: "{{ quorate_probe_coordinator }}"
 
   rescue:

@@ -26,3 +26,8 @@
   check_mode: true
   register: quorate_packages_plan
   changed_when: ansible_check_mode and quorate_packages_plan.diff.before != quorate_packages_plan.diff.after
+
+- name: Check the direction of the change
+  ansible.builtin.include_role:
+    name: quorate.quorate.packages
+    tasks_from: downgrade

@@ -12,23 +12,29 @@
     quorate_probe_planning: true
   when: quorate_packages_plan.diff.before == quorate_packages_plan.diff.after
 
-# Probes that have lost the coordinator have no votes to protect, and each turn would prolong the outage.
-- name: See whether it still votes at the coordinator's previous address
+- name: Compare its registration with the inventory
   quorate.quorate.probe:
     name: "{{ quorate_probe_name }}"
     region: "{{ quorate_probe_region }}"
+    provider: "{{ quorate_probe_provider | default(omit, true) }}"
+    organization: "{{ quorate_probe_organization | default(omit, true) }}"
     create_region: true
   delegate_to: "{{ quorate_probe_coordinator }}"
   check_mode: true
   changed_when: false
-  register: quorate_probe_before_move
-  when: quorate_probe_join_file in quorate_probe_configured.paths | default([])
+  register: quorate_probe_registration
+  when: quorate_probe_here.probe is defined
 
 - name: Note whose turn it is
   ansible.builtin.set_fact:
     quorate_probe_silenced: false
     quorate_probe_turn: "{{ quorate_probe_region if quorate_probe_runs and quorate_probe_differs else '' }}"
   vars:
+    # Probes that have lost the coordinator's address have no votes to protect, and each turn would prolong the outage.
     quorate_probe_runs: >-
-      {{ 'none' not in quorate_packages_plan.diff.before.values() and quorate_probe_before_move.standing | default('voting') == 'voting' }}
-    quorate_probe_differs: "{{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after or quorate_probe_configured.paths | length > 0 }}"
+      {{ 'none' not in quorate_packages_plan.diff.before.values()
+         and (quorate_probe_join_file not in quorate_probe_configured.paths | default([]) or quorate_probe_registration.standing == 'voting') }}
+    quorate_probe_differs: >-
+      {{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after or quorate_probe_configured.paths | length > 0
+         or quorate_probe_has_other_name
+         or (quorate_probe_registration.created | default(false) and quorate_probe_registration.standing is not none) }}

@@ -5,7 +5,7 @@
 - name: Wait until it votes
   quorate.quorate.probe:
     name: "{{ quorate_probe_name }}"
-    region: "{{ quorate_probe_region }}"
+    state: query
     wait: "{{ quorate_probe_patience }}"
     anew: "{{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after and not ansible_check_mode }}"
   delegate_to: "{{ quorate_probe_coordinator }}"

@@ -51,6 +51,18 @@ quorate_probe_readdressed:
   group: quorate-probe
   mode: "0600"
 
+# The host has joined under another name. That is a rename, unless the name is another host's, as after cloning.
+quorate_probe_has_other_name: "{{ quorate_probe_here.probe | default(quorate_probe_name) != quorate_probe_name }}"
+quorate_probe_former_name: >-
+  {%- set names = [quorate_probe_name] -%}
+  {%- for host in groups['quorate_probes'] | default([]) if quorate_probe_has_other_name -%}
+  {%- set _ = names.append(hostvars[host].quorate_probe_name | default(host)) -%}
+  {%- endfor -%}
+  {{ '' if quorate_probe_here.probe | default(quorate_probe_name) in names else quorate_probe_here.probe }}
+quorate_probe_needs_token: >-
+  {{ quorate_probe_here.probe is not defined or quorate_probe_diagnosis.stdout | quorate.quorate.needs_token
+     or (quorate_probe_has_other_name and not quorate_probe_former_name) }}
+
 # The static binary. A 64-bit ARM kernel may run a 32-bit system, as on many Raspberry Pis.
 quorate_probe_architectures: {x86_64: amd64, aarch64: arm64, armv7l: armhf, armv8l: armhf}
 quorate_probe_architecture: >-

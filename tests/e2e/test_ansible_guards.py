@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: MIT
+"""A playbook does only what it was asked: what `remove` spares, downgrades, and privileges on the controller."""
+import glob
+import json
+import os
+import subprocess
+from collections.abc import Iterator
+from typing import Any
+
+import yaml
+
+from lab import ROOT, Lab, check, equal, read, write
+from needs import needs
+from playbook import environment, local
+from test_ansible_adopt import Local
+from test_ansible_modules import outcome, says
+
+HERE = {"ansible_connection": "local", "ansible_become": False}
+
+
+@needs(seconds=8)
+def test_ansible_remove_scope(lab: Lab) -> None:
+    """Which of two coordinators each limit removes. Both hosts have the command line, and the host "shared" also has a probe."""
+    both = {"hosts": {"shared": HERE, "alone": HERE}}
+    inventory = write(lab.file("inventory.json"), json.dumps({
+        "quorate_coordinator": both, "quorate_cli": both, "quorate_probes": {"children": {"local": {"hosts": {"shared": {}}}}}}))
+    book = write(lab.file("book.yml"), json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [
+        {"import_tasks": ROOT + "/ansible/playbooks/tasks/remove_scope.yml"},
+        *({"debug": {"msg": "{{ inventory_hostname }} loses " + part}, "when": f"quorate_removes_{part}"} for part in ("coordinator", "cli"))]}]))
+    for limit, coordinators, command_lines in (("", "shared alone", "shared alone"), ("local", "", ""), ("shared,alone", "alone", "alone"),
+                                               ("quorate_cli", "", "shared alone"), ("local:quorate_coordinator[0]", "shared", "shared")):
+        text = subprocess.run(["ansible-playbook", "-i", inventory, book, *(["--limit", limit] if limit else [])], env=environment(lab),
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True).stdout
+        equal([" ".join(host for host in both["hosts"] if f"{host} loses {part}" in text) for part in ("coordinator", "cli")],
+              [coordinators, command_lines], f"--limit {limit}")
+
+
+@needs("netns", "root", "peers", seconds=10)
+def test_ansible_remove_backup(lab: Lab) -> None:
+    """If the backup fails, `remove` changes nothing, not even a probe of another host."""
+    host = Local(lab, "coordinator")
+    host.machine.sh("quorate region add tokyo; quorate probe add tokyo-1 --region tokyo", "a probe")
+    host.machine.sh("mkdir -p /var/backups/quorate-coordinator; mount -t tmpfs -o size=4k full /var/backups/quorate-coordinator", "a full disk")
+    inventory = write(lab.file("inventory.json"), json.dumps({
+        "quorate_coordinator": {"hosts": {"server": HERE}}, "quorate_probes": {"hosts": {"tokyo-1": {**HERE, "quorate_probe_region": "tokyo"}}}}))
+    done = subprocess.run(["ansible-playbook", "-i", inventory, "quorate.quorate.remove", "-e", "quorate_remove=true"], env=host.env,
+                          stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    check(done.returncode and done.stdout.rpartition("TASK [")[2].startswith("quorate.quorate.coordinator : Back up]"), done.stdout + done.stderr)
+    check("tokyo-1" in host.machine.sh("quorate probe list", "the probes"), "the probe is still registered")
+
+
+@needs(seconds=3)
+def test_ansible_downgrade(lab: Lab) -> None:
+    """An older version is refused unless it is permitted."""
+    rows = (("0.4.0", "0.3.0", False, "failed"), ("0.4.0", "0.3.0", True, "ok"), ("0.10.0", "0.9.0", False, "failed"),
+            ("0.4.0+12.g0a1b2c3", "0.4.0+9.gf9e8d7c", False, "failed"), ("0.4.0+1.g0a1b2c3", "0.4.0", False, "failed"),
+            ("0.4.0+12.g0a1b2c3", "0.4.1", False, "ok"), ("0.4.0 (other files)", "0.4.0", False, "ok"), ("none", "0.3.0", False, "ok"))
+    results = local(lab, [{"import_tasks": ROOT + "/ansible/roles/packages/tasks/downgrade.yml", "vars": {
+        "quorate_packages_plan": {"diff": {"before": {"quorate": before, "libpq5": "none"}, "after": {"quorate": after, "libpq5": "any"}}},
+        "quorate_packages_allow_downgrade": allowed}} for before, after, allowed, _ in rows])
+    equal(outcome(results), [row[3] for row in rows], "the outcomes")
+    says(results[0], "quorate from 0.4.0 to 0.3.0", "quorate_packages_allow_downgrade")
+
+
+def tasks_in(items: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
+    for item in items:
+        yield item
+        for key in ("tasks", "block", "rescue", "always"):
+            yield from tasks_in(item.get(key, []))
+
+
+@needs()
+def test_ansible_controller_unprivileged(lab: Lab) -> None:
+    """Every task on the controller overrides the inventory's ansible_become, which the keyword become cannot do."""
+    paths = [path for pattern in ("roles/*/tasks/*.yml", "playbooks/**/*.yml") for path in glob.glob(os.path.join(ROOT, "ansible", pattern), recursive=True)]
+    tasks = [task for path in paths for task in tasks_in(yaml.safe_load(read(path))) if task.get("delegate_to") == "localhost"]
+    check(tasks, "tasks on the controller")
+    equal([task["name"] for task in tasks if task.get("vars", {}).get("ansible_become") is not False], [], "those that may run sudo")
