@@ -59,6 +59,8 @@ $(UNIT): $(BUILD)/%: $(BUILD)/obj/%.o | $(SHARED)
 # It starts itself as another user, who may be unable to read the shared library, as in a clone below /root.
 $(BUILD)/tests/unit/programs_test: private USE_SHARED = $(USE_STATIC)
 $(BUILD)/tests/unit/programs_test: $(STATIC)
+$(BUILD)/tests/unit/outage_clock_test: private USE_SHARED += $(call obj,tests/outages/routing.c)
+$(BUILD)/tests/unit/outage_clock_test: $(call obj,tests/outages/routing.c)
 $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATIC)
 	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
 $(BUILD)/tests/fleet: $(call obj,tests/outages/routing.c)

@@ -315,7 +315,7 @@ static bool dismissal_is_outgrown(struct alerts *a, const struct alert_facts *f)
 	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
 		!alert->doc.objective.exhausted)
 		return true;
-	return f->severity > alert->doc.severity ||
+	return f->severity > alert->doc.severity || f->worse_wall_ms > alert->doc.closed.wall_ms ||
 	       (alert->doc.reason.unconfirmed && f->reason_code && !f->unconfirmed);
 }
 
@@ -387,6 +387,14 @@ static bool replaces_acknowledged_value(const struct open_alert *alert, const st
 	return !same;
 }
 
+/* Whether ALERT was acknowledged before the worse failure of F began. A higher severity is left to law 3 of the planner. */
+static bool outgrows_acknowledgement(const struct open_alert *alert, const struct alert_facts *f)
+{
+	return alert->doc.state == ALERT_ACKNOWLEDGED &&
+	       f->worse_wall_ms > alert->doc.acknowledged.wall_ms && alert->history &&
+	       alert->history->acknowledged.severity >= f->severity;
+}
+
 void alerts_change(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
@@ -398,10 +406,12 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 	struct transition t = {.type = EVENT_CHANGED,
 		.wall_ms = clock_wall_ms(),
 		.mass_flip = f->mass_flip,
-		.lapsed = replaces_acknowledged_value(alert, f)};
+		.lapsed = replaces_acknowledged_value(alert, f) ||
+			  outgrows_acknowledgement(alert, f)};
 	if (t.lapsed)
 		alert_lapse_acknowledgement(alert);
 	alert_change_document(a, alert, f);
+	alert->got_worse |= f->worse_wall_ms > history_woken_wall_ms(alert->history);
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	commit(a, alert, t);
 }

@@ -57,6 +57,7 @@ struct alert_facts {
 	int64_t started_wall_ms; /* UNSET: as it was */
 	int64_t ended_wall_ms;   /* for alerts_resolve(): when the cause ended; 0: not known */
 	int64_t held_ms;         /* of a new one: how long it was held back */
+	int64_t worse_wall_ms; /* for alerts_change(): since then the failure is a worse one; 0: it is not */
 	json_t *observed, *quorum, *votes, *labels;
 	json_t *monitors;  /* names listed in a probe's alert */
 	json_t *mass_flip; /* that held this transition back, see mass_flips_words; NULL: none */
@@ -107,14 +108,19 @@ typedef struct alert_condition (*alert_condition_fn)(void *arg, const struct id 
 /* Called before a message that no event has caused, such as a reminder. It may call alerts_restate() with
  * the current facts. */
 typedef void (*alert_restate_fn)(void *arg, enum alert_kind kind, const struct id *subject);
-/* Both functions may be NULL. */
-void alerts_set_conditions(
-	struct alerts *a, alert_condition_fn condition, alert_restate_fn restate, void *arg);
+/* Called when somebody is to be woken once checks from AT_MS on have confirmed the alert of SUBJECT. */
+typedef void (*alert_recheck_fn)(void *arg, const struct id *subject, int64_t at_ms);
+/* The functions may be NULL. */
+void alerts_set_conditions(struct alerts *a, alert_condition_fn condition, alert_restate_fn restate,
+	alert_recheck_fn recheck, void *arg);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */
 void alerts_restate(struct alerts *a, const struct alert_facts *facts);
 /* The options of coordinator.yml; REGIONAL_DELAY_DEFAULT_MS and UNSET until this is called. */
 void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms);
 struct routing_delays alerts_delays(const struct alerts *a);
+/* The wake_after of M itself, or else of the coordinator, or else the shortest one among the routes of its organization. */
+struct monitor;
+struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m);
 /* Records whether MONITOR is DOWN, with or without an alert. Call it before the monitor's alerts are
  * updated for a change, and periodically while a parent holds them back. */
 void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down);

@@ -115,6 +115,18 @@ bool history_has_notified(const struct planner_history *h, const char *channel)
 	return one && one->notified;
 }
 
+int64_t history_woken_wall_ms(const struct planner_history *h)
+{
+	int64_t wall_ms = 0;
+
+	for (size_t i = 0; h && i < h->n_recipients; i++) {
+		const struct planner_recipient *one = &h->recipients[i];
+		if (one->notified && !one->unwoken && one->wakes_wall_ms > wall_ms)
+			wall_ms = one->wakes_wall_ms;
+	}
+	return wall_ms;
+}
+
 /* ---- writing */
 
 static json_t *cover_json(const struct planner_cover *cover)

@@ -28,8 +28,10 @@ struct open_alert {
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
 	struct planner_cover announced;  /* the kind and severity that its recipients know */
 	uint64_t fingerprint;            /* of the inputs of its last run */
+	struct outage_reading clock;     /* at its last run */
 	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
 	int64_t next_wall_ms;     /* when the planner has to run again */
+	int64_t recheck_at_ms;    /* it also runs when this instant is rechecked; 0: none */
 	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
@@ -54,7 +56,8 @@ struct alerts {
 	size_t n_unreached;           /* open ones that reach nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
-	void *condition_arg;                /* of both */
+	alert_recheck_fn recheck;
+	void *condition_arg;                /* of these three */
 	struct known_outage *outages;       /* by monitor, see outages.c */
 	int64_t forgot_at_ms;               /* when the ended ones were last freed */
 	struct cached_routing *routings;    /* by organization */
@@ -97,6 +100,8 @@ struct planner_history *history_continue(const struct planner_history *h);
 /* NULL: CHANNEL is no recipient in H, which may be NULL. */
 struct planner_recipient *history_find(const struct planner_history *h, const char *channel);
 bool history_has_notified(const struct planner_history *h, const char *channel);
+/* When a recipient in H, which may be NULL, was last woken; 0: none was. */
+int64_t history_woken_wall_ms(const struct planner_history *h);
 /* The history of ALERT, which an earlier release has stored as DOC without one. */
 struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms);

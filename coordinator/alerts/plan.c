@@ -93,9 +93,8 @@ static void drop_routing(struct alerts *a, struct cached_routing *c)
 
 /* Borrowed until the next call. */
 static const struct cached_routing *routing_of(
-	struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
+	struct alerts *a, const char *organization, int64_t wall_ms)
 {
-	const char *organization = alert->doc.organization ? alert->doc.organization : "";
 	const struct receivers *rc =
 		a->registry ? registry_receivers(a->registry, organization) : NULL;
 	uint64_t source = source_of(a, rc);
@@ -117,6 +116,24 @@ static const struct cached_routing *routing_of(
 	c->made_wall_ms = wall_ms;
 	HASH_ADD_KEYPTR(hh, a->routings, c->organization, strlen(c->organization), c);
 	return c;
+}
+
+struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m)
+{
+	int64_t after_ms =
+		m->alert.wake_after_ms != UNSET ? m->alert.wake_after_ms : a->delays.wake_after_ms;
+	struct planner_wake wake = {0};
+
+	if (after_ms != UNSET)
+		return (struct planner_wake){true, after_ms};
+	const struct planner_routing *routing =
+		routing_of(a, m->organization, clock_wall_ms())->routing;
+	for (size_t i = 0; i < routing->n_routes; i++) {
+		const struct planner_wake *own = &routing->routes[i].wake;
+		if (own->is_set && (!wake.is_set || own->after_ms < wake.after_ms))
+			wake = *own;
+	}
+	return wake;
 }
 
 void alerts_plan_end(struct alerts *a)
@@ -144,10 +161,10 @@ static uint64_t fingerprint_of(const struct inputs *in)
 {
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
-	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->mostly_down,
-		o->is_target_fault, o->is_disputed, causes->handled > 0, causes->unconfirmed > 0,
+	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
+		o->is_target_fault, causes->handled > 0, causes->unconfirmed > 0,
 		causes->unhandled > 0};
-	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
+	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped, o->view,
 		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
 		in->monitor ? (uint64_t)in->monitor->alert.wake_after_ms : 0};
 	uint64_t sum = mix(mix(FINGERPRINT_START, numbers, sizeof(numbers)), flags, sizeof(flags));
@@ -167,19 +184,15 @@ static bool awaits_source(const struct alerts *a, const struct open_alert *alert
 static bool has_regional_taken_over(const struct alerts *a, const struct id *subject)
 {
 	const struct open_alert *regional = alert_find(a->open, ALERT_REGIONAL, subject);
-	const struct planner_history *h = regional ? regional->history : NULL;
 
-	for (size_t i = 0; h && i < h->n_recipients; i++) {
-		const struct planner_recipient *one = &h->recipients[i];
-		if (one->notified && !one->unwoken && one->wakes_wall_ms != 0)
-			return true;
-	}
-	return regional && regional->doc.state == ALERT_ACKNOWLEDGED;
+	return regional && (regional->doc.state == ALERT_ACKNOWLEDGED ||
+				   history_woken_wall_ms(regional->history) != 0);
 }
 
 static struct inputs gather(struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
 {
-	const struct cached_routing *cached = routing_of(a, alert, wall_ms);
+	const struct cached_routing *cached =
+		routing_of(a, alert->doc.organization ? alert->doc.organization : "", wall_ms);
 	const struct objective *objective =
 		a->registry && alert_traits(alert->kind)->follows_outages
 			? objects_get(a->registry, &objective_type, &alert->subject)
@@ -202,17 +215,6 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 	return in;
 }
 
-/* A flapping alert is about the present outage. The time in the document is kept, since the conversion varies by a millisecond. */
-static int64_t began_wall_ms(const struct open_alert *alert, const struct outage *outage)
-{
-	const struct alert *doc = &alert->doc;
-
-	if (alert_traits(alert->kind)->stands_for_down && outage_is_down(outage))
-		return doc->down_since_wall_ms != UNSET ? doc->down_since_wall_ms
-							: clock_to_wall_ms(outage->since_at_ms);
-	return doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
-}
-
 /* Completes IN->alert, which then needs routing_forget(). Routes see the monitor as it is now. */
 static void describe(struct inputs *in, const struct open_alert *alert)
 {
@@ -220,15 +222,18 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 
 	in->alert.state = doc->state;
 	in->alert.severity = doc->severity;
-	in->alert.reason =
-		doc->opening.wall_ms != UNSET ? doc->opening.reason.code : doc->reason.code;
+	bool is_ban_over = doc->opening.reason.blocked && !doc->reason.blocked;
+	in->alert.reason = doc->opening.wall_ms != UNSET && !is_ban_over ? doc->opening.reason.code
+									 : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
 	in->alert.informs_only =
 		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");
 	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
 	in->alert.covered = alert->covered;
 	in->alert.got_worse = alert->got_worse;
-	in->alert.began_wall_ms = began_wall_ms(alert, &in->alert.outage);
+	in->alert.began_wall_ms =
+		doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
+	in->alert.wall_ahead_ms = clock_to_wall_ms(0);
 	in->alert.opened_wall_ms = doc->opened_wall_ms;
 	if (in->monitor)
 		routing_describe_monitor(&in->alert, in->monitor);
@@ -338,6 +343,12 @@ static struct alert_plan run(
 		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};
 	alert->fingerprint = fingerprint_of(in);
 	alert->next_wall_ms = plan.result.next_wall_ms;
+	alert->clock = in->alert.outage.clock;
+	alert->recheck_at_ms = plan.result.recheck_wall_ms
+				       ? plan.result.recheck_wall_ms - in->alert.wall_ahead_ms
+				       : 0;
+	if (alert->recheck_at_ms != 0 && a->recheck)
+		a->recheck(a->condition_arg, &alert->subject, alert->recheck_at_ms);
 	if (plan.result.lapsed)
 		alert_lapse_acknowledgement(alert);
 	if (plan.result.restored)
@@ -454,12 +465,24 @@ static void commit_reminder(
 	alert_commit_plan(a, alert, EVENT_REMINDER, &plan, wall_ms);
 }
 
+/* Whether the wait may end earlier than at the last run. A later end needs no run: one follows at the planned time. */
+static bool is_wait_shorter(const struct open_alert *alert, const struct outage *o)
+{
+	const struct outage_reading *old = &alert->clock;
+
+	return (alert->recheck_at_ms != 0 && o->rechecked_at_ms >= alert->recheck_at_ms) ||
+	       (o->clock.failing_at_ms != 0 && o->clock.failing_at_ms != old->failing_at_ms) ||
+	       (o->clock.certain_at_ms != 0 && o->clock.certain_at_ms != old->certain_at_ms);
+}
+
 /*
  * Whether IN differs from the inputs of the last run. The beginning of a recovery is no change: it only withholds what becomes due,
  * and the planner runs at that time anyway. So the end of a large outage does not run it twice for each alert.
  */
 static bool has_changed(const struct open_alert *alert, struct inputs in)
 {
+	if (is_wait_shorter(alert, &in.alert.outage))
+		return true;
 	if (fingerprint_of(&in) == alert->fingerprint)
 		return false;
 	if (alert_traits(alert->kind)->relation != RELATION_OUTAGE ||
@@ -575,10 +598,11 @@ struct routing_delays alerts_delays(const struct alerts *a)
 	return a->delays;
 }
 
-void alerts_set_conditions(
-	struct alerts *a, alert_condition_fn condition, alert_restate_fn restate, void *arg)
+void alerts_set_conditions(struct alerts *a, alert_condition_fn condition, alert_restate_fn restate,
+	alert_recheck_fn recheck, void *arg)
 {
 	a->condition = condition;
 	a->restate = restate;
+	a->recheck = recheck;
 	a->condition_arg = arg;
 }

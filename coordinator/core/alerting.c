@@ -104,16 +104,8 @@ static void run_timers(struct watch *w, const struct evaluation *s)
 	if (split && w->split_since_ms == 0)
 		w->split_started_ms = first_start(w, s);
 	run_timer(&w->split_since_ms, split, s->now_ms);
-	run_timer(&w->undetermined_since_ms,
-		unjudged_applies(&w->rule.quorum, s->decision, &s->tally), s->now_ms);
-}
-
-void alerting_rest(struct watch *w)
-{
-	w->split_since_ms = w->undetermined_since_ms = w->agreed_since_ms = w->calm_since_ms = 0;
-	w->steady_since_ms = 0;
-	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
-		w->slot[kind].since_ms = w->slot[kind].clear_since_ms = 0;
+	run_timer(
+		&w->undetermined_since_ms, unjudged_applies(w, s->decision, &s->tally), s->now_ms);
 }
 
 /* ---- alerts */
@@ -144,8 +136,9 @@ static void end_release(struct watch *w, const struct evaluation *s)
 {
 	if (w->released_at_ms == 0 || w->block >= BLOCK_PARENT)
 		return;
-	if (w->down ? evaluation_decision_since(w, s, w->released_at_ms) == DECISION_DOWN
-		    : all_new(w, s)) {
+	if (w->down && s->decision != DECISION_UNDETERMINED
+			? evaluation_decision_since(w, s, w->released_at_ms) == DECISION_DOWN
+			: all_new(w, s)) {
 		w->released_at_ms = 0;
 		w->recheck = false;
 	}
@@ -273,6 +266,7 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 	if (step == ALERT_STEP_NONE)
 		return NULL;
 	struct watch_action *action = evaluation_act(s, type_of[step]);
+	s->reported[kind] = action;
 	action->kind = kind;
 	action->severity = w->slot[kind].severity;
 	if (step == ALERT_STEP_OPEN)
@@ -310,8 +304,9 @@ static struct alert_signal down_signal(const struct watch *w, const struct evalu
 	bool stays_unknown = slot->severity == SEVERITY_UNKNOWN && s->decision != DECISION_DOWN;
 	if (slot->open && (becomes_unknown || stays_unknown))
 		signal.severity = SEVERITY_UNKNOWN;
-	else if (!is_undetermined)
+	else if (!is_undetermined || !slot->open)
 		signal.severity = SEVERITY_CRITICAL;
+	signal.held |= is_undetermined; /* alert.after goes on counting */
 	return signal;
 }
 
@@ -436,12 +431,26 @@ static void apply_undetermined(struct watch *w, struct evaluation *s)
 	if (!action || action->type == WATCH_CLOSE)
 		return;
 	action->started_at_ms = outage_times_limit(w, w->undetermined_since_ms);
-	if (action->severity == SEVERITY_CRITICAL)
-		action->reason = alerting_reason(w, s, true);
+	if (action->severity != SEVERITY_CRITICAL)
+		return;
+	action->reason = alerting_reason(w, s, true);
+	action->worse_since_ms = watch_timing(w)->clock.failing.from_ms;
+}
+
+/* Awaiting the end of the wait also orders the recheck that a page needs. */
+static void apply_clock(struct watch *w, const struct evaluation *s)
+{
+	struct outage_clock *clock = &watch_notes(w)->timing.clock;
+	int64_t at_ms = outage_clock_full_at(outage_clock_read(w), outage_clock_wait_ms(w));
+
+	if (w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
+		clock->was_full = clock->was_full || recheck_await(w, at_ms, s->now_ms);
+	outage_clock_settle(w);
 }
 
 void alerting_apply(struct watch *w, struct evaluation *s)
 {
+	watch_notes(w)->timing.recheck.needed_at_ms = 0;
 	apply_state(w, s);
 	run_timers(w, s);
 	if (w->down && !is_recovering(w, s))
@@ -454,7 +463,10 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 	apply_undetermined(w, s);
 	thresholds_apply(w, s);
 	failures_apply(w, s);
+	apply_clock(w, s);
 	flapping_apply(w, s);
+	outage_clock_settle(w);
+	worsening_apply(w, s);
 }
 
 /* Timers that do not run are 0. They result in instants of the past, which wake_at() ignores. */
@@ -471,6 +483,8 @@ void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *n
 	wake_at(w->doubt_since_ms + DOUBT_MAX_MS, s->now_ms, next_ms);
 	wake_at(all_new_at(w), s->now_ms, next_ms);
 	wake_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
+	if (w->wake.is_set && w->undetermined_since_ms != 0)
+		wake_at(w->undetermined_since_ms + unjudged_patience_ms(w), s->now_ms, next_ms);
 	wake_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 	if (w->split_since_ms != 0 && w->undetermined_since_ms != 0)
 		wake_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);

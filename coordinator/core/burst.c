@@ -216,7 +216,7 @@ static void conclude(struct watch *w, struct evaluation *s)
 	case BURST_FAILED:
 		if (w->burst.goal == BURST_DOWN)
 			w->looked_at_ms = w->burst.started_at_ms;
-		if (w->burst.asked) /* a child asked for this burst, so no vote was wrong */
+		if (w->burst.asked) /* no vote was wrong */
 			burst_cancel(w);
 		else if (w->burst.early && !called_for(w, s, w->decided_at_ms))
 			not_so_early(w, s->now_ms);
@@ -348,8 +348,9 @@ void burst_begin(struct watch *w, struct evaluation *s)
 	/* For a child; the back-off does not matter. */
 	bool asked = w->asked && w->burst.goal == BURST_NONE && !w->down &&
 		     confirm_pace_allows_bursts(w);
+	bool rechecks = s->now_ms >= recheck_burst_at(w);
 	w->asked = false;
-	if (!due && !asked)
+	if (!due && !asked && !rechecks)
 		return;
 	if (!w->down)
 		w->suspected_at_ms = s->now_ms;
@@ -360,6 +361,7 @@ void burst_begin(struct watch *w, struct evaluation *s)
 		.rounds = w->rule.rounds < ROUNDS_MAX ? w->rule.rounds : ROUNDS_MAX,
 		.early = due && !called_for(w, s, w->decided_at_ms),
 		.asked = !due,
+		.rechecks = rechecks,
 		.reached = reaches(goal_of(w), s->decision),
 		.started_at_ms = s->now_ms,
 		.stagger_ms = (int32_t)confirm_pace_stagger_ms(w),

@@ -126,20 +126,11 @@ static bool burst_is_disputed(const struct watch *w, int64_t now_ms, struct seat
 	return is_disputed(w, ballots, fates, &tally, seats);
 }
 
-/* Fewer than q failures count too, since a recovery takes some seconds to confirm. */
-bool dispute_outlasts(const struct watch *w, int64_t now_ms)
+int64_t dispute_since(const struct watch *w)
 {
-	enum fate fates[VOTERS_MAX];
-	struct tally tally;
+	int64_t since_ms = outage_clock_read(w).failing_at_ms;
 
-	if (!w->down || w->rule.dispute_ms == 0)
-		return false;
-	(void)watch_explain(w, now_ms, fates, &tally);
-	for (int i = 0; i < w->n_voters; i++)
-		if (fates[i] == FATE_COUNTED && w->voter[i].scheduled.verdict == VERDICT_DOWN &&
-			!dispute_is_doubtful(&w->voter[i].scheduled))
-			return false;
-	return tally.up + tally.warning > 0;
+	return since_ms != 0 ? since_ms : w->burst.started_at_ms;
 }
 
 /* ---- with bursts */
@@ -147,10 +138,7 @@ bool dispute_outlasts(const struct watch *w, int64_t now_ms)
 /* Whether the last round of the newest burst begins when the dispute has lasted for AFTER_MS. */
 static bool burst_is_after(const struct watch *w, int64_t after_ms)
 {
-	int64_t since_ms =
-		w->disputed_since_ms != 0 ? w->disputed_since_ms : w->burst.started_at_ms;
-
-	return burst_round_at(w, w->burst.rounds - 1) >= since_ms + after_ms;
+	return burst_round_at(w, w->burst.rounds - 1) >= dispute_since(w) + after_ms;
 }
 
 /* When a check after the newest burst found a failure that no path can cause; 0: none did. */
@@ -169,16 +157,16 @@ static int64_t certain_at(const struct watch *w)
 
 int64_t dispute_due_at(const struct watch *w)
 {
-	if (w->disputed_since_ms == 0)
+	if (!w->is_disputed)
 		return 0;
 	if (w->shared.has_held && certain_at(w) != 0)
 		return certain_at(w);
 	if (!burst_is_after(w, w->rule.dispute_ms))
-		return w->disputed_since_ms + w->rule.dispute_ms;
+		return dispute_since(w) + w->rule.dispute_ms;
 	if (w->rule.opinions == OPINIONS_DELAY && !burst_is_after(w, DISPUTE_MAX_MS))
-		return w->disputed_since_ms + DISPUTE_MAX_MS;
+		return dispute_since(w) + DISPUTE_MAX_MS;
 	if (w->shared.has_held && !burst_is_after(w, SHARED_FAULT_WAIT_MS))
-		return w->disputed_since_ms + SHARED_FAULT_WAIT_MS;
+		return dispute_since(w) + SHARED_FAULT_WAIT_MS;
 	return 0;
 }
 
@@ -207,18 +195,10 @@ static enum burst_outcome weigh(struct watch *w, const struct seats *seats, int6
 		return BURST_CONFIRMED;
 	if (standing + open >= q)
 		return BURST_GOING_ON;
-	if (w->disputed_since_ms == 0)
-		w->disputed_since_ms = w->burst.started_at_ms;
+	w->is_disputed = true;
 	if (w->opinions && standing + open + waiting < q)
 		w->opinions->overruled = true;
 	return BURST_FAILED;
-}
-
-static void hold_shared(struct watch *w, int64_t since_ms)
-{
-	if (w->disputed_since_ms == 0)
-		w->disputed_since_ms = since_ms;
-	w->shared.has_held = true;
 }
 
 enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum burst_outcome outcome)
@@ -233,7 +213,7 @@ enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum bu
 	if (seats.is_shared && !burst_is_after(w, SHARED_FAULT_WAIT_MS)) {
 		if (outcome == BURST_GOING_ON)
 			return outcome;
-		hold_shared(w, w->burst.started_at_ms);
+		w->is_disputed = w->shared.has_held = true;
 		return BURST_FAILED;
 	}
 	if (w->rule.opinions != OPINIONS_DECIDE && burst_is_after(w, DISPUTE_MAX_MS))
@@ -266,26 +246,24 @@ bool dispute_delays(struct watch *w, const struct evaluation *s)
 	if (!has_witness(w, s))
 		return seats.is_shared;
 	if (seats.is_shared) {
-		hold_shared(w, w->agreed_since_ms);
-		return evaluation_decision_since(
-			       w, s, w->disputed_since_ms + SHARED_FAULT_WAIT_MS) != DECISION_DOWN;
+		w->is_disputed = w->shared.has_held = true;
+		return evaluation_decision_since(w, s, dispute_since(w) + SHARED_FAULT_WAIT_MS) !=
+		       DECISION_DOWN;
 	}
 	if (w->rule.dispute_ms == 0)
 		return false;
-	if (w->disputed_since_ms == 0)
-		w->disputed_since_ms = w->agreed_since_ms;
-	return s->now_ms < w->disputed_since_ms + DISPUTE_MAX_MS &&
-	       evaluation_decision_since(w, s, w->disputed_since_ms + w->rule.dispute_ms) !=
+	w->is_disputed = true;
+	return s->now_ms < dispute_since(w) + DISPUTE_MAX_MS &&
+	       evaluation_decision_since(w, s, dispute_since(w) + w->rule.dispute_ms) !=
 		       DECISION_DOWN;
 }
 
 /* ---- time */
 
-/* A probe that is silent for a moment does not begin the wait anew. */
 void dispute_follow(struct watch *w, const struct evaluation *s)
 {
 	if (w->down || s->decision == DECISION_UP || s->decision == DECISION_DEGRADED) {
-		w->disputed_since_ms = 0;
+		w->is_disputed = false;
 		w->shared.has_held = w->shared.is_reported = false;
 	}
 	if (w->opinions && (w->down || s->decision != DECISION_DOWN))
@@ -294,8 +272,8 @@ void dispute_follow(struct watch *w, const struct evaluation *s)
 
 void dispute_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
-	if (w->disputed_since_ms != 0 && w->agreed_since_ms != 0)
-		wake_at(w->disputed_since_ms + DISPUTE_MAX_MS, now_ms, next_ms);
+	if (w->is_disputed && w->agreed_since_ms != 0)
+		wake_at(dispute_since(w) + DISPUTE_MAX_MS, now_ms, next_ms);
 	if (!w->opinions || w->burst.goal != BURST_DOWN)
 		return;
 	wake_at(burst_round_at(w, w->burst.rounds - 1), now_ms, next_ms);

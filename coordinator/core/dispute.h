@@ -31,9 +31,8 @@
 /* Whether a path or a ban can be the cause of VOTE, which says down. */
 bool dispute_is_doubtful(const struct vote *vote);
 
-/* Whether W is confirmed as down, has a rule that waits for disputes, and now has a seat that
- * reaches the target and only doubtful failures. */
-bool dispute_outlasts(const struct watch *w, int64_t now_ms);
+/* The instant from which the waits of a dispute count. It is read from the outage clock. */
+int64_t dispute_since(const struct watch *w);
 
 /* When the dispute of W gets its next burst; 0: it has none to come. */
 int64_t dispute_due_at(const struct watch *w);

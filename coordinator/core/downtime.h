@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #define DOWNTIME_WINDOW_MS (15 * MINUTE_MS)
-/* With this much downtime within the window, a monitor is mostly down. */
+/* With this much downtime within the window, brief outages are a crash loop. */
 #define DOWNTIME_MOSTLY_MS (5 * MINUTE_MS)
 #define DOWNTIME_MINUTES   (DOWNTIME_WINDOW_MS / MINUTE_MS + 1)
 

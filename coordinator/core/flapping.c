@@ -68,7 +68,6 @@ static void note_end(struct watch *w, int64_t now_ms)
 {
 	struct flapping_notes *f = w->flaps;
 
-	downtime_add(&f->all, w->down_since_ms, w->up_since_ms);
 	if (f->undecided_at_ms == 0) {
 		count(w, now_ms, now_ms);
 		return;
@@ -104,13 +103,6 @@ void flapping_count_outage(struct watch *w, int64_t now_ms)
 		return;
 	count(w, w->flaps->undecided_at_ms, now_ms);
 	w->flaps->undecided_at_ms = 0;
-}
-
-bool watch_is_mostly_down(const struct watch *w, int64_t now_ms)
-{
-	int64_t present_ms = w->down ? now_ms - w->down_since_ms : 0;
-
-	return present_ms + downtime_recent_ms(&w->flaps->all, now_ms) >= DOWNTIME_MOSTLY_MS;
 }
 
 void flapping_rest(struct watch *w, int64_t now_ms)

@@ -57,6 +57,14 @@ static bool is_recent(const struct watch *w, int64_t at_ms, int64_t now_ms)
 		       now_ms - at_ms <= watch_damping(&w->rule).window_ms);
 }
 
+bool watch_needs_wake(const struct watch *w)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		if (w->voter[i].scheduled.verdict == VERDICT_DOWN)
+			return true;
+	return watch_notes(w) != NULL || w->undetermined_since_ms != 0;
+}
+
 bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 {
 	if (w->down || w->flapping || watch_certificate(w)->has_lead ||
@@ -64,7 +72,7 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 		is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
 		is_recent(w, w->flaps->brief_at_ms[0], now_ms))
 		return true;
-	if (failure_share_needs_notes(w, now_ms))
+	if (failure_share_needs_notes(w, now_ms) || !outage_clock_is_empty(w, now_ms))
 		return true;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->slot[kind].open || w->slot[kind].since_ms != 0 || w->damper[kind].holds ||

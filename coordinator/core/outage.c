@@ -2,6 +2,7 @@
 #include "coordinator/core/outage.h"
 
 #include "coordinator/core/dispute.h"
+#include "coordinator/core/unjudged.h"
 #include "coordinator/core/watch.h"
 
 static enum outage_phase phase_of(const struct watch *w, int64_t now_ms)
@@ -10,8 +11,10 @@ static enum outage_phase phase_of(const struct watch *w, int64_t now_ms)
 		return w->down ? OUTAGE_DOWN : OUTAGE_ENDING;
 	if (!w->down)
 		return OUTAGE_NONE;
-	bool delayed = w->block != BLOCK_NONE || watch_is_released(w) || w->doubt_since_ms != 0 ||
-		       w->decided_at_ms > now_ms - w->rule.after_ms;
+	bool delayed =
+		watch_is_blocked(w) ||
+		(!watch_timing(w)->worsening.is_announced &&
+			(w->doubt_since_ms != 0 || w->decided_at_ms > now_ms - w->rule.after_ms));
 	return w->slot[ALERT_FLAPPING].open && !delayed ? OUTAGE_DOWN : OUTAGE_HELD;
 }
 
@@ -22,6 +25,9 @@ static bool awaits_votes(const struct watch *w, int64_t started_at_ms, int64_t n
 
 	if (limit_ms == WATCH_NEVER_MS)
 		limit_ms = watch_undetermined_after_ms(0, -1);
+	if (watch_timing(w)->clock.failed_at_ms > started_at_ms &&
+		outage_clock_read(w).failing_at_ms != 0)
+		return false;
 	return w->restored && now_ms - started_at_ms < limit_ms;
 }
 
@@ -54,17 +60,31 @@ static bool is_target_fault(const struct watch *w)
 	return false;
 }
 
+static enum alert_kind view_of(const struct watch *w)
+{
+	if (w->slot[ALERT_DOWN].open)
+		return ALERT_DOWN;
+	if (watch_is_blocked(w))
+		return ALERT_KIND_COUNT;
+	return w->down && w->slot[ALERT_FLAPPING].open ? ALERT_FLAPPING : ALERT_UNDETERMINED;
+}
+
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
 	return (struct outage){.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = damped_kinds(w, now_ms),
-		.is_disputed = dispute_outlasts(w, now_ms),
 		.is_target_fault = is_target_fault(w),
 		.has_expired = watch_certificate(w)->is_expired,
 		.flapping = w->slot[ALERT_FLAPPING].open,
-		.mostly_down = watch_is_mostly_down(w, now_ms),
+		.is_watched = true,
+		.has_votes = w->has_votes,
+		.view = view_of(w),
+		.clock = outage_clock_read(w),
+		.least_wait_ms = w->slot[ALERT_DOWN].open ? 0 : w->rule.after_ms,
+		.silent_since_ms = w->has_votes ? 0 : unjudged_silent_since(w),
+		.rechecked_at_ms = recheck_done_at(w),
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 }
 

@@ -10,12 +10,19 @@
 #ifndef QUORATE_CORE_OUTAGE_H
 #define QUORATE_CORE_OUTAGE_H
 
+#include "coordinator/core/outage_clock.h"
 #include "quorate/verdict.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 struct watch;
+
+/* The option wake_after. */
+struct planner_wake {
+	bool is_set;
+	int64_t after_ms;
+};
 
 enum outage_phase {
 	OUTAGE_NONE,
@@ -32,11 +39,18 @@ struct outage {
 	enum severity severity; /* the worst confirmed one, which missing votes do not lower */
 	bool unconfirmed;       /* it is known only from before this start, and may be over */
 	bool flapping;          /* it may resume without a message */
-	bool mostly_down;       /* it was down for five minutes within the last fifteen */
 	bool is_target_fault; /* a seat of its regional alert sees an error that no path can cause */
-	bool is_disputed;     /* it is down, but a seat reaches the target (dispute.h) */
 	bool has_expired; /* a seat says down because the certificate of its alert has expired */
 	unsigned damped;  /* 1 << kind for each open alert whose cause is not seen now */
+
+	/* Also set by outage_of(), for waking.h. Without `is_watched`, as in a preview, an alert has only its own times. */
+	bool is_watched;
+	bool has_votes;
+	enum alert_kind view; /* the alert that the clock can wake; ALERT_KIND_COUNT: none */
+	struct outage_reading clock;
+	int64_t least_wait_ms;   /* alert.after, unless that has delayed the view itself */
+	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
+	int64_t rechecked_at_ms; /* see recheck_done_at() */
 
 	/* The caller sets the following fields, which record how the outage is being handled. */
 	bool acknowledged; /* its alert is acknowledged, or was closed by hand */

@@ -16,7 +16,7 @@ enum watch_block parents_judge(
 
 	for (int i = 0; i < n; i++) {
 		enum watch_block one = BLOCK_NONE;
-		if (ancestors[i]->down)
+		if (watch_holds_children(ancestors[i]))
 			one = BLOCK_PARENT;
 		else if (waits_for(ancestors[i], since_ms))
 			one = BLOCK_ASKED;

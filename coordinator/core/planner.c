@@ -231,6 +231,9 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	enum alert_state before = history->state, state = judge_acknowledgement(&r);
 
 	history->state = state;
+	r.people_kinds = r.kinds;
+	if (alert->blind && alert->severity == SEVERITY_CRITICAL)
+		r.people_kinds |= 1U << ALERT_DOWN;
 	r.result.follows_causes = follows_causes(&r);
 	r.outlasts_causes = outlasts_causes(alert) || alert->informs_only;
 	r.result.active = state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&

@@ -39,7 +39,8 @@
  *    This does not apply to the steps of a route that names `regional`, nor to an alert that only informs.
  * 9. While the votes support neither an alert nor an unhandled cause of it, its recipients get only
  *    what they would get if it were suspended. Its clocks run, so overdue steps follow a confirmation at once.
- * 10. A channel that can wake is woken no earlier than waking.h permits. If it can do nothing else,
+ * 10. A channel that can wake is woken no earlier than waking.h permits, and only after a recheck of that
+ *    instant (recheck.h). If it can do nothing else,
  *    its opening waits for that time. It is woken once, and again by a later step, a reminder, or
  *    a change for the worse. With wake_after, the first step of a route that wakes somebody sets
  *    how late all its steps wake, so that each person has the whole time of a step.
@@ -66,12 +67,6 @@
 #define REGIONAL_DELAY_DEFAULT_MS (15 * MINUTE_MS)
 
 /* ---- the routing of one organization. Everything is borrowed, and texts are compared bytewise. */
-
-/* The option wake_after. */
-struct planner_wake {
-	bool is_set;
-	int64_t after_ms;
-};
 
 /* A period: hours of a route, or a shift of a rota. Lists of them are sorted and do not overlap. */
 struct planner_span {
@@ -158,12 +153,13 @@ struct planner_alert {
 	bool blind;        /* it says that its monitor cannot be judged */
 	bool covered; /* an acknowledgement of its cause follows this run, which wakes nobody */
 	struct planner_wake wake; /* of its monitor */
-	int64_t began_wall_ms;    /* its cause; of a flapping alert, the present outage */
+	int64_t began_wall_ms;    /* its cause */
 	int64_t opened_wall_ms;
 	struct strings spared; /* channels that need no opening, see stand_in.h */
 	struct strings services;
 	struct pairs labels;
-	struct outage outage; /* of its monitor */
+	struct outage outage;  /* of its monitor */
+	int64_t wall_ahead_ms; /* the wall clock minus the clock of `outage` */
 	struct planner_causes causes;
 	int64_t remind_ms; /* 0: never */
 	/* This run is for an event (a change, an acknowledgement, a comment), which all recipients get. */
@@ -253,7 +249,8 @@ struct planner_mark {
 };
 
 struct planner_result {
-	int64_t next_wall_ms; /* later than now; INT64_MAX: time alone changes nothing */
+	int64_t next_wall_ms;    /* later than now; INT64_MAX: time alone changes nothing */
+	int64_t recheck_wall_ms; /* law 10: somebody is woken once this is rechecked; 0: nobody */
 	bool active;
 	bool lapsed;          /* law 3: the caller sets the state of the alert to open */
 	bool restored;        /* law 3: the caller takes that back */

@@ -27,6 +27,8 @@ struct planner_pass {
 	bool outlasts_causes;       /* law 5: only first steps are carried out */
 	bool awaits_first_step;     /* a first step is still to come */
 	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
+	/* People who select `down` also mean an outage without a quorum. Programs get only `kinds`. */
+	unsigned people_kinds;
 	struct planner_result result;
 };
 
@@ -91,6 +93,14 @@ static inline void wake_at_boundary(struct planner_pass *r, const struct planner
 		return;
 	wake_at(r, span->from_wall_ms);
 	wake_at(r, span->to_wall_ms);
+}
+
+/* Whether ROUTE, which matches or is NULL, would also match without `people_kinds`. Only then does it displace a fallback route. */
+static inline bool selects_for_programs(
+	const struct planner_pass *r, const struct planner_route *route)
+{
+	return !route || route->kinds == 0 || route->kinds & r->kinds || route->fallback ||
+	       waking_selects_old_code(r->alert, route);
 }
 
 /* The instant at which the clocks are read. */

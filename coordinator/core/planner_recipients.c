@@ -84,6 +84,20 @@ static void plan_opening(
 	r->result.stepped = true;
 }
 
+/* Whether CHANNEL could be woken since WALL_MS, but no check has confirmed that. Requests the check. */
+static bool awaits_recheck(
+	struct planner_pass *r, const struct planner_target *channel, int64_t wall_ms)
+{
+	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+
+	if (wall_ms > r->now_wall_ms || !r->result.active || (one && !one->unwoken) ||
+		!waking_awaits_recheck(r->alert, wall_ms))
+		return false;
+	if (r->result.recheck_wall_ms == 0 || wall_ms < r->result.recheck_wall_ms)
+		r->result.recheck_wall_ms = wall_ms;
+	return true;
+}
+
 /* LEAD as it applies to waking CHANNEL. Its time is WAKING_NEVER if it does not. */
 static struct planner_lead waking_lead(
 	struct planner_pass *r, const struct planner_target *channel, struct planner_lead lead)
@@ -97,7 +111,11 @@ static struct planner_lead waking_lead(
 		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
 
 	r->withholds_waking |= channel->reach >= REACH_BOTH &&
-			       (earliest_wall_ms == WAKING_NEVER || r->alert->outage.is_disputed);
+			       (earliest_wall_ms == WAKING_NEVER ||
+				       (r->alert->outage.clock.failing_at_ms != 0 &&
+					       r->alert->outage.clock.certain_at_ms == 0));
+	if (!way.has_woken && awaits_recheck(r, channel, earliest_wall_ms))
+		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
 	if (!way.has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
 		earliest_wall_ms < reading_wall_ms(r))
 		earliest_wall_ms = reading_wall_ms(r);
@@ -185,8 +203,10 @@ static struct planner_recipient *name_recipient(
 static void reach_channel(struct planner_pass *r, size_t index, const struct planner_lead *lead)
 {
 	const struct planner_target *channel = &r->routing->targets[index];
+	bool is_program = channel->reach == REACH_PROGRAM;
 
-	if ((r->kinds & ~channel->ignored_kinds) == 0)
+	if (((is_program ? r->kinds : r->people_kinds) & ~channel->ignored_kinds) == 0 ||
+		(is_program && !selects_for_programs(r, lead->route)))
 		return;
 	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))
 		return;

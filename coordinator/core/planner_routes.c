@@ -46,12 +46,10 @@ static bool selects(const struct planner_pass *r, const struct planner_route *ro
 	for (size_t i = 0; i < route->labels.n; i++)
 		if (!has_label(alert, &route->labels.item[i]))
 			return false;
-	/* Up to version 0.3, an alert of the kind `probe` reported these monitors with that code. */
-	bool by_old_code = alert->blind && strings_have(&route->reasons, "probe.quorum");
-
 	return has_any(route->severities, r->severities) && has_service(alert, &route->services) &&
-	       (by_old_code ||
-		       (has_any(route->kinds, r->kinds) && has_reason(alert, &route->reasons)));
+	       (waking_selects_old_code(alert, route) ||
+		       (has_any(route->kinds, r->people_kinds) &&
+			       has_reason(alert, &route->reasons)));
 }
 
 static bool matches(struct planner_pass *r, const struct planner_route *route)
@@ -232,7 +230,7 @@ static void follow_routes(struct planner_pass *r)
 
 	for (size_t i = 0; i < r->routing->n_routes; i++)
 		if (!routes[i].fallback && matches(r, &routes[i])) {
-			matched[routes[i].foreign] = true;
+			matched[routes[i].foreign] |= selects_for_programs(r, &routes[i]);
 			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
 		}
 	for (size_t i = 0; i < r->routing->n_routes; i++)

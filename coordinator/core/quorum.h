@@ -52,6 +52,12 @@ static inline bool vote_is_throttled(const struct vote *vote)
 	return vote->verdict == VERDICT_DOWN && vote->refusal == REFUSAL_RATE;
 }
 
+static inline bool vote_is_ban(const struct vote *vote)
+{
+	return vote->verdict == VERDICT_DOWN &&
+	       (vote->refusal != REFUSAL_NONE || vote->reason == REASON_HTTP_CHALLENGE);
+}
+
 /* Why the votes of a voter do not count, whatever they say. */
 enum exclusion {
 	EXCLUDED_NOT,

@@ -4,10 +4,30 @@
 #include "coordinator/core/tolerance.h"
 #include "coordinator/core/watch_internal.h"
 
-bool unjudged_applies(
-	const struct quorum_rule *rule, enum decision decision, const struct tally *tally)
+bool unjudged_most_fail(const struct watch *w, const struct tally *tally)
 {
-	return decision == DECISION_UNDETERMINED || tolerance_margin(rule, tally) < 0;
+	int others = tally->up + tally->warning + tally->split, kind = w->rule.proof.down_kind;
+
+	return tally->down > others &&
+	       (others == 0 || kind == SHARE_MAJORITY || kind == SHARE_AUTO);
+}
+
+bool unjudged_applies(const struct watch *w, enum decision decision, const struct tally *tally)
+{
+	return decision == DECISION_UNDETERMINED || tolerance_margin(&w->rule.quorum, tally) < 0 ||
+	       (w->wake.is_set && decision != DECISION_DOWN && unjudged_most_fail(w, tally));
+}
+
+int64_t unjudged_silent_since(const struct watch *w)
+{
+	int64_t at_ms = INT64_MIN;
+
+	for (int i = 0; i < w->n_voters; i++) {
+		const struct vote *vote = &w->voter[i].last_counted;
+		if (vote->present && vote->started_at_ms > at_ms)
+			at_ms = vote->started_at_ms;
+	}
+	return at_ms != INT64_MIN ? at_ms + w->rule.interval_ms : 0;
 }
 
 bool unjudged_lacks_up(enum decision decision, const struct tally *tally)
@@ -24,23 +44,49 @@ static bool has_witness(const struct watch *w)
 	return false;
 }
 
-static bool is_seen_down(const struct watch *w, const struct evaluation *s)
+static bool is_seen_down(struct watch *w, const struct evaluation *s)
 {
-	const struct alert_slot *slot = &w->slot[ALERT_UNDETERMINED];
+	struct outage_reading clock = outage_clock_read(w);
+	int64_t wait_ms = w->rule.undetermined_after_ms;
+	bool lacks_up = s->tally.up + s->tally.warning == 0;
 
-	if (s->tally.up + s->tally.warning > 0)
+	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
+		return s->tally.down > 0 ? lacks_up || (w->wake.is_set && clock.failing_at_ms != 0)
+					 : lacks_up && remembered_down(w, s) > 0 && has_witness(w);
+	if (s->tally.down == 0)
 		return false;
-	if (slot->open && slot->severity == SEVERITY_CRITICAL)
-		return s->tally.down > 0 || (remembered_down(w, s) > 0 && has_witness(w));
-	return s->tally.down > 0 &&
-	       (w->down || lasted(w->split_since_ms, w->rule.undetermined_after_ms, s->now_ms));
+	if (!w->wake.is_set)
+		return lacks_up && (w->down || lasted(w->split_since_ms, wait_ms, s->now_ms));
+	if (outage_clock_wait_ms(w) < wait_ms)
+		wait_ms = outage_clock_wait_ms(w);
+	return !watch_is_blocked(w) &&
+	       recheck_await(w, outage_clock_full_at(clock, wait_ms), s->now_ms);
 }
 
-enum severity unjudged_severity(const struct watch *w, const struct evaluation *s)
+/* Whether an outage opens the alert before undetermined_after. Votes that are about to arrive, as after an edit, are awaited. */
+static bool may_open_early(const struct watch *w, int64_t now_ms)
 {
-	if (!lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms))
-		return SEVERITY_NONE;
-	return is_seen_down(w, s) ? SEVERITY_CRITICAL : SEVERITY_UNKNOWN;
+	return w->wake.is_set &&
+	       lasted(w->undetermined_since_ms, unjudged_patience_ms(w), now_ms) &&
+	       !(w->down && w->slot[ALERT_FLAPPING].open) &&
+	       w->rule.undetermined_after_ms <=
+		       watch_undetermined_after_ms(w->rule.interval_ms, -1);
+}
+
+int64_t unjudged_patience_ms(const struct watch *w)
+{
+	return 2 * (w->rule.timeout_ms + ROUND_SLACK_MS);
+}
+
+enum severity unjudged_severity(struct watch *w, const struct evaluation *s)
+{
+	bool is_due = lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms) ||
+		      (w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
+			      w->slot[ALERT_UNDETERMINED].open);
+
+	if ((is_due || may_open_early(w, s->now_ms)) && is_seen_down(w, s))
+		return SEVERITY_CRITICAL;
+	return is_due ? SEVERITY_UNKNOWN : SEVERITY_NONE;
 }
 
 /* The number of voters from which a first result can still be expected. */

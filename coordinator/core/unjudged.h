@@ -2,12 +2,13 @@
 /*
  * Monitors that cannot be judged. Pure. The rule counts only votes, so it covers every cause of their absence.
  *
- * 1. A monitor is *unjudged* while its decision is UNDETERMINED, or while fewer than q seats vote. In the second case it can
- *    still be up, but no outage could be confirmed.
+ * 1. A monitor is *unjudged* while its decision is UNDETERMINED, while fewer than q seats vote, or while most of the voting seats
+ *    fail but are fewer than q. In the last two cases it can still be up, but no outage could be confirmed.
  * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the severity UNKNOWN. No alert about a
  *    probe replaces it.
  * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It stays so if that seat falls
- *    silent, but not if its votes are excluded.
+ *    silent, but not if its votes are excluded. With wake_after, the outage clock decides instead, and then opens the alert early
+ *    unless the policy states a longer time.
  * 4. While no seat says up in an undetermined decision, no regional alert opens.
  */
 #ifndef QUORATE_CORE_UNJUDGED_H
@@ -16,8 +17,11 @@
 #include "coordinator/core/watch.h"
 
 /* Whether a monitor with this DECISION and TALLY is unjudged (law 1). */
-bool unjudged_applies(
-	const struct quorum_rule *rule, enum decision decision, const struct tally *tally);
+bool unjudged_applies(const struct watch *w, enum decision decision, const struct tally *tally);
+/* Whether all seats that vote say down, or more than half of them if the policy asks for a majority. */
+bool unjudged_most_fail(const struct watch *w, const struct tally *tally);
+/* When the check after the newest vote was due; 0: no vote is known. */
+int64_t unjudged_silent_since(const struct watch *w);
 /* Whether the decision is undetermined and no seat votes up (law 4). */
 bool unjudged_lacks_up(enum decision decision, const struct tally *tally);
 /* For the status: whether W, whose tolerance_margin() is MARGIN, could not confirm an outage. Voters that were seated at

@@ -32,43 +32,74 @@ const struct planner_wake *waking_option(const struct planner_alert *alert,
 	return route && route->wake.is_set ? &route->wake : &routing->wake;
 }
 
+bool waking_selects_old_code(const struct planner_alert *alert, const struct planner_route *route)
+{
+	return alert->blind && strings_have(&route->reasons, "probe.quorum");
+}
+
 /* Whether the user has asked by name for alerts like this one. */
 static bool is_named(const struct planner_alert *alert, const struct waking_way *way)
 {
 	unsigned kinds = way->channel->named_kinds | (way->route ? way->route->kinds : 0);
 
 	return kinds & 1U << alert->kind ||
-	       (way->route && way->route->severities & 1U << alert->severity);
+	       (way->route && way->route->severities & 1U << alert->severity) ||
+	       (way->route && waking_selects_old_code(alert, way->route));
 }
 
-/* Two broken paths often overlap for some minutes. The longer wait needs a recipient who is informed meanwhile. */
-static int64_t outage_wait_ms(
-	const struct outage *o, const struct waking_way *way, int64_t after_ms)
+static int64_t later(int64_t a_ms, int64_t b_ms)
 {
-	int64_t extra_ms = (DISPUTED_WAKE_TIMES - 1) * after_ms;
+	return a_ms > b_ms ? a_ms : b_ms;
+}
 
-	if (!o->is_disputed || way->informs_nobody)
-		return after_ms;
-	return after_ms + (extra_ms < DISPUTED_EXTRA_MAX_MS ? extra_ms : DISPUTED_EXTRA_MAX_MS);
+/* Whether ALERT is of a kind through which the outage clock wakes. */
+static bool follows_clock(const struct planner_alert *alert)
+{
+	return alert->outage.is_watched &&
+	       (alert->kind == ALERT_DOWN || alert_traits(alert->kind)->replaced_by_down);
+}
+
+static int64_t by_clock(
+	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
+{
+	const struct outage *o = &alert->outage;
+	struct outage_reading clock = o->clock;
+
+	if (alert->kind != o->view || clock.failing_at_ms == 0)
+		return WAKING_NEVER;
+	/* The longer wait of a dispute needs a recipient who is informed meanwhile. */
+	if (way->informs_nobody && clock.certain_at_ms == 0)
+		clock.certain_at_ms = clock.failing_at_ms;
+	return outage_clock_full_at(clock, later(after_ms, o->least_wait_ms)) +
+	       alert->wall_ahead_ms;
 }
 
 static int64_t by_table(
 	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
+	int64_t began_wall_ms = alert->began_wall_ms;
 
-	if (alert_traits(alert->kind)->stands_for_down) {
-		if (way->has_woken || o->mostly_down)
-			return 0;
-		return o->phase == OUTAGE_DOWN
-			       ? alert->began_wall_ms + outage_wait_ms(o, way, after_ms)
-			       : WAKING_NEVER;
-	}
-	if (!(waking_severities(alert) & 1U << SEVERITY_CRITICAL) && !is_named(alert, way))
-		return WAKING_NEVER;
-	if (alert->kind == ALERT_DOWN && !way->has_woken)
-		after_ms = outage_wait_ms(o, way, after_ms);
-	return alert->began_wall_ms + after_ms;
+	if (follows_clock(alert) && !alert->blind)
+		return way->has_woken ? 0 : by_clock(alert, way, after_ms);
+	if (is_named(alert, way) && !(alert->blind && alert->severity == SEVERITY_CRITICAL))
+		return began_wall_ms + after_ms;
+	if (follows_clock(alert) && o->has_votes)
+		return by_clock(alert, way, after_ms);
+	if (follows_clock(alert) && o->silent_since_ms != 0 && !way->has_woken)
+		began_wall_ms = later(began_wall_ms, o->silent_since_ms + alert->wall_ahead_ms);
+	return waking_severities(alert) & 1U << SEVERITY_CRITICAL ? began_wall_ms + after_ms
+								  : WAKING_NEVER;
+}
+
+/* A certificate does not recover by itself, and a check may get another one. */
+bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
+{
+	bool is_measured = alert->outage.is_watched && alert_traits(alert->kind)->crosses_limit &&
+			   alert->kind != ALERT_CERTIFICATE;
+
+	return (follows_clock(alert) || is_measured) && wall_ms != 0 &&
+	       wall_ms - alert->wall_ahead_ms > alert->outage.rechecked_at_ms;
 }
 
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)

@@ -12,15 +12,16 @@
 #define REGIONAL_FAULT_DELAY_MS (5 * MINUTE_MS)
 /* An alert that informs nobody wakes after this time, whatever its severity. */
 #define UNINFORMED_WAKE_MS (15 * MINUTE_MS)
-/* A disputed outage has to last so many times wake_after. That adds at most DISPUTED_EXTRA_MAX_MS. */
-#define DISPUTED_WAKE_TIMES   4
-#define DISPUTED_EXTRA_MAX_MS (10 * MINUTE_MS)
-#define WAKING_NEVER          INT64_MAX
+/* The planner expects a recheck within this time, and requests it again afterwards. */
+#define WAKING_RECHECK_MS 15000
+#define WAKING_NEVER      INT64_MAX
 
 /* The delay before channels that wait are notified of ALERT (law 8 of the planner). */
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing);
 /* The severities that routes match, as 1 << severity for each. */
 unsigned waking_severities(const struct planner_alert *alert);
+/* Whether ROUTE selects a monitor that cannot be judged by the reason with which versions up to 0.3 reported it. */
+bool waking_selects_old_code(const struct planner_alert *alert, const struct planner_route *route);
 
 /* One path from an alert to a channel that can wake. */
 struct waking_way {
@@ -36,5 +37,7 @@ const struct planner_wake *waking_option(const struct planner_alert *alert,
 	const struct planner_routing *routing, const struct planner_route *route);
 /* The earliest time at which ALERT may wake by WAY: a wall time, 0 or WAKING_NEVER. */
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
+/* Whether WALL_MS, such a time, still needs the checks of recheck.h. */
+bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
 
 #endif

@@ -197,8 +197,6 @@ void watch_carry(struct watch *w, const struct watch *old)
 	notes_copy(w, notes, old);
 	if (old->rule.revision != rule.revision) {
 		w->state = STATE_PENDING;
-		w->disputed_since_ms = 0;
-		w->shared.has_held = false;
 		w->forecast_damper = (struct damper){0};
 		sightings_revise(&notes->certificate.sightings);
 		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
@@ -244,6 +242,8 @@ void watch_restore_down(struct watch *w, int64_t since_ms)
 {
 	w->down = true;
 	w->down_since_ms = since_ms;
+	watch_notes(w)->timing.clock =
+		(struct outage_clock){.failing.from_ms = since_ms, .certain.from_ms = since_ms};
 }
 
 void watch_restore(
@@ -275,6 +275,8 @@ void watch_block(struct watch *w, enum watch_block block, int64_t now_ms)
 		w->recheck = !current;
 		failures_forget(w);
 		flapping_forget(w);
+		if (!w->slot[ALERT_DOWN].open)
+			watch_notes(w)->timing.clock = (struct outage_clock){0};
 	}
 	w->block = block;
 }
@@ -309,6 +311,17 @@ bool watch_is_looking(const struct watch *w)
 bool watch_is_released(const struct watch *w)
 {
 	return w->released_at_ms != 0;
+}
+
+bool watch_is_blocked(const struct watch *w)
+{
+	return w->block != BLOCK_NONE || watch_is_released(w);
+}
+
+bool watch_holds_children(const struct watch *w)
+{
+	return w->down || (w->wake.is_set && w->state == STATE_UNDETERMINED &&
+				  outage_clock_read(w).certain_at_ms != 0);
 }
 
 void watch_doubt(struct watch *w, int64_t now_ms)
@@ -411,7 +424,10 @@ static void evaluate(
 	struct watch *w, struct evaluation *s, int64_t now_ms, struct watch_actions *actions)
 {
 	s->actions = actions;
+	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		s->reported[kind] = NULL;
 	count_votes(w, s, now_ms);
+	w->has_votes = s->tally.absent < w->rule.quorum.seats;
 	remembered_note(w, s);
 	decide(w, s);
 	failure_share_follow(w, s);
@@ -515,6 +531,7 @@ static int64_t next_look(const struct watch *w, const struct evaluation *s)
 			wake_at(w->voter[i].last_counted.ended_at_ms + REMEMBERED_MS + 1, s->now_ms,
 				&next_ms);
 	burst_wake(w, s, &next_ms);
+	recheck_wake(w, s->now_ms, &next_ms);
 	alerting_wake(w, s, &next_ms);
 	flapping_wake(w, s->now_ms, &next_ms);
 	trends_wake(w, s, &next_ms);
@@ -528,9 +545,10 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 	bool was_down = w->down;
 
 	if (w->held) {
+		if (w->burst.goal != BURST_NONE)
+			w->denied_until_ms = now_ms;
 		burst_cancel(w);
 		w->asked = false;
-		alerting_rest(w);
 		flapping_rest(w, now_ms);
 		evaluate(w, &s, now_ms, actions);
 		alerting_learn(w, &s);
@@ -538,6 +556,8 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 	}
 	evaluate(w, &s, now_ms, actions);
 	outage_times_follow(w, &s);
+	outage_clock_follow(w, &s);
+	recheck_follow(w, &s);
 	burst_advance(w, &s);
 	/* Silent voters count only while the monitor is down, so the decision may have changed. */
 	if (w->down != was_down)

@@ -43,6 +43,9 @@
  * count, unless the brief outages of the last fifteen minutes add up to five (downtime.h): that is
  * a crash loop, and all of them count. Once the monitor flaps, every change counts.
  *
+ * WAKING. outage_clock.h measures how long the monitor has failed, recheck.h ends a wait with new
+ * checks, and worsening.h reports a failure that an open alert would hide.
+ *
  * DAMPING. With the same two settings, every other alert stays open while its condition comes and
  * goes (see damping.h). A new revision begins without that memory.
  *
@@ -76,10 +79,13 @@
 #include "coordinator/core/downtime.h"
 #include "coordinator/core/failure_share.h"
 #include "coordinator/core/failures.h"
+#include "coordinator/core/outage.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/proof.h"
 #include "coordinator/core/quorum.h"
+#include "coordinator/core/recheck.h"
 #include "coordinator/core/sightings.h"
+#include "coordinator/core/worsening.h"
 
 #include <stddef.h>
 
@@ -129,8 +135,9 @@ struct burst {
 	int rounds;
 	bool early;    /* only late checks called for it, no vote */
 	bool answered; /* a result of one of its rounds has arrived */
-	bool asked;    /* a child needs to know the state; no vote called for the burst */
-	bool reached;  /* the scheduled votes reached the goal when the burst began */
+	bool asked;    /* no vote called for the burst, but a child or a recheck */
+	bool rechecks;
+	bool reached; /* the scheduled votes reached the goal when the burst began */
 	int64_t started_at_ms;
 	int32_t stagger_ms; /* between the checks of two voters; 0: they check together */
 	uint8_t ordered;    /* number of voters that have their order, if it is staggered */
@@ -204,7 +211,13 @@ struct flapping_notes {
 	/* Changes of `down`, the newest first: those that count, and those of brief outages. */
 	int64_t changed_at_ms[FLAPPING_CHANGES_MAX], brief_at_ms[FLAPPING_CHANGES_MAX];
 	int64_t undecided_at_ms; /* the change that began an outage which may yet be brief; 0: none */
-	struct downtime all, brief; /* of the outages that are over */
+	struct downtime brief;   /* of the brief outages that are over */
+};
+
+struct watch_timing {
+	struct outage_clock clock;
+	struct recheck recheck;
+	struct worsening worsening;
 };
 
 /* The part of a watch that is all zero while its monitor has no trouble. It is half of the watch, so the caller may keep it
@@ -215,16 +228,18 @@ struct watch_notes {
 	struct flapping_notes flaps;
 	struct certificate_notes certificate;
 	struct failure_share share;
+	struct watch_timing timing;
 	struct vote round[]; /* `round_room` entries for each voter */
 };
 
 /*
- * The whole state of a watch. The caller sets `rule` through watch_init(), `held`, and once
+ * The whole state of a watch. The caller sets `rule` through watch_init(), `wake`, `held`, and once
  * `next_round`. Everything else is changed by functions of the core only, as the groups say. Other
  * code may read it.
  */
 struct watch {
 	struct watch_rule rule;
+	struct planner_wake wake; /* it has to be current while watch_needs_wake() */
 	/* Room for second opinions, which the caller owns, and watch_carry() passes on. It is needed
 	 * from the order of a burst towards DOWN on. NULL: none are wanted. */
 	struct second_opinions *opinions;
@@ -235,6 +250,7 @@ struct watch {
 	struct damper *damper;    /* likewise */
 	enum monitor_state state; /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
 	bool explained;           /* alerts about probes replace the regional alert */
+	bool has_votes;           /* some seat has a fresh vote */
 
 	/* Set by the caller after a start, until enough probes have reported. Meanwhile no alert
 	 * opens or closes and no burst begins. The caller calls watch_tick() when it ends. */
@@ -276,6 +292,7 @@ struct watch {
 		bool is_reported : 1;  /* the regional alert has said so */
 		bool informs_only : 1; /* the open regional alert has reported such a fault */
 	} shared;
+	bool is_disputed; /* a dispute holds back a confirmation */
 
 	/* The fingerprint of the last confirmed lead; 0: none. The caller keeps it for later watches of the monitor. */
 	uint32_t confirmed_certificate;
@@ -284,8 +301,6 @@ struct watch {
 	uint8_t pace; /* enum confirm_pace */
 	int64_t paced_at_ms;
 	int64_t steady_since_ms; /* since when the scheduled checks contradict `down`; 0: they do not */
-
-	int64_t disputed_since_ms; /* dispute.c; 0: no dispute holds back a confirmation */
 
 	/* Timers towards an alert: alerting.c starts and stops them. 0: the condition is not
 	 * met. */
@@ -339,6 +354,8 @@ struct watch_action {
 	int64_t started_at_ms; /* OPEN: when the cause began */
 	int64_t ended_at_ms;   /* CLOSE: when it ended; 0: it goes on under another alert */
 	int64_t held_ms;       /* OPEN: for how long the alert was held back, for any reason */
+	/* CHANGE: since then the failure is a worse one than before; 0: it is the same. */
+	int64_t worse_since_ms;
 	/* ORDER_BURST: rounds to run. OPEN and CLOSE: rounds that confirmed it; 0: scheduled votes
 	 * did. */
 	int rounds;
@@ -383,6 +400,12 @@ size_t watch_notes_size(const struct watch *w);
 void watch_set_notes(struct watch *w, struct watch_notes *notes);
 /* The notes of W; NULL: it has the read-only ones. */
 struct watch_notes *watch_notes(const struct watch *w);
+static inline const struct watch_timing *watch_timing(const struct watch *w)
+{
+	return &((const struct watch_notes *)(const void *)w->slot)->timing;
+}
+/* Whether the next evaluation may read `wake`. A healthy monitor saves its caller the lookup. */
+bool watch_needs_wake(const struct watch *w);
 /* Whether the notes say anything that can still have an effect. */
 bool watch_needs_notes(const struct watch *w, int64_t now_ms);
 /*
@@ -486,14 +509,16 @@ bool watch_is_looking(const struct watch *w);
 /* Whether the down alert of W still waits for a new confirmation after a parent's outage or a
  * maintenance. */
 bool watch_is_released(const struct watch *w);
+/* Whether a parent or a maintenance holds back the outage of W, or did until its newest checks. */
+bool watch_is_blocked(const struct watch *w);
+/* Whether W explains the failures of its children: it is down, or too few seats vote to confirm that. */
+bool watch_holds_children(const struct watch *w);
 
 /* How long nothing may change before flapping ends. */
 int64_t watch_calm_ms(const struct watch_rule *rule);
 struct damping watch_damping(const struct watch_rule *rule);
 /* The number of changes between up and down in the flapping window that ends at NOW_MS. */
 int watch_changes(const struct watch *w, int64_t now_ms);
-/* Whether the monitor was down for five minutes within the last fifteen, in outages of any length. */
-bool watch_is_mostly_down(const struct watch *w, int64_t now_ms);
 /* The scheduled checks of voter INDEX in the failures window that ends at NOW_MS. */
 struct failure_sum watch_failures(const struct watch *w, int index, int64_t now_ms);
 

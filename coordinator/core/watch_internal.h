@@ -18,6 +18,7 @@ struct evaluation {
 	/* One bit for each voter that freshly says down, or that the target works. */
 	uint64_t down, working;
 	struct watch_actions *actions;
+	struct watch_action *reported[ALERT_VOTED_COUNT]; /* by alerting_report(); NULL: nothing */
 };
 _Static_assert(VOTERS_MAX <= 64, "a bit for each voter");
 
@@ -157,8 +158,10 @@ bool certificate_alert_is_idle(const struct watch *w);
 void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- unjudged.c */
+/* How long missing votes are awaited before an outage is reported without them. */
+int64_t unjudged_patience_ms(const struct watch *w);
 /* The severity that the undetermined alert should have; NONE: it is not due. */
-enum severity unjudged_severity(const struct watch *w, const struct evaluation *s);
+enum severity unjudged_severity(struct watch *w, const struct evaluation *s);
 
 /* ---- alerting.c: states and alerts */
 void alerting_apply(struct watch *w, struct evaluation *s);
@@ -169,8 +172,6 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 int alerting_reason(const struct watch *w, const struct evaluation *s, bool down);
 /* While W is held: leaves PENDING if possible, which opens no alert. */
 void alerting_learn(struct watch *w, struct evaluation *s);
-/* While W is held: restarts all timers that lead to an alert. */
-void alerting_rest(struct watch *w);
 void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 #endif

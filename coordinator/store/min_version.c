@@ -120,6 +120,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_ACCEPTED, "", SINCE_ANY},
 	{STORE_MAIL_BUDGET, "", SINCE_ANY},
 	{STORE_PROOFS, "", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "", SINCE_ANY},
 };
 // clang-format on
 const size_t stored_fields_n = ARRAY_LEN(stored_fields);

@@ -37,8 +37,11 @@ static void order_voter(struct watched_monitor *wd, const struct watch_action *a
 
 static void order_burst(struct watched_monitor *wd, const struct watch_action *action)
 {
-	if (!bursts_afford(wd,
-		    &(struct burst_cost){BUDGET_CONFIRMATION, action->rounds, BURST_ALL_VOTERS})) {
+	/* The rechecks of a large outage must not use up the confirmations of other monitors. */
+	enum budget_purpose purpose =
+		wd->w->burst.rechecks ? BUDGET_MASS_FLIP : BUDGET_CONFIRMATION;
+
+	if (!bursts_afford(wd, &(struct burst_cost){purpose, action->rounds, BURST_ALL_VOTERS})) {
 		wd->v->counts.bursts_denied++;
 		wd->denied_at_ms = clock_now_ms();
 		watch_deny_burst(wd->w, wd->denied_at_ms);
@@ -237,6 +240,8 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 			action->started_at_ms ? clock_to_wall_ms(action->started_at_ms) : UNSET,
 		.ended_wall_ms = action->ended_at_ms ? clock_to_wall_ms(action->ended_at_ms) : 0,
 		.held_ms = action->held_ms,
+		.worse_wall_ms =
+			action->worse_since_ms ? clock_to_wall_ms(action->worse_since_ms) : 0,
 		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, number, now_ms),
 		.observed = action->type == WATCH_CLOSE
 				    ? NULL /* the alert keeps that of the failure */
@@ -368,6 +373,16 @@ void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject
 		.severity = wd->w->slot[kind].severity,
 		.reason = watch_reason(wd->w, kind, clock_now_ms())};
 	with_facts(wd, &wd->entry->m, &action, alerts_restate);
+}
+
+void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms)
+{
+	struct watched_monitor *wd = verdicts_find(arg, subject);
+
+	if (!wd || !watch_notes(wd->w))
+		return;
+	recheck_request(wd->w, at_ms);
+	verdicts_evaluate(wd);
 }
 
 static bool review_some(void *arg)

@@ -174,12 +174,6 @@ json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t
 	return list;
 }
 
-static bool is_refused(const struct vote *vote)
-{
-	return vote->verdict == VERDICT_DOWN &&
-	       (vote->refusal != REFUSAL_NONE || vote->reason == REASON_HTTP_CHALLENGE);
-}
-
 bool evidence_blocked(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
 {
 	struct ballot ballots[VOTERS_MAX];
@@ -189,7 +183,7 @@ bool evidence_blocked(const struct watched_monitor *wd, int64_t number, int64_t 
 	choose_votes(wd, &number, &now_ms);
 	count(wd, number, now_ms, ballots, fates, &tally);
 	for (int i = 0; i < wd->w->n_voters; i++)
-		if (fates[i] == FATE_COUNTED && !is_refused(&ballots[i].vote))
+		if (fates[i] == FATE_COUNTED && !vote_is_ban(&ballots[i].vote))
 			return false;
 	return tally.split == 0 && quorum_decide(&wd->w->rule.quorum, &tally) == DECISION_DOWN;
 }
@@ -404,7 +398,7 @@ static json_t *explain_sentence(
 			return json_sprintf("NOT CONFIRMED: %d of %d seats say down, but second "
 					    "opinions leave fewer than the %d that are needed.",
 				t->down, rule->seats, rule->down);
-		if (wd->w->disputed_since_ms != 0)
+		if (wd->w->is_disputed)
 			return json_sprintf(
 				"NOT CONFIRMED: %d of %d seats say down, but another seat "
 				"reaches the target.",

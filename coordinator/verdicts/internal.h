@@ -89,7 +89,6 @@ struct watched_monitor {
 	int64_t state_since_wall_ms;
 	int64_t restarted_wall_s; /* when the coordinator started; 0 after the first state, and for later monitors */
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
-	int64_t asked_at_ms;  /* when verdicts_confirm_down() last let the voters check */
 	bool is_unjudged;     /* it is part of counted->unjudged */
 
 	/* Mass flips: changed by mass_flip.c. */
@@ -129,6 +128,7 @@ struct watched_monitor {
 	int64_t gap_until_s;
 	int64_t down_from_s; /* the ledger has the outage from then on; only with gap_until_s */
 
+	uint64_t stored_timing;    /* a fingerprint of what timing_store.c has stored; 0: nothing */
 	struct baseline *baseline; /* of baselines.c; NULL without alert.unusual */
 
 	struct watched_monitor *prev, *next; /* neighbours in verdicts.ready */
@@ -275,6 +275,8 @@ json_t *carry_out_labels(const struct monitor *m);
 struct alert_condition carry_out_condition(void *arg, const struct id *subject);
 /* Their alert_restate_fn. */
 void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject);
+/* An alert_recheck_fn; ARG is the verdicts. */
+void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms);
 /* Begins a review of the open alerts, which sends later steps and reminders. */
 void carry_out_reminders(struct verdicts *v);
 
@@ -350,7 +352,7 @@ void parents_hold(struct watched_monitor *wd, int64_t now_ms);
 const struct id *parents_down(struct watched_monitor *wd);
 /* After WD was evaluated: asks for checks of its parents, and evaluates its children if their
  * parent has changed. */
-void parents_follow(struct watched_monitor *wd, bool was_down, bool was_looking);
+void parents_follow(struct watched_monitor *wd, bool held_children, bool was_looking);
 /* Describes what holds back the alerts of WD: {"by", "since", "case", "words"}. JSON null: nothing
  * does. */
 json_t *parents_explain(struct watched_monitor *wd);
@@ -458,6 +460,8 @@ void maintenance_now_leave(struct watched_monitor *wd);
 /* ---- ledger.c */
 /* After WD was evaluated at NOW_MS: notes its state if it has changed. */
 void ledger_follow(struct watched_monitor *wd, int64_t now_ms);
+/* The batch for one more write, which is submitted within a second; borrowed. */
+struct store_batch *ledger_batch(struct verdicts *v);
 /* The monitor is paused or disabled from now on; or it is removed, and no longer watched. */
 void ledger_pause(struct verdicts *v, const struct id *monitor);
 void ledger_leave(struct verdicts *v, const struct id *monitor);

@@ -44,7 +44,7 @@ static void submit(struct verdicts *v, enum store_mode mode)
 	v->n_notes = 0;
 }
 
-static struct store_batch *notes(struct verdicts *v)
+struct store_batch *ledger_batch(struct verdicts *v)
 {
 	if (v->n_notes >= NOTES_MAX)
 		submit(v, STORE_EVENTUALLY);
@@ -59,7 +59,7 @@ static void note(struct verdicts *v, const struct id *monitor, enum ledger_state
 {
 	struct store_span span = {*monitor, from_s, (int)state, alert_case};
 
-	store_begin_span(notes(v), &span);
+	store_begin_span(ledger_batch(v), &span);
 	if (v->follow)
 		v->follow(v->follow_arg, monitor, from_s, state);
 }
@@ -72,7 +72,7 @@ void verdicts_follow_ledger(struct verdicts *v, ledger_fn fn, void *arg)
 
 void verdicts_write_ledger(struct verdicts *v, store_done_fn done, void *arg)
 {
-	store_beat(notes(v), v->ledger_wall_s);
+	store_beat(ledger_batch(v), v->ledger_wall_s);
 	store_submit(v->c->store, v->notes, STORE_EVENTUALLY, done, arg);
 	v->notes = NULL;
 	v->n_notes = 0;
@@ -199,7 +199,7 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 		fill_gap(wd, state, changed && !wd->w->down);
 	if (state == wd->written) {
 		if (alert_case && !wd->written_case)
-			store_name_span(notes(wd->v), &wd->id, alert_case);
+			store_name_span(ledger_batch(wd->v), &wd->id, alert_case);
 		wd->written_case |= alert_case != NULL;
 		return;
 	}
@@ -234,7 +234,7 @@ static void note_paused(struct verdicts *v)
 
 static void begin(struct verdicts *v)
 {
-	store_end_spans(notes(v));
+	store_end_spans(ledger_batch(v));
 	submit(v, STORE_EVENTUALLY);
 	if (v->follow)
 		v->follow(v->follow_arg, NULL, v->ledger_wall_s, LEDGER_NOT_WATCHED);
@@ -264,7 +264,7 @@ void ledger_session(struct verdicts *v, int64_t now_ms)
 		log_warning(
 			"ledger.gap passed_s=%lld detail=\"the clock was changed, or this machine was stopped; this time counts as not monitored\"",
 			(long long)passed_s);
-		store_beat(notes(v), v->ledger_wall_s);
+		store_beat(ledger_batch(v), v->ledger_wall_s);
 		begin(v);
 		walk_start(v, WALK_LEDGER, begin_one, NULL);
 	}
@@ -273,7 +273,7 @@ void ledger_session(struct verdicts *v, int64_t now_ms)
 		return;
 	/* A beat alone may be lost: the next one says the same. */
 	enum store_mode mode = v->notes ? STORE_EVENTUALLY : STORE_OR_FAIL;
-	store_beat(notes(v), now_s);
+	store_beat(ledger_batch(v), now_s);
 	submit(v, mode);
 	v->beat_at_ms = now_ms;
 }
@@ -282,7 +282,7 @@ void ledger_stop(struct verdicts *v)
 {
 	if (!v->started && !v->notes)
 		return;
-	store_beat(notes(v), wall_s());
+	store_beat(ledger_batch(v), wall_s());
 	submit(v, STORE_EVENTUALLY);
 }
 

@@ -11,6 +11,7 @@
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/pictures.h"
 #include "coordinator/verdicts/second_opinions.h"
+#include "coordinator/verdicts/timing_store.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -60,6 +61,7 @@ static void watched_free(struct watched_monitor *wd)
 
 static void withdraw_alerts(struct watched_monitor *wd, const char *why)
 {
+	timing_store_remove(wd);
 	if (wd->w && wd->w->down)
 		alerts_note_outage(wd->v->c->alerts, &wd->id, false);
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
@@ -343,6 +345,8 @@ static void restore_alert(void *arg, const struct alert *alert)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
 		alerts_note_outage(v->c->alerts, &subject, true);
+	if (kind == ALERT_DOWN)
+		watch_notes(wd->w)->timing.worsening.is_mild = alert->reason.blocked;
 	if (kind == ALERT_FAILURES)
 		watch_notes(wd->w)->share.has_alert = alert->reason.unconfirmed;
 	if (kind == ALERT_REGIONAL && alert->reason.unconfirmed)
@@ -385,8 +389,10 @@ void verdicts_start(struct verdicts *v)
 		baselines_changed(wd);
 	}
 	agreements_load(v);
-	alerts_set_conditions(v->c->alerts, carry_out_condition, carry_out_restate, v);
+	alerts_set_conditions(
+		v->c->alerts, carry_out_condition, carry_out_restate, carry_out_recheck, v);
 	alerts_each_lasting(v->c->alerts, SUBJECT_MONITOR, restore_alert, v);
+	timing_store_load(v);
 	probe_health_load(v);
 	HASH_ITER (hh, v->watched, wd, next)
 		verdicts_evaluate(wd);
@@ -400,7 +406,7 @@ void verdicts_free(struct verdicts *v)
 	struct watched_monitor *wd, *next;
 	struct probe_record *s, *s_next;
 
-	alerts_set_conditions(v->c->alerts, NULL, NULL, NULL);
+	alerts_set_conditions(v->c->alerts, NULL, NULL, NULL, NULL);
 	ledger_stop(v);
 	forecasts_stop(v);
 	traces_clear(v);

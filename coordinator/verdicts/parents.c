@@ -178,13 +178,14 @@ static void list_held(struct watched_monitor *wd)
 	wd->listed = alerts_hold_back(wd->v->c->alerts, ALERT_DOWN, &which->id, entry->m.name);
 }
 
-void parents_follow(struct watched_monitor *wd, bool was_down, bool was_looking)
+void parents_follow(struct watched_monitor *wd, bool held_children, bool was_looking)
 {
 	if (wd->n_ancestors > 0) {
 		ask_parents(wd);
 		list_held(wd);
 	}
-	if (wd->is_ancestor && (was_down != wd->w->down || was_looking != watch_is_looking(wd->w)))
+	if (wd->is_ancestor && (held_children != watch_holds_children(wd->w) ||
+				       was_looking != watch_is_looking(wd->w)))
 		tell_children(wd);
 }
 

@@ -142,7 +142,7 @@ static bool are_current(const struct watch *w)
 		return false;
 	if (w->down)
 		return w->confirmed_first == w->opinions->first_round;
-	return w->disputed_since_ms != 0 ||
+	return w->is_disputed ||
 	       (w->burst.goal == BURST_DOWN && w->burst.first_round == w->opinions->first_round);
 }
 

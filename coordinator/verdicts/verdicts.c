@@ -18,6 +18,7 @@
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
+#include "coordinator/verdicts/timing_store.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -87,7 +88,10 @@ static void evaluate(struct watched_monitor *wd)
 	int64_t now_ms = clock_now_ms(), next_ms;
 	bool was_turning = wd->w->turning;
 	bool was_down = wd->w->down, was_looking = watch_is_looking(wd->w);
+	bool held_children = watch_holds_children(wd->w);
 
+	if (watch_needs_wake(wd->w))
+		wd->w->wake = alerts_wake_after(wd->v->c->alerts, &wd->entry->m);
 	seating_acquire_notes(wd);
 	overtake_walks(wd);
 	maintenance_now_judge(wd, now_ms);
@@ -108,7 +112,8 @@ static void evaluate(struct watched_monitor *wd)
 	maintenance_now_follow(wd);
 	ledger_follow(wd, now_ms);
 	mass_flips_follow(wd, was_turning, now_ms);
-	parents_follow(wd, was_down, was_looking);
+	timing_store_follow(wd, now_ms);
+	parents_follow(wd, held_children, was_looking);
 	seating_release_notes(wd, now_ms);
 	if (next_ms == INT64_MAX)
 		timer_stop(&wd->timer);

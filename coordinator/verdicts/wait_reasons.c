@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/wait_reasons.h"
 
 #include "coordinator/core/confirm_pace.h"
+#include "coordinator/core/dispute.h"
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/internal.h"
@@ -226,7 +227,7 @@ static void hold_opinions(struct watched_monitor *wd, int64_t now_ms, struct wai
 
 static bool is_shared(const struct watch *w, int64_t now_ms)
 {
-	return w->shared.has_held && now_ms < w->disputed_since_ms + SHARED_FAULT_WAIT_MS &&
+	return w->shared.has_held && now_ms < dispute_since(w) + SHARED_FAULT_WAIT_MS &&
 	       shared_fault_now(w, now_ms).place != SHARED_NOTHING;
 }
 
@@ -236,7 +237,7 @@ static void hold_shared(struct watched_monitor *wd, int64_t now_ms, struct wait_
 
 	if (!is_shared(wd->w, now_ms))
 		return;
-	h->until_ms = wd->w->disputed_since_ms + SHARED_FAULT_WAIT_MS;
+	h->until_ms = dispute_since(wd->w) + SHARED_FAULT_WAIT_MS;
 	h->words = mem_printf(
 		"the failing seats share one %s, and a seat outside it reaches the target: the down alert "
 		"opens if they still fail in %s",
@@ -261,7 +262,7 @@ static void hold_overruled(struct watched_monitor *wd, int64_t now_ms, struct wa
 				   "the target (quorum.second_opinion)");
 		return;
 	}
-	h->until_ms = wd->w->disputed_since_ms + DISPUTE_MAX_MS;
+	h->until_ms = dispute_since(wd->w) + DISPUTE_MAX_MS;
 	h->words =
 		mem_printf("other probes reached the target, so the down alert opens only if the "
 			   "seats still fail in %s",
@@ -272,10 +273,10 @@ static void hold_dispute(struct watched_monitor *wd, int64_t now_ms, struct wait
 {
 	char left[SPAN_SIZE];
 
-	if (wd->w->disputed_since_ms == 0 || wd->w->rule.dispute_ms == 0 || is_overruled(wd->w) ||
+	if (!wd->w->is_disputed || wd->w->rule.dispute_ms == 0 || is_overruled(wd->w) ||
 		is_shared(wd->w, now_ms))
 		return;
-	h->until_ms = wd->w->disputed_since_ms + wd->w->rule.dispute_ms;
+	h->until_ms = dispute_since(wd->w) + wd->w->rule.dispute_ms;
 	h->words = mem_printf(
 		"a seat still reaches the target, and a network path or a ban could cause the failures: the down "
 		"alert opens if new checks still fail in %s (quorum.dispute)",
@@ -299,9 +300,9 @@ static void hold_backoff(struct watched_monitor *wd, int64_t now_ms, struct wait
 	const struct watch *w = wd->w;
 	char left[SPAN_SIZE];
 
-	if (w->burst.goal != BURST_NONE || w->unanswered || w->backoff_ms == 0 ||
-		w->disputed_since_ms != 0 || !confirm_pace_allows_bursts(w) ||
-		w->calm_since_ms != 0 || w->no_burst_before_ms <= now_ms)
+	if (w->burst.goal != BURST_NONE || w->unanswered || w->backoff_ms == 0 || w->is_disputed ||
+		!confirm_pace_allows_bursts(w) || w->calm_since_ms != 0 ||
+		w->no_burst_before_ms <= now_ms)
 		return;
 	h->until_ms = w->no_burst_before_ms;
 	h->words = mem_printf(

@@ -106,16 +106,18 @@ static void note_message(void *arg, enum routed_channel channel, int64_t sent_ms
 
 static void play_site(const struct site *site, struct rng *rng, struct score scores[RULES])
 {
-	struct routing routings[ARRAY_LEN(quorums)];
 	struct sent sent[RULES] = {0};
 
 	for (size_t i = 0; i < ARRAY_LEN(singles); i++)
 		single_play(site, &singles[i].rule, rng, &sent[i]);
-	for (size_t i = 0; i < ARRAY_LEN(quorums); i++)
-		routings[i] = (struct routing){.wake_after_ms = quorums[i].wake_after_ms,
+	const struct rng start = *rng; /* each rule gets the same times of checks */
+	for (size_t i = 0; i < ARRAY_LEN(quorums); i++) {
+		struct routing routing = {.wake_after_ms = quorums[i].wake_after_ms,
 			.outdated = note_message,
 			.arg = &sent[ARRAY_LEN(singles) + i]};
-	seats_play(site, rng, routings, ARRAY_LEN(quorums));
+		*rng = start;
+		seats_play(site, rng, &routing);
+	}
 	for (size_t i = 0; i < RULES; i++)
 		score_site(&scores[i], site, &sent[i]);
 }

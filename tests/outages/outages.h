@@ -79,7 +79,7 @@ void single_play(
 
 /* ---- seats.c */
 
-/* Plays the site once with three probes and the default settings, for N routings. */
-void seats_play(const struct site *s, struct rng *rng, struct routing *routings, size_t n);
+/* Plays the site with three probes and the default settings. */
+void seats_play(const struct site *s, struct rng *rng, struct routing *routing);
 
 #endif

@@ -40,7 +40,9 @@ static void open_alert(struct routed_alert *a, const struct watch_action *action
 /* An outage is critical even while its severity is unknown. */
 static void change_alert(struct routed_alert *a, const struct watch_action *action)
 {
-	a->alert.got_worse = action->kind != ALERT_DOWN && action->severity == SEVERITY_CRITICAL;
+	a->alert.got_worse = action->worse_since_ms > a->sent_ms[PAGER] ||
+			     (action->kind != ALERT_DOWN && action->severity == SEVERITY_CRITICAL &&
+				     a->alert.severity != SEVERITY_CRITICAL);
 	a->alert.severity = action->severity;
 	a->alert.has_news = true;
 }
@@ -70,24 +72,26 @@ static void take(struct routing *r, const struct watch_action *action, int64_t n
 	}
 }
 
-static int64_t plan(
-	struct routing *r, struct routed_alert *a, const struct watch *w, int64_t now_ms)
+static int64_t plan(struct routing *r, struct routed_alert *a, struct watch *w, int64_t now_ms)
 {
 	const struct planner_routing routing = {.targets = channels,
 		.n_targets = CHANNELS,
 		.regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS,
-		.wake = {r->wake_after_ms != UNSET, r->wake_after_ms}};
+		.wake = w->wake};
 	struct planner_mark marks[CHANNELS];
-	struct outage outage = outage_of(w, 0, now_ms);
-	bool is_of_outage = alert_traits(a->alert.kind)->stands_for_down && outage_is_down(&outage);
 
-	a->alert.outage = outage;
+	a->alert.outage = outage_of(w, 0, now_ms);
 	a->alert.informs_only = informs_only(w, a->alert.kind);
 	a->alert.blind = a->alert.kind == ALERT_UNDETERMINED;
-	a->alert.began_wall_ms = is_of_outage ? outage.since_at_ms : a->started_at_ms;
+	a->alert.began_wall_ms = a->started_at_ms;
 	a->history.recipients = a->recipients;
 	a->history.clocks = a->clocks;
-	int64_t next_ms = planner_run(&a->alert, &routing, &a->history, marks, now_ms).next_wall_ms;
+	struct planner_result result = planner_run(&a->alert, &routing, &a->history, marks, now_ms);
+	int64_t next_ms = result.next_wall_ms;
+	if (result.recheck_wall_ms != 0) {
+		recheck_request(w, result.recheck_wall_ms);
+		recheck_wake(w, now_ms, &next_ms);
+	}
 	a->alert.has_news = a->alert.got_worse = false;
 	for (size_t i = 0; i < a->history.n_recipients; i++) {
 		const struct planner_recipient *one = &a->recipients[i];
@@ -103,11 +107,12 @@ static int64_t plan(
 	return next_ms;
 }
 
-int64_t routing_follow(struct routing *r, const struct watch *w,
-	const struct watch_actions *actions, int64_t now_ms)
+int64_t routing_follow(
+	struct routing *r, struct watch *w, const struct watch_actions *actions, int64_t now_ms)
 {
 	int64_t next_ms = INT64_MAX;
 
+	w->wake = (struct planner_wake){r->wake_after_ms != UNSET, r->wake_after_ms};
 	r->sent[CHAT] = r->sent[PAGER] = r->opened[CHAT] = r->opened[PAGER] = 0;
 	for (int i = 0; i < actions->n; i++)
 		take(r, &actions->item[i], now_ms);

@@ -29,7 +29,7 @@ struct routing {
 };
 
 /* Follows the ACTIONS of an evaluation of W. Returns when it has to be called again. */
-int64_t routing_follow(struct routing *r, const struct watch *w,
-	const struct watch_actions *actions, int64_t now_ms);
+int64_t routing_follow(
+	struct routing *r, struct watch *w, const struct watch_actions *actions, int64_t now_ms);
 
 #endif

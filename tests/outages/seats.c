@@ -21,8 +21,7 @@ struct report {
 
 struct play {
 	const struct site *site;
-	struct routing *routings;
-	size_t n_routings;
+	struct routing *routing;
 	struct watch *w;
 	struct second_opinions opinions; /* nobody gives one, since there is no spare probe */
 	struct report queue[QUEUE_MAX];  /* the earliest last */
@@ -100,10 +99,8 @@ static void evaluate(struct play *p, int64_t now_ms)
 	p->tick_at_ms = watch_tick(p->w, now_ms, &actions);
 	for (int i = 0; i < actions.n; i++)
 		carry_out_order(p, &actions.item[i], now_ms);
-	for (size_t i = 0; i < p->n_routings; i++) {
-		int64_t at_ms = routing_follow(&p->routings[i], p->w, &actions, now_ms);
-		p->tick_at_ms = at_ms < p->tick_at_ms ? at_ms : p->tick_at_ms;
-	}
+	int64_t at_ms = routing_follow(p->routing, p->w, &actions, now_ms);
+	p->tick_at_ms = at_ms < p->tick_at_ms ? at_ms : p->tick_at_ms;
 }
 
 static void receive(struct play *p)
@@ -153,11 +150,10 @@ static int64_t play_trouble(struct play *p, int64_t at_ms)
 	}
 }
 
-void seats_play(const struct site *s, struct rng *rng, struct routing *routings, size_t n)
+void seats_play(const struct site *s, struct rng *rng, struct routing *routing)
 {
 	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(SEATS)];
-	struct play p = {
-		.site = s, .routings = routings, .n_routings = n, .w = (struct watch *)memory};
+	struct play p = {.site = s, .routing = routing, .w = (struct watch *)memory};
 	int64_t at_ms = 0, fault_ms;
 
 	while ((fault_ms = world_next_fault(s, at_ms)) != INT64_MAX)

@@ -523,6 +523,7 @@ void coordinator_start(struct world *wo)
 		wo->probe[i].available = true;
 	}
 	for (int i = 0; i < wo->s->n_monitors; i++) {
+		wo->monitor[i].hold_until_ms = wo->now_ms + HOLD_MS; /* seating evaluates */
 		coordinator_seat(wo, i, true);
 		record_state(wo, i, STATE_PENDING);
 	}

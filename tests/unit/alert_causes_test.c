@@ -69,7 +69,7 @@ static void start(void)
 	alerts = alerts_new(
 		world->store, (struct notify *)messages /* only the fakes get it */, "http://q");
 	alerts_set_registry(alerts, world->registry);
-	alerts_set_conditions(alerts, condition_of, NULL, NULL);
+	alerts_set_conditions(alerts, condition_of, NULL, NULL, NULL);
 }
 
 static void restart(void)

@@ -101,7 +101,7 @@ static void start(void)
 		world->store, (struct notify *)told /* only the fakes get it */, "http://q");
 	assert_non_null(alerts);
 	alerts_set_registry(alerts, world->registry);
-	alerts_set_conditions(alerts, condition_of, NULL, NULL);
+	alerts_set_conditions(alerts, condition_of, NULL, NULL, NULL);
 }
 
 static void restart(void)

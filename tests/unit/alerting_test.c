@@ -394,7 +394,7 @@ static void test_undetermined_by_disagreement(void **state)
 	}
 }
 
-static void test_hold_restarts_after(void **state)
+static void test_a_hold_does_not_restart_after(void **state)
 {
 	struct kit k;
 
@@ -405,10 +405,8 @@ static void test_hold_restarts_after(void **state)
 	k.w->held = true;
 	kit_tick(&k, k.now_ms + 29000);
 	k.w->held = false;
-	int64_t since_ms = k.now_ms + 1000;
-	assert_string_equal(kit_tick(&k, since_ms), "");
-	assert_string_equal(kit_tick(&k, since_ms + 29999), "");
-	assert_string_equal(kit_tick(&k, since_ms + 30000), "open down critical");
+	assert_string_equal(kit_tick(&k, k.now_ms + 999), "");
+	assert_string_equal(kit_tick(&k, k.now_ms + 1), "open down critical");
 	kit_clear(&k);
 }
 
@@ -506,7 +504,7 @@ int main(void)
 		cmocka_unit_test(test_regional_with_one_honest_voter_is_not_explained),
 		cmocka_unit_test(test_explained_regional_is_promoted_too),
 		cmocka_unit_test(test_undetermined_by_disagreement),
-		cmocka_unit_test(test_hold_restarts_after),
+		cmocka_unit_test(test_a_hold_does_not_restart_after),
 		cmocka_unit_test(test_no_alert_opens_while_a_recovery_is_confirmed),
 		cmocka_unit_test(test_no_alert_opens_while_scheduled_votes_confirm_a_recovery),
 		cmocka_unit_test(test_the_alert_opens_when_a_recovery_fails),

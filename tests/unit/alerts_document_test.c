@@ -212,7 +212,7 @@ static size_t review_all(int64_t wall_ms)
 static void test_many_alerts_are_reviewed_less_often(void **state UNUSED)
 {
 	start();
-	alerts_set_conditions(alerts, condition_cb, NULL, NULL);
+	alerts_set_conditions(alerts, condition_cb, NULL, NULL, NULL);
 	raise_many(REVIEWS_PER_S - 1);
 	int64_t wall_ms = clock_wall_ms() + 1000;
 	assert_int_equal(review_all(wall_ms), REVIEWS_PER_S);
@@ -228,7 +228,7 @@ static void test_the_beginning_of_a_recovery_runs_no_planner(void **state UNUSED
 	int64_t wall_ms = clock_wall_ms() + 1000;
 
 	start();
-	alerts_set_conditions(alerts, condition_cb, NULL, NULL);
+	alerts_set_conditions(alerts, condition_cb, NULL, NULL, NULL);
 	condition.outage.phase = OUTAGE_DOWN;
 	(void)review_all(wall_ms);
 	condition.outage.phase = OUTAGE_ENDING;

@@ -270,8 +270,6 @@ static void test_brief_outages_count_only_in_a_crash_loop(void **state)
 			n++;
 		}
 		assert_int_equal(k.w->slot[ALERT_FLAPPING].open ? n : 0, table[i].flaps_after);
-		assert_int_equal(
-			outage_of(k.w, 0, k.now_ms).mostly_down, table[i].flaps_after != 0);
 		kit_clear(&k);
 	}
 }
@@ -288,15 +286,11 @@ static void test_a_long_outage_counts_alone(void **state)
 	assert_int_equal(watch_changes(k.w, k.now_ms), 0);
 	assert_string_equal(kit_run(&k, k.now_ms + 20000), "open down critical");
 	assert_int_equal(watch_changes(k.w, k.now_ms), 1);
-	assert_false(watch_is_mostly_down(k.w, k.w->down_since_ms + 299999));
-	assert_true(watch_is_mostly_down(k.w, k.w->down_since_ms + 300000));
 	assert_string_equal(turn_after(&k, 300000), "down>up; close down");
 	for (int i = 0; i < 3; i++) {
 		assert_string_equal(turn_after(&k, 10000), "up>down");
 		assert_string_equal(turn_after(&k, 10000), "down>up");
 	}
-	assert_true(watch_is_mostly_down(k.w, k.now_ms));
-	assert_false(watch_is_mostly_down(k.w, k.now_ms + 660000));
 	kit_clear(&k);
 }
 

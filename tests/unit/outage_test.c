@@ -35,6 +35,11 @@ static const char *turn(struct kit *k, const char *letters)
 	return kit_run(k, k->now_ms + 1000);
 }
 
+static bool is_disputed(const struct kit *k)
+{
+	return now(k).clock.failing_at_ms != 0 && now(k).clock.certain_at_ms == 0;
+}
+
 static void test_disputed(void **state UNUSED)
 {
 	struct kit k;
@@ -42,15 +47,18 @@ static void test_disputed(void **state UNUSED)
 	start(&k);
 	turn(&k, "DDD");
 	turn(&k, "DDU");
-	assert_false(now(&k).is_disputed); /* the user has chosen the quorum */
+	assert_false(is_disputed(&k)); /* the user has chosen the quorum */
 	k.w->rule.dispute_ms = 60000;
-	assert_true(now(&k).is_disputed);
-	kit_all(&k, 0, "DUU");
-	assert_true(now(&k).is_disputed);
+	turn(&k, "DDU");
+	assert_false(is_disputed(&k)); /* the third seat has just failed itself */
+	for (int i = 0; i < 12; i++)
+		turn(&k, "DDU");
+	assert_true(is_disputed(&k));
 	k.w->voter[0].scheduled.reason = REASON_HTTP_STATUS;
-	assert_false(now(&k).is_disputed);
+	kit_tick(&k, k.now_ms);
+	assert_false(is_disputed(&k));
 	turn(&k, "DDD");
-	assert_false(now(&k).is_disputed);
+	assert_false(is_disputed(&k));
 	kit_clear(&k);
 }
 

@@ -114,6 +114,8 @@ static const struct planner_step only_ana[] = {{0, TO(HOOK, ANA)}};
 static const struct planner_step three[] = {
 	{0, TO(CHAT, ANA)}, {MINUTE_MS, TO(BEN)}, {10 * MINUTE_MS, TO(CHO)}};
 
+#define BEGAN_MS (ZERO_WALL_MS - 20 * SECOND_MS)
+#define WATCHED  .is_watched = true, .has_votes = true, .rechecked_at_ms = INT64_MAX
 #define INFORMED "0 hook opening, 0 chat opening, 0 push opening"
 #define AT_ONCE  INFORMED "!, 0 ana opening!"
 #define LATER    INFORMED ", 100 push waking!, 100 ana opening!"
@@ -149,13 +151,18 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = INFORMED ", 100 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .ana_kinds = 1U << ALERT_SLOW},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .uninformed = true},
 		{.sent = "0 hook opening", ALERT_CERTIFICATE, SEVERITY_WARNING, .informs_only = true, .uninformed = true},
-		{.sent = INFORMED ", 460 push waking!, 460 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage.is_disputed = true},
-		{.sent = "0 hook opening, 100 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage.is_disputed = true, .uninformed = true},
-		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .outage.is_disputed = true, .unset = true},
-		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.is_disputed = true},
-		{.sent = INFORMED, ALERT_FLAPPING, SEVERITY_CRITICAL},
-		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage.phase = OUTAGE_DOWN},
-		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage.mostly_down = true},
+		{.sent = INFORMED ", 460 push waking!, 460 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}},
+		{.sent = "0 hook opening, 100 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}, .uninformed = true},
+		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}, .unset = true},
+		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}},
+		{.sent = INFORMED, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED}},
+		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS}}},
+		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS - 100 * SECOND_MS}}},
+		{.sent = INFORMED, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {.is_watched = true, .clock = {BEGAN_MS, BEGAN_MS}, .rechecked_at_ms = BEGAN_MS + 119999}},
+		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage = {WATCHED}},
+		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage = {WATCHED}, .route_kinds = 1U << ALERT_UNDETERMINED},
+		{.sent = "", ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_kinds = 1U << ALERT_DOWN},
+		{.sent = "0 chat opening, 0 push opening, 100 push waking!, 100 ana opening!", ALERT_UNDETERMINED, SEVERITY_CRITICAL, .blind = true, .route_kinds = 1U << ALERT_DOWN},
 		{.sent = "0 hook opening, 900 chat opening, 900 push opening", ALERT_REGIONAL, SEVERITY_WARNING},
 		{.sent = "0 hook opening, 280 chat opening, 280 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.is_target_fault = true},
 		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true},

@@ -55,6 +55,7 @@ static const struct {
 	{STORE_MAILING, "statuspages/mailing.c", "void mailing_store("},
 	{STORE_CLOCK_KIND, "store/retention_clock.c", "json_t *retention_clock_encode("},
 	{STORE_ACCEPTED, "verdicts/agreements.c", "void accept_value("},
+	{STORE_OUTAGE_CLOCK, "verdicts/timing_store.c", "} members[] = {"},
 	{STORE_PROOFS, "verdicts/proofs_store.c", "json_t *proofs_json("},
 	{STORE_QUARANTINE, "verdicts/quarantine_state.c", "json_t *case_json("},
 	{STORE_QUARANTINE, "verdicts/quarantine_state.c", "json_t *quarantine_json("},

@@ -179,7 +179,7 @@ static void test_hold_learns_what_is_up_already(void **state)
 	kit_clear(&k);
 }
 
-static void test_hold_cancels_a_burst_and_restarts_the_timers(void **state)
+static void test_hold_cancels_a_burst_but_restarts_no_timer(void **state)
 {
 	struct kit k;
 
@@ -197,7 +197,7 @@ static void test_hold_cancels_a_burst_and_restarts_the_timers(void **state)
 	assert_string_equal(kit_tick(&k, k.now_ms + 10000), "burst 3+2");
 	kit_clear(&k);
 
-	/* undetermined and regional: the time under hold does not count */
+	/* undetermined and regional: the time under hold counts */
 	kit_start_up(&k);
 	k.now_ms += 20000;
 	kit_says(&k, 1, 0, 'D');
@@ -205,10 +205,7 @@ static void test_hold_cancels_a_burst_and_restarts_the_timers(void **state)
 	k.w->held = true;
 	assert_string_equal(kit_tick(&k, k.now_ms + 500000), "");
 	k.w->held = false;
-	int64_t since_ms = k.now_ms + 1;
-	assert_string_equal(kit_tick(&k, since_ms), "");
-	assert_string_equal(kit_run(&k, since_ms + 119999), "");
-	assert_string_equal(kit_run(&k, since_ms + 120000), "open undetermined unknown");
+	assert_string_equal(kit_tick(&k, k.now_ms + 1), "open undetermined unknown");
 	kit_clear(&k);
 }
 
@@ -405,7 +402,7 @@ int main(void)
 		cmocka_unit_test(test_heard_all),
 		cmocka_unit_test(test_hold),
 		cmocka_unit_test(test_hold_learns_what_is_up_already),
-		cmocka_unit_test(test_hold_cancels_a_burst_and_restarts_the_timers),
+		cmocka_unit_test(test_hold_cancels_a_burst_but_restarts_no_timer),
 		cmocka_unit_test(test_restored_down_closes_only_by_a_burst),
 		cmocka_unit_test(test_restored_down_that_is_still_down),
 		cmocka_unit_test(test_restored_others),

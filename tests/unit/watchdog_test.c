@@ -85,7 +85,7 @@ static void open_world(const char *type, const char *keys)
 	notify_set_times(s->notify, &outbox_times_standard);
 	w.c.alerts = alerts_new(w.c.store, s->notify, "http://q");
 	alerts_offer_to_outbox(w.c.alerts);
-	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL);
+	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL, NULL);
 	(void)alerts_listen(w.c.alerts, on_event, NULL);
 	w.c.heartbeats = heartbeats_new(w.c.loop, s->curl, worked_at_ms, NULL);
 	heartbeats_configure(

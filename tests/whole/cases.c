@@ -172,6 +172,8 @@ static void step_case(struct judge *j, struct case_file *c)
 		.reminds = monitor && j->world.set.option[OPTION_REMIND],
 		.delay_s = c->kind == KIND_REGIONAL ? REGIONAL_DELAY_S : 0};
 
+	if (c->kind == KIND_UNDETERMINED) /* for people, a critical one is an outage too */
+		s.due_as.down = cause->shown >= LEVEL_CRITICAL ? MAYBE : NO;
 	if (cause->unsuspended_s < j->now_s - SLACK_S ||
 		(c->taken == YES && c->taken_s < j->now_s - SLACK_S))
 		s.runs = NO;

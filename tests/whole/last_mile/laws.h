@@ -42,6 +42,7 @@ struct trouble {
 	bool open, down, acknowledged;
 	bool covered; /* it was acknowledged from its start */
 	int opened_s, started_s, closed_s, worse_s;
+	int earlier_s;    /* so much of earlier outages may count towards wake_after */
 	unsigned reasons; /* a bit for each finding that it has had */
 	int ack_may_s;    /* when somebody acknowledged it in the API */
 	int ack_due_s; /* when a key acknowledged it; NEVER: the log has shown that, or no key did */

@@ -50,7 +50,7 @@ static bool has_begun(const struct court *c, const struct trouble *t, enum way w
 		return t->down || way == WAY_PAGER || t->delay_s + slack_s >= REGIONAL_DELAY_S;
 	if (!t->down)
 		return way == WAY_PAGER && (slack_s > 0 || c->now_s >= t->started_s + WAKE_AFTER_S);
-	return c->now_s + slack_s >= t->started_s + WAKE_AFTER_S;
+	return c->now_s + slack_s + (slack_s > 0 ? t->earlier_s : 0) >= t->started_s + WAKE_AFTER_S;
 }
 
 int needs_step(const struct court *c, int monitor, enum way way, bool surely)
@@ -87,12 +87,27 @@ bool needs_has_report(const struct court *c)
 
 /* ---- events of the log */
 
+/* An outage that was too short to wake is forgotten in four times its length. */
+static int left_of(const struct trouble *before, int started_s)
+{
+	if (!before->case_id[0])
+		return 0;
+	int lasted_s = before->down ? before->closed_s - before->started_s : 0;
+	int level_s = before->earlier_s + lasted_s;
+	int left_s = (level_s < WAKE_AFTER_S ? level_s : WAKE_AFTER_S) -
+		     (started_s - before->closed_s) / 4;
+
+	return left_s > 0 && lasted_s < WAKE_AFTER_S + 2 * SLACK_S ? left_s : 0;
+}
+
 static void open_alert(struct court *c, struct trouble *t, const json_t *body)
 {
 	struct trouble before = *t;
 
 	*t = (struct trouble){.open = true,
 		.closed_s = before.closed_s,
+		.earlier_s =
+			left_of(&before, message_second(value_text(body, "data.started_at", ""))),
 		.ack_may_s = NEVER,
 		.ack_due_s = NEVER,
 		.worse_s = c->now_s,
@@ -257,6 +272,8 @@ void needs_pass_second(struct court *c)
 			advance(&t->informing, !t->handled_at_stop);
 		if (has_begun(c, t, WAY_YUKI_PHONE, 0))
 			advance(&t->waking, !t->handled_at_stop);
+		else if (t->earlier_s > 0 && has_begun(c, t, WAY_YUKI_PHONE, 1))
+			advance(&t->waking, false);
 		t->delay_s++;
 	}
 }

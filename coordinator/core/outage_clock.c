@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: MIT
+/* Instants before the start of this machine are negative, so 0 ("none") must not be compared with them. */
+#include "coordinator/core/outage_clock.h"
+
+#include "coordinator/core/dispute.h"
+#include "coordinator/core/second_opinion.h"
+#include "coordinator/core/shared_fault.h"
+#include "coordinator/core/unjudged.h"
+#include "coordinator/core/watch_internal.h"
+
+/* A gauge drains so many times slower than it fills. */
+#define FAILING_DRAIN 1
+#define CERTAIN_DRAIN 4
+
+static bool is_after(int64_t at_ms, int64_t other_ms)
+{
+	return at_ms != 0 && (other_ms == 0 || at_ms > other_ms);
+}
+
+static int64_t newer(int64_t a_ms, int64_t b_ms)
+{
+	return is_after(a_ms, b_ms) ? a_ms : b_ms;
+}
+
+static int64_t lesser(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* ---- one gauge */
+
+static int64_t left_ms(const struct outage_gauge *g, int drain, int64_t at_ms)
+{
+	return g->level_ms == 0 ? 0
+				: g->level_ms - lesser(g->level_ms, (at_ms - g->until_ms) / drain);
+}
+
+static int64_t zero_at(const struct outage_gauge *g, int drain)
+{
+	if (g->from_ms == 0)
+		return 0;
+	int64_t at_ms = g->from_ms - left_ms(g, drain, g->from_ms);
+	return at_ms != 0 ? at_ms : -1;
+}
+
+/* SINCE_MS is what the checks show. Late results can move it back, but not into the previous filling. */
+static void fill(struct outage_gauge *g, int64_t since_ms, int64_t now_ms)
+{
+	if (!is_after(since_ms, g->until_ms))
+		since_ms = now_ms;
+	if (g->from_ms == 0 || since_ms < g->from_ms)
+		g->from_ms = since_ms;
+}
+
+static void stop(struct outage_gauge *g, int drain, int64_t at_ms)
+{
+	if (g->from_ms == 0)
+		return;
+	at_ms = newer(at_ms, g->from_ms);
+	*g = (struct outage_gauge){.until_ms = at_ms, .level_ms = at_ms - zero_at(g, drain)};
+}
+
+/* ---- reading */
+
+struct outage_reading outage_clock_read(const struct watch *w)
+{
+	const struct outage_clock *c = &watch_timing(w)->clock;
+
+	return (struct outage_reading){
+		zero_at(&c->failing, FAILING_DRAIN), zero_at(&c->certain, CERTAIN_DRAIN)};
+}
+
+int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms)
+{
+	int64_t extra_ms = lesser((DISPUTED_WAKE_TIMES - 1) * wait_ms, DISPUTED_EXTRA_MAX_MS);
+
+	if (reading.failing_at_ms == 0)
+		return INT64_MAX;
+	return lesser(reading.failing_at_ms + wait_ms + extra_ms,
+		reading.certain_at_ms != 0 ? reading.certain_at_ms + wait_ms : INT64_MAX);
+}
+
+bool outage_clock_is_empty(const struct watch *w, int64_t now_ms)
+{
+	const struct outage_clock *c = &watch_timing(w)->clock;
+
+	return c->failing.from_ms == 0 && left_ms(&c->failing, FAILING_DRAIN, now_ms) == 0 &&
+	       left_ms(&c->certain, CERTAIN_DRAIN, now_ms) == 0;
+}
+
+int64_t outage_clock_wait_ms(const struct watch *w)
+{
+	return w->wake.after_ms > w->rule.after_ms ? w->wake.after_ms : w->rule.after_ms;
+}
+
+/* ---- what the votes say */
+
+static bool is_overruled(const struct watch *w)
+{
+	return w->rule.opinions == OPINIONS_DECIDE && w->opinions && w->opinions->overruled;
+}
+
+/* A voter that has just failed itself is poor evidence that the target works: that is how an overload looks. */
+static bool is_witness(const struct watch *w, const struct watch_voter *v)
+{
+	return v->failing.last_ms == 0 ||
+	       v->scheduled.started_at_ms - v->failing.last_ms > 2 * watch_fresh_ms(&w->rule);
+}
+
+/* Whether no seat is a witness for the target, or one sees an error that no path can cause. */
+static bool is_certain(const struct watch *w, const struct evaluation *s)
+{
+	bool has_witness = false;
+
+	for (int i = 0; i < w->n_voters; i++) {
+		if (s->fate[i] != FATE_COUNTED)
+			continue;
+		if (evaluation_says(s, i, false))
+			has_witness |= is_witness(w, &w->voter[i]);
+		else if (!dispute_is_doubtful(&s->ballot[i].vote))
+			return true;
+	}
+	return !has_witness || w->rule.dispute_ms == 0;
+}
+
+/* Without a quorum, the outage begins when the last voting seat fails, unless a seat has reached the target since. */
+static int64_t failing_since(const struct watch *w, const struct evaluation *s)
+{
+	int64_t since_ms = w->onset_ms;
+
+	if (w->down)
+		return w->down_since_ms;
+	for (int i = 0; w->onset_ms == 0 && i < w->n_voters; i++)
+		if (evaluation_says(s, i, true))
+			since_ms = newer(w->voter[i].failing.first_ms, since_ms);
+	if (w->onset_ms == 0 && !is_after(since_ms, watch_timing(w)->clock.reached_at_ms))
+		return s->now_ms;
+	return outage_times_limit(w, since_ms);
+}
+
+static void note_checks(const struct watch *w, struct outage_clock *c)
+{
+	for (int i = 0; i < w->n_voters; i++) {
+		if (w->voter[i].excluded != EXCLUDED_NOT)
+			continue;
+		c->failed_at_ms = newer(w->voter[i].failing.last_ms, c->failed_at_ms);
+		c->reached_at_ms = newer(w->voter[i].working.last_ms, c->reached_at_ms);
+	}
+}
+
+/* A failed check says nothing about the time after the next one was due. */
+static int64_t failed_until(const struct watch *w, const struct outage_clock *c, int64_t now_ms)
+{
+	return c->failed_at_ms == 0 ? 0 : lesser(now_ms, c->failed_at_ms + w->rule.interval_ms);
+}
+
+static void follow_failure(
+	const struct watch *w, const struct evaluation *s, struct outage_clock *c)
+{
+	bool begins = c->failing.from_ms == 0, is_unanimous = s->working == 0;
+
+	fill(&c->failing, failing_since(w, s), s->now_ms);
+	if (!is_certain(w, s))
+		stop(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
+	else if ((begins && !is_unanimous) || !is_after(c->reached_at_ms, c->failing.from_ms))
+		fill(&c->certain, c->failing.from_ms, s->now_ms);
+	else
+		fill(&c->certain, s->now_ms, s->now_ms);
+}
+
+void outage_clock_follow(struct watch *w, const struct evaluation *s)
+{
+	struct outage_clock *c = &watch_notes(w)->timing.clock;
+	bool fails = s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally);
+
+	if (!fails && !w->down && c->failing.from_ms == 0)
+		return;
+	note_checks(w, c);
+	if (is_overruled(w)) {
+		c->failing = c->certain = (struct outage_gauge){.until_ms = s->now_ms};
+	} else if (fails) {
+		follow_failure(w, s, c);
+	} else if (w->down && !w->has_votes) {
+		fill(&c->failing, s->now_ms, s->now_ms);
+	} else if (w->state != STATE_PENDING || s->decision != DECISION_UNDETERMINED) {
+		stop(&c->failing, FAILING_DRAIN, failed_until(w, c, s->now_ms));
+		stop(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
+	}
+}
+
+/* The limits keep hours of failures that were never confirmed from counting for hours more. */
+void outage_clock_settle(struct watch *w)
+{
+	struct outage_clock *c = &watch_notes(w)->timing.clock;
+
+	if (c->failing.from_ms != 0 || w->down || w->slot[ALERT_DOWN].open ||
+		w->slot[ALERT_FLAPPING].open ||
+		w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
+		return;
+	c->failing.level_ms = c->was_full ? 0 : lesser(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
+	c->certain.level_ms =
+		c->was_full ? 0 : lesser(c->certain.level_ms, outage_clock_wait_ms(w));
+	c->was_full = false;
+}

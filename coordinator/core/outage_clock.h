@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Measures how long a monitor has failed. Pure. The clock reads only votes, so no change of an alert, edit or stall resets it.
+ * The waits of a dispute, of a critical `undetermined` alert and of wake_after all read it.
+ *
+ *   gauge     fills while, of the seats that vote now            drains otherwise   is full after
+ *   --------  -------------------------------------------------  -----------------  -------------
+ *   failing   q fail, or all, or by default more than half       as fast            4 x the wait
+ *   certain   the same, and none disputes it (see is_certain())  4 times slower     the wait
+ *
+ * A wait is over when either gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Without
+ * any vote, a confirmed outage goes on. A clock that has been full is emptied when its outage has no alert any more.
+ */
+#ifndef QUORATE_CORE_OUTAGE_CLOCK_H
+#define QUORATE_CORE_OUTAGE_CLOCK_H
+
+#include "quorate/duration.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Two broken paths often overlap for some minutes, so a disputed outage waits longer. */
+#define DISPUTED_WAKE_TIMES   4
+#define DISPUTED_EXTRA_MAX_MS (10 * MINUTE_MS)
+
+struct outage_gauge {
+	int64_t from_ms;            /* since when it fills; 0: it drains */
+	int64_t until_ms, level_ms; /* the end of the previous filling, and the level then */
+};
+
+/* It is kept in the notes of a watch. An instant of 0 means none. */
+struct outage_clock {
+	struct outage_gauge failing, certain;
+	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
+	bool was_full;
+};
+
+/* For each gauge that fills, when an unbroken outage would have begun to reach its level; otherwise 0. */
+struct outage_reading {
+	int64_t failing_at_ms, certain_at_ms;
+};
+
+struct evaluation;
+struct watch;
+
+struct outage_reading outage_clock_read(const struct watch *w);
+/* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
+int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
+bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
+
+/* ---- for the core */
+
+/* The wait of W itself: wake_after, or alert.after if that is longer. */
+int64_t outage_clock_wait_ms(const struct watch *w);
+/* In each evaluation, after outage_times_follow(). */
+void outage_clock_follow(struct watch *w, const struct evaluation *s);
+/* After an alert may have closed. */
+void outage_clock_settle(struct watch *w);
+
+#endif

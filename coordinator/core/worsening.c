@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/core/worsening.h"
+
+#include "coordinator/core/unjudged.h"
+#include "coordinator/core/watch_internal.h"
+
+/* One evaluation makes at most one event for each alert. */
+static void report(
+	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms)
+{
+	struct watch_action *action = s->reported[kind];
+
+	if (!action) {
+		action = evaluation_act(s, WATCH_CHANGE);
+		action->kind = kind;
+		action->severity = w->slot[kind].severity;
+		action->reason = alerting_reason(w, s, true);
+	}
+	action->worse_since_ms = worse_since_ms;
+}
+
+static bool is_ban(const struct watch *w, const struct evaluation *s)
+{
+	int balance = 0;
+
+	for (int i = 0; i < w->n_voters; i++)
+		if (evaluation_says(s, i, true))
+			balance += vote_is_ban(&s->ballot[i].vote) ? 1 : -1;
+	return balance > 0;
+}
+
+static void follow_down(struct watch *w, struct evaluation *s, struct watch_timing *t)
+{
+	struct worsening *n = &t->worsening;
+	bool is_certain = t->clock.certain.from_ms != 0;
+
+	/* A seat that has not checked since the beginning disputes nothing. */
+	if (s->reported[ALERT_DOWN] && s->reported[ALERT_DOWN]->type == WATCH_OPEN)
+		n->is_mild =
+			is_ban(w, s) || (!is_certain && t->clock.reached_at_ms > w->down_since_ms);
+	n->is_mild &= w->slot[ALERT_DOWN].open;
+	if (!n->is_mild || !is_certain || is_ban(w, s))
+		n->severe_since_ms = 0;
+	else if (n->severe_since_ms == 0 && s->down != 0)
+		n->severe_since_ms = s->now_ms;
+	if (n->severe_since_ms == 0 || w->block != BLOCK_NONE ||
+		!recheck_await(w, n->severe_since_ms + w->wake.after_ms, s->now_ms))
+		return;
+	n->is_mild = false;
+	report(w, s, ALERT_DOWN, n->severe_since_ms);
+}
+
+/* After the first announcement the clock stays full for long, so only the present outage counts. */
+static struct outage_reading unannounced(const struct watch *w, const struct worsening *n)
+{
+	struct outage_reading r = outage_clock_read(w);
+
+	if (n->recovered_at_ms == 0)
+		return r;
+	if (r.failing_at_ms != 0 && r.failing_at_ms < w->down_since_ms)
+		r.failing_at_ms = w->down_since_ms;
+	if (r.certain_at_ms != 0 && r.certain_at_ms < w->down_since_ms)
+		r.certain_at_ms = w->down_since_ms;
+	return r;
+}
+
+static void follow_flapping(struct watch *w, struct evaluation *s, struct worsening *n)
+{
+	if (!w->slot[ALERT_FLAPPING].open) {
+		n->is_announced = false;
+		n->recovered_at_ms = 0;
+	} else if (n->is_announced && !w->down) {
+		n->is_announced = false;
+		n->recovered_at_ms = s->now_ms;
+		report(w, s, ALERT_FLAPPING, 0);
+	} else if (!n->is_announced && w->down && !watch_is_blocked(w)) {
+		struct outage_reading r = unannounced(w, n);
+		bool is_new = n->recovered_at_ms == 0 ||
+			      w->down_since_ms - n->recovered_at_ms >= watch_calm_ms(&w->rule);
+		n->is_announced = recheck_await(
+			w, outage_clock_full_at(r, outage_clock_wait_ms(w)), s->now_ms);
+		if (n->is_announced)
+			report(w, s, ALERT_FLAPPING, is_new ? r.failing_at_ms : 0);
+	}
+}
+
+static void follow_undetermined(struct watch *w, struct evaluation *s, struct worsening *n)
+{
+	n->had_votes = w->slot[ALERT_UNDETERMINED].severity == SEVERITY_UNKNOWN &&
+		       (n->had_votes || w->has_votes);
+	if (!n->had_votes || w->has_votes || w->block != BLOCK_NONE ||
+		!recheck_await(w, unjudged_silent_since(w) + w->wake.after_ms, s->now_ms))
+		return;
+	n->had_votes = false;
+	report(w, s, ALERT_UNDETERMINED, unjudged_silent_since(w));
+}
+
+void worsening_apply(struct watch *w, struct evaluation *s)
+{
+	struct watch_timing *t = &watch_notes(w)->timing;
+
+	if (!w->wake.is_set) {
+		t->worsening = (struct worsening){0};
+		return;
+	}
+	follow_down(w, s, t);
+	follow_flapping(w, s, &t->worsening);
+	follow_undetermined(w, s, &t->worsening);
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+/*
+ * An open alert must not hide a worse failure than the one for which it was routed or acknowledged. Pure. With wake_after, the
+ * alert gets a CHANGE when this has lasted for that time:
+ *
+ *   alert         was about                    and now
+ *   ------------  ---------------------------  -------------------------------------------------
+ *   down          a ban, or a disputed outage  the outage is certain, and no ban; once per alert
+ *   flapping      brief outages                the target is down; its recovery is a CHANGE too
+ *   undetermined  some silent seats            no seat votes
+ *
+ * Long outages of a flapping monitor are one failure, unless they are so far apart that the alert could have closed between them.
+ */
+#ifndef QUORATE_CORE_WORSENING_H
+#define QUORATE_CORE_WORSENING_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* It is kept in the notes of a watch. An instant of 0 means none. */
+struct worsening {
+	int64_t severe_since_ms; /* since when the outage is certain, and no ban */
+	int64_t recovered_at_ms; /* the end of the last outage that the flapping alert announced */
+	bool is_mild;            /* the down alert is about a ban or a disputed outage */
+	bool is_announced;       /* the flapping alert has announced the present outage */
+	bool had_votes;          /* while the undetermined alert was open */
+};
+
+struct evaluation;
+struct watch;
+
+/* Follows the other decisions of an evaluation. */
+void worsening_apply(struct watch *w, struct evaluation *s);
+
+#endif
