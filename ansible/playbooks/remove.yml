@@ -16,12 +16,12 @@
     - name: Choose what each host loses
       ansible.builtin.import_tasks: tasks/remove_scope.yml
 
-# Before the probes are deregistered, so that the backup has them.
+# Before the probes are deregistered, so that the backup has them. A SQLite coordinator is the only host of this play, so its failure ends
+# the run. any_errors_fatal would also end it for an unreachable host that is ignored.
 - name: Backup
   hosts: quorate_coordinator
   become: true
   gather_facts: false
-  any_errors_fatal: true
   tasks:
     - name: Back up the coordinator
       ansible.builtin.include_role:

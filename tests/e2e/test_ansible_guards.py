@@ -50,6 +50,16 @@ def test_ansible_remove_backup(lab: Lab) -> None:
 
 
 @needs(seconds=3)
+def test_ansible_remove_without_coordinator(lab: Lab) -> None:
+    """`remove` goes on to the probes if the coordinator is declared gone, although there can be no backup."""
+    gone = {"ansible_ssh_executable": write(lab.file("ssh"), "#!/bin/sh\nexit 255\n", 0o755), "quorate_probe_region": "tokyo"}
+    inventory = write(lab.file("inventory.json"), json.dumps({"quorate_coordinator": {"hosts": {"server": gone}}, "quorate_probes": {"hosts": {"tokyo-1": gone}}}))
+    done = subprocess.run(["ansible-playbook", "-i", inventory, "quorate.quorate.remove", "-e", "quorate_remove=true quorate_probe_coordinator="],
+                          env=environment(lab), stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    check("tokyo-1 is unreachable" in done.stdout, done.stdout + done.stderr)
+
+
+@needs(seconds=3)
 def test_ansible_downgrade(lab: Lab) -> None:
     """An older version is refused unless it is permitted."""
     rows = (("0.4.0", "0.3.0", False, "failed"), ("0.4.0", "0.3.0", True, "ok"), ("0.10.0", "0.9.0", False, "failed"),
