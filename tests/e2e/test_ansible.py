@@ -32,6 +32,9 @@ def stage_deploy(fleet):
     wall = fleet.hosts["tokyo-1"].sh("systemctl show -p IPAddressDeny -p IPAddressAllow --value quorate-probe").split()
     equal(set(wall), {"127.0.0.0/8", "::1/128", "10.77.0.0/16", "::/0", "0.0.0.0/0"}, "the wall round tokyo's unit")
     equal(fleet.secrets_here(), [], "join strings that stayed on the controller")
+    for name, host in fleet.hosts.items():
+        journal = host.sh("journalctl --no-pager --all -o export | tr -cd '[:print:]'")
+        equal([secret[:6] for secret in fleet.lab.secrets if secret in journal], [], f"secrets in the journal of {name}")
     check("10.77.4.2" not in fleet.hosts["coordinator"].sh("ss -Htn"), "the office is connected without its proxy")
 
 

@@ -102,6 +102,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec
 from ansible_collections.quorate.quorate.plugins.module_utils.plan import diff_of
+from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import UnloggedModule
 
 MEMORY = "/dev/shm"
 NOT_ERRORS = ("quorate: warning: ", "quorate: the coordinator refused this;", "quorate: the coordinator rejected the change;", "… and ")
@@ -179,7 +180,7 @@ def apply(module: AnsibleModule) -> dict[str, Any]:
 def main() -> None:
     # The action plugin turns files and objects into documents. As one text, a document is hidden in logs without its names being
     # masked in the diff.
-    module = AnsibleModule(supports_check_mode=True, required_if=[("prune", True, ("source",))], argument_spec=argument_spec(
+    module = UnloggedModule(supports_check_mode=True, required_if=[("prune", True, ("source",))], argument_spec=argument_spec(
         documents={"type": "list", "elements": "dict", "required": True, "options": {
             "name": {"type": "str", "required": True}, "text": {"type": "str", "required": True, "no_log": True}}},
         source={"type": "str"},

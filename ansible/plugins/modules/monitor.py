@@ -179,8 +179,8 @@ changes:
   elements: dict
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
+from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import UnloggedModule
 
 FIELDS = ("name", "external_id", "organization", "type", "target", "interval", "timeout", "enabled", "service", "memo", "labels", "regions",
           "quorum", "alert", "request", "expect")
@@ -259,8 +259,8 @@ def main():
         expect=dict(type="dict"),
         options=dict(type="dict", no_log=True),
     )
-    module = AnsibleModule(argument_spec=spec, supports_check_mode=True,
-                           required_if=[("state", "present", ("type", "target"))])
+    module = UnloggedModule(argument_spec=spec, supports_check_mode=True,
+                            required_if=[("state", "present", ("type", "target"))])
     try:
         client = Client(module.params)
         module.exit_json(**(present if module.params["state"] == "present" else absent)(client, module))

@@ -90,9 +90,9 @@ import subprocess
 import tempfile
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.record import Record
 from ansible_collections.quorate.quorate.plugins.module_utils.systemd import File, Service, ServiceError, read, write
+from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import UnloggedModule
 
 
 def file_of(option: dict[str, str]) -> File | None:
@@ -194,7 +194,7 @@ def main() -> None:
         validate=dict(type="list", elements="str", required=True),
         restart=dict(type="bool", default=False),
     )
-    module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
+    module = UnloggedModule(argument_spec=spec, supports_check_mode=True)
     try:
         module.exit_json(**configure(module))
     except ServiceError as e:
