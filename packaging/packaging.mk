@@ -68,7 +68,7 @@ previous-packages: hosts
 e2e-upgrade: previous-packages
 	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade hosts_upgrade_postgresql
 e2e-journey: previous-packages
-	$(Q)$(PYTHON) tests/e2e/run.py hosts_journey
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 hosts_journey hosts_journey_ansible
 e2e-ansible: hosts static
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
 	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_after_quickstart ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart ansible_first_time

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """From one server to a fleet, with the manual's own commands on real hosts: `make e2e-journey`.
 
-The server starts with the previous release, and is upgraded before it grows.
+The server starts with the previous release, and is upgraded before it grows. A second journey begins with Ansible, and needs no previous release.
 """
 import json
 import os
@@ -36,39 +36,22 @@ def phrase(page: str, words: str) -> str:
     return found.pop()
 
 
-class Journey:
-    """Three bare hosts, the sites that they will check, a package repository and the receiver of a channel."""
+class World:
+    """The sites that the probes check, the receiver of a channel, and Ansible's controller."""
+    server: Host
+    url: str
+    inventory: dict
 
-    def __init__(self, lab: Lab) -> None:
-        self.lab, self.folder = lab, lab.file("fleet")
-        earlier = os.path.join(Released(versions()[-1]).folder, "packages")
-        self.old, self.new = version_in(earlier), version_in(os.path.join(ROOT, "build/deb"))
-        network = Network(lab)
+    def __init__(self, lab: Lab, sites: dict[str, str]) -> None:
+        self.lab, self.folder, self.network = lab, lab.file("fleet"), Network(lab)
         run("sysctl", "-qw", "net.ipv4.ip_forward=1")
         os.chmod(lab.dir, 0o711)
-        self.server = Host(lab, network, "coordinator")
-        self.manual = OnSqlite(self.server)
-        self.probes = {region: Host(lab, network, f"{region}-1") for region in REGIONS}
-        self.hosts = [self.server, *self.probes.values()]
-        ca, *tls = certificates(lab, names=",".join("DNS:" + name for name in (*SITES, "packages.example.net")))
-        debian, intranet = debian_packages(lab), "".join(f"{address} {name}\n" for name, address in INTRANET.items())
-        for host in self.hosts:
-            furnish(host, debian, ca, intranet if host is self.server else "")
-            host.put("/etc/resolv.conf", f"nameserver {HERE}\n")
-            bring_packages(host, "/home/admin", *([earlier] if host is self.server else []))
-            host.start()
-        self.sites = {name: self.start_site(name, address, tls) for name, address in {**PUBLIC, **INTRANET}.items()}
-        self.serve_names({**PUBLIC, "packages.example.net": HERE, **{f"{host.name}.example.net": host.address for host in self.hosts}})
-        self.release = release(lab, earlier)
-        Nginx(lab, "packages", [server(f"{HERE}:443", f"location /quorate/ {{ alias {self.release}/apt/; }}", tls)]).start((HERE, 443))
+        self.ca, *self.tls = certificates(lab, names=",".join("DNS:" + name for name in (*SITES, "packages.example.net")))
+        self.sites = {name: self.start_site(name, address, self.tls) for name, address in sites.items()}
         self.receiver = Receiver(lab, address=HERE)
         self.seen = 0  # how many of the receiver's messages were expected
-        self.url = f"https://{self.server.address}:7443"
-        self.inventory = yaml.safe_load(block(ANSIBLE, "yaml", "local-1").replace(HOOK, self.receiver.url))
-        self.variables = self.inventory["quorate_coordinator"]["hosts"]["coordinator.example.net"]
+        self.drained: set[str] = set()
         shutil.copytree(os.path.join(ROOT, "ansible/example"), self.folder)
-        for host in self.hosts:
-            host.wait_booted().sh("apt-get update")
 
     def start_site(self, name: str, address: str, tls: list[str]) -> Nginx:
         run("ip", "address", "add", f"{address}/32", "dev", "lo")
@@ -79,8 +62,9 @@ class Journey:
 
     def serve_names(self, records: dict[str, str]) -> None:
         """All other names do not exist, those of the intranet included."""
-        Child(self.lab, "dnsmasq", [shutil.which("dnsmasq"), "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/",
-                                    "--bind-interfaces", f"--listen-address={HERE}", *(f"--host-record={n},{a}" for n, a in records.items())]).start()
+        self.names = Child(self.lab, "dnsmasq", [
+            shutil.which("dnsmasq"), "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/",
+            "--bind-interfaces", f"--listen-address={HERE}", *(f"--host-record={n},{a}" for n, a in records.items())]).start()
         wait_for(lambda: port_open(HERE, 53), "dnsmasq", asserts=False)
 
     def paste(self, script: str, host: Host | None = None) -> str:
@@ -93,30 +77,15 @@ class Journey:
     def ask(self, command: str) -> dict:
         return json.loads(self.server.sh(f"quorate {command} -o json"))
 
-    def site(self, log: str, *options: str, refused: str = "") -> Recap:
+    def play(self, log: str, *argv: str, refused: str = "", **variables: object) -> Recap:
         user, known = ssh_keys(self.lab)
-        for host in self.hosts:  # the controller has no name server
-            self.inventory["quorate_probes"]["hosts"][f"{host.name}.example.net"]["ansible_host"] = host.address
         write(self.folder + "/inventory.yml", json.dumps({**self.inventory, "quorate_cli": {"hosts": {}}, "all": {"vars": {
             "ansible_user": "admin", "ansible_ssh_private_key_file": user, "ansible_python_interpreter": "/usr/bin/python3",
             "ansible_ssh_common_args": f"-o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes",
-            "quorate_packages": self.release, "quorate_packages_cache": os.path.join(HOSTS, "cache")}}}))
-        recap: Recap = playbook(self.lab, self.folder, "site", *options, log=log)
+            "quorate_packages": os.path.join(ROOT, "build/deb"), "quorate_packages_cache": os.path.join(HOSTS, "cache"), **variables}}}))
+        recap: Recap = playbook(self.lab, self.folder, *argv, log=log)
         equal((recap.code != 0, refused in recap.text), (bool(refused), True), f"whether {log} fails, and why: {recap.text[-4000:]}")
         return recap
-
-    def all_up(self) -> dict[str, str]:
-        return {monitor: "up" for monitor in (*re.findall(r"https://\S+", block(QUICKSTART, "sh", "apt install")), *map("http://{}/".format, INTRANET))}
-
-    def wait_votes(self) -> None:
-        """Until each monitor is up by the votes of all regions, or by that of the server's own region if it is in the intranet."""
-        for monitor in self.all_up():
-            regions = ["local"] if ".corp." in monitor else sorted(["local", *REGIONS])
-
-            def voters() -> list[str]:
-                return sorted(vote["region"] for vote in self.ask(f"explain {monitor}")["votes"] if vote["fate"] == "counted")
-            wait_for(lambda: voters() == regions or time.sleep(1), f"the votes of {regions} on {monitor}", 180)
-        check_running(self.server, self.new, self.all_up())
 
     def outage(self, *names: str) -> None:
         """The channel gets the beginning and the end of an outage of these sites, and has got nothing else since the previous one.
@@ -134,12 +103,61 @@ class Journey:
         equal(self.receiver.problems, [], "signatures")
         # An alert about a probe or the coordinator may wait for minutes before it is sent.
         equal(self.ask("status")["alerts"]["open"], 0, "open alerts")
-        equal({probe["standing"] for probe in self.ask("probe list")["items"]}, {"voting"}, "the states of the probes")
+        states = self.states()
+        equal(states, {name: "drained" if name in self.drained else "voting" for name in states}, "the states of the probes")
+
+    def states(self) -> dict[str, str]:
+        return {probe["name"]: probe["standing"] for probe in self.ask("probe list")["items"]}
 
     def messages(self) -> list[tuple[str, str, str]]:
         """Type, kind and site of the messages since the previous outage. One that is about no site has its whole text instead."""
         return [(m.type, m.alert.get("kind", ""), m.alert["monitor"]["name"].split("/")[2] if m.alert.get("monitor") else m.body.decode())
                 for m in self.receiver.messages()[self.seen:]]
+
+
+class Journey(World):
+    """Three bare hosts and a package repository."""
+
+    def __init__(self, lab: Lab) -> None:
+        super().__init__(lab, {**PUBLIC, **INTRANET})
+        earlier = os.path.join(Released(versions()[-1]).folder, "packages")
+        self.old, self.new = version_in(earlier), version_in(os.path.join(ROOT, "build/deb"))
+        self.server = Host(lab, self.network, "coordinator")
+        self.manual = OnSqlite(self.server)
+        self.probes = {region: Host(lab, self.network, f"{region}-1") for region in REGIONS}
+        self.hosts = [self.server, *self.probes.values()]
+        debian, intranet = debian_packages(lab), "".join(f"{address} {name}\n" for name, address in INTRANET.items())
+        for host in self.hosts:
+            furnish(host, debian, self.ca, intranet if host is self.server else "")
+            host.put("/etc/resolv.conf", f"nameserver {HERE}\n")
+            bring_packages(host, "/home/admin", *([earlier] if host is self.server else []))
+            host.start()
+        self.serve_names({**PUBLIC, "packages.example.net": HERE, **{f"{host.name}.example.net": host.address for host in self.hosts}})
+        self.release = release(lab, earlier)
+        Nginx(lab, "packages", [server(f"{HERE}:443", f"location /quorate/ {{ alias {self.release}/apt/; }}", self.tls)]).start((HERE, 443))
+        self.url = f"https://{self.server.address}:7443"
+        self.inventory = yaml.safe_load(block(ANSIBLE, "yaml", "local-1").replace(HOOK, self.receiver.url))
+        self.variables = self.inventory["quorate_coordinator"]["hosts"]["coordinator.example.net"]
+        for host in self.hosts:
+            host.wait_booted().sh("apt-get update")
+
+    def site(self, log: str, *options: str, refused: str = "") -> Recap:
+        for host in self.hosts:  # the controller has no name server
+            self.inventory["quorate_probes"]["hosts"][f"{host.name}.example.net"]["ansible_host"] = host.address
+        return self.play(log, "site", *options, refused=refused, quorate_packages=self.release)
+
+    def all_up(self) -> dict[str, str]:
+        return {monitor: "up" for monitor in (*re.findall(r"https://\S+", block(QUICKSTART, "sh", "apt install")), *map("http://{}/".format, INTRANET))}
+
+    def wait_votes(self) -> None:
+        """Until each monitor is up by the votes of all regions, or by that of the server's own region if it is in the intranet."""
+        for monitor in self.all_up():
+            regions = ["local"] if ".corp." in monitor else sorted(["local", *REGIONS])
+
+            def voters() -> list[str]:
+                return sorted(vote["region"] for vote in self.ask(f"explain {monitor}")["votes"] if vote["fate"] == "counted")
+            wait_for(lambda: voters() == regions or time.sleep(1), f"the votes of {regions} on {monitor}", 180)
+        check_running(self.server, self.new, self.all_up())
 
     def tokens(self) -> list[str]:
         return [read(host.root + "/var/lib/quorate-probe/token") for host in self.hosts]
@@ -237,4 +255,141 @@ def test_hosts_journey(lab: Lab) -> None:
     for step in STEPS:
         began = time.monotonic()
         step(journey)
+        print(f"    {time.monotonic() - began:6.1f} s  {step.__doc__}", flush=True)
+
+
+# ---- the Ansible guide alone
+
+SERVER, TOKYO, FRANKFURT, VIRGINIA = (f"{name}.example.net" for name in ("coordinator", "tokyo-1", "frankfurt-1", "virginia-1"))
+
+
+class Deployment(World):
+    """Four bare hosts, and the inventory of "First deployment"."""
+
+    def __init__(self, lab: Lab) -> None:
+        super().__init__(lab, PUBLIC)
+        self.url, self.outages = f"https://{SERVER}", 0
+        self.inventory = yaml.safe_load(block(ANSIBLE, "yaml", "virginia").replace(HOOK, self.receiver.url))
+        self.inventory["quorate_coordinator"]["vars"] = {"vault_quorate_webhook_secret": self.receiver.secret}
+        self.probes = self.inventory["quorate_probes"]["hosts"]
+        self.hosts = {name: self.boot(name) for name in self.probes}
+        self.boot_server()
+        write(self.folder + "/monitors.yml", json.dumps({"monitors": [{"name": url, "http": url, "interval": "10s"} for url in map("https://{}/".format, SITES)]}))
+
+    def boot(self, name: str) -> Host:
+        """A bare host, which Ansible reaches under NAME from now on."""
+        host = Host(self.lab, self.network, f"{name.split('.')[0]}-{self.network.n}")
+        host.put("/usr/local/share/ca-certificates/laboratory.crt", read(self.ca))
+        host.put("/etc/resolv.conf", f"nameserver {HERE}\n")
+        self.inventory["quorate_coordinator" if name == SERVER else "quorate_probes"]["hosts"][name]["ansible_host"] = host.address
+        host.start().wait_booted()
+        return host
+
+    def boot_server(self) -> None:
+        self.server = self.boot(SERVER)
+        self.serve_names({**PUBLIC, SERVER: self.server.address})
+
+    def guide(self, log: str, words: str, host: str = "", refused: str = "") -> Recap:
+        """Runs the guide's ansible-playbook command that has WORDS."""
+        return self.play(log, *phrase(ANSIBLE, words).replace("HOST", host).removeprefix("ansible-playbook quorate.quorate.").split(), refused=refused)
+
+    def follow(self) -> None:
+        self.server.sh(f"systemd-run --unit=follow -p StandardOutput=append:/var/log/alerts {phrase(ANSIBLE, 'alert follow')}")
+        wait_for(lambda: "following" in self.server.sh("cat /var/log/alerts"), "the stream")
+
+    def verify(self) -> None:
+        """Three regions vote on every site. The outage of the next one reaches the channel and the stream, and nothing else has."""
+        def votes(site: str) -> int:
+            return sum(vote["fate"] == "counted" and vote["verdict"] == "up" for vote in self.ask(f"explain https://{site}/")["votes"])
+        wait_for(lambda: all(votes(site) >= 3 for site in SITES) or time.sleep(1), "three votes on every site", 180)
+        stream, site = self.server.root + "/var/log/alerts", SITES[self.outages % len(SITES)]
+        before = len(read(stream))
+        self.outages += 1
+        self.outage(site)
+        wait_for(lambda: read(stream)[before:].count(f"https://{site}/") >= 2, "both events in the stream")
+
+
+def step_deploy(d: Deployment) -> None:
+    """three regions, five URLs, a channel, the dashboard's link and the stream"""
+    d.play("deploy", "site")
+    d.paste(phrase(ANSIBLE, "channel test"))
+    d.seen += 1
+    equal(len(d.receiver.messages()), 1, "test messages")
+    check(d.url + "/" in d.paste(phrase(ANSIBLE, "quorate dashboard")), "the login link")
+    d.follow()
+
+
+def step_add(d: Deployment) -> None:
+    """a fourth probe, on the coordinator's host"""
+    d.probes[SERVER] = {"quorate_probe_region": "local"}
+    d.guide("add", "probes --limit", SERVER)
+    equal(set(d.states()), set(d.probes), "the probes")
+
+
+def step_drain(d: Deployment) -> None:
+    """a probe is drained, and an upgrade leaves it so"""
+    d.paste(phrase(ANSIBLE, "probe drain").replace("NAME", TOKYO))
+    d.drained = {TOKYO}
+    check("stays drained" in d.play("drained", "upgrade", "--limit", TOKYO).text, "the warning")
+
+
+def step_rebuild(d: Deployment) -> None:
+    """a new host takes over that probe, but only after the old one is shut down"""
+    old, d.hosts[TOKYO] = d.hosts[TOKYO], d.boot(TOKYO)
+    d.guide("too-early", "probes --limit", TOKYO, refused="is connected from another host")
+    old.clean()
+    d.guide("rebuild", "probes --limit", TOKYO)
+    equal(d.states()[TOKYO], "drained", "the rebuilt probe")
+    d.paste(phrase(ANSIBLE, "probe undrain").replace("NAME", TOKYO))
+    d.drained = set()
+
+
+def step_remove(d: Deployment) -> None:
+    """the probe on the coordinator's host is removed"""
+    d.guide("remove", "quorate_remove=true", SERVER)
+    del d.probes[SERVER]
+    equal((set(d.states()), d.server.pid("quorate-probe")), (set(d.probes), 0), "the probes, and the removed one's process")
+
+
+def step_change(d: Deployment) -> None:
+    """one probe gets a provider and one a new name, a region at a time"""
+    d.probes[FRANKFURT]["quorate_probe_provider"] = "another-cloud"
+    d.probes[VIRGINIA]["quorate_probe_name"] = "virginia-2"
+    text = d.play("change", "probes", "--limit", f"{FRANKFURT},{VIRGINIA}").text
+    joins = [re.findall(r"changed: \[(.*)\]", task) for task in text.split("TASK [") if task.startswith("quorate.quorate.probe : Join]")]
+    equal(joins, [[FRANKFURT], [VIRGINIA]], "the hosts that joined in each turn")
+    equal({p["name"]: p.get("provider") for p in d.ask("probe list")["items"]}, {TOKYO: None, FRANKFURT: "another-cloud", "virginia-2": None}, "the probes")
+
+
+def step_restore(d: Deployment) -> None:
+    """the coordinator is removed, and its last backup is restored on a new host"""
+    old, probes = d.server, {p["id"] for p in d.ask("probe list")["items"]}
+    backup = re.findall(r"The backup is (\S+)", d.guide("remove-coordinator", "quorate_remove=true", "quorate_coordinator").text)[0]
+    d.names.stop()
+    d.boot_server()
+    d.guide("new-coordinator", "quorate.site --tags coordinator")
+    shutil.copytree(old.root + backup, d.server.root + "/root/backup")
+    old.clean()
+    d.paste(phrase(ANSIBLE, "restore BACKUP").replace("BACKUP", "/root/backup"))
+    equal(d.play("restored", "site").sum("changed"), 0, "changes after the restore")
+    equal({p["id"] for p in d.ask("probe list")["items"]}, probes, "the probes")
+    d.follow()
+
+
+def step_repair(d: Deployment) -> None:
+    """a probe that does not start with its damaged token joins again"""
+    d.paste(phrase(ANSIBLE, "probe drain").replace("NAME", TOKYO))
+    d.hosts[TOKYO].sh("systemctl stop quorate-probe; : >/var/lib/quorate-probe/token")
+    d.guide("repair", "probes --limit", TOKYO)
+    d.paste(phrase(ANSIBLE, "probe undrain").replace("NAME", TOKYO))
+
+
+@needs("netns", "root", "hosts", "by_name", limit=5400)
+def test_hosts_journey_ansible(lab: Lab) -> None:
+    """A fleet is deployed and changed by the Ansible guide alone. After each step an outage reaches the channel and the stream, and nothing else does."""
+    deployment = Deployment(lab)
+    for step in (step_deploy, step_add, step_drain, step_rebuild, step_remove, step_change, step_restore, step_repair):
+        began = time.monotonic()
+        step(deployment)
+        deployment.verify()
         print(f"    {time.monotonic() - began:6.1f} s  {step.__doc__}", flush=True)
