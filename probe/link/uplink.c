@@ -29,6 +29,8 @@
 /* An earlier request to cut may concern the connection before this one. */
 #define CUT_AFTER_MS  5000
 #define REFUSED_ROUND 3 /* index in the table of pauses: 1 s, then longer */
+/* Without a connection, pauses are 4 s at most. TCP sends nothing in the last 8 s of an attempt, so a probe is back within 15 s. */
+#define FAILED_ROUND 5
 /* While a coordinator stands by, pauses are 1 s at most; when nobody has taken over for a while, 4 s. */
 #define STANDBY_ROUND      3
 #define STANDBY_LATE_ROUND 5
@@ -89,7 +91,9 @@ int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uin
 		t->rounds = REFUSED_ROUND;
 	if (t->standby || t->standbys > 0)
 		shorten(t);
-	return agent_backoff_ms(t->rounds, random);
+	return agent_backoff_ms(
+		end == UPLINK_FAILED && t->rounds > FAILED_ROUND ? FAILED_ROUND : t->rounds,
+		random);
 }
 
 static const char *address(const struct uplink *u)

@@ -63,7 +63,7 @@ void uplink_relist(struct uplink *u);
 
 /* Milliseconds until the next attempt. A round tries each of the N addresses without a pause. The
  * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator stands
- * by. An address whose certificate was turned down is tried twice in a round. RANDOM is any number. */
+ * by or cannot be reached. An address whose certificate was turned down is tried twice in a round. RANDOM is any number. */
 int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uint64_t random);
 
 #endif

@@ -628,7 +628,7 @@ static void the_schedule_of_attempts(void **state)
 		{1,
 			{UPLINK_FAILED, UPLINK_FAILED, UPLINK_FAILED, UPLINK_FAILED, UPLINK_FAILED,
 				UPLINK_FAILED},
-			{300, 300, 1000, 2000, 4000, 8000}, {0}},
+			{300, 300, 1000, 2000, 4000, 4000}, {0}},
 		{2,
 			{UPLINK_FAILED, UPLINK_FAILED, UPLINK_FAILED, UPLINK_FAILED, UPLINK_LOST,
 				UPLINK_FAILED},
@@ -673,7 +673,8 @@ static void the_schedule_of_attempts(void **state)
 		in_a_second += uplink_next_ms(&t, 1, UPLINK_FAILED, 120);
 	assert_true(in_a_second < 1000); /* three attempts in the first second */
 	for (int i = 0; i < 1000; i++)
-		assert_true(uplink_next_ms(&t, 1, UPLINK_FAILED, UINT32_MAX) <= 72000);
+		assert_true(uplink_next_ms(&t, 1, UPLINK_FAILED, UINT32_MAX) <= 4800);
+	assert_in_range(uplink_next_ms(&t, 1, UPLINK_REFUSED, UINT32_MAX), 48000, 72000);
 }
 
 static void addresses_are_split(void **state)
