@@ -46,32 +46,20 @@ static void found_cb(void *arg, enum reason reason, const struct addresses *addr
 	finish(q, reason);
 }
 
-static void start(struct control_query *q, struct resolver *resolver, const char *prefix,
-	const char *suffix, const char *const *zones, int n)
+void control_query_start(struct control_query *q, struct resolver *resolver)
 {
+	static const char *const zones[CONTROL_ZONES] = {"com", "org"};
 	char label[2 * RANDOM_BYTES + 1], name[128];
 	rand_hex(label, RANDOM_BYTES);
 	q->began_at_ms = clock_now_ms();
 	q->failure = REASON_DNS_TIMEOUT;
-	for (int i = 0; i < n; i++) {
-		snprintf(name, sizeof name, "%s%s%s.%s", prefix, label, suffix, zones[i]);
+	for (int i = 0; i < CONTROL_ZONES; i++) {
+		snprintf(name, sizeof name, "quorate-%s.%s", label, zones[i]);
 		q->lookup[i].query = q;
 		q->lookup[i].running =
 			resolver_find(resolver, name, FAMILY_IPV4, found_cb, &q->lookup[i]);
 	}
 	timer_set(&q->timeout, CONTROL_TIMEOUT_MS + resolver_failover_ms(resolver));
-}
-
-void control_query_start(struct control_query *q, struct resolver *resolver)
-{
-	static const char *const zones[CONTROL_ZONES] = {"com", "org"};
-	start(q, resolver, "quorate-", "", zones, CONTROL_ZONES);
-}
-
-void control_query_start_below(
-	struct control_query *q, struct resolver *resolver, const char *const *zones, int n)
-{
-	start(q, resolver, "", "-quorate", zones, n);
 }
 
 void control_query_init(struct control_query *q, struct loop *loop, control_fn done, void *arg)

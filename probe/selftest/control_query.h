@@ -42,9 +42,5 @@ void control_query_init(struct control_query *q, struct loop *loop, control_fn d
 void control_query_clear(struct control_query *q);
 /* DONE is called exactly once, and not before this function returns. */
 void control_query_start(struct control_query *q, struct resolver *resolver);
-/* The same with names below N other ZONES, at most CONTROL_ZONES. Each name begins with its random
- * part, so that in a zone with NSEC one cached denial does not cover them all. */
-void control_query_start_below(
-	struct control_query *q, struct resolver *resolver, const char *const *zones, int n);
 
 #endif

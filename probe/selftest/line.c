@@ -5,7 +5,6 @@
 #include "proto/monitor/monitor.h"
 
 #include <arpa/inet.h>
-#include <ctype.h>
 #include <string.h>
 
 /* ---- addresses and names */
@@ -57,7 +56,7 @@ static const char *first_address(const struct result *r)
 	return r->hops.n > 0 ? hop[0].address : r->address;
 }
 
-bool line_zone(const struct monitor *m, const struct result *r, char out[LINE_ZONE_SIZE])
+bool line_is_used(const struct monitor *m, const struct result *r)
 {
 	char host[MONITOR_HOST_SIZE];
 	struct network network;
@@ -65,15 +64,7 @@ bool line_zone(const struct monitor *m, const struct result *r, char out[LINE_ZO
 	if (!public_network(first_address(r), &network))
 		return false;
 	monitor_destination(m, host, &port);
-	size_t n = strlen(host);
-	if (n > 0 && host[n - 1] == '.')
-		host[n - 1] = '\0';
-	const char *dot = strrchr(host, '.');
-	if (dot == NULL || !isalpha((unsigned char)dot[1]) || strlen(dot + 1) >= LINE_ZONE_SIZE)
-		return false;
-	for (n = 0; dot[n] != '\0'; n++)
-		out[n] = (char)tolower((unsigned char)dot[n + 1]);
-	return true;
+	return strchr(host, '.') != NULL && address_family_of(host) == FAMILY_AUTO;
 }
 
 /* ---- what a result shows */

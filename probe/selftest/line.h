@@ -9,10 +9,6 @@
  *   - the last query has failed, or the check began before the query that ended the failure, and
  *   - during that failure no response has come from the network of such an address, nor from two
  *     other public networks of its family. One other network is not enough: it may be this host's.
- *
- * The queries are for names directly below the top-level domains of public targets. A resolver needs
- * those name servers for the targets anyway, so no further party is involved. A name below a target's
- * own domain would fail together with its DNS provider, and so hide that outage.
  */
 #ifndef QUORATE_PROBE_LINE_H
 #define QUORATE_PROBE_LINE_H
@@ -24,8 +20,7 @@
 #define LINE_EVERY_MS 3600000
 /* A query also serves checks that begin this long after it. This limits the rate of queries without
  * delaying any result, and is too short for a confirmed outage. */
-#define LINE_FRESH_MS  1000
-#define LINE_ZONE_SIZE 64
+#define LINE_FRESH_MS 1000
 
 struct line {
 	bool proven;  /* a query has worked, possibly before a restart */
@@ -47,8 +42,8 @@ struct line {
 
 /* In all functions, R is the result of a check of M that began at BEGAN_AT_MS. */
 
-/* Writes the top-level domain of M's host to OUT. False: the host is no name of a public address. */
-bool line_zone(const struct monitor *m, const struct result *r, char out[LINE_ZONE_SIZE]);
+/* Whether M's host is a name of a public address. */
+bool line_is_used(const struct monitor *m, const struct result *r);
 /* Notes the outcome of the query that began at BEGAN_AT_MS. */
 void line_tested(struct line *l, bool worked, int64_t began_at_ms);
 /* Notes a response. Returns whether it is a new sign that the failure is over. */

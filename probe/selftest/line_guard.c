@@ -9,27 +9,24 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* A zone is dropped when no target has had it for longer than the longest interval. */
-#define ZONE_KEPT_MS (25 * INT64_C(3600000))
-#define FILE_SIZE    (CONTROL_ZONES * LINE_ZONE_SIZE + 1)
-#define FAULT        "the probe's own line is down: its control query, which worked before, fails too"
+/* The queries end when no check has used the line for longer than the longest interval. */
+#define UNUSED_MS (25 * INT64_C(3600000))
+/* The file lists the zones of the query. Those of 0.4.0 can be local ones, which prove nothing. */
+#define PROOF     "com\norg\n"
+#define FILE_SIZE 256
+#define FAULT     "the probe's own line is down: its control query, which worked before, fails too"
 
 struct line_guard {
 	struct resolver *resolver;
 	struct line_guard_hooks hooks;
 	struct line line;
 	enum self_test reported;
-	struct zone {
-		char name[LINE_ZONE_SIZE];
-		int64_t seen_at_ms;
-	} zone[CONTROL_ZONES];
-	int n_zones;
+	bool is_used, is_saved;
+	int64_t used_at_ms;
 	char *path;
-	char saved[FILE_SIZE]; /* the content of the file */
 	struct held held;
 	struct control_query query;
 	struct timer next;
@@ -37,56 +34,27 @@ struct line_guard {
 	bool urgent; /* the next query is not to wait for its time */
 };
 
-/* ---- zones */
-
-static void note_zone(struct line_guard *g, const char *name, int64_t now_ms)
-{
-	int i = 0;
-	while (i < g->n_zones && strcmp(g->zone[i].name, name) != 0)
-		i++;
-	if (i == CONTROL_ZONES)
-		return;
-	if (i == g->n_zones) {
-		snprintf(g->zone[g->n_zones++].name, LINE_ZONE_SIZE, "%s", name);
-		g->urgent = true;
-	}
-	g->zone[i].seen_at_ms = now_ms;
-}
-
-static void drop_old_zones(struct line_guard *g, int64_t now_ms)
-{
-	for (int i = g->n_zones - 1; i >= 0; i--)
-		if (now_ms - g->zone[i].seen_at_ms > ZONE_KEPT_MS)
-			g->zone[i] = g->zone[--g->n_zones];
-	if (g->n_zones == 0)
-		g->line = LINE_NEW;
-}
+/* ---- the file */
 
 static void load(struct line_guard *g)
 {
 	char *text = file_read_text(g->path, O_NONBLOCK, FILE_SIZE), *rest;
 	if (text == NULL)
 		return;
-	snprintf(g->saved, sizeof g->saved, "%s", text);
-	for (char *name = strtok_r(text, "\n", &rest); name; name = strtok_r(NULL, "\n", &rest))
-		if (name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-")] == '\0' &&
-			strlen(name) < LINE_ZONE_SIZE)
-			note_zone(g, name, clock_now_ms());
-	g->line.proven = g->n_zones > 0;
+	for (char *zone = strtok_r(text, "\n", &rest); zone; zone = strtok_r(NULL, "\n", &rest))
+		g->line.proven |= strcmp(zone, "com") == 0 || strcmp(zone, "org") == 0;
+	g->is_used = g->is_saved = g->line.proven;
+	g->used_at_ms = clock_now_ms();
 	free(text);
 }
 
 static void save(struct line_guard *g)
 {
-	char text[FILE_SIZE] = "";
-	size_t n = 0;
-	for (int i = 0; i < g->n_zones; i++)
-		n += (size_t)snprintf(text + n, sizeof text - n, "%s\n", g->zone[i].name);
-	if (strcmp(text, g->saved) == 0)
+	if (g->is_saved == g->line.proven)
 		return;
-	memcpy(g->saved, text, sizeof text);
+	g->is_saved = g->line.proven;
 	/* Waiting for the disk would delay the running checks. */
-	if (file_replace_text(g->path, text, 0600, FILE_NO_SYNC) == -1)
+	if (file_replace_text(g->path, g->line.proven ? PROOF : "", 0600, FILE_NO_SYNC) == -1)
 		log_warning("probe.line file=%s error=%s", log_quote(g->path),
 			log_quote(strerror(errno)));
 }
@@ -114,7 +82,7 @@ static void report(struct line_guard *g)
 
 static void plan(struct line_guard *g)
 {
-	if (g->running || !g->enabled || g->n_zones == 0)
+	if (g->running || !g->enabled || !g->is_used)
 		return;
 	int64_t wait_ms = g->urgent || g->held.n > 0
 				  ? 0
@@ -125,12 +93,9 @@ static void plan(struct line_guard *g)
 static void start_cb(void *arg)
 {
 	struct line_guard *g = arg;
-	const char *zones[CONTROL_ZONES];
-	for (int i = 0; i < g->n_zones; i++)
-		zones[i] = g->zone[i].name;
 	g->running = true;
 	g->urgent = false;
-	control_query_start_below(&g->query, g->resolver, zones, g->n_zones);
+	control_query_start(&g->query, g->resolver);
 }
 
 static void outcome_cb(void *arg, const struct control_outcome *outcome)
@@ -140,7 +105,9 @@ static void outcome_cb(void *arg, const struct control_outcome *outcome)
 	line_tested(&g->line, outcome->reason == REASON_OK, g->query.began_at_ms);
 	held_release_begun(&g->held, g->query.began_at_ms + LINE_FRESH_MS);
 	if (outcome->reason == REASON_OK && g->held.n == 0) {
-		drop_old_zones(g, clock_now_ms());
+		g->is_used = clock_now_ms() - g->used_at_ms <= UNUSED_MS;
+		if (!g->is_used)
+			g->line = LINE_NEW;
 		save(g);
 	}
 	report(g);
@@ -161,9 +128,11 @@ void line_guard_take(
 	struct line_guard *g, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	int64_t began_at_ms = ended_at_ms - take->duration_ms;
-	char zone[LINE_ZONE_SIZE];
-	if (g->enabled && line_zone(job->monitor, take, zone))
-		note_zone(g, zone, ended_at_ms);
+	if (g->enabled && line_is_used(job->monitor, take)) {
+		g->urgent |= !g->is_used;
+		g->is_used = true;
+		g->used_at_ms = ended_at_ms;
+	}
 	g->urgent |= line_note(&g->line, job->monitor, take, began_at_ms);
 	if (g->enabled && line_awaits(&g->line, job->monitor, take, began_at_ms))
 		held_add(&g->held, job, take, ended_at_ms);

@@ -4,7 +4,7 @@
  * query at the start, hourly, and before the silence of a public target becomes a vote. Until a check
  * has led to a public address by a name, it sends nothing.
  *
- * Once a query has worked, its zones are kept in the file `line` of the state folder. So a probe that
+ * That a query has worked is kept in the file `line` of the state folder. So a probe that
  * starts while its line is down does not take its network for a closed one.
  */
 #ifndef QUORATE_PROBE_LINE_GUARD_H

@@ -9,7 +9,11 @@
 
 #include <stdlib.h>
 
-#define UNTESTED "the lookup failed, and the probe could not test its own resolver"
+#define UNTESTED   "the lookup failed, and the probe could not test its own resolver"
+#define RECOVERING "the probe's own resolver is still recovering from a failure"
+/* A resolver's back-off grows with the length of the failure, and so does the time that it gets. */
+#define RECOVERY_MIN_MS 5000
+#define RECOVERY_MAX_MS 60000
 
 struct resolver_guard {
 	struct resolver *resolver;
@@ -18,6 +22,11 @@ struct resolver_guard {
 	struct held held;
 	struct control_query query;
 	struct control_outcome last; /* of the last query that has ended */
+	/* The last series of failed queries: its first and last one, and the query that has worked since. */
+	struct {
+		struct control_outcome outcome; /* REASON_OK: there was none */
+		int64_t first_ms, last_ms, over_at_ms;
+	} failure;
 	struct timer next;
 	bool running, tested, flushing;
 };
@@ -44,11 +53,29 @@ const char *resolver_guard_fault(const struct control_outcome *outcome, const st
 	}
 }
 
+/* Whether the last failure explains R, although the control query works again. */
+static bool is_recovering(const struct resolver_guard *g, const struct monitor *m,
+	const struct result *r, int64_t ended_at_ms)
+{
+	if (g->failure.outcome.reason == REASON_OK || !resolver_guard_fault(&g->failure.outcome, r))
+		return false;
+	int64_t recovery_ms = g->failure.last_ms - g->failure.first_ms + RECOVERY_MIN_MS;
+	/* No query is sent while look-ups succeed, so the one that worked may be much later. */
+	int64_t over_at_ms = g->failure.last_ms + m->interval_ms;
+	if (over_at_ms > g->failure.over_at_ms)
+		over_at_ms = g->failure.over_at_ms;
+	return ended_at_ms - r->duration_ms - over_at_ms <
+	       (recovery_ms < RECOVERY_MAX_MS ? recovery_ms : RECOVERY_MAX_MS);
+}
+
 static void release_cb(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	struct resolver_guard *g = arg;
-	g->judged(g->arg, job, take, ended_at_ms,
-		g->tested && !g->flushing ? resolver_guard_fault(&g->last, take) : UNTESTED);
+	const char *fault =
+		g->tested && !g->flushing ? resolver_guard_fault(&g->last, take) : UNTESTED;
+	if (fault == NULL && is_recovering(g, job->monitor, take, ended_at_ms))
+		fault = RECOVERING;
+	g->judged(g->arg, job, take, ended_at_ms, fault);
 }
 
 static void plan(struct resolver_guard *g)
@@ -69,11 +96,18 @@ static void start_cb(void *arg)
 static void outcome_cb(void *arg, const struct control_outcome *outcome)
 {
 	struct resolver_guard *g = arg;
-	if (outcome->reason != REASON_OK && g->last.reason == REASON_OK)
-		log_warning(
-			"probe.control_query state=failed reason=%s", reason_code(outcome->reason));
-	else if (outcome->reason == REASON_OK && g->last.reason != REASON_OK)
+	if (outcome->reason != REASON_OK) {
+		if (g->last.reason == REASON_OK) {
+			log_warning("probe.control_query state=failed reason=%s",
+				reason_code(outcome->reason));
+			g->failure.first_ms = g->query.began_at_ms;
+		}
+		g->failure.outcome = *outcome;
+		g->failure.last_ms = g->query.began_at_ms;
+	} else if (g->last.reason != REASON_OK) {
 		log_info("probe.control_query state=ok");
+		g->failure.over_at_ms = g->query.began_at_ms;
+	}
 	g->last = *outcome;
 	g->tested = true;
 	g->running = false;
@@ -107,7 +141,8 @@ struct resolver_guard *resolver_guard_new(
 		.judged = judged,
 		.arg = arg,
 		.held = {.release = release_cb, .arg = g},
-		.last = {.reason = REASON_OK}};
+		.last = {.reason = REASON_OK},
+		.failure.outcome.reason = REASON_OK};
 	control_query_init(&g->query, loop, outcome_cb, g);
 	timer_init(&g->next, loop, start_cb, g);
 	return g;

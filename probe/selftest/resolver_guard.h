@@ -3,6 +3,9 @@
  * Keeps a probe from voting when its own resolver is at fault. A result whose look-up failed is held
  * until a control query (control_query.h) that began after it has ended. One query serves all held
  * results. The guard needs no configuration, and sends nothing while look-ups succeed.
+ *
+ * A resolver recovers zone by zone: it caches failures, and backs off from each silent name server
+ * (RFC 9520). So a failed control query also explains the look-ups that fail soon after it works again.
  */
 #ifndef QUORATE_PROBE_RESOLVER_GUARD_H
 #define QUORATE_PROBE_RESOLVER_GUARD_H

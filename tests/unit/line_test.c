@@ -196,7 +196,7 @@ static void a_dead_server_is_reported_without_delay(void **state)
 		test_settle(s->loop);
 		assert_int_equal(s->votes, i + 2);
 	}
-	assert_in_range(questions(s) - before, 1, 10);
+	assert_in_range(questions(s) - before, 1, 10 * CONTROL_ZONES);
 }
 
 static void a_closed_network_keeps_its_votes(void **state)
@@ -285,24 +285,24 @@ static void queries_are_hourly_while_there_are_public_names(void **state)
 	assert_int_equal(questions(s), 0);
 	assert_true(votes(s, REASON_OK, SHOP));
 	test_advance(s->loop, 2 * LINE_EVERY_MS + 1000);
-	assert_int_equal(questions(s), 3);
+	assert_int_equal(questions(s), 3 * CONTROL_ZONES);
 	test_advance(s->loop, 48 * LINE_EVERY_MS);
-	assert_in_range(questions(s), 26, 27);
+	assert_in_range(questions(s), 26 * CONTROL_ZONES, 27 * CONTROL_ZONES);
 }
 
-static void the_zone_is_the_top_level_domain(void **state UNUSED)
+/* A router denies names below its own domain without the Internet. */
+static void a_local_zone_in_the_file_proves_nothing(void **state)
 {
-	static const char *const cases[][2] = {{"www.shop.co.TEST:443", "test"},
-		{"shop.example.:443", "example"}, {"shop:443", ""}, {SHOP, ""},
-		{"[2001:db8::1]:443", ""}};
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct job *job = job_of(cases[i][0]);
-		struct result r = result_of(REASON_OK, SHOP);
-		char zone[LINE_ZONE_SIZE];
-		assert_string_equal(line_zone(job->monitor, &r, zone) ? zone : "", cases[i][1]);
-		result_clear(&r);
-		job_unref(job);
-	}
+	struct stage *s = *state;
+	char path[64];
+	snprintf(path, sizeof path, "%s/line", s->dir);
+	resolver_gives(s, SERVFAIL);
+	assert_int_equal(file_replace_text(path, "lan\n", 0600, 0), 0);
+	restart(s);
+	assert_true(votes(s, REASON_TCP_TIMEOUT, SHOP));
+	assert_int_equal(file_replace_text(path, "lan\ncom\n", 0600, 0), 0);
+	restart(s);
+	assert_false(votes(s, REASON_TCP_TIMEOUT, SHOP));
 }
 
 #define STAGED(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -320,7 +320,7 @@ int main(void)
 		STAGED(a_damaged_file_is_ignored),
 		STAGED(a_disabled_guard_changes_nothing),
 		STAGED(queries_are_hourly_while_there_are_public_names),
-		cmocka_unit_test(the_zone_is_the_top_level_domain),
+		STAGED(a_local_zone_in_the_file_proves_nothing),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -37,6 +37,7 @@ static void the_rule(void **state UNUSED)
 struct stage {
 	struct loop *loop;
 	struct dns dns;
+	struct dns_entry names[1];
 	struct resolver *resolver;
 	struct resolver_guard *guard;
 	int votes, faults, wanted;
@@ -55,11 +56,9 @@ static void judged_cb(void *arg, struct job *job UNUSED, struct result *take,
 /* The name server responds to every query with RCODE. */
 static void stage_open(struct stage *s, int rcode)
 {
-	static struct dns_entry names[1];
-	names[0] = (struct dns_entry){NULL, NULL, NULL, rcode};
-	*s = (struct stage){.loop = loop_new()};
+	*s = (struct stage){.loop = loop_new(), .names = {{.rcode = rcode}}};
 	log_set_level(LOG_LEVEL_ERROR);
-	dns_start(&s->dns, names);
+	dns_start(&s->dns, s->names);
 	s->resolver = resolver_new_with(s->loop, s->dns.conf, s->dns.port);
 	s->guard = resolver_guard_new(s->loop, s->resolver, judged_cb, s);
 }
@@ -80,7 +79,7 @@ static void take(struct stage *s, enum reason reason, bool server)
 		.interval_ms = 60000,
 		.request = mem_alloc(sizeof(struct request)),
 		.expect = mem_alloc(sizeof(struct expect))};
-	struct result r = {.verdict = VERDICT_DOWN, .reason = (int)reason, .duration_ms = 60000};
+	struct result r = {.verdict = VERDICT_DOWN, .reason = (int)reason};
 	if (server) {
 		m.request->server = mem_strdup("192.0.2.53");
 		r.address = mem_strdup("192.0.2.53:53");
@@ -131,11 +130,42 @@ static void an_untested_result_is_no_vote(void **state UNUSED)
 	stage_close(&s);
 }
 
+/* Whether a look-up that fails AFTER_S from now is a vote. */
+static bool votes_after(struct stage *s, int64_t after_s)
+{
+	test_advance(s->loop, after_s * 1000);
+	s->votes = s->faults = 0;
+	take(s, REASON_DNS_SERVFAIL, false);
+	test_advance_until(s->loop, s->votes + s->faults == 1);
+	test_settle(s->loop);
+	return s->votes == 1;
+}
+
+static void a_resolver_gets_time_to_recover(void **state UNUSED)
+{
+	static const struct {
+		int failed_s, quiet_s, recovery_s;
+	} cases[] = {{2, 2, 10}, {22, 2, 30}, {600, 50, 60}, {600, 130, 0}};
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct stage s;
+		int recovery_s = 0;
+		stage_open(&s, 2);
+		assert_false(votes_after(&s, 0));
+		assert_false(votes_after(&s, cases[i].failed_s));
+		s.names[0].rcode = 3;
+		while (recovery_s < 100 && !votes_after(&s, recovery_s ? 10 : cases[i].quiet_s))
+			recovery_s += 10;
+		assert_int_equal(recovery_s, cases[i].recovery_s);
+		stage_close(&s);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_rule),
 		cmocka_unit_test(one_query_serves_all_results),
+		cmocka_unit_test(a_resolver_gets_time_to_recover),
 		cmocka_unit_test(other_failures_are_not_held),
 		cmocka_unit_test(an_untested_result_is_no_vote),
 	};
