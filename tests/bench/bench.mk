@@ -7,6 +7,7 @@
 ## make bench T=unusual DATA=DIR  needless warnings and found slowdowns of alert.unusual on recorded round trips (writes no figures)
 ## make bench T=replay DATA=DIR  doubtful alerts when the losses of the same recorded paths are played through the core
 ## make bench T=outages DATA=DIR  wake-ups when recorded outages of real sites are played through the core and the planner
+## make bench T=arena   pages of quorate and Prometheus for the same failures (needs root; SEEDS="1 2" MINUTES=50 BIN=DIR RECORDS=DIR)
 ## make bench T=learning  what it costs to learn the limits of 10,000 monitors (needs root; writes no figures)
 ## make bench-bounds    the tests that have bounds on real time, with these bounds enforced
 ## make bench-load      100,000 monitors for ten minutes with faults: is each acknowledged result stored? (MONITORS=1000 SECONDS=60: less)
@@ -14,10 +15,11 @@
 ## make bench-churn     do memory, descriptors and files stay flat while monitors, probes, sessions and alerts come and go? (SECONDS=1800)
 
 PACKAGES_counted := qemu-system-x86
+PACKAGES_arena := nftables iproute2 iputils-ping procps curl openssl ca-certificates
 MEASURED = $(PYTHON) tests/bench/page.py
 BENCH_PROGRAMS := $(call program,$(wildcard tests/bench/*.c))
 
-.PHONY: bench bench-checks bench-coordinator bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-learning bench-bounds bench-load bench-detect bench-churn
+.PHONY: bench bench-checks bench-coordinator bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn
 
 $(BENCH_PROGRAMS): $(BUILD)/%: $(BUILD)/obj/%.o $(STATIC)
 	$(call link,$< $(USE_STATIC))
@@ -27,7 +29,7 @@ test-programs: $(BUILD)/tests/outages
 $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 	$(Q)mkdir -p $(@D) && $(CC) -std=c11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
-bench: $(if $(filter coordinator changes dashboard unusual replay outages learning,$(T)),bench-$(T),bench-checks)
+bench: $(if $(filter coordinator changes dashboard unusual replay outages arena learning,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
 	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick,$(BENCH)),,$(MEASURED)) \
@@ -44,6 +46,10 @@ bench-replay: $(BUILD)/tests/fleet
 	$(Q)$(MEASURED) $< -D $(DATA) -m 20000 -d 3
 bench-outages: $(BUILD)/tests/outages
 	$(Q)$(MEASURED) $< $(or $(DATA),$(error DATA must name the directory that has outages.csv))/outages.csv
+bench-arena: $(if $(BIN),,all) | build/deps/arena $(addprefix build/deps/peers-,basic more monitoring exporter)
+	$(Q)PATH="$(CURDIR)/build/peers/bin:$(CURDIR)/build/peers-monitoring/bin:$(CURDIR)/build/peers-exporter/bin:$$PATH" \
+		$(MEASURED) $(PYTHON) tests/bench/arena/arena.py --programs $(or $(BIN),$(BUILD)) \
+		$(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(RECORDS),--records $(RECORDS))
 bench-learning: all | build/deps/peers-servers
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(PYTHON) tests/bench/unusual_learning.py
 bench-load: $(addprefix $(BUILD)/tests/bench/,played_probes turns.so)
