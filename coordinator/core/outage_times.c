@@ -54,12 +54,19 @@ void outage_times_take(const struct watch *w, struct watch_voter *v, const struc
 			other->last_ms; /* only that check is known to be after the break */
 }
 
+enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote, int64_t now_ms)
+{
+	/* A confirmation may have caused the status 429, which confirm_pace.c can judge only at the time. */
+	if (vote->revision != w->rule.revision || vote_is_throttled(vote))
+		return VERDICT_NONE;
+	return (enum verdict)watch_admit(w, vote, now_ms).verdict;
+}
+
 void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms)
 {
 	int i = watch_find(w, key);
 
-	/* A confirmation may have caused the status 429, which confirm_pace.c can judge only at the time. */
-	if (i < 0 || vote->revision != w->rule.revision || vote_is_throttled(vote))
+	if (i < 0 || outage_times_verdict(w, vote, now_ms) == VERDICT_NONE)
 		return;
 	struct vote taken = watch_admit(w, vote, now_ms);
 	outage_times_take(w, &w->voter[i], &taken);
@@ -258,14 +265,4 @@ bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t n
 		return false;
 	*timer_ms = from_ms;
 	return true;
-}
-
-int64_t outage_times_shown_since(const struct watch *w)
-{
-	int64_t first_ms[VOTERS_MAX];
-
-	for (int i = 0; i < w->n_voters; i++)
-		first_ms[i] =
-			w->voter[i].failing.last_ms != 0 ? w->voter[i].failing.first_ms : NEVER;
-	return later(reached_at(w, first_ms, w->rule.quorum.down), w->down_since_ms);
 }

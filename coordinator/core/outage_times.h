@@ -16,6 +16,8 @@
 
 #include "coordinator/core/watch.h"
 
+/* What VOTE, which may be too old to vote, says about the target; NONE: nothing. */
+enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote, int64_t now_ms);
 /* Takes a result of probe KEY that is too old to vote. Such results should arrive newest first, or oldest first. */
 void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms);
 /* Excludes failures before AT_MS from outages, because of a maintenance or a pause. No alert starts earlier. */
@@ -29,7 +31,5 @@ bool outage_times_recall(struct watch *w, bool down, int64_t since_ms);
 /* Lets rule.after_ms and rule.recovered_after_ms count from a beginning or an end before STARTED_AT_MS, the start of this run. To be
  * called after watch_tick(). Returns whether the caller has to call that again. */
 bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t now_ms);
-/* Since when the results of this run show the present or last outage; INT64_MAX: they do not show it. */
-int64_t outage_times_shown_since(const struct watch *w);
 
 #endif

@@ -354,6 +354,9 @@ struct objectives *objectives_new(struct coordinator *c)
 
 	os->c = c;
 	timer_init(&os->timer, c->loop, begin, os);
+	/* The earlier run has judged the downtime until now. */
+	OBJECTS_FOREACH (c->registry, &objective_type, const struct objective, o)
+		make_standing(os, &o->id)->at_wall_s = clock_wall_ms() / 1000;
 	alerts_each_lasting(c->alerts, SUBJECT_OBJECTIVE, restore, os);
 	registry_listen(c->registry, on_registry, os);
 	verdicts_follow_ledger(c->verdicts, on_ledger, os);

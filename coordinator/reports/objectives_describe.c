@@ -215,8 +215,10 @@ void objective_judge(struct objectives *os, const struct objective *o, struct st
 	struct alert_signal signal = {
 		.clear = true, .severity = objective_severity(&s->sums, objective_target(o))};
 
-	/* The budget shrinks with all time that is not observed. That alone is no reason to notify anybody. */
-	if (before->counted && !objective_has_new_downtime(&before->sums, &s->sums)) {
+	/* The budget shrinks with all time that is not observed, and with outages that become known only after their end. Neither is a
+	 * reason to notify anybody. */
+	if ((before->counted && !objective_has_new_downtime(&before->sums, &s->sums)) ||
+		(!before->revised && s->sums.down_until_s < before->at_wall_s)) {
 		enum severity shown = s->slot.open ? s->slot.severity : SEVERITY_NONE;
 		if (signal.severity > shown)
 			signal.severity = shown;

@@ -4,6 +4,7 @@
 
 #include "coordinator/core/outage_times.h"
 #include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/backfill.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/early_checks.h"
@@ -174,7 +175,9 @@ enum vote_outcome verdicts_result(
 	struct vote vote = verdicts_vote_of(r, now_ms);
 	if (r->verdict != VERDICT_UP && wd->missed_windows)
 		maintenance_now_recall(wd);
-	if (is_late(wd, probe->key, r)) {
+	bool late = is_late(wd, probe->key, r);
+	backfill_take(wd, probe->key, &vote, late || vote.started_at_ms < v->started_at_ms);
+	if (late) {
 		outage_times_take_late(wd->w, probe->key, &vote, now_ms);
 		return VOTE_LATE;
 	}

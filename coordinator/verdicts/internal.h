@@ -124,9 +124,7 @@ struct watched_monitor {
 	bool written_case; /* with the case of its down alert */
 	/* No later knowledge changes what the ledger says before this time: then it was not watched, or in maintenance. */
 	int64_t written_from_s;
-	/* When the coordinator started, while buffered results may show downtime before that; otherwise 0. */
-	int64_t gap_until_s;
-	int64_t down_from_s; /* the ledger has the outage from then on; only with gap_until_s */
+	struct backfill *backfill; /* of backfill.c; NULL: no buffered failure waits */
 
 	uint64_t stored_timing;    /* a fingerprint of what timing_store.c has stored; 0: nothing */
 	struct baseline *baseline; /* of baselines.c; NULL without alert.unusual */
@@ -213,6 +211,8 @@ struct verdicts {
 	int64_t started_at_ms; /* start of the first one, which begins with the program */
 	int64_t session_at_ms; /* when the running session of probe_health.c has begun */
 	bool cases_open;       /* and whether it judges quarantines */
+
+	struct backfill *backfills; /* those that wait for their ledger, see backfill.c */
 
 	/* The ledger: changed by ledger.c. */
 	struct store_batch *notes; /* what is not submitted yet; NULL: nothing */
@@ -465,6 +465,10 @@ struct store_batch *ledger_batch(struct verdicts *v);
 /* The monitor is paused or disabled from now on; or it is removed, and no longer watched. */
 void ledger_pause(struct verdicts *v, const struct id *monitor);
 void ledger_leave(struct verdicts *v, const struct id *monitor);
+/* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not change. */
+int64_t ledger_open_past_s(struct verdicts *v, int64_t at_ms);
+/* Replaces the ledger of WD from FROM_S on by the N SPANS, which have no gaps. The last one is the present state. */
+void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t n, int64_t from_s);
 /* At the start: ends what the ledger had open when the last run ended. */
 void ledger_start(struct verdicts *v);
 /* Once a second: writes what was noted, and how far the ledger is complete. */

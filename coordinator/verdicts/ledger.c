@@ -5,13 +5,12 @@
  * BEAT_MS. What lasts when the coordinator is killed ends at the last beat.
  *
  * The ledger begins anew when the time of the wall clock between two sessions is too long or negative: this machine was stopped,
- * or its clock was changed. A time that nobody has watched is a gap. After a restart, the results that the probes have buffered
- * fill it as far as they show an outage and its end.
+ * or its clock was changed. A time that nobody has watched is a gap. backfill.c enters the outages within it.
  */
-#include "coordinator/core/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/seals.h"
 #include "coordinator/store/ledger.h"
+#include "coordinator/verdicts/backfill.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
@@ -104,8 +103,7 @@ static bool is_down(enum ledger_state state)
 	return state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 }
 
-/* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not change. */
-static int64_t open_past_s(struct verdicts *v, int64_t at_ms)
+int64_t ledger_open_past_s(struct verdicts *v, int64_t at_ms)
 {
 	int64_t now_s = wall_s(), at_s = clock_to_wall_ms(at_ms) / 1000;
 
@@ -130,8 +128,8 @@ static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state
 	if (mt && now_s - mt->window.from_wall_ms / 1000 < RECENTLY_S)
 		from_s = mt->window.from_wall_ms / 1000;
 	else if (!window_begins && changed)
-		from_s =
-			open_past_s(wd->v, wd->w->down ? wd->w->down_since_ms : wd->w->up_since_ms);
+		from_s = ledger_open_past_s(
+			wd->v, wd->w->down ? wd->w->down_since_ms : wd->w->up_since_ms);
 	if (from_s < wd->written_from_s)
 		from_s = wd->written_from_s;
 	return from_s < now_s ? from_s : now_s;
@@ -142,51 +140,16 @@ static const char *case_of(const struct watched_monitor *wd)
 	return alerts_case(wd->v->c->alerts, ALERT_DOWN, &wd->id);
 }
 
-/*
- * From when buffered results show the outage; INT64_MAX: they do not. The first one is up to an interval later than the stop, which
- * must not divide an outage that had begun before.
- */
-static int64_t shown_from_s(const struct watched_monitor *wd)
+void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t n, int64_t from_s)
 {
-	int64_t shown_ms = outage_times_shown_since(wd->w), since_ms = wd->w->down_since_ms;
-
-	if (shown_ms >= wd->v->started_at_ms)
-		return INT64_MAX;
-	shown_ms -= wd->w->rule.interval_ms;
-	return open_past_s(wd->v, shown_ms > since_ms ? shown_ms : since_ms);
-}
-
-/*
- * Extends the first outage after a restart into the gap before it, as far as the results show it. They arrive newest first, so this
- * can happen several times. If it has ended within the gap, the rest of that is up.
- */
-static void fill_gap(struct watched_monitor *wd, enum ledger_state state, bool recovered)
-{
-	const struct watch *w = wd->w;
-	int64_t gap_until_s = wd->gap_until_s;
-
-	if (state != LEDGER_DOWN && !recovered) {
-		if (state != LEDGER_DOWN_UNSEEN && state != LEDGER_NOT_WATCHED &&
-			state != LEDGER_UNDETERMINED)
-			wd->gap_until_s = 0;
-		return;
-	}
-	int64_t from_s = shown_from_s(wd);
-	if (from_s < gap_until_s && from_s < wd->down_from_s) {
+	for (const struct span *s = spans; s < spans + n; s++) {
+		if (s->to_s <= from_s)
+			continue;
 		/* The store would not begin a span with the state of the lasting one. */
 		note(wd->v, &wd->id, LEDGER_NOT_WATCHED, from_s, NULL);
-		note(wd->v, &wd->id, LEDGER_DOWN, from_s, case_of(wd));
-		wd->written = LEDGER_DOWN;
-		wd->written_case = case_of(wd) != NULL;
-		wd->down_from_s = from_s;
+		note(wd->v, &wd->id, s->state, from_s, s->alert_case[0] ? s->alert_case : NULL);
+		from_s = s->to_s;
 	}
-	if (!recovered)
-		return;
-	int64_t ended_s = open_past_s(wd->v, w->up_since_ms);
-	if (wd->down_from_s < gap_until_s && ended_s < gap_until_s)
-		note(wd->v, &wd->id, LEDGER_UP,
-			ended_s > wd->down_from_s ? ended_s : wd->down_from_s, NULL);
-	wd->gap_until_s = 0;
 }
 
 void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
@@ -195,8 +158,8 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 	const char *alert_case = is_down(state) ? case_of(wd) : NULL;
 	bool changed = wd->w->decided_at_ms == now_ms;
 
-	if (wd->gap_until_s != 0)
-		fill_gap(wd, state, changed && !wd->w->down);
+	if (state != wd->written || (alert_case && !wd->written_case))
+		backfill_outdate(wd);
 	if (state == wd->written) {
 		if (alert_case && !wd->written_case)
 			store_name_span(ledger_batch(wd->v), &wd->id, alert_case);
@@ -252,7 +215,7 @@ static void begin_one(struct watched_monitor *wd)
 {
 	wd->written = LEDGER_NOT_WATCHED;
 	wd->written_from_s = wd->v->ledger_wall_s;
-	wd->gap_until_s = 0;
+	backfill_outdate(wd);
 	verdicts_evaluate(wd);
 }
 

@@ -6,6 +6,7 @@
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/backfill.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/certificates.h"
@@ -44,6 +45,7 @@ static void watched_free(struct watched_monitor *wd)
 	maintenance_now_leave(wd);
 	parents_leave(wd);
 	baselines_leave(wd);
+	backfill_leave(wd);
 	proofs_park(wd);
 	mass_flips_uncount(wd);
 	verdicts_unready(wd);
@@ -377,8 +379,7 @@ void verdicts_start(struct verdicts *v)
 		if (!registry_is_checked(entry))
 			continue;
 		wd = watched_new(v, &entry->m);
-		wd->restarted_wall_s = wd->gap_until_s = wd->written_from_s;
-		wd->down_from_s = INT64_MAX;
+		wd->restarted_wall_s = wd->written_from_s;
 		wd->missed_windows = true;
 		revised_note(wd, &entry->m);
 		parents_changed(wd);
@@ -428,6 +429,7 @@ void verdicts_free(struct verdicts *v)
 	task_stop(&v->placing);
 	maintenance_now_stop(v);
 	state_since_stop(v);
+	backfill_stop(v);
 	task_stop(&v->reminders);
 	timer_clear(&v->evaluate);
 	free(v);

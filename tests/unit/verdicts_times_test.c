@@ -24,6 +24,7 @@ struct world {
 	int64_t zero_s; /* all times of a test are seconds since then */
 	struct alert_listener *listener;
 	int64_t started_s, ended_s; /* of the last event of a down alert; -1: none */
+	int slo_events;
 };
 
 static int64_t since_zero(const struct world *w, int64_t wall_ms)
@@ -38,6 +39,7 @@ static void on_event(void *arg, int64_t sequence UNUSED, const struct published_
 	struct alert_event e;
 
 	alert_event_decode(message, &e);
+	w->slo_events += e.alert.kind == ALERT_OBJECTIVE;
 	if (e.alert.kind == ALERT_DOWN) {
 		w->started_s = since_zero(w, e.alert.started_wall_ms);
 		w->ended_s = since_zero(w, e.alert.ended_wall_ms);
@@ -368,7 +370,7 @@ static void a_restart_during_the_delays_moves_no_time(void **state)
 	restart(w, "UU");
 	keep(w, "UUU", 300);
 	expect_alert(w, 30, 160);
-	expect_ledger(w, "down 30-50 down 50-160 "); /* the first span had no alert yet */
+	expect_ledger(w, "down 30-60 down 60-160 "); /* the first span had no alert yet */
 }
 
 static void restarts_do_not_prolong_the_delays(void **state)
@@ -428,6 +430,91 @@ static void a_change_during_a_restart_begins_the_delay_again(void **state)
 	expect_alert(w, 90, 220);
 }
 
+static void outages_begin_and_end_while_the_coordinator_is_stopped(void **state)
+{
+	struct world *w = *state;
+
+	begin(w, "0s", "0s");
+	restart(w, "UDDUDDDU");
+	keep(w, "UUU", 140);
+	expect_alert(w, -1, -1);
+	expect_ledger(w, "down 40-60 down 70-100 ");
+}
+
+/* PROBE sends the results of its checks from second 30 on, the newest first. */
+static void deliver(struct world *w, int probe, const char *letters)
+{
+	for (int64_t k = (int64_t)strlen(letters) - 1; k >= 0; k--)
+		if (letters[k] != '-')
+			report(w, probe, letters[k],
+				since_zero(w, clock_wall_ms()) - 30 - k * INTERVAL_S);
+}
+
+static void add_objective(struct world *w)
+{
+	json_t *slo = json_pack("{s:s, s:[s], s:s, s:s}", "name", "all", "monitors", "monitor 0",
+		"target", "99.999%", "period", "30d");
+	struct problems p = {0};
+
+	assert_int_equal(
+		registry_put(w->k.c.registry, NULL,
+			&(struct put){.type = &objective_type, .in = slo}, &p, kit_done, &w->k),
+		0);
+	loop_run(w->k.c.loop);
+	json_decref(slo);
+}
+
+/* The probes are cut off from second 30 to 110. Their last votes decide until second 37. */
+static void an_outage_within_a_cut_is_downtime_without_an_alert(void **state UNUSED)
+{
+	static const struct {
+		const char *letters[PROBES], *ledger;
+	} cases[] = {
+		{{"UUDDDDUU", "UUDDDDUU", "UUDDDDUU"}, "undetermined 37-50 down 50-90 "},
+		{{"DDDDDDDD", "DDDDDDDD", "DDDDDDDD"}, "down 37-110 "},
+		{{"UDDDDDUU", "UUDDDDUU", "--------"}, "undetermined 37-50 down 50-90 "},
+		{{"UUDDDDUU", "UUDDDDUU", "UUUUUUUU"}, "undetermined 37-110 "},
+		{{"UUDDDDUU", "--------", "--------"}, "undetermined 37-110 "},
+		{{"DD--DDUU", "DD--DDUU", "DD--DDUU"}, "down 37-50 undetermined 50-70 down 70-90 "},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		void *world;
+		setup(&world);
+		struct world *w = world;
+		begin(w, "0s", "0s");
+		add_objective(w);
+		test_advance(w->k.c.loop, 80000);
+		deliver(w, 0, cases[i].letters[0]);
+		deliver(w, 1, cases[i].letters[1]);
+		keep(w, "UUU", 120);
+		deliver(w, 2, cases[i].letters[2]);
+		keep(w, "UUU", 180);
+		expect_ledger(w, cases[i].ledger);
+		expect_alert(w, -1, -1);
+		restart(w, "U");
+		keep(w, "UUU", 200);
+		assert_int_equal(w->slo_events, 0);
+		teardown(&world);
+	}
+}
+
+static void an_outage_that_outlasts_a_cut_counts_from_its_start(void **state)
+{
+	struct world *w = *state;
+
+	begin(w, "0s", "0s");
+	add_objective(w);
+	test_advance(w->k.c.loop, 80000);
+	for (int i = 0; i < PROBES; i++)
+		deliver(w, i, "UUDDDDDD");
+	keep(w, "DDD", 150);
+	keep(w, "UUU", 170);
+	expect_alert(w, 50, 150);
+	expect_ledger(w, "undetermined 37-50 down 50-150 ");
+	assert_true(w->slo_events > 0);
+}
+
 static void a_sealed_month_does_not_change(void **state)
 {
 	struct world *w = *state;
@@ -482,6 +569,9 @@ int main(void)
 		TEST(restarts_do_not_prolong_the_delays),
 		TEST(delays_that_end_during_a_restart_are_over),
 		TEST(a_change_during_a_restart_begins_the_delay_again),
+		TEST(outages_begin_and_end_while_the_coordinator_is_stopped),
+		cmocka_unit_test(an_outage_within_a_cut_is_downtime_without_an_alert),
+		TEST(an_outage_that_outlasts_a_cut_counts_from_its_start),
 		TEST(a_sealed_month_does_not_change),
 	};
 

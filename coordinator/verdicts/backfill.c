@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The first buffered failure of a monitor begins a collection of its results. When no more arrive, its ledger is read, and written
+ * again from the first change on, so that readers still find the newest state last. Ledgers are read one at a time.
+ */
+#include "coordinator/verdicts/backfill.h"
+
+#include "coordinator/core/hindsight.h"
+#include "coordinator/core/outage_times.h"
+#include "coordinator/store/ledger.h"
+#include "proto/base/clock.h"
+#include "proto/base/grow.h"
+#include "proto/base/log.h"
+#include "proto/base/member.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <utlist.h>
+
+/* Probes return within 15 s of each other, and the last one may have reached the target. */
+#define QUIET_MS    20000
+#define WAIT_MAX_MS (10 * MINUTE_MS) /* on a slow link, late results never end */
+#define KEPT_MS     HOUR_MS          /* for a voter that is still missing */
+#define RUNS_MAX    256
+#define ROWS_MAX    500
+
+struct backfill {
+	struct watched_monitor *wd; /* NULL: it has left while its ledger is read */
+	struct seat_run *runs;
+	size_t n, room;
+	int64_t oldest_ms,
+		arrived_at_ms; /* start of the oldest buffered check; arrival of the last one */
+	int64_t whole_from_ms; /* before this, runs were dropped */
+	int64_t deadline_ms;   /* for entering the new results; 0: there are none */
+	bool is_outdated;      /* the ledger or the results have changed since the read began */
+	struct timer timer;
+	struct backfill *prev, *next; /* in verdicts.backfills; `prev` is NULL outside of it */
+};
+
+struct spans {
+	struct span *span;
+	size_t n, room;
+};
+
+static int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* ---- spans */
+
+static struct span *append(
+	struct spans *list, int64_t from_s, int64_t to_s, enum ledger_state state)
+{
+	list->span = mem_grow(list->span, list->n, &list->room, 8, sizeof(*list->span));
+	list->span[list->n] = (struct span){.from_s = from_s, .to_s = to_s, .state = state};
+	return &list->span[list->n++];
+}
+
+static void resolve(struct spans *list)
+{
+	struct span *written = list->span;
+
+	list->room = 2 * list->n + 1;
+	list->span = mem_array(list->room, sizeof(*written));
+	list->n = ledger_resolve(written, list->n, list->span);
+	free(written);
+}
+
+/* The ledger in ROWS, with a span for every second. */
+static struct spans ledger_of(const json_t *rows)
+{
+	struct spans ledger = {0};
+
+	append(&ledger, 0, INT64_MAX, LEDGER_NOT_WATCHED);
+	for (size_t i = 0; i < json_array_size(rows); i++) {
+		const json_t *row = json_array_get(rows, i), *to = json_object_get(row, "to");
+		struct span *s = append(&ledger, member_int(row, "from"),
+			json_is_null(to) ? INT64_MAX : json_integer_value(to),
+			(enum ledger_state)member_int(row, "state"));
+		snprintf(s->alert_case, sizeof(s->alert_case), "%s",
+			member_text_or_empty(row, "case"));
+	}
+	resolve(&ledger);
+	return ledger;
+}
+
+static int64_t earliest_ms(const struct backfill *b)
+{
+	const struct watch *w = b->wd->w;
+	int64_t at_ms = later(b->oldest_ms - w->rule.interval_ms, b->whole_from_ms);
+
+	return w->excused_until_ms != 0 ? later(at_ms, w->excused_until_ms) : at_ms;
+}
+
+/* The first result is up to an interval later than a stop, which must not divide a confirmed outage. */
+static int64_t began_ms(const struct backfill *b, int64_t shown_ms)
+{
+	const struct watch *w = b->wd->w;
+
+	if (w->down_since_ms == 0 || w->down_since_ms > shown_ms ||
+		(!w->down && w->up_since_ms < shown_ms))
+		return shown_ms;
+	return later(later(w->down_since_ms, shown_ms - w->rule.interval_ms), earliest_ms(b));
+}
+
+/* What the results show, from the first outage on. */
+static struct spans shown_by(const struct backfill *b)
+{
+	const struct watched_monitor *wd = b->wd;
+	int64_t until_ms = b->arrived_at_ms, next_ms;
+	struct spans shown = {0};
+
+	if (maintenance_now_excuses(wd))
+		until_ms = earlier(until_ms, wd->excused_from_ms);
+	for (int64_t at_ms = earliest_ms(b); at_ms < until_ms; at_ms = next_ms) {
+		enum ledger_state state =
+			hindsight_state(&wd->w->rule, b->runs, b->n, at_ms, &next_ms);
+		if (state == LEDGER_DOWN || (state == LEDGER_UP && shown.n > 0))
+			append(&shown,
+				ledger_open_past_s(wd->v, shown.n > 0 ? at_ms : began_ms(b, at_ms)),
+				ledger_open_past_s(wd->v, earlier(next_ms, until_ms)), state);
+	}
+	resolve(&shown);
+	return shown;
+}
+
+/* Downtime next to that of an alert belongs to its case. */
+static void adopt_case(struct span *s, const struct span *neighbour)
+{
+	if (s->state == LEDGER_DOWN && neighbour->alert_case[0] &&
+		(neighbour->to_s == s->from_s || neighbour->from_s == s->to_s))
+		memcpy(s->alert_case, neighbour->alert_case, sizeof(s->alert_case));
+}
+
+/* Puts SHOWN into the undecided time of LEDGER. Returns the first second that has changed; INT64_MAX: none. */
+static int64_t fill(struct spans *ledger, const struct spans *shown)
+{
+	int64_t changed_s = INT64_MAX;
+
+	for (size_t i = 0, n = ledger->n; i < n; i++) {
+		const struct span gap = ledger->span[i];
+		if (gap.state != LEDGER_NOT_WATCHED && gap.state != LEDGER_UNDETERMINED)
+			continue;
+		for (size_t k = 0; k < shown->n; k++) {
+			int64_t from_s = later(gap.from_s, shown->span[k].from_s),
+				to_s = earlier(gap.to_s, shown->span[k].to_s);
+			if (from_s >= to_s)
+				continue;
+			struct span *s = append(ledger, from_s, to_s, shown->span[k].state);
+			if (i > 0)
+				adopt_case(s, &ledger->span[i - 1]);
+			if (i + 1 < n)
+				adopt_case(s, &ledger->span[i + 1]);
+			changed_s = earlier(changed_s, from_s);
+		}
+	}
+	resolve(ledger);
+	return changed_s;
+}
+
+static void enter(struct backfill *b, const json_t *rows)
+{
+	struct spans ledger = ledger_of(rows), shown = shown_by(b);
+	int64_t changed_s = fill(&ledger, &shown);
+
+	if (changed_s != INT64_MAX)
+		ledger_rewrite(b->wd, ledger.span, ledger.n, changed_s);
+	free(ledger.span);
+	free(shown.span);
+}
+
+/* ---- reading the ledger */
+
+static void read_next(struct verdicts *v);
+
+static void conclude(struct backfill *b, const json_t *rows)
+{
+	if (json_array_size(rows) < ROWS_MAX)
+		enter(b, rows);
+	else
+		log_warning(
+			"ledger.backfill name=%s detail=\"too many changes of state; buffered results are not entered\"",
+			log_quote(b->wd->entry->m.name));
+	b->deadline_ms = 0;
+	timer_set(&b->timer, watch_heard_all(b->wd->w, clock_now_ms()) ? 0 : KEPT_MS);
+}
+
+static void rows_cb(void *arg, enum store_error error, const json_t *rows)
+{
+	struct verdicts *v = arg;
+	struct backfill *b = v->backfills;
+
+	DL_DELETE(v->backfills, b);
+	b->prev = NULL;
+	if (!b->wd)
+		free(b);
+	else if (error != STORE_OK || !rows || b->is_outdated)
+		timer_set(&b->timer, QUIET_MS);
+	else
+		conclude(b, rows);
+	read_next(v);
+}
+
+static void written_cb(void *arg, enum store_error error)
+{
+	struct verdicts *v = arg;
+	const struct backfill *b = v->backfills;
+
+	if (!b->wd || error != STORE_OK) {
+		rows_cb(v, error, NULL);
+		return;
+	}
+	struct span_filter filter = {.monitor = b->wd->id,
+		.from_wall_s = clock_to_wall_ms(earliest_ms(b)) / 1000 - 1,
+		.to_wall_s = INT64_MAX,
+		.limit = ROWS_MAX};
+	store_query_spans(v->c->store, &filter, rows_cb, v);
+}
+
+static void read_next(struct verdicts *v)
+{
+	if (!v->backfills)
+		return;
+	v->backfills->is_outdated = false;
+	verdicts_write_ledger(v, written_cb, v);
+}
+
+static void on_timer(void *arg)
+{
+	struct backfill *b = arg;
+	struct verdicts *v = b->wd->v;
+
+	if (b->deadline_ms == 0) {
+		backfill_leave(b->wd);
+	} else if (!b->prev) {
+		DL_APPEND(v->backfills, b);
+		if (v->backfills == b)
+			read_next(v);
+	}
+}
+
+/* ---- collecting results */
+
+static void drop_oldest_run(struct backfill *b)
+{
+	struct seat_run *oldest = b->runs;
+
+	for (size_t i = 1; i < b->n; i++)
+		if (b->runs[i].last_ms < oldest->last_ms)
+			oldest = &b->runs[i];
+	b->whole_from_ms = later(b->whole_from_ms, oldest->last_ms + b->wd->w->rule.interval_ms);
+	*oldest = b->runs[--b->n];
+}
+
+static void add(
+	struct backfill *b, const struct watch_voter *voter, struct streak checks, bool failed)
+{
+	if (checks.last_ms == 0 || voter->excluded != EXCLUDED_NOT)
+		return;
+	b->runs = mem_grow(b->runs, b->n, &b->room, 8, sizeof(*b->runs));
+	b->n = hindsight_add(&b->wd->w->rule, b->runs, b->n,
+		(struct seat_run){checks.first_ms, checks.last_ms, voter->seat, failed});
+	if (b->n == RUNS_MAX)
+		drop_oldest_run(b);
+}
+
+/* The streaks have the results that came before, so a healthy monitor needs no collection. */
+static struct backfill *backfill_new(struct watched_monitor *wd)
+{
+	struct backfill *b = mem_alloc(sizeof(*b));
+
+	*b = (struct backfill){.wd = wd, .oldest_ms = INT64_MAX, .whole_from_ms = INT64_MIN};
+	timer_init(&b->timer, wd->v->c->loop, on_timer, b);
+	for (int i = 0; i < wd->w->n_voters; i++) {
+		add(b, &wd->w->voter[i], wd->w->voter[i].failing, true);
+		add(b, &wd->w->voter[i], wd->w->voter[i].working, false);
+	}
+	return b;
+}
+
+void backfill_take(
+	struct watched_monitor *wd, uint32_t key, const struct vote *vote, bool is_buffered)
+{
+	if (!is_buffered && !wd->backfill)
+		return;
+	int64_t now_ms = clock_now_ms(), at_ms = vote->started_at_ms;
+	enum verdict verdict = outage_times_verdict(wd->w, vote, now_ms);
+
+	if (verdict == VERDICT_DOWN && !wd->backfill)
+		wd->backfill = backfill_new(wd);
+	struct backfill *b = wd->backfill;
+	if (!b || verdict == VERDICT_NONE)
+		return;
+	add(b, &wd->w->voter[watch_find(wd->w, key)], (struct streak){at_ms, at_ms},
+		verdict == VERDICT_DOWN);
+	if (!is_buffered)
+		return;
+	b->is_outdated |= at_ms < b->oldest_ms;
+	b->oldest_ms = earlier(b->oldest_ms, at_ms);
+	b->arrived_at_ms = now_ms;
+	if (b->deadline_ms == 0)
+		b->deadline_ms = now_ms + WAIT_MAX_MS;
+	if (now_ms < b->deadline_ms)
+		timer_set(&b->timer, QUIET_MS);
+}
+
+void backfill_outdate(struct watched_monitor *wd)
+{
+	if (wd->backfill)
+		wd->backfill->is_outdated = true;
+}
+
+void backfill_leave(struct watched_monitor *wd)
+{
+	struct backfill *b = wd->backfill;
+
+	if (!b)
+		return;
+	timer_clear(&b->timer);
+	free(b->runs);
+	wd->backfill = NULL;
+	b->wd = NULL;
+	if (b == wd->v->backfills)
+		return;
+	if (b->prev)
+		DL_DELETE(wd->v->backfills, b);
+	free(b);
+}
+
+void backfill_stop(struct verdicts *v)
+{
+	free(v->backfills); /* all monitors have left, so only the one that is being read remains */
+}
