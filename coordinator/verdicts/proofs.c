@@ -5,7 +5,9 @@
 #include "coordinator/verdicts/places.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/monitor.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -103,20 +105,39 @@ static enum proof proof_at_former_level(const void *arg, const struct probe *pro
 	return proof_in(&f->proofs, entry_of_probe(f->wd->v, &f->proofs, probe));
 }
 
+static uint32_t hash_with_type(const struct monitor *m, const char *text)
+{
+	return (entry_of(hash_text(text)) + 2 * (uint32_t)m->type) | 1;
+}
+
+/* Whether a probe can reach a target does not depend on the rest of its URL. */
 static uint32_t target_of(const struct monitor *m)
 {
-	return (entry_of(hash_text(m->target)) + 2 * (uint32_t)m->type) | 1;
+	const struct check_traits *traits = check_traits(m->type);
+	char host[MONITOR_HOST_SIZE], text[MONITOR_HOST_SIZE + 16];
+	int port;
+
+	if (traits->target != TARGET_URL && traits->target != TARGET_HOST_PORT)
+		return hash_with_type(m, m->target);
+	monitor_named_host(m, host, &port);
+	snprintf(text, sizeof(text), "%s:%d", host, port);
+	return hash_with_type(m, text);
 }
 
 void proofs_prepare(struct watched_monitor *wd, enum failure_domain level)
 {
 	const struct monitor *m = &wd->entry->m;
 	struct proofs *p = &wd->proofs;
-	const struct former_level former = {wd, *p};
 	uint32_t target = target_of(m);
 
+	/* Version 0.4.0 stored the hash of the whole target. */
+	if (p->target != target && p->target == hash_with_type(m, m->target)) {
+		p->target = target;
+		p->is_changed = true;
+	}
 	if (p->target == target && p->level == level)
 		return;
+	const struct former_level former = {wd, *p};
 	*p = (struct proofs){.target = target,
 		.certificate = former.proofs.certificate,
 		.level = (uint8_t)level,

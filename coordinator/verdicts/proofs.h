@@ -26,7 +26,7 @@ struct watched_monitor;
 struct proofs {
 	/* The hash of each domain, whose lowest bit is PROOF_IS_BLOCKED. A domain is blocked only when it is worth reporting. */
 	uint32_t *domain;
-	uint32_t target;           /* the hash of type and target; 0: the record is new */
+	uint32_t target;           /* the hash of type, host and port; 0: the record is new */
 	uint32_t certificate;      /* the watch's confirmed_certificate */
 	uint16_t reached, blocked; /* a bit for each present seat that `domain` has */
 	uint8_t n;

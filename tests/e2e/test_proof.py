@@ -63,11 +63,11 @@ def test_proof(lab: Lab) -> None:
     check("'regions'" in lab.cli(coordinator, "explain", "wiki").stdout, "explain names the remedy")
     equal(kinds(coordinator), [], "alerts of the monitors")
 
-    # The stored record, not a new result, keeps the seat of a stopped probe out of the quorum.
+    # The stored record, not a new result, keeps the seat of a stopped probe out of the quorum. Another path keeps that record.
     paris.stop()
     coordinator.stop()
     coordinator.start()
-    edit(coordinator, wiki, {"timeout": "900ms", "quorum": {"domain": "probe"}})
+    edit(coordinator, wiki, {"target": f"http://{WIKI}:{site.port}/health", "timeout": "900ms", "quorum": {"domain": "probe"}})
     wait_seats(coordinator, wiki, 1, ["paris-1", "tokyo-1"])
     paris.start()
     site.down()
@@ -82,7 +82,7 @@ def test_proof(lab: Lab) -> None:
     edit(coordinator, docs, {})
     wait_seats(coordinator, docs, 1, ["paris-1", "tokyo-1"])
 
-    # A new target forgets the proofs, so one that nobody can reach is down with all seats.
+    # A new host forgets the proofs, so one that nobody can reach is down with all seats.
     edit(coordinator, wiki, {"target": f"http://{SHOP}:1/"})
     wait_seats(coordinator, wiki, 3, [], "down")
     edit(coordinator, docs, {"regions": ["local"]})
