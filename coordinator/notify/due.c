@@ -60,9 +60,12 @@ static struct due_backlog backlog_of(const struct delivery_queue *queue)
 	struct due_backlog backlog = {.opens = head->content->type == EVENT_OPENED,
 		.closes = last->content->type == EVENT_CLOSED,
 		.informs = last->content->effect == EFFECT_INFORMS,
-		.attempted = head->attempts > 0 || head->calls > 0 || head->repeated,
+		.attempted = head->receipts || head->calls > 0 || head->repeated,
 		.delayed = queue->delayed};
 
+	/* An attempt that failed may have opened an incident. For a person, an update would most likely be the first message. */
+	if (backlog.closes || !queue->channel->type->for_people)
+		backlog.attempted |= head->attempts > 0;
 	for (; m != last->next; m = m->next)
 		backlog.wakes |= m->content->effect == EFFECT_WAKES;
 	return backlog;
@@ -129,8 +132,9 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	bool is_planned = queue->alert[0] && !repeats;
 	if (is_planned && queue->due.retraction != RETRACT_NOTHING && planner->retract)
 		planner->retract(planner->arg, b, queue->alert, c->name, queue->due.retraction);
-	if (is_planned && queue->due.wakes && !backlog.attempted && planner->waking &&
-		reach_of(c) >= REACH_BOTH && queue->first->content->type != EVENT_REMINDER)
+	if (is_planned && queue->due.wakes && !backlog.attempted && queue->first->attempts == 0 &&
+		planner->waking && reach_of(c) >= REACH_BOTH &&
+		queue->first->content->type != EVENT_REMINDER)
 		planner->waking(planner->arg, b, queue->alert, c->name);
 	if (!queue->due.sends)
 		withdraw(b, queue);
