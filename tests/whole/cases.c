@@ -84,7 +84,7 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 		c->since_s = m->since_s;
 		c->logged_s = j->now_s;
 		c->logged_kind = m->kind;
-		c->logged_unconfirmed = m->unconfirmed;
+		c->logged_unconfirmed = m->unconfirmed || m->unproven;
 	}
 	if (m->to == TO_LOG && m->kind == KIND_FORECAST && m->event == EVENT_OPENING)
 		c->threshold =
@@ -189,7 +189,8 @@ static void step_case(struct judge *j, struct case_file *c)
 		s.owed &= cause->sure_for_s[LEVEL_WARNING] > INTERVAL_S &&
 			  j->world.grade[c->subject][c->kind] != GRADE_PARTLY;
 	}
-	if (c->kind == KIND_FAILURES && c->logged_unconfirmed) {
+	s.reminds &= !c->logged_unconfirmed; /* an alert that only informs has only first steps */
+	if ((c->kind == KIND_FAILURES || c->kind == KIND_PROBE) && c->logged_unconfirmed) {
 		s.first_steps = true;
 		s.runs = s.runs == YES ? MAYBE : s.runs;
 	}

@@ -99,6 +99,7 @@ static int read_webhook(const json_t *body, struct message *m)
 	m->acknowledged = begins(value_text(body, "data.state", ""), "acknowledged");
 	m->lapsed = json_is_true(json_object_get(body, "acknowledgement_lapsed"));
 	m->unconfirmed = json_is_true(value_at(body, "data.reason.unconfirmed"));
+	m->unproven = begins(value_text(body, "data.reason.code", ""), "probe.unproven");
 	m->informs = json_is_false(json_object_get(body, "wakes"));
 	m->good_news = m->event == EVENT_CLOSING && !value_text(body, "data.closed_because", NULL);
 	m->repeated = json_is_true(json_object_get(body, "repeated"));

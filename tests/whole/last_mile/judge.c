@@ -129,7 +129,7 @@ static void judge_second(struct court *c, const struct history *h, const json_t 
 				take_action(c, *a, traces);
 			else
 				take_entry(c, entry, traces);
-			if (turn == TURN_MESSAGE)
+			if (turn == TURN_MESSAGE || json_object_get(entry, "key"))
 				needs_follow(c);
 		}
 		if (turn == TURN_EVENT)
