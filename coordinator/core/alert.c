@@ -28,7 +28,7 @@ enum alert_step alert_step(struct alert_slot *slot, const struct alert_signal *s
 	if (slot->since_ms == 0)
 		slot->since_ms = now_ms;
 	if (slot->open) {
-		if (slot->severity == signal->severity)
+		if (slot->severity == signal->severity || (slot->frozen && signal->held))
 			return ALERT_STEP_NONE;
 		slot->severity = signal->severity;
 		return ALERT_STEP_CHANGE;

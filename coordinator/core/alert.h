@@ -15,6 +15,7 @@
 
 struct alert_slot {
 	bool open;
+	bool frozen;            /* a change would open a new alert, so `held` prevents that too */
 	enum severity severity; /* of the open alert */
 	int64_t since_ms;       /* start of the signal; 0: it is off */
 	int64_t clear_since_ms; /* while open: when the signal became surely off; 0: it is not */

@@ -82,6 +82,18 @@ static void withdraw_revised(
 	}
 }
 
+/* An alert that was closed by hand returns when it gets worse. Like any opening, that waits for parents and maintenance. */
+static void freeze_dismissed(struct watched_monitor *wd)
+{
+	bool is_blocked = watch_is_blocked(wd->w);
+
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
+		struct alert_slot *slot = &wd->w->slot[kind];
+		if (slot->open)
+			slot->frozen = is_blocked && !alerts_case(wd->v->c->alerts, kind, &wd->id);
+	}
+}
+
 static void evaluate(struct watched_monitor *wd)
 {
 	struct watch_actions actions = {0};
@@ -95,6 +107,7 @@ static void evaluate(struct watched_monitor *wd)
 	seating_acquire_notes(wd);
 	overtake_walks(wd);
 	maintenance_now_judge(wd, now_ms);
+	freeze_dismissed(wd);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
 	next_ms = watch_tick(wd->w, now_ms, &actions);
 	if (wd->w->held)
