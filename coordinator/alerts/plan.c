@@ -164,8 +164,9 @@ static uint64_t fingerprint_of(const struct inputs *in)
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
 		o->is_target_fault, causes->handled > 0, causes->unconfirmed > 0,
 		causes->unhandled > 0};
-	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped, o->view,
-		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
+	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
+		o->distant, o->view, (uint64_t)in->muted_until_wall_ms,
+		(uint64_t)in->alert.remind_ms,
 		in->monitor ? (uint64_t)in->monitor->alert.wake_after_ms : 0};
 	uint64_t sum = mix(mix(FINGERPRINT_START, numbers, sizeof(numbers)), flags, sizeof(flags));
 

@@ -52,6 +52,9 @@ struct outage {
 	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
 	int64_t rechecked_at_ms; /* see recheck_done_at() */
 
+	unsigned
+		distant; /* set by the caller: 1 << kind for each alert about an expiry that is days away */
+
 	/* The caller sets the following fields, which record how the outage is being handled. */
 	bool acknowledged; /* its alert is acknowledged, or was closed by hand */
 	bool muted, in_maintenance;

@@ -37,13 +37,14 @@ bool waking_selects_old_code(const struct planner_alert *alert, const struct pla
 	return alert->blind && strings_have(&route->reasons, "probe.quorum");
 }
 
-/* Whether the user has asked by name for alerts like this one. */
-static bool is_named(const struct planner_alert *alert, const struct waking_way *way)
+/* Whether the user has asked by name for alerts like this one, with SEVERITY. */
+static bool is_named(
+	const struct planner_alert *alert, enum severity severity, const struct waking_way *way)
 {
 	unsigned kinds = way->channel->named_kinds | (way->route ? way->route->kinds : 0);
 
 	return kinds & 1U << alert->kind ||
-	       (way->route && way->route->severities & 1U << alert->severity) ||
+	       (way->route && way->route->severities & 1U << severity) ||
 	       (way->route && waking_selects_old_code(alert, way->route));
 }
 
@@ -82,7 +83,11 @@ static int64_t by_table(
 
 	if (follows_clock(alert) && !alert->blind)
 		return way->has_woken ? 0 : by_clock(alert, way, after_ms);
-	if (is_named(alert, way) && !(alert->blind && alert->severity == SEVERITY_CRITICAL))
+	if (o->distant & 1U << alert->kind && !way->has_woken)
+		return is_named(alert, SEVERITY_WARNING, way) ? began_wall_ms + after_ms
+							      : WAKING_NEVER;
+	if (is_named(alert, alert->severity, way) &&
+		!(alert->blind && alert->severity == SEVERITY_CRITICAL))
 		return began_wall_ms + after_ms;
 	if (follows_clock(alert) && o->has_votes)
 		return by_clock(alert, way, after_ms);

@@ -6,6 +6,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
+#include "coordinator/verdicts/expiry.h"
 #include "coordinator/verdicts/forecasts.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -355,6 +356,7 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 		return (struct alert_condition){0};
 	struct outage outage = outage_of(wd->w, v->started_at_ms, clock_now_ms());
 	outage.in_maintenance = wd->maintained;
+	outage.distant = expiry_distant_kinds(wd);
 	return (struct alert_condition){.outage = outage,
 		.parent = parents_down(wd),
 		.name = entry->m.name,

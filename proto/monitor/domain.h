@@ -6,6 +6,10 @@
 #include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
 
+/* The defaults of expect.registration_days. */
+#define REGISTRATION_WARNING  30
+#define REGISTRATION_CRITICAL 7
+
 #define DOMAIN_SIZE URL_HOST_SIZE
 
 /* Writes TARGET in lower case and without a final dot. Returns false if it has other characters than letters, digits,

@@ -5,11 +5,9 @@
 
 #include "proto/monitor/monitor.h"
 
-#define REGISTRATION_WARNING  30
-#define REGISTRATION_CRITICAL 7
-#define TIMEOUT_DEFAULT_MS    10000
-#define WITNESS_INTERVAL_MS   60000 /* how often the coordinator says again what it knows */
-#define CONFIRM_MAX_MS        60000 /* from the first to the last round of a burst */
+#define TIMEOUT_DEFAULT_MS  10000
+#define WITNESS_INTERVAL_MS 60000 /* how often the coordinator says again what it knows */
+#define CONFIRM_MAX_MS      60000 /* from the first to the last round of a burst */
 
 extern const struct field_custom status_custom, down_custom, up_custom, second_opinion_custom,
 	follow_custom;

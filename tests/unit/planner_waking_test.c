@@ -136,6 +136,12 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 	} rows[] = {
 		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL},
 		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL},
+		{.sent = INFORMED, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE},
+		{.sent = INFORMED, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .route_severities = 1U << SEVERITY_CRITICAL},
+		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .route_kinds = 1U << ALERT_CERTIFICATE},
+		{.sent = AT_ONCE, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .unset = true},
+		{.sent = "0 hook opening, 900 ana opening!", ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .uninformed = true},
+		{.sent = LATER, ALERT_SLOW, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE},
 		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .unset = true},
 		{.sent = AT_ONCE, ALERT_PROBE, SEVERITY_WARNING, .unset = true},
 		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .of_route = {true, 0}},
