@@ -84,6 +84,7 @@ struct court {
 	struct world world;
 	int now_s;
 	struct trouble trouble[MONITORS];
+	int worked_s[MONITORS]; /* the last second in which at most one probe failed */
 	struct line line[WAYS];
 	struct cover cover[COVERS_MAX];
 	struct incident incident[INCIDENTS_MAX];

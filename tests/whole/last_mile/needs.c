@@ -190,6 +190,10 @@ void needs_take_event(struct court *c, const json_t *body)
 	t->reasons |= BIT(finding);
 	t->down = down;
 	t->started_s = message_second(value_text(body, "data.started_at", ""));
+	/* A restart before the opening moves the start of the alert, but not that of the wait. */
+	if (!same && c->worked_s[monitor] < c->world.started_s &&
+		c->world.started_s <= t->started_s)
+		t->earlier_s += t->started_s - c->worked_s[monitor];
 	if (!same)
 		keys_take_opening(c, monitor);
 	if (acknowledged && !t->acknowledged)
@@ -262,6 +266,8 @@ void needs_pass_second(struct court *c)
 
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
+		if (c->world.site[m] == SITE_UP || c->world.site[m] == SITE_CUT_ONCE)
+			c->worked_s[m] = c->now_s;
 		t->handled_at_stop = needs_is_handled(c, m) || (!runs && t->handled_at_stop);
 		for (enum way way = 0; way < WAYS; way++)
 			t->tie[way].needing_s =
