@@ -31,6 +31,8 @@
 #define REFUSED_ROUND 3 /* index in the table of pauses: 1 s, then longer */
 /* Without a connection, pauses are 4 s at most. TCP sends nothing in the last 8 s of an attempt, so a probe is back within 15 s. */
 #define FAILED_ROUND 5
+/* 16 s at most. A new host has another key until its backup is restored, and reports a probe as lost 30 s later. */
+#define DISTRUSTED_ROUND 7
 /* While a coordinator stands by, pauses are 1 s at most; when nobody has taken over for a while, 4 s. */
 #define STANDBY_ROUND      3
 #define STANDBY_LATE_ROUND 5
@@ -89,6 +91,8 @@ int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uin
 	t->rounds++;
 	if (end == UPLINK_REFUSED && t->rounds < REFUSED_ROUND)
 		t->rounds = REFUSED_ROUND;
+	if (end == UPLINK_DISTRUSTED && t->rounds > DISTRUSTED_ROUND)
+		t->rounds = DISTRUSTED_ROUND;
 	if (t->standby || t->standbys > 0)
 		shorten(t);
 	return agent_backoff_ms(

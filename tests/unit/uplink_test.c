@@ -675,6 +675,8 @@ static void the_schedule_of_attempts(void **state)
 	for (int i = 0; i < 1000; i++)
 		assert_true(uplink_next_ms(&t, 1, UPLINK_FAILED, UINT32_MAX) <= 4800);
 	assert_in_range(uplink_next_ms(&t, 1, UPLINK_REFUSED, UINT32_MAX), 48000, 72000);
+	for (int i = 0; i < 1000; i++)
+		assert_true(uplink_next_ms(&t, 1, UPLINK_DISTRUSTED, UINT32_MAX) <= 19200);
 }
 
 static void addresses_are_split(void **state)
