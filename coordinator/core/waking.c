@@ -81,8 +81,13 @@ static int64_t by_table(
 	const struct outage *o = &alert->outage;
 	int64_t began_wall_ms = alert->began_wall_ms;
 
-	if (follows_clock(alert) && !alert->blind)
-		return way->has_woken ? 0 : by_clock(alert, way, after_ms);
+	if (follows_clock(alert) && !alert->blind) {
+		int64_t wall_ms = by_clock(alert, way, after_ms);
+		/* An escalation goes on through recoveries. The route may have woken only for a regional alert. */
+		return way->has_woken && began_wall_ms + after_ms < wall_ms
+			       ? began_wall_ms + after_ms
+			       : wall_ms;
+	}
 	if (o->distant & 1U << alert->kind && !way->has_woken)
 		return is_named(alert, SEVERITY_WARNING, way) ? began_wall_ms + after_ms
 							      : WAKING_NEVER;
