@@ -66,9 +66,11 @@ bool maintenance_now_excuses(const struct watched_monitor *wd)
 	int64_t noticed_ms = w->onset_noticed_ms != 0 && w->onset_noticed_ms < w->suspected_at_ms
 				     ? w->onset_noticed_ms /* earlier bursts were disputed */
 				     : w->suspected_at_ms;
+	/* An alert that waits for alert.recovered_after can outlast its outage. */
+	bool has_alert =
+		w->slot[ALERT_DOWN].open && w->decided_at_ms <= w->slot[ALERT_DOWN].opened_at_ms;
 
-	return wd->maintained &&
-	       !(w->down && (w->slot[ALERT_DOWN].open || noticed_ms < wd->excused_from_ms));
+	return wd->maintained && !(w->down && (has_alert || noticed_ms < wd->excused_from_ms));
 }
 
 /* A start in the past does not turn a known outage into maintenance. */

@@ -164,6 +164,12 @@ static void require_outage_reason(struct judge *j, const struct message *m, int 
 	if (!m->unknown)
 		judge_require(j, LAW_TRUE, k->maybe_down_s >= since_s,
 			"%s reads that %s is down, but it is up", to, name);
+	/* A reason is stored with a message, so a coordinator that has had no vote since its start knows no newer one. */
+	bool has_voted = false;
+	for (int p = 0; p < PROBES; p++)
+		has_voted |= k->voted_s[p][true] >= j->world.started_s;
+	if (!has_voted)
+		return;
 	/* While a recovery is being confirmed, the reason is that of the last failure. */
 	for (int f = FINDS_503; f < FINDINGS && k->maybe_up_s < since_s; f++)
 		if (begins(m->reason, finding_details[f]))
