@@ -283,7 +283,8 @@ static const struct field conf_fields[] = {
 		       "get it immediately. 0s: all channels do."},
 	{.name = "wake_after", .type = FIELD_DURATION, .offset = CONF(wake_after_ms), .min = 0, .max = DAY_MS,
 		.doc = "How long a critical problem must last before it wakes people by call, SMS, PagerDuty or a loud push "
-		       "notification; chat and email are notified at once. Warnings then wake only where a route or channel "
+		       "notification; chat and email are notified at once. An outage that a seat disputes waits up to four times as long. "
+		       "Warnings then wake only where a route or channel "
 		       "names them. If omitted, the file wake_after in state_dir applies, which Docker Compose writes; "
 		       "without that, every alert wakes at once."},
 	{.name = "channels", .type = FIELD_LIST, .offset = CONF(channels), .sub = &channel_conf_schema, .max = 100,

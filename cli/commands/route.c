@@ -4,6 +4,7 @@
 #include "cli/commands/change.h"
 #include "cli/commands/cli.h"
 #include "cli/commands/recipients.h"
+#include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -38,6 +39,8 @@ static void print_told(struct cli *cli, const json_t *answer)
 {
 	static const char *const headers[] = {
 		"CHANNEL", "WHEN", "WAKES", "ROUTE", "RECOVERY", "REMINDERS", "ON CALL", NULL};
+	enum alert_kind kind = alert_view_of(answer).kind;
+	bool wakes_later = false;
 	const json_t *one;
 	struct table *t = table_new(headers);
 	size_t i;
@@ -56,8 +59,14 @@ static void print_told(struct cli *cli, const json_t *answer)
 		table_add(t, json_is_true(value_at(one, "recoveries")) ? "yes" : "no");
 		table_add(t, json_is_true(value_at(one, "reminders")) ? "yes" : "no");
 		add_on_call(t, one);
+		wakes_later |= recipients_delay_ms(answer, one, "wakes_at") > 0;
 	}
 	table_print(t, cli->out, cli->color, 2);
+	if (wakes_later && kind == ALERT_FLAPPING)
+		fputs("With wake_after, it wakes only while the monitor is down.\n", cli->out);
+	if (wakes_later && kind == ALERT_UNDETERMINED)
+		fputs("With wake_after, it wakes only if no seat votes or the remaining seats fail, unless a route or channel names it.\n",
+			cli->out);
 }
 
 static int command_route_explain(struct cli *cli, const struct args *args)

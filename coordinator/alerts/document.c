@@ -6,6 +6,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -234,8 +235,10 @@ void alert_rename_monitor(struct open_alert *alert, const struct alert_condition
 void alerts_restate(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
+	bool is_unchecked = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
 
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
+			      is_unchecked == outage_facts_is_unchecked(&alert->doc) &&
 			      is_part(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
 		return;
 	alert_change_document(a, alert, f);

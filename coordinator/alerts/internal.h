@@ -144,6 +144,10 @@ struct alert_plan alert_plan_event(
 	struct alerts *a, struct open_alert *alert, const struct transition *t);
 /* Whether a message that waits for CHANNEL may still wake it for ALERT. */
 bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
+/* Runs the planner on H, a copy of the history of ALERT, which then needs routing_clear_history(). Unless WALL_MS is 0, the run is
+ * for an event at that time, from which on ALERT reports the outage of its monitor. */
+void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t wall_ms,
+	struct planner_history *h);
 void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
 

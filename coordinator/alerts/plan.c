@@ -10,6 +10,7 @@
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/provider.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -223,7 +224,7 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 
 	in->alert.state = doc->state;
 	in->alert.severity = doc->severity;
-	bool is_ban_over = doc->opening.reason.blocked && !doc->reason.blocked;
+	bool is_ban_over = outage_facts_follows_ban(doc);
 	in->alert.reason = doc->opening.wall_ms != UNSET && !is_ban_over ? doc->opening.reason.code
 									 : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
@@ -393,6 +394,25 @@ static struct planner_result try_run(struct alerts *a, const struct open_alert *
 	struct planner_result result = routing_run(in.routing, &in.alert, h, wall_ms);
 	routing_forget(&in.alert);
 	return result;
+}
+
+void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t wall_ms,
+	struct planner_history *h)
+{
+	struct inputs in = gather(a, alert, clock_wall_ms());
+	struct outage *o = &in.alert.outage;
+
+	*h = history_borrow(alert->history);
+	describe(&in, alert);
+	if (wall_ms != 0) {
+		in.alert.has_news = true;
+		o->view = alert->kind;
+		o->phase = in.alert.blind ? o->phase : OUTAGE_DOWN;
+		o->least_wait_ms = 0;
+		o->rechecked_at_ms = INT64_MAX;
+	}
+	(void)routing_run(in.routing, &in.alert, h, wall_ms != 0 ? wall_ms : clock_wall_ms());
+	routing_forget(&in.alert);
 }
 
 /* In a large outage, the last review is used. */

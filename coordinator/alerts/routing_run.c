@@ -66,6 +66,7 @@ json_t *routing_preview(
 	json_t *list = json_array();
 
 	opened.began_wall_ms = opened.opened_wall_ms = wall_ms;
+	opened.blind = alert->kind == ALERT_UNDETERMINED;
 	if (alert_traits(alert->kind)->stands_for_down && alert->severity == SEVERITY_CRITICAL)
 		opened.outage.phase = OUTAGE_DOWN;
 	(void)routing_run(routing, &opened, &h, wall_ms);

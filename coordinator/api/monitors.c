@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/objects.h"
 
+#include "coordinator/api/waking.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
@@ -597,6 +598,7 @@ static void handle_monitor_explain(struct api_request *r)
 		explanation = json_convert(explanation, audience_explanation);
 	if (view.japanese)
 		explanation = json_convert(explanation, audience_japanese);
+	api_add_waking(r, &view, &found->m, explanation);
 	set_label(explanation, r->coordinator->verdicts, &found->m);
 	api_reply_json(r, 200, explanation);
 }

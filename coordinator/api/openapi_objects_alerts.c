@@ -60,6 +60,7 @@ OBJECT(quorum) = {
 	{"counted", "tally", "The votes of the seats."},
 	{"rounds", "integer", "Rounds of checks that confirmed it."},
 	{"policy_revision", "integer", "Revision of the monitor."},
+	{"recheck_timed_out?", "boolean", "Present if no probe responded to the check before waking, so that the alert rests on older votes."},
 	END};
 OBJECT(second_opinion) = {
 	{"state", "opinion_state", "unasked: the region had no other probe available; silent: no result in time, or the probe could not check."},
@@ -308,6 +309,7 @@ OBJECT(explanation) = {
 	{"maintenance?", "maintained|null", NULL},
 	{"mute?", "muted|null", NULL},
 	{"holding?", "[waiting]", "What delays alerts or their confirmation."},
+	{"waking?", "text", "While checks fail, or an undetermined alert is open: when that will wake whom, or why it wakes nobody. It names only recipients that the caller may read."},
 	{"outlook?", "[&turn]", "What would change the decision."},
 	{"without_news?", "silence|null", "What the decision becomes, and when, if no newer result arrives."},
 	{"second_opinion?", "second_opinions", "Only with quorum.second_opinion, and not for customers."},

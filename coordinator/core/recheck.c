@@ -13,14 +13,19 @@ int64_t recheck_done_at(const struct watch *w)
 	return at_ms != 0 ? at_ms : INT64_MIN;
 }
 
+/* The newest burst need not be the one that has timed out, since another one may follow at once. */
 bool recheck_has_timed_out(const struct watch *w)
 {
+	int64_t at_ms = recheck_done_at(w);
+
+	if (at_ms == INT64_MAX)
+		return w->rule.rounds > 0;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].last_counted;
-		if (vote->present && vote->ended_at_ms >= w->burst.started_at_ms)
+		if (vote->present && vote->ended_at_ms >= at_ms)
 			return false;
 	}
-	return recheck_done_at(w) == w->burst.started_at_ms;
+	return at_ms != INT64_MIN;
 }
 
 void recheck_request(struct watch *w, int64_t at_ms)

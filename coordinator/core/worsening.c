@@ -64,6 +64,26 @@ static struct outage_reading unannounced(const struct watch *w, const struct wor
 	return r;
 }
 
+static int64_t announcement_at(const struct watch *w, const struct worsening *n, int64_t *since_ms)
+{
+	struct outage_reading r = unannounced(w, n);
+	bool is_new = n->recovered_at_ms == 0 ||
+		      w->down_since_ms - n->recovered_at_ms >= watch_calm_ms(&w->rule);
+
+	*since_ms = is_new ? r.failing_at_ms : 0;
+	return outage_clock_full_at(r, outage_clock_wait_ms(w));
+}
+
+int64_t worsening_due_at(const struct watch *w, int64_t *since_ms)
+{
+	const struct worsening *n = &watch_timing(w)->worsening;
+
+	*since_ms = n->severe_since_ms;
+	if (w->slot[ALERT_DOWN].open)
+		return n->is_mild && *since_ms != 0 ? *since_ms + w->wake.after_ms : INT64_MAX;
+	return w->wake.is_set && !n->is_announced ? announcement_at(w, n, since_ms) : INT64_MAX;
+}
+
 static void follow_flapping(struct watch *w, struct evaluation *s, struct worsening *n)
 {
 	if (!w->slot[ALERT_FLAPPING].open) {
@@ -74,13 +94,10 @@ static void follow_flapping(struct watch *w, struct evaluation *s, struct worsen
 		n->recovered_at_ms = s->now_ms;
 		report(w, s, ALERT_FLAPPING, 0);
 	} else if (!n->is_announced && w->down && !watch_is_blocked(w)) {
-		struct outage_reading r = unannounced(w, n);
-		bool is_new = n->recovered_at_ms == 0 ||
-			      w->down_since_ms - n->recovered_at_ms >= watch_calm_ms(&w->rule);
-		n->is_announced = recheck_await(
-			w, outage_clock_full_at(r, outage_clock_wait_ms(w)), s->now_ms);
+		int64_t since_ms;
+		n->is_announced = recheck_await(w, announcement_at(w, n, &since_ms), s->now_ms);
 		if (n->is_announced)
-			report(w, s, ALERT_FLAPPING, is_new ? r.failing_at_ms : 0);
+			report(w, s, ALERT_FLAPPING, since_ms);
 	}
 }
 

@@ -31,5 +31,8 @@ struct watch;
 
 /* Follows the other decisions of an evaluation. */
 void worsening_apply(struct watch *w, struct evaluation *s);
+/* When the down or flapping alert of W, which is down, gets that CHANGE if the votes stay as they are; INT64_MAX: never.
+ * *SINCE_MS is the start of the worse failure, or 0 if it is no worse. */
+int64_t worsening_due_at(const struct watch *w, int64_t *since_ms);
 
 #endif

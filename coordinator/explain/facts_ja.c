@@ -74,6 +74,10 @@ static const struct form sentences[] = {
 	{"the registration of * expires on *, in *", "$1、期限 $2、残り @3"},
 	{"the registration of * expired on *, * ago", "$1、期限 $2、@3経過"},
 
+	{"too few votes to * (no probe votes); * monitors cannot be judged", "投票するプローブがありません。判定できないモニターは $2 件"},
+	{"too few votes to * (no probe votes)", "投票するプローブがありません"},
+	{"too few votes to * (the remaining probes reach the target); * monitors cannot be judged", "残りのプローブは到達できます。判定できないモニターは $2 件"},
+	{"too few votes to * (the remaining probes reach the target)", "残りのプローブは到達できます"},
 	{"too few votes to *; * monitors cannot be judged", "判定できないモニターは $2 件"},
 	{"down only as seen from *; their probes share the provider *", "停止を検知したリージョンは $1 のみで、プロバイダーはいずれも $2"},
 	{"down only as seen from *; their probes share one host", "停止を検知したリージョンは $1 のみで、プローブは同じホストで動作"},

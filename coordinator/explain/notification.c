@@ -8,6 +8,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -349,6 +350,8 @@ enum notification_mood notification_color(const struct notification *n)
 {
 	bool withdrawn = n->event.alert.closed_because ||
 			 value_int(n->event.data, "groups.withdrawn.alerts", 0) > 0;
+	if (outage_facts_is_recovery(&n->event))
+		return NOTIFICATION_GOOD;
 	return withdrawn && n->mood == NOTIFICATION_GOOD ? NOTIFICATION_NEUTRAL : n->mood;
 }
 

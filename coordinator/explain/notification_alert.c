@@ -6,6 +6,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/explain/short_reason.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
@@ -122,7 +123,7 @@ static char *say_lasts(const struct notification *n, const struct alert *alert, 
 		return notification_say_expires(n, subject);
 	if (!notification_names_start(alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
-	notification_time(since, n->time_zone, notification_began_wall_ms(alert));
+	notification_time(since, n->time_zone, notification_since_wall_ms(alert));
 	return is_japanese(n) ? mem_printf("%s%s（%sから）", subject, words, since)
 			      : mem_printf("%s %s since %s", subject, words, since);
 }
@@ -247,6 +248,13 @@ static void add_reason(struct notification *n, const struct alert *alert)
 	if (notification_knows_expiry(alert) && alert->certificate.expires_wall_ms <= n->wall_ms) {
 		notification_add_row(n, LABEL_REASON,
 			(is_japanese(n) ? reason_text_ja : reason_text_en)(REASON_TLS_EXPIRED));
+		return;
+	}
+	char *outage =
+		outage_facts_is_down_again(alert) ? short_reason_shared(alert, n->language) : NULL;
+	if (outage) {
+		notification_add_row(n, LABEL_REASON, outage);
+		free(outage);
 		return;
 	}
 	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
@@ -467,6 +475,12 @@ void notification_describe_alert(struct notification *n, const struct alert *ale
 		  : n->event.type == EVENT_ACKNOWLEDGED ? NOTIFICATION_NEUTRAL
 							: NOTIFICATION_BAD;
 	n->headline = mem_printf("%s%s%s", event, words, exceptions);
+	if (outage_facts_is_down_again(alert))
+		mem_append(&n->headline, "%s",
+			is_japanese(n) ? "。それ以前は停止と復旧を繰り返していました"
+				       : "; before that, it was flapping between up and down");
+	if (outage_facts_is_unchecked(alert))
+		mem_append(&n->headline, "%s", notification_unchecked[n->language]);
 	n->subject = say_mail_subject(n, alert);
 	n->case_id = mem_strdup(alert->case_id);
 	n->alert = mem_strdup(value_text(n->message, "data.id", NULL));

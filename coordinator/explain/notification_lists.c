@@ -7,6 +7,7 @@
 #include "coordinator/explain/notification_digest.h"
 #include "coordinator/explain/short_reason.h"
 
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
@@ -84,6 +85,12 @@ static char *say_reason(const struct naming *g, const struct notification_item *
 	char *reason = (figures ? short_reason : short_reason_shared)(alert, n->language);
 	put(&out, "%s%s%s", plain ? "" : notification_words_of(alert)->noun[n->language],
 		plain || !reason ? "" : ": ", reason ? reason : "");
+	if (outage_facts_is_unchecked(alert))
+		put(&out, "%s%s",
+			out.size_bytes == 0 ? ""
+			: g->ja             ? "、"
+					    : ", ",
+			g->ja ? "再確認できず" : "not rechecked");
 	free(reason);
 	return buf_take(&out);
 }

@@ -5,6 +5,7 @@
 #include "coordinator/explain/short_reason.h"
 #include "coordinator/explain/time_words.h"
 
+#include "coordinator/explain/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"
@@ -34,7 +35,7 @@ static char *say_lasts(const struct notification *n, const struct pieces *p)
 	const struct alert *alert = &n->event.alert;
 	const struct kind_words *words = notification_words_of(alert);
 	const char *lasts = words->lasts[n->language];
-	int64_t began_wall_ms = notification_began_wall_ms(alert);
+	int64_t began_wall_ms = notification_since_wall_ms(alert);
 	char since[TIME_WORDS_SIZE], span[TIME_WORDS_SIZE];
 
 	if (words->timeless || !notification_names_start(alert) || began_wall_ms == UNSET)
@@ -59,6 +60,8 @@ static char *say_open(const struct notification *n, const struct pieces *p)
 		: p->spoken && status ? ", with "
 				      : ": ",
 		p->reason);
+	if (outage_facts_is_unchecked(&n->event.alert))
+		return append(text, "", notification_unchecked[n->language]);
 	char *regions = p->spoken ? NULL : notification_say_regions(n);
 
 	text = append(text, p->ja ? "。" : ", ", regions);

@@ -133,7 +133,7 @@ static void set_details(const struct notification *n, json_t *out, const struct 
 	set(out, "by", alert->closed.by ? alert->closed.by : alert->acknowledged.by);
 	if (memo) /* the only value with several lines */
 		json_object_set_new(out, "memo", json_string(memo));
-	set_time(n, out, "since", notification_began_wall_ms(alert));
+	set_time(n, out, "since", notification_since_wall_ms(alert));
 	set_time(n, out, "ended", notification_ended_wall_ms(alert));
 	set(out, "duration", notification_lasted(lasted, alert, n->language));
 	if (alert->labels.text)

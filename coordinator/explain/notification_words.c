@@ -4,6 +4,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/registry/registry.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -61,9 +62,13 @@ static const struct kind_words exhausted = {.lasts = {"has used up its error bud
 	{"error budget used up", "エラーバジェットの枯渇"}, {"had used up its error budget", "がエラーバジェットを使い切っていました"},
 	.timeless = "has used up its error budget"};
 
-static const struct kind_words flapping_down = {.lasts = {"is down, and has been flapping between up and down", "が停止と復旧を繰り返し、現在は停止しています"},
-	{"is stable again", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"},
-	{"was flapping between up and down", "が停止と復旧を繰り返していました"}};
+static const struct kind_words flapping_down = {.lasts = {"has been down", "が停止しています"},
+	{"is stable again", "の状態が安定しました"}, {"flapping, now down", "不安定、現在は停止"}, .written = "is DOWN"};
+
+static const struct kind_words flapping_up = {.lasts = {"works again but has been flapping between up and down", "が復旧しましたが、停止と復旧を繰り返しています"},
+	{"is stable again", "の状態が安定しました"}, {"flapping, works again", "不安定、現在は復旧"}, .timeless = "works again but is still flapping"};
+
+const char *const notification_unchecked[NOTIFICATION_LANGUAGES] = {"; no probe could recheck it", "。プローブによる再確認はできませんでした"};
 
 /* The reasons for which the words of the kind would mislead. */
 static const struct {
@@ -178,8 +183,10 @@ const struct kind_words *notification_words_of(const struct alert *alert)
 		return &blocked;
 	if (kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_CRITICAL)
 		return &seen_down;
-	if (alert->down_since_wall_ms != UNSET)
+	if (outage_facts_is_down_again(alert))
 		return &flapping_down;
+	if (outage_facts_works_again(alert))
+		return &flapping_up;
 	return own ? own : &kinds[kind];
 }
 
@@ -257,6 +264,12 @@ char *notification_time(char text[TEXT_SIZE], const char *zone, int64_t wall_ms)
 int64_t notification_began_wall_ms(const struct alert *alert)
 {
 	return alert->started_wall_ms != UNSET ? alert->started_wall_ms : alert->opened_wall_ms;
+}
+
+int64_t notification_since_wall_ms(const struct alert *alert)
+{
+	return outage_facts_is_down_again(alert) ? alert->down_since_wall_ms
+						 : notification_began_wall_ms(alert);
 }
 
 int64_t notification_ended_wall_ms(const struct alert *alert)

@@ -34,6 +34,8 @@ const char *notification_closed_because(
 	const struct alert *alert, enum notification_language language);
 /* When the cause of ALERT began; UNSET: it has no times. */
 int64_t notification_began_wall_ms(const struct alert *alert);
+/* The time to which its words `lasts` refer: for a flapping monitor that is down, the start of this outage. */
+int64_t notification_since_wall_ms(const struct alert *alert);
 /* When it ended or, if that is not known, when ALERT closed; UNSET: it is open. */
 int64_t notification_ended_wall_ms(const struct alert *alert);
 /* Writes how long ALERT has lasted to TEXT, and returns TEXT. NULL: it has not closed. */
@@ -79,6 +81,8 @@ enum notification_label {
 };
 extern const char *const notification_labels[LABEL_COUNT][NOTIFICATION_LANGUAGES];
 extern const char *const notification_severities[][NOTIFICATION_LANGUAGES]; /* by enum severity */
+/* Ends the sentence about an alert whose recheck has timed out. */
+extern const char *const notification_unchecked[NOTIFICATION_LANGUAGES];
 extern const char *const notification_repeated[NOTIFICATION_LANGUAGES];
 /* The same of a message that is told without the database. */
 extern const char *const notification_from_memory[NOTIFICATION_LANGUAGES];

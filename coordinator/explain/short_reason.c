@@ -4,6 +4,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/notification_words.h"
 #include "coordinator/explain/facts_ja.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/monitor.h"
@@ -37,6 +38,10 @@ static const struct {
 	{"heartbeat.failed", "exit status *", {"exit status $1", "終了コード$1"}},
 	{"heartbeat.missing", "*none has ever arrived", {"no report has ever arrived", "報告は一度も届いていません"}},
 	{"heartbeat.too_long", "* within *", {"not finished within #2", "上限は@2"}},
+	{"quorum.undetermined", "*(no probe votes); * monitors cannot*", {"no probe votes; $2 monitors cannot be judged", "投票するプローブがなく、モニター$2件を判定できません"}},
+	{"quorum.undetermined", "*(no probe votes)", {"no probe votes", "投票するプローブがありません"}},
+	{"quorum.undetermined", "*reach the target); * monitors cannot*", {"reachable, but too few probes vote on $2 monitors", "到達できますが、モニター$2件で投票するプローブが足りません"}},
+	{"quorum.undetermined", "*reach the target)", {"reachable, but too few probes vote", "到達できますが、投票するプローブが足りません"}},
 	{"quorum.undetermined", "*; * monitors cannot*", {"too few probes vote on $2 monitors", "モニター$2件で投票するプローブが足りません"}},
 	{"quorum.undetermined", "*", {"too few probes vote", "投票するプローブが足りません"}},
 	{"quorum.failures", "* of * checks failed in the last *: *; seen from *", {"$1 of $2 in the last #3, $4", "直近@3に$2回中$1回、@4"}},
@@ -115,26 +120,28 @@ static char *say_check(const struct alert *alert, const struct alert_reason *of,
 	return mem_strdup(ja ? reason_text_ja(reason) : reason_text_en(reason));
 }
 
-char *short_reason_shared(const struct alert *alert, enum notification_language language)
-{
-	return say_check(alert, &alert->reason, status_in(alert->reason.text), language);
-}
-
 /* The reason of a flapping alert only counts the changes, so that of its present outage comes from a vote. NULL: there is none. */
 static char *say_outage(const struct alert *alert, enum notification_language language)
 {
-	json_t *votes = alert->down_since_wall_ms != UNSET ? json_block_load(&alert->votes) : NULL;
-	char *words = NULL;
+	if (!outage_facts_is_down_again(alert))
+		return NULL;
+	json_t *votes = json_block_load(&alert->votes);
+	const json_t *vote = outage_facts_vote(votes);
+	char *code = mem_strdup(value_text(vote, "reason", NULL));
+	char *words = say_check(alert, &(struct alert_reason){.code = code},
+		(int)value_int(vote, "status", 0), language);
 
-	for (size_t i = 0; !words && i < json_array_size(votes); i++) {
-		const json_t *vote = json_array_get(votes, i);
-		char *code = mem_strdup(value_text(vote, "reason", NULL));
-		words = say_check(alert, &(struct alert_reason){.code = code},
-			(int)value_int(vote, "status", 0), language);
-		free(code);
-	}
+	free(code);
 	json_decref(votes);
 	return words;
+}
+
+char *short_reason_shared(const struct alert *alert, enum notification_language language)
+{
+	char *outage = say_outage(alert, language);
+
+	return outage ? outage
+		      : say_check(alert, &alert->reason, status_in(alert->reason.text), language);
 }
 
 char *short_reason(const struct alert *alert, enum notification_language language)
@@ -157,6 +164,10 @@ char *short_reason(const struct alert *alert, enum notification_language languag
 
 char *short_reason_constant(const struct alert *alert, enum notification_language language)
 {
+	/* These alerts are now about another failure, so their first reason would mislead. */
+	if (outage_facts_is_down_again(alert) || outage_facts_follows_ban(alert) ||
+		(alert->kind == ALERT_UNDETERMINED && alert->opening.wall_ms != UNSET))
+		return short_reason(alert, language);
 	const struct alert_reason *first =
 		alert->opening.wall_ms != UNSET && alert->opening.kind == alert->kind
 			? &alert->opening.reason

@@ -99,6 +99,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "ended_at", SINCE_ANY},
 	{STORE_ALERT_KIND, "certificate", SINCE_ANY},
 	{STORE_ALERT_KIND, "reason.unconfirmed", SINCE_ANY},
+	{STORE_ALERT_KIND, "quorum.recheck_timed_out", SINCE_ANY},
 	{STORE_ALERT_KIND, "receivers.wakes_at", SINCE_ANY},
 	{STORE_ALERT_KIND, "receivers.woken", SINCE_ANY},
 	{STORE_ALERT_KIND, "receivers.person", SINCE_ANY}, /* these three are never stored */

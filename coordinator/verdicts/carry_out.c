@@ -3,6 +3,7 @@
  * and passes alerts with their evidence to alerts.c. No other file does that. */
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
+#include "coordinator/explain/outage_facts.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
@@ -120,13 +121,25 @@ static void name_shared_fault(const struct watched_monitor *wd, char *text, size
 			text + used, room - used, "; their probes share the provider %s", provider);
 }
 
+static const char *remaining_votes(const struct watch *w)
+{
+	struct tally tally;
+
+	(void)watch_explain(w, clock_now_ms(), NULL, &tally);
+	if (tally.down + tally.split > 0)
+		return "";
+	return tally.up + tally.warning > 0 ? " (the remaining probes reach the target)"
+					    : " (no probe votes)";
+}
+
 /* A pager gets only one of these alerts (core/stand_in.h), so each says how many there are. */
 static void too_few_votes(const struct watched_monitor *wd, char *text, size_t room)
 {
 	int others = wd->counted ? wd->counted->unjudged - wd->is_unjudged : 0;
 	bool works = wd->w->state == STATE_UP || wd->w->state == STATE_DEGRADED;
-	size_t used = (size_t)snprintf(text, room, "too few votes to %s",
-		works ? "confirm an outage" : "determine whether it is up or down");
+	size_t used = (size_t)snprintf(text, room, "too few votes to %s%s",
+		works ? "confirm an outage" : "determine whether it is up or down",
+		remaining_votes(wd->w));
 
 	if (others > 0 && used < room)
 		snprintf(text + used, room - used, "; %d monitors cannot be judged", others + 1);
@@ -255,6 +268,8 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	};
 
 	reason_of(wd, action, votes, text, sizeof(text));
+	if (wd->w->wake.is_set && action->type != WATCH_CLOSE && recheck_has_timed_out(wd->w))
+		json_object_set_new(facts.quorum, RECHECK_TIMED_OUT, json_true());
 	facts.unconfirmed = action->kind == ALERT_REGIONAL && wd->w->shared.informs_only;
 	if (action->kind == ALERT_CERTIFICATE && action->type != WATCH_CLOSE) {
 		facts.certificate = certificates_describe(wd);

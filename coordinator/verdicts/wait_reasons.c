@@ -108,8 +108,9 @@ static void hold_flapping(struct watched_monitor *wd, int64_t now_ms, struct wai
 	evidence_flapping(wd, now_ms, words, sizeof(words));
 	h->until_ms = wd->w->flap_from_ms + watch_calm_ms(&wd->w->rule);
 	h->words = mem_printf(
-		"%s: one flapping alert covers them, until the state has been stable for %s", words,
-		duration_format(watch_calm_ms(&wd->w->rule), calm));
+		"%s: one flapping alert covers them, until the state has been stable for %s%s",
+		words, duration_format(watch_calm_ms(&wd->w->rule), calm),
+		wd->w->wake.is_set ? "; it reports each outage that lasts for wake_after" : "");
 }
 
 static void hold_damped(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
@@ -322,12 +323,12 @@ static void hold_undetermined(struct watched_monitor *wd, int64_t now_ms, struct
 		return;
 	h->until_ms = w->undetermined_since_ms + w->rule.undetermined_after_ms;
 	if (h->until_ms > now_ms)
-		h->words = mem_printf("it has %s for %s: an alert opens if that persists, in %s",
+		h->words = mem_printf("it has %s for %s: an alert opens if that persists, in %s%s",
 			w->state == STATE_UP || w->state == STATE_DEGRADED
 				? "had too few votes to confirm an outage"
 				: "been undetermined",
 			span(now_ms - w->undetermined_since_ms, (char[SPAN_SIZE]){0}),
-			span(h->until_ms - now_ms, left));
+			span(h->until_ms - now_ms, left), w->wake.is_set ? " at the latest" : "");
 }
 
 static void hold_told_by_probes(
@@ -376,6 +377,22 @@ static const struct {
 	{"told_by_probes", hold_told_by_probes},
 	{"intermittent", hold_share},
 };
+
+int64_t wait_reasons_down_at(struct watched_monitor *wd, int64_t now_ms)
+{
+	static void (*const holds[])(struct watched_monitor *, int64_t, struct wait_reason *) = {
+		hold_start, hold_after, hold_shared, hold_overruled, hold_dispute};
+	int64_t at_ms = now_ms;
+
+	for (size_t i = 0; i < ARRAY_LEN(holds); i++) {
+		struct wait_reason h = {0};
+		holds[i](wd, now_ms, &h);
+		if (h.until_ms > at_ms)
+			at_ms = h.until_ms;
+		free(h.words);
+	}
+	return wd->w->down ? at_ms : at_ms + wd->w->rule.after_ms;
+}
 
 json_t *wait_reasons_explain(struct watched_monitor *wd, int64_t now_ms)
 {

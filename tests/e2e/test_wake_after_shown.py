@@ -3,13 +3,16 @@
 import os
 import re
 import subprocess
+import time
+from datetime import datetime
 
 from browser import Browser, fill, open_details, pick
-from lab import BUILD, Coordinator, Lab, check, equal, wait_for, write
+from lab import BUILD, REGIONS, Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
-from peers import Receiver
+from peers import Network, Receiver, Site
 from test_dashboard import log_in, look, speak
 from test_email import reload
+from test_faults import ipc
 from ui_notifications import open_settings
 
 
@@ -75,6 +78,72 @@ def test_wake_after_of_an_alert(lab: Lab) -> None:
     wait_for(lambda: shown() == ["chat: informed", "pager: woken"], "the page")
 
 
+def waking(c: Coordinator, monitor: str, query: str = "", **options: str) -> str:
+    return str(c.api.must("GET", f"/api/v1/monitors/{monitor}/explain{query}", **options).get("waking", ""))
+
+
+@needs(seconds=25)
+def test_waking_sentence(lab: Lab) -> None:
+    """`explain` says when an outage wakes whom, also before its alert opens, or why nobody. Customers see only their own recipients."""
+    chat, pager, site = Receiver(lab, "chat"), Receiver(lab, "pager"), Site(lab)
+    c = lab.coordinator(channels=channels(chat, pager), wake_after="10m", receivers={"allow": ["127.0.0.1/32"], "ports": [pager.port]}).start()
+    probes = lab.trio(c)
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme"})
+    key = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "acme", "role": "viewer", "organizations": ["acme"]})["secret"])
+    shop = lab.monitor(c, "shop", "http", site.url, organization="acme")
+    late = lab.monitor(c, "late", "http", site.url, alert={"after": "30m"})
+    for monitor in (shop, late):
+        lab.wait_all_votes(c, monitor)
+    lab.wait_settled(c)
+    equal(waking(c, shop), "", "without an outage")
+
+    def says(monitor: str, pattern: str, query: str = "", **options: str) -> None:
+        wait_for(lambda: re.fullmatch(pattern, waking(c, monitor, query, **options)), pattern, 30)
+
+    site.down()
+    case = wait_for(lambda: c.alerts(kind="down"), "the alert", 60)[0]["case"]
+    says(shop, r"This will wake pager in about (10|9|8) minutes if nothing changes\.")
+    says(late, r"This will wake pager in about (30|29|28) minutes if nothing changes\.")
+    says(shop, r"このまま続くと、約\d+分後にpagerを呼び出します。", "?lang=ja")
+    check(re.search(r"waking +This will wake pager", lab.cli(c, "explain", "late").stdout), "the sentence in the command")
+    equal(waking(c, shop, "?audience=customer"), "", "a text to pass on")
+    says(shop, r"This will wake nobody through your own channels\.", key=key)
+    lab.cli(c, "secret", "set", "acme/key", input="b" * 32 + "\n")
+    c.api.must("PUT", "/api/v1/receivers/acme", {"channels": [{"name": "duty", "pagerduty": {"secret": "acme/key"}, "events_url": pager.url}]})
+    says(shop, r"This will wake acme/duty in about \d+ minutes if nothing changes\.", key=key)
+    lab.cli(c, "alert", "ack", case)
+    says(shop, r"This will wake nobody, because the alert is acknowledged\.")
+    lab.cli(c, "alert", "close", case)
+    says(shop, r"This will wake nobody, because the alert was closed manually\.")
+    lab.cli(c, "alert", "reopen", case)
+
+    for probe in probes:
+        probe.kill()
+    began = datetime.fromisoformat(c.api.must("GET", f"/api/v1/alerts/{case}")["started_at"]).timestamp()
+    reload(c, wake_after=f"{int(time.time() - began) + 4}s")  # the wait ends after the last check
+    page = wait_for(lambda: [text for d in pager.deliveries if "shop" in (text := d.json.get("payload", {}).get("summary", ""))], "the page", 60)[0]
+    check(page.endswith("; no probe could recheck it"), page)
+    says(shop, r"This has woken acme/duty\.", key=key)
+
+
+@needs("netns", seconds=15)
+def test_waking_sentence_in_dispute(lab: Lab) -> None:
+    """One failing seat of three wakes nobody. Two wake after four times wake_after, which is known before the down alert opens."""
+    c = lab.coordinator(channels=channels(Receiver(lab, "chat"), Receiver(lab, "pager")), wake_after="3m", **ipc(lab, "link")).start()
+    network = Network(lab)
+    site = Site(lab, address="10.77.0.1")
+    lab.regions(c)
+    hosts = [network.site(city) for city in REGIONS]
+    lab.wait_connected(c, *(lab.probe(c, city, REGIONS[city], prefix=host.prefix).start() for city, host in zip(REGIONS, hosts)))
+    shop = lab.monitor(c, "shop", "http", site.url, interval="2s", timeout="2s", quorum={"seats": 3, "dispute": "5m"})
+    lab.wait_all_votes(c, shop)
+    lab.wait_settled(c)
+    for host, pattern in zip(hosts, ("nobody, because too few seats fail", "pager in about 1[12] minutes")):
+        host.firewall("ip daddr 10.77.0.1 meta l4proto tcp reject with tcp reset")
+        wait_for(lambda: re.search(pattern, waking(c, shop)), pattern, 30)
+    equal(c.alerts(kind="down"), [], "down alerts")
+
+
 @needs("browser", seconds=20)
 def test_dashboard_wake_after(lab: Lab) -> None:
     """The page of an alert says who is woken when, and the form of a route previews its own wake_after."""
@@ -92,6 +161,9 @@ def test_dashboard_wake_after(lab: Lab) -> None:
     speak(browser, "ja")
     browser.wait_text(".recipients", "呼び出し済み", 60)
     speak(browser, "en")
+    browser.click("h1 a")
+    browser.wait_text(".waking", "This has woken pager.", 60)
+    look(browser, "monitor-waking")
 
     c.api.must("PUT", "/api/v1/secrets/key", {"value": "b" * 32})
     c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "duty", "pagerduty": {"secret": "key"}, "events_url": pager.url}]})

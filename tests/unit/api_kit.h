@@ -28,6 +28,7 @@
 #include "coordinator/verdicts/label.h"
 #include "coordinator/verdicts/places.h"
 #include "coordinator/verdicts/compact_result.h"
+#include "coordinator/verdicts/prospect.h"
 #include "proto/base/log.h"
 #include "proto/pin.h"
 
@@ -69,6 +70,12 @@ json_t *verdicts_explain(struct verdicts *v UNUSED, const struct id *monitor)
 	char id[ID_TEXT_SIZE];
 
 	return json_pack("{s:s, s:s}", "sentence", "because", "id", id_format(monitor, id));
+}
+
+enum waking_status verdicts_prospect(
+	struct verdicts *v UNUSED, const struct monitor *m UNUSED, json_t *out UNUSED)
+{
+	return WAKING_NO_OUTAGE;
 }
 
 json_t *verdicts_results(struct verdicts *v UNUSED, const struct id *monitor UNUSED)

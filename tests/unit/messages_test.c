@@ -12,7 +12,9 @@
 #include "tests/unit/alert_kit.h"
 #include "coordinator/explain/notification_words.h"
 #include "coordinator/explain/short_reason.h"
+#include "coordinator/notify/channels/pager.h"
 #include "coordinator/notify/channels/sms_text.h"
+#include "coordinator/notify/channels/urgency.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -114,6 +116,27 @@ static const struct event {
 	{"opened and withdrawn", "alert.closed", PAUSED, true},
 };
 #define EVENTS_OF_ALL 3
+
+#define FLAPPING "flapping", "quorum.flapping", "changed 7 times between up and down in the last 1h"
+#define UNJUDGED(rest) "undetermined", "quorum.undetermined", "too few votes to determine whether it is up or down " rest
+#define OPENING(kind, severity, reason) "'opening':{'at':'" NOW "','kind':'" kind "','severity':'" severity "','reason':{" reason "}}"
+#define WAS_UNKNOWN OPENING("undetermined", "unknown", "'code':'quorum.undetermined','text':'too few votes to confirm an outage'")
+#define CHANGE (&events[5])
+
+/* The changes of core/worsening.h, and their ends. */
+static const struct {
+	const char *title;
+	struct sample sample;
+} changes[] = {
+	{"a flapping monitor is down", {FLAPPING, "'started_at':'2026-12-29T09:20:00Z','down_since':'2026-12-29T10:02:15Z',"
+		"'votes':[{'reason':'tcp.timeout','fate':'excluded'},{'reason':'http.status','status':502,'fate':'counted'}]"}},
+	{"it works again", {FLAPPING, "'started_at':'2026-12-29T09:20:00Z'"}},
+	{"a ban becomes an outage", {STATUS_503, ALL_DOWN "," OPENING("down", "critical", "'code':'http.status','text':'status 403','blocked':true")}},
+	{"no probe can recheck", {STATUS_503, ALL_DOWN ",'quorum':{'recheck_timed_out':true}"}},
+	{"the remaining seats fail", {"undetermined", "http.status", "status 503, expected 200", WAS_UNKNOWN ",'superseded':[{'severity':'unknown'}]"}},
+	{"they succeed again", {UNJUDGED("(the remaining probes reach the target)"), WAS_UNKNOWN ",'severity':'unknown'"}},
+	{"they fall silent", {UNJUDGED("(no probe votes); 9 monitors cannot be judged"), WAS_UNKNOWN ",'severity':'unknown'"}},
+};
 
 /* Alerts of a digest. Each has an address of its own if ADDRESS is NULL. */
 struct batch {
@@ -302,6 +325,12 @@ static void print_all(FILE *out)
 		fprintf(out, "\n== event: %s\n", events[k].title);
 		print_forms(out, k == 0 ? linked(message) : message, SMS | CALL | SUBJECT | MAIL);
 	}
+	for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
+		fprintf(out, "\n== change: %s\n", changes[i].title);
+		print_forms(
+			out, message_of(&changes[i].sample, CHANGE), SMS | CALL | SUBJECT | MAIL);
+		print_forms(out, digest_with(&changes[i].sample, CHANGE), DIGEST);
+	}
 	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
 		fprintf(out, "\n== digest: %s\n", digests[i].title);
 		print_forms(out, linked(digest_of_batches(digests[i].batches)),
@@ -400,6 +429,8 @@ static void japanese_messages_have_no_english(void **state UNUSED)
 		}
 	for (size_t i = 0; i < ARRAY_LEN(others); i++)
 		assert_all_japanese(parse("", others[i], ""));
+	for (size_t i = 0; i < ARRAY_LEN(changes); i++)
+		assert_all_japanese(message_of(&changes[i].sample, CHANGE));
 	/* A probe of a later version may have any text. */
 	assert_all_japanese(message_of(&(struct sample){"down", "tcp.failed",
 					       "no response from the far end after 3 tries", ""},
@@ -499,6 +530,30 @@ static void a_flapping_monitor_that_is_down_says_why(void **state UNUSED)
 	json_decref(document);
 }
 
+static void the_recovery_of_a_flapping_monitor_wakes_nobody(void **state UNUSED)
+{
+	for (int works = 0; works < 2; works++) {
+		json_t *message = message_of(&changes[works].sample, CHANGE);
+		struct notification *b = notification_now(message, NOTIFICATION_ENGLISH, 0);
+		assert_int_equal(pagerduty_channel.hears(NULL, &b->event), !works);
+		assert_int_equal(urgency_of(b) == URGENCY_OVER, works);
+		assert_int_equal(notification_color(b) == NOTIFICATION_GOOD, works);
+		notification_free(b);
+		json_decref(message);
+	}
+}
+
+static void a_waking_digest_of_worse_alerts_is_loud(void **state UNUSED)
+{
+	json_t *digest = digest_of((json_t *[]){message_of(&changes[0].sample, CHANGE)}, 1);
+
+	json_object_set_new(digest, EVENT_WAKES_MEMBER, json_true());
+	struct notification *b = notification_now(digest, NOTIFICATION_ENGLISH, 0);
+	assert_int_equal(urgency_of(b), URGENCY_CRITICAL);
+	notification_free(b);
+	json_decref(digest);
+}
+
 static void a_waking_without_a_change_is_a_reminder(void **state UNUSED)
 {
 	json_t *message = message_of(&samples[0], &events[0]);
@@ -529,6 +584,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_waking_without_a_change_is_a_reminder),
 		cmocka_unit_test(a_flapping_monitor_that_is_down_says_why),
+		cmocka_unit_test(the_recovery_of_a_flapping_monitor_wakes_nobody),
+		cmocka_unit_test(a_waking_digest_of_worse_alerts_is_loud),
 		cmocka_unit_test(a_repeated_sms_is_marked),
 		cmocka_unit_test(messages_are_as_recorded),
 		cmocka_unit_test(every_kind_has_a_sample),

@@ -114,6 +114,7 @@ static const struct {
 	enum kind kind;
 	const char *lasts, *over, *noun;
 } phrases[] = {
+	{KIND_FLAPPING, "between up and down", "stable again", "flapping"},
 	{KIND_DOWN, "has been down since", "works again,", "down ("},
 	{KIND_DOWN, "has been overdue", "works again,", "overdue"},
 	{KIND_DOWN, "has been failing since", "works again,", "job failed"},
@@ -126,7 +127,6 @@ static const struct {
 	{KIND_FAILURES, "failed some of its checks", "passes its checks again", "some checks"},
 	{KIND_REGIONAL, "down in some regions", "works again in all", "down in some"},
 	{KIND_UNDETERMINED, "an unknown state", "a known state", "unknown state"},
-	{KIND_FLAPPING, "between up and down", "stable again", "flapping"},
 	{KIND_PROBE, "been silent since", "reporting again", "silent"},
 	{KIND_PROBE, "too few votes since", "enough votes again", "too few votes"},
 	{KIND_PROBE, "contradicting the quorum", "with the quorum again", "contradicts"},

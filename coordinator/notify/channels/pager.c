@@ -9,6 +9,7 @@
  */
 #include "coordinator/notify/channels/pager.h"
 
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -265,11 +266,11 @@ static void pager_cancel(struct delivery *d)
 	delivery_free(d);
 }
 
-/* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty. An alert that only
- * informs has no incident that a change could update. */
+/* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty, or for a recovery.
+ * An alert that only informs has no incident that a change could update. */
 static bool hears(const void *options UNUSED, const struct alert_event *message)
 {
-	return !message->quiet &&
+	return !message->quiet && !outage_facts_is_recovery(message) &&
 	       !(message->type == EVENT_CHANGED && message->alert.reason.unconfirmed);
 }
 

@@ -12,7 +12,8 @@ static bool lists_critical(const struct notification *b)
 {
 	for (size_t i = 0; i < b->n_items; i++) {
 		const char *event = b->items[i].event;
-		if ((!event || strcmp(event, "opened") == 0 || strcmp(event, "changed") == 0) &&
+		if ((!event || strcmp(event, "opened") == 0 || strcmp(event, "worse") == 0 ||
+			    strcmp(event, "changed") == 0) &&
 			is_critical_and_open(&b->items[i].alert))
 			return true;
 	}
@@ -22,7 +23,9 @@ static bool lists_critical(const struct notification *b)
 enum urgency urgency_of(const struct notification *b)
 {
 	if (b->effect == EFFECT_INFORMS)
-		return b->mood == NOTIFICATION_GOOD ? URGENCY_OVER : URGENCY_WARNING;
+		return b->mood == NOTIFICATION_GOOD || notification_color(b) == NOTIFICATION_GOOD
+			       ? URGENCY_OVER
+			       : URGENCY_WARNING;
 	if (is_critical_and_open(&b->event.alert) || lists_critical(b) ||
 		json_object_get(b->event.data, "critical_alert"))
 		return URGENCY_CRITICAL;

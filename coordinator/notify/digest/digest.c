@@ -11,6 +11,7 @@
 #include "coordinator/explain/short_reason.h"
 #include "coordinator/notify/digest/listing.h"
 #include "coordinator/notify/digest/shared_certificates.h"
+#include "coordinator/explain/outage_facts.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -52,9 +53,10 @@ static void read_cause(const struct alert *alert, struct digest_facts *out)
 	url_host(value_text(observed, "address", ""), host);
 	out->reason = out->withdrawn
 			      ? mem_strdup(alert->closed_because)
-			      : mem_printf("%s %s %s",
+			      : mem_printf("%s %s %s%s",
 					notification_words_of(alert)->noun[NOTIFICATION_ENGLISH],
-					words ? words : "", out->fingerprint);
+					words ? words : "", out->fingerprint,
+					outage_facts_is_unchecked(alert) ? " unchecked" : "");
 	out->cause = mem_printf("%s %s", out->reason, *host ? host : out->case_id);
 	free(words);
 	json_decref(observed);
@@ -76,7 +78,10 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	out->severity = (int)alert->severity;
 	out->became_critical = message->type == EVENT_CHANGED &&
 			       alert->severity == SEVERITY_CRITICAL &&
-			       !audience_is_comment(message) && was_milder(alert);
+			       !audience_is_comment(message) &&
+			       (was_milder(alert) || outage_facts_is_down_again(alert) ||
+				       outage_facts_follows_ban(alert));
+	out->works_again = outage_facts_works_again(alert);
 	if (notification_knows_expiry(alert) && out->event != DIGEST_CLOSED &&
 		alert->state != ALERT_CLOSED) {
 		snprintf(out->fingerprint, sizeof(out->fingerprint), "%s",
@@ -118,7 +123,7 @@ static const char *const group_names[] = {
 
 static bool has_become_critical(const struct digest_item *item)
 {
-	return item->last->severity == SEVERITY_CRITICAL &&
+	return item->last->severity == SEVERITY_CRITICAL && !item->last->works_again &&
 	       (item->first->severity != SEVERITY_CRITICAL || item->first->became_critical ||
 		       item->last->became_critical);
 }
@@ -222,6 +227,7 @@ static json_t *list_entry(const json_t *alert, enum group group)
 		shared_certificates_pick(alert));
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		copy_member(entry, alert, members[i]);
+	outage_facts_copy(entry, alert);
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {
 		const json_t *from = json_object_get(alert, subjects[k]);
 		if (!json_is_object(from))

@@ -25,6 +25,7 @@ struct digest_facts {
 	bool brief;           /* the closing stands for the opening, too */
 	int severity;         /* enum severity */
 	bool became_critical; /* the message reports that change */
+	bool works_again;     /* the monitor of a flapping alert does */
 	/* Of the certificate of an alert that is not closed; "": it has none. */
 	char fingerprint[9];
 	bool unconfirmed;

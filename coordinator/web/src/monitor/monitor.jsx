@@ -16,7 +16,7 @@ import { Panel } from '../ui/panel.jsx';
 import { Actions } from './actions.jsx';
 import { Details } from './details.jsx';
 import { Regions } from './regions.jsx';
-import { Dispute, Silences, StateSummary, Weaknesses, isTroubled } from './state.jsx';
+import { Dispute, Silences, StateSummary, Waking, Weaknesses, isTroubled } from './state.jsx';
 /** @import { Alert } from '../types' */
 
 const POLL_MS = 5000;
@@ -86,6 +86,7 @@ function Page({ id }) {
           <AlertSummary key={a.id} a={a} votes={e.votes} memo={i === 0 ? m.memo : undefined} brief={i > 0} linked />
         ))}
         {alerts.length === 0 ? <StateSummary m={m} e={e} results={results} /> : <Dispute e={e} />}
+        <Waking e={e} />
         <Weaknesses e={e} />
         <Availability id={m.id} state={e.state} />
         {m.type === 'heartbeat' && (

@@ -34,6 +34,14 @@ export function Dispute({ e }) {
   return words ? <Callout>{words}</Callout> : null;
 }
 
+/** When the present outage will wake whom, or why it wakes nobody. @param {{ e: Explanation }} props */
+export const Waking = ({ e }) =>
+  e.waking ? (
+    <p class="waking quiet">
+      <bdi>{e.waking}</bdi>
+    </p>
+  ) : null;
+
 /** The decision and its rule in words. @param {Explanation} e @param {Monitor} m */
 function decisionWords(e, m) {
   if (e.state === 'paused' || !e.tally || !e.rule) return pauseWords(m);

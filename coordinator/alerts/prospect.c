@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/prospect.h"
+
+#include "coordinator/alerts/internal.h"
+#include "proto/base/clock.h"
+
+/* A shallow copy of REAL, which may be NULL, as it will be at the time of P. */
+static struct open_alert foresee(
+	const struct open_alert *real, const struct monitor *m, const struct prospect *p)
+{
+	struct open_alert alert = {.kind = p->kind, .subject = m->id};
+
+	if (real) {
+		alert = *real;
+	} else {
+		alert_init(&alert.doc);
+		alert.doc.kind = p->kind;
+		alert.doc.organization = m->organization;
+		alert.doc.opened_wall_ms = p->wall_ms;
+	}
+	if (p->wall_ms == 0)
+		return alert;
+	alert.got_worse = p->worse_wall_ms > history_woken_wall_ms(alert.history);
+	if (p->worse_wall_ms > 0 && p->worse_wall_ms > alert.doc.acknowledged.wall_ms)
+		alert.doc.state = ALERT_OPEN;
+	alert.doc.severity = SEVERITY_CRITICAL;
+	alert.doc.reason = (struct alert_reason){
+		.code = (char *)(uintptr_t)p->reason_code, .blocked = p->blocked};
+	return alert;
+}
+
+static void list_woken(const struct planner_history *h, json_t *out)
+{
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		const struct planner_recipient *one = &h->recipients[i];
+		if (one->wakes_wall_ms == 0)
+			continue;
+		json_t *item = routing_recipient_json(one);
+		json_object_set_new(item, "woken",
+			json_boolean(one->notified && !one->unwoken &&
+				     one->wakes_wall_ms < h->run_wall_ms));
+		json_array_append_new(out, item);
+	}
+}
+
+enum waking_status alerts_prospect(
+	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out)
+{
+	const struct outage o = alerts_subject_state(a, &m->id, clock_wall_ms()).condition.outage;
+	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
+				*closed = alert_find(a->dismissed, p->kind, &m->id);
+	struct planner_history h;
+
+	if (o.muted)
+		return WAKING_MUTED;
+	if (o.parent_handled)
+		return WAKING_PARENT;
+	if (!real && (closed ? p->worse_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
+		return closed ? WAKING_CLOSED : WAKING_MINORITY;
+	const struct open_alert alert = foresee(real, m, p);
+	alert_plan_ahead(a, &alert, p->wall_ms, &h);
+	bool is_open = h.state == ALERT_OPEN;
+	if (is_open)
+		list_woken(&h, out);
+	routing_clear_history(&h);
+	return is_open ? WAKING_PLANNED : WAKING_ACKNOWLEDGED;
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/explain/outage_facts.h"
+
+#include "coordinator/explain/audience.h"
+#include "coordinator/explain/effect.h"
+#include "proto/base/json_edit.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
+#include "quorate/monitor.h"
+#include "quorate/reason.h"
+
+bool outage_facts_is_down_again(const struct alert *alert)
+{
+	return alert->state != ALERT_CLOSED && alert->down_since_wall_ms != UNSET;
+}
+
+bool outage_facts_works_again(const struct alert *alert)
+{
+	return alert->state != ALERT_CLOSED && alert->kind == ALERT_FLAPPING &&
+	       alert->down_since_wall_ms == UNSET && alert->changed_wall_ms != UNSET;
+}
+
+/* A reopening restates the alert at the same instant, and is no recovery. */
+bool outage_facts_is_recovery(const struct alert_event *event)
+{
+	return event->type == EVENT_CHANGED && outage_facts_works_again(&event->alert) &&
+	       effect_of(event) == EFFECT_INFORMS && !audience_is_comment(event) &&
+	       event->alert.changed_wall_ms > event->alert.reopened.wall_ms + 1000;
+}
+
+bool outage_facts_follows_ban(const struct alert *alert)
+{
+	return alert->opening.reason.blocked && !alert->reason.blocked;
+}
+
+bool outage_facts_is_unchecked(const struct alert *alert)
+{
+	json_t *quorum = alert->state != ALERT_CLOSED ? json_block_load(&alert->quorum) : NULL;
+	bool is_unchecked = member_is_true(quorum, RECHECK_TIMED_OUT);
+
+	json_decref(quorum);
+	return is_unchecked;
+}
+
+const json_t *outage_facts_vote(const json_t *votes)
+{
+	const json_t *vote, *found = NULL;
+	size_t i;
+
+	json_array_foreach (votes, i, vote) {
+		enum reason reason = reason_find(member_text_or_empty(vote, "reason"));
+		if (reason == REASON_COUNT || reason_class(reason) != REASON_CLASS_DOWN)
+			continue;
+		if (text_same(member_text(vote, "fate"), "counted"))
+			return vote;
+		found = found ? found : vote;
+	}
+	return found;
+}
+
+void outage_facts_copy(json_t *entry, const json_t *document)
+{
+	static const char *const times[] = {"down_since", "changed_at", NULL};
+	static const char *const finding[] = {"reason", "status", NULL};
+
+	if (value_at(document, "quorum." RECHECK_TIMED_OUT))
+		json_object_set_new(entry, "quorum", json_pack("{s:b}", RECHECK_TIMED_OUT, true));
+	if (alert_view_of(document).kind != ALERT_FLAPPING)
+		return;
+	const json_t *vote = outage_facts_vote(json_object_get(document, "votes"));
+	json_object_update_new(entry, json_pick(document, times));
+	if (vote)
+		json_object_set_new(entry, "votes", json_pack("[o]", json_pick(vote, finding)));
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+/* Facts about the outage behind an alert, which its kind and reason do not give. */
+#ifndef QUORATE_EXPLAIN_OUTAGE_FACTS_H
+#define QUORATE_EXPLAIN_OUTAGE_FACTS_H
+
+#include "proto/alert.h"
+
+/* A member of an alert's quorum, which is present only if it is true. */
+#define RECHECK_TIMED_OUT "recheck_timed_out"
+
+/* Whether ALERT is a flapping alert whose monitor is down now, or one that has changed and whose monitor works. */
+bool outage_facts_is_down_again(const struct alert *alert);
+bool outage_facts_works_again(const struct alert *alert);
+/* Whether EVENT only reports that a flapping monitor works again. */
+bool outage_facts_is_recovery(const struct alert_event *event);
+/* Whether ALERT has opened for a ban, and has another error now. */
+bool outage_facts_follows_ban(const struct alert *alert);
+/* Whether no probe has responded when ALERT was to be rechecked. */
+bool outage_facts_is_unchecked(const struct alert *alert);
+/* The vote among VOTES that gives the reason of an outage; borrowed. NULL: none says down. */
+const json_t *outage_facts_vote(const json_t *votes);
+/* Adds the members of the DOCUMENT of an alert on which these facts rest to its ENTRY in a digest. */
+void outage_facts_copy(json_t *entry, const json_t *document);
+
+#endif

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MIT
+/* The sentence that says when an outage wakes whom, or why it wakes nobody. */
+#ifndef QUORATE_EXPLAIN_WAKING_WORDS_H
+#define QUORATE_EXPLAIN_WAKING_WORDS_H
+
+#include "coordinator/explain/notification.h"
+
+enum waking_status {
+	WAKING_NO_OUTAGE,
+	WAKING_PLANNED, /* the recipients say the rest */
+	WAKING_NONE_OF_YOURS,
+	WAKING_MINORITY,
+	WAKING_REACHED,
+	WAKING_MAINTENANCE,
+	WAKING_MUTED,
+	WAKING_PARENT,
+	WAKING_ACKNOWLEDGED,
+	WAKING_CLOSED
+};
+
+/* RECIPIENTS have "channel", "wakes_at" and "woken", and may have "title" and "person". Of those who are not woken yet, only the
+ * next ones are named. STATUS is not WAKING_NO_OUTAGE. The caller frees the text. */
+char *waking_words(enum waking_status status, const json_t *recipients, int64_t wall_ms,
+	enum notification_language language);
+
+#endif

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/prospect.h"
+
+#include "coordinator/core/second_opinion.h"
+#include "coordinator/core/unjudged.h"
+#include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/wait_reasons.h"
+#include "proto/base/clock.h"
+
+static int64_t later(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms > b_ms ? a_ms : b_ms;
+}
+
+/* The alert of KIND as it will be at AT_MS; INT64_MAX: as it is. */
+static struct prospect coming(
+	const struct watched_monitor *wd, enum alert_kind kind, int64_t at_ms, int64_t worse_at_ms)
+{
+	int64_t now_ms = clock_now_ms();
+
+	if (at_ms == INT64_MAX)
+		return (struct prospect){.kind = kind};
+	return (struct prospect){.kind = kind,
+		.wall_ms = clock_to_wall_ms(later(at_ms, now_ms)),
+		.worse_wall_ms = worse_at_ms != 0 ? clock_to_wall_ms(worse_at_ms) : 0,
+		.reason_code = kind == ALERT_FLAPPING ? "quorum.flapping"
+						      : reason_code((enum reason)watch_reason(
+								wd->w, kind, now_ms)),
+		.blocked = kind == ALERT_DOWN && evidence_blocked(wd, 0, now_ms)};
+}
+
+static struct prospect of_outage(struct watched_monitor *wd, int64_t now_ms)
+{
+	const struct watch *w = wd->w;
+	int64_t since_ms = 0, at_ms = worsening_due_at(w, &since_ms);
+
+	if (w->slot[ALERT_DOWN].open)
+		return coming(wd, ALERT_DOWN, at_ms, since_ms);
+	if (w->slot[ALERT_FLAPPING].open && w->down)
+		return coming(wd, ALERT_FLAPPING, at_ms, since_ms);
+	return coming(wd, ALERT_DOWN, wait_reasons_down_at(wd, now_ms), 0);
+}
+
+/* When the undetermined alert becomes critical (law 3 of unjudged.h); INT64_MAX: never, or it is. */
+static int64_t critical_at(const struct watch *w)
+{
+	int64_t after_ms = w->rule.undetermined_after_ms, wait_ms = outage_clock_wait_ms(w);
+
+	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL || after_ms == WATCH_NEVER_MS)
+		return INT64_MAX;
+	int64_t at_ms = outage_clock_full_at(
+		outage_clock_read(w), w->wake.is_set && wait_ms < after_ms ? wait_ms : after_ms);
+	return after_ms > watch_undetermined_after_ms(w->rule.interval_ms, -1)
+		       ? later(at_ms, w->undetermined_since_ms + after_ms)
+		       : at_ms;
+}
+
+enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m, json_t *out)
+{
+	struct watched_monitor *wd = verdicts_find(v, &m->id);
+	struct prospect p = {.kind = ALERT_REGIONAL};
+	int64_t now_ms = clock_now_ms();
+	struct tally tally;
+
+	if (!wd)
+		return WAKING_NO_OUTAGE;
+	const struct watch *w = wd->w;
+	bool is_down = watch_explain(w, now_ms, NULL, &tally) == DECISION_DOWN || w->down;
+	if (!is_down && tally.down == 0 && !w->slot[ALERT_UNDETERMINED].open)
+		return WAKING_NO_OUTAGE;
+	if (wd->maintained)
+		return WAKING_MAINTENANCE;
+	if (w->block == BLOCK_PARENT && !w->slot[ALERT_DOWN].open)
+		return WAKING_PARENT;
+	if (w->rule.opinions == OPINIONS_DECIDE && w->opinions && w->opinions->overruled)
+		return WAKING_REACHED;
+	if (is_down)
+		p = of_outage(wd, now_ms);
+	else if (w->slot[ALERT_UNDETERMINED].open || unjudged_most_fail(w, &tally))
+		p = coming(
+			wd, ALERT_UNDETERMINED, critical_at(w), outage_clock_read(w).failing_at_ms);
+	enum waking_status status = alerts_prospect(v->c->alerts, m, &p, out);
+	if (status != WAKING_PLANNED || json_array_size(out) > 0 || is_down || !w->has_votes ||
+		unjudged_most_fail(w, &tally))
+		return status;
+	return tally.down > 0 ? WAKING_MINORITY : WAKING_REACHED;
+}
