@@ -65,12 +65,25 @@ static int contributors(struct verdicts *v, int64_t now_ms)
 	return n;
 }
 
+/* How many voters are sure to make a quorum. One that is silent, is excluded or shares its seat may add nothing to it. */
+static int voters_needed(const struct watch *w, int64_t now_ms)
+{
+	enum fate fates[VOTERS_MAX];
+	struct tally tally;
+
+	(void)watch_explain(w, now_ms, fates, &tally);
+	for (int i = 0; i < w->n_voters; i++)
+		if (fates[i] != FATE_COUNTED)
+			return w->n_voters;
+	return w->down ? w->rule.quorum.down : w->rule.quorum.up;
+}
+
 /* The voters that have to check again: as many as can confirm the new state together. Those count, too, that their schedule has let
  * check since the doubt's pause. */
-static uint64_t lookers(const struct watch *w)
+static uint64_t lookers(const struct watch *w, int64_t now_ms)
 {
 	int64_t since_ms = w->doubt_since_ms + DOUBT_PAUSE_MS;
-	int missing = w->down ? w->rule.quorum.down : w->rule.quorum.up;
+	int missing = voters_needed(w, now_ms);
 	uint64_t voters = 0;
 
 	for (int i = 0; i < w->n_voters; i++)
@@ -84,9 +97,9 @@ static uint64_t lookers(const struct watch *w)
 	return voters;
 }
 
-static bool look_again(struct watched_monitor *wd)
+static bool look_again(struct watched_monitor *wd, int64_t now_ms)
 {
-	return bursts_check(wd, lookers(wd->w), 1, 0);
+	return bursts_check(wd, lookers(wd->w, now_ms), 1, 0);
 }
 
 static void doubt(struct watched_monitor *wd, const struct mass *mass, int64_t now_ms)
@@ -171,7 +184,7 @@ static void follow_doubt(struct watched_monitor *wd, int64_t now_ms)
 {
 	if (wd->looked_again || wd->waits_for_look || !watch_wants_look(wd->w, now_ms))
 		return;
-	wd->looked_again = look_again(wd);
+	wd->looked_again = look_again(wd, now_ms);
 	if (wd->looked_again)
 		return;
 	wd->waits_for_look = true;
@@ -187,7 +200,7 @@ static void serve_looks(struct verdicts *v, int64_t now_ms)
 	DL_FOREACH_SAFE2(v->looks, wd, next, look_next)
 	{
 		if (watch_wants_look(wd->w, now_ms)) {
-			wd->looked_again = look_again(wd);
+			wd->looked_again = look_again(wd, now_ms);
 			denied += !wd->looked_again;
 			if (denied == DENIED_MAX)
 				return;

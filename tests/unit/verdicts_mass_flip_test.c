@@ -13,6 +13,7 @@
 #define NOW      INT64_C(1000000)
 
 static int n_evaluated, n_bursts;
+static unsigned ordered; /* a bit for the key of each probe that got an order */
 static bool affordable;
 
 void verdicts_evaluate(struct watched_monitor *wd UNUSED)
@@ -27,9 +28,10 @@ bool bursts_afford(struct watched_monitor *wd UNUSED, const struct burst_cost *c
 }
 
 static void count_burst(
-	void *arg UNUSED, uint32_t probe_key UNUSED, const struct burst_order *order UNUSED)
+	void *arg UNUSED, uint32_t probe_key, const struct burst_order *order UNUSED)
 {
 	n_bursts++;
+	ordered |= 1U << probe_key;
 }
 
 struct stage {
@@ -262,6 +264,7 @@ static void each_is_looked_at_once_more(void **state)
 	int64_t then = NOW + DOUBT_PAUSE_MS;
 
 	for (int i = 0; i < 20; i++) {
+		kit_say_all(&s->kit[i], 0, "UUU");
 		wd[i].w->rule.quorum = (struct quorum_rule){.seats = 3, .down = 2, .up = 1};
 		wd[i].w->down = i > 0;
 		turn(s, i, NOW);
@@ -280,6 +283,53 @@ static void each_is_looked_at_once_more(void **state)
 	mass_flips_session(&s->v, then + 1000); /* it has waited for its turn */
 	assert_int_equal(n_bursts, 2);
 	assert_null(s->v.looks);
+	stage_free(s);
+}
+
+/* The checks that are ordered must suffice. Otherwise the alert waits for scheduled ones, for up to a minute. */
+static void the_ordered_checks_open_the_alert(void **state)
+{
+	static const struct {
+		const char *name, *before, *during;
+		int seats;
+	} table[] = {
+		{"all seats count", "UUU", "DDD", 3},
+		{"the first seat has never reached the target", "-UU", "DDD", 3},
+		{"the second seat has never reached the target", "U-U", "DDD", 3},
+		{"a probe is silent", "-UU", "-DD", 3},
+		{"a probe cannot check", "UUU", "nDD", 3},
+		{"three voters share a seat", "UUU", "DDD", 1},
+	};
+	const struct quorum_policy policy = {
+		.down.kind = SHARE_MAJORITY, .up.kind = SHARE_MAJORITY};
+	struct stage *s = stage_new(*state, ARRAY_LEN(table), 0);
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		int seats = table[i].seats;
+		struct watch_rule rule = kit_rule(seats, seats / 2 + 1, seats / 2 + 1);
+		struct kit *k = &s->kit[i];
+
+		rule.proof = proof_rule_of(&policy, seats);
+		kit_clear(k);
+		kit_init(k, &rule, 3);
+		s->wd[i].w = k->w;
+		kit_say_all(k, 0, table[i].before);
+		k->now_ms += 1000;
+		kit_say_all(k, 0, table[i].during);
+		watch_doubt(k->w, k->now_ms);
+		kit_rounds(k, 1, table[i].during);
+		kit_run(k, k->w->doubt_since_ms + DOUBT_PAUSE_MS);
+		assert_true(k->w->down && !k->w->slot[ALERT_DOWN].open);
+
+		ordered = 0;
+		mass_flips_follow(&s->wd[i], true, k->now_ms);
+		k->now_ms += 200;
+		for (uint32_t key = 1; key <= 3; key++)
+			if (ordered >> key & 1 && table[i].during[key - 1] != '-')
+				kit_says(k, key, k->w->next_round - 1, table[i].during[key - 1]);
+		if (!k->w->slot[ALERT_DOWN].open)
+			fail_msg("no alert when %s", table[i].name);
+	}
 	stage_free(s);
 }
 
@@ -320,6 +370,7 @@ int main(void)
 		WORLD(what_is_held_or_worked_on_does_not_count),
 		WORLD(it_is_said_for_as_long_as_it_matters),
 		WORLD(each_is_looked_at_once_more),
+		WORLD(the_ordered_checks_open_the_alert),
 		WORLD(it_ends_and_comes_again),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
