@@ -164,7 +164,8 @@ class Bench:
         costs_ms = []
         for i in range(9):
             before = loop_s(self.c)
-            self.c.api.must("POST", "/api/v1/monitors", {"name": f"one more {i}", "type": "tcp", "target": f"more-{i}.example.com:80"}, timeout=60)
+            self.c.api.must("POST", "/api/v1/monitors", {"name": f"one more {i}", "type": "tcp", "target": f"more-{i}.example.com:80",
+                                                         "quorum": {"seats": SEATS}}, timeout=60)
             costs_ms.append((loop_s(self.c) - before) * 1000)
         self.tell("add one monitor", f"{statistics.median(costs_ms):.1f} ms")
         self.tell_longest_turn("adding monitors")
