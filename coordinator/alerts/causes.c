@@ -41,6 +41,12 @@ static void find_address(const struct alert *doc, const struct monitor *m, char 
 	json_decref(observed);
 }
 
+/* Causes and their covers never span organizations. */
+static const char *scope_of(const struct alert *doc)
+{
+	return doc->organization;
+}
+
 struct causes causes_of(const struct alerts *a, const struct open_alert *alert)
 {
 	const struct alert *doc = &alert->doc;
@@ -54,15 +60,15 @@ struct causes causes_of(const struct alerts *a, const struct open_alert *alert)
 		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
 	find_address(doc, entry ? &entry->m : NULL, address);
 	if (address[0] && doc->reason.code)
-		c.key[CAUSE_BY_ADDRESS] = mem_printf(
-			"%s\naddress %s\n%s", doc->organization, address, doc->reason.code);
+		c.key[CAUSE_BY_ADDRESS] =
+			mem_printf("%s\naddress %s\n%s", scope_of(doc), address, doc->reason.code);
 
 	const struct id *parent =
 		a->condition ? a->condition(a->condition_arg, &alert->subject).parent : NULL;
 	c.is_own_parent =
 		!parent && (traits->relation == RELATION_OUTAGE || traits->stands_for_down);
 	if (parent || c.is_own_parent)
-		c.key[CAUSE_BY_PARENT] = mem_printf("%s\nparent %s", doc->organization,
+		c.key[CAUSE_BY_PARENT] = mem_printf("%s\nparent %s", scope_of(doc),
 			id_format(parent ? parent : &alert->subject, id));
 	return c;
 }
@@ -98,11 +104,27 @@ static json_t *details_of(const char *by)
 	return json_pack("{s:s}", "by", by);
 }
 
-/* Covers have a quota of their own, so that they do not use up that of the links in messages. */
+/* Covers have a quota of their own, so that they do not use up that of the links in messages. The caller frees its name. */
+static char *owner_of(const struct alert *doc)
+{
+	return mem_printf("%s/" COVER_LINK, scope_of(doc));
+}
+
+static bool has_covers(const struct alerts *a, const struct alert *doc)
+{
+	if (!links_of(a) || !doc->organization)
+		return false;
+	char *owner = owner_of(doc);
+	bool has_any = links_count(links_of(a), owner) > 0;
+
+	free(owner);
+	return has_any;
+}
+
 static void put_cover(struct alerts *a, const struct alert *doc, const char *name, const char *by)
 {
 	struct store_batch *b = store_batch_new(a->store);
-	char *owner = mem_printf("%s/" COVER_LINK, doc->organization);
+	char *owner = owner_of(doc);
 	json_t *details = details_of(by);
 	const struct link_use use = {COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
 
@@ -147,7 +169,7 @@ char *causes_covered_by(const struct alerts *a, const struct open_alert *alert)
 {
 	char *by = NULL;
 
-	if (!links_of(a))
+	if (!has_covers(a, &alert->doc))
 		return NULL;
 	struct causes c = causes_of(a, alert);
 	for (int type = 0; type < CAUSE_TYPES && !by; type++)

@@ -107,14 +107,17 @@ static void tell_scarce(
 
 bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost)
 {
-	const struct registered *entry = registry_monitor(wd->v->c->registry, &wd->id);
-	/* The host is "" if the checks ask the resolvers of the probes. */
-	struct target_budget *target = target_of(wd->v, &entry->m);
 	int64_t now_ms = clock_now_ms(), all = (int64_t)cost->rounds * n_payers(wd, cost);
 	const struct probe_record *poor = poorest(wd, cost, now_ms);
 
-	if (poor || !budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, all, now_ms)) {
-		tell_scarce(wd, poor, target->host);
+	if (poor) {
+		tell_scarce(wd, poor, "?");
+		return false;
+	}
+	/* The host is "" if the checks ask the resolvers of the probes. */
+	struct target_budget *target = target_of(wd->v, &wd->entry->m);
+	if (!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, all, now_ms)) {
+		tell_scarce(wd, NULL, target->host);
 		return false;
 	}
 	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, all, now_ms);

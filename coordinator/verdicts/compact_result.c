@@ -29,8 +29,9 @@ static const struct phrase {
 	PHRASE(",\"signature\":\""), PHRASE(",\"tls_version\":\""), PHRASE(",\"cipher\":\""), PHRASE(",\"loop_lag_us\":"),
 	// clang-format on
 };
-#define N_PHRASES    ARRAY_LEN(phrases)
-#define VERDICT_MARK 7 /* the character of the phrase "verdict" */
+#define N_PHRASES     ARRAY_LEN(phrases)
+#define DURATION_MARK 5 /* the character of the phrase "duration_ms" */
+#define VERDICT_MARK  7 /* the character of the phrase "verdict" */
 /* This character stands for the beginning of a result, up to the end of the id of its monitor. */
 #define HEAD_MARK  (N_PHRASES + 1)
 #define HEAD_START "{\"monitor\":\""
@@ -136,6 +137,19 @@ json_t *compact_result_load(const char *compact, const struct id *monitor)
 	char *json = expand(compact, monitor);
 	json_t *value = json_loads(json, 0, NULL);
 
+	free(json);
+	return value;
+}
+
+json_t *compact_result_findings(const char *compact, const struct id *monitor)
+{
+	const char *duration = *compact == HEAD_MARK ? strchr(compact, DURATION_MARK) : NULL;
+
+	if (!duration)
+		return compact_result_load(compact, monitor);
+	char *json = expand(duration, monitor);
+	json[0] = '{';
+	json_t *value = json_loads(json, 0, NULL);
 	free(json);
 	return value;
 }

@@ -13,6 +13,8 @@
 void compact_result_set(char **place, const struct id *monitor, const char *json);
 /* A new reference; NULL: it was not valid JSON. */
 json_t *compact_result_load(const char *compact, const struct id *monitor);
+/* The same, but the members before duration_ms, which only identify the check, may be missing. */
+json_t *compact_result_findings(const char *compact, const struct id *monitor);
 
 struct expanded_result {
 	struct result result;

@@ -45,6 +45,14 @@ static json_t *result_of(const struct watched_monitor *wd, uint32_t key)
 		       : compact_result_load(wd->evidence[i].compact, &wd->id);
 }
 
+/* The same for the voter I, with only what the check found. */
+static json_t *findings_of(const struct watched_monitor *wd, int i)
+{
+	const char *compact = wd->evidence[i].compact;
+
+	return compact ? compact_result_findings(compact, &wd->id) : NULL;
+}
+
 /* ---- votes */
 
 static const char *const shown_members[] = {"detail", "address", "status", "value", "seen",
@@ -88,7 +96,7 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 	const struct vote *vote = &ballot->vote;
 	json_t *out = json_pack("{s:s, s:s, s:i}", "probe", probe ? probe->name : "?", "region",
 		probe ? probe->region : "?", "seat", ballot->seat);
-	json_t *result = vote->present ? result_of(wd, voter->key) : NULL, *member;
+	json_t *result = vote->present ? findings_of(wd, i) : NULL, *member;
 	const char *why = fate_why(voter, vote, fate);
 
 	json_object_set_new(out, "verdict",
@@ -246,7 +254,7 @@ static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kin
 		}
 	}
 	if (best >= 0)
-		return result_of(wd, wd->w->voter[best].key);
+		return findings_of(wd, best);
 	for (int i = 0; i < wd->w->n_voters && reason != REASON_OK; i++) {
 		result = result_of(wd, wd->w->voter[i].key);
 		if (evidence_addresses_show(result, (enum reason)reason))

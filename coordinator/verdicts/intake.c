@@ -16,8 +16,6 @@
 
 /* From this interval on, a late first vote is better than waiting for the next check. */
 #define LONG_INTERVAL_MS 300000
-#define CACHE_LINE_BYTES 64
-#define PREFETCH_BYTES   (sizeof(struct watch) + 3 * sizeof(struct watch_voter))
 
 void verdicts_heard(struct verdicts *v, const struct probe *probe)
 {
@@ -153,11 +151,7 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
 
 	if (!wd)
 		return false;
-	/* The vote follows. With many monitors all of this has left the cache, and is best loaded at once. */
-	__builtin_prefetch(&wd->entry->m.type);
-	__builtin_prefetch(wd->evidence);
-	for (size_t at = 0; at < PREFETCH_BYTES; at += CACHE_LINE_BYTES)
-		__builtin_prefetch((const char *)wd->w + at);
+	walk_prefetch(wd); /* the vote follows */
 	int i = watch_find(wd->w, probe_key);
 	if (i >= 0)
 		__builtin_prefetch(wd->evidence[i].compact);

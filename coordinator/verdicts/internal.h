@@ -82,6 +82,11 @@ struct watched_monitor {
 	bool ready;        /* waits in the queue verdicts.ready */
 	bool lacks_quorum; /* unjudged_lacks_quorum() at the last session */
 	int margin;        /* tolerance_margin() at the last session */
+	/* What it adds to the counts of the verdicts: set by counts.c. */
+	struct counted_as {
+		uint8_t state;
+		bool exists, held, blind, margin_0, margin_1, margin_more;
+	} counted_as;
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
 
@@ -167,7 +172,7 @@ enum walk_purpose {
 	WALK_VACANCIES, /* the same, only of those that have a vacancy */
 	WALK_HOLD,      /* evaluates them after a long delay of the loop */
 	WALK_FACTS,     /* collects what the session needs to know about the probes */
-	WALK_CASES,     /* the same, for quarantines */
+	WALK_CASES,     /* the same, when a quarantine case opens */
 	WALK_LEDGER,    /* begins the ledger anew */
 	WALK_MARKS,     /* tells their watches which probes are suspects, or excluded */
 	N_WALKS,
@@ -233,12 +238,14 @@ struct verdicts {
 	json_t *unseen; /* their names; NULL: none */
 
 	struct all_proofs proofs;
+	int n_quorum_holders; /* over all monitors; counted by places.c */
 
 	bool started;
 	/* The monitors that have parents, and those that are ancestors of others. */
 	struct watched_monitor *relatives;
 	bool parents_known; /* false: parents.c determines the ancestors at the next use */
 	struct verdict_counts counts;
+	int64_t n_held; /* watches */
 	/* Paths that probes were asked for, and how many in the minute that began then; see traces.c. */
 	struct inquiry *inquiries;
 	int64_t inquiries_since_ms;
@@ -257,7 +264,15 @@ struct vote verdicts_vote_of(const struct result *r, int64_t now_ms);
 /* Queues WD for an evaluation, in one of the next turns of the loop. */
 void verdicts_evaluate(struct watched_monitor *wd);
 
+/* ---- counts.c */
+/* To be called when the state, maintenance, hold or margin of WD may have changed. */
+void counts_update(struct watched_monitor *wd);
+/* To be called before WD is removed. */
+void counts_leave(struct watched_monitor *wd);
+
 /* ---- walk.c */
+/* Starts to load the watch and evidence of WD. With many monitors they have left the cache, and are best loaded at once. */
+void walk_prefetch(const struct watched_monitor *wd);
 /* Soon calls VISIT for each monitor, and then DONE. If such a walk is under way, another one follows it. */
 void walk_start(struct verdicts *v, enum walk_purpose purpose,
 	void (*visit)(struct watched_monitor *wd), void (*done)(struct verdicts *v));
@@ -389,9 +404,11 @@ uint64_t quarantine_network(const char *address);
  * the name again while the organization has monitors; otherwise it returns NULL. */
 uint64_t quarantine_organization(const char *name);
 const char *quarantine_organization_name(const struct verdicts *v, uint64_t organization);
-/* Once a second, after the facts about all probes were gathered, quarantine_begin() prepares the cases. HELD: the time
- * does not count. If it returns true, quarantine_gather() has to look at each monitor. Then quarantine_judge() returns
- * whether seats may change. */
+/* Once a second: quarantine_reset() drops the evidence, and quarantine_note() adds that of each monitor to the open cases.
+ * quarantine_begin() opens further cases; HELD: the time does not count. If it returns true, the evidence has to be collected
+ * again, by quarantine_gather(). Then quarantine_judge() returns whether seats may change. */
+void quarantine_reset(struct verdicts *v);
+void quarantine_note(const struct watched_monitor *wd, const enum stance *stance);
 bool quarantine_begin(struct verdicts *v, bool held);
 void quarantine_gather(struct watched_monitor *wd);
 bool quarantine_judge(struct verdicts *v, int64_t now_ms);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Creates and frees the watches of monitors and the records of probes: at the start, and when the registry changes. */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/places.h"
 
 #include "coordinator/core/outage_times.h"
 #include "coordinator/core/shared_fault.h"
@@ -44,6 +45,8 @@ static void watched_free(struct watched_monitor *wd)
 	HASH_DEL(wd->v->watched, wd);
 	maintenance_now_leave(wd);
 	parents_leave(wd);
+	places_leave(wd);
+	counts_leave(wd);
 	baselines_leave(wd);
 	backfill_leave(wd);
 	proofs_park(wd);

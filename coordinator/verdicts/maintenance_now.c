@@ -96,6 +96,7 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 		outage_times_excuse(wd->w, clock_now_ms());
 	}
 	wd->maintained = maintained;
+	counts_update(wd);
 	if (mt)
 		wd->excused_from_ms = excused_from_ms(wd, mt);
 	wd->joined_window_wall_s = mt && wd->w->state == STATE_PENDING ? clock_wall_ms() / 1000 : 0;

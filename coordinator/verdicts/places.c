@@ -55,6 +55,18 @@ static void leave_out_unproven(const struct watch *w, struct placed_voter *voter
 			voters[i].seat -= __builtin_popcount(aside & ((1U << voters[i].seat) - 1));
 }
 
+static void set_holder(struct watched_monitor *wd, enum place_kind kind, int holder)
+{
+	wd->v->n_quorum_holders += (holder != 0) - (wd->quorum_holder[kind] != 0);
+	wd->quorum_holder[kind] = (uint8_t)holder;
+}
+
+void places_leave(struct watched_monitor *wd)
+{
+	for (enum place_kind kind = 0; kind < PLACE_KIND_COUNT; kind++)
+		set_holder(wd, kind, 0);
+}
+
 void places_update(struct watched_monitor *wd)
 {
 	struct placed_voter voters[VOTERS_MAX];
@@ -67,13 +79,12 @@ void places_update(struct watched_monitor *wd)
 			voters[i].place[PLACE_HOST]);
 	leave_out_unproven(wd->w, voters);
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
-	for (enum place_kind kind = 0; kind < PLACE_KIND_COUNT; kind++)
-		wd->quorum_holder[kind] = 0;
+	places_leave(wd);
 	for (const struct seat_holder *p = found.shared; p < found.shared + found.n_shared; p++) {
 		if (p->seats < wd->w->rule.quorum.down || p->seats <= most[p->kind])
 			continue;
 		most[p->kind] = p->seats;
-		wd->quorum_holder[p->kind] = (uint8_t)(p->voter + 1);
+		set_holder(wd, p->kind, p->voter + 1);
 	}
 }
 
@@ -184,6 +195,8 @@ json_t *places_list(struct verdicts *v, json_t *counts, const char *scope)
 
 json_t *places_list_all(struct verdicts *v)
 {
+	if (v->n_quorum_holders == 0)
+		return json_array();
 	json_t *counts = json_object();
 
 	for (const struct watched_monitor *wd = v->watched; wd; wd = wd->hh.next)

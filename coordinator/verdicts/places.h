@@ -9,6 +9,8 @@ struct watched_monitor;
 
 /* Follows each seating of WD, also one that changes no voter, since a probe may have moved. */
 void places_update(struct watched_monitor *wd);
+/* To be called before WD is removed. */
+void places_leave(struct watched_monitor *wd);
 /* Adds `shared_places` and `tolerance_left` to the EXPLANATION of WD, if seats share a place. */
 void places_explain(const struct watched_monitor *wd, json_t *explanation);
 

@@ -82,6 +82,7 @@ static void gather(struct watched_monitor *wd)
 	wd->margin = tolerance_margin(&wd->w->rule.quorum, &tally);
 	wd->lacks_quorum =
 		unjudged_lacks_quorum(wd->w, wd->margin, wd->seated_at_ms, wd->v->session_at_ms);
+	counts_update(wd);
 	mass_flips_count_unjudged(wd, wd->w->undetermined_since_ms != 0);
 	bool is_reported = wd->w->slot[ALERT_UNDETERMINED].open, unseen = false;
 	for (int i = 0; i < wd->w->n_voters; i++) {
@@ -100,6 +101,7 @@ static void gather(struct watched_monitor *wd)
 		unseen |= is_reported && s->in_mass_silence;
 	}
 	gather_opinions(wd);
+	quarantine_note(wd, stance);
 	if (unseen)
 		list(&wd->v->unseen, &wd->v->n_unseen, &entry->m);
 }
@@ -354,6 +356,7 @@ void probe_health_session(struct verdicts *v, int64_t now_ms)
 {
 	v->session_at_ms = now_ms;
 	clear_facts(v, is_held(v));
+	quarantine_reset(v);
 	walk_start(v, WALK_FACTS, gather, gathered);
 }
 

@@ -132,19 +132,32 @@ static void gather_one(
 			       });
 }
 
-void quarantine_gather(struct watched_monitor *wd)
+void quarantine_reset(struct verdicts *v)
+{
+	for (struct probe_record *s = v->probes; s; s = s->hh.next)
+		if (s->quarantine)
+			s->quarantine->n_contradictions = 0;
+}
+
+void quarantine_note(const struct watched_monitor *wd, const enum stance *stance)
 {
 	const struct watch *w = wd->w;
 	int64_t now_ms = wd->v->session_at_ms;
-	enum stance stance[VOTERS_MAX];
-	struct tally tally;
 
-	watch_stances(w, now_ms, stance, &tally);
 	for (int i = 0; i < w->n_voters; i++)
 		gather_one(wd, stance, w->voter[i].key, stance[i]);
 	for (int i = 0; w->opinions && i < w->opinions->n; i++)
 		gather_one(
 			wd, stance, w->opinions->item[i].key, second_opinion_stance(w, i, now_ms));
+}
+
+void quarantine_gather(struct watched_monitor *wd)
+{
+	enum stance stance[VOTERS_MAX];
+	struct tally tally;
+
+	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
+	quarantine_note(wd, stance);
 }
 
 /* ---- the decision */
@@ -195,25 +208,6 @@ void quarantine_clear(struct probe_record *s)
 	free(s->quarantine->contradictions);
 	free(s->quarantine);
 	s->quarantine = NULL;
-}
-
-/* Prepares a case for each probe that contradicts the quorum or has a case already. Returns whether
- * there are any. */
-static bool open_cases(struct verdicts *v)
-{
-	struct probe_record *s, *next;
-	bool any = false;
-
-	HASH_ITER (hh, v->probes, s, next) {
-		if (s->facts.dissents > 0 && !s->quarantine)
-			s->quarantine = mem_alloc(sizeof(*s->quarantine));
-		if (!s->quarantine)
-			continue;
-		s->quarantine->n_contradictions = 0;
-		s->quarantine->changed = false;
-		any = true;
-	}
-	return any;
 }
 
 static bool is_ripe(int64_t since_ms, int64_t now_ms)
@@ -285,14 +279,23 @@ static bool update_quarantine(struct verdicts *v, struct probe_record *s, int64_
 bool quarantine_begin(struct verdicts *v, bool held)
 {
 	struct probe_record *s, *next;
+	bool has_opened = false;
 
-	if (!open_cases(v))
-		return false;
-	HASH_ITER (hh, v->probes, s, next)
-		for (size_t i = 0; held && s->quarantine && i < s->quarantine->n; i++)
+	HASH_ITER (hh, v->probes, s, next) {
+		if (s->facts.dissents > 0 && !s->quarantine) {
+			s->quarantine = mem_alloc(sizeof(*s->quarantine));
+			has_opened = true;
+		}
+		if (!s->quarantine)
+			continue;
+		s->quarantine->changed = false;
+		for (size_t i = 0; held && i < s->quarantine->n; i++)
 			quarantine_rest(&s->quarantine->cases[i]);
+	}
+	if (has_opened)
+		quarantine_reset(v);
 	v->cases_open = !held;
-	return v->cases_open;
+	return has_opened && !held;
 }
 
 bool quarantine_judge(struct verdicts *v, int64_t now_ms)

@@ -258,5 +258,6 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	browser_load_remove(wd);
 	assign(wd, entry, revised);
 	places_update(wd);
+	counts_update(wd);
 	browser_load_add(wd, &entry->m);
 }

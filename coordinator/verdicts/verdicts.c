@@ -23,7 +23,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
-#include <string.h>
 #include <utlist.h>
 
 #define HOLD_MAX_MS 30000
@@ -51,6 +50,7 @@ void verdicts_hold(struct watched_monitor *wd)
 	wd->held_from_ms = wd->v->hold_from_ms;
 	wd->hold_until_ms = wd->held_from_ms + (fresh_ms < HOLD_MAX_MS ? fresh_ms : HOLD_MAX_MS);
 	wd->w->held = true;
+	counts_update(wd);
 }
 
 /* What a walk will tell each watch sooner or later is told before it decides anything. */
@@ -110,6 +110,7 @@ static void evaluate(struct watched_monitor *wd)
 	freeze_dismissed(wd);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
 	next_ms = watch_tick(wd->w, now_ms, &actions);
+	counts_update(wd);
 	if (wd->w->held)
 		next_ms = wd->hold_until_ms;
 	if (outage_times_resume_delay(wd->w, wd->v->started_at_ms, now_ms))
@@ -212,35 +213,7 @@ void verdicts_session_rest(void *arg)
 
 /* ---- for people */
 
-static void count_margin(const struct watched_monitor *wd, struct verdict_counts *out)
-{
-	if (wd->w->state == STATE_PENDING)
-		return;
-	out->blind += wd->lacks_quorum;
-	out->margin_0 += wd->margin == 0;
-	out->margin_1 += wd->margin == 1;
-	out->margin_more += wd->margin > 1;
-}
-
 bool verdicts_is_blind(const struct verdicts *v)
 {
 	return v->silence.lost;
-}
-
-void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
-{
-	struct watched_monitor *wd, *next;
-
-	*out = v->counts;
-	out->unproven = unproven_count(v);
-	out->sight_lost = v->silence.lost;
-	memset(out->by_state, 0, sizeof(out->by_state));
-	HASH_ITER (hh, v->watched, wd, next) {
-		out->by_state[wd->maintained ? STATE_MAINTENANCE : wd->w->state]++;
-		count_margin(wd, out);
-		out->held |= wd->w->held;
-	}
-	if (v->started) /* from then on, all other monitors are watched */
-		out->by_state[STATE_PAUSED] =
-			(int64_t)(registry_count_monitors(v->c->registry) - HASH_COUNT(v->watched));
 }

@@ -5,6 +5,21 @@
 /* So many take less than a millisecond. Tasks take turns, so a walk with smaller steps would wait for longer ones. */
 #define STRIDE 64
 
+#define CACHE_LINE_BYTES 64
+
+static void prefetch(const void *memory, size_t size_bytes)
+{
+	for (size_t at = 0; memory && at < size_bytes; at += CACHE_LINE_BYTES)
+		__builtin_prefetch((const char *)memory + at);
+}
+
+void walk_prefetch(const struct watched_monitor *wd)
+{
+	prefetch(wd->w, sizeof(struct watch) + 3 * sizeof(struct watch_voter));
+	prefetch(wd->evidence, 3 * sizeof(struct evidence));
+	__builtin_prefetch(&wd->entry->m.type);
+}
+
 static bool walk_step(void *arg)
 {
 	struct walk *walk = arg;
@@ -12,6 +27,10 @@ static bool walk_step(void *arg)
 
 	for (int i = 0; i < STRIDE && (wd = walk->next); i++) {
 		walk->next = wd->hh.next;
+		if (walk->next) {
+			prefetch(walk->next->hh.next, sizeof(*wd));
+			walk_prefetch(walk->next);
+		}
 		walk->visit(wd);
 	}
 	if (walk->next)

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A text of this length is compressed. JSON text never begins with the mark. */
-#define FOLDED_FROM_BYTES 120
+/* A text of this length is compressed; for a shorter one, zlib takes too long to start. JSON text never begins with the mark. */
+#define FOLDED_FROM_BYTES 200
 #define FOLDED_MAX_BYTES  UINT16_MAX
 #define FOLDED_MARK       '\1'
 

@@ -8,7 +8,7 @@
 #include "proto/base/mem.h"
 #include "proto/schema/text_writer.h"
 
-#define USUAL_BYTES 8000 /* of the document of an alert */
+#define USUAL_BYTES 500 /* malloc() is slow for large blocks */
 
 static void write_value(struct text_writer *writer, const json_t *value);
 

@@ -145,7 +145,7 @@ static void test_a_document_loses_nothing(void **state UNUSED)
 /* Blocks are compressed from one length on and up to another, unless that saves nothing. */
 static void test_a_block_of_any_length_keeps_its_value(void **state UNUSED)
 {
-	static const size_t lengths[] = {0, 117, 118, 119, 1000, 65533, 65534, 100000};
+	static const size_t lengths[] = {0, 197, 198, 199, 1000, 65533, 65534, 100000};
 	struct json_block block = {0}, copy = {0};
 	uint32_t noise = 1;
 

@@ -24,6 +24,17 @@ static void assert_kept(char **place, const char *json)
 	found = compact_result_load(*place, &monitor);
 	assert_non_null(expected);
 	assert_true(json_equal(expected, found));
+	json_decref(found);
+	found = compact_result_findings(*place, &monitor);
+	if (json_object_get(expected, "monitor")) {
+		static const char *const head[] = {"monitor", "monitor_revision", "assignment",
+			"round", "sequence", "started_at"};
+		for (size_t i = 0; i < ARRAY_LEN(head); i++) {
+			json_object_del(expected, head[i]);
+			json_object_del(found, head[i]);
+		}
+	}
+	assert_true(json_equal(expected, found));
 	json_decref(expected);
 	json_decref(found);
 }

@@ -166,7 +166,8 @@ static bool judge_quarantines(struct world *w, int64_t later_ms)
 	struct watched_monitor *wd, *next;
 
 	v->session_at_ms = w->now_ms += later_ms;
-	assert_true(quarantine_begin(v, false));
+	quarantine_reset(v);
+	assert_false(quarantine_begin(v, false)); /* the case is open already */
 	HASH_ITER (hh, v->watched, wd, next)
 		quarantine_gather(wd);
 	return quarantine_judge(v, w->now_ms);

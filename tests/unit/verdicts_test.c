@@ -197,6 +197,8 @@ static void test_a_paused_monitor_is_not_watched(void **state)
 	json_decref(explained);
 	verdicts_counts(w->k.c.verdicts, &counts);
 	assert_int_equal(counts.by_state[STATE_PAUSED], 1);
+	assert_int_equal(counts.by_state[STATE_DOWN], MONITORS - 1);
+	assert_int_equal(counts.by_state[STATE_PENDING] + counts.by_state[STATE_UP], 0);
 
 	registry_end_pauses(r, clock_wall_ms());
 	assert_int_equal(

@@ -50,7 +50,7 @@ MUTANTS = {
     "key_2_reads_later_shift": ("obeyed", RECIPIENTS, "&& !lead.may_advance", ""),
     "own_email_is_next_person": ("obeyed", "coordinator/alerts/routing.c", "slash && way_of(", "false && way_of("),
     "cause_is_not_covered": ("spared", "coordinator/alerts/alerts.c", "causes_covered_by(a, alert)", "NULL"),
-    "cover_ignores_organization": ("obeyed", "coordinator/alerts/causes.c", "doc->organization, address,", '"", address,'),
+    "cover_ignores_organization": ("obeyed", "coordinator/alerts/causes.c", "return doc->organization;", 'return doc ? "" : NULL;'),
     "calls_go_on": ("spared", "coordinator/notify/due.c", "!planner->needs ||", "true ||"),
     "retry_repeats_old_text": ("current", "coordinator/notify/due.c", "merges ? delivery_queue_count_ready(queue) : 1", "1"),
     "incident_stays_acknowledged": ("reached", "coordinator/notify/channels/pager.c", "notification && needs_new_incident(notification)", "false"),

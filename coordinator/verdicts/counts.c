@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MIT
+/* Counts the monitors by state and margin as they change, so that a request for the status does not visit them all. */
+#include "coordinator/verdicts/internal.h"
+
+static void add(struct verdicts *v, const struct counted_as *as, int64_t n)
+{
+	v->counts.by_state[as->state] += n * as->exists;
+	v->counts.blind += n * as->blind;
+	v->counts.margin_0 += n * as->margin_0;
+	v->counts.margin_1 += n * as->margin_1;
+	v->counts.margin_more += n * as->margin_more;
+	v->n_held += n * as->held;
+}
+
+void counts_leave(struct watched_monitor *wd)
+{
+	add(wd->v, &wd->counted_as, -1);
+	wd->counted_as = (struct counted_as){0};
+}
+
+void counts_update(struct watched_monitor *wd)
+{
+	bool was_checked = wd->w->state != STATE_PENDING;
+
+	counts_leave(wd);
+	wd->counted_as = (struct counted_as){
+		.state = (uint8_t)(wd->maintained ? STATE_MAINTENANCE : wd->w->state),
+		.exists = true,
+		.held = wd->w->held,
+		.blind = was_checked && wd->lacks_quorum,
+		.margin_0 = was_checked && wd->margin == 0,
+		.margin_1 = was_checked && wd->margin == 1,
+		.margin_more = was_checked && wd->margin > 1,
+	};
+	add(wd->v, &wd->counted_as, 1);
+}
+
+void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
+{
+	*out = v->counts;
+	out->unproven = unproven_count(v);
+	out->sight_lost = v->silence.lost;
+	out->held = v->n_held > 0;
+	if (v->started) /* from then on, all other monitors are watched */
+		out->by_state[STATE_PAUSED] =
+			(int64_t)(registry_count_monitors(v->c->registry) - HASH_COUNT(v->watched));
+}
