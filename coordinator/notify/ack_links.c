@@ -12,7 +12,6 @@
 #include "coordinator/notify/channel_view.h"
 #include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -33,21 +32,11 @@ static bool is_for_customers(const struct schema_form *options)
 	return false;
 }
 
-/* Whether a route says that customers may acknowledge ALERT by the messages of C. */
-static bool lets_customers(const struct channel *c, const struct alert *alert)
+/* Whether a route says that customers may acknowledge the alert of MESSAGE by the messages of C. */
+static bool lets_customers(const struct channel *c, const json_t *message)
 {
-	json_t *receivers = json_block_load(&alert->receivers);
-	bool lets = member_is_true(item_with(receivers, "channel", c->name), "customer_links");
-	json_decref(receivers);
-	return lets;
-}
-
-/* Whether a message says that somebody is needed. */
-static bool calls_somebody(const struct alert_event *event)
-{
-	return event->alert.state == ALERT_OPEN &&
-	       (event->type == EVENT_OPENED || event->type == EVENT_CHANGED ||
-		       event->type == EVENT_REMINDER);
+	const json_t *receivers = json_object_get(json_object_get(message, "data"), "receivers");
+	return member_is_true(item_with(receivers, "channel", c->name), "customer_links");
 }
 
 /* ---- which alerts */
@@ -58,52 +47,44 @@ static bool newest_lets_customers(const struct bundle *b, const char *case_id)
 	size_t i = 0;
 	while (i < b->n && strcmp(b->queue[i]->first->content->facts.case_id, case_id) != 0)
 		i++;
-	if (i == b->n)
-		return false;
-	const struct queued_message *m = b->queue[i]->first;
-	for (size_t k = 1; k < b->queue[i]->bundled; k++)
-		m = m->next;
-	json_t *body = json_loads(m->content->text, 0, NULL);
-	struct alert_event newest;
-	alert_event_decode(body, &newest);
-	bool lets = lets_customers(b->channel, &newest.alert);
-	alert_event_clear(&newest);
-	json_decref(body);
+	json_t *newest = i < b->n ? due_message(b->queue[i]) : NULL;
+	bool lets = lets_customers(b->channel, newest);
+	json_decref(newest);
 	return lets;
 }
 
 /* The cases that DIGEST lists, and that need somebody. CUSTOMER: only those that customers may acknowledge. */
-static json_t *list_cases(const struct bundle *b, const struct alert_event *digest, bool customer)
+static json_t *list_cases(const struct bundle *b, const json_t *digest, bool customer)
 {
 	json_t *out = json_array();
 	const json_t *item;
 	size_t i;
-	json_array_foreach (json_object_get(digest->data, "alerts"), i, item) {
-		struct alert alert;
-		(void)alert_decode(item, &alert);
-		if (alert.case_id && alert.state == ALERT_OPEN &&
-			(!customer || newest_lets_customers(b, alert.case_id)))
-			json_array_append_new(out, json_string(alert.case_id));
-		alert_clear(&alert);
+	json_array_foreach (json_object_get(digest, "alerts"), i, item) {
+		const char *case_id = member_text(item, "case");
+		if (case_id && alert_view_of(item).state == ALERT_OPEN &&
+			(!customer || newest_lets_customers(b, case_id)))
+			json_array_append_new(out, json_string(case_id));
 	}
 	return out;
 }
 
-/* What the link of EVENT, which QUEUE sends, may acknowledge: {"alert": ID} or {"cases": [CASE, …]}. NULL: nothing. */
-static json_t *choose_alerts(
-	const struct delivery_queue *queue, const struct alert_event *event, bool customer)
+/* What the link in the message of QUEUE may acknowledge: {"alert": ID} or {"cases": [CASE, …]}. NULL: nothing. */
+static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 {
-	if (event->type == EVENT_DIGEST) {
-		json_t *cases = list_cases(queue->bundle, event, customer);
+	enum event_type type = member_enum(queue->message, "type", event_type_names, EVENT_UNKNOWN);
+	const json_t *data = json_object_get(queue->message, "data");
+	if (type == EVENT_DIGEST) {
+		json_t *cases = list_cases(queue->bundle, data, customer);
 		if (json_array_size(cases) > 0)
 			return json_pack("{s:o}", "cases", cases);
 		json_decref(cases);
 		return NULL;
 	}
-	if (id_is_zero(&event->alert.id) || !calls_somebody(event) ||
-		(customer && !lets_customers(queue->channel, &event->alert)))
+	if (!queue->alert[0] || alert_view_of(data).state != ALERT_OPEN ||
+		(type != EVENT_OPENED && type != EVENT_CHANGED && type != EVENT_REMINDER) ||
+		(customer && !lets_customers(queue->channel, queue->message)))
 		return NULL;
-	return json_pack("{s:o}", "alert", json_id(&event->alert.id));
+	return json_pack("{s:s}", "alert", queue->alert);
 }
 
 /* ---- the link */
@@ -125,55 +106,21 @@ static char *make_link(
 	return added ? mem_strdup(secret) : NULL;
 }
 
-/* The text that QUEUE sends, without its link. */
-static const char *plain_body(struct delivery_queue *queue)
-{
-	return queue->bundle ? bundle_outgoing(queue).body : due_text(queue);
-}
-
-/* Where the secret of its link is. */
-static char **link_of(const struct delivery_queue *queue)
-{
-	return queue->bundle ? &queue->bundle->link : &queue->first->link;
-}
-
 /* Whoever is called on the phone presses a key instead. */
-void ack_link_make(struct delivery_queue *queue, struct store_batch *b)
+void ack_link_add(struct delivery_queue *queue, struct store_batch *b)
 {
 	const struct channel *c = queue->channel;
-	char **link = link_of(queue);
-	if (!c->notify->links || !c->type->for_people || c->type->answer || !c->conf || *link)
+	char **link = queue->bundle ? &queue->bundle->link : &queue->first->link;
+	if (!c->notify->links || !c->type->for_people || c->type->answer || !c->conf)
 		return;
 	bool customer = is_for_customers(&c->conf->to);
-	json_t *body = json_loads(plain_body(queue), 0, NULL);
-	struct alert_event event;
-	alert_event_decode(body, &event);
-	json_t *details = choose_alerts(queue, &event, customer);
-	alert_event_clear(&event);
+	json_t *details = *link ? NULL : choose_alerts(queue, customer);
 	if (details && !customer)
 		json_object_set_new(details, "causes", json_true());
 	if (details)
 		*link = make_link(c, b, details, customer || channel_view_is_limited(c));
 	json_decref(details);
-	json_decref(body);
-}
-
-const char *ack_link_body(struct delivery_queue *queue)
-{
-	const char *link = *link_of(queue);
-	char *plain = channel_view_text(queue->channel, plain_body(queue));
-	free(queue->linked);
-	queue->linked = plain;
-	if (!link)
-		return plain;
-	char *url = mem_printf("%s/ack/%s", queue->channel->notify->url, link);
-	json_t *text = json_string(url);
-	char *quoted = dump_json(text, JSON_ENCODE_ANY);
-	ensure(quoted);
-	queue->linked = mem_printf("{\"acknowledge\":%s,%s", quoted, plain + 1);
-	free(quoted);
-	json_decref(text);
-	free(url);
-	free(plain);
-	return queue->linked;
+	if (*link)
+		json_object_set_new(queue->message, "acknowledge",
+			json_sprintf("%s/ack/%s", c->notify->url, *link));
 }

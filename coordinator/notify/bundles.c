@@ -44,7 +44,7 @@ static void destroy(struct bundle *b)
 	free(b->topic);
 	free(b->queue);
 	free(b->key);
-	free(b->body);
+	json_decref(b->message);
 	free(b->link);
 	free(b);
 }
@@ -165,7 +165,7 @@ static int by_number(const void *a, const void *b)
 void bundle_renew(struct bundle *b, struct store_batch *batch)
 {
 	b->id = id_new();
-	mem_set(&b->body, NULL);
+	message_forget(&b->message);
 	mem_set(&b->link, NULL);
 	for (size_t i = 0; i < b->n; i++) {
 		const struct queued_message *m = b->queue[i]->first;
@@ -320,8 +320,7 @@ static bool is_mass(const struct bundle *b)
 	return topic && channel_window_ms(b->channel) == 0;
 }
 
-/* The text of a bundle of a mass flip. */
-static char *mass_text(const struct bundle *b)
+static json_t *mass_message(const struct bundle *b)
 {
 	const char **body = mem_array(b->n, sizeof(*body));
 	int64_t held_ms = 0;
@@ -335,32 +334,23 @@ static char *mass_text(const struct bundle *b)
 		repeated = repeated || m->repeated;
 		wakes = wakes || b->queue[i]->due.wakes;
 	}
-	char *composed = bundle_compose(body, b->n, held_ms),
-	     *out = repeated ? message_repeat(composed) : mem_strdup(composed);
-	free(composed);
+	char *text = bundle_compose(body, b->n, held_ms);
+	json_t *message = message_parse(text, repeated);
+	if (b->channel->type->reach >= REACH_BOTH)
+		json_object_set_new(message, EVENT_WAKES_MEMBER, json_boolean(wakes));
+	free(text);
 	free(body);
-	if (wakes || b->channel->type->reach < REACH_BOTH)
-		return out;
-	composed = out;
-	out = mem_printf("{\"" EVENT_WAKES_MEMBER "\":false,%s", composed + 1);
-	free(composed);
-	return out;
+	return message;
 }
 
-static void compose(struct bundle *b)
+json_t *bundle_message(struct bundle *b)
 {
 	char text[ID_TEXT_SIZE];
 
-	/* The channel may have another name after a restart, so the name is no part of the key. */
-	mem_set(&b->key, id_format(&b->id, text));
-	b->body = is_mass(b) ? mass_text(b) : digest_text(b);
-}
-
-struct outgoing bundle_outgoing(const struct delivery_queue *queue)
-{
-	struct bundle *b = queue->bundle;
-
-	if (!b->body)
-		compose(b);
-	return (struct outgoing){.key = b->key, .body = b->body};
+	if (!b->message) {
+		/* The channel may have another name after a restart, so the name is no part of the key. */
+		mem_set(&b->key, id_format(&b->id, text));
+		b->message = is_mass(b) ? mass_message(b) : digest_message(b);
+	}
+	return json_deep_copy(b->message);
 }

@@ -76,8 +76,8 @@ static inline bool channel_may_contact(const struct policy *policy, const struct
 /* A message that is being delivered. */
 struct outgoing {
 	const char *key; /* the same at each attempt; borrowed until start returned */
-	/* JSON in the Standard Webhooks format; borrowed until the delivery ends */
-	const char *body;
+	/* In the Standard Webhooks format, and made for this attempt; borrowed until start returned */
+	json_t *message;
 	int64_t timeout_ms; /* of the attempt */
 	int calls;          /* that were made for its oldest message, and have settled nothing */
 	const char
@@ -143,7 +143,7 @@ struct channel_type {
 	 * freed by then. NULL: the message has nothing for this receiver. It counts as delivered, and DONE is not called. */
 	struct delivery *(*start)(
 		void *state, const struct outgoing *m, delivery_fn done, void *arg);
-	/* Like start(), for a direct mail. M has no body, and all arguments are borrowed during the call.
+	/* Like start(), for a direct mail. M has no message, and all arguments are borrowed during the call.
 	 * NULL: the type sends no mail. */
 	struct delivery *(*start_direct)(void *state, const struct outgoing *m,
 		const struct direct_mail *mail, const struct direct_recipient *to, delivery_fn done,

@@ -5,8 +5,6 @@
 #include "coordinator/explain/notification.h"
 #include "coordinator/notify/notify_internal.h"
 #include "coordinator/registry/provider_guard.h"
-#include "proto/base/dump.h"
-#include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
@@ -41,21 +39,15 @@ static void reduce_report(const struct channel *c, json_t *data)
 	free(scope);
 }
 
-char *channel_view_text(const struct channel *c, const char *body)
+void channel_view_apply(const struct channel *c, json_t *message)
 {
-	json_t *whole = json_loads(body, 0, NULL);
-	json_t *view = channel_view_is_limited(c) ? audience_event(whole) : json_deep_copy(whole);
-	json_t *data = json_object_get(view, "data");
+	if (channel_view_is_limited(c))
+		json_object_update_new(message, audience_event(message));
+	json_t *data = json_object_get(message, "data");
 	if (json_object_get(data, "channel") && json_object_get(data, "detail"))
 		reduce_report(c, data);
 	if (data)
-		json_object_set_new(view, "data", with_zones(data, c->notify->registry));
-	char *text =
-		!view || json_equal(view, whole) ? mem_strdup(body) : dump_json(view, JSON_COMPACT);
-	ensure(text);
-	json_decref(view);
-	json_decref(whole);
-	return text;
+		json_object_set_new(message, "data", with_zones(data, c->notify->registry));
 }
 
 static bool has_foreign_messages(const struct channel *c, const char *scope)

@@ -6,13 +6,14 @@
 #ifndef QUORATE_NOTIFY_CHANNEL_VIEW_H
 #define QUORATE_NOTIFY_CHANNEL_VIEW_H
 
+#include <jansson.h>
 #include <stdbool.h>
 
 struct channel;
 
 /* Whether C belongs to an organization other than the default one, which is the operator's. */
 bool channel_view_is_limited(const struct channel *c);
-/* The JSON text BODY as C may get it, with the time zone of its organization; the caller frees it. */
-char *channel_view_text(const struct channel *c, const char *body);
+/* Reduces MESSAGE to what C may get, and adds the time zone of its organization. */
+void channel_view_apply(const struct channel *c, json_t *message);
 
 #endif

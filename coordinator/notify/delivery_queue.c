@@ -49,8 +49,7 @@ void delivery_queue_free(struct delivery_queue *queue)
 	ensure(!queue->first && queue->state == QUEUE_IDLE);
 	timer_clear(&queue->timer);
 	HASH_DEL(queue->channel->queues, queue);
-	free(queue->linked);
-	free(queue->worded);
+	json_decref(queue->message);
 	free(queue->aside);
 	free(queue);
 }
@@ -129,14 +128,17 @@ char *message_key(const char *event, const char *channel)
 	return key;
 }
 
-char *message_mark(const char *body, const char *name)
+json_t *message_parse(const char *text, bool repeated)
 {
-	return mem_printf("{\"%s\":true%s%s", name, body[1] == '}' ? "" : ",", body + 1);
+	json_t *message = json_pack("{s:o*}", "repeated", repeated ? json_true() : NULL);
+	json_object_update_new(message, json_loads(text, JSON_ALLOW_NUL, NULL));
+	return message;
 }
 
-char *message_repeat(const char *body)
+void message_forget(json_t **message)
 {
-	return message_mark(body, "repeated");
+	json_decref(*message);
+	*message = NULL;
 }
 
 /* When the message FROM is given up. The wall clock may have jumped, so a message from an earlier run gets at least a tenth of the usual time. */

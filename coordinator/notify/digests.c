@@ -254,14 +254,13 @@ static size_t add_items(struct digest_item *items, const struct delivery_queue *
 	return n;
 }
 
-char *digest_text(const struct bundle *b)
+json_t *digest_message(const struct bundle *b)
 {
 	struct digest_frame frame = {
 		.id = b->key, .stands_out = stands_out, .arg = b->channel->notify->registry};
 	struct digest_item *items;
 	size_t room = 0, n = 0;
 	bool wakes = false;
-	char *text;
 	for (size_t i = 0; i < b->n; i++) {
 		wakes = wakes || b->queue[i]->due.wakes;
 		room += b->queue[i]->bundled;
@@ -270,11 +269,11 @@ char *digest_text(const struct bundle *b)
 	items = mem_array(room, sizeof(*items));
 	for (size_t i = 0; i < b->n; i++)
 		n += add_items(items + n, b->queue[i]);
-	text = n == 1 ? mem_strdup(due_text(b->queue[0])) : digest_compose(items, n, &frame);
-	free(items);
-	if (n == 1 || !wakes || !b->channel->type || !b->channel->type->for_people)
-		return text;
-	char *marked = message_mark(text, EVENT_WAKES_MEMBER);
+	char *text = n == 1 ? NULL : digest_compose(items, n, &frame);
+	json_t *message = text ? message_parse(text, false) : due_message(b->queue[0]);
+	if (text && b->channel->type->for_people)
+		json_object_set_new(message, EVENT_WAKES_MEMBER, json_boolean(wakes));
 	free(text);
-	return marked;
+	free(items);
+	return message;
 }

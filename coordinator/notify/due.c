@@ -9,7 +9,6 @@
 
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
@@ -169,7 +168,7 @@ static struct delivery_queue *settle_bundle(struct store_batch *b, struct bundle
 	}
 	bundle->n = kept;
 	if (!repeats)
-		mem_set(&bundle->body, NULL);
+		message_forget(&bundle->message);
 	if (changed && kept > 0)
 		bundle_renew(bundle, b);
 	for (size_t i = 0; i < n_left; i++) {
@@ -185,7 +184,6 @@ static struct delivery_queue *settle_bundle(struct store_batch *b, struct bundle
 
 struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *queue)
 {
-	mem_set(&queue->worded, NULL);
 	if (queue->direct || reach_of(queue->channel) == REACH_PROGRAM) {
 		queue->bundled = queue->bundle ? queue->bundled : 0;
 		return queue;
@@ -209,14 +207,6 @@ static enum event_type type_of(const struct delivery_queue *queue)
 	return m->content->type;
 }
 
-static void set_flag(json_t *message, const char *name, bool is_set, bool value)
-{
-	if (is_set)
-		json_object_set_new(message, name, json_boolean(value));
-	else
-		json_object_del(message, name);
-}
-
 /* A call or an SMS says for how long the problem has lasted. */
 static bool has_present_time(const struct delivery_queue *queue)
 {
@@ -225,39 +215,21 @@ static bool has_present_time(const struct delivery_queue *queue)
 	return queue->due.wakes && type->for_people && type->reach == REACH_WAKES;
 }
 
-static char *word(const struct delivery_queue *queue)
-{
-	json_t *message = json_loads(due_newest(queue)->content->text, JSON_ALLOW_NUL, NULL);
-	struct alert_event event;
-
-	alert_event_decode(message, &event);
-	event.type = type_of(queue);
-	effect_mark(&event, queue->due.wakes);
-	json_object_set_new(message, "type", json_string(event_type_names[event.type]));
-	set_flag(message, EVENT_WAKES_MEMBER, event.wakes || event.quiet, event.wakes);
-	set_flag(message, "brief", queue->due.brief, true);
-	set_flag(message, "repeated", queue->first->repeated, true);
-	if (has_present_time(queue))
-		json_object_set_new(message, "timestamp", json_time(clock_wall_ms()));
-	alert_event_clear(&event);
-	char *text = dump_json(message, JSON_COMPACT);
-	ensure(text);
-	json_decref(message);
-	return text;
-}
-
-const char *due_text(struct delivery_queue *queue)
+json_t *due_message(const struct delivery_queue *queue)
 {
 	const struct content *newest = due_newest(queue)->content;
+	json_t *message = message_parse(newest->text, queue->first->repeated);
 
-	if (!queue->alert[0] || queue->direct || reach_of(queue->channel) == REACH_PROGRAM ||
-		newest->type == EVENT_UNKNOWN ||
-		(queue->bundled <= 1 && queue->due.wakes == (newest->effect == EFFECT_WAKES) &&
-			!has_present_time(queue)))
-		return newest->text;
-	if (!queue->worded)
-		queue->worded = word(queue);
-	return queue->worded;
+	if (!queue->alert[0] || reach_of(queue->channel) == REACH_PROGRAM ||
+		newest->type == EVENT_UNKNOWN)
+		return message;
+	json_object_set_new(message, "type", json_string(event_type_names[type_of(queue)]));
+	json_object_set_new(message, EVENT_WAKES_MEMBER, json_boolean(queue->due.wakes));
+	if (queue->due.brief)
+		json_object_set_new(message, "brief", json_true());
+	if (has_present_time(queue))
+		json_object_set_new(message, "timestamp", json_time(clock_wall_ms()));
+	return message;
 }
 
 /* ---- what the planner learns */

@@ -4,18 +4,12 @@
 
 #include <string.h>
 
-#define OPENING "{\"type\":\"alert.opened\""
-
-/* Whether M is of one of the types that are told from memory. Each text begins with its type. */
 static bool is_news(const struct queued_message *m)
 {
-	static const char *const beginnings[] = {
-		OPENING, "{\"type\":\"alert.changed\"", "{\"type\":\"coordinator.degraded\""};
+	enum event_type type = m->content->type;
 
-	for (size_t i = 0; i < ARRAY_LEN(beginnings); i++)
-		if (strncmp(m->content->text, beginnings[i], strlen(beginnings[i])) == 0)
-			return true;
-	return false;
+	return !m->repeated &&
+	       (type == EVENT_OPENED || type == EVENT_CHANGED || type == EVENT_DEGRADED);
 }
 
 /* The news about ALERT that waits for C; NULL: there is none. */
@@ -56,7 +50,7 @@ void notify_each_waiting(const struct notify *n, const char *alert,
 		HASH_FIND_STR(c->queues, alert, queue);
 		if (queue && queue->first)
 			fn(arg, c->name,
-				strncmp(queue->first->content->text, OPENING, strlen(OPENING)) ==
-					0);
+				queue->first->content->type == EVENT_OPENED &&
+					!queue->first->repeated);
 	}
 }

@@ -127,13 +127,10 @@ void notify_release(struct notify *n, struct notify_posting *posting)
 static struct content *load_content(
 	struct notify *n, const struct store_message *from, const struct alert_event *message)
 {
-	char *text = from->claimed ? message_repeat(from->body) : mem_strdup(from->body);
-	if (n->loaded && strcmp(n->loaded->text, text) == 0) {
-		free(text);
+	if (n->loaded && strcmp(n->loaded->text, from->body) == 0)
 		return n->loaded;
-	}
 	content_unref(n->loaded);
-	return n->loaded = content_new(text, message);
+	return n->loaded = content_new(mem_strdup(from->body), message);
 }
 
 struct queued_message *message_load(struct notify *n, const struct store_message *from)

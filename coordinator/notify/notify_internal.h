@@ -77,12 +77,11 @@ struct delivery_queue {
 	struct bundle *bundle;
 	size_t bundled;      /* how many of the first messages go out together; 0 stands for one */
 	struct due due;      /* what the planner has made of them for the last attempt */
-	char *worded;        /* their text, if it is not that of the newest one; see due_text() */
 	bool delayed;        /* the channel has failed while they were waiting */
 	struct claim *claim; /* SENDING: the commit of the claim is awaited; NULL: it is done */
 	/* SENDING: the attempt with the first message, or with the bundle that the queue leads */
 	struct delivery *sending;
-	char *linked; /* the text with its link, while it is being sent; NULL: it has none */
+	json_t *message; /* of the attempt, from its claim until it starts */
 	/* The queue has only messages that some recipients have already, and newer ones do not wait for it. This is its
 	 * key then. NULL: it is the usual queue of its alert. */
 	char *aside;
@@ -109,7 +108,8 @@ struct bundle {
 	struct id id;          /* names it in the store, and is its idempotency key */
 	bool committing,
 		committed; /* whether the store is writing its list, and whether it has it */
-	char *key, *body;  /* as sent; made at the first attempt */
+	char *key;         /* made at the first attempt */
+	json_t *message;   /* kept for an attempt that is repeated unchanged */
 	char *link;        /* the same as that of a message */
 };
 
@@ -294,10 +294,9 @@ void content_unref(struct content *content); /* NULL: nothing happens */
 int64_t message_size(const char *body);
 /* The idempotency key of EVENT's message to CHANNEL; the caller frees it. */
 char *message_key(const char *event, const char *channel);
-/* BODY with the member NAME, which is true; the caller frees it. */
-char *message_mark(const char *body, const char *name);
-/* BODY with the member "repeated"; the caller frees it. */
-char *message_repeat(const char *body);
+/* TEXT as a new object. REPEATED: its receiver may have it already. */
+json_t *message_parse(const char *text, bool repeated);
+void message_forget(json_t **message);
 /* Makes a message about ALERT ("" for none) and puts it at the end of its queue, which is not scheduled yet. CONTENT is that of
  * the text of FROM. The message waits for POSTING, which may be NULL. */
 struct queued_message *message_add(struct channel *c, const char *alert,
@@ -401,10 +400,8 @@ void repeating_stop(struct channel *c);
 void repeating_note_end(struct channel *c, const char *case_id, const char *data);
 
 /* ---- ack_links.c */
-/* Makes the link of what QUEUE sends in B, if the message or the digest is to have one and has none yet. */
-void ack_link_make(struct delivery_queue *queue, struct store_batch *b);
-/* The text that QUEUE sends, with its link; borrowed until the next call, or the end of the attempt. */
-const char *ack_link_body(struct delivery_queue *queue);
+/* Adds the link to the message of QUEUE, if it is to have one. B stores a new link. */
+void ack_link_add(struct delivery_queue *queue, struct store_batch *b);
 
 /* ---- bundles.c */
 /* Puts the head of QUEUE into a bundle that gathers, if it can be told together with others. Returns whether it did. */
@@ -413,8 +410,8 @@ bool bundle_gather(struct delivery_queue *queue);
 void bundle_restore(struct queued_message *m, const struct id *id);
 /* Whether QUEUE, whose head is in a bundle, sends this bundle. */
 bool bundle_leads(const struct delivery_queue *queue);
-/* The message of the bundle that QUEUE leads; borrowed. */
-struct outgoing bundle_outgoing(const struct delivery_queue *queue);
+/* The message of B, as a new object. */
+json_t *bundle_message(struct bundle *b);
 /* B has other messages now. Gives it another key, and notes its list in BATCH. */
 void bundle_renew(struct bundle *b, struct store_batch *batch);
 /* The messages that OTHER sends go out with those of LEADER from now on. Both are waiting for another attempt. */
@@ -452,8 +449,8 @@ void digests_told(struct channel *c);
 void digests_resume(struct channel *c);
 /* Sends the digest of C as soon as its time has come. To be called when C has done something. */
 void digests_look(struct channel *c);
-/* The text of the digest B; the caller frees it. */
-char *digest_text(const struct bundle *b);
+/* The message of the digest B, as a new object. */
+json_t *digest_message(const struct bundle *b);
 /* Gives the messages that wait to be sent one by one to a digest, if the channel has digests now. */
 void digests_regather(struct channel *c);
 
@@ -461,9 +458,9 @@ void digests_regather(struct channel *c);
 /* Precedes each attempt of QUEUE, and notes in B what is no longer due. Returns the queue that sends the rest, which is another
  * one if QUEUE has led a bundle and has left it. NULL: nothing is due, and QUEUE may be freed. */
 struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *queue);
-/* The newest of the messages of QUEUE that go out together, and the text that stands for them, borrowed until the next attempt. */
+/* The newest of the messages of QUEUE that go out together, and a new object that stands for them, with the planner's decision. */
 struct queued_message *due_newest(const struct delivery_queue *queue);
-const char *due_text(struct delivery_queue *queue);
+json_t *due_message(const struct delivery_queue *queue);
 /* MESSAGE says that a problem of the coordinator is over, so the reports of it that still wait wake nobody. */
 void due_end_problem(struct notify *n, const struct alert_event *message);
 /* The provider has accepted or rejected the messages of QUEUE. */

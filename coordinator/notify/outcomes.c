@@ -283,7 +283,6 @@ void attempt_done(void *arg, const struct delivery_result *result)
 	/* The receiver has accepted another message since this one has failed. */
 	bool is_alone = c->throttle.failures == 0 && queue->first->attempts > 0;
 	queue->sending = NULL;
-	mem_set(&queue->linked, NULL);
 	switch (result->outcome) {
 	case DELIVERY_DONE:
 	case DELIVERY_DEAD:

@@ -9,7 +9,6 @@
 #include "coordinator/notify/channel_view.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -29,7 +28,6 @@ struct repeating {
 	size_t n;       /* how many are in the message that is on its way */
 	bool open[SLICE_MAX];      /* which of these were open when the message was made */
 	struct delivery *delivery; /* the message that is on its way; NULL: there is none */
-	char *body;
 };
 
 static bool is_open(const json_t *alert)
@@ -72,7 +70,7 @@ static void complete_slice(struct repeating *r)
 }
 
 /* The next alerts of the round as a message. */
-static char *make_body(struct repeating *r)
+static json_t *make_body(struct repeating *r)
 {
 	char now[TIME_TEXT_SIZE];
 	json_t *slice = json_array();
@@ -83,12 +81,8 @@ static char *make_body(struct repeating *r)
 	}
 	json_t *body = json_pack("{s:s, s:s, s:{s:o}}", "type", event_type_names[EVENT_STILL_OPEN],
 		"timestamp", time_format(clock_wall_ms(), now), "data", "alerts", slice);
-	char *text = dump_json(body, JSON_COMPACT);
-	ensure(text);
-	char *view = channel_view_text(r->channel, text);
-	free(text);
-	json_decref(body);
-	return view;
+	channel_view_apply(r->channel, body);
+	return body;
 }
 
 /* An alert may have closed while the message said that it is open, and the receiver may have got this message behind the
@@ -119,8 +113,6 @@ static void on_answer(void *arg, const struct delivery_result *result)
 	struct repeating *r = arg;
 	struct channel *c = r->channel;
 	r->delivery = NULL;
-	free(r->body);
-	r->body = NULL;
 	if (result->outcome != DELIVERY_DONE) {
 		if (c->state)
 			channel_set_trouble(c, result->error);
@@ -141,11 +133,11 @@ static void send_slice(struct repeating *r)
 		end_round(r);
 		return;
 	}
-	r->body = make_body(r);
 	struct outgoing out = {.key = event_type_names[EVENT_STILL_OPEN],
-		.body = r->body,
+		.message = make_body(r),
 		.timeout_ms = c->conf->timeout_ms};
 	r->delivery = r->type->start(c->state, &out, on_answer, r);
+	json_decref(out.message);
 	ensure(r->delivery); /* a type that wants such messages has a use for them */
 }
 
@@ -181,7 +173,6 @@ void repeating_stop(struct channel *c)
 		r->type->cancel(r->delivery);
 	timer_clear(&r->timer);
 	json_decref(r->alerts);
-	free(r->body);
 	free(r);
 	c->repeating = NULL;
 }

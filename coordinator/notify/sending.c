@@ -2,6 +2,7 @@
 /* Begins the attempts of a channel, as fast as its throttle allows. */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/notify/channel_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -49,25 +50,20 @@ void claims_free(struct notify *n)
 /* The message that QUEUE sends: its head, or the bundle that it leads. FROM_MEMORY: the database does not know of it yet. */
 static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_memory)
 {
-	struct outgoing out = queue->bundle ? bundle_outgoing(queue)
-					    : (struct outgoing){.key = due_newest(queue)->key};
-	out.body = ack_link_body(queue);
-	if (from_memory) {
-		char *marked = message_mark(out.body, "from_memory");
-		free(queue->linked);
-		out.body = queue->linked = marked;
-	}
-	out.receipts = queue->first->receipts;
-	out.calls = queue->first->calls;
-	out.timeout_ms = queue->channel->conf->timeout_ms;
-	return out;
+	channel_view_apply(queue->channel, queue->message);
+	if (from_memory)
+		json_object_set_new(queue->message, "from_memory", json_true());
+	return (struct outgoing){.key = queue->bundle ? queue->bundle->key : due_newest(queue)->key,
+		.message = queue->message,
+		.receipts = queue->first->receipts,
+		.calls = queue->first->calls,
+		.timeout_ms = queue->channel->conf->timeout_ms};
 }
 
 /* The message has nothing for this receiver. It counts as sent, or as dead with ERROR, but shows nothing about the channel's health. */
 static void skip_delivery(struct delivery_queue *queue, const char *error)
 {
 	struct channel *c = queue->channel;
-	mem_set(&queue->linked, NULL);
 	throttle_cancelled(&c->throttle);
 	attempt_end(queue, error);
 	channel_send(c);
@@ -87,6 +83,7 @@ static void start_delivery(struct delivery_queue *queue, bool from_memory)
 	} else {
 		out = next_outgoing(queue, from_memory);
 		queue->sending = c->type->start(c->state, &out, attempt_done, queue);
+		message_forget(&queue->message);
 	}
 	if (!queue->sending)
 		skip_delivery(queue, NULL);
@@ -151,7 +148,11 @@ static struct delivery_queue *claim_due(
 	delivery_queue_move(queue, QUEUE_SENDING);
 	throttle_began(&queue->channel->throttle, now_ms);
 	attempt_mark(b, queue, OUTBOX_CLAIMED);
-	ack_link_make(queue, b);
+	if (queue->direct)
+		return queue;
+	json_decref(queue->message);
+	queue->message = queue->bundle ? bundle_message(queue->bundle) : due_message(queue);
+	ack_link_add(queue, b);
 	return queue;
 }
 
@@ -229,29 +230,14 @@ void channel_send(void *channel)
 	digests_look(channel);
 }
 
-/* The receiver may have got M. Other channels share its content, so it gets one of its own. */
-static void mark_repeated(struct queued_message *m)
-{
-	if (m->repeated || m->content->direct)
-		return;
-	json_t *body = json_loads(m->content->text, JSON_ALLOW_NUL, NULL);
-	struct alert_event message;
-	alert_event_decode(body, &message);
-	struct content *marked = content_new(message_repeat(m->content->text), &message);
-	content_unref(m->content);
-	m->content = marked;
-	m->repeated = true;
-	alert_event_clear(&message);
-	json_decref(body);
-}
-
+/* The receiver may have got the messages. */
 static void cancel_attempt(struct delivery_queue *queue)
 {
 	const struct bundle *b = queue->bundle;
 	queue->channel->type->cancel(queue->sending);
-	mark_repeated(queue->first);
+	queue->first->repeated = true;
 	for (size_t i = 0; b && i < b->n; i++)
-		mark_repeated(b->queue[i]->first);
+		b->queue[i]->first->repeated = true;
 }
 
 void channel_interrupt(struct channel *c)

@@ -8,7 +8,6 @@
 
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -32,8 +31,7 @@ struct trial {
 	char began[TIME_TEXT_SIZE]; /* the timestamp of both messages, which identifies the test */
 	enum trial_step step;
 	struct delivery *delivery; /* of this step */
-	char *body;
-	bool confirmed; /* the provider has confirmed the delivery of the message */
+	bool confirmed;            /* the provider has confirmed the delivery of the message */
 	notify_tried_fn done;
 	void *arg;
 };
@@ -52,7 +50,6 @@ static void trial_free(struct trial *t)
 	if (t->draft)
 		draft_free(t->draft);
 	free(t->channel);
-	free(t->body);
 	free(t);
 }
 
@@ -84,19 +81,15 @@ static void finish(struct trial *t, const char *problem)
 	done(arg, problem, confirmed);
 }
 
-static char *make_body(const struct trial *t)
+static json_t *make_body(const struct trial *t)
 {
 	/* Some carriers drop a text with a link without reporting it, so a test SMS has one too. */
 	const char *url = t->type->for_people && t->type->reach == REACH_WAKES && !t->type->answer
 				  ? t->notify->url
 				  : NULL;
-	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:s*, s:o*}}", "type",
-		event_type_names[EVENT_TEST], "timestamp", t->began, "data", "tested", t->channel,
-		"url", url, "ended", t->step == TRIAL_ENDING ? json_true() : NULL);
-	char *text = dump_json(body, JSON_COMPACT);
-	ensure(text);
-	json_decref(body);
-	return text;
+	return json_pack("{s:s, s:s, s:{s:s, s:s*, s:o*}}", "type", event_type_names[EVENT_TEST],
+		"timestamp", t->began, "data", "tested", t->channel, "url", url, "ended",
+		t->step == TRIAL_ENDING ? json_true() : NULL);
 }
 
 static void on_answer(void *arg, const struct delivery_result *result);
@@ -114,11 +107,11 @@ static struct delivery *start_step(struct trial *t, const struct channel *c)
 		return NULL;
 	struct id event = id_new();
 	char *key = message_key(id_format(&event, id), t->channel);
-	free(t->body);
-	t->body = make_body(t);
-	struct outgoing out = {.key = key, .body = t->body, .timeout_ms = c->conf->timeout_ms};
+	struct outgoing out = {
+		.key = key, .message = make_body(t), .timeout_ms = c->conf->timeout_ms};
 	struct delivery *d = c->type->start(c->state, &out, on_answer, t);
 	ensure(d || t->step == TRIAL_ENDING); /* every audience may see a test */
+	json_decref(out.message);
 	free(key);
 	return d;
 }

@@ -65,6 +65,15 @@ static inline struct notify_posting *kit_notify(struct notify *n, struct store_b
 	return posting;
 }
 
+/* TEXT as an object, which is borrowed until the next call. */
+static inline json_t *kit_message(const char *text)
+{
+	static json_t *message;
+
+	json_decref(message);
+	return message = json_loads(text, 0, NULL);
+}
+
 /* MESSAGE as a struct, which is borrowed until the next call. */
 static inline const struct alert_event *kit_event(const json_t *message)
 {

@@ -19,7 +19,7 @@
 
 static json_t *convert(const char *body)
 {
-	char *text = alertmanager_alerts(body);
+	char *text = alertmanager_alerts(kit_message(body));
 	json_t *list = text ? json_loads(text, 0, NULL) : NULL;
 	free(text);
 	return list;

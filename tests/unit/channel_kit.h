@@ -68,7 +68,7 @@ static inline bool lone_has_ended(void *arg)
 
 static inline void lone_start(struct lone_channel *c, const char *key, const char *body)
 {
-	struct outgoing m = {.key = key, .body = body, .timeout_ms = MINUTE_MS};
+	struct outgoing m = {.key = key, .message = kit_message(body), .timeout_ms = MINUTE_MS};
 	c->ended = false;
 	assert_non_null(c->type->start(c->state, &m, lone_on_result, c));
 }

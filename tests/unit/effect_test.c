@@ -75,7 +75,8 @@ static bool sounds(const struct row *row, const char *body)
 /* A trigger for a changed alert updates its incident. PagerDuty reminds by itself, and gets no bundles. */
 static bool pages(const struct row *row, const char *body)
 {
-	char key[] = "key", *event = pager_event(&(struct pager_options){.key = key}, body);
+	char key[] = "key",
+	     *event = pager_event(&(struct pager_options){.key = key}, kit_message(body));
 	bool opens = event && strstr(event, "\"trigger\"") && row->type != EVENT_CHANGED;
 	bool begins =
 		row->type == EVENT_OPENED || row->type == EVENT_DEGRADED || row->type == EVENT_TEST;

@@ -341,7 +341,7 @@ static void a_restart_repeats_what_was_sent_with_its_key(void **state)
 	fixture_wait(s->f, has_ended, s);
 	assert_int_equal(s->receiver.n, 3);
 	assert_string_equal(s->receiver.request[0].id, s->receiver.request[1].id);
-	char *repeated = message_repeat(s->receiver.request[0].body);
+	char *repeated = mem_printf("{\"repeated\":true,%s", s->receiver.request[0].body + 1);
 	assert_string_equal(repeated, s->receiver.request[1].body);
 	free(repeated);
 	assert_counts(s, 0, N + 2, 0, 0);

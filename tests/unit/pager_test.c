@@ -43,7 +43,7 @@ static void each_message_is_an_event_of_its_incident(void **state UNUSED)
 	struct pager_options options = {.key = key};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		char *event = pager_event(&options, cases[i].body);
+		char *event = pager_event(&options, kit_message(cases[i].body));
 		if (cases[i].event)
 			assert_string_equal(event, cases[i].event);
 		else
@@ -84,7 +84,7 @@ static void severities_are_those_of_pagerduty(void **state UNUSED)
 		char *body = mem_printf(
 			"{\"type\":\"alert.changed\",\"data\":{\"id\":\"1\",\"state\":\"open\",\"severity\":\"%s\"}}",
 			cases[i][0]);
-		char *text = pager_event(&options, body);
+		char *text = pager_event(&options, kit_message(body));
 		json_t *event = json_loads(text, 0, NULL);
 		assert_string_equal(value_text(event, "payload.severity", ""), cases[i][1]);
 		json_decref(event);
@@ -168,7 +168,8 @@ static void a_change_that_wakes_notifies_again(void **state)
 			.mishap_at = table[i].at};
 		lone_open(&c, s, "events_url", KEYS);
 		if (table[i].mishap == HANGS) {
-			struct outgoing m = {.key = "a", .body = WAKES, .timeout_ms = MINUTE_MS};
+			struct outgoing m = {
+				.key = "a", .message = kit_message(WAKES), .timeout_ms = MINUTE_MS};
 			struct delivery *d = c.type->start(c.state, &m, lone_on_result, &c);
 			lone_close(&c);
 			wait_requests(s, s->receiver.n + table[i].at);

@@ -21,7 +21,7 @@
 static void assert_value(
 	enum webhook_format format, const char *body, const char *path, const char *expected)
 {
-	char *text = format_message(format, "e_ops", body);
+	char *text = format_message(format, "e_ops", kit_message(body));
 	json_t *out = json_loads(text, 0, NULL), *value = out;
 	char *copy = mem_strdup(path), *rest = copy;
 	assert_non_null(out);
@@ -85,8 +85,8 @@ static void each_format_is_that_of_its_documents(void **state UNUSED)
 /* An alert has the same fingerprint from its beginning to its end. */
 static void a_fingerprint_is_that_of_the_labels(void **state UNUSED)
 {
-	char *opened = format_message(PROM, "e", OPENED),
-	     *closed = format_message(PROM, "f", CLOSED);
+	char *opened = format_message(PROM, "e", kit_message(OPENED)),
+	     *closed = format_message(PROM, "f", kit_message(CLOSED));
 	const char *first = strstr(opened, "\"fingerprint\":"),
 		   *last = strstr(closed, "\"fingerprint\":");
 	assert_non_null(first);
@@ -101,7 +101,7 @@ static void a_fingerprint_is_that_of_the_labels(void **state UNUSED)
 /* The text TEMPLATE at PLACE. */
 static void assert_filled(const char *template, enum fill_place place, const char *expected)
 {
-	struct facts *facts = facts_new("e_ops", OPENED);
+	struct facts *facts = facts_new("e_ops", kit_message(OPENED));
 	char *text = fill_text(template, facts, place);
 	assert_string_equal(text, expected);
 	free(text);
@@ -130,7 +130,7 @@ static void what_is_filled_in_has_a_limit(void **state UNUSED)
 		strcat(template, "{{monitor}}");
 	char *body = mem_printf(
 		"{\"type\":\"alert.opened\",\"data\":{\"monitor\":{\"name\":\"%s\"}}}", long_name);
-	struct facts *facts = facts_new("e", body);
+	struct facts *facts = facts_new("e", kit_message(body));
 	char *text = fill_text(template, facts, FILL_TEXT);
 	assert_int_equal(strlen(text), 5 * 200000);
 	free(text);
@@ -202,7 +202,7 @@ static void a_text_body_is_escaped_for_its_type(void **state UNUSED)
 		{"text/html", "e_ops shop&quot;},"},
 		{"application/x-www-form-urlencoded", "e_ops shop%22%7D%2C"},
 	};
-	struct facts *facts = facts_new("e_ops", OPENED);
+	struct facts *facts = facts_new("e_ops", kit_message(OPENED));
 	json_t *template = json_string("{{id}} {{monitor}}");
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		char name[] = "content-type", type[sizeof(cases[i].type)];

@@ -233,9 +233,9 @@ json_t *alertmanager_list(const struct notification *b)
 	return list;
 }
 
-char *alertmanager_alerts(const char *body)
+char *alertmanager_alerts(json_t *message)
 {
-	struct notification *b = notification_new(body, &notification_for_programs);
+	struct notification *b = notification_of(message, &notification_for_programs);
 	json_t *list = b ? alertmanager_list(b) : NULL;
 	char *out = json_array_size(list) > 0 ? dump_json(list, JSON_COMPACT) : NULL;
 	json_decref(list);
@@ -292,7 +292,7 @@ static struct delivery *alertmanager_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct alertmanager *a = state;
-	char *alerts = alertmanager_alerts(m->body);
+	char *alerts = alertmanager_alerts(m->message);
 	if (!alerts)
 		return NULL;
 	struct post post = {.url = a->url,

@@ -15,8 +15,8 @@ extern const struct channel_type alertmanager_channel;
 
 /* The Alertmanager alerts for the message of NOTIFICATION: a new array, which may be empty. */
 json_t *alertmanager_list(const struct notification *notification);
-/* BODY, a message of the outbox, as a JSON array of alerts for Alertmanager; the caller frees it. NULL: the message is about
+/* MESSAGE as a JSON array of alerts for Alertmanager; the caller frees it. NULL: the message is about
  * no alert. */
-char *alertmanager_alerts(const char *body);
+char *alertmanager_alerts(json_t *message);
 
 #endif

@@ -183,7 +183,7 @@ static struct delivery *chat_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct chat *chat = state;
-	struct notification *notification = notification_new(m->body, &chat->options->style);
+	struct notification *notification = notification_of(m->message, &chat->options->style);
 	if (!notification)
 		return NULL;
 	char *text = chat_text(notification, chat->kind->markup), *url = make_url(chat);

@@ -77,7 +77,7 @@ static struct delivery *chatwork_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct chatwork *c = state;
-	struct notification *notification = notification_new(m->body, &c->options->style);
+	struct notification *notification = notification_of(m->message, &c->options->style);
 	if (!notification)
 		return NULL;
 	char *text = chat_text(notification, &chat_chatwork);

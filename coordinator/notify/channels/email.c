@@ -356,7 +356,7 @@ static void request_token(struct delivery *d)
 /* The text of the mail; the caller frees it. NULL: M has nothing for this audience. */
 static char *compose(const struct email_options *o, const struct outgoing *m)
 {
-	struct notification *notification = notification_new(m->body, &o->style);
+	struct notification *notification = notification_of(m->message, &o->style);
 	if (!notification)
 		return NULL;
 	if (o->style.audience == NOTIFICATION_FOR_OPERATORS)

@@ -133,7 +133,7 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 /* The event for M. If it is too long, the votes go, which take most of the room. */
 static char *make_request(const struct eventbridge *e, const struct outgoing *m)
 {
-	json_t *detail = json_loads(m->body, 0, NULL), *data = json_object_get(detail, "data");
+	json_t *detail = json_deep_copy(m->message), *data = json_object_get(detail, "data");
 	char *type = mem_printf("quorate %s", value_text(detail, "type", "event"));
 	json_object_set_new(detail, "id", json_string(m->key));
 	char *text = dump_json(detail, JSON_COMPACT);

@@ -20,7 +20,6 @@
 
 struct facts {
 	const char *id;
-	size_t size_bytes; /* of the message */
 	struct notification *notification;
 	char *text;        /* the whole notification */
 	size_t left_bytes; /* for values that are filled in */
@@ -41,13 +40,12 @@ static const char *const paths[] = {NULL, NULL, NULL, "type", "timestamp", "data
 	NULL};
 _Static_assert(ARRAY_LEN(paths) + 1 == ARRAY_LEN(fill_names), "each name has a place");
 
-struct facts *facts_new(const char *id, const char *body)
+struct facts *facts_new(const char *id, json_t *message)
 {
 	struct facts *facts = mem_alloc(sizeof(*facts));
 	facts->id = id;
 	facts->left_bytes = FILL_MAX_BYTES;
-	facts->size_bytes = strlen(body);
-	facts->notification = notification_new(body, &notification_for_programs);
+	facts->notification = notification_of(message, &notification_for_programs);
 	ensure(facts->notification);          /* operators may see everything */
 	facts->notification->repeated = NULL; /* the receiver knows this from the id */
 	facts->text = notification_text(facts->notification);
@@ -161,7 +159,8 @@ char *fill_text(const char *template, struct facts *facts, enum fill_place place
 
 static json_t *fill_string(const char *template, struct facts *facts)
 {
-	if (strcmp(template, "{{message}}") == 0 && has_room(facts, facts->size_bytes))
+	if (strcmp(template, "{{message}}") == 0 &&
+		has_room(facts, json_dumpb(facts->notification->message, NULL, 0, JSON_COMPACT)))
 		return json_incref(facts->notification->message);
 	char *text = fill_text(template, facts, FILL_TEXT);
 	json_t *out = json_string(text);

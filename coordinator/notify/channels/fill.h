@@ -16,8 +16,8 @@ extern const char *const fill_names[];
 
 /* The placeholder values of one message. */
 struct facts;
-/* ID is that of the message, and BODY its text. Both are borrowed. */
-struct facts *facts_new(const char *id, const char *body);
+/* ID is that of MESSAGE. Both are borrowed. */
+struct facts *facts_new(const char *id, json_t *message);
 void facts_free(struct facts *facts);
 
 enum fill_place {

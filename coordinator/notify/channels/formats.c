@@ -27,21 +27,28 @@ static void set_text(json_t *out, const char *name, const char *value)
 		json_object_set_new(out, name, json_string(value));
 }
 
+/* Receivers that show messages to people expect the words in "text". */
+static json_t *make_standard(const char *id UNUSED, const struct notification *notification)
+{
+	json_t *out = json_copy(notification->message);
+	char *text = notification_text(notification);
+	set_text(out, "text", text);
+	free(text);
+	return out;
+}
+
 /* ---- CloudEvents */
 
 static json_t *make_cloudevent(const char *id, const struct notification *notification)
 {
 	json_t *message = notification->message;
-	char *type = mem_printf("quorate.%s", value_text(message, "type", "event")),
-	     *text = notification_text(notification);
-	json_t *data = json_copy(message);
-	json_object_set_new(data, "text", json_string(text));
+	char *type = mem_printf("quorate.%s", value_text(message, "type", "event"));
+	json_t *data = make_standard(id, notification);
 	json_t *out = json_pack("{s:s, s:s, s:s, s:s, s:s, s:o}", "specversion", "1.0", "id", id,
 		"source", "/quorate", "type", type, "datacontenttype", "application/json", "data",
 		data);
 	set_text(out, "time", value_text(message, "timestamp", NULL));
 	set_text(out, "subject", notification->event.alert.monitor.name);
-	free(text);
 	free(type);
 	return out;
 }
@@ -172,16 +179,16 @@ static const struct {
 	make_fn make; /* NULL: as it is */
 	bool single;
 } formats[FORMATS] = {
-	[FORMAT_STANDARD] = {"application/json", NULL, false},
+	[FORMAT_STANDARD] = {"application/json", make_standard, false},
 	[FORMAT_CLOUDEVENTS] = {"application/cloudevents+json", make_cloudevent, false},
 	[FORMAT_ALERTMANAGER] = {"application/json", make_alertmanager, true},
 	[FORMAT_MACKEREL] = {"application/json", make_mackerel, true},
 };
 
-char *format_message(enum webhook_format format, const char *id, const char *body)
+char *format_message(enum webhook_format format, const char *id, json_t *message)
 {
-	struct notification *notification = notification_new(body, &notification_for_programs);
-	ensure(notification && formats[format].make);
+	struct notification *notification = notification_of(message, &notification_for_programs);
+	ensure(notification);
 	notification->repeated = NULL; /* the receiver knows this from the id */
 	json_t *out = formats[format].make(id, notification);
 	char *text = out ? dump_json(out, JSON_COMPACT) : NULL;

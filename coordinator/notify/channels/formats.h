@@ -5,6 +5,7 @@
 
 #include "quorate/attr.h"
 
+#include <jansson.h>
 #include <stdbool.h>
 
 enum webhook_format {
@@ -17,10 +18,10 @@ enum webhook_format {
 extern const char *const webhook_formats[]; /* their names; NULL-terminated */
 
 /*
- * Converts the message BODY with this ID to FORMAT; the caller frees the result. NULL: the format cannot
+ * Converts MESSAGE with this ID to FORMAT; the caller frees the result. NULL: the format cannot
  * represent it.
  */
-char *format_message(enum webhook_format format, const char *id, const char *body);
+char *format_message(enum webhook_format format, const char *id, json_t *message);
 const char *format_content_type(enum webhook_format format);
 /* Whether messages of the FORMAT are about one alert each. */
 bool format_is_single(enum webhook_format format);

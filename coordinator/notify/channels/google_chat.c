@@ -76,7 +76,7 @@ static struct delivery *google_chat_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct google_chat *chat = state;
-	struct notification *notification = notification_new(m->body, &chat->options->style);
+	struct notification *notification = notification_of(m->message, &chat->options->style);
 	if (!notification)
 		return NULL;
 	char *url = make_url(chat->options->url, is_in_thread(notification));

@@ -92,7 +92,7 @@ static struct delivery *line_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct line *line = state;
-	struct notification *notification = notification_new(m->body, &line->options->style);
+	struct notification *notification = notification_of(m->message, &line->options->style);
 	if (!notification)
 		return NULL;
 	notification->repeated = NULL; /* LINE recognizes a repeated message */

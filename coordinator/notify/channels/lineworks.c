@@ -242,7 +242,7 @@ static struct delivery *lineworks_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	struct lineworks *l = state;
-	struct notification *notification = notification_new(m->body, &l->options->style);
+	struct notification *notification = notification_of(m->message, &l->options->style);
 	if (!notification)
 		return NULL;
 	char *text = chat_text(notification, &chat_lineworks);

@@ -148,7 +148,7 @@ static struct delivery *ntfy_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct ntfy *ntfy = state;
-	struct notification *notification = notification_new(m->body, &ntfy->options->style);
+	struct notification *notification = notification_of(m->message, &ntfy->options->style);
 	if (!notification)
 		return NULL;
 	const char *url = ntfy->options->url, *topic = strrchr(url, '/') + 1;

@@ -134,9 +134,9 @@ static char *text_of(json_t *event)
 	return text;
 }
 
-char *pager_event(const struct pager_options *options, const char *body)
+char *pager_event(const struct pager_options *options, json_t *message)
 {
-	struct notification *notification = notification_new(body, &options->style);
+	struct notification *notification = notification_of(message, &options->style);
 	const char *action =
 		notification ? action_of(&notification->event, notification->effect) : NULL;
 	char *out = NULL;
@@ -155,10 +155,10 @@ char *pager_event(const struct pager_options *options, const char *body)
 	return out;
 }
 
-/* The event that has to precede that of BODY; the caller frees it. NULL: there is none. */
-static char *preceding_event(const struct pager_options *options, const char *body)
+/* The event that has to precede that of MESSAGE; the caller frees it. NULL: there is none. */
+static char *preceding_event(const struct pager_options *options, json_t *message)
 {
-	struct notification *notification = notification_new(body, &options->style);
+	struct notification *notification = notification_of(message, &options->style);
 	char *out = notification && needs_new_incident(notification)
 			    ? text_of(event_new(options, notification, "resolve"))
 			    : NULL;
@@ -244,11 +244,11 @@ static struct delivery *pager_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct pager *pager = state;
-	char *event = pager_event(pager->options, m->body);
+	char *event = pager_event(pager->options, m->message);
 
 	if (!event)
 		return NULL;
-	char *first = preceding_event(pager->options, m->body);
+	char *first = preceding_event(pager->options, m->message);
 	struct delivery *d = mem_alloc(sizeof(*d));
 	*d = (struct delivery){.curl = pager->curl,
 		.url = mem_strdup(pager->options->url),

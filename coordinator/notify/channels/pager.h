@@ -14,7 +14,7 @@ struct pager_options {
 
 extern const struct channel_type pagerduty_channel;
 
-/* BODY, a message of the outbox, as an event for PagerDuty; the caller frees it. NULL: the message is not for a pager. */
-char *pager_event(const struct pager_options *options, const char *body);
+/* MESSAGE as an event for PagerDuty; the caller frees it. NULL: the message is not for a pager. */
+char *pager_event(const struct pager_options *options, json_t *message);
 
 #endif

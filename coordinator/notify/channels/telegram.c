@@ -168,7 +168,7 @@ static struct delivery *telegram_start(
 {
 	const struct telegram *telegram = state;
 	const struct telegram_options *o = telegram->options;
-	struct notification *notification = notification_new(m->body, &o->style);
+	struct notification *notification = notification_of(m->message, &o->style);
 	if (!notification)
 		return NULL;
 	char *url = mem_printf("%s/bot%s/sendMessage", o->api_url, o->token);

@@ -10,7 +10,6 @@
 #include "coordinator/notify/channels/signature.h"
 #include "coordinator/explain/notification.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -109,27 +108,6 @@ static void webhook_close(void *state)
 
 /* ---- an attempt */
 
-/* Adds "text", the message in words, to the JSON object BODY: receivers that show messages to people want it there. The
- * caller frees the result. */
-static char *add_text(const char *body)
-{
-	struct notification *notification = notification_new(body, &notification_for_programs);
-	if (!notification)
-		return mem_strdup(body);
-	notification->repeated = NULL; /* the receiver knows this from the message's id */
-	char *words = notification_text(notification);
-	json_t *text = json_string(words);
-	char *quoted = dump_json(text, JSON_ENCODE_ANY);
-	size_t size_bytes = strlen(body);
-	ensure(quoted && size_bytes > 2 && body[size_bytes - 1] == '}');
-	char *out = mem_printf("%.*s,\"text\":%s}", (int)size_bytes - 1, body, quoted);
-	free(quoted);
-	json_decref(text);
-	free(words);
-	notification_free(notification);
-	return out;
-}
-
 void webhook_judge(const struct post_answer *answer, struct delivery_result *out)
 {
 	post_judge(answer, out);
@@ -155,14 +133,12 @@ static struct curl_slist *make_headers(
 static char *make_body(const struct webhook_options *options, const struct outgoing *m,
 	struct curl_slist **headers)
 {
-	struct facts *facts = facts_new(m->key, m->body);
+	struct facts *facts = facts_new(m->key, m->message);
 	char *body;
 	if (options->body)
 		body = own_request_body(options->body, &options->headers, facts);
-	else if (options->format == FORMAT_STANDARD)
-		body = add_text(m->body);
 	else
-		body = format_message((enum webhook_format)options->format, m->key, m->body);
+		body = format_message((enum webhook_format)options->format, m->key, m->message);
 	if (!options->body)
 		*headers = post_header(*headers,
 			mem_printf("Content-Type: %s",
