@@ -24,6 +24,7 @@ struct local_probe {
 	json_t *conf;     /* probe.yml */
 	json_t *state;    /* what an earlier join has stored */
 	json_t *restored; /* names the probe of the machine that this one replaces */
+	bool is_orphan;   /* a restore has replaced the installation that it had joined */
 	char *state_path;
 	const char *address; /* of the door; NULL: those in the join string */
 };
@@ -68,7 +69,8 @@ static int join(struct cli *cli, const struct local_probe *local, json_t *creden
 	if (!credentials)
 		return CLI_FAILED;
 	char *line = readdressed(value_text(credentials, "join", ""), local->address);
-	bool joined = setup_run(line, (const char *[]){UNIT, "join", NULL});
+	bool joined = setup_run(
+		line, (const char *[]){UNIT, "join", local->is_orphan ? "--force" : NULL, NULL});
 
 	mem_free_secret(line);
 	json_decref(credentials);
@@ -280,6 +282,9 @@ int setup_probe(struct cli *cli, const char *region, const char *local)
 		"%s/coordinator.json", value_text(p.conf, "state_dir", "/var/lib/" UNIT));
 	p.state = p.conf ? setup_read(cli, p.state_path) : NULL;
 	p.restored = p.state ? setup_read(cli, RESTORED) : NULL;
+	p.is_orphan = json_equal(value_at(p.restored, "replaced_pin"), value_at(p.state, "pin"));
+	if (p.is_orphan)
+		json_object_clear(p.state);
 	int status = p.restored ? set_up(cli, &p, region) : CLI_FAILED;
 
 	if (status == CLI_OK)

@@ -54,6 +54,13 @@ static json_t *read_join_state(void)
 	return state;
 }
 
+static bool is_from_setup(const json_t *state)
+{
+	const char *address = json_string_value(json_array_get(value_at(state, "addresses"), 0));
+
+	return address && strncmp(address, LOOPBACK, strlen(LOOPBACK)) == 0;
+}
+
 static int write_json(const char *path, const json_t *json)
 {
 	char *text = dump_json(json, JSON_COMPACT);
@@ -70,10 +77,9 @@ int local_probe_save(const char *folder)
 
 	if (!state)
 		return 0;
-	const char *address = json_string_value(json_array_get(value_at(state, "addresses"), 0));
 	json_t *record = json_pack("{s:O, s:b, s:b}", "probe", value_at(state, "probe"),
-		"from_setup", address && strncmp(address, LOOPBACK, strlen(LOOPBACK)) == 0,
-		"config_public", stat(LOCAL_PROBE_CONFIG, &st) == 0 && (st.st_mode & S_IROTH));
+		"from_setup", is_from_setup(state), "config_public",
+		stat(LOCAL_PROBE_CONFIG, &st) == 0 && (st.st_mode & S_IROTH));
 	char *path = mem_printf("%s/probe.json", folder),
 	     *config = mem_printf("%s/probe.yml", folder);
 	int rc = write_json(path, record);
@@ -99,11 +105,19 @@ void local_probe_remove(const char *folder)
 	}
 }
 
-int local_probe_restore(const char *folder, struct local_probe *out)
+int local_probe_restore(const char *folder, bool displaces, struct local_probe *out)
 {
-	json_t *present = read_join_state(),
-	       *record = present ? NULL : read_probe(folder, "probe.json");
+	json_t *present = read_join_state();
+	bool is_orphan = displaces && is_from_setup(present);
+	json_t *record = present && !is_orphan ? NULL : read_probe(folder, "probe.json");
 
+	if (is_orphan) {
+		if (!record)
+			record = json_pack("{s:O}", "probe", value_at(present, "probe"));
+		json_object_set_new(record, "from_setup", json_true());
+		json_object_set_new(
+			record, "replaced_pin", json_deep_copy(value_at(present, "pin")));
+	}
 	*out = (struct local_probe){
 		.name = mem_strdup(value_text(record, "probe", NULL)),
 		.is_from_setup = json_is_true(value_at(record, "from_setup")) && geteuid() == 0,

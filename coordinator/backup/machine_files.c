@@ -171,14 +171,31 @@ static int put(const char *from, const char *path, bool is_config, const struct 
 	return rc;
 }
 
+static int keep_aside(const char *path, struct machine_files *out)
+{
+	char *aside = mem_printf("%s" MACHINE_ASIDE, path);
+
+	(void)unlink(aside);
+	int rc = link(path, aside) == 0 ? 0 : backup_fail_file(aside);
+
+	strings_add(&out->displaced, mem_strdup(path));
+	free(aside);
+	return rc;
+}
+
 static int consider(const char *from, const char *path, bool is_config, const struct stat *owner,
 	struct machine_files *out)
 {
 	if (same_content(from, path))
 		return 0;
 	if (backup_is_there(path) && !(is_config && same_content(path, EXAMPLE))) {
-		strings_add(&out->different, mem_strdup(path));
-		return 0;
+		/* Other files, such as certificates, may also serve other programs. */
+		if (!is_config || !out->displaces) {
+			strings_add(&out->different, mem_strdup(path));
+			return 0;
+		}
+		if (keep_aside(path, out) == -1)
+			return -1;
 	}
 	strings_add(&out->placed, mem_strdup(path));
 	return put(from, path, is_config, owner);
@@ -211,7 +228,7 @@ static int put_tree(const struct backup_options *o, char *tree, const struct sta
 static int put_probe(const char *folder, const struct stat *owner, struct machine_files *out)
 {
 	char *copy = mem_printf("%s/probe.yml", folder);
-	int rc = local_probe_restore(folder, &out->probe);
+	int rc = local_probe_restore(folder, out->displaces, &out->probe);
 
 	if (rc == 0 && out->probe.name && backup_is_there(copy) &&
 		!same_content(copy, LOCAL_PROBE_CONFIG)) {
@@ -249,5 +266,6 @@ void machine_files_clear(struct machine_files *files)
 {
 	free(files->probe.name);
 	strings_clear(&files->placed);
+	strings_clear(&files->displaced);
 	strings_clear(&files->different);
 }

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #define MACHINE_DROP_INS "/etc/systemd/system/quorate-coordinator.service.d"
+#define MACHINE_ASIDE    ".before-restore"
 
 /* Copies them into the new backup at FOLDER; -1: said why. */
 MUST_CHECK int machine_files_save(const struct backup_options *o, const char *folder);
@@ -23,6 +24,9 @@ void machine_files_remove(const char *folder);
 struct machine_files {
 	struct strings placed;    /* it was absent */
 	struct strings different; /* it has another content here, and stays */
+	struct strings
+		displaced; /* also in `placed`; the previous file has the suffix MACHINE_ASIDE */
+	bool displaces;    /* set by the caller: the files here are those of another installation */
 	struct local_probe probe;
 	bool lacks_probe_config; /* the backup's probe.yml is left to the operator */
 };

@@ -127,6 +127,9 @@ void remaining_print(const struct coordinator_conf *conf, const struct backup_op
 
 	for (size_t i = 0; i < files->placed.n; i++)
 		printf("%s is installed.\n", files->placed.item[i]);
+	for (size_t i = 0; i < files->displaced.n; i++)
+		printf("The previous configuration is in %s" MACHINE_ASIDE ".\n",
+			files->displaced.item[i]);
 	puts("\nWhat remains to do:");
 	print_files(o, files);
 	print_id(conf, o);

@@ -11,6 +11,7 @@
 #include "coordinator/backup/machine_files.h"
 #include "coordinator/backup/remaining.h"
 #include "coordinator/installation/installation.h"
+#include "coordinator/installation/record.h"
 #include "coordinator/store/sqlite/archive.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -329,12 +330,29 @@ static int check_source(const struct backup_options *o)
 	return rc == 0 ? 0 : backup_fail("%s: %s", o->folder, why);
 }
 
+/* Whether the backup is about to replace another installation of the unit. A container's configuration belongs to its host. */
+static bool displaces_installation(const struct restore *r)
+{
+	if (!r->o->replace || !r->o->of_unit || geteuid() != 0 || backup_is_there(r->aside) ||
+		!backup_is_there("/run/systemd/system"))
+		return false;
+	char *key = mem_printf("%s/state.key", r->o->folder);
+	char *saved = record_id_of(key), *present = record_present_id(r->conf);
+	bool differs = saved && present && strcmp(saved, present) != 0;
+
+	free(present);
+	free(saved);
+	free(key);
+	return differs;
+}
+
 /*
  * Puts into place what this machine lacks beside the state. The configuration is read again then: it
  * may name another folder for the state.
  */
 static int restore_machine(struct restore *r, struct machine_files *files)
 {
+	files->displaces = displaces_installation(r);
 	if (check_readable(r->o->folder) == -1 || check_source(r->o) == -1 ||
 		machine_files_put(r->o, &r->owner, files) == -1)
 		return -1;

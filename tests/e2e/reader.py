@@ -239,13 +239,13 @@ class Machine:
         for name in ("run", *FOLDERS):
             run("umount", "-l", "/" + name)
 
-    def replace(self, keep: str) -> None:
+    def replace(self, keep: str, name: str = "new-machine") -> None:
         """The machine is lost, and a new one with its address has the programs, their users, and the folder KEEP of the old one."""
-        shutil.copytree(keep, self.lab.file("kept"))
+        shutil.copytree(keep, self.lab.file(name + ".kept"))
         self.stop()
         self.unmount()
-        self.mount("new-machine")
-        shutil.copytree(self.lab.file("kept"), keep, dirs_exist_ok=True)
+        self.mount(name)
+        shutil.copytree(self.lab.file(name + ".kept"), keep, dirs_exist_ok=True)
 
     def furnish(self, root: str) -> None:
         """The stand-ins, the names that lead to this machine and to the world, and the programs."""

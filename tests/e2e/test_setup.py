@@ -101,7 +101,7 @@ def test_setup_again(lab: Lab) -> None:
     check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
 
 
-@needs("netns", "root", "peers", seconds=25)
+@needs("netns", "root", "peers", seconds=35)
 def test_setup_restored(lab: Lab) -> None:
     """After a restore on a new machine and the printed steps, the local probe has its name and its settings, and checks again."""
     m, config = installed(lab), "/etc/quorate/probe.yml"
@@ -117,11 +117,24 @@ def test_setup_restored(lab: Lab) -> None:
     m.sh("systemctl start quorate-probe", "the unit, which the package starts")
     check("/var/backups/night/probe.yml" in m.sh(restore, "a restore") and read(config) != settings, "an edited probe.yml stays")
     write("/usr/share/quorate-probe/probe.yml", read(config))
-    steps = m.sh(restore, "a restore over the package's example").partition("What remains to do:")[2]
-    m.sh("\n".join(re.findall(r"(?m)(?:^-|:) ((?:echo|systemctl|quorate) .*)$", steps)), "the printed commands", timeout=120)
-    equal(read(config), settings, "probe.yml")
-    equal(re.findall(r"(?m)^(\S+) +(\w+) +all +(\S+)", m.sh("quorate probe list", "the list")), [("home-1", "home", "voting")], "the probes")
-    wait_for(lambda: re.search(r"home-1 .* up .* counted", m.sh("quorate explain shop", "the votes")), "a vote", 60)
+
+    def restore_and_follow(what: str) -> None:
+        steps = m.sh(restore, what).partition("What remains to do:")[2]
+        m.sh("\n".join(re.findall(r"(?m)(?:^-|:) ((?:echo|systemctl|quorate) .*)$", steps)), "the printed commands", timeout=120)
+        equal(read(config), settings, "probe.yml")
+        equal(re.findall(r"(?m)^(\S+) +(\w+) +all +(\S+)", m.sh("quorate probe list", "the list")), [("home-1", "home", "voting")], "the probes")
+        wait_for(lambda: re.search(r"home-1 .* up .* counted", m.sh("quorate explain shop", "the votes")), "a vote", 60)
+        equal(read(COORDINATOR), read("/var/backups/night/coordinator.yml"), "coordinator.yml")
+
+    restore_and_follow("a restore over the package's example")
+
+    m.replace("/var/backups", "third-machine")
+    os.makedirs("/run/systemd/system", exist_ok=True)
+    write("/usr/share/quorate-probe/probe.yml", read(config))
+    m.sh("quorate setup --address probe.example.net:8443", "another installation", timeout=120)
+    displaced = read(COORDINATOR)
+    restore_and_follow("a restore over that installation")
+    equal(read(COORDINATOR + ".before-restore"), displaced, "its configuration")
 
 
 @needs("netns", "root", "peers", seconds=20)
