@@ -49,6 +49,19 @@ def test_ansible_remove_backup(lab: Lab) -> None:
     check("tokyo-1" in host.machine.sh("quorate probe list", "the probes"), "the probe is still registered")
 
 
+@needs("netns", "root", "peers", seconds=8)
+def test_ansible_remove_other_name(lab: Lab) -> None:
+    """`remove` changes nothing if the host's probe is registered under another name than the inventory's."""
+    host, state = Local(lab, "coordinator"), "/var/lib/quorate-probe/coordinator.json"
+    host.machine.sh("quorate region add local; quorate probe add local-1 --region local; mkdir -p /var/lib/quorate-probe", "a probe")
+    write(state, json.dumps({"probe": "local-1"}))
+    group = {"hosts": {"server": {**HERE, "quorate_probe_region": "local"}}}
+    inventory = write(lab.file("inventory.json"), json.dumps({"quorate_coordinator": group, "quorate_probes": group}))
+    done = subprocess.run(["ansible-playbook", "-i", inventory, "quorate.quorate.remove", "-e", "quorate_remove=true", "--limit", "server"],
+                          env=host.env, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    check(done.returncode and "quorate_probe_name to local-1" in done.stdout and os.path.exists(state), done.stdout + done.stderr)
+
+
 @needs(seconds=3)
 def test_ansible_remove_without_coordinator(lab: Lab) -> None:
     """`remove` goes on to the probes if the coordinator is declared gone, although there can be no backup."""

@@ -1,17 +1,21 @@
 ---
-# The coordinator comes first, because the host may not exist any more.
+- name: Contact the host
+  ansible.builtin.setup:
+    gather_subset: ["!all"]
+  ignore_unreachable: true
+  register: quorate_probe_contact
+
+- name: Refuse to leave its registration behind
+  ansible.builtin.include_tasks: same_name.yml
+  when: quorate_probe_contact is reachable and quorate_probe_coordinator | length > 0
+
+# Also if the host does not exist any more.
 - name: Remove it at the coordinator
   quorate.quorate.probe:
     name: "{{ quorate_probe_name }}"
     state: absent
   delegate_to: "{{ quorate_probe_coordinator }}"
   when: quorate_probe_coordinator | length > 0
-
-- name: Contact the host
-  ansible.builtin.setup:
-    gather_subset: ["!all"]
-  ignore_unreachable: true
-  register: quorate_probe_contact
 
 - name: Report a host that is unreachable
   ansible.builtin.debug:
