@@ -488,6 +488,11 @@ static enum stream_end end_stream(struct stream *s, CURLcode code)
 	else if (code == CURLE_OK || code == CURLE_PARTIAL_FILE || code == CURLE_RECV_ERROR ||
 		 code == CURLE_GOT_NOTHING)
 		snprintf(c->problem, sizeof(c->problem), "it closed the connection");
+	else if (code == CURLE_COULDNT_CONNECT && c->socket) /* libcurl would name a TCP port */
+		snprintf(c->problem, sizeof(c->problem), "%s",
+			access(c->socket, W_OK) == -1 && errno == EACCES
+				? "no permission to use the socket"
+				: "quorate-coordinator is not running");
 	else if (!c->problem[0])
 		snprintf(c->problem, sizeof(c->problem), "%s", curl_easy_strerror(code));
 	return STREAM_LOST;

@@ -121,8 +121,7 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 	if (!document)
 		goto out;
 	if (!item && i == json_array_size(items)) {
-		cli_fail(cli, "organization '%s' has no %s '%s'",
-			value_text(document, "organization", "?"), noun, name);
+		receivers_fail_missing(cli, document, name);
 		goto out;
 	}
 	if (item)
@@ -235,6 +234,24 @@ static int add_configured(struct client *client, json_t *list)
 		client_print_problem(client, status, response);
 	json_decref(response);
 	return ok ? 0 : -1;
+}
+
+int receivers_fail_missing(struct cli *cli, const json_t *document, const char *name)
+{
+	const char *noun = cli->command->noun;
+	json_t *list = json_object();
+	bool is_configured = strcmp(noun, "channel") == 0 &&
+			     add_configured(cli_client(cli), list) == 0 &&
+			     find(json_object_get(list, "configured"), name) <
+				     json_array_size(json_object_get(list, "configured"));
+
+	json_decref(list);
+	if (is_configured)
+		return cli_fail(cli,
+			"channel '%s' is defined in coordinator.yml; edit that file, and reload the coordinator",
+			name);
+	return cli_fail(cli, "organization '%s' has no %s '%s'",
+		value_text(document, "organization", "?"), noun, name);
 }
 
 static int command_channel_list(struct cli *cli, const struct args *args UNUSED)

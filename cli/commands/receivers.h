@@ -11,6 +11,8 @@ json_t *receivers_fetch(struct client *client, const char *organization);
 json_t *receivers_list(const json_t *document, const char *noun);
 /* Puts ITEM at the place of the one in LIST with its name, or at the end. */
 void receivers_put(json_t *list, json_t *item);
+/* Reports that DOCUMENT has no item NAME of the command's noun. Returns CLI_FAILED. */
+int receivers_fail_missing(struct cli *cli, const json_t *document, const char *name);
 /* Says who is on call now and next, which the definition of a changed rota does not show. */
 void receivers_note_on_call(struct cli *cli, const char *organization, const char *rota);
 /* Tests the channel NAME. Returns as cli_call() does. */

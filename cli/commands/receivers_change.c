@@ -57,8 +57,7 @@ static int set_cb(struct cli *cli, json_t *document, void *fields)
 	json_t *item = item_with(receivers_list(document, noun), "name", name);
 
 	if (!item)
-		return cli_fail(cli, "organization '%s' has no %s '%s'",
-			value_text(document, "organization", "?"), noun, name);
+		return receivers_fail_missing(cli, document, name);
 	int status = change_unset(cli, item);
 	change_merge(item, fields);
 	return status;
