@@ -19,6 +19,7 @@
 #include "coordinator/jobs/jobs.h"
 #include "coordinator/notify/heartbeats.h"
 #include "coordinator/notify/notify.h"
+#include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/api/api.h"
 #include "coordinator/api/coordinators.h"
 #include "coordinator/api/overview/versions.h"
@@ -270,6 +271,7 @@ static void reload(struct program *p)
 	coordinator_conf_policy(&conf, &p->receivers);
 	coordinator_conf_proxy(&conf, &p->proxy);
 	notify_configure(p->c.notify, conf.channels.item, conf.channels.n);
+	unknown_organizations_log(p->c.notify);
 	notify_set_room(p->c.notify, conf.outbox_mib * MIB);
 	alerts_set_delays(p->c.alerts, conf.regional_delay_ms, conf.wake_after_ms);
 	heartbeats_configure(p->c.heartbeats, conf.heartbeats.item, conf.heartbeats.n);
@@ -415,6 +417,7 @@ static int open_parts(struct program *p)
 		.may_send_arg = c};
 	if (notify_open_with(&c->notify, &outbox, c->conf.channels.item, c->conf.channels.n) == -1)
 		return -1;
+	unknown_organizations_log(c->notify);
 	notify_set_room(c->notify, c->conf.outbox_mib * MIB);
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;

@@ -7,6 +7,8 @@
 
 #include "proto/joinstring.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Such a line works for a probe on the coordinator's own machine only. */
@@ -91,6 +93,41 @@ static int print_token(struct cli *cli, const json_t *answer, const char *name, 
 	return CLI_OK;
 }
 
+static void note_loss(struct cli *cli, const json_t *loss, const char *what)
+{
+	const json_t *monitors = value_at(loss, "monitors");
+	int64_t n = value_int(loss, "count", 0);
+
+	if (n == 0)
+		return;
+	char *names = value_join(monitors, ", ");
+	cli_note(cli, "When it stops, %" PRId64 " %s %s: %s%s", n,
+		n == 1 ? "monitor loses" : "monitors lose", what, names,
+		n > (int64_t)json_array_size(monitors) ? ", ..." : "");
+	free(names);
+}
+
+static int command_probe_drain(struct cli *cli, const struct args *args)
+{
+	json_t *probe = cli_call(cli, NULL, "POST /probes/%s/drain", args->operand[0]);
+
+	if (!probe)
+		return CLI_FAILED;
+	const json_t *seat = value_at(probe, "lose_seat"), *checks = value_at(probe, "lose_checks");
+	/* Older coordinators do not report the losses. */
+	bool is_replaced = value_int(seat, "count", -1) == 0 && value_int(checks, "count", -1) == 0;
+
+	if (cli->json)
+		cli_print_json(cli, probe);
+	cli_note(cli, "Probe %s is drained: %s", args->operand[0],
+		is_replaced
+			? "its seats go to others. Stop it now, or 'quorate probe undrain' it."
+			: "while it runs, it keeps voting where no other probe can replace it.");
+	note_loss(cli, seat, "a seat");
+	note_loss(cli, checks, "all checks");
+	return cli_finish(probe);
+}
+
 static int command_probe_add(struct cli *cli, const struct args *args)
 {
 	const char *region = args_value(args, "region"), *name = args->operand[0];
@@ -168,9 +205,8 @@ const struct command probe_commands[] = {
 		.done = "Probe %s is revoked: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
 		.summary = "Revoke a probe's token and discard its votes; it stays registered",
 		.details = "'quorate probe token PROBE' prints a new join string."},
-	{"probe", "drain", "PROBE", 1, 1, .call = "POST /probes/%s/drain",
-		.done = "Probe %s is drained: its seats go to others. Stop it now, or 'quorate probe undrain' it.",
-		.summary = "Take a probe out of service; other probes take over its checks"},
+	{"probe", "drain", "PROBE", 1, 1, .run = command_probe_drain,
+		.summary = "Take a probe out of service; other probes take over its checks where they can"},
 	{"probe", "undrain", "PROBE", 1, 1, .call = "POST /probes/%s/undrain", .done = "Probe %s is in service again.",
 		.summary = "Return a drained probe to service"},
 	{"probe", "remove", "PROBE", 1, 1, .call = "DELETE /probes/%s",

@@ -438,8 +438,11 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 		alerts_raise(a, f);
 		return;
 	}
-	free(close_replaced(a, f));
 	take_out(a, alert);
+	free(close_replaced(a, f));
+	/* Whoever has acknowledged it as critical knows of this outage. */
+	if (alert->history && alert->history->acknowledged.severity == SEVERITY_CRITICAL)
+		alert->history->acknowledged.kind = f->kind;
 	alert->kind = f->kind;
 	alert->ended_wall_ms = 0;
 	alert->opened_at_ms = clock_now_ms();

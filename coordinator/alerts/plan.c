@@ -163,7 +163,7 @@ static uint64_t fingerprint_of(const struct inputs *in)
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
-		o->is_target_fault, causes->handled > 0, causes->unconfirmed > 0,
+		o->is_target_fault, o->is_unattended, causes->handled > 0, causes->unconfirmed > 0,
 		causes->unhandled > 0};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		o->distant, o->view, (uint64_t)in->muted_until_wall_ms,
@@ -225,8 +225,10 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 	in->alert.state = doc->state;
 	in->alert.severity = doc->severity;
 	bool is_ban_over = outage_facts_follows_ban(doc);
-	in->alert.reason = doc->opening.wall_ms != UNSET && !is_ban_over ? doc->opening.reason.code
-									 : doc->reason.code;
+	bool has_got_quorum = doc->opening.kind == ALERT_UNDETERMINED && alert->kind == ALERT_DOWN;
+	in->alert.reason = doc->opening.wall_ms != UNSET && !is_ban_over && !has_got_quorum
+				   ? doc->opening.reason.code
+				   : doc->reason.code;
 	in->alert.blocked = doc->reason.blocked;
 	in->alert.informs_only =
 		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");

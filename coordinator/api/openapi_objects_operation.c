@@ -115,6 +115,7 @@ OBJECT(coordinator) = {
 	{"heard_at", "time", "Its last heartbeat."},
 	{"obstacle", "text|null", "Why it cannot take over; null: it can, or it is active."},
 	END};
+OBJECT(drain_loss) = {{"count", "integer", "Their number."}, {"monitors", "[text]", "At most 20 of them, as ORGANIZATION/NAME."}, END};
 OBJECT(drained) = {{"successor", "text", "The address of the coordinator that takes over now."}, END};
 OBJECT(standby) = {
 	{"problem", "text|null", "Why no other one would take over."},
@@ -158,6 +159,7 @@ OBJECT(reach) = {
 	{"has_channel", "boolean", "The caller has a channel, or the alerts of one of its monitors go to a channel of the operator."},
 	{"unrouted_monitors", "integer", "If one of these went down now, nobody would be notified. Paused monitors do not count."},
 	{"unrouted_organizations", "[text]", "The organizations of those monitors, at most 20."},
+	{"unknown_organizations?", "[text]", "Up to 20 warnings about channels of coordinator.yml that name an unknown organization. Only for keys of all organizations."},
 	{"wakes_at_once?", "boolean", "A channel can wake people, and the installation has no wake_after. Only for keys of all organizations."},
 	{"failing_channels", "[failing_channel]", "The caller's channels that cannot deliver, at most 20."},
 	END};
@@ -280,6 +282,7 @@ const struct object openapi_objects_operation[] = {
 	{"door", door, "The keys of the door."},
 	{"coordinator", coordinator, "One of the coordinators that share a store."},
 	{"installation", installation, "The identity of the installation, and whether its files are complete."},
+	{"drain_loss", drain_loss, "Monitors that depend on a drained probe."},
 	{"drained", drained, "Who takes over."},
 	{"status", status, "The health of the coordinator; for a customer's key, only the state of its own monitors."},
 	{"figures", figures, "What the list of monitors shows beside the state."},

@@ -47,6 +47,8 @@ static const struct openapi_member probe_more[] = {
 	{"session_age_ms?", "integer", "For how long it had been connected at its last report."},
 	{"software", "text|null", "Its version."},
 	{"monitors?", "integer", "The number of monitors that it checks."},
+	{"lose_seat?", "drain_loss", "After a drain: the monitors that lose its vote when it stops, since no probe can replace it."},
+	{"lose_checks?", "drain_loss", "After a drain: the monitors that no probe checks when it stops."},
 	{"results?", "integer", "How many results it has sent."},
 	{"spooled?", "integer", "The number of results that it has buffered."},
 	{"dropped?", "integer", "How many results it dropped for lack of space."},

@@ -3,6 +3,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/verdicts/drain.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -225,10 +226,14 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 	const struct probe *probe =
 		error == STORE_OK ? registry_probe_by_id(r->coordinator->registry, id) : NULL;
 
-	if (probe)
-		api_reply_json(r, 200, probe_json(r->coordinator, probe));
-	else
+	if (!probe) {
 		reply_store_error(r);
+		return;
+	}
+	json_t *out = probe_json(r->coordinator, probe);
+	if (r->variant)
+		drain_add_losses(r->coordinator->verdicts, probe->key, out);
+	api_reply_json(r, 200, out);
 }
 
 /* The variant says whether the probe is to be drained. */
@@ -276,7 +281,7 @@ static const struct route routes[] = {
 		.summary = "Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
 	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_drain, .variant = true, .gives = "probe",
 		.statuses = "422 503",
-		.summary = "Takes a probe out of service: other probes take over its seats, and its absence raises no alert."},
+		.summary = "Takes a probe out of service: other probes take over its seats where they can, and its absence raises no alert."},
 	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR, handle_drain, .variant = false, .gives = "probe",
 		.statuses = "422 503", .summary = "Puts a drained probe back into service."},
 	{"DELETE", API_V1 "/probes/{probe}", "deleteProbe", ROLE_OPERATOR, handle_probe_delete,

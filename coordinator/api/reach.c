@@ -10,6 +10,7 @@
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/provider.h"
+#include "coordinator/notify/unknown_organizations.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -138,6 +139,11 @@ static void reply(struct api_request *r, json_t *status, json_t *counted)
 		json_object_set_new(counted, "has_channel", json_true());
 	if (!caller_scope(r) && w.can_wake && r->coordinator->conf.wake_after_ms == UNSET)
 		json_object_set_new(counted, "wakes_at_once", json_true());
+	json_t *unknown =
+		caller_scope(r) ? NULL : unknown_organizations_list(r->coordinator->notify);
+	if (json_array_size(unknown) > 0)
+		json_object_set(counted, "unknown_organizations", unknown);
+	json_decref(unknown);
 	json_object_set_new(counted, "failing_channels", w.failing);
 	json_object_set_new(status, "notifications", counted);
 	api_reply_json(r, 200, status);

@@ -310,8 +310,18 @@ static struct alert_signal down_signal(const struct watch *w, const struct evalu
 	return signal;
 }
 
-/* Closes the regional alert (or the one that a probe's alert explained), which continues as the
- * down alert of the next action. */
+/* Whether the undetermined alert reports an outage that only lacks its quorum. */
+static bool precedes_down(const struct watch *w)
+{
+	const struct alert_slot *slot = &w->slot[ALERT_UNDETERMINED];
+
+	return w->wake.is_set && slot->open && slot->severity == SEVERITY_CRITICAL &&
+	       !w->slot[ALERT_FLAPPING].open && !watch_is_blocked(w) &&
+	       outage_clock_read(w).failing_at_ms != 0;
+}
+
+/* Closes the regional alert (or the one that a probe's alert explained). It continues as the down
+ * alert of the next action, unless the undetermined alert does. */
 static void promote(struct watch *w, struct evaluation *s)
 {
 	static const struct alert_signal over = {.clear = true, .superseded = true};
@@ -319,6 +329,8 @@ static void promote(struct watch *w, struct evaluation *s)
 	if (w->explained)
 		report_explained(w, s, false);
 	struct watch_action *action = alerting_report(w, s, ALERT_REGIONAL, &over, 0);
+	if (precedes_down(w))
+		action = alerting_report(w, s, ALERT_UNDETERMINED, &over, 0);
 	if (action)
 		action->promoted = true;
 }
@@ -327,6 +339,9 @@ static void apply_down(struct watch *w, struct evaluation *s)
 {
 	struct alert_signal signal = down_signal(w, s);
 	struct alert_slot trial = w->slot[ALERT_DOWN];
+	int64_t since_ms = precedes_down(w)
+				   ? outage_times_limit(w, watch_timing(w)->clock.failing.from_ms)
+				   : INT64_MAX;
 
 	if (alert_step(&trial, &signal, w->rule.after_ms, s->now_ms) == ALERT_STEP_OPEN)
 		promote(w, s);
@@ -335,7 +350,7 @@ static void apply_down(struct watch *w, struct evaluation *s)
 		return;
 	action->rounds = w->confirmed_rounds;
 	action->first_round = w->confirmed_first;
-	action->started_at_ms = w->down_since_ms;
+	action->started_at_ms = since_ms < w->down_since_ms ? since_ms : w->down_since_ms;
 	if (action->type != WATCH_CLOSE)
 		action->reason = alerting_reason(w, s, true);
 }
@@ -424,7 +439,7 @@ static void apply_undetermined(struct watch *w, struct evaluation *s)
 	bool is_known = w->undetermined_since_ms == 0 && w->state != STATE_UNDETERMINED;
 	const struct alert_signal signal = {
 		.severity = part_of_down ? SEVERITY_NONE : unjudged_severity(w, s),
-		.clear = part_of_down || is_known,
+		.clear = part_of_down || (is_known && !precedes_down(w)),
 		.superseded = part_of_down};
 	struct watch_action *action = alerting_report(w, s, ALERT_UNDETERMINED, &signal, 0);
 

@@ -55,6 +55,8 @@ struct outage {
 	unsigned
 		distant; /* set by the caller: 1 << kind for each alert about an expiry that is days away */
 
+	bool is_unattended; /* set by the caller: all its probes are drained or have never joined */
+
 	/* The caller sets the following fields, which record how the outage is being handled. */
 	bool acknowledged; /* its alert is acknowledged, or was closed by hand */
 	bool muted, in_maintenance;

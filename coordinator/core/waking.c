@@ -96,6 +96,8 @@ static int64_t by_table(
 		return began_wall_ms + after_ms;
 	if (follows_clock(alert) && o->has_votes)
 		return by_clock(alert, way, after_ms);
+	if (alert->blind && alert->severity != SEVERITY_CRITICAL && o->is_unattended)
+		return WAKING_NEVER;
 	if (follows_clock(alert) && o->silent_since_ms != 0 && !way->has_woken)
 		began_wall_ms = later(began_wall_ms, o->silent_since_ms + alert->wall_ahead_ms);
 	return waking_severities(alert) & 1U << SEVERITY_CRITICAL ? began_wall_ms + after_ms

@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
+#include "coordinator/verdicts/drain.h"
 #include "coordinator/verdicts/expiry.h"
 #include "coordinator/verdicts/forecasts.h"
 #include "coordinator/verdicts/internal.h"
@@ -314,17 +315,23 @@ static void promote_regional(struct alerts *a, const struct alert_facts *facts)
 	alerts_promote(a, ALERT_REGIONAL, facts);
 }
 
-static bool promotes(const struct watch_actions *actions)
+static void promote_undetermined(struct alerts *a, const struct alert_facts *facts)
+{
+	alerts_promote(a, ALERT_UNDETERMINED, facts);
+}
+
+/* The kind of the alert that continues as the down alert; ALERT_KIND_COUNT: none. */
+static enum alert_kind promoted_kind(const struct watch_actions *actions)
 {
 	for (int i = 0; i < actions->n; i++) {
 		if (actions->item[i].type == WATCH_CLOSE && actions->item[i].promoted)
-			return true;
+			return actions->item[i].kind;
 	}
-	return false;
+	return ALERT_KIND_COUNT;
 }
 
 static void carry_out(struct watched_monitor *wd, const struct monitor *m,
-	const struct watch_action *action, bool promoted)
+	const struct watch_action *action, enum alert_kind promoted)
 {
 	if (action->explained) /* the alerts of the probes responsible report it */
 		return;
@@ -342,8 +349,12 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 		change_state(wd, m, action);
 		break;
 	case WATCH_OPEN:
-		with_facts(wd, m, action,
-			promoted && action->kind == ALERT_DOWN ? promote_regional : raise_alert);
+		if (action->kind != ALERT_DOWN || promoted == ALERT_KIND_COUNT)
+			with_facts(wd, m, action, raise_alert);
+		else
+			with_facts(wd, m, action,
+				promoted == ALERT_REGIONAL ? promote_regional
+							   : promote_undetermined);
 		break;
 	case WATCH_CHANGE:
 		with_facts(wd, m, action, alerts_change);
@@ -371,6 +382,8 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 		return (struct alert_condition){0};
 	struct outage outage = outage_of(wd->w, v->started_at_ms, clock_now_ms());
 	outage.in_maintenance = wd->maintained;
+	outage.is_unattended = !outage.has_votes && wd->w->slot[ALERT_UNDETERMINED].open &&
+			       drain_is_unattended(wd);
 	outage.distant = expiry_distant_kinds(wd);
 	return (struct alert_condition){.outage = outage,
 		.parent = parents_down(wd),
@@ -429,7 +442,7 @@ static void note_cause_ends(const struct watched_monitor *wd)
 
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions)
 {
-	bool promoted = promotes(actions);
+	enum alert_kind promoted = promoted_kind(actions);
 
 	for (int i = 0; i < actions->n; i++)
 		carry_out(wd, &wd->entry->m, &actions->item[i], promoted);

@@ -261,3 +261,26 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	counts_update(wd);
 	browser_load_add(wd, &entry->m);
 }
+
+bool seating_would_keep(struct watched_monitor *wd, uint32_t key, bool *has_others)
+{
+	const struct monitor *m = &wd->entry->m;
+	struct assigned seats[VOTERS_MAX];
+	struct candidate *c;
+	size_t n_candidates =
+		seating_candidates(wd->v, m, registry_seat_domain(wd->v->c->registry, m), &c);
+	int n_seats;
+
+	browser_load_remove(wd);
+	n_candidates = browser_load_keep_fitting(wd->v, m, NULL, c, n_candidates);
+	browser_load_add(wd, m);
+	n_candidates = keep_reaching(wd, c, n_candidates);
+	int n = assign_seats(id_hash(&m->id), c, n_candidates, (int)m->quorum.seats,
+		(int)m->quorum.per_seat, wd->seats, wd->w->n_voters, seats, &n_seats);
+
+	*has_others = false;
+	for (size_t i = 0; i < n_candidates; i++)
+		*has_others |= c[i].available && seat_of(seats, n, c[i].key);
+	free(c);
+	return seat_of(seats, n, key) != NULL;
+}

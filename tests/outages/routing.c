@@ -26,11 +26,11 @@ static void close_alert(struct routing *r, struct routed_alert *a, int64_t now_m
 
 static void open_alert(struct routed_alert *a, const struct watch_action *action, int64_t now_ms)
 {
-	if (!a->is_open) /* otherwise it continues a regional alert */
+	if (!a->is_open) /* otherwise it continues another alert */
 		*a = (struct routed_alert){
 			.is_open = true, .alert = {.state = ALERT_OPEN, .opened_wall_ms = now_ms}};
 	else
-		a->alert.got_worse = true;
+		a->alert.got_worse = a->alert.severity != SEVERITY_CRITICAL;
 	a->alert.kind = action->kind;
 	a->alert.severity = action->severity;
 	a->alert.has_news = true;

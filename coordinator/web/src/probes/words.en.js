@@ -12,7 +12,7 @@ export default {
   probe_votes: '{name} votes.',
   probe_drain: 'Drain',
   probe_undrain: 'Return to service',
-  probe_drain_hint: 'A drained probe gets no checks, and its absence causes no alert.',
+  probe_drain_hint: 'A drained probe keeps only checks that no other can take, and its absence causes no alert.',
   probe_renew: 'New token',
   probe_renew_hint: 'Disconnects the probe until it joins again with the new line.',
   probe_revoke: 'Revoke',

@@ -12,7 +12,7 @@ export default {
   probe_votes: '{name} が投票しています。',
   probe_drain: '運用から外す',
   probe_undrain: '運用に戻す',
-  probe_drain_hint: '運用から外したプローブにはチェックを割り当てず、不在でもアラートを出しません。',
+  probe_drain_hint: '運用から外したプローブは代わりのないチェックだけを続け、不在でもアラートを出しません。',
   probe_renew: 'トークンを再発行',
   probe_renew_hint: '新しい行で参加し直すまで、プローブは切断されます。',
   probe_revoke: '失効させる',

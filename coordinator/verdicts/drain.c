@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/drain.h"
+
+#include "coordinator/verdicts/internal.h"
+#include "proto/base/clock.h"
+
+#define NAMED_MAX 20
+
+bool drain_is_unattended(const struct watched_monitor *wd)
+{
+	struct registry *r = wd->v->c->registry;
+	int64_t recent_wall_ms = clock_wall_ms() - watch_fresh_ms(&wd->w->rule);
+	bool has_probe = false;
+
+	for (struct probe *p = NULL; (p = registry_next_probe(r, p));) {
+		if (!registry_eligible(r, p, &wd->entry->m))
+			continue;
+		if (!p->drained && p->joined_wall_ms != UNSET && p->joined_wall_ms < recent_wall_ms)
+			return false;
+		has_probe = true;
+	}
+	return has_probe;
+}
+
+static void add_loss(json_t *loss, const struct monitor *m)
+{
+	json_t *count = json_object_get(loss, "count"), *names = json_object_get(loss, "monitors");
+
+	json_integer_set(count, json_integer_value(count) + 1);
+	if (json_array_size(names) < NAMED_MAX)
+		json_array_append_new(names, json_sprintf("%s/%s", m->organization, m->name));
+}
+
+void drain_add_losses(struct verdicts *v, uint32_t key, json_t *out)
+{
+	json_t *seat = json_pack("{s:i, s:[]}", "count", 0, "monitors"),
+	       *all = json_deep_copy(seat);
+
+	for (struct watched_monitor *wd = v->watched; wd; wd = wd->hh.next) {
+		bool has_others;
+
+		if (wd->w && watch_find(wd->w, key) >= 0 &&
+			seating_would_keep(wd, key, &has_others))
+			add_loss(has_others ? seat : all, &wd->entry->m);
+	}
+	json_object_set_new(out, "lose_seat", seat);
+	json_object_set_new(out, "lose_checks", all);
+}
