@@ -13,6 +13,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
+#include "quorate/sentence.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -139,7 +140,7 @@ static void recheck(void *arg)
 		if (channel && notify_has_trouble(all->c->notify, channel) &&
 			failing_channel_is_worse(all->c, one->data))
 			on_channel_trouble(
-				all, channel, value_text(one->data, "detail", "it failed"));
+				all, channel, value_text(one->data, "detail", SAY_IT_FAILED));
 	}
 }
 
@@ -233,7 +234,7 @@ static void load(void *arg, const struct id *id, const json_t *data)
 	add(all, id, data)->inherited = true;
 	if (channel)
 		notify_resume_trouble(
-			all->c->notify, channel, value_text(data, "detail", "it failed"));
+			all->c->notify, channel, value_text(data, "detail", SAY_IT_FAILED));
 	timer_set(&all->review, REVIEW_MS);
 }
 

@@ -16,6 +16,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -97,12 +98,7 @@ static void steer_heartbeats(const struct watchdog *w, bool critical_is_overdue)
 static void report(struct watchdog *w, const struct finding *f)
 {
 	free(w->problem);
-	w->problem =
-		f->alert
-			? mem_printf(
-				  "the notification of %s about the alert %s is overdue, and no delivery was attempted",
-				  f->channel, f->alert->case_id)
-			: NULL;
+	w->problem = f->alert ? mem_printf(SAY_OVERDUE, f->channel, f->alert->case_id) : NULL;
 	w->c->overdue_problem = w->problem;
 	steer_heartbeats(w, f->level == CRITICAL_OVERDUE);
 	if (f->level > w->level || (f->level == NOTHING_OVERDUE && w->level != NOTHING_OVERDUE))

@@ -4,6 +4,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/member.h"
 #include "proto/seen.h"
+#include "quorate/sentence.h"
 
 #include <stdlib.h>
 
@@ -81,14 +82,14 @@ json_t *agreement_sentence(const json_t *list, int seats)
 	char *others = list_values(groups, most);
 	char *agreed = agreement_quote(json_object_get(most, "seen"));
 
-	if (most)
-		out = json_sprintf("%d of %d seats see %s%s%s", seats_of(most), seats, agreed,
-			*others ? "; others: " : "", others);
+	if (most && *others)
+		out = json_sprintf(SAY_SEATS_DIFFER, seats_of(most), seats, agreed, others);
+	else if (most)
+		out = json_sprintf(SAY_SEATS_AGREE, seats_of(most), seats, agreed);
 	else if (*others)
-		out = json_sprintf(
-			"no single value has a majority of the %d seats: %s", seats, others);
+		out = json_sprintf(SAY_NO_MAJORITY, seats, others);
 	else
-		out = json_string("no seat has a value to compare");
+		out = json_string(SAY_NO_VALUES);
 	free(agreed);
 	free(others);
 	json_decref(groups);
@@ -110,9 +111,7 @@ void agreement_add_values(json_t *findings, const json_t *list, int seats)
 	agreement_add_finding(findings, "values", agreement_sentence(list, seats));
 	if (json_object_size(groups) == 1 && !member_text(seen, "text") &&
 		!json_is_true(json_object_get(seen, "mixed")))
-		agreement_add_finding(findings, "absent",
-			json_string(
-				"no response has the value: check the spelling of expect.same"));
+		agreement_add_finding(findings, "absent", json_string(SAY_VALUE_ABSENT));
 	json_decref(groups);
 }
 
@@ -123,7 +122,7 @@ void agreement_add_refusals(json_t *findings, const json_t *list)
 
 	json_object_foreach (groups, why, one)
 		agreement_add_finding(findings, "no_value",
-			json_sprintf("no value in %s: %s", member_text(one, "regions"), why));
+			json_sprintf(SAY_NO_VALUE_IN, member_text(one, "regions"), why));
 	json_decref(groups);
 }
 
@@ -133,9 +132,7 @@ json_t *agreement_of_trial(const json_t *results, int seats)
 
 	agreement_add_values(findings, results, seats);
 	if (seats >= SAME_SEATS_MIN && json_object_size(groups) == (size_t)seats)
-		agreement_add_finding(findings, "restless",
-			json_string(
-				"each region sees another value: it may change too often to be compared"));
+		agreement_add_finding(findings, "restless", json_string(SAY_ALL_DIFFER));
 	agreement_add_refusals(findings, results);
 	json_decref(groups);
 	return json_pack("{s:o}", "findings", findings);

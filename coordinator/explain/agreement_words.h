@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sentences about the values of expect.same. facts_ja.c has their Japanese forms. A LIST has an object {"region", "seen"} for each
+ * Sentences about the values of expect.same. A LIST has an object {"region", "seen"} for each
  * seat, with "seen" as in a result. All functions return new references.
  */
 #ifndef QUORATE_EXPLAIN_AGREEMENT_WORDS_H

@@ -1,8 +1,4 @@
 // SPDX-License-Identifier: MIT
-/*
- * Probes of all versions send a finding as an English sentence, and it is stored so. Thresholds
- * and budgets are nowhere else, so the values are read from the sentence.
- */
 #include "coordinator/explain/facts_ja.h"
 
 #include "coordinator/explain/time_words.h"
@@ -10,6 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/reason.h"
+#include "quorate/sentence.h"
 
 #include <ctype.h>
 #include <stdbool.h>
@@ -17,151 +14,20 @@
 #include <string.h>
 
 #define VALUES_MAX     7
+#define WORDS_SIZE     256
 #define DEPTH_MAX      3
 #define TEXT_MAX_BYTES 4096
 
-/* facts_rewrite() has the syntax. The first form that applies counts. */
 struct form {
-	const char *english, *ja;
+	const char *format, *ja;
+	const char *code, *brief[NOTIFICATION_LANGUAGES];
 };
 
 // clang-format off
-static const struct form sentences[] = {
-	/* These come first, since their values are a target's text, in which another form could occur. */
-	{"no single value has a majority of the * seats: *", "$1 リージョンの過半数を占める値がありません：$2"},
-	{"* of * seats see *; others: *", "$2 リージョン中 $1 は $3、その他は $4"},
-	{"* of * seats see * in place of *", "$2 リージョン中 $1 で $4 から $3 に変更"},
-	{"responses alternate between * and the accepted value *", "応答の値が $1 と承認済みの $2 の間で切り替わっています"},
-	{"* of * seats see *", "$2 リージョン中 $1 は $3"},
-	{"the accepted value is *", "承認済みの値は $1 です"},
-	{"no seat has a value to compare", "比較できる値がありません"},
-	{"no value in *: *", "$1 では値を取得できません（$2）"},
-	{"* has differed for *; an alert opens after *", "$1 の値が @2前から異なります。@3続くとアラートが発生します"},
-	{"the alert stays open, since * has no value now", "$1 の値が不明なため、アラートは終了しません"},
-	{"the value changes too often to be compared in *", "$1 では値の変化が頻繁なため、比較できません"},
-	{"each region sees another value: it may change too often to be compared", "すべてのリージョンで値が異なります。値の変化が頻繁で、比較できない可能性があります"},
-	{"no response has the value: check the spelling of expect.same", "どのレスポンスにも値がありません。expect.same の綴りを確認してください"},
-	{"with fewer than 3 seats, no majority can outvote a wrong one", "リージョンが 3 未満のため、誤った値を多数決で除外できません"},
-
-	{"the body (* bytes) lacks *", "$2"},
-	{"the body (* bytes) has \"*\"*", "\"$2\""},
-	{"* is * instead of *", "$1 は $2、期待値は $3"},
-	{"the number in the body is *, * from * *", "値 $1、@2のしきい値 $3"},
-	{"* is *, * from * *", "$1 は $2、@3のしきい値 $4"},
-
-	{"status * from *; expected: *", "ステータスコード $1、$2、期待値は $3"},
-	{"status * from *", "ステータスコード $1、$2"},
-	{"the chain ends with status * at *", "ステータスコード $1、$2"},
-	{"connection refused by *", "$1"},
-	{"connection reset by *", "$1"},
-	{"no response from * to * quer*", "$1、クエリ $2 回"},
-	{"no response from * to * datagram*", "$1、データグラム $2 個"},
-	{"no response from *", "$1"},
-	{"no answer from *", "$1"}, /* probes up to version 0.2 */
-	{"* of * pings to * were lost (*), * from *", "$3、$2 回中 $1 回、@5のしきい値 $6"},
-	{"round trips to * differ by * ms on average, * from * ms", "$1、平均 $2 ms、@3のしきい値 $4 ms"},
-	{"exit status * after *", "終了コード $1、実行時間 @2"},
-	{"exit status *", "終了コード $1"},
-	{"a report was due at *, and none has ever arrived", "期限 $1、報告は一度も届いていません"},
-	{"a report was due at *; the last one arrived at *", "期限 $1、前回の報告 $2"},
-	{"started at *, and has not finished within *", "開始 $1、上限 @2"},
-	{"the certificate was not renewed in time, and will have only * days left on *", "@2に残り $1 日"},
-	{"the response time rises from day to day, and will reach * ms on *", "@2に $1 ms"},
-	{"the value of this month is *, and will reach * on *", "現在 $1、@3に $2"},
-	{"* took * ms, * from * ms", "@1 $2 ms、@3のしきい値 $4 ms"},
-	{"the certificate of * depends on *, which expires in *, * below *", "$1 が依存する $2、残り @3、@4のしきい値 @5"},
-	{"the certificate of * expires in *, * below *", "$1、残り @2、@3のしきい値 @4"},
-	{"the registration of * expires on *, in *", "$1、期限 $2、残り @3"},
-	{"the registration of * expired on *, * ago", "$1、期限 $2、@3経過"},
-
-	{"too few votes to * (no probe votes); * monitors cannot be judged", "投票するプローブがありません。判定できないモニターは $2 件"},
-	{"too few votes to * (no probe votes)", "投票するプローブがありません"},
-	{"too few votes to * (the remaining probes reach the target); * monitors cannot be judged", "残りのプローブは到達できます。判定できないモニターは $2 件"},
-	{"too few votes to * (the remaining probes reach the target)", "残りのプローブは到達できます"},
-	{"too few votes to *; * monitors cannot be judged", "判定できないモニターは $2 件"},
-	{"down only as seen from *; their probes share the provider *", "停止を検知したリージョンは $1 のみで、プロバイダーはいずれも $2"},
-	{"down only as seen from *; their probes share one host", "停止を検知したリージョンは $1 のみで、プローブは同じホストで動作"},
-	{"down only as seen from *", "停止を検知したリージョンは $1 のみ"},
-	{"* ms from *, usually below * ms at this hour; * of * seats have been above their limit for *",
-		"$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 リージョン中 $4 で @6にわたりしきい値を超過"},
-	{"* ms, usually below * ms at this hour", "$1 ms、この時間帯は通常 $2 ms 未満"},
-	{"*: usually below * ms at this hour, limit * ms", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms"},
-	{"*: usually below * ms at this hour, limit * ms; slow", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms（超過中）"},
-	{"*: no limit yet, the history has not been read", "$1：履歴の読み込み前のため、しきい値はまだありません"},
-	{"*: no limit yet, this hour needs two days of results", "$1：しきい値の学習には、この時間帯の結果が 2 日分必要です"},
-	{"* of * checks failed in the last *: *; seen from *", "直近 @3のチェック $2 回中 $1 回、@4、検知したリージョンは $5"},
-	{"* of * checks failed in the last *", "直近 @3のチェック $2 回中 $1 回"},
-	{"changed * times between up and down in the last *", "直近 @2に $1 回"},
-	{"changed repeatedly between up and down", "状態が繰り返し変化"},
-
-	{"nothing heard from probe * (*) for *", "$1、リージョン $2、応答なし @3"},
-	{"probe * (*) is registered but never joined", "$1、リージョン $2、登録後に一度も接続していません"},
-	{"probe * (*) contradicts the quorum on * of its * monitors", "$1、リージョン $2、モニター $4 件中 $3 件"},
-	{"probe * (*) contradicts the quorum on * of its * monitors; its votes do not count*", "$1、リージョン $2、モニター $4 件中 $3 件。投票から除外されています"},
-	{"probe * (*) contradicted the quorum, but does not now", "$1、リージョン $2、現在は矛盾なし"},
-	{"probe * (*) contradicted the quorum, but does not now; its votes do not count*", "$1、リージョン $2、現在は矛盾なし。投票から除外されています"},
-	{"probe * (*) is connected, but its results are not votes: *; run *", "$1、リージョン $2、@3。'quorate-probe doctor' で確認できます"},
-	{"token used twice: two programs claim to be probe * (*); *", "$1、リージョン $2。'quorate probe token $1' で新しいトークンを発行できます"},
-	{"* monitor* judged without the seats that cannot reach the target (*); set *", "$1 件（$3）、モニターの 'regions' かプローブの 'allow' を設定するか、対象のファイアウォールでプローブを許可してください"},
-	{"* monitor* cannot be judged: too few probes vote to confirm an outage; see 'quorate probe list'", "$1 件、'quorate probe list' で確認できます"},
-	{"* of * probes fell silent at once: *. Nobody knows how the monitors are", "$2 台中 $1 台、@3。モニターの状態は不明です"},
-	{"too few probes voted to confirm an outage", "停止の確認に必要な投票がありませんでした"},
-
-	{"* of downtime in the last *: that is * % of the error budget of *, and the alert threshold is * %; *",
-		"直近 @2の停止時間 @1は、@4のエラーバジェットの $3 %、アラートのしきい値 $5 %。@6"},
-	/* Stored alerts of version 0.2 have this text. */
-	{"* of downtime in the last *: that is * % of the error budget of *, and * % is too much in this time; *",
-		"直近 @2の停止時間 @1は、@4のエラーバジェットの $3 %、上限 $5 %。@6"},
-	{"* of downtime in *; *", "@2の停止時間 @1。@3"},
-	{0},
-};
-
-static const struct form terms[] = {
-	{"critical", "重大"},
-	{"warning", "警告"},
-	{"the answer", "応答"},
-	{"the response", "応答"},
-	{"the dialogue", "対話"},
-	{"the connection", "接続"},
-	{"the average round trip", "平均往復時間"},
-	{"*, on average over * (* check*),", "@1（@2の平均、チェック $3 回）"},
-	{"step '*'", "ステップ '$1'"},
-	{"the largest paint", "最大コンテンツの描画"},
-	{"it was excluded", "除外されています"},
-	{"hour", "1 時間"},
-	{"the month", "今月"},
-	{"* day", "$1 日"},
-	{"* days", "$1 日"},
-	{"* hour", "$1 時間"},
-	{"* hours", "$1 時間"},
-	{"* of the budget is left", "残り @1"},
-	{"the budget is used up, and exceeded by *", "@1の超過"},
-	{"most likely the network of the coordinator itself", "コーディネーター側のネットワークが原因と考えられます"},
-	{"most of them have closed their connections, so their programs have ended (a new configuration or version?)",
-		"多くが接続を閉じたため、設定やバージョンの変更などでプロセスが終了したと考えられます"},
-
-	/* Who has acknowledged an alert. */
-	{"the phone …*", "電話 …$1"},
-	{"* (link)", "$1（リンク）"},
-
-	/* Problems of the coordinator. */
-	{"state", "状態"},
-	{"results", "結果"},
-	{"disk", "ディスク"},
-	{"speed", "速度"},
-	{"backlog", "書き込み待ち"},
-	{"files", "ファイル"},
-	{"history", "履歴"},
-	{"HTTP status *: *", "HTTPステータス $1"},
-	{"HTTP status *", "HTTPステータス $1"},
-	{"Could*connect to server", "サーバーに接続できません"},
-	{"Could*resolve host*", "ホスト名を解決できません"},
-	{"Timeout was reached", "タイムアウトしました"},
-	{"the limit of * messages in 24 hours is reached (most_a_day)", "24 時間の上限 $1 件（most_a_day）に達しました"},
-	{"the notification of * about the alert * is overdue, and no delivery was attempted", "アラート$2の$1への通知が遅れており、送信は試みられていません"},
-	{"it failed", "送信に失敗しました"},
-	{0},
-};
+#define SHORT(prefix, ...) .code = prefix, .brief = {__VA_ARGS__}
+#define ROW(...)           {.format = __VA_ARGS__},
+#define NAMED(name, ...)   ROW(__VA_ARGS__)
+static const struct form sentences[] = {SENTENCES(NAMED, ROW) {0}}, terms[] = {SENTENCE_TERMS(NAMED, ROW) {0}};
 
 /* "ms" has to come before "m". */
 static const struct unit {
@@ -174,28 +40,45 @@ struct span {
 	size_t n;
 };
 
-/* A value ends where the words after it first occur. The words after the last value end TEXT. */
-static bool match(const char *pattern, const char *text, struct span values[VALUES_MAX])
+/* Copies the text before the next conversion of *FORMAT to WORDS, and advances to that conversion. Returns the length. */
+static size_t read_words(const char **format, char words[WORDS_SIZE])
 {
-	size_t n = strcspn(pattern, "*");
+	const char *c = *format;
+	size_t n = 0;
 
-	if (strncmp(text, pattern, n) != 0)
+	for (; *c && (*c != '%' || c[1] == '%'); c += *c == '%' ? 2 : 1) {
+		ensure(n < WORDS_SIZE);
+		words[n++] = *c;
+	}
+	*format = c;
+	return n;
+}
+
+/* Reads the VALUES with which FORMAT has printed the WHOLE of TEXT, or its beginning. A value ends where the words after it first occur. */
+static bool match(const char *format, const char *text, bool whole, struct span values[VALUES_MAX])
+{
+	char words[WORDS_SIZE] = "";
+	size_t n = read_words(&format, words);
+
+	if (strncmp(text, words, n) != 0)
 		return false;
-	for (int i = 0; pattern[n] == '*'; i++) {
+	for (int i = 0; *format; i++) {
 		ensure(i < VALUES_MAX);
-		pattern += n + 1;
+		while (*format == '%')
+			format += 2 + strspn(format + 1, "0123456789.*lz");
 		text += n;
-		n = strcspn(pattern, "*");
+		n = read_words(&format, words);
 		size_t left = strlen(text);
 		if (left < n)
 			return false;
-		const char *end = pattern[n] ? memmem(text, left, pattern, n) : text + left - n;
-		if (!end || memcmp(end, pattern, n) != 0)
+		bool ends_text = !*format && (whole || n == 0);
+		const char *end = ends_text ? text + left - n : memmem(text, left, words, n);
+		if (!end || memcmp(end, words, n) != 0)
 			return false;
 		values[i] = (struct span){text, (size_t)(end - text)};
 		text = end;
 	}
-	return text[n] == '\0';
+	return !whole || text[n] == '\0';
 }
 
 /* Takes B, and returns its text if it is COMPLETE. */
@@ -248,6 +131,7 @@ static char *say_time(const char *text, enum notification_language language)
 }
 
 static char *translate(const struct form *forms, const char *english, int depth);
+static char *tidy(char *text);
 
 static char *say_term(const char *english, int depth)
 {
@@ -297,8 +181,8 @@ static char *translate(const struct form *forms, const char *english, int depth)
 	struct span values[VALUES_MAX] = {0};
 	char *ja = NULL;
 
-	for (; !ja && forms->english; forms++)
-		if (match(forms->english, english, values))
+	for (; !ja && forms->format; forms++)
+		if (forms->ja && match(forms->format, english, true, values))
 			ja = fill(forms->ja, values, depth);
 	return ja;
 }
@@ -312,12 +196,23 @@ char *facts_japanese_term(const char *english)
 {
 	char *ja = say_term(english, 0);
 
-	return ja ? facts_tidy(ja) : NULL;
+	return ja ? tidy(ja) : NULL;
 }
 
-char *facts_rewrite(const char *english, const char *pattern, const char *words)
+char *facts_short(const struct alert_reason *reason, enum notification_language language)
 {
-	return translate((const struct form[]){{pattern, words}, {0}}, english, 0);
+	struct span values[VALUES_MAX] = {0};
+
+	for (const struct form *f = sentences; f->format; f++) {
+		if (!f->code || strncmp(reason->code, f->code, strlen(f->code)) != 0 ||
+			!match(f->format, reason->text, false, values))
+			continue;
+		char *text = fill(f->brief[language], values, 0);
+		bool quoted = strcmp(f->brief[language], "$1") == 0;
+		if (text)
+			return language == NOTIFICATION_JAPANESE && !quoted ? tidy(text) : text;
+	}
+	return NULL;
 }
 
 /* ---- texts without English */
@@ -343,7 +238,8 @@ static bool is_joined(char before, char after)
 	       (wide_after || isdigit((unsigned char)after)) && (wide_before || wide_after);
 }
 
-char *facts_tidy(char *text)
+/* Takes TEXT, which is Japanese, and outside of quotations translates "ms" and "(absent)" and removes the blanks around numbers. */
+static char *tidy(char *text)
 {
 	char *out = mem_alloc(4 * strlen(text) + 1), *end = out;
 
@@ -415,7 +311,7 @@ char *facts_only_japanese(const char *english)
 	char *ja = facts_japanese(english);
 
 	if (ja && !has_prose(ja))
-		return facts_tidy(ja);
+		return tidy(ja);
 	free(ja);
 	return pick_values(english);
 }

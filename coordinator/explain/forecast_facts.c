@@ -6,6 +6,7 @@
 #include "proto/base/text.h"
 #include "quorate/certificate_days.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -150,16 +151,12 @@ char *forecast_words(const struct monitor *m, const struct forecast_facts *f,
 	(void)forecast_rule_of(m, &rule);
 	if (found->of == FORECAST_CERTIFICATE)
 		return mem_printf(
-			"the certificate was not renewed in time, and will have only %.4g "
-			"days left on %s",
-			round(10 * forecast_certificate_days(&rule, f)) / 10, day);
+			SAY_NOT_RENEWED, round(10 * forecast_certificate_days(&rule, f)) / 10, day);
 	if (found->of == FORECAST_RESPONSE)
-		return mem_printf(
-			"the response time rises from day to day, and will reach %g ms on %s",
-			rule.response_us / 1000, day);
+		return mem_printf(SAY_RESPONSE_RISES, rule.response_us / 1000, day);
 	now = amount(f->value, unit);
 	limit = amount(rule.value, unit);
-	out = mem_printf("the value of this month is %s, and will reach %s on %s", now, limit, day);
+	out = mem_printf(SAY_VALUE_RISES, now, limit, day);
 	free(now);
 	free(limit);
 	return out;

@@ -3,6 +3,7 @@
 
 #include "proto/base/clock.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 
@@ -212,12 +213,12 @@ static void ended_words(const struct heartbeat_job *job, char *text, size_t room
 	char ran[DURATION_TEXT_SIZE] = "", status[48] = "the job reported a failure";
 
 	if (job->exit_status != UNSET)
-		snprintf(status, sizeof(status), "exit status %d", (int)job->exit_status);
+		snprintf(status, sizeof(status), SAY_EXIT_STATUS, (int)job->exit_status);
 	else if (job->state == JOB_UP)
 		snprintf(status, sizeof(status), "the job reported success");
 	if (job->ran_ms != UNSET)
 		span(job->ran_ms, ran);
-	snprintf(text, room, "%s%s%s", status, ran[0] ? " after " : "", ran);
+	snprintf(text, room, "%s%s%s", status, ran[0] ? SAY_AFTER : "", ran);
 }
 
 static void missing_words(
@@ -227,10 +228,10 @@ static void missing_words(
 
 	time_format(job_due(job, s), due);
 	if (job->ended_wall_ms == UNSET)
-		snprintf(text, room, "a report was due at %s, and none has ever arrived", due);
+		snprintf(text, room, SAY_NEVER_REPORTED, due);
 	else
-		snprintf(text, room, "a report was due at %s; the last one arrived at %s", due,
-			time_format(job->ended_wall_ms, last));
+		snprintf(
+			text, room, SAY_REPORT_MISSING, due, time_format(job->ended_wall_ms, last));
 }
 
 const char *job_words(
@@ -243,8 +244,7 @@ const char *job_words(
 		missing_words(job, s, text, room);
 		break;
 	case JOB_TOO_LONG:
-		snprintf(text, room, "started at %s, and has not finished within %s",
-			time_format(running_since(job), started),
+		snprintf(text, room, SAY_NOT_FINISHED, time_format(running_since(job), started),
 			duration_format(run_time_ms(job, s), within));
 		break;
 	case JOB_NEW:

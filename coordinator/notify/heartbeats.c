@@ -5,6 +5,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/http_request.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -96,7 +97,7 @@ static void on_answer(void *arg, CURL *easy, CURLcode code)
 	if (status == 0)
 		note(b, mem_strdup(curl_easy_strerror(code)));
 	else
-		note(b, status / 100 == 2 ? NULL : mem_printf("HTTP status %ld", status));
+		note(b, status / 100 == 2 ? NULL : mem_printf(SAY_HTTP_STATUS, status));
 	curl_easy_cleanup(easy);
 	b->easy = NULL;
 }

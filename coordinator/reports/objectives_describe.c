@@ -9,13 +9,14 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 static const char *const periods[] = {
-	[RANGE_MONTH] = "the month", [RANGE_28_DAYS] = "28 days", [RANGE_30_DAYS] = "30 days"};
+	[RANGE_MONTH] = SAY_THE_MONTH, [RANGE_28_DAYS] = "28 days", [RANGE_30_DAYS] = "30 days"};
 
 /* PART of WHOLE in percent, to three digits, rounded down. */
 static double percent(int64_t part, int64_t whole)
@@ -144,19 +145,17 @@ static char *say_reason(const struct objective *o, const struct standing *s, int
 	struct error_budget b = objective_budget(&s->sums, objective_target(o));
 	char spent[TEXT_SIZE], left[TEXT_SIZE], *out;
 	char *budget = mem_printf(objective_is_exhausted(&s->sums, objective_target(o))
-					  ? "the budget is used up, and exceeded by %s"
-					  : "%s of the budget is left",
+					  ? SAY_BUDGET_EXCEEDED
+					  : SAY_BUDGET_LEFT,
 		downtime(left, left_s(&b)));
 
 	if (pace < PACE_COUNT)
-		out = mem_printf(
-			"%s of downtime in the last %s: that is %.1f %% of the error budget of %s, and the alert threshold is %d %%; %s",
-			downtime(spent, s->sums.long_s[pace]), windows[pace],
-			percent(s->sums.long_s[pace], b.whole_s), periods[o->period],
+		out = mem_printf(SAY_BUDGET_BURNS, downtime(spent, s->sums.long_s[pace]),
+			windows[pace], percent(s->sums.long_s[pace], b.whole_s), periods[o->period],
 			objective_paces[pace].percent, budget);
 	else
-		out = mem_printf("%s of downtime in %s; %s", downtime(spent, b.spent_s),
-			periods[o->period], budget);
+		out = mem_printf(
+			SAY_BUDGET_SPENT, downtime(spent, b.spent_s), periods[o->period], budget);
 	free(budget);
 	return out;
 }

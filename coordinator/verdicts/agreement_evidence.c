@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <stdlib.h>
 
@@ -46,8 +47,7 @@ static void add_restless(json_t *findings, const struct watched_monitor *wd,
 		regions = longer;
 	}
 	if (regions)
-		agreement_add_finding(findings, "restless",
-			json_sprintf("the value changes too often to be compared in %s", regions));
+		agreement_add_finding(findings, "restless", json_sprintf(SAY_RESTLESS, regions));
 	free(regions);
 }
 
@@ -63,12 +63,10 @@ static void add_differing(json_t *findings, const struct watched_monitor *wd,
 		int speaker = view->speaker[wd->w->voter[i].seat];
 		if (open && speaker < 0 && agreement_is_awaited(&c->a, wd->w, view, i, now_ms))
 			agreement_add_finding(findings, "silent",
-				json_sprintf("the alert stays open, since %s has no value now",
-					region_of(wd, i)));
+				json_sprintf(SAY_VALUE_AWAITED, region_of(wd, i)));
 		if (!open && speaker == i && v->apart_since_ms != 0 && !agreement_is_restless(v))
 			agreement_add_finding(findings, "waiting",
-				json_sprintf("%s has differed for %s; an alert opens after %s",
-					region_of(wd, i),
+				json_sprintf(SAY_HAS_DIFFERED, region_of(wd, i),
 					text_duration(lasted, now_ms - v->apart_since_ms),
 					duration_format(c->rule.differs_after_ms, after)));
 	}
@@ -103,13 +101,11 @@ json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now
 	if (accepted) {
 		char *value = agreement_quote(accepted);
 		agreement_add_finding(
-			findings, "accepted", json_sprintf("the accepted value is %s", value));
+			findings, "accepted", json_sprintf(SAY_ACCEPTED_VALUE, value));
 		free(value);
 	}
 	if (seats < SAME_SEATS_MIN)
-		agreement_add_finding(findings, "few_seats",
-			json_string(
-				"with fewer than 3 seats, no majority can outvote a wrong one"));
+		agreement_add_finding(findings, "few_seats", json_string(SAY_FEW_SEATS));
 	return json_pack("{s:O?, s:O?, s:o}", "agreed",
 		view.agreed >= 0 ? json_array_get(c->seen, (size_t)view.agreed) : NULL, "accepted",
 		accepted, "findings", findings);

@@ -16,6 +16,7 @@
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 #include "proto/seen.h"
+#include "quorate/sentence.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -361,11 +362,9 @@ static void publish_changed(const struct outcome *o)
 
 	set_value(&c->announced, value);
 	publish(o, o->actions.changed, &facts,
-		c->a.alternating
-			? json_sprintf("responses alternate between %s and the accepted value %s",
-				  new, old)
-			: json_sprintf("%d of %d seats see %s in place of %s",
-				  o->actions.view.agreeing, o->wd->w->rule.quorum.seats, new, old));
+		c->a.alternating ? json_sprintf(SAY_ALTERNATES, new, old)
+				 : json_sprintf(SAY_VALUE_CHANGED, o->actions.view.agreeing,
+					   o->wd->w->rule.quorum.seats, new, old));
 	free(new);
 	free(old);
 }

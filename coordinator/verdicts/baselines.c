@@ -5,6 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -254,7 +255,7 @@ bool baselines_are_outgrown(const struct watched_monitor *wd)
 	       clock_now_ms() - b->outgrown_at_ms <= watch_fresh_ms(&wd->w->rule);
 }
 
-/* ---- for people. explain/facts_ja.c translates these sentences. */
+/* ---- for people */
 
 /* Milliseconds, with a decimal where whole ones would hide too much. */
 static const char *ms_text(char text[DURATION_TEXT_SIZE], int64_t us)
@@ -302,10 +303,7 @@ void baselines_reason(const struct watched_monitor *wd, char *text, size_t room)
 	}
 	if (!example || !(probe = verdicts_voter(wd->v, example->key)))
 		return;
-	snprintf(text, room,
-		"%s ms from %s, usually below %s ms at this hour; %d of %d seats have been above "
-		"their limit for %s",
-		ms_text(took, example->response_us), probe->region,
+	snprintf(text, room, SAY_UNUSUAL, ms_text(took, example->response_us), probe->region,
 		ms_text(usual, example->usual_us), seats, wd->w->rule.quorum.seats,
 		duration_format(policy_of(wd)->for_ms, lasted));
 }
@@ -317,8 +315,8 @@ json_t *baselines_detail(const struct watched_monitor *wd, uint32_t key)
 
 	if (!voter || voter->usual_us < 0)
 		return NULL;
-	return json_sprintf("%s ms, usually below %s ms at this hour",
-		ms_text(took, voter->response_us), ms_text(usual, voter->usual_us));
+	return json_sprintf(SAY_UNUSUAL_VOTE, ms_text(took, voter->response_us),
+		ms_text(usual, voter->usual_us));
 }
 
 static json_t *region_words(const char *region, int64_t usual_us, int64_t limit_us, bool slow)
@@ -326,12 +324,11 @@ static json_t *region_words(const char *region, int64_t usual_us, int64_t limit_
 	char usual[DURATION_TEXT_SIZE], limit[DURATION_TEXT_SIZE];
 
 	if (usual_us == UNUSUAL_PENDING)
-		return json_sprintf("%s: no limit yet, the history has not been read", region);
+		return json_sprintf(SAY_LIMIT_PENDING, region);
 	if (usual_us == UNUSUAL_NONE)
-		return json_sprintf(
-			"%s: no limit yet, this hour needs two days of results", region);
-	return json_sprintf("%s: usually below %s ms at this hour, limit %s ms%s", region,
-		ms_text(usual, usual_us), ms_text(limit, limit_us), slow ? "; slow" : "");
+		return json_sprintf(SAY_NO_LIMIT, region);
+	return json_sprintf(slow ? SAY_LIMIT_CROSSED : SAY_LIMIT, region, ms_text(usual, usual_us),
+		ms_text(limit, limit_us));
 }
 
 static json_t *time_or_null(int64_t us)

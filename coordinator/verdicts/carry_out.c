@@ -18,6 +18,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -94,7 +95,7 @@ static void seen_from(json_t *votes, char *text, size_t room)
 	size_t i, used;
 	json_t *vote;
 
-	used = (size_t)snprintf(text, room, "down only as seen from");
+	used = (size_t)snprintf(text, room, SAY_DOWN_FROM);
 	json_array_foreach (votes, i, vote) {
 		const char *verdict = json_string_value(json_object_get(vote, "verdict"));
 		if (verdict && strcmp(verdict, "down") == 0 && used < room &&
@@ -116,10 +117,9 @@ static void name_shared_fault(const struct watched_monitor *wd, char *text, size
 	size_t used = strlen(text);
 
 	if (fault.place == SHARED_HOST)
-		snprintf(text + used, room - used, "; their probes share one host");
+		snprintf(text + used, room - used, SAY_ONE_HOST);
 	else if (provider)
-		snprintf(
-			text + used, room - used, "; their probes share the provider %s", provider);
+		snprintf(text + used, room - used, SAY_ONE_PROVIDER, provider);
 }
 
 static const char *remaining_votes(const struct watch *w)
@@ -129,8 +129,7 @@ static const char *remaining_votes(const struct watch *w)
 	(void)watch_explain(w, clock_now_ms(), NULL, &tally);
 	if (tally.down + tally.split > 0)
 		return "";
-	return tally.up + tally.warning > 0 ? " (the remaining probes reach the target)"
-					    : " (no probe votes)";
+	return tally.up + tally.warning > 0 ? SAY_REST_REACH : SAY_NO_VOTES;
 }
 
 /* A pager gets only one of these alerts (core/stand_in.h), so each says how many there are. */
@@ -138,12 +137,12 @@ static void too_few_votes(const struct watched_monitor *wd, char *text, size_t r
 {
 	int others = wd->counted ? wd->counted->unjudged - wd->is_unjudged : 0;
 	bool works = wd->w->state == STATE_UP || wd->w->state == STATE_DEGRADED;
-	size_t used = (size_t)snprintf(text, room, "too few votes to %s%s",
+	size_t used = (size_t)snprintf(text, room, SAY_FEW_VOTES "%s",
 		works ? "confirm an outage" : "determine whether it is up or down",
 		remaining_votes(wd->w));
 
 	if (others > 0 && used < room)
-		snprintf(text + used, room - used, "; %d monitors cannot be judged", others + 1);
+		snprintf(text + used, room - used, SAY_UNJUDGED, others + 1);
 }
 
 /* Writes the reason of an alert to TEXT. Alerts that rest on several checks have their own words;

@@ -20,6 +20,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/plural.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -313,7 +314,7 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 	struct failure_sum all = count_failures(wd, now_ms, &period_ms);
 	char period[DURATION_TEXT_SIZE];
 
-	snprintf(text, room, "%d of %d checks failed in the last %s", all.failed, all.checks,
+	snprintf(text, room, SAY_FAILURES, all.failed, all.checks,
 		duration_format(period_ms, period));
 	if (all.failed > 0 && failure_share_applies(wd->w))
 		share_evidence_append(wd, text, room);
@@ -326,9 +327,9 @@ void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *t
 
 	/* The changes are not stored, so a restart loses their number. */
 	if (changes < 2)
-		snprintf(text, room, "changed repeatedly between up and down");
+		snprintf(text, room, SAY_FLAPPED_UNCOUNTED);
 	else
-		snprintf(text, room, "changed %d times between up and down in the last %s", changes,
+		snprintf(text, room, SAY_FLAPPED, changes,
 			duration_format(wd->w->rule.flap_window_ms, window));
 }
 

@@ -9,6 +9,7 @@
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 
@@ -34,10 +35,7 @@ static bool is_missed(const struct probe_record *s, const struct probe *probe)
  */
 static const char *likely_cause(const struct mass_silence_facts *f)
 {
-	return 2 * f->hung_up > f->silent
-		       ? "most of them have closed their connections, so their programs have ended "
-			 "(a new configuration or version?)"
-		       : "most likely the network of the coordinator itself";
+	return 2 * f->hung_up > f->silent ? SAY_PROBES_ENDED : SAY_OWN_NETWORK;
 }
 
 static void tell(struct verdicts *v, enum alert_step step, const struct mass_silence_facts *f)
@@ -56,9 +54,7 @@ static void tell(struct verdicts *v, enum alert_step step, const struct mass_sil
 		.monitors = v->unseen,
 	};
 
-	snprintf(text, sizeof(text),
-		"%d of %d probes fell silent at once: %s. Nobody knows how the monitors are",
-		f->silent, f->probes, likely_cause(f));
+	snprintf(text, sizeof(text), SAY_MASS_SILENCE, f->silent, f->probes, likely_cause(f));
 	if (step == ALERT_STEP_OPEN)
 		(void)alerts_raise(v->c->alerts, &facts);
 	else if (step == ALERT_STEP_CHANGE)

@@ -14,6 +14,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/text.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -173,30 +174,26 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 
 	quarantine_words(v, s, where, sizeof(where));
 	if (fault == FAULT_LOST)
-		snprintf(text, room, "nothing heard from probe %s (%s) for %lld s", probe->name,
-			probe->region, (long long)silent_s);
+		snprintf(text, room, SAY_PROBE_LOST, probe->name, probe->region,
+			(long long)silent_s);
 	else if (fault == FAULT_TWINS)
 		snprintf(text, room,
-			"token used twice: two programs claim to be probe %s (%s); both are rejected. 'quorate probe token %s' issues a new token",
+			SAY_TWINS "both are rejected. 'quorate probe token %s' issues a new token",
 			probe->name, probe->region, probe->name);
 	else if (fault == FAULT_EXCLUDED)
-		snprintf(text, room,
-			"probe %s (%s) is connected, but its results are not votes: %s; "
-			"run 'quorate-probe doctor' on it",
-			probe->name, probe->region,
-			s->last_obstacle == REASON_OK ? "it was excluded"
-						      : reason_text_en(s->last_obstacle));
+		snprintf(text, room, SAY_PROBE_EXCLUDED, probe->name, probe->region,
+			s->last_obstacle == REASON_OK ? SAY_WAS_EXCLUDED
+						      : reason_text_en(s->last_obstacle),
+			"'quorate-probe doctor' on it");
 	else if (fault == FAULT_FLOOD)
 		snprintf(text, room,
 			"probe %s (%s) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them",
 			probe->name, probe->region);
 	else if (s->facts.dissents == 0) /* the alert outlasts its cause */
-		snprintf(text, room, "probe %s (%s) contradicted the quorum, but does not now%s",
-			probe->name, probe->region, where);
+		snprintf(text, room, SAY_DISSENTED "%s", probe->name, probe->region, where);
 	else
-		snprintf(text, room,
-			"probe %s (%s) contradicts the quorum on %d of its %d monitors%s",
-			probe->name, probe->region, s->facts.dissents, s->facts.monitors, where);
+		snprintf(text, room, SAY_DISSENTS "%s", probe->name, probe->region,
+			s->facts.dissents, s->facts.monitors, where);
 }
 
 static int64_t started_at_ms(const struct probe_health *h, enum probe_fault fault, int64_t now_ms)

@@ -10,6 +10,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/sentence.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -49,7 +50,7 @@ void quarantine_words(
 	text[0] = '\0';
 	if (!quarantine_lasts(s))
 		return;
-	used = (size_t)snprintf(text, room, "; its votes do not count");
+	used = (size_t)snprintf(text, room, SAY_QUARANTINED);
 	for (size_t i = 0; !q->everywhere_since_ms && i < q->n; i++) {
 		const char *name = quarantine_organization_name(v, q->cases[i].organization);
 		if (!q->cases[i].own_since_ms || named > NAMED_MAX || used >= room)

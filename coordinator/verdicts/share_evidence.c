@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/verdicts/share_evidence.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -35,12 +36,12 @@ static bool is_named_before(const struct watched_monitor *wd, int n, const char 
 void share_evidence_append(const struct watched_monitor *wd, char *text, size_t room)
 {
 	const struct failure_share *share = failure_share_of(wd->w);
-	const char *separator = "; seen from ";
+	const char *separator = SAY_SEEN_FROM;
 	size_t start = strlen(text), used = start;
 	bool has_region = false;
 
 	if (share->reason == REASON_HTTP_STATUS && share->status != 0)
-		snprintf(text + used, room - used, ": HTTP status %d", share->status);
+		snprintf(text + used, room - used, ": " SAY_HTTP_STATUS, (long)share->status);
 	else
 		snprintf(text + used, room - used, ": %s",
 			reason_text_en((enum reason)share->reason));

@@ -10,6 +10,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,8 +18,8 @@
 
 #define LISTED_MAX 100
 #define NAMED_MAX  5
-#define REMEDY                                                                                     \
-	"set 'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall"
+#define WHAT_TO_SET                                                                                \
+	"'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall"
 /* A new region affects many monitors, one after the other. The message waits until the list is complete, but not for ever. */
 #define STEADY_MS   10000
 #define WAIT_MAX_MS 300000
@@ -153,14 +154,16 @@ void unproven_gather(const struct watched_monitor *wd)
 /* The caller frees it. */
 static char *describe(const struct unproven_list *list)
 {
-	char *text =
-		mem_printf("%d monitor%s judged without the seats that cannot reach the target (",
-			list->n, list->n == 1 ? " is" : "s are");
+	char *names = mem_strdup("");
 
 	for (size_t i = 0; i < NAMED_MAX && i < json_array_size(list->names); i++)
-		mem_append(&text, "%s%s", i > 0 ? ", " : "",
+		mem_append(&names, "%s%s", i > 0 ? ", " : "",
 			json_string_value(json_array_get(list->names, i)));
-	mem_append(&text, "%s); %s", list->n > NAMED_MAX ? ", ..." : "", REMEDY);
+	if (list->n > NAMED_MAX)
+		mem_append(&names, ", ...");
+	char *text = mem_printf(
+		list->n == 1 ? SAY_UNPROVEN_ONE : SAY_UNPROVEN, list->n, names, WHAT_TO_SET);
+	free(names);
 	return text;
 }
 
@@ -257,7 +260,7 @@ json_t *unproven_explain(const struct watched_monitor *wd)
 			add_name(&refusing, names, probe->name);
 	if (failing || refusing)
 		out = json_pack("{s:O, s:o}", "probes", names, "words",
-			json_sprintf("%s%s%s%s" REMEDY, failing ? failing : "",
+			json_sprintf("%s%s%s%sset " WHAT_TO_SET, failing ? failing : "",
 				failing ? ": not counted before a first response of the target; "
 					: "",
 				refusing ? refusing : "",

@@ -6,6 +6,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/browser.h"
+#include "quorate/sentence.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -102,9 +103,9 @@ static void judge_times(struct check *check, const struct browser_outcome *o, in
 	char what[JOURNEY_NAME_MAX_BYTES + 16];
 	if (o->largest_paint_us != UNSET)
 		check_judge_time(check, THRESHOLD_SLOW, &check->monitor->expect->largest_paint,
-			o->largest_paint_us, REASON_SLOW_PAINT, "the largest paint");
+			o->largest_paint_us, REASON_SLOW_PAINT, SAY_THE_PAINT);
 	for (size_t i = 0; i < check->result.steps.n; i++) {
-		snprintf(what, sizeof(what), "step '%s'", facts[i].name);
+		snprintf(what, sizeof(what), SAY_STEP, facts[i].name);
 		check_judge_time(check, THRESHOLD_SLOW,
 			&step_of(check, i + 1)->expect.response_time, facts[i].total_us,
 			REASON_SLOW_RESPONSE, what);

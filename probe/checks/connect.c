@@ -3,6 +3,7 @@
 
 #include "probe/engine/pinned.h"
 #include "proto/base/clock.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -18,7 +19,7 @@ static void on_done(void *arg, int fd)
 		return;
 	}
 	check_judge_time(check, THRESHOLD_SLOW, &check->monitor->expect->connect_time,
-		outcome->took_us, REASON_SLOW_CONNECT, "the connection");
+		outcome->took_us, REASON_SLOW_CONNECT, SAY_THE_CONNECTION);
 	c->connected(c->arg, fd);
 }
 

@@ -25,6 +25,7 @@
 #include "proto/base/plural.h"
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/sentence.h"
 
 #include <errno.h>
 #include <netinet/tcp.h>
@@ -145,8 +146,7 @@ static enum reason explain_silence(struct race_attempt *base, char **detail)
 			s->foreign, PLURAL_S(s->foreign));
 		return REASON_DNS_BAD_RESPONSE;
 	}
-	*detail = mem_printf("no response from %s to %d %s", base->at, s->tries,
-		PLURAL(s->tries, "query", "queries"));
+	*detail = mem_printf(SAY_QUERIES_LOST, base->at, s->tries, PLURAL(s->tries, "y", "ies"));
 	return REASON_DNS_TIMEOUT;
 }
 
@@ -172,7 +172,7 @@ static void answered(struct dns_attempt *s, const struct dns_answer *a)
 	if (s->tls != NULL)
 		dns_tls_judge(s->tls);
 	hang_up(s);
-	check_judge_response(check, clock_now_us() - check->started_at_us, true, "the answer");
+	check_judge_response(check, clock_now_us() - check->started_at_us, true, SAY_THE_ANSWER);
 	dns_judge(check, &s->question, a, s->base.at);
 }
 

@@ -5,6 +5,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/sentence.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -57,8 +58,8 @@ static void response_cb(
 	if (reason != REASON_OK)
 		check_end(check, reason, "%s", detail != NULL ? detail : reason_text_en(reason));
 	else if (hop->status / 100 != 2)
-		check_end(check, REASON_HTTP_STATUS, "status %lld from %.150s; expected: 2xx",
-			(long long)hop->status, chain->url);
+		check_end(check, REASON_HTTP_STATUS, SAY_STATUS_EXPECTED, (long long)hop->status,
+			chain->url, "2xx");
 	else if (hop->body.cut)
 		check_end(check, REASON_HTTP_TOO_LARGE, "the response has more than %zu bytes",
 			hop->body.bytes);

@@ -3,6 +3,7 @@
 
 #include "probe/net/waits.h"
 #include "proto/base/mem.h"
+#include "quorate/sentence.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -43,8 +44,7 @@ static enum reason explain_silence(struct race_attempt *base, char **detail)
 {
 	struct exchange_attempt *a = (struct exchange_attempt *)base;
 	a->was_silent = true;
-	*detail = mem_printf("no response from %s to %d datagram%s", base->at, a->tries,
-		a->tries == 1 ? "" : "s");
+	*detail = mem_printf(SAY_DATAGRAMS_LOST, base->at, a->tries, a->tries == 1 ? "" : "s");
 	return REASON_UDP_NO_ANSWER;
 }
 

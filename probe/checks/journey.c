@@ -16,6 +16,7 @@
 #include "proto/base/plural.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/journey.h"
+#include "quorate/sentence.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -149,7 +150,7 @@ static void succeed(struct journey *j)
 static void judge_time(struct journey *j)
 {
 	char what[JOURNEY_NAME_MAX_BYTES + 16];
-	snprintf(what, sizeof(what), "step '%s'", step_of(j)->name);
+	snprintf(what, sizeof(what), SAY_STEP, step_of(j)->name);
 	check_judge_time(j->chain.check, THRESHOLD_SLOW, &step_of(j)->expect.response_time,
 		j->facts[j->at].total_us, REASON_SLOW_RESPONSE, what);
 }

@@ -20,6 +20,7 @@
 #include "proto/base/plural.h"
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/sentence.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -211,7 +212,7 @@ static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct 
 			(long long)distance_max_ms);
 	} else if (!is_beyond(c->ahead_us, c, limit_ms)) {
 		check_judge_response(
-			check, clock_now_us() - check->started_at_us, true, "the answer");
+			check, clock_now_us() - check->started_at_us, true, SAY_THE_ANSWER);
 		check_end(check, REASON_OK, "stratum %d; the clock of %s is %s this probe's",
 			a->stratum, at, words);
 	} else if (!is_beyond(c->others_us, c, limit_ms)) {

@@ -23,6 +23,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/sentence.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -130,8 +131,7 @@ static void judge_loss(struct series *s)
 	if (critical || warning)
 		check_cross(s->check, THRESHOLD_LOSS,
 			critical ? SEVERITY_CRITICAL : SEVERITY_WARNING, REASON_L3_LOSS,
-			"%lld of %lld pings to %s were lost (%.0f%%), %s from %.0f%%",
-			(long long)lost, (long long)counted(s), s->at, loss,
+			SAY_PINGS_LOST, (long long)lost, (long long)counted(s), s->at, loss,
 			critical ? "critical" : "warning", critical ? t->critical : t->warning);
 }
 
@@ -141,9 +141,8 @@ static void judge_jitter(struct series *s, const struct threshold_ms *t, int64_t
 	if (!critical && (t->warning_ms == UNSET || us < t->warning_ms * 1000))
 		return;
 	check_cross(s->check, THRESHOLD_SLOW, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
-		REASON_SLOW_JITTER,
-		"round trips to %s differ by %lld.%03lld ms on average, %s from %lld ms", s->at,
-		(long long)us / 1000, (long long)us % 1000, critical ? "critical" : "warning",
+		REASON_SLOW_JITTER, SAY_JITTER, s->at, (long long)us / 1000, (long long)us % 1000,
+		critical ? "critical" : "warning",
 		(long long)(critical ? t->critical_ms : t->warning_ms));
 }
 
@@ -152,7 +151,7 @@ static void judge_times(struct series *s)
 	const struct ping_facts *f = &s->check->result.ping;
 	const struct expect *expect = s->check->monitor->expect;
 	check_judge_time(s->check, THRESHOLD_SLOW, &expect->rtt, f->avg_us, REASON_SLOW_RTT,
-		"the average round trip");
+		SAY_THE_ROUND_TRIP);
 	if (f->jitter_us != UNSET)
 		judge_jitter(s, &expect->jitter, f->jitter_us);
 }

@@ -7,6 +7,7 @@
 #include "probe/engine/check.h"
 #include "probe/http/http_chain.h"
 #include "proto/base/plural.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,8 +82,8 @@ static void judge(
 			"the chain ends at %.100s instead of %.100s", chain->url,
 			expect->final_url);
 	} else if (!final_status_fits(expect, status)) {
-		check_end(check, REASON_HTTP_STATUS, "the chain ends with status %lld at %.120s%s",
-			(long long)status, chain->url, http_chain_withheld_note(chain));
+		check_end(check, REASON_HTTP_STATUS, SAY_CHAIN_STATUS, (long long)status,
+			chain->url, http_chain_withheld_note(chain));
 	} else {
 		check_end(check, REASON_OK, "%zu redirect%s to %.200s, status %lld", followed,
 			PLURAL_S(followed), chain->url, (long long)status);

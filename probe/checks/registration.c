@@ -15,6 +15,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/plural.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -90,12 +91,12 @@ static void judge_days(struct registration_check *d, int64_t ends_wall_ms)
 	long long days = llabs(left_ms) / DAY_MS;
 	int64_t left_days = left_ms >= 0 ? days : -1 - (-left_ms - 1) / DAY_MS;
 	bool critical = t->critical_days != UNSET && left_days < t->critical_days;
-	char date[TIME_TEXT_SIZE], text[RESULT_DETAIL_MAX_BYTES];
+	char date[TIME_TEXT_SIZE], span[32], text[RESULT_DETAIL_MAX_BYTES];
 	time_format(ends_wall_ms, date);
 	check->result.value = (double)left_days;
-	snprintf(text, sizeof(text), "the registration of %.100s %s on %.10s, %s%lld day%s%s",
-		d->domain, left_ms < 0 ? "expired" : "expires", date, left_ms < 0 ? "" : "in ",
-		days, PLURAL_S(days), left_ms < 0 ? " ago" : "");
+	snprintf(span, sizeof(span), "%lld day%s", days, PLURAL_S(days));
+	snprintf(text, sizeof(text), left_ms < 0 ? SAY_DOMAIN_EXPIRED : SAY_DOMAIN_EXPIRES,
+		d->domain, date, span);
 	if (critical || (t->warning_days != UNSET && left_days < t->warning_days))
 		check_cross(check, THRESHOLD_VALUE, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
 			REASON_DOMAIN_EXPIRES, "%s", text);

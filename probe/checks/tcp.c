@@ -11,6 +11,7 @@
 #include "probe/engine/closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
+#include "quorate/sentence.h"
 
 #include <netinet/tcp.h>
 #include <string.h>
@@ -70,7 +71,7 @@ static void on_connected(void *arg, int fd)
 			s->connect.connector.at);
 	} else {
 		check_judge_response(
-			check, clock_now_us() - check->started_at_us, true, "the connection");
+			check, clock_now_us() - check->started_at_us, true, SAY_THE_CONNECTION);
 		describe_success(s, detail);
 		check_end(check, REASON_OK, "%s", detail);
 	}

@@ -21,6 +21,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "quorate/sentence.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -103,7 +104,8 @@ static enum turn conclude(struct tcp_session *t, enum reason reason, const char 
 		r->body_excerpt = utf8_clean(
 			t->dialogue.excerpt, t->dialogue.excerpt_bytes, BODY_EXCERPT_MAX_BYTES);
 	check_judge_response(t->check, ended_at_us(t) - t->check->started_at_us,
-		reason == REASON_OK, t->dialogue.n_steps > 0 ? "the dialogue" : "the connection");
+		reason == REASON_OK,
+		t->dialogue.n_steps > 0 ? SAY_THE_DIALOGUE : SAY_THE_CONNECTION);
 	if (t->phase == PHASE_CONSENT)
 		t->check->lost_us += clock_now_us() - t->done_at_us;
 	/* Servers refuse a client in many ways: a reset, an error in their own protocol. */

@@ -16,6 +16,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/base/utf8.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -96,9 +97,9 @@ static enum reason compare(const struct expect *e, const void *data, size_t n, c
 		const struct strings *list;
 		bool is_regex, wanted;
 		const char *failure;
-	} rules[] = {{&e->body_not_contains, false, false, "has"},
+	} rules[] = {{&e->body_not_contains, false, false, SAY_HAS},
 		{&e->body_not_regex, true, false, "matches"},
-		{&e->body_contains, false, true, "lacks"},
+		{&e->body_contains, false, true, SAY_LACKS},
 		{&e->body_regex, true, true, "does not match"}};
 	int64_t left_us = PATTERN_BUDGET_US;
 	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
@@ -115,8 +116,8 @@ static enum reason compare(const struct expect *e, const void *data, size_t n, c
 					n, text);
 				return REASON_INTERNAL_LIMIT;
 			}
-			snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-				"the body (%zu bytes) %s \"%.80s\"", n, rules[i].failure, text);
+			snprintf(detail, RESULT_DETAIL_MAX_BYTES, SAY_BODY "%s \"%.80s\"", n,
+				rules[i].failure, text);
 			return rules[i].wanted ? REASON_CONTENT_MISSING : REASON_CONTENT_UNWANTED;
 		}
 	return REASON_OK;
@@ -130,7 +131,7 @@ static void succeed(struct udp_state *s, const struct exchange_attempt *a, size_
 	mem_set(&check->result.body_excerpt, NULL);
 	check->result.bytes = (int64_t)n;
 	check->result.phases.first_byte_us = took_us;
-	check_judge_response(check, clock_now_us() - check->started_at_us, true, "the answer");
+	check_judge_response(check, clock_now_us() - check->started_at_us, true, SAY_THE_ANSWER);
 	check_end(check, REASON_OK, "%s responds with %zu bytes in %lld.%03lld ms%s", a->base.at, n,
 		(long long)took_us / 1000, (long long)took_us % 1000,
 		a->tries > 1 ? "; the datagram was retransmitted" : "");

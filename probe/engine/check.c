@@ -13,6 +13,7 @@
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -85,8 +86,7 @@ void check_judge_time(struct check *check, enum threshold threshold,
 	if (!critical && !warning)
 		return;
 	check_cross(check, threshold, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING, reason,
-		"%s took %lld ms, %s from %lld ms", what, (long long)took_us / 1000,
-		critical ? "critical" : "warning",
+		SAY_SLOW, what, (long long)took_us / 1000, critical ? "critical" : "warning",
 		(long long)(critical ? limits->critical_ms : limits->warning_ms));
 }
 
@@ -117,7 +117,7 @@ void check_judge_response(struct check *check, int64_t took_us, bool answered, c
 	int64_t average_took_us = average_us(average, now_ms, &n);
 	if (n == 0)
 		return;
-	snprintf(on_average, sizeof(on_average), "%s, on average over %s (%lld check%s),", what,
+	snprintf(on_average, sizeof(on_average), SAY_AVERAGE, what,
 		duration_format(expect->average_over_ms, over), (long long)n, n == 1 ? "" : "s");
 	check_judge_time(check, THRESHOLD_SLOW, &expect->response_time, average_took_us,
 		REASON_SLOW_RESPONSE, on_average);

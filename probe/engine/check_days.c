@@ -4,6 +4,7 @@
 
 #include "probe/tls/certs.h"
 #include "quorate/certificate_days.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 
@@ -61,10 +62,13 @@ void check_judge_days(struct check *check, const char *host)
 		write_count((int64_t)(left_days(check, cert) * 24), "hour", span);
 	else
 		write_count(over ? -cert->days : cert->days, "day", span);
+	char subject[200];
+	if (other != NULL)
+		snprintf(subject, sizeof(subject), SAY_CERTIFICATE SAY_DEPENDS, host, other);
+	else
+		snprintf(subject, sizeof(subject), SAY_CERTIFICATE, host);
 	check_cross(check, THRESHOLD_CERTIFICATE, severity, REASON_TLS_EXPIRES_SOON,
-		"the certificate of %.80s %s%.80s%s%s %s%s, %s below %s", host,
-		other != NULL ? "depends on " : "", other != NULL ? other : "",
-		other != NULL ? ", which " : "", over ? "expired" : "expires in", span,
-		over ? " ago" : "", critical ? "critical" : "warning",
+		over ? "%s expired %s ago, %s below %s" : "%s" SAY_EXPIRES, subject, span,
+		critical ? "critical" : "warning",
 		write_limit(critical ? limits.critical_days : limits.warning_days, limit));
 }

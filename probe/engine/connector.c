@@ -3,6 +3,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/sentence.h"
 
 #include <errno.h>
 #include <string.h>
@@ -19,14 +20,14 @@ struct attempt {
 /* BY is the router that reported the failure, or a text of the system; or NULL. */
 static char *describe(const char *at, enum reason reason, const char *by)
 {
-	const char *verb = reason == REASON_TCP_REFUSED   ? "connection refused by"
-			   : reason == REASON_TCP_TIMEOUT ? "no response from"
-			   : reason == REASON_TCP_RESET   ? "connection reset by"
-							  : NULL;
 	if (by != NULL)
 		return mem_printf("%s: %s, reported by %s", at, reason_text_en(reason), by);
-	if (verb != NULL)
-		return mem_printf("%s %s", verb, at);
+	if (reason == REASON_TCP_REFUSED)
+		return mem_printf(SAY_REFUSED, at);
+	if (reason == REASON_TCP_TIMEOUT)
+		return mem_printf(SAY_NO_RESPONSE, at);
+	if (reason == REASON_TCP_RESET)
+		return mem_printf(SAY_RESET, at);
 	return mem_printf("%s: %s", at, reason_text_en(reason));
 }
 

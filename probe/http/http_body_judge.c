@@ -8,6 +8,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/base/utf8.h"
+#include "quorate/sentence.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -70,13 +71,13 @@ static enum reason judge_texts(struct judge *j)
 		if (was_found(j, i) || *wanted == '\0')
 			continue;
 		if (!j->b->cut)
-			return say(j, REASON_CONTENT_MISSING, "the body (%zu bytes) lacks \"%.*s\"",
+			return say(j, REASON_CONTENT_MISSING, SAY_BODY SAY_LACKS " \"%.*s\"",
 				j->b->bytes, SHOWN_MAX, wanted);
 		open = wanted;
 	}
 	for (size_t i = 0; i < e->body_not_contains.n; i++)
 		if (was_found(j, PATTERNS_MAX + i))
-			return say(j, REASON_CONTENT_UNWANTED, "the body (%zu bytes) has \"%.*s\"",
+			return say(j, REASON_CONTENT_UNWANTED, SAY_BODY SAY_HAS " \"%.*s\"",
 				j->b->bytes, SHOWN_MAX, e->body_not_contains.item[i]);
 	return open != NULL ? needs_rest(j, open) : REASON_OK;
 }
@@ -260,8 +261,8 @@ static enum reason judge_found(struct judge *j, const struct json_rule *r,
 	if (r->equals != NULL && !equals(found, seen, r->equals))
 		return differs_far(seen, r->equals, place)
 			       ? say(j, REASON_CONTENT_JSON, "%.80s %s", shown(r->pointer), place)
-			       : say(j, REASON_CONTENT_JSON, "%s is %.*s instead of %.*s",
-					 shown(r->pointer), n, found->text, SHOWN_MAX, r->equals);
+			       : say(j, REASON_CONTENT_JSON, SAY_INSTEAD_OF, shown(r->pointer), n,
+					 found->text, SHOWN_MAX, r->equals);
 	if (r->not_equals != NULL && equals(found, seen, r->not_equals))
 		return say(j, REASON_CONTENT_JSON, "%s is %.*s, which it must not be",
 			shown(r->pointer), n, found->text);

@@ -13,6 +13,7 @@
 #include "probe/http/http_challenge.h"
 #include "probe/engine/revocation.h"
 #include "probe/tls/tls_judge.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -576,5 +577,5 @@ void http_chain_judge(struct http_chain *chain, bool answered)
 	struct check *check = chain->check;
 	check_judge_days(check, chain->certificate_host);
 	check_judge_response(check, clock_now_us() - check->started_at_us - chain->token_us,
-		answered, "the response");
+		answered, SAY_THE_RESPONSE);
 }

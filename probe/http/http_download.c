@@ -3,6 +3,7 @@
 #include "probe/http/http_chain.h"
 
 #include "probe/engine/revocation.h"
+#include "quorate/sentence.h"
 
 static void downloaded(
 	struct check *check, struct http_chain *chain, enum reason reason, const char *detail)
@@ -15,8 +16,8 @@ static void downloaded(
 	}
 	const char *data = http_body_text(&hop->body, &n);
 	if (hop->status != 200)
-		check_end(check, REASON_HTTP_STATUS, "status %lld from %.200s",
-			(long long)hop->status, chain->url);
+		check_end(check, REASON_HTTP_STATUS, SAY_STATUS, (long long)hop->status, 200,
+			chain->url, "");
 	else if (hop->body.cut || buf_add(&check->job->download->body, data, n) != 0)
 		check_end(check, REASON_HTTP_TOO_LARGE,
 			"it is larger than this probe reads (body_max; 4 MiB at most)");

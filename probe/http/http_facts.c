@@ -3,6 +3,7 @@
 #include "probe/http/http_hop.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/sentence.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -304,13 +305,13 @@ void http_hop_explain(
 {
 	switch (reason) {
 	case REASON_TCP_REFUSED:
-		snprintf(out, room, "connection refused by %s", hop->tried);
+		snprintf(out, room, SAY_REFUSED, hop->tried);
 		break;
 	case REASON_TCP_TIMEOUT:
-		snprintf(out, room, "no response from %s", hop->tried);
+		snprintf(out, room, SAY_NO_RESPONSE, hop->tried);
 		break;
 	case REASON_TCP_RESET:
-		snprintf(out, room, "connection reset by %s", hop->tried);
+		snprintf(out, room, SAY_RESET, hop->tried);
 		break;
 	case REASON_HTTP_TOO_LARGE:
 		snprintf(out, room, "%s: %s", hop->tried,

@@ -5,6 +5,7 @@
 #include "probe/engine/difference.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
+#include "quorate/sentence.h"
 
 #include <ctype.h>
 #include <math.h>
@@ -125,11 +126,11 @@ static void cross(struct check *check, const struct value_rule *rule, double val
 	const struct threshold_number *t = above ? &rule->above : &rule->below;
 	bool critical = above ? value >= t->critical : value <= t->critical;
 	bool warning = above ? value >= t->warning : value <= t->warning;
-	const char *where = rule->json != NULL ? rule->json : "the number in the body";
+	const char *where = rule->json != NULL ? rule->json : SAY_NUMBER;
 	if (critical || warning)
 		check_cross(check, THRESHOLD_VALUE, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
-			REASON_CONTENT_VALUE, "%.*s is %.10g, %s from %.10g %s", SHOWN_MAX,
-			*where != '\0' ? where : "the number in the body", value,
+			REASON_CONTENT_VALUE, SAY_VALUE, SHOWN_MAX,
+			*where != '\0' ? where : SAY_NUMBER, value,
 			critical ? "critical" : "warning", critical ? t->critical : t->warning,
 			above ? "up" : "down");
 }
@@ -168,8 +169,8 @@ enum reason http_judge(struct http_chain *chain, char detail[RESULT_DETAIL_MAX_B
 	if (!status_is_expected(expect, hop->status)) {
 		char note[CERT_IDENTITY_NOTE_SIZE];
 		const char *withheld = http_chain_withheld_note(chain);
-		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "status %lld from %.*s%s",
-			(long long)hop->status, *withheld != '\0' ? 100 : 200, shown_url(chain),
+		snprintf(detail, RESULT_DETAIL_MAX_BYTES, SAY_STATUS, (long long)hop->status,
+			*withheld != '\0' ? 100 : 200, shown_url(chain),
 			*withheld != '\0' ? withheld : cert_check_identity_note(&hop->cert, note));
 		return REASON_HTTP_STATUS;
 	}

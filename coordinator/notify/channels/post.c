@@ -6,6 +6,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/http_request.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -102,7 +103,7 @@ char *post_form(const struct post_pair *form, size_t n)
 void post_error(const struct post_answer *answer, struct delivery_result *out)
 {
 	if (answer->code == CURLE_OK)
-		snprintf(out->error, sizeof(out->error), "HTTP status %ld", answer->status);
+		snprintf(out->error, sizeof(out->error), SAY_HTTP_STATUS, answer->status);
 	else if (answer->code == CURLE_REMOTE_ACCESS_DENIED)
 		snprintf(out->error, sizeof(out->error), "%s", CHANNEL_NOT_PERMITTED);
 	else if (answer->proxy_status >= 300)

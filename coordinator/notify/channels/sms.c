@@ -21,6 +21,7 @@
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 #include "quorate/limits.h"
+#include "quorate/sentence.h"
 
 #include <openssl/crypto.h>
 #include <stdio.h>
@@ -419,8 +420,7 @@ static void hold_back(struct delivery *d, int64_t now_ms)
 	int64_t left_ms = d->sms->day_ends_at_ms - now_ms;
 	d->result.outcome = DELIVERY_BUSY;
 	d->result.pause_ms = left_ms > LIMIT_PAUSE_MIN_MS ? left_ms : LIMIT_PAUSE_MIN_MS;
-	snprintf(d->result.error, sizeof(d->result.error),
-		"the limit of %lld messages in 24 hours is reached (most_a_day)",
+	snprintf(d->result.error, sizeof(d->result.error), SAY_DAILY_LIMIT,
 		(long long)d->sms->most_a_day);
 }
 
