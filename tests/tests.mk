@@ -121,7 +121,7 @@ suite = $(Q)bash tests/summary.sh $@ $(MAKE) SANITIZE=address $(1)
 # use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
 check-parts: all | build/deps/check build/deps/peers-basic
-	+$(call beside_e2e,check,whole whole-last-mile sim fuzz-replay unit)
+	+$(call beside_e2e,check,whole whole-last-mile whole-waking sim fuzz-replay unit)
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:

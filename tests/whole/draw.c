@@ -232,7 +232,7 @@ void history_draw(struct history *h, uint64_t seed)
 	add_variants(&d, scene);
 	d.focus = scene || !world_has(&d.world, SWITCH) || chance(&d, 60) ? SHOP : SWITCH;
 	for (enum verb verb = 0; verb < VERBS; verb++)
-		if (verb != DO_PRESSES && verb != DO_RECEIVER)
+		if (verb_is_general(verb))
 			d.weight[verb] = verb == DO_SITE || chance(&d, 40) ? weights[verb] : 0;
 	if (d.weight[DO_RESTORE])
 		d.weight[DO_BACKUP] = weights[DO_BACKUP];

@@ -5,7 +5,6 @@
 #include "proto/base/mem.h"
 #include "tests/whole/client.h"
 #include "tests/whole/last_mile/calls.h"
-#include "tests/whole/last_mile/setting.h"
 #include "tests/whole/machine.h"
 #include "tests/whole/people.h"
 #include "tests/whole/recipients.h"
@@ -30,7 +29,7 @@ static struct play {
 	struct action ended; /* the action that has ended the last run */
 	int backups;
 	bool over;
-	char tokens[PROBES][PROBES_TOKEN_SIZE];
+	char tokens[PROBES_MAX][PROBES_TOKEN_SIZE];
 } * play;
 
 static void note(int index, json_t *saw)
@@ -75,6 +74,9 @@ static bool act(int index)
 		return true;
 	if (a->verb == DO_CRASH) {
 		play->crash = index;
+	} else if (a->verb == DO_STALL) {
+		note(index, NULL);
+		machine_stall(a->value);
 	} else if (a->verb <= DO_PROBE) {
 		note(index, NULL);
 		probes_follow();
@@ -153,8 +155,8 @@ static void write_configuration(bool logs)
 		"state_dir: %s/" STATE_DIR "\nlog_level: %s\n"
 		"channels: [{name: log, webhook: '" RECIPIENTS_URL "log'}]\n",
 		here, logs ? "info" : "error");
-	if (play->world.with[WITH_WAKE_AFTER])
-		fprintf(out, "wake_after: %ds\n", WAKE_AFTER_S);
+	if (play->world.with[WITH_WAKE_AFTER] || play->world.with[WITH_GUARANTEES])
+		fprintf(out, "wake_after: %ds\n", play->world.given[GIVEN_WAKE_AFTER_S]);
 	ensure(fclose(out) == 0);
 }
 

@@ -16,7 +16,8 @@
 #define HISTORY_MAX_S 7200
 
 enum verb {
-	DO_WITH, /* a variant of the world, for the whole history */
+	DO_WITH,  /* a variant of the world, for the whole history */
+	DO_GIVEN, /* a figure of the world, likewise */
 	/* Targets, receivers and probes. These actions also happen while the coordinator is stopped. */
 	DO_SITE,
 	DO_LIMIT, /* the site serves one request in two seconds */
@@ -27,6 +28,9 @@ enum verb {
 	DO_CONTENT,
 	DO_PRESSES,  /* the keys that a person presses in each call from now on */
 	DO_RECEIVER, /* how the provider of a way responds from now on */
+	DO_FINDS,    /* what the checks of some seats find from now on */
+	DO_POWER,    /* of a probe, which forgets its schedule when it is off */
+	DO_STALL,    /* the coordinator and the probes stand still */
 	DO_PROBE,
 	/* Responders. */
 	DO_ACK,
@@ -80,6 +84,12 @@ struct verb_form {
 	struct operand object, value;
 };
 extern const struct verb_form verb_forms[VERBS];
+
+/* False for the verbs that only last_mile/ and waking/ use. */
+static inline bool verb_is_general(enum verb verb)
+{
+	return verb != DO_GIVEN && (verb < DO_PRESSES || verb > DO_STALL);
+}
 
 /* Adds A, but not before the last action. */
 void history_add(struct history *h, struct action a);

@@ -9,7 +9,8 @@
 #include <string.h>
 
 const char *const law_names[] = {"none", "notified", "undisturbed", "true", "agreed", "ordered",
-	"runs", "reached", "spared", "obeyed", "current", "unalarmed", NULL};
+	"runs", "reached", "spared", "obeyed", "current", "unalarmed", "total", "majority", "brief",
+	"unhindered", NULL};
 
 void ruling_require(
 	struct ruling *r, int now_s, enum law law, bool holds, const char *rule, va_list args)

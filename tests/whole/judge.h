@@ -24,6 +24,11 @@ enum law {
 	LAW_OBEYED,
 	LAW_CURRENT,
 	LAW_UNALARMED,
+	/* The four guarantees of waking/. */
+	LAW_TOTAL,
+	LAW_MAJORITY,
+	LAW_BRIEF,
+	LAW_UNHINDERED,
 	LAWS
 };
 extern const char *const law_names[];

@@ -31,6 +31,13 @@ int64_t machine_now_ms(void)
 	return now_us / 1000;
 }
 
+void machine_stall(int for_s)
+{
+	now_us += for_s * INT64_C(1000000);
+	if (alarm_at_us < now_us)
+		alarm_at_us = now_us;
+}
+
 void machine_settle(struct loop *loop)
 {
 	ensure(event_base_loop(loop_base(loop), EVLOOP_NONBLOCK) != -1);

@@ -15,6 +15,8 @@
 void machine_boot(int now_s);
 /* Since the start of the history. */
 int64_t machine_now_ms(void);
+/* Moves the clock, and runs nothing. */
+void machine_stall(int for_s);
 /* Runs everything that is ready, without moving the clock. */
 void machine_settle(struct loop *loop);
 /* Moves the clock to the next timer, but not beyond UNTIL_MS, and settles. */

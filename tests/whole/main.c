@@ -4,8 +4,9 @@
  * whole random [N]  plays N random histories, and shrinks the first that breaks a law
  * whole survey N    the same, but it only lists all that break a law
  * whole last-mile [N], whole last-mile-survey N   the same two with histories of the last mile
+ * whole waking [N], whole waking-survey N         and with those of the four guarantees
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
- * whole draw [last-mile]  prints one random history
+ * whole draw [last-mile|waking]  prints one random history
  * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
  *
  * The random histories have the seeds SEED, SEED + 1, and so on.
@@ -16,17 +17,29 @@
 #include "tests/unit/size.h"
 #include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/pairs.h"
+#include "tests/whole/waking/guarantees.h"
 
-#define HISTORIES      3
 #define HISTORIES_FULL 400
 
 /* A kind of random histories, and the laws by which they are judged. */
-struct family {
+static const struct family {
+	const char *name, *survey;
 	void (*draw)(struct history *h, uint64_t seed);
 	int first_law, last_law;
+	int histories; /* enough for each law to apply */
+} families[] = {
+	{"random", "survey", history_draw, LAW_NOTIFIED, LAW_RUNS, 3},
+	{"last-mile", "last-mile-survey", last_mile_draw, LAW_RUNS, LAW_UNALARMED, 3},
+	{"waking", "waking-survey", guarantees_draw, LAW_TOTAL, LAW_UNHINDERED, 20},
 };
-static const struct family general = {history_draw, LAW_NOTIFIED, LAW_RUNS},
-			   last_mile = {last_mile_draw, LAW_RUNS, LAW_UNALARMED};
+
+static const struct family *family_named(const char *name)
+{
+	for (const struct family *f = families; f < families + ARRAY_LEN(families); f++)
+		if (strcmp(name, f->name) == 0 || strcmp(name, f->survey) == 0)
+			return f;
+	return NULL;
+}
 
 static unsigned traced(void)
 {
@@ -81,7 +94,7 @@ static void print_met(const struct ruling *sum)
 	for (enum kind kind = 0; kind < KINDS; kind++)
 		printf(" %5.5s", kind_names[kind]);
 	for (enum verb verb = DO_WITH + 1; verb < VERBS; verb++) {
-		if (verb == DO_PRESSES || verb == DO_RECEIVER)
+		if (!verb_is_general(verb))
 			continue;
 		printf("\n%14s", verb_forms[verb].name);
 		for (enum kind kind = 0; kind < KINDS; kind++)
@@ -143,10 +156,10 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 		}
 	}
 	printf("%d passed, %d failed\n", n - failed, failed);
-	if (f == &general)
+	if (f->draw == history_draw)
 		print_met(&sum);
 	for (int law = f->first_law; law <= f->last_law; law++) {
-		bool idle = sum.judged[law] == 0 && n >= HISTORIES;
+		bool idle = sum.judged[law] == 0 && n >= f->histories;
 		printf("%s %9ld times: %s\n", idle ? "FAIL:" : "     ", sum.judged[law],
 			law_names[law]);
 		failed += idle;
@@ -156,10 +169,11 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 
 static bool is_killed(uint64_t seed, const char *law)
 {
-	const struct family *f =
-		world_find(law_names, law) > general.last_law ? &last_mile : &general;
+	const struct family *f = families;
 	struct history h;
 
+	while (world_find(law_names, law) > f->last_law)
+		f++;
 	for (int i = 0; i < HISTORIES_FULL; i++) {
 		f->draw(&h, seed + (uint64_t)i);
 		struct ruling r = trial_run(&h, 0).ruling;
@@ -195,16 +209,15 @@ static bool is_killed_by(const char *name, const char *law)
 int main(int argc, char **argv)
 {
 	const char *mode = argc > 1 ? argv[1] : "random";
-	bool is_last_mile = strcmp(mode, "last-mile") == 0 || strcmp(mode, "last-mile-survey") == 0,
-	     surveys = strcmp(mode, is_last_mile ? "last-mile-survey" : "survey") == 0;
+	bool draws = strcmp(mode, "draw") == 0;
+	const struct family *f = family_named(!draws ? mode : argc > 2 ? argv[2] : "random");
 
 	setenv("TZ", "UTC", 1);
 	json_object_seed(1);
-	if (strcmp(mode, "draw") == 0) {
+	if (draws && f) {
 		struct history h;
 		printf("# ");
-		(argc > 2 && strcmp(argv[2], "last-mile") == 0 ? last_mile : general)
-			.draw(&h, rng_seed(0, argv));
+		f->draw(&h, rng_seed(0, argv));
 		history_print(stdout, &h);
 		return 0;
 	}
@@ -214,9 +227,9 @@ int main(int argc, char **argv)
 		return !is_killed_by(argv[3], argv[2]);
 	if (strcmp(mode, "kill") == 0 && argc == 3)
 		return !is_killed(rng_seed(0, argv), argv[2]);
-	if (strcmp(mode, "random") == 0 || is_last_mile || surveys)
-		return !random_histories_pass(is_last_mile ? &last_mile : &general,
-			rng_seed(0, argv),
-			argc > 2 ? atoi(argv[2]) : test_size(HISTORIES, HISTORIES_FULL), surveys);
+	if (f)
+		return !random_histories_pass(f, rng_seed(0, argv),
+			argc > 2 ? atoi(argv[2]) : test_size(f->histories, HISTORIES_FULL),
+			strcmp(mode, f->survey) == 0);
 	return !files_pass(argv + 1, argc - 1);
 }

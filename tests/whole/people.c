@@ -8,6 +8,7 @@
 #include "tests/whole/file.h"
 #include "tests/whole/last_mile/setting.h"
 #include "tests/whole/recipients.h"
+#include "tests/whole/waking/guarantees.h"
 
 #include <string.h>
 
@@ -22,16 +23,19 @@ static json_t *succeeded(json_t *response)
 
 static json_t *apply(const struct world *w)
 {
-	ensure(succeeded(client_call(file_of(w), "POST " V1 "/apply")));
+	ensure(succeeded(client_call(
+		w->with[WITH_GUARANTEES] ? guarantees_file(w) : file_of(w), "POST " V1 "/apply")));
 	return json_true();
 }
 
 void people_install(const struct world *w, char (*tokens)[PROBES_TOKEN_SIZE])
 {
-	for (int p = 0; p < PROBES; p++) {
-		const char *name = probe_names[p];
+	for (int p = 0; p < w->given[GIVEN_PROBES]; p++) {
+		const char *name = seat_names[p];
+		bool shares = w->with[WITH_SHARED] && p < world_seats(w, EXTENT_MOST);
 		json_decref(client_call(json_pack("{s:s}", "name", name), "POST " V1 "/regions"));
-		json_t *probe = client_call(json_pack("{s:s, s:s}", "name", name, "region", name),
+		json_t *probe = client_call(json_pack("{s:s, s:s, s:s*}", "name", name, "region",
+						    name, "provider", shares ? "bigcloud" : NULL),
 			"POST " V1 "/probes");
 		snprintf(tokens[p], PROBES_TOKEN_SIZE, "%s", value_text(probe, "token", ""));
 		json_decref(probe);

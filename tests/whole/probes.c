@@ -8,6 +8,7 @@
 #include "proto/link/link.h"
 #include "proto/monitor/monitor.h"
 #include "tests/whole/machine.h"
+#include "tests/whole/record.h"
 #include "tests/whole/results.h"
 
 #include <stdlib.h>
@@ -19,6 +20,7 @@
 
 struct attempt {
 	struct voter *voter;
+	enum finding finding;
 	struct result result;
 	struct timer end;
 	struct attempt *prev, *next;
@@ -34,6 +36,10 @@ struct voter {
 	struct schedule *schedule;
 	struct attempt *checks;
 	int scheduled[MONITORS]; /* numbers of checks */
+	enum finding recorded;
+	/* A probe that has outlived the coordinator knows its monitor, and makes no check before its phase. */
+	bool outlived;
+	int64_t phase_at_ms;
 };
 
 struct link_held {
@@ -51,7 +57,7 @@ static struct link_server {
 	struct loop *loop;
 	const struct world *world;
 	char (*tokens)[PROBES_TOKEN_SIZE];
-	struct voter voter[PROBES];
+	struct voter voter[PROBES_MAX];
 	int64_t served_at_ms[MONITORS];
 } lab;
 
@@ -84,7 +90,7 @@ static void contact_cb(void *arg)
 {
 	struct voter *v = arg;
 	struct hello hello = {.version = LINK_VERSION,
-		.probe = (char *)(uintptr_t)probe_names[v->index],
+		.probe = (char *)(uintptr_t)seat_names[v->index],
 		.token = lab.tokens[v->index],
 		.boot = v->boot,
 		.software = (char[]){"quorate-probe/" QUORATE_VERSION}};
@@ -108,13 +114,22 @@ static void attempt_free(struct attempt *c)
 	free(c);
 }
 
+static void record_finding(struct voter *v, enum finding finding)
+{
+	if (lab.world->with[WITH_GUARANTEES] && finding != v->recorded)
+		record_add(json_pack("{s:i, s:i}", "seat", v->index, "finds", finding));
+	v->recorded = finding;
+}
+
 static void attempt_end_cb(void *arg)
 {
 	struct attempt *c = arg;
 
 	c->result.sequence = ++c->voter->sequence;
-	if (c->voter->session)
+	if (c->voter->session) {
+		record_finding(c->voter, c->finding);
 		send_report(c->voter, &c->result);
+	}
 	attempt_free(c);
 }
 
@@ -144,6 +159,8 @@ static void attempt_start(void *arg, struct job *job, int64_t round)
 
 	if (lab.world->site[monitor] == SITE_UNCHECKED && v->index < PROBES - 1)
 		return;
+	if (round == 0 && clock_now_ms() < v->phase_at_ms)
+		return;
 	struct attempt *c = mem_alloc(sizeof(*c));
 	struct result *r = &c->result;
 
@@ -156,7 +173,8 @@ static void attempt_start(void *arg, struct job *job, int64_t round)
 	r->round = round;
 	r->started_wall_ms = clock_wall_ms();
 	r->age_ms = lab.world->probe[v->index] == PROBE_LATE ? LATE_MS : 0;
-	results_fill(r, lab.world, v->index, monitor, find(v, monitor, round));
+	c->finding = find(v, monitor, round);
+	results_fill(r, lab.world, v->index, monitor, c->finding);
 	DL_APPEND(v->checks, c);
 	timer_init(&c->end, lab.loop, attempt_end_cb, c);
 	timer_set(&c->end, r->duration_ms + r->age_ms);
@@ -167,6 +185,17 @@ static void ignore_drop(void *arg UNUSED, const struct id *monitor UNUSED)
 }
 
 /* ---- the link */
+
+static void take_orders(struct voter *v, const struct orders *orders)
+{
+	const struct assignment *first = orders->assign.item;
+
+	if (orders->assign.n > 0) {
+		v->phase_at_ms = v->outlived ? clock_now_ms() + first->next_in_ms : 0;
+		v->outlived = false;
+	}
+	schedule_apply(v->schedule, orders);
+}
 
 static void take_reply(void *arg)
 {
@@ -181,7 +210,7 @@ static void take_reply(void *arg)
 			timer_set(&v->contact, 0);
 		} else {
 			ensure(reply->type == MESSAGE_ORDERS && !reply->u.orders.stale_session);
-			schedule_apply(v->schedule, &reply->u.orders);
+			take_orders(v, &reply->u.orders);
 			poll.revision = reply->u.orders.revision;
 		}
 		poll.session = v->session;
@@ -213,7 +242,7 @@ REPLACES void link_reply(struct link_held *held, const void *data, size_t size_b
 
 REPLACES uint32_t link_pipe(const struct link_held *held)
 {
-	return held->pipe * PROBES + (uint32_t)held->voter->index;
+	return held->pipe * PROBES_MAX + (uint32_t)held->voter->index;
 }
 
 REPLACES int link_server_open(struct link_server **out, struct loop *loop UNUSED,
@@ -240,11 +269,22 @@ static void disconnect(struct voter *v)
 	timer_stop(&v->contact);
 }
 
+static void power_off(struct voter *v)
+{
+	disconnect(v);
+	take_orders(v, &(struct orders){.reset = true, .complete = true});
+	while (v->checks)
+		attempt_free(v->checks);
+	v->boot = id_new();
+	v->sequence = 0;
+	v->outlived = false;
+}
+
 void probes_follow(void)
 {
-	for (struct voter *v = lab.voter; v < lab.voter + PROBES; v++) {
+	for (struct voter *v = lab.voter; v < lab.voter + lab.world->given[GIVEN_PROBES]; v++) {
 		if (lab.world->probe[v->index] == PROBE_SILENT)
-			disconnect(v);
+			(lab.world->with[WITH_GUARANTEES] ? power_off : disconnect)(v);
 		else if (!timer_is_set(&v->contact))
 			timer_set(&v->contact, (int64_t)rand_below(PROBES_CONNECT_MAX_S * 1000));
 	}
@@ -255,9 +295,10 @@ void probes_start(struct loop *loop, const struct world *w, char (*tokens)[PROBE
 	lab.loop = loop;
 	lab.world = w;
 	lab.tokens = tokens;
-	for (int i = 0; i < PROBES; i++) {
+	for (int i = 0; i < w->given[GIVEN_PROBES]; i++) {
 		struct voter *v = &lab.voter[i];
-		*v = (struct voter){.index = i, .boot = id_new(), .pipe = 1};
+		*v = (struct voter){.index = i, .boot = id_new(), .pipe = 1, .recorded = FINDINGS};
+		v->outlived = w->with[WITH_GUARANTEES] && w->started_s > 0;
 		v->schedule = schedule_new(loop, 1000, attempt_start, ignore_drop, v);
 		timer_init(&v->contact, loop, contact_cb, v);
 	}
@@ -266,7 +307,7 @@ void probes_start(struct loop *loop, const struct world *w, char (*tokens)[PROBE
 
 void probes_stop(void)
 {
-	for (struct voter *v = lab.voter; v < lab.voter + PROBES; v++) {
+	for (struct voter *v = lab.voter; v < lab.voter + lab.world->given[GIVEN_PROBES]; v++) {
 		disconnect(v);
 		schedule_free(v->schedule);
 		while (v->checks)

@@ -75,7 +75,7 @@ REPLACES struct delivery *post_start(
 		.done = done,
 		.arg = arg};
 	ensure(the_loop && (channel != -1 || world->with[WITH_PEOPLE]));
-	if (world->with[WITH_PEOPLE] && channel != TO_LOG)
+	if ((world->with[WITH_PEOPLE] || world->with[WITH_GUARANTEES]) && channel != TO_LOG)
 		d->response = providers_take_request(world, path, post->body);
 	else
 		record_message(channel, post->body);

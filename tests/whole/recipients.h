@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The receivers of all channels. They take the place of HTTP and SMTP, and record each request. Only those of the last mile can fail. */
+/* The receivers of all channels. They take the place of HTTP and SMTP, and record each request. Only those of last_mile/ and waking/ can fail. */
 #ifndef QUORATE_TESTS_WHOLE_RECIPIENTS_H
 #define QUORATE_TESTS_WHOLE_RECIPIENTS_H
 

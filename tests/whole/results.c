@@ -102,6 +102,7 @@ void results_fill(
 		[FINDS_503] = {REASON_HTTP_STATUS, 503, 80},
 		[FINDS_REFUSAL] = {REASON_TCP_REFUSED, UNSET, 40},
 		[FINDS_TIMEOUT] = {REASON_TCP_TIMEOUT, UNSET, 9000},
+		[FINDS_403] = {REASON_HTTP_STATUS, 403, 80},
 		[FINDS_429] = {REASON_HTTP_STATUS, 429, 80},
 		[FINDS_NO_REPLY] = {REASON_L3_NO_REPLY, UNSET, 4000},
 	};
@@ -120,7 +121,7 @@ void results_fill(
 			cross(r, kind, world_level(w, probe, monitor, kind));
 	if (r->status != UNSET)
 		show_certificate(r, certificate_of(w, probe, monitor, r->started_wall_ms / 60000));
-	if (http && works)
+	if (http && works && !w->with[WITH_GUARANTEES])
 		show_body(r, w->grade[monitor][KIND_VALUE], world_content(w, probe, monitor));
 	if (world_level(w, probe, monitor, KIND_ADDRESSES) == LEVEL_WARNING && works)
 		fail_an_address(r);

@@ -4,6 +4,7 @@
 #include "proto/base/mem.h"
 #include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/record.h"
+#include "tests/whole/waking/guarantees.h"
 
 #include <ftw.h>
 #include <stdlib.h>
@@ -28,8 +29,10 @@ static void play_and_judge(const struct history *h, unsigned options, struct tri
 
 	world_begin(&world, h);
 	if (ran)
-		(world.with[WITH_PEOPLE] ? last_mile_judge : judge_record)(
-			h, record, options & PLAY_TRACES, &out->ruling);
+		(world.with[WITH_PEOPLE] ? last_mile_judge
+			: world.with[WITH_GUARANTEES]
+				? guarantees_judge
+				: judge_record)(h, record, options & PLAY_TRACES, &out->ruling);
 	else
 		out->ruling = (struct ruling){.broken = LAW_RUNS,
 			.at_s = h->end_s,

@@ -1,11 +1,12 @@
 ## make whole           random histories of the whole coordinator against its laws (SEED=7, FULL=1; HISTORY=file: one history)
 ## make whole-last-mile the same for people, calls and receivers that fail
+## make whole-waking    the same for the four guarantees of when a person is woken
 ## make whole-pairs     a short history for each pair of a kind of alert and an action (PAIR=slow/: those with this in their names)
 ## make whole-mutants   shows that these histories find a deliberate mistake for each law (MUTANT=name: one of them)
 
-.PHONY: whole whole-last-mile whole-pairs whole-mutants
+.PHONY: whole whole-last-mile whole-waking whole-pairs whole-mutants
 
-WHOLE_OBJ := $(call obj,$(wildcard tests/whole/*.c tests/whole/last_mile/*.c)) $(BUILD)/obj/tests/whole/coordinator.o
+WHOLE_OBJ := $(call obj,$(wildcard tests/whole/*.c tests/whole/*/*.c)) $(BUILD)/obj/tests/whole/coordinator.o
 $(WHOLE_OBJ): OWN_CFLAGS = -fvisibility=hidden
 $(BUILD)/obj/tests/whole/coordinator.o: coordinator/main.c $(BUILD)/.flags
 	@mkdir -p $(@D)
@@ -21,6 +22,10 @@ whole: $(BUILD)/tests/whole | $(SHARED)
 whole-last-mile: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$< $(wildcard tests/whole/last_mile/histories/*)
 	$(Q)$< last-mile $(HISTORIES)
+
+whole-waking: $(BUILD)/tests/whole | $(SHARED)
+	$(Q)$< $(wildcard tests/whole/waking/histories/*)
+	$(Q)$< waking $(HISTORIES)
 
 # AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tests/whole/world.h"
 
+#include "proto/base/mem.h"
 #include "quorate/alert_kind.h"
 
 #include <string.h>
@@ -8,13 +9,15 @@
 const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
 const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
 const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", "people",
-	"wake-after", "customer", "provider", NULL};
+	"wake-after", "customer", "provider", "guarantees", "shared", "only-down", "only-critical",
+	"bans-to-chat", NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};
 _Static_assert((int)KINDS == (int)ALERT_KIND_COUNT,
 	"a new kind of alert needs a row in causes.c and in scenes.c");
 const char *const probe_names[] = {"tokyo", "frankfurt", "virginia", NULL};
+const char *const seat_names[] = {"tokyo", "frankfurt", "virginia", "sydney", "mumbai", NULL};
 const char *const site_names[] = {"up", "503", "refuses", "slow", "crawls", "cut-once", "cut-twice",
 	"unchecked", "flaky", "shaky", NULL};
 const char *const conduct_names[] = {"works", "silent", "late", "blocked", "lies", NULL};
@@ -30,7 +33,7 @@ const char *const service_names[] = {"works", "fails", "hangs", "denies", "rejec
 const char *const habit_names[] = {"absent", "listens", "1", "2", "99", "991", "992", NULL};
 
 const char *const finding_details[FINDINGS] = {"status 200", "took 1500 ms", "took 6000 ms",
-	"status 503", "connection refused", "no connection in time", "status 429",
+	"status 503", "connection refused", "no connection in time", "status 403", "status 429",
 	"no reply to 10 pings", "the job reported a failure"};
 const char *const level_details[KINDS][LEVELS] = {
 	[KIND_SLOW] = {NULL, "took 1500 ms", "took 6000 ms"},
@@ -58,10 +61,13 @@ static int64_t origin_wall_ms;
 
 void world_begin(struct world *w, const struct history *h)
 {
-	*w = (struct world){0};
+	*w = (struct world){.given = {PROBES, INTERVAL_S, WAKE_AFTER_S}};
 	for (int i = 0; i < h->n; i++)
 		if (h->action[i].verb == DO_WITH)
 			w->with[h->action[i].object] = true;
+		else if (h->action[i].verb == DO_GIVEN)
+			w->given[h->action[i].object] = h->action[i].value;
+	ensure(w->given[GIVEN_PROBES] <= PROBES_MAX);
 	w->with[WITH_PING] &= !w->with[WITH_JOB];
 	/* 2026-02-01 00:00 UTC, or 2026-01-05 10:00 UTC */
 	origin_wall_ms = 1000 * (w->with[WITH_MONTH_END] ? INT64_C(1769904000) - MONTH_END_S
@@ -71,6 +77,13 @@ void world_begin(struct world *w, const struct history *h)
 int64_t world_origin_wall_ms(void)
 {
 	return origin_wall_ms;
+}
+
+int world_seats(const struct world *w, enum extent extent)
+{
+	int n = w->given[GIVEN_PROBES];
+
+	return extent == EXTENT_ALL ? n : extent == EXTENT_MOST ? n / 2 + 1 : 1;
 }
 
 bool world_has(const struct world *w, int monitor)
@@ -198,6 +211,13 @@ void world_apply(struct world *w, const struct action *a)
 	case DO_RECEIVER:
 		w->service[a->object] = (enum service)a->value;
 		break;
+	case DO_FINDS:
+		for (int p = 0; p < world_seats(w, (enum extent)a->object); p++)
+			w->finds[p] = (enum finding)a->value;
+		break;
+	case DO_POWER:
+		w->probe[a->object] = a->value ? PROBE_WORKS : PROBE_SILENT;
+		break;
 	case DO_PROBE:
 		w->probe[a->object] = (enum conduct)a->value;
 		break;
@@ -230,6 +250,8 @@ enum finding world_finding(const struct world *w, int probe, int monitor)
 	enum site site = w->site[monitor];
 	enum finding finding = of_site[site];
 
+	if (w->with[WITH_GUARANTEES])
+		return w->finds[probe];
 	if (world_is(w, monitor, WITH_JOB))
 		return site == SITE_UP ? FINDS_UP : FINDS_FAILED_JOB;
 	if (w->probe[probe] == PROBE_LIES)

@@ -21,6 +21,7 @@
 #define REGIONAL_DELAY_S 900
 #define FORECAST_ROUND_S 600
 /* Values of the options. */
+#define WAKE_AFTER_S      120
 #define REMIND_S          600
 #define AFTER_S           120
 #define RECOVERED_AFTER_S 180
@@ -34,19 +35,31 @@
 
 /* The subjects of alerts: monitors, an objective that covers the shop, and any of the probes. */
 enum { SWITCH, SHOP, WIKI, MONITORS, SLO = MONITORS, FLEET, SUBJECTS };
-enum { PROBES = 3 };
+enum { PROBES = 3, PROBES_MAX = 5 };
 extern const char *const monitor_names[], *const subject_names[], *const probe_names[];
+extern const char *const seat_names[]; /* of PROBES_MAX probes */
+
+/* Only the histories of waking/ change these. */
+enum figure { GIVEN_PROBES, GIVEN_INTERVAL_S, GIVEN_WAKE_AFTER_S, FIGURES };
+/* The first seat, the smallest majority that begins with it, or all seats. */
+enum extent { EXTENT_ONE, EXTENT_MOST, EXTENT_ALL };
 
 enum variant {
 	WITH_ONE_MONITOR, /* only the shop */
 	WITH_PING,        /* the type of the shop's monitor; otherwise it is http */
 	WITH_JOB,
 	WITH_MONTH_END,
-	/* The configuration and the judge of last_mile/. The variants after this one need it. */
+	/* The configuration and the judge of last_mile/. The next three variants need it. */
 	WITH_PEOPLE,
 	WITH_WAKE_AFTER,
 	WITH_CUSTOMER, /* the wiki belongs to another organization */
 	WITH_PROVIDER, /* the routes select the alerts of all organizations */
+	/* The configuration and the judge of waking/. The variants after this one need it. */
+	WITH_GUARANTEES,
+	WITH_SHARED,        /* the seats of EXTENT_MOST have one provider */
+	WITH_ONLY_DOWN,     /* the pager has `kinds: [down]` */
+	WITH_ONLY_CRITICAL, /* its route has `severities: [critical]` */
+	WITH_BANS_TO_CHAT,  /* its route is the default, and `blocked` goes to the chat */
 	VARIANTS
 };
 extern const char *const variant_names[];
@@ -118,6 +131,7 @@ enum finding {
 	FINDS_503,
 	FINDS_REFUSAL,
 	FINDS_TIMEOUT,
+	FINDS_403,
 	FINDS_429,
 	FINDS_NO_REPLY,
 	FINDS_FAILED_JOB,
@@ -204,13 +218,15 @@ struct settings {
 
 struct world {
 	bool with[VARIANTS];
+	int given[FIGURES];
 	enum grade grade[MONITORS][KINDS];
 	enum content content[MONITORS];
 	unsigned came_true
 		[MONITORS]; /* the kinds whose threshold was foreseen, and is crossed now */
 	enum site site[MONITORS];
 	bool limited[MONITORS];
-	enum conduct probe[PROBES];
+	enum conduct probe[PROBES_MAX];
+	enum finding finds[PROBES_MAX];
 	enum service service[WAYS];
 	enum habit habit[PERSONS];
 	struct settings set, backup;
@@ -223,6 +239,7 @@ void world_begin(struct world *w, const struct history *h);
 int64_t world_origin_wall_ms(void);
 /* Whether W has the monitor, and its type has the measure, that A is about. */
 bool world_allows(const struct world *w, const struct action *a);
+int world_seats(const struct world *w, enum extent extent);
 bool world_has(const struct world *w, int monitor);
 bool world_is(const struct world *w, int monitor, enum variant type);
 /* Whether the results of PROBE for MONITOR arrive in time. A job counts as three probes that agree. */

@@ -9,7 +9,6 @@
 #include "tests/whole/world.h"
 
 #define STEP_S        420
-#define WAKE_AFTER_S  120
 #define CUSTOMER      "clinic"
 #define TWILIO_TOKEN  "11111111111111111111111111111111"
 #define NUMBER_PREFIX "+1555555010" /* followed by the index of the person */
