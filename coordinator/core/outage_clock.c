@@ -168,6 +168,13 @@ static void follow_failure(
 		fill(&c->certain, s->now_ms, s->now_ms);
 }
 
+/* After a start or an edit, the first votes stop no clock. Votes that differ do, since they make all seats check at once. */
+static bool awaits_votes(const struct watch *w, const struct evaluation *s)
+{
+	return w->state == STATE_PENDING && s->decision == DECISION_UNDETERMINED &&
+	       (s->down == 0 || s->working == 0);
+}
+
 void outage_clock_follow(struct watch *w, const struct evaluation *s)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
@@ -182,7 +189,7 @@ void outage_clock_follow(struct watch *w, const struct evaluation *s)
 		follow_failure(w, s, c);
 	} else if (w->down && !w->has_votes) {
 		fill(&c->failing, s->now_ms, s->now_ms);
-	} else if (w->state != STATE_PENDING || s->decision != DECISION_UNDETERMINED) {
+	} else if (!awaits_votes(w, s)) {
 		stop(&c->failing, FAILING_DRAIN, failed_until(w, c, s->now_ms));
 		stop(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
 	}
@@ -193,8 +200,7 @@ void outage_clock_settle(struct watch *w)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 
-	if (c->failing.from_ms != 0 || w->down || w->slot[ALERT_DOWN].open ||
-		w->slot[ALERT_FLAPPING].open ||
+	if (w->down || w->slot[ALERT_DOWN].open || w->slot[ALERT_FLAPPING].open ||
 		w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
 		return;
 	c->failing.level_ms = c->was_full ? 0 : lesser(c->failing.level_ms, SHARED_FAULT_WAIT_MS);

@@ -29,25 +29,32 @@ static bool is_ban(const struct watch *w, const struct evaluation *s)
 	return balance > 0;
 }
 
-static void follow_down(struct watch *w, struct evaluation *s, struct watch_timing *t)
+static void follow_outage(struct watch *w, struct evaluation *s, struct watch_timing *t)
 {
 	struct worsening *n = &t->worsening;
-	bool is_certain = t->clock.certain.from_ms != 0;
+	enum alert_kind kind = w->slot[ALERT_DOWN].open ? ALERT_DOWN : ALERT_UNDETERMINED;
+	bool is_certain = t->clock.certain.from_ms != 0, ban = is_ban(w, s);
 
-	/* A seat that has not checked since the beginning disputes nothing. */
-	if (s->reported[ALERT_DOWN] && s->reported[ALERT_DOWN]->type == WATCH_OPEN)
-		n->is_mild =
-			is_ban(w, s) || (!is_certain && t->clock.reached_at_ms > w->down_since_ms);
-	n->is_mild &= w->slot[ALERT_DOWN].open;
-	if (!n->is_mild || !is_certain || is_ban(w, s))
+	if (kind != ALERT_DOWN && w->slot[kind].severity != SEVERITY_CRITICAL) {
+		n->is_ban = n->is_disputed = false;
+	} else if (s->reported[kind] &&
+		   (kind != ALERT_DOWN || s->reported[kind]->type == WATCH_OPEN)) {
+		n->is_ban = ban;
+		/* A seat that has not checked since the beginning disputes nothing. */
+		n->is_disputed = !is_certain && t->clock.reached_at_ms > t->clock.failing.from_ms;
+	}
+	bool is_worse = (n->is_ban && !ban) || (n->is_disputed && is_certain);
+	if (!is_worse || t->clock.failing.from_ms == 0)
 		n->severe_since_ms = 0;
 	else if (n->severe_since_ms == 0 && s->down != 0)
 		n->severe_since_ms = s->now_ms;
 	if (n->severe_since_ms == 0 || w->block != BLOCK_NONE ||
 		!recheck_await(w, n->severe_since_ms + w->wake.after_ms, s->now_ms))
 		return;
-	n->is_mild = false;
-	report(w, s, ALERT_DOWN, n->severe_since_ms);
+	report(w, s, kind, n->severe_since_ms);
+	n->is_ban = ban;
+	n->is_disputed &= !is_certain;
+	n->severe_since_ms = 0;
 }
 
 /* After the first announcement the clock stays full for long, so only the present outage counts. */
@@ -120,7 +127,7 @@ void worsening_apply(struct watch *w, struct evaluation *s)
 		t->worsening = (struct worsening){0};
 		return;
 	}
-	follow_down(w, s, t);
+	follow_outage(w, s, t);
 	follow_flapping(w, s, &t->worsening);
 	follow_undetermined(w, s, &t->worsening);
 }

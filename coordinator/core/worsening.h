@@ -5,10 +5,12 @@
  *
  *   alert         was about                    and now
  *   ------------  ---------------------------  -------------------------------------------------
- *   down          a ban, or a disputed outage  the outage is certain, and no ban; once per alert
+ *   down          a ban                        most failing seats have another error
+ *   down          a disputed outage            the outage is certain; once per alert
  *   flapping      brief outages                the target is down; its recovery is a CHANGE too
  *   undetermined  some silent seats            no seat votes
  *
+ * A critical undetermined alert counts as down.
  * Long outages of a flapping monitor are one failure, unless they are so far apart that the alert could have closed between them.
  */
 #ifndef QUORATE_CORE_WORSENING_H
@@ -19,11 +21,11 @@
 
 /* It is kept in the notes of a watch. An instant of 0 means none. */
 struct worsening {
-	int64_t severe_since_ms; /* since when the outage is certain, and no ban */
-	int64_t recovered_at_ms; /* the end of the last outage that the flapping alert announced */
-	bool is_mild;            /* the down alert is about a ban or a disputed outage */
-	bool is_announced;       /* the flapping alert has announced the present outage */
-	bool had_votes;          /* while the undetermined alert was open */
+	int64_t severe_since_ms;  /* since when the outage is worse than its alert says */
+	int64_t recovered_at_ms;  /* the end of the last outage that the flapping alert announced */
+	bool is_ban, is_disputed; /* what the alert of the outage is about */
+	bool is_announced;        /* the flapping alert has announced the present outage */
+	bool had_votes;           /* while the undetermined alert was open */
 };
 
 struct evaluation;

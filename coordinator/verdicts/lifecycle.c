@@ -351,7 +351,7 @@ static void restore_alert(void *arg, const struct alert *alert)
 	if (wd->w->down)
 		alerts_note_outage(v->c->alerts, &subject, true);
 	if (kind == ALERT_DOWN)
-		watch_notes(wd->w)->timing.worsening.is_mild = alert->reason.blocked;
+		watch_notes(wd->w)->timing.worsening.is_ban = alert->reason.blocked;
 	if (kind == ALERT_FAILURES)
 		watch_notes(wd->w)->share.has_alert = alert->reason.unconfirmed;
 	if (kind == ALERT_REGIONAL && alert->reason.unconfirmed)

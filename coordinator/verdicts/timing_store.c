@@ -23,7 +23,8 @@ static const struct member {
 	{"severe_wall_ms", MEMBER_INSTANT, AT(worsening.severe_since_ms)},
 	{"recovered_wall_ms", MEMBER_INSTANT, AT(worsening.recovered_at_ms)},
 	{"was_full", MEMBER_FLAG, AT(clock.was_full)},
-	{"mild", MEMBER_FLAG, AT(worsening.is_mild)},
+	{"ban", MEMBER_FLAG, AT(worsening.is_ban)},
+	{"disputed", MEMBER_FLAG, AT(worsening.is_disputed)},
 	{"announced", MEMBER_FLAG, AT(worsening.is_announced)},
 };
 // clang-format on
@@ -53,7 +54,8 @@ static bool is_needed(const struct watched_monitor *wd, int64_t now_ms)
 	const struct watch_timing *t = watch_timing(w);
 	int64_t from_ms = t->clock.failing.from_ms;
 
-	if (t->worsening.is_mild || t->worsening.is_announced || t->worsening.recovered_at_ms != 0)
+	if (t->worsening.is_ban || t->worsening.is_disputed || t->worsening.is_announced ||
+		t->worsening.recovered_at_ms != 0)
 		return true;
 	if (wd->stored_timing != 0)
 		return !outage_clock_is_empty(w, now_ms);
