@@ -10,7 +10,8 @@ import sys
 
 OUTAGE, PLANNER = "coordinator/core/outage.c", "coordinator/core/planner.c"
 RECIPIENTS, ROUTES = "coordinator/core/planner_recipients.c", "coordinator/core/planner_routes.c"
-LAST_MILE = "tests/whole/last_mile/histories/"
+CLOCK = "coordinator/core/outage_clock.c"
+LAST_MILE, WAKING = "tests/whole/last_mile/histories/", "tests/whole/waking/histories/"
 # The regional alert is taken for a digest, but is added to none.
 LONE_REGIONAL_WAITS = ("coordinator/notify/digests.c", "if (!b && !was_called &&",
                        "if (!b && queue->alert[0] && !queue->first->content->facts.down)\n\t\treturn true;\n\tif (!b && !was_called &&")
@@ -54,6 +55,11 @@ MUTANTS = {
     "calls_go_on": ("spared", "coordinator/notify/due.c", "!planner->needs ||", "true ||"),
     "retry_repeats_old_text": ("current", "coordinator/notify/due.c", "merges ? delivery_queue_count_ready(queue) : 1", "1"),
     "incident_stays_acknowledged": ("reached", "coordinator/notify/channels/pager.c", "notification && needs_new_incident(notification)", "false"),
+    # The four guarantees.
+    "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
+    "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - zero_at(g, drain)", ".level_ms = 0"),
+    "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "if (!confirm_pace_allows_bursts(w))", "if (true)"),
+    "ban_hides_outage": ("unhindered", "coordinator/core/worsening.c", "n->is_ban && !ban", "false"),
 }
 # A pair, or a file with a history. Random histories have to find the other mutants.
 SCRIPTS = {
@@ -84,6 +90,10 @@ SCRIPTS = {
     "calls_go_on": LAST_MILE + "calls_after_mute",
     "retry_repeats_old_text": LAST_MILE + "over_while_unreachable",
     "incident_stays_acknowledged": LAST_MILE + "pagerduty_after_acknowledged_warning",
+    "clock_needs_quorum": WAKING + "last_probe_sees_outage",
+    "recovery_empties_clock": WAKING + "shared_provider_recovers_briefly",
+    "pages_without_recheck": WAKING + "over_before_next_check",
+    "ban_hides_outage": WAKING + "outage_after_routed_ban",
 }
 
 

@@ -11,13 +11,13 @@
 #define RETURN_S                                                                                   \
 	30 /* after it was unavailable, until probes have connected or a message is retried */
 #define SHARED_S   900
-#define REBOOT_S   180
-#define FLAPPING_S 600 /* the downtime that an acknowledgement of flapping covers */
+#define FLAPPING_S 600 /* is added while the acknowledged incident of an earlier outage is open */
 
 /* Numbers of the seats whose probes run. */
 struct tally {
 	int running, failing, banned;
-	bool shared; /* all that fail have one provider */
+	bool certain; /* one has an error that no path causes */
+	bool shared;  /* all that fail have one provider */
 };
 
 /* The page that a guarantee demands. */
@@ -28,7 +28,7 @@ struct debt {
 };
 
 /* What a failure has been so far, and what an acknowledgement therefore covers. */
-enum { WAS_OUTAGE = 1, WAS_NO_BAN = 2, WAS_UNANIMOUS = 4 };
+enum { WAS_OUTAGE = 1, WAS_NO_BAN = 2, WAS_UNDISPUTED = 4 };
 
 struct bench {
 	struct ruling *ruling;
@@ -37,11 +37,9 @@ struct bench {
 	enum finding found[PROBES_MAX]; /* by the last check */
 	json_t *incidents; /* the open ones about the shop, by key; true: not acknowledged */
 	struct debt total, majority;
-	int disputed_until_s; /* by a seat that has fallen silent */
 	int blind_until_s, stopped_until_s, refused_until_s;
 	unsigned was, acknowledged;
 	int healthy_s;
-	bool flapping_acknowledged;
 	bool hindered; /* this failure has met something that must not hold its page back */
 	int trouble_from_s, trouble_until_s,
 		calm_s; /* of failures that follow each other closely */
@@ -66,6 +64,7 @@ static struct tally count(const struct world *w, const enum finding *findings)
 			continue;
 		t.running++;
 		t.failing += findings[p] >= FINDS_503;
+		t.certain |= findings[p] == FINDS_503;
 		t.banned += findings[p] == FINDS_403;
 		t.shared &= findings[p] < FINDS_503 || p < world_seats(w, EXTENT_MOST);
 	}
@@ -98,7 +97,7 @@ static unsigned traits_of(const struct world *w, const enum finding *findings)
 	if (2 * t.failing <= t.running)
 		return 0;
 	return WAS_OUTAGE | (t.banned < t.failing ? WAS_NO_BAN : 0) |
-	       (t.failing == t.running ? WAS_UNANIMOUS : 0);
+	       (t.failing == t.running || t.certain ? WAS_UNDISPUTED : 0);
 }
 
 /* A failure is over when most seats have reached the shop for long enough to confirm that. */
@@ -139,7 +138,7 @@ static void demand_page(struct bench *b, struct debt *d, enum law law)
 	const struct world *w = &b->world;
 	bool real = is_outage(w, w->finds, law), seen = is_outage(w, b->found, law);
 	bool unwatched = b->now_s < MAX(b->blind_until_s, b->stopped_until_s);
-	bool ended = law == LAW_TOTAL ? !real || b->now_s < b->disputed_until_s : d->waited_s < 0;
+	bool ended = law == LAW_TOTAL ? !real : d->waited_s < 0;
 
 	if (ended || needs_no_page(b) || (d->seen_s < RETURN_S && (unwatched || !real))) {
 		*d = (struct debt){0};
@@ -157,7 +156,10 @@ static void demand_page(struct bench *b, struct debt *d, enum law law)
 		d->waited_s++;
 	if (d->steady_s > CHECKS_S && !unwatched && b->now_s >= b->refused_until_s)
 		require(b, b->hindered ? LAW_UNHINDERED : law,
-			d->waited_s <= d->bound_s + (b->flapping_acknowledged ? FLAPPING_S : 0),
+			d->waited_s <=
+				d->bound_s + (json_object_size(b->incidents) > 0 && !b->acknowledged
+							     ? FLAPPING_S
+							     : 0),
 			law == LAW_TOTAL ? "all seats fail, and nobody is paged within %d s"
 					 : "most seats fail, and nobody is paged within %d s",
 			d->bound_s);
@@ -201,20 +203,14 @@ static void take_event(struct bench *b, const json_t *event)
 
 /* ---- the record */
 
-static void take_action(struct bench *b, const struct action *a, const json_t *saw)
+static void take_action(struct bench *b, const struct action *a)
 {
 	struct world *w = &b->world;
 
-	if (a->verb == DO_ACK) {
+	if (a->verb == DO_ACK)
 		b->acknowledged |= b->was;
-		b->flapping_acknowledged |=
-			strcmp(value_text(saw, "kind", ""), kind_names[KIND_FLAPPING]) == 0;
-	}
-	if (a->verb == DO_POWER && !a->value && b->found[a->object] < FINDS_503) {
-		bool disputes = w->finds[a->object] < FINDS_503 && count(w, w->finds).failing > 0;
-		b->disputed_until_s =
-			MAX(b->disputed_until_s, b->now_s + (disputes ? REBOOT_S : 1));
-	}
+	if (a->verb == DO_POWER && !a->value && b->found[a->object] < FINDS_503)
+		b->total = (struct debt){0}; /* the last vote of this seat has to expire */
 	if (a->verb == DO_STALL || a->verb >= DO_STOP)
 		b->stopped_until_s = b->now_s + a->value + RETURN_S;
 	b->hindered |= a->verb == DO_FINDS ? a->value == FINDS_403
@@ -225,8 +221,7 @@ static void take_action(struct bench *b, const struct action *a, const json_t *s
 static void take_entry(struct bench *b, const struct history *h, const json_t *entry)
 {
 	if (json_object_get(entry, "action"))
-		take_action(b, &h->action[value_int(entry, "action", 0)],
-			json_object_get(entry, "saw"));
+		take_action(b, &h->action[value_int(entry, "action", 0)]);
 	else if (json_object_get(entry, "seat"))
 		b->found[value_int(entry, "seat", 0)] = (enum finding)value_int(entry, "finds", 0);
 	else if (json_object_get(entry, "event") && value_int(entry, "service", 0) == SERVICE_WORKS)
