@@ -11,7 +11,7 @@ static void report(
 	struct watch_action *action = s->reported[kind];
 
 	if (!action) {
-		action = evaluation_act(s, WATCH_CHANGE);
+		action = s->reported[kind] = evaluation_act(s, WATCH_CHANGE);
 		action->kind = kind;
 		action->severity = w->slot[kind].severity;
 		action->reason = alerting_reason(w, s, true);
@@ -32,10 +32,12 @@ static bool is_ban(const struct watch *w, const struct evaluation *s)
 static void follow_outage(struct watch *w, struct evaluation *s, struct watch_timing *t)
 {
 	struct worsening *n = &t->worsening;
-	enum alert_kind kind = w->slot[ALERT_DOWN].open ? ALERT_DOWN : ALERT_UNDETERMINED;
+	enum alert_kind kind = w->slot[ALERT_DOWN].open ? ALERT_DOWN
+			       : n->is_announced        ? ALERT_FLAPPING
+							: ALERT_UNDETERMINED;
 	bool is_certain = t->clock.certain.from_ms != 0, ban = is_ban(w, s);
 
-	if (kind != ALERT_DOWN && w->slot[kind].severity != SEVERITY_CRITICAL) {
+	if (kind == ALERT_UNDETERMINED && w->slot[kind].severity != SEVERITY_CRITICAL) {
 		n->is_ban = n->is_disputed = false;
 	} else if (s->reported[kind] &&
 		   (kind != ALERT_DOWN || s->reported[kind]->type == WATCH_OPEN)) {
@@ -127,7 +129,7 @@ void worsening_apply(struct watch *w, struct evaluation *s)
 		t->worsening = (struct worsening){0};
 		return;
 	}
-	follow_outage(w, s, t);
 	follow_flapping(w, s, &t->worsening);
+	follow_outage(w, s, t);
 	follow_undetermined(w, s, &t->worsening);
 }

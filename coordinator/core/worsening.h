@@ -10,7 +10,7 @@
  *   flapping      brief outages                the target is down; its recovery is a CHANGE too
  *   undetermined  some silent seats            no seat votes
  *
- * A critical undetermined alert counts as down.
+ * The rows of down also apply to a critical undetermined alert, and to a flapping one that has announced the outage.
  * Long outages of a flapping monitor are one failure, unless they are so far apart that the alert could have closed between them.
  */
 #ifndef QUORATE_CORE_WORSENING_H
