@@ -58,7 +58,7 @@ MUTANTS = {
     # The four guarantees.
     "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - zero_at(g, drain)", ".level_ms = 0"),
-    "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "if (!confirm_pace_allows_bursts(w))", "if (true)"),
+    "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "w->rule.rounds == 0", "true"),
     "ban_hides_outage": ("unhindered", "coordinator/core/worsening.c", "n->is_ban && !ban", "false"),
 }
 # A pair, or a file with a history. Random histories have to find the other mutants.

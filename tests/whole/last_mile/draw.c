@@ -109,7 +109,8 @@ void last_mile_draw(struct history *h, uint64_t seed)
 	for (int person = 0; person < PERSONS; person++)
 		add(&d, DO_PRESSES, person, below(&d, count(habit_names)));
 	for (enum verb verb = 0; verb < VERBS; verb++)
-		d.uses[verb] = verb == DO_SITE || below(&d, 2) == 0;
+		if (verb_is_general(verb) || verb == DO_PRESSES || verb == DO_RECEIVER)
+			d.uses[verb] = verb == DO_SITE || below(&d, 2) == 0;
 	int gap_max_s = 60 + below(&d, 240);
 	for (d.now_s = 100 + below(&d, 600); d.now_s < BUSY_S && h->n + 2 < ACTIONS_MAX;) {
 		enum verb verb = verbs[below(&d, ARRAY_LEN(verbs))];
