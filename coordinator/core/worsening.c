@@ -89,7 +89,7 @@ int64_t worsening_due_at(const struct watch *w, int64_t *since_ms)
 
 	*since_ms = n->severe_since_ms;
 	if (w->slot[ALERT_DOWN].open)
-		return n->is_mild && *since_ms != 0 ? *since_ms + w->wake.after_ms : INT64_MAX;
+		return *since_ms != 0 ? *since_ms + w->wake.after_ms : INT64_MAX;
 	return w->wake.is_set && !n->is_announced ? announcement_at(w, n, since_ms) : INT64_MAX;
 }
 

@@ -209,7 +209,10 @@ static void take_action(struct bench *b, const struct action *a)
 
 	if (a->verb == DO_ACK)
 		b->acknowledged |= b->was;
-	if (a->verb == DO_POWER && !a->value && b->found[a->object] < FINDS_503)
+	if (a->verb == DO_POWER && !a->value &&
+		(b->found[a->object] < FINDS_503 ||
+			count(w, b->found).running == world_seats(w, EXTENT_MOST)) &&
+		count(w, b->found).running > 1)
 		b->total = (struct debt){0}; /* the last vote of this seat has to expire */
 	if (a->verb == DO_STALL || a->verb >= DO_STOP)
 		b->stopped_until_s = b->now_s + a->value + RETURN_S;
