@@ -168,11 +168,11 @@ static void follow_failure(
 		fill(&c->certain, s->now_ms, s->now_ms);
 }
 
-/* After a start or an edit, the first votes stop no clock. Votes that differ do, since they make all seats check at once. */
+/* After a start or an edit, missing votes stop no clock. Nor does the success of a seat that may have disputed the outage before. */
 static bool awaits_votes(const struct watch *w, const struct evaluation *s)
 {
 	return w->state == STATE_PENDING && s->decision == DECISION_UNDETERMINED &&
-	       (s->down == 0 || s->working == 0);
+	       (s->working == 0 || (s->down == 0 && watch_timing(w)->clock.certain.from_ms == 0));
 }
 
 void outage_clock_follow(struct watch *w, const struct evaluation *s)

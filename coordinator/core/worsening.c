@@ -79,7 +79,7 @@ static int64_t announcement_at(const struct watch *w, const struct worsening *n,
 	bool is_new = n->recovered_at_ms == 0 ||
 		      w->down_since_ms - n->recovered_at_ms >= watch_calm_ms(&w->rule);
 
-	*since_ms = is_new ? r.failing_at_ms : 0;
+	*since_ms = is_new ? w->down_since_ms : 0;
 	return outage_clock_full_at(r, outage_clock_wait_ms(w));
 }
 
@@ -88,9 +88,9 @@ int64_t worsening_due_at(const struct watch *w, int64_t *since_ms)
 	const struct worsening *n = &watch_timing(w)->worsening;
 
 	*since_ms = n->severe_since_ms;
-	if (w->slot[ALERT_DOWN].open)
+	if (w->slot[ALERT_DOWN].open || n->is_announced)
 		return *since_ms != 0 ? *since_ms + w->wake.after_ms : INT64_MAX;
-	return w->wake.is_set && !n->is_announced ? announcement_at(w, n, since_ms) : INT64_MAX;
+	return w->wake.is_set ? announcement_at(w, n, since_ms) : INT64_MAX;
 }
 
 static void follow_flapping(struct watch *w, struct evaluation *s, struct worsening *n)

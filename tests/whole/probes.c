@@ -37,6 +37,7 @@ struct voter {
 	struct attempt *checks;
 	int scheduled[MONITORS]; /* numbers of checks */
 	enum finding recorded;
+	int64_t recorded_wall_ms;
 	/* A probe that has outlived the coordinator knows its monitor, and makes no check before its phase. */
 	bool outlived;
 	int64_t phase_at_ms;
@@ -114,8 +115,12 @@ static void attempt_free(struct attempt *c)
 	free(c);
 }
 
-static void record_finding(struct voter *v, enum finding finding)
+/* A timeout can end after a later check, which it does not replace. */
+static void record_finding(struct voter *v, enum finding finding, int64_t started_wall_ms)
 {
+	if (started_wall_ms < v->recorded_wall_ms)
+		return;
+	v->recorded_wall_ms = started_wall_ms;
 	if (lab.world->with[WITH_GUARANTEES] && finding != v->recorded)
 		record_add(json_pack("{s:i, s:i}", "seat", v->index, "finds", finding));
 	v->recorded = finding;
@@ -127,7 +132,7 @@ static void attempt_end_cb(void *arg)
 
 	c->result.sequence = ++c->voter->sequence;
 	if (c->voter->session) {
-		record_finding(c->voter, c->finding);
+		record_finding(c->voter, c->finding, c->result.started_wall_ms);
 		send_report(c->voter, &c->result);
 	}
 	attempt_free(c);
