@@ -203,6 +203,7 @@ void outage_clock_settle(struct watch *w)
 	if (w->down || w->slot[ALERT_DOWN].open || w->slot[ALERT_FLAPPING].open ||
 		w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
 		return;
+	c->was_full &= c->failing.from_ms == 0; /* the next outage has begun, and keeps its level */
 	c->failing.level_ms = c->was_full ? 0 : lesser(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
 	c->certain.level_ms =
 		c->was_full ? 0 : lesser(c->certain.level_ms, outage_clock_wait_ms(w));
