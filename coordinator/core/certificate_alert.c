@@ -163,7 +163,8 @@ void certificate_alert_judge(
 	if (verifies && lead < 0)
 		lead = notes->lead;
 	notes->has_lead = lead >= 0;
-	notes->is_missed = notes->is_expired = false;
+	notes->is_missed &= open && !by_quorum; /* too few seats may be left to close the alert */
+	notes->is_expired = false;
 	notes->is_unconfirmed &= !by_quorum;
 	if (lead < 0) {
 		await(notes, 0);
