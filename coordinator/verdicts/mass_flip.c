@@ -79,10 +79,11 @@ static int voters_needed(const struct watch *w, int64_t now_ms)
 }
 
 /* The voters that have to check again: as many as can confirm the new state together. Those count, too, that their schedule has let
- * check since the doubt's pause. */
+ * check since the doubt's pause, or the end of the maintenance. */
 static uint64_t lookers(const struct watch *w, int64_t now_ms)
 {
-	int64_t since_ms = w->doubt_since_ms + DOUBT_PAUSE_MS;
+	int64_t since_ms =
+		w->doubt_since_ms != 0 ? w->doubt_since_ms + DOUBT_PAUSE_MS : w->released_at_ms;
 	int missing = voters_needed(w, now_ms);
 	uint64_t voters = 0;
 

@@ -333,6 +333,21 @@ static void the_ordered_checks_open_the_alert(void **state)
 	stage_free(s);
 }
 
+static void the_end_of_a_maintenance_orders_checks(void **state)
+{
+	struct stage *s = stage_new(*state, 1, 0);
+	struct kit *k = &s->kit[0];
+
+	watch_block(k->w, BLOCK_MAINTENANCE, k->now_ms);
+	kit_say_all(k, 0, "DDD");
+	kit_rounds(k, 1, "DDD");
+	watch_block(k->w, BLOCK_NONE, k->now_ms);
+	ordered = 0;
+	mass_flips_follow(&s->wd[0], true, k->now_ms);
+	assert_int_equal(__builtin_popcount(ordered), 2);
+	stage_free(s);
+}
+
 /* A mass is over when a minute passed; the next one is another, also in what it is called. */
 static void it_ends_and_comes_again(void **state)
 {
@@ -371,6 +386,7 @@ int main(void)
 		WORLD(it_is_said_for_as_long_as_it_matters),
 		WORLD(each_is_looked_at_once_more),
 		WORLD(the_ordered_checks_open_the_alert),
+		WORLD(the_end_of_a_maintenance_orders_checks),
 		WORLD(it_ends_and_comes_again),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
