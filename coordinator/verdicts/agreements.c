@@ -386,6 +386,24 @@ static bool sees_difference(const struct outcome *o)
 	return false;
 }
 
+json_t *agreements_difference(struct watched_monitor *wd, json_t **votes)
+{
+	struct outcome o = {.wd = wd, .c = agreements_of(wd), .now_ms = clock_now_ms()};
+
+	if (!o.c)
+		return NULL;
+	agreement_look(&o.c->a, wd->w, o.now_ms, &o.actions.view);
+	if (!sees_difference(&o))
+		return NULL;
+	if (o.actions.view.agreed >= 0)
+		o.agreed = json_array_get(o.c->seen, (size_t)o.actions.view.agreed);
+	json_t *seats = agreement_evidence_seats(wd, o.c, &o.actions.view),
+	       *text = agreement_sentence(seats, wd->w->rule.quorum.seats);
+	*votes = marked_votes(&o, ALERT_DIFFERS);
+	json_decref(seats);
+	return text;
+}
+
 int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms)
 {
 	struct comparison *c = agreements_of(wd);

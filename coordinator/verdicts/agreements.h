@@ -32,6 +32,8 @@ void agreements_clear(struct verdicts *v);
 /* The watch of WD has just taken VOTE of probe KEY, whose result has SEEN. */
 void agreements_take(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
 	const struct seen_value *seen);
+/* The sentence about the values that the seats see now, and their VOTES, as new references. NULL: the values do not differ. */
+json_t *agreements_difference(struct watched_monitor *wd, json_t **votes);
 /* To be called after each evaluation of WD. Returns the next instant for one, which is NEXT_MS or earlier. */
 int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms);
 /* The comparison of WD, with the voters of its watch; NULL: it has none. */

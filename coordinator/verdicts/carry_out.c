@@ -4,6 +4,7 @@
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/explain/outage_facts.h"
+#include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/evidence_addresses.h"
@@ -391,10 +392,32 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
 }
 
+/* For the kinds that the watch does not decide, all of which are warnings. Without a present finding, an alert keeps its reason. */
+static void restate_unvoted(struct watched_monitor *wd, enum alert_kind kind)
+{
+	struct alert_facts facts = {.kind = kind,
+		.severity = SEVERITY_WARNING,
+		.subject = wd->id,
+		.monitor = carry_out_monitor(&wd->entry->m),
+		.labels = carry_out_labels(&wd->entry->m),
+		.started_wall_ms = UNSET};
+	json_t *text = kind == ALERT_DIFFERS ? agreements_difference(wd, &facts.votes) : NULL;
+
+	facts.reason_code = text ? "same.differs" : NULL;
+	facts.reason_text = json_string_value(text);
+	alerts_restate(wd->v->c->alerts, &facts);
+	json_decref(facts.monitor);
+	json_decref(facts.labels);
+	json_decref(facts.votes);
+	json_decref(text);
+}
+
 void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject)
 {
 	struct watched_monitor *wd = verdicts_find(arg, subject);
 
+	if (wd && wd->w && wd->entry && kind >= ALERT_VOTED_COUNT)
+		restate_unvoted(wd, kind);
 	if (!wd || kind >= ALERT_VOTED_COUNT || !wd->w->slot[kind].open)
 		return;
 	const struct watch_action action = {.type = WATCH_CHANGE,

@@ -151,19 +151,26 @@ def test_agreement_stale_cache(lab):
     misspelled = lab.monitor(c, "misspelled", "http", c.api.must("GET", f"{V1}/monitors/{fresh}")["target"], expect={"same": {"json": "/verison"}})
     wait_for(lambda: "expect.same" in findings(c, misspelled).get("absent", ""), "a value that no response has", 30)
 
+    cdn.release("43")
+    sentence = sentence.replace("42", "43")
+    wait_for(lambda: findings(c, stale)["values"] == sentence, "the next release", 30)
+    equal(lab.cli(c, "monitor", "set", "stale", "--service", "shop").returncode, 0, "another service")
+    wait_for(lambda: findings(c, stale).get("values") == sentence, "the results after that edit", 30)
     c.api.must("POST", f"{V1}/alerts/{alert['case']}/ack", {})
+    later = receiver.wait("the acknowledgement", 30, type="alert.acknowledged").alert
+    equal((later["reason"]["text"], later["monitor"]["service"]), (sentence, "shop"), "a later message has the present facts")
     equal(lab.cli(c, "monitor", "set", "stale", "--interval", "3s").returncode, 0, "another interval")
     wait_for(lambda: findings(c, stale).get("values") == sentence, "the results after the edit", 30)
     equal([a["case"] for a in c.alerts(kind="differs", state="acknowledged")], [alert["case"]], "the alert after the edit")
 
     cdn.probes[0].stop()
     restart(lab, c)
-    wait_for(lambda: findings(c, stale)["values"] == '2 of 3 seats see "42"', "the others to agree", 30)
+    wait_for(lambda: findings(c, stale)["values"] == '2 of 3 seats see "43"', "the others to agree", 30)
     check(TOKYO in findings(c, stale)["silent"], "the silent seat keeps the alert open, also after a restart")
     cdn.purge()
     cdn.probes[0].start()
     closed = receiver.wait("the end", 40, type="alert.closed").alert
-    equal([v["seen"]["text"] for v in closed["recovery"]["votes"]], ["42"] * 3, "the votes that closed it")
+    equal([v["seen"]["text"] for v in closed["recovery"]["votes"]], ["43"] * 3, "the votes that closed it")
     equal(notified(receiver, "differs", "changed"), [(f"alert.{event}", "stale") for event in ("opened", "acknowledged", "closed")], "all notifications")
 
 
