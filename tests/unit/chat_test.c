@@ -98,6 +98,26 @@ static void discord_keeps_the_thread_of_a_forum(void **state)
 	assert_string_equal(s->receiver.request[0].path, "/hook?thread_id=7&wait=true");
 }
 
+static void discord_notifies_whom_the_template_states(void **state)
+{
+	static char template[] = "<@&11> <@22> <@&11> <@&{{service}}> {{monitor}}";
+	struct stage *s = *state;
+	json_t *body = make_body(1, 1);
+	SCRIPT(s, OK200);
+	use(s, &discord_channel);
+	options.style.text = template;
+	json_object_update_new(json_object_get(body, "data"),
+		json_pack("{s:s, s:{s:s, s:s}}", "kind", "down", "monitor", "name", "<@&33>",
+			"service", "44"));
+	post(s, 1, 1, "down", body);
+	release(s, 1);
+	json_decref(body);
+	fixture_wait(s->f, has_ended, s);
+	assert_non_null(strstr(s->receiver.request[0].body, "\"<@&11> <@22> "));
+	assert_non_null(strstr(s->receiver.request[0].body,
+		"{\"parse\":[],\"roles\":[\"11\"],\"users\":[\"22\"]}"));
+}
+
 static void each_answer_has_its_meaning(void **state UNUSED)
 {
 	static const struct {
@@ -298,6 +318,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		STAGED(each_chat_has_its_message),
+		STAGED(discord_notifies_whom_the_template_states),
 		STAGED(discord_keeps_the_thread_of_a_forum),
 		cmocka_unit_test(each_answer_has_its_meaning),
 		cmocka_unit_test(slack_colors_show_the_state),

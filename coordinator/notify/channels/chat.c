@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/slack_blocks.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/limits.h"
 
 #include <jansson.h>
@@ -24,6 +25,8 @@ struct chat_kind {
 	bool needs_wait;
 	/* Adds a layout to the message, unless a template has written its text. NULL: the chat shows the text. */
 	void (*add_layout)(json_t *message, const struct notification *notification);
+	/* Lets the mentions in the channel's template notify. NULL: they do so anyway, or the chat has none. */
+	void (*allow_mentions)(json_t *message, const char *template);
 };
 
 /* ---- the chats */
@@ -45,6 +48,36 @@ static json_t *discord_message(const char *text)
 	return json_pack("{s:s, s:{s:[]}}", "content", text, "allowed_mentions", "parse");
 }
 
+#define DISCORD_IDS_MAX       100 /* in a list of allowed_mentions */
+#define DISCORD_ID_DIGITS_MAX 19
+
+/* Adds the ids that TEMPLATE has between MARK and ">" to ALLOWED, as its member NAME. */
+static void discord_allow_ids(
+	json_t *allowed, const char *name, const char *mark, const char *template)
+{
+	json_t *seen = json_object();
+	for (const char *at = template;
+		json_object_size(seen) < DISCORD_IDS_MAX && (at = strstr(at, mark));) {
+		at += strlen(mark);
+		size_t n = strspn(at, "0123456789");
+		if (n == 0 || n > DISCORD_ID_DIGITS_MAX || at[n] != '>' ||
+			json_object_getn(seen, at, n))
+			continue;
+		json_object_setn_new(seen, at, n, json_true());
+		json_array_append_new(
+			member_or_add(allowed, name, json_array), json_stringn(at, n));
+	}
+	json_decref(seen);
+}
+
+/* The template is read without its values, so no name or response can add an id. */
+static void discord_allow(json_t *message, const char *template)
+{
+	json_t *allowed = json_object_get(message, "allowed_mentions");
+	discord_allow_ids(allowed, "roles", "<@&", template);
+	discord_allow_ids(allowed, "users", "<@", template);
+}
+
 #define CARD_BLOCKS_MAX 50 /* a card may have 28 kB */
 
 /* Teams takes cards. Each line is a block, because a card joins the lines of one text. */
@@ -62,10 +95,10 @@ static json_t *teams_message(const char *text)
 		"AdaptiveCard", "version", "1.4", "body", blocks);
 }
 
-static const struct chat_kind slack = {&chat_slack, slack_message, false, slack_blocks_add},
-			      mattermost = {&chat_markdown, mattermost_message, false, NULL},
-			      discord = {&chat_discord, discord_message, true, NULL},
-			      teams = {&chat_markdown, teams_message, false, NULL};
+static const struct chat_kind slack = {&chat_slack, slack_message, false, slack_blocks_add, NULL},
+			      mattermost = {&chat_markdown, mattermost_message, false, NULL, NULL},
+			      discord = {&chat_discord, discord_message, true, NULL, discord_allow},
+			      teams = {&chat_markdown, teams_message, false, NULL, NULL};
 
 /* ---- their keys in coordinator.yml */
 
@@ -190,6 +223,8 @@ static struct delivery *chat_start(
 	json_t *message = chat->kind->message(text);
 	if (chat->kind->add_layout && !notification->own_text)
 		chat->kind->add_layout(message, notification);
+	if (chat->kind->allow_mentions && notification->own_text)
+		chat->kind->allow_mentions(message, chat->options->style.text);
 	struct post post = {.url = url,
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = dump_json(message, JSON_COMPACT),
