@@ -178,6 +178,9 @@ bool alerts_hold_back(
 		return false;
 	if (alert->doc.holds_back.n >= HELD_NAMES_MAX)
 		return true;
+	for (size_t i = 0; i < alert->doc.holds_back.n; i++)
+		if (strcmp(alert->doc.holds_back.item[i], name) == 0)
+			return true;
 	strings_add(&alert->doc.holds_back, mem_strdup(name));
 	alert_save(a, alert);
 	return true;

@@ -48,7 +48,7 @@ struct notification_row {
 	const char *label; /* static */
 	char *text;        /* owned; only that of the memo may have several lines */
 };
-#define NOTIFICATION_ROWS_MAX 15
+#define NOTIFICATION_ROWS_MAX 16
 
 /* An alert that a digest or a bundle lists. It has only the members that the list has. */
 struct notification_item {

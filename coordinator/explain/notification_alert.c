@@ -9,6 +9,7 @@
 #include "coordinator/explain/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/buf.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -18,6 +19,7 @@
 #include <string.h>
 
 #define FAILED_REQUESTS_SHOWN 3
+#define CHILDREN_SHOWN        5
 
 const char *const notification_recovered_tags[NOTIFICATION_LANGUAGES] = {"[Recovered] ", "[復旧] "};
 
@@ -153,6 +155,10 @@ char *notification_say_over(const struct notification *n, const char *subject, c
 					  ? "%sが停止しています。アラート「%s」は終了しました"
 					  : "%s is down; its alert \"%s\" is closed",
 			subject, notification_words_of(alert)->noun[n->language]);
+	if (text_same(alert->closed_because, CLOSED_IN_OUTAGE)) /* the outage has an alert too */
+		return mem_printf(is_japanese(n) ? "%sのアラート「%s」は終了しました"
+						 : "The alert about %s (%s) is closed",
+			subject, notification_words_of(alert)->noun[n->language]);
 	if (alert->closed_because)
 		return notification_say_withdrawn(n, false);
 	if (!lasted)
@@ -242,8 +248,40 @@ char *notification_say_event(const struct notification *n)
 	return text;
 }
 
+static bool is_about_job(const struct alert *alert)
+{
+	return alert->reason.code &&
+	       strncmp(alert->reason.code, "heartbeat.", strlen("heartbeat.")) == 0;
+}
+
+/* TEXT with its RFC 3339 timestamps written like the other times of N. The caller frees it. */
+static char *with_local_times(const struct notification *n, const char *text)
+{
+	char *out = mem_strdup(""), local[TEXT_SIZE];
+
+	for (size_t length; text && *text; text += length) {
+		length = strcspn(text, "0123456789");
+		if (length == 0)
+			length = strspn(text, "0123456789-T:.Z");
+		char *part = mem_strndup(text, length);
+		int64_t wall_ms;
+		mem_append(&out, "%s",
+			time_parse(part, &wall_ms) == 0
+				? notification_time(local, n->time_zone, wall_ms)
+				: part);
+		free(part);
+	}
+	return out;
+}
+
 static void add_reason(struct notification *n, const struct alert *alert)
 {
+	char *renewal = notification_renewal(n);
+	if (renewal) {
+		notification_add_row(n, LABEL_REASON, renewal);
+		free(renewal);
+		return;
+	}
 	/* The newest result that has shown the certificate may be from before its expiry. */
 	if (notification_knows_expiry(alert) && alert->certificate.expires_wall_ms <= n->wall_ms) {
 		notification_add_row(n, LABEL_REASON,
@@ -258,7 +296,10 @@ static void add_reason(struct notification *n, const struct alert *alert)
 		return;
 	}
 	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
-	notification_add_row(n, LABEL_REASON, ja ? ja : alert->reason.text);
+	const char *text = ja ? ja : alert->reason.text;
+	char *local = is_about_job(alert) ? with_local_times(n, text) : NULL;
+	notification_add_row(n, LABEL_REASON, local ? local : text);
+	free(local);
 	free(ja);
 }
 
@@ -394,6 +435,25 @@ static void add_comment(struct notification *n, const struct alert *alert)
 	free(text);
 }
 
+static void add_excerpt(struct notification *n, enum notification_label label)
+{
+	json_t *observed =
+		notification_is_closed(n) ? NULL : json_block_load(&n->event.alert.observed);
+	notification_add_row(n, label, member_text(observed, "body_excerpt"));
+	json_decref(observed);
+}
+
+/* The dependent monitors get no alerts of their own. */
+static void add_children(struct notification *n, const struct strings *names)
+{
+	char *list = mem_strdup("");
+	for (size_t i = 0; i < names->n && i <= CHILDREN_SHOWN; i++)
+		mem_append(&list, "%s%s", i > 0 ? ", " : "",
+			i < CHILDREN_SHOWN ? names->item[i] : "...");
+	notification_add_row(n, LABEL_CHILDREN, list);
+	free(list);
+}
+
 static void add_rows(struct notification *n, const struct alert *alert)
 {
 	bool closed = notification_is_closed(n);
@@ -406,6 +466,9 @@ static void add_rows(struct notification *n, const struct alert *alert)
 		notification_add_row(n, LABEL_REASON, because);
 	else
 		add_reason(n, alert);
+	if (is_about_job(alert) && !n->for_customer)
+		add_excerpt(n, LABEL_OUTPUT);
+	add_children(n, &alert->holds_back);
 	if (!closed) {
 		json_t *votes = json_block_load(&alert->votes);
 		add_failed_requests(n, alert);
@@ -427,10 +490,8 @@ static void add_rows(struct notification *n, const struct alert *alert)
 
 void notification_add_response(struct notification *n)
 {
-	json_t *observed =
-		notification_is_closed(n) ? NULL : json_block_load(&n->event.alert.observed);
-	notification_add_row(n, LABEL_RESPONSE, member_text(observed, "body_excerpt"));
-	json_decref(observed);
+	if (!is_about_job(&n->event.alert))
+		add_excerpt(n, LABEL_RESPONSE);
 }
 
 static const char *subject_tag(const struct notification *n, const struct alert *alert)

@@ -2,6 +2,7 @@
 #include "coordinator/explain/notification_certificate.h"
 
 #include "coordinator/explain/time_words.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 #include "quorate/monitor.h"
@@ -50,4 +51,30 @@ char *notification_expiry_noun(const struct notification *n, const struct alert_
 
 	return mem_printf("%s %04d-%02d-%02d",
 		is_japanese(n) ? "証明書の有効期限" : "certificate expiry", t.year, t.month, t.day);
+}
+
+char *notification_renewal(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+	int64_t until_wall_ms = INT64_MAX, wall_ms;
+	char date[TIME_WORDS_SIZE];
+	size_t i;
+
+	if (!notification_knows_expiry(alert))
+		return NULL;
+	json_t *recovery = json_block_load(&alert->recovery), *vote;
+	json_array_foreach (json_object_get(recovery, "votes"), i, vote) {
+		const char *end = value_text(vote, "certificate.chain_ends",
+			value_text(vote, "certificate.not_after", ""));
+		if (text_same(value_text(vote, "fate", ""), "counted") &&
+			time_parse(end, &wall_ms) == 0 &&
+			wall_ms > alert->certificate.expires_wall_ms && wall_ms < until_wall_ms)
+			until_wall_ms = wall_ms;
+	}
+	json_decref(recovery);
+	if (until_wall_ms == INT64_MAX)
+		return NULL;
+	return mem_printf(is_japanese(n) ? "新しい証明書の有効期限は%sです"
+					 : "the new certificate is valid until %s",
+		time_words_date(date, n, until_wall_ms));
 }

@@ -11,5 +11,7 @@ bool notification_knows_expiry(const struct alert *alert);
 char *notification_expiry(const struct notification *n, const struct alert_certificate *c);
 /* For a subject, which has to stay the same before and after that day: "certificate expiry 2027-01-03". */
 char *notification_expiry_noun(const struct notification *n, const struct alert_certificate *c);
+/* "the new certificate is valid until 3 April". NULL: the alert of N has not closed with a renewal. */
+char *notification_renewal(const struct notification *n);
 
 #endif

@@ -9,13 +9,15 @@
 #include <string.h>
 
 #define ACCEPTED "the new value was accepted"
+/* CLOSED_IN_OUTAGE is in the present tense, but such an alert often closes when the outage ends. */
+#define SUPERSEDED "it was superseded by an outage"
 
 // clang-format off
 static const char *const closings[][NOTIFICATION_LANGUAGES] = {
 	{CLOSED_BY_HAND, "手動で終了しました"},
 	{ACCEPTED, "新しい値が承認されました"},
 	{CLOSED_WHILE_DOWN, "モニターが停止しています"},
-	{CLOSED_IN_OUTAGE, "モニターが停止しているか不安定です"},
+	{SUPERSEDED, "停止のアラートに引き継がれました"},
 	{CLOSED_MONITOR_PAUSED, "モニターが一時停止されました"},
 	{CLOSED_MONITOR_DELETED, "モニターが削除されました"},
 	{CLOSED_MONITOR_MOVED, "モニターが別の組織に移動されました"},
@@ -55,6 +57,8 @@ const char *notification_closed_because(
 {
 	const char *because = is_accepted_by_hand(alert) ? ACCEPTED : alert->closed_because;
 
+	if (text_same(because, CLOSED_IN_OUTAGE))
+		because = SUPERSEDED;
 	for (size_t i = 0; because && i < ARRAY_LEN(closings); i++)
 		if (strcmp(closings[i][NOTIFICATION_ENGLISH], because) == 0)
 			return closings[i][language];

@@ -103,6 +103,9 @@ static char *say_closed(const struct notification *n, const struct pieces *p)
 	char *exceptions = notification_say_exceptions(n);
 	text = append(text, "", exceptions);
 	free(exceptions);
+	char *renewal = notification_renewal(n);
+	text = append(text, p->ja ? "。" : "; ", renewal);
+	free(renewal);
 	/* These reasons are in the present tense, and would contradict the good news. */
 	if (alert->kind == ALERT_PROBE || alert->kind == ALERT_FORECAST ||
 		(alert->closed_because && !notification_is_brief(n)))
@@ -141,6 +144,9 @@ static char *say_alert(const struct notification *n, bool spoken)
 	char *words = notification_is_closed(n) ? say_closed(n, &p) : say_open(n, &p),
 	     *text = append(p.event, "", words);
 
+	if (!notification_is_closed(n))
+		text = append(text, p.ja ? "。影響先: " : ". Also affected: ",
+			notification_row_text(n, LABEL_CHILDREN));
 	free(words);
 	free(p.subject);
 	free(p.reason);

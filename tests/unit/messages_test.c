@@ -138,6 +138,24 @@ static const struct {
 	{"they fall silent", {UNJUDGED("(no probe votes); 9 monitors cannot be judged"), WAS_UNKNOWN ",'severity':'unknown'"}},
 };
 
+#define JOB_FAILED "down", "heartbeat.failed", "exit status 2", "'observed':{'body_excerpt':'copying\\ndisk full'}"
+#define SEES(fate, day) "{'fate':'" fate "','certificate':{'not_after':'2027-" day "T12:00:00Z'}}"
+
+/* Their whole text is printed. */
+static const struct {
+	const char *title;
+	size_t event;
+	struct sample sample;
+} details[] = {
+	{"a job's output", 0, {JOB_FAILED}},
+	{"a job's times", 3, {"down", "heartbeat.missing", "a report was due at 2026-12-29T10:00:00.318Z, and none has ever arrived", ""}},
+	{"a parent", 0, {STATUS_503, "'holds_back':['a','b','c','d','e','f','g']"}},
+	{"slow, then down", 1, {"slow", "slow.response", "the response took 3200 ms, critical from 3000 ms", "'closed_because':'the monitor is down or unstable'"}},
+	{"a renewal", 1, {"certificate", "tls.expires_soon", "the certificate of shop.example expires in 5 days, critical below 7 days",
+		"'certificate':{'fingerprint':'0badcafe','expires_at':'2027-01-03T12:00:00Z'},'recovery':{'votes':["
+		SEES("counted", "01-03") "," SEES("excluded", "02-01") "," SEES("counted", "03-29") "," SEES("counted", "04-20") "]}"}},
+};
+
 /* Alerts of a digest. Each has an address of its own if ADDRESS is NULL. */
 struct batch {
 	int n;
@@ -273,7 +291,7 @@ static void print_line(FILE *out, const char *label, char *text)
 	free(text);
 }
 
-enum { SMS = 1, CALL = 2, SUBJECT = 4, MAIL = 8, DIGEST = 16 };
+enum { SMS = 1, CALL = 2, SUBJECT = 4, MAIL = 8, DIGEST = 16, CHAT = 32 };
 
 /* Takes MESSAGE. */
 static void print_forms(FILE *out, json_t *message, unsigned forms)
@@ -285,6 +303,8 @@ static void print_forms(FILE *out, json_t *message, unsigned forms)
 			print_line(out, "SMS", sms_text(b, false));
 		if (forms & DIGEST)
 			print_line(out, "digest", sms_text(b, false));
+		if (forms & CHAT)
+			print_line(out, "chat", notification_text(b));
 		if (forms & CALL)
 			print_line(out, "call", phone_say_alert(b));
 		if (forms & SUBJECT)
@@ -330,6 +350,11 @@ static void print_all(FILE *out)
 		print_forms(
 			out, message_of(&changes[i].sample, CHANGE), SMS | CALL | SUBJECT | MAIL);
 		print_forms(out, digest_with(&changes[i].sample, CHANGE), DIGEST);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(details); i++) {
+		fprintf(out, "\n== detail: %s\n", details[i].title);
+		print_forms(
+			out, message_of(&details[i].sample, &events[details[i].event]), SMS | CHAT);
 	}
 	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
 		fprintf(out, "\n== digest: %s\n", digests[i].title);
@@ -493,6 +518,21 @@ static void a_call_names_three_organizations(void **state UNUSED)
 	json_decref(digest);
 }
 
+static void only_operators_get_the_output_of_a_job(void **state UNUSED)
+{
+	json_t *message = message_of(&(struct sample){JOB_FAILED}, &events[0]);
+
+	for (int audience = 0; audience < 2; audience++) {
+		struct notification *b = notification_now(message, NOTIFICATION_ENGLISH, audience);
+		char *text = notification_text(b);
+		assert_int_equal(
+			strstr(text, "disk full") != NULL, audience == NOTIFICATION_FOR_OPERATORS);
+		free(text);
+		notification_free(b);
+	}
+	json_decref(message);
+}
+
 static void customers_read_their_title(void **state UNUSED)
 {
 	static char template[] = "{{organization_title}} ({{organization}})";
@@ -593,6 +633,7 @@ int main(void)
 		cmocka_unit_test(calls_have_no_timestamp),
 		cmocka_unit_test(the_subject_keeps_the_first_reason),
 		cmocka_unit_test(a_call_names_three_organizations),
+		cmocka_unit_test(only_operators_get_the_output_of_a_job),
 		cmocka_unit_test(customers_read_their_title),
 	};
 	setenv("TZ", "UTC", 1);
