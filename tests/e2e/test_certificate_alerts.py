@@ -39,11 +39,11 @@ class Front(socketserver.ThreadingTCPServer):
         self.context = context
 
 
-def start(lab: Lab, hook: Receiver) -> tuple[Coordinator, list[Front]]:
+def start(lab: Lab, hook: Receiver, chat: Receiver) -> tuple[Coordinator, list[Front]]:
     bank = Bank(lab)
     bank.issue("new", "ca", days=90)
     bank.issue("old", "ca", days=90, at="-85d")
-    c = lab.coordinator(channels=[hook.channel]).start()
+    c = lab.coordinator(channels=[hook.channel, {"name": "chat", "slack": chat.url, "digest": "0s"}]).start()
     lab.regions(c)
     fronts = [Front(bank) for _ in REGIONS]
     probes = [lab.probe(c, city, region, env={**lab.env, "SSL_CERT_FILE": bank.path("ca")},
@@ -61,8 +61,8 @@ def wait_checks(fronts: list[Front], n: int) -> None:
 @needs(seconds=30)
 def test_certificate_in_one_region(lab: Lab) -> None:
     """One seat's sighting warns, a second seat makes it critical, and a partial renewal leaves it open; each across a restart."""
-    hook = Receiver(lab)
-    c, fronts = start(lab, hook)
+    hook, chat = Receiver(lab), Receiver(lab, "chat")
+    c, fronts = start(lab, hook, chat)
     monitor = lab.monitor(c, "shop", "http", f"https://localhost:{free_port()}/", request={"proxy": "way"})
     lab.wait_all_votes(c, monitor)
 
@@ -93,5 +93,6 @@ def test_certificate_in_one_region(lab: Lab) -> None:
 
     fronts[1].serve("new")
     equal(hook.wait("the recovery", 40, type="alert.closed").alert.get("closed_because"), None, "why it has closed")
+    wait_for(lambda: any(b"the new certificate is valid until" in d.body for d in chat.deliveries), "the new date in the chat", 30)
     for front in fronts:
         front.shutdown()
