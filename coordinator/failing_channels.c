@@ -20,19 +20,10 @@ json_t *failing_channel_data(const char *channel, const char *why)
 		slash ? json_stringn(channel, (size_t)(slash - channel)) : NULL);
 }
 
-/* An unhandled critical alert that was sent to the channel of DATA, preferably the one that DATA names. Borrowed, or NULL. */
-static const struct alert *find_critical(const struct coordinator *c, const json_t *data)
+const struct alert *failing_channel_alert(const struct coordinator *c, const json_t *data)
 {
 	return alerts_find_urgent(c->alerts, value_text(data, "channel", ""),
 		value_text(data, "critical_alert.case", ""));
-}
-
-bool failing_channel_is_worse(const struct coordinator *c, const json_t *announced)
-{
-	const struct alert *alert = find_critical(c, announced);
-
-	return alert &&
-	       strcmp(alert->case_id, value_text(announced, "critical_alert.case", "")) != 0;
 }
 
 struct candidate {
@@ -92,7 +83,7 @@ static json_t *choose_recipients(
 
 void failing_channel_route(const struct coordinator *c, json_t *data)
 {
-	const struct alert *critical = find_critical(c, data);
+	const struct alert *critical = failing_channel_alert(c, data);
 	const char *owner = value_text(data, "organization", NULL);
 
 	if (critical)

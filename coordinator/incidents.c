@@ -20,7 +20,7 @@
 #include <utlist.h>
 
 /* The alerts of a large outage share one pass over the failing channels. */
-#define RECHECK_MS 1000
+#define RECHECK_MS 3000
 /* The parts of a new run get this much time to detect a problem again. */
 #define REVIEW_MS 10000
 
@@ -30,6 +30,7 @@ struct incident {
 	json_t *data;     /* of the message that announced it */
 	const char *part; /* static; see notify_part_of() */
 	bool inherited;   /* an earlier run announced it, and this one has not */
+	bool has_woken;   /* its report stands for all critical alerts that were sent so far */
 };
 
 struct incidents {
@@ -37,8 +38,7 @@ struct incidents {
 	struct incident *list;
 	struct alert_listener *listener;
 	struct timer review;  /* runs while an incident is inherited */
-	struct timer recheck; /* runs after a critical alert was sent during an incident */
-	bool rechecking;
+	struct timer recheck; /* runs while there is an incident */
 };
 
 static struct incident *add(struct incidents *all, const struct id *id, const json_t *data)
@@ -47,7 +47,9 @@ static struct incident *add(struct incidents *all, const struct id *id, const js
 
 	*one = (struct incident){
 		.id = *id, .data = json_deep_copy(data), .part = notify_part_of(data)};
+	one->has_woken = json_object_get(data, "critical_alert") != NULL;
 	DL_APPEND(all->list, one);
+	timer_set(&all->recheck, RECHECK_MS);
 	return one;
 }
 
@@ -130,15 +132,20 @@ static void on_channel_trouble(void *arg, const char *channel, const char *why)
 	alerts_announce(all->c->alerts, why ? EVENT_DEGRADED : EVENT_RECOVERED, data);
 }
 
+/* A wait for wake_after ends without an event if the alert has no other channel. */
 static void recheck(void *arg)
 {
 	struct incidents *all = arg;
 
-	all->rechecking = false;
-	for (const struct incident *one = all->list; one; one = one->next) {
+	for (struct incident *one = all->list; one; one = one->next) {
 		const char *channel = value_text(one->data, "channel", NULL);
-		if (channel && notify_has_trouble(all->c->notify, channel) &&
-			failing_channel_is_worse(all->c, one->data))
+		timer_set(&all->recheck, RECHECK_MS);
+		if (!channel || one->has_woken || !notify_has_trouble(all->c->notify, channel))
+			continue;
+		const struct alert *alert = failing_channel_alert(all->c, one->data);
+		one->has_woken = alert != NULL;
+		if (alert && !text_same(alert->case_id,
+				     value_text(one->data, "critical_alert.case", NULL)))
 			on_channel_trouble(
 				all, channel, value_text(one->data, "detail", SAY_IT_FAILED));
 	}
@@ -168,10 +175,8 @@ static void on_event(void *arg, int64_t sequence UNUSED, const struct published_
 {
 	struct incidents *all = arg;
 
-	if (all->list && !all->rechecking && event->urgent) {
-		all->rechecking = true;
-		timer_set(&all->recheck, RECHECK_MS);
-	}
+	for (struct incident *one = all->list; one && event->urgent; one = one->next)
+		one->has_woken = false;
 	if (event->type != EVENT_DEGRADED && event->type != EVENT_RECOVERED)
 		return;
 	json_t *message = json_loads(event->text, JSON_ALLOW_NUL, NULL);

@@ -211,9 +211,10 @@ json_t *alerts_open_cases(const struct alerts *a, const char *channel);
 void alerts_offer_to_outbox(struct alerts *a);
 /* For notify_set_planner(). */
 struct notify_planner alerts_as_planner(struct alerts *a);
-/* An unhandled critical alert of which CHANNEL has got an opening, if possible the case PREFERRED. Borrowed, or NULL. */
+/* An unhandled critical alert of which CHANNEL has got an opening, and that should wake somebody by now but does not;
+ * if possible the case PREFERRED. Borrowed, or NULL. */
 const struct alert *alerts_find_urgent(
-	const struct alerts *a, const char *channel, const char *preferred);
+	struct alerts *a, const char *channel, const char *preferred);
 /* The channels of the organization `default` that are recipients of open alerts from outside of SCOPE, as the keys of a new object. */
 json_t *alerts_provider_channels(const struct alerts *a, const char *scope);
 /* The number of open alerts that SCOPE owns, and how many of them reach nobody. */

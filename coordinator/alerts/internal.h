@@ -20,10 +20,11 @@ struct open_alert {
 	struct id subject;
 	struct id opening_event; /* zero: it was opened in an earlier run */
 	bool dismissed;
-	bool unreached;       /* it counts in alerts.n_unreached */
-	bool got_worse;       /* since the last update that its recipients have got */
-	bool covered;         /* for the next run of the planner, see struct planner_alert */
-	bool kept;            /* the store has it as dismissed */
+	bool unreached;      /* it counts in alerts.n_unreached */
+	bool got_worse;      /* since the last update that its recipients have got */
+	bool wakes_somebody; /* the result of the last run */
+	bool covered;        /* for the next run of the planner, see struct planner_alert */
+	bool kept;           /* the store has it as dismissed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
 	struct planner_cover announced;  /* the kind and severity that its recipients know */
@@ -144,6 +145,10 @@ struct alert_plan alert_plan_event(
 	struct alerts *a, struct open_alert *alert, const struct transition *t);
 /* Whether a message that waits for CHANNEL may still wake it for ALERT. */
 bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
+/* Whether wake_after applies to ALERT on CHANNEL. Without an ALERT (NULL), any route of the channel's organization counts. */
+bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, const char *channel);
+/* Whether ALERT may wake by the route that has led to CHANNEL, but no working channel of its current steps does. */
+bool alert_lacks_waking(struct alerts *a, const struct open_alert *alert, const char *channel);
 /* Runs the planner on H, a copy of the history of ALERT, which then needs routing_clear_history(). Unless WALL_MS is 0, the run is
  * for an event at that time, from which on ALERT reports the outage of its monitor. */
 void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t wall_ms,

@@ -93,18 +93,17 @@ void alerts_offer_to_outbox(struct alerts *a)
 
 static bool is_urgent(const struct alert *doc)
 {
-	return doc->severity == SEVERITY_CRITICAL && doc->state == ALERT_OPEN &&
-	       doc->muted_until_wall_ms == UNSET;
+	return doc->severity == SEVERITY_CRITICAL && doc->state == ALERT_OPEN;
 }
 
-const struct alert *alerts_find_urgent(
-	const struct alerts *a, const char *channel, const char *preferred)
+const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, const char *preferred)
 {
 	const struct alert *found = NULL;
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
 		if ((!found || strcmp(alert->doc.case_id, preferred) == 0) &&
-			is_urgent(&alert->doc) && history_has_notified(alert->history, channel))
+			is_urgent(&alert->doc) && history_has_notified(alert->history, channel) &&
+			alert_lacks_waking(a, alert, channel))
 			found = &alert->doc;
 	return found;
 }

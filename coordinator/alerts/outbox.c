@@ -13,6 +13,13 @@ static bool needs(void *arg, const char *id, const char *channel)
 	return alert && alert_needs(arg, alert, channel);
 }
 
+static bool has_wake_after(void *a, const char *id, const char *channel)
+{
+	const struct open_alert *alert = alert_find_named(a, id);
+
+	return (id[0] && !alert) || alert_has_wake_after(a, alert, channel);
+}
+
 /* The next review runs the planner, which also updates the document. */
 static void store_correction(struct store_batch *b, struct open_alert *alert)
 {
@@ -91,6 +98,7 @@ static bool has_notified(void *a, const char *id, const char *channel)
 struct notify_planner alerts_as_planner(struct alerts *a)
 {
 	return (struct notify_planner){.needs = needs,
+		.has_wake_after = has_wake_after,
 		.retract = retract,
 		.reached = reached,
 		.waking = waking,

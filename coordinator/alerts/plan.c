@@ -8,6 +8,7 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/alerts/stand_ins.h"
+#include "coordinator/core/waking.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/provider.h"
 #include "coordinator/explain/outage_facts.h"
@@ -119,22 +120,27 @@ static const struct cached_routing *routing_of(
 	return c;
 }
 
-struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m)
+static struct planner_wake shortest_wake(struct alerts *a, const char *organization)
 {
-	int64_t after_ms =
-		m->alert.wake_after_ms != UNSET ? m->alert.wake_after_ms : a->delays.wake_after_ms;
+	const struct planner_routing *routing =
+		routing_of(a, organization, clock_wall_ms())->routing;
 	struct planner_wake wake = {0};
 
-	if (after_ms != UNSET)
-		return (struct planner_wake){true, after_ms};
-	const struct planner_routing *routing =
-		routing_of(a, m->organization, clock_wall_ms())->routing;
 	for (size_t i = 0; i < routing->n_routes; i++) {
 		const struct planner_wake *own = &routing->routes[i].wake;
 		if (own->is_set && (!wake.is_set || own->after_ms < wake.after_ms))
 			wake = *own;
 	}
 	return wake;
+}
+
+struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m)
+{
+	int64_t after_ms =
+		m->alert.wake_after_ms != UNSET ? m->alert.wake_after_ms : a->delays.wake_after_ms;
+
+	return after_ms != UNSET ? (struct planner_wake){true, after_ms}
+				 : shortest_wake(a, m->organization);
 }
 
 void alerts_plan_end(struct alerts *a)
@@ -234,6 +240,7 @@ static void describe(struct inputs *in, const struct open_alert *alert)
 		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");
 	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
 	in->alert.covered = alert->covered;
+	in->alert.was_critical = alert->announced.severity == SEVERITY_CRITICAL;
 	in->alert.got_worse = alert->got_worse;
 	in->alert.began_wall_ms =
 		doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
@@ -347,6 +354,7 @@ static struct alert_plan run(
 		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};
 	alert->fingerprint = fingerprint_of(in);
 	alert->next_wall_ms = plan.result.next_wall_ms;
+	alert->wakes_somebody = plan.result.wakes_somebody;
 	alert->clock = in->alert.outage.clock;
 	alert->recheck_at_ms = plan.result.recheck_wall_ms
 				       ? plan.result.recheck_wall_ms - in->alert.wall_ahead_ms
@@ -434,6 +442,74 @@ bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *c
 	return needed;
 }
 
+/* NULL: CHANNEL is unrouted, or its route is gone. */
+static const struct planner_route *route_to(
+	const struct planner_routing *routing, const struct open_alert *alert, const char *channel)
+{
+	const struct planner_recipient *one = history_find(alert->history, channel);
+
+	for (size_t i = 0; one && i < routing->n_routes; i++)
+		if (text_same(routing->routes[i].name, one->route))
+			return &routing->routes[i];
+	return NULL;
+}
+
+bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, const char *channel)
+{
+	if (a->delays.wake_after_ms != UNSET)
+		return true;
+	if (!alert) {
+		char *owner =
+			mem_strndup(channel, strchr(channel, '/') ? strcspn(channel, "/") : 0);
+		bool is_set = shortest_wake(a, owner).is_set;
+		free(owner);
+		return is_set;
+	}
+	const struct inputs in = gather(a, alert, clock_wall_ms());
+	const struct planner_route *route = route_to(in.routing, alert, channel);
+	return (in.monitor && in.monitor->alert.wake_after_ms != UNSET) ||
+	       (route && route->wake.is_set);
+}
+
+/* The outbox may report a channel before it marks its recipients as unreachable. Programs, which have no address, never are. */
+static bool wakes_somebody(struct alerts *a, const struct open_alert *alert)
+{
+	struct open_alert copy = *alert;
+	struct planner_history h;
+
+	copy.history = history_copy(alert->history);
+	for (size_t i = 0; i < copy.history->n_recipients; i++) {
+		struct planner_recipient *one = &copy.history->recipients[i];
+		one->unreachable |=
+			one->address != 0 && notify_has_trouble(a->notify, one->channel);
+	}
+	bool wakes = try_run(a, &copy, NULL, &h).wakes_somebody;
+	routing_clear_history(&h);
+	free(copy.history);
+	return wakes;
+}
+
+/* The planner requests no recheck for an alert that only reaches chats, so this does. */
+bool alert_lacks_waking(struct alerts *a, const struct open_alert *alert, const char *channel)
+{
+	if (alert->wakes_somebody && HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+		return false;
+	int64_t now_wall_ms = clock_wall_ms();
+	struct inputs in = gather(a, alert, now_wall_ms);
+	const struct waking_way way = {.routing = in.routing,
+		.route = route_to(in.routing, alert, channel),
+		.channel = &(struct planner_target){0}};
+
+	describe(&in, alert);
+	int64_t wall_ms = waking_wall_ms(&in.alert, &way);
+	bool is_due = wall_ms <= now_wall_ms && !outage_suspends(&in.alert.outage, alert->kind),
+	     awaits = is_due && a->recheck && waking_awaits_recheck(&in.alert, wall_ms);
+	if (awaits)
+		a->recheck(a->condition_arg, &alert->subject, wall_ms - in.alert.wall_ahead_ms);
+	routing_forget(&in.alert);
+	return is_due && !awaits && !wakes_somebody(a, alert);
+}
+
 bool alerts_has_next_step(struct alerts *a, const char *id_or_case, const char *channel)
 {
 	const struct open_alert *alert = alert_find_named(a, id_or_case);
@@ -460,7 +536,9 @@ static void commit_catch_up(
 	struct alert_plan updates = {.result = plan->result};
 
 	memcpy(updates.to[MESSAGE_UPDATE], plan->to[MESSAGE_UPDATE], sizeof(plan->to[0]));
+	memcpy(updates.to[MESSAGE_CLOSING], plan->to[MESSAGE_CLOSING], sizeof(plan->to[0]));
 	leave_out(plan, MESSAGE_UPDATE);
+	leave_out(plan, MESSAGE_CLOSING);
 	plan->result.caught_up_lapse = false;
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_CHANGED, &updates, wall_ms);

@@ -104,6 +104,7 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 			continue;
 		message.type = type == MESSAGE_OPENING    ? EVENT_OPENED
 			       : type == MESSAGE_REMINDER ? EVENT_REMINDER
+			       : type == MESSAGE_CLOSING  ? EVENT_CLOSED
 			       : type == MESSAGE_WAKING   ? EVENT_CHANGED
 							  : t->type;
 		effect_mark(&message, wakes);

@@ -201,15 +201,6 @@ static struct planner_target *add_target(
 	return &t->targets[n];
 }
 
-/* NAME is that of a channel type, or any other key of a channel; then the result is NULL. */
-static const struct channel_type *type_named(const char *name)
-{
-	for (size_t i = 0; channel_types[i]; i++)
-		if (strcmp(channel_types[i]->options->name, name) == 0)
-			return channel_types[i];
-	return NULL;
-}
-
 static void describe_channel(const struct translation *t, struct planner_target *channel,
 	const struct channel_type *type, unsigned named_kinds)
 {
@@ -233,7 +224,7 @@ static void add_operator_channel(void *arg, const struct channel_conf *conf, uns
 	target->formerly = (struct strings){formerly, conf->formerly.n};
 	target->ignored_kinds = ignored_kinds;
 	target->unrouted = true;
-	describe_channel(t, target, type_named(conf->to.schema ? conf->to.schema->name : ""),
+	describe_channel(t, target, conf->to.schema ? channel_type_of(conf) : NULL,
 		bits_of(alert_kind_names, &conf->kinds));
 }
 
@@ -269,19 +260,6 @@ static unsigned ignored_kinds_of(const json_t *channel)
 	return ~taken;
 }
 
-static const struct channel_type *written_type(const json_t *channel)
-{
-	const char *key;
-	json_t *value;
-
-	json_object_foreach ((json_t *)(uintptr_t)channel, key, value) {
-		const struct channel_type *type = type_named(key);
-		if (type && type->reach != REACH_PROGRAM)
-			return type;
-	}
-	return NULL;
-}
-
 static struct planner_target *add_named(
 	struct translation *t, enum planner_target_type type, const char *name, char *shown)
 {
@@ -301,7 +279,7 @@ static void add_channel(struct translation *t, const json_t *channel)
 		formerly[i] = own(t, mem_printf("%s/%s", t->owner, text_at(names, i)));
 	target->formerly = (struct strings){formerly, count_texts(names)};
 	target->ignored_kinds = ignored_kinds_of(channel);
-	describe_channel(t, target, written_type(channel), named_kinds_of(channel));
+	describe_channel(t, target, channel_type_written(channel), named_kinds_of(channel));
 }
 
 /* The target for WHO, a member of a rota. For one WAY of it, this is a group of the same name, which is added when it is first needed. */

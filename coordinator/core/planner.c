@@ -204,6 +204,25 @@ static void send_updates(struct planner_pass *r)
 	}
 }
 
+/* Law 2. An outage that loses its votes, or that flaps, has not improved. */
+static void release_pagers(struct planner_pass *r)
+{
+	const struct planner_alert *alert = r->alert;
+
+	if (!alert->was_critical || r->history->withheld || alert->kind == ALERT_FLAPPING ||
+		(alert->blind && !alert->outage.has_votes) ||
+		alert->severity != (alert->blind ? SEVERITY_UNKNOWN : SEVERITY_WARNING))
+		return;
+	for (size_t i = 0; i < r->routing->n_targets; i++) {
+		struct planner_recipient *one = r->marks[i].recipient;
+		if (!one || !one->target->is_pager || r->marks[i].named || !one->recoveries)
+			continue;
+		one->due = MESSAGE_CLOSING;
+		one->notified = false;
+		wake_at(r, r->now_wall_ms + 1); /* the next run forgets it */
+	}
+}
+
 /* A program or a chat is never quiet or loud, but its message says whether it asks for action. */
 static void mark_urgent(const struct planner_pass *r)
 {
@@ -259,8 +278,10 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	}
 	judge_reminder(&r);
 	planner_reach_all(&r);
-	if (r.has_update)
+	if (r.has_update) {
 		send_updates(&r);
+		release_pagers(&r);
+	}
 	mark_urgent(&r);
 	if (r.wakes && r.outlasts_causes && !r.awaits_first_step)
 		rest(&r);

@@ -15,7 +15,8 @@
  * 2. A recipient's first message is an opening. Each opening gets exactly one closing, unless all
  *    routes that have named the recipient say `recoveries: false`. Nothing follows the closing,
  *    until the alert is reopened. A renamed channel is the same recipient, and one with another
- *    address a new one. A removed channel gets nothing but its closing.
+ *    address a new one. A removed channel gets nothing but its closing. A pager gets its closing
+ *    early if the alert ceases to be critical and would no longer reach it. It is then a new recipient.
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
  *    severities. It lapses when the alert gets worse, but applies again if the alert returns to what it
  *    covered while law 7 still withholds that change.
@@ -164,9 +165,10 @@ struct planner_alert {
 	int64_t remind_ms; /* 0: never */
 	/* This run is for an event (a change, an acknowledgement, a comment), which all recipients get. */
 	bool has_news;
-	bool by_person; /* the event is an action of a person */
-	bool got_worse; /* since the last update that its recipients have got */
-	bool lapsed;    /* the event has ended an acknowledgement for a reason other than law 3 */
+	bool by_person;    /* the event is an action of a person */
+	bool was_critical; /* at the last update that its recipients have got */
+	bool got_worse;    /* since the last update that its recipients have got */
+	bool lapsed; /* the event has ended an acknowledgement for a reason other than law 3 */
 	const char *passed_on_by; /* law 11: a channel; NULL: none */
 };
 
@@ -260,6 +262,7 @@ struct planner_result {
 	bool caught_up;       /* law 7: updates are due for events that were withheld */
 	bool caught_up_lapse; /* one of them has ended an acknowledgement */
 	bool follows_causes;
+	bool wakes_somebody; /* a reachable channel of a current step, or an unrouted one, is or was woken */
 	bool reaches_nobody; /* false for a closed alert */
 };
 

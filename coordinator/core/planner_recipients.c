@@ -285,5 +285,8 @@ void planner_reach_unrouted(struct planner_pass *r)
 				wake_at(r, r->history->quiet_wall_ms);
 		}
 		reach_channel(r, i, &lead);
+		r->awaits_first_step |= summary.woken.at_wall_ms > r->now_wall_ms;
+		r->result.wakes_somebody |=
+			summary.woken.has_other && summary.woken.at_wall_ms <= r->now_wall_ms;
 	}
 }

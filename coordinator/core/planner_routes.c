@@ -194,6 +194,7 @@ static int64_t follow_parts(
 	struct progress p = follow_steps(
 		r, route, clock, is_split ? TO_WAITING : TO_ALL, is_split ? late_ms : 0);
 	clock->done_ms = prompt.done_ms > p.done_ms ? prompt.done_ms : p.done_ms;
+	r->result.wakes_somebody |= p.current_wakes && !p.is_stuck;
 	clock->can_wake |= prompt.can_wake || p.can_wake;
 	/* This also applies without wake_after, which may be set while the alert is open. */
 	if (!clock->has_woken && (prompt.has_woken || p.has_woken)) {

@@ -73,6 +73,9 @@ static inline bool channel_may_contact(const struct policy *policy, const struct
 	return policy_permits(policy, address) && policy_permits_port(policy, port);
 }
 
+/* The outbox sets this member of a message if wake_after applies to it. */
+#define URGENCY_PLANNED_MEMBER "wake_after"
+
 /* A message that is being delivered. */
 struct outgoing {
 	const char *key; /* the same at each attempt; borrowed until start returned */
@@ -170,5 +173,8 @@ struct channel_type {
 
 /* All channel types, terminated by NULL. Defined in channels/types.c. */
 extern const struct channel_type *const channel_types[];
+const struct channel_type *channel_type_of(const struct channel_conf *conf);
+/* The same for a CHANNEL as an organization has written it. NULL: it is for a program. */
+const struct channel_type *channel_type_written(const json_t *channel);
 
 #endif

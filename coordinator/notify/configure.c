@@ -127,15 +127,6 @@ const char *channel_refuses(const struct channel *c, const char *body, int64_t m
 	return NULL;
 }
 
-const struct channel_type *channel_type_of(const struct channel_conf *conf)
-{
-	size_t i = 0;
-	while (channel_types[i] && channel_types[i]->options != conf->to.schema)
-		i++;
-	ensure(channel_types[i]);
-	return channel_types[i];
-}
-
 bool channel_is_single(const struct channel *c)
 {
 	return c->conf && c->type &&

@@ -89,13 +89,13 @@ static bool has_urgent_problem(const struct delivery_queue *queue)
 	return m != end;
 }
 
-/* A dead letter is sent again because an operator wants it. */
+/* A dead letter is sent again because an operator wants it. A push can do that quietly. */
 static bool is_needed(const struct delivery_queue *queue)
 {
 	const struct channel *c = queue->channel;
 	const struct notify_planner *planner = &c->notify->planner;
 
-	if (queue->first->revived)
+	if (queue->first->revived && reach_of(c) != REACH_BOTH)
 		return true;
 	if (!queue->alert[0])
 		return has_urgent_problem(queue);
@@ -220,16 +220,34 @@ json_t *due_message(const struct delivery_queue *queue)
 	const struct content *newest = due_newest(queue)->content;
 	json_t *message = message_parse(newest->text, queue->first->repeated);
 
-	if (!queue->alert[0] || reach_of(queue->channel) == REACH_PROGRAM ||
-		newest->type == EVENT_UNKNOWN)
+	if (reach_of(queue->channel) == REACH_PROGRAM || newest->type == EVENT_UNKNOWN)
 		return message;
 	json_object_set_new(message, "type", json_string(event_type_names[type_of(queue)]));
 	json_object_set_new(message, EVENT_WAKES_MEMBER, json_boolean(queue->due.wakes));
 	if (queue->due.brief)
 		json_object_set_new(message, "brief", json_true());
-	if (has_present_time(queue))
+	if (queue->alert[0] && has_present_time(queue))
 		json_object_set_new(message, "timestamp", json_time(clock_wall_ms()));
 	return message;
+}
+
+/* Of several alerts, one with wake_after makes the message loud, but only all of them make it silent. */
+void due_mark_loudness(struct delivery_queue *leader)
+{
+	const struct channel *c = leader->channel;
+	const struct notify_planner *planner = &c->notify->planner;
+	const struct bundle *b = leader->bundle;
+	bool loud = false, silent = true;
+
+	if (reach_of(c) != REACH_BOTH || !planner->has_wake_after)
+		return;
+	for (size_t i = 0; i < (b ? b->n : 1) && !loud; i++) {
+		const struct delivery_queue *queue = b ? b->queue[i] : leader;
+		bool applies = planner->has_wake_after(planner->arg, queue->alert, c->name);
+		loud = applies && queue->due.wakes;
+		silent &= applies;
+	}
+	json_object_set_new(leader->message, URGENCY_PLANNED_MEMBER, json_boolean(loud || silent));
 }
 
 /* ---- what the planner learns */

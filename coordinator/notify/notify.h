@@ -145,6 +145,8 @@ void notify_set_open_alerts(
 struct notify_planner {
 	/* Whether the alert may still wake the recipient. */
 	bool (*needs)(void *arg, const char *alert, const char *channel);
+	/* Whether wake_after applies to the alert on CHANNEL, or the alert has closed. ALERT is "" for a problem of the coordinator. */
+	bool (*has_wake_after)(void *arg, const char *alert, const char *channel);
 	/* A planned message is not sent, or does not wake; B notes this. */
 	void (*retract)(void *arg, struct store_batch *b, const char *alert, const char *channel,
 		enum due_retraction what);

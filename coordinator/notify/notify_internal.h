@@ -232,7 +232,6 @@ void registered_close(struct notify *n);
 /* ---- configure.c */
 /* The organization whose channel C is, as the beginning of its name ("acme/chat"), and its length; NULL: C is the operator's. */
 const char *channel_owner(const struct channel *c, size_t *size_bytes);
-const struct channel_type *channel_type_of(const struct channel_conf *conf);
 /* Whether the receiver of C tracks each alert from its opening to its end, so that messages cannot be grouped. */
 bool channel_is_single(const struct channel *c);
 /* The same as notify_configure() for the channels of ORGANIZATION; NULL: for those of the operator. */
@@ -461,6 +460,8 @@ struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *
 /* The newest of the messages of QUEUE that go out together, and a new object that stands for them, with the planner's decision. */
 struct queued_message *due_newest(const struct delivery_queue *queue);
 json_t *due_message(const struct delivery_queue *queue);
+/* Notes in the message of LEADER whether the planner alone decides its loudness (urgency.h). */
+void due_mark_loudness(struct delivery_queue *leader);
 /* MESSAGE says that a problem of the coordinator is over, so the reports of it that still wait wake nobody. */
 void due_end_problem(struct notify *n, const struct alert_event *message);
 /* The provider has accepted or rejected the messages of QUEUE. */

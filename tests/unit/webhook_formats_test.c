@@ -21,7 +21,7 @@
 static void assert_value(
 	enum webhook_format format, const char *body, const char *path, const char *expected)
 {
-	char *text = format_message(format, "e_ops", kit_message(body));
+	char *text = format_message(format, "e_ops", kit_message(body), NULL);
 	json_t *out = json_loads(text, 0, NULL), *value = out;
 	char *copy = mem_strdup(path), *rest = copy;
 	assert_non_null(out);
@@ -85,8 +85,8 @@ static void each_format_is_that_of_its_documents(void **state UNUSED)
 /* An alert has the same fingerprint from its beginning to its end. */
 static void a_fingerprint_is_that_of_the_labels(void **state UNUSED)
 {
-	char *opened = format_message(PROM, "e", kit_message(OPENED)),
-	     *closed = format_message(PROM, "f", kit_message(CLOSED));
+	char *opened = format_message(PROM, "e", kit_message(OPENED), NULL),
+	     *closed = format_message(PROM, "f", kit_message(CLOSED), NULL);
 	const char *first = strstr(opened, "\"fingerprint\":"),
 		   *last = strstr(closed, "\"fingerprint\":");
 	assert_non_null(first);

@@ -224,8 +224,11 @@ static void require_ending(
 	const char *to = recipient_names[m->to], *name = subject_names[m->subject],
 		   *kind = kind_names[m->kind];
 
+	/* The pager takes only outages, so its incident ends with the outage of a monitor that still cannot be judged. */
+	bool is_outage = m->to == TO_PAGER && m->kind == KIND_UNDETERMINED;
 	if (!c->dismissed && c->touched_s < since_s && m->subject != FLEET)
-		judge_require(j, LAW_TRUE, cause->below_s[LEVEL_WARNING] >= since_s,
+		judge_require(j, LAW_TRUE,
+			cause->below_s[is_outage ? LEVEL_CRITICAL : LEVEL_WARNING] >= since_s,
 			"%s reads that the alert about %s (%s) is closed, but its cause lasts", to,
 			name, kind);
 	/* A digest lists an accepted value as over, and does not say how a brief alert has ended. */

@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/alertmanager.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
+#include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -18,7 +19,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const webhook_formats[] = {"standard", "cloudevents", "alertmanager", "mackerel", NULL};
+const char *const webhook_formats[] = {
+	"standard", "cloudevents", "alertmanager", "mackerel", "pushover", NULL};
 
 /* Sets the member NAME of OUT to VALUE, if there is one. */
 static void set_text(json_t *out, const char *name, const char *value)
@@ -35,6 +37,14 @@ static json_t *make_standard(const char *id UNUSED, const struct notification *n
 	set_text(out, "text", text);
 	free(text);
 	return out;
+}
+
+/* pushover.net/api: priority -1 makes no sound, and 1 also sounds during the user's quiet hours. */
+static json_t *make_pushover(const char *id UNUSED, const struct notification *n)
+{
+	static const int priorities[] = {[URGENCY_OVER] = -1, [URGENCY_CRITICAL] = 1};
+	return json_pack("{s:s, s:i, s:s*}", "message", n->headline, "priority",
+		priorities[urgency_of(n)], "url", n->ack_url ? n->ack_url : n->url);
 }
 
 /* ---- CloudEvents */
@@ -183,14 +193,16 @@ static const struct {
 	[FORMAT_CLOUDEVENTS] = {"application/cloudevents+json", make_cloudevent, false},
 	[FORMAT_ALERTMANAGER] = {"application/json", make_alertmanager, true},
 	[FORMAT_MACKEREL] = {"application/json", make_mackerel, true},
+	[FORMAT_PUSHOVER] = {"application/json", make_pushover, false},
 };
 
-char *format_message(enum webhook_format format, const char *id, json_t *message)
+char *format_message(enum webhook_format format, const char *id, json_t *message, json_t *own)
 {
 	struct notification *notification = notification_of(message, &notification_for_programs);
 	ensure(notification);
 	notification->repeated = NULL; /* the receiver knows this from the id */
 	json_t *out = formats[format].make(id, notification);
+	json_object_update_new(out, own);
 	char *text = out ? dump_json(out, JSON_COMPACT) : NULL;
 	json_decref(out);
 	notification_free(notification);

@@ -13,15 +13,16 @@ enum webhook_format {
 	FORMAT_CLOUDEVENTS,  /* CloudEvents 1.0, structured */
 	FORMAT_ALERTMANAGER, /* as Alertmanager sends to its webhooks, version 4 */
 	FORMAT_MACKEREL,     /* as Mackerel sends to its webhooks */
+	FORMAT_PUSHOVER,     /* the Message API of Pushover; the custom body adds the credentials */
 	FORMATS
 };
 extern const char *const webhook_formats[]; /* their names; NULL-terminated */
 
 /*
  * Converts MESSAGE with this ID to FORMAT; the caller frees the result. NULL: the format cannot
- * represent it.
+ * represent it. Takes OWN, which may be NULL, and whose members take precedence.
  */
-char *format_message(enum webhook_format format, const char *id, json_t *message);
+char *format_message(enum webhook_format format, const char *id, json_t *message, json_t *own);
 const char *format_content_type(enum webhook_format format);
 /* Whether messages of the FORMAT are about one alert each. */
 bool format_is_single(enum webhook_format format);

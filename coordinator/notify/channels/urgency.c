@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/urgency.h"
 
+#include "coordinator/notify/channel.h"
+#include "proto/base/member.h"
+
 #include <string.h>
 
 static bool is_critical_and_open(const struct alert *alert)
@@ -22,6 +25,8 @@ static bool lists_critical(const struct notification *b)
 
 enum urgency urgency_of(const struct notification *b)
 {
+	if (member_is_true(b->message, URGENCY_PLANNED_MEMBER))
+		return b->effect == EFFECT_WAKES ? URGENCY_CRITICAL : URGENCY_OVER;
 	if (b->effect == EFFECT_INFORMS)
 		return b->mood == NOTIFICATION_GOOD || notification_color(b) == NOTIFICATION_GOOD
 			       ? URGENCY_OVER

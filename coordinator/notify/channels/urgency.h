@@ -6,13 +6,13 @@
 #include "coordinator/explain/notification.h"
 
 enum urgency {
-	URGENCY_OVER,     /* alerts or a problem of the coordinator have ended */
-	URGENCY_WARNING,  /* warnings, and other messages that only inform */
-	URGENCY_NOTICE,   /* a test, or a message about quorate itself */
-	URGENCY_CRITICAL, /* a critical alert needs somebody */
+	URGENCY_OVER,     /* silent on every channel */
+	URGENCY_WARNING,  /* without wake_after: warnings, and what informs of a lasting problem */
+	URGENCY_NOTICE,   /* a test; without wake_after, a message about quorate itself */
+	URGENCY_CRITICAL, /* loud on every channel */
 };
 
-/* Only a message that wakes is above URGENCY_WARNING. A digest is as urgent as its most urgent part. */
+/* With wake_after, the planner alone decides. Without it even warnings wake, so the highest severity in the message counts too. */
 enum urgency urgency_of(const struct notification *notification);
 
 #endif

@@ -43,7 +43,12 @@ static void check_options(const void *object, const char *path, struct problems 
 	if (signing_keys_load(options->secret, options->secret_file, &keys, why) == -1)
 		problems_add_at(problems, path, "secret_file", "%s", why);
 	signing_keys_clear(&keys);
-	if (options->body && options->format != FORMAT_STANDARD)
+	bool is_push = options->format == FORMAT_PUSHOVER;
+	if (is_push && !(json_object_get(options->body, "token") &&
+			       json_object_get(options->body, "user")))
+		problems_add_at(problems, path, "body",
+			"the format pushover needs credentials; accepted: {token: APP-TOKEN, user: USER-KEY}");
+	if (options->body && options->format != FORMAT_STANDARD && !is_push)
 		problems_add_at(
 			problems, path, "format", "body is given too; accepted: one of the two");
 	own_request_check(options->body, &options->headers, path, problems);
@@ -64,7 +69,7 @@ static const struct field option_fields[] = {
 		.doc = "The secret is read from this file instead, which others must not be able to read (mode 0600)."},
 	{.name = "format", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, format), .names = webhook_formats,
 		.fallback = "\"standard\"",
-		.doc = "The payload format: that of quorate, CloudEvents, or the webhooks of Alertmanager or Mackerel."},
+		.doc = "The payload format: that of quorate, CloudEvents, the webhooks of Alertmanager or Mackerel, or Pushover."},
 	{.name = "body", .type = FIELD_CUSTOM, .offset = offsetof(struct webhook_options, body), .flags = FIELD_SECRET,
 		.custom = &own_body_custom,
 		.doc = "A custom body: the fields of a JSON object, or a string. In its strings, "
@@ -135,10 +140,11 @@ static char *make_body(const struct webhook_options *options, const struct outgo
 {
 	struct facts *facts = facts_new(m->key, m->message);
 	char *body;
-	if (options->body)
+	if (options->body && options->format == FORMAT_STANDARD)
 		body = own_request_body(options->body, &options->headers, facts);
 	else
-		body = format_message((enum webhook_format)options->format, m->key, m->message);
+		body = format_message((enum webhook_format)options->format, m->key, m->message,
+			fill_json(options->body, facts));
 	if (!options->body)
 		*headers = post_header(*headers,
 			mem_printf("Content-Type: %s",
@@ -176,6 +182,17 @@ static bool is_single(const void *options)
 const struct channel_type webhook_channel = {
 	.options = &options_schema,
 	.is_single = is_single,
+	.open = webhook_open,
+	.close = webhook_close,
+	.start = webhook_start,
+	.cancel = post_cancel,
+};
+
+const struct channel_type pushover_channel = {
+	.options = &options_schema,
+	.for_people = true,
+	.reach = REACH_BOTH,
+	.rate = {.interval_ms = 1000, .burst = 2},
 	.open = webhook_open,
 	.close = webhook_close,
 	.start = webhook_start,

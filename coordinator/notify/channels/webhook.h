@@ -17,6 +17,8 @@ struct webhook_options {
 };
 
 extern const struct channel_type webhook_channel;
+/* A webhook with the format pushover, which people read. It is not in channel_types. */
+extern const struct channel_type pushover_channel;
 
 /* Maps a response to a delivery result, according to Standard Webhooks. */
 void webhook_judge(const struct post_answer *answer, struct delivery_result *out);

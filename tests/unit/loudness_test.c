@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: MIT
+/* What rings, with the real planner, outbox and channels: for all push channels and kinds, for failing channels, and for pagers. */
+#include "tests/unit/channel_kit.h"
+#include "tests/unit/virtual_time.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/coordinator.h"
+#include "coordinator/incidents.h"
+#include "proto/base/text.h"
+
+#define WAKE_MS (2 * MINUTE_MS)
+#define GONE    "HTTP/1.1 410 Gone\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+#define BROKEN  "HTTP/1.1 500 Error\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+/* The keys of a channel. The last one gets the URL of the mock. */
+#define NTFY "\"digest\":\"0s\",\"ntfy\""
+#define PUSHOVER(more)                                                                             \
+	"\"format\":\"pushover\",\"body\":{\"token\":\"t\",\"user\":\"u\"" more "},\"webhook\""
+#define PAGER   "\"pagerduty\":\"01234567890123456789012345678901\",\"events_url\""
+#define FAILING "\"body\":{\"fails\":true},\"webhook\""
+
+static struct world {
+	struct stage *s;
+	struct coordinator c;
+	struct incidents *incidents;
+	struct channel_conf conf[2];
+	size_t n;
+	bool is_offline, is_open;
+	struct outage outage;
+	char heard
+		[128]; /* a word for each message: its priority, its sound, or the action of a pager */
+} w;
+
+static const char *respond(const char *body)
+{
+	if (strstr(body, "\"fails\""))
+		return GONE;
+	if (w.is_offline)
+		return BROKEN;
+	json_t *m = json_loads(body, 0, NULL);
+	size_t n = strlen(w.heard);
+	if (json_object_get(m, "priority"))
+		snprintf(w.heard + n, sizeof(w.heard) - n, "%d ", (int)value_int(m, "priority", 0));
+	else if (json_object_get(m, "event_action") || json_object_get(m, "chat_id"))
+		snprintf(w.heard + n, sizeof(w.heard) - n, "%s ",
+			value_text(m, "event_action",
+				json_is_true(json_object_get(m, "disable_notification")) ? "off"
+											 : "on"));
+	json_decref(m);
+	return OK200;
+}
+
+static struct alert_condition condition_of(void *arg UNUSED, const struct id *subject UNUSED)
+{
+	return (struct alert_condition){.outage = w.outage};
+}
+
+static void open_world(int64_t wake_after_ms)
+{
+	void *state;
+
+	assert_int_equal(setup(&state), 0);
+	struct stage *s = state;
+	w = (struct world){
+		.s = s, .c = {.loop = s->f->loop, .store = s->f->store, .notify = s->notify}};
+	s->receiver.respond = respond;
+	notify_set_times(s->notify, &outbox_times_standard);
+	w.c.alerts = alerts_new(w.c.store, s->notify, "http://q");
+	alerts_offer_to_outbox(w.c.alerts);
+	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL, NULL);
+	alerts_set_delays(w.c.alerts, 0, wake_after_ms);
+	notify_set_planner(s->notify, alerts_as_planner(w.c.alerts));
+	w.incidents = incidents_open(&w.c);
+}
+
+/* KIND is the only one that it takes; NULL: it takes all. */
+static void add_channel(const char *keys, const char *kind)
+{
+	struct problems p = {0};
+	char *all = mem_printf("\"name\":\"c%zu\",%s:\"%s\"%s%s%s", w.n, keys, w.s->url[0],
+		kind ? ",\"kinds\":[\"" : "", kind ? kind : "", kind ? "\"]" : "");
+
+	if (channel_decode(all, &w.conf[w.n++], &p) == -1)
+		fail_msg("%s: %s", all, p.item[0].message);
+	free(all);
+	notify_configure(w.s->notify, w.conf, w.n);
+}
+
+static void close_world(void)
+{
+	void *state = w.s;
+
+	test_settle(w.c.loop);
+	incidents_close(w.incidents);
+	alerts_free(w.c.alerts);
+	teardown(&state);
+	for (size_t i = 0; i < w.n; i++)
+		schema_clear(&channel_conf_schema, &w.conf[i]);
+}
+
+/* Less than WAKE_MS, but twice is more. */
+static void pass_time(void)
+{
+	for (int step = 0; step < 3; step++) {
+		while (alerts_review(w.c.alerts, clock_wall_ms()))
+			continue;
+		test_advance(w.c.loop, 33 * SECOND_MS);
+	}
+	strncat(w.heard, "| ", sizeof(w.heard) - strlen(w.heard) - 1);
+}
+
+/* SEVERITY_NONE closes the alert. */
+static void set_alert(enum alert_kind kind, enum severity severity)
+{
+	char id[ID_TEXT_SIZE];
+	struct alert_facts facts = {.kind = kind,
+		.severity = severity,
+		.subject = id_of(1),
+		.reason_code = "tcp.refused",
+		.reason_text = "refused",
+		.started_wall_ms = UNSET};
+
+	facts.monitor =
+		json_pack("{s:s, s:s}", "id", id_format(&facts.subject, id), "name", "shop");
+	if (severity == SEVERITY_NONE)
+		alerts_resolve(w.c.alerts, &facts);
+	else if (w.is_open)
+		alerts_change(w.c.alerts, &facts);
+	else
+		(void)alerts_raise(w.c.alerts, &facts);
+	json_decref(facts.monitor);
+	w.is_open = severity != SEVERITY_NONE;
+	pass_time();
+}
+
+static void play(enum alert_kind kind, enum severity severity, const char *expected)
+{
+	w.heard[0] = '\0';
+	set_alert(kind, severity);
+	pass_time();
+	set_alert(kind, SEVERITY_NONE);
+	if (strcmp(w.heard, expected) != 0)
+		fail_msg("%s, %s: \"%s\" instead of \"%s\"", alert_kind_names[kind],
+			severity_names[severity], w.heard, expected);
+}
+
+static const struct push {
+	const char *keys, *with_wait, *critical, *warning;
+} pushes[] = {
+	{"\"ntfy\"", "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | "},
+	{"\"telegram\":\"1:a\",\"to\":\"1\",\"api_url\"", "off | on | off | ", "on | | off | ",
+		"off | | off | "},
+	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "0 | | -1 | "},
+	{PUSHOVER(",\"priority\":0"), "0 | 0 | 0 | ", "0 | | 0 | ", "0 | | 0 | "},
+};
+
+/* The channel names the kind, so that a warning wakes too. */
+static void waking_is_loud_and_informing_is_silent(void **state UNUSED)
+{
+	for (const struct push *p = pushes; p < pushes + ARRAY_LEN(pushes); p++)
+		for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+			open_world(WAKE_MS);
+			add_channel(p->keys, alert_kind_names[kind]);
+			play(kind, SEVERITY_CRITICAL, p->with_wait);
+			play(kind, SEVERITY_WARNING, p->with_wait);
+			alerts_set_delays(w.c.alerts, 0, UNSET);
+			play(kind, SEVERITY_CRITICAL, p->critical);
+			play(kind, SEVERITY_WARNING, p->warning);
+			close_world();
+		}
+}
+
+static void the_table_has_all_push_channels(void **state UNUSED)
+{
+	for (const struct channel_type *const *type = channel_types; *type; type++) {
+		bool found = (*type)->reach != REACH_BOTH;
+		for (size_t i = 0; i < ARRAY_LEN(pushes); i++)
+			found |= strstr(pushes[i].keys, (*type)->options->name) != NULL;
+		assert_true(found);
+	}
+}
+
+static void a_failing_channel_wakes_in_place_of_its_alert(void **state UNUSED)
+{
+	static const struct {
+		int64_t wake_after_ms;
+		const char *kind, *heard; /* of the working channel */
+	} rows[] = {
+		{WAKE_MS, "coordinator", "2 | 5 | | "},
+		{UNSET, "coordinator", "5 | | | "},
+		{WAKE_MS, NULL, "2 2 | 5 | 2 | "},
+		{UNSET, NULL, "5 3 | | 2 | "},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		open_world(rows[i].wake_after_ms);
+		add_channel(NTFY, rows[i].kind);
+		add_channel(FAILING, NULL);
+		play(ALERT_DOWN, SEVERITY_CRITICAL, rows[i].heard);
+		close_world();
+	}
+}
+
+/* The queue has the alert's own messages, and reports that name it. */
+static void what_is_queued_for_a_closed_alert_is_silent(void **state UNUSED)
+{
+	open_world(WAKE_MS);
+	add_channel(NTFY, NULL);
+	add_channel(FAILING, NULL);
+	w.is_offline = true;
+	play(ALERT_DOWN, SEVERITY_CRITICAL, "| | | ");
+	w.is_offline = false;
+	pass_time();
+	assert_string_equal(w.heard, "| | | 2 2 2 | ");
+	close_world();
+}
+
+static void an_incident_ends_when_its_alert_would_not_page(void **state UNUSED)
+{
+	static const struct {
+		enum alert_kind kind;
+		enum severity lower;
+		bool has_votes;
+		const char *named, *heard;
+	} rows[] = {
+		{ALERT_SLOW, SEVERITY_WARNING, false, NULL,
+			"trigger | resolve | trigger | resolve | "},
+		{ALERT_UNDETERMINED, SEVERITY_UNKNOWN, true, NULL,
+			"trigger | resolve | trigger | resolve | "},
+		{ALERT_UNDETERMINED, SEVERITY_UNKNOWN, false, "down",
+			"trigger | trigger | resolve trigger | resolve | "},
+		{ALERT_SLOW, SEVERITY_WARNING, false, "slow",
+			"trigger | trigger | resolve trigger | resolve | "},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		open_world(0);
+		add_channel(PAGER, rows[i].named);
+		add_channel("\"slack\"", NULL);
+		set_alert(rows[i].kind, SEVERITY_CRITICAL);
+		w.outage = (struct outage){
+			.is_watched = rows[i].has_votes, .has_votes = rows[i].has_votes};
+		set_alert(rows[i].kind, rows[i].lower);
+		w.outage = (struct outage){0};
+		set_alert(rows[i].kind, SEVERITY_CRITICAL);
+		set_alert(rows[i].kind, SEVERITY_NONE);
+		assert_string_equal(w.heard, rows[i].heard);
+		close_world();
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(waking_is_loud_and_informing_is_silent),
+		cmocka_unit_test(the_table_has_all_push_channels),
+		cmocka_unit_test(a_failing_channel_wakes_in_place_of_its_alert),
+		cmocka_unit_test(what_is_queued_for_a_closed_alert_is_silent),
+		cmocka_unit_test(an_incident_ends_when_its_alert_would_not_page),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
