@@ -61,6 +61,7 @@ class MailServer:
             f"smtpd_tls_cert_file = {servers.cert}\nsmtpd_tls_key_file = {servers.key}\nsmtpd_tls_security_level = encrypt\n"
             f"smtpd_sasl_auth_enable = yes\nsmtpd_sasl_type = dovecot\nsmtpd_sasl_path = {self.folder}/auth\nsmtpd_tls_auth_only = yes\n"
             f"proxy_read_maps =\nlocal_recipient_maps =\nsmtpd_relay_restrictions = permit_sasl_authenticated, reject\nnotify_classes =\n"
+            "smtpd_helo_restrictions = reject_non_fqdn_helo_hostname\n"
             f"smtpd_recipient_restrictions = check_recipient_access texthash:{self.folder}/refused\nmax_use = 1\n"
             f"virtual_mailbox_domains = example.test\nvirtual_mailbox_base = {self.folder}/mail\nvirtual_mailbox_maps = static:inbox\n"
             f"virtual_uid_maps = static:65534\nvirtual_gid_maps = static:65534\ndefault_transport = error:nobody is contacted\n"))

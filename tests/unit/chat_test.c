@@ -152,6 +152,10 @@ static void each_answer_has_its_meaning(void **state UNUSED)
 	struct delivery_result result = {0};
 	chat_judge(&none, &result);
 	assert_int_equal(result.outcome, DELIVERY_FAILED);
+	struct post_answer deleted = {
+		.status = 404, .text = "{\"message\": \"Unknown Webhook\", \"code\": 10015}"};
+	chat_judge(&deleted, &result);
+	assert_true(result.outcome == DELIVERY_DENIED && result.pause_ms == 86400000);
 }
 
 /* A chat that is busy, that breaks down, and that cuts the connection gets the message all the same. */

@@ -75,6 +75,33 @@ static void the_display_name_adds_no_header(void **state UNUSED)
 	notification_free(notification);
 }
 
+#define TEN       "0123456789"
+#define FULL_LINE TEN TEN TEN TEN TEN TEN TEN "012"
+
+static void ascii_is_not_in_base64(void **state UNUSED)
+{
+	static const struct {
+		const char *text, *expected;
+	} table[] = {
+		{"Ops, Inc.", "\r\nFrom: \"Ops, Inc.\"\r\n <quorate@"},
+		{"a\" <b>", "\r\nFrom: =?UTF-8?B?"},
+		{"a\r\nBcc: b", "\r\nSubject: a  Bcc: b\r\n"},
+		{"=?UTF-8?Q?a?=", "\r\nSubject: =?UTF-8?B?"},
+		{"a \n.\n--=_quorate", "quoted-printable\r\n\r\na=20\r\n=2E\r\n--=3D_quorate\r\n"},
+		{FULL_LINE ".a", "\r\n" FULL_LINE "=\r\n=2Ea\r\n"},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		char *text = mem_strdup(table[i].text);
+		char *mail = mail_compose_direct(&(struct mail){.from = from, .key = "1"},
+			&(struct direct_mail){.sender = text, .subject = text, .text = text},
+			&(struct direct_recipient){.address = first, .footer = first});
+		if (!strstr(mail, table[i].expected))
+			fail_msg("row %zu: %s", i, mail);
+		free(mail);
+		free(text);
+	}
+}
+
 /* Lines are short ASCII, none begins with a dot, and each ends with CRLF. */
 static void the_body_suits_every_server(void **state UNUSED)
 {
@@ -312,6 +339,7 @@ int main(void)
 		cmocka_unit_test(headers_are_as_promised),
 		cmocka_unit_test(the_display_name_adds_no_header),
 		cmocka_unit_test(the_body_suits_every_server),
+		cmocka_unit_test(ascii_is_not_in_base64),
 		cmocka_unit_test(names_are_no_markup),
 		cmocka_unit_test(encoded_text_has_crlf),
 		cmocka_unit_test(receipts_are_read_back),

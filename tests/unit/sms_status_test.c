@@ -41,6 +41,8 @@ static void the_status_decides(void **state)
 			"30002"},
 		{ONE, {QUEUED, UNDELIVERED(30003)}, 2, 1000, DELIVERY_DENIED, false, false,
 			"30003"},
+		{ONE, {QUEUED, UNDELIVERED(30005)}, 2, 1000, DELIVERY_DENIED, false, false,
+			"30005"},
 		{ONE, {QUEUED, UNDELIVERED(30006)}, 2, 1000, DELIVERY_DEAD, false, false, "30006"},
 		{TWO, {QUEUED, QUEUED, DELIVERED}, 4, 1000, DELIVERY_DONE, true, false, ""},
 		{TWO, {QUEUED, QUEUED, DELIVERED, SENT}, 8, 30000, DELIVERY_DONE, false, false, ""},

@@ -10,6 +10,7 @@
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "quorate/duration.h"
 #include "quorate/limits.h"
 
 #include <jansson.h>
@@ -197,6 +198,9 @@ void chat_judge(const struct post_answer *answer, struct delivery_result *out)
 	post_judge_refusal(answer, message_errors, out);
 	if (status == 401 || status == 403 || status == 404)
 		post_deny(answer, "the chat does not accept this URL or token", out);
+	/* Discord restricts an IP address that keeps using a deleted webhook. */
+	if (status == 404 && strstr(answer->text, "Unknown Webhook"))
+		out->pause_ms = 24 * HOUR_MS;
 	for (size_t i = 0; status == 400 && i < ARRAY_LEN(account_errors); i++)
 		if (strstr(answer->text, account_errors[i].code))
 			post_deny(answer, account_errors[i].meaning, out);

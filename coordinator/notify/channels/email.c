@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define PASSWORD_MAX_BYTES 1024
 #define PORT_SUBMISSION    587
@@ -65,14 +66,19 @@ static int check_server(const void *value, const char **why)
 	return !text || port_of(text) >= 0 ? 0 : -1;
 }
 
-/* The tenant becomes a part of a URL. */
-static int check_tenant(const void *value, const char **why)
+static bool is_domain(const char *text)
 {
 	static const char safe[] =
 		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-";
+	return text[strspn(text, safe)] == '\0';
+}
+
+/* The tenant becomes a part of a URL. */
+static int check_tenant(const void *value, const char **why)
+{
 	const char *text = *(char *const *)value;
 	*why = "the ID or the domain of a tenant, such as example.onmicrosoft.com";
-	return !text || text[strspn(text, safe)] == '\0' ? 0 : -1;
+	return !text || is_domain(text) ? 0 : -1;
 }
 
 static void check_login(const struct email_options *o, const char *path, struct problems *problems)
@@ -202,8 +208,13 @@ static char *make_url(const struct email_options *o)
 	int port = port_of(o->server);
 	bool implicit = o->tls == TLS_IMPLICIT || (o->tls == TLS_AUTO && port == PORT_SUBMISSIONS);
 	const char *scheme = implicit ? "smtps" : "smtp";
-	return port ? mem_printf("%s://%s", scheme, o->server)
-		    : mem_printf("%s://%s:%d", scheme, o->server, PORT_SUBMISSION);
+	/* The path is the name in EHLO, which must be fully qualified (RFC 5321, 4.1.4). libcurl's default never is. */
+	char host[256] = "";
+	bool is_qualified = gethostname(host, sizeof(host) - 1) == 0 && strchr(host, '.');
+	const char *name = is_qualified ? host : strchr(o->from, '@') + 1,
+		   *path = is_domain(name) ? name : "";
+	return port ? mem_printf("%s://%s/%s", scheme, o->server, path)
+		    : mem_printf("%s://%s:%d/%s", scheme, o->server, PORT_SUBMISSION, path);
 }
 
 static int read_credentials(struct email *e, char why[CHANNEL_WHY_SIZE])

@@ -15,10 +15,12 @@
 #include <time.h>
 
 #define MAIL_MAX_BYTES (4u << 20)
-#define LINE_BYTES     57 /* they become 76 characters of base64 */
-#define WORD_BYTES     39 /* of a text in an encoded word, which may have 75 characters */
+#define LINE_BYTES     57  /* they become 76 characters of base64 */
+#define WORD_BYTES     39  /* of a text in an encoded word, which may have 75 characters */
+#define PLAIN_BYTES    900 /* of a header that is not encoded; a line may have 998 */
+#define QUOTED_COLUMNS 72  /* leaves room for one escape and the soft line break */
 
-#define BOUNDARY "=_quorate" /* no text in base64 contains "=_" */
+#define BOUNDARY "=_quorate" /* no encoded text contains "=_" */
 
 /* A mail is far shorter than the buffer, because the outbox limits its messages. */
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
@@ -32,7 +34,31 @@ bool mail_is_address(const char *text)
 	       text[strspn(text, safe)] == '\0';
 }
 
-/* ---- encodings */
+/* ---- encodings. Spam filters penalize base64 for ASCII. */
+
+static bool is_ascii(const char *text)
+{
+	while (*text && (unsigned char)*text < 0x7f)
+		text++;
+	return *text == '\0';
+}
+
+/* RFC 2045, 6.7. TEXT is ASCII with CRLF. */
+static void put_quoted_printable(struct buf *out, const char *text)
+{
+	for (int column = 0; *text; text++) {
+		bool is_break = *text == '\r' || *text == '\n';
+		if (column > QUOTED_COLUMNS && !is_break) {
+			put(out, "=\r\n");
+			column = 0;
+		}
+		bool escaped = (*text < ' ' && !is_break) || *text == '=' ||
+			       (*text == '.' && column == 0) || (*text == ' ' && text[1] < ' ');
+		put(out, escaped ? "=%02X" : "%c", *text);
+		column = is_break ? 0 : column + (escaped ? 3 : 1);
+	}
+	put(out, "\r\n");
+}
 
 static void put_base64(struct buf *out, const char *data, size_t n)
 {
@@ -41,11 +67,17 @@ static void put_base64(struct buf *out, const char *data, size_t n)
 	put(out, "%s", line);
 }
 
-/* A header with any text, as encoded words (RFC 2047), which are not divided within a character. */
-static void put_header(struct buf *out, const char *name, const char *text)
+/* A header with any text, as one line. Encoded words (RFC 2047) are not divided within a character. */
+static void put_header(struct buf *out, const char *name, const char *value)
 {
+	char *line = utf8_replace_controls(mem_strdup(value), ' ');
+	bool quoted = strcmp(name, "From") == 0,
+	     plain = is_ascii(line) && strlen(line) <= PLAIN_BYTES && !strstr(line, "=?") &&
+		     !(quoted && strpbrk(line, "\"\\"));
 	put(out, "%s:", name);
-	do {
+	if (plain)
+		put(out, quoted ? " \"%s\"\r\n" : " %s\r\n", line);
+	for (const char *text = line; !plain && *text;) {
 		size_t n = strlen(text);
 		if (n > WORD_BYTES)
 			n = utf8_whole(text, WORD_BYTES);
@@ -53,7 +85,8 @@ static void put_header(struct buf *out, const char *name, const char *text)
 		put_base64(out, text, n);
 		put(out, "?=\r\n");
 		text += n;
-	} while (*text);
+	}
+	free(line);
 }
 
 /* TEXT with CRLF as its line breaks, which text has also inside of base64 (RFC 2046, 4.1.1). The caller frees it. */
@@ -71,17 +104,20 @@ static char *with_crlf(const char *text)
 	return out;
 }
 
-/* A part of the body in base64, whose lines cannot begin with a dot. */
+/* A part of the body. None of its lines begins with a dot. */
 static void put_part(struct buf *out, const char *type, const char *content)
 {
 	char *lines = with_crlf(content);
 	const char *text = lines;
 	size_t left = strlen(text);
+	bool ascii = is_ascii(text);
 	put(out,
 		"--" BOUNDARY "\r\nContent-Type: %s; charset=utf-8\r\nContent-Transfer-Encoding: "
-		"base64\r\n\r\n",
-		type);
-	while (left > 0) {
+		"%s\r\n\r\n",
+		type, ascii ? "quoted-printable" : "base64");
+	if (ascii)
+		put_quoted_printable(out, text);
+	while (!ascii && left > 0) {
 		size_t n = left < LINE_BYTES ? left : LINE_BYTES;
 		put_base64(out, text, n);
 		put(out, "\r\n");
@@ -126,11 +162,10 @@ static void put_thread(struct buf *out, const struct mail *mail, const struct no
 			domain, b->alert, domain);
 }
 
-/* One line: a template may have several. */
 static void put_subject(struct buf *out, const struct mail *mail, const struct notification *b)
 {
 	char *own = notification_fill(b, mail->subject, NOTIFICATION_PLAIN);
-	put_header(out, "Subject", own ? utf8_replace_controls(own, ' ') : b->subject);
+	put_header(out, "Subject", own ? own : b->subject);
 	free(own);
 }
 
@@ -155,13 +190,6 @@ static void put_body(struct buf *out, const char *text, const char *html)
 	put(out, "--" BOUNDARY "--\r\n");
 }
 
-static void put_line(struct buf *out, const char *name, const char *text)
-{
-	char *line = mem_strdup(text);
-	put_header(out, name, utf8_replace_controls(line, ' '));
-	free(line);
-}
-
 char *mail_compose_direct(const struct mail *mail, const struct direct_mail *direct,
 	const struct direct_recipient *to)
 {
@@ -174,11 +202,11 @@ char *mail_compose_direct(const struct mail *mail, const struct direct_mail *dir
 	struct buf out;
 	buf_init(&out, MAIL_MAX_BYTES);
 	put_date(&out, clock_wall_ms());
-	put_line(&out, "From", direct->sender);
+	put_header(&out, "From", direct->sender);
 	put(&out, " <%s>\r\nTo: %s\r\n", mail->from, to->address);
 	if (mail->reply_to)
 		put(&out, "Reply-To: %s\r\n", mail->reply_to);
-	put_line(&out, "Subject", direct->subject);
+	put_header(&out, "Subject", direct->subject);
 	put(&out, "Message-ID: <%s%s>\r\n", mail->key, strchr(mail->from, '@'));
 	if (to->unsubscribe_url)
 		put(&out,
@@ -197,7 +225,7 @@ char *mail_compose(const struct mail *mail, const struct notification *b)
 	buf_init(&out, MAIL_MAX_BYTES);
 	put_date(&out, b->wall_ms);
 	if (mail->from_name)
-		put_line(&out, "From", mail->from_name);
+		put_header(&out, "From", mail->from_name);
 	put(&out, "%s <%s>\r\n", mail->from_name ? "" : "From: quorate", mail->from);
 	if (mail->reply_to)
 		put(&out, "Reply-To: %s\r\n", mail->reply_to);

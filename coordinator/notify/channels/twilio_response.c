@@ -10,7 +10,7 @@
 #define ERROR_MAX 999999
 
 /* Twilio has hundreds of codes, and adds new ones. So only those that are known to be final are listed. An unreachable
- * handset (30003) is not among them, since it may only be switched off. */
+ * or unknown handset (30003, 30005) is not among them, since it may only be switched off. */
 static const int errors_of_message[] = {
 	21211, /* the number is invalid */
 	21214, /* the number cannot be reached */
@@ -21,7 +21,6 @@ static const int errors_of_message[] = {
 	21614, /* the number is no mobile number */
 	21617, /* the text is too long */
 	30004, /* the recipient blocks the message */
-	30005, /* the handset is unknown */
 	30006, /* the number is a landline */
 	30007, /* a carrier has filtered the text */
 };

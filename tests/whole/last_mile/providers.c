@@ -109,15 +109,21 @@ struct response providers_take_request(const struct world *w, const char *path, 
 
 /* ---- mail */
 
-/* The first part of a mail is its plain text, in lines of base64. */
+/* The first part of a mail is its plain text, in base64 or quoted-printable. */
 struct response providers_take_mail(const struct world *w, const char *address, const char *mail)
 {
 	const char *part = strstr(mail, "Content-Type: text/plain");
 	char *text = mem_alloc(strlen(mail)), *end = text;
 
 	ensure(part);
-	for (const char *line = strstr(part, "\r\n\r\n") + 4; *line != '-';
-		line = strchr(line, '\n') + 1) {
+	const char *body = strstr(part, "\r\n\r\n") + 4, *boundary = strstr(body, "--=_");
+	bool is_base64 = memmem(part, (size_t)(body - part), "base64", 6);
+	for (const char *c = body; !is_base64 && c < boundary; c += *c == '=' ? 3 : 1)
+		if (*c != '=')
+			*end++ = *c;
+		else if (c[1] != '\r')
+			*end++ = (char)strtol((char[]){c[1], c[2], '\0'}, NULL, 16);
+	for (const char *line = body; is_base64 && line < boundary; line = strchr(line, '\n') + 1) {
 		int n = EVP_DecodeBlock((unsigned char *)end, (const unsigned char *)line,
 			(int)strcspn(line, "\r"));
 		ensure(n >= 0);
