@@ -24,12 +24,12 @@ struct acknowledgement {
 	struct acknowledge_request request; /* with copies of its texts */
 	char *by, *comment, *passed_on_by;
 	enum phase phase;
-	size_t next;           /* within the phase */
-	struct id_list chosen; /* named or selected */
-	struct id_list open;   /* all open alerts at the beginning of the phase */
-	json_t *causes;        /* an object with the keys of the chosen alerts */
-	json_t *covers;        /* for causes_cover() */
-	size_t n;              /* alerts that it has acknowledged or passed on */
+	size_t next;            /* within the phase */
+	struct id_list chosen;  /* named or selected */
+	struct id_list open;    /* all open alerts at the beginning of the phase */
+	json_t *causes;         /* an object with the keys of the chosen alerts */
+	json_t *claim, *covers; /* for causes_cover() */
+	size_t n;               /* alerts that it has acknowledged or passed on */
 	struct task task;
 	struct timer pause; /* while the store is behind */
 	struct acknowledgement *prev, *next_job;
@@ -51,6 +51,7 @@ static void job_free(struct acknowledgement *job)
 	DL_DELETE2(job->alerts->acknowledgements, job, prev, next_job);
 	json_decref(job->request.alerts);
 	json_decref(job->causes);
+	json_decref(job->claim);
 	json_decref(job->covers);
 	free(job->chosen.item);
 	free(job->open.item);
@@ -69,7 +70,7 @@ static void cover(struct acknowledgement *job, const struct open_alert *alert)
 	for (int type = 0; type < CAUSE_TYPES; type++)
 		if (c.key[type])
 			json_object_set_new_nocheck(job->causes, c.key[type], json_true());
-	causes_cover(job->alerts, alert, &c, job->by, job->covers);
+	causes_cover(job->alerts, alert, &c, job->claim, job->covers);
 	causes_clear(&c);
 }
 
@@ -81,7 +82,7 @@ static bool has_same_cause(const struct acknowledgement *job, const struct open_
 	for (int type = 0; type < CAUSE_TYPES; type++)
 		same |= c.key[type] && json_object_get(job->causes, c.key[type]);
 	causes_clear(&c);
-	return same;
+	return same && causes_is_claimed(job->alerts, alert, job->claim);
 }
 
 /* An alert that has no room for the comment is acknowledged without it. */
@@ -107,8 +108,12 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 
 	switch (job->phase) {
 	case PHASE_NAMES:
+		add_id(&job->chosen, &alert->doc.id);
+		if (r->causes && r->only_own)
+			causes_extend_claim(job->alerts, alert, job->claim);
+		break;
 	case PHASE_SELECT:
-		if (job->phase == PHASE_NAMES || (r->selects && r->selects(r->arg, &alert->doc)))
+		if (r->selects && r->selects(r->arg, &alert->doc))
 			add_id(&job->chosen, &alert->doc.id);
 		break;
 	case PHASE_COVER:
@@ -218,6 +223,8 @@ struct acknowledgement *acknowledge_start(
 	json_incref(job->request.alerts);
 	job->causes = json_object();
 	job->covers = json_object();
+	job->claim = json_pack("{s:s, s:o*}", "by", job->by, "recipients",
+		request->only_own ? json_object() : NULL);
 	DL_APPEND2(a->acknowledgements, job, prev, next_job);
 	timer_init(&job->pause, loop, resume, job);
 	resume(job);

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #define COVER_LINK "cover"
+#define CLAIMS_MAX 16 /* of one cover */
 
 /* ---- the causes of an alert */
 
@@ -79,6 +80,70 @@ void causes_clear(struct causes *c)
 		free(c->key[type]);
 }
 
+/* ---- claims */
+
+/* Whether ONE has been woken, or is among the first whom its route is going to wake. Unless WAKES: the same for being informed. */
+static bool is_current(
+	const struct planner_history *h, const struct planner_recipient *one, bool wakes)
+{
+	int64_t wall_ms = wakes ? one->wakes_wall_ms : one->at_wall_ms;
+
+	for (size_t i = 0; i < h->n_recipients && wall_ms > h->run_wall_ms; i++) {
+		const struct planner_recipient *other = &h->recipients[i];
+		int64_t other_wall_ms = wakes ? other->wakes_wall_ms : other->at_wall_ms;
+		if (other_wall_ms != 0 && other_wall_ms < wall_ms &&
+			text_same(other->route, one->route))
+			return false;
+	}
+	return wall_ms != 0;
+}
+
+/* Somebody who is yet to be woken may also be the first person of another team, so she counts only for this route. */
+static char *name_planned(const struct planner_recipient *one)
+{
+	return mem_printf("%s\n%s", one->channel, one->route ? one->route : "");
+}
+
+void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_t *claim)
+{
+	struct planner_history h;
+
+	alert_plan_ahead(a, alert, 0, &h);
+	for (size_t i = 0; i < h.n_recipients; i++) {
+		const struct planner_recipient *one = &h.recipients[i];
+		char *name = one->notified && !one->unwoken ? mem_strdup(one->channel)
+							    : name_planned(one);
+		if (is_current(&h, one, one->wakes_wall_ms != 0))
+			json_object_set_new(
+				json_object_get(claim, "recipients"), name, json_true());
+		free(name);
+	}
+	routing_clear_history(&h);
+}
+
+bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const json_t *claim)
+{
+	const json_t *names = json_object_get(claim, "recipients");
+	struct planner_history h;
+	bool wakes = false;
+
+	if (!names)
+		return true;
+	alert_plan_ahead(a, alert, 0, &h);
+	for (size_t i = 0; i < h.n_recipients; i++)
+		wakes |= h.recipients[i].wakes_wall_ms != 0;
+	bool claimed = h.n_recipients > 0;
+	for (size_t i = 0; i < h.n_recipients && claimed; i++) {
+		const struct planner_recipient *one = &h.recipients[i];
+		char *planned = name_planned(one);
+		claimed = !is_current(&h, one, wakes) || json_object_get(names, one->channel) ||
+			  json_object_get(names, planned);
+		free(planned);
+	}
+	routing_clear_history(&h);
+	return claimed;
+}
+
 /* ---- covers. A cause has one for each severity, so that the acknowledgement of a warning does not replace that of an outage. */
 
 static struct links *links_of(const struct alerts *a)
@@ -99,9 +164,12 @@ static char *name_cover(const char *key, int severity)
 	return mem_printf("%s\n%s", key, severity_names[severity]);
 }
 
-static json_t *details_of(const char *by)
+/* Several teams may acknowledge one cause, so a cover is a chain of claims, the newest first. NULL: no earlier one is in effect. */
+static json_t *earlier_claim(const json_t *claim)
 {
-	return json_pack("{s:s}", "by", by);
+	json_t *earlier = json_object_get(claim, "earlier");
+
+	return value_int(earlier, "until", 0) > clock_wall_ms() ? earlier : NULL;
 }
 
 /* Covers have a quota of their own, so that they do not use up that of the links in messages. The caller frees its name. */
@@ -121,13 +189,18 @@ static bool has_covers(const struct alerts *a, const struct alert *doc)
 	return has_any;
 }
 
-static void put_cover(struct alerts *a, const struct alert *doc, const char *name, const char *by)
+static void put_cover(struct alerts *a, const struct alert *doc, const char *name, json_t *claim)
 {
 	struct store_batch *b = store_batch_new(a->store);
 	char *owner = owner_of(doc);
-	json_t *details = details_of(by);
+	json_t *details = json_copy(claim), *last = details;
 	const struct link_use use = {COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
 
+	json_object_set_new(details, "until", json_integer(use.until_wall_ms));
+	json_object_set_new(details, "earlier", links_find(links_of(a), COVER_LINK, name));
+	for (int n = 1; n < CLAIMS_MAX && earlier_claim(last); n++)
+		last = earlier_claim(last);
+	json_object_del(last, "earlier");
 	links_remove_secret(links_of(a), b, name);
 	if (links_count(links_of(a), owner) < LINKS_PER_OWNER_MAX)
 		links_note(links_of(a), b, &use, name);
@@ -138,34 +211,37 @@ static void put_cover(struct alerts *a, const struct alert *doc, const char *nam
 
 /* A monitor that is down suppresses the alerts of its children, so its own outage needs no cover. */
 void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
-	const char *by, json_t *seen)
+	json_t *claim, json_t *seen)
 {
 	for (int type = 0; type < CAUSE_TYPES && links_of(a); type++) {
 		if (!c->key[type] || (type == CAUSE_BY_PARENT && c->is_own_parent))
 			continue;
 		char *name = name_cover(c->key[type], (int)severity_of(alert));
 		if (!json_object_get(seen, name))
-			put_cover(a, &alert->doc, name, by);
+			put_cover(a, &alert->doc, name, claim);
 		json_object_set_new_nocheck(seen, name, json_true());
 		free(name);
 	}
 }
 
-static char *find_cover(const struct links *links, const char *key, enum severity least)
+static char *find_cover(struct alerts *a, const struct open_alert *alert, const char *key)
 {
 	char *by = NULL;
 
-	for (int severity = SEVERITY_CRITICAL; !by && severity >= (int)least; severity--) {
+	for (int severity = SEVERITY_CRITICAL; !by && severity >= (int)severity_of(alert);
+		severity--) {
 		char *name = name_cover(key, severity);
-		json_t *details = links_find(links, COVER_LINK, name);
-		by = mem_strdup(value_text(details, "by", NULL));
+		json_t *details = links_find(links_of(a), COVER_LINK, name), *claim = details;
+		while (claim && !causes_is_claimed(a, alert, claim))
+			claim = earlier_claim(claim);
+		by = mem_strdup(value_text(claim, "by", NULL));
 		json_decref(details);
 		free(name);
 	}
 	return by;
 }
 
-char *causes_covered_by(const struct alerts *a, const struct open_alert *alert)
+char *causes_covered_by(struct alerts *a, const struct open_alert *alert)
 {
 	char *by = NULL;
 
@@ -174,7 +250,7 @@ char *causes_covered_by(const struct alerts *a, const struct open_alert *alert)
 	struct causes c = causes_of(a, alert);
 	for (int type = 0; type < CAUSE_TYPES && !by; type++)
 		if (c.key[type])
-			by = find_cover(links_of(a), c.key[type], severity_of(alert));
+			by = find_cover(a, alert, c.key[type]);
 	causes_clear(&c);
 	return by;
 }
@@ -201,9 +277,13 @@ void causes_forget_person(struct alerts *a, const char *by)
 	if (!links_of(a))
 		return;
 	struct store_batch *b = store_batch_new(a->store);
-	json_t *details = details_of(by);
+	json_t *covers = links_all(links_of(a), COVER_LINK), *details;
+	size_t i;
 
-	links_remove(links_of(a), b, COVER_LINK, details);
-	json_decref(details);
+	json_array_foreach (covers, i, details)
+		for (const json_t *claim = details; claim; claim = earlier_claim(claim))
+			if (text_same(value_text(claim, "by", NULL), by))
+				links_remove(links_of(a), b, COVER_LINK, details);
+	json_decref(covers);
 	store_submit_later(a->store, b);
 }

@@ -21,12 +21,20 @@ struct causes {
 struct causes causes_of(const struct alerts *a, const struct open_alert *alert);
 void causes_clear(struct causes *c);
 
-/* Covers the causes C of ALERT in the name of BY. SEEN is an object that the caller keeps for one acknowledgement, so that each
+/*
+ * A claim, {by, recipients: {NAME: true}}, says which alerts of a cause a person acknowledges: those whose current step wakes only
+ * these recipients. An alert that wakes nobody must inform only these. Without `recipients`, she acknowledges all.
+ */
+bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const json_t *claim);
+/* Adds the recipients of ALERT, up to its current step. */
+void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_t *claim);
+
+/* Covers the causes C of ALERT with CLAIM. SEEN is an object that the caller keeps for one acknowledgement, so that each
  * cover is stored once. */
 void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
-	const char *by, json_t *seen);
+	json_t *claim, json_t *seen);
 /* The name in which ALERT is covered, which the caller frees; NULL: it is not covered. */
-char *causes_covered_by(const struct alerts *a, const struct open_alert *alert);
+char *causes_covered_by(struct alerts *a, const struct open_alert *alert);
 /* Ends the covers of the causes of ALERT. */
 void causes_uncover(struct alerts *a, const struct open_alert *alert);
 /* Ends the covers in the name of BY. */

@@ -6,9 +6,11 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* Twilio waits for 15 s. A large outage or an absent database may take longer, and the work then goes on after the response. */
 #define RESPONSE_MAX_MS 3000
@@ -79,10 +81,30 @@ static void done_cb(void *arg, const struct acknowledge_result *result UNUSED)
 	respond_when_stored(call);
 }
 
+/* The person whose phone was called. Other channels know only a number. */
+static const char *name_person(const struct call *call)
+{
+	const char *channel = call->reaction.channel,
+		   *slash = channel ? strchr(channel, '/') : NULL;
+
+	if (!slash)
+		return call->reaction.by;
+	char *organization = mem_strndup(channel, (size_t)(slash - channel));
+	const struct receivers *rc =
+		registry_receivers(call->r->coordinator->registry, organization);
+	const struct receiver_person *people = rc ? rc->people.item : NULL;
+
+	free(organization);
+	for (size_t i = 0; people && i < rc->people.n; i++)
+		if (way_of(slash + 1, people[i].name))
+			return people[i].name;
+	return call->reaction.by;
+}
+
 /* An alert that has closed meanwhile needs nothing any more. */
 static void request_action(struct call *call)
 {
-	const struct alert_act act = {.verb = VERB_REQUEST_ACTION, .by = call->reaction.by};
+	const struct alert_act act = {.verb = VERB_REQUEST_ACTION, .by = name_person(call)};
 	const char *alert = json_string_value(json_array_get(call->reaction.alerts, 0));
 	char why[ALERT_WHY_SIZE];
 
@@ -98,7 +120,8 @@ static void act_on_alerts(struct call *call)
 	const struct acknowledge_request request = {.alerts = reaction->alerts,
 		.causes = reaction->act == CALLBACK_ACKNOWLEDGE,
 		.passed_on_by = reaction->act == CALLBACK_PASS_ON ? reaction->channel : NULL,
-		.by = reaction->by,
+		.only_own = true,
+		.by = name_person(call),
 		.done = done_cb,
 		.arg = call};
 

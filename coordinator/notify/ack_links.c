@@ -89,6 +89,21 @@ static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 
 /* ---- the link */
 
+/* The button for the causes also covers the alerts that a long digest only counts. */
+static void permit_causes(const struct delivery_queue *queue, json_t *details)
+{
+	json_t *counted = json_array();
+	for (size_t i = 0; queue->bundle && i < queue->bundle->n; i++) {
+		const struct content *newest = due_newest(queue->bundle->queue[i])->content;
+		if (newest->facts.case_id[0] && !newest->settled)
+			json_array_append_new(counted, json_string(newest->facts.case_id));
+	}
+	if (json_array_size(counted) > json_array_size(json_object_get(details, "cases")))
+		json_object_set(details, "counted", counted);
+	json_object_set_new(details, "causes", json_true());
+	json_decref(counted);
+}
+
 /* DETAILS say what the link may acknowledge. Whoever uses it does that in the name of the channel. */
 static char *make_link(
 	const struct channel *c, struct store_batch *b, json_t *details, bool customer)
@@ -116,7 +131,7 @@ void ack_link_add(struct delivery_queue *queue, struct store_batch *b)
 	bool customer = is_for_customers(&c->conf->to);
 	json_t *details = *link ? NULL : choose_alerts(queue, customer);
 	if (details && !customer)
-		json_object_set_new(details, "causes", json_true());
+		permit_causes(queue, details);
 	if (details)
 		*link = make_link(c, b, details, customer || channel_view_is_limited(c));
 	json_decref(details);

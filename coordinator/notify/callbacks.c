@@ -95,10 +95,12 @@ static struct call_offer offer_of(const void *arg)
 	bool is_last = false;
 	size_t i;
 
+	offer.outdated = planner->needs && offer.alerts > 0 && offer.alerts < SAMPLE_MAX;
 	json_array_foreach (cases, i, one) {
 		const char *case_id = value_text(one, "", "");
 		if (!planner->needs || !planner->needs(planner->arg, case_id, s->channel))
 			continue;
+		offer.outdated = false;
 		offer.next_step = planner->has_next_step(planner->arg, case_id, s->channel);
 		is_last |= !offer.next_step;
 		offer.action = offer.alerts == 1 && has_action(s->notify, case_id);
@@ -259,7 +261,8 @@ static enum callback_verdict ask_stored(
 {
 	json_t *record = n->links ? links_find(n->links, CALL_LINK, callback->secret) : NULL;
 	const struct resumed_call *call = resume(n, record, 0);
-	const struct call_subject s = {n, value_text(record, "channel", ""), NULL, record};
+	const struct channel *c = channel_find(n, value_text(record, "channel", ""));
+	const struct call_subject s = {n, c ? c->name : "", NULL, record};
 	enum callback_verdict verdict =
 		call ? ask(call->type, call->delivery, &s, *callback, out) : CALLBACK_UNKNOWN;
 

@@ -337,6 +337,20 @@ static void close_unconfigured(struct channel *c)
 	channel_report_trouble(c);
 }
 
+/* Handing its messages over would repeat a call that is under way, so such a channel takes its new name instead. */
+static struct channel *rename_or_create(struct notify *n, const struct channel_conf *conf)
+{
+	for (struct channel *c = n->channels; c; c = c->next) {
+		if (c->conf || c->throttle.in_flight == 0 || !c->type->answer ||
+			!strings_have(&conf->formerly, c->name))
+			continue;
+		channel_set_trouble(c, NULL); /* the incident is known by the old name */
+		mem_set(&c->name, conf->name);
+		return c;
+	}
+	return channel_new(n, conf->name);
+}
+
 /* All channels are made before the first one is opened. If one cannot be opened, the others get a message about it. */
 void notify_configure_for(struct notify *n, const char *organization,
 	const struct channel_conf *channels, size_t count)
@@ -347,7 +361,7 @@ void notify_configure_for(struct notify *n, const char *organization,
 	for (size_t i = 0; i < count; i++) {
 		struct channel *c = find_named(n, channels[i].name);
 		if (!c)
-			c = channel_new(n, channels[i].name);
+			c = rename_or_create(n, &channels[i]);
 		c->conf = &channels[i];
 	}
 	for (struct channel *c = n->channels; c; c = c->next)

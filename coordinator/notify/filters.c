@@ -4,6 +4,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/notify/channel_view.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -39,6 +40,11 @@ static bool takes(const struct channel_conf *conf, const char *kind, const char 
 
 bool channel_hears(const struct channel *c, const struct alert_event *message)
 {
+	const char *slash = strchr(c->name, '/'), *by = message->alert.acknowledged.by;
+	/* Nobody needs an SMS about her own acknowledgement. */
+	if (message->type == EVENT_ACKNOWLEDGED && slash && by &&
+		way_of(slash + 1, by) == &person_ways[WAY_SMS])
+		return false;
 	if (channel_view_is_limited(c) && audience_is_comment(message))
 		return false;
 	return !c->conf || !c->type || !c->type->hears ||

@@ -194,6 +194,7 @@ void notify_each_channel(const struct notify *notify,
 /* The actions that the phone's keys offer during a call. */
 struct call_offer {
 	size_t alerts;  /* that the call is about; a large number is capped */
+	bool outdated;  /* none of them needs the person any more */
 	bool next_step; /* of their escalation reaches somebody else */
 	bool action;    /* a program gets the request for an action */
 };

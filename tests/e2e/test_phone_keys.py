@@ -82,6 +82,48 @@ def test_phone_one_cause(lab: Lab) -> None:
     wait_for(lambda: any("monitors" in d.json["text"] for d in people.chat.deliveries), "the chat to be informed of the other alerts", 60)
 
 
+@needs(seconds=25)
+def test_phone_two_teams(lab: Lab) -> None:
+    """Two teams share a server, and key 1 covers only the person's own alerts. A call outlasts a rename, and says if it is outdated."""
+    people = OnCall(lab, after="1h")
+    c = people.c
+    senders = c.api.must("GET", "/api/v1/receivers/default")["senders"]
+
+    def configure(ana: dict[str, Any]) -> None:
+        c.api.must("PUT", "/api/v1/receivers/default", {
+            "senders": senders, "people": [{**ana, "phone": ANA}, {"name": "ben", "phone": BEN}],
+            "routes": [{"name": team, "services": [team], "to": [to]} for team, to in (("blog", ana["name"]), ("shop", "ben"))]})
+
+    def fail_in(service: str, name: str) -> None:
+        lab.monitor(c, name, "tcp", f"127.0.0.2:{free_port()}", service=service)
+
+    def taken() -> dict[str, str | None]:
+        return {a["monitor"]["name"]: a.get("acknowledged_by") for a in c.alerts(kind="down")}
+
+    configure({"name": "ana"})
+    fail_in("blog", "staging")
+    fail_in("shop", "cart")
+    calls = {call.fields["To"]: call for call in (people.ringing.get(timeout=90) for _ in range(2))}
+    configure({"name": "anna", "formerly": ["ana"]})
+    calls[ANA].answer()
+    check("is being handled" not in calls[ANA].heard[0], f"Anna's call: {calls[ANA].heard}")
+    calls[ANA].press("1")
+    calls[ANA].end()
+    fail_in("shop", "search")
+    wait_for(lambda: "search" in taken(), "the later alert of the shop", 60)
+    equal(taken(), {"staging": "anna", "cart": None, "search": None}, "the alerts after her key")
+
+    lab.cli(c, "alert", "ack", "--monitor", "cart")
+    calls[BEN].answer()
+    check("is being handled" in calls[BEN].heard[0], f"Ben's call: {calls[BEN].heard}")
+    calls[BEN].press("1")
+    calls[BEN].end()
+    fail_in("blog", "feed")
+    fail_in("shop", "pay")
+    wait_for(lambda: [taken().get(name) for name in ("search", "feed", "pay")] == ["ben", "anna", "ben"], "both covers to apply", 60)
+    equal(sorted(people.called()), [ANA, BEN], "the calls")
+
+
 @needs(seconds=15)
 def test_phone_pass_on(lab: Lab) -> None:
     """Key 2 makes the next step due, and ends her calls. Only keys that do something are offered."""

@@ -133,6 +133,7 @@ static void keys_do_what_the_menu_offers(void **state UNUSED)
 			fail_msg("row %zu", i);
 		char *menu = phone_menu(
 			&presses[i].offer, presses[i].has_next_number, NOTIFICATION_ENGLISH);
+		assert_int_equal(strstr(menu, "acknowledge") != NULL, presses[i].offer.alerts > 0);
 		for (const char *key = "129"; *key; key++)
 			assert_int_equal(
 				strchr(menu, *key) != NULL, strchr(presses[i].menu, *key) != NULL);

@@ -187,10 +187,12 @@ static void causes_done_cb(void *arg, const struct acknowledge_result *result UN
 static void acknowledge_causes(struct api_request *r)
 {
 	struct visit *visit = r->context;
-	json_t *cases = json_object_get(visit->details, "cases");
+	json_t *counted = json_object_get(visit->details, "counted"),
+	       *cases = counted ? counted : json_object_get(visit->details, "cases");
 	const struct acknowledge_request request = {
 		.alerts = cases ? json_incref(cases) : json_pack("[s]", subject_of(r)),
 		.causes = true,
+		.only_own = true,
 		.by = value_text(visit->details, "by", "?"),
 		.progress = progress_cb,
 		.done = causes_done_cb,

@@ -392,11 +392,14 @@ static char *say(const struct delivery *d, enum phone_phrase phrase, const struc
 	char *menu = phone_has_menu(phrase) && !d->test
 			     ? phone_menu(offer, has_next_number(d), language)
 			     : NULL;
+	char *alert = mem_printf(
+		"%s%s", offer->outdated ? phone_phrases[PHONE_OUTDATED][language] : "", d->text);
 	const struct twilio_speech speech = {.language = phone_languages[language],
-		.text = phrase == PHONE_ALERT ? d->text : phone_phrases[phrase][language],
+		.text = phrase == PHONE_ALERT ? alert : phone_phrases[phrase][language],
 		.menu = menu,
 		.url = url};
 	char *out = twilio_say(&speech);
+	free(alert);
 	free(menu);
 	return out;
 }

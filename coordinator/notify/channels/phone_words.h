@@ -7,9 +7,11 @@
 #include "coordinator/notify/notify.h"
 
 enum phone_phrase {
-	PHONE_ALERT,   /* the alert itself */
-	PHONE_KEY_ONE, /* the parts of the menu */
+	PHONE_ALERT,    /* the alert itself */
+	PHONE_OUTDATED, /* precedes it */
+	PHONE_KEY_ONE,  /* the parts of the menu */
 	PHONE_KEY_ONE_ALL,
+	PHONE_KEY_ONE_NO_ALERT,
 	PHONE_KEY_TWO,
 	PHONE_KEY_NINE,
 	PHONE_THANKS,

@@ -70,7 +70,8 @@ struct line {
 struct cover {
 	int at_s, monitor;
 	unsigned reasons;
-	bool down, sure; /* sure: the alert was still what the call said */
+	bool down, sure;                      /* sure: the alert was still what the call said */
+	unsigned surely_woken, perhaps_woken; /* the people up to its current step */
 };
 
 struct incident {

@@ -21,6 +21,11 @@ static void judge_text(struct court *c, enum way way, const char *text)
 		court_require(c, LAW_SPARED,
 			!(named & ~BIT(WIKI)) && !strstr(text, "yuki") && !strstr(text, "ken."),
 			"the customer learns of the operator's monitors or people");
+	if (way_medium(way) == BY_SMS)
+		court_require(c, LAW_SPARED,
+			!strstr(text,
+				way_person(way) ? "Acknowledged by ken:" : "Acknowledged by yuki:"),
+			"%s reports the person's own key press", way_names[way]);
 	/* As soon as a provider accepts one of the messages that have failed, all of them are sent. */
 	if (!line->repeats && c->now_s > line->failed_s + SLACK_S)
 		court_require(c, LAW_SPARED,

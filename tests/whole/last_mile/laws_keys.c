@@ -13,6 +13,24 @@ static bool has_one_bit(unsigned set)
 	return (set & (set - 1)) == 0;
 }
 
+/* The people whom the alert of MONITOR has woken, or whom its current step wakes, surely or perhaps. */
+static unsigned woken_by(const struct court *c, int monitor, bool surely)
+{
+	const struct trouble *t = &c->trouble[monitor];
+	bool near_handover =
+		t->opened_s <= HANDOVER_S + SLACK_S && c->now_s + REGIONAL_DELAY_S >= HANDOVER_S;
+	unsigned people = 0;
+
+	for (int person = 0; person < 2; person++) {
+		enum way way = way_of(person, BY_PHONE);
+		if (needs_step(c, monitor, way, surely) ||
+			(!surely && (near_handover || person == needs_on_call(c) ||
+					    t->tie[way].needed_s >= t->opened_s)))
+			people |= BIT(person);
+	}
+	return people;
+}
+
 /* A cause is an address and a reason within one organization. An alert whose reason has changed may have either cause. */
 static bool covers(const struct court *c, const struct cover *cover, int monitor, bool surely)
 {
@@ -22,6 +40,9 @@ static bool covers(const struct court *c, const struct cover *cover, int monitor
 	if (last_mile_server(monitor) != last_mile_server(cover->monitor) ||
 		last_mile_is_customers(&c->world, monitor) !=
 			last_mile_is_customers(&c->world, cover->monitor))
+		return false;
+	/* An alert that wakes somebody else is not hers. */
+	if (woken_by(c, monitor, !surely) & ~(surely ? cover->surely_woken : cover->perhaps_woken))
 		return false;
 	/* The recovery of an alert on the same server may have ended the cover, and that of the named one has. */
 	for (int m = 0; m < MONITORS && after_s > 0; m++) {
@@ -48,6 +69,10 @@ static void expect_acknowledgement(struct court *c, struct trouble *t)
 
 static void press_1(struct court *c, const struct line *line)
 {
+	unsigned woken = 0;
+
+	for (int m = 0; m < MONITORS; m++)
+		woken |= line->named & BIT(m) ? woken_by(c, m, false) : 0;
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		if (!(line->named & BIT(m)))
@@ -55,7 +80,8 @@ static void press_1(struct court *c, const struct line *line)
 		ensure(c->n_covers < COVERS_MAX);
 		struct cover *cover = &c->cover[c->n_covers++];
 		*cover = (struct cover){c->now_s, m, t->reasons, t->down,
-			t->open && !t->acknowledged && t->worse_s <= line->placed_s};
+			t->open && !t->acknowledged && t->worse_s <= line->placed_s,
+			woken_by(c, m, true), woken};
 		if (cover->sure)
 			expect_acknowledgement(c, t);
 		for (int other = 0; other < MONITORS; other++)
@@ -171,8 +197,10 @@ static void take_answer(struct court *c, enum way way, const char *text)
 	line->answered = true;
 	line->named = reading_monitors(text);
 	if (reading_is_about_channel(text)) {
+		court_require(c, LAW_OBEYED, line->named || !strstr(text, "to acknowledge"),
+			"%s is offered an acknowledgement without an alert", way_names[way]);
 		for (int m = 0; m < MONITORS; m++)
-			if (line->named & BIT(m))
+			if (line->named & BIT(m) && strstr(text, "to acknowledge"))
 				c->trouble[m].ack_may_s = c->now_s;
 		line->about &= line->named;
 		line->named = 0;
