@@ -8,11 +8,11 @@
 #include "coordinator/incidents.h"
 #include "proto/base/text.h"
 
-#define WAKE_MS (2 * MINUTE_MS)
+#define WAKE_MS (14 * SECOND_MS)
 #define GONE    "HTTP/1.1 410 Gone\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
 #define BROKEN  "HTTP/1.1 500 Error\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
 /* The keys of a channel. The last one gets the URL of the mock. */
-#define NTFY "\"digest\":\"0s\",\"ntfy\""
+#define NTFY "\"ntfy\""
 #define PUSHOVER(more)                                                                             \
 	"\"format\":\"pushover\",\"body\":{\"token\":\"t\",\"user\":\"u\"" more "},\"webhook\""
 #define PAGER   "\"pagerduty\":\"01234567890123456789012345678901\",\"events_url\""
@@ -76,8 +76,8 @@ static void open_world(int64_t wake_after_ms)
 static void add_channel(const char *keys, const char *kind)
 {
 	struct problems p = {0};
-	char *all = mem_printf("\"name\":\"c%zu\",%s:\"%s\"%s%s%s", w.n, keys, w.s->url[0],
-		kind ? ",\"kinds\":[\"" : "", kind ? kind : "", kind ? "\"]" : "");
+	char *all = mem_printf("\"name\":\"c%zu\",\"digest\":\"0s\",%s:\"%s\"%s%s%s", w.n, keys,
+		w.s->url[0], kind ? ",\"kinds\":[\"" : "", kind ? kind : "", kind ? "\"]" : "");
 
 	if (channel_decode(all, &w.conf[w.n++], &p) == -1)
 		fail_msg("%s: %s", all, p.item[0].message);
@@ -103,7 +103,7 @@ static void pass_time(void)
 	for (int step = 0; step < 3; step++) {
 		while (alerts_review(w.c.alerts, clock_wall_ms()))
 			continue;
-		test_advance(w.c.loop, 33 * SECOND_MS);
+		test_advance(w.c.loop, 4 * SECOND_MS);
 	}
 	strncat(w.heard, "| ", sizeof(w.heard) - strlen(w.heard) - 1);
 }
@@ -146,7 +146,7 @@ static void play(enum alert_kind kind, enum severity severity, const char *expec
 static const struct push {
 	const char *keys, *with_wait, *critical, *warning;
 } pushes[] = {
-	{"\"ntfy\"", "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | "},
+	{NTFY, "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | "},
 	{"\"telegram\":\"1:a\",\"to\":\"1\",\"api_url\"", "off | on | off | ", "on | | off | ",
 		"off | | off | "},
 	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "0 | | -1 | "},
@@ -208,6 +208,7 @@ static void what_is_queued_for_a_closed_alert_is_silent(void **state UNUSED)
 	w.is_offline = true;
 	play(ALERT_DOWN, SEVERITY_CRITICAL, "| | | ");
 	w.is_offline = false;
+	test_advance(w.c.loop, MINUTE_MS);
 	pass_time();
 	assert_string_equal(w.heard, "| | | 2 2 2 | ");
 	close_world();
