@@ -25,6 +25,7 @@
 #include "coordinator/notify/direct.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
+#include "coordinator/verdicts/drain.h"
 #include "coordinator/verdicts/label.h"
 #include "coordinator/verdicts/places.h"
 #include "coordinator/verdicts/compact_result.h"
@@ -76,6 +77,10 @@ enum waking_status verdicts_prospect(
 	struct verdicts *v UNUSED, const struct monitor *m UNUSED, json_t *out UNUSED)
 {
 	return WAKING_NO_OUTAGE;
+}
+
+void drain_add_losses(struct verdicts *v UNUSED, uint32_t key UNUSED, json_t *out UNUSED)
+{
 }
 
 json_t *verdicts_results(struct verdicts *v UNUSED, const struct id *monitor UNUSED)

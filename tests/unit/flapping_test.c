@@ -185,10 +185,10 @@ static void test_flapping_after_a_long_hold(void **state)
 	int64_t last_ms = k.now_ms;
 	k.w->held = true;
 	kit_tick(&k, k.now_ms + 700000);
-	k.w->held = false;
 	kit_all(&k, 0, "UUU");
+	k.w->held = false;
 	assert_int_equal(watch_changes(k.w, k.now_ms), 0);
-	k.next_ms = watch_tick(k.w, k.now_ms += 45000, &k.actions);
+	k.next_ms = watch_tick(k.w, k.now_ms, &k.actions);
 	assert_int_equal(k.actions.n, 2);
 	assert_int_equal(k.actions.item[1].type, WATCH_OPEN);
 	assert_int_equal(k.actions.item[1].kind, ALERT_FLAPPING);
