@@ -23,6 +23,7 @@
 #include "coordinator/fleet/trial.h"
 #include "coordinator/jobs/jobs.h"
 #include "coordinator/notify/direct.h"
+#include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "coordinator/verdicts/drain.h"
@@ -305,6 +306,11 @@ void notify_each_operator_channel(const struct notify *n UNUSED, const char *org
 uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
 {
 	return 0;
+}
+
+json_t *unknown_organizations_list(const struct notify *notify UNUSED)
+{
+	return json_array();
 }
 
 uint64_t notify_revision(const struct notify *n UNUSED)
