@@ -181,6 +181,7 @@ void alert_event_decode(const json_t *message, struct alert_event *out)
 	*out = (struct alert_event){.type = name_index(event_type_names, type, EVENT_UNKNOWN),
 		.topic = event_topic_of(type),
 		.mass_flip = json_object_get(message, "mass_flip"),
+		.incident = json_object_get(message, "incident"),
 		.lapsed = member_is_true(message, "acknowledgement_lapsed"),
 		.brief = member_is_true(message, "brief"),
 		.wakes = member_is_true(message, EVENT_WAKES_MEMBER),
@@ -203,10 +204,11 @@ void alert_event_clear(struct alert_event *e)
 char *alert_event_text(const struct alert_event *e, const char *data)
 {
 	char at[TIME_TEXT_SIZE], *flip = e->mass_flip ? wire_tree(e->mass_flip) : NULL;
+	char *incident = e->incident ? wire_tree(e->incident) : NULL;
 	const char *const parts[] = {"{\"type\":\"", event_type_names[e->type],
 		"\",\"timestamp\":\"", time_format(e->wall_ms, at), "\",\"data\":", data,
-		flip ? ",\"mass_flip\":" : "", flip ? flip : "",
-		e->lapsed ? ",\"acknowledgement_lapsed\":true" : "",
+		flip ? ",\"mass_flip\":" : "", flip ? flip : "", incident ? ",\"incident\":" : "",
+		incident ? incident : "", e->lapsed ? ",\"acknowledgement_lapsed\":true" : "",
 		e->brief ? ",\"brief\":true" : "",
 		e->wakes ? ",\"" EVENT_WAKES_MEMBER "\":true" : "",
 		e->quiet ? ",\"" EVENT_WAKES_MEMBER "\":false" : "", "}"};
@@ -218,5 +220,6 @@ char *alert_event_text(const struct alert_event *e, const char *data)
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		end = stpcpy(end, parts[i]);
 	free(flip);
+	free(incident);
 	return text;
 }

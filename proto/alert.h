@@ -151,8 +151,10 @@ struct alert_event {
 	struct alert alert;      /* the data of TOPIC_ALERT; otherwise nothing is set in it */
 	const json_t *data;      /* borrowed: the data of other topics */
 	const json_t *mass_flip; /* borrowed: the mass flip that has held it back; NULL: none */
-	bool lapsed;             /* it ends an acknowledgement */
-	bool brief;              /* a closing whose recipient has not received the opening */
+	/* Borrowed: the incident that the alert shares on a pager, as its "key" and its numbers of "open" and "acknowledged" alerts. NULL: none. */
+	const json_t *incident;
+	bool lapsed; /* it ends an acknowledgement */
+	bool brief;  /* a closing whose recipient has not received the opening */
 	/* It is marked as a message that wakes its recipient, or as one that does not, whatever its type. */
 	bool wakes, quiet;
 };

@@ -114,6 +114,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);
 
+	mem_set(&alert->host, NULL);
 	alert->got_worse &= alert->history && alert->history->withheld;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);
@@ -266,6 +267,7 @@ void alert_free_open(struct alerts *a, struct open_alert *alert)
 	a->n_unreached -= alert->unreached;
 	alert_clear(&alert->doc);
 	free(alert->history);
+	free(alert->host);
 	free(alert);
 }
 

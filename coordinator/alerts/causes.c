@@ -74,6 +74,19 @@ struct causes causes_of(const struct alerts *a, const struct open_alert *alert)
 	return c;
 }
 
+const char *causes_host(const struct alerts *a, struct open_alert *alert)
+{
+	if (alert->host)
+		return alert->host;
+	const struct registered *entry =
+		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
+	char address[URL_HOST_SIZE] = "";
+
+	if (alert->doc.monitor.type)
+		find_address(&alert->doc, entry ? &entry->m : NULL, address);
+	return alert->host = mem_strdup(address);
+}
+
 void causes_clear(struct causes *c)
 {
 	for (int type = 0; type < CAUSE_TYPES; type++)

@@ -20,6 +20,8 @@ struct causes {
 };
 struct causes causes_of(const struct alerts *a, const struct open_alert *alert);
 void causes_clear(struct causes *c);
+/* The address in CAUSE_BY_ADDRESS, or "". ALERT keeps it. */
+const char *causes_host(const struct alerts *a, struct open_alert *alert);
 
 /*
  * A claim, {by, recipients: {NAME: true}}, says which alerts of a cause a person acknowledges: those whose current step wakes only

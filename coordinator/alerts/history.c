@@ -158,6 +158,9 @@ static json_t *stored_recipient(const struct planner_recipient *one)
 
 	if (one->address != 0)
 		json_object_set_new(out, "address", json_integer(one->address));
+	if (one->incident != 0)
+		json_object_set_new(out, "incident", json_integer(one->incident));
+	put_flag(out, "joined", one->joined);
 	put_flag(out, "foreign", one->foreign);
 	put_flag(out, "unwoken", one->unwoken);
 	put_flag(out, "unreachable", one->unreachable);
@@ -240,6 +243,8 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.at_wall_ms = instant(one, "at"),
 				.wakes_wall_ms = instant(one, "wakes_at"),
 				.address = (uint32_t)number(one, "address"),
+				.incident = number(one, "incident"),
+				.joined = flag(one, "joined"),
 				.foreign = flag(one, "foreign"),
 				.unwoken = flag(one, "unwoken"),
 				.unreachable = flag(one, "unreachable"),

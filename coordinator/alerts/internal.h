@@ -34,6 +34,8 @@ struct open_alert {
 	int64_t next_wall_ms;     /* when the planner has to run again */
 	int64_t recheck_at_ms;    /* it also runs when this instant is rechecked; 0: none */
 	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
+	struct id root; /* at its last review: the parent that is down, or else its subject */
+	char *host;     /* see causes_host(); NULL: not known since its last event */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
 	UT_hash_handle hh_id;

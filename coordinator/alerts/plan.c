@@ -6,6 +6,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/core/waking.h"
@@ -160,6 +161,7 @@ struct inputs {
 	const struct monitor *monitor; /* NULL: the alert is about something else, or it is gone */
 	int64_t muted_until_wall_ms;   /* 0: it is not muted */
 	uint64_t routing_number;
+	struct id root;
 	size_t n_spared; /* channels on which another alert stands in for this one */
 };
 
@@ -210,6 +212,7 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 		.routing_number = cached->number,
 		.n_spared = stand_ins_find(a, alert, cached->routing, wall_ms, NULL),
 		.monitor = subject.monitor,
+		.root = subject.condition.parent ? *subject.condition.parent : alert->subject,
 		.muted_until_wall_ms = subject.muted_until_wall_ms,
 		.alert = {.kind = alert->kind,
 			.outage = subject.condition.outage,
@@ -350,6 +353,7 @@ static struct alert_plan run(
 	alert->history = next;
 	stand_ins_follow(a, alert, in->routing, wall_ms);
 	alert->covered = false;
+	alert->root = in->root;
 	if (!next->withheld)
 		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};
 	alert->fingerprint = fingerprint_of(in);
@@ -593,12 +597,29 @@ static bool has_changed(const struct open_alert *alert, struct inputs in)
 	return fingerprint_of(&in) != alert->fingerprint;
 }
 
-/* Runs the planner without an event, and commits what has become due. */
-static void carry_out(
-	struct alerts *a, struct open_alert *alert, struct inputs *in, int64_t wall_ms)
+/* Before a step wakes the backup, a message that waits in a digest for an earlier recipient is sent. */
+static void keep_order(struct alerts *a, const struct open_alert *alert)
 {
-	struct alert_plan plan = run(a, alert, in, wall_ms);
+	const struct planner_recipient *first = alert->history->recipients,
+				       *end = first + alert->history->n_recipients;
+	char id[ID_TEXT_SIZE];
 
+	for (const struct planner_recipient *next = first; next < end; next++)
+		for (const struct planner_recipient *one = first;
+			next->wakes && next->wakes_wall_ms != 0 && one < end; one++)
+			if (!one->unwoken && !one->joined && one->wakes_wall_ms != 0 &&
+				one->wakes_wall_ms < next->wakes_wall_ms &&
+				notify_hurry(
+					a->notify, one->channel, id_format(&alert->doc.id, id)))
+				notify_hold(a->notify, next->channel);
+}
+
+/* Takes PLAN. */
+static void commit_due(
+	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
+{
+	if (plan.result.stepped)
+		keep_order(a, alert);
 	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))
 		a->restate(a->condition_arg, alert->kind, &alert->subject);
 	if (plan.result.caught_up)
@@ -610,6 +631,30 @@ static void carry_out(
 	if (plan.changed && !plan.result.stepped && !plan.result.reminded)
 		alert_save(a, alert);
 	alert_plan_clear(&plan);
+}
+
+/* Runs the planner without an event, also for the companions of ALERT, and commits what has become due. */
+static void carry_out(
+	struct alerts *a, struct open_alert *alert, struct inputs *in, int64_t wall_ms)
+{
+	struct alert_plan plan = run(a, alert, in, wall_ms);
+	struct companions c;
+
+	companions_find(a, alert, &c);
+	struct alert_plan *plans = mem_array(c.n + 1, sizeof(*plans));
+	for (size_t i = 0; i < c.n; i++) {
+		struct inputs other = gather(a, c.alert[i], wall_ms);
+		other.alert.joins = c.channels;
+		plans[i] = run(a, c.alert[i], &other, wall_ms);
+		c.alert[i]->next_wall_ms =
+			0; /* this run has planned later steps as if they joined, too */
+	}
+	companions_share_incidents(a, alert, &c);
+	commit_due(a, alert, plan, wall_ms);
+	for (size_t i = 0; i < c.n; i++)
+		commit_due(a, c.alert[i], plans[i], wall_ms);
+	free(plans);
+	free(c.channels.item);
 }
 
 void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel)
@@ -636,6 +681,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		return false;
 	struct inputs in = gather(a, alert, wall_ms);
 
+	alert->root = in.root;
 	if (!is_due && !has_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages;

@@ -5,9 +5,11 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/position.h"
 #include "coordinator/explain/effect.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/schema/wire.h"
@@ -26,7 +28,8 @@ struct alert_listener {
 struct publication {
 	struct alerts *alerts;
 	/* to the channels, for each type of message; borrowed until they are released */
-	struct notify_posting *postings[2 * MESSAGE_TYPES];
+	struct notify_posting **postings;
+	size_t n_postings;
 	enum event_type type;
 	char *organization, *text;
 	bool urgent;
@@ -45,7 +48,7 @@ static void publish(struct publication *p, int64_t sequence)
 		position_advance(p->alerts, p->organization, sequence);
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, &event);
-	for (size_t i = 0; i < ARRAY_LEN(p->postings); i++)
+	for (size_t i = 0; i < p->n_postings; i++)
 		if (p->postings[i])
 			notify_release(p->alerts->notify, p->postings[i]);
 }
@@ -54,6 +57,7 @@ static void publication_free(struct publication *p)
 {
 	free(p->organization);
 	free(p->text);
+	free(p->postings);
 	free(p);
 }
 
@@ -87,6 +91,35 @@ static struct publication *publication_new(
 	return p;
 }
 
+static void add_posting(struct publication *p, struct notify_posting *posting)
+{
+	p->postings = mem_resize(p->postings, p->n_postings + 1, sizeof(struct notify_posting *));
+	p->postings[p->n_postings++] = posting;
+}
+
+/* Only its own pager learns of a shared incident. */
+static void post_to(struct publication *p, struct store_batch *b, const char *key,
+	struct alert_event *message, const char *data, const struct strings *channels)
+{
+	const struct open_alert *alert = alert_find_named(p->alerts, message->alert.case_id);
+	struct notify_choice others = {0};
+
+	for (size_t i = 0; i < channels->n; i++) {
+		const struct notify_choice pager = {.channels = {&channels->item[i], 1}};
+		json_t *incident = companions_incident(p->alerts, alert, channels->item[i]);
+		message->incident = incident;
+		if (incident)
+			add_posting(
+				p, notify_add(p->alerts->notify, b, key, message, data, &pager));
+		else
+			strings_add(&others.channels, channels->item[i]);
+		json_decref(incident);
+	}
+	message->incident = NULL;
+	add_posting(p, notify_add(p->alerts->notify, b, key, message, data, &others));
+	free(others.channels.item);
+}
+
 /* One event can be a different message for each channel: to those that have not seen the alert, it opens. */
 static void post(struct publication *p, struct store_batch *b, struct alert_event message,
 	const char *data, const struct transition *t)
@@ -96,7 +129,7 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 	char key[ID_TEXT_SIZE];
 
 	id_format(&id, key);
-	for (size_t i = 0; i < ARRAY_LEN(p->postings); i++) {
+	for (size_t i = 0; i < (size_t)2 * MESSAGE_TYPES; i++) {
 		const enum planner_message type = i / 2;
 		const bool wakes = i % 2 == 0;
 		const struct notify_choice choice = {.channels = t->plan->to[type][wakes]};
@@ -108,7 +141,7 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 			       : type == MESSAGE_WAKING   ? EVENT_CHANGED
 							  : t->type;
 		effect_mark(&message, wakes);
-		p->postings[i] = notify_add(p->alerts->notify, b, key, &message, data, &choice);
+		post_to(p, b, key, &message, data, &choice.channels);
 	}
 }
 
@@ -141,7 +174,7 @@ void alerts_announce(struct alerts *a, enum event_type type, json_t *data)
 
 	alert_init(&event.alert);
 	struct publication *p = publication_new(a, b, &event, text);
-	p->postings[0] = notify_add(a->notify, b, id_format(&id, key), &event, text, NULL);
+	add_posting(p, notify_add(a->notify, b, id_format(&id, key), &event, text, NULL));
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
 	free(text);
 	json_decref(data);

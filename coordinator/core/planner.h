@@ -47,6 +47,8 @@
  *    how late all its steps wake, so that each person has the whole time of a step.
  * 11. The next step that reaches somebody else is due at once if a recipient passes the alert on,
  *    or if all recipients of the current step are unreachable. Those who are woken count first.
+ * 12. With wake_after, an alert *joins* a wake-up that another alert of its cause sends: for that channel alone, its wait is
+ *    over, and its first waking step may be up to JOIN_AHEAD_MS early. Other channels still wait as law 10 says.
  *
  * A message counts as received when its provider has accepted it. Until then it is in the outbox,
  * which asks due.h before each attempt, and corrects the history if the message is not sent.
@@ -66,6 +68,8 @@
 
 /* The default of the regional delay (law 8). Most faults of a path are over by then. */
 #define REGIONAL_DELAY_DEFAULT_MS (15 * MINUTE_MS)
+/* Law 12. The monitors of one server notice its failure up to an interval apart. */
+#define JOIN_AHEAD_MS (2 * MINUTE_MS)
 
 /* ---- the routing of one organization. Everything is borrowed, and texts are compared bytewise. */
 
@@ -156,6 +160,7 @@ struct planner_alert {
 	struct planner_wake wake; /* of its monitor */
 	int64_t began_wall_ms;    /* its cause */
 	int64_t opened_wall_ms;
+	struct strings joins;  /* law 12: channels that are being woken */
 	struct strings spared; /* channels that need no opening, see stand_in.h */
 	struct strings services;
 	struct pairs labels;
@@ -195,8 +200,11 @@ struct planner_recipient {
 	bool foreign;
 	bool unwoken;     /* it can be woken, and was not for the present state of the alert */
 	bool unreachable; /* its provider has rejected the last attempt */
+	bool joined;      /* law 12: it was woken before the wait was over */
+	int64_t incident; /* for the caller: the key of one that several alerts share; 0: none */
 	/* These are results of a run. */
-	bool wakes; /* the message that is due */
+	bool invites; /* law 12: other alerts may join the message that is due */
+	bool wakes;   /* the message that is due */
 	bool on_duty;
 	bool relieved; /* a message that still waits for it must not wake it */
 	enum planner_message due;

@@ -23,6 +23,7 @@ struct planner_pass {
 	bool informs_nobody[2]; /* an earlier pass over the routes has found none */
 	bool withholds_waking;  /* a channel is not woken for an alert like this one, or later */
 	const struct planner_target *passer; /* law 11; NULL: nobody passes the alert on */
+	bool has_only_joined;       /* law 12: it has woken somebody, but nobody by itself */
 	bool is_represented;        /* law 6: another alert stands in for it on a channel */
 	bool outlasts_causes;       /* law 5: only first steps are carried out */
 	bool awaits_first_step;     /* a first step is still to come */
@@ -54,6 +55,8 @@ struct planner_lead {
 	int64_t at_wall_ms;                /* when it is due */
 	int64_t late_ms;                   /* law 10: it wakes so much later */
 	bool due;                          /* the alert wakes, and the delay is over */
+	bool follows_waking;               /* an earlier step wakes */
+	bool joins;                        /* law 12 has ended its wait */
 	bool is_later;                     /* it is not the first step */
 	bool may_advance; /* law 11: it is due now if it reaches somebody else now */
 	bool repeats;     /* it is a later step, and carried out in this run */

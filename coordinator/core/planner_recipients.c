@@ -31,6 +31,7 @@ void planner_recall_recipients(struct planner_pass *r)
 {
 	struct planner_history *h = r->history;
 	size_t kept = 0;
+	bool has_woken = false;
 
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		r->marks[i] = (struct planner_mark){0};
@@ -40,7 +41,7 @@ void planner_recall_recipients(struct planner_pass *r)
 			continue;
 		one.target = planner_find_channel(r->routing, one.channel);
 		one.due = MESSAGE_NONE;
-		one.wakes = one.on_duty = false;
+		one.wakes = one.invites = one.on_duty = false;
 		one.relieved = true;
 		one.rota = NULL;
 		one.shift = NULL;
@@ -51,6 +52,8 @@ void planner_recall_recipients(struct planner_pass *r)
 			if (one.address == 0)
 				one.address = one.target->address;
 			one.unwoken = one.target->reach >= REACH_BOTH && (one.unwoken || r->worse);
+			r->has_only_joined |= one.joined;
+			has_woken |= one.target->reach >= REACH_BOTH && !one.unwoken && !one.joined;
 			if (one.unwoken) /* this run plans it anew */
 				one.wakes_wall_ms = 0;
 			if (mark->recipient) { /* two channels have become one */
@@ -63,6 +66,7 @@ void planner_recall_recipients(struct planner_pass *r)
 		h->recipients[kept++] = one;
 	}
 	h->n_recipients = kept;
+	r->has_only_joined &= !has_woken;
 }
 
 /* A channel that several steps name gets its opening from the earliest one. */
@@ -98,14 +102,27 @@ static bool awaits_recheck(
 	return true;
 }
 
+/* Law 12. The person who passes an alert on has heard of it, so the next one need not wait either. */
+static bool joins(const struct planner_pass *r, const struct planner_target *channel,
+	const struct planner_lead *lead)
+{
+	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+
+	if (one && !one->unwoken)
+		return one->joined;
+	return strings_have(&r->alert->joins, channel->name) ||
+	       (r->passer && r->has_only_joined && lead->follows_waking);
+}
+
 /* LEAD as it applies to waking CHANNEL. Its time is WAKING_NEVER if it does not. */
 static struct planner_lead waking_lead(
 	struct planner_pass *r, const struct planner_target *channel, struct planner_lead lead)
 {
+	bool has_woken = lead.clock && lead.clock->has_woken;
 	const struct waking_way way = {.routing = r->routing,
 		.route = lead.route,
 		.channel = channel,
-		.has_woken = lead.clock && lead.clock->has_woken,
+		.has_woken = has_woken && !r->has_only_joined,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
@@ -114,9 +131,17 @@ static struct planner_lead waking_lead(
 			       (earliest_wall_ms == WAKING_NEVER ||
 				       (r->alert->outage.clock.failing_at_ms != 0 &&
 					       r->alert->outage.clock.certain_at_ms == 0));
+	if (earliest_wall_ms != WAKING_NEVER && joins(r, channel, &lead)) {
+		lead.joins = earliest_wall_ms > r->now_wall_ms ||
+			     (!way.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));
+		earliest_wall_ms = 0;
+		if (!has_woken && !lead.follows_waking && lead.at_wall_ms > r->now_wall_ms &&
+			lead.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
+			lead.at_wall_ms = r->now_wall_ms;
+	}
 	if (!way.has_woken && awaits_recheck(r, channel, earliest_wall_ms))
 		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
-	if (!way.has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
+	if (!has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
 		earliest_wall_ms < reading_wall_ms(r))
 		earliest_wall_ms = reading_wall_ms(r);
 	lead.at_wall_ms += lead.late_ms;
@@ -156,6 +181,9 @@ static void wake(
 		r->result.stepped |= one->due == MESSAGE_WAKING && !r->has_update;
 	}
 	one->wakes = one->due != MESSAGE_NONE;
+	one->invites |= one->wakes && waking_option(r->alert, r->routing, lead->route)->is_set;
+	if (one->wakes && one->unwoken)
+		one->joined = lead->joins;
 	one->unwoken &= !one->wakes;
 }
 
@@ -230,7 +258,7 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 		one->unwoken)
 		one->wakes_wall_ms = waking.due ? r->now_wall_ms : waking.at_wall_ms;
 	if (!one->notified)
-		plan_opening(r, one, channel->reach == REACH_WAKES ? &waking : lead);
+		plan_opening(r, one, channel->reach == REACH_WAKES || waking.due ? &waking : lead);
 	if (can_wake && waking.due)
 		wake(r, one, &waking);
 	else if (one->notified && one->due == MESSAGE_NONE && lead->due && !can_wake)

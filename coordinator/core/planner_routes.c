@@ -158,6 +158,7 @@ static struct progress follow_steps(struct planner_pass *r, const struct planner
 			.at_wall_ms = clock->zero_wall_ms + delay_ms,
 			.late_ms = p.late_ms,
 			.is_later = i > 0,
+			.follows_waking = p.can_wake,
 			.may_advance = (p.is_passed_on || p.is_stuck) && r->needs_people &&
 				       p.next_woken_wall_ms == 0,
 			.summary = &summary};

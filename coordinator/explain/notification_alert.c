@@ -230,7 +230,9 @@ char *notification_say_event(const struct notification *n)
 	/* A change that only wakes its recipient, as the loud message after a quiet one does. */
 	bool repeats = n->event.type == EVENT_CHANGED && n->event.wakes && !n->event.lapsed &&
 		       alert->changed_wall_ms == UNSET;
-	if (repeats || n->event.type == EVENT_REMINDER)
+	if (repeats)
+		return mem_strdup("");
+	if (n->event.type == EVENT_REMINDER)
 		return mem_strdup(is_japanese(n) ? "再通知: " : "Reminder: ");
 	if (n->comment_only)
 		return mem_strdup(is_japanese(n) ? "コメント: " : "Comment: ");

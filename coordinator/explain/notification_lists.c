@@ -83,6 +83,8 @@ static char *say_reason(const struct naming *g, const struct notification_item *
 		return buf_take(&out);
 	}
 	char *reason = (figures ? short_reason : short_reason_shared)(alert, n->language);
+	if (!reason && alert->kind == ALERT_UNDETERMINED)
+		reason = mem_strdup(g->ja ? "投票するプローブが足りません" : "too few probes vote");
 	put(&out, "%s%s%s", plain ? "" : notification_words_of(alert)->noun[n->language],
 		plain || !reason ? "" : ": ", reason ? reason : "");
 	if (outage_facts_is_unchecked(alert))
@@ -91,6 +93,14 @@ static char *say_reason(const struct naming *g, const struct notification_item *
 			: g->ja             ? "、"
 					    : ", ",
 			g->ja ? "再確認できず" : "not rechecked");
+	if (alert->holds_back.n > 0 && alert->state != ALERT_CLOSED) {
+		put(&out, g->ja ? "%s影響先: " : "%sparent of ",
+			out.size_bytes == 0 ? ""
+			: g->ja             ? "、"
+					    : ", ");
+		put_cut(&out, alert->holds_back.item[0]);
+		put(&out, "%s", alert->holds_back.n == 1 ? "" : g->ja ? "など" : " and others");
+	}
 	free(reason);
 	return buf_take(&out);
 }

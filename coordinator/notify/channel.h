@@ -119,6 +119,8 @@ struct channel_type {
 	bool (*is_single)(const void *options);
 	/* Like is_single, but `digest` and `mass_flips: grouped` cause only a warning, because released versions accepted them. */
 	bool ignores_grouping;
+	/* Whether the alerts of one wake-up share an incident. NULL: they do not. */
+	bool (*shares_incidents)(const void *options);
 	/* People read the messages, so they include links that acknowledge alerts, and are sent as digests
 	 * unless configured otherwise. */
 	bool for_people;

@@ -23,6 +23,7 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->problem = content_problem(message);
 	content->critical = mem_strdup(value_text(message->data, "critical_alert.case", NULL));
 	content->direct = message->type == EVENT_DIRECT_MAIL;
+	content->shares_incident = message->incident != NULL;
 	content->in_wave = message->alert.kind == ALERT_UNDETERMINED &&
 			   message->alert.severity == SEVERITY_UNKNOWN &&
 			   (message->type == EVENT_OPENED || message->type == EVENT_CLOSED);

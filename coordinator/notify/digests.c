@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Channels that people read get the first message at once. What comes within the window after it waits, and is sent as one
- * digest. So nobody gets more than one message in a window, however many alerts there are. While a message is on its way, or
+ * digest. A message that wakes waits only for a window that another such message began. While a message is on its way, or
  * the receiver fails, the digest goes on gathering.
  *
  * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first one. This file only says when
@@ -21,6 +21,7 @@
 #define WINDOW_MS     60000
 #define WINDOW_MAX_MS 600000 /* no window is longer, whatever the clock of another run said */
 #define WAVE_MS       62000  /* the default interval of a monitor, and some slack */
+#define HOLD_MS       1000   /* for the commits of the messages of one wake-up */
 #define RESUME_MS     5000   /* after a start, what waited before comes as one message */
 
 int64_t channel_window_ms(const struct channel *c)
@@ -32,7 +33,33 @@ int64_t channel_window_ms(const struct channel *c)
 	return c->type && c->type->for_people ? WINDOW_MS : 0;
 }
 
+bool notify_has_digests(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+	return c && !channel_is_single(c) && channel_window_ms(c) > 0;
+}
+
+bool notify_shares_incidents(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+	return c && c->conf && c->type && c->type->shares_incidents &&
+	       c->type->shares_incidents(c->conf->to.object);
+}
+
 /* ---- gathering */
+
+static bool can_wake(const struct channel *c)
+{
+	return c->type && c->type->reach >= REACH_BOTH;
+}
+
+/* Whether M or a later message of its queue is committed, and was planned to wake. */
+static bool wakes_from(const struct queued_message *m)
+{
+	while (m && m->content->effect != EFFECT_WAKES)
+		m = m->next;
+	return m && !m->posting && can_wake(m->queue->channel);
+}
 
 static struct bundle *digest_gathering(const struct channel *c)
 {
@@ -80,9 +107,11 @@ void digests_note(const struct queued_message *m)
 {
 	struct bundle *b = m->queue->bundle;
 
-	if (!b || b->wave_until_ms == 0)
+	if (!b)
 		return;
-	follow_wave(b, m->content);
+	b->wakes |= wakes_from(m);
+	if (b->wave_until_ms != 0)
+		follow_wave(b, m->content);
 	digests_look(b->channel);
 }
 
@@ -102,6 +131,7 @@ bool digest_gather(struct delivery_queue *queue)
 		b->digest = true;
 	}
 	bundle_add(b, queue);
+	b->wakes |= wakes_from(queue->first);
 	follow_wave(b, queue->first->content);
 	digests_look(c);
 	return true;
@@ -112,6 +142,33 @@ static void stay_calm(struct channel *c, int64_t for_ms)
 	int64_t until_ms = clock_now_ms() + for_ms;
 	if (c->calm_until_ms < until_ms)
 		c->calm_until_ms = until_ms;
+	if (c->woken_until_ms < until_ms)
+		c->woken_until_ms = until_ms;
+}
+
+void notify_hold(struct notify *n, const char *channel)
+{
+	struct channel *c = channel_find(n, channel);
+	const struct bundle *b = c ? digest_gathering(c) : NULL;
+
+	/* A stream of wake-ups must not postpone the first one. */
+	if (c && !(b && b->wakes))
+		stay_calm(c, HOLD_MS);
+}
+
+bool notify_hurry(struct notify *n, const char *channel, const char *alert)
+{
+	struct channel *c = channel_find(n, channel);
+	const struct delivery_queue *queue = NULL;
+
+	if (c)
+		HASH_FIND_STR(c->queues, alert, queue);
+	if (!queue || !queue->bundle || queue->bundle != digest_gathering(c) ||
+		queue->first->calls > 0 || !wakes_from(queue->first))
+		return false;
+	c->woken_until_ms = queue->bundle->wave_until_ms = clock_now_ms();
+	digests_look(c);
+	return true;
 }
 
 void digests_merge_failed(struct channel *c)
@@ -130,12 +187,16 @@ void digests_merge_failed(struct channel *c)
 	stay_calm(c, channel_window_ms(c));
 }
 
-void digests_told(struct channel *c)
+void digests_told(struct delivery_queue *const *sent, size_t n)
 {
+	struct channel *c = sent[0]->channel;
 	int64_t for_ms = channel_window_ms(c);
 	if (for_ms == 0)
 		return;
-	stay_calm(c, for_ms);
+	c->calm_until_ms = clock_now_ms() + for_ms;
+	for (size_t i = 0; i < n; i++)
+		if (sent[i]->due.wakes)
+			c->woken_until_ms = c->calm_until_ms;
 	const struct id id = channel_id(c);
 	int64_t until_wall_ms = clock_wall_ms() + c->calm_until_ms - clock_now_ms();
 	json_t *window = json_pack("{s:I}", "until_wall_ms", (json_int_t)until_wall_ms);
@@ -182,9 +243,9 @@ void digests_look(struct channel *c)
 	struct bundle *b = digest_gathering(c);
 	if (!b)
 		return;
-	int64_t until_ms =
-		c->calm_until_ms > b->wave_until_ms ? c->calm_until_ms : b->wave_until_ms;
-	int64_t left_ms = until_ms - clock_now_ms();
+	int64_t until_ms = b->wakes ? c->woken_until_ms : c->calm_until_ms;
+	int64_t left_ms =
+		(until_ms > b->wave_until_ms ? until_ms : b->wave_until_ms) - clock_now_ms();
 	if (is_busy(c))
 		timer_stop(&b->timer);
 	else
@@ -249,6 +310,7 @@ static size_t add_items(struct digest_item *items, const struct delivery_queue *
 			items[n++] = (struct digest_item){.first = &m->content->facts};
 		items[n - 1].last = &m->content->facts;
 		items[n - 1].body = m->content->text;
+		items[n - 1].wakes = queue->due.wakes && can_wake(queue->channel);
 		items[n - 1].number = m->number;
 	}
 	return n;

@@ -59,7 +59,8 @@ static struct due_backlog backlog_of(const struct delivery_queue *queue)
 	struct due_backlog backlog = {.opens = head->content->type == EVENT_OPENED,
 		.closes = last->content->type == EVENT_CLOSED,
 		.informs = last->content->effect == EFFECT_INFORMS,
-		.attempted = head->receipts || head->calls > 0 || head->repeated,
+		.attempted = head->receipts || head->calls > 0 || head->repeated ||
+			     head->content->shares_incident,
 		.delayed = queue->delayed};
 
 	/* An attempt that failed may have opened an incident. For a person, an update would most likely be the first message. */

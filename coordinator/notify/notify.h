@@ -165,6 +165,13 @@ void notify_set_planner(struct notify *notify, struct notify_planner planner);
 bool notify_has_opening(const struct notify *notify, const char *channel, const char *alert);
 /* Whether CHANNEL can only wake. */
 bool notify_only_wakes(const struct notify *notify, const char *channel);
+bool notify_has_digests(const struct notify *notify, const char *channel);
+/* Whether CHANNEL is a pager with one incident for each cause. */
+bool notify_shares_incidents(const struct notify *notify, const char *channel);
+/* Lets CHANNEL, if it has digests, wait a moment for further messages. */
+void notify_hold(struct notify *notify, const char *channel);
+/* Ends the period of the digest in which a message waits to wake CHANNEL for ALERT, an id. Returns whether there is one. */
+bool notify_hurry(struct notify *notify, const char *channel, const char *alert);
 
 /* The status of a channel. Strings are borrowed. */
 struct channel_facts {

@@ -27,7 +27,8 @@ struct content {
 	char *problem;  /* of the coordinator, which it reports: "channel chat"; NULL: none */
 	char *critical; /* the case of the alert that makes this problem urgent; NULL: none does */
 	bool direct;    /* see direct.h */
-	bool in_wave;   /* its monitor cannot be judged, or can again, and others will follow */
+	bool shares_incident; /* another alert may have opened its incident */
+	bool in_wave; /* its monitor cannot be judged, or can again, and others will follow */
 };
 
 /* A message that waits for its channel. message_add() makes it, and message_drop() frees it when it is sent or dead. */
@@ -100,6 +101,7 @@ struct bundle {
 	struct bundle *prev, *next; /* in channel.bundles */
 	char *topic;                /* what it gathers; NULL: it gathers no more */
 	bool digest; /* it gathers, or has gathered, all that comes within a window (digests.c) */
+	bool wakes;  /* of a digest: one of its messages was planned to wake */
 	struct delivery_queue **queue;
 	size_t n, room;        /* queues that are in it, and for how many there is room */
 	struct timer timer;    /* ends the gathering */
@@ -144,6 +146,7 @@ struct channel {
 	struct timer timer;       /* runs until the throttle allows the next message */
 	struct bundle *bundles;   /* those that gather, and those that wait to be sent */
 	int64_t calm_until_ms; /* people have got a message; the next one comes at this instant or later */
+	int64_t woken_until_ms; /* the same for a message that wakes */
 	int64_t pending,
 		pending_bytes; /* the messages that wait, and the room that they take on disk, about */
 	/* why nothing can be delivered; "": nothing is known to be wrong */
@@ -443,7 +446,7 @@ MUST_CHECK int digests_load(struct notify *n);
 /* Precedes a new digest of a failing channel: the messages that have failed become one, and the next digest waits for a window. */
 void digests_merge_failed(struct channel *c);
 /* Notes that people have got a message of C. */
-void digests_told(struct channel *c);
+void digests_told(struct delivery_queue *const *sent, size_t n);
 /* C gets messages from before the start: they are gathered for a moment. */
 void digests_resume(struct channel *c);
 /* Sends the digest of C as soon as its time has come. To be called when C has done something. */

@@ -185,7 +185,7 @@ static void on_final(
 	for (size_t i = 0; i < n; i++)
 		due_report(sent[i], !rejected);
 	if (accepted && !queue->direct)
-		digests_told(c);
+		digests_told(sent, n);
 	if (queue->direct)
 		mail_budget_spend(c);
 	note_receipts(queue, result->confirmed ? RECEIPTS_CONFIRMED : result->receipts);
@@ -255,7 +255,7 @@ static void on_partial(
 	else
 		throttle_accepted(&c->throttle, now_ms);
 	if (!queue->first->receipts && !direct)
-		digests_told(c);
+		digests_told(sent, n);
 	note_receipts(queue, result->receipts);
 	for (size_t i = 0; i < n; i++) {
 		note_failure(sent[i], result->error);

@@ -66,6 +66,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "senders.subject~organization_title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "senders.text~organization_title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "senders.html~organization_title", SINCE_0_4_0},
+	{STORE_RECEIVERS, "channels.incidents", SINCE_0_5_0},
 	{STORE_RECEIVERS, "channels.title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "groups.title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "routes.title", SINCE_0_4_0},
@@ -111,6 +112,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_NOTIFIED, "ended_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "withheld_lapse", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.address", SINCE_ANY},
+	{STORE_NOTIFIED, "recipients.joined", SINCE_ANY},
+	{STORE_NOTIFIED, "recipients.incident", SINCE_0_5_0}, /* 0.4 would never resolve it */
 	{STORE_NOTIFIED, "recipients.foreign", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.unwoken", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.unreachable", SINCE_ANY},

@@ -73,6 +73,28 @@ bool notify_only_wakes(const struct notify *n UNUSED, const char *channel UNUSED
 	return true;
 }
 
+static char hurried[64]; /* the last channel */
+
+bool notify_has_digests(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return true;
+}
+
+bool notify_shares_incidents(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return false;
+}
+
+void notify_hold(struct notify *n UNUSED, const char *channel UNUSED)
+{
+}
+
+bool notify_hurry(struct notify *n UNUSED, const char *channel, const char *alert UNUSED)
+{
+	snprintf(hurried, sizeof(hurried), "%s", channel);
+	return true;
+}
+
 uint64_t notify_revision(const struct notify *n UNUSED)
 {
 	return revision;
@@ -210,6 +232,46 @@ static void pass(int64_t ms)
 	"{\"after\": \"10m\", \"to\": \"phone\"}, {\"after\": \"10m\", \"to\": \"boss\"}]}]}"
 
 /* ---- tests */
+
+/* The parent and, a minute later, its child. Both wake Anna after another minute. Returns the case of the child. */
+static const char *wake_for_two(void)
+{
+	const struct id child = monitor_id;
+
+	receivers(
+		"{\"channels\": [{\"name\": \"anna\", \"sms\": []}, {\"name\": \"ben\", \"sms\": []}],"
+		"\"routes\": [" ROUTE("all", "anna", ", \"wake_after\": \"2m\"" THEN("ben")) "]}");
+	parent_condition = (struct alert_condition){0};
+	monitor_id = parent_id;
+	(void)raise_alert(SEVERITY_CRITICAL);
+	pass(MINUTE);
+	monitor_id = child;
+	condition.parent = &parent_id;
+	const char *case_id = raise_alert(SEVERITY_CRITICAL);
+	pass(MINUTE);
+	assert_told("opened acme/anna; opened acme/anna");
+	return case_id;
+}
+
+static void test_one_cause_escalates_together(void **state UNUSED)
+{
+	(void)wake_for_two();
+	hurried[0] = '\0';
+	pass(10 * MINUTE - 1);
+	assert_told("");
+	pass(1);
+	assert_told("opened acme/ben; opened acme/ben");
+	assert_string_equal(hurried, "acme/anna");
+}
+
+static void test_an_alert_that_has_joined_is_passed_on(void **state UNUSED)
+{
+	const char *case_id = wake_for_two();
+
+	pass(5000);
+	alerts_pass_on(alerts, case_id, "acme/anna");
+	assert_told("opened acme/ben");
+}
 
 static void test_a_closed_alert_is_not_unreached(void **state UNUSED)
 {
@@ -778,6 +840,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_reaches_nobody_until_a_route_matches),
 		TEST(test_a_closed_alert_is_not_unreached),
+		TEST(test_one_cause_escalates_together),
+		TEST(test_an_alert_that_has_joined_is_passed_on),
 		TEST(test_a_withheld_change_is_not_repeated),
 		TEST(test_an_unsent_opening_gets_its_closing),
 		TEST(test_the_record_has_the_time_of_the_call),

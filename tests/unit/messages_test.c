@@ -594,7 +594,7 @@ static void a_waking_digest_of_worse_alerts_is_loud(void **state UNUSED)
 	json_decref(digest);
 }
 
-static void a_waking_without_a_change_is_a_reminder(void **state UNUSED)
+static void a_waking_begins_with_what_is_down(void **state UNUSED)
 {
 	json_t *message = message_of(&samples[0], &events[0]);
 
@@ -602,7 +602,7 @@ static void a_waking_without_a_change_is_a_reminder(void **state UNUSED)
 	json_object_set_new(message, EVENT_WAKES_MEMBER, json_true());
 	struct notification *b =
 		notification_now(message, NOTIFICATION_ENGLISH, NOTIFICATION_FOR_OPERATORS);
-	assert_ptr_equal(strstr(b->headline, "Reminder: shop"), b->headline);
+	assert_ptr_equal(strstr(b->headline, "shop has been down"), b->headline);
 	notification_free(b);
 	json_decref(message);
 }
@@ -622,7 +622,7 @@ static void a_repeated_sms_is_marked(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_waking_without_a_change_is_a_reminder),
+		cmocka_unit_test(a_waking_begins_with_what_is_down),
 		cmocka_unit_test(a_flapping_monitor_that_is_down_says_why),
 		cmocka_unit_test(the_recovery_of_a_flapping_monitor_wakes_nobody),
 		cmocka_unit_test(a_waking_digest_of_worse_alerts_is_loud),

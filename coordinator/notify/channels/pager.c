@@ -10,6 +10,7 @@
 #include "coordinator/notify/channels/pager.h"
 
 #include "coordinator/explain/outage_facts.h"
+#include "coordinator/explain/short_reason.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -28,6 +29,8 @@
 
 #define PAGER(member) offsetof(struct pager_options, member)
 
+static const char *const incidents_names[] = {"per_alert", "per_cause", NULL};
+
 // clang-format off
 static const struct field option_fields[] = {
 	{.name = "pagerduty", .type = FIELD_STRING, .offset = PAGER(key), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = KEY_CHARS,
@@ -35,6 +38,8 @@ static const struct field option_fields[] = {
 	{.name = "events_url", .type = FIELD_STRING, .offset = PAGER(url), .fallback = "\"" EVENTS_URL "\"", .max = URL_MAX_BYTES,
 		.check = post_check_url,
 		.doc = "Where events are sent. Accounts in Europe: https://events.eu.pagerduty.com/v2/enqueue."},
+	{.name = "incidents", .type = FIELD_ENUM, .offset = PAGER(incidents), .names = incidents_names, .fallback = "\"per_alert\"",
+		.doc = "per_alert: each alert has its own incident. per_cause: the outages of one host or parent that wake together share one; this needs wake_after."},
 	NOTIFICATION_STYLE_FIELDS(PAGER(style)),
 };
 
@@ -54,6 +59,10 @@ static const char *action_of(const struct alert_event *event, enum message_effec
 		[EVENT_CLOSED] = "resolve",
 		[EVENT_RECOVERED] = "resolve"};
 
+	if (event->alert.state != ALERT_OPEN && value_int(event->incident, "open", 0) > 0)
+		return NULL;
+	if (event->type == EVENT_CLOSED && value_int(event->incident, "acknowledged", 0) > 0)
+		return "acknowledge";
 	if (event->type == EVENT_TEST)
 		return json_is_true(json_object_get(event->data, "ended")) ? "resolve" : "trigger";
 	if (event->type == EVENT_CHANGED && event->alert.state == ALERT_OPEN)
@@ -82,6 +91,9 @@ static char *incident_of(const struct notification *notification)
 	const json_t *data = notification->event.data;
 	const char *part = notify_part_of(data);
 
+	if (notification->event.incident)
+		return mem_printf("quorate-cause-%lld",
+			(long long)value_int(notification->event.incident, "key", 0));
 	if (notification->alert)
 		return mem_strdup(notification->alert);
 	if (part)
@@ -96,19 +108,39 @@ static const char *severity_of(enum severity severity)
 	return severity >= SEVERITY_WARNING ? severity_names[severity] : "error";
 }
 
+/* An incident that stands for several alerts begins with what they share. The caller frees the text. */
+static char *title_of(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+	long long count = value_int(n->event.incident, "open", 0);
+	bool ja = n->language == NOTIFICATION_JAPANESE,
+	     is_blind = alert->kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_UNKNOWN;
+	char *reason = count > 1 || is_blind ? short_reason(alert, n->language) : NULL;
+	char *title = count > 1 ? mem_printf(ja ? "モニター%lld件が停止しています: "
+						: "%lld monitors are down: ",
+					  count)
+				: mem_strdup("");
+
+	if (reason)
+		mem_append(&title, ja ? "%s。" : "%s; ", reason);
+	mem_append(&title, "%s", n->headline);
+	free(reason);
+	return title;
+}
+
 /* What people see of the incident. */
 static json_t *payload_of(const struct notification *notification)
 {
 	const struct alert *alert = &notification->event.alert;
-	char *text = notification_text(notification);
-	char *summary = utf8_clean(
-		notification->headline, strlen(notification->headline), SUMMARY_MAX_BYTES);
+	char *text = notification_text(notification), *title = title_of(notification);
+	char *summary = utf8_clean(title, strlen(title), SUMMARY_MAX_BYTES);
 	json_t *payload = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "summary", summary, "source",
 		alert->monitor.name ? alert->monitor.name : "quorate", "severity",
 		severity_of(alert->severity), "timestamp",
 		value_text(notification->message, "timestamp", ""), "custom_details", "text", text);
 
 	free(summary);
+	free(title);
 	free(text);
 	return payload;
 }
@@ -274,11 +306,17 @@ static bool hears(const void *options UNUSED, const struct alert_event *message)
 	       !(message->type == EVENT_CHANGED && message->alert.reason.unconfirmed);
 }
 
+static bool shares_incidents(const void *options)
+{
+	return ((const struct pager_options *)options)->incidents == INCIDENTS_PER_CAUSE;
+}
+
 /* An integration takes about 120 events a minute. */
 const struct channel_type pagerduty_channel = {
 	.hears = hears,
 	.options = &options_schema,
 	.ignores_grouping = true,
+	.shares_incidents = shares_incidents,
 	.reach = REACH_WAKES,
 	.rate = {.interval_ms = 500, .burst = 20},
 	.open = pager_open,

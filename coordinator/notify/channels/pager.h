@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: MIT
-/* The channel type for PagerDuty: an incident for each alert, which ends with it. */
+/* The channel type for PagerDuty: an incident for each alert or cause, which ends with it. */
 #ifndef QUORATE_NOTIFY_PAGER_H
 #define QUORATE_NOTIFY_PAGER_H
 
 #include "coordinator/explain/notification.h"
 #include "coordinator/notify/channels/post.h"
 
+enum pager_incidents { INCIDENTS_PER_ALERT, INCIDENTS_PER_CAUSE };
+
 struct pager_options {
 	char *key; /* SECRET: of an integration of PagerDuty */
 	char *url;
+	int incidents; /* enum pager_incidents */
 	struct notification_style style;
 };
 

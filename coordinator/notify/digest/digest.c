@@ -53,10 +53,13 @@ static void read_cause(const struct alert *alert, struct digest_facts *out)
 	url_host(value_text(observed, "address", ""), host);
 	out->reason = out->withdrawn
 			      ? mem_strdup(alert->closed_because)
-			      : mem_printf("%s %s %s%s",
+			      : mem_printf("%s %s %s%s%s",
 					notification_words_of(alert)->noun[NOTIFICATION_ENGLISH],
 					words ? words : "", out->fingerprint,
-					outage_facts_is_unchecked(alert) ? " unchecked" : "");
+					outage_facts_is_unchecked(alert) ? " unchecked" : "",
+					alert->holds_back.n > 0 && alert->state != ALERT_CLOSED
+						? out->case_id
+						: "");
 	out->cause = mem_printf("%s %s", out->reason, *host ? host : out->case_id);
 	free(words);
 	json_decref(observed);
@@ -137,7 +140,7 @@ static enum group group_of(const struct digest_item *item)
 		return GROUP_WITHDRAWN;
 	if (item->last->event == DIGEST_CLOSED)
 		return opened || item->last->brief ? GROUP_BRIEF : GROUP_CLOSED;
-	if (opened)
+	if (opened || (item->wakes && item->last->down)) /* "updated" is no reason to get up */
 		return GROUP_OPENED;
 	return has_become_critical(item) ? GROUP_WORSE : GROUP_CHANGED;
 }
@@ -215,7 +218,7 @@ static void copy_member(json_t *out, const json_t *from, const char *name)
 static json_t *list_entry(const json_t *alert, enum group group)
 {
 	static const char *const members[] = {"case", "organization", "state", "kind", "severity",
-		"reason", "closed_because", "held_ms", "url"},
+		"reason", "closed_because", "held_ms", "holds_back", "url"},
 				 *const subjects[] = {"monitor", "probe", "objective"},
 				 *const subject[] = {"id", "name", "target", "exhausted"};
 	/* Programs know one event for the end of an alert; "closed_because" tells the two apart. */

@@ -44,6 +44,7 @@ void digest_facts_clear(struct digest_facts *facts);
 struct digest_item {
 	const struct digest_facts *first, *last;
 	const char *body; /* the text of the newest message */
+	bool wakes;       /* the recipient is woken for it */
 	int64_t number;   /* items of the same weight are listed in this order */
 };
 

@@ -38,6 +38,7 @@ struct tie {
 };
 
 struct trouble {
+	bool may_join; /* it was open when somebody was about to be woken for its server */
 	char case_id[8];
 	bool open, down, acknowledged;
 	bool covered; /* it was acknowledged from its start */
@@ -57,6 +58,7 @@ struct line {
 	int accepted_s; /* when the provider last accepted a message */
 	int working_s;  /* since when the provider works */
 	int failed_s;   /* of the last attempt that failed, or of the success after it */
+	bool informed;  /* the last accepted message may have woken nobody */
 	bool failing;   /* no message has been accepted since then */
 	bool repeats;   /* the outcome of the last attempt is unknown to the coordinator */
 	/* The present call. The sets are of monitors. */
@@ -118,6 +120,8 @@ void needs_pass_second(struct court *c);
 /* reading.c: facts in texts for people, whatever their wording */
 unsigned reading_monitors(const char *text);
 bool reading_is_about_channel(const char *text);
+/* Whether an SMS reports a problem that nobody has taken. */
+bool reading_alarms(const char *text);
 bool reading_says_over(const char *text);
 bool reading_offers(const char *text, char key);
 

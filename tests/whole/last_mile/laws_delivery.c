@@ -26,8 +26,9 @@ static void judge_text(struct court *c, enum way way, const char *text)
 			!strstr(text,
 				way_person(way) ? "Acknowledged by ken:" : "Acknowledged by yuki:"),
 			"%s reports the person's own key press", way_names[way]);
+	bool overtakes = needs_wakes(way) && line->informed && reading_alarms(text);
 	/* As soon as a provider accepts one of the messages that have failed, all of them are sent. */
-	if (!line->repeats && c->now_s > line->failed_s + SLACK_S)
+	if (!overtakes && !line->repeats && c->now_s > line->failed_s + SLACK_S)
 		court_require(c, LAW_SPARED,
 			report || c->now_s + SLACK_S >= line->accepted_s + DIGEST_S,
 			"%s gets two messages within %d s", way_names[way],
@@ -175,6 +176,9 @@ void delivery_take(struct court *c, const json_t *entry)
 	if (service == SERVICE_WORKS) {
 		line->accepted_s = c->now_s;
 		line->repeats = false;
+		const char *text = value_text(entry, "text", "");
+		line->informed = !reading_alarms(text) || reading_is_about_channel(text) ||
+				 strstr(text, "Changed: ");
 	}
 }
 

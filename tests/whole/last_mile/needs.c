@@ -50,6 +50,8 @@ static bool has_begun(const struct court *c, const struct trouble *t, enum way w
 		return t->down || way == WAY_PAGER || t->delay_s + slack_s >= REGIONAL_DELAY_S;
 	if (!t->down)
 		return way == WAY_PAGER && (slack_s > 0 || c->now_s >= t->started_s + WAKE_AFTER_S);
+	if (slack_s > 0 && t->may_join && way != WAY_PAGER)
+		return true;
 	return c->now_s + slack_s + (slack_s > 0 ? t->earlier_s : 0) >= t->started_s + WAKE_AFTER_S;
 }
 
@@ -231,17 +233,39 @@ static bool is_needed(const struct court *c, int monitor, enum way way)
 	return !needs_is_handled(c, monitor) && needs_step(c, monitor, way, false);
 }
 
+static bool is_about_to_wake(const struct court *c, int monitor)
+{
+	for (enum way way = 0; way < WAYS; way++)
+		if (needs_wakes(way) && way != WAY_PAGER && is_needed(c, monitor, way) &&
+			!c->trouble[monitor].tie[way].has)
+			return true;
+	return false;
+}
+
+static void follow_server(struct court *c, int monitor)
+{
+	for (int m = 0; m < MONITORS && c->trouble[monitor].down; m++)
+		if (m != monitor && last_mile_server(m) == last_mile_server(monitor) &&
+			last_mile_is_customers(&c->world, m) ==
+				last_mile_is_customers(&c->world, monitor))
+			c->trouble[monitor].may_join |= is_about_to_wake(c, m);
+}
+
 void needs_follow(struct court *c)
 {
 	for (int m = 0; m < MONITORS; m++) {
 		if (!needs_is_handled(c, m))
 			follow_refusals(c, m);
+		follow_server(c, m);
 		for (enum way way = 0; way < WAYS; way++) {
 			struct tie *tie = &c->trouble[m].tie[way];
 			int step = needs_step(c, m, way, false);
-			if (step != tie->step)
+			/* The second step may begin at any time until it surely has. */
+			bool is_new = step != tie->step ||
+				      (step == 2 && needs_step(c, m, way, true) == 1);
+			if (is_new)
 				tie->declined = false;
-			if (step != tie->step || !needs_lately(c, m, way)) {
+			if (is_new || !needs_lately(c, m, way)) {
 				tie->calls = 0;
 				tie->counts_s = c->now_s;
 			}
@@ -278,7 +302,7 @@ void needs_pass_second(struct court *c)
 			advance(&t->informing, !t->handled_at_stop);
 		if (has_begun(c, t, WAY_YUKI_PHONE, 0))
 			advance(&t->waking, !t->handled_at_stop);
-		else if (t->earlier_s > 0 && has_begun(c, t, WAY_YUKI_PHONE, 1))
+		else if ((t->earlier_s > 0 || t->may_join) && has_begun(c, t, WAY_YUKI_PHONE, 1))
 			advance(&t->waking, false);
 		t->delay_s++;
 	}

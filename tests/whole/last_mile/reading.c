@@ -29,6 +29,13 @@ bool reading_says_over(const char *text)
 	return false;
 }
 
+bool reading_alarms(const char *text)
+{
+	return strstr(text, " down: ") ||
+	       (strstr(text, " is DOWN") && !strstr(text, "Acknowledged") &&
+		       !strstr(text, "Action requested"));
+}
+
 bool reading_offers(const char *text, char key)
 {
 	char words[] = "press ?";

@@ -5,7 +5,8 @@
  * A string for both languages, or the English and the Japanese one.
  * @typedef {string | [string, string]} Text
  * HELP is the Japanese for the key's description. UNUSED lists the common keys that have no effect on the type.
- * @typedef {{ name: Text, keys: Record<string, { label?: Text, help?: string }>, unused?: string[] }} ChannelType
+ * INITIAL has the values with which a new channel differs from the defaults.
+ * @typedef {{ name: Text, keys: Record<string, { label?: Text, help?: string }>, unused?: string[], initial?: Record<string, string> }} ChannelType
  */
 
 /** @type {Record<string, ChannelType>} */
@@ -92,10 +93,15 @@ export const CHANNEL_TYPES = {
   },
   pagerduty: {
     name: 'PagerDuty',
+    initial: { incidents: 'per_cause' },
     keys: {
       pagerduty: {
         label: ['Integration key', 'インテグレーションキー'],
         help: 'PagerDuty のサービスのインテグレーションキー（Events API v2）です。',
+      },
+      incidents: {
+        label: ['Incidents', 'インシデント'],
+        help: 'アラートごとに作成するか、同じホストや親モニターの障害を1件にまとめるかを選びます。まとめるには wake_after が必要です。',
       },
       events_url: {
         label: ['Events URL', 'イベントの URL'],

@@ -6,6 +6,7 @@ import { Problem } from './form.jsx';
 import { lang, t } from '../i18n.js';
 import { labelOf, lookUp } from '../labels.js';
 import { ownOrganization, severalOrganizations, timeZoneOf } from '../organizations.js';
+import { CHANNEL_TYPES } from './channel_types.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe } from './help.js';
 import { NameField } from './name_field.jsx';
@@ -201,7 +202,7 @@ function FormChoice({ node: { schema, value, write } }) {
       required
       schema={{ enum: Object.keys(forms) }}
       value={form}
-      write={(name) => write({ ...Object.fromEntries(rest), [name]: '' })}
+      write={(name) => write({ ...Object.fromEntries(rest), ...CHANNEL_TYPES[name]?.initial, [name]: '' })}
     />
   );
 }

@@ -52,6 +52,8 @@ export default {
   select_nothing: 'Choose monitors, services or labels.',
   select_h_services: 'All monitors of these services.',
   select_h_labels: 'The monitors that have all of these labels.',
+  o_per_alert: 'One for each alert',
+  o_per_cause: 'One for each cause',
   o_true: 'Yes',
   o_false: 'No',
   select_match_all: 'All of these criteria',

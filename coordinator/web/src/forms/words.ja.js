@@ -51,6 +51,8 @@ export default {
   select_nothing: 'モニター、サービス、またはラベルを選択してください。',
   select_h_services: 'これらのサービスのすべてのモニター。',
   select_h_labels: 'これらのラベルをすべて持つモニター。',
+  o_per_alert: 'アラートごと',
+  o_per_cause: '原因ごと',
   o_true: 'はい',
   o_false: 'いいえ',
   select_match_all: 'すべての条件',

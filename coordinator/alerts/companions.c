@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/companions.h"
+
+#include "coordinator/alerts/causes.h"
+#include "proto/base/lists.h"
+#include "proto/base/rand.h"
+#include "proto/base/text.h"
+
+static bool is_companion(const struct alerts *a, struct open_alert *alert, struct open_alert *other)
+{
+	if (other == alert || other->kind != alert->kind || !other->history ||
+		other->history->stopped_wall_ms != 0 ||
+		!text_same(other->doc.organization, alert->doc.organization))
+		return false;
+	return id_equal(&other->root, &alert->root) ||
+	       (*causes_host(a, alert) && text_same(causes_host(a, other), alert->host) &&
+		       (alert->kind == ALERT_DOWN ||
+			       text_same(other->doc.reason.code, alert->doc.reason.code)));
+}
+
+/* This only saves runs of the planner, which decides. */
+static bool may_join(
+	const struct planner_history *h, const struct strings *channels, int64_t wall_ms)
+{
+	for (size_t i = 0; i < channels->n; i++) {
+		const struct planner_recipient *one = history_find(h, channels->item[i]);
+		if (one && one->unwoken && one->wakes_wall_ms != 0 &&
+			(one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS ||
+				history_woken_wall_ms(h) == 0))
+			return true;
+	}
+	return false;
+}
+
+void companions_find(struct alerts *a, struct open_alert *alert, struct companions *out)
+{
+	const struct planner_history *h = alert->history;
+	bool has_any = false;
+
+	out->channels = (struct strings){0};
+	out->n = 0;
+	for (size_t i = 0; i < h->n_recipients && HASH_COUNT(a->open) <= FRESH_RUNS_MAX; i++) {
+		const char *channel = h->recipients[i].channel;
+		if (h->recipients[i].invites &&
+			(notify_has_digests(a->notify, channel) ||
+				(alert->kind == ALERT_DOWN &&
+					h->recipients[i].due == MESSAGE_OPENING &&
+					notify_shares_incidents(a->notify, channel))))
+			strings_add(&out->channels, (char *)(uintptr_t)channel);
+	}
+	for (struct open_alert *other = a->open;
+		other && out->channels.n > 0 && out->n < COMPANIONS_MAX; other = other->hh.next) {
+		if (!is_companion(a, alert, other))
+			continue;
+		has_any = true;
+		if (may_join(other->history, &out->channels, h->run_wall_ms))
+			out->alert[out->n++] = other;
+	}
+	for (size_t i = 0; has_any && i < out->channels.n; i++)
+		notify_hold(a->notify, out->channels.item[i]);
+}
+
+void companions_share_incidents(
+	struct alerts *a, struct open_alert *alert, const struct companions *c)
+{
+	for (size_t i = 0; i < c->channels.n; i++) {
+		const char *channel = c->channels.item[i];
+		if (!notify_shares_incidents(a->notify, channel))
+			continue;
+		int64_t key = 1 + (int64_t)rand_below(UINT64_C(1) << 52);
+		for (size_t k = 0; k < c->n; k++) {
+			struct planner_recipient *one = history_find(c->alert[k]->history, channel);
+			if (one && one->due == MESSAGE_OPENING)
+				one->incident = history_find(alert->history, channel)->incident =
+					key;
+		}
+	}
+}
+
+json_t *companions_incident(
+	const struct alerts *a, const struct open_alert *alert, const char *channel)
+{
+	const struct planner_recipient *own = alert ? history_find(alert->history, channel) : NULL;
+	int n[ALERT_CLOSED + 1] = {0};
+
+	if (!own || own->incident == 0)
+		return NULL;
+	for (const struct open_alert *other = a->open; other; other = other->hh.next)
+		for (size_t i = 0; other->history && i < other->history->n_recipients; i++)
+			n[other->doc.state] +=
+				other->history->recipients[i].incident == own->incident;
+	return json_pack("{s:I, s:i, s:i}", "key", (json_int_t)own->incident, "open", n[ALERT_OPEN],
+		"acknowledged", n[ALERT_ACKNOWLEDGED]);
+}

@@ -1,0 +1,298 @@
+// SPDX-License-Identifier: MIT
+/* A server that fails is one wake-up: the alerts, the outbox and each kind of channel that wakes, in virtual time. */
+#include "tests/unit/channel_kit.h"
+#include "tests/unit/virtual_time.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/notify/channels/phone.h"
+#include "coordinator/notify/channels/phone_words.h"
+#include "proto/base/text.h"
+
+#define PING      9 /* after the eight sites */
+#define OTHER     10
+#define PAGER     "\"pagerduty\":\"0123456789abcdef0123456789abcdef\""
+#define PER_CAUSE PAGER ",\"incidents\":\"per_cause\",\"events_url\""
+#define TELEGRAM  "\"telegram\":\"123456:TOKEN\",\"to\":\"1\",\"api_url\""
+#define SMS       "\"sms\":\"+819012345678\"," TWILIO_KEYS ",\"api_url\""
+
+static struct stage *s;
+static struct alerts *alerts;
+static struct channel_conf conf;
+static json_t *woken;     /* the text of each wake-up */
+static json_t *incidents; /* {key: its last action}, without the resolved ones */
+static bool is_failing;
+
+static void take_pager_event(const json_t *event)
+{
+	const char *key = value_text(event, "dedup_key", ""),
+		   *action = value_text(event, "event_action", "");
+
+	if (!json_object_get(incidents, key)) {
+		if (!text_same(action, "trigger"))
+			return;
+		json_array_append_new(woken, json_string(value_text(event, "payload.summary", "")));
+	}
+	json_object_set_new(incidents, key, json_string(action));
+	if (text_same(action, "resolve"))
+		json_object_del(incidents, key);
+}
+
+static const char *respond(const char *body)
+{
+	if (is_failing)
+		return ERROR500;
+	json_t *message = json_loads(body, 0, NULL);
+	char *plain = curl_easy_unescape(NULL, body, 0, NULL);
+
+	if (json_object_get(message, "dedup_key"))
+		take_pager_event(message);
+	else if (*body && !json_is_true(json_object_get(message, "disable_notification")))
+		json_array_append_new(woken, json_string(plain));
+	curl_free(plain);
+	json_decref(message);
+	return "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
+	       "{\"ok\":true,\"sid\":\"SM00000000000000000000000000000000\",\"status\":\"delivered\"}";
+}
+
+/* Takes the place of a call, whose request does not have its words. */
+static struct delivery *speak(
+	void *state UNUSED, const struct outgoing *m, delivery_fn done UNUSED, void *arg UNUSED)
+{
+	struct notification *n = notification_of(m->message, &(struct notification_style){0});
+	char *text = phone_say_alert(n);
+
+	json_array_append_new(woken, json_string(text));
+	free(text);
+	notification_free(n);
+	return NULL;
+}
+
+static void start_alerts(void)
+{
+	alerts = alerts_new(s->f->store, s->notify, "http://q");
+	notify_set_planner(s->notify, alerts_as_planner(alerts));
+	alerts_set_delays(alerts, 0, 2 * MINUTE_MS);
+}
+
+/* *STATE has the keys of the channel. The last one gets the URL of the receiver. */
+static int open_stage(void **state)
+{
+	static struct channel_type phone;
+	const char *keys = *state;
+
+	setup(state);
+	s = *state;
+	s->receiver.respond = respond;
+	char *all = mem_printf("%s:\"%s\"", keys, s->url[0]);
+	assert_int_equal(channel_decode(all, &conf, &(struct problems){0}), 0);
+	free(all);
+	notify_configure(s->notify, &conf, 1);
+	notify_set_times(s->notify, &outbox_times_standard);
+	struct channel *c = channel_find(s->notify, "c");
+	if (c->type->answer) {
+		phone = *c->type;
+		phone.start = speak;
+		c->type = &phone;
+	}
+	woken = json_array();
+	incidents = json_object();
+	start_alerts();
+	return 0;
+}
+
+static int close_stage(void **state)
+{
+	alerts_free(alerts);
+	teardown(state);
+	schema_clear(&channel_conf_schema, &conf);
+	json_decref(woken);
+	json_decref(incidents);
+	return 0;
+}
+
+static void pass(int seconds)
+{
+	for (int i = 0; i < seconds; i += 5) {
+		while (alerts_review(alerts, clock_wall_ms()))
+			;
+		test_advance(s->f->loop, 5000);
+	}
+}
+
+static void open_alert(enum alert_kind kind, int n, const char *address)
+{
+	const struct id id = id_of(n);
+	char text[ID_TEXT_SIZE];
+	const struct alert_facts facts = {.kind = kind,
+		.severity = kind == ALERT_DOWN ? SEVERITY_CRITICAL : SEVERITY_UNKNOWN,
+		.subject = id,
+		.monitor = json_pack("{s:s, s:o, s:s, s:s}", "id", id_format(&id, text), "name",
+			json_sprintf("m%d", n), "type", n == PING ? "ping" : "http", "target",
+			"example.com"),
+		.observed = json_pack("{s:s}", "address", address),
+		.reason_code = kind != ALERT_DOWN ? "quorum.undetermined"
+			       : n == PING        ? "l3.no_reply"
+						  : "tcp.refused",
+		.reason_text = "it fails",
+		.started_wall_ms = clock_wall_ms()};
+
+	(void)alerts_raise(alerts, &facts);
+	json_decref(facts.monitor);
+	json_decref(facts.observed);
+}
+
+static void go_down(int n, const char *address)
+{
+	open_alert(ALERT_DOWN, n, address);
+}
+
+static void close_alerts(int from, int to)
+{
+	for (int n = from; n <= to; n++) {
+		const struct id id = id_of(n);
+		alerts_withdraw(alerts, ALERT_DOWN, &id, "the monitor was removed");
+	}
+	pass(5);
+}
+
+/* Takes 45 seconds. */
+static void fail_server(void)
+{
+	for (int n = 1; n <= PING; n++) {
+		go_down(n, n == PING ? "192.0.2.1" : "192.0.2.1:443");
+		pass(5);
+	}
+}
+
+static void assert_woken(size_t times, const char *words)
+{
+	assert_int_equal(json_array_size(woken), times);
+	const char *last = json_string_value(json_array_get(woken, times - 1));
+	if (!strstr(last, words) || strstr(last, "Reminder"))
+		fail_msg("expected \"%s\": %s", words, last);
+}
+
+static void one_for_each_server(void **state UNUSED)
+{
+	fail_server();
+	pass(15);
+	go_down(OTHER, "192.0.2.2:443");
+	pass(60);
+	assert_int_equal(json_array_size(woken), 0);
+	pass(5);
+	assert_woken(1, "9 monitors are down");
+	assert_woken(1, "refused");
+	pass(235);
+	assert_woken(2, "m10");
+}
+
+static void only_a_wake_up_delays_the_next(void **state UNUSED)
+{
+	const struct id id = id_of(OTHER);
+	char text[ID_TEXT_SIZE];
+
+	go_down(1, "192.0.2.1:443");
+	pass(60);
+	go_down(OTHER, "192.0.2.2:443");
+	pass(65);
+	assert_woken(1, "m1");
+	pass(120);
+	assert_woken(1, "m1");
+	id_format(&alerts_get(alerts, alerts_case(alerts, ALERT_DOWN, &id))->id, text);
+	assert_true(notify_hurry(s->notify, "c", text));
+	pass(5);
+	assert_woken(2, "m10");
+}
+
+static void a_blind_fleet_is_about_probes(void **state UNUSED)
+{
+	for (int n = 1; n <= 3; n++)
+		open_alert(ALERT_UNDETERMINED, n, "192.0.2.1:443");
+	pass(190);
+	assert_woken(1, "too few probes vote");
+}
+
+static void a_digest_names_the_parent(void **state UNUSED)
+{
+	const struct id ping = id_of(PING);
+
+	fail_server();
+	assert_true(alerts_hold_back(alerts, ALERT_DOWN, &ping, "mail"));
+	pass(80);
+	assert_woken(1, "parent of mail");
+}
+
+static void by_default_an_incident_for_each_alert(void **state UNUSED)
+{
+	fail_server();
+	pass(80);
+	assert_woken(1, "m1");
+	pass(45);
+	assert_woken(9, "m9");
+}
+
+static const char *last_action(void)
+{
+	assert_int_equal(json_object_size(incidents), 1);
+	return json_string_value(json_object_iter_value(json_object_iter(incidents)));
+}
+
+static void an_incident_ends_with_its_last_alert(void **state UNUSED)
+{
+	const struct id ping = id_of(PING);
+	char why[ALERT_WHY_SIZE];
+
+	fail_server();
+	pass(90);
+	alerts_free(alerts);
+	start_alerts();
+	assert_int_equal(alerts_act(alerts, alerts_case(alerts, ALERT_DOWN, &ping),
+				 &(struct alert_act){.verb = VERB_ACKNOWLEDGE, .by = "anna"}, NULL,
+				 why, NULL, NULL),
+		ALERT_ACTED);
+	close_alerts(1, 7);
+	assert_string_equal(last_action(), "trigger");
+	close_alerts(8, 8);
+	assert_string_equal(last_action(), "acknowledge");
+	go_down(OTHER, "192.0.2.1:443"); /* the page has not counted it */
+	pass(125);
+	assert_woken(2, "m10");
+	close_alerts(PING, OTHER);
+	assert_int_equal(json_object_size(incidents), 0);
+}
+
+static void the_page_outlasts_the_first_alert(void **state UNUSED)
+{
+	is_failing = true;
+	fail_server();
+	pass(80);
+	close_alerts(1, 1);
+	is_failing = false;
+	pass(120);
+	assert_woken(1, "monitors are down");
+	assert_string_equal(last_action(), "trigger");
+}
+
+#define TEST(fn, keys)                                                                             \
+	cmocka_unit_test_prestate_setup_teardown(fn, open_stage, close_stage, (char[]){keys})
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(one_for_each_server,
+			"\"phone\":\"+819012345678\",\"callback_url\":\"https://q.example\"," TWILIO_KEYS
+			",\"api_url\""),
+		TEST(one_for_each_server, SMS),
+		TEST(one_for_each_server, TELEGRAM),
+		TEST(one_for_each_server, PER_CAUSE),
+		TEST(only_a_wake_up_delays_the_next, "\"digest\":\"10m\"," TELEGRAM),
+		TEST(a_blind_fleet_is_about_probes, SMS),
+		TEST(a_blind_fleet_is_about_probes, PER_CAUSE),
+		TEST(a_digest_names_the_parent, TELEGRAM),
+		TEST(by_default_an_incident_for_each_alert, PAGER ",\"events_url\""),
+		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),
+		TEST(the_page_outlasts_the_first_alert, PER_CAUSE),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
