@@ -45,12 +45,13 @@ ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(SANITIZE),$(she
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
 SRC_probe       := $(filter-out %/main.c probe/browser/%,$(wildcard probe/*.c probe/*/*.c))
-SRC_core        := $(wildcard coordinator/core/*.c)
+SRC_core        := $(wildcard coordinator/core/*.c coordinator/core/*/*.c)
 SRC_coordinator := $(filter-out %/main.c $(SRC_core),$(wildcard coordinator/*.c coordinator/*/*.c coordinator/*/*/*.c))
 SRC_cli         := $(filter-out %/main.c,$(wildcard cli/*.c cli/*/*.c))
 SRC_browser     := $(filter-out %/main.c,$(wildcard probe/browser/*.c))
 # `quorate rehearse` runs the coordinator's decisions on stored results. `monitor add --list` reads lists for older coordinators.
-SRC_quorate     := cli/main.c $(wildcard coordinator/lists/*.c) $(addprefix coordinator/explain/,notification_closings.c certificate_facts.c forecast_facts.c usual_times.c)
+SRC_quorate     := cli/main.c $(wildcard coordinator/lists/*.c) coordinator/messages/notification_closings.c \
+	$(addprefix coordinator/explain/,certificate_facts.c forecast_facts.c usual_times.c)
 PARTS    := browser cli coordinator core probe proto
 WEB_SRC  := $(if $(filter 0,$(WEB)),build/web/none.c,build/web/files.c)
 PROGRAMS := quorate quorate-probe quorate-browser quorate-coordinator

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The reasons why an alert closes without a recovery: the values of its "closed_because". They are stored, and programs compare
- * them, so a released text never changes. Each needs a translation in coordinator/explain/notification_closings.c.
+ * them, so a released text never changes. Each needs a translation in coordinator/messages/notification_closings.c.
  */
 #ifndef QUORATE_ALERT_CLOSING_H
 #define QUORATE_ALERT_CLOSING_H

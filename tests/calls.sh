@@ -37,7 +37,7 @@ fi
 # The libraries are made of: proto, probe, core, coordinator (all its other folders), cli.
 twice=$(awk '{ library = $1; sub(/^proto\/.*/, "proto", library); sub(/^probe\/.*/, "probe", library)
     sub(/^cli\/.*/, "cli", library)
-    if (library ~ /^coordinator/ && library !~ /\/core$/) library = "coordinator"
+    if (library ~ /^coordinator/ && library !~ /\/core(\/planner)?$/) library = "coordinator"
     if (!(($2, library) in seen)) { seen[$2, library] = 1; if (++n[$2] == 2) print $2 } }' "$dir/defined")
 [ -z "$twice" ] || { failed=1; echo "Two libraries define these names:" $twice; }
 exit $failed

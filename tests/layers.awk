@@ -20,14 +20,14 @@ function layer_of(file) {
 function allow(folder, others, i, n, name, top) {
 	known[folder] = may[folder, folder] = may[folder, "include/quorate"] = 1
 	top = folder; sub(/\/.*/, "", top)
-	if (top != "include" && top != "proto" && folder != "coordinator/core") others = others " /proto /proto/base /proto/schema /proto/monitor"
+	if (top != "include" && top != "proto" && folder !~ /^coordinator\/core/) others = others " /proto /proto/base /proto/schema /proto/monitor"
 	n = split(others, name, " ")
 	for (i = 1; i <= n; i++) may[folder, name[i] ~ /^\// ? substr(name[i], 2) : top "/" name[i]] = 1
 }
 
 # Whether NAME is a header by which a folder hands its context to the parts below it.
 function is_context(name) {
-	if (name ~ /^coordinator\/(coordinator|conf)\.h$/) return layer ~ /^coordinator\// && layer != "coordinator/core"
+	if (name ~ /^coordinator\/(coordinator|conf)\.h$/) return layer ~ /^coordinator\// && layer !~ /^coordinator\/core/
 	return name == "coordinator/api/api.h" && layer ~ /^coordinator\/api\//
 }
 
@@ -59,20 +59,22 @@ BEGIN {
 	allow("probe/browser", "/proto/browser")
 
 	allow("coordinator/core", "")
+	allow("coordinator/core/planner", "core")
 	allow("coordinator/calendar", "")
 	allow("coordinator/i18n", "")
 	allow("coordinator/store/pack", "")
 	allow("coordinator/store", "store/pack")
 	allow("coordinator/registry", "calendar store")
 	allow("coordinator/explain", "core calendar registry")
-	allow("coordinator/notify/digest", "explain")
-	allow("coordinator/notify", "core store registry explain notify/digest")
-	allow("coordinator/alerts", "core calendar store registry explain notify")
+	allow("coordinator/messages", "core calendar registry explain")
+	allow("coordinator/notify/digest", "explain messages")
+	allow("coordinator/notify", "core store registry explain notify/digest messages core/planner")
+	allow("coordinator/alerts", "core calendar store registry explain notify messages core/planner")
 	allow("coordinator/signon", "registry")
 	allow("coordinator/lists", "registry")
 	allow("coordinator/api/http", "i18n registry")
-	allow("coordinator/api/pages", "registry signon explain alerts api/http")
-	allow("coordinator/verdicts", "core calendar store registry explain alerts")
+	allow("coordinator/api/pages", "registry signon explain alerts api/http messages")
+	allow("coordinator/verdicts", "core calendar store registry explain alerts messages")
 	allow("coordinator/fleet", "/proto/link core store registry verdicts")
 	allow("coordinator/acme", "")
 	allow("coordinator/door", "/proto/link registry alerts acme fleet")
@@ -83,16 +85,16 @@ BEGIN {
 	allow("coordinator/jobs", "calendar registry explain alerts verdicts")
 	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
 	allow("coordinator/statuspages", "core calendar store registry explain notify alerts verdicts reports")
-	allow("coordinator/api", "core calendar store registry signon lists explain notify alerts api/http api/pages verdicts fleet door cluster installation jobs reports statuspages")
+	allow("coordinator/api", "core calendar store registry signon lists explain notify alerts api/http api/pages verdicts fleet door cluster installation jobs reports statuspages messages")
 	allow("coordinator/api/overview", "explain api/http verdicts api")
 	allow("coordinator/backup", "store/sqlite store/postgres installation")
 	allow("coordinator", "/proto/proxy /proto/link core store registry signon explain notify alerts verdicts fleet acme door cluster installation jobs reports statuspages api api/overview backup")
 	allow("coordinator/api/metrics", "api/http api")
-	allow("coordinator/notify/channels", "explain notify")
+	allow("coordinator/notify/channels", "explain notify messages")
 
 	allow("cli/client", "")
 	allow("cli/import", "")
-	allow("cli/commands", "/proto/options /coordinator/core /coordinator/explain /coordinator/lists client import")
+	allow("cli/commands", "/proto/options /coordinator/core /coordinator/explain /coordinator/lists client import /coordinator/messages")
 	allow("cli", "/proto/options commands")
 	allow("cli/discover", "commands")
 	allow("cli/gate", "client commands")
@@ -144,7 +146,7 @@ layer == "" { next }
 	for (i = 1; i <= doors; i++)
 		if (name ~ door[i] && FILENAME !~ at[i])
 			fault("<" name "> must not be included here; its door is " at[i])
-	if ((layer == "include" || layer == "coordinator/core") && name !~ pure)
+	if ((layer == "include" || layer ~ /^coordinator\/core/) && name !~ pure)
 		fault("<" name "> must not be included by " layer "/: no input or output, clock, memory or library there")
 }
 
@@ -155,7 +157,7 @@ layer == "" { next }
 	if (FILENAME != "proto/base/clock.c" && FILENAME != "tests/unit/virtual_time.h" && FILENAME != "tests/whole/machine.c" &&
 		code ~ /(^|[^A-Za-z0-9_])((clock_gettime|gettimeofday)[ ]*\(|time[ ]*\((NULL|0|&))/)
 		fault("only proto/base/clock.c asks for the time")
-	if (layer == "coordinator/core" &&
+	if (layer ~ /^coordinator\/core/ &&
 		code ~ /(^|[^A-Za-z0-9_])(malloc|calloc|realloc|free|printf|fprintf|mem_[a-z]+|log_[a-z]+|clock_[a-z_]+)[ ]*\(/)
 		fault("no memory, log or clock in coordinator/core/")
 }

@@ -15,7 +15,7 @@ and cmocka, nothing else; works in a folder of its own, in memory where there is
 import argparse, concurrent.futures, filecmp, glob, math, os, random, re, shutil, signal, subprocess, sys, tempfile, threading, time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-CORE = sorted(os.path.relpath(f, ROOT) for f in glob.glob(ROOT + "/coordinator/core/*.c"))
+CORE = sorted(os.path.relpath(f, ROOT) for f in glob.glob(ROOT + "/coordinator/core/**/*.c", recursive=True))
 BESIDES = ["proto/base/%s.c" % n for n in ("verdict", "reason", "duration", "mem", "log", "clock", "utf8", "id", "check_kind")] + [
     "probe/clock_jump.c", "cli/commands/csv.c"]  # ledger_test has the tests of CSV, too
 GCC = ["/usr/bin/gcc", "-pipe", "-std=c11", "-D_GNU_SOURCE", "-I" + ROOT + "/include", "-I" + ROOT, "-w", "-fPIC"]

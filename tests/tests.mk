@@ -66,7 +66,7 @@ $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATI
 $(BUILD)/tests/fleet: $(call obj,tests/outages/routing.c)
 # All mutants of the planner are in one file. Their mistakes leave code unused, hence -w.
 $(BUILD)/tests/planner: $(BUILD)/obj/tests/planner/mutants.o
-PLANNER_SRC := coordinator/core/planner_pass.h $(wildcard coordinator/core/planner*.c)
+PLANNER_SRC := coordinator/core/planner/planner_pass.h $(wildcard coordinator/core/planner/planner*.c)
 $(BUILD)/obj/tests/planner/mutants.o: tests/planner/planner_mutants.py $(PLANNER_SRC) $(BUILD)/.flags | build/deps/check
 	@mkdir -p $(@D)
 	$(Q)$(PYTHON) $< $(PLANNER_SRC) >$(BUILD)/planner-mutants.c

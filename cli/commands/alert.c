@@ -5,7 +5,7 @@
 #include "cli/commands/cli.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/recipients.h"
-#include "coordinator/explain/notification_words.h"
+#include "coordinator/messages/notification_words.h"
 #include "proto/alert.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"

@@ -6,7 +6,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"

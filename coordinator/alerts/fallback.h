@@ -6,7 +6,7 @@
 #ifndef QUORATE_ALERTS_FALLBACK_H
 #define QUORATE_ALERTS_FALLBACK_H
 
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 
 #include <jansson.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs the planner (core/planner.h) for the alerts in memory: at each event, and whenever the review
+ * Runs the planner (core/planner/planner.h) for the alerts in memory: at each event, and whenever the review
  * finds that an input has changed or the planner's time has come. The review compares inputs instead
  * of listening for changes, so no source of changes can be forgotten.
  */
@@ -9,10 +9,10 @@
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/alerts/stand_ins.h"
-#include "coordinator/core/waking.h"
+#include "coordinator/core/planner/waking.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/provider.h"
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

@@ -7,7 +7,7 @@
 
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/position.h"
-#include "coordinator/explain/effect.h"
+#include "coordinator/messages/effect.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"

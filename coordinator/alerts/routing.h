@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Translates the configuration into the values that the planner takes (core/planner.h): names
+ * Translates the configuration into the values that the planner takes (core/planner/planner.h): names
  * become indexes, hours and rotas become lists of periods. Nothing is decided here.
  */
 #ifndef QUORATE_ALERTS_ROUTING_H
 #define QUORATE_ALERTS_ROUTING_H
 
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/registry/receivers.h"
 #include "quorate/duration.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/alerts/stand_ins.h"
 
-#include "coordinator/core/stand_in.h"
+#include "coordinator/core/planner/stand_in.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keeps the stand-in (core/stand_in.h) of each pager. Nothing is stored: after a start, the first review finds the stand-ins in the
+ * Keeps the stand-in (core/planner/stand_in.h) of each pager. Nothing is stored: after a start, the first review finds the stand-ins in the
  * histories, while the hold still delays all openings.
  */
 #ifndef QUORATE_ALERTS_STAND_INS_H

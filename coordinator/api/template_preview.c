@@ -2,7 +2,7 @@
 /* Shows what a channel would send about an alert, with its own templates or with others that are being written. Nothing is sent. */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_template.h"
 #include "coordinator/explain/json.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/facts_ja.h"
 
+#include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/time_words.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"

@@ -3,7 +3,8 @@
 #ifndef QUORATE_FACTS_JA_H
 #define QUORATE_FACTS_JA_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/explain/language.h"
+#include "proto/alert.h"
 
 /* The facts of ENGLISH, the text of a reason. NULL: its form is not known. */
 char *facts_japanese(const char *english);

@@ -3,7 +3,10 @@
 #ifndef QUORATE_EXPLAIN_WAKING_WORDS_H
 #define QUORATE_EXPLAIN_WAKING_WORDS_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/explain/language.h"
+
+#include <jansson.h>
+#include <stdint.h>
 
 enum waking_status {
 	WAKING_NO_OUTAGE,

@@ -7,7 +7,7 @@
 #ifndef QUORATE_NOTIFY_CHANNEL_H
 #define QUORATE_NOTIFY_CHANNEL_H
 
-#include "coordinator/core/due.h"
+#include "coordinator/core/planner/due.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/notify/throttle.h"
 #include "proto/policy.h"

@@ -2,7 +2,7 @@
 #include "coordinator/notify/channel_view.h"
 
 #include "coordinator/explain/audience.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/notify_internal.h"
 #include "coordinator/registry/provider_guard.h"
 #include "proto/monitor/monitor.h"

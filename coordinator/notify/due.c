@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The messages that wait for a channel of people are the record of what its recipients lack. Before each attempt, this file
- * describes them to the planner (core/due.h), and words one message for each alert from its decision. It decides nothing itself.
+ * describes them to the planner (core/planner/due.h), and words one message for each alert from its decision. It decides nothing itself.
  *
  * Programs get their events as they are. So does a provider that may have a part of an attempt, and recognizes its repetition.
  */

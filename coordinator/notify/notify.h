@@ -9,7 +9,7 @@
 #ifndef QUORATE_NOTIFY_H
 #define QUORATE_NOTIFY_H
 
-#include "coordinator/core/due.h"
+#include "coordinator/core/planner/due.h"
 #include "coordinator/store/store.h"
 #include "proto/alert.h"
 #include "proto/base/loop.h"

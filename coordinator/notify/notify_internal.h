@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_INTERNAL_H
 #define QUORATE_NOTIFY_INTERNAL_H
 
-#include "coordinator/explain/effect.h"
+#include "coordinator/messages/effect.h"
 #include "coordinator/notify/channel.h"
 #include "coordinator/notify/digest/digest.h"
 

@@ -5,7 +5,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/registry/past.h"
 #include "coordinator/registry/receivers_language.h"
 #include "coordinator/registry/receivers_people.h"

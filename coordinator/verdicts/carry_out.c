@@ -3,7 +3,7 @@
  * and passes alerts with their evidence to alerts.c. No other file does that. */
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
@@ -133,7 +133,7 @@ static const char *remaining_votes(const struct watch *w)
 	return tally.up + tally.warning > 0 ? SAY_REST_REACH : SAY_NO_VOTES;
 }
 
-/* A pager gets only one of these alerts (core/stand_in.h), so each says how many there are. */
+/* A pager gets only one of these alerts (core/planner/stand_in.h), so each says how many there are. */
 static void too_few_votes(const struct watched_monitor *wd, char *text, size_t room)
 {
 	int others = wd->counted ? wd->counted->unjudged - wd->is_unjudged : 0;

@@ -4,7 +4,7 @@
 #include "tests/fleet/fleet.h"
 
 #include "coordinator/core/probe_health.h"
-#include "coordinator/core/waking.h"
+#include "coordinator/core/planner/waking.h"
 
 #define HEARTBEAT_MS 10000
 

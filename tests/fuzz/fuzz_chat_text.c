@@ -3,7 +3,7 @@
  * A memo (the first line) and a text from a target (the rest) into chat_links.c and chat_text.c; the first byte chooses the chat.
  * A link is a part of the text, and the result is UTF-8 within the limit of the chat.
  */
-#include "coordinator/explain/notification_words.h"
+#include "coordinator/messages/notification_words.h"
 #include "coordinator/notify/channels/chat_links.h"
 #include "coordinator/notify/channels/chat_text.h"
 #include "proto/base/mem.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Any text as a template of an organization: a mistake with a place in the text, or a result within its limit, in which values
  * are escaped. */
-#include "coordinator/explain/mustache.h"
+#include "coordinator/messages/mustache.h"
 #include "proto/base/mem.h"
 
 #include <stdint.h>

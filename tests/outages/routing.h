@@ -3,7 +3,7 @@
 #ifndef QUORATE_TESTS_OUTAGES_ROUTING_H
 #define QUORATE_TESTS_OUTAGES_ROUTING_H
 
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 #include "coordinator/core/watch.h"
 
 enum routed_channel { CHAT, PAGER, CHANNELS };

@@ -3,7 +3,7 @@
 #ifndef QUORATE_TESTS_PLANNER_DRIVER_H
 #define QUORATE_TESTS_PLANNER_DRIVER_H
 
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 #include "tests/planner/world.h"
 
 typedef struct planner_result planner_fn(const struct planner_alert *alert,

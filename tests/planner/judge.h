@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The laws at the head of coordinator/core/planner.h, as assertions about messages. The judge sees
+ * The laws at the head of coordinator/core/planner/planner.h, as assertions about messages. The judge sees
  * the world and what was sent, never the planner's history. It keeps no instants and plans nothing:
  * it counts elapsed time, and is asked every minute, whether the planner has run or not.
  */

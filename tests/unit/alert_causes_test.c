@@ -4,7 +4,7 @@
 #include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/acknowledge.h"
-#include "coordinator/explain/effect.h"
+#include "coordinator/messages/effect.h"
 #include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

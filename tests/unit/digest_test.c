@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "tests/unit/alert_kit.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/mem.h"
 #include "quorate/reason.h"

@@ -10,8 +10,8 @@
 #include <cmocka.h>
 
 #include "tests/unit/alert_kit.h"
-#include "coordinator/explain/notification_words.h"
-#include "coordinator/explain/short_reason.h"
+#include "coordinator/messages/notification_words.h"
+#include "coordinator/messages/short_reason.h"
 #include "coordinator/notify/channels/pager.h"
 #include "coordinator/notify/channels/sms_text.h"
 #include "coordinator/notify/channels/urgency.h"

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/explain/mustache.h"
+#include "coordinator/messages/mustache.h"
 #include "proto/base/mem.h"
 #include "quorate/attr.h"
 

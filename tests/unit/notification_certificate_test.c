@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/mem.h"
 #include "tests/unit/alert_kit.h"

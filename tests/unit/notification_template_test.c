@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_template.h"
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/mail.h"
 #include "proto/base/mem.h"

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "tests/unit/alert_kit.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "quorate/attr.h"
 
 #include <stdlib.h>

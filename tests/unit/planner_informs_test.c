@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 
 static const size_t first = 0, backup = 1;
 static const struct planner_target targets[] = {{.name = "first"}, {.name = "backup"}};

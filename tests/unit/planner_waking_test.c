@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "coordinator/core/waking.h"
+#include "coordinator/core/planner/waking.h"
 #include "quorate/attr.h"
 
 #include <stdio.h>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* The laws of core/unjudged.h for each cause of missing votes, and those of core/stand_in.h. */
+/* The laws of core/unjudged.h for each cause of missing votes, and those of core/planner/stand_in.h. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/stand_in.h"
+#include "coordinator/core/planner/stand_in.h"
 #include "tests/unit/watch_kit.h"
 
 #include "quorate/attr.h"

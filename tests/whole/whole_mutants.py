@@ -8,8 +8,8 @@ whole_mutants.py source NAME   prints the changed copy of its source file
 """
 import sys
 
-OUTAGE, PLANNER = "coordinator/core/outage.c", "coordinator/core/planner.c"
-RECIPIENTS, ROUTES = "coordinator/core/planner_recipients.c", "coordinator/core/planner_routes.c"
+OUTAGE, PLANNER = "coordinator/core/outage.c", "coordinator/core/planner/planner.c"
+RECIPIENTS, ROUTES = "coordinator/core/planner/planner_recipients.c", "coordinator/core/planner/planner_routes.c"
 CLOCK = "coordinator/core/outage_clock.c"
 LAST_MILE, WAKING = "tests/whole/last_mile/histories/", "tests/whole/waking/histories/"
 # The regional alert is taken for a digest, but is added to none.
@@ -39,11 +39,11 @@ MUTANTS = {
     "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = outlasts_causes(alert) ||", "r.outlasts_causes ="),
     "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
     "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
-    "lasts_until_closed": ("agreed", "coordinator/explain/notification_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
+    "lasts_until_closed": ("agreed", "coordinator/messages/notification_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
     "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
     "forecast_misses_certificate": ("true", "coordinator/verdicts/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
     "forecast_follows_other_threshold": ("true", "coordinator/verdicts/forecasts.c", "if (is_about(alert, of))\n", "if (of == FORECAST_VALUE)\n"),
-    "only_first_rise_wakes": ("notified", "coordinator/explain/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
+    "only_first_rise_wakes": ("notified", "coordinator/messages/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
     # The last mile.
     "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
     "watchdog_finds_lone_regional": ("unalarmed", *LONE_REGIONAL_WAITS),

@@ -3,7 +3,7 @@
 #ifndef QUORATE_PAGES_ACK_PAGE_H
 #define QUORATE_PAGES_ACK_PAGE_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 #include <jansson.h>
 

@@ -5,7 +5,7 @@
  */
 #include "coordinator/notify/channels/alertmanager.h"
 
-#include "coordinator/explain/notification_words.h"
+#include "coordinator/messages/notification_words.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"

@@ -4,7 +4,7 @@
 #define QUORATE_NOTIFY_ALERTMANAGER_H
 
 #include "coordinator/notify/channels/post.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 struct alertmanager_options {
 	char *url;         /* SECRET, since it may have a password; without /api/v2/alerts */

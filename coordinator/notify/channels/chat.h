@@ -4,7 +4,7 @@
 #define QUORATE_NOTIFY_CHAT_H
 
 #include "coordinator/notify/channels/post.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 struct chat_options {
 	char *url; /* SECRET */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/chat_links.h"
 
-#include "coordinator/explain/notification_words.h"
+#include "coordinator/messages/notification_words.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 

@@ -7,7 +7,7 @@
 #ifndef QUORATE_NOTIFY_CHAT_LINKS_H
 #define QUORATE_NOTIFY_CHAT_LINKS_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* The permitted URLs and host names of NOTIFICATION, as the keys of an object; a new reference. */
 json_t *chat_links_new(const struct notification *notification);

@@ -5,7 +5,7 @@
  */
 #include "coordinator/notify/channels/chat_text.h"
 
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_template.h"
 #include "coordinator/notify/channels/chat_links.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"

@@ -6,7 +6,7 @@
 #ifndef QUORATE_NOTIFY_CHAT_TEXT_H
 #define QUORATE_NOTIFY_CHAT_TEXT_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/chat_markup.h"
 
 /* The text of NOTIFICATION; the caller frees it. If it is too long, its longest rows are cut, between characters and never

@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_CHATWORK_H
 #define QUORATE_NOTIFY_CHATWORK_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/post.h"
 
 struct chatwork_options {

@@ -5,7 +5,7 @@
  */
 #include "coordinator/notify/channels/email.h"
 
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_template.h"
 #include "coordinator/notify/channels/mail.h"
 #include "coordinator/notify/channels/post.h"
 #include "coordinator/notify/channels/submission.h"

@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_EMAIL_H
 #define QUORATE_NOTIFY_EMAIL_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/oauth.h"
 

@@ -5,7 +5,7 @@
 #include "proto/base/html.h"
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

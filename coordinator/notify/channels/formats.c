@@ -5,7 +5,7 @@
  */
 #include "coordinator/notify/channels/formats.h"
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/alertmanager.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"

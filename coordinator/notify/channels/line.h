@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_LINE_H
 #define QUORATE_NOTIFY_LINE_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/post.h"
 
 struct line_options {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/mail.h"
 
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_template.h"
 #include "coordinator/notify/channels/mail_html.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"

@@ -6,7 +6,7 @@
 #ifndef QUORATE_NOTIFY_MAIL_H
 #define QUORATE_NOTIFY_MAIL_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/direct.h"
 
 struct mail {

@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_MAIL_HTML_H
 #define QUORATE_NOTIFY_MAIL_HTML_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* Renders NOTIFICATION as HTML. The caller frees the result. */
 char *mail_html(const struct notification *notification);

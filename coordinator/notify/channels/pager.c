@@ -9,8 +9,8 @@
  */
 #include "coordinator/notify/channels/pager.h"
 
-#include "coordinator/explain/outage_facts.h"
-#include "coordinator/explain/short_reason.h"
+#include "coordinator/messages/outage_facts.h"
+#include "coordinator/messages/short_reason.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

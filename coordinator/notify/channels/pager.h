@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_PAGER_H
 #define QUORATE_NOTIFY_PAGER_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/post.h"
 
 enum pager_incidents { INCIDENTS_PER_ALERT, INCIDENTS_PER_CAUSE };

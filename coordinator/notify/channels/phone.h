@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_PHONE_H
 #define QUORATE_NOTIFY_PHONE_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/post.h"
 

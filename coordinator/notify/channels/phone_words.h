@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_PHONE_WORDS_H
 #define QUORATE_NOTIFY_PHONE_WORDS_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/notify.h"
 
 enum phone_phrase {

@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_SLACK_BLOCKS_H
 #define QUORATE_NOTIFY_SLACK_BLOCKS_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* Adds "blocks" and "attachments" to MESSAGE. Slack then uses its "text" only for push notifications and screen readers. */
 void slack_blocks_add(json_t *message, const struct notification *notification);

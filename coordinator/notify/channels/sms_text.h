@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_SMS_TEXT_H
 #define QUORATE_NOTIFY_SMS_TEXT_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* The short text and the case of NOTIFICATION, with the link that acknowledges it if that fits; or the result of its template. LAST adds that the limit of the day is reached. The
  * caller frees the text. */

@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_TELEGRAM_H
 #define QUORATE_NOTIFY_TELEGRAM_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/post.h"
 
 struct telegram_options {

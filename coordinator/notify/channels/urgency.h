@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFY_URGENCY_H
 #define QUORATE_NOTIFY_URGENCY_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 enum urgency {
 	URGENCY_OVER,     /* silent on every channel */

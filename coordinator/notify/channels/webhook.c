@@ -8,7 +8,7 @@
 
 #include "coordinator/notify/channels/own_request.h"
 #include "coordinator/notify/channels/signature.h"
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"

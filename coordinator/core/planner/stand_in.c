@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/stand_in.h"
+#include "coordinator/core/planner/stand_in.h"
 
 bool stand_in_covers(const struct stand_in *s, int64_t opened_wall_ms, int64_t now_wall_ms)
 {

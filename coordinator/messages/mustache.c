@@ -3,7 +3,7 @@
  * A template is read once into a list of pieces. A section knows the piece behind its end, so that it can be skipped or repeated
  * without another look at the text.
  */
-#include "coordinator/explain/mustache.h"
+#include "coordinator/messages/mustache.h"
 
 #include "proto/base/grow.h"
 #include "proto/base/text.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Finds the routes that match an alert, and the times of their steps (laws 4, 8, 10 and 11 of planner.h). */
-#include "coordinator/core/planner_pass.h"
+#include "coordinator/core/planner/planner_pass.h"
 
 #include <string.h>
 

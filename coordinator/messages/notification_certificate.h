@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFICATION_CERTIFICATE_H
 #define QUORATE_NOTIFICATION_CERTIFICATE_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* False for other kinds, and for an alert that an earlier version has stored. */
 bool notification_knows_expiry(const struct alert *alert);

@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFICATION_DIGEST_H
 #define QUORATE_NOTIFICATION_DIGEST_H
 
-#include "coordinator/explain/notification_words.h"
+#include "coordinator/messages/notification_words.h"
 
 #include "proto/base/buf.h"
 

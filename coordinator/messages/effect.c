@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/explain/effect.h"
+#include "coordinator/messages/effect.h"
 
 #include "coordinator/explain/audience.h"
 

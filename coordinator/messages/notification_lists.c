@@ -3,11 +3,11 @@
  * Names the alerts of a digest or a bundle where there is little room: in an SMS, a call or a subject. An alert of each organization
  * is named first, then one of each reason and of each cause, and then further ones. So a large outage hides no small one.
  */
-#include "coordinator/explain/notification_certificate.h"
-#include "coordinator/explain/notification_digest.h"
-#include "coordinator/explain/short_reason.h"
+#include "coordinator/messages/notification_certificate.h"
+#include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/short_reason.h"
 
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"

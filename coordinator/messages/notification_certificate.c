@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/explain/notification_certificate.h"
+#include "coordinator/messages/notification_certificate.h"
 
-#include "coordinator/explain/time_words.h"
+#include "coordinator/messages/notification_times.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
@@ -23,7 +23,7 @@ static char *say_when(const struct notification *n, int64_t expires_wall_ms)
 {
 	char date[TIME_WORDS_SIZE], left[TIME_WORDS_SIZE];
 
-	time_words_date(date, n, expires_wall_ms);
+	notification_times_date(date, n, expires_wall_ms);
 	if (expires_wall_ms <= n->wall_ms)
 		return mem_printf(
 			is_japanese(n) ? "は%sに有効期限が切れました" : " expired on %s", date);
@@ -47,7 +47,7 @@ char *notification_expiry(const struct notification *n, const struct alert_certi
 
 char *notification_expiry_noun(const struct notification *n, const struct alert_certificate *c)
 {
-	const struct wall_time t = time_words_local(n, c->expires_wall_ms);
+	const struct wall_time t = notification_times_local(n, c->expires_wall_ms);
 
 	return mem_printf("%s %04d-%02d-%02d",
 		is_japanese(n) ? "証明書の有効期限" : "certificate expiry", t.year, t.month, t.day);
@@ -76,5 +76,5 @@ char *notification_renewal(const struct notification *n)
 		return NULL;
 	return mem_printf(is_japanese(n) ? "新しい証明書の有効期限は%sです"
 					 : "the new certificate is valid until %s",
-		time_words_date(date, n, until_wall_ms));
+		notification_times_date(date, n, until_wall_ms));
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/explain/notification_digest.h"
+#include "coordinator/messages/notification_digest.h"
 
-#include "coordinator/explain/notification_certificate.h"
+#include "coordinator/messages/notification_certificate.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 
 #include "coordinator/explain/audience.h"
-#include "coordinator/explain/effect.h"
+#include "coordinator/messages/effect.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"

@@ -3,7 +3,7 @@
 #ifndef QUORATE_SHORT_REASON_H
 #define QUORATE_SHORT_REASON_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* The caller frees each text. NULL: the words for the kind of ALERT say all that is known. */
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* The notification of a message about one alert: its headline, its subject and its rows. */
-#include "coordinator/explain/notification_certificate.h"
-#include "coordinator/explain/notification_digest.h"
+#include "coordinator/messages/notification_certificate.h"
+#include "coordinator/messages/notification_digest.h"
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
-#include "coordinator/explain/short_reason.h"
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/short_reason.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_template.h"
 
 #include "proto/base/html.h"
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
-#include "coordinator/explain/notification_digest.h"
-#include "coordinator/explain/mustache.h"
+#include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/mustache.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

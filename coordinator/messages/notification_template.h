@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Texts that operators and organizations write for their receivers, as templates (coordinator/explain/mustache.h). A template
+ * Texts that operators and organizations write for their receivers, as templates (coordinator/messages/mustache.h). A template
  * gets its values from a notification, so it sees exactly what the audience of the channel may see.
  */
 #ifndef QUORATE_NOTIFICATION_TEMPLATE_H
 #define QUORATE_NOTIFICATION_TEMPLATE_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 
 /* The names that templates may use; NULL behind the last. docs/templates.md explains them. A name "alerts.monitor" exists only inside
  * of the section "alerts". Besides, there is "label.NAME" for each label of a monitor. */

@@ -3,7 +3,7 @@
 #ifndef QUORATE_CORE_PLANNER_PASS_H
 #define QUORATE_CORE_PLANNER_PASS_H
 
-#include "coordinator/core/waking.h"
+#include "coordinator/core/planner/waking.h"
 
 /* The arguments and the result of planner_run(). */
 struct planner_pass {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/due.h"
+#include "coordinator/core/planner/due.h"
 
 struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, bool needed)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Follows one step to its channels, and marks the message that each of them gets (laws 1, 2 and 10 of planner.h). */
-#include "coordinator/core/planner_pass.h"
+#include "coordinator/core/planner/planner_pass.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Nothing is planned ahead and kept: each run derives the recipients from the present routing. */
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 
-#include "coordinator/core/planner_pass.h"
+#include "coordinator/core/planner/planner_pass.h"
 
 /* ---- whether the alert is active */
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /* The text of an SMS or a call about one alert. It has no subject and no rows, so its sentence has the reason. */
-#include "coordinator/explain/notification_certificate.h"
-#include "coordinator/explain/notification_digest.h"
-#include "coordinator/explain/short_reason.h"
-#include "coordinator/explain/time_words.h"
+#include "coordinator/messages/notification_certificate.h"
+#include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/short_reason.h"
+#include "coordinator/messages/notification_times.h"
 
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"
@@ -47,7 +47,7 @@ static char *say_lasts(const struct notification *n, const struct pieces *p)
 			     : mem_printf("%s %s for %s", p->subject, lasts, span);
 	return mem_printf(p->ja ? "%s%s（%sから%s）" : "%s %s since %s (%s)", p->subject,
 		!p->ja && words->written ? words->written : lasts,
-		time_words_clock(since, n, began_wall_ms, true), span);
+		notification_times_clock(since, n, began_wall_ms, true), span);
 }
 
 static char *say_open(const struct notification *n, const struct pieces *p)
@@ -77,8 +77,10 @@ static char *say_period(const struct notification *n, const struct pieces *p, co
 	if (p->spoken)
 		return mem_printf(p->ja ? "%s" : "for %s", span);
 	return mem_printf(p->ja ? "%sから%sまで、%s" : "from %s to %s (%s)",
-		time_words_clock(from, n, notification_began_wall_ms(&n->event.alert), false),
-		time_words_clock(to, n, notification_ended_wall_ms(&n->event.alert), true), span);
+		notification_times_clock(
+			from, n, notification_began_wall_ms(&n->event.alert), false),
+		notification_times_clock(to, n, notification_ended_wall_ms(&n->event.alert), true),
+		span);
 }
 
 static char *say_closed(const struct notification *n, const struct pieces *p)

@@ -56,7 +56,7 @@
 #ifndef QUORATE_CORE_PLANNER_H
 #define QUORATE_CORE_PLANNER_H
 
-#include "coordinator/core/due.h"
+#include "coordinator/core/planner/due.h"
 #include "coordinator/core/outage.h"
 #include "quorate/duration.h"
 #include "quorate/list.h"

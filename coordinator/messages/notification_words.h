@@ -3,7 +3,7 @@
 #ifndef QUORATE_NOTIFICATION_WORDS_H
 #define QUORATE_NOTIFICATION_WORDS_H
 
-#include "coordinator/explain/notification.h"
+#include "coordinator/messages/notification.h"
 #include "quorate/verdict.h"
 
 /* What is said of a monitor, or a probe, whose alert has a certain kind. The English words follow the name after a blank,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/waking.h"
+#include "coordinator/core/planner/waking.h"
 
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing)
 {

@@ -3,12 +3,12 @@
  * Makes notifications from messages. What a customer may see is decided by coordinator/explain/audience.c: the notification is made
  * from what that leaves of the alert.
  */
-#include "coordinator/explain/notification_digest.h"
-#include "coordinator/explain/notification_template.h"
+#include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/notification_template.h"
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"

@@ -6,7 +6,7 @@
 #ifndef QUORATE_CORE_WAKING_H
 #define QUORATE_CORE_WAKING_H
 
-#include "coordinator/core/planner.h"
+#include "coordinator/core/planner/planner.h"
 
 /* A regional alert about a fault of the target waits at most so long from the beginning of that fault. */
 #define REGIONAL_FAULT_DELAY_MS (5 * MINUTE_MS)

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/explain/notification_words.h"
+#include "coordinator/messages/notification_words.h"
 
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/registry/registry.h"
-#include "coordinator/explain/outage_facts.h"
+#include "coordinator/messages/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 

@@ -7,13 +7,13 @@
 #ifndef QUORATE_NOTIFICATION_H
 #define QUORATE_NOTIFICATION_H
 
-#include "coordinator/explain/effect.h"
+#include "coordinator/explain/language.h"
+#include "coordinator/messages/effect.h"
 #include "proto/base/text.h"
 #include "proto/schema/schema.h"
 
 #include <stdbool.h>
 
-enum notification_language { NOTIFICATION_ENGLISH, NOTIFICATION_JAPANESE, NOTIFICATION_LANGUAGES };
 /* Notifications for customers omit probes, people and other customers. */
 enum notification_audience { NOTIFICATION_FOR_OPERATORS, NOTIFICATION_FOR_CUSTOMERS };
 
