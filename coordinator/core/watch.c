@@ -271,6 +271,11 @@ void watch_block(struct watch *w, enum watch_block block, int64_t now_ms)
 
 	if (w->block >= BLOCK_PARENT && block < BLOCK_PARENT && !current)
 		w->released_at_ms = now_ms;
+	/* A service often starts some time after its parent, so it gets the whole wait. */
+	if (w->block == BLOCK_PARENT && block < BLOCK_PARENT && w->wake.is_set &&
+		!w->slot[ALERT_DOWN].open)
+		watch_notes(w)->timing.clock = (struct outage_clock){
+			.failing.until_ms = now_ms, .certain.until_ms = now_ms - 1};
 	if (w->block == BLOCK_MAINTENANCE && block != BLOCK_MAINTENANCE) {
 		w->recheck = !current;
 		failures_forget(w);

@@ -18,7 +18,7 @@
  */
 struct row {
 	const char *name, *script, *expected;
-	int interval_s, after_s, edit_at_s, stall_at_s;
+	int interval_s, after_s, edit_at_s, stall_at_s, parent_until_s;
 	bool no_rounds, no_wake, shared;
 };
 
@@ -108,6 +108,10 @@ static void play_second(struct play *p, int second)
 
 	p->k.now_ms = ZERO_MS + second * SECOND_MS;
 	p->k.w->held = stall_s != 0 && second >= stall_s && second < stall_s + 30;
+	if (p->row->parent_until_s != 0 && (second == 0 || second == p->row->parent_until_s)) {
+		watch_block(p->k.w, second == 0 ? BLOCK_PARENT : BLOCK_NONE, p->k.now_ms);
+		evaluate(p, second);
+	}
 	if (second == p->row->edit_at_s && second != 0)
 		edit(p, second);
 	for (int i = 0; i < n; i++) {
@@ -174,6 +178,8 @@ static void pages_follow_the_votes(void **state UNUSED)
 		{"one provider, with a recovery of a minute", "0:DDU 600:UUU 660:DDU", "1065 down!", .shared = true},
 		{"alert.after, with a stall", "0:DDD", "304 down!", .after_s = 300, .stall_at_s = 200},
 		{"alert.after, with an edit", "0:DDD", "304 down!", .after_s = 300, .edit_at_s = 200},
+		{"it recovers after its parent", "0:DDD 390:UUU", "", .parent_until_s = 300},
+		{"it outlasts its parent", "0:DDD", "421 down!", .parent_until_s = 300},
 		{"a crash loop", "0:555 80:UUU 100:555 180:UUU", .expected = "147 down!"},
 		{"a restart after an outage", "0:555 600:UUU 660:555 720:UUU", .expected = "122 down!"},
 		{"a second outage", "0:555 600:UUU 660:555", .expected = "122 down!; 782 down!"},

@@ -238,6 +238,28 @@ static void a_brief_outage_only_informs(void **state UNUSED)
 	assert_sent(&s, INFORMED ", 200 hook closing, 200 chat closing, 200 push closing");
 }
 
+static void a_late_page_needs_a_late_check(void **state UNUSED)
+{
+	const struct planner_step chat_first[] = {{0, TO(CHAT)}, {5 * MINUTE_MS, TO(ANA)}};
+
+	for (int is_muted = 0; is_muted < 2; is_muted++) {
+		struct stage s;
+		begin(&s, is_muted ? three : chat_first, 2);
+		s.alert.outage = (struct outage){WATCHED, .clock = {BEGAN_MS, BEGAN_MS}};
+		s.alert.outage.rechecked_at_ms = ZERO_WALL_MS + 299 * SECOND_MS;
+		run_until(&s, 10);
+		s.alert.outage.muted = is_muted;
+		run_until(&s, 300);
+		s.alert.outage.muted = false;
+		run_until(&s, 302);
+		assert_sent(&s, "0 chat opening");
+		assert_int_equal(s.result.recheck_wall_ms, ZERO_WALL_MS + 300 * SECOND_MS);
+		s.alert.outage.rechecked_at_ms = s.result.recheck_wall_ms;
+		run_until(&s, 303);
+		assert_sent(&s, "302 ana opening!");
+	}
+}
+
 static void no_step_is_overtaken(void **state UNUSED)
 {
 	const struct planner_step chat_first[] = {{0, TO(CHAT)}, {5 * MINUTE_MS, TO(ANA)}};
@@ -400,6 +422,7 @@ int main(void)
 		cmocka_unit_test(the_table_of_the_manual_holds),
 		cmocka_unit_test(the_delay_of_a_fault_counts_from_its_beginning),
 		cmocka_unit_test(a_brief_outage_only_informs),
+		cmocka_unit_test(a_late_page_needs_a_late_check),
 		cmocka_unit_test(no_step_is_overtaken),
 		cmocka_unit_test(turning_wake_after_on_delays_no_escalation),
 		cmocka_unit_test(passing_on_reaches_somebody_else),

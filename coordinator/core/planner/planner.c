@@ -106,6 +106,7 @@ static void follow_wall_clock(struct planner_history *h, int64_t now_wall_ms)
 	if (back_ms <= 0)
 		return;
 	h->reminded_wall_ms -= back_ms;
+	h->resumed_wall_ms = 0;
 	if (h->stopped_wall_ms == 0)
 		move_clocks(h, -back_ms);
 }
@@ -115,6 +116,7 @@ static void start_or_stop_clocks(struct planner_history *h, bool active, int64_t
 	if (active && h->stopped_wall_ms != 0) {
 		move_clocks(h, now_wall_ms - h->stopped_wall_ms);
 		h->stopped_wall_ms = 0;
+		h->resumed_wall_ms = now_wall_ms;
 	} else if (!active && h->stopped_wall_ms == 0) {
 		h->stopped_wall_ms = now_wall_ms;
 	}

@@ -241,6 +241,7 @@ struct planner_history {
 	enum alert_state state;   /* after the last run */
 	int64_t run_wall_ms;      /* of the last run; an earlier one does no harm */
 	int64_t stopped_wall_ms;  /* since when the clocks stand still; 0: they run */
+	int64_t resumed_wall_ms;  /* when they last started again; it need not be stored */
 	int64_t reminded_wall_ms; /* the last periodic reminder, or when the alert became open */
 	int64_t quiet_wall_ms; /* law 8: the end of the delay, which moves like a clock; 0: none */
 	struct planner_cover acknowledged; /* it also stays while its lapse is withheld */

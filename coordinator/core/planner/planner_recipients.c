@@ -88,12 +88,18 @@ static void plan_opening(
 	r->result.stepped = true;
 }
 
-/* Whether CHANNEL could be woken since WALL_MS, but no check has confirmed that. Requests the check. */
-static bool awaits_recheck(
-	struct planner_pass *r, const struct planner_target *channel, int64_t wall_ms)
+/* Whether LEAD could wake CHANNEL, but no check has followed the end of the wait: WALL_MS, the step, or a mute. Requests the check. */
+static bool awaits_recheck(struct planner_pass *r, const struct planner_target *channel,
+	const struct planner_lead *lead, int64_t wall_ms)
 {
 	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
 
+	if (wall_ms == 0)
+		return false;
+	if (lead->route && lead->at_wall_ms > wall_ms)
+		wall_ms = lead->at_wall_ms;
+	if (r->history->resumed_wall_ms > wall_ms)
+		wall_ms = r->history->resumed_wall_ms;
 	if (wall_ms > r->now_wall_ms || !r->result.active || (one && !one->unwoken) ||
 		!waking_awaits_recheck(r->alert, wall_ms))
 		return false;
@@ -139,7 +145,7 @@ static struct planner_lead waking_lead(
 			lead.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
 			lead.at_wall_ms = r->now_wall_ms;
 	}
-	if (!way.has_woken && awaits_recheck(r, channel, earliest_wall_ms))
+	if (!way.has_woken && awaits_recheck(r, channel, &lead, earliest_wall_ms))
 		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
 	if (!has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
 		earliest_wall_ms < reading_wall_ms(r))
