@@ -116,7 +116,7 @@ static void run_program(struct runner *runner, const json_t *event)
 	free(text);
 }
 
-static void event_cb(void *arg, const char *id UNUSED, const char *type UNUSED, const char *data)
+static void event_cb(void *arg, const char *id, const char *type UNUSED, const char *data)
 {
 	struct follow *f = arg;
 	json_t *event;
@@ -128,6 +128,8 @@ static void event_cb(void *arg, const char *id UNUSED, const char *type UNUSED, 
 		json_decref(event);
 		return;
 	}
+	if (id[0])
+		json_object_set_new(event, "id", json_string(id));
 	if (f->cli->yaml) {
 		fputs("---\n", f->cli->out);
 		cli_print_yaml(f->cli, event);

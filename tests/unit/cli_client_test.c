@@ -697,9 +697,9 @@ static void follow_prints_one_json_per_line(void **state UNUSED)
 	assert_int_equal(r.status, CLI_OK);
 	assert_contains(server.request[0], "Last-Event-ID: 0\r\n");
 	assert_string_equal(r.out, "{\"type\":\"alert.opened\",\"timestamp\":\"2026-11-21T18:30:53."
-				   "156Z\",\"data\":{\"case\":\"A\"}}\n"
+				   "156Z\",\"data\":{\"case\":\"A\"},\"id\":\"1\"}\n"
 				   "{\"type\":\"alert.closed\",\"timestamp\":\"2026-11-21T18:30:53."
-				   "156Z\",\"data\":{\"case\":\"B\"}}\n");
+				   "156Z\",\"data\":{\"case\":\"B\"},\"id\":\"2\"}\n");
 	ran_free(&r);
 }
 
@@ -712,7 +712,9 @@ static void follow_runs_a_program(void **state UNUSED)
 	int fd = mkstemp(path);
 	struct recorded server;
 
-	assert_true(dprintf(fd, "#!/bin/sh\ngrep -q '\"name\":\"shop\"' && exit 7\n") > 0);
+	assert_true(
+		dprintf(fd, "#!/bin/sh\ngrep -q '\"name\":\"shop\".*\"id\":\"1\"' && exit 7\n") >
+		0);
 	assert_int_equal(fchmod(fd, 0700), 0);
 	close(fd);
 	recorded_start(&server, answers);
