@@ -60,8 +60,8 @@ static const char *const shown_members[] = {"detail", "address", "status", "valu
 	"duration_ms", "phases", "certificate", "ping", "hops", "journey", "addresses", NULL};
 
 /* Says why a vote did not count; NULL: it did. */
-static const char *fate_why(
-	const struct watch_voter *voter, const struct vote *vote, enum fate fate)
+static const char *fate_why(const struct probe *probe, const struct watch_voter *voter,
+	const struct vote *vote, enum fate fate)
 {
 	switch (fate) {
 	case FATE_COUNTED:
@@ -77,6 +77,8 @@ static const char *fate_why(
 	case FATE_OUTDATED:
 		return "made for an earlier revision of the monitor";
 	default:
+		if (probe && !probe->token_hash)
+			return "revoked";
 		if (voter->excluded == EXCLUDED_REPLACED)
 			return "quarantined, and another probe has its seat";
 		if (voter->excluded == EXCLUDED_UNPROVEN)
@@ -98,7 +100,7 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 	json_t *out = json_pack("{s:s, s:s, s:i}", "probe", probe ? probe->name : "?", "region",
 		probe ? probe->region : "?", "seat", ballot->seat);
 	json_t *result = vote->present ? findings_of(wd, i) : NULL, *member;
-	const char *why = fate_why(voter, vote, fate);
+	const char *why = fate_why(probe, voter, vote, fate);
 
 	json_object_set_new(out, "verdict",
 		vote->present ? json_string(verdict_names[vote->verdict]) : json_null());
