@@ -3,6 +3,7 @@
 
 #include "coordinator/installation/record.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <glob.h>
 #include <stdarg.h>
@@ -120,7 +121,7 @@ static void print_probe(
 }
 
 void remaining_print(const struct coordinator_conf *conf, const struct backup_options *o,
-	const struct machine_files *files, enum door_keys_source door)
+	const struct machine_files *files, enum door_keys_source door, const json_t *revocations)
 {
 	/* A container has the default configuration file too. The directory is the test of sd_booted(3). */
 	bool has_unit = o->of_unit && backup_is_there("/run/systemd/system");
@@ -142,6 +143,8 @@ void remaining_print(const struct coordinator_conf *conf, const struct backup_op
 	item("Stop the old coordinator permanently, if it is still running.");
 	item("Resolve the incidents that were opened after the backup, in PagerDuty and similar services: "
 	     "their alerts are lost, so nothing closes them.");
+	item("After the start, repeat the revocations and removals of probes, keys and links since the backup. "
+	     "Probes that were added or rebuilt since then must join again.");
 	print_addresses(conf);
 	if (door == DOOR_KEYS_RESTORED)
 		item("If the door's key was rotated once since the backup, run 'quorate door rotate' after the "
@@ -149,5 +152,9 @@ void remaining_print(const struct coordinator_conf *conf, const struct backup_op
 	if (has_unit)
 		item("systemctl daemon-reload");
 	item("%s", has_unit ? "systemctl start quorate-coordinator" : "Start quorate-coordinator.");
+	for (size_t i = 0; i < json_array_size(revocations); i++) {
+		text_printf(stdout, "- %s", json_string_value(json_array_get(revocations, i)));
+		putchar('\n');
+	}
 	print_probe(o, files, has_unit);
 }

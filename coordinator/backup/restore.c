@@ -10,6 +10,7 @@
 #include "coordinator/backup/door_keys.h"
 #include "coordinator/backup/machine_files.h"
 #include "coordinator/backup/remaining.h"
+#include "coordinator/backup/revocations.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/installation/record.h"
 #include "coordinator/store/sqlite/archive.h"
@@ -42,6 +43,7 @@ struct restore {
 	int lock_fd;
 	bool keeps_results; /* the results.db that is in place stays there */
 	struct door_keys door;
+	json_t *revocations; /* steps for the operator */
 	/* The owner of the store's folder, who also gets the files that root restores. */
 	struct stat owner;
 };
@@ -124,14 +126,28 @@ static int prepare_one(struct restore *r, const struct backup_file *file)
 	return rc;
 }
 
+static bool has_wrong_key(const char *folder)
+{
+	struct archive_state state;
+	char why[WHY_SIZE];
+
+	return archive_read_state(folder, &state, why) == 0 && state.key == KEY_WRONG;
+}
+
 /* A backup without keys needs the key that is already in place. */
 static int prepare_key(struct restore *r)
 {
 	const struct backup_file *key = file_named("state.key");
 	char *own = backup_own_path(r->conf, key);
 	char *to = mem_printf("%s/%s", r->prepared, key->name);
-	int rc = backup_is_there(to) ? 0 : backup_copy_file(own, to);
+	bool in_backup = backup_is_there(to);
+	int rc = in_backup ? 0 : backup_copy_file(own, to);
 
+	if (rc == 0 && !in_backup && has_wrong_key(r->prepared))
+		rc = backup_fail(
+			"%s is not the key of state.db in %s, which has no keys: copy the state.key of "
+			"the old coordinator into that directory, and run restore again",
+			own, r->o->folder);
 	if (rc == 1)
 		rc = backup_fail(
 			"%s holds no state.key; accepted: the state.key of that coordinator, as %s",
@@ -192,6 +208,17 @@ static int prepare_state_dir(const struct restore *r)
 	return errno == EEXIST ? 0 : backup_fail_directory(folder);
 }
 
+/* An interrupted restore may have moved the replaced state already. */
+static int keep_revocations(const struct restore *r)
+{
+	char *moved = mem_printf("%s/state.db", r->aside);
+	int rc = revocations_keep(
+		backup_is_there(moved) ? r->aside : r->store, r->prepared, r->revocations);
+
+	free(moved);
+	return rc;
+}
+
 static int prepare(struct restore *r)
 {
 	bool secret_key = false, link_key = false;
@@ -205,7 +232,8 @@ static int prepare(struct restore *r)
 		if (prepare_one(r, &backup_files[i]) == -1)
 			return -1;
 	if (prepare_key(r) == -1 || prepare_admin_key(r) == -1 ||
-		backup_describe(r->prepared, r->prepared, &secret_key, &link_key) == -1)
+		backup_describe(r->prepared, r->prepared, &secret_key, &link_key) == -1 ||
+		keep_revocations(r) == -1)
 		return -1;
 	door_keys_choose(r->conf, r->prepared, &r->door);
 	if (archive_renumber(r->prepared, clock_wall_ms(), why) == -1)
@@ -380,7 +408,7 @@ static int restore_state(struct restore *r)
 
 int backup_restore(const struct coordinator_conf *conf, const struct backup_options *o)
 {
-	struct restore r = {.conf = conf, .o = o};
+	struct restore r = {.conf = conf, .o = o, .revocations = json_array()};
 	struct machine_files files = {0};
 	int rc = -1;
 
@@ -397,12 +425,13 @@ int backup_restore(const struct coordinator_conf *conf, const struct backup_opti
 		if (r.door.source == DOOR_KEYS_KEPT)
 			puts("door.key and door.next.key are newer than the backup and stay in place. If the probes do not "
 			     "connect, copy both from a backup that was made after the last rotation, and restart.");
-		remaining_print(r.conf, o, &files, r.door.source);
+		remaining_print(r.conf, o, &files, r.door.source, r.revocations);
 		rc = installation_adopt(r.conf, o->config);
 		if (r.door.source == DOOR_KEYS_OMITTED || r.door.source == DOOR_KEYS_KEPT)
 			installation_expect_door(r.conf, r.door.pin);
 	}
 	leave_place(&r);
+	json_decref(r.revocations);
 	machine_files_clear(&files);
 	coordinator_conf_clear(&r.restored);
 	return rc == 0 ? 0 : 1;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Backup, restore and check: on the running coordinator, onto a new machine, interrupted, damaged."""
 import os
+import re
 import shutil
 import sqlite3
 import stat
@@ -132,11 +133,45 @@ def test_backup_without_keys(lab):
     with open(os.path.join(elsewhere.dir, "store", "state.key"), "wb") as f:
         f.write(os.urandom(32))
     check("is not the key of state.db" in run(elsewhere, "restore", folder, status=1), "beside another key")
+    check("copy the state.key of the old coordinator into" in run(elsewhere, "restore", folder, status=1), "the remedy")
+    completed = shutil.copytree(folder, lab.file("completed"))
+    shutil.copy(os.path.join(store, "state.key"), completed)
+    other = lab.coordinator(name="other").start()
+    other.stop()
+    check("valid again" not in run(other, "restore", "--replace", completed), "another installation has revoked nothing")
     shutil.copy(os.path.join(store, "state.key"), os.path.join(elsewhere.dir, "store", "state.key"))
     run(elsewhere, "restore", folder)
     shutil.copy(os.path.join(coordinator.dir, "admin.key"), elsewhere.dir)
     elsewhere.start()
     equal({r["name"] for r in elsewhere.api.items("/api/v1/regions")}, set(REGIONS.values()), "regions")
+
+
+@needs(seconds=5)
+def test_restore_revocations(lab: Lab) -> None:
+    """A revoked probe stays revoked, and each other credential that becomes valid again gets a command that revokes it."""
+    c, folder = with_door(lab), lab.file("backup")
+
+    def cli(command: str) -> None:
+        done = lab.cli(c, *command.split())
+        equal(done.returncode, 0, f"{command}: {done.stderr}")
+
+    lab.regions(c, ["tokyo"])
+    for name in ("kept", "revoked", "removed", "rebuilt"):
+        cli(f"probe add {name} --region tokyo")
+    cli("enrolment create pool --region tokyo")
+    key = c.api.must("POST", "/api/v1/keys", {"name": "a script"})["id"]
+    run(c, "backup", folder)
+    commands = {"probe remove removed", "probe token rebuilt", f"key remove {key}", "enrolment revoke pool"}
+    for command in ("probe revoke revoked", *sorted(commands)):
+        cli(command)
+    c.kill()
+    steps = run(c, "restore", "--replace", folder)
+    equal(set(re.findall(r"(?m): quorate (.*)$", steps)), commands, "the printed commands")
+    check("Probe revoked stays revoked" in steps, steps)
+    c.start()
+    equal([p["name"] for p in c.api.items("/api/v1/probes") if p["standing"] == "revoked"], ["revoked"], "the revoked probes")
+    for command in sorted(commands):
+        cli(command)
 
 
 @needs(seconds=25)

@@ -338,6 +338,8 @@ def test_page_restore(lab: Lab) -> None:
     equal(remaining[1:-2], ["Stop the old coordinator permanently, if it is still running.",
                             "Resolve the incidents that were opened after the backup, in PagerDuty and similar services: "
                             "their alerts are lost, so nothing closes them.",
+                            "After the start, repeat the revocations and removals of probes, keys and links since the backup. "
+                            "Probes that were added or rebuilt since then must join again.",
                             "Point coordinator.example.net:443 to this machine: the probes connect to it.",
                             "If the door's key was rotated once since the backup, run 'quorate door rotate' after the start, "
                             "or the probes cannot connect. After more rotations, let them join again."], "what is left to the operator")

@@ -3,13 +3,16 @@
 
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define NUMBERS_LEFT_OUT 1000000
@@ -183,6 +186,39 @@ int archive_read_state(const char *folder, struct archive_state *out, char why[W
 	return rc;
 }
 
+static void collect_object(void *objects, const struct id *id UNUSED, const json_t *document)
+{
+	json_object_set_new(objects, value_text(document, "id", ""), json_deep_copy(document));
+}
+
+json_t *archive_read_objects(const char *folder, const char *key_folder, enum store_kind kind)
+{
+	struct sqlite_store s = {.folder = (char *)(uintptr_t)key_folder, .lock_fd = -1};
+	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file), why[WHY_SIZE];
+	struct stat st;
+	/* The files may be all that is left of a damaged state. SQLite would delete the log of an empty database. */
+	sqlite3 *db = stat(path, &st) == 0 && st.st_size > 0 ? open_reading(path, why) : NULL;
+
+	free(path);
+	if (!db)
+		return NULL;
+	s.reader[QUEUE_STATE] = db;
+	struct sql_reader reader = sqlite_start_reader(&s);
+	json_t *objects = json_object();
+	enum archive_key key = load_key(&s);
+
+	s.folder = NULL; /* or the reader would open the database beside the key */
+	if (key != KEY_FITS ||
+		sql_each_object(&reader, kind, NULL, collect_object, objects) == -1) {
+		(void)sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
+		json_decref(objects);
+		objects = NULL;
+	}
+	seal_key_clear(&s.key);
+	sqlite3_close(db);
+	return objects;
+}
+
 /* Packs, and rows that are not packed yet. The packs of an older schema are not there, so they count as none. */
 static void count_results(sqlite3 *db, struct archive_results *out)
 {
@@ -213,6 +249,49 @@ int archive_read_results(const char *folder, struct archive_results *out, char w
 }
 
 /* ---- after a restore */
+
+static int update_object(struct sqlite_store *s, enum store_kind kind, const json_t *document)
+{
+	static const char *const update =
+		"UPDATE object SET document = ?1 WHERE kind = ?2 AND id = ?3";
+	sqlite3_stmt *stmt;
+	struct id id;
+
+	if (id_parse(value_text(document, "id", ""), &id) != 0 ||
+		sqlite3_prepare_v2(s->reader[QUEUE_STATE], update, -1, &stmt, NULL) != SQLITE_OK)
+		return -1;
+	char *text = dump_json(document, JSON_COMPACT);
+
+	ensure(text);
+	(void)sqlite3_bind_blob64(stmt, 1, sql_seal_object(&s->key, kind, &id, text, strlen(text)),
+		strlen(text) + SEAL_ROOM, free);
+	(void)sqlite3_bind_int(stmt, 2, (int)kind);
+	(void)sqlite3_bind_blob(stmt, 3, &id, sizeof(id), SQLITE_STATIC);
+	int rc = sqlite3_step(stmt);
+
+	sqlite3_finalize(stmt);
+	free(text);
+	return rc == SQLITE_DONE ? 0 : -1;
+}
+
+int archive_update_object(
+	const char *folder, enum store_kind kind, const json_t *document, char why[WHY_SIZE])
+{
+	struct sqlite_store s = {.folder = (char *)(uintptr_t)folder, .lock_fd = -1};
+	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file);
+	sqlite3 **db = &s.reader[QUEUE_STATE];
+	int rc = -1;
+
+	if (sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
+		load_key(&s) == KEY_FITS)
+		rc = update_object(&s, kind, document);
+	if (rc == -1)
+		sqlite_why(why, path, *db);
+	seal_key_clear(&s.key);
+	sqlite3_close(*db);
+	free(path);
+	return rc;
+}
 
 int archive_renumber(const char *folder, int64_t now_wall_ms, char why[WHY_SIZE])
 {

@@ -44,6 +44,12 @@ MUST_CHECK int archive_read_state(
 MUST_CHECK int archive_read_results(
 	const char *folder, struct archive_results *out, char why[WHY_SIZE]);
 
+/* The objects of KIND by their member "id", as a new reference. NULL: they cannot be read with the state.key in KEY_FOLDER. */
+json_t *archive_read_objects(const char *folder, const char *key_folder, enum store_kind kind);
+/* Replaces the object with the "id" of DOCUMENT, in a state that is not in use. */
+MUST_CHECK int archive_update_object(
+	const char *folder, enum store_kind kind, const json_t *document, char why[WHY_SIZE]);
+
 /* Adds the event "coordinator.restored" to a restored state, with a number far above the last one. So new events get no
  * numbers that were used after the backup. */
 MUST_CHECK int archive_renumber(const char *folder, int64_t now_wall_ms, char why[WHY_SIZE]);
