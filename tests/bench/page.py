@@ -4,7 +4,7 @@
        page.py --check    says whether the README's headline figures are those of that page
 
 A program that finds FIGURES in its environment tells its figures in lines of JSON behind "figures: ":
-  figures: {"table": "many", "rows": {"ROW": {"COLUMN": "TEXT", "COLUMN": 1.5}}}
+  figures: {"table": "many", "rows": {"ROW": {"COLUMN": "TEXT", "COLUMN": 1.5, "COLUMN": [MEAN, LEAST, MOST]}}}
 TABLE, ROW and COLUMN are in the page already: a figure without a place there is an error, unless NOT_SHOWN names it. Readers compare
 the figures of a table, so a run that leaves some of them as they were is an error too (PER_RUN has the exceptions). The README's
 headline figures are copies of some cells (HEADLINES). Figures of another machine than the one that the page names are not written,
@@ -34,21 +34,25 @@ HEADLINES = [
     ("CPU time of an HTTPS check by host name", "{} (blackbox_exporter: {})",
      [("by name", "HTTPS, P-256", column) for column in ("by host name", "blackbox_exporter, by host name")]),
 ]
-# README's words -> the row of the simulation, the end of the names of its harder worlds, and the row of the replay
+# README's words -> the row of the simulation, the end of the names of its harder worlds, and the row of the replay; "": it has none
 FLEETS = [
+    ("one probe, with Gatus's rule", "one probe, as Gatus", "", ""),
+    ("one probe", "one probe", "", ""),
     ("three probes", "three probes", ", three probes", "three probes"),
     ("five seats, with spare probes", "five seats among 24 probes", ", five seats", "five seats, a spare probe in each region"),
 ]
-# README's words -> the table and its column; "harder fleet" adds the range over those worlds to the figure of "fleet"
+# README's words -> the table and its column; of "harder fleet", the world with the highest mean
 VERDICTS = [
-    ("Needless wake-ups", "harder fleet", "needless wake-ups"),
+    ("Needless wake-ups", "fleet", "needless wake-ups"),
+    ("… in the worst of the harder worlds", "harder fleet", "needless wake-ups"),
     ("Doubtful wake-ups on recorded Internet paths", "replay", "doubtful wake-ups"),
-    ("False `down` alerts", "harder fleet", "false `down` alerts"),
+    ("Outages of ten minutes or more that wake nobody, of about 120", "fleet", "long outages not paged"),
+    ("… in the worst of the harder worlds", "harder fleet", "long outages not paged"),
+    ("Median time to the alert", "fleet", "median to alert"),
+    ("Median time to the page", "fleet", "median to page"),
+    ("False `down` alerts", "fleet", "false `down` alerts"),
     ("Alerts about probes, per fleet; they wake nobody", "fleet costs", "`probe` alerts per fleet"),
-    ("Missed outages of ten minutes or more, of about 120", "harder fleet", "missed long outages"),
-    ("Median time to the alert", "harder fleet", "median to alert"),
 ]
-SINGLE = "A single probe that retries as Gatus does would wake you needlessly {} times per monitor and year in the same simulation.\n"
 WAKE_UPS = ("On [recorded outages of 334 sites](docs/benchmarks.md#wake-ups), with brief ones restored by a model, 50 monitors wake their owner {} times a month\n"
             "with `wake_after: 2m`, which `quorate setup` sets, and {} times without it; models of the default rules of Uptime Kuma and Gatus give {} and {}.\n")
 WAKE_UP_ROWS = ["quorate, `wake_after: 2m`", "quorate without `wake_after`", "Uptime Kuma, default (no retry)", "Gatus, default (3 failures)"]
@@ -76,8 +80,11 @@ def part(page: str, table: str) -> tuple[int, int]:
     return found.span(1)
 
 
-def pretty(value: str | float) -> str:
-    """A number with three digits that count; a whole number and a text as they are."""
+def pretty(value: str | float | list[float]) -> str:
+    """A number with three digits that count; a whole number and a text as they are; a mean with its range."""
+    if isinstance(value, list):
+        mean, least, most = map(pretty, value)
+        return mean if least == most else f"{mean} ({least} to {most})"
     if isinstance(value, str):
         return value
     if isinstance(value, int):
@@ -131,12 +138,11 @@ def require_one_run(page: str, table: str, written: set[tuple[str, str]]) -> Non
 
 
 def verdict(page: str, table: str, column: str, simulated: str, harder: str, replayed: str) -> str:
+    cells = column_of(page, table, column)
     if table != "harder fleet":
-        return cell(page, table, replayed if table == "replay" else simulated, column)
-    standard = cell(page, "fleet", simulated, column)
-    figures = [standard, *(text for row, text in column_of(page, table, column).items() if row.endswith(harder))]
-    low, *_, high = sorted(figures, key=lambda text: float(text.split()[0].replace(",", "")))
-    return standard if low == high else f"{standard} ({low} to {high})"
+        return cells.get(replayed if table == "replay" else simulated, "–")
+    figures = [text for row, text in cells.items() if harder and row.endswith(harder) and text != "–"]
+    return max(figures, key=lambda text: float(text.split()[0].replace(",", "")), default="–")
 
 
 def with_table(readme: str, table: str, rows: list[list[str]]) -> str:
@@ -149,8 +155,6 @@ def with_headlines(readme: str, page: str) -> str:
     verdicts = [[words, *(verdict(page, table, column, *fleet[1:]) for fleet in FLEETS)] for words, table, column in VERDICTS]
     measured = [[words, form.format(*(cell(page, *at) for at in cells))] for words, form, cells in HEADLINES]
     readme = with_table(readme, "verdicts", [["per monitor and year", *(fleet[0] for fleet in FLEETS)], *verdicts])
-    begin, end = part(readme, "single probe")
-    readme = readme[:begin] + SINGLE.format(cell(page, "fleet", "one probe, as Gatus", "needless wake-ups")) + readme[end:]
     begin, end = part(readme, "wake-ups")
     readme = readme[:begin] + WAKE_UPS.format(*(cell(page, "restored outages", row, "wake-ups") for row in WAKE_UP_ROWS)) + readme[end:]
     return with_table(readme, "headlines", [["measured on two cores", "figure"], *measured])
