@@ -97,6 +97,8 @@ void keys_take_opening(struct court *c, int monitor)
 	for (int i = 0; i < c->n_covers; i++)
 		if (c->cover[i].at_s < t->opened_s && covers(c, &c->cover[i], monitor, true))
 			expect_acknowledgement(c, t);
+	/* The event of the acknowledgement may arrive a second after the messages of the opening. */
+	t->covered = t->ack_due_s != NEVER;
 }
 
 void keys_take_acknowledgement(struct court *c, int monitor)
