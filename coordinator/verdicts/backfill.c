@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The first buffered failure of a monitor begins a collection of its results. When no more arrive, its ledger is read, and written
+ * A buffered failure, or a buffered result from a confirmed outage, begins a collection of the monitor's results.
+ * When no more arrive, its ledger is read, and written
  * again from the first change on, so that readers still find the newest state last. Ledgers are read one at a time.
  */
 #include "coordinator/verdicts/backfill.h"
@@ -99,19 +100,52 @@ static int64_t earliest_ms(const struct backfill *b)
 	return w->excused_until_ms != 0 ? later(at_ms, w->excused_until_ms) : at_ms;
 }
 
+static bool is_in_outage(const struct watch *w, int64_t at_ms)
+{
+	return w->down_since_ms != 0 && w->down_since_ms <= at_ms &&
+	       (w->down || w->up_since_ms >= at_ms);
+}
+
 /* The first result is up to an interval later than a stop, which must not divide a confirmed outage. */
 static int64_t began_ms(const struct backfill *b, int64_t shown_ms)
 {
 	const struct watch *w = b->wd->w;
 
-	if (w->down_since_ms == 0 || w->down_since_ms > shown_ms ||
-		(!w->down && w->up_since_ms < shown_ms))
+	if (!is_in_outage(w, shown_ms))
 		return shown_ms;
 	return later(later(w->down_since_ms, shown_ms - w->rule.interval_ms), earliest_ms(b));
 }
 
+/*
+ * The failures from before a stop are forgotten, so the first interval of results may lack a quorum. In it, an outage that the
+ * stop has cut off in LEDGER lasts until the first success. Adds that to SHOWN, and returns from when the results alone decide.
+ */
+static int64_t continue_outage(
+	const struct backfill *b, const struct spans *ledger, int64_t until_ms, struct spans *shown)
+{
+	int64_t from_ms = earliest_ms(b), interval_ms = b->wd->w->rule.interval_ms;
+
+	for (const struct span *s = ledger->span + 1; s < ledger->span + ledger->n; s++) {
+		/* In the middle of its second, so that the conversion back gives the same one. */
+		int64_t stop_ms = from_ms + s->from_s * 1000 + 500 - clock_to_wall_ms(from_ms);
+		if (s[-1].state != LEDGER_DOWN || s->state != LEDGER_NOT_WATCHED ||
+			stop_ms > b->oldest_ms + interval_ms)
+			continue;
+		int64_t to_ms = earlier(later(stop_ms, b->oldest_ms) + interval_ms, until_ms);
+		for (const struct seat_run *run = b->runs; run < b->runs + b->n; run++)
+			if (!run->failed && run->last_ms >= stop_ms)
+				to_ms = earlier(to_ms, run->first_ms);
+		if (to_ms <= stop_ms)
+			break;
+		append(shown, ledger_open_past_s(b->wd->v, stop_ms),
+			ledger_open_past_s(b->wd->v, to_ms), LEDGER_DOWN);
+		return to_ms;
+	}
+	return from_ms;
+}
+
 /* What the results show, from the first outage on. */
-static struct spans shown_by(const struct backfill *b)
+static struct spans shown_by(const struct backfill *b, const struct spans *ledger)
 {
 	const struct watched_monitor *wd = b->wd;
 	int64_t until_ms = b->arrived_at_ms, next_ms;
@@ -119,7 +153,8 @@ static struct spans shown_by(const struct backfill *b)
 
 	if (maintenance_now_excuses(wd))
 		until_ms = earlier(until_ms, wd->excused_from_ms);
-	for (int64_t at_ms = earliest_ms(b); at_ms < until_ms; at_ms = next_ms) {
+	for (int64_t at_ms = continue_outage(b, ledger, until_ms, &shown); at_ms < until_ms;
+		at_ms = next_ms) {
 		enum ledger_state state =
 			hindsight_state(&wd->w->rule, b->runs, b->n, at_ms, &next_ms);
 		if (state == LEDGER_DOWN || (state == LEDGER_UP && shown.n > 0))
@@ -167,7 +202,7 @@ static int64_t fill(struct spans *ledger, const struct spans *shown)
 
 static void enter(struct backfill *b, const json_t *rows)
 {
-	struct spans ledger = ledger_of(rows), shown = shown_by(b);
+	struct spans ledger = ledger_of(rows), shown = shown_by(b, &ledger);
 	int64_t changed_s = fill(&ledger, &shown);
 
 	if (changed_s != INT64_MAX)
@@ -293,7 +328,8 @@ void backfill_take(
 	int64_t now_ms = clock_now_ms(), at_ms = vote->started_at_ms;
 	enum verdict verdict = outage_times_verdict(wd->w, vote, now_ms);
 
-	if (verdict == VERDICT_DOWN && !wd->backfill)
+	if (!wd->backfill && verdict != VERDICT_NONE &&
+		(verdict == VERDICT_DOWN || is_in_outage(wd->w, at_ms)))
 		wd->backfill = backfill_new(wd);
 	struct backfill *b = wd->backfill;
 	if (!b || verdict == VERDICT_NONE)

@@ -317,6 +317,25 @@ static void an_outage_ends_while_the_coordinator_is_stopped(void **state)
 	expect_ledger(w, "down 30-90 ");
 }
 
+static void an_outage_ends_before_a_quorum_has_buffered_failures(void **state)
+{
+	for (const char *first = "DU"; *first; first++) {
+		setup(state);
+		struct world *w = *state;
+		begin(w, "0s", "0s");
+		keep(w, "DDD", 60);
+		restart(w, "----");
+		for (int k = 0; k < 4; k++) /* the probes check at 62, 65, 68, 72 and so on */
+			for (int i = 0; i < PROBES; i++)
+				report(w, i, (char)(k + i == 0 ? *first : 'U'),
+					38 - k * INTERVAL_S - 3 * i);
+		keep(w, "UUU", 140);
+		expect_alert(w, 30, *first == 'D' ? 65 : 62);
+		expect_ledger(w, *first == 'D' ? "down 30-65 " : "down 30-62 ");
+		teardown(state);
+	}
+}
+
 static void an_outage_begins_while_the_coordinator_is_stopped(void **state)
 {
 	struct world *w = *state;
@@ -562,6 +581,7 @@ int main(void)
 		TEST(an_outage_that_was_disputed_before_a_window_counts),
 		TEST(an_outage_begins_no_earlier_than_a_pause_ends),
 		TEST(an_outage_ends_while_the_coordinator_is_stopped),
+		cmocka_unit_test(an_outage_ends_before_a_quorum_has_buffered_failures),
 		TEST(an_outage_begins_while_the_coordinator_is_stopped),
 		TEST(a_gap_without_results_is_no_downtime),
 		TEST(buffered_failures_within_a_window_are_excused),
