@@ -56,7 +56,7 @@ static void load(struct notify *n, const json_t *letter, int64_t now_wall_ms)
 		.body = member_text(letter, "body"),
 		.created_wall_ms = now_wall_ms,
 		.waits_since_wall_ms = now_wall_ms};
-	message_load(n, &m)->revived = true;
+	message_load(n, &m);
 }
 
 static void look_on(struct treatment *t);

@@ -90,14 +90,11 @@ static bool has_urgent_problem(const struct delivery_queue *queue)
 	return m != end;
 }
 
-/* A dead letter is sent again because an operator wants it. A push can do that quietly. */
 static bool is_needed(const struct delivery_queue *queue)
 {
 	const struct channel *c = queue->channel;
 	const struct notify_planner *planner = &c->notify->planner;
 
-	if (queue->first->revived && reach_of(c) != REACH_BOTH)
-		return true;
 	if (!queue->alert[0])
 		return has_urgent_problem(queue);
 	if (due_newest(queue)->content->settled)

@@ -133,7 +133,7 @@ static struct content *load_content(
 	return n->loaded = content_new(mem_strdup(from->body), message);
 }
 
-struct queued_message *message_load(struct notify *n, const struct store_message *from)
+void message_load(struct notify *n, const struct store_message *from)
 {
 	struct channel *c = channel_get(n, from->channel);
 	json_t *body = json_loads(from->body, 0, NULL);
@@ -151,12 +151,11 @@ struct queued_message *message_load(struct notify *n, const struct store_message
 		bundle_restore(m, &from->bundle);
 	if (m == m->queue->first)
 		delivery_queue_schedule(m->queue);
-	return m;
 }
 
 static void load_message(void *arg, const struct store_message *from)
 {
-	(void)message_load(arg, from);
+	message_load(arg, from);
 }
 
 static void look_for_old(void *arg)

@@ -50,7 +50,6 @@ struct queued_message {
 	int64_t give_up_at_ms; /* the message becomes a dead letter at this instant */
 	int64_t held_ms;       /* how long a mass flip held the alert back */
 	bool from_memory;      /* it may be sent while the database does not answer */
-	bool revived;          /* it was a dead letter */
 	bool repeated; /* the last run ended while the message was being sent, so its receiver may have it */
 	char *link; /* SECRET: that of the link which acknowledges the alert; NULL: the message has none (yet) */
 	char *topic; /* of a mass flip: "TYPE ORGANIZATION"; messages with the same topic can be told together. NULL: none */
@@ -225,7 +224,7 @@ void notify_set_times(struct notify *notify, const struct outbox_times *times);
 /* ---- notify.c */
 /* Takes a message from the store into memory: one that an earlier run did not finish, or a dead letter that is sent
  * again. */
-struct queued_message *message_load(struct notify *n, const struct store_message *from);
+void message_load(struct notify *n, const struct store_message *from);
 
 /* ---- registered.c */
 /* Configures the channels that organizations have registered, now and whenever they change. */
