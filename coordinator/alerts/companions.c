@@ -82,13 +82,20 @@ json_t *companions_incident(
 {
 	const struct planner_recipient *own = alert ? history_find(alert->history, channel) : NULL;
 	int n[ALERT_CLOSED + 1] = {0};
+	const char *host = NULL; /* of the open ones; "": they have several */
 
 	if (!own || own->incident == 0)
 		return NULL;
-	for (const struct open_alert *other = a->open; other; other = other->hh.next)
-		for (size_t i = 0; other->history && i < other->history->n_recipients; i++)
-			n[other->doc.state] +=
-				other->history->recipients[i].incident == own->incident;
-	return json_pack("{s:I, s:i, s:i}", "key", (json_int_t)own->incident, "open", n[ALERT_OPEN],
-		"acknowledged", n[ALERT_ACKNOWLEDGED]);
+	for (struct open_alert *other = a->open; other; other = other->hh.next)
+		for (size_t i = 0; other->history && i < other->history->n_recipients; i++) {
+			if (other->history->recipients[i].incident != own->incident)
+				continue;
+			n[other->doc.state]++;
+			if (other->doc.state != ALERT_OPEN)
+				continue;
+			const char *its = causes_host(a, other);
+			host = !host || text_same(host, its) ? its : "";
+		}
+	return json_pack("{s:I, s:i, s:i, s:s*}", "key", (json_int_t)own->incident, "open",
+		n[ALERT_OPEN], "acknowledged", n[ALERT_ACKNOWLEDGED], "host", host);
 }

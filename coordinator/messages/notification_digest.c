@@ -47,13 +47,32 @@ static void next_part(struct buf *out, const char *separator)
 		put(out, "%s", separator);
 }
 
+/* The address that all new alerts of a waking message share. NULL: there is none, or the reader is a customer. */
+static const char *server_of(const struct notification *n)
+{
+	const json_t *one;
+	size_t i;
+	if (n->for_customer || !json_is_true(json_object_get(n->message, EVENT_WAKES_MEMBER)))
+		return NULL;
+	json_array_foreach (json_object_get(n->event.data, "in_common"), i, one)
+		if (text_same(value_text(one, "what", NULL), "address") &&
+			value_int(one, "alerts", 0) == value_int(one, "of", 0))
+			return value_text(one, "value", NULL);
+	return NULL;
+}
+
 /* OF names the organization whose alerts they are: " of acme", in Japanese "acmeの", or "". */
 static void say_opened(
 	const struct notification *n, struct buf *out, struct group g, const char *of)
 {
 	const char *many = g.alerts == 1 ? "" : "s";
 	bool critical = g.critical == g.alerts;
-	if (is_japanese(n) && g.down == g.alerts)
+	const char *server = g.down == g.alerts ? server_of(n) : NULL;
+	if (server && is_japanese(n))
+		put(out, "%s上の%sモニター%lld件が停止しています", server, of, g.alerts);
+	else if (server)
+		put(out, "%lld monitors%s on %s are down", g.alerts, of, server);
+	else if (is_japanese(n) && g.down == g.alerts)
 		put(out, "%sモニター%lld件が停止しています", of, g.alerts);
 	else if (is_japanese(n))
 		put(out, "%s新しい%sアラート%lld件", of, critical ? "重大" : "", g.alerts);

@@ -14,6 +14,9 @@
 #define PER_CAUSE PAGER ",\"incidents\":\"per_cause\",\"events_url\""
 #define TELEGRAM  "\"telegram\":\"123456:TOKEN\",\"to\":\"1\",\"api_url\""
 #define SMS       "\"sms\":\"+819012345678\"," TWILIO_KEYS ",\"api_url\""
+#define PHONE                                                                                      \
+	"\"phone\":\"+819012345678\",\"callback_url\":\"https://q.example\"," TWILIO_KEYS          \
+	",\"api_url\""
 
 static struct stage *s;
 static struct alerts *alerts;
@@ -133,7 +136,7 @@ static void open_alert(enum alert_kind kind, int n, const char *address)
 		.reason_code = kind != ALERT_DOWN ? "quorum.undetermined"
 			       : n == PING        ? "l3.no_reply"
 						  : "tcp.refused",
-		.reason_text = "it fails",
+		.reason_text = "refused",
 		.started_wall_ms = clock_wall_ms()};
 
 	(void)alerts_raise(alerts, &facts);
@@ -180,10 +183,58 @@ static void one_for_each_server(void **state UNUSED)
 	pass(60);
 	assert_int_equal(json_array_size(woken), 0);
 	pass(5);
-	assert_woken(1, "9 monitors are down");
+	assert_woken(1, "9 monitors on 192.0.2.1 are down");
 	assert_woken(1, "refused");
 	pass(235);
 	assert_woken(2, "m10");
+	assert_woken(2, "refused");
+}
+
+static void a_customer_gets_no_address(void **state UNUSED)
+{
+	fail_server();
+	pass(80);
+	assert_woken(1, "9 monitors are down");
+}
+
+static void a_parent_names_its_children(void **state UNUSED)
+{
+	const struct id id = id_of(1);
+
+	go_down(1, "192.0.2.1:443");
+	pass(30);
+	assert_true(alerts_hold_back(alerts, ALERT_DOWN, &id, "intranet"));
+	pass(95);
+	assert_woken(1, "intranet");
+}
+
+static void on_resent(void *arg UNUSED, enum store_error error, int64_t n)
+{
+	assert_int_equal(error, STORE_OK);
+	assert_true(n >= 2);
+}
+
+static void a_dead_letter_wakes_only_for_an_open_alert(void **state UNUSED)
+{
+	static struct outbox_times times;
+
+	times = outbox_times_standard;
+	times.give_up_ms = times.look_ms = 10 * SECOND_MS;
+	notify_set_times(s->notify, &times);
+	is_failing = true;
+	go_down(2, "192.0.2.1:443");
+	go_down(OTHER, "192.0.2.2:443");
+	pass(200);
+	is_failing = false;
+	notify_set_times(s->notify, &outbox_times_standard);
+	close_alerts(2, 2);
+	pass(120);
+	json_array_clear(woken);
+	assert_true(notify_treat_dead(
+		s->notify, DEAD_SEND, &(struct dead_choice){"c", NULL}, on_resent, NULL));
+	pass(120);
+	assert_woken(1, "m10");
+	assert_null(strstr(json_string_value(json_array_get(woken, 0)), "m2"));
 }
 
 static void only_a_wake_up_delays_the_next(void **state UNUSED)
@@ -269,7 +320,7 @@ static void the_page_outlasts_the_first_alert(void **state UNUSED)
 	close_alerts(1, 1);
 	is_failing = false;
 	pass(120);
-	assert_woken(1, "monitors are down");
+	assert_woken(1, "monitors on 192.0.2.1 are down");
 	assert_string_equal(last_action(), "trigger");
 }
 
@@ -279,12 +330,18 @@ static void the_page_outlasts_the_first_alert(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(one_for_each_server,
-			"\"phone\":\"+819012345678\",\"callback_url\":\"https://q.example\"," TWILIO_KEYS
-			",\"api_url\""),
+		TEST(one_for_each_server, PHONE),
 		TEST(one_for_each_server, SMS),
 		TEST(one_for_each_server, TELEGRAM),
 		TEST(one_for_each_server, PER_CAUSE),
+		TEST(a_customer_gets_no_address, "\"audience\":\"customer\"," SMS),
+		TEST(a_customer_gets_no_address, "\"audience\":\"customer\"," PER_CAUSE),
+		TEST(a_parent_names_its_children, PHONE),
+		TEST(a_parent_names_its_children, SMS),
+		TEST(a_parent_names_its_children, TELEGRAM),
+		TEST(a_parent_names_its_children, PER_CAUSE),
+		TEST(a_dead_letter_wakes_only_for_an_open_alert, SMS),
+		TEST(a_dead_letter_wakes_only_for_an_open_alert, PER_CAUSE),
 		TEST(only_a_wake_up_delays_the_next, "\"digest\":\"10m\"," TELEGRAM),
 		TEST(a_blind_fleet_is_about_probes, SMS),
 		TEST(a_blind_fleet_is_about_probes, PER_CAUSE),

@@ -9,6 +9,7 @@
  */
 #include "coordinator/notify/channels/pager.h"
 
+#include "coordinator/messages/notification_digest.h"
 #include "coordinator/messages/outage_facts.h"
 #include "coordinator/messages/short_reason.h"
 #include "proto/base/dump.h"
@@ -109,30 +110,44 @@ static const char *severity_of(enum severity severity)
 }
 
 /* An incident that stands for several alerts begins with what they share. The caller frees the text. */
-static char *title_of(const struct notification *n)
+static char *title_of(const struct pager_options *options, const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	long long count = value_int(n->event.incident, "open", 0);
 	bool ja = n->language == NOTIFICATION_JAPANESE,
 	     is_blind = alert->kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_UNKNOWN;
-	char *reason = count > 1 || is_blind ? short_reason(alert, n->language) : NULL;
-	char *title = count > 1 ? mem_printf(ja ? "モニター%lld件が停止しています: "
-						: "%lld monitors are down: ",
-					  count)
-				: mem_strdup("");
+	bool is_per_cause =
+		options->incidents == INCIDENTS_PER_CAUSE && n->event.topic == TOPIC_ALERT;
+	char *reason =
+		count > 1 || is_blind || is_per_cause ? short_reason(alert, n->language) : NULL;
+	const char *host = n->for_customer ? "" : value_text(n->event.incident, "host", ""),
+		   *children = notification_row_text(n, LABEL_CHILDREN);
+	char *title = mem_strdup("");
 
-	if (reason)
-		mem_append(&title, ja ? "%s。" : "%s; ", reason);
-	mem_append(&title, "%s", n->headline);
+	if (count > 1 && ja)
+		mem_append(&title, "%s%sモニター%lld件が停止しています: ", host,
+			*host ? "上の" : "", count);
+	else if (count > 1)
+		mem_append(
+			&title, "%lld monitors%s%s are down: ", count, *host ? " on " : "", host);
+	if (!reason)
+		mem_append(&title, "%s", n->headline);
+	else if (count > 1 || is_blind)
+		mem_append(&title, ja ? "%s。%s" : "%s; %s", reason, n->headline);
+	else
+		mem_append(&title, "%s: %s", n->headline, reason);
+	if (children && *children)
+		mem_append(&title, ja ? "。影響先: %s" : ". Also affected: %s", children);
 	free(reason);
 	return title;
 }
 
 /* What people see of the incident. */
-static json_t *payload_of(const struct notification *notification)
+static json_t *payload_of(
+	const struct pager_options *options, const struct notification *notification)
 {
 	const struct alert *alert = &notification->event.alert;
-	char *text = notification_text(notification), *title = title_of(notification);
+	char *text = notification_text(notification), *title = title_of(options, notification);
 	char *summary = utf8_clean(title, strlen(title), SUMMARY_MAX_BYTES);
 	json_t *payload = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "summary", summary, "source",
 		alert->monitor.name ? alert->monitor.name : "quorate", "severity",
@@ -176,7 +191,7 @@ char *pager_event(const struct pager_options *options, json_t *message)
 	if (action) {
 		json_t *event = event_new(options, notification, action);
 		if (strcmp(action, "trigger") == 0)
-			json_object_set_new(event, "payload", payload_of(notification));
+			json_object_set_new(event, "payload", payload_of(options, notification));
 		if (notification->url)
 			json_object_set_new(event, "links",
 				json_pack("[{s:s, s:s}]", "href", notification->url, "text",

@@ -95,7 +95,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	read_cause(alert, out);
-	if (out->event == DIGEST_OPENED)
+	if (out->event == DIGEST_OPENED || (out->down && out->event == DIGEST_CHANGED))
 		traits_read(alert, &out->traits);
 }
 
