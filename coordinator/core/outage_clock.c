@@ -107,20 +107,23 @@ static bool is_witness(const struct watch *w, const struct watch_voter *v)
 	       v->scheduled.started_at_ms - v->failing.last_ms > 2 * watch_fresh_ms(&w->rule);
 }
 
-/* Whether no seat is a witness for the target, or one sees an error that no path can cause. */
+/* Whether a seat sees an error that no path can cause. */
+static bool has_target_fault(const struct watch *w, const struct evaluation *s)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, true) &&
+			!dispute_is_doubtful(&s->ballot[i].vote))
+			return true;
+	return false;
+}
+
 static bool is_certain(const struct watch *w, const struct evaluation *s)
 {
-	bool has_witness = false;
-
-	for (int i = 0; i < w->n_voters; i++) {
-		if (s->fate[i] != FATE_COUNTED)
-			continue;
-		if (evaluation_says(s, i, false))
-			has_witness |= is_witness(w, &w->voter[i]);
-		else if (!dispute_is_doubtful(&s->ballot[i].vote))
-			return true;
-	}
-	return !has_witness || w->rule.dispute_ms == 0;
+	for (int i = 0; i < w->n_voters; i++)
+		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, false) &&
+			is_witness(w, &w->voter[i]))
+			return w->rule.dispute_ms == 0 || has_target_fault(w, s);
+	return true;
 }
 
 /* Without a quorum, the outage begins when the last voting seat fails, unless a seat has reached the target since. */
@@ -178,7 +181,8 @@ static bool awaits_votes(const struct watch *w, const struct evaluation *s)
 void outage_clock_follow(struct watch *w, const struct evaluation *s)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
-	bool fails = s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally);
+	bool fails = s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally) ||
+		     (w->down && s->decision != DECISION_UNDETERMINED && has_target_fault(w, s));
 
 	if (!fails && !w->down && c->failing.from_ms == 0)
 		return;

@@ -8,8 +8,9 @@
  *   failing   q fail, or all, or by default more than half       as fast            4 x the wait
  *   certain   the same, and none disputes it (see is_certain())  4 times slower     the wait
  *
- * A wait is over when either gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Without
- * any vote, a confirmed outage goes on. A clock that has been full is emptied when its outage has no alert any more.
+ * A wait is over when either gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Until its
+ * recovery is confirmed, an outage also goes on without any vote, and while one seat sees an error that no path can cause.
+ * A clock that has been full is emptied when its outage has no alert any more.
  */
 #ifndef QUORATE_CORE_OUTAGE_CLOCK_H
 #define QUORATE_CORE_OUTAGE_CLOCK_H

@@ -61,6 +61,8 @@ void recheck_follow(struct watch *w, const struct evaluation *s)
 	uint64_t voters = t->clock.failing.from_ms != 0 ? s->down : s->down | s->working;
 	int64_t at_ms = voters != 0 ? INT64_MAX : INT64_MIN;
 
+	if (w->burst.goal == BURST_UP && s->decision != DECISION_DOWN && s->working != 0)
+		return; /* the burst may yet confirm a recovery */
 	for (int i = 0; i < w->n_voters; i++)
 		if (voters >> i & 1 && s->ballot[i].vote.started_at_ms < at_ms)
 			at_ms = s->ballot[i].vote.started_at_ms;

@@ -562,11 +562,13 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 	evaluate(w, &s, now_ms, actions);
 	outage_times_follow(w, &s);
 	outage_clock_follow(w, &s);
-	recheck_follow(w, &s);
 	burst_advance(w, &s);
 	/* Silent voters count only while the monitor is down, so the decision may have changed. */
-	if (w->down != was_down)
+	if (w->down != was_down) {
 		decide(w, &s);
+		outage_clock_follow(w, &s);
+	}
+	recheck_follow(w, &s);
 	burst_begin(w, &s);
 	w->turning = w->state != STATE_PENDING && s.decision != DECISION_UNDETERMINED &&
 		     (s.decision == DECISION_DOWN) != w->down;

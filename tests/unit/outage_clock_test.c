@@ -162,6 +162,7 @@ static void pages_follow_the_votes(void **state UNUSED)
 		{"rare checks, long outage", "0:D", "121 down!", .interval_s = 600},
 		{"rare checks, a restart", "0:D 20:U", "", .interval_s = 600},
 		{"rare checks, a restart and a broken path", "-900:DUU 200:DDD 220:DUU", "", .interval_s = 600},
+		{"rare checks, a restart and a broken server", "-900:5UU 200:555 220:5UU", "", .interval_s = 600},
 		{"no extra checks", "0:D 20:U", "120 down!", .interval_s = 600, .no_rounds = true},
 		{"nobody can check again", "0:DDD 30:---", .expected = "133 down! unchecked"},
 		{"without wake_after", "0:DDD", "4 down!", .no_wake = true},
