@@ -130,16 +130,6 @@ const struct stored_field stored_fields[] = {
 // clang-format on
 const size_t stored_fields_n = ARRAY_LEN(stored_fields);
 
-int min_version_accepted(void)
-{
-	int version = sqlite_state_steps_n;
-
-	for (size_t i = 0; i < stored_fields_n; i++)
-		if ((int)stored_fields[i].since > version)
-			version = (int)stored_fields[i].since;
-	return version;
-}
-
 /* Whether the recipient NAME is ROTA.WAY. Names may contain dots, and an item with the whole name takes precedence. */
 static bool is_way_of_rota(const json_t *receivers, const char *name)
 {

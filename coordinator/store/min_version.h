@@ -18,8 +18,7 @@ enum min_version {
 };
 
 /* The highest version that this program accepts, in any database: that of its newest field, or of its last step of state.db. */
-int min_version_accepted(void);
-extern const int sqlite_state_steps_n;
+int min_version_accepted(void); /* in sqlite/schema.c, which has the steps */
 
 /* Alerts have a table of their own, and so no kind of object. */
 #define STORE_ALERT_KIND STORE_KIND_COUNT

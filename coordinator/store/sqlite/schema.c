@@ -96,7 +96,15 @@ static const char *const state_steps[] = {
 	"",
 };
 
-const int sqlite_state_steps_n = ARRAY_LEN(state_steps);
+int min_version_accepted(void)
+{
+	int version = ARRAY_LEN(state_steps);
+
+	for (size_t i = 0; i < stored_fields_n; i++)
+		if ((int)stored_fields[i].since > version)
+			version = (int)stored_fields[i].since;
+	return version;
+}
 
 static const char *const results_steps[] = {
 	/* A number stands for each long key: the id of a monitor (16 bytes), or probe and boot of a source (32 bytes). */
