@@ -18,15 +18,17 @@ static bool is_companion(const struct alerts *a, struct open_alert *alert, struc
 			       text_same(other->doc.reason.code, alert->doc.reason.code)));
 }
 
-/* This only saves runs of the planner, which decides. */
+/* This only saves runs of the planner, which decides. A plan that awaits its review may lack a step that law 11 brings forward. */
 static bool may_join(
-	const struct planner_history *h, const struct strings *channels, int64_t wall_ms)
+	const struct open_alert *alert, const struct strings *channels, int64_t wall_ms)
 {
+	const struct planner_history *h = alert->history;
+
 	for (size_t i = 0; i < channels->n; i++) {
 		const struct planner_recipient *one = history_find(h, channels->item[i]);
 		if (one && one->unwoken && one->wakes_wall_ms != 0 &&
 			(one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS ||
-				history_woken_wall_ms(h) == 0))
+				alert->next_wall_ms == 0 || history_woken_wall_ms(h) == 0))
 			return true;
 	}
 	return false;
@@ -53,7 +55,7 @@ void companions_find(struct alerts *a, struct open_alert *alert, struct companio
 		if (!is_companion(a, alert, other))
 			continue;
 		has_any = true;
-		if (may_join(other->history, &out->channels, h->run_wall_ms))
+		if (may_join(other, &out->channels, h->run_wall_ms))
 			out->alert[out->n++] = other;
 	}
 	for (size_t i = 0; has_any && i < out->channels.n; i++)

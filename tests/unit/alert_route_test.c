@@ -273,6 +273,18 @@ static void test_an_alert_that_has_joined_is_passed_on(void **state UNUSED)
 	assert_told("opened acme/ben");
 }
 
+static void test_the_backup_of_an_unreachable_person_gets_the_cause(void **state UNUSED)
+{
+	const struct notify_planner planner = alerts_as_planner(alerts);
+	const char *case_id = wake_for_two();
+
+	pass(0);
+	planner.reached(alerts, alerts_case(alerts, ALERT_DOWN, &parent_id), "acme/anna", false);
+	planner.reached(alerts, case_id, "acme/anna", false);
+	pass(1000);
+	assert_told("opened acme/ben; opened acme/ben");
+}
+
 static void test_a_closed_alert_is_not_unreached(void **state UNUSED)
 {
 	receivers(ROUTES(ROUTE("a", "chat", ", \"services\": \"blog\"")));
@@ -842,6 +854,7 @@ int main(void)
 		TEST(test_a_closed_alert_is_not_unreached),
 		TEST(test_one_cause_escalates_together),
 		TEST(test_an_alert_that_has_joined_is_passed_on),
+		TEST(test_the_backup_of_an_unreachable_person_gets_the_cause),
 		TEST(test_a_withheld_change_is_not_repeated),
 		TEST(test_an_unsent_opening_gets_its_closing),
 		TEST(test_the_record_has_the_time_of_the_call),
