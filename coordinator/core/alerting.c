@@ -452,14 +452,26 @@ static void apply_undetermined(struct watch *w, struct evaluation *s)
 	action->worse_since_ms = watch_timing(w)->clock.failing.from_ms;
 }
 
+/* With alert.recovered_after, the alert of a brief outage may have been acknowledged before a long one began. */
+static void report_relapse(struct watch *w, struct evaluation *s)
+{
+	const struct alert_slot *slot = &w->slot[ALERT_DOWN];
+
+	if (w->wake.is_set && slot->open && w->decided_at_ms > slot->opened_at_ms)
+		worsening_report(w, s, ALERT_DOWN, w->down_since_ms);
+}
+
 /* Awaiting the end of the wait also orders the recheck that a page needs. */
-static void apply_clock(struct watch *w, const struct evaluation *s)
+static void apply_clock(struct watch *w, struct evaluation *s)
 {
 	struct outage_clock *clock = &watch_notes(w)->timing.clock;
 	int64_t at_ms = outage_clock_full_at(outage_clock_read(w), outage_clock_wait_ms(w));
 
-	if (w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
-		clock->was_full = clock->was_full || recheck_await(w, at_ms, s->now_ms);
+	if ((w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL) &&
+		!clock->was_full && recheck_await(w, at_ms, s->now_ms)) {
+		clock->was_full = true;
+		report_relapse(w, s);
+	}
 	outage_clock_settle(w);
 }
 

@@ -8,6 +8,25 @@ static bool waits_for(const struct watch *ancestor, int64_t since_ms)
 	       (watch_is_looking(ancestor) || watch_owes_look(ancestor, since_ms));
 }
 
+static bool has_failure(const struct watch *w, bool is_ban)
+{
+	for (int i = 0; i < w->n_voters; i++) {
+		const struct vote *vote = &w->voter[i].scheduled;
+		if (w->voter[i].excluded == EXCLUDED_NOT && vote->verdict == VERDICT_DOWN &&
+			vote_is_ban(vote) == is_ban)
+			return true;
+	}
+	return false;
+}
+
+/* A parent that bans the probes is running, and its alert may wake nobody. So it explains only bans. */
+static bool explains(const struct watch *ancestor, const struct watch *child)
+{
+	return watch_holds_children(ancestor) &&
+	       !(child->wake.is_set && has_failure(ancestor, true) &&
+		       !has_failure(ancestor, false) && has_failure(child, false));
+}
+
 enum watch_block parents_judge(
 	const struct watch *child, const struct watch *const *ancestors, int n, int *which)
 {
@@ -16,7 +35,7 @@ enum watch_block parents_judge(
 
 	for (int i = 0; i < n; i++) {
 		enum watch_block one = BLOCK_NONE;
-		if (watch_holds_children(ancestors[i]))
+		if (explains(ancestors[i], child))
 			one = BLOCK_PARENT;
 		else if (waits_for(ancestors[i], since_ms))
 			one = BLOCK_ASKED;

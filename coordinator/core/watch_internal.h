@@ -157,6 +157,11 @@ void certificate_alert_judge(
 bool certificate_alert_is_idle(const struct watch *w);
 void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
+/* ---- worsening.c */
+/* Gives the open alert of KIND a CHANGE; see watch_action.worse_since_ms. */
+void worsening_report(
+	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms);
+
 /* ---- unjudged.c */
 /* How long missing votes are awaited before an outage is reported without them. */
 int64_t unjudged_patience_ms(const struct watch *w);

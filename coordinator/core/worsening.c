@@ -5,7 +5,7 @@
 #include "coordinator/core/watch_internal.h"
 
 /* One evaluation makes at most one event for each alert. */
-static void report(
+void worsening_report(
 	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms)
 {
 	struct watch_action *action = s->reported[kind];
@@ -53,7 +53,7 @@ static void follow_outage(struct watch *w, struct evaluation *s, struct watch_ti
 	if (n->severe_since_ms == 0 || w->block != BLOCK_NONE ||
 		!recheck_await(w, n->severe_since_ms + w->wake.after_ms, s->now_ms))
 		return;
-	report(w, s, kind, n->severe_since_ms);
+	worsening_report(w, s, kind, n->severe_since_ms);
 	n->is_ban = ban;
 	n->is_disputed &= !is_certain;
 	n->severe_since_ms = 0;
@@ -101,12 +101,12 @@ static void follow_flapping(struct watch *w, struct evaluation *s, struct worsen
 	} else if (n->is_announced && !w->down) {
 		n->is_announced = false;
 		n->recovered_at_ms = s->now_ms;
-		report(w, s, ALERT_FLAPPING, 0);
+		worsening_report(w, s, ALERT_FLAPPING, 0);
 	} else if (!n->is_announced && w->down && !watch_is_blocked(w)) {
 		int64_t since_ms;
 		n->is_announced = recheck_await(w, announcement_at(w, n, &since_ms), s->now_ms);
 		if (n->is_announced)
-			report(w, s, ALERT_FLAPPING, since_ms);
+			worsening_report(w, s, ALERT_FLAPPING, since_ms);
 	}
 }
 
@@ -118,7 +118,7 @@ static void follow_undetermined(struct watch *w, struct evaluation *s, struct wo
 		!recheck_await(w, unjudged_silent_since(w) + w->wake.after_ms, s->now_ms))
 		return;
 	n->had_votes = false;
-	report(w, s, ALERT_UNDETERMINED, unjudged_silent_since(w));
+	worsening_report(w, s, ALERT_UNDETERMINED, unjudged_silent_since(w));
 }
 
 void worsening_apply(struct watch *w, struct evaluation *s)

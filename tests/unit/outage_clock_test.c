@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/core/parents.h"
 #include "tests/outages/routing.h"
 #include "tests/unit/watch_kit.h"
 
@@ -18,7 +19,7 @@
  */
 struct row {
 	const char *name, *script, *expected;
-	int interval_s, after_s, edit_at_s, stall_at_s, parent_until_s;
+	int interval_s, after_s, recovered_after_s, edit_at_s, stall_at_s, parent_until_s;
 	bool no_rounds, no_wake, shared;
 };
 
@@ -133,6 +134,7 @@ static bool play(const struct row *row)
 	rule.interval_ms = row->interval_s ? row->interval_s * SECOND_MS : MINUTE_MS;
 	rule.undetermined_after_ms = watch_undetermined_after_ms(rule.interval_ms, UNSET);
 	rule.after_ms = row->after_s * SECOND_MS;
+	rule.recovered_after_ms = row->recovered_after_s * SECOND_MS;
 	rule.rounds = row->no_rounds ? 0 : 2;
 	rule.dispute_ms = MINUTE_MS;
 	rule.waits_for_shared = true;
@@ -181,6 +183,8 @@ static void pages_follow_the_votes(void **state UNUSED)
 		{"alert.after, with an edit", "0:DDD", "304 down!", .after_s = 300, .edit_at_s = 200},
 		{"it recovers after its parent", "0:DDD 390:UUU", "", .parent_until_s = 300},
 		{"it outlasts its parent", "0:DDD", "421 down!", .parent_until_s = 300},
+		{"an outage under the alert of a deploy", "0:555 20:UUU 180:DDD", "302 worse; 302 down!", .recovered_after_s = 300},
+		{"slow before and after an outage", "0:S 60:D 300:S 400:U", .expected = "180 down!"},
 		{"a crash loop", "0:555 80:UUU 100:555 180:UUU", .expected = "147 down!"},
 		{"a restart after an outage", "0:555 600:UUU 660:555 720:UUU", .expected = "122 down!"},
 		{"a second outage", "0:555 600:UUU 660:555", .expected = "122 down!; 782 down!"},
@@ -208,9 +212,28 @@ static void pages_follow_the_votes(void **state UNUSED)
 	assert_int_equal(wrong, 0);
 }
 
+static void a_banned_parent_explains_only_bans(void **state UNUSED)
+{
+	for (int bans = 0; bans < 4; bans++) { /* a bit for the parent, and one for the child */
+		struct kit k[2];
+		for (int i = 0; i < 2; i++) {
+			kit_start_down(&k[i]);
+			k[i].w->wake = (struct planner_wake){true, 2 * MINUTE_MS};
+			for (int v = 0; v < 3 && bans >> i & 1; v++)
+				k[i].w->voter[v].scheduled.refusal = REFUSAL_FORBIDDEN;
+		}
+		const struct watch *parent = k[0].w;
+		assert_int_equal(parents_judge(k[1].w, &parent, 1, NULL),
+			bans == 1 ? BLOCK_NONE : BLOCK_PARENT);
+		kit_clear(&k[0]);
+		kit_clear(&k[1]);
+	}
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(pages_follow_the_votes)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(pages_follow_the_votes),
+		cmocka_unit_test(a_banned_parent_explains_only_bans)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -260,6 +260,20 @@ static void a_late_page_needs_a_late_check(void **state UNUSED)
 	}
 }
 
+static void an_escalation_needs_a_check_too(void **state UNUSED)
+{
+	struct stage s;
+
+	begin(&s, three, 2);
+	s.alert.outage = (struct outage){WATCHED, .clock = {BEGAN_MS, BEGAN_MS}};
+	s.alert.outage.rechecked_at_ms = ZERO_WALL_MS + 159 * SECOND_MS;
+	run_until(&s, 162);
+	assert_sent(&s, "0 chat opening, 100 ana opening!");
+	s.alert.outage.rechecked_at_ms = s.result.recheck_wall_ms;
+	run_until(&s, 900);
+	assert_sent(&s, "162 ben opening!");
+}
+
 static void no_step_is_overtaken(void **state UNUSED)
 {
 	const struct planner_step chat_first[] = {{0, TO(CHAT)}, {5 * MINUTE_MS, TO(ANA)}};
@@ -423,6 +437,7 @@ int main(void)
 		cmocka_unit_test(the_delay_of_a_fault_counts_from_its_beginning),
 		cmocka_unit_test(a_brief_outage_only_informs),
 		cmocka_unit_test(a_late_page_needs_a_late_check),
+		cmocka_unit_test(an_escalation_needs_a_check_too),
 		cmocka_unit_test(no_step_is_overtaken),
 		cmocka_unit_test(turning_wake_after_on_delays_no_escalation),
 		cmocka_unit_test(passing_on_reaches_somebody_else),

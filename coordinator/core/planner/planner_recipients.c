@@ -88,7 +88,7 @@ static void plan_opening(
 	r->result.stepped = true;
 }
 
-/* Whether LEAD could wake CHANNEL, but no check has followed the end of the wait: WALL_MS, the step, or a mute. Requests the check. */
+/* Whether LEAD could wake CHANNEL, but no check has followed the end of the wait: WALL_MS, the step, a shift or a mute. Requests the check. */
 static bool awaits_recheck(struct planner_pass *r, const struct planner_target *channel,
 	const struct planner_lead *lead, int64_t wall_ms)
 {
@@ -96,8 +96,10 @@ static bool awaits_recheck(struct planner_pass *r, const struct planner_target *
 
 	if (wall_ms == 0)
 		return false;
-	if (lead->route && lead->at_wall_ms > wall_ms)
-		wall_ms = lead->at_wall_ms;
+	if (lead->route && lead->at_wall_ms + lead->late_ms > wall_ms)
+		wall_ms = lead->at_wall_ms + lead->late_ms;
+	if (lead->shift && lead->shift->from_wall_ms > wall_ms)
+		wall_ms = lead->shift->from_wall_ms;
 	if (r->history->resumed_wall_ms > wall_ms)
 		wall_ms = r->history->resumed_wall_ms;
 	if (wall_ms > r->now_wall_ms || !r->result.active || (one && !one->unwoken) ||
@@ -106,6 +108,19 @@ static bool awaits_recheck(struct planner_pass *r, const struct planner_target *
 	if (r->result.recheck_wall_ms == 0 || wall_ms < r->result.recheck_wall_ms)
 		r->result.recheck_wall_ms = wall_ms;
 	return true;
+}
+
+/* A target is often slow just after an outage, so a symptom that has woken nobody waits anew when it resumes. 0: it need not. */
+static int64_t settled_wall_ms(const struct planner_pass *r, const struct planner_target *channel,
+	const struct planner_lead *lead)
+{
+	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+	const struct planner_wake *wake = waking_option(r->alert, r->routing, lead->route);
+
+	if (!wake->is_set || !alert_traits(r->alert->kind)->yields ||
+		r->history->resumed_wall_ms == 0 || (one && !one->unwoken))
+		return 0;
+	return r->history->resumed_wall_ms + wake->after_ms;
 }
 
 /* Law 12. The person who passes an alert on has heard of it, so the next one need not wait either. */
@@ -137,6 +152,8 @@ static struct planner_lead waking_lead(
 			       (earliest_wall_ms == WAKING_NEVER ||
 				       (r->alert->outage.clock.failing_at_ms != 0 &&
 					       r->alert->outage.clock.certain_at_ms == 0));
+	if (!has_woken && earliest_wall_ms < settled_wall_ms(r, channel, &lead))
+		earliest_wall_ms = settled_wall_ms(r, channel, &lead);
 	if (earliest_wall_ms != WAKING_NEVER && joins(r, channel, &lead)) {
 		lead.joins = earliest_wall_ms > r->now_wall_ms ||
 			     (!way.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));
@@ -145,7 +162,9 @@ static struct planner_lead waking_lead(
 			lead.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
 			lead.at_wall_ms = r->now_wall_ms;
 	}
-	if (!way.has_woken && awaits_recheck(r, channel, &lead, earliest_wall_ms))
+	/* A step that law 11 has brought forward is due at once. */
+	if ((!way.has_woken || lead.clock->ahead_ms == 0) &&
+		awaits_recheck(r, channel, &lead, earliest_wall_ms))
 		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
 	if (!has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
 		earliest_wall_ms < reading_wall_ms(r))
