@@ -2,9 +2,14 @@
 #include "coordinator/alerts/companions.h"
 
 #include "coordinator/alerts/causes.h"
+#include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
+
+#define RECHECK_AHEAD_MS 5000 /* enough to confirm a recovery */
+/* Over all causes, so that the smallest budget of a probe still allows the rechecks for which pages wait. */
+#define RECHECKS_MAX 20
 
 static bool is_companion(const struct alerts *a, struct open_alert *alert, struct open_alert *other)
 {
@@ -100,4 +105,56 @@ json_t *companions_incident(
 		}
 	return json_pack("{s:I, s:i, s:i, s:s*}", "key", (json_int_t)own->incident, "open",
 		n[ALERT_OPEN], "acknowledged", n[ALERT_ACKNOWLEDGED], "host", host);
+}
+
+/* When the outage ALERT is going to wake for the first time; INT64_MAX: it has done so, or will not. */
+static int64_t first_wake_wall_ms(const struct open_alert *alert)
+{
+	const struct planner_history *h = alert->history;
+	int64_t wall_ms = INT64_MAX;
+
+	if (alert->kind != ALERT_DOWN || !h || h->stopped_wall_ms != 0 ||
+		history_woken_wall_ms(h) != 0)
+		return INT64_MAX;
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		const struct planner_recipient *one = &h->recipients[i];
+		if (one->unwoken && one->wakes_wall_ms != 0 && one->wakes_wall_ms < wall_ms)
+			wall_ms = one->wakes_wall_ms;
+	}
+	return wall_ms;
+}
+
+static bool has_wake_after(struct alerts *a, const struct open_alert *alert)
+{
+	for (size_t i = 0; i < alert->history->n_recipients; i++)
+		if (alert_has_wake_after(a, alert, alert->history->recipients[i].channel))
+			return true;
+	return false;
+}
+
+void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+{
+	if (!a->recheck || HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+		return;
+	int64_t own_wall_ms = first_wake_wall_ms(alert),
+		from_wall_ms = own_wall_ms - RECHECK_AHEAD_MS;
+	const struct id *later[RECHECKS_MAX];
+	int n = 0, n_waiting = 0;
+
+	if (from_wall_ms <= alert->reviewed_wall_ms || from_wall_ms > wall_ms ||
+		!has_wake_after(a, alert))
+		return;
+	for (struct open_alert *other = a->open; other && n_waiting < RECHECKS_MAX;
+		other = other->hh.next) {
+		int64_t other_wall_ms = first_wake_wall_ms(other);
+		n_waiting += other_wall_ms != INT64_MAX;
+		if (other_wall_ms == INT64_MAX || !is_companion(a, alert, other))
+			continue;
+		if (other_wall_ms < own_wall_ms)
+			return; /* that one has just asked */
+		if (other_wall_ms > own_wall_ms)
+			later[n++] = &other->subject;
+	}
+	for (int i = 0; i < n; i++)
+		a->recheck(a->condition_arg, later[i], clock_now_ms());
 }

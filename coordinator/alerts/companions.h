@@ -27,5 +27,7 @@ void companions_share_incidents(
 /* The `incident` of a message about ALERT to CHANNEL, a new reference; NULL: it shares none. */
 json_t *companions_incident(
 	const struct alerts *a, const struct open_alert *alert, const char *channel);
+/* To be called at each review. Shortly before ALERT wakes, has its companions rechecked, so that none joins on old votes. Nothing waits for that. */
+void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
 
 #endif

@@ -679,6 +679,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		pause_s = REVIEW_MAX_S;
 	if (!is_due && wall_ms - alert->reviewed_wall_ms < pause_s * 1000)
 		return false;
+	companions_recheck(a, alert, wall_ms);
 	struct inputs in = gather(a, alert, wall_ms);
 
 	alert->root = in.root;

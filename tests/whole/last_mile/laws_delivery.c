@@ -115,6 +115,10 @@ static void take_ring(struct court *c, enum way way, enum service service)
 		court_require(c, LAW_SPARED, wanted,
 			"%s is called again after key 2, or after the last call", way_names[way]);
 	}
+	if (c->world.given[GIVEN_INTERVAL_S] != INTERVAL_S)
+		court_require(c, LAW_CURRENT,
+			c->trouble[WIKI].open == (c->world.site[WIKI] != SITE_UP),
+			"%s is called with an outdated state of the wiki", way_names[way]);
 	keys_begin_call(c, way);
 }
 

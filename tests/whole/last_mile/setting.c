@@ -57,6 +57,9 @@ static json_t *monitors(const struct world *w)
 					json_sprintf("https://%s.example.com/", monitor_names[m]),
 					"interval", w->with[WITH_ONE_MONITOR] ? "20s" : NULL,
 					"alert", "flapping", "changes", 0));
+	if (w->given[GIVEN_INTERVAL_S] != INTERVAL_S)
+		json_object_set_new(json_array_get(out, WIKI), "interval",
+			json_sprintf("%ds", w->given[GIVEN_INTERVAL_S]));
 	return out;
 }
 
