@@ -3,6 +3,7 @@
 
 #include "coordinator/messages/notification_certificate.h"
 #include "proto/base/buf.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
@@ -124,6 +125,35 @@ const char *notification_group_of(const struct notification_item *item)
 	return item->event && notification_is_withdrawn(&item->alert) ? "withdrawn" : item->event;
 }
 
+/* Whether the digest lists changes, and all of them are acknowledgements. Customers' messages have no names to add to PEOPLE. */
+static bool lists_acknowledgements(const struct notification *n, struct strings *people)
+{
+	bool has_any = false;
+
+	for (size_t i = 0; i < n->n_items; i++) {
+		const struct alert *alert = &n->items[i].alert;
+		if (!text_same(notification_group_of(&n->items[i]), "changed"))
+			continue;
+		if (alert->acknowledged.wall_ms == UNSET)
+			return false;
+		has_any = true;
+		if (alert->acknowledged.by && !strings_have(people, alert->acknowledged.by))
+			strings_add(people, alert->acknowledged.by);
+	}
+	return has_any;
+}
+
+static void put_people(const struct notification *n, struct buf *out, const struct strings *people)
+{
+	char *first = notification_say_person(n, people->item[0]);
+
+	if (is_japanese(n))
+		put(out, "（%s%s）", first, people->n > 1 ? "など" : "");
+	else
+		put(out, " by %s%s", first, people->n > 1 ? " and others" : "");
+	free(first);
+}
+
 void notification_put_group(const struct notification *n, struct buf *out, const char *group)
 {
 	// clang-format off
@@ -134,6 +164,7 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 		{"withdrawn", " alert is closed without recovery", " alerts are closed without recovery", "件のアラートが復旧未確認のまま終了しました"},
 		{"brief", " alert has opened and closed", " alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
 		{"changed", " alert was updated", " alerts were updated", "件のアラートに更新があります"},
+		{"acknowledged", " alert was acknowledged", " alerts were acknowledged", "件のアラートが対応中になりました"},
 		{"notices", " message about quorate", " messages about quorate", "件のquorateに関する通知"},
 	};
 	// clang-format on
@@ -143,9 +174,12 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 			   ? mem_strdup("")
 			   : mem_printf(is_japanese(n) ? "%sの" : " of %s",
 				     notification_owner(n, owner));
+	struct strings people = {0};
+	bool acknowledged = strcmp(group, "changed") == 0 && lists_acknowledgements(n, &people);
 	size_t i = 0;
 
-	while (i < ARRAY_LEN(words) && strcmp(words[i].group, group) != 0)
+	while (i < ARRAY_LEN(words) &&
+		strcmp(words[i].group, acknowledged ? "acknowledged" : group) != 0)
 		i++;
 	if (i == ARRAY_LEN(words)) {
 		(strcmp(group, "opened") == 0 ? say_opened : say_closed)(
@@ -157,6 +191,9 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 		int noun_bytes = 1 + (int)strcspn(text + 1, " ");
 		put(out, "%lld%.*s%s%s", count, noun_bytes, text, of, text + noun_bytes);
 	}
+	if (acknowledged && people.n > 0)
+		put_people(n, out, &people);
+	free(people.item);
 	free(of);
 }
 

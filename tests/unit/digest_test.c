@@ -187,8 +187,10 @@ static char *compose(const struct told *groups, size_t n_groups)
 				"K7F-2QX", "monitor", "name", "shop <b>", "target",
 				"https://a.example.com/", "observed", "address", "192.0.2.10:443");
 			if (strcmp(told->type, "alert.acknowledged") == 0)
-				json_object_set_new(json_object_get(body, "data"), "state",
-					json_string("acknowledged"));
+				json_object_update_new(json_object_get(body, "data"),
+					json_pack("{s:s, s:s, s:s}", "state", "acknowledged",
+						"acknowledged_at", "2026-11-21T18:30:49Z",
+						"acknowledged_by", g == 0 ? "anna" : "ben"));
 			digest_facts_read(kit_event(body), &facts[n]);
 			if (told->before)
 				json_object_set_new(body, "type", json_string(told->before));
@@ -235,6 +237,32 @@ static void the_unacknowledged_alert_stands_out(void **state)
 	(void)state;
 	assert_text(two, 2, &customer,
 		"2 monitors of acme are down\nCritical: shop <b> (K7F-2QX), shop <b> (K7F-2QX, acknowledged)\n");
+}
+
+static void acknowledgements_are_no_alarm(void **state UNUSED)
+{
+	static const struct told groups[] = {
+		{"alert.acknowledged", "down", "critical", "default", 2, NULL},
+		{"alert.acknowledged", "down", "critical", "default", 1, NULL},
+		{"alert.reminder", "down", "critical", "default", 1, NULL}};
+	static const struct {
+		size_t n_groups;
+		const struct notification_style *style;
+		const char *headline;
+	} table[] = {{1, &english, "2 alerts were acknowledged by anna"},
+		{1, &japanese, "2件のアラートが対応中になりました（anna）"},
+		{1, &customer, "2 alerts were acknowledged"},
+		{2, &english, "3 alerts were acknowledged by anna and others"},
+		{3, &english, "4 alerts were updated"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		char *body = compose(groups, table[i].n_groups);
+		struct notification *n = notification_new(body, table[i].style);
+		assert_string_equal(n->headline, table[i].headline);
+		assert_non_null(strstr(n->subject, table[i].headline)); /* worded like an SMS */
+		notification_free(n);
+		free(body);
+	}
 }
 
 static void it_reads_well(void **state)
@@ -432,6 +460,7 @@ int main(void)
 		cmocka_unit_test(most_have_to_have_it),
 		cmocka_unit_test(the_longest_common_domain),
 		cmocka_unit_test(it_reads_well),
+		cmocka_unit_test(acknowledgements_are_no_alarm),
 		cmocka_unit_test(a_common_reason_comes_first),
 		cmocka_unit_test(probes_and_objectives_have_names),
 		cmocka_unit_test(a_pause_is_no_recovery),

@@ -257,6 +257,10 @@ static json_t *make_entry(
 	       *first_of = listing_encode(place);
 	if (first_of)
 		json_object_set_new(entry, "first_of", first_of);
+	if (member_enum(body, "type", event_type_names, EVENT_UNKNOWN) == EVENT_ACKNOWLEDGED) {
+		copy_member(entry, json_object_get(body, "data"), "acknowledged_at");
+		copy_member(entry, json_object_get(body, "data"), "acknowledged_by");
+	}
 	*used_bytes += json_dumpb(entry, NULL, 0, JSON_COMPACT) + NAMED_BYTES +
 		       strlen(value_text(entry, "monitor.name", ""));
 	json_decref(body);
