@@ -15,7 +15,8 @@ static bool is_companion(const struct alerts *a, struct open_alert *alert, struc
 {
 	if (other == alert || other->kind != alert->kind || !other->history ||
 		other->history->stopped_wall_ms != 0 ||
-		!text_same(other->doc.organization, alert->doc.organization))
+		(alert->kind != ALERT_DOWN &&
+			!text_same(other->doc.organization, alert->doc.organization)))
 		return false;
 	return id_equal(&other->root, &alert->root) ||
 	       (*causes_host(a, alert) && text_same(causes_host(a, other), alert->host) &&

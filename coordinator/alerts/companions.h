@@ -2,6 +2,7 @@
 /*
  * One cause, one wake-up (law 12 of the planner). The *companions* of an alert are the active alerts with its cause (causes.h) and, if
  * it reports an outage, the other outages of its host. Above FRESH_RUNS_MAX open alerts there are none, which bounds the search.
+ * Outages of another organization join only on a channel that both have: one of the operator or the provider.
  *
  * On a pager with an incident for each cause, the alerts of one wake-up share an incident, and no other alert ever joins it. Each of them
  * triggers it, so the page does not depend on one alert staying open until the provider responds.

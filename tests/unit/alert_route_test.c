@@ -285,6 +285,36 @@ static void test_the_backup_of_an_unreachable_person_gets_the_cause(void **state
 	assert_told("opened acme/ben; opened acme/ben");
 }
 
+static void raise_on_shared_host(const char *organization)
+{
+	monitor_id = id_new();
+	struct alert_facts facts = facts_of(SEVERITY_CRITICAL);
+
+	facts.organization = organization;
+	json_object_update_new(facts.monitor, json("{\"type\": \"ping\", \"target\": \"web1\"}"));
+	(void)alerts_raise(alerts, &facts);
+	json_decref(facts.monitor);
+}
+
+static void test_organizations_join_only_on_a_shared_channel(void **state UNUSED)
+{
+	static char name[] = "night";
+
+	operator_channel = (struct channel_conf){.name = name, .to.schema = phone_channel.options};
+	alerts_set_delays(alerts, 0, 2 * MINUTE);
+	receivers("{\"channels\": [{\"name\": \"anna\", \"sms\": []}]}");
+	raise_on_shared_host("globex");
+	pass(MINUTE);
+	raise_on_shared_host("acme");
+	pass(MINUTE);
+	assert_told("opened night; opened night");
+	pass(MINUTE - 1);
+	assert_told("");
+	pass(1);
+	assert_told("opened acme/anna");
+	operator_channel = (struct channel_conf){0};
+}
+
 static void test_a_closed_alert_is_not_unreached(void **state UNUSED)
 {
 	receivers(ROUTES(ROUTE("a", "chat", ", \"services\": \"blog\"")));
@@ -855,6 +885,7 @@ int main(void)
 		TEST(test_one_cause_escalates_together),
 		TEST(test_an_alert_that_has_joined_is_passed_on),
 		TEST(test_the_backup_of_an_unreachable_person_gets_the_cause),
+		TEST(test_organizations_join_only_on_a_shared_channel),
 		TEST(test_a_withheld_change_is_not_repeated),
 		TEST(test_an_unsent_opening_gets_its_closing),
 		TEST(test_the_record_has_the_time_of_the_call),

@@ -24,6 +24,7 @@ static struct channel_conf conf;
 static json_t *woken;     /* the text of each wake-up */
 static json_t *incidents; /* {key: its last action}, without the resolved ones */
 static bool is_failing;
+static bool has_customers; /* the monitors belong to three organizations */
 
 static void take_pager_event(const json_t *event)
 {
@@ -97,6 +98,7 @@ static int open_stage(void **state)
 		phone.start = speak;
 		c->type = &phone;
 	}
+	has_customers = false;
 	woken = json_array();
 	incidents = json_object();
 	start_alerts();
@@ -124,10 +126,12 @@ static void pass(int seconds)
 
 static void open_alert(enum alert_kind kind, int n, const char *address)
 {
+	static const char *const customers[] = {"acme", "globex", "initech"};
 	const struct id id = id_of(n);
 	char text[ID_TEXT_SIZE];
 	const struct alert_facts facts = {.kind = kind,
 		.severity = kind == ALERT_DOWN ? SEVERITY_CRITICAL : SEVERITY_UNKNOWN,
+		.organization = has_customers ? customers[n % 3] : NULL,
 		.subject = id,
 		.monitor = json_pack("{s:s, s:o, s:s, s:s}", "id", id_format(&id, text), "name",
 			json_sprintf("m%d", n), "type", n == PING ? "ping" : "http", "target",
@@ -188,6 +192,14 @@ static void one_for_each_server(void **state UNUSED)
 	pass(235);
 	assert_woken(2, "m10");
 	assert_woken(2, "refused");
+}
+
+static void one_for_all_customers_of_a_server(void **state UNUSED)
+{
+	has_customers = true;
+	fail_server();
+	pass(200);
+	assert_woken(1, "9 monitors on 192.0.2.1 are down");
 }
 
 static void a_customer_gets_no_address(void **state UNUSED)
@@ -334,6 +346,9 @@ int main(void)
 		TEST(one_for_each_server, SMS),
 		TEST(one_for_each_server, TELEGRAM),
 		TEST(one_for_each_server, PER_CAUSE),
+		TEST(one_for_all_customers_of_a_server, PHONE),
+		TEST(one_for_all_customers_of_a_server, SMS),
+		TEST(one_for_all_customers_of_a_server, PER_CAUSE),
 		TEST(a_customer_gets_no_address, "\"audience\":\"customer\"," SMS),
 		TEST(a_customer_gets_no_address, "\"audience\":\"customer\"," PER_CAUSE),
 		TEST(a_parent_names_its_children, PHONE),

@@ -246,8 +246,7 @@ static void follow_server(struct court *c, int monitor)
 {
 	for (int m = 0; m < MONITORS && c->trouble[monitor].down; m++)
 		if (m != monitor && last_mile_server(m) == last_mile_server(monitor) &&
-			last_mile_is_customers(&c->world, m) ==
-				last_mile_is_customers(&c->world, monitor))
+			needs_is_routed(c, monitor))
 			c->trouble[monitor].may_join |= is_about_to_wake(c, m);
 }
 
