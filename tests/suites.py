@@ -16,7 +16,7 @@ NOT_SUITES = {
     "web-check",  # `make lint` runs the same script
     "planner",  # `make sim` runs the same program
     # These measure, and judge nothing. The test of bench-detect is in the set `long`.
-    "bench", "bench-checks", "bench-coordinator", "bench-changes", "bench-dashboard", "bench-unusual", "bench-replay", "bench-outages",
+    "bench", "bench-checks", "bench-coordinator", "bench-changes", "bench-dashboard", "bench-unusual", "bench-replay", "bench-outages", "bench-arena",
     "bench-learning", "bench-detect",
 }
 NOT_TESTS = {"write_open_alerts"}  # writes a sample
