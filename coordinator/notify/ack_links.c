@@ -73,7 +73,7 @@ static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 {
 	enum event_type type = member_enum(queue->message, "type", event_type_names, EVENT_UNKNOWN);
 	const json_t *data = json_object_get(queue->message, "data");
-	if (type == EVENT_DIGEST) {
+	if (type == EVENT_DIGEST && queue->bundle) {
 		json_t *cases = list_cases(queue->bundle, data, customer);
 		if (json_array_size(cases) > 0)
 			return json_pack("{s:o}", "cases", cases);

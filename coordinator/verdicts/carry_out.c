@@ -419,9 +419,11 @@ void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject
 {
 	struct watched_monitor *wd = verdicts_find(arg, subject);
 
-	if (wd && wd->w && wd->entry && kind >= ALERT_VOTED_COUNT)
+	if (!wd || !wd->w || !wd->entry)
+		return;
+	if (kind >= ALERT_VOTED_COUNT)
 		restate_unvoted(wd, kind);
-	if (!wd || kind >= ALERT_VOTED_COUNT || !wd->w->slot[kind].open)
+	if (kind >= ALERT_VOTED_COUNT || !wd->w->slot[kind].open)
 		return;
 	const struct watch_action action = {.type = WATCH_CHANGE,
 		.kind = kind,

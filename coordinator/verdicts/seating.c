@@ -278,6 +278,7 @@ bool seating_would_keep(struct watched_monitor *wd, uint32_t key, bool *has_othe
 	int n = assign_seats(id_hash(&m->id), c, n_candidates, (int)m->quorum.seats,
 		(int)m->quorum.per_seat, wd->seats, wd->w->n_voters, seats, &n_seats);
 
+	ensure(c != NULL || n_candidates == 0);
 	*has_others = false;
 	for (size_t i = 0; i < n_candidates; i++)
 		*has_others |= c[i].available && seat_of(seats, n, c[i].key);
