@@ -395,8 +395,13 @@ static bool replaces_acknowledged_value(const struct open_alert *alert, const st
 /* Whether ALERT was acknowledged before the worse failure of F began. A higher severity is left to law 3 of the planner. */
 static bool outgrows_acknowledgement(const struct open_alert *alert, const struct alert_facts *f)
 {
+	int64_t at_wall_ms = alert->doc.acknowledged.wall_ms;
+	/* A flapping alert that changes while its monitor is down announces that outage. */
+	bool is_next_outage =
+		f->kind == ALERT_FLAPPING && alert->doc.down_since_wall_ms > at_wall_ms;
+
 	return alert->doc.state == ALERT_ACKNOWLEDGED &&
-	       f->worse_wall_ms > alert->doc.acknowledged.wall_ms && alert->history &&
+	       (f->worse_wall_ms > at_wall_ms || is_next_outage) && alert->history &&
 	       alert->history->acknowledged.severity >= f->severity;
 }
 

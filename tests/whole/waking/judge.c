@@ -10,8 +10,7 @@
 #define CHECKS_S 60 /* for jitter, timeouts, the confirmation and the check before the page */
 #define RETURN_S                                                                                   \
 	30 /* after it was unavailable, until probes have connected or a message is retried */
-#define SHARED_S   900
-#define FLAPPING_S 600 /* is added while the acknowledged incident of an earlier outage is open */
+#define SHARED_S 900
 
 /* Numbers of the seats whose probes run. */
 struct tally {
@@ -155,11 +154,7 @@ static void demand_page(struct bench *b, struct debt *d, enum law law)
 	else if (!unwatched && b->now_s >= b->refused_until_s)
 		d->waited_s++;
 	if (d->steady_s > CHECKS_S && !unwatched && b->now_s >= b->refused_until_s)
-		require(b, b->hindered ? LAW_UNHINDERED : law,
-			d->waited_s <=
-				d->bound_s + (json_object_size(b->incidents) > 0 && !b->acknowledged
-							     ? FLAPPING_S
-							     : 0),
+		require(b, b->hindered ? LAW_UNHINDERED : law, d->waited_s <= d->bound_s,
 			law == LAW_TOTAL ? "all seats fail, and nobody is paged within %d s"
 					 : "most seats fail, and nobody is paged within %d s",
 			d->bound_s);
