@@ -235,10 +235,13 @@ static bool is_needed(const struct court *c, int monitor, enum way way)
 
 static bool is_about_to_wake(const struct court *c, int monitor)
 {
-	for (enum way way = 0; way < WAYS; way++)
+	for (enum way way = 0; way < WAYS; way++) {
+		const struct tie *tie = &c->trouble[monitor].tie[way];
+		bool wakes_again = tie->step == 2 && c->now_s <= tie->counts_s + 2 * SLACK_S;
 		if (needs_wakes(way) && way != WAY_PAGER && is_needed(c, monitor, way) &&
-			!c->trouble[monitor].tie[way].has)
+			(!tie->has || wakes_again))
 			return true;
+	}
 	return false;
 }
 
