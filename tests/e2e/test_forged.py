@@ -126,6 +126,7 @@ def forged(lab, n):
     osaka = Wire(coordinator.report_port, timeout=60)
     over = osaka.hello("osaka-1", tokens["osaka"])
     osaka.hello("osaka-1", tokens["osaka"], boot=osaka.boot)
+    wait_for(lambda: all(coordinator.explain(monitor)["votes"] for monitor in monitors.values()), "seats for the probes that have joined", 60)
     orders = Wire(coordinator.orders_port, timeout=60)
     forger = Forger(dice, monitors["osaka"], [monitors["tokyo"], monitors["kyoto"]], [over, kyoto.session], osaka.session,
                     [("tokyo-1", tokens["osaka"]), ("kyoto-1", tokens["osaka"]), ("osaka-1", tokens["kyoto"]), ("nobody", "x" * 40)])
