@@ -67,6 +67,19 @@ static const char *first_step(const char *path, char key[128])
 	return path + n + (path[n] == '.');
 }
 
+/* Takes HOST. A URL has an IPv6 address in brackets, and the target of a ping has none. */
+static json_t *unbracketed(json_t *host)
+{
+	const char *text = json_string_value(host);
+	size_t n = json_string_length(host);
+
+	if (n < 2 || text[0] != '[' || text[n - 1] != ']')
+		return host;
+	json_t *address = json_stringn(text + 1, n - 2);
+	json_decref(host);
+	return address;
+}
+
 void import_set(struct import *im, const char *path, json_t *value)
 {
 	json_t *object = im->monitor;
@@ -76,7 +89,7 @@ void import_set(struct import *im, const char *path, json_t *value)
 	for (; *rest; rest = first_step(rest, key))
 		object = member_or_add(object, key, json_object);
 	ensure(value);
-	json_object_set_new(object, key, value);
+	json_object_set_new(object, key, strcmp(path, "ping") == 0 ? unbracketed(value) : value);
 }
 
 json_t *import_get(const struct import *im, const char *path)

@@ -105,6 +105,8 @@ static const struct import_case endpoints[] = {
 		 "--for 1h\n",
 			"quorate maintenance add shop --every day --at 04:00 --zone UTC --for "
 			"30m\n"}},
+	{"endpoints:\n- {name: a, url: 'icmp://[2001:db8::1]', conditions: ['[CONNECTED] == true']}\n",
+		"monitors:\n- name: a\n  ping: 2001:db8::1\n", {NULL}},
 	/* Other kinds of targets. */
 	{"endpoints:\n- {name: a, url: 'icmp://a.example', conditions: ['[CONNECTED] == true']}\n"
 	 "- {name: b, url: 'tcp://b.example:25', conditions: ['[CONNECTED] == true']}\n"
