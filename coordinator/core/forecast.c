@@ -92,8 +92,10 @@ int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, i
 int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t now_s)
 {
 	int64_t at_s = to_s - (int64_t)(days * DAY_S);
+	bool overdue =
+		(double)(to_s - now_s) * 10 < certificate_renewal_days(to_s - from_s) * 9 * DAY_S;
 
-	if (from_s >= to_s || (to_s - now_s) * 10 >= (to_s - from_s) * 3 || at_s <= now_s)
+	if (from_s >= to_s || !overdue || at_s <= now_s)
 		return FORECAST_NEVER;
 	return at_s;
 }

@@ -38,8 +38,8 @@ struct forecast_point {
 int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, int64_t now_s);
 
 /*
- * When a certificate that is valid from FROM_S to TO_S has DAYS left. NEVER: its renewal is not overdue. Programs that renew
- * certificates do so when a third of the time is left; it is overdue when less than three tenths are.
+ * When a certificate that is valid from FROM_S to TO_S has DAYS left. NEVER: its renewal is not overdue. It is overdue
+ * when less than 90 % of certificate_renewal_days() are left.
  */
 int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t now_s);
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * The default thresholds for the remaining validity of a certificate. They suit a 90-day
- * certificate that is renewed when 30 days are left. For a shorter lifetime they shrink in
- * proportion; otherwise the warning would come before the renewal is due. Thresholds that a
- * monitor sets explicitly are never scaled.
+ * certificate that is renewed when 30 days are left. For a shorter lifetime they shrink with
+ * the time that is left at its renewal; otherwise the warning would come before the renewal is due.
+ * Thresholds that a monitor sets explicitly are never scaled.
  */
 #ifndef QUORATE_CERTIFICATE_DAYS_H
 #define QUORATE_CERTIFICATE_DAYS_H
@@ -22,12 +22,20 @@ static inline bool certificate_days_are_default(const struct expect *e)
 	       t->counts_as != COUNTS_AS_DOWN && !e->certificate_days_stated;
 }
 
+/* The days that are left when the renewal of a certificate is due. ACME clients renew it with a
+ * third of its lifetime left. Cloudflare renews those of 14 and 30 days with only 3 and 7 days left. */
+static inline double certificate_renewal_days(int64_t lifetime_s)
+{
+	const double days = (double)lifetime_s / 86400;
+	return days > 13 && days < 32 ? days * 3 / 14 : days / 3;
+}
+
 /* The scale factor of the default thresholds for a certificate with a lifetime of LIFETIME_S. A
  * CA's "90 days" may be slightly less. */
 static inline double certificate_days_scale(int64_t lifetime_s)
 {
 	const double days = (double)lifetime_s / 86400;
-	return days > 0 && days < 89 ? days / 90 : 1;
+	return days > 0 && days < 89 ? certificate_renewal_days(lifetime_s) / 30 : 1;
 }
 
 /* The thresholds of a monitor for one certificate, in days; negative: none. */

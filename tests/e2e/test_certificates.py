@@ -182,6 +182,8 @@ def test_certificates_short_lived(lab):
         (6, 1, (), None, ""), (6, 96, (), None, ""), (6, 114, (), "warning", "warning below 33.6 hours"),
         (6, 138, (), "critical", "expires in 5 hours"), (1, 16, (), None, ""), (45, 30 * 24, (), None, ""),
         (45, 35 * 24, (), "warning", "below 10.5 days"), (90, 70 * 24, (), "warning", "below 21 days"), (365, 343 * 24, (), None, ""),
+        (14, 11 * 24 + 6, (), None, ""), (14, 12 * 24, (), "warning", "below 2.1 days"),
+        (30, 24 * 24, (), None, ""), (30, 26 * 24, (), "warning", "below 4.5 days"),
         (6, 1, stated(21, 7), "critical", "below 7 days"), (20, 1, stated(19, 2), None, ""), (20, 25, stated(19, 2), "warning", "18 days")]
     ports = [free_port() for _ in range(len(cases) + 1)]
     files = [(bank.path(bank.issue(f"c{i}", "ca", days=days, at=f"-{hours}h")), bank.path(f"c{i}", "key")) for i, (days, hours, *_) in enumerate(cases)]
