@@ -13,9 +13,7 @@
 #include "proto/base/text.h"
 #include "quorate/sentence.h"
 
-#include <netinet/tcp.h>
 #include <string.h>
-#include <unistd.h>
 
 struct tcp_state {
 	struct check *check;
@@ -26,27 +24,6 @@ struct tcp_state {
 static bool must_be_closed(const struct check *check)
 {
 	return check->monitor->expect->port == PORT_CLOSED;
-}
-
-/*
- * Ends a connection on which nothing was sent. A normal close would block one of 28,000 local ports for a minute (TIME_WAIT).
- * A reset does not, and needs the fewest packets. Servers that object to it get a goodbye, or at least a FIN: with a negative
- * TCP_LINGER2, the kernel resets the connection only when the server has acknowledged the end of the stream.
- */
-static void hang_up(const struct tcp_state *s, int fd)
-{
-	static const struct linger reset = {.l_onoff = 1};
-	static const int no_wait = -1;
-	struct goodbye goodbye;
-	if (!goodbye_at_port(&goodbye, s->connect.port, false)) {
-		(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-	} else if (goodbye.state == GOODBYE_NONE) {
-		(void)setsockopt(fd, IPPROTO_TCP, TCP_LINGER2, &no_wait, sizeof(no_wait));
-	} else {
-		closing_start(s->check, fd, NULL, &goodbye);
-		return;
-	}
-	close(fd);
 }
 
 /* Writes, for example, "connected to 192.0.2.1:80 in 1.234 ms". Most checks do this, so it avoids
@@ -61,6 +38,7 @@ static void on_connected(void *arg, int fd)
 {
 	struct tcp_state *s = arg;
 	struct check *check = s->check;
+	struct goodbye goodbye;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	if (!must_be_closed(check) && tcp_session_is_wanted(check->monitor)) {
 		s->session = tcp_session_start(&s->connect, fd, check->monitor->request->tls);
@@ -75,7 +53,8 @@ static void on_connected(void *arg, int fd)
 		describe_success(s, detail);
 		check_end(check, REASON_OK, "%s", detail);
 	}
-	hang_up(s, fd);
+	goodbye_at_port(&goodbye, s->connect.port, false);
+	closing_start(check, fd, NULL, &goodbye);
 }
 
 static void on_failed(void *arg, enum reason reason, bool contacted, const char *detail)

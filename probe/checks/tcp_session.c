@@ -27,7 +27,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define OUT_MAX_BYTES ((size_t)DIALOGUE_STEPS_MAX * SEND_MAX_BYTES)
 #define READ_BYTES    4096
@@ -418,7 +417,7 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 		t->tls_at_us = t->ready_at_us;
 		check_trace(check, "requesting TLS in %s", starttls_names[request->starttls]);
 	} else {
-		(void)goodbye_at_port(&t->goodbye, to->port, tls);
+		goodbye_at_port(&t->goodbye, to->port, tls);
 	}
 	if (tls && request->starttls < 0)
 		t->next = NEXT_TLS;
@@ -438,8 +437,10 @@ static void leave(struct tcp_session *t)
 	SSL *ssl = tls_stream_release(&t->tls);
 	if (ssl != NULL || (!needs_tls && (is_due || !t->expired)))
 		closing_start(t->check, t->fd, ssl, &t->goodbye);
+	else if (!t->expired)
+		closing_start(t->check, t->fd, NULL, NULL);
 	else
-		close(t->fd);
+		closing_now(t->fd);
 }
 
 void tcp_session_free(struct tcp_session *t)

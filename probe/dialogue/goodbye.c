@@ -21,7 +21,7 @@ static const struct {
 		struct goodbye *g, const struct starttls *s, bool secured); /* instead of WORDS */
 	const char *greeting;  /* the beginning of its last line */
 	const char *continues; /* the beginning of its first line, if it has several */
-	int ports[3], tls_port;
+	int ports[2], tls_port;
 } endings[STARTTLS_COUNT] = {
 	[STARTTLS_SMTP] = {WORDS("QUIT\r\n"), .greeting = "220 ", .continues = "220-",
 		.ports = {25, 587}, .tls_port = 465},
@@ -36,8 +36,7 @@ static const struct {
 	[STARTTLS_XMPP] = {.write = close_xmpp},
 	[STARTTLS_XMPP_SERVER] = {.write = close_xmpp},
 	[STARTTLS_LDAP] = {WORDS(LDAP_UNBIND)},
-	/* PostgreSQL ignores a client that closes before its startup message, but logs a reset. */
-	[STARTTLS_POSTGRES] = {.ports = {5432, 5433, 6432}},
+	/* PostgreSQL needs no goodbye: it ignores a client that closes before its startup message. */
 	[STARTTLS_MYSQL] = {.write = finish_mysql},
 };
 
@@ -160,22 +159,18 @@ void goodbye_after_starttls(struct goodbye *g, const struct starttls *s, bool se
 static bool has_port(int protocol, int port, bool tls)
 {
 	const int *ports = endings[protocol].ports;
-	return tls ? port == endings[protocol].tls_port
-		   : port == ports[0] || port == ports[1] || port == ports[2];
+	return tls ? port == endings[protocol].tls_port : port == ports[0] || port == ports[1];
 }
 
-bool goodbye_at_port(struct goodbye *g, int port, bool tls)
+void goodbye_at_port(struct goodbye *g, int port, bool tls)
 {
 	int p = 0;
 	while (p < STARTTLS_COUNT && !has_port(p, port, tls))
 		p++;
 	*g = (struct goodbye){0};
 	if (p == STARTTLS_COUNT || port == 0)
-		return false;
-	if (endings[p].greeting != NULL) {
-		g->state = GOODBYE_GREETING;
-		g->protocol = (enum starttls_protocol)p;
-		add(g, endings[p].words, endings[p].words_bytes);
-	}
-	return true;
+		return;
+	g->state = GOODBYE_GREETING;
+	g->protocol = (enum starttls_protocol)p;
+	add(g, endings[p].words, endings[p].words_bytes);
 }

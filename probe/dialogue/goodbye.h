@@ -35,9 +35,8 @@ struct goodbye {
 
 /* Prepares the goodbye after the negotiation S, which has led to TLS (SECURED) or to a refusal. */
 void goodbye_after_starttls(struct goodbye *g, const struct starttls *s, bool secured);
-/* Prepares the goodbye for a monitor that names no protocol. TLS says that the connection begins with a handshake. Returns
- * whether PORT is the standard port of a known protocol. */
-bool goodbye_at_port(struct goodbye *g, int port, bool tls);
+/* Prepares the goodbye for a monitor that names no protocol. TLS says that the connection begins with a handshake. */
+void goodbye_at_port(struct goodbye *g, int port, bool tls);
 /* Takes N bytes from the server. */
 void goodbye_take(struct goodbye *g, const void *data, size_t n);
 

@@ -28,10 +28,20 @@ struct closing {
 	uint64_t turn; /* counts the waits for the socket, for the guard */
 	struct goodbye goodbye;
 	bool is_shut; /* nothing more is sent */
+	bool is_over; /* the server has closed the connection, so nothing is unread */
 	size_t received;
 	struct watch_fd watch;
 	struct timer limit;
 };
+
+void closing_now(int fd)
+{
+	char data[READ_BYTES];
+	for (int i = 0; i < CLOSING_MAX_BYTES / READ_BYTES; i++)
+		if (recv(fd, data, sizeof(data), MSG_DONTWAIT) != READ_BYTES)
+			break;
+	close(fd);
+}
 
 static void drop(struct closings *all, struct closing *c)
 {
@@ -41,7 +51,10 @@ static void drop(struct closings *all, struct closing *c)
 	timer_clear(&c->limit);
 	watch_fd_clear(&c->watch);
 	SSL_free(c->ssl);
-	close(c->fd);
+	if (c->is_over)
+		close(c->fd);
+	else
+		closing_now(c->fd);
 	free(c);
 }
 
@@ -96,6 +109,7 @@ static enum step receive(struct closing *c)
 	char data[READ_BYTES];
 	ssize_t n = c->ssl != NULL ? SSL_read(c->ssl, data, sizeof(data))
 				   : recv(c->fd, data, sizeof(data), 0);
+	c->is_over = n == 0 && c->ssl == NULL;
 	if (n <= 0)
 		return stopped(c, n, WATCH_READ);
 	c->received += (size_t)n;
@@ -146,17 +160,27 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 		drop(c->all, c);
 }
 
+/* Plain port checks can be many, and must not cost another server its goodbye. */
+static void make_room(struct closings *all)
+{
+	struct closing *c = all->first;
+	while (c != NULL && !c->is_shut)
+		c = c->next;
+	drop(all, c != NULL ? c : all->first);
+}
+
 void closing_start(const struct check *check, int fd, SSL *ssl, const struct goodbye *goodbye)
 {
 	struct closings *all = &check->engine->closings;
 	int64_t timeout_us = check->monitor->timeout_ms * 1000;
 	if (all->n >= CLOSING_MAX || all->n >= check->engine->limits.in_flight_max)
-		drop(all, all->first);
+		make_room(all);
 	struct closing *c = mem_alloc(sizeof(*c));
 	c->all = all;
 	c->fd = fd;
 	c->ssl = ssl;
-	c->goodbye = *goodbye;
+	if (goodbye != NULL)
+		c->goodbye = *goodbye;
 	c->guard.turn = &c->turn;
 	if (ssl != NULL)
 		tls_guard_replace(ssl, &c->guard);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Connections whose checks have ended. Each sends its goodbye and TLS's close_notify, and reads until the server closes:
- * a socket that is closed with data on the way, such as a session ticket, resets the connection.
+ * a socket that is closed with data on the way, such as a banner or a session ticket, resets the connection, and a reset ends
+ * a server that does not handle socket errors.
  *
  * A closing connection has no reference to its check, so it cannot change or delay the result.
  */
@@ -13,7 +14,8 @@
 
 #include <openssl/types.h>
 
-/* The most connections that close at a time, or in_flight_max if that is less. A further one replaces the oldest. */
+/* The most connections that close at a time, or in_flight_max if that is less. A further one replaces the oldest
+ * that has nothing left to send, or else the oldest. */
 #define CLOSING_MAX       128
 #define CLOSING_MAX_BYTES 65536    /* read from one connection */
 #define CLOSING_MAX_US    10000000 /* for one connection, or the monitor's timeout if that is less */
@@ -26,8 +28,10 @@ struct closings {
 	bool stops_loop; /* closings_wait() is running */
 };
 
-/* Takes FD and SSL (NULL: none), and copies GOODBYE. SSL refers to no check any more, and its handshake may be unfinished. */
+/* Takes FD and SSL (NULL: none), and copies GOODBYE (NULL: none). SSL refers to no check any more, and its handshake may be unfinished. */
 void closing_start(const struct check *check, int fd, SSL *ssl, const struct goodbye *goodbye);
+/* Closes FD without waiting for the server. What has arrived is discarded first, so that it causes no reset. */
+void closing_now(int fd);
 /* Runs the engine's loop until all connections are closed. For a program that is about to exit. */
 void closings_wait(struct engine *engine);
 void closings_clear(struct closings *all);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/engine/connector.h"
 
+#include "probe/engine/closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/sentence.h"
@@ -148,10 +149,16 @@ static void start_attempt(struct race_attempt *base)
 static void stop_attempt(struct race_attempt *base)
 {
 	struct attempt *a = (struct attempt *)base;
+	struct sockaddr_storage peer;
+	socklen_t n = sizeof(peer);
 	if (a->fd == -1)
 		return;
 	watch_once_stop(&a->watch);
-	close(a->fd);
+	/* An attempt that has lost the race may be connected all the same. */
+	if (getpeername(a->fd, (struct sockaddr *)&peer, &n) == 0)
+		closing_start(base->race->check, a->fd, NULL, NULL);
+	else
+		close(a->fd);
 }
 
 /* ---- the interface */

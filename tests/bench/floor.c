@@ -144,12 +144,14 @@ static int connected(void)
 	return fd;
 }
 
+/* Like the check, it ends its own direction, and reads until the server has closed. */
 static long tcp(long n)
 {
-	static const struct linger reset = {.l_onoff = 1};
+	char byte;
 	for (long i = 0; i < n; i++) {
 		int fd = connected();
-		setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+		must(shutdown(fd, SHUT_WR) == 0, "shutdown");
+		must(recv(fd, &byte, 1, 0) == 0, "recv");
 		close(fd);
 	}
 	return 0;
@@ -161,7 +163,7 @@ static long tcp(long n)
 
 static long tcp_together(long n)
 {
-	static const struct linger reset = {.l_onoff = 1};
+	char byte;
 	struct pollfd at[TOGETHER];
 	for (long done = 0; done < n; done += TOGETHER) {
 		for (int i = 0; i < TOGETHER; i++) {
@@ -177,8 +179,13 @@ static long tcp_together(long n)
 			for (int i = 0; i < TOGETHER; i++) {
 				if (at[i].fd == -1 || at[i].revents == 0)
 					continue;
-				must(at[i].revents == POLLOUT, "connect");
-				setsockopt(at[i].fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+				if (at[i].events == POLLOUT) {
+					must(at[i].revents == POLLOUT, "connect");
+					must(shutdown(at[i].fd, SHUT_WR) == 0, "shutdown");
+					at[i].events = POLLIN;
+					continue;
+				}
+				must(recv(at[i].fd, &byte, 1, 0) == 0, "recv");
 				close(at[i].fd);
 				at[i].fd = -1;
 				left--;

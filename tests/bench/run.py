@@ -83,15 +83,15 @@ def tcp(g):
     blackbox, n = Blackbox(g), 2000 if QUICK else 5000
     found = measure({
         "quorate": lambda: quorate({"tcp": f"127.0.0.1:{g.http}"}, n),
-        "bare connect + RST": lambda: program("floor", "tcp", n, g.http)[0],
+        "bare connect + close": lambda: program("floor", "tcp", n, g.http)[0],
         "… 20 at a time": lambda: program("floor", "tcp20", n, g.http)[0],
         "blackbox": lambda: blackbox.run("tcp", f"127.0.0.1:{g.http}", 200 if QUICK else 500),
         "check_tcp": seldom(lambda: plugin("check_tcp", "-H", "127.0.0.1", "-p", str(g.http))),
     })
     table("TCP connect", found)
     cost("TCP connection", found, "a TCP check")
-    goal("TCP, 20 at a time ÷ bare connect + RST, one by one", ratio(found, "quorate", "bare connect + RST"), 1.3)
-    goal("TCP ÷ bare connect + RST, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), 1.3)
+    goal("TCP, 20 at a time ÷ bare connect + close, one by one", ratio(found, "quorate", "bare connect + close"), 1.3)
+    goal("TCP ÷ bare connect + close, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), 1.3)
 
 
 def http(g):

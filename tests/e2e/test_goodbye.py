@@ -148,10 +148,6 @@ def test_goodbye_databases(lab):
     wait_for(lambda: "ready to accept" in read(postgres[1]), "the start of PostgreSQL")
     t.starttls("postgres", *postgres)
     t.judge(*postgres[1:], CHECKS, "tcp", "localhost:5432")
-    waiting = lambda: read("/proc/self/net/tcp").count(f":{5432:04X} 06 ")
-    before = waiting()
-    t.judge(*postgres[1:], FEW, "tcp", "localhost:5432")
-    check(waiting() <= before, "plain checks leave no socket in TIME_WAIT")
     for tls, reasons in ((False, ["tls.starttls_refused"]), (True, ["ok", "tls.unknown_issuer"])):
         port, log = t.mariadb_with_accounts(tls)
         target = (f"localhost:{port}", "--source", "127.0.0.2")

@@ -66,7 +66,8 @@ static void run_starttls(enum starttls_protocol p, const uint8_t *data, size_t n
 	struct goodbye g;
 	goodbye_after_starttls(&g, &s, state != STARTTLS_FAILED);
 	run_goodbye(&g, data, n, piece);
-	ensure(goodbye_at_port(&g, 25, false));
+	goodbye_at_port(&g, 25, false);
+	ensure(g.state == GOODBYE_GREETING);
 	run_goodbye(&g, data, n, piece);
 	starttls_clear(&s);
 	buf_clear(&out);

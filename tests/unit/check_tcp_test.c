@@ -92,20 +92,6 @@ static void accepted_and_reset_is_open(void **state)
 	assert_int_equal(of_accepted_and_reset(PORT_CLOSED), REASON_TCP_OPEN);
 }
 
-/* No TIME_WAIT stays behind: each would hold a local port for a minute. */
-static void the_connection_ends_by_a_reset(void **state)
-{
-	int port, fd = peer_listen(&port);
-	char byte;
-	(void)state;
-	assert_reason(kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS)), "ok");
-	int one = accept(fd, NULL, NULL);
-	assert_int_equal(read(one, &byte, 1), -1);
-	assert_int_equal(errno, ECONNRESET);
-	close(one);
-	close(fd);
-}
-
 static void a_closed_port_is_down(void **state)
 {
 	(void)state;
@@ -294,7 +280,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(an_open_port_is_up, setup, teardown),
 		cmocka_unit_test_setup_teardown(the_loop_may_be_late, setup, teardown),
-		cmocka_unit_test_setup_teardown(the_connection_ends_by_a_reset, setup, teardown),
 		cmocka_unit_test_setup_teardown(accepted_and_reset_is_open, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_closed_port_is_down, setup, teardown),
 		cmocka_unit_test_setup_teardown(closed_is_up_where_it_must_be, setup, teardown),

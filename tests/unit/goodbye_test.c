@@ -57,7 +57,7 @@ static void a_port_needs_its_greeting(void **state UNUSED)
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct goodbye g;
-		(void)goodbye_at_port(&g, cases[i].port, cases[i].tls);
+		goodbye_at_port(&g, cases[i].port, cases[i].tls);
 		take_bytewise(&g, cases[i].heard, strlen(cases[i].heard));
 		if (g.state != cases[i].state)
 			fail_msg("case %zu: state %d", i, g.state);
@@ -128,6 +128,75 @@ static void silent_servers_delay_no_result_and_are_limited(void **state UNUSED)
 	job_unref(job);
 	kit_close(&kit);
 	close(fd);
+}
+
+static void run_once(struct kit *k, struct monitor m)
+{
+	struct job *job = job_new(&m, 1);
+	engine_run(k->engine, job, 0, kit_done_cb, k);
+	job_unref(job);
+	loop_run(k->loop);
+}
+
+/* Closes the server's direction of FD, lets the probe finish, and fails if it has reset the connection. */
+static void assert_ends_normally(struct kit *k, int fd)
+{
+	int error;
+	socklen_t n = sizeof(error);
+	assert_int_equal(shutdown(fd, SHUT_WR), 0);
+	closings_wait(k->engine);
+	assert_int_equal(getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &n), 0);
+	assert_int_equal(error, 0);
+	close(fd);
+}
+
+static void greet(void *arg)
+{
+	int *fd = arg;
+	fd[1] = accept(fd[0], NULL, NULL);
+	assert_true(peer_say(fd[1], "hello, this is no TLS\n"));
+}
+
+/* The server sends a banner during the check, and more after it. */
+static void no_check_resets_its_connection(void **state UNUSED)
+{
+	static const char *const requests[] = {
+		"{}", "{\"tls\":true}", "{\"dialogue\":[{\"expect\":\"hello\"}]}"};
+	struct kit kit;
+	kit_open(&kit);
+	for (size_t i = 0; i < ARRAY_LEN(requests); i++) {
+		int port, fd[2] = {peer_listen(&port), -1};
+		struct timer server;
+		timer_init(&server, kit.loop, greet, fd);
+		if (i > 0)
+			timer_set(&server, 0);
+		run_once(&kit, monitor_of(port, requests[i]));
+		timer_clear(&server);
+		if (fd[1] == -1)
+			greet(fd);
+		assert_true(peer_say(fd[1], "more\n"));
+		assert_ends_normally(&kit, fd[1]);
+		close(fd[0]);
+	}
+	kit_close(&kit);
+}
+
+/* The attempt is connected before the loop has looked at it, like one that loses a race narrowly. */
+static void an_abandoned_attempt_is_not_reset(void **state UNUSED)
+{
+	struct kit kit;
+	int port, fd[2] = {peer_listen(&port), -1};
+	struct monitor m = monitor_of(port, "{}");
+	struct job *job = job_new(&m, 1);
+	char byte;
+	kit_open(&kit);
+	engine_run(kit.engine, job, 0, kit_done_cb, &kit);
+	job_unref(job);
+	greet(fd);
+	kit_close(&kit);
+	assert_int_equal(read(fd[1], &byte, 1), 0);
+	close(fd[1]);
+	close(fd[0]);
 }
 
 struct impostor {
@@ -203,6 +272,8 @@ int main(void)
 		cmocka_unit_test(a_port_needs_its_greeting),
 		cmocka_unit_test(mysql_is_finished_without_a_credential),
 		cmocka_unit_test(silent_servers_delay_no_result_and_are_limited),
+		cmocka_unit_test(no_check_resets_its_connection),
+		cmocka_unit_test(an_abandoned_attempt_is_not_reset),
 		cmocka_unit_test(a_rejected_server_gets_nothing_but_the_goodbye),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
