@@ -22,6 +22,7 @@
 #define SAY_BODY         "the body (%zu bytes) "
 #define SAY_LACKS        "lacks"
 #define SAY_HAS          "has"
+#define SAY_UNFOLLOWED   "the response is a redirect (status %lld) that is not followed (expect.follow): "
 #define SAY_NUMBER       "the number in the body"
 #define SAY_IS_BEYOND    " is %.10g, %s from %.10g %s"
 #define SAY_JITTER       "round trips to %s differ by %lld.%03lld ms on average, %s from %lld ms"
@@ -49,6 +50,9 @@
 
 #define SENTENCES(NAMED, ROW) \
 	/* These come first, since their values are a target's text, in which another sentence could occur. */ \
+	ROW(SAY_UNFOLLOWED "%s \"%s\"", .ja = "\"$3\"、応答はステータスコード $1 のリダイレクトで、追跡していません") \
+	ROW(SAY_UNFOLLOWED "%s", .ja = "応答はステータスコード $1 のリダイレクトで、追跡していません", \
+		SHORT("content.", "wrong content, redirect $1 not followed", "本文が不一致、リダイレクト$1は未追跡")) \
 	NAMED(NO_MAJORITY, "no single value has a majority of the %d seats: %s", .ja = "$1 リージョンの過半数を占める値がありません：$2", \
 		SHORT("same.differs", "no value has a majority", "過半数を占める値がありません")) \
 	NAMED(SEATS_DIFFER, "%d of %d seats see %s; others: %s", .ja = "$2 リージョン中 $1 は $3、その他は $4", \

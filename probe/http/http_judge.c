@@ -135,6 +135,17 @@ static void cross(struct check *check, const struct value_rule *rule, double val
 			above ? "up" : "down");
 }
 
+/* The body of a redirect is rarely the one that a monitor's author had in mind. The note comes first, so it is never cut off. */
+static void note_redirect(const struct http_hop *hop, char *detail)
+{
+	char finding[RESULT_DETAIL_MAX_BYTES];
+	if (!http_status_redirects(hop->status) || hop->location == NULL)
+		return;
+	snprintf(finding, sizeof(finding), "%s", detail);
+	snprintf(detail, RESULT_DETAIL_MAX_BYTES, SAY_UNFOLLOWED "%.160s", (long long)hop->status,
+		finding);
+}
+
 static enum reason judge_body(struct http_chain *chain, char *detail)
 {
 	struct check *check = chain->check;
@@ -145,6 +156,8 @@ static enum reason judge_body(struct http_chain *chain, char *detail)
 		return REASON_HTTP_MALFORMED;
 	}
 	enum reason reason = http_body_judge(&chain->hop.body, &value, detail);
+	if (reason_class(reason) == REASON_CLASS_DOWN)
+		note_redirect(&chain->hop, detail);
 	if (isnan(value))
 		return reason;
 	check->result.value = value;

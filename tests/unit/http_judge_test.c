@@ -235,6 +235,13 @@ static void bodies_are_judged(void **state UNUSED)
 		{"/text", "expect: {value: {regex: 'cart,(\\D+\\d+ )'}}", "ok", "value 12"},
 		{"/empty", "expect: {body_regex: '^$'}", "ok", NULL},
 		{"/empty", "expect: {body_contains: x}", "content.missing", "(0 bytes)"},
+		{"/near", "expect: {body_contains: cart}", "content.missing",
+			"a redirect (status 302) that is not followed (expect.follow): the body ("},
+		{"/to308", "expect: {body_regex: cart}", "content.missing",
+			"redirect (status 308)"},
+		{"/near", "expect: {body_not_contains: Found}", "content.unwanted", "a redirect"},
+		{"/near", "expect: {value: {json: /queue}}", "content.not_json", "a redirect"},
+		{"/near", "expect: {follow: true, body_contains: cart}", "ok", NULL},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
 }
