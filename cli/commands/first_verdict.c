@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/first_verdict.h"
 
+#include "cli/client/client.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -11,6 +12,9 @@
 
 #define WAIT_MS 15000 /* longer than the default timeout of a check */
 #define POLL_MS 250
+/* A script waits no longer than this for notices, however many monitors it has created. */
+#define BRIEF_WAIT_MS 1000
+#define BRIEF_POLL_MS 20
 
 /* Whether a probe that takes part has not reported yet. */
 static bool expects_votes(const json_t *explanation)
@@ -55,7 +59,8 @@ static void print_verdict(struct cli *cli, const json_t *explanation, const char
 
 static void note_redirect(struct cli *cli, const json_t *explanation)
 {
-	const char *words = value_text(explanation, "unfollowed_redirect.words", NULL);
+	const char *words = value_text(explanation, "unfollowed_redirect.words",
+		value_text(explanation, "foreign_redirect.words", NULL));
 
 	if (words)
 		cli_note(cli, "%s: %s", value_text(explanation, "monitor.name", "?"), words);
@@ -121,4 +126,71 @@ void first_verdicts_print(struct cli *cli, const json_t *monitors)
 		cli_note(cli,
 			"quorate: warning: no probe may contact this target, so its monitor has no verdict; add the address to "
 			"'allow' in probe.yml and reload the probe, or remove the monitor");
+}
+
+/* Whether a probe has reported, which is enough to see a redirect, or none is going to. The LOST probes keep their seats. */
+static bool has_first_result(const json_t *explanation, const json_t *lost)
+{
+	const json_t *votes = value_at(explanation, "votes"), *vote, *probe;
+	size_t i, k, n_lost = 0;
+
+	json_array_foreach (votes, i, vote) {
+		if (text_same(value_text(vote, "fate", NULL), "counted"))
+			return true;
+		json_array_foreach (value_at(lost, "items"), k, probe)
+			n_lost += json_equal(value_at(probe, "name"), value_at(vote, "probe"));
+	}
+	return n_lost == json_array_size(votes) || !expects_votes(explanation);
+}
+
+/* Prints the notices of those in WAITING that have a result, and removes them. Returns false after an error. */
+static bool poll_notices(struct cli *cli, json_t *waiting, const json_t *lost)
+{
+	bool works = true;
+
+	for (size_t i = 0; works && i < json_array_size(waiting);) {
+		char *path = client_path("/api/v1/monitors/%s/explain",
+			value_text(json_array_get(waiting, i), "id", ""));
+		json_t *explanation = NULL;
+
+		works = client_request(cli->client, "GET", path, NULL, &explanation) == 200;
+		if (works && has_first_result(explanation, lost)) {
+			note_redirect(cli, explanation);
+			json_array_remove(waiting, i);
+		} else {
+			i++;
+		}
+		json_decref(explanation);
+		free(path);
+	}
+	return works;
+}
+
+void first_verdicts_note(struct cli *cli, const json_t *monitors)
+{
+	int64_t until_ms = clock_now_ms() + BRIEF_WAIT_MS;
+	json_t *waiting = json_array(), *monitor, *lost = NULL;
+	size_t i;
+
+	json_array_foreach (monitors, i, monitor)
+		if (!json_is_false(value_at(monitor, "enabled")) &&
+			text_same(value_text(monitor, "type", NULL), "http"))
+			json_array_append(waiting, monitor);
+	if (json_array_size(waiting) > 0)
+		(void)!client_request(
+			cli->client, "GET", "/api/v1/probes?standing=lost", NULL, &lost);
+	while (poll_notices(cli, waiting, lost) && json_array_size(waiting) > 0 &&
+		clock_now_ms() < until_ms)
+		nanosleep(&(struct timespec){.tv_nsec = BRIEF_POLL_MS * 1000000L}, NULL);
+	json_decref(lost);
+	json_decref(waiting);
+}
+
+void first_verdict_warn_foreign(struct cli *cli, const json_t *explanation)
+{
+	const char *words = value_text(explanation, "foreign_redirect.words", NULL);
+
+	(void)fflush(cli->out);
+	if (words)
+		cli_note(cli, "quorate: warning: %s", words);
 }

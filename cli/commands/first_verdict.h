@@ -8,5 +8,9 @@
 /* Prints one line for each of MONITORS (documents of the API) as soon as it has a verdict, or after
  * a timeout. Paused monitors and heartbeats are skipped. Warns if no probe may check one of them. */
 void first_verdicts_print(struct cli *cli, const json_t *monitors);
+/* For scripts: prints only the notices about redirects, to standard error, and waits only briefly for the first results. */
+void first_verdicts_note(struct cli *cli, const json_t *monitors);
+/* Warns on standard error if EXPLANATION says that redirects end on another site. */
+void first_verdict_warn_foreign(struct cli *cli, const json_t *explanation);
 
 #endif

@@ -8,6 +8,7 @@
 #include "proto/base/text.h"
 
 #include <string.h>
+#include <unistd.h>
 
 static const char before[] =
 	"#!/bin/sh\n"
@@ -191,4 +192,20 @@ int job_script_print(FILE *out, const json_t *job)
 	fputs(relays, out);
 	fputs(run_job, out);
 	return 0;
+}
+
+void job_script_note_curl(struct cli *cli, const json_t *job)
+{
+	const char *address = value_text(job, "address", ""), *pins = value_text(job, "pins", NULL);
+	/* A script may keep the secret address out of its log by capturing standard output. */
+	bool shown = isatty(fileno(cli->err)) && is_plain(address);
+
+	if (!pins || !is_plain(pins))
+		return;
+	(void)fflush(cli->out);
+	cli_note(cli,
+		"The certificate is self-signed, so curl needs its key. To report a success%s:",
+		shown ? "" : ", set URL to the address and run");
+	text_printf(cli->err, "  curl -fsS -m 10 --insecure --pinnedpubkey \"%s\" \"%s\"\n", pins,
+		shown ? address : "$URL");
 }

@@ -6,6 +6,7 @@
 #include "cli/commands/recipients.h"
 #include "cli/commands/change.h"
 #include "cli/commands/evidence.h"
+#include "cli/commands/first_verdict.h"
 #include "cli/commands/job_script.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"
@@ -202,6 +203,7 @@ static int print_monitor(struct cli *cli, const char *name, json_t *m, bool full
 	if (!failed) {
 		print_summary(cli, effective, routing, explanation);
 		print_settings(cli, m);
+		first_verdict_warn_foreign(cli, explanation);
 	}
 	json_decref(explanation);
 	json_decref(routing);
@@ -244,6 +246,7 @@ static void print_heartbeat(struct cli *cli, const json_t *job)
 	print_moment(cli, "due", job, "due_at");
 	print_moment(cli, "alert", job, "alert_at");
 	print_lines(cli->out, value_text(job, "output", ""));
+	job_script_note_curl(cli, job);
 }
 
 static int command_monitor_heartbeat(struct cli *cli, const struct args *args)

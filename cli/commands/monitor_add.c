@@ -3,6 +3,7 @@
 #include "cli/client/client.h"
 #include "cli/commands/change.h"
 #include "cli/commands/first_verdict.h"
+#include "cli/commands/job_script.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
 #include "proto/base/plural.h"
@@ -50,6 +51,7 @@ static void tell_address(struct cli *cli, const json_t *monitor)
 			"Its job must report to the following secret URL; 'quorate monitor heartbeat %s --script' prints a script for that.",
 			value_text(monitor, "id", ""));
 		text_printf(cli->out, "%s\n", value_text(job, "address", ""));
+		job_script_note_curl(cli, job);
 	}
 	json_decref(job);
 }
@@ -261,7 +263,7 @@ static int add_list(struct cli *cli, const struct args *args, json_t *options, j
 	return status;
 }
 
-/* Scripts that name their monitors keep their speed and their output. */
+/* Scripts that name their monitors keep their output, and wait only briefly. */
 static int print_created(struct cli *cli, const struct args *args, json_t *created)
 {
 	if (cli->json && (count_urls(args) > 1 || args_has(args, "list"))) {
@@ -272,6 +274,8 @@ static int print_created(struct cli *cli, const struct args *args, json_t *creat
 		cli_print_json(cli, json_array_get(created, 0));
 	} else if (has_only_urls(args) || isatty(fileno(cli->out))) {
 		first_verdicts_print(cli, created);
+	} else {
+		first_verdicts_note(cli, created);
 	}
 	return CLI_OK;
 }

@@ -232,6 +232,8 @@ OBJECT(trial) = {
 	{"votes", "[trial_vote]", "One for each region of the monitor, including those that could not be asked."},
 	{"quorum", "trial_quorum", "The monitor's quorum for the regions that count."},
 	{"changes_target", "boolean", "The check changes something at the target, as a POST does."},
+	{"unfollowed_redirect?", "unfollowed_redirect", "As in the explanation of a monitor."},
+	{"foreign_redirect?", "foreign_redirect", "As in the explanation of a monitor."},
 	END};
 OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},

@@ -10,6 +10,7 @@
 #include "coordinator/explain/agreement_words.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/explain/redirect_notice.h"
 #include "coordinator/fleet/trial.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -65,6 +66,7 @@ static void answer(struct trying *t)
 		json_object_set_new(response, "agreement",
 			agreement_of_trial(t->results,
 				(int)(json_array_size(t->results) + json_array_size(silent))));
+	redirect_notice_add(response, &t->plan->item[0].m, t->results);
 	if (t->japanese)
 		audience_speak_japanese(response);
 	trial_votes_describe(t->votes, &t->plan->item[0].m, response);

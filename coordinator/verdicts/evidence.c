@@ -14,9 +14,9 @@
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/explain/redirect_notice.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/explain/target_addresses.h"
-#include "coordinator/explain/unfollowed_redirect.h"
 #include "proto/base/clock.h"
 #include "proto/base/plural.h"
 #include "quorate/duration.h"
@@ -652,9 +652,7 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	json_t *addresses = target_addresses_words(json_object_get(out, "votes"));
 	if (addresses)
 		json_object_set_new(out, "different_addresses", addresses);
-	json_t *redirect = unfollowed_redirect_explain(&entry->m, json_object_get(out, "votes"));
-	if (redirect)
-		json_object_set_new(out, "unfollowed_redirect", redirect);
+	redirect_notice_add(out, &entry->m, json_object_get(out, "votes"));
 	json_t *unproven = unproven_explain(wd);
 	if (unproven)
 		json_object_set_new(out, "unproven", unproven);

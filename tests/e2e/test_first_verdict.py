@@ -1,12 +1,17 @@
 # SPDX-License-Identifier: MIT
 """What `quorate monitor add URL` says about the first results."""
-from lab import Lab, check, equal
+import itertools
+import socket
+
+from lab import Lab, check, equal, wait_for
 from needs import needs
 from peers import Site
-from test_dashboard_editor import start
+from test_dashboard_editor import ENTER, start
 from ui_editor import visit
 
 NOTE = "redirects (status 301), and the page behind the redirect is not checked; to check it, set expect.follow: true (--follow)"
+FOREIGN = "redirects to another site, so a page of 127.0.0.1 is checked instead"
+RULES = "location = /moved { return 301 /; } location = /parked { return 302 http://127.0.0.1:$server_port/; }"
 
 
 @needs("peers", seconds=10)
@@ -34,10 +39,37 @@ def test_first_verdict_notes(lab: Lab) -> None:
     check(done.returncode == 0 and "'allow' in probe.yml" in done.stderr, f"{done.returncode}: {done.stdout}{done.stderr}")
 
 
-@needs("peers", "browser", seconds=15)
+@needs("peers", seconds=6)
+def test_redirect_notices_in_scripts(lab: Lab) -> None:
+    """Without a terminal, notices about redirects go to standard error, and `monitor add NAME` waits for no probe and no slow target."""
+    site = Site(lab, rules=RULES)
+    c = lab.coordinator().start()
+    url, numbers = f"http://localhost:{site.port}", itertools.count()
+
+    def add(*options: str) -> str:
+        done = lab.cli(c, "monitor", "add", f"m{next(numbers)}", *options, timeout=10)
+        equal((done.returncode, done.stdout), (0, ""), done.stderr)
+        return str(done.stderr)
+
+    add("--http", url + "/parked", "--follow")
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"]).start())
+    # On a busy machine, a result can take longer than the command waits.
+    wait_for(lambda: NOTE in add("--http", url + "/moved"), "the notice of an unfollowed redirect")
+    wait_for(lambda: FOREIGN in add("--http", url + "/parked", "--follow"), "the notice of another site")
+    wait_for(lambda: "foreign_redirect" in c.explain("m0"), "the result of the first monitor")
+    for command in ("monitor show", "explain", "explain --audience customer"):
+        done = lab.cli(c, *command.split(), "m0")
+        equal([FOREIGN in " ".join(text.split()) for text in (done.stdout, done.stderr)], [False, True], f"{command}: {done}")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        add("--http", f"http://localhost:{silent.getsockname()[1]}/", "--timeout", "30s")
+
+
+@needs("peers", "browser", seconds=20)
 def test_dashboard_unfollowed_redirect(lab: Lab) -> None:
-    """The page of a monitor says that the page behind its redirect is not checked, until the monitor follows it."""
-    site = Site(lab, rules="location = /moved { return 301 /; }")
+    """The page of a monitor says that the page behind its redirect is not checked, until the monitor follows it.
+    The live check of a new monitor says that it ends on another site."""
+    site = Site(lab, rules=RULES)
     c, browser = start(lab)
     lab.trio(c)
     id = lab.monitor(c, "shop", "http", site.url + "moved")
@@ -45,3 +77,6 @@ def test_dashboard_unfollowed_redirect(lab: Lab) -> None:
     browser.wait_text("main", "the page behind the redirect is not checked. To check it, set “Follow redirects” (expect.follow)", 60)
     equal(lab.cli(c, "monitor", "set", id, "--follow").returncode, 0, "the status of monitor set")
     browser.wait_run("the note to go", "return !document.querySelector('main').textContent.includes('behind the redirect')")
+    visit(browser, "/new")
+    browser.type("#what", f"http://localhost:{site.port}/parked{ENTER}")
+    browser.wait_text(".trial", FOREIGN, 60)

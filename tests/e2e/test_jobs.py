@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Heartbeats: jobs that report by themselves."""
 import os
+import pty
 import subprocess
 import time
 from typing import Any
 
-from lab import WAIT_S, Coordinator, Lab, check, equal, free_port, stays, wait_for, write
+from lab import BUILD, WAIT_S, Coordinator, Lab, check, equal, free_port, stays, wait_for, write
 from needs import needs
 from test_cluster import Pair
 
@@ -215,6 +216,35 @@ def test_job_script(lab: Lab) -> None:
     equal(run("--report", "fail").returncode, 0, "a single event")
     equal(run().returncode, 2, "without a command, which is no success of the job")
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "failed", "the state after it")
+
+
+@needs(seconds=5)
+def test_job_printed_command(lab: Lab) -> None:
+    """The printed curl command reports through a self-signed certificate, and only to the pinned key. Logs do not get the address."""
+    c = start(lab)
+
+    def run(printed: str, **env: str) -> int:
+        command, = [line for line in printed.splitlines() if line.startswith("  curl ")]
+        return subprocess.run(["sh", "-c", command], env={**lab.env, **env}, capture_output=True, timeout=WAIT_S).returncode
+
+    added = lab.cli(c, "monitor", "add", "backup", "--heartbeat", "1d")
+    url, = added.stdout.split()
+    check(lab.secret(url.rsplit("/", 1)[1]) not in added.stderr, "the address is in standard error")
+    equal(run(added.stderr.replace("sha256//", "sha256//A"), URL=url), 90, "curl with another key")
+    equal(run(added.stderr, URL=url), 0, "the command of monitor add")
+    equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "up", "the state after it")
+
+    screen, terminal = pty.openpty()
+    env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{c.port}", "QUORATE_API_KEY": c.api.key}
+    subprocess.run([os.path.join(BUILD, "quorate"), "monitor", "heartbeat", "backup", "--new-address"], env=env, stdout=terminal, stderr=terminal,
+                   check=True, timeout=WAIT_S)
+    os.write(terminal, b"END")
+    shown = b""
+    while not shown.endswith(b"END"):
+        shown += os.read(screen, 4096)
+    os.close(terminal)
+    os.close(screen)
+    equal(run(shown.decode()), 0, "the command of monitor heartbeat on a terminal")
 
 
 @needs(seconds=40)

@@ -6,6 +6,7 @@ import { send } from '../api.js';
 import { same } from '../draft/merge.js';
 import { PATIENCE_MS, Seen } from '../forms/form.jsx';
 import { lang, t } from '../i18n.js';
+import { RedirectNotice } from '../monitor/redirect_notice.jsx';
 import { isNamed, textOf } from '../targets.js';
 import { Callout } from '../ui/callout.jsx';
 import { Empty } from '../ui/empty.jsx';
@@ -111,6 +112,7 @@ export function TrialResult({ seen, current, running }) {
         {(running || up) && (
           <Callout tone={tone}>{running ? t('checking') : current ? t('editor_checked', up) : t('editor_outdated')}</Callout>
         )}
+        {seen && current && !running && <RedirectNotice of={seen} />}
       </div>
       {seen && <Seen seen={seen} busy={running} title={current ? undefined : t('editor_earlier')} />}
       {!seen && (running ? <Loading /> : <Empty icon={Radar} title={t('editor_unchecked')} text={t('editor_unchecked_hint')} />)}

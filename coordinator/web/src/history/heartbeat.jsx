@@ -51,6 +51,12 @@ function Details({ id }) {
         <small>{t('beat_help')}</small>
         <Do text={t('beat_renew')} sure act={() => send('POST', `/monitors/${id}/heartbeat/address`).then(replace)} />
       </Fact>
+      {job.pins && (
+        <Fact name={t('beat_command')}>
+          <Copy text={`curl -fsS -m 10 --insecure --pinnedpubkey "${job.pins}" "${job.address}"`} />
+          <small>{t('beat_command_help')}</small>
+        </Fact>
+      )}
     </dl>
   );
 }

@@ -52,6 +52,8 @@ export default {
   share_unavailable: 'This graph is not available',
   share_lead: 'Response time, {period}',
   beat_url: 'URL',
+  beat_command: 'Command',
+  beat_command_help: 'The certificate is self-signed, so curl needs its key. This command reports a success.',
   beat_help: 'The job requests this URL when it has succeeded. A new URL invalidates this one.',
   beat_renew: 'Replace the URL',
   beat_last: 'Last report',
@@ -66,5 +68,7 @@ export default {
   vote_excluded: 'not counted: {why}',
   redirect_unfollowed:
     'The target redirects (status {status}), and the page behind the redirect is not checked. To check it, set “Follow redirects” (expect.follow).',
+  redirect_foreign:
+    'The target redirects to another site, so a page of {host} is checked instead. If that is intended, list the hosts that redirects may lead to in “Redirects to other hosts” (expect.foreign_hosts).',
   probe_refuses: 'The check cannot run in {regions}: {why}',
 };

@@ -51,6 +51,8 @@ export default {
   share_unavailable: 'このグラフは表示できません',
   share_lead: '応答時間（{period}）',
   beat_url: 'URL',
+  beat_command: 'コマンド',
+  beat_command_help: '証明書が自己署名のため、curl には公開鍵の指定が必要です。このコマンドは成功を報告します。',
   beat_help: 'ジョブは成功時にこの URL にリクエストします。再発行すると今の URL は無効になります。',
   beat_renew: 'URL を再発行',
   beat_last: '最後の報告',
@@ -65,5 +67,7 @@ export default {
   vote_excluded: '集計対象外：{why}',
   redirect_unfollowed:
     '対象はリダイレクトを返しています（ステータス {status}）。リダイレクト先のページはチェックされていません。チェックするには「リダイレクトの追跡」（expect.follow）を設定してください。',
+  redirect_foreign:
+    '対象は別のサイトにリダイレクトするため、代わりに {host} のページをチェックしています。意図どおりであれば、「ほかのホストへのリダイレクト」（expect.foreign_hosts）にリダイレクト先のホストを列挙してください。',
   probe_refuses: '{regions} ではチェックを実行できません：{why}',
 };

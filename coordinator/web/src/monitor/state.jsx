@@ -7,6 +7,7 @@ import { says, title } from '../marks.jsx';
 import { SharedPlaces } from '../shared_places.jsx';
 import { now } from '../store.js';
 import { Callout } from '../ui/callout.jsx';
+import { RedirectNotice } from './redirect_notice.jsx';
 import { refuses } from './regions.jsx';
 /** @import { Explanation, Monitor, Result } from '../types' */
 
@@ -131,7 +132,7 @@ export function Weaknesses({ e }) {
           <bdi>{t('probe_refuses', { regions: [...new Set(probes.map((x) => title(x.region)))].join(', '), why })}</bdi>
         </Callout>
       ))}
-      {e.unfollowed_redirect && <Callout tone="degraded">{t('redirect_unfollowed', { status: e.unfollowed_redirect.status })}</Callout>}
+      <RedirectNotice of={e} />
       <SharedPlaces places={e.shared_places} left={e.tolerance_left} />
     </>
   );

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/explain/redirect_notice.h"
+
+#include "coordinator/core/quorum.h"
+#include "proto/base/member.h"
+#include "proto/monitor/domain.h"
+
+#include <string.h>
+#include <strings.h>
+
+/* A monitor that does not accept status 200, or that expects a location, checks the redirect itself. */
+static bool wants_page(const struct expect *expect)
+{
+	const struct header_rule *rule = expect->headers.item;
+
+	for (size_t i = 0; i < expect->headers.n; i++)
+		if (!rule[i].absent && strcasecmp(rule[i].name, "Location") == 0)
+			return false;
+	return status_set_is_empty(&expect->status) || status_set_has(&expect->status, 200);
+}
+
+static bool is_redirect(int status)
+{
+	return (status >= 301 && status <= 303) || status == 307 || status == 308;
+}
+
+static json_t *unfollowed(const struct monitor *m, const json_t *finding)
+{
+	int status = (int)json_integer_value(json_object_get(finding, "status"));
+
+	if (!is_redirect(status) || !wants_page(m->expect))
+		return NULL;
+	return json_pack("{s:i, s:o}", "status", status, "words",
+		json_sprintf(
+			"the target redirects (status %d), and the page behind the redirect is not checked; "
+			"to check it, set expect.follow: true (--follow)",
+			status));
+}
+
+/* An address, or a name such as "localhost", is a site of its own. */
+static const char *site_of(const char *host)
+{
+	const char *domain = domain_registrable(host);
+
+	return domain ? domain : host;
+}
+
+static bool is_listed(const struct strings *patterns, const char *host)
+{
+	for (size_t i = 0; i < patterns->n; i++)
+		if (host_matches(patterns->item[i], host))
+			return true;
+	return false;
+}
+
+static json_t *foreign(const struct monitor *m, const json_t *finding)
+{
+	const json_t *hops = json_object_get(finding, "hops");
+	char first[URL_HOST_SIZE], last[URL_HOST_SIZE];
+
+	if (json_array_size(hops) < 2)
+		return NULL;
+	url_host(member_text_or_empty(json_array_get(hops, 0), "url"), first);
+	url_host(
+		member_text_or_empty(json_array_get(hops, json_array_size(hops) - 1), "url"), last);
+	if (strcmp(site_of(first), site_of(last)) == 0 ||
+		is_listed(&m->expect->foreign_hosts, last) ||
+		is_listed(&m->request->credential_hosts, last))
+		return NULL;
+	return json_pack("{s:s, s:o}", "host", last, "words",
+		json_sprintf(
+			"the target redirects to another site, so a page of %s is checked instead; "
+			"if that is intended, list the hosts that redirects may lead to in expect.foreign_hosts",
+			last));
+}
+
+void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings)
+{
+	bool follows = m->expect->follow > 0;
+	json_t *notice = NULL;
+
+	for (size_t i = 0; m->type == CHECK_HTTP && !notice && i < json_array_size(findings); i++) {
+		const json_t *finding = json_array_get(findings, i);
+		/* The result of a trial has no fate. */
+		int fate = member_enum(finding, "fate", fate_names, FATE_COUNTED);
+
+		if (fate == FATE_COUNTED || fate == FATE_SAME_SEAT)
+			notice = follows ? foreign(m, finding) : unfollowed(m, finding);
+	}
+	if (notice)
+		json_object_set_new(
+			out, follows ? "foreign_redirect" : "unfollowed_redirect", notice);
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MIT
+/* Says that a monitor does not check the page that its author probably meant. It stops at a redirect, which is a success, or follows
+ * one to another site, such as a parked domain or a login provider. Either way, it stays up whatever the site's visitors get. */
+#ifndef QUORATE_REDIRECT_NOTICE_H
+#define QUORATE_REDIRECT_NOTICE_H
+
+#include "quorate/monitor.h"
+
+#include <jansson.h>
+
+/* Sets "unfollowed_redirect" or "foreign_redirect" in OUT, unless the options of M show that the redirect is intended.
+ * FINDINGS are the votes of an explanation, or the results of a trial. */
+void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings);
+
+#endif
