@@ -11,9 +11,11 @@
 #include "probe/engine/closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
+#include "proto/monitor/monitor_warnings.h"
 #include "quorate/sentence.h"
 
 #include <string.h>
+#include <unistd.h>
 
 struct tcp_state {
 	struct check *check;
@@ -24,6 +26,17 @@ struct tcp_state {
 static bool must_be_closed(const struct check *check)
 {
 	return check->monitor->expect->port == PORT_CLOSED;
+}
+
+/* Ends a connection on which nothing was sent. */
+static void hang_up(const struct tcp_state *s, int fd)
+{
+	struct goodbye goodbye;
+	goodbye_at_port(&goodbye, s->connect.port, false);
+	if (s->connect.connector.stays_half_open)
+		close(fd);
+	else
+		closing_start(s->check, fd, NULL, &goodbye);
 }
 
 /* Writes, for example, "connected to 192.0.2.1:80 in 1.234 ms". Most checks do this, so it avoids
@@ -38,7 +51,6 @@ static void on_connected(void *arg, int fd)
 {
 	struct tcp_state *s = arg;
 	struct check *check = s->check;
-	struct goodbye goodbye;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	if (!must_be_closed(check) && tcp_session_is_wanted(check->monitor)) {
 		s->session = tcp_session_start(&s->connect, fd, check->monitor->request->tls);
@@ -53,8 +65,7 @@ static void on_connected(void *arg, int fd)
 		describe_success(s, detail);
 		check_end(check, REASON_OK, "%s", detail);
 	}
-	goodbye_at_port(&goodbye, s->connect.port, false);
-	closing_start(check, fd, NULL, &goodbye);
+	hang_up(s, fd);
 }
 
 static void on_failed(void *arg, enum reason reason, bool contacted, const char *detail)
@@ -69,15 +80,18 @@ static void on_failed(void *arg, enum reason reason, bool contacted, const char 
 static void tcp_start(struct check *check)
 {
 	struct tcp_state *s = check->state;
+	struct connector *c = &s->connect.connector;
 	char host[NET_HOST_SIZE];
 	int port;
 	s->check = check;
-	s->connect.connector.says_nothing =
-		must_be_closed(check) || !tcp_session_is_wanted(check->monitor);
-	if (net_split_target(check->monitor->target, host, &port) == 0)
-		connect_start(&s->connect, check, host, port, on_connected, on_failed, s);
-	else
+	if (net_split_target(check->monitor->target, host, &port) != 0) {
 		check_end(check, REASON_INTERNAL_ERROR, "the target is not host:port");
+		return;
+	}
+	c->says_nothing = must_be_closed(check) || !tcp_session_is_wanted(check->monitor);
+	/* MySQL and MariaDB count each connection that they accept without a login against the client. */
+	c->stays_half_open = c->says_nothing && (port == MYSQL_PORT || check->job->target_is_mysql);
+	connect_start(&s->connect, check, host, port, on_connected, on_failed, s);
 }
 
 static void tcp_stop(struct check *check)

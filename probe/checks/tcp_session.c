@@ -42,7 +42,7 @@ enum turn { TURN_ON, TURN_WAIT }; /* WAIT: for an event of the loop, or the sess
 
 struct tcp_session {
 	struct check *check;
-	int fd;
+	int fd, port;
 	struct watch_fd watch;
 	char host[NET_HOST_SIZE]; /* the name that the certificate must have */
 	char at[NET_ADDRESS_SIZE];
@@ -53,6 +53,7 @@ struct tcp_session {
 	struct starttls starttls;
 	struct dialogue dialogue;
 	struct goodbye goodbye; /* what is sent if the check ends now */
+	bool begins_with_tls;
 	bool expired;
 	struct buf out; /* data to be sent */
 	size_t sent;
@@ -90,6 +91,21 @@ static void measure(struct tcp_session *t)
 		p->transfer_us = now_us - t->first_at_us;
 }
 
+/* A server that expects plain text responds to a handshake with text, or closes the connection, or waits for more. */
+static void suggest_starttls(
+	const struct tcp_session *t, enum reason reason, char *out, size_t size)
+{
+	int protocol = goodbye_protocol_at(t->port, false);
+	if (t->phase != PHASE_HANDSHAKE || !t->begins_with_tls)
+		return;
+	if (protocol != -1 && (reason == REASON_TLS_NOT_TLS || reason == REASON_TLS_CLOSED_EARLY ||
+				      reason == REASON_TCP_RESET || reason == REASON_TLS_TIMEOUT))
+		snprintf(out, size, "; this port usually needs request.starttls: %s",
+			starttls_names[protocol]);
+	else if (reason == REASON_TLS_NOT_TLS)
+		snprintf(out, size, "; if it begins in plain text, set request.starttls");
+}
+
 /* Ends the check in any phase, and writes the evidence to the result. */
 static enum turn conclude(struct tcp_session *t, enum reason reason, const char *detail)
 {
@@ -112,6 +128,7 @@ static enum turn conclude(struct tcp_session *t, enum reason reason, const char 
 	if (reason != REASON_OK && t->tls.cert.identity != NULL &&
 		t->tls.cert.alert_received == UNSET)
 		cert_check_identity_note(&t->tls.cert, note);
+	suggest_starttls(t, reason, note, sizeof(note));
 	check_end(t->check, reason, "%s%s", detail, strstr(detail, note) == NULL ? note : "");
 	return TURN_WAIT;
 }
@@ -400,6 +417,7 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 	struct tcp_session *t = mem_alloc(sizeof(*t));
 	t->check = check;
 	t->fd = fd;
+	t->port = to->port;
 	snprintf(t->host, sizeof(t->host), "%s",
 		request->server_name != NULL ? request->server_name : to->host);
 	snprintf(t->at, sizeof(t->at), "%s", to->connector.at);
@@ -419,7 +437,8 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 	} else {
 		goodbye_at_port(&t->goodbye, to->port, tls);
 	}
-	if (tls && request->starttls < 0)
+	t->begins_with_tls = tls && request->starttls < 0;
+	if (t->begins_with_tls)
 		t->next = NEXT_TLS;
 	else
 		(void)feed(t, NULL, 0);

@@ -3,6 +3,7 @@
 
 #include "probe/dialogue/starttls_internal.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/monitor_warnings.h"
 
 #include <string.h>
 
@@ -25,19 +26,20 @@ static const struct {
 } endings[STARTTLS_COUNT] = {
 	[STARTTLS_SMTP] = {WORDS("QUIT\r\n"), .greeting = "220 ", .continues = "220-",
 		.ports = {25, 587}, .tls_port = 465},
-	[STARTTLS_LMTP] = {WORDS("QUIT\r\n")},
+	[STARTTLS_LMTP] = {WORDS("QUIT\r\n"), .ports = {24}},
 	[STARTTLS_IMAP] = {WORDS("q2 LOGOUT\r\n"), .greeting = "* OK", .ports = {143},
 		.tls_port = 993},
 	[STARTTLS_POP3] = {WORDS("QUIT\r\n"), .greeting = "+OK", .ports = {110}, .tls_port = 995},
 	[STARTTLS_FTP] = {WORDS("QUIT\r\n"), .greeting = "220 ", .continues = "220-", .ports = {21},
 		.tls_port = 990},
-	[STARTTLS_NNTP] = {WORDS("QUIT\r\n")},
-	[STARTTLS_SIEVE] = {WORDS("LOGOUT\r\n")},
-	[STARTTLS_XMPP] = {.write = close_xmpp},
-	[STARTTLS_XMPP_SERVER] = {.write = close_xmpp},
-	[STARTTLS_LDAP] = {WORDS(LDAP_UNBIND)},
+	[STARTTLS_NNTP] = {WORDS("QUIT\r\n"), .ports = {119}},
+	[STARTTLS_SIEVE] = {WORDS("LOGOUT\r\n"), .ports = {4190}},
+	[STARTTLS_XMPP] = {.write = close_xmpp, .ports = {5222}},
+	[STARTTLS_XMPP_SERVER] = {.write = close_xmpp, .ports = {5269}},
+	[STARTTLS_LDAP] = {WORDS(LDAP_UNBIND), .ports = {389}},
 	/* PostgreSQL needs no goodbye: it ignores a client that closes before its startup message. */
-	[STARTTLS_MYSQL] = {.write = finish_mysql},
+	[STARTTLS_POSTGRES] = {.ports = {5432, 5433}},
+	[STARTTLS_MYSQL] = {.write = finish_mysql, .ports = {MYSQL_PORT}},
 };
 
 static void add(struct goodbye *g, const void *data, size_t n)
@@ -66,7 +68,8 @@ static void add_packet(struct goodbye *g, int number, const void *body, size_t n
 }
 
 /* The server blocks an address after max_connect_errors unfinished handshakes, but does not count denied ones. So the
- * handshake is finished with an empty user and no password. */
+ * handshake is finished with an empty user and no password. Changing names would avoid the delays of the plugin
+ * connection_control, but MySQL's performance schema keeps over 300 KiB for each name that it has seen. */
 static void finish_mysql(struct goodbye *g, const struct starttls *s, bool secured)
 {
 	static const char nobody[] = "\0\0mysql_native_password";
@@ -156,19 +159,20 @@ void goodbye_after_starttls(struct goodbye *g, const struct starttls *s, bool se
 		g->state = GOODBYE_NONE;
 }
 
-static bool has_port(int protocol, int port, bool tls)
+int goodbye_protocol_at(int port, bool tls)
 {
-	const int *ports = endings[protocol].ports;
-	return tls ? port == endings[protocol].tls_port : port == ports[0] || port == ports[1];
+	for (int p = 0; p < STARTTLS_COUNT && port != 0; p++)
+		if (tls ? port == endings[p].tls_port
+			: port == endings[p].ports[0] || port == endings[p].ports[1])
+			return p;
+	return -1;
 }
 
 void goodbye_at_port(struct goodbye *g, int port, bool tls)
 {
-	int p = 0;
-	while (p < STARTTLS_COUNT && !has_port(p, port, tls))
-		p++;
+	int p = goodbye_protocol_at(port, tls);
 	*g = (struct goodbye){0};
-	if (p == STARTTLS_COUNT || port == 0)
+	if (p == -1 || endings[p].greeting == NULL)
 		return;
 	g->state = GOODBYE_GREETING;
 	g->protocol = (enum starttls_protocol)p;

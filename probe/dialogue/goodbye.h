@@ -37,6 +37,8 @@ struct goodbye {
 void goodbye_after_starttls(struct goodbye *g, const struct starttls *s, bool secured);
 /* Prepares the goodbye for a monitor that names no protocol. TLS says that the connection begins with a handshake. */
 void goodbye_at_port(struct goodbye *g, int port, bool tls);
+/* The protocol whose standard port is PORT, with or without TLS from the start; -1: none. */
+int goodbye_protocol_at(int port, bool tls);
 /* Takes N bytes from the server. */
 void goodbye_take(struct goodbye *g, const void *data, size_t n);
 

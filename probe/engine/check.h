@@ -51,6 +51,8 @@ struct job {
 	uint8_t rejected_tokens;
 	bool token_is_rejected;
 
+	bool target_is_mysql; /* a closing connection has received the greeting of MySQL or MariaDB */
+
 	struct download
 		*download; /* owned; the job fetches a revocation list (revocation.h). NULL */
 

@@ -22,6 +22,7 @@ enum step { STEP_AGAIN, STEP_WAIT, STEP_CLOSE };
 struct closing {
 	struct closings *all;
 	struct closing *next, *prev;
+	struct job *job; /* a reference, to note what the greeting reveals; NULL with TLS */
 	int fd;
 	SSL *ssl; /* NULL: there is no TLS, or it has ended */
 	struct tls_guard guard;
@@ -50,6 +51,7 @@ static void drop(struct closings *all, struct closing *c)
 		loop_stop(c->limit.loop);
 	timer_clear(&c->limit);
 	watch_fd_clear(&c->watch);
+	job_unref(c->job);
 	SSL_free(c->ssl);
 	if (c->is_over)
 		close(c->fd);
@@ -112,6 +114,8 @@ static enum step receive(struct closing *c)
 	c->is_over = n == 0 && c->ssl == NULL;
 	if (n <= 0)
 		return stopped(c, n, WATCH_READ);
+	if (c->job != NULL && c->received == 0 && starttls_is_mysql_greeting(data, (size_t)n))
+		c->job->target_is_mysql = true;
 	c->received += (size_t)n;
 	goodbye_take(&c->goodbye, data, (size_t)n);
 	return STEP_AGAIN;
@@ -177,6 +181,7 @@ void closing_start(const struct check *check, int fd, SSL *ssl, const struct goo
 		make_room(all);
 	struct closing *c = mem_alloc(sizeof(*c));
 	c->all = all;
+	c->job = ssl == NULL ? job_ref(check->job) : NULL;
 	c->fd = fd;
 	c->ssl = ssl;
 	if (goodbye != NULL)

@@ -7,6 +7,7 @@
 #include "quorate/sentence.h"
 
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -118,14 +119,23 @@ static void on_ready(void *arg, int fd, int what)
 		fail_with(a, error);
 }
 
+static void stay_half_open(int fd)
+{
+	static const struct linger reset = {.l_onoff = 1};
+	static const int off = 0;
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof(off));
+	(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+}
+
 static void start_attempt(struct race_attempt *base)
 {
 	struct attempt *a = (struct attempt *)base;
 	const struct check *check = base->race->check;
 	const char *source = check->monitor->request->source;
+	const struct connector *c = base->race->arg;
 	const struct sockaddr *to = base->to;
 	a->fd = -1;
-	if (!connector_permits(base->race->arg, to)) {
+	if (!connector_permits(c, to)) {
 		fail(a, REASON_INTERNAL_POLICY, NULL);
 		return;
 	}
@@ -137,6 +147,8 @@ static void start_attempt(struct race_attempt *base)
 	}
 	if (to->sa_family == AF_INET6) /* for IPv4, Linux 5.10 keeps them without being asked */
 		net_want_icmp_errors(a->fd, AF_INET6);
+	if (c->stays_half_open)
+		stay_half_open(a->fd);
 	if (net_bind_source(a->fd, source) == -1)
 		race_fail(base, REASON_INTERNAL_SOURCE,
 			mem_printf("this probe cannot check from %s: %s", source, strerror(errno)));
@@ -149,13 +161,14 @@ static void start_attempt(struct race_attempt *base)
 static void stop_attempt(struct race_attempt *base)
 {
 	struct attempt *a = (struct attempt *)base;
+	const struct connector *c = base->race->arg;
 	struct sockaddr_storage peer;
 	socklen_t n = sizeof(peer);
 	if (a->fd == -1)
 		return;
 	watch_once_stop(&a->watch);
 	/* An attempt that has lost the race may be connected all the same. */
-	if (getpeername(a->fd, (struct sockaddr *)&peer, &n) == 0)
+	if (!c->stays_half_open && getpeername(a->fd, (struct sockaddr *)&peer, &n) == 0)
 		closing_start(base->race->check, a->fd, NULL, NULL);
 	else
 		close(a->fd);

@@ -91,6 +91,22 @@ void monitor_warn_of_dialogue(const struct monitor *m, const char *path, struct 
 	}
 }
 
+/* Only a plain port check is invisible to MySQL and MariaDB. A handshake without a login counts against the probe. */
+static void warn_of_mysql(const struct monitor *m, const char *path, struct problems *warnings)
+{
+	const struct request *r = m->request;
+	char host[MONITOR_HOST_SIZE];
+	int port;
+
+	monitor_destination(m, host, &port);
+	if (r->starttls == STARTTLS_MYSQL)
+		problems_add_at(warnings, path, "request.starttls",
+			"each check is a denied login; if MySQL has the plugin connection_control, set connection_control_max_connection_delay to 1000, or the checks use up its connections");
+	else if (port == MYSQL_PORT && (m->type == CHECK_TLS || r->tls || r->dialogue.n > 0))
+		problems_add_at(warnings, path, "target",
+			"MySQL and MariaDB block the probe's address after max_connect_errors such checks; use plain tcp or request.starttls: mysql, or run the server with skip_name_resolve");
+}
+
 static void note_secret(void *arg, const struct credential_place *at)
 {
 	*(bool *)arg |= at->secret != NULL;
@@ -132,6 +148,8 @@ void monitor_warn_of_check(const struct monitor *m, const char *path, struct pro
 		warn_of_second_opinion(m, path, warnings);
 	if (m->type == CHECK_TCP)
 		monitor_warn_of_dialogue(m, path, warnings);
+	if (m->type == CHECK_TCP || m->type == CHECK_TLS)
+		warn_of_mysql(m, path, warnings);
 	if (m->type == CHECK_PING)
 		warn_of_loss(m, path, warnings);
 	if (m->type == CHECK_HEARTBEAT)

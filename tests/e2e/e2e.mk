@@ -42,6 +42,11 @@ build/ntfy/bin/ntfy:
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/ntfy --override-channels --channel conda-forge ntfy=2.21.0; \
 	else echo "micromamba is not installed, so the test with the server ntfy is skipped" >&2; fi
 
+build/mysql/bin/mysqld:
+	$(Q)if command -v micromamba >/dev/null; then \
+		micromamba create --quiet --yes --prefix $(CURDIR)/build/mysql --override-channels --channel conda-forge mysql-server=9.6.0 mysql-client=9.6.0; \
+	else echo "micromamba is not installed, so the test with MySQL is skipped" >&2; fi
+
 build/traefik/bin/traefik:
 	$(Q)if command -v micromamba >/dev/null; then \
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/traefik --override-channels --channel conda-forge traefik=3.6.12; \

@@ -60,6 +60,7 @@ NEEDS = {
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),
     "oidc": Need("the OpenID provider oidc-provider", "build/oidc/.done", "build/oidc/.done"),
     "ntfy": Need("the server ntfy, which micromamba installs", "build/ntfy/bin/ntfy", "build/ntfy/bin/ntfy"),
+    "mysql": Need("MySQL, which micromamba installs", "build/mysql/bin/mysqld", "build/mysql/bin/mysqld"),
     "pgbouncer": Need("PgBouncer", "build/deps/peers-pgbouncer", "build/peers-pgbouncer/bin/pgbouncer"),
     "current_postgresql": Need("a current PostgreSQL, which micromamba installs", "build/postgresql/bin/postgres", "build/postgresql/bin/postgres"),
     "uml": Need("User-Mode Linux", "build/deps/long"),

@@ -4,10 +4,12 @@ import json
 import os
 import re
 import signal
+import socket
 import subprocess
+import threading
 from collections import Counter
 
-from lab import BUILD, PEERS, Child, check, equal, free_port, read, wait_for, write
+from lab import BUILD, PEERS, ROOT, Child, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Nginx, port_open
 from test_grpc import etcd
@@ -30,14 +32,22 @@ class Targets(Servers):
         write(lab.file("etc/hosts"), "127.0.0.1 localhost\n127.0.0.2 probe.test\n")
 
     def port(self, protocol):
-        return {"imap": 143, "pop3": 110, "ftp": 21, "postgres": 5432}.get(protocol) or free_port()
+        return {"imap": 143, "pop3": 110, "ftp": 21, "postgres": 5432, "ldap": 389}.get(protocol) or free_port()
 
-    def reasons(self, count, kind, target, *options, trusted=True):
+    def results(self, count, kind, target, *options, trusted=True):
         done = subprocess.run([os.path.join(BUILD, "quorate-probe"), "check", "-c", self.conf, "-o", "ndjson", "--concurrency", "1",
                                "--timeout", "30s", kind, *[target] * count, *options],
                               env={**self.lab.env, "SSL_CERT_FILE": self.ca if trusted else self.other_ca}, capture_output=True, text=True, timeout=240)
         equal(done.stderr, "", f"{kind} {target}: standard error")
-        return Counter(json.loads(line)["reason"] for line in done.stdout.splitlines())
+        return [json.loads(line) for line in done.stdout.splitlines()]
+
+    def reasons(self, *words, **more):
+        return Counter(result["reason"] for result in self.results(*words, **more))
+
+    def suggests(self, protocol, port):
+        """A check that begins with TLS fails, and names the option that it lacks."""
+        detail = self.results(1, "tls", f"localhost:{port}")[0]["detail"]
+        check(detail.endswith(f"request.starttls: {protocol}"), f"port {port}: {detail}")
 
     def judge(self, log, good, bad, count, *words, reason="ok"):
         """Runs COUNT checks. Each adds a match of GOOD (None: nothing) to the file LOG, and none adds a match of BAD."""
@@ -81,7 +91,7 @@ class Targets(Servers):
     def mariadb_with_accounts(self, tls):
         """For an unknown user, the server pretends to use the method of an account. The one with TLS asks to switch to another."""
         plugin = "unix_socket" if tls else "mysql_native_password"
-        port, name = free_port(), f"mariadb-{tls}"
+        port, name = 3306 if tls else free_port(), f"mariadb-{tls}"
         folder = self.folder(name)
         server = ("/usr/sbin/mariadbd", "--no-defaults", f"--datadir={folder}", "--user=root", "--innodb-log-file-size=4M")
         sql = write(self.lab.file(name + ".sql"), (
@@ -106,6 +116,8 @@ def test_goodbye_smtp(lab):
     t.judge(*postfix, FEW, "tcp", "localhost:25")
     t.judge(*postfix, FEW, "tcp", "localhost:25", "--dialogue", '{expect: "220"}')
     t.judge(*postfix, FEW, "tcp", "localhost:25", "--dialogue", '{expect: "220"}', "--dialogue", r'{send: "QUIT\r\n"}')
+    t.suggests("smtp", 25)
+    t.suggests("smtp", 587)
     port, log = t.exim(True)["smtp"], lab.file("exim-True/mainlog")
     wait_for(lambda: os.path.exists(log) and "SMTP connection from" in read(log) and " lost" in read(log), "the end of the test's own connection")
     t.starttls("smtp", port, log, "closed by QUIT", r"lost|error|unexpected")
@@ -134,6 +146,8 @@ def test_goodbye_ftp_ldap_xmpp(lab):
     port, log = t.slapd(True)["ldap"], t.output("slapd-True")
     wait_for(lambda: "connection lost" in read(log), "the end of the test's own connection")
     t.starttls("ldap", port, log, r"UNBIND", r"connection lost|failure| BIND")
+    t.suggests("ldap", port)
+    t.suggests("ftp", 21)
     ports, log = t.prosody(True), lab.file("prosody-True/log")
     wait_for(lambda: "Client disconnected" in read(log), "the end of the test's own connection")
     for protocol, port in ports.items():
@@ -142,20 +156,67 @@ def test_goodbye_ftp_ldap_xmpp(lab):
 
 @needs("netns", "root", "servers", seconds=20)
 def test_goodbye_databases(lab):
-    """PostgreSQL logs nothing. MariaDB blocks the probe only for the tcp checks of which the manual warns."""
+    """PostgreSQL logs nothing. MariaDB blocks the probe only for the checks that get a warning."""
     t = Targets(lab)
     postgres = (t.postgres(True)["postgres"], t.output("postgres-True"), None, r"LOG|FATAL")
     wait_for(lambda: "ready to accept" in read(postgres[1]), "the start of PostgreSQL")
     t.starttls("postgres", *postgres)
     t.judge(*postgres[1:], CHECKS, "tcp", "localhost:5432")
+    t.suggests("postgres", 5432)
     for tls, reasons in ((False, ["tls.starttls_refused"]), (True, ["ok", "tls.unknown_issuer"])):
         port, log = t.mariadb_with_accounts(tls)
         target = (f"localhost:{port}", "--source", "127.0.0.2")
         for reason in reasons:
             t.judge(log, r"Access denied for user ''@'probe.test'", r"Aborted connection", CHECKS,
                     "tls", *target, "--starttls", "mysql", reason=reason)
+    equal(t.reasons(CHECKS, "tcp", *target), {"ok": CHECKS}, "plain checks")
+    equal(t.reasons(1, "tls", *target, "--starttls", "mysql"), {"ok": 1}, "after plain checks, the address is not blocked")
+    t.suggests("mysql", 3306)
     t.reasons(CHECKS, "tcp", *target, "--dialogue", "{expect: a}")
     equal(t.reasons(1, "tls", *target, "--starttls", "mysql"), {"tcp.service_refused": 1}, "after unfinished handshakes, the address is blocked")
+
+
+@needs("netns", "root", "servers", "mysql", "long", seconds=30)
+def test_goodbye_mysql(lab):
+    """MySQL with the plugin connection_control counts no plain check, and the setting that the warning names limits the other ones."""
+    t = Targets(lab)
+    folder, programs = t.folder("mysql"), os.path.join(ROOT, "build/mysql/bin")
+    server = (programs + "/mysqld", "--no-defaults", "--user=root", f"--datadir={folder}/data", "--innodb-redo-log-capacity=8M")
+    t.run(*server, "--initialize-insecure")
+    t.start("mysql", 3306, *server, f"--socket={folder}/socket", "--mysqlx=0", "--bind-address=127.0.0.1",
+            "--plugin-load-add=connection_control.so", "--connection-control-max-connection-delay=1000")
+
+    def number(query):
+        client = [programs + "/mysql", "--no-defaults", "-S", folder + "/socket", "-u", "root", "-NBe", query]
+        return int(subprocess.run(client, capture_output=True, text=True, check=True).stdout)
+
+    errors = "SELECT coalesce(sum(sum_connect_errors), 0) FROM performance_schema.host_cache"
+    denied = "SELECT coalesce(sum(failed_attempts), 0) FROM information_schema.connection_control_failed_login_attempts WHERE userhost LIKE '%probe%'"
+    number("CREATE USER shop; SELECT 1")  # without an account for its host, a client gets no greeting
+    target = ("localhost:3306", "--source", "127.0.0.2")
+    equal(t.reasons(FEW, "tls", *target, "--starttls", "mysql", "--no-verify"), {"ok": FEW}, "checks with TLS")
+    wait_for(lambda: number(denied) == FEW, "the end of the denied logins")
+    equal(number(errors), 0, "unfinished handshakes")
+    equal(t.reasons(CHECKS, "tcp", *target), {"ok": CHECKS}, "plain checks")
+    # A check whose process is held up for 200 ms does reach the server.
+    check(number(errors) < FEW and number(denied) < 2 * FEW, "the server does not count plain checks")
+
+
+@needs("netns", "root", seconds=1)
+def test_goodbye_ports_run_out(lab):
+    """Closed connections keep their local ports for a minute. A probe that has none left does not vote."""
+    with socket.create_server(("127.0.0.1", 8125)) as server:
+        def serve():
+            for _ in range(4):
+                with server.accept()[0] as connection:
+                    connection.recv(1)
+        threading.Thread(target=serve, daemon=True).start()
+        write("/proc/sys/net/ipv4/tcp_tw_reuse", "0")
+        write("/proc/sys/net/ipv4/ip_local_port_range", "40000 40003")
+        done = subprocess.run([os.path.join(BUILD, "quorate-probe"), "check", "--allow", "127.0.0.0/8", "-o", "ndjson", "tcp", *["127.0.0.1:8125"] * 6],
+                              env=lab.env, capture_output=True, text=True, timeout=240)
+    equal(Counter((r["verdict"], r["reason"]) for r in map(json.loads, done.stdout.splitlines())),
+          {("up", "ok"): 4, ("none", "internal.resources"): 2}, "the results")
 
 
 @needs("netns", "root", "servers", "peers", "monitoring", seconds=10)

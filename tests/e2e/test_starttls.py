@@ -106,7 +106,7 @@ class Servers:
         return {"xmpp": client, "xmpp-server": other}
 
     def slapd(self, tls):
-        port, name = free_port(), f"slapd-{tls}"
+        port, name = self.port("ldap"), f"slapd-{tls}"
         folder = self.folder(name)
         crypto = f"TLSCertificateFile {self.cert}\nTLSCertificateKeyFile {self.key}\n" if tls else ""
         conf = write(os.path.join(folder, "conf"), (

@@ -5,6 +5,7 @@
 #include "tests/unit/tls_kit.h"
 
 #include "probe/engine/engine_internal.h"
+#include "proto/monitor/monitor_warnings.h"
 #include "tests/unit/bound.h"
 
 #define T(text) text, sizeof(text) - 1
@@ -33,6 +34,17 @@ static void each_protocol_has_a_goodbye(void **state UNUSED)
 		s.reason = REASON_TLS_STARTTLS_UNEXPECTED;
 		goodbye_after_starttls(&g, &s, false);
 		assert_says(&g, GOODBYE_NONE, T(""));
+	}
+}
+
+/* The port is how a failed handshake finds the value of request.starttls that it suggests. */
+static void each_protocol_has_a_port(void **state UNUSED)
+{
+	for (int p = 0; p < STARTTLS_COUNT; p++) {
+		int port = 1;
+		while (port < 65536 && goodbye_protocol_at(port, false) != p)
+			port++;
+		assert_in_range(port, 1, 65535);
 	}
 }
 
@@ -199,6 +211,65 @@ static void an_abandoned_attempt_is_not_reset(void **state UNUSED)
 	close(fd[0]);
 }
 
+/* A check whose process is held up for 200 ms does reach the server, so one check that does not is enough. */
+static void a_server_that_greets_like_mysql_sees_no_further_check(void **state UNUSED)
+{
+	static const char greeting[] = "\7\0\0\0\n9.6.0";
+	struct kit kit;
+	int port, fd = peer_listen(&port), seen = 0;
+	struct monitor m = monitor_of(port, "{}");
+	struct job *job = job_new(&m, 1);
+	kit_open(&kit);
+	for (int i = 0; i < 5; i++) {
+		engine_run(kit.engine, job, 0, kit_done_cb, &kit);
+		loop_run(kit.loop);
+		assert_reason(&kit.result, "ok");
+		if (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, i == 0 ? -1 : 0) == 0)
+			continue;
+		int one = accept(fd, NULL, NULL);
+		(void)send(one, greeting, sizeof(greeting), MSG_NOSIGNAL);
+		close(one);
+		closings_wait(kit.engine);
+		seen++;
+	}
+	assert_in_range(seen, 1, 4);
+	job_unref(job);
+	kit_close(&kit);
+	close(fd);
+}
+
+static void checks_that_mysql_counts_get_a_warning(void **state UNUSED)
+{
+	static const struct {
+		const char *check, *setting; /* NULL: no warning */
+	} rows[] = {
+		{"\"tcp\":\"db:3306\"", NULL},
+		{"\"tls\":\"db:443\"", NULL},
+		{"\"tls\":\"db:3306\"", "max_connect_errors"},
+		{"\"tcp\":\"db:3306\",\"request\":{\"tls\":true}", "max_connect_errors"},
+		{"\"tcp\":\"db:3306\",\"request\":{\"dialogue\":[{\"expect\":\"a\"}]}",
+			"max_connect_errors"},
+		{"\"tls\":\"db:3306\",\"request\":{\"starttls\":\"mysql\"}",
+			"max_connection_delay"},
+		{"\"tcp\":\"db:3307\",\"request\":{\"starttls\":\"mysql\"}",
+			"max_connection_delay"},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct problems problems = {0};
+		struct monitor m;
+		char *text = mem_printf("{\"name\":\"x\",%s}", rows[i].check);
+		json_t *in = json_loads(text, 0, NULL);
+		assert_int_equal(monitor_decode(in, SCHEMA_STRICT, "", &m, &problems), 0);
+		monitor_warn_of_check(&m, "", &problems);
+		assert_int_equal(problems.n, rows[i].setting != NULL);
+		if (rows[i].setting != NULL)
+			assert_non_null(strstr(problems.item[0].message, rows[i].setting));
+		monitor_clear(&m);
+		json_decref(in);
+		free(text);
+	}
+}
+
 struct impostor {
 	struct pki_cert own;
 	int version;
@@ -269,11 +340,14 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_protocol_has_a_goodbye),
+		cmocka_unit_test(each_protocol_has_a_port),
 		cmocka_unit_test(a_port_needs_its_greeting),
 		cmocka_unit_test(mysql_is_finished_without_a_credential),
 		cmocka_unit_test(silent_servers_delay_no_result_and_are_limited),
 		cmocka_unit_test(no_check_resets_its_connection),
 		cmocka_unit_test(an_abandoned_attempt_is_not_reset),
+		cmocka_unit_test(a_server_that_greets_like_mysql_sees_no_further_check),
+		cmocka_unit_test(checks_that_mysql_counts_get_a_warning),
 		cmocka_unit_test(a_rejected_server_gets_nothing_but_the_goodbye),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
