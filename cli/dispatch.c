@@ -2,6 +2,7 @@
 /* Finds the command that the arguments name, and runs it. */
 #include "cli/commands/cli.h"
 
+#include "proto/base/mem.h"
 #include "proto/base/nearest.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -37,11 +38,42 @@ const struct command *cli_find_command(const char *noun, const char *verb)
 	return NULL;
 }
 
+/* Suggests the commands whose last word is WORD, here and in the other programs. Returns false,
+ * without any output, if there are none. */
+static bool suggest_commands(struct cli *cli, const char *word)
+{
+	static const char *const others[][2] = {{"probe", "check"}, {"probe", "doctor"},
+		{"probe", "join"}, {"coordinator", "backup"}, {"coordinator", "restore"},
+		{"coordinator", "check"}};
+	char *hint = mem_strdup("");
+	size_t n = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		if (text_same(others[i][1], word))
+			mem_append(&hint, "%s'quorate-%s %s'", *hint ? " or " : "", others[i][0],
+				word);
+	for (const struct command *c = cli_commands(); c->noun; c++) {
+		if (!c->verb || !text_same(c->verb, known_verb(word)))
+			continue;
+		if (n++ == 0)
+			mem_append(&hint, "%s'%s %s'", *hint ? " or " : "", c->noun, c->verb);
+		else
+			mem_append(&hint, ", %s%s", n == 2 ? "or the same with " : "", c->noun);
+	}
+	bool found = *hint != '\0';
+	if (found)
+		cli_usage(cli, "unknown command '%s'; did you mean %s?", word, hint);
+	free(hint);
+	return found;
+}
+
 int cli_unknown_word(struct cli *cli, const char *noun, const char *word)
 {
 	const char *names[256];
 	size_t n = 0;
 
+	if (!noun && suggest_commands(cli, word))
+		return CLI_USAGE;
 	for (const struct command *c = cli_commands(); c->noun && n < ARRAY_LEN(names); c++) {
 		if (!noun)
 			names[n++] = c->noun;

@@ -147,6 +147,14 @@ static void typing_mistakes_get_a_hint(void **state UNUSED)
 		const char *words[6], *wanted;
 	} cases[] = {
 		{{"montior", "list"}, "unknown command 'montior'; did you mean 'monitor'?"},
+		{{"ack"}, "unknown command 'ack'; did you mean 'alert ack'?"},
+		{{"help", "ack"}, "did you mean 'alert ack'?"},
+		{{"list"}, "did you mean 'monitor list', or the same with graph, alert, "},
+		{{"rm", "shop"}, "did you mean 'monitor remove', or "},
+		{{"backup"}, "did you mean 'quorate-coordinator backup'?"},
+		{{"restore"}, "'quorate-coordinator restore'"},
+		{{"check"}, "did you mean 'quorate-probe check' or 'quorate-coordinator check'"},
+		{{"doctor"}, "did you mean 'quorate-probe doctor'?"},
 		{{"monitor", "lst"}, "did you mean 'monitor list'?"},
 		{{"help", "monitro"}, "did you mean 'monitor'?"},
 		{{"help", "monitor", "lst"}, "did you mean 'monitor list'?"},
