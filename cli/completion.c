@@ -5,6 +5,7 @@
  * never become outdated. Completion does not contact the coordinator.
  */
 #include "cli/commands/cli.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 
 #include <string.h>
@@ -155,7 +156,7 @@ static int command_words(struct cli *cli, const struct args *args)
 
 	for (int i = 0; i + 1 < args->n_operands; i++)
 		read_word(&line, args->operand[i]);
-	offer_all(cli->out, &line);
+	offer_all(terminal_raw(cli->out), &line);
 	return CLI_OK;
 }
 
@@ -168,7 +169,7 @@ static int command_script(struct cli *cli, const struct args *args UNUSED)
 		fputs(text_same(shell, "bash")    ? bash_script
 			: text_same(shell, "zsh") ? zsh_script
 						  : fish_script,
-			cli->out);
+			terminal_raw(cli->out));
 	return status;
 }
 

@@ -2,6 +2,7 @@
 /* Prints the help, which is generated from the table of commands. */
 #include "cli/commands/cli.h"
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/base/version.h"
 
@@ -24,13 +25,35 @@ void help_usage(FILE *out, const struct command *c)
 	free(synopsis);
 }
 
+/* The commands of the first day, in the order in which people need them. */
+static const struct {
+	const char *command, *purpose;
+} first_steps[] = {
+	{"setup", "Start a coordinator and a probe on this machine"},
+	{"monitor add URL", "Monitor a site"},
+	{"channel add", "Choose where alerts are sent"},
+	{"status", "See what is down"},
+	{"dashboard", "Print a login link for the dashboard"},
+};
+
+static bool is_first_step(const char *command)
+{
+	for (size_t i = 0; i < ARRAY_LEN(first_steps); i++)
+		if (strcmp(first_steps[i].command, command) == 0)
+			return true;
+	return false;
+}
+
 void help_all(FILE *out)
 {
-	fputs("usage: quorate [options] COMMAND\n", out);
+	fputs("usage: quorate [options] COMMAND\n\nGetting started\n", out);
+	for (size_t i = 0; i < ARRAY_LEN(first_steps); i++)
+		fprintf(out, "  %-16s %s\n", first_steps[i].command, first_steps[i].purpose);
 	for (const struct noun *noun = cli_nouns; noun->name; noun++) {
 		if (noun->topic)
 			fprintf(out, "\n%s\n", noun->topic);
-		fprintf(out, "  %-13s %s\n", noun->name, noun->summary);
+		if (!is_first_step(noun->name))
+			fprintf(out, "  %-13s %s\n", noun->name, noun->summary);
 	}
 	fputs("\nGlobal options\n", out);
 	args_help(out, global_options);
@@ -59,7 +82,7 @@ static void print_details(FILE *out, const char *text)
 		n = strcspn(text, "\n");
 		char *line = mem_strndup(text, n);
 		if (*line == ' ')
-			fputs(line, out);
+			fputs(line, terminal_raw(out));
 		else
 			text_print_wrapped(out, line, COLUMNS, 0);
 		fputc('\n', out);

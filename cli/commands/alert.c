@@ -105,8 +105,11 @@ static void print_subject(struct cli *cli, const json_t *alert)
 	const json_t *monitor = value_at(alert, "monitor"), *probe = value_at(alert, "probe");
 
 	if (json_is_object(monitor)) {
-		evidence_printf(cli, "monitor", "%s  (%s %s)", value_text(monitor, "name", "?"),
-			value_text(monitor, "type", ""), value_text(monitor, "target", ""));
+		const char *target =
+			value_text(monitor, "target", NULL) ? evidence_target(cli, monitor) : "";
+
+		evidence_printf(cli, "monitor", "%s  (%s%s%s)", value_text(monitor, "name", "?"),
+			value_text(monitor, "type", ""), target ? " " : "", target ? target : "");
 		evidence_line(cli, "service", value_text(monitor, "service", NULL));
 		evidence_line(cli, "memo", value_text(monitor, "memo", NULL));
 	}

@@ -2,6 +2,7 @@
 /* quorate channel test: whether the receivers of messages can be reached. quorate template preview: what they would get. */
 #include "cli/commands/receivers.h"
 #include "proto/base/file.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 
 #include <errno.h>
@@ -92,7 +93,7 @@ static void print_texts(struct cli *cli, const json_t *answer)
 	text_printf(cli->out, "Subject: %s\n\n", value_text(answer, "subject", ""));
 	text_printf(cli->out, "%s\n", value_text(answer, "text", ""));
 	if (html)
-		text_printf(cli->out, "\n%s\n", html);
+		text_printf(terminal_raw(cli->out), "\n%s\n", html);
 }
 
 static int command_template_preview(struct cli *cli, const struct args *args)

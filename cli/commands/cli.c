@@ -4,6 +4,7 @@
 #include "cli/client/client.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 #include "quorate/duration.h"
@@ -105,7 +106,7 @@ int cli_print_json(struct cli *cli, const json_t *document)
 {
 	(void)args_value(cli->args, "output"); /* the option has taken effect */
 	if (cli->yaml) {
-		yaml_write(document, cli->out);
+		cli_print_yaml(cli, document);
 	} else {
 		text_print_json(cli->out, document, JSON_INDENT(2));
 		fputc('\n', cli->out);
@@ -115,7 +116,7 @@ int cli_print_json(struct cli *cli, const json_t *document)
 
 void cli_print_yaml(struct cli *cli, const json_t *document)
 {
-	yaml_write(document, cli->out);
+	yaml_write(document, terminal_raw(cli->out));
 }
 
 void cli_print_table(struct cli *cli, const char *const *columns, const json_t *items,
@@ -149,7 +150,7 @@ int cli_print_secret(struct cli *cli, const char *secret, const char *save)
 	int fd;
 
 	if (!save) {
-		text_print(cli->out, secret);
+		text_print(terminal_raw(cli->out), secret);
 		fputc('\n', cli->out);
 		warn_if_readable(cli);
 		return CLI_OK;

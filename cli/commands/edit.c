@@ -6,6 +6,7 @@
 #include "cli/commands/change.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 
@@ -95,7 +96,7 @@ static bool wants_to_edit_again(struct cli *cli)
 	if (!isatty(STDIN_FILENO))
 		return false;
 	fputs("Edit again? [Y/n] ", cli->err);
-	fflush(cli->err);
+	fflush(terminal_raw(cli->err));
 	return fgets(line, sizeof(line), stdin) && strchr("\nyY", line[0]);
 }
 

@@ -4,6 +4,7 @@
 #include "proto/base/table.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,6 +30,16 @@ void evidence_printf(struct cli *cli, const char *label, const char *format, ...
 	va_end(args);
 	evidence_line(cli, label, text);
 	free(text);
+}
+
+const char *evidence_target(struct cli *cli, const json_t *monitor)
+{
+	const char *target = value_text(monitor, "target", NULL);
+
+	if (target && terminal_columns(cli->out) > 0 &&
+		text_repeats_url(value_text(monitor, "name", "?"), target))
+		return NULL;
+	return target;
 }
 
 void evidence_members(struct cli *cli, const char *label, const json_t *object)

@@ -26,4 +26,8 @@ void evidence_alerts(struct cli *cli, const json_t *alerts);
 /* Writes for how long the cause of an alert has lasted. Returns TEXT. */
 char *alert_lasted(const json_t *alert, char text[TEXT_SIZE]);
 
+/* The target to print beside the name of MONITOR. NULL if it has none, and on a terminal if the name
+ * is that URL. */
+const char *evidence_target(struct cli *cli, const json_t *monitor);
+
 #endif

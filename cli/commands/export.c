@@ -5,7 +5,6 @@
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/files.h"
-#include "proto/schema/yaml.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -162,7 +161,7 @@ static int command_export(struct cli *cli, const struct args *args)
 	if (cli->json)
 		cli_print_json(cli, file);
 	else
-		yaml_write(file, cli->out);
+		cli_print_yaml(cli, file);
 	if (all)
 		note_omissions(cli, omissions);
 	else

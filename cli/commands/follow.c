@@ -37,13 +37,15 @@ struct follow {
 
 static void print_subject(struct cli *cli, const json_t *alert)
 {
+	const char *target = evidence_target(cli, value_at(alert, "monitor"));
+
 	style_print(cli->out, cli->color, STYLE_BOLD,
 		value_text(alert, "monitor.name",
 			value_text(alert, "probe.name",
 				value_text(alert, "objective.name",
 					value_text(alert, "probe", "?")))));
-	if (value_at(alert, "monitor.target"))
-		text_printf(cli->out, " (%s)", value_text(alert, "monitor.target", ""));
+	if (target)
+		text_printf(cli->out, " (%s)", target);
 }
 
 /* Prints, for example, "18:30:53  OPENED  K7F-2QX  critical down: shop front (https://…):

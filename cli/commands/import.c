@@ -5,7 +5,6 @@
 #include "proto/base/nearest.h"
 #include "cli/import/import.h"
 #include "proto/base/mem.h"
-#include "proto/schema/yaml.h"
 #include "proto/monitor/monitor.h"
 
 #include <errno.h>
@@ -44,7 +43,7 @@ static void print_monitors(struct cli *cli, const struct import *im, size_t i)
 	if (cli->json)
 		cli_print_json(cli, file);
 	else
-		yaml_write(file, cli->out);
+		cli_print_yaml(cli, file);
 	json_decref(file);
 }
 

@@ -5,6 +5,7 @@
  */
 #include "cli/commands/job_script.h"
 
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 
 #include <string.h>
@@ -198,7 +199,7 @@ void job_script_note_curl(struct cli *cli, const json_t *job)
 {
 	const char *address = value_text(job, "address", ""), *pins = value_text(job, "pins", NULL);
 	/* A script may keep the secret address out of its log by capturing standard output. */
-	bool shown = isatty(fileno(cli->err)) && is_plain(address);
+	bool shown = isatty(fileno(terminal_raw(cli->err))) && is_plain(address);
 
 	if (!pins || !is_plain(pins))
 		return;

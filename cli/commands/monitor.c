@@ -10,6 +10,7 @@
 #include "cli/commands/job_script.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -257,7 +258,7 @@ static int command_monitor_heartbeat(struct cli *cli, const struct args *args)
 
 	if (!job || cli->json || !args_has(args, "script"))
 		return cli_show(cli, job, print_heartbeat);
-	if (job_script_print(cli->out, job) == 0)
+	if (job_script_print(terminal_raw(cli->out), job) == 0)
 		return cli_finish(job);
 	json_decref(job);
 	return cli_fail(cli, "cannot generate a script for the URL and pins of this heartbeat; "

@@ -7,6 +7,7 @@
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
 #include "proto/base/plural.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/monitor/files.h"
@@ -272,7 +273,7 @@ static int print_created(struct cli *cli, const struct args *args, json_t *creat
 		json_decref(list);
 	} else if (cli->json) {
 		cli_print_json(cli, json_array_get(created, 0));
-	} else if (has_only_urls(args) || isatty(fileno(cli->out))) {
+	} else if (has_only_urls(args) || isatty(fileno(terminal_raw(cli->out)))) {
 		first_verdicts_print(cli, created);
 	} else {
 		first_verdicts_note(cli, created);

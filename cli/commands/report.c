@@ -5,6 +5,7 @@
 #include "cli/commands/csv.h"
 #include "cli/commands/seal.h"
 #include "proto/base/table.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 
 #include <inttypes.h>
@@ -116,7 +117,7 @@ static int command_report_availability(struct cli *cli, const struct args *args)
 
 	if (!list || cli->json || !args_has(args, "csv"))
 		return cli_show(cli, list, print_table);
-	print_csv(cli->out, list, args_has(args, "spreadsheet"));
+	print_csv(terminal_raw(cli->out), list, args_has(args, "spreadsheet"));
 	seal_note_corrections(cli, list);
 	return cli_finish(list);
 }

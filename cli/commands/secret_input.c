@@ -2,6 +2,7 @@
 /* Secrets that a person hands over on standard input, by typing them or from a file. */
 #include "cli/commands/cli.h"
 #include "proto/base/file.h"
+#include "proto/base/terminal.h"
 
 #include <termios.h>
 #include <unistd.h>
@@ -13,7 +14,7 @@ static ssize_t read_typed(struct cli *cli, const char *prompt, char *out, size_t
 	ssize_t n;
 
 	fprintf(cli->err, "%s (not shown): ", prompt);
-	fflush(cli->err);
+	fflush(terminal_raw(cli->err));
 	if (tcgetattr(STDIN_FILENO, &before) == -1)
 		return -1;
 	silent = before;

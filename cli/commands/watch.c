@@ -2,6 +2,7 @@
 /* --watch: repeats a command that lists something, and prints its output whenever it has changed. */
 #include "cli/commands/cli.h"
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
@@ -30,11 +31,13 @@ static struct frame capture(const struct cli *cli, int (*run)(struct cli *))
 	struct cli inner = *cli;
 	size_t out_size, err_size;
 
-	inner.out = open_memstream(&frame.out, &out_size);
+	FILE *out = open_memstream(&frame.out, &out_size);
 	inner.err = open_memstream(&frame.err, &err_size);
-	ensure(inner.out && inner.err);
+	ensure(out && inner.err);
+	inner.out = terminal_open(out, cli->out);
 	frame.status = run(&inner);
-	ensure(fclose(inner.out) == 0 && fclose(inner.err) == 0);
+	terminal_close(inner.out);
+	ensure(fclose(out) == 0 && fclose(inner.err) == 0);
 	return frame;
 }
 
@@ -47,14 +50,16 @@ static void frame_clear(struct frame *frame)
 /* Returns -1 if the output is closed. */
 static int show(struct cli *cli, const struct frame *frame, bool first)
 {
-	if (!cli->json && isatty(fileno(cli->out)) && !text_same(getenv("TERM"), "dumb"))
-		fputs(CLEAR_SCREEN, cli->out);
+	FILE *out = terminal_raw(cli->out);
+
+	if (!cli->json && isatty(fileno(out)) && !text_same(getenv("TERM"), "dumb"))
+		fputs(CLEAR_SCREEN, out);
 	else if (cli->yaml && *frame->out)
-		fputs("---\n", cli->out);
+		fputs("---\n", out);
 	else if (!cli->json && !first)
-		fputc('\n', cli->out);
-	fputs(frame->out, cli->out);
-	int rc = fflush(cli->out);
+		fputc('\n', out);
+	fputs(frame->out, out);
+	int rc = fflush(out);
 	fputs(frame->err, cli->err);
 	return rc == EOF ? -1 : 0;
 }

@@ -12,6 +12,7 @@
 #include "probe/programs/programs.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/terminal.h"
 #include "proto/monitor/monitor.h"
 
 #include <errno.h>
@@ -233,7 +234,9 @@ static void clear(struct check_command *o)
 
 int check_command_main(int n, char *const *words, FILE *out, FILE *err)
 {
-	struct check_command o = {.out = out, .err = err, .options = monitor_options_new()};
+	struct check_command o = {.out = terminal_open(out, out),
+		.err = terminal_open(err, err),
+		.options = monitor_options_new()};
 	setlocale(LC_CTYPE, "");
 	o.utf8 = strcmp(nl_langinfo(CODESET), "UTF-8") == 0;
 	setlocale(LC_CTYPE, "C.UTF-8"); /* for the width of characters */
@@ -244,5 +247,7 @@ int check_command_main(int n, char *const *words, FILE *out, FILE *err)
 	if (status == -1)
 		status = check_all(&o);
 	clear(&o);
+	terminal_close(o.out);
+	terminal_close(o.err);
 	return status;
 }

@@ -8,6 +8,7 @@
 #include "probe/commands/check_command_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
 #include "proto/base/utf8.h"
 #include "quorate/certificate_days.h"
 
@@ -249,11 +250,11 @@ static void nagios_end(struct check_command *o)
 	fclose(p->perfdata);
 	const char *bar = *p->perfdata_text ? " |" : ""; /* each value begins with a blank */
 	if (o->sequence == 0)
-		check_command_nagios_unknown(o->out, "nothing was checked");
+		check_command_nagios_unknown(terminal_raw(o->out), "nothing was checked");
 	else if (check_command_is_lone(o))
-		fprintf(o->out, "%s%s%s\n", p->lines_text, bar, p->perfdata_text);
+		fprintf(terminal_raw(o->out), "%s%s%s\n", p->lines_text, bar, p->perfdata_text);
 	else
-		fprintf(o->out,
+		fprintf(terminal_raw(o->out),
 			"QUORATE %s - %" PRId64 " checks: %" PRId64 " up, %" PRId64
 			" warning, %" PRId64 " down, %" PRId64 " unknown%s%s\n%s\n",
 			states[p->worst], o->sequence, o->found[CHECK_COMMAND_UP],

@@ -13,6 +13,7 @@
 #include "proto/base/plural.h"
 #include "proto/seen.h"
 #include "proto/base/table.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 
@@ -446,8 +447,11 @@ static void print_block(struct check_command *o, const struct job *job, const st
 
 static void table_begin(struct check_command *o)
 {
+	int half = terminal_columns(o->out) / 2;
 	for (size_t i = 0; i < o->n_jobs; i++) {
 		int width = text_width(o->job[i]->monitor->name);
+		if (half > 0 && width > half)
+			continue; /* it would push the details of all others off the terminal */
 		o->name_columns = width > o->name_columns ? width : o->name_columns;
 	}
 	if (o->name_columns > NAME_COLUMNS)

@@ -5,6 +5,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/version.h"
@@ -53,7 +54,7 @@ int check_command_complain(struct check_command *o, const char *format, ...)
 	char *text = mem_vprintf(format, arguments);
 	va_end(arguments);
 	if (o->form == &check_command_nagios) {
-		check_command_nagios_unknown(o->out, text);
+		check_command_nagios_unknown(terminal_raw(o->out), text);
 	} else {
 		fputs("quorate-probe: check: ", o->err);
 		text_print(o->err, text);

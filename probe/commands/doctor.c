@@ -8,6 +8,7 @@
 
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
 #include "proto/base/utf8.h"
 
 #include <pwd.h>
@@ -137,6 +138,7 @@ int doctor_run(const struct doctor_options *options, FILE *out)
 	const char *resolv_conf = options->resolv_conf ? options->resolv_conf : "/etc/resolv.conf";
 	d.resolver = resolver_new_with(d.loop, resolv_conf, options->dns_port);
 	d.checks_resolver = resolver_new_with(d.loop, resolv_conf, options->dns_port);
+	out = terminal_open(out, out);
 	run_steps(&d, false, out);
 	fflush(out);
 	/* The loop must not end before all tasks have begun, since some end at once. */
@@ -152,6 +154,7 @@ int doctor_run(const struct doctor_options *options, FILE *out)
 	else
 		doctor_print_end(&d, out);
 	fflush(out);
+	terminal_close(out);
 	int status = doctor_exit(&d);
 	clear(&d);
 	return status;

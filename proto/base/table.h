@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Prints a table as aligned columns with two blanks between them, without lines and trailing
- * blanks. */
+ * blanks. If that is too wide for a terminal (terminal.h), empty columns are omitted, and the widest
+ * cells move below their rows. No cell is cut. */
 #ifndef QUORATE_BASE_TABLE_H
 #define QUORATE_BASE_TABLE_H
 

@@ -4,6 +4,8 @@
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/terminal.h"
+#include "proto/base/url.h"
 #include "proto/base/utf8.h"
 
 #include <inttypes.h>
@@ -88,6 +90,7 @@ void text_print_json(FILE *out, const json_t *value, size_t flags)
 	uint32_t c;
 
 	ensure(text != NULL);
+	out = terminal_raw(out);
 	for (const char *s = text; *s;) {
 		size_t size = utf8_decode(s, &c);
 		if (c >= 0x7f && utf8_is_unsafe(c)) /* JSON itself escapes those below */
@@ -113,6 +116,10 @@ void text_print_wrapped(FILE *out, const char *text, int columns, int indent)
 {
 	int at = 0;
 
+	if (terminal_columns(out) > 0) {
+		terminal_hang(out, indent);
+		columns = INT32_MAX;
+	}
 	while (*text) {
 		size_t word = strcspn(text, " \n");
 		char *copy = mem_strndup(text, word);
@@ -330,6 +337,16 @@ char *value_join(const json_t *list, const char *separator)
 bool text_same(const char *a, const char *b)
 {
 	return strcmp(a ? a : "", b ? b : "") == 0;
+}
+
+bool text_repeats_url(const char *name, const char *url)
+{
+	const char *rest = url_after_scheme(url);
+	size_t n = strlen(name);
+
+	if (url_is_https(url) && strncmp(rest, name, n) == 0)
+		return text_same(rest + n, "") || text_same(rest + n, "/");
+	return url_has_scheme(url) && strcmp(name, url) == 0;
 }
 
 bool text_has_line(const char *lines, const char *line)

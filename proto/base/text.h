@@ -28,7 +28,7 @@ void text_print_json(FILE *out, const json_t *value, size_t flags);
 /* Like text_print(), but cut to COLUMNS, with an ellipsis at the end. */
 void text_print_cut(FILE *out, const char *text, int columns);
 /* Like text_print(), in lines of at most COLUMNS. Each line after the first begins with INDENT
- * blanks. */
+ * blanks. On a terminal (terminal.h), its width replaces COLUMNS. */
 void text_print_wrapped(FILE *out, const char *text, int columns, int indent);
 
 #define TEXT_SIZE 64
@@ -44,6 +44,8 @@ char *text_clock(char text[TEXT_SIZE], const char *rfc3339);
 
 /* Whether the strings A and B are equal. NULL equals "". */
 bool text_same(const char *a, const char *b);
+/* Whether NAME is URL, with or without "https://" and a final slash. */
+bool text_repeats_url(const char *name, const char *url);
 /* Whether LINE is one of the lines of LINES. */
 bool text_has_line(const char *lines, const char *line);
 

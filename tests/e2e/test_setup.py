@@ -13,6 +13,7 @@ from needs import needs
 from peers import run
 from reader import Machine
 from test_pages import COORDINATOR, blocks
+from test_terminal import check_fit, on_terminal
 
 PAGE = "docs/quickstart.md"
 TOKEN = "/var/lib/quorate-probe/token"
@@ -86,6 +87,9 @@ def test_setup_again(lab: Lab) -> None:
     state = snapshot(m)
     for options in ("", "--address coordinator.example.net --region home"):
         check("home-1 votes" in m.sh(f"quorate setup {options}", "setup again"), "the probe")
+    screen = on_terminal(["/usr/bin/quorate", "setup"], m.env, 80)
+    check_fit("setup", screen, 80)
+    check("'sudo quorate dashboard'" in screen and re.search(r"(?m)^ *https://\S+#link=\S+\n\n", screen), screen)
     fails(m, "quorate setup --region away", "already in region home")
     equal(snapshot(m), state, "the machine after further runs")
     token = read(TOKEN)

@@ -116,6 +116,7 @@ static void exit_statuses(void **state UNUSED)
 	} cases[] = {
 		{{NULL}, CLI_USAGE, "", "usage: quorate"},
 		{{"--help"}, CLI_OK, "\nAlerting\n  alert ", ""},
+		{{"--help"}, CLI_OK, "COMMAND\n\nGetting started\n  setup ", ""},
 		{{"help"}, CLI_OK, "\nAlerting\n  alert ", ""},
 		{{"help", "apply"}, CLI_OK, "--dry-run", ""},
 		{{"help", "alert", "follow"}, CLI_OK, "--count", ""},
