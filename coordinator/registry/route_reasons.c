@@ -18,13 +18,14 @@ static const char *const derived[] = {"quorum.undetermined", "quorum.failures", 
 	"objective.exhausted"};
 #define CODES_MAX (REASON_COUNT + ARRAY_LEN(derived))
 
-/* A result with an internal reason is no vote, so no alert has such a reason. */
+/* A result with an internal reason is no vote, so no alert has such a reason. Nor does a warning without a threshold open one. */
 static size_t list_codes(const char *out[CODES_MAX])
 {
 	size_t n = 0;
 	for (enum reason reason = 0; reason < REASON_COUNT; reason++)
 		if (reason_class(reason) == REASON_CLASS_DOWN ||
-			reason_class(reason) == REASON_CLASS_WARNING)
+			(reason_class(reason) == REASON_CLASS_WARNING &&
+				reason != REASON_HTTP_FORBIDDEN_HEADER))
 			out[n++] = reason_code(reason);
 	for (size_t i = 0; i < ARRAY_LEN(derived); i++)
 		out[n++] = derived[i];

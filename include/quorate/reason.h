@@ -161,7 +161,8 @@ enum reason_class {
 	X(INTERNAL_BROWSER,       "internal.browser",        INTERNAL, "the probe's browser did not start, or crashed",          "プローブのブラウザーが起動しないか、異常終了しました") \
 	X(INTERNAL_SELECTOR,      "internal.selector",       INTERNAL, "a selector of the monitor is not valid CSS",             "モニターのセレクターがCSSとして不正です") \
 	X(INTERNAL_ERROR,         "internal.error",          INTERNAL, "the probe had an internal error",                      "プローブ内部でエラーが発生しました") \
-	X(SLOW_UNUSUAL,           "slow.unusual",            WARNING,  "responses take much longer than usual",                  "応答時間が通常より大幅に長くなっています")
+	X(SLOW_UNUSUAL,           "slow.unusual",            WARNING,  "responses take much longer than usual",                  "応答時間が通常より大幅に長くなっています") \
+	X(HTTP_FORBIDDEN_HEADER,  "http.forbidden_header",   WARNING,  "the response has a header that HTTP/2 forbids, so some clients fail", "応答にHTTP/2で禁止されたヘッダーがあり、一部のクライアントでは失敗します")
 // clang-format on
 
 enum reason {

@@ -58,6 +58,7 @@ static void http_start(struct check *check)
 	struct chain_rules rules = {
 		.follow = expect->follow > 0 ? expect->follow : 0,
 		.allow_downgrade = expect->allow_downgrade,
+		.honours_hsts = true,
 		.expect = expect,
 		.extends_body = true,
 	};

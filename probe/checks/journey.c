@@ -205,7 +205,7 @@ static void begin_step(struct journey *j)
 		filled_step_make(&j->filled, check->monitor, j->at, &j->values, detail);
 	if (reason == REASON_OK)
 		reason = journey_request_make(&j->request, check->monitor, j->filled.step,
-			j->chain.target_url, &j->values, detail);
+			j->chain.target_url, &j->chain.hsts, &j->values, detail);
 	if (reason != REASON_OK) {
 		record(j, false);
 		fail(j, reason, detail);
@@ -215,6 +215,7 @@ static void begin_step(struct journey *j)
 	const struct chain_rules rules = {
 		.follow = step->expect.follow > 0 ? step->expect.follow : 0,
 		.allow_downgrade = check->monitor->expect->allow_downgrade,
+		.honours_hsts = true,
 		.expect = &j->filled.expect,
 		.extends_body = true};
 	const struct chain_request request = {.url = j->request.url,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/checks/journey_request.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/slot.h"
@@ -38,8 +39,8 @@ static bool some_secret(const struct pairs *pairs)
 }
 
 static enum reason make_url(struct journey_request *r, const struct monitor *m,
-	const struct journey_step *step, const char *target, const struct journey_values *values,
-	char *detail)
+	const struct journey_step *step, const char *target, const struct http_hsts *hsts,
+	const struct journey_values *values, char *detail)
 {
 	const char *why = "";
 	r->is_told = is_told(step);
@@ -55,6 +56,9 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 			"the URL %.100s cannot be used with its saved values: %s", step->url, why);
 		return REASON_CONTENT_UNSAVED;
 	}
+	/* A step that follows no redirects may be meant to check the redirect to https. */
+	if (step->expect.follow > 0)
+		(void)http_hsts_upgrade(hsts, &r->url, clock_now_ms());
 	if (!r->is_told || !(r->body_is_secret || some_secret(&step->headers)) ||
 		credentials_may_go(target, &m->request->credential_hosts, r->url, false))
 		return REASON_OK;
@@ -159,10 +163,10 @@ static enum reason make_body(struct journey_request *r, const struct monitor *m,
 }
 
 enum reason journey_request_make(struct journey_request *r, const struct monitor *m,
-	const struct journey_step *step, const char *target, const struct journey_values *values,
-	char detail[RESULT_DETAIL_MAX_BYTES])
+	const struct journey_step *step, const char *target, const struct http_hsts *hsts,
+	const struct journey_values *values, char detail[RESULT_DETAIL_MAX_BYTES])
 {
-	enum reason reason = make_url(r, m, step, target, values, detail);
+	enum reason reason = make_url(r, m, step, target, hsts, values, detail);
 	if (reason == REASON_OK)
 		reason = add_own(r, step, values, detail);
 	if (reason == REASON_OK)

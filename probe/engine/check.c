@@ -78,6 +78,17 @@ void check_cross(struct check *check, enum threshold threshold, enum severity se
 	va_end(args);
 }
 
+void check_warn(struct check *check, enum reason reason, const char *format, ...)
+{
+	if (check->ended || check->crossed_reason != REASON_OK)
+		return;
+	va_list args;
+	va_start(args, format);
+	check->crossed_detail = detail_text(format, args);
+	check->crossed_reason = (int)reason;
+	va_end(args);
+}
+
 void check_judge_time(struct check *check, enum threshold threshold,
 	const struct threshold_ms *limits, int64_t took_us, enum reason reason, const char *what)
 {

@@ -165,6 +165,8 @@ void check_end_taking(struct check *check, enum reason reason, char *detail);
  * detail become the finding of a check that succeeds otherwise. */
 void check_cross(struct check *check, enum threshold threshold, enum severity severity,
 	enum reason reason, const char *format, ...) PRINTF_LIKE(5, 6);
+/* Makes a check that succeeds a warning, unless it crosses a threshold. This warning has no severity, so it opens no alert. */
+void check_warn(struct check *check, enum reason reason, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Compares TOOK_US with LIMITS and calls check_cross() if need be. WHAT names the part that took so
  * long ("the response"). */
 void check_judge_time(struct check *check, enum threshold threshold,

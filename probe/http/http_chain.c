@@ -20,8 +20,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define HOP_SUBJECT_MAX   160  /* the limit in the schema of a result */
-#define COOKIES_MAX_BYTES 8190 /* libcurl omits further cookies from a request without an error */
+#define HOP_SUBJECT_MAX 160 /* the limit in the schema of a result */
 
 static void start_hop(struct http_chain *chain);
 
@@ -133,14 +132,6 @@ static void change_method(struct http_chain *chain)
 	}
 }
 
-/* The end of a sentence about a failure that omitted cookies may explain; otherwise "". */
-static const char *cookie_note(const struct http_chain *chain)
-{
-	return chain->shared != NULL && http_trail_cookie_bytes(chain->hop.easy) > COOKIES_MAX_BYTES
-		       ? "; the cookies exceed libcurl's limit of 8190 bytes in a request"
-		       : "";
-}
-
 /* Explains a loop. If cookies are not kept, a site that expects its own cookie looks like one. */
 static void explain_loop(const struct http_chain *chain, const char *target, char *detail)
 {
@@ -148,8 +139,7 @@ static void explain_loop(const struct http_chain *chain, const char *target, cha
 	bool wants = chain->shared == NULL && curl_easy_header(chain->hop.easy, "Set-Cookie", 0,
 						      CURLH_HEADER, -1, &header) == CURLHE_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES, "redirected to %.100s again%s", target,
-		wants ? "; the response sets a cookie, which request.cookies would keep"
-		      : cookie_note(chain));
+		wants ? "; the response sets a cookie, which request.cookies would keep" : "");
 }
 
 /* Whether TARGET is on a host to which redirects are not allowed. */
@@ -219,14 +209,19 @@ static enum reason judge_target(
 	return REASON_OK;
 }
 
+static void next_hop(struct http_chain *chain)
+{
+	http_hop_clear(&chain->hop);
+	memset(&chain->hop, 0, sizeof(chain->hop));
+	start_hop(chain);
+}
+
 /* Begins the next hop. TARGET belongs to the chain from now on. */
 static void follow(struct http_chain *chain, char *target)
 {
 	free(chain->moved);
 	chain->url = chain->moved = target;
-	http_hop_clear(&chain->hop);
-	memset(&chain->hop, 0, sizeof(chain->hop));
-	start_hop(chain);
+	next_hop(chain);
 }
 
 static void redirected(struct http_chain *chain)
@@ -245,6 +240,8 @@ static void redirected(struct http_chain *chain)
 		snprintf(detail, sizeof(detail), "redirected to %.160s: %s", raw, why);
 		finish(chain, REASON_HTTP_REDIRECT_BAD, detail);
 	} else {
+		if (http_hsts_upgrade(&chain->hsts, &target, clock_now_ms()))
+			check_trace(chain->check, "HSTS changes that URL to https");
 		enum reason reason = judge_target(chain, target, index, detail);
 		if (reason == REASON_OK) {
 			follow(chain, target);
@@ -280,12 +277,31 @@ static enum reason judge_hop(const struct http_chain *chain, char detail[RESULT_
 	return reason == REASON_OK ? judge_unfollowed(chain, detail) : reason;
 }
 
+/* Only a later request of the check can use the header. */
+static void note_hsts(struct http_chain *chain)
+{
+	const struct http_hop *hop = &chain->hop;
+	struct curl_header *h;
+	if (chain->rules.honours_hsts && hop->https && hop->cert.verify &&
+		(is_redirect(hop) || chain->keeps_connections) &&
+		curl_easy_header(hop->easy, "Strict-Transport-Security", 0, CURLH_HEADER, -1, &h) ==
+			CURLHE_OK)
+		http_hsts_note(&chain->hsts, hop->host, h->value, clock_now_ms());
+}
+
 static void on_hop(void *arg, enum reason reason, const char *detail)
 {
 	struct http_chain *chain = arg;
 	char seen[RESULT_DETAIL_MAX_BYTES];
 	if (chain->check->ended) /* the deadline has passed, and everything was recorded */
 		return;
+	if (http_fallback_begin(chain, reason, detail)) {
+		phases_add(&chain->check->result.phases, &chain->hop.phases);
+		next_hop(chain);
+		return;
+	}
+	if (!http_fallback_end(chain, &reason, seen))
+		detail = seen;
 	/* Browsers do not read the body of a redirect, so it may be incomplete. */
 	if (reason == REASON_TCP_CLOSED_EARLY && chain->hop.headers_ended &&
 		chain->rules.follow > 0 && is_redirect(&chain->hop))
@@ -300,6 +316,8 @@ static void on_hop(void *arg, enum reason reason, const char *detail)
 	} else if (reason == REASON_OK && (reason = judge_hop(chain, seen)) != REASON_OK) {
 		detail = seen;
 	}
+	if (reason == REASON_OK)
+		note_hsts(chain);
 	if (reason == REASON_OK && chain->rules.follow > 0 && is_redirect(&chain->hop)) {
 		redirected(chain);
 		return;
@@ -339,6 +357,7 @@ static void start_hop(struct http_chain *chain)
 {
 	const struct chain_request *asked = &chain->request;
 	bool own = may_send(chain, asked->url), target = may_send(chain, chain->target_url);
+	bool repeats = chain->fallback.failure != NULL;
 	chain->withheld = (!target && has_credentials(chain->check->monitor->request)) ||
 			  (!own && (may_hold_credentials(asked->headers) ||
 					   (chain->with_body && asked->body_is_secret)));
@@ -347,7 +366,7 @@ static void start_hop(struct http_chain *chain)
 		.method = chain->method,
 		.body = chain->with_body && (own || !asked->body_is_secret) ? asked->body : NULL,
 		.body_bytes = asked->body_bytes,
-		.http_version = asked->http_version,
+		.http_version = http_fallback_applies(chain) ? HTTP_1_1 : asked->http_version,
 		.talk = asked->talk,
 		.talk_arg = asked->talk_arg,
 		.authorization = target ? chain->bearer : NULL,
@@ -364,7 +383,8 @@ static void start_hop(struct http_chain *chain)
 		.extends_body = chain->rules.extends_body,
 		.shared = chain->shared,
 		/* An open connection may have been authenticated with the client certificate. */
-		.keeps_connection = chain->keeps_connections && !chain->downgraded,
+		.keeps_connection = chain->keeps_connections && !chain->downgraded && !repeats,
+		.closes = repeats,
 	};
 	check_trace(chain->check, "hop %d: %s %.170s%s", chain->n_hops + 1,
 		http_method_names[chain->method], chain->url,
@@ -527,7 +547,7 @@ const char *http_chain_withheld_note(const struct http_chain *chain)
 	if (!chain->withheld && chain->dropped_login && chain->hop.status == 401)
 		return "; the user and password in a redirect's URL are not sent: set request.auth";
 	if (!chain->withheld)
-		return cookie_note(chain);
+		return "";
 	if (chain->downgraded || (url_is_https(chain->target_url) && !chain->hop.https))
 		return "; headers and credentials were withheld after the change from https to http";
 	return "; headers and credentials were withheld: this host is not in request.credential_hosts";
@@ -540,6 +560,8 @@ void http_chain_stop(struct http_chain *chain)
 	free(chain->moved);
 	free(chain->target_url);
 	free(chain->certificate_host);
+	http_hsts_clear(&chain->hsts);
+	http_fallback_clear(&chain->fallback);
 	if (chain->bearer != NULL)
 		http_token_settle(
 			chain->check->job, chain->bearer + strlen("Bearer "), chain->token_use);
@@ -578,4 +600,5 @@ void http_chain_judge(struct http_chain *chain, bool answered)
 	check_judge_days(check, chain->certificate_host);
 	check_judge_response(check, clock_now_us() - check->started_at_us - chain->token_us,
 		answered, SAY_THE_RESPONSE);
+	http_fallback_warn(chain);
 }

@@ -12,6 +12,7 @@
 #define QUORATE_PROBE_HTTP_CHAIN_H
 
 #include "probe/http/http_hop.h"
+#include "probe/http/http_hsts.h"
 #include "probe/http/http_token.h"
 #include "probe/http/http_trail.h"
 
@@ -40,6 +41,7 @@ struct chain_request {
 struct chain_rules {
 	int64_t follow;       /* highest number of redirects; 0: none is followed */
 	bool allow_downgrade; /* allows redirects from https to http */
+	bool honours_hsts;    /* a redirect to a host that has asked for https uses https */
 	/* The expectations for the last response, for http_judge(); NULL: its body is ignored. */
 	const struct expect *expect;
 	bool extends_body; /* see struct http_request */
@@ -54,6 +56,16 @@ struct chain_rules {
  * follow; chain->hop has its details, and chain->url its URL. */
 typedef void (*http_chain_fn)(
 	struct check *check, struct http_chain *chain, enum reason reason, const char *detail);
+
+/* The use of HTTP/1.1 after a header that HTTP/2 forbids; see http_fallback.c. */
+struct http_fallback {
+	/* While a request is being repeated, these describe its first attempt. Otherwise `failure` is NULL. */
+	char *failure;
+	enum reason reason;
+	const char *named;      /* static: the header that libcurl has named; NULL: it has not */
+	struct strings origins; /* these get HTTP/1.1 for the rest of the check */
+	const char *header;     /* static: the header of the first of them */
+};
 
 /* Embedded in the state of a check, and zeroed before its use. */
 struct http_chain {
@@ -83,6 +95,8 @@ struct http_chain {
 	CURLSH *shared;           /* cookies; NULL: they are not kept */
 	bool keeps_connections;   /* `shared` has connections, too */
 	struct http_trail trail;
+	struct http_hsts hsts;
+	struct http_fallback fallback;
 };
 
 /* Fetches the target of an open CHAIN into its job's `download`, and ends the check. */
@@ -101,12 +115,25 @@ void http_chain_ask(struct http_chain *chain, const struct chain_rules *rules,
 	const struct chain_request *request, http_chain_fn done);
 void http_chain_stop(struct http_chain *chain);
 /* Returns a suffix of at most 90 bytes for the message about an unexpected status, if withheld
- * credentials or cookies may explain it; otherwise "". */
+ * credentials may explain it; otherwise "". */
 const char *http_chain_withheld_note(const struct http_chain *chain);
 /* To be called at the deadline: records the unfinished hop, and returns where it stopped. */
 enum reason http_chain_expired(struct http_chain *chain);
 /* Applies the thresholds for response time and remaining days to the whole chain. ANSWERED: the
  * chain has reached its end. */
 void http_chain_judge(struct http_chain *chain, bool answered);
+
+/* ---- http_fallback.c */
+
+/* Whether the request that has ended with REASON must be repeated with HTTP/1.1. */
+bool http_fallback_begin(struct http_chain *chain, enum reason reason, const char *detail);
+/* Whether the next request uses HTTP/1.1. */
+bool http_fallback_applies(const struct http_chain *chain);
+/* To be called after each request. Returns whether its outcome counts. If not, *REASON and DETAIL get the failure of HTTP/2. */
+bool http_fallback_end(
+	struct http_chain *chain, enum reason *reason, char detail[RESULT_DETAIL_MAX_BYTES]);
+/* Makes a check that has needed HTTP/1.1 a warning. */
+void http_fallback_warn(const struct http_chain *chain);
+void http_fallback_clear(struct http_fallback *fallback);
 
 #endif

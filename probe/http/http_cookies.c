@@ -63,6 +63,37 @@ static bool is_sent(const char *line, const struct cookie_request *r)
 	       path_matches(line, r->path);
 }
 
+static size_t length_of(const char *line, enum cookie_field field)
+{
+	return strcspn(http_cookie_field(line, field), "\t");
+}
+
+char *http_cookies_header(const struct curl_slist *jar, const struct cookie_request *request,
+	size_t max_bytes, size_t *n)
+{
+	const char **sent = NULL;
+	size_t bytes = 0;
+	for (*n = 0; jar != NULL && bytes <= max_bytes; jar = jar->next) {
+		if (http_cookie_field(jar->data, COOKIE_VALUE) == NULL ||
+			!is_sent(jar->data, request))
+			continue;
+		size_t at = (*n)++, path = length_of(jar->data, COOKIE_PATH);
+		sent = mem_resize(sent, *n, sizeof(*sent));
+		for (; at > 0 && length_of(sent[at - 1], COOKIE_PATH) < path; at--)
+			sent[at] = sent[at - 1]; /* longer paths come first */
+		sent[at] = jar->data;
+		bytes += strlen(http_cookie_field(jar->data, COOKIE_NAME)) + strlen("; ");
+	}
+	char *header = bytes <= max_bytes ? mem_alloc(bytes + 1) : NULL, *end = header;
+	for (size_t i = 0; header != NULL && i < *n; i++) {
+		char *name = stpcpy(end, i > 0 ? "; " : "");
+		end = stpcpy(name, http_cookie_field(sent[i], COOKIE_NAME));
+		name[strcspn(name, "\t")] = '=';
+	}
+	free(sent);
+	return header;
+}
+
 static bool is_replaced(
 	const char *cookie, const struct curl_slist *jar, const struct cookie_request *r)
 {

@@ -26,6 +26,9 @@ struct cookie_request {
 	bool https;
 };
 
+/* The value of a Cookie header with the *N cookies of JAR that belong to REQUEST. The caller frees it. NULL: it has more than MAX_BYTES. */
+char *http_cookies_header(const struct curl_slist *jar, const struct cookie_request *request,
+	size_t max_bytes, size_t *n);
 /* STATED, the value of a Cookie header, without the cookies that one of JAR replaces in REQUEST. The caller frees it. */
 char *http_cookies_not_replaced(
 	const char *stated, const struct curl_slist *jar, const struct cookie_request *request);

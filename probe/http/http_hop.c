@@ -4,7 +4,7 @@
  *
  * - The engine resolves the name, and the connector connects to one of the permitted addresses. libcurl gets
  *   that socket (http_socket.c), and its address (CURLOPT_RESOLVE), so that it resolves nothing itself.
- * - There is no proxy from the environment, no other protocol, and neither netrc, alt-svc nor HSTS.
+ * - There is no proxy from the environment, no other protocol, and neither netrc, alt-svc nor libcurl's HSTS.
  *   No connection or cookie of another check is used.
  * - The callbacks count all bytes. Headers and the decompressed body have limits.
  * - tls_setup.h configures TLS, and verifies certificates.
@@ -54,6 +54,7 @@ static int64_t elapsed_us(const struct http_hop *hop)
 void http_hop_finish(struct http_hop *hop, enum reason reason, const char *detail)
 {
 	hop->phases.total_us = elapsed_us(hop);
+	http_jar_restore(hop);
 	hop->done(hop->arg, reason, detail);
 }
 
@@ -100,6 +101,7 @@ static void on_done(void *arg, CURL *easy UNUSED, CURLcode code)
 		http_hop_finish(hop, REASON_OK, NULL);
 		return;
 	}
+	hop->http2_rejected = http_strict_rejects_http2(hop, code);
 	enum reason through = http_proxy_reason(hop, reason);
 	if (through != reason)
 		http_proxy_explain(hop, through, detail, sizeof(detail));
@@ -239,8 +241,10 @@ static size_t count_header(char *data, size_t size, size_t n, void *arg)
 {
 	struct http_hop *hop = hop_of(arg);
 	bool begins = size * n > 5 && memcmp(data, "HTTP/", 5) == 0;
-	if (begins)
+	if (begins) {
 		trace_status(hop, data, size * n);
+		http_jar_see_status(hop, data, size * n);
+	}
 	if (begins && data[5] == '2')
 		http_socket_await_headers(hop);
 	if (hop->first_at_us == 0)
@@ -431,11 +435,8 @@ static int prepare(struct http_hop *hop)
 	set_hop(hop);
 	if (!hop->usual)
 		set_unusual(hop);
-	if (http_request_prepare(hop) != 0) {
-		http_hop_finish(
-			hop, REASON_INTERNAL_ERROR, "a header has a line break or a bad name");
+	if (http_request_prepare(hop) != 0)
 		return -1;
-	}
 	if (hop->https)
 		timer_init(&hop->long_wait, hop->check->loop, http_hop_long_wait, hop);
 	return 0;
@@ -629,7 +630,8 @@ void http_hop_clear(struct http_hop *hop)
 	curl_slist_free_all(hop->pins);
 	hop->easy = NULL;
 	curl_slist_free_all(hop->connect_to);
-	hop->headers = hop->pins = hop->connect_to = NULL;
+	curl_slist_free_all(hop->lent_cookies);
+	hop->headers = hop->pins = hop->connect_to = hop->lent_cookies = NULL;
 	http_socket_clear(hop);
 	mem_set(&hop->location, NULL);
 	mem_set(&hop->proxy, NULL);

@@ -26,6 +26,7 @@
 #define HTTP_USER_AGENT       "quorate/" QUORATE_VERSION
 #define HTTP_HEADER_BYTES_MAX 262144 /* as in Chromium */
 #define HTTP_HEADER_LINES_MAX 2000   /* looking up a header in libcurl reads all of them */
+#define HTTP_COOKIE_BYTES_MAX 49152 /* in a request; nghttp2 sends no more than 64 KiB of headers */
 
 struct http_hop;
 /* DETAIL is NULL if the text of the reason says everything. The facts are kept until
@@ -55,6 +56,7 @@ struct http_request {
 	void *talk_arg;
 	CURLSH *shared;        /* cookies, which the whole check shares; NULL: they are not kept */
 	bool keeps_connection; /* `shared` has connections, too: an open one is used, and stays open */
+	bool closes;           /* the request has "Connection: close" */
 };
 
 /* Embedded in the state of a check. All pointers of the request are borrowed until
@@ -82,7 +84,8 @@ struct http_hop {
 	bool usual;
 	bool went_well; /* the transfer was successful */
 	struct curl_slist *headers, *pins, *connect_to;
-	struct timer long_wait; /* for https only */
+	struct curl_slist *lent_cookies; /* see http_jar.c */
+	struct timer long_wait;          /* for https only */
 	int64_t began_at_us, transfer_at_us;
 	int64_t lost_before_us; /* the check's `lost_us` at the start */
 	int64_t tls_unread_us; /* how long the server's last part of the handshake waited for the probe */
@@ -131,6 +134,7 @@ struct http_hop {
 	int64_t bytes;                  /* size of the body as received; UNSET: there is none */
 	char *location;                 /* the header as received; NULL: there is none */
 	const char *http_version;       /* static; NULL: there was no HTTP response */
+	bool http2_rejected;            /* see http_strict_rejects_http2() */
 };
 
 /* HOP must be zeroed. DONE is called before this function returns if no request is possible, for
@@ -152,8 +156,17 @@ bool http_header_is_harmless(const char *name);
 
 /* Whether the request needs no options of its own. */
 bool http_request_is_usual(const struct http_hop *hop);
-/* Gives the request to libcurl. Returns 0, or -1 if a header or token has a line break. */
+/* Gives the request to libcurl. Returns 0, or -1 after ending the hop. */
 MUST_CHECK int http_request_prepare(struct http_hop *hop);
+
+/* ---- http_jar.c */
+
+/* Sets the cookies of a request whose URL and login take OTHER_BYTES. Returns the bytes that libcurl got besides the cookies in
+ * its store, or -1 if those of the site exceed HTTP_COOKIE_BYTES_MAX. */
+long http_jar_prepare(struct http_hop *hop, size_t other_bytes);
+/* To be called with each status line of N bytes, and at the end of the hop. */
+void http_jar_see_status(struct http_hop *hop, const char *line, size_t n);
+void http_jar_restore(struct http_hop *hop);
 
 /* ---- http_coding.c */
 
@@ -185,6 +198,8 @@ bool http_ending_is_reached(const struct http_hop *hop);
 
 /* ---- http_strict.c */
 
+/* Whether the transfer of a page ended with CODE because libcurl may have rejected the headers of a response by HTTP/2. */
+bool http_strict_rejects_http2(const struct http_hop *hop, CURLcode code);
 /* If libcurl has rejected the response, writes the cause and the remedy to OUT. Returns whether it did. */
 bool http_strict_explain(
 	const struct http_hop *hop, enum reason reason, CURLcode code, char *out, size_t room);

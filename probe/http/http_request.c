@@ -2,11 +2,10 @@
 /* Prepares a request: method, headers, login and version of HTTP. */
 #include "probe/http/http_hop.h"
 
-#include "probe/http/http_cookies.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
-#include "proto/base/url.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -56,35 +55,6 @@ static bool asks_for_compression(const struct http_hop *hop)
 	       !pairs_have_header(headers_of(hop), "Accept-Encoding");
 }
 
-/* libcurl chooses cookies by the header Host, if there is one. */
-static const char *cookie_host(const struct http_hop *hop)
-{
-	const struct pairs *own = headers_of(hop);
-	for (size_t i = 0; i < own->n && !hop->request.other_origin; i++)
-		if (strcasecmp(own->item[i].name, "Host") == 0 && own->item[i].value != NULL)
-			return own->item[i].value;
-	return hop->request.url;
-}
-
-/* libcurl would send a header Cookie as a second line beside the cookies that it keeps, which servers misread. So it gets
- * STATED as an addition to its own line. It is never stored with the site's cookies, which go to more origins than credentials. */
-static void add_cookies(struct http_hop *hop, const char *stated)
-{
-	char host[URL_HOST_SIZE];
-	const struct cookie_request request = {
-		host, url_split(hop->request.url).path.at, hop->https};
-	struct curl_slist *jar = NULL;
-	url_host(cookie_host(hop), host);
-	curl_easy_getinfo(hop->easy, CURLINFO_COOKIELIST, &jar);
-	char *rest = http_cookies_not_replaced(stated, jar, &request);
-	if (rest[0] != '\0')
-		curl_easy_setopt(hop->easy, CURLOPT_COOKIE, rest);
-	if (rest[0] != '\0' && strcmp(rest, stated) != 0) /* redaction knows only the whole value */
-		check_hide(hop->check, rest);
-	mem_free_secret(rest);
-	curl_slist_free_all(jar);
-}
-
 static int set_headers(struct http_hop *hop)
 {
 	const struct pairs *own = headers_of(hop);
@@ -99,11 +69,13 @@ static int set_headers(struct http_hop *hop)
 			continue;
 		if (!hop->request.own_headers && !http_header_is_harmless(h->name))
 			continue;
-		if (hop->request.shared != NULL && strcasecmp(h->name, "Cookie") == 0)
-			add_cookies(hop, h->value);
-		else
+		if (hop->request.closes && strcasecmp(h->name, "Connection") == 0)
+			continue;
+		if (hop->request.shared == NULL || strcasecmp(h->name, "Cookie") != 0)
 			header_add(hop, h->name, h->value);
 	}
+	if (hop->request.closes)
+		header_add(hop, "Connection", "close");
 	if (!pairs_have_header(own, "User-Agent"))
 		header_add(hop, "User-Agent", HTTP_USER_AGENT);
 	if (!pairs_have_header(own, "Cache-Control"))
@@ -173,19 +145,21 @@ static size_t length_of(const char *text)
 	return text != NULL ? strlen(text) : 0;
 }
 
-/* libcurl 7.88 and 8.5 stop sending a request without a body if the rest of its head does not fit into the upload buffer.
- * Each TLS transfer has such a buffer, so it is no larger than needed. */
-static void set_upload_buffer(struct http_hop *hop)
+/* The most that the URL and the login take in a request. A digest login repeats the URL, and Base64 enlarges the others. */
+static size_t url_and_login_bytes(const struct http_hop *hop)
 {
 	const struct auth *auth = &hop->check->monitor->request->auth;
-	/* A digest login repeats the URL, and Base64 enlarges the others. */
-	size_t n = HEAD_BYTES_MORE + 2 * (strlen(hop->request.url) + length_of(auth->user) +
-						 length_of(auth->password.value));
+	return 2 *
+	       (strlen(hop->request.url) + length_of(auth->user) + length_of(auth->password.value));
+}
+
+/* libcurl 7.88 and 8.5 stop sending a request without a body if the rest of its head does not fit into the upload buffer.
+ * Each TLS transfer has such a buffer, so it is no larger than needed. */
+static void set_upload_buffer(struct http_hop *hop, size_t cookie_bytes)
+{
+	size_t n = HEAD_BYTES_MORE + url_and_login_bytes(hop) + cookie_bytes;
 	for (const struct curl_slist *header = hop->headers; header != NULL; header = header->next)
 		n += strlen(header->data) + strlen("\r\n");
-	for (size_t i = 0; i < headers_of(hop)->n; i++)
-		if (strcasecmp(headers_of(hop)->item[i].name, "Cookie") == 0)
-			n += length_of(headers_of(hop)->item[i].value);
 	n = n < UPLOAD_BUFFER_MIN   ? UPLOAD_BUFFER_MIN
 	    : n > UPLOAD_BUFFER_MAX ? UPLOAD_BUFFER_MAX
 				    : n;
@@ -199,23 +173,40 @@ bool http_request_is_usual(const struct http_hop *hop)
 	       headers_of(hop)->n == 0 && r->auth.user == NULL && r->auth.token.value == NULL &&
 	       !r->compression && hop->check->monitor->type != CHECK_JOURNEY &&
 	       hop->proxy == NULL && r->connect_to == NULL && r->source == NULL &&
-	       !hop->check->traced;
+	       !hop->check->traced && !hop->request.closes;
+}
+
+static int refuse_cookies(struct http_hop *hop)
+{
+	char detail[RESULT_DETAIL_MAX_BYTES];
+	snprintf(detail, sizeof(detail),
+		"the cookies for %.100s have more than the limit of %d bytes", hop->host,
+		HTTP_COOKIE_BYTES_MAX);
+	http_hop_finish(hop, REASON_HTTP_TOO_LARGE, detail);
+	return -1;
 }
 
 int http_request_prepare(struct http_hop *hop)
 {
+	long cookie_bytes = 0;
 	set_version(hop);
 	hop->unfolds = asks_for_compression(hop) || http_body_reads(&hop->body);
 	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, &usual);
-	if (hop->request.shared != NULL)
+	if (hop->request.shared != NULL) {
 		curl_handle_use_cookies(hop->handle, hop->request.shared);
+		if ((cookie_bytes = http_jar_prepare(hop, url_and_login_bytes(hop))) == -1)
+			return refuse_cookies(hop);
+	}
 	if (hop->usual) {
-		set_upload_buffer(hop);
+		set_upload_buffer(hop, 0);
 		return 0;
 	}
 	set_method(hop);
-	if (set_headers(hop) != 0 || set_auth(hop) != 0)
+	if (set_headers(hop) != 0 || set_auth(hop) != 0) {
+		http_hop_finish(
+			hop, REASON_INTERNAL_ERROR, "a header has a line break or a bad name");
 		return -1;
+	}
 	if (hop->request.talk != NULL)
 		http_upgrade_prepare(hop);
 	if (hop->request.keeps_connection) {
@@ -223,6 +214,6 @@ int http_request_prepare(struct http_hop *hop)
 		curl_easy_setopt(hop->easy, CURLOPT_FORBID_REUSE, 0L);
 	}
 	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, hop->headers);
-	set_upload_buffer(hop);
+	set_upload_buffer(hop, (size_t)cookie_bytes);
 	return 0;
 }

@@ -2,8 +2,7 @@
 /*
  * Explains responses that libcurl rejects although a browser may show them. libcurl has no options to accept them.
  *
- * A failed request by HTTP/2 is not repeated with HTTP/1.1. libcurl does not say which rule was broken, and browsers reject
- * many such responses too, without trying HTTP/1.1. A repetition would hide those outages.
+ * http_fallback.c repeats some of the requests that fail by HTTP/2.
  */
 #include "probe/http/http_hop.h"
 
@@ -27,16 +26,20 @@ static bool http2_has_failed(const struct http_hop *hop, CURLcode code)
 	       (code == CURLE_GOT_NOTHING && alpn != NULL && strcmp(alpn, "h2") == 0);
 }
 
-static void explain_http2(const struct http_hop *hop, char *out, size_t room)
+/* Other errors of a stream, such as INTERNAL_ERROR, come from the server. */
+bool http_strict_rejects_http2(const struct http_hop *hop, CURLcode code)
 {
-	/* Other errors of a stream, such as INTERNAL_ERROR, come from the server. */
-	bool by_server =
-		strstr(hop->error, "(err") != NULL && strstr(hop->error, "PROTOCOL") == NULL;
+	return is_of_page(hop) && http2_has_failed(hop, code) && !hop->headers_ended &&
+	       (strstr(hop->error, "(err") == NULL || strstr(hop->error, "PROTOCOL") != NULL);
+}
+
+static void explain_http2(const struct http_hop *hop, CURLcode code, char *out, size_t room)
+{
 	snprintf(out, room,
 		"no valid response over HTTP/2%s; request.http_version: 1.1 avoids HTTP/2%s%s",
-		hop->headers_ended || by_server
-			? ""
-			: ", which forbids headers such as Keep-Alive and Upgrade",
+		http_strict_rejects_http2(hop, code)
+			? ", which forbids headers such as Keep-Alive and Upgrade"
+			: "",
 		hop->error[0] != '\0' ? "; libcurl: " : "", hop->error);
 }
 
@@ -72,7 +75,7 @@ bool http_strict_explain(
 			"invalid HTTP: %.150s; if browsers show the page, use a monitor of type browser",
 			cause_of(hop, code));
 	else if (http2_has_failed(hop, code))
-		explain_http2(hop, out, room);
+		explain_http2(hop, code, out, room);
 	else
 		return false;
 	return true;

@@ -35,22 +35,6 @@ static uint64_t hash_of_cookies(CURL *easy)
 	return sum;
 }
 
-size_t http_trail_cookie_bytes(CURL *easy)
-{
-	struct curl_slist *cookies = NULL;
-	size_t sum = 0;
-	if (easy == NULL || curl_easy_getinfo(easy, CURLINFO_COOKIELIST, &cookies) != CURLE_OK)
-		return 0;
-	for (const struct curl_slist *c = cookies; c != NULL; c = c->next) {
-		const char *name = c->data, *tab;
-		for (int i = 0; i < 5 && (tab = strchr(name, '\t')) != NULL; i++)
-			name = tab + 1;
-		sum += strlen(name) + strlen("; "); /* a tab stands for the "=" */
-	}
-	curl_slist_free_all(cookies);
-	return sum;
-}
-
 static bool is_same(const struct http_step *a, const struct http_step *b)
 {
 	return a->url == b->url && a->cookies == b->cookies && a->method == b->method &&

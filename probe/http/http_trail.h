@@ -29,7 +29,5 @@ struct http_trail {
  * none. Returns whether the same request was made before. */
 bool http_trail_add(
 	struct http_trail *trail, const char *url, int method, bool with_body, CURL *easy);
-/* The size of a Cookie header with all cookies that EASY has. */
-size_t http_trail_cookie_bytes(CURL *easy);
 
 #endif

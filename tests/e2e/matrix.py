@@ -12,6 +12,7 @@ from matrix_lab import GREETING, PATIENT_S, Json, World, bracketed
 
 LAG_TICK_S = 0.05  # the probe samples its delay at this interval
 BRIEF_S = 10  # the timeout of a check that must time out; it leaves the lookup enough time on a busy machine
+WORKS = ("ok", "http.forbidden_header")  # the reasons of a site that works
 
 
 class Other(NamedTuple):
@@ -90,7 +91,7 @@ class Matrix:
                 yield "the row has neither a reference nor a reason for its expectation"
             return
         works, message = row.reference(self, row)
-        if (works != (row.reason == "ok")) != bool(row.why):
+        if (works != (row.reason in WORKS)) != bool(row.why):
             yield (f"{row.reference.__name__} {'succeeds' if works else 'fails'} ({message.strip()[-200:]}), and the row expects {row.reason} "
                    f"{'with' if row.why else 'without'} a reason to differ")
 
@@ -106,7 +107,7 @@ class Matrix:
                 results["browser"], = self._check(row, ["browser"])
         for name, result in results.items():
             outcome = row.outcome(name)
-            if (outcome.reason == "ok") != (row.reason == "ok") and not outcome.why:
+            if (outcome.reason in WORKS) != (row.reason in WORKS) and not outcome.why:
                 yield f"{name} differs from the row without a reason"
             if result["reason"] != outcome.reason:
                 yield f"{name}: expected {outcome.reason}, found {result['reason']}: {result.get('detail', '')[:200]}"

@@ -27,7 +27,7 @@ from typing import Any, TypeVar
 
 import pki
 from browser_socket import BrowserSocket
-from lab import BUILD, PEERS, Child, Failure, Lab, check, wait_for, write
+from lab import BUILD, PEERS, ROOT, Child, Failure, Lab, check, wait_for, write
 from matrix_dns import Fault, TcpServer, serve, serve_resolver
 from matrix_paths import Rule, start_paths
 from peers import Network, Nginx, Squid, port_open, run
@@ -133,6 +133,7 @@ class World:
         self.good = self.certificate([f"*.{ZONE}", ALIVE, ALIVE6])
         self.host = f"shop.{ZONE}"
         self._sites = [(self.addresses[:], rules, "", self.good, True)]
+        self._has_apache = False
         self._scripts: dict[str, Callable[[socket.socket], None]] = {}
 
     # ---- before start()
@@ -173,6 +174,11 @@ class World:
         self._scripts[address] = respond
         self.streams.append(f"server {{ listen {address}:443 ssl; {self._tls(self.good, '')} proxy_pass {address}:80; }}\n")
         return self.name(label, address)
+
+    def apache(self) -> str:
+        """The rules of a site that passes /apache/ to Apache, which has Debian's settings for HTTP/2. The test needs "apache"."""
+        self._has_apache = True
+        return "location /apache/ { proxy_pass http://127.0.0.1:8002/; }"
 
     def start(self, browser: bool = False) -> "World":
         self._start_network()
@@ -258,9 +264,21 @@ class World:
                              f"server {{ {listen('853 ssl')} {crypto} proxy_pass {ALIVE}:53; }}\n"]
         for address, respond in self._scripts.items():
             self._serve_script(address, respond)
+        if self._has_apache:
+            self._start_apache()
         self.nginx = Nginx(self.lab, "nginx", self.servers, streams=self.streams).start((ALIVE, 80))
         for monitor in ({"grpc": f"{self.host}:50051"}, {"ntp": self.host}):
             wait_for(lambda: self.check([{**monitor, "timeout": "5s"}])[0]["reason"] == "ok", f"the server of {monitor}", asserts=False)
+
+    def _start_apache(self) -> None:
+        folder, root = os.path.join(ROOT, "build/peers-apache"), tempfile.TemporaryDirectory()
+        self.lab.closers.append(root.cleanup)
+        os.chmod(root.name, 0o755)  # Apache does not serve as root
+        os.chmod(write(os.path.join(root.name, "index.html"), f"<!doctype html><p>{GREETING}</p>"), 0o644)
+        modules = "".join(f"LoadModule {name}_module {folder}/root/usr/lib/apache2/modules/mod_{name}.so\n" for name in ("mpm_event", "authz_core", "http2"))
+        conf = self.temporary(f"{modules}ServerName localhost\nUser nobody\nGroup nogroup\nPidFile apache.pid\nErrorLog log/apache-error.log\n"
+                              f"DefaultRuntimeDir .\nListen 127.0.0.1:8002\nDocumentRoot {root.name}\nProtocols h2 h2c http/1.1\n")
+        self._run("apache", [f"{folder}/bin/apache2", "-DFOREGROUND", "-d", self.lab.dir, "-f", conf], 8002)
 
     def _start_proxy(self) -> None:
         """squid serves everybody, except for names that begin with "denied", and needs a password for those that begin with "private"."""

@@ -315,6 +315,31 @@ def redirects(w: World) -> Iterator[Row]:
     yield mock.row("a redirect whose body is not the announced gzip", redirect("/", b"Content-Encoding: gzip", body=b"moved to the shop"))
 
 
+def strict_transport(w: World) -> Iterator[Row]:
+    """Sites behind a load balancer, which redirect to http. Their port 80 has no pages, so only HSTS makes them work."""
+    def row(condition: str, label: str, header: str, to: str = "$host", reason: str = "ok", **more: Any) -> Row:
+        site = w.site(label, f"""if ($scheme = http) {{ return 403; }}
+            location = /docs {{ add_header Strict-Transport-Security "{header}"; return 301 http://{to}/; }}
+            location = /revoke {{ add_header Strict-Transport-Security max-age=600; return 302 /docs; }}""",
+                      certificate=w.certificate([f"{label}.{ZONE}", f"*.{label}.{ZONE}"]))
+        w.name(f"www.{label}", w.addresses[-1])
+        w.name(f"private.{label}", FORBIDDEN)
+        others = {"redirect": Other(downgrade, "this type checks the redirects themselves")}
+        return Row(f"HSTS: {condition}", PAGE | TLS, site, more.pop("reference", chromium), reason, more.pop("path", "/docs"), others=others,
+                   without="browser" if reason != "ok" else "", **more)
+
+    downgrade = "http.redirect_downgrade"
+    yield row("a redirect to http", "hsts", "max-age=600", browser=True)
+    yield row("a redirect to port 80", "hsts-port", "max-age=600", "$host:80")
+    yield row("a redirect to a subdomain that is included", "hsts-all", "max-age=600; includeSubDomains", "www.$host")
+    yield row("a redirect to a subdomain that is not included", "hsts-one", "max-age=600", "www.$host", downgrade)
+    yield row("max-age=0 revokes it", "hsts-zero", "max-age=0", reason=downgrade, path="/revoke")
+    yield row("a redirect to a forbidden address", "hsts-private", "max-age=600; includeSubDomains", "private.$host", "dns.forbidden_address", reference=None,
+              why=POLICY)
+    yield row("the certificate is not verified", "hsts-unverified", "max-age=600", reason=downgrade, request={"verify": False}, reference=None,
+              why="RFC 6797, section 8.1 accepts the header only without errors of TLS")
+
+
 def responses(w: World) -> Iterator[Row]:
     def headers(condition: str, label: str, count: int, value: str) -> Row:
         return Row(condition, HTTP, w.site(label, KILOBYTE + "".join(f'add_header X-{i} "{value}" always;' for i in range(count))), curl)
@@ -329,6 +354,11 @@ def responses(w: World) -> Iterator[Row]:
     yield headers("a header of 40 kB", "long-header", 1, kilobytes(40))
     yield headers("headers of 120 kB", "long-headers", 30, kilobytes(4))
     yield headers("600 headers", "many-headers", 600, "x")
+    apache = w.site("apache", w.apache())
+    yield Row("Apache behind nginx, which passes Upgrade on in HTTP/2", PAGE | TLS, apache, chromium, "http.forbidden_header", "/apache/index.html",
+              evidence="the header Upgrade", others=in_browser("ok"))
+    yield Row("Transfer-Encoding in HTTP/2", PAGE | TLS, w.site("framed", "add_header Transfer-Encoding identity;"), chromium, "http.protocol",
+              others=in_browser("browser.page"))
     yield Row("the server requires User-Agent", HTTP, w.site("agent", 'if ($http_user_agent = "") { return 403; }'), curl)
     yield Row("the server requires Accept", PAGE, w.site("accept", 'if ($http_accept = "") { return 406; }'), curl)
     yield Row("the server rejects a default port in Host", PAGE, w.site("port", 'if ($http_host ~ :) { return 400; }'), curl)
@@ -390,4 +420,5 @@ def all_rows(world: World) -> list[Row]:
         return [row._replace(about=row.about | option) for row in rows]
 
     return [*paths(world), *addresses(world), *names(world), *handshakes(world), *certificates(world),
-            *about(FOLLOW | SEARCH, redirects(world)), *about(SEARCH, responses(world)), *proxies(world)]
+            *about(FOLLOW | SEARCH, redirects(world)), *about(FOLLOW | SEARCH, strict_transport(world)),
+            *about(SEARCH, responses(world)), *proxies(world)]

@@ -24,7 +24,7 @@ def types_accepting(option):
     return set(re.search(rf"^\| `{re.escape(option)}` .*?\*Only for (.*?)\.\*", reference, re.M)[1].split(", "))
 
 
-@needs(*NEEDS, "chromium", seconds=70, limit=1800)
+@needs(*NEEDS, "chromium", "apache", seconds=70, limit=1800)
 def test_matrix(lab):
     """Each condition of a target gives every check type the verdict of a reference program. ROWS=REGEX selects conditions."""
     world = World(lab)

@@ -4,16 +4,19 @@ import gzip
 import socket
 from typing import NamedTuple
 
+import pki
 from browser import Browser
-from lab import Failure, check, read, write
+from lab import Failure, check, equal, read, wait_for, write
 from matrix_columns import COLUMNS, NAME
-from matrix_lab import NEEDS, ZONE, World, require_none
+from matrix_lab import GREETING, NEEDS, ZONE, World, require_none
 from needs import needs
+from peers import Receiver
 
 WORD = "営業中"
 PAGE = f"<!doctype html><meta charset=utf-8><p>{WORD}</p>".encode()
 BROWSER = "use a monitor of type browser"
 HTTP_1 = "request.http_version: 1.1"
+FORBIDDEN, BROKEN = "http.forbidden_header", "http.protocol http.no_response"
 
 
 class Case(NamedTuple):
@@ -42,8 +45,12 @@ def late_meta(offset):
 
 CASES = [
     Case("an ordinary page", response()),
-    Case("Keep-Alive in HTTP/2", rules="add_header Keep-Alive timeout=5;", reason="http.protocol http.no_response", names=("Keep-Alive", HTTP_1)),
-    Case("Upgrade in HTTP/2", rules="add_header Upgrade h2,h2c;", reason="http.protocol http.no_response", names=("Upgrade", HTTP_1)),
+    *(Case(f"{name}: {value} in HTTP/2", rules=f"add_header {name} {value};", reason=FORBIDDEN, names=(f"the header {name},", HTTP_1))
+      for name, value in (("Upgrade", "h2,h2c"), ("Keep-Alive", "timeout=5"), ("Connection", "keep-alive"), ("Connection", "close"),
+                          ("Proxy-Connection", "keep-alive"), ("TE", "gzip"))),
+    # HTTP/1.1 works here, and has a header Keep-Alive unless the client says that it will close.
+    Case("Transfer-Encoding in HTTP/2", rules="keepalive_timeout 60 60; set $coding ''; if ($http2) { set $coding chunked; } add_header Transfer-Encoding $coding;",
+         reason=BROKEN, names=(HTTP_1,), shown=False),
     Case("a redirect whose chunks never end", moved(b"Transfer-Encoding: chunked", body=b"5\r\nmoved\r\n", length=False)),
     Case("a redirect whose body stalls", moved(body=b"mo", length=100)),
     Case("a redirect without a length", moved(body=b"", length=False)),
@@ -127,6 +134,50 @@ def test_tolerance(lab):
     results = world.check([monitor for url in urls for monitor in monitors(url)])
     require_none([f"{case.condition}: {problem}" for i, case in enumerate(CASES)
                   for problem in problems(world, browser, case, urls[i], results[3 * i:3 * i + 3])])
+
+
+@needs(*NEEDS, "apache", seconds=10)
+def test_tolerance_limits(lab):
+    """The limits of what a check accepts as a browser does: repeating a request with HTTP/1.1, and HSTS in later steps."""
+    world = World(lab)
+    rules = world.apache() + "location = /form { add_header Upgrade h2; if ($request_method != POST) { return 403; } return 200; }"
+    page, ending = (f"https://{site}/apache/index.html" for site in (
+        world.site("apache", rules), world.site("ending", rules, certificate=world.certificate(start=-300 * pki.DAY, end=10 * pki.DAY))))
+    strict = world.site("strict", """add_header Strict-Transport-Security max-age=600; if ($scheme = http) { return 301 https://$host/; }
+        location = /form { set $got $request_method$http_x_key; if ($got != POST7) { return 403; } return 200 sent; }
+        location = /balanced { return 307 http://$host/form; }
+        location = /action { return 200 "action=http://$host/form;"; }""")
+    world.start()
+    key, post = {"headers": {"X-Key": "7"}}, {"name": "send", "method": "POST", "expect": {"body_contains": "sent"}}
+    cases = [
+        ({"http": page, "request": {"method": "HEAD"}}, FORBIDDEN),
+        ({"http": page, "request": {"proxy": "squid"}}, FORBIDDEN),
+        ({"http": page, "request": {"addresses": "all"}}, FORBIDDEN),
+        ({"http": page, "request": {"method": "POST"}}, BROKEN),
+        ({"http": page, "request": {"http_version": "2"}}, BROKEN),
+        ({"http": page, "expect": {"http_version": "2"}}, BROKEN),
+        ({"http": page + ".missing"}, "http.status"),
+        ({"http": page, "expect": {"body_contains": "sold out"}}, "content.missing"),
+        ({"http": ending}, "tls.expires_soon"),
+        ({"journey": page, "steps": [{"name": "page"}, {"name": "send", "url": "/form", "method": "POST"}]}, FORBIDDEN),
+        ({"http": f"https://{strict}/balanced", "request": {"method": "POST", **key}, "expect": {"follow": True}}, "ok"),
+        ({"journey": f"http://{strict}/", "request": key, "steps": [{"name": "page"}, {**post, "url": "/form"}]}, "ok"),
+        ({"journey": f"https://{strict}/action", "request": key,
+          "steps": [{"name": "page", "save": [{"name": "action", "regex": "action=(.*);"}]}, {**post, "url": "{{action}}"}]}, "ok"),
+        ({"journey": f"https://{strict}/", "steps": [{"name": "page"}, {"name": "plain", "url": f"http://{strict}/", "expect": {"follow": 0, "status": 301}}]}, "ok"),
+    ]
+    require_none([f"{monitor}: {result['reason']}: {result['detail']}" for (monitor, reasons), result in zip(cases, world.check([m for m, _ in cases]))
+                  if result["reason"] not in reasons.split()])
+
+    # The warning opens no alert, and those of other causes open as usual.
+    receiver = Receiver(lab)
+    c = lab.coordinator(channels=[receiver.channel]).start()
+    lab.trio(c, env=world.env, allow=world.conf["allow"])
+    working, *_ = (lab.monitor(c, name, "http", url, timeout="5s", interval="5s", expect={"body_contains": GREETING})
+                   for name, url in (("working", page), ("ending", ending), ("missing", page + ".missing")))
+    lab.wait_state(c, working, "degraded", 60)
+    wait_for(lambda: len(receiver.messages()) >= 2, "two notifications", 60)
+    equal(sorted((a["monitor"]["name"], a["kind"]) for a in c.alerts()), [("ending", "certificate"), ("missing", "down")], "the alerts")
 
 
 @needs(*NEEDS, "chromium", seconds=15)

@@ -26,6 +26,10 @@ static void try_request(
 	char *again = http_cookies_not_replaced(rest, jar, request);
 
 	ensure(is_subsequence(rest, stated) && strcmp(again, rest) == 0);
+	size_t n;
+	char *header = http_cookies_header(jar, request, 100, &n);
+	ensure(header == NULL || (strlen(header) <= 100 && (n == 0) == (header[0] == '\0')));
+	free(header);
 	free(again);
 	free(rest);
 }

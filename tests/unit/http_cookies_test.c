@@ -33,10 +33,36 @@ static void a_secure_cookie_replaces_only_where_it_is_sent(void **state UNUSED)
 	}
 }
 
+static void a_header_has_only_the_cookies_of_its_request(void **state UNUSED)
+{
+	static const char *const lines[] = {
+		"w.a.test\tFALSE\t/\tFALSE\t0\town\t1",
+		"#HttpOnly_.a.test\tTRUE\t/\tFALSE\t0\tempty\t",
+		"w.a.test\tFALSE\t/shop\tFALSE\t0\tdeep\ta=b",
+		"a.test\tFALSE\t/\tFALSE\t0\tparent\t1",
+		".b.test\tTRUE\t/\tFALSE\t0\tforeign\t1",
+		"w.a.test\tFALSE\t/sho\tFALSE\t0\tpath\t1",
+		"w.a.test\tFALSE\t/\tTRUE\t0\tsecure\t1",
+		"w.a.test\tFALSE\t/\tFALSE\t1\texpired\t1",
+	};
+	const struct cookie_request request = {"w.a.test", "/shop/cart", false};
+	struct curl_slist *jar = NULL;
+	size_t n;
+	for (size_t i = 0; i < ARRAY_LEN(lines); i++)
+		jar = curl_slist_append(jar, lines[i]);
+	char *header = http_cookies_header(jar, &request, 100, &n);
+	assert_string_equal(header, "deep=a=b; own=1; empty=");
+	assert_int_equal(n, 3);
+	assert_null(http_cookies_header(jar, &request, 20, &n));
+	free(header);
+	curl_slist_free_all(jar);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_secure_cookie_replaces_only_where_it_is_sent),
+		cmocka_unit_test(a_header_has_only_the_cookies_of_its_request),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -75,8 +75,14 @@ static int group_setup(void **state UNUSED)
 		" location /too-large { include %s/too-large.conf; return 200; }\n"
 		" location /line { add_header X-Line $k10$k10$k10$k10$k10$k10$k10$k10$k10$k10$k10; return 200; }\n"
 		" location /cookies { add_header Set-Cookie a=$k$k$k; add_header Set-Cookie b=$k$k$k;\n"
-		"   add_header Set-Cookie c=$k$k$k; return 302 /denied; }\n"
-		" location /denied { return 403; }\n"
+		"   add_header Set-Cookie c=$k$k$k; add_header Set-Cookie d=old; return 302 /change; }\n"
+		" location /change { set $all $cookie_a$cookie_b$cookie_c$cookie_d; set $want $k$k$k$k$k$k$k$k${k}old; if ($all != $want) { return 403; }\n"
+		"   add_header Set-Cookie 'a=; Max-Age=0'; add_header Set-Cookie d=new; return 302 /changed; }\n"
+		" location /changed { set $all $cookie_a$cookie_b$cookie_c$cookie_d; set $want $k$k$k$k$k${k}new; if ($all != $want) { return 403; } return 200; }\n"
+		" location /state { add_header Set-Cookie d=set; return 302 /stated?$k10; }\n"
+		" location /stated { if ($http_cookie !~ '^d=set(; own=1)?$') { return 403; } return 200 $http_cookie; }\n"
+		" location /hoard { add_header Set-Cookie n$args=$k$k$k; return 302 /hoard?${args}x; }\n"
+		" location /none { if ($http_cookie) { return 403; } return 200; }\n"
 		" location /gzip/ { gzip on; alias %s/; } }\n",
 		port, d, d, tls_port, d, d, d, d, d, d, d);
 	nginx_start(&nginx, servers, port);
@@ -151,7 +157,9 @@ static void urls_and_headers_have_the_same_limits_on_every_type(void **state UNU
 		{"/too-many", "http.too_large", "limit of 2000 headers"},
 		{"/too-large", "http.too_large", "limit of 262144 bytes"},
 		{"/line", "http.too_large", "limit of 100 KiB"},
-		{"/cookies", "http.status", "limit of 8190 bytes"},
+		{"/cookies", "ok", ""},
+		{"/none", "ok", ""}, /* a reused handle has no cookies of the check before */
+		{"/state", "ok", ""},
 	};
 	open_probe("");
 	for (size_t t = 0; t < ARRAY_LEN(types); t++) {
@@ -161,6 +169,11 @@ static void urls_and_headers_have_the_same_limits_on_every_type(void **state UNU
 		check(types[t].name, "/further", types[t].options, "http.too_many_redirects",
 			types[t].hops);
 	}
+	check("http", "/hoard", "expect: {follow: true}", "http.too_large", "limit of 49152 bytes");
+	check("http", "/state",
+		"expect: {follow: true, body_contains: own=1}\n"
+		"request: {cookies: true, headers: {Cookie: d=stated; own=1}}",
+		"ok", "");
 	check("journey", "/sign-on",
 		"steps: [{name: page}, {name: form, url: /submit, form: {a: b}}]", "ok", "");
 }
@@ -172,6 +185,7 @@ static void long_requests_are_sent_over_tls(void **state UNUSED)
 	https = true;
 	check("http", "/sign-on", "request: {verify: false}\nexpect: {follow: 1}", "ok", "");
 	check("http", "/long", "request: {verify: false}\nexpect: {follow: 1}", "ok", "");
+	check("http", "/cookies", "request: {verify: false}\nexpect: {follow: true}", "ok", "");
 	check("redirect", "/long", "request: {verify: false}", "ok", "");
 	check("journey", "/form.html",
 		"request: {verify: false}\nsteps: [{name: page, save: [{name: s, regex: 'state=(a+)'}]},\n"

@@ -37,7 +37,8 @@ static enum reason make(const char *common, const char *step)
 			mem_set(&s->headers.item[i].value, "a-secret");
 	journey_request_clear(&request);
 	detail[0] = '\0';
-	enum reason reason = journey_request_make(&request, &m, s, TARGET, &values, detail);
+	enum reason reason = journey_request_make(
+		&request, &m, s, TARGET, &(struct http_hsts){0}, &values, detail);
 	monitor_clear(&m);
 	json_decref(in);
 	return reason;
