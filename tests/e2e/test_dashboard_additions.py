@@ -43,6 +43,21 @@ def test_pasted_list_only_adds(lab: Lab) -> None:
     check(browser.run("return document.querySelector('section button.main').disabled"), "the button is enabled without a new row")
 
 
+@needs("browser", seconds=10)
+def test_new_monitors_show_their_warnings(lab: Lab) -> None:
+    """A list shows them in its preview, and the editor on the page of the new monitor."""
+    c, browser = start(lab)
+    visit(browser, "/new")
+    fill(browser, "A URL or host, or rows of a spreadsheet", "Name\tType\tTarget\na\ttls\t127.0.0.1:3306\nb\ttcp\t127.0.0.1:9\n")
+    browser.type("#what", ENTER)
+    browser.wait_text(".rows", "max_connect_errors")
+    original = c.api.must("POST", f"{V1}/monitors", {"name": "db", "tls": "127.0.0.1:3306"})
+    visit(browser, f"/new?from={original['id']}")
+    press(browser, "Create monitor")
+    browser.wait_run("the new monitor's page", "return location.pathname.startsWith('/monitors/')")
+    browser.wait_text("main", "max_connect_errors")
+
+
 @needs(check=True)
 def test_list_file_only_adds(lab: Lab) -> None:
     """`monitor add --list` names the rows whose monitors exist, leaves these unchanged, and creates the others."""

@@ -2,10 +2,11 @@
 // The editor of one monitor, new or stored, as a form or as YAML. What the form does not show stays as it is.
 import { Play } from 'lucide';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { Refused, get, send, unlessChanged } from '../api.js';
+import { Refused, get, inWords, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { same } from '../draft/merge.js';
+import { savedWarnings } from '../draft/saved.jsx';
 import { PATIENCE_MS } from '../forms/form.jsx';
 import { isObject, loadSchemas, writable } from '../forms/schemas.js';
 import { duration, has, moment, t } from '../i18n.js';
@@ -83,7 +84,10 @@ export const useNewDraft = (key, first) =>
     schema: 'monitor',
     parse,
     store: (monitor) => send('POST', '/monitors', named(monitor)),
-    saved: ({ id }) => go(`/monitors/${id}`),
+    saved({ id, warnings }) {
+      savedWarnings.value = inWords(warnings ?? []);
+      go(`/monitors/${id}`);
+    },
   });
 
 /** An option that turns a default off stays null, which a request may have too. @param {Schema} schema @param {Monitor} stored */

@@ -14,6 +14,7 @@ import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { valueAt } from './options.js';
+import { Warnings } from './yaml.jsx';
 /** @import { Refused } from '../api.js' */
 /** @import { Column, Item, ParsedList } from './list.js' */
 /** @import { Planned } from './yaml.jsx' */
@@ -105,6 +106,7 @@ export function List({ list }) {
                 <small>
                   <bdi>{details(list.items[i], list.columns)}</bdi>
                 </small>
+                <Warnings warnings={plan?.items[i]?.warnings} />
               </td>
               <td>
                 {mistake(i) ? (
