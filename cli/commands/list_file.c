@@ -9,10 +9,12 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 #include "quorate/limits.h"
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #define LIST_MAX_BYTES (32 << 20)
@@ -112,6 +114,64 @@ static void print_columns(struct cli *cli, const struct list_file *list, const j
 	free(ignored);
 }
 
+/* A new object with the targets of the monitors by their names, in the organization that OPTIONS or the key select. NULL after
+ * printing an error. */
+static json_t *stored_targets(struct cli *cli, const json_t *options)
+{
+	json_t *stored = cli_list(cli, 0, "GET /monitors"), *session = NULL, *monitor;
+	const char *organization = member_text(options, "organization");
+	size_t i;
+
+	if (!stored)
+		return NULL;
+	json_t *targets = json_object();
+
+	/* Early coordinators lack this operation; then all monitors count. */
+	if (!organization &&
+		client_request(cli_client(cli), "GET", "/api/v1/session", NULL, &session) == 200) {
+		organization =
+			json_string_value(json_array_get(value_at(session, "organizations"), 0));
+		organization = organization ? organization : "default";
+	}
+	json_array_foreach (value_at(stored, "items"), i, monitor)
+		if (!organization ||
+			text_same(value_text(monitor, "organization", "default"), organization))
+			json_object_set(targets, value_text(monitor, "name", ""),
+				value_at(monitor, "target"));
+	json_decref(session);
+	json_decref(stored);
+	return targets;
+}
+
+/* The coordinator stores ws:// as http://, and wss:// as https://. STORED may be NULL. */
+static bool is_stored_as(const char *target, const char *stored)
+{
+	if (url_scheme_is(target, "ws") || url_scheme_is(target, "wss"))
+		return url_is_http(stored) &&
+		       text_same(target + strlen("ws"), stored + strlen("http"));
+	return text_same(target, stored);
+}
+
+/* A row of which 0.4.0 made a monitor under another name keeps that name, so that it is not created again. */
+static int keep_former_names(struct cli *cli, const struct list_file *list, const json_t *options)
+{
+	json_t *targets = NULL, *item;
+	size_t i;
+
+	json_array_foreach (value_at(list->parsed, "items"), i, item) {
+		const char *former = member_text(item, "former_name");
+		json_t *monitor = value_at(item, "monitor");
+
+		if (former && !targets && !(targets = stored_targets(cli, options)))
+			return CLI_FAILED;
+		if (former && is_stored_as(member_text_or_empty(monitor, "target"),
+				      member_text(targets, former)))
+			json_object_set_new(monitor, "name", json_string(former));
+	}
+	json_decref(targets);
+	return CLI_OK;
+}
+
 int list_file_read(struct cli *cli, const char *path, const json_t *options, struct list_file *out)
 {
 	const json_t *item;
@@ -137,7 +197,7 @@ int list_file_read(struct cli *cli, const char *path, const json_t *options, str
 	json_array_foreach (value_at(out->parsed, "errors"), i, item)
 		cli_note(cli, "%s:%s: %s", out->name, value_text(item, "line", "?"),
 			value_text(item, "message", "?"));
-	return CLI_OK;
+	return keep_former_names(cli, out, options);
 }
 
 void list_file_print_row(

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* quorate monitor add: creates one monitor, or one for each URL or each row of a list. */
+/* quorate monitor add: creates one monitor, or one for each target or each row of a list. */
 #include "cli/client/client.h"
 #include "cli/commands/change.h"
 #include "cli/commands/first_verdict.h"
 #include "cli/commands/job_script.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
+#include "coordinator/lists/list.h"
+#include "proto/base/member.h"
 #include "proto/base/plural.h"
 #include "proto/base/terminal.h"
 #include "proto/base/text.h"
@@ -130,10 +132,11 @@ static int add_file(struct cli *cli, const struct args *args, json_t *options, j
 	return status;
 }
 
-static int add(struct cli *cli, const struct args *args, json_t *monitor, json_t *created)
+/* NAME is the operand, or NULL. */
+static int add(struct cli *cli, const struct args *args, const char *name, json_t *monitor,
+	json_t *created)
 {
-	const char *name = args->n_operands > 0 ? args->operand[0] : NULL,
-		   *option = args_value(args, "name");
+	const char *option = args_value(args, "name");
 
 	if (name && !option)
 		json_object_set_new(monitor, "name", json_string(name));
@@ -155,14 +158,6 @@ static bool has_only_urls(const struct args *args)
 	return args->n_operands > 0;
 }
 
-/* The same URL twice is NAME and target of one monitor, as in earlier releases. */
-static int count_urls(const struct args *args)
-{
-	return args->n_operands == 2 && text_same(args->operand[0], args->operand[1])
-		       ? 1
-		       : args->n_operands;
-}
-
 /* Whether ARGS, which have set OPTIONS, say something that only one monitor can have. */
 static bool describes_one(const struct args *args, const json_t *options)
 {
@@ -170,36 +165,84 @@ static bool describes_one(const struct args *args, const json_t *options)
 	       args_has(args, "external-id");
 }
 
-/* One monitor with OPTIONS for each URL, which is also its name. Nothing is sent unless all are
- * valid and within the quotas; one that the coordinator rejects does not stop the others. */
-static int add_urls(struct cli *cli, const struct args *args, json_t *options, json_t *created)
+/* The monitor with OPTIONS that the operand WORD describes. Otherwise NULL, and WHY is empty if WORD can be a name. */
+static json_t *monitor_of_operand(const char *word, json_t *options, char why[MESSAGE_SIZE])
 {
-	json_t *monitors, *monitor;
+	/* A full URL means what it meant in earlier releases: it is the name too, and redirects are not followed. */
+	json_t *monitor = url_is_http(word) ? json_pack("{s:s, s:s}", "name", word, "http", word)
+					    : list_read_target(word, why);
+
+	if (monitor && (url_is_http(word) || strchr(word, '.'))) {
+		change_merge(monitor, options);
+		list_follow_by_default(monitor);
+		return monitor;
+	}
+	json_decref(monitor);
+	return NULL;
+}
+
+/* Appends to TARGETS the monitors of the operands, which are [NAME] TARGET or several targets. Sets *NAME if there is one. */
+static int read_operands(struct cli *cli, const struct args *args, json_t *options, json_t *targets,
+	const char **name)
+{
+	bool has_target = monitor_flags_target(options) || args_has(args, "file");
+	/* The same word twice is the name and the target of one monitor, as in earlier releases. */
+	int n = args->n_operands == 2 && !has_target &&
+				text_same(args->operand[0], args->operand[1])
+			? 1
+			: args->n_operands;
+
+	for (int i = 0; i < n; i++) {
+		char why[MESSAGE_SIZE] = "";
+		json_t *monitor =
+			has_target ? NULL : monitor_of_operand(args->operand[i], options, why);
+
+		if (monitor)
+			json_array_append_new(targets, monitor);
+		else if (*why)
+			return cli_usage(cli, "%s", why);
+		else if (i == 0 && n <= 2)
+			*name = args->operand[0];
+		else
+			return cli_usage(cli,
+				"monitor add: too many arguments; accepted: a NAME and one target, or "
+				"several URLs or hosts with a dot");
+	}
+	if (json_array_size(targets) > 1 && describes_one(args, options))
+		return cli_usage(cli, "monitor add: too many arguments; accepted: one target with "
+				      "--name or --external-id");
+	return CLI_OK;
+}
+
+/* Nothing is sent unless all MONITORS are valid and within the quotas; one that the coordinator rejects does not stop the others. */
+static int add_several(struct cli *cli, json_t *monitors, json_t *created)
+{
+	const json_t *monitor;
 	int status = CLI_OK;
 	size_t i;
 
-	if (!has_only_urls(args) || describes_one(args, options))
-		return cli_usage(cli, "monitor add: too many arguments; accepted: one NAME, or "
-				      "several URLs without --name, --external-id and --file");
-	monitors = json_array();
-	for (int n = 0; n < count_urls(args) && status == CLI_OK; n++) {
-		monitor = json_deep_copy(options);
-		json_object_set_new(monitor, "name", json_string(args->operand[n]));
-		json_object_set_new(monitor, "http", json_string(args->operand[n]));
-		json_array_append_new(monitors, monitor);
-		if (monitor_flags_check(cli, args, monitor) == -1)
-			status = cli_usage(cli,
-				"URL %d is not valid with these options, so no monitor was created",
-				n + 1);
-	}
-	if (status == CLI_OK && (!cli_client(cli) || exceeds_quota(cli, monitors)))
-		status = CLI_FAILED;
-	if (status == CLI_OK)
-		json_array_foreach (monitors, i, monitor)
-			if (post(cli, monitor, NULL, created) != CLI_OK)
-				status = CLI_FAILED;
-	json_decref(monitors);
+	json_array_foreach (monitors, i, monitor)
+		if (monitor_flags_check(cli, cli->args, monitor) == -1)
+			return cli_usage(cli,
+				"target %zu is not valid with these options, so no monitor was created",
+				i + 1);
+	if (!cli_client(cli) || exceeds_quota(cli, monitors))
+		return CLI_FAILED;
+	json_array_foreach (monitors, i, monitor)
+		if (post(cli, monitor, NULL, created) != CLI_OK)
+			status = CLI_FAILED;
 	return status;
+}
+
+static bool has_column(const struct list_file *list, const char *field)
+{
+	const json_t *column;
+	size_t i;
+
+	json_array_foreach (value_at(list->parsed, "columns"), i, column)
+		if (text_same(member_text(column, "field"), field))
+			return true;
+	return false;
 }
 
 /* The monitor of ITEM with OPTIONS, or NULL after printing what is wrong with that line of LIST. */
@@ -208,7 +251,11 @@ static json_t *monitor_of_row(
 {
 	json_t *monitor = json_deep_copy(value_at(item, "monitor"));
 
+	/* The default depends on the options too, and a coordinator of 0.4.0 sets none. */
+	if (!has_column(list, "expect.follow"))
+		json_object_del(json_object_get(monitor, "expect"), "follow");
 	change_merge(monitor, options);
+	list_follow_by_default(monitor);
 	if (monitor_flags_check(cli, cli->args, monitor) == 0)
 		return monitor;
 	json_decref(monitor);
@@ -217,7 +264,7 @@ static json_t *monitor_of_row(
 	return NULL;
 }
 
-/* Like add_urls(), for the rows of LIST. */
+/* Like add_several(), for the rows of LIST. */
 static int add_rows(struct cli *cli, const struct list_file *list, json_t *options, json_t *created)
 {
 	json_t *items = value_at(list->parsed, "items"), *monitors = json_array(), *item;
@@ -265,15 +312,16 @@ static int add_list(struct cli *cli, const struct args *args, json_t *options, j
 }
 
 /* Scripts that name their monitors keep their output, and wait only briefly. */
-static int print_created(struct cli *cli, const struct args *args, json_t *created)
+static int print_created(
+	struct cli *cli, const struct args *args, size_t n_unnamed, json_t *created)
 {
-	if (cli->json && (count_urls(args) > 1 || args_has(args, "list"))) {
+	if (cli->json && (n_unnamed > 1 || args_has(args, "list"))) {
 		json_t *list = json_pack("{s:O}", "items", created);
 		cli_print_json(cli, list);
 		json_decref(list);
 	} else if (cli->json) {
 		cli_print_json(cli, json_array_get(created, 0));
-	} else if (has_only_urls(args) || isatty(fileno(terminal_raw(cli->out)))) {
+	} else if (n_unnamed > 0 || has_only_urls(args) || isatty(fileno(terminal_raw(cli->out)))) {
 		first_verdicts_print(cli, created);
 	} else {
 		first_verdicts_note(cli, created);
@@ -283,25 +331,35 @@ static int print_created(struct cli *cli, const struct args *args, json_t *creat
 
 static int command_monitor_add(struct cli *cli, const struct args *args)
 {
-	json_t *monitor = json_object(), *created = json_array();
-	int status = monitor_flags_read(cli, args, monitor);
+	json_t *options = json_object(), *targets = json_array(), *created = json_array();
+	int status = monitor_flags_read(cli, args, options);
+	const char *name = NULL;
 
 	if (status == CLI_OK && args_has(args, "list"))
-		status = add_list(cli, args, monitor, created);
-	else if (status == CLI_OK)
-		status = (args->n_operands > 1 ? add_urls : add)(cli, args, monitor, created);
-	if (json_array_size(created) > 0 && print_created(cli, args, created) != CLI_OK)
+		status = add_list(cli, args, options, created);
+	else if (status == CLI_OK &&
+		 (status = read_operands(cli, args, options, targets, &name)) == CLI_OK)
+		status = json_array_size(targets) > 1
+				 ? add_several(cli, targets, created)
+				 : add(cli, args, name,
+					   json_array_size(targets) ? json_array_get(targets, 0)
+								    : options,
+					   created);
+	if (json_array_size(created) > 0 &&
+		print_created(cli, args, name ? 0 : json_array_size(targets), created) != CLI_OK)
 		status = CLI_FAILED;
 	json_decref(created);
-	json_decref(monitor);
+	json_decref(targets);
+	json_decref(options);
 	return status;
 }
 
 // clang-format off
 const struct command monitor_add_commands[] = {
-	{"monitor", "add", "NAME|URL...", 0, ARGS_MAX, .options = monitor_add_options, .print_options = monitor_flags_print_help,
-		.run = command_monitor_add, .summary = "Create a monitor, or one for each URL or row of a list",
-		.details = "  quorate monitor add https://example.com/ https://shop.example.com/\n"
+	{"monitor", "add", "NAME|TARGET...", 0, ARGS_MAX, .options = monitor_add_options, .print_options = monitor_flags_print_help,
+		.run = command_monitor_add, .summary = "Create a monitor, or one for each target or row of a list",
+		.details = "  quorate monitor add example.com mail.example.com:25 192.0.2.1\n"
+			"  quorate monitor add https://example.com/ https://shop.example.com/\n"
 			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval 30s --contains 'Add to cart'\n"
 			"  quorate monitor add database --tcp db.example.com:5432 --closed\n"
 			"  quorate monitor add 'mail certificate' --tls mail.example.com:587 --starttls smtp\n"

@@ -326,8 +326,11 @@ int monitor_flags_check(struct cli *cli, const struct args *args, const json_t *
 		failed = 0;
 	for (size_t i = 0; failed && i < problems.n; i++) {
 		const char *path = problems.item[i].path;
-		if (strcmp(path, "target") != 0 ||
-			strcmp(said, "type") != 0) /* asks about one mistake only once */
+		if (strcmp(path, "target") == 0 && member_text(in, "type") &&
+			member_text(in, "target"))
+			cli_usage(cli, "%s", problems.item[i].message);
+		else if (strcmp(path, "target") != 0 ||
+			 strcmp(said, "type") != 0) /* asks about one mistake only once */
 			monitor_flags_print_problem(cli, args, path, problems.item[i].message);
 		said = path;
 	}

@@ -37,6 +37,7 @@ OBJECT(list_column) = {
 OBJECT(list_item) = {
 	{"line", "integer", NULL},
 	{"monitor", "any object", "The body for createMonitor, which validates it."},
+	{"former_name?", "text", "The name that version 0.4.0 gave this row. A monitor with that name and the same target was made from the row."},
 	{"ignored?", "[text]", "Unused cells without a heading, and durations without a unit."},
 	END};
 OBJECT(list_skipped) = {

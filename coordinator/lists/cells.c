@@ -49,6 +49,22 @@ bool cell_has_invisible(const char *text)
 	return is_invisible(c);
 }
 
+char *cell_narrowed(const char *text, size_t n)
+{
+	char *copy = mem_copy(text, n), *to = copy;
+
+	for (const char *at = copy; *at; to++) {
+		uint32_t c;
+		size_t length = utf8_decode(at, &c);
+		bool is_wide = c == 0xff0e || (c >= 0xff10 && c <= 0xff1a);
+
+		*to = (char)(is_wide ? c - 0xfee0 : (unsigned char)*at);
+		at += is_wide ? length : 1;
+	}
+	*to = '\0';
+	return copy;
+}
+
 /* A name is one line, so tabs and line breaks in quotes become spaces. */
 static char *unquoted(const char *text, size_t n)
 {

@@ -18,7 +18,7 @@ static const char *const expressions[FORM_COUNT] = {
 	[FORM_HOST_PORT] = "(?i)^(\\[[0-9a-f:]+\\]|[a-z0-9_.-]+):\\d{1,5}$",
 	[FORM_IP] = "(?i)^(\\d{1,3}\\.){3}\\d{1,3}$|^[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*$",
 	[FORM_HOST] = "(?i)^(?=[^/]*[a-z])([a-z0-9_-]+\\.)+[a-z0-9-]{2,}(/|$)",
-	[FORM_NUMBER] = "^\\d[\\d,]*(\\.\\d+)?$",
+	[FORM_NUMBER] = "^[\\d０-９][\\d０-９,]*([.．][\\d０-９]+)?$",
 	[FORM_TOTAL] = "(?i)^((grand |sub-?)?totals?|sum|count|summe|gesamt|合計|小計|総計|計|件数)"
 		"( (sites|rows|monitors|urls|hosts))?[ :：]*(\\d.*)?$",
 	[FORM_TRUE] = "(?i)^(true|yes|on|はい|有効|○)$",
@@ -34,6 +34,7 @@ static const char *const expressions[FORM_COUNT] = {
 	[HEADING_SITE] = "(?i)^(site|サイト)$",
 	[HEADING_NAME] = "(?i)^((monitor|site|display|friendly) )?name$|^(monitor|title|名前|名称|モニター名|サイト名)$",
 	[HEADING_CUSTOMER] = "(?i)^(customer|client|company|site|顧客名?|会社名?|サイト)$",
+	[HEADING_OF_NAMES] = "(?i)^(customer|client|company|site|service|server|label|description|(.*[ _-])?name|顧客|会社|サイト|サービス|.*名)$",
 	[HEADING_COUNTER] = "(?i)^(#|№|(.* )?id|n[or]\\.?|number|row|index|番号|項番)$",
 };
 /* clang-format on */

@@ -140,7 +140,7 @@ static bool is_counter(const struct sample *s, const struct header *h, size_t co
 	       forms_match(s->forms, FORM_NUMBER, row_text(&s->row[0], column));
 }
 
-/* Without a heading for the name, it is the first column that has no other purpose. "Service,URL" names services. */
+/* Without a heading for the name, only the first column without another purpose can have it. "Service,URL" names services. */
 static size_t find_name(const struct sample *s, const struct header *h)
 {
 	bool has_counter = false;
@@ -162,6 +162,27 @@ static size_t find_name(const struct sample *s, const struct header *h)
 			return i;
 	}
 	return NO_COLUMN;
+}
+
+/* Names differ from each other, and are no numbers. After the target, only the heading tells them from details such as a plan. */
+static bool has_names(const struct sample *s, const struct header *h, size_t column)
+{
+	const char *heading = row_text(&h->row, column);
+	/* Below such a heading, a repeated name is an error of its rows. */
+	bool may_repeat = forms_match(s->forms, HEADING_CUSTOMER, heading);
+
+	if (forms_match(s->forms, HEADING_NAME, heading))
+		return true;
+	for (size_t i = 0; i < s->n; i++) {
+		const char *text = row_text(&s->row[i], column);
+
+		if (forms_match(s->forms, FORM_NUMBER, text))
+			return false;
+		for (size_t k = 0; !may_repeat && *text && strcmp(text, heading) != 0 && k < i; k++)
+			if (strcmp(text, row_text(&s->row[k], column)) == 0)
+				return false;
+	}
+	return column < h->target || forms_match(s->forms, HEADING_OF_NAMES, heading);
 }
 
 /* ---- the header */
@@ -189,12 +210,15 @@ bool header_assign(const struct forms *f, struct header *h, char why[MESSAGE_SIZ
 	struct sample s = {.forms = f};
 	bool done;
 
-	h->target = h->name = h->type = h->port = NO_COLUMN;
+	h->target = h->name = h->former_name = h->type = h->port = NO_COLUMN;
 	h->option = mem_array(h->row.n, sizeof(*h->option));
 	take_sample(&s, &h->row);
 	done = assign_target(&s, h, why);
-	if (done)
-		h->name = find_name(&s, h);
+	if (done) {
+		size_t column = find_name(&s, h);
+
+		*(has_names(&s, h, column) ? &h->name : &h->former_name) = column;
+	}
 	done = done && assign_options(&s, h, why);
 	for (size_t i = 0; i < s.n; i++)
 		row_clear(&s.row[i]);

@@ -6,7 +6,6 @@
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/base/url.h"
 #include "proto/base/utf8.h"
 
 #include <stdio.h>
@@ -199,14 +198,6 @@ static void find_header(struct list_reader *r)
 
 /* ---- the second pass */
 
-static json_t *default_name(const char *target)
-{
-	const char *name = url_after_scheme(target);
-	size_t n = strlen(name);
-
-	return json_stringn(name, n - (n > 1 && name[n - 1] == '/'));
-}
-
 /* The cell of an option; "" if it says that the default applies. A single cell is the target. */
 static const char *option_text(const struct list_reader *r, const struct row *row, size_t column)
 {
@@ -246,6 +237,7 @@ static bool set_options(
 			option_set(r->forms, &h->option[i], row_text(row, i), monitor);
 			has_options = true;
 		}
+	list_follow_by_default(monitor);
 	if ((!has_options && !is_composed) || option_validate(monitor, &problems))
 		return true;
 	for (size_t i = 0; i < h->row.n; i++) {
@@ -274,7 +266,7 @@ static json_t *monitor_of(
 
 	if (reading->problem != ROW_VALID &&
 		(reading->problem != ROW_NO_TARGET || (!*type && !*port))) {
-		reading_say_problem(reading->problem, why);
+		reading_say_problem(reading, why);
 		return NULL;
 	}
 	char hidden[NAME_WHY_SIZE];
@@ -289,8 +281,8 @@ static json_t *monitor_of(
 
 	if (!monitor)
 		return NULL;
-	json_object_set_new(monitor, "name",
-		*name ? json_string(name) : default_name(member_text(monitor, "target")));
+	if (*name)
+		json_object_set_new(monitor, "name", json_string(name));
 	if (set_options(r, row, monitor, why))
 		return monitor;
 	json_decref(monitor);
@@ -330,14 +322,16 @@ static void add_row(struct list_reader *r, const struct row_reading *reading)
 {
 	char why[MESSAGE_SIZE];
 	json_t *monitor = monitor_of(r, reading, why), *lines;
+	const char *former = row_text(&reading->row, reading->former_name);
 
 	if (!monitor) {
 		json_array_append_new(r->rows, error_at(r->line, why));
 		return;
 	}
 	json_array_append_new(
-		r->rows, json_pack("{s:I, s:o, s:o*, s:o*}", "line", r->line, "monitor", monitor,
-				 "ignored", ignored_cells(r, reading), "guess",
+		r->rows, json_pack("{s:I, s:o, s:s*, s:o*, s:o*}", "line", r->line, "monitor",
+				 monitor, "former_name", *former ? former : NULL, "ignored",
+				 ignored_cells(r, reading), "guess",
 				 reading->is_guess ? json_true() : NULL));
 	r->has_columns |= reading->row.n > 1;
 	lines = lines_of(r, member_text(monitor, "name"));
@@ -384,7 +378,7 @@ static void collect_row(struct list_reader *r, json_t *row)
 
 	/* A line with separators is no single URL if other rows have columns. */
 	if (json_object_del(row, "guess") == 0 && r->has_columns)
-		reading_say_problem(ROW_SEPARATOR, why);
+		reading_say_problem(&(struct row_reading){.problem = ROW_SEPARATOR}, why);
 	else if (json_array_size(lines) > 1)
 		tr_format(why, sizeof(why),
 			"line %d has the name '%s' too; accepted: a different name in each row",

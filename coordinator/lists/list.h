@@ -14,6 +14,7 @@
 #include <stdbool.h>
 
 #define LIST_ROWS_MAX 20000 /* that are not empty */
+#define MESSAGE_SIZE  640
 
 struct list_reader;
 
@@ -39,5 +40,13 @@ json_t *list_reader_result(const struct list_reader *r);
  */
 json_t *list_parse(const char *bytes, size_t size_bytes, const struct list_name_rules *rules,
 	const char **why);
+
+/*
+ * Reads one typed target as a list reads that of a row. Returns a new monitor with a name, a type and a target. Otherwise it
+ * returns NULL and a message in WHY, which is empty if TEXT does not resemble a target.
+ */
+json_t *list_read_target(const char *text, char why[MESSAGE_SIZE]);
+/* Lets an http MONITOR follow redirects, unless it states `follow` or a 3xx status. Call it after all options are set. */
+void list_follow_by_default(json_t *monitor);
 
 #endif

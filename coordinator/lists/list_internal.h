@@ -3,12 +3,12 @@
 #ifndef QUORATE_LISTS_LIST_INTERNAL_H
 #define QUORATE_LISTS_LIST_INTERNAL_H
 
+#include "coordinator/lists/list.h"
 #include "proto/schema/schema.h"
 
 #include <stdint.h>
 
-#define NO_COLUMN    SIZE_MAX
-#define MESSAGE_SIZE 640
+#define NO_COLUMN SIZE_MAX
 
 /* ---- charset.c */
 
@@ -46,6 +46,8 @@ bool cell_may_continue(const struct cell *cell);
 /* The N bytes at TEXT without white space and invisible characters at their ends. The caller frees the result. */
 char *cell_trimmed(const char *text, size_t n);
 bool cell_has_invisible(const char *text);
+/* The N bytes at TEXT with ASCII in place of full-width digits, periods and colons. The caller frees the result. */
+char *cell_narrowed(const char *text, size_t n);
 
 /* ---- forms.c */
 
@@ -72,6 +74,7 @@ enum form {
 	/* Other headings. */
 	HEADING_NAME,
 	HEADING_CUSTOMER,
+	HEADING_OF_NAMES,
 	HEADING_COUNTER,
 	FORM_COUNT
 };
@@ -86,10 +89,12 @@ bool forms_match(const struct forms *f, enum form form, const char *text);
 bool target_is_valid(const struct forms *f, const char *text);
 /* The enum check_kind that a cell names, or -1. */
 int target_find_kind(const char *text);
-/* A new monitor with the type and the target that the cells TEXT, TYPE and PORT describe; the last two may be
+/* A new monitor, named after its target, that the cells TEXT, TYPE and PORT describe; the last two may be
  * empty. Returns NULL and a message in WHY if they describe none. */
 json_t *target_read(const struct forms *f, const char *text, const char *type, const char *port,
 	char why[MESSAGE_SIZE]);
+/* Returns whether TEXT is a URL with a typo in its scheme, and then a message in WHY. */
+bool target_is_mistyped(const char *text, char why[MESSAGE_SIZE]);
 void target_say_missing(char why[MESSAGE_SIZE]);
 
 /* ---- options.c */
@@ -121,7 +126,8 @@ bool option_validate(const json_t *monitor, struct problems *problems);
 struct header {
 	struct row row;                  /* `by` is 0 if the list has no header */
 	size_t target, name, type, port; /* columns, or NO_COLUMN */
-	struct column_option *option;    /* owned; one for each column */
+	size_t former_name;           /* the column that 0.4.0 took for the name, if it is none */
+	struct column_option *option; /* owned; one for each column */
 };
 
 /* Whether ROW has the heading of a target, and no target. */
@@ -142,13 +148,13 @@ enum row_problem { ROW_VALID, ROW_NO_TARGET, ROW_SEVERAL_TARGETS, ROW_SEPARATOR 
 struct row_reading {
 	struct row row; /* owned */
 	enum row_problem problem;
-	size_t target, name;
-	bool is_guess; /* the line has separators, and is taken for one URL */
+	size_t target, name, former_name; /* see struct header */
+	bool is_guess;                    /* the line has separators, and is taken for one URL */
 };
 
 /* The row that begins AT, in a list without a header. BY is the separator, or 0 if any may be. */
 struct row_reading reading_alone(const struct forms *f, const char *at, char by, bool is_only_line);
 struct row_reading reading_below(const struct forms *f, const char *at, const struct header *h);
-void reading_say_problem(enum row_problem problem, char why[MESSAGE_SIZE]);
+void reading_say_problem(const struct row_reading *reading, char why[MESSAGE_SIZE]);
 
 #endif

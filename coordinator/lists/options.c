@@ -228,7 +228,13 @@ void option_set(
 		*dot = '\0';
 		monitor = member_or_add(monitor, name, json_object);
 	}
-	json_object_set_new(monitor, name, value_of(f, o, text));
+	enum field_type type = o->field->type;
+	bool is_number = type == FIELD_INT || type == FIELD_NUMBER || type == FIELD_PERCENT ||
+			 type == FIELD_DURATION || type == FIELD_CUSTOM;
+	char *narrow = cell_narrowed(text, strlen(text));
+
+	json_object_set_new(monitor, name, value_of(f, o, is_number ? narrow : text));
+	free(narrow);
 }
 
 bool option_validate(const json_t *monitor, struct problems *problems)

@@ -13,7 +13,7 @@ static enum row_problem find_columns(const struct forms *f, struct row_reading *
 	const struct row *row = &r->row;
 	bool only_urls = row_has_url(row), several = false;
 
-	r->target = r->name = NO_COLUMN;
+	r->target = r->name = r->former_name = NO_COLUMN;
 	for (size_t i = 0; i < row->n && !several; i++) {
 		const char *text = row->cell[i].text;
 
@@ -27,7 +27,9 @@ static enum row_problem find_columns(const struct forms *f, struct row_reading *
 		return ROW_NO_TARGET;
 	if (row->by != '\t' && cell_may_continue(&row->cell[r->target]))
 		return ROW_SEPARATOR;
-	r->name = row_filled(row, 0, r->target);
+	size_t other = row_filled(row, 0, r->target);
+
+	*(forms_match(f, FORM_NUMBER, row_text(row, other)) ? &r->former_name : &r->name) = other;
 	return several ? ROW_SEVERAL_TARGETS : ROW_VALID;
 }
 
@@ -61,7 +63,8 @@ static struct row_reading *choose(const struct forms *f, struct row_reading *who
 
 struct row_reading reading_alone(const struct forms *f, const char *at, char by, bool is_only_line)
 {
-	struct row_reading all[] = {{.row = row_split(at, '\t'), .name = NO_COLUMN},
+	struct row_reading all[] = {
+		{.row = row_split(at, '\t'), .name = NO_COLUMN, .former_name = NO_COLUMN},
 		{.row = row_split(at, by ? by : ';')}, {.row = row_split(at, ',')}};
 	struct row_reading *ways[2] = {all}, *chosen;
 	size_t n = 0;
@@ -83,8 +86,10 @@ struct row_reading reading_alone(const struct forms *f, const char *at, char by,
 /* A single cell is a target, whichever column the header names. */
 struct row_reading reading_below(const struct forms *f, const char *at, const struct header *h)
 {
-	struct row_reading r = {
-		.row = row_split(at, h->row.by), .target = h->target, .name = h->name};
+	struct row_reading r = {.row = row_split(at, h->row.by),
+		.target = h->target,
+		.name = h->name,
+		.former_name = h->former_name};
 
 	if (r.row.n == 1)
 		r.problem = find_columns(f, &r);
@@ -95,13 +100,16 @@ struct row_reading reading_below(const struct forms *f, const char *at, const st
 	return r;
 }
 
-void reading_say_problem(enum row_problem problem, char why[MESSAGE_SIZE])
+void reading_say_problem(const struct row_reading *reading, char why[MESSAGE_SIZE])
 {
-	if (problem == ROW_SEVERAL_TARGETS)
+	for (size_t i = 0; reading->problem == ROW_NO_TARGET && i < reading->row.n; i++)
+		if (target_is_mistyped(row_text(&reading->row, i), why))
+			return;
+	if (reading->problem == ROW_SEVERAL_TARGETS)
 		tr_format(why, MESSAGE_SIZE,
 			"several URLs or hosts; accepted: one, or a header row such as 'Name,URL' "
 			"that selects the column");
-	else if (problem == ROW_SEPARATOR)
+	else if (reading->problem == ROW_SEPARATOR)
 		tr_format(why, MESSAGE_SIZE,
 			"a comma or semicolon may belong to the URL; accepted: the URL in double "
 			"quotes, tabs between the cells, or a header row with all columns");

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: MIT
-/* The type and the target of a row. The form of the target selects the type, unless a column states it. */
+/*
+ * Turns a typed target into a monitor, for the dashboard, lists and `quorate monitor add`. The form of the target selects the type,
+ * unless a column states it.
+ */
 #include "coordinator/lists/list_internal.h"
 
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/nearest.h"
 #include "proto/base/url.h"
-#include "quorate/check_kind.h"
+#include "proto/base/utf8.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +19,8 @@
 
 #define HTTP_PORT  80
 #define HTTPS_PORT 443
+
+#define QUOTED_MAX_BYTES 120
 
 int target_find_kind(const char *text)
 {
@@ -55,9 +63,37 @@ static int kind_by_form(const struct forms *f, const char *text)
 	return kind;
 }
 
+/* Full-width digits are converted only in the host and the port, because they mean something else in a path. */
+static char *narrowed(const char *text)
+{
+	struct url url = url_split(text);
+	char *host = cell_narrowed(url.host_port.at, url.host_port.n);
+	char *out = mem_printf("%.*s%s%s", (int)(url.host_port.at - text), text, host, url.path.at);
+
+	free(host);
+	return out;
+}
+
 bool target_is_valid(const struct forms *f, const char *text)
 {
-	return kind_by_form(f, text) != -1 && !option_is_path(text);
+	char *narrow = narrowed(text);
+	bool is_valid = kind_by_form(f, narrow) != -1 && !option_is_path(narrow);
+
+	free(narrow);
+	return is_valid;
+}
+
+bool target_is_mistyped(const char *text, char why[MESSAGE_SIZE])
+{
+	char *near = nearest_url(text);
+
+	if (!near)
+		return false;
+	tr_format(why, MESSAGE_SIZE, "'%.*s' is not a URL; did you mean '%.*s'?",
+		(int)utf8_whole(text, strnlen(text, QUOTED_MAX_BYTES)), text,
+		(int)utf8_whole(near, strnlen(near, QUOTED_MAX_BYTES)), near);
+	free(near);
+	return true;
 }
 
 /* A port makes a bare host a TCP check, unless it is a name with a port of the web. */
@@ -148,7 +184,10 @@ void target_say_missing(char why[MESSAGE_SIZE])
 /* The port of the cell TEXT, or else that of URL; 0 if neither has one. Returns -1 and WHY if it is invalid. */
 static int read_port(const char *text, const struct url *url, char why[MESSAGE_SIZE])
 {
-	struct url of_cell = {.port = {text, strlen(text)}};
+	size_t n = strcspn(text, ".");
+	/* A spreadsheet may write a whole number as 5432.0. */
+	bool is_whole = n > 0 && text[n] && !text[n + 1 + strspn(text + n + 1, "0")];
+	struct url of_cell = {.port = {text, is_whole ? n : strlen(text)}};
 	int own = url->port.at ? url_port(url, 0) : 0, port = *text ? url_port(&of_cell, 0) : own;
 
 	if (port == -1)
@@ -175,8 +214,10 @@ static char *by_form_alone(int kind, const char *text, const struct url *url)
 
 static json_t *monitor_of(int kind, char *take_target, bool tls)
 {
-	json_t *monitor =
-		json_pack("{s:s, s:s}", "type", check_kind_names[kind], "target", take_target);
+	const char *name = url_after_scheme(take_target);
+	size_t n = strlen(name);
+	json_t *monitor = json_pack("{s:s, s:s, s:s%}", "type", check_kind_names[kind], "target",
+		take_target, "name", name, n - (n > 1 && name[n - 1] == '/'));
 
 	if (tls && kind == CHECK_GRPC)
 		json_object_set_new(monitor, "request", json_pack("{s:b}", "tls", true));
@@ -194,8 +235,8 @@ static bool is_usable(const char *text, const struct url *url, int kind)
 	return url->host.n > 0 && !url->scheme.at && !url->user.at && !strchr(text, ' ');
 }
 
-json_t *target_read(const struct forms *f, const char *text, const char *type, const char *port,
-	char why[MESSAGE_SIZE])
+static json_t *read_narrow(const struct forms *f, const char *text, const char *type,
+	const char *port, char why[MESSAGE_SIZE])
 {
 	struct url url = url_split(text);
 	int by_form = kind_by_form(f, text), kind = target_find_kind(type), number;
@@ -209,6 +250,8 @@ json_t *target_read(const struct forms *f, const char *text, const char *type, c
 	}
 	if (by_form != -1 && !*type && !*port)
 		return monitor_of(by_form, by_form_alone(by_form, text, &url), tls);
+	if (by_form == -1 && target_is_mistyped(text, why))
+		return NULL;
 	if (*type && kind == -1) {
 		tr_format(why, MESSAGE_SIZE, "the type '%s' is unknown; accepted: %s", type,
 			CHECK_KIND_NAMES);
@@ -227,4 +270,54 @@ json_t *target_read(const struct forms *f, const char *text, const char *type, c
 	tr_format(why, MESSAGE_SIZE, "a monitor of type %s has no port; remove %d",
 		check_kind_names[kind], number);
 	return NULL;
+}
+
+json_t *target_read(const struct forms *f, const char *text, const char *type, const char *port,
+	char why[MESSAGE_SIZE])
+{
+	char *target = narrowed(text), *number = cell_narrowed(port, strlen(port));
+	json_t *monitor = read_narrow(f, target, type, number, why);
+
+	free(target);
+	free(number);
+	return monitor;
+}
+
+json_t *list_read_target(const char *text, char why[MESSAGE_SIZE])
+{
+	struct forms *f = forms_new();
+	json_t *monitor = NULL;
+
+	*why = '\0';
+	if (target_is_valid(f, text) || target_is_mistyped(text, why))
+		monitor = target_read(f, text, "", "", why);
+	forms_free(f);
+	return monitor;
+}
+
+/* An invalid STATUS has no redirect; the decoder reports it later. */
+static bool has_redirect(json_t *status)
+{
+	json_t *sample = json_pack("{s:s, s:s, s:{s:O}}", "name", "x", "http",
+		"https://example.com/", "expect", "status", status);
+	struct problems ignored = {0};
+	struct monitor m;
+	bool is_valid = monitor_decode(sample, SCHEMA_STRICT, "", &m, &ignored) == 0, found = false;
+
+	for (int code = 300; is_valid && code <= 399; code++)
+		found = found || status_set_has(&m.expect->status, code);
+	monitor_clear(&m);
+	json_decref(sample);
+	return found;
+}
+
+void list_follow_by_default(json_t *monitor)
+{
+	json_t *expect = json_object_get(monitor, "expect"),
+	       *status = json_object_get(expect, "status");
+
+	if (check_kind_find(member_text_or_empty(monitor, "type")) == CHECK_HTTP &&
+		!json_object_get(expect, "follow") && !(status && has_redirect(status)))
+		json_object_set_new(
+			member_or_add(monitor, "expect", json_object), "follow", json_true());
 }

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "proto/base/nearest.h"
 #include "proto/base/i18n.h"
+#include "proto/base/mem.h"
+#include "proto/base/url.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define NEAREST_MAX_BYTES 64
 
@@ -74,4 +78,18 @@ const char *nearest_hint(const char *near, char out[HINT_SIZE])
 	if (near != NULL)
 		tr_format(out, HINT_SIZE, ", did you mean '%.*s'?", NEAREST_MAX_BYTES, near);
 	return out;
+}
+
+char *nearest_url(const char *word)
+{
+	static const char *const schemes[] = {"http", "https"};
+	size_t n = strcspn(word, ":/"), marks = strspn(word + n, ":/");
+	char *scheme = mem_strndup(word, n);
+	const char *near = nearest_name(scheme, schemes, ARRAY_LEN(schemes));
+	/* With one mark, "httpd:80" is a host and its port. */
+	bool is_typo =
+		near && !url_is_http(word) && marks >= (strcasecmp(near, scheme) == 0 ? 1 : 2);
+
+	free(scheme);
+	return is_typo ? mem_printf("%s://%s", near, word + n + marks) : NULL;
 }

@@ -115,21 +115,11 @@ int aliases_scheme_kind(const char *target)
 /* "htps://host/", "https:/host", "//host/", "host/path": what WORD should be, or NULL. */
 static char *mend_url(const char *word)
 {
-	static const char *const schemes[] = {"http", "https"};
-	char scheme[SCHEME_SIZE];
-	const char *rest = url_after_scheme(word), *near;
+	const char *rest = word + strspn(word, "/");
+	char *near = nearest_url(word);
 
-	if (*scheme_of(word, scheme) != '\0') {
-		near = nearest_name(scheme, schemes, ARRAY_LEN(schemes));
-		return near != NULL && strcasecmp(near, scheme) != 0
-			       ? mem_printf("%s://%s", near, rest)
-			       : NULL;
-	}
-	near = strncasecmp(word, "https", 5) == 0 ? "https" : "http";
-	rest = word + strlen(near);
-	if (strncasecmp(word, near, strlen(near)) == 0 && (*rest == ':' || *rest == '/'))
-		return mem_printf("%s://%s", near, rest + strspn(rest, ":/"));
-	rest = word + strspn(word, "/");
+	if (near != NULL || url_has_scheme(word))
+		return near;
 	return strchr(rest, '/') != NULL ? mem_printf("https://%s", rest) : NULL;
 }
 

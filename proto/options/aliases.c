@@ -212,34 +212,35 @@ static bool has_only_urls(const struct aliases *h)
 	return true;
 }
 
-/* Several URLs stay operands. Otherwise [NAME] [TYPE] TARGET, where the target is an option and the name the one operand. */
+/* [NAME] TYPE TARGET or [NAME] URL: the target becomes an option, and the name the one operand. Several URLs stay operands, and so do
+ * words that state no type, which the command reads. */
 static int read_add(struct aliases *h)
 {
 	size_t n = h->operands.n;
-	int kind = -1;
 
 	if (n == 0 || has_target(h))
 		return 0;
-	if (n == 1 && !url_is_http(h->operands.item[0]) &&
-		aliases_scheme_kind(h->operands.item[0]) == -1)
-		return 0; /* a name alone */
 	if (n > 1 && has_only_urls(h) && !aliases_has(h, "name")) {
 		h->kind = CHECK_HTTP;
 		return read_targets(h);
 	}
-	char *name = NULL;
-	if (n > 2 || (n == 2 && (url_is_http(h->operands.item[1]) ||
-					aliases_find_kind(h->operands.item[0]) == -1)))
-		name = take_operand(h, 0);
-	const char *first = h->operands.item[0];
-	kind = url_is_http(first) ? CHECK_HTTP : aliases_scheme_kind(first);
-	if (kind == -1 && (kind = aliases_take_kind(h, first)) != -1)
-		free(take_operand(h, 0));
+	bool has_name = n > 2 || (n == 2 && (url_is_http(h->operands.item[1]) ||
+						    aliases_find_kind(h->operands.item[0]) == -1));
+	const char *first = h->operands.item[has_name];
+	int kind = url_is_http(first) ? CHECK_HTTP : aliases_scheme_kind(first);
+
+	if (kind == -1 && (n == 1 || (kind = aliases_take_kind(h, first)) == -1))
+		return 0;
+	if (!url_has_scheme(first))
+		free(take_operand(h, has_name));
+	char *name = has_name ? take_operand(h, 0) : NULL;
+
 	h->kind = kind;
-	if (kind == -1 || read_targets(h) == -1 || h->operands.n != 1) {
-		if (name != NULL)
-			strings_add(&h->operands, name);
-		return h->problem[0] != '\0' ? -1 : 0; /* the command says what it takes */
+	if (read_targets(h) == -1 || h->operands.n != 1) {
+		free(name);
+		return aliases_fail(h, "monitor add: %s; accepted: [NAME] %s %s",
+			h->operands.n == 0 ? "the target is missing" : "too many arguments",
+			check_kind_names[kind], check_traits(kind)->word);
 	}
 	char *target = take_operand(h, 0);
 	strings_add(&h->options, mem_printf("--%s=%s", check_kind_names[kind], target));

@@ -272,6 +272,8 @@ static void monitors_are_added_as_checks_are_made(void **state)
 		{"db tcp tls://a.test:1", "--use-tls --tcp=a.test:1 -- db"},
 		{"api grpcs://a.test:1", "--use-tls --grpc=a.test:1 -- api"},
 		{"mail mx a.test", "--record=MX --dns=a.test -- mail"},
+		{"shop a.test", "-- shop a.test"},
+		{"a.test b.test c.test", "-- a.test b.test c.test"},
 		{"shop", "-- shop"},
 		{"ping", "-- ping"},
 		{"", "--"},

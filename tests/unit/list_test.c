@@ -2,7 +2,8 @@
 /*
  * The reader of lists, by the table lists.json. Its samples imitate what spreadsheets save. A case has
  * `text`, the `charset` to encode it in, and the expected result: `rows` (name, type, target, other fields), `unread` (line, words
- * of the error), `skipped` (line, reason), `ignored` (headings and cells), the `guessed` character set, or `rejected`.
+ * of the error), `skipped` (line, reason), `ignored` (headings and cells), the `guessed` character set, or `rejected`. `former` has the
+ * names of 0.4.0. The type "http" includes `follow: true`, and "http-follow" lacks it.
  */
 #include "tests/unit/cli_kit.h"
 
@@ -37,12 +38,19 @@ static json_t *row_of(const json_t *monitor)
 {
 	json_t *rest = json_deep_copy(monitor);
 	bool tls = value_at(monitor, "request.tls");
+	bool is_http = text_same(member_text(monitor, "type"), "http"),
+	     follows = json_is_true(value_at(monitor, "expect.follow"));
 	const char *const own[] = {"name", "type", "target", tls ? "request" : ""};
 
 	for (size_t i = 0; i < ARRAY_LEN(own); i++)
 		json_object_del(rest, own[i]);
-	json_t *row = json_pack("[O, s+, O, O*]", value_at(monitor, "name"),
-		value_text(monitor, "type", ""), tls ? "+tls" : "", value_at(monitor, "target"),
+	if (follows)
+		json_object_del(value_at(rest, "expect"), "follow");
+	if (json_object_size(value_at(rest, "expect")) == 0)
+		json_object_del(rest, "expect");
+	json_t *row = json_pack("[O, s++, O, O*]", value_at(monitor, "name"),
+		value_text(monitor, "type", ""), tls ? "+tls" : "",
+		is_http == follows ? "" : "-follow", value_at(monitor, "target"),
 		json_object_size(rest) ? rest : NULL);
 
 	json_decref(rest);
@@ -67,6 +75,8 @@ static json_t *outcome_of(const json_t *parsed, const json_t *expected)
 			add(outcome, "ignored", json_incref(value_at(item, "heading")));
 	json_array_foreach (value_at(parsed, "items"), i, item) {
 		add(outcome, "rows", row_of(value_at(item, "monitor")));
+		if (value_at(item, "former_name"))
+			add(outcome, "former", json_incref(value_at(item, "former_name")));
 		json_array_foreach (value_at(item, "ignored"), k, cell)
 			add(outcome, "ignored", json_incref(cell));
 	}

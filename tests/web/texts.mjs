@@ -6,34 +6,20 @@ import { pathToFileURL } from 'node:url';
 
 /** @type {(file: string) => Promise<any>} */
 const load = (file) => import(pathToFileURL(`${resolve(process.argv[2])}/${file}`).href);
-const { asType, readTarget, textOf } = await load('targets.js');
+const { asType, textOf } = await load('targets.js');
 const { csv } = await load('csv.js');
 
-for (const [text, type, target] of [
-  ['https://shop.example.com/a?b=c', 'http', 'https://shop.example.com/a?b=c'],
-  ['shop.example.com', 'http', 'https://shop.example.com/'],
-  ['shop.example.com/cart', 'http', 'https://shop.example.com/cart'],
-  ['mail.example.com:25', 'tcp', 'mail.example.com:25'],
-  ['[2001:db8::1]:443', 'tcp', '[2001:db8::1]:443'],
-  ['wss://chat.example.com/socket', 'websocket', 'wss://chat.example.com/socket'],
-  ['192.0.2.1', 'ping', '192.0.2.1'],
-  ['2001:db8::1', 'ping', '2001:db8::1'],
-])
-  deepEqual(readTarget(text), { type, target }, text);
-for (const text of ['', 'shop', 'javascript:alert(1)', '1.5', 'https://', 'a b.example', '予約フォーム'])
-  deepEqual(readTarget(text), null, text);
-
-deepEqual(readTarget('tls://a.example:993/'), { type: 'tls', target: 'a.example:993' });
-deepEqual(readTarget('grpcs://a.example:443'), { type: 'grpc', target: 'a.example:443', request: { tls: true } });
 for (const [text, type, target] of [
   ['https://ann@a.example/x?y', 'tls', 'a.example'],
   ['http://a.example/x', 'tcp', 'a.example:80'],
   ['http://a.example:81/x', 'websocket', 'ws://a.example:81/x'],
+  ['a.example', 'http', 'https://a.example/'],
+  ['30 3 * * *', 'http', '30 3 * * *'],
   ['a.example:25', 'dns', 'a.example'],
   ['2001:db8::1', 'http', 'https://[2001:db8::1]/'],
   ['[2001:db8::1]:25', 'ping', '2001:db8::1'],
 ])
-  deepEqual(asType(readTarget(text), type).target, target, `${text} as ${type}`);
+  deepEqual(asType(text, type), target, `${text} as ${type}`);
 
 for (const [html, text] of [
   ['<!doctype html><title>Shop &amp; more</title><h1>x</h1>', 'Shop &amp; more'],

@@ -3,22 +3,7 @@
 
 /** @typedef {{ type: string, target: string, name: string, request?: { tls: boolean }, expect?: object }} Target */
 
-const HOST = /^(?=.*[a-z])([a-z0-9_-]+\.)+[a-z0-9-]{2,}$/i;
 const IP = /^(\d{1,3}\.){3}\d{1,3}$|^[0-9a-f]*:[0-9a-f:]*:[0-9a-f]*$/i;
-const PORT = /^(\[[0-9a-f:]+\]|[a-z0-9_.-]+):(\d{1,5})$/i;
-
-/** What CELL is the address of; null: it is none. @param {string} cell @returns {Omit<Target, 'name'> | null} */
-export function readTarget(cell) {
-  if (/^https?:\/\/[^/\s]/i.test(cell)) return { type: 'http', target: cell };
-  if (/^wss?:\/\/[^/\s]/i.test(cell)) return { type: 'websocket', target: cell };
-  const [, scheme, target] = /^(tcp|tls|udp|grpcs?|ntp|dns|ping):\/\/([^/\s]+)\/?$/i.exec(cell) ?? [];
-  if (scheme?.toLowerCase() === 'grpcs') return { type: 'grpc', target, request: { tls: true } };
-  if (scheme) return { type: scheme.toLowerCase(), target };
-  if (PORT.test(cell)) return { type: 'tcp', target: cell };
-  if (IP.test(cell)) return { type: 'ping', target: cell };
-  const [host] = cell.split('/');
-  return HOST.test(host) ? { type: 'http', target: `https://${cell}${cell === host ? '/' : ''}` } : null;
-}
 
 /** A name for a monitor that has none: its address without what all addresses have. @param {string} target */
 export const nameOf = (target) => target.replace(/^(https?|wss?):\/\//i, '').replace(/\/$/, '');
@@ -40,20 +25,20 @@ export const listOf = (text) =>
     .map((x) => x.trim())
     .filter(Boolean);
 
-/** The monitor that an address becomes. @param {Target} target */
-export const withDefaults = ({ name, type, ...rest }) => ({
+/** The form of a type that the user has chosen, before any option is entered. @param {Target} target */
+export const blankForm = ({ name, type, target }) => ({
   name,
   type,
-  ...rest,
-  ...(type === 'http' && { expect: { follow: true, ...rest.expect } }),
+  target,
+  ...(type === 'http' && { expect: { follow: true } }),
   ...(type === 'journey' && { steps: [{}] }),
 });
 
-/** FOUND, with its target in the form that TYPE takes. @param {Target} found @param {string} type @returns {Target} */
-export function asType(found, type) {
-  if (type === found.type) return found;
+/** TARGET in the form that TYPE takes. A text that is no address stays as it is. @param {string} target @param {string} type */
+export function asType(target, type) {
+  if (!/^[^\s.:]*[.:]\S*$/.test(target)) return target;
   const [, scheme = '', host = '', given, path = ''] =
-    /^(?:(\w+):\/\/)?(?:[^/@]*@)?(\[.*?\]|[^:/?#]*)(?::(\d+))?(.*)/.exec(bracketed(found.target)) ?? [];
+    /^(?:(\w+):\/\/)?(?:[^/@]*@)?(\[.*?\]|[^:/?#]*)(?::(\d+))?(.*)/.exec(bracketed(target)) ?? [];
   const isPlain = /^(http|ws)$/i.test(scheme),
     port = given ? `:${given}` : '',
     url = `${isPlain ? '' : 's'}://${host}${port}${path || '/'}`;
@@ -61,7 +46,7 @@ export function asType(found, type) {
   const targets = { websocket: `ws${url}`, tls: host + port, ntp: host + port, program: '', heartbeat: '' };
   for (const name of ['http', 'redirect', 'journey', 'browser']) targets[name] = `http${url}`;
   for (const name of ['tcp', 'udp', 'grpc']) targets[name] = host + (port || (isPlain ? ':80' : ':443'));
-  return { name: found.name, type, target: targets[type] ?? host.replace(/[[\]]/g, '') };
+  return targets[type] ?? host.replace(/[[\]]/g, '');
 }
 
 /** @param {string} target */

@@ -12,7 +12,7 @@ import { withValue } from '../forms/schemas.js';
 import { milliseconds } from '../history.js';
 import { t } from '../i18n.js';
 import { ownOrganization, severalOrganizations } from '../organizations.js';
-import { asType, nameOf, readTarget, withDefaults } from '../targets.js';
+import { asType, blankForm, nameOf } from '../targets.js';
 import { Field } from '../ui/field.jsx';
 import { Button } from '../ui/button.jsx';
 import { Panel } from '../ui/panel.jsx';
@@ -62,9 +62,8 @@ const impliesCookies = (monitor) =>
 /** MONITOR with another TYPE. Options that the type lacks wait in ASIDE for a type that has them. @param {Schema} schema @param {EditedMonitor} monitor @param {string} type @param {Map<string, unknown>} aside */
 function withType(schema, monitor, type, aside) {
   for (const [path] of optionsOf(schema, monitor.type)) aside.set(path, valueAt(monitor, path));
-  const found = monitor.target && readTarget(monitor.target);
-  const target = (found && asType({ ...found, name: '' }, type).target) || (found ? undefined : monitor.target);
-  let next = /** @type {EditedMonitor} */ (withDefaults({ name: monitor.name, type, target: /** @type {string} */ (target) }));
+  const target = asType(monitor.target ?? '', type) || undefined;
+  let next = /** @type {EditedMonitor} */ (blankForm({ name: monitor.name, type, target: /** @type {string} */ (target) }));
   for (const [path] of optionsOf(schema, type))
     if (aside.has(path) && path !== 'type' && path !== 'target') next = withOption(next, path, aside.get(path));
   return next;

@@ -8,7 +8,7 @@ import { Form, useRefusal } from '../forms/form.jsx';
 import { hasRedacted, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
-import { asType, nameOf, withDefaults } from '../targets.js';
+import { asType, blankForm, nameOf } from '../targets.js';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
@@ -26,7 +26,7 @@ const ERRORS_SHOWN = 20;
 
 /** The first value of the form. A name that only repeats the target is left to the placeholder. @param {Target} found */
 function formFor(found, type = found.type) {
-  const { name, ...rest } = withDefaults(asType(found, type));
+  const { name, ...rest } = type === found.type ? found : blankForm({ name: found.name, type, target: asType(found.target, type) });
   return /** @type {EditedMonitor} */ (name === nameOf(found.target) ? rest : { name, ...rest });
 }
 
@@ -79,7 +79,7 @@ function Paste({ schema, begin }) {
   /** @param {string} type */
   const choose = (type) => {
     const target = text.trim().split('\n')[0],
-      typed = { name: nameOf(target), type, target };
+      typed = blankForm({ name: nameOf(target), type, target });
     if (target) read((list) => begin(formFor(list.items[0]?.monitor ?? typed, type), false));
     else begin(formFor(typed), false);
   };

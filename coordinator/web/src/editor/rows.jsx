@@ -8,11 +8,11 @@ import { Control } from '../forms/controls.jsx';
 import { number, t } from '../i18n.js';
 import { ownOrganization, severalOrganizations } from '../organizations.js';
 import { go } from '../place.js';
-import { withDefaults } from '../targets.js';
 import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Panel } from '../ui/panel.jsx';
+import { monitorsOf } from './list.js';
 import { valueAt } from './options.js';
 import { Warnings } from './yaml.jsx';
 /** @import { Refused } from '../api.js' */
@@ -60,12 +60,15 @@ export function List({ list }) {
   const found = list.items.map((item) => item.monitor);
   const [organization, choose] = useState(/** @type {string | undefined} */ (undefined)),
     [error, fail] = useState(/** @type {Refused | null} */ (null));
-  const monitors = found.map((target) => /** @type {Input<'monitor'>} */ ({ ...withDefaults(target), organization }));
-  const dryRun = () => send('POST', '/apply', { monitors, dry_run: true });
+  async function dryRun() {
+    const named = await monitorsOf(list.items, organization ?? ownOrganization.value),
+      monitors = named.map((monitor) => /** @type {Input<'monitor'>} */ ({ ...monitor, organization }));
+    return { monitors, items: (await send('POST', '/apply', { monitors, dry_run: true })).items };
+  }
   const { value: plan, refused } = useAnswer(dryRun, [organization]);
   const count = plan && !refused ? plan.items.filter(isNew).length : found.length;
   async function save() {
-    const { items } = await dryRun(); // the preview may be outdated
+    const { monitors, items } = await dryRun(); // the preview may be outdated
     const rows = [...monitors.keys()].filter((i) => isNew(items[i]));
     await send('POST', '/apply', { monitors: rows.map((i) => monitors[i]) }).catch((/** @type {Refused} */ rejected) => {
       for (const x of rejected.mistakes ?? []) x.path = x.path.replace(/^monitors\[(\d+)\]/, (_, i) => `monitors[${rows[i]}]`);
@@ -99,7 +102,7 @@ export function List({ list }) {
           {found.map((m, i) => (
             <tr key={`${i} ${m.name}`}>
               <th scope="row">
-                <bdi>{m.name}</bdi>
+                <bdi>{plan?.monitors[i].name ?? m.name}</bdi>
               </th>
               <td>
                 <bdi class="mono">{m.target}</bdi>

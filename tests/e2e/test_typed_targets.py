@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: MIT
+"""A typed target gives the same monitor in the dashboard, in a list and on the command line. There is no probe, so no target is contacted."""
+import json
+
+from browser import Browser, fill, press
+from lab import Lab, check, equal, write
+from needs import needs
+from released import NOW, Released
+from test_dashboard import ENTER, log_in
+from test_dashboard_editor import V1, start
+from ui_editor import visit
+
+# What is typed, and the type and target of its monitor.
+TARGETS = {
+    "a.test": "http https://a.test/",
+    "www.b.test": "http https://www.b.test/",
+    "C.Test": "http https://C.Test/",
+    "xn--bcher-kva.test": "http https://xn--bcher-kva.test/",
+    "3d-shop.test": "http https://3d-shop.test/",
+    "httpd.test": "http https://httpd.test/",
+    "d.test/": "http https://d.test/",
+    "e.test/cart": "http https://e.test/cart",
+    "f.test/search?q=1": "http https://f.test/search?q=1",
+    "db.test:5432": "tcp db.test:5432",
+    "mail.test:25": "tcp mail.test:25",
+    "g.test:443": "tcp g.test:443",
+    "h.test:\uff12\uff12": "tcp h.test:22",
+    "127.0.0.1:9": "tcp 127.0.0.1:9",
+    "127.0.0.2": "ping 127.0.0.2",
+    "\uff11\uff12\uff17.0.0.3": "ping 127.0.0.3",
+    "tcp://i.test:6379": "tcp i.test:6379",
+    "tcp://[::1]:9": "tcp [::1]:9",
+    "tls://j.test:993": "tls j.test:993",
+    "tls://k.test": "tls k.test",
+    "udp://l.test:9": "udp l.test:9",
+    "grpc://m.test:50051": "grpc m.test:50051",
+    "grpcs://n.test:443": "grpc n.test:443",
+    "ntp://o.test": "ntp o.test",
+    "dns://p.test": "dns p.test",
+    "ping://q.test": "ping q.test",
+    "wss://r.test/socket": "websocket https://r.test/socket",
+    "https://s.test/": "http https://s.test/",
+    "http://t.test:8080/health": "http http://t.test:8080/health",
+    "https://u.test": "http https://u.test",
+}
+IN_THE_FORM = ["a.test", "db.test:5432", "grpcs://n.test:443", "https://s.test/"]
+# 0.4.0 named the monitors of these lists after the column that is not the target.
+OLD_LISTS = ["URL,Plan\nhttps://a.test/,gold\nb.test,basic\n", "Host,Ports\ndb.test,5432\n", "7,wss://c.test/\n"]
+
+
+def stored(c):
+    return sorted((m.get("organization", "default"), m["name"], m["target"]) for m in c.api.items(f"{V1}/monitors"))
+
+
+def take_monitors(c):
+    """The definitions of all monitors by type and target. The monitors are removed."""
+    found = {}
+    for m in c.api.items(f"{V1}/monitors"):
+        found[f"{m['type']} {m['target']}"] = {k: v for k, v in m.items() if k not in ("id", "state", "since")}
+        c.api.must("DELETE", f"{V1}/monitors/{m['id']}")
+    return found
+
+
+def paste(browser, text):
+    visit(browser, "/new")
+    fill(browser, "A URL or host, or rows of a spreadsheet", text)
+    browser.type("#what", ENTER)
+
+
+def create(browser, button):
+    browser.wait_run(button, f"return [...document.querySelectorAll('main button')].some((x) => x.textContent === '{button}' && !x.disabled)")
+    press(browser, button)
+    browser.wait_run("the next page", "return location.pathname !== '/new'")
+
+
+@needs("browser", seconds=15)
+def test_typed_targets_agree(lab: Lab) -> None:
+    """30 targets give the same monitors everywhere, except that a full URL on the command line is the name, and follows no redirects."""
+    c, browser = start(lab)
+    lab.cli(c, "monitor", "add", "--list", "-", input="\n".join(TARGETS))
+    listed = take_monitors(c)
+    equal(sorted(listed), sorted(TARGETS.values()), "the monitors of the list")
+    equal([key for key, m in listed.items() if (m["type"] == "http") != m.get("expect", {}).get("follow", False)], [], "wrong defaults of follow")
+
+    paste(browser, "\n".join(TARGETS))
+    create(browser, "Create 30 monitors")
+    equal(take_monitors(c), listed, "the monitors of the pasted list")
+    for typed in IN_THE_FORM:
+        paste(browser, typed)
+        create(browser, "Create monitor")
+    equal(take_monitors(c), {TARGETS[typed]: listed[TARGETS[typed]] for typed in IN_THE_FORM}, "the monitors of the form")
+
+    for typed, key in TARGETS.items():
+        done = lab.cli(c, "-o", "json", "monitor", "add", typed)
+        equal(done.returncode, 0, f"{typed}: {done.stderr}")
+        if typed.startswith(("http://", "https://", "wss://")):
+            listed[key]["name"] = typed
+            listed[key].pop("expect", None)
+    equal(take_monitors(c), listed, "the monitors of the command line")
+
+
+@needs(check=True)
+def test_typed_target_or_name(lab: Lab) -> None:
+    """An operand is a target if it has a dot and no option gives one. Options decide whether redirects are followed, also for a list."""
+    c = lab.coordinator().start()
+    site, rows = ("a.test", "https://a.test/"), write(lab.file("sites.csv"), "a.test\n")
+    for words, expected in (
+            ("shop a.test", [("shop", "https://a.test/", True)]),
+            ("a.test --name shop --status 200", [("shop", "https://a.test/", True)]),
+            ("a.test --tcp b.test:9", [("a.test", "b.test:9", None)]),
+            ("a.test https://b.test/", [("a.test", "https://b.test/", None)]),
+            ("a.test b.test:9 https://c.test/", [(*site, True), ("b.test:9", "b.test:9", None), ("https://c.test/", "https://c.test/", None)]),
+            *((f"{target} {option}", [(*site, follow)]) for target in ("a.test", f"--list {rows}")
+              for option, follow in (("--status=301", None), ("--follow=0", None), ("--follow=3", 3), ("--contains=x", True)))):
+        done = lab.cli(c, "-o", "json", "monitor", "add", *words.split())
+        equal(done.returncode, 0, f"{words}: {done.stderr}")
+        equal("items" in json.loads(done.stdout), len(expected) > 1 or "--list" in words, f"whether {words} prints a list")
+        equal(sorted((m["name"], m["target"], m.get("expect", {}).get("follow") or None) for m in take_monitors(c).values()), expected, words)
+    for words, error in (
+            ("shop", "the target is missing"), ("db:5432", "the target is missing"), ("v1.2", "the target is missing"),
+            ("a.test tcp", "the target is missing"), ("a.test tcp b.test:9 c.test:9", "too many arguments"),
+            ("a.test shop", "too many arguments"), ("a.test b.test --name x", "too many arguments"), ("a.test:99999", "65535"),
+            ("htps://x", "'htps://x' is not a URL; did you mean 'https://x'?"), ("shop https//x", "'https//x' is not a URL; did you mean 'https://x'?")):
+        done = lab.cli(c, "monitor", "add", *words.split())
+        check(done.returncode == 2 and error in done.stderr, f"{words}: {done.stderr}")
+    equal(stored(c), [], "the monitors of rejected commands")
+
+
+@needs("browser", "released", seconds=15)
+def test_released_list_again(lab: Lab) -> None:
+    """Lists that 0.4.0 has read are not duplicated by the command line or the dashboard. New rows and other organizations get new names."""
+    old, c = Released("0.4.0"), lab.coordinator()
+    old.run(c).start()
+    for text in OLD_LISTS:
+        equal(old.quorate(lab, c, "monitor", "add", "--list", "-", input=text).returncode, 0, f"the status of 0.4.0 for {text!r}")
+    for words in ["d.test"], ["--list", "-"]:
+        done = NOW.quorate(lab, c, "-o", "json", "monitor", "add", *words, input="e.test")
+        check('"follow":true' in "".join(done.stdout.split()), f"{words} with a coordinator of 0.4.0: {done}")
+    before = stored(c)
+    equal([name for _, name, _ in before], ["5432", "7", "basic", "d.test", "e.test", "gold"], "the names")
+    c.stop()
+    NOW.run(c).start()
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    for text in OLD_LISTS:
+        done = NOW.quorate(lab, c, "monitor", "add", "--list", "-", input=text)
+        check("was not created" in done.stderr, done.stderr)
+        paste(browser, text)
+        browser.wait_text("main section", "Create 0 monitors")
+    equal(stored(c), before, "the monitors")
+
+    NOW.quorate(lab, c, "monitor", "add", "--list", "-", input=OLD_LISTS[0] + "f.test,gold\n")
+    paste(browser, OLD_LISTS[0] + "g.test,gold\n")
+    browser.wait_text(".rows", "skipped: already exists")
+    browser.click("main section button.main")
+    browser.wait_run("the overview", "return location.pathname === '/'")
+    NOW.quorate(lab, c, "monitor", "add", "--list", "-", "--org", "acme", input=OLD_LISTS[2])
+    equal([x[:2] for x in stored(c) if x not in before], [("acme", "c.test"), ("default", "f.test"), ("default", "g.test")], "the new monitors")
