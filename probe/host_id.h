@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Identifies the host of the probe, so that the coordinator can tell which probes fail together. All containers of a host have
- * its kernel, and so its boot id. The boot id itself is not sent, because other programs use it as an identifier too.
+ * its kernel, and most see its boot id. Those of LXC do not, and use the offset between the kernel's clocks instead. The boot id
+ * itself is not sent, because other programs use it as an identifier too.
  */
 #ifndef QUORATE_HOST_ID_H
 #define QUORATE_HOST_ID_H

@@ -41,6 +41,22 @@ int64_t clock_boot_ms(void)
 	return now_us(CLOCK_BOOTTIME) / 1000;
 }
 
+/* The coarse clocks advance only at the kernel's ticks, and together. */
+int64_t clock_offset_us(void)
+{
+	struct timespec now, wall, again;
+
+	for (int i = 0; i < PAIR_TRIES; i++) {
+		ensure(clock_gettime(CLOCK_MONOTONIC_COARSE, &now) == 0 &&
+			clock_gettime(CLOCK_REALTIME_COARSE, &wall) == 0 &&
+			clock_gettime(CLOCK_MONOTONIC_COARSE, &again) == 0);
+		if (again.tv_nsec == now.tv_nsec)
+			break;
+	}
+	return ((int64_t)(wall.tv_sec - now.tv_sec) * 1000000000 + wall.tv_nsec - now.tv_nsec) /
+	       1000;
+}
+
 int64_t clock_spent_us(void)
 {
 	return now_us(CLOCK_THREAD_CPUTIME_ID);

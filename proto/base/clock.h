@@ -14,6 +14,8 @@ int64_t clock_now_ms(void); /* CLOCK_MONOTONIC */
 int64_t clock_now_us(void); /* CLOCK_MONOTONIC */
 /* CLOCK_BOOTTIME: the same, but it goes on while the machine sleeps. */
 int64_t clock_boot_ms(void);
+/* The wall clock less the monotonic clock. It is exactly the same in all processes of a kernel, until the wall clock is stepped. */
+int64_t clock_offset_us(void);
 /* The processor time that this thread has used. Unlike a clock, it does not depend on other load of
  * the machine. Each call is a system call. */
 int64_t clock_spent_us(void);

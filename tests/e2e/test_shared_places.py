@@ -34,6 +34,26 @@ def test_shared_host(lab: Lab) -> None:
         check(words in explain.stdout, explain.stdout)
 
 
+@needs("netns", "root")
+def test_shared_lxc_host(lab: Lab) -> None:
+    """Containers of LXC, each with a random boot id, are one host: with systemd, which names the manager, and without it."""
+    c = lab.coordinator().start()
+    lab.regions(c)
+    boot_id = "/proc/sys/kernel/random/boot_id"
+    probes = []
+    for city, region in REGIONS.items():
+        own = uuid.uuid4().hex
+        probe = lab.probe(c, f"{city}-1", region, env={"QUORATE_BOOT_ID": own} if city == "tokyo" else None)
+        container = ("mount -t tmpfs none /run && " + ("mkdir /run/systemd && echo lxc >/run/systemd/container" if city == "tokyo"
+                                                       else f"echo {own} >/run/boot-id && mount --bind /run/boot-id {boot_id}"))
+        probe.argv = ["unshare", "--mount", "sh", "-c", container + ' && exec "$@"', "sh", *probe.argv]
+        probes.append(probe.start())
+    lab.wait_connected(c, *probes)
+    lab.wait_all_votes(c, lab.monitor(c, "shop", "http", Site(lab).url))
+    lab.wait_settled(c)
+    wait_for(lambda: "one host (frankfurt-1, tokyo-1, virginia-1)" in lab.cli(c, "status").stdout, "the warning about all three")
+
+
 @needs("browser")
 def test_dashboard_shared_host(lab: Lab) -> None:
     """The overview and the page of the monitor have the warning, in both languages."""
