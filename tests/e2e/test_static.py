@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 """The static programs, as an ordinary user in a root that has no C library, and on a bare host. Run by `make check-static`."""
 import base64
+import contextlib
 import glob
+import ipaddress
 import json
 import os
 import platform
@@ -9,8 +11,10 @@ import re
 import shutil
 import socket
 import ssl
+import struct
 import subprocess
 import sys
+import threading
 import time
 import urllib.request
 
@@ -214,6 +218,50 @@ def test_static_arm64(lab):
 def test_static_armhf(lab):
     """The same for 32-bit ARM."""
     run_static(lab, "armhf")
+
+
+def answer_queries(lab, server, zone):
+    """Serves ZONE, which maps a name and a type to an address, to a response code, or to None for no response. unbound cannot drop single queries."""
+    def serve():
+        with contextlib.suppress(OSError):
+            while True:
+                query, client = server.recvfrom(512)
+                end = query.index(0, 12)
+                name = re.sub(rb"[\x01-\x1f]", b".", query[13:end]).decode()
+                kind = {1: "A", 28: "AAAA"}[query[end + 2]]
+                found = zone.get((name, kind), 0 if any(name == known for known, _ in zone) else 3)
+                data = ipaddress.ip_address(found).packed if isinstance(found, str) else b""
+                record = b"\xc0\x0c" + query[end + 1:end + 5] + struct.pack("!IH", 0, len(data)) + data if data else b""
+                if found is not None:
+                    server.sendto(query[:2] + struct.pack("!5H", 0x8180 | (0 if data else found), 1, bool(data), 0, 0) + query[12:end + 5] + record, client)
+
+    lab.closers.append(server.close)
+    threading.Thread(target=serve, daemon=True).start()
+
+
+@needs("netns", "root", "by_name", seconds=10)
+def test_static_resolver(lab):
+    """Requests of the static programs find a host wherever glibc finds it with the same resolv.conf."""
+    root, port = Root(lab, native(), ("quorate",)), free_port()
+    subprocess.run(["ip", "address", "add", "fe80::1/64", "dev", "lo", "nodad"], check=True)
+    names = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    names.bind(("::", 53))
+    answer_queries(lab, names, {
+        ("door", "A"): "127.0.0.1", ("door.test", "A"): "127.0.0.1", ("six.test", "AAAA"): "::1", ("lossy.test", "A"): "127.0.0.1", ("lossy.test", "AAAA"): None,
+        ("door.test.broken", "A"): 2, ("door.test.broken", "AAAA"): 2})
+    Nginx(lab, "site", [server(f"{host}:{port}", "return 418;") for host in ("127.0.0.1", "[::1]")]).start(("127.0.0.1", port))
+    root.put("etc/hosts", "127.0.0.1 listed.test\n")
+    subprocess.run(["mount", "--bind", root.file("etc/resolv.conf"), "/etc/resolv.conf"], check=True)
+    subprocess.run(["mount", "--bind", root.file("etc/hosts"), "/etc/hosts"], check=True)
+    local = "nameserver 127.0.0.1\n"
+    for conf, host, exists in [
+            (local, "door.test", True), (local, "six.test", True), (local, "listed.test", True), (local, "absent.test", False),
+            ("nameserver fe80::1%lo\n", "door.test", True), (local + "search .\n", "door", True), (local + "search test\n", "six", True),
+            (local + "search broken\noptions ndots:5\n", "door.test", True), (local + "options timeout:1 attempts:1\n", "lossy.test", True)]:
+        root.put("etc/resolv.conf", conf)
+        equal(subprocess.run(["getent", "ahosts", host], capture_output=True).returncode == 0, exists, f"glibc finds {host} with {conf!r}")
+        done = root.run("--url", f"https://{host}:{port}", "status", program="quorate", QUORATE_API_KEY="key")
+        equal("resolve" not in done.stderr, exists, f"{host} with {conf!r}: {done.stderr}")
 
 
 # ---- the coordinator and the command line
