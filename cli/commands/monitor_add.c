@@ -181,6 +181,13 @@ static json_t *monitor_of_operand(const char *word, json_t *options, char why[ME
 	return NULL;
 }
 
+/* Beside another operand, a target that was not recognized would silently become the name of that one's monitor, and never be checked. */
+static bool resembles_target(const char *word, int n_operands)
+{
+	return n_operands > 1 ? strpbrk(word, ".:/,") != NULL
+			      : strchr(word, '.') && strpbrk(word, "/?");
+}
+
 /* Appends to TARGETS the monitors of the operands, which are [NAME] TARGET or several targets. Sets *NAME if there is one. */
 static int read_operands(struct cli *cli, const struct args *args, json_t *options, json_t *targets,
 	const char **name)
@@ -201,6 +208,12 @@ static int read_operands(struct cli *cli, const struct args *args, json_t *optio
 			json_array_append_new(targets, monitor);
 		else if (*why)
 			return cli_usage(cli, "%s", why);
+		else if (!has_target && resembles_target(args->operand[i], n))
+			return cli_usage(cli,
+				"monitor add: '%s' is not a target; accepted: a URL with http:// or "
+				"https://, a host with a dot, HOST:PORT, or an IP address. If it is the "
+				"monitor's name, give the target with an option such as --http or --tcp",
+				args->operand[i]);
 		else if (i == 0 && n <= 2)
 			*name = args->operand[0];
 		else

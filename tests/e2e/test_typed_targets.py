@@ -119,6 +119,8 @@ def test_typed_target_or_name(lab: Lab) -> None:
     for words, error in (
             ("shop", "the target is missing"), ("db:5432", "the target is missing"), ("v1.2", "the target is missing"),
             ("a.test tcp", "the target is missing"), ("a.test tcp b.test:9 c.test:9", "too many arguments"),
+            *((f"{word} b.test", f"'{word}' is not a target") for word in ("a.test:8081/health", "192.0.2.1/x", "a.test,", "db:5432", "::1")),
+            ("a.test:8081/health", "'a.test:8081/health' is not a target"),
             ("a.test shop", "too many arguments"), ("a.test b.test --name x", "too many arguments"), ("a.test:99999", "65535"),
             ("htps://x", "'htps://x' is not a URL; did you mean 'https://x'?"), ("shop https//x", "'https//x' is not a URL; did you mean 'https://x'?")):
         done = lab.cli(c, "monitor", "add", *words.split())
