@@ -38,7 +38,7 @@ static void explain_http2(const struct http_hop *hop, CURLcode code, char *out, 
 	snprintf(out, room,
 		"no valid response over HTTP/2%s; request.http_version: 1.1 avoids HTTP/2%s%s",
 		http_strict_rejects_http2(hop, code)
-			? ", which forbids headers such as Keep-Alive and Upgrade"
+			? " (a reset, or a forbidden header such as Keep-Alive)"
 			: "",
 		hop->error[0] != '\0' ? "; libcurl: " : "", hop->error);
 }
