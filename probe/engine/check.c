@@ -10,6 +10,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
@@ -208,6 +209,21 @@ static void add_search_list(struct check *check)
 	free(before);
 }
 
+/* After a redirect, the page or the server that has failed is not the target. A query is omitted, because it may hold a token. */
+static void add_final_url(struct result *r)
+{
+	const struct hop *hops = r->hops.item;
+	const char *url = hops[r->hops.n - 1].url;
+	if (r->detail == NULL || text_same(url, hops[0].url) ||
+		strstr(r->detail, "redirect") != NULL || strstr(r->detail, "://") != NULL)
+		return;
+	char *all =
+		mem_printf("%s; after a redirect to %.*s", r->detail, (int)strcspn(url, "?"), url);
+	if (strlen(all) <= RESULT_DETAIL_MAX_BYTES - 1)
+		mem_set(&r->detail, all);
+	free(all);
+}
+
 static enum verdict verdict_of(const struct check *check, enum reason reason)
 {
 	switch (reason_class(reason)) {
@@ -258,6 +274,8 @@ void check_end_taking(struct check *check, enum reason reason, char *detail)
 	}
 	if (reason == REASON_DNS_NXDOMAIN)
 		add_search_list(check);
+	if (r->verdict == VERDICT_DOWN && check->monitor->type == CHECK_HTTP && r->hops.n > 1)
+		add_final_url(r);
 	if (check->passed_over != NULL)
 		add_passed_over(check);
 	check_trace(check, "ends: %s, %s%s%s", verdict_names[r->verdict],

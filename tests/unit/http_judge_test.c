@@ -242,6 +242,8 @@ static void bodies_are_judged(void **state UNUSED)
 		{"/near", "expect: {body_not_contains: Found}", "content.unwanted", "a redirect"},
 		{"/near", "expect: {value: {json: /queue}}", "content.not_json", "a redirect"},
 		{"/near", "expect: {follow: true, body_contains: cart}", "ok", NULL},
+		{"/near", "expect: {follow: true, body_contains: absent}", "content.missing",
+			"lacks \"absent\"; after a redirect to http://"},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
 }
