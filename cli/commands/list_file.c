@@ -15,6 +15,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #define LIST_MAX_BYTES (32 << 20)
@@ -152,23 +153,83 @@ static bool is_stored_as(const char *target, const char *stored)
 	return text_same(target, stored);
 }
 
-/* A row of which 0.4.0 made a monitor under another name keeps that name, so that it is not created again. */
-static int keep_former_names(struct cli *cli, const struct list_file *list, const json_t *options)
+/* A list only adds monitors, so an edited row does not do what its author expects. NAMES has the stored names by their targets. */
+static void note_edit(struct cli *cli, const struct list_file *list, const json_t *item,
+	const json_t *targets, const json_t *names)
 {
-	json_t *targets = NULL, *item;
+	const char *name = value_text(item, "monitor.name", ""),
+		   *target = value_text(item, "monitor.target", ""),
+		   *stored = member_text(targets, name), *other = member_text(names, target);
+
+	if (stored && !is_stored_as(target, stored))
+		cli_note(cli,
+			"%s:%s: warning: '%s' still checks %s; change its target with 'quorate monitor set'",
+			list->name, value_text(item, "line", "?"), name, stored);
+	else if (!stored && other)
+		cli_note(cli,
+			"%s:%s: warning: '%s' already checks this target; if the row was renamed, remove one of the two",
+			list->name, value_text(item, "line", "?"), other);
+}
+
+/* A row of which 0.4.0 made a monitor under another name keeps that name, so that it is not created again. */
+static int compare_with_stored(struct cli *cli, const struct list_file *list, const json_t *options)
+{
+	json_t *targets = stored_targets(cli, options), *names, *item;
+	const char *name;
 	size_t i;
 
+	if (!targets)
+		return CLI_FAILED;
+	names = json_object();
+	json_object_foreach (targets, name, item)
+		if (json_is_string(item))
+			json_object_set_new(names, json_string_value(item), json_string(name));
 	json_array_foreach (value_at(list->parsed, "items"), i, item) {
 		const char *former = member_text(item, "former_name");
 		json_t *monitor = value_at(item, "monitor");
 
-		if (former && !targets && !(targets = stored_targets(cli, options)))
-			return CLI_FAILED;
 		if (former && is_stored_as(member_text_or_empty(monitor, "target"),
 				      member_text(targets, former)))
 			json_object_set_new(monitor, "name", json_string(former));
+		note_edit(cli, list, item, targets, names);
 	}
+	json_decref(names);
 	json_decref(targets);
+	return CLI_OK;
+}
+
+static bool has_other_organizations(struct cli *cli)
+{
+	struct client *client = cli_client(cli);
+	json_t *response = NULL, *organization;
+	bool has = false;
+	size_t i;
+
+	if (client)
+		(void)!client_request(client, "GET", "/api/v1/organizations", NULL, &response);
+	json_array_foreach (value_at(response, "items"), i, organization)
+		has = has || !text_same(member_text(organization, "name"), "default");
+	json_decref(response);
+	return has;
+}
+
+/* The monitors would be created in another organization than the list says, whose people would not be notified. */
+static int check_organization(struct cli *cli, const struct list_file *list, const json_t *options)
+{
+	static const char *const headings[] = {
+		"organization", "organisation", "org", "tenant", "組織"};
+	const json_t *column;
+	size_t i;
+
+	json_array_foreach (value_at(list->parsed, "columns"), i, column)
+		for (size_t k = 0; !value_at(options, "organization") && k < ARRAY_LEN(headings);
+			k++)
+			if (strcasecmp(value_text(column, "heading", ""), headings[k]) == 0 &&
+				has_other_organizations(cli))
+				return cli_usage(cli,
+					"%s: the column '%s' cannot select organizations; accepted: one list for "
+					"each organization with --org NAME, or --org default to ignore the column",
+					list->name, value_text(column, "heading", ""));
 	return CLI_OK;
 }
 
@@ -197,7 +258,10 @@ int list_file_read(struct cli *cli, const char *path, const json_t *options, str
 	json_array_foreach (value_at(out->parsed, "errors"), i, item)
 		cli_note(cli, "%s:%s: %s", out->name, value_text(item, "line", "?"),
 			value_text(item, "message", "?"));
-	return keep_former_names(cli, out, options);
+	status = check_organization(cli, out, options);
+	return status == CLI_OK && json_array_size(value_at(out->parsed, "errors")) == 0
+		       ? compare_with_stored(cli, out, options)
+		       : status;
 }
 
 void list_file_print_row(

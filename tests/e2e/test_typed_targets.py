@@ -128,6 +128,26 @@ def test_typed_target_or_name(lab: Lab) -> None:
     equal(stored(c), [], "the monitors of rejected commands")
 
 
+@needs()
+def test_edited_list_again(lab: Lab) -> None:
+    """A row whose target or name was edited gets a warning, and a column of organizations is not ignored without --org."""
+    c = lab.coordinator().start()
+
+    def add(text: str, *options: str) -> tuple[int, str]:
+        done = lab.cli(c, "monitor", "add", "--list", "-", *options, input=text)
+        return done.returncode, done.stderr
+
+    add("Name,URL\nsame,a.test\nmoved,b.test\nold,c.test\n")
+    warnings = [line for line in add("Name,URL\nsame,a.test\nmoved,d.test\nnew,c.test\n")[1].splitlines() if "warning" in line]
+    check(len(warnings) == 2 and "'moved' still checks https://b.test/" in warnings[0] and "'old' already checks" in warnings[1], str(warnings))
+    rows = "Organization,Name,URL\nacme,portal,e.test\n"
+    equal(add(rows.replace("portal", "alone"))[0], 0, "the status while there is only one organization")
+    lab.cli(c, "org", "add", "acme")
+    status, said = add(rows)
+    check(status == 2 and "--org NAME" in said, said)
+    equal(add(rows, "--org", "default")[0], 0, "the status with --org")
+
+
 @needs("browser", "released", seconds=15)
 def test_released_list_again(lab: Lab) -> None:
     """Lists that 0.4.0 has read are not duplicated by the command line or the dashboard. New rows and other organizations get new names."""
