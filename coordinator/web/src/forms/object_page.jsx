@@ -8,6 +8,7 @@ import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { Problem } from './form.jsx';
 import { t } from '../i18n.js';
+import { ask } from '../notifications/consequences.jsx';
 import { Do, Table } from '../ui/parts.jsx';
 import { go, place, where } from '../place.js';
 import { Badge } from '../ui/badge.jsx';
@@ -17,7 +18,8 @@ import { Empty } from '../ui/empty.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { SchemaForm } from './schema_form.jsx';
-import { useSchemas, writable } from './schemas.js';
+import { textAt, useSchemas, writable } from './schemas.js';
+import { selectorsIn, unmatched } from './selector.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ItemOf } from '../operations' */
 /** @import { Role } from '../types' */
@@ -72,6 +74,8 @@ function Editor({ kind, schema, stored }) {
     read: stored ? () => /** @type {Promise<T>} */ (get(pathOf(stored))) : undefined,
     editable,
     async store(value, latest) {
+      const organization = textAt(stored ?? value, 'organization');
+      await ask(unmatched(selectorsIn(schema, editable(value)), selectorsIn(schema, stored && editable(latest ?? stored)), organization));
       if (stored) await kind.confirm?.(value, latest ?? stored);
       // An organization that is known from its monitors only has neither an id nor an entity tag.
       if (stored && latest) return send('PUT', pathOf(stored), editable(value), undefined, latest.id ? unlessChanged(latest) : {});

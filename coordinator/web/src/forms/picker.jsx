@@ -113,8 +113,10 @@ export function Picker({ label, attributes, value, write, multiple, nameOf = Str
     event.preventDefault();
     event.stopPropagation(); // Escape would leave the field, too
   };
+  const explanation = text && exact.length === 0 && props.explain?.(text),
+    unfinished = text && (explanation || t('pick_unfinished'));
   // Before the next event: a click on Save may follow the choice at once.
-  useLayoutEffect(() => input.current?.setCustomValidity(text ? t('pick_unfinished') : ''), [text]);
+  useLayoutEffect(() => input.current?.setCustomValidity(unfinished), [unfinished]);
   useEffect(() => {
     document.getElementById(`${id}-${active}`)?.scrollIntoView({ block: 'nearest' });
   }, [active]);
@@ -135,6 +137,7 @@ export function Picker({ label, attributes, value, write, multiple, nameOf = Str
   );
   const notice = () => {
     if ('error' in found && found.error) return found.error;
+    if (explanation) return explanation;
     if (found.pending) return shown.length ? '' : t('pick_loading');
     if (found.more || offered.length > SHOWN_MAX) return t('pick_more');
     if (offered.length + created.length > 0) return '';
@@ -196,7 +199,7 @@ export function Picker({ label, attributes, value, write, multiple, nameOf = Str
             ))}
           </div>
         )}
-        <small aria-live="polite">{open ? notice() : text && !deferred && t('pick_unfinished')}</small>
+        <small aria-live="polite">{open ? notice() : !deferred && unfinished}</small>
       </div>
     </div>
   );

@@ -75,6 +75,7 @@ function Listed({ schema, organization, self, actions, label, attributes, ...bou
       multiple={schema.type === 'array' || schema.type === 'object'}
       acceptsText={kind.acceptsText}
       creates={kind.creates}
+      explain={kind.explain}
       placeholder={
         defaults.length ? t('form_default', { value: defaults.map(nameOf).join(', ') }) : kind.placeholder && t(kind.placeholder)
       }

@@ -19,7 +19,12 @@ export const REFERENCES = {
   monitor: { nameOf: monitorName, acceptsText: true },
   monitor_name: { nameOf: monitorName },
   service: { nameOf: String, creates: () => true },
-  label: { nameOf: String, creates: (text) => text.indexOf('=') > 0, placeholder: 'pick_label' },
+  label: {
+    nameOf: String,
+    creates: (text) => text.indexOf('=') > 0,
+    explain: (text) => (text.indexOf('=') > 0 ? '' : t('pick_label_form', { value: text.replace(/^=/, '') })),
+    placeholder: 'pick_label',
+  },
   email_channel: { none: 'pick_no_email' },
   region: { none: 'pick_no_region' },
   region_set: { nameOf: String, creates: () => true },

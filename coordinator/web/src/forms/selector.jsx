@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Selectors of monitors, which maintenances, exclusions, SLOs and the components of status pages share.
+// Selectors of monitors, which maintenances, exclusions, SLOs, routes and the components of status pages share.
 import { useMemo } from 'preact/hooks';
 import { number, t } from '../i18n.js';
 import { ownOrganization, severalOrganizations } from '../organizations.js';
@@ -7,10 +7,10 @@ import { monitors } from '../store.js';
 import { Field } from '../ui/field.jsx';
 import { Control } from './controls.jsx';
 import { monitorName } from './references.js';
-import { withValue } from './schemas.js';
+import { memberIn, withValue } from './schemas.js';
 /** @import { MonitorHead as Monitor } from '../types' */
 /** @import { ControlProps, Schema } from './types' */
-/** @typedef {{ organization?: string, monitors?: string[], services?: string[], labels?: Record<string, string>, match?: string }} Selector */
+/** @typedef {{ organization?: string, organizations?: string[], monitors?: string[], services?: string[], labels?: Record<string, string>, match?: string }} Selector */
 
 const NAMED_MAX = 8;
 
@@ -47,6 +47,52 @@ function criteriaOf(selector) {
   return criteria;
 }
 
+/** The monitors of ORGANIZATION, or of those that a route names, which SELECTOR matches now. @param {Selector} selector @param {string} [organization] */
+export function matching(selector, organization) {
+  const criteria = criteriaOf(selector),
+    combine = selector.match !== 'all' && criteria.length ? 'some' : 'every',
+    owners = selector.organizations?.length ? selector.organizations : [organization];
+  const ofAll = !owners[0] || selector.organizations?.includes('all');
+  return monitors.value.filter((m) => (ofAll || owners.includes(m.organization)) && criteria[combine]((has) => has(m)));
+}
+
+/** A route has no "match": an alert must have one of its services and all of its labels. @param {Selector} route @returns {Selector} */
+export const selectorOfRoute = ({ organizations, services, labels }) => ({ organizations, services, labels, match: 'all' });
+
+/** The selectors in VALUE, an object of SCHEMA. @param {Schema} schema @param {unknown} value @returns {Selector[]} */
+export function selectorsIn(schema, value) {
+  if (isSelector(schema)) return value ? [value] : [];
+  return Object.entries(schema.properties ?? {}).flatMap(([key, { items }]) =>
+    items && isSelector(items) ? /** @type {Selector[]} */ (memberIn(value, key) ?? []) : [],
+  );
+}
+
+/**
+ * A sentence for each of SELECTORS that matches no monitor. Those among STORED are left out, because this change does not save them.
+ * @param {Selector[]} selectors @param {Selector[]} stored @param {string} [organization]
+ */
+export function unmatched(selectors, stored, organization) {
+  const key = (/** @type {Selector} */ x) => JSON.stringify([x.organizations, x.monitors, x.services, x.labels, x.match ?? 'any']);
+  const sentences = selectors
+    .filter((x) => criteriaOf(x).length > 0 && !stored.map(key).includes(key(x)) && matching(x, organization).length === 0)
+    .map((x) => t('select_unmatched', { criteria: selectorWords(x) }));
+  return [...new Set(sentences)];
+}
+
+/** The monitors that SELECTOR matches now. @param {{ selector: Selector, organization?: string }} props */
+export function Matched({ selector, organization }) {
+  const names = useMemo(
+    () => matching(selector, organization).map((m) => m.name),
+    [JSON.stringify(selector), organization, monitors.value],
+  );
+  return (
+    <p class={names.length ? 'matches' : 'matches empty'} aria-live="polite">
+      {names.length > 0 && <b>{t('select_matches', { n: names.length, count: number(names.length) })} </b>}
+      <bdi>{abridged(names) || t('select_no_match')}</bdi>
+    </p>
+  );
+}
+
 /** @param {string[]} names @param {number} [max] */
 function abridged(names, max = NAMED_MAX) {
   const text = names.slice(0, max).join(', ');
@@ -69,12 +115,6 @@ export function Matches({ selector: { schema, value = {}, write }, organization,
   // An organization alone selects all its monitors, but a component of a status page needs a criterion.
   const mayBeAll = criteria.length === 0 && Boolean(schema.properties?.organization);
   const selects = criteria.length > 0 || (mayBeAll && Boolean(value.organization));
-  const names = useMemo(() => {
-    const combine = value.match !== 'all' && criteria.length ? 'some' : 'every';
-    return monitors.value
-      .filter((m) => selects && (!organization || m.organization === organization) && criteria[combine]((has) => has(m)))
-      .map((m) => m.name);
-  }, [criteria, selects, value.match, organization, monitors.value]);
   return (
     <>
       {criteria.length > 1 && (
@@ -103,10 +143,7 @@ export function Matches({ selector: { schema, value = {}, write }, organization,
           {fixed && <small>{t(selects ? 'select_all_narrow' : 'select_all_new')}</small>}
         </p>
       )}
-      <p class={selects && names.length === 0 ? 'matches empty' : 'matches'} aria-live="polite">
-        {names.length > 0 && <b>{t('select_matches', { n: names.length, count: number(names.length) })} </b>}
-        <bdi>{abridged(names) || t(selects ? 'select_no_match' : 'select_nothing')}</bdi>
-      </p>
+      {selects ? <Matched selector={value} organization={organization} /> : <p class="matches">{t('select_nothing')}</p>}
     </>
   );
 }

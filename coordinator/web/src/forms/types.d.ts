@@ -65,7 +65,7 @@ export interface Found {
   more: boolean;
 }
 
-export interface PickerProps extends Pick<ReferenceKind, 'nameOf' | 'acceptsText' | 'creates'> {
+export interface PickerProps extends Pick<ReferenceKind, 'nameOf' | 'acceptsText' | 'creates' | 'explain'> {
   label: string;
   attributes?: { 'aria-required'?: boolean };
   /** Either all options, or a function that searches them. A new function repeats the search. */
@@ -89,6 +89,8 @@ export interface ReferenceKind {
   acceptsText?: boolean;
   /** Whether a typed text may become a new value. */
   creates?: (text: string) => boolean;
+  /** Why a typed text cannot be taken, and what to enter instead; empty if there is nothing particular to say. */
+  explain?: (text: string) => string;
   /** Keys of the catalogue, for an empty input and for an empty list. */
   placeholder?: string;
   none?: string;

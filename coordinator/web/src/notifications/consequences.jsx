@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// Asks before a change of the receivers that changes something else. The coordinator says what that is.
+// Asks before a change that has consequences which its form does not show. The coordinator says what they are for the receivers.
 import { Refused, send } from '../api.js';
 import { t } from '../i18n.js';
 import { confirm } from '../ui/messages.js';
@@ -8,16 +8,22 @@ import { bodyOf, read } from './document.js';
 
 /**
  * Rejects if the user declines. Without consequences it asks nothing, unless the change removes the item with the title REMOVED.
- * ZONE: the organization gets this time zone.
- * @param {Receivers} changed @param {{ removed?: string, zone?: string }} [options]
+ * ZONE: the organization gets this time zone. UNMATCHED: the sentences about selectors that match nothing.
+ * @param {Receivers} changed @param {{ removed?: string, zone?: string, unmatched?: string[] }} [options]
  */
-export async function confirmChange(changed, { removed, zone } = {}) {
+export async function confirmChange(changed, { removed, zone, unmatched = [] } = {}) {
   const query = new URLSearchParams(zone ? { time_zone: zone } : {});
   const { items } = await send('POST', `/receivers/${encodeURIComponent(changed.organization)}/consequences?${query}`, bodyOf(changed));
+  await ask(unmatched, { removed, others: items.map((x) => x.words) });
+}
+
+/** Rejects if the user declines, and asks nothing if there is nothing to say. @param {string[]} unmatched @param {{ removed?: string, others?: string[] }} [options] */
+export async function ask(unmatched, { removed, others = [] } = {}) {
+  const items = [...unmatched, ...others];
   if (items.length === 0 && !removed) return;
   const list = (
     <ul class="consequences">
-      {items.map(({ words }) => (
+      {items.map((words) => (
         <li key={words}>
           <bdi>{words}</bdi>
         </li>
@@ -26,7 +32,7 @@ export async function confirmChange(changed, { removed, zone } = {}) {
   );
   const question = removed
     ? { title: t('remove'), subject: removed, danger: true }
-    : { title: t('change_also'), action: t('change_anyway') };
+    : { title: t(others.length ? 'change_also' : 'select_question'), action: t('change_anyway') };
   if (!(await confirm({ ...question, text: items.length ? list : undefined }))) throw new Declined({ detail: t('change_declined') });
 }
 

@@ -7,6 +7,7 @@ import { Problem } from '../forms/form.jsx';
 import { SourceNotice } from '../forms/object_page.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { useSchemas } from '../forms/schemas.js';
+import { selectorOfRoute, unmatched } from '../forms/selector.jsx';
 import { t } from '../i18n.js';
 import { go, place, where } from '../place.js';
 import { Dialog } from '../ui/dialog.jsx';
@@ -60,7 +61,10 @@ export function useItem({ receivers, reload, list, name, fresh, schema: own, wor
       const changed = withItem(latest, value);
       sent.current = latest;
       if (changed !== latest) {
-        await confirmChange(changed);
+        const before = name ? [selectorOfRoute(itemOf(latest) ?? {})] : [];
+        await confirmChange(changed, {
+          unmatched: list === 'routes' ? unmatched([selectorOfRoute(value)], before, latest.organization) : [],
+        });
         await save(changed, latest);
       }
       await after?.(value);

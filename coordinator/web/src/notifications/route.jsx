@@ -10,6 +10,8 @@ import { Picker } from '../forms/picker.jsx';
 import { findChoices } from '../forms/references.js';
 import { Fold } from '../forms/schema_form.jsx';
 import { DURATION } from '../forms/schemas.js';
+import { fold } from '../forms/search.js';
+import { Matched, matching, selectorOfRoute } from '../forms/selector.jsx';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
 import { Button } from '../ui/button.jsx';
@@ -81,16 +83,27 @@ function Scope({ route, write, organization, error }) {
     const labels = Object.fromEntries(all.filter(isLabel).map((x) => stored.get(x) ?? x.split(/\s*=\s*(.*)/s, 2)));
     write({ ...route, labels, services: all.filter((x) => !isLabel(x)).map((x) => x.replace(SERVICE, '')) });
   };
+  // A route cannot name a monitor, and would take its name for that of a service.
+  const explain = (/** @type {string} */ text) => {
+    const all = matching({ organizations: route.organizations }, organization),
+      monitor = all.find((m) => fold(m.name) === fold(text));
+    if (!monitor || all.some((m) => m.service === text)) return '';
+    const ways = scopeOf({ ...route, services: monitor.service ? [monitor.service] : [], labels: monitor.labels });
+    return t(ways.length ? 'route_monitor_by' : 'route_monitor_bare', {
+      name: monitor.name,
+      ways: ways.map((x) => x.replace(SERVICE, '')).join(', '),
+    });
+  };
   const label = t('route_monitors');
   return (
     <Field {...{ label, error }} value={String(value)}>
       {(attributes) => (
         <Picker
           multiple
-          {...{ label, attributes, search, value }}
+          {...{ label, attributes, search, value, explain }}
           write={choose}
           nameOf={(x) => x.replace(SERVICE, '')}
-          creates={() => true}
+          creates={(text) => !explain(text)}
           placeholder={t('route_all_monitors')}
         />
       )}
@@ -216,12 +229,14 @@ export function RouteCard({ receivers, reload, name, create, close, edited }) {
     />
   );
   const summary = item.schema && <OptionSummary {...{ route, schema, organization }} />;
+  const matched = scopeOf(route).length > 0 && <Matched selector={selectorOfRoute(route)} organization={organization} />;
   const isQuiet = name && !draft.dirty && !draft.outcome && !draft.refusal.refused;
   return (
     <Panel class={isQuiet ? 'route unchanged' : 'route'} title={<bdi>{title}</bdi>} actions={menu}>
       {isEditable ? (
         <EditorFrame draft={draft} back={close}>
           <EditedSentences {...{ item, organization, create }} />
+          {matched}
           {summary}
           <Fold title={t('route_options')} refusal={draft.refusal} open={Boolean(name) && place.value.searchParams.get('edit') === name}>
             {item.schema && <OptionForm {...{ item, schema, organization }} />}
@@ -230,6 +245,7 @@ export function RouteCard({ receivers, reload, name, create, close, edited }) {
       ) : (
         <>
           <PlainSentences {...{ route, receivers }} />
+          {matched}
           {summary}
           {source && (
             <Callout>

@@ -8,6 +8,8 @@ export default {
   route_later: 'After another {after} notify {to}',
   route_monitors: 'Services and labels',
   route_all_monitors: 'all monitors',
+  route_monitor_by: '“{name}” is a monitor. A route selects it by its service or a label: {ways}.',
+  route_monitor_bare: '“{name}” is a monitor. Edit it to give it a service or a label, and choose that here.',
   route_service: 'Service',
   route_label: 'Label',
   route_delay: 'Delay of escalation {n}',

@@ -8,6 +8,8 @@ export default {
   route_later: 'さらに {after} たったら {to} に通知する',
   route_monitors: 'サービスとラベル',
   route_all_monitors: 'すべてのモニター',
+  route_monitor_by: '「{name}」はモニターです。ルートでは、そのサービスまたはラベルで選択します：{ways}',
+  route_monitor_bare: '「{name}」はモニターです。モニターを編集してサービスまたはラベルを設定し、それをここで選択してください。',
   route_service: 'サービス',
   route_label: 'ラベル',
   route_delay: 'エスカレーション {n} までの時間',

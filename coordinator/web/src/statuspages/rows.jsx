@@ -6,7 +6,7 @@ import { Group } from '../forms/controls.jsx';
 import { Picker } from '../forms/picker.jsx';
 import { findChoices } from '../forms/references.js';
 import { SchemaForm } from '../forms/schema_form.jsx';
-import { NEW_SELECTOR, selectorWords } from '../forms/selector.jsx';
+import { Matched, NEW_SELECTOR, matching, selectorWords } from '../forms/selector.jsx';
 import { t } from '../i18n.js';
 import { Button } from '../ui/button.jsx';
 import { Field, FieldError } from '../ui/field.jsx';
@@ -129,6 +129,7 @@ export function Components({ schema, label, hint, value, write, refusal, organiz
           <RowMenu {...{ list, i, name }} write={rearrange} />
         </div>
         <FieldError text={refusal.sayOwn(at)} />
+        {selects && !open && matching(item, organization).length === 0 && <Matched selector={item} organization={organization} />}
         <div id={`${id}-${i}`} class="sp-selection" hidden={!open}>
           {open && (
             <SchemaForm
