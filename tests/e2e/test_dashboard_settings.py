@@ -262,6 +262,16 @@ def test_dashboard_settings(lab: Lab) -> None:
     equal([planned[key] for key in ("covers", "for", "announce")], [1, "2h", "Weekly updates"], "the maintenance")
     press(browser, "Unmute", row="noisy")
     browser.wait_text("main", "No monitor is muted.", 60)
+    begun = api.must("POST", f"{V1}/maintenances", {"monitors": [shop], "for": "1h", "reason": "reboot"})
+    ended = api.must("POST", f"{V1}/maintenances/{begun['id']}/end")
+    browser.open(browser.run("return location.href"))
+    browser.wait_text("main table", "reboot")
+    equal(browser.run("return [...document.querySelectorAll('main tbody tr:last-child time')].map((x) => x.dateTime)"), [ended["from"], ended["to"]],
+          "the dates of an ended maintenance")
+    browser.resize(390)
+    edges = browser.run("return [...document.querySelectorAll('main [data-head]')].map((x) => x.getBoundingClientRect().left)")
+    equal(len(set(edges)), 1, "the number of columns in which the values begin on a phone")
+    look(browser, "maintenance-list")
 
     open_settings(browser, "secrets")
     press(browser, "New secret")

@@ -60,10 +60,11 @@ const MAINTENANCE = {
   row: (m) => [
     m.reason ?? t('plan_no_reason'),
     <span key="from" class="cluster">
-      {m.window ? when(m.window.from) : <Badge>{t('plan_over')}</Badge>}
+      {when(m.window?.from ?? m.from ?? m.created_at)}
+      {!m.window && <Badge>{t('plan_over')}</Badge>}
       {m.on && <Badge state="maintenance">{t('plan_on')}</Badge>}
     </span>,
-    when(m.window?.to),
+    when(m.window?.to ?? m.to),
     m.every?.length ? `${m.every.map(dayWords).join(', ')} ${m.at} ${m.zone ?? 'UTC'}` : '–',
     covered(m),
   ],
