@@ -84,6 +84,12 @@ def test_dashboard_list(lab: Lab) -> None:
 
     for i in range(4):
         lab.monitor(coordinator, f"Checkout of the shop number {i}", "http", f"http://127.0.0.1:9/a/long/address/of/the/checkout/{i}", organization="acme")
+    browser.resize(390, 844)
+    browser.open(f"{base}/?q=number")
+    browser.wait_text(".monitors", "Checkout of the shop number 3")
+    equal(browser.run("""return [...document.querySelectorAll('.monitors .l-name a')]
+        .filter((x) => x.scrollWidth > x.clientWidth || x.scrollHeight > x.clientHeight + 1).map((x) => x.textContent)"""), [], "the names that a phone cuts")
+    browser.picture(os.path.join(PICTURES, "list-long-names.png"))
     browser.resize(1440, 900)
     browser.open(f"{base}/?wall=1")
     browser.wait_run("five outages", "return document.querySelectorAll('.problems .case').length === 5")
@@ -110,7 +116,7 @@ def test_dashboard_bulk(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     select(browser, "a", "b")
-    act(browser, "Pause", {"Reason": "move"}, "2 of 2")
+    act(browser, "Pause", {"Duration": "90m"}, "2 of 2")  # as for one monitor: any duration, and no reason
     equal(having("state", "paused"), ["a", "b"], "what is paused")
     must("POST", f"{V1}/monitors/a/pause", {"reason": "move"})
     select(browser, "a", "b")

@@ -259,7 +259,6 @@ export default {
   p_exists: 'skipped: already exists',
   p_other_target: 'skipped: the name exists with another target',
   reports: 'Reports',
-  until_resumed: 'until it is resumed',
   pause: 'Pause',
   pause_for: 'Duration',
   resume: 'Resume',

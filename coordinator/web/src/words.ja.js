@@ -258,7 +258,6 @@ export default {
   p_exists: 'スキップ：登録済み',
   p_other_target: 'スキップ：同じ名前で対象が異なるモニターがあります',
   reports: 'レポート',
-  until_resumed: '再開するまで',
   pause: '一時停止',
   pause_for: '期間',
   resume: '監視を再開',

@@ -4,8 +4,8 @@ import { useEffect, useState } from 'preact/hooks';
 import { may } from '../api.js';
 import { INTERVALS, everyWords } from '../forms/form.jsx';
 import { Choice, Control } from '../forms/controls.jsx';
-import { milliseconds } from '../history.js';
-import { duration, number, t } from '../i18n.js';
+import { number, t } from '../i18n.js';
+import { FIRST_PERIOD, PeriodFields } from '../monitor/action_dialogs.jsx';
 import { refresh } from '../store.js';
 import { Field } from '../ui/field.jsx';
 import { OPERATIONS, runOn } from './operations.js';
@@ -37,11 +37,9 @@ function Labels({ chosen, values, write }) {
 }
 
 /** Every action is confirmed here, with the number of its monitors. @param {{ operation: Operation, chosen: Monitor[], run: (values: Values) => void }} props */
-function Confirm({ operation: { title, times, hint, edits }, chosen, run }) {
+function Confirm({ operation: { title, lasts, hint, edits }, chosen, run }) {
   const n = chosen.length;
-  const [values, write] = useState(/** @type {Values} */ ({ time: times?.[0] ?? '', reason: '', interval: '60s', withFiles: false }));
-  /** @param {'time' | 'reason' | 'interval'} name */
-  const field = (name) => ({ value: values[name], write: (/** @type {string} */ value) => write({ ...values, [name]: value }) });
+  const [values, write] = useState(/** @type {Values} */ ({ period: FIRST_PERIOD, interval: '60s', withFiles: false }));
   return (
     <form
       class="brief"
@@ -51,19 +49,15 @@ function Confirm({ operation: { title, times, hint, edits }, chosen, run }) {
       }}
     >
       {hint && <p class="l-hint">{t(hint)}</p>}
-      {times && (
-        <>
-          <Field
-            label={t('pause_for')}
-            options={times.map((value) => ({ value, text: value ? duration(milliseconds(value, 0)) : t('until_resumed') }))}
-            {...field('time')}
-          />
-          <Field label={t('quiet_why')} required {...field('reason')} />
-        </>
-      )}
+      {lasts && <PeriodFields value={values.period} write={(period) => write({ ...values, period })} openEnded={title === 'pause'} />}
       {title === 'bulk_label' && <Labels {...{ chosen, values, write }} />}
       {title === 'interval' && (
-        <Field label={t('interval')} options={INTERVALS.map((value) => ({ value, text: everyWords(value) }))} {...field('interval')} />
+        <Field
+          label={t('interval')}
+          options={INTERVALS.map((value) => ({ value, text: everyWords(value) }))}
+          value={values.interval}
+          write={(interval) => write({ ...values, interval })}
+        />
       )}
       {edits && (
         <label class="l-hint">

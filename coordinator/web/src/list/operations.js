@@ -4,17 +4,18 @@ import { get, send, unlessChanged } from '../api.js';
 import { t } from '../i18n.js';
 import { chunks } from './figures.js';
 /** @import { Api, Input, MonitorHead as Monitor, Role } from '../types' */
+/** @import { Period } from '../monitor/action_dialogs.jsx' */
 /** @import { Failure } from './types' */
 
 const AT_ONCE = 3; // a browser has six connections, and the page needs some
 const COVERED_MAX = 1000; // monitors of one mute or maintenance
 
-/** @typedef {{ time: string, reason: string, labels?: Record<string, string>, unlabel?: string[], interval: string, withFiles: boolean }} Values of the form */
+/** @typedef {{ period: Period, labels?: Record<string, string>, unlabel?: string[], interval: string, withFiles: boolean }} Values of the form */
 /**
  * @typedef {object} Operation
  * @property {string} title
  * @property {Role} role
- * @property {string[]} [times] The durations that the form offers.
+ * @property {boolean} [lasts] The form asks for how long, and why.
  * @property {string} [hint]
  * @property {boolean} [together] One request covers many monitors of an organization.
  * @property {boolean} [edits] The next apply of a file would undo it.
@@ -50,21 +51,16 @@ function labelled(stored, { labels, unlabel = [] }) {
 }
 
 /** @param {Monitor[]} batch @param {Values} values */
-const covering = (batch, { time, reason }) => ({
-  organization: batch[0].organization,
-  monitors: batch.map((m) => m.id),
-  for: time,
-  reason,
-});
+const covering = (batch, { period }) => ({ organization: batch[0].organization, monitors: batch.map((m) => m.id), ...period });
 
 /** @type {Operation[]} */
 export const OPERATIONS = [
   {
     title: 'pause',
     role: 'editor',
-    times: ['1h', '8h', '1d', '7d', ''],
+    lasts: true,
     hint: 'bulk_pause_hint',
-    run: ([m], { time, reason }) => send('POST', `/monitors/${m.id}/pause`, { for: time || undefined, reason, keep_longer: true }),
+    run: ([m], { period }) => send('POST', `/monitors/${m.id}/pause`, { ...period, keep_longer: true }),
   },
   {
     title: 'resume',
@@ -77,7 +73,7 @@ export const OPERATIONS = [
   {
     title: 'mute',
     role: 'responder',
-    times: ['30m', '1h', '2h', '8h', '1d'],
+    lasts: true,
     hint: 'bulk_mute_hint',
     together: true,
     run: (batch, values) => send('POST', '/mutes', covering(batch, values)),
@@ -85,7 +81,7 @@ export const OPERATIONS = [
   {
     title: 'maintenance',
     role: 'responder',
-    times: ['30m', '1h', '2h', '8h', '1d'],
+    lasts: true,
     hint: 'bulk_maintenance_hint',
     together: true,
     run: (batch, values) => send('POST', '/maintenances', covering(batch, values)),

@@ -13,18 +13,42 @@ import { Loading } from '../ui/loading.jsx';
 
 /** @typedef {{ for?: string, reason?: string }} Period */
 
+/** @type {Period} */
+export const FIRST_PERIOD = { for: '1h' };
+
 /**
- * Asks for how long, and why. With OPEN_ENDED, an empty duration means "until it is ended".
- * @param {{ title: string, about: string, openEnded?: boolean, submit: (period: Period) => Promise<unknown>, onClose: () => void }} props
+ * For how long, and why: the fields of a pause, a mute or a maintenance, for one monitor and for several.
+ * With OPEN_ENDED, an empty duration means "until it is ended".
+ * @param {{ value: Period, write: (period: Period) => void, openEnded?: boolean, say?: (path: string) => string | undefined }} props
  */
+export function PeriodFields({ value, write, openEnded, say }) {
+  /** @param {keyof Period} name */
+  const set = (name) => (/** @type {string} */ text) => write({ ...value, [name]: text || undefined });
+  return (
+    <>
+      <Field label={t('pause_for')} hint={openEnded ? t('action_open_ended') : undefined} value={value.for ?? ''} error={say?.('for')}>
+        {(attributes) => (
+          <DurationInput
+            label={t('pause_for')}
+            value={value.for}
+            onChange={set('for')}
+            attributes={{ ...attributes, required: !openEnded }}
+          />
+        )}
+      </Field>
+      <Field label={t('quiet_why')} value={value.reason ?? ''} write={set('reason')} error={say?.('reason')} />
+    </>
+  );
+}
+
+/** @param {{ title: string, about: string, openEnded?: boolean, submit: (period: Period) => Promise<unknown>, onClose: () => void }} props */
 export function PeriodDialog({ title, about, openEnded, submit, onClose }) {
-  const [duration, setDuration] = useState('1h'),
-    [reason, setReason] = useState(''),
+  const [period, setPeriod] = useState(FIRST_PERIOD),
     [busy, setBusy] = useState(false),
     refusal = useRefusal();
   const start = () => {
     setBusy(true);
-    submit({ for: duration || undefined, reason: reason || undefined }).then(onClose, (refused) => {
+    submit(period).then(onClose, (refused) => {
       refusal.fail(refused);
       setBusy(false);
     });
@@ -33,10 +57,7 @@ export function PeriodDialog({ title, about, openEnded, submit, onClose }) {
     <Dialog title={title} onClose={onClose}>
       <Form refusal={refusal} submit={start}>
         <p class="dialog-about">{about}</p>
-        <Field label={t('pause_for')} hint={openEnded ? t('action_open_ended') : undefined} value={duration} error={refusal.say('for')}>
-          {(attributes) => <DurationInput label={t('pause_for')} value={duration} onChange={setDuration} attributes={attributes} />}
-        </Field>
-        <Field label={t('quiet_why')} value={reason} write={setReason} error={refusal.say('reason')} />
+        <PeriodFields value={period} write={setPeriod} openEnded={openEnded} say={refusal.say} />
         <DialogActions onCancel={onClose}>
           <Button primary type="submit" busy={busy}>
             {title}
