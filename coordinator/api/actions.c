@@ -10,6 +10,7 @@
 #include "coordinator/api/objects.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/registry/status_page.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
@@ -33,7 +34,8 @@
 	X(PAUSE, "pause", "pauseMonitor") \
 	X(RESUME, "resume", "resumeMonitor") \
 	X(EDIT, "edit", "replaceMonitor") \
-	X(DUPLICATE, "duplicate", "createMonitor")
+	X(DUPLICATE, "duplicate", "createMonitor") \
+	X(REMOVE, "remove", "deleteMonitor")
 #define AS_ENUM(e, name, operation)      ACTION_##e,
 #define AS_NAME(e, name, operation)      name,
 #define AS_OPERATION(e, name, operation) operation,
@@ -181,6 +183,11 @@ static void offer_for_monitor(struct offers *o, const struct registered *entry)
 	}
 	offer(o, ACTION_EDIT, NULL);
 	offer(o, ACTION_DUPLICATE, NULL);
+
+	json_t *children = referrers_children(o->r->coordinator->registry, &entry->m);
+	if (json_object_size(children) == 0)
+		offer(o, ACTION_REMOVE, NULL);
+	json_decref(children);
 }
 
 static void handle_monitor_actions(struct api_request *r)

@@ -12,6 +12,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "quorate/duration.h"
+#include "quorate/reason.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -36,6 +37,8 @@ struct answer {
 	struct history_filter filter;
 	json_t *steps;    /* rows of the store */
 	size_t next_step; /* that is not written yet */
+	bool japanese;
+	bool seen[REASON_COUNT]; /* in the steps that are written */
 	struct packed packed;
 };
 
@@ -137,6 +140,31 @@ static json_t *step_json(const json_t *row)
 	return out;
 }
 
+/* A reason of a newer version has no text. */
+static void note_reasons(struct answer *a, const json_t *row)
+{
+	const char *code;
+	json_t *count;
+
+	json_object_foreach (json_object_get(row, "reasons"), code, count) {
+		enum reason reason = reason_find(code);
+
+		if (reason != REASON_COUNT)
+			a->seen[reason] = true;
+	}
+}
+
+static void write_reason_texts(struct answer *a)
+{
+	json_t *texts = json_object();
+
+	for (enum reason reason = 0; reason < REASON_COUNT; reason++)
+		if (a->seen[reason])
+			json_set_text(texts, reason_code(reason),
+				a->japanese ? reason_text_ja(reason) : reason_text_en(reason));
+	packed_add_json(&a->packed, texts);
+}
+
 static bool write_state(void *arg)
 {
 	struct answer *a = arg;
@@ -159,10 +187,13 @@ static bool write_step(void *arg)
 
 	api_still_working(a->listing.r);
 	if (row) {
+		note_reasons(a, row);
 		packed_add_json(&a->packed, step_json(row));
 		return true;
 	}
-	packed_add(&a->packed, "],\"states\":[");
+	packed_add(&a->packed, "],\"reason_texts\":");
+	write_reason_texts(a);
+	packed_add(&a->packed, ",\"states\":[");
 	api_start_task(a->listing.r, &a->listing.task, write_state, a);
 	return false;
 }
@@ -198,14 +229,16 @@ static void read_history(struct api_request *r, const struct id *monitor)
 	int64_t now_ms = clock_wall_ms();
 	struct history_filter filter = {0};
 	struct answer *a;
+	int language;
 
 	if (!query_filter(r, now_ms, &filter) || !query_measure(r, &filter) ||
-		!require_monitor(r, monitor))
+		!query_enum(r, "lang", language_names, &language) || !require_monitor(r, monitor))
 		return;
 	filter.monitor = *monitor;
 	a = mem_alloc(sizeof(*a));
 	a->listing.clear = clear;
 	a->filter = filter;
+	a->japanese = language == 1;
 	a->states = (struct ledger_walk){
 		.reading = ledger_reading_for(&a->listing, r, now_ms / 1000, begin),
 		.at_s = filter.from_wall_s,
@@ -222,7 +255,8 @@ static void handle_monitor_history(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/history", "getHistory", ROLE_VIEWER,
 		handle_monitor_history, .by_organization = true,
-		.query = "from to step phase measure", .gives = "history", .statuses = "409 503",
+		.query = "from to step phase measure lang", .gives = "history",
+		.statuses = "409 503",
 		.summary = "Verdicts and response times in steps, for each region, and the "
 			   "states of the monitor."},
 	{0},

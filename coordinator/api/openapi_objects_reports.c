@@ -29,6 +29,7 @@ OBJECT(history) = {
 	{"step", "text", "Such as 1h."},
 	{"phase", "history_phase", NULL},
 	{"steps", "[history_step]", "By region and time. Steps without a result are omitted."},
+	{"reason_texts?", "{text}", "The reasons of the steps in words, by code."},
 	{"states", "[&ledger_entry]", "In which state the monitor was, by the quorum of all regions."},
 	END};
 OBJECT(usual_region) = {

@@ -99,6 +99,7 @@ def test_editor_keeps(lab: Lab) -> None:
     equal(browser.text(".fields [role=alert]"), "", "errors without a field")
     browser.messages()
     look(browser, "editor")
+    browser.wait_text("[data-option=interval]", "from 10s to 1d")  # what probes accept by default
     fill(browser, "Interval", "5m")
     browser.click("[aria-label='Remove Confirmation rounds']")
 
@@ -132,7 +133,8 @@ def test_editor_keeps(lab: Lab) -> None:
     c.api.must("POST", f"{V1}/objectives", {"name": "copied", "monitors": [copy["id"]], "target": "99%"})
     visit(browser, f"/monitors/{copy['id']}/edit")
     press(browser, "Remove")
-    browser.wait_text("dialog", "objective 'copied' lists this monitor")
+    browser.wait_text("dialog .callout", "Objective 'copied' lists this monitor")
+    check("Name:" not in browser.text("dialog"), f"the warning names a field: {browser.text('dialog')}")
     press(browser, "Remove anyway", "dialog")
     wait_for(lambda: [m["id"] for m in c.api.items(f"{V1}/monitors")] == [shop], "the removal")
 

@@ -137,6 +137,8 @@ def test_dashboard_history(lab: Lab) -> None:
     log_in(lab, c, browser)
     browser.open(f"http://127.0.0.1:{c.port}/monitors/{shop}")
     browser.wait_text(".availability", "99.39 %", 60)
+    browser.wait_run("the outages, which are older than the graph's day", """return [...document.querySelectorAll('[aria-labelledby=past-outages] tbody tr')]
+        .map((x) => x.cells[1].innerText).join() === '1 h,6 h'""")
     show_graph(browser, 7)
     for words in ("Down", "Maintenance", "Warning from 600 ms", "Critical from 900 ms"):
         check(words in browser.text(".chart-keys"), f"{words} in the legend")
@@ -148,7 +150,7 @@ def test_dashboard_history(lab: Lab) -> None:
     press(browser, "95th percentile")
     move_mouse(browser, 0.101)
     wait_for(lambda: legend_ms(browser)[0] > 2 * medians[0], "the 95th percentile", 30)
-    open_details(browser, "Outages and failed checks")
+    open_details(browser, "States and failed checks")
     browser.wait_text(".history .figures", "4 h")
     look(browser, "history")
 

@@ -10,12 +10,12 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any, NamedTuple
 
-from browser import Browser, press
+from browser import Browser, choose, open_details, press
 from lab import ROOT, Coordinator, Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Nginx, Site, certificates, server
 from showcase import RUNBOOK, Server, Smtp
-from test_dashboard import log_in, look
+from test_dashboard import log_in, look, speak
 
 V1 = "/api/v1"
 
@@ -45,6 +45,7 @@ PROMISES: dict[str, tuple[Callable[[Facts, str], bool], str]] = {
     "Tell customers": (lambda f, _: "Publish" in f.dialog, ""),
     "Edit": (lambda f, _: f.url.endswith("/edit"), ""),
     "Duplicate": (lambda f, _: "/new?from=" in f.url, ""),
+    "Remove": (lambda f, _: "Remove" in f.dialog, ""),
     "Mute": (lambda f, _: f.muted, "Mute"),
     "Unmute": (lambda f, _: not f.muted, ""),
     "Resume": (lambda f, _: f.state != "paused", ""),
@@ -52,7 +53,7 @@ PROMISES: dict[str, tuple[Callable[[Facts, str], bool], str]] = {
     "Maintenance": (lambda f, _: f.state == "maintenance", "Start maintenance"),
     "Pause": (lambda f, _: f.state == "paused", "Pause"),
 }
-ALWAYS = {"Tell customers", "Edit", "Duplicate"}
+ALWAYS = {"Tell customers", "Edit", "Duplicate", "Remove"}
 CHECKED = ALWAYS | {"Maintenance", "Mute", "Pause"}
 OPEN = {"Acknowledge", "Acknowledge all with this cause", "Close manually"}
 JOB = {"name": "NAME", "heartbeat": "1d", "service": "shop"}
@@ -188,6 +189,8 @@ def test_dashboard_monitor_actions(lab: Lab) -> None:
                 press(browser, submit or label, "dialog")
             wait_for(lambda: browser.text(".toast, [role=alert]") or promise(subjects.facts(browser, monitor), case), f"the effect of {what}")
             equal(browser.text(".toast") + browser.text("[role=alert]"), "", f"the refusal of {what}")
+            if label == "Remove":
+                press(browser, "Cancel", "dialog")
             if label in ALWAYS | {"Check now"}:
                 visit(browser, f"/monitors/{monitor}")
                 browser.wait_text("main .monitor", state.words)
@@ -253,7 +256,23 @@ def test_dashboard_monitor_outage(lab: Lab) -> None:
     browser.click(".toast button")
     browser.click("h1 a")
     browser.wait_text(".regions", "status 503")
+    outages = "[aria-labelledby=past-outages] tbody"
+    for language in ("ja", "en"):
+        speak(browser, language)
+        alert, = c.api.items(f"{V1}/alerts?kind=down&lang={language}")
+        browser.wait_text(outages, alert["reason"]["text"])
+    check(alert["case"] in browser.text(outages) and "so far" in browser.text(outages), f"the outage reads {browser.text(outages)!r}")
+    open_details(browser, "States and failed checks")
+    words = {language: c.api.must("GET", f"{V1}/monitors/{monitor}/history?lang={language}")["reason_texts"]["http.status"] for language in ("en", "ja")}
+    check(not words["ja"].isascii(), f"the reason in Japanese is {words['ja']!r}")
+    browser.wait_text(".history", words["en"])
+    check("http.status" not in browser.text(".history"), "a code in place of words")
     look(browser, "monitor-outage")
+
+    choose(browser, "Remove")
+    browser.wait_text("dialog .callout", "Status page 'shop' lists this monitor")
+    press(browser, "Remove anyway", "dialog")
+    browser.wait_text("h1", "No monitors yet")
 
 
 @needs("browser")

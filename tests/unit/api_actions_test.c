@@ -71,7 +71,7 @@ static void raise_alert(enum alert_kind kind)
 }
 
 #define NO_ALERT ALERT_KIND_COUNT
-#define EDITS    "edit duplicate "
+#define EDITS    "edit duplicate remove "
 #define STARTS   "check start_maintenance mute "
 #define OPEN     "acknowledge acknowledge_cause comment "
 #define SHOP     "{'monitors': ['shop'], 'for': '1h'"
@@ -84,6 +84,8 @@ static const struct row {
 	const char *path, *offered; /* + marks an action that affects other monitors */
 } rows[] = {
 	{NO_ALERT, {{0}}, EDITOR, "monitors/shop", "tell_customers " STARTS "pause " EDITS},
+	{NO_ALERT, {{"PUT", "monitors/blog", "{'name': 'blog', 'organization': 'acme', 'tcp': 'b.example:1', 'parents': ['shop']}"}},
+		EDITOR, "monitors/shop", "tell_customers " STARTS "pause edit duplicate "},
 	{NO_ALERT, {{0}}, RESPONDER, "monitors/shop", STARTS},
 	{NO_ALERT, {{"PUT", "status-pages/acme", "{'organization': 'acme', 'title': 'Acme', 'components': [{'name': 'Web', 'services': ['web']}]}"}},
 		RESPONDER, "monitors/shop", "tell_customers " STARTS},

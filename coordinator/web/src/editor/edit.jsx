@@ -2,13 +2,12 @@
 // The page that changes or removes a monitor.
 import { Copy, Trash } from 'lucide';
 import { useAnswer } from '../answer.js';
-import { get, may, send } from '../api.js';
+import { get, may } from '../api.js';
 import { SourceNotice } from '../forms/object_page.jsx';
 import { useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
-import { go } from '../place.js';
+import { removeMonitor } from '../monitor/remove.jsx';
 import { Button } from '../ui/button.jsx';
-import { confirm } from '../ui/messages.js';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Editor, useStoredDraft } from './editor.jsx';
 import { NoEditor, Pending } from './gate.jsx';
@@ -26,16 +25,6 @@ function Stored({ schema, stored, saved }) {
   );
 }
 
-/** The question names the status pages and SLOs that list the monitor. @param {Monitor} monitor */
-async function remove({ id, name }) {
-  const { warnings } = await get(`/monitors/${id}/removal-warnings`);
-  const text = warnings.length ? <Warnings warnings={warnings} /> : undefined;
-  const action = t(warnings.length ? 'editor_remove_anyway' : 'remove');
-  if (!(await confirm({ title: t('remove'), subject: name, text, action, danger: true }))) return;
-  await send('DELETE', `/monitors/${id}`);
-  go('/');
-}
-
 /** @param {{ id: string }} props */
 export function Edit({ id }) {
   const { value: m, replace, error } = useAnswer(() => get(`/monitors/${encodeURIComponent(id)}`), [id]);
@@ -48,7 +37,7 @@ export function Edit({ id }) {
         <Button icon={Copy} href={`/new?from=${m.id}`}>
           {t('editor_duplicate')}
         </Button>
-        <Button danger icon={Trash} onClick={() => remove(m)}>
+        <Button danger icon={Trash} onClick={() => removeMonitor(m)}>
           {t('remove')}
         </Button>
       </PageHeader>

@@ -3,7 +3,7 @@
 import { useAnswer } from '../answer.js';
 import { get, may, present } from '../api.js';
 import { Problem } from '../forms/form.jsx';
-import { duration, t } from '../i18n.js';
+import { duration, lang, t } from '../i18n.js';
 import { State, title } from '../marks.jsx';
 import { Table } from '../ui/parts.jsx';
 import { place } from '../place.js';
@@ -75,7 +75,10 @@ function States({ id, from, to }) {
 /** How often each region has reported each reason. @param {Period} props */
 function Reasons({ id, from, to }) {
   const step = Date.parse(to) - Date.parse(from) > DAY_MS ? '6h' : '1m';
-  const { value, error } = useAnswer(() => get(`/monitors/${id}/history?${query({ from, to, step })}`), [id, from, to]);
+  const { value, error } = useAnswer(
+    () => get(`/monitors/${id}/history?${query({ from, to, step, lang: lang.value })}`),
+    [id, from, to, lang.value],
+  );
   /** @type {Map<string, { region: string | null, reason: string, n: number }>} */
   const sums = new Map();
   for (const { region, reasons } of value?.steps ?? [])
@@ -89,7 +92,7 @@ function Reasons({ id, from, to }) {
       items={[...sums.values()].sort((a, b) => b.n - a.n)}
       heads={['period_reason', 'region', 'period_checks']}
       id={(x) => `${x.reason} ${x.region}`}
-      row={(x) => [x.reason, title(x.region), String(x.n)]}
+      row={(x) => [value?.reason_texts?.[x.reason] ?? x.reason, title(x.region), String(x.n)]}
     />
   );
 }

@@ -1,6 +1,21 @@
 // SPDX-License-Identifier: MIT
 // The buttons and the menu of a monitor or an alert. The API says which actions are available; this file only names and places them.
-import { Bell, BellOff, Check, CheckCheck, CircleX, Copy, Megaphone, Pause, Pencil, Play, RefreshCw, RotateCcw, Wrench } from 'lucide';
+import {
+  Bell,
+  BellOff,
+  Check,
+  CheckCheck,
+  CircleX,
+  Copy,
+  Megaphone,
+  Pause,
+  Pencil,
+  Play,
+  RefreshCw,
+  RotateCcw,
+  Trash,
+  Wrench,
+} from 'lucide';
 import { useState } from 'preact/hooks';
 import { send } from '../api.js';
 import { t } from '../i18n.js';
@@ -10,6 +25,7 @@ import { Button } from '../ui/button.jsx';
 import { Menu } from '../ui/menu.jsx';
 import { confirm } from '../ui/messages.js';
 import { CheckDialog, PeriodDialog } from './action_dialogs.jsx';
+import { removeMonitor } from './remove.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Refused } from '../api.js' */
 /** @import { Alert, Api } from '../types' */
@@ -92,6 +108,7 @@ const ENTRIES = {
   },
   edit: { text: 'edit', icon: Pencil, button: 'calm', href: (id) => `/monitors/${id}/edit` },
   duplicate: { text: 'editor_duplicate', icon: Copy, href: (id) => `/new?from=${id}` },
+  remove: { text: 'remove', icon: Trash },
 };
 
 /**
@@ -113,6 +130,7 @@ export function Actions({ offers, monitor, alert, urgent, comment, onChange }) {
       { period, shared } = entry;
     if (offer.action === 'check') return setDialog(<CheckDialog id={id} onClose={closeDialog} />);
     if (offer.action === 'tell_customers') return setDialog(<IncidentDialog monitor={monitor} alert={alert} onClose={closeDialog} />);
+    if (offer.action === 'remove' && monitor) return removeMonitor(monitor);
     if (period) {
       /** @param {import('./action_dialogs.jsx').Period} values */
       const submit = (values) => period.request(offer, id, values).then(() => onChange(offer));
@@ -141,6 +159,7 @@ export function Actions({ offers, monitor, alert, urgent, comment, onChange }) {
       isButton: entry.button === 'always' || entry.button === (urgent ? 'urgent' : 'calm'),
       isAboutAlert: Boolean(chosen[0].alert),
       primary: action === 'acknowledge' || action === 'resume',
+      danger: action === 'remove',
       text:
         chosen.length > 1
           ? t('action_acknowledge_all', { n: chosen.length })
@@ -154,7 +173,7 @@ export function Actions({ offers, monitor, alert, urgent, comment, onChange }) {
   const menuItems = (aboutAlert) =>
     items
       .filter((x) => !x.isButton && x.isAboutAlert === aboutAlert)
-      .map(({ text, icon, href, run }) => ({ text, icon, href, onSelect: run }));
+      .map(({ text, icon, href, danger, run }) => ({ text, icon, href, danger, onSelect: run }));
   return (
     <>
       <div class="monitor-actions">

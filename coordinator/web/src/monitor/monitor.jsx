@@ -5,6 +5,7 @@ import { useAnswer } from '../answer.js';
 import { get, present } from '../api.js';
 import { Heartbeat } from '../history/heartbeat.jsx';
 import { Availability, History } from '../history/history.jsx';
+import { Outages } from '../history/outages.jsx';
 import { labelState, labelText } from '../home/label.js';
 import { lang, t } from '../i18n.js';
 import { isNamed, organizationTitle } from '../organizations.js';
@@ -95,6 +96,7 @@ function Page({ id }) {
           </Panel>
         )}
         <History m={m} />
+        <Outages id={m.id} state={e.state} alerts={alerts.length} />
         {m.type !== 'heartbeat' && <Regions m={m} recent={recent.value} error={recent.error} explained={e} />}
         <Details m={m} e={e} results={results} memo={urgent ? undefined : m.memo} />
       </div>
