@@ -8,6 +8,7 @@ from browser import Browser, choose
 from lab import ROOT, Coordinator, Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Receiver, Site
+from showcase import RUNBOOK
 from test_dashboard import log_in
 
 PICTURES = os.path.join(ROOT, "build/ack")  # for people who want to see the page
@@ -33,14 +34,14 @@ def case_of(c: Coordinator) -> str:
 
 
 def look(browser: Browser, name: str) -> None:
-    """The page on a phone, light and dark: no fault, nothing beside the screen."""
+    """The page on a wide screen and on a phone, light and dark: no fault, nothing beside the screen."""
     os.makedirs(PICTURES, exist_ok=True)
-    browser.resize(390, 800)
-    for theme in ("light", "dark"):
+    for width, theme in ((1440, "light"), (390, "light"), (390, "dark")):
+        browser.resize(width, 800)
         media = {"features": [{"name": "prefers-color-scheme", "value": theme}]}
         browser.call("POST", f"{browser.session}/goog/cdp/execute", {"cmd": "Emulation.setEmulatedMedia", "params": media})
-        browser.picture(os.path.join(PICTURES, f"{name}-{theme}.png"))
-        equal(browser.faults(), [], f"what axe finds: {name}, {theme}")
+        browser.picture(os.path.join(PICTURES, f"{name}-{width}-{theme}.png"))
+        equal(browser.faults(), [], f"what axe finds: {name}, {width} px, {theme}")
     wide = browser.run("return document.documentElement.scrollWidth")
     check(wide <= 390, f"{name} is {wide} px wide on a phone")
 
@@ -52,7 +53,7 @@ def test_ack_link(lab: Lab) -> None:
     c = lab.coordinator(channels=[{"name": "yuki", "slack": yuki.url, "language": "ja"}, {"name": "ken", "slack": ken.url}]).start()
     lab.trio(c)
     site = Site(lab)
-    lab.wait_state(c, lab.monitor(c, "shop <b>front</b>", "http", site.url), "up")
+    lab.wait_state(c, lab.monitor(c, "shop <b>front</b>", "http", site.url, memo=RUNBOOK), "up")
     lab.wait_settled(c)
     site.down()
     case = case_of(c)

@@ -31,19 +31,17 @@ static const struct {
 	int language;
 	bool customer;
 	const char *alert;
-	const char *has[4], *lacks[3];
+	const char *has[5], *lacks[3];
 } cases[] = {
 	{EN, false, OPEN,
-		{"&lt;b&gt;shop has been down since 2026-11-21 18:30:49 UTC", "<button",
+		{"<h1>&lt;b&gt;shop has been down since ", "18:30 UTC</h1>", "<button",
 			"acknowledges the alert K7F-2QX:", "?a=1&amp;b"},
 		{"<b>", "<script", "It was acknowledged at"}},
 	{JA, false, OPEN, {"lang=\"ja\"", "対応を始める</button>", "アラートK7F-2QXを"}, {"<b>"}},
-	{EN, false, TAKEN("ken (link)"), {"<p>You acknowledged it at 2026-11-21 18:40:00 UTC."},
-		{"<button"}},
-	{EN, false, TAKEN("<i>"), {"<p>&lt;i&gt; acknowledged it at 2026-11-21 18:40:00 UTC."},
+	{EN, false, TAKEN("ken (link)"), {"<p>You acknowledged it at ", "18:40 UTC."}, {"<button"}},
+	{EN, false, TAKEN("<i>"), {"<p>&lt;i&gt; acknowledged it at ", "18:40 UTC."},
 		{"<button", "<i>"}},
-	{JA, false, TAKEN("yuki"), {"<p>yukiが対応中です（2026-11-21 18:40:00 UTCから）。"},
-		{"<button"}},
+	{JA, false, TAKEN("yuki"), {"<p>yukiが対応中です（", "18:40 UTCから）。"}, {"<button"}},
 	{EN, true, TAKEN("yuki"), {"<p>It was acknowledged at "}, {"yuki", "q.example"}},
 	{EN, false, OVER, {"&lt;b&gt;shop works again, after 3m 18s", "<p>The alert is closed."},
 		{"<button"}},
@@ -131,10 +129,64 @@ static void test_buttons(void **state UNUSED)
 	json_decref(alert);
 }
 
+static char *page_with_memo(const char *memo, bool customer)
+{
+	json_t *alert = json_loads(
+		ALERT("open",
+			"\"reason\":{\"code\":\"http.status\",\"text\":\"status 503 from http://t.example/\"},"),
+		0, NULL);
+	json_object_set_new(json_object_get(alert, "monitor"), "memo", json_string(memo));
+	char *html = ack_page_html(&(struct ack_page){
+		.alert = alert, .by = "ken (link)", .customer = customer, .causes = true});
+	json_decref(alert);
+	return html;
+}
+
+#define LINK(url) "<a rel=\"noreferrer\" href=\"" url "\">" url "</a>"
+
+static void test_runbook(void **state UNUSED)
+{
+	static const char *const memos[][2] = {
+		{"See https://w.example/a?b=1&c#d.",
+			"See " LINK("https://w.example/a?b=1&amp;c#d") ".<"},
+		{"(http://w.example)\nthen", "(" LINK("http://w.example") ")\nthen<"},
+		{"手順はhttps://w.example/aです", "手順は" LINK("https://w.example/a") "です<"},
+		{"https://w.example/\"><b>", LINK("https://w.example/") "&quot;&gt;&lt;b&gt;<"},
+		{"javascript:x ftp://w.example https://.",
+			">javascript:x ftp://w.example https://.<"},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(memos); i++) {
+		char *html = page_with_memo(memos[i][0], false);
+		if (!strstr(html, memos[i][1]))
+			fail_msg("%zu: %s", i, html);
+		free(html);
+		html = page_with_memo(memos[i][0], true);
+		if (strstr(html, "w.example") || strstr(html, "Runbook"))
+			fail_msg("%zu, for a customer: %s", i, html);
+		free(html);
+	}
+}
+
+static void test_order(void **state UNUSED)
+{
+	static const char *const parts[] = {"status 503 from http://t.example/<",
+		"<button class=\"primary\"", "Runbook", "<dl>", "<button name="};
+	char *html = page_with_memo("Restart it", false);
+	const char *at = html;
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
+		const char *found = strstr(html, parts[i]);
+		if (!found || found < at || strstr(found + 1, parts[i]))
+			fail_msg("\"%s\" is missing, misplaced or repeated in %s", parts[i], html);
+		at = found;
+	}
+	free(html);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(test_page),
-		cmocka_unit_test(test_buttons), cmocka_unit_test(test_list)};
+		cmocka_unit_test(test_buttons), cmocka_unit_test(test_list),
+		cmocka_unit_test(test_runbook), cmocka_unit_test(test_order)};
 	setenv("TZ", "UTC", 1);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/pages/ack_page.h"
 
+#include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/notification_times.h"
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
 #include "proto/base/encoding.h"
@@ -8,6 +10,8 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
+#include "quorate/monitor.h"
 #include "quorate/attr.h"
 
 #include <openssl/evp.h>
@@ -36,6 +40,7 @@ enum phrase {
 	OVER,
 	MORE,
 	PICTURE,
+	RUNBOOK,
 	LIST_OPEN, /* the headline of a list, if somebody is needed, and if not */
 	LIST_DONE,
 	LIST_MEANS,
@@ -65,6 +70,7 @@ static const char *const phrases[PHRASES][NOTIFICATION_LANGUAGES] = {
 	[OVER] = {"The alert is closed. No action is needed.", "このアラートは終了しました。対応は不要です。"},
 	[MORE] = {"All details (needs a log-in)", "詳細（ログインが必要です）"},
 	[PICTURE] = {"Screenshot of the failed check", "失敗したチェックのスクリーンショット"},
+	[RUNBOOK] = {"Runbook", "対応手順（メモ）"},
 	[LIST_OPEN] = {"These alerts are not acknowledged", "対応が必要なアラートがあります"},
 	[LIST_DONE] = {"All of these alerts are acknowledged or closed", "対応が必要なアラートはもうありません"},
 	[LIST_MEANS] = {"The button under an alert acknowledges only that one: the others are notified that you are handling it, and its escalation stops.",
@@ -73,21 +79,30 @@ static const char *const phrases[PHRASES][NOTIFICATION_LANGUAGES] = {
 };
 // clang-format on
 
+/* The colors and sizes are those of web/src/ui/tokens.css. */
+// clang-format off
 static const char style[] =
-	"body{margin:0 auto;padding:20px;max-width:36em;font:17px/1.5 sans-serif;background:#fff;"
-	"color:#1c2024}"
-	"h1,h2{margin:0 0 16px;padding:12px 16px;font-size:20px;border-left:6px solid;"
-	"overflow-wrap:anywhere}h2{margin-top:36px;font-size:17px}"
-	"dl{margin:20px 0}dt{color:#60646c}dd{margin:0 0 10px;overflow-wrap:anywhere;white-space:"
-	"pre-line}"
-	"button{width:100%;min-height:56px;border:0;border-radius:8px;font:600 19px "
-	"sans-serif;background:#0b62c4;color:#fff}"
-	"a{color:#0b62c4}img{max-width:100%;outline:1px solid #888}"
-	".bad{border-color:#d13415;background:#fdeeea}.good{border-color:#2b8a3e;background:"
-	"#e9f6ec}.neutral{border-color:#60646c;background:#f0f0f3}"
-	"@media(prefers-color-scheme:dark){body{background:#17181a;color:#edeef0}dt{color:#b0b4ba}"
-	"a{color:#7cb8ff}.bad{background:#4a1d14}.good{background:#183d22}.neutral{background:"
-	"#2e3035}}";
+	":root{--paper:#f7f8fa;--raised:#fff;--ink:#16181d;--faint:#5f6673;--line:#e3e6eb;--line-strong:#cdd2da;"
+		"--accent:#4351d8;--accent-fill:#4351d8;--up:#12753a;--down:#bf1d2a}"
+	"@media(prefers-color-scheme:dark){:root{--paper:#0e1014;--raised:#16191f;--ink:#eceef2;--faint:#979eab;"
+		"--line:#282d36;--line-strong:#3b414d;--accent:#9aa5ff;--accent-fill:#5260e4;--up:#55cf88;--down:#ff8585}}"
+	"body{margin:0;background:var(--paper);color:var(--ink);overflow-wrap:anywhere;font:16px/1.5 -apple-system,'Segoe UI',Inter,"
+		"Roboto,'Helvetica Neue','Hiragino Sans','Noto Sans JP','Noto Sans CJK JP','Yu Gothic UI',sans-serif}"
+	"header{padding:13px 16px;border-bottom:1px solid var(--line);background:var(--raised);font-weight:700}"
+	"header svg{margin-right:8px;fill:var(--accent)}"
+	"main{max-width:640px;margin:0 auto;padding:16px}"
+	"section{margin:0 0 16px;padding:16px;border:1px solid var(--line);border-radius:8px;background:var(--raised)}"
+	"section>:last-child,dd:last-child{margin-bottom:0}"
+	".bad{border-color:var(--down);--mood:var(--down)}.good{border-color:var(--up);--mood:var(--up)}"
+	"h1,h2{margin:0 0 8px;font-size:20px;line-height:1.3;color:var(--mood,inherit)}h2{font-size:16px}"
+	"p,dl,form,dd{margin:0 0 12px}form+p,dt{color:var(--faint);font-size:14px}"
+	".reason{font-size:18px;font-weight:500}.runbook{white-space:pre-wrap}"
+	"button{width:100%;min-height:44px;padding:8px 12px;border:1px solid var(--line-strong);border-radius:6px;"
+		"background:var(--raised);color:inherit;font:inherit;font-weight:500;cursor:pointer}"
+	".primary{min-height:52px;border-color:transparent;background:var(--accent-fill);color:#fff;font-size:18px;font-weight:600}"
+	":focus-visible{outline:2px solid var(--accent);outline-offset:2px}"
+	"a{color:var(--accent)}img{max-width:100%;outline:1px solid var(--line-strong)}";
+// clang-format on
 
 static const char *const moods[] = {"bad", "good", "neutral"};
 
@@ -149,6 +164,7 @@ static void put_phrase(struct buf *out, const char *phrase, const struct filling
 	put(out, "</p>\n");
 }
 
+/* Opens the page and its first section. */
 static void put_head(struct buf *out, const struct ack_page *page, const char *mood)
 {
 	put(out,
@@ -157,21 +173,89 @@ static void put_head(struct buf *out, const struct ack_page *page, const char *m
 		"<meta name=\"color-scheme\" content=\"light dark\">"
 		"<link rel=\"icon\" href=\"data:,\">" /* or browsers request /favicon.ico */
 		"<meta name=\"robots\" content=\"noindex\"><title>%s</title>\n<style>%s</style>"
-		"</head>\n<body><main><h1 class=\"%s\">",
+		"</head>\n<body><header><svg width=\"20\" height=\"16\" aria-hidden=\"true\">"
+		"<path d=\"M0 12h4v4H0zM8 0h4v16H8zM16 12h4v4h-4z\"/></svg>quorate</header>\n"
+		"<main><section class=\"%s\"><h1>",
 		notification_languages[page->language], phrases[TITLE][page->language], style,
 		mood);
 }
 
-/* Adds the first rows of B, MOST at most. */
+/* Adds the headline of B as the heading of LEVEL, with the time as a clock shows it, and then the reason. */
+static void put_lead(struct buf *out, const struct notification *b, int level)
+{
+	const char *reason = notification_row_text(b, LABEL_REASON);
+	int64_t since_wall_ms = notification_since_wall_ms(&b->event.alert);
+	char full[TEXT_SIZE], clock[TIME_WORDS_SIZE];
+	const char *at =
+		since_wall_ms == UNSET
+			? NULL
+			: strstr(b->headline, notification_time(full, b->time_zone, since_wall_ms));
+	if (at) {
+		char *before = mem_strndup(b->headline, (size_t)(at - b->headline));
+		put_text(out, before);
+		put_text(out, notification_times_clock(clock, b, since_wall_ms, true));
+		free(before);
+	}
+	put_text(out, at ? at + strlen(full) : b->headline);
+	put(out, "</h%d>\n", level);
+	if (!reason)
+		return;
+	put(out, "<p class=\"reason\">");
+	put_text(out, reason);
+	put(out, "</p>\n");
+}
+
+/* Adds the rows of B that have no place of their own, MOST at most. */
 static void put_rows(struct buf *out, const struct notification *b, size_t most)
 {
 	put(out, "<dl>\n");
 	for (size_t i = 0; i < b->n && i < most; i++) {
+		if (b->row[i].label == notification_labels[LABEL_REASON][b->language] ||
+			b->row[i].label == notification_labels[LABEL_MEMO][b->language])
+			continue;
 		put(out, "<dt>%s</dt><dd>", b->row[i].label);
 		put_text(out, b->row[i].text);
 		put(out, "</dd>\n");
 	}
 	put(out, "</dl>\n");
+}
+
+#define URL_ENDS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_/=#-"
+
+/* The length of the http or https URL with which TEXT begins, or 0. As in the dashboard, punctuation at its end belongs to the sentence. */
+static size_t url_length(const char *text)
+{
+	const char *rest = url_after(text, "https");
+	if (!rest)
+		rest = url_after(text, "http");
+	size_t scheme = rest ? (size_t)(rest - text) : 0;
+	size_t n = scheme ? strspn(text, URL_ENDS ".~:?[]@!$&'*+,;%") : 0;
+	while (n > scheme && !strchr(URL_ENDS, text[n - 1]))
+		n--;
+	return n > scheme ? n : 0;
+}
+
+/* Only the memo has links: the other texts may come from the target. The notification of a customer has no memo. */
+static void put_runbook(struct buf *out, const struct notification *b)
+{
+	const char *text = notification_row_text(b, LABEL_MEMO);
+	if (!text)
+		return;
+	put(out, "<section><h2>%s</h2><p class=\"runbook\">", phrases[RUNBOOK][b->language]);
+	while (*text) {
+		size_t n = url_length(text);
+		char *part = mem_strndup(text, n ? n : 1 + strcspn(text + 1, "h"));
+		if (n) {
+			put(out, "<a rel=\"noreferrer\" href=\"");
+			put_text(out, part);
+			put(out, "\">");
+		}
+		put_text(out, part);
+		put(out, "%s", n ? "</a>" : "");
+		text += strlen(part);
+		free(part);
+	}
+	put(out, "</p></section>\n");
 }
 
 /* ---- what the person can do, or need not do any more */
@@ -181,7 +265,8 @@ static bool is_in_state(const json_t *alert, enum alert_state state)
 	return alert_view_of(alert).state == state;
 }
 
-static void put_who(struct buf *out, const struct ack_page *page, const json_t *document)
+static void put_who(struct buf *out, const struct ack_page *page, const json_t *document,
+	const struct notification *b)
 {
 	struct alert alert;
 	(void)alert_decode(document, &alert);
@@ -189,9 +274,9 @@ static void put_who(struct buf *out, const struct ack_page *page, const json_t *
 	enum phrase phrase = strcmp(by, page->by) == 0 ? BY_YOU
 			     : page->customer          ? BY_SOMEBODY
 						       : BY_OTHER;
-	char at[TEXT_SIZE];
-	notification_time(at, notification_zone(page->registry, alert.organization),
-		alert.acknowledged.wall_ms);
+	char at[TIME_WORDS_SIZE] = "-";
+	if (alert.acknowledged.wall_ms != UNSET)
+		notification_times_clock(at, b, alert.acknowledged.wall_ms, true);
 	put_phrase(out, phrases[phrase][page->language], &(struct filling){.at = at, .who = by});
 	alert_clear(&alert);
 }
@@ -199,8 +284,10 @@ static void put_who(struct buf *out, const struct ack_page *page, const json_t *
 static void put_button(
 	struct buf *out, const struct ack_page *page, enum phrase label, const char *value)
 {
-	put(out, "<form method=\"post\"><button name=\"confirm\" value=\"%s\">%s</button></form>\n",
-		value, phrases[label][page->language]);
+	put(out,
+		"<form method=\"post\"><button%s name=\"confirm\" value=\"%s\">%s</button></form>\n",
+		label == BUTTON_CAUSE ? "" : " class=\"primary\"", value,
+		phrases[label][page->language]);
 }
 
 static void put_form(struct buf *out, const struct ack_page *page)
@@ -249,8 +336,7 @@ static void put_picture(struct buf *out, const struct ack_page *page, const json
 static void put_alert(struct buf *out, const struct ack_page *page, const struct notification *b)
 {
 	put_head(out, page, moods[notification_color(b)]);
-	put_text(out, b->headline);
-	put(out, "</h1>\n");
+	put_lead(out, b, 1);
 	if (page->not_stored)
 		put_retry(out, page);
 	else if (is_in_state(page->alert, ALERT_OPEN))
@@ -258,9 +344,10 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 	else if (is_in_state(page->alert, ALERT_CLOSED))
 		put_phrase(out, phrases[OVER][page->language], &nothing);
 	else
-		put_who(out, page, page->alert);
-	if (!page->not_stored && is_in_state(page->alert, ALERT_OPEN))
-		put_cause_form(out, page, BUTTON_CAUSE);
+		put_who(out, page, page->alert, b);
+	put(out, "</section>\n");
+	put_runbook(out, b);
+	put(out, "<section>");
 	put_rows(out, b, b->n);
 	put_picture(out, page, page->alert);
 	if (b->url) {
@@ -268,6 +355,8 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 		put_text(out, b->url);
 		put(out, "\">%s</a></p>\n", phrases[MORE][page->language]);
 	}
+	if (!page->not_stored && is_in_state(page->alert, ALERT_OPEN))
+		put_cause_form(out, page, BUTTON_CAUSE);
 }
 
 /* ---- the alerts of a digest */
@@ -278,10 +367,9 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 static void put_item(struct buf *out, const struct ack_page *page, const json_t *alert)
 {
 	struct notification *b = describe(page, alert);
-	put(out, "<h2 class=\"%s\">",
+	put(out, "</section>\n<section class=\"%s\"><h2>",
 		moods[is_in_state(alert, ALERT_OPEN) ? b->mood : NOTIFICATION_NEUTRAL]);
-	put_text(out, b->headline);
-	put(out, "</h2>\n");
+	put_lead(out, b, 2);
 	if (is_in_state(alert, ALERT_OPEN))
 		put(out,
 			"<form method=\"post\" action=\"/ack/%s/%s\"><button name=\"confirm\" "
@@ -289,7 +377,7 @@ static void put_item(struct buf *out, const struct ack_page *page, const json_t 
 			page->secret, value_text(alert, "case", "?"),
 			phrases[BUTTON][page->language]);
 	else
-		put_who(out, page, alert);
+		put_who(out, page, alert, b);
 	put_rows(out, b, ROWS_OF_ITEM);
 	put_picture(out, page, alert);
 	notification_free(b);
@@ -322,11 +410,11 @@ static void put_list(struct buf *out, const struct ack_page *page)
 		put_cause_form(out, page, BUTTON_CAUSES);
 		put_phrase(out, phrases[LIST_MEANS][page->language], &nothing);
 	}
-	put_items(out, page, ALERT_OPEN);
-	put_items(out, page, ALERT_ACKNOWLEDGED);
 	snprintf(n, sizeof(n), "%zu", page->over);
 	if (page->over > 0)
 		put_phrase(out, phrases[LIST_OVER][page->language], &(struct filling){.n = n});
+	put_items(out, page, ALERT_OPEN);
+	put_items(out, page, ALERT_ACKNOWLEDGED);
 }
 
 char *ack_page_html(const struct ack_page *page)
@@ -344,7 +432,7 @@ char *ack_page_html(const struct ack_page *page)
 		put(&out, "%s</h1>\n", phrases[UNKNOWN][page->language]);
 		put_phrase(&out, phrases[UNKNOWN_WHY][page->language], &nothing);
 	}
-	put(&out, "</main></body></html>\n");
+	put(&out, "</section></main></body></html>\n");
 	notification_free(b);
 	return buf_take(&out);
 }
