@@ -85,10 +85,12 @@ export async function send(method, path, body, patienceMs = PATIENCE_MS, more = 
   });
   readClock(answer);
   if (answer.status === 401) session.value = null;
-  const value = await answer.json().catch(() => ({}));
+  const value = answer.status === 204 ? {} : await answer.json().catch(() => null);
+  if (!answer.ok) throw new Refused({ detail: `HTTP ${answer.status}`, ...value });
+  // The body broke off, or something else has responded, such as the portal of a wireless network.
+  if (!value) throw new Refused({ detail: t('no_answer') });
   tags.set(value, (answer.headers.get('etag') ?? '').replace('W/', '')); // a proxy that packs answers marks them as weak
-  if (answer.ok) return value;
-  throw new Refused({ detail: `HTTP ${answer.status}`, ...value });
+  return value;
 }
 
 /** @template {string} P @param {Known<'GET', P>} path @returns {Promise<ResponseOf<'GET', P>>} */

@@ -2,7 +2,9 @@
 // The frame around all pages: navigation, search, the bar that says when something is wrong with the view itself, and keys.
 import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
+import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { session } from './api.js';
+/** @import { ComponentChildren } from 'preact' */
 /** @import { Refused } from './api.js' */
 import { Saved } from './draft/saved.jsx';
 import { headline } from './home/headline.js';
@@ -12,7 +14,7 @@ import { findSession } from './login/links.js';
 import { Login } from './login/login.jsx';
 import { Overview } from './home/overview.jsx';
 import { Header } from './frame/header.jsx';
-import { LazyPage, PageLoading } from './frame/page.jsx';
+import { LazyPage, PageFailed, PageLoading } from './frame/page.jsx';
 import { findPage } from './pages.js';
 import { followAddress, place } from './place.js';
 import { heardAt, monitors, now, ready, stale, start, status } from './store.js';
@@ -66,6 +68,23 @@ function Banner() {
   ) : null;
 }
 
+/**
+ * Keeps an error in CHILDREN from stopping the rest of the page, and tries them again at the next address.
+ * @param {{ instead?: ComponentChildren, children: ComponentChildren }} props
+ */
+function Guard({ instead, children }) {
+  const [error, retry] = useErrorBoundary((x) => console.error(x));
+  useEffect(retry, [place.value]);
+  if (!error) return children;
+  return (
+    instead ?? (
+      <p class="banner bad" role="alert">
+        {t('part_failed')}
+      </p>
+    )
+  );
+}
+
 function App() {
   const inside = Boolean(session.value);
   return (
@@ -74,14 +93,20 @@ function App() {
         {t('skip')}
       </a>
       <div class="bar">
-        <Header />
-        {inside && <Banner />}
+        <Guard>
+          <Header />
+        </Guard>
+        <Guard>{inside && <Banner />}</Guard>
       </div>
-      {inside && <ReachBar />}
+      <Guard>{inside && <ReachBar />}</Guard>
       <main id="main" tabIndex={-1}>
-        <Page />
-        <Saved />
-        <Messages />
+        <Guard instead={<PageFailed />}>
+          <Page />
+        </Guard>
+        <Guard>
+          <Saved />
+          <Messages />
+        </Guard>
       </main>
     </>
   );

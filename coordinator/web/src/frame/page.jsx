@@ -21,6 +21,15 @@ export const PageLoading = () => (
   </>
 );
 
+export const PageFailed = () => (
+  <>
+    <PageHeader title={t('page_not_loaded')} />
+    <Button primary onClick={() => location.reload()}>
+      {t('reload')}
+    </Button>
+  </>
+);
+
 /** @param {{ page: Page, props: Record<string, string> }} props */
 function Loaded({ page, props }) {
   const { refused } = useAnswer(async () => loaded.has(page) || loaded.set(page, await page.load()), [page]);
@@ -28,14 +37,7 @@ function Loaded({ page, props }) {
   if (Component) return <Component {...props} />;
   if (!refused) return <PageLoading />;
   // The coordinator is away, or was upgraded and has files of other names. Browsers do not request a failed module again.
-  return (
-    <>
-      <PageHeader title={t('page_not_loaded')} />
-      <Button primary onClick={() => location.reload()}>
-        {t('reload')}
-      </Button>
-    </>
-  );
+  return <PageFailed />;
 }
 
 export function LazyPage() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 export default {
   page_not_loaded: 'This page could not be loaded',
+  part_failed: 'A part of this page failed. Reload the page.',
   copy: 'Copy',
   copied: 'Copied',
   reload: 'Reload',
