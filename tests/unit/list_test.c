@@ -167,6 +167,8 @@ static void an_old_coordinator_gets_the_same_monitors(void **state UNUSED)
 {
 	static const char *const responses[] = {
 		ANSWER("404", "{\"detail\":\"there is no such path\"}"),
+		ANSWER("200", "{\"items\":[]}"),
+		ANSWER("200", "{}"), /* the monitors and the session */
 		ANSWER("201", "{\"id\":\"1\",\"name\":\"db\"}"), NULL};
 	static struct recorded server;
 
@@ -178,7 +180,7 @@ static void an_old_coordinator_gets_the_same_monitors(void **state UNUSED)
 	recorded_stop(&server);
 	assert_contains(r.err, "columns ignored: 'Owner'");
 	assert_int_equal(r.status, 0);
-	assert_contains(server.request[1], "\"target\":\"a.test:5432\"");
+	assert_contains(server.request[3], "\"target\":\"a.test:5432\"");
 	ran_free(&r);
 }
 
