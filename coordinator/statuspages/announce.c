@@ -7,6 +7,7 @@
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/news.h"
+#include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"
 #include "proto/base/log.h"
@@ -109,11 +110,34 @@ static bool is_due(struct mailing *m)
 				   MAIL_INTERVAL_MS);
 }
 
+/* A bit for each component whose outage is long enough. Routes, mutes and acknowledgements concern only the team. */
+static uint32_t lasting_outages(struct coordinator *c, const struct view *v)
+{
+	uint32_t components = 0;
+
+	for (size_t i = 0; i < v->past->n_members; i++) {
+		const struct page_member *member = &v->past->member[i];
+		const struct registered *found = registry_monitor(c->registry, &member->id);
+		int64_t since_wall_ms = UNSET;
+
+		if (!found || verdicts_public_state(c->verdicts, &member->id, &since_wall_ms) !=
+				      STATE_DOWN)
+			continue;
+		bool known = since_wall_ms != UNSET && since_wall_ms < v->now_wall_ms;
+		if (news_has_lasted(&found->m, c->conf.wake_after_ms,
+			    known ? v->now_wall_ms - since_wall_ms : 0))
+			components |= member->components;
+	}
+	return components;
+}
+
 static void announce(struct statuspages *s, struct mailing *m, const struct view *v)
 {
 	struct news news;
 
-	news_collect(v, m->announced, &news);
+	/* An outage that cannot be sent must not count as announced, or it would get a recovery. */
+	news_collect(v, v->page->email_channel ? lasting_outages(s->coordinator, v) : 0,
+		m->announced, &news);
 	bool sends = news.n > 0 && v->page->email_channel;
 	if (!sends)
 		m->gathering = false;

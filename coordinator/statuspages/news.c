@@ -40,12 +40,20 @@ static void add_heading(struct news *news, const char *format, const char *name)
 	markup_put(&news->text, "\n");
 }
 
+bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age_ms)
+{
+	if (m->alert.wake_after_ms != UNSET)
+		wake_after_ms = m->alert.wake_after_ms;
+	return age_ms >= m->alert.after_ms && (wake_after_ms == UNSET || age_ms >= wake_after_ms);
+}
+
 /* Only checks end an outage: it lasts while the component is unknown, paused or in maintenance. */
 static void add_component(
 	struct news *news, const struct view *v, const struct view_component *c, bool was_down)
 {
 	const struct words *w = words_of(v);
-	bool down = c->condition == BROKEN || (was_down && c->condition > SLOW);
+	bool down = was_down ? c->condition > SLOW
+			     : c->condition == BROKEN && (news->lasting >> (c - v->component) & 1);
 
 	if (down)
 		json_object_set_new(json_object_get(news->announced, "down"), c->name, json_true());
@@ -190,11 +198,11 @@ static void add_cancelled(struct news *news, const struct view *v, json_t *known
 	}
 }
 
-void news_collect(const struct view *v, const json_t *announced, struct news *out)
+void news_collect(const struct view *v, uint32_t lasting, const json_t *announced, struct news *out)
 {
 	const json_t *down = json_object_get(announced, "down");
 
-	*out = (struct news){.announced = news_baseline(v->page)};
+	*out = (struct news){.lasting = lasting, .announced = news_baseline(v->page)};
 	buf_init(&out->subject, 1024);
 	buf_init(&out->text, STATUS_FILE_MAX_BYTES);
 	buf_init(&out->html, STATUS_FILE_MAX_BYTES);

@@ -14,13 +14,18 @@ struct news {
 	struct buf subject, text;
 	struct buf html;     /* the same as `text`; empty unless that has Markdown */
 	size_t copied_bytes; /* of `text`, into `html` */
-	json_t *announced;   /* the state after this mail */
+	uint32_t lasting;
+	json_t *announced; /* the state after this mail */
 };
 
 /* The state for the first subscriber of PAGE: earlier notices are no news, but an outage in progress and an announced
  * maintenance are. A new reference. */
 json_t *news_baseline(const struct status_page *page);
-void news_collect(const struct view *v, const json_t *announced, struct news *out);
+/* Whether an outage of M that began AGE_MS ago is long enough to be announced. WAKE_AFTER_MS is the coordinator's, or UNSET. */
+bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age_ms);
+/* LASTING has a bit for each component with such an outage. */
+void news_collect(
+	const struct view *v, uint32_t lasting, const json_t *announced, struct news *out);
 void news_clear(struct news *news);
 
 #endif

@@ -29,7 +29,7 @@ static void only_a_measured_change_is_news(void **state UNUSED)
 
 	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
 		v.component[0].condition = steps[i].now;
-		news_collect(&v, announced, &news);
+		news_collect(&v, 1, announced, &news);
 		assert_int_equal(news.n, steps[i].subject != NULL);
 		if (steps[i].subject)
 			assert_string_equal(buf_text(&news.subject), steps[i].subject);
@@ -38,6 +38,48 @@ static void only_a_measured_change_is_news(void **state UNUSED)
 		news_clear(&news);
 	}
 	json_decref(announced);
+}
+
+static void a_short_outage_is_no_news(void **state UNUSED)
+{
+	static const struct {
+		int64_t after_ms, own_ms, coordinator_ms, lasts_ms;
+		size_t mails;
+	} rows[] = {{0, UNSET, UNSET, 0, 2}, {300, UNSET, UNSET, 299, 0}, {300, UNSET, 100, 300, 2},
+		{0, 300, UNSET, 299, 0}, {0, UNSET, 300, 299, 0}, {100, UNSET, 300, 300, 2},
+		{0, 0, 300, 0, 2}};
+	char url[] = "https://status.example.com/";
+	const struct status_page page = {0};
+	struct view v = {.page = &page,
+		.title = "ACME",
+		.zone = "UTC",
+		.url = url,
+		.n = 1,
+		.component = {{.name = "Shop"}}};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct monitor m = {
+			.alert = {.after_ms = rows[i].after_ms, .wake_after_ms = rows[i].own_ms}};
+		json_t *announced = news_baseline(&page);
+		size_t mails = 0;
+		struct news news;
+
+		/* The outage, a restart that forgets its age, and the recovery. */
+		for (int step = 0; step < 3; step++) {
+			v.component[0].condition = step < 2 ? BROKEN : WORKS;
+			news_collect(&v,
+				step == 0 && news_has_lasted(
+						     &m, rows[i].coordinator_ms, rows[i].lasts_ms),
+				announced, &news);
+			assert_true(step != 1 || news.n == 0);
+			mails += news.n;
+			json_decref(announced);
+			announced = json_incref(news.announced);
+			news_clear(&news);
+		}
+		json_decref(announced);
+		assert_int_equal(mails, rows[i].mails);
+	}
 }
 
 static void an_announced_maintenance_is_news_once(void **state UNUSED)
@@ -64,7 +106,7 @@ static void an_announced_maintenance_is_news_once(void **state UNUSED)
 		v.planned[0] = (struct planned){.from_wall_ms = steps[i].from_h * HOUR_MS,
 			.to_wall_ms = steps[i].to_h * HOUR_MS,
 			.text = "The shop moves."};
-		news_collect(&v, announced, &news);
+		news_collect(&v, 1, announced, &news);
 		assert_int_equal(news.n, steps[i].n);
 		if (steps[i].subject && strncmp(buf_text(&news.subject), steps[i].subject,
 						strlen(steps[i].subject)) != 0)
@@ -132,6 +174,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_measured_change_is_news),
+		cmocka_unit_test(a_short_outage_is_no_news),
 		cmocka_unit_test(an_announced_maintenance_is_news_once),
 		cmocka_unit_test(a_burst_is_followed_by_one_for_each_interval),
 		cmocka_unit_test_setup_teardown(

@@ -255,7 +255,7 @@ static void long_texts_fit_and_prevent_a_rollback(void **state UNUSED)
 	notice_html_write(&out, &v, notice(0));
 	assert_has(buf_text(&out), "障NEW");
 	struct news news;
-	news_collect(&v, announced, &news);
+	news_collect(&v, 1, announced, &news);
 	assert_has(buf_text(&news.text), "障NEW");
 	assert_null(strstr(buf_text(&news.text), "OLD"));
 	news_clear(&news);
@@ -286,7 +286,7 @@ static void assert_subject(json_t **announced, const char *subject)
 	struct view v = view();
 	struct news news;
 
-	news_collect(&v, *announced, &news);
+	news_collect(&v, 1, *announced, &news);
 	assert_string_equal(buf_text(&news.subject), subject);
 	json_decref(*announced);
 	*announced = json_incref(news.announced);
@@ -355,7 +355,7 @@ static void a_file_adds_and_edits_but_removes_nothing(void **state UNUSED)
 
 	struct view v = view();
 	struct news news;
-	news_collect(&v, announced, &news);
+	news_collect(&v, 1, announced, &news);
 	assert_int_equal(news.n, 0);
 	news_clear(&news);
 	json_decref(announced);
@@ -432,7 +432,7 @@ static void an_update_is_mailed_and_an_edit_is_not(void **state UNUSED)
 	assert_done(post(
 		"{'title':'<A>','text':'- **b**','format':'markdown','stage':'identified','components':['API']}"));
 	struct view v = view();
-	news_collect(&v, announced, &news);
+	news_collect(&v, 1, announced, &news);
 	char *link =
 		mem_printf("<a href=\"https://s.example/%s\">", notice_file_name(notice(0), name));
 	assert_has(buf_text(&news.text), name);
@@ -447,7 +447,7 @@ static void an_update_is_mailed_and_an_edit_is_not(void **state UNUSED)
 
 	assert_done(edit(0, "{'update':1,'text':'c','stage':'resolved','title':'B'}"));
 	v = view();
-	news_collect(&v, news.announced, &later);
+	news_collect(&v, 1, news.announced, &later);
 	assert_int_equal(later.n, 0);
 	news_clear(&news);
 	news_clear(&later);
