@@ -4,6 +4,7 @@
 
 #include "coordinator/registry/choices.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -23,6 +24,7 @@ static void propose_email_channels(struct choices *c, const struct choice_query 
 	const json_t *channel;
 	size_t i;
 
+	choices_offer(c, &(struct choice){CHOICE_CHANNEL, EMAIL_SENDER, .text = "Mail server"});
 	for (i = 0; i < coordinator->conf.channels.n; i++)
 		choices_offer(c,
 			&(struct choice){CHOICE_CHANNEL, conf[i].name, .note = "coordinator.yml"});

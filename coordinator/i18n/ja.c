@@ -40,6 +40,7 @@ const struct translation catalog_ja[] = {
 		"列 '%s' と '%s' のどちらが対象か判断できません。対象の列の見出しを「URL」に、もう一方を「その他」などにしてください"},
 	{"the columns '%s' and '%s' both set %s; accepted: one of them", "列 '%s' と '%s' がどちらも %s を設定しています。どちらか 1 つにしてください"},
 	{"column '%s': %s", "列 '%s'：%s"},
+	{"the organization '%s' has no mail server; add the sender 'email' first", "組織 '%s' にはメールサーバーがありません。先に送信元 'email' を追加してください"},
 	{"the port '%.*s' is invalid; accepted: 1 to 65535", "ポート '%.*s' は使えません。指定できる値：1〜65535"},
 	{"the target has another port than %d; accepted: one port", "対象に %d 以外のポートが含まれています。ポートは 1 つにしてください"},
 	{"a monitor of type %s has no port; remove %d", "種類 %s のモニターにポートはありません。%d を削除してください"},

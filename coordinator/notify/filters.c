@@ -56,7 +56,7 @@ bool channel_wants(const struct channel *c, const struct alert_event *message)
 	size_t size_bytes;
 	const struct alert *alert = &message->alert;
 	const char *about = member_text(message->data, "channel");
-	if (!c->conf || c->unusable ||
+	if (!c->conf || c->unusable || channel_is_sender(c) ||
 		(channel_owner(c, &size_bytes) &&
 			!(is_about_sibling(c, about) && is_recipient(c, message->data))))
 		return false;

@@ -323,6 +323,8 @@ void notify_each_channel(
 {
 	int64_t now_ms = clock_now_ms();
 	for (const struct channel *c = n->channels; c; c = c->next) {
+		if (channel_is_sender(c) && !c->trouble[0])
+			continue; /* nobody has configured it, so it matters only while it fails */
 		const struct channel_facts facts = {.name = c->name,
 			.title = c->conf ? c->conf->title : NULL,
 			.type = c->conf ? c->type->options->name : NULL,

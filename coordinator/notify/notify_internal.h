@@ -230,6 +230,8 @@ void message_load(struct notify *n, const struct store_message *from);
 /* Configures the channels that organizations have registered, now and whenever they change. */
 void registered_open(struct notify *n);
 void registered_close(struct notify *n);
+/* Whether C is the channel through which status pages use the email sender of their organization. */
+bool channel_is_sender(const struct channel *c);
 
 /* ---- configure.c */
 /* The organization whose channel C is, as the beginning of its name ("acme/chat"), and its length; NULL: C is the operator's. */

@@ -9,6 +9,7 @@
 #include "coordinator/registry/past.h"
 #include "coordinator/registry/receivers_language.h"
 #include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/referrers.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -333,6 +334,31 @@ static void add_channel(struct own_channels *own, struct registry *r, const json
 	own->n++;
 }
 
+/* The status pages of an organization share one channel on its email sender, and so one daily limit. It gets no alerts, and the
+ * alerts of the sender never wait in its queue. */
+static void add_sender_channel(
+	struct own_channels *own, struct registry *r, const struct receivers *rc)
+{
+	const struct way *way = &person_ways[WAY_EMAIL];
+	const json_t *sender = receivers_sender(rc, way);
+	size_t i = own->n;
+	if (!sender)
+		return;
+	json_t *channel = receivers_way_channel(rc, "sender", way, way->example);
+	json_object_set_new(channel, way->type, json_pack("[O]", json_object_get(sender, "from")));
+	add_channel(own, r, channel);
+	json_decref(channel);
+	if (own->n > i) {
+		mem_set(&own->conf[i].name, EMAIL_SENDER);
+		add_prefix(&own->conf[i].name, own->organization);
+	}
+}
+
+bool channel_is_sender(const struct channel *c)
+{
+	return text_same(strchr(c->name, '/'), "/" EMAIL_SENDER);
+}
+
 static struct own_channels *own_channels_get(struct notify *n, const char *organization)
 {
 	struct own_channels *own;
@@ -379,6 +405,7 @@ static void configure(struct notify *n, const struct receivers *rc)
 	own->language = language_of(n, rc->organization);
 	json_array_foreach (channels, i, channel)
 		add_channel(own, n->registry, channel);
+	add_sender_channel(own, n->registry, rc);
 	channels_forget_unusable(n, own->organization);
 	json_array_foreach (channels, i, channel)
 		report_unusable(n, rc->organization, channel);

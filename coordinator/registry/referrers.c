@@ -8,6 +8,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/references.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/registry/status_page.h"
@@ -239,6 +240,8 @@ bool referrers_find_email(const struct receivers *rc, const char *name)
 {
 	size_t n = rc ? strlen(rc->organization) : 0;
 
+	if (strcmp(name, EMAIL_SENDER) == 0)
+		return receivers_sender(rc, &person_ways[WAY_EMAIL]) != NULL;
 	if (!rc || strncmp(name, rc->organization, n) != 0 || name[n] != '/')
 		return false;
 	char *present = receivers_present_name(rc, name + n + 1);
@@ -251,8 +254,11 @@ bool referrers_find_email(const struct receivers *rc, const char *name)
 static void check_channel(void *arg, const char *name)
 {
 	const struct check *c = arg;
+	const struct status_page *page = c->object;
+	bool sender = strcmp(name, EMAIL_SENDER) == 0;
 
-	if (referrers_find_email(c->old, name) && !referrers_find_email(c->now, name))
+	if (referrers_find_email(c->old, name) && !referrers_find_email(c->now, name) &&
+		(!sender || strcmp(page->organization, c->old->organization) == 0))
 		refuse(c, "channel", name);
 }
 

@@ -46,5 +46,7 @@ void referrers_check_channels(struct registry *r, const struct receivers *old,
 json_t *referrers_children(struct registry *r, const struct monitor *parent);
 /* Whether NAME, as ORGANIZATION/NAME, leads to an email channel of RC (may be NULL), possibly through `formerly`. */
 bool referrers_find_email(const struct receivers *rc, const char *name);
+/* As an `email_channel`: the email sender of the page's own organization. No channel can have this name. */
+#define EMAIL_SENDER "sender:email"
 
 #endif

@@ -147,7 +147,7 @@ static const struct field page_fields[] = {
 	{.name = "embed_origins", .type = FIELD_STRINGS, .offset = OF(embed_origins), .flags = FIELD_SPARSE, .max = STATUS_ORIGINS_MAX,
 	 .doc = "The sites that may show the page in a frame, such as https://app.example.com or https://*.example.com."},
 	{.name = "email_channel", .type = FIELD_STRING, .refers = "email_channel", .offset = OF(email_channel), .min = 1, .max = 200,
-	 .doc = "Lets visitors subscribe by email through this channel: ORGANIZATION/NAME, or NAME for one in coordinator.yml."},
+	 .doc = "Lets visitors subscribe by email through the organization's mail server (sender:email) or a channel: ORGANIZATION/NAME, or NAME for one in coordinator.yml."},
 	{.name = "private", .type = FIELD_BOOL, .offset = OF(hidden), .fallback = "false",
 	 .doc = "Its URL cannot be guessed."},
 	{.name = "address", .type = FIELD_STRING, .offset = OF(address), .flags = FIELD_SECRET | FIELD_WIRE, .max = 64,

@@ -66,6 +66,15 @@ static bool resolve(void *arg, const struct id *id, bool unconfirmed, struct dir
 	return true;
 }
 
+static void submit(struct statuspages *s, struct store_batch *b, const struct view *v,
+	const struct direct_mail *mail, const struct id *to, size_t n)
+{
+	char *channel = mailing_channel(v->page);
+
+	direct_submit(s->coordinator->notify, b, channel, mail, to, n);
+	free(channel);
+}
+
 void announce_confirmation(
 	struct statuspages *s, const struct subscriber *one, struct store_batch *b)
 {
@@ -74,8 +83,7 @@ void announce_confirmation(
 	view_begin(s, mailing_page(s, one->mailing), &v);
 	char *subject = fill(words_of(&v)->confirm_subject, v.title, NULL),
 	     *text = fill(words_of(&v)->confirm_text, v.title, NULL);
-	direct_submit(s->coordinator->notify, b, v.page->email_channel,
-		&(struct direct_mail){v.title, subject, text, true, NULL}, &one->id, 1);
+	submit(s, b, &v, &(struct direct_mail){v.title, subject, text, true, NULL}, &one->id, 1);
 	free(subject);
 	free(text);
 	view_clear(&v);
@@ -96,7 +104,7 @@ static void send_news(struct statuspages *s, const struct mailing *m, const stru
 			to[n++] = one->id;
 	log_info("statuspage.announced page=%s changes=%zu subscribers=%zu",
 		log_quote(v->page->name), news->n, n);
-	direct_submit(s->coordinator->notify, b, v->page->email_channel, &mail, to, n);
+	submit(s, b, v, &mail, to, n);
 	free(to);
 }
 

@@ -59,9 +59,18 @@ void statuspages_check_channel(
 	const struct status_page *page = d->object, *old = d->old;
 	const char *name = page->email_channel;
 
-	if (!name || (old && text_same(old->email_channel, name)) ||
+	if (!name ||
+		(old && text_same(old->email_channel, name) &&
+			(strcmp(name, EMAIL_SENDER) != 0 ||
+				text_same(old->organization, page->organization))) ||
 		statuspages_may_use_channel(c, d->scope, page->organization, name))
 		return;
+	if (strcmp(name, EMAIL_SENDER) == 0) {
+		problems_add(p, "email_channel",
+			"the organization '%s' has no mail server; add the sender 'email' first",
+			page->organization);
+		return;
+	}
 	problems_add(p, "email_channel",
 		"there is no email channel '%.100s'; accepted: %s/NAME, or with a key for all organizations a channel in coordinator.yml",
 		name, page->organization);

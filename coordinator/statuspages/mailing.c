@@ -4,6 +4,7 @@
 
 #include "coordinator/coordinator.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -136,6 +137,13 @@ struct mailing *mailing_get(struct statuspages *s, const struct id *page)
 const struct status_page *mailing_page(struct statuspages *s, const struct mailing *m)
 {
 	return objects_get(s->coordinator->registry, &status_page_type, &m->page);
+}
+
+char *mailing_channel(const struct status_page *page)
+{
+	return strcmp(page->email_channel, EMAIL_SENDER) == 0
+		       ? mem_printf("%s/" EMAIL_SENDER, page->organization)
+		       : mem_strdup(page->email_channel);
 }
 
 void mailing_store(const struct mailing *m, struct store_batch *b)

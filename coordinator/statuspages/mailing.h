@@ -52,6 +52,8 @@ struct mailing *mailing_find(struct statuspages *s, const struct id *page);
 struct mailing *mailing_get(struct statuspages *s, const struct id *page);
 /* NULL: the page was removed. */
 const struct status_page *mailing_page(struct statuspages *s, const struct mailing *m);
+/* The name in the outbox of the channel of PAGE, which has one; the caller frees it. */
+char *mailing_channel(const struct status_page *page);
 void mailing_store(const struct mailing *m, struct store_batch *b);
 /* Removes the subscribers who have expired or have lost access. Frees M if its page was removed. */
 void mailing_sweep(struct statuspages *s, struct mailing *m);

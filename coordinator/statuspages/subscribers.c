@@ -9,6 +9,7 @@
 #include "proto/base/rand.h"
 #include "quorate/duration.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <utlist.h>
@@ -58,6 +59,15 @@ static const struct subscriber *find_obstacle(
 	return NULL;
 }
 
+static bool budget_is_low(struct statuspages *s, const struct status_page *page)
+{
+	char *channel = mailing_channel(page);
+	bool low = direct_budget_is_low(s->coordinator->notify, channel);
+
+	free(channel);
+	return low;
+}
+
 enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page,
 	const char *address, const struct in6_addr *network)
 {
@@ -70,7 +80,7 @@ enum subscription_state subscription_request(struct statuspages *s, const struct
 	if (m->n_confirmed >= SUBSCRIBERS_MAX)
 		return SUBSCRIPTION_FULL;
 	/* Anybody can use the form, so it must leave a part of the budget to the news. */
-	if (direct_budget_is_low(s->coordinator->notify, page->email_channel) ||
+	if (budget_is_low(s, page) ||
 		!leaky_bucket_admit(debt_of(s->mailings->client, FORM_CLIENTS_MAX, network), now_ms,
 			CLIENT_BURST, CLIENT_INTERVAL_MS) ||
 		!leaky_bucket_admit(&m->form_debt_at_ms, now_ms, PAGE_BURST, PAGE_INTERVAL_MS))

@@ -79,6 +79,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_STATUS_PAGE, "language", SINCE_0_4_0},
 	{STORE_STATUS_PAGE, "time_zone", SINCE_0_4_0},
 	{STORE_STATUS_PAGE, "embed_origins", SINCE_0_4_0},
+	{STORE_STATUS_PAGE, "email_channel=sender:email", SINCE_0_5_0},
 	{STORE_STATUS_PAGE, "components.group", SINCE_0_4_0},
 	{STORE_STATUS_PAGE, "components.match", SINCE_0_3_0},
 	{STORE_STATUS_PAGE, "components.show_response_time", SINCE_0_3_0},

@@ -150,7 +150,8 @@ RECEIVERS = ["default-anna", "acme-anna", "acme-anna.email", "acme-anna.sms", "m
 CANDIDATES = {
     "monitor_name": ["router", "shop", "cart", "default-db", "acme-db"], "service": [], "label": [], "region_set": [],
     "channel": RECEIVERS, "member": RECEIVERS, "recipient": RECEIVERS,
-    "email_channel": ["operator-mail", "operator-chat", "mail", "default/mail", "acme/mail", "default/chat", "default/default-anna.email", "default/email"],
+    "email_channel": ["operator-mail", "operator-chat", "mail", "default/mail", "acme/mail", "default/chat", "default/default-anna.email", "default/email",
+                      "sender:email"],
     "region": ["tokyo", "office", "@asia"], "location": ["*", "tokyo", "office", "@asia", "@inside"],
     "organization": ORGANIZATIONS, "selected_organization": [*ORGANIZATIONS, "all"],
     "secret": ["to", "hook", "acme/to", "acme/hook"], "time_zone": ["UTC", "Asia/Tokyo", "Etc/GMT+9", "Asia", "UTC+9"],

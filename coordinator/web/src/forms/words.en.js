@@ -38,7 +38,7 @@ export default {
   pick_loading: 'Loading…',
   pick_none: 'There is nothing to choose.',
   pick_no_match: 'Nothing matches.',
-  pick_no_email: 'There is no email channel yet. Add a channel of the type Email; people’s addresses cannot be used here.',
+  pick_no_email: 'There is no mail server yet. Set one up for people’s email, or add a channel of the type Email.',
   pick_unfinished: 'Choose an entry from the list, or clear the text.',
   pick_removed: 'Removed monitor ({id})',
   pick_all_organizations: 'All organizations',

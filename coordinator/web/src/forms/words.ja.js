@@ -37,7 +37,7 @@ export default {
   pick_loading: '読み込み中…',
   pick_none: '選択できる項目がありません。',
   pick_no_match: '一致する項目がありません。',
-  pick_no_email: 'メールチャネルがまだありません。種類がメールのチャネルを追加してください。担当者のアドレスは使えません。',
+  pick_no_email: 'メールサーバーがまだありません。担当者向けのメールサーバーを設定するか、種類がメールのチャネルを追加してください。',
   pick_unfinished: '一覧から選択するか、入力を消去してください。',
   pick_removed: '削除されたモニター（{id}）',
   pick_all_organizations: 'すべての組織',

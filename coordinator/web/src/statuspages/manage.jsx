@@ -21,12 +21,13 @@ function Subscribers({ id, page }) {
   const [version, setVersion] = useState(0);
   const { value, error } = useAnswer(() => get(`/status-pages/${id}/subscribers`), [page.url, version]);
   const items = value?.items ?? [];
+  const through = page.email_channel ? t('sp_channel', { name: shortName(page.email_channel) }) : t('sp_no_channel');
   /** @param {Subscriber} s */
   const remove = (s) => send('DELETE', `/status-pages/${id}/subscribers/${s.id}`).then(() => setVersion((n) => n + 1));
   return (
     <Panel id="sp-subscribers" title={t('sp_subscribers', { n: items.length })}>
       <Problem error={error} />
-      <p class="quiet">{page.email_channel ? t('sp_channel', { name: shortName(page.email_channel) }) : t('sp_no_channel')}</p>
+      <p class="quiet">{page.email_channel === 'sender:email' ? t('sp_sender') : through}</p>
       {items.length > 0 && (
         <Table
           items={items}

@@ -26,6 +26,7 @@ export default {
   sp_address: 'Email address',
   sp_since: 'Subscribed',
   sp_channel: 'Outages and incidents are sent through the channel {name}.',
+  sp_sender: 'Outages and incidents are sent through the organization’s mail server.',
   sp_no_channel: 'Visitors cannot subscribe, because the page has no email channel.',
   sp_new_address: 'Replace the URL and end all subscriptions',
   'h_status_page.name': 'Part of the URL: lower-case letters, digits and hyphens.',

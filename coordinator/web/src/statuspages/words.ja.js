@@ -26,6 +26,7 @@ export default {
   sp_address: 'メールアドレス',
   sp_since: '登録日',
   sp_channel: '障害とお知らせはチャネル {name} から送信されます。',
+  sp_sender: '障害とお知らせは組織のメールサーバーから送信されます。',
   sp_no_channel: 'メールチャネルが設定されていないため、訪問者は購読できません。',
   sp_new_address: 'URL を変更し、すべての購読を終了',
   'h_status_page.name': 'URL の一部になります。英小文字、数字、ハイフンが使えます。',
