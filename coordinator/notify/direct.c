@@ -108,7 +108,9 @@ struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done)
 	free(to.address);
 	free(to.unsubscribe_url);
 	free(to.footer);
+	free(to.html_header);
 	free(to.html_footer);
+	free(to.image);
 	json_decref(body);
 	// cppcheck-suppress returnDanglingLifetime ; start_direct() only borrows its arguments
 	return d;

@@ -16,12 +16,15 @@ struct direct_mail {
 	const char *html; /* the same as `text`, as the content of <body>; NULL: there is none */
 };
 
+#define DIRECT_IMAGE "logo@quorate.invalid" /* a Content-ID */
+
 /* The caller of a direct_resolve_fn frees all members. */
 struct direct_recipient {
 	char *address;
-	char *unsubscribe_url; /* for RFC 8058; may be NULL */
-	char *footer;          /* follows the text; it may contain a secret link */
-	char *html_footer;     /* the same for a mail with HTML */
+	char *unsubscribe_url;           /* for RFC 8058; may be NULL */
+	char *footer;                    /* follows the text; it may contain a secret link */
+	char *html_header, *html_footer; /* the HTML document before and after the mail's own */
+	char *image; /* a base64 data URL, which the HTML shows as DIRECT_IMAGE; may be NULL */
 };
 /* Returns false if the person ID is not to get mail any more. */
 typedef bool (*direct_resolve_fn)(

@@ -4,6 +4,7 @@
 
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/direct.h"
+#include "coordinator/statuspages/brand.h"
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/news.h"
@@ -38,6 +39,37 @@ static char *as_html(const char *text)
 	return buf_take(&out);
 }
 
+/* The frame is added at delivery, so the outbox does not store a logo for each subscriber. Mail programs keep only inline styles. */
+static void add_frame(const struct view *v, struct direct_recipient *to)
+{
+	const char *color = v->page->color ? v->page->color : "#ffffff";
+	char *footer = as_html(to->footer);
+	struct buf out;
+
+	buf_init(&out, 16384);
+	markup_put(&out,
+		"<!doctype html><html lang=\"%s\"><head><meta charset=\"utf-8\">"
+		"<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">",
+		words_of(v)->language);
+	markup_between(&out, "<title>", v->title, "</title></head>");
+	markup_put(&out,
+		"<body style=\"margin:0;padding:12px;background:#f3f4f6\"><div role=\"main\" style=\"max-width:600px;margin:auto;"
+		"background:#fff;color:#1b1f24;font:16px/1.5 system-ui,sans-serif;overflow-wrap:anywhere\">"
+		"<h1 style=\"margin:0;padding:16px 20px;font-size:18px;border-bottom:1px solid #d9dce1;background:%.7s;color:%s\">",
+		color, brand_text_color(color));
+	if (v->page->logo)
+		markup_put(&out,
+			"<img src=\"cid:" DIRECT_IMAGE "\" alt=\"\" height=\"32\" "
+			"style=\"max-width:100%%;vertical-align:middle;margin-right:12px\">");
+	markup_between(&out, "", v->title, "</h1><div style=\"padding:4px 20px\">");
+	to->html_header = buf_take(&out);
+	to->html_footer = mem_printf(
+		"<p style=\"border-top:1px solid #d9dce1;padding-top:16px;font-size:14px\">%s</p></div></div></body></html>\n",
+		footer);
+	to->image = mem_strdup(v->page->logo);
+	free(footer);
+}
+
 /* The link does not contain the address of the page, which may change. */
 static char *link_of(
 	struct statuspages *s, const struct status_page *page, const struct subscriber *one)
@@ -59,7 +91,7 @@ static bool resolve(void *arg, const struct id *id, bool unconfirmed, struct dir
 	out->address = mem_strdup(one->address);
 	out->footer = fill(
 		unconfirmed ? words_of(&v)->confirm_footer : words_of(&v)->news_footer, link, NULL);
-	out->html_footer = as_html(out->footer);
+	add_frame(&v, out);
 	out->unsubscribe_url = unconfirmed ? NULL : mem_strdup(link);
 	free(link);
 	view_clear(&v);
@@ -83,7 +115,10 @@ void announce_confirmation(
 	view_begin(s, mailing_page(s, one->mailing), &v);
 	char *subject = fill(words_of(&v)->confirm_subject, v.title, NULL),
 	     *text = fill(words_of(&v)->confirm_text, v.title, NULL);
-	submit(s, b, &v, &(struct direct_mail){v.title, subject, text, true, NULL}, &one->id, 1);
+	char *words = as_html(text), *html = mem_printf("<p>%s</p>", words);
+	submit(s, b, &v, &(struct direct_mail){v.title, subject, text, true, html}, &one->id, 1);
+	free(words);
+	free(html);
 	free(subject);
 	free(text);
 	view_clear(&v);

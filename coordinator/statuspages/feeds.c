@@ -150,10 +150,13 @@ static void put_planned(struct buf *out, const struct view *v, const struct plan
 	buf_clear(&times);
 }
 
-static const char *outage_title(const struct words *w, const struct entry *e)
+static const char *outage_title(const struct view *v, const struct entry *e)
 {
+	const struct view_component *c = &v->component[e->component];
+	const struct words *w = words_of(v);
+
 	if (e->lasts)
-		return w->outage_lasts;
+		return c->condition == BROKEN && c->partly ? w->outage_in_part : w->outage_lasts;
 	return e->outage.recovered ? w->outage_ended : w->outage_unseen;
 }
 
@@ -166,7 +169,7 @@ static void put_outage(struct buf *out, const struct view *v, const struct entry
 	buf_init(&title, 4096);
 	buf_init(&how_long, 128);
 	words_duration(&how_long, v, e->outage.to_s - e->outage.from_s);
-	markup_fill(&title, outage_title(words_of(v), e), name, buf_text(&how_long));
+	markup_fill(&title, outage_title(v, e), name, buf_text(&how_long));
 	markup_put(out, "<id>tag:quorate,2026:%s/%016" PRIx64 "/%" PRId64 "</id>",
 		id_format(&v->page->id, id), hash_text(name), e->outage.from_s);
 	put_element(out, "title", buf_text(&title));

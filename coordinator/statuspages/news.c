@@ -7,12 +7,14 @@
 #include "proto/base/mem.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define UPDATES_MAX 10 /* in one mail; the page has the others */
-#define NOTICES_MAX 20 /* the same */
-#define PAST_MS     (INT64_C(3) * 86400000)
+#define NEWS_HEADING "<h2 style=\"font-size:20px;line-height:1.3;margin:24px 0 8px\">"
+#define UPDATES_MAX  10 /* in one mail; the page has the others */
+#define NOTICES_MAX  20 /* the same */
+#define PAST_MS      (INT64_C(3) * 86400000)
 
 static json_t *count_updates(const struct status_page *page)
 {
@@ -31,13 +33,35 @@ json_t *news_baseline(const struct status_page *page)
 	return json_pack("{s:{}, s:{}, s:o}", "down", "planned", "notices", count_updates(page));
 }
 
+/* Brings the HTML up to the end of the text, as a paragraph. */
+static void copy_text(struct news *news)
+{
+	const char *text = buf_text(&news->text) + news->copied_bytes;
+	size_t n = strlen(text += strspn(text, "\n"));
+
+	while (n > 0 && text[n - 1] == '\n')
+		n--;
+	news->copied_bytes = news->text.size_bytes;
+	if (n == 0)
+		return;
+	char *paragraph = mem_strndup(text, n);
+	markup_put(&news->html, "<p>");
+	markdown_put_plain(&news->html, paragraph);
+	markup_put(&news->html, "</p>");
+	free(paragraph);
+}
+
 /* The first heading is the subject, too. */
 static void add_heading(struct news *news, const char *format, const char *name)
 {
 	if (news->n++ == 0)
 		markup_fill(&news->subject, format, name, NULL);
+	copy_text(news);
 	markup_fill(&news->text, format, name, NULL);
+	markup_between(
+		&news->html, NEWS_HEADING, buf_text(&news->text) + news->copied_bytes, "</h2>");
 	markup_put(&news->text, "\n");
+	news->copied_bytes = news->text.size_bytes;
 }
 
 bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age_ms)
@@ -74,15 +98,6 @@ static void add_components(struct news *news, const struct view *v, const json_t
 		if ((v->component[i].condition == BROKEN) == broken)
 			add_component(news, v, &v->component[i],
 				json_object_get(down, v->component[i].name) != NULL);
-}
-
-/* Brings the HTML up to the end of the text. */
-static void copy_text(struct news *news)
-{
-	markup_put(&news->html, "<p>");
-	markdown_put_plain(&news->html, buf_text(&news->text) + news->copied_bytes);
-	markup_put(&news->html, "</p>");
-	news->copied_bytes = news->text.size_bytes;
 }
 
 static void add_update(
@@ -213,11 +228,16 @@ void news_collect(const struct view *v, uint32_t lasting, const json_t *announce
 	add_components(out, v, down, false);
 	add_planned(out, v, json_object_get(announced, "planned"));
 	add_cancelled(out, v, json_object_get(announced, "planned"));
-	if (out->n > 1)
-		markup_put(&out->subject, " (+%zu)", out->n - 1);
+	if (out->n > 1) {
+		char more[24];
+		snprintf(more, sizeof(more), "%zu", out->n - 1);
+		markup_fill(&out->subject, out->n == 2 ? words_of(v)->one_more : words_of(v)->more,
+			more, NULL);
+	}
+	copy_text(out);
 	markup_put(&out->text, "%s\n", v->url);
-	if (out->html.size_bytes > 0)
-		copy_text(out);
+	markup_between(&out->html, "<p><a href=\"", v->url, "\">");
+	markup_put(&out->html, "%s</a></p>", words_of(v)->back);
 }
 
 void news_clear(struct news *news)

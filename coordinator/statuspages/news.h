@@ -12,7 +12,7 @@
 struct news {
 	size_t n;
 	struct buf subject, text;
-	struct buf html;     /* the same as `text`; empty unless that has Markdown */
+	struct buf html;     /* the same as `text` */
 	size_t copied_bytes; /* of `text`, into `html` */
 	uint32_t lasting;
 	json_t *announced; /* the state after this mail */

@@ -36,6 +36,7 @@ struct words {
 	/* Formats for mails: with the component or notice, with the title of the page, and with a link. */
 	const char *outage_in_part, *recovered, *updated, *resolved;
 	const char *planned_cancelled; /* a format with the times */
+	const char *one_more, *more;   /* end a subject; the latter is a format with a number */
 	const char *confirm_subject, *confirm_text;
 	const char *confirm_footer, *news_footer;
 	const char *availability;    /* a format with the percentage */

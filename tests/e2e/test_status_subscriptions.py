@@ -1,14 +1,20 @@
 # SPDX-License-Identifier: MIT
 """Subscriptions to status pages by email, through a real Postfix."""
+import base64
 import re
+import threading
 import time
 from email.message import EmailMessage
+from types import SimpleNamespace
+from typing import Any
 from urllib.parse import urlencode, urlparse
 
 from lab import Coordinator, Lab, Response, check, equal, read, wait_for
 from needs import needs
+from showcase import Server, Smtp
 from test_email import MailServer, channel
 from test_receivers import said
+from test_status_page_visitors import GIF
 from test_status_pages import V1, cli, page, set_up, visit
 
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
@@ -62,7 +68,7 @@ def test_status_subscription(lab: Lab) -> None:
     down = mails_to(server, "anna@example.test", 2)[1]
     unsubscribe = down["List-Unsubscribe"].strip()  # the parser keeps the blank of a folded line
     equal((down["Subject"], down["From"].addresses[0].display_name, unsubscribe, down["List-Unsubscribe-Post"]),
-          ("[ACME <Ltd.>] Shop does not work", "ACME <Ltd.>", f"<https://monitor.example.test{anna}>", "List-Unsubscribe=One-Click"), "the headers")
+          ("[ACME <Ltd.>] Outage: Shop", "ACME <Ltd.>", f"<https://monitor.example.test{anna}>", "List-Unsubscribe=One-Click"), "the headers")
     check("front-7" not in text(down) and "Earlier" not in text(down) and "JST" in text(down), f"the text: {text(down)}")
     mails_to(server, "bert@example.test", 2)
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "an empty outbox")
@@ -84,7 +90,7 @@ def test_status_subscription(lab: Lab) -> None:
     check(all(part in html for part in ("<strong>直りました</strong>。&lt;b&gt;", '<a href="https://monitor.example.test/s/acme/incident-',
                                         '<a href="https://monitor.example.test/subscription/')) and "An edit" not in html, f"the HTML part: {html}")
     equal([m["Subject"].split("] ")[1] for m in mails_to(server, "bert@example.test", 5)],
-          ["Confirm your subscription", "Shop does not work", "Orders fail", "Shop works again", "解決済み：Orders fail"], "all mails to a subscriber")
+          ["Confirm your subscription", "Outage: Shop", "Orders fail", "Resolved: outage affecting Shop", "解決済み：Orders fail"], "all mails to a subscriber")
     equal([len(mails_to(server, f"{name}@example.test", 1)) for name in ("anna", "eve")], [4, 1], "mails after unsubscribing, and without confirming")
     tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86400))
     said(lab, c, "maintenance", "add", "--org", "acme", "--from", tomorrow, "--for", "2h", "--announce", "The shop moves.")
@@ -126,3 +132,34 @@ def test_status_subscription_limits(lab: Lab) -> None:
     check("anna@example.test" in cli(lab, c, "subscribers", "hidden"), "the list of subscribers")
     cli(lab, c, "set", "hidden", "--new-address")
     equal(subscribers(c, "hidden"), [], "the subscribers after the private address was replaced")
+
+
+@needs("netns", seconds=10)
+def test_status_subscription_sender(lab: Lab) -> None:
+    """Pages share their own organization's mail server and its daily limit, which stops no alert. The emails have the page's brand."""
+    mails: list[Any] = []
+    smtp: Any = Server(("127.0.0.1", 0), Smtp)
+    smtp.showcase = SimpleNamespace(mails=mails)
+    threading.Thread(target=smtp.serve_forever, daemon=True).start()
+    lab.closers.append(smtp.shutdown)
+    c = lab.coordinator(receivers={"allow": ["127.0.0.0/8"], "ports": [smtp.server_address[1]]}).start()
+    receivers = f"{V1}/receivers/default"
+    sender = {"name": "email", "server": f"127.0.0.1:{smtp.server_address[1]}", "tls": "none", "from": "status@example.test", "subscribers_a_day": 1}
+    c.api.must("PUT", receivers, {"senders": [sender], "people": [{"name": "ken", "email": "ken@example.test"}]})
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme"})
+    body = {"components": [{"name": "Shop", "services": ["shop"]}], "email_channel": "sender:email", "color": "#0b5fff",
+            "logo": f"data:image/gif;base64,{GIF}"}
+    for name in ("sender:email", "default/sender:email"):
+        equal(c.api.call("PUT", f"{V1}/status-pages/other", {**body, "organization": "acme", "email_channel": name}).status, 422, f"{name} for acme")
+    for name in "ab":
+        c.api.must("PUT", f"{V1}/status-pages/{name}", body)
+    equal(c.api.call("PUT", receivers, {"senders": [], "people": []}).status, 422, "the removal of a sender that pages use")
+    equal(post(c, "/s/a/subscribe", email="anna@example.test").status, 200, "the form")
+    wait_for(lambda: mails and c.status()["outbox"]["pending"] == 0, "the confirmation")
+    html, logo = mails[0].get_body(("related",)).iter_parts()
+    check("#0b5fff" in html.get_content() and f"cid:{logo['Content-ID'].strip('<>')}" in html.get_content(), "the brand")
+    equal(logo.get_content(), base64.b64decode(GIF), "the logo")
+    equal(post(c, "/s/b/subscribe", email="bert@example.test").status, 429, "the form of another page, when the limit is reached")
+    c.api.must("POST", f"{V1}/channels/default%2Fken.email/test")
+    wait_for(lambda: [m["To"] for m in mails] == ["anna@example.test", "ken@example.test"], "the email to a person")
+    check("sender:" not in str(c.api.must("GET", f"{V1}/channels")), "the sender is not listed as a channel")

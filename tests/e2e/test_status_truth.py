@@ -51,7 +51,7 @@ def test_outage_before_maintenance(lab: Lab) -> None:
     equal(headline(page(c, "acme")), "Outage: Shop and Late", "the headline")
     entries = feed(c)
     equal([text for title, text in entries.items() if title.startswith("Maintenance: ")], ["We <move>."], "the announcement in the feed")
-    equal({title for title in entries if "work" in title}, {"Shop does not work", "Late does not work"}, "the outages in the feed")
+    equal({title for title in entries if "outage" in title.lower()}, {"Outage: Shop", "Outage: Late"}, "the outages in the feed")
 
     now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     c.api.must("POST", f"{V1}/exclusions", {"monitors": [late], "from": now, "for": "1h", "reason": "agreed with the customer"})
@@ -65,7 +65,7 @@ def test_outage_before_maintenance(lab: Lab) -> None:
     check("maintenance" not in ledger(c, shop), f"no second of it is maintenance: {ledger(c, shop)}")
     report = {i["name"]: i["seconds"] for i in c.api.items(f"{V1}/reports/availability")}
     equal((report["front-7.internal"]["maintenance"], report["inside"]["down"]), (0, 0), "the report")
-    check(not any("did not work" in title for title in feed(c)), f"no recovery in the feed: {feed(c)}")
+    check(not any("Resolved" in title for title in feed(c)), f"no recovery in the feed: {feed(c)}")
     c.api.must("POST", f"{V1}/monitors/{shop}/pause")
     wait_for(lambda: ledger(c, shop)[-1] == "paused", "the pause, which closes the alert", 30)
     c.api.must("POST", f"{V1}/monitors/{shop}/resume")
@@ -74,7 +74,7 @@ def test_outage_before_maintenance(lab: Lab) -> None:
     site.up()
     wait_for(lambda: ledger(c, shop)[-1] == "maintenance", "the recovery", 60)
     publish(c, Shop="shop")
-    wait_for(lambda: any(title.startswith("Shop did not work for") for title in feed(c)), "the recovery in the feed", 30)
+    wait_for(lambda: any(title.startswith("Resolved: outage affecting Shop (") for title in feed(c)), "the recovery in the feed", 30)
     site.down()
     wait_for(lambda: c.explain(shop)["maintenance"]["finds"] == "down", "a new failure within the window", 60)
     publish(c, Shop="shop")

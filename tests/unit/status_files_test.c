@@ -391,15 +391,17 @@ static void the_feed_announces_only_a_measured_recovery(void **state UNUSED)
 		bool recovered;
 		const char *now, *title;
 	} cases[] = {
-		{60, true, "u", "A did not work for 10 min"},
-		{60, true, "D", "A did not work for 10 min"}, /* the next one is not read yet */
+		{60, true, "u", "Resolved: outage affecting A (10 min)"},
+		{60, true, "D",
+			"Resolved: outage affecting A (10 min)"}, /* the next one is not read yet */
 		{60, false, "n", "A: outage of at least 10 min, no recovery observed"},
 		{60, false, "u", "A: outage of at least 10 min, no recovery observed"},
-		{0, false, "D", "A does not work"},
-		{0, false, "m", "A does not work"},
-		{0, false, "n", "A does not work"},
-		{0, false, "?", "A does not work"},
-		{0, false, "u", "A did not work for 10 min"},
+		{0, false, "D", "Outage: A"},
+		{0, false, "D-", "Partial outage: A"},
+		{0, false, "m", "Outage: A"},
+		{0, false, "n", "Outage: A"},
+		{0, false, "?", "Outage: A"},
+		{0, false, "u", "Resolved: outage affecting A (10 min)"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

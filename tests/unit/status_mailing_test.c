@@ -13,9 +13,9 @@ static void only_a_measured_change_is_news(void **state UNUSED)
 	static const struct {
 		enum condition now;
 		const char *subject; /* NULL: there is no news */
-	} steps[] = {{SLOW, NULL}, {UNKNOWN, NULL}, {BROKEN, "[ACME] Shop does not work"},
-		{BROKEN, NULL}, {UNKNOWN, NULL}, {NOT_WATCHED, NULL}, {MAINTAINED, NULL},
-		{BROKEN, NULL}, {SLOW, "[ACME] Shop works again"}, {WORKS, NULL}};
+	} steps[] = {{SLOW, NULL}, {UNKNOWN, NULL}, {BROKEN, "[ACME] Outage: Shop"}, {BROKEN, NULL},
+		{UNKNOWN, NULL}, {NOT_WATCHED, NULL}, {MAINTAINED, NULL}, {BROKEN, NULL},
+		{SLOW, "[ACME] Resolved: outage affecting Shop"}, {WORKS, NULL}};
 	char url[] = "https://status.example.com/";
 	const struct status_page page = {0};
 	struct view v = {.page = &page,

@@ -300,7 +300,7 @@ static void the_subject_names_the_news(void **state UNUSED)
 
 	json_object_set_new(json_object_get(announced, "down"), "Shop", json_true());
 	assert_done(post("{'title':'A','text':'x'}"));
-	assert_subject(&announced, "[ACME] A (+1)");
+	assert_subject(&announced, "[ACME] A, and 1 more update");
 	assert_done(post("{'title':'A','text':'x','ended':true}"));
 	assert_subject(&announced, "[ACME] Resolved: A");
 	snprintf(body, sizeof(body), "{'notice':'%s','text':'The cause'}",
@@ -437,7 +437,7 @@ static void an_update_is_mailed_and_an_edit_is_not(void **state UNUSED)
 		mem_printf("<a href=\"https://s.example/%s\">", notice_file_name(notice(0), name));
 	assert_has(buf_text(&news.text), name);
 	assert_has(buf_text(&news.text), "\n- b\n\nAffected: API\n");
-	assert_has(buf_text(&news.html), "<p>&lt;A&gt;<br>Identified · ");
+	assert_has(buf_text(&news.html), ">&lt;A&gt;</h2><p>Identified · ");
 	assert_has(buf_text(&news.html),
 		"</p><ul><li><strong>b</strong></li></ul><p>Affected: API<br>");
 	assert_has(buf_text(&news.html), link);

@@ -21,6 +21,7 @@
 #define QUOTED_COLUMNS 72  /* leaves room for one escape and the soft line break */
 
 #define BOUNDARY "=_quorate" /* no encoded text contains "=_" */
+#define RELATED  "=_related"
 
 /* A mail is far shorter than the buffer, because the outbox limits its messages. */
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
@@ -105,16 +106,16 @@ static char *with_crlf(const char *text)
 }
 
 /* A part of the body. None of its lines begins with a dot. */
-static void put_part(struct buf *out, const char *type, const char *content)
+static void put_part(struct buf *out, const char *boundary, const char *type, const char *content)
 {
 	char *lines = with_crlf(content);
 	const char *text = lines;
 	size_t left = strlen(text);
 	bool ascii = is_ascii(text);
 	put(out,
-		"--" BOUNDARY "\r\nContent-Type: %s; charset=utf-8\r\nContent-Transfer-Encoding: "
+		"--%s\r\nContent-Type: %s; charset=utf-8\r\nContent-Transfer-Encoding: "
 		"%s\r\n\r\n",
-		type, ascii ? "quoted-printable" : "base64");
+		boundary, type, ascii ? "quoted-printable" : "base64");
 	if (ascii)
 		put_quoted_printable(out, text);
 	while (!ascii && left > 0) {
@@ -176,17 +177,35 @@ static char *make_html(const struct mail *mail, const struct notification *b)
 	return own || b->own_text ? own : mail_html(b);
 }
 
-/* The last headers and the parts. HTML may be NULL. */
-static void put_body(struct buf *out, const char *text, const char *html)
+/* Mail programs block data URLs and remote images, but show a related part (RFC 2387). IMAGE is "data:TYPE;base64,DATA". */
+static void put_related(struct buf *out, const char *html, const char *image)
+{
+	const char *type = image + strlen("data:"), *data = strchr(image, ',') + 1;
+	put(out, "--" BOUNDARY
+		 "\r\nContent-Type: multipart/related; type=\"text/html\";\r\n boundary=\"" RELATED
+		 "\"\r\n\r\n");
+	put_part(out, RELATED, "text/html", html);
+	put(out, "--" RELATED "\r\nContent-Type: %.*s\r\nContent-Transfer-Encoding: base64\r\n",
+		(int)strcspn(type, ";"), type);
+	put(out, "Content-ID: <" DIRECT_IMAGE ">\r\nContent-Disposition: inline\r\n\r\n");
+	for (size_t i = 0, n = strlen(data); i < n; i += 76)
+		put(out, "%.76s\r\n", data + i);
+	put(out, "--" RELATED "--\r\n");
+}
+
+/* The last headers and the parts. HTML and IMAGE may be NULL. */
+static void put_body(struct buf *out, const char *text, const char *html, const char *image)
 {
 	/* Nobody's "out of office" should answer (RFC 3834). */
 	put(out, "Auto-Submitted: auto-generated\r\nX-Auto-Response-Suppress: All\r\n");
 	put(out,
 		"MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n boundary=\"" BOUNDARY
 		"\"\r\n\r\n");
-	put_part(out, "text/plain", text);
-	if (html)
-		put_part(out, "text/html", html);
+	put_part(out, BOUNDARY, "text/plain", text);
+	if (html && image)
+		put_related(out, html, image);
+	else if (html)
+		put_part(out, BOUNDARY, "text/html", html);
 	put(out, "--" BOUNDARY "--\r\n");
 }
 
@@ -194,11 +213,9 @@ char *mail_compose_direct(const struct mail *mail, const struct direct_mail *dir
 	const struct direct_recipient *to)
 {
 	char *text = mem_printf("%s\n%s", direct->text, to->footer);
-	char *html =
-		direct->html
-			? mem_printf("<!doctype html><html><body>%s<hr><p>%s</p></body></html>\n",
-				  direct->html, to->html_footer)
-			: NULL;
+	char *html = direct->html
+			     ? mem_printf("%s%s%s", to->html_header, direct->html, to->html_footer)
+			     : NULL;
 	struct buf out;
 	buf_init(&out, MAIL_MAX_BYTES);
 	put_date(&out, clock_wall_ms());
@@ -212,7 +229,7 @@ char *mail_compose_direct(const struct mail *mail, const struct direct_mail *dir
 		put(&out,
 			"List-Unsubscribe: <%s>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n",
 			to->unsubscribe_url);
-	put_body(&out, text, html);
+	put_body(&out, text, html, to->image);
 	free(html);
 	free(text);
 	return buf_take(&out);
@@ -232,7 +249,7 @@ char *mail_compose(const struct mail *mail, const struct notification *b)
 	put_recipients(&out, mail->to);
 	put_subject(&out, mail, b);
 	put_thread(&out, mail, b);
-	put_body(&out, text, html);
+	put_body(&out, text, html, NULL);
 	free(html);
 	free(text);
 	return buf_take(&out);
