@@ -269,7 +269,8 @@ static void take_ledger(void *arg)
 	const struct history_filter month = {.monitor = m->monitor,
 		.from_wall_s = m->from_s,
 		.to_wall_s = m->to_s,
-		.step_s = 32 * DAY_S};
+		.step_s = 32 * DAY_S,
+		.times_only = true};
 
 	add_outages(m, item);
 	if (m->next < m->first_line) {

@@ -40,6 +40,35 @@ static bool is_zone_name(const char *name)
 	       name[n - 1] != '/';
 }
 
+static void release(void *zone)
+{
+	g_time_zone_unref(zone);
+}
+
+/*
+ * GLib shares a zone while it has a reference. Otherwise it reads the file and computes centuries of transitions, and callers open a zone
+ * for each date. So the zones are kept, but only for a minute, after which an update of the files takes effect.
+ */
+static struct zone *open_shared(const char *name)
+{
+	static GMutex lock;
+	static GPtrArray *kept;
+	static gint64 until_us;
+
+	g_mutex_lock(&lock);
+	if (!kept)
+		kept = g_ptr_array_new_with_free_func(release);
+	if (g_get_monotonic_time() >= until_us) {
+		g_ptr_array_set_size(kept, 0);
+		until_us = g_get_monotonic_time() + MINUTE_S * G_USEC_PER_SEC;
+	}
+	GTimeZone *zone = g_time_zone_new_identifier(name);
+	if (zone && !g_ptr_array_find(kept, zone, NULL))
+		g_ptr_array_add(kept, g_time_zone_ref(zone));
+	g_mutex_unlock(&lock);
+	return (struct zone *)zone;
+}
+
 struct zone *zone_open(const char *name)
 {
 	char path[sizeof(ZONES) + ZONE_MAX + 1];
@@ -49,7 +78,7 @@ struct zone *zone_open(const char *name)
 	if (!is_zone_name(name))
 		return NULL;
 	snprintf(path, sizeof(path), "%s/%s", ZONES, name);
-	return access(path, R_OK) == 0 ? (struct zone *)g_time_zone_new_identifier(name) : NULL;
+	return access(path, R_OK) == 0 ? open_shared(name) : NULL;
 }
 
 struct zone *zone_or_utc(const char *name)

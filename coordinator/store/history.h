@@ -37,6 +37,7 @@ struct history_filter {
 	 * results. "": none. */
 	char measure[MEASURE_NAME_MAX + 1];
 	bool usual; /* the response has the usual times, see below; step_s is an hour, and there are 32 days at most */
+	bool times_only; /* the caller needs no "reasons" and no other phase than the response time, so these may be incomplete */
 	bool columns; /* the response is for a chart, see below; `phase` and `measure` are unused */
 	char region[NAME_MAX_BYTES + 1]; /* whose phases the columns have; "": of all together */
 };

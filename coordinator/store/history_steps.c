@@ -163,11 +163,13 @@ void history_add(struct history *h, const char *region, int64_t at_wall_s, const
 		rollup_merge(&step_of(h, PHASES_ROW, number)->rollup, r);
 }
 
-/* The usual times need the first of six phases only, and read a thousand roll-ups for each monitor. */
+/* The usual times and reports need the first of six phases only, and read up to a thousand roll-ups for each monitor. */
 void history_add_stored(struct history *h, const char *region, int64_t at_wall_s,
 	const uint8_t *bytes, size_t size_bytes)
 {
-	uint32_t end = h->filter->usual ? ROLLUP_BUCKET(ROLLUP_RESPONSE + 1, 0) : UINT32_MAX;
+	uint32_t end = h->filter->usual || h->filter->times_only
+			       ? ROLLUP_BUCKET(ROLLUP_RESPONSE + 1, 0)
+			       : UINT32_MAX;
 	struct rollup r = {0};
 
 	if (rollup_decode_below(&r, bytes, size_bytes, end) == 0)

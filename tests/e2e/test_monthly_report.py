@@ -3,13 +3,16 @@
 import collections
 import contextlib
 import datetime
+import json
 import os
 import sqlite3
+import time
 import uuid
 
 from lab import Coordinator, Lab, check, equal
 from needs import needs
 from test_clock import noon_of
+from test_overview import processor_s
 from ui_history import DAY, DOWN, HOUR, MAINTENANCE, UP, encode_rollup
 
 V1 = "/api/v1"
@@ -73,3 +76,47 @@ def test_monthly_report(lab: Lab) -> None:
     equal([must("GET", f"{V1}/reports/monthly?month={month}")["outage_count"] for month in ("2020-01", "2030-01")], [0, 0], "months without data")
     steps = must("GET", f"{V1}/monitors/{ids['shop']}/history?from=2026-12-01T00:00:00Z&to=2026-12-31T23:00:00Z&step=90d")["steps"]
     equal([step["count"] for step in steps], [31 * 24 - 1] * 2, "the checks of a step that is longer than the period")
+
+
+def write_busy_month(c: Coordinator, monitors: list[str], now: int) -> None:
+    """31 days until NOW, with a check each minute from three regions and two outages of each monitor. The results of a whole hour are not
+    rolled up yet."""
+    c.stop(30)
+    path = {os.path.basename(path): path for path in c.databases()}
+    keys = [uuid.UUID(monitor).bytes for monitor in monitors]
+    with contextlib.closing(sqlite3.connect(path["state.db"])) as db, db:
+        db.execute("UPDATE span SET number = number + 1000")
+        for i, key in enumerate(keys):
+            spans = [(now - 31 * DAY, now, UP), *((now - ago, now - ago + 60 + i, DOWN) for ago in (17 * DAY, HOUR))]
+            db.executemany("INSERT INTO span VALUES(?, ?, ?, ?, ?, NULL)", [(key, n, *span) for n, span in enumerate(spans, 1)])
+    checks = [[(80 + n * n // 9) * part for part in (1000, 50, 150, 200, 500, 100)] for n in range(60)]
+    phases = dict(zip(("total_us", "resolve_us", "connect_us", "tls_us", "first_byte_us", "transfer_us"), checks[0]))
+    document = json.dumps({"verdict": "up", "reason": "ok", "phases": phases, "address": "192.0.2.1", "http": {"status": 200}, "detail": "x" * 400})
+    with contextlib.closing(sqlite3.connect(path["results.db"])) as db, db:
+        db.executemany("INSERT INTO series(monitor, region) VALUES(?, ?)", [(key, region) for key in keys for region in "abc"])
+        # Only the 40 least available monitors have response times in the report. Hours and results for all would take a minute to write.
+        for daily, unit, counts, n in ((0, HOUR, encode_rollup(checks), 40), (1, DAY, encode_rollup(checks * 24), len(keys))):
+            db.execute("WITH RECURSIVE n(i) AS (SELECT ? UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ?) INSERT INTO rollup "
+                       "SELECT id, ?, i, ? FROM (SELECT id FROM series ORDER BY id DESC LIMIT ?) CROSS JOIN n",
+                       ((now - 31 * DAY) // unit, now // unit + daily, daily, counts, 3 * n))
+        source, *numbers = (db.execute("INSERT INTO ident(key) VALUES(?)", (key,)).lastrowid for key in (bytes(32), *keys))
+        results = ((number, now * 1000 - ago_ms) for ago_ms in range(180, 0, -1) for number in numbers[-40:])
+        db.executemany("INSERT INTO result VALUES(NULL, ?, ?, ?, ?, 1, 0, 0, ?)", ((source, n, *x, document) for n, x in enumerate(results, 1)))
+        db.execute("INSERT INTO received SELECT ?, max(id) FROM result", (now * 1000,))
+    c.start()
+
+
+@needs("idle", seconds=10)
+def test_monthly_report_cost(lab: Lab) -> None:
+    """The processor time of the current month's report, which grows until the end of the month. MONITORS=N changes their number."""
+    c = lab.coordinator().start()
+    count = int(os.environ.get("MONITORS", 600))
+    c.api.must("POST", f"{V1}/organizations", {"name": "default", "time_zone": "Europe/Berlin"})
+    c.api.must("POST", f"{V1}/apply", {"monitors": [{"name": f"job {n}", "heartbeat": "100d"} for n in range(count)]})
+    write_busy_month(c, [m["id"] for m in c.api.items(f"{V1}/monitors")], int(time.time()))
+    before = processor_s(c.process.pid)
+    reports = [c.api.must("GET", f"{V1}/reports/monthly") for _ in range(3)]
+    lab.bound(f"processor seconds for {count} monitors", (processor_s(c.process.pid) - before) / len(reports), at_most=1)
+    equal(len(reports[0]["monitors"]), count, "the monitors")
+    begins = time.gmtime(time.time() + 2 * HOUR).tm_mday == 1  # a new month may have no outages yet, and then other monitors have the lines
+    check(begins or all(line["p95_us"] for line in reports[0]["lines"]), "a line has no response time")
