@@ -183,12 +183,12 @@ static void describe_jump(struct notification *n, const json_t *data)
 	n->subject = mem_strdup(n->headline);
 }
 
-static void describe_test(struct notification *n, const json_t *data)
+static void describe_test(struct notification *n)
 {
 	n->mood = NOTIFICATION_NEUTRAL;
-	n->headline = mem_printf(is_japanese(n) ? "これはチャネル%sのテストメッセージです"
-						: "This is a test of the channel %s",
-		value_text(data, "tested", "?"));
+	n->headline =
+		mem_strdup(is_japanese(n) ? "これはテストです。quorateのアラートはここに届きます"
+					  : "This is a test: alerts from quorate reach you here");
 	n->subject = mem_strdup(n->headline);
 }
 
@@ -216,7 +216,7 @@ static void describe(struct notification *n)
 	else if (n->event.type == EVENT_JUMPED)
 		describe_jump(n, data);
 	else if (n->event.type == EVENT_TEST)
-		describe_test(n, data);
+		describe_test(n);
 	else
 		describe_other(n, value_text(n->message, "type", "?"));
 	notification_clean(n->headline, false);

@@ -58,7 +58,7 @@ def test_alertmanager(lab: Lab) -> None:
     manager.up()
     c = lab.coordinator(channels=[{"name": "am", "alertmanager": manager.url + "/", "repeat": "1s"}]).start()
     equal(lab.cli(c, "channel", "test", "am").returncode, 0, "a test message")
-    check([a["annotations"]["summary"] for a in manager.firing()] == ["This is a test of the channel am"], "the test in Alertmanager")
+    check([a["annotations"]["summary"] for a in manager.firing()] == ["This is a test: alerts from quorate reach you here"], "the test in Alertmanager")
     lab.trio(c)
     shop = lab.monitor(c, 'shop "x"', "http", site.url, labels={"team": "web"})
     lab.wait_state(c, shop, "up")

@@ -97,7 +97,7 @@ def test_lineworks(lab: Lab) -> None:
         said = lab.cli(c, "channel", "test", "works")
         equal(said.returncode, 0, f"a test message: {said.stdout}{said.stderr}")
     equal(len(works.tokens), 1, "tokens")
-    equal(works.messages, [{"content": {"type": "text", "text": "これはチャネルworksのテストメッセージです"}}] * 2, "the messages")
+    equal(works.messages, [{"content": {"type": "text", "text": "これはテストです。quorateのアラートはここに届きます"}}] * 2, "the messages")
     works.tokens.append("another")  # so the old one has ended
     said = lab.cli(c, "channel", "test", "works")
     equal(said.returncode, 1, "a test with a token that has ended")

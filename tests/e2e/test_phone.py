@@ -133,7 +133,7 @@ def test_phone_try(lab: Lab) -> None:
     said = lab.cli(c, "channel", "test", "night")
     check(said.returncode == 1 and "nobody has answered" in said.stdout + said.stderr, f"a call that is not answered: {said.stdout}{said.stderr}")
     equal([call.fields["To"] for call in twilio.calls], [AWAKE, AWAKE], "the calls")
-    equal((twilio.calls[0].heard, twilio.problems), (["This is a test of the channel night"], []), "what is said")
+    equal((twilio.calls[0].heard, twilio.problems), (["This is a test: alerts from quorate reach you here"], []), "what is said")
 
     def voicemail(call: Call) -> None:
         call.answer(by="machine_start")
