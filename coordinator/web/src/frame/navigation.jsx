@@ -14,7 +14,7 @@ import { Icon } from '../ui/icon.jsx';
 const SECTIONS = [
   ['/', 'overview', Activity],
   ['/alerts', 'alerts', Bell],
-  ['/notifications', 'nav_on_call', Users],
+  ['/notifications', 'nav_notifications', Users],
   ['/settings/maintenance', 'maintenance', Wrench],
   ['/settings/status-pages', 's_pages', Globe],
   ['/reports', 'reports', ChartColumn],

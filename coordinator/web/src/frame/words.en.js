@@ -5,6 +5,6 @@ export default {
   copy: 'Copy',
   copied: 'Copied',
   reload: 'Reload',
-  nav_on_call: 'On-call',
+  nav_notifications: 'Notifications',
   s_advanced: 'Advanced',
 };

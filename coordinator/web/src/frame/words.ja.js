@@ -5,6 +5,6 @@ export default {
   copy: 'コピー',
   copied: 'コピーしました',
   reload: '再読み込み',
-  nav_on_call: 'オンコール',
+  nav_notifications: '通知',
   s_advanced: '詳細設定',
 };

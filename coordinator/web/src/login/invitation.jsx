@@ -3,11 +3,11 @@
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { send, session } from '../api.js';
-import { Copy } from '../ui/copy.jsx';
 import { day, t } from '../i18n.js';
 import { go } from '../place.js';
 import { Button } from '../ui/button.jsx';
 import { invitation } from './links.js';
+import { NewKey } from './new_key.jsx';
 import { Stay } from './stay.jsx';
 /** @import { Session } from '../types' */
 
@@ -41,11 +41,7 @@ export function Invitation({ secret }) {
     return (
       <>
         <h1>{t('yours', { name: accepted.begun.name })}</h1>
-        <p role="status">{t('invitation_key')}</p>
-        <Copy text={accepted.key} />
-        <Button primary onClick={() => enter(accepted.begun, '/')}>
-          {t('invitation_continue')}
-        </Button>
+        <NewKey name={accepted.begun.name} secret={accepted.key} done={() => enter(accepted.begun, '/')} />
       </>
     );
   return (

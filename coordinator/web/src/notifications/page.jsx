@@ -10,6 +10,7 @@ import { Table } from '../ui/parts.jsx';
 import { InvitationLink } from '../people/invitations.jsx';
 import { PersonEditor } from '../people/person_editor.jsx';
 import { go, place } from '../place.js';
+import { OwnerDialog } from '../start/owner.jsx';
 import { TeamZone, TeamZoneDialog } from '../start/team_zone.jsx';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
@@ -125,6 +126,7 @@ function Sentences({ receivers, reload, all }) {
       </div>
       {Editor && <Editor {...{ receivers, reload }} dialog={creating.dialog} />}
       <InvitationLink />
+      <OwnerDialog {...{ receivers, reload }} />
       <TeamZoneDialog organization={receivers.organization} changed={reload} />
     </>
   );

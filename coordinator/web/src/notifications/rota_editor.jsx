@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: MIT
 // The form of an on-call schedule. People who do not exist yet are typed into it, and are stored together with it.
-import { present } from '../api.js';
+import { may, present } from '../api.js';
 import { Control } from '../forms/controls.jsx';
 import { namesOf } from '../forms/identifier.js';
 import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { zoneToWrite } from '../forms/time_zones.js';
 import { t } from '../i18n.js';
 import { timeZoneOf } from '../organizations.js';
-import { Field } from '../ui/field.jsx';
+import { invite } from '../people/invitations.jsx';
+import { useAccess } from '../people/list.jsx';
+import { Choices, Field } from '../ui/field.jsx';
+import { showError } from '../ui/messages.js';
 import { canSend } from './contacts.js';
 import { takenNames } from './document.js';
 import { ItemEditor } from './item_editor.jsx';
@@ -38,7 +41,7 @@ function newPeople(r, value) {
 
 /** @param {Receivers} latest @param {JsonObject} value @returns {[Receivers, JsonObject]} */
 function expand(latest, value) {
-  const { new_people: _, ...rota } = value,
+  const { new_people: _, invited: _invited, ...rota } = value,
     people = newPeople(latest, value);
   return [
     { ...latest, people: [...latest.people, ...people] },
@@ -78,6 +81,35 @@ function NewPeople({ receivers, item: { draft, sent } }) {
   });
 }
 
+/** @param {JsonObject} value */
+const invitedOf = (value) => /** @type {string[]} */ (value.invited ?? []);
+
+/** The people of the schedule VALUE, stored or new. @param {Receivers} r @param {JsonObject} value */
+const peopleOf = (r, value) => [...r.people.filter((p) => [value.members].flat().includes(p.name)), ...newPeople(r, value)];
+
+/** Offers a login to the members who have none. @param {{ receivers: Receivers, item: Item }} props */
+function Invite({ receivers, item: { draft } }) {
+  const { keys, invitations } = useAccess(receivers),
+    logins = [...keys, ...invitations].map((login) => login.person);
+  const options = peopleOf(receivers, draft.value)
+    .filter((p) => !logins.includes(`${receivers.organization}/${p.name}`))
+    .map((p) => ({ value: p.name, text: p.title ?? p.name }));
+  return options.length > 0 ? (
+    <Choices
+      label={t('rota_invite')}
+      options={options}
+      chosen={invitedOf(draft.value)}
+      write={(invited) => draft.write({ ...draft.value, invited })}
+    />
+  ) : null;
+}
+
+/** The schedule is stored by now, so the form must close even if an invitation fails. @param {Receivers} r @param {JsonObject} value */
+async function inviteChosen(r, value) {
+  for (const { name, title } of peopleOf(r, value).filter((p) => invitedOf(value).includes(p.name)))
+    await invite({ name: title ?? name, owner: name, role: 'responder', organizations: [r.organization] }).catch(showError);
+}
+
 /** The Monday of this week. */
 function monday() {
   const today = new Date(present());
@@ -96,6 +128,7 @@ export function RotaEditor({ receivers, reload, dialog }) {
         <>
           <Control {...props} />
           {canSend(receivers, 'email') ? <NewPeople {...{ receivers, item }} /> : senders.offer}
+          {may('admin') && <Invite {...{ receivers, item }} />}
         </>
       ),
       zone: (/** @type {ControlProps} */ props) => <InheritedZone {...props} />,
@@ -118,6 +151,7 @@ export function RotaEditor({ receivers, reload, dialog }) {
     <>
       <ItemEditor
         {...{ receivers, reload, dialog, options, expand }}
+        after={(value) => inviteChosen(receivers, value)}
         list="rotas"
         title={t('rota_title')}
         create={t('rota_new')}

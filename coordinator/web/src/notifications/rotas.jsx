@@ -12,6 +12,7 @@ import { identifierOf } from '../forms/identifier.js';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { browserZone, inZone } from '../forms/time_zones.js';
 import { lang, t } from '../i18n.js';
+import { InvitationLink } from '../people/invitations.jsx';
 import { Do, Table } from '../ui/parts.jsx';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
@@ -246,7 +247,16 @@ export function OnCall() {
   const editing = editedList();
   return (
     <WithReceivers>
-      {(receivers, reload, all) => (editing ? <RotaEditor {...{ receivers, reload }} /> : <Schedules {...{ receivers, reload, all }} />)}
+      {(receivers, reload, all) =>
+        editing ? (
+          <RotaEditor {...{ receivers, reload }} />
+        ) : (
+          <>
+            <Schedules {...{ receivers, reload, all }} />
+            <InvitationLink />
+          </>
+        )
+      }
     </WithReceivers>
   );
 }

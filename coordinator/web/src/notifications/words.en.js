@@ -64,6 +64,7 @@ export default {
   rota_always: '{who} is on call, and nobody takes over ({zone}).',
   rota_unused: 'No route uses this schedule, so it has no effect on who gets alerts.',
   rota_use: 'Send alerts to this schedule',
+  rota_invite: 'Invite to log in as a responder',
   rota_person_name: 'New person {n}',
   rota_person_email: 'Email address {n}',
   rota_zone: 'The calendar is in {zone}.',

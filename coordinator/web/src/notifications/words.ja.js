@@ -64,6 +64,7 @@ export default {
   rota_always: '{who} が当番で、交代はありません（{zone}）。',
   rota_unused: 'この当番表を使うルートがないため、アラートの宛先には影響しません。',
   rota_use: 'この当番表にアラートを送る',
+  rota_invite: '対応者としてログインに招待',
   rota_person_name: '新しい担当者 {n}',
   rota_person_email: 'メールアドレス {n}',
   rota_zone: 'カレンダーの時刻は {zone} です。',

@@ -18,24 +18,25 @@ import { roleOptions } from './roles.js';
 
 /** @typedef {Input<'invitation_request'>} Request */
 
-/** The invitation whose link is shown. It outlasts the form that has made it. */
-const made = signal(/** @type {Invitation | null} */ (null));
+/** The invitations whose links are shown, one after the other. They outlast the form that has made them. */
+const made = signal(/** @type {Invitation[]} */ ([]));
 
 /** @param {Request} request */
 export async function invite(request) {
-  made.value = await send('POST', '/invitations', request);
+  const invitation = await send('POST', '/invitations', request);
+  made.value = [...made.value, invitation];
 }
 
 /** A customer's person is invited to that organization only. @param {string} organization */
 export const firstAccess = (organization) => ({ organizations: organization === 'default' ? undefined : [organization] });
 
 export function InvitationLink() {
-  const invitation = made.value;
+  const [invitation] = made.value;
   const close = () => {
-    made.value = null;
+    made.value = made.value.filter((x) => x !== invitation);
   };
   return invitation?.url ? (
-    <Dialog title={t('invite_link')} onClose={close}>
+    <Dialog key={invitation.id} title={t('invite_link')} onClose={close}>
       <p>
         {t(invitation.wall ? 'invite_made_wall' : 'invite_made', { name: invitation.name, at: when(invitation.until) })}{' '}
         {invitation.key_expires_at && t('access_ends', { at: when(invitation.key_expires_at) })}{' '}

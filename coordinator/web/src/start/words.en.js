@@ -3,7 +3,7 @@ export default {
   step_zone: 'Set your team’s time zone',
   step_zone_hint: 'Schedules, cron jobs and reports follow it.',
   step_channel: 'Choose who is notified',
-  step_channel_hint: 'People, an on-call schedule, Slack or PagerDuty.',
+  step_channel_hint: 'People, an on-call schedule, Telegram, Slack or PagerDuty.',
   zone_label: 'Time zone',
   zone_hint:
     'Reports follow it, and so do on-call schedules, route hours and cron jobs without a zone of their own. Existing ones move to the new zone.',
@@ -15,4 +15,10 @@ export default {
   step_monitor_hint: 'Paste a URL, and see the result from each region.',
   step_done: 'Done',
   step_dismiss: 'Hide',
+  step_owner: 'Create your own login',
+  step_owner_hint: 'Your name, how to reach you, and a key to log in again.',
+  owner_name: 'Your name',
+  owner_email: 'Your email address, for alerts',
+  owner_reach: 'How should alerts reach you? Email needs a mail server. Telegram, Slack and others follow under “Choose who is notified”.',
+  owner_create: 'Create my login',
 };
