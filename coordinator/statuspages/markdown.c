@@ -4,6 +4,7 @@
 #include "coordinator/statuspages/markup.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/base/utf8.h"
 
 #include <ctype.h>
 #include <stdbool.h>
@@ -33,7 +34,8 @@ enum role {
 
 struct cell {
 	enum role role;
-	size_t url_at, url_bytes; /* of the last three roles */
+	size_t url_at, url_bytes;     /* of the last three roles */
+	size_t title_at, title_bytes; /* of ROLE_LINK */
 };
 
 /* The unused part of a run of * or _. Runs are numbered from 1, and 0 means none. */
@@ -60,6 +62,37 @@ static bool is_punctuation(char c)
 	return (unsigned char)c < 0x80 && ispunct((unsigned char)c);
 }
 
+/* Whether the character that has the byte AT is punctuation, or a space beyond ASCII, in European or East Asian text. */
+static bool is_boundary(const char *text, size_t at)
+{
+	static const uint32_t ranges[][2] = {{0xa0, 0xa1}, {0xa7, 0xa7}, {0xab, 0xab}, {0xb6, 0xb7},
+		{0xbb, 0xbb}, {0xbf, 0xbf}, {0x2000, 0x200a}, {0x2010, 0x2027}, {0x202f, 0x205f},
+		{0x3000, 0x3003}, {0x3008, 0x3011}, {0x3014, 0x301f}, {0x30fb, 0x30fb},
+		{0xff01, 0xff0f}, {0xff1a, 0xff20}, {0xff3b, 0xff40}, {0xff5b, 0xff65}};
+	uint32_t c;
+
+	if ((unsigned char)text[at] < 0x80)
+		return is_punctuation(text[at]);
+	while (at > 0 && ((unsigned char)text[at] & 0xc0) == 0x80)
+		at--;
+	utf8_decode(text + at, &c);
+	for (size_t i = 0; i < ARRAY_LEN(ranges); i++)
+		if (c >= ranges[i][0] && c <= ranges[i][1])
+			return true;
+	return false;
+}
+
+/* Whether TEXT begins with a character that ends a bare URL: one beyond ASCII, unless its script has spaces between words. */
+static bool ends_bare_url(const char *text)
+{
+	uint32_t c;
+
+	if ((unsigned char)*text < 0xc0)
+		return *text == '[' || *text == ']';
+	utf8_decode(text, &c);
+	return !(c >= 0xc0 && c < 0xe00) && !(c >= 0x1e00 && c < 0x2000);
+}
+
 static bool is_space(char c)
 {
 	return c == '\0' || c == ' ' || c == '\t' || c == '\n';
@@ -84,7 +117,7 @@ static size_t url_length(const char *text, bool bare)
 	if (scheme == 0)
 		return 0;
 	for (; (unsigned char)text[n] > ' ' && !strchr("<>\"\\`\x7f", text[n]); n++) {
-		if (bare && ((unsigned char)text[n] >= 0x80 || strchr("[]", text[n])))
+		if (bare && ends_bare_url(text + n))
 			break;
 		if ((text[n] == ')' && depth-- == 0) ||
 			(text[n] == '(' && ++depth > PAREN_DEPTH_MAX))
@@ -95,16 +128,18 @@ static size_t url_length(const char *text, bool bare)
 	return n > scheme ? n : 0;
 }
 
-/* Only ASCII counts as punctuation, so that emphasis works beside Japanese brackets, where CommonMark needs spaces. */
+/* Inside of the marks, only ASCII counts as punctuation, so that emphasis works beside Japanese brackets, where CommonMark needs spaces. */
 static size_t scan_run(struct inlines *s, size_t at)
 {
 	const char *text = s->text;
 	size_t n = strspn(text + at, text[at] == '*' ? "*" : "_");
 	char before = (char)(at > 0 ? text[at - 1] : ' '), after = text[at + n];
+	bool apart_before = at > 0 && is_boundary(text, at - 1),
+	     apart_after = is_boundary(text, at + n);
 	bool left = !is_space(after) &&
-		    (!is_punctuation(after) || is_space(before) || is_punctuation(before)),
+		    (!is_punctuation(after) || is_space(before) || apart_before),
 	     right = !is_space(before) &&
-		     (!is_punctuation(before) || is_space(after) || is_punctuation(after)),
+		     (!is_punctuation(before) || is_space(after) || apart_after),
 	     in_words = text[at] == '*';
 
 	if (isdigit((unsigned char)before) && isdigit((unsigned char)after))
@@ -112,8 +147,8 @@ static size_t scan_run(struct inlines *s, size_t at)
 	s->run[++s->n_runs] = (struct run){.at = at,
 		.n = n,
 		.whole_n = n,
-		.opens = left && (in_words || !right || is_punctuation(before)),
-		.closes = right && (in_words || !left || is_punctuation(after))};
+		.opens = left && (in_words || !right || apart_before),
+		.closes = right && (in_words || !left || apart_after)};
 	return n;
 }
 
@@ -167,6 +202,20 @@ static void pair_runs(struct inlines *s, size_t bottom)
 	s->n_runs = bottom;
 }
 
+/* Reads the title of LINK, if one follows its URL. Returns where the ) has to be. */
+static size_t scan_title(const char *text, struct cell *link)
+{
+	size_t end = link->url_at + link->url_bytes, at = end + strspn(text + end, " \t");
+
+	if (at == end || !text[at] || !strchr("\"'(", text[at]))
+		return at;
+	const char stops[] = {(char)(text[at] == '(' ? ')' : text[at]), text[at], '\\', '\n', '\0'};
+	link->title_at = at + 1;
+	link->title_bytes = strcspn(text + at + 1, stops);
+	at += 1 + link->title_bytes;
+	return text[at] == stops[0] ? at + 1 + strspn(text + at + 1, " \t") : end;
+}
+
 /* Returns the number of bytes that the ] at AT ends. An image stays text, and so does a link without words, which nobody would see. */
 static size_t scan_link_end(struct inlines *s, size_t at)
 {
@@ -178,17 +227,18 @@ static size_t scan_link_end(struct inlines *s, size_t at)
 	size_t n = text[at + 1] == '(' ? url_length(text + at + 2, false) : 0;
 	bool image = open.at > 0 && text[open.at - 1] == '!' &&
 		     (open.at < 2 || s->cell[open.at - 2].role != ROLE_SYNTAX);
+	struct cell link = {.role = ROLE_LINK, .url_at = at + 2, .url_bytes = n};
+	size_t end = n > 0 ? scan_title(text, &link) : at;
 
-	if (n == 0 || text[at + 2 + n] != ')' || image ||
-		open.at + 1 + strspn(text + open.at + 1, " \t\n") == at)
+	if (text[end] != ')' || image || open.at + 1 + strspn(text + open.at + 1, " \t\n") == at)
 		return 1;
 	pair_runs(s, open.runs_before);
 	s->n_brackets = 0; /* links do not nest */
-	s->cell[open.at] = (struct cell){ROLE_LINK, at + 2, n};
+	s->cell[open.at] = link;
 	s->cell[at].role = ROLE_LINK_END;
-	for (size_t i = 1; i < n + 3; i++)
-		s->cell[at + i].role = ROLE_SYNTAX;
-	return n + 3;
+	for (size_t i = at + 1; i <= end; i++)
+		s->cell[i].role = ROLE_SYNTAX;
+	return end + 1 - at;
 }
 
 /* The length of the code span that TEXT begins with, or of its backticks if nothing closes it. */
@@ -213,7 +263,8 @@ static size_t scan_syntax(struct inlines *s, size_t at)
 		return 2;
 	}
 	if (text[0] == '<' && (n = url_length(text + 1, false)) > 0 && text[1 + n] == '>') {
-		s->cell[at] = (struct cell){ROLE_ANGLE_URL, at + 1, n};
+		s->cell[at] =
+			(struct cell){.role = ROLE_ANGLE_URL, .url_at = at + 1, .url_bytes = n};
 		return n + 2;
 	}
 	if (text[0] == '`') {
@@ -238,7 +289,7 @@ static void scan(struct inlines *s, bool markdown)
 		if (s->text[at] == '\n')
 			s->cell[at].role = ROLE_BREAK;
 		if (n > 0)
-			s->cell[at] = (struct cell){ROLE_URL, at, n};
+			s->cell[at] = (struct cell){.role = ROLE_URL, .url_at = at, .url_bytes = n};
 		else
 			n = markdown ? scan_syntax(s, at) : 1;
 	}
@@ -277,7 +328,10 @@ static size_t put_cell(struct buf *out, const struct inlines *s, size_t at, bool
 		markup_put(out, "%s", tags[c->role]);
 		return 1;
 	}
-	put_bytes(out, "<a href=\"", s->text + c->url_at, c->url_bytes, "\">");
+	put_bytes(out, "<a href=\"", s->text + c->url_at, c->url_bytes, "");
+	if (c->title_at > 0)
+		put_bytes(out, "\" title=\"", s->text + c->title_at, c->title_bytes, "");
+	markup_put(out, "\">");
 	if (c->role == ROLE_LINK)
 		return 1;
 	put_bytes(out, "", s->text + c->url_at, c->url_bytes, "</a>");
@@ -296,6 +350,9 @@ static void put_without_syntax(struct buf *out, const struct inlines *s)
 			size_t n = s->cell[link_at].url_bytes;
 			if (at - link_at - 1 != n || memcmp(s->text + link_at + 1, url, n) != 0)
 				markup_put(out, " <%.*s>", (int)n, url);
+			if (s->cell[link_at].title_bytes > 0)
+				markup_put(out, " (%.*s)", (int)s->cell[link_at].title_bytes,
+					s->text + s->cell[link_at].title_at);
 		} else if (role == ROLE_TEXT || role == ROLE_BREAK || role > ROLE_LINK) {
 			ensure(buf_add(out, s->text + at, 1) == 0);
 		}

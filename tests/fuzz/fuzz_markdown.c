@@ -29,6 +29,8 @@ static const char *check_attributes(const char *element, const char *at)
 		ensure(skip(&at, " href=\""));
 		ensure(skip(&at, "http://") || skip(&at, "https://") || skip(&at, "mailto:"));
 		at += strcspn(at, "\"<> \t\r\n");
+		if (skip(&at, "\" title=\""))
+			at += strcspn(at, "\"<>");
 		ensure(skip(&at, "\""));
 	} else if ((strcmp(element, "ol") == 0 && skip(&at, " start=\"")) ||
 		   (strcmp(element, "li") == 0 && skip(&at, " value=\""))) {

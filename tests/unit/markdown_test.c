@@ -92,7 +92,9 @@ static void the_subset_is_commonmark(void **state UNUSED)
 		"[the *form*](https://a.example/?a=1&b=(2)) and <http://a.example>",
 		"[write](mailto:help@a.example) <mailto:help@a.example>",
 		"[https://a.example](https://a.example)", "*[a*](http://a.example)",
-		"[a [b] c](http://a.example)", "Wow\\![a](http://a.example)", "[a] [b"};
+		"[a [b] c](http://a.example)", "Wow\\![a](http://a.example)", "[a] [b",
+		"“_word_” «__a__» ¿_b_? —_c_… 「_予約_」、é_d_é “*(e)*”",
+		"[a](http://a \"The <b> title\") [b](http://b 'c' ) [d](http://d (e)) [f](http://f \"\")"};
 
 	assert_like_cmark(texts, ARRAY_LEN(texts));
 }
@@ -125,7 +127,9 @@ static void everything_else_stays_visible(void **state UNUSED)
 		{"![map](http://a/m.png)",
 			"<p>![map](<a href=\"http://a/m.png\">http://a/m.png</a>)</p>"},
 		{"[ ](mailto:a@b)", "<p>[ ](mailto:a@b)</p>"},
-		{"[a](mailto:a@b \"title\")", "<p>[a](mailto:a@b &#34;title&#34;)</p>"},
+		{"[a](mailto:a@b \"title)", "<p>[a](mailto:a@b &#34;title)</p>"},
+		{"“http://a/über-uns/цены”",
+			"<p>“<a href=\"http://a/über-uns/цены\">http://a/über-uns/цены</a>”</p>"},
 		{"# Title\n> quote\n`code`\n* * *\n-",
 			"<p># Title<br>&gt; quote<br>`code`<br>* * *<br>-</p>"},
 		{"2*3*4, 2**3**4, *5*", "<p>2*3*4, 2**3**4, <em>5</em></p>"},
@@ -155,6 +159,7 @@ static void plain_text_has_no_syntax(void **state UNUSED)
 		{"[http://a](http://a) <http://b> **http://c/_d_/e**",
 			"http://a <http://b> http://c/_d_/e\n"},
 		{"A:\r\n* **a**\n  1. b\nc\n\nd", "A:\n* a\n  1. b\nc\n\nd\n"},
+		{"[a](http://a \"b\")", "a <http://a> (b)\n"},
 		{"- *a\n- b*\n\n*c\n\nd*", "- *a\n- b*\n\n*c\n\nd*\n"},
 		{"2*3*4 `*a*` <b> & [c](/d)", "2*3*4 `*a*` <b> & [c](/d)\n"},
 	};
