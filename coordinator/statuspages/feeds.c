@@ -55,16 +55,26 @@ static struct entry outage_entry(const struct view *v, size_t component, struct 
 		.component = component};
 }
 
+/* A correction counts, because readers replace an entry only if its time has changed. */
+static int64_t changed_wall_ms(const struct status_notice *notice)
+{
+	const struct status_text *text = notice->texts.item;
+	int64_t wall_ms = text[notice->texts.n - 1].at_wall_ms;
+
+	for (size_t i = 0; i < notice->texts.n; i++)
+		if (text[i].edited_wall_ms > wall_ms)
+			wall_ms = text[i].edited_wall_ms;
+	return wall_ms;
+}
+
 static size_t collect(const struct view *v, struct entry *entry)
 {
 	const struct status_notice *notice = v->page->notices.item;
 	size_t n = 0;
 
-	for (size_t i = 0; i < v->page->notices.n; i++) {
-		const struct status_text *text = notice[i].texts.item;
+	for (size_t i = 0; i < v->page->notices.n; i++)
 		entry[n++] = (struct entry){
-			.at_wall_ms = text[notice[i].texts.n - 1].at_wall_ms, .notice = &notice[i]};
-	}
+			.at_wall_ms = changed_wall_ms(&notice[i]), .notice = &notice[i]};
 	for (size_t i = 0; i < v->n_planned; i++)
 		entry[n++] = (struct entry){
 			.at_wall_ms = v->planned[i].announced_wall_ms, .planned = &v->planned[i]};
@@ -337,11 +347,12 @@ void status_badge_write(struct buf *out, const struct view *v)
 	static const char *const colours[] = {
 		"#006a6e", "#8a4e00", "#565c66", "#5a45b8", "#565c66", "#a50028"};
 	const struct words *w = words_of(v);
-	bool partly = true;
+	bool partly = true, reported = view_has_reported(v, NULL);
 
 	for (size_t i = 0; i < v->n; i++)
 		partly &= v->component[i].condition != v->worst || v->component[i].partly;
-	const char *state = (partly ? w->badge_partly : w->badge)[v->worst];
+	const char *state =
+		reported ? w->reported : (partly ? w->badge_partly : w->badge)[v->worst];
 	int left = width_of(w->status) + 12, right = width_of(state) + 12;
 
 	markup_put(out,
@@ -359,7 +370,8 @@ void status_badge_write(struct buf *out, const struct view *v)
 	markup_put(out,
 		"<path fill=\"%s\" d=\"M%d 0h%dv20H%dz\"/><text x=\"%d\" y=\"14\" "
 		"textLength=\"%d\">%s</text>",
-		colours[v->worst], left, right, left, left + right / 2, right - 12, state);
+		colours[reported ? SLOW : v->worst], left, right, left, left + right / 2,
+		right - 12, state);
 	markup_put(out,
 		"<g class=\"o\"><path fill=\"#565c66\" d=\"M%d 0h%dv20H%dz\"/><text x=\"%d\" "
 		"y=\"14\">%s</text></g></g></svg>\n",

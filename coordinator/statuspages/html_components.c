@@ -216,24 +216,27 @@ static void put_past(struct html_writer *p, size_t component, const struct day *
 	put_days(p, component);
 }
 
-static void put_condition(struct html_writer *p, enum condition condition, bool partly)
+static void put_condition(
+	struct html_writer *p, enum condition condition, bool partly, bool reported)
 {
-	markup_put(p->out, "<b>%s</b>", (partly ? p->w->partly : p->w->condition)[condition]);
+	markup_put(p->out, "<b>%s</b>",
+		reported ? p->w->reported : (partly ? p->w->partly : p->w->condition)[condition]);
 }
 
 static void put_component(struct html_writer *p, size_t i, const struct day *date)
 {
 	const struct view_component *c = &p->v->component[i];
+	bool reported = view_is_reported(p->v, i);
 
-	markup_put(p->out, "<li class=%s>", condition_names[c->condition]);
+	markup_put(p->out, "<li class=%s>", condition_names[reported ? SLOW : c->condition]);
 	markup_between(p->out, c->group ? "<h4><bdi>" : "<h3><bdi>", c->name,
 		c->group ? "</bdi></h4>" : "</bdi></h3>");
-	if (c->condition > SLOW && c->since_wall_ms != UNSET) {
+	if (!reported && c->condition > SLOW && c->since_wall_ms != UNSET) {
 		markup_put(p->out, "<small>");
 		html_time(p, p->w->since, c->since_wall_ms, words_clock);
 		markup_put(p->out, "</small>");
 	}
-	put_condition(p, c->condition, c->partly);
+	put_condition(p, c->condition, c->partly, reported);
 	if (p->v->past->known && p->less < OMIT_BARS)
 		put_past(p, i, date);
 	if (p->v->past->known && p->less < OMIT_GRAPHS)
@@ -245,16 +248,16 @@ static void put_component(struct html_writer *p, size_t i, const struct day *dat
 static void put_group(struct html_writer *p, size_t first, const struct day *date)
 {
 	const char *group = p->v->component[first].group;
-	bool partly;
+	bool partly, reported = view_has_reported(p->v, group);
 
 	for (size_t i = 0; i < first; i++)
 		if (view_is_in(p->v, i, group))
 			return;
 	enum condition condition = view_group(p->v, group, &partly);
 	markup_put(p->out, "<li class=group><details open><summary class=%s>",
-		condition_names[condition]);
+		condition_names[reported ? SLOW : condition]);
 	markup_between(p->out, "<h3><bdi>", group, "</bdi></h3>");
-	put_condition(p, condition, partly);
+	put_condition(p, condition, partly, reported);
 	markup_put(p->out, "</summary><ul>");
 	for (size_t i = first; i < p->v->n; i++)
 		if (view_is_in(p->v, i, group))

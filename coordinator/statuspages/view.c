@@ -133,6 +133,30 @@ enum condition view_group(const struct view *v, const char *group, bool *partly)
 	return worst;
 }
 
+static bool is_quiet(enum condition condition)
+{
+	return condition == WORKS || condition == NOT_WATCHED;
+}
+
+bool view_is_reported(const struct view *v, size_t i)
+{
+	const struct status_notice *notice = v->page->notices.item;
+
+	for (size_t k = 0; k < v->page->notices.n; k++)
+		if (notice[k].ended_wall_ms == UNSET &&
+			strings_have(&notice[k].components, v->component[i].name))
+			return is_quiet(v->component[i].condition);
+	return false;
+}
+
+bool view_has_reported(const struct view *v, const char *group)
+{
+	for (size_t i = 0; i < v->n; i++)
+		if ((!group || view_is_in(v, i, group)) && view_is_reported(v, i))
+			return is_quiet(worst_in(v, group));
+	return false;
+}
+
 /* The ledgers were read up to a minute ago. What is wrong since then belongs to today, too. */
 static void bring_up_to_date(const struct view *v, size_t i, struct view_component *c)
 {

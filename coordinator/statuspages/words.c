@@ -22,6 +22,7 @@ static const struct words english = {
 	.not_updated = "This page cannot be updated at the moment, and may not show the current status.",
 	.zone = "Times are in %s.", .visitor_zone = "Times are in your time zone, {}. The daily bars follow %s.",
 	.planned = "Scheduled maintenance", .in_progress = "In progress", .upcoming = "Upcoming", .services = "Services",
+	.reported = "Ongoing incident",
 	.days_ago = "90 days ago", .today = "Today",
 	.outages = "%s of outage on %s days", .outages_one_day = "%s of outage on one day",
 	.down = "%s of outage", .unknown = "%s not observed", .maintenance = "%s of maintenance",
@@ -60,6 +61,7 @@ static const struct words japanese = {
 	.not_updated = "現在このページを更新できません。表示が現在の状況と異なる場合があります。",
 	.zone = "時刻は %s で表示しています。", .visitor_zone = "時刻はお使いのタイムゾーン（{}）で表示しています。日別のバーは %s 基準です。",
 	.planned = "メンテナンス予定", .in_progress = "実施中", .upcoming = "予定", .services = "サービス",
+	.reported = "インシデント発生中",
 	.days_ago = "90 日前", .today = "今日",
 	.outages = "停止 計 %s（%s 日）", .outages_one_day = "停止 %s（1 日）",
 	.down = "停止 %s", .unknown = "未確認 %s", .maintenance = "メンテナンス %s",
@@ -144,7 +146,7 @@ static void add_names(struct buf *out, const struct view *v, size_t n, bool part
 const struct status_notice *words_headline_notice(const struct view *v)
 {
 	const struct status_notice *notice = v->page->notices.item;
-	bool calm = v->worst <= SLOW || v->worst == MAINTAINED;
+	bool calm = v->worst <= SLOW || v->worst == MAINTAINED || view_has_reported(v, NULL);
 
 	for (size_t i = v->page->notices.n; calm && i-- > 0;)
 		if (notice[i].ended_wall_ms == UNSET)

@@ -17,6 +17,7 @@ struct words {
 	const char *zone,
 		*visitor_zone; /* formats with the page's time zone; the script replaces {} with the visitor's */
 	const char *planned, *in_progress, *upcoming, *services;
+	const char *reported; /* in place of the condition, see view_is_reported() */
 	const char *days_ago, *today;
 	const char *outages; /* a format: how long, then in how many days */
 	const char *outages_one_day;

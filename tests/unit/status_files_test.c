@@ -201,6 +201,71 @@ static void the_badge_keeps_its_released_words(void **state UNUSED)
 	}
 }
 
+/* The incident names A, which is in a group with B. */
+static void nothing_calls_a_reported_component_operational(void **state UNUSED)
+{
+	static const struct {
+		const char *conditions;
+		bool resolved;
+		const char *part[4]; /* the headline, the component, its group, and the badge */
+	} cases[] = {
+		{"uu", false,
+			{"Orders fail", "Ongoing incident", "Ongoing incident",
+				"Ongoing incident"}},
+		{"nn", false,
+			{"Orders fail", "Ongoing incident", "Ongoing incident",
+				"Ongoing incident"}},
+		{"uD", false, {"Outage: B", "Ongoing incident", "Partial outage", "Does not work"}},
+		{"Du", false, {"Outage: A", "Outage", "Partial outage", "Does not work"}},
+		{"uu", true, {"All systems operational", "Operational", "Operational", "Works"}},
+	};
+	static const char *const before[] = {
+		"<h1>", ">A</bdi></h4><b>", ">G</bdi></h3><b>", "\"status: "};
+	char title[] = "Orders fail", name[] = "A", *names[] = {name};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct view v = view_of(2);
+		struct buf out;
+
+		v.component[0].group = v.component[1].group = "G";
+		texts[0] = (struct status_text){.at_wall_ms = NOW_MS, .text = title};
+		notice[0] = (struct status_notice){.title = title,
+			.components = {names, 1},
+			.texts = {texts, 1},
+			.ended_wall_ms = cases[i].resolved ? NOW_MS : UNSET};
+		page.notices = (struct list){notice, 1};
+		set(&v, cases[i].conditions);
+		buf_init(&out, 1 << 20);
+		status_html_write(&out, &v);
+		status_badge_write(&out, &v);
+		for (size_t k = 0; k < ARRAY_LEN(before); k++) {
+			char *expected = mem_printf("%s%s", before[k], cases[i].part[k]);
+			if (!strstr(buf_text(&out), expected))
+				fail_msg("case %zu lacks %s", i, expected);
+			free(expected);
+		}
+		buf_clear(&out);
+	}
+}
+
+static void a_correction_changes_the_time_in_the_feed(void **state UNUSED)
+{
+	struct view v = view_of(1);
+	char title[] = "Orders fail";
+	struct buf out;
+
+	texts[0] = (struct status_text){
+		.at_wall_ms = NOW_MS - DAY_MS, .text = title, .edited_wall_ms = NOW_MS};
+	texts[1] = (struct status_text){.at_wall_ms = NOW_MS - HOUR_MS, .text = title};
+	notice[0] =
+		(struct status_notice){.title = title, .texts = {texts, 2}, .ended_wall_ms = UNSET};
+	page.notices = (struct list){notice, 1};
+	buf_init(&out, 1 << 20);
+	status_atom_write(&out, &v);
+	assert_non_null(strstr(buf_text(&out), "</content><updated>2026-12-24T05:00:00"));
+	buf_clear(&out);
+}
+
 static void text_stays_text(void **state UNUSED)
 {
 	static const struct {
@@ -442,6 +507,8 @@ int main(void)
 		cmocka_unit_test(a_maintenance_has_its_state_and_components),
 		cmocka_unit_test(a_group_has_the_worst_state_of_its_components),
 		cmocka_unit_test(the_badge_keeps_its_released_words),
+		cmocka_unit_test(nothing_calls_a_reported_component_operational),
+		cmocka_unit_test(a_correction_changes_the_time_in_the_feed),
 		cmocka_unit_test(text_stays_text),
 		cmocka_unit_test(the_feed_announces_only_a_measured_recovery),
 		cmocka_unit_test(no_page_is_too_large),
