@@ -41,6 +41,16 @@
     note.textContent = note.dataset.local?.replace('{}', zone) ?? '';
   }
 
+  // ---- the logo
+
+  /** A wide logo is taken to spell the name, which is then left to screen readers. */
+  function markWordmark() {
+    const logo = document.querySelector('.logo');
+    if (!logo) return;
+    const mark = () => document.documentElement.classList.toggle('wordmark', logo.clientWidth > 2.5 * logo.clientHeight);
+    new ResizeObserver(mark).observe(logo);
+  }
+
   // ---- updates
 
   /** Returns what identifies a node among its siblings, even after its content has changed. @param {Node} node */
@@ -151,6 +161,7 @@
   }
 
   localize(document);
+  markWordmark();
   timer = setTimeout(update, UPDATE_MS);
   addEventListener('online', update);
   document.addEventListener('visibilitychange', () => document.hidden || update());
