@@ -253,6 +253,9 @@ OBJECT(overview_vote) = {
 	{"ja?", "text", "The detail of a failure or a warning in Japanese."}, {"why?", "text|null", NULL}, {"at", "time|null", NULL}, END};
 OBJECT(attention) = {
 	{"monitor", "id", NULL}, {"seats", "integer", NULL}, {"tally", "tally", NULL}, {"votes", "[overview_vote]", NULL}, END};
+OBJECT(overview_incident) = {
+	{"id", "id", NULL}, {"title", "text", NULL}, {"page", "text", "The name of the status page."}, {"organization?", "text", NULL},
+	{"started_at", "time", NULL}, END};
 OBJECT(overview) = {
 	{"at", "time", NULL},
 	{"judged_at", "time", "When monitors were last evaluated. If this is long ago, the states are stale."},
@@ -262,6 +265,7 @@ OBJECT(overview) = {
 	{"total", "integer", "The number of monitors. If a client has more, some were removed."},
 	{"alerts", "[overview_alert]", "Those that are open."},
 	{"attention", "[attention]", "The votes about the 40 monitors that are worst."},
+	{"incidents", "[overview_incident]", "The unresolved notices of status pages."},
 	END};
 OBJECT(health) = {{"status", "text", NULL}, END};
 OBJECT(openapi) = {END};
@@ -271,7 +275,7 @@ const struct object openapi_objects_operation[] = {
 	PART(retention_clock), PART(store), PART(backup), PART(sign_on_state), PART(standby), PART(heartbeat),
 	PART(outbox), PART(verdict_counts), PART(acme_certificate), PART(door_state), PART(failing_channel), PART(reach),
 	PART(rehearsed_alert), PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(overview_monitor),
-	PART(overview_alert), PART(overview_vote), PART(attention),
+	PART(overview_alert), PART(overview_vote), PART(attention), PART(overview_incident),
 	{"action", action, "An action that would succeed now, and have an effect."},
 	{"delivery", delivery, "The delivery status of a message about an alert."},
 	{"deadletter", deadletter, "A message that no channel could deliver."},

@@ -26,6 +26,7 @@ OBJECT(open_notice) = {{"id", "id", NULL}, {"title", "text", NULL}, {"stage", "s
 OBJECT(notice_draft) = {
 	{"page", "text", "The name of the status page."},
 	{"page_title", "text", NULL},
+	{"mailed", "boolean", "Whether the page offers email subscriptions."},
 	{"title", "text", NULL},
 	{"text", "text", NULL},
 	{"stage", "status_stage", NULL},

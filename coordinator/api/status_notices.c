@@ -2,6 +2,7 @@
 /* The incidents of status pages, which the API calls notices. Each change responds with the whole page. */
 #include "coordinator/api/status_pages.h"
 
+#include "coordinator/explain/json.h"
 #include "coordinator/statuspages/notices.h"
 #include "proto/base/clock.h"
 
@@ -89,6 +90,28 @@ static void handle_drafts(struct api_request *r)
 			(draft = statuspages_draft(r->coordinator->statuspages, page, &entry->m)))
 			json_array_append_new(drafts, draft);
 	reply_list(r, drafts, NULL);
+}
+
+json_t *status_notices_open(struct api_request *r)
+{
+	json_t *out = json_array();
+
+	OBJECTS_FOREACH (
+		r->coordinator->registry, &status_page_type, const struct status_page, page) {
+		const struct status_notice *notice = page->notices.item;
+		if (!object_is_visible(&status_page_type, page, caller_scope(r)))
+			continue;
+		for (size_t i = 0; i < page->notices.n; i++)
+			if (notice[i].ended_wall_ms == UNSET)
+				json_array_append_new(out,
+					json_pack("{s:o, s:s, s:s, s:s*, s:o}", "id",
+						json_id(&notice[i].id), "title", notice[i].title,
+						"page", page->name, "organization",
+						page->organization, "started_at",
+						json_time(
+							status_notice_began_wall_ms(&notice[i]))));
+	}
+	return out;
 }
 
 // clang-format off

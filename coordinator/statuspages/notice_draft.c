@@ -82,6 +82,7 @@ static json_t *draft_json(
 		status_stage_names[STAGE_INVESTIGATING], "components", names_json(components),
 		"open", open);
 
+	json_object_set_new(out, "mailed", json_boolean(v->page->email_channel));
 	free(names);
 	return out;
 }

@@ -183,6 +183,7 @@ def use_status_pages(c: Coordinator) -> None:
     note = must("POST", f"{page}/notices", {"title": "Orders fail", "text": "We look at it."})["notices"][0]["id"]
     must("POST", f"{page}/notices/{note}/edit", {"update": 1, "text": "We *look* at it.", "format": "markdown", "stage": "identified"})
     must("GET", f"{V1}/monitors/shop/notice-drafts")
+    check(must("GET", f"{V1}/overview")["incidents"], "the open incident")
     must("DELETE", f"{page}/notices/{note}")
     must("GET", f"{page}/files")
     must("PUT", page, dict(body, private=False))

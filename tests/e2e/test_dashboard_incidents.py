@@ -4,9 +4,11 @@ from browser import Browser, fill, press
 from lab import Lab, equal
 from needs import needs
 from test_dashboard import log_in, look
+from test_status_pages import look as look_public
 from ui_statuspages import tick
 
 V1 = "/api/v1"
+WIDE_LOGO = "data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAAAHgAAAAYAQAAAAAZ6wQlAAAADUlEQVR4nGNgGAUDCQABgAABtJUz7AAAAABJRU5ErkJggg=="
 
 
 @needs("browser", seconds=20)
@@ -41,6 +43,9 @@ def test_dashboard_tell_customers(lab: Lab) -> None:
     look(browser, "tell-customers")
     press(browser, "Publish", "dialog")
     equal(published(), [[("Outage affecting Shop <b>", ["Shop <b>"], ["investigating"])], [("ショップで障害が発生しています", ["ショップ"], ["investigating"])]], "the incidents")
+    browser.open(f"http://127.0.0.1:{c.port}/")
+    browser.wait_text(".problems", "Outage affecting Shop <b>")
+    look(browser, "home-incident")
     tell()
     browser.wait_text("dialog", "Post an update to “Outage affecting Shop <b>”")
     fill(browser, "On the status page ja", "skip")
@@ -55,3 +60,20 @@ def test_dashboard_tell_customers(lab: Lab) -> None:
     press(browser, "Use the stage and message above", "dialog")
     press(browser, "Publish", "dialog")
     equal([page[0][2][-1] for page in published()], ["resolved", "resolved"], "one update for both pages")
+    equal(must("GET", f"{V1}/overview")["incidents"], [], "the incidents that need attention")
+
+
+@needs("browser", seconds=10)
+def test_dashboard_public_incident(lab: Lab) -> None:
+    """Visitors see the incident on its component, a wide logo without the name beside it, and on a phone 30 bars."""
+    c = lab.coordinator().start()
+    c.api.must("PUT", f"{V1}/status-pages/acme", {"logo": WIDE_LOGO, "components": [{"name": "Shop", "group": "Store", "services": ["shop"]}]})
+    c.api.must("POST", f"{V1}/status-pages/acme/notices", {"title": "Payments fail", "text": "We are on it.", "components": ["Shop"]})
+    browser = Browser(lab)
+    browser.open(f"http://127.0.0.1:{c.port}/s/acme/")
+    browser.wait_text("#components", "Ongoing incident")
+    browser.wait_run("the name to be hidden", "return getComputedStyle(document.querySelector('.brand bdi')).clipPath !== 'none'")
+    for width, bars in ((390, 30), (1440, 90)):
+        browser.resize(width)
+        equal(browser.run("return [...document.querySelectorAll('.days li')].filter((e) => getComputedStyle(e).visibility === 'visible').length"), bars, "the bars")
+    look_public(browser, "status-incident", (390, 1440))

@@ -25,6 +25,7 @@ def test_status_incidents(lab: Lab) -> None:
     cli(lab, c, "notice", "acme", "Orders fail", "Affected:\n- **Cards** <b>", "--format", "markdown", "--stage", "identified", "--component", "Shop")
     notice, = c.api.must("GET", f"{V1}/status-pages/acme")["notices"]
     equal(c.api.items(f"{V1}/monitors/db-7.internal/notice-drafts")[0]["open"]["id"], notice["id"], "the incident that could get an update")
+    equal([(x["id"], x["page"]) for x in c.api.must("GET", f"{V1}/overview")["incidents"]], [(notice["id"], "acme")], "the open incidents")
     path = urlparse(notice["url"]).path
     name = os.path.basename(path)
     check("<li><strong>Cards</strong> &lt;b&gt;</li>" in visit(c, path).body.decode(), "the incident's own page")

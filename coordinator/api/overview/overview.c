@@ -9,6 +9,7 @@
 #include "coordinator/api/overview/row.h"
 #include "coordinator/api/overview/versions.h"
 #include "coordinator/api/person_names.h"
+#include "coordinator/api/status_pages.h"
 
 #include "coordinator/explain/audience.h"
 #include "proto/base/clock.h"
@@ -144,7 +145,9 @@ static bool write_attention(void *arg)
 		packed_add_json(&o->packed, next);
 		return true;
 	}
-	packed_add(&o->packed, "]}\n");
+	packed_add(&o->packed, "],\"incidents\":");
+	packed_add_json(&o->packed, status_notices_open(o->r));
+	packed_add(&o->packed, "}\n");
 	packed_reply(&o->packed, o->r);
 	return false;
 }

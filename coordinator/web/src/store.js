@@ -15,6 +15,7 @@ const JUDGED_LATE_MS = 20000;
 export const status = signal(/** @type {Status | null} */ (null));
 export const monitors = signal(/** @type {Monitor[]} */ ([]));
 export const alerts = signal(/** @type {AlertHead[]} */ ([])); // those that are open
+export const incidents = signal(/** @type {Overview['incidents']} */ ([])); // those that are open
 export const probes = signal(/** @type {Probe[]} */ ([]));
 export const regions = signal(/** @type {Map<string, string>} */ (new Map())); // name -> title
 export const votes = signal(/** @type {Map<string, Attention>} */ (new Map())); // by id, of monitors that need attention
@@ -55,6 +56,7 @@ function take(o) {
     monitors.value = moved ? list.sort((x, y) => order.compare(x.name, y.name)) : list;
   }
   alerts.value = o.alerts;
+  incidents.value = o.incidents;
   votes.value = new Map(o.attention.map((a) => [a.monitor, a]));
   revision = o.revision;
   return true;
@@ -155,6 +157,7 @@ function forget() {
     status.value = null;
     monitors.value = [];
     alerts.value = [];
+    incidents.value = [];
     probes.value = [];
     votes.value = new Map();
     heardAt.value = 0;

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: MIT
-// What needs attention: monitors that are not healthy or have an alert, and the alerts of SLOs. Outages come before warnings.
+// What needs attention: monitors that are not healthy or have an alert, the alerts of SLOs, and open incidents. Outages come first.
 import { computed } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import { lang, low, number, t } from '../i18n.js';
 import { says } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
-import { alerted, alerts, monitors, votes } from '../store.js';
+import { alerted, alerts, incidents, monitors, votes } from '../store.js';
 import { Button } from '../ui/button.jsx';
 import { AlertTable, reasonText, severityRank, severityState } from './alert_table.jsx';
 import { isSearching, matches, query } from './filter.js';
 import { labelRank, labelState, labelText } from './label.js';
-/** @import { AlertHead, MonitorHead as Monitor } from '../types' */
+/** @import { AlertHead, MonitorHead as Monitor, Overview } from '../types' */
 /** @import { Cells, Entry } from './alert_table.jsx' */
 
 const FIRST = 10; // rows
 const MORE = 100; // with each press of the button
 
-/** Outages, what cannot be judged, other critical alerts, and warnings. */
+/** Outages, what cannot be judged, other critical alerts and incidents, and warnings. */
 const TIERS = { down: 0, undetermined: 1, critical: 2, other: 3 };
 
-/** @typedef {Entry & { tier: number, rank: number, since: string, monitor?: Monitor }} Problem */
+/** @typedef {Entry & { tier: number, rank: number, since: string, monitor?: Monitor, organization?: string }} Problem */
 
 /** The tally of the votes on a monitor, and the finding of a region that sees the problem. A job has no votes to show. @param {Monitor} m */
 export function evidenceOf(m) {
@@ -67,6 +67,7 @@ function ofMonitor(m) {
 const ofObjective = (a) => ({
   id: a.id,
   alerts: [a],
+  organization: a.organization,
   tier: a.severity === 'critical' ? TIERS.critical : TIERS.other,
   rank: labelRank('degraded'),
   since: a.opened_at,
@@ -82,6 +83,25 @@ const ofObjective = (a) => ({
   }),
 });
 
+/** Customers read it until somebody resolves it, even if all monitors are up. @param {Overview['incidents'][number]} x @returns {Problem} */
+const ofIncident = (x) => ({
+  id: x.id,
+  alerts: [],
+  organization: x.organization,
+  tier: TIERS.critical,
+  rank: labelRank('degraded'),
+  since: x.started_at,
+  cells: () => ({
+    state: 'degraded',
+    label: t('attention_incident'),
+    name: x.title,
+    href: `/settings/status-pages?page=${x.page}`,
+    note: noteOf(x.organization ?? '', x.page),
+    reason: t('attention_incident_open'),
+    since: x.started_at,
+  }),
+});
+
 /** The filter is applied to these few afterwards, so that a key press in it need not go through all monitors again. */
 const problems = computed(() => {
   const healthy = labelRank('pending'),
@@ -89,14 +109,15 @@ const problems = computed(() => {
   return [
     ...monitors.value.filter((m) => (m.label !== 'up' && labelRank(m.label) < healthy) || open.has(m.id)).map(ofMonitor),
     ...alerts.value.filter((a) => a.objective).map(ofObjective),
+    ...incidents.value.map(ofIncident),
   ].sort((a, b) => a.tier - b.tier || a.rank - b.rank || (a.since < b.since ? 1 : a.since > b.since ? -1 : 0));
 });
 
 const shown = computed(() => {
   const state = query('state'),
     org = query('org');
-  return problems.value.filter(({ monitor: m, alerts: [a] }) =>
-    m ? matches.value(m) && (!state || m.state === state) : !isSearching.value && (!org || a.organization === org),
+  return problems.value.filter(({ monitor: m, organization }) =>
+    m ? matches.value(m) && (!state || m.state === state) : !isSearching.value && (!org || organization === org),
   );
 });
 

@@ -68,6 +68,7 @@ export function Overview() {
     return (
       <>
         <PageHeader title={t('nothing')} />
+        <Attention />
         {may('editor') ? <Steps /> : <Empty icon={Activity} text={t('home_empty')} />}
       </>
     );

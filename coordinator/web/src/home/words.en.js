@@ -23,6 +23,8 @@ export default {
   home_empty: 'Monitors appear here once an editor has added them.',
   attention_hidden: '{n} more not shown',
   attention_more: 'Show more',
+  attention_incident: 'Incident',
+  attention_incident_open: 'The status page shows it until it is resolved.',
   alerts_more: 'Show more alerts',
   alerts_empty: 'An alert opens when a quorum of probes confirms a problem.',
   attention_ack_one: 'Acknowledge',

@@ -23,6 +23,8 @@ export default {
   home_empty: '編集者がモニターを追加すると、ここに表示されます。',
   attention_hidden: 'ほかに{n}件あります',
   attention_more: 'さらに表示',
+  attention_incident: 'インシデント',
+  attention_incident_open: '解決済みにするまでステータスページに表示されます。',
   alerts_more: 'アラートをさらに表示',
   alerts_empty: '定足数のプローブが問題を確認すると、アラートが発生します。',
   attention_ack_one: '対応を始める',

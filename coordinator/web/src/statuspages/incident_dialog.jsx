@@ -6,6 +6,7 @@ import { useAnswer } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Form, Problem, useRefusal } from '../forms/form.jsx';
 import { t } from '../i18n.js';
+import { refresh } from '../store.js';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Dialog, DialogActions } from '../ui/dialog.jsx';
@@ -70,6 +71,7 @@ function PageEntry({ entry, write, alone, above, errorAt }) {
       ) : (
         <p class="quiet">{t('incident_appears_on', { name })}</p>
       )}
+      {own && proposal.mailed && <p class="quiet">{t('incident_mailed')}</p>}
       {own && above && (
         <p>
           <Button icon={Copy} onClick={() => copy(above)}>
@@ -116,6 +118,7 @@ function Publish({ proposals, onClose }) {
       refusal.fail(/** @type {Refused} */ (error));
     } finally {
       setBusy(false);
+      refresh();
     }
   }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The incidents and the subscribers of a status page.
 import { ExternalLink } from 'lucide';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
@@ -9,6 +9,7 @@ import { day, t } from '../i18n.js';
 import { shortName } from '../organizations.js';
 import { Do, Table } from '../ui/parts.jsx';
 import { where } from '../place.js';
+import { refresh } from '../store.js';
 import { Button } from '../ui/button.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
@@ -44,6 +45,7 @@ function Subscribers({ id, page }) {
 export function Manage({ name }) {
   const id = encodeURIComponent(name);
   const { value: page, replace: show, error } = useAnswer(() => get(`/status-pages/${id}`), [id], 15000);
+  useEffect(() => () => void refresh(), []); // the home page lists the open incidents
   return (
     <>
       <PageHeader
