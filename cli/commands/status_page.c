@@ -390,7 +390,7 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 	{"language", 0, "LANGUAGE", "en or ja; default: that of the organization"}, \
 	{"zone", 0, "ZONE", "the time zone of its days, feed and emails; default: that of the organization"}, \
 	{"embed", 0, "ORIGIN", "let this site show the page in a frame, for example https://app.example.com; may be repeated"}, \
-	{"email-channel", 0, "CHANNEL", "let visitors subscribe by email through this channel"}, \
+	{"email-channel", 0, "CHANNEL", "let visitors subscribe by email through this channel, or sender:email for the mail server"}, \
 	{"host", 0, "HOST", "a custom host name, for example status.example.com"}, \
 	{"private", 0, NULL, "serve it at an unguessable URL"}
 // clang-format on
