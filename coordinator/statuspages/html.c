@@ -27,24 +27,30 @@ static void put_affected(struct html_writer *p, uint32_t components)
 	markup_put(p->out, "%s", n > 0 ? "</p>" : "");
 }
 
-static void put_planned(struct html_writer *p)
+static void put_maintenances(struct html_writer *p, bool ended)
 {
-	for (size_t i = 0; i < p->v->n_planned; i++) {
-		const struct planned *one = &p->v->planned[i];
-		bool running = one->from_wall_ms <= p->v->now_wall_ms;
-		if (i == 0)
-			markup_put(p->out, "<section id=planned><h2>%s</h2>", p->w->planned);
+	const struct planned *list = ended ? p->v->ended : p->v->planned;
+	size_t n = ended ? p->v->n_ended : p->v->n_planned;
+
+	for (const struct planned *one = list; one < list + n; one++) {
+		bool running = !ended && one->from_wall_ms <= p->v->now_wall_ms;
+		if (one == list)
+			markup_put(p->out, "<section id=%s><h2>%s</h2>",
+				ended ? "ended" : "planned",
+				ended ? p->w->past_maintenance : p->w->planned);
 		markup_put(p->out,
 			"<div class=\"panel planned maintenance%s\"><div class=in-head><h3>",
 			running ? " running" : "");
 		html_span(p, one->from_wall_ms, one->to_wall_ms);
 		markup_put(p->out, "</h3><span class=in-stage>%s</span>",
-			running ? p->w->in_progress : p->w->upcoming);
+			ended     ? p->w->completed
+			: running ? p->w->in_progress
+				  : p->w->upcoming);
 		if (p->less < OMIT_TEXTS)
 			put_affected(p, one->components);
 		markup_between(p->out, "</div><p>", one->text, "</p></div>");
 	}
-	markup_put(p->out, "%s", p->v->n_planned > 0 ? "</section>\n" : "");
+	markup_put(p->out, "%s", n > 0 ? "</section>\n" : "");
 }
 
 /* Of a single place nothing is said: there is no quorum. */
@@ -91,10 +97,12 @@ static void write_page(struct buf *out, const struct view *v, enum omission less
 	frame_begin(&p, &frame);
 	put_banner(&p, frame.title);
 	notices_put_open(&p);
-	put_planned(&p);
+	put_maintenances(&p, false);
 	components_put(&p);
 	if (v->page->email_channel)
 		put_form(&p);
+	if (less < OMIT_GRAPHS)
+		put_maintenances(&p, true);
 	notices_put_earlier(&p);
 	frame_end(&p, &frame);
 	buf_clear(&headline);

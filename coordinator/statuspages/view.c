@@ -216,19 +216,19 @@ static uint32_t affected(
 	return components;
 }
 
-/* Keeps the first PLANNED_MAX in the order of time. */
-static void add_planned(struct view *v, const struct planned *one)
+/* Keeps the first PLANNED_MAX in the order of time, or in its reverse if ORDER is -1. */
+static void add_planned(struct planned *list, size_t *n, const struct planned *one, int order)
 {
-	size_t i = v->n_planned;
+	size_t i = *n;
 
-	while (i > 0 && v->planned[i - 1].from_wall_ms > one->from_wall_ms)
+	while (i > 0 && order * (list[i - 1].from_wall_ms - one->from_wall_ms) > 0)
 		i--;
 	if (i == PLANNED_MAX)
 		return;
-	if (v->n_planned < PLANNED_MAX)
-		v->n_planned++;
-	memmove(&v->planned[i + 1], &v->planned[i], (v->n_planned - 1 - i) * sizeof(v->planned[0]));
-	v->planned[i] = *one;
+	if (*n < PLANNED_MAX)
+		++*n;
+	memmove(&list[i + 1], &list[i], (*n - 1 - i) * sizeof(list[0]));
+	list[i] = *one;
 }
 
 static void take_maintenances(struct registry *r, struct view *v)
@@ -238,10 +238,13 @@ static void take_maintenances(struct registry *r, struct view *v)
 			mt->id, mt->window.from_wall_ms - ANNOUNCED_MS, 0};
 		if (one.announced_wall_ms < mt->created_wall_ms)
 			one.announced_wall_ms = mt->created_wall_ms;
-		if (mt->announce && mt->more && one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS)
+		if (mt->announce && (mt->more || mt->every.n == 0) &&
+			one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS)
 			one.components = affected(r, v->past, mt);
-		if (one.components)
-			add_planned(v, &one);
+		if (one.components && mt->more)
+			add_planned(v->planned, &v->n_planned, &one, 1);
+		else if (one.components)
+			add_planned(v->ended, &v->n_ended, &one, -1);
 	}
 }
 

@@ -39,8 +39,9 @@ struct view {
 		struct id id;              /* of the maintenance */
 		int64_t announced_wall_ms; /* since when this window may be shown */
 		uint32_t components;       /* a bit for each one that it affects */
-	} planned[PLANNED_MAX];
-	size_t n_planned;
+	} planned[PLANNED_MAX],
+		ended[PLANNED_MAX]; /* ended: the latest first, until the registry forgets them */
+	size_t n_planned, n_ended;
 };
 
 /* Sets only the members that need no past: title, language, zone, URL and time. */

@@ -16,7 +16,7 @@ struct words {
 	const char *old, *not_updated;
 	const char *zone,
 		*visitor_zone; /* formats with the page's time zone; the script replaces {} with the visitor's */
-	const char *planned, *in_progress, *upcoming, *services;
+	const char *planned, *in_progress, *upcoming, *past_maintenance, *completed, *services;
 	const char *reported; /* in place of the condition, see view_is_reported() */
 	const char *days_ago, *today;
 	const char *outages; /* a format: how long, then in how many days */
