@@ -23,7 +23,7 @@ JAPANESE = "東京本店のオンラインショップ"
 MEMO = "障害のときは担当者に連絡して、データベースとロードバランサーの状態を確認してから再起動してください。" * 2
 REASON = "the database of the shop moves to the new data center, and the load balancers follow it"
 # A line may be too long only if it is one long URL, after its labels, or one command.
-UNBREAKABLE = re.compile(r".{,30}http://\S{74,}|\W*(sudo|quorate|quorate-probe|curl) .*")
+UNBREAKABLE = re.compile(r".{,30}https?://\S{74,}|\W*(sudo|quorate|quorate-probe|curl) .*")
 
 
 def on_terminal(argv, env, columns):
