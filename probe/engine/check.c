@@ -11,6 +11,7 @@
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
@@ -215,10 +216,10 @@ static void add_final_url(struct result *r)
 	const struct hop *hops = r->hops.item;
 	const char *url = hops[r->hops.n - 1].url;
 	if (r->detail == NULL || text_same(url, hops[0].url) ||
-		strstr(r->detail, "redirect") != NULL || strstr(r->detail, "://") != NULL)
+		strstr(r->detail, "redirect") != NULL || strstr(r->detail, " http") != NULL)
 		return;
-	char *all =
-		mem_printf("%s; after a redirect to %.*s", r->detail, (int)strcspn(url, "?"), url);
+	char *all = mem_printf("%s; after a redirect to %.*s", r->detail,
+		(int)(url_split(url).path.at + url_split(url).path.n - url), url);
 	if (strlen(all) <= RESULT_DETAIL_MAX_BYTES - 1)
 		mem_set(&r->detail, all);
 	free(all);

@@ -168,6 +168,7 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 static void make_room(struct closings *all)
 {
 	struct closing *c = all->first;
+	ensure(c != NULL);
 	while (c != NULL && !c->is_shut)
 		c = c->next;
 	drop(all, c != NULL ? c : all->first);
