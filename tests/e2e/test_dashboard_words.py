@@ -12,10 +12,10 @@ from test_dashboard import log_in, look, speak
 # Each released address, and the entries that are marked on its page, from the main navigation down.
 PLACES = {
     "/settings": "Settings › Users",
-    "/settings/channels": "On-call › Channels",
-    "/settings/routes": "On-call › Who is notified",
-    "/settings/on-call": "On-call › Schedules",
-    "/settings/contacts": "On-call › People",
+    "/settings/channels": "Notifications › Channels",
+    "/settings/routes": "Notifications › Who is notified",
+    "/settings/on-call": "Notifications › Schedules",
+    "/settings/contacts": "Notifications › People",
     "/settings/maintenance": "Maintenance",
     "/settings/people": "Settings › Users",
     "/probes": "Settings › Probes › Probes",
