@@ -37,7 +37,10 @@ static int newest_first(const void *a, const void *b)
 	return x->at_wall_ms > y->at_wall_ms ? -1 : x->at_wall_ms < y->at_wall_ms;
 }
 
-/* An outage that went on when the ledgers were read lasts, unless the component works by now. */
+/*
+ * An outage that went on when the ledgers were read lasts, unless the component works by now. One that has ended during
+ * an incident of its component is resolved together with that incident.
+ */
 static struct entry outage_entry(const struct view *v, size_t component, struct interval outage)
 {
 	const struct view_component *c = &v->component[component];
@@ -49,6 +52,7 @@ static struct entry outage_entry(const struct view *v, size_t component, struct 
 		if (c->since_wall_ms / 1000 > outage.to_s)
 			outage.to_s = c->since_wall_ms / 1000;
 	}
+	lasts |= outage.recovered && view_has_incident(v, component, outage.to_s * 1000);
 	return (struct entry){.at_wall_ms = (lasts ? outage.from_s : outage.to_s) * 1000,
 		.outage = outage,
 		.lasts = lasts,

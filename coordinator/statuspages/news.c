@@ -71,13 +71,14 @@ bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age
 	return age_ms >= m->alert.after_ms && (wake_after_ms == UNSET || age_ms >= wake_after_ms);
 }
 
-/* Only checks end an outage: it lasts while the component is unknown, paused or in maintenance. */
+/* An outage lasts while the component is unknown, paused or in maintenance, and while an open incident names it. */
 static void add_component(
 	struct news *news, const struct view *v, const struct view_component *c, bool was_down)
 {
 	const struct words *w = words_of(v);
-	bool down = was_down ? c->condition > SLOW
-			     : c->condition == BROKEN && (news->lasting >> (c - v->component) & 1);
+	size_t i = (size_t)(c - v->component);
+	bool down = was_down ? c->condition > SLOW || view_has_incident(v, i, INT64_MAX)
+			     : c->condition == BROKEN && (news->lasting >> i & 1);
 
 	if (down)
 		json_object_set_new(json_object_get(news->announced, "down"), c->name, json_true());

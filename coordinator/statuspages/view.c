@@ -138,15 +138,22 @@ static bool is_quiet(enum condition condition)
 	return condition == WORKS || condition == NOT_WATCHED;
 }
 
-bool view_is_reported(const struct view *v, size_t i)
+bool view_has_incident(const struct view *v, size_t i, int64_t until_wall_ms)
 {
 	const struct status_notice *notice = v->page->notices.item;
 
-	for (size_t k = 0; k < v->page->notices.n; k++)
-		if (notice[k].ended_wall_ms == UNSET &&
+	for (size_t k = 0; k < v->page->notices.n; k++) {
+		const struct status_text *first = notice[k].texts.item;
+		if (notice[k].ended_wall_ms == UNSET && first->at_wall_ms <= until_wall_ms &&
 			strings_have(&notice[k].components, v->component[i].name))
-			return is_quiet(v->component[i].condition);
+			return true;
+	}
 	return false;
+}
+
+bool view_is_reported(const struct view *v, size_t i)
+{
+	return is_quiet(v->component[i].condition) && view_has_incident(v, i, INT64_MAX);
 }
 
 bool view_has_reported(const struct view *v, const char *group)

@@ -54,6 +54,8 @@ enum condition view_worst(const struct view *v);
 bool view_is_in(const struct view *v, size_t i, const char *group);
 /* The worst condition in GROUP, and in *PARTLY whether a part of the group is better. */
 enum condition view_group(const struct view *v, const char *group, bool *partly);
+/* Whether an open incident that began by UNTIL_WALL_MS names the component I. */
+bool view_has_incident(const struct view *v, size_t i, int64_t until_wall_ms);
 /* Whether an open incident names the component I, and no check finds anything wrong with it. */
 bool view_is_reported(const struct view *v, size_t i);
 /* Whether that is so for a component of GROUP, or with NULL of the page, and no check finds anything wrong with the others. */

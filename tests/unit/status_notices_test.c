@@ -310,6 +310,36 @@ static void the_subject_names_the_news(void **state UNUSED)
 	json_decref(announced);
 }
 
+static bool feed_resolves(int64_t to_wall_ms)
+{
+	struct view v = view();
+
+	past.component[0].outage[0] =
+		(struct interval){to_wall_ms / 1000 - 600, to_wall_ms / 1000, true};
+	past.component[0].n_outages = 1;
+	buf_reset(&out);
+	status_atom_write(&out, &v);
+	past.component[0].n_outages = 0;
+	return strstr(buf_text(&out), "Resolved: outage affecting Shop") != NULL;
+}
+
+static void a_recovery_waits_for_the_incident_of_its_component(void **state UNUSED)
+{
+	assert_done(post("{'title':'A','text':'x','components':['Shop']}"));
+	int64_t began_wall_ms = text(0, 0)->at_wall_ms;
+	json_t *announced = news_baseline(page);
+	json_object_set_new(json_object_get(announced, "down"), "Shop", json_true());
+
+	assert_subject(&announced, "[ACME] ");
+	assert_false(feed_resolves(began_wall_ms + 1000));
+	assert_true(feed_resolves(began_wall_ms - 1000));
+
+	assert_done(post("{'title':'A','text':'x','ended':true}"));
+	assert_subject(&announced, "[ACME] Resolved: A, and 1 more update");
+	assert_true(feed_resolves(began_wall_ms + 1000));
+	json_decref(announced);
+}
+
 static void only_history_may_name_a_former_component(void **state UNUSED)
 {
 #define LEGACY(stage)                                                                                                                  \
@@ -524,6 +554,7 @@ int main(void)
 		TEST(long_texts_fit_and_prevent_a_rollback),
 		TEST(the_texts_have_limits_in_all),
 		TEST(the_subject_names_the_news),
+		TEST(a_recovery_waits_for_the_incident_of_its_component),
 		TEST(only_history_may_name_a_former_component),
 		TEST(a_notice_follows_a_rename_and_outlives_a_removal),
 		TEST(a_file_adds_and_edits_but_removes_nothing),
