@@ -285,6 +285,7 @@ UNBOUND = """server:
  module-config: "iterator"
  do-ip6: no
  chroot: ""
+ directory: ""
  username: ""
  pidfile: ""
  use-syslog: no
