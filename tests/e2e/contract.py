@@ -57,18 +57,20 @@ class Contract:
 
     def __init__(self, document: Schema) -> None:
         self.document, self.schemas = document, document["components"]["schemas"]
-        self.operations: list[tuple[str, re.Pattern[str], Schema]] = []
+        self.operations: list[tuple[str, str, str, Schema]] = []
         # a path without captures comes before one that would capture it
         for path, methods in sorted(document["paths"].items(), key=lambda item: "{" in item[0]):
-            pattern = re.compile(re.sub(r"\\{\w+\\}", "[^/]+", re.escape(path)))
-            self.operations += [(method.upper(), pattern, operation) for method, operation in methods.items()]
+            pattern = re.sub(r"\\{\w+\\}", "[^/]+", re.escape(path))
+            self.operations += [(method.upper(), path.partition("{")[0], pattern, operation) for method, operation in methods.items()]
         self.judges: dict[str, tuple[Schema, Callable[[Any], bool]]] = {}
         self.seen: set[int] = set()
         self.reached: set[tuple[str, int]] = set()
 
     def find(self, method: str, path: str) -> Schema | None:
         wanted = "GET" if method == "HEAD" else method
-        return next((o for m, pattern, o in self.operations if m == wanted and pattern.fullmatch(path.partition("?")[0])), None)
+        # The prefix saves each test from compiling the patterns of all paths.
+        return next((o for m, prefix, pattern, o in self.operations
+                     if m == wanted and path.startswith(prefix) and re.fullmatch(pattern, path.partition("?")[0])), None)
 
     def complaints_about(self, value: Any, schema: Schema, what: str) -> Iterator[str]:
         """Says where VALUE differs from SCHEMA; WHAT names both."""
@@ -116,7 +118,7 @@ class Contract:
     def unreached(self) -> list[str]:
         """Operations that have not succeeded yet."""
         done = {name for name, status in self.reached if status < 400}
-        return [o["operationId"] for _, _, o in self.operations if o["operationId"] not in done]
+        return [o["operationId"] for *_, o in self.operations if o["operationId"] not in done]
 
 
 class Watcher:

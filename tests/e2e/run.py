@@ -7,6 +7,7 @@ in namespaces of its own (network, mounts, processes) where this machine allows 
 meet another test's. The work folders of failed tests are kept in build/e2e-failed/NAME until that test runs again.
 --prerequisites prints the targets that make has to build for the tests, and runs none.
 """
+import gc
 import importlib
 import os
 import resource
@@ -21,6 +22,7 @@ from collections.abc import Callable, Iterator
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
+gc.set_threshold(50000)  # by default, the collector runs hundreds of times while a test loads its modules and openapi.json
 # Each test is a process that loads these files again: what Python makes of them is kept, but not beside them.
 sys.pycache_prefix, sys.dont_write_bytecode = os.path.join(os.path.dirname(os.path.dirname(HERE)), "build/pycache"), False
 
