@@ -1,11 +1,18 @@
-# quorate: a distributed blackbox probe network. Lines that begin with "##", here and in the included files, are `make help`.
+# quorate: a distributed blackbox probe network. Lines that begin with "##" are `make help`.
 #
 ## make                 build build/quorate-coordinator, build/quorate-probe, build/quorate-browser and build/quorate
 ## make demo            the main job, step by step (DEMO_EXIT=1: exit at the end; URL=https://… adds your site)
 ## make check           the tests that need no root: unit, property, simulation, corpora, and the main job end to end
+## make unit T=NAME     one unit or property test
+## make e2e TEST=NAME   one end-to-end test (TEST=list names all)
+## make lint            include rules, format, analyzers, Python, JavaScript, manual (LINT=quick: without the slow analyzers)
+## make format          format the C sources and the dashboard
+## make pages           write the parts of the manual that are generated from tables in the code
+## make deb             Debian packages in build/deb/ (ARCH=arm64: cross-built)
 ## make install         into DESTDIR, under PREFIX; make uninstall removes the same files
 ## make clean           remove build/
 ##
+## tests/README.md lists the other targets: suites, simulations, benchmarks, images and releases.
 ## Missing libraries are installed with apt (and sudo) where apt exists, and are listed otherwise. WEB=0 leaves the dashboard out, and
 ## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang, have build folders of their own. V=1 shows the commands.
 
@@ -65,7 +72,7 @@ all: $(addprefix $(BUILD)/,$(PROGRAMS))
 include coordinator/web/web.mk tests/tests.mk tests/whole/whole.mk tests/e2e/e2e.mk tests/bench/bench.mk packaging/packaging.mk
 
 help:
-	@sed -n 's/^## \{0,1\}//p' $(filter-out $(BUILD)/%,$(MAKEFILE_LIST))
+	@sed -n 's/^## \{0,1\}//p' Makefile
 
 # ---- dependencies: build/deps/NAME exists once PACKAGES_NAME were found, and build/deps/peers-SET once tests/peers.sh has fetched SET
 .PRECIOUS: build/deps/%

@@ -1,17 +1,4 @@
-##
-## Packaging:
-## make deb             Debian packages in build/deb/ (ARCH=arm64: cross-built)
-## make release         everything that is published, signed, in build/release/ (needs root). HOMEPAGE=URL: the repository's web page;
-##                      EARLIER=DIRECTORY or none: the packages published so far; KEY=ID: the gpg key; MAINTAINER: instead of the
-##                      key's user; ARCHES=amd64 STATIC_ARCHES=amd64: without ARM
-## make images          images of probe and coordinator for Docker, Podman and Kubernetes, in build/images/ (ARCH=arm64)
-## make containers      the images, and a test of the Compose file's services (needs root)
-## make e2e-docker      docs/containers.md with a real Docker in a guest system, and the upgrade from 0.3.0 (needs root)
-## make check-fleet     Ansible deploys the packages on four bare hosts, and an outage reaches a channel (needs root)
-## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root)
-## make e2e-upgrade     a bare host upgrades from the previous release and rolls back, on SQLite and on PostgreSQL (needs root)
-## make e2e-journey     one server is upgraded, rolled back, and grows into a fleet that Ansible manages (needs root)
-## make e2e-ansible-current   the test of later changes, with the ansible-core of conda-forge (needs root and micromamba)
+# The packages, the images and the files of a release, and the tests that install them. tests/README.md describes the targets.
 
 PACKAGES_deb     := debhelper dpkg-dev fakeroot rsync
 PACKAGES_arm64   := gcc-aarch64-linux-gnu qemu-user-static

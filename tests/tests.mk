@@ -1,23 +1,4 @@
-##
-## More tests (tests/README.md); .ci/run runs make check, the first five, and check-fleet:
-## make lint            include rules, format, analyzers, Python, JavaScript, pages (LINT=quick: without the slow analyzers)
-## make check-e2e       the end-to-end and unit tests that need root, namespaces or more servers
-## make check-services  the tests that need a browser, mail servers, directories or databases
-## make packages        the Debian packages and their tests (PACKAGE_TESTS=name: these end-to-end tests, confined as by their units)
-## make check-libraries the tests of the probe with Debian 13's libraries (LIBRARIES=ubuntu-24.04, newest or newest-headers: needs micromamba)
-## make check-all       every suite, with its largest cases and a new seed: many hours (PART=code, hosts, long or bounds: a quarter)
-## make coverage        the lines that check, check-e2e and check-services execute, by directory; details in build/coverage/report/ (needs root)
-## make check-chroot    demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
-## make unit            unit and property tests (T=name: one of them)
-## make sim             scenarios on virtual time (T=name: one of them)
-## make fleet           400 monitors through a simulated month, in 35 worlds with five seeds: pages, false alerts, missed outages (FLEET="-d 1": less)
-## make year            a year of 1,000 monitors in the store, compared with a table of every second (YEAR_MONITORS=10: less)
-## make leases          12 coordinators and 64 slots through a month of faults, 100 times: an hour (LEASES="-d 1 -n 3": less)
-## make planner         random histories of an alert against the laws of notification, and their mutants (FULL=1: 10,000)
-## make fuzz            every fuzz target for FUZZ_SECONDS (T=name: one of them)
-## make deps            install what the build and make check need, so that another user can run them
-## make format          apply clang-format, and the dashboard's formatter
-## make pages           write the parts of the manual that are generated from tables in the code
+# The unit tests, the simulations, the suites and the linters. tests/README.md describes the targets.
 
 PACKAGES_check := $(PACKAGES_demo) libcmocka-dev python3-jsonschema python3-fastjsonschema python3-yaml curl xz-utils systemd cmark
 PACKAGES_lint  := clang clang-format clang-tidy cppcheck shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
@@ -144,12 +125,14 @@ ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packa
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
+# What every release passes besides CI.
+ALL_release := "whole whole-last-mile whole-waking planner" cluster e2e-upgrade e2e-journey
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))
 # FULL=1 gives the tests their largest cases. Each goal runs even if an earlier one has failed.
 check-all: export FULL := 1
 check-all: export SEED := $(or $(SEED),$(shell date +%s))
 check-all:
-	$(if $(filter-out code hosts long bounds,$(PART)),$(error PART=$(PART); accepted: code, hosts, long, bounds))
+	$(if $(filter-out code hosts long bounds release,$(PART)),$(error PART=$(PART); accepted: code, hosts, long, bounds, release))
 	+$(Q)echo "SEED=$$SEED"; failed=; for goal in $(ALL_goals); do $(MAKE) $$goal || failed="$$failed\n  make $$goal"; done; \
 		[ -z "$$failed" ] || { printf "Failed:$$failed\n"; exit 1; }
 

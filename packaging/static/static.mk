@@ -1,6 +1,4 @@
-## make static          statically linked programs for any Linux, in build/static/ (ARCH=amd64, arm64, or armhf with only the probe;
-##                      STATIC_OPTIMIZE=-O0 builds faster)
-## make check-static    those of STATIC_ARCHES in a root without a C library, other processors emulated, and on a bare host (needs root)
+# The statically linked programs, and their test.
 
 STATIC_OPTIMIZE ?= -O2
 STATIC_ARCHES ?= amd64 arm64 armhf

@@ -1,18 +1,4 @@
-##
-## Benchmarks, for an idle machine and a build without SANITIZE; a whole run writes its figures into docs/benchmarks.md:
-## make bench           what checks cost, beside other tools (T=name: one of them; BENCH=quick: fewer rounds; BENCH=counted: instructions)
-## make bench T=coordinator  what a coordinator with many monitors costs (MONITORS=100000; BENCH=quick: writes no figures)
-## make bench T=changes  what it costs to change one object among 1,000 and 10,000 monitors (writes no figures)
-## make bench T=dashboard  the list of 10,000 monitors in Chromium (writes no figures)
-## make bench T=unusual DATA=DIR  needless warnings and found slowdowns of alert.unusual on recorded round trips (writes no figures)
-## make bench T=replay DATA=DIR  doubtful alerts when the losses of the same recorded paths are played through the core
-## make bench T=outages DATA=DIR  wake-ups when recorded outages of real sites are played through the core and the planner
-## make bench T=arena   pages of quorate and Prometheus for the same failures (needs root; SEEDS="1 2" MINUTES=50 BIN=DIR RECORDS=DIR)
-## make bench T=learning  what it costs to learn the limits of 10,000 monitors (needs root; writes no figures)
-## make bench-bounds    the tests that have bounds on real time, with these bounds enforced
-## make bench-load      100,000 monitors for ten minutes with faults: is each acknowledged result stored? (MONITORS=1000 SECONDS=60: less)
-## make bench-detect    the time from an outage to its webhook: 480 targets broken and repaired at random (18 minutes)
-## make bench-churn     do memory, descriptors and files stay flat while monitors, probes, sessions and alerts come and go? (SECONDS=1800)
+# The benchmarks. tests/README.md describes the targets.
 
 PACKAGES_counted := qemu-system-x86
 PACKAGES_arena := nftables iproute2 iputils-ping procps curl openssl ca-certificates

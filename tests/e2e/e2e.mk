@@ -1,8 +1,4 @@
-## make e2e             end-to-end tests (SET=check, e2e, services, long or bounds; TEST="name …": these; TEST=list names all)
-## make cluster         two coordinators and nine probes on a database with a standby, under a nemesis
-##                      (SEED=7; SECONDS=3600; RUNS=30: with consecutive seeds; HARMS="kill stop": only these faults)
-## make cluster-mutants shows that the nemesis finds deliberate mistakes
-## make released        the programs of the released versions that tests use, in build/released/ (FULL=1: of all)
+# The end-to-end tests, and the programs that they need. tests/README.md describes the targets.
 
 PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping fping nftables iptables sqlite3 strace systemd \
 	dnsmasq-base man-db ansible-core python3-junitparser bash-completion zsh fish

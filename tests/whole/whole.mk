@@ -1,8 +1,4 @@
-## make whole           random histories of the whole coordinator against its laws (SEED=7, FULL=1; HISTORY=file: one history)
-## make whole-last-mile the same for people, calls and receivers that fail
-## make whole-waking    the same for the four guarantees of when a person is woken
-## make whole-pairs     a short history for each pair of a kind of alert and an action (PAIR=slow/: those with this in their names)
-## make whole-mutants   shows that these histories find a deliberate mistake for each law (MUTANT=name: one of them)
+# The simulation of the whole coordinator. tests/README.md describes the targets.
 
 .PHONY: whole whole-last-mile whole-waking whole-pairs whole-mutants
 
