@@ -1,11 +1,12 @@
 # The benchmarks. tests/README.md describes the targets.
 
 PACKAGES_counted := qemu-system-x86
+PACKAGES_small := iproute2 openssl
 PACKAGES_arena := nftables iproute2 iputils-ping procps curl openssl ca-certificates
 MEASURED = $(PYTHON) tests/bench/page.py
 BENCH_PROGRAMS := $(call program,$(wildcard tests/bench/*.c))
 
-.PHONY: bench bench-checks bench-coordinator bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn
+.PHONY: bench bench-checks bench-coordinator bench-small bench-previous bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn
 
 $(BENCH_PROGRAMS): $(BUILD)/%: $(BUILD)/obj/%.o $(STATIC)
 	$(call link,$< $(USE_STATIC))
@@ -15,13 +16,24 @@ test-programs: $(BUILD)/tests/outages
 $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 	$(Q)mkdir -p $(@D) && $(CC) -std=c11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
-bench: $(if $(filter coordinator changes dashboard unusual replay outages arena learning,$(T)),bench-$(T),bench-checks)
+bench: $(if $(filter coordinator small changes dashboard unusual replay outages arena learning,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
 	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick,$(BENCH)),,$(MEASURED)) \
 		$(PYTHON) tests/bench/$(if $(filter counted,$(BENCH)),counted,run).py $(T)
 bench-coordinator: all $(addprefix $(BUILD)/tests/bench/,played_probes result_floor turns.so)
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/coordinator.py
+bench-small: all | build/deps/small build/deps/peers-basic
+	$(Q)BUILD=$(BUILD) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/small.py
+# The programs of `make released` are not optimized. These are compiled with the flags of this build.
+NEWEST_RELEASE = $(lastword $(shell grep -v '^\#' tests/released))
+$(BUILD)/previous/%/build/quorate: | build/deps/build
+	$(Q)mkdir -p $(BUILD)/previous/$* && git archive -o $(BUILD)/previous/$*.tar $* && tar -xf $(BUILD)/previous/$*.tar -C $(BUILD)/previous/$*
+	+$(Q)$(MAKE) -s -C $(BUILD)/previous/$* BUILD=build CFLAGS='$(CFLAGS)' WEB=0 CI= build/quorate-coordinator build/quorate-probe
+	+$(Q)$(MAKE) -s -C $(BUILD)/previous/$* BUILD=build CFLAGS='$(CFLAGS)' WEB=0 CI= build/quorate
+bench-previous: export override PREVIOUS := $(or $(PREVIOUS),$(BUILD)/previous/$(NEWEST_RELEASE)/build)
+bench-previous: $(if $(PREVIOUS),,$(BUILD)/previous/$(NEWEST_RELEASE)/build/quorate)
+	+$(Q)$(MAKE) bench-small MEASURED= MINUTES=2; failed=$$?; $(MAKE) bench-coordinator MEASURED= MONITORS=10000 && exit $$failed
 bench-changes: all $(BUILD)/tests/bench/played_probes
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/changes.py
 bench-dashboard: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | build/deps/browser

@@ -5,7 +5,9 @@
 One coordinator on SQLite has the monitors, each with three seats and a result every 60 s from each of them. Played probes
 (played_probes.c) send the results. What has to be fast is measured in processor time of the coordinator's loop, which does
 not depend on other load of the machine: a turn of the loop (preload/turns.c), or how long the loop worked on other things
-until it gave an answer. Clocks only give the times in brackets."""
+until it gave an answer. Clocks only give the times in brackets.
+
+With PREVIOUS=DIR, the coordinator in DIR runs beside ours, and the run fails if ours is clearly worse."""
 import http.client
 import json
 import mmap
@@ -17,8 +19,10 @@ import subprocess
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+import previous
 from page import machine
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -123,12 +127,14 @@ def register_probes(lab: Lab, c: Coordinator, path: str, n: int) -> None:
 
 
 class Bench:
-    def __init__(self, lab: Lab, monitors: int, **conf: Any) -> None:
-        self.lab, self.monitors = lab, monitors
+    def __init__(self, lab: Lab, monitors: int, release: str | None = None, **conf: Any) -> None:
+        """RELEASE is a directory with another coordinator than that of this build."""
+        self.lab, self.monitors, self.release = lab, monitors, release
         self.turns = Turns(lab.file("turns"))
         self.figures: dict[str, str] = {}
         self.longest_turn = (0.0, "")  # milliseconds, and during what
         self.c = lab.coordinator(limits=NO_LIMIT, per_target=MANY, **conf)
+        self.c.argv[0] = os.path.join(release or BUILD, "quorate-coordinator")
         self.c.env.update(LD_PRELOAD=programs("turns.so"), TURNS_FILE=lab.file("turns"))
         self.c.start(60)
         self.probes = lab.file("probes")
@@ -136,7 +142,8 @@ class Bench:
 
     def tell(self, what: str, text: str) -> None:
         self.figures[what] = text
-        show(what, text)
+        if not self.release:
+            show(what, text)
 
     def cpu_s(self) -> float:
         return seconds_of(self.c.pid)
@@ -261,8 +268,8 @@ class Bench:
         return 1e6 / json.loads(done.stdout)["cpu_us"]
 
 
-def costs(lab: Lab, monitors: int) -> dict[str, str]:
-    b = Bench(lab, monitors)
+def costs(lab: Lab, monitors: int, release: str | None) -> dict[str, str]:
+    b = Bench(lab, monitors, release)
     b.add_monitors()
     b.turns.take_longest_ms()
     b.one_more()
@@ -284,12 +291,27 @@ PAGE_ROWS = ("share of one processor", "memory with a result from each seat", "m
              "all monitors are down, until the last alert is stored", "GET /metrics", "results stored in a second of processor time",
              "… by a bare loop of jansson and SQLite", "API latency at full speed, 99th percentile", "longest turn of the loop")
 
+# The figures that are compared with a previous release, each with a difference that means nothing
+PER_RESULT = "processor time of a result at full speed, µs"
+NOISE = {"share of one processor": 0.5, "memory with a result from each seat": 2, "memory while all monitors are down": 2, "add one monitor": 1,
+         "restart, until the API responds": 0.05, "probes join, until they have all their orders": 0.05, "GET /metrics": 0.02,
+         "all monitors are down, until the last alert is stored": 0.2, "all monitors are up again, until the last alert is closed": 0.2, PER_RESULT: 0}
+
+
+def numbers(figures: dict[str, str]) -> dict[str, float]:
+    first = {what: float(text.lstrip("< ").split()[0].replace(",", "")) for what, text in figures.items()}
+    return {**first, PER_RESULT: 1e6 / first["results stored in a second of processor time"]}
+
 
 def main() -> None:
     monitors = int(os.environ.get("MONITORS") or 1000)
     print(f"{machine()}, load {os.getloadavg()[0]:.1f}; {monitors:,} monitors with {SEATS} seats, every {INTERVAL_S} s", flush=True)
-    with Lab() as lab:
-        figures = costs(lab, monitors)
+    release = previous.directory()
+    with Lab() as lab, Lab() as other, ThreadPoolExecutor() as pool:
+        theirs = pool.submit(costs, other, monitors, release) if release else None
+        figures = costs(lab, monitors, None)
+    if theirs:
+        previous.compare(numbers(figures), numbers(theirs.result()), NOISE)
     if os.environ.get("FIGURES"):
         rows = {row: {f"{monitors:,}": figures[row]} for row in PAGE_ROWS}
         print("figures: " + json.dumps({"table": "coordinator", "rows": rows}))
