@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The table of coordinator.yml. */
 #include "coordinator/conf.h"
-#include "coordinator/notify/heartbeats.h"
+#include "coordinator/notify/deadman.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/notify/secret_keys.h"
 
@@ -289,7 +289,7 @@ static const struct field conf_fields[] = {
 		       "without that, every alert wakes at once."},
 	{.name = "channels", .type = FIELD_LIST, .offset = CONF(channels), .sub = &channel_conf_schema, .max = 100,
 		.doc = "Where alerts are sent."},
-	{.name = "heartbeats", .type = FIELD_LIST, .offset = CONF(heartbeats), .sub = &heartbeat_conf_schema, .max = 20,
+	{.name = "heartbeats", .type = FIELD_LIST, .offset = CONF(heartbeats), .sub = &deadman_conf_schema, .max = 20,
 		.doc = "Dead man's switches: services that alert when this coordinator stops working. Default: none."},
 	{.name = "receivers", .type = FIELD_OBJECT, .offset = CONF(receivers), .sub = &receivers_schema,
 		.doc = "What the channels of organizations may contact."},

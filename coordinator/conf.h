@@ -95,7 +95,7 @@ struct coordinator_conf {
 	int64_t regional_delay_ms; /* until a regional alert is sent to people */
 	int64_t wake_after_ms;     /* UNSET: every alert wakes at once */
 	struct list channels;      /* of struct channel_conf */
-	struct list heartbeats;    /* of struct heartbeat_conf */
+	struct list heartbeats;    /* of struct deadman_conf */
 	struct receivers_conf receivers;
 };
 

@@ -16,7 +16,7 @@ struct curl_loop;
 struct door;
 struct fleet;
 struct hand_over;
-struct heartbeats;
+struct deadman;
 struct jobs;
 struct join_place;
 struct links;
@@ -49,8 +49,7 @@ struct coordinator {
 	struct fleet *fleet;           /* the connected probes */
 	struct jobs *jobs;             /* heartbeats, whose jobs report by themselves */
 	struct notify *notify;         /* the outbox: messages to channels */
-	struct heartbeats
-		*heartbeats; /* outgoing requests that signal that the coordinator works */
+	struct deadman *deadman; /* outgoing requests that signal that the coordinator works */
 	struct statuspages *statuspages; /* what customers see without a key */
 	struct curl_loop *curl;          /* outgoing HTTP requests */
 	struct api *api;                 /* the HTTP server */

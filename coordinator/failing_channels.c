@@ -5,7 +5,7 @@
 #include "coordinator/alerts/fallback.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
@@ -69,7 +69,7 @@ static json_t *choose_recipients(
 	if (customer) {
 		struct planner_routing *routing =
 			routing_new(NULL, customer, NULL, ROUTING_NO_DELAYS, wall_ms);
-		routing_add_provider(routing, customer, provider_of(c->registry, customer));
+		routing_add_provider(routing, customer, customer_routes_of(c->registry, customer));
 		json_t *recipients = choose_in(c, routing, data, critical, wall_ms);
 		if (json_array_size(recipients) > 0)
 			return recipients;

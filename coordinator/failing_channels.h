@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The data of "coordinator.degraded" for a channel that fails: how urgent this is, and who is notified. incidents.c announces it. */
+/* The data of "coordinator.degraded" for a channel that fails: how urgent this is, and who is notified. own_problems.c announces it. */
 #ifndef QUORATE_FAILING_CHANNELS_H
 #define QUORATE_FAILING_CHANNELS_H
 

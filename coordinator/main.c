@@ -17,17 +17,17 @@
 #include "coordinator/verdicts/verdicts.h"
 #include "coordinator/watchdog.h"
 #include "coordinator/jobs/jobs.h"
-#include "coordinator/notify/heartbeats.h"
+#include "coordinator/notify/deadman.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/api/api.h"
 #include "coordinator/api/coordinators.h"
 #include "coordinator/api/overview/versions.h"
 #include "coordinator/backup/backup.h"
-#include "coordinator/backup/record.h"
+#include "coordinator/backup/outcome.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/incidents.h"
+#include "coordinator/own_problems.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/cluster/stand_by.h"
 #include "coordinator/signon/provider.h"
@@ -68,7 +68,7 @@ struct options {
 };
 
 struct program {
-	struct incidents *incidents;
+	struct own_problems *own_problems;
 	struct watchdog *watchdog;
 	struct coordinator c;
 	struct options options;
@@ -274,7 +274,7 @@ static void reload(struct program *p)
 	unknown_organizations_log(p->c.notify);
 	notify_set_room(p->c.notify, conf.outbox_mib * MIB);
 	alerts_set_delays(p->c.alerts, conf.regional_delay_ms, conf.wake_after_ms);
-	heartbeats_configure(p->c.heartbeats, conf.heartbeats.item, conf.heartbeats.n);
+	deadman_configure(p->c.deadman, conf.heartbeats.item, conf.heartbeats.n);
 	registry_set_per_target(p->c.registry, conf.per_target);
 	registry_set_quotas(p->c.registry, &conf.quotas);
 	store_set_retention(p->c.store, conf.retention_days * DAY_MS, conf.results_gib << 30);
@@ -425,7 +425,7 @@ static int open_parts(struct program *p)
 	notify_set_planner(c->notify, alerts_as_planner(c->alerts));
 	alerts_set_delays(c->alerts, c->conf.regional_delay_ms, c->conf.wake_after_ms);
 	alerts_set_registry(c->alerts, c->registry);
-	if (!(p->incidents = incidents_open(c)))
+	if (!(p->own_problems = own_problems_open(c)))
 		return -1;
 	p->snapshots = c->cluster ? alert_snapshots_open(c) : NULL;
 	alert_snapshots_adopt(p->snapshots);
@@ -450,8 +450,8 @@ static int open_parts(struct program *p)
 	alert_snapshots_listen(p->snapshots);
 	coordinator_set_join(c);
 	installation_watch_start(c);
-	c->heartbeats = heartbeats_new(c->loop, c->curl, worked_at_ms, c);
-	heartbeats_configure(c->heartbeats, c->conf.heartbeats.item, c->conf.heartbeats.n);
+	c->deadman = deadman_new(c->loop, c->curl, worked_at_ms, c);
+	deadman_configure(c->deadman, c->conf.heartbeats.item, c->conf.heartbeats.n);
 	p->watchdog = watchdog_open(c);
 	return 0;
 }
@@ -462,7 +462,7 @@ static void close_parts(struct program *p)
 
 	watchdog_close(p->watchdog);
 	p->watchdog = NULL;
-	heartbeats_free(c->heartbeats);
+	deadman_free(c->deadman);
 	installation_watch_stop();
 	door_close(c->door);
 	c->door = NULL; /* the API asks it for the addresses of its clients until the end */
@@ -490,8 +490,8 @@ static void close_parts(struct program *p)
 		cluster_stop(c->cluster);
 	statuspages_close(c->statuspages);
 	links_close(c->links);
-	incidents_close(p->incidents);
-	p->incidents = NULL;
+	own_problems_close(p->own_problems);
+	p->own_problems = NULL;
 	if (c->alerts)
 		alerts_free(c->alerts);
 	if (c->registry)

@@ -6,11 +6,11 @@
 #include "coordinator/watchdog.h"
 
 #include "coordinator/alerts/alerts.h"
-#include "coordinator/alerts/record.h"
+#include "coordinator/alerts/owed.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/installation/installation.h"
-#include "coordinator/notify/heartbeats.h"
-#include "coordinator/notify/record.h"
+#include "coordinator/notify/deadman.h"
+#include "coordinator/notify/unattempted.h"
 #include "proto/base/task.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -92,7 +92,7 @@ static void steer_heartbeats(const struct watchdog *w, bool critical_is_overdue)
 		why = "the notification about a critical alert is overdue";
 	else if (installation_is_empty())
 		why = "there are no monitors and no probes";
-	heartbeats_withhold(w->c->heartbeats, why);
+	deadman_withhold(w->c->deadman, why);
 }
 
 static void report(struct watchdog *w, const struct finding *f)
@@ -193,27 +193,27 @@ static bool go_on(void *arg)
 {
 	struct watchdog *w = arg;
 
-	if (alerts_read_record(w->c->alerts, on_recipient, w))
+	if (alerts_read_owed(w->c->alerts, on_recipient, w))
 		return true;
 	end_pass(w);
 	return false;
 }
 
-static void on_channel(void *arg, const struct channel_record *record)
+static void on_channel(void *arg, const struct channel_backlog *backlog)
 {
 	struct watchdog *w = arg;
 	struct watched_channel *c;
 
-	HASH_FIND_STR(w->channels, record->name, c);
+	HASH_FIND_STR(w->channels, backlog->name, c);
 	if (!c) {
 		c = mem_alloc(sizeof(*c));
-		c->name = mem_strdup(record->name);
+		c->name = mem_strdup(backlog->name);
 		HASH_ADD_KEYPTR(hh, w->channels, c->name, strlen(c->name), c);
 	}
 	c->exists = true;
-	c->has_messages = record->has_messages;
-	c->excused = record->excused || w->c->store_problem[STORE_PART_STATE];
-	c->digest_ms = record->digest_ms;
+	c->has_messages = backlog->has_messages;
+	c->excused = backlog->excused || w->c->store_problem[STORE_PART_STATE];
+	c->digest_ms = backlog->digest_ms;
 }
 
 static void begin_pass(void *arg)

@@ -90,6 +90,7 @@ BEGIN {
 	allow("coordinator/backup", "store/sqlite store/postgres installation")
 	allow("coordinator", "/proto/proxy /proto/link core store registry signon explain notify alerts verdicts fleet acme door cluster installation jobs reports statuspages api api/overview backup")
 	allow("coordinator/api/metrics", "api/http api")
+	allow("coordinator/api/openapi", "core registry explain notify jobs api/pages api")
 	allow("coordinator/notify/channels", "explain notify messages")
 
 	allow("cli/client", "")

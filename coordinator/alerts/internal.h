@@ -53,7 +53,7 @@ struct alerts {
 	struct open_alert *dismissed; /* by key */
 	/* where alerts_review() goes on in `open`; NULL: with the first one */
 	struct open_alert *next_look;
-	struct open_alert *next_read; /* the same for alerts_read_record() */
+	struct open_alert *next_read; /* the same for alerts_read_owed() */
 	struct open_alert *cases;     /* both, by case id */
 	struct open_alert *ids;       /* both, by id */
 	size_t n_unreached;           /* open ones that reach nobody */

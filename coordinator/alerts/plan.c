@@ -11,7 +11,7 @@
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/core/planner/waking.h"
 #include "coordinator/registry/objectives.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -113,7 +113,7 @@ static const struct cached_routing *routing_of(
 	c->routing = routing_new(a->notify, organization, rc, a->delays, wall_ms);
 	if (a->registry)
 		routing_add_provider(
-			c->routing, organization, provider_of(a->registry, organization));
+			c->routing, organization, customer_routes_of(a->registry, organization));
 	c->source = source;
 	c->number = ++a->n_routings;
 	c->made_wall_ms = wall_ms;

@@ -27,7 +27,7 @@ struct routing_delays {
 struct planner_routing *routing_new(const struct notify *notify, const char *organization,
 	const struct receivers *receivers, struct routing_delays delays, int64_t wall_ms);
 /*
- * Adds the routes of PROVIDER (see provider_of(); may be NULL) that select ORGANIZATION, as "default/NAME", and all that they lead to.
+ * Adds the routes of PROVIDER (see customer_routes_of(); may be NULL) that select ORGANIZATION, as "default/NAME", and all that they lead to.
  * To be called at most once, directly after routing_new().
  */
 void routing_add_provider(struct planner_routing *routing, const char *organization,

@@ -9,7 +9,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
-#include "coordinator/registry/provider_guard.h"
+#include "coordinator/registry/customer_guard.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/referrers.h"
 #include "coordinator/registry/referrers.h"

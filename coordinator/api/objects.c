@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/objects.h"
 
-#include "coordinator/registry/provider_guard.h"
+#include "coordinator/registry/customer_guard.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"

@@ -9,7 +9,7 @@
 #include "coordinator/api/http/server.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/notify/unknown_organizations.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -53,7 +53,7 @@ static struct reach_organization *organization_of(struct reach *reach, const cha
 	o->wall_ms = clock_wall_ms();
 	o->routing = routing_new(c->notify, name, registry_receivers(c->registry, name),
 		alerts_delays(c->alerts), o->wall_ms);
-	routing_add_provider(o->routing, name, provider_of(c->registry, name));
+	routing_add_provider(o->routing, name, customer_routes_of(c->registry, name));
 	HASH_ADD_STR(reach->organizations, name, o);
 	return o;
 }

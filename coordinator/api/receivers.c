@@ -11,7 +11,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/consequences.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
@@ -155,8 +155,8 @@ static struct planner_routing *routing_for(const struct api_request *r, const ch
 		routing_new(caller_scope(r) ? NULL : r->coordinator->notify, organization, rc,
 			alerts_delays(r->coordinator->alerts), wall_ms);
 	if (registry_owns(caller_scope(r), ORGANIZATION_DEFAULT))
-		routing_add_provider(
-			routing, organization, provider_of(r->coordinator->registry, organization));
+		routing_add_provider(routing, organization,
+			customer_routes_of(r->coordinator->registry, organization));
 	return routing;
 }
 

@@ -12,7 +12,7 @@
 #include "coordinator/api/reach.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/installation/installation.h"
-#include "coordinator/notify/heartbeats.h"
+#include "coordinator/notify/deadman.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
@@ -141,7 +141,7 @@ static json_t *outbox_json(struct coordinator *c)
 		"dead", (json_int_t)n.dead, "overdue", c->overdue_problem, "channels", channels);
 }
 
-static void add_heartbeat(void *list, const struct heartbeat_facts *facts)
+static void add_heartbeat(void *list, const struct deadman_facts *facts)
 {
 	json_array_append_new(
 		list, json_pack("{s:s?, s:o, s:s?}", "host", facts->host, "taken_at",
@@ -153,8 +153,8 @@ static json_t *heartbeats_json(const struct coordinator *c)
 {
 	json_t *list = json_array();
 
-	if (c->heartbeats)
-		heartbeats_each(c->heartbeats, add_heartbeat, list);
+	if (c->deadman)
+		deadman_each(c->deadman, add_heartbeat, list);
 	return list;
 }
 

@@ -19,7 +19,7 @@
 #include "coordinator/api/http/server.h"
 #include "coordinator/explain/audience.h"
 
-#include "coordinator/registry/provider_guard.h"
+#include "coordinator/registry/customer_guard.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/log.h"

@@ -10,7 +10,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/registry/consequences.h"
 #include "coordinator/registry/object.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -81,8 +81,8 @@ static struct planner_routing *routing_with(
 		own ? rc : registry_receivers(c->registry, u->organization),
 		alerts_delays(c->alerts), wall_ms);
 
-	routing_add_provider(
-		routing, u->organization, own ? provider_of(c->registry, u->organization) : rc);
+	routing_add_provider(routing, u->organization,
+		own ? customer_routes_of(c->registry, u->organization) : rc);
 	return routing;
 }
 
@@ -208,7 +208,7 @@ static json_t *affected(const struct api_request *r, const char *organization)
 		entry; entry = registry_follow_monitor(registry, entry))
 		if (!json_object_get(out, entry->m.organization) &&
 			registry_sees(caller_scope(r), entry->m.organization) &&
-			provider_of(registry, entry->m.organization))
+			customer_routes_of(registry, entry->m.organization))
 			json_object_set_new(out, entry->m.organization, json_true());
 	return out;
 }

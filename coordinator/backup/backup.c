@@ -6,7 +6,7 @@
 #include "coordinator/backup/backup.h"
 
 #include "coordinator/backup/machine_files.h"
-#include "coordinator/backup/record.h"
+#include "coordinator/backup/outcome.h"
 #include "coordinator/store/sqlite/archive.h"
 #include "proto/base/clock.h"
 #include "proto/base/file.h"
@@ -251,7 +251,7 @@ static int make_one_of_several(const struct coordinator_conf *conf, const struct
 
 	if (fd != -1)
 		close(fd);
-	backup_record_write(conf->state_dir, now_wall_ms, rc == 0 ? NULL : backup_failure());
+	backup_outcome_write(conf->state_dir, now_wall_ms, rc == 0 ? NULL : backup_failure());
 	free(folder);
 	free(name);
 	return rc;

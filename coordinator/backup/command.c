@@ -138,7 +138,7 @@ int backup_main(int argc, char **argv)
 	}
 	if (coordinator_conf_load(o.config, !o.config_given, &conf) == -1) {
 		if (commands[command].run == backup_make && o.keep > 0)
-			backup_record_invalid_config(o.config);
+			backup_outcome_invalid_config(o.config);
 		return 1;
 	}
 	umask(0077);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/backup/door_keys.h"
 
-#include "coordinator/installation/record.h"
+#include "coordinator/installation/identity.h"
 #include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -59,8 +59,8 @@ static void read_files(const char *directory, struct door_files *out)
 /* Whether the installation of the backup has last run on this host with PIN. */
 static bool is_recorded(const struct coordinator_conf *conf, const char *prepared, const char *pin)
 {
-	char *path = mem_printf("%s/state.key", prepared), *id = record_id_of(path);
-	json_t *record = record_read(conf);
+	char *path = mem_printf("%s/state.key", prepared), *id = identity_id_of(path);
+	json_t *record = identity_read(conf);
 	bool found = record && text_same(id, value_text(record, "id", "")) &&
 		     (text_same(pin, value_text(record, "pin", "")) ||
 			     text_same(pin, value_text(record, "next_pin", "")));

@@ -2,7 +2,7 @@
 #include "coordinator/backup/invalid_config.h"
 
 #include "coordinator/backup/backup.h"
-#include "coordinator/backup/record.h"
+#include "coordinator/backup/outcome.h"
 #include "proto/base/clock.h"
 #include "proto/base/file.h"
 #include "proto/base/mem.h"
@@ -45,7 +45,7 @@ static json_t *readable_keys(char *text)
 	return keys;
 }
 
-void backup_record_invalid_config(const char *path)
+void backup_outcome_invalid_config(const char *path)
 {
 	char *text = file_read_text(path, 0, CONFIG_MAX_BYTES);
 
@@ -60,7 +60,7 @@ void backup_record_invalid_config(const char *path)
 	/* With another store, no later backup would clear the record. */
 	if (strncmp(value_text(keys, "store", "sqlite:"), "sqlite:", 7) == 0 &&
 		backup_is_there(state_dir))
-		backup_record_write(state_dir, clock_wall_ms(), problem);
+		backup_outcome_write(state_dir, clock_wall_ms(), problem);
 	free(problem);
 	json_decref(keys);
 	free(text);

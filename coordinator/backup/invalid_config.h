@@ -3,7 +3,7 @@
 #ifndef QUORATE_COORDINATOR_BACKUP_INVALID_CONFIG_H
 #define QUORATE_COORDINATOR_BACKUP_INVALID_CONFIG_H
 
-/* Records that a regular backup has failed because of the configuration file PATH; see record.h. */
-void backup_record_invalid_config(const char *path);
+/* Records that a regular backup has failed because of the configuration file PATH; see outcome.h. */
+void backup_outcome_invalid_config(const char *path);
 
 #endif

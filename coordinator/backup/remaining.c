@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/backup/remaining.h"
 
-#include "coordinator/installation/record.h"
+#include "coordinator/installation/identity.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -93,7 +93,7 @@ static void print_files(const struct backup_options *o, const struct machine_fil
 
 static void print_id(const struct coordinator_conf *conf, const struct backup_options *o)
 {
-	char *path = mem_printf("%s.id", o->config), *id = record_present_id(conf);
+	char *path = mem_printf("%s.id", o->config), *id = identity_present_id(conf);
 
 	if (id && !backup_is_there(path))
 		item("Keep the coordinator from starting without its volume: echo %s >%s", id,

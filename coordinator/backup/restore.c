@@ -12,7 +12,7 @@
 #include "coordinator/backup/remaining.h"
 #include "coordinator/backup/revocations.h"
 #include "coordinator/installation/installation.h"
-#include "coordinator/installation/record.h"
+#include "coordinator/installation/identity.h"
 #include "coordinator/store/sqlite/archive.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -365,7 +365,7 @@ static bool displaces_installation(const struct restore *r)
 		!backup_is_there("/run/systemd/system"))
 		return false;
 	char *key = mem_printf("%s/state.key", r->o->folder);
-	char *saved = record_id_of(key), *present = record_present_id(r->conf);
+	char *saved = identity_id_of(key), *present = identity_present_id(r->conf);
 	bool differs = saved && present && strcmp(saved, present) != 0;
 
 	free(present);

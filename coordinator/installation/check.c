@@ -2,7 +2,7 @@
 /* Compares the files of a starting coordinator with the record and the pin. The store itself checks that state.key fits its content. */
 #include "coordinator/installation/installation.h"
 
-#include "coordinator/installation/record.h"
+#include "coordinator/installation/identity.h"
 #include "coordinator/store/postgres/presence.h"
 #include "coordinator/store/sqlite/archive.h"
 #include "proto/base/file.h"
@@ -26,7 +26,7 @@
 struct check {
 	const struct coordinator_conf *conf;
 	const char *sqlite; /* the directory of the store; NULL: it is on PostgreSQL */
-	char *key_path, *record_path, *pin_path;
+	char *key_path, *identity_path, *pin_path;
 	char *id; /* of state.key; NULL: that is missing or damaged */
 };
 
@@ -140,7 +140,7 @@ static int check_pin(const struct check *c)
 	char *pin = read_pin(c), why[MESSAGE_SIZE];
 	int rc = 0;
 
-	if (pin && record_is_id(pin))
+	if (pin && identity_is_id(pin))
 		rc = check_id(c, c->pin_path, pin);
 	else if (pin || errno == EFBIG)
 		rc = refuse("%s is damaged; accepted: the %d digits of the installation's id; "
@@ -158,22 +158,22 @@ static int check_sqlite(const struct check *c, json_t *record)
 {
 	int64_t state_bytes = size_of(c->sqlite, "state.db");
 
-	if (state_bytes <= 0 && record_has(record, "on_postgresql"))
+	if (state_bytes <= 0 && identity_has(record, "on_postgresql"))
 		return refuse(
 			"%s/state.db is %s, and %s shows that this installation last ran on PostgreSQL: "
 			"correct the key store, or copy the data back (quorate-coordinator import)",
-			c->sqlite, state_bytes == 0 ? "empty" : "missing", c->record_path);
+			c->sqlite, state_bytes == 0 ? "empty" : "missing", c->identity_path);
 	if (state_bytes <= 0)
 		return refuse(
 			"%s/state.db is %s, but %s shows that it was in use: %s; to start a new "
 			"installation, move all files out of the directory, and delete that file",
-			c->sqlite, state_bytes == 0 ? "empty" : "missing", c->record_path,
+			c->sqlite, state_bytes == 0 ? "empty" : "missing", c->identity_path,
 			restore_advice(c));
 	/* The record keeps this, because the store is about to create the file again. A backup need not have one. */
-	if (size_of(c->sqlite, "results.db") <= 0 && !record_has(record, "adopted") &&
-		!record_has(record, "on_postgresql")) {
+	if (size_of(c->sqlite, "results.db") <= 0 && !identity_has(record, "adopted") &&
+		!identity_has(record, "on_postgresql")) {
 		json_object_set_new(record, "results_lost", json_true());
-		record_log(c->record_path, record_write(c->record_path, record));
+		identity_log(c->identity_path, identity_write(c->identity_path, record));
 	}
 	return 0;
 }
@@ -189,21 +189,21 @@ static int check_postgresql(const struct check *c)
 		"the database has no tables of quorate, but %s shows that this installation was in "
 		"use: correct the key store, restore a dump, or copy the data from SQLite "
 		"(quorate-coordinator import); to start a new installation, delete %s",
-		c->record_path, c->record_path);
+		c->identity_path, c->identity_path);
 }
 
 static int check_record(const struct check *c)
 {
-	json_t *record = record_read(c->conf);
-	int rc = record ? check_id(c, c->record_path, value_text(record, "id", "")) : 0;
+	json_t *record = identity_read(c->conf);
+	int rc = record ? check_id(c, c->identity_path, value_text(record, "id", "")) : 0;
 
 	if (record && rc == 0)
 		rc = c->sqlite ? check_sqlite(c, record) : check_postgresql(c);
-	if (!record && access(c->record_path, F_OK) == 0)
+	if (!record && access(c->identity_path, F_OK) == 0)
 		log_warning(
 			"installation.record_damaged file=%s hint=\"the other files cannot be compared with "
 			"it, and it is written again; if they are the wrong ones, restore a backup\"",
-			log_quote(c->record_path));
+			log_quote(c->identity_path));
 	json_decref(record);
 	return rc;
 }
@@ -213,17 +213,17 @@ static int check_record(const struct check *c)
 static struct check check_init(const struct coordinator_conf *conf, const char *config)
 {
 	return (struct check){.conf = conf,
-		.sqlite = record_sqlite_directory(conf),
-		.key_path = record_key_path(conf),
-		.record_path = record_path(conf),
+		.sqlite = identity_sqlite_directory(conf),
+		.key_path = identity_key_path(conf),
+		.identity_path = identity_path(conf),
 		.pin_path = mem_printf("%s.id", config),
-		.id = record_present_id(conf)};
+		.id = identity_present_id(conf)};
 }
 
 static void check_clear(struct check *c)
 {
 	free(c->key_path);
-	free(c->record_path);
+	free(c->identity_path);
 	free(c->pin_path);
 	free(c->id);
 }
@@ -255,7 +255,7 @@ int installation_adopt(const struct coordinator_conf *conf, const char *config)
 	char *pin = read_pin(&c), *line = mem_printf("%s\n", c.id ? c.id : "");
 	int rc = 0;
 
-	(void)unlink(c.record_path);
+	(void)unlink(c.identity_path);
 	if (pin && c.id && !text_same(pin, c.id) &&
 		file_replace_text(c.pin_path, line, 0644, FILE_KEEP_OWNER) == -1)
 		rc = refuse("the data is in place, but %s cannot be written (%s): write %s into it "
@@ -269,12 +269,12 @@ int installation_adopt(const struct coordinator_conf *conf, const char *config)
 
 void installation_expect_door(const struct coordinator_conf *conf, const char *pin)
 {
-	char *id = record_present_id(conf), *path = record_path(conf);
+	char *id = identity_present_id(conf), *path = identity_path(conf);
 	json_t *record = json_pack("{s:s?, s:b, s:s*}", "id", id, "adopted", true, "pin", pin);
-	int error = id ? record_write(path, record) : 0;
+	int error = id ? identity_write(path, record) : 0;
 
 	if (error)
-		record_log(path, error);
+		identity_log(path, error);
 	json_decref(record);
 	free(path);
 	free(id);

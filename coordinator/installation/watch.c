@@ -9,7 +9,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/door/door.h"
-#include "coordinator/installation/record.h"
+#include "coordinator/installation/identity.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/thread_task.h"
 #include "proto/base/clock.h"
@@ -88,7 +88,7 @@ static const char *door_problem(void)
 
 	if (watch.c->cluster || door_pins(watch.c->door, pins) < 2)
 		return NULL;
-	if (!pin && record_has(watch.record, "adopted") && probes_know_other_keys(pins))
+	if (!pin && identity_has(watch.record, "adopted") && probes_know_other_keys(pins))
 		return "door.key is not the key that the probes trust: copy door.key and door.next.key "
 		       "from the coordinator that was active last and restart; or, if this host has missed "
 		       "only one rotation, rename door.next.key to door.key and restart; or let the probes "
@@ -106,7 +106,8 @@ static const char *door_problem(void)
 
 static const char *store_problem(void)
 {
-	if (record_has(watch.record, "on_postgresql") && record_sqlite_directory(&watch.c->conf))
+	if (identity_has(watch.record, "on_postgresql") &&
+		identity_sqlite_directory(&watch.c->conf))
 		return "this installation last ran on PostgreSQL, but now uses state.db, which lacks all "
 		       "changes since the move: correct the key store and restart, or copy the data back "
 		       "(quorate-coordinator import)";
@@ -115,7 +116,7 @@ static const char *store_problem(void)
 
 static const char *results_problem(void)
 {
-	if (record_has(watch.record, "results_lost"))
+	if (identity_has(watch.record, "results_lost"))
 		return "results.db was missing or empty, so earlier results and their history are lost: "
 		       "restore a backup to get the history back";
 	return NULL;
@@ -166,7 +167,7 @@ static bool update_record(void)
 
 	json_object_set_new(record, "id", json_string(watch.id));
 	json_object_del(record, "adopted");
-	if (!record_sqlite_directory(&watch.c->conf))
+	if (!identity_sqlite_directory(&watch.c->conf))
 		json_object_set_new(record, "on_postgresql", json_true());
 	if (door_pins(watch.c->door, pins) >= 2) {
 		json_object_set_new(record, "pin", json_string(pins[0]));
@@ -184,7 +185,7 @@ static void use_disk(void *arg UNUSED)
 	if (watch.problem)
 		watch.error = access(watch.path, F_OK) == 0 ? 0 : errno;
 	else
-		watch.error = record_write(watch.path, watch.record);
+		watch.error = identity_write(watch.path, watch.record);
 }
 
 static void used_disk_cb(void *arg UNUSED)
@@ -192,7 +193,7 @@ static void used_disk_cb(void *arg UNUSED)
 	watch.work = NULL;
 	timer_set(&watch.timer, PERIOD_MS);
 	if (!watch.problem) {
-		record_log(watch.path, watch.error);
+		identity_log(watch.path, watch.error);
 	} else if (watch.error == ENOENT) {
 		json_decref(watch.record);
 		watch.record = NULL;
@@ -213,9 +214,9 @@ static void tick_cb(void *arg UNUSED)
 void installation_watch_start(struct coordinator *c)
 {
 	watch.c = c;
-	watch.id = record_present_id(&c->conf);
-	watch.path = record_path(&c->conf);
-	watch.record = watch.id ? record_read(&c->conf) : NULL;
+	watch.id = identity_present_id(&c->conf);
+	watch.path = identity_path(&c->conf);
+	watch.record = watch.id ? identity_read(&c->conf) : NULL;
 	watch.started_at_ms = clock_now_ms();
 	watch.announced = false;
 	find_problem();
@@ -230,10 +231,10 @@ void installation_watch_stop(void)
 	if (watch.work)
 		thread_task_join(watch.work);
 	if (watch.work && !watch.problem)
-		record_log(watch.path, watch.error);
+		identity_log(watch.path, watch.error);
 	watch.work = NULL;
 	if (update_record())
-		record_log(watch.path, record_write(watch.path, watch.record));
+		identity_log(watch.path, identity_write(watch.path, watch.record));
 	timer_clear(&watch.timer);
 	watch.c = NULL;
 	json_decref(watch.record);

@@ -4,7 +4,7 @@
 #define QUORATE_JOBS_INTERNAL_H
 
 #include "coordinator/jobs/jobs.h"
-#include "coordinator/jobs/record.h"
+#include "coordinator/jobs/stored_job.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/loop.h"
 
@@ -14,7 +14,7 @@
 struct heartbeat {
 	struct jobs *jobs;
 	struct id id; /* of the monitor */
-	struct job_record record;
+	struct stored_job record;
 	struct schedule schedule;
 	bool checked;            /* its monitor is not paused */
 	struct timer timer;      /* says again what is known, or notices that a report is missing */

@@ -55,7 +55,7 @@ static void session(void *arg)
 static void save(struct heartbeat *h, store_done_fn done, void *arg)
 {
 	struct store_batch *b = store_batch_new(h->jobs->c->store);
-	json_t *doc = schema_encode(&job_record_schema, SCHEMA_WIRE, &h->record);
+	json_t *doc = schema_encode(&stored_job_schema, SCHEMA_WIRE, &h->record);
 
 	store_put_new(b, STORE_JOB, &h->id, "", doc);
 	store_submit(h->jobs->c->store, b, STORE_EVENTUALLY, done, arg);
@@ -135,7 +135,7 @@ static void heartbeat_free(struct heartbeat *h)
 	HASH_DELETE(hh_token, h->jobs->by_token, h);
 	timer_clear(&h->timer);
 	schedule_close(&h->schedule);
-	schema_clear(&job_record_schema, &h->record);
+	schema_clear(&stored_job_schema, &h->record);
 	free(h);
 }
 
@@ -242,16 +242,16 @@ static void load(void *arg, const struct id *id, const json_t *document)
 	struct jobs *jobs = arg;
 	const struct registered *entry = registry_monitor(jobs->c->registry, id);
 	struct problems problems = {0};
-	struct job_record record;
+	struct stored_job record;
 	struct heartbeat *h;
 
 	if (!entry || !check_traits(entry->m.type)->witnessed)
 		return;
-	if (schema_decode(&job_record_schema, SCHEMA_WIRE, document, &record, &problems) == -1) {
+	if (schema_decode(&stored_job_schema, SCHEMA_WIRE, document, &record, &problems) == -1) {
 		log_error("heartbeat.unreadable name=%s member=%s error=%s",
 			log_quote(entry->m.name), log_quote(problems.item[0].path),
 			log_quote(problems.item[0].message));
-		schema_clear(&job_record_schema, &record);
+		schema_clear(&stored_job_schema, &record);
 		return;
 	}
 	h = heartbeat_new(jobs, id);

@@ -3,7 +3,7 @@
 
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/registry/apply_internal.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"

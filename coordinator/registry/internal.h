@@ -34,7 +34,7 @@ struct registry {
 	struct owner *owners;      /* the organizations that have monitors */
 	struct census *censuses;   /* of all organizations, by name */
 	struct past *past;         /* see past.h; NULL: it is not opened */
-	struct load *loads;        /* of all monitors */
+	struct check_rates *loads; /* of all monitors */
 	struct use *uses;          /* of their organizations */
 	struct quotas quotas;
 	uint64_t generation;      /* +1 with each change of monitors, regions or secrets */
@@ -252,17 +252,17 @@ const struct plan_item *plan_mark(
 void plan_mark_all(struct mark **marks, const struct plan *plan);
 void plan_marks_clear(struct mark **marks);
 
-/* ---- load.c; LOADS begins as NULL */
-struct load;
+/* ---- check_rates.c; LOADS begins as NULL */
+struct check_rates;
 /* Adds (SIGN 1) or takes away (-1) what M's checks are for its host. */
-void load_change(struct load **loads, const struct monitor *m, int sign);
+void check_rates_change(struct check_rates **loads, const struct monitor *m, int sign);
 /* How many checks one check of M counts as. The number of a name's addresses is not known here. */
-int load_weight(const struct monitor *m);
-void load_clear(struct load **loads);
+int check_rates_weight(const struct monitor *m);
+void check_rates_clear(struct check_rates **loads);
 /* Problems when the host of M would be checked more often than its probes or per_target allow, after the
  * CHANGES of a plan. */
-void load_check(struct registry *r, struct load *changes, const struct monitor *m, const char *base,
-	struct problems *p);
+void check_rates_check(struct registry *r, struct check_rates *changes, const struct monitor *m,
+	const char *base, struct problems *p);
 
 /* ---- quota.c; USES begins as NULL */
 struct use;

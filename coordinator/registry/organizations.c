@@ -8,7 +8,7 @@
 #include "coordinator/registry/zones.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/dump.h"

@@ -43,7 +43,7 @@ struct planning {
 	uint64_t generation;
 	struct plan *plan;
 	struct mark *marks;
-	struct load *loads;
+	struct check_rates *loads;
 	struct use *uses;
 	struct use *seated; /* what organizations use before the plan; quota_check() fills it */
 };
@@ -94,7 +94,7 @@ static void check_taken(struct mark *marks, const struct plan_item *item,
 /* What the plan changes in the registry's tables: the checks of each host, and what organizations use. */
 static void count_monitor(struct planning *g, const struct monitor *m, int sign)
 {
-	load_change(&g->loads, m, sign);
+	check_rates_change(&g->loads, m, sign);
 	uses_change_seated(g->r, &g->uses, m, sign);
 }
 
@@ -135,7 +135,7 @@ static void check_item(
 			registry_monitor_by_external_id(r, m->organization, m->external_id),
 			"external_id", base, p);
 	if (item->kind != PLAN_UNCHANGED)
-		load_check(r, g->loads, m, base, p);
+		check_rates_check(r, g->loads, m, base, p);
 	if (item->kind != PLAN_UNCHANGED)
 		quota_check(r, g->uses, &g->seated, m, base, p);
 	registry_check_parents(r, m, g->marks, base, p);
@@ -320,7 +320,7 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 static void clear_planning(struct planning *g)
 {
 	plan_marks_clear(&g->marks);
-	load_clear(&g->loads);
+	check_rates_clear(&g->loads);
 	uses_clear(&g->uses);
 	uses_clear(&g->seated);
 	prune_clear(&g->pruning);

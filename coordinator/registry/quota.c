@@ -114,7 +114,7 @@ static char *key_of_browsers(const struct monitor *m)
 static void change_use(struct use **uses, const struct monitor *m, int64_t seats, int sign)
 {
 	int64_t rate = m->enabled ? 60000 * RATE_ONE / m->interval_ms * seats * m->quorum.per_seat *
-					    load_weight(m)
+					    check_rates_weight(m)
 				  : 0;
 	char *on_host;
 

@@ -2,7 +2,7 @@
 /* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/links.h"
-#include "coordinator/registry/provider_guard.h"
+#include "coordinator/registry/customer_guard.h"
 #include "coordinator/registry/receivers_language.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/calendar/recurrence.h"

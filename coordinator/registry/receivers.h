@@ -55,7 +55,7 @@ struct alert_route {
 	char *name;
 	char *title;                  /* NULL: none */
 	bool fallback;                /* `default`: for alerts that no other route matches */
-	struct strings organizations; /* see provider.h; empty: only its own */
+	struct strings organizations; /* see customer_routes.h; empty: only its own */
 	/* What it matches. An empty list matches everything. */
 	struct strings services, kinds, severities;
 	struct strings

@@ -3,7 +3,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/provider.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/rota_ways.h"
 #include "coordinator/registry/route_reasons.h"
 

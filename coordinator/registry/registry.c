@@ -37,7 +37,7 @@ struct probe *registry_insert_probe(struct registry *r, struct probe *take)
 
 static void index_monitor(struct registry *r, struct registered *entry)
 {
-	load_change(&r->loads, &entry->m, 1);
+	check_rates_change(&r->loads, &entry->m, 1);
 	uses_change(&r->uses, &entry->m, 1);
 	references_add(r, entry);
 	json_object_clear(r->reports);
@@ -46,7 +46,7 @@ static void index_monitor(struct registry *r, struct registered *entry)
 
 static void unindex_monitor(struct registry *r, struct registered *entry)
 {
-	load_change(&r->loads, &entry->m, -1);
+	check_rates_change(&r->loads, &entry->m, -1);
 	uses_change(&r->uses, &entry->m, -1);
 	references_remove(r, entry);
 	json_object_clear(r->reports);
@@ -112,7 +112,7 @@ void registry_close(struct registry *r)
 		registry_forget_monitor(r, entry);
 	for (const struct object_type *const *type = object_types; *type; type++)
 		collection_clear(&r->collection[(*type)->kind], *type);
-	load_clear(&r->loads);
+	check_rates_clear(&r->loads);
 	uses_clear(&r->uses);
 	json_decref(r->author);
 	json_decref(r->listed);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Any bytes as /etc/resolv.conf, as /etc/hosts, and as the record of the last backup. The lists stay within their limits. */
-#include "coordinator/backup/record.h"
+#include "coordinator/backup/outcome.h"
 #include "probe/net/machine_names.h"
 #include "proto/base/mem.h"
 
@@ -40,6 +40,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	ensure(n >= 1 && n <= NAME_SERVERS_MAX);
 	if (hosts_find(path, "shop.example", AF_UNSPEC, &found))
 		ensure(found.n >= 1 && found.n <= ADDRESSES_MAX);
-	free(backup_record_problem(folder, INT64_C(1800000000000)));
+	free(backup_outcome_problem(folder, INT64_C(1800000000000)));
 	return 0;
 }

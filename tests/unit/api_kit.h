@@ -17,7 +17,7 @@
 #include "coordinator/door/move.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/api/handlers.h"
-#include "coordinator/api/openapi.h"
+#include "coordinator/api/openapi/openapi.h"
 #include "coordinator/api/http/router.h"
 #include "coordinator/api/overview/versions.h"
 #include "coordinator/fleet/trial.h"

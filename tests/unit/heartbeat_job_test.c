@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/jobs/job.h"
-#include "coordinator/jobs/record.h"
+#include "coordinator/jobs/stored_job.h"
 #include "proto/base/clock.h"
 #include "quorate/attr.h"
 
@@ -274,23 +274,23 @@ static int64_t draw(uint64_t *seed, int64_t below)
 static void store_if(bool changed, const struct heartbeat_job *job, json_t **stored)
 {
 	char token[] = "0123456789abcdef";
-	const struct job_record record = {.token = token, .job = *job};
+	const struct stored_job record = {.token = token, .job = *job};
 
 	if (!changed)
 		return;
 	json_decref(*stored);
-	*stored = schema_encode(&job_record_schema, SCHEMA_WIRE, &record);
+	*stored = schema_encode(&stored_job_schema, SCHEMA_WIRE, &record);
 }
 
 static struct heartbeat_job restore(const json_t *stored)
 {
 	struct problems problems = {0};
-	struct job_record record;
+	struct stored_job record;
 
 	assert_int_equal(
-		schema_decode(&job_record_schema, SCHEMA_WIRE, stored, &record, &problems), 0);
+		schema_decode(&stored_job_schema, SCHEMA_WIRE, stored, &record, &problems), 0);
 	struct heartbeat_job job = record.job;
-	schema_clear(&job_record_schema, &record);
+	schema_clear(&stored_job_schema, &record);
 	return job;
 }
 

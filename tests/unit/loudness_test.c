@@ -5,7 +5,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/incidents.h"
+#include "coordinator/own_problems.h"
 #include "proto/base/text.h"
 
 #define WAKE_MS (14 * SECOND_MS)
@@ -21,7 +21,7 @@
 static struct world {
 	struct stage *s;
 	struct coordinator c;
-	struct incidents *incidents;
+	struct own_problems *own_problems;
 	struct channel_conf conf[2];
 	size_t n;
 	bool is_offline, is_open;
@@ -69,7 +69,7 @@ static void open_world(int64_t wake_after_ms)
 	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL, NULL);
 	alerts_set_delays(w.c.alerts, 0, wake_after_ms);
 	notify_set_planner(s->notify, alerts_as_planner(w.c.alerts));
-	w.incidents = incidents_open(&w.c);
+	w.own_problems = own_problems_open(&w.c);
 }
 
 /* KIND is the only one that it takes; NULL: it takes all. */
@@ -90,7 +90,7 @@ static void close_world(void)
 	void *state = w.s;
 
 	test_settle(w.c.loop);
-	incidents_close(w.incidents);
+	own_problems_close(w.own_problems);
 	alerts_free(w.c.alerts);
 	teardown(&state);
 	for (size_t i = 0; i < w.n; i++)

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/api/handlers.h"
-#include "coordinator/api/openapi.h"
+#include "coordinator/api/openapi/openapi.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -166,7 +166,7 @@ static void test_parameters(void **state)
 			assert_int_equal(json_is_true(at(parameter, "required")),
 				strcmp(place, "path") == 0);
 			if (!json_object_get(parameter, "description"))
-				fail_msg("%s %s: openapi_parameters.c says nothing about '%s'",
+				fail_msg("%s %s: openapi/parameters.c says nothing about '%s'",
 					route->method, route->pattern,
 					json_string_value(at(parameter, "name")));
 		}

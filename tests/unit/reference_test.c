@@ -11,7 +11,7 @@
 
 #include "cli/commands/cli.h"
 #include "coordinator/api/metrics/catalog.h"
-#include "coordinator/api/openapi.h"
+#include "coordinator/api/openapi/openapi.h"
 #include "coordinator/conf.h"
 #include "probe/conf/conf.h"
 #include "proto/base/member.h"

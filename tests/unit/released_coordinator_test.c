@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "coordinator/api/handlers.h"
-#include "coordinator/api/openapi.h"
+#include "coordinator/api/openapi/openapi.h"
 #include "coordinator/conf.h"
 #include "coordinator/registry/maintenance.h"
 #include "proto/monitor/files.h"

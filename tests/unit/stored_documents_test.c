@@ -9,8 +9,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/api/openapi.h"
-#include "coordinator/jobs/record.h"
+#include "coordinator/api/openapi/openapi.h"
+#include "coordinator/jobs/stored_job.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/object.h"
@@ -45,7 +45,7 @@ static const struct {
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *clock_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *history_encode("},
 	{STORE_PICTURE, "alerts/pictures.c", "void store_picture("},
-	{STORE_INCIDENT, "incidents.c", NULL},
+	{STORE_INCIDENT, "own_problems.c", NULL},
 	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_told("},
 	{STORE_MAIL_BUDGET, "notify/mail_budget.c", "void mail_budget_spend("},
 	{STORE_CENSUS, "registry/census.c", NULL},
@@ -181,7 +181,7 @@ static json_t *present_fields(void)
 	add_document(fields, STORE_PAUSE, "", &pause_schema);
 	add_document(fields, STORE_FORMER, "", &former_monitor_schema);
 	add_document(fields, STORE_TENURE, "", &tenure_schema);
-	add_document(fields, STORE_JOB, "", &job_record_schema);
+	add_document(fields, STORE_JOB, "", &stored_job_schema);
 	for (size_t i = 0; i < ARRAY_LEN(writers); i++) {
 		char *key = add_kind(fields, writers[i].kind);
 		add_literals(fields, key, writers[i].file, writers[i].start);

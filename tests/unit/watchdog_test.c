@@ -4,9 +4,9 @@
 #include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/alerts.h"
-#include "coordinator/alerts/record.h"
+#include "coordinator/alerts/owed.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/notify/heartbeats.h"
+#include "coordinator/notify/deadman.h"
 #include "coordinator/watchdog.h"
 #include "proto/base/text.h"
 
@@ -87,9 +87,8 @@ static void open_world(const char *type, const char *keys)
 	alerts_offer_to_outbox(w.c.alerts);
 	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL, NULL);
 	(void)alerts_listen(w.c.alerts, on_event, NULL);
-	w.c.heartbeats = heartbeats_new(w.c.loop, s->curl, worked_at_ms, NULL);
-	heartbeats_configure(
-		w.c.heartbeats, &(struct heartbeat_conf){s->url[1], 30 * SECOND_MS}, 1);
+	w.c.deadman = deadman_new(w.c.loop, s->curl, worked_at_ms, NULL);
+	deadman_configure(w.c.deadman, &(struct deadman_conf){s->url[1], 30 * SECOND_MS}, 1);
 	w.watchdog = watchdog_open(&w.c);
 }
 
@@ -98,7 +97,7 @@ static void close_world(void)
 	void *state = w.s;
 
 	watchdog_close(w.watchdog);
-	heartbeats_free(w.c.heartbeats);
+	deadman_free(w.c.deadman);
 	test_settle(w.c.loop);
 	alerts_free(w.c.alerts);
 	teardown(&state);
@@ -147,7 +146,7 @@ static void pass_minutes(int minutes)
 	}
 }
 
-static void take_problem(void *problem, const struct heartbeat_facts *facts)
+static void take_problem(void *problem, const struct deadman_facts *facts)
 {
 	*(const char **)problem = facts->problem;
 }
@@ -156,7 +155,7 @@ static void assert_state(const char *events, bool has_problem, bool withholds)
 {
 	const char *problem = NULL;
 
-	heartbeats_each(w.c.heartbeats, take_problem, &problem);
+	deadman_each(w.c.deadman, take_problem, &problem);
 	assert_string_equal(w.events, events);
 	assert_int_equal(w.c.overdue_problem != NULL, has_problem);
 	assert_int_equal(problem != NULL, withholds);
@@ -294,10 +293,10 @@ static void the_record_is_read_in_slices_while_alerts_close(void **state UNUSED)
 	open_world(CHAT);
 	for (int i = 1; i <= 100; i++)
 		raise_alert(i, ALERT_DOWN, SEVERITY_CRITICAL);
-	assert_true(alerts_read_record(w.c.alerts, count, &n));
+	assert_true(alerts_read_owed(w.c.alerts, count, &n));
 	const struct id next = id_of(n + 1);
 	alerts_withdraw(w.c.alerts, ALERT_DOWN, &next, "removed");
-	while (alerts_read_record(w.c.alerts, count, &n))
+	while (alerts_read_owed(w.c.alerts, count, &n))
 		continue;
 	assert_int_equal(n, 99);
 	close_world();

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/owed.h"
+
+#include "coordinator/alerts/internal.h"
+#include "coordinator/registry/objectives.h"
+#include "proto/base/clock.h"
+
+#define STRIDE 64 /* so many alerts take less than a millisecond */
+
+/* The alert of an objective has no votes of its own. */
+static bool has_only_unconfirmed_causes(const struct alerts *a, const struct open_alert *alert)
+{
+	const struct objective *objective =
+		a->registry && alert_traits(alert->kind)->follows_outages
+			? objects_get(a->registry, &objective_type, &alert->subject)
+			: NULL;
+
+	if (!objective)
+		return false;
+	const struct planner_causes causes =
+		alerts_count_causes(a, objective, false, clock_wall_ms());
+	return causes.unconfirmed > 0 && causes.unhandled == 0;
+}
+
+static bool needs_attention(const struct alerts *a, const struct open_alert *alert)
+{
+	if (alert->doc.state != ALERT_OPEN || !alert->history)
+		return false;
+	const struct outage outage =
+		alerts_subject_state(a, &alert->subject, clock_wall_ms()).condition.outage;
+	return !outage_suspends(&outage, alert->kind) && outage_supports(&outage, alert->kind) &&
+	       !has_only_unconfirmed_causes(a, alert);
+}
+
+static int64_t planned_wall_ms(const struct planner_history *h, const struct planner_recipient *one)
+{
+	if (h->stopped_wall_ms != 0) /* the times move when the clocks start again */
+		return UNSET;
+	if (!one->notified)
+		return one->at_wall_ms;
+	return one->unwoken && !one->unreachable && one->wakes_wall_ms != 0 ? one->wakes_wall_ms
+									    : UNSET;
+}
+
+bool alerts_read_owed(struct alerts *a, alerts_owed_fn fn, void *arg)
+{
+	const struct open_alert *alert = a->next_read ? a->next_read : a->open;
+
+	for (int i = 0; alert && i < STRIDE; i++, alert = a->next_read) {
+		const struct planner_history *h = alert->history;
+		size_t n = needs_attention(a, alert) ? h->n_recipients : 0;
+
+		a->next_read = alert->hh.next;
+		for (size_t k = 0; k < n; k++)
+			fn(arg, &alert->doc, h->recipients[k].channel,
+				planned_wall_ms(h, &h->recipients[k]));
+		if (alert_traits(alert->kind)->follows_outages) /* it has visited all outages */
+			break;
+	}
+	return a->next_read != NULL;
+}
