@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * Alerts as documents. Each alert has one document, which is in memory while the alert is open.
- * Every change makes an event, which is committed in one transaction with the document and the
- * outgoing messages, and published afterwards.
- */
+/* Opens, changes and closes alerts as the verdicts demand. Every change makes an event. */
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/acknowledge.h"
@@ -24,22 +20,6 @@
 
 #define HELD_NAMES_MAX 50 /* so that a message stays small */
 
-/* ---- names */
-
-#define KEY_BYTES offsetof(struct open_alert, opening_event)
-_Static_assert(KEY_BYTES == sizeof(enum alert_kind) + sizeof(struct id), "a key has no padding");
-
-struct open_alert *alert_find(
-	struct open_alert *table, enum alert_kind kind, const struct id *subject)
-{
-	struct open_alert key, *alert;
-
-	key.kind = kind;
-	key.subject = *subject;
-	HASH_FIND(hh, table, &key, KEY_BYTES, alert);
-	return alert;
-}
-
 /* Six characters that cannot be mistaken for each other on the phone. */
 static void make_case(const struct alerts *a, char case_id[ALERT_CASE_SIZE])
 {
@@ -54,70 +34,6 @@ static void make_case(const struct alerts *a, char case_id[ALERT_CASE_SIZE])
 		case_id[ALERT_CASE_SIZE - 1] = '\0';
 		HASH_FIND(hh_case, a->cases, case_id, ALERT_CASE_SIZE - 1, other);
 	} while (other);
-}
-
-void alert_put_dismissal(struct store_batch *b, const struct id *alert)
-{
-	json_t *empty = json_object();
-
-	store_put(b, STORE_DISMISSED, alert, NULL, empty);
-	json_decref(empty);
-}
-
-static void store_dismissal(struct store_batch *b, struct open_alert *alert)
-{
-	if (alert->dismissed)
-		alert_put_dismissal(b, &alert->doc.id);
-	else if (alert->kept)
-		store_remove(b, STORE_DISMISSED, &alert->doc.id);
-	alert->kept = alert->dismissed;
-}
-
-void alert_put_history(struct store_batch *b, const struct open_alert *alert)
-{
-	json_t *stored = history_encode(alert->history);
-
-	if (alert->ended_wall_ms != 0)
-		json_object_set_new(stored, "ended_wall_ms", json_integer(alert->ended_wall_ms));
-	store_put_new(b, STORE_NOTIFIED, &alert->doc.id, alert->doc.case_id, stored);
-}
-
-/* Adds the alert's present state to B. Returns its text, which the caller frees. */
-static char *put_alert(struct store_batch *b, struct open_alert *alert)
-{
-	const struct alert *doc = &alert->doc;
-	char *text = alert_text(doc);
-
-	store_put_alert(b, doc, text);
-	store_dismissal(b, alert);
-	if (!alert->dismissed && doc->state == ALERT_CLOSED)
-		store_remove(b, STORE_NOTIFIED, &doc->id);
-	else if (alert->history)
-		alert_put_history(b, alert);
-	return text;
-}
-
-void alert_save(struct alerts *a, struct open_alert *alert)
-{
-	struct store_batch *b = store_batch_new(a->store);
-
-	free(put_alert(b, alert));
-	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
-}
-
-void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t)
-{
-	if (a->condition) {
-		const struct alert_condition now = a->condition(a->condition_arg, &alert->subject);
-		alert_rename_monitor(alert, &now);
-	}
-	struct store_batch *b = store_batch_new(a->store);
-	char *text = put_alert(b, alert);
-
-	mem_set(&alert->host, NULL);
-	alert->got_worse &= alert->history && alert->history->withheld;
-	alerts_publish(a, b, &alert->doc, text, t);
-	free(text);
 }
 
 static void commit(struct alerts *a, struct open_alert *alert, struct transition t)
@@ -211,7 +127,7 @@ json_t *alerts_paths(struct alerts *a, const struct id *subject)
 	return alert ? json_block_load(&alert->doc.paths) : NULL;
 }
 
-/* ---- what is open, what was closed by hand */
+/* ---- the log, and what was closed by hand */
 
 void alert_log(const struct open_alert *alert, const char *what, const char *from, const char *by)
 {
@@ -222,68 +138,6 @@ void alert_log(const struct open_alert *alert, const char *what, const char *fro
 		severity_names[doc->severity], log_quote(alert_subject_name(doc)),
 		doc->reason.code ? doc->reason.code : "none", by ? " by=" : "",
 		by ? log_quote(by) : "");
-}
-
-void alert_count_unreached(struct alerts *a, struct open_alert *alert)
-{
-	a->n_unreached -= alert->unreached;
-	alert->unreached = !alert->dismissed && alert->doc.reaches_nobody;
-	a->n_unreached += alert->unreached;
-}
-
-static void take_out(struct alerts *a, struct open_alert *alert)
-{
-	if (a->next_look == alert)
-		a->next_look = alert->hh.next;
-	if (a->next_read == alert)
-		a->next_read = alert->hh.next;
-	HASH_DEL(a->open, alert);
-}
-
-void alert_dismiss(struct alerts *a, struct open_alert *alert)
-{
-	take_out(a, alert);
-	HASH_ADD_KEYPTR(hh, a->dismissed, alert, KEY_BYTES, alert);
-	alert->dismissed = true;
-	alert_count_unreached(a, alert);
-}
-
-void alert_undismiss(struct alerts *a, struct open_alert *alert)
-{
-	HASH_DEL(a->dismissed, alert);
-	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
-	alert->dismissed = false;
-	alert_count_unreached(a, alert);
-}
-
-void alert_free_open(struct alerts *a, struct open_alert *alert)
-{
-	if (alert->dismissed)
-		HASH_DEL(a->dismissed, alert);
-	else
-		take_out(a, alert);
-	HASH_DELETE(hh_case, a->cases, alert);
-	HASH_DELETE(hh_id, a->ids, alert);
-	a->n_unreached -= alert->unreached;
-	alert_clear(&alert->doc);
-	free(alert->history);
-	free(alert->host);
-	free(alert);
-}
-
-struct open_alert *alert_add_open(
-	struct alerts *a, const struct id *subject, const struct alert *doc)
-{
-	struct open_alert *alert = mem_alloc(sizeof(*alert));
-
-	alert->kind = doc->kind;
-	alert->subject = *subject;
-	alert->doc = *doc;
-	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
-	HASH_ADD_KEYPTR(hh_case, a->cases, doc->case_id, ALERT_CASE_SIZE - 1, alert);
-	HASH_ADD(hh_id, a->ids, doc.id, sizeof(doc->id), alert);
-	alert_count_unreached(a, alert);
-	return alert;
 }
 
 /* The cause of an alert that was closed by hand has ended, so the next one opens as usual. */
@@ -448,7 +302,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 		alerts_raise(a, f);
 		return;
 	}
-	take_out(a, alert);
+	alert_take_out(a, alert);
 	free(close_replaced(a, f));
 	/* Whoever has acknowledged it as critical knows of this outage. */
 	if (alert->history && alert->history->acknowledged.severity == SEVERITY_CRITICAL)
@@ -456,7 +310,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 	alert->kind = f->kind;
 	alert->ended_wall_ms = 0;
 	alert->opened_at_ms = clock_now_ms();
-	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
+	alert_put_in(a, alert);
 	alert_change_document(a, alert, f);
 	alert_log(alert, event_type_names[EVENT_CHANGED], alert_kind_names[from], NULL);
 	commit_opening(a, alert,

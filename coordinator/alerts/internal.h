@@ -127,7 +127,7 @@ struct planner_causes alerts_count_causes(
 /* Frees ALL, or now and then those that no longer count. */
 void alerts_forget_outages(struct alerts *a, bool all);
 
-/* ---- plan.c */
+/* ---- plan.c, review.c, routing_cache.c */
 /* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
 #define REVIEWS_PER_S 12000
 #define REVIEW_MAX_S  10
@@ -192,7 +192,7 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert 
 /* Frees the listeners and what is still being committed. */
 void alerts_publish_end(struct alerts *a);
 
-/* ---- alerts.c */
+/* ---- alerts.c, open_alerts.c */
 /* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the dismissed ones. NULL: there is none. */
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject);
@@ -208,6 +208,9 @@ void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
 void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c);
 /* To be called when reaches_nobody in the document of ALERT may have changed. */
 void alert_count_unreached(struct alerts *a, struct open_alert *alert);
+/* The kind of ALERT is a part of its key, so it may change only while ALERT is taken out of the open alerts. */
+void alert_take_out(struct alerts *a, struct open_alert *alert);
+void alert_put_in(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the dismissed ones, and back. */
 void alert_dismiss(struct alerts *a, struct open_alert *alert);
 void alert_undismiss(struct alerts *a, struct open_alert *alert);
@@ -223,7 +226,7 @@ void alert_put_history(struct store_batch *b, const struct open_alert *alert);
 /* Stores ALERT without an event. */
 void alert_save(struct alerts *a, struct open_alert *alert);
 
-/* ---- alerts.c, for load.c */
+/* ---- open_alerts.c, for load.c */
 /*
  * The mark lets the coordinator find a dismissed alert at the next start. It has no content: a copy of
  * the alert would miss what the store changes in the alert's row, such as a forgotten name.

@@ -534,6 +534,11 @@ void probe_health_withdraw(struct verdicts *v, const struct probe *probe);
 
 /* ---- evidence.c: all functions return new references */
 json_t *evidence_monitor(const struct monitor *m);
+/* The newest result of probe KEY; NULL: there is none. */
+json_t *evidence_result(const struct watched_monitor *wd, uint32_t key);
+json_t *evidence_tally(const struct tally *t);
+struct failure_sum evidence_count_failures(
+	const struct watched_monitor *wd, int64_t now_ms, int64_t *period_ms);
 /* The votes of round NUMBER (0: the newest votes) with their fates. The newest votes replace a round that has become stale. */
 json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
 /* Whether those votes are down because the target refuses every seat that has voted. */

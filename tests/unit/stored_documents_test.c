@@ -37,8 +37,8 @@ static const struct {
 	enum store_kind kind;
 	const char *file, *start;
 } writers[] = {
-	{STORE_DISMISSED, "alerts/alerts.c", "void alert_put_dismissal("},
-	{STORE_NOTIFIED, "alerts/alerts.c", "void alert_put_history("},
+	{STORE_DISMISSED, "alerts/open_alerts.c", "void alert_put_dismissal("},
+	{STORE_NOTIFIED, "alerts/open_alerts.c", "void alert_put_history("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *cover_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *recipient_json("},
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *stored_recipient("},

@@ -28,7 +28,7 @@ MUTANTS = {
     "pages_while_muted": ("undisturbed", OUTAGE, "return o->in_maintenance || o->muted ||", "return o->in_maintenance ||"),
     "pages_when_acknowledged": ("undisturbed", PLANNER, "active = state == ALERT_OPEN", "active = state != ALERT_CLOSED"),
     "hours_never_end": ("undisturbed", ROUTES, "return span_at(&route->hours, r->now_wall_ms) != NULL;", "return true;"),
-    "reason_of_the_opening": ("true", "coordinator/alerts/plan.c", "if (a->restate && (", "if (false && ("),
+    "reason_of_the_opening": ("true", "coordinator/alerts/review.c", "if (a->restate && (", "if (false && ("),
     "page_counts_twice": ("agreed", "coordinator/statuspages/view.c", "since_s > unread_s ? since_s : unread_s", "since_s"),
     "rename_forgets": ("ordered", RECIPIENTS, "successor = target;", "successor = NULL;"),
     "slow_escalates_in_outage": ("undisturbed", OUTAGE, "alert_traits(kind)->yields && o->phase != OUTAGE_NONE", "false"),
@@ -47,7 +47,7 @@ MUTANTS = {
     # The last mile.
     "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
     "watchdog_finds_lone_regional": ("unalarmed", *LONE_REGIONAL_WAITS),
-    "key_2_passes_nothing": ("reached", "coordinator/alerts/plan.c", "in.alert.passed_on_by = channel;\n\tcarry_out", "carry_out"),
+    "key_2_passes_nothing": ("reached", "coordinator/alerts/review.c", "in.alert.passed_on_by = channel;\n\tcarry_out", "carry_out"),
     "key_2_reads_later_shift": ("obeyed", RECIPIENTS, "&& !lead.may_advance", ""),
     "own_email_is_next_person": ("obeyed", "coordinator/alerts/routing.c", "slash && way_of(", "false && way_of("),
     "cause_is_not_covered": ("spared", "coordinator/alerts/alerts.c", "causes_covered_by(a, alert)", "NULL"),

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: MIT
+/* Lays out the memory of a watch, seats its voters, and carries what is known over to a new rule or from an earlier run. */
+#include "coordinator/core/watch_internal.h"
+
+#include <assert.h>
+
+size_t watch_size(int n_voters)
+{
+	return WATCH_SIZE((size_t)n_voters);
+}
+
+/* Makes V a copy of FROM, which has N_ROUNDS. V keeps its own room for rounds and failures. */
+static void set_voter(
+	const struct watch *w, struct watch_voter *v, const struct watch_voter *from, int n_rounds)
+{
+	struct vote *round = v->round;
+	struct failure_ring *failures = v->failures;
+
+	for (int r = 0; r < w->round_room; r++)
+		round[r] = r < n_rounds ? from->round[r] : (struct vote){0};
+	if (failures)
+		*failures = from->failures ? *from->failures : (struct failure_ring){0};
+	*v = *from;
+	v->round = round;
+	v->failures = failures;
+}
+
+/* The memory behind the voters has their rings of failures. Returns its end. */
+static void *lay_out_failures(struct watch *w, bool failures)
+{
+	struct failure_ring *rings = (void *)&w->voter[w->n_voters];
+
+	for (int i = 0; i < w->n_voters; i++)
+		w->voter[i].failures = failures ? &rings[i] : NULL;
+	return &rings[failures ? w->n_voters : 0];
+}
+
+void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
+{
+	assert(n_voters >= 0 && n_voters <= VOTERS_MAX);
+	*w = (struct watch){.rule = *rule,
+		.next_round = 1,
+		.decided_at_ms = INT64_MIN,
+		.round_room = ROUNDS_MAX,
+		.n_voters = n_voters};
+	struct watch_notes *notes = lay_out_failures(w, true);
+	*notes = (struct watch_notes){0};
+	watch_set_notes(w, notes);
+	for (int i = 0; i < n_voters; i++)
+		set_voter(w, &w->voter[i], &(struct watch_voter){0}, 0);
+}
+
+/* The last burst may be from an earlier rule with more rounds. */
+static int rounds_needed(const struct watch *w)
+{
+	int rounds = w->rule.rounds < ROUNDS_MAX ? w->rule.rounds : ROUNDS_MAX;
+
+	return rounds > w->burst.rounds ? rounds : w->burst.rounds;
+}
+
+size_t watch_bare_size(const struct watch *w)
+{
+	size_t each = sizeof(struct watch_voter) +
+		      (w->rule.failures.window_ms != 0 ? sizeof(struct failure_ring) : 0);
+
+	return sizeof(*w) + (size_t)w->n_voters * each;
+}
+
+size_t watch_copy_size(const struct watch *w)
+{
+	return watch_bare_size(w) + NOTES_SIZE((size_t)w->n_voters * (size_t)rounds_needed(w));
+}
+
+void watch_copy_apart(struct watch *copy, struct watch_notes *notes, const struct watch *w)
+{
+	*copy = *w;
+	copy->round_room = rounds_needed(w);
+	(void)lay_out_failures(copy, w->rule.failures.window_ms != 0);
+	watch_set_notes(copy, notes);
+	notes_copy(copy, notes, w);
+	for (int i = 0; i < w->n_voters; i++)
+		set_voter(copy, &copy->voter[i], &w->voter[i], w->round_room);
+}
+
+void watch_copy(struct watch *copy, const struct watch *w)
+{
+	watch_copy_apart(copy, (void *)((char *)copy + watch_bare_size(w)), w);
+}
+
+int watch_find(const struct watch *w, uint32_t key)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		if (w->voter[i].key == key)
+			return i;
+	return -1;
+}
+
+/* Gives the place V to another probe, KEY. The votes stay, but not what was known about the old
+ * probe. */
+static void succeed(const struct watch *w, struct watch_voter *v, uint32_t key)
+{
+	bool vote_stands = v->key != 0 && v->excluded == EXCLUDED_NOT && v->scheduled.present;
+
+	if (!vote_stands)
+		set_voter(w, v,
+			&(struct watch_voter){.seat = v->seat,
+				.last_counted = v->last_counted,
+				.last_failing = v->last_failing},
+			0);
+	if (v->failures)
+		*v->failures = (struct failure_ring){0};
+	v->key = key;
+	v->provider = v->host = 0;
+	v->suspect = SUSPECT_NOT;
+	v->proof = PROOF_NONE;
+	v->inherited = vote_stands;
+}
+
+void watch_seat(struct watch *w, int index, int seat, uint32_t key)
+{
+	assert(index >= 0 && index < w->n_voters && seat >= 0 && seat < SEATS_MAX);
+	struct watch_voter *v = &w->voter[index];
+	int elsewhere = watch_find(w, key);
+
+	if (elsewhere >= 0 && elsewhere != index) {
+		struct watch_voter other = w->voter[elsewhere];
+		w->voter[elsewhere] = *v;
+		*v = other;
+	} else if (elsewhere < 0) {
+		succeed(w, v, key);
+	}
+	v->seat = (int16_t)seat;
+}
+
+/* Finds the voter of OLD that left the seat which the voter INDEX of W has taken. The first
+ * newcomer follows the first one that left. */
+static const struct watch_voter *predecessor(
+	const struct watch *w, int index, const struct watch *old)
+{
+	int seat = w->voter[index].seat, rank = 0;
+
+	for (int i = 0; i < index; i++)
+		rank += w->voter[i].seat == seat && watch_find(old, w->voter[i].key) < 0;
+	for (int i = 0; i < old->n_voters; i++) {
+		const struct watch_voter *v = &old->voter[i];
+		if (v->seat == seat && watch_find(w, v->key) < 0 && rank-- == 0)
+			return v;
+	}
+	return NULL;
+}
+
+static void carry_voter(struct watch *w, int index, const struct watch *old)
+{
+	struct watch_voter *v = &w->voter[index];
+	int seat = v->seat, at = watch_find(old, v->key);
+	uint32_t key = v->key;
+	const struct watch_voter *from = at >= 0 ? &old->voter[at] : predecessor(w, index, old);
+
+	if (!from)
+		return;
+	set_voter(w, v, from, old->round_room);
+	if (at < 0)
+		succeed(w, v, key);
+	if (at < 0 || old->rule.revision != w->rule.revision)
+		v->waits_since_ms = 0; /* that check was for another revision or by another probe */
+	if (old->rule.revision != w->rule.revision) {
+		v->regular_verdict = VERDICT_NONE;
+		v->failing = v->working = (struct streak){0};
+	}
+	v->seat = (int16_t)seat;
+}
+
+void watch_carry(struct watch *w, const struct watch *old)
+{
+	struct watch_rule rule = w->rule;
+	struct watch_notes *notes = watch_notes(w);
+	int n_voters = w->n_voters, round_room = w->round_room;
+
+	*w = *old; /* copies no voters, since a flexible array is not part of an assignment */
+	w->rule = rule;
+	w->n_voters = n_voters;
+	w->round_room = round_room;
+	notes_copy(w, notes, old);
+	if (old->rule.revision != rule.revision) {
+		w->state = STATE_PENDING;
+		w->forecast_damper = (struct damper){0};
+		sightings_revise(&notes->certificate.sightings);
+		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+			w->damper[kind] = (struct damper){0};
+	}
+	for (int i = 0; i < n_voters; i++)
+		carry_voter(w, i, old);
+	proof_apply(w);
+	if (old->rule.revision != rule.revision)
+		failures_forget(w);
+}
+
+void watch_place(struct watch *w, uint32_t key, unsigned provider, unsigned host)
+{
+	int i = watch_find(w, key);
+
+	assert(provider <= UINT8_MAX && host <= UINT8_MAX);
+	if (i < 0)
+		return;
+	w->voter[i].provider = (uint8_t)provider;
+	w->voter[i].host = (uint8_t)host;
+}
+
+void watch_exclude(struct watch *w, uint32_t key, enum exclusion why)
+{
+	int i = watch_find(w, key);
+
+	if (i < 0)
+		return;
+	w->voter[i].excluded = why;
+	proof_apply(w);
+}
+
+void watch_suspect(struct watch *w, uint32_t key, enum suspect suspect)
+{
+	int i = watch_find(w, key);
+
+	if (i >= 0)
+		w->voter[i].suspect = suspect;
+}
+
+void watch_restore_down(struct watch *w, int64_t since_ms)
+{
+	w->down = true;
+	w->down_since_ms = since_ms;
+	watch_notes(w)->timing.clock =
+		(struct outage_clock){.failing.from_ms = since_ms, .certain.from_ms = since_ms};
+}
+
+void watch_restore(
+	struct watch *w, enum alert_kind kind, enum severity severity, int64_t opened_at_ms)
+{
+	w->slot[kind] = (struct alert_slot){
+		.open = true, .severity = severity, .opened_at_ms = opened_at_ms};
+	w->restored = true;
+	if (kind == ALERT_FAILURES)
+		watch_notes(w)->share.has_alert = failure_share_applies(w);
+	if (kind == ALERT_DOWN)
+		watch_restore_down(w, opened_at_ms);
+	if (kind == ALERT_FLAPPING) {
+		w->flapping = true;
+		w->flap_from_ms = opened_at_ms;
+	}
+}
