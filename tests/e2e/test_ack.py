@@ -181,15 +181,17 @@ routes:
 @needs(seconds=40)
 def test_ack_cause(lab: Lab) -> None:
     """The second button and the command acknowledge a cause, and a customer's link does not. The page has the organization's time zone."""
-    yuki, customer = Receiver(lab, "yuki"), Receiver(lab, "customer")
-    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [yuki.port, customer.port]}).start()
-    for receiver in (yuki, customer):
+    yuki, team, customer = (Receiver(lab, name) for name in ("yuki", "team", "customer"))
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [yuki.port, team.port, customer.port]}).start()
+    for receiver in (yuki, team, customer):
         c.api.must("PUT", f"/api/v1/secrets/{receiver.name}", {"value": lab.secret(receiver.url)})
     c.api.must("POST", "/api/v1/organizations", {"name": "default", "time_zone": "Asia/Tokyo"})
     c.api.must("PUT", "/api/v1/receivers/default", {
         "channels": [{"name": "yuki", "slack": {"secret": "yuki"}, "digest": "0s"},
+                     {"name": "team", "slack": {"secret": "team"}, "digest": "0s"},
                      {"name": "customer", "slack": {"secret": "customer"}, "digest": "0s", "audience": "customer"}],
-        "routes": [{"name": "all", "to": ["yuki", "customer"], "customer_links": True}]})
+        "people": [{"name": "ys", "title": "Yuki Sato", "channels": ["yuki"]}],
+        "routes": [{"name": "all", "to": ["yuki", "team", "customer"], "customer_links": True}]})
     lab.trio(c)
     site = Site(lab)
     site.down()
@@ -203,12 +205,15 @@ def test_ack_cause(lab: Lab) -> None:
         return {a["monitor"]["name"]: a["acknowledged_by"] for a in c.alerts(kind="down", state="acknowledged")}
 
     hers, theirs = (path_of(link_in(receiver, cases["shop"])) for receiver in (yuki, customer))
+    onlookers = [path_of(link_in(receiver, cases["search"])) for receiver in (team, customer)]
     page = c.api.get(hers, key=None, headers=HTML).body.decode()
     check("Acknowledge all with this cause" in page and " UTC" not in page, page)
     equal(c.api.call("POST", theirs, raw=b"confirm=causes", headers=FORM, key=None).status, 303, "the customer's form")
     equal(taken(), {"shop": "customer (link)"}, "what the customer has acknowledged")
     equal(c.api.call("POST", hers, raw=b"confirm=causes", headers=FORM, key=None).status, 303, "the second button")
     equal(taken(), {"shop": "customer (link)", "search": "yuki (link)"}, "the alerts of the cause")
+    named = [b"Yuki Sato acknowledged it" in c.api.get(path, key=None, headers=HTML).body for path in onlookers]
+    equal(named, [True, False], "whether the pages of a colleague and of the customer name the person")
 
     c.kill()
     c.start()

@@ -9,6 +9,7 @@
 #include "proto/base/html.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "quorate/monitor.h"
@@ -277,7 +278,9 @@ static void put_who(struct buf *out, const struct ack_page *page, const json_t *
 	char at[TIME_WORDS_SIZE] = "-";
 	if (alert.acknowledged.wall_ms != UNSET)
 		notification_times_clock(at, b, alert.acknowledged.wall_ms, true);
-	put_phrase(out, phrases[phrase][page->language], &(struct filling){.at = at, .who = by});
+	const char *who = member_text(json_object_get(document, "names"), by);
+	put_phrase(out, phrases[phrase][page->language],
+		&(struct filling){.at = at, .who = who ? who : by});
 	alert_clear(&alert);
 }
 
