@@ -64,6 +64,16 @@ static void add_heading(struct news *news, const char *format, const char *name)
 	news->copied_bytes = news->text.size_bytes;
 }
 
+/* The text gets the URL of the page's FILE, and the HTML a link with LABEL. */
+static void add_link(struct news *news, const struct view *v, const char *file, const char *label)
+{
+	copy_text(news);
+	markup_put(&news->text, "%s%s\n", v->url, file);
+	markup_between(&news->html, "<p><a href=\"", v->url, file);
+	markup_put(&news->html, "\">%s</a></p>", label);
+	news->copied_bytes = news->text.size_bytes;
+}
+
 bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age_ms)
 {
 	if (m->alert.wake_after_ms != UNSET)
@@ -156,8 +166,11 @@ static void add_notices(struct news *news, const struct view *v, const json_t *c
 			add_update(news, v, &notice[i], k);
 		}
 		notice_words_affected(&news->text, v, &notice[i]);
-		markup_put(&news->text, "%s%s%s\n\n", notice[i].components.n > 0 ? "\n" : "",
-			v->url, notice_file_name(&notice[i], name));
+		if (notice[i].components.n > 0)
+			markup_put(&news->text, "\n");
+		add_link(
+			news, v, notice_file_name(&notice[i], name), notice_words_of(v)->read_more);
+		markup_put(&news->text, "\n");
 	}
 }
 
@@ -235,10 +248,7 @@ void news_collect(const struct view *v, uint32_t lasting, const json_t *announce
 		markup_fill(&out->subject, out->n == 2 ? words_of(v)->one_more : words_of(v)->more,
 			more, NULL);
 	}
-	copy_text(out);
-	markup_put(&out->text, "%s\n", v->url);
-	markup_between(&out->html, "<p><a href=\"", v->url, "\">");
-	markup_put(&out->html, "%s</a></p>", words_of(v)->back);
+	add_link(out, v, "", words_of(v)->back);
 }
 
 void news_clear(struct news *news)

@@ -88,7 +88,7 @@ def test_status_subscription(lab: Lab) -> None:
     cli(lab, c, "notice", "acme", "Orders fail", "**直りました**。<b>", "--end", "--format", "markdown")
     html = mails_to(server, "bert@example.test", 5)[4].get_body(("html",)).get_content()
     check(all(part in html for part in ("<strong>直りました</strong>。&lt;b&gt;", '<a href="https://monitor.example.test/s/acme/incident-',
-                                        '<a href="https://monitor.example.test/subscription/')) and "An edit" not in html, f"the HTML part: {html}")
+                                        '.html">全文を読む</a>', '<a href="https://monitor.example.test/subscription/')) and "An edit" not in html, f"the HTML part: {html}")
     equal([m["Subject"].split("] ")[1] for m in mails_to(server, "bert@example.test", 5)],
           ["Confirm your subscription", "Outage: Shop", "Orders fail", "Resolved: outage affecting Shop", "解決済み：Orders fail"], "all mails to a subscriber")
     equal([len(mails_to(server, f"{name}@example.test", 1)) for name in ("anna", "eve")], [4, 1], "mails after unsubscribing, and without confirming")
