@@ -36,10 +36,12 @@ def test_dashboard_tell_customers(lab: Lab) -> None:
     browser.wait_text("dialog", "This monitor is on no status page")
     browser.click("dialog a")
     browser.wait_text("h1", "Status pages")
-    for language, name in (("en", "Shop <b>"), ("ja", "ショップ")):
-        must("PUT", f"{V1}/status-pages/{language}", {"language": language, "components": [{"name": name, "services": ["shop"]}, {"name": "API", "services": ["api"]}]})
+    must("PUT", f"{V1}/receivers/default", {"senders": [{"name": "email", "server": "127.0.0.1:9", "tls": "none", "from": "status@example.test"}]})
+    for language, name, more in (("en", "Shop <b>", {"email_channel": "sender:email"}), ("ja", "ショップ", {})):
+        must("PUT", f"{V1}/status-pages/{language}", {"language": language, "components": [{"name": name, "services": ["shop"]}, {"name": "API", "services": ["api"]}], **more})
     tell()
     browser.wait_text("dialog", "Affected components")
+    equal(browser.text("dialog").count("Subscribers get this by email."), 1, "the pages that say that they send emails")
     look(browser, "tell-customers")
     press(browser, "Publish", "dialog")
     equal(published(), [[("Outage affecting Shop <b>", ["Shop <b>"], ["investigating"])], [("ショップで障害が発生しています", ["ショップ"], ["investigating"])]], "the incidents")
