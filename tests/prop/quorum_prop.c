@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Laws of the quorum over random electorates, and the four statements of coordinator/core/tolerance.h
- * by brute force. tests/mutate.py shows that each kills mutants.
+ * by brute force.
  */
 #include <stdarg.h>
 #include <stddef.h>
