@@ -75,7 +75,7 @@ unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic b
 LIMIT := timeout --kill-after=10 600
 sim: $(SIMULATORS)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 160 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
-	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" "-d 0.1 -t" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
+	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/planner)
 	$(Q)$(LIMIT) $< tests/sim/$(or $(T),*).scn
 planner: $(BUILD)/tests/planner

@@ -39,7 +39,6 @@ struct news {
 struct cluster {
 	struct store_place place; /* with copies of its texts */
 	char *address;
-	struct lease_rules rules;
 	struct lease lease;
 	struct runs *runs;
 	struct runs_answer answer;
@@ -158,7 +157,7 @@ static const char *obstacle(const struct cluster *m, char words[RUNS_OBSTACLE_SI
 {
 	if (atomic_load(&m->works))
 		return NULL;
-	if (m->answered_after_ms > m->rules.prompt_ms)
+	if (m->answered_after_ms > lease_rules_standard.prompt_ms)
 		snprintf(words, RUNS_OBSTACLE_SIZE,
 			"the database responds to it only after %" PRId64 " ms",
 			m->answered_after_ms);
@@ -176,7 +175,7 @@ static int join(struct cluster *m, char why[WHY_SIZE])
 		m->runs = NULL;
 		return -1;
 	}
-	lease_init(&m->lease, &m->rules, &runs_me(m->runs)->boot);
+	lease_init(&m->lease, &lease_rules_standard, &runs_me(m->runs)->boot);
 	if (!m->secret[0])
 		runs_secret(m->runs, m->secret);
 	return 0;
@@ -286,7 +285,7 @@ static void *run(void *cluster)
 
 	pthread_mutex_lock(&m->lock);
 	while (!m->stopping) {
-		int64_t next_at_ms = clock_now_ms() + m->rules.beat_ms;
+		int64_t next_at_ms = clock_now_ms() + lease_rules_standard.beat_ms;
 		m->soon = false;
 		pthread_mutex_unlock(&m->lock);
 		if (sees_loop(m)) {
@@ -346,8 +345,6 @@ int cluster_start(struct cluster **out, const struct cluster_setup *setup)
 	m->files.folder = m->folder = mem_strdup(setup->folder);
 	m->changed = setup->changed;
 	m->arg = setup->arg;
-	m->rules = lease_rules_standard;
-	m->rules.together = true;
 	m->waker = loop_waker_new(setup->loop, tell, m);
 	pthread_mutex_init(&m->lock, NULL);
 	store_cond_init(&m->stop);

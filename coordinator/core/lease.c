@@ -18,7 +18,6 @@ const struct lease_rules lease_rules_standard = {
 	.unchanged_ms = 5500,
 	.prompt_ms = 1000,
 	.prompt_beats = 8,
-	.give_ms = 60000,
 	.turn_ms = 1000,
 	.hang_beats = 8,
 };
@@ -28,7 +27,7 @@ void lease_init(struct lease *l, const struct lease_rules *rules, const struct i
 	memset(l, 0, sizeof(*l));
 	l->rules = rules;
 	l->boot = *boot;
-	l->valid_until_ms = l->gave_at_ms = INT64_MIN / 2;
+	l->valid_until_ms = INT64_MIN / 2;
 	l->raises = true;
 }
 
@@ -131,70 +130,18 @@ static bool is_gone(const struct lease *l, const struct lease_seen *seen, int64_
 	       seen->prompt >= l->rules->prompt_beats;
 }
 
-/* ---- sharing the slots */
+/* ---- taking over */
 
-/* The runs that live, and how many slots each has. */
-struct crew {
-	int n;
-	struct {
-		struct id boot;
-		int slots;
-	} one[LEASE_RUNS_MAX];
-	int me;   /* the place of this run in the order of boots */
-	int free; /* the slots that none of them has */
-};
-
-/* The place of the run BOOT in CREW; -1: it does not live. */
-static int place_of(const struct crew *crew, const struct id *boot)
+static bool is_another_working(
+	const struct lease *l, const struct lease_table *table, int64_t now_ms)
 {
-	for (int i = 0; i < crew->n; i++)
-		if (id_equal(&crew->one[i].boot, boot))
-			return i;
-	return -1;
-}
-
-static void add_to_crew(struct crew *crew, const struct id *boot)
-{
-	int i = crew->n++;
-
-	for (; i > 0 && id_compare(boot, &crew->one[i - 1].boot) < 0; i--)
-		crew->one[i] = crew->one[i - 1];
-	crew->one[i].boot = *boot;
-	crew->one[i].slots = 0;
-}
-
-static void muster(
-	struct lease *l, const struct lease_table *table, int64_t now_ms, struct crew *crew)
-{
-	crew->n = crew->free = 0;
-	add_to_crew(crew, &l->boot);
-	for (int i = 0; i < l->n_seen; i++)
-		if (!is_gone(l, &l->seen[i], now_ms))
-			add_to_crew(crew, &l->seen[i].run.boot);
-	crew->me = place_of(crew, &l->boot);
 	for (int i = 0; i < LEASE_SLOTS; i++) {
-		const struct id *boot = &table->slot[i].owner;
-		int place = l->place[i];
-		if (place < 0 || place >= crew->n || !id_equal(&crew->one[place].boot, boot))
-			l->place[i] = place = place_of(crew, boot);
-		if (place >= 0)
-			crew->one[place].slots++;
-		else
-			crew->free++;
+		const struct lease_seen *owner =
+			find_seen(l->seen, l->n_seen, &table->slot[i].owner);
+		if (owner && !is_gone(l, owner, now_ms))
+			return true;
 	}
-}
-
-/* How many slots without an owner are this run's to take. */
-static int count_due(const struct lease *l, const struct crew *crew)
-{
-	int fair = (LEASE_SLOTS + crew->n - 1) / crew->n, mine = crew->one[crew->me].slots;
-
-	if (!l->rules->together)
-		return fair > mine ? fair - mine : 0;
-	for (int i = 0; i < crew->n; i++)
-		if (i != crew->me && crew->one[i].slots > 0)
-			return 0;
-	return LEASE_SLOTS;
+	return false;
 }
 
 static void move_slot(struct lease_moves *out, const struct lease_table *table, int number)
@@ -203,69 +150,20 @@ static void move_slot(struct lease_moves *out, const struct lease_table *table, 
 	out->slot[out->n_slots++].epoch = table->slot[number].epoch;
 }
 
-/* Each run begins at another slot, so that those that take at the same time rarely want the same. */
-static void take(const struct lease *l, const struct lease_table *table, const struct crew *crew,
+bool lease_decide(const struct lease *l, const struct lease_table *table, int64_t now_ms,
 	struct lease_moves *out)
 {
-	int due = count_due(l, crew),
-	    first = l->rules->together ? 0 : crew->me * LEASE_SLOTS / crew->n;
-
-	out->to = l->boot;
-	for (int i = 0; i < LEASE_SLOTS && crew->free > 0 && out->n_slots < due; i++) {
-		int number = (first + i) % LEASE_SLOTS;
-		if (place_of(crew, &table->slot[number].owner) < 0)
-			move_slot(out, table, number);
-	}
-}
-
-/* The run with the fewest slots, or (MOST) with the most; of several, the first. */
-static int extreme(const struct crew *crew, bool most)
-{
-	int found = 0;
-
-	for (int i = 1; i < crew->n; i++)
-		if (most ? crew->one[i].slots > crew->one[found].slots
-			 : crew->one[i].slots < crew->one[found].slots)
-			found = i;
-	return found;
-}
-
-/*
- * Only the richest run gives, to the poorest, and only when one of them is a quarter away from the
- * fair share: each slot that moves is without judgement for a moment.
- */
-static void give(struct lease *l, const struct lease_table *table, const struct crew *crew,
-	int64_t now_ms, struct lease_moves *out)
-{
-	int poorest = extreme(crew, false), rich = crew->one[crew->me].slots,
-	    poor = crew->one[poorest].slots;
-	bool uneven = 4 * rich * crew->n > 5 * LEASE_SLOTS || 4 * poor * crew->n < 3 * LEASE_SLOTS;
-
-	if (l->rules->together || crew->free > 0 || extreme(crew, true) != crew->me ||
-		rich - poor < 2 || !uneven || now_ms - l->gave_at_ms < l->rules->give_ms)
-		return;
-	l->gave_at_ms = now_ms;
-	out->to = crew->one[poorest].boot;
-	for (int i = LEASE_SLOTS - 1; i >= 0 && out->n_slots == 0; i--)
-		if (id_equal(&table->slot[i].owner, &l->boot))
-			move_slot(out, table, i);
-}
-
-bool lease_decide(
-	struct lease *l, const struct lease_table *table, int64_t now_ms, struct lease_moves *out)
-{
-	struct crew crew;
-
 	memset(out, 0, sizeof(*out));
 	if (!lease_is_valid(l, now_ms))
 		return false;
 	for (int i = 0; i < l->n_seen; i++)
 		if (is_gone(l, &l->seen[i], now_ms))
 			out->gone[out->n_gone++] = l->seen[i].run;
-	muster(l, table, now_ms, &crew);
-	take(l, table, &crew, out);
-	if (out->n_slots == 0 && out->n_gone == 0)
-		give(l, table, &crew, now_ms, out);
+	out->to = l->boot;
+	if (!is_another_working(l, table, now_ms))
+		for (int i = 0; i < LEASE_SLOTS; i++)
+			if (!id_equal(&table->slot[i].owner, &l->boot))
+				move_slot(out, table, i);
 	return out->n_slots > 0 || out->n_gone > 0;
 }
 
@@ -278,33 +176,25 @@ bool lease_hears(const struct lease *l, const struct id *boot, int64_t now_ms)
 	return seen && now_ms - seen->since_ms <= l->rules->prompt_ms + 2 * l->rules->beat_ms;
 }
 
-/* The place in CREW of the run that gets the slots; -1: there is none. */
-static int find_heir(const struct lease *l, const struct lease_table *table,
-	const struct crew *crew, int64_t now_ms)
+/* NULL: no other run can take the slots. */
+static const struct lease_run *find_heir(
+	const struct lease *l, const struct lease_table *table, int64_t now_ms)
 {
-	int heir = -1;
-
-	for (int i = 0; i < table->n_runs; i++) {
-		const struct lease_run *run = &table->run[i];
-		int place = place_of(crew, &run->boot);
-		if (place >= 0 && !run->unfit && lease_hears(l, &run->boot, now_ms) &&
-			(heir < 0 || crew->one[place].slots < crew->one[heir].slots))
-			heir = place;
-	}
-	return heir;
+	for (int i = 0; i < table->n_runs; i++)
+		if (!table->run[i].unfit && lease_hears(l, &table->run[i].boot, now_ms))
+			return &table->run[i];
+	return NULL;
 }
 
-bool lease_hand_over(
-	struct lease *l, const struct lease_table *table, int64_t now_ms, struct lease_moves *out)
+bool lease_hand_over(const struct lease *l, const struct lease_table *table, int64_t now_ms,
+	struct lease_moves *out)
 {
-	struct crew crew;
+	const struct lease_run *heir = find_heir(l, table, now_ms);
 
 	memset(out, 0, sizeof(*out));
-	muster(l, table, now_ms, &crew);
-	int heir = find_heir(l, table, &crew, now_ms);
-	if (heir < 0)
+	if (!heir)
 		return false;
-	out->to = crew.one[heir].boot;
+	out->to = heir->boot;
 	for (int i = 0; i < LEASE_SLOTS; i++)
 		if (id_equal(&table->slot[i].owner, &l->boot))
 			move_slot(out, table, i);

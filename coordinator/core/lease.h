@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Assigns work to several coordinators, which share only a database.
+ * Decides which of several coordinators works. They share only a database.
  *
- * All work is divided into slots. The database has a row for each run of a coordinator, with a counter
+ * The working coordinator owns all slots; there are several because released versions, which may use the same
+ * database, expect these rows. The database has a row for each run of a coordinator, with a counter
  * that the run increments regularly (its beat), and a row for each slot, with its owner. A run whose
  * beat succeeded may act for some seconds: this is its lease. A run whose beat is unchanged for longer
- * than a lease is gone, and others take its slots. A run increments its counter only while its main
+ * than a lease is gone, and another takes its slots. A run increments its counter only while its main
  * loop makes progress, so the others treat a hung loop like a frozen process.
  *
  * LAWS. No clocks are compared: each coordinator measures durations, by a clock that also runs while
@@ -34,10 +35,8 @@ struct lease_rules {
 	int64_t unchanged_ms; /* a run whose beat does not change for so long is gone … */
 	int64_t prompt_ms; /* … if meanwhile the observer's own beats succeeded within this time … */
 	int prompt_beats; /* … so many times */
-	int64_t give_ms;  /* a coordinator gives away one slot in this time at most */
 	int64_t turn_ms; /* a main loop that has not turned for so long gives no sign of life … */
 	int hang_beats;  /* … and after so many beats without any turn, its run is of no use */
-	bool together; /* all slots stay with one coordinator; the others stand by until it is gone */
 };
 extern const struct lease_rules lease_rules_standard;
 
@@ -62,7 +61,6 @@ struct lease {
 	const struct lease_rules *rules;
 	struct id boot;
 	int64_t valid_until_ms; /* the end of its lease */
-	int64_t gave_at_ms;     /* when it gave away a slot */
 	int64_t looked_at_ms;   /* when it last checked its main loop */
 	int64_t turned_at_ms;   /* the last turn of the main loop, as it was at the last beat */
 	int still;              /* for how many beats this time has been the same */
@@ -74,11 +72,6 @@ struct lease {
 		int64_t since_ms; /* when this beat was first seen */
 		int prompt;       /* own beats that succeeded in time since then */
 	} seen[LEASE_RUNS_MAX];   /* the other runs */
-	/*
-	 * The index of each slot's owner among the live runs at the last check. Owners rarely change, so the search
-	 * starts there.
-	 */
-	int place[LEASE_SLOTS];
 };
 
 void lease_init(struct lease *l, const struct lease_rules *rules, const struct id *boot);
@@ -112,17 +105,17 @@ bool lease_hangs(const struct lease *l);
 struct lease_moves {
 	int n_gone;
 	struct lease_run gone[LEASE_RUNS_MAX]; /* runs to be removed, with their sessions */
-	/* The slots to take, or the one to give, with their present epochs. */
+	/* The slots to take or to hand over, with their present epochs. */
 	int n_slots;
 	struct {
 		int number;
 		int64_t epoch;
 	} slot[LEASE_SLOTS];
-	struct id to; /* their new owner: this run, unless it gives */
+	struct id to; /* their new owner: this run, unless it hands over */
 };
 /* Computes the changes to make to TABLE, the last response. Returns false if there are none. */
-bool lease_decide(
-	struct lease *l, const struct lease_table *table, int64_t now_ms, struct lease_moves *out);
+bool lease_decide(const struct lease *l, const struct lease_table *table, int64_t now_ms,
+	struct lease_moves *out);
 
 /*
  * Whether the counter of the other run BOOT has changed within the last few seconds. False does not yet mean
@@ -130,11 +123,11 @@ bool lease_decide(
  */
 bool lease_hears(const struct lease *l, const struct id *boot, int64_t now_ms);
 /*
- * Plans the handover at shutdown: all slots of this run go to the responsive, fit run that has the fewest.
+ * Plans the handover at shutdown: all slots of this run go to the first run that is responsive and fit.
  * Returns false if there is no such run.
  */
-bool lease_hand_over(
-	struct lease *l, const struct lease_table *table, int64_t now_ms, struct lease_moves *out);
+bool lease_hand_over(const struct lease *l, const struct lease_table *table, int64_t now_ms,
+	struct lease_moves *out);
 
 /* ---- without the database
  *

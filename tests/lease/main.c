@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * lease [-d DAYS] [-n SEEDS] [-s SEED] [-p PLACES] [-t] [-m MUTANT | -a] [SCENARIO.scn …]
+ * lease [-d DAYS] [-n SEEDS] [-s SEED] [-p PLACES] [-m MUTANT | -a] [SCENARIO.scn …]
  *
  * Plays coordinators that share a database through virtual days of faults, and watches the laws of
  * tests/lease/world.h. With scenarios, plays only these. The exit status is 1 when a law was broken.
  *
  *   -n  so many seeds, from the first one on; each is printed
- *   -t  one coordinator has all slots, the others stand by
  *   -m  something is wrong on purpose, see mutant_names in world.c
  *   -a  all mutants: each has to break a law
  */
@@ -20,7 +19,7 @@
 
 static void usage(void)
 {
-	fputs("Usage: lease [-d DAYS] [-n SEEDS] [-s SEED] [-p PLACES] [-t] [-m MUTANT | -a] "
+	fputs("Usage: lease [-d DAYS] [-n SEEDS] [-s SEED] [-p PLACES] [-m MUTANT | -a] "
 	      "[SCENARIO.scn …]\n",
 		stderr);
 	exit(2);
@@ -32,15 +31,11 @@ static bool play(const struct world_setup *setup)
 	struct world_result r;
 
 	world_run(setup, &r);
-	printf("seed %llu, %d coordinators%s, %.3g days, %lld faults: %lld runs replaced, %lld "
-	       "slots "
-	       "taken "
-	       "after %.1f s at most, %lld given%s%s\n",
-		(unsigned long long)setup->seed, setup->places,
-		setup->together ? ", one works" : "", (double)setup->end_ms / DAY_MS,
+	printf("seed %llu, %d coordinators, %.3g days, %lld faults: %lld runs replaced, "
+	       "%lld slots taken after %.1f s at most%s%s\n",
+		(unsigned long long)setup->seed, setup->places, (double)setup->end_ms / DAY_MS,
 		(long long)r.faults, (long long)r.replaced, (long long)r.taken,
-		(double)r.longest_ms / 1000, (long long)r.given, r.broken[0] ? "; BROKEN " : "",
-		r.broken);
+		(double)r.longest_ms / 1000, r.broken[0] ? "; BROKEN " : "", r.broken);
 	fflush(stdout);
 	return !r.broken[0];
 }
@@ -89,7 +84,7 @@ int main(int argc, char **argv)
 	bool mutants = false;
 	const char *seed = NULL;
 
-	while ((option = getopt(argc, argv, "d:n:s:p:tm:a")) != -1) {
+	while ((option = getopt(argc, argv, "d:n:s:p:m:a")) != -1) {
 		switch (option) {
 		case 'd':
 			days = atof(optarg);
@@ -102,9 +97,6 @@ int main(int argc, char **argv)
 			break;
 		case 'p':
 			setup.places = atoi(optarg);
-			break;
-		case 't':
-			setup.together = true;
 			break;
 		case 'm':
 			setup.mutant = find_mutant(optarg);

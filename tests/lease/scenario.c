@@ -82,9 +82,8 @@ static void read_line(struct scenario *s, char *line)
 	n = split(line, word);
 	if (n == 0)
 		return;
-	if (strcmp(word[0], "coordinators") == 0 && n >= 2) {
+	if (strcmp(word[0], "coordinators") == 0 && n == 2) {
 		s->setup.places = atoi(word[1]);
-		s->setup.together = !(n == 3 && strcmp(word[2], "share") == 0);
 	} else if (strcmp(word[0], "at") == 0) {
 		read_event(s, word, n);
 	} else if (strcmp(word[0], "end") == 0 && n == 2) {
@@ -116,7 +115,7 @@ static bool holds(const struct scenario *s, const struct expect *x, const struct
 	if (strcmp(word[2], "owns") != 0)
 		fail(s, x->line, "unknown expectation", word[2]);
 	*found = r->owns[place];
-	return strcmp(word[3], "some") == 0 ? *found > 0 : *found == atoi(word[3]);
+	return *found == atoi(word[3]);
 }
 
 static bool judge(const struct scenario *s, const struct world_result *r)
@@ -137,7 +136,7 @@ static bool judge(const struct scenario *s, const struct world_result *r)
 
 bool scenario_play(const char *path)
 {
-	struct scenario s = {.path = path, .setup = {.places = 2, .together = true, .seed = 1}};
+	struct scenario s = {.path = path, .setup = {.places = 2, .seed = 1}};
 	struct world_result r;
 	char line[LINE_SIZE];
 	FILE *f = fopen(path, "re");

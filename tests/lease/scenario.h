@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
  * Scenarios: text files with one statement in each line. '#' begins a comment. Coordinators are
- * called a, b, c …; all slots are with one of them unless the first line says "share".
+ * called a, b, c …; all slots are with one of them.
  *
- *   coordinators 3 [share]
+ *   coordinators 3
  *   at 20s a stop for 9s          kill, stop, cut; "clock" sets its wall clock: for -2h
  *   at 60s database down for 40s  slow, disk, down
  *   end 100s
- *   expect b owns 64              or "owns some"
+ *   expect b owns 64
  *   expect a starts 2
  *   expect taken within 8s
  *   expect replaced 1

@@ -7,12 +7,12 @@
 #include <stdarg.h>
 #include <string.h>
 
-#define NOBODY      (-1)
-#define RESTART_MS  2000    /* until the service manager starts a program again */
-#define LOST_MS     2000    /* until a beat that has no answer is given up */
-#define QUIET_MS    15000   /* after this time nothing is left of a disturbance */
-#define BALANCED_MS 4500000 /* a minute for each slot, and some */
-#define CALM_MS     20000   /* about the time between two random faults */
+#define NOBODY     (-1)
+#define RESTART_MS 2000   /* until the service manager starts a program again */
+#define LOST_MS    2000   /* until a beat that has no answer is given up */
+#define QUIET_MS   15000  /* after this time nothing is left of a disturbance */
+#define PEACE_MS   600000 /* a long time without faults */
+#define CALM_MS    20000  /* about the time between two random faults */
 
 const char *const mutant_names[MUTANT_COUNT + 1] = {"none", "no-fence", "wall-clock", "disk-beat",
 	"by-name", "nobody", "blind-take", "hang-time", NULL};
@@ -253,7 +253,6 @@ static void note_taken(struct world *w, int slot)
 static void move(struct world *w, struct place *p)
 {
 	const struct lease_moves *m = &p->moves;
-	bool gives = !id_equal(&m->to, &p->lease.boot);
 
 	if (w->now_ms < p->cut_until_ms || w->now_ms < w->down_until_ms || !accepts(w, p) ||
 		!fits(w, m))
@@ -267,13 +266,10 @@ static void move(struct world *w, struct place *p)
 	}
 	for (int i = 0; i < m->n_slots; i++) {
 		struct lease_slot *slot = &w->table.slot[m->slot[i].number];
-		if (!gives)
-			note_taken(w, m->slot[i].number);
+		note_taken(w, m->slot[i].number);
 		*slot = (struct lease_slot){m->to, slot->epoch + 1};
-		if (gives)
-			p->owns &= ~(UINT64_C(1) << m->slot[i].number);
 	}
-	*(gives ? &w->out->given : &w->out->taken) += m->n_slots;
+	w->out->taken += m->n_slots;
 	note_owners(w);
 }
 
@@ -511,7 +507,7 @@ static void draw(struct world *w)
 
 	e->at_ms = w->now_ms + 1 + rng_ms(&w->rng, 2 * CALM_MS);
 	if (rng_below(&w->rng, 300) == 0) /* and sometimes there is peace for a while */
-		e->at_ms += 2 * BALANCED_MS;
+		e->at_ms += PEACE_MS;
 	e->fault = (enum fault)rng_below(&w->rng, FAULT_COUNT);
 	e->place = rng_below(&w->rng, w->setup->places);
 	e->lasts_ms = 1 + rng_ms(&w->rng, rng_below(&w->rng, 4) ? 12000 : 60000);
@@ -535,7 +531,7 @@ static void count_slots(const struct world *w, int owns[PLACES_MAX])
 		owns[p] = __builtin_popcountll(w->place[p].may);
 }
 
-static void judge_peace(struct world *w, int64_t peace_ms)
+static void judge_peace(struct world *w)
 {
 	int owns[PLACES_MAX], sum = 0, most = 0;
 
@@ -546,11 +542,7 @@ static void judge_peace(struct world *w, int64_t peace_ms)
 	}
 	if (sum != LEASE_SLOTS)
 		broken(w, "%d of %d slots have an owner, and all is well", sum, LEASE_SLOTS);
-	if (peace_ms > BALANCED_MS && !w->setup->together &&
-		4 * (most - 1) * w->setup->places > 5 * LEASE_SLOTS)
-		broken(w, "one of %d coordinators has %d slots, and all is well", w->setup->places,
-			most);
-	if (w->setup->together && most != LEASE_SLOTS)
+	if (most != LEASE_SLOTS)
 		broken(w, "the slots are with several coordinators");
 }
 
@@ -570,7 +562,6 @@ static void prepare(struct world *w)
 {
 	w->rng.state = w->setup->seed;
 	w->rules = lease_rules_standard;
-	w->rules.together = w->setup->together;
 	for (int i = 0; i < w->setup->places; i++) {
 		struct place *p = &w->place[i];
 		p->phase = PHASE_START;
@@ -595,7 +586,7 @@ void world_run(const struct world_setup *setup, struct world_result *out)
 		if (w.now_ms >= setup->end_ms)
 			break;
 		if (w.now_ms >= judge_at_ms && w.now_ms > w.disturbed_until_ms) {
-			judge_peace(&w, w.now_ms - w.disturbed_until_ms);
+			judge_peace(&w);
 			judge_at_ms = w.now_ms + 1000;
 		}
 		if (!e || w.now_ms < e->at_ms) {

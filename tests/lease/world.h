@@ -10,8 +10,7 @@
  *   2. It sends nothing either, since its lease has ended before another one takes its slots.
  *   3. Slots are taken only from a coordinator that was disturbed, and only its sessions are ended.
  *   4. After a fault, another coordinator has the slots within TAKEN_MS, if there is a healthy one.
- *   5. When nothing was disturbed for a while, each slot has an owner, and no coordinator has much more
- *      than its share.
+ *   5. When nothing was disturbed for a while, one coordinator owns all slots.
  *   6. A coordinator whose ways are well has a valid lease, whatever clocks and disks do.
  *   7. A program ends by itself only when its main loop hangs.
  */
@@ -62,7 +61,6 @@ struct event {
 
 struct world_setup {
 	int places;
-	bool together;
 	int64_t end_ms;
 	uint64_t seed; /* of latencies, clocks, and of the faults when there is no plan */
 	enum mutant mutant;
@@ -72,7 +70,7 @@ struct world_setup {
 
 struct world_result {
 	char broken[WHY_SIZE]; /* the first law that was broken, and when; "": none */
-	int64_t faults, taken, replaced, given,
+	int64_t faults, taken, replaced,
 		longest_ms;     /* the longest time without an owner after a fault */
 	int owns[PLACES_MAX];   /* the slots of each place at the end */
 	int starts[PLACES_MAX]; /* how often its program has started */

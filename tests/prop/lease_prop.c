@@ -5,7 +5,7 @@
  *   1. A lease ends within its time after the sending of the last beat that was answered.
  *   2. Nobody is called gone before its beat has stood still for longer than a lease lasts, over enough
  *      answers that came in time.
- *   3. No slot of a living run is taken, and only one's own are given.
+ *   3. No slot of a living run is taken.
  *   4. When all living runs take what they want, each slot has an owner after one round for each run.
  */
 #include <stdarg.h>
@@ -36,9 +36,9 @@ static struct lease_table random_table(struct rng *r)
 
 	for (int i = 0; i < t.n_runs; i++)
 		t.run[i] = (struct lease_run){.boot = boot_of(i), .beat = rng_below(r, 100)};
-	for (int i = 0; i < LEASE_SLOTS; i++) /* some owners are gone */
-		t.slot[i] =
-			(struct lease_slot){boot_of(rng_below(r, t.n_runs + 2)), rng_below(r, 9)};
+	const struct id owner = boot_of(rng_below(r, t.n_runs + 2)); /* it may be gone */
+	for (int i = 0; i < LEASE_SLOTS; i++)
+		t.slot[i] = (struct lease_slot){owner, rng_below(r, 9)};
 	return t;
 }
 
@@ -80,10 +80,7 @@ static void check_slots(
 		for (int k = 0; k < m->n_gone; k++)
 			freed = freed || id_equal(&m->gone[k].boot, owner);
 		assert_int_equal(m->slot[i].epoch, t->slot[m->slot[i].number].epoch);
-		if (id_equal(&m->to, me))
-			assert_true(freed);
-		else
-			assert_true(id_equal(owner, me) && lives(t, &m->to));
+		assert_true(freed && id_equal(&m->to, me));
 	}
 }
 
@@ -91,7 +88,7 @@ static void check_slots(
 static void watch_random(struct rng *r)
 {
 	struct lease_table t = random_table(r);
-	struct lease_rules rules = lease_rules_standard;
+	const struct lease_rules rules = lease_rules_standard;
 	struct memory memory[LEASE_RUNS_MAX] = {0};
 	int me = rng_below(r, t.n_runs), living = rng_below(r, 1 << 16);
 	struct id boot = boot_of(me);
@@ -99,7 +96,6 @@ static void watch_random(struct rng *r)
 	struct lease_moves moves;
 	int64_t now_ms = 1000, sent_ms;
 
-	rules.together = rng_below(r, 2);
 	lease_init(&l, &rules, &boot);
 	for (int i = 0; i < LEASE_RUNS_MAX; i++)
 		memory[i].beat = -1;
@@ -148,14 +144,12 @@ static void test_each_slot_gets_an_owner(void **state)
 	(void)state;
 	for (int i = 0; i < RUNS; i++) {
 		struct lease_table t = random_table(&r);
-		struct lease_rules rules = lease_rules_standard;
-		rules.together = rng_below(&r, 2);
-		for (int k = 0; rules.together && k < LEASE_SLOTS; k++)
+		for (int k = 0; k < LEASE_SLOTS; k++)
 			t.slot[k].owner = boot_of(t.n_runs);
 		for (int k = 0; k < t.n_runs; k++) {
 			struct lease l;
 			struct lease_moves moves;
-			lease_init(&l, &rules, &t.run[k].boot);
+			lease_init(&l, &lease_rules_standard, &t.run[k].boot);
 			assert_true(lease_answered(&l, &t, 0, 10));
 			(void)lease_decide(&l, &t, 10, &moves);
 			for (int s = 0; s < moves.n_slots; s++)

@@ -40,20 +40,17 @@ static struct lease_moves observe(struct lease *l, const struct lease_table *t, 
 	return moves;
 }
 
-static struct lease lease_of(const struct id *boot, bool together)
+static struct lease lease_of(const struct id *boot)
 {
-	static struct lease_rules rules;
 	struct lease l;
 
-	rules = lease_rules_standard;
-	rules.together = together;
-	lease_init(&l, &rules, boot);
+	lease_init(&l, &lease_rules_standard, boot);
 	return l;
 }
 
 static void test_lease_counts_from_the_sending(void **state)
 {
-	struct lease l = lease_of(&a, true);
+	struct lease l = lease_of(&a);
 	const struct lease_table t = table_of(1, &a);
 
 	(void)state;
@@ -68,7 +65,7 @@ static void test_lease_counts_from_the_sending(void **state)
 
 static void test_replaced(void **state)
 {
-	struct lease l = lease_of(&c, true);
+	struct lease l = lease_of(&c);
 	const struct lease_table with = table_of(3, &c), without = table_of(2, &a);
 
 	(void)state;
@@ -79,7 +76,7 @@ static void test_replaced(void **state)
 
 static void test_a_silent_run_is_gone(void **state)
 {
-	struct lease l = lease_of(&b, true);
+	struct lease l = lease_of(&b);
 	struct lease_table t = table_of(2, &a);
 	struct lease_moves moves = observe(&l, &t, 0, 5000, 10);
 
@@ -97,7 +94,7 @@ static void test_a_silent_run_is_gone(void **state)
 
 static void test_a_beat_is_a_sign_of_life(void **state)
 {
-	struct lease l = lease_of(&b, true);
+	struct lease l = lease_of(&b);
 	struct lease_table t = table_of(2, &a);
 
 	(void)state;
@@ -109,7 +106,7 @@ static void test_a_beat_is_a_sign_of_life(void **state)
 
 static void test_the_slow_judge_nobody(void **state)
 {
-	struct lease l = lease_of(&b, true);
+	struct lease l = lease_of(&b);
 	struct lease_table t = table_of(2, &a);
 
 	(void)state;
@@ -120,7 +117,7 @@ static void test_the_slow_judge_nobody(void **state)
 
 static void test_lost_sight(void **state)
 {
-	struct lease l = lease_of(&b, true);
+	struct lease l = lease_of(&b);
 	struct lease_table t = table_of(2, &a);
 
 	(void)state;
@@ -130,29 +127,24 @@ static void test_lost_sight(void **state)
 	assert_int_equal(observe(&l, &t, 11000, 11000, 10).n_gone, 1);
 }
 
-/* Who lives: a and b, and c when the table has it. */
-static void test_shares(void **state)
+/* Both a and b live, if the table has them. */
+static void test_only_one_works(void **state)
 {
 	static const struct {
 		const char *what;
-		bool together;
 		int n, owned; /* the slots from OWNED on have no owner, the others are b's */
 		int wants;    /* so many slots does a want */
 	} cases[] = {
-		{"one works: nobody has any", true, 2, 0, 64},
-		{"one works: another one", true, 2, 64, 0},
-		{"one works, and takes the rest itself", true, 2, 63, 0},
-		{"one works, though it has only one slot", true, 2, 1, 0},
-		{"all work: a half", false, 2, 0, 32},
-		{"all work: a third, rounded up", false, 3, 0, 22},
-		{"all work: what is left", false, 2, 50, 14},
-		{"all work: nothing is left", false, 2, 64, 0},
-		{"alone", false, 1, 0, 64},
+		{"one works: nobody has any", 2, 0, 64},
+		{"one works: another one", 2, 64, 0},
+		{"one works, and takes the rest itself", 2, 63, 0},
+		{"one works, though it has only one slot", 2, 1, 0},
+		{"alone", 1, 0, 64},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct lease l = lease_of(&a, cases[i].together);
+		struct lease l = lease_of(&a);
 		struct lease_table t = table_of(cases[i].n, &b);
 		struct lease_moves moves;
 		for (int k = cases[i].owned; k < LEASE_SLOTS; k++)
@@ -163,48 +155,11 @@ static void test_shares(void **state)
 	}
 }
 
-static void test_giving(void **state)
-{
-	static const struct {
-		int mine, poor, n;
-		bool gives;
-	} cases[] = {
-		{64, 0, 2, true},
-		{41, 23, 2, true},
-		{40, 24, 2, false}, /* fair: 32; 40 is a quarter more */
-		{33, 31, 2, false},
-		{27, 15, 3, true},
-		{26, 14, 3, true},
-		{25, 17, 3, false},
-	};
-
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct lease l = lease_of(&a, false);
-		struct lease_table t = table_of(cases[i].n, &c);
-		struct lease_moves moves;
-		for (int k = 0; k < cases[i].mine + cases[i].poor; k++)
-			t.slot[k].owner = k < cases[i].mine ? a : b;
-		moves = observe(&l, &t, 0, 0, 10);
-		if (moves.n_slots != cases[i].gives)
-			fail_msg("%d and %d of %d: gives %d", cases[i].mine, cases[i].poor,
-				cases[i].n, moves.n_slots);
-		if (!cases[i].gives)
-			continue;
-		assert_true(id_equal(&moves.to, &b));
-		assert_int_equal(moves.slot[0].number, cases[i].mine - 1);
-		assert_int_equal(observe(&l, &t, 500, 500, 10).n_slots, 0); /* once a minute */
-		t.run[1].beat++;
-		t.run[2].beat++;
-		assert_int_equal(observe(&l, &t, 60000, 60000, 10).n_slots, 1);
-	}
-}
-
 /* Beats are counted: a program that has stood still for a minute has not hung. Its loop gets a moment for a turn, and also before it counts as
  * one that hangs. */
 static void test_a_loop_that_hangs(void **state)
 {
-	struct lease l = lease_of(&a, true);
+	struct lease l = lease_of(&a);
 	int64_t now_ms = 100000, turned_at_ms;
 
 	(void)state;
@@ -230,7 +185,7 @@ static void test_a_loop_that_hangs(void **state)
 /* The others see no beat of a run whose loop hangs, and its lease ends before they take its slots. */
 static void test_a_loop_that_hangs_shows_no_life(void **state)
 {
-	struct lease l = lease_of(&a, true);
+	struct lease l = lease_of(&a);
 	const struct lease_table t = table_of(2, &a);
 
 	(void)state;
@@ -243,35 +198,30 @@ static void test_a_loop_that_hangs_shows_no_life(void **state)
 	}
 }
 
-/* All slots of a go to the one that is heard, fits, and has the fewest. */
+/* All slots of a go to the first one that is heard and fits. */
 static void test_handing_over(void **state)
 {
 	static const struct {
 		const char *what;
 		int n;
 		bool b_unfit, c_unfit, b_silent;
-		int bs; /* so many slots are b's already, and the others a's */
 		const struct id *heir;
 	} cases[] = {
-		{"nobody is there", 1, false, false, false, 0, NULL},
-		{"one stands by", 2, false, false, false, 0, &b},
-		{"it cannot take over", 2, true, false, false, 0, NULL},
-		{"it is silent", 2, false, false, true, 0, NULL},
-		{"another one is heard", 3, false, false, true, 0, &c},
-		{"another one fits", 3, true, false, false, 0, &c},
-		{"another one has fewer", 3, false, false, false, 9, &c},
-		{"only the one with more fits", 3, false, true, false, 9, &b},
+		{"nobody is there", 1, false, false, false, NULL},
+		{"one stands by", 2, false, false, false, &b},
+		{"it cannot take over", 2, true, false, false, NULL},
+		{"it is silent", 2, false, false, true, NULL},
+		{"another one is heard", 3, false, false, true, &c},
+		{"another one fits", 3, true, false, false, &c},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct lease l = lease_of(&a, true);
+		struct lease l = lease_of(&a);
 		struct lease_table t = table_of(cases[i].n, &a);
 		struct lease_moves moves;
 		t.run[1].unfit = cases[i].b_unfit;
 		t.run[2].unfit = cases[i].c_unfit;
-		for (int k = 0; k < cases[i].bs; k++)
-			t.slot[k].owner = b;
 		for (int64_t now_ms = 0; now_ms <= 3000; now_ms += BEAT_MS) {
 			t.run[1].beat += !cases[i].b_silent;
 			t.run[2].beat++;
@@ -282,8 +232,8 @@ static void test_handing_over(void **state)
 		if (!cases[i].heir)
 			continue;
 		assert_true(id_equal(&moves.to, cases[i].heir));
-		assert_int_equal(moves.n_slots, LEASE_SLOTS - cases[i].bs);
-		assert_int_equal(moves.slot[0].number, cases[i].bs);
+		assert_int_equal(moves.n_slots, LEASE_SLOTS);
+		assert_int_equal(moves.slot[0].number, 0);
 		assert_int_equal(moves.n_gone, 0);
 	}
 }
@@ -297,8 +247,7 @@ int main(void)
 		cmocka_unit_test(test_a_beat_is_a_sign_of_life),
 		cmocka_unit_test(test_the_slow_judge_nobody),
 		cmocka_unit_test(test_lost_sight),
-		cmocka_unit_test(test_shares),
-		cmocka_unit_test(test_giving),
+		cmocka_unit_test(test_only_one_works),
 		cmocka_unit_test(test_a_loop_that_hangs),
 		cmocka_unit_test(test_a_loop_that_hangs_shows_no_life),
 		cmocka_unit_test(test_handing_over),
