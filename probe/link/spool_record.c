@@ -2,25 +2,10 @@
 /* Encodes and decodes segments. It has no state and opens no file. */
 #include "probe/link/spool_record.h"
 
+#include "proto/base/gzip.h"
 #include "proto/base/mem.h"
 
 #include <stdio.h>
-
-/* Reflected CRC-32 with the polynomial 0x04c11db7. */
-static uint32_t crc_add(uint32_t crc, const void *data, size_t size_bytes)
-{
-	static uint32_t table[256]; /* computed at the first call; the program has one thread */
-	const uint8_t *byte = data;
-	for (uint32_t i = 0; table[255] == 0 && i < 256; i++) {
-		uint32_t c = i;
-		for (int bit = 0; bit < 8; bit++)
-			c = (c >> 1) ^ (0xedb88320 & (0 - (c & 1)));
-		table[i] = c;
-	}
-	for (size_t i = 0; i < size_bytes; i++)
-		crc = table[(crc ^ byte[i]) & 255] ^ (crc >> 8);
-	return crc;
-}
 
 static void put_u32(uint8_t out[4], uint32_t n)
 {
@@ -36,7 +21,7 @@ static uint32_t get_u32(const char *in)
 
 static uint32_t crc_of(const void *length, const char *text, size_t size_bytes)
 {
-	return ~crc_add(crc_add(UINT32_MAX, length, 4), text, size_bytes);
+	return gzip_crc32(gzip_crc32(0, length, 4), text, size_bytes);
 }
 
 size_t spool_header(char out[SPOOL_HEADER_MAX], const char *probe)

@@ -120,3 +120,8 @@ void gzip_unfold_short(
 	ensure(inflate(&z, Z_FINISH) == Z_STREAM_END && z.avail_out == 0);
 	inflateEnd(&z);
 }
+
+uint32_t gzip_crc32(uint32_t crc, const void *data, size_t size_bytes)
+{
+	return (uint32_t)crc32_z(crc, data, size_bytes);
+}

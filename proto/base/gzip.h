@@ -5,6 +5,8 @@
 
 #include "proto/base/buf.h"
 
+#include <stdint.h>
+
 struct gzip;
 struct gzip *gzip_new(void);
 void gzip_add(struct gzip *g, const char *data, size_t size_bytes);
@@ -25,5 +27,8 @@ size_t gzip_fold_short(
 	const char *dictionary, const char *text, size_t text_bytes, void *out, size_t room_bytes);
 void gzip_unfold_short(
 	const char *dictionary, const void *data, size_t size_bytes, char *out, size_t text_bytes);
+
+/* Continues the CRC-32 of gzip, which begins with 0. */
+uint32_t gzip_crc32(uint32_t crc, const void *data, size_t size_bytes);
 
 #endif

@@ -5,6 +5,7 @@ Everything waits for conditions (wait_for), never for time to pass. Whatever a t
 which also looks at what every test must keep: no sanitizer report, no secret in a log or a command line.
 Used by the end-to-end tests and by the demo.
 """
+import contextlib
 import errno
 import glob
 import gzip
@@ -357,6 +358,15 @@ class Coordinator(Child):
 
     def databases(self):
         return sorted(glob.glob(self.dir + "/**/*.db", recursive=True) + glob.glob(self.dir + "/**/*.sqlite*", recursive=True))
+
+    def ask_results(self, sql):
+        """The rows that SQL finds in results.db. It reads a backup, in which the results of the present hour are rows too."""
+        with tempfile.TemporaryDirectory(dir=self.lab.dir) as folder:
+            done = subprocess.run([self.argv[0], "backup", "-c", self.path, folder + "/backup"], env=self.lab.env, capture_output=True, text=True)
+            if done.returncode:
+                raise Failure(f"backup: {done.stderr}")
+            with contextlib.closing(sqlite3.connect(folder + "/backup/results.db")) as db:
+                return db.execute(sql).fetchall()
 
     def check_integrity(self):
         """While it does not run: every database file is whole."""

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """A program with a valid token that lies about everything it can: who it is, what it was asked for, what it has said before."""
 import random
-import sqlite3
 import time
 import uuid
 
@@ -92,13 +91,8 @@ class Forger:
 
 def rows(coordinator):
     """[(probe, boot, monitor, sequence, late)] of results.db."""
-    path = next(p for p in coordinator.databases() if p.endswith("results.db"))
-    db = sqlite3.connect(f"file:{path}?mode=ro", uri=True, timeout=30)
-    try:
-        found = db.execute("SELECT hex(i.key), json_extract(r.document, '$.monitor'), r.sequence, r.late FROM result r "
-                           "JOIN ident i ON i.id = r.source").fetchall()
-    finally:
-        db.close()
+    found = coordinator.ask_results("SELECT hex(i.key), json_extract(r.document, '$.monitor'), r.sequence, r.late FROM result r "
+                                    "JOIN ident i ON i.id = r.source")
     return [(source[:32].lower(), source[32:].lower(), monitor, sequence, late) for source, monitor, sequence, late in found]
 
 

@@ -5,7 +5,6 @@ import glob
 import json
 import os
 import random
-import sqlite3
 import struct
 import subprocess
 import time
@@ -27,12 +26,7 @@ def ended_ms(result):
 
 def stored(coordinator):
     """{(probe and boot in hex): {sequence: result}} of results.db, which must not have a check twice."""
-    path = next(p for p in coordinator.databases() if p.endswith("results.db"))
-    db = sqlite3.connect(f"file:{path}?mode=ro", uri=True, timeout=10)
-    try:
-        rows = db.execute("SELECT hex(i.key), r.sequence, r.late, r.document FROM result r JOIN ident i ON i.id = r.source").fetchall()
-    finally:
-        db.close()
+    rows = coordinator.ask_results("SELECT hex(i.key), r.sequence, r.late, r.document FROM result r JOIN ident i ON i.id = r.source")
     out, checks = {}, set()
     for source, sequence, late, document in rows:
         result = json.loads(document)

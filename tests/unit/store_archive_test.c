@@ -67,7 +67,7 @@ static int64_t count(struct place *p, int64_t day_s, int64_t step_s, const char 
 		.from_wall_s = day_s,
 		.to_wall_s = day_s + DAY_S,
 		.step_s = step_s};
-	json_t *list = sqlite_query_history(p->store->reader[QUEUE_RESULTS], &filter), *row;
+	json_t *list = sqlite_query_history(p->store, &filter), *row;
 	int64_t n = 0;
 	size_t i;
 

@@ -21,6 +21,8 @@ static struct rng rng = {1};
 #define BEGIN_S (INT64_C(1798000000) / DAY_S * DAY_S)
 
 static const char *self;
+static bool as_rows =
+	true; /* as in a large installation; otherwise results are recent ones first */
 
 static int setup(void **state)
 {
@@ -41,6 +43,8 @@ static void *open_backend(const char *folder)
 	void *backend;
 	if (sqlite_backend.open(&backend, &place, why) == -1)
 		fail_msg("%s", why);
+	if (as_rows)
+		recent_close(backend);
 	return backend;
 }
 
@@ -285,6 +289,8 @@ static void the_room_of_roll_ups_is_not_that_of_results(void **state)
 /* Results that have rows and are not packed, and those of packs. */
 static int64_t count_stored(struct sqlite_store *s)
 {
+	char why[WHY_SIZE];
+	assert_int_equal(recent_flush(s, why), SQLITE_OK);
 	return sqlite_number(s->db[QUEUE_RESULTS],
 		"SELECT (SELECT count(*) FROM result WHERE id > " SQLITE_ROLLED(
 			"result.monitor") ") + (SELECT coalesce(sum(n), 0) FROM pack)");
@@ -318,6 +324,7 @@ static json_t *read_pages(void *backend, int monitor)
 static void let_hours_pass(struct sqlite_store *s)
 {
 	run_sql(s, "UPDATE received SET wall_ms = wall_ms - 7200000");
+	s->recent.first_wall_ms -= 2 * HOUR_MS;
 	while (sqlite_backend.roll_up(s, clock_wall_ms()))
 		;
 }
@@ -581,8 +588,19 @@ int main(int argc, char **argv)
 			a_purge_leaves_nothing_of_its_monitor, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_year_takes_little_room, setup, teardown),
 	};
+	const struct CMUnitTest of_recent_results[] = {
+		cmocka_unit_test_setup_teardown(
+			an_answer_is_the_same_before_and_after_summing_up, setup, teardown),
+		cmocka_unit_test_setup_teardown(roll_ups_outlive_the_results, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			packed_results_are_answered_as_before, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_purge_leaves_nothing_of_its_monitor, setup, teardown),
+	};
 	if (argc == 3 && strcmp(argv[1], "--writer") == 0)
 		return run_writer(argv[2]);
 	self = argv[0];
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	as_rows = false;
+	return failed + cmocka_run_group_tests(of_recent_results, NULL, NULL);
 }

@@ -429,7 +429,8 @@ static void bad_locations_are_refused(void **state)
 static void files_are_for_their_owner_only(void **state)
 {
 	static const char *const files[] = {"state.db", "state.db-wal", "state.db-shm",
-		"results.db", "results.db-wal", "results.db-shm", "lock", "state.key"};
+		"results.db", "results.db-wal", "results.db-shm", "results.db-recent", "lock",
+		"state.key"};
 	struct fixture *f = *state;
 	struct stat st;
 	fixture_close(f);
@@ -437,6 +438,9 @@ static void files_are_for_their_owner_only(void **state)
 	mode_t old = umask(0);
 	fixture_open(f); /* makes the folder */
 	assert_int_equal(fixture_commit(f, store_batch_new(f->store), STORE_OR_FAIL), STORE_OK);
+	struct store_batch *b = store_batch_new(f->store);
+	add_result(b, 1, "{}");
+	assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK);
 	umask(old);
 	assert_int_equal(stat(f->folder, &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0700);
@@ -715,6 +719,7 @@ static void *open_backend(struct fixture *f)
 	assert_int_equal(
 		sqlite_backend.open(&backend, &(struct store_place){.location = f->folder}, why),
 		0);
+	recent_close(backend); /* results become rows at once, as in a large installation */
 	return backend;
 }
 
@@ -1080,6 +1085,8 @@ static void what_was_acknowledged_survives_kill_9(void **state)
 		assert_int_equal(ask_number(db, "SELECT max(sequence) FROM event"), events);
 		assert_int_equal(ask_number(db, "SELECT count(*) FROM message"), events);
 		sqlite3_close(db);
+		fixture_open(f); /* the close makes rows of the recent results */
+		fixture_close(f);
 		db = open_file(path_in(f, "results.db"));
 		char sql[120];
 		snprintf(sql, sizeof(sql), "SELECT count(*) FROM result WHERE sequence <= %d",

@@ -62,6 +62,14 @@ int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 
 	if (!source)
 		return -1;
+	/* The recent results are opened first, so that a flush during the copy loses none. */
+	char *recent_path = mem_printf("%s" RECENT_SUFFIX, from);
+	int recent = open(recent_path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	int64_t recent_bytes = recent == -1 ? 0 : lseek(recent, 0, SEEK_END);
+	if (recent == -1 && errno != ENOENT) {
+		snprintf(why, WHY_SIZE, "%s: %s", recent_path, strerrordesc_np(errno));
+		goto out;
+	}
 	fd = open(to, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd == -1) {
 		snprintf(why, WHY_SIZE, "%s: %s", to, strerrordesc_np(errno));
@@ -69,6 +77,8 @@ int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 	}
 	if (sqlite3_open_v2(to, &copy, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK)
 		rc = make_copy(source, copy);
+	if (rc == 0 && recent_bytes > 0)
+		rc = recent_add_to_copy(copy, recent, recent_bytes);
 	if (rc == -1)
 		sqlite_why(why, to, copy);
 	sqlite3_close(copy);
@@ -77,6 +87,9 @@ int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 out:
 	if (fd != -1)
 		close(fd);
+	if (recent != -1)
+		close(recent);
+	free(recent_path);
 	sqlite3_close(source);
 	return rc;
 }

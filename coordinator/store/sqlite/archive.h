@@ -25,8 +25,8 @@ struct archive_results {
 	int64_t hours, days;             /* roll-ups */
 };
 
-/* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, and is safe on
- * the disk when the function returns. */
+/* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, has the recent
+ * results (recent.h) as rows, and is safe on the disk when the function returns. */
 MUST_CHECK int archive_copy(const char *from, const char *to, char why[WHY_SIZE]);
 /* Removes the database PATH, if it exists, and the files that SQLite keeps beside it. */
 void archive_remove(const char *path);

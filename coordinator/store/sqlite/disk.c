@@ -77,9 +77,11 @@ void sqlite_measure_results(void *backend, struct results_room *out)
 
 	out->damaged = sqlite_file_bytes(s, RESULTS_DAMAGED) != -1;
 	out->rollups_bytes = sqlite_rollup_bytes(db);
-	out->used_bytes = sqlite_used_bytes(db) - out->rollups_bytes;
+	out->used_bytes = sqlite_used_bytes(db) - out->rollups_bytes + s->recent.size_bytes;
 	out->oldest_wall_ms = sqlite_number(db,
 		"SELECT wall_ms FROM received WHERE last_id >= coalesce("
 		"(SELECT last_id FROM pack ORDER BY id LIMIT 1), (SELECT min(id) FROM result)) "
 		"ORDER BY wall_ms LIMIT 1");
+	if (out->oldest_wall_ms == 0 && s->recent.n > 0)
+		out->oldest_wall_ms = s->recent.first_wall_ms;
 }

@@ -24,7 +24,13 @@ int sqlite_export_open(void **out, const char *folder, char why[WHY_SIZE])
 	if (found == -1)
 		snprintf(why, WHY_SIZE, "%s is missing: a store on SQLite has this file", state);
 	free(state);
-	return found == -1 ? -1 : sqlite_backend.open(out, &place, why);
+	if (found == -1 || sqlite_backend.open(out, &place, why) == -1)
+		return -1;
+	if (recent_flush(*out, why) == SQLITE_OK)
+		return 0;
+	sqlite_close(*out);
+	*out = NULL;
+	return -1;
 }
 
 const struct seal_key *sqlite_export_key(const void *backend)

@@ -93,14 +93,21 @@ static void take_packed(void *arg, const struct packed_result *r)
 		(int)r->member[PACKED_VERDICT], r->document);
 }
 
-static void take_pack(struct history *h, sqlite3_stmt *row)
+static struct unpacking start_unpacking(sqlite3 *db, struct history *h)
 {
 	struct unpacking u = {.history = h};
 
-	(void)sqlite3_prepare_v2(sqlite3_db_handle(row),
+	(void)sqlite3_prepare_v2(db,
 		"SELECT region FROM place WHERE probe = (SELECT substr(key, 1, 16) FROM ident "
 		"WHERE id = ?1)",
 		-1, &u.find_region, NULL);
+	return u;
+}
+
+static void take_pack(struct history *h, sqlite3_stmt *row)
+{
+	struct unpacking u = start_unpacking(sqlite3_db_handle(row), h);
+
 	(void)pack_decode(
 		sqlite3_column_blob(row, 0), (size_t)sqlite3_column_bytes(row, 0), take_packed, &u);
 	(void)sqlite3_finalize(u.find_region);
@@ -127,15 +134,26 @@ static int take_all(sqlite3 *db, struct history *h)
 	return rc;
 }
 
-json_t *sqlite_query_history(sqlite3 *db, const struct history_filter *filter)
+json_t *sqlite_query_history(struct sqlite_store *s, const struct history_filter *filter)
 {
 	struct history h;
 	json_t *list = NULL;
+	sqlite3 *db = s->reader[QUEUE_RESULTS];
+	struct recent_view recent;
+	int64_t after;
 
 	history_init(&h, filter);
-	int rc = sqlite_run(db, "BEGIN");
+	int rc = recent_begin_reading(s, &filter->monitor, h.part.from_wall_s * 1000,
+		h.part.to_wall_s * 1000 - 1, &recent, &after);
 	if (rc == SQLITE_OK)
-		rc = sqlite_end(db, take_all(db, &h));
+		rc = take_all(db, &h);
+	if (rc == SQLITE_OK && recent.n > 0) {
+		struct unpacking u = start_unpacking(db, &h);
+		recent_view_each(&recent, after, INT64_MAX, SIZE_MAX, take_packed, &u);
+		(void)sqlite3_finalize(u.find_region);
+	}
+	recent_view_close(&recent);
+	rc = sqlite_end(db, rc);
 	if (rc == SQLITE_OK)
 		list = history_list(&h);
 	history_steps_clear(&h);

@@ -15,14 +15,11 @@
 
 /* ---- writing */
 
-void sqlite_pack_add(struct sqlite_packing *p, sqlite3_stmt *row)
+void sqlite_pack_add(struct sqlite_packing *p, const struct packed_result *r)
 {
 	p->result = mem_grow(p->result, p->n, &p->room, 512, sizeof(*p->result));
-	struct packed_result *r = &p->result[p->n++];
-	for (int m = 0; m < PACKED_MEMBER_COUNT; m++)
-		r->member[m] = sqlite3_column_int64(row, m);
-	const char *document = (const char *)sqlite3_column_text(row, PACKED_MEMBER_COUNT);
-	r->document = mem_strdup(document ? document : "");
+	p->result[p->n] = *r;
+	p->result[p->n++].document = mem_strdup(r->document);
 }
 
 static int put_pack(struct sqlite_store *s, int64_t monitor, const struct sqlite_packing *p)
@@ -61,8 +58,7 @@ int sqlite_pack_end(struct sqlite_store *s, int64_t monitor, struct sqlite_packi
 
 /* ---- removing the rows of packed results */
 
-/* Notes that the sequence numbers FIRST to LAST of SOURCE are packed. LAST_ID is the newest of their rows. */
-static int note_range(
+int sqlite_note_range(
 	struct sqlite_store *s, int64_t source, int64_t first, int64_t last, int64_t last_id)
 {
 	static const int sql[] = {ROLL_RANGE_EXTEND, ROLL_RANGE_ADD};
@@ -89,8 +85,9 @@ static int note_ranges(struct sqlite_store *s, int64_t last_id)
 
 	(void)sqlite3_bind_int64(rows, 1, last_id);
 	while ((rc = sqlite3_step(rows)) == SQLITE_ROW) {
-		rc = note_range(s, sqlite3_column_int64(rows, 0), sqlite3_column_int64(rows, 1),
-			sqlite3_column_int64(rows, 2), sqlite3_column_int64(rows, 3));
+		rc = sqlite_note_range(s, sqlite3_column_int64(rows, 0),
+			sqlite3_column_int64(rows, 1), sqlite3_column_int64(rows, 2),
+			sqlite3_column_int64(rows, 3));
 		if (rc != SQLITE_OK)
 			break;
 	}

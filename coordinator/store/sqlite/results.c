@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Answers with the results of a monitor: those that still have rows of their own, and those of packs. Packs are read from the
+ * Answers with the results of a monitor: the recent ones, those that have rows of their own, and those of packs. Packs are read from the
  * newest on, until what is left cannot belong to the page.
  */
 #include "coordinator/store/result_page.h"
@@ -95,12 +95,18 @@ static json_t *list_of(sqlite3 *db, const struct result_page *p)
 	return list;
 }
 
-json_t *sqlite_query_results(sqlite3 *db, const struct result_filter *filter, int limit)
+json_t *sqlite_query_results(struct sqlite_store *s, const struct result_filter *filter, int limit)
 {
 	struct result_page page = {.filter = filter, .limit = (size_t)limit};
 	json_t *list = NULL;
-	int rc = sqlite_run(db, "BEGIN");
+	sqlite3 *db = s->reader[QUEUE_RESULTS];
+	struct recent_view recent;
+	int64_t after;
+	int rc = recent_begin_reading(
+		s, &filter->monitor, filter->from_wall_ms, filter->to_wall_ms, &recent, &after);
 
+	recent_view_each(&recent, after, INT64_MAX, SIZE_MAX, result_page_add, &page);
+	recent_view_close(&recent);
 	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(parts); i++)
 		rc = take_part(db, i, &page, limit);
 	if (rc == SQLITE_OK)

@@ -20,10 +20,13 @@ static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms)
 }
 
 /* A pack has results of an hour, and their sources are needed as
- * long as its newest result is kept: therefore this comes two hours later. */
+ * long as its newest result is kept: therefore this comes two hours later. The numbers of recent results are in use, so this waits
+ * for the moment after their flush. */
 void sqlite_prune_unused(struct sqlite_store *s, const struct expiry *expiry)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
+	if (s->recent.n > 0)
+		return;
 	int64_t limit = age_limit(db, expiry->results_wall_ms - 2 * HOUR_S * 1000);
 	if (sqlite_runf(db,
 		    "DELETE FROM received WHERE last_id <= %lld; DELETE FROM packed WHERE last_id <= "
@@ -97,6 +100,12 @@ static int remove_results(struct sqlite_store *s, int64_t limit, int *deleted)
 static bool prune_results(struct sqlite_store *s, const struct expiry *expiry)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
+	char why[WHY_SIZE];
+	if (s->recent.n > 0 &&
+		(s->recent.first_wall_ms < expiry->results_wall_ms ||
+			s->recent.size_bytes > expiry->size_bytes) &&
+		(recent_flush(s, why) & 0xff) == SQLITE_FULL && sqlite_release_reserve(s))
+		return true;
 	int64_t limit = age_limit(db, expiry->results_wall_ms);
 	bool too_large = sqlite_used_bytes(db) - sqlite_rollup_bytes(db) > expiry->size_bytes;
 	int deleted, rc = remove_packs(db, too_large ? INT64_MAX : limit, &deleted);

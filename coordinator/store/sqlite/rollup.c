@@ -102,11 +102,10 @@ struct bin {
 	struct rollup rollup;
 };
 
-static struct bin *bin_of(struct bin **bins, sqlite3_stmt *row)
+static struct bin *bin_of(struct bin **bins, int64_t monitor, const struct packed_result *r)
 {
-	struct bin_key key = {sqlite3_column_int64(row, COLUMN_MONITOR),
-		sqlite3_column_int64(row, PACKED_SOURCE),
-		sqlite3_column_int64(row, PACKED_STARTED_WALL_MS) / (HOUR_S * 1000)};
+	struct bin_key key = {monitor, r->member[PACKED_SOURCE],
+		r->member[PACKED_STARTED_WALL_MS] / (HOUR_S * 1000)};
 	struct bin *bin;
 
 	HASH_FIND(hh, *bins, &key, sizeof(key), bin);
@@ -145,40 +144,57 @@ static int reason_number(struct sqlite_store *s, const char *code, int *out)
 	return rc;
 }
 
-static int take_row(struct sqlite_store *s, struct bin **bins, sqlite3_stmt *row)
+struct taking {
+	struct sqlite_store *store;
+	struct bin **bins;
+	struct sqlite_packing *packing; /* NULL: the results are only summed up */
+	int64_t monitor;
+	int64_t last_id; /* of the results that were taken */
+	int n, rc;
+};
+
+static void take_result(void *taking, const struct packed_result *r)
 {
-	const char *document = (const char *)sqlite3_column_text(row, COLUMN_DOCUMENT);
+	struct taking *t = taking;
 	char reason[ROLLUP_REASON_SIZE];
 	struct rollup_facts facts;
-	int rc = SQLITE_OK;
 
-	rollup_read_result(
-		&facts, reason, sqlite3_column_int(row, PACKED_VERDICT), document ? document : "");
-	if (reason[0])
-		rc = reason_number(s, reason, &facts.reason);
-	rollup_add(&bin_of(bins, row)->rollup, &facts);
-	return rc;
+	if (t->packing)
+		sqlite_pack_add(t->packing, r);
+	rollup_read_result(&facts, reason, (int)r->member[PACKED_VERDICT], r->document);
+	if (reason[0] && t->rc == SQLITE_OK)
+		t->rc = reason_number(t->store, reason, &facts.reason);
+	rollup_add(&bin_of(t->bins, t->monitor, r)->rollup, &facts);
+	t->last_id = r->member[PACKED_ROW];
+	t->n++;
 }
 
-/* Takes all rows of ROWS, and packs them unless PACKING is NULL. LAST_ID gets the number of the last one. Returns how many there
- * were, or -1 and the error in RC. */
-static int take_rows(struct sqlite_store *s, struct bin **bins, sqlite3_stmt *rows,
-	struct sqlite_packing *packing, int64_t *last_id, int *rc)
+static void take_rows(struct taking *t, sqlite3_stmt *rows)
 {
-	int n = 0;
+	int rc = SQLITE_DONE;
 
-	while ((*rc = sqlite3_step(rows)) == SQLITE_ROW) {
-		*last_id = sqlite3_column_int64(rows, PACKED_ROW);
-		if (packing)
-			sqlite_pack_add(packing, rows);
-		*rc = take_row(s, bins, rows);
-		if (*rc != SQLITE_OK)
-			break;
-		n++;
+	while (t->rc == SQLITE_OK && (rc = sqlite3_step(rows)) == SQLITE_ROW) {
+		const char *document = (const char *)sqlite3_column_text(rows, COLUMN_DOCUMENT);
+		struct packed_result r = {.document = document ? document : ""};
+		for (int m = 0; m < PACKED_MEMBER_COUNT; m++)
+			r.member[m] = sqlite3_column_int64(rows, m);
+		t->monitor = sqlite3_column_int64(rows, COLUMN_MONITOR);
+		take_result(t, &r);
 	}
 	(void)sqlite3_reset(rows);
-	*rc = *rc == SQLITE_DONE ? SQLITE_OK : *rc;
-	return *rc == SQLITE_OK ? n : -1;
+	if (t->rc == SQLITE_OK && rc != SQLITE_DONE)
+		t->rc = rc;
+}
+
+static void take_recent(struct taking *t, int64_t top)
+{
+	struct recent_view view;
+
+	t->rc = recent_view_open(&view, &t->store->recent, t->monitor, INT64_MIN, INT64_MAX);
+	if (t->rc == SQLITE_OK)
+		recent_view_each(
+			&view, t->last_id, top, (size_t)(PACK_ROWS - t->n), take_result, t);
+	recent_view_close(&view);
 }
 
 /* ---- stored roll-ups */
@@ -299,21 +315,29 @@ static void next_monitor(sqlite3 *db, struct pass *p)
 	p->reached = p->done;
 }
 
-/* Sums up and packs the next results of one monitor. Returns how many, or -1 and the error in RC. */
+/* Sums up and packs the next results of one monitor. Returns how many, and SQLite's code in RC. */
 static int roll_monitor(struct sqlite_store *s, struct pass *p, struct bin **bins, int *rc)
 {
 	sqlite3_stmt *rows = s->roll[ROLL_OF_MONITOR];
 	struct sqlite_packing packing = {0};
+	struct taking t = {.store = s,
+		.bins = bins,
+		.packing = &packing,
+		.monitor = p->monitor,
+		.last_id = p->reached};
 
 	(void)sqlite3_bind_int64(rows, 1, p->monitor);
 	(void)sqlite3_bind_int64(rows, 2, p->reached);
 	(void)sqlite3_bind_int64(rows, 3, p->top);
 	(void)sqlite3_bind_int(rows, 4, PACK_ROWS);
-	int n = take_rows(s, bins, rows, &packing, &p->reached, rc);
-	*rc = sqlite_pack_end(s, p->monitor, &packing, *rc);
-	if (*rc == SQLITE_OK && n < PACK_ROWS)
+	take_rows(&t, rows);
+	if (t.rc == SQLITE_OK)
+		take_recent(&t, p->top);
+	p->reached = t.last_id;
+	*rc = sqlite_pack_end(s, p->monitor, &packing, t.rc);
+	if (*rc == SQLITE_OK && t.n < PACK_ROWS)
 		next_monitor(s->db[QUEUE_RESULTS], p);
-	return n;
+	return t.n;
 }
 
 static int roll_some(struct sqlite_store *s, struct pass *p)
@@ -371,14 +395,23 @@ bool sqlite_roll_up(void *backend, int64_t now_wall_ms)
 {
 	struct sqlite_store *s = backend;
 	struct pass p = read_pass(s->db[QUEUE_RESULTS]);
+	int64_t recent_top = p.done == p.top ? recent_due(&s->recent, now_wall_ms) : 0;
+	char why[WHY_SIZE];
 
+	if (s->recent.n > 0 && s->recent.entry[0].row <= p.done)
+		return recent_flush(s, why) == SQLITE_OK; /* the few that came during the pass */
 	if (p.done == p.top)
-		p.top = newest_of_past_hours(s->db[QUEUE_RESULTS], now_wall_ms);
+		p.top = recent_top > 0 ? recent_top
+				       : newest_of_past_hours(s->db[QUEUE_RESULTS], now_wall_ms);
 	if (p.done >= p.top)
 		return sqlite_sweep(s, now_wall_ms);
 	int rc = sqlite_run(s->db[QUEUE_RESULTS], "BEGIN IMMEDIATE");
+	if (rc == SQLITE_OK && recent_top > 0)
+		rc = recent_begin_pass(s);
 	if (rc == SQLITE_OK)
 		rc = roll_some(s, &p);
+	if (rc == SQLITE_OK && p.done == p.top)
+		rc = recent_end_pass(s, p.top);
 	if (rc == SQLITE_OK)
 		rc = write_pass(s->db[QUEUE_RESULTS], &p);
 	return sqlite_end(s->db[QUEUE_RESULTS], rc) == SQLITE_OK;
@@ -401,13 +434,12 @@ int sqlite_roll_up_slice(struct sqlite_store *s, int64_t last_id)
 	struct pass p = read_pass(s->db[QUEUE_RESULTS]);
 	sqlite3_stmt *rows = s->roll[ROLL_OF_SLICE];
 	struct bin *bins = NULL;
-	int64_t reached;
-	int rc;
+	struct taking t = {.store = s, .bins = &bins};
 
 	if (last_id <= p.done)
 		return SQLITE_OK;
 	(void)sqlite3_bind_int64(rows, 1, last_id);
-	(void)take_rows(s, &bins, rows, NULL, &reached, &rc);
-	rc = put_bins(s, bins, rc, &p.bytes);
+	take_rows(&t, rows);
+	int rc = put_bins(s, bins, t.rc, &p.bytes);
 	return rc == SQLITE_OK ? write_pass(s->db[QUEUE_RESULTS], &p) : rc;
 }

@@ -430,6 +430,7 @@ static int open_key(struct sqlite_store *s, char why[WHY_SIZE])
 void sqlite_close(void *backend)
 {
 	struct sqlite_store *s = backend;
+	recent_close(s);
 	for (int k = 0; k < QUEUE_COUNT; k++)
 		close_queue(s, (enum queue_kind)k);
 	if (s->lock_fd != -1)
@@ -482,6 +483,7 @@ static int sqlite_open(void **out, const struct store_place *place, char why[WHY
 		return -1;
 	}
 	sqlite_add_places(s);
+	recent_open(s);
 	sync_folder(s->folder);
 	*out = s;
 	return 0;

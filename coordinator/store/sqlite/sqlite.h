@@ -9,6 +9,7 @@
 
 #include "coordinator/store/pack/pack.h"
 #include "coordinator/store/sql.h"
+#include "coordinator/store/sqlite/recent.h"
 
 #include <sqlite3.h>
 #include <stdatomic.h>
@@ -49,7 +50,15 @@ void sqlite_index_results(sqlite3 *db);
 
 /* ---- sqlite.c */
 #define RESULTS_DAMAGED "results.damaged" /* the name of a results.db that was put aside */
-enum { RESULT_IDENT_FIND, RESULT_IDENT_ADD, RESULT_ADD, RESULT_ADD_MANY, RESULT_STATEMENT_COUNT };
+enum {
+	RESULT_IDENT_FIND,
+	RESULT_IDENT_ADD,
+	RESULT_ADD,
+	RESULT_ADD_MANY,
+	RESULT_ADD_RECENT,
+	RESULT_FIND,
+	RESULT_STATEMENT_COUNT
+};
 enum {
 	ROLL_OF_MONITOR,
 	ROLL_OF_SLICE,
@@ -90,6 +99,7 @@ struct sqlite_store {
 	sqlite3_stmt *result[RESULT_STATEMENT_COUNT];
 	sqlite3_stmt *roll[ROLL_STATEMENT_COUNT];
 	struct sqlite_numbers numbers;
+	struct recent recent;
 	bool copy_failed; /* the copy for a rollback could not be made, and is not tried again */
 	bool results_indexed;  /* sqlite_index_results() was called */
 	int64_t series_tidied; /* up to here, old hours were removed a short time ago */
@@ -175,21 +185,23 @@ struct sqlite_packing {
 	struct packed_result *result; /* owned, with the documents */
 	size_t n, room;
 };
-/* The columns of ROW are the members of a packed result, in their order, and the document. */
-void sqlite_pack_add(struct sqlite_packing *p, sqlite3_stmt *row);
+void sqlite_pack_add(struct sqlite_packing *p, const struct packed_result *r);
 /* Stores a pack of the results, unless RC is an error already, and clears P. */
 MUST_CHECK int sqlite_pack_end(
 	struct sqlite_store *s, int64_t monitor, struct sqlite_packing *p, int rc);
+/* Notes that the sequence numbers FIRST to LAST of SOURCE are packed. LAST_ID is the newest of their rows. */
+MUST_CHECK int sqlite_note_range(
+	struct sqlite_store *s, int64_t source, int64_t first, int64_t last, int64_t last_id);
 /* Removes some rows of packed results. Returns whether there are more. */
 bool sqlite_sweep(struct sqlite_store *s, int64_t now_wall_ms);
 /* Whether the result SEQUENCE of SOURCE is packed and has no row any more. */
 bool sqlite_is_packed(struct sqlite_store *s, int64_t source, int64_t sequence);
 
 /* ---- results.c */
-json_t *sqlite_query_results(sqlite3 *db, const struct result_filter *filter, int limit);
+json_t *sqlite_query_results(struct sqlite_store *s, const struct result_filter *filter, int limit);
 
 /* ---- history.c */
-json_t *sqlite_query_history(sqlite3 *db, const struct history_filter *filter);
+json_t *sqlite_query_history(struct sqlite_store *s, const struct history_filter *filter);
 
 /* ---- disk.c: the disk of the folder. The file "reserve" holds disk space for state and messages. */
 int sqlite_space(void *backend, struct disk_space *out);

@@ -154,8 +154,8 @@ json_t *sqlite_query(void *backend, const struct query *q)
 	if (q->kind != QUERY_HISTORY && q->kind != QUERY_RESULTS)
 		return sql_query(&(struct sql_reader){&dialect, s, &s->key, false}, q);
 	sqlite_lock(db);
-	json_t *list = q->kind == QUERY_HISTORY ? sqlite_query_history(db, &q->history)
-						: sqlite_query_results(db, &q->results, q->limit);
+	json_t *list = q->kind == QUERY_HISTORY ? sqlite_query_history(s, &q->history)
+						: sqlite_query_results(s, &q->results, q->limit);
 	sqlite_unlock(db);
 	return list;
 }
@@ -173,7 +173,8 @@ char *sqlite_region_of(struct sqlite_store *s, const struct id *probe)
 
 	if (id_equal(probe, &witness))
 		return mem_strdup(STORE_WITNESS_REGION);
-	(void)sql_each_object(&reader, STORE_PROBE, probe, take_region, &region);
+	if (s->db[QUEUE_STATE]) /* a backup's copy of results.db has no state beside it */
+		(void)sql_each_object(&reader, STORE_PROBE, probe, take_region, &region);
 	return region;
 }
 

@@ -22,6 +22,10 @@ static const char *const result_sql[RESULT_STATEMENT_COUNT] = {
 	[RESULT_IDENT_ADD] = "INSERT INTO ident(key) VALUES(?1)",
 	[RESULT_ADD] = ADD(ROW),
 	[RESULT_ADD_MANY] = ADD(ROWS_5 "," ROWS_5 "," ROWS_5 "," ROWS_5),
+	[RESULT_ADD_RECENT] =
+		"INSERT INTO result(id, source, sequence, started_wall_ms, verdict, reason, late, "
+		"document, monitor) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+	[RESULT_FIND] = "SELECT 1 FROM result WHERE source = ?1 AND sequence = ?2",
 };
 
 int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt **out, size_t n)
@@ -212,6 +216,10 @@ int sqlite_commit(
 		s->results_indexed = true;
 	}
 	if (folder_check_in_place(s, queue, why) == -1 || keep_readable(s, first, why) == -1)
+		return -1;
+	if (queue == QUEUE_RESULTS && recent_commit(s, first))
+		return 0;
+	if (queue == QUEUE_RESULTS && recent_flush(s, why) != SQLITE_OK)
 		return -1;
 	int rc = commit_once(s, queue, first, why);
 	if ((rc & 0xff) == SQLITE_FULL && queue == QUEUE_STATE && s->folder) {
