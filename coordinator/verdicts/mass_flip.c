@@ -65,12 +65,15 @@ static int contributors(struct verdicts *v, int64_t now_ms)
 	return n;
 }
 
-/* How many voters are sure to make a quorum. One that is silent, is excluded or shares its seat may add nothing to it. */
+/* How many voters are sure to make a quorum. One that is silent, is excluded or shares its seat may add nothing to it.
+ * After a maintenance, alerts other than an outage wait for all voters. */
 static int voters_needed(const struct watch *w, int64_t now_ms)
 {
 	enum fate fates[VOTERS_MAX];
 	struct tally tally;
 
+	if (w->recheck && !w->down)
+		return w->n_voters;
 	(void)watch_explain(w, now_ms, fates, &tally);
 	for (int i = 0; i < w->n_voters; i++)
 		if (fates[i] != FATE_COUNTED)
