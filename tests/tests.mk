@@ -13,7 +13,7 @@ needing      = $(call program,$(shell grep -lE '^// needs:.*$(1)' $(UNIT_SRC)))
 UNIT        := $(call program,$(UNIT_SRC))
 UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
 FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
-SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease planner)
+SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-libraries check-all check-chroot test-programs unit unit-namespaces sim \
@@ -73,7 +73,7 @@ unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/de
 unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
 	$(Q)bash tests/run.sh $^
 LIMIT := timeout --kill-after=10 600
-sim: $(SIMULATORS)
+sim: $(BUILD)/tests/sim $(if $(T),,$(SIMULATORS)) | $(SHARED)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 160 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
 	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/planner)

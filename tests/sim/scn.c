@@ -3,25 +3,12 @@
  * place. */
 #include "tests/sim/scn_reader.h"
 
-#include "quorate/duration.h"
+#include "proto/base/mem.h"
 #include "quorate/verdict.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-static struct share share(struct reader *r)
-{
-	const char *word = reader_next(r);
-	size_t length = strlen(word);
-
-	if (strcmp(word, "majority") == 0)
-		return (struct share){SHARE_MAJORITY, 0};
-	if (length > 1 && word[length - 1] == '%')
-		return (struct share){SHARE_PERCENT, atoi(word)};
-	r->i--;
-	return (struct share){SHARE_NUMBER, reader_number(r)};
-}
 
 /* up | down REASON (the part after the dot: refused, timeout …) | slow warning|critical */
 static struct scn_view now_and_then(struct reader *r, struct scn_view view)
@@ -96,105 +83,88 @@ static void read_place(struct reader *r, bool is_there[SCN_PROBES_MAX])
 	}
 }
 
+/* Sets the member at PATH, such as "alert.flapping.window". VALUE is taken. */
+static void set_option(json_t *object, const char *path, json_t *value)
+{
+	for (const char *dot; (dot = strchr(path, '.')); path = dot + 1) {
+		size_t length = (size_t)(dot - path);
+		if (!json_object_getn(object, path, length))
+			json_object_setn_new(object, path, length, json_object());
+		object = json_object_getn(object, path, length);
+	}
+	json_object_set_new(object, path, value);
+}
+
+/* The coordinator validates it. */
+static json_t *value(struct reader *r)
+{
+	const char *word = reader_next(r);
+
+	return word[strspn(word, "0123456789")] ? json_string(word) : json_integer(atoi(word));
+}
+
+static bool read_plain_option(struct reader *r, json_t *options)
+{
+	static const struct {
+		const char *word, *path[3]; /* one for each value that follows */
+	} plain[] = {
+		{"interval", {"interval"}},
+		{"timeout", {"timeout"}},
+		{"after", {"alert.after"}},
+		{"recovered_after", {"alert.recovered_after"}},
+		{"flapping", {"alert.flapping.changes", "alert.flapping.window"}},
+		{"gap", {"quorum.gap"}},
+		{"rounds", {"quorum.rounds"}},
+		{"seats", {"quorum.seats"}},
+		{"per_seat", {"quorum.per_seat"}},
+		{"down", {"quorum.down"}},
+		{"up", {"quorum.up"}},
+		{"dispute", {"quorum.dispute"}},
+		{"undetermined_after", {"quorum.undetermined_after"}},
+		{"failures", {"expect.failures.window", "expect.failures.warning",
+				     "expect.failures.critical"}},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(plain); i++) {
+		if (!reader_accept(r, plain[i].word))
+			continue;
+		for (size_t k = 0; k < ARRAY_LEN(plain[i].path) && plain[i].path[k]; k++)
+			set_option(options, plain[i].path[k], value(r));
+		return true;
+	}
+	return false;
+}
+
 static void read_option(struct reader *r, struct scn_monitor *m)
 {
-	static const char *const names[] = {"interval", "timeout", "after", "gap", "rounds",
-		"seats", "per_seat", "down", "up", "undetermined_after", "recovered_after",
-		"flapping", "failures", "slow_is_down", "parent", "organization", "network",
-		"canary", "second_opinion", "same_seats", "no_second_opinion", "dispute", NULL};
-
-	switch (reader_one_of(r, names, reader_next(r))) {
-	case 0:
-		m->interval_ms = reader_duration(r);
-		break;
-	case 1:
-		m->timeout_ms = reader_duration(r);
-		break;
-	case 2:
-		m->after_ms = reader_duration(r);
-		break;
-	case 3:
-		m->gap_ms = reader_duration(r);
-		break;
-	case 4:
-		m->rounds = reader_number(r);
-		break;
-	case 5:
-		m->policy.seats = reader_number(r);
-		break;
-	case 6:
-		m->policy.per_seat = reader_number(r);
-		break;
-	case 7:
-		m->policy.down = share(r);
-		break;
-	case 8:
-		m->policy.up = share(r);
-		break;
-	case 9:
-		m->undetermined_after_ms = reader_duration(r);
-		break;
-	case 10:
-		m->recovered_after_ms = reader_duration(r);
-		break;
-	case 11:
-		m->flap_changes = reader_number(r);
-		m->flap_window_ms = reader_duration(r);
-		break;
-	case 12:
-		m->failures.window_ms = reader_duration(r);
-		m->failures.warning = share(r).value;
-		m->failures.critical = share(r).value;
-		break;
-	case 13:
-		m->counts_as_down = 1U << THRESHOLD_SLOW;
-		break;
-	case 14:
-		if (m->n_parents == SCN_PARENTS_MAX)
-			reader_fail(r, "at most %d parents", SCN_PARENTS_MAX);
-		else
-			m->parent[m->n_parents++] = reader_monitor(r);
-		break;
-	case 15:
-		m->organization = reader_number(r);
-		if (m->organization < 1 || m->organization >= SCN_ORGS_MAX)
-			reader_fail(r, "organizations are 1 to %d", SCN_ORGS_MAX - 1);
-		break;
-	case 16:
+	if (reader_accept(r, "slow_is_down"))
+		set_option(m->options, "expect.response_time.counts_as", json_string("down"));
+	else if (reader_accept(r, "second_opinion"))
+		set_option(m->options, "quorum.second_opinion", json_true());
+	else if (reader_accept(r, "no_second_opinion"))
+		set_option(m->options, "quorum.second_opinion", json_false());
+	else if (reader_accept(r, "parent"))
+		json_array_append_new(json_object_get(m->options, "parents"), value(r));
+	else if (reader_accept(r, "organization")) {
+		int n = reader_number(r);
+		if (n != 1)
+			set_option(m->options, "organization", json_sprintf("customer%d", n));
+	} else if (reader_accept(r, "canary"))
+		set_option(m->options, "labels", json_pack("{s:s}", "quorate.canary", "true"));
+	else if (reader_accept(r, "network"))
 		m->network = reader_number(r);
-		break;
-	case 17:
-		m->organization = QUARANTINE_CANARIES;
-		break;
-	case 18:
-		m->policy.second_opinion = SECOND_OPINION_ON;
-		break;
-	case 19:
+	else if (reader_accept(r, "same_seats"))
 		m->same_seats = true;
-		break;
-	case 20:
-		m->policy.second_opinion = SECOND_OPINION_OFF;
-		break;
-	case 21:
-		m->policy.dispute_ms = reader_duration(r);
-		break;
-	}
+	else if (!read_plain_option(r, m->options))
+		reader_fail(r, "unknown word '%s'", reader_next(r));
 }
 
 /* monitor NAME options | monitors N options (m1 … mN) */
 static void read_monitors(struct reader *r, bool many)
 {
-	struct scn_monitor m = {
-		.interval_ms = 60000,
-		.timeout_ms = 10000,
-		.gap_ms = 3000,
-		.undetermined_after_ms = UNSET,
-		.flap_changes = 6,
-		.flap_window_ms = 3600000,
-		.rounds = 2,
-		.policy = {.seats = 5, .per_seat = 1, .dispute_ms = UNSET},
-		.organization = 1,
-	};
+	struct scn_monitor m = {.options = json_pack("{s:[], s:{s:s}, s:{s:{s:s, s:s}}}", "parents",
+					"quorum", "domain", "region", "expect", "response_time",
+					"warning", "200ms", "critical", "500ms")};
 	int n = many ? reader_number(r) : 1;
 	const char *name = many ? "" : reader_next(r);
 
@@ -203,14 +173,16 @@ static void read_monitors(struct reader *r, bool many)
 	for (int i = 0; i < n && !r->failed; i++) {
 		if (r->s->n_monitors == SCN_MONITORS_MAX) {
 			reader_fail(r, "at most %d monitors", SCN_MONITORS_MAX);
-			return;
+			break;
 		}
 		if (many)
 			snprintf(m.name, sizeof(m.name), "m%d", i + 1);
 		else
 			snprintf(m.name, sizeof(m.name), "%s", name);
 		r->s->monitor[r->s->n_monitors++] = m;
+		json_incref(m.options);
 	}
+	json_decref(m.options);
 }
 
 /* ---- what happens */
@@ -279,6 +251,8 @@ static void read_at(struct reader *r)
 			reader_need(r, "restart");
 		if (step->what == AT_HOLD || reader_accept(r, "for"))
 			step->duration_ms = reader_duration(r);
+		if (step->what == AT_HOLD && step->duration_ms != SCN_HOLD_MS)
+			reader_fail(r, "the coordinator holds for %d s", SCN_HOLD_MS / 1000);
 		break;
 	case 3:
 		step->what = AT_REVISE;
@@ -378,4 +352,10 @@ int scn_read(const char *file, struct scn *out)
 	if (out->end_ms == 0)
 		out->end_ms = r.last_at_ms + 600000;
 	return r.failed ? -1 : 0;
+}
+
+void scn_clear(struct scn *s)
+{
+	for (int i = 0; i < s->n_monitors; i++)
+		json_decref(s->monitor[i].options);
 }

@@ -10,7 +10,7 @@
  *                [seats 5] [per_seat 1] [down Q] [up U] [undetermined_after 2m]
  *                [recovered_after 0s] [flapping CHANGES WINDOW] (default 6 1h)
  *                [failures WINDOW WARNING% CRITICAL%] [slow_is_down] [parent NAME]
- *                [organization NUMBER] (default 1) [network NUMBER] (default: its own) [canary]
+ *                [organization NUMBER] (1 is the default one) [network NUMBER] (default: its own) [canary]
  *                [second_opinion|no_second_opinion] [dispute 1m] [same_seats] (as the first monitor)
  *   monitors N [the same]          named m1 to mN; Q and U: majority, a number or a percentage
  *   latency 80ms                   of a check
@@ -24,7 +24,8 @@
  *   at 10m probe 2 sees NAME|all VIEW|again          a broken path, only from there; "again" ends it
  *   at 10m probe 2 lies VIEW                         about everything
  *   at 10m probe 2 flaps|honest
- *   at 10m probe 2 cut|back|stop|cont|blind|sighted|excluded|included
+ *   at 10m probe 2 cut|back|stop|cont|blind|sighted
+ *   at 10m probe 2 excluded|included                 its clock is off, so it discards what it finds
  *   at 10m probe 2 fails|passes                      its self-test
  *   at 10m probe 2 link 300ms                        slow: each way
  *   at 10m probe 2 clock ahead|back 1h               its wall clock jumps
@@ -35,7 +36,7 @@
  *   at 10m monitor NAME revise                       a new revision
  *   at 10m maintenance NAME|all for 20m
  *   at 10m coordinator restart [for 20s]
- *   at 10m coordinator hold 20s
+ *   at 10m coordinator hold 30s                      its loop has stalled, which delays all decisions for so long
  *
  * what is expected (KINDS: down|regional|...; SUBJECT: a monitor, or "of probe 2"):
  *
@@ -53,12 +54,10 @@
 #ifndef QUORATE_TESTS_SCN_H
 #define QUORATE_TESTS_SCN_H
 
-#include "coordinator/core/failures.h"
-#include "coordinator/core/quarantine.h"
 #include "quorate/attr.h"
-#include "quorate/monitor.h"
 #include "quorate/reason.h"
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -66,24 +65,13 @@
 #define SCN_MONITORS_MAX 60
 #define SCN_STEPS_MAX    100
 #define SCN_EXPECTS_MAX  60
-#define SCN_PARENTS_MAX  4
-#define SCN_ORGS_MAX     10
+#define SCN_HOLD_MS      30000
 #define SCN_ALL          (-1) /* every probe, every monitor */
 
 struct scn_monitor {
 	char name[32];
-	int64_t interval_ms, timeout_ms, after_ms, gap_ms;
-	int64_t undetermined_after_ms; /* UNSET: the default */
-	int64_t recovered_after_ms, flap_window_ms;
-	int flap_changes;
-	unsigned counts_as_down;
-	struct failure_rule failures;
-	int parent[SCN_PARENTS_MAX];
-	int n_parents;
-	int rounds;
-	struct quorum_policy policy;
-	int organization; /* QUARANTINE_CANARIES: the operator's canaries */
-	int network;      /* 0: its own */
+	json_t *options; /* as in the API */
+	int network;     /* 0: its own */
 	bool same_seats;
 };
 
@@ -121,8 +109,8 @@ enum scn_what {
 	AT_IDLE,
 	AT_DEAF,
 	AT_HEARS,
-	AT_RESTART,     /* duration */
-	AT_HOLD,        /* duration */
+	AT_RESTART, /* duration */
+	AT_HOLD,
 	AT_REVISE,      /* monitor */
 	AT_MAINTENANCE, /* monitor, duration */
 };
@@ -184,5 +172,7 @@ struct scn {
 
 /* Reads FILE. Returns 0, or -1 after saying file, line and what is wrong on stderr. */
 MUST_CHECK int scn_read(const char *file, struct scn *out);
+/* Has to follow scn_read(), also if that has failed. */
+void scn_clear(struct scn *s);
 
 #endif

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * sim [-v] [-s SEED] FILE.scn …: plays scenarios on virtual time with the real coordinator/core,
- * and reports which expectations were met: one line for each scenario, then "N passed, M failed".
- * The exit status is 1 when one failed. -v prints every action. Another SEED gives other phases,
- * latencies and seats, so scenarios that name seats may fail with it.
+ * sim [-v] [-s SEED] FILE.scn …: plays scenarios against the real coordinator on virtual time, and
+ * reports which expectations were met: one line for each scenario, then "N passed, M failed".
+ * The exit status is 1 when one failed. -v prints the coordinator's log. Another SEED gives other
+ * phases, latencies and seats, so scenarios that name seats may fail with it.
  */
-#include "tests/sim/world.h"
+#include "tests/sim/play.h"
+
+#include "tests/whole/sandbox.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -82,24 +84,6 @@ static int count_of_monitors(
 	return n;
 }
 
-static bool has_state(const struct scn_expect *e, const struct outcome *o, int monitor)
-{
-	enum monitor_state state = STATE_PENDING;
-
-	for (int i = 0; i < o->n_states[monitor]; i++)
-		if (o->state[monitor][i].at_ms <= e->at_ms)
-			state = o->state[monitor][i].state;
-	return (int)state == e->state;
-}
-
-static bool all_have_state(const struct scn *s, const struct scn_expect *e, const struct outcome *o)
-{
-	for (int i = 0; i < s->n_monitors; i++)
-		if ((e->monitor == SCN_ALL || e->monitor == i) && !has_state(e, o, i))
-			return false;
-	return true;
-}
-
 static bool promoted(const struct scn_expect *e, const struct outcome *o)
 {
 	for (int i = 0; i < o->n_records; i++)
@@ -107,22 +91,6 @@ static bool promoted(const struct scn_expect *e, const struct outcome *o)
 			(e->monitor == SCN_ALL || o->record[i].monitor == e->monitor))
 			return true;
 	return false;
-}
-
-/* Whether each of the monitors had the expected record at the instant AT. */
-static bool has_standing(const struct scn *s, const struct scn_expect *e,
-	const struct standing_record *record, int n)
-{
-	for (int m = 0; m < s->n_monitors; m++) {
-		bool is = false;
-		for (int i = 0; i < n; i++)
-			if (record[i].monitor == m && record[i].probe == e->probe &&
-				record[i].at_ms <= e->at_ms)
-				is = record[i].is;
-		if ((e->monitor == SCN_ALL || e->monitor == m) && is != (e->number == 1))
-			return false;
-	}
-	return true;
 }
 
 static bool is_met(const struct scn *s, const struct scn_expect *e, const struct outcome *o)
@@ -140,13 +108,11 @@ static bool is_met(const struct scn *s, const struct scn_expect *e, const struct
 	case EXPECT_OPINIONS:
 		return compare(e->relation, count_of_monitors(s, e, o), e->number);
 	case EXPECT_STATE:
-		return all_have_state(s, e, o);
+	case EXPECT_QUARANTINE:
+	case EXPECT_SEAT:
+		return o->was_shown[e - s->expect];
 	case EXPECT_PROMOTED:
 		return promoted(e, o);
-	case EXPECT_QUARANTINE:
-		return has_standing(s, e, o->quarantine, o->n_quarantine);
-	case EXPECT_SEAT:
-		return has_standing(s, e, o->seat, o->n_seats);
 	}
 	return false;
 }
@@ -169,8 +135,8 @@ static void tell_records(const struct scn *s, const struct outcome *o)
 		putchar('\n');
 	}
 	for (int i = 0; i < s->n_monitors; i++)
-		printf("    %s: %d bursts, %d states\n", s->monitor[i].name, o->bursts[i],
-			o->n_states[i]);
+		printf("    %s: %d bursts, %d opinions\n", s->monitor[i].name, o->bursts[i],
+			o->opinions[i]);
 }
 
 static bool judge(const struct scn *s, const struct outcome *o)
@@ -187,44 +153,50 @@ static bool judge(const struct scn *s, const struct outcome *o)
 		}
 	if (!passed)
 		tell_records(s, o);
-	printf("  %s  %s\n", passed ? "ok  " : "FAIL", s->file);
 	return passed;
 }
 
-static bool play(const char *file, uint64_t seed, bool verbose)
-{
-	struct scn *s = malloc(sizeof(*s));
-	struct outcome *o = malloc(sizeof(*o));
-	bool passed = false;
+static struct {
+	uint64_t seed;
+	bool verbose;
+} options;
 
-	if (!s || !o)
-		abort();
-	if (scn_read(file, s) == 0) {
-		world_play(s, seed, verbose, o);
-		passed = judge(s, o);
-	}
-	free(s);
-	free(o);
+/* It ends with exit(), so that AddressSanitizer searches for leaks. */
+static void play_and_judge(void *arg)
+{
+	static struct outcome outcome;
+
+	play(arg, options.seed, options.verbose, &outcome);
+	exit(!judge(arg, &outcome));
+}
+
+static bool passes(const char *file)
+{
+	static struct scn s;
+	bool passed = scn_read(file, &s) == 0 && sandbox_run(play_and_judge, &s);
+
+	scn_clear(&s);
+	printf("  %s  %s\n", passed ? "ok  " : "FAIL", file);
 	return passed;
 }
 
 int main(int argc, char **argv)
 {
 	int passed = 0, failed = 0, option;
-	bool verbose = false;
-	uint64_t seed = 0;
 
+	setenv("TZ", "UTC", 1);
+	json_object_seed(1);
 	setlinebuf(stdout); /* other tests write to the same pipe */
 	while ((option = getopt(argc, argv, "vs:")) != -1) {
 		if (option == 'v')
-			verbose = true;
+			options.verbose = true;
 		else if (option == 's')
-			seed = strtoull(optarg, NULL, 10);
+			options.seed = strtoull(optarg, NULL, 10);
 		else
 			return 2;
 	}
 	for (int i = optind; i < argc; i++) {
-		if (play(argv[i], seed, verbose))
+		if (passes(argv[i]))
 			passed++;
 		else
 			failed++;

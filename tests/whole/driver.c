@@ -7,6 +7,7 @@
 #include "tests/whole/last_mile/calls.h"
 #include "tests/whole/machine.h"
 #include "tests/whole/people.h"
+#include "tests/whole/program.h"
 #include "tests/whole/recipients.h"
 #include "tests/whole/record.h"
 
@@ -185,7 +186,7 @@ static void wait_for_start(void)
 
 	for (; play->next < h->n && h->action[play->next].at_s < play->world.started_s;
 		play->next++) {
-		machine_boot(h->action[play->next].at_s);
+		machine_boot(world_origin_wall_ms(), h->action[play->next].at_s);
 		if (h->action[play->next].verb <= DO_PROBE &&
 			world_allows(&play->world, &h->action[play->next]))
 			note(play->next, NULL);
@@ -202,12 +203,12 @@ bool driver_play(const struct history *h, unsigned options)
 	write_configuration(options & PLAY_LOGS);
 	while (play->world.started_s <= h->end_s) {
 		play->crash = -1;
-		machine_boot(play->world.started_s);
+		machine_boot(world_origin_wall_ms(), play->world.started_s);
 		if (!run_program((char[]){"-c coordinator.yml"}))
 			return false;
 		if (play->over)
 			break;
-		machine_boot(play->ended.at_s + 1);
+		machine_boot(world_origin_wall_ms(), play->ended.at_s + 1);
 		if (!back_up_or_restore())
 			return false;
 		wait_for_start();

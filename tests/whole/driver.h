@@ -6,7 +6,6 @@
 #ifndef QUORATE_TESTS_WHOLE_DRIVER_H
 #define QUORATE_TESTS_WHOLE_DRIVER_H
 
-#include "proto/base/loop.h"
 #include "tests/whole/history.h"
 
 enum {
@@ -20,9 +19,5 @@ enum {
  * Returns false if the coordinator has crashed or hung, or has refused a request.
  */
 bool driver_play(const struct history *h, unsigned options);
-
-/* The Makefile gives these names to main() and loop_run() in coordinator/main.c. */
-int coordinator_main(int argc, char **argv);
-void driver_run_loop(struct loop *loop);
 
 #endif

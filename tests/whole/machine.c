@@ -5,7 +5,6 @@
 #include "proto/base/thread_task.h"
 #include "proto/base/mem.h"
 #include "tests/prop/rng.h"
-#include "tests/whole/world.h"
 
 #include <event2/event.h>
 #include <stdlib.h>
@@ -16,14 +15,31 @@
 
 #define UPTIME_US INT64_C(1000000000000) /* the monotonic clock at second 0 */
 
-static int64_t now_us, alarm_at_us = INT64_MAX;
-static int alarm_fd;
-static struct rng rng;
+static int64_t now_us, origin_wall_ms;
 
-void machine_boot(int now_s)
+/* Each machine has one loop, and random numbers of its own. */
+static struct machine {
+	int alarm_fd;
+	int64_t alarm_at_us;
+	struct rng rng;
+} local = {.alarm_at_us = INT64_MAX}, remote = {.alarm_fd = -1, .alarm_at_us = INT64_MAX};
+static struct machine *running = &local;
+static struct loop *remote_loop;
+
+void machine_boot(int64_t wall_ms, int now_s)
 {
+	origin_wall_ms = wall_ms;
 	now_us = now_s * INT64_C(1000000);
-	rng.state = (uint64_t)now_s;
+	local.rng.state = (uint64_t)now_s;
+}
+
+struct loop *machine_boot_remote(uint64_t seed)
+{
+	remote.rng.state = ~seed;
+	running = &remote;
+	remote_loop = loop_new();
+	running = &local;
+	return remote_loop;
 }
 
 int64_t machine_now_ms(void)
@@ -34,23 +50,30 @@ int64_t machine_now_ms(void)
 void machine_stall(int for_s)
 {
 	now_us += for_s * INT64_C(1000000);
-	if (alarm_at_us < now_us)
-		alarm_at_us = now_us;
 }
 
 void machine_settle(struct loop *loop)
 {
+	if (!loop)
+		return;
+	running = loop == remote_loop ? &remote : &local;
 	ensure(event_base_loop(loop_base(loop), EVLOOP_NONBLOCK) != -1);
+	running = &local;
 }
 
 void machine_step(struct loop *loop, int64_t until_ms)
 {
-	if (alarm_at_us > until_ms * 1000) {
+	struct machine *next = !loop || remote.alarm_at_us < local.alarm_at_us ? &remote : &local;
+
+	if (next->alarm_at_us > until_ms * 1000) {
 		now_us = until_ms * 1000;
 	} else {
-		now_us = alarm_at_us;
-		alarm_at_us = INT64_MAX;
-		ensure(eventfd_write(alarm_fd, 1) == 0);
+		if (now_us < next->alarm_at_us)
+			now_us = next->alarm_at_us;
+		next->alarm_at_us = INT64_MAX;
+		ensure(eventfd_write(next->alarm_fd, 1) == 0);
+		if (next == &remote)
+			machine_settle(remote_loop);
 	}
 	machine_settle(loop);
 }
@@ -59,7 +82,7 @@ void machine_step(struct loop *loop, int64_t until_ms)
 REPLACES int clock_gettime(clockid_t id, struct timespec *out)
 {
 	bool wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE;
-	int64_t us = now_us + (wall ? world_origin_wall_ms() * 1000 : UPTIME_US);
+	int64_t us = now_us + (wall ? origin_wall_ms * 1000 : UPTIME_US);
 
 	if (id == CLOCK_THREAD_CPUTIME_ID || id == CLOCK_PROCESS_CPUTIME_ID)
 		us = 0;
@@ -69,22 +92,25 @@ REPLACES int clock_gettime(clockid_t id, struct timespec *out)
 
 REPLACES int timerfd_create(int id UNUSED, int flags UNUSED)
 {
-	return eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+	running->alarm_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+	running->alarm_at_us = INT64_MAX;
+	return running->alarm_fd;
 }
 
 REPLACES int timerfd_settime(
 	int fd, int flags, const struct itimerspec *value, struct itimerspec *old)
 {
-	ensure(flags == 0 && old == NULL);
-	alarm_fd = fd;
-	alarm_at_us = now_us + value->it_value.tv_sec * 1000000 + value->it_value.tv_nsec / 1000;
+	struct machine *m = fd == remote.alarm_fd ? &remote : &local;
+
+	ensure(flags == 0 && old == NULL && fd == m->alarm_fd);
+	m->alarm_at_us = now_us + value->it_value.tv_sec * 1000000 + value->it_value.tv_nsec / 1000;
 	return 0;
 }
 
 REPLACES ssize_t getrandom(void *out, size_t size_bytes, unsigned flags UNUSED)
 {
 	for (size_t i = 0; i < size_bytes; i++)
-		((unsigned char *)out)[i] = (unsigned char)rng_next(&rng);
+		((unsigned char *)out)[i] = (unsigned char)rng_next(&running->rng);
 	return (ssize_t)size_bytes;
 }
 

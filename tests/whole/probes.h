@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The probes. They speak the real protocol over a link in memory and have the real scheduler, but the
- * world decides what their checks find. Results that could not be sent are lost, since they would not vote.
+ * The probes. They have the real scheduler, but the world decides what their checks find.
+ * Results that could not be sent are lost, since they would not vote.
  */
 #ifndef QUORATE_TESTS_WHOLE_PROBES_H
 #define QUORATE_TESTS_WHOLE_PROBES_H

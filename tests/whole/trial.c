@@ -4,13 +4,16 @@
 #include "proto/base/mem.h"
 #include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/record.h"
+#include "tests/whole/sandbox.h"
 #include "tests/whole/waking/guarantees.h"
 
-#include <ftw.h>
-#include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
-#include <unistd.h>
+
+struct hearing {
+	const struct history *h;
+	unsigned options;
+	struct trial *out; /* in shared memory */
+};
 
 static int add_to_checksum(const char *text, size_t size_bytes, void *arg)
 {
@@ -21,8 +24,12 @@ static int add_to_checksum(const char *text, size_t size_bytes, void *arg)
 	return 0;
 }
 
-static void play_and_judge(const struct history *h, unsigned options, struct trial *out)
+static void play_and_judge(void *arg)
 {
+	const struct hearing *hearing = arg;
+	const struct history *h = hearing->h;
+	unsigned options = hearing->options;
+	struct trial *out = hearing->out;
 	bool ran = driver_play(h, options);
 	json_t *record = record_read();
 	struct world world;
@@ -42,31 +49,13 @@ static void play_and_judge(const struct history *h, unsigned options, struct tri
 	json_decref(record);
 }
 
-static int remove_cb(
-	const char *path, const struct stat *st UNUSED, int type UNUSED, struct FTW *at UNUSED)
-{
-	return remove(path);
-}
-
 struct trial trial_run(const struct history *h, unsigned options)
 {
 	struct trial *shared = mmap(
 		NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	char in_memory[] = "/dev/shm/quorate-whole-XXXXXX", on_disk[] = "/tmp/quorate-whole-XXXXXX";
-	const char *dir = mkdtemp(in_memory) ? in_memory : mkdtemp(on_disk);
-	int status;
 
-	ensure(shared != MAP_FAILED && dir);
-	fflush(stdout);
-	pid_t pid = fork();
-	if (pid == 0) {
-		ensure(chdir(dir) == 0);
-		play_and_judge(h, options, shared);
-		fflush(stdout);
-		_exit(0);
-	}
-	ensure(pid != -1 && waitpid(pid, &status, 0) == pid);
-	ensure(nftw(dir, remove_cb, 8, FTW_DEPTH | FTW_PHYS) == 0 && status == 0);
+	ensure(shared != MAP_FAILED);
+	ensure(sandbox_run(play_and_judge, &(struct hearing){h, options, shared}));
 	struct trial out = *shared;
 	munmap(shared, sizeof(*shared));
 	return out;

@@ -3,13 +3,16 @@
 .PHONY: whole whole-last-mile whole-waking whole-pairs whole-mutants
 
 WHOLE_OBJ := $(call obj,$(wildcard tests/whole/*.c tests/whole/*/*.c)) $(BUILD)/obj/tests/whole/coordinator.o
-$(WHOLE_OBJ): OWN_CFLAGS = -fvisibility=hidden
+SIM_OBJ   := $(call obj,$(wildcard tests/sim/*.c) $(patsubst %,tests/whole/%.c,client coordinator disk machine sandbox uplink))
+$(WHOLE_OBJ) $(SIM_OBJ): OWN_CFLAGS = -fvisibility=hidden
 $(BUILD)/obj/tests/whole/coordinator.o: coordinator/main.c $(BUILD)/.flags
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -Dmain=coordinator_main -Dloop_run=driver_run_loop -include tests/whole/driver.h -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -Dmain=coordinator_main -Dloop_run=driver_run_loop -include tests/whole/program.h -MMD -MP -c -o $@ $<
 $(BUILD)/tests/whole: $(WHOLE_OBJ) | $(SHARED)
 	$(call link,$^ $(USE_SHARED))
-test-programs: $(BUILD)/tests/whole
+$(BUILD)/tests/sim: $(SIM_OBJ) | $(SHARED)
+	$(call link,$^ $(USE_SHARED))
+test-programs: $(BUILD)/tests/whole $(BUILD)/tests/sim
 
 whole: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$< $(or $(HISTORY),$(wildcard tests/whole/histories/*))
