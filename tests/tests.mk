@@ -73,11 +73,14 @@ unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/de
 unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
 	$(Q)bash tests/run.sh $^
 LIMIT := timeout --kill-after=10 600
+# All scenarios take minutes under the sanitizers, so `make check` plays them only in CI and with FULL=1.
+check-parts: export SCENARIOS := $(if $(CI)$(FULL),,outage five_regions lying_up all_lost restart_open_alert parent_holds_child \
+	maintenance_other_kinds opinion_overrules quarantine_canaries threshold_slow)
 sim: $(BUILD)/tests/sim $(if $(T),,$(SIMULATORS)) | $(SHARED)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 160 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
 	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/planner)
-	$(Q)$(LIMIT) $< tests/sim/$(or $(T),*).scn
+	$(Q)echo $(patsubst %,tests/sim/%.scn,$(or $(T),$(SCENARIOS),*)) | $(FAST_ASAN) xargs -P $(shell nproc) -n 20 $(LIMIT) $<
 planner: $(BUILD)/tests/planner
 	$(Q)$< $(MUTANT)
 fuzz-replay: $(FUZZ) | $(SHARED)

@@ -27,8 +27,9 @@ whole-waking: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$< waking $(HISTORIES)
 
 # AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
+FAST_ASAN := ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)
-	$(Q)ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4 $< pairs $(PAIR)
+	$(Q)$(FAST_ASAN) $< pairs $(PAIR)
 
 # The changed copy of a file takes the place of the original in the shared library. Its mistake may leave code unused, hence -w,
 # and its tables exist twice, which AddressSanitizer has to allow.
