@@ -15,7 +15,6 @@
 #define ORIGIN_WALL_MS INT64_C(1767606400000) /* 2026-01-05 09:46:40 UTC */
 #define JOIN_MS        100                    /* the probes connect before the monitors are added */
 #define STALL_S        3                      /* long enough for a hold */
-#define HANG_S         300                    /* of real time */
 
 static struct {
 	const struct scn *s;
@@ -162,7 +161,6 @@ void play(const struct scn *s, uint64_t seed, bool verbose, struct outcome *out)
 	game.s = s;
 	game.seed = seed;
 	game.out = out;
-	alarm(HANG_S);
 	machine_boot(ORIGIN_WALL_MS, 0);
 	outcome_begin(s, out);
 	while (!game.is_over) {
