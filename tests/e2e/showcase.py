@@ -27,7 +27,7 @@ import uuid
 import zlib
 from typing import Any
 
-from lab import Lab, wait_for, write
+from lab import Lab, wait_for
 from names import Unbound
 from peers import certificates
 from ui_history import DAY, DOWN, HOUR, MAINTENANCE, UP, encode_rollup
@@ -166,10 +166,9 @@ class Showcase:
         for region, address in ADDRESSES.items():
             names = Unbound(lab, f"names-{region}", dict.fromkeys(hosts, address)).run()
             c.api.must("POST", f"{V1}/regions", {"name": region, "title": region.title()})
-            # In a mount namespace with a boot id of its own, a probe counts as a separate host.
-            own_host = ["unshare", "--mount", "sh", "-c", 'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"',
-                        write(lab.file(f"boot-{region}"), f"{uuid.uuid5(uuid.NAMESPACE_DNS, region)}\n")]
-            self.probes.append(lab.probe(c, f"{region}-1", region, prefix=own_host, env={"SSL_CERT_FILE": ca}, name_servers=[names.address]).start())
+            # With a boot id of its own, a probe counts as a separate host.
+            env = {"SSL_CERT_FILE": ca, "QUORATE_BOOT_ID": str(uuid.uuid5(uuid.NAMESPACE_DNS, region))}
+            self.probes.append(lab.probe(c, f"{region}-1", region, env=env, name_servers=[names.address]).start())
         lab.wait_connected(c, *self.probes)
         for name in (name for name, m in MONITORS.items() if m["type"] == "heartbeat"):
             self.report(name)

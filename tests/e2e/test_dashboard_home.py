@@ -8,6 +8,7 @@ from lab import Lab, equal, wait_for
 from needs import needs
 from showcase import SERVICES, Showcase
 from test_dashboard import PICTURES, log_in, look
+from test_dashboard_words import visit
 from ui_list import column, sort_by
 
 V1 = "/api/v1"
@@ -22,6 +23,20 @@ def miss(shop: Showcase, name: str) -> None:
     """Adds a job that reports once, and never again."""
     shop.coordinator.api.must("POST", f"{V1}/monitors", {"name": name, "heartbeat": "1s", "service": "Payments", "expect": {"grace": "1s"}})
     shop.report(name)
+
+
+def save_pictures(browser: Browser, shop: Showcase) -> None:
+    """Writes the pictures of the manual, and ends on the overview."""
+    os.makedirs(f"{PICTURES}/manual", exist_ok=True)
+    for name, path, height, is_ready in (
+        ("monitor", f"/monitors/{shop.ids['Checkout']}", 700, "document.querySelector('main canvas') && document.body.innerText.includes('Anna Weber')"),
+        ("notifications", "/notifications", 610, "document.querySelector('.route') && document.querySelector('main').innerText.includes('Anna Weber')"),
+        ("overview", "/", 700, "document.querySelectorAll('.problems button').length === 2 && !document.querySelector('td.l-day:empty')"),
+    ):
+        browser.resize(1280, height)
+        visit(browser, path)
+        browser.wait_run(f"the whole page {path}", f"return Boolean({is_ready})")
+        browser.picture(f"{PICTURES}/manual/{name}.png", whole=False)
 
 
 @needs("browser", "netns", seconds=40)
@@ -57,10 +72,7 @@ def test_dashboard_home(lab: Lab) -> None:
     browser.open(f"{base}/")
     case = shop.start_outage("Checkout")["case"]
     shop.start_outage("Login", "slow")
-    browser.resize(1280, 900)
-    browser.wait_run("two alerts, and the bars", "return document.querySelectorAll('.problems button').length === 2 && !document.querySelector('td.l-day:empty')")
-    os.makedirs(PICTURES, exist_ok=True)
-    browser.picture(os.path.join(PICTURES, "readme.png"), whole=False)
+    save_pictures(browser, shop)
     miss(shop, "Invoice export")
     wait_texts(browser, ".problems .badge", "Down", "Missed", "Slow")
     equal(c.explain("Invoice%20export")["label"], "missed", "the label of one monitor")

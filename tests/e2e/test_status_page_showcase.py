@@ -18,7 +18,7 @@ LOGO = """const canvas = Object.assign(document.createElement('canvas'), { width
 
 @needs("browser", "netns", "long", seconds=60)
 def test_status_page_showcase(lab: Lab) -> None:
-    """With groups, a graph, 90 days of history and incidents, the page has no fault in either language. Writes build/dashboard/status-page.png."""
+    """With groups, a graph, 90 days of history and incidents, the page has no fault in either language. Writes the manual's picture."""
     shop = Showcase(lab, days=91)
     c, browser = shop.coordinator, Browser(lab, latency_ms=0)
     components = [{"name": "Storefront", "group": "Online shop", "services": ["Storefront"]}, {"name": "Checkout", "group": "Online shop", "monitors": ["Checkout"]},
@@ -43,4 +43,5 @@ def test_status_page_showcase(lab: Lab) -> None:
     browser.resize(960)
     browser.open(f"http://127.0.0.1:{c.port}/s/shop/")
     browser.resize(960, browser.run("return Math.round(document.querySelector('#components .panel > li:nth-child(2)').getBoundingClientRect().bottom)"))
-    browser.picture(os.path.join(PICTURES, "status-page.png"), whole=False)
+    os.makedirs(f"{PICTURES}/manual", exist_ok=True)
+    browser.picture(f"{PICTURES}/manual/status-page.png", whole=False)
