@@ -6,7 +6,7 @@
 # groups are of both versions. No registry of images is asked: the base image is made of Debian's packages. What the images need is
 # fetched when they are built; the containers then run in a network of their own.
 #
-# Needs root, mmdebstrap, micromamba and jq. tests/bench/page.py writes the time into docs/benchmarks.md.
+# Needs root, mmdebstrap, micromamba and jq.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "$(id -u)" = 0 ] || { echo "tests/compose.sh: needs root" >&2; exit 1; }
@@ -81,7 +81,7 @@ first_alert() {
     docker compose down --volumes
 }
 export -f serve docker first_alert
-export SITE QUORATE_DEMO=1 # three probes, as in the other ways that docs/benchmarks.md compares
+export SITE QUORATE_DEMO=1 # three probes, as in systems.sh
 
 prepare
 steps=$(awk '/^```$/ && on { exit } on; /^```sh$/ { on = 1 }' docs/containers.md | sed '/quorate \(dashboard\|alert follow\)/d; s/ *#.*//; s|https://shop.example.com/|http://'$SITE'/|')
@@ -97,5 +97,3 @@ echo "the images were built after $((SECONDS - began)) s"
 unshare --net bash -euc 'first_alert "$1"' "$0" "${steps#cd packaging/containers}" >"$HERE/log" 2>&1 || { tail -20 "$HERE/log"; exit 1; }
 grep '^decision' "$HERE/log"
 echo "Compose: the first alert after $((SECONDS - began)) s"
-[ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"containers, Compose": {"first alert after": "%s s", "processor time": "–"}}}\n' \
-    $((SECONDS - began))

@@ -4,8 +4,7 @@
 # docs/install.md, "Try it on one machine". Ubuntu's key is expected where mmdebstrap looks for it (package ubuntu-keyring of Debian 13), or
 # in KEYRING; MIRROR says where its packages are.
 #
-# Needs root and mmdebstrap. The bare system is kept as build/systems/SUITE.tar. tests/bench/page.py writes the time into
-# docs/benchmarks.md.
+# Needs root and mmdebstrap. The bare system is kept as build/systems/SUITE.tar.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "$(id -u)" = 0 ] || { echo "tests/systems.sh: needs root" >&2; exit 1; }
@@ -57,9 +56,6 @@ try() { # SUITE
     unshare --net bash -euc 'first_alert "$@"' "$0" "$root" >>"$cache/$suite.log" 2>&1 || { tail -5 "$cache/$suite.log"; return 1; }
     grep '^decision' "$cache/$suite.log" | tail -1
     echo "$suite: installed after $installed s, the first alert after $((SECONDS - began)) s"
-    times >"$cache/times"
-    [ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"%s, %s": {"first alert after": "%s s", "processor time": "%s s"}}}\n' \
-        "$way" "$suite" $((SECONDS - began)) "$(awk -F '[ms ]+' 'END { printf "%.0f", 60 * ($1 + $3) + $2 + $4 }' "$cache/times")"
 }
 first_alert() { # ROOT     in a network of its own; the site is a server that ends when the monitor is up
     ip link set lo up

@@ -19,7 +19,7 @@ $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 bench: $(if $(filter coordinator small changes dashboard unusual replay outages arena learning,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
-	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick,$(BENCH)),,$(MEASURED)) \
+	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick counted,$(BENCH)),,$(MEASURED)) \
 		$(PYTHON) tests/bench/$(if $(filter counted,$(BENCH)),counted,run).py $(T)
 bench-coordinator: all $(addprefix $(BUILD)/tests/bench/,played_probes result_floor turns.so)
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/coordinator.py

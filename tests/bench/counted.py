@@ -41,7 +41,7 @@ run() {{
     echo '0 2147483647' >/root/proc/sys/net/ipv4/ping_group_range # as systemd has it on Debian
     ifconfig lo up
     echo {begin}
-    env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin BENCH=counted BUILD={build} FIGURES={figures} chroot /root /usr/bin/python3 {root}/tests/bench/run.py {cases}
+    env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin BENCH=counted BUILD={build} chroot /root /usr/bin/python3 {root}/tests/bench/run.py {cases}
 }}
 run
 echo {end}$?
@@ -71,7 +71,6 @@ def initramfs(cases):
         path, = glob.glob(f"{MACHINE}/lib/modules/*/kernel/{module}.ko")
         files.append((os.path.basename(path), FILE, contents(path), (0, 0)))
     init = INIT.format(modules=" ".join(map(os.path.basename, MODULES)), root=shlex.quote(ROOT), build=shlex.quote(os.environ.get("BUILD", "build")),
-                       figures=shlex.quote(os.environ.get("FIGURES", "")),
                        cases=shlex.join(cases), begin=BEGIN, end=END)
     return cpio([*files, ("init", PROGRAM, init.encode(), (0, 0))])
 

@@ -6,9 +6,9 @@
 A program that finds FIGURES in its environment tells its figures in lines of JSON behind "figures: ":
   figures: {"table": "many", "rows": {"ROW": {"COLUMN": "TEXT", "COLUMN": 1.5, "COLUMN": [MEAN, LEAST, MOST]}}}
 TABLE, ROW and COLUMN are in the page already: a figure without a place there is an error, unless NOT_SHOWN names it. Readers compare
-the figures of a table, so a run that leaves some of them as they were is an error too (PER_RUN has the exceptions). The README's
-headline figures are copies of some cells (HEADLINES). Figures of another machine than the one that the page names are not written,
-except those of simulations."""
+the figures of a table, so a run that leaves some of them as they were is an error too (PER_COLUMN has the exceptions). The README's
+headline figures are copies of some cells (MEASURED, SIMULATION). Each table gets the version that was measured and, unless it is
+simulated, the processor."""
 import json
 import os
 import re
@@ -24,38 +24,20 @@ SIMULATED = {"fleet", "fleet costs", "harder fleet", "replay", "recorded outages
 NOT_SHOWN = {"five seats, `second_opinion: false`", "five seats, one probe lies, no quarantine", "five seats, one probe lies, `second_opinion: true`",
              "majority of responses", "half fails, five seats, `second_opinion: false`", "two regions, three seats among 24 probes",
              "one region, no other faults", "one host, no other faults", "quorate, `wake_after: 1m`", "90th percentile to page"}
-# Tables in which each row (0) or each column (1) is a run of its own, as the page says
-PER_RUN = {"first alert": 0, "coordinator": 1}
-# README's words -> how the cells (table, row, column) are put into them
-HEADLINES = [
-    *((f"Outage to alert, five probes, 60 s interval, target {how}", "median {} s, 99th percentile {} s", [("detection", how, "median"), ("detection", how, "99 %")])
-      for how in ("refuses connections", "does not respond")),
-    ("Memory of a probe with 10,000 monitors", "{}", [("many", "memory of a probe with 10,000 monitors", "figure")]),
-    ("CPU time of an HTTPS check by host name", "{} (blackbox_exporter: {})",
-     [("by name", "HTTPS, P-256", column) for column in ("by host name", "blackbox_exporter, by host name")]),
+# Tables in which each column is a run of its own. Their last row names the version and the processor.
+PER_COLUMN = {"coordinator"}
+ORIGIN_ROW = "measured with"
+# The README's columns -> those of the arena
+SYSTEMS = [("three regions", "quorate-3"), ("one server", "quorate-1"), ("Prometheus, three regions", "prometheus-3")]
+# The README's rows -> the rows of the arena whose cells fill the text
+MEASURED = [
+    ("Seconds from the outage to the page: median (worst)", "{}", ["Seconds to the page: median (worst)"]),
+    ("Outages of 4 minutes or more that paged while they lasted", "{} of {}", ["… paged while they lasted", "Outages of 4 min or more"]),
+    ("Needless pages: for a healthy target; for an outage of 20 or 90 s", "{}; {}", ["Needless pages: healthy target", "Needless pages: outage of 20 or 90 s"]),
+    ("Processor time of one run, and memory, of all processes", "{} s, {} MB", ["CPU seconds in one run", "Resident MB, all processes"]),
 ]
-# README's words -> the row of the simulation, the end of the names of its harder worlds, and the row of the replay; "": it has none
-FLEETS = [
-    ("one probe, with Gatus's rule", "one probe, as Gatus", "", ""),
-    ("one probe", "one probe", "", ""),
-    ("three probes", "three probes", ", three probes", "three probes"),
-    ("five seats, with spare probes", "five seats among 24 probes", ", five seats", "five seats, a spare probe in each region"),
-]
-# README's words -> the table and its column; of "harder fleet", the world with the highest mean
-VERDICTS = [
-    ("Needless wake-ups", "fleet", "needless wake-ups"),
-    ("… in the worst of the harder worlds", "harder fleet", "needless wake-ups"),
-    ("Doubtful wake-ups on recorded Internet paths", "replay", "doubtful wake-ups"),
-    ("Outages of ten minutes or more that wake nobody, of about 120", "fleet", "long outages not paged"),
-    ("… in the worst of the harder worlds", "harder fleet", "long outages not paged"),
-    ("Median time to the alert", "fleet", "median to alert"),
-    ("Median time to the page", "fleet", "median to page"),
-    ("False `down` alerts", "fleet", "false `down` alerts"),
-    ("Alerts about probes, per fleet; they wake nobody", "fleet costs", "`probe` alerts per fleet"),
-]
-WAKE_UPS = ("On [recorded outages of 334 sites](docs/benchmarks.md#wake-ups), with brief ones restored by a model, 50 monitors wake their owner {} times a month\n"
-            "with `wake_after: 2m`, which `quorate setup` sets, and {} times without it; models of the default rules of Uptime Kuma and Gatus give {} and {}.\n")
-WAKE_UP_ROWS = ["quorate, `wake_after: 2m`", "quorate without `wake_after`", "Uptime Kuma, default (no retry)", "Gatus, default (3 failures)"]
+SIMULATION = ("A monitor wakes somebody needlessly {} times a year with one probe. With three probes it is {} times if their paths fail independently,\n"
+              "and {} times in the worst of the [harder worlds](docs/benchmarks.md#harder-worlds).\n")
 
 
 def read(path: str) -> str:
@@ -63,9 +45,12 @@ def read(path: str) -> str:
         return file.read()
 
 
-def machine() -> str:
+def origin(table: str) -> str:
+    """The version and the processor of a run. BIN names the programs if they are not those of this tree."""
+    command = [os.path.join(os.environ["BIN"], "quorate"), "--version"] if table == "arena" and os.environ.get("BIN") else ["sh", "packaging/version.sh"]
+    version = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout.split()[-1].partition(".g")[0]
     model = next((line.split(":")[1].strip() for line in read("/proc/cpuinfo").splitlines() if line.startswith("model name")), os.uname().machine)
-    return f"{model}, {os.cpu_count()} processor{'s' if os.cpu_count() != 1 else ''}, Linux {os.uname().release}"
+    return version if table in SIMULATED else f"{version} on {os.cpu_count()} × {model}"
 
 
 def cells_of(line: str) -> list[str]:
@@ -129,35 +114,36 @@ def require_one_run(page: str, table: str, written: set[tuple[str, str]]) -> Non
     """Exits if TABLE has a figure of an earlier run beside WRITTEN, the (row, column) of each new one."""
     begin, end = part(page, table)
     heads, _, *rows = (cells_of(line) for line in page[begin:end].split("\n") if line.startswith("|"))
-    old = {(row[0], head) for row in rows for head, text in zip(heads[1:], row[1:]) if text != "–"} - written
-    if table in PER_RUN:
-        axis = PER_RUN[table]
-        old = {at for at in old if any(at[axis] == new[axis] for new in written)}
+    old = {(row[0], head) for row in rows for head, text in zip(heads[1:], row[1:]) if text != "–" and row[0] != ORIGIN_ROW} - written
+    if table in PER_COLUMN:
+        old = {at for at in old if any(at[1] == column for _, column in written)}
     if old:
         sys.exit(f"page.py: nothing is written, because table '{table}' would mix two runs; this one lacks {sorted(old)}")
 
 
-def verdict(page: str, table: str, column: str, simulated: str, harder: str, replayed: str) -> str:
-    cells = column_of(page, table, column)
-    if table != "harder fleet":
-        return cells.get(replayed if table == "replay" else simulated, "–")
-    figures = [text for row, text in cells.items() if harder and row.endswith(harder) and text != "–"]
-    return max(figures, key=lambda text: float(text.split()[0].replace(",", "")), default="–")
+def with_part(page: str, table: str, text: str) -> str:
+    begin, end = part(page, table)
+    return page[:begin] + text + page[end:]
 
 
-def with_table(readme: str, table: str, rows: list[list[str]]) -> str:
-    begin, end = part(readme, table)
-    lines = [f"| {' | '.join(row)} |\n" for row in rows]
-    return readme[:begin] + lines[0] + "|---" * len(rows[0]) + "|\n" + "".join(lines[1:]) + readme[end:]
+def with_origin(page: str, table: str, written: set[tuple[str, str]]) -> str:
+    """PAGE with the origin of the run that has WRITTEN cells of TABLE."""
+    text = origin(table)
+    if table in PER_COLUMN:
+        return put(page, {"table": table, "rows": {ORIGIN_ROW: {column: text for _, column in written}}})
+    begin, end = part(page, table)
+    rows = "".join(line for line in page[begin:end].splitlines(True) if line.startswith("|"))
+    return with_part(page, table, f"{rows}\n{'Simulated' if table in SIMULATED else 'Measured'} with {text}.\n")
 
 
 def with_headlines(readme: str, page: str) -> str:
-    verdicts = [[words, *(verdict(page, table, column, *fleet[1:]) for fleet in FLEETS)] for words, table, column in VERDICTS]
-    measured = [[words, form.format(*(cell(page, *at) for at in cells))] for words, form, cells in HEADLINES]
-    readme = with_table(readme, "verdicts", [["per monitor and year", *(fleet[0] for fleet in FLEETS)], *verdicts])
-    begin, end = part(readme, "wake-ups")
-    readme = readme[:begin] + WAKE_UPS.format(*(cell(page, "restored outages", row, "wake-ups") for row in WAKE_UP_ROWS)) + readme[end:]
-    return with_table(readme, "headlines", [["measured on two cores", "figure"], *measured])
+    rows = [["", *(words for words, _ in SYSTEMS)]]
+    rows += [[words, *(form.format(*(cell(page, "arena", row, system) for row in cells)) for _, system in SYSTEMS)] for words, form, cells in MEASURED]
+    head, *lines = (f"| {' | '.join(row)} |\n" for row in rows)
+    readme = with_part(readme, "measured", head + "|---" * len(rows[0]) + "|\n" + "".join(lines))
+    mild, harder = ({row: text.split()[0] for row, text in column_of(page, table, "needless wake-ups").items()} for table in ("fleet", "harder fleet"))
+    worst = max((mean for row, mean in harder.items() if row.endswith(", three probes")), key=lambda mean: float(mean.replace(",", "")))
+    return with_part(readme, "simulated", SIMULATION.format(mild["one probe"], mild["three probes"], worst))
 
 
 def write(path: str, text: str) -> None:
@@ -186,11 +172,10 @@ def main() -> int:
                 page = put(page, figures)
             else:
                 print(line, end="", flush=True)
-    if written.keys() - SIMULATED and f"Machine: {machine().rpartition(', Linux')[0]}\n" not in page:
-        print(f"docs/benchmarks.md keeps its figures, which are of another machine than this one ({machine()})")
-    elif child.returncode == 0:
+    if child.returncode == 0:
         for table, cells in written.items():
             require_one_run(page, table, cells)
+            page = with_origin(page, table, cells)
         write(PAGE, page)
         write(README, with_headlines(read(README), page))
     return child.returncode

@@ -9,10 +9,9 @@ QUICK = COUNTED or os.environ.get("BENCH") == "quick"
 ROUNDS = 1 if COUNTED else 3 if QUICK else 9
 goals = []
 figures = {}  # table of the page -> row -> column -> text
-COLUMNS = {"quorate": "quorate", "plain libcurl": "plain libcurl", "blackbox": "blackbox_exporter", "fping": "fping"}
 
 
-def figure(row, text, column="figure", table="instructions" if COUNTED else "many"):
+def figure(row, text, column="figure", table="many"):
     figures.setdefault(table, {}).setdefault(row, {})[column] = text
 
 
@@ -23,18 +22,12 @@ def tell_figures():
             print("figures: " + json.dumps({"table": name, "rows": rows}))
 
 
-def cost(row, found, what=None):
-    """The figures of one kind of check: thousand instructions of everybody as ROW, or, with WHAT, our CPU time as that of WHAT."""
-    if not COUNTED:
-        us = middle(found["quorate"], "cpu_us")
-        if what:
-            figure(f"CPU time of {what}", f"{us:,.0f} µs" if us >= 100 else f"{us:.1f} µs")
+def cost(found, what):
+    """The probe's CPU time as the figure of WHAT."""
+    if COUNTED:
         return
-    for name in found:
-        column = COLUMNS.get(name) or ("bare loop" if name.startswith("bare") else "monitoring plugin" if name.startswith("check_") else None)
-        if column:
-            thousands = middle(found[name], "instructions") / 1000
-            figure(row, f"{thousands:,.0f}" if thousands >= 1000 else f"{thousands:.1f}", column)
+    us = middle(found["quorate"], "cpu_us")
+    figure(f"CPU time of {what}", f"{us:,.0f} µs" if us >= 100 else f"{us:.1f} µs")
 
 
 def goal(what, value, limit, unit="", least=False):

@@ -53,7 +53,7 @@ def icmp(g):
         "check_icmp": seldom(lambda: plugin("check_icmp", "-n", "1", "127.0.0.1")),
     })
     table("ICMP: one echo request and its reply", found)
-    cost("ping, one packet", found, "a ping")
+    cost(found, "a ping")
     limit = 1.15
     goal("ICMP, 20 at a time ÷ bare sendmmsg loop, 64", ratio(found, "quorate", "bare sendmmsg loop"), limit)
     goal("ICMP ÷ bare sendmmsg loop, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), limit)
@@ -70,13 +70,11 @@ def udp(g):
         "bare loop": lambda: program("floor", "udp", n, port)[0],
     })
     table("UDP: one datagram and its answer", found)
-    cost("UDP, one datagram", found)
 
 
 def ntp(g):
     found = measure({"quorate": lambda: quorate({"ntp": f"127.0.0.1:{time_server(g)}"}, 2000 if QUICK else 5000)})
     table("NTP: one question", found)
-    cost("NTP", found)
 
 
 def tcp(g):
@@ -89,7 +87,7 @@ def tcp(g):
         "check_tcp": seldom(lambda: plugin("check_tcp", "-H", "127.0.0.1", "-p", str(g.http))),
     })
     table("TCP connect", found)
-    cost("TCP connection", found, "a TCP check")
+    cost(found, "a TCP check")
     goal("TCP, 20 at a time ÷ bare connect + close, one by one", ratio(found, "quorate", "bare connect + close"), 1.3)
     goal("TCP ÷ bare connect + close, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), 1.3)
 
@@ -106,7 +104,6 @@ def http(g):
         "check_http": seldom(lambda: plugin("check_http", "-I", "127.0.0.1", "-p", str(g.http))),
     })
     table("HTTP, new connection", found)
-    cost("HTTP, new connection", found)
     goal("HTTP ÷ plain libcurl", ratio(found, "quorate", "plain libcurl"), 1.1)
 
 
@@ -134,7 +131,8 @@ def https(g, name, title, limit, stretch=None):
     })
     table(f"{title}, new connection, full handshake ({handshake})", found)
     # The page has the time of P-256 by host name. That by address comes from other rounds, and would invite a false comparison.
-    cost(title, found, f"an HTTPS check ({title.partition(', ')[2]})" if name == "le" else None)
+    if name == "le":
+        cost(found, f"an HTTPS check ({title.partition(', ')[2]})")
     goal(f"{title} ÷ blackbox", ratio(found, "quorate", "blackbox"), limit)
     if stretch:
         print(f"            stretch ≤ {stretch}: {'reached' if ratio(found, 'quorate', 'blackbox') <= stretch else 'not reached'}")
@@ -164,14 +162,12 @@ def grpc(g):
     port = etcd(g)
     found = measure({"quorate": lambda: quorate({"grpc": f"127.0.0.1:{port}"}, 500 if QUICK else 1500)})
     table("gRPC health check, without TLS", found)
-    cost("gRPC health check", found)
 
 
 def websocket(g):
     port = websocket_server(g)
     found = measure({"quorate": lambda: quorate({"websocket": f"ws://127.0.0.1:{port}/", "request": {"send": "hello"}}, 500 if QUICK else 1500)})
     table("WebSocket: the handshake, a message and its answer", found)
-    cost("WebSocket, one message", found)
 
 
 def programs(g):
@@ -191,7 +187,7 @@ def programs(g):
         return {"cpu_us": (spent(n + 1) - spent(1)) / n}
     found = measure({"quorate": ours, "check_tcp": lambda: plugin("check_tcp", "-H", "127.0.0.1", "-p", str(g.http), n=n)})
     table("A program: check_tcp", found)
-    cost("program (check_tcp)", found, "a program (check_tcp)")
+    cost(found, "a program (check_tcp)")
     goal("program ÷ the same plugin alone", ratio(found, "quorate", "check_tcp"), 2)
 
 
@@ -208,7 +204,6 @@ def journey(g):
         "five HTTPS checks": apart,
     })
     table("Journey of five HTTPS requests", found)
-    cost("journey of five HTTPS requests", found)
     goal("journey ÷ five HTTPS checks", ratio(found, "quorate", "five HTTPS checks"), 0.5)
 
 
