@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """`quorate setup`, the quick start, and first verdicts. The machine has a mock of systemctl: see reader.py."""
+import json
 import os
 import re
 import signal
@@ -10,12 +11,14 @@ import time
 
 from lab import ROOT, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
-from peers import run
+from peers import certificates, run
 from reader import Machine
-from test_pages import COORDINATOR, blocks
+from test_mobile_channels import NTFY
+from test_pages import COORDINATOR, blocks, part_of_page
 from test_terminal import check_fit, on_terminal
 
 PAGE = "docs/quickstart.md"
+PUBLIC = "11.0.0.80"  # a channel contacts no private address by default; this one exists only in the test's namespace
 TOKEN = "/var/lib/quorate-probe/token"
 
 
@@ -65,10 +68,41 @@ def test_page_quickstart(lab: Lab) -> None:
     wait_for(lambda: re.search(r"opened .* down: https://example.com/no-such-page", follower.text()), "the alert of the missing page", 60)
     m.sh(others[1], PAGE)
     wait_for(lambda: re.search(r"closed .* down: https://example.com/no-such-page", follower.text()), "its end")
-    equal(m.sh("exec 2>&1\n" + others[2], PAGE).count("both must agree"), 2, "notes about the second region and its probe")
+    equal(m.sh("exec 2>&1\n" + others[-1], PAGE).count("both must agree"), 2, "notes about the second region and its probe")
     third = m.sh("exec 2>&1; umask 022; quorate region add paris; quorate probe add paris-1 --region paris >paris.join", "a third region")
     check("both must agree" not in third and "--save" in third, third)
     equal(set(m.told_elsewhere()), {"apt"}, "what the laboratory cannot run")
+
+
+@needs("netns", "root", "peers", "ntfy", seconds=20)
+def test_page_phone(lab: Lab) -> None:
+    """docs/quickstart.md: a real ntfy, under the public server's name, gets the test alert, and then an outage of the README's monitor."""
+    _, certificate, key = certificates(lab, names="DNS:ntfy.sh,DNS:example.com,DNS:*.example.com")  # the machine's world takes the same
+    m = installed(lab)
+    run(*m.world.site.prefix, "ip", "address", "add", f"{PUBLIC}/32", "dev", "lo")
+    write("/etc/hosts", read("/etc/hosts") + f"{PUBLIC} ntfy.sh\n")
+    conf = {"listen-http": f"{PUBLIC}:80", "listen-https": f"{PUBLIC}:443", "cert-file": certificate, "key-file": key,
+            "cache-file": lab.file("ntfy.db"), "visitor-request-limit-burst": 10000}  # the test polls
+    ntfy = Child(lab, "ntfy", [NTFY, "serve", "-c", write(lab.file("ntfy.yml"), json.dumps(conf))], prefix=m.world.site.prefix)
+    ntfy.ends = (*ntfy.ends, -signal.SIGTERM)
+    ntfy.start()
+    m.sh("sudo quorate setup", PAGE, timeout=120)
+    wait_for(lambda: m.sh("curl -s https://ntfy.sh/v1/health || :", "ntfy"), "ntfy to listen")
+    add, test = part_of_page(PAGE, "Get alerts on your phone")
+    topic = m.sh(add, PAGE).split()[0]
+    check(re.fullmatch("[a-z]{16}", topic), f"the topic is {topic!r}")
+    shown = m.sh("exec 2>&1\n" + test, PAGE)
+    check("accepted" in shown, shown)
+
+    def priorities(words: str) -> list[int]:
+        messages = map(json.loads, m.sh(f"/usr/bin/curl -s 'https://ntfy.sh/{topic}/json?poll=1'", "the topic").splitlines())
+        return [message.get("priority", 3) for message in messages if words in message.get("message", "")]
+
+    equal(wait_for(lambda: priorities("This is a test"), "the test alert"), [3], "the priority of the test alert")
+    m.world.nginx.stop()
+    write(os.path.join(m.home, "shop.yml"), next(text for _, language, text in blocks("README.md") if language == "yaml"))
+    m.sh("quorate apply -f shop.yml", "README.md")
+    equal(wait_for(lambda: priorities("shop has been down"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
 
 
 @needs("netns", "root", "peers", seconds=25)
