@@ -58,7 +58,7 @@ SRC_cli         := $(filter-out %/main.c,$(wildcard cli/*.c cli/*/*.c))
 SRC_browser     := $(filter-out %/main.c,$(wildcard probe/browser/*.c))
 # `quorate rehearse` runs the coordinator's decisions on stored results. `monitor add --list` reads lists for older coordinators.
 SRC_quorate     := cli/main.c $(wildcard coordinator/lists/*.c) coordinator/messages/notification_closings.c \
-	$(addprefix coordinator/explain/,certificate_facts.c forecast_facts.c usual_times.c)
+	$(addprefix coordinator/explain/,certificate_facts.c forecast_facts.c played_forecasts.c played_votes.c usual_times.c)
 PARTS    := browser cli coordinator core probe proto
 WEB_SRC  := $(if $(filter 0,$(WEB)),build/web/none.c,build/web/files.c)
 PROGRAMS := quorate quorate-probe quorate-browser quorate-coordinator

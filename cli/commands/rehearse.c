@@ -6,9 +6,7 @@
 #include "cli/commands/cli.h"
 #include "proto/alert_view.h"
 #include "proto/base/nearest.h"
-#include "coordinator/core/rule.h"
 #include "cli/commands/evidence.h"
-#include "cli/commands/rehearse_ahead.h"
 #include "cli/commands/rehearse_history.h"
 #include "coordinator/core/watch.h"
 #include "proto/base/clock.h"
@@ -163,7 +161,7 @@ static void take_alert(void *arg, const struct rehearsal_alert *a)
 			real ? value_text(real, "case", NULL) : NULL));
 }
 
-static void take_forecast(void *arg, const struct ahead_alert *a)
+static void take_forecast(void *arg, const struct played_forecast *a)
 {
 	struct rehearsal *re = arg;
 	const json_t *real = counterpart(re, ALERT_FORECAST, a->opened_at_ms, a->closed_at_ms);
@@ -192,15 +190,15 @@ static void count_real(struct rehearsal *re)
 /* ---- one monitor */
 
 static void note_history(
-	struct rehearsal *re, const struct rehearsal_history *h, const struct monitor *m, int seats)
+	struct rehearsal *re, const struct played_votes *h, const struct monitor *m, int64_t late)
 {
 	if (h->n == 0)
 		cli_note(re->cli, "%s: no results are stored for this period.", re->name);
-	else if (seats < m->quorum.seats)
+	else if (h->seats < m->quorum.seats)
 		cli_note(re->cli,
 			"%s: its results came from %d %s; the policy asks for up to %lld seats, and %d %s replayed.",
 			re->name, h->domains, PLURAL(h->domains, "place", "places"),
-			(long long)m->quorum.seats, seats, PLURAL(seats, "is", "are"));
+			(long long)m->quorum.seats, h->seats, PLURAL(h->seats, "is", "are"));
 	if (m->quorum.second_opinion == SECOND_OPINION_ON && !monitor_second_opinion_obstacle(m))
 		cli_note(re->cli,
 			"%s: second opinions are not stored and cannot be replayed; alerts that they "
@@ -209,14 +207,14 @@ static void note_history(
 	if (same_rule_is_set(&m->expect->same))
 		cli_note(
 			re->cli, "%s: the alerts differs and changed are not rehearsed.", re->name);
-	if (h->late > 0)
+	if (late > 0)
 		cli_note(re->cli, "%s: %lld result%s arrived too late to vote, and %s ignored.",
-			re->name, (long long)h->late, PLURAL_S(h->late),
-			PLURAL(h->late, "is", "are"));
+			re->name, (long long)late, PLURAL_S(late),
+			PLURAL(late, "is", "are"));
 }
 
 /* Says so if results could not be compared, because a rehearsal without alerts would then prove little. */
-static bool set_limits(struct rehearsal *re, struct rehearsal_history *h, const struct id *id,
+static bool set_limits(struct rehearsal *re, struct played_votes *h, const struct id *id,
 	const struct monitor *m)
 {
 	int64_t limited = history_set_limits(re->client, h, id, m);
@@ -231,30 +229,28 @@ static bool set_limits(struct rehearsal *re, struct rehearsal_history *h, const 
 
 static int play(struct rehearsal *re, const json_t *monitor, const struct monitor *m)
 {
-	struct rehearsal_history h;
-	struct watch_rule rule;
+	struct played_votes h = {0};
+	struct forecast_rule ahead;
+	json_t *history = NULL;
 	struct id id;
 
-	if (id_parse(value_text(monitor, "id", ""), &id) == -1 ||
-		history_fetch(re->client, monitor, re->probes, re->from_wall_ms, re->to_wall_ms,
-			&h) == -1)
+	if (id_parse(value_text(monitor, "id", ""), &id) == -1)
 		return CLI_FAILED;
-	int seats = history_seat(&h, &id, (int)m->quorum.seats);
-	note_history(re, &h, m, seats);
-	if (unusual_is_on(&m->alert.unusual) && !set_limits(re, &h, &id, m)) {
-		history_clear(&h);
-		return CLI_FAILED;
+	int64_t late = history_fetch(re->client, monitor, re->probes, re->from_wall_ms, re->to_wall_ms, &h);
+	if (late >= 0) {
+		played_votes_seat(&h, &id, m);
+		note_history(re, &h, m, late);
 	}
-	if (h.n > 0) {
-		rule_of(m, seats, &rule);
-		rehearsal_play(&rule, (int)m->quorum.per_seat, h.votes, h.n,
-			h.votes[h.n - 1].ended_at_ms, take_alert, re);
+	bool is_complete = late >= 0 && (!unusual_is_on(&m->alert.unusual) || set_limits(re, &h, &id, m)) &&
+		(!forecast_rule_of(m, &ahead) || history_fetch_days(re->client, &id, re->from_wall_ms, re->to_wall_ms, &history) == 0);
+	if (is_complete) {
+		played_votes_play(&h, m, take_alert, re);
+		played_forecasts_play(&h, m, value_at(history, "steps"), re->from_wall_ms, re->to_wall_ms, take_forecast, re);
+		count_real(re);
 	}
-	int status = ahead_play(
-		re->client, m, &id, &h, re->from_wall_ms, re->to_wall_ms, take_forecast, re);
-	count_real(re);
-	history_clear(&h);
-	return status == 0 ? CLI_OK : CLI_FAILED;
+	json_decref(history);
+	played_votes_clear(&h);
+	return is_complete ? CLI_OK : CLI_FAILED;
 }
 
 /* With all defaults but the certificate thresholds: written out, those would not follow the certificate's lifetime. */

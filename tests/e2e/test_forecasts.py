@@ -39,6 +39,9 @@ def test_forecasts(lab: Lab) -> None:
                           env={**env, "QUORATE_API_KEY": c.api.key}, capture_output=True, text=True, timeout=30)
     equal(done.returncode, 0, done.stderr)
     check("forecast" in done.stdout and "forecast.value" in done.stdout, f"what it would have raised: {done.stdout}")
+    ahead = {**c.api.must("GET", f"{V1}/monitors/{monitor}"), "alert": {"forecast": {"within": "14d", "value": "month", "unit": "B"}}}
+    played = c.api.must("POST", f"{V1}/monitors/{monitor}/rehearsal", ahead)["alerts"]
+    equal([(a["kind"], a["reason"], a["closed_at"]) for a in played], [("forecast", "forecast.value", None)], "the API's backtest")
     equal(c.alerts(kind="forecast"), [], "forecasts are off")
 
     c.api.must("PUT", f"{V1}/monitors/{monitor}", {"name": "traffic", "type": "http", "target": url, "expect": {"value": traffic},

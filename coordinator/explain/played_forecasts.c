@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "cli/commands/rehearse_ahead.h"
+#include "coordinator/explain/played_forecasts.h"
 
-#include "coordinator/explain/forecast_facts.h"
 #include "proto/base/clock.h"
-#include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>
@@ -13,29 +11,15 @@
 
 struct play {
 	const struct monitor *m;
-	const struct rehearsal_history *h;
+	const struct played_votes *h;
 	const json_t *days;
 	struct forecast_rule rule;
-	struct ahead_alert alert; /* the open one; opened_at_ms 0: there is none */
+	struct played_forecast alert; /* the open one; opened_at_ms 0: there is none */
 	char *text;
 	char code[32];
-	ahead_fn fn;
+	played_forecast_fn fn;
 	void *arg;
 };
-
-/* The steps of the history, from FORECAST_DAYS before FROM. */
-static int fetch_days(struct client *client, const struct id *id, int64_t from_wall_ms,
-	int64_t to_wall_ms, json_t **out)
-{
-	char text[ID_TEXT_SIZE], from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE];
-	int64_t first_ms = from_wall_ms - from_wall_ms % DAY_MS - FORECAST_DAYS * DAY_MS;
-	char *path = client_path("/api/v1/monitors/%s/history?from=%s&to=%s&step=1d",
-		id_format(id, text), time_format(first_ms, from), time_format(to_wall_ms, to));
-	int status = client_call(client, "GET", path, NULL, out);
-
-	free(path);
-	return status;
-}
 
 /* Finds the UTC month that NOW_MS is in. */
 static void find_month(int64_t now_ms, struct forecast_facts *f)
@@ -59,12 +43,12 @@ static void find_month(int64_t now_ms, struct forecast_facts *f)
 }
 
 /* What the newest result before NOW_MS said. */
-static void take_sample(const struct rehearsal_history *h, int64_t now_ms, struct forecast_facts *f)
+static void take_sample(const struct played_votes *h, int64_t now_ms, struct forecast_facts *f)
 {
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < h->n_samples; i++) { /* the newest is the first */
-		const struct history_sample *s = &h->samples[i];
+		const struct played_sample *s = &h->samples[i];
 		if (s->at_ms > now_ms)
 			continue;
 		if (now_ms - s->at_ms < OLD_MS)
@@ -105,24 +89,16 @@ static void look(struct play *p, int64_t now_ms)
 	day[10] = '\0'; /* the date alone */
 	p->text = forecast_words(p->m, &facts, &found, day);
 	snprintf(p->code, sizeof(p->code), "forecast.%s", forecast_of_names[found.of]);
-	p->alert = (struct ahead_alert){.opened_at_ms = now_ms, .code = p->code, .text = p->text};
+	p->alert = (struct played_forecast){.opened_at_ms = now_ms, .code = p->code, .text = p->text};
 }
 
-int ahead_play(struct client *client, const struct monitor *m, const struct id *id,
-	const struct rehearsal_history *h, int64_t from_wall_ms, int64_t to_wall_ms, ahead_fn fn,
-	void *arg)
+void played_forecasts_play(const struct played_votes *h, const struct monitor *m, const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn, void *arg)
 {
-	struct play p = {.m = m, .h = h, .fn = fn, .arg = arg};
-	json_t *answer = NULL;
+	struct play p = {.m = m, .h = h, .days = days, .fn = fn, .arg = arg};
 
 	if (!forecast_rule_of(m, &p.rule))
-		return 0;
-	if (fetch_days(client, id, from_wall_ms, to_wall_ms, &answer) == -1)
-		return -1;
-	p.days = value_at(answer, "steps");
+		return;
 	for (int64_t now_ms = from_wall_ms; now_ms <= to_wall_ms; now_ms += HOUR_MS)
 		look(&p, now_ms);
 	end(&p, INT64_MAX);
-	json_decref(answer);
-	return 0;
 }
