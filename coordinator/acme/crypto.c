@@ -5,6 +5,7 @@
 #include "proto/base/encoding.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/jws.h"
 #include "quorate/duration.h"
 
 #include <openssl/core_names.h>
@@ -17,8 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NUMBER_BYTES       32 /* of a coordinate, and of each half of a signature */
-#define SIGNATURE_MAX      80 /* in DER */
+#define NUMBER_BYTES       32 /* of a coordinate */
 #define ID_ACME_IDENTIFIER "1.3.6.1.5.5.7.1.31"
 
 static char no_password[] = ""; /* keeps OpenSSL from prompting for one */
@@ -77,24 +77,6 @@ EVP_PKEY *acme_eab_key_parse(const char *text)
 
 /* ---- JSON web signatures (RFC 7515, 7518 and 7638) */
 
-static char *encode(const void *data, size_t size_bytes)
-{
-	char *out = mem_alloc(BASE64_SIZE(size_bytes));
-
-	base64url_encode(out, data, size_bytes);
-	return out;
-}
-
-static char *encode_json(const json_t *value)
-{
-	char *text = dump_json(value, JSON_COMPACT);
-
-	ensure(text);
-	char *out = encode(text, strlen(text));
-	free(text);
-	return out;
-}
-
 static json_t *coordinate(EVP_PKEY *key, const char *name)
 {
 	unsigned char bytes[NUMBER_BYTES];
@@ -115,57 +97,19 @@ static json_t *jwk_of(EVP_PKEY *key)
 		coordinate(key, OSSL_PKEY_PARAM_EC_PUB_Y));
 }
 
-/* By ES256, or by HS256 if KEY is an HMAC key. */
-static char *signature_of(EVP_PKEY *key, const char *text)
-{
-	unsigned char bytes[SIGNATURE_MAX], raw[2 * NUMBER_BYTES];
-	const unsigned char *at = bytes;
-	size_t n = sizeof(bytes);
-	EVP_MD_CTX *context = EVP_MD_CTX_new();
-
-	ensure(context && EVP_DigestSignInit(context, NULL, EVP_sha256(), NULL, key) == 1 &&
-		EVP_DigestSign(context, bytes, &n, (const unsigned char *)text, strlen(text)) == 1);
-	EVP_MD_CTX_free(context);
-	if (EVP_PKEY_is_a(key, "HMAC"))
-		return encode(bytes, n);
-	/* OpenSSL writes the two numbers in DER, and ES256 wants them side by side. */
-	ECDSA_SIG *pair = d2i_ECDSA_SIG(NULL, &at, (long)n);
-	ensure(pair && BN_bn2binpad(ECDSA_SIG_get0_r(pair), raw, NUMBER_BYTES) > 0 &&
-		BN_bn2binpad(ECDSA_SIG_get0_s(pair), raw + NUMBER_BYTES, NUMBER_BYTES) > 0);
-	ECDSA_SIG_free(pair);
-	return encode(raw, sizeof(raw));
-}
-
-/* Takes HEADER. */
-static json_t *jws_of(EVP_PKEY *key, json_t *header, const json_t *payload)
-{
-	char *first = encode_json(header),
-	     *second = payload ? encode_json(payload) : mem_strdup("");
-	char *both = mem_printf("%s.%s", first, second), *signature = signature_of(key, both);
-	json_t *jws = json_pack(
-		"{s:s, s:s, s:s}", "protected", first, "payload", second, "signature", signature);
-
-	json_decref(header);
-	free(first);
-	free(second);
-	free(both);
-	free(signature);
-	return jws;
-}
-
 char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char *nonce,
 	const json_t *payload)
 {
 	json_t *header = json_pack("{s:s, s:s, s:s, s:o}", "alg", "ES256", "nonce", nonce, "url",
 		url, account ? "kid" : "jwk", account ? json_string(account) : jwk_of(key));
 
-	return json_text(jws_of(key, header, payload), 0);
+	return json_text(jws_sign(key, header, payload), 0);
 }
 
 json_t *acme_eab(EVP_PKEY *eab_key, const char *key_id, const char *url, EVP_PKEY *account_key)
 {
 	json_t *jwk = jwk_of(account_key);
-	json_t *jws = jws_of(eab_key,
+	json_t *jws = jws_sign(eab_key,
 		json_pack("{s:s, s:s, s:s}", "alg", "HS256", "kid", key_id, "url", url), jwk);
 
 	json_decref(jwk);
@@ -212,7 +156,7 @@ char *acme_csr(EVP_PKEY *key, const char *name)
 		X509_REQ_sign(request, key, EVP_sha256()));
 	int size = i2d_X509_REQ(request, &der);
 	ensure(size > 0);
-	char *text = encode(der, (size_t)size);
+	char *text = jws_encode(der, (size_t)size);
 	OPENSSL_free(der);
 	sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
 	X509_REQ_free(request);
@@ -275,9 +219,9 @@ static char *certificate_id(X509 *x)
 	char *id = NULL;
 
 	if (issuer && size > 2 && size - 2 <= 127) {
-		char *first =
-			encode(ASN1_STRING_get0_data(issuer), (size_t)ASN1_STRING_length(issuer));
-		char *second = encode(der + 2, (size_t)size - 2);
+		char *first = jws_encode(
+			ASN1_STRING_get0_data(issuer), (size_t)ASN1_STRING_length(issuer));
+		char *second = jws_encode(der + 2, (size_t)size - 2);
 
 		id = mem_printf("%s.%s", first, second);
 		free(first);

@@ -22,10 +22,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define PAGE       1000
-#define ALERTS_MAX 200
-#define BACK_MS (7 * DAY_MS)
-#define VOTES_MAX 60000 /* a week of five regions, once a minute */
+#define PAGE              1000
+#define ALERTS_MAX        200
+#define BACK_MS           (7 * DAY_MS)
+#define VOTES_MAX         60000 /* a week of five regions, once a minute */
 #define PLAYED_PROBES_MAX 64
 
 struct rehearsing {
@@ -33,11 +33,11 @@ struct rehearsing {
 	struct plan *plan;
 	struct result_filter filter;
 	struct played_votes votes;
-	size_t n_limited; /* the first votes, which have their limits of alert.unusual */
-	json_t *days; /* the daily history, for forecasts; may be NULL */
+	size_t n_limited;           /* the first votes, which have their limits of alert.unusual */
+	json_t *days;               /* the daily history, for forecasts; may be NULL */
 	struct thread_task *thread; /* NULL: it does not play */
-	json_t *alerts; /* in the order of their end */
-	int n_alerts; /* also those beyond ALERTS_MAX */
+	json_t *alerts;             /* in the order of their end */
+	int n_alerts;               /* also those beyond ALERTS_MAX */
 };
 
 static void release(void *arg)
@@ -111,7 +111,8 @@ static void add_row(struct played_votes *p, const struct monitor *m, const json_
 	struct rehearsal_vote *v = NULL;
 
 	if (result && !member_is_true(row, "late") && p->n < VOTES_MAX)
-		v = played_votes_add(p, member_text_or_empty(row, "probe"), member_int(row, "started_wall_ms"), result);
+		v = played_votes_add(p, member_text_or_empty(row, "probe"),
+			member_int(row, "started_wall_ms"), result);
 	if (v && (v->verdict == VERDICT_UP || v->verdict == VERDICT_WARNING))
 		judge(v, m, result);
 	json_decref(result);
@@ -138,7 +139,8 @@ static uint64_t domain_of(struct registry *registry, const struct id *id, enum f
 static void describe(struct played_probe *p, struct registry *registry, const struct monitor *m)
 {
 	struct id id = {0};
-	const struct probe *probe = id_parse(p->name, &id) == 0 ? registry_probe_by_id(registry, &id) : NULL;
+	const struct probe *probe =
+		id_parse(p->name, &id) == 0 ? registry_probe_by_id(registry, &id) : NULL;
 
 	p->hash = id_hash(&id);
 	p->domain = domain_of(registry, &id, registry_seat_domain(registry, m));
@@ -147,7 +149,8 @@ static void describe(struct played_probe *p, struct registry *registry, const st
 
 /* ---- in the thread */
 
-static void keep(struct rehearsing *re, const struct rehearsal_alert *a, const char *code, const char *text)
+static void keep(
+	struct rehearsing *re, const struct rehearsal_alert *a, const char *code, const char *text)
 {
 	json_t *end = a->closed_at_ms == INT64_MAX ? json_null() : json_time(a->closed_at_ms);
 	size_t at = json_array_size(re->alerts);
@@ -160,8 +163,9 @@ static void keep(struct rehearsing *re, const struct rehearsal_alert *a, const c
 	}
 	json_array_insert_new(re->alerts, at,
 		json_pack("{s:s, s:s, s:o, s:o, s:s, s:s}", "kind", alert_kind_names[a->kind],
-			"severity", severity_names[a->severity], "opened_at", json_time(a->opened_at_ms),
-			"closed_at", end, "reason", code, "text", text));
+			"severity", severity_names[a->severity], "opened_at",
+			json_time(a->opened_at_ms), "closed_at", end, "reason", code, "text",
+			text));
 	if (++re->n_alerts > ALERTS_MAX)
 		json_array_remove(re->alerts, ALERTS_MAX);
 }
@@ -173,7 +177,10 @@ static void take_alert(void *arg, const struct rehearsal_alert *a)
 
 static void take_forecast(void *arg, const struct played_forecast *f)
 {
-	const struct rehearsal_alert a = {.kind = ALERT_FORECAST, .severity = SEVERITY_WARNING, .opened_at_ms = f->opened_at_ms, .closed_at_ms = f->closed_at_ms};
+	const struct rehearsal_alert a = {.kind = ALERT_FORECAST,
+		.severity = SEVERITY_WARNING,
+		.opened_at_ms = f->opened_at_ms,
+		.closed_at_ms = f->closed_at_ms};
 
 	keep(arg, &a, f->code, f->text);
 }
@@ -185,7 +192,8 @@ static void play(void *arg)
 	int64_t from_ms = re->filter.from_wall_ms;
 
 	played_votes_play(&re->votes, m, take_alert, re);
-	played_forecasts_play(&re->votes, m, re->days, from_ms, from_ms + BACK_MS, take_forecast, re);
+	played_forecasts_play(
+		&re->votes, m, re->days, from_ms, from_ms + BACK_MS, take_forecast, re);
 }
 
 /* ---- the answer */

@@ -89,10 +89,13 @@ static void look(struct play *p, int64_t now_ms)
 	day[10] = '\0'; /* the date alone */
 	p->text = forecast_words(p->m, &facts, &found, day);
 	snprintf(p->code, sizeof(p->code), "forecast.%s", forecast_of_names[found.of]);
-	p->alert = (struct played_forecast){.opened_at_ms = now_ms, .code = p->code, .text = p->text};
+	p->alert =
+		(struct played_forecast){.opened_at_ms = now_ms, .code = p->code, .text = p->text};
 }
 
-void played_forecasts_play(const struct played_votes *h, const struct monitor *m, const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn, void *arg)
+void played_forecasts_play(const struct played_votes *h, const struct monitor *m,
+	const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn,
+	void *arg)
 {
 	struct play p = {.m = m, .h = h, .days = days, .fn = fn, .arg = arg};
 

@@ -16,6 +16,8 @@ typedef void (*played_forecast_fn)(void *arg, const struct played_forecast *aler
  * Calls FN with each alert of the kind forecast that M would have raised between FROM and TO. H has its results of this time. Months
  * are those of UTC. DAYS has the steps for forecast_take_history(), from FORECAST_DAYS before FROM.
  */
-void played_forecasts_play(const struct played_votes *h, const struct monitor *m, const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn, void *arg);
+void played_forecasts_play(const struct played_votes *h, const struct monitor *m,
+	const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn,
+	void *arg);
 
 #endif

@@ -27,7 +27,8 @@ static uint32_t key_of(struct played_votes *p, const char *name, const json_t *r
 	struct played_probe *probe = &p->probes[p->n_probes++];
 	*probe = (struct played_probe){0};
 	snprintf(probe->name, sizeof(probe->name), "%s", name);
-	snprintf(probe->region, sizeof(probe->region), "%s", member_text_or_empty(result, "region"));
+	snprintf(
+		probe->region, sizeof(probe->region), "%s", member_text_or_empty(result, "region"));
 	return (uint32_t)p->n_probes;
 }
 
@@ -44,7 +45,8 @@ static void add_sample(struct played_votes *p, const json_t *result, int64_t at_
 		at_ms, json_pack("{s:O*, s:O*}", "certificate", certificate, "value", value)};
 }
 
-struct rehearsal_vote *played_votes_add(struct played_votes *p, const char *probe, int64_t started_ms, const json_t *result)
+struct rehearsal_vote *played_votes_add(
+	struct played_votes *p, const char *probe, int64_t started_ms, const json_t *result)
 {
 	enum reason reason = reason_find(member_text_or_empty(result, "reason"));
 	const json_t *severity = json_object_get(result, "severity");
@@ -59,14 +61,16 @@ struct rehearsal_vote *played_votes_add(struct played_votes *p, const char *prob
 		.ended_at_ms = started_ms + member_int(result, "duration_ms"),
 		.round = member_int(result, "round"),
 		.key = key,
-		.verdict = name_index(verdict_names, member_text_or_empty(result, "verdict"), VERDICT_NONE),
+		.verdict = name_index(
+			verdict_names, member_text_or_empty(result, "verdict"), VERDICT_NONE),
 		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason,
 		.refusal = refusal_of_status(member_int(result, "status")),
 		.certificate = certificate_facts_fingerprint(result),
 		.sample.response_us = usual_times_response_us(result)};
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		v->severity[t] = (uint8_t)name_index(severity_names,
-			member_text_or_empty(severity, alert_kind_names[ALERT_SLOW + t]), SEVERITY_NONE);
+			member_text_or_empty(severity, alert_kind_names[ALERT_SLOW + t]),
+			SEVERITY_NONE);
 	return v;
 }
 
@@ -97,7 +101,8 @@ void played_votes_seat(struct played_votes *p, const struct id *id, const struct
 			.domain = p->probes[i].domain,
 			.available = true};
 	p->domains = assign_domains(c, p->n_probes);
-	int n = assign_seats(id_hash(id), c, p->n_probes, (int)m->quorum.seats, 1, NULL, 0, seats, &p->seats);
+	int n = assign_seats(
+		id_hash(id), c, p->n_probes, (int)m->quorum.seats, 1, NULL, 0, seats, &p->seats);
 	free(c);
 	for (size_t i = 0; i < p->n; i++) {
 		p->votes[i].seat = seat_of(p, seats, n, p->votes[i].key);
@@ -109,24 +114,28 @@ void played_votes_seat(struct played_votes *p, const struct id *id, const struct
 		qsort(p->votes, p->n, sizeof(*p->votes), by_end);
 }
 
-size_t played_votes_set_limits(struct played_votes *p, const struct monitor *m, size_t first, const json_t *regions, int64_t until_ms)
+size_t played_votes_set_limits(struct played_votes *p, const struct monitor *m, size_t first,
+	const json_t *regions, int64_t until_ms)
 {
 	size_t i = first;
 
 	do {
-		usual_times_set_limit(&p->votes[i], &m->alert.unusual, regions, p->probes[p->votes[i].key - 1].region);
+		usual_times_set_limit(&p->votes[i], &m->alert.unusual, regions,
+			p->probes[p->votes[i].key - 1].region);
 	} while (++i < p->n && p->votes[i].ended_at_ms < until_ms);
 	return i;
 }
 
-void played_votes_play(const struct played_votes *p, const struct monitor *m, rehearsal_fn fn, void *arg)
+void played_votes_play(
+	const struct played_votes *p, const struct monitor *m, rehearsal_fn fn, void *arg)
 {
 	struct watch_rule rule;
 
 	if (p->n == 0)
 		return;
 	rule_of(m, p->seats, &rule);
-	rehearsal_play(&rule, (int)m->quorum.per_seat, p->votes, p->n, p->votes[p->n - 1].ended_at_ms, fn, arg);
+	rehearsal_play(&rule, (int)m->quorum.per_seat, p->votes, p->n,
+		p->votes[p->n - 1].ended_at_ms, fn, arg);
 }
 
 void played_votes_clear(struct played_votes *p)

@@ -45,10 +45,9 @@ struct needles {
 
 static unsigned hash(const unsigned char *p, size_t n)
 {
-	uint32_t h = 2166136261u; /* FNV-1a */
-	for (size_t i = 0; i < n; i++)
-		h = (h ^ p[i]) * 16777619u;
-	return (h ^ h >> 16) % FILTER_BITS;
+	uint64_t h = hash_bytes(p, n);
+
+	return (unsigned)((h ^ h >> 32) % FILTER_BITS);
 }
 
 /* Whether there is a needle for TEXT already that finds as much: several requests may send the same

@@ -72,11 +72,8 @@ static void set_fingerprint(json_t *alert)
 {
 	char *text = dump_json(json_object_get(alert, "labels"), JSON_COMPACT | JSON_SORT_KEYS),
 	     hex[17];
-	uint64_t hash = UINT64_C(14695981039346656037);
 	ensure(text);
-	for (const char *c = text; *c; c++)
-		hash = (hash ^ (unsigned char)*c) * UINT64_C(1099511628211);
-	snprintf(hex, sizeof(hex), "%016" PRIx64, hash);
+	snprintf(hex, sizeof(hex), "%016" PRIx64, hash_text(text));
 	set_text(alert, "fingerprint", hex);
 	free(text);
 }
