@@ -93,7 +93,7 @@ json_t *channel_json(const struct channel_facts *facts);
 /* CONVERT(TAKE), such as audience_japanese(); NULL if TAKE is NULL. */
 json_t *json_convert(json_t *take, json_t *(*convert)(const json_t *document));
 
-/* ---- monitors.c */
+/* ---- monitors.c, monitor_input.c */
 /* As answers show it; a new reference. */
 json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool effective);
 /* The monitor named in the address; answers 404 itself. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Internals of the API server, shared by server_listen.c (listeners), server.c (connections) and exchange.c
- * (requests, responses, streams). These three files are the only ones that know evhttp.
+ * Internals of the API server, shared by server_listen.c (listeners), server.c (connections) and exchange*.c
+ * (requests, responses, streams). These files are the only ones that know evhttp.
  * Handlers include handlers.h instead.
  *
  * evhttp 2.1.12 has no total deadline, no connection limit and no hook for a new connection, so
@@ -155,7 +155,7 @@ void conn_set_phase(struct conn *c, enum conn_phase phase);
 /* Called when the response has been sent; the next request may already have arrived. */
 void conn_answered(struct conn *c);
 
-/* exchange.c */
+/* exchange.c, exchange_checks.c */
 void exchange_arrived(struct evhttp_request *ev, void *arg);
 void exchange_free(struct exchange *rq);
 /*
