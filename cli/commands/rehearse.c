@@ -209,13 +209,12 @@ static void note_history(
 			re->cli, "%s: the alerts differs and changed are not rehearsed.", re->name);
 	if (late > 0)
 		cli_note(re->cli, "%s: %lld result%s arrived too late to vote, and %s ignored.",
-			re->name, (long long)late, PLURAL_S(late),
-			PLURAL(late, "is", "are"));
+			re->name, (long long)late, PLURAL_S(late), PLURAL(late, "is", "are"));
 }
 
 /* Says so if results could not be compared, because a rehearsal without alerts would then prove little. */
-static bool set_limits(struct rehearsal *re, struct played_votes *h, const struct id *id,
-	const struct monitor *m)
+static bool set_limits(
+	struct rehearsal *re, struct played_votes *h, const struct id *id, const struct monitor *m)
 {
 	int64_t limited = history_set_limits(re->client, h, id, m);
 
@@ -236,16 +235,21 @@ static int play(struct rehearsal *re, const json_t *monitor, const struct monito
 
 	if (id_parse(value_text(monitor, "id", ""), &id) == -1)
 		return CLI_FAILED;
-	int64_t late = history_fetch(re->client, monitor, re->probes, re->from_wall_ms, re->to_wall_ms, &h);
+	int64_t late = history_fetch(
+		re->client, monitor, re->probes, re->from_wall_ms, re->to_wall_ms, &h);
 	if (late >= 0) {
 		played_votes_seat(&h, &id, m);
 		note_history(re, &h, m, late);
 	}
-	bool is_complete = late >= 0 && (!unusual_is_on(&m->alert.unusual) || set_limits(re, &h, &id, m)) &&
-		(!forecast_rule_of(m, &ahead) || history_fetch_days(re->client, &id, re->from_wall_ms, re->to_wall_ms, &history) == 0);
+	bool is_complete = late >= 0 &&
+			   (!unusual_is_on(&m->alert.unusual) || set_limits(re, &h, &id, m)) &&
+			   (!forecast_rule_of(m, &ahead) ||
+				   history_fetch_days(re->client, &id, re->from_wall_ms,
+					   re->to_wall_ms, &history) == 0);
 	if (is_complete) {
 		played_votes_play(&h, m, take_alert, re);
-		played_forecasts_play(&h, m, value_at(history, "steps"), re->from_wall_ms, re->to_wall_ms, take_forecast, re);
+		played_forecasts_play(&h, m, value_at(history, "steps"), re->from_wall_ms,
+			re->to_wall_ms, take_forecast, re);
 		count_real(re);
 	}
 	json_decref(history);

@@ -20,7 +20,8 @@ static void describe(struct played_probe *p, const json_t *monitor, const json_t
 	if (strcmp(level, "provider") == 0)
 		domain = value_text(probe, "provider", domain);
 	p->domain = hash_text(domain);
-	p->hash = id_parse(value_text(probe, "id", ""), &id) == 0 ? id_hash(&id) : hash_text(p->name);
+	p->hash =
+		id_parse(value_text(probe, "id", ""), &id) == 0 ? id_hash(&id) : hash_text(p->name);
 }
 
 static char *page_path(
@@ -55,7 +56,8 @@ int64_t history_fetch(struct client *client, const json_t *monitor, const json_t
 			if (json_is_true(value_at(result, "late")))
 				late++;
 			else if (time_parse(value_text(result, "started_at", ""), &started_ms) == 0)
-				played_votes_add(h, value_text(result, "probe", "?"), started_ms, result);
+				played_votes_add(
+					h, value_text(result, "probe", "?"), started_ms, result);
 		}
 		mem_set(&cursor, json_string_value(value_at(page, "next_cursor")));
 		json_decref(page);
@@ -65,8 +67,8 @@ int64_t history_fetch(struct client *client, const json_t *monitor, const json_t
 	return late;
 }
 
-int64_t history_set_limits(struct client *client, struct played_votes *h, const struct id *id,
-	const struct monitor *m)
+int64_t history_set_limits(
+	struct client *client, struct played_votes *h, const struct id *id, const struct monitor *m)
 {
 	char text[ID_TEXT_SIZE], at[TIME_TEXT_SIZE];
 	int64_t limited = 0, until_ms;

@@ -173,11 +173,31 @@ static void test_names(void **state UNUSED)
 	assert_int_equal(tear_down(NULL), 0);
 }
 
+static void test_each_selector_acknowledges_alone(void **state UNUSED)
+{
+	static const char *const selections[] = {"{'organization': 'acme'}",
+		"{'monitors': ['shop']}", "{'services': ['web']}", "{'labels': {'team': 'sales'}}"};
+
+	for (size_t i = 0; i < ARRAY_LEN(selections); i++) {
+		begin();
+		must(OPERATOR, "PUT", "monitors/shop",
+			"{'name': 'shop', 'service': 'web', 'labels': {'team': 'sales'}, 'tcp': 'a.example:1'}");
+		raise_alert(ALERT_DOWN);
+		must(OPERATOR, "POST", "alerts/ack", selections[i]);
+		json_t *result = answer();
+		if (member_int(result, "acknowledged") != 1)
+			fail_msg("%s: %s", selections[i], client_body(&c));
+		json_decref(result);
+		assert_int_equal(tear_down(NULL), 0);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_actions),
 		cmocka_unit_test(test_names),
+		cmocka_unit_test(test_each_selector_acknowledges_alone),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
