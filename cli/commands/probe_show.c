@@ -2,6 +2,7 @@
 /* quorate probe show: how a probe is, and what it has reported about itself. */
 #include "cli/commands/cli.h"
 #include "cli/commands/evidence.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 
 #include <stdio.h>
@@ -75,18 +76,13 @@ static void print_number(
 	print_line(cli, label, n < 0 ? "not reported" : text);
 }
 
-static bool is_true(const json_t *x, const char *member)
-{
-	return json_is_true(json_object_get(x, member));
-}
-
 static void print_announced(struct cli *cli, const json_t *x)
 {
-	bool v4 = is_true(x, "ipv4"), v6 = is_true(x, "ipv6");
+	bool v4 = member_is_true(x, "ipv4"), v6 = member_is_true(x, "ipv6");
 	char text[TEXT_SIZE];
 
 	print_line(cli, "network", v4 && v6 ? "IPv4, IPv6" : v4 ? "IPv4" : v6 ? "IPv6" : "none");
-	print_line(cli, "pings", is_true(x, "icmp") ? "yes" : "no");
+	print_line(cli, "pings", member_is_true(x, "icmp") ? "yes" : "no");
 	if (value_int(x, "browser_checks_per_minute", 0) > 0)
 		print_number(cli, "browser", x, "browser_checks_per_minute", "checks per minute");
 	else

@@ -106,8 +106,6 @@ void notification_check_style(
 	}
 
 struct registry;
-/* The time zone of ORGANIZATION; NULL: it has none. Both arguments may be NULL. */
-const char *notification_zone(struct registry *registry, const char *organization);
 /* A copy of DATA, an alert or a digest, with the "time_zone" and the "organization_title" of its organization, as far as it has them. REGISTRY may be NULL. */
 json_t *notification_with_zone(const json_t *data, struct registry *registry);
 /* Writes WALL_MS to TEXT in ZONE, or in that of this machine if ZONE is NULL, and names the zone. Returns TEXT. */

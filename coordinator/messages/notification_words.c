@@ -228,13 +228,6 @@ const char *notification_name_of(const struct alert *alert, enum notification_la
 	return notification_or_unknown(alert_subject_name(alert));
 }
 
-const char *notification_zone(struct registry *registry, const char *organization)
-{
-	const struct organization *o =
-		registry && organization ? registry_organization(registry, organization) : NULL;
-	return o ? o->time_zone : NULL;
-}
-
 json_t *notification_with_zone(const json_t *data, struct registry *registry)
 {
 	const char *name = value_text(data, "organization", NULL);

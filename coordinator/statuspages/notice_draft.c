@@ -7,6 +7,7 @@
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/notice_words.h"
 #include "coordinator/verdicts/verdicts.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
@@ -37,15 +38,6 @@ static json_t *fill(const char *format, const char *names, size_t max_bytes, con
 	return out;
 }
 
-static json_t *names_json(const struct strings *names)
-{
-	json_t *out = json_array();
-
-	for (size_t i = 0; i < names->n; i++)
-		json_array_append_new(out, json_string(names->item[i]));
-	return out;
-}
-
 /* The newest unresolved notice about one of COMPONENTS, or with TITLE. One without components may be about any of them. */
 static json_t *open_json(
 	const struct status_page *page, const struct strings *components, const char *title)
@@ -65,7 +57,7 @@ static json_t *open_json(
 	enum status_stage stage = status_notice_stage(found);
 	return json_pack("{s:o, s:s, s:s?, s:o}", "id", json_id(&found->id), "title", found->title,
 		"stage", stage == STAGE_NONE ? NULL : status_stage_names[stage], "components",
-		names_json(&found->components));
+		json_strings(&found->components));
 }
 
 static json_t *draft_json(
@@ -79,7 +71,7 @@ static json_t *draft_json(
 	json_t *out = json_pack("{s:s, s:s, s:o, s:o, s:s, s:o, s:o}", "page", v->page->name,
 		"page_title", v->title, "title", title, "text",
 		fill(w->text[kind], names, SIZE_MAX, NULL), "stage",
-		status_stage_names[STAGE_INVESTIGATING], "components", names_json(components),
+		status_stage_names[STAGE_INVESTIGATING], "components", json_strings(components),
 		"open", open);
 
 	json_object_set_new(out, "mailed", json_boolean(v->page->email_channel));

@@ -4,6 +4,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/base/member.h"
 #include "proto/base/utf8.h"
 #include "quorate/monitor.h"
 
@@ -65,16 +66,11 @@ void requests_clear(struct requests *r)
 		clear_request(&r->failures[i]);
 }
 
-static bool is(const json_t *object, const char *flag)
-{
-	return json_is_true(json_object_get(object, flag));
-}
-
 /* A missing script explains more than a missing image, and a server's error more than a connection that
  * was not made: most of those are advertisements that request.hosts leaves out. */
 static int weight_of(const json_t *request, const char *error)
 {
-	return (is(request, "passive") ? 0 : 2) +
+	return (member_is_true(request, "passive") ? 0 : 2) +
 	       (error == NULL || strstr(error, "ERR_SOCKS_") == NULL);
 }
 
@@ -161,11 +157,11 @@ static void respond(struct requests *r, json_t *request, const json_t *response)
 	json_object_set_new(request, "status", json_integer(status));
 	/* Many applications read an event stream with fetch(), because EventSource cannot send headers. */
 	if (text_same(value_text(response, "mimeType", ""), "text/event-stream")) {
-		r->own_events += is(request, "own");
+		r->own_events += member_is_true(request, "own");
 		json_object_set_new(request, "own", json_false());
 		json_object_set_new(request, "stream", json_true());
 	}
-	if (is(request, "document")) {
+	if (member_is_true(request, "document")) {
 		set_request(&r->document, request, NULL);
 		r->challenge =
 			challenge_find(status, header_of, json_object_get(response, "headers"));
@@ -176,7 +172,7 @@ static void respond(struct requests *r, json_t *request, const json_t *response)
 
 static void fail(struct requests *r, const json_t *request, const char *error)
 {
-	if (is(request, "document"))
+	if (member_is_true(request, "document"))
 		set_request(&r->document, request, error);
 	add_failure(r, request, error);
 }
@@ -208,7 +204,7 @@ static bool go_on(struct requests *r, json_t *request, const char *method, const
 		respond(r, request, json_object_get(params, "response"));
 	else if (text_same(method, "Network.webSocketFrameError"))
 		fail(r, request, value_text(params, "errorMessage", "failed"));
-	else if (text_same(method, "Network.loadingFailed") && !is(params, "canceled"))
+	else if (text_same(method, "Network.loadingFailed") && !member_is_true(params, "canceled"))
 		fail(r, request, error_of(params));
 	return text_same(method, "Network.loadingFailed") ||
 	       text_same(method, "Network.loadingFinished") ||
@@ -230,7 +226,7 @@ void requests_note(struct requests *r, const json_t *event)
 		 text_same(value_text(params, "frame.id", ""), r->frame))
 		keep_only(r, value_text(params, "frame.loaderId", ""));
 	else if (request != NULL && go_on(r, request, method, params)) {
-		r->own_events += is(request, "own");
+		r->own_events += member_is_true(request, "own");
 		json_object_del(r->in_flight, id);
 	}
 }
@@ -241,7 +237,7 @@ size_t requests_in_flight(const struct requests *r, bool with_streams)
 	json_t *request;
 	size_t n = 0;
 	json_object_foreach (r->in_flight, id, request) {
-		n += with_streams || !is(request, "stream");
+		n += with_streams || !member_is_true(request, "stream");
 	}
 	return n;
 }
@@ -252,7 +248,7 @@ size_t requests_own_in_flight(const struct requests *r)
 	json_t *request;
 	size_t n = 0;
 	json_object_foreach (r->in_flight, id, request) {
-		n += is(request, "own");
+		n += member_is_true(request, "own");
 	}
 	return n;
 }
@@ -262,7 +258,8 @@ const char *requests_next_document(const struct requests *r)
 	const char *id;
 	json_t *request;
 	json_object_foreach (r->in_flight, id, request) {
-		if (is(request, "document") && json_object_get(request, "status") == NULL)
+		if (member_is_true(request, "document") &&
+			json_object_get(request, "status") == NULL)
 			return value_text(request, "url", "");
 	}
 	return NULL;

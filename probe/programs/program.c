@@ -246,17 +246,9 @@ int program_make_command(const struct program *p, const struct program_values *v
 		int wrong = fill_in(&word, p, values, p->command.item[i], why);
 		out->item[out->n++] = buf_take(&word);
 		if (wrong != 0) {
-			program_drop_command(out);
+			strings_clear(out);
 			return -1;
 		}
 	}
 	return 0;
-}
-
-void program_drop_command(struct strings *command)
-{
-	for (size_t i = 0; i < command->n; i++)
-		free(command->item[i]);
-	free(command->item);
-	*command = (struct strings){0};
 }

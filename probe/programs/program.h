@@ -29,11 +29,10 @@ struct program_values {
 	const struct pairs *arguments; /* NAME -> value */
 };
 #define PROGRAM_WHY_SIZE 256
-/* Writes the command of P with VALUES to OUT, which is cleared with program_drop_command().
+/* Writes the command of P with VALUES to OUT, which is cleared with strings_clear().
  * Returns -1 if the probe's configuration does not accept the values; WHY then has the reason,
  * as part of a sentence. */
 MUST_CHECK int program_make_command(const struct program *p, const struct program_values *values,
 	struct strings *out, char why[PROGRAM_WHY_SIZE]);
-void program_drop_command(struct strings *command);
 
 #endif

@@ -5,6 +5,7 @@
 #include "probe/programs/helper.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <errno.h>
@@ -148,7 +149,7 @@ static void leave(struct program_run *run)
 		DL_DELETE(p->waiting, run);
 	}
 	run->programs = NULL;
-	program_drop_command(&run->command);
+	strings_clear(&run->command);
 }
 
 /* Reads the answer of the supervisor. Returns false if it is not whole. */
@@ -258,7 +259,7 @@ void programs_free(struct programs *p)
 	ensure(p->running == NULL && p->waiting == NULL);
 	helper_stop(p);
 	timer_clear(&p->pump);
-	program_drop_command(&p->hidden);
+	strings_clear(&p->hidden);
 	free(p);
 }
 

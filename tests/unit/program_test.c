@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "probe/programs/program.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "quorate/attr.h"
 
@@ -126,7 +127,7 @@ static void test_command(void **state UNUSED)
 				   : strcmp(all, rows[i].command) != 0)
 			fail_msg("row %zu: %s", i, all);
 		free(all);
-		program_drop_command(&command);
+		strings_clear(&command);
 		for (size_t k = 0; k < arguments.n; k++)
 			free(pairs[k].value);
 		if (rows[i].more != NULL)
