@@ -183,7 +183,7 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
     for name, address in jobs.items():
         equal(site.get(address), 200, f"a report of {name}")
         site.lab.wait_state(c, name, "up")
-    wait_for(lambda: len(ask("results.db", "SELECT 1 FROM result")) >= len(jobs), "the results")
+    wait_for(lambda: all(c.api.items(f"{V1}/monitors/{name}/results") for name in jobs), "the results")
     site.stop()
 
     site.start(released, 0)
