@@ -81,9 +81,12 @@ def test_dashboard_home(lab: Lab) -> None:
     def acknowledged() -> list[str]:
         return sorted(a["monitor"]["name"] for a in c.alerts(state="acknowledged"))
 
-    mail = wait_for(lambda: next((m for m in shop.mails if case in m["Subject"]), None), "the email")
-    link = re.findall(r"/ack/[\w-]+", next(part for part in mail.walk() if part.get_content_type() == "text/plain").get_content())[0]
-    c.api.call("POST", lab.secret(link), raw=b"confirm=1", key=None, headers={"Content-Type": "application/x-www-form-urlencoded"})
+    def texts() -> list[str]:
+        return [next(part for part in mail.walk() if part.get_content_type() == "text/plain").get_content() for mail in shop.mails]
+
+    # If a busy machine has caused an earlier alert, this one comes in a digest.
+    link = re.findall(r"/ack/[\w-]+", wait_for(lambda: next((text for text in texts() if case in text), None), "the email", 120))[0]
+    c.api.call("POST", f"{lab.secret(link)}/{case}", raw=b"confirm=1", key=None, headers={"Content-Type": "application/x-www-form-urlencoded"})
     browser.wait_text(".problems .owner", "Anna Weber")
     browser.click("[aria-label='Acknowledge Invoice export']")
     wait_for(lambda: acknowledged() == ["Checkout", "Invoice export"], "one more acknowledged alert")
@@ -95,8 +98,8 @@ def test_dashboard_home(lab: Lab) -> None:
     for name in ("Job 0", "Login"):
         browser.click(f"[aria-label='Select the alert of {name}']")
     press(browser, "Acknowledge 2 selected")
-    wait_for(lambda: acknowledged() == ["Checkout", "Invoice export", "Job 0", "Login"], "the selected alerts, and no others")
     browser.wait_text(".toast", "Alerts acknowledged: 2")
+    wait_for(lambda: acknowledged() == ["Checkout", "Invoice export", "Job 0", "Login"], "the selected alerts, and no others")
     equal(browser.faults(), [], "what axe finds in the list of alerts")
     browser.click("header .name")
     press(browser, "Acknowledge all 2")
