@@ -319,7 +319,7 @@ static void hold_undetermined(struct watched_monitor *wd, int64_t now_ms, struct
 	char left[SPAN_SIZE];
 
 	if (w->undetermined_since_ms == 0 || w->rule.undetermined_after_ms == WATCH_NEVER_MS ||
-		w->slot[ALERT_DOWN].open || w->slot[ALERT_UNDETERMINED].open)
+		w->slot[ALERT_DOWN].open || w->slot[ALERT_UNDETERMINED].open || wd->maintained)
 		return;
 	h->until_ms = w->undetermined_since_ms + w->rule.undetermined_after_ms;
 	if (h->until_ms > now_ms)

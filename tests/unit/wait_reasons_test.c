@@ -129,6 +129,12 @@ static void undetermined(struct watched_monitor *wd)
 	wd->w->undetermined_since_ms = NOW - 30000;
 }
 
+static void undetermined_in_maintenance(struct watched_monitor *wd)
+{
+	undetermined(wd);
+	maintenance(wd);
+}
+
 static void up_without_quorum(struct watched_monitor *wd)
 {
 	undetermined(wd);
@@ -198,6 +204,9 @@ static const struct {
 	{backoff_and_calm, NULL, 0, NULL},
 	{undetermined, "undetermined_after", NOW + 90000,
 		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
+	{undetermined_in_maintenance, "maintenance", AT_2100,
+		"no alert opens before 2100-01-01T00:00:00.000Z, when its maintenance ends; then "
+		"it is checked again, and remaining failures raise alerts"},
 	{up_without_quorum, "undetermined_after", NOW + 90000,
 		"it has had too few votes to confirm an outage for 30 s: an alert opens if that persists, in 90 s"},
 	{intermittent, "intermittent", 0,
