@@ -14,7 +14,7 @@
 #include "tests/unit/size.h"
 
 #define AFTER_MS DIFFERS_AFTER_DEFAULT_MS
-#define RUNS     test_size(150, 5000)
+#define RUNS     test_runs(test_size(150, 5000))
 
 static struct rng rng;
 

@@ -7,12 +7,13 @@
 #include <cmocka.h>
 
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/core/assign.h"
 
 #include <string.h>
 
-#define RUNS           5000
+#define RUNS           test_runs(5000)
 #define CANDIDATES_MAX 24
 
 static uint64_t seed;

@@ -7,10 +7,11 @@
 #include <cmocka.h>
 
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/core/concentration.h"
 
-#define RUNS 3000
+#define RUNS test_runs(3000)
 
 static uint64_t seed;
 

@@ -125,7 +125,7 @@ static void test_scheduled_checks_prevail(void **state)
 	uint64_t seed = rng_seed(0, NULL);
 
 	(void)state;
-	for (int life = 0; life < test_size(300, 5000); life++)
+	for (int life = 0; life < test_runs(test_size(300, 5000)); life++)
 		play(&(struct stage){.rng = {seed + (uint64_t)life}}, life);
 }
 

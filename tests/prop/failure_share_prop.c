@@ -139,7 +139,7 @@ static void test_a_quarter_is_reported_within_15_minutes(void **state UNUSED)
 	static const struct {
 		int seats, least_percent;
 	} rows[] = {{1, 20}, {3, 97}, {5, 98}};
-	int runs = test_size(1000, 10000);
+	int runs = test_runs(test_size(1000, 10000));
 	struct stage s;
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -159,7 +159,7 @@ static void test_a_quarter_is_reported_within_15_minutes(void **state UNUSED)
 
 static void test_half_for_ten_minutes_is_reported(void **state UNUSED)
 {
-	int runs = test_size(500, 10000);
+	int runs = test_runs(test_size(500, 10000));
 	struct stage s;
 
 	for (int seats = 3; seats <= SEATS_USED; seats += 2) {
@@ -204,7 +204,7 @@ static void test_the_alert_does_not_flap(void **state UNUSED)
 	static const struct {
 		int per_mille, most_a_day;
 	} rows[] = {{250, 1}, {150, 1}, {100, 1}, {50, 4}, {20, 3}};
-	int days = test_size(4, 40);
+	int days = test_runs(test_size(4, 40));
 	struct stage s;
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -237,7 +237,7 @@ static void play_a_day(struct stage *s)
 
 static void test_noise_and_restarts_are_no_share(void **state UNUSED)
 {
-	int days = test_size(60, 3650);
+	int days = test_small(5, test_size(60, 3650));
 	struct stage s;
 
 	for (int seats = 1; seats <= SEATS_USED; seats += 2) {
@@ -266,7 +266,7 @@ static void test_outages_regions_and_paths_are_no_share(void **state UNUSED)
 	struct stage s;
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
-		for (int run = 0; run < 100; run++) {
+		for (int run = 0; run < 100; run += test_small(7, 1)) {
 			start(&s, rows[i].seats, run % 2 ? MINUTE_MS : 10000, run);
 			play(&s, rows[i].target, (5 + run / 5) * s.k.w->rule.interval_ms);
 			play(&s, (struct target){0}, 20 * s.k.w->rule.interval_ms);
@@ -293,7 +293,7 @@ static void test_the_alert_hides_no_other(void **state UNUSED)
 	struct stage s;
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
-		for (int run = 0; run < 50; run++) {
+		for (int run = 0; run < test_runs(50); run++) {
 			start(&s, 3, MINUTE_MS, run);
 			play(&s, (struct target){.back_ends = 2}, 15 * MINUTE_MS);
 			int64_t since_ms = s.k.now_ms;

@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RUNS test_size(500, 3000)
+#define RUNS test_runs(test_size(500, 3000))
 
 static uint64_t state;
 

@@ -28,7 +28,7 @@
 #include <string.h>
 #include <time.h>
 
-#define RUNS test_size(300, 1000)
+#define RUNS test_runs(test_size(300, 1000))
 
 static uint64_t state_of_luck;
 

@@ -16,6 +16,7 @@
 #include "quorate/attr.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #define PERIOD_S (28 * DAY_S)
 #define NOW_S    (100 * DAY_S)
@@ -87,10 +88,10 @@ static void laws(void **state)
 {
 	static const int64_t targets[] = {50000, 99000, 99500, 99900, 99990, 99999};
 	struct objective_period period = {NOW_S - PERIOD_S, NOW_S, NOW_S};
-	int kept = 0, burning = 0;
+	int runs = test_runs(3000), kept = 0, burning = 0;
 
 	(void)state;
-	for (int i = 0; i < 3000; i++) {
+	for (int i = 0; i < runs; i++) {
 		int64_t target = targets[rng_below(&rng, (int)ARRAY_LEN(targets))];
 		struct objective_sums sums = {.rest_s = 0};
 		struct span span[SPANS];
@@ -101,15 +102,15 @@ static void laws(void **state)
 		assert_int_equal(sums.rest_s, 0);
 		if (share >= 0)
 			assert_int_equal(b.spent_s <= b.whole_s, share >= target);
-		if (i < 100)
+		if (i < runs / 30)
 			check_windows(&sums, span, n);
 		check_alert(&sums, target, &b);
 		kept += share >= target;
 		burning += objective_burns(&sums, target) < PACE_COUNT;
 	}
 	/* Both sides of each law were seen. */
-	assert_in_range(kept, 300, 2700);
-	assert_in_range(burning, 100, 2900);
+	assert_in_range(kept, runs / 10, runs - runs / 10);
+	assert_in_range(burning, runs / 30, runs - runs / 30);
 }
 
 int main(int argc, char **argv)

@@ -8,8 +8,9 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/watch_kit.h"
+#include "tests/unit/size.h"
 
-#define HISTORIES   300
+#define HISTORIES   test_runs(300)
 #define STEP_MS     1000
 #define INTERVAL_MS 20000
 #define SEATS       5

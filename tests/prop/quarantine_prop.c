@@ -9,10 +9,11 @@
 
 #include "coordinator/core/quarantine.h"
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #include <string.h>
 
-#define RUNS     3000
+#define RUNS     test_runs(3000)
 #define ORGS     7
 #define SAID_MAX 60
 #define STEP_MS  20000

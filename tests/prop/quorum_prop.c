@@ -11,12 +11,13 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/ballots.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/core/tolerance.h"
 
 #include <string.h>
 
-#define RUNS 20000
+#define RUNS test_runs(20000)
 
 static uint64_t seed;
 

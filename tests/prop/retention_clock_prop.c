@@ -14,7 +14,7 @@
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
 
-#define RUNS       test_size(60, 3000)
+#define RUNS       test_runs(test_size(60, 3000))
 #define EPISODES   60 /* enough for merges of stretches */
 #define WRITES_MAX (EPISODES * 16 + 16)
 #define BEGIN_MS   INT64_C(1800000000000)

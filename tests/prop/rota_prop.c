@@ -23,7 +23,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define RUNS       test_size(100, 300)
+#define RUNS       test_runs(test_size(100, 300))
 #define HOUR       INT64_C(3600000)
 #define DAY        (24 * HOUR)
 #define MEMBERS    5

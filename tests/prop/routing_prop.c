@@ -10,13 +10,14 @@
 #include <cmocka.h>
 
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/alerts/routing.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
 
-#define RUNS     3000
+#define RUNS     test_runs(3000)
 #define CHANNELS 5
 #define GROUPS   6
 #define NAMES    (CHANNELS + GROUPS) /* the channels, then the groups */

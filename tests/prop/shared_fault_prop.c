@@ -9,6 +9,7 @@
 #include "coordinator/core/dispute.h"
 #include "coordinator/core/shared_fault.h"
 #include "tests/unit/watch_kit.h"
+#include "tests/unit/size.h"
 
 #define N_MAX       4
 #define INTERVAL_MS 60000
@@ -130,7 +131,7 @@ static void judge(const struct world *world, const struct outcome *unplaced)
 
 static void test_all_worlds(void **state UNUSED)
 {
-	for (int n = 3; n <= N_MAX; n++)
+	for (int n = 3; n <= test_small(3, N_MAX); n++)
 		for (unsigned results = 0; results < 1U << 2 * n; results++) {
 			struct world world = {.n = n};
 			for (int i = 0; i < n; i++)

@@ -17,8 +17,9 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/certificate_kit.h"
+#include "tests/unit/size.h"
 
-#define HISTORIES 400
+#define HISTORIES test_runs(400)
 #define PHASES    6
 
 static struct rng rng;

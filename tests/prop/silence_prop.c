@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "tests/unit/watch_kit.h"
+#include "tests/unit/size.h"
 
 #define SEATS       8
 #define INTERVAL_MS 600000
@@ -114,7 +115,7 @@ static void each_rule(int rounds)
 {
 	struct quorum_policy automatic = {0};
 
-	for (int n = 1; n <= SEATS; n++)
+	for (int n = 1; n <= test_small(5, SEATS); n++)
 		for (int q = 1; q <= n; q++) {
 			struct quorum_rule rule;
 			assert_int_equal(quorum_resolve(&automatic, n, &rule), 0);

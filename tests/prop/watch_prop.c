@@ -15,7 +15,7 @@
 #include "tests/unit/watch_kit.h"
 #include "tests/unit/size.h"
 
-#define LIVES      test_size(400, 1000)
+#define LIVES      test_runs(test_size(400, 1000))
 #define LIFE_STEPS 250
 
 static uint64_t seed;
@@ -655,7 +655,7 @@ static void test_no_burst_storms(void **state)
 	struct rng r = {seed + 5};
 
 	(void)state;
-	for (int i = 0; i < 40; i++) {
+	for (int i = 0; i < test_runs(40); i++) {
 		struct watch_rule rule = kit_rule(3 + rng_below(&r, 3), 2, 1);
 		struct living *v;
 		bool flaps = rng_below(&r, 2);

@@ -12,6 +12,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "quorate/monitor.h"
+#include "tests/unit/size.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -246,10 +247,12 @@ int main(void)
 		cmocka_unit_test(test_a_document_loses_nothing),
 		cmocka_unit_test(test_a_block_of_any_length_keeps_its_value),
 		cmocka_unit_test(test_the_opening_is_kept_once_and_small),
-		cmocka_unit_test(test_many_alerts_are_reviewed_less_often),
 		cmocka_unit_test(test_the_beginning_of_a_recovery_runs_no_planner),
 	};
+	const struct CMUnitTest large[] = {
+		cmocka_unit_test(test_many_alerts_are_reviewed_less_often)};
 
 	log_set_level(LOG_LEVEL_ERROR);
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, NULL, NULL) +
+	       (test_is_small() ? 0 : cmocka_run_group_tests(large, NULL, NULL));
 }

@@ -9,6 +9,7 @@
 #include "proto/options/aliases.h"
 #include "proto/options/monitor_options.h"
 #include "quorate/check_kind.h"
+#include "tests/unit/size.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -117,6 +118,8 @@ static void every_option_of_ours_stays(void **state UNUSED)
 	for (int kind = 0; kind < CHECK_KIND_COUNT; kind++) {
 		struct cli_option *known = monitor_options_of(options, kind);
 		for (struct cli_option *o = known; o->name; o++) {
+			if (test_skips((size_t)(kind + (o - known)), 4))
+				continue;
 			const char *target = targets[kind] ? targets[kind] : "a.test";
 			const char *value = o->value ? "=/x" : "";
 			snprintf(typed, sizeof(typed), "%s %s --%s%s", check_kind_names[kind],

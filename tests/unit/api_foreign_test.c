@@ -5,6 +5,7 @@
  * and globex's objects stay as they are.
  */
 #include "tests/unit/api_kit.h"
+#include "tests/unit/size.h"
 
 #define MONITOR                                                                                    \
 	"{\"name\": \"glx-name\", \"external_id\": \"glx-external\", \"organization\": "           \
@@ -248,7 +249,7 @@ static void ask_route(const struct route *route, int role)
 static void ask_routes(const char *name, bool with)
 {
 	for (const struct route *route = api_routes(); route->method; route++)
-		for (int role = ROLE_VIEWER; role <= ROLE_ADMIN; role++)
+		for (int role = test_small(ROLE_ADMIN, ROLE_VIEWER); role <= ROLE_ADMIN; role++)
 			if (route->role >= 0 && (strstr(route->pattern, name) != NULL) == with &&
 				strcmp(route->gives ? route->gives : "", "event-stream") != 0)
 				ask_route(route, role);

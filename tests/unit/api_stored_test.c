@@ -7,6 +7,7 @@
  */
 #define CLIENT_ON_VIRTUAL_TIME
 #include "tests/unit/api_kit.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/transaction.h"
@@ -577,13 +578,16 @@ static void the_page_of_a_link_offers_to_repeat(void **state UNUSED)
 
 int main(void)
 {
-	struct CMUnitTest tests[2 + ARRAY_LEN(samples)] = {
-		cmocka_unit_test(each_changing_operation_has_a_sample),
+	const struct CMUnitTest tests[] = {cmocka_unit_test(each_changing_operation_has_a_sample),
 		cmocka_unit_test_setup_teardown(
 			the_page_of_a_link_offers_to_repeat, set_up_objects, tear_down_objects)};
+	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 
-	for (size_t i = 0; i < ARRAY_LEN(samples); i++)
-		tests[2 + i] = (struct CMUnitTest){samples[i].operation, success_follows_the_commit,
-			set_up_objects, tear_down_objects, (void *)(uintptr_t)&samples[i]};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
+		const struct CMUnitTest row[] = {{samples[i].operation, success_follows_the_commit,
+			set_up_objects, tear_down_objects, (void *)(uintptr_t)&samples[i]}};
+		if (!test_skips(i, 4))
+			failed += cmocka_run_group_tests(row, NULL, NULL);
+	}
+	return failed != 0;
 }

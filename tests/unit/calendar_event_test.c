@@ -150,7 +150,7 @@ static const char *draw_set(uint64_t *seed, int min, int max, char text[32])
 static void test_random(void **state UNUSED)
 {
 	static const char *const weekdays[] = {"", "", "Mon..Fri ", "Sun ", "Tue,Sat "};
-	int n = (int)test_size(150, 3000), accepted = 0;
+	int n = (int)test_runs(test_size(150, 3000)), accepted = 0;
 	uint64_t seed = 1;
 
 	for (int i = 0; i < n; i++) {

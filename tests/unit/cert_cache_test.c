@@ -221,7 +221,7 @@ static void the_same_for_any_order_of_questions(void **state)
 			(i % 3 + 1) * 5 * PKI_DAY);
 	trust(&ca, NULL);
 	two_open(&t);
-	for (int i = 0; i < test_size(30, 250); i++) {
+	for (int i = 0; i < test_runs(test_size(30, 250)); i++) {
 		int which = rand_r(&seed) % 12, via = rand_r(&seed) % 10;
 		if (rand_r(&seed) % 40 == 0)
 			trust(rand_r(&seed) % 2 ? &ca : &other_ca,

@@ -5,6 +5,7 @@
  * the exit status, which includes a warning.
  */
 #include "tests/unit/cli_kit.h"
+#include "tests/unit/size.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -173,8 +174,9 @@ static void every_option_has_an_effect_or_is_reported(void **state UNUSED)
 		for (const struct cli_option *o = c->options; o && o->name; o++)
 			try_option(line, first, o);
 		for (const struct cli_option *o = global_options; o->name; o++)
-			if (strcmp(o->name, "watch") != 0 ||
-				!watch_accepts(c)) /* it would not end */
+			if (!test_skips((size_t)(c - cli_commands() + (o - global_options)), 5) &&
+				(strcmp(o->name, "watch") != 0 ||
+					!watch_accepts(c))) /* it would not end */
 				try_option(line, first, o);
 		free(first);
 		free(again);

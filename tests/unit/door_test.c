@@ -226,7 +226,7 @@ static void visit(struct world *w, int i)
 static void many_strangers_leave_nothing(void **state)
 {
 	struct world *w = *state;
-	int before = open_descriptors(), visits = test_size(200, 2000);
+	int before = open_descriptors(), visits = test_runs(test_size(200, 2000));
 	int64_t accepted;
 
 	loop_lag_us(w->c.loop);

@@ -933,7 +933,7 @@ static void test_the_link_settles(void **state)
 		monitors[i] = registry_monitor_by_name(w->c.registry, NULL, name);
 	}
 	join(w);
-	for (int history = 0; history < test_size(60, 2000); history++) {
+	for (int history = 0; history < test_runs(test_size(60, 2000)); history++) {
 		for (int steps = rng_below(&rng, 6); steps > 0; steps--) {
 			if (rng_below(&rng, 3) > 0) {
 				change_orders(w, &rng, monitors);

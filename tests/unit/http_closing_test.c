@@ -5,6 +5,7 @@
  */
 #include "tests/unit/check_kit.h"
 #include "tests/unit/tls_kit.h"
+#include "tests/unit/size.h"
 
 #include "probe/tls/tls_setup.h"
 #include "proto/schema/yaml.h"
@@ -171,7 +172,8 @@ static void a_close_notify_arrives_after_the_check(void **state UNUSED)
 static void many_checks_end_together(void **state UNUSED)
 {
 	for (size_t i = 0; i < ARRAY_LEN(types); i++)
-		run_checks(&types[i], CHECKS_MAX, CLOSE_NOTIFY);
+		if (!test_skips(i, ARRAY_LEN(types)))
+			run_checks(&types[i], CHECKS_MAX, CLOSE_NOTIFY);
 }
 
 static void a_server_that_never_closes_keeps_no_socket_open(void **state UNUSED)

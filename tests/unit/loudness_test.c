@@ -2,6 +2,7 @@
 /* What rings, with the real planner, outbox and channels: for all push channels and kinds, for failing channels, and for pagers. */
 #include "tests/unit/channel_kit.h"
 #include "tests/unit/virtual_time.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
@@ -158,6 +159,8 @@ static void waking_is_loud_and_informing_is_silent(void **state UNUSED)
 {
 	for (const struct push *p = pushes; p < pushes + ARRAY_LEN(pushes); p++)
 		for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+			if (test_skips((size_t)(p - pushes) + kind, ARRAY_LEN(pushes)))
+				continue;
 			open_world(WAKE_MS);
 			add_channel(p->keys, alert_kind_names[kind]);
 			play(kind, SEVERITY_CRITICAL, p->with_wait);

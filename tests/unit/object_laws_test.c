@@ -4,6 +4,7 @@
  * transactions are tested for them in registry_test.c, and those of files in the end-to-end test export_law.
  */
 #include "tests/unit/object_kit.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/registry/apply.h"
 #include "coordinator/registry/links.h"
@@ -572,6 +573,8 @@ int main(void)
 		failed += cmocka_run_group_tests(laws, NULL, NULL);
 	}
 	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
+		if (test_skips(i, 4))
+			continue;
 		print_message("%s\n", samples[i].type->plural);
 		set_sample(transaction_laws, ARRAY_LEN(transaction_laws), &samples[i]);
 		failed += cmocka_run_group_tests(transaction_laws, NULL, NULL);

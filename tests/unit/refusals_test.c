@@ -14,12 +14,14 @@
 	"{\"type\":\"alert.opened\",\"timestamp\":\"2026-11-21T18:30:53.156Z\",\"data\":{\"id\":\"0193\"," \
 	"\"kind\":\"down\",\"severity\":\"critical\",\"state\":\"open\",\"case\":\"K7F-2QX\",\"monitor\":{\"name\":\"shop\"}}}"
 
-/* KEYS and a new private key; the caller frees them. */
+/* KEYS and a private key, which is generated only once; the caller frees the text. */
 static char *with_private_key(const char *keys)
 {
-	EVP_PKEY *key = EVP_RSA_gen(2048);
+	static EVP_PKEY *key;
 	BIO *bio = BIO_new(BIO_s_mem());
 	char *pem;
+	if (!key)
+		key = EVP_RSA_gen(2048);
 	assert_true(PEM_write_bio_PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL));
 	long n = BIO_get_mem_data(bio, &pem);
 	json_t *text = json_stringn(pem, (size_t)n);
@@ -28,7 +30,6 @@ static char *with_private_key(const char *keys)
 	free(quoted);
 	json_decref(text);
 	BIO_free(bio);
-	EVP_PKEY_free(key);
 	return out;
 }
 

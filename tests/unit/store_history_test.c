@@ -201,8 +201,9 @@ static void steps_have_only_the_results_of_the_period(void **state)
 		for (size_t end = 0; end < ARRAY_LEN(ends_s); end++) {
 			for (size_t start = 0; start < ARRAY_LEN(starts_s); start++)
 				for (size_t step = 0; step < ARRAY_LEN(steps_s); step++)
-					assert_period(
-						s, starts_s[start], ends_s[end], steps_s[step]);
+					if (!test_skips(2 * end + start + step, 8))
+						assert_period(s, starts_s[start], ends_s[end],
+							steps_s[step]);
 			assert_period(s, 18 * HOUR_S + 1800, ends_s[end],
 				32 * DAY_S); /* as a month in India */
 		}
@@ -403,7 +404,7 @@ static void a_result_is_counted_once_also_after_kill_9(void **state)
 	struct fixture *f = *state;
 	int64_t acknowledged = 0;
 	fixture_close(f);
-	for (int round = 0; round < test_size(2, 5); round++) {
+	for (int round = 0; round < test_runs(test_size(2, 5)); round++) {
 		int commits = kill_writer(f->folder, 3 + rng_below(&rng, 15));
 		struct sqlite_store *s = open_backend(f->folder);
 		int64_t n = count_stored(s), found = 0;
@@ -506,11 +507,12 @@ static void a_packed_result_takes_little_room(void **state)
 /* docs/benchmarks.md has the printed figures. */
 static void a_year_takes_little_room(void **state)
 {
-	enum { MONITORS = 10, HOURS = 48 };
+	enum { MONITORS = 10 };
+	const int hours = test_small(24, 48);
 	struct fixture *f = *state;
 	fixture_close(f);
 	struct sqlite_store *s = open_backend(f->folder);
-	for (int hour = 0; hour < HOURS; hour++) {
+	for (int hour = 0; hour < hours; hour++) {
 		for (int m = 0; m < MONITORS; m++)
 			add_https_results(s, 3 + m, hour, 1);
 		roll_all_up(s);
@@ -519,7 +521,7 @@ static void a_year_takes_little_room(void **state)
 	int64_t pages = sqlite_number(db, "SELECT sum(pgsize) FROM dbstat WHERE name = 'rollup'"),
 		counts = sqlite_number(db, "SELECT sum(length(counts)) FROM rollup"),
 		days = sqlite_number(db, "SELECT sum(length(counts)) FROM rollup WHERE daily = 1");
-	int64_t hours_n = MONITORS * HOURS, days_n = hours_n / 24;
+	int64_t hours_n = MONITORS * hours, days_n = hours_n / 24;
 	double filled = (double)pages / (double)(counts + 14 * (hours_n + days_n));
 	double hourly = filled * ((double)(counts - days) / (double)hours_n + 14),
 	       daily = filled * ((double)days / (double)days_n + 14);

@@ -1072,7 +1072,7 @@ static void what_was_acknowledged_survives_kill_9(void **state)
 {
 	struct fixture *f = *state;
 	int64_t state_ack = 0, result_ack = 0;
-	for (int round = 0; round < test_size(3, 10); round++) {
+	for (int round = 0; round < test_runs(test_size(3, 10)); round++) {
 		int from;
 		fixture_close(f);
 		pid_t pid = start_writer(f, &from);

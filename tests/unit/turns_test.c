@@ -323,9 +323,9 @@ static int setup(void **state)
 	struct world *w = world_new(1000, 64);
 
 	failures = 0;
-	monitors = bounds_enforced() ? 100000 : test_size(1000, 5000);
+	monitors = bounds_enforced() ? 100000 : test_runs(test_size(1000, 5000));
 	/* 16,000 are 4 MB: no larger request is accepted. */
-	applied = bounds_enforced() ? 16000 : test_size(200, 1000);
+	applied = bounds_enforced() ? 16000 : test_runs(test_size(200, 1000));
 	if (getenv("TURNS_MONITORS"))
 		monitors = atoi(getenv("TURNS_MONITORS"));
 	w->c.links = links_open(w->c.loop, w->c.store);
