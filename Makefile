@@ -17,8 +17,10 @@
 ## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang, have build folders of their own. V=1 shows the commands.
 
 PREFIX   ?= /usr/local
-SANITIZE ?=
-WEB      ?= 1
+# Single tests use the build of `make check`. Sub-makes inherit the choice, so a benchmark that starts `make e2e` has no sanitizers.
+TEST_GOALS := $(filter unit% sim planner whole% fuzz-replay pages e2e,$(MAKECMDGOALS))
+export SANITIZE ?= $(if $(TEST_GOALS),address)
+export WEB ?= $(if $(TEST_GOALS),$(if $(filter e2e,$(TEST_GOALS)),1,0),1)
 CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
 BUILD    ?= build$(if $(SANITIZE),/$(SANITIZE))$(if $(filter-out gcc,$(CC)),/$(notdir $(CC)))
 Q        := $(if $(V),,@)
@@ -42,11 +44,15 @@ comma  := ,
 WARN   := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual \
 	-Wwrite-strings -Wvla -Wformat=2 $(if $(CI),-Werror)
 # The tests link the same objects as a shared library. Without interposition the code is as fast as with -fPIE.
-HARDEN := -fstack-protector-strong -fPIC -fno-semantic-interposition $(if $(SANITIZE),,-D_FORTIFY_SOURCE=2)
+HARDEN := $(if $(SANITIZE),,-fstack-protector-strong) -fPIC -fno-semantic-interposition $(if $(SANITIZE),,-D_FORTIFY_SOURCE=2)
 SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no-link)$(if $(filter address fuzzer,$(SANITIZE)),$(comma)undefined) \
 	-fno-sanitize-recover=all -fno-omit-frame-pointer)
-# With ASan, most of the run time is spent in its allocator and in libraries, so -O1 costs more in the compiler than it saves.
-CFLAGS ?= $(if $(SANITIZE),$(if $(filter address,$(SANITIZE)),-Og,-O1) -g1 -pipe,-O2 -g)
+# With ASan, most of the run time is spent in its allocator and in libraries, so optimizing costs more in the compiler than it saves.
+# UBSan's checks of each pointer slow down the compiler and each start of a program, and ASan reports null pointers and overruns too.
+# UBSAN=all adds them, as `make check-all` and `make fuzz` do.
+LIGHT  := $(and $(filter address,$(SANITIZE)),$(if $(filter all,$(UBSAN)),,yes))
+SAN    += $(if $(LIGHT),-fno-sanitize=null$(comma)alignment$(comma)pointer-overflow$(comma)object-size)
+CFLAGS ?= $(if $(SANITIZE),$(if $(LIGHT),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
 ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(CFLAGS) $(SAN) $(PKG_CFLAGS)
 ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(SANITIZE),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
@@ -67,6 +73,7 @@ lib       = $(patsubst %,$(BUILD)/lib%.a,$(1))
 
 .PHONY: all help demo install uninstall clean FORCE
 .SECONDEXPANSION:
+.SUFFIXES:
 all: $(addprefix $(BUILD)/,$(PROGRAMS))
 
 include coordinator/web/web.mk tests/tests.mk tests/whole/whole.mk tests/e2e/e2e.mk tests/bench/bench.mk packaging/packaging.mk
@@ -100,7 +107,7 @@ $(BUILD)/.web: FORCE
 	$(call remember,$(WEB_SRC))
 
 $(BUILD)/obj/%.o: %.c $(BUILD)/.flags
-	@mkdir -p $(@D)
+	$(if $(wildcard $(@D)),,@mkdir -p $(@D))
 	$(if $(V),,@echo "  CC    $<")
 	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -MMD -MP -c -o $@ $<
 
@@ -112,7 +119,8 @@ $(BUILD)/obj/coordinator/store/postgres/%.o: OWN_CFLAGS = $(LIBPQ_CFLAGS)
 $(call lib,$(PARTS)): $(BUILD)/lib%.a: $$(call obj,$$(SRC_$$*))
 	$(Q)rm -f $@; ar rcs $@ $^
 
-link = $(if $(V),,@echo "  LINK  $@";)mkdir -p $(@D); $(CC) $(or $(2),-pie) $(ALL_LDFLAGS) -o $@ $(1) $(PKG_LIBS) -lresolv -lpthread -lm
+# The sanitizers' tables hold most of a program's addresses, which a position-independent program relocates at each start.
+link = $(if $(V),,@echo "  LINK  $@";)mkdir -p $(@D); $(CC) $(or $(2),$(if $(LIGHT),-no-pie,-pie)) $(ALL_LDFLAGS) -o $@ $(1) $(PKG_LIBS) -lresolv -lpthread -lm
 $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) $(BUILD)/.web
 	$(call link,$(filter %.o %.a,$^))
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)

@@ -31,9 +31,12 @@ STATIC    := $(call obj,build/web/none.c) $(call lib,$(PARTS))
 USE_STATIC = -Wl,--start-group $(STATIC) -Wl,--end-group
 
 $(call obj,$(UNIT_SRC)): | build/deps/check
-# Code that only calls the code under test needs no optimization. UBSan's checks of each pointer would take a third of its compile time.
-$(call obj,$(wildcard tests/unit/*.c tests/fuzz/*.c)): private CFLAGS += $(if $(SANITIZE),-O0)
-$(call obj,$(wildcard tests/unit/*.c)): private SAN += $(if $(SANITIZE),-fno-sanitize=null$(comma)alignment$(comma)pointer-overflow)
+# The simulations and property tests spend their time in these sources, and not in libraries.
+$(call obj,$(SRC_core) $(wildcard $(foreach kind,prop fleet lease planner,tests/$(kind)/*.c))): private CFLAGS += $(if $(LIGHT),-Og)
+# Code that only calls the code under test may be slow. ASan's checks compile faster as calls.
+CALLERS := $(call obj,$(wildcard tests/unit/*.c tests/fuzz/*.c tests/whole/*.c tests/whole/*/*.c))
+$(CALLERS): private CFLAGS += $(if $(SANITIZE),-O0)
+$(CALLERS): private SAN += $(if $(LIGHT),-fno-sanitize=undefined $(if $(findstring gcc,$(CC)),--param=asan-instrumentation-with-call-threshold=0))
 $(call obj,tests/unit/store_postgres_test.c): OWN_CFLAGS = $(LIBPQ_CFLAGS)
 $(UNIT): $(BUILD)/%: $(BUILD)/obj/%.o | $(SHARED)
 	$(call link,$< $(USE_SHARED) -lcmocka)
@@ -68,13 +71,17 @@ $(BUILD)/obj/%.o: $(OBJECTS_FROM)/obj/%.o $(BUILD)/.flags
 endif
 
 # ---- single kinds of tests
+# Outside CI, a run of all tests has their small sizes (tests/unit/size.h).
+export SMALL ?= $(if $(CI)$(FULL)$(T),,$(if $(filter check unit,$(MAKECMDGOALS)),1))
+# ASan's default of 256 MB of freed memory takes up to a fifth of a test's time, in page faults and cache misses.
+export ASAN_OPTIONS ?= $(if $(FULL),,quarantine_size_mb=$(if $(SMALL),2,16))
 unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
 	$(Q)bash tests/run.sh $^
 unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
 	$(Q)bash tests/run.sh $^
 LIMIT := timeout --kill-after=10 600
-# All scenarios take minutes under the sanitizers, so `make check` plays them only in CI and with FULL=1.
-check-parts: export SCENARIOS := $(if $(CI)$(FULL),,outage five_regions lying_up all_lost restart_open_alert parent_holds_child \
+# All scenarios take minutes under the sanitizers, so the small size has ten of them.
+check-parts: export SCENARIOS := $(if $(SMALL),outage five_regions lying_up all_lost restart_open_alert parent_holds_child \
 	maintenance_other_kinds opinion_overrules quarantine_canaries threshold_slow)
 sim: $(BUILD)/tests/sim $(if $(T),,$(SIMULATORS)) | $(SHARED)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 160 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
@@ -133,6 +140,7 @@ ALL_release := "whole whole-last-mile whole-waking planner" cluster e2e-upgrade 
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))
 # FULL=1 gives the tests their largest cases. Each goal runs even if an earlier one has failed.
 check-all: export FULL := 1
+check-all: export UBSAN := all
 check-all: export SEED := $(or $(SEED),$(shell date +%s))
 check-all:
 	$(if $(filter-out code hosts long bounds release,$(PART)),$(error PART=$(PART); accepted: code, hosts, long, bounds, release))

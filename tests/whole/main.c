@@ -229,7 +229,8 @@ int main(int argc, char **argv)
 		return !is_killed(rng_seed(0, argv), argv[2]);
 	if (f)
 		return !random_histories_pass(f, rng_seed(0, argv),
-			argc > 2 ? atoi(argv[2]) : test_size(f->histories, HISTORIES_FULL),
+			argc > 2 ? atoi(argv[2])
+				 : test_runs(test_size(f->histories, HISTORIES_FULL)),
 			strcmp(mode, f->survey) == 0);
 	return !files_pass(argv + 1, argc - 1);
 }
