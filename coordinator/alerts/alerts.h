@@ -202,8 +202,8 @@ json_t *alerts_recipients(const struct alerts *a, const char *id_or_case);
 const char *alerts_dismissed_case(
 	const struct alerts *a, enum alert_kind kind, const struct id *subject);
 
-/* The open alerts that F selects, newest first; a new reference. A limit of 0 is none. (Closed ones: store_query_alerts.) */
-json_t *alerts_open_list(struct alerts *a, const struct alert_filter *f);
+/* The ids of the newest F->limit open alerts that F selects, newest first, in a new array. (Closed ones: store_query_alerts.) */
+json_t *alerts_open_ids(const struct alerts *a, const struct alert_filter *f);
 /* The case ids of the open alerts whose opening CHANNEL has received (NULL: of all open alerts),
  * unordered, in a new array. */
 json_t *alerts_open_cases(const struct alerts *a, const char *channel);

@@ -4,40 +4,61 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/registry/registry.h"
+#include "proto/base/mem.h"
 #include "proto/base/member.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-static int newer_first(const struct open_alert *a, const struct open_alert *b)
+/* KIND is that of F; ALERT_KIND_COUNT: any. MONITOR is that of F, too; zero: any. */
+static bool fits(const struct open_alert *alert, const struct alert_filter *f, enum alert_kind kind,
+	const struct id *monitor)
 {
-	return id_compare(&b->doc.id, &a->doc.id);
-}
-
-/* KIND is that of F; ALERT_KIND_COUNT: any. */
-static bool fits(const struct open_alert *alert, const struct alert_filter *f, enum alert_kind kind)
-{
-	char subject[ID_TEXT_SIZE];
-
 	return (kind == ALERT_KIND_COUNT || alert->kind == kind) &&
-	       registry_owns(f->scope, alert->doc.organization) &&
 	       (id_is_zero(&f->before) || id_compare(&alert->doc.id, &f->before) < 0) &&
-	       (!f->monitor_id ||
-		       (alert_traits(alert->kind)->subject == SUBJECT_MONITOR &&
-			       strcmp(id_format(&alert->subject, subject), f->monitor_id) == 0));
+	       (!f->monitor_id || (alert_traits(alert->kind)->subject == SUBJECT_MONITOR &&
+					  id_equal(&alert->subject, monitor))) &&
+	       registry_owns(f->scope, alert->doc.organization);
 }
 
-json_t *alerts_open_list(struct alerts *a, const struct alert_filter *f)
+/* The number of the N IDS, which have the newest first, that are newer than ID. */
+static size_t count_newer(const struct id *ids, size_t n, const struct id *id)
+{
+	size_t newer = 0;
+
+	while (newer < n) {
+		size_t middle = (newer + n) / 2;
+		if (id_compare(&ids[middle], id) > 0)
+			newer = middle + 1;
+		else
+			n = middle;
+	}
+	return newer;
+}
+
+/* Sorting all alerts of a large outage would hold the loop. The table is nearly in the order of the ids, so it is read backwards. */
+json_t *alerts_open_ids(const struct alerts *a, const struct alert_filter *f)
 {
 	enum alert_kind kind = name_index(alert_kind_names, f->kind, ALERT_KIND_COUNT);
+	const struct open_alert *alert =
+		a->open ? ELMT_FROM_HH(a->open->hh.tbl, a->open->hh.tbl->tail) : NULL;
+	size_t n = 0, limit = (size_t)f->limit;
+	struct id *ids = mem_array(limit + 1, sizeof(*ids)), monitor = {0};
 	json_t *list = json_array();
+	char text[ID_TEXT_SIZE];
 
-	HASH_SORT(a->open, newer_first);
-	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next) {
-		if (fits(alert, f, kind))
-			json_array_append_new(list, alert_encode(&alert->doc));
-		if (f->limit > 0 && json_array_size(list) == (size_t)f->limit)
-			break;
+	ensure(!f->monitor_id || id_parse(f->monitor_id, &monitor) == 0);
+	for (; alert; alert = alert->hh.prev) {
+		if (!fits(alert, f, kind, &monitor))
+			continue;
+		size_t at = count_newer(ids, n, &alert->doc.id);
+		memmove(&ids[at + 1], &ids[at], (n - at) * sizeof(*ids));
+		ids[at] = alert->doc.id;
+		n += n < limit;
 	}
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(list, json_string(id_format(&ids[i], text)));
+	free(ids);
 	return list;
 }
 

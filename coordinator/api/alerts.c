@@ -7,6 +7,8 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/audience.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -73,30 +75,52 @@ json_t *alert_for_caller(const struct api_request *r, const json_t *alert)
 	return alert_is_of(alert, caller_scope(r)) ? audience_own_alert(alert) : NULL;
 }
 
-/*
- * Answers with at most LIMIT alerts of LIST, which may hold one more. In that case the cursor is
- * the id of the last one. Customers do not see alerts about shared probes.
- */
-static void reply_page(struct api_request *r, const json_t *list, int limit)
-{
-	json_t *items = json_array(), *alert, *last = NULL;
-	const char *cursor = NULL;
-	size_t i;
-	int n = 0, language; /* it was validated before */
+/* A page takes too long for one turn of the loop, so each step writes one alert. */
+struct page {
+	struct listing listing;
+	json_t *found; /* documents from the store, or ids of open alerts */
+	size_t next, limit;
+	bool japanese;
+};
 
-	json_array_foreach (list, i, alert) {
-		if (n++ == limit) {
-			cursor = json_string_value(json_object_get(last, "id"));
-			break;
-		}
-		last = alert;
-		json_t *seen = caller_scope(r) ? audience_own_alert(alert) : with_votes(alert);
-		if (seen)
-			json_array_append_new(items, person_names_of_alert(r, seen));
-	}
-	if (query_enum(r, "lang", language_names, &language) && language == 1)
-		items = json_convert(items, audience_japanese);
-	reply_list(r, items, cursor);
+static void clear_page(struct listing *l)
+{
+	json_decref(((struct page *)l)->found);
+}
+
+/* An open alert may have closed since the page began. Customers do not see alerts about shared probes. */
+static bool next_alert(struct listing *l)
+{
+	struct page *p = (struct page *)l;
+	json_t *found = json_array_get(p->found, p->next++);
+
+	if (!found)
+		return false;
+	const char *id = json_string_value(found);
+	json_t *alert = id ? alert_find_open(l->r->coordinator->alerts, id) : json_incref(found);
+	json_t *seen = !alert ? NULL : l->scope ? audience_own_alert(alert) : with_votes(alert);
+
+	json_decref(alert);
+	if ((seen = person_names_of_alert(l->r, seen)))
+		json_array_append_new(
+			l->items, p->japanese ? json_convert(seen, audience_japanese) : seen);
+	if (p->next == p->limit && json_array_size(p->found) > p->limit)
+		snprintf(l->cursor, sizeof(l->cursor), "%s",
+			id ? id : member_text_or_empty(found, "id"));
+	return p->next < p->limit;
+}
+
+/* Takes FOUND, and responds with at most LIMIT of its alerts. If it has one more, the cursor is the id of the last one. */
+static void reply_page(struct api_request *r, json_t *found, int limit)
+{
+	struct page *p = mem_alloc(sizeof(*p));
+	int language; /* it was validated before */
+
+	p->found = found;
+	p->limit = (size_t)limit;
+	p->japanese = query_enum(r, "lang", language_names, &language) && language == 1;
+	p->listing.clear = clear_page;
+	listing_start(&p->listing, r, next_alert);
 }
 
 static void refuse_incomplete(struct api_request *r)
@@ -113,7 +137,7 @@ static void list_cb(void *arg, enum store_error error, const json_t *list)
 	if (error == STORE_FAILED || !list)
 		refuse_incomplete(r);
 	else
-		reply_page(r, list, (int)(intptr_t)r->context);
+		reply_page(r, json_incref((json_t *)(uintptr_t)list), (int)(intptr_t)r->context);
 }
 
 /* Reads the digest to filter by. Returns false after answering with an error. */
@@ -137,7 +161,6 @@ static void list_alerts(struct api_request *r, bool stored)
 	char monitor_id[ID_TEXT_SIZE];
 	int want, kind, language;
 	int64_t limit;
-	json_t *open;
 
 	if (!query_enum(r, "state", alert_choice_names, &want) ||
 		!query_enum(r, "kind", alert_kind_names, &kind) ||
@@ -150,9 +173,7 @@ static void list_alerts(struct api_request *r, bool stored)
 	f.scope = caller_scope(r);
 	f.limit = (int)limit + 1; /* one more than asked for tells whether there is a next page */
 	if (want == WANT_OPEN && id_is_zero(&f.bundle)) {
-		open = alerts_open_list(r->coordinator->alerts, &f);
-		reply_page(r, open, (int)limit);
-		json_decref(open);
+		reply_page(r, alerts_open_ids(r->coordinator->alerts, &f), (int)limit);
 		return;
 	}
 	if (!stored) {

@@ -383,8 +383,12 @@ static void open_alert(struct alerts *a, const struct alert_facts *f)
 
 static bool shows_delay(void)
 {
-	json_t *list = alerts_open_list(alerts, &(struct alert_filter){0});
-	bool shown = json_object_get(json_array_get(list, 0), "delayed_until") != NULL;
+	json_t *list = alerts_open_ids(alerts, &(struct alert_filter){.limit = 1});
+	const struct alert *newest =
+		json_array_size(list)
+			? alerts_get(alerts, json_string_value(json_array_get(list, 0)))
+			: NULL;
+	bool shown = newest && newest->delayed_until_wall_ms != UNSET;
 	json_decref(list);
 	return shown;
 }

@@ -146,7 +146,7 @@ static void test_a_document_loses_nothing(void **state UNUSED)
 /* Blocks are compressed from one length on and up to another, unless that saves nothing. */
 static void test_a_block_of_any_length_keeps_its_value(void **state UNUSED)
 {
-	static const size_t lengths[] = {0, 197, 198, 199, 1000, 65533, 65534, 100000};
+	static const size_t lengths[] = {0, 61, 62, 63, 126, 127, 128, 1000, 64000, 65533, 100000};
 	struct json_block block = {0}, copy = {0};
 	uint32_t noise = 1;
 
@@ -190,6 +190,35 @@ static void raise_many(int n)
 		facts.subject = id_new();
 		(void)alerts_raise(alerts, &facts);
 	}
+}
+
+/* Alerts that were reopened or loaded are anywhere in the table. Listing them must not move the place of a review. */
+static void test_pages_have_the_newest_alerts_first(void **state UNUSED)
+{
+	struct alert_filter f = {.limit = 7};
+	size_t n = 0, i;
+	json_t *page, *text;
+
+	start();
+	raise_many(99);
+	for (i = 0; i < 40; i++) {
+		struct open_alert *moved = i % 2 ? alerts->open : alerts->open->hh.next;
+		alert_dismiss(alerts, moved);
+		alert_undismiss(alerts, moved);
+	}
+	const struct open_alert *first = alerts->open;
+	for (; json_array_size(page = alerts_open_ids(alerts, &f)) > 0; json_decref(page)) {
+		assert_int_equal(json_array_size(page), n < 98 ? 7 : 2);
+		json_array_foreach (page, i, text) {
+			const struct id id = alerts_get(alerts, json_string_value(text))->id;
+			assert_true(n++ == 0 || id_compare(&id, &f.before) < 0);
+			f.before = id;
+		}
+	}
+	json_decref(page);
+	assert_int_equal(n, 100);
+	assert_ptr_equal(alerts->open, first);
+	stop();
 }
 
 static struct alert_condition condition;
@@ -247,6 +276,7 @@ int main(void)
 		cmocka_unit_test(test_a_document_loses_nothing),
 		cmocka_unit_test(test_a_block_of_any_length_keeps_its_value),
 		cmocka_unit_test(test_the_opening_is_kept_once_and_small),
+		cmocka_unit_test(test_pages_have_the_newest_alerts_first),
 		cmocka_unit_test(test_the_beginning_of_a_recovery_runs_no_planner),
 	};
 	const struct CMUnitTest large[] = {

@@ -279,6 +279,64 @@ static void no_request_holds_the_loop(void **state)
 	assert_int_equal(failures, 0);
 }
 
+static void stored_cb(void *w, enum store_error error)
+{
+	world_done(w, error, NULL);
+}
+
+static void take_all_down(struct world *w)
+{
+	json_t *votes = json_array();
+
+	for (int seat = 0; seat < 3; seat++)
+		json_array_append_new(
+			votes, json_pack("{s:s, s:s, s:i, s:s, s:s, s:s, s:s, s:{s:i, s:i, s:i}}",
+				       "probe", "tokyo-1", "region", "tokyo", "seat", seat,
+				       "verdict", "down", "reason", "tcp.refused", "fate",
+				       "counted", "detail", "connection refused", "phases",
+				       "resolve_us", 434, "connect_us", 8774, "total_us", 9208));
+	for (const struct registered *e = registry_next_monitor(w->c.registry, NULL); e;
+		e = registry_follow_monitor(w->c.registry, e)) {
+		char id[ID_TEXT_SIZE];
+		const struct alert_facts facts = {.kind = ALERT_DOWN,
+			.severity = SEVERITY_CRITICAL,
+			.subject = e->m.id,
+			.organization = e->m.organization,
+			.monitor = json_pack(
+				"{s:s, s:s}", "id", id_format(&e->m.id, id), "name", e->m.name),
+			.reason_code = "tcp.refused",
+			.reason_text = "connection refused",
+			.started_wall_ms = clock_wall_ms(),
+			.votes = votes};
+		(void)alerts_raise(w->c.alerts, &facts);
+		json_decref(facts.monitor);
+		(void)turn_us(w);
+	}
+	json_decref(votes);
+	store_submit(w->c.store, store_batch_new(w->c.store), STORE_EVENTUALLY, stored_cb, w);
+	world_settle(w);
+}
+
+static void no_list_of_alerts_holds_the_loop(void **state)
+{
+	struct world *w = *state;
+	static const char *const paths[] = {"/api/v1/alerts?state=open&limit=1",
+		"/api/v1/alerts?state=open&limit=500&lang=ja", "/api/v1/alerts?limit=500",
+		"/api/v1/alerts?state=open&kind=slow",
+		"/api/v1/alerts?state=open&monitor=shop%20000001", "/api/v1/overview",
+		"/api/v1/status"};
+
+	take_all_down(w);
+	expect_short_turns(w, "200", "GET", "/metrics", NULL);
+	for (int as_customer = 0; as_customer < 2; as_customer++) {
+		if (as_customer)
+			make_key(w, "acme");
+		for (size_t i = 0; i < ARRAY_LEN(paths); i++)
+			expect_short_turns(w, "200", "GET", paths[i], NULL);
+	}
+	assert_int_equal(failures, 0);
+}
+
 /* Runs the loop until the objective was counted. Returns the CPU time of that. */
 static int64_t count_us(struct world *w, const char *what)
 {
@@ -349,6 +407,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(no_request_holds_the_loop, setup, teardown),
+		cmocka_unit_test_setup_teardown(no_list_of_alerts_holds_the_loop, setup, teardown),
 		cmocka_unit_test_setup_teardown(counting_objectives_holds_nothing, setup, teardown),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -161,9 +161,11 @@ static void test_one_alert_lists_the_monitors(void **state)
 	live(w, 6);
 	restart(w);
 	live(w, 6);
-	json_t *open = alerts_open_list(w->k.c.alerts, &(struct alert_filter){.state = 1});
+	json_t *open = alerts_open_cases(w->k.c.alerts, NULL);
 	assert_int_equal(json_array_size(open), 1);
-	assert_int_equal(json_array_size(json_object_get(json_array_get(open, 0), "monitors")), 2);
+	json_t *alert = alerts_find(w->k.c.alerts, json_string_value(json_array_get(open, 0)));
+	assert_int_equal(json_array_size(json_object_get(alert, "monitors")), 2);
+	json_decref(alert);
 	json_decref(open);
 	w->finds[1] = w->finds[2] = REASON_OK;
 	live(w, 3);

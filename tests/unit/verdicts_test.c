@@ -137,19 +137,18 @@ static void test_an_alert_has_memo_service_and_labels(void **state)
 	const struct registered *entry =
 		registry_monitor_by_name(w->k.c.registry, NULL, "monitor 7");
 	const char *memo = NULL, *service = NULL, *tier = NULL;
-	json_t *alerts;
+	json_t *alert;
 
 	kit_report(&w->k, 0, &entry->m, 0, VERDICT_DOWN);
 	wait_for_alerts(w, 1);
-	alerts = alerts_open_list(w->k.c.alerts, &(struct alert_filter){0});
-	assert_int_equal(
-		json_unpack(json_array_get(alerts, 0), "{s:{s:s, s:s}, s:{s:s}}", "monitor", "memo",
-			&memo, "service", &service, "labels", "tier", &tier),
+	alert = alerts_find(w->k.c.alerts, alerts_case(w->k.c.alerts, ALERT_DOWN, &entry->m.id));
+	assert_int_equal(json_unpack(alert, "{s:{s:s, s:s}, s:{s:s}}", "monitor", "memo", &memo,
+				 "service", &service, "labels", "tier", &tier),
 		0);
 	assert_string_equal(memo, "Runbook: restart it");
 	assert_string_equal(service, "shop");
 	assert_string_equal(tier, "gold");
-	json_decref(alerts);
+	json_decref(alert);
 }
 
 /* A monitor that goes while it stands in the queue is not looked at any more. */
