@@ -113,7 +113,7 @@ int64_t watch_renewal_gap_ms(const struct watch_rule *rule)
 
 void watch_deny_verification(struct watch *w)
 {
-	watch_notes(w)->certificate.verify_until_ms = 0;
+	watch_rare_notes(w)->certificate.verify_until_ms = 0;
 }
 
 /* A probe runs one burst of a monitor at a time, and that of a change of state matters more. */
@@ -128,7 +128,7 @@ static bool may_verify(const struct watch *w)
  */
 static bool verify_renewal(struct watch *w, int lead, int n_votes, int64_t now_ms)
 {
-	struct certificate_notes *notes = &watch_notes(w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(w)->certificate;
 	const struct sighting *c = watch_leading_certificate(w);
 
 	if (!c || c->intermittent || c->misses > RENEWAL_ROUNDS * n_votes)
@@ -150,7 +150,7 @@ static bool verify_renewal(struct watch *w, int lead, int n_votes, int64_t now_m
 void certificate_alert_judge(
 	struct watch *w, const struct evaluation *s, struct alert_signal *signal)
 {
-	struct certificate_notes *notes = &watch_notes(w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(w)->certificate;
 	bool open = w->slot[ALERT_CERTIFICATE].open, by_quorum = signal->severity != SEVERITY_NONE;
 	struct fresh_votes votes;
 
@@ -235,7 +235,7 @@ void watch_identify(struct watch *w, uint32_t key, const struct vote *vote, uint
 
 void watch_restore_certificate(struct watch *w, const struct sighting *stored, int64_t now_ms)
 {
-	struct certificate_notes *notes = &watch_notes(w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(w)->certificate;
 
 	*notes = (struct certificate_notes){.has_lead = true, .is_unconfirmed = !stored->confirmed};
 	struct quorum_rule rule = w->rule.quorum;

@@ -39,13 +39,14 @@ static void count(struct watch *w, int64_t at_ms, int64_t now_ms)
 
 static bool is_crash_loop(const struct watch *w, int64_t now_ms)
 {
-	return downtime_recent_ms(&w->flaps->brief, now_ms) >= DOWNTIME_MOSTLY_MS;
+	return downtime_recent_ms(&watch_rare_notes(w)->brief.downtime, now_ms) >=
+	       DOWNTIME_MOSTLY_MS;
 }
 
 /* Counts the brief outages that make up a crash loop. Their list has the end of each, then its beginning. */
 static void count_brief(struct watch *w, int64_t now_ms)
 {
-	int64_t *at_ms = w->flaps->brief_at_ms;
+	int64_t *at_ms = watch_rare_notes(w)->brief.changed_at_ms;
 
 	for (int i = 0; i + 1 < FLAPPING_CHANGES_MAX; i += 2) {
 		if (at_ms[i] != 0 && now_ms - at_ms[i] < DOWNTIME_WINDOW_MS) {
@@ -67,14 +68,15 @@ static void note_beginning(struct watch *w, int64_t now_ms)
 static void note_end(struct watch *w, int64_t now_ms)
 {
 	struct flapping_notes *f = w->flaps;
+	struct brief_outages *brief = &watch_rare_notes(w)->brief;
 
 	if (f->undecided_at_ms == 0) {
 		count(w, now_ms, now_ms);
 		return;
 	}
-	downtime_add(&f->brief, w->down_since_ms, w->up_since_ms);
-	insert(f->brief_at_ms, f->undecided_at_ms);
-	insert(f->brief_at_ms, now_ms);
+	downtime_add(&brief->downtime, w->down_since_ms, w->up_since_ms);
+	insert(brief->changed_at_ms, f->undecided_at_ms);
+	insert(brief->changed_at_ms, now_ms);
 	f->undecided_at_ms = 0;
 	if (is_crash_loop(w, now_ms))
 		count_brief(w, now_ms);
@@ -113,6 +115,7 @@ void flapping_rest(struct watch *w, int64_t now_ms)
 void flapping_forget(struct watch *w)
 {
 	*w->flaps = (struct flapping_notes){0};
+	watch_rare_notes(w)->brief = (struct brief_outages){0};
 	w->flapping &= w->slot[ALERT_FLAPPING].open;
 }
 

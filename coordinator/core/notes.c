@@ -4,25 +4,35 @@
 
 #include "quorate/duration.h"
 
+#include <string.h>
+
 /* All watches without notes share these. They are constant, so that a write faults and cannot change other monitors. */
 static const int64_t empty[NOTES_SIZE((size_t)VOTERS_MAX * ROUNDS_MAX) / sizeof(int64_t)] = {0};
+_Static_assert(sizeof(empty) >= sizeof(struct rare_notes), "it stands for both kinds of notes");
 
 static struct watch_notes *notes_of(const struct watch *w)
 {
 	return (void *)w->slot;
 }
 
-static void point_to(struct watch *w, struct watch_notes *notes)
+static struct rare_notes *rare_of(const struct watch *w)
 {
-	w->slot = notes->slot;
-	w->damper = notes->damper;
-	w->flaps = &notes->flaps;
+	return (void *)w->damper;
 }
 
-void notes_copy(struct watch *w, struct watch_notes *notes, const struct watch *from)
+static void point_to(struct watch *w, struct watch_notes *notes, struct rare_notes *rare)
+{
+	w->slot = notes->slot;
+	w->flaps = &notes->flaps;
+	w->damper = rare->damper;
+}
+
+void notes_copy(struct watch *w, struct watch_notes *notes, struct rare_notes *rare,
+	const struct watch *from)
 {
 	*notes = *notes_of(from);
-	point_to(w, notes);
+	*rare = *rare_of(from);
+	point_to(w, notes, rare);
 }
 
 size_t watch_notes_size(const struct watch *w)
@@ -30,11 +40,11 @@ size_t watch_notes_size(const struct watch *w)
 	return NOTES_SIZE((size_t)w->n_voters * (size_t)w->round_room);
 }
 
-void watch_set_notes(struct watch *w, struct watch_notes *notes)
+void watch_set_notes(struct watch *w, struct watch_notes *notes, struct rare_notes *rare)
 {
 	if (!notes)
 		notes = (void *)(uintptr_t)empty;
-	point_to(w, notes);
+	point_to(w, notes, rare ? rare : (void *)(uintptr_t)empty);
 	for (int i = 0; i < w->n_voters; i++)
 		w->voter[i].round = &notes->round[(ptrdiff_t)i * w->round_room];
 }
@@ -44,9 +54,20 @@ struct watch_notes *watch_notes(const struct watch *w)
 	return (const void *)w->slot == (const void *)empty ? NULL : notes_of(w);
 }
 
+struct rare_notes *watch_rare_notes(const struct watch *w)
+{
+	return (const void *)w->damper == (const void *)empty ? NULL : rare_of(w);
+}
+
+/* Padding that is not zero only costs memory. */
+bool watch_has_rare_notes(const struct watch *w)
+{
+	return memcmp(w->damper, empty, sizeof(struct rare_notes)) != 0;
+}
+
 const struct certificate_notes *watch_certificate(const struct watch *w)
 {
-	return &notes_of(w)->certificate;
+	return &rare_of(w)->certificate;
 }
 
 /* Changes and falls count within the windows of the rule. The hour covers a rule that has none, or that gets longer ones. */
@@ -70,7 +91,7 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 	if (w->down || w->flapping || watch_certificate(w)->has_lead ||
 		w->burst.goal != BURST_NONE || is_recent(w, w->burst.started_at_ms, now_ms) ||
 		is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
-		is_recent(w, w->flaps->brief_at_ms[0], now_ms))
+		is_recent(w, rare_of(w)->brief.changed_at_ms[0], now_ms))
 		return true;
 	if (failure_share_needs_notes(w, now_ms) || !outage_clock_is_empty(w, now_ms))
 		return true;

@@ -206,12 +206,17 @@ struct certificate_notes {
 	int64_t verify_from_ms, verify_until_ms; /* of the last verification; 0: none */
 };
 
-/* Changed by flapping.c. */
+/* Changed by flapping.c, like the next one. */
 struct flapping_notes {
-	/* Changes of `down`, the newest first: those that count, and those of brief outages. */
-	int64_t changed_at_ms[FLAPPING_CHANGES_MAX], brief_at_ms[FLAPPING_CHANGES_MAX];
+	int64_t changed_at_ms
+		[FLAPPING_CHANGES_MAX]; /* the changes of `down` that count, the newest first */
 	int64_t undecided_at_ms; /* the change that began an outage which may yet be brief; 0: none */
-	struct downtime brief;   /* of the brief outages that are over */
+};
+
+/* The brief outages that are over. */
+struct brief_outages {
+	int64_t changed_at_ms[FLAPPING_CHANGES_MAX]; /* the newest first */
+	struct downtime downtime;
 };
 
 struct watch_timing {
@@ -224,12 +229,17 @@ struct watch_timing {
  * apart, and only while it is needed: see watch_set_notes(). */
 struct watch_notes {
 	struct alert_slot slot[ALERT_VOTED_COUNT];
-	struct damper damper[ALERT_VOTED_COUNT];
 	struct flapping_notes flaps;
-	struct certificate_notes certificate;
 	struct failure_share share;
 	struct watch_timing timing;
 	struct vote round[]; /* `round_room` entries for each voter */
+};
+
+/* The notes that stay all zero in a plain outage. The caller may keep them apart, too. */
+struct rare_notes {
+	struct damper damper[ALERT_VOTED_COUNT];
+	struct certificate_notes certificate;
+	struct brief_outages brief;
 };
 
 /*
@@ -247,7 +257,7 @@ struct watch {
 
 	/* The result: alerting.c sets these in each evaluation. */
 	struct alert_slot *slot;  /* by kind; in the notes */
-	struct damper *damper;    /* likewise */
+	struct damper *damper;    /* by kind; in the rare notes */
 	enum monitor_state state; /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
 	bool explained;           /* alerts about probes replace the regional alert */
 	bool has_votes;           /* some seat has a fresh vote */
@@ -374,7 +384,7 @@ struct watch_actions {
 
 /* The size in bytes of a watch with N_VOTERS (at most VOTERS_MAX) that has room for any rule. */
 #define WATCH_SIZE(n_voters)                                                                       \
-	(sizeof(struct watch) + sizeof(struct watch_notes) +                                       \
+	(sizeof(struct watch) + sizeof(struct watch_notes) + sizeof(struct rare_notes) +           \
 		(n_voters) * (sizeof(struct watch_voter) + ROUNDS_MAX * sizeof(struct vote) +      \
 				     sizeof(struct failure_ring)))
 size_t watch_size(int n_voters);
@@ -392,14 +402,16 @@ void watch_carry(struct watch *w, const struct watch *old);
 void watch_copy(struct watch *copy, const struct watch *w);
 size_t watch_copy_size(const struct watch *w);
 /* The same, with the notes in other memory. COPY has watch_bare_size(W) bytes, and NOTES watch_notes_size(W). */
-void watch_copy_apart(struct watch *copy, struct watch_notes *notes, const struct watch *w);
+void watch_copy_apart(struct watch *copy, struct watch_notes *notes, struct rare_notes *rare,
+	const struct watch *w);
 size_t watch_bare_size(const struct watch *w);
 size_t watch_notes_size(const struct watch *w);
-/* Makes such a copy use NOTES, which the caller owns. With NULL it gets empty notes that are read-only: watch_tick(),
+/* Makes such a copy use NOTES and RARE, which the caller owns. For NULL it gets empty ones that are read-only: watch_tick(),
  * watch_block(), watch_restore() and watch_seat() must not be called then. */
-void watch_set_notes(struct watch *w, struct watch_notes *notes);
+void watch_set_notes(struct watch *w, struct watch_notes *notes, struct rare_notes *rare);
 /* The notes of W; NULL: it has the read-only ones. */
 struct watch_notes *watch_notes(const struct watch *w);
+struct rare_notes *watch_rare_notes(const struct watch *w);
 static inline const struct watch_timing *watch_timing(const struct watch *w)
 {
 	return &((const struct watch_notes *)(const void *)w->slot)->timing;
@@ -408,6 +420,8 @@ static inline const struct watch_timing *watch_timing(const struct watch *w)
 bool watch_needs_wake(const struct watch *w);
 /* Whether the notes say anything that can still have an effect. */
 bool watch_needs_notes(const struct watch *w, int64_t now_ms);
+/* Whether the rare notes say anything at all. */
+bool watch_has_rare_notes(const struct watch *w);
 /*
  * Puts probe KEY (not 0) into the place of voter INDEX, on SEAT. The vote of the probe that was
  * there before counts until the first result of the new one, unless that probe was excluded. If KEY

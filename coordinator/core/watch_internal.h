@@ -49,7 +49,8 @@ void wake_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms);
 /* ---- notes.c */
 #define NOTES_SIZE(votes) (sizeof(struct watch_notes) + (votes) * sizeof(struct vote))
 /* Makes W use NOTES, and copies those of FROM there. The votes of rounds are left as they are. */
-void notes_copy(struct watch *w, struct watch_notes *notes, const struct watch *from);
+void notes_copy(struct watch *w, struct watch_notes *notes, struct rare_notes *rare,
+	const struct watch *from);
 
 /* ---- remembered.c: how silent voters count while an alert is open */
 #define REMEMBERED_MS 3600000

@@ -43,9 +43,11 @@ void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
 		.decided_at_ms = INT64_MIN,
 		.round_room = ROUNDS_MAX,
 		.n_voters = n_voters};
-	struct watch_notes *notes = lay_out_failures(w, true);
+	struct rare_notes *rare = lay_out_failures(w, true);
+	struct watch_notes *notes = (void *)(rare + 1);
+	*rare = (struct rare_notes){0};
 	*notes = (struct watch_notes){0};
-	watch_set_notes(w, notes);
+	watch_set_notes(w, notes, rare);
 	for (int i = 0; i < n_voters; i++)
 		set_voter(w, &w->voter[i], &(struct watch_voter){0}, 0);
 }
@@ -68,23 +70,27 @@ size_t watch_bare_size(const struct watch *w)
 
 size_t watch_copy_size(const struct watch *w)
 {
-	return watch_bare_size(w) + NOTES_SIZE((size_t)w->n_voters * (size_t)rounds_needed(w));
+	return watch_bare_size(w) + sizeof(struct rare_notes) +
+	       NOTES_SIZE((size_t)w->n_voters * (size_t)rounds_needed(w));
 }
 
-void watch_copy_apart(struct watch *copy, struct watch_notes *notes, const struct watch *w)
+void watch_copy_apart(struct watch *copy, struct watch_notes *notes, struct rare_notes *rare,
+	const struct watch *w)
 {
 	*copy = *w;
 	copy->round_room = rounds_needed(w);
 	(void)lay_out_failures(copy, w->rule.failures.window_ms != 0);
-	watch_set_notes(copy, notes);
-	notes_copy(copy, notes, w);
+	watch_set_notes(copy, notes, rare);
+	notes_copy(copy, notes, rare, w);
 	for (int i = 0; i < w->n_voters; i++)
 		set_voter(copy, &copy->voter[i], &w->voter[i], w->round_room);
 }
 
 void watch_copy(struct watch *copy, const struct watch *w)
 {
-	watch_copy_apart(copy, (void *)((char *)copy + watch_bare_size(w)), w);
+	struct rare_notes *rare = (void *)((char *)copy + watch_bare_size(w));
+
+	watch_copy_apart(copy, (void *)(rare + 1), rare, w);
 }
 
 int watch_find(const struct watch *w, uint32_t key)
@@ -174,17 +180,18 @@ void watch_carry(struct watch *w, const struct watch *old)
 {
 	struct watch_rule rule = w->rule;
 	struct watch_notes *notes = watch_notes(w);
+	struct rare_notes *rare = watch_rare_notes(w);
 	int n_voters = w->n_voters, round_room = w->round_room;
 
 	*w = *old; /* copies no voters, since a flexible array is not part of an assignment */
 	w->rule = rule;
 	w->n_voters = n_voters;
 	w->round_room = round_room;
-	notes_copy(w, notes, old);
+	notes_copy(w, notes, rare, old);
 	if (old->rule.revision != rule.revision) {
 		w->state = STATE_PENDING;
 		w->forecast_damper = (struct damper){0};
-		sightings_revise(&notes->certificate.sightings);
+		sightings_revise(&rare->certificate.sightings);
 		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 			w->damper[kind] = (struct damper){0};
 	}

@@ -150,7 +150,7 @@ static void verify_renewal(struct watched_monitor *wd)
 
 void certificates_follow(struct watched_monitor *wd)
 {
-	struct certificate_notes *notes = &watch_notes(wd->w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(wd->w)->certificate;
 
 	/* Without these checks the scheduled ones decide, up to an interval later. */
 	if (notes->to_check != 0)

@@ -133,24 +133,33 @@ static bool same_seats(
 
 void seating_acquire_notes(struct watched_monitor *wd)
 {
-	if (!watch_notes(wd->w))
-		watch_set_notes(wd->w, mem_alloc(watch_notes_size(wd->w)));
+	struct watch_notes *notes = watch_notes(wd->w);
+	struct rare_notes *rare = watch_rare_notes(wd->w);
+
+	watch_set_notes(wd->w, notes ? notes : mem_alloc(watch_notes_size(wd->w)),
+		rare ? rare : mem_alloc(sizeof(*rare)));
 }
 
 void seating_release_notes(struct watched_monitor *wd, int64_t now_ms)
 {
 	struct watch_notes *notes = watch_notes(wd->w);
+	struct rare_notes *rare = watch_rare_notes(wd->w);
+	bool are_needed = watch_needs_notes(wd->w, now_ms);
 
-	if (watch_needs_notes(wd->w, now_ms))
+	if (are_needed && watch_has_rare_notes(wd->w))
 		return;
-	watch_set_notes(wd->w, NULL);
-	free(notes);
+	watch_set_notes(wd->w, are_needed ? notes : NULL, NULL);
+	free(rare);
+	if (!are_needed)
+		free(notes);
 }
 
 void seating_free_watch(struct watched_monitor *wd)
 {
-	if (wd->w)
-		free(watch_notes(wd->w));
+	if (!wd->w)
+		return;
+	free(watch_notes(wd->w));
+	free(watch_rare_notes(wd->w));
 	free(wd->w);
 }
 
@@ -174,7 +183,8 @@ static void replace_watch(struct watched_monitor *wd, const struct monitor *m, i
 		watch_carry(w, wd->w);
 	seating_free_watch(wd);
 	wd->w = mem_alloc(watch_bare_size(w));
-	watch_copy_apart(wd->w, mem_alloc(watch_notes_size(w)), w);
+	watch_copy_apart(
+		wd->w, mem_alloc(watch_notes_size(w)), mem_alloc(sizeof(struct rare_notes)), w);
 	seating_release_notes(wd, clock_now_ms());
 }
 

@@ -42,7 +42,7 @@ static inline void kit_find(struct kit *k, int index, char letter)
 /* Like kit_find(), without a budget to verify a renewal. Returns the action about the certificate alert; NULL: none. */
 static inline const struct watch_action *kit_check(struct kit *k, int index, char letter)
 {
-	struct certificate_notes *notes = &watch_notes(k->w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(k->w)->certificate;
 
 	kit_find(k, index, letter);
 	if (notes->to_verify) {

@@ -137,7 +137,7 @@ static void test_asks_the_other_seats(void **state)
 
 	(void)state;
 	kit_start(&k, 3, 2, 2);
-	struct certificate_notes *notes = &watch_notes(k.w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(k.w)->certificate;
 	play(&k, "nnn");
 	k.now_ms += 1000;
 	assert_null(kit_check(&k, 0, 'w'));
@@ -207,7 +207,7 @@ static int64_t renew(int seats, uint32_t one_in, uint32_t *random)
 	struct kit k;
 
 	kit_start(&k, seats, seats / 2 + 1, seats / 2 + 1);
-	struct certificate_notes *notes = &watch_notes(k.w)->certificate;
+	struct certificate_notes *notes = &watch_rare_notes(k.w)->certificate;
 	for (int i = 0; i < seats; i++, k.now_ms += 1000)
 		kit_find(&k, i, 'c');
 	int64_t from_ms = k.now_ms, closed_ms = -1;

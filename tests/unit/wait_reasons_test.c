@@ -71,7 +71,7 @@ static void flapping(struct watched_monitor *wd)
 static void certificate(struct watched_monitor *wd)
 {
 	wd->w->slot[ALERT_CERTIFICATE].open = true;
-	watch_notes(wd->w)->certificate = (struct certificate_notes){.has_lead = true,
+	watch_rare_notes(wd->w)->certificate = (struct certificate_notes){.has_lead = true,
 		.is_missed = true,
 		.sightings.item = {{.intermittent = true, .misses = 4}}};
 }

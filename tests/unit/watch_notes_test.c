@@ -15,6 +15,7 @@
 struct twins {
 	struct kit keeps, drops;
 	int dropped; /* notes that had been in use */
+	int plain;   /* evaluations in an outage that has needed no rare notes */
 };
 
 static void tick(struct twins *t, int64_t now_ms)
@@ -23,15 +24,21 @@ static void tick(struct twins *t, int64_t now_ms)
 	bool was_needed = watch_notes(w) != NULL;
 	char expected[sizeof(t->keeps.log)];
 
-	if (!was_needed)
-		watch_set_notes(w, mem_alloc(watch_notes_size(w)));
+	watch_set_notes(w, was_needed ? watch_notes(w) : mem_alloc(watch_notes_size(w)),
+		watch_rare_notes(w) ? watch_rare_notes(w) : mem_alloc(sizeof(struct rare_notes)));
 	snprintf(expected, sizeof(expected), "%s", kit_tick(&t->keeps, now_ms));
 	assert_string_equal(kit_tick(&t->drops, now_ms), expected);
 	assert_int_equal(t->drops.next_ms, t->keeps.next_ms);
-	if (watch_needs_notes(w, now_ms))
+	bool is_needed = watch_needs_notes(w, now_ms);
+	if (is_needed && watch_has_rare_notes(w))
+		return;
+	free(watch_rare_notes(w));
+	watch_set_notes(w, watch_notes(w), NULL);
+	t->plain += w->slot[ALERT_DOWN].open;
+	if (is_needed)
 		return;
 	free(watch_notes(w));
-	watch_set_notes(w, NULL);
+	watch_set_notes(w, NULL, NULL);
 	t->dropped += was_needed;
 }
 
@@ -69,7 +76,8 @@ static void test_decisions_are_the_same(void **state UNUSED)
 	kit_init(&t.drops, &rule, VOTERS);
 	free(t.drops.w);
 	t.drops.w = mem_alloc(watch_bare_size(t.keeps.w));
-	watch_copy_apart(t.drops.w, mem_alloc(watch_notes_size(t.keeps.w)), t.keeps.w);
+	watch_copy_apart(t.drops.w, mem_alloc(watch_notes_size(t.keeps.w)),
+		mem_alloc(sizeof(struct rare_notes)), t.keeps.w);
 	for (int episode = 0; episode < 300; episode++) {
 		enum verdict verdict = troubles[rng_below(&rng, ARRAY_LEN(troubles))];
 		int failing = 1 + (int)rng_below(&rng, VOTERS);
@@ -79,7 +87,9 @@ static void test_decisions_are_the_same(void **state UNUSED)
 			check(&t, 0, VERDICT_UP);
 	}
 	assert_in_range(t.dropped, 30, 1000);
+	assert_true(t.plain > 0);
 	free(watch_notes(t.drops.w));
+	free(watch_rare_notes(t.drops.w));
 	kit_clear(&t.drops);
 	kit_clear(&t.keeps);
 }
