@@ -245,7 +245,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	int64_t now_ms = clock_now_ms(),
 		number = action->rounds > 0 ? action->first_round + action->rounds - 1 : 0;
 	char text[DETAIL_BYTES] = "";
-	json_t *votes = evidence_votes(wd, number, now_ms);
+	json_t *votes = evidence_votes_verbatim(wd, number, now_ms);
 	struct alert_facts facts = {
 		.kind = action->kind,
 		.severity = action->severity,

@@ -29,9 +29,8 @@ static const struct phrase {
 	PHRASE(",\"signature\":\""), PHRASE(",\"tls_version\":\""), PHRASE(",\"cipher\":\""), PHRASE(",\"loop_lag_us\":"),
 	// clang-format on
 };
-#define N_PHRASES     ARRAY_LEN(phrases)
-#define DURATION_MARK 5 /* the character of the phrase "duration_ms" */
-#define VERDICT_MARK  7 /* the character of the phrase "verdict" */
+#define N_PHRASES    ARRAY_LEN(phrases)
+#define VERDICT_MARK 7 /* the character of the phrase "verdict" */
 /* This character stands for the beginning of a result, up to the end of the id of its monitor. */
 #define HEAD_MARK  (N_PHRASES + 1)
 #define HEAD_START "{\"monitor\":\""
@@ -141,17 +140,42 @@ json_t *compact_result_load(const char *compact, const struct id *monitor)
 	return value;
 }
 
-json_t *compact_result_findings(const char *compact, const struct id *monitor)
+/* The comma or brace that ends the member of an object which begins AT. */
+static char *member_end(char *at)
 {
-	const char *duration = *compact == HEAD_MARK ? strchr(compact, DURATION_MARK) : NULL;
+	for (int depth = 0; *at && (depth > 0 || (*at != ',' && *at != '}')); at++) {
+		depth += (*at == '{' || *at == '[') - (*at == '}' || *at == ']');
+		if (*at == '"')
+			for (at++; *at != '"'; at++)
+				at += *at == '\\';
+	}
+	return at;
+}
 
-	if (!duration)
-		return compact_result_load(compact, monitor);
-	char *json = expand(duration, monitor);
-	json[0] = '{';
-	json_t *value = json_loads(json, 0, NULL);
+char *compact_result_pick(
+	const char *compact, const struct id *monitor, const char *const *names, size_t n)
+{
+	char *json = expand(compact, monitor), *out = mem_resize(NULL, strlen(json) + 1, 1),
+	     *to = out;
+	const char **found = mem_array(n, sizeof(*found));
+
+	for (char *at = json + 1, *end; *at == '"'; at = end + 1) {
+		size_t name_bytes = strcspn(at + 1, "\"");
+		*(end = member_end(at)) = '\0';
+		for (size_t i = 0; i < n; i++)
+			if (names[i][0] == at[1] && strncmp(names[i], at + 1, name_bytes) == 0 &&
+				names[i][name_bytes] == '\0')
+				found[i] = at;
+	}
+	for (size_t i = 0; i < n; i++)
+		if (found[i])
+			to = stpcpy(stpcpy(to, to > out ? "," : ""), found[i]);
+	free(found);
 	free(json);
-	return value;
+	if (to > out)
+		return out;
+	free(out);
+	return NULL;
 }
 
 /* Takes VALUE. */

@@ -13,8 +13,9 @@
 void compact_result_set(char **place, const struct id *monitor, const char *json);
 /* A new reference; NULL: it was not valid JSON. */
 json_t *compact_result_load(const char *compact, const struct id *monitor);
-/* The same, but the members before duration_ms, which only identify the check, may be missing. */
-json_t *compact_result_findings(const char *compact, const struct id *monitor);
+/* The JSON text of the members with the N NAMES, in that order and without braces; NULL: there are none. The caller frees it. */
+char *compact_result_pick(
+	const char *compact, const struct id *monitor, const char *const *names, size_t n);
 
 struct expanded_result {
 	struct result result;

@@ -9,10 +9,12 @@
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 #include "quorate/duration.h"
 #include "quorate/sentence.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 json_t *evidence_monitor(const struct monitor *m)
 {
@@ -32,18 +34,10 @@ json_t *evidence_result(const struct watched_monitor *wd, uint32_t key)
 		       : compact_result_load(wd->evidence[i].compact, &wd->id);
 }
 
-/* The newest result of the voter I, with only what the check found. */
-static json_t *findings_of(const struct watched_monitor *wd, int i)
-{
-	const char *compact = wd->evidence[i].compact;
-
-	return compact ? compact_result_findings(compact, &wd->id) : NULL;
-}
-
 /* ---- votes */
 
 static const char *const shown_members[] = {"detail", "address", "status", "value", "seen",
-	"duration_ms", "phases", "certificate", "ping", "hops", "journey", "addresses", NULL};
+	"duration_ms", "phases", "certificate", "ping", "hops", "journey", "addresses"};
 
 /* Says why a vote did not count; NULL: it did. */
 static const char *fate_why(const struct probe *probe, const struct watch_voter *voter,
@@ -85,7 +79,7 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 	const struct vote *vote = &ballot->vote;
 	json_t *out = json_pack("{s:s, s:s, s:i}", "probe", probe ? probe->name : "?", "region",
 		probe ? probe->region : "?", "seat", ballot->seat);
-	json_t *result = vote->present ? findings_of(wd, i) : NULL, *member;
+	json_t *member;
 	const char *why = fate_why(probe, voter, vote, fate);
 
 	json_object_set_new(out, "verdict",
@@ -104,13 +98,17 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 	silent_votes_write(voter, fate, out);
 	if ((member = second_opinions_of_vote(wd, voter->key, now_ms)))
 		json_object_set_new(out, "second_opinion", member);
-	for (int k = 0; shown_members[k]; k++) {
-		if ((member = json_object_get(result, shown_members[k])))
-			json_object_set(out, shown_members[k], member);
-	}
-	if (vote->reason == REASON_SLOW_UNUSUAL && (member = baselines_detail(wd, voter->key)))
+	member = vote->reason == REASON_SLOW_UNUSUAL ? baselines_detail(wd, voter->key) : NULL;
+	size_t first = member != NULL; /* this detail replaces that of the result */
+	if (member)
 		json_object_set_new(out, "detail", member);
-	json_decref(result);
+	char *findings = vote->present && wd->evidence[i].compact
+				 ? compact_result_pick(wd->evidence[i].compact, &wd->id,
+					   shown_members + first, ARRAY_LEN(shown_members) - first)
+				 : NULL;
+	if (findings)
+		json_object_set_new_nocheck(out, WIRE_VERBATIM, json_string_nocheck(findings));
+	free(findings);
 	return out;
 }
 
@@ -157,7 +155,7 @@ static void choose_votes(const struct watched_monitor *wd, int64_t *number, int6
 		*now_ms = w->decided_at_ms;
 }
 
-json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
+json_t *evidence_votes_verbatim(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
 {
 	struct ballot ballots[VOTERS_MAX];
 	enum fate fates[VOTERS_MAX];
@@ -169,6 +167,17 @@ json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t
 	for (int i = 0; i < wd->w->n_voters; i++)
 		json_array_append_new(list, one_vote(wd, i, &ballots[i], fates[i], now_ms));
 	return list;
+}
+
+json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
+{
+	json_t *verbatim = evidence_votes_verbatim(wd, number, now_ms);
+	char *text = wire_tree(verbatim);
+	json_t *votes = json_loads(text, 0, NULL);
+
+	json_decref(verbatim);
+	free(text);
+	return votes;
 }
 
 bool evidence_blocked(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
@@ -204,6 +213,27 @@ json_t *evidence_quorum(
 	return json_pack("{s:i, s:i, s:i, s:o, s:i, s:I}", "seats", rule->seats, "down", rule->down,
 		"up", rule->up, "counted", evidence_tally(&tally), "rounds", rounds,
 		"policy_revision", (json_int_t)wd->w->rule.revision);
+}
+
+/* ---- what was observed */
+
+/* An alert has the first ones even if they are null, and the next ones if they are set. The last one becomes its text. */
+#define ALWAYS_OBSERVED 9
+static const char *const observed_members[] = {"address", "status", "value", "body_excerpt",
+	"certificate", "ping", "dns", "hops", "journey", "failed_requests", "measures", "addresses",
+	"detail"};
+
+/* These members of the newest result of the voter I. Parsing all of it would take longer. */
+static json_t *findings_of(const struct watched_monitor *wd, int i)
+{
+	char *members = compact_result_pick(
+		wd->evidence[i].compact, &wd->id, observed_members, ARRAY_LEN(observed_members));
+	char *text = mem_printf("{%s}", members ? members : "");
+	json_t *findings = json_loads(text, 0, NULL);
+
+	free(text);
+	free(members);
+	return findings;
 }
 
 /* How well the newest vote of voter I supports the open alert of KIND. 0: it does not. */
@@ -256,21 +286,14 @@ static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kin
 json_t *evidence_observed(
 	const struct watched_monitor *wd, enum alert_kind kind, int reason, char *text, size_t room)
 {
-	static const char *const members[] = {"address", "status", "value", "body_excerpt",
-		"certificate", "ping", "dns", "hops", "journey", NULL};
 	json_t *out = json_object(), *result = result_with(wd, kind, reason), *member;
 
 	snprintf(text, room, "%s", reason_text_en((enum reason)reason));
-	for (int k = 0; members[k]; k++) {
-		member = json_object_get(result, members[k]);
-		json_object_set(out, members[k], member ? member : json_null());
+	for (size_t k = 0; k < ARRAY_LEN(observed_members) - 1; k++) {
+		member = json_object_get(result, observed_members[k]);
+		if (member || k < ALWAYS_OBSERVED)
+			json_object_set(out, observed_members[k], member ? member : json_null());
 	}
-	if ((member = json_object_get(result, "failed_requests")))
-		json_object_set(out, "failed_requests", member);
-	if ((member = json_object_get(result, "measures")))
-		json_object_set(out, "measures", member);
-	if ((member = json_object_get(result, "addresses")))
-		json_object_set(out, "addresses", member);
 	if ((member = json_object_get(result, "detail")))
 		snprintf(text, room, "%s", json_string_value(member));
 	evidence_addresses_text(result, (enum reason)reason, text, room);

@@ -541,6 +541,8 @@ struct failure_sum evidence_count_failures(
 	const struct watched_monitor *wd, int64_t now_ms, int64_t *period_ms);
 /* The votes of round NUMBER (0: the newest votes) with their fates. The newest votes replace a round that has become stale. */
 json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
+/* The same for an alert, which only passes on what the checks found. That stays text, so only wire_tree() can write these votes. */
+json_t *evidence_votes_verbatim(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
 /* Whether those votes are down because the target refuses every seat that has voted. */
 bool evidence_blocked(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
 json_t *evidence_quorum(

@@ -44,6 +44,9 @@ MUST_CHECK int wire_read_over(const struct schema *schema, const char *text, siz
 /* Encodes VALUE, which must have no cycles, like dump_json(JSON_COMPACT | JSON_ENCODE_ANY). The
  * caller frees the result. */
 char *wire_tree(const json_t *value);
+/* In place of a member with this name, wire_tree() writes its string, which is the JSON text of one or more members. The name is
+ * not UTF-8, so no input has it, and it needs json_object_set_new_nocheck(). */
+#define WIRE_VERBATIM "\xff"
 
 /* Whether C is ASCII and needs no escape in a JSON string. */
 static inline bool wire_is_plain(char c)

@@ -55,9 +55,16 @@ static void write_members(struct text_writer *writer, const json_t *object)
 	for (void *at = json_object_iter(in); at != NULL; at = json_object_iter_next(in, at)) {
 		if (at != json_object_iter(in))
 			text_writer_put(writer, ",", 1);
-		write_name(writer, json_object_iter_key(at));
+		const char *name = json_object_iter_key(at);
+		const json_t *value = json_object_iter_value(at);
+		if (name[0] == WIRE_VERBATIM[0]) {
+			text_writer_put(
+				writer, json_string_value(value), json_string_length(value));
+			continue;
+		}
+		write_name(writer, name);
 		text_writer_put(writer, ":", 1);
-		write_value(writer, json_object_iter_value(at));
+		write_value(writer, value);
 	}
 	text_writer_put(writer, "}", 1);
 }

@@ -24,17 +24,6 @@ static void assert_kept(char **place, const char *json)
 	found = compact_result_load(*place, &monitor);
 	assert_non_null(expected);
 	assert_true(json_equal(expected, found));
-	json_decref(found);
-	found = compact_result_findings(*place, &monitor);
-	if (json_object_get(expected, "monitor")) {
-		static const char *const head[] = {"monitor", "monitor_revision", "assignment",
-			"round", "sequence", "started_at"};
-		for (size_t i = 0; i < ARRAY_LEN(head); i++) {
-			json_object_del(expected, head[i]);
-			json_object_del(found, head[i]);
-		}
-	}
-	assert_true(json_equal(expected, found));
 	json_decref(expected);
 	json_decref(found);
 }
@@ -54,6 +43,27 @@ static void any_text_comes_back(void **state)
 		assert_kept(&place, large);
 	}
 	free(large);
+	free(place);
+}
+
+static void members_are_picked_whole(void **state)
+{
+#define DETAIL "\"detail\":\"}\\\",\\\"status\\\":[\\\\\""
+#define HOPS   "\"hops\":[{\"a\":\"]\"},{}]"
+	static const char *const names[] = {"status", "hops", "detail", "seen"};
+	static const char *const cases[][2] = {{"{}", NULL}, {"{\"statuses\":1,\"stat\":2}", NULL},
+		{"{\"a\":{\"b\":1,\"status\":1},\"seen\":[]}", "\"seen\":[]"},
+		{"{\"a\":1," DETAIL "," HOPS ",\"status\":500}",
+			"\"status\":500," HOPS "," DETAIL}};
+	char *place = NULL;
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		assert_kept(&place, cases[i][0]);
+		char *picked = compact_result_pick(place, &monitor, names, ARRAY_LEN(names));
+		assert_string_equal(picked ? picked : "none", cases[i][1] ? cases[i][1] : "none");
+		free(picked);
+	}
 	free(place);
 }
 
@@ -96,6 +106,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(any_text_comes_back),
+		cmocka_unit_test(members_are_picked_whole),
 		cmocka_unit_test(a_usual_result_takes_half),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
