@@ -72,6 +72,17 @@ static void list_append(struct list_of_runs *list, struct run *run)
 	list->n++;
 }
 
+/* RUN has left the list of running checks, whose last member is the newest. */
+static void stop_running(struct engine *engine, const struct run *run)
+{
+	const struct run *first = engine->runs[STATE_RUNNING].first;
+	engine->held_bytes -= run->bytes;
+	if (first != NULL)
+		engine->lag.newest_at_us = first->prev->check.started_at_us;
+	else
+		lag_rest(&engine->lag);
+}
+
 static void set_state(struct run *run, enum engine_state to)
 {
 	struct engine *engine = run->check.engine;
@@ -82,7 +93,7 @@ static void set_state(struct run *run, enum engine_state to)
 	if (to == STATE_RUNNING)
 		engine->held_bytes += run->bytes;
 	else if (run->state == STATE_RUNNING)
-		engine->held_bytes -= run->bytes;
+		stop_running(engine, run);
 	run->state = to;
 	list_append(&engine->runs[to], run);
 }
@@ -213,7 +224,7 @@ static void begin_one(struct run *run, int64_t now_us)
 	check->state = run->state_of_type;
 	run->late_at_us = late_at_us(check);
 	run->wake_at_us = NEVER;
-	lag_watch(&engine->lag);
+	lag_watch(&engine->lag, now_us);
 	trace_begin(check);
 	check->type->start(check);
 	if (run->state == STATE_RUNNING)
@@ -550,7 +561,7 @@ struct engine *engine_new(
 	engine->policy = policy;
 	timer_init(&engine->pump, loop, pump, engine);
 	timer_init(&engine->reap, loop, reap, engine);
-	lag_init(&engine->lag, loop, &engine->runs[STATE_RUNNING].n);
+	lag_init(&engine->lag, loop);
 	if (!openssl_trim_use())
 		log_debug("engine.openssl lean=false");
 	engine->certs = certs_new(NULL);
@@ -594,6 +605,6 @@ void engine_free(struct engine *engine)
 	certs_free(engine->certs);
 	timer_clear(&engine->pump);
 	timer_clear(&engine->reap);
-	lag_clear(&engine->lag);
+	lag_rest(&engine->lag);
 	free(engine);
 }

@@ -6,7 +6,9 @@
 #include "proto/base/clock.h"
 #include "quorate/limits.h"
 
-#define TICK_MS 50
+#define TICK_US 50000
+/* A check that waits for its timeout needs fewer ticks: a delay can be missed only if it is below this part of the check's time. */
+#define TICK_PART 10
 
 static void note(struct lag *lag, int64_t now_us)
 {
@@ -23,26 +25,27 @@ static void note(struct lag *lag, int64_t now_us)
 static void tick(void *arg)
 {
 	struct lag *lag = arg;
-	note(lag, clock_now_us());
-	if (*lag->running > 0)
-		timer_set(&lag->tick, TICK_MS);
+	int64_t now_us = clock_now_us(), part_us = (now_us - lag->newest_at_us) / TICK_PART;
+	note(lag, now_us);
+	timer_set_at(&lag->tick, now_us + (part_us > TICK_US ? part_us : TICK_US));
 }
 
-void lag_init(struct lag *lag, struct loop *loop, const int64_t *running)
+void lag_init(struct lag *lag, struct loop *loop)
 {
-	*lag = (struct lag){.running = running};
+	*lag = (struct lag){0};
 	timer_init(&lag->tick, loop, tick, lag);
 }
 
-void lag_clear(struct lag *lag)
+void lag_watch(struct lag *lag, int64_t now_us)
 {
-	timer_clear(&lag->tick);
+	lag->newest_at_us = now_us;
+	if (!timer_is_set(&lag->tick) || lag->tick.due_at_us > now_us + TICK_US)
+		timer_set_us(&lag->tick, TICK_US);
 }
 
-void lag_watch(struct lag *lag)
+void lag_rest(struct lag *lag)
 {
-	if (!timer_is_set(&lag->tick))
-		timer_set(&lag->tick, TICK_MS);
+	timer_stop(&lag->tick);
 }
 
 int64_t lag_since(struct lag *lag, int64_t now_us, int64_t since_us)

@@ -385,6 +385,19 @@ static void a_stalled_loop_shows_in_the_result(void **state)
 	assert_int_equal(r->loop_lag_us, 0);
 }
 
+static void a_waiting_check_wakes_the_loop_rarely(void **state)
+{
+	(void)state;
+	open_with(4, 100000, 100000);
+	long before = virtual.events;
+	struct result *r = kit_run(&kit, silent_check(10000));
+	assert_int_equal(r->duration_ms, 10000);
+	assert_in_range(virtual.events - before, 30, 60); /* not 200, one in every 50 ms */
+	before = virtual.events;
+	test_advance(kit.loop, 1000);
+	assert_int_equal(virtual.events, before);
+}
+
 static void details_are_clean(void **state)
 {
 	(void)state;
@@ -457,6 +470,7 @@ int main(void)
 		TEST(a_late_check_is_told_once),
 		TEST(the_usual_time_is_learned_from_success),
 		TEST(a_stalled_loop_shows_in_the_result),
+		TEST(a_waiting_check_wakes_the_loop_rarely),
 		TEST(details_are_clean),
 		TEST(descriptors_bound_the_ceiling),
 	};
