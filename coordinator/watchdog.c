@@ -15,6 +15,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/tick.h"
 #include "quorate/duration.h"
 #include "quorate/sentence.h"
 
@@ -159,7 +160,7 @@ static void end_pass(struct watchdog *w)
 		c->exists = false;
 	}
 	report(w, &worst);
-	timer_set(&w->timer, PERIOD_MS);
+	tick_set(&w->timer, PERIOD_MS);
 }
 
 /* ---- a pass */
@@ -232,7 +233,7 @@ struct watchdog *watchdog_open(struct coordinator *c)
 	w->c = c;
 	steer_heartbeats(w, false);
 	timer_init(&w->timer, c->loop, begin_pass, w);
-	timer_set(&w->timer, PERIOD_MS);
+	tick_set(&w->timer, PERIOD_MS);
 	return w;
 }
 

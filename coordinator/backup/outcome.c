@@ -9,6 +9,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/tick.h"
 #include "quorate/duration.h"
 
 #include <errno.h>
@@ -97,7 +98,7 @@ static void take_problem(void *arg)
 
 	w->found = NULL;
 	w->reading = NULL;
-	timer_set(&w->timer, LOOK_EACH_MS);
+	tick_set(&w->timer, LOOK_EACH_MS);
 	if (text_same(problem, w->problem)) {
 		free(problem);
 		return;

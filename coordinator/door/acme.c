@@ -15,6 +15,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
+#include "proto/base/tick.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -413,7 +414,7 @@ static void review_cb(void *arg)
 	DL_FOREACH (a->hosts, h) /* orders come first */
 		if (!a->client && needs_query(h))
 			start_client(a, h, true, NULL);
-	timer_set(&a->review, REVIEW_MS);
+	tick_set(&a->review, REVIEW_MS);
 }
 
 /* ---- starting and stopping */

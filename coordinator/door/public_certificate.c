@@ -8,6 +8,7 @@
 
 #include "proto/base/credential_file.h"
 #include "proto/base/log.h"
+#include "proto/base/tick.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -82,13 +83,13 @@ static void look_cb(void *arg)
 	struct door *d = arg;
 
 	public_certificate_look(d);
-	timer_set(&d->public_certificate.timer, LOOK_MS);
+	tick_set(&d->public_certificate.timer, LOOK_MS);
 }
 
 void public_certificate_start(struct door *d)
 {
 	timer_init(&d->public_certificate.timer, d->c->loop, look_cb, d);
-	timer_set(&d->public_certificate.timer, LOOK_MS);
+	tick_set(&d->public_certificate.timer, LOOK_MS);
 	(void)public_certificate_take(d, &d->c->conf);
 }
 

@@ -18,6 +18,7 @@
 #include "proto/base/loop.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/tick.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -191,7 +192,7 @@ static void use_disk(void *arg UNUSED)
 static void used_disk_cb(void *arg UNUSED)
 {
 	watch.work = NULL;
-	timer_set(&watch.timer, PERIOD_MS);
+	tick_set(&watch.timer, PERIOD_MS);
 	if (!watch.problem) {
 		identity_log(watch.path, watch.error);
 	} else if (watch.error == ENOENT) {
@@ -208,7 +209,7 @@ static void tick_cb(void *arg UNUSED)
 	if (watch.problem || update_record())
 		watch.work = thread_task_start(watch.c->loop, use_disk, used_disk_cb, NULL);
 	else
-		timer_set(&watch.timer, PERIOD_MS);
+		tick_set(&watch.timer, PERIOD_MS);
 }
 
 void installation_watch_start(struct coordinator *c)

@@ -10,6 +10,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/rand.h"
+#include "proto/base/tick.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -49,7 +50,7 @@ static void session(void *arg)
 	struct jobs *jobs = arg;
 
 	look_at_ourselves(jobs);
-	timer_set(&jobs->session, SESSION_MS);
+	tick_set(&jobs->session, SESSION_MS);
 }
 
 static void save(struct heartbeat *h, store_done_fn done, void *arg)
@@ -315,7 +316,7 @@ struct jobs *jobs_new(struct coordinator *c)
 	}
 	start_all(jobs);
 	registry_listen(c->registry, on_registry, jobs);
-	timer_set(&jobs->session, SESSION_MS);
+	tick_set(&jobs->session, SESSION_MS);
 	return jobs;
 }
 

@@ -13,6 +13,7 @@
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/grow.h"
+#include "proto/base/tick.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -186,7 +187,7 @@ static void finish(struct objectives *os)
 		return;
 	}
 	int64_t pause_ms = os->work.total_us * PAUSE_PART / 1000;
-	timer_set(&os->timer, os->again ? 0 : pause_ms > LOOK_MS ? pause_ms : LOOK_MS);
+	tick_set(&os->timer, os->again ? 0 : pause_ms > LOOK_MS ? pause_ms : LOOK_MS);
 }
 
 /* Several objectives may cover a monitor; it is gathered once. */

@@ -13,6 +13,7 @@
 #include "proto/base/leaky_bucket.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/tick.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -205,7 +206,7 @@ static bool step(void *arg)
 	struct view v;
 
 	if (!m) {
-		timer_set(&s->mailings->tick, MAILING_TICK_MS);
+		tick_set(&s->mailings->tick, MAILING_TICK_MS);
 		return false;
 	}
 	s->mailings->next = m->hh.next;
@@ -230,7 +231,7 @@ static void tick_cb(void *arg)
 void announce_start(struct statuspages *s)
 {
 	timer_init(&s->mailings->tick, s->coordinator->loop, tick_cb, s);
-	timer_set(&s->mailings->tick, MAILING_TICK_MS);
+	tick_set(&s->mailings->tick, MAILING_TICK_MS);
 	if (s->coordinator->notify)
 		direct_set_resolver(s->coordinator->notify, resolve, s);
 }

@@ -16,6 +16,7 @@
 #include "proto/base/log.h"
 #include "proto/base/log_long.h"
 #include "proto/base/mem.h"
+#include "proto/base/tick.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -194,7 +195,7 @@ void store_watch(void *arg)
 	struct store *store = arg;
 	char *sentence;
 
-	timer_set(&store->watch, WATCH_MS);
+	tick_set(&store->watch, WATCH_MS);
 	worker_watch(store->worker, &store->backlog);
 	if (!backlog_take_news(&store->backlog, clock_now_ms(), &sentence))
 		return;
@@ -268,7 +269,7 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 	store->worker = worker_start(ops, backend, store->clock, wake_loop, store->waker);
 	store->backlog.limit_bytes = BACKLOG_BYTES;
 	timer_init(&store->watch, loop, store_watch, store);
-	timer_set(&store->watch, WATCH_MS);
+	tick_set(&store->watch, WATCH_MS);
 	*out = store;
 	return 0;
 }

@@ -5,6 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/tick.h"
 #include "quorate/duration.h"
 
 #include <pthread.h>
@@ -102,7 +103,7 @@ static void tick_cb(void *arg)
 	c->differs = differs;
 	if (take_stepped(c) || clock_now_ms() >= c->save_at_ms)
 		save(c);
-	timer_set(&c->tick, TICK_MS);
+	tick_set(&c->tick, TICK_MS);
 }
 
 /* ---- start and end */

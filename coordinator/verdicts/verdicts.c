@@ -22,6 +22,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/tick.h"
 
 #include <utlist.h>
 
@@ -208,7 +209,7 @@ void verdicts_session_rest(void *arg)
 	registry_expire_mutes(v->c->registry);
 	registry_expire_shared_graphs(v->c->registry);
 	carry_out_reminders(v);
-	timer_set(&v->session, SESSION_MS);
+	tick_set(&v->session, SESSION_MS);
 }
 
 /* ---- for people */

@@ -26,6 +26,8 @@ struct deferred {
 };
 
 #define TIMERS_SLICE_US 20000
+/* A loop with a timer in every such period is busy, and saves more by not setting the alarm than by sleeping longer. */
+#define ALARM_EARLY_MAX_US 20000
 
 struct loop {
 	struct event_base *base;
@@ -245,6 +247,8 @@ static void run_timers(struct loop *loop)
 		now_us = clock_now_us();
 	}
 	loop->soon = false;
+	if (loop->n_timers > 0 && loop->heap[1]->due_at_us - ALARM_EARLY_MAX_US > loop->alarm_at_us)
+		loop->alarm_at_us = INT64_MAX; /* the timer for which it was set has been stopped */
 	arm(loop, now_us, true);
 }
 

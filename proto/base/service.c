@@ -4,6 +4,7 @@
 #include "proto/base/service.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/tick.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -33,7 +34,7 @@ static void tick_cb(void *arg)
 	struct service *s = arg;
 
 	say(s, "WATCHDOG=1"); /* has no effect if there is no watchdog */
-	timer_set(&s->tick, s->period_ms);
+	tick_set(&s->tick, s->period_ms);
 }
 
 void service_start(struct service *s, struct loop *loop, service_status_fn status, void *status_arg)

@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/loop.h"
 #include "proto/base/mem.h"
+#include "proto/base/tick.h"
 #include "tests/unit/virtual_time.h"
 
 #include <pthread.h>
@@ -103,6 +104,45 @@ static void a_timer_moves_and_stops(void **state)
 }
 
 /* The alarm was for a timer that is gone: it comes, and the next one is not told too early for it. */
+static void ticks_share_an_instant_and_are_never_late(void **state UNUSED)
+{
+	static const int64_t rows[][3] = {/* milliseconds after a whole second, period, due */
+		{0, 1000, 1000}, {1, 1000, 1000}, {999, 1000, 1000}, {300, 5000, 5000},
+		{300, 1900, 2000}, {300, 333, 633}, {300, 0, 300}};
+	struct timer t;
+
+	timer_init(&t, loop, note_cb, NULL);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		test_spend_us(1000000 - clock_now_us() % 1000000);
+		int64_t second_ms = clock_now_ms();
+		test_spend_us(rows[i][0] * 1000);
+		tick_set(&t, rows[i][1]);
+		assert_int_equal(t.due_at_us, (second_ms + rows[i][2]) * 1000);
+		timer_stop(&t);
+	}
+}
+
+static void stop_timer_cb(void *timer)
+{
+	timer_stop(timer);
+}
+
+static void a_timer_that_another_has_stopped_wakes_nobody(void **state UNUSED)
+{
+	struct timer timeout, done, later;
+
+	timer_init(&timeout, loop, note_cb, (void *)(uintptr_t) "t");
+	timer_init(&later, loop, note_cb, (void *)(uintptr_t) "l");
+	timer_init(&done, loop, stop_timer_cb, &timeout);
+	timer_set(&timeout, 100);
+	timer_set(&later, 1000);
+	timer_set(&done, 0);
+	long before = virtual.events;
+	test_advance(loop, 1000);
+	assert_string_equal(order, "l");
+	assert_int_equal(virtual.events - before, 1);
+}
+
 static void an_instant_is_kept(void **state)
 {
 	struct timer gone, far, near, past;
@@ -513,6 +553,8 @@ int main(void)
 		TEST(timers_run_in_order_and_never_early),
 		TEST(a_timer_moves_and_stops),
 		TEST(an_instant_is_kept),
+		TEST(ticks_share_an_instant_and_are_never_late),
+		TEST(a_timer_that_another_has_stopped_wakes_nobody),
 		TEST(who_is_always_due_starves_nobody),
 		TEST(times_do_not_come_from_a_cache),
 		TEST(lag_is_the_worst_lateness_since_it_was_read),

@@ -18,6 +18,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/tick.h"
 
 #include <arpa/inet.h>
 #include <event2/buffer.h>
@@ -315,13 +316,14 @@ static void attend_cb(evutil_socket_t fd UNUSED, short what UNUSED, void *arg)
 	}
 }
 
-static void sweep_cb(evutil_socket_t fd UNUSED, short what UNUSED, void *arg)
+static void sweep_cb(void *arg)
 {
 	struct api *api = arg;
 	int64_t now_ms = clock_now_ms();
 	struct api_stream *s, *next;
 	struct conn *c;
 
+	tick_set(&api->sweep, api->setup.sweep_ms);
 	DL_FOREACH (api->conns, c)
 		if (c->deadline_at_ms <= now_ms ||
 			(c->request && !access_holds(&c->request->access, api->coordinator)))
@@ -355,8 +357,6 @@ int api_open_with(struct api **out, struct coordinator *coordinator, const struc
 {
 	struct event_base *base = loop_base(coordinator->loop);
 	struct api *api = mem_alloc(sizeof(*api));
-	struct timeval period = {
-		.tv_sec = setup->sweep_ms / 1000, .tv_usec = setup->sweep_ms % 1000 * 1000};
 	const char *listen = coordinator->conf.api_listen, *path = coordinator->conf.api_socket,
 		   *proxy = coordinator->conf.sign_on.socket;
 
@@ -364,10 +364,10 @@ int api_open_with(struct api **out, struct coordinator *coordinator, const struc
 	api->setup = *setup;
 	api->http = evhttp_new(base);
 	api->attend = event_new(base, -1, 0, attend_cb, api);
-	api->sweep = event_new(base, -1, EV_PERSIST, sweep_cb, api);
-	ensure(api->http && api->attend && api->sweep);
+	ensure(api->http && api->attend);
 	http_setup(api);
-	event_add(api->sweep, &period);
+	timer_init(&api->sweep, coordinator->loop, sweep_cb, api);
+	tick_set(&api->sweep, setup->sweep_ms);
 	if ((listen && *listen && api_listen_tcp(api, listen) == -1) ||
 		(path && *path && api_listen_unix(api, path) == -1) ||
 		(proxy && api_listen_unix(api, proxy) == -1)) {
@@ -396,7 +396,7 @@ void api_close(struct api *api)
 	DL_FOREACH_SAFE (api->conns, c, next) /* those that evhttp never had */
 		conn_remove(c);
 	event_free(api->attend);
-	event_free(api->sweep);
+	timer_clear(&api->sweep);
 	for (size_t i = 0; i < SOCKETS_MAX && api->socket_path[i]; i++) {
 		unlink(api->socket_path[i]);
 		free(api->socket_path[i]);

@@ -131,7 +131,7 @@ struct api {
 	char *socket_path[SOCKETS_MAX]; /* NULL: there are fewer */
 	int port;
 	struct event *attend; /* adopts new connections, ends the doomed */
-	struct event *sweep;  /* deadlines and heartbeats */
+	struct timer sweep;   /* deadlines and heartbeats */
 	struct conn *conns;
 	struct exchange *requests; /* with handlers */
 	struct api_stream *streams;
