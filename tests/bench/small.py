@@ -117,6 +117,11 @@ class Installation:
     def status(self) -> Any:
         return json.loads(self.cli("status", "--output", "json"))
 
+    def has_settled(self) -> bool:
+        time.sleep(1)  # each question starts a program
+        status = self.status()
+        return bool(status["monitors"]["up"] == MONITORS and not status["hold"])
+
     def ask(self, database: str, sql: str) -> Any:
         (path,) = glob.glob(f"{self.state}/**/{database}", recursive=True)
         with contextlib.closing(sqlite3.connect(path, timeout=60)) as db:
@@ -184,7 +189,7 @@ def measure(lab: Lab, minutes: float) -> list[Figures]:
     builds = {"ours": BUILD, "previous": previous.directory()}
     installations = [Installation(lab, sites, name, programs) for name, programs in builds.items() if programs]
     for one in installations:
-        wait_for(lambda: (status := one.status())["monitors"]["up"] == MONITORS and not status["hold"] or time.sleep(1), "all monitors to be up", 180)
+        wait_for(one.has_settled, "all monitors to be up", 180)
     for one in installations:
         one.begin()
     time.sleep(minutes * 60)

@@ -209,10 +209,11 @@ static int add_batches(
 		for (size_t i = 0; rc == SQLITE_OK && i < b->n_ops; i++) {
 			const struct store_result *result = &b->ops[i].u.result;
 			int64_t row = next_row(r, unused);
-			size_t n = r->n;
+			size_t n = s->recent.n;
 			rc = add_entry(s, result, row, r->size_bytes + (int64_t)records->size_bytes,
 				now_wall_ms);
-			if (r->n > n && recent_record_add(records, result, row, now_wall_ms) == -1)
+			if (s->recent.n > n &&
+				recent_record_add(records, result, row, now_wall_ms) == -1)
 				rc = SQLITE_TOOBIG;
 		}
 	}
