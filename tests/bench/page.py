@@ -45,12 +45,16 @@ def read(path: str) -> str:
         return file.read()
 
 
+def machine() -> str:
+    model = next((line.split(":")[1].strip() for line in read("/proc/cpuinfo").splitlines() if line.startswith("model name")), os.uname().machine)
+    return f"{os.cpu_count()} × {model}"
+
+
 def origin(table: str) -> str:
     """The version and the processor of a run. BIN names the programs if they are not those of this tree."""
     command = [os.path.join(os.environ["BIN"], "quorate"), "--version"] if table == "arena" and os.environ.get("BIN") else ["sh", "packaging/version.sh"]
     version = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout.split()[-1].partition(".g")[0]
-    model = next((line.split(":")[1].strip() for line in read("/proc/cpuinfo").splitlines() if line.startswith("model name")), os.uname().machine)
-    return version if table in SIMULATED else f"{version} on {os.cpu_count()} × {model}"
+    return version if table in SIMULATED else f"{version} on {machine()}"
 
 
 def cells_of(line: str) -> list[str]:
