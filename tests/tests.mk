@@ -134,9 +134,9 @@ ALL_code   := check check-e2e check-services "lint LINT_NODES=225000" "CC=clang 
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
-ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
+ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI.
-ALL_release := "whole whole-last-mile whole-waking planner" cluster e2e-upgrade e2e-journey
+ALL_release := "whole whole-last-mile whole-waking planner" cluster e2e-upgrade e2e-journey "bench-previous FULL="
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))
 # FULL=1 gives the tests their largest cases. Each goal runs even if an earlier one has failed.
 check-all: export FULL := 1
