@@ -204,6 +204,8 @@ const char *alerts_dismissed_case(
 
 /* The ids of the newest F->limit open alerts that F selects, newest first, in a new array. (Closed ones: store_query_alerts.) */
 json_t *alerts_open_ids(const struct alerts *a, const struct alert_filter *f);
+/* The ids of all *N open alerts, unordered. The caller frees them. A JSON array of so many would hold the loop. */
+struct id *alerts_all_open_ids(const struct alerts *a, size_t *n);
 /* The case ids of the open alerts whose opening CHANNEL has received (NULL: of all open alerts),
  * unordered, in a new array. */
 json_t *alerts_open_cases(const struct alerts *a, const char *channel);

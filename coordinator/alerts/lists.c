@@ -62,6 +62,16 @@ json_t *alerts_open_ids(const struct alerts *a, const struct alert_filter *f)
 	return list;
 }
 
+struct id *alerts_all_open_ids(const struct alerts *a, size_t *n)
+{
+	struct id *ids = mem_array(HASH_COUNT(a->open), sizeof(*ids));
+
+	*n = 0;
+	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
+		ids[(*n)++] = alert->doc.id;
+	return ids;
+}
+
 json_t *alerts_open_cases(const struct alerts *a, const char *channel)
 {
 	json_t *list = json_array();

@@ -28,8 +28,8 @@ struct overview {
 	struct id last; /* the monitor that was looked at last */
 	struct buf row; /* the text of one monitor; its memory serves all of them */
 	int64_t total;
-	json_t *alerts; /* all that are open */
-	size_t next_alert;
+	struct id *alerts; /* all that are open */
+	size_t n_alerts, next_alert;
 	struct attention attention;
 };
 
@@ -43,7 +43,7 @@ static void release(void *arg)
 		reading_end(&o->reading, false, revision);
 	packed_clear(&o->packed);
 	buf_clear(&o->row);
-	json_decref(o->alerts);
+	free(o->alerts);
 	free(o);
 }
 
@@ -120,10 +120,10 @@ static json_t *shown(const char *scope, struct alert alert)
 	return own;
 }
 
-static void add_alert(struct overview *o, const json_t *case_id)
+static void add_alert(struct overview *o, const struct id *id)
 {
-	const struct alert *alert =
-		alerts_get(o->r->coordinator->alerts, json_string_value(case_id));
+	char text[ID_TEXT_SIZE];
+	const struct alert *alert = alerts_get(o->r->coordinator->alerts, id_format(id, text));
 	json_t *seen = alert ? shown(o->r->scope, *alert) : NULL;
 
 	if (!seen)
@@ -155,16 +155,14 @@ static bool write_attention(void *arg)
 static bool write_alerts(void *arg)
 {
 	struct overview *o = arg;
-	json_t *alert;
 
 	api_still_working(o->r);
 	for (int i = 0; i < STRIDE; i++) {
-		alert = json_array_get(o->alerts, o->next_alert++);
-		if (!alert) {
+		if (o->next_alert == o->n_alerts) {
 			go_on(o, "],\"attention\":[", write_attention);
 			return false;
 		}
-		add_alert(o, alert);
+		add_alert(o, &o->alerts[o->next_alert++]);
 	}
 	return true;
 }
@@ -177,7 +175,7 @@ static void end_monitors(struct overview *o)
 	o->reading.versions = NULL;
 	snprintf(text, sizeof(text), "],\"revision\":\"%s\",\"total\":%lld,\"alerts\":[", revision,
 		(long long)o->total);
-	o->alerts = alerts_open_cases(o->r->coordinator->alerts, NULL);
+	o->alerts = alerts_all_open_ids(o->r->coordinator->alerts, &o->n_alerts);
 	go_on(o, text, write_alerts);
 }
 
