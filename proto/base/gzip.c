@@ -12,7 +12,10 @@
 #define LEVEL       4 /* more takes twice the time, and saves a tenth */
 #define MEMORY      8
 #define GZIP_WINDOW (15 + 16)
-#define PIECE_BYTES 16384
+/* With larger tables, clearing them would take longer than compressing a short text. */
+#define SHORT_MEMORY 4
+#define SHORT_WINDOW (-11)
+#define PIECE_BYTES  16384
 
 struct gzip {
 	z_stream z;
@@ -84,6 +87,38 @@ int gzip_unfold(const void *data, size_t size_bytes, struct buf *out)
 	}
 	(void)inflateEnd(&z);
 	return rc == Z_STREAM_END ? 0 : -1;
+}
+
+size_t gzip_fold_short(
+	const char *dictionary, const char *text, size_t text_bytes, void *out, size_t room_bytes)
+{
+	z_stream z = {.next_in = (Bytef *)(uintptr_t)text,
+		.avail_in = (uInt)text_bytes,
+		.next_out = out,
+		.avail_out = (uInt)room_bytes};
+
+	ensure(deflateInit2(&z, Z_BEST_SPEED, Z_DEFLATED, SHORT_WINDOW, SHORT_MEMORY, Z_FIXED) ==
+		Z_OK);
+	ensure(deflateSetDictionary(&z, (const Bytef *)dictionary, (uInt)strlen(dictionary)) ==
+		Z_OK);
+	bool fits = deflate(&z, Z_FINISH) == Z_STREAM_END;
+	deflateEnd(&z);
+	return fits ? room_bytes - z.avail_out : 0;
+}
+
+void gzip_unfold_short(
+	const char *dictionary, const void *data, size_t size_bytes, char *out, size_t text_bytes)
+{
+	z_stream z = {.next_in = (Bytef *)(uintptr_t)data,
+		.avail_in = (uInt)size_bytes,
+		.next_out = (Bytef *)out,
+		.avail_out = (uInt)text_bytes};
+
+	ensure(inflateInit2(&z, SHORT_WINDOW) == Z_OK);
+	ensure(inflateSetDictionary(&z, (const Bytef *)dictionary, (uInt)strlen(dictionary)) ==
+		Z_OK);
+	ensure(inflate(&z, Z_FINISH) == Z_STREAM_END && z.avail_out == 0);
+	inflateEnd(&z);
 }
 
 uint32_t gzip_crc32(uint32_t crc, const void *data, size_t size_bytes)
