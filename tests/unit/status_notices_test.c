@@ -469,7 +469,7 @@ static void an_update_is_mailed_and_an_edit_is_not(void **state UNUSED)
 	assert_has(buf_text(&news.text), "\n- b\n\nAffected: API\n");
 	assert_has(buf_text(&news.html), ">&lt;A&gt;</h2><p>Identified · ");
 	assert_has(buf_text(&news.html),
-		"</p><ul><li><strong>b</strong></li></ul><p>Affected: API<br>");
+		"</p><ul><li><strong>b</strong></li></ul><p>Affected: API</p>");
 	assert_has(buf_text(&news.html), link);
 	status_atom_write(&out, &v);
 	assert_has(buf_text(&out), "&lt;ul&gt;&lt;li&gt;&lt;strong&gt;b");

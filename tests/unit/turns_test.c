@@ -13,6 +13,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/api/overview/versions.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/internal.h"
@@ -398,6 +399,7 @@ static int teardown(void **state)
 {
 	struct world *w = *state;
 
+	versions_free_all(w->c.overviews);
 	links_close(w->c.links);
 	world_free(w);
 	return 0;
