@@ -5,8 +5,8 @@
 set -eu
 objects=${1:?usage: calls.sh FOLDER}
 # probe/engine finds the check types, coordinator/notify the channel types, coordinator/store its backends and coordinator/api the
-# routes of its subdirectory in tables: these calls back are the plugs for new ones.
-plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource)$'
+# routes of its subdirectories in tables: these calls back are the plugs for new ones.
+plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource|openapi_resource)$'
 
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U). The sources select the objects,
 # because that of a moved file stays behind.

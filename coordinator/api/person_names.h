@@ -12,7 +12,7 @@
 void person_names_of_channel(const struct api_request *r, const char *channel, json_t *item);
 /* Sets "person" in each of ITEMS whose "channel" reaches one person, and "title" if the channel has one. Returns ITEMS. */
 json_t *person_names_of_channels(const struct api_request *r, json_t *items);
-/* Takes ALERT (may be NULL), and returns it with "names" if people have acted on it through the links in their messages. */
+/* See people_name_authors(). */
 json_t *person_names_of_alert(const struct api_request *r, json_t *alert);
 
 #endif

@@ -7,8 +7,8 @@
 
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/api/pages/picture.h"
-#include "coordinator/api/person_names.h"
 #include "coordinator/registry/links.h"
+#include "coordinator/registry/people_names.h"
 #include "proto/alert_view.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -21,6 +21,13 @@ struct visit {
 	json_t *details;             /* of the link; NULL: there is no such link */
 	struct acknowledgement *job; /* of its causes, while that is under way */
 };
+
+/* A new reference; NULL: the alert is not in memory. */
+static json_t *find_alert(const struct api_request *r, const char *id)
+{
+	return people_name_authors(
+		r->coordinator->registry, r->scope, alerts_find(r->coordinator->alerts, id));
+}
 
 static void visit_free(void *arg)
 {
@@ -83,8 +90,7 @@ static void reply_digest(struct api_request *r, const json_t *cases, bool not_st
 	const json_t *one;
 	size_t i;
 	json_array_foreach (cases, i, one) {
-		json_t *alert = person_names_of_alert(
-			r, alerts_find(r->coordinator->alerts, json_string_value(one)));
+		json_t *alert = find_alert(r, json_string_value(one));
 		if (alert && alert_view_of(alert).state != ALERT_CLOSED)
 			json_array_append(list, alert);
 		else
@@ -123,7 +129,7 @@ static void handle_ack_page(struct api_request *r)
 		return;
 	}
 	const char *id = value_text(details_of(r), "alert", "");
-	json_t *alert = person_names_of_alert(r, alerts_find(r->coordinator->alerts, id));
+	json_t *alert = find_alert(r, id);
 	if (alert)
 		reply_page(r, alert);
 	else
@@ -146,8 +152,7 @@ static const char *subject_of(const struct api_request *r)
 static void acted_cb(void *arg, enum store_error error)
 {
 	struct api_request *r = arg;
-	json_t *alert =
-		person_names_of_alert(r, alerts_find(r->coordinator->alerts, subject_of(r)));
+	json_t *alert = find_alert(r, subject_of(r));
 	const json_t *cases = json_object_get(details_of(r), "cases");
 	if (error == STORE_OK)
 		show_result(r);
