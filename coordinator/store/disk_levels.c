@@ -13,7 +13,8 @@ static const struct {
 } levels[] = {
 	[DISK_FINE] = {100, NULL},
 	[DISK_LOW] = {15, "free some space; below 7 % the oldest results are removed"},
-	[DISK_SHRINK] = {7, "the oldest results are being removed; below 3 % no more are written"},
+	[DISK_SHRINK] = {7,
+		"the oldest results are being removed until they take 1 %; below 3 % no more are written"},
 	[DISK_CLOSED] = {3, "results are not written; votes count and alerts are sent as before"},
 };
 
@@ -44,6 +45,13 @@ char *disk_sentence(enum disk_level level, const struct disk_space *space)
 	return mem_printf("%d.%d %% of the disk is free (%lld of %lld MiB): %s", (int)(share / 100),
 		(int)(share % 100 / 10), (long long)(space->free_bytes / MIB),
 		(long long)(space->total_bytes / MIB), levels[level].what);
+}
+
+int64_t disk_results_bytes(enum disk_level level, const struct disk_space *space, int64_t max_bytes)
+{
+	int64_t bytes = level == DISK_CLOSED ? 0 : space->total_bytes / 100;
+
+	return level >= DISK_SHRINK && bytes < max_bytes ? bytes : max_bytes;
 }
 
 int64_t disk_reserve_bytes(const struct disk_space *space)

@@ -28,6 +28,11 @@ enum disk_level disk_level(enum disk_level now, const struct disk_space *space);
 /* A sentence for people about LEVEL; NULL for DISK_FINE. The caller frees it. */
 char *disk_sentence(enum disk_level level, const struct disk_space *space);
 
+/* How much room the raw results may take, at most MAX_BYTES. Removing the last percent of the disk gains too little to change the
+ * level, so it goes only when the state may need it. */
+int64_t disk_results_bytes(
+	enum disk_level level, const struct disk_space *space, int64_t max_bytes);
+
 /* The size of the reserve for state and messages: 1 % of the disk, 4 to 64 MiB. */
 int64_t disk_reserve_bytes(const struct disk_space *space);
 

@@ -276,8 +276,7 @@ static void prune(struct writer *w)
 	pthread_mutex_lock(&w->lock);
 	struct retention keep = w->retention;
 	bool due = now_ms >= w->prune_at_ms && may_prune(w);
-	if (w->level >= DISK_SHRINK)
-		keep.size_bytes = 0;
+	keep.size_bytes = disk_results_bytes(w->level, &w->space, keep.size_bytes);
 	if (due)
 		w->prune_at_ms = now_ms + PRUNE_PERIOD_MS;
 	pthread_mutex_unlock(&w->lock);

@@ -226,7 +226,7 @@ def test_disk_full(lab):
 
 @needs("netns", seconds=60)
 def test_disk_ladder(lab):
-    """A disk that fills up: a warning below 15 % free, then the oldest results go, below 3 % none are written and votes count on."""
+    """A disk that fills up: a warning below 15 % free, few results stay; below 3 % they go, none are written, and votes count on."""
     folder = small_disk(lab, 64)
     receiver = Receiver(lab)
     site = Site(lab)
@@ -251,11 +251,14 @@ def test_disk_ladder(lab):
 
     leave_free(folder, 5)
     wait_warning("the oldest results are being removed")
-    wait_for(lambda: first not in [r["started_at"] for r in results()] or None, "the oldest result to go", 10)
+    n = len(results())
+    wait_for(lambda: len(results()) > n, "further results")
+    check(results()[-1]["started_at"] == first, "results that take less than 1 % of the disk stay")
     equal(readiness(coordinator), "ok", "/readyz while results are written")
 
     leave_free(folder, 2)
     wait_warning("results are not written")
+    wait_for(lambda: first not in [r["started_at"] for r in results()] or None, "the oldest result to go", 10)
     wait_for(lambda: readiness(coordinator) == "degraded: store" or None, "/readyz to say so", 15)
     equal(coordinator.api.call("POST", "/api/v1/regions", {"name": "nowhere-1"}).status, 201, "registering at 2 %")
     site.down()
