@@ -113,7 +113,7 @@ static void run_program(struct runner *runner, const json_t *event)
 			     : mem_strdup("the coordinator");
 
 	ensure(text);
-	runner_add(runner, subject, type, text);
+	runner_add(runner, subject, value_text(event, "data.kind", ""), type, text);
 	free(subject);
 	free(text);
 }
@@ -213,6 +213,10 @@ static int command_alert_follow(struct cli *cli, const struct args *args)
 		(!*after || strspn(after, "0123456789") != strlen(after) || strlen(after) > 18))
 		return cli_usage(cli,
 			"--after: '%s' is not accepted; accepted: an event's id, a number", after);
+	if (program && !runner_finds(program))
+		return cli_usage(cli,
+			"--exec: '%s' cannot be run; accepted: the path of an executable file, or its name in PATH, without arguments",
+			program);
 	client = cli_client(cli);
 	if (!client)
 		return CLI_FAILED;

@@ -244,6 +244,12 @@ int monitor_each(struct cli *cli, const struct args *args, const char *done, mon
 	if (args->n_operands == 0 && !given)
 		return cli_usage(cli,
 			"a monitor is required: its name, or a filter such as --service SHOP or --label NAME=VALUE");
+	/* Every name contains the empty text, which an unset variable of a script yields. */
+	const char *name;
+	for (int i = 0; (name = args_nth(args, "name", i)); i++)
+		if (!*name)
+			return cli_usage(cli,
+				"--name is empty, and would match every monitor; accepted: a part of their names");
 	return given ? change_chosen(cli, args, done, fn)
 		     : fn(cli, args, args->operand[0], args->operand[0]);
 }

@@ -18,6 +18,7 @@
 #include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <utlist.h>
@@ -30,7 +31,7 @@ const struct runner_limits runner_limits_standard = {3, INT64_C(3600000)};
 /* An event for which the program runs, or will run, or has run within the period. */
 struct runner_job {
 	struct runner_job *prev, *next; /* in runner.jobs, in the order of the events */
-	char *subject, *type;
+	char *subject, *kind, *type;
 	char *text; /* NULL: the program was started */
 	pid_t pid;
 	int ended; /* becomes readable when the program has ended; -1: it does not run */
@@ -80,6 +81,30 @@ static int make_input(const char *text)
 	return -1;
 }
 
+static bool is_program(const char *file)
+{
+	struct stat st;
+
+	return stat(file, &st) == 0 && S_ISREG(st.st_mode) && access(file, X_OK) == 0;
+}
+
+bool runner_finds(const char *program)
+{
+	const char *path = getenv("PATH");
+	bool found = false;
+
+	if (strchr(program, '/'))
+		return is_program(program);
+	for (path = path ? path : "/bin:/usr/bin"; *path && !found; path += *path == ':') {
+		size_t n = strcspn(path, ":");
+		char *file = mem_printf("%.*s%s%s", (int)n, path, n > 0 ? "/" : "", program);
+		found = is_program(file);
+		free(file);
+		path += n;
+	}
+	return found;
+}
+
 int runner_spawn(char *const *argv, int input, int output, pid_t *pid)
 {
 	posix_spawn_file_actions_t files;
@@ -118,6 +143,7 @@ static void job_free(struct runner *r, struct runner_job *job)
 	DL_DELETE(r->jobs, job);
 	r->waiting -= job->text != NULL;
 	free(job->subject);
+	free(job->kind);
 	free(job->type);
 	free(job->text);
 	free(job);
@@ -164,7 +190,8 @@ static enum hindrance find_hindrance(const struct runner *r, const struct runner
 		bool same = strcmp(other->subject, job->subject) == 0;
 		if (same && (other->text || other->ended != -1))
 			return HINDRANCE_BUSY;
-		runs += same && strcmp(other->type, job->type) == 0;
+		runs += same && strcmp(other->kind, job->kind) == 0 &&
+			strcmp(other->type, job->type) == 0;
 	}
 	if (runs >= r->limits->runs)
 		return HINDRANCE_LIMIT;
@@ -287,11 +314,13 @@ static void wake(struct runner *r)
 	ensure(eventfd_write(r->wake, 1) == 0);
 }
 
-void runner_add(struct runner *r, const char *subject, const char *type, const char *text)
+void runner_add(
+	struct runner *r, const char *subject, const char *kind, const char *type, const char *text)
 {
 	struct runner_job *job = mem_alloc(sizeof(*job));
 
 	*job = (struct runner_job){.subject = mem_strdup(subject),
+		.kind = mem_strdup(kind),
 		.type = mem_strdup(type),
 		.text = mem_strdup(text),
 		.ended = -1};

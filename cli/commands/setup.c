@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/setup.h"
 
+#include "cli/commands/runner.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -15,7 +16,7 @@ static int check_machine(struct cli *cli)
 		return cli_fail(cli, "setup changes /etc/quorate and restarts services; "
 				     "run 'sudo quorate setup'");
 	for (size_t i = 0; i < ARRAY_LEN(packages); i++)
-		if (!setup_has_program(packages[i]))
+		if (!runner_finds(packages[i]))
 			return cli_fail(cli,
 				"%s is not installed; install the package or the static program of "
 				"that name, and run setup again",

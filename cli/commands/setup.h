@@ -25,7 +25,6 @@ char *setup_text_add_wake_after(const char *text, const char *duration);
 
 /* ---- setup_system.c */
 
-bool setup_has_program(const char *name);
 /* Runs ARGV with INPUT (may be NULL, and is short) as its standard input, and discards its standard
  * output. Returns whether it succeeded. */
 bool setup_run(const char *input, const char *const *argv);

@@ -21,21 +21,6 @@
 
 #define CONNECT_TIMEOUT_S 3
 
-bool setup_has_program(const char *name)
-{
-	const char *path = getenv("PATH");
-	bool found = false;
-
-	for (path = path ? path : "/usr/bin"; *path && !found; path += *path == ':') {
-		size_t n = strcspn(path, ":");
-		char *file = mem_printf("%.*s/%s", (int)n, path, name);
-		found = access(file, X_OK) == 0;
-		free(file);
-		path += n;
-	}
-	return found;
-}
-
 bool setup_run(const char *input, const char *const *argv)
 {
 	posix_spawn_file_actions_t actions;

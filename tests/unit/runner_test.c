@@ -73,10 +73,11 @@ static void one_runs_at_a_time_and_three_in_all(void **state UNUSED)
 	struct runner *r = runner_new(program, &runner_limits_standard, note, NULL);
 	assert_int_equal(setenv("QUORATE_API_KEY", "secret", 1), 0);
 	for (char id[] = "1"; id[0] <= '4'; id[0]++)
-		runner_add(r, "shop", "opened", id);
-	runner_add(r, "shop", "closed", "5");
+		runner_add(r, "shop", "down", "opened", id);
+	runner_add(r, "shop", "down", "closed", "5");
+	runner_add(r, "shop", "slow", "opened", "6");
 	runner_end(r);
-	assert_string_equal(read_log(), "1 none\n2 none\n3 none\n5 none\n");
+	assert_string_equal(read_log(), "1 none\n2 none\n3 none\n5 none\n6 none\n");
 	assert_string_equal(notes, "shop opened: the program has reached its rate limit, and is "
 				   "paused\n");
 	free(program);
@@ -89,8 +90,8 @@ static void different_subjects_do_not_wait(void **state UNUSED)
 				     "if [ $me = a ]; then echo x >b; else read -r x <b; fi\n"
 				     "echo done >>log");
 	struct runner *r = runner_new(program, &runner_limits_standard, note, NULL);
-	runner_add(r, "shop", "opened", "a b\n");
-	runner_add(r, "pay", "opened", "b a\n");
+	runner_add(r, "shop", "down", "opened", "a b\n");
+	runner_add(r, "pay", "down", "opened", "b a\n");
 	runner_end(r);
 	assert_string_equal(read_log(), "done\ndone\n");
 	free(program);
@@ -103,7 +104,7 @@ static void after_the_period_it_runs_again(void **state UNUSED)
 	struct runner *r = runner_new(program, &limits, note, NULL);
 	int64_t began_at_ms = clock_now_ms(), until_ms = began_at_ms + 20000;
 	while (strcmp(read_log(), "run\nrun\n") != 0 && clock_now_ms() < until_ms) {
-		runner_add(r, "shop", "opened", "");
+		runner_add(r, "shop", "down", "opened", "");
 		struct timespec turn = {.tv_nsec = 10000000};
 		nanosleep(&turn, NULL);
 	}
@@ -118,10 +119,10 @@ static void failures_are_told(void **state UNUSED)
 {
 	char *program = make_program("exit 3");
 	struct runner *r = runner_new(program, &runner_limits_standard, note, NULL);
-	runner_add(r, "shop", "opened", "");
+	runner_add(r, "shop", "down", "opened", "");
 	runner_end(r);
 	r = runner_new("/nowhere/program", &runner_limits_standard, note, NULL);
-	runner_add(r, "shop", "opened", "");
+	runner_add(r, "shop", "down", "opened", "");
 	runner_end(r);
 	assert_string_equal(notes,
 		"shop opened: the program exited with status 3\n"
