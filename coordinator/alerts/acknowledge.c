@@ -11,7 +11,16 @@
 #define BACKLOG_WAIT_MS 20
 
 /* Causes are covered before the slow part begins, so an alert that opens meanwhile is not missed. */
-enum phase { PHASE_NAMES, PHASE_SELECT, PHASE_COVER, PHASE_CHOSEN, PHASE_SAME_CAUSE, PHASE_DONE };
+enum phase {
+	PHASE_NAMES,
+	PHASE_SELECT,
+	PHASE_CAUSES,
+	PHASE_CLAIM,
+	PHASE_COVER,
+	PHASE_CHOSEN,
+	PHASE_SAME_CAUSE,
+	PHASE_DONE
+};
 
 /* Alerts open and close between two steps, so they are kept by their ids. */
 struct id_list {
@@ -63,13 +72,21 @@ static void job_free(struct acknowledgement *job)
 
 /* ---- what a phase does with one alert */
 
-static void cover(struct acknowledgement *job, const struct open_alert *alert)
+static void note_causes(struct acknowledgement *job, const struct open_alert *alert)
 {
 	struct causes c = causes_of(job->alerts, alert);
 
 	for (int type = 0; type < CAUSE_TYPES; type++)
 		if (c.key[type])
 			json_object_set_new_nocheck(job->causes, c.key[type], json_true());
+	causes_clear(&c);
+	causes_extend_claim(job->alerts, alert, job->claim);
+}
+
+static void cover(struct acknowledgement *job, const struct open_alert *alert)
+{
+	struct causes c = causes_of(job->alerts, alert);
+
 	causes_cover(job->alerts, alert, &c, job->claim, job->covers);
 	causes_clear(&c);
 }
@@ -82,7 +99,7 @@ static bool has_same_cause(const struct acknowledgement *job, const struct open_
 	for (int type = 0; type < CAUSE_TYPES; type++)
 		same |= c.key[type] && json_object_get(job->causes, c.key[type]);
 	causes_clear(&c);
-	return same && causes_is_claimed(job->alerts, alert, job->claim);
+	return same;
 }
 
 /* An alert that has no room for the comment is acknowledged without it. */
@@ -109,12 +126,17 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 	switch (job->phase) {
 	case PHASE_NAMES:
 		add_id(&job->chosen, &alert->doc.id);
-		if (r->causes && r->only_own)
-			causes_extend_claim(job->alerts, alert, job->claim);
 		break;
 	case PHASE_SELECT:
 		if (r->selects && r->selects(r->arg, &alert->doc))
 			add_id(&job->chosen, &alert->doc.id);
+		break;
+	case PHASE_CAUSES:
+		note_causes(job, alert);
+		break;
+	case PHASE_CLAIM:
+		if (has_same_cause(job, alert))
+			causes_extend_claim(job->alerts, alert, job->claim);
 		break;
 	case PHASE_COVER:
 		cover(job, alert);
@@ -126,7 +148,8 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 			acknowledge(job, alert, job->comment);
 		break;
 	default:
-		if (alert->doc.state == ALERT_OPEN && has_same_cause(job, alert))
+		if (alert->doc.state == ALERT_OPEN && has_same_cause(job, alert) &&
+			(!r->only_own || causes_is_claimed(job->alerts, alert, job->claim)))
 			acknowledge(job, alert, NULL);
 	}
 }
@@ -135,14 +158,18 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 
 static const struct id_list *list_of(const struct acknowledgement *job)
 {
-	return job->phase == PHASE_COVER || job->phase == PHASE_CHOSEN ? &job->chosen : &job->open;
+	return job->phase == PHASE_CAUSES || job->phase == PHASE_COVER || job->phase == PHASE_CHOSEN
+		       ? &job->chosen
+		       : &job->open;
 }
 
 static size_t length_of_phase(const struct acknowledgement *job)
 {
 	if (job->phase == PHASE_NAMES)
 		return json_array_size(job->request.alerts);
-	return job->phase == PHASE_COVER && !job->request.causes ? 0 : list_of(job)->n;
+	return (job->phase == PHASE_CAUSES || job->phase == PHASE_COVER) && !job->request.causes
+		       ? 0
+		       : list_of(job)->n;
 }
 
 /* NULL: it has ended. */
@@ -161,10 +188,13 @@ static struct open_alert *take_next(struct acknowledgement *job)
 
 static void begin_next_phase(struct acknowledgement *job)
 {
+	bool has_causes = json_object_size(job->causes) > 0;
+
 	job->phase++;
 	job->next = job->open.n = 0;
 	if ((job->phase == PHASE_SELECT && job->request.selects) ||
-		(job->phase == PHASE_SAME_CAUSE && json_object_size(job->causes) > 0))
+		(job->phase == PHASE_CLAIM && has_causes && !job->request.only_own) ||
+		(job->phase == PHASE_SAME_CAUSE && has_causes))
 		for (struct open_alert *alert = job->alerts->open; alert; alert = alert->hh.next)
 			add_id(&job->open, &alert->doc.id);
 }
@@ -223,8 +253,7 @@ struct acknowledgement *acknowledge_start(
 	json_incref(job->request.alerts);
 	job->causes = json_object();
 	job->covers = json_object();
-	job->claim = json_pack("{s:s, s:o*}", "by", job->by, "recipients",
-		request->only_own ? json_object() : NULL);
+	job->claim = json_pack("{s:s, s:{}}", "by", job->by, "recipients");
 	DL_APPEND2(a->acknowledgements, job, prev, next_job);
 	timer_init(&job->pause, loop, resume, job);
 	resume(job);

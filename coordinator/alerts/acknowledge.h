@@ -19,7 +19,9 @@ struct acknowledge_request {
 	/* Whether a further open alert is meant. NULL: none is. */
 	bool (*selects)(void *arg, const struct alert *alert);
 	bool causes;
-	bool only_own; /* of the causes: only alerts that wake the recipients of the named ones */
+	/* Of the open alerts with these causes, only those that wake the recipients of the named ones. In any case, a later alert
+	 * is covered only if it wakes nobody but the recipients of those that are acknowledged now. */
+	bool only_own;
 	/* The channel whose person passes the alerts on to their next step instead (alerts_pass_on()); NULL: none. */
 	const char *passed_on_by;
 	const char *by;

@@ -25,7 +25,8 @@ const char *causes_host(const struct alerts *a, struct open_alert *alert);
 
 /*
  * A claim, {by, recipients: {NAME: true}}, says which alerts of a cause a person acknowledges: those whose current step wakes only
- * these recipients. An alert that wakes nobody must inform only these. Without `recipients`, she acknowledges all.
+ * these recipients. An alert that wakes nobody must inform only these. Earlier versions have stored claims for all alerts,
+ * without `recipients`.
  */
 bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const json_t *claim);
 /* Adds the recipients of ALERT, up to its current step. */

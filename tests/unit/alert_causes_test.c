@@ -16,7 +16,8 @@
 
 /* ---- an outbox with one webhook */
 
-static int messages[2]; /* by whether they wake */
+static int messages[2];       /* by whether they wake */
+static bool has_network_team; /* a second channel, which gets no `down` alerts */
 
 struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b UNUSED,
 	const char *key UNUSED, const struct alert_event *message, const char *data UNUSED,
@@ -33,9 +34,11 @@ void notify_release(struct notify *n UNUSED, struct notify_posting *posting UNUS
 void notify_each_operator_channel(const struct notify *n UNUSED, const char *organization UNUSED,
 	notify_channel_fn fn, void *arg)
 {
-	static char name[] = "ops";
+	static char name[] = "ops", other[] = "network";
 
 	fn(arg, &(struct channel_conf){.name = name}, 0);
+	if (has_network_team)
+		fn(arg, &(struct channel_conf){.name = other}, 1U << ALERT_DOWN);
 }
 
 uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
@@ -86,6 +89,7 @@ static int open_stage(void **state)
 	(void)setup(state);
 	world = *state;
 	parent_id = id_new();
+	has_network_team = false;
 	children[0] = id_new();
 	children[1] = id_new();
 	start();
@@ -232,6 +236,20 @@ static void a_cause_covers_only_its_alerts(void **state)
 	}
 }
 
+static void a_later_alert_of_another_team_is_not_covered(void **state UNUSED)
+{
+	has_network_team = true;
+	acknowledge(RAISE(OUTAGE), true);
+	assert_true(is_taken(RAISE(OUTAGE)));
+	const char *theirs = RAISE(REGIONAL);
+	assert_false(is_taken(theirs));
+
+	/* Once one of their alerts is among the acknowledged ones, the next ones are covered too. */
+	acknowledge(RAISE(OUTAGE), true);
+	assert_true(is_taken(theirs));
+	assert_true(is_taken(RAISE(REGIONAL)));
+}
+
 static void the_address_of_a_proxy_is_no_cause(void **state UNUSED)
 {
 	three_regions(world);
@@ -336,6 +354,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_cause_covers_only_its_alerts),
+		TEST(a_later_alert_of_another_team_is_not_covered),
 		TEST(the_address_of_a_proxy_is_no_cause),
 		TEST(without_its_cause_one_alert_is_acknowledged),
 		TEST(a_cover_survives_a_restart_and_ends),
