@@ -290,6 +290,8 @@ const struct translation catalog_ja[] = {
 		"モニター以外のオブジェクトが %zu 件削除されます（全 %zu 件、ソース '%s'）。ファイルの指定漏れに備えて、上限は %lld 件です（--prune-max）"},
 	{"missing: without 'from' or 'every', each apply would begin the maintenance again",
 		"指定が必要です。'from' も 'every' もないと、適用のたびにメンテナンスが始まります"},
+	{"it has the settings of '%s', which is removed, so it takes over its alerts and messages",
+		"削除される '%s' と設定が同じため、そのアラートとメッセージを引き継ぎます"},
 	{"the override by '%s' until %s is removed with the rota; `quorate rota take` adds it to another one",
 		"'%s' による %s までの交代は当番表とともに削除されます。別の当番表には `quorate rota take` で追加できます"},
 	{"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them",

@@ -50,6 +50,8 @@ bool apply_receivers_step(struct applying *a);
 struct receivers;
 struct rota;
 struct rota_exception;
+/* Whether the document of a channel or a person has NAME under `formerly`. */
+bool receivers_item_was_called(const json_t *channel, const char *name);
 /* NAME, or the name of the channel or person of RC that has replaced it with `formerly`; a new text. */
 char *receivers_present_name(const struct receivers *rc, const char *name);
 /* The next take-over of OLD, behind AFTER (may be NULL), that has not ended at WALL_MS and that no rota of RC has; or NULL. */

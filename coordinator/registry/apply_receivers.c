@@ -32,6 +32,7 @@ struct merge {
 	const json_t *positions;        /* for each list, those of its items in the request */
 	json_t *before, *after; /* documents; in `after`, the items of the request come first */
 	json_t *sources;        /* as in struct receivers */
+	json_t *renamed;        /* {LIST/NAME: the former name} of the items in note_renames() */
 };
 
 static json_t *find_item(const json_t *list, const char *name)
@@ -183,6 +184,52 @@ static void merge_stored(struct merge *m, const struct receivers_list *list, jso
 	free(key);
 }
 
+/* Whether two items differ at most in their names. */
+static bool has_same_settings(const json_t *a, const json_t *b)
+{
+	json_t *copy[] = {json_copy((json_t *)(uintptr_t)a), json_copy((json_t *)(uintptr_t)b)};
+
+	for (size_t i = 0; i < ARRAY_LEN(copy); i++) {
+		json_object_del(copy[i], "name");
+		json_object_del(copy[i], "formerly");
+	}
+	bool same = json_equal(copy[0], copy[1]);
+	json_decref(copy[0]);
+	json_decref(copy[1]);
+	return same;
+}
+
+/*
+ * A new item with the settings of a pruned one is that one under another name. Without `formerly`, its recipient would be woken again
+ * for each open alert, and would never get the end of the earlier messages.
+ */
+static void note_renames(struct merge *m, const struct receivers_list *list)
+{
+	const json_t *before = json_object_get(m->before, list->name), *old;
+	json_t *after = json_object_get(m->after, list->name), *item;
+	size_t i, k;
+
+	json_array_foreach (before, i, old) {
+		const char *was = member_text(old, "name");
+		bool continues = find_item(after, was) != NULL;
+		json_array_foreach (after, k, item)
+			continues |= receivers_item_was_called(item, was);
+		if (continues)
+			continue;
+		json_array_foreach (after, k, item) {
+			const char *name = member_text(item, "name");
+			if (json_object_get(item, "formerly") || find_item(before, name) ||
+				!has_same_settings(old, item))
+				continue;
+			char *key = source_key(list, name);
+			json_object_set_new(item, "formerly", json_pack("[s]", was));
+			json_object_set_new(m->renamed, key, json_string(was));
+			free(key);
+			break;
+		}
+	}
+}
+
 static void merge_list(struct merge *m, const struct receivers_list *list)
 {
 	json_t *value;
@@ -193,6 +240,8 @@ static void merge_list(struct merge *m, const struct receivers_list *list)
 		merge_written(m, list, (size_t)json_integer_value(value));
 	json_array_foreach (json_object_get(m->before, list->name), i, value)
 		merge_stored(m, list, value);
+	if (strcmp(list->name, "channels") == 0 || strcmp(list->name, "people") == 0)
+		note_renames(m, list);
 }
 
 /* ---- problems */
@@ -275,6 +324,20 @@ static void warn_of_overrides(const struct merge *m, const char *name, json_t *r
 	}
 }
 
+static void warn_of_rename(
+	const struct merge *m, const struct receivers_list *list, const char *name, json_t *result)
+{
+	const char *was = source_in(m->renamed, list, name);
+	char text[320];
+
+	if (!was)
+		return;
+	tr_format(text, sizeof(text),
+		"it has the settings of '%s', which is removed, so it takes over its alerts and messages",
+		was);
+	json_add_warning(result, "formerly", json_string(text));
+}
+
 /* A misspelled service is valid, but its route never notifies anybody. */
 static void warn_of_services(struct merge *m, const json_t *route, json_t *result)
 {
@@ -314,6 +377,7 @@ static bool report_item(struct merge *m, const struct receivers_list *list, cons
 
 		if (kind == PLAN_REMOVE && strcmp(list->name, "rotas") == 0)
 			warn_of_overrides(m, name, result);
+		warn_of_rename(m, list, name, result);
 		if (strcmp(list->name, "routes") == 0)
 			warn_of_services(m, is, result);
 	}
@@ -369,7 +433,8 @@ static void stage(struct applying *a, const char *organization, const json_t *po
 		.old = registry_receivers(a->registry, organization),
 		.positions = positions,
 		.after = json_object(),
-		.sources = json_object()};
+		.sources = json_object(),
+		.renamed = json_object()};
 	struct put put = {.type = &receivers_type,
 		.in = m.after,
 		.name = organization,
@@ -391,6 +456,7 @@ static void stage(struct applying *a, const char *organization, const json_t *po
 	json_decref(m.before);
 	json_decref(m.after);
 	json_decref(m.sources);
+	json_decref(m.renamed);
 }
 
 bool apply_receivers_step(struct applying *a)

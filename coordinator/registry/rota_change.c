@@ -17,7 +17,7 @@
 
 /* ---- renames */
 
-static bool was_called(const json_t *channel, const char *name)
+bool receivers_item_was_called(const json_t *channel, const char *name)
 {
 	const json_t *formerly = json_object_get(channel, "formerly"), *one;
 	size_t i;
@@ -34,7 +34,7 @@ char *receivers_present_name(const struct receivers *rc, const char *name)
 	if (receivers_have(rc, name))
 		return mem_strdup(name);
 	json_array_foreach (rc->channels, i, channel)
-		if (was_called(channel, name))
+		if (receivers_item_was_called(channel, name))
 			return mem_strdup(member_text(channel, "name"));
 	char *person = people_renamed(rc, name);
 	return person ? person : mem_strdup(name);

@@ -364,6 +364,31 @@ def test_apply_renames_keep_overrides(lab: Lab) -> None:
 
 
 @needs(seconds=5)
+def test_apply_recognizes_renames(lab: Lab) -> None:
+    """A channel or a person whose name alone has changed continues the pruned one, so its override follows. One with other settings does not."""
+    here = Installation(lab)
+
+    def apply(kind: str, item: dict) -> str:
+        file = {"senders": [{"name": "email", "organization": "acme", "server": "mail.example.com", "from": "q@example.com"}], "monitors": [],
+                "channels": [{"name": "ken", "organization": "acme", "slack": {"secret": "acme/hook"}}], "people": [],
+                "rotas": [{"name": "duty", "organization": "acme", "members": ["ken"], "from": "2026-01-05"}]}
+        file[kind].append({**item, "organization": "acme"})
+        done = here.attempt(file, "--source", "git", "--prune")
+        return f"status {done.returncode}: {done.stderr}"
+
+    for kind, settings, other in (("channels", {"discord": {"secret": "acme/hook"}}, {"teams": {"secret": "acme/hook"}}),
+                                  ("people", {"email": "mai@example.com"}, {"email": "sam@example.com"})):
+        old, new = f"old-{kind}", f"new-{kind}"
+        check(apply(kind, {"name": old, **settings}).startswith("status 0"), f"{kind}: the first file")
+        here.c.api.must("POST", f"{V1}/rotas/acme%2Fduty/exceptions", {"who": old, "for": "1d"})
+        check("cannot be removed, because of an override" in apply(kind, {"name": new, **other}), f"{kind}: other settings are no rename")
+        check(f"it has the settings of '{old}'" in apply(kind, {"name": new, **settings}), f"{kind}: apply reports the rename")
+        [moved] = here.c.api.must("GET", f"{V1}/rotas/acme%2Fduty")["exceptions"]
+        equal(moved["who"], new, f"{kind}: who has the override")
+        here.c.api.must("DELETE", f"{V1}/rotas/acme%2Fduty/exceptions/{moved['id']}")
+
+
+@needs(seconds=5)
 def test_apply_parents_in_use(lab: Lab) -> None:
     """A parent cannot be removed alone, but a filter removes a whole family."""
     here = Installation(lab)
