@@ -80,6 +80,7 @@ int backup_describe(const char *folder, const char *door, bool *secret_key, bool
 	char why[WHY_SIZE] = "";
 	struct archive_state state;
 	struct archive_results results;
+	int64_t recent;
 	int rc = 0;
 
 	if (archive_read_state(folder, &state, why) == -1)
@@ -91,6 +92,11 @@ int backup_describe(const char *folder, const char *door, bool *secret_key, bool
 		rc = backup_fail("%s: %s", folder, why);
 	else
 		print_results(&results);
+	if (archive_read_recent(folder, &recent, why) == -1)
+		rc = backup_fail("%s: %s", folder, why);
+	else if (recent > 0)
+		printf("results.db-recent  whole: %" PRId64 " result%s of the present hour\n",
+			recent, PLURAL_S(recent));
 	print_keys(folder, door, state.key);
 	*secret_key = state.key == KEY_FITS;
 	*link_key = has_bytes(door, "door.key");

@@ -205,6 +205,7 @@ struct expiry {
 	int64_t audit_wall_ms;
 	int64_t hours_wall_ms; /* of hourly roll-ups */
 	int64_t size_bytes;    /* the oldest results beyond it are removed, whatever their age */
+	bool short_of_room;    /* the disk is nearly full */
 	int64_t now_wall_ms;   /* only to tell which partition is being written */
 };
 

@@ -49,7 +49,7 @@ char *disk_sentence(enum disk_level level, const struct disk_space *space)
 
 int64_t disk_results_bytes(enum disk_level level, const struct disk_space *space, int64_t max_bytes)
 {
-	int64_t bytes = level == DISK_CLOSED ? 0 : space->total_bytes / 100;
+	int64_t bytes = space->total_bytes / (level == DISK_CLOSED ? 1000 : 100);
 
 	return level >= DISK_SHRINK && bytes < max_bytes ? bytes : max_bytes;
 }

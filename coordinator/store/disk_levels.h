@@ -28,8 +28,8 @@ enum disk_level disk_level(enum disk_level now, const struct disk_space *space);
 /* A sentence for people about LEVEL; NULL for DISK_FINE. The caller frees it. */
 char *disk_sentence(enum disk_level level, const struct disk_space *space);
 
-/* How much room the raw results may take, at most MAX_BYTES. Removing the last percent of the disk gains too little to change the
- * level, so it goes only when the state may need it. */
+/* How much room the raw results may take, at most MAX_BYTES. Less than 1 % of the disk is too little to change the level,
+ * and less than 0.1 % is too little to help the state. */
 int64_t disk_results_bytes(
 	enum disk_level level, const struct disk_space *space, int64_t max_bytes);
 

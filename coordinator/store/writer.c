@@ -261,6 +261,7 @@ static bool tidy(const struct writer *w, const struct retention *keep)
 		.audit_wall_ms = store_clock_cutoff(w->at.clock, AUDIT_KEPT_MS),
 		.hours_wall_ms = store_clock_cutoff(w->at.clock, HOURS_KEPT * HOUR_S * 1000),
 		.size_bytes = keep->size_bytes,
+		.short_of_room = w->level >= DISK_SHRINK,
 		.now_wall_ms = clock_wall_ms()};
 	bool more = ops->prune(w->at.backend, w->at.queue, &expiry);
 	if (w->at.queue == QUEUE_RESULTS && ops->roll_up)

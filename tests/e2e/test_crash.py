@@ -244,6 +244,11 @@ def test_disk_ladder(lab):
         wait_for(what, f"status to say '{words}'", 10)
         stream.wait(words, lambda e: e[1] == "coordinator.degraded" and words in e[2]["data"]["detail"], 30)
 
+    healthy = Site(lab)
+    for i in range(5):
+        lab.monitor(coordinator, f"other-{i}", "http", healthy.url)
+    wait_for(lambda: coordinator.status()["store"]["results"]["used_bytes"] > 150000, "results that take more than 0.1 % of the disk")
+
     leave_free(folder, 12)
     wait_warning("free some space")
     equal(readiness(coordinator), "ok", "/readyz while nothing is lost")

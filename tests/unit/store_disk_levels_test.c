@@ -86,14 +86,14 @@ static void says_it_in_words(void **state UNUSED)
 	assert_null(disk_sentence(DISK_FINE, &space));
 }
 
-static void results_keep_a_hundredth_until_the_disk_is_full(void **state UNUSED)
+static void few_results_stay(void **state UNUSED)
 {
 	const struct disk_space space = {0, 100 * GIB};
 
 	assert_int_equal(disk_results_bytes(DISK_LOW, &space, 4 * GIB), 4 * GIB);
 	assert_int_equal(disk_results_bytes(DISK_SHRINK, &space, 4 * GIB), GIB);
 	assert_int_equal(disk_results_bytes(DISK_SHRINK, &space, GIB / 2), GIB / 2);
-	assert_int_equal(disk_results_bytes(DISK_CLOSED, &space, 4 * GIB), 0);
+	assert_int_equal(disk_results_bytes(DISK_CLOSED, &space, 4 * GIB), GIB / 10);
 }
 
 static void keeps_back_a_hundredth(void **state UNUSED)
@@ -112,7 +112,7 @@ int main(void)
 		cmocka_unit_test(goes_up_one_percent_later),
 		cmocka_unit_test(an_unknown_disk_is_fine),
 		cmocka_unit_test(says_it_in_words),
-		cmocka_unit_test(results_keep_a_hundredth_until_the_disk_is_full),
+		cmocka_unit_test(few_results_stay),
 		cmocka_unit_test(keeps_back_a_hundredth),
 	};
 

@@ -303,6 +303,28 @@ static void a_torn_record_costs_only_itself(void **state UNUSED)
 	}
 }
 
+static void a_check_counts_the_file_and_finds_damage(void **state UNUSED)
+{
+	char why[WHY_SIZE];
+	int64_t n;
+
+	add(20);
+	int64_t twenty_bytes = site.store->recent.size_bytes;
+	add(1);
+	crash();
+	assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), 0);
+	assert_int_equal(n, 21);
+	assert_int_equal(truncate(path_of("crashed", RECENT), twenty_bytes + 200), 0);
+	assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), 0);
+	assert_int_equal(n, 20);
+
+	FILE *file = fopen(path_of("crashed", RECENT), "r+");
+	assert_true(
+		fseek(file, 200, SEEK_SET) == 0 && fputs("damage", file) >= 0 && fclose(file) == 0);
+	assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), -1);
+	assert_non_null(strstr(why, "is damaged after 0 results"));
+}
+
 /* An older version knows only rows. It finds all results after a stop, and what it adds after a crash displaces none. */
 static void an_older_version_can_run_meanwhile(void **state UNUSED)
 {
@@ -425,6 +447,7 @@ int main(void)
 		TEST(a_stop_during_the_packing_loses_nothing),
 		TEST(a_crash_before_the_file_is_deleted_repeats_nothing),
 		TEST(a_torn_record_costs_only_itself),
+		TEST(a_check_counts_the_file_and_finds_damage),
 		TEST(an_older_version_can_run_meanwhile),
 		TEST(a_backup_and_an_export_have_the_recent_results),
 		TEST(a_view_outlives_its_file),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/sqlite/archive.h"
 
+#include "coordinator/store/sqlite/recent_record.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
@@ -259,6 +260,26 @@ int archive_read_results(const char *folder, struct archive_results *out, char w
 	count_results(db, out);
 	sqlite3_close(db);
 	return 0;
+}
+
+int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE])
+{
+	char *path = mem_printf("%s/results.db" RECENT_SUFFIX, folder);
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW), error = errno;
+
+	free(path);
+	*n = 0;
+	if (fd == -1) {
+		snprintf(why, WHY_SIZE, "results.db" RECENT_SUFFIX ": %s", strerrordesc_np(error));
+		return error == ENOENT ? 0 : -1;
+	}
+	bool whole = recent_record_count(fd, n);
+	close(fd);
+	snprintf(why, WHY_SIZE,
+		"results.db" RECENT_SUFFIX
+		" is damaged after %lld results; the next start drops the others",
+		(long long)*n);
+	return whole ? 0 : -1;
 }
 
 /* ---- after a restore */

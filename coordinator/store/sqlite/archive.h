@@ -43,6 +43,8 @@ MUST_CHECK int archive_read_state(
 	const char *folder, struct archive_state *out, char why[WHY_SIZE]);
 MUST_CHECK int archive_read_results(
 	const char *folder, struct archive_results *out, char why[WHY_SIZE]);
+/* Counts the recent results (recent.h) of FOLDER in *N, which is 0 without their file. -1 and WHY: it is damaged, or cannot be read. */
+MUST_CHECK int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE]);
 
 /* The objects of KIND by their member "id", as a new reference. NULL: they cannot be read with the state.key in KEY_FOLDER. */
 json_t *archive_read_objects(const char *folder, const char *key_folder, enum store_kind kind);

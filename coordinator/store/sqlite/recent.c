@@ -99,7 +99,7 @@ static void publish(struct recent *r, int fd, size_t n, int64_t size_bytes)
 }
 
 /*
- * Reads the file up to END, or up to a damaged record, which the next one will overwrite. If a pass was interrupted, its records keep
+ * Reads the file up to END, or up to a damaged record. If a pass was interrupted, its records keep
  * their rows, which tell whether they are packed. All others are numbered again, since an older version may have run meanwhile.
  */
 static int load(struct sqlite_store *s, int fd, int64_t end)
@@ -156,6 +156,7 @@ void recent_open(struct sqlite_store *s)
 	} else if (r->size_bytes < end) {
 		log_warning("store.recent_damaged file=%s cut_bytes=%lld", log_quote(r->path),
 			(long long)(end - r->size_bytes));
+		(void)!ftruncate(r->fd, r->size_bytes); /* or `check` would report it again */
 	}
 }
 

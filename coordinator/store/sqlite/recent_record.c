@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define CUT_MAX_BYTES (1 << 20) /* no result is as large, so a larger size is damaged */
+
 _Static_assert(sizeof(struct recent_record) == 96, "the stored layout has changed");
 
 static uint32_t checksum_of(const struct recent_record *head, const char *document)
@@ -54,4 +56,18 @@ struct recent_record *recent_record_read(int fd, int64_t at, int64_t end)
 		return r;
 	free(r);
 	return NULL;
+}
+
+bool recent_record_count(int fd, int64_t *n)
+{
+	int64_t at = 0, end = lseek(fd, 0, SEEK_END);
+	struct recent_record head, *r;
+
+	for (*n = 0; (r = recent_record_read(fd, at, end)); ++*n) {
+		at += r->size_bytes;
+		free(r);
+	}
+	return end - at < (int64_t)sizeof(head) ||
+	       (pread(fd, &head, sizeof(head), at) == sizeof(head) && head.size_bytes > end - at &&
+		       head.size_bytes < CUT_MAX_BYTES);
 }

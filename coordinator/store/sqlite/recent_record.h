@@ -25,5 +25,7 @@ MUST_CHECK int recent_record_add(
 	struct buf *out, const struct store_result *r, int64_t row, int64_t received_wall_ms);
 /* Reads the record at AT, which must end before END. The caller frees it. NULL: it is incomplete or damaged. */
 struct recent_record *recent_record_read(int fd, int64_t at, int64_t end);
+/* Counts the records of FD in *N. Returns whether the file is undamaged. A crash may have cut off its last record, which is no damage. */
+bool recent_record_count(int fd, int64_t *n);
 
 #endif

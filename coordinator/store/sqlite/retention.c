@@ -114,7 +114,7 @@ static bool prune_results(struct sqlite_store *s, const struct expiry *expiry)
 	if ((rc & 0xff) == SQLITE_FULL)
 		return sqlite_release_reserve(s);
 	if (deleted > 0) {
-		give_back(db, expiry->size_bytes == 0);
+		give_back(db, expiry->short_of_room);
 		return true;
 	}
 	if (limit > 0)
