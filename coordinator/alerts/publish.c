@@ -6,6 +6,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/companions.h"
+#include "coordinator/alerts/own_recipients.h"
 #include "coordinator/alerts/position.h"
 #include "coordinator/messages/effect.h"
 #include "proto/base/clock.h"
@@ -170,8 +171,10 @@ void alerts_announce(struct alerts *a, enum event_type type, json_t *data)
 		.data = data};
 	struct store_batch *b = store_batch_new(a->store);
 	const struct id id = id_new();
-	char key[ID_TEXT_SIZE], *text = wire_tree(data);
+	char key[ID_TEXT_SIZE], *text;
 
+	own_recipients_add(a, data);
+	text = wire_tree(data);
 	alert_init(&event.alert);
 	struct publication *p = publication_new(a, b, &event, text);
 	add_posting(p, notify_add(a->notify, b, id_format(&id, key), &event, text, NULL));

@@ -20,6 +20,13 @@ static bool is_about_sibling(const struct channel *c, const char *about)
 	       strcmp(about, c->name) != 0;
 }
 
+/* A problem of the coordinator itself lists recipients only if no channel of coordinator.yml takes it. */
+static bool is_own_problem(const struct channel *c, const json_t *data)
+{
+	return !channel_view_is_limited(c) && !json_object_get(data, "channel") &&
+	       json_object_get(data, "recipients");
+}
+
 /* Earlier releases have stored problems without recipients, and have notified all channels of them. */
 static bool is_recipient(const struct channel *c, const json_t *data)
 {
@@ -58,7 +65,8 @@ bool channel_wants(const struct channel *c, const struct alert_event *message)
 	const char *about = member_text(message->data, "channel");
 	if (!c->conf || c->unusable || channel_is_sender(c) ||
 		(channel_owner(c, &size_bytes) &&
-			!(is_about_sibling(c, about) && is_recipient(c, message->data))))
+			!((is_about_sibling(c, about) || is_own_problem(c, message->data)) &&
+				is_recipient(c, message->data))))
 		return false;
 	bool taken = alert->kind != ALERT_KIND_COUNT
 			     ? takes(c->conf, alert_kind_names[alert->kind], alert->organization)

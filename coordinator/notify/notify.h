@@ -98,8 +98,8 @@ struct notify_choice {
  * Adds a message for each interested channel to B, the batch that stores the event itself. KEY uniquely
  * names the event (letters, digits and '-'), so that receivers can detect duplicates. DATA is the
  * serialized JSON data of MESSAGE. If CHOICE is NULL, the operator's channels get the messages that they
- * accept; an organization's channel gets only messages about another channel of that organization that
- * list it in "recipients".
+ * accept; an organization's channel gets only messages that list it in "recipients": about another channel
+ * of that organization, and for `default` about the coordinator.
  *
  * The messages are sent after notify_release(). Call that when the batch is committed or the store reports
  * STORE_DEGRADED: an alert does not wait for a broken disk.

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Messages that must not disturb people for nothing: regional alerts, and reports of failing channels."""
 import json
+import subprocess
 import time
 from datetime import datetime
 
-from lab import REGIONS, Lab, check, equal, wait_for
+from lab import REGIONS, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site
 from test_email import reload
@@ -70,6 +71,32 @@ def test_regional_alerts_wait(lab: Lab) -> None:
     equal(chat.deliveries, [], "the chat's messages during the delay")
     reload(c, regional_delay="6s")
     wait_for(lambda: all(name in json.dumps([d.json for d in chat.deliveries]) for name in ("shop", "wiki")), "the chat's messages", 90)
+
+
+@needs(seconds=20)
+def test_own_problem_informs_default(lab: Lab) -> None:
+    """A failed backup reaches the channels of default that get warnings, unless a channel of coordinator.yml takes it."""
+    operator, chat, pager = Receiver(lab), Receiver(lab, "chat"), Receiver(lab, "pager")
+    c = organize(lab, [chat, pager], channels=[{**operator.channel, "kinds": ["down"]}])
+    c.api.must("PUT", "/api/v1/receivers/default", {
+        "channels": [webhook(chat), webhook(pager)],
+        "routes": [{"name": "all", "to": ["chat"]}, {"name": "outages", "kinds": ["down"], "to": ["pager"]}]})
+    write(lab.file("file"), "")
+
+    def back_up(folder: str) -> None:
+        subprocess.run([c.argv[0], "backup", "-c", c.path, "--keep", "1", lab.file(folder)], capture_output=True, timeout=60)
+
+    back_up("file/backups")
+    equal(chat.wait("the problem", 60, type="coordinator.degraded").alert["recipients"], ["default/chat"], "its recipients")
+    back_up("backups")
+    chat.wait("its end", 60, type="coordinator.recovered")
+
+    c.stop()
+    c.configure(channels=[operator.channel])
+    c.start()
+    back_up("file/backups")
+    check("recipients" not in operator.wait("the next problem", 60, type="coordinator.degraded").alert, "only the operator gets it")
+    equal([len(one.messages()) for one in (operator, chat, pager)], [1, 2, 0], "the messages of each channel")
 
 
 @needs(seconds=20)

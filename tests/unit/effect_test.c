@@ -42,6 +42,7 @@ static const struct row {
 	{EVENT_DIGEST, EFFECT_INFORMS, "\"alerts\":[{" CRITICAL "\"event\":\"changed\"}],", ""},
 	{EVENT_STILL_OPEN, EFFECT_INFORMS, "", ""},
 	{EVENT_DEGRADED, EFFECT_WAKES, "\"store\":\"state\",", ""},
+	{EVENT_DEGRADED, EFFECT_INFORMS, "\"store\":\"state\",\"recipients\":[],", ""},
 	{EVENT_DEGRADED, EFFECT_WAKES, "\"channel\":\"chat\",\"critical_alert\":{},", ""},
 	{EVENT_DEGRADED, EFFECT_INFORMS, "\"channel\":\"chat\",", ""},
 	{EVENT_RECOVERED, EFFECT_INFORMS, "\"channel\":\"chat\",", ""},

@@ -229,7 +229,7 @@ OBJECT(alert) = {
 OBJECT(event) = {
 	{"type", "text", "alert.opened, alert.changed, alert.acknowledged, alert.action, alert.reminder, alert.escalated, alert.closed, coordinator.degraded, coordinator.recovered or organization.jumped."},
 	{"timestamp", "time", NULL},
-	{"data", "any object", "Of alert.*: the alert. Of coordinator.*: which part it is, and detail; for a channel also the critical_alert that depends on it, and the recipients in its organization."},
+	{"data", "any object", "Of alert.*: the alert. Of coordinator.*: which part it is, and detail; for a channel also the critical_alert that depends on it, and the recipients in its organization; for other parts the recipients in default, if no channel of coordinator.yml takes it."},
 	{"mass_flip?", "mass_flip", "The mass flip that delayed it."},
 	{"acknowledgement_lapsed?", "boolean", "Of alert.changed: the alert is worse than what was acknowledged, or reports another value, and is open again."},
 	END};
