@@ -136,7 +136,7 @@ ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packa
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI.
-ALL_release := "whole whole-last-mile whole-waking planner" cluster e2e-upgrade e2e-journey "bench-previous FULL="
+ALL_release := "whole whole-last-mile whole-waking planner" check-libraries cluster e2e-upgrade e2e-journey "bench-previous FULL="
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))
 # FULL=1 gives the tests their largest cases. Each goal runs even if an earlier one has failed.
 check-all: export FULL := 1
