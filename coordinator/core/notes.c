@@ -62,6 +62,7 @@ struct rare_notes *watch_rare_notes(const struct watch *w)
 /* Padding that is not zero only costs memory. */
 bool watch_has_rare_notes(const struct watch *w)
 {
+	// NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): padding cannot hide a note
 	return memcmp(w->damper, empty, sizeof(struct rare_notes)) != 0;
 }
 
