@@ -7,6 +7,7 @@
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/status_page.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
@@ -199,9 +200,24 @@ static bool has_same_settings(const json_t *a, const json_t *b)
 	return same;
 }
 
+/* Whether a status page sends through the channel NAME, or one of the person NAME. */
+static bool is_named_by_page(const struct merge *m, const char *name)
+{
+	char *full = mem_printf("%s/%s", m->organization, name);
+	size_t n = strlen(full);
+	bool named = false;
+
+	OBJECTS_FOREACH (m->a->registry, &status_page_type, const struct status_page, page)
+		named |= page->email_channel && strncmp(page->email_channel, full, n) == 0 &&
+			 (page->email_channel[n] == '\0' || page->email_channel[n] == '.');
+	free(full);
+	return named;
+}
+
 /*
  * A new item with the settings of a pruned one is that one under another name. Without `formerly`, its recipient would be woken again
- * for each open alert, and would never get the end of the earlier messages.
+ * for each open alert, and would never get the end of the earlier messages. The next apply removes this `formerly` again, so a status
+ * page must not come to depend on it.
  */
 static void note_renames(struct merge *m, const struct receivers_list *list)
 {
@@ -214,7 +230,7 @@ static void note_renames(struct merge *m, const struct receivers_list *list)
 		bool continues = find_item(after, was) != NULL;
 		json_array_foreach (after, k, item)
 			continues |= receivers_item_was_called(item, was);
-		if (continues)
+		if (continues || is_named_by_page(m, was))
 			continue;
 		json_array_foreach (after, k, item) {
 			const char *name = member_text(item, "name");
