@@ -1,6 +1,6 @@
 #!/bin/sh
-# Shows that the build's dependencies are found without apt and dpkg, that missing ones are named, and that `make uninstall` removes
-# what `make install` wrote. Needs the programs in BUILD. Prints nothing when all is well.
+# Shows that the build's dependencies are found without apt and dpkg, that missing ones are named, that the dashboard's are fetched
+# once, and that `make uninstall` removes what `make install` wrote. Needs the programs in BUILD. Prints nothing when all is well.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 dir=$(mktemp -d)
@@ -16,6 +16,23 @@ without_apt() { (cd "$dir" && env PATH="$dir/bin" CC=/usr/bin/cc "$@" sh "$root/
 out=$(without_apt) || fail "without apt: $out"
 ! out=$(without_apt PKG_CONFIG_LIBDIR="$dir" PKG_CONFIG_PATH=) || fail "missing libraries were not noticed"
 case $out in *"has no apt"*"libnanomsg-dev (pkg-config module nanomsg)"*) ;; *) fail "missing libraries are not named: $out" ;; esac
+
+# This mock of npm records its calls. The first one starts the second request, and continues when that waits for a lock or calls npm too.
+mkdir "$dir/mock"
+cat >"$dir/mock/npm" <<'END'
+#!/bin/sh
+echo called >>"$3/calls"
+mkdir "$3/first" 2>/dev/null || exit 0
+(exec 8>&-; sh coordinator/web/packages.sh "$3"; echo >"$3/second") &
+for _ in $(seq 600); do
+    if [ -e "$3/second" ] || grep -q -- "-> FLOCK.*:$(stat -c %i "$3/.lock") " /proc/locks; then break; fi
+    sleep 0.1
+done
+END
+chmod +x "$dir/mock/npm"
+# The pipe ends when both requests have ended.
+(cd "$root" && PATH="$dir/mock:$PATH" sh coordinator/web/packages.sh "$dir/web") 2>&1 | cat >"$dir/out"
+[ -e "$dir/web/second" ] && [ "$(cat "$dir/web/calls")" = called ] || fail "two requests did not call npm once: $(cat "$dir/out")"
 
 in_destination() { (cd "$root" && make -s -o all BUILD="$BUILD" DESTDIR="$dir/root" "$1"); }
 in_destination install

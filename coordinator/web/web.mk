@@ -1,9 +1,9 @@
 # The dashboard is built in a copy of its sources, once for all builds of the programs. Where it is built already, as in the source
 # package of a release, Node.js is not needed until its sources change. build/web/.packages is a copy of the list that was fetched.
 build/web/.packages: coordinator/web/package-lock.json | build/deps/build
-	$(Q)cmp -s $< $@ && touch $@ || sh coordinator/web/packages.sh $(@D)
+	$(Q)sh coordinator/web/packages.sh $(@D) && touch $@
 build/web/files.c: $(filter-out %.mk,$(wildcard coordinator/web/*.* coordinator/web/src/*.* coordinator/web/src/*/*))
-	+$(Q)$(MAKE) build/web/.packages
+	$(Q)sh coordinator/web/packages.sh $(@D)
 	$(if $(V),,@echo "  WEB   coordinator/web")
 	$(Q)rm -rf $(@D)/src && cp -r coordinator/web/. $(@D) && cd $(@D) && node build.mjs $(@F)
 build/web/none.c:
