@@ -33,6 +33,15 @@ static void read_address(
 	json_decref(result);
 }
 
+/* The time from the start of the outage of W to its wake-up, which earlier brief outages shorten. */
+static int64_t wait_ms(const struct watch *w)
+{
+	int64_t left_ms =
+		outage_clock_full_at(outage_clock_read(w), w->wake.after_ms) - w->down_since_ms;
+
+	return left_ms < w->wake.after_ms ? left_ms : w->wake.after_ms;
+}
+
 void same_address_ask(const struct watched_monitor *wd)
 {
 	const struct evidence *own = evidence_in(wd, 0);
@@ -44,12 +53,12 @@ void same_address_ask(const struct watched_monitor *wd)
 	if (!own || !wd->w->wake.is_set || wd->w->wake.after_ms == 0 || n_down > SEARCHES_MAX ||
 		n_down * HASH_COUNT(wd->v->watched) > VISITS_MAX)
 		return;
+	int64_t in_time_ms = wait_ms(wd->w) / 2;
 	read_address(wd, own, address);
 	for (struct watched_monitor *other = wd->v->watched;
 		other && reads < READS_MAX && bursts < BURSTS_MAX; other = other->hh.next) {
 		const struct evidence *e = evidence_in(other, own->network);
-		if (!e || other->maintained ||
-			other->w->rule.interval_ms <= wd->w->wake.after_ms / 2 ||
+		if (!e || other->maintained || other->w->rule.interval_ms <= in_time_ms ||
 			!watch_owes_look(other->w, since_ms) ||
 			!text_same(monitor_organization(&other->entry->m),
 				monitor_organization(&wd->entry->m)))
