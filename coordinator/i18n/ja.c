@@ -316,6 +316,8 @@ const struct translation catalog_ja[] = {
 	{"monitor '%.200s' is removed or moved, so only its past counts",
 		"モニター '%.200s' は削除または移動されているため、過去の記録だけが対象です"},
 	{"%s '%s' cannot be removed: %s", "%s '%s' は削除できません：%s"},
+	{"it belonged to source '%s'; remove it there, or each apply overwrites the other",
+		"これはソース '%s' のものでした。そちらから削除しないと、apply のたびに互いに上書きします"},
 	{"'%s' is registered already, by source %s", "'%s' は登録済みです（ソース：%s）"},
 	{"'%s' is registered already, without a source", "'%s' は登録済みです（ソースなし）"},
 	{"character %d, U+%04X%s%s%s, is invisible; remove it",

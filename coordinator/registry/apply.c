@@ -51,6 +51,24 @@ void apply_free(struct applying *a)
 
 /* ---- results */
 
+void apply_warn_of_takeover(json_t *result)
+{
+	json_t *change;
+	size_t i;
+
+	json_array_foreach (json_object_get(result, "changes"), i, change) {
+		const char *was = member_text(change, "from");
+		char text[320];
+
+		if (!was || !text_same(member_text(change, "path"), "source"))
+			continue;
+		tr_format(text, sizeof(text),
+			"it belonged to source '%s'; remove it there, or each apply overwrites the other",
+			was);
+		json_add_warning(result, "source", json_string(text));
+	}
+}
+
 json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind kind,
 	const char *organization, const char *name, json_t *changes)
 {
@@ -62,6 +80,7 @@ json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind ki
 	result = json_pack("{s:s, s:s, s:s, s:s?, s:o}", "type", type, "kind",
 		plan_kind_names[kind], "name", name ? name : "-", "organization", organization,
 		"changes", changes ? changes : json_array());
+	apply_warn_of_takeover(result);
 	json_array_append_new(a->results, result);
 	a->changes |= kind != PLAN_UNCHANGED;
 	free(type);

@@ -35,6 +35,8 @@ void apply_check(struct applying *a, struct problems *p);
 /* [{"type", "kind", "name", "organization", "changes", "warnings"}]; borrowed. */
 const json_t *apply_results(const struct applying *a);
 bool apply_changes_anything(const struct applying *a);
+/* Adds a warning to RESULT, which may be that of a monitor, if its changes take it from a source. */
+void apply_warn_of_takeover(json_t *result);
 
 /*
  * The lists that are not empty, with the objects that SCOPE owns; a new reference. Monitors are referred to by name. State that people

@@ -344,6 +344,10 @@ static void test_own_only(void **state UNUSED)
 	assert_int_equal(count_items("/api/v1/monitors?source=git"), 1);
 	assert_int_equal(count_items("/api/v1/monitors?source=none"), 0);
 	apply_named("abc", ",\"source\":\"found\",\"own_only\":false", 200);
+	const char *warning = strstr(client_body(&c), "it belonged to source 'git'");
+	assert_non_null(warning);
+	assert_ptr_equal(strstr(client_body(&c), "it belonged"), warning);
+	assert_null(strstr(warning + 1, "it belonged"));
 	assert_int_equal(count_items("/api/v1/monitors?source=found"), 4);
 	apply_named("a", ",\"own_only\":true", 422);
 }

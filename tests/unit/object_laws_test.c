@@ -354,6 +354,17 @@ static void every_error_is_found_and_nothing_is_stored(void **state)
 	}
 }
 
+static void a_takeover_by_another_source_gets_a_warning(void **state)
+{
+	struct world *w = *state;
+	char *results = apply(w, file_of("acme", 1, "first"), (struct run){.source = "mine"});
+
+	assert_null(strstr(results, "belonged"));
+	free(results);
+	expect_result(apply(w, file_of("acme", 1, "first"), (struct run){.source = "other"}),
+		"it belonged to source 'mine'");
+}
+
 static void prune_removes_what_its_source_has_lost(void **state)
 {
 	struct world *w = *state;
@@ -562,6 +573,7 @@ int main(void)
 		LAW(applying_an_export_changes_nothing),
 		LAW(a_dry_run_shows_what_the_real_run_does),
 		LAW(every_error_is_found_and_nothing_is_stored),
+		LAW(a_takeover_by_another_source_gets_a_warning),
 		LAW(prune_removes_what_its_source_has_lost),
 		LAW(files_of_another_organization_do_not_reach_it),
 	};
