@@ -115,6 +115,8 @@ void alerts_set_conditions(struct alerts *a, alert_condition_fn condition, alert
 	alert_recheck_fn recheck, void *arg);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */
 void alerts_restate(struct alerts *a, const struct alert_facts *facts);
+/* The same if no message follows. */
+void alerts_restate_and_save(struct alerts *a, const struct alert_facts *facts);
 /* The options of coordinator.yml; REGIONAL_DELAY_DEFAULT_MS and UNSET until this is called. */
 void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms);
 struct routing_delays alerts_delays(const struct alerts *a);

@@ -232,7 +232,8 @@ void alert_rename_monitor(struct open_alert *alert, const struct alert_condition
 	json_decref(before);
 }
 
-void alerts_restate(struct alerts *a, const struct alert_facts *f)
+/* Returns the alert if it has changed. */
+static struct open_alert *restate(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 	bool is_unchecked = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
@@ -240,9 +241,23 @@ void alerts_restate(struct alerts *a, const struct alert_facts *f)
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
 			      is_unchecked == outage_facts_is_unchecked(&alert->doc) &&
 			      is_part(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
-		return;
+		return NULL;
 	alert_change_document(a, alert, f);
 	alert->fingerprint = 0; /* routes can select by the reason */
+	return alert;
+}
+
+void alerts_restate(struct alerts *a, const struct alert_facts *f)
+{
+	(void)restate(a, f);
+}
+
+void alerts_restate_and_save(struct alerts *a, const struct alert_facts *f)
+{
+	struct open_alert *alert = restate(a, f);
+
+	if (alert)
+		alert_save(a, alert);
 }
 
 static struct open_alert *find_certificate_alert(const struct alerts *a, const struct id *subject)

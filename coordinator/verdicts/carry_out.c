@@ -415,6 +415,18 @@ static void restate_unvoted(struct watched_monitor *wd, enum alert_kind kind)
 	json_decref(text);
 }
 
+static void restate_voted(struct watched_monitor *wd, enum alert_kind kind,
+	void (*fn)(struct alerts *, const struct alert_facts *))
+{
+	if (!wd->w->slot[kind].open)
+		return;
+	const struct watch_action action = {.type = WATCH_CHANGE,
+		.kind = kind,
+		.severity = wd->w->slot[kind].severity,
+		.reason = watch_reason(wd->w, kind, clock_now_ms())};
+	with_facts(wd, &wd->entry->m, &action, fn);
+}
+
 void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject)
 {
 	struct watched_monitor *wd = verdicts_find(arg, subject);
@@ -423,13 +435,8 @@ void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject
 		return;
 	if (kind >= ALERT_VOTED_COUNT)
 		restate_unvoted(wd, kind);
-	if (kind >= ALERT_VOTED_COUNT || !wd->w->slot[kind].open)
-		return;
-	const struct watch_action action = {.type = WATCH_CHANGE,
-		.kind = kind,
-		.severity = wd->w->slot[kind].severity,
-		.reason = watch_reason(wd->w, kind, clock_now_ms())};
-	with_facts(wd, &wd->entry->m, &action, alerts_restate);
+	else
+		restate_voted(wd, kind, alerts_restate);
 }
 
 void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms)
@@ -474,4 +481,8 @@ void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *a
 	for (int i = 0; i < actions->n; i++)
 		carry_out(wd, &wd->entry->m, &actions->item[i], promoted);
 	note_cause_ends(wd);
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT && wd->fails_differently; kind++)
+		if (alert_traits(kind)->outage)
+			restate_voted(wd, kind, alerts_restate_and_save);
+	wd->fails_differently = false;
 }

@@ -89,6 +89,11 @@ static void keep_evidence(
 {
 	struct evidence *place = &wd->evidence[watch_find(wd->w, key)];
 
+	if (r->verdict == VERDICT_DOWN) {
+		uint32_t failure = (uint32_t)r->reason << 16 | (uint16_t)r->status;
+		wd->fails_differently |= place->failure != 0 && place->failure != failure;
+		place->failure = failure;
+	}
 	place->network = quarantine_network(r->address);
 	place->family = !r->address               ? FAMILY_AUTO
 			: strchr(r->address, ':') ? FAMILY_IPV6

@@ -28,6 +28,7 @@ struct evidence {
 	char *compact;    /* see compact_result.h; NULL: there is none */
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
 	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
+	uint32_t failure; /* the reason and status of its newest failure, as one number; 0: none */
 	struct measured measured;
 };
 
@@ -79,9 +80,10 @@ struct watched_monitor {
 	bool open_when_revised[ALERT_KIND_COUNT]; /* the alerts that have been open since then */
 	int64_t forecast_within_ms;               /* of alert.forecast, to notice its changes */
 	int forecast_value;
-	bool ready;        /* waits in the queue verdicts.ready */
-	bool lacks_quorum; /* unjudged_lacks_quorum() at the last session */
-	int margin;        /* tolerance_margin() at the last session */
+	bool ready;             /* waits in the queue verdicts.ready */
+	bool fails_differently; /* a voter has reported another failure since the last evaluation */
+	bool lacks_quorum;      /* unjudged_lacks_quorum() at the last session */
+	int margin;             /* tolerance_margin() at the last session */
 	/* What it adds to the counts of the verdicts: set by counts.c. */
 	struct counted_as {
 		uint8_t state;
