@@ -122,8 +122,9 @@ size_t delivery_queue_count_ready(const struct delivery_queue *queue)
 char *message_key(const char *event, const char *channel)
 {
 	char *key = mem_printf("%s_%s", event, channel);
+	/* A dot separates the parts of a signed webhook, and a Message-ID cannot have a colon. */
 	for (char *c = key; *c; c++)
-		if (*c == '.')
+		if (*c == '.' || *c == ':')
 			*c = '~';
 	return key;
 }

@@ -159,6 +159,7 @@ def test_status_subscription_sender(lab: Lab) -> None:
     html, logo = mails[0].get_body(("related",)).iter_parts()
     check("#0b5fff" in html.get_content() and f"cid:{logo['Content-ID'].strip('<>')}" in html.get_content(), "the brand")
     equal(logo.get_content(), base64.b64decode(GIF), "the logo")
+    equal(list(mails[0]["Message-ID"].defects), [], "the defects of the Message-ID")
     equal(post(c, "/s/b/subscribe", email="bert@example.test").status, 429, "the form of another page, when the limit is reached")
     c.api.must("POST", f"{V1}/channels/default%2Fken.email/test")
     wait_for(lambda: [m["To"] for m in mails] == ["anna@example.test", "ken@example.test"], "the email to a person")
