@@ -8,25 +8,37 @@
 #include <stdlib.h>
 #include <string.h>
 
-/*
- * The pins to save. An admin also learns the key that the door will have next, so that the login
- * outlives `quorate door rotate`.
- */
-static char *lasting_pins(struct client *client)
+/* The pins of the door's present and next key, as one new text; NULL: the coordinator does not give them. */
+static char *door_pins(struct client *client)
 {
-	json_t *door = NULL;
-	const char *next = NULL;
-	char *pins;
+	json_t *session = NULL, *door = NULL;
+	char *pins = NULL;
 
-	if (!client->pins)
-		return NULL;
-	if (client_request(client, "GET", "/api/v1/door", NULL, &door) == 200 &&
-		strcmp(value_text(door, "pin", ""), client->seen_pin) == 0)
-		next = value_text(door, "next_pin", NULL);
-	pins = next && pin_is(next) ? mem_printf("%s;%s", client->seen_pin, next)
-				    : mem_strdup(client->pins);
+	if (client_request(client, "GET", "/api/v1/session", NULL, &session) == 200 &&
+		value_text(session, "door_pins", NULL))
+		pins = mem_strdup(value_text(session, "door_pins", NULL));
+	/* Up to 0.4.0, only an admin gets them. */
+	else if (client_request(client, "GET", "/api/v1/door", NULL, &door) == 200)
+		pins = mem_printf(
+			"%s;%s", value_text(door, "pin", ""), value_text(door, "next_pin", ""));
+	json_decref(session);
 	json_decref(door);
 	return pins;
+}
+
+/* The pins to save. With that of the door's next key, the login outlives `quorate door rotate`. */
+static char *lasting_pins(struct client *client)
+{
+	if (!client->pins)
+		return NULL;
+	char *pins = door_pins(client);
+	size_t n = strlen(client->seen_pin);
+
+	if (pins && strncmp(pins, client->seen_pin, n) == 0 && pins[n] == ';' &&
+		pin_is(pins + n + 1))
+		return pins;
+	free(pins);
+	return mem_strdup(client->pins);
 }
 
 int client_save(struct client *client)

@@ -134,6 +134,10 @@ void monitor_restate(struct registry *registry, const struct monitor *m, json_t 
  * made from, has values that are often meant otherwise. */
 void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in);
 
+/* ---- results.c */
+/* The present and the next pin of the door's own key, separated by a semicolon; null without a door. */
+json_t *door_pins_json(const struct coordinator *c);
+
 /* ---- status.c, customer_status.c */
 json_t *monitor_counts_json(const struct verdict_counts *counts, size_t total);
 /* The status as a customer's key sees it. */

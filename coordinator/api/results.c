@@ -130,7 +130,7 @@ static char *url_for_jobs(const struct coordinator *c)
 }
 
 /* The keys of the door, now and next, as curl compares them. */
-static json_t *door_pins_json(const struct coordinator *c)
+json_t *door_pins_json(const struct coordinator *c)
 {
 	char *pins[DOOR_PINS];
 

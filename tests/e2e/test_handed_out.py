@@ -89,8 +89,9 @@ def enrolment_key(w: World) -> Use:
 def login(w: World) -> Use:
     quorate, home = os.path.join(BUILD, "quorate"), w.lab.file(w.name())
     os.mkdir(home)
-    w.run(quorate, "login", w.url, "--pin", w.c.status()["door"]["pin"], input=w.c.api.key, HOME=home)
-    return lambda: check(w.run(quorate, "door", "show", HOME=home).stdout, "the output")
+    key = w.lab.secret(w.c.api.must("POST", "/api/v1/keys", {"name": w.name(), "role": "viewer"})["secret"])
+    w.run(quorate, "login", w.url, "--pin", w.c.status()["door"]["pin"], input=key, HOME=home)
+    return lambda: check(w.run(quorate, "status", HOME=home).stdout, "the output")
 
 
 def ansible_pins(w: World) -> Use:
