@@ -429,7 +429,7 @@ int client_list(struct client *c, const char *path, size_t max, json_t **list)
 struct stream {
 	struct client *client;
 	struct sse *sse;
-	const bool *stop;
+	const volatile sig_atomic_t *stop;
 	void (*connected)(void *arg);
 	void *arg;
 	struct buf problem; /* the body of an answer that is no stream */
@@ -459,7 +459,7 @@ static int watch_silence(void *arg, curl_off_t a UNUSED, curl_off_t b UNUSED, cu
 {
 	const struct stream *s = arg;
 
-	return clock_now_ms() - s->heard_at_ms > STREAM_SILENCE_MS;
+	return *s->stop || clock_now_ms() - s->heard_at_ms > STREAM_SILENCE_MS;
 }
 
 static enum stream_end end_stream(struct stream *s, CURLcode code)
@@ -498,8 +498,8 @@ static enum stream_end end_stream(struct stream *s, CURLcode code)
 	return STREAM_LOST;
 }
 
-enum stream_end client_stream(struct client *c, const char *path, struct sse *sse, const bool *stop,
-	void (*connected)(void *arg), void *arg)
+enum stream_end client_stream(struct client *c, const char *path, struct sse *sse,
+	const volatile sig_atomic_t *stop, void (*connected)(void *arg), void *arg)
 {
 	struct stream s = {
 		.client = c, .sse = sse, .stop = stop, .connected = connected, .arg = arg};

@@ -15,6 +15,7 @@
 
 #include <jansson.h>
 #include <stdarg.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -92,10 +93,10 @@ enum stream_end {
 };
 /*
  * Feeds the events of PATH to SSE, beginning after SSE's last id, until the connection ends or
- * *STOP is set by the event function. CONNECTED is called when the server has accepted it.
+ * *STOP is set by the event function or a signal. CONNECTED is called when the server has accepted it.
  */
 enum stream_end client_stream(struct client *client, const char *path, struct sse *sse,
-	const bool *stop, void (*connected)(void *arg), void *arg);
+	const volatile sig_atomic_t *stop, void (*connected)(void *arg), void *arg);
 /* Why the last stream was lost. */
 const char *client_problem(const struct client *client);
 

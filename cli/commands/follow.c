@@ -16,6 +16,7 @@
 #include "proto/base/rand.h"
 
 #include <limits.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -27,13 +28,15 @@ struct follow {
 	struct cli *cli;
 	long wanted; /* number of events to wait for; 0: no limit */
 	long seen;
-	bool stop;
 	bool lost;      /* the user knows that the connection is lost */
 	bool connected; /* there was a connection already */
 	bool resumes; /* the request has a position; up to 0.4.0, coordinators send none before an event */
 	int64_t wait_ms;
 	struct runner *runner; /* runs a program for each event; NULL: there is none */
 };
+
+static volatile sig_atomic_t stop;
+static volatile sig_atomic_t caught; /* the signal that has set `stop`; 0: none has */
 
 static void print_subject(struct cli *cli, const json_t *alert)
 {
@@ -123,7 +126,7 @@ static void event_cb(void *arg, const char *id, const char *type UNUSED, const c
 	struct follow *f = arg;
 	json_t *event;
 
-	if (f->stop)
+	if (stop)
 		return;
 	event = json_loads(data, 0, NULL);
 	if (!json_is_object(event)) {
@@ -144,7 +147,8 @@ static void event_cb(void *arg, const char *id, const char *type UNUSED, const c
 	if (f->runner)
 		run_program(f->runner, event);
 	json_decref(event);
-	f->stop = ++f->seen == f->wanted || fflush(f->cli->out) == EOF;
+	if (++f->seen == f->wanted || fflush(f->cli->out) == EOF)
+		stop = true;
 }
 
 static void connected_cb(void *arg)
@@ -181,8 +185,8 @@ static int follow(struct follow *f, struct client *client, struct sse *sse)
 {
 	for (;;) {
 		f->resumes = sse->id[0] != '\0';
-		enum stream_end end = client_stream(
-			client, "/api/v1/alerts/stream", sse, &f->stop, connected_cb, f);
+		enum stream_end end =
+			client_stream(client, "/api/v1/alerts/stream", sse, &stop, connected_cb, f);
 		if (end == STREAM_STOPPED)
 			return CLI_OK;
 		if (end == STREAM_REFUSED)
@@ -197,6 +201,35 @@ static int follow(struct follow *f, struct client *client, struct sse *sse)
 		f->lost = true;
 		wait_before_retry(f, sse);
 	}
+}
+
+static void on_signal(int number)
+{
+	caught = number;
+	stop = true;
+}
+
+/* A restart resumes behind the newest event, so a signal takes effect only when the program has got the earlier ones. */
+static int follow_with_program(
+	struct follow *f, struct client *client, struct sse *sse, const char *program)
+{
+	static const int signals[] = {SIGINT, SIGTERM};
+	const struct sigaction catch = {.sa_handler = on_signal, .sa_flags = SA_RESTART};
+	struct sigaction before[ARRAY_LEN(signals)];
+
+	f->runner = runner_new(program, &runner_limits_standard, note_run, f->cli);
+	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
+		if (sigaction(signals[i], NULL, &before[i]) == 0 && before[i].sa_handler != SIG_IGN)
+			sigaction(signals[i], &catch, NULL);
+	int status = follow(f, client, sse);
+	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
+		sigaction(signals[i], &before[i], NULL);
+	if (caught) {
+		runner_start_queued(f->runner);
+		raise(caught);
+	}
+	runner_end(f->runner);
+	return status;
 }
 
 static int command_alert_follow(struct cli *cli, const struct args *args)
@@ -224,11 +257,9 @@ static int command_alert_follow(struct cli *cli, const struct args *args)
 	sse_init(&sse, event_cb, &f);
 	if (after)
 		snprintf(sse.id, sizeof(sse.id), "%s", after);
-	if (program)
-		f.runner = runner_new(program, &runner_limits_standard, note_run, cli);
-	status = follow(&f, client, &sse);
-	if (f.runner)
-		runner_end(f.runner);
+	stop = caught = 0;
+	status =
+		program ? follow_with_program(&f, client, &sse, program) : follow(&f, client, &sse);
 	sse_clear(&sse);
 	return status;
 }

@@ -44,8 +44,9 @@ struct runner {
 	runner_note_fn note;
 	void *arg;
 	pthread_t thread;
-	pthread_mutex_t lock; /* for the members below */
-	int wake;             /* an eventfd: the thread has to look at them */
+	pthread_mutex_t lock;   /* for the members below */
+	pthread_cond_t started; /* `waiting` may have fallen */
+	int wake;               /* an eventfd: the thread has to look at them */
 	struct runner_job *jobs;
 	size_t waiting;
 	bool ending;
@@ -287,6 +288,7 @@ static void *run(void *arg)
 	while (!r->ending || !is_idle(r)) {
 		forget_old(r);
 		start_what_may_run(r);
+		pthread_cond_signal(&r->started);
 		if (!r->ending || !is_idle(r))
 			wait_for_news(r);
 	}
@@ -305,6 +307,7 @@ struct runner *runner_new(
 	r->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	ensure(r->wake != -1);
 	pthread_mutex_init(&r->lock, NULL);
+	pthread_cond_init(&r->started, NULL);
 	ensure(pthread_create(&r->thread, NULL, run, r) == 0);
 	return r;
 }
@@ -334,6 +337,18 @@ void runner_add(
 	wake(r);
 }
 
+void runner_start_queued(struct runner *r)
+{
+	pthread_mutex_lock(&r->lock);
+	for (const struct runner_job *job = r->jobs; job; job = job->next)
+		if (job->text)
+			say(r, job,
+				"waiting to start the program; a second signal drops this event");
+	while (r->waiting > 0)
+		pthread_cond_wait(&r->started, &r->lock);
+	pthread_mutex_unlock(&r->lock);
+}
+
 void runner_end(struct runner *r)
 {
 	pthread_mutex_lock(&r->lock);
@@ -344,6 +359,7 @@ void runner_end(struct runner *r)
 	while (r->jobs)
 		job_free(r, r->jobs);
 	close(r->wake);
+	pthread_cond_destroy(&r->started);
 	pthread_mutex_destroy(&r->lock);
 	free(r);
 }

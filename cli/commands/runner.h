@@ -30,6 +30,8 @@ struct runner *runner_new(
 /* Runs the program for the event TEXT; all texts are copied. */
 void runner_add(struct runner *r, const char *subject, const char *kind, const char *type,
 	const char *text);
+/* Names the events that are queued, and waits until the program has been started for all of them. */
+void runner_start_queued(struct runner *r);
 /* Waits until the program has run for all events, and frees R. */
 void runner_end(struct runner *r);
 

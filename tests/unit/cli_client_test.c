@@ -734,6 +734,47 @@ static void follow_runs_a_program(void **state UNUSED)
 	ran_free(&r);
 }
 
+static char log_path[] = "/tmp/follow-log-XXXXXX";
+static volatile sig_atomic_t runs_at_exit;
+
+/* Takes the place of the default action, which would end the process. */
+static void note_exit(int number UNUSED)
+{
+	struct stat st;
+
+	runs_at_exit = stat(log_path, &st) == 0 ? (sig_atomic_t)st.st_size : -1;
+}
+
+/* The first run sends the signal, so the other events of the monitor are still queued. */
+static void follow_starts_queued_programs_before_a_signal_ends_it(void **state UNUSED)
+{
+#define OF_SHOP(id, type) EVENT(id, type, "{\"monitor\": {\"name\": \"shop\"}}")
+	static const char *const answers[] = {
+		STREAM(OF_SHOP("1", "opened") OF_SHOP("2", "changed") OF_SHOP("3", "closed")),
+		NULL};
+	char path[] = "/tmp/follow-XXXXXX";
+	int fd = mkstemp(path);
+	struct recorded server;
+
+	close(mkstemp(log_path));
+	assert_true(dprintf(fd, "#!/bin/sh\n[ -s %s ] || kill $PPID\necho >>%s\n", log_path,
+			    log_path) > 0);
+	assert_int_equal(fchmod(fd, 0700), 0);
+	close(fd);
+	(void)signal(SIGTERM, note_exit);
+	recorded_start(&server, answers);
+	struct ran r = run("alert", "follow", "--exec", path);
+	recorded_stop(&server);
+	(void)signal(SIGTERM, SIG_DFL);
+	unlink(path);
+	unlink(log_path);
+	int events = 0;
+	for (const char *c = r.out; *c; c++)
+		events += *c == '\n';
+	assert_in_range(runs_at_exit, events - 1, events); /* the last run may not have ended */
+	ran_free(&r);
+}
+
 static void follow_ends_where_trying_is_useless(void **state UNUSED)
 {
 	static const char *const answers[] = {ANSWER("401", "{}"), NULL};
@@ -837,6 +878,7 @@ int main(void)
 		cmocka_unit_test(follow_counts_down_votes_only_where_they_matter),
 		cmocka_unit_test(follow_prints_one_json_per_line),
 		cmocka_unit_test(follow_runs_a_program),
+		cmocka_unit_test(follow_starts_queued_programs_before_a_signal_ends_it),
 		cmocka_unit_test(follow_ends_where_trying_is_useless),
 		cmocka_unit_test(events_survive_any_cut),
 		cmocka_unit_test(an_event_has_a_ceiling),
