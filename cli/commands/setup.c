@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/setup.h"
 
+#include "cli/client/client.h"
 #include "cli/commands/runner.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
+#include <limits.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
+
+#define ZONES "/zoneinfo/"
 
 static int check_machine(struct cli *cli)
 {
@@ -46,6 +51,28 @@ static int pin_installation(struct cli *cli)
 	return result;
 }
 
+/* Cron schedules, rotas and reports would otherwise be in UTC, while the user reads local times in crontabs and messages. */
+static void adopt_time_zone(struct cli *cli)
+{
+	char path[PATH_MAX] = "";
+	const char *zone =
+		readlink("/etc/localtime", path, sizeof(path) - 1) > 0 ? strstr(path, ZONES) : NULL;
+	json_t *response = NULL;
+
+	if (!zone || text_same(strrchr(zone, '/'), "/UTC"))
+		return;
+	zone += strlen(ZONES);
+	json_t *body = json_pack("{s:s, s:s}", "name", "default", "time_zone", zone);
+	/* This fails if the user has registered the organization, whose settings then stay. */
+	if (client_request(cli_client(cli), "POST", "/api/v1/organizations", body, &response) ==
+		201)
+		text_printf(cli->out,
+			"Schedules and reports use the time zone %s ('quorate org set default --zone' changes it).\n",
+			zone);
+	json_decref(body);
+	json_decref(response);
+}
+
 static int print_next_steps(struct cli *cli)
 {
 	json_t *link = cli_call(cli, NULL, "POST /session/link");
@@ -78,6 +105,8 @@ static int command_setup(struct cli *cli, const struct args *args)
 		status = setup_install(cli);
 	if (status == CLI_OK)
 		status = setup_coordinator(cli, address, &local);
+	if (status == CLI_OK && setup_is_unused(cli_client(cli)))
+		adopt_time_zone(cli);
 	if (status == CLI_OK)
 		status = setup_probe(cli, region, local);
 	if (status == CLI_OK)
@@ -102,7 +131,7 @@ const struct command setup_commands[] = {
 			"  sudo quorate setup --address monitor.example.net --region tokyo\n\n"
 			"Writes the address into /etc/quorate/coordinator.yml, restarts the coordinator, "
 			"joins the local probe, and prints a login link for the dashboard. A new "
-			"installation also gets wake_after: 2m. A second run "
+			"installation also gets wake_after: 2m, and the time zone of this machine. A second run "
 			"changes nothing. After a change of the port, the former one stays open while "
 			"the probes move.\n\n"
 			"With the static programs, setup first installs their users and systemd units. "

@@ -64,6 +64,8 @@ int setup_install(struct cli *cli);
  * HOST[:PORT] or NULL. *LOCAL, which the caller frees, is the address of the door for the probe of
  * this machine; NULL: the same as for other probes. */
 int setup_coordinator(struct cli *cli, const char *address, char **local);
+/* Whether the coordinator of CLIENT (may be NULL) has neither monitors nor probes. */
+bool setup_is_unused(struct client *client);
 /* Whether TEXT is HOST[:PORT]. */
 bool setup_address_is_valid(const char *text);
 

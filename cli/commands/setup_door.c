@@ -348,9 +348,8 @@ static int apply_plan(
 }
 
 /* The package starts a coordinator, so a state alone does not mean that it is in use. */
-static bool is_unused(struct cli *cli, const json_t *conf)
+bool setup_is_unused(struct client *client)
 {
-	struct client *client = open_local(conf, cli->err);
 	json_t *status = NULL;
 	bool unused = client &&
 		      client_request(client, "GET", "/api/v1/status", NULL, &status) == 200 &&
@@ -358,6 +357,14 @@ static bool is_unused(struct cli *cli, const json_t *conf)
 		      value_int(status, "probes.total", -1) == 0;
 
 	json_decref(status);
+	return unused;
+}
+
+static bool is_unused(struct cli *cli, const json_t *conf)
+{
+	struct client *client = open_local(conf, cli->err);
+	bool unused = setup_is_unused(client);
+
 	client_close(client);
 	return unused;
 }

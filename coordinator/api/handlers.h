@@ -132,7 +132,8 @@ void monitor_restate(struct registry *registry, const struct monitor *m, json_t 
 
 /* Adds "warnings" to OUT, when M has credentials in the clear that should be secrets, or IN, what it was
  * made from, has values that are often meant otherwise. */
-void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in);
+void monitor_set_warnings(
+	struct registry *registry, json_t *out, const struct monitor *m, const json_t *in);
 
 /* ---- results.c */
 /* The present and the next pin of the door's own key, separated by a semicolon; null without a door. */

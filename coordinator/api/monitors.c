@@ -95,11 +95,13 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 	return out;
 }
 
-void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in)
+void monitor_set_warnings(
+	struct registry *registry, json_t *out, const struct monitor *m, const json_t *in)
 {
 	struct problems warnings = {0};
 
 	zones_check_monitor(m, "", &warnings);
+	zones_warn_of_utc(registry, m, &warnings);
 	monitor_warn(m, "", &warnings);
 	monitor_warn_of_check(m, "", &warnings);
 	schema_question(&monitor_schema, in, "", &warnings);
@@ -109,7 +111,7 @@ void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in
 static void set_warnings_of_request(
 	const struct api_request *r, json_t *out, const struct monitor *m)
 {
-	monitor_set_warnings(out, m, r->body);
+	monitor_set_warnings(r->coordinator->registry, out, m, r->body);
 	if (!check_traits(m->type)->needs_browser)
 		return;
 	json_t *planned = json_object();

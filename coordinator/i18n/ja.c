@@ -316,6 +316,8 @@ const struct translation catalog_ja[] = {
 	{"monitor '%.200s' is removed or moved, so only its past counts",
 		"モニター '%.200s' は削除または移動されているため、過去の記録だけが対象です"},
 	{"%s '%s' cannot be removed: %s", "%s '%s' は削除できません：%s"},
+	{"is not set, so the schedule is in UTC, while the coordinator's host uses %s; give the zone of the host that runs the job",
+		"未設定のため、スケジュールは UTC になります（コーディネーターのホストは %s）。ジョブを実行するホストのタイムゾーンを指定してください"},
 	{"it belonged to source '%s'; remove it there, or each apply overwrites the other",
 		"これはソース '%s' のものでした。そちらから削除しないと、apply のたびに互いに上書きします"},
 	{"'%s' is registered already, by source %s", "'%s' は登録済みです（ソース：%s）"},

@@ -7,6 +7,9 @@
 #include "coordinator/registry/references.h"
 #include "proto/base/calendar_event.h"
 #include "proto/base/clock.h"
+#include "quorate/duration.h"
+
+#include <time.h>
 
 #define LISTED_MAX 20
 #define AS_UTC     "UTC is used instead"
@@ -36,6 +39,24 @@ void zones_check_monitor(const struct monitor *m, const char *path, struct probl
 			"'%.64s' has no time in the future, so no report would ever be due",
 			m->target);
 	zone_close(zone);
+}
+
+void zones_warn_of_utc(struct registry *r, const struct monitor *m, struct problems *p)
+{
+	const struct organization *o = registry_organization(r, monitor_organization(m));
+	struct calendar_event event;
+	const char *why;
+	int64_t every_ms;
+
+	if (!check_traits(m->type)->witnessed || m->expect->time_zone || (o && o->time_zone) ||
+		duration_parse(m->target, &every_ms) == 0 ||
+		(calendar_event_parse(m->target, &event, &why) == 0 && event.zone[0]))
+		return;
+	tzset();
+	if (timezone != 0 || daylight)
+		problems_add(p, "expect.time_zone",
+			"is not set, so the schedule is in UTC, while the coordinator's host uses %s; give the zone of the host that runs the job",
+			tzname[0]);
 }
 
 static void note(

@@ -112,7 +112,9 @@ def test_setup_again(lab: Lab) -> None:
     check(m.sh("quorate dashboard", "the link").startswith("https://127.0.0.1:7443/#link="), "the link before setup")
     before = read(COORDINATOR) + "retention_days: 9  # mine\n"
     write(COORDINATOR, before)
+    m.sh("ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime", "the time zone")
     m.sh("quorate setup --address coordinator.example.net --region home", "setup", timeout=120)
+    equal(json.loads(m.sh("quorate -o json org show default", "the organization"))["time_zone"], "Europe/Berlin", "its time zone")
     kept, added = re.subn(r"\n#.*\nwake_after: 2m\n$", "", read(COORDINATOR))
     equal((added, kept.replace('  addresses: ["coordinator.example.net:7443"]\n', "")), (1, before), "wake_after, and the rest of the file")
     write(COORDINATOR, kept)  # as in an installation of 0.3.0, which must not get the key

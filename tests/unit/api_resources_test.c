@@ -774,6 +774,30 @@ static void test_the_doors_keys(void **state UNUSED)
 	rotations = 0;
 }
 
+static void test_warning_about_a_schedule_in_utc(void **state UNUSED)
+{
+	static const struct {
+		const char *host, *members;
+		bool warns;
+	} table[] = {{"Europe/Berlin", "\"heartbeat\":\"30 3 * * *\"", true},
+		{"Europe/London", "\"heartbeat\":\"daily\"", true},
+		{"Europe/Berlin", "\"heartbeat\":\"1d\"", false},
+		{"Europe/Berlin", "\"heartbeat\":\"daily Asia/Tokyo\"", false},
+		{"Europe/Berlin", "\"heartbeat\":\"daily\",\"expect\":{\"time_zone\":\"UTC\"}",
+			false},
+		{"UTC", "\"heartbeat\":\"30 3 * * *\"", false}};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		char *body = mem_printf("{\"name\":\"job%zu\",%s}", i, table[i].members);
+
+		setenv("TZ", table[i].host, 1);
+		expect_status(201, ask("POST", "/api/v1/monitors", body));
+		assert_int_equal(
+			strstr(client_body(&c), "schedule is in UTC") != NULL, table[i].warns);
+		free(body);
+	}
+}
+
 static void test_warnings_about_literals(void **state UNUSED)
 {
 	json_t *m, *warning, *applied;
@@ -1558,6 +1582,7 @@ int main(void)
 		TEST(test_secret_dry_run),
 		TEST(test_a_secret_that_is_used),
 		TEST(test_the_doors_keys),
+		TEST(test_warning_about_a_schedule_in_utc),
 		TEST(test_warnings_about_literals),
 		TEST(test_questions_about_percentages),
 		TEST(test_roles),
