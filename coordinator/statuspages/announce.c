@@ -85,7 +85,8 @@ static bool resolve(void *arg, const struct id *id, bool unconfirmed, struct dir
 	const struct subscriber *one = subscriber_find(arg, id);
 	struct view v;
 
-	if (!one || one->confirmed == unconfirmed)
+	if (!one || one->confirmed == unconfirmed ||
+		subscriber_lacks_access(one, mailing_page(arg, one->mailing)))
 		return false;
 	view_begin(arg, mailing_page(arg, one->mailing), &v);
 	char *link = link_of(arg, v.page, one);
@@ -136,7 +137,7 @@ static void send_news(struct statuspages *s, const struct mailing *m, const stru
 	size_t n = 0;
 
 	for (const struct subscriber *one = m->subscribers; one; one = one->next)
-		if (one->confirmed)
+		if (one->confirmed && !subscriber_lacks_access(one, v->page))
 			to[n++] = one->id;
 	log_info("statuspage.announced page=%s changes=%zu subscribers=%zu",
 		log_quote(v->page->name), news->n, n);

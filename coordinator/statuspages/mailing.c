@@ -168,10 +168,16 @@ static void mailing_free(struct statuspages *s, struct mailing *m)
 }
 
 /* Mails link to the page, so they would reveal a new private address to people from whom it is to be kept. */
+bool subscriber_lacks_access(const struct subscriber *one, const struct status_page *page)
+{
+	return page && page->hidden && !text_same(one->access, page->address);
+}
+
+/* Subscribers of a public page are kept while it is private, since it can become public again. */
 static bool is_over(
 	const struct subscriber *one, const struct status_page *page, int64_t cutoff_wall_ms)
 {
-	return !page || (page->hidden && !text_same(one->access, page->address)) ||
+	return !page || (subscriber_lacks_access(one, page) && (one->access || !one->confirmed)) ||
 	       (!one->confirmed && one->created_wall_ms < cutoff_wall_ms);
 }
 

@@ -55,6 +55,8 @@ const struct status_page *mailing_page(struct statuspages *s, const struct maili
 /* The name in the outbox of the channel of PAGE, which has one; the caller frees it. */
 char *mailing_channel(const struct status_page *page);
 void mailing_store(const struct mailing *m, struct store_batch *b);
+/* Whether ONE must not learn the address of PAGE, which may be NULL. */
+bool subscriber_lacks_access(const struct subscriber *one, const struct status_page *page);
 /* Removes the subscribers who have expired or have lost access. Frees M if its page was removed. */
 void mailing_sweep(struct statuspages *s, struct mailing *m);
 /* The id for TOKEN. */

@@ -38,8 +38,8 @@ static bool is_address(const char *text)
 }
 
 /* The subscriber because of whom ADDRESS gets no mail from M now; NULL: there is none. */
-static const struct subscriber *find_obstacle(
-	const struct mailings *all, const struct mailing *m, const char *address)
+static const struct subscriber *find_obstacle(const struct mailings *all, const struct mailing *m,
+	const struct status_page *page, const char *address)
 {
 	uint64_t mailbox = subscriber_mailbox(address);
 	int64_t now_wall_ms = clock_wall_ms();
@@ -48,7 +48,8 @@ static const struct subscriber *find_obstacle(
 	for (const struct subscriber *one = all->by_id; one; one = one->hh.next) {
 		if (one->mailbox != mailbox || subscriber_has_expired(one))
 			continue;
-		if (one->confirmed && one->mailing == m && strcasecmp(one->address, address) == 0)
+		if (one->confirmed && one->mailing == m && strcasecmp(one->address, address) == 0 &&
+			!subscriber_lacks_access(one, page))
 			return one;
 		if (!one->confirmed &&
 			(++pending == MAILBOX_PENDING_MAX ||
@@ -87,7 +88,7 @@ enum subscription_state subscription_request(struct statuspages *s, const struct
 		return SUBSCRIPTION_LIMITED;
 
 	struct store_batch *b = store_batch_new(s->coordinator->store);
-	const struct subscriber *one = find_obstacle(s->mailings, m, address);
+	const struct subscriber *one = find_obstacle(s->mailings, m, page, address);
 	if (one) {
 		subscriber_store(one, b); /* so that this response waits for the disk, too */
 		store_submit_later(s->coordinator->store, b);
@@ -117,6 +118,8 @@ enum subscription_state subscription_find(
 	*page = one ? mailing_page(s, one->mailing) : NULL;
 	if (!one)
 		return SUBSCRIPTION_NONE;
+	if (subscriber_lacks_access(one, *page))
+		*page = NULL;
 	return one->confirmed ? SUBSCRIPTION_ACTIVE : SUBSCRIPTION_PENDING;
 }
 

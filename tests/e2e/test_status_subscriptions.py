@@ -97,6 +97,14 @@ def test_status_subscription(lab: Lab) -> None:
     planned = mails_to(server, "bert@example.test", 6)[5]
     check("メンテナンス" in planned["Subject"] and "The shop moves." in text(planned), f"the announced maintenance: {planned}")
 
+    secret = urlparse(cli(lab, c, "set", "acme", "--private")).path.split("/")[2]
+    cli(lab, c, "notice", "acme", "Internal", "Not for the public.")
+    wait_for(lambda: "subscribers=0" in c.text(), "the announcement to nobody")
+    shown = visit(c, urlparse(planned["List-Unsubscribe"].strip()[1:-1]).path).body
+    check(b"<button>" in shown and secret.encode() not in shown, "the page of a subscription lacks the private address")
+    cli(lab, c, "set", "acme", "--public")
+    equal(subscribers(c), ["bert@example.test"], "the subscribers after the page was private")
+
     person = f"{V1}/people/Bert@example.test"
     equal(c.api.must("GET", person)["registered"], [{"what": "subscriber of the status page", "name": "acme"}], "what is stored about a person")
     c.api.must("DELETE", person)
