@@ -103,8 +103,16 @@ static void say_closed(
 			g.alerts == 1 ? "is" : "are");
 }
 
-const char *const notification_groups[] = {
-	"opened", "worse", "closed", "withdrawn", "brief", "changed", "notices", NULL};
+const char *const *notification_groups(const struct notification *n)
+{
+	static const char *const usual[] = {
+		"opened", "worse", "closed", "withdrawn", "brief", "changed", "notices", NULL};
+	/* Nobody is woken for good news, so it must not be the title. */
+	static const char *const waking[] = {
+		"opened", "worse", "changed", "closed", "withdrawn", "brief", "notices", NULL};
+
+	return json_is_true(json_object_get(n->message, EVENT_WAKES_MEMBER)) ? waking : usual;
+}
 
 long long notification_group_size(const struct notification *n, const char *group)
 {
@@ -248,7 +256,7 @@ static char *say_headline(const struct notification *n)
 {
 	struct buf out;
 	buf_init(&out, TEXT_MAX_BYTES);
-	for (const char *const *group = notification_groups; *group; group++) {
+	for (const char *const *group = notification_groups(n); *group; group++) {
 		if (!group[1])
 			say_certificates(n, &out, n->event.data);
 		if (notification_group_size(n, *group) == 0)

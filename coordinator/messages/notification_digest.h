@@ -14,7 +14,7 @@
 /* Sets the mood, the texts and the rows of N, whose message has the type alerts.digest. */
 void notification_describe_digest(struct notification *n);
 /* What has become of alerts, in the order in which a digest names them. The last group has the notices, and NULL follows it. */
-extern const char *const notification_groups[];
+const char *const *notification_groups(const struct notification *n);
 const char *notification_group_of(const struct notification_item *item); /* NULL in a bundle */
 long long notification_group_size(const struct notification *n, const char *group);
 /* Whether the sentence about GROUP (NULL in a bundle) says that its alerts are outages. */

@@ -246,7 +246,7 @@ static long long put_sentences(
 {
 	long long left = 0;
 
-	for (const char *const *group = notification_groups; *group; group++) {
+	for (const char *const *group = notification_groups(g->n); *group; group++) {
 		long long count = notification_group_size(g->n, *group);
 		if (count == 0 || (detail != DETAIL_ALL && out->size_bytes > 0)) {
 			left += count;

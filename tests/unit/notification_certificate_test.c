@@ -183,6 +183,23 @@ static void test_digest_counts_what_has_become_critical(void **state)
 	notification_free(b);
 }
 
+static void test_a_digest_that_wakes_begins_with_its_cause(void **state UNUSED)
+{
+	static const struct message messages[] = {{"closed", "blog", "'kind':'down'" CRITICAL},
+		{"escalated", "shop", "'kind':'slow'" CRITICAL}, {0}};
+	struct notification *quiet =
+		digest_of(messages, NOTIFICATION_ENGLISH, NOTIFICATION_FOR_OPERATORS);
+	json_t *message = json_deep_copy(quiet->message);
+
+	json_object_set_new(message, EVENT_WAKES_MEMBER, json_true());
+	struct notification *loud = notification_of(message, &(struct notification_style){0});
+	assert_string_equal(quiet->headline, "1 monitor works again; 1 alert was updated");
+	assert_string_equal(loud->subject, "1 alert was updated: shop (slow) (+1 update)");
+	notification_free(loud);
+	notification_free(quiet);
+	json_decref(message);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -190,6 +207,7 @@ int main(void)
 		cmocka_unit_test(test_reminder_after_expiry),
 		cmocka_unit_test(test_digest_groups_by_certificate),
 		cmocka_unit_test(test_digest_counts_what_has_become_critical),
+		cmocka_unit_test(test_a_digest_that_wakes_begins_with_its_cause),
 	};
 
 	setenv("TZ", "UTC", 1);
