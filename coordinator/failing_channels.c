@@ -29,6 +29,7 @@ const struct alert *failing_channel_alert(const struct coordinator *c, const jso
 struct candidate {
 	const struct notify *notify;
 	const json_t *message;
+	bool must_inform; /* a channel that can only wake is not usable */
 };
 
 static bool is_usable(void *arg, const char *channel)
@@ -36,6 +37,7 @@ static bool is_usable(void *arg, const char *channel)
 	const struct candidate *candidate = arg;
 
 	return !notify_has_trouble(candidate->notify, channel) &&
+	       !(candidate->must_inform && notify_only_wakes(candidate->notify, channel)) &&
 	       notify_accepts_notice(candidate->notify, channel, candidate->message);
 }
 
@@ -50,8 +52,14 @@ static json_t *choose_in(const struct coordinator *c, struct planner_routing *ro
 		.reason = critical ? critical->reason.code : NULL};
 
 	routing_describe_document(&alert, critical);
-	json_t *recipients = fallback_recipients(routing, critical ? &alert : NULL, is_usable,
-		&(struct candidate){c->notify, message}, wall_ms);
+	struct candidate candidate = {c->notify, message, .must_inform = !critical};
+	json_t *recipients = fallback_recipients(
+		routing, critical ? &alert : NULL, is_usable, &candidate, wall_ms);
+	if (json_array_size(recipients) == 0 && !critical) {
+		json_decref(recipients);
+		candidate.must_inform = false;
+		recipients = fallback_recipients(routing, NULL, is_usable, &candidate, wall_ms);
+	}
 	routing_forget(&alert);
 	json_decref(message);
 	routing_free(routing);

@@ -101,3 +101,25 @@ def test_provider(lab: Lab) -> None:
     must("PUT", f"{V1}/secrets/beeper", {"value": beeper.url + "2"})
     wait_for(lambda: names(beeper, "alert.closed"), "the closing")
     wait_for(lambda: c.api.call("PUT", f"{V1}/secrets/beeper", {"value": beeper.url}, key=staff).status == 200, "the end of the protection")
+
+
+@needs(seconds=10)
+def test_provider_report_informs(lab: Lab) -> None:
+    """The pager is woken for the outage itself, so it gets the report of a failing channel only if no other channel can be informed."""
+    chat, spare, office, pager = hooks = [Receiver(lab, name) for name in ("chat", "spare", "office", "pager")]
+    c = lab.coordinator(channels=[(operator := Receiver(lab, "operator")).channel],
+                        receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port for hook in hooks]}).start()
+    must = c.api.must
+    for name, value in (*((hook.name, hook.url) for hook in hooks), ("key", "0123456789abcdef" * 2)):
+        must("PUT", f"{V1}/secrets/{name}", {"value": value})
+    channels = [*({"name": hook.name, "webhook": {"secret": hook.name}} for hook in (chat, spare, office)),
+                {"name": "pager", "pagerduty": {"secret": "key"}, "events_url": pager.url}]
+    lab.trio(c)
+    site = Site(lab)
+    chat.answer = spare.answer = 410
+    for failing, others, expected in ((chat, ["office", "pager"], ["default/office"]), (spare, ["pager"], ["default/pager"])):
+        must("PUT", f"{V1}/receivers/default", {"channels": channels, "routes": [{"name": "all", "to": [failing.name, *others]}]})
+        lab.monitor(c, failing.name, "http", site.url, expect={"body_contains": "absent"})
+        report = wait_for(lambda: [m.alert for m in operator.messages(type="coordinator.degraded") if m.alert["channel"] == f"default/{failing.name}"],
+                          "the report", 60)[0]
+        equal(report["recipients"], expected, f"the recipients beside {others}")
