@@ -25,13 +25,21 @@ static bool is_companion(const struct alerts *a, struct open_alert *alert, struc
 }
 
 /* This only saves runs of the planner, which decides. A plan that awaits its review may lack a step that law 11 brings forward. */
-static bool may_join(
-	const struct open_alert *alert, const struct strings *channels, int64_t wall_ms)
+static bool may_join(const struct open_alert *alert, const struct open_alert *leader,
+	const struct strings *channels)
 {
 	const struct planner_history *h = alert->history;
+	int64_t wall_ms = leader->history->run_wall_ms;
 
 	for (size_t i = 0; i < channels->n; i++) {
 		const struct planner_recipient *one = history_find(h, channels->item[i]);
+		const struct planner_recipient *own =
+			history_find(leader->history, channels->item[i]);
+		/* A channel that is new, or has a new address, is not in a plan that awaits its review. */
+		if (own->due == MESSAGE_OPENING &&
+			(one ? one->address != own->address
+			     : text_same(alert->doc.organization, leader->doc.organization)))
+			return true;
 		if (one && one->unwoken && one->wakes_wall_ms != 0 &&
 			(one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS ||
 				alert->next_wall_ms == 0 || history_woken_wall_ms(h) == 0))
@@ -61,7 +69,7 @@ void companions_find(struct alerts *a, struct open_alert *alert, struct companio
 		if (!is_companion(a, alert, other))
 			continue;
 		has_any = true;
-		if (may_join(other, &out->channels, h->run_wall_ms))
+		if (may_join(other, alert, &out->channels))
 			out->alert[out->n++] = other;
 	}
 	for (size_t i = 0; has_any && i < out->channels.n; i++)
