@@ -36,6 +36,8 @@ static void retract(void *arg, struct store_batch *b, const char *id, const char
 	if (!one)
 		return;
 	one->unwoken = true;
+	/* No message is left whose delivery would show that the channel works again. */
+	one->unreachable &= !notify_only_wakes(((struct alerts *)arg)->notify, channel);
 	one->notified &= what != RETRACT_OPENING;
 	store_correction(b, alert);
 }
@@ -50,6 +52,8 @@ static void reached(void *arg, const char *id, const char *channel, bool is_reac
 		return;
 	struct store_batch *b = store_batch_new(a->store);
 	one->unreachable = !is_reached;
+	if (is_reached) /* the address may have been corrected; the next run notes the present one */
+		one->address = 0;
 	store_correction(b, alert);
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }

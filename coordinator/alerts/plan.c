@@ -82,8 +82,17 @@ struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert,
 	return in;
 }
 
+static int64_t *list_failures(const struct alerts *a, const struct planner_routing *routing)
+{
+	int64_t *wall_ms = mem_array(routing->n_targets + 1, sizeof(*wall_ms));
+
+	for (size_t i = 0; i < routing->n_targets; i++)
+		wall_ms[i] = notify_failed_wall_ms(a->notify, routing->targets[i].name);
+	return wall_ms;
+}
+
 /* Completes IN->alert, which then needs routing_forget(). Routes see the monitor as it is now. */
-static void describe(struct plan_inputs *in, const struct open_alert *alert)
+static void describe(const struct alerts *a, struct plan_inputs *in, const struct open_alert *alert)
 {
 	const struct alert *doc = &alert->doc;
 
@@ -98,6 +107,8 @@ static void describe(struct plan_inputs *in, const struct open_alert *alert)
 	in->alert.informs_only =
 		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");
 	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
+	if (in->alert.blind && !in->alert.outage.has_votes)
+		in->alert.failed_wall_ms = list_failures(a, in->routing);
 	in->alert.covered = alert->covered;
 	in->alert.was_critical = alert->announced.severity == SEVERITY_CRITICAL;
 	in->alert.got_worse = alert->got_worse;
@@ -184,9 +195,23 @@ static int64_t delayed_until(const struct planner_history *h)
 	return UNSET;
 }
 
+/* A wake-up that has not been delivered goes to the channel's present address, so another address makes no new recipient. */
+static void forget_unreached_addresses(const struct alerts *a, struct open_alert *alert)
+{
+	char id[ID_TEXT_SIZE];
+
+	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
+		struct planner_recipient *one = &alert->history->recipients[i];
+		if (one->unreachable &&
+			notify_has_waking(a->notify, one->channel, id_format(&alert->doc.id, id)))
+			one->address = 0;
+	}
+}
+
 struct alert_plan plan_run(
 	struct alerts *a, struct open_alert *alert, struct plan_inputs *in, int64_t wall_ms)
 {
+	forget_unreached_addresses(a, alert);
 	struct planner_history h = history_borrow(alert->history);
 	struct alert_plan plan = {0};
 
@@ -194,7 +219,7 @@ struct alert_plan plan_run(
 		h.run_wall_ms) /* so a step of the clock backwards loses no time */
 		h.run_wall_ms = alert->reviewed_wall_ms;
 	alert->reviewed_wall_ms = wall_ms;
-	describe(in, alert);
+	describe(a, in, alert);
 	(void)stand_ins_find(a, alert, in->routing, wall_ms, &in->alert.spared);
 	plan.result = routing_run(in->routing, &in->alert, &h, wall_ms);
 	routing_forget(&in->alert);
@@ -259,7 +284,7 @@ static struct planner_result try_run(struct alerts *a, const struct open_alert *
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 
 	*h = history_borrow(alert->history);
-	describe(&in, alert);
+	describe(a, &in, alert);
 	in.alert.passed_on_by = passed_on_by;
 	struct planner_result result = routing_run(in.routing, &in.alert, h, wall_ms);
 	routing_forget(&in.alert);
@@ -273,7 +298,7 @@ void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t 
 	struct outage *o = &in.alert.outage;
 
 	*h = history_borrow(alert->history);
-	describe(&in, alert);
+	describe(a, &in, alert);
 	if (wall_ms != 0) {
 		in.alert.has_news = true;
 		o->view = alert->kind;
@@ -360,7 +385,7 @@ bool alert_lacks_waking(struct alerts *a, const struct open_alert *alert, const 
 		.route = route_to(in.routing, alert, channel),
 		.channel = &(struct planner_target){0}};
 
-	describe(&in, alert);
+	describe(a, &in, alert);
 	int64_t wall_ms = waking_wall_ms(&in.alert, &way);
 	bool is_due = wall_ms <= now_wall_ms && !outage_suspends(&in.alert.outage, alert->kind),
 	     awaits = is_due && a->recheck && waking_awaits_recheck(&in.alert, wall_ms);
@@ -388,7 +413,7 @@ static void recover_history(struct alerts *a, struct open_alert *alert, int64_t 
 {
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 
-	describe(&in, alert);
+	describe(a, &in, alert);
 	alert->history = history_recover(&alert->doc, &in.alert, in.routing, wall_ms);
 	routing_forget(&in.alert);
 	alert_save(a, alert);

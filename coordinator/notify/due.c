@@ -263,13 +263,21 @@ void due_end_problem(struct notify *n, const struct alert_event *message)
 	free(problem);
 }
 
-bool notify_has_opening(const struct notify *n, const char *channel, const char *alert)
+static const struct delivery_queue *find_queue(
+	const struct notify *n, const char *channel, const char *alert)
 {
 	const struct channel *c = channel_find(n, channel);
 	const struct delivery_queue *queue = NULL;
 
 	if (c)
 		HASH_FIND_STR(c->queues, alert, queue);
+	return queue;
+}
+
+bool notify_has_opening(const struct notify *n, const char *channel, const char *alert)
+{
+	const struct delivery_queue *queue = find_queue(n, channel, alert);
+
 	return queue && queue->first && queue->first->content->type == EVENT_OPENED;
 }
 
@@ -289,6 +297,20 @@ static bool has_waking(const struct delivery_queue *queue)
 	return m != NULL;
 }
 
+bool notify_has_waking(const struct notify *n, const char *channel, const char *alert)
+{
+	const struct delivery_queue *queue = find_queue(n, channel, alert);
+
+	return queue && has_waking(queue);
+}
+
+int64_t notify_failed_wall_ms(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+
+	return c && c->failed_at_ms != 0 ? clock_to_wall_ms(c->failed_at_ms) : 0;
+}
+
 void due_report(const struct delivery_queue *queue, bool reached)
 {
 	const struct channel *c = queue->channel;
@@ -306,6 +328,8 @@ void due_report_trouble(struct channel *c, bool is_refused)
 
 	if (reach_of(c) == REACH_PROGRAM)
 		return;
+	if (!is_refused && c->state)
+		c->failed_at_ms = clock_now_ms();
 	for (struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next) {
 		queue->delayed = true;
 		if (unreachable)

@@ -163,6 +163,10 @@ void notify_set_planner(struct notify *notify, struct notify_planner planner);
 
 /* Whether the opening of ALERT waits for CHANNEL. */
 bool notify_has_opening(const struct notify *notify, const char *channel, const char *alert);
+/* The same for a message that wakes. */
+bool notify_has_waking(const struct notify *notify, const char *channel, const char *alert);
+/* When an attempt of CHANNEL last failed without a refusal; 0: none has. */
+int64_t notify_failed_wall_ms(const struct notify *notify, const char *channel);
 /* Whether CHANNEL can only wake. */
 bool notify_only_wakes(const struct notify *notify, const char *channel);
 bool notify_has_digests(const struct notify *notify, const char *channel);

@@ -151,8 +151,9 @@ struct channel {
 	/* why nothing can be delivered; "": nothing is known to be wrong */
 	char trouble[CHANNEL_WHY_SIZE];
 	int64_t trouble_since_ms;
-	int rejections;    /* messages rejected for good since the receiver last accepted one */
-	int refused_alone; /* refusals since then that were taken to be about their messages */
+	int64_t failed_at_ms; /* of the last attempt that failed without a refusal; 0: none has */
+	int rejections;       /* messages rejected for good since the receiver last accepted one */
+	int refused_alone;    /* refusals since then that were taken to be about their messages */
 	int64_t paused_since_ms; /* when the first of the pauses in throttle.pauses began */
 	bool trouble_told;       /* the operator has got a message about the trouble */
 	/* sends open alerts again; NULL: the receiver remembers them */

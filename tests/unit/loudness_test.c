@@ -6,6 +6,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/core/planner/waking.h"
 #include "coordinator/own_problems.h"
 #include "proto/base/text.h"
 
@@ -172,6 +173,22 @@ static void waking_is_loud_and_informing_is_silent(void **state UNUSED)
 		}
 }
 
+static void an_slo_alert_wakes_only_during_an_outage(void **state UNUSED)
+{
+	const struct planner_routing routing = {.wake = {.is_set = true, .after_ms = WAKE_MS}};
+	const struct waking_way way = {.routing = &routing, .channel = &(struct planner_target){0}};
+	const struct planner_alert burning = {.kind = ALERT_OBJECTIVE,
+		.severity = SEVERITY_CRITICAL,
+		.began_wall_ms = 1,
+		.causes.unhandled = 1};
+
+	assert_int_equal(waking_wall_ms(&burning, &way), 1 + WAKE_MS);
+	open_world(WAKE_MS);
+	add_channel(NTFY, NULL);
+	play(ALERT_OBJECTIVE, SEVERITY_CRITICAL, "2 | | 2 | ");
+	close_world();
+}
+
 static void the_table_has_all_push_channels(void **state UNUSED)
 {
 	for (const struct channel_type *const *type = channel_types; *type; type++) {
@@ -254,6 +271,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(waking_is_loud_and_informing_is_silent),
+		cmocka_unit_test(an_slo_alert_wakes_only_during_an_outage),
 		cmocka_unit_test(the_table_has_all_push_channels),
 		cmocka_unit_test(a_failing_channel_wakes_in_place_of_its_alert),
 		cmocka_unit_test(what_is_queued_for_a_closed_alert_is_silent),

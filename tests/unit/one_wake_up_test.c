@@ -20,7 +20,8 @@
 
 static struct stage *s;
 static struct alerts *alerts;
-static struct channel_conf conf;
+static const char *keys; /* of the channel */
+static struct channel_conf conf, next_conf;
 static json_t *woken;     /* the text of each wake-up */
 static json_t *incidents; /* {key: its last action}, without the resolved ones */
 static bool is_failing;
@@ -82,8 +83,8 @@ static void start_alerts(void)
 static int open_stage(void **state)
 {
 	static struct channel_type phone;
-	const char *keys = *state;
 
+	keys = *state;
 	setup(state);
 	s = *state;
 	s->receiver.respond = respond;
@@ -110,6 +111,7 @@ static int close_stage(void **state)
 	alerts_free(alerts);
 	teardown(state);
 	schema_clear(&channel_conf_schema, &conf);
+	schema_clear(&channel_conf_schema, &next_conf);
 	json_decref(woken);
 	json_decref(incidents);
 	return 0;
@@ -275,6 +277,58 @@ static void a_blind_fleet_is_about_probes(void **state UNUSED)
 	assert_woken(1, "too few probes vote");
 }
 
+/* The votes return a minute after the network, or never. */
+static void a_lost_network_wakes_nobody_at_its_return(void **state UNUSED)
+{
+	const struct id first = id_of(1);
+
+	is_failing = true;
+	open_alert(ALERT_UNDETERMINED, 1, "192.0.2.1:443");
+	pass(270);
+	is_failing = false;
+	pass(60);
+	alerts_withdraw(alerts, ALERT_UNDETERMINED, &first, "the monitor was removed");
+	pass(300);
+	assert_int_equal(json_array_size(woken), 0);
+	is_failing = true;
+	open_alert(ALERT_UNDETERMINED, 2, "192.0.2.1:443");
+	pass(270);
+	is_failing = false;
+	pass(130);
+	assert_woken(1, "m2");
+}
+
+/* Gives the channel another address at the same receiver. */
+static void change_address(void)
+{
+	char *all = mem_printf("%s:\"%s\"", keys, s->url[0]);
+
+	*strstr(all, "123") = '9';
+	assert_int_equal(channel_decode(all, &next_conf, &(struct problems){0}), 0);
+	free(all);
+	notify_configure(s->notify, &next_conf, 1);
+}
+
+static void a_corrected_address_is_woken_once(void **state UNUSED)
+{
+	is_failing = true;
+	go_down(1, "192.0.2.1:443");
+	pass(200);
+	is_failing = false;
+	change_address();
+	pass(200);
+	assert_woken(1, "m1");
+}
+
+static void a_new_address_gets_one_incident(void **state UNUSED)
+{
+	fail_server();
+	pass(100);
+	change_address();
+	pass(100);
+	assert_woken(2, "9 monitors on 192.0.2.1 are down");
+}
+
 static void a_digest_names_the_parent(void **state UNUSED)
 {
 	const struct id ping = id_of(PING);
@@ -360,6 +414,12 @@ int main(void)
 		TEST(only_a_wake_up_delays_the_next, "\"digest\":\"10m\"," TELEGRAM),
 		TEST(a_blind_fleet_is_about_probes, SMS),
 		TEST(a_blind_fleet_is_about_probes, PER_CAUSE),
+		TEST(a_lost_network_wakes_nobody_at_its_return, SMS),
+		TEST(a_lost_network_wakes_nobody_at_its_return, TELEGRAM),
+		TEST(a_lost_network_wakes_nobody_at_its_return, PER_CAUSE),
+		TEST(a_corrected_address_is_woken_once, SMS),
+		TEST(a_corrected_address_is_woken_once, PER_CAUSE),
+		TEST(a_new_address_gets_one_incident, PER_CAUSE),
 		TEST(a_digest_names_the_parent, TELEGRAM),
 		TEST(by_default_an_incident_for_each_alert, PAGER ",\"events_url\""),
 		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),

@@ -70,14 +70,6 @@ static bool follows_causes(struct planner_pass *r)
 	return cover->severity != SEVERITY_NONE;
 }
 
-static bool outlasts_causes(const struct planner_alert *alert)
-{
-	const struct planner_causes *c = &alert->causes;
-
-	return alert_traits(alert->kind)->follows_outages &&
-	       c->handled + c->unconfirmed + c->unhandled == 0;
-}
-
 /* A restart leaves the votes unconfirmed for a while, which must not take back a call that was due before it. */
 static bool needs_people(const struct planner_pass *r)
 {
@@ -256,7 +248,7 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	if (alert->blind && alert->severity == SEVERITY_CRITICAL)
 		r.people_kinds |= 1U << ALERT_DOWN;
 	r.result.follows_causes = follows_causes(&r);
-	r.outlasts_causes = outlasts_causes(alert) || alert->informs_only;
+	r.outlasts_causes = waking_outlasts_causes(alert) || alert->informs_only;
 	r.result.active = state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
 			  !r.result.follows_causes;
 	r.wakes = r.result.active && is_supported(alert);

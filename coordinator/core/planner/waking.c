@@ -37,13 +37,25 @@ bool waking_selects_old_code(const struct planner_alert *alert, const struct pla
 	return alert->blind && strings_have(&route->reasons, "probe.quorum");
 }
 
+bool waking_outlasts_causes(const struct planner_alert *alert)
+{
+	const struct planner_causes *c = &alert->causes;
+
+	return alert_traits(alert->kind)->follows_outages &&
+	       c->handled + c->unconfirmed + c->unhandled == 0;
+}
+
+static bool is_kind_named(const struct planner_alert *alert, const struct waking_way *way)
+{
+	return (way->channel->named_kinds | (way->route ? way->route->kinds : 0)) &
+	       1U << alert->kind;
+}
+
 /* Whether the user has asked by name for alerts like this one, with SEVERITY. */
 static bool is_named(
 	const struct planner_alert *alert, enum severity severity, const struct waking_way *way)
 {
-	unsigned kinds = way->channel->named_kinds | (way->route ? way->route->kinds : 0);
-
-	return kinds & 1U << alert->kind ||
+	return is_kind_named(alert, way) ||
 	       (way->route && way->route->severities & 1U << severity) ||
 	       (way->route && waking_selects_old_code(alert, way->route));
 }
@@ -75,11 +87,22 @@ static int64_t by_clock(
 	       alert->wall_ahead_ms;
 }
 
+/*
+ * A coordinator that loses its network loses its votes and its channels together, and votes return only after the channels. So the wait
+ * begins again with each failed delivery. The first wake-up of a route is exempt, since its later steps would wait for it.
+ */
+static int64_t failed_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
+{
+	return alert->failed_wall_ms && (!way->route || way->has_woken)
+		       ? alert->failed_wall_ms[way->channel - way->routing->targets]
+		       : 0;
+}
+
 static int64_t by_table(
 	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
-	int64_t began_wall_ms = alert->began_wall_ms;
+	int64_t began_wall_ms = later(alert->began_wall_ms, failed_wall_ms(alert, way));
 
 	if (follows_clock(alert) && !alert->blind) {
 		int64_t wall_ms = by_clock(alert, way, after_ms);
@@ -88,6 +111,9 @@ static int64_t by_table(
 			       ? began_wall_ms + after_ms
 			       : wall_ms;
 	}
+	/* One brief outage burns a budget for minutes after its end. The next outage wakes. */
+	if (waking_outlasts_causes(alert) && !is_kind_named(alert, way))
+		return WAKING_NEVER;
 	if (o->distant & 1U << alert->kind && !way->has_woken)
 		return is_named(alert, SEVERITY_WARNING, way) ? began_wall_ms + after_ms
 							      : WAKING_NEVER;
