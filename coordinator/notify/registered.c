@@ -12,6 +12,7 @@
 #include "coordinator/registry/referrers.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/capabilities.h"
 
@@ -141,6 +142,10 @@ static int decode_filled(const json_t *channel, json_t *filled, const char *orga
 {
 	struct problems found = {0};
 	limit_templates(filled, organization);
+	/* A secret is a string, but the credentials of this format are an object. */
+	if (text_same(member_text(filled, "format"), "pushover") && member_text(filled, "body"))
+		json_object_set_new(
+			filled, "body", json_loads(member_text(filled, "body"), 0, NULL));
 	int result =
 		schema_decode_at(&channel_conf_schema, SCHEMA_STRICT, filled, out, path, &found);
 	report(channel, path, &found, p);

@@ -409,6 +409,20 @@ static struct problems problems_of(struct own_stage *s, json_t *channel)
 	return p;
 }
 
+static void pushover_takes_its_credentials_from_a_secret(void **state)
+{
+	struct own_stage *s = *state;
+	json_t *channel = json_pack("{s:s, s:{s:s}, s:s, s:{s:s}}", "name", "push", "webhook",
+		"secret", "url", "format", "pushover", "body", "secret", "keys");
+
+	set_secret(s, "url", "https://push.example/");
+	set_secret(s, "keys", "token");
+	assert_int_equal(problems_of(s, channel).total, 1);
+	set_secret(s, "keys", "{\"token\": \"t\", \"user\": \"u\"}");
+	assert_int_equal(problems_of(s, channel).total, 0);
+	json_decref(channel);
+}
+
 /* Gives FIELD of CHANNEL its next sample. */
 static void advance(json_t *channel, const struct field *field, size_t n_samples)
 {
@@ -585,6 +599,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_chosen_ones_get_it, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			pushover_takes_its_credentials_from_a_secret, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(
 			test_no_message_about_a_comment, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_egress, open_stage, close_stage),
