@@ -67,7 +67,7 @@ static void adopt_time_zone(struct cli *cli)
 	if (client_request(cli_client(cli), "POST", "/api/v1/organizations", body, &response) ==
 		201)
 		text_printf(cli->out,
-			"Schedules and reports use the time zone %s ('quorate org set default --zone' changes it).\n",
+			"Cron jobs, rotas and reports use the time zone %s ('quorate org set default --zone' changes it).\n",
 			zone);
 	json_decref(body);
 	json_decref(response);

@@ -60,6 +60,15 @@ static bool is_target_fault(const struct watch *w)
 	return false;
 }
 
+static bool is_offline(const struct watch *w)
+{
+	for (int i = 0; !w->has_votes && i < w->n_voters; i++)
+		if (w->voter[i].excluded == EXCLUDED_SELF_TEST ||
+			w->voter[i].scheduled.reason == REASON_INTERNAL_SELF_TEST)
+			return true;
+	return false;
+}
+
 static enum alert_kind view_of(const struct watch *w)
 {
 	if (w->slot[ALERT_DOWN].open)
@@ -80,6 +89,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.flapping = w->slot[ALERT_FLAPPING].open,
 		.is_watched = true,
 		.has_votes = w->has_votes,
+		.is_offline = is_offline(w),
 		.view = view_of(w),
 		.clock = outage_clock_read(w),
 		.least_wait_ms = w->slot[ALERT_DOWN].open ? 0 : w->rule.after_ms,

@@ -46,6 +46,7 @@ struct outage {
 	/* Also set by outage_of(), for waking.h. Without `is_watched`, as in a preview, an alert has only its own times. */
 	bool is_watched;
 	bool has_votes;
+	bool is_offline;      /* it has none, and a probe says that its own network has failed */
 	enum alert_kind view; /* the alert that the clock can wake; ALERT_KIND_COUNT: none */
 	struct outage_reading clock;
 	int64_t least_wait_ms;   /* alert.after, unless that has delayed the view itself */

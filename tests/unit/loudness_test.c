@@ -5,8 +5,8 @@
 #include "tests/unit/size.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/core/planner/waking.h"
 #include "coordinator/own_problems.h"
 #include "proto/base/text.h"
 
@@ -173,16 +173,37 @@ static void waking_is_loud_and_informing_is_silent(void **state UNUSED)
 		}
 }
 
-static void an_slo_alert_wakes_only_during_an_outage(void **state UNUSED)
+static void an_slo_alert_wakes_only_for_an_outage_that_lasts(void **state UNUSED)
 {
-	const struct planner_routing routing = {.wake = {.is_set = true, .after_ms = WAKE_MS}};
-	const struct waking_way way = {.routing = &routing, .channel = &(struct planner_target){0}};
-	const struct planner_alert burning = {.kind = ALERT_OBJECTIVE,
+	/* The second outage is too brief, and the third one is not. */
+	static const struct {
+		int at_s;
+		bool is_down, wakes;
+	} runs[] = {{1, true, false}, {10, false, false}, {30, false, false}, {40, true, false},
+		{50, true, false}, {52, false, false}, {60, true, false}, {73, true, false},
+		{74, true, true}};
+	const struct planner_target sms = {.name = "sms", .reach = REACH_WAKES},
+				    chat = {.name = "chat", .reach = REACH_INFORMS};
+	const struct planner_routing routing = {.targets = (struct planner_target[]){sms, chat},
+		.n_targets = 2,
+		.wake = {.is_set = true, .after_ms = WAKE_MS}};
+	struct planner_alert alert = {.state = ALERT_OPEN,
+		.kind = ALERT_OBJECTIVE,
 		.severity = SEVERITY_CRITICAL,
-		.began_wall_ms = 1,
-		.causes.unhandled = 1};
+		.began_wall_ms = 1000,
+		.opened_wall_ms = 1000};
+	struct planner_history h = {0};
 
-	assert_int_equal(waking_wall_ms(&burning, &way), 1 + WAKE_MS);
+	for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
+		bool wakes = false;
+
+		alert.causes.unhandled = runs[i].is_down;
+		(void)routing_run(&routing, &alert, &h, runs[i].at_s * SECOND_MS);
+		for (size_t k = 0; k < h.n_recipients; k++)
+			wakes |= h.recipients[k].wakes && text_same(h.recipients[k].channel, "sms");
+		assert_int_equal(wakes, runs[i].wakes);
+	}
+	routing_clear_history(&h);
 	open_world(WAKE_MS);
 	add_channel(NTFY, NULL);
 	play(ALERT_OBJECTIVE, SEVERITY_CRITICAL, "2 | | 2 | ");
@@ -271,7 +292,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(waking_is_loud_and_informing_is_silent),
-		cmocka_unit_test(an_slo_alert_wakes_only_during_an_outage),
+		cmocka_unit_test(an_slo_alert_wakes_only_for_an_outage_that_lasts),
 		cmocka_unit_test(the_table_has_all_push_channels),
 		cmocka_unit_test(a_failing_channel_wakes_in_place_of_its_alert),
 		cmocka_unit_test(what_is_queued_for_a_closed_alert_is_silent),

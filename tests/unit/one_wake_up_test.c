@@ -22,8 +22,9 @@ static struct stage *s;
 static struct alerts *alerts;
 static const char *keys; /* of the channel */
 static struct channel_conf conf, next_conf;
-static json_t *woken;     /* the text of each wake-up */
-static json_t *incidents; /* {key: its last action}, without the resolved ones */
+static json_t *woken;        /* the text of each wake-up */
+static json_t *incidents;    /* {key: its last action}, without the resolved ones */
+static int64_t began_ago_ms; /* the causes of new alerts */
 static bool is_failing;
 static bool has_customers; /* the monitors belong to three organizations */
 
@@ -143,7 +144,7 @@ static void open_alert(enum alert_kind kind, int n, const char *address)
 			       : n == PING        ? "l3.no_reply"
 						  : "tcp.refused",
 		.reason_text = "refused",
-		.started_wall_ms = clock_wall_ms()};
+		.started_wall_ms = clock_wall_ms() - began_ago_ms};
 
 	(void)alerts_raise(alerts, &facts);
 	json_decref(facts.monitor);
@@ -298,6 +299,24 @@ static void a_lost_network_wakes_nobody_at_its_return(void **state UNUSED)
 	assert_woken(1, "m2");
 }
 
+static struct alert_condition offline(void *arg UNUSED, const struct id *subject UNUSED)
+{
+	return (struct alert_condition){.outage.is_offline = true};
+}
+
+/* The alert opens minutes after the loss, and the network returns before a delivery has failed. */
+static void a_probe_without_network_waits_from_the_opening(void **state UNUSED)
+{
+	alerts_set_conditions(alerts, offline, NULL, NULL, NULL);
+	began_ago_ms = 3 * MINUTE_MS;
+	open_alert(ALERT_UNDETERMINED, 1, "192.0.2.1:443");
+	began_ago_ms = 0;
+	pass(115);
+	assert_int_equal(json_array_size(woken), 0);
+	pass(75);
+	assert_woken(1, "m1");
+}
+
 /* Gives the channel another address at the same receiver. */
 static void change_address(void)
 {
@@ -417,6 +436,7 @@ int main(void)
 		TEST(a_lost_network_wakes_nobody_at_its_return, SMS),
 		TEST(a_lost_network_wakes_nobody_at_its_return, TELEGRAM),
 		TEST(a_lost_network_wakes_nobody_at_its_return, PER_CAUSE),
+		TEST(a_probe_without_network_waits_from_the_opening, TELEGRAM),
 		TEST(a_corrected_address_is_woken_once, SMS),
 		TEST(a_corrected_address_is_woken_once, PER_CAUSE),
 		TEST(a_new_address_gets_one_incident, PER_CAUSE),

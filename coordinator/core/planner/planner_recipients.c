@@ -110,14 +110,18 @@ static bool awaits_recheck(struct planner_pass *r, const struct planner_target *
 	return true;
 }
 
-/* A target is often slow just after an outage, so a symptom that has woken nobody waits anew when it resumes. 0: it need not. */
-static int64_t settled_wall_ms(const struct planner_pass *r, const struct planner_target *channel,
-	const struct planner_lead *lead)
+/*
+ * A target is often slow just after an outage, so a symptom that has woken nobody waits anew when it resumes. So does the alert of
+ * an objective, which resumes with each outage. 0: it need not.
+ */
+static int64_t settled_wall_ms(const struct planner_pass *r, const struct waking_way *way)
 {
-	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
-	const struct planner_wake *wake = waking_option(r->alert, r->routing, lead->route);
+	const struct planner_recipient *one =
+		r->marks[way->channel - r->routing->targets].recipient;
+	const struct planner_wake *wake = waking_option(r->alert, r->routing, way->route);
 
-	if (!wake->is_set || !alert_traits(r->alert->kind)->yields ||
+	if (!wake->is_set ||
+		!(alert_traits(r->alert->kind)->yields || waking_follows_outages(r->alert, way)) ||
 		r->history->resumed_wall_ms == 0 || (one && !one->unwoken))
 		return 0;
 	return r->history->resumed_wall_ms + wake->after_ms;
@@ -152,8 +156,8 @@ static struct planner_lead waking_lead(
 			       (earliest_wall_ms == WAKING_NEVER ||
 				       (r->alert->outage.clock.failing_at_ms != 0 &&
 					       r->alert->outage.clock.certain_at_ms == 0));
-	if (!has_woken && earliest_wall_ms < settled_wall_ms(r, channel, &lead))
-		earliest_wall_ms = settled_wall_ms(r, channel, &lead);
+	if (!has_woken && earliest_wall_ms < settled_wall_ms(r, &way))
+		earliest_wall_ms = settled_wall_ms(r, &way);
 	if (earliest_wall_ms != WAKING_NEVER && joins(r, channel, &lead)) {
 		lead.joins = earliest_wall_ms > r->now_wall_ms ||
 			     (!way.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));

@@ -51,6 +51,11 @@ static bool is_kind_named(const struct planner_alert *alert, const struct waking
 	       1U << alert->kind;
 }
 
+bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *way)
+{
+	return alert_traits(alert->kind)->follows_outages && !is_kind_named(alert, way);
+}
+
 /* Whether the user has asked by name for alerts like this one, with SEVERITY. */
 static bool is_named(
 	const struct planner_alert *alert, enum severity severity, const struct waking_way *way)
@@ -90,19 +95,23 @@ static int64_t by_clock(
 /*
  * A coordinator that loses its network loses its votes and its channels together, and votes return only after the channels. So the wait
  * begins again with each failed delivery. The first wake-up of a route is exempt, since its later steps would wait for it.
+ * If a probe reports such a loss, the wait begins with the opening, whose delivery shows whether the channels are lost too.
  */
-static int64_t failed_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
+static int64_t wait_begins_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
 {
-	return alert->failed_wall_ms && (!way->route || way->has_woken)
-		       ? alert->failed_wall_ms[way->channel - way->routing->targets]
-		       : 0;
+	int64_t wall_ms = alert->blind && alert->outage.is_offline ? alert->opened_wall_ms
+								   : alert->began_wall_ms;
+
+	if (!alert->failed_wall_ms || (way->route && !way->has_woken))
+		return wall_ms;
+	return later(wall_ms, alert->failed_wall_ms[way->channel - way->routing->targets]);
 }
 
 static int64_t by_table(
 	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
-	int64_t began_wall_ms = later(alert->began_wall_ms, failed_wall_ms(alert, way));
+	int64_t began_wall_ms = wait_begins_wall_ms(alert, way);
 
 	if (follows_clock(alert) && !alert->blind) {
 		int64_t wall_ms = by_clock(alert, way, after_ms);
@@ -111,8 +120,8 @@ static int64_t by_table(
 			       ? began_wall_ms + after_ms
 			       : wall_ms;
 	}
-	/* One brief outage burns a budget for minutes after its end. The next outage wakes. */
-	if (waking_outlasts_causes(alert) && !is_kind_named(alert, way))
+	/* One brief outage burns a budget for minutes after its end. */
+	if (waking_outlasts_causes(alert) && waking_follows_outages(alert, way))
 		return WAKING_NEVER;
 	if (o->distant & 1U << alert->kind && !way->has_woken)
 		return is_named(alert, SEVERITY_WARNING, way) ? began_wall_ms + after_ms

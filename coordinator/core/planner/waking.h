@@ -39,6 +39,8 @@ const struct planner_wake *waking_option(const struct planner_alert *alert,
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
 /* Whether WALL_MS, such a time, still needs the checks of recheck.h. */
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
+/* Whether ALERT is about an objective, and wakes through WAY only for an outage that lasts. */
+bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *way);
 /* Whether ALERT is about an objective, and the outages that have caused it are over. */
 bool waking_outlasts_causes(const struct planner_alert *alert);
 
