@@ -2,6 +2,7 @@
 #include "coordinator/alerts/companions.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/routing.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/rand.h"
@@ -24,21 +25,36 @@ static bool is_companion(const struct alerts *a, struct open_alert *alert, struc
 			       text_same(other->doc.reason.code, alert->doc.reason.code)));
 }
 
-/* This only saves runs of the planner, which decides. A plan that awaits its review may lack a step that law 11 brings forward. */
-static bool may_join(const struct open_alert *alert, const struct open_alert *leader,
-	const struct strings *channels)
+/* Whether the next run for ALERT has CHANNEL among its recipients. */
+static bool will_name(struct alerts *a, const struct open_alert *alert, const char *channel)
+{
+	struct planner_history h;
+
+	alert_plan_ahead(a, alert, 0, &h);
+	bool is_named = history_find(&h, channel) != NULL;
+	routing_clear_history(&h);
+	return is_named;
+}
+
+/*
+ * The planner decides, but an alert that runs as a companion takes no companions of its own, so only those of CHANNELS run.
+ * A plan that awaits its review may lack a step that law 11 brings forward, a new channel, or the new address of a channel.
+ */
+static bool may_join(struct alerts *a, const struct open_alert *alert,
+	const struct open_alert *leader, const struct strings *channels)
 {
 	const struct planner_history *h = alert->history;
 	int64_t wall_ms = leader->history->run_wall_ms;
+	/* A host can have thousands of customers, each with a channel of its own. */
+	bool is_near = text_same(alert->doc.organization, leader->doc.organization);
 
 	for (size_t i = 0; i < channels->n; i++) {
 		const struct planner_recipient *one = history_find(h, channels->item[i]);
 		const struct planner_recipient *own =
 			history_find(leader->history, channels->item[i]);
-		/* A channel that is new, or has a new address, is not in a plan that awaits its review. */
 		if (own->due == MESSAGE_OPENING &&
 			(one ? one->address != own->address
-			     : text_same(alert->doc.organization, leader->doc.organization)))
+			     : is_near && will_name(a, alert, channels->item[i])))
 			return true;
 		if (one && one->unwoken && one->wakes_wall_ms != 0 &&
 			(one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS ||
@@ -69,7 +85,7 @@ void companions_find(struct alerts *a, struct open_alert *alert, struct companio
 		if (!is_companion(a, alert, other))
 			continue;
 		has_any = true;
-		if (may_join(other, alert, &out->channels))
+		if (may_join(a, other, alert, &out->channels))
 			out->alert[out->n++] = other;
 	}
 	for (size_t i = 0; has_any && i < out->channels.n; i++)
