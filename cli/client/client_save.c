@@ -11,17 +11,17 @@
 /* The pins of the door's present and next key, as one new text; NULL: the coordinator does not give them. */
 static char *door_pins(struct client *client)
 {
-	json_t *session = NULL, *door = NULL;
+	json_t *status = NULL, *door = NULL;
 	char *pins = NULL;
 
-	if (client_request(client, "GET", "/api/v1/session", NULL, &session) == 200 &&
-		value_text(session, "door_pins", NULL))
-		pins = mem_strdup(value_text(session, "door_pins", NULL));
+	if (client_request(client, "GET", "/api/v1/status", NULL, &status) == 200 &&
+		value_text(status, "door_pins", NULL))
+		pins = mem_strdup(value_text(status, "door_pins", NULL));
 	/* Up to 0.4.0, only an admin gets them. */
 	else if (client_request(client, "GET", "/api/v1/door", NULL, &door) == 200)
 		pins = mem_printf(
 			"%s;%s", value_text(door, "pin", ""), value_text(door, "next_pin", ""));
-	json_decref(session);
+	json_decref(status);
 	json_decref(door);
 	return pins;
 }

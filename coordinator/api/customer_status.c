@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* GET /api/v1/status with the key of some organizations: how their own monitors are. Nothing is told of the coordinator. */
+/* GET /api/v1/status with the key of some organizations: how their own monitors are. Of the coordinator, it has only what a client needs. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/reach.h"
@@ -33,11 +33,12 @@ static void finish(const struct customer_status *s)
 				  s->r->coordinator->alerts, caller_scope(s->r), &unreached);
 
 	reach_reply(s->r,
-		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}, s:o}", "status", "ok", "version",
+		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}, s:o, s:o}", "status", "ok", "version",
 			version_of_build, "monitors", monitor_counts_json(&s->counts, s->total),
 			"alerts", "open", (json_int_t)open, "reach_nobody", (json_int_t)unreached,
 			"shared_places",
-			places_list(s->r->coordinator->verdicts, s->places, caller_scope(s->r))));
+			places_list(s->r->coordinator->verdicts, s->places, caller_scope(s->r)),
+			"door_pins", door_pins_json(s->r->coordinator)));
 }
 
 static bool count_next(void *arg)

@@ -237,7 +237,7 @@ static void handle_status(struct api_request *r)
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o}",
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o}",
 			"status", status, "single_sign_on", sign_on_json(c), "version",
 			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
 			"started_at", json_time(c->started_wall_ms), "monitors",
@@ -253,7 +253,7 @@ static void handle_status(struct api_request *r)
 			"bursts_denied", (json_int_t)counts.bursts_denied, "transitions",
 			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip,
 			"shared_places", places_list_all(c->verdicts), "installation",
-			installation_json()));
+			installation_json(), "door_pins", door_pins_json(c)));
 }
 
 static const struct route routes[] = {

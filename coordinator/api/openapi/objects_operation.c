@@ -199,6 +199,7 @@ OBJECT(status) = {
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
 	{"link?", "{integer}", "Counters of the connections with probes."},
 	{"door?", "door_state|null", "null: it has none."},
+	{"door_pins?", "text|null", "The pins of the door's present and next key, separated by a semicolon; null: there is no door."},
 	{"verdicts?", "verdict_counts", NULL},
 	END};
 OBJECT(rehearsed_alert) = {

@@ -12,7 +12,6 @@ OBJECT(session) = {
 	{"until", "time|null", "The expiry of the session; null: it has none, or the request has a key instead, or comes by single sign-on."},
 	{"kind?", "text", "Of a stored session: short (12 hours), long (30 days) or wall (read-only, no expiry)."},
 	{"secret?", "text", "When a person accepts an invitation: the new API key, which is returned only once."},
-	{"door_pins?", "text|null", "For a request with a key: the pins of the door's present and next key, separated by a semicolon; null: there is no door."},
 	{"log_out?", "text|null", "By single sign-on only: where the browser logs out of it; null: nowhere."},
 	END};
 OBJECT(session_link) = {{"url", "text", "The link, with its secret after the #."}, {"valid_s", "integer", NULL},

@@ -5,7 +5,6 @@
  */
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/api/handlers.h"
 #include "coordinator/api/http/cookie.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/object.h"
@@ -264,10 +263,7 @@ static void handle_session_get(struct api_request *r)
 	}
 	if (cookies)
 		(void)cookie_key(&places, cookies, clock_wall_ms(), &until_wall_ms);
-	json_t *session = session_json(r->key, until_wall_ms, NULL);
-	if (!cookies)
-		json_object_set_new(session, "door_pins", door_pins_json(r->coordinator));
-	api_reply_json(r, 200, session);
+	api_reply_json(r, 200, session_json(r->key, until_wall_ms, NULL));
 }
 
 static void ended_cb(void *arg, enum store_error error)

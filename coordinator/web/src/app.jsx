@@ -58,7 +58,7 @@ function Banner() {
   if (s?.store && !s.store.ok)
     return (
       <p class="banner bad" role="alert">
-        {t('store_sick', { why: s.store.problem ?? s.store.results_problem })}
+        {t('store_sick', { why: s.store.problem ?? s.store.results_problem ?? '' })}
       </p>
     );
   return s?.hold ? (
