@@ -211,6 +211,7 @@ def test_page_ci(lab: Lab) -> None:
 def test_page_alerts(lab: Lab) -> None:
     """The pages about alerts: their receiver takes a signed message about a real outage, and their commands handle that alert."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
+    write("/usr/local/bin/repair", "#!/bin/sh\n", 0o755)
     pages = [f"docs/{name}.md" for name in ("channels", "webhooks", "templates", "routing", "alerts")]
     parts = [block for page in pages for block in blocks(page)]
     m.sh(next(text for _, _, text in parts if "automation.secret /" in text or "openssl rand" in text), "the secret")
