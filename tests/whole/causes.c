@@ -32,9 +32,14 @@ static int count_served(const struct judge *j, int monitor)
 	return j->world.limited[monitor] || j->world.site[monitor] >= SITE_FLAKY ? 0 : n;
 }
 
+/* A probe that contradicts the others about two monitors can be quarantined before the judge has read its alert. */
 static bool is_probe_suspect(const struct judge *j)
 {
-	return judge_open_alert(j, FLEET, KIND_PROBE, TO_LOG) ||
+	int contradicted = 0;
+
+	for (int m = 0; m < MONITORS; m++)
+		contradicted += j->world.site[m] == SITE_CUT_ONCE;
+	return contradicted > 1 || judge_open_alert(j, FLEET, KIND_PROBE, TO_LOG) ||
 	       j->cause[FLEET][KIND_PROBE].last[0];
 }
 
@@ -184,7 +189,11 @@ static struct sight see_failures(struct judge *j, int monitor, enum kind kind)
 		    j->of[monitor].maybe_down_s < j->now_s - FAILURES_WINDOW_S;
 	bool gone = !may_have_failed(j, monitor, j->now_s) && count_served(j, monitor) >= QUORUM;
 
-	if (w->site[monitor] >= SITE_FLAKY && !is_job && !world_is(w, monitor, WITH_PING))
+	/* Without a quorum, brief outages are never confirmed, and look like failures of some requests. */
+	bool is_unconfirmed =
+		j->of[monitor].blind_s == j->now_s && may_have_failed(j, monitor, j->now_s);
+	if ((w->site[monitor] >= SITE_FLAKY || is_unconfirmed) && !is_job &&
+		!world_is(w, monitor, WITH_PING))
 		*flaky_s = j->now_s;
 	/* Without the option only a site that fails some requests with a status has such an alert. */
 	if (!w->set.option[OPTION_FAILURES])

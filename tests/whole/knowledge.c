@@ -257,8 +257,18 @@ void knowledge_step(struct judge *j, int monitor)
 	if (silenced || covered || k->taken != NO || (parent && parent->down != NO))
 		k->maybe_handled_s = j->now_s;
 	/* Without votes, only a reported outage continues, and a flapping alert reports none that is held back. */
-	bool unknown = k->blind_s == j->now_s && k->suppressed_s > k->maybe_up_s &&
+	bool may_be_held = k->suppressed_s > k->maybe_up_s ||
+			   (parent && count_votes(parent, true, j->now_s) > 0);
+	bool unknown = k->blind_s == j->now_s && may_be_held &&
 		       !judge_open_alert(j, monitor, KIND_DOWN, TO_LOG);
 	bool watched = judge_is_settled(j) && !paused && k->alerted && !unknown;
 	k->timeline[j->now_s] = k->down == YES && !watched ? MAYBE : k->down;
+	/* Late results are no votes, but the ledger takes an outage from them. */
+	for (int p = 0; p < PROBES; p++) {
+		if (j->world.probe[p] != PROBE_LATE ||
+			world_finding(&j->world, p, monitor) < FINDS_503)
+			continue;
+		for (int s = j->now_s; s >= 0 && s >= j->now_s - LATE_S; s--)
+			k->timeline[s] = k->timeline[s] == NO ? MAYBE : k->timeline[s];
+	}
 }

@@ -2,10 +2,15 @@
 /* The laws that a missing message breaks. */
 #include "tests/whole/laws.h"
 
-static int delay_of(int channel)
+static int delay_of(const struct judge *j, int channel)
 {
 	if (channel != TO_CHAT)
 		return DELIVERY_S;
+	/* A digest also waits for the other monitors that lose their votes within an interval. */
+	for (const struct case_file *c = j->cases; c < j->cases + j->n_cases; c++)
+		if (c->kind == KIND_UNDETERMINED && c->open & BIT(TO_LOG) &&
+			!(c->open & BIT(TO_CHAT)))
+			return DELIVERY_S + DIGEST_S + INTERVAL_S;
 	return DELIVERY_S + DIGEST_S;
 }
 
@@ -24,7 +29,7 @@ static void require_outage(struct judge *j, int monitor, int c)
 	const struct duty *d = &j->duty[monitor];
 	const char *name = monitor_names[monitor], *to = recipient_names[c];
 
-	if (d->owed_for_s[c] > delay_of(c)) {
+	if (d->owed_for_s[c] > delay_of(j, c)) {
 		/* A flapping alert stands for the outage, and exists so that no change is notified. */
 		judge_require(j, LAW_NOTIFIED,
 			judge_open_alert(j, monitor, KIND_DOWN, c) ||
@@ -43,7 +48,7 @@ static void require_recipient(struct judge *j, const struct case_file *a, int c)
 	const char *name = subject_names[a->subject], *kind = kind_names[a->kind],
 		   *to = recipient_names[c];
 
-	if (a->duty.owed_for_s[c] <= delay_of(c) || a->closed_s >= j->now_s - DELIVERY_S)
+	if (a->duty.owed_for_s[c] <= delay_of(j, c) || a->closed_s >= j->now_s - DELIVERY_S)
 		return;
 	judge_require(j, LAW_NOTIFIED, a->open & BIT(c),
 		"%s (%s) is not handled, but %s has no open alert about it", name, kind, to);
@@ -60,7 +65,7 @@ static void require_closing(struct judge *j, const struct case_file *a, int c)
 	const struct duty *d = a->kind == KIND_DOWN ? &j->duty[a->subject] : &a->duty;
 	int ended_s = j->cause[a->subject][a->kind].shown_s[LEVEL_WARNING];
 
-	if (j->now_s - ended_s == delay_of(c) && judge_is_settled(j) && !a->restored &&
+	if (j->now_s - ended_s == delay_of(j, c) && judge_is_settled(j) && !a->restored &&
 		!(d->without_closing & BIT(c)))
 		judge_require(j, LAW_ORDERED, !(a->open & BIT(c)),
 			"%s (%s) is over, but %s has got no closing", subject_names[a->subject],

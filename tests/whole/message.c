@@ -100,7 +100,14 @@ static int read_webhook(const json_t *body, struct message *m)
 	m->lapsed = json_is_true(json_object_get(body, "acknowledgement_lapsed"));
 	m->unconfirmed = json_is_true(value_at(body, "data.reason.unconfirmed"));
 	m->unproven = begins(value_text(body, "data.reason.code", ""), "probe.unproven");
-	m->informs = json_is_false(json_object_get(body, "wakes"));
+	/* Without the member, a change of an alert that opened as critical informs. */
+	m->informs =
+		json_object_get(body, "wakes")
+			? json_is_false(json_object_get(body, "wakes"))
+			: strcmp(type, "alert.changed") == 0 && !m->lapsed &&
+				  begins(value_text(body, "data.opening.severity", ""),
+					  "critical") &&
+				  !json_is_true(value_at(body, "data.opening.reason.unconfirmed"));
 	m->good_news = m->event == EVENT_CLOSING && !value_text(body, "data.closed_because", NULL);
 	m->repeated = json_is_true(json_object_get(body, "repeated"));
 	read_name(m,

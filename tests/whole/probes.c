@@ -14,7 +14,6 @@
 #include <string.h>
 #include <utlist.h>
 
-#define LATE_MS      (4 * INTERVAL_S * 1000)
 #define LIMIT_GAP_MS 2000
 
 struct attempt {
@@ -118,7 +117,7 @@ static void attempt_start(void *arg, struct job *job, int64_t round)
 	r->assignment = job->assignment;
 	r->round = round;
 	r->started_wall_ms = clock_wall_ms();
-	r->age_ms = lab.world->probe[v->index] == PROBE_LATE ? LATE_MS : 0;
+	r->age_ms = lab.world->probe[v->index] == PROBE_LATE ? LATE_S * 1000 : 0;
 	c->finding = find(v, monitor, round);
 	results_fill(r, lab.world, v->index, monitor, c->finding);
 	DL_APPEND(v->checks, c);

@@ -15,6 +15,7 @@
 
 /* Defaults of the product. */
 #define INTERVAL_S       60
+#define LATE_S           (4 * INTERVAL_S) /* the age of the results of a late probe */
 #define UNDETERMINED_S   120
 #define DISPUTE_S        60
 #define DIGEST_S         60
@@ -231,6 +232,7 @@ struct world {
 	enum habit habit[PERSONS];
 	struct settings set, backup;
 	bool has_backup;
+	int stopped_s; /* when the coordinator was last stopped or killed */
 	int started_s; /* of the coordinator; in the future while it is stopped */
 };
 

@@ -26,7 +26,9 @@ static void judge_text(struct court *c, enum way way, const char *text)
 			!strstr(text,
 				way_person(way) ? "Acknowledged by ken:" : "Acknowledged by yuki:"),
 			"%s reports the person's own key press", way_names[way]);
-	bool overtakes = needs_wakes(way) && line->informed && reading_alarms(text);
+	/* Before a hand-over wakes the next person, the digest of the previous one is sent. */
+	bool overtakes = needs_wakes(way) &&
+			 ((line->informed && reading_alarms(text)) || c->now_s == HANDOVER_S);
 	/* As soon as a provider accepts one of the messages that have failed, all of them are sent. */
 	if (!overtakes && !line->repeats && c->now_s > line->failed_s + SLACK_S)
 		court_require(c, LAW_SPARED,

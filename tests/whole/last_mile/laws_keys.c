@@ -145,9 +145,12 @@ static void press_2(struct court *c, enum way way)
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		t->may_be_passed |= c->line[way].about & BIT(m) &&
-				    (c->line[way].offers_2 || needs_has_report(c));
+				    (c->line[way].offers_2 || needs_has_report(c) ||
+					    has_next(c, m, way, false));
 		if (!(c->line[way].named & BIT(m)))
 			continue;
+		/* The coordinator can be killed before the call ends. */
+		t->tie[way].has |= t->worse_s <= c->line[way].placed_s;
 		t->passed |= passes;
 		t->tie[way].declined |= passes;
 	}
@@ -173,7 +176,7 @@ static void judge_menu(struct court *c, enum way way, const char *text)
 
 /* ---- a call */
 
-/* Of several alerts that become due at one time, the first call may have only one. */
+/* An alert that becomes due during the calls for another one waits for the digest period that is running, or that one begins. */
 void keys_begin_call(struct court *c, enum way way)
 {
 	struct line *line = &c->line[way];
@@ -185,7 +188,7 @@ void keys_begin_call(struct court *c, enum way way)
 	for (int m = 0; m < MONITORS; m++) {
 		if (needs_step(c, m, way, true) &&
 			(has_one_bit(line->about) ||
-				c->now_s > c->trouble[m].tie[way].counts_s + 2 * SLACK_S))
+				c->now_s > c->trouble[m].tie[way].counts_s + 2 * DIGEST_S))
 			line->surely |= line->about & BIT(m);
 		line->next_surely |= has_next(c, m, way, true) ? BIT(m) : 0;
 		line->next_perhaps |= has_next(c, m, way, false) ? BIT(m) : 0;
