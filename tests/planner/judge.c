@@ -311,7 +311,7 @@ static void add_step(struct duty *d, const struct judge *j, const struct world *
 
 	d->possible |= ever;
 	d->maybe_closed |= route->recoveries ? ever : 0;
-	d->awaits_first_step |= step == 0 && left_ms > 0;
+	d->awaits_first_step |= step == 0 && left_ms > 0 && has_hours_until(w, route, minute);
 	if (j->outlasts && delay_ms > route->steps[0].delay_ms)
 		return;
 	if (left_ms > 0) {
