@@ -32,7 +32,7 @@ bool reading_says_over(const char *text)
 bool reading_alarms(const char *text)
 {
 	return strstr(text, " down: ") ||
-	       (strstr(text, " down in some regions") && strstr(text, "Acknowledge: ")) ||
+	       (strstr(text, "down in some regions") && strstr(text, "Acknowledge: ")) ||
 	       (strstr(text, " is DOWN") && !strstr(text, "Acknowledged") &&
 		       !strstr(text, "Action requested"));
 }
