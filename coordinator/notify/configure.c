@@ -182,18 +182,18 @@ static void channel_open(struct channel *c)
 {
 	const struct channel_type *type = channel_type_of(c->conf);
 	char why[CHANNEL_WHY_SIZE];
-	int in_flight;
 	channel_close(c);
 	if (c->type && c->type != type)
 		channel_interrupt(c);
-	in_flight = c->throttle.in_flight;
+	const struct throttle before = c->throttle;
 	c->type = type;
 	uint32_t address = address_of(c);
 	c->notify->revision += c->address != 0 && c->address != address;
 	c->address = address;
 	warn_of_grouping(c);
 	throttle_init(&c->throttle, &type->rate, c->notify->times->again);
-	c->throttle.in_flight = in_flight;
+	c->throttle.in_flight = before.in_flight;
+	c->throttle.accepts = before.accepts;
 	c->state = type->open(c->conf->to.object,
 		belongs_to(c, NULL) ? &c->notify->tools : &c->notify->own_tools, why);
 	if (!c->state)

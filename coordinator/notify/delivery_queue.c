@@ -222,6 +222,7 @@ struct queued_message *message_add(struct channel *c, const char *alert,
 	m->receipts = from->attempts > 0 ? receipts_find(from->last_error) : NULL;
 	m->queue = queue_for(c, alert, from, m->receipts != NULL);
 	m->queue->direct = content->direct;
+	m->queue->delayed |= m->attempts > 0;
 	*m->queue->end = m;
 	m->queue->end = &m->next;
 	count_pending(c, m, 1);

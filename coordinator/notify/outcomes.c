@@ -281,7 +281,7 @@ void attempt_done(void *arg, const struct delivery_result *result)
 	struct channel *c = queue->channel;
 	int64_t now_ms = clock_now_ms();
 	/* The receiver has accepted another message since this one has failed. */
-	bool is_alone = c->throttle.failures == 0 && queue->first->attempts > 0;
+	bool is_alone = c->throttle.accepts && queue->first->attempts > 0;
 	queue->sending = NULL;
 	switch (result->outcome) {
 	case DELIVERY_DONE:

@@ -61,6 +61,7 @@ void throttle_accepted(struct throttle *p, int64_t now_ms)
 {
 	p->in_flight--;
 	p->failures = p->pauses = 0;
+	p->accepts = true;
 	if (p->taken++ == 0)
 		p->taken_since_ms = now_ms;
 	if (now_ms - p->learned_at_ms > LEARNED_MS)
@@ -80,6 +81,7 @@ void throttle_failed_for(struct throttle *p, int64_t wait_ms, int64_t now_ms)
 	if (p->failures > 0 && now_ms < p->again_at_ms)
 		return;
 	p->failures++;
+	p->accepts = false;
 	p->again_at_ms = now_ms + later(wait_ms, throttle_wait_ms(p->again, p->failures));
 }
 

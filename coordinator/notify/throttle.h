@@ -40,6 +40,7 @@ struct throttle {
 	int64_t spacing_ms; /* the time between messages that the receiver could bear before; 0: unknown */
 	int64_t learned_at_ms; /* when spacing_ms was found out */
 	int failures;          /* in a row */
+	bool accepts;          /* the receiver has accepted a message, and has not failed since */
 	int64_t again_at_ms;   /* no message that has failed before is sent before this instant */
 };
 
