@@ -170,13 +170,14 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 	if (wd->written == LEDGER_MAINTENANCE && !wd->maintained)
 		wd->written_from_s = wall_s();
 	note(wd->v, &wd->id, state, began_s(wd, state, changed), alert_case);
-	wd->written = state;
-	wd->written_case = alert_case != NULL;
-	/* A crash must not leave an alert whose outage the ledger lacks. In a mass outage, the rows wait for each other. */
-	if (alert_case && changed && !wd->v->ready) {
+	/* After a crash, the ledger must have the start and the end of each alert's outage, or the next outage would continue the
+	 * last one. In a mass outage, the rows wait for each other. */
+	if ((alert_case || wd->written_case) && changed && !wd->v->ready) {
 		store_beat(ledger_batch(wd->v), wd->v->ledger_wall_s);
 		submit(wd->v, STORE_EVENTUALLY);
 	}
+	wd->written = state;
+	wd->written_case = alert_case != NULL;
 }
 
 void ledger_pause(struct verdicts *v, const struct id *monitor)

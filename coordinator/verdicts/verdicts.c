@@ -125,9 +125,9 @@ static void evaluate(struct watched_monitor *wd)
 	second_opinions_release(wd);
 	next_ms = agreements_judge(wd, now_ms, next_ms);
 	maintenance_now_follow(wd);
+	timing_store_follow(wd, now_ms);
 	ledger_follow(wd, now_ms);
 	mass_flips_follow(wd, was_turning, now_ms);
-	timing_store_follow(wd, now_ms);
 	parents_follow(wd, held_children, was_looking);
 	seating_release_notes(wd, now_ms);
 	if (next_ms == INT64_MAX)

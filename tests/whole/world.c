@@ -187,10 +187,8 @@ static void apply_to_settings(struct settings *s, const struct action *a)
 
 void world_apply(struct world *w, const struct action *a)
 {
-	if (a->verb >= DO_STOP) {
-		w->stopped_s = a->at_s;
+	if (a->verb >= DO_STOP)
 		w->started_s = a->at_s + a->value;
-	}
 	switch (a->verb) {
 	case DO_SITE:
 		w->site[a->object] = (enum site)a->value;

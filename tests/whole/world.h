@@ -232,7 +232,6 @@ struct world {
 	enum habit habit[PERSONS];
 	struct settings set, backup;
 	bool has_backup;
-	int stopped_s; /* when the coordinator was last stopped or killed */
 	int started_s; /* of the coordinator; in the future while it is stopped */
 };
 

@@ -196,10 +196,6 @@ void needs_take_event(struct court *c, const json_t *body)
 	if (!same && c->worked_s[monitor] < c->world.started_s &&
 		c->world.started_s <= t->started_s)
 		t->earlier_s += t->started_s - c->worked_s[monitor];
-	/* A crash in the second of a closing can leave the clock of that outage full. */
-	if (!same && c->world.stopped_s == t->closed_s && t->closed_s > 0 &&
-		t->started_s - t->closed_s < WAKE_AFTER_S)
-		t->earlier_s = WAKE_AFTER_S;
 	if (!same)
 		keys_take_opening(c, monitor);
 	if (acknowledged && !t->acknowledged)
