@@ -113,6 +113,8 @@ typedef void (*alert_recheck_fn)(void *arg, const struct id *subject, int64_t at
 /* The functions may be NULL. */
 void alerts_set_conditions(struct alerts *a, alert_condition_fn condition, alert_restate_fn restate,
 	alert_recheck_fn recheck, void *arg);
+/* The outage of MONITOR as the verdicts report it. */
+struct outage alerts_outage(const struct alerts *a, const struct id *monitor);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */
 void alerts_restate(struct alerts *a, const struct alert_facts *facts);
 /* The same if no message follows. */

@@ -36,6 +36,11 @@ static const struct open_alert *view_of(const struct alerts *a, const struct id 
 	return alert;
 }
 
+struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
+{
+	return a->condition ? a->condition(a->condition_arg, monitor).outage : (struct outage){0};
+}
+
 static struct subject_state own_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms)
 {

@@ -78,8 +78,22 @@ static enum alert_kind view_of(const struct watch *w)
 	return w->down && w->slot[ALERT_FLAPPING].open ? ALERT_FLAPPING : ALERT_UNDETERMINED;
 }
 
+/* Each outage is two changes in one of the lists. */
+static bool is_up_after_several(const struct watch *w)
+{
+	const struct rare_notes *rare = watch_rare_notes(w);
+	int changes = 0;
+
+	for (int i = 0; i < 3; i++)
+		changes += (w->flaps->changed_at_ms[i] != 0) +
+			   (rare && rare->brief.changed_at_ms[i] != 0);
+	return !w->down && changes > 2;
+}
+
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
+	bool several = is_up_after_several(w);
+
 	return (struct outage){.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
@@ -87,6 +101,8 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.is_target_fault = is_target_fault(w),
 		.has_expired = watch_certificate(w)->is_expired,
 		.flapping = w->slot[ALERT_FLAPPING].open,
+		.relapsed_at_ms = several ? w->down_since_ms : 0,
+		.recovered_at_ms = several ? w->up_since_ms : 0,
 		.is_watched = true,
 		.has_votes = w->has_votes,
 		.is_offline = is_offline(w),
@@ -106,6 +122,23 @@ bool outage_is_down(const struct outage *o)
 bool outage_is_handled(const struct outage *o)
 {
 	return o->acknowledged || o->muted || o->in_maintenance || o->parent_handled;
+}
+
+bool outage_has_added_up(const struct outage *o, int64_t wait_ms, int64_t now_ms)
+{
+	return (o->view == ALERT_DOWN || o->view == ALERT_FLAPPING) &&
+	       outage_clock_full_at(o->clock, wait_ms) <= now_ms;
+}
+
+/* A full clock is emptied when its alert closes, so this uses the time in which it would have drained. */
+bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms)
+{
+	int64_t up_ms = now_ms - o->recovered_at_ms;
+
+	if (o->flapping)
+		return wait_ms > 0;
+	return o->recovered_at_ms != 0 && o->recovered_at_ms - o->relapsed_at_ms < wait_ms &&
+	       up_ms < CERTAIN_DRAIN * wait_ms && up_ms < DOWNTIME_WINDOW_MS;
 }
 
 static bool is_outage(enum alert_kind kind)

@@ -43,6 +43,9 @@ struct outage {
 	bool has_expired; /* a seat says down because the certificate of its alert has expired */
 	unsigned damped;  /* 1 << kind for each open alert whose cause is not seen now */
 
+	/* Set by outage_of() while the monitor is up after several recent outages: the times of the last one. */
+	int64_t relapsed_at_ms, recovered_at_ms;
+
 	/* Also set by outage_of(), for waking.h. Without `is_watched`, as in a preview, an alert has only its own times. */
 	bool is_watched;
 	bool has_votes;
@@ -69,6 +72,10 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 
 bool outage_is_down(const struct outage *o);
 bool outage_is_handled(const struct outage *o);
+/* Whether an alert reports the monitor as down, and its outages have added up to WAIT_MS on the outage clock. */
+bool outage_has_added_up(const struct outage *o, int64_t wait_ms, int64_t now_ms);
+/* Whether a recovery may be only a break in a series of outages that are shorter than WAIT_MS. */
+bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms);
 
 /* ---- an alert of KIND as a view of the outage O of its monitor */
 

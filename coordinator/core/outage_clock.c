@@ -8,10 +8,6 @@
 #include "coordinator/core/unjudged.h"
 #include "coordinator/core/watch_internal.h"
 
-/* A gauge drains so many times slower than it fills. */
-#define FAILING_DRAIN 1
-#define CERTAIN_DRAIN 4
-
 static bool is_after(int64_t at_ms, int64_t other_ms)
 {
 	return at_ms != 0 && (other_ms == 0 || at_ms > other_ms);

@@ -24,6 +24,10 @@
 #define DISPUTED_WAKE_TIMES   4
 #define DISPUTED_EXTRA_MAX_MS (10 * MINUTE_MS)
 
+/* A gauge drains so many times slower than it fills. */
+#define FAILING_DRAIN 1
+#define CERTAIN_DRAIN 4
+
 struct outage_gauge {
 	int64_t from_ms;            /* since when it fills; 0: it drains */
 	int64_t until_ms, level_ms; /* the end of the previous filling, and the level then */

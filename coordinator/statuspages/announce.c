@@ -2,6 +2,7 @@
 /* Decides when subscribers get a mail. The announced state is committed with the mails, so a restart neither repeats nor loses news. */
 #include "coordinator/statuspages/mailing.h"
 
+#include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/statuspages/brand.h"
@@ -155,34 +156,51 @@ static bool is_due(struct mailing *m)
 				   MAIL_INTERVAL_MS);
 }
 
-/* A bit for each component whose outage is long enough. Routes, mutes and acknowledgements concern only the team. */
-static uint32_t lasting_outages(struct coordinator *c, const struct view *v)
+/* A bit for each component. */
+struct outages {
+	uint32_t lasting;  /* its outage is long enough, alone or with those before it */
+	uint32_t resuming; /* it may be between two outages of a crash loop */
+};
+
+/* Routes, mutes and acknowledgements concern only the team. */
+static struct outages find_outages(struct coordinator *c, const struct view *v)
 {
-	uint32_t components = 0;
+	int64_t now_ms = clock_now_ms();
+	struct outages out = {0};
 
 	for (size_t i = 0; i < v->past->n_members; i++) {
 		const struct page_member *member = &v->past->member[i];
 		const struct registered *found = registry_monitor(c->registry, &member->id);
 		int64_t since_wall_ms = UNSET;
 
-		if (!found || verdicts_public_state(c->verdicts, &member->id, &since_wall_ms) !=
-				      STATE_DOWN)
+		if (!found)
+			continue;
+		const struct outage o = alerts_outage(c->alerts, &member->id);
+		int64_t wait_ms = news_wait_ms(&found->m, c->conf.wake_after_ms);
+		if (outage_may_resume(&o, wait_ms, now_ms))
+			out.resuming |= member->components;
+		if (verdicts_public_state(c->verdicts, &member->id, &since_wall_ms) != STATE_DOWN)
 			continue;
 		bool known = since_wall_ms != UNSET && since_wall_ms < v->now_wall_ms;
-		if (news_has_lasted(&found->m, c->conf.wake_after_ms,
-			    known ? v->now_wall_ms - since_wall_ms : 0))
-			components |= member->components;
+		if ((known ? v->now_wall_ms - since_wall_ms : 0) >= wait_ms ||
+			outage_has_added_up(&o, wait_ms, now_ms))
+			out.lasting |= member->components;
 	}
-	return components;
+	return out;
 }
 
-static void announce(struct statuspages *s, struct mailing *m, const struct view *v)
+static void announce(struct statuspages *s, struct mailing *m, struct view *v)
 {
+	/* An outage that cannot be sent must not count as announced, or it would get a recovery. */
+	const struct outages outages =
+		v->page->email_channel ? find_outages(s->coordinator, v) : (struct outages){0};
 	struct news news;
 
-	/* An outage that cannot be sent must not count as announced, or it would get a recovery. */
-	news_collect(v, v->page->email_channel ? lasting_outages(s->coordinator, v) : 0,
-		m->announced, &news);
+	/* An unknown condition neither begins an outage nor ends one. */
+	for (size_t i = 0; i < v->n; i++)
+		if (outages.resuming >> i & 1 && v->component[i].condition <= SLOW)
+			v->component[i].condition = UNKNOWN;
+	news_collect(v, outages.lasting, m->announced, &news);
 	bool sends = news.n > 0 && v->page->email_channel;
 	if (!sends)
 		m->gathering = false;

@@ -74,11 +74,12 @@ static void add_link(struct news *news, const struct view *v, const char *file, 
 	news->copied_bytes = news->text.size_bytes;
 }
 
-bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age_ms)
+int64_t news_wait_ms(const struct monitor *m, int64_t wake_after_ms)
 {
 	if (m->alert.wake_after_ms != UNSET)
 		wake_after_ms = m->alert.wake_after_ms;
-	return age_ms >= m->alert.after_ms && (wake_after_ms == UNSET || age_ms >= wake_after_ms);
+	return wake_after_ms != UNSET && wake_after_ms > m->alert.after_ms ? wake_after_ms
+									   : m->alert.after_ms;
 }
 
 /* An outage lasts while the component is unknown, paused or in maintenance, and while an open incident names it. */

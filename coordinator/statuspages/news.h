@@ -21,8 +21,8 @@ struct news {
 /* The state for the first subscriber of PAGE: earlier notices are no news, but an outage in progress and an announced
  * maintenance are. A new reference. */
 json_t *news_baseline(const struct status_page *page);
-/* Whether an outage of M that began AGE_MS ago is long enough to be announced. WAKE_AFTER_MS is the coordinator's, or UNSET. */
-bool news_has_lasted(const struct monitor *m, int64_t wake_after_ms, int64_t age_ms);
+/* How long M has to be down before that is announced. WAKE_AFTER_MS is the coordinator's, or UNSET. */
+int64_t news_wait_ms(const struct monitor *m, int64_t wake_after_ms);
 /* LASTING has a bit for each component with such an outage. */
 void news_collect(
 	const struct view *v, uint32_t lasting, const json_t *announced, struct news *out);

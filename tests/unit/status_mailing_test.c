@@ -68,8 +68,8 @@ static void a_short_outage_is_no_news(void **state UNUSED)
 		for (int step = 0; step < 3; step++) {
 			v.component[0].condition = step < 2 ? BROKEN : WORKS;
 			news_collect(&v,
-				step == 0 && news_has_lasted(
-						     &m, rows[i].coordinator_ms, rows[i].lasts_ms),
+				step == 0 && rows[i].lasts_ms >=
+						     news_wait_ms(&m, rows[i].coordinator_ms),
 				announced, &news);
 			assert_true(step != 1 || news.n == 0);
 			mails += news.n;
