@@ -16,6 +16,7 @@ void knowledge_init(struct judge *j)
 			k->voted_s[p][false] = k->voted_s[p][true] = NEVER;
 		k->disputed_s = k->limited_s = k->troubled_s = k->maybe_down_s = NEVER;
 		k->maybe_handled_s = k->renamed_s = k->edited_s = k->content_s = NEVER;
+		k->late_failure_s = NEVER;
 		duty_init(&j->duty[k - j->of], 0);
 	}
 }
@@ -230,6 +231,21 @@ static void follow_cause(struct judge *j, const struct knowledge *parent)
 	j->explained_for_s = explained ? j->explained_for_s + 1 : 0;
 }
 
+/* Late results are no votes, but the ledger takes an outage from them, which lasts until the next check. */
+static void follow_late_results(struct judge *j, int monitor)
+{
+	struct knowledge *k = &j->of[monitor];
+
+	for (int p = 0; p < PROBES; p++)
+		if (j->world.probe[p] == PROBE_LATE &&
+			world_finding(&j->world, p, monitor) >= FINDS_503)
+			k->late_failure_s = j->now_s;
+	if (j->now_s - k->late_failure_s > INTERVAL_S)
+		return;
+	for (int s = j->now_s; s >= 0 && s >= j->now_s - LATE_S; s--)
+		k->timeline[s] = k->timeline[s] == NO ? MAYBE : k->timeline[s];
+}
+
 void knowledge_step(struct judge *j, int monitor)
 {
 	struct knowledge *k = &j->of[monitor];
@@ -263,12 +279,5 @@ void knowledge_step(struct judge *j, int monitor)
 		       !judge_open_alert(j, monitor, KIND_DOWN, TO_LOG);
 	bool watched = judge_is_settled(j) && !paused && k->alerted && !unknown;
 	k->timeline[j->now_s] = k->down == YES && !watched ? MAYBE : k->down;
-	/* Late results are no votes, but the ledger takes an outage from them. */
-	for (int p = 0; p < PROBES; p++) {
-		if (j->world.probe[p] != PROBE_LATE ||
-			world_finding(&j->world, p, monitor) < FINDS_503)
-			continue;
-		for (int s = j->now_s; s >= 0 && s >= j->now_s - LATE_S; s--)
-			k->timeline[s] = k->timeline[s] == NO ? MAYBE : k->timeline[s];
-	}
+	follow_late_results(j, monitor);
 }

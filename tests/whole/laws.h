@@ -119,6 +119,7 @@ struct knowledge {
 	int down_for_s, up_for_s; /* for which a quorum has seen it so */
 	enum sure down;           /* for a coordinator that works */
 	int maybe_down_s, maybe_up_s;
+	int late_failure_s; /* a late probe may have seen a failure */
 	int suppressed_s; /* a parent, a window, a pause or a stop may have kept an alert from opening */
 	bool alerted;    /* a down alert has to be open */
 	enum sure taken; /* a person has acknowledged or closed the alert of the outage */
