@@ -75,7 +75,9 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
 	if (closes)
 		c->closed_s = j->now_s;
-	c->read_s[m->to] = j->now_s;
+	/* A comment on a suspended alert shows its changes, but they wake only afterwards. */
+	if (m->event != EVENT_UPDATE || !m->informs || c->touched_s < j->now_s - SLACK_S)
+		c->read_s[m->to] = j->now_s;
 	if (m->severity != LEVEL_NONE)
 		c->severity[m->to] = m->severity;
 	if (m->to == TO_LOG && m->lapsed && m->made_s >= c->taken_s)

@@ -79,6 +79,21 @@ static void read_times(struct message *m, const char *line)
 		m->lasted_s = (m->lasted_unit_s = 60) * minutes;
 }
 
+/* Without the member `wakes`, a comment informs, and so does a change of an alert that opened as critical. */
+static bool webhook_informs(const json_t *body, const struct message *m)
+{
+	const json_t *comments = value_at(body, "data.comments"),
+		     *last = json_array_get(comments, json_array_size(comments) - 1);
+
+	if (json_object_get(body, "wakes"))
+		return json_is_false(json_object_get(body, "wakes"));
+	if (!begins(value_text(body, "type", ""), "alert.changed") || m->lapsed)
+		return false;
+	return message_second(value_text(last, "at", "")) == m->made_s ||
+	       (begins(value_text(body, "data.opening.severity", ""), "critical") &&
+		       !json_is_true(value_at(body, "data.opening.reason.unconfirmed")));
+}
+
 static int read_webhook(const json_t *body, struct message *m)
 {
 	const char *type = value_text(body, "type", "");
@@ -100,14 +115,7 @@ static int read_webhook(const json_t *body, struct message *m)
 	m->lapsed = json_is_true(json_object_get(body, "acknowledgement_lapsed"));
 	m->unconfirmed = json_is_true(value_at(body, "data.reason.unconfirmed"));
 	m->unproven = begins(value_text(body, "data.reason.code", ""), "probe.unproven");
-	/* Without the member, a change of an alert that opened as critical informs. */
-	m->informs =
-		json_object_get(body, "wakes")
-			? json_is_false(json_object_get(body, "wakes"))
-			: strcmp(type, "alert.changed") == 0 && !m->lapsed &&
-				  begins(value_text(body, "data.opening.severity", ""),
-					  "critical") &&
-				  !json_is_true(value_at(body, "data.opening.reason.unconfirmed"));
+	m->informs = webhook_informs(body, m);
 	m->good_news = m->event == EVENT_CLOSING && !value_text(body, "data.closed_because", NULL);
 	m->repeated = json_is_true(json_object_get(body, "repeated"));
 	read_name(m,
