@@ -436,9 +436,13 @@ void causes_act(struct judge *j, const struct action *a)
 /* The damping begins with the third improvement, or with the second one if fewer changes count as flapping. */
 static bool may_be_damped(const struct judge *j, int subject, enum kind kind)
 {
+	int alerts = 0; /* an improvement that was too brief to be certain may have closed one */
+
 	if (kind == KIND_CHANGED)
 		return j->of[subject].contents > 2;
-	return j->cause[subject][kind].falls >= 2;
+	for (const struct case_file *c = j->cases; c < j->cases + j->n_cases; c++)
+		alerts += c->subject == subject && c->kind == kind;
+	return j->cause[subject][kind].falls >= 2 || alerts >= 2;
 }
 
 static void follow_levels(struct judge *j, int subject, enum kind kind, const struct sight *s)

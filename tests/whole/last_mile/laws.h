@@ -88,6 +88,7 @@ struct court {
 	int now_s;
 	struct trouble trouble[MONITORS];
 	int worked_s[MONITORS]; /* the last second in which at most one probe failed */
+	int muted_left_s[MONITORS]; /* until outages that a mute has hidden are forgotten */
 	struct line line[WAYS];
 	struct cover cover[COVERS_MAX];
 	struct incident incident[INCIDENTS_MAX];

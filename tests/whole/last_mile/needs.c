@@ -196,8 +196,10 @@ void needs_take_event(struct court *c, const json_t *body)
 	if (!same && c->worked_s[monitor] < c->world.started_s &&
 		c->world.started_s <= t->started_s)
 		t->earlier_s += t->started_s - c->worked_s[monitor];
-	if (!same)
+	if (!same) {
+		t->earlier_s += c->muted_left_s[monitor] / 4;
 		keys_take_opening(c, monitor);
+	}
 	if (acknowledged && !t->acknowledged)
 		keys_take_acknowledgement(c, monitor);
 	t->acknowledged = acknowledged;
@@ -286,6 +288,19 @@ static void advance(struct span *span, bool surely)
 	span->least_s += surely;
 }
 
+/* The log has no event of an outage within a mute, which counts towards the next wait all the same. */
+static void note_working(struct court *c, int monitor)
+{
+	int failed_s = c->now_s - 1 - c->worked_s[monitor], *left_s = &c->muted_left_s[monitor];
+
+	if (failed_s > 0 && !c->trouble[monitor].open && is_silenced(c, monitor))
+		*left_s += 4 * (failed_s + INTERVAL_S);
+	if (*left_s > 4 * WAKE_AFTER_S)
+		*left_s = 4 * WAKE_AFTER_S;
+	*left_s -= *left_s > 0;
+	c->worked_s[monitor] = c->now_s;
+}
+
 void needs_pass_second(struct court *c)
 {
 	bool runs = c->now_s >= c->world.started_s;
@@ -293,7 +308,7 @@ void needs_pass_second(struct court *c)
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		if (c->world.site[m] == SITE_UP || c->world.site[m] == SITE_CUT_ONCE)
-			c->worked_s[m] = c->now_s;
+			note_working(c, m);
 		t->handled_at_stop = needs_is_handled(c, m) || (!runs && t->handled_at_stop);
 		for (enum way way = 0; way < WAYS; way++)
 			t->tie[way].needing_s =
