@@ -309,6 +309,8 @@ void needs_pass_second(struct court *c)
 		struct trouble *t = &c->trouble[m];
 		if (c->world.site[m] == SITE_UP || c->world.site[m] == SITE_CUT_ONCE)
 			note_working(c, m);
+		else if (t->open) /* the reason of an alert changes without an event */
+			t->reasons |= BIT(world_finding(&c->world, 0, m));
 		t->handled_at_stop = needs_is_handled(c, m) || (!runs && t->handled_at_stop);
 		for (enum way way = 0; way < WAYS; way++)
 			t->tie[way].needing_s =
