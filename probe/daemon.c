@@ -7,6 +7,7 @@
 
 #include "probe/daemon_internal.h"
 #include "probe/host_id.h"
+#include "probe/instance_lock.h"
 #include "probe/link/agent.h"
 #include "probe/selftest/anchors.h"
 #include "probe/selftest/resolver_guard.h"
@@ -153,6 +154,9 @@ static int open_parts(struct daemon *d)
 		log_error("probe.token error=%s", log_quote(why));
 		return -1;
 	}
+	/* The wait is for a predecessor that is still stopping. An enrolled probe has a new name at each start. */
+	if (!d->enrolment && instance_lock_take(&d->conf, d->token, 2 * STOP_MS))
+		return -1;
 	if (d->conf.coordinator.addresses.n &&
 		uplinks_open(&d->uplinks, d->loop, &d->conf.coordinator, d->conf.name, d->token,
 			learn_cb, d))

@@ -295,6 +295,43 @@ def test_probe_life(lab):
     equal(c.alerts(kind="probe"), [], "probe alerts")
 
 
+@needs(seconds=15)
+def test_started_twice(lab):
+    """A second process of a running probe exits before it connects. A restart works, and so does another probe with that state_dir."""
+    c = door_coordinator(lab)
+    lab.regions(c, ["tokyo"])
+    p = Joined(lab, "tokyo-1")
+    line = add(lab, c, "tokyo-1", "tokyo")
+    equal(p.join(line).returncode, 0, "join")
+    p.start()
+    lab.wait_connected(c, p)
+    equal(p.join(line).returncode, 0, "join beside the running probe")
+
+    def start_again(probe):
+        second = Child(lab, probe.name + "-again", probe.argv, env=probe.env).start()
+        second.ends = (0, 1)
+        wait_for(lambda: not second.alive() or standing(c, probe.name) == "twins", "the second process to exit", 60)
+        equal((second.process.poll(), standing(c, probe.name)), (1, "voting"), "its exit status, and the probe's standing")
+        check("already running" in second.text() and "probe.started" not in second.text(), second.text())
+
+    def restart(probe):
+        sessions = probe.text().count("new=open")
+        probe.kill()
+        probe.start()
+        wait_for(lambda: probe.text().count("new=open") > sessions, "the session after a restart")
+
+    start_again(p)
+    equal(p.text().count("new=open"), 1, "the sessions of the first process")
+    restart(p)
+    first, other = (lab.probe(c, name, "tokyo").start() for name in ("tokyo-2", "tokyo-3"))
+    os.mkdir(lab.file("shared"), 0o500)
+    for probe, state_dir in ((first, "shared"), (other, "shared"), (first, "missing")):
+        lab.wait_connected(c, probe)
+        probe.env["QUORATE_PROBE_STATE_DIR"] = lab.file(state_dir)
+        restart(probe)
+        start_again(probe)
+
+
 @needs(seconds=35)
 def test_token_used_twice(lab):
     """Two programs with one token, over the door: both are shut out and an alert names the probe; a new token ends it."""
