@@ -3,6 +3,7 @@
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/verdicts/dismissal.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -15,6 +16,16 @@ static json_t *time_or_null(int64_t wall_ms)
 static json_t *number_or_null(int64_t n)
 {
 	return n == UNSET ? json_null() : json_integer(n);
+}
+
+static int64_t alert_wall_ms(const struct heartbeat *h)
+{
+	const struct heartbeat_job *job = &h->record.job;
+	int64_t closed_wall_ms = dismissal_wall_ms(h->jobs->c->alerts, &h->id);
+
+	if (closed_wall_ms != UNSET && job->state > JOB_UP)
+		return job_next_failure(job, &h->schedule, closed_wall_ms);
+	return job_deadline(job, &h->schedule);
 }
 
 json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor, const char *base_url)
@@ -32,10 +43,9 @@ json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor, const c
 		address, "state", job_state_names[job->state], "words",
 		job_words(job, &h->schedule, words, sizeof(words)), "running", job->running,
 		"due_at", time_or_null(job_due(job, &h->schedule)), "alert_at",
-		time_or_null(job_deadline(job, &h->schedule)), "started_at",
-		json_time(job->started_wall_ms), "ended_at", json_time(job->ended_wall_ms),
-		"ran_ms", number_or_null(job->ran_ms), "exit_status",
-		number_or_null(job->exit_status), "output", h->record.output);
+		time_or_null(alert_wall_ms(h)), "started_at", json_time(job->started_wall_ms),
+		"ended_at", json_time(job->ended_wall_ms), "ran_ms", number_or_null(job->ran_ms),
+		"exit_status", number_or_null(job->exit_status), "output", h->record.output);
 	if (h->schedule.zone)
 		json_object_set_new(out, "zone", json_string(zone_name(h->schedule.zone)));
 	free(address);

@@ -201,6 +201,71 @@ bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t unt
 	return true;
 }
 
+/* ---- further failures of a failing job */
+
+/* Moves JOB on to the first report whose grace time ends after AFTER_WALL_MS, and returns that end. */
+static int64_t skip_missed(
+	struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms)
+{
+	int64_t skip_ms =
+		after_wall_ms - schedule_grace_ms(s, job_due(job, s)) - job->since_wall_ms;
+
+	if (skip_ms > 0)
+		job->since_wall_ms += s->every_ms > 0 ? skip_ms - skip_ms % s->every_ms : skip_ms;
+	for (;;) {
+		int64_t due_wall_ms = job_due(job, s),
+			at_wall_ms = later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
+		if (at_wall_ms > after_wall_ms)
+			return at_wall_ms;
+		job->since_wall_ms = due_wall_ms;
+	}
+}
+
+/* Gives JOB the state of its next failure after AFTER_WALL_MS, and returns the time of that failure. */
+static int64_t foresee(struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms)
+{
+	int64_t run_ms;
+
+	if (!has_alert(job))
+		return INT64_MAX;
+	if (job->state == JOB_FAILED && job->ended_wall_ms > after_wall_ms)
+		return job->ended_wall_ms;
+	run_ms = run_time_ms(job, s);
+	if (job->running && later(job->started_wall_ms, run_ms) > after_wall_ms) {
+		job->state = JOB_TOO_LONG;
+		if (later(running_since(job), run_ms) > after_wall_ms)
+			return later(running_since(job), run_ms);
+		/* Only the last of the later starts is known. The schedule keeps repeated starts from putting the failure off. */
+		int64_t due_wall_ms = schedule_next(s, after_wall_ms),
+			latest_wall_ms = later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
+		return later(job->started_wall_ms < latest_wall_ms ? job->started_wall_ms
+								   : latest_wall_ms,
+			run_ms);
+	}
+	/* A run that took too long does not fail a second time by being late. */
+	if (job->running && job->started_wall_ms > job->since_wall_ms)
+		job->since_wall_ms = reported_until(s, job->started_wall_ms);
+	job->state = JOB_MISSING;
+	return skip_missed(job, s, after_wall_ms);
+}
+
+int64_t job_next_failure(
+	const struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms)
+{
+	struct heartbeat_job copy = *job;
+
+	return foresee(&copy, s, after_wall_ms);
+}
+
+bool job_fail_again(struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms,
+	int64_t now_wall_ms)
+{
+	if (now_wall_ms < job_next_failure(job, s, after_wall_ms))
+		return false;
+	(void)foresee(job, s, after_wall_ms);
+	return true;
+}
+
 /* ---- words */
 
 static const char *span(int64_t ms, char text[DURATION_TEXT_SIZE])

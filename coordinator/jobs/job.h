@@ -13,6 +13,7 @@
  *
  * Only a success leads back to UP. A report that becomes due while a coordinator runs is *owed*, and no restart forgives it. One
  * that becomes due while none can be reached may have been lost, and is forgiven: job_resume().
+ * After its alert was closed by hand, a failing job can also become MISSING or TOO_LONG: job_fail_again().
  */
 #ifndef QUORATE_JOBS_JOB_H
 #define QUORATE_JOBS_JOB_H
@@ -62,6 +63,13 @@ bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_w
 bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
 /* The monitor was paused or had another schedule until UNTIL_WALL_MS. Forgives what was due before, and a run that has not ended. */
 bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
+/* When a failing JOB has failed again after AFTER_WALL_MS, or will unless it reports; INT64_MAX: never, or it is not failing.
+ * No report is forgiven, since nothing suggests that the job works. */
+int64_t job_next_failure(
+	const struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms);
+/* Returns whether that time has come, and then gives JOB the state of that failure. */
+bool job_fail_again(struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms,
+	int64_t now_wall_ms);
 /* Writes what is known, as a sentence without its end. Returns TEXT. */
 const char *job_words(
 	const struct heartbeat_job *job, const struct schedule *s, char *text, size_t room);

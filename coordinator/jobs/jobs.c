@@ -3,6 +3,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/verdicts/dismissal.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"
@@ -65,11 +66,34 @@ static void save(struct heartbeat *h, store_done_fn done, void *arg)
 /* Sets the timer for the next thing that happens to H without a report, but to MAX_MS at most. */
 static void plan(struct heartbeat *h, int64_t max_ms)
 {
-	int64_t left_ms = job_next_change(&h->record.job, &h->schedule) - clock_wall_ms();
+	const struct heartbeat_job *job = &h->record.job;
+	int64_t closed_wall_ms = dismissal_wall_ms(h->jobs->c->alerts, &h->id);
+
+	if (closed_wall_ms == UNSET) /* an open alert may be closed before the timer fires */
+		closed_wall_ms = clock_wall_ms();
+	int64_t at_wall_ms = job->state > JOB_UP
+				     ? job_next_failure(job, &h->schedule, closed_wall_ms)
+				     : job_next_change(job, &h->schedule);
+	int64_t left_ms = at_wall_ms - clock_wall_ms();
 
 	if (h->news)
 		left_ms = 1;
 	timer_set(&h->timer, left_ms < 0 ? 0 : left_ms < max_ms ? left_ms : max_ms);
+}
+
+/* Closing an alert by hand covers the failures until then, but not the next one. */
+static void follow_dismissal(struct heartbeat *h)
+{
+	int64_t closed_wall_ms = dismissal_wall_ms(h->jobs->c->alerts, &h->id);
+
+	if (closed_wall_ms == UNSET ||
+		!job_fail_again(&h->record.job, &h->schedule, closed_wall_ms, clock_wall_ms()))
+		return;
+	if (h->record.job.state != JOB_FAILED) { /* a reported failure is stored already */
+		h->news = true;
+		save(h, NULL, NULL);
+	}
+	dismissal_end(h->jobs->c->verdicts, &h->id);
 }
 
 /* Two findings within a millisecond would have no order: the later one waits in plan(). */
@@ -77,6 +101,7 @@ static void tell(struct heartbeat *h)
 {
 	int64_t now_ms = clock_now_ms();
 
+	follow_dismissal(h);
 	if (h->record.job.state == JOB_NEW || now_ms <= h->said_at_ms)
 		return;
 	h->said_at_ms = now_ms;

@@ -273,3 +273,34 @@ def test_job_script_fails_over(lab: Lab) -> None:
     equal((ran.returncode, ran.stderr), (3, ""), "the script")
     job = pair.second.api.must("GET", f"{V1}/monitors/backup/heartbeat")
     equal((job["exit_status"], job["ran_ms"] is not None), (3, True), "its start and its end have arrived")
+
+
+@needs(seconds=30)
+def test_job_closed_by_hand(lab: Lab) -> None:
+    """Closing an alert covers one failure. The next failed, missed or unfinished run opens a new alert, also after a restart."""
+    c = start(lab)
+    cases: set[str] = set()
+
+    def close_next(reason: str) -> None:
+        alert = wait_for(lambda: c.alerts(kind="down", state="open"), f"alert {len(cases) + 1}, for {reason}", 20)[0]
+        equal((alert["reason"]["code"], alert["case"] in cases), (reason, False), "the reason, and whether the alert is an old one")
+        cases.add(alert["case"])
+        c.api.must("POST", f"{V1}/alerts/{alert['case']}/close")
+
+    backup = add(lab, c, "backup", "1d", run_time="1s")
+    for _ in range(2):
+        curl(backup, "/1")
+        close_next("heartbeat.failed")
+    check(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["alert_at"], "the time of the next alert is shown")
+    c.kill()
+    c.start()
+    wait_for(lambda: c.state("backup") == "down", "the state after the restart")
+    curl(backup, "/log?msg=looking")
+    stays(lambda: not c.alerts(kind="down", state="open"), "the failure stays closed", 6)
+    curl(backup, "/1")
+    close_next("heartbeat.failed")
+    curl(backup, "/start")
+    close_next("heartbeat.too_long")
+    curl(add(lab, c, "queue", "4s", grace="1s"), "/fail")
+    for reason in ("failed", "missing", "missing"):
+        close_next(f"heartbeat.{reason}")

@@ -430,6 +430,48 @@ static void test_a_clock_that_was_ahead_delays_no_alert(void **state UNUSED)
 	schedule_close(&s);
 }
 
+static void test_next_failure_after_a_close(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		const char *target, *starts[2], *closed, *next;
+		int state;
+	} rows[] = {
+		/* The job has failed at 01:02. It has a grace time of 20 minutes, and may run for 5. */
+		{"0 * * * *", {NULL}, DAY("01:01:00"), DAY("01:02:00"), JOB_FAILED},
+		{"0 * * * *", {NULL}, DAY("01:02:00"), DAY("02:20:00"), JOB_MISSING},
+		{"0 * * * *", {NULL}, DAY("07:10:00"), DAY("07:20:00"), JOB_MISSING},
+		{"0 * * * *", {NULL}, DAY("07:20:00"), DAY("08:20:00"), JOB_MISSING},
+		{"1h", {NULL}, DAY("07:30:00"), DAY("08:22:00"), JOB_MISSING},
+		{"0 * * * *", {DAY("02:00:00")}, DAY("01:30:00"), DAY("02:05:00"), JOB_TOO_LONG},
+		{"0 * * * *", {DAY("02:00:00"), DAY("02:04:00")}, DAY("01:30:00"), DAY("02:05:00"), JOB_TOO_LONG},
+		{"0 * * * *", {DAY("02:00:00")}, DAY("02:10:00"), DAY("03:20:00"), JOB_MISSING},
+		{"0 * * * *", {DAY("02:00:00"), DAY("03:00:00")}, DAY("02:10:00"), DAY("03:05:00"), JOB_TOO_LONG},
+		{"0 * * * *", {DAY("02:00:00"), DAY("03:24:00")}, DAY("02:30:00"), DAY("03:25:00"), JOB_TOO_LONG},
+	};
+	// clang-format on
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct schedule s = schedule_of(rows[i].target, NULL, 1200000);
+		struct heartbeat_job job;
+		int64_t closed = at(rows[i].closed), next = at(rows[i].next);
+
+		s.run_time_ms = 300000;
+		job_init(&job, at(DAY("00:00:00")));
+		job_take(&job, &s, JOB_EXITED, 1, at(DAY("01:02:00")));
+		for (int k = 0; k < 2 && rows[i].starts[k]; k++)
+			job_take(&job, &s, JOB_STARTED, UNSET, at(rows[i].starts[k]));
+		if (job_fail_again(&job, &s, closed, next - 1) ||
+			!job_fail_again(&job, &s, closed, next))
+			fail_msg("row %zu does not fail at %s", i, rows[i].next);
+		assert_int_equal(job.state, rows[i].state);
+		assert_false(job_fail_again(&job, &s, next, next));
+		job_take(&job, &s, JOB_SUCCEEDED, UNSET, next);
+		assert_int_equal(job_next_failure(&job, &s, closed), INT64_MAX);
+		schedule_close(&s);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -440,6 +482,7 @@ int main(void)
 		cmocka_unit_test(test_deadline_is_when_it_happens),
 		cmocka_unit_test(test_restarts_forgive_only_what_was_due_meanwhile),
 		cmocka_unit_test(test_a_clock_that_was_ahead_delays_no_alert),
+		cmocka_unit_test(test_next_failure_after_a_close),
 		cmocka_unit_test(test_words),
 		cmocka_unit_test(test_output),
 		cmocka_unit_test(test_only_the_end_of_much_output),

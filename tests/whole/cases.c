@@ -140,6 +140,16 @@ static void follow_taken(struct judge *j, struct case_file *c)
 	}
 	if (cause->shown == LEVEL_NONE)
 		c->taken = NO;
+	/* The closing of a job's alert lasts only until its next run, whose alert escalates from the first step. */
+	if (k && c->dismissed && !c->restored && c->kind == KIND_DOWN && c->taken != NO &&
+		world_is(&j->world, c->subject, WITH_JOB)) {
+		c->taken = j->now_s - c->taken_s > DETECT_S ? NO : MAYBE;
+		if (strcmp(k->taken_case, c->id) == 0 && k->taken != NO) {
+			struct duty *d = &j->duty[c->subject];
+			j->of[c->subject].taken = c->taken;
+			memset(d->least_for_s, 0, sizeof(d->least_for_s));
+		}
+	}
 }
 
 static enum sure is_critical(

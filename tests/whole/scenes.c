@@ -17,7 +17,7 @@ const struct scene scenes[] = {
 	{"delayed", KIND_DOWN, KIND_DOWN, FEW_ACTIONS, "set after on; set recovered-after on",
 		"site shop cut-twice; wait 260", NULL, "site shop up; wait 100"},
 	{"job", KIND_DOWN, KIND_DOWN, ALL_ACTIONS, "with job",
-		"site shop 503; wait 70", NULL, "site shop up"},
+		"site shop 503; wait 45", NULL, "site shop up"},
 	{"missing-job", KIND_DOWN, KIND_DOWN, FEW_ACTIONS, "with job",
 		"site shop refuses; wait 100", NULL, "site shop up"},
 	{"slow", KIND_SLOW, KIND_SLOW, ALL_AFTER_CHANGE, "",

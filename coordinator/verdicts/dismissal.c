@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/dismissal.h"
+
+#include "coordinator/verdicts/internal.h"
+#include "proto/alert_closing.h"
+
+int64_t dismissal_wall_ms(const struct alerts *a, const struct id *monitor)
+{
+	const char *case_id = alerts_dismissed_case(a, ALERT_DOWN, monitor);
+
+	return case_id ? alerts_get(a, case_id)->closed.wall_ms : UNSET;
+}
+
+void dismissal_end(struct verdicts *v, const struct id *monitor)
+{
+	struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	alerts_withdraw(v->c->alerts, ALERT_DOWN, monitor, CLOSED_BY_HAND);
+	if (!wd)
+		return;
+	struct alert_slot *slot = &wd->w->slot[ALERT_DOWN];
+
+	/* The outage goes on, so alert.after does not begin again. */
+	*slot = (struct alert_slot){.since_ms = wd->w->down ? wd->w->down_since_ms : 0,
+		.opened_at_ms = slot->opened_at_ms};
+	verdicts_evaluate(wd);
+}
