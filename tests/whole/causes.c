@@ -310,7 +310,10 @@ static struct sight see_forecast(struct judge *j, int monitor, enum kind kind)
 		    j->now_s >= w->set.monitor[monitor].window_until_s;
 	bool may = certificate || (value && (!w->with[WITH_MONTH_END] || j->now_s < MONTH_END_S));
 	bool value_is_sure = value && (!w->with[WITH_MONTH_END] || j->now_s < MONTH_END_S - 400);
-	unsigned foreseen = (certificate ? BIT(KIND_CERTIFICATE) : 0) |
+	/* The alert about the previous certificate may still be damped. */
+	bool certificate_is_sure =
+		certificate && !judge_open_alert(j, monitor, KIND_CERTIFICATE, TO_LOG);
+	unsigned foreseen = (certificate_is_sure ? BIT(KIND_CERTIFICATE) : 0) |
 			    (value_is_sure ? BIT(KIND_VALUE) : 0),
 		 reported = reported_thresholds(j, monitor);
 	bool sure = foreseen != 0 && (reported & ~foreseen) == 0;

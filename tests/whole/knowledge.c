@@ -91,9 +91,11 @@ static int count_votes(const struct knowledge *k, bool down, int since_s)
 	return n;
 }
 
+/* A crash comes within its second, so results may precede it. */
 bool knowledge_is_checked(const struct judge *j, int monitor)
 {
-	return world_has(&j->world, monitor) && j->now_s >= j->world.started_s &&
+	return world_has(&j->world, monitor) &&
+	       (j->now_s >= j->world.started_s || j->killed[j->now_s]) &&
 	       !j->world.set.monitor[monitor].paused;
 }
 
