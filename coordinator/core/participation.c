@@ -29,6 +29,7 @@ void participation_add(struct participation *p, const struct watch *w, int index
 	if (!own || heard_at_ms - vote->ended_at_ms > fresh_ms) {
 		if (own)
 			keep_latest(&since_ms, vote->ended_at_ms);
+		p->missing++;
 		/* One missed check, as during a restart of the probe, is tolerated. */
 		p->overdue += heard_at_ms - since_ms > 2 * fresh_ms;
 	} else if (vote->verdict != VERDICT_NONE) {

@@ -18,7 +18,8 @@
 /* The newest results of one probe, summed over its monitors. A zeroed struct has none. */
 struct participation {
 	int votes;
-	int overdue;
+	int missing,
+		overdue; /* fresh results that it lacks, and those that it has lacked for long */
 	enum reason failure; /* one failure of the probe itself; REASON_OK: there is none */
 	/* The newest vote, and the newest result that the self-test discarded; 0: there is none.
 	 * Index 1 has the monitors of host names, which need the resolver; index 0 the others. */

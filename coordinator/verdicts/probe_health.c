@@ -304,6 +304,9 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 	s->facts.excluded = s->obstacle != REASON_OK;
 	if (s->facts.excluded)
 		s->last_obstacle = s->obstacle;
+	else if (before ==
+		 FAULT_EXCLUDED) /* after a restart, missing results are not overdue yet */
+		s->facts.excluded = s->participation.votes == 0 && s->participation.missing > 0;
 	struct probe_health_action action = probe_health_tick(&s->health, &s->facts, now_ms);
 	if (action.step != ALERT_STEP_NONE)
 		carry_out(v, s, probe, &action, now_ms);

@@ -58,6 +58,9 @@ void knowledge_act(struct judge *j, const struct action *a, const json_t *saw)
 {
 	if (a->verb >= DO_ACK && a->verb <= DO_REOPEN)
 		act_on_alert(j, a, saw);
+	if (a->verb == DO_PROBE || a->verb == DO_PAUSE || a->verb == DO_RESTORE ||
+		a->verb == DO_SITE)
+		j->fleet_changed_s = j->now_s;
 	if (a->verb == DO_RENAME)
 		j->of[a->object].renamed_s = j->now_s;
 	if (a->verb == DO_EDIT)
@@ -154,11 +157,16 @@ static void decide(struct judge *j, struct knowledge *k)
 		k->maybe_up_s = j->now_s;
 }
 
+static bool is_erratic(const struct judge *j, int monitor)
+{
+	return j->world.limited[monitor] || j->world.site[monitor] >= SITE_FLAKY;
+}
+
 static void note_checks(struct judge *j, int monitor)
 {
 	const struct world *w = &j->world;
 	struct knowledge *k = &j->of[monitor];
-	bool erratic = w->limited[monitor] || w->site[monitor] >= SITE_FLAKY;
+	bool erratic = is_erratic(j, monitor);
 	int down = count_votes(k, true, j->now_s), up = count_votes(k, false, j->now_s);
 	unsigned flags = 0;
 
@@ -240,7 +248,8 @@ static void follow_late_results(struct judge *j, int monitor)
 
 	for (int p = 0; p < PROBES; p++)
 		if (j->world.probe[p] == PROBE_LATE &&
-			world_finding(&j->world, p, monitor) >= FINDS_503)
+			(world_finding(&j->world, p, monitor) >= FINDS_503 ||
+				is_erratic(j, monitor)))
 			k->late_failure_s = j->now_s;
 	if (j->now_s - k->late_failure_s > INTERVAL_S)
 		return;
@@ -275,8 +284,9 @@ void knowledge_step(struct judge *j, int monitor)
 	if (silenced || covered || k->taken != NO || (parent && parent->down != NO))
 		k->maybe_handled_s = j->now_s;
 	/* Without votes, only a reported outage continues, and a flapping alert reports none that is held back. */
-	bool may_be_held = k->suppressed_s > k->maybe_up_s ||
-			   (parent && count_votes(parent, true, j->now_s) > 0);
+	bool may_be_held =
+		k->suppressed_s > k->maybe_up_s ||
+		(parent && (count_votes(parent, true, j->now_s) > 0 || is_erratic(j, SWITCH)));
 	bool unknown = k->blind_s == j->now_s && may_be_held &&
 		       !judge_open_alert(j, monitor, KIND_DOWN, TO_LOG);
 	bool watched = judge_is_settled(j) && !paused && k->alerted && !unknown;

@@ -143,6 +143,7 @@ struct knowledge {
 struct judge {
 	struct world world;
 	int now_s, restored_s;
+	int fleet_changed_s; /* the last action that may have given a probe votes, or taken its checks */
 	int stopped_s; /* the last time that the coordinator may have left messages in its outbox */
 	/* For which every probe has seen both the shop and its parent down, while the parent was muted or in maintenance. */
 	int explained_for_s;

@@ -236,6 +236,9 @@ static void require_ending(
 		return;
 	judge_require(j, LAW_TRUE, cause->fine_s >= since_s,
 		"%s reads that %s (%s) has recovered, but it has not", to, name, kind);
+	if (m->excluded)
+		judge_require(j, LAW_TRUE, j->fleet_changed_s >= m->since_s - INTERVAL_S,
+			"%s reads that a probe votes again, but nothing has changed", to);
 	if (m->subject < MONITORS && m->kind != KIND_CERTIFICATE)
 		judge_require(j, LAW_TRUE, j->of[m->subject].maybe_up_s >= since_s,
 			"%s reads that %s (%s) has recovered, but it is down", to, name, kind);
