@@ -82,6 +82,9 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 		c->severity[m->to] = m->severity;
 	if (m->to == TO_LOG && m->lapsed && m->made_s >= c->taken_s)
 		c->taken = c->taken == YES ? YES : NO;
+	/* The outage that was acknowledged is over, although its monitor still cannot be judged. */
+	if (m->to == TO_LOG && m->kind == KIND_UNDETERMINED && m->unknown)
+		c->taken_level = LEVEL_WARNING;
 	if (m->to == TO_LOG) {
 		c->since_s = m->since_s;
 		c->logged_s = j->now_s;

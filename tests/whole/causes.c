@@ -130,11 +130,15 @@ static struct sight see_certificate(struct judge *j, int monitor, enum kind kind
 	enum grade grade = j->world.grade[monitor][kind];
 	int falls = c->falls, witnesses = 0;
 	struct sight s = {.sure = see_threshold(j, monitor, kind).sure, .kept = LEVEL_CRITICAL};
+	/* A failing child orders many checks of its parent, and those of one minute all get the same certificate. */
+	bool may_be_missed = monitor == SWITCH && j->world.set.option[OPTION_PARENT] &&
+			     j->world.site[SHOP] >= SITE_FLAKY;
 
 	/* Until the old certificate has returned, a partial renewal looks like an ordinary one. */
-	k->partly_for_s = grade == GRADE_PARTLY && count_served(j, monitor) == PROBES
-				  ? k->partly_for_s + 1
-				  : 0;
+	k->partly_for_s =
+		grade == GRADE_PARTLY && count_served(j, monitor) == PROBES && !may_be_missed
+			? k->partly_for_s + 1
+			: 0;
 	for (int p = 0; p < PROBES; p++) {
 		if (grade == GRADE_PARTLY && k->partly_for_s < PARTLY_CHECKS * INTERVAL_S)
 			c->vote_s[p][LEVEL_NONE] = j->now_s;
@@ -146,11 +150,13 @@ static struct sight see_certificate(struct judge *j, int monitor, enum kind kind
 	}
 	if (grade == GRADE_PARTLY && s.kept == LEVEL_NONE)
 		s.sure = LEVEL_NONE;
+	if (count_served(j, monitor) == 0)
+		c->reported_s[c->least] = j->now_s;
 	k->certificate_confirmed = witnesses >= QUORUM;
 	s.ceiling = count_served(j, monitor) == PROBES ? s.possible : LEVEL_CRITICAL;
 	/* If only that one has ever expired, it was never seen steadily, and its absence proves nothing. */
-	k->only_partly =
-		grade == GRADE_PARTLY && (k->only_partly || c->most_s[LEVEL_WARNING] == NEVER);
+	k->only_partly = grade == GRADE_PARTLY && !may_be_missed &&
+			 (k->only_partly || c->most_s[LEVEL_WARNING] == NEVER);
 	s.fine = s.kept == LEVEL_NONE && !(k->only_partly);
 	/* It closes at once only if all seats have seen it, and its renewal. */
 	if (c->falls > falls && (c->least == LEVEL_NONE || k->partly_for_s > 0 ||
@@ -256,14 +262,18 @@ static struct sight see_flapping(struct judge *j, int monitor, enum kind kind UN
 
 static struct sight see_probe(struct judge *j, int subject, enum kind kind)
 {
-	bool faulty = false, silent = false, doubted = false;
+	bool faulty = false, silent = false, doubted = false, unproven = false;
 
 	for (int p = 0; p < PROBES; p++) {
 		faulty |= j->world.probe[p] != PROBE_WORKS;
 		silent |= j->world.probe[p] == PROBE_SILENT;
 	}
+	/* A seat stays unproven until it has reached the target. */
+	for (const struct case_file *c = j->cases; c < j->cases + j->n_cases; c++)
+		unproven |= c->kind == kind && c->logged_unconfirmed && c->open & BIT(TO_LOG);
 	for (int m = 0; m < MONITORS; m++)
-		doubted |= j->world.site[m] >= SITE_CUT_ONCE || j->world.limited[m];
+		doubted |= j->world.site[m] >= SITE_CUT_ONCE || j->world.limited[m] ||
+			   (unproven && world_has(&j->world, m) && count_served(j, m) == 0);
 	j->cause[subject][kind].last[0] = faulty;
 	doubted |= faulty || !judge_is_settled(j);
 	struct sight s = plain(silent && judge_is_settled(j), doubted, !doubted, LEVEL_CRITICAL);

@@ -9,6 +9,7 @@
 #include "tests/prop/rng.h"
 
 #define BUSY_S            3000 /* no action is drawn after this time */
+#define JOINED_S          20
 #define QUIET_S           960 /* the history goes on for this time, which is enough for the last step */
 #define STEP_MAX_ACTIONS  12
 #define SCENE_MAX_ACTIONS 24
@@ -130,7 +131,8 @@ static void add_probes(struct drawing *d, int first, int any)
 	int conduct = chance(d, 40) ? PROBE_WORKS : chance(d, 40) ? PROBE_SILENT : any;
 	int n = conduct == PROBE_WORKS ? PROBES : 1 + rng_below(&d->rng, PROBES);
 
-	for (int i = 0; i < n; i++)
+	/* The judge assumes that all probes have joined. */
+	for (int i = 0; i < n && d->now_s > JOINED_S; i++)
 		add(d, DO_PROBE, (first + i) % PROBES, conduct);
 }
 

@@ -118,6 +118,8 @@ static void take_entry(struct court *c, const json_t *entry, bool traces)
 static void judge_second(struct court *c, const struct history *h, const json_t *record,
 	size_t first, size_t end, bool traces)
 {
+	if (c->now_s == HANDOVER_S) /* it may precede the actions of its second */
+		needs_follow(c);
 	for (enum turn turn = 0; turn < TURNS; turn++) {
 		for (size_t i = first; i < end; i++) {
 			const json_t *entry = json_array_get(record, i);

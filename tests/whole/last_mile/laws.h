@@ -51,6 +51,7 @@ struct trouble {
 	struct span informing, waking;
 	bool passed, may_be_passed; /* the second step is due before its time */
 	bool handled_at_stop;
+	bool interrupted; /* by a restart, so it may have outlasted its wait without waking */
 	struct tie tie[WAYS];
 };
 
@@ -87,7 +88,7 @@ struct court {
 	struct world world;
 	int now_s;
 	struct trouble trouble[MONITORS];
-	int worked_s[MONITORS]; /* the last second in which at most one probe failed */
+	int worked_s[MONITORS];     /* the last second in which at most one probe failed */
 	int muted_left_s[MONITORS]; /* until outages that a mute has hidden are forgotten */
 	struct line line[WAYS];
 	struct cover cover[COVERS_MAX];

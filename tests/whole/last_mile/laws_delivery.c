@@ -11,6 +11,18 @@
 
 /* ---- mail, SMS and chat */
 
+/* Before an alert wakes the next person, the digest in which it waits for the previous one is sent. */
+static bool is_handing_on(const struct court *c, enum way way)
+{
+	enum way next = way_of(!way_person(way), BY_SMS);
+
+	for (int m = 0; m < MONITORS; m++)
+		if (needs_lately(c, m, way) && needs_lately(c, m, next) &&
+			c->now_s <= c->trouble[m].tie[next].counts_s + 2 * SLACK_S)
+			return true;
+	return false;
+}
+
 static void judge_text(struct court *c, enum way way, const char *text)
 {
 	unsigned named = reading_monitors(text);
@@ -26,9 +38,8 @@ static void judge_text(struct court *c, enum way way, const char *text)
 			!strstr(text,
 				way_person(way) ? "Acknowledged by ken:" : "Acknowledged by yuki:"),
 			"%s reports the person's own key press", way_names[way]);
-	/* Before a hand-over wakes the next person, the digest of the previous one is sent. */
 	bool overtakes = needs_wakes(way) &&
-			 ((line->informed && reading_alarms(text)) || c->now_s == HANDOVER_S);
+			 ((line->informed && reading_alarms(text)) || is_handing_on(c, way));
 	/* As soon as a provider accepts one of the messages that have failed, all of them are sent. */
 	if (!overtakes && !line->repeats && c->now_s > line->failed_s + SLACK_S)
 		court_require(c, LAW_SPARED,

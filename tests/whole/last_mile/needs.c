@@ -63,6 +63,10 @@ int needs_step(const struct court *c, int monitor, enum way way, bool surely)
 
 	if (!t->open || !has_begun(c, t, way, surely ? 0 : SLACK_S))
 		return 0;
+	/* A covered alert informs nobody who comes on duty after its opening. */
+	if (surely && t->covered && !needs_wakes(way) &&
+		t->tie[way].needing_s < c->now_s - t->worse_s)
+		return 0;
 	if (way == WAY_CLINIC)
 		return last_mile_is_customers(&c->world, monitor);
 	if (!needs_is_routed(c, monitor))
@@ -98,8 +102,9 @@ static int left_of(const struct trouble *before, int started_s)
 	int level_s = before->earlier_s + lasted_s;
 	int left_s = (level_s < WAKE_AFTER_S ? level_s : WAKE_AFTER_S) -
 		     (started_s - before->closed_s) / 4;
+	bool was_full = lasted_s >= WAKE_AFTER_S + 2 * SLACK_S && !before->interrupted;
 
-	return left_s > 0 && lasted_s < WAKE_AFTER_S + 2 * SLACK_S ? left_s : 0;
+	return left_s > 0 && !was_full ? left_s : 0;
 }
 
 static void open_alert(struct court *c, struct trouble *t, const json_t *body)
@@ -141,6 +146,7 @@ static void close_alert(struct court *c, int monitor)
 		tie->may_close |= tie->may_know || tie->missed || c->line[way].failing;
 		tie->knows = tie->may_know = false;
 	}
+	t->interrupted = c->world.started_s > t->started_s;
 	t->open = false;
 	t->closed_s = c->now_s;
 }
