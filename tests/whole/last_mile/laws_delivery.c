@@ -86,7 +86,8 @@ static void take_text(struct court *c, enum way way, enum service service, const
 		}
 		if (service != SERVICE_WORKS)
 			continue;
-		tie->knows |= t->open && !report && !tie->may_close;
+		tie->knows |= t->open && !report && !tie->may_close &&
+			      !(c->line[way].repeats && reading_says_over(text));
 		tie->has = true;
 		tie->owed = false;
 		/* After a failure, the closings of several alerts of a monitor may come one by one. */

@@ -142,10 +142,15 @@ static void close_alert(struct court *c, int monitor)
 			     needs_step(c, monitor, way, true);
 		if (way_medium(way) == BY_PHONE || way == WAY_PAGER)
 			continue;
+		/* After a start, a step that has become due meanwhile waits for votes. */
+		lacks &= tie->needing_s >= c->now_s - t->worse_s ||
+			 c->now_s >= c->world.started_s + UNDETERMINED_S;
 		tie->owed |= tie->knows || (lacks && !tie->refused);
 		tie->may_close |= tie->may_know || tie->missed || c->line[way].failing;
 		tie->knows = tie->may_know = false;
 	}
+	if (c->action_s == c->now_s) /* the closing may precede the keys of its second */
+		c->actions_due = 0;
 	t->interrupted = c->world.started_s > t->started_s;
 	t->open = false;
 	t->closed_s = c->now_s;
