@@ -234,7 +234,7 @@ void watch_suspect(struct watch *w, uint32_t key, enum suspect suspect)
 void watch_restore_down(struct watch *w, int64_t since_ms)
 {
 	w->down = true;
-	w->down_since_ms = since_ms;
+	w->down_since_ms = w->suspected_at_ms = since_ms;
 	watch_notes(w)->timing.clock =
 		(struct outage_clock){.failing.from_ms = since_ms, .certain.from_ms = since_ms};
 }
