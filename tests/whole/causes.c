@@ -134,6 +134,7 @@ static struct sight see_certificate(struct judge *j, int monitor, enum kind kind
 	bool may_be_missed = monitor == SWITCH && j->world.set.option[OPTION_PARENT] &&
 			     j->world.site[SHOP] >= SITE_FLAKY;
 
+	may_be_missed |= k->edited_s == j->now_s; /* that discards the earlier checks */
 	/* Until the old certificate has returned, a partial renewal looks like an ordinary one. */
 	k->partly_for_s =
 		grade == GRADE_PARTLY && count_served(j, monitor) == PROBES && !may_be_missed

@@ -9,7 +9,6 @@
 #include "tests/prop/rng.h"
 
 #define BUSY_S            3000 /* no action is drawn after this time */
-#define JOINED_S          20
 #define QUIET_S           960 /* the history goes on for this time, which is enough for the last step */
 #define STEP_MAX_ACTIONS  12
 #define SCENE_MAX_ACTIONS 24

@@ -16,7 +16,7 @@ void knowledge_init(struct judge *j)
 			k->voted_s[p][false] = k->voted_s[p][true] = NEVER;
 		k->disputed_s = k->limited_s = k->troubled_s = k->maybe_down_s = NEVER;
 		k->maybe_handled_s = k->renamed_s = k->edited_s = k->content_s = NEVER;
-		k->late_failure_s = NEVER;
+		k->late_failure_s = k->retimed_s = NEVER;
 		duty_init(&j->duty[k - j->of], 0);
 	}
 }
@@ -65,6 +65,8 @@ void knowledge_act(struct judge *j, const struct action *a, const json_t *saw)
 		j->of[a->object].renamed_s = j->now_s;
 	if (a->verb == DO_EDIT)
 		j->of[a->object].edited_s = j->now_s;
+	if (a->verb == DO_RETIME)
+		j->of[a->object].retimed_s = j->now_s;
 	if (a->verb == DO_RESTORE)
 		forget(j);
 	/* After a start, an outage that has no alert is confirmed anew. */
@@ -183,7 +185,22 @@ static void note_checks(struct judge *j, int monitor)
 	if (j->now_s <= w->started_s + DELIVERY_S || k->edited_s >= j->now_s - DELIVERY_S ||
 		w->limited[monitor] || k->blind_s == j->now_s)
 		flags |= INTERRUPTED;
+	/* An outage without an alert is decided anew after any edit. */
+	if (k->retimed_s >= j->now_s - DELIVERY_S && !k->alerted)
+		flags |= INTERRUPTED;
 	k->checks[j->now_s] = (unsigned char)flags;
+}
+
+/* A seat that has never reached the target loses its vote when another one does. The edit of a ping changes its host. */
+static bool may_lack_seats(struct judge *j, int monitor)
+{
+	struct knowledge *k = &j->of[monitor];
+
+	if (k->edited_s >= j->now_s - JOINED_S && world_is(&j->world, monitor, WITH_PING))
+		k->proven = false;
+	else if (j->now_s >= JOINED_S && count_votes(k, false, j->now_s) == PROBES)
+		k->proven = true;
+	return !k->proven && count_votes(k, false, j->now_s) > 0;
 }
 
 static void follow_alert(struct judge *j, int monitor, const struct knowledge *parent)
@@ -205,7 +222,7 @@ static void follow_alert(struct judge *j, int monitor, const struct knowledge *p
 		k->down = YES;
 		k->alerted = true;
 	}
-	if (paused && k->down == YES)
+	if ((may_lack_seats(j, monitor) || paused) && k->down == YES)
 		k->down = MAYBE;
 	k->alerted = k->down == YES &&
 		     (k->alerted ||

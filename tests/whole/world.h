@@ -11,6 +11,7 @@
 #define BIT(n)          (1U << (n))
 #define WORKING_ADDRESS "192.0.2.1:443"
 #define PARTLY_CHECKS   5
+#define JOINED_S        20 /* by then, each probe has joined and checked */
 #define NAME_SIZE       32
 
 /* Defaults of the product. */
