@@ -174,7 +174,9 @@ static bool dismissal_is_outgrown(struct alerts *a, const struct alert_facts *f)
 	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
 		!alert->doc.objective.exhausted)
 		return true;
-	return f->severity > alert->doc.severity || f->worse_wall_ms > alert->doc.closed.wall_ms ||
+	return f->severity > alert->doc.severity ||
+	       alerts_new_failure_wall_ms(a, f->kind, &f->subject, f->worse_wall_ms) >
+		       alert->doc.closed.wall_ms ||
 	       (alert->doc.reason.unconfirmed && f->reason_code && !f->unconfirmed);
 }
 
@@ -247,16 +249,13 @@ static bool replaces_acknowledged_value(const struct open_alert *alert, const st
 }
 
 /* Whether ALERT was acknowledged before the worse failure of F began. A higher severity is left to law 3 of the planner. */
-static bool outgrows_acknowledgement(const struct open_alert *alert, const struct alert_facts *f)
+static bool outgrows_acknowledgement(
+	const struct alerts *a, const struct open_alert *alert, const struct alert_facts *f)
 {
-	int64_t at_wall_ms = alert->doc.acknowledged.wall_ms;
-	/* A flapping alert that changes while its monitor is down announces that outage. */
-	bool is_next_outage =
-		f->kind == ALERT_FLAPPING && alert->doc.down_since_wall_ms > at_wall_ms;
-
 	return alert->doc.state == ALERT_ACKNOWLEDGED &&
-	       (f->worse_wall_ms > at_wall_ms || is_next_outage) && alert->history &&
-	       alert->history->acknowledged.severity >= f->severity;
+	       alerts_new_failure_wall_ms(a, f->kind, &f->subject, f->worse_wall_ms) >
+		       alert->doc.acknowledged.wall_ms &&
+	       alert->history && alert->history->acknowledged.severity >= f->severity;
 }
 
 void alerts_change(struct alerts *a, const struct alert_facts *f)
@@ -271,7 +270,7 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 		.wall_ms = clock_wall_ms(),
 		.mass_flip = f->mass_flip,
 		.lapsed = replaces_acknowledged_value(alert, f) ||
-			  outgrows_acknowledgement(alert, f)};
+			  outgrows_acknowledgement(a, alert, f)};
 	if (t.lapsed)
 		alert_lapse_acknowledgement(alert);
 	alert_change_document(a, alert, f);

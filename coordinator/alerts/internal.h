@@ -119,6 +119,10 @@ struct subject_state {
 		*view; /* reports its outage, or that of its parent; NULL: none does */
 	int64_t muted_until_wall_ms; /* 0: it is not muted */
 };
+/* The start of the failure that a change of an alert reports, which no earlier acknowledgement or closing covers; 0: it reports no
+ * new one. WORSE_WALL_MS is that of struct alert_facts. */
+int64_t alerts_new_failure_wall_ms(const struct alerts *a, enum alert_kind kind,
+	const struct id *subject, int64_t worse_wall_ms);
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms);
 /* The outages that OBJECTIVE covers. If its alert OPENS, those that have just ended count, too. */

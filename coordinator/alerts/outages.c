@@ -41,6 +41,17 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
 	return a->condition ? a->condition(a->condition_arg, monitor).outage : (struct outage){0};
 }
 
+/* A flapping alert that changes while its monitor is down announces that outage. */
+int64_t alerts_new_failure_wall_ms(const struct alerts *a, enum alert_kind kind,
+	const struct id *subject, int64_t worse_wall_ms)
+{
+	if (kind != ALERT_FLAPPING || worse_wall_ms != 0)
+		return worse_wall_ms;
+	int64_t since_at_ms = alerts_outage(a, subject).since_at_ms;
+
+	return since_at_ms != 0 ? clock_to_wall_ms(since_at_ms) : 0;
+}
+
 static struct subject_state own_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms)
 {

@@ -4,9 +4,9 @@
 #include "coordinator/alerts/internal.h"
 #include "proto/base/clock.h"
 
-/* A shallow copy of REAL, which may be NULL, as it will be at the time of P. */
-static struct open_alert foresee(
-	const struct open_alert *real, const struct monitor *m, const struct prospect *p)
+/* A shallow copy of REAL, which may be NULL, as it will be at the time of P, which reports a failure from NEW_WALL_MS. */
+static struct open_alert foresee(const struct open_alert *real, const struct monitor *m,
+	const struct prospect *p, int64_t new_wall_ms)
 {
 	struct open_alert alert = {.kind = p->kind, .subject = m->id};
 
@@ -21,7 +21,7 @@ static struct open_alert foresee(
 	if (p->wall_ms == 0)
 		return alert;
 	alert.got_worse = p->worse_wall_ms > history_woken_wall_ms(alert.history);
-	if (p->worse_wall_ms > 0 && p->worse_wall_ms > alert.doc.acknowledged.wall_ms)
+	if (new_wall_ms > 0 && new_wall_ms > alert.doc.acknowledged.wall_ms)
 		alert.doc.state = ALERT_OPEN;
 	alert.doc.severity = SEVERITY_CRITICAL;
 	alert.doc.reason = (struct alert_reason){
@@ -49,15 +49,18 @@ enum waking_status alerts_prospect(
 	const struct outage o = alerts_subject_state(a, &m->id, clock_wall_ms()).condition.outage;
 	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
 				*closed = alert_find(a->dismissed, p->kind, &m->id);
+	int64_t new_wall_ms =
+		p->wall_ms == 0 ? 0
+				: alerts_new_failure_wall_ms(a, p->kind, &m->id, p->worse_wall_ms);
 	struct planner_history h;
 
 	if (o.muted)
 		return WAKING_MUTED;
 	if (o.parent_handled)
 		return WAKING_PARENT;
-	if (!real && (closed ? p->worse_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
+	if (!real && (closed ? new_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
 		return closed ? WAKING_CLOSED : WAKING_MINORITY;
-	const struct open_alert alert = foresee(real, m, p);
+	const struct open_alert alert = foresee(real, m, p, new_wall_ms);
 	alert_plan_ahead(a, &alert, p->wall_ms, &h);
 	bool is_open = h.state == ALERT_OPEN;
 	if (is_open)
