@@ -64,7 +64,8 @@ static bool is_needed(const struct watched_monitor *wd, int64_t now_ms)
 	int64_t certain_ms = outage_clock_read(w).certain_at_ms;
 	if (certain_ms == 0)
 		return t->clock.reached_at_ms > from_ms;
-	return certain_ms != from_ms || w->state == STATE_UNDETERMINED;
+	return certain_ms != from_ms || w->state == STATE_UNDETERMINED ||
+	       (wd->lacks_quorum && !w->down);
 }
 
 /* Never 0. */
