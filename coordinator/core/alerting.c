@@ -510,8 +510,8 @@ void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *n
 	wake_at(w->doubt_since_ms + DOUBT_MAX_MS, s->now_ms, next_ms);
 	wake_at(all_new_at(w), s->now_ms, next_ms);
 	wake_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
-	if (w->wake.is_set && w->undetermined_since_ms != 0)
-		wake_at(w->undetermined_since_ms + unjudged_patience_ms(w), s->now_ms, next_ms);
+	if (w->wake.is_set)
+		wake_at(unjudged_patient_until(w), s->now_ms, next_ms);
 	wake_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 	if (w->split_since_ms != 0 && w->undetermined_since_ms != 0)
 		wake_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);

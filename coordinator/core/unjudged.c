@@ -63,32 +63,6 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 	       recheck_await(w, outage_clock_full_at(clock, wait_ms), s->now_ms);
 }
 
-/* Whether an outage opens the alert before undetermined_after. Votes that are about to arrive, as after an edit, are awaited. */
-static bool may_open_early(const struct watch *w, int64_t now_ms)
-{
-	return w->wake.is_set &&
-	       lasted(w->undetermined_since_ms, unjudged_patience_ms(w), now_ms) &&
-	       !(w->down && w->slot[ALERT_FLAPPING].open) &&
-	       w->rule.undetermined_after_ms <=
-		       watch_undetermined_after_ms(w->rule.interval_ms, -1);
-}
-
-int64_t unjudged_patience_ms(const struct watch *w)
-{
-	return 2 * (w->rule.timeout_ms + ROUND_SLACK_MS);
-}
-
-enum severity unjudged_severity(struct watch *w, const struct evaluation *s)
-{
-	bool is_due = lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms) ||
-		      (w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
-			      w->slot[ALERT_UNDETERMINED].open);
-
-	if ((is_due || may_open_early(w, s->now_ms)) && is_seen_down(w, s))
-		return SEVERITY_CRITICAL;
-	return is_due ? SEVERITY_UNKNOWN : SEVERITY_NONE;
-}
-
 /* The number of voters from which a first result can still be expected. */
 static int awaited(const struct watch *w)
 {
@@ -101,6 +75,38 @@ static int awaited(const struct watch *w)
 			     v->scheduled.revision != w->rule.revision);
 	}
 	return n;
+}
+
+/* Whether an outage opens the alert before undetermined_after. Votes that are about to arrive, as after an edit, are awaited. */
+static bool may_open_early(const struct watch *w, int64_t now_ms)
+{
+	return w->wake.is_set && now_ms >= unjudged_patient_until(w) &&
+	       !(w->down && w->slot[ALERT_FLAPPING].open) &&
+	       w->rule.undetermined_after_ms <=
+		       watch_undetermined_after_ms(w->rule.interval_ms, -1);
+}
+
+/* After a start, the other voters may check only when the first failure asks them to. */
+int64_t unjudged_patient_until(const struct watch *w)
+{
+	int64_t from_ms = w->undetermined_since_ms;
+
+	if (from_ms == 0)
+		return INT64_MAX;
+	if (w->split_since_ms > from_ms && awaited(w) > 0)
+		from_ms = w->split_since_ms;
+	return from_ms + 2 * (w->rule.timeout_ms + ROUND_SLACK_MS);
+}
+
+enum severity unjudged_severity(struct watch *w, const struct evaluation *s)
+{
+	bool is_due = lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms) ||
+		      (w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
+			      w->slot[ALERT_UNDETERMINED].open);
+
+	if ((is_due || may_open_early(w, s->now_ms)) && is_seen_down(w, s))
+		return SEVERITY_CRITICAL;
+	return is_due ? SEVERITY_UNKNOWN : SEVERITY_NONE;
 }
 
 bool unjudged_lacks_quorum(const struct watch *w, int margin, int64_t seated_at_ms, int64_t now_ms)

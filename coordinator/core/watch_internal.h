@@ -164,8 +164,8 @@ void worsening_report(
 	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms);
 
 /* ---- unjudged.c */
-/* How long missing votes are awaited before an outage is reported without them. */
-int64_t unjudged_patience_ms(const struct watch *w);
+/* Until when missing votes are awaited before an outage is reported without them; INT64_MAX: none are missing. */
+int64_t unjudged_patient_until(const struct watch *w);
 /* The severity that the undetermined alert should have; NONE: it is not due. */
 enum severity unjudged_severity(struct watch *w, const struct evaluation *s);
 
