@@ -99,6 +99,14 @@ static bool has_notified(void *a, const char *id, const char *channel)
 	return alert && history_has_notified(alert->history, channel);
 }
 
+static bool has_woken(void *a, const char *id, const char *channel)
+{
+	const struct open_alert *alert = alert_find_named(a, id);
+	const struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
+
+	return one && !one->unwoken;
+}
+
 struct notify_planner alerts_as_planner(struct alerts *a)
 {
 	return (struct notify_planner){.needs = needs,
@@ -108,5 +116,6 @@ struct notify_planner alerts_as_planner(struct alerts *a)
 		.waking = waking,
 		.has_next_step = has_next_step,
 		.has_notified = has_notified,
+		.has_woken = has_woken,
 		.arg = a};
 }

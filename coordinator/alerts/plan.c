@@ -12,6 +12,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define SOURCE_WAIT_MS 30000
 
@@ -82,13 +83,45 @@ struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert,
 	return in;
 }
 
-static int64_t *list_failures(const struct alerts *a, const struct planner_routing *routing)
+/* Until when all chats and mailboxes that have ALERT were failing; 0: they were not, or there are none. */
+static int64_t uninformed_until_wall_ms(const struct alerts *a,
+	const struct planner_routing *routing, const struct open_alert *alert)
 {
-	int64_t *wall_ms = mem_array(routing->n_targets + 1, sizeof(*wall_ms));
+	int64_t wall_ms = INT64_MAX;
 
-	for (size_t i = 0; i < routing->n_targets; i++)
-		wall_ms[i] = notify_failed_wall_ms(a->notify, routing->targets[i].name);
-	return wall_ms;
+	for (size_t i = 0; i < routing->n_targets; i++) {
+		const struct planner_target *t = &routing->targets[i];
+		if ((t->reach == REACH_INFORMS || t->reach == REACH_BOTH) &&
+			history_has_notified(alert->history, t->name))
+			wall_ms = MIN(wall_ms, notify_failed_wall_ms(a->notify, t->name));
+	}
+	return wall_ms == INT64_MAX ? 0 : wall_ms;
+}
+
+/*
+ * Describes the signs of a lost network, for an alert that no vote supports. A pager cannot be tried without waking, so the channels
+ * that inform show for how long the loss lasts. That is limited, since they may fail for reasons of their own.
+ */
+static void describe_failures(
+	const struct alerts *a, struct plan_inputs *in, const struct open_alert *alert)
+{
+	struct planner_alert *p = &in->alert;
+	bool is_seen = p->outage.has_votes && p->outage.clock.failing_at_ms != 0;
+
+	if (is_seen || !(p->blind || alert_traits(p->kind)->follows_outages ||
+			       (p->outage.is_watched && p->kind == p->outage.view)))
+		return;
+	int64_t lost_wall_ms = uninformed_until_wall_ms(a, in->routing, alert);
+	p->failed_wall_ms = mem_array(in->routing->n_targets + 1, sizeof(int64_t));
+	for (size_t i = 0; i < in->routing->n_targets; i++) {
+		int64_t wall_ms = notify_failed_wall_ms(a->notify, in->routing->targets[i].name);
+		if (wall_ms > p->began_wall_ms)
+			p->failed_wall_ms[i] =
+				MAX(wall_ms, MIN(lost_wall_ms, wall_ms + UNINFORMED_WAKE_MS));
+	}
+	if (p->blind && alert->doc.severity != SEVERITY_CRITICAL)
+		p->began_wall_ms = MAX(
+			p->began_wall_ms, MIN(lost_wall_ms, p->began_wall_ms + UNINFORMED_WAKE_MS));
 }
 
 /* Completes IN->alert, which then needs routing_forget(). Routes see the monitor as it is now. */
@@ -107,8 +140,6 @@ static void describe(const struct alerts *a, struct plan_inputs *in, const struc
 	in->alert.informs_only =
 		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");
 	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
-	if (in->alert.blind && !in->alert.outage.has_votes)
-		in->alert.failed_wall_ms = list_failures(a, in->routing);
 	in->alert.covered = alert->covered;
 	in->alert.was_critical = alert->announced.severity == SEVERITY_CRITICAL;
 	in->alert.got_worse = alert->got_worse;
@@ -116,6 +147,7 @@ static void describe(const struct alerts *a, struct plan_inputs *in, const struc
 		doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
 	in->alert.wall_ahead_ms = clock_to_wall_ms(0);
 	in->alert.opened_wall_ms = doc->opened_wall_ms;
+	describe_failures(a, in, alert);
 	if (in->monitor)
 		routing_describe_monitor(&in->alert, in->monitor);
 	else

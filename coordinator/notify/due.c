@@ -103,6 +103,18 @@ static bool is_needed(const struct delivery_queue *queue)
 	       planner->needs(planner->arg, queue->alert, c->name);
 }
 
+/* A pager gets a change as a trigger, which opens an incident if the first trigger was withdrawn. */
+static bool may_open_incident(const struct delivery_queue *queue)
+{
+	const struct channel *c = queue->channel;
+	const struct notify_planner *planner = &c->notify->planner;
+	const struct content *last = due_newest(queue)->content;
+
+	return reach_of(c) == REACH_WAKES && !c->type->for_people && last->type == EVENT_CHANGED &&
+	       !last->settled && planner->has_woken &&
+	       !planner->has_woken(planner->arg, queue->alert, c->name);
+}
+
 /* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the alert go too. */
 static void withdraw(struct store_batch *b, struct delivery_queue *queue)
 {
@@ -124,7 +136,9 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	if (!repeats || before == 0)
 		queue->bundled = repeats ? 1 : count_merged(queue);
 	const struct due_backlog backlog = backlog_of(queue);
-	queue->due = due_now(reach_of(c), &backlog, repeats || is_needed(queue));
+	bool needed = repeats || is_needed(queue);
+	queue->due = due_now(reach_of(c), &backlog, needed);
+	queue->due.sends &= needed || !may_open_incident(queue);
 	queue->due.sends |= repeats;
 	bool is_planned = queue->alert[0] && !repeats;
 	if (is_planned && queue->due.retraction != RETRACT_NOTHING && planner->retract)

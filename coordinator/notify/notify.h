@@ -158,6 +158,8 @@ struct notify_planner {
 	/* For the keys of a call: whether a later step reaches somebody else, and whether CHANNEL has got the opening. */
 	bool (*has_next_step)(void *arg, const char *alert, const char *channel);
 	bool (*has_notified)(void *arg, const char *alert, const char *channel);
+	/* Whether the alert is open, and its wake-up for the channel has not been withdrawn. */
+	bool (*has_woken)(void *arg, const char *alert, const char *channel);
 };
 void notify_set_planner(struct notify *notify, struct notify_planner planner);
 

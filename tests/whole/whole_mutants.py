@@ -18,6 +18,7 @@ LONE_REGIONAL_WAITS = ("coordinator/notify/digests.c", "if (!b && !was_called &&
 
 # For each mutant: the law that it breaks, a file, a text in it, and what stands there instead.
 MUTANTS = {
+    "change_opens_incident": ("brief", "coordinator/notify/due.c", "needed || !may_open_incident(queue)", "true"),
     "flapping_hides_outage": ("notified", OUTAGE, "alert_traits(kind)->stands_for_down && o->phase == OUTAGE_DOWN", "false"),
     "flapping_ends_as_recovery": ("true", "coordinator/alerts/alerts.c", "history);\n\t\talert_withdraw(a, alert, CLOSED_WHILE_DOWN);",
                                   "history);\n\t\talert_withdraw(a, alert, NULL);"),
@@ -36,7 +37,7 @@ MUTANTS = {
     "unsent_change_lapses": ("undisturbed", PLANNER, "state != ALERT_ACKNOWLEDGED && !history->withheld_lapse", "state != ALERT_ACKNOWLEDGED"),
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
     "wakes_off_duty": ("undisturbed", PLANNER, "r->worse && one->on_duty", "r->worse"),
-    "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = outlasts_causes(alert) ||", "r.outlasts_causes ="),
+    "slo_outlasts_outage": ("undisturbed", PLANNER, "r.outlasts_causes = waking_outlasts_causes(alert) ||", "r.outlasts_causes ="),
     "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
     "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
     "lasts_until_closed": ("agreed", "coordinator/messages/notification_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
@@ -93,6 +94,7 @@ SCRIPTS = {
     "clock_needs_quorum": WAKING + "last_probe_sees_outage",
     "recovery_empties_clock": WAKING + "shared_provider_recovers_briefly",
     "pages_without_recheck": WAKING + "over_before_next_check",
+    "change_opens_incident": WAKING + "cut_off_after_brief_outage",
     "ban_hides_outage": WAKING + "outage_after_routed_ban",
 }
 

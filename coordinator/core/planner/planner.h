@@ -162,7 +162,7 @@ struct planner_alert {
 	int64_t opened_wall_ms;
 	struct strings joins;  /* law 12: channels that are being woken */
 	struct strings spared; /* channels that need no opening, see stand_in.h */
-	/* If no seat votes: for each target, when a delivery to it last failed, or 0. Otherwise NULL. */
+	/* If no vote shows an outage: for each target, until when it could not be reached, or 0. Otherwise NULL. */
 	int64_t *failed_wall_ms;
 	struct strings services;
 	struct pairs labels;

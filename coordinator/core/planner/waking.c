@@ -92,26 +92,14 @@ static int64_t by_clock(
 	       alert->wall_ahead_ms;
 }
 
-/*
- * A coordinator that loses its network loses its votes and its channels together, and votes return only after the channels. So the wait
- * begins again with each failed delivery. The first wake-up of a route is exempt, since its later steps would wait for it.
- * If a probe reports such a loss, the wait begins with the opening, whose delivery shows whether the channels are lost too.
- */
-static int64_t wait_begins_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
-{
-	int64_t wall_ms = alert->blind && alert->outage.is_offline ? alert->opened_wall_ms
-								   : alert->began_wall_ms;
-
-	if (!alert->failed_wall_ms || (way->route && !way->has_woken))
-		return wall_ms;
-	return later(wall_ms, alert->failed_wall_ms[way->channel - way->routing->targets]);
-}
-
 static int64_t by_table(
 	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
-	int64_t began_wall_ms = wait_begins_wall_ms(alert, way);
+	/* If a probe has lost its network, the delivery of the opening shows whether the channels are lost too. */
+	int64_t began_wall_ms = alert->blind && o->is_offline
+					? later(alert->opened_wall_ms, alert->began_wall_ms)
+					: alert->began_wall_ms;
 
 	if (follows_clock(alert) && !alert->blind) {
 		int64_t wall_ms = by_clock(alert, way, after_ms);
@@ -149,6 +137,18 @@ bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
 	       wall_ms - alert->wall_ahead_ms > alert->outage.rechecked_at_ms;
 }
 
+/*
+ * A coordinator that loses its network loses its votes and its channels together, and votes return only after the channels. So a wait
+ * that no vote supports begins again with each failed delivery. The first wake-up of a route is exempt, since its later steps would
+ * wait for it.
+ */
+static int64_t last_failure_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
+{
+	if (!alert->failed_wall_ms || (way->route && !way->has_woken))
+		return 0;
+	return alert->failed_wall_ms[way->channel - way->routing->targets];
+}
+
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
 {
 	const struct planner_wake *option = waking_option(alert, way->routing, way->route);
@@ -158,8 +158,8 @@ int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_wa
 	if (!option->is_set)
 		return 0;
 	int64_t wall_ms = by_table(alert, way, option->after_ms);
-	if (wall_ms != WAKING_NEVER || !way->informs_nobody)
-		return wall_ms;
-	return alert->opened_wall_ms +
-	       (option->after_ms > UNINFORMED_WAKE_MS ? option->after_ms : UNINFORMED_WAKE_MS);
+	int64_t failed_wall_ms = last_failure_wall_ms(alert, way);
+	if (wall_ms == WAKING_NEVER && way->informs_nobody)
+		wall_ms = alert->opened_wall_ms + later(option->after_ms, UNINFORMED_WAKE_MS);
+	return failed_wall_ms != 0 ? later(wall_ms, failed_wall_ms + option->after_ms) : wall_ms;
 }

@@ -37,6 +37,7 @@ struct bench {
 	json_t *incidents; /* the open ones about the shop, by key; true: not acknowledged */
 	struct debt total, majority;
 	int blind_until_s, stopped_until_s, refused_until_s;
+	int cut_off_until_s; /* from all probes and channels */
 	unsigned was, acknowledged;
 	int healthy_s;
 	bool hindered; /* this failure has met something that must not hold its page back */
@@ -166,8 +167,12 @@ static void demand_page(struct bench *b, struct debt *d, enum law law)
 static void follow_trouble(struct bench *b)
 {
 	const struct world *w = &b->world;
+	int failing = 0;
 
-	if (!traits_of(w, w->finds) && b->now_s >= b->blind_until_s) {
+	for (int p = 0; p < w->given[GIVEN_PROBES]; p++)
+		failing += w->finds[p] >= FINDS_503;
+	if (!traits_of(w, w->finds) && failing < world_seats(w, EXTENT_MOST) &&
+		b->now_s >= b->blind_until_s) {
 		b->calm_s += !traits_of(w, b->found) && b->now_s >= b->stopped_until_s;
 		return;
 	}
@@ -193,6 +198,9 @@ static void take_event(struct bench *b, const json_t *event)
 		json_object_set_new(b->incidents, key, json_true());
 		require(b, LAW_BRIEF, lasted_s >= b->world.given[GIVEN_WAKE_AFTER_S],
 			"an outage of %d s pages", lasted_s);
+		require(b, LAW_BRIEF,
+			b->now_s >= b->cut_off_until_s || traits_of(&b->world, b->world.finds),
+			"the return of the coordinator's network pages for a working target");
 	}
 }
 
@@ -265,6 +273,9 @@ void guarantees_judge(
 			b.blind_until_s = b.now_s + RETURN_S;
 		if (b.world.service[WAY_PAGER] != SERVICE_WORKS)
 			b.refused_until_s = b.now_s + RETURN_S;
+		if (MIN(b.blind_until_s, b.refused_until_s) == b.now_s + RETURN_S &&
+			b.world.service[WAY_CHAT] != SERVICE_WORKS)
+			b.cut_off_until_s = b.now_s + RETURN_S + CHECKS_S;
 		follow_failure(&b);
 		follow_trouble(&b);
 		demand_page(&b, &b.total, LAW_TOTAL);
