@@ -241,9 +241,21 @@ static bool is_refused(const struct open_alert *alert, const struct alert_act *a
 	return false;
 }
 
+/* The manual close of a job's alert outlasts a pause, but a paused monitor must have no open alert. */
+static struct open_alert *find_for_verb(
+	const struct alerts *a, const char *id_or_case, enum alert_verb verb)
+{
+	struct open_alert *alert = alert_find_named(a, id_or_case);
+
+	if (!alert || verb != VERB_REOPEN || !a->registry)
+		return alert;
+	const struct registered *entry = registry_monitor(a->registry, &alert->doc.monitor.id);
+	return entry && !registry_is_checked(entry) ? NULL : alert;
+}
+
 bool alerts_can(const struct alerts *a, const char *id_or_case, enum alert_verb verb)
 {
-	const struct open_alert *alert = alert_find_named(a, id_or_case);
+	const struct open_alert *alert = find_for_verb(a, id_or_case, verb);
 	bool commented = verb == VERB_COMMENT;
 	char why[ALERT_WHY_SIZE];
 
@@ -254,7 +266,7 @@ bool alerts_can(const struct alerts *a, const char *id_or_case, enum alert_verb 
 enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
 	json_t **document, char why[ALERT_WHY_SIZE], alert_done_fn done, void *arg)
 {
-	struct open_alert *alert = alert_find_named(a, id_or_case);
+	struct open_alert *alert = find_for_verb(a, id_or_case, act->verb);
 	enum event_type type;
 	bool commented;
 

@@ -3,6 +3,7 @@
 
 #include "coordinator/verdicts/internal.h"
 #include "proto/alert_closing.h"
+#include "proto/base/clock.h"
 
 int64_t dismissal_wall_ms(const struct alerts *a, const struct id *monitor)
 {
@@ -24,4 +25,25 @@ void dismissal_end(struct verdicts *v, const struct id *monitor)
 	*slot = (struct alert_slot){.since_ms = wd->w->down ? wd->w->down_since_ms : 0,
 		.opened_at_ms = slot->opened_at_ms};
 	verdicts_evaluate(wd);
+}
+
+bool dismissal_outlasts_pause(const struct verdicts *v, const struct id *monitor)
+{
+	const struct registered *entry = registry_monitor(v->c->registry, monitor);
+
+	return entry && check_traits(entry->m.type)->witnessed &&
+	       alerts_dismissed_case(v->c->alerts, ALERT_DOWN, monitor);
+}
+
+void dismissal_resume(struct verdicts *v, const struct id *monitor)
+{
+	struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	if (!dismissal_outlasts_pause(v, monitor)) { /* the type may have changed */
+		alerts_withdraw(v->c->alerts, ALERT_DOWN, monitor, CLOSED_MONITOR_PAUSED);
+		return;
+	}
+	seating_acquire_notes(wd);
+	watch_restore(wd->w, ALERT_DOWN, SEVERITY_CRITICAL, clock_now_ms());
+	alerts_note_outage(v->c->alerts, monitor, true);
 }

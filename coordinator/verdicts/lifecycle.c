@@ -11,6 +11,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/certificates.h"
+#include "coordinator/verdicts/dismissal.h"
 #include "coordinator/verdicts/pictures.h"
 #include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/timing_store.h"
@@ -64,13 +65,14 @@ static void watched_free(struct watched_monitor *wd)
 	free(wd);
 }
 
-static void withdraw_alerts(struct watched_monitor *wd, const char *why)
+static void withdraw_alerts(struct watched_monitor *wd, const char *why, bool keeps_dismissal)
 {
 	timing_store_remove(wd);
 	if (wd->w && wd->w->down)
 		alerts_note_outage(wd->v->c->alerts, &wd->id, false);
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
-		alerts_withdraw(wd->v->c->alerts, kind, &wd->id, why);
+		if (kind != ALERT_DOWN || !keeps_dismissal)
+			alerts_withdraw(wd->v->c->alerts, kind, &wd->id, why);
 		if (wd->w && watch_notes(wd->w) && kind < ALERT_VOTED_COUNT)
 			wd->w->slot[kind] = (struct alert_slot){0};
 	}
@@ -89,7 +91,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	agreements_follow(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
-		withdraw_alerts(wd, CLOSED_MONITOR_PAUSED);
+		withdraw_alerts(wd, CLOSED_MONITOR_PAUSED, dismissal_outlasts_pause(v, &wd->id));
 		ledger_pause(v, &entry->m.id);
 		watched_free(wd);
 		return;
@@ -97,6 +99,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	if (fresh) { /* its pause is over, if there was one */
 		ledger_leave(v, &entry->m.id);
 		outage_times_excuse(wd->w, clock_now_ms());
+		dismissal_resume(v, &wd->id);
 	}
 	maintenance_now_place(wd, &entry->m);
 	baselines_changed(wd);
@@ -129,6 +132,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	agreements_remove(v, &entry->m.id);
 	ledger_leave(v, &entry->m.id);
 	if (!wd) {
+		dismissal_end(v, &entry->m.id);
 		proofs_remove(v, &entry->m.id);
 		return;
 	}
@@ -136,7 +140,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
 	second_opinions_withdraw(wd);
 	/* The search for a move is too slow for each of many removed monitors. */
-	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "");
+	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "", false);
 	watched_free(wd);
 	proofs_remove(v, &entry->m.id);
 }
@@ -333,6 +337,8 @@ static void restore_alert(void *arg, const struct alert *alert)
 	const enum alert_kind kind = alert->kind;
 	struct watched_monitor *wd = verdicts_find(v, &subject);
 
+	if (!wd && kind == ALERT_DOWN && dismissal_outlasts_pause(v, &subject))
+		return;
 	/* The coordinator was stopped between the two commits that removed the monitor. */
 	if (!wd) {
 		alerts_withdraw(v->c->alerts, kind, &subject, why_gone(v, &subject));
