@@ -3,6 +3,8 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
+#include "quorate/monitor.h"
 
 #include <stdlib.h>
 
@@ -10,6 +12,16 @@ char *content_problem(const struct alert_event *message)
 {
 	const char *part = notify_part_of(message->data);
 	return part ? mem_printf("%s %s", part, value_text(message->data, part, "")) : NULL;
+}
+
+/* A shared incident was acknowledged only if none of its other alerts is open. */
+static bool reopens(const struct alert_event *message)
+{
+	int64_t wall_ms = message->alert.reopened.wall_ms;
+
+	return message->type == EVENT_CHANGED && wall_ms != UNSET &&
+	       llabs(message->wall_ms - wall_ms) < SECOND_MS &&
+	       value_int(message->incident, "open", 1) == 1;
 }
 
 struct content *content_new(char *text, const struct alert_event *message)
@@ -23,6 +35,7 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->problem = content_problem(message);
 	content->critical = mem_strdup(value_text(message->data, "critical_alert.case", NULL));
 	content->direct = message->type == EVENT_DIRECT_MAIL;
+	content->reopens = reopens(message);
 	content->shares_incident = message->incident != NULL;
 	content->in_wave = message->alert.kind == ALERT_UNDETERMINED &&
 			   message->alert.severity == SEVERITY_UNKNOWN &&

@@ -103,6 +103,11 @@ static bool is_needed(const struct delivery_queue *queue)
 	       planner->needs(planner->arg, queue->alert, c->name);
 }
 
+static bool is_pager(const struct channel *c)
+{
+	return reach_of(c) == REACH_WAKES && !c->type->for_people;
+}
+
 /* A pager gets a change as a trigger, which opens an incident if the first trigger was withdrawn. */
 static bool may_open_incident(const struct delivery_queue *queue)
 {
@@ -110,8 +115,7 @@ static bool may_open_incident(const struct delivery_queue *queue)
 	const struct notify_planner *planner = &c->notify->planner;
 	const struct content *last = due_newest(queue)->content;
 
-	return reach_of(c) == REACH_WAKES && !c->type->for_people && last->type == EVENT_CHANGED &&
-	       !last->settled && planner->has_woken &&
+	return is_pager(c) && last->type == EVENT_CHANGED && !last->settled && planner->has_woken &&
 	       !planner->has_woken(planner->arg, queue->alert, c->name);
 }
 
@@ -139,6 +143,8 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	bool needed = repeats || is_needed(queue);
 	queue->due = due_now(reach_of(c), &backlog, needed);
 	queue->due.sends &= needed || !may_open_incident(queue);
+	/* Only a new incident undoes an acknowledgement. */
+	queue->due.wakes |= needed && is_pager(c) && due_newest(queue)->content->reopens;
 	queue->due.sends |= repeats;
 	bool is_planned = queue->alert[0] && !repeats;
 	if (is_planned && queue->due.retraction != RETRACT_NOTHING && planner->retract)

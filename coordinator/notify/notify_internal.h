@@ -27,6 +27,7 @@ struct content {
 	char *problem;  /* of the coordinator, which it reports: "channel chat"; NULL: none */
 	char *critical; /* the case of the alert that makes this problem urgent; NULL: none does */
 	bool direct;    /* see direct.h */
+	bool reopens;   /* a person has undone the acknowledgement of its incident */
 	bool shares_incident; /* another alert may have opened its incident */
 	bool in_wave; /* its monitor cannot be judged, or can again, and others will follow */
 };

@@ -348,6 +348,31 @@ static void a_new_address_gets_one_incident(void **state UNUSED)
 	assert_woken(2, "9 monitors on 192.0.2.1 are down");
 }
 
+static void act_on_server(enum alert_verb verb)
+{
+	char why[ALERT_WHY_SIZE];
+
+	for (int n = 1; n <= PING; n++) {
+		const struct id id = id_of(n);
+		assert_int_equal(alerts_act(alerts, alerts_case(alerts, ALERT_DOWN, &id),
+					 &(struct alert_act){.verb = verb, .by = "anna"}, NULL, why,
+					 NULL, NULL),
+			ALERT_ACTED);
+		pass(5);
+	}
+}
+
+static void an_undone_acknowledgement_opens_the_incident_again(void **state UNUSED)
+{
+	fail_server();
+	pass(130);
+	size_t n = json_array_size(woken);
+	assert_true(n > 0);
+	act_on_server(VERB_ACKNOWLEDGE);
+	act_on_server(VERB_REOPEN);
+	assert_int_equal(json_array_size(woken), 2 * n);
+}
+
 static void a_digest_names_the_parent(void **state UNUSED)
 {
 	const struct id ping = id_of(PING);
@@ -440,6 +465,8 @@ int main(void)
 		TEST(a_corrected_address_is_woken_once, SMS),
 		TEST(a_corrected_address_is_woken_once, PER_CAUSE),
 		TEST(a_new_address_gets_one_incident, PER_CAUSE),
+		TEST(an_undone_acknowledgement_opens_the_incident_again, PER_CAUSE),
+		TEST(an_undone_acknowledgement_opens_the_incident_again, PAGER ",\"events_url\""),
 		TEST(a_digest_names_the_parent, TELEGRAM),
 		TEST(by_default_an_incident_for_each_alert, PAGER ",\"events_url\""),
 		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),
