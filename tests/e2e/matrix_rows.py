@@ -389,7 +389,7 @@ def responses(w: World) -> Iterator[Row]:
     yield mock.row("status 503 with the expected string", response(status=b"HTTP/1.1 503 Unavailable"), reason="http.status")
     yield mock.row("the page lacks the string", response(body=b"<p>It works!</p>"), traits=BODY, reason="content.missing")
     yield mock.row("the connection closes without a response", b"", reason="http.no_response")
-    yield mock.row("the connection closes before the string", response()[:-15], reason="tcp.closed_early", others=in_browser("browser.timeout"))
+    yield mock.row("the connection closes before the string", response()[:-15], reason="tcp.closed_early", others=in_browser("browser.page"))
 
 
 def proxies(w: World) -> Iterator[Row]:
