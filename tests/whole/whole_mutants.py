@@ -29,7 +29,7 @@ MUTANTS = {
     "pages_while_muted": ("undisturbed", OUTAGE, "return o->in_maintenance || o->muted ||", "return o->in_maintenance ||"),
     "pages_when_acknowledged": ("undisturbed", PLANNER, "active = state == ALERT_OPEN", "active = state != ALERT_CLOSED"),
     "hours_never_end": ("undisturbed", ROUTES, "return span_at(&route->hours, r->now_wall_ms) != NULL;", "return true;"),
-    "reason_of_the_opening": ("true", "coordinator/alerts/review.c", "if (a->restate && (", "if (false && ("),
+    "reason_of_the_opening": ("true", "coordinator/alerts/document.c", "(!has_new_reason(&alert->doc, f) &&", "(true &&"),
     "page_counts_twice": ("agreed", "coordinator/statuspages/view.c", "since_s > unread_s ? since_s : unread_s", "since_s"),
     "rename_forgets": ("ordered", RECIPIENTS, "successor = target;", "successor = NULL;"),
     "slow_escalates_in_outage": ("undisturbed", OUTAGE, "alert_traits(kind)->yields && o->phase != OUTAGE_NONE", "false"),
@@ -70,13 +70,13 @@ SCRIPTS = {
     "reason_of_the_opening": "down/outage",
     "slow_escalates_in_outage": "slow-then-down/change/ack",
     "worse_pages_in_window": "slow/window/change",
-    "reason_of_the_warning": "slow/change/comment",
+    "reason_of_the_warning": "tests/whole/histories/reason_of_critical_vote",
     "wakes_off_duty": "slow/take/change",
     "slo_outlasts_outage": "objective/change/comment",
     "pause_shrinks_budget": "objective/pause",
     "only_first_rise_wakes": "crawling/change/comment",
     "partial_renewal_closes": "partly-renewed/comment",
-    "forecast_misses_certificate": "tests/whole/histories/forecast_partly_renewed",
+    "forecast_misses_certificate": "tests/whole/histories/forecast_after_partial_sighting",
     "forecast_follows_other_threshold": "tests/whole/histories/forecast_of_other_threshold",
     "unsent_change_lapses": "tests/whole/histories/worse_and_back_in_window",
     "starts_when_confirmed": "delayed/comment",
@@ -95,7 +95,7 @@ SCRIPTS = {
     "recovery_empties_clock": WAKING + "shared_provider_recovers_briefly",
     "pages_without_recheck": WAKING + "over_before_next_check",
     "change_opens_incident": WAKING + "cut_off_after_brief_outage",
-    "ban_hides_outage": WAKING + "outage_after_routed_ban",
+    "ban_hides_outage": WAKING + "outage_after_acknowledged_ban",
 }
 
 
