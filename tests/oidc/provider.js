@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: MIT
 // An OpenID provider for the tests: node provider.js SETTINGS.json. tests/e2e/oidc.py writes the settings.
 // The package's own login pages load a font from the Internet, so this file has a page of its own.
-import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import { generateKeyPair, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import Provider from 'oidc-provider';
 /** @import { IncomingMessage, ServerResponse } from 'node:http' */
 
 /** Read for each use, so that a test can change the accounts. */
 const settings = () => JSON.parse(readFileSync(process.argv[2], 'utf8'));
 const { issuer, port, certificate, key, client } = settings();
+// With generateKeyPairSync(), Node.js 20 deadlocks if it collects garbage while it exports the key.
 const pair =
   client.id_token_signed_response_alg === 'ES256'
-    ? generateKeyPairSync('ec', { namedCurve: 'P-256' })
-    : generateKeyPairSync('rsa', { modulusLength: 2048 });
+    ? await promisify(generateKeyPair)('ec', { namedCurve: 'P-256' })
+    : await promisify(generateKeyPair)('rsa', { modulusLength: 2048 });
 
 const provider = new Provider(issuer, {
   clients: [client],
