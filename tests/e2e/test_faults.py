@@ -18,7 +18,7 @@ class System:
         self.coordinator = lab.coordinator(name=name, channels=[self.receiver.channel], **conf).start()
         self.link_of = link_of or (lambda city: None)
 
-    def start(self, prefix_of=lambda city: ()):
+    def start(self, prefix_of=lambda city: (), **options):
         lab, c = self.lab, self.coordinator
         lab.regions(c)
         self.probes = []
@@ -26,8 +26,8 @@ class System:
             self.probes.append(lab.probe(c, f"{city}-{self.name}", region, link=self.link_of(city), prefix=prefix_of(city)).start())
         lab.wait_connected(c, *self.probes)
         host = self.site.where
-        self.monitors = [lab.monitor(c, f"page {i}", "http", self.site.url + str(i)) for i in range(2)]
-        self.monitors.append(lab.monitor(c, "port", "tcp", f"{host[0]}:{host[1]}"))
+        self.monitors = [lab.monitor(c, f"page {i}", "http", self.site.url + str(i), **options) for i in range(2)]
+        self.monitors.append(lab.monitor(c, "port", "tcp", f"{host[0]}:{host[1]}", **options))
         return self
 
     def settle(self):
@@ -112,11 +112,14 @@ def lying(lab, seconds):
     osaka = network.site("virginia")
     began = time.monotonic()
     system = System(lab, "lying", address="10.77.0.1", **ipc(lab, "lying"))
-    system.start(lambda city: osaka.prefix if city == "virginia" else ()).settle()
+    # The probe's alert precedes the regional ones by at least the timeout, less two of the seconds in which probes are judged.
+    system.start(lambda city: osaka.prefix if city == "virginia" else (), interval="6s", timeout="6s").settle()
     wait_for(lambda: time.monotonic() - began > 31, "the court of probes to sit, 30 s after the coordinator's start", 32)
     osaka.firewall("ip daddr 10.77.0.1 meta l4proto tcp reject with tcp reset")
     alert = system.said_once(("probe", "regional"), 30)
     check("virginia" in str(alert) or "us-east-1" in str(alert), f"the alert names the liar: {alert}")
+    for monitor in system.monitors:
+        wait_for(lambda m=monitor: "no separate regional alert opens" in str(system.coordinator.explain(m)), "the end of the regional wait", 30)
     stays(lambda: [system.verdicts_stand()], "verdicts", seconds)
     system.said_once(("probe", "regional"), 1)
     osaka.heal()
@@ -124,10 +127,10 @@ def lying(lab, seconds):
     equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"], "all messages")
 
 
-@needs("netns", seconds=40)
+@needs("netns", seconds=70)
 def test_lying(lab):
     """A probe whose every check fails (its own firewall): verdicts stand, exactly one alert names it."""
-    lying(lab, 5)
+    lying(lab, 1)
 
 
 @needs("netns", "long", seconds=650, limit=1800)
