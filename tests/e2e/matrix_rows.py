@@ -127,8 +127,8 @@ def names(w: World) -> Iterator[Row]:
     yield faulty("queries with EDNS get FORMERR", "no-edns", Fault(rcode=dns.FORMERR, edns=True))
     yield Row("A queries get SERVFAIL, and IPv6 works", CONTACT, w.name("a-servfail", ALIVE6, fault=Fault(rcode=dns.SERVFAIL, record=dns.A)), curl)
     for family, record, of_name in (("A", dns.A, (REFUSED6, ALIVE)), ("AAAA", dns.AAAA, (REFUSED, ALIVE6))):
-        yield Row(f"only the {family} record works, and is 12 s late", CONTACT, w.name(f"late-{record}", *of_name, fault=Fault(delay_s=12, record=record)),
-                  None, "tcp.refused", others=ALL_REFUSED, why="a lookup ends at most 2 s after its first addresses, and later ones are not tried")
+        yield Row(f"only the {family} record works, and is 25 s late", CONTACT, w.name(f"late-{record}", *of_name, fault=Fault(delay_s=25, record=record)),
+                  None, "tcp.refused", others=ALL_REFUSED, why="after its first addresses, a lookup waits at most a fifth of the timeout, which is 12 s in a browser")
     yield Row("a chain of five aliases", NAME, f"alias0.{ZONE}", curl)
     yield Row("100 A records", NAME, w.name("hundred", ALIVE, *(f"10.77.254.{i}" for i in range(1, 100))), curl)
     yield Row("a name with a trailing dot", NAME, w.host + ".", curl)
