@@ -30,7 +30,9 @@ if [ "$name" = check ] || [ -n "${CI:-}" ]; then
     cat "$log.skips" >>"$log" && rm "$log.skips"
 fi
 [ "$skipped" = 0 ] || { echo "Skipped:"; grep '^ *SKIP ' "$log"; }
-grep '^ *FAIL ' "$log" >"build/failed/$name" && echo "Failed:" && cat "build/failed/$name"
+# With the indented lines that say why, because the middle of a long log may be cut off.
+awk '/^ *FAIL / { print; left = 12; next } /^    / && left-- > 0 { print substr($0, 1, 600); next } { left = 0 }' "$log" >"build/failed/$name"
+[ ! -s "build/failed/$name" ] || { echo "Failed:"; cat "build/failed/$name"; }
 # What fails without a count of its own, a compiler's error for example, counts as one.
 awk -v status=$status -v skipped="$skipped" '/^[0-9]+ passed, [0-9]+ failed$/ { passed += $1; failed += $3 }
     END { printf "%d passed, %d failed%s\n", passed, failed + (status && !failed), skipped ? ", " skipped " skipped" : "" }' "$log" |
