@@ -148,6 +148,7 @@ static struct planner_lead waking_lead(
 		.route = lead.route,
 		.channel = channel,
 		.has_woken = has_woken && !r->has_only_joined,
+		.has_joined = has_woken && r->has_only_joined,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
@@ -161,7 +162,9 @@ static struct planner_lead waking_lead(
 	if (earliest_wall_ms != WAKING_NEVER && joins(r, channel, &lead)) {
 		lead.joins = earliest_wall_ms > r->now_wall_ms ||
 			     (!way.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));
-		earliest_wall_ms = 0;
+		earliest_wall_ms = waking_retry_wall_ms(r->alert, &way);
+		if (earliest_wall_ms <= r->now_wall_ms)
+			earliest_wall_ms = 0;
 		if (!has_woken && !lead.follows_waking && lead.at_wall_ms > r->now_wall_ms &&
 			lead.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
 			lead.at_wall_ms = r->now_wall_ms;

@@ -142,11 +142,15 @@ bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
  * that no vote supports begins again with each failed delivery. The first wake-up of a route is exempt, since its later steps would
  * wait for it.
  */
-static int64_t last_failure_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
+int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
 {
-	if (!alert->failed_wall_ms || (way->route && !way->has_woken))
+	const struct planner_wake *option = waking_option(alert, way->routing, way->route);
+
+	if (!alert->failed_wall_ms || !option->is_set ||
+		(way->route && !way->has_woken && !way->has_joined))
 		return 0;
-	return alert->failed_wall_ms[way->channel - way->routing->targets];
+	int64_t failed_wall_ms = alert->failed_wall_ms[way->channel - way->routing->targets];
+	return failed_wall_ms != 0 ? failed_wall_ms + option->after_ms : 0;
 }
 
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
@@ -158,8 +162,7 @@ int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_wa
 	if (!option->is_set)
 		return 0;
 	int64_t wall_ms = by_table(alert, way, option->after_ms);
-	int64_t failed_wall_ms = last_failure_wall_ms(alert, way);
 	if (wall_ms == WAKING_NEVER && way->informs_nobody)
 		wall_ms = alert->opened_wall_ms + later(option->after_ms, UNINFORMED_WAKE_MS);
-	return failed_wall_ms != 0 ? later(wall_ms, failed_wall_ms + option->after_ms) : wall_ms;
+	return later(wall_ms, waking_retry_wall_ms(alert, way));
 }

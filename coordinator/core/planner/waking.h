@@ -29,6 +29,7 @@ struct waking_way {
 	const struct planner_route *route; /* NULL: the channel is unrouted */
 	const struct planner_target *channel;
 	bool has_woken;      /* the route has woken somebody already */
+	bool has_joined;     /* it has done so only together with another alert (law 12) */
 	bool informs_nobody; /* no recipient of the alert can be informed */
 };
 
@@ -37,6 +38,8 @@ const struct planner_wake *waking_option(const struct planner_alert *alert,
 	const struct planner_routing *routing, const struct planner_route *route);
 /* The earliest time at which ALERT may wake by WAY: a wall time, 0 or WAKING_NEVER. */
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
+/* The part of that time which a failed delivery imposes; 0: none. It also holds for an alert that joins another one. */
+int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
 /* Whether WALL_MS, such a time, still needs the checks of recheck.h. */
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
 /* Whether ALERT is about an objective, and wakes through WAY only for an outage that lasts. */
