@@ -5,7 +5,6 @@
 #include "coordinator/alerts/routing.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
-#include "proto/base/rand.h"
 #include "proto/base/text.h"
 
 #define RECHECK_AHEAD_MS 5000 /* enough to confirm a recovery */
@@ -90,46 +89,6 @@ void companions_find(struct alerts *a, struct open_alert *alert, struct companio
 	}
 	for (size_t i = 0; has_any && i < out->channels.n; i++)
 		notify_hold(a->notify, out->channels.item[i]);
-}
-
-void companions_share_incidents(
-	struct alerts *a, struct open_alert *alert, const struct companions *c)
-{
-	for (size_t i = 0; i < c->channels.n; i++) {
-		const char *channel = c->channels.item[i];
-		if (!notify_shares_incidents(a->notify, channel))
-			continue;
-		int64_t key = 1 + (int64_t)rand_below(UINT64_C(1) << 52);
-		for (size_t k = 0; k < c->n; k++) {
-			struct planner_recipient *one = history_find(c->alert[k]->history, channel);
-			if (one && one->due == MESSAGE_OPENING)
-				one->incident = history_find(alert->history, channel)->incident =
-					key;
-		}
-	}
-}
-
-json_t *companions_incident(
-	const struct alerts *a, const struct open_alert *alert, const char *channel)
-{
-	const struct planner_recipient *own = alert ? history_find(alert->history, channel) : NULL;
-	int n[ALERT_CLOSED + 1] = {0};
-	const char *host = NULL; /* of the open ones; "": they have several */
-
-	if (!own || own->incident == 0)
-		return NULL;
-	for (struct open_alert *other = a->open; other; other = other->hh.next)
-		for (size_t i = 0; other->history && i < other->history->n_recipients; i++) {
-			if (other->history->recipients[i].incident != own->incident)
-				continue;
-			n[other->doc.state]++;
-			if (other->doc.state != ALERT_OPEN)
-				continue;
-			const char *its = causes_host(a, other);
-			host = !host || text_same(host, its) ? its : "";
-		}
-	return json_pack("{s:I, s:i, s:i, s:s*}", "key", (json_int_t)own->incident, "open",
-		n[ALERT_OPEN], "acknowledged", n[ALERT_ACKNOWLEDGED], "host", host);
 }
 
 /* When the outage ALERT is going to wake for the first time; INT64_MAX: it has done so, or will not. */

@@ -3,9 +3,6 @@
  * One cause, one wake-up (law 12 of the planner). The *companions* of an alert are the active alerts with its cause (causes.h) and, if
  * it reports an outage, the other outages of its host. Above FRESH_RUNS_MAX open alerts there are none, which bounds the search.
  * Outages of another organization join only on a channel that both have: one of the operator or the provider.
- *
- * On a pager with an incident for each cause, the alerts of one wake-up share an incident, and no other alert ever joins it. Each of them
- * triggers it, so the page does not depend on one alert staying open until the provider responds.
  */
 #ifndef QUORATE_ALERTS_COMPANIONS_H
 #define QUORATE_ALERTS_COMPANIONS_H
@@ -22,12 +19,6 @@ struct companions {
 
 /* Finds those that wait for a channel which the last run of ALERT wakes, and lets these channels wait for their messages. */
 void companions_find(struct alerts *a, struct open_alert *alert, struct companions *out);
-/* To be called after the planner has run for all of C, and before any of them is committed. */
-void companions_share_incidents(
-	struct alerts *a, struct open_alert *alert, const struct companions *c);
-/* The `incident` of a message about ALERT to CHANNEL, a new reference; NULL: it shares none. */
-json_t *companions_incident(
-	const struct alerts *a, const struct open_alert *alert, const char *channel);
 /* To be called at each review. Shortly before ALERT wakes, has its companions rechecked, so that none joins on old votes. Nothing waits for that. */
 void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
 

@@ -2,6 +2,7 @@
 #include "coordinator/alerts/plan.h"
 
 #include "coordinator/alerts/routing_cache.h"
+#include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/core/planner/waking.h"
 #include "coordinator/registry/objectives.h"
@@ -273,6 +274,7 @@ struct alert_plan plan_run(
 	alert->next_wall_ms = plan.result.next_wall_ms;
 	alert->wakes_somebody = plan.result.wakes_somebody;
 	alert->clock = in->alert.outage.clock;
+	shared_incidents_join(a, alert);
 	alert->recheck_at_ms = plan.result.recheck_wall_ms
 				       ? plan.result.recheck_wall_ms - in->alert.wall_ahead_ms
 				       : 0;

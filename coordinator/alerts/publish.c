@@ -5,7 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
-#include "coordinator/alerts/companions.h"
+#include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/own_recipients.h"
 #include "coordinator/alerts/position.h"
 #include "coordinator/messages/effect.h"
@@ -107,7 +107,7 @@ static void post_to(struct publication *p, struct store_batch *b, const char *ke
 
 	for (size_t i = 0; i < channels->n; i++) {
 		const struct notify_choice pager = {.channels = {&channels->item[i], 1}};
-		json_t *incident = companions_incident(p->alerts, alert, channels->item[i]);
+		json_t *incident = shared_incidents_encode(p->alerts, alert, channels->item[i]);
 		message->incident = incident;
 		if (incident)
 			add_posting(

@@ -6,6 +6,7 @@
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/plan.h"
 #include "coordinator/alerts/routing_cache.h"
+#include "coordinator/alerts/shared_incidents.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -135,7 +136,7 @@ static void carry_out(
 		c.alert[i]->next_wall_ms =
 			0; /* this run has planned later steps as if they joined, too */
 	}
-	companions_share_incidents(a, alert, &c);
+	shared_incidents_open(a, alert, &c);
 	commit_due(a, alert, plan, wall_ms);
 	for (size_t i = 0; i < c.n; i++)
 		commit_due(a, c.alert[i], plans[i], wall_ms);

@@ -60,7 +60,8 @@ static const char *action_of(const struct alert_event *event, enum message_effec
 		[EVENT_CLOSED] = "resolve",
 		[EVENT_RECOVERED] = "resolve"};
 
-	if (event->alert.state != ALERT_OPEN && value_int(event->incident, "open", 0) > 0)
+	if ((event->alert.state != ALERT_OPEN || event->type == EVENT_CLOSED) &&
+		value_int(event->incident, "open", 0) > 0)
 		return NULL;
 	if (event->type == EVENT_CLOSED && value_int(event->incident, "acknowledged", 0) > 0)
 		return "acknowledge";
