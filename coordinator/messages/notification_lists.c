@@ -64,7 +64,17 @@ void notification_put_expiry(
 	free(expiry);
 }
 
-/* The kind, unless the sentence of its group has it, and the reason. FIGURES: the text is for this alert alone. */
+/* NULL: the kind says all. FIGURES: the text is for this alert alone. */
+static char *say_cause(const struct naming *g, const struct alert *alert, bool figures)
+{
+	char *reason = (figures ? short_reason : short_reason_shared)(alert, g->n->language);
+
+	if (!reason && alert->kind == ALERT_UNDETERMINED)
+		return mem_strdup(g->ja ? "投票するプローブが足りません" : "too few probes vote");
+	return reason;
+}
+
+/* The kind, unless the sentence of its group has it, and the reason. */
 static char *say_reason(const struct naming *g, const struct notification_item *item, bool figures)
 {
 	const struct notification *n = g->n;
@@ -82,9 +92,7 @@ static char *say_reason(const struct naming *g, const struct notification_item *
 		notification_put_expiry(n, &out, &alert->certificate);
 		return buf_take(&out);
 	}
-	char *reason = (figures ? short_reason : short_reason_shared)(alert, n->language);
-	if (!reason && alert->kind == ALERT_UNDETERMINED)
-		reason = mem_strdup(g->ja ? "投票するプローブが足りません" : "too few probes vote");
+	char *reason = say_cause(g, alert, figures);
 	put(&out, "%s%s%s", plain ? "" : notification_words_of(alert)->noun[n->language],
 		plain || !reason ? "" : ": ", reason ? reason : "");
 	if (outage_facts_is_unchecked(alert))
@@ -232,6 +240,31 @@ static void put_organizations(const struct naming *g, struct buf *out, size_t na
 		put(out, g->ja ? "、他%lld組織" : " and %lld more", more);
 }
 
+/* " (status 503)", if the listed alerts of GROUP are not closed, and all have that reason. GROUP has COUNT alerts. */
+static void put_shared_reason(
+	const struct naming *g, struct buf *out, const char *group, long long count)
+{
+	char *shared = NULL;
+	bool is_shared = true;
+
+	for (const struct entry *e = g->entry; is_shared && e < g->entry + g->n->n_items; e++) {
+		if (!text_same(e->group, group))
+			continue;
+		char *reason = say_cause(g, &e->item->alert, false);
+		is_shared = reason && e->item->alert.state != ALERT_CLOSED &&
+			    (!shared || text_same(shared, reason));
+		count -= e->item->of_reason;
+		free(shared);
+		shared = reason;
+	}
+	if (shared && is_shared)
+		put(out, g->ja ? "（%s%s）" : " (%s%s)", shared,
+			count <= 0 ? ""
+			: g->ja    ? "など"
+				   : ", and maybe other reasons");
+	free(shared);
+}
+
 /* ---- whole texts */
 
 enum detail {
@@ -256,6 +289,8 @@ static long long put_sentences(
 		notification_put_group(g->n, out, *group);
 		if (detail != DETAIL_ORGANIZATIONS)
 			put_group(g, out, ": ", *group, count, names);
+		else
+			put_shared_reason(g, out, *group, count);
 		if (!group[1])
 			notification_put_notices(g->n, out, ": ",
 				names > g->up_to[RANK_FURTHER] ? names - g->up_to[RANK_FURTHER]

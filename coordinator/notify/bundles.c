@@ -12,6 +12,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -228,6 +229,22 @@ static bool has_room(const char **named, size_t *n, const char *organization)
 	return true;
 }
 
+/* Whether all alerts of B are outages of one host, or all lack votes. Whoever acknowledges one of them takes care of the others too. */
+static bool has_one_cause(const struct bundle *b)
+{
+	const char *host = b->queue[0]->first->content->facts.traits.text[TRAIT_ADDRESS];
+	bool share_host = host != NULL, lack_votes = true;
+
+	for (size_t i = 0; i < b->n; i++)
+		for (const struct queued_message *m = b->queue[i]->first; m; m = m->next) {
+			const struct digest_facts *facts = &m->content->facts;
+			share_host &=
+				facts->down && text_same(facts->traits.text[TRAIT_ADDRESS], host);
+			lack_votes &= facts->severity == SEVERITY_UNKNOWN && !facts->down;
+		}
+	return share_host || lack_votes;
+}
+
 /* Leaves the alerts of the organizations that a call cannot name to the next one. */
 static void fit_into_call(struct bundle *b)
 {
@@ -266,7 +283,7 @@ void bundle_commit(void *arg)
 	free(b->topic);
 	b->topic = NULL;
 	b->committing = true;
-	if (b->channel->type && b->channel->type->answer)
+	if (b->channel->type && b->channel->type->answer && !has_one_cause(b))
 		fit_into_call(b);
 	for (size_t i = 0; b->digest && i < b->n; i++)
 		b->queue[i]->bundled = delivery_queue_count_ready(b->queue[i]);

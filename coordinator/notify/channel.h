@@ -13,7 +13,7 @@
 #include "proto/policy.h"
 
 #define CHANNEL_WHY_SIZE 256
-/* A call names the organizations of its alerts, so it covers the alerts of at most this many. */
+/* A call names the organizations of its alerts, so it covers the alerts of at most this many, unless they have one cause. */
 #define CALL_ORGANIZATIONS_MAX 3
 
 /* The error of a channel whose receiver has no address that the policy permits. */

@@ -26,7 +26,8 @@ static json_t *woken;        /* the text of each wake-up */
 static json_t *incidents;    /* {key: its last action}, without the resolved ones */
 static int64_t began_ago_ms; /* the causes of new alerts */
 static bool is_failing;
-static bool has_customers; /* the monitors belong to three organizations */
+static int n_customers;                  /* the organizations to which the monitors belong */
+static int64_t failing_at_ms[OTHER + 1]; /* of each monitor without a quorum; 0: it works */
 
 static void take_pager_event(const json_t *event)
 {
@@ -100,7 +101,8 @@ static int open_stage(void **state)
 		phone.start = speak;
 		c->type = &phone;
 	}
-	has_customers = false;
+	n_customers = 0;
+	memset(failing_at_ms, 0, sizeof(failing_at_ms));
 	woken = json_array();
 	incidents = json_object();
 	start_alerts();
@@ -129,24 +131,29 @@ static void pass(int seconds)
 
 static void open_alert(enum alert_kind kind, int n, const char *address)
 {
-	static const char *const customers[] = {"acme", "globex", "initech"};
 	const struct id id = id_of(n);
-	char text[ID_TEXT_SIZE];
+	char text[ID_TEXT_SIZE],
+		*customer = n_customers ? mem_printf("customer-%d", n % n_customers) : NULL;
+	bool fails = kind == ALERT_DOWN || (n <= OTHER && failing_at_ms[n] != 0);
 	const struct alert_facts facts = {.kind = kind,
-		.severity = kind == ALERT_DOWN ? SEVERITY_CRITICAL : SEVERITY_UNKNOWN,
-		.organization = has_customers ? customers[n % 3] : NULL,
+		.severity = fails ? SEVERITY_CRITICAL : SEVERITY_UNKNOWN,
+		.organization = customer,
 		.subject = id,
 		.monitor = json_pack("{s:s, s:o, s:s, s:s}", "id", id_format(&id, text), "name",
 			json_sprintf("m%d", n), "type", n == PING ? "ping" : "http", "target",
 			"example.com"),
 		.observed = json_pack("{s:s}", "address", address),
-		.reason_code = kind != ALERT_DOWN ? "quorum.undetermined"
-			       : n == PING        ? "l3.no_reply"
-						  : "tcp.refused",
+		.reason_code = !fails      ? "quorum.undetermined"
+			       : n == PING ? "l3.no_reply"
+					   : "tcp.refused",
 		.reason_text = "refused",
 		.started_wall_ms = clock_wall_ms() - began_ago_ms};
 
-	(void)alerts_raise(alerts, &facts);
+	if (alerts_case(alerts, kind, &id))
+		alerts_change(alerts, &facts);
+	else
+		(void)alerts_raise(alerts, &facts);
+	free(customer);
 	json_decref(facts.monitor);
 	json_decref(facts.observed);
 }
@@ -199,7 +206,7 @@ static void one_for_each_server(void **state UNUSED)
 
 static void one_for_all_customers_of_a_server(void **state UNUSED)
 {
-	has_customers = true;
+	n_customers = PING;
 	fail_server();
 	pass(200);
 	assert_woken(1, "9 monitors on 192.0.2.1 are down");
@@ -278,6 +285,24 @@ static void a_blind_fleet_is_about_probes(void **state UNUSED)
 	assert_woken(1, "too few probes vote");
 }
 
+static void a_blind_fleet_is_one_cause_for_all_customers(void **state UNUSED)
+{
+	n_customers = 20;
+	for (int n = 1; n <= n_customers; n++)
+		open_alert(ALERT_UNDETERMINED, n, n % 2 ? "192.0.2.1:443" : "192.0.2.2:443");
+	pass(400);
+	assert_woken(1, "20 new alerts (too few probes vote)");
+}
+
+static void a_call_about_several_causes_names_each_customer(void **state UNUSED)
+{
+	n_customers = 20;
+	for (int n = 1; n <= 5; n++)
+		go_down(n, n % 2 ? "192.0.2.1:443" : "192.0.2.2:443");
+	pass(400);
+	assert_woken(2, "2 monitors");
+}
+
 /* The votes return a minute after the network, or never. */
 static void a_lost_network_wakes_nobody_at_its_return(void **state UNUSED)
 {
@@ -296,6 +321,22 @@ static void a_lost_network_wakes_nobody_at_its_return(void **state UNUSED)
 	pass(270);
 	is_failing = false;
 	pass(130);
+	assert_woken(1, "m2");
+}
+
+static void an_alert_that_has_joined_waits_for_the_network_too(void **state UNUSED)
+{
+	open_alert(ALERT_UNDETERMINED, 1, "192.0.2.1:443");
+	pass(30);
+	open_alert(ALERT_UNDETERMINED, 2, "192.0.2.1:443");
+	pass(60);
+	is_failing = true;
+	pass(140);
+	is_failing = false;
+	pass(60);
+	assert_int_equal(json_array_size(woken), 0);
+	pass(300);
+	assert_woken(1, "m1");
 	assert_woken(1, "m2");
 }
 
@@ -434,6 +475,73 @@ static void the_page_outlasts_the_first_alert(void **state UNUSED)
 	assert_string_equal(last_action(), "trigger");
 }
 
+static struct alert_condition one_seat_votes(void *arg UNUSED, const struct id *subject)
+{
+	struct alert_condition c = {.outage = {.is_watched = true,
+					    .has_votes = true,
+					    .view = ALERT_UNDETERMINED,
+					    .rechecked_at_ms = INT64_MAX}};
+
+	for (int n = 1; n <= OTHER; n++) {
+		const struct id id = id_of(n);
+		if (id_equal(&id, subject))
+			c.outage.clock =
+				(struct outage_reading){failing_at_ms[n], failing_at_ms[n]};
+	}
+	return c;
+}
+
+/* The alert becomes critical only when its wait is over. FOR_S 0: the monitor works again. */
+static void fail_without_quorum(int n, const char *address, int for_s)
+{
+	alerts_set_conditions(alerts, one_seat_votes, NULL, NULL, NULL);
+	failing_at_ms[n] = for_s ? clock_now_ms() - for_s * SECOND_MS : 0;
+	open_alert(ALERT_UNDETERMINED, n, address);
+	pass(5);
+}
+
+static void one_incident_without_a_quorum(void **state UNUSED)
+{
+	for (int n = 1; n <= PING; n++)
+		fail_without_quorum(n, "192.0.2.1:443", 120);
+	assert_woken(1, "m1");
+	fail_without_quorum(OTHER, "192.0.2.2:443", 120);
+	assert_woken(2, "m10");
+}
+
+static void a_later_or_withheld_failure_joins_no_incident(void **state UNUSED)
+{
+	fail_without_quorum(1, "192.0.2.1:443", 120);
+	pass(100);
+	fail_without_quorum(2, "192.0.2.1:443", 120);
+	pass(30);
+	fail_without_quorum(3, "192.0.2.1:443", 120);
+	assert_woken(2, "m3");
+	pass(300);
+	fail_without_quorum(4, "192.0.2.1:443", 600);
+	assert_woken(3, "m4");
+}
+
+/* Only a pager that a chat relieves of warnings gets the closing of an alert that stays open. */
+static void an_incident_without_a_quorum_ends_with_its_last_outage(void **state UNUSED)
+{
+	static struct channel_conf both[2];
+	char *chat = mem_printf("\"slack\":\"%s\"", s->url[0]);
+
+	assert_int_equal(channel_decode(chat, &next_conf, &(struct problems){0}), 0);
+	free(chat);
+	next_conf.name[0] = 'd';
+	both[0] = conf;
+	both[1] = next_conf;
+	notify_configure(s->notify, both, 2);
+	fail_without_quorum(1, "192.0.2.1:443", 120);
+	fail_without_quorum(2, "192.0.2.1:443", 120);
+	fail_without_quorum(1, "192.0.2.1:443", 0);
+	assert_string_equal(last_action(), "trigger");
+	fail_without_quorum(2, "192.0.2.1:443", 0);
+	assert_int_equal(json_object_size(incidents), 0);
+}
+
 #define TEST(fn, keys)                                                                             \
 	cmocka_unit_test_prestate_setup_teardown(fn, open_stage, close_stage, (char[]){keys})
 
@@ -458,9 +566,14 @@ int main(void)
 		TEST(only_a_wake_up_delays_the_next, "\"digest\":\"10m\"," TELEGRAM),
 		TEST(a_blind_fleet_is_about_probes, SMS),
 		TEST(a_blind_fleet_is_about_probes, PER_CAUSE),
+		TEST(a_blind_fleet_is_one_cause_for_all_customers, PHONE),
+		TEST(a_blind_fleet_is_one_cause_for_all_customers, SMS),
+		TEST(a_call_about_several_causes_names_each_customer, PHONE),
 		TEST(a_lost_network_wakes_nobody_at_its_return, SMS),
 		TEST(a_lost_network_wakes_nobody_at_its_return, TELEGRAM),
 		TEST(a_lost_network_wakes_nobody_at_its_return, PER_CAUSE),
+		TEST(an_alert_that_has_joined_waits_for_the_network_too, SMS),
+		TEST(an_alert_that_has_joined_waits_for_the_network_too, TELEGRAM),
 		TEST(a_probe_without_network_waits_from_the_opening, TELEGRAM),
 		TEST(a_corrected_address_is_woken_once, SMS),
 		TEST(a_corrected_address_is_woken_once, PER_CAUSE),
@@ -471,6 +584,9 @@ int main(void)
 		TEST(by_default_an_incident_for_each_alert, PAGER ",\"events_url\""),
 		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),
 		TEST(the_page_outlasts_the_first_alert, PER_CAUSE),
+		TEST(one_incident_without_a_quorum, PER_CAUSE),
+		TEST(a_later_or_withheld_failure_joins_no_incident, PER_CAUSE),
+		TEST(an_incident_without_a_quorum_ends_with_its_last_outage, PER_CAUSE),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
