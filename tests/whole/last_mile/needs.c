@@ -119,6 +119,9 @@ static void open_alert(struct court *c, struct trouble *t, const json_t *body)
 		.ack_due_s = NEVER,
 		.worse_s = c->now_s,
 		.opened_s = message_second(value_text(body, "data.opened_at", ""))};
+	/* If its mute has ended during a stop, its steps count from the start, but its opening waits for votes. */
+	if (t->opened_s < c->world.started_s && c->now_s < c->world.started_s + UNDETERMINED_S)
+		t->informing.most_s = t->waking.most_s = c->now_s - c->world.started_s;
 	if (before.ack_may_s >= t->opened_s)
 		t->ack_may_s = before.ack_may_s;
 	snprintf(t->case_id, sizeof(t->case_id), "%s", value_text(body, "data.case", ""));
@@ -143,7 +146,7 @@ static void close_alert(struct court *c, int monitor)
 		if (way_medium(way) == BY_PHONE || way == WAY_PAGER)
 			continue;
 		/* After a start, a step that has become due meanwhile waits for votes. */
-		lacks &= tie->needing_s >= c->now_s - t->worse_s ||
+		lacks &= (tie->step == 1 && tie->needing_s >= c->now_s - t->worse_s) ||
 			 c->now_s >= c->world.started_s + UNDETERMINED_S;
 		tie->owed |= tie->knows || (lacks && !tie->refused);
 		tie->may_close |= tie->may_know || tie->missed || c->line[way].failing;
