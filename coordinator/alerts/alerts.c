@@ -258,6 +258,13 @@ static bool outgrows_acknowledgement(
 	       alert->history && alert->history->acknowledged.severity >= f->severity;
 }
 
+/* A failure after a recovery is a new outage. */
+static void end_covers(struct alerts *a, const struct open_alert *alert)
+{
+	if (alert->doc.acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS)
+		causes_uncover(a, alert);
+}
+
 void alerts_change(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
@@ -273,10 +280,14 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 			  outgrows_acknowledgement(a, alert, f)};
 	if (t.lapsed)
 		alert_lapse_acknowledgement(alert);
+	/* Without a quorum, an outage begins and ends with a change of severity. */
+	if (f->kind == ALERT_UNDETERMINED && f->severity < alert->doc.severity)
+		end_covers(a, alert);
+	bool becomes_outage = f->kind == ALERT_UNDETERMINED && f->severity > alert->doc.severity;
 	alert_change_document(a, alert, f);
 	alert->got_worse |= f->worse_wall_ms > history_woken_wall_ms(alert->history);
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
-	commit(a, alert, t);
+	(becomes_outage ? commit_opening : commit)(a, alert, t);
 }
 
 void alerts_refresh(struct alerts *a, const struct alert_facts *f)
@@ -380,8 +391,7 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 		alert->doc.ended_wall_ms = ended_wall_ms > alert->doc.started_wall_ms
 						   ? ended_wall_ms
 						   : alert->doc.started_wall_ms;
-	if (alert->doc.acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS)
-		causes_uncover(a, alert); /* a failure after a recovery is a new outage */
+	end_covers(a, alert);
 	close_alert(a, alert, f->mass_flip);
 }
 

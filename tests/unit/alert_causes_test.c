@@ -46,6 +46,11 @@ uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSE
 	return 0;
 }
 
+int64_t notify_failed_wall_ms(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return 0;
+}
+
 uint64_t notify_revision(const struct notify *n UNUSED)
 {
 	return 0;
@@ -141,6 +146,8 @@ static const char *raise_alert(struct sample s)
 
 	if (s.promoted)
 		alerts_promote(alerts, ALERT_REGIONAL, &facts);
+	else if (alerts_case(alerts, s.kind, &subject))
+		alerts_change(alerts, &facts);
 	else
 		(void)alerts_raise(alerts, &facts);
 	json_decref(facts.monitor);
@@ -311,6 +318,23 @@ static void a_promotion_counts_as_an_opening(void **state UNUSED)
 	assert_false(is_taken(RAISE(.monitor = &late, .promoted = true)));
 }
 
+#define UNJUDGED                                                                                   \
+	.kind = ALERT_UNDETERMINED, .severity = SEVERITY_UNKNOWN, .reason = "quorum.undetermined"
+
+static void an_outage_without_a_quorum_is_covered_until_a_recovery(void **state UNUSED)
+{
+	const struct id first = id_new(), second = id_new(), third = id_new();
+
+	(void)RAISE(UNJUDGED, .monitor = &second);
+	(void)RAISE(UNJUDGED, .monitor = &third);
+	acknowledge(RAISE(.kind = ALERT_UNDETERMINED, .monitor = &first), true);
+	messages[true] = 0;
+	assert_true(is_taken(RAISE(.kind = ALERT_UNDETERMINED, .monitor = &second)));
+	assert_int_equal(messages[true], 0);
+	(void)RAISE(UNJUDGED, .monitor = &first);
+	assert_false(is_taken(RAISE(.kind = ALERT_UNDETERMINED, .monitor = &third)));
+}
+
 static void reopening_or_forgetting_ends_a_cover(void **state UNUSED)
 {
 	const struct alert_act reopen = {.verb = VERB_REOPEN, .by = "bert"};
@@ -360,6 +384,7 @@ int main(void)
 		TEST(a_cover_survives_a_restart_and_ends),
 		TEST(a_covered_alert_informs_and_wakes_nobody),
 		TEST(a_promotion_counts_as_an_opening),
+		TEST(an_outage_without_a_quorum_is_covered_until_a_recovery),
 		TEST(reopening_or_forgetting_ends_a_cover),
 		TEST(an_outage_that_returns_is_not_covered),
 		TEST(a_large_outage_is_acknowledged_although_the_caller_leaves),

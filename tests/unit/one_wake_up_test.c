@@ -509,6 +509,20 @@ static void one_incident_without_a_quorum(void **state UNUSED)
 	assert_woken(2, "m10");
 }
 
+static void an_early_acknowledgement_leaves_one_incident(void **state UNUSED)
+{
+	const struct id id = id_of(1);
+	char why[ALERT_WHY_SIZE];
+
+	fail_without_quorum(1, "192.0.2.1:443", 120);
+	assert_int_equal(alerts_act(alerts, alerts_case(alerts, ALERT_UNDETERMINED, &id),
+				 &(struct alert_act){.verb = VERB_ACKNOWLEDGE, .by = "anna"}, NULL,
+				 why, NULL, NULL),
+		ALERT_ACTED);
+	fail_without_quorum(2, "192.0.2.1:443", 120);
+	assert_woken(1, "m1");
+}
+
 static void a_later_or_withheld_failure_joins_no_incident(void **state UNUSED)
 {
 	fail_without_quorum(1, "192.0.2.1:443", 120);
@@ -585,6 +599,7 @@ int main(void)
 		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),
 		TEST(the_page_outlasts_the_first_alert, PER_CAUSE),
 		TEST(one_incident_without_a_quorum, PER_CAUSE),
+		TEST(an_early_acknowledgement_leaves_one_incident, PER_CAUSE),
 		TEST(a_later_or_withheld_failure_joins_no_incident, PER_CAUSE),
 		TEST(an_incident_without_a_quorum_ends_with_its_last_outage, PER_CAUSE),
 	};
