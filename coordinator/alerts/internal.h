@@ -34,6 +34,7 @@ struct open_alert {
 	int64_t next_wall_ms;     /* when the planner has to run again */
 	int64_t recheck_at_ms;    /* it also runs when this instant is rechecked; 0: none */
 	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
+	int64_t refreshed_at_ms;  /* the last request of a recheck for a delayed wake-up */
 	struct id root; /* at its last review: the parent that is down, or else its subject */
 	char *host;     /* see causes_host(); NULL: not known since its last event */
 	UT_hash_handle hh;
@@ -49,6 +50,7 @@ struct alerts {
 	struct registry *registry; /* has the receivers of organizations; NULL: there are none */
 	char *url;                 /* of this coordinator, for links in alerts */
 	int64_t started_at_ms;
+	int64_t refresh_debt_ms;      /* a leaky bucket for the rechecks of delayed wake-ups */
 	struct open_alert *open;      /* by key */
 	struct open_alert *dismissed; /* by key */
 	/* where alerts_review() goes on in `open`; NULL: with the first one */

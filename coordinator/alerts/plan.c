@@ -24,8 +24,8 @@ uint64_t plan_fingerprint(const struct plan_inputs *in)
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
-		o->is_target_fault, o->is_unattended, causes->handled > 0, causes->unconfirmed > 0,
-		causes->unhandled > 0};
+		o->is_unchecked, o->is_target_fault, o->is_unattended, causes->handled > 0,
+		causes->unconfirmed > 0, causes->unhandled > 0};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		o->distant, o->view, (uint64_t)in->muted_until_wall_ms,
 		(uint64_t)in->alert.remind_ms,
@@ -107,7 +107,8 @@ static void describe_failures(
 	const struct alerts *a, struct plan_inputs *in, const struct open_alert *alert)
 {
 	struct planner_alert *p = &in->alert;
-	bool is_seen = p->outage.has_votes && p->outage.clock.failing_at_ms != 0;
+	bool is_seen = p->outage.has_votes && !p->outage.is_unchecked &&
+		       p->outage.clock.failing_at_ms != 0;
 
 	if (is_seen || !(p->blind || alert_traits(p->kind)->follows_outages ||
 			       (p->outage.is_watched && p->kind == p->outage.view)))

@@ -8,12 +8,17 @@
 #include "coordinator/alerts/routing_cache.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "proto/base/clock.h"
+#include "proto/base/leaky_bucket.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define STRIDE 64 /* so many unchanged alerts take less than a millisecond */
+
+#define REFRESH_MS       30000 /* the longest pause between the retries of a channel */
+#define REFRESHES_MAX    15    /* in that time, which is a small part of a probe's budget */
+#define FAILED_LATELY_MS (2 * MINUTE_MS) /* probes reconnect later than channels work again */
 
 static void leave_out(struct alert_plan *plan, enum planner_message type)
 {
@@ -156,6 +161,41 @@ void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channe
 	carry_out(a, alert, &in, wall_ms);
 }
 
+static bool awaits_failing_channel(
+	struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
+{
+	char id[ID_TEXT_SIZE];
+
+	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
+		const struct planner_recipient *one = &alert->history->recipients[i];
+		if (one->wakes_wall_ms != 0 &&
+			wall_ms - notify_failed_wall_ms(a->notify, one->channel) <
+				FAILED_LATELY_MS &&
+			(one->unwoken || notify_has_waking(a->notify, one->channel,
+						 id_format(&alert->doc.id, id))) &&
+			alert_has_wake_after(a, alert, one->channel))
+			return true;
+	}
+	return false;
+}
+
+/* At a long interval, the retry of a wake-up would rest on votes that are minutes old. No retry waits for this recheck. */
+static void refresh_votes(
+	struct alerts *a, struct open_alert *alert, const struct plan_inputs *in, int64_t wall_ms)
+{
+	int64_t now_ms = clock_now_ms();
+
+	if (!a->recheck || !in->monitor || in->monitor->interval_ms <= 2 * REFRESH_MS ||
+		alert->kind != in->alert.outage.view || alert->clock.failing_at_ms == 0 ||
+		alert->doc.state != ALERT_OPEN || now_ms - alert->refreshed_at_ms < REFRESH_MS ||
+		!awaits_failing_channel(a, alert, wall_ms) ||
+		!leaky_bucket_admit(
+			&a->refresh_debt_ms, now_ms, REFRESHES_MAX, REFRESH_MS / REFRESHES_MAX))
+		return;
+	alert->refreshed_at_ms = now_ms;
+	a->recheck(a->condition_arg, &alert->subject, now_ms);
+}
+
 /* Returns whether this took more than a few lookups. */
 static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
@@ -170,6 +210,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 
 	alert->root = in.root;
+	refresh_votes(a, alert, &in, wall_ms);
 	if (!is_due && !has_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages;

@@ -111,6 +111,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.least_wait_ms = w->slot[ALERT_DOWN].open ? 0 : w->rule.after_ms,
 		.silent_since_ms = w->has_votes ? 0 : unjudged_silent_since(w),
 		.rechecked_at_ms = recheck_done_at(w),
+		.is_unchecked = recheck_has_timed_out(w),
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 }
 

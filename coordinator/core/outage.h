@@ -55,6 +55,7 @@ struct outage {
 	int64_t least_wait_ms;   /* alert.after, unless that has delayed the view itself */
 	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
 	int64_t rechecked_at_ms; /* see recheck_done_at() */
+	bool is_unchecked;       /* see recheck_has_timed_out() */
 
 	unsigned
 		distant; /* set by the caller: 1 << kind for each alert about an expiry that is days away */

@@ -201,6 +201,10 @@ static void take_event(struct bench *b, const json_t *event)
 		require(b, LAW_BRIEF,
 			b->now_s >= b->cut_off_until_s || traits_of(&b->world, b->world.finds),
 			"the return of the coordinator's network pages for a working target");
+		require(b, LAW_BRIEF,
+			b->now_s > b->refused_until_s || b->now_s < b->stopped_until_s ||
+				b->now_s - b->trouble_until_s <= INTERVAL_S + CHECKS_S,
+			"a retry pages %d s after the recovery", b->now_s - b->trouble_until_s);
 	}
 }
 
