@@ -24,6 +24,7 @@
 #define CLOSED_CUT_OFF                 "a monitor was paused, changed or removed while it was down"
 #define CLOSED_MONITORS_CHANGED        "the affected monitors were paused, changed or removed"
 #define CLOSED_OUT_OF_SERVICE          "a probe was taken out of service"
+#define CLOSED_BY_PROBE_ALERT          "an alert about the probe explains the failures"
 #define CLOSED_PER_MONITOR             "each monitor that cannot be judged gets its own alert"
 /* An alert, such as `flapping`, has ended although its monitor is down. */
 #define CLOSED_WHILE_DOWN "the monitor is down"

@@ -365,6 +365,9 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 	case WATCH_CLOSE:
 		if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
 			alerts_withdraw(wd->v->c->alerts, ALERT_SLOW, &wd->id, CLOSED_LIMIT_RISEN);
+		else if (action->kind == ALERT_REGIONAL && wd->w->explained)
+			alerts_withdraw(
+				wd->v->c->alerts, ALERT_REGIONAL, &wd->id, CLOSED_BY_PROBE_ALERT);
 		else if (!action->promoted)
 			with_facts(wd, m, action, alerts_resolve);
 		break;

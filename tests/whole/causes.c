@@ -33,13 +33,16 @@ static int count_served(const struct judge *j, int monitor)
 }
 
 /* A probe that contradicts the others about two monitors can be quarantined before the judge has read its alert. */
-static bool is_probe_suspect(const struct judge *j)
+bool causes_suspect_probe(const struct judge *j)
 {
-	int contradicted = 0;
+	int contradicted = 0, flaky = 0;
 
-	for (int m = 0; m < MONITORS; m++)
+	for (int m = 0; m < MONITORS; m++) {
 		contradicted += j->world.site[m] == SITE_CUT_ONCE;
-	return contradicted > 1 || judge_open_alert(j, FLEET, KIND_PROBE, TO_LOG) ||
+		flaky += j->world.site[m] >= SITE_FLAKY;
+	}
+	return (contradicted > 0 && contradicted + flaky > 1) ||
+	       judge_open_alert(j, FLEET, KIND_PROBE, TO_LOG) ||
 	       j->cause[FLEET][KIND_PROBE].last[0];
 }
 
@@ -191,7 +194,7 @@ static struct sight see_failures(struct judge *j, int monitor, enum kind kind)
 	const struct world *w = &j->world;
 	int *flaky_s = &j->cause[monitor][kind].reported_s[LEVEL_WARNING];
 	bool is_job = world_is(w, monitor, WITH_JOB);
-	bool sure = !is_job && w->site[monitor] >= SITE_FLAKY && !is_probe_suspect(j) &&
+	bool sure = !is_job && w->site[monitor] >= SITE_FLAKY && !causes_suspect_probe(j) &&
 		    knowledge_is_checked(j, monitor) &&
 		    j->of[monitor].maybe_down_s < j->now_s - FAILURES_WINDOW_S;
 	bool gone = !may_have_failed(j, monitor, j->now_s) && count_served(j, monitor) >= QUORUM;
@@ -214,16 +217,20 @@ static struct sight see_failures(struct judge *j, int monitor, enum kind kind)
 static struct sight see_regional(struct judge *j, int monitor, enum kind kind)
 {
 	bool sure = j->world.site[monitor] == SITE_CUT_ONCE &&
-		    count_served(j, monitor) == PROBES - 1 && !is_probe_suspect(j) &&
-		    j->of[monitor].down == NO && !j->world.set.option[OPTION_FAILURES] &&
+		    count_served(j, monitor) == PROBES - 1 && j->of[monitor].down == NO &&
+		    !j->world.set.option[OPTION_FAILURES] &&
 		    !judge_open_alert(j, monitor, KIND_FLAPPING, TO_LOG);
 	bool failed = may_have_failed(j, monitor, j->now_s);
 
 	j->cause[monitor][kind].falls +=
 		j->world.limited[monitor] || j->world.site[monitor] >= SITE_FLAKY;
-	return plain(sure, failed,
+	struct sight s = plain(sure && !causes_suspect_probe(j), failed,
 		!failed && count_served(j, monitor) >= QUORUM && j->of[monitor].down == NO,
 		LEVEL_WARNING);
+	/* The alert about a probe replaces this one without a recovery. A later quarantine removes the vote. */
+	s.fine = !sure || judge_open_alert(j, FLEET, KIND_PROBE, TO_LOG) ||
+		 j->cause[FLEET][KIND_PROBE].last[0];
+	return s;
 }
 
 static struct sight see_undetermined(struct judge *j, int monitor, enum kind kind UNUSED)

@@ -180,6 +180,8 @@ void causes_act(struct judge *j, const struct action *a);
 void causes_step(struct judge *j);
 /* For which a cause of KIND has to last until it is surely known. */
 int causes_detect_s(enum kind kind);
+/* Whether an alert about a probe may explain its votes. */
+bool causes_suspect_probe(const struct judge *j);
 void cases_act(struct judge *j, const struct action *a, const json_t *saw);
 void cases_step(struct judge *j);
 /* To be called when the subject and the kind of C have become known. */

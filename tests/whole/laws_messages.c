@@ -226,7 +226,8 @@ static void require_ending(
 
 	/* The pager takes only outages, so its incident ends with the outage of a monitor that still cannot be judged. */
 	bool is_outage = m->to == TO_PAGER && m->kind == KIND_UNDETERMINED;
-	if (!c->dismissed && c->touched_s < since_s && m->subject != FLEET)
+	bool is_replaced = m->kind == KIND_REGIONAL && causes_suspect_probe(j);
+	if (!c->dismissed && c->touched_s < since_s && m->subject != FLEET && !is_replaced)
 		judge_require(j, LAW_TRUE,
 			cause->below_s[is_outage ? LEVEL_CRITICAL : LEVEL_WARNING] >= since_s,
 			"%s reads that the alert about %s (%s) is closed, but its cause lasts", to,
