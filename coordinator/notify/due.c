@@ -99,6 +99,10 @@ static bool is_needed(const struct delivery_queue *queue)
 		return has_urgent_problem(queue);
 	if (due_newest(queue)->content->settled)
 		return false;
+	/* The planner repeats a wake-up that was retracted, so the push that was left over stays quiet. */
+	if (reach_of(c) == REACH_BOTH && planner->has_woken &&
+		!planner->has_woken(planner->arg, queue->alert, c->name))
+		return false;
 	return !planner->needs || reach_of(c) < REACH_BOTH ||
 	       planner->needs(planner->arg, queue->alert, c->name);
 }
