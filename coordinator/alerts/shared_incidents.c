@@ -40,7 +40,7 @@ static bool has_failed_without_quorum(const struct open_alert *alert)
 			       alert->doc.opening.kind == ALERT_UNDETERMINED));
 }
 
-/* The key of the last incident that an outage of the host of ALERT has triggered for OWN; 0: there is none. */
+/* The key of the last incident that an unacknowledged outage of the host of ALERT has triggered for OWN; 0: there is none. */
 static int64_t find_newest(
 	const struct alerts *a, struct open_alert *alert, const struct planner_recipient *own)
 {
@@ -50,6 +50,7 @@ static int64_t find_newest(
 		other = other->hh.next) {
 		const struct planner_recipient *one = history_find(other->history, own->channel);
 		if (one && one->incident != 0 && one->notified && one->address == own->address &&
+			other->doc.state == ALERT_OPEN &&
 
 			text_same(causes_host(a, other), alert->host) &&
 			(!newest || one->at_wall_ms > newest->at_wall_ms))

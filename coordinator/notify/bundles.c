@@ -229,7 +229,7 @@ static bool has_room(const char **named, size_t *n, const char *organization)
 	return true;
 }
 
-/* Whether all alerts of B are outages of one host, or all lack votes. Whoever acknowledges one of them takes care of the others too. */
+/* Whether all alerts of B are outages or critical, and of one host; or all lack votes. Whoever acknowledges one of them takes care of the others too. */
 static bool has_one_cause(const struct bundle *b)
 {
 	const char *host = b->queue[0]->first->content->facts.traits.text[TRAIT_ADDRESS];
@@ -238,8 +238,8 @@ static bool has_one_cause(const struct bundle *b)
 	for (size_t i = 0; i < b->n; i++)
 		for (const struct queued_message *m = b->queue[i]->first; m; m = m->next) {
 			const struct digest_facts *facts = &m->content->facts;
-			share_host &=
-				facts->down && text_same(facts->traits.text[TRAIT_ADDRESS], host);
+			share_host &= (facts->down || facts->severity == SEVERITY_CRITICAL) &&
+				      text_same(facts->traits.text[TRAIT_ADDRESS], host);
 			lack_votes &= facts->severity == SEVERITY_UNKNOWN && !facts->down;
 		}
 	return share_host || lack_votes;

@@ -25,7 +25,7 @@ static struct channel_conf conf, next_conf;
 static json_t *woken;        /* the text of each wake-up */
 static json_t *incidents;    /* {key: its last action}, without the resolved ones */
 static int64_t began_ago_ms; /* the causes of new alerts */
-static bool is_failing;
+static bool is_failing, is_unchecked;
 static int n_customers;                  /* the organizations to which the monitors belong */
 static int64_t failing_at_ms[OTHER + 1]; /* of each monitor without a quorum; 0: it works */
 
@@ -479,6 +479,7 @@ static struct alert_condition one_seat_votes(void *arg UNUSED, const struct id *
 {
 	struct alert_condition c = {.outage = {.is_watched = true,
 					    .has_votes = true,
+					    .is_unchecked = is_unchecked,
 					    .view = ALERT_UNDETERMINED,
 					    .rechecked_at_ms = INT64_MAX}};
 
@@ -509,7 +510,7 @@ static void one_incident_without_a_quorum(void **state UNUSED)
 	assert_woken(2, "m10");
 }
 
-static void an_early_acknowledgement_leaves_one_incident(void **state UNUSED)
+static void an_acknowledged_incident_hides_no_open_alert(void **state UNUSED)
 {
 	const struct id id = id_of(1);
 	char why[ALERT_WHY_SIZE];
@@ -520,6 +521,34 @@ static void an_early_acknowledgement_leaves_one_incident(void **state UNUSED)
 				 why, NULL, NULL),
 		ALERT_ACTED);
 	fail_without_quorum(2, "192.0.2.1:443", 120);
+	assert_woken(2, "m2");
+}
+
+static void one_call_for_the_rest_of_a_host_without_a_quorum(void **state UNUSED)
+{
+	n_customers = PING;
+	fail_without_quorum(1, "192.0.2.1:443", 120);
+	notify_hold(s->notify, "c"); /* speak() begins no digest period */
+	for (int n = 2; n <= PING; n++) {
+		failing_at_ms[n] = failing_at_ms[1];
+		open_alert(ALERT_UNDETERMINED, n, "192.0.2.1:443");
+	}
+	pass(200);
+	assert_woken(2, "8 new critical alerts");
+}
+
+/* The wake-up is retracted while probes and channel are lost. The probes return first. */
+static void a_retracted_push_is_loud_once(void **state UNUSED)
+{
+	is_failing = is_unchecked = true;
+	fail_without_quorum(1, "192.0.2.1:443", 120);
+	pass(100);
+	is_unchecked = false;
+	pass(5);
+	is_failing = false;
+	pass(35);
+	assert_woken(1, "m1");
+	pass(200);
 	assert_woken(1, "m1");
 }
 
@@ -599,7 +628,9 @@ int main(void)
 		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),
 		TEST(the_page_outlasts_the_first_alert, PER_CAUSE),
 		TEST(one_incident_without_a_quorum, PER_CAUSE),
-		TEST(an_early_acknowledgement_leaves_one_incident, PER_CAUSE),
+		TEST(an_acknowledged_incident_hides_no_open_alert, PER_CAUSE),
+		TEST(one_call_for_the_rest_of_a_host_without_a_quorum, PHONE),
+		TEST(a_retracted_push_is_loud_once, TELEGRAM),
 		TEST(a_later_or_withheld_failure_joins_no_incident, PER_CAUSE),
 		TEST(an_incident_without_a_quorum_ends_with_its_last_outage, PER_CAUSE),
 	};
