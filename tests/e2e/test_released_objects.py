@@ -44,6 +44,8 @@ channels:
   - {name: yuki, webhook: {secret: acme/yuki}, secret: {secret: acme/key}}
   - {name: ken, webhook: {secret: acme/ken}, secret: {secret: acme/key}}
   - {name: mail, email: {secret: acme/address}, from_name: ACME Status}
+  - {name: pager, pagerduty: {secret: acme/pager}, events_url: "https://pager.example.com/v2/enqueue", incidents: per_cause}
+  - {name: push, webhook: {secret: acme/chat}, format: pushover, body: {secret: acme/push}}
 senders:
   - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500}
   - {name: twilio, account: AC0123456789abcdef0123456789abcdef, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
@@ -64,6 +66,7 @@ objectives:
   - {name: hours, title: Office hours, services: [office], target: 99.5%}
 status_pages:
   - {name: office, components: [{name: Office, services: office, labels: {team: office}, match: all, show_response_time: true}]}
+  - {name: mailed, email_channel: "sender:email", components: [{name: Office, services: office}]}
 """
 PROVIDER_FILE = """
 channels:
@@ -171,6 +174,8 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
     site.quorate(*"org add acme --title ACME --zone Asia/Tokyo --contact it@acme.example.com --quota monitors=500".split())
     for name, value in (*((r.name, r.url) for r in site.receivers.values()), ("key", chat.secret), ("address", "it@acme.example.com")):
         site.quorate("secret", "set", f"acme/{name}", input=value)
+    site.quorate("secret", "set", "acme/pager", input="invented0123456789invented012345")
+    site.quorate("secret", "set", "acme/push", input=json.dumps({"token": "invented", "user": "invented"}))
     site.quorate("secret", "set", "provider", input=chat.url)
     site.quorate("secret", "set", "key", input=chat.secret)
     site.quorate("apply", "-f", "-", input=FILE)
