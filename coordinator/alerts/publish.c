@@ -5,9 +5,9 @@
  */
 #include "coordinator/alerts/internal.h"
 
-#include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/own_recipients.h"
 #include "coordinator/alerts/position.h"
+#include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/messages/effect.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"

@@ -8,8 +8,8 @@
 
 #include <sys/param.h>
 
-#define JOIN_LATE_MS                                                                               \
-	(5 * MINUTE_MS) /* an outage that a mute has held back for longer needs its own page */
+/* An outage that a mute has held back for longer needs its own page. */
+#define JOIN_LATE_MS (5 * MINUTE_MS)
 
 static int64_t new_key(void)
 {
@@ -51,7 +51,6 @@ static int64_t find_newest(
 		const struct planner_recipient *one = history_find(other->history, own->channel);
 		if (one && one->incident != 0 && one->notified && one->address == own->address &&
 			other->doc.state == ALERT_OPEN &&
-
 			text_same(causes_host(a, other), alert->host) &&
 			(!newest || one->at_wall_ms > newest->at_wall_ms))
 			newest = one;
