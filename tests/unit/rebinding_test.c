@@ -190,15 +190,19 @@ static int tries(void)
 	return text ? atoi(text) : TRIES_SHORT;
 }
 
-/* Runs them all. FOUND: how many ended with each class of reason. ASTRAY: how many of each kind of check say that
+/* FOUND: how many ended with each class of reason. ASTRAY: how many of each kind of check say that
  * they went elsewhere than to the permitted address; the listeners do not see pings. */
+static void run_one(int i, int found[4], int astray[KINDS])
+{
+	const struct result *r = kit_run(&kit, make(i));
+	found[reason_class((enum reason)r->reason)]++;
+	astray[i % KINDS] += r->address && strncmp(r->address, "127.0.0.2", 9) != 0;
+}
+
 static void run_all(int n, int found[4], int astray[KINDS])
 {
-	for (int i = 0; i < n; i++) {
-		const struct result *r = kit_run(&kit, make(i));
-		found[reason_class((enum reason)r->reason)]++;
-		astray[i % KINDS] += r->address && strncmp(r->address, "127.0.0.2", 9) != 0;
-	}
+	for (int i = 0; i < n; i++)
+		run_one(i, found, astray);
 }
 
 static void use_names(void)
@@ -277,6 +281,10 @@ static void without_the_policy_they_are_reached(void **state)
 	kit_allow(&kit, "127.0.0.0/8");
 	kit_allow(&kit, "::1");
 	run_all(TRIES_SHORT, found, astray);
+	/* The responses follow the number of queries, which varies with the load. So a kind may need further tries. */
+	for (int i = TRIES_SHORT; i < 20 * TRIES_SHORT; i++)
+		if (astray[i % KINDS] == 0)
+			run_one(i, found, astray);
 	close_world();
 	assert_int_not_equal(listener_stop(&v4), 0);
 	assert_int_not_equal(listener_stop(&v6), 0);

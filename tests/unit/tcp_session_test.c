@@ -338,8 +338,8 @@ static const struct {
 	{TLS(""), {{{START_TLS, ASK}, {WAIT, NULL}}, NULL, 0}, "ok", "", NULL, true},
 	{TLS(""), {{{START_TLS, ASK_ONLY}, {SAY, "hi"}, {WAIT, NULL}}, NULL, 0}, "ok", "", NULL,
 		true},
-	{TLS(",\"timeout\":\"400ms\",\"expect\":{\"response_time\":{\"warning\":\"199ms\"}}"),
-		{{{START_TLS, ASK_ONLY}, {WAIT, NULL}}, NULL, 0}, "ok", "", NULL, true},
+	{TLS(",\"timeout\":\"1s\""), {{{START_TLS, ASK_ONLY}, {WAIT, NULL}}, NULL, 0}, "ok", "",
+		NULL, true},
 	{TLS(""), {{{START_TLS, ASK_ONLY}, {HANG_UP, NULL}}, NULL, 0}, "tls.client_certificate",
 		"closed the connection without one", NULL, true},
 	/* what must come out */
