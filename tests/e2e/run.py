@@ -7,10 +7,10 @@ in namespaces of its own (network, mounts, processes) where this machine allows 
 meet another test's. The work folders of failed tests are kept in build/e2e-failed/NAME until that test runs again.
 --prerequisites prints the targets that make has to build for the tests, and runs none.
 """
+import contextlib
 import gc
 import importlib
 import os
-import resource
 import shutil
 import signal
 import subprocess
@@ -117,9 +117,12 @@ def run_here(file, name):
 
 
 def processor_s() -> float:
-    """The processor time of this process and of all that it waited for."""
-    used = [resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)]
-    return sum(u.ru_utime + u.ru_stime for u in used)
+    """The processor time of this process and of all that it waited for. In its own namespace, orphans such as Chromium's count too."""
+    ticks = 0
+    for pid in filter(str.isdigit, os.listdir("/proc")) if os.getpid() == 1 else ["self"]:
+        with contextlib.suppress(OSError), open(f"/proc/{pid}/stat", "rb") as stat:
+            ticks += sum(map(int, stat.read().rpartition(b")")[2].split()[11:15]))  # utime, stime, cutime and cstime in proc(5)
+    return ticks / os.sysconf("SC_CLK_TCK")
 
 
 def run_child(command, file, name, timeout, seed):
