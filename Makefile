@@ -17,12 +17,14 @@
 ## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang, have build folders of their own. V=1 shows the commands.
 
 PREFIX   ?= /usr/local
-# Single tests use the build of `make check`. Sub-makes inherit the choice, so a benchmark that starts `make e2e` has no sanitizers.
+# Single tests use the quick build of `make demo` and `make check`. Sub-makes inherit the choice, so a benchmark that starts `make e2e` stays optimized.
 TEST_GOALS := $(filter unit% sim planner whole% fuzz-replay pages e2e,$(MAKECMDGOALS))
-export SANITIZE ?= $(if $(TEST_GOALS),address)
+export SANITIZE ?=
+export QUICK ?= $(if $(filter-out $(TEST_GOALS),$(MAKECMDGOALS)),,$(if $(TEST_GOALS),1))
+FLAVOR   := $(or $(SANITIZE),$(if $(QUICK),quick))
 export WEB ?= $(if $(TEST_GOALS),$(if $(filter e2e,$(TEST_GOALS)),1,0),1)
 CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
-BUILD    ?= build$(if $(SANITIZE),/$(SANITIZE))$(if $(filter-out gcc,$(CC)),/$(notdir $(CC)))
+BUILD    ?= build$(addprefix /,$(FLAVOR))$(if $(filter-out gcc,$(CC)),/$(notdir $(CC)))
 Q        := $(if $(V),,@)
 VERSION  := $(shell sh packaging/version.sh)
 RELEASE_VERSION := $(firstword $(subst +, ,$(VERSION)))
@@ -43,8 +45,6 @@ PACKAGES_demo := python3 openssl
 comma  := ,
 WARN   := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual \
 	-Wwrite-strings -Wvla -Wformat=2 $(if $(CI),-Werror)
-# The tests link the same objects as a shared library. Without interposition the code is as fast as with -fPIE.
-HARDEN := $(if $(SANITIZE),,-fstack-protector-strong) -fPIC -fno-semantic-interposition $(if $(SANITIZE),,-D_FORTIFY_SOURCE=2)
 SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no-link)$(if $(filter address fuzzer,$(SANITIZE)),$(comma)undefined) \
 	-fno-sanitize-recover=all -fno-omit-frame-pointer)
 # With ASan, most of the run time is spent in its allocator and in libraries, so optimizing costs more in the compiler than it saves.
@@ -52,9 +52,13 @@ SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no
 # UBSAN=all adds them, as `make check-all` and `make fuzz` do.
 LIGHT  := $(and $(filter address,$(SANITIZE)),$(if $(filter all,$(UBSAN)),,yes))
 SAN    += $(if $(LIGHT),-fno-sanitize=null$(comma)alignment$(comma)pointer-overflow$(comma)object-size)
-CFLAGS ?= $(if $(SANITIZE),$(if $(LIGHT),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
+UNITY  := $(or $(LIGHT),$(filter quick,$(FLAVOR)))
+# The tests link the same objects as a shared library. Without interposition the code is as fast as with -fPIE, but a test could not
+# replace a function for the other sources of its group.
+HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(if $(FLAVOR),,-fstack-protector-strong -D_FORTIFY_SOURCE=2)
+CFLAGS ?= $(if $(FLAVOR),$(if $(UNITY),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
 ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(CFLAGS) $(SAN) $(PKG_CFLAGS)
-ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(SANITIZE),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
+ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(FLAVOR),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
 SRC_probe       := $(filter-out %/main.c probe/browser/%,$(wildcard probe/*.c probe/*/*.c))
@@ -71,12 +75,12 @@ PROGRAMS := quorate quorate-probe quorate-browser quorate-coordinator
 obj       = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 lib       = $(patsubst %,$(BUILD)/lib%.a,$(1))
 
-.PHONY: all help demo install uninstall clean FORCE
+.PHONY: all help demo demo-run install uninstall clean FORCE
 .SECONDEXPANSION:
 .SUFFIXES:
 all: $(addprefix $(BUILD)/,$(PROGRAMS))
 
-include coordinator/web/web.mk tests/tests.mk tests/whole/whole.mk tests/e2e/e2e.mk tests/bench/bench.mk packaging/packaging.mk
+include $(if $(UNITY),tests/unity/unity.mk) coordinator/web/web.mk tests/tests.mk tests/whole/whole.mk tests/e2e/e2e.mk tests/bench/bench.mk packaging/packaging.mk
 
 help:
 	@sed -n 's/^## \{0,1\}//p' Makefile
@@ -85,7 +89,7 @@ help:
 .PRECIOUS: build/deps/%
 $(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers pgbouncer bench counted): build/deps/peers-%: tests/peers.sh | build/deps/demo
 	$(Q)sh tests/peers.sh $* && touch $@
-build/deps/%: packaging/deps.sh $(MAKEFILE_LIST)
+build/deps/%: packaging/deps.sh $(filter-out $(BUILD)/%,$(MAKEFILE_LIST))
 	$(if $(PACKAGES_$*),,$(error no list PACKAGES_$*))
 	$(Q)mkdir -p $(@D) && CC="$(CC)" sh packaging/deps.sh $(PACKAGES_$*) && touch $@
 
@@ -133,11 +137,13 @@ $(BUILD)/quorate: $(call obj,$(SRC_quorate)) $(call lib,cli core proto)
 	$(call link,$^)
 
 # ---- the two commands
-demo: all | build/deps/peers-basic
+demo:
+	+$(Q)$(MAKE) QUICK=1 demo-run
+demo-run: build/deps/peers-basic $(WEB_SRC) all
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/demo.py
 
 check:
-	+$(call suite,WEB=0 check-parts)
+	+$(Q)bash tests/summary.sh $@ $(MAKE) QUICK=1 WEB=0 check-parts
 
 # ---- installing
 MAN_PAGES := $(wildcard docs/man/*.[1-8])

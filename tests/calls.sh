@@ -8,10 +8,11 @@ objects=${1:?usage: calls.sh FOLDER}
 # routes of its subdirectories in tables: these calls back are the plugs for new ones.
 plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource|openapi_resource)$'
 
-# The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U). The sources select the objects,
+sources() { [ ! -d "$1" ] || (cd "$1" && find probe coordinator cli proto -name '*.c' ! -name main.c); }
+# The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U). The sources and their groups select the objects,
 # because that of a moved file stays behind.
 names() {
-    find probe coordinator cli proto -name '*.c' ! -name main.c | sed 's/c$/o/' |
+    { sources .; sources "$objects/../unity"; } | sed 's/c$/o/' |
         (cd "$objects" && while read -r object; do [ ! -e "$object" ] || echo "$object"; done | xargs -r nm -A -g "$2") |
         awk -v plug="$plug" '{ sub(/:.*/, "", $1); sub(/\/[^\/]*$/, "", $1) } $NF !~ plug && $NF !~ /^_/ { print $1, $NF }' | sort -u >"$1"
 }

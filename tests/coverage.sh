@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/.."
 build=build/coverage
 
-instrumented() { ${MAKE:-make} BUILD=$build SANITIZE= CFLAGS='-O0 -U_FORTIFY_SOURCE --coverage -fprofile-update=atomic' LDFLAGS=--coverage "$@"; }
+instrumented() { ${MAKE:-make} BUILD=$build SANITIZE= QUICK= CFLAGS='-O0 -U_FORTIFY_SOURCE --coverage -fprofile-update=atomic' LDFLAGS=--coverage "$@"; }
 
 failed=0
 if [ "${1:-}" != --report ]; then

@@ -26,7 +26,10 @@ exec 9>build/released/.lock && flock 9 # two makes may want them at once
 # These programs are only counterparts, so they are built as cheaply as possible: without optimization, the dashboard and
 # quorate-browser. The settings of the calling make (sanitizers, compiler, -Werror) do not apply to them.
 compile() { # FOLDER
-    "${MAKE:-make}" -C "$1/source" BUILD=build SANITIZE= CC=gcc CI= T= TEST= CFLAGS=-O0 HARDEN=-fPIE WEB=0 \
+    unity="-f $PWD/tests/unity/unity.mk QUICK="
+    [ ! -e "$1/source/tests/unity" ] || unity=QUICK=1
+    # shellcheck disable=SC2086
+    "${MAKE:-make}" -C "$1/source" $unity -f Makefile BUILD=build SANITIZE= CC=gcc CI= T= TEST= CFLAGS=-O0 HARDEN=-fPIE WEB=0 \
         build/quorate build/quorate-probe build/quorate-coordinator >"$1/log" 2>&1 ||
         { tail -20 "$1/log" >&2; echo "tests/released.sh: $1/log has the rest" >&2; return 1; }
 }
@@ -64,7 +67,7 @@ package() { # VERSION COMMIT FOLDER
     rm -rf "$3/source" "$3/ansible" "$3/packages"
     unpack "$2" "$3/source"
     # The commit's own Makefile knows its scripts, and the version that operators saw: 0.1.1 calls itself 0.1.0, and 0.2.1 0.2.0.
-    "${MAKE:-make}" -C "$3/source" SANITIZE= CI= ARCH="$(dpkg --print-architecture)" deb >"$3/log" 2>&1 ||
+    "${MAKE:-make}" -C "$3/source" SANITIZE= QUICK= CI= ARCH="$(dpkg --print-architecture)" deb >"$3/log" 2>&1 ||
         { tail -20 "$3/log" >&2; return 1; }
     mv "$3/source/ansible" "$3/ansible"
     mkdir "$3/source/packages"

@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 NOT_SUITES = {
-    "help", "demo", "deps", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
+    "help", "demo", "demo-run", "deps", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
     "coverage",  # repeats the suites of CI
     "mutants",  # builds the programs of cluster-mutants
     "web-check",  # `make lint` runs the same script

@@ -32,7 +32,7 @@ USE_STATIC = -Wl,--start-group $(STATIC) -Wl,--end-group
 
 $(call obj,$(UNIT_SRC)): | build/deps/check
 # The simulations and property tests spend their time in these sources, and not in libraries.
-$(call obj,$(SRC_core) $(wildcard $(foreach kind,prop fleet lease planner,tests/$(kind)/*.c))): private CFLAGS += $(if $(LIGHT),-Og)
+$(call obj,$(SRC_core) $(wildcard $(foreach kind,prop fleet lease planner,tests/$(kind)/*.c))): private CFLAGS += $(if $(UNITY),-Og)
 # Code that only calls the code under test may be slow. ASan's checks compile faster as calls.
 CALLERS := $(call obj,$(wildcard tests/unit/*.c tests/fuzz/*.c tests/whole/*.c tests/whole/*/*.c))
 $(CALLERS): private CFLAGS += $(if $(SANITIZE),-O0)
@@ -71,8 +71,8 @@ $(BUILD)/obj/%.o: $(OBJECTS_FROM)/obj/%.o $(BUILD)/.flags
 endif
 
 # ---- single kinds of tests
-# Outside CI, a run of all tests has their small sizes (tests/unit/size.h).
-export SMALL ?= $(if $(CI)$(FULL)$(T),,$(if $(filter check unit,$(MAKECMDGOALS)),1))
+# Without sanitizers, a run of all tests has their small sizes (tests/unit/size.h).
+export SMALL ?= $(if $(SANITIZE)$(FULL)$(T),,$(if $(filter check unit,$(MAKECMDGOALS)),1))
 # ASan's default of 256 MB of freed memory takes up to a fifth of a test's time, in page faults and cache misses.
 export ASAN_OPTIONS ?= $(if $(FULL),,quarantine_size_mb=$(if $(SMALL),2,16))
 unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic

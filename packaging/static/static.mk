@@ -21,7 +21,7 @@ static_names = quorate-probe $(if $(filter armhf,$(ARCH)),,quorate-coordinator q
 static: | build/deps/static $$(if $$(triplet_$$(ARCH)),build/deps/static-$$(ARCH))
 	$(if $(triplet_$(ARCH)),,$(error ARCH=$(ARCH) is not supported; accepted: amd64, arm64, armhf))
 	$(Q)sh packaging/static/libraries.sh $(ARCH)
-	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= BUILD=$(static_dir) CC="$(triplet_$(ARCH))-gcc --sysroot=$(static_root)" \
+	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= QUICK= BUILD=$(static_dir) CC="$(triplet_$(ARCH))-gcc --sysroot=$(static_root)" \
 		PKG_CFLAGS="-isystem $(static_dir)/include -isystem $(static_root)/usr/include/$(triplet_$(ARCH)) -isystem $(static_root)/usr/include \
 			-isystem $(static_root)/usr/include/glib-2.0 -isystem $(static_archives)/glib-2.0/include" \
 		CFLAGS="$(STATIC_OPTIMIZE) -ffunction-sections -D_FILE_OFFSET_BITS=64 -DSD_JOURNAL_SUPPRESS_LOCATION= -ffile-prefix-map=$(CURDIR)/="

@@ -206,7 +206,7 @@ static int read_digest(const char *text, struct message out[MESSAGES_MAX])
 {
 	static const struct {
 		const char *label;
-		enum event event;
+		enum event_kind event;
 		bool good_news;
 	} rows[] = {{"\nCritical: ", EVENT_OPENING, false}, {"\nNew: ", EVENT_OPENING, false},
 		{"\nNow critical: ", EVENT_UPDATE, false}, {"\nChanged: ", EVENT_UPDATE, false},

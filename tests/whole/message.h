@@ -10,7 +10,7 @@
 #define CASE_SIZE    8
 #define MESSAGES_MAX 32 /* in one digest */
 
-enum event {
+enum event_kind {
 	EVENT_OPENING,
 	EVENT_REMINDER,
 	EVENT_UPDATE,
@@ -25,7 +25,7 @@ extern const char *const event_names[];
 struct message {
 	enum addressee to;
 	int at_s, made_s; /* the latter is the earliest time at which it may have been made */
-	enum event event;
+	enum event_kind event;
 	enum kind kind;
 	int subject; /* -1: PagerDuty's event does not name it */
 	char case_id[CASE_SIZE];
