@@ -96,6 +96,7 @@ build/deps/%: packaging/deps.sh $(filter-out $(BUILD)/%,$(MAKEFILE_LIST))
 ifneq ($(filter-out help clean format uninstall,$(or $(MAKECMDGOALS),all)),)
 include $(BUILD)/pkg.mk
 endif
+$(BUILD)/unity.mk: | build/deps/demo
 $(BUILD)/pkg.mk: Makefile | build/deps/build
 	@mkdir -p $(@D)
 	@printf 'PKG_CFLAGS := %s\nPKG_LIBS := %s\nLIBPQ_CFLAGS := %s\n' "$$(pkg-config --cflags $(PKGS))" "$$(pkg-config --libs $(PKGS))" \

@@ -12,7 +12,7 @@ GROUPED := $(filter-out $(UNGROUPED),$(wildcard $(foreach top,proto probe coordi
 override obj = $(patsubst %.c,$(BUILD)/obj/%.o,$(sort $(foreach source,$(1),$(or $(GROUP_$(source)),$(source)))))
 
 # The directories are prerequisites because they change when a source is removed.
-$(BUILD)/unity.mk: $(UNITY_DIR)groups.py $(UNITY_DIR)unity.mk $(GROUPED) $(sort $(dir $(GROUPED))) | build/deps/demo
+$(BUILD)/unity.mk: $(UNITY_DIR)groups.py $(UNITY_DIR)unity.mk $(GROUPED) $(sort $(dir $(GROUPED)))
 	@mkdir -p $(@D) && /usr/bin/python3 $< $(BUILD)/unity $(GROUPED) >$@.$$$$ && mv $@.$$$$ $@
 include $(BUILD)/unity.mk
 
