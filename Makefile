@@ -2,7 +2,7 @@
 #
 ## make                 build build/quorate-coordinator, build/quorate-probe, build/quorate-browser and build/quorate
 ## make demo            the main job, step by step (DEMO_EXIT=1: exit at the end; URL=https://… adds your site)
-## make check           the tests that need no root: unit, property, simulation, corpora, and the main job end to end
+## make check           unit tests, simulations, and the main job end to end; no root (SANITIZE=address: with the heavy programs, as in CI)
 ## make unit T=NAME     one unit or property test
 ## make e2e TEST=NAME   one end-to-end test (TEST=list names all)
 ## make lint            include rules, format, analyzers, Python, JavaScript, manual (LINT=quick: without the slow analyzers)
@@ -26,6 +26,7 @@ export WEB ?= $(if $(TEST_GOALS),$(if $(filter e2e,$(TEST_GOALS)),1,0),1)
 CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
 BUILD    ?= build$(addprefix /,$(FLAVOR))$(if $(filter-out gcc,$(CC)),/$(notdir $(CC)))
 Q        := $(if $(V),,@)
+PROGRESS := $(if $(V)$(IN_SUITE),,yes)
 VERSION  := $(shell sh packaging/version.sh)
 RELEASE_VERSION := $(firstword $(subst +, ,$(VERSION)))
 PYTHON   := /usr/bin/python3
@@ -113,7 +114,7 @@ $(BUILD)/.web: FORCE
 
 $(BUILD)/obj/%.o: %.c $(BUILD)/.flags
 	$(if $(wildcard $(@D)),,@mkdir -p $(@D))
-	$(if $(V),,@echo "  CC    $<")
+	$(if $(PROGRESS),@echo "  CC    $<")
 	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -MMD -MP -c -o $@ $<
 
 $(call obj,proto/base/version.c): $(BUILD)/.version
@@ -125,7 +126,7 @@ $(call lib,$(PARTS)): $(BUILD)/lib%.a: $$(call obj,$$(SRC_$$*))
 	$(Q)rm -f $@; ar rcs $@ $^
 
 # The sanitizers' tables hold most of a program's addresses, which a position-independent program relocates at each start.
-link = $(if $(V),,@echo "  LINK  $@";)mkdir -p $(@D); $(CC) $(or $(2),$(if $(LIGHT),-no-pie,-pie)) $(ALL_LDFLAGS) -o $@ $(1) $(PKG_LIBS) -lresolv -lpthread -lm
+link = $(Q)$(if $(PROGRESS),echo "  LINK  $@";)mkdir -p $(@D); $(CC) $(or $(2),$(if $(LIGHT),-no-pie,-pie)) $(ALL_LDFLAGS) -o $@ $(1) $(PKG_LIBS) -lresolv -lpthread -lm
 $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) $(BUILD)/.web
 	$(call link,$(filter %.o %.a,$^))
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)

@@ -13,7 +13,7 @@ if [ "${1:-}" != --report ]; then
     # Some tests run the programs as other users, who must be able to add to the counters.
     find $build/obj -name '*.gcno' | sed 's/gcno$/gcda/' | xargs -d '\n' sh -c 'truncate -s 0 "$@" && chmod a+w "$@"' sh
     export GCOV_ERROR_FILE=/dev/null
-    for suite in check-parts check-e2e-parts "e2e SET=services"; do
+    for suite in check-parts check-e2e-parts whole-pairs "e2e SET=services" "e2e SET=slow"; do
         # shellcheck disable=SC2086
         instrumented $suite || failed=1
     done

@@ -1,16 +1,16 @@
 #!/bin/sh
-# usage: lint.sh SOURCE…   include layers, format, clang-tidy, cppcheck, Python, man pages, links. Says what is wrong, exits 1.
-# LINT=quick leaves out clang-tidy, cppcheck and ansible-lint. The objects in BUILD (default: build/address) have to be current.
+# usage: lint.sh SOURCE…   include layers, format, clang-tidy, Python, man pages, links. Says what is wrong, exits 1.
+# LINT=quick leaves out clang-tidy and ansible-lint. The objects in BUILD (default: build/quick) have to be current.
 # LINT_NODES is how far clang-tidy's analyzer looks into each function. The default is for every day; `make check-all` lets it
 # look as far as clang does by itself.
 set -eu
 LINT_NODES=${LINT_NODES:-20000}
 cd "$(dirname "$0")/.."
 stamps=build/lint
-mkdir -p $stamps/cppcheck
+mkdir -p $stamps
 
 passed=0 failed=0
-BUILD=${BUILD:-build/address}
+BUILD=${BUILD:-build/quick}
 step() { # NAME COMMAND…
     name=$1 status=0 began=$(date +%s); shift
     out=$("$@" 2>&1) || status=$?
@@ -49,12 +49,6 @@ unique_tags() { # no two headers of the programs define the same struct, union o
 }
 # shellcheck disable=SC2086
 tidy() { sh tests/tidy_test.sh && /usr/bin/python3 tests/tidy.py $sources; }
-cppcheck_all() {
-    ours=$(printf '%s\n' $sources | grep -v '^tests/') || return 0 # tests only
-    cppcheck --quiet --std=c11 --enable=warning,performance,portability --inline-suppr --error-exitcode=1 -j2 \
-        --cppcheck-build-dir=$stamps/cppcheck --suppressions-list=tests/cppcheck.suppress -D_GNU_SOURCE \
-        -DQUORATE_VERSION='"0"' -Iinclude -I. $ours
-}
 man_pages() {
     for page in docs/man/*; do
         [ -e "$page" ] || continue
@@ -103,7 +97,6 @@ step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && pytho
 step "figures of the README" python3 tests/bench/page.py --check
 if [ "${LINT:-}" != quick ]; then
     step "ansible collection" sh tests/ansible.sh
-    step "cppcheck" cppcheck_all
     step "clang-tidy, and its test" tidy
 fi
 echo "$passed passed, $failed failed"

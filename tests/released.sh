@@ -5,8 +5,7 @@
 #
 #   make released          (MAKE=…: the make that called, whose jobs are shared)
 #
-# It builds the oldest version, the two newest, and those that a test names as Released("VERSION"). With FULL=1, it builds all.
-# --list only prints these versions.
+# It builds the newest version, or all with FULL=1.
 #
 # With --packages, it also builds what operators installed then: the version's packages, in build/released/VERSION/packages/, and its
 # Ansible collection, in build/released/VERSION/ansible/. A version after --packages limits the run to that version.
@@ -14,11 +13,7 @@ set -eu
 cd "$(dirname "$0")/.."
 
 all() { awk '/^[^#]/ { print $1 }' tests/released; }
-is_wanted() { # VERSION
-    [ "${FULL:-}" = 1 ] || { all | head -n 1 && all | tail -n 2; } | grep -Fqx "$1" || grep -Fq "Released(\"$1\")" tests/e2e/*.py
-}
-wanted() { for version in $(all); do if is_wanted "$version"; then echo "$version"; fi; done; }
-if [ "${1:-}" = --list ]; then wanted && exit; fi
+wanted() { if [ "${FULL:-}" = 1 ]; then all; else all | tail -n 1; fi; }
 
 mkdir -p build/released
 exec 9>build/released/.lock && flock 9 # two makes may want them at once

@@ -10,8 +10,9 @@ import subprocess
 import sys
 
 NOT_SUITES = {
-    "help", "demo", "demo-run", "deps", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
+    "help", "demo", "demo-run", "deps", "ci-deps", "released-all", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
     "coverage",  # repeats the suites of CI
+    "check-slow", "check-released",  # with FULL=1, check-e2e and check-services have their tests
     "mutants",  # builds the programs of cluster-mutants
     "web-check",  # `make lint` runs the same script
     "planner",  # `make sim` runs the same program

@@ -12,7 +12,8 @@ mkdir -p build/summary build/failed
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
-"$@" 2>&1 | tee "$log"
+echo "$name: building what has changed, then testing"
+IN_SUITE=1 "$@" 2>&1 | tee "$log" | sed -uE '/^[0-9]+ passed, 0 failed$/d'
 status=$?
 
 top() { sort -rn | head -5 | awk -v title="$1" 'NR == 1 { print title } { printf "%8.1f s  %s\n", $1, $2 }'; }

@@ -1,7 +1,7 @@
 # The unit tests, the simulations, the suites and the linters. tests/README.md describes the targets.
 
 PACKAGES_check := $(PACKAGES_demo) libcmocka-dev python3-jsonschema python3-fastjsonschema python3-yaml curl xz-utils systemd cmark
-PACKAGES_lint  := clang clang-format clang-tidy cppcheck shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
+PACKAGES_lint  := clang clang-format clang-tidy shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
 	$(PACKAGES_check)
 PACKAGES_fuzz  := clang libclang-rt-dev
 PACKAGES_coverage := gcovr
@@ -16,10 +16,14 @@ FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/
 SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/analyzer/*/*/*.h)
 
-.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-libraries check-all check-chroot test-programs unit unit-namespaces sim \
-	fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
+.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-released check-libraries check-all \
+	check-chroot ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
 
 deps: build/deps/build build/deps/check
+# Everything that the jobs of .ci/run download. apt does one thing at a time.
+ci-deps: deps
+	+$(Q)targets=$$(for set in e2e services; do $(RUN_E2E) --prerequisites --set $$set; done | xargs -n 1 | grep -vE '^released|/tests/') && \
+		$(MAKE) --silent $(addprefix build/deps/,lint deb release hosts) $$targets build/web/openapi.d.ts build/hosts/.done
 
 # ---- test programs
 # One shared library saves linking 300 programs after each edit. A test replaces a function of it by defining the same name.
@@ -77,22 +81,28 @@ export SMALL ?= $(if $(SANITIZE)$(FULL)$(T),,$(if $(filter check unit,$(MAKECMDG
 export ASAN_OPTIONS ?= $(if $(FULL),,quarantine_size_mb=$(if $(SMALL),2,16))
 unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
 	$(Q)bash tests/run.sh $^
+unit-light: $(filter-out $(addprefix %/,$(shell grep '^[a-z]' tests/heavy-programs)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
+	$(Q)bash tests/run.sh $^
 unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
 	$(Q)bash tests/run.sh $^
 LIMIT := timeout --kill-after=10 600
-# All scenarios take minutes under the sanitizers, so the small size has ten of them.
+# All scenarios take minutes, so the small size has ten of them.
 check-parts: export SCENARIOS := $(if $(SMALL),outage five_regions lying_up all_lost restart_open_alert parent_holds_child \
 	maintenance_other_kinds opinion_overrules quarantine_canaries threshold_slow)
-sim: $(BUILD)/tests/sim $(if $(T),,$(SIMULATORS)) | $(SHARED)
-	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 160 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 16 -d 1)
-	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
-	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/planner)
-	$(Q)echo $(patsubst %,tests/sim/%.scn,$(or $(T),$(SCENARIOS),*)) | $(FAST_ASAN) xargs -P $(shell nproc) -n 20 $(LIMIT) $<
+# In a suite, a simulation prints its statistics only if it fails.
+brief = $(if $(IN_SUITE),bash tests/brief.sh $(1))
+sim: scenarios $(if $(T),,models)
+scenarios: $(BUILD)/tests/sim | $(SHARED)
+	$(Q)echo $(patsubst %,tests/sim/%.scn,$(or $(T),$(SCENARIOS),*)) | $(FAST_ASAN) $(call brief,$@) xargs -P $(shell nproc) -n 20 $(LIMIT) $<
+models: $(SIMULATORS)
+	$(Q)for words in "-m 160" "-c -m 16"; do $(call brief,fleet) $(LIMIT) $(BUILD)/tests/fleet $$words -d 1 || exit 1; done
+	$(Q)for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" -a; do $(call brief,leases) $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done
+	$(Q)$(call brief,planner) $(LIMIT) $(BUILD)/tests/planner
 planner: $(BUILD)/tests/planner
 	$(Q)$< $(MUTANT)
 fuzz-replay: $(FUZZ) | $(SHARED)
 	$(Q)passed=0 failed=0; for t in $^; do \
-		if $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); echo "  FAIL  $$t"; fi; \
+		if bash tests/brief.sh $${t##*/} $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); fi; \
 	done; echo "$$passed passed, $$failed failed"; [ $$failed = 0 ]
 fuzz: | build/deps/fuzz
 	+$(Q)$(MAKE) CC=clang SANITIZE=fuzzer fuzz-run
@@ -106,19 +116,25 @@ leases: $(BUILD)/tests/lease
 year: $(BUILD)/tests/unit/store_year_test | $(SHARED)
 	$(Q)YEAR_MONITORS=$(or $(YEAR_MONITORS),1000) $<
 
-# ---- suites: they run under ASan and UBSan, and end with a summary
+# ---- suites: they end with a summary
 suite = $(Q)bash tests/summary.sh $@ $(MAKE) SANITIZE=address $(1)
 # End-to-end tests mostly wait, so they run in the background while the other tests are compiled and run. Of those, the ones that
 # use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
 check-parts: all | build/deps/check build/deps/peers-basic
-	+$(call beside_e2e,check,whole whole-last-mile whole-waking sim fuzz-replay unit)
+	+$(call beside_e2e,check,$(if $(SMALL),scenarios whole-waking unit-light,whole whole-last-mile whole-waking sim fuzz-replay unit))
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:
-	+$(Q)$(MAKE) --keep-going unit-namespaces whole-pairs; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
+	+$(Q)$(MAKE) --keep-going unit-namespaces; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
 check-services:
 	+$(call suite,e2e SET=services)
+check-histories:
+	+$(Q)bash tests/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-mutants HISTORIES=100
+check-slow:
+	+$(call suite,e2e SET=slow)
+check-released:
+	+$(call suite,e2e SET=released FULL=1)
 LIBRARIES ?= debian-13
 check-libraries: | build/deps/e2e build/deps/peers-basic
 	+$(Q)MAKE="$(MAKE)" PACKAGES="$(filter %-dev,$(PACKAGES_build) $(PACKAGES_check))" \
@@ -129,28 +145,37 @@ check-chroot:
 	$(Q)tests/chroot.sh
 
 # The arguments of make for each part of check-all. The parts exist because a hosted job ends after six hours.
-ALL_code   := check check-e2e check-services "lint LINT_NODES=225000" "CC=clang CI=true all test-programs" whole-mutants cluster-mutants fuzz \
+ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories SANITIZE=address" "lint LINT_NODES=225000" \
+	"CC=clang CI=true all test-programs" cluster-mutants fuzz \
 	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
-# What every release passes besides CI.
-ALL_release := "whole whole-last-mile whole-waking planner" check-libraries cluster e2e-upgrade e2e-journey "bench-previous FULL="
+# What every release passes besides CI, in parts of at most an hour on two cores.
+RELEASE_PARTS := $(addprefix release-,slow versions histories libraries hosts load)
+ALL_release-slow      := "check-slow FULL= UBSAN="
+ALL_release-versions  := "check-released UBSAN="
+ALL_release-histories := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
+ALL_release-libraries := check-libraries
+ALL_release-hosts     := e2e-upgrade e2e-journey
+ALL_release-load      := cluster "bench-previous FULL="
+ALL_release := $(foreach part,$(RELEASE_PARTS),$(ALL_$(part)))
+ALL_PARTS  := code hosts long bounds release $(RELEASE_PARTS)
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))
 # FULL=1 gives the tests their largest cases. Each goal runs even if an earlier one has failed.
 check-all: export FULL := 1
 check-all: export UBSAN := all
 check-all: export SEED := $(or $(SEED),$(shell date +%s))
 check-all:
-	$(if $(filter-out code hosts long bounds release,$(PART)),$(error PART=$(PART); accepted: code, hosts, long, bounds, release))
+	$(if $(filter-out $(ALL_PARTS),$(PART)),$(error PART=$(PART); accepted: $(ALL_PARTS)))
 	+$(Q)echo "SEED=$$SEED"; failed=; for goal in $(ALL_goals); do $(MAKE) $$goal || failed="$$failed\n  make $$goal"; done; \
 		[ -z "$$failed" ] || { printf "Failed:$$failed\n"; exit 1; }
 
 # ---- the sources
 lint: | build/deps/lint build/web/openapi.d.ts
-	+$(Q)$(MAKE) SANITIZE=address BUILD=build/address all
-	$(Q)BUILD=build/address bash tests/summary.sh $@ sh tests/lint.sh $(SOURCES)
+	+$(Q)$(MAKE) SANITIZE= QUICK=1 BUILD=build/quick all
+	$(Q)BUILD=build/quick bash tests/summary.sh $@ sh tests/lint.sh $(SOURCES)
 format:
 	$(Q)clang-format -i $(SOURCES)
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write

@@ -37,7 +37,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, check-e2e, check-services, packages, check-fleet, check-libraries]
+        job: [lint, check-histories, check-e2e, check-services, packages, check-fleet, check-libraries]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v6

@@ -112,6 +112,5 @@ struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done)
 	free(to.html_footer);
 	free(to.image);
 	json_decref(body);
-	// cppcheck-suppress returnDanglingLifetime ; start_direct() only borrows its arguments
 	return d;
 }

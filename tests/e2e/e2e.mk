@@ -9,17 +9,19 @@ PACKAGES_providers := python3-botocore
 PACKAGES_busybox := busybox
 PACKAGES_spreadsheet := gnumeric
 
-.PHONY: e2e released cluster mutants cluster-mutants
+.PHONY: e2e released released-all cluster mutants cluster-mutants
 
 # Each test declares its needs, and tests/e2e/needs.py has the targets that provide them.
 RUN_E2E = BUILD=$(BUILD) WEB=$(WEB) $(PYTHON) tests/e2e/run.py
-CHOSEN  = $(or $(TEST),--set $(or $(SET),check))
+CHOSEN  = $(or $(TEST),--set $(or $(SET),check) $(addprefix --subject ,$(SUBJECT)))
 e2e: all | build/deps/check
 	+$(Q)targets=$$($(RUN_E2E) --prerequisites $(CHOSEN)) && { [ -z "$$targets" ] || $(MAKE) --silent $$targets; }
 	$(Q)$(RUN_E2E) $(CHOSEN)
 
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh
+released-all: | build/deps/build
+	+$(Q)MAKE="$(MAKE)" FULL=1 sh tests/released.sh
 
 # The packages of web frameworks, a generated client, the SDKs of notification providers, and an OpenID provider.
 # Node.js may come from elsewhere than Debian.

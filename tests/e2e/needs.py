@@ -7,7 +7,8 @@ from typing import NamedTuple, TypeVar
 from lab import BUILD, ROOT, read
 
 LIMIT_S = 600  # ends a test that hangs; it says nothing about speed
-SETS = ("check", "e2e", "services", "long", "bounds")
+SETS = ("check", "e2e", "services", "slow", "released", "long", "bounds")
+FURTHER_SETS = {"idle": "bounds", "slow": "slow", "released": "released", "older": "released"}
 
 Function = TypeVar("Function", bound=Callable[..., None])
 
@@ -64,7 +65,8 @@ NEEDS = {
     "pgbouncer": Need("PgBouncer", "build/deps/peers-pgbouncer", "build/peers-pgbouncer/bin/pgbouncer"),
     "current_postgresql": Need("a current PostgreSQL, which micromamba installs", "build/postgresql/bin/postgres", "build/postgresql/bin/postgres"),
     "uml": Need("User-Mode Linux", "build/deps/long"),
-    "released": Need("the released versions", "released", "build/released"),
+    "released": Need("the newest released version, or all with FULL=1", "released", "build/released"),
+    "older": Need("older released versions, which CI does not build", "released-all", "build/released"),
     "deb": Need("the Debian packages", "deb", "build/deb"),
     "images": Need("the container images", "images", "build/images"),
     "docker": Need("a guest system with Docker, and the images of 0.3.0", "docker-host", "build/docker/.done"),
@@ -77,6 +79,7 @@ NEEDS = {
     # These only choose sets.
     "idle": Need("an idle machine to judge its Lab.bound() calls: it is in SET=bounds as well"),
     "e2e": Need("to be in SET=e2e, although it also needs what the services have"),
+    "slow": Need("more time than CI has: it is in SET=slow"),
     "long": Need("many minutes: it is in SET=long"),
     "by_name": Need("a make target of its own: it is in no set"),
 }
@@ -99,7 +102,9 @@ class Declaration(NamedTuple):
             ordinary = "services"
         else:
             ordinary = "check" if self.check else "e2e"
-        return [ordinary, "bounds"] if "idle" in self.needs else [ordinary]
+        further = [FURTHER_SETS[need] for need in self.needs if need in FURTHER_SETS]
+        is_left_out = {"slow", "older"} & set(self.needs) and os.environ.get("FULL") != "1"
+        return further if is_left_out else [ordinary, *further]
 
     def prerequisites(self) -> list[str]:
         """Targets of make. Outside of `make check`, every test may use the small tools in PACKAGES_e2e."""

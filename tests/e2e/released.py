@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 """Released versions, beside the current one: their programs (`make released`), and what tests/released-interface says of them."""
-import functools
 import json
 import os
 import re
@@ -10,7 +9,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from lab import BUILD, REGIONS, ROOT, WAIT_S, Child, Coordinator, Failure, Lab, Skip, check, equal, read, wait_for
+from lab import BUILD, REGIONS, ROOT, WAIT_S, Child, Coordinator, Failure, Lab, Skip, check, equal, read
 from test_join import Joined
 
 
@@ -34,16 +33,15 @@ NOW = Programs(BUILD)
 
 
 class Released(Programs):
-    """A released version. Its programs may still be compiling beside the tests: they are waited for."""
+    """A released version."""
 
     def __init__(self, version: str) -> None:
         super().__init__(os.path.join(ROOT, "build/released", version))
         self.interface = os.path.join(ROOT, "tests/released-interface", version)
-        check(version in built_versions(), f"{version} is built only with FULL=1; see tests/released.sh")
-        missing, done = os.path.join(self.folder, "missing"), os.path.join(self.folder, ".done")
-        wait_for(lambda: os.path.exists(done) or os.path.exists(missing), f"{self.folder} (make released)", 90, asserts=False)
-        if os.path.exists(missing):
+        if os.path.exists(missing := os.path.join(self.folder, "missing")):
             raise Skip(read(missing).strip())
+        if not os.path.exists(os.path.join(self.folder, ".done")):
+            raise Failure(f'{version} is not built: a test needs "released" for the newest version, and "older" for the others')
 
     def offers(self, program: str) -> dict[str, dict[str, Any]]:
         """What PROGRAM of this version offered."""
@@ -57,10 +55,9 @@ def versions() -> list[str]:
     return [line.split()[0] for line in lines if line and not line.startswith("#")]
 
 
-@functools.cache
 def built_versions() -> list[str]:
     """The versions whose programs `make released` builds, the oldest first."""
-    return subprocess.run(["sh", os.path.join(ROOT, "tests/released.sh"), "--list"], capture_output=True, text=True, check=True).stdout.split()
+    return versions() if os.environ.get("FULL") == "1" else versions()[-1:]
 
 
 def has_option(version: str, option: str) -> bool:
@@ -68,10 +65,10 @@ def has_option(version: str, option: str) -> bool:
 
 
 def each_version(lab: Lab, test: Callable[[Lab, str], None], without: str | None = None) -> None:
-    """Runs TEST, which needs a version's programs, for the oldest version and the two newest, or with FULL=1 for all.
-    With WITHOUT, it chooses among the built versions that lack this monitor option."""
-    chosen = [version for version in built_versions() if not (without and has_option(version, without))]
-    run_each(lab, test, chosen if os.environ.get("FULL") == "1" else chosen[:1] + chosen[1:][-2:])
+    """Runs TEST, which needs a version's programs, for the newest version, or with FULL=1 for all.
+    With WITHOUT, it chooses among the versions that lack this monitor option, and the test needs "older"."""
+    chosen = [version for version in versions() if not (without and has_option(version, without))]
+    run_each(lab, test, chosen if os.environ.get("FULL") == "1" else chosen[-1:])
 
 
 def each_record(lab: Lab, test: Callable[[Lab, str], None]) -> None:

@@ -1,11 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Runs end-to-end tests: run.py [--prerequisites] [--jobs N] {--set check|e2e|services|long|bounds | NAME ... | list}
+"""Runs end-to-end tests: run.py [--prerequisites] [--jobs N] {--set SET [--subject WORD]... | NAME ... | list}
 
 Each test is a function test_NAME in tests/e2e/test_*.py that declares what it needs (needs.py). It runs in a process of its own,
 in namespaces of its own (network, mounts, processes) where this machine allows that, so that nothing it starts can outlive it or
 meet another test's. The work folders of failed tests are kept in build/e2e-failed/NAME until that test runs again.
 --prerequisites prints the targets that make has to build for the tests, and runs none.
+--subject selects the tests of the set that have WORD in their name or in that of their file.
 """
 import contextlib
 import gc
@@ -159,12 +160,13 @@ def jobs_for(tests: list[Declaration]) -> int:
     """Tests wait more than they work, which browsers and databases do less. Times are judged with nothing else running."""
     if laboratory.judges_times():
         return 1
-    return (2 if any("services" in test.sets() for test in tests) else 3) * (os.cpu_count() or 1)
+    return (2 if any({"services", "slow"} & set(test.sets()) for test in tests) else 3) * (os.cpu_count() or 1)
 
 
 def main():
     os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}:{laboratory.SYSTEM_PATH}"  # Debian gives only root /usr/sbin
     argv, jobs, chosen_set, only_prerequisites = sys.argv[1:], 0, None, False
+    subjects = []
     if argv[:1] == ["--here"]:
         code = run_here(*argv[1:])
         print(end=f"{PROCESSOR}{processor_s():.2f}\n", flush=True)
@@ -177,6 +179,8 @@ def main():
             chosen_set = argv.pop(0)
             if chosen_set not in SETS:
                 sys.exit(f"no set {chosen_set!r}; accepted: {', '.join(SETS)}")
+        elif option == "--subject" and argv:
+            subjects.append(argv.pop(0))
         elif option == "--jobs" and argv and argv[0].isdigit():
             jobs = max(1, int(argv.pop(0)))
         else:
@@ -193,6 +197,9 @@ def main():
     if unknown:
         sys.exit(f"no such test: {', '.join(unknown)}; `make e2e TEST=list` names all of them")
     names = argv or [n for n, test in tests.items() if chosen_set in declared(test).sets()]
+    names = [n for n in names if any(word in f"{n} {tests[n].__module__}" for word in subjects or [""])]
+    if not names:
+        sys.exit(f"no such test has {' or '.join(subjects)} in its name or in that of its file; `make e2e TEST=list` names all tests")
     if only_prerequisites:
         print(*sorted({target for n in names for target in declared(tests[n]).prerequisites()}))
         return 0
@@ -208,8 +215,8 @@ def main():
             print(f"  SKIP  {name:28} {' '.join(out.split())}")
             continue
         print(f"  {'FAIL' if code else 'ok':4}  {name:28} {processor:6.1f} s CPU {seconds:6.1f} s")
-        # What was measured is for whoever asks for a test by name; bounds are always shown.
-        shown = [line for line in out.rstrip().splitlines() if code or argv or line.startswith(laboratory.BOUND)]
+        # What was measured is for whoever asks for a test by name; bounds are also shown when they are enforced.
+        shown = [line for line in out.rstrip().splitlines() if code or argv or (laboratory.judges_times() and line.startswith(laboratory.BOUND))]
         if shown:
             print("\n".join(shown))
     failed = len(names) - counts[0] - counts[3]

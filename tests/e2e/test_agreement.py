@@ -411,7 +411,7 @@ def test_agreement_dashboard(lab):
     look(browser, "agreement-trial")
 
 
-@needs("released")
+@needs("older")
 def test_agreement_released_probes(lab):
     """Probes that cannot take the value get no seat, and a monitor that only they could check is refused."""
     def test(lab, version):

@@ -278,7 +278,7 @@ def test_apply_keeps_operations(lab: Lab) -> None:
     check("private: true → false" in here.attempt(whole_file(), "--dry-run").stdout, "a dry run shows that a page would become public")
 
 
-@needs("released")
+@needs("older")
 def test_apply_released(lab: Lab) -> None:
     """Plain export prints what version 0.1.1 printed, and the files of that version are applied at its coordinator, too."""
     released, here = Released("0.1.1"), Installation(lab)

@@ -122,7 +122,7 @@ def test_browser_headers(lab):
     check("Uncaught" in detail and PASSWORD[:3] not in detail, detail)
 
 
-@needs("netns", "root", "chromium", "released", seconds=10)
+@needs("netns", "root", "chromium", "older", seconds=10)
 def test_browser_released_probe(lab):
     """A probe of 0.2.1 runs a monitor without new options in the current browser, and declines each new option instead of ignoring it."""
     coordinator = lab.coordinator().start()

@@ -212,7 +212,7 @@ def test_discover_during_bulk_pause(lab: Lab) -> None:
     equal(d.monitors(), {"a": "work", "b": "deploy 99", "c": "work", "d": "work"}, "the newest pauses")
 
 
-@needs("released")
+@needs("older")
 def test_discover_pauses_released(lab: Lab) -> None:
     """At a released coordinator, which has one pause for each monitor, a bulk pause shortens none and discovery resumes its own."""
     coordinator = lab.coordinator()

@@ -210,7 +210,7 @@ def test_every_address_dashboard(lab):
     wait_for(lambda: are_round_trips([float(ms.split()[0]) * 1000 for ms in shown]), f"the dashboard's {shown} among the round trips")
 
 
-@needs("released")
+@needs("older")
 def test_every_address_released_probes(lab):
     """A probe that does not know the option does not vote, instead of checking one address."""
     def test(lab, version):

@@ -152,13 +152,13 @@ def upgrade(site: Site) -> None:
     equal(site.down(), {"shop": site.down_s, "archive": 0}, "downtime after a change")
 
 
-@needs("released")
+@needs("older")
 def test_fixed_past_upgrade(lab):
     """The ledger that version 0.1.1 wrote belongs to the service that its monitors had at the upgrade or at their removal."""
     upgrade(Site(lab, False, Released("0.1.1")))
 
 
-@needs("netns", "root", "servers", "released")
+@needs("netns", "root", "servers", "older")
 def test_fixed_past_upgrade_postgresql(lab):
     """The same on PostgreSQL."""
     upgrade(Site(lab, True, Released("0.1.1")))
@@ -228,7 +228,7 @@ def test_sealed_month(lab):
     seals(Site(lab, False))
 
 
-@needs("released", seconds=40)
+@needs("older", seconds=40)
 def test_sealed_month_upgrade(lab):
     """A seal of version 0.3.0 has no objectives, so its month is reported with the present ones."""
     site = Site(lab, False, Released("0.3.0"))

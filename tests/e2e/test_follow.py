@@ -77,7 +77,7 @@ def add(c, **monitors):
         c.api.must("POST", MONITORS, {"name": name, "type": "http", "target": "https://shop.example.com/", "enabled": False, **options})
 
 
-@needs("released")
+@needs("older")
 def test_follow_stored(lab: Lab) -> None:
     """Stored monitors keep their meaning in an upgrade, an export, an edit and a rollback, and `--follow` can be turned off again."""
     released = Released("0.3.0")

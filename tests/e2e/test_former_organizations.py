@@ -205,13 +205,13 @@ def upgrade(site: Site) -> None:
     equal(site.c.api.get(steady.calendar, key=None).status, 200, "its calendar")
 
 
-@needs("released")
+@needs("older")
 def test_former_organization_upgrade(lab):
     """What version 0.1.1 has removed does not go to a namesake, whether that came before the upgrade or after it."""
     upgrade(Site(lab, False, Released("0.1.1")))
 
 
-@needs("netns", "root", "servers", "released")
+@needs("netns", "root", "servers", "older")
 def test_former_organization_upgrade_postgresql(lab):
     """The same on PostgreSQL."""
     upgrade(Site(lab, True, Released("0.1.1")))

@@ -171,7 +171,7 @@ THINGS = (script, join_string, enrolment_key, login, ansible_pins)
 CHANGES = (self_signed, own_certificate, new_key_of_unknown_ca, new_address, acme, proxy, no_proxy, rotation)
 
 
-@needs("netns", "acme", "released", seconds=60)
+@needs("netns", "acme", "older", seconds=60)
 def test_handed_out(lab: Lab) -> None:
     """After each change, one of each thing is handed out, and everything that was handed out so far is used."""
     w, handed_out = World(lab), []

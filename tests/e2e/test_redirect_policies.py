@@ -5,7 +5,7 @@ from needs import needs
 from released import NOW, Released, each_version, joined
 
 
-@needs("released")
+@needs("older")
 def test_redirect_policies_released_probes(lab):
     """A probe that would ignore allow_downgrade or credential_hosts does not vote; without them it does."""
     def test(lab, version):

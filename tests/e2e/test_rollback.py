@@ -68,7 +68,7 @@ def administer(programs, coordinator, command, *argv, status=0):
     return done.stderr
 
 
-@needs("released")
+@needs("older")
 def test_rollback_sqlite(lab):
     """0.3.0 uses state.db until it holds a new field, and then the copy from just before that."""
     old, folder = Released("0.3.0"), lab.file("store")
@@ -87,7 +87,7 @@ def test_rollback_sqlite(lab):
     equal([m["pause"]["reason"] for m in c.start(60).api.items("/api/v1/monitors")], ["retired"], "pauses after the rollback")
 
 
-@needs("netns", "root", "servers", "released", seconds=15)
+@needs("netns", "root", "servers", "older", seconds=15)
 def test_rollback_postgresql(lab):
     """Released versions use an upgraded database until it holds a new field. The manual's commands then bring back the dump."""
     server = Postgresql(lab).start()
@@ -107,7 +107,7 @@ def test_rollback_postgresql(lab):
     equal(count_mutes(NOW, c), 0, "mutes after another upgrade")
 
 
-@needs("netns", "root", "servers", "released", seconds=10)
+@needs("netns", "root", "servers", "older", seconds=10)
 def test_rollback_after_unmarked_version(lab):
     """0.3.0 stored its new fields without a minimum version. The upgrade finds them."""
     c = with_monitor(Released("0.3.0").run(coordinator_on(lab, Postgresql(lab).start())).start(60))
@@ -117,7 +117,7 @@ def test_rollback_after_unmarked_version(lab):
     rejects("0.2.1", c)
 
 
-@needs("netns", "root", "servers", "released", seconds=10)
+@needs("netns", "root", "servers", "older", seconds=10)
 def test_rollback_way_of_a_rota(lab):
     """0.3.0 would notify nobody for `oncall.email`. 0.4.0 stored that without raising the version, which the upgrade makes up for."""
     for name, writer in (("new", NOW), ("old", Released("0.4.0")), ("pg", Released("0.4.0"))):
@@ -131,7 +131,7 @@ def test_rollback_way_of_a_rota(lab):
             rejects("0.3.0", c)
 
 
-@needs("netns", "root", "servers", "released", seconds=30)
+@needs("netns", "root", "servers", "older", seconds=30)
 def test_rollback_rolling_upgrade(lab):
     """0.3.0 shares a database that has its own features. When it would misread the database, it is removed as a standby and cannot return."""
     pair = Pair(lab, alone=True, programs=Released("0.3.0"))
@@ -157,7 +157,7 @@ def test_rollback_rolling_upgrade(lab):
     equal(len(new.api.items("/api/v1/mutes")), 1, "mutes")
 
 
-@needs("netns", "root", "servers", "released", seconds=15)
+@needs("netns", "root", "servers", "older", seconds=15)
 def test_rollback_import_and_backup(lab):
     """The minimum version follows the content from SQLite to PostgreSQL, back again, and through a backup."""
     server = Postgresql(lab).start()

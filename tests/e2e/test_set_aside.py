@@ -85,7 +85,7 @@ def test_set_aside_secret_removed(lab: Lab) -> None:
     check("+ restore    secret acme/key\n" in said and "acme/hook" not in said, said)
 
 
-@needs("released", seconds=8)
+@needs("older", seconds=8)
 def test_set_aside_rollback(lab: Lab) -> None:
     """Version 0.3.0 keeps the objects aside, and deletes them when it gives the name to somebody else."""
     site = pruned(Site(lab, False))

@@ -148,7 +148,7 @@ def test_edited_list_again(lab: Lab) -> None:
     equal(add(rows, "--org", "default")[0], 0, "the status with --org")
 
 
-@needs("browser", "released", seconds=15)
+@needs("browser", "older", seconds=15)
 def test_released_list_again(lab: Lab) -> None:
     """Lists that 0.4.0 has read are not duplicated by the command line or the dashboard. New rows and other organizations get new names."""
     old, c = Released("0.4.0"), lab.coordinator()

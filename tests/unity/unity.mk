@@ -6,7 +6,7 @@ UNGROUPED := %/main.c proto/base/version.c coordinator/messages/notification_clo
 	$(patsubst %,coordinator/explain/%.c,certificate_facts forecast_facts played_forecasts played_votes usual_times) \
 	$(patsubst %,tests/whole/%.c,client disk machine sandbox uplink)
 # These clash with a header in a way that groups.py does not see.
-UNGROUPED += probe/net/pinger.c coordinator/statuspages/html_components.c
+UNGROUPED += probe/net/pinger.c coordinator/statuspages/html_components.c tests/whole/recipients.c
 GROUPED := $(filter-out $(UNGROUPED),$(wildcard $(foreach top,proto probe coordinator cli $(addprefix tests/,whole sim fleet lease planner),\
 	$(top)/*.c $(top)/*/*.c $(top)/*/*/*.c)))
 override obj = $(patsubst %.c,$(BUILD)/obj/%.o,$(sort $(foreach source,$(1),$(or $(GROUP_$(source)),$(source)))))
@@ -20,7 +20,7 @@ include $(BUILD)/unity.mk
 # therefore compiled one by one, which also reports a real error as the optimized build does.
 $(BUILD)/obj/%.o: $(BUILD)/unity/%.c $(BUILD)/.flags
 	$(if $(wildcard $(@D)),,@mkdir -p $(@D))
-	$(if $(V),,@echo "  CC    $*")
+	$(if $(PROGRESS),@echo "  CC    $*")
 	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -Werror -Wno-shadow -MMD -MP -c -o $@ $< 2>$(@:.o=.log) || \
 		{ $(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -w -MM -MP -MT $@ -MF $(@:.o=.d) $< && \
 		$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) $(if $(findstring clang,$(CC)),-fno-sanitize-link-runtime) -r -nostdlib -o $@ $$(cut -s -d'"' -f2 $<); }

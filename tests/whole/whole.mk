@@ -15,21 +15,21 @@ $(BUILD)/tests/sim: $(SIM_OBJ) | $(SHARED)
 test-programs: $(BUILD)/tests/whole $(BUILD)/tests/sim
 
 whole: $(BUILD)/tests/whole | $(SHARED)
-	$(Q)$< $(or $(HISTORY),$(wildcard tests/whole/histories/*))
-	$(Q)$(if $(HISTORY),,$< random $(HISTORIES))
+	$(Q)$(call brief,$@) $< $(or $(HISTORY),$(wildcard tests/whole/histories/*))
+	$(Q)$(if $(HISTORY),,$(call brief,$@-random) $< random $(HISTORIES))
 
 whole-last-mile: $(BUILD)/tests/whole | $(SHARED)
-	$(Q)$< $(wildcard tests/whole/last_mile/histories/*)
-	$(Q)$< last-mile $(HISTORIES)
+	$(Q)$(call brief,$@) $< $(wildcard tests/whole/last_mile/histories/*)
+	$(Q)$(call brief,$@-random) $< last-mile $(HISTORIES)
 
 whole-waking: $(BUILD)/tests/whole | $(SHARED)
-	$(Q)$< $(wildcard tests/whole/waking/histories/*)
-	$(Q)$< waking $(HISTORIES)
+	$(Q)$(call brief,$@) $< $(wildcard tests/whole/waking/histories/*)
+	$(Q)$(call brief,$@-random) $< waking $(HISTORIES)
 
 # AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
 FAST_ASAN := ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)
-	$(Q)$(FAST_ASAN) $< pairs $(PAIR)
+	$(Q)$(FAST_ASAN) $(call brief,$@) $< pairs $(PAIR)
 
 # The changed copy of a file takes the place of the original in the shared library. Its mistake may leave code unused, hence -w,
 # and its tables exist twice, which AddressSanitizer has to allow.
@@ -37,8 +37,9 @@ WHOLE_MUTANTS := $(PYTHON) tests/whole/whole_mutants.py
 $(BUILD)/tests/whole-mutants/%: tests/whole/whole_mutants.py $(WHOLE_OBJ) $(SHARED)
 	$(Q)mkdir -p $(@D) && $(WHOLE_MUTANTS) source $* >$@.c
 	$(call link,$(ALL_CFLAGS) -w $@.c $(WHOLE_OBJ) $(USE_SHARED))
-whole-mutants:
-	+$(Q)failed=0; for name in $(or $(MUTANT),$$($(WHOLE_MUTANTS))); do \
-		$(MAKE) $(BUILD)/tests/whole-mutants/$$name && \
-			ASAN_OPTIONS=$$ASAN_OPTIONS:detect_odr_violation=0 $(BUILD)/tests/whole-mutants/$$name kill $$($(WHOLE_MUTANTS) law $$name) || failed=1; \
-	done; exit $$failed
+whole-mutants: $(WHOLE_OBJ) $(SHARED)
+	+$(Q)$(MAKE) --keep-going $$(printf 'whole-mutant-%s ' $(or $(MUTANT),$$($(WHOLE_MUTANTS))))
+whole-mutant-%: $(BUILD)/tests/whole-mutants/%
+	$(Q)ASAN_OPTIONS=$$ASAN_OPTIONS:detect_odr_violation=0 $(call brief,mutant/$*) $< kill $$($(WHOLE_MUTANTS) law $*)
+	@echo "1 passed, 0 failed"
+.PRECIOUS: $(BUILD)/tests/whole-mutants/%
