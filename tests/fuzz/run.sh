@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: run.sh SECONDS PROGRAM…   runs each fuzz target, built with libFuzzer, ASan and UBSan by make fuzz, for SECONDS.
 # Inputs that reach new code are kept under build/fuzz/TARGET/found; a crash stops the run and names its file. To keep
-# what was found, put the file (or a few of the found ones) into tests/fuzz/corpus/TARGET, which `make check` replays.
+# what was found, put the file (or a few of the found ones) into tests/fuzz/corpus/TARGET, which CI replays.
 set -eu
 cd "$(dirname "$0")/../.."
 seconds=$1
