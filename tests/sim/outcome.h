@@ -24,7 +24,7 @@ struct record {
 struct outcome {
 	struct record record[OUTCOME_RECORDS_MAX];
 	int n_records;
-	/* For each expectation of a state, a seat or a quarantine: whether the API has shown it at its time. */
+	/* For each expectation of a state, a seat, a quarantine, output or items: whether it was met at its time. */
 	bool was_shown[SCN_EXPECTS_MAX];
 	int bursts[SCN_MONITORS_MAX], opinions[SCN_MONITORS_MAX];
 	int explained[SCN_MONITORS_MAX][ALERT_KIND_COUNT];

@@ -3,7 +3,9 @@
 #include "tests/sim/play.h"
 
 #include "proto/base/mem.h"
+#include "tests/sim/inbox.h"
 #include "tests/sim/probes.h"
+#include "tests/sim/user.h"
 #include "tests/whole/client.h"
 #include "tests/whole/machine.h"
 #include "tests/whole/program.h"
@@ -117,7 +119,10 @@ static void proceed(int64_t until_ms)
 			continue;
 		}
 		const struct scn_step *step = &game.s->step[game.next++];
-		take_step(*step);
+		if (step->words)
+			user_take_step(game.loop, game.s, step, game.out);
+		else
+			take_step(*step);
 		if (step->what == AT_RESTART)
 			return;
 	}
@@ -138,6 +143,7 @@ void driver_run_loop(struct loop *loop)
 {
 	game.loop = loop;
 	client_start(loop);
+	inbox_start(loop);
 	if (game.is_installed)
 		probes_set_coordinator(true);
 	else
@@ -157,6 +163,8 @@ void play(const struct scn *s, uint64_t seed, bool verbose, struct outcome *out)
 	ensure(conf && getcwd(here, sizeof(here)));
 	fprintf(conf, "state_dir: %s/" STATE_DIR "\nlog_level: %s\n", here,
 		verbose ? "info" : "error");
+	if (s->has_webhook)
+		fputs("channels: [{name: ops, webhook: '" INBOX_URL "ops'}]\n", conf);
 	ensure(fclose(conf) == 0);
 	game.s = s;
 	game.seed = seed;
@@ -170,4 +178,5 @@ void play(const struct scn *s, uint64_t seed, bool verbose, struct outcome *out)
 			proceed(game.start_at_ms < s->end_ms ? game.start_at_ms : s->end_ms);
 	}
 	probes_stop();
+	inbox_clear();
 }

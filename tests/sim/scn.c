@@ -225,8 +225,8 @@ static void read_at_probe(struct reader *r, struct scn_step *step)
 
 static void read_at(struct reader *r)
 {
-	static const char *const words[] = {
-		"target", "probe", "coordinator", "monitor", "maintenance", "voter", "spare", NULL};
+	static const char *const words[] = {"target", "probe", "coordinator", "monitor",
+		"maintenance", "voter", "spare", "quorate", "api", "inbox", NULL};
 	struct scn_step *step = &r->s->step[r->s->n_steps++];
 
 	if (r->s->n_steps == SCN_STEPS_MAX)
@@ -273,6 +273,18 @@ static void read_at(struct reader *r)
 		step->role = ROLE_SPARE;
 		read_at_probe(r, step);
 		break;
+	case 7:
+		step->what = AT_COMMAND;
+		step->words = reader_words(r, 1, WORDS_MAX);
+		break;
+	case 8:
+		step->what = AT_REQUEST;
+		step->words = reader_words(r, 2, 3);
+		break;
+	case 9:
+		step->what = AT_INBOX;
+		step->words = reader_words(r, 1, 1);
+		break;
 	}
 }
 
@@ -281,7 +293,7 @@ static void read_at(struct reader *r)
 static void read_line(struct reader *r, const char *text)
 {
 	static const char *const words[] = {"probes", "monitor", "monitors", "latency", "at",
-		"expect", "end", "provider", "host", NULL};
+		"expect", "end", "provider", "host", "webhook", NULL};
 
 	switch (reader_one_of(r, words, reader_next(r))) {
 	case 0:
@@ -311,6 +323,9 @@ static void read_line(struct reader *r, const char *text)
 	case 8:
 		read_place(r, r->s->on_host);
 		break;
+	case 9:
+		r->s->has_webhook = true;
+		break;
 	}
 	if (!r->failed && r->i < r->n)
 		reader_fail(r, "unknown word '%s'", r->word[r->i]);
@@ -322,9 +337,17 @@ static void split(struct reader *r, char *line)
 
 	line[strcspn(line, "#\n")] = 0;
 	r->n = r->i = 0;
-	for (char *word; (word = strsep(&rest, " \t"));)
-		if (*word && r->n < WORDS_MAX)
+	while (rest) {
+		bool is_quoted = *rest == '"';
+		rest += is_quoted;
+		char *word = strsep(&rest, is_quoted ? "\"" : " \t");
+		if (is_quoted && !rest)
+			reader_fail(r, "the closing quote is missing");
+		if (*word && r->n == WORDS_MAX)
+			reader_fail(r, "at most %d words", WORDS_MAX);
+		else if (*word)
 			r->word[r->n++] = word;
+	}
 	r->word[r->n] = NULL;
 }
 
@@ -332,7 +355,7 @@ int scn_read(const char *file, struct scn *out)
 {
 	struct reader r = {.s = out};
 	FILE *in = fopen(file, "r");
-	char line[256], text[256];
+	char line[SCN_LINE_SIZE], text[SCN_LINE_SIZE];
 
 	*out = (struct scn){.file = file, .latency_ms = 80};
 	if (!in) {
@@ -358,4 +381,10 @@ void scn_clear(struct scn *s)
 {
 	for (int i = 0; i < s->n_monitors; i++)
 		json_decref(s->monitor[i].options);
+	for (int i = 0; i < s->n_steps; i++)
+		json_decref(s->step[i].words);
+	for (int i = 0; i < s->n_expects; i++) {
+		json_decref(s->expect[i].words);
+		free(s->expect[i].by);
+	}
 }

@@ -13,6 +13,7 @@
  *                [organization NUMBER] (1 is the default one) [network NUMBER] (default: its own) [canary]
  *                [second_opinion|no_second_opinion] [dispute 1m] [same_seats] (as the first monitor)
  *   monitors N [the same]          named m1 to mN; Q and U: majority, a number or a percentage
+ *   webhook                        coordinator.yml has the channel "ops"
  *   latency 80ms                   of a check
  *   end 30m                        default: ten minutes after the last step
  *
@@ -50,6 +51,21 @@
  *   expect seat|no seat 2 on MONITOR|all at 20m      probe 2 has one that counts
  *   expect severity SEVERITY [KINDS]                 some alert had it
  *   expect promoted MONITOR                          a regional alert went on as down
+ *
+ * what a user does, which must succeed. Probes are named p1 to pN, regions r1 to rN, and organizations
+ * customer2 to customerN. A word in double quotes may contain blanks.
+ *
+ *   at 10m quorate probe list                        any command
+ *   at 10m api METHOD PATH [JSON]                    PATH follows /api/v1
+ *   at 10m inbox NAME                                reads all that was sent to https://inbox.example/NAME
+ *
+ * what the last step above has shown. Its items are those of a list, the messages of an inbox, or
+ * a single response. A CONDITION is FIELD=VALUE or FIELD~PART, such as reason.code=tcp.refused; a
+ * missing field has the value "none", and an empty FIELD is the whole item.
+ *
+ *   expect [no] output "TEXT"                        a run of white space counts as one blank
+ *   expect item CONDITION...                         exactly one
+ *   expect exactly|at least|at most N items [by FIELD] [CONDITION...]     by: equal values count once
  */
 #ifndef QUORATE_TESTS_SCN_H
 #define QUORATE_TESTS_SCN_H
@@ -65,6 +81,7 @@
 #define SCN_MONITORS_MAX 60
 #define SCN_STEPS_MAX    100
 #define SCN_EXPECTS_MAX  60
+#define SCN_LINE_SIZE    512
 #define SCN_HOLD_MS      30000
 #define SCN_ALL          (-1) /* every probe, every monitor */
 
@@ -113,6 +130,9 @@ enum scn_what {
 	AT_HOLD,
 	AT_REVISE,      /* monitor */
 	AT_MAINTENANCE, /* monitor, duration */
+	AT_COMMAND,     /* words */
+	AT_REQUEST,     /* words */
+	AT_INBOX,       /* words */
 };
 
 /* What the number after "probe", "voter" or "spare" means. For the last two it is a region. */
@@ -125,6 +145,7 @@ struct scn_step {
 	int probe, monitor;
 	struct scn_view view;
 	int64_t duration_ms;
+	json_t *words;
 };
 
 enum scn_relation { EXACTLY, AT_LEAST, AT_MOST };
@@ -142,11 +163,13 @@ enum scn_expectation {
 	EXPECT_PROMOTED,   /* monitor */
 	EXPECT_QUARANTINE, /* number: 1 or 0; probe, monitor, at_ms */
 	EXPECT_SEAT,       /* the same */
+	EXPECT_OUTPUT,     /* number: 1 or 0; step, words: the text */
+	EXPECT_ITEMS,      /* relation, number, step, by, words: the conditions */
 };
 
 struct scn_expect {
 	int line;
-	char text[256];
+	char text[SCN_LINE_SIZE];
 	enum scn_expectation what;
 	enum scn_relation relation;
 	int number;
@@ -154,12 +177,16 @@ struct scn_expect {
 	int monitor, probe;
 	int state, severity;
 	int64_t at_ms, after_ms, within_ms;
+	const struct scn_step *step;
+	json_t *words;
+	char *by; /* NULL: each item counts */
 };
 
 struct scn {
 	const char *file;
 	int probes, regions;
 	bool at_provider[SCN_PROBES_MAX], on_host[SCN_PROBES_MAX];
+	bool has_webhook;
 	int64_t latency_ms;
 	int64_t end_ms;
 	struct scn_monitor monitor[SCN_MONITORS_MAX];
@@ -174,5 +201,7 @@ struct scn {
 MUST_CHECK int scn_read(const char *file, struct scn *out);
 /* Has to follow scn_read(), also if that has failed. */
 void scn_clear(struct scn *s);
+/* Whether SEEN has the relation of E to its number. */
+bool scn_allows(const struct scn_expect *e, int seen);
 
 #endif

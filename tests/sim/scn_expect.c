@@ -2,9 +2,11 @@
 /* What a scenario expects. */
 #include "tests/sim/scn_reader.h"
 
+#include "proto/base/mem.h"
 #include "quorate/verdict.h"
 
 #include <stdio.h>
+#include <string.h>
 
 static void read_relation(struct reader *r, struct scn_expect *e)
 {
@@ -31,9 +33,46 @@ static void read_subject(struct reader *r, struct scn_expect *e)
 	}
 }
 
+static void refer_to_step(struct reader *r, struct scn_expect *e, enum scn_expectation what)
+{
+	e->what = what;
+	e->step = r->s->n_steps > 0 ? &r->s->step[r->s->n_steps - 1] : NULL;
+	if (!e->step || !e->step->words)
+		reader_fail(r, "the last step must be 'quorate', 'api' or 'inbox'");
+	else if (what == EXPECT_ITEMS && e->step->what == AT_COMMAND)
+		reader_fail(r, "a command has output, but no items");
+}
+
+/* [by FIELD] [CONDITION...] */
+static void read_items(struct reader *r, struct scn_expect *e)
+{
+	refer_to_step(r, e, EXPECT_ITEMS);
+	if (reader_accept(r, "by"))
+		e->by = mem_strdup(reader_next(r));
+	for (int i = r->i; i < r->n; i++)
+		if (!strpbrk(r->word[i], "=~"))
+			reader_fail(r, "'%s': expected FIELD=VALUE or FIELD~PART", r->word[i]);
+	e->words = reader_words(r, 0, WORDS_MAX);
+}
+
+/* output TEXT */
+static bool read_output(struct reader *r, struct scn_expect *e, bool wanted)
+{
+	if (!reader_accept(r, "output"))
+		return false;
+	refer_to_step(r, e, EXPECT_OUTPUT);
+	e->number = wanted;
+	e->words = reader_words(r, 1, 1);
+	return true;
+}
+
 static void read_counted(struct reader *r, struct scn_expect *e)
 {
 	read_relation(r, e);
+	if (reader_accept(r, "items") || reader_accept(r, "item")) {
+		read_items(r, e);
+		return;
+	}
 	if (reader_accept(r, "bursts") || reader_accept(r, "burst")) {
 		e->what = EXPECT_BURSTS;
 	} else if (reader_accept(r, "opinions")) {
@@ -84,10 +123,10 @@ static bool read_standing(struct reader *r, struct scn_expect *e, bool wanted)
 
 static void read_expectation(struct reader *r, struct scn_expect *e)
 {
-	if (read_standing(r, e, true))
+	if (read_standing(r, e, true) || read_output(r, e, true))
 		return;
 	if (reader_accept(r, "no")) {
-		if (read_standing(r, e, false))
+		if (read_standing(r, e, false) || read_output(r, e, false))
 			return;
 		reader_need(r, "alert");
 		e->kinds = reader_kinds(r);
@@ -106,6 +145,9 @@ static void read_expectation(struct reader *r, struct scn_expect *e)
 		e->what = EXPECT_SEVERITY;
 		e->severity = reader_one_of(r, severity_names, reader_next(r));
 		e->kinds = r->i < r->n ? reader_kinds(r) : ~0U;
+	} else if (reader_accept(r, "item")) {
+		e->number = 1;
+		read_items(r, e);
 	} else if (reader_accept(r, "promoted")) {
 		e->what = EXPECT_PROMOTED;
 		e->monitor = reader_monitor(r);
@@ -127,4 +169,17 @@ void scn_read_expect(struct reader *r, const char *text)
 		.what = EXPECT_ALERTS};
 	snprintf(e->text, sizeof(e->text), "%s", text);
 	read_expectation(r, e);
+}
+
+bool scn_allows(const struct scn_expect *e, int seen)
+{
+	switch (e->relation) {
+	case EXACTLY:
+		return seen == e->number;
+	case AT_LEAST:
+		return seen >= e->number;
+	case AT_MOST:
+		return seen <= e->number;
+	}
+	return false;
 }

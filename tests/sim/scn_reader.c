@@ -47,6 +47,15 @@ void reader_need(struct reader *r, const char *word)
 		reader_fail(r, "'%s': expected '%s'", found, word);
 }
 
+json_t *reader_words(struct reader *r, int min, int max)
+{
+	json_t *words = json_array();
+
+	for (int n = 0; n < min || (n < max && r->i < r->n); n++)
+		json_array_append_new(words, json_string(reader_next(r)));
+	return words;
+}
+
 int reader_number(struct reader *r)
 {
 	const char *word = reader_next(r);

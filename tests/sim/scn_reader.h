@@ -30,6 +30,8 @@ int reader_find_monitor(const struct scn *s, const char *name); /* SCN_ALL: none
 int reader_monitor(struct reader *r);                           /* or SCN_ALL for "all" */
 int reader_probe(struct reader *r);
 unsigned reader_kinds(struct reader *r); /* down|regional|… */
+/* The next words, from MIN to MAX of them, as a new array. */
+json_t *reader_words(struct reader *r, int min, int max);
 
 /* ---- scn_expect.c: what stands behind "expect"; TEXT is the whole line. */
 void scn_read_expect(struct reader *r, const char *text);

@@ -66,6 +66,7 @@ REPLACES uint64_t id_hash(const struct id *id)
 	       ((scn->monitor[monitor].same_seats ? 0 : (uint64_t)monitor) + 1 + 1000 * the_seed);
 }
 
+/* Proofs ignore the lowest bit, so the regions 1 and 2 share their stored proof, as do 3 and 4. */
 REPLACES uint64_t registry_domain(
 	struct registry *r UNUSED, const struct probe *probe, enum failure_domain level)
 {

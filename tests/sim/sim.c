@@ -13,19 +13,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-static bool compare(enum scn_relation relation, int seen, int number)
-{
-	switch (relation) {
-	case EXACTLY:
-		return seen == number;
-	case AT_LEAST:
-		return seen >= number;
-	case AT_MOST:
-		return seen <= number;
-	}
-	return false;
-}
-
 static bool concerns(const struct scn_expect *e, const struct record *r)
 {
 	return (e->kinds & (1U << r->kind)) &&
@@ -98,7 +85,7 @@ static bool is_met(const struct scn *s, const struct scn_expect *e, const struct
 	switch (e->what) {
 	case EXPECT_ALERTS:
 	case EXPECT_OPEN:
-		return compare(e->relation, count_records(e, o), e->number);
+		return scn_allows(e, count_records(e, o));
 	case EXPECT_OPENS:
 	case EXPECT_CLOSES:
 	case EXPECT_SEVERITY:
@@ -106,10 +93,12 @@ static bool is_met(const struct scn *s, const struct scn_expect *e, const struct
 	case EXPECT_EXPLAINED:
 	case EXPECT_BURSTS:
 	case EXPECT_OPINIONS:
-		return compare(e->relation, count_of_monitors(s, e, o), e->number);
+		return scn_allows(e, count_of_monitors(s, e, o));
 	case EXPECT_STATE:
 	case EXPECT_QUARANTINE:
 	case EXPECT_SEAT:
+	case EXPECT_OUTPUT:
+	case EXPECT_ITEMS:
 		return o->was_shown[e - s->expect];
 	case EXPECT_PROMOTED:
 		return promoted(e, o);

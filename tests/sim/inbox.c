@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: MIT
+#include "tests/sim/inbox.h"
+
+#include "coordinator/notify/channels/post.h"
+#include "proto/base/mem.h"
+#include "tests/whole/machine.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define RESPONSE_MS 200
+
+struct delivery {
+	struct timer timer;
+	post_judge_fn judge;
+	void *judge_arg;
+	delivery_fn done;
+	void *arg;
+};
+
+static struct loop *the_loop;
+static json_t *inboxes;
+
+void inbox_start(struct loop *loop)
+{
+	the_loop = loop;
+}
+
+json_t *inbox_get(const char *name)
+{
+	if (!inboxes)
+		inboxes = json_object();
+	if (!json_object_get(inboxes, name))
+		json_object_set_new(inboxes, name, json_array());
+	return json_object_get(inboxes, name);
+}
+
+void inbox_clear(void)
+{
+	json_decref(inboxes);
+	inboxes = NULL;
+}
+
+REPLACES void post_cancel(struct delivery *d)
+{
+	timer_clear(&d->timer);
+	free(d);
+}
+
+static void respond_cb(void *arg)
+{
+	struct delivery d = *(struct delivery *)arg;
+	struct delivery_result result = {0};
+
+	post_cancel(arg);
+	d.judge(&(struct post_answer){.status = 200, .text = "", .arg = d.judge_arg}, &result);
+	d.done(d.arg, &result);
+}
+
+REPLACES struct delivery *post_start(
+	struct curl_loop *curl UNUSED, const struct post *post, delivery_fn done, void *arg)
+{
+	struct delivery *d = mem_alloc(sizeof(*d));
+	json_t *body = json_loads(post->body, 0, NULL);
+
+	ensure(body && strncmp(post->url, INBOX_URL, strlen(INBOX_URL)) == 0);
+	json_array_append_new(inbox_get(post->url + strlen(INBOX_URL)), body);
+	free(post->body);
+	curl_slist_free_all(post->headers);
+	*d = (struct delivery){
+		.judge = post->judge, .judge_arg = post->judge_arg, .done = done, .arg = arg};
+	timer_init(&d->timer, the_loop, respond_cb, d);
+	timer_set(&d->timer, RESPONSE_MS);
+	return d;
+}
