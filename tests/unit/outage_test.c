@@ -82,6 +82,26 @@ static void test_phases(void **state)
 	kit_clear(&k);
 }
 
+/* An alert that was open before must not wake anybody for an outage that a parent or a window explains. */
+static void test_a_blocked_outage_does_not_add_up(void **state UNUSED)
+{
+	for (enum watch_block block = BLOCK_NONE; block <= BLOCK_MAINTENANCE; block++) {
+		struct kit k;
+
+		start(&k);
+		turn(&k, "UUU");
+		turn(&k, "DDD");
+		turn(&k, "UUU");
+		assert_string_equal(turn(&k, "DDD"), "up>down; open flapping critical");
+		watch_block(k.w, block, k.now_ms);
+		turn(&k, "DDD");
+		const struct outage o = now(&k);
+		assert_int_equal(outage_has_added_up(&o, 5000, k.now_ms), block == BLOCK_NONE);
+		assert_int_equal(o.view, block == BLOCK_NONE ? ALERT_FLAPPING : ALERT_KIND_COUNT);
+		kit_clear(&k);
+	}
+}
+
 static void test_only_agreeing_votes_confirm_a_restored_outage(void **state)
 {
 	struct kit k;
@@ -203,6 +223,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_phases),
 		cmocka_unit_test(test_disputed),
+		cmocka_unit_test(test_a_blocked_outage_does_not_add_up),
 		cmocka_unit_test(test_an_expired_certificate_is_reported_by_its_outage),
 		cmocka_unit_test(test_what_an_outage_does_to_each_kind),
 		cmocka_unit_test(test_undetermined_lasts_until_down_is_confirmed),

@@ -295,6 +295,41 @@ static void test_unusable(void **state)
 	assert_false(notify_has_channel(s->notify, "acme/hook"));
 }
 
+static bool hook_accepts_notice(const struct own_stage *s)
+{
+	json_t *notice = json_pack("{s:s, s:{s:s, s:s}}", "type", event_type_names[EVENT_DEGRADED],
+		"data", "channel", "acme/new", "organization", "acme");
+	bool accepts = notify_accepts_notice(s->notify, "acme/hook", notice);
+	json_decref(notice);
+	return accepts;
+}
+
+static void offer_notice_cb(void *arg, const char *channel, const char *why)
+{
+	struct own_stage *s = arg;
+	if (why && strcmp(channel, "acme/new") == 0)
+		s->problem = hook_accepts_notice(s) ? "accepted" : "declined";
+}
+
+/* The new channel is reported while the other one still has its previous configuration. */
+static void test_unusable_gets_no_notice(void **state)
+{
+	struct own_stage *s = *state;
+	struct problems p = {0};
+	json_t *in = json_pack("{s:[{s:s, s:{s:s}}, {s:s, s:{s:s}}]}", "channels", "name", "hook",
+		"webhook", "secret", "acme/bad", "name", "new", "webhook", "secret", "acme/bad");
+	set_secret(s, "acme/bad", "no URL");
+	set_receivers(s, "acme", HOOK);
+	assert_true(hook_accepts_notice(s));
+	s->problem = "not reported";
+	notify_on_trouble(s->notify, offer_notice_cb, s);
+	assert_int_equal(registry_set_receivers(s->registry, "acme", in, false, &p, on_done, s), 0);
+	json_decref(in);
+	settle(s);
+	assert_string_equal(s->problem, "declined");
+	assert_false(hook_accepts_notice(s));
+}
+
 static void test_removed(void **state)
 {
 	struct own_stage *s = *state;
@@ -607,6 +642,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_secret_changes, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_unfitting_secret, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_unusable, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			test_unusable_gets_no_notice, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_removed, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_refusals, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_every_type, open_stage, close_stage),

@@ -4,6 +4,10 @@
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/clock.h"
+#include "proto/base/terminal.h"
+
+#include <fcntl.h>
+#include <sys/ioctl.h>
 
 static void width_counts_columns(void **state UNUSED)
 {
@@ -150,6 +154,71 @@ static void columns_are_aligned(void **state UNUSED)
 	free(text);
 }
 
+static char *printed_on_terminal(
+	unsigned short columns, void (*print)(FILE *out, const void *arg), const void *arg)
+{
+	char *text;
+	size_t size;
+	FILE *screen = fdopen(posix_openpt(O_RDWR | O_NOCTTY), "w"),
+	     *out = open_memstream(&text, &size);
+
+	assert_non_null(screen);
+	assert_int_equal(
+		ioctl(fileno(screen), TIOCSWINSZ, &(struct winsize){.ws_col = columns}), 0);
+	FILE *stream = terminal_open(out, screen);
+	print(stream, arg);
+	terminal_close(stream);
+	fclose(out);
+	fclose(screen);
+	return text;
+}
+
+static void print_wide_row(FILE *out, const void *arg UNUSED)
+{
+	static const char *const headers[] = {"NAME", "REGION", "A", "B", NULL};
+	struct table *t = table_new(headers);
+
+	table_add(t, "frankfurt");
+	table_add(t, "europe");
+	table_add(t, "alpha");
+	table_add(t, "gamma");
+	table_print(t, out, false, 0);
+}
+
+static void cells_below_share_a_line_if_they_fit(void **state UNUSED)
+{
+	char *text = printed_on_terminal(20, print_wide_row, NULL);
+
+	assert_contains(text, "europe\n  a: alpha  b: gamma\n");
+	free(text);
+	text = printed_on_terminal(19, print_wide_row, NULL);
+	assert_contains(text, "europe\n  a: alpha\n  b: gamma\n");
+	free(text);
+}
+
+static void print_advice(FILE *out, const void *command)
+{
+	fprintf(out, "now run %s\n", (const char *)command);
+}
+
+static void commands_are_not_wrapped(void **state UNUSED)
+{
+	static const char *const programs[] = {"quorate", "quorate-probe", "quorate-coordinator",
+		"sudo", "chmod", "chown", "curl", "journalctl", "openssl", "setcap", "sysctl",
+		"systemctl", "timedatectl", "install", "prose"};
+
+	for (size_t i = 0; i < ARRAY_LEN(programs); i++) {
+		char command[80];
+		snprintf(command, sizeof(command), "%s -x with more words than fit", programs[i]);
+		char *text = printed_on_terminal(20, print_advice, command);
+		if (strcmp(programs[i], "prose") == 0)
+			assert_lacks(text, command);
+		else
+			assert_contains(text, command);
+		free(text);
+	}
+}
+
 static void print_empty(FILE *out, const void *arg UNUSED)
 {
 	static const char *const headers[] = {"NAME", NULL};
@@ -288,6 +357,8 @@ int main(void)
 		cmocka_unit_test(whole_outputs_are_safe),
 		cmocka_unit_test(cutting_keeps_whole_characters),
 		cmocka_unit_test(columns_are_aligned),
+		cmocka_unit_test(cells_below_share_a_line_if_they_fit),
+		cmocka_unit_test(commands_are_not_wrapped),
 		cmocka_unit_test(an_empty_table_is_nothing),
 		cmocka_unit_test(durations_read_well),
 		cmocka_unit_test(milliseconds_have_three_places),

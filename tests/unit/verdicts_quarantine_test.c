@@ -316,6 +316,22 @@ static void test_everywhere_and_back(void **state)
 	assert_int_equal(count_stored(w), 0);
 }
 
+/* A single dissent begins a dispute, which still counts when two other organizations follow. */
+static void test_the_first_dissent_is_evidence(void **state)
+{
+	struct world *w = *state;
+
+	three_organizations(w);
+	hear_three(w, VERDICT_UP);
+	hear(w, "acme 1", VERDICT_DOWN, "192.0.2.1:443");
+	run_sessions(w, QUARANTINE_ROUNDS);
+	assert_false(quarantine_lasts(liar(w)));
+	hear_three(w, VERDICT_DOWN);
+	hear(w, "acme 1", VERDICT_UP, "192.0.2.1:443");
+	run_sessions(w, QUARANTINE_ROUNDS);
+	assert_true(verdicts_quarantined(verdicts(w), liar(w)->key));
+}
+
 /* The network is the one to which the others have connected, whatever the liar says. */
 static void test_one_network_is_one_finding(void **state)
 {
@@ -659,6 +675,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_networks),
 		TEST(test_everywhere_and_back),
+		TEST(test_the_first_dissent_is_evidence),
 		TEST(test_one_network_is_one_finding),
 		TEST(test_names_are_networks_too),
 		TEST(test_networks_are_not_those_of_the_suspect),
