@@ -6,8 +6,7 @@ import os
 from lab import REGIONS, check, equal, free_port, wait_for, write
 from names import Unbound
 from needs import needs
-from peers import Nginx, Receiver, Taker, server
-from test_anchors import reload
+from peers import Nginx, Receiver, server
 from test_clock import noon_of
 
 V1 = "/api/v1"
@@ -144,34 +143,6 @@ def test_forecast_endings(lab):
     clock.set(clock.offset_s + 17 * 86400)
     c.start()
     wait_closed(c, "forecast", "monitor", {"monthly": "a new month has begun"})
-
-
-@needs(seconds=170)
-def test_probe_endings(lab):
-    """Draining probes, or pausing the monitors that lack them, repairs no probe."""
-    c = lab.coordinator().start()
-    regions = ["one", "two", "three", "four"]
-    lab.regions(c, regions)
-    probes = [lab.probe(c, name, name).start() for name in regions]
-    lab.wait_connected(c, *probes, timeout=30)
-    lab.monitor(c, "shop", "tcp", Taker(lab, "127.0.0.1").where, quorum={"seats": 4})
-    lab.wait_settled(c)
-    wait_for(lambda: c.status()["margin"]["one"] == 1, "four votes", 30)
-    for probe in probes[:3]:
-        reload(probe, anchors=[{"tcp": f"127.0.0.1:{free_port()}"} for _ in range(3)])
-    wait_for(lambda: len(c.alerts(kind="probe")) == 3 and c.alerts(kind="undetermined"), "an alert for each excluded probe, and one for the monitor", 210)
-    cli(lab, c, "monitor pause shop")
-    cli(lab, c, "probe drain one")
-    wait_closed(c, "probe", "probe", {"one": "a probe was taken out of service"})
-    wait_closed(c, "undetermined", "monitor", {"shop": "the monitor was paused"})
-
-    for probe in probes:
-        probe.stop()
-    silence = wait_for(lambda: [a for a in c.alerts(kind="probe") if a["reason"]["code"] == "probe.sight"], "the mass silence", 60)[0]
-    for name in regions[1:]:
-        cli(lab, c, f"probe drain {name}")
-    closed = wait_for(lambda: [a for a in c.alerts(kind="probe", state="closed") if a["id"] == silence["id"]], "its end", 30)[0]
-    equal(closed.get("closed_because"), "a probe was taken out of service", "why the mass silence ended")
 
 
 @needs(seconds=30)

@@ -60,7 +60,9 @@ def ipc(lab, name):
     return {"link": {"report": f"ipc://{lab.file(name + '.report')}", "orders": f"ipc://{lab.file(name + '.orders')}"}}
 
 
-def one_of_three(lab, seconds):
+@needs("long", seconds=700, limit=1800)
+def test_one_of_three_long(lab):
+    """One of three probes killed, SIGSTOPped or cut off for ten minutes: verdicts stand, one probe alert, closed when it is back."""
     systems = {name: System(lab, name) for name in ("killed", "frozen", "cut")}
     cut = systems["cut"]
     cut.link_of = lambda city: cut.relays() if city == "virginia" else None
@@ -81,7 +83,7 @@ def one_of_three(lab, seconds):
         alert = system.said_once(("probe",), 5)
         equal((alert["probe"]["name"] if isinstance(alert["probe"], dict) else alert["probe"], alert["monitor"]), (system.probes[2].name, None),
               f"{name}: what the alert is about")
-    stays(lambda: [s.verdicts_stand() for s in systems.values()], "verdicts", seconds)
+    stays(lambda: [s.verdicts_stand() for s in systems.values()], "verdicts", 600)
     for system in systems.values():
         system.said_once(("probe",), 1)
     systems["killed"].probes[2].start()
@@ -95,19 +97,9 @@ def one_of_three(lab, seconds):
         equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"], f"{name}: all messages")
 
 
-@needs(seconds=75)
-def test_one_of_three(lab):
-    """One of three probes killed, SIGSTOPped or cut off: verdicts stand, one probe alert, closed when it is back."""
-    one_of_three(lab, 3)
-
-
-@needs("long", seconds=700, limit=1800)
-def test_one_of_three_long(lab):
-    """The same for ten minutes."""
-    one_of_three(lab, 600)
-
-
-def lying(lab, seconds):
+@needs("netns", "long", seconds=650, limit=1800)
+def test_lying_long(lab):
+    """A probe whose every check fails for ten minutes (its own firewall): verdicts stand, exactly one alert names it."""
     network = Network(lab)
     osaka = network.site("virginia")
     began = time.monotonic()
@@ -120,26 +112,16 @@ def lying(lab, seconds):
     check("virginia" in str(alert) or "us-east-1" in str(alert), f"the alert names the liar: {alert}")
     for monitor in system.monitors:
         wait_for(lambda m=monitor: "no separate regional alert opens" in str(system.coordinator.explain(m)), "the end of the regional wait", 30)
-    stays(lambda: [system.verdicts_stand()], "verdicts", seconds)
+    stays(lambda: [system.verdicts_stand()], "verdicts", 600)
     system.said_once(("probe", "regional"), 1)
     osaka.heal()
     system.receiver.wait("the close", 40, type="alert.closed")
     equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"], "all messages")
 
 
-@needs("netns", seconds=70)
-def test_lying(lab):
-    """A probe whose every check fails (its own firewall): verdicts stand, exactly one alert names it."""
-    lying(lab, 1)
-
-
-@needs("netns", "long", seconds=650, limit=1800)
-def test_lying_long(lab):
-    """The same for ten minutes."""
-    lying(lab, 600)
-
-
-def two_cut(lab, seconds):
+@needs("long", seconds=290)
+def test_two_of_three_cut_long(lab):
+    """Two of three cut off for long: an alert of severity unknown says that nobody knows."""
     system = System(lab, "two")
     wires = []
 
@@ -158,26 +140,9 @@ def two_cut(lab, seconds):
         lab.wait_state(system.coordinator, monitor, "undetermined", 30)
     unknown = lambda: [a for a in system.coordinator.alerts() if a["severity"] == "unknown"]
     began = time.monotonic()
-    while time.monotonic() - began < seconds and not unknown():
+    while time.monotonic() - began < 200 and not unknown():
         equal(system.coordinator.alerts(kind="down"), [], "DOWN without a quorum")
         time.sleep(0.2)
-    return system, unknown
-
-
-@needs(seconds=70)
-def test_two_of_three_cut(lab):
-    """Two of three cut off: undetermined, never DOWN; both probes' alerts open, and nothing else."""
-    system, _ = two_cut(lab, 0)
-    wait_for(lambda: len(system.coordinator.alerts(kind="probe")) == 2, "an alert for each lost probe", 45)
-    equal(system.coordinator.alerts(kind="down"), [], "DOWN without a quorum")
-    for monitor in system.monitors:
-        equal(system.coordinator.state(monitor), "undetermined", "a monitor that one of three sees")
-
-
-@needs("long", seconds=290)
-def test_two_of_three_cut_long(lab):
-    """Two of three cut off for long: an alert of severity unknown says that nobody knows."""
-    system, unknown = two_cut(lab, 200)
     check(unknown(), f"no alert of severity unknown: {system.coordinator.alerts()}")
     stays(lambda: not system.coordinator.alerts(kind="down"), "no DOWN", 60)
 

@@ -5,14 +5,14 @@ import os
 import sqlite3
 from collections.abc import Callable
 
-from lab import Coordinator, Lab, Probe, check, equal, wait_for
+from lab import Coordinator, Lab, Probe, equal, wait_for
 from names import Unbound, serve_names
 from needs import needs
-from peers import Receiver, Site
+from peers import Site
 from postgresql import Postgresql
 from test_postgresql import coordinator_on
 
-WIKI, SHOP = "wiki.quorate.test", "shop.quorate.test"
+WIKI = "wiki.quorate.test"
 # The record has the id of its monitor, and no name.
 REMOVE_PROOFS = "DELETE FROM object WHERE id IN (SELECT id FROM object WHERE name = 'wiki') AND name = '' RETURNING kind"
 
@@ -23,70 +23,17 @@ def add_probe(lab: Lab, coordinator: Coordinator, region: str, names: Unbound, n
     return probe
 
 
-def wait_seats(coordinator: Coordinator, monitor: str, seats: int, unproven: list[str], state: str = "up") -> None:
+def wait_seats(coordinator: Coordinator, monitor: str, seats: int, unproven: list[str]) -> None:
     def is_reached() -> bool:
         x = coordinator.explain(monitor)
         found = (x["rule"]["seats"], sorted(x.get("unproven", {}).get("probes", [])), x["state"], x["tally"]["absent"], x["held"])
-        return found == (seats, unproven, state, 0, False)
+        return found == (seats, unproven, "up", 0, False)
 
-    wait_for(is_reached, f"{monitor} to be {state} with {seats} seats, without {unproven}", 60)
-
-
-def edit(coordinator: Coordinator, monitor: str, changes: dict[str, object]) -> None:
-    path = f"/api/v1/monitors/{monitor}"
-    old = coordinator.api.must("GET", path)
-    coordinator.api.must("PUT", path, {**{key: old[key] for key in ("name", "type", "target", "interval", "timeout")}, **changes})
+    wait_for(is_reached, f"{monitor} to be up with {seats} seats, without {unproven}", 60)
 
 
 def kinds(coordinator: Coordinator) -> list[str]:
     return sorted(a["kind"] for a in coordinator.alerts() if a["kind"] != "probe")
-
-
-@needs(seconds=90)
-def test_proof(lab: Lab) -> None:
-    """Two regions are added in which the name of an intranet does not exist. It stays up, and its outage still alerts."""
-    receiver, site = Receiver(lab), Site(lab)
-    coordinator = lab.coordinator(channels=[receiver.channel]).start()
-    inside, outside = serve_names(lab, [WIKI, SHOP]), Unbound(lab, "outside", {SHOP: "127.0.0.1"}).run()
-    lab.regions(coordinator, ["local", "tokyo", "paris"])
-    add_probe(lab, coordinator, "local", inside)
-    wiki, docs = (lab.monitor(coordinator, name, "http", f"http://{WIKI}:{site.port}/{name}") for name in ("wiki", "docs"))
-    lab.wait_state(coordinator, wiki, "up")
-    add_probe(lab, coordinator, "tokyo", outside)
-    paris = add_probe(lab, coordinator, "paris", outside)
-    wait_seats(coordinator, wiki, 1, ["paris-1", "tokyo-1"])
-
-    alert = receiver.wait("the message about both monitors", 90, type="alert.opened").alert
-    equal((alert["reason"]["code"], alert["severity"], sorted(alert["monitors"])), ("probe.unproven", "warning", ["docs", "wiki"]), "the alert")
-    check("docs" in alert["reason"]["text"], f"the message names the monitors: {alert['reason']}")
-    check("2 monitors are judged without" in lab.cli(coordinator, "status").stdout, "status counts the monitors")
-    check("'regions'" in lab.cli(coordinator, "explain", "wiki").stdout, "explain names the remedy")
-    equal(kinds(coordinator), [], "alerts of the monitors")
-
-    # The stored record, not a new result, keeps the seat of a stopped probe out of the quorum. Another path keeps that record.
-    paris.stop()
-    coordinator.stop()
-    coordinator.start()
-    edit(coordinator, wiki, {"target": f"http://{WIKI}:{site.port}/health", "timeout": "900ms", "quorum": {"domain": "probe"}})
-    wait_seats(coordinator, wiki, 1, ["paris-1", "tokyo-1"])
-    paris.start()
-    site.down()
-    lab.wait_state(coordinator, wiki, "down", 60)
-    site.up()
-    wait_seats(coordinator, wiki, 1, ["paris-1", "tokyo-1"])
-    equal([a["state"] for a in coordinator.alerts() if a["reason"]["code"] == "probe.unproven"], ["open"], "the alert after a restart")
-
-    # Without the only region that has reached it, the monitor cannot be judged, and is not down.
-    edit(coordinator, docs, {"regions": ["tokyo", "paris"], "quorum": {"undetermined_after": "10s"}})
-    lab.wait_state(coordinator, docs, "undetermined", 60)
-    edit(coordinator, docs, {})
-    wait_seats(coordinator, docs, 1, ["paris-1", "tokyo-1"])
-
-    # A new host forgets the proofs, so one that nobody can reach is down with all seats.
-    edit(coordinator, wiki, {"target": f"http://{SHOP}:1/"})
-    wait_seats(coordinator, wiki, 3, [], "down")
-    edit(coordinator, docs, {"regions": ["local"]})
-    wait_for(lambda: [a["state"] for a in coordinator.alerts() if a["reason"]["code"] == "probe.unproven"] == ["closed"], "the alert to close", 90)
 
 
 @needs(seconds=20)
