@@ -2,7 +2,7 @@
 
 UNITY_DIR := $(dir $(lastword $(MAKEFILE_LIST)))
 # Some programs link these without the rest of their directory, and version.c changes with each commit.
-UNGROUPED := %/main.c proto/base/version.c coordinator/messages/notification_closings.c \
+UNGROUPED := %/main.c proto/base/version.c %_closings.c \
 	$(patsubst %,coordinator/explain/%.c,certificate_facts forecast_facts played_forecasts played_votes usual_times) \
 	$(patsubst %,tests/whole/%.c,client disk machine sandbox uplink)
 # These clash with a header in a way that groups.py does not see.
