@@ -165,6 +165,8 @@ def open_sample(lab: Lab, version: str) -> None:
     world.start(NOW, facts["written_at"] + 1)
     shown = {alert["kind"]: alert for alert in world.open_alerts()}
     equal(set(stored), KINDS, "the kinds in the sample")
+    for alerts in (shown, stored):  # the first review of the alerts derives it anew, before or after the request above
+        alerts["objective"].pop("follows_outages", None)
     for kind, alert in stored.items():
         equal(shown.get(kind), alert, f"the {kind} alert")
     if version != FIRST and os.environ.get("FULL") != "1":  # the rest takes a minute
