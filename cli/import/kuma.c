@@ -301,7 +301,9 @@ static const struct {
 	{"json-query", kuma_http_fields}, {"websocket-upgrade", kuma_websocket_fields},
 	{"ping", kuma_ping_fields}, {"port", kuma_port_fields}, {"smtp", kuma_smtp_fields},
 	{"ntp", kuma_ntp_fields}, {"dns", kuma_dns_fields}, {"grpc-keyword", kuma_grpc_fields},
-	{"real-browser", browser_fields}, {"push", push_fields}};
+	{"real-browser", browser_fields}, {"push", push_fields}, {"postgres", kuma_database_fields},
+	{"mysql", kuma_database_fields}, {"sqlserver", kuma_database_fields},
+	{"mongodb", kuma_database_fields}, {"redis", kuma_database_fields}};
 
 /* ---- a monitor */
 
@@ -379,7 +381,7 @@ static void convert_monitor(struct import *im, const json_t *source)
 	char *field = mem_printf("type: %s", type);
 	import_refuse(im, field,
 		"accepted: http, keyword, json-query, websocket-upgrade, ping, port, smtp, ntp, dns, "
-		"grpc-keyword, real-browser, push and group. A "
+		"grpc-keyword, real-browser, push, postgres, mysql, sqlserver, mongodb, redis and group. A "
 		"server can be checked by its port: quorate monitor add NAME --tcp HOST:PORT");
 	free(field);
 	import_end(im);

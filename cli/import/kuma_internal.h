@@ -27,4 +27,7 @@ extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], ku
 	kuma_port_fields[], kuma_smtp_fields[], kuma_ntp_fields[], kuma_dns_fields[],
 	kuma_grpc_fields[];
 
+/* ---- kuma_database.c */
+extern const struct import_field kuma_database_fields[];
+
 #endif

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "tests/unit/import_kit.h"
 
+#include "proto/base/mem.h"
+
 #define BACKUP(monitors) "{\"version\": \"1.23.11\", \"monitorList\": [" monitors "]}"
 #define SHOP(more)                                                                                 \
 	BACKUP("{\"id\": 2, \"name\": \"shop\", \"type\": \"http\", \"url\": "                     \
@@ -119,9 +121,43 @@ static void monitors_keep_their_meaning(void **state UNUSED)
 	check_imports("uptime-kuma", cases, ARRAY_LEN(cases));
 }
 
+static void databases_become_port_checks(void **state UNUSED)
+{
+	static const struct {
+		const char *type, *connection, *target;
+	} rows[] = {
+		{"postgres", "postgres://me:hidden@db/shop?sslmode=require", "db:5432"},
+		{"mysql", "mysql://me:a@hidden@[2001:db8::1]:3307/shop", "[2001:db8::1]:3307"},
+		{"redis", "rediss://:hidden@db", "db:6379"},
+		{"mongodb", "mongodb://me:hidden@db:27018,other:27019/shop", "db:27018"},
+		{"sqlserver", "Password=hidden; server=tcp:db,1444;Database=shop", "db:1444"},
+		{"sqlserver", "Data Source=db;Password=hidden", "db:1433"},
+		{"sqlserver", "Server=db\\\\express;Password=hidden", NULL},
+		{"mongodb", "mongodb+srv://me:hidden@db/shop", NULL},
+		{"postgres", "postgres://me:a@hidden/b@db/shop", NULL},
+		{"postgres", "postgres://me:hidden@%2Frun%2Fpostgresql/shop", NULL},
+		{"postgres", "", NULL},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		char *text = mem_printf(
+			BACKUP("{\"name\": \"a\", \"type\": \"%s\", \"databaseConnectionString\": \"%s\"}"),
+			rows[i].type, rows[i].connection);
+		struct ran r = import_text("uptime-kuma", text);
+
+		assert_contains(r.err, rows[i].target ? "only the port" : "no host and port");
+		if (rows[i].target)
+			assert_contains(r.out, rows[i].target);
+		assert_true(!strstr(r.out, "hidden") && !strstr(r.err, "hidden"));
+		ran_free(&r);
+		free(text);
+	}
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(monitors_keep_their_meaning)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(monitors_keep_their_meaning),
+		cmocka_unit_test(databases_become_port_checks)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
