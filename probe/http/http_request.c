@@ -18,6 +18,8 @@
 
 /* ---- headers */
 
+#define CODINGS "gzip, deflate"
+
 bool http_header_is_harmless(const char *name)
 {
 	static const char *const harmless[] = {"Accept", "Accept-Language", "Accept-Encoding",
@@ -42,6 +44,8 @@ static void header_add(struct http_hop *hop, const char *name, const char *value
 static char user_agent[] = "User-Agent: " HTTP_USER_AGENT, no_cache[] = "Cache-Control: no-cache";
 static struct curl_slist last_usual = {.data = no_cache};
 static struct curl_slist usual = {.data = user_agent, .next = &last_usual};
+static char accept_encoding[] = "Accept-Encoding: " CODINGS;
+static struct curl_slist usual_compressed = {.data = accept_encoding, .next = &usual};
 
 static const struct pairs *headers_of(const struct http_hop *hop)
 {
@@ -59,7 +63,7 @@ static int set_headers(struct http_hop *hop)
 {
 	const struct pairs *own = headers_of(hop);
 	if (asks_for_compression(hop))
-		header_add(hop, "Accept-Encoding", "gzip, deflate");
+		header_add(hop, "Accept-Encoding", CODINGS);
 	for (size_t i = 0; i < own->n; i++) {
 		const struct pair *h = &own->item[i];
 		if (h->value == NULL || strpbrk(h->name, "\r\n:; ") != NULL ||
@@ -171,9 +175,9 @@ bool http_request_is_usual(const struct http_hop *hop)
 	const struct request *r = hop->check->monitor->request;
 	return hop->request.method == METHOD_GET && hop->request.body == NULL &&
 	       headers_of(hop)->n == 0 && r->auth.user == NULL && r->auth.token.value == NULL &&
-	       !r->compression && hop->check->monitor->type != CHECK_JOURNEY &&
-	       hop->proxy == NULL && r->connect_to == NULL && r->source == NULL &&
-	       !hop->check->traced && !hop->request.closes;
+	       hop->check->monitor->type != CHECK_JOURNEY && hop->proxy == NULL &&
+	       r->connect_to == NULL && r->source == NULL && !hop->check->traced &&
+	       !hop->request.closes;
 }
 
 static int refuse_cookies(struct http_hop *hop)
@@ -191,7 +195,8 @@ int http_request_prepare(struct http_hop *hop)
 	long cookie_bytes = 0;
 	set_version(hop);
 	hop->unfolds = asks_for_compression(hop) || http_body_reads(&hop->body);
-	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, &usual);
+	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER,
+		asks_for_compression(hop) ? &usual_compressed : &usual);
 	if (hop->request.shared != NULL) {
 		curl_handle_use_cookies(hop->handle, hop->request.shared);
 		if ((cookie_bytes = http_jar_prepare(hop, url_and_login_bytes(hop))) == -1)

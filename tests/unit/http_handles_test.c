@@ -154,7 +154,7 @@ static void nothing_is_repeated(void **state UNUSED)
 		{with_body, OK BODY_OK, "\r\n\r\ns3cret", false},
 		{with_head, "HTTP/1.1 200 OK\r\nContent-Length: 99999999\r\n\r\n", "HEAD / ",
 			false},
-		{with_compression, OK BODY_OK, "Accept-Encoding: gzip", false},
+		{with_compression, OK BODY_OK, "Accept-Encoding: gzip", true},
 		{with_source, OK BODY_OK, "GET / ", false},
 		{with_another_way, OK BODY_OK, "Host: 127.0.0.9:1\r\n", false},
 		/* what a peer may wish to be remembered */
