@@ -128,7 +128,7 @@ static void print_page(struct cli *cli, const json_t *x)
 	evidence_line(cli, "decision", value_text(x, "sentence", value_text(x, "decision", NULL)));
 	evidence_line(cli, "waking", value_text(x, "waking", NULL));
 	evidence_line(cli, "warning", value_text(x, "unfollowed_redirect.words", NULL));
-	first_verdict_warn_foreign(cli, x);
+	first_verdict_warn_redirect(cli, x);
 	print_rule(cli, value_at(x, "rule"));
 	print_shared_places(cli, x);
 	print_tally(cli, value_at(x, "tally"));

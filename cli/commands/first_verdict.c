@@ -57,10 +57,17 @@ static void print_verdict(struct cli *cli, const json_t *explanation, const char
 	(void)fflush(cli->out);
 }
 
+/* The most important notice about the redirects that were followed, or NULL. */
+static const char *followed_notice(const json_t *explanation)
+{
+	return value_text(explanation, "foreign_redirect.words",
+		value_text(explanation, "insecure_redirect.words", NULL));
+}
+
 static void note_redirect(struct cli *cli, const json_t *explanation)
 {
-	const char *words = value_text(explanation, "unfollowed_redirect.words",
-		value_text(explanation, "foreign_redirect.words", NULL));
+	const char *words =
+		value_text(explanation, "unfollowed_redirect.words", followed_notice(explanation));
 
 	if (words)
 		cli_note(cli, "%s: %s", value_text(explanation, "monitor.name", "?"), words);
@@ -186,9 +193,9 @@ void first_verdicts_note(struct cli *cli, const json_t *monitors)
 	json_decref(waiting);
 }
 
-void first_verdict_warn_foreign(struct cli *cli, const json_t *explanation)
+void first_verdict_warn_redirect(struct cli *cli, const json_t *explanation)
 {
-	const char *words = value_text(explanation, "foreign_redirect.words", NULL);
+	const char *words = followed_notice(explanation);
 
 	(void)fflush(cli->out);
 	if (words)

@@ -10,7 +10,7 @@
 void first_verdicts_print(struct cli *cli, const json_t *monitors);
 /* For scripts: prints only the notices about redirects, to standard error, and waits only briefly for the first results. */
 void first_verdicts_note(struct cli *cli, const json_t *monitors);
-/* Warns on standard error if EXPLANATION says that redirects end on another site. */
-void first_verdict_warn_foreign(struct cli *cli, const json_t *explanation);
+/* Warns on standard error if EXPLANATION says that redirects end on another site, or lead through plain HTTP. */
+void first_verdict_warn_redirect(struct cli *cli, const json_t *explanation);
 
 #endif

@@ -2,6 +2,7 @@
 #include "cli/commands/list_file.h"
 
 #include "cli/client/client.h"
+#include "cli/commands/typed_target.h"
 #include "coordinator/lists/list.h"
 #include "proto/base/buf.h"
 #include "proto/base/encoding.h"
@@ -9,7 +10,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
-#include "proto/base/url.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/limits.h"
 
 #include <errno.h>
@@ -119,38 +120,38 @@ static void print_columns(struct cli *cli, const struct list_file *list, const j
  * printing an error. */
 static json_t *stored_targets(struct cli *cli, const json_t *options)
 {
-	json_t *stored = cli_list(cli, 0, "GET /monitors"), *session = NULL, *monitor;
-	const char *organization = member_text(options, "organization");
+	json_t *stored = cli_list(cli, 0, "GET /monitors"), *monitor;
 	size_t i;
 
 	if (!stored)
 		return NULL;
+	char *organization = typed_target_organization(cli_client(cli), options);
 	json_t *targets = json_object();
 
-	/* Early coordinators lack this operation; then all monitors count. */
-	if (!organization &&
-		client_request(cli_client(cli), "GET", "/api/v1/session", NULL, &session) == 200) {
-		organization =
-			json_string_value(json_array_get(value_at(session, "organizations"), 0));
-		organization = organization ? organization : "default";
-	}
+	/* Early coordinators do not name the organization; then all monitors count. */
 	json_array_foreach (value_at(stored, "items"), i, monitor)
 		if (!organization ||
 			text_same(value_text(monitor, "organization", "default"), organization))
 			json_object_set(targets, value_text(monitor, "name", ""),
 				value_at(monitor, "target"));
-	json_decref(session);
+	free(organization);
 	json_decref(stored);
 	return targets;
 }
 
-/* The coordinator stores ws:// as http://, and wss:// as https://. STORED may be NULL. */
-static bool is_stored_as(const char *target, const char *stored)
+/* Whether MONITOR has the target STORED. The decoder converts ws:// to http://, and international names to ASCII. */
+static bool is_stored_as(const json_t *monitor, const char *stored)
 {
-	if (url_scheme_is(target, "ws") || url_scheme_is(target, "wss"))
-		return url_is_http(stored) &&
-		       text_same(target + strlen("ws"), stored + strlen("http"));
-	return text_same(target, stored);
+	struct problems ignored = {0};
+	struct monitor m;
+
+	if (text_same(member_text(monitor, "target"), stored))
+		return true;
+	bool is_same = monitor_decode(monitor, SCHEMA_STRICT, "", &m, &ignored) == 0 &&
+		       text_same(m.target, stored);
+
+	monitor_clear(&m);
+	return is_same;
 }
 
 /* A list only adds monitors, so an edited row does not do what its author expects. NAMES has the stored names by their targets. */
@@ -161,7 +162,7 @@ static void note_edit(struct cli *cli, const struct list_file *list, const json_
 		   *target = value_text(item, "monitor.target", ""),
 		   *stored = member_text(targets, name), *other = member_text(names, target);
 
-	if (stored && !is_stored_as(target, stored))
+	if (stored && !is_stored_as(value_at(item, "monitor"), stored))
 		cli_note(cli,
 			"%s:%s: warning: '%s' still checks %s; change its target with 'quorate monitor set'",
 			list->name, value_text(item, "line", "?"), name, stored);
@@ -171,7 +172,24 @@ static void note_edit(struct cli *cli, const struct list_file *list, const json_
 			list->name, value_text(item, "line", "?"), other);
 }
 
-/* A row of which 0.4.0 made a monitor under another name keeps that name, so that it is not created again. */
+/* The other name under which an earlier version has created the monitor of ITEM, or NULL. */
+static const char *former_name(const json_t *item, const json_t *targets)
+{
+	const char *name = member_text(item, "former_name"),
+		   *target = member_text(item, "former_target");
+	const char *const names[] = {name, target};
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		const char *stored = names[i] ? member_text(targets, names[i]) : NULL;
+
+		if (stored && (text_same(stored, target) ||
+				      is_stored_as(value_at(item, "monitor"), stored)))
+			return names[i];
+	}
+	return NULL;
+}
+
+/* A row of which an earlier version made a monitor under another name keeps that name, so that it is not created again. */
 static int compare_with_stored(struct cli *cli, const struct list_file *list, const json_t *options)
 {
 	json_t *targets = stored_targets(cli, options), *names, *item;
@@ -185,13 +203,13 @@ static int compare_with_stored(struct cli *cli, const struct list_file *list, co
 		if (json_is_string(item))
 			json_object_set_new(names, json_string_value(item), json_string(name));
 	json_array_foreach (value_at(list->parsed, "items"), i, item) {
-		const char *former = member_text(item, "former_name");
-		json_t *monitor = value_at(item, "monitor");
+		const char *former = former_name(item, targets);
 
-		if (former && is_stored_as(member_text_or_empty(monitor, "target"),
-				      member_text(targets, former)))
-			json_object_set_new(monitor, "name", json_string(former));
+		if (former)
+			json_object_set_new(value_at(item, "monitor"), "name", json_string(former));
 		note_edit(cli, list, item, targets, names);
+		if (former) /* A further site on the same address is new. */
+			json_object_del(targets, former);
 	}
 	json_decref(names);
 	json_decref(targets);

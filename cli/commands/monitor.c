@@ -204,7 +204,7 @@ static int print_monitor(struct cli *cli, const char *name, json_t *m, bool full
 	if (!failed) {
 		print_summary(cli, effective, routing, explanation);
 		print_settings(cli, m);
-		first_verdict_warn_foreign(cli, explanation);
+		first_verdict_warn_redirect(cli, explanation);
 	}
 	json_decref(explanation);
 	json_decref(routing);

@@ -6,6 +6,7 @@
 #include "cli/commands/job_script.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
+#include "cli/commands/typed_target.h"
 #include "coordinator/lists/list.h"
 #include "proto/base/member.h"
 #include "proto/base/plural.h"
@@ -15,6 +16,7 @@
 #include "proto/monitor/files.h"
 
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* Prints the problems that the coordinator reports, with their places in the files or the
@@ -41,6 +43,9 @@ static void print_refusal(struct cli *cli, struct client *client, struct files *
 	}
 	if (files)
 		files_print_complaints(files, cli->err);
+	else if (item_with(errors, "path", "name") && !args_has(args, "name") &&
+		 !args_has(args, "list"))
+		cli_note(cli, "To give this monitor another name, add --name NAME.");
 }
 
 /* Says where the job of a heartbeat has to report. */
@@ -132,6 +137,23 @@ static int add_file(struct cli *cli, const struct args *args, json_t *options, j
 	return status;
 }
 
+/* Completes those of MONITORS that are HTTP checks of typed targets. Full URLs on the command line have the short form. */
+static int complete_typed(struct cli *cli, json_t *monitors)
+{
+	const char *option = args_value(cli->args, "http");
+	json_t *typed = json_array(), *monitor;
+	size_t i;
+
+	json_array_foreach (monitors, i, monitor)
+		if (option ? !url_has_scheme(option)
+			   : text_same(member_text(monitor, "type"), "http"))
+			json_array_append(typed, monitor);
+	int status = json_array_size(typed) > 0 ? typed_target_complete(cli, typed) : CLI_OK;
+
+	json_decref(typed);
+	return status;
+}
+
 /* NAME is the operand, or NULL. */
 static int add(struct cli *cli, const struct args *args, const char *name, json_t *monitor,
 	json_t *created)
@@ -146,8 +168,13 @@ static int add(struct cli *cli, const struct args *args, const char *name, json_
 		cli_no_effect(cli, "the name '%s' has no effect: --name overrides it", name);
 	if (args_has(args, "file"))
 		return add_file(cli, args, monitor, created);
-	return monitor_flags_check(cli, args, monitor) == -1 ? CLI_USAGE
-							     : post(cli, monitor, NULL, created);
+	if (monitor_flags_check(cli, args, monitor) == -1)
+		return CLI_USAGE;
+	json_t *one = json_pack("[O]", monitor);
+	int status = complete_typed(cli, one);
+
+	json_decref(one);
+	return status == CLI_OK ? post(cli, monitor, NULL, created) : status;
 }
 
 static bool has_only_urls(const struct args *args)
@@ -171,10 +198,10 @@ static json_t *monitor_of_operand(const char *word, json_t *options, char why[ME
 	/* A full URL means what it meant in earlier releases: it is the name too, and redirects are not followed. */
 	json_t *monitor = url_is_http(word) ? json_pack("{s:s, s:s}", "name", word, "http", word)
 					    : list_read_target(word, why);
+	bool is_ipv6 = strchr(word, ':') != strrchr(word, ':');
 
-	if (monitor && (url_is_http(word) || strchr(word, '.'))) {
+	if (monitor && (url_is_http(word) || strchr(word, '.') || is_ipv6)) {
 		change_merge(monitor, options);
-		list_follow_by_default(monitor);
 		return monitor;
 	}
 	json_decref(monitor);
@@ -186,6 +213,17 @@ static bool resembles_target(const char *word, int n_operands)
 {
 	return n_operands > 1 ? strpbrk(word, ".:/,") != NULL
 			      : strchr(word, '.') && strpbrk(word, "/?");
+}
+
+/* A file may be named after its site, so this is no error. */
+static void warn_of_file(struct cli *cli, const char *word)
+{
+	struct stat st;
+
+	if (stat(word, &st) == 0 && S_ISREG(st.st_mode))
+		cli_note(cli,
+			"quorate: warning: '%s' is taken for a host, although it is a file; to read the file, use --list or --file",
+			word);
 }
 
 /* Appends to TARGETS the monitors of the operands, which are [NAME] TARGET or several targets. Sets *NAME if there is one. */
@@ -204,17 +242,22 @@ static int read_operands(struct cli *cli, const struct args *args, json_t *optio
 		json_t *monitor =
 			has_target ? NULL : monitor_of_operand(args->operand[i], options, why);
 
-		if (monitor)
+		if (monitor) {
+			warn_of_file(cli, args->operand[i]);
+			monitor_flags_note_scheme(
+				cli, args->operand[i], member_text(monitor, "target"));
 			json_array_append_new(targets, monitor);
-		else if (*why)
+			continue;
+		}
+		if (*why)
 			return cli_usage(cli, "%s", why);
-		else if (!has_target && resembles_target(args->operand[i], n))
+		if (!has_target && resembles_target(args->operand[i], n))
 			return cli_usage(cli,
 				"monitor add: '%s' is not a target; accepted: a URL with http:// or "
 				"https://, a host with a dot, HOST:PORT, or an IP address. If it is the "
 				"monitor's name, give the target with an option such as --http or --tcp",
 				args->operand[i]);
-		else if (i == 0 && n <= 2)
+		if (i == 0 && n <= 2)
 			*name = args->operand[0];
 		else
 			return cli_usage(cli,
@@ -239,7 +282,8 @@ static int add_several(struct cli *cli, json_t *monitors, json_t *created)
 			return cli_usage(cli,
 				"target %zu is not valid with these options, so no monitor was created",
 				i + 1);
-	if (!cli_client(cli) || exceeds_quota(cli, monitors))
+	if (!cli_client(cli) || complete_typed(cli, monitors) != CLI_OK ||
+		exceeds_quota(cli, monitors))
 		return CLI_FAILED;
 	json_array_foreach (monitors, i, monitor)
 		if (post(cli, monitor, NULL, created) != CLI_OK)
@@ -264,11 +308,14 @@ static json_t *monitor_of_row(
 {
 	json_t *monitor = json_deep_copy(value_at(item, "monitor"));
 
-	/* The default depends on the options too, and a coordinator of 0.4.0 sets none. */
+	/* These defaults depend on the options too, and older coordinators set fewer, so complete_typed() sets them again. */
 	if (!has_column(list, "expect.follow"))
 		json_object_del(json_object_get(monitor, "expect"), "follow");
+	if (!has_column(list, "expect.allow_downgrade"))
+		json_object_del(json_object_get(monitor, "expect"), "allow_downgrade");
+	if (!has_column(list, "request.compression"))
+		json_object_del(json_object_get(monitor, "request"), "compression");
 	change_merge(monitor, options);
-	list_follow_by_default(monitor);
 	if (monitor_flags_check(cli, cli->args, monitor) == 0)
 		return monitor;
 	json_decref(monitor);
@@ -292,7 +339,7 @@ static int add_rows(struct cli *cli, const struct list_file *list, json_t *optio
 	else if (json_array_size(items) == 0)
 		status = cli_usage(
 			cli, "%s has no rows; accepted: a URL or host in each line", list->name);
-	else if (exceeds_quota(cli, monitors))
+	else if (complete_typed(cli, monitors) != CLI_OK || exceeds_quota(cli, monitors))
 		status = CLI_FAILED;
 	else
 		json_array_foreach (items, i, item) {

@@ -2,9 +2,11 @@
 #include "cli/commands/monitor_flags.h"
 
 #include "cli/commands/change.h"
+#include "coordinator/lists/list.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 #include "proto/monitor/follow.h"
 #include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
@@ -244,9 +246,33 @@ static int set_option(struct cli *cli, json_t *monitor, size_t m, const char *va
 	return status;
 }
 
+void monitor_flags_note_scheme(struct cli *cli, const char *typed, const char *target)
+{
+	if (url_scheme_is(target, "http"))
+		cli_note(
+			cli, "'%s' is checked without TLS; for TLS, begin it with https://", typed);
+}
+
+/* The URL that TYPED stands for as an operand, or else TYPED itself, which the decoder judges. */
+static json_t *url_of(struct cli *cli, const char *typed)
+{
+	if (url_has_scheme(typed))
+		return json_string(typed);
+	/* Without a path, HOST:PORT would be a TCP check. */
+	char why[MESSAGE_SIZE],
+		*with_path = mem_printf("%s%s", typed, strchr(typed, '/') ? "" : "/");
+	json_t *found = list_read_target(with_path, why),
+	       *url = json_string(value_text(found, "target", typed));
+
+	monitor_flags_note_scheme(cli, typed, json_string_value(url));
+	json_decref(found);
+	free(with_path);
+	return url;
+}
+
 /* Sets the target under the name of its type (the short form). If an option of the check has the
  * same name, as request.tls does, the type was meant and not that option. */
-static void set_target(const struct args *args, json_t *monitor)
+static void set_target(struct cli *cli, const struct args *args, json_t *monitor)
 {
 	for (int kind = 0; kind < CHECK_KIND_COUNT; kind++) {
 		const char *name = check_kind_names[kind], *target = args_value(args, name);
@@ -254,7 +280,8 @@ static void set_target(const struct args *args, json_t *monitor)
 		if (!target)
 			continue;
 		json_object_del(json_object_get(monitor, "request"), name);
-		json_object_set_new(monitor, name, json_string(target));
+		json_object_set_new(monitor, name,
+			kind == CHECK_HTTP ? url_of(cli, target) : json_string(target));
 	}
 }
 
@@ -265,7 +292,7 @@ int monitor_flags_read(struct cli *cli, const struct args *args, json_t *monitor
 
 	if (monitor_options_apply(of_check, args, monitor, &wrong) == -1)
 		return cli_usage(cli, "--%s: accepted: 'NAME: VALUE'", wrong);
-	set_target(args, monitor);
+	set_target(cli, args, monitor);
 	for (size_t m = 0; m < ARRAY_LEN(members); m++)
 		for (int i = 0; status == CLI_OK && (value = args_nth(args, members[m].option, i));
 			i++)

@@ -395,7 +395,7 @@ static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "
 	{.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
 	{.name = "closed_by_hand"}, {.name = "shared_places", .make = shared_places},
 	{.name = "tolerance_left"}, {.name = "unfollowed_redirect"}, {.name = "foreign_redirect"},
-	{.name = "sentence", .make = sentence}, {0}};
+	{.name = "insecure_redirect"}, {.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)
 {

@@ -74,20 +74,54 @@ static json_t *foreign(const struct monitor *m, const json_t *finding)
 			last));
 }
 
-void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings)
+/* The hops have the URLs that were requested, so one that HSTS has changed to https does not count. */
+static json_t *insecure(const struct monitor *m UNUSED, const json_t *finding)
 {
-	bool follows = m->expect->follow > 0;
+	const json_t *hops = json_object_get(finding, "hops");
+	char host[URL_HOST_SIZE];
+
+	for (size_t i = 1; i < json_array_size(hops); i++) {
+		const char *url = member_text(json_array_get(hops, i), "url");
+
+		if (!url_is_https(member_text(json_array_get(hops, i - 1), "url")) ||
+			!url_scheme_is(url, "http"))
+			continue;
+		url_host(url, host);
+		return json_pack("{s:s, s:o}", "host", host, "words",
+			json_sprintf(
+				"the target redirects from https to plain http at %s, where others can read and change the traffic; "
+				"to count that as an outage, turn off expect.allow_downgrade",
+				host));
+	}
+	return NULL;
+}
+
+/* Sets the member NAME of OUT to the first notice that FIND returns for a finding that counts. */
+static void add_first(json_t *out, const char *name, const struct monitor *m,
+	const json_t *findings, json_t *(*find)(const struct monitor *m, const json_t *finding))
+{
 	json_t *notice = NULL;
 
-	for (size_t i = 0; m->type == CHECK_HTTP && !notice && i < json_array_size(findings); i++) {
+	for (size_t i = 0; !notice && i < json_array_size(findings); i++) {
 		const json_t *finding = json_array_get(findings, i);
 		/* The result of a trial has no fate. */
 		int fate = member_enum(finding, "fate", fate_names, FATE_COUNTED);
 
 		if (fate == FATE_COUNTED || fate == FATE_SAME_SEAT)
-			notice = follows ? foreign(m, finding) : unfollowed(m, finding);
+			notice = find(m, finding);
 	}
 	if (notice)
-		json_object_set_new(
-			out, follows ? "foreign_redirect" : "unfollowed_redirect", notice);
+		json_object_set_new(out, name, notice);
+}
+
+void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings)
+{
+	if (m->type != CHECK_HTTP)
+		return;
+	if (m->expect->follow > 0) {
+		add_first(out, "foreign_redirect", m, findings, foreign);
+		add_first(out, "insecure_redirect", m, findings, insecure);
+	} else {
+		add_first(out, "unfollowed_redirect", m, findings, unfollowed);
+	}
 }

@@ -31,6 +31,8 @@ const struct translation catalog_ja[] = {
 		"UTF-8、UTF-16、Windows-1252、Shift_JIS のいずれのテキストでもありません。表計算ソフトで「CSV UTF-8」として保存してください"},
 	{"no URL or host; accepted: https://example.com/, example.com, HOST:PORT, an IP address, or TYPE://HOST",
 		"URL またはホストがありません。指定できる値：https://example.com/、example.com、HOST:PORT、IP アドレス、TYPE://HOST"},
+	{"no URL or host in '%s'; if this is the header, give the column of targets the heading 'URL'",
+		"「%s」に URL またはホストがありません。見出し行であれば、対象の列の見出しを「URL」にしてください"},
 	{"'%.*s' is not a URL; did you mean '%.*s'?", "「%.*s」は URL ではありません。「%.*s」の誤りではありませんか？"},
 	{"several URLs or hosts; accepted: one, or a header row such as 'Name,URL' that selects the column",
 		"URL またはホストが複数あります。1 つにするか、「名前,URL」のような見出し行で列を指定してください"},

@@ -4,6 +4,7 @@
 
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
+#include "quorate/check_kind.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +22,7 @@ struct sample {
 /* FORM_COUNT if HEADING is not that of a target. */
 static enum form rank_of(const struct forms *f, const char *heading)
 {
-	for (enum form form = HEADING_URL; form <= HEADING_SITE; form++)
+	for (enum form form = HEADING_URL; form <= HEADING_WEB; form++)
 		if (forms_match(f, form, heading))
 			return form;
 	return FORM_COUNT;
@@ -47,11 +48,56 @@ static bool has_targets(const struct sample *s, size_t column)
 	return false;
 }
 
+/* Whether all targets in COLUMN, if it has any, are IP addresses. */
+static bool has_only_addresses(const struct sample *s, size_t column)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		const char *text = row_text(&s->row[i], column);
+
+		if (target_is_possible(s->forms, text) && !forms_match(s->forms, FORM_IP, text))
+			return false;
+	}
+	return true;
+}
+
+static bool is_repeated(const struct sample *s, size_t row, size_t column)
+{
+	for (size_t i = 0; i < row; i++)
+		if (strcmp(row_text(&s->row[i], column), row_text(&s->row[row], column)) == 0)
+			return true;
+	return false;
+}
+
+/* Whether most cells of COLUMN have the URL of their row's own site. Rows that share a URL are the servers behind it. A bare name
+ * counts only below the heading of a target, because servers have such names too. */
+static bool has_sites(const struct sample *s, const struct header *h, size_t column)
+{
+	const char *heading = row_text(&h->row, column);
+	bool takes_names = rank_of(s->forms, heading) != FORM_COUNT;
+	int balance = 0;
+
+	for (size_t i = 0; i < s->n; i++) {
+		const char *text = row_text(&s->row[i], column);
+		bool is_site = forms_match(s->forms, FORM_HTTP, text) ||
+			       (takes_names && forms_match(s->forms, FORM_RARE_HOST, text));
+
+		if (*text && !forms_match(s->forms, FORM_NOTHING, text))
+			balance += is_site && !is_repeated(s, i, column) ? 1 : -1;
+	}
+	return balance > 0 && !forms_match(s->forms, HEADING_REFERENCE, heading);
+}
+
+/* A server replies to pings while its site is down, so a column of URLs wins over one of IP addresses. */
+static bool wins(const struct sample *s, const struct header *h, size_t column, size_t other)
+{
+	return has_sites(s, h, column) && has_only_addresses(s, other);
+}
+
 /* Whether a column of rank OTHER is as plausible as the one of rank BEST. "Admin URL" may be anything, so it
  * competes with all lower ranks; and "Health URL" competes with "URL" if the author has put it first. */
 static bool competes(enum form best, enum form other, bool is_before)
 {
-	return other == best || (best == HEADING_OTHER_URL && other != FORM_COUNT) ||
+	return other == best || (best == HEADING_OTHER_URL && other <= HEADING_SITE) ||
 	       (other == HEADING_CHECKED_URL && is_before);
 }
 
@@ -70,9 +116,9 @@ static bool assign_target(const struct sample *s, struct header *h, char why[MES
 	}
 	for (size_t i = 0; i < h->row.n; i++) {
 		if (!competes(best, rank_of(s->forms, row_text(&h->row, i)), i < first) ||
-			!has_targets(s, i))
+			!has_targets(s, i) || (h->target != NO_COLUMN && wins(s, h, h->target, i)))
 			continue;
-		if (h->target != NO_COLUMN) {
+		if (h->target != NO_COLUMN && !wins(s, h, i, h->target)) {
 			tr_format(why, MESSAGE_SIZE,
 				"the columns '%s' and '%s' could both be the target; accepted: the "
 				"heading 'URL' for the target, and a heading such as 'Other' for the other one",
@@ -178,14 +224,48 @@ static bool has_names(const struct sample *s, const struct header *h, size_t col
 
 		if (forms_match(s->forms, FORM_NUMBER, text))
 			return false;
-		for (size_t k = 0; !may_repeat && *text && strcmp(text, heading) != 0 && k < i; k++)
-			if (strcmp(text, row_text(&s->row[k], column)) == 0)
-				return false;
+		if (!may_repeat && *text && strcmp(text, heading) != 0 && is_repeated(s, i, column))
+			return false;
 	}
 	return column < h->target || forms_match(s->forms, HEADING_OF_NAMES, heading);
 }
 
 /* ---- the header */
+
+/* Whether columns say how the addresses are to be checked: by a type, a port, or an option that HTTP checks lack. */
+static bool states_check(const struct header *h)
+{
+	for (size_t i = 0; i < h->row.n; i++) {
+		const struct field *field = h->option[i].field;
+
+		if (field && field->variants && !(field->variants & 1u << CHECK_HTTP))
+			return true;
+	}
+	return h->type != NO_COLUMN || h->port != NO_COLUMN;
+}
+
+/* This is the last step, so that rows keep the names under which 0.5.0 created their monitors. */
+static void prefer_sites(const struct sample *s, struct header *h)
+{
+	size_t best = NO_COLUMN;
+
+	if (states_check(h) || !has_only_addresses(s, h->target))
+		return;
+	for (size_t i = 0; (i = row_filled(&h->row, i, h->target)) != NO_COLUMN; i++)
+		if (!h->option[i].field && has_sites(s, h, i) &&
+			(best == NO_COLUMN || rank_of(s->forms, row_text(&h->row, i)) <
+						      rank_of(s->forms, row_text(&h->row, best))))
+			best = i;
+	if (best == NO_COLUMN || (!has_targets(s, h->target) &&
+					 rank_of(s->forms, row_text(&h->row, best)) == FORM_COUNT))
+		return;
+	h->address = h->target;
+	h->target = best;
+	if (h->name == best) {
+		h->former_name = best;
+		h->name = NO_COLUMN;
+	}
+}
 
 static void take_sample(struct sample *s, const struct row *header)
 {
@@ -210,7 +290,7 @@ bool header_assign(const struct forms *f, struct header *h, char why[MESSAGE_SIZ
 	struct sample s = {.forms = f};
 	bool done;
 
-	h->target = h->name = h->former_name = h->type = h->port = NO_COLUMN;
+	h->target = h->address = h->name = h->former_name = h->type = h->port = NO_COLUMN;
 	h->option = mem_array(h->row.n, sizeof(*h->option));
 	take_sample(&s, &h->row);
 	done = assign_target(&s, h, why);
@@ -220,6 +300,8 @@ bool header_assign(const struct forms *f, struct header *h, char why[MESSAGE_SIZ
 		*(has_names(&s, h, column) ? &h->name : &h->former_name) = column;
 	}
 	done = done && assign_options(&s, h, why);
+	if (done)
+		prefer_sites(&s, h);
 	for (size_t i = 0; i < s.n; i++)
 		row_clear(&s.row[i]);
 	return done;
@@ -230,7 +312,8 @@ json_t *header_describe(const struct header *h)
 	json_t *columns = json_array();
 
 	for (size_t i = 0; (i = row_filled(&h->row, i, NO_COLUMN)) != NO_COLUMN; i++) {
-		const char *field = i == h->target ? "target"
+		const char *field = i == h->target || (i == h->address && h->uses_address)
+					    ? "target"
 				    : i == h->name ? "name"
 						   : h->option[i].path;
 

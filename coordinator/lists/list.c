@@ -28,6 +28,7 @@ struct list_reader {
 	size_t next; /* the next of `rows` to collect */
 	char by;     /* the separator of a line "sep=;", or 0 */
 	bool is_one_line, has_columns;
+	bool needs_header; /* the first row with a target is ambiguous without one */
 	struct header header;
 	const char *header_at, *first_target_at; /* NULL: the list has none */
 	json_t *rows;                            /* items and errors, in the order of their lines */
@@ -129,15 +130,22 @@ static const char *reason_to_skip(const struct list_reader *r, const struct row_
 	return is_total(r, &reading->row) ? "total" : NULL;
 }
 
-static void add_skipped(struct list_reader *r, const char *reason)
+/* The beginning of the current line, which the caller frees. */
+static char *excerpt(const struct list_reader *r)
 {
 	size_t n = strcspn(r->at, "\n");
 	char *text = cell_trimmed(
 		r->at, utf8_whole(r->at, n < EXCERPT_MAX_BYTES ? n : EXCERPT_MAX_BYTES));
 
+	return utf8_replace_controls(text, ' ');
+}
+
+static void add_skipped(struct list_reader *r, const char *reason)
+{
+	char *text = excerpt(r);
+
 	json_array_append_new(json_object_get(r->result, "skipped"),
-		json_pack("{s:I, s:s, s:s}", "line", r->line, "reason", reason, "text",
-			utf8_replace_controls(text, ' ')));
+		json_pack("{s:I, s:s, s:s}", "line", r->line, "reason", reason, "text", text));
 	free(text);
 }
 
@@ -181,8 +189,10 @@ static void find_header(struct list_reader *r)
 		r->header.row = reading.row;
 		r->header_at = r->at;
 	} else {
-		if (reading.problem != ROW_NO_TARGET && !is_comment(&reading))
+		if (reading.problem != ROW_NO_TARGET && !is_comment(&reading)) {
 			r->first_target_at = r->at;
+			r->needs_header = reading.problem != ROW_VALID;
+		}
 		/* A single heading above rows of several cells is a title. */
 		if (r->first_target_at && reading.problem == ROW_VALID && r->header.row.n == 1 &&
 			reading.target > 0) {
@@ -237,7 +247,7 @@ static bool set_options(
 			option_set(r->forms, &h->option[i], row_text(row, i), monitor);
 			has_options = true;
 		}
-	list_follow_by_default(monitor);
+	list_add_visitor_options(monitor, NULL);
 	if ((!has_options && !is_composed) || option_validate(monitor, &problems))
 		return true;
 	for (size_t i = 0; i < h->row.n; i++) {
@@ -318,6 +328,16 @@ static json_t *lines_of(struct list_reader *r, const char *name)
 	return lines;
 }
 
+/* The target that 0.5.0 read from the row, if it was another one; else NULL. */
+static const char *former_target(const struct list_reader *r, const struct row_reading *reading)
+{
+	if (!r->header_at || reading->target == r->header.address)
+		return NULL;
+	const char *text = row_text(&reading->row, r->header.address);
+
+	return target_is_valid(r->forms, text) ? text : NULL;
+}
+
 static void add_row(struct list_reader *r, const struct row_reading *reading)
 {
 	char why[MESSAGE_SIZE];
@@ -329,14 +349,49 @@ static void add_row(struct list_reader *r, const struct row_reading *reading)
 		return;
 	}
 	json_array_append_new(
-		r->rows, json_pack("{s:I, s:o, s:s*, s:o*, s:o*}", "line", r->line, "monitor",
-				 monitor, "former_name", *former ? former : NULL, "ignored",
-				 ignored_cells(r, reading), "guess",
-				 reading->is_guess ? json_true() : NULL));
+		r->rows, json_pack("{s:I, s:o, s:s*, s:s*, s:o*, s:o*}", "line", r->line, "monitor",
+				 monitor, "former_name", *former ? former : NULL, "former_target",
+				 former_target(r, reading), "ignored", ignored_cells(r, reading),
+				 "guess", reading->is_guess ? json_true() : NULL));
+	if (r->header_at && reading->row.n > 1 && reading->target == r->header.address &&
+		!r->header.uses_address) {
+		r->header.uses_address = true;
+		json_object_set_new(r->result, "columns", header_describe(&r->header));
+	}
 	r->has_columns |= reading->row.n > 1;
 	lines = lines_of(r, member_text(monitor, "name"));
 	if (json_array_size(lines) < 2)
 		json_array_append_new(lines, json_integer(r->line));
+}
+
+/* Whether ROW, which has no target, is probably a header whose headings are all unknown. */
+static bool is_unknown_header(const struct list_reader *r, const struct row *row)
+{
+	char why[MESSAGE_SIZE];
+
+	if (r->header_at || !r->first_target_at || r->at >= r->first_target_at ||
+		json_array_size(r->rows) > 0 || row_is_single(row))
+		return false;
+	for (size_t i = 0; i < row->n; i++)
+		if (target_is_possible(r->forms, row_text(row, i)) ||
+			target_is_mistyped(row_text(row, i), why))
+			return false;
+	return true;
+}
+
+/* If the rows need a header, an error for each of them would hide the cause. */
+static void reject_header(struct list_reader *r)
+{
+	char why[MESSAGE_SIZE], *text = excerpt(r);
+
+	tr_format(why, sizeof(why),
+		"no URL or host in '%s'; if this is the header, give the column of targets the heading 'URL'",
+		text);
+	free(text);
+	if (r->needs_header)
+		give_up(r, why);
+	else
+		json_array_append_new(r->rows, error_at(r->line, why));
 }
 
 static void read_row(struct list_reader *r)
@@ -357,7 +412,10 @@ static void read_row(struct list_reader *r)
 		give_up(r, why);
 	} else if ((reason = reason_to_skip(r, &reading))) {
 		add_skipped(r, reason);
+	} else if (is_unknown_header(r, &reading.row)) {
+		reject_header(r);
 	} else {
+		reading_try_rare(r->forms, &reading);
 		add_row(r, &reading);
 	}
 	advance(r, reading.row.end);

@@ -46,7 +46,11 @@ json_t *list_parse(const char *bytes, size_t size_bytes, const struct list_name_
  * returns NULL and a message in WHY, which is empty if TEXT does not resemble a target.
  */
 json_t *list_read_target(const char *text, char why[MESSAGE_SIZE]);
-/* Lets an http MONITOR follow redirects, unless it states `follow` or a 3xx status. Call it after all options are set. */
-void list_follow_by_default(json_t *monitor);
+/*
+ * Lets a new http MONITOR see its page as a visitor does: it asks for compression, and follows redirects, also through plain HTTP.
+ * Call it after all options are set, because they take precedence. For compression and plain HTTP, so do the DEFAULTS of its
+ * organization, which may be NULL.
+ */
+void list_add_visitor_options(json_t *monitor, const json_t *defaults);
 
 #endif

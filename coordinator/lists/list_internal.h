@@ -58,6 +58,7 @@ enum form {
 	FORM_HOST_PORT,
 	FORM_IP,
 	FORM_HOST,
+	FORM_RARE_HOST, /* also international, with a final dot, or with a port and a path */
 	FORM_NUMBER,
 	FORM_TOTAL,
 	FORM_TRUE,
@@ -71,7 +72,9 @@ enum form {
 	HEADING_HOST,
 	HEADING_ADDRESS,
 	HEADING_SITE,
+	HEADING_WEB,
 	/* Other headings. */
+	HEADING_REFERENCE, /* of links to pages about the target */
 	HEADING_NAME,
 	HEADING_CUSTOMER,
 	HEADING_OF_NAMES,
@@ -87,6 +90,8 @@ bool forms_match(const struct forms *f, enum form form, const char *text);
 /* ---- targets.c */
 
 bool target_is_valid(const struct forms *f, const char *text);
+/* Also accepts FORM_RARE_HOST. Names and headings can have that form too, so it counts only where nothing else is a target. */
+bool target_is_possible(const struct forms *f, const char *text);
 /* The enum check_kind that a cell names, or -1. */
 int target_find_kind(const char *text);
 /* A new monitor, named after its target, that the cells TEXT, TYPE and PORT describe; the last two may be
@@ -126,7 +131,9 @@ bool option_validate(const json_t *monitor, struct problems *problems);
 struct header {
 	struct row row;                  /* `by` is 0 if the list has no header */
 	size_t target, name, type, port; /* columns, or NO_COLUMN */
-	size_t former_name;           /* the column that 0.4.0 took for the name, if it is none */
+	size_t former_name; /* the column that an earlier version took for the name, if it is none */
+	size_t address; /* the column of IP addresses over which `target` was preferred, or NO_COLUMN */
+	bool uses_address;            /* a row has no other target */
 	struct column_option *option; /* owned; one for each column */
 };
 
@@ -155,6 +162,8 @@ struct row_reading {
 /* The row that begins AT, in a list without a header. BY is the separator, or 0 if any may be. */
 struct row_reading reading_alone(const struct forms *f, const char *at, char by, bool is_only_line);
 struct row_reading reading_below(const struct forms *f, const char *at, const struct header *h);
+/* Looks for a target of a rare form in a row that has no other. */
+void reading_try_rare(const struct forms *f, struct row_reading *reading);
 void reading_say_problem(const struct row_reading *reading, char why[MESSAGE_SIZE]);
 
 #endif

@@ -8,7 +8,8 @@
 #include <string.h>
 
 /* A URL takes precedence over a cell that only resembles a host, such as ASP.NET. */
-static enum row_problem find_columns(const struct forms *f, struct row_reading *r)
+static enum row_problem find_columns(const struct forms *f, struct row_reading *r,
+	bool (*is_target)(const struct forms *f, const char *text))
 {
 	const struct row *row = &r->row;
 	bool only_urls = row_has_url(row), several = false;
@@ -17,13 +18,13 @@ static enum row_problem find_columns(const struct forms *f, struct row_reading *
 	for (size_t i = 0; i < row->n && !several; i++) {
 		const char *text = row->cell[i].text;
 
-		if (only_urls ? !url_has_scheme(text) : !target_is_valid(f, text))
+		if (only_urls ? !url_has_scheme(text) : !is_target(f, text))
 			continue;
 		if (r->target == NO_COLUMN)
 			r->target = i;
 		several = strcmp(text, row_text(row, r->target)) != 0;
 	}
-	if (r->target == NO_COLUMN || !target_is_valid(f, row_text(row, r->target)))
+	if (r->target == NO_COLUMN || !is_target(f, row_text(row, r->target)))
 		return ROW_NO_TARGET;
 	if (row->by != '\t' && cell_may_continue(&row->cell[r->target]))
 		return ROW_SEPARATOR;
@@ -43,7 +44,7 @@ static struct row_reading *choose(const struct forms *f, struct row_reading *who
 	size_t n_valid = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		ways[i]->problem = find_columns(f, ways[i]);
+		ways[i]->problem = find_columns(f, ways[i], target_is_valid);
 		if (ways[i]->problem == ROW_VALID) {
 			valid = ways[i];
 			n_valid++;
@@ -91,13 +92,26 @@ struct row_reading reading_below(const struct forms *f, const char *at, const st
 		.name = h->name,
 		.former_name = h->former_name};
 
+	/* An inventory has servers without a site, too. */
+	if (h->address != NO_COLUMN && !strpbrk(row_text(&r.row, r.target), ".:"))
+		r.target = h->address;
 	if (r.row.n == 1)
-		r.problem = find_columns(f, &r);
+		r.problem = find_columns(f, &r, target_is_valid);
 	else if (r.row.by != '\t' && row_filled(&r.row, h->row.n, NO_COLUMN) != NO_COLUMN)
 		r.problem = ROW_SEPARATOR;
 	else if (!target_is_valid(f, row_text(&r.row, r.target)))
 		r.problem = ROW_NO_TARGET;
 	return r;
+}
+
+void reading_try_rare(const struct forms *f, struct row_reading *reading)
+{
+	if (reading->problem != ROW_NO_TARGET)
+		return;
+	if (reading->target == NO_COLUMN)
+		reading->problem = find_columns(f, reading, target_is_possible);
+	else if (target_is_possible(f, row_text(&reading->row, reading->target)))
+		reading->problem = ROW_VALID;
 }
 
 void reading_say_problem(const struct row_reading *reading, char why[MESSAGE_SIZE])

@@ -9,8 +9,10 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
+#include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/follow.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
@@ -40,8 +42,8 @@ int target_find_kind(const char *text)
 	return -1;
 }
 
-/* The type that the form of TEXT selects, or -1. */
-static int kind_by_form(const struct forms *f, const char *text)
+/* The type that TEXT selects if it has a common form, or -1. */
+static int kind_by_common_form(const struct forms *f, const char *text)
 {
 	static const struct {
 		enum form form;
@@ -63,6 +65,15 @@ static int kind_by_form(const struct forms *f, const char *text)
 	return kind;
 }
 
+static int kind_by_form(const struct forms *f, const char *text)
+{
+	int kind = kind_by_common_form(f, text);
+
+	if (kind != -1 || !forms_match(f, FORM_RARE_HOST, text))
+		return kind;
+	return strchr(text, ':') && !strchr(text, '/') ? CHECK_TCP : CHECK_HTTP;
+}
+
 /* Full-width digits are converted only in the host and the port, because they mean something else in a path. */
 static char *narrowed(const char *text)
 {
@@ -77,10 +88,19 @@ static char *narrowed(const char *text)
 bool target_is_valid(const struct forms *f, const char *text)
 {
 	char *narrow = narrowed(text);
-	bool is_valid = kind_by_form(f, narrow) != -1 && !option_is_path(narrow);
+	bool is_valid = kind_by_common_form(f, narrow) != -1 && !option_is_path(narrow);
 
 	free(narrow);
 	return is_valid;
+}
+
+bool target_is_possible(const struct forms *f, const char *text)
+{
+	char *narrow = narrowed(text);
+	bool is_possible = kind_by_form(f, narrow) != -1 && !option_is_path(narrow);
+
+	free(narrow);
+	return is_possible;
 }
 
 bool target_is_mistyped(const char *text, char why[MESSAGE_SIZE])
@@ -208,8 +228,13 @@ static char *by_form_alone(int kind, const char *text, const struct url *url)
 
 	if (check_traits(kind)->target != TARGET_URL)
 		return mem_copy(host, strcspn(host, "/"));
-	return url->scheme.at ? mem_strdup(text)
-			      : mem_printf("https://%s%s", text, strchr(text, '/') ? "" : "/");
+	if (url->scheme.at)
+		return mem_strdup(text);
+	/* By convention, ports such as 8443 have TLS, and others such as 8080 do not. */
+	bool has_tls = url_port(url, HTTPS_PORT) % 1000 == HTTPS_PORT;
+
+	return mem_printf(
+		"%s://%s%s", has_tls ? "https" : "http", text, strchr(text, '/') ? "" : "/");
 }
 
 static json_t *monitor_of(int kind, char *take_target, bool tls)
@@ -289,7 +314,7 @@ json_t *list_read_target(const char *text, char why[MESSAGE_SIZE])
 	json_t *monitor = NULL;
 
 	*why = '\0';
-	if (target_is_valid(f, text) || target_is_mistyped(text, why))
+	if (target_is_possible(f, text) || target_is_mistyped(text, why))
 		monitor = target_read(f, text, "", "", why);
 	forms_free(f);
 	return monitor;
@@ -311,13 +336,35 @@ static bool has_redirect(json_t *status)
 	return found;
 }
 
-void list_follow_by_default(json_t *monitor)
+/* A part of a compressed body cannot be decompressed, so browsers request ranges without compression. */
+static bool decides_compression(const json_t *options)
 {
-	json_t *expect = json_object_get(monitor, "expect"),
-	       *status = json_object_get(expect, "status");
+	const char *name;
+	json_t *value;
 
-	if (check_kind_find(member_text_or_empty(monitor, "type")) == CHECK_HTTP &&
-		!json_object_get(expect, "follow") && !(status && has_redirect(status)))
-		json_object_set_new(
-			member_or_add(monitor, "expect", json_object), "follow", json_true());
+	json_object_foreach (value_at(options, "request.headers"), name, value)
+		if (strcasecmp(name, "Accept-Encoding") == 0 || strcasecmp(name, "Range") == 0)
+			return true;
+	return value_at(options, "request.compression") != NULL;
+}
+
+static void turn_on(json_t *monitor, const char *part, const char *name)
+{
+	json_object_set_new(member_or_add(monitor, part, json_object), name, json_true());
+}
+
+void list_add_visitor_options(json_t *monitor, const json_t *defaults)
+{
+	json_t *status = value_at(monitor, "expect.status");
+
+	if (check_kind_find(member_text_or_empty(monitor, "type")) != CHECK_HTTP &&
+		!member_text(monitor, "http"))
+		return;
+	if (!value_at(monitor, "expect.follow") && !(status && has_redirect(status)))
+		turn_on(monitor, "expect", "follow");
+	if (follow_is_on(monitor) && !value_at(monitor, "expect.allow_downgrade") &&
+		!value_at(defaults, "expect.allow_downgrade"))
+		turn_on(monitor, "expect", "allow_downgrade");
+	if (!decides_compression(monitor) && !decides_compression(defaults))
+		turn_on(monitor, "request", "compression");
 }

@@ -212,6 +212,19 @@ static bool has_only_urls(const struct aliases *h)
 	return true;
 }
 
+/* "HOST URL" looks like two targets, but is the released form "NAME URL". */
+static void check_name(struct aliases *h, const char *name, const char *target)
+{
+	char host[URL_HOST_SIZE];
+
+	url_host(target, host);
+	if (strpbrk(name, ".:") != NULL && strchr(name, ' ') == NULL && !host_same(name, host) &&
+		!aliases_has(h, "name"))
+		h->warning = mem_printf(
+			"'%s' is only the name of a monitor that checks %s; to check both, add each with a command of its own",
+			name, host);
+}
+
 /* [NAME] TYPE TARGET or [NAME] URL: the target becomes an option, and the name the one operand. Several URLs stay operands, and so do
  * words that state no type, which the command reads. */
 static int read_add(struct aliases *h)
@@ -231,6 +244,8 @@ static int read_add(struct aliases *h)
 
 	if (kind == -1 && (n == 1 || (kind = aliases_take_kind(h, first)) == -1))
 		return 0;
+	if (has_name && url_has_scheme(first))
+		check_name(h, h->operands.item[0], first);
 	if (!url_has_scheme(first))
 		free(take_operand(h, has_name));
 	char *name = has_name ? take_operand(h, 0) : NULL;
@@ -298,6 +313,7 @@ void aliases_free(struct aliases *h)
 	strings_clear(&h->words);
 	strings_clear(&h->ignored);
 	free(h->of_scheme);
+	free(h->warning);
 	free(h);
 }
 
@@ -310,6 +326,8 @@ void aliases_warn(const struct aliases *h, const char *program, FILE *err)
 {
 	for (size_t i = 0; i < h->ignored.n; i++)
 		text_printf(err, "%s: warning: %s has no effect\n", program, h->ignored.item[i]);
+	if (h->warning != NULL)
+		text_printf(err, "%s: warning: %s\n", program, h->warning);
 }
 
 char *const *aliases_argv(const struct aliases *h, int *n)

@@ -18,6 +18,7 @@ struct aliases {
 	struct strings operands; /* "", or what comes to stand for the check */
 	struct strings words;    /* all, once they are complete */
 	struct strings ignored;  /* foreign options and parts of targets without effect */
+	char *warning;           /* about a name that resembles a target; NULL: none */
 	char problem[320];       /* "": none */
 };
 

@@ -150,8 +150,8 @@ def test_editor_check(lab: Lab) -> None:
     browser.click("nav a[href='/new']")
     browser.type("#what", f"{site.url}orders{ENTER}")
     browser.wait_text(".trial", "0 of 3 regions report up", 60)
-    equal(labels(browser), ["Type", "Target", "Name", "The page contains", "Response time limit (ms)", "Interval", "Memo", "Follow redirects",
-                            "Add an option"], "the fields")
+    equal(labels(browser), ["Type", "Target", "Name", "The page contains", "Response time limit (ms)", "Interval", "Memo", "Compression",
+                            "Follow redirects", "Allow https to http", "Add an option"], "the fields")
     fill(browser, "Name", "Orders")
     add_option(browser, "request head")
     browser.click("[aria-label='Add to Request headers']")
@@ -165,7 +165,7 @@ def test_editor_check(lab: Lab) -> None:
     look(browser, "editor-new")
     press(browser, "Create monitor")
     made = wait_for(lambda: c.api.items(f"{V1}/monitors"), "the monitor")[0]
-    equal((made["expect"], made.get("interval")), ({"follow": True}, None), "what was saved")
+    equal((made["expect"], made.get("interval")), ({"follow": True, "allow_downgrade": True}, None), "what was saved")
 
     open_editor(browser)
     press(browser, "Run check")
@@ -215,7 +215,7 @@ def test_editor_draft(lab: Lab) -> None:
     browser.wait_text(".outcome", "restored")
     press(browser, "Create monitor")
     made = wait_for(lambda: c.api.items(f"{V1}/monitors"), "the monitor")[0]
-    equal((made["name"], made["memo"], made["expect"]), ("127.0.0.1:9", "Restart the cache.", {"follow": True}), "what was saved")
+    equal((made["name"], made["memo"], made["expect"]), ("127.0.0.1:9", "Restart the cache.", {"follow": True, "allow_downgrade": True}), "what was saved")
 
     browser.resize(1280, 600)
     open_editor(browser)

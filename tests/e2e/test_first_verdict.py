@@ -3,9 +3,9 @@
 import itertools
 import socket
 
-from lab import Lab, check, equal, wait_for
+from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
-from peers import Site
+from peers import Nginx, Site, certificates, server
 from test_dashboard_editor import ENTER, start
 from ui_editor import visit
 
@@ -63,6 +63,27 @@ def test_redirect_notices_in_scripts(lab: Lab) -> None:
         equal([FOREIGN in " ".join(text.split()) for text in (done.stdout, done.stderr)], [False, True], f"{command}: {done}")
     with socket.create_server(("127.0.0.1", 0)) as silent:
         add("--http", f"http://localhost:{silent.getsockname()[1]}/", "--timeout", "30s")
+
+
+@needs("peers", seconds=6)
+def test_typed_target_sees_as_visitor(lab: Lab) -> None:
+    """For a typed target, broken compression is an outage, and a redirect through plain HTTP only gets a notice."""
+    ca, cert, key = certificates(lab)
+    plain, tls = free_port(), free_port()
+    Nginx(lab, "web", [
+        server(f"127.0.0.1:{plain}", f"return 301 https://localhost:{tls}$request_uri;"),
+        server(f"127.0.0.1:{tls}", f"location = /docs {{ return 301 http://localhost:{plain}/docs/; }} location / {{ return 200 welcome; }}"
+               " location = /broken { if ($http_accept_encoding) { add_header Content-Encoding gzip; } return 200 welcome; }", tls=(cert, key)),
+    ]).start(("127.0.0.1", plain), ("127.0.0.1", tls))
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"], env={"SSL_CERT_FILE": ca}).start())
+    lab.cli(c, "monitor", "add", "--list", "-", input="".join(f"{name},https://localhost:{tls}/{name}\n" for name in ("docs", "broken")))
+    for name, reason in ("docs", "ok"), ("broken", "http.malformed"):
+        wait_for(lambda: [vote.get("reason") for vote in c.explain(name)["votes"]] == [reason], f"the result of {name}")
+    for command in ("monitor show", "explain --audience customer"):
+        said = lab.cli(c, *command.split(), "docs").stderr
+        check("from https to plain http at localhost" in said, f"{command}: {said}")
 
 
 @needs("peers", "browser", seconds=20)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The options for redirects and credentials (docs/limits.md) on released probes."""
-from lab import free_port, wait_for
+from lab import equal, free_port, wait_for
 from needs import needs
 from released import NOW, Released, each_version, joined
 
@@ -27,5 +27,7 @@ def test_redirect_policies_released_probes(lab):
                 return len(reasons) == 3 and all(r in ("ok", "http.status") if votes else r == "internal.unsupported" for r in reasons)
 
             wait_for(as_expected, f"three results of {kind} with {options}")
+        lab.cli(c, "-o", "json", "monitor", "add", "typed", f"127.0.0.1:{c.port}/")
+        equal(c.api.must("GET", "/api/v1/monitors/typed")["expect"], {"follow": True}, "the options of a typed target")
 
     each_version(lab, test, without="request.credential_hosts")

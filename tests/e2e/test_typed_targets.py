@@ -21,6 +21,11 @@ TARGETS = {
     "d.test/": "http https://d.test/",
     "e.test/cart": "http https://e.test/cart",
     "f.test/search?q=1": "http https://f.test/search?q=1",
+    "bücher.v.test": "http https://xn--bcher-kva.v.test/",
+    "w.test.": "http https://w.test./",
+    "x.test:8080/health": "http http://x.test:8080/health",
+    "::1": "ping ::1",
+    "[::1]:8": "tcp [::1]:8",
     "db.test:5432": "tcp db.test:5432",
     "mail.test:25": "tcp mail.test:25",
     "g.test:443": "tcp g.test:443",
@@ -75,7 +80,7 @@ def create(browser, button):
 
 @needs("browser", seconds=15)
 def test_typed_targets_agree(lab: Lab) -> None:
-    """30 targets give the same monitors everywhere, except that a full URL on the command line is the name, and follows no redirects."""
+    """All targets give the same monitors everywhere, except that a full URL on the command line is the name, and implies no options."""
     c, browser = start(lab)
     lab.cli(c, "monitor", "add", "--list", "-", input="\n".join(TARGETS))
     listed = take_monitors(c)
@@ -83,7 +88,7 @@ def test_typed_targets_agree(lab: Lab) -> None:
     equal([key for key, m in listed.items() if (m["type"] == "http") != m.get("expect", {}).get("follow", False)], [], "wrong defaults of follow")
 
     paste(browser, "\n".join(TARGETS))
-    create(browser, "Create 30 monitors")
+    create(browser, f"Create {len(TARGETS)} monitors")
     equal(take_monitors(c), listed, "the monitors of the pasted list")
     for typed in IN_THE_FORM:
         paste(browser, typed)
@@ -96,6 +101,7 @@ def test_typed_targets_agree(lab: Lab) -> None:
         if typed.startswith(("http://", "https://", "wss://")):
             listed[key]["name"] = typed
             listed[key].pop("expect", None)
+            listed[key].pop("request", None)
     equal(take_monitors(c), listed, "the monitors of the command line")
 
 
@@ -119,13 +125,73 @@ def test_typed_target_or_name(lab: Lab) -> None:
     for words, error in (
             ("shop", "the target is missing"), ("db:5432", "the target is missing"), ("v1.2", "the target is missing"),
             ("a.test tcp", "the target is missing"), ("a.test tcp b.test:9 c.test:9", "too many arguments"),
-            *((f"{word} b.test", f"'{word}' is not a target") for word in ("a.test:8081/health", "192.0.2.1/x", "a.test,", "db:5432", "::1")),
-            ("a.test:8081/health", "'a.test:8081/health' is not a target"),
+            *((f"{word} b.test", f"'{word}' is not a target") for word in ("192.0.2.1/x", "a.test,", "db:5432")),
+            ("192.0.2.0/24", "'192.0.2.0/24' is not a target"),
             ("a.test shop", "too many arguments"), ("a.test b.test --name x", "too many arguments"), ("a.test:99999", "65535"),
             ("htps://x", "'htps://x' is not a URL; did you mean 'https://x'?"), ("shop https//x", "'https//x' is not a URL; did you mean 'https://x'?")):
         done = lab.cli(c, "monitor", "add", *words.split())
         check(done.returncode == 2 and error in done.stderr, f"{words}: {done.stderr}")
     equal(stored(c), [], "the monitors of rejected commands")
+
+
+@needs()
+def test_typed_target_notes(lab: Lab) -> None:
+    """`monitor add` says when an argument does not mean what it seems to, and `monitor set --http` takes a bare name."""
+    c = lab.coordinator().start()
+    for words, note, is_said in (
+            ("a.test https://b.test/", "'a.test' is only the name of a monitor that checks b.test", True),
+            ("127.0.0.2 tcp://b.test:9", "only the name", True), ("shop https://b.test/", "only the name", False),
+            ("b.test https://b.test/", "only the name", False), ("c.test --http https://b.test/", "only the name", False),
+            ("ping a.test", "--name NAME", True), ("README.md", "use --list", True), ("a.test:8080/x", "without TLS", True)):
+        said = lab.cli(c, "-o", "json", "monitor", "add", *words.split()).stderr
+        equal(note in said, is_said, f"{words}: {said}")
+    lab.cli(c, "monitor", "set", "shop", "--http", "d.test")
+    equal(take_monitors(c)["http https://d.test/"].get("expect"), None, "the options after monitor set")
+
+
+@needs("browser", seconds=10)
+def test_typed_target_defaults_yield(lab: Lab) -> None:
+    """Compression and redirects through plain HTTP are on, unless options or the organization's defaults decide."""
+    c, browser = start(lab)
+    ways = ("a.test", "shop --http a.test", "--list " + write(lab.file("sites.csv"), "a.test\n"))
+
+    def implied() -> set[tuple[bool, bool]]:
+        return {(m.get("request", {}).get("compression", False), bool(m.get("expect", {}).get("allow_downgrade"))) for m in take_monitors(c).values()}
+
+    strict = {"request": {"headers": {"Accept-Encoding": "br"}}, "expect": {"allow_downgrade": False}}
+    for defaults, option, expected in (({}, "", (True, True)), ({}, "--status=301", (True, False)), ({}, "--header=accept-encoding:br", (False, True)),
+                                       ({}, "--header=Range:bytes=9-", (False, True)), (strict, "", (False, False))):
+        c.api.must("POST", f"{V1}/apply", {"organizations": [{"name": "default", "defaults": defaults}]})
+        for way in ways:
+            done = lab.cli(c, "-o", "json", "monitor", "add", *f"{way} {option}".split())
+            equal(implied(), {expected}, f"{way} {option} with {defaults}: {done.stderr}")
+    for text, button in ("a.test\nb.test", "Create 2 monitors"), ("a.test", "Create monitor"):
+        paste(browser, text)
+        create(browser, button)
+        equal(implied(), {(False, False)}, button)
+
+
+@needs("browser", "released", seconds=10)
+def test_released_inventory_again(lab: Lab) -> None:
+    """Lists of which 0.5.0 has taken the IP addresses change and duplicate nothing. Its coordinator accepts and keeps today's typed monitors."""
+    old, c = Released("0.5.0"), lab.coordinator()
+    lists = ["Name,IP,Homepage\nshop,127.0.0.2,https://a.test/\n", "Site,IP\nhttps://b.test/,127.0.0.3\n", "IP,Production\n127.0.0.4,https://c.test/\n",
+             "d.test\ne.test\n"]
+    old.run(c).start()
+    for text in lists:
+        equal(old.quorate(lab, c, "monitor", "add", "--list", "-", input=text).returncode, 0, f"the status of 0.5.0 for {text!r}")
+    check("allow_downgrade" in NOW.quorate(lab, c, "-o", "json", "monitor", "add", "--list", "-", input="f.test").stdout, "no option was implied")
+    before = NOW.quorate(lab, c, "export").stdout
+    c.stop()
+    NOW.run(c).start()
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    for text in lists:
+        said = NOW.quorate(lab, c, "monitor", "add", "--list", "-", input=text).stderr
+        equal("still checks 127.0.0." in said, "IP" in text, said)
+        paste(browser, text)
+        browser.wait_text("main section", "Create 0 monitors")
+    equal(NOW.quorate(lab, c, "export").stdout, before, "the monitors")
 
 
 @needs()

@@ -3,7 +3,7 @@
  * The reader of lists, by the table lists.json. Its samples imitate what spreadsheets save. A case has
  * `text`, the `charset` to encode it in, and the expected result: `rows` (name, type, target, other fields), `unread` (line, words
  * of the error), `skipped` (line, reason), `ignored` (headings and cells), the `guessed` character set, or `rejected`. `former` has the
- * names of 0.4.0. The type "http" includes `follow: true`, and "http-follow" lacks it.
+ * names and targets of earlier versions. The type "http" includes `follow: true`, and "http-follow" lacks it.
  */
 #include "tests/unit/cli_kit.h"
 
@@ -11,6 +11,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/monitor/follow.h"
 
 #include <iconv.h>
 
@@ -44,6 +45,11 @@ static json_t *row_of(const json_t *monitor)
 
 	for (size_t i = 0; i < ARRAY_LEN(own); i++)
 		json_object_del(rest, own[i]);
+	assert_int_equal(json_object_del(value_at(rest, "request"), "compression") == 0, is_http);
+	assert_int_equal(json_object_del(value_at(rest, "expect"), "allow_downgrade") == 0,
+		follow_is_on(monitor));
+	if (json_object_size(value_at(rest, "request")) == 0)
+		json_object_del(rest, "request");
 	if (follows)
 		json_object_del(value_at(rest, "expect"), "follow");
 	if (json_object_size(value_at(rest, "expect")) == 0)
@@ -77,6 +83,8 @@ static json_t *outcome_of(const json_t *parsed, const json_t *expected)
 		add(outcome, "rows", row_of(value_at(item, "monitor")));
 		if (value_at(item, "former_name"))
 			add(outcome, "former", json_incref(value_at(item, "former_name")));
+		if (value_at(item, "former_target"))
+			add(outcome, "former", json_incref(value_at(item, "former_target")));
 		json_array_foreach (value_at(item, "ignored"), k, cell)
 			add(outcome, "ignored", json_incref(cell));
 	}

@@ -15,6 +15,7 @@
 
 #define UNFOLLOWED "unfollowed_redirect"
 #define FOREIGN    "foreign_redirect"
+#define INSECURE   "insecure_redirect"
 #define HTTP       "'http':'https://example.com/'"
 #define FOLLOW     HTTP ",'expect':{'follow':true}"
 #define CHAIN(first, last)                                                                         \
@@ -36,10 +37,14 @@ static const struct {
 	{FOLLOW, TO("https://WWW.example.com.:8443/"), ""},
 	{FOLLOW, TO("https://example.net/") ",'fate':'excluded'", ""},
 	{FOLLOW, CHAIN("http://a.co.jp/", "http://b.co.jp/"), FOREIGN},
-	{FOLLOW, CHAIN("http://www.a.co.jp/", "http://shop.a.co.jp/"), ""},
+	{FOLLOW, CHAIN("http://www.a.co.jp/", "https://shop.a.co.jp/"), ""},
 	{FOLLOW, CHAIN("http://192.0.2.1/", "http://198.51.2.1/"), FOREIGN},
 	{FOLLOW, CHAIN("http://[2001:db8::1]/", "https://[2001:db8::1]/"), ""},
-	{FOLLOW, CHAIN("http://wiki/", "http://wiki/start"), ""},
+	{FOLLOW, CHAIN("http://wiki/", "https://wiki/start"), ""},
+	{FOLLOW, TO("http://example.com/"), INSECURE},
+	{FOLLOW, "'hops':[{'url':'https://a.test/'},{'url':'http://a.test/x'},{'url':'https://a.test/x'}]", INSECURE},
+	{FOLLOW, "'hops':[{'url':'https://a.test/','location':'http://a.test/x'},{'url':'https://a.test/x'}]", ""},
+	{FOLLOW, "'hops':[{'url':'http://a.test/'},{'url':'http://a.test/x'}]", ""},
 	{FOLLOW, "'status':200", ""},
 	{HTTP ",'expect':{'follow':true,'foreign_hosts':['*.example.net']}", TO("https://id.example.net/"), ""},
 	{FOLLOW ",'request':{'credential_hosts':['id.example.net']}", TO("https://id.example.net/"), ""},

@@ -269,6 +269,7 @@ OBJECT(second_opinions) = {
 OBJECT(not_judged) = {{"not_judged", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
 OBJECT(unproven) = {{"probes", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
 OBJECT(unfollowed_redirect) = {{"status", "integer", "The status of the redirect."}, {"words", "text", NULL}, END};
+OBJECT(insecure_redirect) = {{"host", "text", "The host that is requested without TLS."}, {"words", "text", NULL}, END};
 OBJECT(foreign_redirect) = {{"host", "text", "The host of the page that is checked."}, {"words", "text", NULL}, END};
 OBJECT(refusal) = {{"probe", "text", NULL}, {"region", "text", NULL}, {"why", "text", NULL}, {"remedy", "text", NULL}, END};
 OBJECT(burst) = {{"goal", "text", "down or up."}, {"rounds", "integer", NULL}, {"first_round", "integer", NULL}, {"running_ms", "integer", NULL}, END};
@@ -300,6 +301,7 @@ OBJECT(explanation) = {
 	{"different_addresses?", "text", "For operators: says that the seats used different addresses of the target."},
 	{"unfollowed_redirect?", "unfollowed_redirect", "The redirect at which the checks stop; absent: there is none, or the monitor expects it."},
 	{"foreign_redirect?", "foreign_redirect", "Redirects end in another registrable domain; absent: they do not, or the monitor names that host."},
+	{"insecure_redirect?", "insecure_redirect", "A redirect leads from https to http, and expect.allow_downgrade permits it."},
 	{"unproven?", "unproven", "The probes that do not count, because they cannot reach the target; absent: there are none."},
 	{"refusals?", "[refusal]", "Probes that would have a seat, but cannot check it."},
 	{"burst?", "burst|null", "The confirmation rounds in progress."},
@@ -365,7 +367,8 @@ const struct object openapi_objects_alerts[] = {
 	PART(second_opinion), PART(compared), PART(agreement_finding), PART(agreement), PART(observed), PART(cause),
 	PART(faulty_probe), PART(past_act), PART(comment), PART(missed), PART(path_hop), PART(path),
 	PART(paths), PART(picture), PART(expiring_certificate), PART(mass_flip), PART(waiting), PART(quarantined),
-	PART(second_opinions), PART(not_judged), PART(unproven), PART(unfollowed_redirect), PART(foreign_redirect), PART(refusal), PART(burst),
+	PART(second_opinions), PART(not_judged), PART(unproven), PART(unfollowed_redirect), PART(foreign_redirect), PART(insecure_redirect),
+	PART(refusal), PART(burst),
 	PART(failures), PART(flapping), PART(learned_limit), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(reached_person), PART(shift),
 	{"rule", rule, "The quorum with the seats that are registered now, its fault tolerance, and a description."},

@@ -235,6 +235,7 @@ OBJECT(trial) = {
 	{"changes_target", "boolean", "The check changes something at the target, as a POST does."},
 	{"unfollowed_redirect?", "unfollowed_redirect", "As in the explanation of a monitor."},
 	{"foreign_redirect?", "foreign_redirect", "As in the explanation of a monitor."},
+	{"insecure_redirect?", "insecure_redirect", "As in the explanation of a monitor."},
 	END};
 OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},

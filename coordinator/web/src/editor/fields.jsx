@@ -17,6 +17,7 @@ import { Field } from '../ui/field.jsx';
 import { Button } from '../ui/button.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { OptionSearch, optionLabel } from './option_search.jsx';
+import { COMPRESSION, DOWNGRADE } from './list.js';
 import { SLOW, isWithin, only, optionsOf, valueAt, withDefaultsOf } from './options.js';
 import { TypeField, TypeSummary } from './types.jsx';
 /** @import { ComponentChildren } from 'preact' */
@@ -61,11 +62,13 @@ const impliesCookies = (monitor) =>
 
 /** MONITOR with another TYPE. Options that the type lacks wait in ASIDE for a type that has them. @param {Schema} schema @param {EditedMonitor} monitor @param {string} type @param {Map<string, unknown>} aside */
 function withType(schema, monitor, type, aside) {
-  for (const [path] of optionsOf(schema, monitor.type)) aside.set(path, valueAt(monitor, path));
+  // Only an HTTP check starts with these two, so each type keeps its own.
+  const key = (/** @type {string} */ path, /** @type {string} */ of) => ([COMPRESSION, DOWNGRADE].includes(path) ? `${of} ${path}` : path);
+  for (const [path] of optionsOf(schema, monitor.type)) aside.set(key(path, monitor.type), valueAt(monitor, path));
   const target = asType(monitor.target ?? '', type) || undefined;
   let next = /** @type {EditedMonitor} */ (blankForm({ name: monitor.name, type, target: /** @type {string} */ (target) }));
   for (const [path] of optionsOf(schema, type))
-    if (aside.has(path) && path !== 'type' && path !== 'target') next = withOption(next, path, aside.get(path));
+    if (aside.has(key(path, type)) && path !== 'type' && path !== 'target') next = withOption(next, path, aside.get(key(path, type)));
   return next;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 // Pasted rows. The coordinator reads them, so that a list means the same here as in `quorate monitor add --list`.
 import { getAll, send } from '../api.js';
+import { withValue } from '../forms/schemas.js';
+import { valueAt } from './options.js';
 /** @import { Target } from '../targets.js' */
 /** @import { Api } from '../types' */
 
@@ -8,16 +10,35 @@ import { getAll, send } from '../api.js';
 /** @typedef {ParsedList['columns'][number]} Column */
 /** The monitor of a row has not been validated yet. @typedef {Api<'parsed_list'>['items'][number] & { monitor: Target }} Item */
 
+export const COMPRESSION = 'request.compression',
+  DOWNGRADE = 'expect.allow_downgrade';
+
 /** @param {string} text */
 export const parseList = (text) => /** @type {Promise<ParsedList>} */ (send('POST', '/lists/parse', { text }));
 
-/** The monitors of ITEMS. A row of which 0.4.0 made a monitor under another name keeps that name, so that it is not created again. @param {Item[]} items @param {string} organization */
-export async function monitorsOf(items, organization) {
-  const stored = items.some((x) => x.former_name) ? await getAll('/monitors') : [],
-    targets = new Map(stored.filter((m) => (m.organization ?? 'default') === organization).map((m) => [m.name, m.target]));
-  return items.map(({ monitor, former_name: name }) => {
-    const target = monitor.target.replace(/^ws(?=s?:\/\/)/i, 'http'); // as the coordinator stores it
-    return name && targets.get(name) === target ? { ...monitor, name } : monitor;
+/** The options that a typed target implies, but that the defaults of ORGANIZATION decide; see list_add_visitor_options(). @param {string} organization */
+export async function decidedBy(organization) {
+  const defaults = (await getAll('/organizations')).find((o) => o.name === organization)?.defaults ?? {},
+    hasHeader = Object.keys(valueAt(defaults, 'request.headers') ?? {}).some((name) => /^(accept-encoding|range)$/i.test(name));
+  return [COMPRESSION, DOWNGRADE].filter((path) => valueAt(defaults, path) !== undefined || (path === COMPRESSION && hasHeader));
+}
+
+/** MONITOR without the options at PATHS, except those that COLUMNS state. @template {object} T @param {T} monitor @param {string[]} paths @param {Column[]} columns */
+export const without = (monitor, paths, columns) =>
+  paths
+    .filter((path) => valueAt(monitor, path) !== undefined && !columns.some((x) => x.field === path))
+    .reduce((rest, path) => /** @type {T} */ (withValue(rest, path.split('.'), undefined)), monitor);
+
+/** The monitors of a list. A row of which an earlier version made a monitor under another name keeps that name, so that it is not created again. @param {ParsedList} list @param {string} organization */
+export async function monitorsOf({ items, columns }, organization) {
+  const stored = items.some((x) => x.former_name || x.former_target) ? await getAll('/monitors') : [],
+    targets = new Map(stored.filter((m) => (m.organization ?? 'default') === organization).map((m) => [m.name, m.target])),
+    decided = await decidedBy(organization);
+  return items.map(({ monitor, former_name: formerName, former_target: formerTarget }) => {
+    const target = monitor.target.replace(/^ws(?=s?:\/\/)/i, 'http'), // as the coordinator stores it
+      name = [formerName, formerTarget].find((x) => x && targets.has(x) && [target, formerTarget].includes(targets.get(x)));
+    if (name) targets.delete(name); // a further site on the same address is new
+    return without({ ...monitor, name: name ?? monitor.name }, decided, columns);
   });
 }
 

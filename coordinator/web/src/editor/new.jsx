@@ -7,6 +7,7 @@ import { get, may } from '../api.js';
 import { Form, useRefusal } from '../forms/form.jsx';
 import { hasRedacted, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
+import { ownOrganization } from '../organizations.js';
 import { place } from '../place.js';
 import { asType, blankForm, nameOf } from '../targets.js';
 import { Button } from '../ui/button.jsx';
@@ -14,7 +15,7 @@ import { Callout } from '../ui/callout.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Editor, editable, useNewDraft } from './editor.jsx';
 import { NoEditor, Pending } from './gate.jsx';
-import { isSingle, parseList } from './list.js';
+import { decidedBy, isSingle, parseList, without } from './list.js';
 import { List } from './rows.jsx';
 import { TypeList } from './types.jsx';
 /** @import { Schema } from '../forms/types' */
@@ -69,19 +70,23 @@ function Paste({ schema, begin }) {
     ...errors.slice(0, ERRORS_SHOWN).map((x) => t('line_error', x)),
     ...(errors.length > ERRORS_SHOWN ? [t('line_errors_more', { n: errors.length - ERRORS_SHOWN })] : []),
   ].join('\n');
-  /** Only the response to the last request is used. @param {(list: ParsedList, turn: number) => void} use */
+  /** Only the response to the last request is used. @param {(list: ParsedList, turn: number, decided: string[]) => void} use */
   const read = (use) => {
     const turn = ++turns.current;
-    parseList(text).then((list) => turn === turns.current && use(list, turn), refusal.fail);
+    Promise.all([parseList(text), decidedBy(ownOrganization.value)]).then(
+      ([list, decided]) => turn === turns.current && use(list, turn, decided),
+      refusal.fail,
+    );
   };
   const submit = () =>
-    read((list, turn) => (isSingle(list) ? begin(formFor(list.items[0].monitor), true) : setAsked({ text, turn, list })));
+    read((list, turn, decided) =>
+      isSingle(list) ? begin(without(formFor(list.items[0].monitor), decided, list.columns), true) : setAsked({ text, turn, list }),
+    );
   /** @param {string} type */
   const choose = (type) => {
     const target = text.trim().split('\n')[0],
       typed = blankForm({ name: nameOf(target), type, target });
-    if (target) read((list) => begin(formFor(list.items[0]?.monitor ?? typed, type), false));
-    else begin(formFor(typed), false);
+    read((list, _, decided) => begin(without(formFor(list.items[0]?.monitor ?? typed, type), decided, list.columns), false));
   };
   return (
     <>

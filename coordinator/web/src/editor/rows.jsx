@@ -61,7 +61,7 @@ export function List({ list }) {
   const [organization, choose] = useState(/** @type {string | undefined} */ (undefined)),
     [error, fail] = useState(/** @type {Refused | null} */ (null));
   async function dryRun() {
-    const named = await monitorsOf(list.items, organization ?? ownOrganization.value),
+    const named = await monitorsOf(list, organization ?? ownOrganization.value),
       monitors = named.map((monitor) => /** @type {Input<'monitor'>} */ ({ ...monitor, organization }));
     return { monitors, items: (await send('POST', '/apply', { monitors, dry_run: true })).items };
   }

@@ -3,8 +3,9 @@ import { t } from '../i18n.js';
 import { Callout } from '../ui/callout.jsx';
 /** @import { Explanation, Trial } from '../types' */
 
-/** Says that the checks do not reach the page that was probably meant. @param {{ of: Explanation | Trial }} props */
-export function RedirectNotice({ of: { unfollowed_redirect: unfollowed, foreign_redirect: foreign } }) {
+/** Says that the checks do not reach the page that was probably meant, or reach it through plain HTTP. @param {{ of: Explanation | Trial }} props */
+export function RedirectNotice({ of: { unfollowed_redirect: unfollowed, foreign_redirect: foreign, insecure_redirect: insecure } }) {
   if (unfollowed) return <Callout tone="degraded">{t('redirect_unfollowed', { status: unfollowed.status })}</Callout>;
-  return foreign ? <Callout tone="degraded">{t('redirect_foreign', { host: foreign.host })}</Callout> : null;
+  if (foreign) return <Callout tone="degraded">{t('redirect_foreign', { host: foreign.host })}</Callout>;
+  return insecure ? <Callout tone="degraded">{t('redirect_insecure', { host: insecure.host })}</Callout> : null;
 }
