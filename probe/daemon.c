@@ -9,6 +9,7 @@
 #include "probe/host_id.h"
 #include "probe/instance_lock.h"
 #include "probe/link/agent.h"
+#include "probe/rootless.h"
 #include "probe/selftest/anchors.h"
 #include "probe/selftest/resolver_guard.h"
 #include "probe/conf/bounds.h"
@@ -318,6 +319,7 @@ int daemon_run(const char *conf_path, struct probe_conf *take, struct enrolment 
 		watch(d);
 		log_info("probe.started name=%s version=%s", log_quote(d->conf.name),
 			version_of_build);
+		rootless_warn();
 		loop_run(d->loop);
 		enroller_leave(d->enroller);
 		unwatch(d);

@@ -11,7 +11,7 @@
 #include "probe/engine/closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
-#include "proto/monitor/monitor_warnings.h"
+#include "proto/monitor/login_services.h"
 #include "quorate/sentence.h"
 
 #include <string.h>
@@ -89,8 +89,8 @@ static void tcp_start(struct check *check)
 		return;
 	}
 	c->says_nothing = must_be_closed(check) || !tcp_session_is_wanted(check->monitor);
-	/* MySQL and MariaDB count each connection that they accept without a login against the client. */
-	c->stays_half_open = c->says_nothing && (port == MYSQL_PORT || check->job->target_is_mysql);
+	c->stays_half_open =
+		c->says_nothing && login_service_needs_half_open(port, check->job->greeted_as);
 	connect_start(&s->connect, check, host, port, on_connected, on_failed, s);
 }
 

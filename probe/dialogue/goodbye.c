@@ -3,7 +3,7 @@
 
 #include "probe/dialogue/starttls_internal.h"
 #include "proto/base/mem.h"
-#include "proto/monitor/monitor_warnings.h"
+#include "proto/monitor/login_services.h"
 
 #include <string.h>
 

@@ -41,7 +41,5 @@ void starttls_clear(struct starttls *s);
 /* Takes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at the
  * beginning. */
 enum starttls_state starttls_take(struct starttls *s, const void *data, size_t n, struct buf *out);
-/* Whether the N bytes of DATA are the packet with which MySQL and MariaDB begin. */
-bool starttls_is_mysql_greeting(const void *data, size_t n);
 
 #endif

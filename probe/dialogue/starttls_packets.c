@@ -131,13 +131,6 @@ void starttls_mysql_client(uint8_t out[MYSQL_CLIENT_BYTES], bool tls)
 	out[8] = 45; /* the character set utf8mb4 */
 }
 
-bool starttls_is_mysql_greeting(const void *data, size_t n)
-{
-	const uint8_t *in = data;
-	return n > MYSQL_HEAD && ((size_t)in[0] | (size_t)in[1] << 8) == n - MYSQL_HEAD &&
-	       in[2] == 0 && in[3] == 0 && in[MYSQL_HEAD] == 10;
-}
-
 static enum starttls_state mysql_greeting(
 	struct starttls *s, const uint8_t *packet, size_t n, struct buf *out)
 {

@@ -51,7 +51,10 @@ struct job {
 	uint8_t rejected_tokens;
 	bool token_is_rejected;
 
-	bool target_is_mysql; /* a closing connection has received the greeting of MySQL or MariaDB */
+	/* What earlier checks have learned about the target. A new order for the same monitor inherits it. */
+	uint8_t greeted_as; /* enum login_service, set by a closing connection */
+	struct fallback_memory
+		*fallback; /* owned; see http_fallback.c. NULL: no request was repeated */
 
 	struct download
 		*download; /* owned; the job fetches a revocation list (revocation.h). NULL */
@@ -131,7 +134,7 @@ struct check {
 	/* When the response was complete, if the type has just read the clock anyway; 0: at
 	 * check_end(). */
 	int64_t ended_at_us;
-	/* Time spent on addresses that failed, on waits after the response, or in which the probe was too busy to proceed. It counts against the deadline,
+	/* Time spent on addresses that failed, on requests that had to be repeated, on waits after the response, or in which the probe was too busy to proceed. It counts against the deadline,
 	 * but is not part of the response time. */
 	int64_t lost_us;
 	int64_t delay_us; /* the part of `lost_us` that is the probe's own: see check_note_delay() */

@@ -5,6 +5,7 @@
 #include "probe/tls/guard.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/login_services.h"
 
 #include <openssl/err.h>
 
@@ -114,8 +115,8 @@ static enum step receive(struct closing *c)
 	c->is_over = n == 0 && c->ssl == NULL;
 	if (n <= 0)
 		return stopped(c, n, WATCH_READ);
-	if (c->job != NULL && c->received == 0 && starttls_is_mysql_greeting(data, (size_t)n))
-		c->job->target_is_mysql = true;
+	if (c->job != NULL && c->received == 0 && c->job->greeted_as == LOGIN_SERVICE_NONE)
+		c->job->greeted_as = (uint8_t)login_service_of_greeting(data, (size_t)n);
 	c->received += (size_t)n;
 	goodbye_take(&c->goodbye, data, (size_t)n);
 	return STEP_AGAIN;

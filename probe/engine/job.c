@@ -40,6 +40,7 @@ static void job_free(struct job *job)
 	free(job->monitor);
 	free(job->packed);
 	free(job->average);
+	free(job->fallback);
 	free(job->destination);
 	free(job->literal);
 	free(job->unsupported);
@@ -56,6 +57,9 @@ void job_inherit(struct job *to, struct job *from)
 	to->usual_time = from->usual_time;
 	to->average = from->average;
 	from->average = NULL;
+	to->greeted_as = from->greeted_as;
+	to->fallback = from->fallback;
+	from->fallback = NULL;
 }
 
 /* ---- at rest */

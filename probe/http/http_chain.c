@@ -296,7 +296,6 @@ static void on_hop(void *arg, enum reason reason, const char *detail)
 	if (chain->check->ended) /* the deadline has passed, and everything was recorded */
 		return;
 	if (http_fallback_begin(chain, reason, detail)) {
-		phases_add(&chain->check->result.phases, &chain->hop.phases);
 		next_hop(chain);
 		return;
 	}
@@ -357,7 +356,7 @@ static void start_hop(struct http_chain *chain)
 {
 	const struct chain_request *asked = &chain->request;
 	bool own = may_send(chain, asked->url), target = may_send(chain, chain->target_url);
-	bool repeats = chain->fallback.failure != NULL;
+	bool closes = http_fallback_seeks_header(chain);
 	chain->withheld = (!target && has_credentials(chain->check->monitor->request)) ||
 			  (!own && (may_hold_credentials(asked->headers) ||
 					   (chain->with_body && asked->body_is_secret)));
@@ -383,8 +382,8 @@ static void start_hop(struct http_chain *chain)
 		.extends_body = chain->rules.extends_body,
 		.shared = chain->shared,
 		/* An open connection may have been authenticated with the client certificate. */
-		.keeps_connection = chain->keeps_connections && !chain->downgraded && !repeats,
-		.closes = repeats,
+		.keeps_connection = chain->keeps_connections && !chain->downgraded && !closes,
+		.closes = closes,
 	};
 	check_trace(chain->check, "hop %d: %s %.170s%s", chain->n_hops + 1,
 		http_method_names[chain->method], chain->url,
@@ -486,6 +485,7 @@ int http_chain_open(struct http_chain *chain, struct check *check)
 		check_end(check, REASON_INTERNAL_ERROR, "the target cannot be used: %s", why);
 		return -1;
 	}
+	http_fallback_init(chain);
 	chain->keeps_connections = check->monitor->type == CHECK_JOURNEY;
 	if (check->monitor->request->cookies || chain->keeps_connections)
 		share(chain);
@@ -591,6 +591,7 @@ enum reason http_chain_expired(struct http_chain *chain)
 	chain->done = expired_done; /* the engine ends the check with the returned reason */
 	finish(chain, reason, NULL);
 	http_chain_judge(chain, false);
+	http_fallback_expired(chain, reason);
 	return reason;
 }
 
@@ -600,5 +601,5 @@ void http_chain_judge(struct http_chain *chain, bool answered)
 	check_judge_days(check, chain->certificate_host);
 	check_judge_response(check, clock_now_us() - check->started_at_us - chain->token_us,
 		answered, SAY_THE_RESPONSE);
-	http_fallback_warn(chain);
+	http_fallback_judge(chain, answered);
 }

@@ -57,14 +57,24 @@ struct chain_rules {
 typedef void (*http_chain_fn)(
 	struct check *check, struct http_chain *chain, enum reason reason, const char *detail);
 
+/* How a check proceeds after the deadline has ended one that repeated a request. */
+enum fallback_mode {
+	FALLBACK_NORMAL,
+	FALLBACK_DIRECT, /* all requests use HTTP/1.1, so the target has the whole timeout */
+	FALLBACK_REFUTED, /* HTTP/1.1 has shown no such header, so the fault of HTTP/2 is another one */
+};
+
 /* The use of HTTP/1.1 after a header that HTTP/2 forbids; see http_fallback.c. */
 struct http_fallback {
 	/* While a request is being repeated, these describe its first attempt. Otherwise `failure` is NULL. */
 	char *failure;
 	enum reason reason;
-	const char *named;      /* static: the header that libcurl has named; NULL: it has not */
-	struct strings origins; /* these get HTTP/1.1 for the rest of the check */
-	const char *header;     /* static: the header of the first of them */
+	const char *named; /* static: the header that libcurl has named; NULL: it has not */
+
+	enum fallback_mode mode; /* that of the job when this check began */
+	bool has_repeated;
+	char *origin; /* the first one that has needed HTTP/1.1 in this check; NULL: none has */
+	const char *header; /* static: the header that it sends */
 };
 
 /* Embedded in the state of a check, and zeroed before its use. */
@@ -125,15 +135,20 @@ void http_chain_judge(struct http_chain *chain, bool answered);
 
 /* ---- http_fallback.c */
 
+void http_fallback_init(struct http_chain *chain);
 /* Whether the request that has ended with REASON must be repeated with HTTP/1.1. */
 bool http_fallback_begin(struct http_chain *chain, enum reason reason, const char *detail);
 /* Whether the next request uses HTTP/1.1. */
 bool http_fallback_applies(const struct http_chain *chain);
+/* Whether the next response has to show the header. Its request then closes the connection. */
+bool http_fallback_seeks_header(const struct http_chain *chain);
 /* To be called after each request. Returns whether its outcome counts. If not, *REASON and DETAIL get the failure of HTTP/2. */
 bool http_fallback_end(
 	struct http_chain *chain, enum reason *reason, char detail[RESULT_DETAIL_MAX_BYTES]);
-/* Makes a check that has needed HTTP/1.1 a warning. */
-void http_fallback_warn(const struct http_chain *chain);
+/* To be called at the deadline, where the request has stopped with REASON. Ends a check that a repetition has cut short. */
+void http_fallback_expired(struct http_chain *chain, enum reason reason);
+/* Makes a check that has needed HTTP/1.1 a warning. ANSWERED: the check has reached its last response. */
+void http_fallback_judge(const struct http_chain *chain, bool answered);
 void http_fallback_clear(struct http_fallback *fallback);
 
 #endif

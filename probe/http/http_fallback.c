@@ -5,10 +5,15 @@
  *
  * libcurl 8.14 names the header in its message. libcurl 7.88 only says that the response was invalid. The repeated request then
  * counts only if its response has such a header too.
+ *
+ * The first attempt is not the target's time, and the origin gets HTTP/1.1 for the next hour. Each monitor remembers that for itself,
+ * because other pages of the origin may work with HTTP/2.
+ *
+ * A check that times out after a repetition is no vote. The next one repeats nothing, so an outage cannot hide behind this rule.
  */
 #include "probe/http/http_chain.h"
 
-#include "proto/base/lists.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 
@@ -18,6 +23,22 @@
 #include <strings.h>
 
 #define ORIGIN_SIZE (NET_HOST_SIZE + 16)
+#define ORIGINS_MAX 8
+#define REMEMBER_US (3600 * INT64_C(1000000))
+
+struct known_origin {
+	char origin[ORIGIN_SIZE];
+	const char *header; /* static */
+	int64_t until_us;
+};
+
+/* Belongs to the job, and is shared by the checks of its addresses, which run at the same time. */
+struct fallback_memory {
+	struct known_origin known[ORIGINS_MAX];
+	enum fallback_mode mode; /* for the next check */
+	char suspect
+		[ORIGIN_SIZE]; /* the origin at which FALLBACK_DIRECT looks for a header; "": it was found */
+};
 
 /* Chromium rejects Transfer-Encoding. Test: tolerance in tests/e2e. */
 static const char *const tolerated[] = {
@@ -68,13 +89,74 @@ static const char *origin_of(const char *url, char out[ORIGIN_SIZE])
 	return out;
 }
 
+static struct fallback_memory *memory_of(const struct http_chain *chain)
+{
+	struct job *job = chain->check->job;
+	if (job->fallback == NULL)
+		job->fallback = mem_alloc(sizeof(*job->fallback));
+	return job->fallback;
+}
+
+/* The header that the present origin is known to send, or NULL. No entry expires during a check, because a later POST could not be repeated. */
+static const char *known_header(const struct http_chain *chain)
+{
+	const struct fallback_memory *m = chain->check->job->fallback;
+	char origin[ORIGIN_SIZE];
+	for (int i = 0; m != NULL && i < ORIGINS_MAX; i++)
+		if (m->known[i].until_us > chain->check->started_at_us &&
+			strcmp(m->known[i].origin, origin_of(chain->url, origin)) == 0)
+			return m->known[i].header;
+	return NULL;
+}
+
+/* Replaces the entry of the present origin, or else the oldest one. */
+static void remember(const struct http_chain *chain, const char *header)
+{
+	struct fallback_memory *m = memory_of(chain);
+	struct known_origin entry = {.header = header, .until_us = clock_now_us() + REMEMBER_US};
+	struct known_origin *slot = m->known;
+	origin_of(chain->url, entry.origin);
+	for (int i = 1; i < ORIGINS_MAX && strcmp(slot->origin, entry.origin) != 0; i++)
+		if (m->known[i].until_us < slot->until_us ||
+			strcmp(m->known[i].origin, entry.origin) == 0)
+			slot = &m->known[i];
+	*slot = entry;
+	if (strcmp(m->suspect, entry.origin) == 0)
+		m->suspect[0] = '\0';
+}
+
+/* Remembers the header that the present request was to find. Returns whether there is one. */
+static bool learn(const struct http_chain *chain)
+{
+	const struct http_fallback *f = &chain->fallback;
+	if (!chain->hop.request.closes)
+		return false;
+	const char *header = f->named != NULL ? f->named : shown_header(&chain->hop);
+	if (header != NULL)
+		remember(chain, header);
+	return header != NULL;
+}
+
+void http_fallback_init(struct http_chain *chain)
+{
+	const struct fallback_memory *m = chain->check->job->fallback;
+	chain->fallback.mode = m != NULL ? m->mode : FALLBACK_NORMAL;
+}
+
 bool http_fallback_applies(const struct http_chain *chain)
+{
+	const struct http_fallback *f = &chain->fallback;
+	return (f->failure != NULL || f->mode == FALLBACK_DIRECT || known_header(chain) != NULL) &&
+	       !states_version(chain);
+}
+
+bool http_fallback_seeks_header(const struct http_chain *chain)
 {
 	const struct http_fallback *f = &chain->fallback;
 	char origin[ORIGIN_SIZE];
 	return f->failure != NULL ||
-	       (f->origins.n > 0 && !states_version(chain) &&
-		       strings_have(&f->origins, origin_of(chain->url, origin)));
+	       (f->mode == FALLBACK_DIRECT && !states_version(chain) &&
+		       strcmp(memory_of(chain)->suspect, origin_of(chain->url, origin)) == 0);
 }
 
 bool http_fallback_begin(struct http_chain *chain, enum reason reason, const char *detail)
@@ -83,12 +165,14 @@ bool http_fallback_begin(struct http_chain *chain, enum reason reason, const cha
 	const struct http_hop *hop = &chain->hop;
 	if (!hop->http2_rejected || reason_class(reason) != REASON_CLASS_DOWN ||
 		(chain->method != METHOD_GET && chain->method != METHOD_HEAD) ||
-		states_version(chain) || http_fallback_applies(chain))
+		states_version(chain) || hop->request.http_version == HTTP_1_1)
 		return false;
 	struct url_part name = rejected_header(hop);
 	f->named = find_tolerated(name);
 	if (name.at != NULL && f->named == NULL)
 		return false;
+	chain->check->lost_us += hop->phases.total_us;
+	f->has_repeated = true;
 	f->reason = reason;
 	f->failure = mem_strdup(detail != NULL ? detail : reason_text_en(reason));
 	check_trace(chain->check, "the response by HTTP/2 is invalid; trying HTTP/1.1");
@@ -100,36 +184,57 @@ bool http_fallback_end(
 {
 	struct http_fallback *f = &chain->fallback;
 	char origin[ORIGIN_SIZE];
-	if (f->failure == NULL)
-		return true;
-	const char *header = f->named != NULL ? f->named : shown_header(&chain->hop);
-	bool counts = header != NULL || reason_class(*reason) == REASON_CLASS_INTERNAL;
-	if (header != NULL) {
-		strings_add(&f->origins, mem_strdup(origin_of(chain->url, origin)));
-		f->header = f->header != NULL ? f->header : header;
-	} else if (!counts) {
+	bool counts = learn(chain) || f->failure == NULL ||
+		      reason_class(*reason) == REASON_CLASS_INTERNAL;
+	if (!counts) {
 		*reason = f->reason;
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "%s", f->failure);
 		chain->hop.status = chain->hop.bytes = UNSET;
 	}
+	if (f->header == NULL && (f->header = known_header(chain)) != NULL)
+		f->origin = mem_strdup(origin_of(chain->url, origin));
 	mem_set(&f->failure, NULL);
 	return counts;
 }
 
-void http_fallback_warn(const struct http_chain *chain)
+void http_fallback_expired(struct http_chain *chain, enum reason reason)
 {
 	const struct http_fallback *f = &chain->fallback;
+	if (!f->has_repeated || reason_class(reason) != REASON_CLASS_DOWN)
+		return;
+	struct fallback_memory *m = memory_of(chain);
+	if (f->failure != NULL && !learn(chain) && f->mode == FALLBACK_REFUTED) {
+		check_end(chain->check, f->reason, "%s", f->failure);
+		return;
+	}
+	/* A known origin is examined again too, because its entry may expire before the next check. */
+	if (f->failure != NULL)
+		origin_of(chain->url, m->suspect);
+	else
+		snprintf(m->suspect, sizeof(m->suspect), "%s", f->origin);
+	m->mode = FALLBACK_DIRECT;
+	check_end(chain->check, REASON_INTERNAL_LIMIT,
+		"the timeout was too short to repeat a request after an invalid response over HTTP/2; the next check uses HTTP/1.1");
+}
+
+void http_fallback_judge(const struct http_chain *chain, bool answered)
+{
+	const struct http_fallback *f = &chain->fallback;
+	/* The error page of a proxy says nothing about the headers of the server behind it. */
+	if (f->mode != FALLBACK_NORMAL && answered && chain->hop.status < 500) {
+		struct fallback_memory *m = memory_of(chain);
+		bool refuted = f->mode == FALLBACK_DIRECT && m->suspect[0] != '\0';
+		m->mode = refuted ? FALLBACK_REFUTED : FALLBACK_NORMAL;
+	}
 	if (f->header != NULL)
 		check_warn(chain->check, REASON_HTTP_FORBIDDEN_HEADER,
-			"%.80s sends the header %s, which HTTP/2 forbids; Chromium ignores it, but curl fails. "
-			"HTTP/1.1 works: remove the header, or set request.http_version: 1.1",
-			f->origins.item[0], f->header);
+			"%.80s sends the header %s, which HTTP/2 forbids; curl fails, and Safari and iPhones may too. "
+			"Remove the header, or set request.http_version: 1.1",
+			f->origin, f->header);
 }
 
 void http_fallback_clear(struct http_fallback *f)
 {
-	for (size_t i = 0; i < f->origins.n; i++)
-		free(f->origins.item[i]);
-	free(f->origins.item);
+	free(f->origin);
 	free(f->failure);
 }

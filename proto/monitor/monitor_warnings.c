@@ -3,6 +3,7 @@
 
 #include "proto/base/url.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/login_services.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
 
@@ -91,20 +92,39 @@ void monitor_warn_of_dialogue(const struct monitor *m, const char *path, struct 
 	}
 }
 
-/* Only a plain port check is invisible to MySQL and MariaDB. A handshake without a login counts against the probe. */
-static void warn_of_mysql(const struct monitor *m, const char *path, struct problems *warnings)
+static bool may_log_in(const struct request *r)
+{
+	const struct dialogue_step *steps = r->dialogue.item;
+
+	for (size_t i = 0; i < r->dialogue.n; i++)
+		if (steps[i].send.value != NULL || steps[i].send.secret != NULL)
+			return true;
+	return false;
+}
+
+/* Only a plain port check can be hidden from a service that counts connections without a login. */
+static void warn_of_ban(const struct monitor *m, const char *path, struct problems *warnings)
 {
 	const struct request *r = m->request;
-	char host[MONITOR_HOST_SIZE];
-	int port;
 
-	monitor_destination(m, host, &port);
+	if (m->type == CHECK_TCP && !r->tls && r->starttls < 0 && r->dialogue.n == 0)
+		return;
+	enum login_service service = login_service_of_monitor(m);
 	if (r->starttls == STARTTLS_MYSQL)
 		problems_add_at(warnings, path, "request.starttls",
 			"each check is a denied login; if MySQL has the plugin connection_control, set connection_control_max_connection_delay to 1000, or the checks use up its connections");
-	else if (port == MYSQL_PORT && (m->type == CHECK_TLS || r->tls || r->dialogue.n > 0))
+	else if (service == LOGIN_SERVICE_MYSQL)
 		problems_add_at(warnings, path, "target",
 			"MySQL and MariaDB block the probe's address after max_connect_errors such checks; use plain tcp or request.starttls: mysql, or run the server with skip_name_resolve");
+	else if (service == LOGIN_SERVICE_SSH)
+		problems_add_at(warnings, path, "target",
+			"fail2ban's modes ddos and aggressive ban the probe for such checks of SSH; use plain tcp, or add the probes to ignoreip");
+	else if (service == LOGIN_SERVICE_VNC)
+		problems_add_at(warnings, path, "target",
+			"TigerVNC blocks the probe's address after five such checks; use plain tcp");
+	else if ((service == LOGIN_SERVICE_IMAP || service == LOGIN_SERVICE_POP3) && !may_log_in(r))
+		problems_add_at(warnings, path, "target",
+			"if the server is Dovecot, fail2ban's mode aggressive bans the probe for checks without a login; in that mode, add the probes to ignoreip");
 }
 
 static void note_secret(void *arg, const struct credential_place *at)
@@ -149,7 +169,7 @@ void monitor_warn_of_check(const struct monitor *m, const char *path, struct pro
 	if (m->type == CHECK_TCP)
 		monitor_warn_of_dialogue(m, path, warnings);
 	if (m->type == CHECK_TCP || m->type == CHECK_TLS)
-		warn_of_mysql(m, path, warnings);
+		warn_of_ban(m, path, warnings);
 	if (m->type == CHECK_PING)
 		warn_of_loss(m, path, warnings);
 	if (m->type == CHECK_HEARTBEAT)

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: MIT
-#define MYSQL_PORT 3306 /* also that of MariaDB */
-
 /* Settings that are valid, and that stored monitors may have, but that cannot do what their author wants. */
 #ifndef QUORATE_PROTO_MONITOR_WARNINGS_H
 #define QUORATE_PROTO_MONITOR_WARNINGS_H

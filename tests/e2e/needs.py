@@ -50,6 +50,7 @@ NEEDS = {
     "acme": Need("Pebble", "build/deps/peers-acme", "build/peers-acme/bin/pebble"),
     "kubernetes": Need("the API server of Kubernetes, which micromamba installs", "build/kubernetes/bin/kubectl", "build/kubernetes/bin/kubectl"),
     "servers": Need("mail, directory and database servers", "build/deps/peers-servers", "build/peers-servers/root/usr"),
+    "logins": Need("sshd, TigerVNC and fail2ban", "build/deps/peers-logins", "build/peers-logins/root/usr"),
     "dashboard": Need("a coordinator with the dashboard (not WEB=0)", present=has_dashboard),
     "browser": Need("Chromium and the dashboard (not WEB=0)", "build/deps/browser build/web/.packages", "build/web/.packages", has_dashboard),
     "chromium": Need("Chromium and ChromeDriver", "build/deps/browser", "/usr/bin/chromedriver"),

@@ -9,7 +9,7 @@ import subprocess
 import threading
 from collections import Counter
 
-from lab import BUILD, PEERS, ROOT, Child, check, equal, free_port, read, wait_for, write
+from lab import BUILD, PEERS, REGIONS, ROOT, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Nginx, port_open
 from test_grpc import etcd
@@ -17,13 +17,15 @@ from test_starttls import SERVERS, Servers
 
 CHECKS = 200 if os.environ.get("FULL") else 110  # MariaDB blocks a client after 100
 FEW = 10  # for variants of a conversation that another row has repeated CHECKS times
+LOGINS = os.path.join(ROOT, "build/peers-logins/root")
+BAN = 5  # failures, for fail2ban and TigerVNC
 
 
 class Targets(Servers):
     """Servers on their standard ports, in the test's own network namespace, and checks of them."""
 
-    def __init__(self, lab):
-        super().__init__(lab)
+    def __init__(self, lab, *more_roots):
+        super().__init__(lab, *more_roots)
         self.conf = write(lab.file("probe.yml"), json.dumps({"state_dir": lab.dir, "per_destination": 1000, "allow": ["127.0.0.0/8"]}))
         self.other_ca = lab.file("other.pem")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", lab.file("other.key"), "-out", self.other_ca,
@@ -68,7 +70,7 @@ class Targets(Servers):
         return next(c for c in self.lab.children if c.name == name).log
 
     def postfix(self):
-        """Port 25 offers STARTTLS, port 587 does not, and port 465 begins with TLS 1.2."""
+        """Ports 25 and 2525 offer STARTTLS, port 587 does not, and port 465 begins with TLS 1.2."""
         folder = self.folder("postfix")
         for file, lines in (("passwd", "postfix:x:9011:9011::/nonexistent:/usr/sbin/nologin\n"), ("group", "postfix:x:9011:\npostdrop:x:9012:\n")):
             write(self.lab.file("etc/" + file), read(self.lab.file("etc/" + file)) + lines)
@@ -81,7 +83,7 @@ class Targets(Servers):
             f"smtpd_tls_cert_file = {self.cert}\nsmtpd_tls_key_file = {self.key}\nsmtpd_tls_security_level = may\nlocal_recipient_maps =\n"
             "alias_maps =\nsmtpd_peername_lookup = no\n"))
         write(folder + "/conf/master.cf", (
-            "25 inet n - n - - smtpd\n587 inet n - n - - smtpd -o smtpd_tls_security_level=none\n"
+            "25 inet n - n - - smtpd\n2525 inet n - n - - smtpd\n587 inet n - n - - smtpd -o smtpd_tls_security_level=none\n"
             "465 inet n - n - - smtpd -o smtpd_tls_wrappermode=yes -o smtpd_tls_mandatory_protocols=<=TLSv1.2\n"
             "postlog unix-dgram n - n - 1 postlogd\n" + "".join(f"{name} unix - - n - 1 {name}\n" for name in ("anvil", "tlsmgr", "proxymap"))))
         self.start("postfix", 25, "/usr/sbin/postfix", "-c", folder + "/conf", "start-fg")
@@ -102,6 +104,75 @@ class Targets(Servers):
         self.start(name, port, *server, f"--port={port}", "--bind-address=127.0.0.1", f"--socket={folder}/socket", *crypto)
         wait_for(lambda: "Aborted connection" in read(self.output(name)), "the end of the test's own connection")
         return port, self.output(name)
+
+    def sshd(self) -> str:
+        folder = self.folder("sshd")
+        self.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder + "/key")
+        self.start("sshd", 22, "sh", "-c", 'mount -t tmpfs none /run && mkdir /run/sshd && exec "$@"', "sh",
+                   "/usr/sbin/sshd", "-D", "-e", "-f", "/dev/null", "-h", folder + "/key", "-p", "22", "-p", "2222")
+        return self.output("sshd")
+
+    def tigervnc(self, port: int) -> str:
+        self.start(f"vnc-{port}", port, "sh", "-c", 'mount -t tmpfs none /tmp && HOME=/tmp exec "$@"', "sh",
+                   "Xtigervnc", f":{port}", "-rfbport", str(port), "-geometry", "64x64", "-extension", "GLX")
+        return self.output(f"vnc-{port}")
+
+    def fail2ban(self, jail: str, log: str) -> list[str]:
+        """The address of each failure that the filter of JAIL finds in LOG, in its strictest mode."""
+        lines = read(log)
+        if jail != "postfix":  # only its log has the format of syslog
+            lines = re.sub(r"(?m)^(\w+ +\d+ [\d:]+ )?(?=.)", f"Jan  1 00:00:00 host {jail}[1]: ", lines)
+        argv = ["/usr/bin/python3", LOGINS + "/usr/bin/fail2ban-regex", "-c", LOGINS + "/etc/fail2ban", "--usedns=no", "-o", "ip",
+                write(self.lab.file("syslog"), lines), jail + "[mode=aggressive]"]
+        return subprocess.check_output(argv, env={"PYTHONPATH": LOGINS + "/usr/lib/python3/dist-packages"}, text=True).split()
+
+
+@needs("netns", "root", "servers", "logins", seconds=20)
+def test_goodbye_no_ban(lab: Lab) -> None:
+    """Plain checks stay below a ban, on standard ports and on others. The same server does count a client that just closes."""
+    t = Targets(lab, LOGINS)
+    sshd, postfix, vnc = t.sshd(), t.postfix(), [t.tigervnc(port) for port in (5901, 15901)]
+    t.dovecot(True)
+    mysql, mariadb = t.mariadb_with_accounts(False)
+    services = {  # the ports of each, and the addresses that it has counted
+        "sshd": ((22, 2222), lambda: t.fail2ban("sshd", sshd)),
+        "Postfix": ((25, 465, 2525), lambda: t.fail2ban("postfix", postfix)),
+        "Dovecot": ((143, 110), lambda: t.fail2ban("dovecot", lab.file("dovecot-True/log"))),
+        "TigerVNC": ((5901, 15901), lambda: re.findall(r"accepted: ([\d.]+)", "".join(map(read, vnc)))),
+        "MariaDB": ((mysql,), lambda: re.findall(r"Aborted connection .* host: '([\d.]+)'", read(mariadb))),
+    }
+    # Each port has its own clients, so that the logs tell them apart.
+    number = {port: i for i, port in enumerate((port for ports, _ in services.values() for port in ports), 1)}
+    c = lab.coordinator().start()
+    lab.regions(c)
+    probe = lab.probe(c, "tokyo-1", REGIONS["tokyo"]).start()
+    lab.wait_connected(c, probe)
+    monitors = [lab.monitor(c, f"port-{port}", "tcp", f"localhost:{port}", request={"source": f"127.0.1.{i}"}) for port, i in number.items()]
+    for monitor in monitors:
+        wait_for(lambda: sum(r["verdict"] == "up" for r in c.api.items(f"/api/v1/monitors/{monitor}/results")) >= FEW, f"{FEW} checks", 60)
+    probe.kill()
+    banned = []
+    for name, (ports, counted) in services.items():
+        for port in ports:
+            with socket.create_connection(("127.0.0.1", port), 30, (f"127.0.2.{number[port]}", 0)) as client, client.makefile("rb") as stream:
+                client.shutdown(socket.SHUT_WR)
+                stream.read()
+        wait_for(lambda: {f"127.0.2.{number[port]}" for port in ports} <= set(counted()), f"{name} to count a normal close", 30)
+        counts = Counter(counted())
+        banned += [f"{name} at {port}" for port in ports if counts[f"127.0.1.{number[port]}"] >= BAN]
+    equal(banned, [], "the servers that count the checks")
+
+
+@needs("netns", "root", seconds=1)
+def test_goodbye_rootless(lab: Lab) -> None:
+    """A probe warns in a container that has a user namespace, and not in one of root."""
+    c = lab.coordinator().start()
+    lab.regions(c)
+    container = ("sh", "-c", 'mount -t tmpfs none /run && touch /run/.containerenv && exec "$@"', "sh")
+    for name, namespaces in (("rootless", "-Urm"), ("rootful", "-m")):
+        probe = lab.probe(c, name, REGIONS["tokyo"], prefix=("unshare", namespaces, *container)).start()
+        lab.wait_connected(c, probe)
+        equal("probe.rootless" in probe.text(), name == "rootless", f"{name}: the warning")
 
 
 @needs("netns", "root", "servers", seconds=15)
@@ -133,7 +204,7 @@ def test_goodbye_mailboxes(lab):
     for protocol, port in ports.items():
         t.starttls(protocol, port, *ending)
     for port in (143, 110):
-        t.judge(*ending, FEW, "tcp", f"localhost:{port}")
+        t.judge(*ending, FEW, "tcp", f"localhost:{port}", "--dialogue", "{expect: OK}")
 
 
 @needs("netns", "root", "servers", seconds=15)

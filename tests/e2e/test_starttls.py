@@ -14,7 +14,7 @@ from peers import certificates, port_open
 SERVERS = os.path.join(ROOT, "build/peers-servers/root")
 # As seen in the servers' mount namespace. The version depends on the release of Debian.
 POSTGRESQL = max(glob.glob(SERVERS + "/usr/lib/postgresql/*/bin/"), default="").removeprefix(SERVERS)
-ACCOUNTS = ("Debian-exim", "dovecot", "dovenull")
+ACCOUNTS = ("Debian-exim", "dovecot", "dovenull", "sshd")
 
 
 class Server(Child):
@@ -24,7 +24,7 @@ class Server(Child):
 class Servers:
     """Runs them in a mount namespace of their own, in which Debian's files lie where they were built for."""
 
-    def __init__(self, lab):
+    def __init__(self, lab, *more_roots):
         self.lab = lab
         self.ca, self.cert, self.key = certificates(lab)
         os.chmod(lab.dir, 0o755)
@@ -38,8 +38,9 @@ class Servers:
             for file, line in (("passwd", f"{name}:x:{number}:{number}::/nonexistent:/usr/sbin/nologin\n"), ("group", f"{name}:x:{number}:\n")):
                 path = os.path.join(etc, file)
                 write(path, (read(path) if os.path.exists(path) else read("/etc/" + file)) + line)
+        usr = ":".join(root + "/usr" for root in (SERVERS, *more_roots))
         self.inside = write(lab.file("inside.sh"), (
-            f"set -e\nmount -t overlay overlay -o lowerdir={SERVERS}/usr:/usr /usr\n"
+            f"set -e\nmount -t overlay overlay -o lowerdir={usr}:/usr /usr\n"
             f"mount -t overlay overlay -o lowerdir={etc}:{SERVERS}/etc:/etc /etc\nexec \"$@\"\n"))
 
     def folder(self, name):

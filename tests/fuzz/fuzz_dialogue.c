@@ -7,6 +7,7 @@
 #include "probe/dialogue/dialogue.h"
 #include "probe/dialogue/goodbye.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/login_services.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -59,6 +60,7 @@ static void run_starttls(enum starttls_protocol p, const uint8_t *data, size_t n
 			mem_alloc(more); /* of its exact size, so that a byte too far is seen */
 		memcpy(copy, data + at, more);
 		state = starttls_take(&s, copy, more, &out);
+		ensure(login_service_of_greeting(copy, more) < LOGIN_SERVICE_COUNT);
 		free(copy);
 		check_starttls(&s, state);
 	}

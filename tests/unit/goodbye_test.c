@@ -5,6 +5,7 @@
 #include "tests/unit/tls_kit.h"
 
 #include "probe/engine/engine_internal.h"
+#include "proto/monitor/login_services.h"
 #include "proto/monitor/monitor_warnings.h"
 #include "tests/unit/bound.h"
 
@@ -211,10 +212,8 @@ static void an_abandoned_attempt_is_not_reset(void **state UNUSED)
 	close(fd[0]);
 }
 
-/* A check whose process is held up for 200 ms does reach the server, so one check that does not is enough. */
-static void a_server_that_greets_like_mysql_sees_no_further_check(void **state UNUSED)
+static int checks_seen_of_five(const char *greeting, size_t n)
 {
-	static const char greeting[] = "\7\0\0\0\n9.6.0";
 	struct kit kit;
 	int port, fd = peer_listen(&port), seen = 0;
 	struct monitor m = monitor_of(port, "{}");
@@ -227,22 +226,60 @@ static void a_server_that_greets_like_mysql_sees_no_further_check(void **state U
 		if (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, i == 0 ? -1 : 0) == 0)
 			continue;
 		int one = accept(fd, NULL, NULL);
-		(void)send(one, greeting, sizeof(greeting), MSG_NOSIGNAL);
+		(void)send(one, greeting, n, MSG_NOSIGNAL);
 		close(one);
 		closings_wait(kit.engine);
 		seen++;
+		m = monitor_of(port, "{}");
+		struct job *reassigned = job_new(&m, 2);
+		job_inherit(reassigned, job);
+		job_unref(job);
+		job = reassigned;
 	}
-	assert_in_range(seen, 1, 4);
 	job_unref(job);
 	kit_close(&kit);
 	close(fd);
+	return seen;
 }
 
-static void checks_that_mysql_counts_get_a_warning(void **state UNUSED)
+/* A check whose process is held up for 200 ms does reach the server, so one check that does not is enough. */
+static void a_server_with_a_known_greeting_sees_no_further_check(void **state UNUSED)
+{
+	assert_in_range(checks_seen_of_five(T("\7\0\0\0\n9.6.0\0")), 1, 4);
+	assert_in_range(checks_seen_of_five(T("SSH-2.0-x\r\n")), 1, 4);
+	assert_int_equal(login_service_of_greeting(T("hello\n")), LOGIN_SERVICE_NONE);
+	assert_int_equal(login_service_of_greeting("SSH-", 3), LOGIN_SERVICE_NONE);
+}
+
+static void a_recognized_service_never_gets_a_bare_close(void **state UNUSED)
+{
+	for (int port = 1; port < 65536; port++) {
+		struct goodbye g;
+		goodbye_at_port(&g, port, false);
+		goodbye_take(&g, T("220 x\r\n"));
+		assert_int_equal(login_service_needs_half_open(port, LOGIN_SERVICE_SMTP),
+			g.state != GOODBYE_LAST);
+		assert_true(login_service_needs_half_open(port, LOGIN_SERVICE_SSH));
+	}
+}
+
+static void checks_that_a_server_counts_get_a_warning(void **state UNUSED)
 {
 	static const struct {
 		const char *check, *setting; /* NULL: no warning */
 	} rows[] = {
+		{"\"tcp\":\"a:22\"", NULL},
+		{"\"tls\":\"a:22\"", "SSH"},
+		{"\"tcp\":\"a:2222\",\"request\":{\"dialogue\":[{\"expect_regex\":\"^SSH-\"}]}",
+			"SSH"},
+		{"\"tcp\":\"a:5901\"", NULL},
+		{"\"tcp\":\"a:5901\",\"request\":{\"dialogue\":[{\"expect\":\"RFB\"}]}",
+			"TigerVNC"},
+		{"\"tcp\":\"a:993\"", NULL},
+		{"\"tls\":\"a:993\"", "Dovecot"},
+		{"\"tls\":\"a:1110\",\"request\":{\"starttls\":\"pop3\"}", "Dovecot"},
+		{"\"tcp\":\"a:143\",\"request\":{\"dialogue\":[{\"send\":\"a LOGIN b c\"}]}", NULL},
+		{"\"tls\":\"a:465\"", NULL},
 		{"\"tcp\":\"db:3306\"", NULL},
 		{"\"tls\":\"db:443\"", NULL},
 		{"\"tls\":\"db:3306\"", "max_connect_errors"},
@@ -346,8 +383,9 @@ int main(void)
 		cmocka_unit_test(silent_servers_delay_no_result_and_are_limited),
 		cmocka_unit_test(no_check_resets_its_connection),
 		cmocka_unit_test(an_abandoned_attempt_is_not_reset),
-		cmocka_unit_test(a_server_that_greets_like_mysql_sees_no_further_check),
-		cmocka_unit_test(checks_that_mysql_counts_get_a_warning),
+		cmocka_unit_test(a_server_with_a_known_greeting_sees_no_further_check),
+		cmocka_unit_test(a_recognized_service_never_gets_a_bare_close),
+		cmocka_unit_test(checks_that_a_server_counts_get_a_warning),
 		cmocka_unit_test(a_rejected_server_gets_nothing_but_the_goodbye),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

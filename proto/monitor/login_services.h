@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The services that count connections without a login against the client's address, by themselves or through fail2ban.
+ * The probe chooses by this table how a plain port check ends, and the coordinator warns of checks that have no harmless ending.
+ * tests/e2e/test_goodbye.py tries each service with a real server.
+ */
+#ifndef QUORATE_PROTO_LOGIN_SERVICES_H
+#define QUORATE_PROTO_LOGIN_SERVICES_H
+
+#include "quorate/monitor.h"
+
+#define MYSQL_PORT 3306 /* also that of MariaDB */
+
+enum login_service {
+	LOGIN_SERVICE_NONE,
+	LOGIN_SERVICE_SSH,
+	LOGIN_SERVICE_VNC,
+	LOGIN_SERVICE_MYSQL,
+	LOGIN_SERVICE_IMAP,
+	LOGIN_SERVICE_POP3,
+	LOGIN_SERVICE_SMTP, /* also FTP, which has the same greeting and goodbye */
+	LOGIN_SERVICE_COUNT
+};
+
+/* The service that begins a connection with the N bytes of DATA. */
+enum login_service login_service_of_greeting(const void *data, size_t n);
+/* The service of the tcp or tls monitor M, judged by request.starttls, the greeting that its dialogue expects, or its port. */
+enum login_service login_service_of_monitor(const struct monitor *m);
+/* Whether a plain check of PORT has to leave the TCP handshake unfinished. GREETED is what an earlier check has recognized. */
+bool login_service_needs_half_open(int port, enum login_service greeted);
+
+#endif
