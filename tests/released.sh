@@ -23,6 +23,7 @@ exec 9>build/released/.lock && flock 9 # two makes may want them at once
 compile() { # FOLDER
     unity="-f $PWD/tests/unity/unity.mk QUICK="
     [ ! -e "$1/source/tests/unity" ] || unity=QUICK=1
+    [ -e "$1/source/cli" ] || unity= # before 0.2.0, the command line and the coordinator shared directories
     # shellcheck disable=SC2086
     "${MAKE:-make}" -C "$1/source" $unity -f Makefile BUILD=build SANITIZE= CC=gcc CI= T= TEST= CFLAGS=-O0 HARDEN=-fPIE WEB=0 \
         build/quorate build/quorate-probe build/quorate-coordinator >"$1/log" 2>&1 ||
