@@ -258,12 +258,23 @@ static void replay_cb(void *arg, enum store_error error, const json_t *list)
 	send_kept(f);
 }
 
-/* The standard lets an id stand without an event, but Firefox discards it. Other readers may expect only the documented events. */
+static bool header_contains(struct api_request *r, const char *name, const char *text)
+{
+	const char *value = api_header(r, name);
+
+	return value && strstr(value, text);
+}
+
+/*
+ * The standard lets an id stand without an event, but Firefox and npm's eventsource discard it. Any EventSource may get an event
+ * instead, since it ignores those that have no listener. Its cache mode makes fetch() send Pragma. Other readers may expect only the
+ * documented events.
+ */
 static bool needs_position_event(struct api_request *r)
 {
-	const char *agent = api_header(r, "User-Agent");
-
-	return agent && strstr(agent, "Gecko/");
+	return header_contains(r, "User-Agent", "Gecko/") ||
+	       (header_contains(r, "Accept", "text/event-stream") &&
+		       header_contains(r, "Pragma", "no-cache"));
 }
 
 /* Returns -1 for nonsense; UNSET: from now on. The header comes first, because an EventSource reconnects with its original URL. */

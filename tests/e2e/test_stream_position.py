@@ -56,6 +56,9 @@ def test_stream_first_block(lab: Lab) -> None:
     ]
     for what, headers, query, position in cases:
         equal(first_block(c, headers, query)["id"], position, f"the position of {what}")
+    reader = {"Accept": "text/event-stream", "Cache-Control": "no-cache"}
+    equal([first_block(c, headers).get("event") for headers in (reader, {**reader, "Pragma": "no-cache"})], [None, "position"],
+          "the first event for a plain reader, and for npm's eventsource")
     c.stop()
     equal(first_block(c.start(60), {"User-Agent": "Mozilla/5.0 (X11; rv:128.0) Gecko/20100101 Firefox/128.0"}),
           {"id": "2", "retry": "1000", "event": "position", "data": "{}"}, "the first block for Firefox, after a restart")
