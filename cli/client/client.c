@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/client/client_internal.h"
 
+#include "proto/base/args.h"
 #include "proto/base/dump.h"
 #include "proto/base/text.h"
 #include "proto/base/buf.h"
@@ -24,6 +25,7 @@ struct client *client_open(const struct client_options *options, FILE *err)
 	struct client *c = mem_alloc(sizeof(*c));
 
 	c->err = err;
+	c->args = options->args;
 	c->timeout_ms = REQUEST_TIMEOUT_MS;
 	c->curl = http_request_new(&(struct http_call){0});
 	if (client_take_url(c, options) == -1 || client_take_trust(c, options) == -1 ||
@@ -332,6 +334,24 @@ static void say_unauthorized(const struct client *c)
 			CLIENT_KEY_FILE);
 }
 
+/* The coordinator names a query parameter where the user has typed an option. */
+static void print_detail(const struct client *c, const char *detail)
+{
+	char option[32];
+	int end = 0;
+
+	if (c->args && sscanf(detail, "query parameter %31[a-z_]:%n", option, &end) == 1 &&
+		end > 0) {
+		for (char *at = option; (at = strchr(at, '_'));)
+			*at = '-';
+		if (args_peek(c->args, option)) {
+			fprintf(c->err, "--%s:", option);
+			detail += end;
+		}
+	}
+	text_print(c->err, detail);
+}
+
 void client_print_problem(struct client *c, int status, const json_t *answer)
 {
 	const json_t *errors = value_at(answer, "errors");
@@ -345,7 +365,7 @@ void client_print_problem(struct client *c, int status, const json_t *answer)
 	}
 	fputs("quorate: ", c->err);
 	if (detail)
-		text_print(c->err, detail);
+		print_detail(c, detail);
 	else
 		fprintf(c->err, "the coordinator responded with status %d", status);
 	fputc('\n', c->err);

@@ -22,6 +22,7 @@
 
 #define ANSWER_MAX_BYTES (64u << 20)
 
+struct args;
 struct client;
 
 /* The connection options from the command line. A NULL member falls back to the environment or
@@ -33,6 +34,8 @@ struct client_options {
 	/* For `quorate login`: the key itself, "" for none. The settings of an earlier login are not used
 	 * then. */
 	const char *key;
+	/* The command line, whose options errors can then name; borrowed, may be NULL. */
+	const struct args *args;
 };
 /* Returns NULL after printing an error to ERR. */
 struct client *client_open(const struct client_options *options, FILE *err);

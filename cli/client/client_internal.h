@@ -19,6 +19,7 @@
 struct client {
 	CURL *curl;
 	FILE *err;
+	const struct args *args; /* see client_options */
 	long timeout_ms;
 	char *url;    /* as the user wrote it */
 	char *base;   /* what requests begin with */

@@ -79,7 +79,8 @@ struct client_options cli_connection(struct cli *cli)
 	return (struct client_options){.url = args_value(cli->args, "url"),
 		.key_file = args_value(cli->args, "key-file"),
 		.pin = args_value(cli->args, "pin"),
-		.ca = args_value(cli->args, "ca")};
+		.ca = args_value(cli->args, "ca"),
+		.args = cli->args};
 }
 
 struct client *cli_client(struct cli *cli)

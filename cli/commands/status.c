@@ -245,6 +245,9 @@ static void print_history(struct cli *cli, const json_t *results)
 		value_int(results, "limit_days", 0));
 }
 
+/* The retention clock stands still with the coordinator, so a lag of up to a long weekend casts no doubt on the system clock. */
+#define ORDINARY_STOP_MS (96 * INT64_C(3600000))
+
 static void print_retention_clock(struct cli *cli, const json_t *clock)
 {
 	int64_t ahead_ms = value_int(clock, "wall_ahead_ms", 0);
@@ -253,15 +256,24 @@ static void print_retention_clock(struct cli *cli, const json_t *clock)
 	if (!json_is_object(clock))
 		return;
 	text_duration(left, value_int(clock, "adopt_in_ms", 0));
+	text_duration(difference, ahead_ms > 0 ? ahead_ms : -ahead_ms);
 	if (ahead_ms == 0)
 		evidence_printf(cli, "retention",
 			"deletion by age starts in %s, when the system clock has been stable for a day",
 			left);
+	else if (ahead_ms < 0)
+		evidence_printf(cli, "retention",
+			"the system clock is %s behind the retention clock, which is next adjusted after %s of running",
+			difference, left);
+	else if (ahead_ms <= ORDINARY_STOP_MS)
+		evidence_printf(cli, "retention",
+			"deletion by age runs %s late for the next %s, which is normal after the coordinator was stopped",
+			difference, left);
 	else
 		evidence_printf(cli, "retention",
-			"the system clock is %s %s the retention clock, which is next adjusted after %s of running",
-			text_duration(difference, ahead_ms > 0 ? ahead_ms : -ahead_ms),
-			ahead_ms > 0 ? "ahead of" : "behind", left);
+			"the coordinator was stopped for %s, or the system clock is that far ahead of the retention clock, "
+			"which is next adjusted after %s of running",
+			difference, left);
 }
 
 static void print_page(struct cli *cli, const json_t *status)

@@ -74,8 +74,8 @@ static void refuse_unaware(struct api_request *r, const json_t *unaware)
 			break;
 	detail = mem_printf(
 		"%zu probes do not know the next key, and would have to join again: "
-		"%s%s. A connected probe receives it within seconds; ?force=true rotates "
-		"without the others",
+		"%s%s. A connected probe receives it within seconds; to rotate without the "
+		"others, run 'quorate door rotate --force'",
 		json_array_size(unaware), buf_text(&names),
 		i < json_array_size(unaware) ? ", …" : "");
 	api_problem(r, 409, "probes-unaware", detail, NULL);

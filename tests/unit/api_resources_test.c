@@ -751,6 +751,7 @@ static void test_the_doors_keys(void **state UNUSED)
 	registry_probe_pinned(co.registry, probe, "sha256//key-0=");
 	expect_status(409, ask("POST", "/api/v1/door/rotate", NULL));
 	assert_non_null(strstr(client_body(&c), "join again: tokyo-1"));
+	assert_non_null(strstr(client_body(&c), "quorate door rotate --force"));
 	assert_int_equal(rotations, 0);
 	expect_status(400, ask("POST", "/api/v1/door/rotate?force=maybe", NULL));
 	expect_status(403, ask_as(ROLE_EDITOR, "POST", "/api/v1/door/rotate", "", NULL));

@@ -851,6 +851,34 @@ static void an_event_has_a_ceiling(void **state UNUSED)
 	sse_clear(&sse);
 }
 
+static void responses_are_put_in_the_terms_of_the_user(void **state UNUSED)
+{
+#define BAD_QUERY(name) ANSWER("400", "{\"detail\": \"query parameter " name ": 'x'\"}")
+#define CLOCK_AHEAD(ms)                                                                            \
+	ANSWER("200", "{\"store\": {\"retention_clock\": {\"wall_ahead_ms\": " ms "}}}")
+	static const struct {
+		const char *answer, *argv[4], *text;
+	} rows[] = {
+		{BAD_QUERY("kind"), {"alert", "list", "--kind", "down"}, "quorate: --kind: 'x'"},
+		{BAD_QUERY("cursor"), {"alert", "list"}, "quorate: query parameter cursor: 'x'"},
+		{CLOCK_AHEAD("81000"), {"status"}, "deletion by age runs 81 s late"},
+		{CLOCK_AHEAD("864000000"), {"status"}, "the coordinator was stopped for 10"},
+		{CLOCK_AHEAD("-81000"), {"status"}, "the system clock is 81 s behind"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const char *answers[] = {rows[i].answer, NULL};
+		struct recorded server;
+
+		recorded_start(&server, answers);
+		struct ran r =
+			run(rows[i].argv[0], rows[i].argv[1], rows[i].argv[2], rows[i].argv[3]);
+		assert_contains(r.status == CLI_OK ? r.out : r.err, rows[i].text);
+		ran_free(&r);
+		recorded_stop(&server);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -882,6 +910,7 @@ int main(void)
 		cmocka_unit_test(follow_ends_where_trying_is_useless),
 		cmocka_unit_test(events_survive_any_cut),
 		cmocka_unit_test(an_event_has_a_ceiling),
+		cmocka_unit_test(responses_are_put_in_the_terms_of_the_user),
 	};
 	unsetenv("QUORATE_API_KEY");
 	unsetenv("QUORATE_API_KEY_FILE");

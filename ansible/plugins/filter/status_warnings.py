@@ -38,7 +38,7 @@ HEALTHY = re.compile("|".join((
     r"door \d+ links, .*",
     r"certificate \S+ expires at .*",
     r"history [\d.]+ of [\d.]+ GiB; .*",
-    r"retention deletion by age starts in .*",
+    r"retention deletion by age .*",
     r"hold just started: .*",
     r"messages \d+ waiting to be delivered, 0 undeliverable",
 )))
