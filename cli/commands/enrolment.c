@@ -2,6 +2,7 @@
 /* quorate enrolment: keys with which probes register themselves. */
 #include "cli/commands/cli.h"
 #include "cli/commands/enrolment.h"
+#include "cli/commands/probe_losses.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
@@ -58,6 +59,11 @@ static int command_enrolment_create(struct cli *cli, const struct args *args)
 	return status;
 }
 
+static int command_enrolment_revoke(struct cli *cli, const struct args *args UNUSED)
+{
+	return probe_losses_remove(cli, client_path("/api/v1/enrolment-keys?losses=true"));
+}
+
 static void add_row(struct table *t, const json_t *key)
 {
 	table_add(t, value_text(key, "name", NULL));
@@ -91,7 +97,8 @@ const struct command enrolment_commands[] = {
 	{"enrolment", "list", .call = "GET /enrolment-keys", .columns = columns, .add_row = add_row,
 		.empty = "There is no enrolment key: quorate enrolment create NAME --region REGION",
 		.summary = "List enrolment keys"},
-	{"enrolment", "revoke", "NAME", 1, 1, .call = "DELETE /enrolment-keys/%s",
+	{"enrolment", "revoke", "NAME", 1, 1, .run = command_enrolment_revoke,
+		.call = "DELETE /enrolment-keys/%s",
 		.done = "Enrolment key %s is revoked, and its probes are removed.",
 		.summary = "Revoke an enrolment key and remove its probes"},
 	{0},

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /* quorate probe: registers probes, and shows how they are. */
 #include "cli/commands/cli.h"
+#include "cli/commands/probe_losses.h"
 #include "cli/commands/region.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
 #include "proto/joinstring.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -93,20 +93,6 @@ static int print_token(struct cli *cli, const json_t *answer, const char *name, 
 	return CLI_OK;
 }
 
-static void note_loss(struct cli *cli, const json_t *loss, const char *what)
-{
-	const json_t *monitors = value_at(loss, "monitors");
-	int64_t n = value_int(loss, "count", 0);
-
-	if (n == 0)
-		return;
-	char *names = value_join(monitors, ", ");
-	cli_note(cli, "When it stops, %" PRId64 " %s %s: %s%s", n,
-		n == 1 ? "monitor loses" : "monitors lose", what, names,
-		n > (int64_t)json_array_size(monitors) ? ", ..." : "");
-	free(names);
-}
-
 static int command_probe_drain(struct cli *cli, const struct args *args)
 {
 	json_t *probe = cli_call(cli, NULL, "POST /probes/%s/drain", args->operand[0]);
@@ -123,9 +109,29 @@ static int command_probe_drain(struct cli *cli, const struct args *args)
 		is_replaced
 			? "its seats go to others. Stop it now, or 'quorate probe undrain' it."
 			: "while it runs, it keeps voting where no other probe can replace it.");
-	note_loss(cli, seat, "a seat");
-	note_loss(cli, checks, "all checks");
+	probe_losses_note(cli, "When it stops", probe);
 	return cli_finish(probe);
+}
+
+static int command_probe_revoke(struct cli *cli, const struct args *args)
+{
+	json_t *probe = cli_call(cli, NULL, "POST /probes/%s/revoke", args->operand[0]);
+
+	if (!probe)
+		return CLI_FAILED;
+	if (cli->json)
+		cli_print_json(cli, probe);
+	cli_note(cli,
+		"Probe %s is revoked: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
+		args->operand[0]);
+	probe_losses_note(cli, "Until it joins again", probe);
+	return cli_finish(probe);
+}
+
+static int command_probe_remove(struct cli *cli, const struct args *args)
+{
+	return probe_losses_remove(
+		cli, client_path("/api/v1/probes/%s?losses=true", args->operand[0]));
 }
 
 static int command_probe_add(struct cli *cli, const struct args *args)
@@ -152,6 +158,7 @@ static int command_probe_token(struct cli *cli, const struct args *args)
 		cli, NULL, "POST /probes/%s/token?valid=%s", name, args_value(args, "valid"));
 	int status = answer ? print_token(cli, answer, name, args_value(args, "save")) : CLI_FAILED;
 
+	probe_losses_note(cli, "Until it joins again", answer);
 	json_decref(answer);
 	return status;
 }
@@ -201,15 +208,14 @@ const struct command probe_commands[] = {
 		.summary = "List probes and their health"},
 	{"probe", "token", "PROBE", 1, 1, .options = probe_token_options, .run = command_probe_token,
 		.summary = "Issue a new join string; the old token and its session are revoked"},
-	{"probe", "revoke", "PROBE", 1, 1, .call = "POST /probes/%s/revoke",
-		.done = "Probe %s is revoked: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
+	{"probe", "revoke", "PROBE", 1, 1, .run = command_probe_revoke,
 		.summary = "Revoke a probe's token and discard its votes; it stays registered",
 		.details = "'quorate probe token PROBE' prints a new join string."},
 	{"probe", "drain", "PROBE", 1, 1, .run = command_probe_drain,
 		.summary = "Take a probe out of service; other probes take over its checks where they can"},
 	{"probe", "undrain", "PROBE", 1, 1, .call = "POST /probes/%s/undrain", .done = "Probe %s is in service again.",
 		.summary = "Return a drained probe to service"},
-	{"probe", "remove", "PROBE", 1, 1, .call = "DELETE /probes/%s",
+	{"probe", "remove", "PROBE", 1, 1, .run = command_probe_remove, .call = "DELETE /probes/%s",
 		.done = "Probe %s is removed; its token is no longer valid.", .summary = "Remove a probe and revoke its token"},
 	{0},
 };

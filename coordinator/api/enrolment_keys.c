@@ -4,13 +4,31 @@
 
 #include "coordinator/door/enrolment_line.h"
 #include "coordinator/registry/enrolment.h"
+#include "coordinator/verdicts/drain.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
 
 struct issued {
 	char secret[JOIN_TEXT_SIZE];
 	int64_t latest_wall_ms; /* when the API key of the request expires; UNSET: never */
 };
+
+static void add_losses_of_key(struct coordinator *c, const struct enrolment_key *key, json_t *out)
+{
+	uint32_t *probes = NULL;
+	size_t n = 0;
+
+	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));)
+		if (text_same(p->enrolment_key, key->name)) {
+			probes = mem_resize(probes, n + 1, sizeof(*probes));
+			probes[n++] = p->key;
+		}
+	drain_add_losses(c->verdicts, probes, n, out);
+	free(probes);
+}
 
 static json_t *key_json(struct api_request *r, const void *key, bool listed UNUSED)
 {
@@ -18,7 +36,19 @@ static json_t *key_json(struct api_request *r, const void *key, bool listed UNUS
 
 	json_object_set_new(
 		out, "probes", json_integer(enrolment_count_probes(r->coordinator->registry, key)));
+	if (r->variant)
+		add_losses_of_key(r->coordinator, key, out);
 	return out;
+}
+
+static void handle_enrolment_list(struct api_request *r)
+{
+	bool losses;
+
+	if (!query_bool(r, "losses", &losses))
+		return;
+	r->variant = losses;
+	object_list(r);
 }
 
 static void created_cb(void *arg, enum store_error error, const struct id *id)
@@ -80,8 +110,8 @@ static void handle_create(struct api_request *r)
 static const struct object_view view = {.type = &enrolment_key_type, .to_json = key_json};
 
 static const struct route routes[] = {
-	{"GET", API_V1 "/enrolment-keys", "listEnrolmentKeys", ROLE_OPERATOR, object_list,
-		.gives = "[enrolment_key]", .view = &view,
+	{"GET", API_V1 "/enrolment-keys", "listEnrolmentKeys", ROLE_OPERATOR, handle_enrolment_list,
+		.query = "losses", .gives = "[enrolment_key]", .view = &view,
 		.summary = "The enrolment keys, without their secrets."},
 	{"POST", API_V1 "/enrolment-keys", "createEnrolmentKey", ROLE_OPERATOR, handle_create,
 		.takes = "enrolment_key", .body_max_bytes = BODY_SMALL_BYTES,

@@ -101,10 +101,16 @@ static struct probe *find_probe(struct api_request *r)
 
 static void handle_probe_get(struct api_request *r)
 {
-	const struct probe *probe = find_probe(r);
+	const struct probe *probe;
+	bool losses;
 
-	if (probe)
-		api_reply_json(r, 200, probe_for(r, probe));
+	if (!query_bool(r, "losses", &losses) || !(probe = find_probe(r)))
+		return;
+	json_t *out = probe_for(r, probe);
+
+	if (losses && !caller_scope(r)) /* they name monitors of all organizations */
+		drain_add_losses(r->coordinator->verdicts, &probe->key, 1, out);
+	api_reply_json(r, 200, out);
 }
 
 /* ---- a token, made before the commit and told after it */
@@ -193,6 +199,8 @@ static void token_cb(void *arg, enum store_error error, const struct id *id)
 		location = mem_printf("/api/v1/probes/%s", probe->name);
 		api_set_header(r, "Location", location);
 		free(location);
+	} else {
+		drain_add_losses(r->coordinator->verdicts, &probe->key, 1, out);
 	}
 	api_reply_json(r, r->status, out);
 }
@@ -220,6 +228,7 @@ static void handle_probe_token(struct api_request *r)
 
 /* ---- out of service and back */
 
+/* The variant says whether the probe goes out of service. */
 static void changed_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
@@ -232,11 +241,10 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 	}
 	json_t *out = probe_json(r->coordinator, probe);
 	if (r->variant)
-		drain_add_losses(r->coordinator->verdicts, probe->key, out);
+		drain_add_losses(r->coordinator->verdicts, &probe->key, 1, out);
 	api_reply_json(r, 200, out);
 }
 
-/* The variant says whether the probe is to be drained. */
 static void handle_drain(struct api_request *r)
 {
 	struct problems problems = {0};
@@ -272,11 +280,11 @@ static const struct route routes[] = {
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "probe", .status = 201, .statuses = "422 503",
 		.summary = "Registers a probe; only this response has its token and, with a door, its join string, which is valid for ?valid= (1h)."},
 	{"GET", API_V1 "/probes/{probe}", "getProbe", ROLE_VIEWER, handle_probe_get,
-		.by_organization = true, .gives = "probe", .summary = "One probe, by name."},
+		.by_organization = true, .query = "losses", .gives = "probe", .summary = "One probe, by name."},
 	{"POST", API_V1 "/probes/{probe}/token", "renewProbeToken", ROLE_OPERATOR, handle_probe_token, .query = "valid",
 		.gives = "probe", .statuses = "422 503",
 		.summary = "Issues a new token, and with a door a join string; the old ones are revoked, and the probe's session ends."},
-	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke, .gives = "probe",
+	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke, .variant = true, .gives = "probe",
 		.statuses = "422 503",
 		.summary = "Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
 	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_drain, .variant = true, .gives = "probe",

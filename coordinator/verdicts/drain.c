@@ -31,16 +31,17 @@ static void add_loss(json_t *loss, const struct monitor *m)
 		json_array_append_new(names, json_sprintf("%s/%s", m->organization, m->name));
 }
 
-void drain_add_losses(struct verdicts *v, uint32_t key, json_t *out)
+void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out)
 {
 	json_t *seat = json_pack("{s:i, s:[]}", "count", 0, "monitors"),
 	       *all = json_deep_copy(seat);
 
 	for (struct watched_monitor *wd = v->watched; wd; wd = wd->hh.next) {
-		bool has_others;
+		bool votes = false, has_others;
 
-		if (wd->w && watch_find(wd->w, key) >= 0 &&
-			seating_would_keep(wd, key, &has_others))
+		for (size_t i = 0; wd->w && i < n; i++)
+			votes |= watch_find(wd->w, keys[i]) >= 0;
+		if (votes && (seating_would_keep(wd, keys, n, &has_others) || !has_others))
 			add_loss(has_others ? seat : all, &wd->entry->m);
 	}
 	json_object_set_new(out, "lose_seat", seat);

@@ -9,7 +9,7 @@ struct watched_monitor;
 
 /* Whether probes may check WD, but each is drained, has never joined, or has had no time for its first result. */
 bool drain_is_unattended(const struct watched_monitor *wd);
-/* Adds to OUT the monitors that lose a seat, or all checks, when the drained probe KEY stops. */
-void drain_add_losses(struct verdicts *v, uint32_t key, json_t *out);
+/* Adds to OUT the monitors that lose a seat, or all checks, without the N probes KEYS. */
+void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out);
 
 #endif

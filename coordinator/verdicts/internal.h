@@ -518,8 +518,9 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 void seating_acquire_notes(struct watched_monitor *wd);
 void seating_release_notes(struct watched_monitor *wd, int64_t now_ms);
 void seating_free_watch(struct watched_monitor *wd);
-/* Whether the next seating of WD leaves a seat to the unavailable probe KEY, and whether it seats an available one. */
-bool seating_would_keep(struct watched_monitor *wd, uint32_t key, bool *has_others);
+/* Whether one of the probes LEAVING would keep its seat for lack of a replacement. *HAS_OTHERS: an available probe would vote. */
+bool seating_would_keep(
+	struct watched_monitor *wd, const uint32_t *leaving, size_t n_leaving, bool *has_others);
 
 /* ---- probe_health.c */
 /* Gathers facts about all probes in the next turns of the loop, judges them, and sets the timer session_rest. */

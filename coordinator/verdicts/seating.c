@@ -272,7 +272,8 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	browser_load_add(wd, &entry->m);
 }
 
-bool seating_would_keep(struct watched_monitor *wd, uint32_t key, bool *has_others)
+bool seating_would_keep(
+	struct watched_monitor *wd, const uint32_t *leaving, size_t n_leaving, bool *has_others)
 {
 	const struct monitor *m = &wd->entry->m;
 	struct assigned seats[VOTERS_MAX];
@@ -285,13 +286,19 @@ bool seating_would_keep(struct watched_monitor *wd, uint32_t key, bool *has_othe
 	n_candidates = browser_load_keep_fitting(wd->v, m, NULL, c, n_candidates);
 	browser_load_add(wd, m);
 	n_candidates = keep_reaching(wd, c, n_candidates);
+	ensure(c != NULL || n_candidates == 0);
+	for (size_t i = 0; i < n_candidates; i++)
+		for (size_t k = 0; k < n_leaving; k++)
+			c[i].available &= c[i].key != leaving[k];
 	int n = assign_seats(id_hash(&m->id), c, n_candidates, (int)m->quorum.seats,
 		(int)m->quorum.per_seat, wd->seats, wd->w->n_voters, seats, &n_seats);
 
-	ensure(c != NULL || n_candidates == 0);
 	*has_others = false;
 	for (size_t i = 0; i < n_candidates; i++)
 		*has_others |= c[i].available && seat_of(seats, n, c[i].key);
 	free(c);
-	return seat_of(seats, n, key) != NULL;
+	for (size_t k = 0; k < n_leaving; k++)
+		if (seat_of(seats, n, leaving[k]))
+			return true;
+	return false;
 }

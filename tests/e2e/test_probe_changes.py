@@ -3,6 +3,8 @@
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from peers import Receiver, Site
+from test_enrolment import create, enrolled, start
+from test_join import door_coordinator
 from test_wake_after_shown import channels
 
 
@@ -30,6 +32,28 @@ def test_drain_without_replacement(lab: Lab) -> None:
     equal([d.json["payload"]["source"] for d in pager.deliveries], ["shop"], "the pages")
     lab.cli(c, "probe", "undrain", "b1")
     wait_for(lambda: any(d.json["payload"]["source"] == "intra" for d in pager.deliveries), "the page when the probe should run", 90)
+
+
+@needs(seconds=5)
+def test_last_probe(lab: Lab) -> None:
+    """Each command that takes away the last probe of a monitor names it. A probe with a replacement costs nothing."""
+    rows = [("probe remove spare", None), ("probe drain a", "When it stops"), ("probe revoke b", "Until it joins again"),
+            ("probe token c", "Until it joins again"), ("probe remove d", "As a result"), ("enrolment revoke e", "As a result")]
+    c = door_coordinator(lab)
+    lab.regions(c, list("abcde"))
+    key = create(lab, c, "e", "e")
+    for label in ("first", "second"):
+        start(lab, label, key).ends = (0, 1)
+    lab.wait_connected(c, lab.probe(c, "spare", "d").start(), *(lab.probe(c, name, name).start() for name in "abcd"), timeout=60)
+    wait_for(lambda: len(enrolled(c, "voting")) == 2, "the enrolled probes", 60)
+    for monitor in [lab.monitor(c, name, "tcp", f"localhost:{c.port}", regions=[name], quorum={"domain": "region"}) for name in "abcde"]:
+        wait_for(lambda: c.explain(monitor)["votes"], "a seat", 60)
+    customer = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "acme", "organization": "acme"})["secret"])
+    check("lose_checks" not in c.api.must("GET", "/api/v1/probes/a?losses=true", key=customer), "a customer sees no monitors of others")
+    for command, when in rows:
+        done = lab.cli(c, *command.split())
+        equal((done.returncode, [line for line in done.stderr.splitlines() if " lose" in line]),
+              (0, [f"{when}, 1 monitor loses all checks: default/{command[-1]}"] if when else []), command)
 
 
 @needs(seconds=20)

@@ -80,7 +80,8 @@ enum waking_status verdicts_prospect(
 	return WAKING_NO_OUTAGE;
 }
 
-void drain_add_losses(struct verdicts *v UNUSED, uint32_t key UNUSED, json_t *out UNUSED)
+void drain_add_losses(
+	struct verdicts *v UNUSED, const uint32_t *keys UNUSED, size_t n UNUSED, json_t *out UNUSED)
 {
 }
 

@@ -290,7 +290,7 @@ const struct object openapi_objects_operation[] = {
 	{"door", door, "The keys of the door."},
 	{"coordinator", coordinator, "One of the coordinators that share a store."},
 	{"installation", installation, "The identity of the installation, and whether its files are complete."},
-	{"drain_loss", drain_loss, "Monitors that depend on a drained probe."},
+	{"drain_loss", drain_loss, "Monitors that depend on a probe."},
 	{"drained", drained, "Who takes over."},
 	{"status", status, "The health of the coordinator; for a customer's key, only the state of its own monitors."},
 	{"figures", figures, "What the list of monitors shows beside the state."},

@@ -118,6 +118,7 @@ static const struct openapi_member parameters[] = {
 	{"by", "availability_by", "The grouping; the default is monitor."},
 	{"standing", "standing", "Only probes with this status."},
 	{"valid", "text", "The lifetime of the join string: from 1s to 30d; the default is 1h."},
+	{"losses", "boolean", "Adds lose_seat and lose_checks: what a removal would cost. A customer's key does not get them."},
 	{"force", "boolean", "Rotates even if some probes do not know the next key; they must join again."},
 	{"last_event_id", "count", "The same as Last-Event-ID, for clients that cannot set headers."},
 	{"kind", "alert_kind", "Only alerts of this kind."},

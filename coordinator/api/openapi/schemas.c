@@ -47,8 +47,8 @@ static const struct openapi_member probe_more[] = {
 	{"session_age_ms?", "integer", "For how long it had been connected at its last report."},
 	{"software", "text|null", "Its version."},
 	{"monitors?", "integer", "The number of monitors that it checks."},
-	{"lose_seat?", "drain_loss", "After a drain: the monitors that lose its vote when it stops, since no probe can replace it."},
-	{"lose_checks?", "drain_loss", "After a drain: the monitors that no probe checks when it stops."},
+	{"lose_seat?", "drain_loss", "With ?losses, and after a drain, a revocation or a new token: the monitors that lose its vote when it stops, since no probe can replace it."},
+	{"lose_checks?", "drain_loss", "With lose_seat: the monitors that no probe checks when it stops."},
 	{"results?", "integer", "How many results it has sent."},
 	{"spooled?", "integer", "The number of results that it has buffered."},
 	{"dropped?", "integer", "How many results it dropped for lack of space."},
@@ -91,6 +91,8 @@ static const struct openapi_member coverage_more[] = {
 
 static const struct openapi_member enrolment_key_more[] = {
 	{"probes", "integer", "How many probes are enrolled with it."},
+	{"lose_seat?", "drain_loss", "With ?losses: the monitors that lose a vote without its probes."},
+	{"lose_checks?", "drain_loss", "With ?losses: the monitors that no other probe checks."},
 	{"join?", "text", "The value for QUORATE_JOIN; only when it is created."},
 	{"warnings?", "[mistake]", "When it is created: it expires with the API key that created it."},
 	{NULL, NULL, NULL}};

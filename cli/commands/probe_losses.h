@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: MIT
+/* Every command that takes probes away names the monitors that depend on them. Older coordinators do not report these. */
+#ifndef QUORATE_CLI_PROBE_LOSSES_H
+#define QUORATE_CLI_PROBE_LOSSES_H
+
+#include "cli/commands/cli.h"
+
+/* Prints the losses in OBJECT, a probe or an enrolment key. WHEN begins each sentence. */
+void probe_losses_note(struct cli *cli, const char *when, const json_t *object);
+/* Runs the present command, a plain DELETE. Its response has no body, so the losses are read from PATH (taken) before. */
+int probe_losses_remove(struct cli *cli, char *path);
+
+#endif
