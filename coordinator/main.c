@@ -87,12 +87,12 @@ struct program {
 /* ---- command line */
 
 #define SHORT_USAGE                                                                                \
-	"Usage: quorate-coordinator [backup|restore|check|import] [options]; see --help\n"
+	"Usage: quorate-coordinator [backup|restore|check|import|rollback] [options]; see --help\n"
 
 static void usage(FILE *out)
 {
 	fputs("Usage: quorate-coordinator [-c FILE] [--check-config] [--new-admin-key]\n"
-	      "       quorate-coordinator backup|restore|check|import …   (see their --help)\n"
+	      "       quorate-coordinator backup|restore|check|import|rollback …   (see their --help)\n"
 	      "\n"
 	      "  -c, --config FILE   configuration (default: " DEFAULT_CONFIG
 	      "; every key has a default)\n"
@@ -115,7 +115,7 @@ static void parse_options(int argc, char **argv, struct options *o)
 		{"help", no_argument, NULL, 'h'},
 		{0},
 	};
-	static const char *const commands[] = {"backup", "restore", "check", "import"};
+	static const char *const commands[] = {"backup", "restore", "check", "import", "rollback"};
 	char hint[HINT_SIZE];
 	const char *near, *config = NULL;
 	int option;

@@ -87,7 +87,7 @@ BEGIN {
 	allow("coordinator/statuspages", "core calendar store registry explain notify alerts verdicts reports")
 	allow("coordinator/api", "core calendar store registry signon lists explain notify alerts api/http api/pages verdicts fleet door cluster installation jobs reports statuspages messages")
 	allow("coordinator/api/overview", "explain api/http verdicts api")
-	allow("coordinator/backup", "store/sqlite store/postgres installation")
+	allow("coordinator/backup", "store store/sqlite store/postgres installation")
 	allow("coordinator", "/proto/proxy /proto/link core store registry signon explain notify alerts verdicts fleet acme door cluster installation jobs reports statuspages api api/overview backup")
 	allow("coordinator/api/metrics", "api/http api")
 	allow("coordinator/api/openapi", "core registry explain notify jobs api/pages api")
@@ -228,7 +228,7 @@ BEGIN {
 	except("probe/link/spool.c")  # appends to segments
 	except("coordinator/store/postgres/postgres.c") # opens the key file, which seal_key_load() fills only if it is empty
 	# These create files without content: locks, markers, reserved space, and databases for SQLite to fill.
-	except("coordinator/backup/restore.c coordinator/door/default_certificate.c coordinator/store/sqlite/disk.c")
+	except("coordinator/backup/files.c coordinator/backup/restore.c coordinator/door/default_certificate.c coordinator/store/sqlite/disk.c")
 	except("coordinator/store/sqlite/folder.c coordinator/store/sqlite/archive.c coordinator/store/sqlite/archive_history.c")
 
 	job("(rename|mko?stemp)[(]", "files are replaced with file_replace()")
@@ -236,6 +236,7 @@ BEGIN {
 	# These move files or folders that are complete.
 	except("coordinator/admin.c coordinator/door/own_certificate.c coordinator/store/sqlite/sqlite.c")
 	except("coordinator/backup/backup.c coordinator/backup/import.c coordinator/backup/machine_files.c coordinator/backup/restore.c")
+	except("coordinator/backup/rollback_replace.c")
 
 	job("(fread|getdelim)[(]", "files are read with file_read()")
 	except("proto/base/file.c")

@@ -36,11 +36,11 @@ int backup_make(const struct coordinator_conf *conf, const struct backup_options
 int backup_check(const struct coordinator_conf *conf, const struct backup_options *o);
 int backup_restore(const struct coordinator_conf *conf, const struct backup_options *o);
 
-/* The command line: "backup", "restore" or "check", followed by arguments. */
+/* The command line: a command such as "backup", followed by arguments. */
 bool backup_is_command(const char *word);
 int backup_main(int argc, char **argv);
 
-/* ---- files.c, shared by the three commands */
+/* ---- files.c, shared by the commands */
 /* The path of FILE in the coordinator's own directories; owned by the caller. */
 char *backup_own_path(const struct coordinator_conf *conf, const struct backup_file *file);
 /* The store's directory, borrowed; NULL: the store is in memory. */
@@ -50,6 +50,10 @@ int backup_copy_file(const char *from, const char *to);
 /* The same, but TO appears atomically, and belongs to the owner of its directory. */
 int backup_replace_file(const char *from, const char *to);
 int backup_sync(const char *folder);
+/* Gives PATH, which root has made, to the owner of FOLDER. Returns -1 after printing the error. */
+int backup_give_away(const char *path, const char *folder);
+/* Takes the coordinator's lock of the directory STORE. Returns its descriptor, or -1 after printing the error. */
+int backup_lock(const char *store);
 bool backup_is_there(const char *path);
 /* Prints "quorate-coordinator: …" on standard error, and returns -1. */
 int backup_fail(const char *format, ...) PRINTF_LIKE(1, 2);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* The command lines of backup, restore, check and import. */
+/* The command lines of backup, restore, check, import and rollback. */
 #include "coordinator/backup/backup.h"
 #include "coordinator/backup/import.h"
 #include "coordinator/backup/invalid_config.h"
+#include "coordinator/backup/rollback.h"
 #include "proto/base/args.h"
 
 #include <getopt.h>
@@ -21,29 +22,34 @@ static const char usage[] =
 	"       quorate-coordinator restore [-c FILE] [--replace] FOLDER\n"
 	"       quorate-coordinator check [-c FILE] [FOLDER]\n"
 	"       quorate-coordinator import [-c FILE] sqlite:FOLDER | postgresql://ADDRESS\n"
+	"       quorate-coordinator rollback [-c FILE] [--replace] VERSION\n"
 	"\n"
 	"backup   copy a coordinator, which may be running, into the new directory FOLDER\n"
 	"restore  restore a backup while the coordinator is stopped\n"
 	"check    verify a backup, or the coordinator's state directory, and list its contents\n"
 	"import   copy a store into the empty one of the configuration: SQLite to PostgreSQL, or back\n"
+	"rollback say whether the older VERSION can read the state; if not, list what would be lost (status 3)\n"
 	"\n"
 	"  -c, --config FILE      configuration (default: " BACKUP_DEFAULT_CONFIG ")\n"
 	"      --without-keys     omit the secret key, the link key and the configuration\n"
 	"      --without-results  omit the raw results; the hourly and daily history is kept\n"
 	"      --keep N           create a timestamped backup in FOLDER, and keep the newest N\n"
-	"      --replace          move the existing state to before-restore\n"
+	"      --replace          restore: move the existing state to before-restore\n"
+	"                         rollback: if VERSION needs a copy, use it, and save the state in before-rollback\n"
 	"  -h, --help             print this help\n";
 
 static const struct {
 	const char *name;
 	int (*run)(const struct coordinator_conf *conf, const struct backup_options *o);
-	bool folder_needed;
+	const char *operand;
+	bool operand_needed;
 	const char *options; /* their codes in parse() */
 } commands[] = {
-	{"backup", backup_make, true, "chKRN"},
-	{"restore", backup_restore, true, "chP"},
-	{"check", backup_check, false, "ch"},
-	{"import", import_run, true, "ch"},
+	{"backup", backup_make, "FOLDER", true, "chKRN"},
+	{"restore", backup_restore, "FOLDER", true, "chP"},
+	{"check", backup_check, "FOLDER", false, "ch"},
+	{"import", import_run, "FOLDER", true, "ch"},
+	{"rollback", rollback_run, "VERSION", true, "chP"},
 };
 
 static int find(const char *word)
@@ -61,7 +67,8 @@ bool backup_is_command(const char *word)
 
 static void print_short_usage(const char *command)
 {
-	fprintf(stderr, "Usage: quorate-coordinator %s [options] FOLDER; see --help\n", command);
+	fprintf(stderr, "Usage: quorate-coordinator %s [options] %s; see --help\n", command,
+		commands[find(command)].operand);
 }
 
 /* -1: go on; else the exit status. */
@@ -131,8 +138,9 @@ int backup_main(int argc, char **argv)
 	if (status != -1)
 		return status;
 	o.of_unit = strcmp(o.config, BACKUP_DEFAULT_CONFIG) == 0;
-	if (!o.folder && commands[command].folder_needed) {
-		fprintf(stderr, "quorate-coordinator: %s: which FOLDER?\n", argv[0]);
+	if (!o.folder && commands[command].operand_needed) {
+		fprintf(stderr, "quorate-coordinator: %s: which %s?\n", argv[0],
+			commands[command].operand);
 		print_short_usage(argv[0]);
 		return EXIT_USAGE;
 	}
@@ -142,9 +150,12 @@ int backup_main(int argc, char **argv)
 		return 1;
 	}
 	umask(0077);
-	if (backup_store_folder(&conf) || commands[command].run == import_run)
+	bool is_postgres = strncmp(conf.store, "postgresql:", 11) == 0;
+
+	if (backup_store_folder(&conf) || commands[command].run == import_run ||
+		(is_postgres && commands[command].run == rollback_run))
 		status = commands[command].run(&conf, &o);
-	else if (strncmp(conf.store, "postgresql:", 11) == 0)
+	else if (is_postgres)
 		status = -backup_fail(
 			"the store is a PostgreSQL database: use pg_dump, and keep a copy of state.key, door.key and coordinator.yml beside the dump");
 	else

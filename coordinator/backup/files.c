@@ -10,7 +10,9 @@
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -79,6 +81,33 @@ char *backup_own_path(const struct coordinator_conf *conf, const struct backup_f
 {
 	return mem_printf(
 		"%s/%s", file->in_store ? backup_store_folder(conf) : conf->state_dir, file->name);
+}
+
+int backup_give_away(const char *path, const char *folder)
+{
+	struct stat owner;
+
+	if (geteuid() != 0 ||
+		(stat(folder, &owner) == 0 && lchown(path, owner.st_uid, owner.st_gid) == 0))
+		return 0;
+	return backup_fail("the owner of %s cannot be set: %s", path, strerror(errno));
+}
+
+int backup_lock(const char *store)
+{
+	char *path = mem_printf("%s/lock", store);
+	int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600), rc;
+
+	if (fd == -1)
+		rc = backup_fail_file(path);
+	else if (flock(fd, LOCK_EX | LOCK_NB) == -1)
+		rc = backup_fail("a coordinator is using %s: stop it first", store);
+	else
+		rc = backup_give_away(path, store);
+	if (rc == -1 && fd != -1)
+		close(fd);
+	free(path);
+	return rc == -1 ? -1 : fd;
 }
 
 /* ---- copying */

@@ -22,7 +22,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -48,38 +47,14 @@ struct restore {
 	struct stat owner;
 };
 
-/* Gives files that root makes to the owner of the store's folder. */
-static int give_away(const struct restore *r, const char *path)
-{
-	if (geteuid() != 0 || chown(path, r->owner.st_uid, r->owner.st_gid) == 0)
-		return 0;
-	return backup_fail("the owner of %s cannot be set: %s", path, strerror(errno));
-}
-
-/* Takes the coordinator's own lock: 0, or -1 when the coordinator runs. */
-static int take_lock(struct restore *r)
-{
-	char *path = mem_printf("%s/lock", r->store);
-	int rc;
-
-	r->lock_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (r->lock_fd == -1)
-		rc = backup_fail_file(path);
-	else if (flock(r->lock_fd, LOCK_EX | LOCK_NB) == -1)
-		rc = backup_fail("a coordinator is using %s: stop it first", r->store);
-	else
-		rc = give_away(r, path);
-	free(path);
-	return rc;
-}
-
 static int own_folder(struct restore *r)
 {
 	if (mkdir(r->store, 0700) == -1 && errno != EEXIST)
 		return backup_fail_directory(r->store);
 	if (stat(r->store, &r->owner) == -1 || access(r->store, W_OK | X_OK) == -1)
 		return backup_fail_directory(r->store);
-	return take_lock(r);
+	r->lock_fd = backup_lock(r->store);
+	return r->lock_fd == -1 ? -1 : 0;
 }
 
 /* The state that a coordinator makes at its first start, before anybody has used it. */
@@ -120,7 +95,7 @@ static int prepare_one(struct restore *r, const struct backup_file *file)
 	else if (backup_is_there(from) && (rc = archive_copy(from, to, why)) == -1)
 		(void)backup_fail("%s", why);
 	if (rc == 0)
-		rc = give_away(r, to);
+		rc = backup_give_away(to, r->store);
 	free(from);
 	free(to);
 	return rc;
@@ -153,7 +128,7 @@ static int prepare_key(struct restore *r)
 			"%s holds no state.key; accepted: the state.key of that coordinator, as %s",
 			r->o->folder, own);
 	if (rc == 0)
-		rc = give_away(r, to);
+		rc = backup_give_away(to, r->store);
 	free(own);
 	free(to);
 	return rc;
@@ -167,7 +142,7 @@ static int prepare_admin_key(struct restore *r)
 {
 	char *path = mem_printf("%s/admin.key", r->prepared);
 	int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	int rc = fd == -1 ? backup_fail_file(path) : give_away(r, path);
+	int rc = fd == -1 ? backup_fail_file(path) : backup_give_away(path, r->store);
 
 	if (fd != -1)
 		close(fd);
@@ -204,7 +179,7 @@ static int prepare_state_dir(const struct restore *r)
 	const char *folder = r->conf->state_dir;
 
 	if (mkdir(folder, 0700) == 0)
-		return give_away(r, folder);
+		return backup_give_away(folder, r->store);
 	return errno == EEXIST ? 0 : backup_fail_directory(folder);
 }
 
@@ -296,7 +271,7 @@ static int swap(struct restore *r)
 	close(fd);
 	if (mkdir(r->aside, 0700) == -1 && errno != EEXIST)
 		return backup_fail_directory(r->aside);
-	if (give_away(r, r->aside) == -1 || backup_sync(r->store) == -1)
+	if (backup_give_away(r->aside, r->store) == -1 || backup_sync(r->store) == -1)
 		return -1;
 	for (size_t i = 0; i < backup_files_n; i++)
 		if (put_in_place(r, &backup_files[i]) == -1)

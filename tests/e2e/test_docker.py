@@ -171,7 +171,7 @@ def test_docker_restore(lab: Lab) -> None:
     check("coordinator.yml.id names the installation" in me.sh("docker compose logs coordinator"), "the reason in its log")
 
     me.sh(f"docker compose down --volumes; cd; mv quorate lost; git clone -q origin quorate; {HERE}cp -r ~/lost/packaging/containers/{{backups,probe.yml}} .")
-    restore, join, delete = (block.replace("BACKUP", backups[-1]) for block in commands("Restore"))
+    restore, join, rename = (block.replace("BACKUP", backups[-1]) for block in commands("Restore"))
     check("systemctl" not in me.sh("docker compose build\n" + restore), "the restore advises systemctl")
     me.sh(join)
     me.has_probes(["local"])
@@ -179,7 +179,7 @@ def test_docker_restore(lab: Lab) -> None:
     reports_outage(me, shop, receiver)
 
     aside = "sudo test -e /var/lib/docker/volumes/quorate_coordinator/_data/before-restore"
-    me.sh(f"{restore}{aside}\n{delete}! {aside}")
+    me.sh(f"{restore}{aside}\n{rename}! {aside}")
     me.sh(join)  # the backup has the token from before the first restore
     me.has_probes(["local"])
 
@@ -205,15 +205,16 @@ def test_docker_upgrade(lab: Lab) -> None:
 
     me.sh("git tag v0.3.0")
     me.publish_current()
-    upgrade, roll_back = commands("Upgrade")
+    [upgrade] = commands("Upgrade")
     me.sh(upgrade)
     check('"7443:7443"' in me.sh("git diff HEAD"), "the edit of compose.yml is lost")
     check(runs_one_version(me) != old, "nothing is upgraded")
     me.is_up("shop")
     me.wait("status", lambda _: "Z\n" in me.sh("sudo ls /var/lib/docker/volumes/quorate_backups/_data"), "the first backup")
 
-    if "state.db.schema-13" not in me.sh("sudo ls /var/lib/docker/volumes/quorate_coordinator/_data"):
-        roll_back = re.sub(r"docker compose run .*\n.*\n", "", roll_back)
-    me.sh(roll_back.replace("schema-N", "schema-13").replace("VERSION", "0.3.0"))
+    ask, use_copy, downgrade = (step.replace("VERSION", "0.3.0") for step in commands("Roll back"))
+    if "cannot read the state" in me.sh(ask.rstrip() + " || [ $? = 3 ]"):
+        me.sh(use_copy)
+    me.sh(downgrade)
     equal(runs_one_version(me), old, "the version after the rollback")
     me.is_up("shop")

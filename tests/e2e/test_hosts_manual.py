@@ -183,7 +183,7 @@ def test_hosts_follow_manual(lab: Lab) -> None:
     """Each block of the manual with systemctl, journalctl or apt does what its page says."""
     reader = Reader(lab)
     reader.pasted |= {block("docs/quickstart.md", "sh", "apt install"), block("docs/install.md", "sh", "-systemd.tar.gz")}  # the next test
-    reader.pasted |= {block("docs/operate.md", "sh", words) for words in ("--only-upgrade", "--allow-downgrades")}  # test_hosts_upgrade
+    reader.pasted |= {block("docs/operate.md", "sh", words) for words in ("--only-upgrade", "rollback VERSION", "--allow-downgrades")}  # test_hosts_upgrade
     reader.pasted |= {block("docs/postgresql.md", "sh", words) for words in ("libpq5", "import sqlite:")}  # test_hosts_upgrade_postgresql
     for name, stage in list(globals().items()):
         if name.startswith("stage_"):

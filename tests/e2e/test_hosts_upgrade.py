@@ -17,7 +17,6 @@ from test_pages import COORDINATOR
 from test_rollback import follow_manual
 
 PROGRAMS = ("quorate", "quorate-coordinator", "quorate-probe")
-STATE = "/var/lib/quorate-coordinator"
 POSTGRESQL = "docs/postgresql.md"
 
 
@@ -46,28 +45,30 @@ class OnSqlite:
 
     def __init__(self, host: Host) -> None:
         self.host = host
-        self.older_copies: set[str] = set()
 
     def set_up(self) -> None:
         self.host.sh("quorate setup")
 
-    def copies(self) -> set[str]:
-        return {os.path.basename(path) for path in glob.glob(f"{self.host.root}{STATE}/state.db.schema-*")}
-
     def upgrade(self) -> None:
         """Adds the package repository, and upgrades from it."""
-        self.older_copies = self.copies()
         add_repository = block("docs/install.md", "sh", "/etc/apt/keyrings").splitlines()[:-1]
         self.host.sh(as_user("\n".join([*add_repository, block("docs/operate.md", "sh", "--only-upgrade")]), "root"))
 
+    def paste(self, words: str, version: str, ok: bool = True) -> str:
+        return str(self.host.sh(as_user(block("docs/operate.md", "sh", words).replace("VERSION", version), "root"), ok=ok))
+
+    def use_copy(self, version: str) -> None:
+        self.paste("rollback --replace", version)
+
     def roll_back(self, version: str) -> bool:
         """Returns whether the state is an earlier one, which lacks later changes."""
-        copies = self.copies() - self.older_copies
-        check(len(copies) <= 1, f"copies of the database: {copies}")
-        steps = block("docs/operate.md", "sh", "--allow-downgrades").replace("VERSION", version).splitlines()
-        steps = [step.replace("state.db.schema-N", "".join(copies)) for step in steps if copies or "state.db" not in step]
-        self.host.sh(as_user("\n".join(steps), "root"))
-        return bool(copies)
+        answer = self.paste("rollback VERSION", version, ok=False)
+        needs_copy = "cannot read the state" in answer
+        check(needs_copy or "can read the state" in answer, f"the answer for {version}: {answer}")
+        if needs_copy:
+            self.use_copy(version)
+        self.paste("--allow-downgrades", version)
+        return needs_copy
 
 
 class Database(Postgresql):
@@ -108,11 +109,8 @@ class OnPostgresql(OnSqlite):
         follow_manual(self.host.lab, self.database, "pg_dump")
         super().upgrade()
 
-    def roll_back(self, version: str) -> bool:
-        self.host.sh("systemctl stop quorate-coordinator")
+    def use_copy(self, version: str) -> None:
         follow_manual(self.host.lab, self.database, "psql")
-        equal(super().roll_back(version), False, "whether there is a copy of an SQLite database")
-        return True
 
 
 def upgrade_during_outage(lab: Lab, postgresql: bool) -> None:
@@ -166,5 +164,5 @@ def test_hosts_upgrade(lab: Lab) -> None:
 
 @needs("netns", "root", "servers", "hosts", "by_name", limit=1800)
 def test_hosts_upgrade_postgresql(lab: Lab) -> None:
-    """The same on PostgreSQL, where the rollback restores a dump from before the upgrade."""
+    """The same on PostgreSQL, where the rollback loads a dump from before the upgrade if it must."""
     upgrade_during_outage(lab, postgresql=True)

@@ -311,7 +311,7 @@ def test_page_remote(lab: Lab) -> None:
 def test_page_operate(lab: Lab) -> None:
     """docs/operate.md: backup, the key for Prometheus, drop-ins and logs."""
     m = Machine(lab).start("tokyo")
-    elsewhere = ["systemctl stop quorate-coordinator", "apt-get update"]  # test_page_restore and test_hosts_upgrade run them
+    elsewhere = ["systemctl stop quorate-coordinator", "apt-get ", "quorate-coordinator rollback"]  # test_page_restore and test_hosts_upgrade run them
     Page(m, "docs/operate.md").follow(skip=elsewhere)
     equal(set(m.told_elsewhere()), {"journalctl"}, "what the laboratory cannot run")
 

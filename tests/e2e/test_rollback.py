@@ -1,17 +1,21 @@
 # SPDX-License-Identifier: MIT
-"""A released coordinator starts on a store of the current one only while it would read everything correctly."""
+"""A released coordinator starts on a store of the current one only while it would read everything correctly, and `rollback` says so beforehand."""
+import contextlib
 import os
+import shutil
+import sqlite3
 import subprocess
 
 import lab as laboratory
-from lab import check, equal, wait_for
+from lab import ROOT, check, equal, wait_for, write
 from needs import needs
 from postgresql import Postgresql
-from released import NOW, Released
+from released import NOW, Released, each_record, each_version, versions
 from test_cluster import Pair, coordinators
 from test_pages import blocks
 from test_postgresql import coordinator_on
 from test_postgresql_operation import refusal
+from test_stream_position import open_alert
 
 NEWER = "written by a newer quorate"
 WAY_OF_A_ROTA = """
@@ -29,7 +33,7 @@ def mute(coordinator, **more):
 
 def pause(coordinator, *reasons):
     """0.3.0 would drop all pauses but the newest."""
-    [monitor] = coordinator.api.items("/api/v1/monitors")
+    [monitor] = (m for m in coordinator.api.items("/api/v1/monitors") if m["name"] == "shop")
     for reason in reasons:
         coordinator.api.must("POST", f"/api/v1/monitors/{monitor['id']}/pause", {"reason": reason})
 
@@ -43,6 +47,7 @@ def count_mutes(programs, coordinator):
 
 
 def rejects(version, coordinator):
+    administer(NOW, coordinator, "rollback", version, status=3)
     error = refusal(Released(version).run(coordinator))
     check(NEWER in error, f"why {version} does not start: {error}")
 
@@ -64,8 +69,132 @@ def follow_manual(lab, server, program):
 def administer(programs, coordinator, command, *argv, status=0):
     program, *options = programs.run(coordinator).argv
     done = subprocess.run([program, command, *options, *argv], env=coordinator.env, capture_output=True, text=True, timeout=60)
-    equal(done.returncode, status, f"{command}: {done.stderr}")
-    return done.stderr
+    equal(done.returncode, status, f"{command}: {done.stdout}{done.stderr}")
+    return done.stdout + done.stderr
+
+
+def add_job(coordinator, name):
+    return coordinator.api.must("POST", "/api/v1/monitors", {"name": name, "type": "heartbeat", "target": "1d"})
+
+
+def monitors(coordinator):
+    return sorted(m["name"] for m in coordinator.api.items("/api/v1/monitors"))
+
+
+@needs(seconds=3)
+def test_rollback_command(lab):
+    """A copy is used only for a version that needs it, after its losses were listed. The newer state can be restored."""
+    folder = lab.file("store")
+    c = with_monitor(lab.coordinator(store="sqlite:" + folder).start(60))
+    gone = add_job(c, "gone")
+    c.api.must("POST", "/api/v1/probes", {"name": "stolen", "region": "tokyo"})
+    pause(c, "retired", "moving")
+    add_job(c, "later")
+    c.api.must("DELETE", f"/api/v1/monitors/{gone['id']}")
+    c.api.must("POST", "/api/v1/probes/stolen/revoke")
+    equal(lab.cli(c, "apply", "-f", write(lab.file("people.yml"), WAY_OF_A_ROTA)).returncode, 0, "apply")
+    write(folder + "/state.db.schema-12", "")
+
+    def says(arguments, status, *phrases):
+        text = administer(NOW, c, "rollback", *arguments.split(), status=status)
+        equal([phrase for phrase in phrases if phrase not in text], [], f"what is missing in {text}")
+
+    says("0.4", 2, "accepted: a released version")
+    says("0.4.0", 0, "0.4.0 can read the state")
+    says("0.3.0", 3, "that can is 0.4.0", folder + "/state.db.schema-13", "monitors: 1 added (later)", "monitors: 1 removed (gone)",
+         "pauses: 1 changed (shop)", "probes: 1 changed (stolen)", "people: 1 added (aiko)")
+    says("--replace 0.3.0", 1, "stop it first")
+    c.stop()
+    says("--replace 0.4.0", 0, "0.4.0 can read the state")
+    says("--replace 0.2.1", 3, "schema-12 is empty", "has no copy")
+    with contextlib.closing(sqlite3.connect(folder + "/state.db")) as reader:
+        reader.execute("SELECT count(*) FROM object").fetchall()
+        says("--replace 0.3.0", 1, "another program")
+    equal(monitors(c.start(60)), ["later", "shop"], "monitors while nothing was replaced")
+    open_alert(c, "last")
+    lab.regions(c, ["osaka"])  # commits the alert too
+    c.kill()
+
+    says("--replace 0.3.0", 0, "monitors: 2 added", "alerts: 1 opened (", folder + "/before-rollback.\n", "stolen stays revoked")
+    says("--replace 0.3.0", 0, "0.3.0 can read the state")
+    equal(monitors(c.start(60)), ["gone", "shop"], "monitors of the copy")
+    equal(c.api.must("GET", "/api/v1/probes/stolen")["standing"], "revoked", "the revoked probe")
+    c.stop()
+    administer(NOW, c, "restore", "--replace", folder + "/before-rollback")
+    equal(monitors(c.start(60)), ["last", "later", "shop"], "monitors of the newer state")
+    c.stop()
+
+    # The newest copy counts, whatever its number.
+    with contextlib.closing(sqlite3.connect(shutil.copy(folder + "/state.db.schema-13", folder + "/state.db.schema-11"))) as later:
+        later.executescript("UPDATE audit SET wall_ms = wall_ms + 3600000")
+    says("--replace 0.3.0", 0, "/state.db.schema-11,", "/before-rollback.2")
+
+
+@needs(seconds=3)
+def test_rollback_samples(lab):
+    """Each release reads the store that it wrote, as after an upgrade that failed at once. The oldest known one reads no later store."""
+    def test(lab, version):
+        if version == versions()[0]:
+            return
+        subprocess.run(["tar", "-C", lab.dir, "--no-same-owner", "-xJf", f"{ROOT}/tests/released-interface/{version}/objects.tar.xz", "backup"], check=True)
+        c = lab.coordinator(store="sqlite:" + lab.file("backup"))
+        check("can read the state" in administer(NOW, c, "rollback", version), "the answer before the upgrade")
+        administer(NOW, c, "rollback", versions()[1], status=0 if version == versions()[1] else 3)
+    each_record(lab, test)
+
+
+@needs("netns", "root", "servers", "released", seconds=10)
+def test_rollback_answer(lab):
+    """On both databases, a released coordinator starts after an upgrade exactly if `rollback` says that it can, and else on the copy."""
+    def compare(c, version, use_copy):
+        old = Released(version)
+        with_monitor(NOW.run(c).start(60))
+        # `incidents` is new in 0.5.0.
+        for argv in (["secret", "set", "key"], ["channel", "add", "pager", "pagerduty={secret: key}", "kinds=[certificate]", "incidents=per_cause"]):
+            equal(lab.cli(c, *argv, input="0" * 32).returncode, 0, argv[0])
+        c.stop()
+        status = subprocess.run([c.argv[0], "rollback", *c.argv[1:], version], env=c.env, capture_output=True, timeout=60).returncode
+        if status != 0:
+            rejects(version, c)
+            use_copy()
+        found = monitors(old.run(c).start(60))
+        check(status != 0 or found == ["shop"], f"monitors after the rollback: {found}")
+        c.stop()
+
+    def test(lab, version):
+        if version == versions()[0]:
+            return
+        with laboratory.Lab(lab.file("sqlite")) as own:
+            c = own.coordinator(store="sqlite:" + own.file("store"))
+            Released(version).run(c).start(60).stop()
+            compare(c, version, lambda: administer(NOW, c, "rollback", "--replace", version))
+        server = Postgresql(lab).start()
+        c = coordinator_on(lab, server)
+        Released(version).run(c).start(60).stop()
+        administer(NOW, c, "rollback", version)
+        follow_manual(lab, server, "pg_dump")
+        compare(c, version, lambda: follow_manual(lab, server, "psql"))
+        server.stop()
+    each_version(lab, test)
+
+
+@needs("netns", "root", "servers", seconds=5)
+def test_rollback_keeps_schema(lab):
+    """The manual's commands load the dump beside the newer state, which can return."""
+    server = Postgresql(lab).start()
+    c = with_monitor(coordinator_on(lab, server).start(60))
+    follow_manual(lab, server, "pg_dump")
+    pause(c, "retired", "moving")
+    add_job(c, "later")
+    administer(NOW, c, "rollback", "0.4.0")
+    check("It needs your dump" in administer(NOW, c, "rollback", "0.3.0", status=3), "the advice")
+    c.stop()
+    follow_manual(lab, server, "psql")
+    administer(NOW, c, "rollback", "0.3.0")
+    equal(monitors(c.start(60)), ["shop"], "monitors of the dump")
+    c.stop()
+    server.ask("ALTER SCHEMA quorate RENAME TO older; ALTER SCHEMA quorate_before_rollback RENAME TO quorate")
+    equal(monitors(c.start(60)), ["later", "shop"], "monitors of the newer state")
 
 
 @needs("older")
@@ -82,8 +211,8 @@ def test_rollback_sqlite(lab):
     c.stop()
     rejects("0.3.0", c)
 
-    [move] = [line for _, _, text in blocks("docs/operate.md") for line in text.splitlines() if line.startswith("mv state.db")]
-    subprocess.run(move.replace("schema-N", "schema-13"), shell=True, cwd=folder, check=True)
+    administer(NOW, c, "rollback", "--replace", "0.3.0")
+    old.run(c)
     equal([m["pause"]["reason"] for m in c.start(60).api.items("/api/v1/monitors")], ["retired"], "pauses after the rollback")
 
 

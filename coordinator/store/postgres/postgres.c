@@ -2,6 +2,7 @@
 /*
  * Opens and closes the PostgreSQL backend: password, key, tables, and the right to write. What cannot be used stops the start.
  */
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/libpq.h"
 #include "coordinator/store/postgres/presence.h"
 #include "coordinator/store/postgres/results.h"
@@ -237,6 +238,29 @@ bool postgres_is_blank(const struct store_place *place)
 			NULL, pg_take_number, &is_blank, ignored) == PG_DONE;
 	postgres_free(s);
 	return responded && is_blank;
+}
+
+int postgres_read_level(
+	const struct store_place *place, struct store_level *out, char why[WHY_SIZE])
+{
+	struct postgres_store *s = postgres_new(place, why);
+	int rc = -1;
+
+	if (!s)
+		return -1;
+	if (postgres_recorded_level(&s->opener, out, why) == 0 &&
+		load_key(s, place->key_file, false, why) == 0) {
+		struct sql_reader content = postgres_start_reader(s);
+
+		out->min_version = min_version_of_store(&content, out->min_version);
+		if (out->min_version == -1)
+			snprintf(why, WHY_SIZE, "the stored objects cannot be read with %s",
+				place->key_file);
+		else
+			rc = 0;
+	}
+	postgres_free(s);
+	return rc;
 }
 
 /* A standby opens the store long after it has joined, so the minimum version is checked again. */

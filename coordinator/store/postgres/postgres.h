@@ -50,7 +50,11 @@ MUST_CHECK int postgres_open_key(struct postgres_store *s, const char *file, cha
 MUST_CHECK int postgres_migrate(struct pg_session *s, char why[WHY_SIZE]);
 /* The minimum version of the database (min_version.h). -1 and WHY: this program is older, or the query failed. */
 MUST_CHECK int postgres_min_version(struct pg_session *s, char why[WHY_SIZE]);
-/* Raises it to RECORDED, or to what CONTENT needs: versions up to 0.3.0 wrote documents without raising it. */
+/* What the tables record as their demands. They may lack steps, as after an upgrade that failed. */
+struct store_level;
+MUST_CHECK int postgres_recorded_level(
+	struct pg_session *s, struct store_level *out, char why[WHY_SIZE]);
+/* Raises the minimum version to RECORDED, or to what CONTENT needs: versions up to 0.3.0 wrote documents without raising it. */
 MUST_CHECK int postgres_require_version(
 	struct pg_session *s, const struct sql_reader *content, int recorded, char why[WHY_SIZE]);
 

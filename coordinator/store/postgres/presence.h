@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: MIT
-/* Finds out whether a database was used, before a start creates the tables. */
+/* Examines a database without creating or changing its tables. A coordinator may be using it. */
 #ifndef QUORATE_STORE_POSTGRES_PRESENCE_H
 #define QUORATE_STORE_POSTGRES_PRESENCE_H
 
+#include "coordinator/store/backend.h"
 #include "coordinator/store/place.h"
+#include "coordinator/store/releases.h"
 
 /* Whether the database at PLACE certainly has no tables of quorate. False if it does not respond: opening the store reports that. */
 bool postgres_is_blank(const struct store_place *place);
+/* What the database at PLACE demands of a program. -1 and WHY: it cannot be read, or is too new for this one. */
+MUST_CHECK int postgres_read_level(
+	const struct store_place *place, struct store_level *out, char why[WHY_SIZE]);
 
 #endif

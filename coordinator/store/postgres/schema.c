@@ -8,6 +8,7 @@
  */
 #include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/postgres.h"
+#include "coordinator/store/releases.h"
 
 #include <stdio.h>
 
@@ -211,6 +212,8 @@ static const char *const steps[] = {
  */
 #define STEPS_NEEDED 7
 
+#define STEP_OF_MIN_VERSION 8
+
 /* How many steps the database has, and how many of them a program has to know. */
 struct version {
 	int64_t steps, needed;
@@ -258,24 +261,27 @@ static void blame_dump(struct pg_session *s, char why[WHY_SIZE])
 			NULL, take_dump, why, ignored);
 }
 
+static int read_steps(struct pg_session *s, struct version *out, char why[WHY_SIZE])
+{
+	if (pg_ask(s, "SELECT coalesce(max(version), 0), coalesce(max(needed), 0) FROM schema_step",
+		    NULL, take_version, out, why) != PG_DONE)
+		return -1;
+	if (out->needed <= (int64_t)ARRAY_LEN(steps))
+		return 0;
+	snprintf(why, WHY_SIZE,
+		"the database was written by a newer quorate (programs have to know %d "
+		"steps of its schema, and this one knows %d): use that version",
+		(int)out->needed, (int)ARRAY_LEN(steps));
+	return -1;
+}
+
 /* The steps that are missing, one after the other; the caller has begun a transaction. */
 static int run_steps(struct pg_session *s, char why[WHY_SIZE])
 {
 	struct version version = {0};
 
-	if (pg_run(s, MAKE_STEP_TABLE, why) != PG_DONE ||
-		pg_ask(s,
-			"SELECT coalesce(max(version), 0), coalesce(max(needed), 0) FROM "
-			"schema_step",
-			NULL, take_version, &version, why) != PG_DONE)
+	if (pg_run(s, MAKE_STEP_TABLE, why) != PG_DONE || read_steps(s, &version, why) == -1)
 		return -1;
-	if (version.needed > (int64_t)ARRAY_LEN(steps)) {
-		snprintf(why, WHY_SIZE,
-			"the database was written by a newer quorate (programs have to know %d "
-			"steps of its schema, and this one knows %d): use that version",
-			(int)version.needed, (int)ARRAY_LEN(steps));
-		return -1;
-	}
 	for (int i = (int)version.steps; i < (int)ARRAY_LEN(steps); i++)
 		if (run_step(s, i, why) == -1) {
 			blame_dump(s, why);
@@ -298,6 +304,19 @@ int postgres_min_version(struct pg_session *s, char why[WHY_SIZE])
 		"knows up to %d): use that version, or restore a dump from before the upgrade",
 		(int)version, min_version_accepted());
 	return -1;
+}
+
+int postgres_recorded_level(struct pg_session *s, struct store_level *out, char why[WHY_SIZE])
+{
+	struct version version = {0};
+
+	if (read_steps(s, &version, why) == -1)
+		return -1;
+	out->postgres_steps = (int)version.needed;
+	out->min_version = version.steps < STEP_OF_MIN_VERSION ? 0 : postgres_min_version(s, why);
+	if (out->min_version == SINCE_0_2_1) /* version_read_by() takes 0.2.1 for 0.2.0 */
+		out->min_version = SINCE_0_3_0;
+	return out->min_version == -1 ? -1 : 0;
 }
 
 int postgres_require_version(

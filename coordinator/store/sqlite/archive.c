@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/sqlite/archive.h"
 
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/sqlite/recent_record.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/clock.h"
@@ -108,11 +109,11 @@ void archive_remove(const char *path)
 
 /* ---- what is in it */
 
-/* Opens the database in FOLDER if it is not damaged, and has SCHEMA or an older version of it. */
-static sqlite3 *open_whole(
-	const char *folder, const struct sqlite_schema *schema, int *version, char why[WHY_SIZE])
+/* Opens the database NAME in FOLDER if it is not damaged, and has SCHEMA or an older version of it. */
+static sqlite3 *open_whole(const char *folder, const char *name, const struct sqlite_schema *schema,
+	int *version, char why[WHY_SIZE])
 {
-	char *path = mem_printf("%s/%s", folder, schema->file);
+	char *path = mem_printf("%s/%s", folder, name);
 	sqlite3 *db = open_reading(path, why);
 	sqlite3_stmt *stmt = NULL;
 	const char *found = NULL;
@@ -133,8 +134,7 @@ static sqlite3 *open_whole(
 		sqlite3_finalize(stmt);
 		return db;
 	}
-	snprintf(why, WHY_SIZE, "%s is damaged: %.200s", schema->file,
-		found ? found : sqlite3_errmsg(db));
+	snprintf(why, WHY_SIZE, "%s is damaged: %.200s", name, found ? found : sqlite3_errmsg(db));
 	sqlite3_finalize(stmt);
 bad:
 	sqlite3_close(db);
@@ -185,7 +185,8 @@ int archive_read_state(const char *folder, struct archive_state *out, char why[W
 	int rc;
 
 	*out = (struct archive_state){0};
-	db = s.reader[QUEUE_STATE] = open_whole(folder, &sqlite_state_schema, &out->schema, why);
+	db = s.reader[QUEUE_STATE] =
+		open_whole(folder, "state.db", &sqlite_state_schema, &out->schema, why);
 	if (!db)
 		return -1;
 	out->key = load_key(&s);
@@ -197,6 +198,64 @@ int archive_read_state(const char *folder, struct archive_state *out, char why[W
 	rc = count_objects(&s, out, why);
 	seal_key_clear(&s.key);
 	sqlite3_close(db);
+	return rc;
+}
+
+/* Old schemas lack some of these tables, which then count as 0. */
+static int64_t read_written_wall_ms(sqlite3 *db)
+{
+	static const char *const times[] = {"wall_s * 1000 FROM beat",
+		"wall_ms FROM event ORDER BY sequence DESC",
+		"wall_ms FROM audit ORDER BY number DESC"};
+	int64_t newest_wall_ms = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(times); i++) {
+		int64_t wall_ms = sqlite_number(db, "SELECT %s LIMIT 1", times[i]);
+
+		if (wall_ms > newest_wall_ms)
+			newest_wall_ms = wall_ms;
+	}
+	return newest_wall_ms;
+}
+
+static int inspect_content(struct sqlite_store *s, struct archive_facts *out, archive_content_fn fn,
+	void *arg, char why[WHY_SIZE])
+{
+	struct sql_reader reader = sqlite_start_reader(s);
+
+	if (load_key(s) != KEY_FITS) {
+		snprintf(why, WHY_SIZE, "state.key is missing, or is not the key of this database");
+		return -1;
+	}
+	s->folder = NULL; /* or the reader would open state.db */
+	out->written_wall_ms = read_written_wall_ms(s->reader[QUEUE_STATE]);
+	/* A lower version is exact, because each release up to 0.3.0 raised it at its first start. */
+	if (out->min_version >= SINCE_0_3_0)
+		out->min_version = min_version_of_store(&reader, out->min_version);
+	if (out->min_version != -1 && (!fn || fn(arg, &reader) == 0))
+		return 0;
+	snprintf(why, WHY_SIZE, "the stored objects and alerts cannot be read");
+	return -1;
+}
+
+int archive_inspect(const char *folder, const char *name, struct archive_facts *out,
+	archive_content_fn fn, void *arg, char why[WHY_SIZE])
+{
+	struct sqlite_store s = {.folder = (char *)(uintptr_t)folder, .lock_fd = -1};
+
+	/* SQLite would delete the log of an empty database, which may be all that is left. */
+	if (sqlite_file_bytes(&s, name) == 0) {
+		snprintf(why, WHY_SIZE, "%s is empty", name);
+		return -1;
+	}
+	s.reader[QUEUE_STATE] =
+		open_whole(folder, name, &sqlite_state_schema, &out->min_version, why);
+	if (!s.reader[QUEUE_STATE])
+		return -1;
+	int rc = inspect_content(&s, out, fn, arg, why);
+
+	seal_key_clear(&s.key);
+	sqlite3_close(s.reader[QUEUE_STATE]);
 	return rc;
 }
 
@@ -254,7 +313,7 @@ int archive_read_results(const char *folder, struct archive_results *out, char w
 	sqlite3 *db;
 
 	*out = (struct archive_results){0};
-	db = open_whole(folder, &sqlite_results_schema, &out->schema, why);
+	db = open_whole(folder, "results.db", &sqlite_results_schema, &out->schema, why);
 	if (!db)
 		return -1;
 	count_results(db, out);

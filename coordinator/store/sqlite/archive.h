@@ -10,6 +10,8 @@
 
 /* The name of a file that exists while a backup is being restored into a folder. No coordinator starts there meanwhile. */
 #define RESTORE_MARK "restoring"
+/* A copy of state.db from just before its minimum version rose has this name, followed by the version that it had. */
+#define STATE_COPY_PREFIX "state.db.schema-"
 
 enum archive_key { KEY_FITS, KEY_ABSENT, KEY_WRONG };
 
@@ -45,6 +47,16 @@ MUST_CHECK int archive_read_results(
 	const char *folder, struct archive_results *out, char why[WHY_SIZE]);
 /* Counts the recent results (recent.h) of FOLDER in *N, which is 0 without their file. -1 and WHY: it is damaged, or cannot be read. */
 MUST_CHECK int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE]);
+
+struct archive_facts {
+	int min_version;         /* see min_version.h */
+	int64_t written_wall_ms; /* the newest time that it records; 0: none */
+};
+struct sql_reader;
+typedef int (*archive_content_fn)(void *arg, const struct sql_reader *content);
+/* Checks NAME, which is state.db or a copy of it in FOLDER, and lets FN (may be NULL) read it. FN returns 0 or -1. */
+MUST_CHECK int archive_inspect(const char *folder, const char *name, struct archive_facts *out,
+	archive_content_fn fn, void *arg, char why[WHY_SIZE]);
 
 /* The objects of KIND by their member "id", as a new reference. NULL: they cannot be read with the state.key in KEY_FOLDER. */
 json_t *archive_read_objects(const char *folder, const char *key_folder, enum store_kind kind);

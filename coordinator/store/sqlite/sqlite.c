@@ -147,7 +147,7 @@ static int copy_state(const struct sqlite_store *s, int version, char why[WHY_SI
 {
 	char *from = mem_printf("%s/state.db", s->folder);
 	char *partial = mem_printf("%s/rollback.partial", s->folder);
-	char *to = mem_printf("%s/state.db.schema-%d", s->folder, version);
+	char *to = mem_printf("%s/" STATE_COPY_PREFIX "%d", s->folder, version);
 
 	(void)unlink(to); /* that of an earlier upgrade would restore an outdated state */
 	archive_remove(partial);

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/backup/rollback.h"
+
+#include "coordinator/store/min_version.h"
+#include "coordinator/store/postgres/presence.h"
+#include "coordinator/store/sqlite/archive.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/plural.h"
+#include "proto/base/text.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { ROLLBACK_READABLE, ROLLBACK_FAILED, ROLLBACK_USAGE, ROLLBACK_UNREADABLE };
+
+static bool print_answer(const struct release *release, struct store_level demanded)
+{
+	if (releases_can_read(release, demanded)) {
+		printf("%s can read the state. Install it, and keep the state as it is.\n",
+			release->name);
+		return true;
+	}
+	printf("%s cannot read the state.", release->name);
+	for (size_t i = 0; i < releases_n; i++)
+		if (releases_can_read(&releases[i], demanded)) {
+			printf(" The oldest version that can is %s.", releases[i].name);
+			break;
+		}
+	putchar('\n');
+	return false;
+}
+
+struct state_copy {
+	char name[32]; /* "": there is none */
+	struct archive_facts facts;
+};
+
+/* The highest number need not be the newest copy: it may be left from before an earlier rollback. */
+static struct state_copy find_newest_copy(const char *store, const struct release *release)
+{
+	struct state_copy newest = {0}, next;
+	char why[WHY_SIZE];
+
+	for (int n = 1; n <= release->reads.min_version; n++) {
+		snprintf(next.name, sizeof(next.name), STATE_COPY_PREFIX "%d", n);
+		char *path = mem_printf("%s/%s", store, next.name);
+		bool exists = backup_is_there(path);
+
+		free(path);
+		if (!exists)
+			continue;
+		if (archive_inspect(store, next.name, &next.facts, NULL, NULL, why) == -1)
+			printf("The copy %s cannot be used: %s.\n", next.name, why);
+		else if (next.facts.min_version > release->reads.min_version)
+			printf("It would misread the copy %s too.\n", next.name);
+		else if (next.facts.written_wall_ms >= newest.facts.written_wall_ms)
+			newest = next;
+	}
+	return newest;
+}
+
+static void warn_of_recent_results(const char *store, const struct release *release)
+{
+	char why[WHY_SIZE];
+	int64_t n = 0;
+
+	if (release->reads.min_version < SINCE_0_5_0)
+		(void)!archive_read_recent(store, &n, why); /* a damaged file is counted too */
+	if (n > 0)
+		printf("It would ignore %" PRId64 " result%s in results.db-recent. Stopping the "
+		       "coordinator saves them; after a crash, start it once first.\n",
+			n, PLURAL_S(n));
+}
+
+static int offer_copy(const struct coordinator_conf *conf, const struct backup_options *o,
+	const struct release *release)
+{
+	const char *store = backup_store_folder(conf);
+	struct state_copy found = find_newest_copy(store, release);
+	char written[TIME_TEXT_SIZE], local[TEXT_SIZE];
+
+	if (!found.name[0]) {
+		printf("%s has no copy that it can read. Install %s, and then restore a backup that it made:\n"
+		       "  quorate-coordinator restore --replace BACKUP\n"
+		       "All changes and alerts since that backup would be lost. The newer state moves to before-restore.\n",
+			store, release->name);
+		return ROLLBACK_UNREADABLE;
+	}
+	printf("It can read the copy %s/%s", store, found.name);
+	if (found.facts.written_wall_ms > 0)
+		printf(", from %s",
+			text_local(local, time_format(found.facts.written_wall_ms, written)));
+	puts(".\nGoing back to the copy loses these changes:");
+	if (rollback_print_losses(store, found.name) == -1)
+		return ROLLBACK_FAILED;
+	if (o->replace)
+		return rollback_replace(conf, found.name) == 0 ? ROLLBACK_READABLE
+							       : ROLLBACK_FAILED;
+	puts("Nothing was changed. To use the copy, stop the coordinator, and repeat this command with --replace.");
+	return ROLLBACK_UNREADABLE;
+}
+
+static int answer_for_sqlite(const struct coordinator_conf *conf, const struct backup_options *o,
+	const struct release *release)
+{
+	const char *store = backup_store_folder(conf);
+	struct archive_facts facts;
+	char why[WHY_SIZE];
+
+	if (archive_inspect(store, "state.db", &facts, NULL, NULL, why) == -1) {
+		(void)backup_fail("%s: %s", store, why);
+		return ROLLBACK_FAILED;
+	}
+	bool can_read = print_answer(release, (struct store_level){facts.min_version, 0});
+
+	warn_of_recent_results(store, release);
+	return can_read ? ROLLBACK_READABLE : offer_copy(conf, o, release);
+}
+
+static int answer_for_postgres(const struct coordinator_conf *conf, const struct backup_options *o,
+	const struct release *release)
+{
+	char *key_file = mem_printf("%s/state.key", conf->state_dir), why[WHY_SIZE] = "";
+	const struct store_place place = {.location = conf->store + strlen("postgresql:"),
+		.password_file = conf->store_password_file,
+		.key_file = key_file};
+	struct store_level demanded;
+	int rc = postgres_read_level(&place, &demanded, why);
+
+	free(key_file);
+	if (rc == -1) {
+		(void)backup_fail("%s", why);
+		return ROLLBACK_FAILED;
+	}
+	if (print_answer(release, demanded))
+		return ROLLBACK_READABLE;
+	puts("It needs your dump from before the upgrade: see \"Roll back\" in postgresql.md of the manual.\n"
+	     "All changes, alerts and results since that dump would be lost; 'quorate audit' lists the changes.");
+	if (o->replace)
+		(void)backup_fail("nothing was changed: --replace is only for SQLite");
+	return ROLLBACK_UNREADABLE;
+}
+
+int rollback_run(const struct coordinator_conf *conf, const struct backup_options *o)
+{
+	const struct release *release = releases_find(o->folder);
+
+	if (!release) {
+		(void)backup_fail("rollback: '%s'; accepted: a released version from %s to %s",
+			o->folder, releases[0].name, releases[releases_n - 1].name);
+		return ROLLBACK_USAGE;
+	}
+	setvbuf(stdout, NULL, _IOLBF, 0); /* in a log, an error has to follow the answer */
+	return backup_store_folder(conf) ? answer_for_sqlite(conf, o, release)
+					 : answer_for_postgres(conf, o, release);
+}
