@@ -10,6 +10,7 @@
 #include "probe/conf/join_state.h"
 #include "probe/commands/check_command.h"
 #include "probe/conf/token.h"
+#include "probe/net/unit_filter.h"
 #include "probe/programs/helper.h"
 #include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
@@ -299,7 +300,7 @@ int main(int argc, char **argv)
 		return status;
 	}
 	status = EXIT_USAGE;
-	if (probe_conf_load(o.path, !o.path_given, &conf) == 0)
+	if (probe_conf_load(o.path, !o.path_given, &conf) == 0 && unit_filter_load() == 0)
 		status = run(&o, &conf);
 	schema_clear(&probe_conf_schema, &conf);
 	enrolment_free(o.enrolment);

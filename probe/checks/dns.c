@@ -274,6 +274,8 @@ static int open_socket(struct dns_attempt *s, int type, void (*ready)(void *arg,
 			mem_printf("this probe cannot check from %s: %s", source, strerror(errno)));
 		return -1;
 	}
+	if (race_fail_if_filtered(&s->base))
+		return -1;
 	if (connect(s->fd, to, net_length(to)) == 0 || errno == EINPROGRESS)
 		return 0;
 	failed_with(s, errno);

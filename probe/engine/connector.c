@@ -139,6 +139,8 @@ static void start_attempt(struct race_attempt *base)
 		fail(a, REASON_INTERNAL_POLICY, NULL);
 		return;
 	}
+	if (race_fail_if_filtered(base))
+		return;
 	check_trace(check, "connecting to %s", base->at);
 	a->fd = socket(to->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (a->fd == -1) {

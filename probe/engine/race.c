@@ -3,6 +3,7 @@
 
 #include "probe/engine/pinned.h"
 #include "probe/net/resolver.h"
+#include "probe/net/unit_filter.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -107,6 +108,17 @@ void race_fail(struct race_attempt *a, enum reason reason, char *detail)
 		timer_set_us(&race->next, 0); /* the caller may be in the middle of its own I/O */
 	else if (count_pending(race) == 0)
 		lose(race);
+}
+
+bool race_fail_if_filtered(struct race_attempt *a)
+{
+	/* An anchor that cannot be reached must fail the self-test, whatever the cause. */
+	if (a->race->check->job->own || unit_filter_permits(a->to))
+		return false;
+	race_fail(a, REASON_INTERNAL_PERMISSION,
+		mem_printf(
+			"%s is not in this probe's egress list (%s)", a->at, UNIT_FILTER_VARIABLE));
+	return true;
 }
 
 void race_win(struct race_attempt *a)

@@ -79,6 +79,9 @@ void race_hold(struct race_attempt *a);
 void race_win(struct race_attempt *a);
 /* A has failed, and is stopped. DETAIL is taken. */
 void race_fail(struct race_attempt *a, enum reason reason, char *detail);
+/* Fails A and returns true if the probe's own unit would drop its packets (unit_filter.h). Call it before connecting by TCP;
+ * for a datagram, the kernel reports EPERM. */
+bool race_fail_if_filtered(struct race_attempt *a);
 /* To be called at the deadline. Gives up the pending attempts, and returns the reason. */
 enum reason race_expire(struct race *race);
 /* Frees everything, and prevents further callbacks. Accepts zeroed memory. */
