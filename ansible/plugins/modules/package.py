@@ -13,6 +13,7 @@ description:
   - What comes along as a dependency is marked as such and written down in C(/var/lib/quorate-packages), so that removing
     takes away what was installed for quorate and no other package needs, and nothing else. A package that Debian calls
     required, such as C(tzdata), stays.
+  - Those of I(packages) that are under C(apt-mark hold) are changed too, and stay held.
 author:
   - the quorate authors
 options:
@@ -75,6 +76,7 @@ removed:
 import os
 import tarfile
 import tempfile
+from contextlib import contextmanager
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.deb import DebError, apt_get, last_words, parts_of, simulated
@@ -82,6 +84,7 @@ from ansible_collections.quorate.quorate.plugins.module_utils.deb import DebErro
 RECORD = "/var/lib/quorate-packages"
 OURS = ("quorate", "quorate-probe", "quorate-browser", "quorate-coordinator")
 APT = ["DPkg::Lock::Timeout=120", "Dpkg::Options::=--force-confold", "APT::Install-Recommends=0", "APT::Get::allow-downgrades=1"]
+CONFIGURED = "iWt"  # the second letter of a status in dpkg-query(1); the first is only the selection, such as "hold"
 NO_SOURCES = ["Dir::Etc::sourcelist=/dev/null", "Dir::Etc::sourceparts=/dev/null"]
 
 
@@ -89,7 +92,7 @@ def installed(module):
     """name -> version of what is installed, and of what left configuration behind ("")."""
     rc, out, err = module.run_command(["dpkg-query", "-W", "-f", "${Package} ${db:Status-Abbrev} ${Version}\n"], check_rc=True)
     rows = [line.split() for line in out.splitlines()]
-    return dict((row[0], row[2] if row[1].startswith("ii") else "") for row in rows if len(row) == 3 and row[1][1] != "n")
+    return dict((row[0], row[2] if row[1][1] in CONFIGURED else "") for row in rows if len(row) == 3 and row[1][1] != "n")
 
 
 def read_record():
@@ -133,6 +136,20 @@ def install(module, files, offline, proxy):
         raise DebError("cannot install %s: %s" % (", ".join(os.path.basename(f) for f in files), last_words(said)))
 
 
+@contextmanager
+def unheld(module, names):
+    """Suspends the holds of NAMES. apt's --allow-change-held-packages would drop them, and override those of other packages too."""
+    held = sorted(set(module.run_command(["apt-mark", "showhold"], check_rc=True)[1].split()) & set(names))
+    if held:
+        module.run_command(["apt-mark", "unhold"] + held, check_rc=True)
+    try:
+        yield
+    finally:
+        held = held and sorted(set(held) & set(installed(module)))
+        if held:
+            module.run_command(["apt-mark", "hold"] + held, check_rc=True)
+
+
 def present(module, packages):
     before, also = installed(module), module.params["also"]
     wanted = dict(p.partition("=")[::2] for p in packages)
@@ -140,7 +157,7 @@ def present(module, packages):
     if diff["before"] == diff["after"]:
         return dict(changed=False, diff=diff)
     if not module.check_mode:
-        with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
+        with tempfile.TemporaryDirectory(prefix="quorate-") as folder, unheld(module, wanted):
             os.chmod(folder, 0o755)  # apt reads it as another user
             files = unpack(module.params["bundle"], folder)
             install(module, files + ([] if module.params["offline"] else also), module.params["offline"], module.params["proxy"])
@@ -170,7 +187,8 @@ def absent(module, packages):
     diff = dict(before=versions(packages, before), after=versions(packages, {}))
     if not names or module.check_mode:
         return dict(changed=bool(names), removed=names, diff=diff)
-    purge(module, names)
+    with unheld(module, names):
+        purge(module, names)
     left = orphans(module, record)
     if left:
         purge(module, left)

@@ -154,6 +154,7 @@ class Apt:
             "Dir::Etc::preferencesparts=-", "Dir::Etc::preferences=/dev/null", "APT::Architecture=" + p["architecture"],
             "APT::Architectures::=" + p["architecture"], "APT::Sandbox::User=" + getpass.getuser(), "Debug::NoLocking=1",
             "APT::Install-Recommends=0", "APT::Keep-Downloaded-Packages=1", "APT::Get::allow-downgrades=1",
+            "APT::Get::allow-change-held-packages=1",  # this apt only downloads
         ]
         lines = source_lines(p)
         if lines is not None:

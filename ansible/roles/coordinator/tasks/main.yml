@@ -11,11 +11,7 @@
   ansible.builtin.import_tasks: review.yml
 
 - name: Install the packages
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-  vars:
-    quorate_packages_names: [quorate-coordinator, quorate]
-    quorate_packages_also: "{{ quorate_coordinator_libraries }}"
+  ansible.builtin.import_tasks: install.yml
 
 - name: The rest, when the package is there (in check mode it may not be)
   when: not (ansible_check_mode and "none" in quorate_packages_plan.diff.before.values())

@@ -1,27 +1,6 @@
 ---
-- name: See what is to be done
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-    tasks_from: plan
-  vars:
-    quorate_packages_names: [quorate-coordinator, quorate]
-
-# Each upgrade has a backup of its own: whoever goes back to an older version needs the one from before the newer version.
-- name: Back its state up before another version touches it
-  when: not ansible_check_mode and quorate_packages_plan.diff.before != quorate_packages_plan.diff.after and quorate_coordinator_store | length == 0
-  ansible.builtin.include_tasks: backup.yml
-  vars:
-    quorate_coordinator_occasion: before-upgrade-from-{{ quorate_packages_plan.diff.before['quorate-coordinator'] }}
-
-- name: Hand over before the packages restart it
-  ansible.builtin.include_tasks: hand_over.yml
-  when: not ansible_check_mode and quorate_packages_plan.diff.before != quorate_packages_plan.diff.after
-
 - name: Bring the packages up to date
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-  vars:
-    quorate_packages_names: [quorate-coordinator, quorate]
+  ansible.builtin.import_tasks: install.yml
 
 - name: See that it runs
   when: not ansible_check_mode
@@ -52,6 +31,7 @@
       ansible.builtin.fail:
         msg: >-
           {{ ['the coordinator does not start:'] + quorate_coordinator_said.stdout_lines
-             + (['If its database is of a newer version, go back to the state from before that version:',
+             + (['If its database is of a newer version, go back to the state from before that version.',
+                 'That loses all later changes; the newer state is kept in /var/lib/quorate-coordinator/before-restore:',
                  'systemctl stop quorate-coordinator', 'quorate-coordinator restore --replace ' ~ quorate_coordinator_backup.stdout,
                  'systemctl start quorate-coordinator'] if quorate_coordinator_backup.stdout else []) }}
