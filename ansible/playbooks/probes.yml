@@ -5,6 +5,7 @@
 
 - name: Probes
   hosts: quorate_probes
+  strategy: linear
   become: true
   gather_subset: ["!all"]
   tags: [probes]
@@ -14,6 +15,12 @@
         name: quorate.quorate.probe
         tasks_from: turn
 
+    # The first turn always takes place, because its end is where a failure stops the others.
+    - name: Put the regions in order
+      ansible.builtin.set_fact:
+        quorate_turns: "{{ ([''] + ansible_play_hosts | map('extract', hostvars, 'quorate_probe_turn') | list) | unique | sort }}"
+      run_once: true
+
     - name: See which monitors lack votes already
       quorate.quorate.quorum:
         wait: 0
@@ -22,12 +29,9 @@
       run_once: true
       register: quorate_turn_before
       when: quorate_turns != [''] and not ansible_check_mode
-      vars: &turns
-        quorate_turns: "{{ ansible_play_hosts | map('extract', hostvars, 'quorate_probe_turn') | unique | sort }}"
 
     - name: Set up the probes
       ansible.builtin.include_tasks: tasks/probe_turn.yml
       loop: "{{ quorate_turns }}"
       loop_control:
         loop_var: quorate_turn
-      vars: *turns

@@ -3,6 +3,7 @@
 # stay, unless quorate_remove_backups is true.
 - name: Ask once more
   hosts: quorate_probes:quorate_cli:quorate_coordinator
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Go on only if that is meant
@@ -20,6 +21,7 @@
 # the run. any_errors_fatal would also end it for an unreachable host that is ignored.
 - name: Backup
   hosts: quorate_coordinator
+  strategy: linear
   become: true
   gather_facts: false
   tasks:
@@ -33,6 +35,7 @@
 
 - name: Probes
   hosts: quorate_probes
+  strategy: linear
   become: true
   gather_facts: false
   tasks:
@@ -43,6 +46,7 @@
 
 - name: Command line
   hosts: quorate_cli
+  strategy: linear
   become: true
   gather_subset: ["!all"]
   tasks:
@@ -54,6 +58,7 @@
 
 - name: Coordinator
   hosts: quorate_coordinator
+  strategy: linear
   become: true
   gather_subset: ["!all"]
   tasks:

@@ -5,6 +5,7 @@
 
 - name: Coordinator
   hosts: quorate_coordinator
+  strategy: linear
   serial: 1
   become: true
   gather_subset: ["!all"]
@@ -17,6 +18,7 @@
 
 - name: Command line
   hosts: quorate_cli
+  strategy: linear
   become: true
   gather_subset: ["!all"]
   tags: [cli]
@@ -25,6 +27,7 @@
 
 - name: Monitors
   hosts: quorate_coordinator
+  strategy: linear
   serial: 1
   become: true
   gather_facts: false
@@ -37,6 +40,7 @@
 
 - name: Probes outside the inventory
   hosts: quorate_coordinator[0]
+  strategy: linear
   become: true
   gather_facts: false
   tags: [probes]
@@ -69,6 +73,7 @@
 # A run without errors can still leave monitors that notify nobody.
 - name: Warnings
   hosts: quorate_coordinator[0]
+  strategy: linear
   become: true
   gather_facts: false
   tags: [coordinator, probes, monitors]
@@ -86,3 +91,16 @@
           {{ quorate_status.stdout | quorate.quorate.status_warnings | default('There are none.', true) if quorate_status.rc == 0
              else 'The status is unknown: ' ~ quorate_status.stderr | default(quorate_status.msg, true) }}
       when: quorate_status.rc == 0 or not ansible_check_mode # in check mode the coordinator may not be installed yet
+
+    - name: Report the monitors that are not up
+      when: quorate_status.stdout | default('') is search('(?m)^monitors .* (down|degraded|undetermined)')
+      block:
+        - name: List the monitors
+          ansible.builtin.command: quorate monitor list -o json
+          register: quorate_monitors
+          changed_when: false
+          check_mode: false
+
+        - name: Name the monitors that are not up
+          ansible.builtin.debug:
+            msg: "{{ (quorate_monitors.stdout | from_json)['items'] | quorate.quorate.failing_monitors }}"

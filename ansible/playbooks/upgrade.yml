@@ -7,11 +7,13 @@
 
 - name: Who can be reached
   hosts: quorate_coordinator:quorate_probes
+  strategy: linear
   become: true
   gather_subset: ["!all"]
 
 - name: Coordinator
   hosts: quorate_coordinator
+  strategy: linear
   become: true
   gather_facts: false
   any_errors_fatal: true
@@ -32,6 +34,7 @@
 
 - name: Probes, one region after the other
   hosts: quorate_probes
+  strategy: linear
   become: true
   gather_facts: false
   any_errors_fatal: true

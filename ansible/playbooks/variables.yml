@@ -1,6 +1,7 @@
 # Stops before anything is done when a variable has a typing error in its name: it would have no effect.
 - name: Variables
   hosts: quorate_coordinator:quorate_probes:quorate_cli
+  strategy: linear
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

@@ -43,7 +43,7 @@ def stage_again(fleet):
     for log, options in (("again", ()), ("again-check", ("--check", "--diff"))):
         recap = fleet.play("site", *options, log=log)
         equal((recap.code, recap.sum("failed"), recap.sum("changed")), (0, 0, 0), recap.text[-3000:])
-        check("ok: [" not in recap.said("Stop when the change has silenced a probe"), "a region had its turn although nothing changes")
+        check("ok: [" not in recap.said("Wait for the votes"), "a region had its turn although nothing changes")
 
 
 def configured(fleet):
@@ -63,7 +63,7 @@ def stage_wrong_variable(fleet):
         equal((recap.sum("changed"), configured(fleet)), (0, before), f"after {wrong}")
     nowhere = {"quorate_probe_proxy": "http://10.77.0.1:9", "quorate_probe_patience": 20}
     recap = fleet.play("probes", "-e", json.dumps(nowhere), log="silenced")
-    check(recap.code != 0 and "frankfurt-1: voted before this change, and does not now" in recap.text, f"no clear message: {recap.text[-3000:]}")
+    check(recap.code != 0 and "frankfurt-1: failed with the inventory's settings" in recap.text, f"no clear message: {recap.text[-3000:]}")
     after = configured(fleet)
     equal([name for name in before if before[name] != after[name]], ["frankfurt-1"], "hosts that changed")
     equal(set(fleet.states().values()), {"up"}, "what two of three probes say")

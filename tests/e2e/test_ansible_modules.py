@@ -68,8 +68,8 @@ def test_ansible_monitor(lab):
     """The module monitor: creates, changes and removes, each once; check mode changes nothing; diffs have no secrets; refusals name the option."""
     c, socket, door, loopback = coordinator_and_ways(lab)
     lab.secret(HEADER)
-    shop = {"name": "shop", "type": "http", "target": "https://shop.example.com/", "request": {"headers": {"Authorization": HEADER}},
-            "labels": {"tier": "gold"}}
+    shop = {"name": "shop", "type": "http", "target": "https://shop.example.com/", "request": {"headers": {"Authorization": HEADER, "DNT": "1", "X": "-"}},
+            "labels": {"tier": "gold"}, "options": {"memo": "hush"}, "quorum": {"rounds": "2"}}
     again = {**shop, "interval": "30s"}
     tasks = [(MONITOR, {**shop, **socket}), (MONITOR, {**shop, **door}), (MONITOR, {**again, **loopback})]
     results = local(lab, tasks, "--check", "--diff")
@@ -78,9 +78,10 @@ def test_ansible_monitor(lab):
     equal(outcome(results), ["changed", "ok", "changed"], "create, the same, another interval")
     equal([r["kind"] for r in results], ["create", "unchanged", "update"], "kinds")
     equal(results[2]["diff"], {"before": {"interval": "1m"}, "after": {"interval": "30s"}}, "the diff of a change")
-    check(HEADER not in str(results), "a header's value is shown")
+    check(HEADER not in str(results) and "hush" not in str(results), "a secret value is shown")
     stored = c.api.items("/api/v1/monitors")
     equal([(m["name"], m["interval"], m["labels"]) for m in stored], [("shop", "30s", {"tier": "gold"})], "what is stored")
+    equal(results[0]["id"], stored[0]["id"], "the id, of which a header's value is a part")
 
     renamed = {"external_id": "s-1", "type": "tcp", "target": "db.example.com:5432", "expect": {"port": "closed"}}
     gone = {"name": "shop", "state": "absent", **socket}

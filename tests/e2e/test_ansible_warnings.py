@@ -8,6 +8,7 @@ from needs import needs
 from peers import Receiver, Site
 
 status_warnings = runpy.run_path(os.path.join(ROOT, "ansible/plugins/filter/status_warnings.py"))["status_warnings"]
+failing_monitors = runpy.run_path(os.path.join(ROOT, "ansible/plugins/filter/failing_monitors.py"))["failing_monitors"]
 
 
 @needs(seconds=8)
@@ -31,3 +32,4 @@ def test_ansible_warnings(lab: Lab) -> None:
     shop.down()
     lab.wait_state(c, monitor, "down")
     check("monitors 1: 1 down" in warnings(), f"the warnings during an outage: {warnings()}")
+    equal(failing_monitors(c.api.items("/api/v1/monitors")), ["down: shop; see quorate explain MONITOR"], "the monitors that are named")

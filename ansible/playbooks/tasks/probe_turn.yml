@@ -1,28 +1,47 @@
 ---
-# quorate_turn: a region whose running probes change now; "" for all probes that are new, or do not change.
+# quorate_turn: a region whose running probes change now; "" for all probes that are new or silent, or do not change.
 - name: Set up the probes of this turn
   ansible.builtin.include_role:
     name: quorate.quorate.probe
   when: quorate_probe_turn == quorate_turn
 
-- name: Stop when the change has silenced a probe
+- name: Stop when a probe does not vote with the inventory's settings
   ansible.builtin.assert:
-    that: quorate_silenced | length == 0
-    fail_msg: "{{ quorate_silenced | join(', ') }}: voted before this change, and does not now. The other regions are left as they were"
+    that: quorate_blocking | length == 0
+    fail_msg: >-
+      {{ quorate_blocking | join(', ') }}: failed with the inventory's settings, so no further region is changed.
+      Correct them, and run the playbook again. If the fault is the host's own, drain its probe
     quiet: true
   run_once: true
   any_errors_fatal: true
-  when: quorate_turn | length > 0
+  when: quorate_turns != ['']
   vars:
-    quorate_silenced: >-
-      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('quorate_probe_silenced', 'defined')
-         | selectattr('quorate_probe_silenced') | map(attribute='inventory_hostname') | list }}
+    quorate_blocking: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) | map('extract', hostvars) | quorate.quorate.blocking_hosts }}"
 
-- name: Stop when too few probes vote
-  quorate.quorate.quorum:
-    excuse: "{{ quorate_turn_before.short | default([]) }}"
-    wait: "{{ quorate_probe_patience | default(60) }}"
-  delegate_to: "{{ quorate_probe_coordinator | default(groups['quorate_coordinator'][0]) }}"
-  run_once: true
-  any_errors_fatal: true
+- name: See that the monitors have kept their votes
   when: quorate_turn | length > 0 and not ansible_check_mode
+  block:
+    - name: Wait for the votes
+      quorate.quorate.quorum:
+        excuse: "{{ quorate_turn_before.short | default([]) }}"
+        wait: "{{ quorate_probe_patience | default(60) }}"
+      delegate_to: "{{ quorate_probe_coordinator | default(groups['quorate_coordinator'][0]) }}"
+      run_once: true
+      register: quorate_turn_after
+      failed_when: false
+
+    # Otherwise the next run would excuse these monitors, and go on to the next region.
+    - name: Undo the change that has cost them
+      ansible.builtin.include_role:
+        name: quorate.quorate.probe
+        tasks_from: undo
+      when: quorate_turn_after.msg is defined and quorate_probe_turn == quorate_turn
+
+    - name: Stop when too few probes vote
+      ansible.builtin.fail:
+        msg: >-
+          {{ quorate_turn_after.msg }}. The probes of {{ quorate_turn }} have their previous settings.
+          If you mean the change, first change or pause these monitors
+      run_once: true
+      any_errors_fatal: true
+      when: quorate_turn_after.msg is defined

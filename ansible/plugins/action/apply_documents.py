@@ -10,6 +10,7 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase  # type: ignore[attr-defined]  # mypy finds this folder under that name
+from ansible_collections.quorate.quorate.plugins.module_utils.numeric import with_numbers
 
 
 def plain(value: Any) -> Any:
@@ -86,7 +87,7 @@ class ActionModule(ActionBase):
         args["documents"] = [{"name": str(name), "text": self._read(str(name), task_vars or {})}
                              for name in (files if isinstance(files, list) else [files])]
         if objects:
-            args["documents"].append({"name": "objects", "text": json.dumps(objects, indent=1, ensure_ascii=False, default=plain)})
+            args["documents"].append({"name": "objects", "text": json.dumps(with_numbers(objects), indent=1, ensure_ascii=False, default=plain)})
         if len(args["documents"]) > 1:
             refuse_inherited_organization(args["documents"])
         return {**result, **self._execute_module(module_name="quorate.quorate.apply", module_args=args, task_vars=task_vars)}

@@ -2,6 +2,7 @@
 """Records what the roles wrote on a host, which distinguishes it from an operator's changes, and keeps copies of those."""
 from __future__ import annotations
 
+import json
 import os
 import tempfile
 import time
@@ -25,6 +26,7 @@ class Record:
 
     def __init__(self, unit: str) -> None:
         self.unit, self.directory = unit, f"/var/lib/{unit}.ansible"
+        self.undo = os.path.join(self.directory, "undo.json")
 
     def entry(self, path: str) -> str:
         return os.path.join(self.directory, "written", os.path.basename(path))
@@ -56,3 +58,13 @@ class Record:
         os.makedirs(self.directory, 0o700, exist_ok=True)
         if content_of(self.entry(path)) != (file.content if file else None):
             write(self.entry(path), File(file.content, 0o600) if file else None)
+
+    def save_undo(self, previous: dict[str, File | None]) -> None:
+        """Saves the PREVIOUS files with their entries, so that an operator's changes are still recognized after an undo."""
+        files = {**previous, **{self.entry(path): read(self.entry(path)) for path in previous}}
+        os.makedirs(self.directory, 0o700, exist_ok=True)
+        write(self.undo, File(json.dumps({path: [f.content.hex(), *f[1:]] if f else None for path, f in files.items()}).encode(), 0o600))
+
+    def load_undo(self) -> dict[str, File | None]:
+        saved = json.loads(content_of(self.undo) or b"{}")
+        return {path: File(bytes.fromhex(f[0]), *f[1:]) if f else None for path, f in saved.items()}

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""For modules with secrets in suboptions."""
+"""For modules with secrets in their options."""
 from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
+
+DISTINCTIVE_LENGTH = 10  # a shorter value may be part of an id or a name by chance
 
 
 class UnloggedModule(AnsibleModule):
@@ -11,3 +13,9 @@ class UnloggedModule(AnsibleModule):
 
     def log(self, msg: str, log_args: object = None) -> None:
         pass
+
+    def exit_redacted(self, **result: object) -> None:
+        """Like exit_json(), for a RESULT without secrets. Ansible masks each no_log value wherever it occurs, so the header `DNT: 1`
+        would damage ids and names. The arguments, which Ansible would add to the result, are left out instead."""
+        self.no_log_values.difference_update([value for value in self.no_log_values if len(value) < DISTINCTIVE_LENGTH])
+        self.exit_json(invocation={"module_args": {}}, **result)

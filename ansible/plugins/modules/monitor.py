@@ -180,11 +180,12 @@ changes:
 """
 
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
+from ansible_collections.quorate.quorate.plugins.module_utils.numeric import with_numbers
 from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import UnloggedModule
 
 FIELDS = ("name", "external_id", "organization", "type", "target", "interval", "timeout", "enabled", "service", "memo", "labels", "regions",
           "quorum", "alert", "request", "expect")
-SECRETS = ("headers", "body")
+SECRETS = ("request.headers", "request.body")
 
 
 def without_none(value):
@@ -199,25 +200,30 @@ def described(params):
     return dict(without_none(dict((f, params[f]) for f in FIELDS)), **(params["options"] or {}))
 
 
-def shown(monitor):
-    """The monitor without what nobody should see."""
-    request = dict((k, "[redacted]" if k in SECRETS else v) for k, v in monitor.get("request", {}).items())
-    return dict(monitor, request=request) if request else monitor
+def shown(value, hidden, path=""):
+    """VALUE, which is at PATH of a monitor, with everything at or below the paths HIDDEN redacted."""
+    if value is not None and any(path == h or path.startswith((h + ".", h + "[")) for h in hidden):
+        return "[redacted]"
+    if isinstance(value, dict):
+        return dict((k, shown(v, hidden, "%s.%s" % (path, k) if path else k)) for k, v in value.items())
+    return value
 
 
 def diff_of(item, monitor):
     if item["kind"] == "create":
-        return dict(before={}, after=shown(monitor))
+        return dict(before={}, after=monitor)
     return dict(before=dict((c["path"], c["from"]) for c in item["changes"]),
                 after=dict((c["path"], c["to"]) for c in item["changes"]))
 
 
 def present(client, module):
-    monitor = described(module.params)
+    monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
     item = client.call("POST", "/apply", dict(monitors=[monitor], dry_run=module.check_mode))["items"][0]
+    for change in item["changes"]:
+        change.update((side, shown(change[side], hidden, change["path"])) for side in ("from", "to"))
     created_in_check = module.check_mode and item["kind"] == "create"
     return dict(changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"],
-                id=None if created_in_check else item["id"], diff=diff_of(item, monitor))
+                id=None if created_in_check else item["id"], diff=diff_of(item, shown(monitor, hidden)))
 
 
 def absent(client, module):
@@ -263,7 +269,7 @@ def main():
                             required_if=[("state", "present", ("type", "target"))])
     try:
         client = Client(module.params)
-        module.exit_json(**(present if module.params["state"] == "present" else absent)(client, module))
+        module.exit_redacted(**(present if module.params["state"] == "present" else absent)(client, module))
     except ApiError as e:
         module.fail_json(msg="monitor '%s': %s" % (module.params["name"], str(e).replace("monitors[0].", "")))
 

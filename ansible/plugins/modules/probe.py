@@ -26,6 +26,7 @@ options:
       - C(absent) removes it; its token is worth nothing then, and its votes count no more.
       - C(registered) is like C(present), but a drained or revoked probe stays so, and one whose token is used twice gets a join string.
         With I(join), it fails if the probe is connected, so stop it on the host that is to join. That test takes up to 15 s.
+        If the last probe of a region moves to another, the monitors that select the old region follow it.
       - C(query) changes nothing. It does not I(wait) for a drained, revoked or quarantined probe, but warns.
     type: str
     choices: [present, drained, absent, registered, query]
@@ -134,6 +135,17 @@ standing:
   returned: success
   type: str
   sample: voting
+silent:
+  description: Whether it should vote, and is known not to.
+  returned: success
+  type: bool
+  version_added: 0.6.0
+followed:
+  description: A line for each monitor that has followed the probe to another region, or could not.
+  returned: with C(registered), when the region has changed
+  type: list
+  elements: str
+  version_added: 0.6.0
 software:
   description: The version that it runs, if it was seen.
   returned: success
@@ -146,6 +158,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
+from ansible_collections.quorate.quorate.plugins.module_utils.standing import is_silent
 
 FIELDS = ("name", "region", "provider", "organization")
 REASONS = {
@@ -272,6 +285,35 @@ def register(client, module, found, join, drain):
     return result
 
 
+def regions_after_move(selected, old, new):
+    """The regions of a monitor that has SELECTED, after all probes of the region OLD have moved to NEW."""
+    def selects(region):
+        return not {"*", region["name"], *("@" + name for name in region.get("sets") or [])}.isdisjoint(selected)
+    return [name for name in selected if name != old["name"]] + ([new["name"]] if selects(old) and not selects(new) else [])
+
+
+def follow(client, old_name, new_name):
+    """A monitor that kept a region without probes would page before its file is applied, and the file cannot be applied before all
+    its regions exist. Errors are only reported, because the probe needs its join string in any case."""
+    lines = []
+    try:
+        if any(probe["region"] == old_name for probe in client.items("/probes")):
+            return lines
+        old, new = (client.call("GET", path_of("regions", name)) for name in (old_name, new_name))
+        for monitor in client.items("/monitors?limit=500&effective=true"):
+            selected, path = monitor.get("regions") or [], path_of("monitors", monitor["id"])
+            regions = regions_after_move(selected, old, new)
+            if regions != selected:
+                try:
+                    client.call("PUT", path, dict(client.call("GET", path), regions=regions))
+                    lines.append("%s: regions is now [%s]" % (monitor["name"], ", ".join(regions)))
+                except ApiError as e:
+                    lines.append("%s keeps the region %s: %s" % (monitor["name"], old_name, e))
+    except ApiError as e:
+        lines.append("the monitors keep the region %s: %s" % (old_name, e))
+    return lines
+
+
 def present(client, module, found):
     return register(client, module, found, module.params["join"], False)
 
@@ -298,6 +340,8 @@ def registered(client, module, found):
         absent(client, module, former)
     if former:
         result["former_removed"] = bool(retire)
+    if known and known["region"] != module.params["region"] and not module.check_mode:
+        result["followed"] = follow(client, known["region"], module.params["region"])
     return result
 
 
@@ -324,6 +368,7 @@ def run(client, module):
         found = client.find(path_of("probes", module.params["name"]))
     if state == "query" and found and found["standing"] in KEPT:
         module.warn(KEPT[found["standing"]].format(found["name"]))
+    result["silent"] = bool(found) and is_silent(found, found["standing"] == "lost" and bool(client.call("GET", "/status")["hold"]))
     result.update(standing=found["standing"] if found else None, software=found.get("software") if found else None)
     return result
 

@@ -26,6 +26,11 @@ options:
     type: list
     elements: str
     default: []
+  without:
+    description:
+      - A region whose votes and probes are left out, to see whether the others suffice.
+    type: str
+    version_added: 0.6.0
   fail:
     description:
       - Whether it is an error when the time is over and votes are still missing.
@@ -55,6 +60,12 @@ monitors:
   description: How many monitors were looked at.
   returned: success
   type: int
+silent:
+  description: Names of the probes in other regions that should vote, and do not.
+  returned: with I(without)
+  type: list
+  elements: str
+  version_added: 0.6.0
 short:
   description: Names of those that lack votes.
   returned: success
@@ -66,28 +77,31 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
+from ansible_collections.quorate.quorate.plugins.module_utils.standing import is_silent
 
 NAMED_MAX = 5
 
 
-def lacks(explanation):
+def lacks(explanation, without):
     """What a monitor lacks, as words; None when it has enough, or has just been paused."""
     if "rule" not in explanation:
         return None
     rule, tally = explanation["rule"], explanation["tally"]
     voting = rule["seats"] - tally["absent"] - tally["split"]
+    if without and any(vote["region"] == without and vote["fate"] == "counted" for vote in explanation["votes"]):
+        voting -= 1
     if voting >= rule["down"]:
         return None
     return "%s (%d of %d seats vote, %d are needed)" % (explanation["monitor"]["name"], voting, rule["seats"], rule["down"])
 
 
-def look(client, excused):
+def look(client, excused, without):
     """(how many monitors, name -> what it lacks, whether the coordinator only listens)."""
     monitors = [m for m in client.items("/monitors?limit=500") if m["state"] != "paused" and m["name"] not in excused]
     short = {}
     for m in monitors:
         explanation = client.find(path_of("monitors", m["id"]) + "/explain")  # None: removed meanwhile
-        lack = lacks(explanation) if explanation else None
+        lack = lacks(explanation, without) if explanation else None
         if lack:
             short[m["name"]] = lack
     return len(monitors), short, bool(client.call("GET", "/status")["hold"])
@@ -98,7 +112,7 @@ def patiently(client, params):
     deadline = time.monotonic() + params["wait"]
     while True:
         try:
-            n, short, hold = look(client, set(params["excuse"]))
+            n, short, hold = look(client, set(params["excuse"]), params["without"])
             if not short and not hold:
                 return n, short, hold
         except ApiError as e:
@@ -123,14 +137,18 @@ def main():
     spec = argument_spec(
         wait=dict(type="int", default=120),
         excuse=dict(type="list", elements="str", default=[]),
+        without=dict(type="str"),
         fail=dict(type="bool", default=True),
     )
     module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
     try:
-        n, short, hold = patiently(Client(module.params), module.params)
+        client, without = Client(module.params), module.params["without"]
+        n, short, hold = patiently(client, module.params)
+        result = dict(changed=False, monitors=n, short=sorted(short), hold=hold)
+        if without:
+            result["silent"] = sorted(p["name"] for p in client.items("/probes") if p["region"] != without and is_silent(p, hold))
     except ApiError as e:
         module.fail_json(msg=str(e))
-    result = dict(changed=False, monitors=n, short=sorted(short), hold=hold)
     if (short or hold) and module.params["fail"]:
         module.fail_json(msg=words(module.params, short, hold), **result)
     module.exit_json(**result)

@@ -60,6 +60,7 @@ import re
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
 from ansible_collections.quorate.quorate.plugins.module_utils.plan import diff_of
+from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import UnloggedModule
 
 
 def present(client: Client, module: AnsibleModule, path: str) -> str:
@@ -88,7 +89,7 @@ def absent(client: Client, module: AnsibleModule, path: str) -> str:
 
 
 def main() -> None:
-    module = AnsibleModule(supports_check_mode=True, required_if=[("state", "present", ("value",))], argument_spec=argument_spec(
+    module = UnloggedModule(supports_check_mode=True, required_if=[("state", "present", ("value",))], argument_spec=argument_spec(
         name={"type": "str", "required": True},
         value={"type": "str", "no_log": True},
         state={"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -98,7 +99,7 @@ def main() -> None:
         module.fail_json(msg=f"secret '{name}': the value is empty; to remove the secret, set state to absent")
     try:
         kind = (present if module.params["state"] == "present" else absent)(Client(module.params), module, path_of("secrets", name))
-        module.exit_json(changed=kind != "unchanged", kind=kind, name=name, diff=diff_of([{"kind": kind, "type": "secret", "name": name}]))
+        module.exit_redacted(changed=kind != "unchanged", kind=kind, name=name, diff=diff_of([{"kind": kind, "type": "secret", "name": name}]))
     except ApiError as e:
         module.fail_json(msg=f"secret '{name}': {e}")
 

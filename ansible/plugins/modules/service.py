@@ -51,6 +51,11 @@ options:
     description: Restart the service even if no file changes.
     type: bool
     default: false
+  undoable:
+    description: Keep the replaced files for M(quorate.quorate.service_undo).
+    type: bool
+    default: false
+    version_added: 0.6.0
 attributes: {}
 notes:
   - Supports check mode and diff.
@@ -163,6 +168,8 @@ def configure(module: Any) -> dict[str, Any]:
     if module.check_mode:
         return result
     result["copies"] = list(filter(None, (record.keep_copy(path, service.previous[path]) for path in replaced)))
+    if module.params["undoable"] and service.previous:
+        record.save_undo(service.previous)
     if restart:
         service.commit()
     for path in reversed(list(reviews)):  # the configuration's entry comes last, because it marks the record as complete
@@ -193,6 +200,7 @@ def main() -> None:
         review=dict(type="list", elements="dict", default=[], options=review),
         validate=dict(type="list", elements="str", required=True),
         restart=dict(type="bool", default=False),
+        undoable=dict(type="bool", default=False),
     )
     module = UnloggedModule(argument_spec=spec, supports_check_mode=True)
     try:

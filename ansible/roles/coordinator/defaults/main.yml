@@ -2,7 +2,7 @@
 quorate_coordinator_listen: "[::]:443"
 quorate_coordinator_former_ports: "{{ quorate_coordinator_open_ports | reject('equalto', quorate_coordinator_port | int) | list }}"
 quorate_coordinator_addresses: "{{ quorate_coordinator_doors }}"
-quorate_coordinator_url: "https://{{ quorate_coordinator_addresses | first | regex_replace(':443$', '') }}"
+quorate_coordinator_url: "https://{{ quorate_coordinator_addresses | quorate.quorate.as_list | first | regex_replace(':443$', '') }}"
 quorate_coordinator_acme: {}
 quorate_coordinator_certificate: ""
 quorate_coordinator_certificate_key: ""

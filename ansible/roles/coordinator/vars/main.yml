@@ -6,7 +6,7 @@ quorate_coordinator_installed_door: "{{ quorate_coordinator_installed_config.doo
 quorate_coordinator_open_ports: >-
   {{ [quorate_coordinator_installed_door.former_ports | default([], true), quorate_coordinator_installed_door.listen | default('') | split(':') | last]
      | flatten | map('int') | select | unique | list if quorate_coordinator_installed_door.addresses is defined else [] }}
-quorate_coordinator_lowest_port: "{{ (quorate_coordinator_former_ports + [quorate_coordinator_port]) | map('int') | min }}"
+quorate_coordinator_lowest_port: "{{ (quorate_coordinator_former_ports | quorate.quorate.as_list + [quorate_coordinator_port]) | map('int') | min }}"
 # All coordinators. The first one has the keys that the others get.
 quorate_coordinator_hosts: >-
   {{ groups['quorate_coordinator'] if inventory_hostname in groups['quorate_coordinator'] | default([]) else [inventory_hostname] }}
@@ -23,8 +23,9 @@ quorate_coordinator_kept_wake_after: >-
   {{ '' if 'wake_after' in [quorate_coordinator_discard] | flatten | join(',') | split(',') | map('trim') | list
      else quorate_coordinator_installed_config.wake_after | default(quorate_coordinator_first_wake_after | default('')) }}
 quorate_coordinator_config: >-
-  {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses}, 'url': quorate_coordinator_url}
-     | combine({'door': {'former_ports': quorate_coordinator_former_ports}} if quorate_coordinator_former_ports else {}, recursive=true)
+  {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses | quorate.quorate.as_list}, 'url': quorate_coordinator_url}
+     | combine({'door': {'former_ports': quorate_coordinator_former_ports | quorate.quorate.as_list}}
+               if quorate_coordinator_former_ports else {}, recursive=true)
      | combine({'door': {'acme': quorate_coordinator_acme}} if quorate_coordinator_acme else {}, recursive=true)
      | combine({'door': {'certificate': '/etc/quorate/ansible-door.crt'}} if quorate_coordinator_certificate else {}, recursive=true)
      | combine({'door': {'key': '/etc/quorate/ansible-door.key'}} if quorate_coordinator_certificate_key else {}, recursive=true)
@@ -61,9 +62,9 @@ quorate_coordinator_review: >-
 quorate_coordinator_libraries: "{{ ['libpq5'] if quorate_coordinator_store else [] }}"
 # The files of each transaction. Files alone are applied one after the other, so that two of them may have the same monitor.
 quorate_coordinator_transactions: >-
-  {{ [quorate_coordinator_monitors]
+  {{ [quorate_coordinator_monitors | quorate.quorate.as_list]
      if (quorate_coordinator_source and quorate_coordinator_monitors) or quorate_coordinator_objects or quorate_coordinator_prune | bool
-     else quorate_coordinator_monitors | batch(1) | list }}
+     else quorate_coordinator_monitors | quorate.quorate.as_list | batch(1) | list }}
 quorate_coordinator_applied_monitors: >-
   {{ quorate_coordinator_applied.results | default([]) | selectattr('objects', 'defined') | map(attribute='objects') | flatten
      | selectattr('type', 'equalto', 'monitor') | map(attribute='id', default='') | list }}

@@ -45,6 +45,7 @@ argument_specs:
         description:
           - The only networks that the unit can talk to at all, held by the kernel (C(IPAddressAllow)). Without it, there is no such wall.
           - The coordinator, or the proxy, and the name servers have to be among them; C(localhost) is.
+          - The probe casts no vote on a target outside of them.
         type: list
         elements: str
         default: []

@@ -1,11 +1,8 @@
 ---
 # With quorate_probe_planning it only validates and compares the configuration.
-- name: See what it joined as
-  ansible.builtin.command: cat {{ quorate_probe_join_file }}
-  register: quorate_probe_joined
-  changed_when: false
-  failed_when: false
-  check_mode: false
+- name: Read its name and addresses
+  ansible.builtin.include_tasks: locate.yml
+  when: not quorate_probe_planning | default(false) # turn.yml has read them
 
 - name: Remove a token with which it cannot start, so that it joins again
   ansible.builtin.shell: >-
@@ -15,21 +12,13 @@
   changed_when: quorate_probe_damaged.stdout | default('') | length > 0
   when: quorate_probe_joined.rc == 0
 
-- name: Read the addresses that the coordinator announces
-  ansible.builtin.slurp:
-    src: /etc/quorate/coordinator.yml
-  delegate_to: "{{ quorate_probe_coordinator }}"
-  register: quorate_probe_coordinator_file
-  failed_when: false # a coordinator needs no file
-  no_log: true # it may contain secrets of channels
-  when: quorate_probe_joined.rc == 0 and quorate_probe_url | length == 0
-
 - name: Write its configuration
   quorate.quorate.service:
     name: quorate-probe
     files: "{{ quorate_probe_files + ([quorate_probe_readdressed] if quorate_probe_moves | bool else []) }}"
     review: "{{ quorate_probe_review.files }}"
     validate: [quorate-probe, --wait, --check-config, -c]
+    undoable: "{{ quorate_probe_turn | default('') | length > 0 }}"
   check_mode: "{{ ansible_check_mode or quorate_probe_planning | default(false) }}"
   register: quorate_probe_configured
   changed_when: quorate_probe_configured.changed and not quorate_probe_planning | default(false)

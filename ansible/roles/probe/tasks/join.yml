@@ -48,6 +48,11 @@
           {{ 'is removed' if quorate_probe_registered.former_removed else 'stays registered, because another host may use it' }}
       when: quorate_probe_registered.former_removed is defined and not ansible_check_mode
 
+    - name: Report the monitors that follow it to its new region
+      ansible.builtin.debug:
+        msg: "{{ ['Its previous region has no probe left. Change that region in your files too.'] + quorate_probe_registered.followed }}"
+      when: quorate_probe_registered.followed | default([]) | length > 0
+
     - name: Join
       ansible.builtin.command:
         cmd: quorate-probe join --force

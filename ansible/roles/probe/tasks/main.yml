@@ -1,12 +1,4 @@
 ---
-- name: See whether it votes before the change
-  quorate.quorate.probe:
-    name: "{{ quorate_probe_former_name or quorate_probe_name }}"
-    state: query
-  delegate_to: "{{ quorate_probe_coordinator }}"
-  register: quorate_probe_before
-  when: quorate_probe_turn | default('') | length > 0
-
 - name: Compare the host's files with the inventory
   ansible.builtin.import_tasks: review.yml
 

@@ -6,7 +6,7 @@ quorate_probe_way: >-
      | combine({'proxy_password_file': '/etc/quorate/proxy.password'} if quorate_probe_proxy_password else {}) }}
 quorate_probe_config: >-
   {{ ({'coordinator': quorate_probe_way} if quorate_probe_way else {})
-     | combine({'allow': quorate_probe_allow_addresses} if quorate_probe_allow_addresses else {})
+     | combine({'allow': quorate_probe_allow_addresses | quorate.quorate.as_list} if quorate_probe_allow_addresses else {})
      | combine(quorate_probe_settings, recursive=true) }}
 quorate_probe_drop_ins: /etc/systemd/system/quorate-probe.service.d
 quorate_probe_password_line: "{{ quorate_probe_proxy_password }}\n"
