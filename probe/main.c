@@ -2,6 +2,7 @@
 /* quorate-probe: reads options and configuration, and calls daemon_run(), join_run() or
  * doctor_run(). The command `check` has its own options, so all its words go to
  * check_command_main(). See quorate-probe(8). */
+#include "probe/conf/bounds.h"
 #include "probe/conf/conf.h"
 #include "proto/base/nearest.h"
 #include "probe/daemon.h"
@@ -10,7 +11,6 @@
 #include "probe/conf/join_state.h"
 #include "probe/commands/check_command.h"
 #include "probe/conf/token.h"
-#include "probe/net/unit_filter.h"
 #include "probe/programs/helper.h"
 #include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
@@ -300,7 +300,7 @@ int main(int argc, char **argv)
 		return status;
 	}
 	status = EXIT_USAGE;
-	if (probe_conf_load(o.path, !o.path_given, &conf) == 0 && unit_filter_load() == 0)
+	if (probe_conf_load(o.path, !o.path_given, &conf) == 0 && bounds_load_egress() == 0)
 		status = run(&o, &conf);
 	schema_clear(&probe_conf_schema, &conf);
 	enrolment_free(o.enrolment);

@@ -2,6 +2,7 @@
 #include "probe/conf/bounds.h"
 
 #include "probe/net/net.h"
+#include "probe/net/unit_filter.h"
 #include "probe/programs/programs.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -27,6 +28,11 @@ void bounds_policy(const struct probe_conf *conf, struct policy *out)
 	capabilities_policy(&can, out);
 	policy_deny_own(out);
 	deny_coordinator(conf, out);
+}
+
+int bounds_load_egress(void)
+{
+	return unit_filter_load();
 }
 
 struct engine_limits bounds_limits(const struct probe_conf *conf)

@@ -10,6 +10,8 @@
 
 /* Writes the policy of CONF to OUT. Only the addresses that OUT has learned stay. */
 void bounds_policy(const struct probe_conf *conf, struct policy *out);
+/* Reads QUORATE_EGRESS, once at the start. Returns 0, or prints an error and returns -1. */
+MUST_CHECK int bounds_load_egress(void);
 struct engine_limits bounds_limits(const struct probe_conf *conf);
 /* The names of the configured proxies. The texts are borrowed, and so is the array NAMES. */
 struct strings bounds_proxies(const struct probe_conf *conf, char *names[PROXIES_MAX]);
