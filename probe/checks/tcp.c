@@ -90,7 +90,7 @@ static void tcp_start(struct check *check)
 	}
 	c->says_nothing = must_be_closed(check) || !tcp_session_is_wanted(check->monitor);
 	c->stays_half_open =
-		c->says_nothing && login_service_needs_half_open(port, check->job->greeted_as);
+		c->says_nothing && login_service_needs_half_open(port, closing_greeted_as(check));
 	connect_start(&s->connect, check, host, port, on_connected, on_failed, s);
 }
 

@@ -51,10 +51,8 @@ struct job {
 	uint8_t rejected_tokens;
 	bool token_is_rejected;
 
-	/* What earlier checks have learned about the target. A new order for the same monitor inherits it. */
-	uint8_t greeted_as; /* enum login_service, set by a closing connection */
-	struct fallback_memory
-		*fallback; /* owned; see http_fallback.c. NULL: no request was repeated */
+	/* Owned, and inherited by a new order for the same monitor; see http_fallback.c. NULL: no request was repeated. */
+	struct fallback_memory *fallback;
 
 	struct download
 		*download; /* owned; the job fetches a revocation list (revocation.h). NULL */

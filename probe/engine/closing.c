@@ -5,7 +5,6 @@
 #include "probe/tls/guard.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/monitor/login_services.h"
 
 #include <openssl/err.h>
 
@@ -13,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <uthash.h>
 #include <utlist.h>
 
 #define READ_BYTES 4096
@@ -23,7 +23,8 @@ enum step { STEP_AGAIN, STEP_WAIT, STEP_CLOSE };
 struct closing {
 	struct closings *all;
 	struct closing *next, *prev;
-	struct job *job; /* a reference, to note what the greeting reveals; NULL with TLS */
+	struct job *
+		job; /* a reference, to note what the greeting reveals; NULL except for tcp without TLS */
 	int fd;
 	SSL *ssl; /* NULL: there is no TLS, or it has ended */
 	struct tls_guard guard;
@@ -35,6 +36,47 @@ struct closing {
 	struct watch_fd watch;
 	struct timer limit;
 };
+
+struct greeting {
+	UT_hash_handle hh;
+	enum login_service service;
+	char target[];
+};
+
+static enum login_service greeted_as(const struct closings *all, const char *target)
+{
+	const struct greeting *g;
+
+	HASH_FIND_STR(all->greetings, target, g);
+	return g != NULL ? g->service : LOGIN_SERVICE_NONE;
+}
+
+enum login_service closing_greeted_as(const struct check *check)
+{
+	return greeted_as(&check->engine->closings, check->monitor->target);
+}
+
+static void forget_oldest_greeting(struct closings *all)
+{
+	struct greeting *g = all->greetings;
+
+	HASH_DEL(all->greetings, g);
+	free(g);
+}
+
+static void note_greeting(struct closings *all, const char *target, enum login_service service)
+{
+	if (service == LOGIN_SERVICE_NONE || greeted_as(all, target) != LOGIN_SERVICE_NONE)
+		return;
+	if (HASH_COUNT(all->greetings) >= GREETINGS_MAX)
+		forget_oldest_greeting(all);
+	size_t length = strlen(target);
+	struct greeting *g = mem_alloc(sizeof(*g) + length + 1);
+
+	g->service = service;
+	memcpy(g->target, target, length + 1);
+	HASH_ADD_KEYPTR(hh, all->greetings, g->target, length, g);
+}
 
 void closing_now(int fd)
 {
@@ -115,8 +157,9 @@ static enum step receive(struct closing *c)
 	c->is_over = n == 0 && c->ssl == NULL;
 	if (n <= 0)
 		return stopped(c, n, WATCH_READ);
-	if (c->job != NULL && c->received == 0 && c->job->greeted_as == LOGIN_SERVICE_NONE)
-		c->job->greeted_as = (uint8_t)login_service_of_greeting(data, (size_t)n);
+	if (c->job != NULL && c->received == 0)
+		note_greeting(c->all, c->job->monitor->target,
+			login_service_of_greeting(data, (size_t)n));
 	c->received += (size_t)n;
 	goodbye_take(&c->goodbye, data, (size_t)n);
 	return STEP_AGAIN;
@@ -183,7 +226,7 @@ void closing_start(const struct check *check, int fd, SSL *ssl, const struct goo
 		make_room(all);
 	struct closing *c = mem_alloc(sizeof(*c));
 	c->all = all;
-	c->job = ssl == NULL ? job_ref(check->job) : NULL;
+	c->job = ssl == NULL && check->monitor->type == CHECK_TCP ? job_ref(check->job) : NULL;
 	c->fd = fd;
 	c->ssl = ssl;
 	if (goodbye != NULL)
@@ -211,4 +254,6 @@ void closings_clear(struct closings *all)
 {
 	while (all->first != NULL)
 		drop(all, all->first);
+	while (all->greetings != NULL)
+		forget_oldest_greeting(all);
 }

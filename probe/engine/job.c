@@ -57,7 +57,6 @@ void job_inherit(struct job *to, struct job *from)
 	to->usual_time = from->usual_time;
 	to->average = from->average;
 	from->average = NULL;
-	to->greeted_as = from->greeted_as;
 	to->fallback = from->fallback;
 	from->fallback = NULL;
 }

@@ -231,10 +231,8 @@ static int checks_seen_of_five(const char *greeting, size_t n)
 		closings_wait(kit.engine);
 		seen++;
 		m = monitor_of(port, "{}");
-		struct job *reassigned = job_new(&m, 2);
-		job_inherit(reassigned, job);
 		job_unref(job);
-		job = reassigned;
+		job = job_new(&m, 2); /* as for `quorate test`, or after an edit */
 	}
 	job_unref(job);
 	kit_close(&kit);
