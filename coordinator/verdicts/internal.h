@@ -518,7 +518,7 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 void seating_acquire_notes(struct watched_monitor *wd);
 void seating_release_notes(struct watched_monitor *wd, int64_t now_ms);
 void seating_free_watch(struct watched_monitor *wd);
-/* Whether one of the probes LEAVING would keep its seat for lack of a replacement. *HAS_OTHERS: an available probe would vote. */
+/* Whether one of the probes LEAVING would keep its seat for lack of a replacement. *HAS_OTHERS: another probe would vote, and is not lost. */
 bool seating_would_keep(
 	struct watched_monitor *wd, const uint32_t *leaving, size_t n_leaving, bool *has_others);
 

@@ -295,7 +295,8 @@ bool seating_would_keep(
 
 	*has_others = false;
 	for (size_t i = 0; i < n_candidates; i++)
-		*has_others |= c[i].available && seat_of(seats, n, c[i].key);
+		*has_others |= c[i].available && seat_of(seats, n, c[i].key) &&
+			       verdicts_record(wd->v, c[i].key)->health.fault != FAULT_LOST;
 	free(c);
 	for (size_t k = 0; k < n_leaving; k++)
 		if (seat_of(seats, n, leaving[k]))
