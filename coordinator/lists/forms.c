@@ -19,9 +19,9 @@ static const char *const expressions[FORM_COUNT] = {
 	[FORM_HOST_PORT] = "(?i)^(\\[[0-9a-f:]+\\]|[a-z0-9_.-]+):\\d{1,5}$",
 	[FORM_IP] = "(?i)^(\\d{1,3}\\.){3}\\d{1,3}$|^[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*$",
 	[FORM_HOST] = "(?i)^(?=[^/]*[a-z])([a-z0-9_-]+\\.)+[a-z0-9-]{2,}(/|$)",
-	/* Before a final dot, capitals indicate an abbreviation such as "Tel.No." */
-	[FORM_RARE_HOST] = "^" LABELS "(\\p{L}[\\p{L}\\p{M}\\p{N}-]+|[\\p{Ll}\\p{Lo}][\\p{L}\\p{M}\\p{N}-]+\\.)(:\\d{1,5})?(/|$)|"
-		"^(\\[[0-9a-fA-F:]+\\]|(\\d{1,3}\\.){3}\\d{1,3}):\\d{1,5}/",
+	/* Before a final dot, capitals indicate an abbreviation such as "Tel.No."; HOST:22/tcp has no path. */
+	[FORM_RARE_HOST] = "^(?!.*:\\d+/(?i:tcp|udp)$)(" LABELS "(\\p{L}[\\p{L}\\p{M}\\p{N}-]+|[\\p{Ll}\\p{Lo}][\\p{L}\\p{M}\\p{N}-]+\\.)(:\\d{1,5})?(/|$)|"
+		"(\\[[0-9a-fA-F:]+\\]|(\\d{1,3}\\.){3}\\d{1,3}):\\d{1,5}/)",
 	[FORM_NUMBER] = "^[\\d０-９][\\d０-９,]*([.．][\\d０-９]+)?$",
 	[FORM_TOTAL] = "(?i)^((grand |sub-?)?totals?|sum|count|summe|gesamt|合計|小計|総計|計|件数)"
 		"( (sites|rows|monitors|urls|hosts))?[ :：]*(\\d.*)?$",
@@ -37,7 +37,8 @@ static const char *const expressions[FORM_COUNT] = {
 	[HEADING_ADDRESS] = "(?i)^(ip|(ip ?)?(address|アドレス))$",
 	[HEADING_SITE] = "(?i)^(site|サイト)$",
 	[HEADING_WEB] = "(?i)^(domains|domain[ _-]?names?|fqdn|(web|(web ?)?site|internet)[ _-]?address|(home|web) ?page|ホームページ)$",
-	[HEADING_REFERENCE] = "(?i)runbook|wiki|\\bdoc(s|ument)|manual|ticket|admin|console|dashboard|vendor|note|comment|description|備考|手順|管理",
+	[HEADING_REFERENCE] = "(?i)runbook|wiki|\\bdoc(s|ument)|manual|ticket|admin|console|\\b(ilo|idrac|ipmi|bmc)\\b|"
+		"dashboard|vendor|note|comment|description|備考|手順|管理",
 	[HEADING_NAME] = "(?i)^((monitor|site|display|friendly) )?name$|^(monitor|title|名前|名称|モニター名|サイト名)$",
 	[HEADING_CUSTOMER] = "(?i)^(customer|client|company|site|顧客名?|会社名?|サイト)$",
 	[HEADING_OF_NAMES] = "(?i)^(customer|client|company|site|service|server|label|description|(.*[ _-])?name|顧客|会社|サイト|サービス|.*名)$",

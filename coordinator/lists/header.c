@@ -4,6 +4,7 @@
 
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "quorate/check_kind.h"
 
 #include <stdlib.h>
@@ -68,8 +69,21 @@ static bool is_repeated(const struct sample *s, size_t row, size_t column)
 	return false;
 }
 
-/* Whether most cells of COLUMN have the URL of their row's own site. Rows that share a URL are the servers behind it. A bare name
- * counts only below the heading of a target, because servers have such names too. */
+static bool has_repeated_host(const struct sample *s, size_t row, size_t column)
+{
+	char host[URL_HOST_SIZE], earlier[URL_HOST_SIZE];
+
+	url_host(row_text(&s->row[row], column), host);
+	for (size_t i = 0; i < row; i++) {
+		url_host(row_text(&s->row[i], column), earlier);
+		if (strcmp(host, earlier) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Whether most cells of COLUMN have the URL of their row's own site. Rows that share a host are the servers behind a site, or link to
+ * a tool such as Grafana. A bare name counts only below the heading of a target, because servers have such names too. */
 static bool has_sites(const struct sample *s, const struct header *h, size_t column)
 {
 	const char *heading = row_text(&h->row, column);
@@ -82,7 +96,7 @@ static bool has_sites(const struct sample *s, const struct header *h, size_t col
 			       (takes_names && forms_match(s->forms, FORM_RARE_HOST, text));
 
 		if (*text && !forms_match(s->forms, FORM_NOTHING, text))
-			balance += is_site && !is_repeated(s, i, column) ? 1 : -1;
+			balance += is_site && !has_repeated_host(s, i, column) ? 1 : -1;
 	}
 	return balance > 0 && !forms_match(s->forms, HEADING_REFERENCE, heading);
 }
@@ -259,12 +273,23 @@ static void prefer_sites(const struct sample *s, struct header *h)
 	if (best == NO_COLUMN || (!has_targets(s, h->target) &&
 					 rank_of(s->forms, row_text(&h->row, best)) == FORM_COUNT))
 		return;
-	h->address = h->target;
+	h->address = h->former_target = h->target;
 	h->target = best;
 	if (h->name == best) {
 		h->former_name = best;
 		h->name = NO_COLUMN;
 	}
+}
+
+/* Finds the addresses beside a column of URLs that its heading has made the target. */
+static void assign_address(const struct sample *s, struct header *h)
+{
+	if (h->address != NO_COLUMN || states_check(h) || !has_sites(s, h, h->target))
+		return;
+	for (size_t i = 0; i < h->row.n && h->address == NO_COLUMN; i++)
+		if (rank_of(s->forms, row_text(&h->row, i)) != FORM_COUNT && has_targets(s, i) &&
+			has_only_addresses(s, i))
+			h->address = i;
 }
 
 static void take_sample(struct sample *s, const struct row *header)
@@ -290,7 +315,8 @@ bool header_assign(const struct forms *f, struct header *h, char why[MESSAGE_SIZ
 	struct sample s = {.forms = f};
 	bool done;
 
-	h->target = h->address = h->name = h->former_name = h->type = h->port = NO_COLUMN;
+	h->target = h->former_target = h->address = h->name = h->former_name = h->type = h->port =
+		NO_COLUMN;
 	h->option = mem_array(h->row.n, sizeof(*h->option));
 	take_sample(&s, &h->row);
 	done = assign_target(&s, h, why);
@@ -300,8 +326,10 @@ bool header_assign(const struct forms *f, struct header *h, char why[MESSAGE_SIZ
 		*(has_names(&s, h, column) ? &h->name : &h->former_name) = column;
 	}
 	done = done && assign_options(&s, h, why);
-	if (done)
+	if (done) {
 		prefer_sites(&s, h);
+		assign_address(&s, h);
+	}
 	for (size_t i = 0; i < s.n; i++)
 		row_clear(&s.row[i]);
 	return done;

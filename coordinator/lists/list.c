@@ -333,7 +333,7 @@ static const char *former_target(const struct list_reader *r, const struct row_r
 {
 	if (!r->header_at || reading->target == r->header.address)
 		return NULL;
-	const char *text = row_text(&reading->row, r->header.address);
+	const char *text = row_text(&reading->row, r->header.former_target);
 
 	return target_is_valid(r->forms, text) ? text : NULL;
 }

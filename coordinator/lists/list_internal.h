@@ -132,8 +132,9 @@ struct header {
 	struct row row;                  /* `by` is 0 if the list has no header */
 	size_t target, name, type, port; /* columns, or NO_COLUMN */
 	size_t former_name; /* the column that an earlier version took for the name, if it is none */
-	size_t address; /* the column of IP addresses over which `target` was preferred, or NO_COLUMN */
-	bool uses_address;            /* a row has no other target */
+	size_t former_target; /* the same for the target */
+	size_t address;       /* the column of IP addresses for rows without a URL, or NO_COLUMN */
+	bool uses_address;    /* a row has no other target */
 	struct column_option *option; /* owned; one for each column */
 };
 

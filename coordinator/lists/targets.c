@@ -345,7 +345,8 @@ static bool decides_compression(const json_t *options)
 	json_object_foreach (value_at(options, "request.headers"), name, value)
 		if (strcasecmp(name, "Accept-Encoding") == 0 || strcasecmp(name, "Range") == 0)
 			return true;
-	return value_at(options, "request.compression") != NULL;
+	/* Compression changes headers of the response, such as Content-Length and ETag. */
+	return value_at(options, "request.compression") || value_at(options, "expect.headers");
 }
 
 static void turn_on(json_t *monitor, const char *part, const char *name)

@@ -160,7 +160,8 @@ def test_typed_target_defaults_yield(lab: Lab) -> None:
 
     strict = {"request": {"headers": {"Accept-Encoding": "br"}}, "expect": {"allow_downgrade": False}}
     for defaults, option, expected in (({}, "", (True, True)), ({}, "--status=301", (True, False)), ({}, "--header=accept-encoding:br", (False, True)),
-                                       ({}, "--header=Range:bytes=9-", (False, True)), (strict, "", (False, False))):
+                                       ({}, "--header=Range:bytes=9-", (False, True)), ({}, "--expect-header=Content-Length:9", (False, True)),
+                                       (strict, "", (False, False))):
         c.api.must("POST", f"{V1}/apply", {"organizations": [{"name": "default", "defaults": defaults}]})
         for way in ways:
             done = lab.cli(c, "-o", "json", "monitor", "add", *f"{way} {option}".split())

@@ -19,7 +19,9 @@ export const parseList = (text) => /** @type {Promise<ParsedList>} */ (send('POS
 /** The options that a typed target implies, but that the defaults of ORGANIZATION decide; see list_add_visitor_options(). @param {string} organization */
 export async function decidedBy(organization) {
   const defaults = (await getAll('/organizations')).find((o) => o.name === organization)?.defaults ?? {},
-    hasHeader = Object.keys(valueAt(defaults, 'request.headers') ?? {}).some((name) => /^(accept-encoding|range)$/i.test(name));
+    hasHeader =
+      valueAt(defaults, 'expect.headers') !== undefined ||
+      Object.keys(valueAt(defaults, 'request.headers') ?? {}).some((name) => /^(accept-encoding|range)$/i.test(name));
   return [COMPRESSION, DOWNGRADE].filter((path) => valueAt(defaults, path) !== undefined || (path === COMPRESSION && hasHeader));
 }
 
