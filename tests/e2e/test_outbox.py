@@ -101,8 +101,8 @@ def test_renamed_channel(lab: Lab) -> None:
     check("ops: no longer configured" in said and "'formerly'" in said, f"status: {said}")
     receiver.answer = 200
     reload(coordinator, channels=[{**renamed, "formerly": ["ops"]}])
-    message = receiver.wait("the alert", 10, type="alert.opened")  # it may also be told that the old name was in trouble
-    equal(message.id, receiver.deliveries[0].id, "the id of the message")
+    # Between the reloads, the new name may have got messages of its own.
+    wait_for(lambda: any(m.type == "alert.opened" and m.id == receiver.deliveries[0].id for m in receiver.messages()), "the alert with its old id", 10)
     check("ops" not in lab.cli(coordinator, "status").stdout, "the old name is forgotten")
 
 
