@@ -1,10 +1,10 @@
 #!/bin/sh
 # usage: lint.sh SOURCE…   include layers, format, clang-tidy, Python, man pages, links. Says what is wrong, exits 1.
 # LINT=quick leaves out clang-tidy and ansible-lint. The objects in BUILD (default: build/quick) have to be current.
-# LINT_NODES is how far clang-tidy's analyzer looks into each function. The default is for every day; `make check-all` lets it
-# look as far as clang does by itself.
+# LINT_NODES is how far clang-tidy's analyzer looks into each function. The default is for every day and CI. A release
+# has four times as many, and `make check-all` has clang's own default.
 set -eu
-LINT_NODES=${LINT_NODES:-20000}
+LINT_NODES=${LINT_NODES:-5000}
 cd "$(dirname "$0")/.."
 stamps=build/lint
 mkdir -p $stamps
