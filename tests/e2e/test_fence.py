@@ -170,8 +170,9 @@ def test_probe_revoke(lab):
     victim.stop()
     victim.start()
     wait_for(lambda: victim.text().count("new=open") == 2 and standing(c, victim.name) == "voting", "it to be in service again")
-    for p in (victim, other):
-        c.api.must("POST", f"/api/v1/probes/{p.name}/revoke")
+    c.api.must("POST", f"/api/v1/probes/{victim.name}/revoke")
+    wait_for(lambda: [(v["probe"], v["fate"]) for v in c.explain(m)["votes"]] == [(other.name, "counted")], "a vote that can be excluded")
+    c.api.must("POST", f"/api/v1/probes/{other.name}/revoke")
     wait_for(lambda: "excluded: revoked" in lab.cli(c, "explain", "site").stdout, "the reason for a seat that nobody can take over")
 
 
