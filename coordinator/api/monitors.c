@@ -95,6 +95,21 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 	return out;
 }
 
+/* A new monitor, like all monitors of a new installation, may precede its probes. */
+static void warn_of_empty_regions(
+	struct registry *registry, const struct monitor *m, struct problems *warnings)
+{
+	const struct probe *probe = registry_next_probe(registry, NULL);
+
+	if (!probe || m->revision <= 1 || !m->enabled || check_traits(m->type)->witnessed)
+		return;
+	while (probe && !registry_serves(registry, probe, m))
+		probe = registry_next_probe(registry, probe);
+	if (!probe)
+		problems_add(warnings, "regions",
+			"none of these regions has a probe for this monitor, so it is not checked");
+}
+
 void monitor_set_warnings(
 	struct registry *registry, json_t *out, const struct monitor *m, const json_t *in)
 {
@@ -102,6 +117,7 @@ void monitor_set_warnings(
 
 	zones_check_monitor(m, "", &warnings);
 	zones_warn_of_utc(registry, m, &warnings);
+	warn_of_empty_regions(registry, m, &warnings);
 	monitor_warn(m, "", &warnings);
 	monitor_warn_of_check(m, "", &warnings);
 	schema_question(&monitor_schema, in, "", &warnings);

@@ -588,6 +588,8 @@ const struct translation catalog_ja[] = {
 	{"too many probes are joining; try again", "参加中のプローブが多すぎます。もう一度お試しください"},
 	{"'%s'; accepted: a duration from 1s to 30d", "'%s' は使えません。指定できる値：1s〜30d の時間"},
 	{"region '%s' is private to '%s'", "リージョン '%s' は '%s' 専用です"},
+	{"none of these regions has a probe for this monitor, so it is not checked",
+		"これらのリージョンにはこのモニターを担当するプローブがないため、チェックされません"},
 	{"'%s' is not a registered region; did you mean '%s'?",
 		"リージョン '%s' は登録されていません（'%s' のことですか）"},
 	{"'%s' is not a registered region; %s",
