@@ -79,7 +79,7 @@ def test_ansible_ini(lab: Lab) -> None:
 
 @needs(seconds=3)
 def test_ansible_region_rename(lab: Lab) -> None:
-    """Monitors follow the last probe of a region, and keep everything else."""
+    """Monitors follow the last probe of a region, and keep everything else. A file that leads back to an empty region is rejected, or gets a warning."""
     c, socket, _, _ = coordinator_and_ways(lab)
     for region, sets in (("old", ["inside"]), ("other", [])):
         c.api.must("POST", "/api/v1/regions", {"name": region, "sets": sets})
@@ -92,11 +92,23 @@ def test_ansible_region_rename(lab: Lab) -> None:
     for name in "ab":
         lab.probe(c, name, "old")
     apply(before)
-    for name, expected in (("a", before), ("b", after)):
-        arguments = {"ANSIBLE_MODULE_ARGS": {"name": name, "region": "new", "create_region": True, "state": "registered", **socket}}
+
+    def move(name: str, region: str) -> list[str]:
+        arguments = {"ANSIBLE_MODULE_ARGS": {"name": name, "region": region, "create_region": True, "state": "registered", **socket}}
         done = subprocess.run(["/usr/bin/python3", "-B", "-m", "ansible_collections.quorate.quorate.plugins.modules.probe"], input=json.dumps(arguments),
                               cwd=environment(lab)["ANSIBLE_COLLECTIONS_PATH"], stdout=subprocess.PIPE, text=True, check=True)
-        equal(apply(expected), {"unchanged"}, f"the monitors after {name} has moved: {json.loads(done.stdout)['followed']}")
+        return json.loads(done.stdout)["followed"]
+    for name, expected in (("a", before), ("b", after)):
+        followed = move(name, "new")
+        equal(apply(expected), {"unchanged"}, f"the monitors after {name} has moved: {followed}")
+
+    def apply_stale(region: str) -> subprocess.CompletedProcess[str]:
+        return lab.cli(c, "apply", "--source", "fleet", "-f", "-", input=f"monitors: [{{name: m0, http: 'https://shop.example.com/', regions: [{region}]}}]")
+    equal([move(name, "newer")[-1:] for name in "ab"], [[], ["the empty region new is removed"]], "the end of a second rename")
+    check("'new' is not a registered region" in (done := apply_stale("new")).stderr and done.returncode, done.stderr)
+    equal(c.api.must("GET", "/api/v1/monitors/m0")["regions"], ["newer"], "the monitor after a file with the former name")
+    for done in (apply_stale("old"), lab.cli(c, "monitor", "set", "m4", "--region", "other")):
+        check("so it is not checked" in done.stderr and done.returncode == 0, done.stderr)
 
 
 @needs(seconds=3)

@@ -41,7 +41,7 @@
       ansible.builtin.fail:
         msg: >-
           {{ quorate_turn_after.msg }}. The probes of {{ quorate_turn }} have their previous settings.
-          If you mean the change, first change or pause these monitors
+          If you mean the change, pause these monitors with 'quorate monitor pause', and resume them after the run
       run_once: true
       any_errors_fatal: true
       when: quorate_turn_after.msg is defined

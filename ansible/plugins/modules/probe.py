@@ -295,7 +295,7 @@ def regions_after_move(selected, old, new):
 def follow(client, old_name, new_name):
     """A monitor that kept a region without probes would page before its file is applied, and the file cannot be applied before all
     its regions exist. Errors are only reported, because the probe needs its join string in any case."""
-    lines = []
+    lines, was_only_region, all_followed = [], False, True
     try:
         if any(probe["region"] == old_name for probe in client.items("/probes")):
             return lines
@@ -303,14 +303,20 @@ def follow(client, old_name, new_name):
         for monitor in client.items("/monitors?limit=500&effective=true"):
             selected, path = monitor.get("regions") or [], path_of("monitors", monitor["id"])
             regions = regions_after_move(selected, old, new)
+            was_only_region = was_only_region or selected == [old_name]
             if regions != selected:
                 try:
                     client.call("PUT", path, dict(client.call("GET", path), regions=regions))
                     lines.append("%s: regions is now [%s]" % (monitor["name"], ", ".join(regions)))
                 except ApiError as e:
                     lines.append("%s keeps the region %s: %s" % (monitor["name"], old_name, e))
+                    all_followed = False
+        # A file that still names only this region would stop the checks again. Without the region, the coordinator rejects that file.
+        if was_only_region and all_followed and not old.get("sets"):
+            client.call("DELETE", path_of("regions", old_name))
+            lines.append("the empty region %s is removed" % old_name)
     except ApiError as e:
-        lines.append("the monitors keep the region %s: %s" % (old_name, e))
+        lines.append("the region %s stays in use: %s" % (old_name, e))
     return lines
 
 
