@@ -46,7 +46,7 @@ def look(browser: Browser, name: str) -> None:
     check(wide <= 390, f"{name} is {wide} px wide on a phone")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_ack_link(lab: Lab) -> None:
     """A person acknowledges an alert on a phone; a scanner that opens the link does not; a second person learns who was faster, and that it is over."""
     yuki, ken = Receiver(lab, "yuki"), Receiver(lab, "ken")
@@ -96,7 +96,7 @@ def test_ack_link(lab: Lab) -> None:
     check(not any(link.rsplit("/", 1)[1] in stored for link in (hers, his)), "the store has no secret of a link")
 
 
-@needs("browser", seconds=90)
+@needs("browser", "slow", seconds=90)
 def test_ack_digest(lab: Lab) -> None:
     """The link of a digest leads to its alerts: each has a button that acknowledges this one alone. A scanner and a wrong case change nothing."""
     yuki, secret = Receiver(lab, "yuki"), Receiver(lab, "customer")
@@ -178,7 +178,7 @@ routes:
           [404, 404], "an invented link")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_ack_cause(lab: Lab) -> None:
     """The second button and the command acknowledge a cause, and a customer's link does not. The page has the organization's time zone."""
     yuki, team, customer = (Receiver(lab, name) for name in ("yuki", "team", "customer"))
@@ -230,7 +230,7 @@ def test_ack_cause(lab: Lab) -> None:
     equal(len(taken()), 4, "the acknowledged alerts")
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_ack_cause_dashboard(lab: Lab) -> None:
     """The page of an alert acknowledges all alerts with its cause."""
     c = lab.coordinator().start()

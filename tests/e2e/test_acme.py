@@ -200,7 +200,7 @@ def test_acme_issue(lab: Lab) -> None:
     equal((read(state), ca.orders()), ("{", 3), "the file, and the orders")
 
 
-@needs("netns", "acme", seconds=70)
+@needs("netns", "acme", "slow", seconds=70)
 def test_acme_renew(lab: Lab) -> None:
     """Certificates of 30 s are renewed. A renewal that fails is notified, shows as expired, and recovers without help."""
     port, receiver = free_port(), Receiver(lab)
@@ -217,7 +217,7 @@ def test_acme_renew(lab: Lab) -> None:
     equal(ca.accounts(), 1, "accounts")
 
 
-@needs("netns", "acme", seconds=20)
+@needs("netns", "acme", "slow", seconds=20)
 def test_acme_renewal_info(lab: Lab) -> None:
     """A window in the past, as for a revoked certificate, starts a renewal, and its failure is notified. The CA's windows are a mock's."""
     port, receiver = free_port(), Receiver(lab)
@@ -267,7 +267,7 @@ def test_acme_external_account(lab: Lab) -> None:
     wait_for(lambda: ca.serial(port, PAGE), "a certificate for the bound account", 60)
 
 
-@needs("netns", "root", "servers", "acme", seconds=60)
+@needs("netns", "root", "servers", "acme", "slow", seconds=60)
 def test_acme_failover(lab: Lab) -> None:
     """The CA validates at the standby's door. Both doors serve the certificate, and after a failover it stays, with the same account."""
     pair = Pair(lab)
@@ -337,7 +337,7 @@ def test_certificate_unreadable(lab: Lab) -> None:
     check(c.status()["door"]["certificate_problem"].startswith(f"cannot read {cert}: Permission denied; this program runs as"), "the problem")
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_ansible_certificates(lab: Lab) -> None:
     """The files that the role derives from its variables: ACME, the ports that stay open, and a certificate, which a coordinator serves.
     The role's tasks need a host with systemd, and do not run here."""

@@ -121,7 +121,7 @@ def restart(lab, coordinator):
     lab.wait_settled(coordinator)
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_agreement_stale_cache(lab):
     """A cache that keeps the old version for one region opens `differs`. The same release opens nothing where it reaches all regions."""
     receiver = Receiver(lab)
@@ -174,7 +174,7 @@ def test_agreement_stale_cache(lab):
     equal(notified(receiver, "differs", "changed"), [(f"alert.{event}", "stale") for event in ("opened", "acknowledged", "closed")], "all notifications")
 
 
-@needs("peers", seconds=60)
+@needs("peers", "slow", seconds=60)
 def test_agreement_changed_zone(lab):
     """A changed zone opens `changed`. Closing the alert accepts the records, through restarts and a pause; so does maintenance."""
     receiver, zone = Receiver(lab), Zone(lab)
@@ -229,7 +229,7 @@ def test_agreement_changed_zone(lab):
     equal(notified(receiver, "differs", "changed"), [("alert.opened", "mail"), ("alert.closed", "mail")] * 3, "all notifications")
 
 
-@needs("peers", seconds=25)
+@needs("peers", "slow", seconds=25)
 def test_agreement_acknowledged(lab):
     """An acknowledgement of `changed` lapses for a third value, and lasts when the alert says that values alternate."""
     receiver, zone = Receiver(lab), Zone(lab)
@@ -262,7 +262,7 @@ def test_agreement_acknowledged(lab):
     check(re.search("because +the new value was accepted", shown), shown)
 
 
-@needs("netns", "root", "servers", "peers", seconds=40)
+@needs("netns", "root", "servers", "peers", "slow", seconds=40)
 def test_agreement_failover(lab):
     """The coordinator that takes over on PostgreSQL knows the value that a person has accepted."""
     receiver, zone = Receiver(lab), Zone(lab)
@@ -384,7 +384,7 @@ def test_agreement_options(lab):
         equal((made["plain"].get("alert"), made["own"]["alert"], made["own"]["expect"]), (expected, defaults["alert"], VERSION), "with defaults")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_agreement_dashboard(lab):
     """The editor tries a value, the pages show who sees what, and a button accepts a change."""
     c = lab.coordinator().start()

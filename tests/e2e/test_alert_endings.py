@@ -47,7 +47,7 @@ def wait_closed(c, kind, subject, expected):
     equal(wait_for(reasons, f"the alerts of {sorted(expected)} to close", 90), expected, "why they closed")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_objective_needs_downtime(lab):
     """Monitors that are no longer checked keep their share of the budget, and a budget that shrinks with time opens no alert."""
     clock = noon_of(lab, datetime.date(2027, 1, 31))
@@ -76,7 +76,7 @@ def test_objective_needs_downtime(lab):
     equal(c.alerts(kind="objective", state="any"), [], "alerts without new downtime")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_objective_endings(lab):
     """An edit, an exclusion, more monitors, a new month and a pause during the outage are no recovery."""
     clock = noon_of(lab, datetime.date(2027, 1, 28))
@@ -103,7 +103,7 @@ def test_objective_endings(lab):
                                               "paused": "a monitor was paused, changed or removed while it was down"})
 
 
-@needs(seconds=60)
+@needs("slow", seconds=60)
 def test_forecast_endings(lab):
     """A forecast has the memo. It ends as good news only if the threshold will not be reached after all."""
     receiver, clock = Receiver(lab), noon_of(lab, datetime.date(2027, 1, 15))

@@ -50,7 +50,7 @@ class Alertmanager(Child):
         return found
 
 
-@needs("netns", "peers", seconds=25)
+@needs("netns", "peers", "slow", seconds=25)
 def test_alertmanager(lab: Lab) -> None:
     """An alert lasts in Alertmanager as long as the outage does, although Alertmanager is killed and forgets it; then it is resolved."""
     people, site = Receiver(lab, "people"), Site(lab)

@@ -120,7 +120,7 @@ def channels() -> list[str]:
     return [channel["name"] for channel in yaml.safe_load(read(COORDINATOR)).get("channels", [])]
 
 
-@needs("netns", "root", "peers", seconds=40)
+@needs("netns", "root", "peers", "slow", seconds=40)
 def test_ansible_adopt_coordinator(lab: Lab) -> None:
     """The channels of a quick-start server stop the role until the inventory has them. So does one that is added by hand later."""
     host = Local(lab, "coordinator")
@@ -167,7 +167,7 @@ def test_ansible_wake_after(lab: Lab) -> None:
     equal(wake_after(), None, "wake_after of an adopted coordinator that is in use")
 
 
-@needs("netns", "root", "peers", seconds=40)
+@needs("netns", "root", "peers", "slow", seconds=40)
 def test_ansible_adopt_probe(lab: Lab) -> None:
     """An adopted probe keeps its operator's drop-in and password file. One that release 0.3.0 configured needs no change of the inventory."""
     host = Local(lab, "probe")

@@ -18,7 +18,7 @@ from test_ansible_modules import outcome, says
 HERE = {"ansible_connection": "local", "ansible_become": False}
 
 
-@needs(seconds=8)
+@needs("slow", seconds=8)
 def test_ansible_remove_scope(lab: Lab) -> None:
     """Which of two coordinators each limit removes. Both hosts have the command line, and the host "shared" also has a probe."""
     both = {"hosts": {"shared": HERE, "alone": HERE}}
@@ -35,7 +35,7 @@ def test_ansible_remove_scope(lab: Lab) -> None:
               [coordinators, command_lines], f"--limit {limit}")
 
 
-@needs("netns", "root", "peers", seconds=10)
+@needs("netns", "root", "peers", "slow", seconds=10)
 def test_ansible_remove_backup(lab: Lab) -> None:
     """If the backup fails, `remove` changes nothing, not even a probe of another host."""
     host = Local(lab, "coordinator")
@@ -49,7 +49,7 @@ def test_ansible_remove_backup(lab: Lab) -> None:
     check("tokyo-1" in host.machine.sh("quorate probe list", "the probes"), "the probe is still registered")
 
 
-@needs("netns", "root", "peers", seconds=8)
+@needs("netns", "root", "peers", "slow", seconds=8)
 def test_ansible_remove_other_name(lab: Lab) -> None:
     """`remove` changes nothing if the host's probe is registered under another name than the inventory's."""
     host, state = Local(lab, "coordinator"), "/var/lib/quorate-probe/coordinator.json"

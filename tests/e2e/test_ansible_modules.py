@@ -104,7 +104,7 @@ def test_ansible_monitor(lab):
     equal([m["name"] for m in c.api.items("/api/v1/monitors")], ["the database"], "what is left")
 
 
-@needs(seconds=20)
+@needs("slow", seconds=20)
 def test_ansible_probe(lab):
     """The module probe: a registered probe gets a join string once, or anew when asked; it is drained; nobody waits for it for ever."""
     c, socket, door, _ = coordinator_and_ways(lab)
@@ -140,7 +140,7 @@ def test_ansible_self_test(lab: Lab) -> None:
     says(results[0], "its results are not votes (internal.self_test)")
 
 
-@needs(seconds=20)
+@needs("slow", seconds=20)
 def test_ansible_quorum(lab: Lab) -> None:
     """The modules probe and quorum wait for votes, and name those that are missing after a probe was removed; a probe is moved."""
     c, socket, _, _ = coordinator_and_ways(lab)

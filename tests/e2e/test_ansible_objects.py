@@ -39,7 +39,7 @@ def status_with(c, key):
     return Api(c.port, key.strip()).call("GET", "/api/v1/monitors").status
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_ansible_secret(lab: Lab) -> None:
     """The module secret: only another value is a change, check mode stores nothing, and no result has the value."""
     c, socket, door, _ = start(lab)
@@ -60,7 +60,7 @@ def test_ansible_secret(lab: Lab) -> None:
     equal((outcome(local(lab, [(SECRET, gone)] * 2)), names(c, "secrets")), (["changed", "ok"], []), "removal")
 
 
-@needs(seconds=25)
+@needs("slow", seconds=25)
 def test_ansible_api_key(lab: Lab) -> None:
     """The module api_key: a key is saved or returned once, replaced only on request, and removed; a failure leaves no key behind."""
     c, socket, _, _ = start(lab)
@@ -100,7 +100,7 @@ def test_ansible_api_key(lab: Lab) -> None:
     equal((names(c, "keys"), os.path.exists(dest)), (sorted([*before, "deploy", "returned"]), False), "the namesake stays")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_ansible_apply_kinds(lab: Lab) -> None:
     """The module apply: for each kind of object, an update and a pruning are changes, and the dry run has the diff of the real one."""
     c, socket, door, _ = start(lab)
@@ -186,7 +186,7 @@ class Controller:
         return Recap(done.returncode, done.stdout)
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_ansible_register(lab: Lab) -> None:
     """The coordinator role registers secrets, objects and keys in the order of their references, and removes them in reverse."""
     c, _, _, _ = start(lab)
@@ -220,7 +220,7 @@ def test_ansible_register(lab: Lab) -> None:
     equal(("acme" in names(c, "organizations"), controller.play(fewer).sum("changed")), (False, 0), "the organization, and one more run")
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_ansible_register_errors(lab: Lab) -> None:
     """Errors in the role's variables are named without the secrets beside them, and change nothing."""
     c, _, _, _ = start(lab)
@@ -242,7 +242,7 @@ def test_ansible_register_errors(lab: Lab) -> None:
     equal((names(c, "monitors"), names(c, "secrets")), ([], []), "what is stored")
 
 
-@needs(seconds=5)
+@needs("slow", seconds=5)
 def test_ansible_renamed_monitor(lab: Lab) -> None:
     """A run names the monitor that a rename leaves behind, but not those of another source."""
     c, _, _, _ = start(lab)
@@ -272,19 +272,19 @@ def register_files(lab, programs):
         equal([controller.play(files).sum("changed") for _ in range(2)], [1, 0], "changed tasks for a file without monitors")
 
 
-@needs(seconds=20)
+@needs("slow", seconds=20)
 def test_ansible_files(lab: Lab) -> None:
     """An inventory that names only files works as it did with the released collections."""
     register_files(lab, NOW)
 
 
-@needs("released", seconds=40)
+@needs("released", "slow", seconds=40)
 def test_ansible_files_released(lab: Lab) -> None:
     """The same with the programs of each released version."""
     each_version(lab, lambda own, version: register_files(own, Released(version)))
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_ansible_vault_in_templates(lab: Lab) -> None:
     """Values from `ansible-vault encrypt_string` are decrypted in the configuration files of both roles."""
     c, _, _, _ = start(lab)

@@ -155,7 +155,7 @@ class Case:
         return "joins" if result["changed"] else "keeps"
 
 
-@needs("netns", seconds=60)
+@needs("netns", "slow", seconds=60)
 def test_ansible_probe_states(lab: Lab) -> None:
     """A run keeps a deliberate state, repairs a broken one, and displaces no probe that is connected from another host."""
     states = json.loads(read(ROOT + "/docs/reference/openapi.json"))["components"]["schemas"]["probe"]["properties"]["standing"]["enum"]

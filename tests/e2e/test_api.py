@@ -243,7 +243,7 @@ def test_stream_survives_slow_readers(lab):
     stream.wait("the close", lambda e: e[1] == "alert.closed")
 
 
-@needs(seconds=8)
+@needs("slow", seconds=8)
 def test_apply_at_once(lab: Lab) -> None:
     """Files that are applied while others change monitors are taken as they were sent, or the answer is that somebody else was faster."""
     coordinator = lab.coordinator().start()

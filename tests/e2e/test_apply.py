@@ -125,7 +125,7 @@ def test_apply_round_trip(lab: Lab) -> None:
     round_trip(lab, Installation(lab), Installation(lab, name="second"))
 
 
-@needs("netns", "root", "servers", seconds=40)
+@needs("netns", "root", "servers", "slow", seconds=40)
 def test_apply_round_trip_postgresql(lab: Lab) -> None:
     """The same round trip between two coordinators on PostgreSQL."""
     servers = Servers(lab)
@@ -136,7 +136,7 @@ def test_apply_round_trip_postgresql(lab: Lab) -> None:
     round_trip(lab, on_postgresql("first"), on_postgresql("second"))
 
 
-@needs(seconds=30)
+@needs("slow", seconds=30)
 def test_apply_changes(lab: Lab) -> None:
     """For each kind, an update shows its members, and --prune removes what the source has lost and nothing else."""
     here, file, prune = Installation(lab), whole_file(), ("--source", "git", "--prune")
@@ -174,7 +174,7 @@ def test_apply_changes(lab: Lab) -> None:
     equal(len(here.apply(file, *prune, "--prune-max", "99")), len(KINDS), "adopted objects that are pruned")
 
 
-@needs(seconds=20)
+@needs("slow", seconds=20)
 def test_apply_is_atomic(lab: Lab) -> None:
     """Nothing is stored if one object of any kind is invalid, or if the database fails to write one."""
     here = Installation(lab)

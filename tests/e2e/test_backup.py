@@ -78,7 +78,7 @@ def test_backup_restore(lab):
     check("coordinator.restored" in [t for _, t in events(os.path.join(new.dir, "store"))], "the event of the restore")
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_restore_interrupted(lab):
     """A restore that ends half-way keeps the coordinator from starting on half a state, and is finished by running it again; a damaged backup changes nothing."""
     coordinator = lab.coordinator().start()

@@ -168,7 +168,7 @@ def wait_for_verdicts(who: str, verdicts: Callable[[], dict[str, bool | None]], 
         equal(differences, {}, f"verdicts of {who} that differ from the table")
 
 
-@needs("peers", "monitoring", "exporter", seconds=40)
+@needs("peers", "monitoring", "exporter", "slow", seconds=40)
 def test_blackbox_import(lab: Lab) -> None:
     """Prometheus with the real exporter, and the monitors imported from their two files, give the same verdicts on healthy and broken targets."""
     table, port = cases(lab), free_port()
@@ -231,7 +231,7 @@ def test_blackbox_rules_even_seats(lab: Lab) -> None:
             for metric, samples in wanted.items()]}]}))), "the unit test of the rules")
 
 
-@needs("monitoring", seconds=25)
+@needs("monitoring", "slow", seconds=25)
 def test_blackbox_rules(lab: Lab) -> None:
     """With the recording rules, `probe_success == 0` fires once for an outage, names the monitor, and ignores one region's failure."""
     ca, cert, key = certificates(lab)

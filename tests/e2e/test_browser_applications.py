@@ -21,7 +21,7 @@ INTENDED = {
 }
 
 
-@needs("netns", "root", "chromium", "applications", "xvfb", seconds=15)
+@needs("netns", "root", "chromium", "applications", "xvfb", "slow", seconds=15)
 def test_browser_environment(lab):
     """A page, its frames and its workers see the same as in a Chromium that has a window and a network, and no driver."""
     shop = Shop(lab, {"environment": page("environment")}, RULES)
@@ -49,7 +49,7 @@ def test_browser_environment(lab):
     equal([ours[name] for name in ("media.hover", "media.pointer", "viewport")], ["hover", "fine", [1280, 720]], "the mouse and the viewport")
 
 
-@needs("netns", "root", "chromium", "applications", seconds=25)
+@needs("netns", "root", "chromium", "applications", "slow", seconds=25)
 def test_browser_react(lab):
     """TanStack Query calls its API. A placeholder that gives way to a blank page after a slow response is down."""
     shop = Shop(lab, {"react": page("react")}, RULES)
@@ -72,7 +72,7 @@ def says(*words):
             [{"name": word, "click": "#" + word, "expect": {"body_contains": word}} for word in words])
 
 
-@needs("netns", "root", "chromium", "applications", "idle", seconds=35)
+@needs("netns", "root", "chromium", "applications", "idle", "slow", seconds=35)
 def test_browser_long_poll(lab):
     """A long poll costs the limit, but neither response time nor the timeout, which four whole waits would use up. An expected text may
     disappear during the wait."""

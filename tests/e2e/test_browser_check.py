@@ -167,7 +167,7 @@ def test_browser_forbidden_address(lab):
     check(witnesses[0].was_reached(), "the witness notices a connection")
 
 
-@needs("netns", "root", "chromium", seconds=30)
+@needs("netns", "root", "chromium", "slow", seconds=30)
 def test_browser_secrets(lab):
     """A secret is entered only on the target's host, is redacted from results, and is in no picture."""
     echo = "<input id=password type=password oninput='out.textContent = `Wrong: ${this.value}`; fetch(`/typed`)'><p id=out></p>"
@@ -189,7 +189,7 @@ def test_browser_secrets(lab):
     equal(read(shop.log).count("/typed"), 1, "the pages that got the secret")
 
 
-@needs("netns", "root", "chromium", seconds=50)
+@needs("netns", "root", "chromium", "slow", seconds=50)
 def test_browser_failures(lab):
     """Failures of the target have their reasons, and mistakes in the monitor are no vote."""
     shop = Shop(lab, {"login": LOGIN, "covered": "<button>Buy</button><div id=banner style='position: fixed; inset: 0'></div>", "loop": "<script>for (;;);</script>",

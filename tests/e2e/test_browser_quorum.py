@@ -51,7 +51,7 @@ def size_of(jpeg: bytes) -> tuple[int, int]:
     return height, width
 
 
-@needs("netns", "root", "chromium", seconds=90)
+@needs("netns", "root", "chromium", "slow", seconds=90)
 def test_browser_quorum(lab: Lab) -> None:
     """A page whose script is missing is up for http and down for browser. The alert has the screenshot. The page reaches an allowed
     host, and not one at an address that the probes forbid. The alert closes when the script is back."""

@@ -21,7 +21,7 @@ def challenge(path, status, header):
     return f"location = {path} {{ default_type text/html; add_header {header} challenge always; return {status} '<h1>Just a moment</h1>'; }}"
 
 
-@needs("netns", "root", "chromium", seconds=30)
+@needs("netns", "root", "chromium", "slow", seconds=30)
 def test_browser_blank(lab):
     """A blank page and a challenge are down, unless the page solves the challenge. Only visible text counts."""
     solved = """location = /solved { default_type text/html; add_header x-amzn-waf-action challenge always;
@@ -41,7 +41,7 @@ def test_browser_blank(lab):
     ])
 
 
-@needs("netns", "root", "chromium", seconds=45)
+@needs("netns", "root", "chromium", "slow", seconds=45)
 def test_browser_waiting(lab):
     """A foreign script that hangs fails a check only if it keeps the page from being painted. An error that follows a slow request of
     the site is seen, and a long poll is not awaited for ever."""
@@ -91,7 +91,7 @@ Promise.allSettled([
 </script>"""
 
 
-@needs("netns", "root", "chromium", seconds=30)
+@needs("netns", "root", "chromium", "slow", seconds=30)
 def test_browser_headers(lab):
     """request.headers go to the target's origin and to request.credential_hosts, at each hop of each request, and never after a downgrade."""
     redirects = {"/hop": "https://cdn.test/foreign-hop", "/back": "https://shop.test/own-hop", "/down": "http://shop.test/plain",

@@ -114,7 +114,7 @@ def rows(bank):
     ]
 
 
-@needs(seconds=8)
+@needs("slow", seconds=8)
 def test_certificates(lab):
     """Reasons of 23 servers, with s_client beside them; facts with and without verification; the chain and the staple in the table."""
     bank = Bank(lab)
@@ -168,7 +168,7 @@ def test_certificates_nginx(lab):
     check("; it asked for a client certificate" in r["detail"], f"the detail: {r['detail']}")
 
 
-@needs(seconds=8)
+@needs("slow", seconds=8)
 def test_certificates_short_lived(lab):
     """The default thresholds follow the lifetime, stated ones do not, and each begins when fewer days are left; also after a redirect."""
     bank = Bank(lab)
@@ -199,7 +199,7 @@ def test_certificates_short_lived(lab):
     equal(r["certificate"]["subject"], "CN=c7", "a healthy certificate that ends earlier does not hide an overdue one")
 
 
-@needs(seconds=8)
+@needs("slow", seconds=8)
 def test_certificates_of_clients(lab):
     """https, tls and tcp send a client certificate to s_server, in TLS 1.2 and 1.3. A refusal says what is wrong with it, also nginx's."""
     bank = Bank(lab)

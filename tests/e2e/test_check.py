@@ -71,7 +71,7 @@ def sites(lab):
     return http, https
 
 
-@needs("netns", "idle", seconds=4)
+@needs("netns", "idle", "slow", seconds=4)
 def test_check_command(lab):
     """URLs, redirects, certificates, ports and pings; a file; exit statuses; the address policy; people, NDJSON, interrupted runs."""
     http, https = sites(lab)

@@ -194,7 +194,7 @@ def missing(name: str, kind: str) -> list[str]:
     return [] if is_open else ["nothing"]
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_choices_agree(lab: Lab) -> None:
     """Each offered value is accepted, and each accepted one is offered. A new referring field needs a row in FIELDS."""
     channels = [{"name": "operator-mail", "email": ["ops@example.test"], "from": "quorate@example.test", "server": "127.0.0.1:9"},

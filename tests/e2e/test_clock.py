@@ -98,7 +98,7 @@ def said_off(probe):
     return bool(said) and said[-1] == "true"
 
 
-@needs("idle", seconds=15)
+@needs("idle", "slow", seconds=15)
 def test_clock_probe(lab):
     """Probes whose clocks are 300 s ahead, 300 s behind, or jump while they run: their votes count, an outage is seen in time, it is logged."""
     ahead, behind, jumpy = WallClock(lab, "ahead", 300), WallClock(lab, "behind", -300), WallClock(lab, "jumpy")
@@ -122,7 +122,7 @@ def test_clock_probe(lab):
     equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"] * 4, "all messages")
 
 
-@needs("idle", seconds=15)
+@needs("idle", "slow", seconds=15)
 def test_clock_coordinator(lab):
     """A coordinator 300 s ahead that jumps to 300 s behind, and to the right time: nothing is said that is not so, an outage is seen in time."""
     clock = WallClock(lab, "coordinator", 300)
@@ -210,7 +210,7 @@ class Trusting:
         equal(self.coordinator.alerts(kind="down"), [], "alerts")
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_certificate_changed(lab):
     """The operator's certificate is renewed: nobody is dropped. Another key or an expired date: who may not trust it says why; is back when it is right."""
     authority = Authority(lab)

@@ -164,7 +164,7 @@ class Hung:
             pass  # it has ended meanwhile
 
 
-@needs("netns", "root", "servers", "idle", seconds=60)
+@needs("netns", "root", "servers", "idle", "slow", seconds=60)
 def test_cluster_hangs(lab: Lab) -> None:
     """The coordinator that works hangs in its main thread: the thread of its lease notices this and ends the program, and the other one takes over."""
     pair = Pair(lab)
@@ -179,7 +179,7 @@ def test_cluster_hangs(lab: Lab) -> None:
     check("cluster.hangs" in first.text(), f"it says why: {first.text()[-500:]}")
 
 
-@needs("netns", "root", "servers", "idle", seconds=60)
+@needs("netns", "root", "servers", "idle", "slow", seconds=60)
 def test_cluster_any_door(lab: Lab) -> None:
     """A coordinator that stands by answers the API by the one that works: with its rights, its audit log, and the client's address."""
     pair = Pair(lab)
@@ -199,7 +199,7 @@ def test_cluster_any_door(lab: Lab) -> None:
     first.thaw()
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_cluster_database_restarts(lab: Lab) -> None:
     """The database crashes and comes back: nobody takes over, and an alert that opened meanwhile is told once, afterwards."""
     receiver, site = Receiver(lab), Site(lab)
@@ -223,7 +223,7 @@ def test_cluster_database_restarts(lab: Lab) -> None:
     check(first.alive() and second.alive() and "coordinator.started" not in second.text(), "the second one stands by all the time")
 
 
-@needs("netns", "root", "servers", "idle", seconds=60)
+@needs("netns", "root", "servers", "idle", "slow", seconds=60)
 def test_cluster_grows(lab: Lab) -> None:
     """A probe that joined when there was one coordinator learns the address of the second, and finds it. SIGHUP is no harm to one that stands by."""
     pair = Pair(lab, alone=True)
@@ -297,7 +297,7 @@ def coordinators(asked: Coordinator) -> dict[str, tuple[bool, str | None]]:
     return {one["address"]: (one["works"], one["obstacle"]) for one in asked.api.items("/api/v1/coordinators")}
 
 
-@needs("netns", "root", "servers", "idle", seconds=60)
+@needs("netns", "root", "servers", "idle", "slow", seconds=60)
 def test_cluster_drains(lab: Lab) -> None:
     """The coordinator that works hands over: its message arrives before that, monitors are judged meanwhile, and nothing is told twice."""
     receiver, shop, blog = Patient(lab), Site(lab, "shop"), Site(lab, "blog")

@@ -134,7 +134,7 @@ def test_cluster_calm(lab: Lab) -> None:
     play.judge()
 
 
-@needs("netns", "root", "servers", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
+@needs("netns", "root", "servers", "slow", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_cluster_nemesis(lab: Lab) -> None:
     """Coordinators, database, roads and clocks are harmed at random (SEED=…)."""
     play, seconds = Play(lab), float(os.environ.get("NEMESIS_SECONDS") or 75)

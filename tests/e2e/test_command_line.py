@@ -141,7 +141,7 @@ def complete_in(lab, shell, home):
     return lines
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_cli_completion(lab: Lab) -> None:
     """Bash, zsh and fish load the installed files, and complete commands, options, values and file names."""
     for shell, installed, start_up, text in SHELLS:

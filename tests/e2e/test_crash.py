@@ -170,7 +170,7 @@ def leave_free(folder, percent):
         os.posix_fallocate(f.fileno(), 0, size)
 
 
-@needs("netns", seconds=45)
+@needs("netns", "slow", seconds=45)
 def test_disk_full(lab):
     """With a full disk verdicts, webhooks and the stream go on and the operator is told; with room again all is stored."""
     folder = small_disk(lab, 16)
@@ -224,7 +224,7 @@ def test_disk_full(lab):
     stays(lambda: not receiver.problems, "signatures", 0.1)
 
 
-@needs("netns", seconds=60)
+@needs("netns", "slow", seconds=60)
 def test_disk_ladder(lab):
     """A disk that fills up: a warning below 15 % free, few results stay; below 3 % they go, none are written, and votes count on."""
     folder = small_disk(lab, 64)

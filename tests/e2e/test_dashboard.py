@@ -141,7 +141,7 @@ def look(browser: Browser, name: str) -> None:
     equal(browser.messages(), [], f"what the browser complains about: {name}")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_night(lab: Lab) -> None:
     """A night shift: log in, register an address, see it up, its site breaks, the alert arrives, take it with two clicks, the site is repaired, the
     alert closes."""
@@ -193,7 +193,7 @@ def test_dashboard_night(lab: Lab) -> None:
     look(browser, "probes")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_cut(lab: Lab) -> None:
     """While the coordinator does not answer, the page says since when and has no colours; it recovers by itself, also from a restart."""
     coordinator = lab.coordinator().start()
@@ -219,7 +219,7 @@ def test_dashboard_cut(lab: Lab) -> None:
     wait_for(lambda: "Stale" not in browser.text(".banner") or None, "the end of the bar after a restart", 90)
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_customer(lab: Lab) -> None:
     """A customer's key shows the customer's monitors and nothing foreign on any page; in Japanese, and through the door."""
     place = f"127.0.0.1:{free_port()}"

@@ -20,7 +20,7 @@ def paste(browser):
     browser.type("#what", ENTER)
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_pasted_list_only_adds(lab: Lab) -> None:
     """A pasted list skips the monitors that exist, even one that was created after the preview. New ones get the organization's defaults."""
     c, browser = start(lab)
@@ -43,7 +43,7 @@ def test_pasted_list_only_adds(lab: Lab) -> None:
     check(browser.run("return document.querySelector('section button.main').disabled"), "the button is enabled without a new row")
 
 
-@needs("browser", seconds=10)
+@needs("browser", "slow", seconds=10)
 def test_new_monitors_show_their_warnings(lab: Lab) -> None:
     """A list shows them in its preview, and the editor on the page of the new monitor."""
     c, browser = start(lab)
@@ -71,7 +71,7 @@ def test_list_file_only_adds(lab: Lab) -> None:
     equal(sorted(m["name"] for m in after.values()), ["help", "late", "mail"], "the new monitors")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_new_secret_only_adds(lab: Lab) -> None:
     """*New secret* rejects a name that is taken, with or without its organization, also if it was taken after the form was opened."""
     c = lab.coordinator().start()
@@ -96,7 +96,7 @@ def test_new_secret_only_adds(lab: Lab) -> None:
         browser.click(".outcome a")  # Cancel
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_forms_show_time_zone(lab: Lab) -> None:
     """A field for a time zone that is left empty shows the zone in effect, which is not the browser's."""
     c, browser = start(lab)

@@ -69,7 +69,7 @@ class SlowSite(ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_alert_slow(lab: Lab) -> None:
     """A slow alert names the phase that grew, and who is next until it is acknowledged. Japanese has its figures."""
     receivers = Receiver(lab, "chat"), Receiver(lab, "boss")
@@ -102,7 +102,7 @@ def test_dashboard_alert_slow(lab: Lab) -> None:
         site.shutdown()
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_alert_slo(lab: Lab) -> None:
     """The alert of an SLO needs attention, and has the current budget and its monitors. A customer reads no name of a shared probe."""
     c, site = lab.coordinator().start(), Site(lab, rules="location /cart { return 503; }")
@@ -136,7 +136,7 @@ def test_dashboard_alert_slo(lab: Lab) -> None:
         check(not any(p.name in shown for p in probes), f"{path} names a shared probe: {shown}")
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_dashboard_alert_pages(lab: Lab) -> None:
     """The list has 100 alerts, and further ones on request."""
     c = start(lab)

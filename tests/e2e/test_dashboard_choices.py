@@ -64,7 +64,7 @@ def take_each(browser: Browser, path: str, restore: Callable[[], object]) -> lis
             return labels
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_every_choice(lab: Lab) -> None:
     """Each form is saved with each choice that it offers, with two organizations. Enter never takes a monitor by its target."""
     c = lab.coordinator().start()

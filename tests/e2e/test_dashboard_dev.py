@@ -17,7 +17,7 @@ class Server(Child):
     ends = (-signal.SIGTERM,)
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_dashboard_dev_server(lab: Lab) -> None:
     """Logging in, saving, the event stream and status pages work through it, and the page reloads after a change of a script or a text."""
     c = lab.coordinator().start()

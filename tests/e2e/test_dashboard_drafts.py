@@ -119,7 +119,7 @@ def start(lab: Lab) -> tuple[Coordinator, Browser, list[Editor]]:
     return c, browser, editors
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_drafts(lab: Lab) -> None:
     """Entries outlast navigation whole, and a new login without credentials. Another person does not get them, and logging out removes them."""
     c, browser, editors = start(lab)
@@ -167,7 +167,7 @@ def test_dashboard_drafts(lab: Lab) -> None:
     equal([key for key in browser.run("return Object.keys(sessionStorage)") if key.startswith("draft")], [], "the drafts after logging out")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_conflicts(lab: Lab) -> None:
     """A conflict is shown in the window, and both changes are stored. Changes to other objects do not conflict."""
     c, browser, editors = start(lab)

@@ -33,7 +33,7 @@ def open_editor(browser: Browser) -> None:
     browser.wait_run("Edit", "const x = document.querySelector(`.monitor-actions a[href$='/edit']`); x?.click(); return Boolean(x)")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_editor_types(lab: Lab) -> None:
     """A monitor of each type is created through its form; saving it unchanged changes nothing. Addresses select their type."""
     c, browser = start(lab)
@@ -73,7 +73,7 @@ def test_editor_types(lab: Lab) -> None:
     browser.wait_text("main", "Create 2 monitors")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_editor_keeps(lab: Lab) -> None:
     """The form and the YAML tab change only what was edited, and keep credentials; a dry run stores nothing. Duplicate and Remove."""
     c, browser = start(lab)
@@ -188,7 +188,7 @@ def test_editor_check(lab: Lab) -> None:
     equal(browser.text(".offer"), "", "the offer for a page that changes")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_editor_draft(lab: Lab) -> None:
     """Defaults are placeholders. Entries outlast navigation, and go on top of somebody else's change, which the bar reports in the window."""
     c, browser = start(lab)
@@ -246,7 +246,7 @@ monitors:
 """
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_editor_files(lab: Lab) -> None:
     """A file is applied after its dry run; the export changes nothing when it is applied; defaults are saved."""
     c, browser = start(lab)

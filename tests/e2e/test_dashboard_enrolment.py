@@ -7,7 +7,7 @@ from test_dashboard import log_in, look
 from test_join import door_coordinator
 
 
-@needs("browser", seconds=10)
+@needs("browser", "slow", seconds=10)
 def test_dashboard_enrolment(lab: Lab) -> None:
     """A key is created, shown once, and removed."""
     c = door_coordinator(lab)

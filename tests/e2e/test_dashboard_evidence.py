@@ -15,7 +15,7 @@ from test_secrets import set_secret
 from test_traces import TARGET, Behind
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_steps_and_values(lab: Lab) -> None:
     """A monitor shows the steps of its journey, and an alert the one that failed; a program's values stand beside its limits."""
     shop = Shop(lab, lab.secret("pass word"))
@@ -51,7 +51,7 @@ def test_dashboard_steps_and_values(lab: Lab) -> None:
     look(browser, "journey-alert")
 
 
-@needs("netns", "browser", seconds=60)
+@needs("netns", "browser", "slow", seconds=60)
 def test_dashboard_paths(lab: Lab) -> None:
     """An alert of one region shows how its packets go to the target, beside those of a region that reaches it."""
     network = Network(lab)
@@ -76,7 +76,7 @@ def test_dashboard_paths(lab: Lab) -> None:
     look(browser, "paths")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_dashboard_picture(lab: Lab) -> None:
     """The alert of a browser monitor shows its screenshot and the failed requests, and so does the page of its link."""
     chat = Receiver(lab, "chat")

@@ -14,7 +14,7 @@ SPOIL = """const real = fetch;
     }"""
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_dashboard_failures(lab: Lab) -> None:
     """An incomplete response is a failed request. A view that throws an error is replaced by a message, and the other pages work."""
     c = lab.coordinator().start()

@@ -68,7 +68,7 @@ def test_graph_data(lab: Lab) -> None:
     equal(periods()[7]["available"], 100, "the availability without the excluded outage")
 
 
-@needs()
+@needs("slow")
 def test_graph_shared(lab: Lab) -> None:
     """A link shows one period of one graph and nothing else, at a limited rate, until it is revoked, expires or loses its monitor."""
     c = lab.coordinator().start()
@@ -128,7 +128,7 @@ def legend_ms(browser: Browser) -> list[float]:
     return [float(n.replace(",", "")) for n in re.findall(r"([\d,.]+) ms", browser.text(".chart-values"))]
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_history(lab: Lab) -> None:
     """Availability, the graph of a week with its values, zoom and phases, the view in the URL, and a shared link without a login."""
     c = lab.coordinator().start()
@@ -191,7 +191,7 @@ def test_dashboard_history(lab: Lab) -> None:
     browser.wait_text("main", "it was revoked")
 
 
-@needs("browser", "netns", seconds=30)
+@needs("browser", "netns", "slow", seconds=30)
 def test_dashboard_monitor_types(lab: Lab) -> None:
     """The page of a ping has the round trip, that of a heartbeat has its job, and probes that refuse a check say why."""
     c = lab.coordinator().start()
@@ -227,7 +227,7 @@ def test_dashboard_monitor_types(lab: Lab) -> None:
     look(browser, "monitor-heartbeat")
 
 
-@needs("browser", "idle", seconds=30)
+@needs("browser", "idle", "slow", seconds=30)
 def test_graph_speed(lab: Lab) -> None:
     """The graph of 90 days in five regions is drawn within 0.3 s after the click."""
     c = lab.coordinator().start()

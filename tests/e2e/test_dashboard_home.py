@@ -39,7 +39,7 @@ def save_pictures(browser: Browser, shop: Showcase) -> None:
         browser.picture(f"{PICTURES}/manual/{name}.png", whole=False)
 
 
-@needs("browser", "netns", seconds=40)
+@needs("browser", "netns", "slow", seconds=40)
 def test_dashboard_home(lab: Lab) -> None:
     """Monitors are listed by service, and the view is remembered. Outages come before newer warnings, and are acknowledged on the spot."""
     shop = Showcase(lab)

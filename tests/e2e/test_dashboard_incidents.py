@@ -11,7 +11,7 @@ V1 = "/api/v1"
 WIDE_LOGO = "data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAAAHgAAAAYAQAAAAAZ6wQlAAAADUlEQVR4nGNgGAUDCQABgAABtJUz7AAAAABJRU5ErkJggg=="
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_dashboard_tell_customers(lab: Lab) -> None:
     """One click publishes on each page of the monitor, in its language and without internal names; the next time, the incident gets an update."""
     c = lab.coordinator().start()

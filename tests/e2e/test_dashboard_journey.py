@@ -20,7 +20,7 @@ from ui_statuspages import add_status_page, open_status_pages
 V1 = "/api/v1"
 
 
-@needs("browser", "oidc", seconds=90)
+@needs("browser", "oidc", "slow", seconds=90)
 def test_dashboard_journey(lab: Lab) -> None:
     """From an empty coordinator to an acknowledged outage and its graph. The only commands are the lines that join the probes."""
     provider, hook, site, door = Provider(lab), Receiver(lab), Site(lab), f"127.0.0.1:{free_port()}"
@@ -64,7 +64,7 @@ def test_dashboard_journey(lab: Lab) -> None:
     equal(hook.problems, [], "wrong signatures")
 
 
-@needs("browser", "netns", "root", "servers", seconds=60)
+@needs("browser", "netns", "root", "servers", "slow", seconds=60)
 def test_dashboard_journey_people(lab: Lab) -> None:
     """With a mail server, two people with a weekly schedule and an escalation take ten clicks at most. Postfix gets their emails."""
     postfix, site = MailServer(lab), Site(lab)
@@ -162,7 +162,7 @@ def test_dashboard_journey_people(lab: Lab) -> None:
     browser.wait_text("body", "Online store", 60)
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_lists(lab: Lab) -> None:
     """The lists that no other test shows to axe keep a user's markup as text."""
     c, markup = lab.coordinator().start(), "<img src=x onerror=alert(1)>"

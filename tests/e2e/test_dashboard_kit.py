@@ -114,7 +114,7 @@ def log_in_elsewhere(lab: Lab, c: Coordinator, browser: Browser) -> None:
     browser.wait_text("h1", "Maintenance")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_dashboard_kit(lab: Lab) -> None:
     """Menus, a confirmation, a switch and a duration work by keyboard, on a phone. A login in one tab ends the login form in another."""
     c = lab.coordinator().start()

@@ -15,7 +15,7 @@ from ui_list import act, column, confirm, select, sort_by, wait_order
 V1 = "/api/v1"
 
 
-@needs("browser")
+@needs("browser", "slow")
 def test_dashboard_filter(lab: Lab) -> None:
     """The filter finds labels and types; a customer sees shared probes by their regions, without commands."""
     coordinator = lab.coordinator().start()
@@ -38,7 +38,7 @@ def test_dashboard_filter(lab: Lab) -> None:
         browser.wait_text("[aria-labelledby=found]", name)
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_list(lab: Lab) -> None:
     """The list shows figures, sorts by them, and groups; its address restores the view. A wall screen has room for five outages."""
     coordinator = lab.coordinator().start()
@@ -99,7 +99,7 @@ def test_dashboard_list(lab: Lab) -> None:
     check(bottom <= 900, f"the last outage ends at {bottom} px")
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_dashboard_bulk(lab: Lab) -> None:
     """Each bulk action changes the selected monitors and no others, and names those that it could not change."""
     coordinator = lab.coordinator().start()

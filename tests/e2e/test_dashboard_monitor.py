@@ -153,7 +153,7 @@ def split(text: str) -> tuple[str, str]:
     return label, case
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_monitor_actions(lab: Lab) -> None:
     """In each state of a monitor, each offered button and menu entry is accepted and does what its label says, which was not so before."""
     ca, *pair = certificates(lab)
@@ -207,7 +207,7 @@ IS_ON_SCREEN = """const box = document.querySelector(arguments[0])?.getBoundingC
     return Boolean(box) && box.top >= 0 && box.bottom <= innerHeight && box.right <= innerWidth"""
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_monitor_outage(lab: Lab) -> None:
     """On a phone, the first screen of the monitor and of its alert has the whole outage. From the email to an acknowledged outage with a
     published incident takes at most 5 clicks. The mail server is a mock that accepts everything."""

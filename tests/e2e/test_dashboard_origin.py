@@ -31,7 +31,7 @@ def test_dashboard_origin_without_url(lab: Lab) -> None:
     check(response.status == 403 and b"url in coordinator.yml must be set" in response.body, f"the remedy: {response.body!r}")
 
 
-@needs("browser", "netns", seconds=15)
+@needs("browser", "netns", "slow", seconds=15)
 def test_dashboard_origin_nginx(lab: Lab) -> None:
     """Chromium saves a monitor through nginx at the host of `url`. At another name of the same proxy, the error names the right one."""
     run("mount", "--bind", write(lab.file("hosts"), "127.0.0.1 localhost monitor.lan other.lan\n"), "/etc/hosts")

@@ -13,7 +13,7 @@ from ui_notifications import open_settings, save
 OWNER = "Anna Weber"
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_owner(lab: Lab) -> None:
     """The owner gets a login, adds a site and Telegram, gets a test alert, invites who is on call, and returns on two browsers two days later."""
     clock, telegram, site = WallClock(lab, "coordinator"), Mock(lab), Site(lab)

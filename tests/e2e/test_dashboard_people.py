@@ -7,7 +7,7 @@ from test_dashboard import V1, look
 from ui_login import accept, invite
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_people(lab: Lab) -> None:
     """A link that is pasted into the login form's tab leads to the wanted page; an admin invites a person and a wall screen, and logs the screen out."""
     c = lab.coordinator().start()

@@ -64,7 +64,7 @@ def focus(browser: Browser, label: str) -> None:
     browser.run("[...document.querySelectorAll('label')].find((x) => x.textContent === arguments[0]).control.focus()", label)
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_selector(lab: Lab) -> None:
     """The form names the monitors that the coordinator then covers. A picker works by keyboard, and never drops or guesses a typed text."""
     c = lab.coordinator().start()
@@ -122,7 +122,7 @@ def test_dashboard_selector(lab: Lab) -> None:
     check("shop-test" not in browser.text("[role=listbox]"), "a monitor is offered twice")
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_pickers(lab: Lab) -> None:
     """Each kind of reference is chosen by the name that people know, and is stored as the API names it. The test above has services and labels."""
     c = door_coordinator(lab)

@@ -10,7 +10,7 @@ from ui_probes import add_probe, paste_line
 DONE = "return [...document.querySelectorAll('.first-steps li')].map((x) => x.className).join() === arguments[0]"
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_probes(lab: Lab) -> None:
     """The first steps tick themselves off. A probe joins with the line that the page shows, and is drained, renewed, revoked and removed."""
     c = door_coordinator(lab)

@@ -16,7 +16,7 @@ from ui_probes import create_slo
 V1 = "/api/v1"
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_dashboard_monthly_report(lab: Lab) -> None:
     """The report names the customer, the period and its zone, each SLO as met or missed, and the cause of each outage."""
     c = lab.coordinator(prefix=noon_of(lab, datetime.date(2027, 1, 15)).prefix).start()

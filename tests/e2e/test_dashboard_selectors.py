@@ -9,7 +9,7 @@ from test_dashboard_words import visit
 V1 = "/api/v1"
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_dashboard_unmatched(lab: Lab) -> None:
     """The same steps for each form. A text that a picker cannot take is explained."""
     c = lab.coordinator().start()

@@ -14,7 +14,7 @@ from ui_notifications import create_channel, create_rota, create_route, edit_row
 V1 = "/api/v1"
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_channels(lab: Lab) -> None:
     """A channel that is created in an empty coordinator gets the first outage. Its URL is a secret, which is removed with its last use."""
     hook, chat = Receiver(lab), Receiver(lab, "chat")
@@ -85,7 +85,7 @@ def test_dashboard_channels(lab: Lab) -> None:
     equal(coordinator.api.must("GET", f"{V1}/receivers/default")["routes"][0]["kinds"], ["down", "changed"], "the kinds of the route")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_channel_states(lab: Lab) -> None:
     """A channel of coordinator.yml is read-only and shows its failure; one that was applied names its source."""
     hook = Receiver(lab)
@@ -126,7 +126,7 @@ def test_dashboard_channel_states(lab: Lab) -> None:
     fill(browser, "Server", "mail.example.com")
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_dashboard_contacts(lab: Lab) -> None:
     """A person is edited and removed. A sender's password is a generated secret, which no form offers and which goes with the sender."""
     c, receivers = lab.coordinator().start(), f"{V1}/receivers/default"
@@ -234,7 +234,7 @@ def test_dashboard_on_call(lab: Lab) -> None:
     check(must("GET", f"{V1}/rotas/oncall")["on_call"]["who"] != "ken", "the override has ended")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_settings(lab: Lab) -> None:
     """Maintenance, mutes, secrets and organizations are created, changed and removed."""
     coordinator = lab.coordinator().start()

@@ -21,7 +21,7 @@ def choose_in_row(browser: Browser, name: str, words: str) -> None:
     press(browser, words, ":popover-open")
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_dashboard_status_page_editor(lab: Lab) -> None:
     """A component is one row, an error stands in its row, the preview follows the form and stores nothing, and large images are scaled down."""
     coordinator = lab.coordinator().start()

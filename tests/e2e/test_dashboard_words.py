@@ -72,7 +72,7 @@ def test_dashboard_fields_translated(lab: Lab) -> None:
     equal(len(faults()), 2, "the faults of a field without a label and help")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_dashboard_one_organization(lab: Lab) -> None:
     """No page for reading names the organization until there is a second one."""
     c = lab.coordinator().start()

@@ -50,7 +50,7 @@ def test_dashboard_actions(lab: Lab) -> None:
     equal({k for k in after if after[k] != before.get(k)} - {"revision", "expect", "state", "since"}, set(), "what else has changed")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_late_answer(lab: Lab) -> None:
     """An alert stays acknowledged on its page when an answer from before the click arrives after it."""
     coordinator = lab.coordinator().start()
@@ -70,7 +70,7 @@ def test_dashboard_late_answer(lab: Lab) -> None:
     check("Acknowledged by first admin" in browser.text(".timeline"), f"the alert after the late answer: {browser.text('main')}")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_office(lab: Lab) -> None:
     """The report names the outage with its case; a channel is tested, and a key is made and removed."""
     receiver = Receiver(lab)
@@ -117,7 +117,7 @@ def test_dashboard_office(lab: Lab) -> None:
     check(browser.messages() == [], "the browser complains about nothing")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_dashboard_begin(lab: Lab) -> None:
     """A new installation says what it lacks: probes, monitors and channels."""
     coordinator = lab.coordinator().start()

@@ -238,7 +238,7 @@ def test_discover_pauses_released(lab: Lab) -> None:
     equal(d.monitors(), {"a": "work", "b": "on"}, "the person's pause is not replaced")
 
 
-@needs()
+@needs("slow")
 def test_discover_at_once(lab: Lab) -> None:
     """Several looks at the same source and other changes at the same time: each monitor is there once, and nobody's change is lost."""
     coordinator = lab.coordinator().start()

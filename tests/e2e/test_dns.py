@@ -107,7 +107,7 @@ def is_up(c, port):
                           env=c.env, capture_output=True, timeout=10).returncode == 0
 
 
-@needs("peers", seconds=6)
+@needs("peers", "slow", seconds=6)
 def test_dns_servers(lab):
     """Every kind of record, expectations met and not, TCP after truncation, aliases, authority, DNSSEC, failures: nsd and unbound."""
     authority, resolver, _ = name_servers(lab)
@@ -192,7 +192,7 @@ def test_dns_servers(lab):
     equal(values["time"][1:3], ("s", "2.000000"), "the plugin's time")
 
 
-@needs("peers", seconds=6)
+@needs("peers", "slow", seconds=6)
 def test_dns_encrypted(lab):
     """DNS over TLS and HTTPS of unbound, by its host name: verified certificates, large answers, the address policy, wrong servers."""
     _, cert, key = certificates(lab, names="DNS:dns.resolver.test")

@@ -179,7 +179,7 @@ def fake_clock(seconds):
     return {"LD_PRELOAD": library[0], "FAKETIME": f"{seconds:+}s", "DONT_FAKE_MONOTONIC": "1"}
 
 
-@needs("netns", "root", "peers", "idle", seconds=18)
+@needs("netns", "root", "peers", "idle", "slow", seconds=18)
 def test_doctor_faults(lab):
     """Every fault of a table is found by its step, and its remedy is named: ports, black holes, interception, proxies, token, clock, …"""
     network = Network(lab)

@@ -258,7 +258,7 @@ def certificate_seen(port, ca, name="localhost"):
         return None
 
 
-@needs()
+@needs("slow")
 def test_door_certificate(lab):
     """An operator's certificate is for browsers; it is renewed, and breaks, and probes never notice, though they dial again each time."""
     coordinator, port = open_door(lab)

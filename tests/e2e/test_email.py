@@ -122,7 +122,7 @@ def look(lab: Lab, mails: dict[str, email.message.EmailMessage]) -> None:
         equal(len(seen), 2, f"backgrounds of {name}")
 
 
-@needs("netns", "root", "servers", seconds=30)
+@needs("netns", "root", "servers", "slow", seconds=30)
 def test_email_response(lab: Lab) -> None:
     """The mail to operators has the beginning of the response and the memo; the mail to customers has neither."""
     server, site = MailServer(lab), Site(lab)
@@ -205,7 +205,7 @@ def test_email_other_mechanism(lab: Lab) -> None:
     wait_for(lambda: server.logins() == ["CRAM-MD5"], "the mechanism in the log of Postfix")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_email_recipients(lab: Lab) -> None:
     """A recipient that Postfix defers gets a mail and a digest later, across a restart, and nobody gets one twice."""
     server, site = MailServer(lab), Site(lab)

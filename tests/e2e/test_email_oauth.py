@@ -75,7 +75,7 @@ def common(server: MailServer, issuer: Issuer) -> dict[str, Any]:
     return {"from": USER, "server": f"localhost:{server.ports['starttls']}", "user": USER, "auth_url": issuer.url + "/token"}
 
 
-@needs("netns", "root", "servers", seconds=40)
+@needs("netns", "root", "servers", "slow", seconds=40)
 def test_email_oauth(lab: Lab) -> None:
     """Each grant works. A token is reused until it expires soon or is revoked, and a wrong secret is reported without being shown."""
     issuer = Issuer(lab)

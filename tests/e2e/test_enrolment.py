@@ -33,7 +33,7 @@ def enrolled(c: Coordinator, standing: str = "") -> set[str]:
     return {p["name"] for p in c.api.items(f"{V1}/probes") if p.get("enrolment_key") and standing in ("", p["standing"])}
 
 
-@needs("netns", seconds=10)
+@needs("netns", "slow", seconds=10)
 def test_enrolment(lab: Lab) -> None:
     """Probes without a writable disk enrol up to the limit, share one seat, leave on SIGTERM, and end when their key is revoked."""
     c = door_coordinator(lab)
@@ -82,7 +82,7 @@ def test_enrolment(lab: Lab) -> None:
     equal(enrolled(c), set(), "the probes of a revoked key after a restart")
 
 
-@needs(seconds=45)
+@needs("slow", seconds=45)
 def test_enrolment_silence(lab: Lab) -> None:
     """Most probes vanish while the coordinator is away. They are removed without an alert, and one that wakes up enrols again."""
     c = door_coordinator(lab)

@@ -106,7 +106,7 @@ def test_every_address_alerts(lab):
     lab.wait_state(c, ids["first refuses"], "up")
 
 
-@needs("netns", seconds=10)
+@needs("netns", "slow", seconds=10)
 def test_every_address_command(lab):
     """quorate-probe check --addresses all: each type, redirects, long responses, the address policy and address families."""
     port, secure = free_port(), free_port()
@@ -174,7 +174,7 @@ def test_every_address_command(lab):
     equal((steps.count("looking up"), steps.count(f"{B}: ends: down")), (1, 1), f"the steps: {steps}")
 
 
-@needs("netns", "browser", seconds=40)
+@needs("netns", "browser", "slow", seconds=40)
 def test_every_address_dashboard(lab):
     """The page Add offers the option for a name with several addresses. A ping's response time is its round trip."""
     port = free_port()

@@ -10,7 +10,7 @@ from lab import BUILD, ROOT, Lab, check, equal, read, wait_for
 from needs import needs
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_exit_message_for_damaged_row(lab: Lab) -> None:
     """With a damaged object of any kind, the coordinator either starts, or names the object."""
     c = lab.coordinator().start(60)

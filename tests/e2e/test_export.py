@@ -137,7 +137,7 @@ def moves(here: Installation, there: Installation, exported) -> None:
     equal(there.c.stop(), 0, "the exit status")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_export_law(lab: Lab) -> None:
     """Random changes from a fixed seed (or SEED); the export applies without a change, and moves the installation or lists what it cannot."""
     dice, receiver, accepted = random.Random(choose_seed()), Receiver(lab), collections.Counter()

@@ -168,7 +168,7 @@ def test_nonsense(lab):
     equal([p["standing"] for p in c.api.items("/api/v1/probes") if p["name"] == "mallory-1"], ["never-seen"], "a probe with a wrong token")
 
 
-@needs("idle", seconds=20)
+@needs("idle", "slow", seconds=20)
 def test_mass_outage(lab):
     """Sixty monitors of one site go down at once: the first are confirmed by bursts, then the site's budget is used up and
     scheduled checks decide; so many at once are looked at once more. Each is told once, each recovery too."""

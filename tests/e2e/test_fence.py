@@ -82,7 +82,7 @@ def as_key(lab, coordinator, organization, role="editor"):
     return lambda method, path, body=None: coordinator.api.call(method, path, body, headers={"Authorization": f"Bearer {key}"}, key=None)
 
 
-@needs(seconds=6)
+@needs("slow", seconds=6)
 def test_private_probe(lab):
     """A private probe checks its organization's monitors only, knows so itself, never changes that, and others do not see it."""
     site = Site(lab, "site")
@@ -143,7 +143,7 @@ def test_private_probe(lab):
     wait_for(lambda: voters(c, made.json["id"]) == {"tokyo-1"}, "beta's monitor at the shared probe")
 
 
-@needs("idle", seconds=6)
+@needs("idle", "slow", seconds=6)
 def test_probe_revoke(lab):
     """A revoked probe is cut within a second, its votes count no more, others get its seats; a new line lets it in again."""
     site = Site(lab, "site")

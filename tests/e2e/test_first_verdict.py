@@ -14,7 +14,7 @@ FOREIGN = "redirects to another site, so a page of 127.0.0.1 is checked instead"
 RULES = "location = /moved { return 301 /; } location = /parked { return 302 http://127.0.0.1:$server_port/; }"
 
 
-@needs("peers", seconds=10)
+@needs("peers", "slow", seconds=10)
 def test_first_verdict_notes(lab: Lab) -> None:
     """`monitor add`, `monitor show` and `explain` say that a target redirects. The first also warns of a name that no probe may contact."""
     site = Site(lab, rules="location = /moved { return 301 /; }")
@@ -86,7 +86,7 @@ def test_typed_target_sees_as_visitor(lab: Lab) -> None:
         check("from https to plain http at localhost" in said, f"{command}: {said}")
 
 
-@needs("peers", "browser", seconds=20)
+@needs("peers", "browser", "slow", seconds=20)
 def test_dashboard_unfollowed_redirect(lab: Lab) -> None:
     """The page of a monitor says that the page behind its redirect is not checked, until the monitor follows it.
     The live check of a new monitor says that it ends on another site."""

@@ -107,13 +107,13 @@ def changes(site: Site) -> None:
         site.restart()
 
 
-@needs(seconds=90)
+@needs("slow", seconds=90)
 def test_fixed_past(lab):
     """Another service, name or organization, a removal and a new monitor change no earlier report and no spent budget."""
     changes(Site(lab, False))
 
 
-@needs("netns", "root", "servers", seconds=90)
+@needs("netns", "root", "servers", "slow", seconds=90)
 def test_fixed_past_postgresql(lab):
     """The same on PostgreSQL."""
     changes(Site(lab, True))
@@ -222,7 +222,7 @@ def seals(site: Site) -> None:
     equal(api.items(f"{V1}/seals"), [], "seals after the purge")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_sealed_month(lab):
     """Sealed figures stay, a later exclusion is a dated correction, and a seal is part of its organization's history."""
     seals(Site(lab, False))

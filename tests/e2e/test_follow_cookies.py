@@ -64,7 +64,7 @@ def test_stated_cookies(lab: Lab) -> None:
     equal(seen, wanted, "the Cookie lines of all requests")
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_editor_keeps_cookies(lab: Lab) -> None:
     """Another number of redirects leaves cookies on, and the form shows that. They end with the redirects."""
     c, browser = start(lab)

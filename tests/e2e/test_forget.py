@@ -134,7 +134,7 @@ def test_forget_everywhere(lab: Lab) -> None:
     forget_everywhere(Site(lab, False))
 
 
-@needs("netns", "root", "servers", seconds=25)
+@needs("netns", "root", "servers", "slow", seconds=25)
 def test_forget_everywhere_postgresql(lab: Lab) -> None:
     """The same on PostgreSQL."""
     forget_everywhere(Site(lab, True))
@@ -146,7 +146,7 @@ def test_forget_receiver(lab: Lab) -> None:
     forget(Site(lab, False))
 
 
-@needs("netns", "root", "servers", seconds=25)
+@needs("netns", "root", "servers", "slow", seconds=25)
 def test_forget_receiver_postgresql(lab: Lab) -> None:
     """The same on PostgreSQL."""
     forget(Site(lab, True))

@@ -148,13 +148,13 @@ def namesakes(site: Site) -> None:
     equal(site.hook.messages(case=dentist.case), [], "messages of the first customer at a namesake's channel")
 
 
-@needs()
+@needs("slow")
 def test_former_organization(lab):
     """Three customers have one name in turn: none reads of another or gets its messages, and the operator tells them apart."""
     namesakes(Site(lab, False))
 
 
-@needs("netns", "root", "servers")
+@needs("netns", "root", "servers", "slow")
 def test_former_organization_postgresql(lab):
     """The same on PostgreSQL."""
     namesakes(Site(lab, True))
@@ -258,7 +258,7 @@ def purge(site: Site, interrupt: Callable[[Callable[[], None]], None]) -> None:
     check("data: {}" not in site.replay(api.key, bakery.case), "the stream replays no emptied event")
 
 
-@needs()
+@needs("slow")
 def test_purge(lab):
     """A purge deletes all of one organization and nothing of another, although it is killed while it waits for the database."""
     site = Site(lab, False)
@@ -271,7 +271,7 @@ def test_purge(lab):
     purge(site, interrupt)
 
 
-@needs("netns", "root", "servers")
+@needs("netns", "root", "servers", "slow")
 def test_purge_postgresql(lab):
     """The same on PostgreSQL, where a trigger fails the purge until the restart."""
     site = Site(lab, True)

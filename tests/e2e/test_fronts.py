@@ -175,7 +175,7 @@ def through(lab, make):
     equal(coordinator.status()["started_at"], before["started_at"], "the coordinator's start")
 
 
-@needs("peers", "idle", seconds=50)
+@needs("peers", "idle", "slow", seconds=50)
 def test_front_haproxy(lab):
     """Through HAProxy a probe joins and votes, the API answers, each address counts as its own; its reload loses no vote."""
     through(lab, Haproxy)

@@ -269,7 +269,7 @@ def test_gate_busy(lab: Lab) -> None:
         connection.close()
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_gate_many_regions(lab: Lab) -> None:
     """More regions than a monitor can have seats all vote, each with one of its probes."""
     shop = Shop(lab)
@@ -298,7 +298,7 @@ def test_gate_same(lab: Lab) -> None:
     shop.finish(process, 0)
 
 
-@needs("netns", "root", "chromium", seconds=30)
+@needs("netns", "root", "chromium", "slow", seconds=30)
 def test_gate_browser(lab: Lab) -> None:
     """Browser monitors are tested in the regions that have a browser, and --wait does not repeat a click."""
     shop = Shop(lab)

@@ -175,7 +175,7 @@ def test_goodbye_rootless(lab: Lab) -> None:
         equal("probe.rootless" in probe.text(), name == "rootless", f"{name}: the warning")
 
 
-@needs("netns", "root", "servers", seconds=15)
+@needs("netns", "root", "servers", "slow", seconds=15)
 def test_goodbye_smtp(lab):
     """Postfix and Exim get a QUIT: after STARTTLS, a refusal or a rejected certificate, and from checks that name no protocol."""
     t = Targets(lab)
@@ -194,7 +194,7 @@ def test_goodbye_smtp(lab):
     t.starttls("smtp", port, log, "closed by QUIT", r"lost|error|unexpected")
 
 
-@needs("netns", "root", "servers", seconds=25)
+@needs("netns", "root", "servers", "slow", seconds=25)
 def test_goodbye_mailboxes(lab):
     """Dovecot sees a logout in each of its protocols, and no attempt to log in."""
     t = Targets(lab)
@@ -207,7 +207,7 @@ def test_goodbye_mailboxes(lab):
         t.judge(*ending, FEW, "tcp", f"localhost:{port}", "--dialogue", "{expect: OK}")
 
 
-@needs("netns", "root", "servers", seconds=15)
+@needs("netns", "root", "servers", "slow", seconds=15)
 def test_goodbye_ftp_ldap_xmpp(lab):
     """vsftpd gets a QUIT, slapd an unbind, and Prosody a complete handshake and close_notify."""
     t = Targets(lab)
@@ -225,7 +225,7 @@ def test_goodbye_ftp_ldap_xmpp(lab):
         t.starttls(protocol, port, log, "disconnected: connection closed" if protocol == "xmpp" else None, r"\twarn\t|\terror\t|unexpected eof|handshake|reset")
 
 
-@needs("netns", "root", "servers", seconds=20)
+@needs("netns", "root", "servers", "slow", seconds=20)
 def test_goodbye_databases(lab):
     """PostgreSQL logs nothing. MariaDB blocks the probe only for the checks that get a warning."""
     t = Targets(lab)
@@ -290,7 +290,7 @@ def test_goodbye_ports_run_out(lab):
           {("up", "ok"): 4, ("none", "internal.resources"): 2}, "the results")
 
 
-@needs("netns", "root", "servers", "peers", "monitoring", seconds=10)
+@needs("netns", "root", "servers", "peers", "monitoring", "slow", seconds=10)
 def test_goodbye_proxies(lab):
     """nginx, at its log level info, and HAProxy have no complaint about TLS, HTTP and the HTTP/2 of gRPC."""
     t = Targets(lab)

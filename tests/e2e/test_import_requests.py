@@ -117,7 +117,7 @@ def imported(lab, system, url, method="GET", body="", seconds=60):
     return json.loads(done.stdout)["monitors"], " ".join(read(lab.file("report")).split())
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_import_requests(lab: Lab) -> None:
     """Each row holds for each system: the monitor sends the same and the report is silent, or it differs and the report says so."""
     server, wrong = start_recorder(lab), []

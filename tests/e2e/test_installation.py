@@ -106,7 +106,7 @@ def start_with_key(c: Coordinator, key: str) -> None:
     c.api.key = key
 
 
-@needs(seconds=25)
+@needs("slow", seconds=25)
 def test_installation_files(lab: Lab) -> None:
     """Every file of the state directory: missing, empty, damaged, and from another installation."""
     documented = set(re.findall(r"/var/lib/quorate-coordinator/(\S+)", read(ROOT + "/docs/man/quorate-coordinator.8").split(".Sh FILES")[1]))
@@ -222,7 +222,7 @@ def test_installation_deleted_while_running(lab: Lab) -> None:
     wait_for(lambda: "results.db was deleted" in (c.status()["store"]["results_problem"] or ""), "the problem of the results", 60)
 
 
-@needs("netns", "root", "servers", seconds=20)
+@needs("netns", "root", "servers", "slow", seconds=20)
 def test_installation_postgresql(lab: Lab) -> None:
     """A dump that is restored under a running coordinator is noticed, and so are a lost key and an empty database."""
     server, receiver = Postgresql(lab).start(), Receiver(lab)

@@ -58,7 +58,7 @@ def test_installation_restore_without_keys(lab: Lab) -> None:
         host.stop()
 
 
-@needs(seconds=10)
+@needs("slow", seconds=10)
 def test_installation_restore_after_rotation(lab: Lab) -> None:
     """A restore keeps the later keys of its installation, and no others. On a new host, the printed steps work."""
     c, backup, keyless = in_use(lab), lab.file("backup"), lab.file("keyless")
@@ -118,7 +118,7 @@ def test_installation_outdated_record(lab: Lab) -> None:
     equal(receiver.messages(store="files"), [], "notifications")
 
 
-@needs("netns", "root", "servers", seconds=15)
+@needs("netns", "root", "servers", "slow", seconds=15)
 def test_installation_back_from_postgresql(lab: Lab) -> None:
     """The SQLite data from before the move, and door keys from before a rotation, are reported."""
     server, receiver = Postgresql(lab).start(), Receiver(lab)

@@ -85,7 +85,7 @@ def is_running(session: int) -> bool:
     return any(state != "Z" for state in states)
 
 
-@needs("busybox", seconds=60)
+@needs("busybox", "slow", seconds=60)
 def test_job_script_shells(lab: Lab) -> None:
     """In dash, bash and BusyBox, the job keeps its streams, status and signals, and runs although the script's own work fails."""
     c = start(lab)

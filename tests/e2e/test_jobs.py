@@ -262,7 +262,7 @@ def test_job_is_owed(lab: Lab) -> None:
     equal(c.api.must("GET", f"{V1}/monitors/queue/heartbeat")["due_at"], due, "the report that is missing")
 
 
-@needs("netns", "root", "servers", seconds=40)
+@needs("netns", "root", "servers", "slow", seconds=40)
 def test_job_script_fails_over(lab: Lab) -> None:
     """The script reports to the coordinator that takes over, also when it is run before anybody has."""
     pair = Pair(lab)

@@ -258,7 +258,7 @@ def test_join_proxy_ca(lab):
         wait_for(lambda name=name: standing(c, name) == "voting", "the probe to be connected", 15)
 
 
-@needs("idle")
+@needs("idle", "slow")
 def test_probe_life(lab):
     """Drained, its seat moves and no alert comes; renewed, it is cut within a second; removed, its votes are gone at once."""
     c = door_coordinator(lab)
@@ -295,7 +295,7 @@ def test_probe_life(lab):
     equal(c.alerts(kind="probe"), [], "probe alerts")
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_started_twice(lab):
     """A second process of a running probe exits before it connects. A restart works, and so does another probe with that state_dir."""
     c = door_coordinator(lab)
@@ -332,7 +332,7 @@ def test_started_twice(lab):
         start_again(probe)
 
 
-@needs(seconds=35)
+@needs("slow", seconds=35)
 def test_token_used_twice(lab):
     """Two programs with one token, over the door: both are shut out and an alert names the probe; a new token ends it."""
     c = door_coordinator(lab)
@@ -389,7 +389,7 @@ def kept_pins(probe):
     return json.loads(read(os.path.join(probe.dir, "coordinator.json")))["pin"]
 
 
-@needs(seconds=8)
+@needs("slow", seconds=8)
 def test_pin_rotation(lab):
     """The door changes its key: connected probes stay, learn the next one, and come in again; so does one that was away once. Missing two takes
     a new join, and log and doctor say so."""

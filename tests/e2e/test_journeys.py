@@ -51,7 +51,7 @@ def test_journey_check(lab: Lab) -> None:
     equal([told for told in shop.told | {SECRET} if told in text], [], "what results show of the shop's sessions")
 
 
-@needs(seconds=25)
+@needs("slow", seconds=25)
 def test_journey_alert(lab: Lab) -> None:
     """Three probes walk through the shop; when its cart breaks, the alert names that step first, and all of them say the same."""
     shop, ops = Shop(lab, lab.secret(SECRET)), Receiver(lab)

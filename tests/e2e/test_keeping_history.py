@@ -45,7 +45,7 @@ def rows(site):
     return found
 
 
-@needs("released", seconds=15)
+@needs("released", "slow", seconds=15)
 def test_backup_keeps_history(lab):
     """A backup without results has the history. A restore keeps an intact results.db, and brings the history back to a lost or damaged one."""
     def test(lab, facts):
@@ -73,7 +73,7 @@ def test_backup_keeps_history(lab):
     each_sample(lab, "objects.tar.xz", write_sqlite, test)
 
 
-@needs("netns", "root", "servers", "released", seconds=15)
+@needs("netns", "root", "servers", "released", "slow", seconds=15)
 def test_postgresql_round_trip(lab):
     """SQLite, PostgreSQL, and SQLite again: each row is the same, and the coordinator goes on."""
     def test(lab, facts):
@@ -97,7 +97,7 @@ def test_postgresql_round_trip(lab):
     each_sample(lab, "objects.tar.xz", write_sqlite, test)
 
 
-@needs("netns", "root", "servers", "released", seconds=15)
+@needs("netns", "root", "servers", "released", "slow", seconds=15)
 def test_postgresql_way_back(lab):
     """What the released version wrote into PostgreSQL goes on in SQLite."""
     def test(lab, facts):

@@ -32,7 +32,7 @@ def route(name: str, **spec: Any) -> dict[str, Any]:
     return {"apiVersion": f"{GATEWAY}/v1", "kind": "HTTPRoute", "metadata": {"name": name, "namespace": "web", "labels": {"monitor": "yes"}}, "spec": spec}
 
 
-@needs("monitoring", "kubernetes", seconds=30)
+@needs("monitoring", "kubernetes", "slow", seconds=30)
 def test_discover_kubernetes(lab: Lab) -> None:
     """Hosts of Ingresses and HTTPRoutes become monitors with the right to list these two kinds; a failure of kubectl changes nothing."""
     ca, cert, key = certificates(lab)

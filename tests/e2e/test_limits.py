@@ -109,7 +109,7 @@ def flooded(lab, seconds):
     return coordinator, token, monitor
 
 
-@needs("idle", seconds=20)
+@needs("idle", "slow", seconds=20)
 def test_limits_flood(lab):
     """A probe that floods is held to its limits, and cannot come again to be rid of its debt; votes of the others stay fresh."""
     coordinator, token, monitor = flooded(lab, 6)

@@ -95,7 +95,7 @@ def test_link_tls(lab):
         equal(probe.stop(), 0, f"the end of {probe.name}")
 
 
-@needs("netns", "root", "peers", seconds=40)
+@needs("netns", "root", "peers", "slow", seconds=40)
 def test_link_proxy(lab):
     """Probes that reach nothing but squid, with Basic or Digest authentication; proxy and coordinator restart: they are back."""
     network = Network(lab)
@@ -144,7 +144,7 @@ def votes_of(coordinator, monitor):
     return {v["probe"]["name"] if isinstance(v["probe"], dict) else v["probe"]: v for v in coordinator.explain(monitor)["votes"]}
 
 
-@needs("netns", "idle", seconds=25)
+@needs("netns", "idle", "slow", seconds=25)
 def test_link_cut(lab):
     """Wires that swallow packets, both ways or one way: those votes become absent, never up or down; all are back after the heal."""
     network = Network(lab)
@@ -225,7 +225,7 @@ def test_link_frozen_probe(lab):
     equal([a["kind"] for a in coordinator.alerts() if a["kind"] != "probe"], [], "alerts")
 
 
-@needs(seconds=40)
+@needs("slow", seconds=40)
 def test_link_tampered(lab):
     """A relay that flips bits, or cuts in the middle: nothing of it is accepted, and the link comes back when it is honest again."""
     coordinator = with_door(lab)

@@ -70,7 +70,7 @@ def leave(lab: Lab, way: str) -> None:
     equal(c.stop(), 0, "the exit status")
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_listings(lab: Lab) -> None:
     """Each way in which a listed monitor leaves names the objects; they neither widen nor lose the id by an edit, an apply, an export or a restart."""
     for way in WAYS:

@@ -57,7 +57,7 @@ def test_list_file_says_what_it_chose(lab: Lab) -> None:
     check("'Interval' (an option overrides it)" in added.stderr, added.stderr)
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_pasted_list_says_what_it_chose(lab: Lab) -> None:
     """The dashboard names an ambiguous header, and previews the targets, options, ignored columns and skipped lines of a list."""
     c, browser = start(lab)

@@ -8,7 +8,7 @@ from test_receivers import keep_secrets, said
 N = 30
 
 
-@needs("idle", seconds=40)
+@needs("idle", "slow", seconds=40)
 def test_mass_grouped(lab):
     """Thirty monitors flip at once: the channel for people gets one message that names them, the other each alert; a kill -9
     before the message is sent loses none and repeats none; their return is told as one, too."""

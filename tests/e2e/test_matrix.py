@@ -38,7 +38,7 @@ def test_matrix(lab):
     require_none(in_parallel(matrix.problems, rows, 20))
 
 
-@needs(*NEEDS, seconds=70)
+@needs(*NEEDS, "slow", seconds=70)
 def test_awkward_site(lab):
     """An HTTPS site whose IPv6 and first IPv4 address are silent, and which redirects to a URL of 8 kB, stays up for three probes.
     When it stops, exactly one alert opens."""

@@ -106,7 +106,7 @@ def write_busy_month(c: Coordinator, monitors: list[str], now: int) -> None:
     c.start()
 
 
-@needs("idle", seconds=10)
+@needs("idle", "slow", seconds=10)
 def test_monthly_report_cost(lab: Lab) -> None:
     """The processor time of the current month's report, which grows until the end of the month. MONITORS=N changes their number."""
     c = lab.coordinator().start()

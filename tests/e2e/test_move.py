@@ -19,7 +19,7 @@ def announce(c: Coordinator, **door: object) -> None:
     wait_for(lambda: c.text().count("config.reloaded") > reloads, "the reload")
 
 
-@needs("netns", seconds=40)
+@needs("netns", "slow", seconds=40)
 def test_move(lab: Lab) -> None:
     """Probes follow the door to another host name and port, keep the address that works until then, and lose no result."""
     network = Network(lab)

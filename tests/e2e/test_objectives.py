@@ -98,7 +98,7 @@ def test_objectives(lab: Lab) -> None:
     equal([o["name"] for o in c.api.items(f"{V1}/objectives")], ["everything"], "what is left")
 
 
-@needs(seconds=60)
+@needs("slow", seconds=60)
 def test_objective_exhausted(lab: Lab) -> None:
     """The alert shows the current budget without a message for each count. One message says that it is used up, also across a restart."""
     receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))

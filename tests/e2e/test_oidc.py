@@ -54,7 +54,7 @@ def wait_problem(c, words):
     wait_for(lambda: words in (c.status()["single_sign_on"]["problem"] or ""), f"{words!r} in the status")
 
 
-@needs("browser", "oidc", seconds=50)
+@needs("browser", "oidc", "slow", seconds=50)
 def test_oidc_alert_link(lab: Lab) -> None:
     """A person follows the link of an alert, logs in at the provider, is back at the alert, and acknowledges it; all over TLS."""
     provider, receiver, port = Provider(lab), Receiver(lab), free_port()
@@ -106,7 +106,7 @@ def test_oidc_refusals_in_browser(lab: Lab) -> None:
     equal(browser.run(f"return fetch('{V1}/session').then((r) => r.json()).then((s) => s.name)"), "Guest", "who is logged in")
 
 
-@needs("browser", "oidc", seconds=20)
+@needs("browser", "oidc", "slow", seconds=20)
 def test_oidc_name_claim(lab: Lab) -> None:
     """A person whose subject is a GUID gets a readable name from the userinfo endpoint, and the provider accepts client_secret_post."""
     provider, guid = Provider(lab), "00000000-0000-0000-66f3-3332eca7ea81"

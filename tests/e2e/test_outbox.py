@@ -131,7 +131,7 @@ def test_silent_name_server(lab: Lab) -> None:
     lab.bound("seconds of the slowest API response", slowest, at_most=2)
 
 
-@needs(seconds=25)
+@needs("slow", seconds=25)
 def test_dead_letters(lab: Lab) -> None:
     """Messages for which there is no room are listed, survive a kill -9, and arrive when they are sent again."""
     receiver = Receiver(lab)
@@ -243,7 +243,7 @@ def judge_deliveries(receiver: Receiver, events: list[dict[str, Any]], kills: in
     return again
 
 
-@needs(seconds=15)
+@needs("slow", seconds=15)
 def test_kill_while_alerts_change(lab: Lab) -> None:
     """Fifteen kill -9 while alerts change without a pause: each message arrives, and a repeated one has its old id."""
     kill_while_alerts_change(lab, 15, 10)

@@ -67,7 +67,7 @@ class Node:
                 pass
 
 
-@needs("netns", "root", "monitoring", "servers", seconds=70)
+@needs("netns", "root", "monitoring", "servers", "slow", seconds=70)
 def test_postgresql_patroni(lab: Lab) -> None:
     """The machine of the primary is lost while a site is down: Patroni promotes the standby, which has everything, and the coordinator finds it."""
     servers, password = Servers(lab), lab.secret("Sesame-und-Patroni")

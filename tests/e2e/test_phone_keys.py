@@ -53,7 +53,7 @@ def fail(lab: Lab, c: Coordinator, name: str, address: str = "127.0.0.2") -> Non
     lab.monitor(c, name, "tcp", f"{address}:{free_port()}")
 
 
-@needs(seconds=90)
+@needs("slow", seconds=90)
 def test_phone_one_cause(lab: Lab) -> None:
     """200 monitors on one server fail. Ana gets one call and presses 1, and Ben sleeps. An unrelated outage calls her again."""
     n, site = 200, Site(lab)
@@ -168,7 +168,7 @@ def test_phone_restart(lab: Lab) -> None:
     equal(people.called(), [ANA, BEN], "the calls")
 
 
-@needs("netns", "root", "servers", seconds=30)
+@needs("netns", "root", "servers", "slow", seconds=30)
 def test_phone_without_database(lab: Lab) -> None:
     """Key 1 is confirmed while PostgreSQL is away, and stored when it is back."""
     server = Postgresql(lab).start()

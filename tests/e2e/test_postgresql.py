@@ -59,7 +59,7 @@ def test_postgresql_coordinator(lab: Lab) -> None:
     equal([a["state"] for a in events], ["closed"], "the alert in the end")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_postgresql_has_one_coordinator(lab: Lab) -> None:
     """A second coordinator does not start on the same database, and says which one is there."""
     server = Postgresql(lab).start()
@@ -77,7 +77,7 @@ def test_postgresql_has_one_coordinator(lab: Lab) -> None:
     second.start(60)
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_postgresql_replaced(lab: Lab) -> None:
     """A coordinator that stood still while another one took over its database ends at once when it goes on."""
     server = Postgresql(lab).start()
@@ -96,7 +96,7 @@ def test_postgresql_replaced(lab: Lab) -> None:
     check(second.alive() and second.api.answers(), "the second one goes on")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_postgresql_import(lab: Lab) -> None:
     """A store on SQLite moves to PostgreSQL with an open alert, results, history and keys; a database in use is refused."""
     server = Postgresql(lab).start()

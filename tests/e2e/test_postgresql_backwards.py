@@ -30,7 +30,7 @@ def monitors(coordinator):
     return sorted(m["name"] for m in coordinator.api.must("GET", "/api/v1/monitors")["items"])
 
 
-@needs("netns", "root", "servers", seconds=40)
+@needs("netns", "root", "servers", "slow", seconds=40)
 def test_postgresql_goes_backwards(lab):
     """New probes, a monitor, its alert and the removal of a key are written again, and survive a restart. Events keep their numbers."""
     primary, standby = two_servers(lab)
@@ -64,7 +64,7 @@ def test_postgresql_goes_backwards(lab):
     equal([m.type for m in of(receiver, monitor)], ["alert.opened", "alert.closed"], "all messages, each once")
 
 
-@needs("netns", "root", "servers", seconds=20)
+@needs("netns", "root", "servers", "slow", seconds=20)
 def test_postgresql_loses_a_start(lab):
     """The standby lacks even the start of the running coordinator, which does not mistake the run before for a successor."""
     primary, standby = two_servers(lab)

@@ -40,7 +40,7 @@ def end_dump(dump):
     equal(dump.returncode, 0, "the exit status of pg_dump")
 
 
-@needs("netns", "root", "servers", seconds=15)
+@needs("netns", "root", "servers", "slow", seconds=15)
 def test_postgresql_dump(lab):
     """While pg_dump runs, a coordinator starts, begins a partition and stores results; old partitions go afterwards. An upgrade names the dump."""
     server = Postgresql(lab).start()
@@ -70,7 +70,7 @@ def test_postgresql_dump(lab):
     end_dump(dump)
 
 
-@needs("netns", "root", "servers", "pgbouncer", seconds=5)
+@needs("netns", "root", "servers", "pgbouncer", "slow", seconds=5)
 def test_postgresql_pgbouncer(lab):
     """Behind a PgBouncer that shares sessions, in whichever order, no coordinator starts or writes anything. With pool_mode = session it works."""
     server = Postgresql(lab).start()

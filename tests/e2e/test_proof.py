@@ -93,7 +93,7 @@ def test_proof_upgrade(lab: Lab) -> None:
     upgrade(lab, coordinator, remove_proofs)
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_proof_upgrade_postgresql(lab: Lab) -> None:
     """The same on PostgreSQL."""
     server = Postgresql(lab).start()

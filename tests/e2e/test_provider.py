@@ -31,7 +31,7 @@ def having(read: dict[str, str], *words: str) -> set[str]:
     return {operation for operation, text in read.items() if any(word in text for word in words)}
 
 
-@needs(seconds=30)
+@needs("slow", seconds=30)
 def test_provider(lab: Lab) -> None:
     """The provider and the customer are both notified, a failing channel is reported, and neither side's restricted key reads the other's part."""
     beeper, deputy, office, chat = hooks = [Receiver(lab, name) for name in ("beeper", "deputy", "office", "chat")]

@@ -46,7 +46,7 @@ def test_regional_delay(lab: Lab) -> None:
     equal(minutes("regional"), {"ops": 0, "hook": 0, "network": 0, "chat": 0, "boss": 10}, "without the delay")
 
 
-@needs("netns", seconds=50)
+@needs("netns", "slow", seconds=50)
 def test_regional_alerts_wait(lab: Lab) -> None:
     """One region cannot reach two monitors. A webhook gets their alerts at once, `explain` shows the delay, and a chat gets
     them after it."""

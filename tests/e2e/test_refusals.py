@@ -98,7 +98,7 @@ def mistakes(browser: Browser) -> dict[str, str]:
     return dict(found)
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_refusals_fields(lab: Lab) -> None:
     """In the forms of the dashboard each mistake stands at its field, which gets the focus; what was typed stays, and the mistake goes when the field changes."""
     coordinator = lab.coordinator().start()

@@ -9,7 +9,7 @@ from test_dashboard import ENTER, log_in, look
 V1 = "/api/v1"
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_registration_address(lab: Lab) -> None:
     """Paste an address, see what each region sees, choose what has to stay true, save, and see it up."""
     coordinator = lab.coordinator().start()

@@ -47,7 +47,7 @@ def pass_seconds(seconds: float) -> None:
     wait_for(lambda: time.time() > end, "time to pass", seconds + 60)
 
 
-@needs("idle", seconds=60)
+@needs("idle", "slow", seconds=60)
 def test_report(lab: Lab) -> None:
     """An outage, a pause, a maintenance and a killed coordinator are in the ledger to the second, and in the report of the month."""
     clock = noon_of(lab, DAY)

@@ -65,7 +65,7 @@ def test_retention_clock(lab: Lab) -> None:
     survives_wrong_clocks(lab)
 
 
-@needs("netns", "root", "servers", seconds=50)
+@needs("netns", "root", "servers", "slow", seconds=50)
 def test_retention_clock_postgresql(lab: Lab) -> None:
     """The same on PostgreSQL."""
     server = Postgresql(lab).start()

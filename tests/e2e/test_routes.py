@@ -11,7 +11,7 @@ from ui_notifications import open_settings, save_route
 V1 = "/api/v1"
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_routes_written(lab: Lab) -> None:
     """Routes are written as sentences, and keep their other options. A removal names its consequences, and a route of a file is read-only."""
     coordinator = lab.coordinator().start()
@@ -103,7 +103,7 @@ def test_routes_for_customers(lab: Lab) -> None:
     equal((route["to"], route["organizations"]), (["oncall.email", "yuki.email"], ["all"]), "the route")
 
 
-@needs("browser", seconds=30)
+@needs("browser", "slow", seconds=30)
 def test_routes_reasons_and_take_overs(lab: Lab) -> None:
     """A route selects by reasons, and a mistyped one is refused with the nearest. The recipients include who has taken over."""
     coordinator = lab.coordinator().start()

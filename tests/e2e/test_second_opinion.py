@@ -53,7 +53,7 @@ def opinions(evidence):
     return {v["second_opinion"].get("probe"): v["second_opinion"]["state"] for v in evidence["votes"] if "second_opinion" in v}
 
 
-@needs("netns", seconds=45)
+@needs("netns", "slow", seconds=45)
 def test_second_opinion(lab):
     """A unanimous outage asks nobody. Two broken paths of three are overruled, until the other probes of their regions fail too.
     Those probes keep no assignment and leave no history."""
@@ -92,7 +92,7 @@ def test_second_opinion_released(lab):
     Fleet(lab, Released(versions()[-1])).overruled()
 
 
-@needs("netns", "browser", seconds=50)
+@needs("netns", "browser", "slow", seconds=50)
 def test_second_opinion_dashboard(lab):
     """The pages of the monitor and of its alert show what the other probes saw."""
     f = Fleet(lab)

@@ -113,7 +113,7 @@ def test_secret_reaches_voters_only(lab):
     nowhere(new)
 
 
-@needs(seconds=20)
+@needs("slow", seconds=20)
 def test_secret_redacted(lab):
     """What a site echoes, in a body or a redirect, is hidden in results, alerts, webhooks, stream and everything that is shown."""
     token, cookie = lab.secret(secrets.token_hex(20)), lab.secret("id=" + secrets.token_hex(12))

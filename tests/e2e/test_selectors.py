@@ -29,7 +29,7 @@ class Site:
         return self.run("apply", "-f", write(self.lab.file("file.json"), json.dumps(file)), *argv)
 
 
-@needs()
+@needs("slow")
 def test_selectors(lab):
     """Each kind combines criteria in the same way, warns of a union, and names the monitors that it silences."""
     site = Site(lab)

@@ -68,7 +68,7 @@ def test_set_aside(lab: Lab) -> None:
     both_ways(Site(lab, False))
 
 
-@needs("netns", "root", "servers", seconds=30)
+@needs("netns", "root", "servers", "slow", seconds=30)
 def test_set_aside_postgresql(lab: Lab) -> None:
     """The same on PostgreSQL."""
     both_ways(Site(lab, True))

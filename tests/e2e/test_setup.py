@@ -74,7 +74,7 @@ def test_page_quickstart(lab: Lab) -> None:
     equal(set(m.told_elsewhere()), {"apt"}, "what the laboratory cannot run")
 
 
-@needs("netns", "root", "peers", "ntfy", seconds=20)
+@needs("netns", "root", "peers", "ntfy", "slow", seconds=20)
 def test_page_phone(lab: Lab) -> None:
     """docs/quickstart.md: a real ntfy, under the public server's name, gets the test alert, and then an outage of the README's monitor."""
     _, certificate, key = certificates(lab, names="DNS:ntfy.sh,DNS:example.com,DNS:*.example.com")  # the machine's world takes the same
@@ -105,7 +105,7 @@ def test_page_phone(lab: Lab) -> None:
     equal(wait_for(lambda: priorities("shop has been down"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
 
 
-@needs("netns", "root", "peers", seconds=25)
+@needs("netns", "root", "peers", "slow", seconds=25)
 def test_setup_again(lab: Lab) -> None:
     """Setup keeps the user's file, changes nothing the second time, and moves the door to another address."""
     m = installed(lab)
@@ -141,7 +141,7 @@ def test_setup_again(lab: Lab) -> None:
     check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
 
 
-@needs("netns", "root", "peers", seconds=35)
+@needs("netns", "root", "peers", "slow", seconds=35)
 def test_setup_restored(lab: Lab) -> None:
     """After a restore on a new machine and the printed steps, the local probe has its name and its settings, and checks again."""
     m, config = installed(lab), "/etc/quorate/probe.yml"
@@ -177,7 +177,7 @@ def test_setup_restored(lab: Lab) -> None:
     equal(read(COORDINATOR + ".before-restore"), displaced, "its configuration")
 
 
-@needs("netns", "root", "peers", seconds=20)
+@needs("netns", "root", "peers", "slow", seconds=20)
 def test_setup_errors(lab: Lab) -> None:
     """Each error says what to do, and setup succeeds after it, also with IPv6 disabled."""
     m = Machine(lab)
@@ -206,7 +206,7 @@ def test_setup_errors(lab: Lab) -> None:
     check("Warning" not in m.sh("quorate setup --address 10.77.0.1 2>&1", "setup", timeout=120), "an address that works")
 
 
-@needs("netns", "root", "peers", seconds=15)
+@needs("netns", "root", "peers", "slow", seconds=15)
 def test_setup_new_network(lab: Lab) -> None:
     """The machine gets another IP address: setup replaces the one that it has detected, and the probe keeps its token."""
     m = installed(lab)

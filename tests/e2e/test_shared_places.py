@@ -54,7 +54,7 @@ def test_shared_lxc_host(lab: Lab) -> None:
     wait_for(lambda: "one host (frankfurt-1, tokyo-1, virginia-1)" in lab.cli(c, "status").stdout, "the warning about all three")
 
 
-@needs("browser")
+@needs("browser", "slow")
 def test_dashboard_shared_host(lab: Lab) -> None:
     """The overview and the page of the monitor have the warning, in both languages."""
     c, shop = two_on_this_host(lab)

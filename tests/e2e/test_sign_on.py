@@ -127,7 +127,7 @@ def test_sign_on_header(lab: Lab) -> None:
     equal(proxy.call("GET", f"{V1}/session", headers=bob).status, 403, "bob, who was forgotten")
 
 
-@needs("browser", seconds=40)
+@needs("browser", "slow", seconds=40)
 def test_sign_on_dashboard(lab: Lab) -> None:
     """The dashboard behind nginx needs no log-in, and shows changes; its log-out leads to the service; a stranger is told what is missing."""
     desk = Desk(lab, log_out="/alerts?bye=1")

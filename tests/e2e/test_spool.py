@@ -201,7 +201,7 @@ def probe_kill_9(lab, rounds):
     lab.bound("ms of results that a kill loses", worst, at_most=1000 + 250)
 
 
-@needs("idle", seconds=40)
+@needs("idle", "slow", seconds=40)
 def test_probe_kill_9(lab):
     """kill -9 of a probe with the link up and cut: only the last second of what was not stored is lost, nothing is stored twice."""
     probe_kill_9(lab, 5)
@@ -213,7 +213,7 @@ def test_probe_kill_9_long(lab):
     probe_kill_9(lab, 200)
 
 
-@needs("netns", seconds=55)
+@needs("netns", "slow", seconds=55)
 def test_probe_disk_full(lab):
     """A probe's disk is full: votes go on, what waits is kept in memory and what does not fit is counted; with room the disk is used again."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":

@@ -105,7 +105,7 @@ def test_status_incident_commands(lab: Lab) -> None:
           "the incident after its time was corrected")
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_status_incidents_browser(lab: Lab) -> None:
     """From the page to an incident and on to the history, in both languages; its times are in the visitor's zone."""
     c = lab.coordinator().start()

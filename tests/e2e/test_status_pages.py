@@ -285,7 +285,7 @@ def spent_s(coordinator: Coordinator) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-@needs("idle", seconds=60)
+@needs("idle", "slow", seconds=60)
 def test_status_page_crowd(lab: Lab) -> None:
     """A crowd that loads the page over TLS, each visitor with a connection of his own, costs little and delays no alert."""
     port = free_port()
@@ -359,7 +359,7 @@ def look(browser: Browser, name: str, widths: tuple[int, ...] = (390, 1024, 1920
     equal(browser.messages(), [], f"what the browser complains about: {name}")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_status_page_browser(lab: Lab) -> None:
     """The page in Chromium, in both languages and themes: up, with an outage, a notice and planned maintenance; and when it is old."""
     coordinator, site = set_up(lab)
@@ -397,7 +397,7 @@ def test_status_page_browser(lab: Lab) -> None:
     look(browser, "status-ja")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_status_page_brand(lab: Lab) -> None:
     """The logo, the color and the links pass the page's policy; the logo is in the export; an SVG file is refused whatever its name."""
     coordinator = lab.coordinator().start()
@@ -426,7 +426,7 @@ def test_status_page_brand(lab: Lab) -> None:
     look(browser, "status-brand")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_status_page_graph(lab: Lab) -> None:
     """Only a component that asks for it has a graph: the median of all regions, of its slowest monitor that is no job, without a name of either."""
     clock = noon_of(lab, datetime.date(2027, 1, 15))

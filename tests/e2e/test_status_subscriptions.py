@@ -47,7 +47,7 @@ def subscribers(c: Coordinator, name: str = "acme") -> list[str]:
     return [s["address"] for s in c.api.must("GET", f"{V1}/status-pages/{name}/subscribers")["items"]]
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_status_subscription(lab: Lab) -> None:
     """From the form to the unsubscription: outages, notices and their end arrive once, also across a restart, and only after a confirmation."""
     server = MailServer(lab)

@@ -12,7 +12,7 @@ from test_postgresql import coordinator_on
 V1 = "/api/v1"
 
 
-@needs("netns", "root", "servers", "browser", seconds=40)
+@needs("netns", "root", "servers", "browser", "slow", seconds=40)
 def test_stored_acknowledgement(lab: Lab) -> None:
     """Without the database, the dashboard says that an acknowledgement is not stored, and keeps the button until it is."""
     server = Postgresql(lab).start()

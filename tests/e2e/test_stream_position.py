@@ -79,7 +79,7 @@ def test_stream_position_of_follow(lab: Lab) -> None:
         equal([json.loads(line)["data"]["monitor"]["name"] for line in f.text().splitlines() if line.startswith("{")], ["meanwhile"], f.argv[0])
 
 
-@needs("browser", seconds=8)
+@needs("browser", "slow", seconds=8)
 def test_stream_position_of_browser(lab: Lab) -> None:
     """An EventSource gets an alert that opened while it was disconnected, on both streams, and the dashboard shows it."""
     c = lab.coordinator().start(60)

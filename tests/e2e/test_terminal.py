@@ -128,7 +128,7 @@ def test_terminal_commands(lab: Lab) -> None:
         check(set(on_terminal(argv, env, 40).splitlines()) >= {x for x in piped(argv, env).splitlines() if not x.startswith("quorate: ")}, f"{argv} wraps its data")
 
 
-@needs(seconds=4)
+@needs("slow", seconds=4)
 def test_terminal_help(lab: Lab) -> None:
     """The help of every command fits 80 columns with all its words, and the commands in it stay whole."""
     def completions(*words):

@@ -120,7 +120,7 @@ def problems(world, browser, case, url, results):
         yield "the option does not help"
 
 
-@needs(*NEEDS, "chromium", seconds=30)
+@needs(*NEEDS, "chromium", "slow", seconds=30)
 def test_tolerance(lab):
     """Where Chromium shows the page, a check is up, or its result names the cause and the remedy."""
     world = World(lab)
@@ -180,7 +180,7 @@ def test_tolerance_limits(lab):
     equal(sorted((a["monitor"]["name"], a["kind"]) for a in c.alerts()), [("ending", "certificate"), ("missing", "down")], "the alerts")
 
 
-@needs(*NEEDS, "chromium", seconds=15)
+@needs(*NEEDS, "chromium", "slow", seconds=15)
 def test_search_list(lab):
     """For every check type, a name that does not exist is reported with the ignored search list, if the probe has one."""
     world = World(lab).start(browser=True)

@@ -78,7 +78,7 @@ def create(browser, button):
     browser.wait_run("the next page", "return location.pathname !== '/new'")
 
 
-@needs("browser", seconds=15)
+@needs("browser", "slow", seconds=15)
 def test_typed_targets_agree(lab: Lab) -> None:
     """All targets give the same monitors everywhere, except that a full URL on the command line is the name, and implies no options."""
     c, browser = start(lab)
@@ -149,7 +149,7 @@ def test_typed_target_notes(lab: Lab) -> None:
     equal(take_monitors(c)["http https://d.test/"].get("expect"), None, "the options after monitor set")
 
 
-@needs("browser", seconds=10)
+@needs("browser", "slow", seconds=10)
 def test_typed_target_defaults_yield(lab: Lab) -> None:
     """Compression and redirects through plain HTTP are on, unless options or the organization's defaults decide."""
     c, browser = start(lab)
@@ -172,7 +172,7 @@ def test_typed_target_defaults_yield(lab: Lab) -> None:
         equal(implied(), {(False, False)}, button)
 
 
-@needs("browser", "released", seconds=10)
+@needs("browser", "released", "slow", seconds=10)
 def test_released_inventory_again(lab: Lab) -> None:
     """Lists of which 0.5.0 has taken the IP addresses change and duplicate nothing. Its coordinator accepts and keeps today's typed monitors."""
     old, c = Released("0.5.0"), lab.coordinator()

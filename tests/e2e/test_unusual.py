@@ -109,7 +109,7 @@ class Shop:
         equal(self.c.state(self.id), "degraded", "the state after a restart")
 
 
-@needs(seconds=150)
+@needs("slow", seconds=150)
 def test_unusual(lab):
     """A site becomes slow: one warning, which explains itself, survives a restart, and closes. A rehearsal finds it too."""
     shop = Shop(lab)
@@ -160,7 +160,7 @@ def test_unusual(lab):
         shop.restart()
 
 
-@needs("servers", "root", seconds=120)
+@needs("servers", "root", "slow", seconds=120)
 def test_unusual_postgresql(lab):
     """The limits come from PostgreSQL. A site that stays slow becomes usual on the next day, and the last message says so."""
     server = Postgresql(lab).start()
@@ -175,7 +175,7 @@ def test_unusual_postgresql(lab):
     equal(closed["closed_because"], "responses are not faster, but the limit has risen", "why it closed")
 
 
-@needs("browser", seconds=60)
+@needs("browser", "slow", seconds=60)
 def test_unusual_dashboard(lab):
     """The editor turns it on and off, and the monitor's page shows the limit of each region."""
     shop, browser = Shop(lab), Browser(lab)

@@ -144,7 +144,7 @@ def test_waking_sentence_in_dispute(lab: Lab) -> None:
     equal(c.alerts(kind="down"), [], "down alerts")
 
 
-@needs("browser", seconds=20)
+@needs("browser", "slow", seconds=20)
 def test_dashboard_wake_after(lab: Lab) -> None:
     """The page of an alert says who is woken when, and the form of a route previews its own wake_after."""
     chat, pager = Receiver(lab, "chat"), Receiver(lab, "pager")

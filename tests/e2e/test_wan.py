@@ -119,7 +119,7 @@ def slow(lab, seconds, outages):
     lab.bound("age of votes in seconds, 99th percentile", age, at_most=4)  # the interval, a report under way, and ours
 
 
-@needs("netns", "idle", seconds=40)
+@needs("netns", "idle", "slow", seconds=40)
 def test_link_slow(lab):
     """300 ms each way: links come up, all votes count, an outage is told and closed in time, nothing else is."""
     slow(lab, 5, 2)
@@ -141,7 +141,7 @@ def lossy(lab, seconds, outages):
     lab.bound("age of votes in seconds, 99th percentile", age, at_most=8)  # it counts for interval + timeout + 5 s
 
 
-@needs("netns", "idle", seconds=40)
+@needs("netns", "idle", "slow", seconds=40)
 def test_link_lossy(lab):
     """Every fifth packet is lost, in both directions: the same holds, a little slower."""
     lossy(lab, 5, 2)
@@ -206,7 +206,7 @@ class Cut:
             subprocess.run([*self.site.prefix, "ip", "route", "del" if route[0] == "b" else "replace", *route.split()], capture_output=True)
 
 
-@needs("netns", "idle", seconds=40)
+@needs("netns", "idle", "slow", seconds=40)
 def test_link_refused(lab):
     """A firewall that rejects or resets, a black-hole route, a wire pulled out: votes become absent, never up or down; all are back after the heal."""
     network, coordinator = Network(lab), with_door(lab)

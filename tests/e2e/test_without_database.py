@@ -71,7 +71,7 @@ def test_cluster_ten_minutes(lab: Lab) -> None:
     without_database(lab, 0, 600)
 
 
-@needs("netns", "root", "servers", "idle", seconds=60)
+@needs("netns", "root", "servers", "idle", "slow", seconds=60)
 def test_cluster_cut_off(lab: Lab) -> None:
     """Only the coordinator that works is cut off from the database: the other one takes over, the probes go there, and an outage is told once."""
     receiver, site = Receiver(lab), Site(lab)
@@ -96,7 +96,7 @@ def test_cluster_cut_off(lab: Lab) -> None:
     wait_for(lambda: not first.alive(), "the end of the first one, which was replaced", 60)
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_cluster_ends_without_database(lab: Lab) -> None:
     """A coordinator whose database does not answer ends in time when it is told to."""
     pair = Pair(lab, alone=True)
@@ -154,7 +154,7 @@ def goes_on(pair: Pair, heir, receiver: Receiver, shop: Site, told: dict) -> Non
     closes_the_same_cases(heir, receiver, told)
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_cluster_adopts(lab: Lab) -> None:
     """Outages that were reported from memory keep their cases at the coordinator that takes over, and get their closing."""
     pair, receiver, shop, told = reported_from_memory(lab)
@@ -168,7 +168,7 @@ def test_cluster_adopts(lab: Lab) -> None:
     equal([a["state"] for a in pair.first.alerts() if a["kind"] == "down"], ["closed", "closed"], f"of {before} alerts, none is opened again")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "slow", seconds=60)
 def test_cluster_adopts_late(lab: Lab) -> None:
     """No other coordinator was there to get the snapshots. They arrive when the first one returns, and the cases are closed."""
     pair, receiver, shop, told = reported_from_memory(lab, alone=True)
