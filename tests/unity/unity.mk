@@ -18,9 +18,11 @@ include $(BUILD)/unity.mk
 
 # A name can also clash with a system header that only another source of the group includes. The sources of a group that fails are
 # therefore compiled one by one, which also reports a real error as the optimized build does.
+ifndef OBJECTS_FROM
 $(BUILD)/obj/%.o: $(BUILD)/unity/%.c $(BUILD)/.flags
 	$(if $(wildcard $(@D)),,@mkdir -p $(@D))
 	$(if $(PROGRESS),@echo "  CC    $*")
 	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -Werror -Wno-shadow -MMD -MP -c -o $@ $< 2>$(@:.o=.log) || \
 		{ $(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -w -MM -MP -MT $@ -MF $(@:.o=.d) $< && \
 		$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) $(if $(findstring clang,$(CC)),-fno-sanitize-link-runtime) -r -nostdlib -o $@ $$(cut -s -d'"' -f2 $<); }
+endif
