@@ -143,7 +143,7 @@ def test_private_probe(lab):
     wait_for(lambda: voters(c, made.json["id"]) == {"tokyo-1"}, "beta's monitor at the shared probe")
 
 
-@needs("idle", "slow", seconds=6)
+@needs("idle", seconds=6)
 def test_probe_revoke(lab):
     """A revoked probe is cut within a second, its votes count no more, others get its seats; a new line lets it in again."""
     site = Site(lab, "site")
@@ -170,9 +170,10 @@ def test_probe_revoke(lab):
     victim.stop()
     victim.start()
     wait_for(lambda: victim.text().count("new=open") == 2 and standing(c, victim.name) == "voting", "it to be in service again")
-    c.api.must("POST", f"/api/v1/probes/{victim.name}/revoke")
-    wait_for(lambda: [(v["probe"], v["fate"]) for v in c.explain(m)["votes"]] == [(other.name, "counted")], "a vote that can be excluded")
+    # Between two revoked probes the seat returns to its first holder, so that one has to cast the last vote.
     c.api.must("POST", f"/api/v1/probes/{other.name}/revoke")
+    wait_for(lambda: [(v["probe"], v["fate"]) for v in c.explain(m)["votes"]] == [(victim.name, "counted")], "a vote that can be excluded")
+    c.api.must("POST", f"/api/v1/probes/{victim.name}/revoke")
     wait_for(lambda: "excluded: revoked" in lab.cli(c, "explain", "site").stdout, "the reason for a seat that nobody can take over")
 
 
