@@ -119,6 +119,7 @@ static void append(struct status_notice *notice, const struct status_text *given
 		.format = given->format,
 		.edited_wall_ms = UNSET};
 
+	ensure(text.text != NULL); /* the schemas require it */
 	if (!is_open(notice)) {
 		text_at(notice, notice->texts.n - 1)->stage = STAGE_RESOLVED;
 		ended |= text.stage == STAGE_NONE;

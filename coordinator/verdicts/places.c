@@ -69,7 +69,7 @@ void places_leave(struct watched_monitor *wd)
 
 void places_update(struct watched_monitor *wd)
 {
-	struct placed_voter voters[VOTERS_MAX];
+	struct placed_voter voters[VOTERS_MAX] = {0};
 	struct concentration found;
 	int most[PLACE_KIND_COUNT] = {0};
 
