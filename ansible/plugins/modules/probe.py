@@ -27,6 +27,7 @@ options:
       - C(registered) is like C(present), but a drained or revoked probe stays so, and one whose token is used twice gets a join string.
         With I(join), it fails if the probe is connected, so stop it on the host that is to join. That test takes up to 15 s.
         If the last probe of a region moves to another, the monitors that select the old region follow it.
+        The old region is then removed if it was the only one of a monitor and is in no set.
       - C(query) changes nothing. It does not I(wait) for a drained, revoked or quarantined probe, but warns.
     type: str
     choices: [present, drained, absent, registered, query]
