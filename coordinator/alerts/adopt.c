@@ -10,6 +10,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -117,6 +118,7 @@ bool alerts_adopt(struct alerts *a, const json_t *snapshot, bool goes_on)
 	if (!(alert = alert_load(a, &id, json_object_get(snapshot, "alert"))))
 		return false;
 	alert->history = history_decode(json_object_get(snapshot, "history"));
+	shared_incidents_count(a, alert);
 	alert_log(alert, "alert.adopted", NULL, NULL);
 	repeat(a, alert, opening, MESSAGE_OPENING, json_object_get(snapshot, "unopened"));
 	if (json_array_size(behind) > 0)

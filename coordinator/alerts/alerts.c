@@ -5,6 +5,8 @@
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/companions.h"
+#include "coordinator/messages/cause.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
@@ -39,9 +41,12 @@ static void make_case(const struct alerts *a, char case_id[ALERT_CASE_SIZE])
 static void commit(struct alerts *a, struct open_alert *alert, struct transition t)
 {
 	struct alert_plan plan = alert_plan_event(a, alert, &t);
+	struct companions c =
+		t.by_person ? (struct companions){0} : companions_gather(a, alert, true);
 
 	t.plan = &plan;
 	alert_publish(a, alert, &t);
+	companions_commit(a, &c);
 	alert_plan_clear(&plan);
 }
 
@@ -280,10 +285,13 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 			  outgrows_acknowledgement(a, alert, f)};
 	if (t.lapsed)
 		alert_lapse_acknowledgement(alert);
-	/* Without a quorum, an outage begins and ends with a change of severity. */
-	if (f->kind == ALERT_UNDETERMINED && f->severity < alert->doc.severity)
+	/* An alert that outlasts its outages reports their beginning and their end as changes. */
+	bool was_outage = cause_is_outage(&alert->doc),
+	     is_outage = alerts_would_carry_outage(a, f->kind, &f->subject, f->severity);
+	bool becomes_outage = is_outage && (!was_outage || alert->doc.changed_wall_ms <
+								   alert->doc.down_since_wall_ms);
+	if (was_outage && !is_outage)
 		end_covers(a, alert);
-	bool becomes_outage = f->kind == ALERT_UNDETERMINED && f->severity > alert->doc.severity;
 	alert_change_document(a, alert, f);
 	alert->got_worse |= f->worse_wall_ms > history_woken_wall_ms(alert->history);
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);

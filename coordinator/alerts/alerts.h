@@ -113,6 +113,10 @@ typedef void (*alert_recheck_fn)(void *arg, const struct id *subject, int64_t at
 /* The functions may be NULL. */
 void alerts_set_conditions(struct alerts *a, alert_condition_fn condition, alert_restate_fn restate,
 	alert_recheck_fn recheck, void *arg);
+/* Called when the outage of MONITOR wakes somebody. Before it returns, it raises or changes the alerts of the other outages of that
+ * host, so that they can join. It gets the ARG of alerts_set_conditions(). */
+typedef void (*alert_invite_fn)(void *arg, const struct id *monitor, bool all_organizations);
+void alerts_set_invite(struct alerts *a, alert_invite_fn invite);
 /* The outage of MONITOR as the verdicts report it. */
 struct outage alerts_outage(const struct alerts *a, const struct id *monitor);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */

@@ -2,12 +2,12 @@
 #include "coordinator/alerts/causes.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/messages/cause.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/base/url.h"
 #include "quorate/monitor.h"
 
 #include <stdlib.h>
@@ -15,76 +15,110 @@
 #define COVER_LINK "cover"
 #define CLAIMS_MAX 16 /* of one cover */
 
-/* ---- the causes of an alert */
+/* ---- the index */
 
-/* A proxy, a resolver or a registry serves unrelated monitors, so its address says nothing about their cause. */
-static bool contacts_target(enum target_form form, const struct monitor *m)
+static const struct monitor *monitor_behind(const struct alerts *a, const struct open_alert *alert)
 {
-	const struct request *request = m ? m->request : NULL;
+	const struct registered *entry =
+		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
 
-	if (request && request->proxy)
-		return false;
-	return form != TARGET_NAME || (request && request->server);
+	return entry ? &entry->m : NULL;
 }
 
-/* The address that the probes have contacted, without its port; or else the host of the target. "": there is neither. */
-static void find_address(const struct alert *doc, const struct monitor *m, char out[URL_HOST_SIZE])
+static void set_ring(
+	struct alerts *a, struct open_alert *alert, enum cause_ring ring, const char *key)
 {
-	enum target_form form = check_traits(check_kind_find(doc->monitor.type))->target;
-	json_t *observed = contacts_target(form, m) ? json_block_load(&doc->observed) : NULL;
-	const char *address = value_text(observed, "address", NULL);
-
-	if (!address && form != TARGET_SCHEDULE && form != TARGET_PROGRAM)
-		address = doc->monitor.target;
-	out[0] = '\0';
-	if (address)
-		url_host(address, out);
-	json_decref(observed);
+	cause_index_set(&a->causes[ring], &alert->member[ring], alert, key);
 }
 
-/* Causes and their covers never span organizations. */
+void causes_follow_host(struct alerts *a, struct open_alert *alert)
+{
+	const struct alert *doc = &alert->doc;
+	char host[URL_HOST_SIZE];
+
+	cause_host(doc, monitor_behind(a, alert), host);
+	char *own =
+		*host && doc->organization ? mem_printf("%s\n%s", doc->organization, host) : NULL;
+	set_ring(a, alert, RING_HOST, host);
+	set_ring(a, alert, RING_OWN_HOST, own);
+	free(own);
+}
+
+void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct id *root)
+{
+	char id[ID_TEXT_SIZE];
+
+	if (!id_equal(&alert->root, root))
+		set_ring(a, alert, RING_PARENT, id_format(root, id));
+	alert->root = *root;
+}
+
+void causes_leave(struct alerts *a, struct open_alert *alert)
+{
+	for (enum cause_ring ring = 0; ring < RING_COUNT; ring++)
+		set_ring(a, alert, ring, NULL);
+}
+
+const char *causes_host(const struct open_alert *alert)
+{
+	return cause_index_key(&alert->member[RING_HOST]);
+}
+
+static enum cause_ring first_shared_ring(const struct open_alert *x, const struct open_alert *y)
+{
+	enum cause_ring ring = 0;
+
+	while (ring < RING_COUNT &&
+		(!x->member[ring].cause || x->member[ring].cause != y->member[ring].cause))
+		ring++;
+	return ring;
+}
+
+size_t causes_members(const struct open_alert *alert, struct open_alert **out, size_t max)
+{
+	size_t n = 0;
+
+	for (enum cause_ring ring = 0; ring < RING_COUNT; ring++) {
+		const struct cause_member *own = &alert->member[ring];
+		for (const struct cause_member *m = own->next; m && m != own && n < max;
+			m = m->next)
+			if (first_shared_ring(alert, m->owner) == ring)
+				out[n++] = m->owner;
+	}
+	return n;
+}
+
+/* ---- the members that an acknowledgement selects */
+
+/* Acknowledgements and their covers never span organizations. */
 static const char *scope_of(const struct alert *doc)
 {
 	return doc->organization;
 }
 
-struct causes causes_of(const struct alerts *a, const struct open_alert *alert)
+struct causes causes_of(struct alerts *a, const struct open_alert *alert)
 {
 	const struct alert *doc = &alert->doc;
 	const struct alert_traits *traits = alert_traits(alert->kind);
-	char address[URL_HOST_SIZE], id[ID_TEXT_SIZE];
+	char id[ID_TEXT_SIZE];
 	struct causes c = {0};
 
 	if (traits->subject != SUBJECT_MONITOR || !doc->organization || !doc->monitor.type)
 		return c;
-	const struct registered *entry =
-		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
-	find_address(doc, entry ? &entry->m : NULL, address);
-	if (address[0] && doc->reason.code)
+	const struct monitor *m = monitor_behind(a, alert);
+	const char *reason =
+		m && alerts_wake_after(a, m).is_set ? cause_reason(doc) : doc->reason.code;
+	if (*causes_host(alert) && reason)
 		c.key[CAUSE_BY_ADDRESS] =
-			mem_printf("%s\naddress %s\n%s", scope_of(doc), address, doc->reason.code);
+			mem_printf("%s\naddress %s\n%s", scope_of(doc), causes_host(alert), reason);
 
 	const struct id *parent =
 		a->condition ? a->condition(a->condition_arg, &alert->subject).parent : NULL;
-	c.is_own_parent =
-		!parent && (traits->relation == RELATION_OUTAGE || traits->stands_for_down);
+	c.is_own_parent = !parent && (alert_carries_outage(a, alert) || traits->stands_for_down);
 	if (parent || c.is_own_parent)
 		c.key[CAUSE_BY_PARENT] = mem_printf("%s\nparent %s", scope_of(doc),
 			id_format(parent ? parent : &alert->subject, id));
 	return c;
-}
-
-const char *causes_host(const struct alerts *a, struct open_alert *alert)
-{
-	if (alert->host)
-		return alert->host;
-	const struct registered *entry =
-		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
-	char address[URL_HOST_SIZE] = "";
-
-	if (alert->doc.monitor.type)
-		find_address(&alert->doc, entry ? &entry->m : NULL, address);
-	return alert->host = mem_strdup(address);
 }
 
 void causes_clear(struct causes *c)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Alerts of one organization have the same cause if they have the same address and reason, or if the outage of one parent explains
- * them. A parent that works is no cause: its children fail independently.
+ * Indexes the open alerts by their causes (messages/cause.h): the host, and the parent whose outage explains them. A parent that works
+ * is no cause: its children fail independently.
  *
  * The acknowledgement of a cause leaves a cover. Alerts with that cause and no higher severity that open while the cover lasts are
  * acknowledged in the same name. Covers are stored as links (registry/links.h), which expire by themselves.
@@ -11,6 +11,18 @@
 
 #include "coordinator/alerts/internal.h"
 
+/* To be called when the document of ALERT may have another host. */
+void causes_follow_host(struct alerts *a, struct open_alert *alert);
+/* ROOT is the parent that is down, or else the subject of ALERT. */
+void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct id *root);
+void causes_leave(struct alerts *a, struct open_alert *alert);
+/* Borrowed; "": ALERT has none. */
+const char *causes_host(const struct open_alert *alert);
+/* Lists up to MAX other alerts that have a cause of ALERT, those of its organization first. Returns their number. */
+size_t causes_members(const struct open_alert *alert, struct open_alert **out, size_t max);
+
+/* ---- the members that an acknowledgement selects */
+
 enum cause_type { CAUSE_BY_ADDRESS, CAUSE_BY_PARENT, CAUSE_TYPES };
 
 struct causes {
@@ -18,10 +30,8 @@ struct causes {
 	char *key[CAUSE_TYPES];
 	bool is_own_parent; /* CAUSE_BY_PARENT is the outage that the alert itself reports */
 };
-struct causes causes_of(const struct alerts *a, const struct open_alert *alert);
+struct causes causes_of(struct alerts *a, const struct open_alert *alert);
 void causes_clear(struct causes *c);
-/* The address in CAUSE_BY_ADDRESS, or "". ALERT keeps it. */
-const char *causes_host(const struct alerts *a, struct open_alert *alert);
 
 /*
  * A claim, {by, recipients: {NAME: true}}, says which alerts of a cause a person acknowledges: those whose current step wakes only

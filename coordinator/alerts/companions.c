@@ -2,26 +2,40 @@
 #include "coordinator/alerts/companions.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/plan.h"
 #include "coordinator/alerts/routing.h"
 #include "proto/base/clock.h"
+#include "proto/base/leaky_bucket.h"
 #include "proto/base/lists.h"
+#include "proto/base/mem.h"
 #include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
 #define RECHECK_AHEAD_MS 5000 /* enough to confirm a recovery */
 /* Over all causes, so that the smallest budget of a probe still allows the rechecks for which pages wait. */
-#define RECHECKS_MAX 20
+#define RECHECKS_MAX    20
+#define RECHECK_COST_MS 1500
 
-static bool is_companion(const struct alerts *a, struct open_alert *alert, struct open_alert *other)
+struct companion {
+	struct open_alert *alert;
+	struct alert_plan plan;
+};
+
+/* OTHER is a member of a cause of ALERT. */
+static bool is_companion(
+	const struct alerts *a, const struct open_alert *alert, const struct open_alert *other)
 {
-	if (other == alert || other->kind != alert->kind || !other->history ||
-		other->history->stopped_wall_ms != 0 ||
-		(alert->kind != ALERT_DOWN &&
-			!text_same(other->doc.organization, alert->doc.organization)))
+	if (other->dismissed || !other->history || other->history->stopped_wall_ms != 0)
 		return false;
-	return id_equal(&other->root, &alert->root) ||
-	       (*causes_host(a, alert) && text_same(causes_host(a, other), alert->host) &&
-		       (alert->kind == ALERT_DOWN ||
-			       text_same(other->doc.reason.code, alert->doc.reason.code)));
+	if (alert_carries_outage(a, alert))
+		return alert_carries_outage(a, other);
+	return other->kind == alert->kind &&
+	       text_same(other->doc.organization, alert->doc.organization) &&
+	       (id_equal(&other->root, &alert->root) ||
+		       text_same(other->doc.reason.code, alert->doc.reason.code));
 }
 
 /* Whether the next run for ALERT has CHANNEL among its recipients. */
@@ -40,12 +54,12 @@ static bool will_name(struct alerts *a, const struct open_alert *alert, const ch
  * A plan that awaits its review may lack a step that law 11 brings forward, a new channel, or the new address of a channel.
  */
 static bool may_join(struct alerts *a, const struct open_alert *alert,
-	const struct open_alert *leader, const struct strings *channels)
+	const struct open_alert *leader, const struct strings *channels, bool is_event)
 {
 	const struct planner_history *h = alert->history;
 	int64_t wall_ms = leader->history->run_wall_ms;
-	/* A host can have thousands of customers, each with a channel of its own. */
-	bool is_near = text_same(alert->doc.organization, leader->doc.organization);
+	/* A host can have thousands of customers, each with a channel of its own. An event is no sign of new routes. */
+	bool is_near = !is_event && text_same(alert->doc.organization, leader->doc.organization);
 
 	for (size_t i = 0; i < channels->n; i++) {
 		const struct planner_recipient *one = history_find(h, channels->item[i]);
@@ -63,42 +77,94 @@ static bool may_join(struct alerts *a, const struct open_alert *alert,
 	return false;
 }
 
-void companions_find(struct alerts *a, struct open_alert *alert, struct companions *out)
+/* The channels that the last run of ALERT wakes, and that can take others along. The caller frees only `item`. */
+static struct strings inviting_channels(
+	const struct alerts *a, const struct open_alert *alert, bool *serves_others)
 {
-	const struct planner_history *h = alert->history;
+	struct strings channels = {0};
+
+	for (size_t i = 0; i < alert->history->n_recipients; i++) {
+		const struct planner_recipient *one = &alert->history->recipients[i];
+		bool opens_incident = one->due == MESSAGE_OPENING && one->incident != 0;
+		if (!one->invites ||
+			!(opens_incident || notify_has_digests(a->notify, one->channel)))
+			continue;
+		strings_add(&channels, (char *)(uintptr_t)one->channel);
+		*serves_others |= one->foreign || !strchr(one->channel, '/');
+	}
+	return channels;
+}
+
+static struct companions take_along(struct alerts *a, const struct open_alert *alert,
+	const struct strings *channels, bool is_event)
+{
+	struct open_alert *members[CAUSE_VISITS_MAX];
+	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	struct companions c = {0};
 	bool has_any = false;
 
-	out->channels = (struct strings){0};
-	out->n = 0;
-	for (size_t i = 0; i < h->n_recipients && HASH_COUNT(a->open) <= FRESH_RUNS_MAX; i++) {
-		const char *channel = h->recipients[i].channel;
-		if (h->recipients[i].invites &&
-			(notify_has_digests(a->notify, channel) ||
-				(alert->kind == ALERT_DOWN &&
-					h->recipients[i].due == MESSAGE_OPENING &&
-					notify_shares_incidents(a->notify, channel))))
-			strings_add(&out->channels, (char *)(uintptr_t)channel);
-	}
-	for (struct open_alert *other = a->open;
-		other && out->channels.n > 0 && out->n < COMPANIONS_MAX; other = other->hh.next) {
+	for (size_t i = 0; i < n; i++) {
+		struct open_alert *other = members[i];
 		if (!is_companion(a, alert, other))
 			continue;
 		has_any = true;
-		if (may_join(a, other, alert, &out->channels))
-			out->alert[out->n++] = other;
+		if (!may_join(a, other, alert, channels, is_event))
+			continue;
+		/* An invited alert has run after the leader, and its time must not go back. */
+		int64_t wall_ms = MAX(alert->history->run_wall_ms,
+			MIN(other->history->run_wall_ms, clock_wall_ms()));
+		struct plan_inputs in = plan_gather(a, other, wall_ms);
+		in.alert.joins = *channels;
+		if (!c.item)
+			c.item = mem_array(n, sizeof(*c.item));
+		c.item[c.n++] = (struct companion){other, plan_run(a, other, &in, wall_ms)};
+		/* This run has planned later steps as if they joined, too. */
+		other->next_wall_ms = 0;
 	}
-	for (size_t i = 0; has_any && i < out->channels.n; i++)
-		notify_hold(a->notify, out->channels.item[i]);
+	for (size_t i = 0; has_any && i < channels->n; i++)
+		notify_hold(a->notify, channels->item[i]);
+	return c;
 }
 
-/* When the outage ALERT is going to wake for the first time; INT64_MAX: it has done so, or will not. */
+struct companions companions_gather(struct alerts *a, struct open_alert *alert, bool is_event)
+{
+	bool serves_others = false;
+	struct strings channels = inviting_channels(a, alert, &serves_others);
+	struct companions c = {0};
+
+	/* The event of an invited alert is a part of the wake-up that is under way. */
+	if (channels.n > 0 && !a->leader) {
+		a->leader = alert;
+		if (a->invite && alert_carries_outage(a, alert))
+			a->invite(a->condition_arg, &alert->subject, serves_others);
+		c = take_along(a, alert, &channels, is_event);
+		a->leader = NULL;
+	}
+	free(channels.item);
+	return c;
+}
+
+void companions_commit(struct alerts *a, struct companions *c)
+{
+	for (size_t i = 0; i < c->n; i++) {
+		struct open_alert *alert = c->item[i].alert;
+		alert_commit_due(a, alert, c->item[i].plan, alert->history->run_wall_ms);
+	}
+	free(c->item);
+}
+
+void alerts_set_invite(struct alerts *a, alert_invite_fn invite)
+{
+	a->invite = invite;
+}
+
+/* When ALERT is going to wake for the first time; INT64_MAX: it has done so, or will not. */
 static int64_t first_wake_wall_ms(const struct open_alert *alert)
 {
 	const struct planner_history *h = alert->history;
 	int64_t wall_ms = INT64_MAX;
 
-	if (alert->kind != ALERT_DOWN || !h || h->stopped_wall_ms != 0 ||
-		history_woken_wall_ms(h) != 0)
+	if (!h || h->stopped_wall_ms != 0 || history_woken_wall_ms(h) != 0)
 		return INT64_MAX;
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		const struct planner_recipient *one = &h->recipients[i];
@@ -118,27 +184,26 @@ static bool has_wake_after(struct alerts *a, const struct open_alert *alert)
 
 void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
-	if (!a->recheck || HASH_COUNT(a->open) > FRESH_RUNS_MAX)
-		return;
 	int64_t own_wall_ms = first_wake_wall_ms(alert),
 		from_wall_ms = own_wall_ms - RECHECK_AHEAD_MS;
-	const struct id *later[RECHECKS_MAX];
-	int n = 0, n_waiting = 0;
+	struct open_alert *members[CAUSE_VISITS_MAX];
+	size_t n_later = 0;
 
-	if (from_wall_ms <= alert->reviewed_wall_ms || from_wall_ms > wall_ms ||
-		!has_wake_after(a, alert))
+	if (!a->recheck || from_wall_ms <= alert->reviewed_wall_ms || from_wall_ms > wall_ms ||
+		!alert_carries_outage(a, alert) || !has_wake_after(a, alert))
 		return;
-	for (struct open_alert *other = a->open; other && n_waiting < RECHECKS_MAX;
-		other = other->hh.next) {
-		int64_t other_wall_ms = first_wake_wall_ms(other);
-		n_waiting += other_wall_ms != INT64_MAX;
-		if (other_wall_ms == INT64_MAX || !is_companion(a, alert, other))
+	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	for (size_t i = 0; i < n && n_later < RECHECKS_MAX; i++) {
+		int64_t other_wall_ms = first_wake_wall_ms(members[i]);
+		if (other_wall_ms == INT64_MAX || !is_companion(a, alert, members[i]))
 			continue;
 		if (other_wall_ms < own_wall_ms)
 			return; /* that one has just asked */
 		if (other_wall_ms > own_wall_ms)
-			later[n++] = &other->subject;
+			members[n_later++] = members[i];
 	}
-	for (int i = 0; i < n; i++)
-		a->recheck(a->condition_arg, later[i], clock_now_ms());
+	for (size_t i = 0; i < n_later; i++)
+		if (leaky_bucket_admit(
+			    &a->companions_debt_ms, clock_now_ms(), RECHECKS_MAX, RECHECK_COST_MS))
+			a->recheck(a->condition_arg, &members[i]->subject, clock_now_ms());
 }

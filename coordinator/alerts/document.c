@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/causes.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/base/clock.h"
@@ -159,8 +160,7 @@ static bool has_another_cause(const struct alert *doc, const struct alert_facts 
 					       !text_same(f->reason_code, doc->reason.code));
 }
 
-void alert_fill_document(
-	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
+void alert_fill_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
 	struct alert *doc = &alert->doc;
 	json_t *before = doc->opened_wall_ms != UNSET ? identity_of(doc) : NULL;
@@ -182,6 +182,7 @@ void alert_fill_document(
 		doc->held_ms = f->held_ms;
 	}
 	set_block(&doc->observed, f->observed);
+	causes_follow_host(a, alert);
 	set_block(&doc->quorum, f->quorum);
 	set_block(&doc->labels, f->labels);
 	set_block(&doc->monitors, f->monitors);
@@ -202,8 +203,7 @@ static bool is_critical(const struct alert *doc)
 	       alert_traits(doc->kind)->relation == RELATION_OUTAGE;
 }
 
-void alert_change_document(
-	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
+void alert_change_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
 	struct alert *doc = &alert->doc;
 	bool was_critical = is_critical(doc), was_unconfirmed = doc->reason.unconfirmed;

@@ -4,11 +4,15 @@
 #define QUORATE_ALERTS_INTERNAL_H
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/alerts/cause_index.h"
 #include "coordinator/alerts/routing.h"
 
 #include <uthash.h>
 
 #define ALERT_CASE_SIZE 8
+
+/* The causes under which an alert is indexed, see causes.h. A host can have thousands of customers, so each has a ring of its own. */
+enum cause_ring { RING_PARENT, RING_OWN_HOST, RING_HOST, RING_COUNT };
 
 /*
  * An alert in memory: open, or dismissed. A dismissed alert was closed by a person while its cause lasts.
@@ -36,7 +40,8 @@ struct open_alert {
 	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
 	int64_t refreshed_at_ms;  /* the last request of a recheck for a delayed wake-up */
 	struct id root; /* at its last review: the parent that is down, or else its subject */
-	char *host;     /* see causes_host(); NULL: not known since its last event */
+	struct cause_member member[RING_COUNT];
+	struct incident_share *shares; /* see shared_incidents.c */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
 	UT_hash_handle hh_id;
@@ -62,7 +67,12 @@ struct alerts {
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	alert_recheck_fn recheck;
-	void *condition_arg;                /* of these three */
+	alert_invite_fn invite;
+	void *condition_arg; /* of these four */
+	struct cause_index *causes[RING_COUNT], *incidents_by_host;
+	struct shared_incident *incidents;  /* by key */
+	const struct open_alert *leader;    /* while its wake-up gathers its companions */
+	int64_t companions_debt_ms;         /* a leaky bucket for their rechecks */
 	struct known_outage *outages;       /* by monitor, see outages.c */
 	int64_t forgot_at_ms;               /* when the ended ones were last freed */
 	struct cached_routing *routings;    /* by organization */
@@ -81,11 +91,9 @@ struct alerts {
 
 /* ---- document.c */
 /* Writes what F knows into the document of ALERT. */
-void alert_fill_document(
-	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
+void alert_fill_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
 /* The same, and what it was opened with is kept beside what it says now. */
-void alert_change_document(
-	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
+void alert_change_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
 /* Returns whether the reason or the objective of F is new. */
 bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f);
 
@@ -127,6 +135,11 @@ int64_t alerts_new_failure_wall_ms(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, int64_t worse_wall_ms);
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms);
+/* Whether ALERT reports the outage of its monitor now. */
+bool alert_carries_outage(const struct alerts *a, const struct open_alert *alert);
+/* The same for an alert of KIND that gets SEVERITY. */
+bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
+	const struct id *subject, enum severity severity);
 /* The outages that OBJECTIVE covers. If its alert OPENS, those that have just ended count, too. */
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms);
@@ -151,6 +164,9 @@ struct transition;
 /* Runs the planner for the event T of ALERT, and updates its document and its history. */
 struct alert_plan alert_plan_event(
 	struct alerts *a, struct open_alert *alert, const struct transition *t);
+/* Commits what PLAN, a run without an event, has found due. Takes PLAN. */
+void alert_commit_due(
+	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms);
 /* Whether a message that waits for CHANNEL may still wake it for ALERT. */
 bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
 /* Whether wake_after applies to ALERT on CHANNEL. Without an ALERT (NULL), any route of the channel's organization counts. */

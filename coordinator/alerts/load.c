@@ -2,6 +2,7 @@
 /* The start and the end: open alerts, their histories and the marks of those closed by hand are read from the store. */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/position.h"
@@ -85,6 +86,7 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 		return;
 	}
 	alert->history = history_decode(document);
+	shared_incidents_count(l->alerts, alert);
 	alert->ended_wall_ms = json_integer_value(json_object_get(document, "ended_wall_ms"));
 	/* What a withheld change was is not stored. If it can have been a rise, it is taken for one. */
 	const struct alert *doc = &alert->doc;

@@ -5,6 +5,8 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/shared_incidents.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -73,7 +75,9 @@ void alert_free_open(struct alerts *a, struct open_alert *alert)
 	a->n_unreached -= alert->unreached;
 	alert_clear(&alert->doc);
 	free(alert->history);
-	free(alert->host);
+	alert->history = NULL;
+	shared_incidents_count(a, alert);
+	causes_leave(a, alert);
 	free(alert);
 }
 
@@ -89,6 +93,7 @@ struct open_alert *alert_add_open(
 	HASH_ADD_KEYPTR(hh_case, a->cases, doc->case_id, ALERT_CASE_SIZE - 1, alert);
 	HASH_ADD(hh_id, a->ids, doc.id, sizeof(doc->id), alert);
 	alert_count_unreached(a, alert);
+	causes_follow_host(a, alert);
 	return alert;
 }
 
@@ -152,7 +157,6 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);
 
-	mem_set(&alert->host, NULL);
 	alert->got_worse &= alert->history && alert->history->withheld;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);

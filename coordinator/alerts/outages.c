@@ -41,6 +41,19 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
 	return a->condition ? a->condition(a->condition_arg, monitor).outage : (struct outage){0};
 }
 
+bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
+	const struct id *subject, enum severity severity)
+{
+	if (alert_traits(kind)->stands_for_down)
+		return alerts_outage(a, subject).phase == OUTAGE_DOWN;
+	return kind == ALERT_DOWN || (kind == ALERT_UNDETERMINED && severity == SEVERITY_CRITICAL);
+}
+
+bool alert_carries_outage(const struct alerts *a, const struct open_alert *alert)
+{
+	return alerts_would_carry_outage(a, alert->kind, &alert->subject, alert->doc.severity);
+}
+
 /* A flapping alert that changes while its monitor is down announces that outage. */
 int64_t alerts_new_failure_wall_ms(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, int64_t worse_wall_ms)

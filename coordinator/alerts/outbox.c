@@ -2,6 +2,7 @@
 /* Lets the outbox ask the planner what is still due, and corrects the history of an alert by what has become of its messages. */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/shared_incidents.h"
 #include "proto/base/clock.h"
 
 #define LATE_MS 5000
@@ -39,6 +40,7 @@ static void retract(void *arg, struct store_batch *b, const char *id, const char
 	/* No message is left whose delivery would show that the channel works again. */
 	one->unreachable &= !notify_only_wakes(((struct alerts *)arg)->notify, channel);
 	one->notified &= what != RETRACT_OPENING;
+	shared_incidents_count(arg, alert);
 	store_correction(b, alert);
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/alerts/plan.h"
 
+#include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/routing_cache.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
@@ -268,14 +269,14 @@ struct alert_plan plan_run(
 	alert->history = next;
 	stand_ins_follow(a, alert, in->routing, wall_ms);
 	alert->covered = false;
-	alert->root = in->root;
+	causes_follow_root(a, alert, &in->root);
 	if (!next->withheld)
 		alert->announced = (struct planner_cover){alert->kind, alert->doc.severity};
 	alert->fingerprint = plan_fingerprint(in);
 	alert->next_wall_ms = plan.result.next_wall_ms;
 	alert->wakes_somebody = plan.result.wakes_somebody;
 	alert->clock = in->alert.outage.clock;
-	shared_incidents_join(a, alert);
+	shared_incidents_join(a, alert, &in->alert.outage);
 	alert->recheck_at_ms = plan.result.recheck_wall_ms
 				       ? plan.result.recheck_wall_ms - in->alert.wall_ahead_ms
 				       : 0;
@@ -287,6 +288,7 @@ struct alert_plan plan_run(
 		alert_restore_acknowledgement(alert);
 	plan.changed |= show_result(alert, in, &plan.result);
 	alert_count_unreached(a, alert);
+	shared_incidents_count(a, alert);
 	return plan;
 }
 
@@ -457,9 +459,11 @@ static void recover_history(struct alerts *a, struct open_alert *alert, int64_t 
 void alerts_set_registry(struct alerts *a, struct registry *registry)
 {
 	a->registry = registry;
-	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
+	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
+		causes_follow_host(a, alert);
 		if (!alert->history)
 			recover_history(a, alert, clock_wall_ms());
+	}
 }
 
 void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms)

@@ -3,15 +3,13 @@
  * Runs the planner for an open alert when one of its inputs has changed or its time has come, and commits what has become due.
  * The review compares inputs instead of listening for changes, so no source of changes can be forgotten.
  */
+#include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/plan.h"
 #include "coordinator/alerts/routing_cache.h"
-#include "coordinator/alerts/shared_incidents.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"
-#include "proto/base/mem.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define STRIDE 64 /* so many unchanged alerts take less than a millisecond */
@@ -106,8 +104,7 @@ static void keep_order(struct alerts *a, const struct open_alert *alert)
 				notify_hold(a->notify, next->channel);
 }
 
-/* Takes PLAN. */
-static void commit_due(
+void alert_commit_due(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
 {
 	if (plan.result.stepped)
@@ -130,23 +127,10 @@ static void carry_out(
 	struct alerts *a, struct open_alert *alert, struct plan_inputs *in, int64_t wall_ms)
 {
 	struct alert_plan plan = plan_run(a, alert, in, wall_ms);
-	struct companions c;
+	struct companions c = companions_gather(a, alert, false);
 
-	companions_find(a, alert, &c);
-	struct alert_plan *plans = mem_array(c.n + 1, sizeof(*plans));
-	for (size_t i = 0; i < c.n; i++) {
-		struct plan_inputs other = plan_gather(a, c.alert[i], wall_ms);
-		other.alert.joins = c.channels;
-		plans[i] = plan_run(a, c.alert[i], &other, wall_ms);
-		c.alert[i]->next_wall_ms =
-			0; /* this run has planned later steps as if they joined, too */
-	}
-	shared_incidents_open(a, alert, &c);
-	commit_due(a, alert, plan, wall_ms);
-	for (size_t i = 0; i < c.n; i++)
-		commit_due(a, c.alert[i], plans[i], wall_ms);
-	free(plans);
-	free(c.channels.item);
+	alert_commit_due(a, alert, plan, wall_ms);
+	companions_commit(a, &c);
 }
 
 void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel)
@@ -209,7 +193,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 	companions_recheck(a, alert, wall_ms);
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 
-	alert->root = in.root;
+	causes_follow_root(a, alert, &in.root);
 	refresh_votes(a, alert, &in, wall_ms);
 	if (!is_due && !has_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;

@@ -3,113 +3,147 @@
 
 #include "coordinator/alerts/causes.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
 /* An outage that a mute has held back for longer needs its own page. */
 #define JOIN_LATE_MS (5 * MINUTE_MS)
 
-static int64_t new_key(void)
+struct shared_incident {
+	int64_t key, opened_wall_ms;
+	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
+	char *host;                 /* "": they have several */
+	struct cause_member member; /* see name_incidents() */
+	UT_hash_handle hh;
+};
+
+/* How an alert is counted in an incident. */
+struct incident_share {
+	struct shared_incident *incident;
+	enum alert_state state;
+	struct incident_share *next;
+};
+
+static struct shared_incident *find_incident(const struct alerts *a, int64_t key)
 {
-	return 1 + (int64_t)rand_below(UINT64_C(1) << 52);
+	struct shared_incident *incident;
+
+	HASH_FIND(hh, a->incidents, &key, sizeof(key), incident);
+	return incident;
 }
 
-void shared_incidents_open(struct alerts *a, struct open_alert *alert, const struct companions *c)
+/* The key in the index for the incidents that the host of ALERT has at ONE. The caller frees it. */
+static char *name_incidents(const struct open_alert *alert, const struct planner_recipient *one)
 {
-	for (size_t i = 0; i < c->channels.n; i++) {
-		const char *channel = c->channels.item[i];
-		if (!notify_shares_incidents(a->notify, channel))
-			continue;
-		struct planner_recipient *own = history_find(alert->history, channel);
-		int64_t key = new_key();
-		for (size_t k = 0; k < c->n; k++) {
-			struct planner_recipient *one = history_find(c->alert[k]->history, channel);
-			if (one && one->due == MESSAGE_OPENING)
-				one->incident = own->incident = key;
-		}
+	return mem_printf("%s\n%s\n%u", causes_host(alert), one->channel, one->address);
+}
+
+static void add_share(
+	struct alerts *a, struct open_alert *alert, const struct planner_recipient *one)
+{
+	struct shared_incident *incident = find_incident(a, one->incident);
+	struct incident_share *share = mem_alloc(sizeof(*share));
+
+	if (!incident) {
+		char *name = name_incidents(alert, one);
+		incident = mem_alloc(sizeof(*incident));
+		incident->key = one->incident;
+		incident->opened_wall_ms = one->at_wall_ms;
+		incident->host = mem_strdup(causes_host(alert));
+		HASH_ADD(hh, a->incidents, key, sizeof(incident->key), incident);
+		cause_index_set(&a->incidents_by_host, &incident->member, incident, name);
+		free(name);
 	}
+	if (!text_same(incident->host, causes_host(alert)))
+		incident->host[0] = '\0';
+	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
+	incident->n[alert->doc.state]++;
+	*share = (struct incident_share){incident, alert->doc.state, alert->shares};
+	alert->shares = share;
 }
 
-static bool has_failed_without_quorum(const struct open_alert *alert)
+static void free_share(struct alerts *a, struct incident_share *share)
 {
-	return alert->doc.severity == SEVERITY_CRITICAL &&
-	       (alert->kind == ALERT_UNDETERMINED ||
-		       (alert->kind == ALERT_DOWN &&
-			       alert->doc.opening.kind == ALERT_UNDETERMINED));
-}
+	struct shared_incident *incident = share->incident;
 
-/* The key of the last incident that an unacknowledged outage of the host of ALERT has triggered for OWN; 0: there is none. */
-static int64_t find_newest(
-	const struct alerts *a, struct open_alert *alert, const struct planner_recipient *own)
-{
-	const struct planner_recipient *newest = NULL;
-
-	for (struct open_alert *other = a->open; other && *causes_host(a, alert);
-		other = other->hh.next) {
-		const struct planner_recipient *one = history_find(other->history, own->channel);
-		if (one && one->incident != 0 && one->notified && one->address == own->address &&
-			other->doc.state == ALERT_OPEN &&
-			text_same(causes_host(a, other), alert->host) &&
-			(!newest || one->at_wall_ms > newest->at_wall_ms))
-			newest = one;
-	}
-	return newest ? newest->incident : 0;
-}
-
-static bool has_opened_before(
-	const struct alerts *a, const char *channel, int64_t key, int64_t wall_ms)
-{
-	for (const struct open_alert *other = a->open; other; other = other->hh.next) {
-		const struct planner_recipient *one = history_find(other->history, channel);
-		if (one && one->incident == key && one->at_wall_ms < wall_ms)
-			return true;
-	}
-	return false;
-}
-
-void shared_incidents_join(struct alerts *a, struct open_alert *alert)
-{
-	struct planner_history *h = alert->history;
-
-	if (!has_failed_without_quorum(alert) || alert->clock.failing_at_ms == 0 ||
-		HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+	incident->n[share->state]--;
+	free(share);
+	if (incident->n[ALERT_OPEN] + incident->n[ALERT_ACKNOWLEDGED] + incident->n[ALERT_CLOSED] >
+		0)
 		return;
-	int64_t since_wall_ms =
-		MAX(clock_to_wall_ms(alert->clock.failing_at_ms), h->run_wall_ms - JOIN_LATE_MS);
-	for (size_t i = 0; i < h->n_recipients; i++) {
-		struct planner_recipient *own = &h->recipients[i];
+	cause_index_set(&a->incidents_by_host, &incident->member, incident, NULL);
+	HASH_DEL(a->incidents, incident);
+	free(incident->host);
+	free(incident);
+}
+
+void shared_incidents_count(struct alerts *a, struct open_alert *alert)
+{
+	struct incident_share *old = alert->shares, *next;
+
+	alert->shares = NULL;
+	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
+		const struct planner_recipient *one = &alert->history->recipients[i];
+		if (one->incident != 0 && one->notified)
+			add_share(a, alert, one);
+	}
+	for (; old; old = next) {
+		next = old->next;
+		free_share(a, old);
+	}
+}
+
+/* The key of the incident that the outage O of ALERT has missed at OWN; 0: there is none. */
+static int64_t find_missed(const struct alerts *a, const struct open_alert *alert,
+	const struct outage *o, const struct planner_recipient *own)
+{
+	char *name = name_incidents(alert, own);
+	const struct shared_incident *newest = cause_index_newest(a->incidents_by_host, name);
+	/* The clock also counts earlier outages. */
+	int64_t since_at_ms = o->since_at_ms != 0 ? o->since_at_ms : o->clock.failing_at_ms;
+
+	free(name);
+	if (!newest || !*causes_host(alert) || newest->n[ALERT_OPEN] == 0 || since_at_ms == 0)
+		return 0;
+	int64_t from_wall_ms = MAX(clock_to_wall_ms(since_at_ms), own->at_wall_ms - JOIN_LATE_MS);
+	return newest->opened_wall_ms >= from_wall_ms ? newest->key : 0;
+}
+
+void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o)
+{
+	for (size_t i = 0; i < alert->history->n_recipients; i++) {
+		struct planner_recipient *own = &alert->history->recipients[i];
 		if (own->due != MESSAGE_OPENING || !own->invites ||
-			!notify_shares_incidents(a->notify, own->channel))
+			!notify_shares_incidents(a->notify, own->channel) ||
+			!alert_carries_outage(a, alert))
 			continue;
-		int64_t key = find_newest(a, alert, own);
-		own->incident = key == 0 || has_opened_before(a, own->channel, key, since_wall_ms)
-					? new_key()
-					: key;
+		const struct planner_recipient *leader =
+			a->leader ? history_find(a->leader->history, own->channel) : NULL;
+		own->incident = leader && leader->invites && leader->due == MESSAGE_OPENING
+					? leader->incident
+					: find_missed(a, alert, o, own);
+		own->invites = own->incident == 0; /* only a new incident wakes */
+		if (own->incident == 0)
+			own->incident = 1 + (int64_t)rand_below(UINT64_C(1) << 52);
 	}
 }
 
 json_t *shared_incidents_encode(
 	const struct alerts *a, const struct open_alert *alert, const char *channel)
 {
+	static const struct shared_incident ended;
 	const struct planner_recipient *own = alert ? history_find(alert->history, channel) : NULL;
-	int n[ALERT_CLOSED + 1] = {0};
-	const char *host = NULL; /* of the open ones; "": they have several */
 
 	if (!own || own->incident == 0)
 		return NULL;
-	for (struct open_alert *other = a->open; other; other = other->hh.next)
-		for (size_t i = 0; other->history && i < other->history->n_recipients; i++) {
-			const struct planner_recipient *one = &other->history->recipients[i];
-			if (one->incident != own->incident || !one->notified)
-				continue;
-			n[other->doc.state]++;
-			if (other->doc.state != ALERT_OPEN)
-				continue;
-			const char *its = causes_host(a, other);
-			host = !host || text_same(host, its) ? its : "";
-		}
+	const struct shared_incident *incident = find_incident(a, own->incident);
+	if (!incident)
+		incident = &ended;
 	return json_pack("{s:I, s:i, s:i, s:s*}", "key", (json_int_t)own->incident, "open",
-		n[ALERT_OPEN], "acknowledged", n[ALERT_ACKNOWLEDGED], "host", host);
+		incident->n[ALERT_OPEN], "acknowledged", incident->n[ALERT_ACKNOWLEDGED], "host",
+		incident->host);
 }

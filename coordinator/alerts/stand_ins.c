@@ -2,6 +2,7 @@
 #include "coordinator/alerts/stand_ins.h"
 
 #include "coordinator/core/planner/stand_in.h"
+#include "coordinator/messages/cause.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
@@ -18,8 +19,7 @@ struct channel_stand_in {
 /* A monitor that a seat sees down has to be named. */
 static bool is_interchangeable(const struct open_alert *alert)
 {
-	return alert->kind == ALERT_UNDETERMINED && alert->doc.severity == SEVERITY_UNKNOWN &&
-	       alert->doc.state != ALERT_CLOSED;
+	return cause_is_lack_of_votes(&alert->doc) && alert->doc.state != ALERT_CLOSED;
 }
 
 static struct channel_stand_in *find(const struct alerts *a, const char *channel)

@@ -89,6 +89,14 @@ int64_t outage_clock_wait_ms(const struct watch *w)
 	return w->wake.after_ms > w->rule.after_ms ? w->wake.after_ms : w->rule.after_ms;
 }
 
+bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms)
+{
+	int64_t since_ms = outage_clock_read(w).failing_at_ms;
+
+	return (w->is_invited && lasted(since_ms, w->rule.after_ms, now_ms)) ||
+	       recheck_await(w, at_ms, now_ms);
+}
+
 /* ---- what the votes say */
 
 static bool is_overruled(const struct watch *w)

@@ -57,6 +57,8 @@ bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
 
 /* The wait of W itself: wake_after, or alert.after if that is longer. */
 int64_t outage_clock_wait_ms(const struct watch *w);
+/* Whether an alert may report the outage of W: its wait has ended at AT_MS (see recheck_await()), or it joins a wake-up. */
+bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
 /* In each evaluation, after outage_times_follow(). */
 void outage_clock_follow(struct watch *w, const struct evaluation *s);
 /* After an alert may have closed. */

@@ -60,7 +60,7 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 	if (outage_clock_wait_ms(w) < wait_ms)
 		wait_ms = outage_clock_wait_ms(w);
 	return !watch_is_blocked(w) &&
-	       recheck_await(w, outage_clock_full_at(clock, wait_ms), s->now_ms);
+	       outage_clock_await(w, outage_clock_full_at(clock, wait_ms), s->now_ms);
 }
 
 /* The number of voters from which a first result can still be expected. */

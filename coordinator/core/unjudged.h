@@ -7,7 +7,7 @@
  * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the severity UNKNOWN. No alert about a
  *    probe replaces it.
  * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It stays so if that seat falls
- *    silent, but not if its votes are excluded. With wake_after, the outage clock decides instead, and then opens the alert early
+ *    silent, but not if its votes are excluded. With wake_after, the outage clock or a wake-up of its host decides instead, and then opens the alert early
  *    unless the policy states a longer time. That critical alert continues as the down alert, like a regional one.
  * 4. While no seat says up in an undetermined decision, no regional alert opens.
  */

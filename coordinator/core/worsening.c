@@ -104,7 +104,8 @@ static void follow_flapping(struct watch *w, struct evaluation *s, struct worsen
 		worsening_report(w, s, ALERT_FLAPPING, 0);
 	} else if (!n->is_announced && w->down && !watch_is_blocked(w)) {
 		int64_t since_ms;
-		n->is_announced = recheck_await(w, announcement_at(w, n, &since_ms), s->now_ms);
+		n->is_announced =
+			outage_clock_await(w, announcement_at(w, n, &since_ms), s->now_ms);
 		if (n->is_announced)
 			worsening_report(w, s, ALERT_FLAPPING, since_ms);
 	}

@@ -232,15 +232,15 @@ static bool has_room(const char **named, size_t *n, const char *organization)
 /* Whether all alerts of B are outages or critical, and of one host; or all lack votes. Whoever acknowledges one of them takes care of the others too. */
 static bool has_one_cause(const struct bundle *b)
 {
-	const char *host = b->queue[0]->first->content->facts.traits.text[TRAIT_ADDRESS];
+	const char *host = b->queue[0]->first->content->facts.host;
 	bool share_host = host != NULL, lack_votes = true;
 
 	for (size_t i = 0; i < b->n; i++)
 		for (const struct queued_message *m = b->queue[i]->first; m; m = m->next) {
 			const struct digest_facts *facts = &m->content->facts;
-			share_host &= (facts->down || facts->severity == SEVERITY_CRITICAL) &&
-				      text_same(facts->traits.text[TRAIT_ADDRESS], host);
-			lack_votes &= facts->severity == SEVERITY_UNKNOWN && !facts->down;
+			share_host &= (facts->is_outage || facts->severity == SEVERITY_CRITICAL) &&
+				      text_same(facts->host, host);
+			lack_votes &= facts->lacks_votes;
 		}
 	return share_host || lack_votes;
 }

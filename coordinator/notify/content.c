@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/messages/cause.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
@@ -37,8 +38,7 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->direct = message->type == EVENT_DIRECT_MAIL;
 	content->reopens = reopens(message);
 	content->shares_incident = message->incident != NULL;
-	content->in_wave = message->alert.kind == ALERT_UNDETERMINED &&
-			   message->alert.severity == SEVERITY_UNKNOWN &&
+	content->in_wave = cause_is_lack_of_votes(&message->alert) &&
 			   (message->type == EVENT_OPENED || message->type == EVENT_CLOSED);
 	digest_facts_read(message, &content->facts);
 	return content;

@@ -303,6 +303,7 @@ static bool stands_out(void *arg, const struct common_trait *trait)
  * own. Returns how many items these are. */
 static size_t add_items(struct digest_item *items, const struct delivery_queue *queue)
 {
+	const struct notify_planner *planner = &queue->channel->notify->planner;
 	const struct queued_message *m = queue->first;
 	size_t n = 0;
 	for (size_t k = 0; k < queue->bundled; k++, m = m->next) {
@@ -311,6 +312,10 @@ static size_t add_items(struct digest_item *items, const struct delivery_queue *
 		items[n - 1].last = &m->content->facts;
 		items[n - 1].body = m->content->text;
 		items[n - 1].wakes = queue->due.wakes && can_wake(queue->channel);
+		items[n - 1].wakes_as_outage =
+			items[n - 1].wakes && m->content->facts.is_outage &&
+			planner->has_wake_after &&
+			planner->has_wake_after(planner->arg, queue->alert, queue->channel->name);
 		items[n - 1].number = m->number;
 	}
 	return n;

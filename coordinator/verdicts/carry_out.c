@@ -12,7 +12,6 @@
 #include "coordinator/verdicts/expiry.h"
 #include "coordinator/verdicts/forecasts.h"
 #include "coordinator/verdicts/internal.h"
-#include "coordinator/verdicts/same_address.h"
 #include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/alert_closing.h"
@@ -356,8 +355,6 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 			with_facts(wd, m, action,
 				promoted == ALERT_REGIONAL ? promote_regional
 							   : promote_undetermined);
-		if (action->kind == ALERT_DOWN)
-			same_address_ask(wd);
 		break;
 	case WATCH_CHANGE:
 		with_facts(wd, m, action, alerts_change);

@@ -8,6 +8,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/early_checks.h"
+#include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/share_evidence.h"
 #include "coordinator/verdicts/compact_result.h"
 #include "proto/base/clock.h"
@@ -94,6 +95,7 @@ static void keep_evidence(
 		wd->fails_differently |= place->failure != 0 && place->failure != failure;
 		place->failure = failure;
 	}
+	hosts_note_address(wd, (int)(place - wd->evidence), r->address);
 	place->network = quarantine_network(r->address);
 	place->family = !r->address               ? FAMILY_AUTO
 			: strchr(r->address, ':') ? FAMILY_IPV6

@@ -6,6 +6,7 @@
 
 #include "coordinator/coordinator.h"
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/alerts/cause_index.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/measured.h"
 #include "coordinator/verdicts/proofs.h"
@@ -107,6 +108,11 @@ struct watched_monitor {
 	int64_t turned_at_ms;       /* when it last counted for a mass flip; 0: never */
 	struct mass mass;           /* the mass flip in which it changed, until that is announced */
 
+	/* Its host: set by hosts.c. */
+	struct cause_member host;
+	int64_t invited_at_ms;
+	bool is_failing; /* it has an outage that is going to wake, or has */
+
 	/* Parents: set by parents.c. */
 	/* Neighbours in verdicts.relatives, if it has parents or is an ancestor. */
 	struct watched_monitor *prev_relative, *next_relative;
@@ -195,8 +201,10 @@ struct verdicts {
 	struct coordinator *c;
 	struct verdicts_hooks hooks;     /* ways to the connected probes */
 	struct watched_monitor *watched; /* all enabled monitors, by id */
-	struct probe_record *probes;     /* by key */
-	struct mass_flips *flips;        /* by organization */
+	struct cause_index *hosts;       /* of these, see hosts.h */
+	int n_failing;
+	struct probe_record *probes;   /* by key */
+	struct mass_flips *flips;      /* by organization */
 	struct watched_monitor *looks; /* wait for a check in a mass flip; changed by mass_flip.c */
 	struct target_budget *targets; /* by host; only those that are not full */
 
@@ -265,6 +273,8 @@ struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key);
 struct vote verdicts_vote_of(const struct result *r, int64_t now_ms);
 /* Queues WD for an evaluation, in one of the next turns of the loop. */
 void verdicts_evaluate(struct watched_monitor *wd);
+/* Evaluates WD before it returns. No evaluation of WD may be under way. */
+void verdicts_evaluate_now(struct watched_monitor *wd);
 
 /* ---- counts.c */
 /* To be called when the state, maintenance, hold or margin of WD may have changed. */

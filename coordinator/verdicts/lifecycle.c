@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Creates and frees the watches of monitors and the records of probes: at the start, and when the registry changes. */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/places.h"
 
 #include "coordinator/core/outage_times.h"
@@ -47,6 +48,7 @@ static void watched_free(struct watched_monitor *wd)
 	maintenance_now_leave(wd);
 	parents_leave(wd);
 	places_leave(wd);
+	hosts_leave(wd);
 	counts_leave(wd);
 	baselines_leave(wd);
 	backfill_leave(wd);
@@ -399,6 +401,7 @@ void verdicts_start(struct verdicts *v)
 		baselines_changed(wd);
 	}
 	agreements_load(v);
+	alerts_set_invite(v->c->alerts, hosts_invite);
 	alerts_set_conditions(
 		v->c->alerts, carry_out_condition, carry_out_restate, carry_out_recheck, v);
 	alerts_each_lasting(v->c->alerts, SUBJECT_MONITOR, restore_alert, v);
@@ -416,6 +419,7 @@ void verdicts_free(struct verdicts *v)
 	struct watched_monitor *wd, *next;
 	struct probe_record *s, *s_next;
 
+	alerts_set_invite(v->c->alerts, NULL);
 	alerts_set_conditions(v->c->alerts, NULL, NULL, NULL, NULL);
 	ledger_stop(v);
 	forecasts_stop(v);

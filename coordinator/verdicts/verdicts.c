@@ -16,6 +16,7 @@
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/certificates.h"
+#include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/timing_store.h"
@@ -120,6 +121,7 @@ static void evaluate(struct watched_monitor *wd)
 		alerts_note_outage(wd->v->c->alerts, &wd->id, wd->w->down);
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
+	hosts_follow(wd);
 	certificates_follow(wd);
 	proofs_follow(wd);
 	second_opinions_release(wd);
@@ -170,6 +172,11 @@ void verdicts_evaluate(struct watched_monitor *wd)
 	DL_APPEND(wd->v->ready, wd);
 	if (!timer_is_set(&wd->v->evaluate))
 		schedule_slice(wd->v);
+}
+
+void verdicts_evaluate_now(struct watched_monitor *wd)
+{
+	evaluate(wd);
 }
 
 void verdicts_evaluate_due(void *arg)

@@ -112,6 +112,7 @@ static bool read_plain_option(struct reader *r, json_t *options)
 		{"timeout", {"timeout"}},
 		{"after", {"alert.after"}},
 		{"recovered_after", {"alert.recovered_after"}},
+		{"wake_after", {"alert.wake_after"}},
 		{"flapping", {"alert.flapping.changes", "alert.flapping.window"}},
 		{"gap", {"quorum.gap"}},
 		{"rounds", {"quorum.rounds"}},

@@ -8,7 +8,7 @@
  *   provider 1 2   or   host 1 2   these probes share one
  *   monitor NAME [interval 60s] [timeout 10s] [after 0s] [rounds 2] [gap 3s]
  *                [seats 5] [per_seat 1] [down Q] [up U] [undetermined_after 2m]
- *                [recovered_after 0s] [flapping CHANGES WINDOW] (default 6 1h)
+ *                [recovered_after 0s] [wake_after 2m] [flapping CHANGES WINDOW] (default 6 1h)
  *                [failures WINDOW WARNING% CRITICAL%] [slow_is_down] [parent NAME]
  *                [organization NUMBER] (1 is the default one) [network NUMBER] (default: its own) [canary]
  *                [second_opinion|no_second_opinion] [dispute 1m] [same_seats] (as the first monitor)

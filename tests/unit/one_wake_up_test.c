@@ -46,6 +46,11 @@ static void take_pager_event(const json_t *event)
 
 static const char *respond(const char *body)
 {
+	if (s->receiver.n == REQUESTS_MAX - 1) { /* makes room for the next one */
+		const struct received *last = &s->receiver.request[--s->receiver.n];
+		free(last->head);
+		free(last->body);
+	}
 	if (is_failing)
 		return ERROR500;
 	json_t *message = json_loads(body, 0, NULL);
@@ -210,6 +215,24 @@ static void one_for_all_customers_of_a_server(void **state UNUSED)
 	fail_server();
 	pass(200);
 	assert_woken(1, "9 monitors on 192.0.2.1 are down");
+}
+
+static struct alert_condition down_from_the_start(void *arg UNUSED, const struct id *subject UNUSED)
+{
+	return (struct alert_condition){.outage.since_at_ms = failing_at_ms[0]};
+}
+
+static void a_mass_outage_is_grouped_too(void **state UNUSED)
+{
+	failing_at_ms[0] = clock_now_ms();
+	alerts_set_conditions(alerts, down_from_the_start, NULL, NULL, NULL);
+	for (int n = 1; n <= 510; n++)
+		go_down(n, "192.0.2.1:443");
+	pass(120);
+	for (int n = 511; n <= 2010; n++)
+		go_down(n, "192.0.2.2:443");
+	pass(60);
+	assert_woken(1, "501 monitors on 192.0.2.1 are down");
 }
 
 static void a_customer_gets_no_address(void **state UNUSED)
@@ -534,7 +557,7 @@ static void one_call_for_the_rest_of_a_host_without_a_quorum(void **state UNUSED
 		open_alert(ALERT_UNDETERMINED, n, "192.0.2.1:443");
 	}
 	pass(200);
-	assert_woken(2, "8 new critical alerts");
+	assert_woken(2, "8 monitors on 192.0.2.1 are down");
 }
 
 /* The wake-up is retracted while probes and channel are lost. The probes return first. */
@@ -598,6 +621,7 @@ int main(void)
 		TEST(one_for_all_customers_of_a_server, PHONE),
 		TEST(one_for_all_customers_of_a_server, SMS),
 		TEST(one_for_all_customers_of_a_server, PER_CAUSE),
+		TEST(a_mass_outage_is_grouped_too, PER_CAUSE),
 		TEST(a_customer_gets_no_address, "\"audience\":\"customer\"," SMS),
 		TEST(a_customer_gets_no_address, "\"audience\":\"customer\"," PER_CAUSE),
 		TEST(a_parent_names_its_children, PHONE),

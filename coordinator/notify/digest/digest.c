@@ -6,6 +6,7 @@
 #include "coordinator/notify/digest/digest.h"
 
 #include "coordinator/explain/audience.h"
+#include "coordinator/messages/cause.h"
 #include "coordinator/messages/notification_certificate.h"
 #include "coordinator/messages/notification_words.h"
 #include "coordinator/messages/short_reason.h"
@@ -15,7 +16,6 @@
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/base/url.h"
 #include "quorate/attr.h"
 #include "quorate/monitor.h"
 #include "quorate/verdict.h"
@@ -47,10 +47,12 @@ static bool was_milder(const struct alert *alert)
 
 static void read_cause(const struct alert *alert, struct digest_facts *out)
 {
-	json_t *observed = json_block_load(&alert->observed);
 	char *words = short_reason_shared(alert, NOTIFICATION_ENGLISH), host[URL_HOST_SIZE];
 
-	url_host(value_text(observed, "address", ""), host);
+	cause_host(alert, NULL, host);
+	out->host = *host ? mem_strdup(host) : NULL;
+	out->is_outage = cause_is_outage(alert);
+	out->lacks_votes = cause_is_lack_of_votes(alert);
 	out->reason = out->withdrawn
 			      ? mem_strdup(alert->closed_because)
 			      : mem_printf("%s %s %s%s%s",
@@ -62,7 +64,6 @@ static void read_cause(const struct alert *alert, struct digest_facts *out)
 						: "");
 	out->cause = mem_printf("%s %s", out->reason, *host ? host : out->case_id);
 	free(words);
-	json_decref(observed);
 }
 
 void digest_facts_read(const struct alert_event *message, struct digest_facts *out)
@@ -95,7 +96,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	read_cause(alert, out);
-	if (out->event == DIGEST_OPENED || (out->down && out->event == DIGEST_CHANGED))
+	if (out->event == DIGEST_OPENED || (out->is_outage && out->event == DIGEST_CHANGED))
 		traits_read(alert, &out->traits);
 }
 
@@ -105,7 +106,8 @@ void digest_facts_clear(struct digest_facts *facts)
 	free(facts->organization);
 	free(facts->reason);
 	free(facts->cause);
-	facts->organization = facts->reason = facts->cause = NULL;
+	free(facts->host);
+	facts->host = facts->organization = facts->reason = facts->cause = NULL;
 }
 
 /* ---- groups of alerts */
@@ -131,6 +133,11 @@ static bool has_become_critical(const struct digest_item *item)
 		       item->last->became_critical);
 }
 
+static bool counts_as_down(const struct digest_item *item)
+{
+	return item->last->down || item->wakes_as_outage;
+}
+
 static enum group group_of(const struct digest_item *item)
 {
 	bool opened = item->first->event == DIGEST_OPENED;
@@ -140,7 +147,7 @@ static enum group group_of(const struct digest_item *item)
 		return GROUP_WITHDRAWN;
 	if (item->last->event == DIGEST_CLOSED)
 		return opened || item->last->brief ? GROUP_BRIEF : GROUP_CLOSED;
-	if (opened || (item->wakes && item->last->down)) /* "updated" is no reason to get up */
+	if (opened || (item->wakes && counts_as_down(item))) /* "updated" is no reason to get up */
 		return GROUP_OPENED;
 	return has_become_critical(item) ? GROUP_WORSE : GROUP_CHANGED;
 }
@@ -168,7 +175,7 @@ static json_t *count_groups(const struct digest_item *items, size_t n)
 	for (size_t i = 0; i < n; i++) {
 		enum group group = group_of(&items[i]);
 		all[group]++;
-		down[group] += items[i].last->down;
+		down[group] += counts_as_down(&items[i]);
 		critical[group] += items[i].last->severity == SEVERITY_CRITICAL;
 	}
 	all[GROUP_CHANGED] += all[GROUP_WORSE];

@@ -19,7 +19,9 @@ enum digest_event {
 };
 struct digest_facts {
 	enum digest_event event;
-	bool down; /* the kind of the alert is "down" */
+	bool down;                   /* the kind of the alert is "down" */
+	bool is_outage, lacks_votes; /* see messages/cause.h */
+	char *host;                  /* the same; NULL: it has none */
 	bool acknowledged;
 	bool withdrawn;       /* the alert has closed without a recovery */
 	bool brief;           /* the closing stands for the opening, too */
@@ -33,7 +35,7 @@ struct digest_facts {
 	char case_id[8];      /* "K7F-2QX" */
 	char *organization;   /* whose alert it is; NULL: the message is a notice */
 	char *reason;         /* the same for alerts that a message describes in the same words */
-	char *cause;          /* the same for alerts with the same address and reason */
+	char *cause;          /* the same for alerts with the same host and reason */
 	struct traits traits; /* only those of DIGEST_OPENED are read */
 };
 /* Extracts the digest facts of MESSAGE. The caller owns OUT. */
@@ -46,6 +48,7 @@ struct digest_item {
 	const char *body; /* the text of the newest message */
 	bool wakes;       /* the recipient is woken for it */
 	int64_t number;   /* items of the same weight are listed in this order */
+	bool wakes_as_outage; /* with wake_after, an outage that wakes counts as down whatever its kind */
 };
 
 struct digest_frame {

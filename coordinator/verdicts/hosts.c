@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/hosts.h"
+
+#include "coordinator/messages/cause.h"
+#include "proto/base/clock.h"
+#include "proto/base/text.h"
+
+#include <sys/param.h>
+
+#define FAILING_MAX 100 /* a larger outage needs the budgets for its confirmations */
+/* At a time, which spares the budgets. Each monitor that is found down asks further ones. */
+#define BURSTS_MAX 12
+#define RECENT_MS  10000 /* for so long, a monitor is not asked or invited again */
+
+/* Regions may get different addresses, so the first voter that has a recent one decides. */
+void hosts_note_address(struct watched_monitor *wd, int voter, const char *address)
+{
+	char host[URL_HOST_SIZE] = "";
+
+	if (!address)
+		return;
+	for (int i = 0; i < voter; i++)
+		if (wd->evidence[i].network != 0 &&
+			clock_now_ms() - wd->w->voter[i].scheduled.ended_at_ms <
+				watch_fresh_ms(&wd->w->rule))
+			return;
+	if (cause_is_at_address(&wd->entry->m))
+		url_host(address, host);
+	cause_index_set(&wd->v->hosts, &wd->host, wd, host);
+}
+
+static bool have_one_owner(const struct watched_monitor *a, const struct watched_monitor *b)
+{
+	return text_same(monitor_organization(&a->entry->m), monitor_organization(&b->entry->m));
+}
+
+static void ask_slow_monitors(const struct watched_monitor *wd)
+{
+	const struct watch *w = wd->w;
+	int64_t since_ms = watch_timing(w)->clock.failing.from_ms;
+	/* Earlier brief outages shorten the wait. */
+	int64_t left_ms = outage_clock_full_at(outage_clock_read(w), w->wake.after_ms) - since_ms;
+	int bursts = 0;
+
+	for (const struct cause_member *m = wd->host.next;
+		m && m != &wd->host && bursts < BURSTS_MAX; m = m->next) {
+		struct watched_monitor *other = m->owner;
+		if (other->maintained || other->is_failing ||
+			other->w->rule.interval_ms <= MIN(left_ms, w->wake.after_ms) / 2 ||
+			!watch_owes_look(other->w, since_ms - RECENT_MS) ||
+			!have_one_owner(wd, other))
+			continue;
+		bursts++;
+		if (watch_ask(other->w, since_ms - RECENT_MS))
+			verdicts_evaluate(other);
+	}
+}
+
+void hosts_follow(struct watched_monitor *wd)
+{
+	const struct watch *w = wd->w;
+	bool was_failing = wd->is_failing;
+
+	wd->is_failing = (w->down || w->undetermined_since_ms != 0) && w->wake.is_set &&
+			 !watch_is_blocked(w) && outage_clock_read(w).failing_at_ms != 0;
+	wd->v->n_failing += wd->is_failing - was_failing;
+	if (wd->is_failing && !was_failing && w->wake.after_ms > 0 &&
+		wd->v->n_failing <= FAILING_MAX)
+		ask_slow_monitors(wd);
+}
+
+void hosts_leave(struct watched_monitor *wd)
+{
+	wd->v->n_failing -= wd->is_failing;
+	cause_index_set(&wd->v->hosts, &wd->host, wd, NULL);
+}
+
+void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizations)
+{
+	const struct watched_monitor *wd = verdicts_find(verdicts, monitor);
+	const struct cause_member *m = wd ? wd->host.next : NULL;
+	int64_t now_ms = clock_now_ms();
+
+	for (int i = 0; m && m != &wd->host && i < CAUSE_VISITS_MAX; i++, m = m->next) {
+		struct watched_monitor *other = m->owner;
+		if (!other->is_failing || now_ms - other->invited_at_ms < RECENT_MS ||
+			!(all_organizations || have_one_owner(wd, other)))
+			continue;
+		other->invited_at_ms = now_ms;
+		other->w->is_invited = true;
+		verdicts_evaluate_now(other);
+		other->w->is_invited = false;
+	}
+}
