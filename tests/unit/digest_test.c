@@ -198,7 +198,7 @@ static char *compose(const struct told *groups, size_t n_groups)
 			json_object_set_new(body, "type", json_string(told->type));
 			bodies[n] = json_dumps(body, 0);
 			items[n] = (struct digest_item){
-				&first[n], &facts[n], bodies[n], false, (int64_t)n};
+				&first[n], &facts[n], bodies[n], false, (int64_t)n, false};
 			json_decref(body);
 		}
 	char *out = digest_compose(items, n, &(struct digest_frame){.id = "1"});
@@ -315,7 +315,8 @@ static void assert_common(
 			"192.0.2.10");
 		digest_facts_read(kit_event(body), &facts[i]);
 		bodies[i] = json_dumps(body, 0);
-		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], false, (int64_t)i};
+		items[i] = (struct digest_item){
+			&facts[i], &facts[i], bodies[i], false, (int64_t)i, false};
 		json_decref(body);
 	}
 	char *digest = digest_compose(items, 5, &(struct digest_frame){.id = "1"});
@@ -357,7 +358,8 @@ static void probes_and_objectives_have_names(void **state)
 	for (size_t i = 0; i < 2; i++) {
 		json_t *body = json_loads(bodies[i], 0, NULL);
 		digest_facts_read(kit_event(body), &facts[i]);
-		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], false, (int64_t)i};
+		items[i] = (struct digest_item){
+			&facts[i], &facts[i], bodies[i], false, (int64_t)i, false};
 		json_decref(body);
 	}
 	char *body = digest_compose(items, 2, &(struct digest_frame){.id = "1"});
@@ -379,8 +381,8 @@ static void an_accepted_value_is_a_regular_end(void **state)
 
 	(void)state;
 	digest_facts_read(kit_event(parsed), &facts);
-	char *digest = digest_compose(&(struct digest_item){&facts, &facts, event, false, 0}, 1,
-		&(struct digest_frame){.id = "1"});
+	char *digest = digest_compose(&(struct digest_item){&facts, &facts, event, false, 0, false},
+		1, &(struct digest_frame){.id = "1"});
 	const char *const table[][2] = {{digest, "1 alert is over\nOver: a"},
 		{event, "Reason: the new value was accepted\n"}};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
@@ -420,7 +422,8 @@ static void a_pause_is_no_recovery(void **state)
 	for (size_t i = 0; i < 2; i++) {
 		json_t *body = json_loads(bodies[i], 0, NULL);
 		digest_facts_read(kit_event(body), &facts[i]);
-		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], false, (int64_t)i};
+		items[i] = (struct digest_item){
+			&facts[i], &facts[i], bodies[i], false, (int64_t)i, false};
 		json_decref(body);
 	}
 	char *body = digest_compose(items, 2, &(struct digest_frame){.id = "1"});

@@ -124,7 +124,8 @@ static struct notification *digest_of(const struct message *messages, int langua
 		json_t *body = json_loads(bodies[n], 0, NULL);
 		digest_facts_read(kit_event(body), &facts[n]);
 		json_decref(body);
-		items[n] = (struct digest_item){&facts[n], &facts[n], bodies[n], false, (int64_t)n};
+		items[n] = (struct digest_item){
+			&facts[n], &facts[n], bodies[n], false, (int64_t)n, false};
 	}
 	char *text = digest_compose(items, n, &(struct digest_frame){.id = "1"});
 	for (size_t i = 0; i < n; i++) {
