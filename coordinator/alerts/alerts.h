@@ -155,6 +155,9 @@ void alerts_each_lasting(const struct alerts *a, enum alert_subject about,
 /* Sends an event about the coordinator itself (EVENT_DEGRADED) to the stream and every channel. Takes
  * ownership of DATA. */
 void alerts_announce(struct alerts *a, enum event_type type, json_t *data);
+/* Reports to the outbox that the coordinator has been offline since FROM_AT_MS, and that it no longer is. */
+void alerts_note_offline(struct alerts *a, int64_t from_at_ms);
+void alerts_note_online(struct alerts *a);
 
 /* ---- for people (people.c) */
 

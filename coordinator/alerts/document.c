@@ -17,7 +17,8 @@
 
 #include <stdlib.h>
 
-#define SUPERSEDED_MAX 16 /* so that a message stays small */
+#define SUPERSEDED_MAX 16   /* so that a message stays small */
+#define CLOCK_STEP_MS  5000 /* a smaller difference may be a delay between two readings */
 
 /* Replaces PART, which SCHEMA describes, unless VALUE is NULL. */
 static void set_part(const struct schema *schema, void *part, const json_t *value)
@@ -160,11 +161,33 @@ static bool has_another_cause(const struct alert *doc, const struct alert_facts 
 					       !text_same(f->reason_code, doc->reason.code));
 }
 
+/* Unlike the monotonic clock, the time since the boot includes a suspension, which is no step. */
+static int64_t booted_wall_ms(void)
+{
+	return clock_wall_ms() - clock_boot_ms();
+}
+
+void alert_follow_clock(struct open_alert *alert)
+{
+	struct alert *doc = &alert->doc;
+	int64_t *const times[] = {&doc->started_wall_ms, &doc->opened_wall_ms,
+		&doc->opening.wall_ms, &doc->down_since_wall_ms};
+	int64_t step_ms = booted_wall_ms() - alert->booted_wall_ms;
+
+	if (alert->booted_wall_ms == 0 || llabs(step_ms) < CLOCK_STEP_MS)
+		return;
+	alert->booted_wall_ms += step_ms;
+	for (size_t i = 0; i < ARRAY_LEN(times); i++)
+		if (*times[i] != UNSET)
+			*times[i] += step_ms;
+}
+
 void alert_fill_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
 	struct alert *doc = &alert->doc;
 	json_t *before = doc->opened_wall_ms != UNSET ? identity_of(doc) : NULL;
 
+	alert_follow_clock(alert);
 	if (f->started_wall_ms != UNSET && (!before || has_another_cause(doc, f)))
 		doc->started_wall_ms = f->started_wall_ms;
 	doc->severity = f->severity;
@@ -179,6 +202,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	}
 	if (!before) {
 		doc->opened_wall_ms = clock_wall_ms();
+		alert->booted_wall_ms = booted_wall_ms();
 		doc->held_ms = f->held_ms;
 	}
 	set_block(&doc->observed, f->observed);

@@ -38,6 +38,7 @@ struct open_alert {
 	int64_t next_wall_ms;     /* when the planner has to run again */
 	int64_t recheck_at_ms;    /* it also runs when this instant is rechecked; 0: none */
 	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
+	int64_t booted_wall_ms;   /* see alert_follow_clock(); 0: it is from an earlier run */
 	int64_t refreshed_at_ms;  /* the last request of a recheck for a delayed wake-up */
 	struct id root; /* at its last review: the parent that is down, or else its subject */
 	struct cause_member member[RING_COUNT];
@@ -92,6 +93,8 @@ struct alerts {
 /* ---- document.c */
 /* Writes what F knows into the document of ALERT. */
 void alert_fill_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
+/* Moves the start of ALERT by any step of the wall clock since the last call, so that its duration stays true. */
+void alert_follow_clock(struct open_alert *alert);
 /* The same, and what it was opened with is kept beside what it says now. */
 void alert_change_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
 /* Returns whether the reason or the objective of F is new. */

@@ -3,6 +3,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/shared_incidents.h"
+#include "coordinator/notify/offline_message.h"
 #include "proto/base/clock.h"
 
 #define LATE_MS 5000
@@ -107,6 +108,16 @@ static bool has_woken(void *a, const char *id, const char *channel)
 	const struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
 	return one && !one->unwoken;
+}
+
+void alerts_note_offline(struct alerts *a, int64_t from_at_ms)
+{
+	offline_message_begin(a->notify, from_at_ms);
+}
+
+void alerts_note_online(struct alerts *a)
+{
+	offline_message_end(a->notify);
 }
 
 struct notify_planner alerts_as_planner(struct alerts *a)

@@ -246,6 +246,7 @@ static void forget_unreached_addresses(const struct alerts *a, struct open_alert
 struct alert_plan plan_run(
 	struct alerts *a, struct open_alert *alert, struct plan_inputs *in, int64_t wall_ms)
 {
+	alert_follow_clock(alert);
 	forget_unreached_addresses(a, alert);
 	struct planner_history h = history_borrow(alert->history);
 	struct alert_plan plan = {0};

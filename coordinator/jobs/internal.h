@@ -39,6 +39,14 @@ struct jobs {
 	int64_t sequence;
 };
 
+/* ---- failures.c */
+struct failure_review {
+	bool changed; /* the record has to be stored */
+	bool informs; /* the recipients of the acknowledged alert get an update */
+};
+/* Applies excuses and the acknowledgement of its alert to the job of H. */
+struct failure_review failures_review(struct heartbeat *h);
+
 /* ---- findings.c */
 /* Tells the verdicts what is known of H. News are kept as a result. */
 void finding_tell(struct heartbeat *h);

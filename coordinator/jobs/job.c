@@ -6,10 +6,12 @@
 #include "quorate/sentence.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define REPEATED_MS 120000
 
 const char *const job_state_names[] = {"new", "up", "failed", "missing", "too_long", NULL};
+const char *const job_excuse_names[] = {"none", "offline", "maintenance", "spent", NULL};
 
 void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 {
@@ -20,6 +22,7 @@ void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 		.ended_wall_ms = UNSET,
 		.ran_ms = UNSET,
 		.exit_status = UNSET,
+		.failed_wall_ms = UNSET,
 		.postponed_wall_ms = UNSET};
 }
 
@@ -27,6 +30,7 @@ void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 static void await_next(struct heartbeat_job *job, int64_t since_wall_ms)
 {
 	job->running = job->owed = false;
+	job->excuse = EXCUSE_NONE;
 	job->since_wall_ms = since_wall_ms;
 	job->first_started_wall_ms = job->postponed_wall_ms = UNSET;
 }
@@ -68,12 +72,15 @@ static void end(struct heartbeat_job *job, const struct schedule *s, bool well, 
 	job->ended_wall_ms = now_wall_ms;
 	await_next(job, reported_until(s, now_wall_ms));
 	job->state = well ? JOB_UP : JOB_FAILED;
+	job->failed_wall_ms = well ? UNSET : now_wall_ms;
 }
 
 void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_event event,
 	int64_t exit_status, int64_t now_wall_ms)
 {
 	if (event == JOB_STARTED) {
+		if (job->state <= JOB_UP && !job->running)
+			job->excuse = EXCUSE_NONE;
 		if (job->running)
 			job->first_started_wall_ms = running_since(job);
 		else
@@ -139,8 +146,10 @@ bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_w
 	if (now_wall_ms < job_next_change(job, s))
 		return false;
 	job->owed = true;
-	if (now_wall_ms >= job_deadline(job, s))
+	if (now_wall_ms >= job_deadline(job, s)) {
 		job->state = job->running ? JOB_TOO_LONG : JOB_MISSING;
+		job->failed_wall_ms = now_wall_ms;
+	}
 	return true;
 }
 
@@ -263,7 +272,15 @@ bool job_fail_again(struct heartbeat_job *job, const struct schedule *s, int64_t
 	if (now_wall_ms < job_next_failure(job, s, after_wall_ms))
 		return false;
 	(void)foresee(job, s, after_wall_ms);
+	job->failed_wall_ms = now_wall_ms;
+	job->excuse = EXCUSE_SPENT;
 	return true;
+}
+
+bool job_is_excused(const struct heartbeat_job *job)
+{
+	return job->state > JOB_FAILED && job->failed_wall_ms != UNSET &&
+	       (job->excuse == EXCUSE_OFFLINE || job->excuse == EXCUSE_MAINTENANCE);
 }
 
 /* ---- words */
@@ -318,5 +335,8 @@ const char *job_words(
 	default:
 		ended_words(job, text, room);
 	}
+	if (job_is_excused(job))
+		snprintf(text + strlen(text), room - strlen(text), SAY_EXCUSED,
+			job->excuse == EXCUSE_OFFLINE ? SAY_WAS_OFFLINE : SAY_IN_MAINTENANCE);
 	return text;
 }

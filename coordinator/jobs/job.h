@@ -13,7 +13,7 @@
  *
  * Only a success leads back to UP. A report that becomes due while a coordinator runs is *owed*, and no restart forgives it. One
  * that becomes due while none can be reached may have been lost, and is forgiven: job_resume().
- * After its alert was closed by hand, a failing job can also become MISSING or TOO_LONG: job_fail_again().
+ * While it is excused, or its alert is acknowledged or closed by hand, a failing job can also become MISSING or TOO_LONG: job_fail_again().
  */
 #ifndef QUORATE_JOBS_JOB_H
 #define QUORATE_JOBS_JOB_H
@@ -25,6 +25,10 @@
 
 enum job_state { JOB_NEW, JOB_UP, JOB_FAILED, JOB_MISSING, JOB_TOO_LONG };
 extern const char *const job_state_names[]; /* new up failed missing too_long */
+
+/* Why the awaited report may be missing although the job works. SPENT: the job has failed again, so nothing excuses it. */
+enum job_excuse { EXCUSE_NONE, EXCUSE_OFFLINE, EXCUSE_MAINTENANCE, EXCUSE_SPENT };
+extern const char *const job_excuse_names[];
 
 /* A heartbeat that was registered a moment ago needs no report yet: its job has to be changed first. */
 #define JOB_NEW_MS INT64_C(3600000)
@@ -41,6 +45,8 @@ struct heartbeat_job {
 	int64_t exit_status;       /* of the job that has ended last; UNSET: it was not reported */
 	bool owed;                 /* the next report became due while a coordinator ran */
 	int64_t postponed_wall_ms; /* the deadline that job_resume() has granted; UNSET: none */
+	int64_t failed_wall_ms;    /* the latest failure that was noticed; UNSET: none */
+	int excuse;                /* enum job_excuse */
 };
 
 enum job_event { JOB_STARTED, JOB_SUCCEEDED, JOB_ENDED_BADLY, JOB_EXITED };
@@ -70,6 +76,8 @@ int64_t job_next_failure(
 /* Returns whether that time has come, and then gives JOB the state of that failure. */
 bool job_fail_again(struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms,
 	int64_t now_wall_ms);
+/* Whether JOB fails only by the lack of one report, which has an excuse. */
+bool job_is_excused(const struct heartbeat_job *job);
 /* Writes what is known, as a sentence without its end. Returns TEXT. */
 const char *job_words(
 	const struct heartbeat_job *job, const struct schedule *s, char *text, size_t room);

@@ -4,6 +4,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/verdicts/dismissal.h"
+#include "coordinator/verdicts/job_alert.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"
@@ -102,10 +103,19 @@ static void tell(struct heartbeat *h)
 	int64_t now_ms = clock_now_ms();
 
 	follow_dismissal(h);
-	if (h->record.job.state == JOB_NEW || now_ms <= h->said_at_ms)
+	if (now_ms <= h->said_at_ms)
 		return;
+	int before = h->record.job.state;
+	const struct failure_review review = failures_review(h);
+	if (review.changed)
+		save(h, NULL, NULL);
+	if (h->record.job.state == JOB_NEW)
+		return;
+	h->news |= h->record.job.state != before;
 	h->said_at_ms = now_ms;
 	finding_tell(h);
+	job_alert_follow(
+		h->jobs->c->verdicts, &h->id, job_is_excused(&h->record.job), review.informs);
 	h->news = false;
 }
 
@@ -213,6 +223,7 @@ static void monitor_changed(struct jobs *jobs, const struct registered *entry)
 		h = heartbeat_new(jobs, &entry->m.id);
 		h->record.token = make_token();
 		job_init(&h->record.job, clock_wall_ms());
+		h->record.known_failure = h->record.informed_wall_ms = UNSET;
 		follow_move(h, entry);
 		index_token(h);
 		save(h, NULL, NULL);

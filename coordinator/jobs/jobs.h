@@ -7,7 +7,7 @@
  * A missing report counts only while reports could arrive. Reports are excused (job_resume()) if they
  * became due during a restart, while this machine was frozen, across a clock change, or while most probes
  * are silent at once. Reports that were already due before such a gap are not excused: the store records
- * each report that becomes due.
+ * each report that becomes due. failures.c has the cases in which a failure opens an alert, but only informs.
  */
 #ifndef QUORATE_JOBS_H
 #define QUORATE_JOBS_H

@@ -20,6 +20,10 @@ static const struct field record_fields[] = {
 	{.name = "exit_status", .type = FIELD_INT, .offset = OF(job.exit_status)},
 	{.name = "owed", .type = FIELD_BOOL, .offset = OF(job.owed), .fallback = "false"},
 	{.name = "postponed_until", .type = FIELD_TIME, .offset = OF(job.postponed_wall_ms)},
+	{.name = "failed_at", .type = FIELD_TIME, .offset = OF(job.failed_wall_ms)},
+	{.name = "excuse", .type = FIELD_ENUM, .offset = OF(job.excuse), .names = job_excuse_names, .fallback = "\"none\""},
+	{.name = "known_failure", .type = FIELD_INT, .offset = OF(known_failure)},
+	{.name = "informed_at", .type = FIELD_TIME, .offset = OF(informed_wall_ms)},
 	{.name = "output", .type = FIELD_STRING, .offset = OF(output), .max = OUTPUT_KEPT_BYTES},
 };
 #undef OF

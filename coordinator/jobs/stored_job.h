@@ -14,6 +14,8 @@
 struct stored_job {
 	char *token; /* the secret part of its address */
 	struct heartbeat_job job;
+	/* The failure of which people know, and the last update about an acknowledged alert; UNSET: none. See failures.c. */
+	int64_t known_failure, informed_wall_ms;
 	char *output; /* the end of what the job has written, as it was reported last; NULL */
 };
 extern const struct schema stored_job_schema;

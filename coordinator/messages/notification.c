@@ -207,6 +207,8 @@ static void describe(struct notification *n)
 	const json_t *data = n->event.data;
 	if (n->event.topic == TOPIC_ALERT)
 		notification_describe_alert(n, &n->event.alert);
+	else if (notification_is_offline(n))
+		notification_describe_offline(n);
 	else if (n->event.type == EVENT_DIGEST)
 		notification_describe_digest(n);
 	else if (n->event.topic == TOPIC_MANY_ALERTS)
@@ -353,6 +355,24 @@ enum notification_mood notification_color(const struct notification *n)
 	if (outage_facts_is_recovery(&n->event))
 		return NOTIFICATION_GOOD;
 	return withdrawn && n->mood == NOTIFICATION_GOOD ? NOTIFICATION_NEUTRAL : n->mood;
+}
+
+char *notification_title(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+
+	if (n->event.type == EVENT_RECOVERED)
+		return mem_strdup(n->headline);
+	if (n->event.topic != TOPIC_ALERT || !notification_is_closed(n) || alert->closed_because)
+		return mem_strdup(n->subject);
+	char *subject = notification_say_subject(n, true),
+	     *over = notification_say_over(n, subject, NULL);
+	char *title = mem_printf(is_japanese(n) ? "%s%s（%s）" : "%s%s (%s)",
+		notification_recovered_tags[n->language], over,
+		notification_or_unknown(alert->case_id));
+	free(over);
+	free(subject);
+	return notification_clean(title, false);
 }
 
 /* Adds the line "LABEL: TEXT". What is longer than a message can be is left out. */

@@ -122,6 +122,8 @@ void notification_add_response(struct notification *n);
 void notification_free(struct notification *notification);
 /* The mood that the color of NOTIFICATION shows. Every closed alert has a good mood, but only a recovery is green. */
 enum notification_mood notification_color(const struct notification *notification);
+/* The subject for a receiver without threads, where that of a recovery need not repeat the failure. The caller frees it. */
+char *notification_title(const struct notification *notification);
 /* Whether a receiver has room for TEXT. */
 typedef bool (*notification_fits_fn)(const void *arg, const char *text);
 /* A short text, including the reason, for receivers that show nothing else. For a message about many

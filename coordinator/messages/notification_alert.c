@@ -216,6 +216,9 @@ static const char *say_change(const struct notification *n, const struct alert *
 {
 	bool graded = alert->kind != ALERT_DOWN && !notification_is_closed(n) &&
 		      notification_severity_before(alert) != alert->severity;
+	if (notification_is_about_job(alert) && alert->state == ALERT_ACKNOWLEDGED &&
+		!alert->reason.unconfirmed)
+		return is_japanese(n) ? "再び失敗: " : "Failed again: ";
 	if (graded && alert->severity == SEVERITY_CRITICAL)
 		return is_japanese(n) ? "重大に変更: " : "Now critical: ";
 	if (graded && alert->severity == SEVERITY_WARNING)
@@ -248,12 +251,6 @@ char *notification_say_event(const struct notification *n)
 	     *text = mem_printf(is_japanese(n) ? "対応中（%s）: " : "Acknowledged by %s: ", by);
 	free(by);
 	return text;
-}
-
-static bool is_about_job(const struct alert *alert)
-{
-	return alert->reason.code &&
-	       strncmp(alert->reason.code, "heartbeat.", strlen("heartbeat.")) == 0;
 }
 
 /* TEXT with its RFC 3339 timestamps written like the other times of N. The caller frees it. */
@@ -299,7 +296,7 @@ static void add_reason(struct notification *n, const struct alert *alert)
 	}
 	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
 	const char *text = ja ? ja : alert->reason.text;
-	char *local = is_about_job(alert) ? with_local_times(n, text) : NULL;
+	char *local = notification_is_about_job(alert) ? with_local_times(n, text) : NULL;
 	notification_add_row(n, LABEL_REASON, local ? local : text);
 	free(local);
 	free(ja);
@@ -468,7 +465,7 @@ static void add_rows(struct notification *n, const struct alert *alert)
 		notification_add_row(n, LABEL_REASON, because);
 	else
 		add_reason(n, alert);
-	if (is_about_job(alert) && !n->for_customer)
+	if (notification_is_about_job(alert) && !n->for_customer)
 		add_excerpt(n, LABEL_OUTPUT);
 	add_children(n, &alert->holds_back);
 	if (!closed) {
@@ -492,7 +489,7 @@ static void add_rows(struct notification *n, const struct alert *alert)
 
 void notification_add_response(struct notification *n)
 {
-	if (!is_about_job(&n->event.alert))
+	if (!notification_is_about_job(&n->event.alert))
 		add_excerpt(n, LABEL_RESPONSE);
 }
 

@@ -162,6 +162,17 @@ static void put_people(const struct notification *n, struct buf *out, const stru
 	free(first);
 }
 
+/* "Updated" is no reason to get up, so a message that wakes only for known alerts says what they are. */
+static const char *wording_of(const struct notification *n, const char *group)
+{
+	if (strcmp(group, "changed") != 0 ||
+		!json_is_true(json_object_get(n->message, EVENT_WAKES_MEMBER)) ||
+		notification_group_size(n, "opened") + notification_group_size(n, "worse") > 0)
+		return group;
+	struct group g = group_in(n->event.data, group);
+	return g.critical == g.alerts ? "critical" : "open";
+}
+
 void notification_put_group(const struct notification *n, struct buf *out, const char *group)
 {
 	// clang-format off
@@ -172,6 +183,8 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 		{"withdrawn", " alert is closed without recovery", " alerts are closed without recovery", "件のアラートが復旧未確認のまま終了しました"},
 		{"brief", " alert has opened and closed", " alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
 		{"changed", " alert was updated", " alerts were updated", "件のアラートに更新があります"},
+		{"critical", " alert is critical", " alerts are critical", "件の重大なアラートが続いています"},
+		{"open", " alert is still open", " alerts are still open", "件のアラートが続いています"},
 		{"acknowledged", " alert was acknowledged", " alerts were acknowledged", "件のアラートが対応中になりました"},
 		{"notices", " message about quorate", " messages about quorate", "件のquorateに関する通知"},
 	};
@@ -187,7 +200,7 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 	size_t i = 0;
 
 	while (i < ARRAY_LEN(words) &&
-		strcmp(words[i].group, acknowledged ? "acknowledged" : group) != 0)
+		strcmp(words[i].group, acknowledged ? "acknowledged" : wording_of(n, group)) != 0)
 		i++;
 	if (i == ARRAY_LEN(words)) {
 		(strcmp(group, "opened") == 0 ? say_opened : say_closed)(

@@ -25,6 +25,13 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 void notification_put_notices(
 	const struct notification *n, struct buf *out, const char *first, size_t max);
 
+/* ---- notification_offline.c: the digest about a lost connection */
+
+bool notification_is_offline(const struct notification *n);
+void notification_describe_offline(struct notification *n);
+/* Its short text, which names at most NAMES monitors. */
+char *notification_say_offline(const struct notification *n, size_t names);
+
 /* ---- notification_lists.c */
 
 /* The subject of a digest or a bundle. */

@@ -305,6 +305,8 @@ static char *say(const struct naming *g, enum detail detail, size_t names)
 	long long left = 0;
 	struct buf out;
 
+	if (notification_is_offline(n))
+		return notification_say_offline(n, names);
 	buf_init(&out, NOTIFICATION_TEXT_MAX_BYTES);
 	if (n->event.type == EVENT_DIGEST) {
 		left = put_sentences(g, &out, detail, names);

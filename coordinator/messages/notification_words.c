@@ -57,6 +57,9 @@ static const struct kind_words seen_down = {.lasts = {"appears to be down, and h
 	{"is in a known state again", "の状態を判定できるようになりました"}, {"unknown state, appears down", "状態不明、停止の可能性"},
 	{"appeared to be down, and was in an unknown state", "が停止していた可能性があり、状態を判定できませんでした"}};
 
+static const struct kind_words seen_failing = {.lasts = {"appears to be down, and has failed its checks", "が停止している可能性があり、チェックが失敗しています"},
+	{"is in a known state again", "の状態を判定できるようになりました"}, {"unknown state, appears down", "状態不明、停止の可能性"}};
+
 static const struct kind_words exhausted = {.lasts = {"has used up its error budget; its alert has been open", "がエラーバジェットを使い切りました"},
 	{"has no recent downtime (its error budget stays used up)", "の停止は収まりましたが、エラーバジェットは残っていません"},
 	{"error budget used up", "エラーバジェットの枯渇"}, {"had used up its error budget", "がエラーバジェットを使い切っていました"},
@@ -130,6 +133,7 @@ const char *const notification_labels[LABEL_COUNT][NOTIFICATION_LANGUAGES] = {
 	[LABEL_COMMENT] = {"Comment", "コメント"},
 	[LABEL_SERVICE] = {"Service", "サービス"},
 	[LABEL_MONITORS] = {"Monitors", "モニター"},
+	[LABEL_UNCHECKED] = {"Not checked", "チェックできなかったモニター"},
 	[LABEL_MEMO] = {"Memo", "メモ"},
 	[LABEL_RESPONSE] = {"Response", "応答の冒頭"},
 	[LABEL_OUTPUT] = {"Output", "出力の末尾"},
@@ -184,7 +188,7 @@ const struct kind_words *notification_words_of(const struct alert *alert)
 	if (alert->reason.blocked)
 		return &blocked;
 	if (kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_CRITICAL)
-		return &seen_down;
+		return outage_facts_failing_wall_ms(alert) != UNSET ? &seen_failing : &seen_down;
 	if (outage_facts_is_down_again(alert))
 		return &flapping_down;
 	if (outage_facts_works_again(alert))
@@ -219,6 +223,12 @@ bool notification_is_about_fleet(const struct alert *alert)
 	return text_same(alert->reason.code, "probe.sight") ||
 	       text_same(alert->reason.code, "probe.unproven") ||
 	       text_same(alert->reason.code, "probe.quorum");
+}
+
+bool notification_is_about_job(const struct alert *alert)
+{
+	return alert->reason.code &&
+	       strncmp(alert->reason.code, "heartbeat.", strlen("heartbeat.")) == 0;
 }
 
 const char *notification_name_of(const struct alert *alert, enum notification_language language)
@@ -263,6 +273,10 @@ int64_t notification_began_wall_ms(const struct alert *alert)
 
 int64_t notification_since_wall_ms(const struct alert *alert)
 {
+	int64_t failing_wall_ms = outage_facts_failing_wall_ms(alert);
+
+	if (failing_wall_ms != UNSET)
+		return failing_wall_ms;
 	return outage_facts_is_down_again(alert) ? alert->down_since_wall_ms
 						 : notification_began_wall_ms(alert);
 }

@@ -25,6 +25,7 @@ bool notification_has_own_words(enum alert_kind kind, const char *code);
 char *notification_past(const struct kind_words *words, enum notification_language language);
 /* Whether ALERT is about the probes as a whole. */
 bool notification_is_about_fleet(const struct alert *alert);
+bool notification_is_about_job(const struct alert *alert);
 /* The name of the monitor, probe or objective of ALERT, or "?". */
 const char *notification_name_of(const struct alert *alert, enum notification_language language);
 /* Whether ALERT has closed without its regular end, which is a recovery or the acceptance of its new value. */
@@ -60,6 +61,7 @@ enum notification_label {
 	LABEL_COMMENT,
 	LABEL_SERVICE,
 	LABEL_MONITORS,
+	LABEL_UNCHECKED,
 	LABEL_MEMO,
 	LABEL_RESPONSE,
 	LABEL_OUTPUT,

@@ -3,6 +3,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/messages/effect.h"
+#include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -40,6 +41,16 @@ bool outage_facts_is_unchecked(const struct alert *alert)
 
 	json_decref(quorum);
 	return is_unchecked;
+}
+
+int64_t outage_facts_failing_wall_ms(const struct alert *alert)
+{
+	json_t *quorum = alert->state != ALERT_CLOSED ? json_block_load(&alert->quorum) : NULL;
+	int64_t wall_ms;
+	bool is_known = time_parse(member_text_or_empty(quorum, FAILING_SINCE), &wall_ms) == 0;
+
+	json_decref(quorum);
+	return is_known ? wall_ms : UNSET;
 }
 
 const json_t *outage_facts_vote(const json_t *votes)

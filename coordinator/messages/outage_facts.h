@@ -22,4 +22,9 @@ const json_t *outage_facts_vote(const json_t *votes);
 /* Adds the members of the DOCUMENT of an alert on which these facts rest to its ENTRY in a digest. */
 void outage_facts_copy(json_t *entry, const json_t *document);
 
+/* A member of the quorum of a critical undetermined alert. */
+#define FAILING_SINCE "failing_since"
+/* Its value; UNSET: ALERT has none, or is closed. */
+int64_t outage_facts_failing_wall_ms(const struct alert *alert);
+
 #endif

@@ -98,8 +98,9 @@ char *short_reason(const struct alert *alert, enum notification_language languag
 
 char *short_reason_constant(const struct alert *alert, enum notification_language language)
 {
-	/* These alerts are now about another failure, so their first reason would mislead. */
-	if (outage_facts_is_down_again(alert) || outage_facts_follows_ban(alert) ||
+	/* These alerts are now about another failure or run, or count further changes, so their first reason would mislead. */
+	if (alert->kind == ALERT_FLAPPING || notification_is_about_job(alert) ||
+		outage_facts_is_down_again(alert) || outage_facts_follows_ban(alert) ||
 		(alert->kind == ALERT_UNDETERMINED && alert->opening.wall_ms != UNSET))
 		return short_reason(alert, language);
 	const struct alert_reason *first =

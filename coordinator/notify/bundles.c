@@ -112,6 +112,8 @@ bool bundle_gather(struct delivery_queue *queue)
 
 	if (channel_is_single(c))
 		return false;
+	if (offline_message_gather(queue))
+		return true;
 	if (channel_window_ms(c) > 0)
 		return digest_gather(queue);
 	if (!head->topic || head->attempts > 0 || !c->conf ||

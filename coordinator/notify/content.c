@@ -2,6 +2,7 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "coordinator/messages/cause.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
@@ -40,6 +41,11 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->shares_incident = message->incident != NULL;
 	content->in_wave = cause_is_lack_of_votes(&message->alert) &&
 			   (message->type == EVENT_OPENED || message->type == EVENT_CLOSED);
+	content->may_be_offline = offline_message_may_replace(message);
+	if (content->may_be_offline) {
+		content->made_at_ms = clock_from_wall_ms(message->wall_ms);
+		content->cause_at_ms = clock_from_wall_ms(message->alert.started_wall_ms);
+	}
 	digest_facts_read(message, &content->facts);
 	return content;
 }

@@ -336,8 +336,11 @@ json_t *digest_message(const struct bundle *b)
 	items = mem_array(room, sizeof(*items));
 	for (size_t i = 0; i < b->n; i++)
 		n += add_items(items + n, b->queue[i]);
-	char *text = n == 1 ? NULL : digest_compose(items, n, &frame);
+	json_t *offline = offline_message_period(b);
+	char *text = n == 1 && !offline ? NULL : digest_compose(items, n, &frame);
 	json_t *message = text ? message_parse(text, false) : due_message(b->queue[0]);
+	if (offline)
+		json_object_set_new(json_object_get(message, "data"), "offline", offline);
 	if (text && b->channel->type->for_people)
 		json_object_set_new(message, EVENT_WAKES_MEMBER, json_boolean(wakes));
 	free(text);

@@ -46,7 +46,8 @@ static bool is_repetition(const struct delivery_queue *queue)
 /* Without digests, each message is sent by itself as long as the channel works. */
 static size_t count_merged(const struct delivery_queue *queue)
 {
-	bool merges = queue->bundle ? channel_window_ms(queue->channel) > 0
+	bool merges = queue->bundle ? channel_window_ms(queue->channel) > 0 ||
+					      queue->bundle->offline == OFFLINE_REPORTS
 				    : queue->channel->type->for_people && queue->alert[0] &&
 					      (queue->delayed || queue->first->calls > 0);
 
@@ -141,6 +142,10 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	const struct notify_planner *planner = &c->notify->planner;
 	size_t before = queue->bundled;
 
+	if (offline_message_holds(queue)) {
+		queue->due.sends = false;
+		return true;
+	}
 	if (!repeats || before == 0)
 		queue->bundled = repeats ? 1 : count_merged(queue);
 	const struct due_backlog backlog = backlog_of(queue);
@@ -332,6 +337,8 @@ int64_t notify_failed_wall_ms(const struct notify *n, const char *channel)
 {
 	const struct channel *c = channel_find(n, channel);
 
+	if (c && offline_message_is_pending(c)) /* it makes no attempts that could fail */
+		return clock_wall_ms();
 	return c && c->failed_at_ms != 0 ? clock_to_wall_ms(c->failed_at_ms) : 0;
 }
 

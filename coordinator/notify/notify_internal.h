@@ -30,6 +30,8 @@ struct content {
 	bool reopens;   /* a person has undone the acknowledgement of its incident */
 	bool shares_incident; /* another alert may have opened its incident */
 	bool in_wave; /* its monitor cannot be judged, or can again, and others will follow */
+	bool may_be_offline;             /* see offline_message_may_replace() */
+	int64_t made_at_ms, cause_at_ms; /* if so: its event, and the start of its alert */
 };
 
 /* A message that waits for its channel. message_add() makes it, and message_drop() frees it when it is sent or dead. */
@@ -113,6 +115,8 @@ struct bundle {
 	char *key;         /* made at the first attempt */
 	json_t *message;   /* kept for an attempt that is repeated unchanged */
 	char *link;        /* the same as that of a message */
+	/* Its role after the loss of the connection (offline_message.c). */
+	enum { OFFLINE_NOT, OFFLINE_HOLDS, OFFLINE_REPORTS } offline;
 };
 
 /* The direct mails that a channel has sent in the last 24 hours. Only mail_budget.c changes it. */
@@ -203,6 +207,8 @@ struct notify {
 	struct resumed_call *resumed_calls; /* see callbacks.c */
 	const struct outbox_times *times;
 	struct gather_times gather;
+	/* The latest loss of the connection. The start is 0 if there was none, and the end while it lasts. */
+	int64_t offline_from_ms, offline_to_ms;
 	struct timer look; /* runs until the outbox looks for messages that it has to give up */
 	struct notify_counts counts;
 	uint64_t revision;                 /* see notify_revision() */
@@ -474,6 +480,17 @@ void due_end_problem(struct notify *n, const struct alert_event *message);
 void due_report(const struct delivery_queue *queue, bool reached);
 /* C has failed, or cannot send. IS_REFUSED: its provider refuses the account. */
 void due_report_trouble(struct channel *c, bool is_refused);
+
+/* ---- offline_message.c */
+/* Whether MESSAGE is of a kind that a lost connection causes. */
+bool offline_message_may_replace(const struct alert_event *message);
+/* Whether the messages of QUEUE wait for the end of such a loss. The second function then puts QUEUE into their bundle. */
+bool offline_message_holds(const struct delivery_queue *queue);
+bool offline_message_gather(struct delivery_queue *queue);
+/* Whether C has such messages. */
+bool offline_message_is_pending(const struct channel *c);
+/* {"from", "to"} of the loss, as a new reference; NULL: B is not the digest about it. */
+json_t *offline_message_period(const struct bundle *b);
 
 /* ---- bundle_text.c */
 /* Makes one message out of N with the same topic, whose texts are BODY. HELD_MS is the longest time that one of their

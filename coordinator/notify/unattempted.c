@@ -35,5 +35,7 @@ int64_t notify_unattempted(const struct notify *n, const char *channel, const ch
 
 	if (c)
 		HASH_FIND_STR(c->queues, alert, queue);
+	if (queue && offline_message_holds(queue))
+		return 0;
 	return queue && queue->first && queue->first->attempts == 0 ? queue->first->number : 0;
 }

@@ -105,6 +105,17 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 	return last;
 }
 
+bool registry_maintenance_covers(struct registry *r, const struct monitor *m, int64_t wall_ms)
+{
+	struct window window;
+
+	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
+		if (coverage_has(&mt->about, m) && window_at(mt, wall_ms, &window) &&
+			window.from_wall_ms <= wall_ms)
+			return true;
+	return false;
+}
+
 static int64_t last_end(const struct maintenance *mt, int64_t wall_ms)
 {
 	int64_t from_wall_ms = wall_ms - KEEP_MS, end_wall_ms = UNSET;

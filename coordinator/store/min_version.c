@@ -108,6 +108,11 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "receivers.person", SINCE_ANY}, /* these three are never stored */
 	{STORE_ALERT_KIND, "receivers.title", SINCE_ANY},
 	{STORE_ALERT_KIND, "names", SINCE_ANY},
+	{STORE_ALERT_KIND, "quorum.failing_since", SINCE_ANY},
+	{STORE_JOB, "failed_at", SINCE_ANY},
+	{STORE_JOB, "excuse", SINCE_ANY},
+	{STORE_JOB, "known_failure", SINCE_ANY},
+	{STORE_JOB, "informed_at", SINCE_ANY},
 	{STORE_INCIDENT, "notifications", SINCE_ANY},
 	{STORE_NOTIFIED, "quiet_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "ended_wall_ms", SINCE_ANY},

@@ -3,6 +3,7 @@
  * and passes alerts with their evidence to alerts.c. No other file does that. */
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
+#include "coordinator/explain/json.h"
 #include "coordinator/messages/outage_facts.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/baselines.h"
@@ -234,6 +235,17 @@ static struct watch_action with_last_reason(const struct watch *w, struct watch_
 	return action;
 }
 
+/* An undetermined alert starts with the loss of the quorum, which can be long before its outage. */
+static void add_failing_since(const struct watch *w, json_t *quorum)
+{
+	int64_t at_ms = watch_timing(w)->clock.failing.from_ms;
+
+	if (at_ms == 0)
+		at_ms = w->down ? w->down_since_ms : w->split_since_ms;
+	if (at_ms != 0)
+		json_object_set_new(quorum, FAILING_SINCE, json_time(clock_to_wall_ms(at_ms)));
+}
+
 /* Collects the evidence for an action, and calls FN with it. */
 static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	const struct watch_action *decided,
@@ -278,6 +290,10 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	}
 	if (action->kind == ALERT_FAILURES)
 		facts.unconfirmed = failure_share_of(wd->w)->has_alert;
+	if (action->kind == ALERT_DOWN)
+		facts.unconfirmed = wd->w->rule.witnessed && wd->is_excused;
+	if (action->kind == ALERT_UNDETERMINED && action->severity == SEVERITY_CRITICAL)
+		add_failing_since(wd->w, facts.quorum);
 	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
 		facts.started_wall_ms =
 			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));
@@ -437,6 +453,11 @@ void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject
 		restate_unvoted(wd, kind);
 	else
 		restate_voted(wd, kind, alerts_restate);
+}
+
+void carry_out_change(struct watched_monitor *wd, const struct watch_action *change)
+{
+	with_facts(wd, &wd->entry->m, change, alerts_change);
 }
 
 void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms)

@@ -184,6 +184,9 @@ enum vote_outcome verdicts_result(
 	}
 	if (wd->baseline)
 		baselines_judge(wd, probe, r, &vote);
+	if (r->round <= 0)
+		offline_take(v, probe->key, &wd->w->voter[watch_find(wd->w, probe->key)].scheduled,
+			&vote);
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));

@@ -8,6 +8,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/alerts/cause_index.h"
 #include "coordinator/registry/registry.h"
+#include "coordinator/verdicts/offline.h"
 #include "coordinator/verdicts/measured.h"
 #include "coordinator/verdicts/proofs.h"
 #include "coordinator/verdicts/verdicts.h"
@@ -82,6 +83,7 @@ struct watched_monitor {
 	int64_t forecast_within_ms;               /* of alert.forecast, to notice its changes */
 	int forecast_value;
 	bool ready;             /* waits in the queue verdicts.ready */
+	bool is_excused;        /* of a heartbeat: its failure only informs */
 	bool fails_differently; /* a voter has reported another failure since the last evaluation */
 	bool lacks_quorum;      /* unjudged_lacks_quorum() at the last session */
 	int margin;             /* tolerance_margin() at the last session */
@@ -157,6 +159,7 @@ struct probe_record {
 	int64_t announced_at_ms; /* when its capabilities or its policy last changed; 0: not in this run */
 	bool in_mass_silence;               /* its silence is explained; set by mass_silence.c */
 	struct quarantine_case *quarantine; /* NULL: no evidence against it; see quarantine.c */
+	struct offline_period offline;
 
 	/* probe_health.c collects these anew in each session. */
 	struct probe_health_facts facts, gathered; /* of the last session, and of the running one */
@@ -244,6 +247,7 @@ struct verdicts {
 	struct comparison *comparisons;
 
 	struct mass_silence silence;
+	struct offline_period offline;
 	int n_unseen;   /* monitors that are undetermined because of the mass silence */
 	json_t *unseen; /* their names; NULL: none */
 
@@ -295,6 +299,8 @@ void walks_stop(struct verdicts *v);
 /* ---- carry_out.c */
 /* Carries out the actions that the watch of WD returned. */
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions);
+/* Carries out a WATCH_CHANGE that the watch has not decided. */
+void carry_out_change(struct watched_monitor *wd, const struct watch_action *change);
 /* The members "monitor" and "labels" of an alert about M; new references. */
 json_t *carry_out_monitor(const struct monitor *m);
 json_t *carry_out_labels(const struct monitor *m);

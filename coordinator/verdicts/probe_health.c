@@ -332,6 +332,7 @@ static void judge_all(struct verdicts *v)
 	mass_silence_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		reseat |= judge(v, s, now_ms);
+	offline_session(v, now_ms);
 	v->reseats_all |= reseat;
 	if (reseat && !timer_is_set(&v->reseat))
 		timer_set(&v->reseat, 0);

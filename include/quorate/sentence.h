@@ -28,6 +28,7 @@
 #define SAY_JITTER       "round trips to %s differ by %lld.%03lld ms on average, %s from %lld ms"
 #define SAY_EXIT_STATUS  "exit status %d"
 #define SAY_AFTER        " after "
+#define SAY_EXCUSED      "; excused once: %s"
 #define SAY_AVERAGE      "%s, on average over %s (%lld check%s),"
 #define SAY_TOOK         " took %lld ms, %s from %lld ms"
 #define SAY_CERTIFICATE  "the certificate of %.80s"
@@ -94,6 +95,10 @@
 	ROW("%s" SAY_JITTER, SHORT("slow.jitter", "$3.$4 ms on average", "平均$3.$4ミリ秒")) \
 	ROW(SAY_EXIT_STATUS SAY_AFTER "%s", .ja = "終了コード $1、実行時間 @2", SHORT("heartbeat.failed", "exit status $1", "終了コード$1")) \
 	ROW(SAY_EXIT_STATUS, .ja = "終了コード $1", SHORT("heartbeat.failed", "exit status $1", "終了コード$1")) \
+	ROW("a report was due at %s, and none has ever arrived" SAY_EXCUSED, .ja = "期限 $1、報告は一度も届いていません。@2。今回はお知らせのみです") \
+	ROW("a report was due at %s; the last one arrived at %s" SAY_EXCUSED, .ja = "期限 $1、前回の報告 $2。@3。今回はお知らせのみです") \
+	ROW("started at %s, and has not finished within %s" SAY_EXCUSED, .ja = "開始 $1、上限 @2。@3。今回はお知らせのみです") \
+	ROW("%s" SAY_EXCUSED, SHORT("heartbeat.", "$2", "@2")) \
 	NAMED(NEVER_REPORTED, "a report was due at %s, and none has ever arrived", .ja = "期限 $1、報告は一度も届いていません", \
 		SHORT("heartbeat.missing", "no report has ever arrived", "報告は一度も届いていません")) \
 	NAMED(REPORT_MISSING, "a report was due at %s; the last one arrived at %s", .ja = "期限 $1、前回の報告 $2") \
@@ -195,6 +200,8 @@
 	NAMED(STEP, "step '%s'", .ja = "ステップ '$1'") \
 	NAMED(THE_PAINT, "the largest paint", .ja = "最大コンテンツの描画") \
 	NAMED(WAS_EXCLUDED, "it was excluded", .ja = "除外されています") \
+	NAMED(WAS_OFFLINE, "the monitoring server was offline", .ja = "監視サーバーがオフラインでした") \
+	NAMED(IN_MAINTENANCE, "it was due during maintenance", .ja = "期限はメンテナンス中でした") \
 	NAMED(THE_MONTH, "the month", .ja = "今月") \
 	NAMED(BUDGET_LEFT, "%s of the budget is left", .ja = "残り @1") \
 	NAMED(BUDGET_EXCEEDED, "the budget is used up, and exceeded by %s", .ja = "@1の超過") \

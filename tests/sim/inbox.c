@@ -16,10 +16,12 @@ struct delivery {
 	void *judge_arg;
 	delivery_fn done;
 	void *arg;
+	CURLcode code;
 };
 
 static struct loop *the_loop;
 static json_t *inboxes;
+static bool is_unreachable;
 
 void inbox_start(struct loop *loop)
 {
@@ -35,10 +37,16 @@ json_t *inbox_get(const char *name)
 	return json_object_get(inboxes, name);
 }
 
+void inbox_set_reachable(bool reachable)
+{
+	is_unreachable = !reachable;
+}
+
 void inbox_clear(void)
 {
 	json_decref(inboxes);
 	inboxes = NULL;
+	is_unreachable = false;
 }
 
 REPLACES void post_cancel(struct delivery *d)
@@ -53,7 +61,11 @@ static void respond_cb(void *arg)
 	struct delivery_result result = {0};
 
 	post_cancel(arg);
-	d.judge(&(struct post_answer){.status = 200, .text = "", .arg = d.judge_arg}, &result);
+	d.judge(&(struct post_answer){.code = d.code,
+			.status = d.code == CURLE_OK ? 200 : 0,
+			.text = "",
+			.arg = d.judge_arg},
+		&result);
 	d.done(d.arg, &result);
 }
 
@@ -64,11 +76,14 @@ REPLACES struct delivery *post_start(
 	json_t *body = json_loads(post->body, 0, NULL);
 
 	ensure(body && strncmp(post->url, INBOX_URL, strlen(INBOX_URL)) == 0);
-	json_array_append_new(inbox_get(post->url + strlen(INBOX_URL)), body);
+	if (!is_unreachable)
+		json_array_append(inbox_get(post->url + strlen(INBOX_URL)), body);
+	json_decref(body);
 	free(post->body);
 	curl_slist_free_all(post->headers);
 	*d = (struct delivery){
 		.judge = post->judge, .judge_arg = post->judge_arg, .done = done, .arg = arg};
+	d->code = is_unreachable ? CURLE_OPERATION_TIMEDOUT : CURLE_OK;
 	timer_init(&d->timer, the_loop, respond_cb, d);
 	timer_set(&d->timer, RESPONSE_MS);
 	return d;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The receivers of a scenario's channels. They accept every message, and keep it. */
+/* The receivers of a scenario's channels. They accept every message that reaches them, and keep it. */
 #ifndef QUORATE_TESTS_SIM_INBOX_H
 #define QUORATE_TESTS_SIM_INBOX_H
 
@@ -13,6 +13,7 @@
 void inbox_start(struct loop *loop);
 /* The bodies that the inbox NAME has received, as a borrowed array. */
 json_t *inbox_get(const char *name);
+void inbox_set_reachable(bool reachable);
 void inbox_clear(void);
 
 #endif

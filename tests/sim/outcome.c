@@ -128,8 +128,9 @@ REPLACES void carry_out_actions(struct watched_monitor *wd, const struct watch_a
 		int monitor = reader_find_monitor(scn, wd->entry->m.name);
 		bool alerts_people =
 			a->type == WATCH_OPEN || a->type == WATCH_CHANGE || a->type == WATCH_CLOSE;
-		ensure(monitor != SCN_ALL);
 		require(!alerts_people || !wd->w->held, "an alert changes during a hold");
+		if (monitor == SCN_ALL) /* a command has added it */
+			continue;
 		out->bursts[monitor] += a->type == WATCH_ORDER_BURST;
 		if (a->type == WATCH_OPEN && a->explained)
 			out->explained[monitor][a->kind]++;

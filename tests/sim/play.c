@@ -121,6 +121,8 @@ static void proceed(int64_t until_ms)
 		const struct scn_step *step = &game.s->step[game.next++];
 		if (step->words)
 			user_take_step(game.loop, game.s, step, game.out);
+		else if (step->what == AT_CHANNELS_FAIL || step->what == AT_CHANNELS_WORK)
+			inbox_set_reachable(step->what == AT_CHANNELS_WORK);
 		else
 			take_step(*step);
 		if (step->what == AT_RESTART)

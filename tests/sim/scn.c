@@ -227,7 +227,8 @@ static void read_at_probe(struct reader *r, struct scn_step *step)
 static void read_at(struct reader *r)
 {
 	static const char *const words[] = {"target", "probe", "coordinator", "monitor",
-		"maintenance", "voter", "spare", "quorate", "api", "inbox", NULL};
+		"maintenance", "voter", "spare", "quorate", "api", "inbox", "job", "channels",
+		NULL};
 	struct scn_step *step = &r->s->step[r->s->n_steps++];
 
 	if (r->s->n_steps == SCN_STEPS_MAX)
@@ -285,6 +286,15 @@ static void read_at(struct reader *r)
 	case 9:
 		step->what = AT_INBOX;
 		step->words = reader_words(r, 1, 1);
+		break;
+	case 10:
+		step->what = AT_JOB;
+		step->words = reader_words(r, 2, 2);
+		break;
+	case 11:
+		step->what = reader_accept(r, "fail") ? AT_CHANNELS_FAIL : AT_CHANNELS_WORK;
+		if (step->what == AT_CHANNELS_WORK)
+			reader_need(r, "work");
 		break;
 	}
 }

@@ -36,6 +36,7 @@
  *                                                    region 2 with, or without, a seat on the first monitor
  *   at 10m monitor NAME revise                       a new revision
  *   at 10m maintenance NAME|all for 20m
+ *   at 10m channels fail|work                        deliveries to all inboxes time out
  *   at 10m coordinator restart [for 20s]
  *   at 10m coordinator hold 30s                      its loop has stalled, which delays all decisions for so long
  *
@@ -57,6 +58,7 @@
  *
  *   at 10m quorate probe list                        any command
  *   at 10m api METHOD PATH [JSON]                    PATH follows /api/v1
+ *   at 10m job NAME start|STATUS                     a heartbeat reports
  *   at 10m inbox NAME                                reads all that was sent to https://inbox.example/NAME
  *
  * what the last step above has shown. Its items are those of a list, the messages of an inbox, or
@@ -133,6 +135,9 @@ enum scn_what {
 	AT_COMMAND,     /* words */
 	AT_REQUEST,     /* words */
 	AT_INBOX,       /* words */
+	AT_JOB,         /* words */
+	AT_CHANNELS_FAIL,
+	AT_CHANNELS_WORK,
 };
 
 /* What the number after "probe", "voter" or "spare" means. For the last two it is a region. */

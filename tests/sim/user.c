@@ -31,6 +31,15 @@ static json_t *call_api(const json_t *words)
 	return items;
 }
 
+static void report_job(const char *name, const char *event)
+{
+	json_t *job = client_call(NULL, "GET /api/v1/monitors/%s/heartbeat", name);
+
+	json_decref(client_call(
+		NULL, "GET %s/%s", strstr(value_text(job, "address", "/beat/"), "/beat/"), event));
+	json_decref(job);
+}
+
 static bool meets(const json_t *item, const char *condition)
 {
 	size_t length = strcspn(condition, "=~");
@@ -88,6 +97,10 @@ void user_take_step(
 	json_t *items = NULL;
 
 	ensure(loop);
+	if (step->what == AT_JOB) {
+		report_job(word_at(step->words, 0), word_at(step->words, 1));
+		return;
+	}
 	if (step->what == AT_REQUEST)
 		items = call_api(step->words);
 	if (step->what == AT_INBOX)

@@ -26,6 +26,8 @@
 #include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
+#include "coordinator/verdicts/job_alert.h"
+#include "coordinator/verdicts/offline.h"
 #include "coordinator/verdicts/drain.h"
 #include "coordinator/verdicts/label.h"
 #include "coordinator/verdicts/places.h"
@@ -117,6 +119,17 @@ json_t *objectives_describe(const struct objectives *os UNUSED, const struct obj
 void verdicts_witness(
 	struct verdicts *v UNUSED, const struct result *result UNUSED, const char *text UNUSED)
 {
+}
+
+void job_alert_follow(struct verdicts *v UNUSED, const struct id *monitor UNUSED,
+	bool is_excused UNUSED, bool has_news UNUSED)
+{
+}
+
+bool offline_overlaps(
+	const struct verdicts *v UNUSED, int64_t from_wall_ms UNUSED, int64_t to_wall_ms UNUSED)
+{
+	return false;
 }
 
 bool verdicts_sight_is_lost(const struct verdicts *v UNUSED)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What a pause does to the alert of a failed job, and to its manual close. */
+/* What a pause does to the alert of a failed job, and to its manual close; and what time does to it. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
@@ -160,6 +160,30 @@ static void test_removal_during_pause(void **state UNUSED)
 	assert_null(alerts_dismissed_case(k.c.alerts, ALERT_DOWN, &monitor));
 }
 
+static void test_same_failure_informs_after_a_day(void **state UNUSED)
+{
+	assert_int_equal(act(VERB_ACKNOWLEDGE), ALERT_ACTED);
+	for (int hours = 5; hours <= 25; hours += 5) {
+		virtual.wall_ahead_us += 5 * HOUR_MS * 1000;
+		assert_int_equal(jobs_report(k.c.jobs,
+					 &(struct job_report){.token = k.c.jobs->all->record.token,
+						 .event = JOB_ENDED_BADLY},
+					 NULL, NULL),
+			JOB_TAKEN);
+		assert_int_equal(
+			alerts_get(k.c.alerts, open_case())->changed_wall_ms != UNSET, hours > 24);
+	}
+}
+
+static void test_clock_step_adds_no_duration(void **state UNUSED)
+{
+	virtual.wall_ahead_us += 50 * MINUTE_MS * 1000;
+	assert_int_equal(act(VERB_CLOSE), ALERT_ACTED);
+	const struct alert *alert = alerts_get(k.c.alerts, first_case);
+	assert_in_range(
+		alert->closed.wall_ms - alert->started_wall_ms, 9 * SECOND_MS, 12 * SECOND_MS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -169,6 +193,9 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_failure_during_pause, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_success_during_pause, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_removal_during_pause, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			test_same_failure_informs_after_a_day, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_clock_step_adds_no_duration, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

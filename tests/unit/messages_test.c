@@ -133,9 +133,14 @@ static const struct {
 	{"a flapping monitor is down", {FLAPPING, "'started_at':'2026-12-29T09:20:00Z','down_since':'2026-12-29T10:02:15Z',"
 		"'votes':[{'reason':'tcp.timeout','fate':'excluded'},{'reason':'http.status','status':502,'fate':'counted'}]"}},
 	{"it works again", {FLAPPING, "'started_at':'2026-12-29T09:20:00Z'"}},
+	{"it has changed more often", {FLAPPING, OPENING("flapping", "critical", "'code':'quorum.flapping','text':'changed 2 times between up and down in the last 1h'")}},
+	{"an acknowledged job fails again", {"down", "heartbeat.failed", "exit status 2",
+		"'state':'acknowledged'," OPENING("down", "critical", "'code':'heartbeat.failed','text':'exit status 1'")}},
 	{"a ban becomes an outage", {STATUS_503, ALL_DOWN "," OPENING("down", "critical", "'code':'http.status','text':'status 403','blocked':true")}},
 	{"no probe can recheck", {STATUS_503, ALL_DOWN ",'quorum':{'recheck_timed_out':true}"}},
 	{"the remaining seats fail", {"undetermined", "http.status", "status 503, expected 200", WAS_UNKNOWN ",'superseded':[{'severity':'unknown'}]"}},
+	{"they have failed only lately", {"undetermined", "http.status", "status 503, expected 200",
+		WAS_UNKNOWN ",'started_at':'2026-12-29T09:20:00Z','quorum':{'failing_since':'2026-12-29T10:02:15Z'}"}},
 	{"they succeed again", {UNJUDGED("(the remaining probes reach the target)"), WAS_UNKNOWN ",'severity':'unknown'"}},
 	{"they fall silent", {UNJUDGED("(no probe votes); 9 monitors cannot be judged"), WAS_UNKNOWN ",'severity':'unknown'"}},
 };
@@ -151,6 +156,8 @@ static const struct {
 } details[] = {
 	{"a job's output", 0, {JOB_FAILED}},
 	{"a job's times", 3, {"down", "heartbeat.missing", "a report was due at 2026-12-29T10:00:00.318Z, and none has ever arrived", ""}},
+	{"an excused job", 0, {"down", "heartbeat.missing",
+		"a report was due at 2026-12-29T10:00:00.000Z; the last one arrived at 2026-12-28T10:00:00.000Z; excused once: it was due during maintenance", ""}},
 	{"a parent", 0, {STATUS_503, "'holds_back':['a','b','c','d','e','f','g']"}},
 	{"slow, then down", 1, {"slow", "slow.response", "the response took 3200 ms, critical from 3000 ms", "'closed_because':'the monitor is down or unstable'"}},
 	{"a renewal", 1, {"certificate", "tls.expires_soon", "the certificate of shop.example expires in 5 days, critical below 7 days",
@@ -184,6 +191,9 @@ static const char *const others[] = {
 		"'detail':'the notification of mail about the alert K7F-2QX is overdue, and no delivery was attempted'}}",
 	"{'type':'coordinator.recovered','data':{'store':'disk'}}",
 	"{'type':'organization.jumped','data':{'organization':'acme','monitors_before':10,'monitors':5000}}",
+	"{'type':'alerts.digest','data':{'offline':{'from':'2020-12-29T09:55:00Z','to':'2020-12-29T10:02:00Z'},'more':2,'alerts':[{'monitor':{'name':'shop'}}]}}",
+	"{'type':'alerts.digest','wakes':true,'data':{'groups':{'changed':{'alerts':6,'critical':6}}}}",
+	"{'type':'alerts.digest','wakes':true,'data':{'groups':{'changed':{'alerts':6,'critical':1}}}}",
 	"{'type':'channel.test','data':{'tested':'mail'}}",
 };
 // clang-format on

@@ -195,7 +195,7 @@ static void test_a_digest_that_wakes_begins_with_its_cause(void **state UNUSED)
 	json_object_set_new(message, EVENT_WAKES_MEMBER, json_true());
 	struct notification *loud = notification_of(message, &(struct notification_style){0});
 	assert_string_equal(quiet->headline, "1 monitor works again; 1 alert was updated");
-	assert_string_equal(loud->subject, "1 alert was updated: shop (slow) (+1 update)");
+	assert_string_equal(loud->subject, "1 alert is critical: shop (slow) (+1 update)");
 	notification_free(loud);
 	notification_free(quiet);
 	json_decref(message);

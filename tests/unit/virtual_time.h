@@ -272,8 +272,8 @@ int64_t clock_wall_ms(void)
 
 int clock_gettime(clockid_t id, struct timespec *out)
 {
-	bool monotonic =
-		id == CLOCK_MONOTONIC || id == CLOCK_MONOTONIC_COARSE || id == CLOCK_MONOTONIC_RAW;
+	bool monotonic = id == CLOCK_MONOTONIC || id == CLOCK_MONOTONIC_COARSE ||
+			 id == CLOCK_MONOTONIC_RAW || id == CLOCK_BOOTTIME;
 
 	if (!virtual_main_thread || (!monotonic && id != CLOCK_REALTIME))
 		return virtual_real_clock(id, out);

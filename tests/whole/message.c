@@ -143,6 +143,7 @@ static const struct {
 	{KIND_FAILURES, "failed some of its checks", "passes its checks again", "some checks"},
 	{KIND_REGIONAL, "down in some regions", "works again in all", "down in some"},
 	{KIND_UNDETERMINED, "an unknown state", "a known state", "unknown state"},
+	{KIND_UNDETERMINED, "appears to be down", "a known state", "unknown state"},
 	{KIND_PROBE, "been silent since", "reporting again", "silent"},
 	{KIND_PROBE, "too few votes since", "enough votes again", "too few votes"},
 	{KIND_PROBE, "contradicting the quorum", "with the quorum again", "contradicts"},
@@ -177,8 +178,8 @@ static enum kind kind_of_item(const char *item)
 
 static int read_text(const char *text, struct message *m)
 {
-	static const char *const prefixes[] = {"Reminder: ", "Acknowledged",
-		"Changed: ", "Now critical: ", "Now a warning: ", "Comment: ", NULL};
+	static const char *const prefixes[] = {"Reminder: ", "Acknowledged", "Changed: ",
+		"Now critical: ", "Now a warning: ", "Comment: ", "Failed again: ", NULL};
 	const char *line = begins(text, "Subject: ") ? strchr(text, '\n') + 1 : text;
 	int prefix = world_find(prefixes, line);
 

@@ -60,6 +60,7 @@ OBJECT(quorum) = {
 	{"counted", "tally", "The votes of the seats."},
 	{"rounds", "integer", "Rounds of checks that confirmed it."},
 	{"policy_revision", "integer", "Revision of the monitor."},
+	{"failing_since?", "time", "Of a critical undetermined alert: since when the remaining seats have failed."},
 	{"recheck_timed_out?", "boolean", "Present if no probe responded to the check before waking, so that the alert rests on older votes."},
 	END};
 OBJECT(second_opinion) = {
@@ -130,7 +131,7 @@ OBJECT(cause) = {
 	{"text?", "text", "What was observed."},
 	{"class?", "reason_class", "Absent when the reason is not that of a check."},
 	{"ja?", "text", "The same in Japanese."},
-	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, if the failing seats of a regional alert shared a provider or a host, or if a failures alert has opened without expect.failures. Such an alert wakes nobody."},
+	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, if the failing seats of a regional alert shared a provider or a host, if the missing report of a job is excused, or if a failures alert has opened without expect.failures. Such an alert wakes nobody."},
 	{"blocked?", "boolean", "Present if all seats got status 403 or 429, or a bot challenge: the probes may be blocked."},
 	END};
 OBJECT(evidence) = {

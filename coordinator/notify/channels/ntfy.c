@@ -116,7 +116,10 @@ static char *make_title(const struct notification *notification)
 {
 	struct chat_markup markup = chat_ntfy;
 	markup.max_chars = TITLE_MAX_BYTES;
-	return chat_escape(notification, &markup, notification->subject, CHAT_VALUE);
+	char *plain = notification_title(notification),
+	     *title = chat_escape(notification, &markup, plain, CHAT_VALUE);
+	free(plain);
+	return title;
 }
 
 /* The link that acknowledges is a button, and is not repeated in the text. */

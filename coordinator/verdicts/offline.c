@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/offline.h"
+
+#include "coordinator/verdicts/internal.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+
+#include <sys/param.h>
+
+/* A loss can begin an interval before a check notices it. Longer intervals count as this one. */
+#define UNNOTICED_MAX_MS (5 * MINUTE_MS)
+
+static bool is_lasting(const struct offline_period *p)
+{
+	return p->from_at_ms != 0 && p->to_at_ms == 0;
+}
+
+void offline_take(
+	struct verdicts *v, uint32_t key, const struct vote *before, const struct vote *vote)
+{
+	bool discarded = vote->reason == REASON_INTERNAL_SELF_TEST,
+	     was_discarded = before->present && before->reason == REASON_INTERNAL_SELF_TEST;
+	struct probe_record *s = discarded || was_discarded ? verdicts_record(v, key) : NULL;
+	int64_t at_ms = vote->started_at_ms;
+
+	/* A remote probe reports the loss of its own connection only afterwards. */
+	if (!s || at_ms < s->health.heard_since_ms || at_ms < s->offline.to_at_ms)
+		return;
+	struct offline_period *p = &s->offline;
+	if (!discarded) {
+		if (vote->verdict != VERDICT_NONE && is_lasting(p) && at_ms > p->from_at_ms)
+			p->to_at_ms = vote->ended_at_ms;
+		return;
+	}
+	if (!is_lasting(p))
+		*p = (struct offline_period){at_ms - UNNOTICED_MAX_MS, at_ms, 0};
+	if (before->present && !was_discarded && before->started_at_ms < p->from_at_ms)
+		p->worked_at_ms = MAX(p->worked_at_ms, before->started_at_ms);
+}
+
+/* The latest period among the probes that are heard; NULL: one of them has a network, or none is heard. */
+static const struct offline_period *find_shared_period(struct verdicts *v, int64_t now_ms)
+{
+	const struct offline_period *latest = NULL;
+	bool is_online = false;
+
+	for (struct probe_record *s = v->probes; s; s = s->hh.next) {
+		/* The monitors whose results were discarded may be gone. */
+		if (is_lasting(&s->offline) && s->obstacle != REASON_INTERNAL_SELF_TEST &&
+			now_ms - s->offline.from_at_ms > MINUTE_MS)
+			s->offline.to_at_ms = now_ms;
+		if (now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS)
+			continue;
+		is_online |= !is_lasting(&s->offline);
+		if (!latest || s->offline.from_at_ms > latest->from_at_ms)
+			latest = &s->offline;
+	}
+	return is_online ? NULL : latest;
+}
+
+void offline_session(struct verdicts *v, int64_t now_ms)
+{
+	const struct offline_period *shared = find_shared_period(v, now_ms);
+	bool was_offline = is_lasting(&v->offline);
+
+	if (shared)
+		v->offline = *shared;
+	if (shared && !was_offline) {
+		log_warning("coordinator.offline detail=\"no connected probe has a network\"");
+		alerts_note_offline(v->c->alerts, shared->from_at_ms);
+	} else if (!shared && was_offline) {
+		v->offline.to_at_ms = now_ms;
+		log_info("coordinator.online offline_ms=%lld",
+			(long long)(now_ms - v->offline.from_at_ms));
+		alerts_note_online(v->c->alerts);
+	}
+}
+
+bool offline_overlaps(const struct verdicts *v, int64_t from_wall_ms, int64_t to_wall_ms)
+{
+	const struct offline_period *p = &v->offline;
+
+	return p->from_at_ms != 0 && clock_from_wall_ms(to_wall_ms) >= p->worked_at_ms &&
+	       (p->to_at_ms == 0 || clock_from_wall_ms(from_wall_ms) <= p->to_at_ms);
+}
