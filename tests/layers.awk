@@ -184,6 +184,12 @@ layer ~ /^coordinator/ {
 		fault("the kind, state and severity of an alert are compared as enums: see alert_view_of()")
 }
 
+# Routes, grouping, acknowledgements and rechecks treat an outage alike, whichever alert carries it.
+FILENAME ~ /coordinator\/(core\/planner\/|notify\/(bundles|digests|due)|verdicts\/hosts|alerts\/(acknowledge|cause|companions|episodes|outages|outbox|people|review|shared_))/ &&
+/ALERT_(DOWN|FLAPPING|UNDETERMINED|FAILURES)/ {
+	fault("ask outage_is_carried_by() instead of comparing the kind of an alert")
+}
+
 # Adds a job that is done in one place. A line that matches CALLS breaks RULE, unless except() names its file.
 function job(calls, rule) {
 	job_calls[++jobs] = "(^|[^A-Za-z0-9_.>])(" calls ")"

@@ -6,6 +6,7 @@
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/companions.h"
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/messages/cause.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -72,23 +73,42 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_ty
 	alert_publish(a, alert, &t);
 }
 
-/* Commits T, by which ALERT opens or becomes an outage. If somebody has just acknowledged its cause, T only informs, and the
- * acknowledgement follows. */
-static void commit_opening(struct alerts *a, struct open_alert *alert, struct transition t)
+/* Takes BY, which may be NULL. An acknowledgement that an episode has passed on is no news to those whom it has woken. */
+static void commit_cover(struct alerts *a, struct open_alert *alert, char *by, bool is_passed_on)
 {
-	char *by = causes_covered_by(a, alert);
-
-	alert->covered = by != NULL;
-	commit(a, alert, t);
 	if (by && alert->doc.state == ALERT_OPEN) {
 		alert_set_acknowledged(alert, by);
 		alert_log(alert, event_type_names[EVENT_ACKNOWLEDGED], NULL, by);
 		commit(a, alert,
 			(struct transition){.type = EVENT_ACKNOWLEDGED,
-				.wall_ms = t.wall_ms,
-				.by_person = true});
+				.wall_ms = clock_wall_ms(),
+				.by_person = !is_passed_on});
 	}
 	free(by);
+}
+
+/* Commits T, by which ALERT opens or becomes an outage. If somebody has acknowledged its episode, or just now its cause, T only
+ * informs, and the acknowledgement follows. */
+static void commit_opening(struct alerts *a, struct open_alert *alert, struct transition t)
+{
+	char *by = NULL;
+	bool is_passed_on = episodes_continue(a, alert, &by) && by;
+
+	if (!by)
+		by = causes_covered_by(a, alert);
+	alert->covered = by != NULL;
+	commit(a, alert, t);
+	commit_cover(a, alert, by, is_passed_on);
+}
+
+void alert_continue_episode(struct alerts *a, struct open_alert *alert)
+{
+	char *by = NULL;
+
+	if (!episodes_continue(a, alert, &by))
+		return;
+	alert_save(a, alert);
+	commit_cover(a, alert, by, true);
 }
 
 bool alerts_hold_back(
@@ -179,9 +199,7 @@ static bool dismissal_is_outgrown(struct alerts *a, const struct alert_facts *f)
 	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
 		!alert->doc.objective.exhausted)
 		return true;
-	return f->severity > alert->doc.severity ||
-	       alerts_new_failure_wall_ms(a, f->kind, &f->subject, f->worse_wall_ms) >
-		       alert->doc.closed.wall_ms ||
+	return f->severity > alert->doc.severity || f->worse_wall_ms > alert->doc.closed.wall_ms ||
 	       (alert->doc.reason.unconfirmed && f->reason_code && !f->unconfirmed);
 }
 
@@ -254,13 +272,12 @@ static bool replaces_acknowledged_value(const struct open_alert *alert, const st
 }
 
 /* Whether ALERT was acknowledged before the worse failure of F began. A higher severity is left to law 3 of the planner. */
-static bool outgrows_acknowledgement(
-	const struct alerts *a, const struct open_alert *alert, const struct alert_facts *f)
+static bool outgrows_acknowledgement(const struct open_alert *alert, const struct alert_facts *f)
 {
 	return alert->doc.state == ALERT_ACKNOWLEDGED &&
-	       alerts_new_failure_wall_ms(a, f->kind, &f->subject, f->worse_wall_ms) >
-		       alert->doc.acknowledged.wall_ms &&
-	       alert->history && alert->history->acknowledged.severity >= f->severity;
+	       f->worse_wall_ms > alert->doc.acknowledged.wall_ms &&
+	       !(f->is_relapse && episodes_is_open(alert)) && alert->history &&
+	       alert->history->acknowledged.severity >= f->severity;
 }
 
 /* A failure after a recovery is a new outage. */
@@ -282,7 +299,7 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 		.wall_ms = clock_wall_ms(),
 		.mass_flip = f->mass_flip,
 		.lapsed = replaces_acknowledged_value(alert, f) ||
-			  outgrows_acknowledgement(a, alert, f)};
+			  outgrows_acknowledgement(alert, f)};
 	if (t.lapsed)
 		alert_lapse_acknowledgement(alert);
 	/* An alert that outlasts its outages reports their beginning and their end as changes. */
@@ -293,7 +310,9 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 	if (was_outage && !is_outage)
 		end_covers(a, alert);
 	alert_change_document(a, alert, f);
-	alert->got_worse |= f->worse_wall_ms > history_woken_wall_ms(alert->history);
+	bool is_worse = f->worse_wall_ms > history_woken_wall_ms(alert->history);
+	alert->got_worse |= is_worse;
+	alert->is_graver |= (is_worse || t.lapsed) && !f->is_relapse;
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	(becomes_outage ? commit_opening : commit)(a, alert, t);
 }
@@ -339,6 +358,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 
 static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass_flip)
 {
+	episodes_detach(a, alert);
 	alert->doc.state = ALERT_CLOSED;
 	alert->doc.closed.wall_ms = clock_wall_ms();
 	alert_owe_closings(a, alert);

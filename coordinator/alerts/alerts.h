@@ -58,6 +58,7 @@ struct alert_facts {
 	int64_t ended_wall_ms;   /* for alerts_resolve(): when the cause ended; 0: not known */
 	int64_t held_ms;         /* of a new one: how long it was held back */
 	int64_t worse_wall_ms; /* for alerts_change(): since then the failure is a worse one; 0: it is not */
+	bool is_relapse; /* it is worse only in that the monitor had worked before */
 	json_t *observed, *quorum, *votes, *labels;
 	json_t *monitors;  /* names listed in a probe's alert */
 	json_t *mass_flip; /* that held this transition back, see mass_flips_words; NULL: none */
@@ -119,6 +120,8 @@ typedef void (*alert_invite_fn)(void *arg, const struct id *monitor, bool all_or
 void alerts_set_invite(struct alerts *a, alert_invite_fn invite);
 /* The outage of MONITOR as the verdicts report it. */
 struct outage alerts_outage(const struct alerts *a, const struct id *monitor);
+/* Whether a wake-up has been planned for the unacknowledged alert of KIND about MONITOR, but no attempt has begun. */
+bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const struct id *monitor);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */
 void alerts_restate(struct alerts *a, const struct alert_facts *facts);
 /* The same if no message follows. */

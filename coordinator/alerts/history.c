@@ -100,6 +100,45 @@ struct planner_history *history_continue(const struct planner_history *h)
 		.stopped_wall_ms = h->stopped_wall_ms});
 }
 
+static void merge_clock(struct planner_history *h, struct planner_clock clock)
+{
+	size_t i = 0;
+
+	while (i < h->n_clocks && strcmp(h->clocks[i].route, clock.route) != 0)
+		i++;
+	h->n_clocks += i == h->n_clocks;
+	h->clocks[i] = clock;
+}
+
+static int64_t clocks_read_at(const struct planner_history *h, int64_t wall_ms)
+{
+	return h->stopped_wall_ms != 0 ? h->stopped_wall_ms : wall_ms;
+}
+
+struct planner_history *history_merge(
+	const struct planner_history *h, const struct planner_history *from, int64_t wall_ms)
+{
+	struct planner_history all = history_borrow(h);
+
+	all.episode = from->episode;
+	all.recipients = mem_resize(
+		all.recipients, all.n_recipients + from->n_recipients + 1, sizeof(*all.recipients));
+	all.clocks = mem_resize(all.clocks, all.n_clocks + from->n_clocks + 1, sizeof(*all.clocks));
+	for (size_t i = 0; i < from->n_recipients; i++) {
+		struct planner_recipient *one = history_find(&all, from->recipients[i].channel);
+		*(one ? one : &all.recipients[all.n_recipients++]) = from->recipients[i];
+	}
+	for (size_t i = 0; i < from->n_clocks; i++) {
+		struct planner_clock clock = from->clocks[i];
+		clock.zero_wall_ms += clocks_read_at(&all, wall_ms) - clocks_read_at(from, wall_ms);
+		if (clock.has_woken)
+			merge_clock(&all, clock);
+	}
+	struct planner_history *out = history_copy(&all);
+	routing_clear_history(&all);
+	return out;
+}
+
 struct planner_recipient *history_find(const struct planner_history *h, const char *channel)
 {
 	for (size_t i = 0; h && i < h->n_recipients; i++)
@@ -175,6 +214,15 @@ static json_t *clock_json(const struct planner_clock *clock)
 		clock->has_woken ? json_integer(clock->late_ms) : NULL);
 }
 
+static json_t *episode_json(const struct episode *e)
+{
+	if (e->woken_wall_ms == 0)
+		return NULL;
+	return json_pack("{s:b, s:I, s:I, s:I, s:I}", "open", e->is_open, "woken_wall_ms",
+		(json_int_t)e->woken_wall_ms, "calm_ms", (json_int_t)e->calm_ms, "works_wall_ms",
+		(json_int_t)e->works_wall_ms, "resumed_wall_ms", (json_int_t)e->resumed_wall_ms);
+}
+
 json_t *history_own_recipients(const struct planner_history *h)
 {
 	json_t *list = NULL;
@@ -197,14 +245,15 @@ json_t *history_encode(const struct planner_history *h)
 		json_array_append_new(recipients, stored_recipient(&h->recipients[i]));
 	for (size_t i = 0; i < h->n_clocks; i++)
 		json_array_append_new(clocks, clock_json(&h->clocks[i]));
-	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}", "state",
-		alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
+	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}",
+		"state", alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
 		"stopped_wall_ms", (json_int_t)h->stopped_wall_ms, "reminded_wall_ms",
 		(json_int_t)h->reminded_wall_ms, "quiet_wall_ms",
 		h->quiet_wall_ms ? json_integer(h->quiet_wall_ms) : NULL, "acknowledged",
 		cover_json(&h->acknowledged), "followed", cover_json(&h->followed), "withheld",
 		h->withheld ? json_true() : NULL, "withheld_lapse",
-		h->withheld_lapse ? json_true() : NULL, "recipients", recipients, "clocks", clocks);
+		h->withheld_lapse ? json_true() : NULL, "episode", episode_json(&h->episode),
+		"recipients", recipients, "clocks", clocks);
 }
 
 /* The stored forms are compared, so that a new member cannot be forgotten here. */
@@ -226,6 +275,15 @@ static struct planner_cover cover_of(const json_t *object)
 {
 	return (struct planner_cover){member_enum(object, "kind", alert_kind_names, ALERT_DOWN),
 		member_enum(object, "severity", severity_names, SEVERITY_NONE)};
+}
+
+static struct episode episode_of(const json_t *object)
+{
+	return (struct episode){.is_open = flag(object, "open"),
+		.woken_wall_ms = number(object, "woken_wall_ms"),
+		.calm_ms = number(object, "calm_ms"),
+		.works_wall_ms = number(object, "works_wall_ms"),
+		.resumed_wall_ms = number(object, "resumed_wall_ms")};
 }
 
 static void add_recipients(struct planner_history *h, const json_t *list)
@@ -264,6 +322,7 @@ struct planner_history *history_decode(const json_t *stored)
 		.quiet_wall_ms = number(stored, "quiet_wall_ms"),
 		.acknowledged = cover_of(json_object_get(stored, "acknowledged")),
 		.followed = cover_of(json_object_get(stored, "followed")),
+		.episode = episode_of(json_object_get(stored, "episode")),
 		.withheld = flag(stored, "withheld"),
 		.withheld_lapse = flag(stored, "withheld_lapse"),
 		.clocks = mem_array(json_array_size(clocks) + 1, sizeof(*h.clocks)),

@@ -26,6 +26,8 @@ struct open_alert {
 	bool dismissed;
 	bool unreached;      /* it counts in alerts.n_unreached */
 	bool got_worse;      /* since the last update that its recipients have got */
+	bool is_graver;      /* that was more than a relapse */
+	bool owes_waking;    /* its first wake-up has been planned, but no attempt has begun */
 	bool wakes_somebody; /* the result of the last run */
 	bool covered;        /* for the next run of the planner, see struct planner_alert */
 	bool kept;           /* the store has it as dismissed */
@@ -71,9 +73,11 @@ struct alerts {
 	alert_invite_fn invite;
 	void *condition_arg; /* of these four */
 	struct cause_index *causes[RING_COUNT], *incidents_by_host;
-	struct shared_incident *incidents;  /* by key */
-	const struct open_alert *leader;    /* while its wake-up gathers its companions */
-	int64_t companions_debt_ms;         /* a leaky bucket for their rechecks */
+	struct shared_incident *incidents;    /* by key */
+	const struct open_alert *leader;      /* while its wake-up gathers its companions */
+	int64_t companions_debt_ms;           /* a leaky bucket for their rechecks */
+	struct loose_episode *loose_episodes; /* see episodes.c */
+	struct past_episode *past_episodes;
 	struct known_outage *outages;       /* by monitor, see outages.c */
 	int64_t forgot_at_ms;               /* when the ended ones were last freed */
 	struct cached_routing *routings;    /* by organization */
@@ -113,6 +117,9 @@ struct planner_history *history_decode(const json_t *stored);
 bool history_same(const struct planner_history *old, const struct planner_history *new);
 /* The history of an alert that continues the escalation of H, and has no recipients yet. */
 struct planner_history *history_continue(const struct planner_history *h);
+/* H, which may be NULL, with the episode, the recipients and the running escalations of FROM in the place of its own. */
+struct planner_history *history_merge(
+	const struct planner_history *h, const struct planner_history *from, int64_t wall_ms);
 /* NULL: CHANNEL is no recipient in H, which may be NULL. */
 struct planner_recipient *history_find(const struct planner_history *h, const char *channel);
 bool history_has_notified(const struct planner_history *h, const char *channel);
@@ -132,10 +139,6 @@ struct subject_state {
 		*view; /* reports its outage, or that of its parent; NULL: none does */
 	int64_t muted_until_wall_ms; /* 0: it is not muted */
 };
-/* The start of the failure that a change of an alert reports, which no earlier acknowledgement or closing covers; 0: it reports no
- * new one. WORSE_WALL_MS is that of struct alert_facts. */
-int64_t alerts_new_failure_wall_ms(const struct alerts *a, enum alert_kind kind,
-	const struct id *subject, int64_t worse_wall_ms);
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms);
 /* Whether ALERT reports the outage of its monitor now. */
@@ -227,6 +230,8 @@ struct open_alert *alert_find_outage(struct alerts *a, const struct id *subject)
 struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document);
 /* Commits ALERT with the event T, which has a plan. */
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
+/* Lets ALERT, which has no event now, continue the episode of its monitor (episodes.h). */
+void alert_continue_episode(struct alerts *a, struct open_alert *alert);
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
 /* Gives the monitor in the document of ALERT the present name and memo in C. The evidence, and so the target, stays. */

@@ -5,6 +5,7 @@
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/position.h"
 #include "coordinator/store/dismissed.h"
 #include "proto/base/clock.h"
@@ -137,6 +138,7 @@ void alerts_free(struct alerts *a)
 	struct open_alert *alert, *next;
 
 	acknowledge_end(a);
+	episodes_clear(a);
 	HASH_ITER (hh, a->open, alert, next)
 		alert_free_open(a, alert);
 	HASH_ITER (hh, a->dismissed, alert, next)

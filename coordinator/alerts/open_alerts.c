@@ -158,6 +158,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	char *text = put_alert(b, alert);
 
 	alert->got_worse &= alert->history && alert->history->withheld;
+	alert->is_graver &= alert->got_worse;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);
 }

@@ -27,12 +27,13 @@ struct known_outage {
 /* The alert that reports that MONITOR is down, even if it was closed by hand; NULL: there is none. */
 static const struct open_alert *view_of(const struct alerts *a, const struct id *monitor)
 {
-	static const enum alert_kind kinds[] = {ALERT_DOWN, ALERT_FLAPPING};
+	static const struct outage confirmed = {.phase = OUTAGE_DOWN};
 	const struct open_alert *alert = NULL;
 
-	for (size_t i = 0; i < ARRAY_LEN(kinds) && !alert; i++)
-		if (!(alert = alert_find(a->open, kinds[i], monitor)))
-			alert = alert_find(a->dismissed, kinds[i], monitor);
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT && !alert; kind++)
+		if (outage_is_carried_by(&confirmed, kind, SEVERITY_NONE) &&
+			!(alert = alert_find(a->open, kind, monitor)))
+			alert = alert_find(a->dismissed, kind, monitor);
 	return alert;
 }
 
@@ -44,9 +45,10 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
 bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, enum severity severity)
 {
-	if (alert_traits(kind)->stands_for_down)
-		return alerts_outage(a, subject).phase == OUTAGE_DOWN;
-	return kind == ALERT_DOWN || (kind == ALERT_UNDETERMINED && severity == SEVERITY_CRITICAL);
+	const struct outage o =
+		outage_may_be_carried_by(kind) ? alerts_outage(a, subject) : (struct outage){0};
+
+	return outage_is_carried_by(&o, kind, severity);
 }
 
 bool alert_carries_outage(const struct alerts *a, const struct open_alert *alert)
@@ -54,15 +56,11 @@ bool alert_carries_outage(const struct alerts *a, const struct open_alert *alert
 	return alerts_would_carry_outage(a, alert->kind, &alert->subject, alert->doc.severity);
 }
 
-/* A flapping alert that changes while its monitor is down announces that outage. */
-int64_t alerts_new_failure_wall_ms(const struct alerts *a, enum alert_kind kind,
-	const struct id *subject, int64_t worse_wall_ms)
+bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const struct id *monitor)
 {
-	if (kind != ALERT_FLAPPING || worse_wall_ms != 0)
-		return worse_wall_ms;
-	int64_t since_at_ms = alerts_outage(a, subject).since_at_ms;
+	const struct open_alert *alert = alert_find(a->open, kind, monitor);
 
-	return since_at_ms != 0 ? clock_to_wall_ms(since_at_ms) : 0;
+	return alert && alert->owes_waking && alert->doc.state == ALERT_OPEN;
 }
 
 static struct subject_state own_state(

@@ -51,6 +51,8 @@ static void reached(void *arg, const char *id, const char *channel, bool is_reac
 	struct open_alert *alert = alert_find_named(a, id);
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
+	if (one && is_reached && planner_is_woken(one))
+		alert->owes_waking = false;
 	if (!one || one->unreachable != is_reached)
 		return;
 	struct store_batch *b = store_batch_new(a->store);
@@ -69,6 +71,8 @@ static void waking(void *arg, struct store_batch *b, const char *id, const char 
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 	int64_t wall_ms = clock_wall_ms();
 
+	if (one)
+		alert->owes_waking = false;
 	if (!one || one->wakes_wall_ms == 0 || wall_ms - one->wakes_wall_ms < LATE_MS ||
 		HASH_COUNT(a->open) > FRESH_RUNS_MAX)
 		return;
@@ -120,6 +124,11 @@ void alerts_note_online(struct alerts *a)
 	offline_message_end(a->notify);
 }
 
+static bool has_incident(void *a, int64_t key)
+{
+	return shared_incidents_is_open(a, key);
+}
+
 struct notify_planner alerts_as_planner(struct alerts *a)
 {
 	return (struct notify_planner){.needs = needs,
@@ -130,5 +139,6 @@ struct notify_planner alerts_as_planner(struct alerts *a)
 		.has_next_step = has_next_step,
 		.has_notified = has_notified,
 		.has_woken = has_woken,
+		.has_incident = has_incident,
 		.arg = a};
 }

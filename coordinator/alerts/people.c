@@ -6,6 +6,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/people.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -300,6 +301,7 @@ static void rename_in(struct alert_action *action, const char *person, const cha
 void alerts_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
 	causes_forget_person(a, person);
+	episodes_rename_person(a, person, somebody);
 	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
 		struct alert *doc = &alert->doc;
 		struct alert_action *latest[] = {

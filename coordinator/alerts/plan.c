@@ -2,6 +2,7 @@
 #include "coordinator/alerts/plan.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/routing_cache.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
@@ -25,11 +26,11 @@ uint64_t plan_fingerprint(const struct plan_inputs *in)
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
-		o->is_unchecked, o->is_target_fault, o->is_unattended, causes->handled > 0,
-		causes->unconfirmed > 0, causes->unhandled > 0};
+		o->is_unchecked, o->is_target_fault, o->is_unattended, o->is_failing, o->blocked,
+		causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
-		o->distant, o->view, (uint64_t)in->muted_until_wall_ms,
-		(uint64_t)in->alert.remind_ms,
+		o->distant, o->overstated, o->view, o->reason ? hash_text(o->reason) : 0,
+		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
 		in->monitor ? (uint64_t)in->monitor->alert.wake_after_ms : 0};
 	uint64_t sum = hash_bytes(numbers, sizeof(numbers)) * 31 + hash_bytes(flags, sizeof(flags));
 	const struct monitor *m = in->monitor;
@@ -77,6 +78,11 @@ struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert,
 			.outage = subject.condition.outage,
 			.remind_ms = subject.condition.remind_ms}};
 
+	if (!outage_stands_in(
+		    &in.alert.outage, alert->kind, SEVERITY_CRITICAL)) { /* no route reads them */
+		in.alert.outage.reason = NULL;
+		in.alert.outage.blocked = false;
+	}
 	in.alert.outage.unconfirmed |= awaits_source(a, alert);
 	if (in.alert.outage.has_expired && has_regional_taken_over(a, &alert->subject))
 		in.alert.outage.damped |= 1U << ALERT_CERTIFICATE;
@@ -146,6 +152,8 @@ static void describe(const struct alerts *a, struct plan_inputs *in, const struc
 	in->alert.covered = alert->covered;
 	in->alert.was_critical = alert->announced.severity == SEVERITY_CRITICAL;
 	in->alert.got_worse = alert->got_worse;
+	in->alert.only_resumed = !alert->is_graver;
+	in->alert.woken_before_wall_ms = episodes_woken_before(a, &alert->subject);
 	in->alert.began_wall_ms =
 		doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
 	in->alert.wall_ahead_ms = clock_to_wall_ms(0);
@@ -243,6 +251,14 @@ static void forget_unreached_addresses(const struct alerts *a, struct open_alert
 	}
 }
 
+static bool plans_waking(const struct planner_history *h)
+{
+	for (size_t i = 0; i < h->n_recipients && h->stopped_wall_ms == 0; i++)
+		if (h->recipients[i].wakes_wall_ms != 0)
+			return true;
+	return false;
+}
+
 struct alert_plan plan_run(
 	struct alerts *a, struct open_alert *alert, struct plan_inputs *in, int64_t wall_ms)
 {
@@ -266,8 +282,11 @@ struct alert_plan plan_run(
 	/* An event stores the alert in any case. */
 	plan.changed |=
 		in->alert.has_news || !alert->history || !history_same(alert->history, next);
+	alert->owes_waking |= history_woken_wall_ms(alert->history) == 0 &&
+			      !plan.result.episode_ended && plans_waking(next);
 	free(alert->history);
 	alert->history = next;
+	episodes_follow_run(a, alert, &plan.result);
 	stand_ins_follow(a, alert, in->routing, wall_ms);
 	alert->covered = false;
 	causes_follow_root(a, alert, &in->root);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/alerts/prospect.h"
 
-#include "coordinator/alerts/internal.h"
+#include "coordinator/alerts/episodes.h"
 #include "proto/base/clock.h"
 
 /* A shallow copy of REAL, which may be NULL, as it will be at the time of P, which reports a failure from NEW_WALL_MS. */
@@ -21,6 +21,7 @@ static struct open_alert foresee(const struct open_alert *real, const struct mon
 	if (p->wall_ms == 0)
 		return alert;
 	alert.got_worse = p->worse_wall_ms > history_woken_wall_ms(alert.history);
+	alert.is_graver = alert.got_worse && !p->is_relapse;
 	if (new_wall_ms > 0 && new_wall_ms > alert.doc.acknowledged.wall_ms)
 		alert.doc.state = ALERT_OPEN;
 	alert.doc.severity = SEVERITY_CRITICAL;
@@ -49,9 +50,9 @@ enum waking_status alerts_prospect(
 	const struct outage o = alerts_subject_state(a, &m->id, clock_wall_ms()).condition.outage;
 	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
 				*closed = alert_find(a->dismissed, p->kind, &m->id);
-	int64_t new_wall_ms =
-		p->wall_ms == 0 ? 0
-				: alerts_new_failure_wall_ms(a, p->kind, &m->id, p->worse_wall_ms);
+	int64_t new_wall_ms = p->wall_ms == 0 || (real && episodes_is_open(real) && p->is_relapse)
+				      ? 0
+				      : p->worse_wall_ms;
 	struct planner_history h;
 
 	if (o.muted)

@@ -14,7 +14,7 @@ struct prospect {
 	int64_t wall_ms; /* when it opens or changes for this outage; 0: it has, and the rest is not used */
 	int64_t worse_wall_ms; /* see struct alert_facts */
 	const char *reason_code;
-	bool blocked;
+	bool blocked, is_relapse;
 };
 
 /* Appends the recipients that were or will be woken to the array OUT, as alerts_recipients() has them. Returns WAKING_PLANNED, or why

@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/own_recipients.h"
 #include "coordinator/alerts/position.h"
 #include "coordinator/alerts/shared_incidents.h"
@@ -106,6 +107,8 @@ static void post_to(struct publication *p, struct store_batch *b, const char *ke
 	struct notify_choice others = {0};
 
 	for (size_t i = 0; i < channels->n; i++) {
+		if (episodes_defer(p->alerts, b, key, message, channels->item[i]))
+			continue;
 		const struct notify_choice pager = {.channels = {&channels->item[i], 1}};
 		json_t *incident = shared_incidents_encode(p->alerts, alert, channels->item[i]);
 		message->incident = incident;

@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/companions.h"
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/plan.h"
 #include "coordinator/alerts/routing_cache.h"
 #include "proto/base/clock.h"
@@ -199,6 +200,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages;
 	}
+	alert_continue_episode(a, alert);
 	carry_out(a, alert, &in, wall_ms);
 	return true;
 }
@@ -216,5 +218,6 @@ bool alerts_review(struct alerts *a, int64_t wall_ms)
 		return true;
 	routing_cache_expire(a, wall_ms);
 	alerts_forget_outages(a, false);
+	episodes_review(a, wall_ms);
 	return false;
 }

@@ -55,7 +55,8 @@ static void add_share(
 		incident->opened_wall_ms = one->at_wall_ms;
 		incident->host = mem_strdup(causes_host(alert));
 		HASH_ADD(hh, a->incidents, key, sizeof(incident->key), incident);
-		cause_index_set(&a->incidents_by_host, &incident->member, incident, name);
+		cause_index_set(&a->incidents_by_host, &incident->member, incident,
+			outage_may_be_carried_by(alert->kind) ? name : NULL);
 		free(name);
 	}
 	if (!text_same(incident->host, causes_host(alert)))
@@ -113,23 +114,43 @@ static int64_t find_missed(const struct alerts *a, const struct open_alert *aler
 	return newest->opened_wall_ms >= from_wall_ms ? newest->key : 0;
 }
 
+/* The key of the incident of its cause that ALERT joins at OWN; 0: there is none. */
+static int64_t find_shared(const struct alerts *a, const struct open_alert *alert,
+	const struct outage *o, const struct planner_recipient *own)
+{
+	const struct planner_recipient *leader =
+		a->leader ? history_find(a->leader->history, own->channel) : NULL;
+
+	return leader && leader->invites && leader->due == MESSAGE_OPENING
+		       ? leader->incident
+		       : find_missed(a, alert, o, own);
+}
+
 void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o)
 {
+	const struct episode *e = &alert->history->episode;
+	/* The later alerts of an episode share its incident, too. */
+	bool may_outlast = e->is_open && (e->calm_ms > 0 || o->flapping);
+
 	for (size_t i = 0; i < alert->history->n_recipients; i++) {
 		struct planner_recipient *own = &alert->history->recipients[i];
 		if (own->due != MESSAGE_OPENING || !own->invites ||
-			!notify_shares_incidents(a->notify, own->channel) ||
-			!alert_carries_outage(a, alert))
+			!notify_is_pager(a->notify, own->channel))
 			continue;
-		const struct planner_recipient *leader =
-			a->leader ? history_find(a->leader->history, own->channel) : NULL;
-		own->incident = leader && leader->invites && leader->due == MESSAGE_OPENING
-					? leader->incident
-					: find_missed(a, alert, o, own);
-		own->invites = own->incident == 0; /* only a new incident wakes */
-		if (own->incident == 0)
+		bool is_shared = notify_shares_incidents(a->notify, own->channel) &&
+				 alert_carries_outage(a, alert);
+		own->incident = is_shared ? find_shared(a, alert, o, own) : 0;
+		own->invites = is_shared && own->incident == 0; /* only a new incident wakes */
+		if (own->incident == 0 && (is_shared || may_outlast))
 			own->incident = 1 + (int64_t)rand_below(UINT64_C(1) << 52);
 	}
+}
+
+bool shared_incidents_is_open(const struct alerts *a, int64_t key)
+{
+	const struct shared_incident *incident = find_incident(a, key);
+
+	return incident && incident->n[ALERT_OPEN] + incident->n[ALERT_ACKNOWLEDGED] > 0;
 }
 
 json_t *shared_incidents_encode(

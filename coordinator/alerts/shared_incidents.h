@@ -18,5 +18,7 @@ void shared_incidents_count(struct alerts *a, struct open_alert *alert);
 /* The `incident` of a message about ALERT to CHANNEL, a new reference; NULL: it shares none. */
 json_t *shared_incidents_encode(
 	const struct alerts *a, const struct open_alert *alert, const char *channel);
+/* Whether an alert or an episode still has the incident KEY. */
+bool shared_incidents_is_open(const struct alerts *a, int64_t key);
 
 #endif

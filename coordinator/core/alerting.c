@@ -226,12 +226,17 @@ static void damp(struct watch *w, enum alert_kind kind, struct alert_signal *sig
 	/* These have their own rules: `flapping` replaces `down`, and a rate has its window. */
 	if (kind == ALERT_DOWN || kind == ALERT_FLAPPING || kind == ALERT_FAILURES)
 		return;
+	/* The outage clock limits how often this becomes critical, and the end of an outage has to be reported. */
+	bool ends_outage =
+		kind == ALERT_UNDETERMINED && w->wake.is_set && shown == SEVERITY_CRITICAL;
+	if (ends_outage)
+		shown = SEVERITY_UNKNOWN;
 	(void)damper_step(
 		d, &rule, shown, unknown || signal->superseded ? shown : signal->severity, now_ms);
 	if (!d->holds)
 		return;
 	signal->clear = false;
-	if (signal->severity != SEVERITY_NONE)
+	if (signal->severity != SEVERITY_NONE || ends_outage)
 		signal->severity = shown;
 }
 
@@ -450,6 +455,7 @@ static void apply_undetermined(struct watch *w, struct evaluation *s)
 		return;
 	action->reason = alerting_reason(w, s, true);
 	action->worse_since_ms = watch_timing(w)->clock.failing.from_ms;
+	action->is_relapse = true;
 }
 
 /* With alert.recovered_after, the alert of a brief outage may have been acknowledged before a long one began. */
@@ -458,21 +464,23 @@ static void report_relapse(struct watch *w, struct evaluation *s)
 	const struct alert_slot *slot = &w->slot[ALERT_DOWN];
 
 	if (w->wake.is_set && slot->open && w->decided_at_ms > slot->opened_at_ms)
-		worsening_report(w, s, ALERT_DOWN, w->down_since_ms);
+		worsening_report(w, s, ALERT_DOWN, w->down_since_ms)->is_relapse = true;
 }
 
-/* Awaiting the end of the wait also orders the recheck that a page needs. */
+/* Awaiting the end of the wait also orders the recheck that a page needs, which confirms an outage whose bursts are backing off. */
 static void apply_clock(struct watch *w, struct evaluation *s)
 {
 	struct outage_clock *clock = &watch_notes(w)->timing.clock;
 	int64_t at_ms = outage_clock_full_at(outage_clock_read(w), outage_clock_wait_ms(w));
 
-	if ((w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL) &&
-		!clock->was_full && recheck_await(w, at_ms, s->now_ms)) {
+	if (!clock->was_full && recheck_await(w, at_ms, s->now_ms) &&
+		(w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)) {
 		clock->was_full = true;
+		clock->was_unsteady =
+			outage_clock_is_unsteady(outage_clock_break_ms(w), w->wake.after_ms);
 		report_relapse(w, s);
 	}
-	outage_clock_settle(w);
+	outage_clock_settle(w, s->now_ms);
 }
 
 void alerting_apply(struct watch *w, struct evaluation *s)
@@ -492,7 +500,7 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 	failures_apply(w, s);
 	apply_clock(w, s);
 	flapping_apply(w, s);
-	outage_clock_settle(w);
+	outage_clock_settle(w, s->now_ms);
 	worsening_apply(w, s);
 }
 
@@ -508,6 +516,7 @@ void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *n
 		s->now_ms, next_ms);
 	wake_at(w->doubt_since_ms + DOUBT_PAUSE_MS, s->now_ms, next_ms);
 	wake_at(w->doubt_since_ms + DOUBT_MAX_MS, s->now_ms, next_ms);
+	wake_at(outage_clock_over_at(w), s->now_ms, next_ms);
 	wake_at(all_new_at(w), s->now_ms, next_ms);
 	wake_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
 	if (w->wake.is_set)

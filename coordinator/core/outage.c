@@ -49,6 +49,15 @@ static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
 	return kinds;
 }
 
+static unsigned overstated_kinds(const struct watch *w)
+{
+	unsigned kinds = 0;
+
+	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		kinds |= (unsigned)w->damper[kind].holds << kind;
+	return kinds;
+}
+
 static bool is_target_fault(const struct watch *w)
 {
 	for (int i = 0; w->slot[ALERT_REGIONAL].open && i < w->n_voters; i++) {
@@ -69,7 +78,7 @@ static bool is_offline(const struct watch *w)
 	return false;
 }
 
-static enum alert_kind view_of(const struct watch *w)
+enum alert_kind outage_carrier(const struct watch *w)
 {
 	if (w->slot[ALERT_DOWN].open)
 		return ALERT_DOWN;
@@ -92,12 +101,14 @@ static bool is_up_after_several(const struct watch *w)
 
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
+	const struct worsening *n = &watch_timing(w)->worsening;
 	bool several = is_up_after_several(w);
 
 	return (struct outage){.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = damped_kinds(w, now_ms),
+		.overstated = overstated_kinds(w),
 		.is_target_fault = is_target_fault(w),
 		.has_expired = watch_certificate(w)->is_expired,
 		.flapping = w->slot[ALERT_FLAPPING].open,
@@ -106,7 +117,14 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.is_watched = true,
 		.has_votes = w->has_votes,
 		.is_offline = is_offline(w),
-		.view = view_of(w),
+		.view = outage_carrier(w),
+		.has_wake_after = w->wake.is_set,
+		.is_failing = w->down || w->slot[ALERT_DOWN].open ||
+			      w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL ||
+			      outage_clock_read(w).failing_at_ms != 0,
+		.blocked = n->is_blocked,
+		.reason = n->reason != REASON_OK ? reason_code((enum reason)n->reason) : NULL,
+		.break_ms = outage_clock_break_ms(w),
 		.clock = outage_clock_read(w),
 		.least_wait_ms = w->slot[ALERT_DOWN].open ? 0 : w->rule.after_ms,
 		.silent_since_ms = w->has_votes ? 0 : unjudged_silent_since(w),
@@ -147,11 +165,36 @@ static bool is_outage(enum alert_kind kind)
 	return alert_traits(kind)->relation == RELATION_OUTAGE;
 }
 
+bool outage_may_be_carried_by(enum alert_kind kind)
+{
+	return is_outage(kind) || alert_traits(kind)->replaced_by_down;
+}
+
+bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown)
+{
+	if (alert_traits(kind)->stands_for_down)
+		return o->phase == OUTAGE_DOWN;
+	return is_outage(kind) || (kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL &&
+					  o->view != ALERT_FLAPPING);
+}
+
+bool outage_stands_in(const struct outage *o, enum alert_kind kind, enum severity shown)
+{
+	return o->has_wake_after && !is_outage(kind) && outage_is_carried_by(o, kind, shown);
+}
+
+unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, enum severity shown)
+{
+	bool lacks_quorum = kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL;
+
+	return outage_kinds(o, kind) | (lacks_quorum ? OUTAGE_KIND_BIT : 0);
+}
+
 unsigned outage_kinds(const struct outage *o, enum alert_kind kind)
 {
 	bool stands_for_down = alert_traits(kind)->stands_for_down && o->phase == OUTAGE_DOWN;
 
-	return 1U << kind | (stands_for_down ? 1U << ALERT_DOWN : 0);
+	return 1U << kind | (stands_for_down ? OUTAGE_KIND_BIT : 0);
 }
 
 enum severity outage_severity(const struct outage *o, enum alert_kind kind, enum severity shown)

@@ -40,8 +40,9 @@ struct outage {
 	bool unconfirmed;       /* it is known only from before this start, and may be over */
 	bool flapping;          /* it may resume without a message */
 	bool is_target_fault; /* a seat of its regional alert sees an error that no path can cause */
-	bool has_expired; /* a seat says down because the certificate of its alert has expired */
-	unsigned damped;  /* 1 << kind for each open alert whose cause is not seen now */
+	bool has_expired;    /* a seat says down because the certificate of its alert has expired */
+	unsigned damped;     /* 1 << kind for each open alert whose cause is not seen now */
+	unsigned overstated; /* the same for each one whose severity damping keeps from falling */
 
 	/* Set by outage_of() while the monitor is up after several recent outages: the times of the last one. */
 	int64_t relapsed_at_ms, recovered_at_ms;
@@ -50,7 +51,12 @@ struct outage {
 	bool is_watched;
 	bool has_votes;
 	bool is_offline;      /* it has none, and a probe says that its own network has failed */
-	enum alert_kind view; /* the alert that the clock can wake; ALERT_KIND_COUNT: none */
+	enum alert_kind view; /* see outage_carrier() */
+	bool has_wake_after;
+	bool is_failing; /* the clock runs, or the recovery is not confirmed or not reported yet */
+	bool blocked;    /* the target refuses all seats that vote */
+	const char *reason; /* the code with which it began; NULL: not known */
+	int64_t break_ms;   /* see outage_clock_break_ms() */
 	struct outage_reading clock;
 	int64_t least_wait_ms;   /* alert.after, unless that has delayed the view itself */
 	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
@@ -68,6 +74,8 @@ struct outage {
 	bool parent_handled; /* a parent is down, and one of the above applies to that outage */
 };
 
+/* The kind of the alert that carries an outage of W, or would if one began; ALERT_KIND_COUNT: none may. Nothing else decides this. */
+enum alert_kind outage_carrier(const struct watch *w);
 /* The outage of W in a coordinator that started at STARTED_AT_MS. */
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms);
 
@@ -80,8 +88,17 @@ bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms);
 
 /* ---- an alert of KIND as a view of the outage O of its monitor */
 
-/* The kinds that routes and channels match, as 1 << kind for each. */
+/* The kind by which routes and channels select outages. */
+#define OUTAGE_KIND_BIT (1U << ALERT_DOWN)
+
+bool outage_may_be_carried_by(enum alert_kind kind);
+/* Whether the alert, whose displayed severity is SHOWN, carries the outage now. */
+bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown);
+/* Whether it does so in the place of a down alert, and wake_after is set. */
+bool outage_stands_in(const struct outage *o, enum alert_kind kind, enum severity shown);
+/* The kinds that routes and channels match, as 1 << kind for each: for programs, and for people. */
 unsigned outage_kinds(const struct outage *o, enum alert_kind kind);
+unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* The effective severity of an alert whose displayed severity is SHOWN. */
 enum severity outage_severity(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether the votes support the alert now, so that a person may be woken for it. */

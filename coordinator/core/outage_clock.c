@@ -84,6 +84,18 @@ bool outage_clock_is_empty(const struct watch *w, int64_t now_ms)
 	       left_ms(&c->certain, CERTAIN_DRAIN, now_ms) == 0;
 }
 
+int64_t outage_clock_break_ms(const struct watch *w)
+{
+	const struct outage_gauge *g = &watch_timing(w)->clock.failing;
+
+	return g->from_ms != 0 && g->until_ms != 0 ? g->from_ms - g->until_ms : 0;
+}
+
+bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms)
+{
+	return break_ms > 0 && break_ms < wait_ms;
+}
+
 int64_t outage_clock_wait_ms(const struct watch *w)
 {
 	return w->wake.after_ms > w->rule.after_ms ? w->wake.after_ms : w->rule.after_ms;
@@ -203,15 +215,39 @@ void outage_clock_follow(struct watch *w, const struct evaluation *s)
 	}
 }
 
-/* The limits keep hours of failures that were never confirmed from counting for hours more. */
-void outage_clock_settle(struct watch *w)
+/* ---- emptying */
+
+/* Status pages ignore mutes and read the clock, so it runs during one. */
+void outage_clock_attend(struct watch *w, bool is_muted, bool owes_waking)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 
-	if (w->down || w->slot[ALERT_DOWN].open || w->slot[ALERT_FLAPPING].open ||
+	if (c->is_muted && !is_muted)
+		c->failing.level_ms = c->certain.level_ms = 0;
+	c->is_muted = is_muted;
+	c->owes_waking = owes_waking;
+}
+
+int64_t outage_clock_over_at(const struct watch *w)
+{
+	const struct outage_clock *c = &watch_timing(w)->clock;
+
+	if (!w->wake.is_set || !c->was_full || c->failing.from_ms != 0)
+		return INT64_MAX;
+	return c->failing.until_ms + (c->was_unsteady ? w->wake.after_ms : 0);
+}
+
+/* The limits keep hours of failures that were never confirmed from counting for hours more. */
+void outage_clock_settle(struct watch *w, int64_t now_ms)
+{
+	struct outage_clock *c = &watch_notes(w)->timing.clock;
+
+	if (w->down || w->slot[ALERT_DOWN].open ||
+		(w->slot[ALERT_FLAPPING].open && now_ms < outage_clock_over_at(w)) ||
 		w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
 		return;
-	c->was_full &= c->failing.from_ms == 0; /* the next outage has begun, and keeps its level */
+	/* An outage that has begun since, or that has yet to wake somebody, keeps its level. */
+	c->was_full &= c->failing.from_ms == 0 && !c->owes_waking;
 	c->failing.level_ms = c->was_full ? 0 : lesser(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
 	c->certain.level_ms =
 		c->was_full ? 0 : lesser(c->certain.level_ms, outage_clock_wait_ms(w));

@@ -10,7 +10,8 @@
  *
  * A wait is over when either gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Until its
  * recovery is confirmed, an outage also goes on without any vote, and while one seat sees an error that no path can cause.
- * A clock that has been full is emptied when its outage has no alert any more.
+ * A clock that has been full is emptied when its outage is over, but not while the wake-up for it is still owed. The end of a mute
+ * removes the outages that have ended before it.
  */
 #ifndef QUORATE_CORE_OUTAGE_CLOCK_H
 #define QUORATE_CORE_OUTAGE_CLOCK_H
@@ -38,6 +39,8 @@ struct outage_clock {
 	struct outage_gauge failing, certain;
 	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
 	bool was_full;
+	bool was_unsteady;          /* when it became full */
+	bool is_muted, owes_waking; /* see outage_clock_attend() */
 };
 
 /* For each gauge that fills, when an unbroken outage would have begun to reach its level; otherwise 0. */
@@ -52,6 +55,12 @@ struct outage_reading outage_clock_read(const struct watch *w);
 /* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
+/* For how long the monitor had worked before the present failure; 0: it had not failed before. */
+int64_t outage_clock_break_ms(const struct watch *w);
+/* Whether failures that are BREAK_MS apart are one unsteady failure, such as a crash loop. */
+bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms);
+/* Precedes an evaluation. OWES_WAKING: a wake-up is planned for the outage, but no attempt has begun. W must have notes. */
+void outage_clock_attend(struct watch *w, bool is_muted, bool owes_waking);
 
 /* ---- for the core */
 
@@ -62,6 +71,8 @@ bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
 /* In each evaluation, after outage_times_follow(). */
 void outage_clock_follow(struct watch *w, const struct evaluation *s);
 /* After an alert may have closed. */
-void outage_clock_settle(struct watch *w);
+void outage_clock_settle(struct watch *w, int64_t now_ms);
+/* When the outage of a flapping monitor that works is over; INT64_MAX: when its alert closes. */
+int64_t outage_clock_over_at(const struct watch *w);
 
 #endif

@@ -367,6 +367,7 @@ struct watch_action {
 	int64_t held_ms;       /* OPEN: for how long the alert was held back, for any reason */
 	/* CHANGE: since then the failure is a worse one than before; 0: it is the same. */
 	int64_t worse_since_ms;
+	bool is_relapse; /* it is worse only in that the monitor had worked before */
 	/* ORDER_BURST: rounds to run. OPEN and CLOSE: rounds that confirmed it; 0: scheduled votes
 	 * did. */
 	int rounds;

@@ -160,7 +160,7 @@ void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next
 
 /* ---- worsening.c */
 /* Gives the open alert of KIND a CHANGE; see watch_action.worse_since_ms. */
-void worsening_report(
+struct watch_action *worsening_report(
 	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms);
 
 /* ---- unjudged.c */

@@ -5,7 +5,7 @@
 #include "coordinator/core/watch_internal.h"
 
 /* One evaluation makes at most one event for each alert. */
-void worsening_report(
+struct watch_action *worsening_report(
 	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms)
 {
 	struct watch_action *action = s->reported[kind];
@@ -17,6 +17,8 @@ void worsening_report(
 		action->reason = alerting_reason(w, s, true);
 	}
 	action->worse_since_ms = worse_since_ms;
+	action->is_relapse = false;
+	return action;
 }
 
 static bool is_ban(const struct watch *w, const struct evaluation *s)
@@ -73,14 +75,9 @@ static struct outage_reading unannounced(const struct watch *w, const struct wor
 	return r;
 }
 
-static int64_t announcement_at(const struct watch *w, const struct worsening *n, int64_t *since_ms)
+static int64_t announcement_at(const struct watch *w, const struct worsening *n)
 {
-	struct outage_reading r = unannounced(w, n);
-	bool is_new = n->recovered_at_ms == 0 ||
-		      w->down_since_ms - n->recovered_at_ms >= watch_calm_ms(&w->rule);
-
-	*since_ms = is_new ? w->down_since_ms : 0;
-	return outage_clock_full_at(r, outage_clock_wait_ms(w));
+	return outage_clock_full_at(unannounced(w, n), outage_clock_wait_ms(w));
 }
 
 int64_t worsening_due_at(const struct watch *w, int64_t *since_ms)
@@ -90,25 +87,43 @@ int64_t worsening_due_at(const struct watch *w, int64_t *since_ms)
 	*since_ms = n->severe_since_ms;
 	if (w->slot[ALERT_DOWN].open || n->is_announced)
 		return *since_ms != 0 ? *since_ms + w->wake.after_ms : INT64_MAX;
-	return w->wake.is_set ? announcement_at(w, n, since_ms) : INT64_MAX;
+	*since_ms = w->down_since_ms;
+	return w->wake.is_set ? announcement_at(w, n) : INT64_MAX;
 }
 
 static void follow_flapping(struct watch *w, struct evaluation *s, struct worsening *n)
 {
 	if (!w->slot[ALERT_FLAPPING].open) {
 		n->is_announced = false;
-		n->recovered_at_ms = 0;
 	} else if (n->is_announced && !w->down) {
 		n->is_announced = false;
 		n->recovered_at_ms = s->now_ms;
 		worsening_report(w, s, ALERT_FLAPPING, 0);
 	} else if (!n->is_announced && w->down && !watch_is_blocked(w)) {
-		int64_t since_ms;
-		n->is_announced =
-			outage_clock_await(w, announcement_at(w, n, &since_ms), s->now_ms);
+		n->is_announced = outage_clock_await(w, announcement_at(w, n), s->now_ms);
 		if (n->is_announced)
-			worsening_report(w, s, ALERT_FLAPPING, since_ms);
+			worsening_report(w, s, ALERT_FLAPPING, w->down_since_ms)->is_relapse = true;
 	}
+	if (!watch_timing(w)->clock.was_full)
+		n->recovered_at_ms = 0;
+}
+
+/* The first success of a recovery does not end a ban. */
+static void follow_reason(const struct watch *w, const struct evaluation *s, struct worsening *n)
+{
+	bool was_blocked = n->is_blocked;
+
+	if (!w->down && outage_clock_read(w).failing_at_ms == 0) {
+		n->reason = REASON_OK;
+		n->is_blocked = false;
+		return;
+	}
+	n->is_blocked |= s->down != 0 && s->working == 0;
+	for (int i = 0; i < w->n_voters; i++)
+		n->is_blocked &= !evaluation_says(s, i, true) || vote_is_ban(&s->ballot[i].vote);
+	if (n->reason == REASON_OK || (was_blocked && !n->is_blocked) ||
+		(n->is_ban && !is_ban(w, s) && s->down != 0))
+		n->reason = alerting_reason(w, s, true);
 }
 
 static void follow_undetermined(struct watch *w, struct evaluation *s, struct worsening *n)
@@ -130,6 +145,7 @@ void worsening_apply(struct watch *w, struct evaluation *s)
 		t->worsening = (struct worsening){0};
 		return;
 	}
+	follow_reason(w, s, &t->worsening);
 	follow_flapping(w, s, &t->worsening);
 	follow_outage(w, s, t);
 	follow_undetermined(w, s, &t->worsening);

@@ -11,7 +11,6 @@
  *   undetermined  some silent seats            no seat votes
  *
  * The rows of down also apply to a critical undetermined alert, and to a flapping one that has announced the outage.
- * Long outages of a flapping monitor are one failure, unless they are so far apart that the alert could have closed between them.
  */
 #ifndef QUORATE_CORE_WORSENING_H
 #define QUORATE_CORE_WORSENING_H
@@ -22,7 +21,9 @@
 /* It is kept in the notes of a watch. An instant of 0 means none. */
 struct worsening {
 	int64_t severe_since_ms;  /* since when the outage is worse than its alert says */
-	int64_t recovered_at_ms;  /* the end of the last outage that the flapping alert announced */
+	int64_t recovered_at_ms;  /* the end of an announced outage, while the clock stays full */
+	int reason;               /* enum reason, with which the outage began or a ban ended */
+	bool is_blocked;          /* the target refuses all seats that vote */
 	bool is_ban, is_disputed; /* what the alert of the outage is about */
 	bool is_announced;        /* the flapping alert has announced the present outage */
 	bool had_votes;           /* while the undetermined alert was open */

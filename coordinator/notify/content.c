@@ -39,6 +39,11 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->direct = message->type == EVENT_DIRECT_MAIL;
 	content->reopens = reopens(message);
 	content->shares_incident = message->incident != NULL;
+	if (message->type == EVENT_CLOSED &&
+		value_int(message->incident, "open", 0) +
+				value_int(message->incident, "acknowledged", 0) ==
+			0)
+		content->resolves = value_int(message->incident, "key", 0);
 	content->in_wave = cause_is_lack_of_votes(&message->alert) &&
 			   (message->type == EVENT_OPENED || message->type == EVENT_CLOSED);
 	content->may_be_offline = offline_message_may_replace(message);

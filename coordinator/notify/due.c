@@ -124,6 +124,14 @@ static bool may_open_incident(const struct delivery_queue *queue)
 	       !planner->has_woken(planner->arg, queue->alert, c->name);
 }
 
+static bool resolves_too_early(const struct delivery_queue *queue)
+{
+	const struct notify_planner *planner = &queue->channel->notify->planner;
+	int64_t key = due_newest(queue)->content->resolves;
+
+	return key != 0 && planner->has_incident && planner->has_incident(planner->arg, key);
+}
+
 /* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the alert go too. */
 static void withdraw(struct store_batch *b, struct delivery_queue *queue)
 {
@@ -152,6 +160,7 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	bool needed = repeats || is_needed(queue);
 	queue->due = due_now(reach_of(c), &backlog, needed);
 	queue->due.sends &= needed || !may_open_incident(queue);
+	queue->due.sends &= !resolves_too_early(queue);
 	/* Only a new incident undoes an acknowledgement. */
 	queue->due.wakes |= needed && is_pager(c) && due_newest(queue)->content->reopens;
 	queue->due.sends |= repeats;
@@ -266,7 +275,7 @@ void due_mark_loudness(struct delivery_queue *leader)
 	const struct bundle *b = leader->bundle;
 	bool loud = false, silent = true;
 
-	if (reach_of(c) != REACH_BOTH || !planner->has_wake_after)
+	if ((reach_of(c) != REACH_BOTH && !is_pager(c)) || !planner->has_wake_after)
 		return;
 	for (size_t i = 0; i < (b ? b->n : 1) && !loud; i++) {
 		const struct delivery_queue *queue = b ? b->queue[i] : leader;
@@ -315,6 +324,13 @@ bool notify_only_wakes(const struct notify *n, const char *channel)
 	const struct channel *c = channel_find(n, channel);
 
 	return c && reach_of(c) == REACH_WAKES;
+}
+
+bool notify_is_pager(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+
+	return c && is_pager(c);
 }
 
 static bool has_waking(const struct delivery_queue *queue)

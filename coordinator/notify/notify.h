@@ -160,6 +160,8 @@ struct notify_planner {
 	bool (*has_notified)(void *arg, const char *alert, const char *channel);
 	/* Whether the alert is open, and its wake-up for the channel has not been withdrawn. */
 	bool (*has_woken)(void *arg, const char *alert, const char *channel);
+	/* Whether some alert still needs the shared incident KEY. */
+	bool (*has_incident)(void *arg, int64_t key);
 };
 void notify_set_planner(struct notify *notify, struct notify_planner planner);
 
@@ -171,6 +173,7 @@ bool notify_has_waking(const struct notify *notify, const char *channel, const c
 int64_t notify_failed_wall_ms(const struct notify *notify, const char *channel);
 /* Whether CHANNEL can only wake. */
 bool notify_only_wakes(const struct notify *notify, const char *channel);
+bool notify_is_pager(const struct notify *notify, const char *channel);
 bool notify_has_digests(const struct notify *notify, const char *channel);
 /* Whether CHANNEL is a pager with one incident for each cause. */
 bool notify_shares_incidents(const struct notify *notify, const char *channel);

@@ -29,6 +29,7 @@ struct content {
 	bool direct;    /* see direct.h */
 	bool reopens;   /* a person has undone the acknowledgement of its incident */
 	bool shares_incident; /* another alert may have opened its incident */
+	int64_t resolves;     /* the key of the shared incident that it would resolve; 0: none */
 	bool in_wave; /* its monitor cannot be judged, or can again, and others will follow */
 	bool may_be_offline;             /* see offline_message_may_replace() */
 	int64_t made_at_ms, cause_at_ms; /* if so: its event, and the start of its alert */

@@ -116,6 +116,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_INCIDENT, "notifications", SINCE_ANY},
 	{STORE_NOTIFIED, "quiet_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "ended_wall_ms", SINCE_ANY},
+	{STORE_NOTIFIED, "episode", SINCE_ANY},
 	{STORE_NOTIFIED, "withheld_lapse", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.address", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.joined", SINCE_ANY},
@@ -132,6 +133,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_MAIL_BUDGET, "", SINCE_ANY},
 	{STORE_PROOFS, "", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "unsteady", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "muted", SINCE_ANY},
 };
 // clang-format on
 const size_t stored_fields_n = ARRAY_LEN(stored_fields);

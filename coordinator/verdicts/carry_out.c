@@ -269,6 +269,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.held_ms = action->held_ms,
 		.worse_wall_ms =
 			action->worse_since_ms ? clock_to_wall_ms(action->worse_since_ms) : 0,
+		.is_relapse = action->is_relapse,
 		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, number, now_ms),
 		.observed = action->type == WATCH_CLOSE
 				    ? NULL /* the alert keeps that of the failure */

@@ -23,6 +23,7 @@ static struct prospect coming(
 	return (struct prospect){.kind = kind,
 		.wall_ms = clock_to_wall_ms(later(at_ms, now_ms)),
 		.worse_wall_ms = worse_at_ms != 0 ? clock_to_wall_ms(worse_at_ms) : 0,
+		.is_relapse = worse_at_ms != watch_timing(wd->w)->worsening.severe_since_ms,
 		.reason_code = kind == ALERT_FLAPPING ? "quorum.flapping"
 						      : reason_code((enum reason)watch_reason(
 								wd->w, kind, now_ms)),

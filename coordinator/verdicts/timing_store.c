@@ -23,6 +23,8 @@ static const struct member {
 	{"severe_wall_ms", MEMBER_INSTANT, AT(worsening.severe_since_ms)},
 	{"recovered_wall_ms", MEMBER_INSTANT, AT(worsening.recovered_at_ms)},
 	{"was_full", MEMBER_FLAG, AT(clock.was_full)},
+	{"unsteady", MEMBER_FLAG, AT(clock.was_unsteady)},
+	{"muted", MEMBER_FLAG, AT(clock.is_muted)},
 	{"ban", MEMBER_FLAG, AT(worsening.is_ban)},
 	{"disputed", MEMBER_FLAG, AT(worsening.is_disputed)},
 	{"announced", MEMBER_FLAG, AT(worsening.is_announced)},

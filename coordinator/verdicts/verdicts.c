@@ -96,6 +96,16 @@ static void freeze_dismissed(struct watched_monitor *wd)
 	}
 }
 
+static void attend_clock(struct watched_monitor *wd, int64_t now_ms)
+{
+	const struct coordinator *c = wd->v->c;
+	bool runs = wd->w->wake.is_set && !outage_clock_is_empty(wd->w, now_ms);
+
+	outage_clock_attend(wd->w,
+		runs && registry_mute_of(c->registry, &wd->entry->m, clock_wall_ms()),
+		runs && alerts_owes_waking(c->alerts, outage_carrier(wd->w), &wd->id));
+}
+
 static void evaluate(struct watched_monitor *wd)
 {
 	struct watch_actions actions = {0};
@@ -110,6 +120,7 @@ static void evaluate(struct watched_monitor *wd)
 	overtake_walks(wd);
 	maintenance_now_judge(wd, now_ms);
 	freeze_dismissed(wd);
+	attend_clock(wd, now_ms);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
 	next_ms = watch_tick(wd->w, now_ms, &actions);
 	counts_update(wd);

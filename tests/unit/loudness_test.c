@@ -268,9 +268,9 @@ static void an_incident_ends_when_its_alert_would_not_page(void **state UNUSED)
 		{ALERT_UNDETERMINED, SEVERITY_UNKNOWN, true, NULL,
 			"trigger | resolve | trigger | resolve | "},
 		{ALERT_UNDETERMINED, SEVERITY_UNKNOWN, false, "down",
-			"trigger | trigger | resolve trigger | resolve | "},
+			"trigger | | resolve trigger | resolve | "},
 		{ALERT_SLOW, SEVERITY_WARNING, false, "slow",
-			"trigger | trigger | resolve trigger | resolve | "},
+			"trigger | | resolve trigger | resolve | "},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		open_world(0);

@@ -190,7 +190,7 @@ static void pages_follow_the_votes(void **state UNUSED)
 		{"a second outage", "0:555 600:UUU 660:555", .expected = "122 down!; 782 down!"},
 		{"deploys", DEPLOYS "0:555 20:UUU", .expected = ""},
 		{"an outage after deploys", DEPLOYS "0:555 480:UUU", .expected = "122 worse; 122 flapping!; 484 news"},
-		{"two outages after deploys", DEPLOYS "0:555 180:UUU 300:555 480:UUU", .expected = "122 worse; 122 flapping!; 184 news; 422 news; 484 news"},
+		{"two outages after deploys", DEPLOYS "0:555 180:UUU 300:555 480:UUU", .expected = "122 worse; 122 flapping!; 184 news; 422 worse; 422 flapping!; 484 news"},
 		{"an outage after a ban", "0:BBB 600:555 900:BBB 1200:555", .expected = "122 down!; 741 worse; 741 down!"},
 		{"a deploy during a ban", "0:BBB 600:555 660:BBB", .expected = "122 down!"},
 		{"a ban becomes an outage before the page", "0:BBB 60:555", .expected = "122 down!; 201 worse"},

@@ -21,11 +21,13 @@ static enum alert_state judge_acknowledgement(struct planner_pass *r)
 	if (alert->state != h->state || alert->lapsed)
 		*cover = (struct planner_cover){0};
 	if (alert->state == ALERT_ACKNOWLEDGED && cover->severity == SEVERITY_NONE)
-		*cover = (struct planner_cover){
-			alert->kind, outage_severity(&alert->outage, alert->kind, alert->severity)};
+		*cover = (struct planner_cover){alert->kind,
+			h->episode.is_open
+				? SEVERITY_CRITICAL
+				: outage_severity(&alert->outage, alert->kind, alert->severity)};
 	if (cover->severity == SEVERITY_NONE)
 		return alert->state;
-	if (!covers(cover, alert)) {
+	if (!covers(cover, alert) || r->result.unbroken) {
 		r->result.lapsed = alert->state == ALERT_ACKNOWLEDGED;
 		return ALERT_OPEN;
 	}
@@ -163,7 +165,7 @@ static bool judge_update(struct planner_pass *r, bool lapses)
 	h->withheld = quiet && alert->state != ALERT_CLOSED &&
 		      (withheld || (alert->has_news && !alert->by_person));
 	h->withheld_lapse = h->withheld && (h->withheld_lapse || (lapses && !alert->by_person));
-	return quiet ? alert->has_news && alert->by_person : alert->has_news || withheld;
+	return quiet ? alert->has_news && alert->by_person : alert->has_news || withheld || lapses;
 }
 
 static bool is_worse(const struct planner_pass *r)
@@ -191,22 +193,35 @@ static void send_updates(struct planner_pass *r)
 
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		struct planner_recipient *one = &h->recipients[i];
-		if (one->notified && one->target && one->due != MESSAGE_OPENING) {
+		if (one->notified && one->target && one->due != MESSAGE_OPENING &&
+			!planner_episode_withholds(r, one))
 			one->due = MESSAGE_UPDATE;
-			r->result.caught_up = !r->alert->has_news;
-		}
 	}
 }
 
-/* Law 2. An outage that loses its votes, or that flaps, has not improved. */
-static void release_pagers(struct planner_pass *r)
+static bool has_update_due(const struct planner_history *h)
+{
+	for (size_t i = 0; i < h->n_recipients; i++)
+		if (h->recipients[i].due == MESSAGE_UPDATE ||
+			h->recipients[i].due == MESSAGE_CLOSING)
+			return true;
+	return false;
+}
+
+/* Law 13, without an episode. An outage that loses its votes, or that flaps, has not improved. */
+static bool has_improved(const struct planner_pass *r)
 {
 	const struct planner_alert *alert = r->alert;
 
-	if (!alert->was_critical || r->history->withheld || alert->kind == ALERT_FLAPPING ||
-		(alert->blind && !alert->outage.has_votes) ||
-		alert->severity != (alert->blind ? SEVERITY_UNKNOWN : SEVERITY_WARNING))
-		return;
+	return r->has_update && !r->history->episode.is_open && alert->was_critical &&
+	       !r->history->withheld && !alert_traits(alert->kind)->stands_for_down &&
+	       (!alert->blind || alert->outage.has_votes) &&
+	       alert->severity == (alert->blind ? SEVERITY_UNKNOWN : SEVERITY_WARNING);
+}
+
+/* Law 2. */
+static void release_pagers(struct planner_pass *r)
+{
 	for (size_t i = 0; i < r->routing->n_targets; i++) {
 		struct planner_recipient *one = r->marks[i].recipient;
 		if (!one || !one->target->is_pager || r->marks[i].named || !one->recoveries)
@@ -241,12 +256,12 @@ struct planner_result planner_run(const struct planner_alert *alert,
 		.kinds = outage_kinds(&alert->outage, alert->kind),
 		.severities = waking_severities(alert),
 		.result.next_wall_ms = INT64_MAX};
-	enum alert_state before = history->state, state = judge_acknowledgement(&r);
 
+	planner_follow_episode(&r);
+	enum alert_state before = history->state, state = judge_acknowledgement(&r);
 	history->state = state;
-	r.people_kinds = r.kinds;
-	if (alert->blind && alert->severity == SEVERITY_CRITICAL)
-		r.people_kinds |= 1U << ALERT_DOWN;
+	r.people_kinds = outage_kinds_for_people(&alert->outage, alert->kind, alert->severity);
+	r.carries_outage = outage_stands_in(&alert->outage, alert->kind, alert->severity);
 	r.result.follows_causes = follows_causes(&r);
 	r.outlasts_causes = waking_outlasts_causes(alert) || alert->informs_only;
 	r.result.active = state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
@@ -256,6 +271,8 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	if (state != ALERT_ACKNOWLEDGED && !history->withheld_lapse)
 		history->acknowledged = (struct planner_cover){0};
 	r.worse = is_worse(&r);
+	r.wakes_again = r.result.unbroken ||
+			(r.worse && !(alert->only_resumed && history->episode.is_open));
 	r.needs_people = needs_people(&r);
 	follow_wall_clock(history, now_wall_ms);
 	start_or_stop_clocks(history, r.result.active, now_wall_ms);
@@ -272,10 +289,13 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	}
 	judge_reminder(&r);
 	planner_reach_all(&r);
-	if (r.has_update) {
+	if (r.has_update)
 		send_updates(&r);
+	if (r.result.episode_ended)
+		planner_end_episode(&r);
+	if (r.result.episode_ended || has_improved(&r))
 		release_pagers(&r);
-	}
+	r.result.caught_up = !alert->has_news && has_update_due(history);
 	mark_urgent(&r);
 	if (r.wakes && r.outlasts_causes && !r.awaits_first_step)
 		rest(&r);

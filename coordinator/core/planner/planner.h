@@ -16,7 +16,7 @@
  *    routes that have named the recipient say `recoveries: false`. Nothing follows the closing,
  *    until the alert is reopened. A renamed channel is the same recipient, and one with another
  *    address a new one. A removed channel gets nothing but its closing. A pager gets its closing
- *    early if the alert ceases to be critical and would no longer reach it. It is then a new recipient.
+ *    early if the failure is over (law 13), and the alert would no longer reach it. It is then a new recipient.
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
  *    severities. It lapses when the alert gets worse, but applies again if the alert returns to what it
  *    covered while law 7 still withholds that change.
@@ -49,6 +49,8 @@
  *    or if all recipients of the current step are unreachable. Those who are woken count first.
  * 12. With wake_after, an alert *joins* a wake-up that another alert of its cause sends: for that channel alone, its wait is
  *    over, and its first waking step may be up to JOIN_AHEAD_MS early. Other channels still wait as law 10 says.
+ * 13. With wake_after, a wake-up for an outage or a critical threshold begins an episode (episode.h). Until it ends, the routes that
+ *    have woken keep their clocks, and the woken recipients get no recovery. Without one, a failure is over when it ceases to be critical.
  *
  * A message counts as received when its provider has accepted it. Until then it is in the outbox,
  * which asks due.h before each attempt, and corrects the history if the message is not sent.
@@ -57,6 +59,7 @@
 #define QUORATE_CORE_PLANNER_H
 
 #include "coordinator/core/planner/due.h"
+#include "coordinator/core/planner/episode.h"
 #include "coordinator/core/outage.h"
 #include "quorate/duration.h"
 #include "quorate/list.h"
@@ -160,8 +163,9 @@ struct planner_alert {
 	struct planner_wake wake; /* of its monitor */
 	int64_t began_wall_ms;    /* its cause */
 	int64_t opened_wall_ms;
-	struct strings joins;  /* law 12: channels that are being woken */
-	struct strings spared; /* channels that need no opening, see stand_in.h */
+	int64_t woken_before_wall_ms; /* the start of its monitor's previous episode; 0: none */
+	struct strings joins;         /* law 12: channels that are being woken */
+	struct strings spared;        /* channels that need no opening, see stand_in.h */
 	/* If no vote shows an outage: for each target, until when it could not be reached, or 0. Otherwise NULL. */
 	int64_t *failed_wall_ms;
 	struct strings services;
@@ -175,6 +179,7 @@ struct planner_alert {
 	bool by_person;    /* the event is an action of a person */
 	bool was_critical; /* at the last update that its recipients have got */
 	bool got_worse;    /* since the last update that its recipients have got */
+	bool only_resumed; /* that change has only repeated the failure of its episode */
 	bool lapsed; /* the event has ended an acknowledgement for a reason other than law 3 */
 	const char *passed_on_by; /* law 11: a channel; NULL: none */
 };
@@ -215,6 +220,11 @@ struct planner_recipient {
 	const struct planner_span *shift;    /* of that rota */
 };
 
+static inline bool planner_is_woken(const struct planner_recipient *one)
+{
+	return one->notified && !one->unwoken && one->wakes_wall_ms != 0;
+}
+
 struct planner_clock {
 	const char *route;
 	int64_t zero_wall_ms; /* when it would have shown 0, had it never stood still */
@@ -248,6 +258,7 @@ struct planner_history {
 	int64_t quiet_wall_ms; /* law 8: the end of the delay, which moves like a clock; 0: none */
 	struct planner_cover acknowledged; /* it also stays while its lapse is withheld */
 	struct planner_cover followed;     /* law 5 */
+	struct episode episode;            /* law 13 */
 	bool withheld;                     /* law 7: an event was not sent */
 	bool withheld_lapse;               /* that event has ended an acknowledgement */
 };
@@ -258,7 +269,7 @@ struct planner_history {
 struct planner_mark {
 	struct planner_recipient *recipient;
 	size_t visit;
-	bool named;
+	bool named, can_wake;
 };
 
 struct planner_result {
@@ -272,6 +283,8 @@ struct planner_result {
 	bool reminded;        /* the periodic reminder is due, even if no recipient gets it */
 	bool caught_up;       /* law 7: updates are due for events that were withheld */
 	bool caught_up_lapse; /* one of them has ended an acknowledgement */
+	bool episode_ended;   /* law 13 */
+	bool unbroken;        /* the failure of the episode has become an unbroken outage */
 	bool follows_causes;
 	bool wakes_somebody; /* a reachable channel of a current step, or an unrouted one, is or was woken */
 	bool reaches_nobody; /* false for a closed alert */

@@ -15,6 +15,7 @@ struct planner_pass {
 	size_t visit;      /* counts the steps, so that a step follows each target once */
 	bool has_update;   /* the recipients get an update in this run */
 	bool worse;        /* that update wakes those on duty */
+	bool wakes_again;  /* also those who were woken already */
 	bool wakes;        /* the alert is active, and the votes support it */
 	bool needs_people; /* it is neither handled nor recovering */
 	bool has_own_routes;
@@ -28,8 +29,10 @@ struct planner_pass {
 	bool outlasts_causes;       /* law 5: only first steps are carried out */
 	bool awaits_first_step;     /* a first step is still to come */
 	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
-	/* People who select `down` also mean an outage without a quorum. Programs get only `kinds`. */
+	/* For people, selectors also match the outage that the alert carries. Programs get only `kinds`. */
 	unsigned people_kinds;
+	bool carries_outage;
+	bool skips_programs, skips_people; /* the route that is being followed */
 	struct planner_result result;
 };
 
@@ -98,14 +101,6 @@ static inline void wake_at_boundary(struct planner_pass *r, const struct planner
 	wake_at(r, span->to_wall_ms);
 }
 
-/* Whether ROUTE, which matches or is NULL, would also match without `people_kinds`. Only then does it displace a fallback route. */
-static inline bool selects_for_programs(
-	const struct planner_pass *r, const struct planner_route *route)
-{
-	return !route || route->kinds == 0 || route->kinds & r->kinds || route->fallback ||
-	       waking_selects_old_code(r->alert, route);
-}
-
 /* The instant at which the clocks are read. */
 static inline int64_t reading_wall_ms(const struct planner_pass *r)
 {
@@ -121,6 +116,13 @@ void planner_recall_recipients(struct planner_pass *r);
 /* Follows LEAD to the channels of the target INDEX. */
 void planner_follow_lead(struct planner_pass *r, size_t index, const struct planner_lead *lead);
 void planner_reach_unrouted(struct planner_pass *r);
+
+/* ---- planner_episode.c */
+void planner_follow_episode(struct planner_pass *r);
+/* Whether ONE gets no update in this run, because it would read as the end of the failure, or would disturb for nothing new. */
+bool planner_episode_withholds(const struct planner_pass *r, const struct planner_recipient *one);
+/* Notifies the woken recipients, other than pagers, of the present state, and lets the next failure wake them. */
+void planner_end_episode(struct planner_pass *r);
 
 /* ---- planner_routes.c */
 /* Follows the unrouted channels, and all routes that match. */

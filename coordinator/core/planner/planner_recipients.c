@@ -51,7 +51,8 @@ void planner_recall_recipients(struct planner_pass *r)
 				continue;
 			if (one.address == 0)
 				one.address = one.target->address;
-			one.unwoken = one.target->reach >= REACH_BOTH && (one.unwoken || r->worse);
+			one.unwoken =
+				one.target->reach >= REACH_BOTH && (one.unwoken || r->wakes_again);
 			r->has_only_joined |= one.joined;
 			has_woken |= one.target->reach >= REACH_BOTH && !one.unwoken && !one.joined;
 			if (one.unwoken) /* this run plans it anew */
@@ -149,6 +150,7 @@ static struct planner_lead waking_lead(
 		.channel = channel,
 		.has_woken = has_woken && !r->has_only_joined,
 		.has_joined = has_woken && r->has_only_joined,
+		.episode = &r->history->episode,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
@@ -213,7 +215,11 @@ static void wake(
 		r->result.stepped |= one->due == MESSAGE_WAKING && !r->has_update;
 	}
 	one->wakes = one->due != MESSAGE_NONE;
-	one->invites |= one->wakes && waking_option(r->alert, r->routing, lead->route)->is_set;
+	const struct planner_wake *option = waking_option(r->alert, r->routing, lead->route);
+	one->invites |= one->wakes && option->is_set;
+	if (one->wakes && option->is_set && !r->history->episode.is_open &&
+		episode_applies(r->alert))
+		r->history->episode = episode_begin(r->alert, option->after_ms, r->now_wall_ms);
 	if (one->wakes && one->unwoken)
 		one->joined = lead->joins;
 	one->unwoken &= !one->wakes;
@@ -266,7 +272,7 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 	bool is_program = channel->reach == REACH_PROGRAM;
 
 	if (((is_program ? r->kinds : r->people_kinds) & ~channel->ignored_kinds) == 0 ||
-		(is_program && !selects_for_programs(r, lead->route)))
+		(lead->route && (is_program ? r->skips_programs : r->skips_people)))
 		return;
 	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))
 		return;
@@ -280,6 +286,7 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 	}
 	struct planner_recipient *one = name_recipient(r, index, lead->route);
 	const struct planner_lead *duty = can_wake ? &waking : lead;
+	r->marks[index].can_wake |= can_wake;
 	one->on_duty |= duty->due;
 	one->relieved &= !r->needs_people || duty->at_wall_ms > reading_wall_ms(r) ||
 			 (channel->reach >= REACH_BOTH && !can_wake);

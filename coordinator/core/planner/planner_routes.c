@@ -27,34 +27,43 @@ static bool has_label(const struct planner_alert *alert, const struct pair *want
 	return false;
 }
 
-static bool has_reason(const struct planner_alert *alert, const struct strings *wanted)
+static bool has_reason(const struct strings *wanted, const char *reason, bool blocked)
 {
-	for (size_t i = 0; i < wanted->n && alert->reason; i++) {
+	for (size_t i = 0; i < wanted->n && reason; i++) {
 		const char *pattern = wanted->item[i], *star = strchr(pattern, '*');
-		if (star ? strncmp(pattern, alert->reason, (size_t)(star - pattern)) == 0
-			 : strcmp(pattern, alert->reason) == 0)
+		if (star ? strncmp(pattern, reason, (size_t)(star - pattern)) == 0
+			 : strcmp(pattern, reason) == 0)
 			return true;
 	}
-	return wanted->n == 0 || (alert->blocked && strings_have(wanted, "blocked"));
+	return wanted->n == 0 || (blocked && strings_have(wanted, "blocked"));
 }
 
-/* Whether ROUTE matches the alert during its hours. */
-static bool selects(const struct planner_pass *r, const struct planner_route *route)
+/* Whether the kinds and reasons of ROUTE select the alert, which counts as each of KINDS. */
+static bool selects_alert(
+	const struct planner_pass *r, const struct planner_route *route, unsigned kinds)
 {
-	const struct planner_alert *alert = r->alert;
+	return waking_selects_old_code(r->alert, route) ||
+	       (has_any(route->kinds, kinds) &&
+		       has_reason(&route->reasons, r->alert->reason, r->alert->blocked));
+}
 
-	for (size_t i = 0; i < route->labels.n; i++)
-		if (!has_label(alert, &route->labels.item[i]))
-			return false;
-	return has_any(route->severities, r->severities) && has_service(alert, &route->services) &&
-	       (waking_selects_old_code(alert, route) ||
-		       (has_any(route->kinds, r->people_kinds) &&
-			       has_reason(alert, &route->reasons)));
+/* Whether they would select the outage that the alert carries, if it had a down alert. */
+static bool selects_outage(const struct planner_pass *r, const struct planner_route *route)
+{
+	const struct outage *o = &r->alert->outage;
+
+	return r->carries_outage && has_any(route->kinds, OUTAGE_KIND_BIT) &&
+	       has_reason(&route->reasons, o->reason, o->blocked);
 }
 
 static bool matches(struct planner_pass *r, const struct planner_route *route)
 {
-	if (!selects(r, route))
+	for (size_t i = 0; i < route->labels.n; i++)
+		if (!has_label(r->alert, &route->labels.item[i]))
+			return false;
+	if (!has_any(route->severities, r->severities) ||
+		!has_service(r->alert, &route->services) ||
+		!(selects_alert(r, route, r->people_kinds) || selects_outage(r, route)))
 		return false;
 	if (!route->has_hours)
 		return true;
@@ -223,22 +232,41 @@ static void follow_route(
 	(void)follow_parts(r, route, clock);
 }
 
+/* Law 13: the alert reports no failure now, but its episode is open. */
+static bool is_in_break(const struct planner_pass *r)
+{
+	return r->history->episode.is_open && !episode_applies(r->alert);
+}
+
 /* The fallback routes of the organization and of its provider do not depend on each other. */
 static void follow_routes(struct planner_pass *r)
 {
 	const struct planner_route *routes = r->routing->routes;
-	bool matched[2] = {false, false};
+	struct planner_history *h = r->history;
+	bool for_programs[2] = {false, false},
+	     for_people[2] = {false, false}; /* a route has matched */
 	size_t n = 0;
 
-	for (size_t i = 0; i < r->routing->n_routes; i++)
-		if (!routes[i].fallback && matches(r, &routes[i])) {
-			matched[routes[i].foreign] |= selects_for_programs(r, &routes[i]);
+	for (size_t i = 0; i < r->routing->n_routes; i++) {
+		if (routes[i].fallback || !matches(r, &routes[i]))
+			continue;
+		r->skips_programs = !selects_alert(r, &routes[i], r->kinds);
+		r->skips_people = false;
+		for_programs[routes[i].foreign] |= !r->skips_programs;
+		for_people[routes[i].foreign] |=
+			r->carries_outage ? selects_outage(r, &routes[i]) : !r->skips_programs;
+		follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+	}
+	for (size_t i = 0; i < r->routing->n_routes; i++) {
+		r->skips_programs = for_programs[routes[i].foreign];
+		r->skips_people = for_people[routes[i].foreign];
+		if (routes[i].fallback && !(r->skips_programs && r->skips_people))
 			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
-		}
-	for (size_t i = 0; i < r->routing->n_routes; i++)
-		if (routes[i].fallback && !matched[routes[i].foreign])
-			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
-	r->history->n_clocks = n;
+	}
+	for (size_t i = n; i < h->n_clocks && is_in_break(r); i++)
+		if (h->clocks[i].has_woken)
+			h->clocks[n++] = h->clocks[i];
+	h->n_clocks = n;
 }
 
 void planner_reach_all(struct planner_pass *r)
@@ -262,7 +290,7 @@ void planner_reach_all(struct planner_pass *r)
 	}
 	/* If the alert gets worse again, the first person has the whole time of her step again. */
 	for (size_t i = 0; i < h->n_clocks; i++)
-		if (!h->clocks[i].can_wake) {
+		if (!h->clocks[i].can_wake && !is_in_break(r)) {
 			h->clocks[i].has_woken = false;
 			h->clocks[i].late_ms = 0;
 		}

@@ -73,8 +73,7 @@ static int64_t later(int64_t a_ms, int64_t b_ms)
 /* Whether ALERT is of a kind through which the outage clock wakes. */
 static bool follows_clock(const struct planner_alert *alert)
 {
-	return alert->outage.is_watched &&
-	       (alert->kind == ALERT_DOWN || alert_traits(alert->kind)->replaced_by_down);
+	return alert->outage.is_watched && outage_may_be_carried_by(alert->kind);
 }
 
 static int64_t by_clock(
@@ -101,10 +100,15 @@ static int64_t by_table(
 					? later(alert->opened_wall_ms, alert->began_wall_ms)
 					: alert->began_wall_ms;
 
+	/* The wait of an episode is over, although the outage clock begins anew with each alert. */
+	if (way->has_woken && way->episode && way->episode->is_open &&
+		outage_is_carried_by(o, alert->kind, alert->severity))
+		return way->episode->woken_wall_ms;
 	if (follows_clock(alert) && !alert->blind) {
 		int64_t wall_ms = by_clock(alert, way, after_ms);
-		/* An escalation goes on through recoveries. The route may have woken only for a regional alert. */
-		return way->has_woken && began_wall_ms + after_ms < wall_ms
+		/* The route may have woken for a regional alert, or in a version without episodes. */
+		return way->has_woken && alert->kind == o->view &&
+				       began_wall_ms + after_ms < wall_ms
 			       ? began_wall_ms + after_ms
 			       : wall_ms;
 	}
@@ -128,12 +132,15 @@ static int64_t by_table(
 }
 
 /* A certificate does not recover by itself, and a check may get another one. */
+bool waking_is_measured(const struct planner_alert *alert)
+{
+	return alert->outage.is_watched && alert_traits(alert->kind)->crosses_limit &&
+	       alert->kind != ALERT_CERTIFICATE;
+}
+
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
 {
-	bool is_measured = alert->outage.is_watched && alert_traits(alert->kind)->crosses_limit &&
-			   alert->kind != ALERT_CERTIFICATE;
-
-	return (follows_clock(alert) || is_measured) && wall_ms != 0 &&
+	return (follows_clock(alert) || waking_is_measured(alert)) && wall_ms != 0 &&
 	       wall_ms - alert->wall_ahead_ms > alert->outage.rechecked_at_ms;
 }
 
@@ -162,7 +169,8 @@ int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_wa
 	if (!option->is_set)
 		return 0;
 	int64_t wall_ms = by_table(alert, way, option->after_ms);
-	if (wall_ms == WAKING_NEVER && way->informs_nobody)
+	if (wall_ms == WAKING_NEVER && way->informs_nobody &&
+		!(way->episode && way->episode->woken_wall_ms != 0))
 		wall_ms = alert->opened_wall_ms + later(option->after_ms, UNINFORMED_WAKE_MS);
 	return later(wall_ms, waking_retry_wall_ms(alert, way));
 }

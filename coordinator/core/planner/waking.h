@@ -28,7 +28,8 @@ struct waking_way {
 	const struct planner_routing *routing;
 	const struct planner_route *route; /* NULL: the channel is unrouted */
 	const struct planner_target *channel;
-	bool has_woken;      /* the route has woken somebody already */
+	const struct episode *episode; /* of the alert; NULL: it has had none */
+	bool has_woken;                /* the route has woken somebody already */
 	bool has_joined;     /* it has done so only together with another alert (law 12) */
 	bool informs_nobody; /* no recipient of the alert can be informed */
 };
@@ -40,6 +41,8 @@ const struct planner_wake *waking_option(const struct planner_alert *alert,
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
 /* The part of that time which a failed delivery imposes; 0: none. It also holds for an alert that joins another one. */
 int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
+/* Whether ALERT is about a number that each check measures anew. */
+bool waking_is_measured(const struct planner_alert *alert);
 /* Whether WALL_MS, such a time, still needs the checks of recheck.h. */
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
 /* Whether ALERT is about an objective, and wakes through WAY only for an outage that lasts. */

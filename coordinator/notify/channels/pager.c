@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * PagerDuty, Events API v2 (developer.pagerduty.com). Events with the same key are about one incident: it is opened, acknowledged
- * and resolved as the alert is, and an event that comes twice does no harm. PagerDuty reminds people by itself.
+ * and resolved as the alert is, and an event that comes twice does no harm.
  *
  * An acknowledged incident notifies nobody again, and quorate does not learn of an acknowledgement in PagerDuty. So a new reason to
  * wake people resolves the incident, and then triggers another one. Both have the same key, so no state is needed to find the incident
@@ -52,10 +52,13 @@ static const struct schema options_schema = {.name = "pagerduty", .fields = opti
 
 /*
  * NULL: PagerDuty gets no event. A trigger after a resolve opens a new incident, so only messages whose incident will be
- * resolved may trigger: a comment on an acknowledged or closed alert does not.
+ * resolved may trigger: a comment on an acknowledged or closed alert does not. Somebody may have resolved the incident in PagerDuty, so
+ * with wake_after exactly those messages trigger that may wake. That includes a reminder, which an open incident ignores.
  */
-static const char *action_of(const struct alert_event *event, enum message_effect effect)
+static const char *action_of(const struct notification *n)
 {
+	const struct alert_event *event = &n->event;
+	enum message_effect effect = n->effect;
 	static const char *const actions[EVENT_UNKNOWN + 1] = {[EVENT_ACKNOWLEDGED] = "acknowledge",
 		[EVENT_CLOSED] = "resolve",
 		[EVENT_RECOVERED] = "resolve"};
@@ -67,6 +70,10 @@ static const char *action_of(const struct alert_event *event, enum message_effec
 		return "acknowledge";
 	if (event->type == EVENT_TEST)
 		return json_is_true(json_object_get(event->data, "ended")) ? "resolve" : "trigger";
+	if ((event->type == EVENT_CHANGED || event->type == EVENT_REMINDER) &&
+		event->alert.state == ALERT_OPEN &&
+		json_is_true(json_object_get(n->message, URGENCY_PLANNED_MEMBER)))
+		return effect == EFFECT_WAKES ? "trigger" : NULL;
 	if (event->type == EVENT_CHANGED && event->alert.state == ALERT_OPEN)
 		return "trigger"; /* for the incident that is open already */
 	if (effect == EFFECT_WAKES &&
@@ -185,8 +192,7 @@ static char *text_of(json_t *event)
 char *pager_event(const struct pager_options *options, json_t *message)
 {
 	struct notification *notification = notification_of(message, &options->style);
-	const char *action =
-		notification ? action_of(&notification->event, notification->effect) : NULL;
+	const char *action = notification ? action_of(notification) : NULL;
 	char *out = NULL;
 
 	if (action) {

@@ -1,0 +1,368 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/episodes.h"
+
+#include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/shared_incidents.h"
+#include "coordinator/notify/deferred.h"
+#include "proto/alert_closing.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+
+/* All outages of a monitor are one series of episodes, and each of its thresholds is another one. */
+#define OF_OUTAGES ALERT_KIND_COUNT
+
+struct episode_key {
+	enum alert_kind series;
+	struct id monitor;
+};
+_Static_assert(sizeof(struct episode_key) == sizeof(enum alert_kind) + sizeof(struct id),
+	"a key has no padding");
+
+/* An episode between two alerts. */
+struct loose_episode {
+	struct episode_key key;
+	/* What is left of the last alert: the woken recipients, their incidents, and a few members of the document. */
+	struct open_alert rest;
+	struct deferred *closings;
+	UT_hash_handle hh;
+};
+
+/* The last episode of the outages of a monitor. The table is in the order of their ends. */
+struct past_episode {
+	struct id monitor;
+	int64_t woken_wall_ms, ended_at_ms;
+	UT_hash_handle hh;
+};
+
+static struct episode_key episode_key_of(enum alert_kind kind, const struct id *monitor)
+{
+	return (struct episode_key){outage_may_be_carried_by(kind) ? OF_OUTAGES : kind, *monitor};
+}
+
+static struct loose_episode *find_loose(
+	const struct alerts *a, enum alert_kind kind, const struct id *monitor)
+{
+	const struct episode_key key = episode_key_of(kind, monitor);
+	struct loose_episode *loose;
+
+	HASH_FIND(hh, a->loose_episodes, &key, sizeof(key), loose);
+	return loose;
+}
+
+bool episodes_is_open(const struct open_alert *alert)
+{
+	return alert->history && alert->history->episode.is_open;
+}
+
+/* ---- episodes that have ended */
+
+static struct past_episode *find_past(const struct alerts *a, const struct id *monitor)
+{
+	struct past_episode *past;
+
+	HASH_FIND(hh, a->past_episodes, monitor, sizeof(*monitor), past);
+	return past;
+}
+
+int64_t episodes_woken_before(const struct alerts *a, const struct id *monitor)
+{
+	const struct past_episode *past = find_past(a, monitor);
+
+	return past ? past->woken_wall_ms : 0;
+}
+
+static void forget_past(struct alerts *a, struct past_episode *past)
+{
+	HASH_DEL(a->past_episodes, past);
+	free(past);
+}
+
+static void remember_episode(struct alerts *a, const struct open_alert *alert)
+{
+	struct past_episode *past = find_past(a, &alert->subject);
+
+	if (!outage_may_be_carried_by(alert->kind) || alert->owes_waking)
+		return;
+	if (past)
+		forget_past(a, past);
+	past = mem_alloc(sizeof(*past));
+	past->monitor = alert->subject;
+	past->woken_wall_ms = alert->history->episode.woken_wall_ms;
+	past->ended_at_ms = clock_now_ms();
+	HASH_ADD(hh, a->past_episodes, monitor, sizeof(past->monitor), past);
+}
+
+/* ---- while an alert has the episode */
+
+/* Whether a wake-up for ALERT reaches everybody whom OTHER has woken, in a form that can stand for both. */
+static bool wakes_for_both(
+	const struct alerts *a, const struct open_alert *alert, const struct open_alert *other)
+{
+	for (size_t i = 0; i < other->history->n_recipients; i++) {
+		const struct planner_recipient *one = &other->history->recipients[i],
+					       *own = history_find(alert->history, one->channel);
+		if (planner_is_woken(one) &&
+			!(own &&
+				(one->incident != 0 ? one->incident == own->incident
+						    : notify_has_digests(a->notify, one->channel))))
+			return false;
+	}
+	return true;
+}
+
+/* The monitors of a server that stays down reach this point one after the other, and it is one change for the worse. */
+static void share_worsening(struct alerts *a, const struct open_alert *alert)
+{
+	struct open_alert *members[CAUSE_VISITS_MAX];
+	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+
+	for (size_t i = 0; i < n; i++) {
+		struct open_alert *other = members[i];
+		if (!episodes_is_open(other) || other->history->episode.resumed_wall_ms == 0 ||
+			!wakes_for_both(a, alert, other))
+			continue;
+		other->history->episode.resumed_wall_ms = 0;
+		alert_save(a, other);
+	}
+}
+
+void episodes_follow_run(
+	struct alerts *a, struct open_alert *alert, const struct planner_result *result)
+{
+	if (result->episode_ended)
+		remember_episode(a, alert);
+	if (result->unbroken)
+		share_worsening(a, alert);
+}
+
+/* ---- between two alerts */
+
+/* A wake-up that is not delivered yet ends with its alert, and so does an incident whose key is the id of that alert. */
+static bool stays_woken(
+	const struct alerts *a, const struct open_alert *alert, const struct planner_recipient *one)
+{
+	char id[ID_TEXT_SIZE];
+
+	return planner_is_woken(one) && !one->unreachable &&
+	       (one->incident != 0 || !notify_is_pager(a->notify, one->channel)) &&
+	       !notify_has_waking(a->notify, one->channel, id_format(&alert->doc.id, id));
+}
+
+/* The history of ALERT with only those recipients that stay woken. */
+static struct planner_history *woken_part(const struct alerts *a, const struct open_alert *alert)
+{
+	struct planner_history *h = history_copy(alert->history);
+	size_t kept = 0;
+
+	for (size_t i = 0; i < h->n_recipients; i++)
+		if (stays_woken(a, alert, &h->recipients[i]))
+			h->recipients[kept++] = h->recipients[i];
+	h->n_recipients = kept;
+	return h;
+}
+
+static void free_loose(struct alerts *a, struct loose_episode *loose)
+{
+	HASH_DEL(a->loose_episodes, loose);
+	free(loose->rest.history);
+	loose->rest.history = NULL;
+	shared_incidents_count(a, &loose->rest);
+	alert_clear(&loose->rest.doc);
+	free(loose);
+}
+
+static void end_loose(struct alerts *a, struct loose_episode *loose)
+{
+	struct deferred *closings = loose->closings;
+
+	remember_episode(a, &loose->rest);
+	free_loose(a, loose);
+	deferred_resume(closings, a->notify);
+}
+
+/* Takes H, the woken part of the history of ALERT. */
+static struct loose_episode *add_loose(
+	struct alerts *a, const struct open_alert *alert, struct planner_history *h)
+{
+	struct loose_episode *loose = find_loose(a, alert->kind, &alert->subject);
+
+	if (loose)
+		end_loose(a, loose);
+	loose = mem_alloc(sizeof(*loose));
+	loose->key = episode_key_of(alert->kind, &alert->subject);
+	loose->rest =
+		(struct open_alert){.kind = alert->kind, .subject = alert->subject, .history = h};
+	struct alert *doc = &loose->rest.doc;
+	alert_init(doc);
+	doc->id = alert->doc.id;
+	doc->state = alert->doc.state;
+	doc->organization = mem_strdup(alert->doc.organization);
+	doc->reason.blocked = alert->doc.reason.blocked;
+	doc->acknowledged.by = mem_strdup(alert->doc.acknowledged.by);
+	shared_incidents_count(a, &loose->rest);
+	HASH_ADD(hh, a->loose_episodes, key, sizeof(loose->key), loose);
+	return loose;
+}
+
+/* Returns whether E, the episode of an alert like ALERT that is not open, has ended. */
+static bool follow_without_alert(
+	const struct alerts *a, const struct open_alert *alert, struct episode *e, int64_t wall_ms)
+{
+	return episode_follow(e,
+		outage_may_be_carried_by(alert->kind) &&
+			alerts_outage(a, &alert->subject).is_failing,
+		wall_ms);
+}
+
+/* Whether ALERT, which another alert replaces, was acknowledged during the present outage. */
+static bool covers_successor(const struct alerts *a, const struct open_alert *alert)
+{
+	if (!alert->doc.closed_because || alert->doc.state != ALERT_ACKNOWLEDGED ||
+		alert->doc.severity != SEVERITY_CRITICAL || !outage_may_be_carried_by(alert->kind))
+		return false;
+	const struct outage o = alerts_outage(a, &alert->subject);
+	return o.has_wake_after &&
+	       alert->doc.acknowledged.wall_ms >= clock_to_wall_ms(o.since_at_ms);
+}
+
+void episodes_detach(struct alerts *a, const struct open_alert *alert)
+{
+	const char *because = alert->doc.closed_because;
+
+	if (!alert->history || (because && !text_same(because, CLOSED_WHILE_DOWN)))
+		return;
+	bool covers = covers_successor(a, alert);
+	if (!episodes_is_open(alert) && !covers)
+		return;
+	struct planner_history *h = woken_part(a, alert);
+	if (!episodes_is_open(alert))
+		h->n_recipients = 0;
+	if (h->episode.works_wall_ms == 0 && alert->doc.ended_wall_ms > 0)
+		h->episode.works_wall_ms = alert->doc.ended_wall_ms;
+	if ((h->n_recipients > 0 || covers) &&
+		!follow_without_alert(a, alert, &h->episode, clock_wall_ms())) {
+		(void)add_loose(a, alert, h);
+		return;
+	}
+	remember_episode(a, alert);
+	free(h);
+}
+
+bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
+	const struct alert_event *message, const char *channel)
+{
+	const struct alert *doc = &message->alert;
+	struct loose_episode *loose =
+		message->type == EVENT_CLOSED ? find_loose(a, doc->kind, &doc->monitor.id) : NULL;
+	const struct planner_recipient *one = loose && id_equal(&loose->rest.doc.id, &doc->id)
+						      ? history_find(loose->rest.history, channel)
+						      : NULL;
+
+	if (!one)
+		return false;
+	/* The numbers of a shared incident would be outdated, so the outbox asks whether it is still open. */
+	json_t *incident =
+		one->incident ? json_pack("{s:I}", "key", (json_int_t)one->incident) : NULL;
+	struct alert_event closing = *message;
+	closing.incident = incident;
+	bool is_deferred = deferred_add(&loose->closings, a->notify, b, key, &closing, channel);
+	json_decref(incident);
+	return is_deferred;
+}
+
+/* Takes the episode from an open alert that no longer carries the outage of MONITOR; NULL: none has one. */
+static struct loose_episode *detach_from_open(struct alerts *a, const struct id *monitor)
+{
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
+		struct open_alert *alert =
+			outage_may_be_carried_by(kind) ? alert_find(a->open, kind, monitor) : NULL;
+		if (!alert || !episodes_is_open(alert) || alert_carries_outage(a, alert))
+			continue;
+		struct loose_episode *loose = add_loose(a, alert, woken_part(a, alert));
+		for (size_t i = 0; i < alert->history->n_recipients; i++) {
+			struct planner_recipient *one = &alert->history->recipients[i];
+			if (!history_find(loose->rest.history, one->channel))
+				continue;
+			one->unwoken = true;
+			one->notified = !notify_only_wakes(a->notify, one->channel);
+		}
+		alert->history->episode.is_open = false;
+		alert->next_wall_ms = 0;
+		shared_incidents_count(a, alert);
+		alert_save(a, alert);
+		return loose;
+	}
+	return NULL;
+}
+
+/* Whether ALERT is about the same failure as REST. Whoever was woken for a ban does not know of an outage. */
+static bool is_continuation(
+	const struct alerts *a, const struct open_alert *alert, const struct open_alert *rest)
+{
+	return text_same(alert->doc.organization, rest->doc.organization) &&
+	       (!rest->doc.reason.blocked || alerts_outage(a, &alert->subject).blocked);
+}
+
+bool episodes_continue(struct alerts *a, struct open_alert *alert, char **acknowledged_by)
+{
+	bool is_of_outages = outage_may_be_carried_by(alert->kind);
+
+	if (episodes_is_open(alert) || (is_of_outages && !alert_carries_outage(a, alert)))
+		return false;
+	struct loose_episode *loose = find_loose(a, alert->kind, &alert->subject);
+	if (!loose && is_of_outages)
+		loose = detach_from_open(a, &alert->subject);
+	if (!loose)
+		return false;
+	const struct open_alert *rest = &loose->rest;
+	if (!is_continuation(a, alert, rest)) {
+		end_loose(a, loose);
+		return false;
+	}
+	struct planner_history *h = history_merge(alert->history, rest->history, clock_wall_ms());
+	free(alert->history);
+	alert->history = h;
+	alert->owes_waking = false;
+	if (rest->doc.state == ALERT_ACKNOWLEDGED && alert->doc.state == ALERT_OPEN &&
+		episode_worse_wall_ms(&h->episode) > clock_wall_ms())
+		*acknowledged_by = mem_strdup(rest->doc.acknowledged.by);
+	shared_incidents_count(a, alert);
+	deferred_discard(loose->closings, a->notify);
+	free_loose(a, loose);
+	return true;
+}
+
+void episodes_review(struct alerts *a, int64_t wall_ms)
+{
+	struct loose_episode *loose, *next;
+
+	HASH_ITER (hh, a->loose_episodes, loose, next)
+		if (follow_without_alert(a, &loose->rest, &loose->rest.history->episode, wall_ms))
+			end_loose(a, loose);
+	while (a->past_episodes &&
+		clock_now_ms() - a->past_episodes->ended_at_ms > EPISODE_MEMORY_MS)
+		forget_past(a, a->past_episodes);
+}
+
+void episodes_rename_person(struct alerts *a, const char *person, const char *somebody)
+{
+	for (struct loose_episode *loose = a->loose_episodes; loose; loose = loose->hh.next)
+		if (text_same(loose->rest.doc.acknowledged.by, person))
+			mem_set(&loose->rest.doc.acknowledged.by, somebody);
+}
+
+void episodes_clear(struct alerts *a)
+{
+	struct loose_episode *loose, *next;
+	struct past_episode *past, *next_past;
+
+	HASH_ITER (hh, a->loose_episodes, loose, next) {
+		deferred_free(loose->closings);
+		free_loose(a, loose);
+	}
+	HASH_ITER (hh, a->past_episodes, past, next_past)
+		forget_past(a, past);
+}

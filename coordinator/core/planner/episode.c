@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/core/planner/episode.h"
+
+#include "coordinator/core/planner/waking.h"
+
+bool episode_applies(const struct planner_alert *alert)
+{
+	return (alert->outage.is_failing &&
+		       outage_is_carried_by(&alert->outage, alert->kind, alert->severity)) ||
+	       (waking_is_measured(alert) && alert->severity == SEVERITY_CRITICAL);
+}
+
+struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms)
+{
+	struct episode e = {.is_open = true, .woken_wall_ms = wall_ms};
+
+	if (waking_is_measured(alert)) {
+		e.calm_ms = 2 * wait_ms;
+		return e;
+	}
+	if (outage_clock_is_unsteady(alert->outage.break_ms, wait_ms))
+		e.calm_ms = wait_ms;
+	if (alert->woken_before_wall_ms != 0 && e.calm_ms < EPISODE_STEADY_MS &&
+		wall_ms - alert->woken_before_wall_ms < EPISODE_MEMORY_MS)
+		e.calm_ms = EPISODE_STEADY_MS;
+	return e;
+}
+
+bool episode_follow(struct episode *e, bool fails, int64_t wall_ms)
+{
+	if (fails) {
+		if (e->works_wall_ms != 0 || e->resumed_wall_ms > wall_ms)
+			e->resumed_wall_ms = wall_ms;
+		e->works_wall_ms = 0;
+		return false;
+	}
+	if (e->works_wall_ms == 0 || e->works_wall_ms > wall_ms) /* the clock may be set back */
+		e->works_wall_ms = wall_ms;
+	e->resumed_wall_ms = 0;
+	e->is_open = wall_ms < e->works_wall_ms + e->calm_ms;
+	return !e->is_open;
+}
+
+int64_t episode_worse_wall_ms(const struct episode *e)
+{
+	if (!e->is_open || e->resumed_wall_ms == 0)
+		return INT64_MAX;
+	return e->resumed_wall_ms + EPISODE_STEADY_MS;
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MIT
+/*
+ * An episode lasts from a wake-up until the woken recipients are notified that the failure is over. Pure. Within it, a failure that
+ * resumes wakes none of them again. After it, the next failure is a new one. There are episodes only with wake_after (W).
+ *
+ *   the wake-up was for                           the episode ends when the monitor has worked for
+ *   --------------------------------------------  ------------------------------------------------
+ *   a single outage                               no time
+ *   failures less than W apart                    W
+ *   the second outage within EPISODE_MEMORY_MS    EPISODE_STEADY_MS
+ *   a critical threshold                          2 W, below critical
+ *
+ * A failure that resumes and then lasts for EPISODE_STEADY_MS is a change for the worse. An episode belongs to the outage and not to
+ * an alert, so it passes to the alert that carries the outage next (alerts/episodes.h).
+ */
+#ifndef QUORATE_CORE_EPISODE_H
+#define QUORATE_CORE_EPISODE_H
+
+#include "quorate/duration.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define EPISODE_STEADY_MS (10 * MINUTE_MS)
+#define EPISODE_MEMORY_MS HOUR_MS
+
+/* All zero before the first wake-up. A time of 0 means none. */
+struct episode {
+	bool is_open;
+	int64_t woken_wall_ms;   /* its first wake-up; it stays after the end */
+	int64_t calm_ms;         /* from the table */
+	int64_t works_wall_ms;   /* since when the monitor works */
+	int64_t resumed_wall_ms; /* since when it fails again, until that wakes or is acknowledged */
+};
+
+struct planner_alert;
+
+/* Whether ALERT reports a failure for which a wake-up begins an episode. */
+bool episode_applies(const struct planner_alert *alert);
+/* The episode of a wake-up for ALERT, to which the wait WAIT_MS has applied. */
+struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms);
+/* Notes whether the monitor of the open episode E fails. Returns whether that ends it. */
+bool episode_follow(struct episode *e, bool fails, int64_t wall_ms);
+/* Since when an outage has been a change for the worse, or will be; INT64_MAX: it is none. */
+int64_t episode_worse_wall_ms(const struct episode *e);
+
+#endif

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MIT
+/* Follows the episode of an alert through one run (law 13 of planner.h). */
+#include "coordinator/core/planner/planner_pass.h"
+
+/* A down alert replaces a flapping one after as long as EPISODE_STEADY_MS, which would interrupt a call that had just begun. */
+#define REPLACEMENT_MS 20000
+
+static bool is_failing(const struct planner_alert *alert)
+{
+	if (waking_is_measured(alert))
+		return alert->severity == SEVERITY_CRITICAL &&
+		       !(alert->outage.overstated & 1U << alert->kind);
+	/* An outage that loses its votes has not improved. */
+	return alert->outage.is_failing ||
+	       (alert->blind && !alert->outage.has_votes && alert->outage.is_watched);
+}
+
+/* Whether the outage is a change for the worse now. It needs a run of its own, because a recipient gets one message in a run. */
+static bool has_become_unbroken(struct planner_pass *r)
+{
+	const struct planner_alert *alert = r->alert;
+	int64_t wall_ms = episode_worse_wall_ms(&r->history->episode);
+
+	if (wall_ms == INT64_MAX || outage_suspends(&alert->outage, alert->kind) ||
+		!outage_is_carried_by(&alert->outage, alert->kind, alert->severity) ||
+		alert->outage.clock.failing_at_ms == 0)
+		return false;
+	wall_ms += REPLACEMENT_MS;
+	if (wall_ms > r->now_wall_ms || alert->has_news) {
+		wake_at(r, wall_ms > r->now_wall_ms ? wall_ms : r->now_wall_ms + 1);
+		return false;
+	}
+	if (!waking_awaits_recheck(alert, wall_ms))
+		return true;
+	r->result.recheck_wall_ms = wall_ms;
+	wake_at(r, r->now_wall_ms + WAKING_RECHECK_MS);
+	return false;
+}
+
+void planner_follow_episode(struct planner_pass *r)
+{
+	struct episode *e = &r->history->episode;
+
+	if (r->alert->state == ALERT_CLOSED)
+		*e = (struct episode){0};
+	if (!e->is_open || r->alert->outage.unconfirmed)
+		return;
+	r->result.episode_ended = episode_follow(e, is_failing(r->alert), r->now_wall_ms);
+	if (episode_applies(
+		    r->alert)) { /* its time counts, but a damped alert cannot report the end */
+		r->result.episode_ended = false;
+		e->is_open = true;
+	}
+	if (e->works_wall_ms != 0)
+		wake_at(r, e->works_wall_ms + e->calm_ms);
+	r->result.unbroken = has_become_unbroken(r);
+	if (r->result.unbroken || (r->alert->by_person && r->history->state == ALERT_OPEN &&
+					  r->alert->state == ALERT_ACKNOWLEDGED))
+		e->resumed_wall_ms = 0;
+}
+
+bool planner_episode_withholds(const struct planner_pass *r, const struct planner_recipient *one)
+{
+	const struct episode *e = &r->history->episode;
+
+	return e->is_open && planner_is_woken(one) && !one->wakes && !r->alert->by_person &&
+	       (e->works_wall_ms != 0 || one->target->reach == REACH_WAKES);
+}
+
+void planner_end_episode(struct planner_pass *r)
+{
+	for (size_t i = 0; i < r->routing->n_targets; i++) {
+		struct planner_recipient *one = r->marks[i].recipient;
+		if (!one || !planner_is_woken(one) || one->wakes)
+			continue;
+		if (!one->target->is_pager && one->recoveries)
+			one->due = MESSAGE_UPDATE;
+		if (r->marks[i].can_wake) /* for the milder state, too */
+			continue;
+		one->unwoken = true;
+		one->joined = false;
+		one->wakes_wall_ms = 0;
+	}
+}
