@@ -153,7 +153,8 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 {
 	const struct planner_wake *option = waking_option(alert, way->routing, way->route);
 
-	if (!alert->failed_wall_ms || !option->is_set ||
+	/* A channel without a name stands for any, and is not among the targets. */
+	if (!alert->failed_wall_ms || !way->channel->name || !option->is_set ||
 		(way->route && !way->has_woken && !way->has_joined))
 		return 0;
 	int64_t failed_wall_ms = alert->failed_wall_ms[way->channel - way->routing->targets];
