@@ -16,12 +16,15 @@
 #include <string.h>
 #include <utlist.h>
 
+#define NUDGE_MS 500
+
 struct transfer {
 	struct transfer *next, *prev;
 	CURL *easy;
 	curl_done_fn done;
 	void *arg;
 	bool stays;            /* removed from the multi handle when it is done */
+	bool needs_nudges;     /* see nudge() */
 	struct egress *egress; /* to a permitted address; NULL: all are permitted */
 };
 
@@ -40,7 +43,7 @@ struct watched {
 struct curl_loop {
 	struct loop *loop;
 	CURLM *multi;
-	struct timer timer;
+	struct timer timer, nudge;
 	struct transfer *transfers;
 	struct watched *watched;
 	struct watched *at_work; /* curl acts on it, and may change what it waits for; NULL: none */
@@ -82,6 +85,7 @@ static void reap(struct curl_loop *cl)
 			add(cl, easy);
 			continue;
 		}
+		t->needs_nudges = false;
 		if (!t->stays)
 			curl_loop_cancel(cl, easy);
 		done(arg, easy, code);
@@ -101,6 +105,35 @@ static void act(struct curl_loop *cl, curl_socket_t fd, int what)
 static void on_timer(void *arg)
 {
 	act(arg, CURL_SOCKET_TIMEOUT, 0);
+}
+
+static bool is_connecting(const struct transfer *t)
+{
+	curl_off_t connected_us = 0;
+	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected_us);
+	return connected_us == 0;
+}
+
+/*
+ * When an address has failed, libcurl before 8.4.0 opens the socket for the next one only in its next turn, and asks for none
+ * (its issue 11920). Only this deprecated function runs a transfer that has neither a socket nor a timer that is due.
+ */
+static void nudge(void *arg)
+{
+	struct curl_loop *cl = arg;
+	const struct transfer *t = cl->transfers;
+	int running;
+	while (t != NULL && !(t->needs_nudges && is_connecting(t)))
+		t = t->next;
+	if (t == NULL)
+		return;
+	timer_set(&cl->nudge, NUDGE_MS);
+	cl->turn++;
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+	(void)curl_multi_socket_all(cl->multi, &running);
+#pragma GCC diagnostic pop
+	reap(cl);
 }
 
 static void on_ready(void *arg, int fd, int what)
@@ -198,6 +231,7 @@ struct curl_loop *curl_loop_new(struct loop *loop)
 	cl->multi = curl_multi_init();
 	ensure(cl->multi != NULL);
 	timer_init(&cl->timer, loop, on_timer, cl);
+	timer_init(&cl->nudge, loop, nudge, cl);
 	curl_multi_setopt(cl->multi, CURLMOPT_SOCKETFUNCTION, socket_cb);
 	curl_multi_setopt(cl->multi, CURLMOPT_SOCKETDATA, cl);
 	curl_multi_setopt(cl->multi, CURLMOPT_TIMERFUNCTION, timer_cb);
@@ -215,6 +249,7 @@ void curl_loop_free(struct curl_loop *cl)
 	while (cl->watched != NULL)
 		watched_free(cl, cl->watched);
 	timer_clear(&cl->timer);
+	timer_clear(&cl->nudge);
 	free(cl);
 }
 
@@ -229,10 +264,14 @@ static struct transfer *transfer_new(struct curl_loop *cl, CURL *easy, curl_done
 	return t;
 }
 
-/* If EASY ends during a look-up, the loop does not wait for the thread that asks the name server. */
-static void leave_look_ups(CURL *easy)
+/* Prepares T, for which libcurl resolves the name and tries its addresses. */
+static void let_resolve(struct curl_loop *cl, struct transfer *t)
 {
-	curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
+	/* If T ends during a look-up, the loop does not wait for the thread that asks the name server. */
+	curl_easy_setopt(t->easy, CURLOPT_QUICK_EXIT, 1L);
+	t->needs_nudges = curl_version_info(CURLVERSION_NOW)->version_num < 0x080400;
+	if (t->needs_nudges && !timer_is_set(&cl->nudge))
+		timer_set(&cl->nudge, NUDGE_MS);
 }
 
 void curl_loop_start(struct curl_loop *cl, CURL *easy, curl_done_fn done, void *arg)
@@ -246,7 +285,7 @@ void curl_loop_start_within(
 	struct curl_loop *cl, CURL *easy, int64_t timeout_ms, curl_done_fn done, void *arg)
 {
 	struct transfer *t = transfer_new(cl, easy, done, arg);
-	leave_look_ups(easy);
+	let_resolve(cl, t);
 	if (cl->rules != NULL) {
 		t->egress = mem_alloc(sizeof(*t->egress));
 		egress_start(t->egress, cl->rules, easy, timeout_ms);
@@ -258,8 +297,9 @@ void curl_loop_start_within(
 
 void curl_loop_connect(struct curl_loop *cl, CURL *easy, curl_done_fn done, void *arg)
 {
-	transfer_new(cl, easy, done, arg)->stays = true;
-	leave_look_ups(easy);
+	struct transfer *t = transfer_new(cl, easy, done, arg);
+	t->stays = true;
+	let_resolve(cl, t);
 	add(cl, easy);
 }
 

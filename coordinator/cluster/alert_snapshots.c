@@ -41,6 +41,7 @@ struct peer {
 	int64_t version,
 		sent_version; /* it has all snapshots up to the first; the link has the second */
 	bool failed;          /* the last attempt has */
+	int64_t sent_at_ms;
 	int64_t retry_at_ms;
 };
 
@@ -130,6 +131,8 @@ static void sent_cb(void *arg, bool accepted)
 	if (!accepted && !p->failed)
 		log_warning("memo.not_passed_on coordinator=%s", log_quote(p->address));
 	p->failed = !accepted;
+	if (!accepted)
+		partner_failed(p->partner, p->sent_at_ms);
 	if (accepted)
 		p->version = p->sent_version;
 	else
@@ -169,6 +172,7 @@ static void send_to(struct peer *p)
 	if (!p->address[0] || p->link || clock_now_ms() < p->retry_at_ms || !(line = next_line(p)))
 		return;
 	const struct door *door = p->snapshots->c->door;
+	p->sent_at_ms = clock_now_ms();
 	if (door && partner_find(p->partner, &address, &address_bytes))
 		p->link = snapshot_link_start(door, &address, address_bytes, line, sent_cb, p);
 	else

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/cluster/partner.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/thread_task.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
@@ -18,12 +19,12 @@ struct partner {
 	/* The look-up that is under way; NULL: none. What follows belongs to its thread meanwhile. */
 	struct thread_task *thread;
 	char *asked;
-	struct sockaddr_storage found;
-	socklen_t found_bytes; /* 0: nothing was found */
-	/* The address of `known`, valid while this is what is wanted. */
+	struct addrinfo *found; /* NULL: nothing was found */
+	/* The addresses of `known`, valid while this is what is wanted. */
 	char *known;
-	struct sockaddr_storage address;
-	socklen_t address_bytes;
+	struct addrinfo *addresses;
+	const struct addrinfo *current; /* the one of them that connections use */
+	int64_t chosen_at_ms;
 };
 
 /* In a thread of its own. */
@@ -31,16 +32,11 @@ static void look_up(void *partner)
 {
 	struct partner *p = partner;
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
-	struct addrinfo *list = NULL;
 	const struct url url = url_split(p->asked);
 	char *host = mem_strndup(url.host.at, url.host.n);
 
-	p->found_bytes = 0;
-	if (getaddrinfo(host, url.port.at, &hints, &list) == 0) {
-		memcpy(&p->found, list->ai_addr, list->ai_addrlen);
-		p->found_bytes = list->ai_addrlen;
-		freeaddrinfo(list);
-	}
+	if (getaddrinfo(host, url.port.at, &hints, &p->found) != 0)
+		p->found = NULL;
 	free(host);
 }
 
@@ -51,10 +47,13 @@ static void on_looked_up(void *partner)
 	struct partner *p = partner;
 
 	p->thread = NULL;
-	if (p->found_bytes) {
+	if (p->found) {
 		mem_set(&p->known, p->asked);
-		p->address = p->found;
-		p->address_bytes = p->found_bytes;
+		if (p->addresses)
+			freeaddrinfo(p->addresses);
+		p->current = p->addresses = p->found;
+		p->found = NULL;
+		p->chosen_at_ms = clock_now_ms();
 	} else {
 		timer_set(&p->again, AGAIN_MS);
 	}
@@ -87,6 +86,10 @@ void partner_free(struct partner *p)
 	if (p->thread)
 		thread_task_join(p->thread);
 	timer_clear(&p->again);
+	if (p->found)
+		freeaddrinfo(p->found);
+	if (p->addresses)
+		freeaddrinfo(p->addresses);
 	free(p->wanted);
 	free(p->asked);
 	free(p->known);
@@ -105,7 +108,18 @@ bool partner_find(void *partner, struct sockaddr_storage *out, socklen_t *size_b
 
 	if (!p->wanted[0] || !p->known || strcmp(p->known, p->wanted) != 0)
 		return false;
-	*out = p->address;
-	*size_bytes = p->address_bytes;
+	memcpy(out, p->current->ai_addr, p->current->ai_addrlen);
+	*size_bytes = p->current->ai_addrlen;
 	return true;
+}
+
+void partner_failed(void *partner, int64_t found_at_ms)
+{
+	struct partner *p = partner;
+
+	/* Several connections fail at one address, and must not skip the next one. */
+	if (!p->current || found_at_ms < p->chosen_at_ms)
+		return;
+	p->current = p->current->ai_next ? p->current->ai_next : p->addresses;
+	p->chosen_at_ms = clock_now_ms();
 }

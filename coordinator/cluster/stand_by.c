@@ -106,7 +106,7 @@ enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *pla
 		.changed = on_changed,
 		.arg = &s};
 
-	s.handover = (struct handover){partner_find, s.partner};
+	s.handover = (struct handover){partner_find, partner_failed, s.partner};
 	if (cluster_start(&c->cluster, &setup) == 0) {
 		c->cluster_secret = cluster_secret(c->cluster);
 		s.snapshots = alert_snapshots_open(c);

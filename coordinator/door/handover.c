@@ -4,6 +4,7 @@
 
 #include "coordinator/door/internal.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -37,9 +38,16 @@ static void turn_back(struct visitor *v, const char *why)
 	visitor_leave(v, later, (size_t)size, DOOR_END_STANDBY);
 }
 
+/* The client's next request goes to the next address. */
+static void give_up_address(struct visitor *v, const char *why)
+{
+	v->door->handover->failed(v->door->handover->arg, v->handover_at_ms);
+	turn_back(v, why);
+}
+
 void handover_late(struct visitor *v)
 {
-	turn_back(v, "the other coordinator timed out");
+	give_up_address(v, "the other coordinator timed out");
 }
 
 bool handover_is_accepted(const char *line, size_t size_bytes)
@@ -98,7 +106,7 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 	struct visitor *v = arg;
 
 	if (!(what & BEV_EVENT_CONNECTED))
-		turn_back(v, "the other coordinator does not respond");
+		give_up_address(v, "the other coordinator does not respond");
 	else if (!handover_is_partner(v->far, v->door->tls.pin, v->door->tls.next_pin))
 		turn_back(v, "the other coordinator has another door.key");
 	else
@@ -131,10 +139,11 @@ void handover_begin(struct visitor *v)
 		turn_back(v, "nobody works");
 		return;
 	}
+	v->handover_at_ms = clock_now_ms();
 	v->far = handover_client(d);
 	bufferevent_setcb(v->near, NULL, NULL, visitor_gone_cb, v);
 	bufferevent_setcb(v->far, answer_cb, NULL, far_event_cb, v);
 	bufferevent_enable(v->far, EV_READ | EV_WRITE);
 	if (bufferevent_socket_connect(v->far, (struct sockaddr *)&address, (int)size_bytes) == -1)
-		turn_back(v, "no connection to the other coordinator");
+		give_up_address(v, "no connection to the other coordinator");
 }

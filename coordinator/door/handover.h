@@ -12,6 +12,7 @@
 #include "quorate/attr.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/socket.h>
 
 struct coordinator;
@@ -20,6 +21,8 @@ struct door;
 struct handover {
 	/* The door of the coordinator that works. False: nobody does, or its name cannot be resolved now. */
 	bool (*find)(void *arg, struct sockaddr_storage *out, socklen_t *size_bytes);
+	/* The address that find() returned at FOUND_AT_MS does not respond. */
+	void (*failed)(void *arg, int64_t found_at_ms);
 	void *arg;
 };
 

@@ -165,6 +165,7 @@ struct visitor {
 	struct bufferevent *near, *far;
 	struct splice splice;
 	struct timer deadline;
+	int64_t handover_at_ms; /* when a standby began to connect `far` */
 	/* The client's address. Behind a front (HAProxy, nginx) it is the front's own until `front` has
 	 * read the client's from the PROXY header; `front` is NULL for clients that come directly. */
 	struct in6_addr address;
