@@ -117,6 +117,7 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 	       *answer = NULL;
 	json_t *before = json_deep_copy(document), *items = receivers_list(document, noun);
 	size_t i = find(items, name);
+	const char *done = !item ? "removed" : i < json_array_size(items) ? "replaced" : "added";
 	int status, result = CLI_FAILED;
 	if (!document)
 		goto out;
@@ -135,7 +136,7 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 		client_print_problem(client, status, answer);
 	if (result == CLI_OK && !cli->json)
 		cli_note(cli, "%s %s/%s is %s.", noun, value_text(document, "organization", "?"),
-			name, item ? "kept" : "removed");
+			name, done);
 	if (result == CLI_OK && !cli->json)
 		note_changed_rotas(cli, before, answer);
 out:

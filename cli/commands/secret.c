@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate secret: named values for the credentials of monitors. A value is read from standard
+/* quorate secret: named values for the credentials of monitors and channels. A value is read from standard
  * input, never from the command line, and is not shown again. */
 #include "cli/commands/cli.h"
 #include "proto/base/input.h"
@@ -62,7 +62,8 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 			"Secret %s has a new value; the probes that vote on its monitors (%s) get it now.",
 			name, value_text(answer, "monitors", "?"));
 	return cli_confirm(cli, answer,
-		"Secret %s is stored. Monitors refer to it as {secret: %s}.", name, name);
+		"Secret %s is stored. Monitors and channels refer to it as {secret: %s}.", name,
+		name);
 }
 
 static const char *const columns[] = {"NAME", ">MONITORS", "CHANGED", NULL};
@@ -81,15 +82,16 @@ const struct command secret_commands[] = {
 		.summary = "Create or change a secret; the value is read from standard input",
 		.details =
 			"  quorate secret set shop-token <FILE\n\n"
-			"Monitors refer to it in place of a credential:\n"
+			"Monitors and channels refer to it in place of a credential:\n"
 			"  request: {headers: {Authorization: {secret: shop-token}}}\n"
 			"The value is sent as it is, so include \"Bearer \"; a trailing newline is "
-			"removed. Only the probes that check such monitors receive it, and it is never "
+			"removed. A probe receives it only for the monitors that it checks, and it is never "
 			"shown again."},
 	{"secret", "list", .call = "GET /secrets", .columns = columns, .add_row = add_row,
 		.empty = "There is no secret yet: quorate secret set NAME <FILE",
 		.summary = "List secrets, without their values, and how many monitors use them"},
 	{"secret", "remove", "NAME", 1, 1, .call = "DELETE /secrets/%s",
-		.done = "Secret %s is removed.", .summary = "Remove a secret that no monitor uses"},
+		.done = "Secret %s is removed.",
+		.summary = "Remove a secret that no monitor or channel uses"},
 	{0},
 };

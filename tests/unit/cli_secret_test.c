@@ -14,7 +14,7 @@ static void a_value_is_read_from_standard_input(void **state UNUSED)
 		const char *input, *sent, *answer, *says;
 	} cases[] = {
 		{"Bearer x\n", "{\"value\":\"Bearer x\"}", TAKEN,
-			"Secret acme/t is stored. Monitors refer to it as {secret: acme/t}."},
+			"Secret acme/t is stored. Monitors and channels refer to it as {secret: acme/t}."},
 		{"\xef\xbb\xbf"
 		 "Bearer x\r\n",
 			"{\"value\":\"Bearer x\"}", TAKEN, "is stored"},
