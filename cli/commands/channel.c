@@ -12,19 +12,20 @@
 /* A test call may wait for another call, and the coordinator gives each up to five minutes. */
 #define TEST_TIMEOUT_MS (12 * 60000L)
 
-json_t *channel_run_test(struct cli *cli, const char *name)
+json_t *channel_run_test(struct cli *cli, const char *name, bool quiet)
 {
 	struct client *client = cli_client(cli);
 
 	if (!client)
 		return NULL;
 	client_set_timeout(client, TEST_TIMEOUT_MS);
-	return cli_call(cli, NULL, "POST /channels/%s/test", name);
+	return cli_call(cli, NULL, "POST /channels/%s/test?quiet=%s", name, quiet ? "true" : NULL);
 }
 
 void channel_print_test(struct cli *cli, const json_t *answer)
 {
-	const char *problem = value_text(answer, "problem", NULL);
+	const char *problem = value_text(answer, "problem", NULL),
+		   *warning = value_text(answer, "warning", NULL);
 
 	if (problem)
 		text_printf(cli->err, "%s: not delivered: %s\n", value_text(answer, "channel", "?"),
@@ -36,11 +37,13 @@ void channel_print_test(struct cli *cli, const json_t *answer)
 		cli_note(cli,
 			"%s: the receiver accepted the test message. Its delivery is not confirmed; check that it arrived.",
 			value_text(answer, "channel", "?"));
+	if (warning)
+		text_printf(cli->err, "warning: %s\n", warning);
 }
 
 static int command_channel_test(struct cli *cli, const struct args *args)
 {
-	json_t *answer = channel_run_test(cli, args->operand[0]);
+	json_t *answer = channel_run_test(cli, args->operand[0], args_has(args, "quiet"));
 	int status = json_is_true(value_at(answer, "delivered")) ? CLI_OK : CLI_FAILED;
 
 	cli_show(cli, answer, channel_print_test);
@@ -113,6 +116,11 @@ static int command_template_preview(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
+static const struct cli_option test_options[] = {
+	{"quiet", 0, NULL, "send a push without sound; fails for calls, SMS and pages"},
+	{0},
+};
+
 static const struct cli_option template_options[] = {
 	{"case", 0, "CASE", "the alert to render (required)"},
 	{"channel", 0, "NAME", "use the templates of this channel: NAME or ORG/NAME"},
@@ -125,11 +133,11 @@ static const struct cli_option template_options[] = {
 };
 
 const struct command channel_commands[] = {
-	{"channel", "test", "NAME", 1, 1, .run = command_channel_test,
+	{"channel", "test", "NAME", 1, 1, .options = test_options, .run = command_channel_test,
 		.summary = "Send a test message through a channel and show the response",
 		.details =
 			"The channel is from coordinator.yml or belongs to an organization. The message "
-			"is not retried."},
+			"is as loud as one that wakes, and is not retried."},
 	{"template", "preview", .options = template_options, .run = command_template_preview,
 		.summary = "Render the message for an alert with a channel's templates or new ones",
 		.details = "  quorate template preview --case K7F-2QX --text message.txt"},

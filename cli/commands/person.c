@@ -93,7 +93,7 @@ static int test_channels(struct cli *cli, const json_t *channels)
 	size_t i;
 
 	json_array_foreach (channels, i, name) {
-		json_t *result = channel_run_test(cli, json_string_value(name));
+		json_t *result = channel_run_test(cli, json_string_value(name), false);
 
 		if (!member_is_true(result, "delivered"))
 			status = CLI_FAILED;

@@ -16,7 +16,7 @@ int receivers_fail_missing(struct cli *cli, const json_t *document, const char *
 /* Says who is on call now and next, which the definition of a changed rota does not show. */
 void receivers_note_on_call(struct cli *cli, const char *organization, const char *rota);
 /* Tests the channel NAME. Returns as cli_call() does. */
-json_t *channel_run_test(struct cli *cli, const char *name);
+json_t *channel_run_test(struct cli *cli, const char *name, bool quiet);
 /* Prints the result of the test of a channel. */
 void channel_print_test(struct cli *cli, const json_t *answer);
 

@@ -13,14 +13,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void reply_tried(void *arg, const char *problem, bool confirmed)
+static void reply_tried(void *arg, const struct trial_result *result)
 {
 	struct api_request *r = arg;
+	char *name = mem_printf("%s/%s", r->params[0], member_text(r->body, "name"));
 
-	api_reply_json(r, 200,
-		json_pack("{s:o, s:b, s:b, s:s?}", "channel",
-			json_sprintf("%s/%s", r->params[0], member_text(r->body, "name")),
-			"delivered", problem == NULL, "confirmed", confirmed, "problem", problem));
+	reply_channel_test(r, name, result);
+	free(name);
 }
 
 /* The document RC (may be NULL) with CHANNEL in the place of its namesake, or else added; a new reference. */

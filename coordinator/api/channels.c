@@ -14,13 +14,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void tried_cb(void *arg, const char *problem, bool confirmed)
+void reply_channel_test(struct api_request *r, const char *name, const struct trial_result *result)
+{
+	api_reply_json(r, 200,
+		json_pack("{s:s, s:b, s:b, s:s?, s:s*}", "channel", name, "delivered",
+			result->problem == NULL, "confirmed", result->confirmed, "problem",
+			result->problem, "warning", result->warning));
+}
+
+static void tried_cb(void *arg, const struct trial_result *result)
 {
 	struct api_request *r = arg;
 
-	api_reply_json(r, 200,
-		json_pack("{s:s, s:b, s:b, s:s?}", "channel", r->params[0], "delivered",
-			problem == NULL, "confirmed", confirmed, "problem", problem));
+	reply_channel_test(r, r->params[0], result);
 }
 
 /* The whole name of the channel that the address names, a new text: without an organization, it is one of the caller's own. */
@@ -78,26 +84,30 @@ bool may_test_channel(struct api_request *r, const char *name)
 }
 
 /* False: the caller has no channel NAME. */
-static bool try_registered(struct api_request *r, const char *name)
+static bool try_registered(struct api_request *r, const char *name, bool quiet)
 {
 	if (!registry_owns_named(caller_scope(r), name, NULL))
 		return false;
 	if (!may_test_channel(r, name))
 		return true;
 	audit_secrets(r->coordinator->registry, name);
-	return notify_try(r->coordinator->notify, name, tried_cb, r);
+	return notify_try(r->coordinator->notify, name, quiet, tried_cb, r);
 }
 
 /* To an operator, a name means a channel of coordinator.yml first. */
 static void handle_channel_test(struct api_request *r)
 {
 	struct notify *notify = r->coordinator->notify;
+	bool quiet;
+
+	if (!query_bool(r, "quiet", &quiet))
+		return;
 	char *name = whole_name(r);
 
 	api_keep_open(r);
 	if (!(!caller_scope(r) && !strchr(r->params[0], '/') &&
-		    notify_try(notify, r->params[0], tried_cb, r)) &&
-		!try_registered(r, name))
+		    notify_try(notify, r->params[0], quiet, tried_cb, r)) &&
+		!try_registered(r, name, quiet))
 		api_refuse(r, 404, "not-found",
 			caller_scope(r) ? "your organization has no channel with this name"
 					: "no channel of coordinator.yml or of an organization has "
@@ -186,7 +196,7 @@ static const struct route routes[] = {
 		.summary = "The state of each channel. Those of organizations are named "
 			   "ORGANIZATION/NAME, the others are in coordinator.yml."},
 	{"POST", API_V1 "/channels/{channel}/test", "testChannel", ROLE_EDITOR, handle_channel_test,
-		.by_organization = true, .gives = "channel_test",
+		.by_organization = true, .query = "quiet", .gives = "channel_test",
 		.summary =
 			"Sends a test notification through a channel, and waits for the receiver's response."},
 	{0},

@@ -116,6 +116,8 @@ struct plan *monitor_plan(struct api_request *r, json_t *input, const struct mon
 /* ---- channels.c */
 /* Returns false after responding with 403, if the channel NAME of an organization has alerts that the caller may not read. */
 bool may_test_channel(struct api_request *r, const char *name);
+struct trial_result;
+void reply_channel_test(struct api_request *r, const char *name, const struct trial_result *result);
 /* Like notify_each_channel(), for the channels of the caller, and without anything about alerts that it may not read. */
 void caller_each_channel(const struct api_request *r,
 	void (*fn)(void *arg, const struct channel_facts *facts), void *arg);

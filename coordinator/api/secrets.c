@@ -195,7 +195,7 @@ static const struct route routes[] = {
 		.statuses = "201 412 422 503",
 		.summary = "Sets the value of a secret, and creates it if necessary (201); the probes that use it get the value immediately."},
 	{"DELETE", API_V1 "/secrets/{secret}", "deleteSecret", ROLE_EDITOR, handle_secret_delete, .by_organization = true,
-		.statuses = "412 422 503", .summary = "Removes a secret that no monitor uses."},
+		.statuses = "412 422 503", .summary = "Removes a secret that no monitor or channel uses."},
 	{0},
 };
 // clang-format on

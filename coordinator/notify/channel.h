@@ -50,8 +50,9 @@ struct delivery_result {
 	enum delivery_outcome outcome;
 	/* BUSY: the length of the pause; 0: the receiver did not say. DENIED: the least time until a retry, if attempts cost money. */
 	int64_t pause_ms;
-	bool confirmed;     /* DONE: the provider has confirmed the delivery to the people */
-	bool partly_denied; /* DONE: the account is refused for some recipients, as `error` says */
+	bool confirmed; /* DONE: the provider has confirmed the delivery to the people */
+	/* DONE, DEAD or UNANSWERED: the channel goes on, but is reported at once, because of `error`. */
+	bool is_failing;
 	/* DEAD: the channel worked, but people did not react. Any other dead letter makes the channel count as failing. */
 	bool unanswered;
 	/* UNANSWERED: the calls of this attempt, refused ones included. A message that has had calls_max becomes a dead letter. */
@@ -59,6 +60,7 @@ struct delivery_result {
 	char error[CHANNEL_WHY_SIZE]; /* a sentence without secrets; "" when done */
 	/* Which recipients have the message, in one line for people and without secrets; borrowed. NULL: all, or none. */
 	const char *receipts;
+	const char *warning; /* DONE: for a person who tests the channel; borrowed. NULL: none. */
 };
 typedef void (*delivery_fn)(void *arg, const struct delivery_result *result);
 
@@ -85,6 +87,7 @@ struct outgoing {
 	int calls;          /* that were made for its oldest message, and have settled nothing */
 	const char
 		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
+	const char *error; /* of the previous attempt; NULL: none; borrowed until start returned */
 };
 
 struct delivery; /* one attempt with one message; each type has a struct of its own */
@@ -115,6 +118,8 @@ struct channel_type {
 	const struct schema *options;
 	/* The rate that such receivers are known to accept. If one asks for a pause, this is respected, too. */
 	struct throttle_rate rate;
+	/* How many messages the receiver accepts in a UTC day. NULL, or 0: no limit is known. */
+	int (*daily_quota)(const void *options);
 	/* Whether the receivers group alerts themselves, and can only take each by itself. NULL: they can take grouped messages. */
 	bool (*is_single)(const void *options);
 	/* Like is_single, but `digest` and `mass_flips: grouped` cause only a warning, because released versions accepted them. */

@@ -13,6 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +24,9 @@
 #define WAVE_MS       62000  /* the default interval of a monitor, and some slack */
 #define HOLD_MS       1000   /* for the commits of the messages of one wake-up */
 #define RESUME_MS     5000   /* after a start, what waited before comes as one message */
+/* Quiet messages can take 48 more of a daily quota after this share of it, and the rest is left for those that wake. */
+#define QUOTA_LOW_PERCENT   60
+#define QUOTA_LOW_WINDOW_MS (30 * MINUTE_MS)
 
 int64_t channel_window_ms(const struct channel *c)
 {
@@ -187,6 +191,18 @@ void digests_merge_failed(struct channel *c)
 	stay_calm(c, channel_window_ms(c));
 }
 
+/* The longer window is not stored, because a restored one also delays messages that wake. */
+static void spend_quota(struct channel *c)
+{
+	int quota = c->type->daily_quota ? c->type->daily_quota(c->conf->to.object) : 0;
+	int64_t day = clock_wall_ms() / DAY_MS;
+
+	c->sent_in_day = day == c->day ? c->sent_in_day + 1 : 1;
+	c->day = day;
+	if (quota > 0 && c->sent_in_day >= quota * QUOTA_LOW_PERCENT / 100)
+		c->calm_until_ms = clock_now_ms() + QUOTA_LOW_WINDOW_MS;
+}
+
 void digests_told(struct delivery_queue *const *sent, size_t n)
 {
 	struct channel *c = sent[0]->channel;
@@ -204,6 +220,7 @@ void digests_told(struct delivery_queue *const *sent, size_t n)
 	store_put(b, STORE_DIGEST_WINDOW, &id, "", window);
 	store_submit(c->notify->store, b, STORE_EVENTUALLY, NULL, NULL);
 	json_decref(window);
+	spend_quota(c);
 }
 
 struct loading {

@@ -293,13 +293,18 @@ bool notify_is_confirmed(const char *last_error);
 /* Whether LAST_ERROR means that the message was not sent, or not resent, because it was no longer due. */
 bool notify_is_withdrawn(const char *last_error);
 
-/* PROBLEM is the receiver's response, or why it was not reached; NULL: it accepted the message. CONFIRMED: the provider has
- * confirmed the delivery, too. */
-typedef void (*notify_tried_fn)(void *arg, const char *problem, bool confirmed);
+/* The strings are borrowed during the callback. */
+struct trial_result {
+	const char *
+		problem; /* the receiver's response, or why it was not reached; NULL: it accepted the message */
+	const char *warning; /* about a test that has passed; may be NULL */
+	bool confirmed;      /* the provider has confirmed the delivery, too */
+};
+typedef void (*notify_tried_fn)(void *arg, const struct trial_result *result);
 /* Sends a test message through CHANNEL at once, and never again. False: no channel has this name, and DONE is not called.
- * DONE may be called before this returns, and not after notify_close(). */
+ * DONE may be called before this returns, and not after notify_close(). The message is as loud as a wake-up, or else QUIET. */
 MUST_CHECK bool notify_try(
-	struct notify *notify, const char *channel, notify_tried_fn done, void *arg);
+	struct notify *notify, const char *channel, bool quiet, notify_tried_fn done, void *arg);
 
 /*
  * Decodes a draft: a CHANNEL of ORGANIZATION that is not stored. The rules of notify_check_channels() apply, except that a value may

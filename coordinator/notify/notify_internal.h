@@ -152,6 +152,8 @@ struct channel {
 	struct bundle *bundles;   /* those that gather, and those that wait to be sent */
 	int64_t calm_until_ms; /* people have got a message; the next one comes at this instant or later */
 	int64_t woken_until_ms; /* the same for a message that wakes */
+	int64_t day,
+		sent_in_day; /* days since 1970, and the messages that people got on that day */
 	int64_t pending,
 		pending_bytes; /* the messages that wait, and the room that they take on disk, about */
 	/* why nothing can be delivered; "": nothing is known to be wrong */

@@ -191,7 +191,7 @@ static void on_final(
 	note_receipts(queue, result->confirmed ? RECEIPTS_CONFIRMED : result->receipts);
 	attempt_end(queue, accepted ? NULL : result->error);
 	c->rejections += rejected && c->rejections < REJECTIONS_MAX;
-	if (result->partly_denied)
+	if (result->is_failing)
 		channel_set_denied(c, result->error);
 	else
 		judge_channel(c, rejected ? result->error : NULL);
@@ -210,7 +210,7 @@ static void on_unanswered(
 	delivery_queue_move(queue, QUEUE_IDLE);
 	for (size_t i = 0; i < n; i++) {
 		struct queued_message *m = sent[i]->first, *next;
-		due_report(sent[i], true);
+		due_report(sent[i], !result->is_failing);
 		for (size_t k = count_sent(sent[i]); k > 0; k--, m = next) {
 			next = m->next;
 			message_note_calls(m, result->calls, result->error);
@@ -222,7 +222,10 @@ static void on_unanswered(
 	}
 	store_submit(c->notify->store, b, STORE_EVENTUALLY, NULL, NULL);
 	release(queue);
-	judge_channel(c, NULL);
+	if (result->is_failing)
+		channel_set_denied(c, result->error);
+	else
+		judge_channel(c, NULL);
 	retry_all(c);
 }
 

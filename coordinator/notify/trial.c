@@ -11,6 +11,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <utlist.h>
 
@@ -32,6 +33,8 @@ struct trial {
 	enum trial_step step;
 	struct delivery *delivery; /* of this step */
 	bool confirmed;            /* the provider has confirmed the delivery of the message */
+	bool quiet;
+	char warning[CHANNEL_WHY_SIZE];
 	notify_tried_fn done;
 	void *arg;
 };
@@ -76,9 +79,11 @@ static void finish(struct trial *t, const char *problem)
 {
 	notify_tried_fn done = t->done;
 	void *arg = t->arg;
-	bool confirmed = t->confirmed && !problem;
+	char *warning = t->warning[0] && !problem ? mem_strdup(t->warning) : NULL;
+	const struct trial_result result = {problem, warning, t->confirmed && !problem};
 	trial_free(t);
-	done(arg, problem, confirmed);
+	done(arg, &result);
+	free(warning);
 }
 
 static json_t *make_body(const struct trial *t)
@@ -87,9 +92,10 @@ static json_t *make_body(const struct trial *t)
 	const char *url = t->type->for_people && t->type->reach == REACH_WAKES && !t->type->answer
 				  ? t->notify->url
 				  : NULL;
-	return json_pack("{s:s, s:s, s:{s:s, s:s*, s:o*}}", "type", event_type_names[EVENT_TEST],
-		"timestamp", t->began, "data", "tested", t->channel, "url", url, "ended",
-		t->step == TRIAL_ENDING ? json_true() : NULL);
+	return json_pack("{s:s, s:s, s:{s:s, s:s*, s:o*, s:o*}}", "type",
+		event_type_names[EVENT_TEST], "timestamp", t->began, "data", "tested", t->channel,
+		"url", url, "ended", t->step == TRIAL_ENDING ? json_true() : NULL, "quiet",
+		t->quiet ? json_true() : NULL);
 }
 
 static void on_answer(void *arg, const struct delivery_result *result);
@@ -137,6 +143,8 @@ static void on_answer(void *arg, const struct delivery_result *result)
 	t->delivery = NULL;
 	if (result->outcome == DELIVERY_DONE && !result->receipts) {
 		t->confirmed |= result->confirmed;
+		if (result->warning)
+			snprintf(t->warning, sizeof(t->warning), "%s", result->warning);
 		t->step++;
 		advance(t);
 		return;
@@ -152,14 +160,15 @@ static void on_answer(void *arg, const struct delivery_result *result)
 }
 
 /* Takes DRAFT, which may be NULL. */
-static void start(
-	const struct channel *c, struct trial_draft *draft, notify_tried_fn done, void *arg)
+static void start(const struct channel *c, struct trial_draft *draft, bool quiet,
+	notify_tried_fn done, void *arg)
 {
 	struct trial *t = mem_alloc(sizeof(*t));
 	*t = (struct trial){.notify = c->notify,
 		.type = c->type,
 		.channel = mem_strdup(c->name),
 		.draft = draft,
+		.quiet = quiet,
 		.done = done,
 		.arg = arg};
 	time_format(clock_wall_ms(), t->began);
@@ -167,15 +176,20 @@ static void start(
 	advance(t);
 }
 
-bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, void *arg)
+bool notify_try(struct notify *n, const char *channel, bool quiet, notify_tried_fn done, void *arg)
 {
 	const struct channel *c = notify_has_channel(n, channel) ? channel_find(n, channel) : NULL;
 	if (!c)
 		return false;
-	if (c->state)
-		start(c, NULL, done, arg);
+	if (!c->state)
+		done(arg, &(struct trial_result){.problem = c->trouble});
+	else if (quiet && c->type->reach == REACH_WAKES)
+		done(arg,
+			&(struct trial_result){
+				.problem =
+					"a call, an SMS or a page cannot be quiet, so nothing was sent"});
 	else
-		done(arg, c->trouble, false);
+		start(c, NULL, quiet, done, arg);
 	return true;
 }
 
@@ -189,9 +203,9 @@ void notify_try_draft(
 		.notify = n, .type = channel_type_of(conf), .conf = &d->conf, .name = conf->name};
 	c->state = c->type->open(conf->to.object, &n->own_tools, c->trouble);
 	if (c->state) {
-		start(c, d, done, arg);
+		start(c, d, false, done, arg);
 		return;
 	}
-	done(arg, c->trouble, false);
+	done(arg, &(struct trial_result){.problem = c->trouble});
 	draft_free(d);
 }

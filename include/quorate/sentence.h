@@ -227,8 +227,20 @@
 	ROW("backlog", .ja = "書き込み待ち") \
 	ROW("files", .ja = "ファイル") \
 	ROW("history", .ja = "履歴") \
+	ROW(SAY_HTTP_STATUS ": %s", .ja = "HTTPステータス $1：@2") \
 	ROW(SAY_HTTP_STATUS ": %s", .ja = "HTTPステータス $1") \
 	ROW(SAY_HTTP_STATUS, .ja = "HTTPステータス $1") \
+	NAMED(REDIRECT_REFUSED, "redirects are not followed", .ja = "リダイレクトは追跡しません") \
+	NAMED(NTFY_QUOTA, "the daily message quota of the server is used up", .ja = "サーバーの 1 日の送信上限に達しました") \
+	NAMED(PUSHOVER_QUOTA, "the monthly message quota at Pushover is used up", .ja = "Pushoverの月間の送信上限に達しました") \
+	NAMED(PUSHOVER_FIELD, "Pushover rejects the value of '%s'", .ja = "Pushoverが「$1」の値を受け付けません") \
+	NAMED(PUSHOVER_REQUEST, "Pushover rejects the request; check the URL and 'body'", \
+		.ja = "Pushoverがリクエストを受け付けません。URLと「body」を確認してください") \
+	NAMED(PUSHOVER_NO_DEVICE, "the Pushover account has no active device", .ja = "Pushoverのアカウントに有効な端末がありません") \
+	NAMED(APPRISE_FAILED, "Apprise could not send to at least one of its services", \
+		.ja = "Appriseが 1 つ以上のサービスに送信できませんでした") \
+	NAMED(NO_CALLBACK, "no request from Twilio reached callback_url, so calls have no message; check the door's certificate and the firewall", \
+		.ja = "Twilioからcallback_urlに接続がなく、電話で内容を読み上げられません。証明書とファイアウォールを確認してください") \
 	NAMED(DAILY_LIMIT, "the limit of %lld messages in 24 hours is reached (most_a_day)", .ja = "24 時間の上限 $1 件（most_a_day）に達しました") \
 	NAMED(OVERDUE, "the notification of %s about the alert %s is overdue, and no delivery was attempted", \
 		.ja = "アラート$2の$1への通知が遅れており、送信は試みられていません") \

@@ -98,7 +98,7 @@ def test_page_phone(lab: Lab) -> None:
         messages = map(json.loads, m.sh(f"/usr/bin/curl -s 'https://ntfy.sh/{topic}/json?poll=1'", "the topic").splitlines())
         return [message.get("priority", 3) for message in messages if words in message.get("message", "")]
 
-    equal(wait_for(lambda: priorities("This is a test"), "the test alert"), [3], "the priority of the test alert")
+    equal(wait_for(lambda: priorities("This is a test"), "the test alert"), [5], "the priority of the test alert")
     m.world.nginx.stop()
     write(os.path.join(m.home, "shop.yml"), next(text for _, language, text in blocks("README.md") if language == "yaml"))
     m.sh("quorate apply -f shop.yml", "README.md")

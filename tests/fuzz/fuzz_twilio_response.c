@@ -47,6 +47,16 @@ static void try_message(const char *text)
 		ensure(isalnum((unsigned char)m.sid[i]));
 }
 
+static void try_call(const char *text)
+{
+	struct twilio_call call = {0};
+
+	twilio_call_read(&call, text);
+	ensure(call.sid[0] ? strlen(call.sid) == TWILIO_SID_BYTES : !call.is_over);
+	for (const char *c = call.sid; *c; c++)
+		ensure(isalnum((unsigned char)*c));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static const long statuses[] = {201, 302, 400, 401, 429, 500};
@@ -55,6 +65,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < ARRAY_LEN(statuses); i++)
 		try_judge(statuses[i], text);
 	try_message(text);
+	try_call(text);
 	free(text);
 	return 0;
 }

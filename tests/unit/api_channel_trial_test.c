@@ -23,7 +23,7 @@ static void a_slow_test_gets_its_response(void **state UNUSED)
 		free(request);
 		assert_true(client_wait(&c, channel_trial.done != NULL));
 		test_advance(co.loop, 3 * api_setup_default.request_ms);
-		channel_trial.done(channel_trial.arg, NULL, false);
+		channel_trial.done(channel_trial.arg, &(struct trial_result){0});
 		expect_status(200, client_answer(&c));
 	}
 }

@@ -378,13 +378,15 @@ static inline void pass_channel_trial(notify_tried_fn done, void *arg)
 	channel_trial.done = done;
 	channel_trial.arg = arg;
 	if (!channel_trial.waits)
-		done(arg, NULL, false);
+		done(arg, &(struct trial_result){0});
 }
 
-bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, void *arg)
+bool notify_try(
+	struct notify *n, const char *channel, bool quiet UNUSED, notify_tried_fn done, void *arg)
 {
 	if (strcmp(channel, "chat") == 0)
-		done(arg, "HTTP status 410: the receiver is gone", false);
+		done(arg,
+			&(struct trial_result){.problem = "HTTP status 410: the receiver is gone"});
 	else if (notify_has_channel(n, channel))
 		pass_channel_trial(done, arg);
 	else

@@ -40,9 +40,7 @@ static inline void lone_open(
 	*c = (struct lone_channel){.stage = s};
 	if (channel_decode(all, &c->conf, &p) == -1)
 		fail_msg("%s: %s", p.item[0].path, p.item[0].message);
-	for (size_t i = 0; channel_types[i]; i++)
-		if (channel_types[i]->options == c->conf.to.schema)
-			c->type = channel_types[i];
+	c->type = channel_type_of(&c->conf);
 	c->state = c->type->open(c->conf.to.object, &s->notify->tools, why);
 	assert_non_null(c->state);
 	free(all);

@@ -7,6 +7,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/notify/unattempted.h"
 #include "coordinator/own_problems.h"
 #include "proto/base/text.h"
 
@@ -147,12 +148,14 @@ static void play(enum alert_kind kind, enum severity severity, const char *expec
 
 static const struct push {
 	const char *keys, *with_wait, *critical, *warning;
+	const char *tests; /* a plain one, and a quiet one */
 } pushes[] = {
-	{NTFY, "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | "},
+	{NTFY, "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | ", "5 2 "},
 	{"\"telegram\":\"1:a\",\"to\":\"1\",\"api_url\"", "off | on | off | ", "on | | off | ",
-		"off | | off | "},
-	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "0 | | -1 | "},
-	{PUSHOVER(",\"priority\":0"), "0 | 0 | 0 | ", "0 | | 0 | ", "0 | | 0 | "},
+		"off | | off | ", "on off "},
+	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "0 | | -1 | ", "1 -1 "},
+	{PUSHOVER(",\"priority\":0"), "0 | 0 | 0 | ", "0 | | 0 | ", "0 | | 0 | ", "0 -1 "},
+	{PUSHOVER(",\"priority\":2"), "-1 | 2 | -1 | ", "2 | | -1 | ", "2 | | -1 | ", "2 -1 "},
 };
 
 /* The channel names the kind, so that a warning wakes too. */
@@ -171,6 +174,71 @@ static void waking_is_loud_and_informing_is_silent(void **state UNUSED)
 			play(kind, SEVERITY_WARNING, p->warning);
 			close_world();
 		}
+}
+
+static void on_tried(void *failures, const struct trial_result *result)
+{
+	*(int *)failures += result->problem != NULL;
+}
+
+static void check_tests(const char *keys, const char *expected, int expected_failures)
+{
+	int failures = 0;
+
+	open_world(WAKE_MS);
+	add_channel(keys, NULL);
+	for (int quiet = 0; quiet <= 1; quiet++) {
+		assert_true(notify_try(w.s->notify, "c0", quiet, on_tried, &failures));
+		test_advance_until(w.c.loop, !w.s->notify->trials);
+	}
+	assert_string_equal(w.heard, expected);
+	assert_int_equal(failures, expected_failures);
+	close_world();
+}
+
+static void a_test_is_as_loud_as_a_wake_up(void **state UNUSED)
+{
+	for (const struct push *p = pushes; p < pushes + ARRAY_LEN(pushes); p++)
+		check_tests(p->keys, p->tests, 0);
+	check_tests(PAGER, "trigger resolve ", 1);
+}
+
+static void a_push_has_the_reason_and_the_case(void **state UNUSED)
+{
+	for (const struct push *p = pushes; p < pushes + ARRAY_LEN(pushes); p++) {
+		open_world(0);
+		add_channel(p->keys, NULL);
+		set_alert(ALERT_DOWN, SEVERITY_CRITICAL);
+		assert_non_null(strstr(w.s->receiver.request[0].body, "Reason: refused"));
+		assert_non_null(strstr(w.s->receiver.request[0].body, "Case: "));
+		close_world();
+	}
+}
+
+static int quota_of_one(const void *options UNUSED)
+{
+	return 1;
+}
+
+static void assert_excused(void *arg UNUSED, const struct channel_backlog *channel)
+{
+	assert_true(channel->excused || !channel->has_messages);
+}
+
+static void quiet_messages_leave_a_quota_to_those_that_wake(void **state UNUSED)
+{
+	open_world(WAKE_MS);
+	add_channel("\"digest\":\"30s\"," NTFY, NULL);
+	struct channel *c = channel_find(w.s->notify, "c0");
+	struct channel_type limited = *c->type;
+	assert_int_equal(limited.daily_quota(c->conf->to.object), 0);
+	limited.daily_quota = quota_of_one;
+	c->type = &limited;
+	play(ALERT_DOWN, SEVERITY_CRITICAL, "2 | 5 | | ");
+	notify_read_channels(w.s->notify, assert_excused, NULL);
+	test_advance(w.c.loop, 30 * MINUTE_MS);
+	assert_string_equal(w.heard, "2 | 5 | | 2 ");
+	close_world();
 }
 
 static void an_slo_alert_wakes_only_for_an_outage_that_lasts(void **state UNUSED)
@@ -240,6 +308,17 @@ static void a_failing_channel_wakes_in_place_of_its_alert(void **state UNUSED)
 	}
 }
 
+static void a_channel_can_fail_while_no_vote_supports_its_alert(void **state UNUSED)
+{
+	open_world(WAKE_MS);
+	add_channel(NTFY, "coordinator");
+	add_channel(FAILING, NULL);
+	w.outage = (struct outage){.is_watched = true, .view = ALERT_DOWN};
+	set_alert(ALERT_DOWN, SEVERITY_CRITICAL);
+	assert_string_equal(w.heard, "2 | ");
+	close_world();
+}
+
 /* The queue has the alert's own messages, and reports that name it. */
 static void what_is_queued_for_a_closed_alert_is_silent(void **state UNUSED)
 {
@@ -292,9 +371,13 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(waking_is_loud_and_informing_is_silent),
+		cmocka_unit_test(a_test_is_as_loud_as_a_wake_up),
+		cmocka_unit_test(a_push_has_the_reason_and_the_case),
+		cmocka_unit_test(quiet_messages_leave_a_quota_to_those_that_wake),
 		cmocka_unit_test(an_slo_alert_wakes_only_for_an_outage_that_lasts),
 		cmocka_unit_test(the_table_has_all_push_channels),
 		cmocka_unit_test(a_failing_channel_wakes_in_place_of_its_alert),
+		cmocka_unit_test(a_channel_can_fail_while_no_vote_supports_its_alert),
 		cmocka_unit_test(what_is_queued_for_a_closed_alert_is_silent),
 		cmocka_unit_test(an_incident_ends_when_its_alert_would_not_page),
 	};

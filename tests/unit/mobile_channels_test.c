@@ -59,7 +59,7 @@ static void each_message_has_its_urgency(void **state UNUSED)
 		{MESSAGE("alert.opened", "\"severity\":\"warning\""), URGENCY_WARNING},
 		{MESSAGE("alert.acknowledged", CRITICAL), URGENCY_WARNING},
 		{MESSAGE("alert.closed", CRITICAL), URGENCY_OVER},
-		{TEST, URGENCY_NOTICE},
+		{TEST, URGENCY_CRITICAL},
 		{MESSAGE("coordinator.degraded", ""), URGENCY_NOTICE},
 		{MESSAGE("alerts.digest", "\"groups\":{\"closed\":{\"alerts\":1}},\"alerts\":[{"
 					  "\"event\":\"closed\"," CRITICAL "}]"),

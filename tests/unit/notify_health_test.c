@@ -117,9 +117,9 @@ static void a_message_expires_at_the_end_of_an_attempt(void **state)
 	assert_one_dead(s, "HTTP status 500");
 }
 
-static void on_tried(void *arg, const char *problem, bool confirmed UNUSED)
+static void on_tried(void *arg, const struct trial_result *result)
 {
-	*(char **)arg = mem_strdup(problem ? problem : "");
+	*(char **)arg = mem_strdup(result->problem ? result->problem : "");
 }
 
 static bool is_set(void *arg)
@@ -130,7 +130,7 @@ static bool is_set(void *arg)
 static void assert_trial(struct stage *s, const char *expected)
 {
 	char *problem = NULL;
-	assert_true(notify_try(s->notify, "chat", on_tried, &problem));
+	assert_true(notify_try(s->notify, "chat", false, on_tried, &problem));
 	fixture_wait(s->f, is_set, &problem);
 	assert_string_equal(problem, expected);
 	free(problem);

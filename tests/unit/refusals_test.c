@@ -7,6 +7,8 @@
 #include "tests/unit/channel_samples.h"
 #include "tests/unit/virtual_time.h"
 
+#include "coordinator/explain/facts_ja.h"
+
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
@@ -149,6 +151,163 @@ static void a_message_that_is_always_refused_delays_no_other(void **state)
 	}
 }
 
+/* ---- no channel fails in silence */
+
+#define TWILIO_STATUS(prefix, status)                                                              \
+	HTTP(200, "{\"sid\":\"" prefix "0123456789abcdef0123456789abcdef\",\"status\":\"" status   \
+		  "\"}")
+#define SUPERGROUP HTTP(400, "{\"parameters\":{\"migrate_to_chat_id\":-1004001}}")
+
+static const struct channel_sample pushover = {.type = "pushover",
+	.url_key = "webhook",
+	.keys = "\"format\":\"pushover\",\"body\":{\"token\":\"t\",\"user\":\"u\"}"};
+
+// clang-format off
+static const struct failure {
+	const char *type; /* NULL: all */
+	const char *response;
+	int64_t within_ms;
+	const char *english, *japanese; /* parts of the report */
+	int requests; /* within four minutes of the report; 0: any number */
+} failures[] = {
+	/* accepted, but not delivered; the other providers do not say so */
+	{"pushover", HTTP(200, "{\"info\":\"no active devices to send to\",\"status\":1}"), 0, "no active device", "有効な端末", 1},
+	{"sms", TWILIO_STATUS("SM", "undelivered"), 0, "undelivered", NULL, 2},
+	{"phone", TWILIO_STATUS("CA", "completed"), 20 * SECOND_MS, "callback_url", "証明書", 2 * 6},
+	/* rejected */
+	{NULL, HTTP(401, "{}"), 0, "401", NULL, 0},
+	{"pushover", HTTP(400, "{\"user\":\"invalid\",\"errors\":[\"user key is invalid\"]}"), 0, "'user'", "「user」", 1},
+	{"pushover", HTTP(400, "{\"message\":\"cannot be blank\"}"), 6 * MINUTE_MS, "'message'", "「message」", 1},
+	/* moved */
+	{NULL, MOVED302, 6 * MINUTE_MS, "302", NULL, 0},
+	{"telegram", SUPERGROUP, 0, "-1004001", NULL, 0},
+	/* rate limited */
+	{NULL, HTTP(429, "{}"), 7 * MINUTE_MS, "429", NULL, 0},
+	{"pushover", HTTP(429, "{}"), 0, "monthly", "月間", 1},
+	{"ntfy", HTTP(429, "daily message quota reached"), 0, "daily", "1日", 0},
+};
+// clang-format on
+
+static char reported[CHANNEL_WHY_SIZE];
+
+static void on_trouble(void *arg UNUSED, const char *channel UNUSED, const char *why)
+{
+	snprintf(reported, sizeof(reported), "%s", why ? why : "");
+}
+
+/* Makes T the only channel of S, at PATH of the mock. The caller clears CONF after the teardown. */
+static void configure(struct stage *s, const struct channel_sample *t, const char *path,
+	struct channel_conf *conf)
+{
+	char *keys = strcmp(t->type, "lineworks") == 0 ? with_private_key(t->keys)
+						       : mem_strdup(t->keys),
+	     *all = mem_printf("\"%s\":\"http://localhost:%d%s\",%s", t->url_key, s->receiver.port,
+		     path, keys);
+	assert_int_equal(channel_decode(all, conf, &(struct problems){0}), 0);
+	notify_set_times(s->notify, &outbox_times_standard);
+	notify_configure(s->notify, conf, 1);
+	notify_on_trouble(s->notify, on_trouble, NULL);
+	reported[0] = '\0';
+	free(all);
+	free(keys);
+}
+
+static void check_failure(const struct channel_sample *t, const struct failure *f)
+{
+	struct channel_conf conf = {0};
+	void *state;
+	if (f->type && strcmp(f->type, t->type) != 0)
+		return;
+	assert_int_equal(setup(&state), 0);
+	struct stage *s = state;
+	s->receiver.script = (const char *const[]){f->response, NULL};
+	configure(s, t, "/h", &conf);
+	open_alert(s, 1, "shop");
+	test_advance(s->f->loop, f->within_ms + 3 * SECOND_MS);
+	char *japanese = facts_japanese_term(reported);
+	if (!strstr(reported, f->english) ||
+		(f->japanese && !(japanese && strstr(japanese, f->japanese))))
+		fail_msg("%s reports \"%s\" after %s", t->type, reported, f->response);
+	free(japanese);
+	if (f->requests > 0) {
+		test_advance(s->f->loop, 4 * MINUTE_MS);
+		assert_int_equal(s->receiver.n, f->requests);
+	}
+	assert_false(has_sent(s));
+	for (int i = 0; i < s->receiver.n; i++)
+		assert_memory_equal(s->receiver.request[i].path, s->receiver.request[0].path, 2);
+	teardown(&state);
+	schema_clear(&channel_conf_schema, &conf);
+}
+
+/* Email has no such responses; email_account_test.c has its reports. */
+static void every_failure_of_a_channel_for_people_is_reported(void **state UNUSED)
+{
+	for (const struct failure *f = failures; f < failures + ARRAY_LEN(failures); f++) {
+		check_failure(&pushover, f);
+		for (const struct channel_type *const *type = channel_types; *type; type++)
+			if ((*type)->for_people && channel_sample_of(*type)->url_key)
+				check_failure(channel_sample_of(*type), f);
+	}
+}
+
+static void telegram_follows_a_new_id(void **state)
+{
+	struct stage *s = *state;
+	struct lone_channel c;
+	SCRIPT(s, SUPERGROUP, OK200);
+	lone_open(&c, s, "api_url", "\"telegram\":\"1:a\",\"to\":\"-1\"");
+	for (int i = 1; i <= 2; i++) {
+		lone_start(&c, "a", OPENED);
+		if (i == 2)
+			lone_close(&c);
+		test_advance_until(s->f->loop, c.ended);
+		assert_int_equal(c.result.outcome, DELIVERY_DONE);
+		assert_int_equal(s->receiver.n, i + 1);
+		assert_non_null(strstr(s->receiver.request[i].body, "\"chat_id\":\"-1004001\""));
+	}
+}
+
+static void on_tried(void *outcome, const struct trial_result *result)
+{
+	*(const char **)outcome = result->problem ? "fails" : result->warning ? "warns" : "passes";
+}
+
+static void apprise_gets_a_message_at_most_twice(void **state)
+{
+	static const struct {
+		const char *path, *response;
+		int requests, left; /* of two messages, after a minute */
+		bool is_reported;
+		const char *test;
+	} rows[] = {
+		{"/notify/key", HTTP(424, ""), 4, 0, true, "fails"},
+		{"/notify/key", HTTP(500, ""), 4, 2, false, "fails"},
+		{"/notify/key", HTTP(204, ""), 2, 0, false, "warns"},
+		{"/hook", HTTP(424, ""), 4, 2, false, "fails"},
+		{"/hook", HTTP(204, ""), 2, 0, false, "passes"},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct channel_conf conf = {0};
+		const char *test = NULL;
+		assert_int_equal(setup(state), 0);
+		struct stage *s = *state;
+		s->receiver.script = (const char *const[]){rows[i].response, NULL};
+		configure(s, channel_sample_of(&webhook_channel), rows[i].path, &conf);
+		send_one(s, 1, 1);
+		send_one(s, 1, 2);
+		test_advance(s->f->loop, MINUTE_MS);
+		assert_int_equal(s->receiver.n, rows[i].requests);
+		assert_int_equal(s->notify->counts.pending, rows[i].left);
+		assert_int_equal(reported[0] != '\0', rows[i].is_reported);
+		assert_true(notify_try(s->notify, "c", false, on_tried, &test));
+		test_advance_until(s->f->loop, test);
+		assert_string_equal(test, rows[i].test);
+		teardown(state);
+		schema_clear(&channel_conf_schema, &conf);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -156,6 +315,9 @@ int main(void)
 			only_a_refused_message_is_given_up, setup, teardown),
 		cmocka_unit_test(an_unknown_refusal_is_retried),
 		cmocka_unit_test(a_message_that_is_always_refused_delays_no_other),
+		cmocka_unit_test(every_failure_of_a_channel_for_people_is_reported),
+		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
+		cmocka_unit_test(apprise_gets_a_message_at_most_twice),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

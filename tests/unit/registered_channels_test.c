@@ -143,10 +143,11 @@ static void tell(struct own_stage *s, const char *organization, const char *chan
 	json_decref(body);
 }
 
-static void tried_cb(void *arg, const char *problem, bool confirmed UNUSED)
+static void tried_cb(void *arg, const struct trial_result *result)
 {
 	struct own_stage *s = arg;
-	snprintf(s->trouble, sizeof(s->trouble), "%s", problem ? problem : "delivered");
+	snprintf(s->trouble, sizeof(s->trouble), "%s",
+		result->problem ? result->problem : "delivered");
 	s->done++;
 }
 
@@ -154,7 +155,7 @@ static void tried_cb(void *arg, const char *problem, bool confirmed UNUSED)
 static const char *try(struct own_stage *s, const char *channel)
 {
 	int before = s->done;
-	assert_true(notify_try(s->notify, channel, tried_cb, s));
+	assert_true(notify_try(s->notify, channel, false, tried_cb, s));
 	if (s->done == before)
 		settle(s);
 	return s->trouble;

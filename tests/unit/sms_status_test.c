@@ -26,7 +26,7 @@ static void the_status_decides(void **state)
 		int requests;
 		int64_t took_ms;
 		enum delivery_outcome outcome;
-		bool confirmed, partly_denied;
+		bool confirmed, is_failing;
 		const char *error;
 	} table[] = {
 		{ONE, {QUEUED, SENT, DELIVERED}, 3, 3000, DELIVERY_DONE, true, false, ""},
@@ -60,7 +60,7 @@ static void the_status_decides(void **state)
 		if (s->receiver.n != table[i].requests || took_ms != table[i].took_ms ||
 			c.result.outcome != table[i].outcome ||
 			c.result.confirmed != table[i].confirmed ||
-			c.result.partly_denied != table[i].partly_denied ||
+			c.result.is_failing != table[i].is_failing ||
 			!strstr(c.result.error, table[i].error))
 			fail_msg("row %zu: %d requests in %d ms, outcome %d: %s", i, s->receiver.n,
 				(int)took_ms, (int)c.result.outcome, c.result.error);

@@ -146,6 +146,7 @@ OBJECT(channel_test) = {
 	{"delivered", "boolean", "The receiver accepted the message."},
 	{"confirmed", "boolean", "The provider has confirmed the delivery to the people. Only SMS and phone calls can be confirmed."},
 	{"problem", "text|null", "Otherwise its response, or why it was unreachable."},
+	{"warning?", "text", "What to check although the test has passed."},
 	END};
 OBJECT(channel) = {
 	{"name", "text", NULL},

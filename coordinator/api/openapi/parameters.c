@@ -138,6 +138,7 @@ static const struct openapi_member parameters[] = {
 	{"at", "time", "When the alert opens; the default is now."},
 	{"listReceivers.sources", "boolean", "Adds the source of each item that comes from a file."},
 	{"dry_run", "boolean", "Only validates the request. The response shows what the result would be."},
+	{"testChannel.quiet", "boolean", "Sends a push without sound. A call, an SMS or a page is then not sent, and the test fails."},
 	{"testChannel.channel", "text",
 		"The name of a channel in coordinator.yml, or of one of the caller's organization; "
 		"ORGANIZATION/NAME, with the slash as %2F, for any other."},

@@ -7,9 +7,9 @@
 
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/alertmanager.h"
+#include "coordinator/notify/channels/pushover.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
-#include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -37,14 +37,6 @@ static json_t *make_standard(const char *id UNUSED, const struct notification *n
 	set_text(out, "text", text);
 	free(text);
 	return out;
-}
-
-/* pushover.net/api: priority -1 makes no sound, and 1 also sounds during the user's quiet hours. */
-static json_t *make_pushover(const char *id UNUSED, const struct notification *n)
-{
-	static const int priorities[] = {[URGENCY_OVER] = -1, [URGENCY_CRITICAL] = 1};
-	return json_pack("{s:s, s:i, s:s*}", "message", n->headline, "priority",
-		priorities[urgency_of(n)], "url", n->ack_url ? n->ack_url : n->url);
 }
 
 /* ---- CloudEvents */
@@ -183,23 +175,25 @@ typedef json_t *(*make_fn)(const char *id, const struct notification *notificati
 
 static const struct {
 	const char *content_type;
-	make_fn make; /* NULL: as it is */
+	make_fn make; /* NULL: Pushover, whose message depends on the custom body */
 	bool single;
 } formats[FORMATS] = {
 	[FORMAT_STANDARD] = {"application/json", make_standard, false},
 	[FORMAT_CLOUDEVENTS] = {"application/cloudevents+json", make_cloudevent, false},
 	[FORMAT_ALERTMANAGER] = {"application/json", make_alertmanager, true},
 	[FORMAT_MACKEREL] = {"application/json", make_mackerel, true},
-	[FORMAT_PUSHOVER] = {"application/json", make_pushover, false},
+	[FORMAT_PUSHOVER] = {"application/json", NULL, false},
 };
 
 char *format_message(enum webhook_format format, const char *id, json_t *message, json_t *own)
 {
 	struct notification *notification = notification_of(message, &notification_for_programs);
 	ensure(notification);
-	notification->repeated = NULL; /* the receiver knows this from the id */
-	json_t *out = formats[format].make(id, notification);
-	json_object_update_new(out, own);
+	if (format != FORMAT_PUSHOVER)
+		notification->repeated = NULL; /* the receiver knows this from the id */
+	json_t *out = format == FORMAT_PUSHOVER ? pushover_message(notification, own)
+						: formats[format].make(id, notification);
+	json_decref(own);
 	char *text = out ? dump_json(out, JSON_COMPACT) : NULL;
 	json_decref(out);
 	notification_free(notification);

@@ -11,7 +11,9 @@
 #include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "quorate/limits.h"
+#include "quorate/sentence.h"
 
 #include <openssl/crypto.h>
 #include <stdio.h>
@@ -108,7 +110,7 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 		post_error(answer, out);
 		post_explain(out, "the topic requires a token that may write to it");
 	} else if (answer->status == 429 && strstr(answer->text, "daily message quota")) {
-		post_deny(answer, "the daily message quota of the server is used up", out);
+		post_deny(answer, SAY_NTFY_QUOTA, out);
 	}
 }
 
@@ -170,6 +172,15 @@ static struct delivery *ntfy_start(
 	return d;
 }
 
+/* docs.ntfy.sh, "Limitations". The quota of an account or of another server is unknown. */
+static int daily_quota(const void *options)
+{
+	const struct ntfy_options *o = options;
+	const struct url url = url_split(o->url);
+	bool has_account = url.user.at || o->token.value || o->token.file;
+	return url_part_is(url.host, "ntfy.sh") && !has_account ? 250 : 0;
+}
+
 NOTIFICATION_HEARS(struct ntfy_options)
 
 /* By default a server gives a client one more request every five seconds, and its 429 has no Retry-After. */
@@ -179,6 +190,7 @@ const struct channel_type ntfy_channel = {
 	.reach = REACH_BOTH,
 	.hears = hears,
 	.rate = {.interval_ms = 5000, .burst = 10},
+	.daily_quota = daily_quota,
 	.open = ntfy_open,
 	.close = ntfy_close,
 	.start = ntfy_start,

@@ -5,6 +5,8 @@
  * has one call at a time, so that one alert does not find the line busy with another. Deliveries go on when the configuration
  * changes, so they share what they need of it.
  *
+ * Twilio places a call even if it cannot reach the coordinator. So the call's status is polled until its first request arrives.
+ *
  * After a restart the outbox repeats its attempt, while the call may go on. That call is resumed, and its outcome is that of the
  * repeated attempt.
  */
@@ -19,6 +21,7 @@
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
+#include "quorate/sentence.h"
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
@@ -30,6 +33,7 @@
 #define SECRET_BYTES    24
 #define RING_S          "20" /* Twilio may add 5 s, and a voicemail answers after about 30 s */
 #define TALK_MAX_MS     INT64_C(300000) /* for a call of which nothing is heard any more */
+#define POLL_MS         10000
 #define REFUSED_WAIT_MS 1000
 #define ROUNDS          3 /* how often the whole list is called */
 
@@ -72,7 +76,8 @@ struct phone {
 	int refs;
 	char *number[PHONE_NUMBERS_MAX];
 	size_t n;
-	char *from, *url, *callback_url;
+	char *from, *callback_url;
+	char *url;                              /* of the account's calls, without ".json" */
 	char token[TWILIO_TOKEN_MAX_BYTES + 1]; /* SECRET */
 	char *authorization;                    /* SECRET: the header for Twilio */
 	struct notification_style style;
@@ -95,10 +100,14 @@ struct delivery {
 	bool waited;             /* another call had the line at its start */
 	bool test;               /* the first number is called once, and only hears the message */
 	bool placed;             /* Twilio has accepted a call */
-	struct delivery *asking; /* the request for a call, while Twilio has not answered */
-	struct timer timer;      /* begins the next call, or ends the delivery */
-	int64_t timeout_ms;      /* of a request */
-	size_t refused;          /* requests in a row that led to no call */
+	bool called_back;        /* a request of Twilio about this call has arrived */
+	struct twilio_call call; /* as Twilio's API has last described it */
+	struct delivery
+		*asking;   /* the request for a call or its status, while Twilio has not answered */
+	struct timer poll; /* runs until the next request for the status */
+	struct timer timer; /* begins the next call, or ends the delivery */
+	int64_t timeout_ms; /* of a request */
+	size_t refused;     /* requests in a row that led to no call */
 	struct delivery_result
 		denial; /* the last of them that refused the account; zero: none did */
 	struct delivery_result result;
@@ -135,7 +144,7 @@ static void *phone_open(
 	for (; phone->n < o->phone.n; phone->n++)
 		phone->number[phone->n] = mem_strdup(o->phone.item[phone->n]);
 	phone->from = mem_strdup(o->from);
-	phone->url = mem_printf("%s/Accounts/%s/Calls.json", o->api_url, o->account);
+	phone->url = mem_printf("%s/Accounts/%s/Calls", o->api_url, o->account);
 	size_t n = strlen(o->callback_url);
 	while (n > 0 && o->callback_url[n - 1] == '/')
 		n--;
@@ -160,6 +169,7 @@ static void delivery_free(struct delivery *d)
 	if (d->asking)
 		post_cancel(d->asking);
 	timer_clear(&d->timer);
+	timer_clear(&d->poll);
 	DL_DELETE(phone->deliveries, d);
 	if (phone->deliveries && !phone->deliveries->resumed &&
 		phone->deliveries->calls == phone->deliveries->earlier)
@@ -190,7 +200,46 @@ static void finish(struct delivery *d, enum delivery_outcome outcome, const char
 
 static void judge(const struct post_answer *answer, struct delivery_result *out)
 {
+	struct delivery *d = answer->arg;
 	twilio_judge(answer, "Twilio does not call this number", out);
+	if (out->outcome == DELIVERY_DONE)
+		twilio_call_read(&d->call, answer->text);
+}
+
+/* Asks for a call with FORM, which is taken. NULL: asks for the status of the present call. */
+static void request(struct delivery *d, char *form, delivery_fn done)
+{
+	const struct phone *phone = d->phone;
+	char *url = form ? mem_printf("%s.json", phone->url)
+			 : mem_printf("%s/%s.json", phone->url, d->call.sid);
+	struct post post = {.url = url,
+		.headers = post_header(NULL, mem_strdup(phone->authorization)),
+		.body = form,
+		.timeout_ms = d->timeout_ms,
+		.judge = judge,
+		.judge_arg = d};
+	d->asking = post_start(phone->tools.curl, &post, done, d);
+	free(url);
+}
+
+static bool awaits_callback(const struct delivery *d)
+{
+	return d->call.sid[0] && !d->called_back;
+}
+
+/* A call that is over waits once more, because its status callback may be on its way. */
+static void on_polled(void *arg, const struct delivery_result *result UNUSED)
+{
+	struct delivery *d = arg;
+	d->asking = NULL;
+	if (awaits_callback(d))
+		timer_set(d->call.is_over ? &d->timer : &d->poll, POLL_MS);
+}
+
+static void poll_status(void *arg)
+{
+	if (awaits_callback(arg))
+		request(arg, NULL, on_polled);
 }
 
 static void store_call(struct delivery *d)
@@ -214,6 +263,7 @@ static void on_asked(void *arg, const struct delivery_result *result)
 		if (!d->test)
 			d->result.error[0] = '\0';
 		store_call(d);
+		timer_set(&d->poll, POLL_MS);
 		if (!timer_is_set(&d->timer)) /* a short call may be over already */
 			timer_set(&d->timer, TALK_MAX_MS);
 		return;
@@ -243,12 +293,7 @@ static void ask_for_call(struct delivery *d)
 	/* Only a test uses the last field. Detection delays the message, and can mistake a person for a machine; an alert needs
 	 * a key anyway. */
 	size_t n_fields = ARRAY_LEN(form) - !d->test;
-	struct post post = {.url = phone->url,
-		.headers = post_header(NULL, mem_strdup(phone->authorization)),
-		.body = post_form(form, n_fields),
-		.timeout_ms = d->timeout_ms,
-		.judge = judge};
-	d->asking = post_start(phone->tools.curl, &post, on_asked, d);
+	request(d, post_form(form, n_fields), on_asked);
 	free(url);
 }
 
@@ -262,8 +307,11 @@ static void end_call(struct delivery *d)
 		phone->resumed_calls = d->calls;
 		phone->resumed_settled = d->keys.settled;
 	}
+	d->result.is_failing = awaits_callback(d);
 	if (d->keys.settled)
 		finish(d, DELIVERY_DONE, NULL);
+	else if (d->result.is_failing)
+		finish(d, d->test ? DELIVERY_DEAD : DELIVERY_UNANSWERED, SAY_NO_CALLBACK);
 	else if (d->test)
 		finish(d, DELIVERY_DEAD, d->result.error[0] ? NULL : "nobody has answered");
 	else
@@ -309,6 +357,7 @@ static struct delivery *delivery_new(struct phone *phone, delivery_fn done, void
 	d->arg = arg;
 	d->waited = phone->deliveries != NULL;
 	timer_init(&d->timer, phone->tools.loop, go_on, d);
+	timer_init(&d->poll, phone->tools.loop, poll_status, d);
 	DL_APPEND(phone->deliveries, d);
 	return d;
 }
@@ -369,16 +418,6 @@ static void name_person(const struct delivery *d, struct callback_reaction *out)
 	snprintf(out->by, sizeof(out->by), "the phone …%s", number + strlen(number) - 4);
 }
 
-/* Whether STATUS is that of a call that is over. */
-static bool is_over(const char *status)
-{
-	static const char *const ends[] = {"completed", "busy", "failed", "no-answer", "canceled"};
-	for (size_t i = 0; i < ARRAY_LEN(ends); i++)
-		if (strcmp(status, ends[i]) == 0)
-			return true;
-	return false;
-}
-
 /* The other values are "human" and "unknown". */
 static bool is_machine(const char *answered_by)
 {
@@ -409,7 +448,7 @@ static void react(struct delivery *d, const struct callback *callback, const cha
 	struct callback_reaction *out)
 {
 	const char *keys = value_text(callback->form, "Digits", "");
-	bool over = is_over(value_text(callback->form, "CallStatus", ""));
+	bool over = twilio_call_is_over(value_text(callback->form, "CallStatus", ""));
 	const struct call_offer offer = callback->offer && !over
 						? callback->offer(callback->offer_arg)
 						: (struct call_offer){0};
@@ -421,6 +460,7 @@ static void react(struct delivery *d, const struct callback *callback, const cha
 		d->keys.settled |= !over;
 	else if (!over && keys[0])
 		step = phone_keys_press(&d->keys, keys[0], &offer, has_next_number(d));
+	d->called_back = true;
 	d->placed = true; /* this request may overtake the response that says so */
 	timer_set(&d->timer, over || !phone_has_menu(step.phrase) ? 0 : TALK_MAX_MS);
 	name_person(d, out);

@@ -149,7 +149,7 @@ void post_judge(const struct post_answer *answer, struct delivery_result *out)
 	} else if (status == 410) {
 		post_deny(answer, "the receiver is gone", out);
 	} else if (status >= 300 && status < 400) {
-		post_explain(out, "redirects are not followed");
+		post_explain(out, SAY_REDIRECT_REFUSED);
 	}
 }
 

@@ -236,7 +236,7 @@ static void finish(struct delivery *d)
 	json_t *unfinished = d->sms->unfinished;
 	char *receipts = NULL;
 	if (is_refusal(result.outcome) && d->reached && !d->test) {
-		result.partly_denied = result.outcome == DELIVERY_DENIED;
+		result.is_failing = result.outcome == DELIVERY_DENIED;
 		result.outcome = DELIVERY_DONE;
 		result.receipts = receipts = make_receipts(d);
 	}

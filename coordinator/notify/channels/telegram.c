@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
@@ -77,6 +78,7 @@ static const struct schema options_schema = {.name = "telegram",
 /* ---- responses */
 
 #define NO_RIGHTS "the bot was removed from the chat, is blocked, or may not post"
+#define NEW_ID    "the chat has a new id; set to: \"%lld\""
 #define NO_TOPIC  "the chat has no open topic with the id in 'topic'"
 
 /* Telegram documents no descriptions, and errors never repeat a response. These are parts of those that its server has. */
@@ -96,15 +98,20 @@ static const struct {
 	{"must be non-empty", DELIVERY_DEAD, "the message is empty"},
 };
 
+/* A group gets a new id when it becomes a supergroup. 0: BODY names none. */
+static int64_t new_id_in(const json_t *body)
+{
+	return value_int(json_object_get(body, "parameters"), "migrate_to_chat_id", 0);
+}
+
 /* Telegram has the status 400 for a wrong message and for a wrong chat. Only the description tells them apart. */
 static void judge_refusal(
 	const struct post_answer *answer, const json_t *body, struct delivery_result *out)
 {
 	const char *description = value_text(body, "description", "");
-	int64_t new_id = value_int(json_object_get(body, "parameters"), "migrate_to_chat_id", 0);
+	int64_t new_id = new_id_in(body);
 	char moved[100];
-	snprintf(
-		moved, sizeof(moved), "the chat has a new id; set to: \"%lld\"", (long long)new_id);
+	snprintf(moved, sizeof(moved), NEW_ID, (long long)new_id);
 	if (new_id != 0 || answer->status == 403) {
 		post_deny(answer, new_id != 0 ? moved : NO_RIGHTS, out);
 		return;
@@ -135,20 +142,52 @@ void telegram_judge(const struct post_answer *answer, struct delivery_result *ou
 
 /* ---- a channel */
 
+/* Deliveries go on when the configuration changes, so they share this struct. The last user frees it. */
 struct telegram {
-	const struct telegram_options *options;
+	int refs;
+	const struct telegram_options *options; /* borrowed until close; deliveries do not use it */
 	struct curl_loop *curl;
+	char *url; /* SECRET */
+	/* Replaces `to`; 0: the chat has not moved. It is not stored, because Telegram names it again after a restart. */
+	int64_t new_id;
 };
+
+static void telegram_unref(void *state)
+{
+	struct telegram *telegram = state;
+	if (--telegram->refs > 0)
+		return;
+	free(telegram->url);
+	free(telegram);
+}
 
 static void *telegram_open(
 	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE] UNUSED)
 {
 	struct telegram *telegram = mem_alloc(sizeof(*telegram));
-	*telegram = (struct telegram){options, tools->curl};
+	const struct telegram_options *o = options;
+	*telegram = (struct telegram){.refs = 1,
+		.options = o,
+		.curl = tools->curl,
+		.url = mem_printf("%s/bot%s/sendMessage", o->api_url, o->token)};
 	return telegram;
 }
 
-static char *make_body(const struct telegram_options *o, const struct notification *notification)
+/* ---- an attempt */
+
+struct delivery {
+	struct telegram *telegram;
+	json_t *message;
+	struct delivery *request;
+	int64_t timeout_ms; /* of a request */
+	int64_t new_id;     /* that the last response has named */
+	bool has_followed;  /* an attempt follows only one new id */
+	delivery_fn done;
+	void *arg;
+};
+
+static json_t *make_message(
+	const struct telegram_options *o, const struct notification *notification)
 {
 	char *text = chat_text(notification, &chat_telegram);
 	json_t *message = json_pack("{s:s, s:s, s:{s:b}, s:b}", "chat_id", o->to, "text", text,
@@ -156,29 +195,88 @@ static char *make_body(const struct telegram_options *o, const struct notificati
 		urgency_of(notification) < URGENCY_NOTICE);
 	if (o->topic > 0)
 		json_object_set_new(message, "message_thread_id", json_integer(o->topic));
-	char *body = dump_json(message, JSON_COMPACT);
-	ensure(body);
-	json_decref(message);
 	free(text);
-	return body;
+	return message;
+}
+
+static void delivery_free(struct delivery *d)
+{
+	if (d->request)
+		post_cancel(d->request);
+	json_decref(d->message);
+	telegram_unref(d->telegram);
+	free(d);
+}
+
+static void judge(const struct post_answer *answer, struct delivery_result *out)
+{
+	struct delivery *d = answer->arg;
+	telegram_judge(answer, out);
+	json_t *body = out->outcome == DELIVERY_DENIED ? json_loads(answer->text, 0, NULL) : NULL;
+	d->new_id = new_id_in(body);
+	json_decref(body);
+}
+
+static void on_response(void *arg, const struct delivery_result *response);
+
+static void send_message(struct delivery *d)
+{
+	const struct telegram *telegram = d->telegram;
+	if (telegram->new_id != 0)
+		json_object_set_new(
+			d->message, "chat_id", json_sprintf("%lld", (long long)telegram->new_id));
+	struct post post = {.url = telegram->url,
+		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
+		.body = dump_json(d->message, JSON_COMPACT),
+		.timeout_ms = d->timeout_ms,
+		.judge = judge,
+		.judge_arg = d};
+	ensure(post.body);
+	d->request = post_start(telegram->curl, &post, on_response, d);
+}
+
+static void finish(struct delivery *d, struct delivery_result result)
+{
+	delivery_fn done = d->done;
+	void *arg = d->arg;
+	long long new_id = d->telegram->new_id;
+	char *warning = new_id != 0 ? mem_printf(NEW_ID, new_id) : NULL;
+	result.warning = warning;
+	delivery_free(d);
+	done(arg, &result);
+	free(warning);
+}
+
+static void on_response(void *arg, const struct delivery_result *response)
+{
+	struct delivery *d = arg;
+	d->request = NULL;
+	if (d->new_id == 0 || d->has_followed) {
+		finish(d, *response);
+		return;
+	}
+	if (d->telegram->new_id != d->new_id)
+		log_warning("telegram.chat_moved to=%lld", (long long)d->new_id);
+	d->telegram->new_id = d->new_id;
+	d->has_followed = true;
+	send_message(d);
 }
 
 static struct delivery *telegram_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
-	const struct telegram *telegram = state;
-	const struct telegram_options *o = telegram->options;
-	struct notification *notification = notification_of(m->message, &o->style);
+	struct telegram *telegram = state;
+	struct notification *notification = notification_of(m->message, &telegram->options->style);
 	if (!notification)
 		return NULL;
-	char *url = mem_printf("%s/bot%s/sendMessage", o->api_url, o->token);
-	struct post post = {.url = url,
-		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
-		.body = make_body(o, notification),
+	struct delivery *d = mem_alloc(sizeof(*d));
+	*d = (struct delivery){.telegram = telegram,
+		.message = make_message(telegram->options, notification),
 		.timeout_ms = m->timeout_ms,
-		.judge = telegram_judge};
-	struct delivery *d = post_start(telegram->curl, &post, done, arg);
-	free(url);
+		.done = done,
+		.arg = arg};
+	telegram->refs++;
+	send_message(d);
 	notification_free(notification);
 	return d;
 }
@@ -193,7 +291,7 @@ const struct channel_type telegram_channel = {
 	.hears = hears,
 	.rate = {.interval_ms = 3400, .burst = 3},
 	.open = telegram_open,
-	.close = free,
+	.close = telegram_unref,
 	.start = telegram_start,
-	.cancel = post_cancel,
+	.cancel = delivery_free,
 };

@@ -65,10 +65,9 @@ int twilio_judge(const struct post_answer *answer, const char *refusal, struct d
 }
 
 /* A SID becomes a part of a URL. */
-static bool is_sid(const char *text)
+static bool is_sid(const char *text, const char *prefix)
 {
-	return strlen(text) == TWILIO_SID_BYTES &&
-	       (strncmp(text, "SM", 2) == 0 || strncmp(text, "MM", 2) == 0) &&
+	return strlen(text) == TWILIO_SID_BYTES && strncmp(text, prefix, 2) == 0 &&
 	       strspn(text + 2, "0123456789abcdefABCDEF") == TWILIO_SID_BYTES - 2;
 }
 
@@ -86,10 +85,30 @@ void twilio_message_read(struct twilio_message *m, const char *text)
 {
 	json_t *body = json_loads(text, 0, NULL);
 	const char *sid = value_text(body, "sid", "");
-	if (is_sid(sid)) {
+	if (is_sid(sid, "SM") || is_sid(sid, "MM")) {
 		memcpy(m->sid, sid, sizeof(m->sid));
 		m->status = status_of(value_text(body, "status", ""));
 		m->error = error_in(body, "error_code");
+	}
+	json_decref(body);
+}
+
+bool twilio_call_is_over(const char *status)
+{
+	static const char *const ends[] = {"completed", "busy", "failed", "no-answer", "canceled"};
+	for (size_t i = 0; i < ARRAY_LEN(ends); i++)
+		if (strcmp(status, ends[i]) == 0)
+			return true;
+	return false;
+}
+
+void twilio_call_read(struct twilio_call *call, const char *text)
+{
+	json_t *body = json_loads(text, 0, NULL);
+	const char *sid = value_text(body, "sid", "");
+	if (is_sid(sid, "CA")) {
+		memcpy(call->sid, sid, sizeof(call->sid));
+		call->is_over = twilio_call_is_over(value_text(body, "status", ""));
 	}
 	json_decref(body);
 }

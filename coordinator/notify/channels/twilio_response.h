@@ -29,4 +29,13 @@ struct twilio_message {
 /* Updates M from TEXT, a Message resource. Anything else leaves M unchanged. */
 void twilio_message_read(struct twilio_message *m, const char *text);
 
+struct twilio_call {
+	char sid[TWILIO_SID_BYTES + 1]; /* letters and digits; "": no response has named the call */
+	bool is_over;
+};
+/* Updates CALL from TEXT, a Call resource. Anything else leaves CALL unchanged. */
+void twilio_call_read(struct twilio_call *call, const char *text);
+/* Whether STATUS is that of a call that has ended. */
+bool twilio_call_is_over(const char *status);
+
 #endif

@@ -8,7 +8,7 @@
 enum urgency {
 	URGENCY_OVER,     /* silent on every channel */
 	URGENCY_WARNING,  /* without wake_after: warnings, and what informs of a lasting problem */
-	URGENCY_NOTICE,   /* a test; without wake_after, a message about quorate itself */
+	URGENCY_NOTICE,   /* without wake_after: a message about quorate itself */
 	URGENCY_CRITICAL, /* loud on every channel */
 };
 

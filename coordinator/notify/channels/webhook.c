@@ -7,11 +7,14 @@
 #include "coordinator/notify/channels/webhook.h"
 
 #include "coordinator/notify/channels/own_request.h"
+#include "coordinator/notify/channels/pushover.h"
 #include "coordinator/notify/channels/signature.h"
 #include "coordinator/messages/notification.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "quorate/limits.h"
+#include "quorate/sentence.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -120,6 +123,38 @@ void webhook_judge(const struct post_answer *answer, struct delivery_result *out
 		out->outcome = DELIVERY_GONE;
 }
 
+/* github.com/caronc/apprise-api, "API Response Codes". Other programs with such a path mean success by 204. */
+static void judge_apprise(const struct post_answer *answer, struct delivery_result *out)
+{
+	webhook_judge(answer, out);
+	if (answer->code == CURLE_OK && answer->status == 424)
+		post_explain(out, SAY_APPRISE_FAILED);
+	if (out->outcome == DELIVERY_DONE && answer->status == 204)
+		out->warning =
+			"HTTP status 204: if this is an Apprise API server, its key has no configuration, and nothing was sent";
+}
+
+/* Each retry repeats the message to the services that work, so there is only one. */
+static void judge_apprise_retry(const struct post_answer *answer, struct delivery_result *out)
+{
+	judge_apprise(answer, out);
+	if (answer->code == CURLE_OK && answer->status == 424) {
+		out->outcome = DELIVERY_DEAD;
+		out->is_failing = true;
+	}
+}
+
+static post_judge_fn judge_for(const struct webhook_options *options, const struct outgoing *m)
+{
+	const struct url_part path = url_split(options->webhook).path;
+	if (options->format == FORMAT_PUSHOVER)
+		return pushover_judge;
+	if (!memmem(path.at, path.n, "/notify/", strlen("/notify/")))
+		return webhook_judge;
+	return m->error && strstr(m->error, SAY_APPRISE_FAILED) ? judge_apprise_retry
+								: judge_apprise;
+}
+
 static struct curl_slist *make_headers(
 	struct curl_slist *out, const struct signing_keys *keys, const char *key, const char *body)
 {
@@ -169,7 +204,7 @@ static struct delivery *webhook_start(
 		.headers = make_headers(headers, &w->keys, m->key, body),
 		.body = body,
 		.timeout_ms = m->timeout_ms,
-		.judge = webhook_judge};
+		.judge = judge_for(w->options, m)};
 	return post_start(w->curl, &post, done, arg);
 }
 
@@ -192,7 +227,7 @@ const struct channel_type pushover_channel = {
 	.options = &options_schema,
 	.for_people = true,
 	.reach = REACH_BOTH,
-	.rate = {.interval_ms = 1000, .burst = 2},
+	.rate = {.interval_ms = 1000, .burst = 2, .in_flight_max = 2},
 	.open = webhook_open,
 	.close = webhook_close,
 	.start = webhook_start,

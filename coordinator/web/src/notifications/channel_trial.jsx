@@ -11,7 +11,10 @@ import { t } from '../i18n.js';
 const TIMEOUT_MS = 12 * 60000;
 
 /** @param {Api<'channel_test'>} r */
-const resultWords = (r) => (r.delivered ? t(r.confirmed ? 'test_ok' : 'test_accepted') : t('test_failed', { why: r.problem ?? '' }));
+function resultWords(r) {
+  if (!r.delivered) return t('test_failed', { why: r.problem ?? '' });
+  return t(r.confirmed ? 'test_ok' : 'test_accepted') + (r.warning ? ` (${r.warning})` : '');
+}
 
 /** @param {string} channel */
 export const tryStored = (channel) => send('POST', `/channels/${encodeURIComponent(channel)}/test`, undefined, TIMEOUT_MS);
