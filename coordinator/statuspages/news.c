@@ -4,7 +4,9 @@
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/notice_words.h"
+#include "coordinator/statuspages/schedule_words.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -92,7 +94,8 @@ static void add_component(
 			     : c->condition == BROKEN && (news->lasting >> i & 1);
 
 	if (down)
-		json_object_set_new(json_object_get(news->announced, "down"), c->name, json_true());
+		json_object_set_new(json_object_get(news->announced, "down"), c->name,
+			json_integer(c->monitors_hash));
 	if (down == was_down)
 		return;
 	add_heading(news,
@@ -104,12 +107,33 @@ static void add_component(
 	markup_put(&news->text, "\n\n");
 }
 
-static void add_components(struct news *news, const struct view *v, const json_t *down, bool broken)
+static bool shows_component(const struct view *v, const char *name)
+{
+	for (size_t i = 0; i < v->n; i++)
+		if (strcmp(v->component[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+/* Components have no id. C was renamed if it has the monitors of a name that is gone. */
+static bool is_announced_down(const struct view *v, const struct view_component *c, json_t *down)
+{
+	const char *name;
+	json_t *hash;
+
+	json_object_foreach (down, name, hash)
+		if (c->monitors_hash != 0 && json_integer_value(hash) == c->monitors_hash &&
+			!shows_component(v, name))
+			return true;
+	return json_object_get(down, c->name) != NULL;
+}
+
+static void add_components(struct news *news, const struct view *v, json_t *down, bool broken)
 {
 	for (size_t i = 0; i < v->n; i++)
 		if ((v->component[i].condition == BROKEN) == broken)
 			add_component(news, v, &v->component[i],
-				json_object_get(down, v->component[i].name) != NULL);
+				is_announced_down(v, &v->component[i], down));
 }
 
 static void add_update(
@@ -186,8 +210,77 @@ static void add_window(struct news *news, const struct view *v, const char *form
 	buf_clear(&times);
 }
 
-/* Each window of a recurring maintenance is news, as in the feed. So is a window that was moved or extended. */
-static void add_planned(struct news *news, const struct view *v, const json_t *known)
+static const struct maintenance *find_series(const struct view *v, const char *id)
+{
+	char text[ID_TEXT_SIZE];
+
+	for (size_t i = 0; i < v->n_series; i++)
+		if (strcmp(id_format(&v->series[i]->id, text), id) == 0)
+			return v->series[i];
+	return NULL;
+}
+
+/* The settings of MT whose change is news. */
+static json_t *series_terms(const struct maintenance *mt)
+{
+	json_t *terms = json_pack("[s, s?, s, I, I, I]", mt->at, mt->zone, mt->announce,
+		(json_int_t)mt->for_ms, (json_int_t)mt->from_wall_ms, (json_int_t)mt->to_wall_ms);
+
+	for (size_t i = 0; i < mt->every.n; i++)
+		json_array_append_new(terms, json_string(mt->every.item[i]));
+	return terms;
+}
+
+/* KNOWN is what subscribers have of MT; NULL: nothing. */
+static void add_series(
+	struct news *news, const struct view *v, const struct maintenance *mt, const json_t *known)
+{
+	const struct words *w = words_of(v);
+	char id[ID_TEXT_SIZE], *schedule = schedule_words(mt, v->japanese);
+	json_t *terms = series_terms(mt);
+
+	if (!json_equal(terms, json_object_get(known, "terms"))) {
+		add_heading(news, known ? w->series_changed : w->series, schedule);
+		markup_put(&news->text, "%s", w->series_next);
+		words_span(&news->text, v, mt->window.from_wall_ms, mt->window.to_wall_ms);
+		if (mt->to_wall_ms != UNSET) {
+			markup_put(&news->text, "\n%s", w->series_until);
+			words_time(&news->text, v, mt->to_wall_ms);
+		}
+		markup_put(&news->text, "\n%s\n\n", mt->announce);
+	}
+	/* Only a series with an end can be in its last window. */
+	json_object_set_new(member_or_add(news->announced, "series", json_object),
+		id_format(&mt->id, id),
+		json_pack("{s:o, s:s, s:I}", "terms", terms, "schedule", schedule,
+			"may_end_wall_ms",
+			(json_int_t)(mt->to_wall_ms == UNSET ? UNSET : mt->window.from_wall_ms)));
+	free(schedule);
+}
+
+/* An announced series is news again when it changes, or ends early. */
+static void follow_series(struct news *news, const struct view *v, json_t *series)
+{
+	const char *id;
+	json_t *known;
+
+	json_object_foreach (series, id, known) {
+		const struct maintenance *mt = find_series(v, id);
+		int64_t end_wall_ms = member_int(known, "may_end_wall_ms");
+
+		if (mt) {
+			add_series(news, v, mt, known);
+		} else if (end_wall_ms == UNSET || end_wall_ms > v->now_wall_ms) {
+			add_heading(news, words_of(v)->series_cancelled,
+				member_text_or_empty(known, "schedule"));
+			markup_put(&news->text, "\n");
+		}
+	}
+}
+
+/* A window is news when it appears, or is moved or extended. That of a recurring maintenance announces the whole series. */
+static void add_planned(
+	struct news *news, const struct view *v, const json_t *known, const json_t *series)
 {
 	for (size_t i = 0; i < v->n_planned; i++) {
 		const struct planned *one = &v->planned[i];
@@ -195,8 +288,13 @@ static void add_planned(struct news *news, const struct view *v, const json_t *k
 					       one->from_wall_ms);
 		json_t *span = json_pack(
 			"[I, I]", (json_int_t)one->from_wall_ms, (json_int_t)one->to_wall_ms);
+		const struct maintenance *mt = find_series(v, id);
+		bool is_new = !json_equal(span, json_object_get(known, key)),
+		     has_recurred = json_object_get(series, id) != NULL;
 
-		if (!json_equal(span, json_object_get(known, key))) {
+		if (mt && is_new && !has_recurred) {
+			add_series(news, v, mt, NULL);
+		} else if (!mt && (is_new || has_recurred)) {
 			add_window(news, v, words_of(v)->planned_title, one->from_wall_ms,
 				one->to_wall_ms);
 			markup_put(&news->text, "%s\n\n", one->text);
@@ -207,7 +305,8 @@ static void add_planned(struct news *news, const struct view *v, const json_t *k
 }
 
 /* A window that leaves the page before its start is cancelled, unless earlier ones may have taken its place. */
-static void add_cancelled(struct news *news, const struct view *v, json_t *known)
+static void add_cancelled(
+	struct news *news, const struct view *v, json_t *known, const json_t *series)
 {
 	json_t *planned = json_object_get(news->announced, "planned"), *span;
 	const char *key;
@@ -215,7 +314,8 @@ static void add_cancelled(struct news *news, const struct view *v, json_t *known
 	json_object_foreach (known, key, span) {
 		int64_t from_wall_ms = json_integer_value(json_array_get(span, 0));
 
-		if (json_object_get(planned, key) || from_wall_ms <= v->now_wall_ms)
+		if (json_object_get(planned, key) || from_wall_ms <= v->now_wall_ms ||
+			json_object_getn(series, key, strcspn(key, "/")))
 			continue;
 		if (v->n_planned == PLANNED_MAX &&
 			from_wall_ms >= v->planned[PLANNED_MAX - 1].from_wall_ms) {
@@ -230,7 +330,8 @@ static void add_cancelled(struct news *news, const struct view *v, json_t *known
 
 void news_collect(const struct view *v, uint32_t lasting, const json_t *announced, struct news *out)
 {
-	const json_t *down = json_object_get(announced, "down");
+	json_t *down = json_object_get(announced, "down"),
+	       *series = json_object_get(announced, "series");
 
 	*out = (struct news){.lasting = lasting, .announced = news_baseline(v->page)};
 	buf_init(&out->subject, 1024);
@@ -241,8 +342,9 @@ void news_collect(const struct view *v, uint32_t lasting, const json_t *announce
 	add_components(out, v, down, true);
 	add_notices(out, v, json_object_get(announced, "notices"));
 	add_components(out, v, down, false);
-	add_planned(out, v, json_object_get(announced, "planned"));
-	add_cancelled(out, v, json_object_get(announced, "planned"));
+	add_planned(out, v, json_object_get(announced, "planned"), series);
+	follow_series(out, v, series);
+	add_cancelled(out, v, json_object_get(announced, "planned"), series);
 	if (out->n > 1) {
 		char more[24];
 		snprintf(more, sizeof(more), "%zu", out->n - 1);

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
  * What subscribers have not been notified of yet: the difference between a view and the last announced state. A change that was
- * undone in between is no news. That state is {"down": {COMPONENT: true}, "notices": {ID: number of updates}, "planned":
- * {"ID/START": [start, end]}}. "planned" has the maintenance windows; released versions did not store it.
+ * undone in between is no news. That state has these members:
+ *   "down"     {COMPONENT: the hash of its monitors}; before 0.6.0 the value was true
+ *   "notices"  {ID: number of updates}
+ *   "planned"  {"ID/START": [start, end]}, the maintenance windows; early versions did not store it
+ *   "series"   {ID: {"terms", "schedule", "may_end_wall_ms"}}, the recurring maintenances; since 0.6.0
  */
 #ifndef QUORATE_STATUSPAGES_NEWS_H
 #define QUORATE_STATUSPAGES_NEWS_H

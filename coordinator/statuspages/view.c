@@ -6,6 +6,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -76,6 +77,9 @@ static void judge(struct coordinator *c, const struct page_past *past, size_t i,
 			one = UNKNOWN;
 		count[one]++;
 		total++;
+		unsigned hash;
+		HASH_VALUE(&past->member[k].id, sizeof(struct id), hash);
+		out->monitors_hash ^= hash;
 		if (is_worse(one, out->condition) ||
 			(one == out->condition && since_wall_ms != UNSET &&
 				(out->since_wall_ms == UNSET ||
@@ -248,6 +252,12 @@ static void take_maintenances(struct registry *r, struct view *v)
 		if (mt->announce && (mt->more || mt->every.n == 0) &&
 			one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS)
 			one.components = affected(r, v->past, mt);
+		if (mt->announce && mt->more && mt->every.n > 0 &&
+			(one.components || affected(r, v->past, mt))) {
+			v->series = mem_resize(
+				v->series, v->n_series + 1, sizeof(const struct maintenance *));
+			v->series[v->n_series++] = mt;
+		}
 		if (one.components && mt->more)
 			add_planned(v->planned, &v->n_planned, &one, 1);
 		else if (one.components)
@@ -305,4 +315,5 @@ void view_take(const struct shown *page, struct view *out)
 void view_clear(struct view *v)
 {
 	free(v->url);
+	free(v->series);
 }

@@ -14,6 +14,8 @@ extern const char *const condition_names[]; /* for programs */
 
 #define PLANNED_MAX 10
 
+struct maintenance;
+
 struct view {
 	const struct status_page *page;
 	const char *title, *zone;
@@ -27,7 +29,8 @@ struct view {
 		enum condition condition;
 		bool partly; /* another of its monitors is better */
 		bool has_graph;
-		int64_t since_wall_ms; /* UNSET: not known */
+		uint32_t monitors_hash; /* identifies it after a rename */
+		int64_t since_wall_ms;  /* UNSET: not known */
 		struct status_day today;
 	} component[STATUS_COMPONENTS_MAX];
 	size_t n;
@@ -42,6 +45,9 @@ struct view {
 	} planned[PLANNED_MAX],
 		ended[PLANNED_MAX]; /* ended: the latest first, until the registry forgets them */
 	size_t n_planned, n_ended;
+	/* The announced recurring maintenances, however distant their next window is. The array is owned. */
+	const struct maintenance **series;
+	size_t n_series;
 };
 
 /* Sets only the members that need no past: title, language, zone, URL and time. */

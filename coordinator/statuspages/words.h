@@ -36,8 +36,10 @@ struct words {
 	const char *subscribe, *subscribe_label, *back;
 	/* Formats for mails: with the component or notice, with the title of the page, and with a link. */
 	const char *outage_in_part, *recovered, *updated, *resolved;
-	const char *planned_cancelled; /* a format with the times */
-	const char *one_more, *more;   /* end a subject; the latter is a format with a number */
+	const char *series, *series_changed, *series_cancelled; /* formats with the schedule */
+	const char *series_next, *series_until;                 /* times follow them */
+	const char *planned_cancelled;                          /* a format with the times */
+	const char *one_more, *more; /* end a subject; the latter is a format with a number */
 	const char *confirm_subject, *confirm_text;
 	const char *confirm_footer, *news_footer;
 	const char *availability;    /* a format with the percentage */

@@ -6,6 +6,7 @@
 #include "coordinator/registry/transaction.h"
 #include "coordinator/statuspages/mailing.h"
 #include "coordinator/statuspages/news.h"
+#include "coordinator/statuspages/schedule_words.h"
 #include "quorate/duration.h"
 
 static void only_a_measured_change_is_news(void **state UNUSED)
@@ -120,6 +121,94 @@ static void an_announced_maintenance_is_news_once(void **state UNUSED)
 	json_decref(announced);
 }
 
+/* Collects the news of V, which is one item with SUBJECT, or none for NULL. */
+static void expect_news(const struct view *v, json_t **announced, const char *subject)
+{
+	struct news news;
+
+	news_collect(v, UINT32_MAX, *announced, &news);
+	assert_string_equal(buf_text(&news.subject) + strlen("[ACME] "), subject ? subject : "");
+	json_decref(*announced);
+	*announced = json_incref(news.announced);
+	news_clear(&news);
+}
+
+static void a_renamed_component_keeps_its_outage(void **state UNUSED)
+{
+	static const struct {
+		const char *name;
+		uint32_t monitors_hash;
+		enum condition now;
+		const char *subject;
+	} steps[] = {{"Shop", 1, BROKEN, "Outage: Shop"}, {"Store", 1, BROKEN, NULL},
+		{"Store", 2, BROKEN, NULL}, {"Mail", 3, BROKEN, "Outage: Mail"},
+		{"Email", 3, WORKS, "Resolved: outage affecting Email"}};
+	char url[] = "https://status.example.com/";
+	const struct status_page page = {0};
+	struct view v = {.page = &page, .title = "ACME", .zone = "UTC", .url = url, .n = 1};
+	json_t *announced = news_baseline(&page);
+
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		v.component[0] = (struct view_component){.name = steps[i].name,
+			.monitors_hash = steps[i].monitors_hash,
+			.condition = steps[i].now};
+		expect_news(&v, &announced, steps[i].subject);
+	}
+	json_decref(announced);
+}
+
+static void a_repetition_is_no_news(void **state UNUSED)
+{
+#define SERIES(what) "Recurring maintenance" what ": day 1 of each month at 00:00 (UTC)"
+	static const struct {
+		int today, next, hours,
+			until; /* days; next 0: the maintenance is gone; until 0: no end */
+		const char *subject;
+	} steps[] = {{1, 31, 1, 0, NULL}, {20, 31, 1, 0, SERIES("")}, {32, 59, 1, 0, NULL},
+		{50, 59, 1, 0, NULL}, {51, 59, 2, 0, SERIES(" changed")}, {60, 90, 2, 0, NULL},
+		{61, 90, 1, 0, SERIES(" changed")}, {62, 0, 0, 0, SERIES(" cancelled")},
+		{80, 90, 1, 100, SERIES("")}, {81, 0, 0, 0, SERIES(" cancelled")},
+		{82, 90, 1, 100, SERIES("")}, {91, 0, 0, 0, NULL}};
+	char url[] = "https://status.example.com/", day[] = "1", *every = day, at[] = "00:00",
+	     text[] = "Updates.";
+	const struct status_page page = {0};
+	struct maintenance mt = {.every = {&every, 1}, .at = at, .announce = text};
+	const struct maintenance *series = &mt;
+	struct view v = {
+		.page = &page, .title = "ACME", .zone = "UTC", .url = url, .series = &series};
+	json_t *announced = news_baseline(&page);
+
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		mt.for_ms = steps[i].hours * HOUR_MS;
+		mt.to_wall_ms = steps[i].until ? steps[i].until * DAY_MS : UNSET;
+		mt.window =
+			(struct window){steps[i].next * DAY_MS, steps[i].next * DAY_MS + mt.for_ms};
+		v.now_wall_ms = steps[i].today * DAY_MS;
+		v.n_series = steps[i].next > 0;
+		v.n_planned = steps[i].next > 0 && steps[i].next < steps[i].today + 14;
+		v.planned[0] = (struct planned){.from_wall_ms = mt.window.from_wall_ms,
+			.to_wall_ms = mt.window.to_wall_ms,
+			.text = text};
+		expect_news(&v, &announced, steps[i].subject);
+	}
+	json_decref(announced);
+}
+
+static void each_form_of_a_day_has_words(void **state UNUSED)
+{
+	char days[][16] = {"day", "sunday", "15", "last", "last-friday"}, at[] = "02:00",
+	     *every[] = {days[0], days[1], days[2], days[3], days[4]};
+	const struct maintenance mt = {.every = {every, ARRAY_LEN(every)}, .at = at};
+	char *en = schedule_words(&mt, false), *ja = schedule_words(&mt, true);
+
+	assert_string_equal(en,
+		"every day, every Sunday, day 15 of each month, the last day of each month, the last Friday of each month at 02:00 (UTC)");
+	assert_string_equal(
+		ja, "毎日、毎週日曜日、毎月15日、毎月末日、毎月最終金曜日 02:00（UTC）");
+	free(en);
+	free(ja);
+}
+
 static void a_burst_is_followed_by_one_for_each_interval(void **state UNUSED)
 {
 	int64_t debt_ms = 0;
@@ -176,6 +265,9 @@ int main(void)
 		cmocka_unit_test(only_a_measured_change_is_news),
 		cmocka_unit_test(a_short_outage_is_no_news),
 		cmocka_unit_test(an_announced_maintenance_is_news_once),
+		cmocka_unit_test(a_renamed_component_keeps_its_outage),
+		cmocka_unit_test(a_repetition_is_no_news),
+		cmocka_unit_test(each_form_of_a_day_has_words),
 		cmocka_unit_test(a_burst_is_followed_by_one_for_each_interval),
 		cmocka_unit_test_setup_teardown(
 			subscribers_are_bounded_and_requests_expire, set_up, tear_down),
