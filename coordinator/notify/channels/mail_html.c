@@ -88,9 +88,11 @@ char *mail_html(const struct notification *b)
 		"<!DOCTYPE html>\n<html lang=\"%s\"><head><meta charset=\"utf-8\">"
 		"<meta name=\"viewport\" content=\"width=device-width\">"
 		"<meta name=\"color-scheme\" content=\"light "
-		"dark\"><title></title>\n<style>%s</style>"
-		"</head>\n<body><h1 class=\"%s\">",
-		notification_languages[b->language], style, moods[notification_color(b)]);
+		"dark\"><title>",
+		notification_languages[b->language]);
+	put_value(&out, b, b->headline);
+	put(&out, "</title>\n<style>%s</style></head>\n<body><div role=\"main\"><h1 class=\"%s\">",
+		style, moods[notification_color(b)]);
 	put_value(&out, b, b->headline);
 	put(&out, "</h1>\n");
 	if (b->ack_url)
@@ -103,6 +105,6 @@ char *mail_html(const struct notification *b)
 	put(&out, "</table>\n");
 	if (b->repeated)
 		put(&out, "<p>%s</p>\n", b->repeated);
-	put(&out, "</body></html>\n");
+	put(&out, "</div></body></html>\n");
 	return buf_take(&out);
 }
