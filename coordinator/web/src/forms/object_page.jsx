@@ -35,9 +35,12 @@ import { selectorsIn, unmatched } from './selector.jsx';
  *   heads: string[], row: (item: T) => ComponentChildren[], id?: (item: T) => string, role?: Role, fresh?: object, fixed?: boolean,
  *   named?: import('./identifier.js').Naming, createByPut?: boolean, actions?: (item: T, reload: () => void) => ComponentChildren,
  *   edited?: (item: T) => T, created?: (response: T) => void, beside?: (value: T, stored: T | null) => ComponentChildren,
- *   below?: (value: T) => ComponentChildren, confirm?: (value: T, stored: T) => Promise<unknown> }} KindOf
+ *   below?: (value: T) => ComponentChildren, adjust?: (next: T, previous: T) => T, fallback?: (value: T) => string,
+ *   confirm?: (value: T, stored: T) => Promise<unknown> }} KindOf
  *   HEADING: that of the form for a stored object.
  *   CONFIRM: runs before a stored object is changed, and rejects to prevent that.
+ *   ADJUST: makes the other fields fit an edit.
+ *   FALLBACK: replaces that of NAMED, if it depends on other fields.
  *   EDITED: the same object, in the terms of its form.
  *   NAMED: any name is accepted (name_field.jsx).
  *   FIXED: objects cannot be changed, only created and removed. CREATE_BY_PUT: a new object is sent to ONE of its id.
@@ -85,10 +88,11 @@ function Editor({ kind, schema, stored }) {
     },
     saved: () => go(listAddress()),
   });
-  const { value, write, refusal } = draft;
+  const { value, refusal } = draft;
+  const write = (/** @type {T} */ next) => draft.write(kind.adjust?.(next, value) ?? next);
   const others = useAnswer(async () => (kind.named && !stored ? getAll(kind.list) : null), []).value;
   const taken = /** @type {{ name: string }[]} */ (others ?? []).map((x) => x.name);
-  const naming = kind.named && { ...kind.named, taken, isNew: !stored };
+  const naming = kind.named && { ...kind.named, ...(kind.fallback && { fallback: kind.fallback(value) }), taken, isNew: !stored };
   return (
     <div class={kind.beside ? 'object-form split' : 'object-form'}>
       <EditorFrame draft={draft} button={t(stored ? 'save' : 'make')} back={listAddress()}>

@@ -35,6 +35,13 @@ function withDuration(m) {
   return ms > 0 ? { ...rest, for: `${ms / size}${unit}` } : m;
 }
 
+/** A single window has a duration or an end: whichever was entered last. @param {Api<'maintenance'>} next @param {Api<'maintenance'>} previous */
+function withOneEnd(next, previous) {
+  if (next.every?.length || !next.for || !next.to) return next;
+  const { for: length, to, ...rest } = next;
+  return to === previous.to ? { ...rest, for: length } : { ...rest, to };
+}
+
 /** @type {Kind<'/maintenances'>} */
 const MAINTENANCE = {
   title: 'maintenance',
@@ -47,8 +54,9 @@ const MAINTENANCE = {
   one: (id) => `/maintenances/${id}`,
   fresh: { for: '1h', ...NEW_SELECTOR },
   edited: withDuration,
-  first: ['reason', ...SELECTOR_FIELDS, 'from', 'for', 'announce'],
-  parts: { plan_repeat: ['every', 'at', 'zone', 'to'] },
+  adjust: withOneEnd,
+  first: ['reason', ...SELECTOR_FIELDS, 'from', 'for', 'to', 'announce'],
+  parts: { plan_repeat: ['every', 'at', 'zone'] },
   controls: {
     every: (props) =>
       boxes([...DAYS, ...MONTHLY], (x) => (MONTHLY.includes(x) ? t(x === 'last' ? 'plan_last' : 'plan_day', { n: x }) : dayWords(x)))(

@@ -18,7 +18,7 @@ export default {
   'h_maintenance.organization': 'All its monitors, or only those selected.',
   'h_maintenance.at': 'When each window begins, such as 02:00.',
   'h_maintenance.zone': 'Of the time of day. Empty: UTC.',
-  'h_maintenance.to': 'No window begins later. Without repetition: the end, in place of a duration.',
+  'h_maintenance.to': 'The end, in place of a duration. With repetition: no window begins later.',
   secret_title: 'Secrets',
   secret_new: 'New secret',
   secret_about: 'Passwords, tokens and URLs that monitors and channels refer to by name. Their values cannot be read.',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The list of status pages and their editor. ?page=NAME shows the incidents and subscribers of one.
+import { identifierOf } from '../forms/identifier.js';
 import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { ObjectPage } from '../forms/object_page.jsx';
 import { owner } from '../forms/selector.jsx';
@@ -14,6 +15,8 @@ import { Components, Links } from './rows.jsx';
 /** @import { Kind } from '../forms/object_page.jsx' */
 /** @import { Page } from './types' */
 
+const NAMING = { fallback: 'status', valid: /^[a-z0-9][a-z0-9-]{0,63}$/ };
+
 /** @type {Kind<'/status-pages'>} */
 const KIND = {
   title: 's_pages',
@@ -23,7 +26,9 @@ const KIND = {
   list: '/status-pages',
   one: (id) => `/status-pages/${id}`,
   id: (p) => p.name,
-  first: ['name', 'organization', 'title', 'components'],
+  // Names are unique among all organizations, and a customer cannot see which are taken.
+  fallback: ({ organization = 'default' }) => (organization === 'default' ? NAMING.fallback : identifierOf(organization, NAMING)),
+  first: ['organization', 'name', 'title', 'components'],
   parts: {
     sp_appearance: ['logo', 'dark_logo', 'icon', 'color', 'home', 'contact', 'links'],
     sp_locale: ['language', 'time_zone'],
@@ -59,7 +64,7 @@ export function StatusPages() {
   const name = place.value.searchParams.get('page');
   const fresh = { organization: ownOrganization.value };
   // A stored page shows its title apart from its name, because an empty title means that of the organization.
-  const named = place.value.searchParams.has('new') ? { fallback: 'status', valid: /^[a-z0-9][a-z0-9-]{0,63}$/ } : undefined;
+  const named = place.value.searchParams.has('new') ? NAMING : undefined;
   // The name is a part of the page's URL, and cannot be changed.
   const omit = named ? ['incidents'] : ['incidents', 'name'];
   return name ? <Manage key={name} name={name} /> : <ObjectPage kind={{ ...KIND, fresh, named, omit }} />;

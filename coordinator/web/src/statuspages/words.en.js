@@ -66,7 +66,7 @@ export default {
   'l_status_page.email_channel': 'Email channel',
   'h_status_page.email_channel': 'Lets visitors subscribe by email.',
   'l_status_page.private': 'Private',
-  'h_status_page.private': 'The URL cannot be guessed. Making a page private ends its subscriptions.',
+  'h_status_page.private': 'The URL cannot be guessed. Subscribers of the public page get no email while it is private.',
   'l_status_page.host': 'Host name',
   'h_status_page.host': 'Such as status.example.com. Only an operator can set it.',
 };

@@ -66,7 +66,7 @@ export default {
   'l_status_page.email_channel': 'メールチャネル',
   'h_status_page.email_channel': '訪問者がメールで購読できるようになります。',
   'l_status_page.private': '非公開',
-  'h_status_page.private': '推測できない URL になります。非公開にすると既存の購読は終了します。',
+  'h_status_page.private': '推測できない URL になります。非公開の間、公開ページの購読者にはメールが届きません。',
   'l_status_page.host': 'ホスト名',
   'h_status_page.host': '例：status.example.com。運用者だけが設定できます。',
 };
