@@ -317,6 +317,10 @@ static void check_channel(const struct list *channels, size_t i, struct problems
 		problems_add(problems, where,
 			"'%s' is the name of channels[%zu] already; names must differ", c->name,
 			same);
+	snprintf(where, sizeof(where), "channels[%zu].customer", i);
+	if (c->customer)
+		problems_add(problems, where,
+			"is for the channels of organizations; accepted here: audience and kinds");
 	snprintf(where, sizeof(where), "channels[%zu].formerly", i);
 	for (size_t k = 0; k < c->formerly.n; k++)
 		if (find_channel(channel, channels->n, c->formerly.item[k]) < channels->n)

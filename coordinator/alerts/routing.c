@@ -255,7 +255,8 @@ static unsigned ignored_kinds_of(const json_t *channel)
 {
 	unsigned named = named_kinds_of(channel), taken = named ? named : ~0U;
 
-	if (strcmp(member_text_or_empty(channel, "audience"), "customer") == 0)
+	if (member_is_true(channel, "customer") ||
+		strcmp(member_text_or_empty(channel, "audience"), "customer") == 0)
 		taken &= ~(1U << ALERT_PROBE);
 	return ~taken;
 }
@@ -279,6 +280,8 @@ static void add_channel(struct translation *t, const json_t *channel)
 		formerly[i] = own(t, mem_printf("%s/%s", t->owner, text_at(names, i)));
 	target->formerly = (struct strings){formerly, count_texts(names)};
 	target->ignored_kinds = ignored_kinds_of(channel);
+	if (member_is_true(channel, "customer"))
+		target->optional_kinds = 1U << ALERT_OBJECTIVE & ~named_kinds_of(channel);
 	describe_channel(t, target, channel_type_written(channel), named_kinds_of(channel));
 }
 

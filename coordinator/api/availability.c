@@ -9,8 +9,9 @@
 #include "coordinator/api/ledger.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/former.h"
-#include "coordinator/registry/objectives.h"
+#include "coordinator/registry/last_settings.h"
 #include "coordinator/reports/corrections.h"
+#include "coordinator/reports/excluded.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -69,7 +70,7 @@ static const char *zone_of(const struct availability_report *p, const char *orga
 	const struct sealed_month *seal = seal_of(p, organization);
 
 	return seal ? seal->time_zone
-		    : registry_time_zone(p->listing.r->coordinator->registry, organization);
+		    : last_settings_time_zone(p->listing.r->coordinator->registry, organization);
 }
 
 /* The part of the period that is over. */
@@ -137,27 +138,35 @@ static void add_labels(struct availability_report *p, const struct portion *s)
 		add_to(p, BY_LABEL, NULL, s);
 }
 
-static void add_objective(
-	struct availability_report *p, const struct portion *s, const struct objective *o)
+struct objective_portion {
+	struct availability_report *report;
+	const struct portion *portion;
+};
+
+static void add_objective(void *arg, const struct objective *o)
 {
-	if (coverage_has(&o->about, s->as))
-		add_to(p, BY_OBJECTIVE, o->name, s)->target = objective_target(o);
+	const struct objective_portion *of = arg;
+
+	if (coverage_has(&o->about, of->portion->as))
+		add_to(of->report, BY_OBJECTIVE, o->name, of->portion)->target =
+			objective_target(o);
 }
 
 static void add_objectives(
 	struct availability_report *p, const struct portion *s, const struct sealed_month *seal)
 {
+	struct objective_portion of = {p, s};
+
 	if (!seal || !seal->has_objectives) {
-		OBJECTS_FOREACH (
-			p->listing.r->coordinator->registry, &objective_type, struct objective, o)
-			add_objective(p, s, o);
+		last_settings_each_objective(p->listing.r->coordinator->registry,
+			s->as->organization, add_objective, &of);
 		return;
 	}
 	for (size_t i = 0; i < seal->objectives.n; i++) {
 		struct objective o = ((const struct objective *)seal->objectives.item)[i];
 
 		o.about.organization = seal->organization;
-		add_objective(p, s, &o);
+		add_objective(&of, &o);
 	}
 }
 
@@ -211,6 +220,9 @@ static void add_monitor(
 	while (tenure_next(&w)) {
 		struct portion s = {.as = &w.as, .removed_wall_ms = removed_wall_ms};
 
+		if (p->reader)
+			excluded_note(p->reader->exclusions, r->coordinator->registry, &p->reading,
+				&w, seal, caller_scope(r));
 		count(p, &w, seal, &s.time);
 		if (seal) {
 			count(p, &w, NULL, &s.corrected);

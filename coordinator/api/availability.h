@@ -12,6 +12,7 @@ struct availability_reader {
 	void (*done)(struct availability_reader *reader);
 	/* Called when the request ends, also after an error. */
 	void (*free)(struct availability_reader *reader);
+	json_t *exclusions; /* the reader's object, which excluded_note() fills before the first item */
 };
 
 /* Gives READER, which R keeps from now on, the figures of each monitor and each objective. ORGANIZATION NULL: all that the caller sees. */

@@ -10,6 +10,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/status_page.h"
+#include "coordinator/reports/excluded.h"
 #include "coordinator/store/history.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -31,7 +32,7 @@ struct monthly_report {
 	bool japanese, open;
 	struct packed packed;
 	json_t *objectives, *lines, *outages;
-	int64_t outage_count;
+	int64_t outage_count, excluded_outage_count;
 
 	json_t *unread; /* the items whose ledgers are read; the lines are the last ones */
 	size_t first_line, next;
@@ -39,6 +40,7 @@ struct monthly_report {
 	struct id monitor;
 	int64_t from_s, to_s;
 	struct ledger_reading reading;
+	const json_t *exclusions; /* its list in reader.exclusions; NULL: none */
 };
 
 /* Takes ITEM into LIST, which is sorted by IS_BEFORE and keeps the first ROWS_MAX. Returns the one that drops out, or NULL. */
@@ -76,9 +78,10 @@ static json_t *logo_json(const struct monthly_report *m)
 
 static void reply(struct monthly_report *m)
 {
-	json_t *rest = json_pack("{s:O, s:O, s:O, s:I, s:b, s:o*}", "objectives", m->objectives,
-		"lines", m->lines, "outages", m->outages, "outage_count",
-		(json_int_t)m->outage_count, "open", m->open, "logo", logo_json(m));
+	json_t *rest = json_pack("{s:O, s:O, s:O, s:I, s:I, s:b, s:o*}", "objectives",
+		m->objectives, "lines", m->lines, "outages", m->outages, "outage_count",
+		(json_int_t)m->outage_count, "excluded_outage_count",
+		(json_int_t)m->excluded_outage_count, "open", m->open, "logo", logo_json(m));
 	char *text = json_text(rest, 0);
 
 	packed_add(&m->packed, "],");
@@ -160,13 +163,20 @@ static void add_outage(struct monthly_report *m, const json_t *item, const struc
 
 	if (from_s >= to_s)
 		return;
+	int64_t excluded_s = excluded_seconds(m->exclusions, from_s, to_s);
+
 	m->outage_count++;
+	m->excluded_outage_count += excluded_s == to_s - from_s;
 	json_t *out = json_pack("{s:O, s:O, s:O, s:O, s:o, s:I, s:b, s:s?}", "monitor_id",
 		json_object_get(item, "monitor_id"), "organization",
 		json_object_get(item, "organization"), "name", json_object_get(item, "name"),
 		"time_zone", json_object_get(item, "time_zone"), "from", json_time(from_s * 1000),
 		"seconds", (json_int_t)(to_s - from_s), "ongoing", to_s == m->period.now_s, "case",
 		outage->alert_case[0] ? outage->alert_case : NULL);
+	if (excluded_s > 0)
+		json_object_set_new(out, "excluded",
+			json_pack("{s:I, s:o}", "seconds", (json_int_t)excluded_s, "reasons",
+				excluded_reasons(m->exclusions, from_s, to_s)));
 	json_decref(rank(m->outages, out, is_longer));
 }
 
@@ -202,10 +212,31 @@ static json_t *worst_state(const struct ledger_reading *ledger, struct window da
 	return json_null();
 }
 
-static json_t *days_json(const struct monthly_report *m, const json_t *item)
+/* Whether DAY has downtime, and all of it is excluded. */
+static bool is_excluded_day(const struct monthly_report *m, struct window day)
+{
+	int64_t begin_s = day.from_wall_ms / 1000, end_s = day.to_wall_ms / 1000;
+	bool found = false;
+
+	for (size_t i = 0; m->exclusions && i < m->reading.n; i++) {
+		const struct span *span = &m->reading.span[i];
+		int64_t from_s = span->from_s > begin_s ? span->from_s : begin_s,
+			to_s = span->to_s < end_s ? span->to_s : end_s;
+
+		if (!is_down(span) || from_s >= to_s)
+			continue;
+		if (excluded_seconds(m->exclusions, from_s, to_s) < to_s - from_s)
+			return false;
+		found = true;
+	}
+	return found;
+}
+
+static void add_days(const struct monthly_report *m, json_t *item)
 {
 	struct window month = month_of(m, item);
-	json_t *out = json_array();
+	json_t *days = member_or_add(item, "days", json_array),
+	       *excluded = member_or_add(item, "excluded_days", json_array);
 
 	/* East of Greenwich, the month begins on the UTC day before its first. */
 	for (int64_t number = month.from_wall_ms / DAY_MS;; number++) {
@@ -213,9 +244,13 @@ static json_t *days_json(const struct monthly_report *m, const json_t *item)
 		struct window day = period_window(&one, member_text(item, "time_zone"), 0);
 
 		if (day.from_wall_ms >= month.to_wall_ms)
-			return out;
-		if (day.from_wall_ms >= month.from_wall_ms)
-			json_array_append_new(out, worst_state(&m->reading, day));
+			return;
+		if (day.from_wall_ms < month.from_wall_ms)
+			continue;
+		json_array_append_new(days, worst_state(&m->reading, day));
+		if (is_excluded_day(m, day))
+			json_array_append_new(
+				excluded, json_integer((json_int_t)json_array_size(days)));
 	}
 }
 
@@ -272,13 +307,14 @@ static void take_ledger(void *arg)
 		.step_s = 32 * DAY_S,
 		.times_only = true};
 
+	m->exclusions = json_object_get(m->reader.exclusions, member_text(item, "monitor_id"));
 	add_outages(m, item);
 	if (m->next < m->first_line) {
 		m->next++;
 		api_start_task(m->r, &m->task, read_next, m);
 		return;
 	}
-	json_object_set_new(item, "days", days_json(m, item));
+	add_days(m, item);
 	store_query_history(m->r->coordinator->store, &month, take_times, m);
 }
 
@@ -338,6 +374,7 @@ static void report_free(struct availability_reader *reader)
 	task_stop(&m->task);
 	packed_clear(&m->packed);
 	ledger_clear(&m->reading);
+	json_decref(m->reader.exclusions);
 	json_decref(m->objectives);
 	json_decref(m->lines);
 	json_decref(m->outages);
@@ -357,7 +394,7 @@ static void handle_monthly_report(struct api_request *r)
 		return;
 	struct monthly_report *m = mem_alloc(sizeof(*m));
 
-	*m = (struct monthly_report){.reader = {take_item, take_end, report_free},
+	*m = (struct monthly_report){.reader = {take_item, take_end, report_free, json_object()},
 		.r = r,
 		.period = period,
 		.japanese = view.japanese,

@@ -6,6 +6,7 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/last_settings.h"
 #include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -109,6 +110,7 @@ static json_t *overview_json(struct registry *registry, const struct overview *o
 				  monitor_state_names[worst_first[o->worst]], "since",
 				  json_time(o->worst_since_wall_ms), "monitors",
 				  (json_int_t)o->in_worst));
+	last_settings_describe(registry, o->name, out);
 	if (o->former) {
 		json_object_set_new(out, "original_name", json_string(o->former->original));
 		json_object_set_new(out, "until", json_time(o->former->until_wall_ms));
@@ -263,6 +265,15 @@ static void handle_organization_put(struct api_request *r)
 	json_decref(in);
 }
 
+/* The objects that are in the way are no errors in a field, so clients must not show a field's name with them. */
+static void reply_obstacles(struct api_request *r, struct problems *p)
+{
+	for (size_t i = 0; i < p->n; i++)
+		if (strcmp(p->item[i].path, "name") == 0)
+			p->item[i].path[0] = '\0';
+	reply_invalid(r, p);
+}
+
 static void handle_organization_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
@@ -276,7 +287,7 @@ static void handle_organization_delete(struct api_request *r)
 			    r, &organization_type, registry_organization(registry, r->params[0])) &&
 			past_remove(registry, r->params[0], purge, &problems, reply_removed, r) ==
 				-1)
-			reply_invalid(r, &problems);
+			reply_obstacles(r, &problems);
 	} else if (past_has(registry, r->params[0])) {
 		api_refuse(r, 404, "not-found",
 			"the organization is removed already; 'quorate org remove --purge' deletes its history");

@@ -142,6 +142,9 @@ static int decode_filled(const json_t *channel, json_t *filled, const char *orga
 {
 	struct problems found = {0};
 	limit_templates(filled, organization);
+	if (member_is_true(filled, "customer") && type_of(filled) &&
+		find_field(type_of(filled), "audience"))
+		json_object_set_new(filled, "audience", json_string("customer"));
 	/* A secret is a string, but the credentials of this format are an object. */
 	if (text_same(member_text(filled, "format"), "pushover") && member_text(filled, "body"))
 		json_object_set_new(

@@ -8,6 +8,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "quorate/duration.h"
 
@@ -84,6 +85,23 @@ void census_each(struct registry *r, void (*fn)(void *arg, const char *name), vo
 		fn(arg, c->name);
 }
 
+json_t *census_last_settings(struct registry *r, const char *name)
+{
+	const struct census *c;
+
+	HASH_FIND_STR(r->censuses, name, c);
+	return c ? json_object_get(c->document, "last_settings") : NULL;
+}
+
+void census_set_last_settings(
+	struct registry *r, const char *name, json_t *take, struct store_batch *b)
+{
+	struct census *c = census_of(r, name);
+
+	json_object_update_new(member_or_add(c->document, "last_settings", json_object), take);
+	put(b, c);
+}
+
 void census_remove(struct registry *r, const char *name, struct store_batch *b)
 {
 	store_remove(b, STORE_CENSUS, &census_of(r, name)->id);
@@ -104,6 +122,9 @@ void census_rename(struct registry *r, const char *from, const char *to, int64_t
 		json_object_set(json_object_get(former->document, "months"), month, pair);
 		json_object_del(months, month);
 	}
+	if (census_last_settings(r, from))
+		json_object_set(former->document, "last_settings", census_last_settings(r, from));
+	json_object_del(old->document, "last_settings");
 	put(b, former);
 	if (json_object_size(months) > 0) {
 		put(b, old);

@@ -127,6 +127,10 @@ void census_each(struct registry *r, void (*fn)(void *arg, const char *name), vo
 /* The months of FROM until that of UNTIL_WALL_MS become those of TO; B gets the changes. */
 void census_rename(struct registry *r, const char *from, const char *to, int64_t until_wall_ms,
 	struct store_batch *b);
+/* The record of last_settings.c, borrowed; NULL: there is none. Setting it replaces the members that TAKE has. */
+json_t *census_last_settings(struct registry *r, const char *name);
+void census_set_last_settings(
+	struct registry *r, const char *name, json_t *take, struct store_batch *b);
 /* Remove the months of NAME: from the store, and from memory. */
 void census_remove(struct registry *r, const char *name, struct store_batch *b);
 void census_forget(struct registry *r, const char *name);

@@ -2,6 +2,7 @@
 #include "coordinator/registry/objectives.h"
 
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/last_settings.h"
 #include "coordinator/registry/listings.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -111,6 +112,7 @@ const struct object_type objective_type = {
 	.most = 1000,
 	.quota = "objectives",
 	.decode = decode,
+	.cascade = last_settings_keep_objective,
 	.applied = applied,
 	.list = "objectives",
 	.source = OF(source),

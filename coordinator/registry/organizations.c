@@ -6,13 +6,12 @@
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/zones.h"
-#include "coordinator/registry/references.h"
+#include "coordinator/registry/last_settings.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/dump.h"
-#include "proto/base/text.h"
 #include "proto/monitor/files.h"
 
 #include <stdlib.h>
@@ -95,7 +94,7 @@ bool organizations_each(struct registry *r, bool (*fn)(void *arg, const char *na
 		if (key->organization && fn(arg, key->organization))
 			return true;
 	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
-		if (receivers_first(rc, NULL) && fn(arg, rc->organization))
+		if (receivers_can_send(rc) && fn(arg, rc->organization))
 			return true;
 	return false;
 }
@@ -193,49 +192,6 @@ static void check(const struct draft *d, struct problems *p)
 			check_defaults_of(o, kind, p);
 }
 
-static void refuse_owned(const char *noun, const char *name, struct problems *p)
-{
-	problems_add(p, "name", "%s '%s' belongs to it; remove it first", noun, name);
-}
-
-static void refuse_monitor(const struct monitor *m, bool in_flight UNUSED, const char *organization,
-	struct problems *p)
-{
-	if (strcmp(m->organization, organization) == 0)
-		refuse_owned("monitor", m->name, p);
-}
-
-void registry_refuse_organization_removal(struct registry *r, const char *name, struct problems *p)
-{
-	const struct receivers *rc = registry_receivers(r, name);
-	const struct object_type *type;
-
-	if (change_reserves(r, STORE_ORGANIZATION, name))
-		problems_add(p, "name", "'%s' is being changed right now; try again", name);
-	for (const struct reference *at = references_first(r, REFERENT_ORGANIZATION, name);
-		at && p->total < PROBLEMS_MAX; at = at->next)
-		if (!staged_supersedes(r, &at->entry->m))
-			refuse_owned("monitor", at->entry->m.name, p);
-	staged_each_monitor(r, refuse_monitor, name, p);
-	for (size_t i = 0; (type = object_types[i]); i++)
-		for (const void *object = NULL;
-			type->pins_owner && (object = objects_next(r, type, object));)
-			if (text_same(object_owner(type, object), name))
-				refuse_owned(type->noun, object_title(type, object), p);
-	const char *noun, *first = receivers_first(rc, &noun);
-	if (first)
-		refuse_owned(noun, first, p);
-	const struct alert_route *route =
-		route_naming(registry_receivers(r, ORGANIZATION_DEFAULT), name);
-	if (route)
-		problems_add(p, "name", "route 'default/%s' selects its alerts; change it first",
-			route->name);
-	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
-		if (key->scope && registry_sees(key->scope, name))
-			problems_add(p, "name", "the API key '%s' is for it; remove it first",
-				key->name);
-}
-
 static void refuse_removal(struct registry *r, const void *organization, struct problems *p)
 {
 	registry_refuse_organization_removal(r, object_name(&organization_type, organization), p);
@@ -259,6 +215,7 @@ const struct object_type organization_type = {
 	.personal = {{OF(contacts), PERSONAL_LIST, "contact of the organization"}},
 	.check = check,
 	.refuse_removal = refuse_removal,
+	.cascade = last_settings_keep_organization,
 	.applied = applied,
 	.list = "organizations",
 	.source = OF(source),

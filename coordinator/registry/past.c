@@ -262,7 +262,7 @@ static void remove_leftovers(struct registry *r, const char *name, int64_t until
 				written_wall_ms(*type, object) <= until_wall_ms)
 				(void)!registry_remove(
 					r, *type, object, &(struct problems){0}, NULL, NULL);
-	if (rc && !receivers_first(rc, NULL) && rc->groups.n + rc->routes.n + rc->rotas.n > 0) {
+	if (rc && !receivers_can_send(rc) && rc->groups.n + rc->routes.n + rc->rotas.n > 0) {
 		json_t *nothing = json_pack("{s:[], s:[]}", "channels", "rotas");
 		struct problems none = {0};
 

@@ -261,15 +261,9 @@ const struct receivers *registry_receivers(struct registry *r, const char *organ
 	return rc;
 }
 
-const char *receivers_first(const struct receivers *receivers, const char **noun)
+bool receivers_can_send(const struct receivers *rc)
 {
-	if (!receivers)
-		return NULL;
-	bool channel = json_array_size(receivers->channels) > 0;
-	if (noun)
-		*noun = channel ? "channel" : "sender";
-	return member_text(
-		json_array_get(channel ? receivers->channels : receivers->senders, 0), "name");
+	return rc && json_array_size(rc->channels) + json_array_size(rc->senders) > 0;
 }
 
 const char *receivers_title(const struct receivers *rc, const char *name)

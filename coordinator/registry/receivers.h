@@ -111,8 +111,8 @@ MUST_CHECK int registry_set_receivers_as(struct registry *r, const char *scope,
  * caller clears OUT, also after a failure. */
 MUST_CHECK int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p);
-/* The first channel or sender of RECEIVERS (may be NULL), and in *NOUN which it is. NULL: nobody can be notified. */
-const char *receivers_first(const struct receivers *receivers, const char **noun);
+/* Whether RC (may be NULL) has a channel or a sender. */
+bool receivers_can_send(const struct receivers *rc);
 /* Whether NAME is a channel, a group or a person of RC. */
 bool receivers_have(const struct receivers *rc, const char *name);
 /* NULL: RC has no group NAME. */

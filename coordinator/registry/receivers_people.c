@@ -40,6 +40,8 @@ static const struct field person_fields[] = {
 	 .doc = "The phone number that is called, for example +819012345678."},
 	{.name = "channels", .type = FIELD_STRINGS, .refers = "channel", .offset = OF(channels), .max = RECEIVERS_MAX,
 	 .doc = "Other channels that reach this person, such as a direct chat."},
+	{.name = "customer", .type = FIELD_BOOL, .offset = OF(customer), .flags = FIELD_SPARSE, .fallback = "false",
+	 .doc = "The person is the customer. Emails, SMS and calls omit internal details, and error budget alerts are sent only by a route that names them."},
 	{.name = "formerly", .type = FIELD_STRINGS, .offset = OF(formerly), .flags = FIELD_SPARSE, .max = RECEIVERS_MAX, .check = check_names,
 	 .doc = "Former names of the person. Open alerts, queued messages and overrides follow to the new name."},
 };
@@ -95,6 +97,8 @@ json_t *person_channel(
 	json_t *out =
 		receivers_way_channel(rc, person->name, &person_ways[way], person->address[way]);
 
+	if (person->customer)
+		json_object_set_new(out, "customer", json_true());
 	for (size_t i = 0; i < person->formerly.n; i++) {
 		char *name = mem_printf("%s.%s", person->formerly.item[i], person_ways[way].type);
 

@@ -26,6 +26,7 @@ struct receiver_person {
 	char *address[WAY_COUNT]; /* NULL: none */
 	struct strings channels;  /* further ways, such as a direct chat */
 	struct strings formerly;
+	bool customer;
 };
 extern const struct schema receiver_person_schema;
 

@@ -2,7 +2,7 @@
 #include "coordinator/registry/seals.h"
 
 #include "coordinator/calendar/period.h"
-#include "coordinator/registry/objectives.h"
+#include "coordinator/registry/last_settings.h"
 #include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
 #include "proto/base/grow.h"
@@ -115,25 +115,25 @@ static void list_exclusions(struct registry *r, struct sealed_month *seal)
 	}
 }
 
-static void copy_objectives(struct registry *r, struct sealed_month *seal, struct problems *p)
+struct objective_copies {
+	struct list *list;
+	size_t room;
+	struct problems *problems;
+};
+
+static void copy_objective(void *arg, const struct objective *o)
 {
-	struct list *copies = &seal->objectives;
-	size_t room = 0;
+	struct objective_copies *to = arg;
+	json_t *document = schema_encode(&sealed_objective_schema, SCHEMA_WIRE, o);
+	size_t n = to->list->n;
+	struct objective *item = to->list->item =
+		mem_grow(to->list->item, n, &to->room, 4, sizeof(*o));
 
-	seal->has_objectives = true;
-	OBJECTS_FOREACH (r, &objective_type, const struct objective, o) {
-		if (strcmp(o->about.organization, seal->organization) != 0)
-			continue;
-		json_t *document = schema_encode(&sealed_objective_schema, SCHEMA_WIRE, o);
-		struct objective *item = copies->item =
-			mem_grow(copies->item, copies->n, &room, 4, sizeof(*o));
-
-		item[copies->n] = (struct objective){0};
-		if (schema_decode(&sealed_objective_schema, SCHEMA_WIRE, document, &item[copies->n],
-			    p) == 0)
-			copies->n++;
-		json_decref(document);
-	}
+	item[n] = (struct objective){0};
+	if (schema_decode(
+		    &sealed_objective_schema, SCHEMA_WIRE, document, &item[n], to->problems) == 0)
+		to->list->n++;
+	json_decref(document);
 }
 
 static void decode(const struct draft *d, struct problems *p)
@@ -150,7 +150,7 @@ static void check(const struct draft *d, struct problems *p)
 {
 	struct registry *r = d->registry;
 	struct sealed_month *seal = d->object;
-	const char *zone = registry_time_zone(r, seal->organization);
+	const char *zone = last_settings_time_zone(r, seal->organization);
 	char at[TIME_TEXT_SIZE];
 	struct period month;
 
@@ -169,7 +169,9 @@ static void check(const struct draft *d, struct problems *p)
 	seal->to_wall_ms = window.to_wall_ms;
 	seal->since_creation = true;
 	list_exclusions(r, seal);
-	copy_objectives(r, seal, p);
+	seal->has_objectives = true;
+	last_settings_each_objective(r, seal->organization, copy_objective,
+		&(struct objective_copies){&seal->objectives, 0, p});
 }
 
 const struct object_type seal_type = {

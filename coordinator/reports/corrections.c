@@ -2,6 +2,7 @@
 #include "coordinator/reports/corrections.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/reports/excluded.h"
 
 #include <string.h>
 
@@ -21,6 +22,9 @@ json_t *corrections_find(struct registry *r, const struct sealed_month *seal,
 				json_time(e->created_wall_ms), "from", json_time(e->from_wall_ms),
 				"to", json_time(e->to_wall_ms), "reason",
 				object_is_visible(&exclusion_type, e, scope) ? e->reason : NULL));
+		if (object_is_visible(&exclusion_type, e, scope) &&
+			excluded_is_internal(e, w->as.organization))
+			json_object_set_new(json_object_get(by_id, id), "internal", json_true());
 	}
 	return by_id;
 }

@@ -175,16 +175,21 @@ void ledger_cut(
 	}
 }
 
+bool ledger_excluded_span(const struct excluded_period *e, const struct tenure_walk *w,
+	const struct sealed_month *seal, struct span *out)
+{
+	*out = (struct span){e->from_wall_ms / 1000, e->to_wall_ms / 1000, LEDGER_EXCLUDED, ""};
+	return clip(out, w) && coverage_has(&e->about, &w->as) && (!seal || seal_includes(seal, e));
+}
+
 void ledger_exclude_sealed(struct ledger_reading *g, struct registry *registry,
 	const struct tenure_walk *w, const struct sealed_month *seal)
 {
 	size_t n = g->n;
 
 	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
-		struct span span = {
-			e->from_wall_ms / 1000, e->to_wall_ms / 1000, LEDGER_EXCLUDED, ""};
-		if (clip(&span, w) && coverage_has(&e->about, &w->as) &&
-			(!seal || seal_includes(seal, e)))
+		struct span span;
+		if (ledger_excluded_span(e, w, seal, &span))
 			ledger_append(g, &span);
 	}
 	if (g->n > n)

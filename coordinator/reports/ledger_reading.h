@@ -7,6 +7,7 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/store/ledger.h"
 
+struct excluded_period;
 struct registry;
 struct sealed_month;
 
@@ -36,6 +37,9 @@ void ledger_append(struct ledger_reading *g, const struct span *span);
 /* Appends to OUT the spans of G within W's current tenure. */
 void ledger_cut(
 	struct ledger_reading *out, const struct ledger_reading *g, const struct tenure_walk *w);
+/* Whether E excludes time of W's current tenure from the figures that have SEAL (NULL: none), and in OUT which. */
+bool ledger_excluded_span(const struct excluded_period *e, const struct tenure_walk *w,
+	const struct sealed_month *seal, struct span *out);
 /* Overlays the excluded periods on the spans of G within W's current tenure. */
 void ledger_exclude(
 	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w);

@@ -39,12 +39,16 @@ const struct stored_field stored_fields[] = {
 	{STORE_EXCLUSION, "match", SINCE_0_3_0},
 	{STORE_OBJECTIVE, "match", SINCE_0_3_0},
 	{STORE_MUTE, "match", SINCE_0_3_0},
+	{STORE_CENSUS, "last_settings", SINCE_ANY},
 	{STORE_SEAL, "since_creation", SINCE_0_3_0},
 	{STORE_SEAL, "has_objectives", SINCE_ANY},
 	{STORE_SEAL, "objectives", SINCE_0_4_0}, /* 0.3 would report the month by the present targets */
 
 	{STORE_RECEIVERS, "people", SINCE_0_3_0},
 	{STORE_RECEIVERS, "people.formerly", SINCE_0_4_0},
+	{STORE_RECEIVERS, "people.customer", SINCE_0_6_0},
+	{STORE_RECEIVERS, "channels.customer", SINCE_0_6_0},
+	{STORE_RECEIVERS, "senders.customer", SINCE_0_6_0},
 	{STORE_RECEIVERS, "senders", SINCE_0_3_0},
 	{STORE_RECEIVERS, "channels.subscribers_a_day", SINCE_0_3_0},
 	{STORE_RECEIVERS, "channels.from_name", SINCE_0_4_0},

@@ -605,6 +605,22 @@ static void add_objective(void)
 	receivers(ROUTES(ROUTE("a", "chat", THEN("phone"))));
 }
 
+static void test_customer_gets_an_objective_only_by_name(void **state UNUSED)
+{
+	add_objective();
+	// clang-format off
+	receivers("{\"channels\": [{\"name\": \"plain\", \"customer\": true}, {\"name\": \"audience\", \"audience\": \"customer\"},"
+		"{\"name\": \"kinds\", \"customer\": true, \"kinds\": [\"objective\"]}, {\"name\": \"routed\", \"customer\": true}],"
+		"\"routes\": [{\"name\": \"all\", \"to\": [\"plain\", \"audience\", \"kinds\"]}, "
+		ROUTE("slo", "routed", ", \"kinds\": [\"objective\"]") "]}");
+	// clang-format on
+	set_down(true);
+	(void)raise_alert(SEVERITY_CRITICAL);
+	raise_objective();
+	pass(0);
+	assert_told("opened acme/audience acme/plain; opened acme/audience acme/kinds acme/routed");
+}
+
 static void test_objective_follows_its_outage(void **state UNUSED)
 {
 	add_objective();
@@ -902,6 +918,7 @@ int main(void)
 		TEST(test_take_over),
 		TEST(test_reminders_over_restarts),
 		TEST(test_one_closing_whatever_was_renamed),
+		TEST(test_customer_gets_an_objective_only_by_name),
 		TEST(test_objective_follows_its_outage),
 		TEST(test_objective_follows_the_window_of_a_parent),
 		TEST(test_objective_opens_after_its_handled_outage),

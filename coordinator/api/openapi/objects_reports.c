@@ -76,6 +76,7 @@ OBJECT(state_seconds) = {
 OBJECT(correction) = {
 	{"exclusion", "id", NULL}, {"at", "time", "When it was created."}, {"from", "time", "The excluded time."}, {"to", "time", NULL},
 	{"reason", "text|null", "null: the exclusion belongs to the operator."},
+	{"internal?", "boolean", "The caller may read the reason, but the monitor's organization may not."},
 	END};
 OBJECT(corrected) = {{"available", "number|null", NULL}, {"observed", "number", NULL}, {"seconds", "state_seconds", NULL}, END};
 OBJECT(sealed) = {
@@ -103,7 +104,11 @@ OBJECT(availability) = {AVAILABILITY, END};
 OBJECT(report_line) = {
 	AVAILABILITY,
 	{"days", "[ledger_state|null]", "The worst state of each day of the month: down, degraded, up or maintenance; null: none of these."},
+	{"excluded_days", "[integer]", "The days of the month, from 1, whose whole downtime is excluded."},
 	{"p95_us", "integer|null", "The 95th percentile of the response times of this month, in the slowest region; null: there is none."},
+	END};
+OBJECT(excluded_part) = {
+	{"seconds", "integer", NULL}, {"reasons", "[text]", "Of up to five exclusions that the monitor's organization may read."},
 	END};
 OBJECT(report_outage) = {
 	{"monitor_id", "id", NULL}, {"organization", "text", NULL}, {"name", "text", "Of the monitor."}, {"time_zone", "text", NULL},
@@ -112,6 +117,7 @@ OBJECT(report_outage) = {
 	{"ongoing", "boolean", NULL},
 	{"case", "text|null", "Of its alert."},
 	{"cause", "text|null", "The reason of its alert; null: there was none, or it has been deleted."},
+	{"excluded?", "excluded_part", "The part that the figures do not count."},
 	END};
 OBJECT(monthly_report) = {
 	{"monitors", "[&availability]", "All monitors."},
@@ -119,6 +125,7 @@ OBJECT(monthly_report) = {
 	{"lines", "[report_line]", "The 40 monitors with the lowest availability, the lowest first."},
 	{"outages", "[report_outage]", "The 40 longest of all monitors, in the order of time."},
 	{"outage_count", "integer", NULL},
+	{"excluded_outage_count", "integer", "How many of them are wholly excluded."},
 	{"open", "boolean", "The month has not ended for one of the monitors."},
 	{"logo?", "text", "If all monitors are of one organization: the logo of one of its status pages, as a data URL."},
 	END};
@@ -144,7 +151,7 @@ OBJECT(worst) = {{"state", "monitor_state", NULL}, {"since", "time|null", NULL},
 
 const struct object openapi_objects_reports[] = {
 	PART(history_step), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state), PART(state_seconds),
-	PART(correction), PART(corrected), PART(sealed), PART(report_line), PART(report_outage), PART(budget),
+	PART(correction), PART(corrected), PART(sealed), PART(report_line), PART(excluded_part), PART(report_outage), PART(budget),
 	PART(pace), PART(standing_of_objective), PART(month), PART(worst),
 	{"ledger_entry", ledger_entry, "A period in which a monitor had one state."},
 	{"history", history, "The results of each region, and the quorum's decision."},

@@ -112,6 +112,7 @@ static const struct openapi_member organization_more[] = {
 	{"monitors?", "integer", "How many it has, as all below in the list of organizations only."},
 	{"original_name?", "text", "Of a removed organization whose name was used again; its history is stored under `name`."},
 	{"until?", "time", "Until when it had that name."},
+	{"removed_at?", "time", "Of a removed organization that was registered; it keeps its title, language and time zone."},
 	{"purging?", "boolean", "Its history is being deleted."},
 	{"probes?", "integer", NULL},
 	{"keys?", "integer", NULL},

@@ -98,6 +98,8 @@ struct planner_target {
 	const char *name;
 	struct strings formerly; /* of a channel: its earlier names */
 	unsigned ignored_kinds;  /* of a channel: 1 << kind for each kind that it does not take */
+	unsigned
+		optional_kinds; /* of a channel: those that it takes only from a route that names them */
 	bool unrouted; /* of a channel: it gets alerts whatever the routes say (coordinator.yml) */
 	bool waits;    /* of a channel: it reaches people, and does not name `regional` (law 8) */
 	bool foreign;  /* of a channel: it is the provider's, and only foreign routes name it */

@@ -270,8 +270,10 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 {
 	const struct planner_target *channel = &r->routing->targets[index];
 	bool is_program = channel->reach == REACH_PROGRAM;
+	unsigned ignored = channel->ignored_kinds |
+			   (channel->optional_kinds & ~(lead->route ? lead->route->kinds : 0));
 
-	if (((is_program ? r->kinds : r->people_kinds) & ~channel->ignored_kinds) == 0 ||
+	if (((is_program ? r->kinds : r->people_kinds) & ~ignored) == 0 ||
 		(lead->route && (is_program ? r->skips_programs : r->skips_people)))
 		return;
 	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))

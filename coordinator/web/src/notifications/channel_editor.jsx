@@ -17,13 +17,13 @@ import { OrganizationChoice } from './receivers.jsx';
 /** @import { JsonObject } from '../forms/types' */
 /** @import { ChannelState, Receivers } from './types' */
 
-/** @param {{ channel: import('../types').Input<'template_preview'>, organization: string }} props */
-function Preview({ channel: { language, audience, subject, text, html }, organization }) {
+/** @param {{ channel: import('../types').Input<'template_preview'> & { customer?: boolean }, organization: string }} props */
+function Preview({ channel: { customer, language, audience, subject, text, html }, organization }) {
   const alerts = useAnswer(() => get('/alerts?state=any&limit=20'), []);
   const items = alerts.value?.items ?? [];
   const [chosen, choose] = useState(''),
     alert = (items.find((a) => a.case === chosen) ?? items[0])?.case;
-  const restricted = organization !== 'default' && (subject || text || html);
+  const restricted = customer || (organization !== 'default' && (subject || text || html));
   const body = useSettled({ language, audience: restricted ? /** @type {const} */ ('customer') : audience, subject, text, html });
   const { value, error } = useAnswer(async () => alert && send('POST', `/alerts/${alert}/preview`, body), [alert, body]);
   return (

@@ -108,7 +108,7 @@ export function channelFields(channel, schema, c) {
   return {
     first: [...required, ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key'])],
     parts: { channel_message: ['language', 'audience', 'subject', 'text', 'html'] },
-    omit: ['formerly', 'headers', ...hidden], // headers must be a secret, whose text cannot be an object
+    omit: ['formerly', 'headers', ...(channel.customer ? ['audience'] : []), ...hidden], // headers must be a secret, whose text cannot be an object
     controls,
   };
 }

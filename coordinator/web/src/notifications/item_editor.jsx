@@ -95,19 +95,24 @@ export function ItemEditor({ title, create, dialog, options, beside, tools, more
     if (stored) dialog.created?.(stored);
     dialog.close();
   };
-  const item = useItem({ ...props, name, saved, fresh: dialog?.first ? { ...props.fresh, ...dialog.first } : props.fresh });
+  const mayBeCustomer = receivers.organization !== 'default' && (list === 'people' || list === 'channels');
+  const fresh = name ? props.fresh : { ...props.fresh, ...(mayBeCustomer && { customer: true }), ...dialog?.first };
+  const item = useItem({ ...props, name, saved, fresh });
   if (!item.exists) return <h1>{t('not_found')}</h1>;
   const { draft, schema, naming, at } = item,
     { value, write, refusal } = draft;
+  const own = options(item),
+    fields =
+      mayBeCustomer || value.customer
+        ? { ...own, first: [...(own.first ?? []), 'customer'] }
+        : { ...own, omit: [...(own.omit ?? []), 'customer'] };
   const heading = name ? itemWords(receivers, list, name) : create;
   const form = (
     <EditorFrame draft={draft} back={dialog?.close ?? back} tools={tools?.(item)}>
       <Problem error={item.error} />
       <SourceNotice source={receivers.sources?.[`${list}/${name}`]} />
       {children}
-      {schema && (
-        <SchemaForm organization={receivers.organization} {...{ naming, ...options(item), schema, value, write, refusal, at, words }} />
-      )}
+      {schema && <SchemaForm organization={receivers.organization} {...{ naming, ...fields, schema, value, write, refusal, at, words }} />}
       {more?.(item)}
     </EditorFrame>
   );

@@ -103,6 +103,9 @@ export default {
   sender_email_about:
     'Emails to all people are sent through this server. It must have a public address and port 465 or 587, unless “receivers” in coordinator.yml allows more.',
   sender_twilio_about: 'SMS and calls to all people use this account.',
+  l_customer: 'This is the customer',
+  h_customer:
+    'Messages omit internal details and the link to acknowledge. SLO alerts are sent only by a route that selects that kind. Turn this off for people who repair outages.',
   'l_people.email': 'Email address',
   'l_people.sms': 'Number for SMS',
   'l_people.phone': 'Number for calls',

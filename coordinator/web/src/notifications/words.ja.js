@@ -103,6 +103,9 @@ export default {
   sender_email_about:
     'すべての担当者へのメールをこのサーバーから送信します。coordinator.yml の「receivers」で許可しない限り、公開アドレスのポート 465 または 587 に限られます。',
   sender_twilio_about: 'すべての担当者への SMS と電話にこのアカウントを使います。',
+  l_customer: 'この宛先は顧客です',
+  h_customer:
+    'メッセージから内部の情報と対応用のリンクを省きます。SLO のアラートは、その種類を指定したルートからのみ届きます。障害に対応する担当者の場合はオフにしてください。',
   'l_people.email': 'メールアドレス',
   'l_people.sms': 'SMS の電話番号',
   'l_people.phone': '通話の電話番号',

@@ -9,6 +9,12 @@ export const percent = (value) => (value === null || value === undefined ? t('no
 export const inZone = (at, timeZone, options) =>
   new Date(at).toLocaleString(lang.value === 'ja' ? 'ja-JP' : 'en-GB', { timeZone, ...options });
 
+/** The month at the instant AT, such as 2026-12. @param {string | number} at @param {string} [timeZone] */
+export function monthAt(at, timeZone = 'UTC') {
+  const parts = new Intl.DateTimeFormat('en', { timeZone, year: 'numeric', month: '2-digit' }).formatToParts(new Date(at));
+  return ['year', 'month'].map((type) => parts.find((x) => x.type === type)?.value).join('-');
+}
+
 /** The month that is N months after MONTH, such as 2026-12. @param {string} month @param {number} n */
 export function shift(month, n) {
   const [year, number] = month.split('-').map(Number);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 // The report of a month, as a customer receives it: each SLO met or missed, the availability of each monitor, and the outages.
-import { ChartColumn, ChevronLeft, ChevronRight, Download, Printer } from 'lucide';
+import { ChartColumn, ChevronLeft, ChevronRight, Download } from 'lucide';
+import { useMemo } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { send } from '../api.js';
+import { get, send } from '../api.js';
 import { csv, save } from '../csv.js';
 import { Problem } from '../forms/form.jsx';
 import { duration, lang, monthName, number, t } from '../i18n.js';
-import { organizationTitle, organizations } from '../organizations.js';
 import { Table } from '../ui/parts.jsx';
 import { go, place, where } from '../place.js';
 import { now } from '../store.js';
@@ -17,7 +17,8 @@ import { Field } from '../ui/field.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { inZone, percent, shift } from './format.js';
+import { inZone, monthAt, percent, shift } from './format.js';
+import { Print } from './print.jsx';
 /** @import { Api, Availability } from '../types' */
 /** @typedef {Api<'monthly_report'>} Report */
 
@@ -32,6 +33,9 @@ const unknown = (a) => a.seconds.undetermined + a.seconds.not_watched;
 const hasSeveral = (report) => report.monitors.some((a) => a.organization !== report.monitors[0].organization);
 /** @param {Report} report @param {Pick<Availability, 'organization' | 'name'>} a */
 const nameIn = (report, a) => (hasSeveral(report) ? `${a.organization}/${a.name}` : a.name);
+
+/** @param {Report} report */
+const hasExcluded = (report) => report.monitors.some((a) => a.seconds.excluded > 0);
 
 /** @param {string} key @param {number} n of the rows that a table leaves out */
 const omitted = (key, n) => n > 0 && t(key, { n: number(n) });
@@ -58,9 +62,10 @@ const Days = ({ days }) => (
 );
 
 /** An average of all monitors would hide the one that failed. @param {Report} report */
-function headline({ objectives, lines, outage_count: count }) {
+function headline({ objectives, lines, outage_count: all, excluded_outage_count: excluded }) {
+  const count = all - excluded;
   const judged = objectives.filter((o) => o.met !== null);
-  const outages = t('report_outages', { n: count });
+  const outages = t(excluded ? 'report_outages_excluded' : 'report_outages', { n: count, excluded });
   if (judged.length) return `${t('report_met', { n: judged.filter((o) => o.met).length, of: judged.length })} · ${outages}`;
   if (lines.every((a) => a.available === null)) return t('report_empty');
   return count ? `${t('report_lowest', { percent: percent(lines[0].available), name: lines[0].name ?? '' })} · ${outages}` : outages;
@@ -89,8 +94,8 @@ const Objectives = ({ report }) => (
   </Panel>
 );
 
-/** @param {{ report: Report }} props */
-const Monitors = ({ report }) => (
+/** @param {{ report: Report, excluded: boolean }} props */
+const Monitors = ({ report, excluded }) => (
   <Panel
     id="figures"
     title={t('monitors')}
@@ -99,19 +104,40 @@ const Monitors = ({ report }) => (
   >
     <Table
       items={report.lines}
-      heads={['monitor', 'report_days', 'available', 'down', 'maintenance', 'not_known', 'report_p95']}
+      heads={[
+        'monitor',
+        'report_days',
+        'available',
+        'down',
+        'maintenance',
+        ...(excluded ? ['report_not_counted'] : []),
+        'not_known',
+        'report_p95',
+      ]}
       id={(a) => `${a.monitor_id}`}
       row={(a) => [
         nameIn(report, a),
-        <Days key="days" days={a.days} />,
+        <Days key="days" days={a.days.map((state, i) => (a.excluded_days.includes(i + 1) ? 'undetermined' : state))} />,
         percent(a.available),
         long(a.seconds.down),
         long(a.seconds.maintenance),
+        ...(excluded ? [long(a.seconds.excluded)] : []),
         long(unknown(a)),
         a.p95_us ? t('ms', { n: number(Number((a.p95_us / 1000).toPrecision(3))) }) : '–',
       ]}
     />
   </Panel>
+);
+
+/** @param {{ outage: Report['outages'][number] }} props */
+const Lasted = ({ outage: { ongoing, seconds, excluded } }) => (
+  <span>
+    {ongoing ? t('report_ongoing', { time: long(seconds) }) : long(seconds)}{' '}
+    {excluded && (
+      <Badge>{t(excluded.seconds < seconds ? 'report_excluded_part' : 'report_not_counted', { time: long(excluded.seconds) })}</Badge>
+    )}
+    {excluded && <bdi class="report-reason quiet small">{[...new Set(excluded.reasons)].join('; ')}</bdi>}
+  </span>
 );
 
 /** @param {{ report: Report }} props */
@@ -124,7 +150,7 @@ const Outages = ({ report }) => (
       row={(x) => [
         nameIn(report, x),
         inZone(x.from, x.time_zone, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', timeZoneName: 'short' }),
-        x.ongoing ? t('report_ongoing', { time: long(x.seconds) }) : long(x.seconds),
+        <Lasted key="lasted" outage={x} />,
         x.cause || '–',
         x.case && (
           <a class="case" href={`/alerts/${x.case}`}>
@@ -149,7 +175,7 @@ function Corrections({ report }) {
           nameIn(report, a),
           percent(a.available),
           percent(a.seal?.corrected?.available),
-          a.seal?.corrections.map((c) => c.reason).join('; '),
+          a.seal?.corrections.flatMap((c) => (!c.internal && c.reason) || []).join('; ') || '–',
         ]}
       />
     </Panel>
@@ -173,7 +199,7 @@ function periodOf(report) {
 
 /** @param {{ report: Report }} props */
 function Body({ report }) {
-  const excluded = report.monitors.reduce((n, a) => n + a.seconds.excluded, 0);
+  const excluded = hasExcluded(report);
   return (
     <div class="stack">
       <Panel>
@@ -184,29 +210,48 @@ function Body({ report }) {
       </Panel>
       {report.objectives.length > 0 && <Objectives report={report} />}
       {report.outage_count > 0 && <Outages report={report} />}
-      <Monitors report={report} />
+      <Monitors report={report} excluded={excluded} />
       <Corrections report={report} />
       <p class="quiet small">
-        {t('report_rule')} {excluded > 0 && t('report_excluded', { time: long(excluded) })} {t('report_p95_rule')}
+        {t('report_rule')} {excluded && t('report_excluded')} {t('report_p95_rule')}
       </p>
     </div>
   );
 }
 
+/** Removed organizations come last. They keep their reports. */
+async function readCustomers() {
+  const [current, removed] = await Promise.all([get('/organizations'), get('/organizations?removed=true')]);
+  return [...current.items, ...removed.items.filter((o) => !o.purging)].map((o, i) => ({ ...o, removed: i >= current.items.length }));
+}
+
 export function Monthly() {
+  const { value, error } = useAnswer(readCustomers, []);
+  if (value) return <MonthOf customers={value} />;
+  return error ? <Problem error={error} /> : <Loading rows={6} />;
+}
+
+/** @param {{ customers: Awaited<ReturnType<typeof readCustomers>> }} props */
+function MonthOf({ customers }) {
   const query = place.value.searchParams,
-    present = new Date(now.value).toISOString().slice(0, 7),
-    month = /^\d{4}-(0[1-9]|1[0-2])$/.exec(query.get('month') ?? '')?.[0] ?? present,
-    chosen = query.get('org') ?? '';
-  const search = String(new URLSearchParams({ month, ...(chosen && { organization: chosen }) }));
-  const { value, error } = useAnswer(
-    async () => ({ search, report: await send('GET', `/reports/monthly?${search}&lang=${lang.value}`, undefined, TIMEOUT_MS) }),
-    [search, lang.value],
+    chosen = query.get('org') ?? '',
+    org = chosen || (customers.length === 1 ? customers[0].name : ''),
+    own = customers.find((o) => o.name === org);
+  // A report of several organizations opens with the month that has begun for all of them.
+  const months = useMemo(
+    () => (own ? [own] : customers.filter((o) => !o.removed)).map((o) => monthAt(o.removed_at ?? now.value, o.time_zone)).sort(),
+    [own, Math.floor(now.value / 60000)],
   );
-  const report = value?.search === search ? value.report : null,
-    names = [...organizations.value.keys()],
-    org = chosen || (names.length === 1 ? names[0] : '');
-  const customer = organizationTitle(org) !== 'default' && organizationTitle(org),
+  const present = months.at(-1) ?? monthAt(now.value),
+    month = /^\d{4}-(0[1-9]|1[0-2])$/.exec(query.get('month') ?? '')?.[0] ?? months[0] ?? present;
+  const search = String(new URLSearchParams({ month, ...(chosen && { organization: chosen }) })),
+    language = lang.value;
+  const { value, error } = useAnswer(
+    async () => ({ search, language, report: await send('GET', `/reports/monthly?${search}&lang=${language}`, undefined, TIMEOUT_MS) }),
+    [search, language],
+  );
+  const report = value?.search === search ? value.report : null;
+  const customer = own?.title ?? own?.original_name ?? (org !== 'default' && org),
     [previous, next] = [shift(month, -1), shift(month, 1)];
   return (
     <div class="report">
@@ -231,16 +276,24 @@ export function Monthly() {
         >
           CSV
         </Button>
-        <Button primary icon={Printer} disabled={!report} onClick={() => print()}>
-          {t('print')}
-        </Button>
+        <Print
+          language={own?.language ?? (own?.registered ? 'en' : undefined)}
+          loaded={report ? value?.language : undefined}
+          error={error}
+        />
       </PageHeader>
-      {names.length > 1 && (
+      {customers.length > 1 && (
         <Field
           label={t('organization')}
           value={chosen}
           write={(name) => go(where({ org: name }), true)}
-          options={[{ value: '', text: t('all') }, ...names.map((name) => ({ value: name, text: organizationTitle(name) }))]}
+          options={[
+            { value: '', text: t('all') },
+            ...customers.map(({ name, title = name, removed }) => ({
+              value: name,
+              text: removed ? t('report_removed', { title }) : title,
+            })),
+          ]}
         />
       )}
       <Problem error={error} />

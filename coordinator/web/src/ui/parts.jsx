@@ -105,7 +105,9 @@ export function Do({ text, act, sure, subject, consequence, name }) {
       <Button label={name} busy={busy} onClick={(event) => void run(event)}>
         {text}
       </Button>{' '}
-      <span role="status">{outcome}</span>
+      <span role="status" class="lines">
+        {outcome}
+      </span>
     </>
   );
 }
