@@ -6,6 +6,7 @@
 #include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -77,6 +78,31 @@ json_t *cli_named_coverage(struct cli *cli, const struct args *args)
 	if (json_array_size(monitors) == 0)
 		json_object_del(body, "monitors");
 	return body;
+}
+
+/*
+ * Gives MT, if it recurs without a zone, that of its organization, or else of the key's own. The API would use UTC.
+ * Returns an enum cli_exit.
+ */
+static int use_local_zone(struct cli *cli, json_t *mt)
+{
+	if (json_array_size(json_object_get(mt, "every")) == 0 || member_text(mt, "zone"))
+		return CLI_OK;
+	json_t *list = cli_list(cli, 0, "GET /organizations"),
+	       *items = json_object_get(list, "items"), *o;
+	const char *zone = NULL, *own = NULL;
+	size_t i;
+
+	json_array_foreach (items, i, o) {
+		const char *name = member_text_or_empty(o, "name");
+		if (text_same(name, member_text(mt, "organization")))
+			zone = member_text(o, "time_zone");
+		if (text_same(name, ORGANIZATION_DEFAULT) || json_array_size(items) == 1)
+			own = member_text(o, "time_zone");
+	}
+	if (zone || own)
+		json_object_set_new(mt, "zone", json_string(zone ? zone : own));
+	return cli_finish(list);
 }
 
 /* ---- a maintenance in words */
@@ -218,6 +244,10 @@ int cli_add_coverage(struct cli *cli, const char *request,
 
 	if (!body)
 		return CLI_USAGE;
+	if (use_local_zone(cli, body) != CLI_OK) {
+		json_decref(body);
+		return CLI_FAILED;
+	}
 	json_t *response = cli_call(cli, body, request);
 	cli_show(cli, json_incref(response), print);
 	cli_note_covered(cli, response);
@@ -250,7 +280,7 @@ static int set_cb(struct cli *cli, json_t *mt, void *fields)
 	if (once && json_object_get(fields, "for"))
 		json_object_del(mt, "to");
 	change_merge(mt, fields);
-	return status;
+	return once && status == CLI_OK ? use_local_zone(cli, mt) : status;
 }
 
 static int command_maintenance_set(struct cli *cli, const struct args *args)
@@ -309,7 +339,7 @@ static const char *const columns[] = {"ID", "FOR", ">MONITORS", "WHEN", "WINDOW"
 		"recur on: day, monday ... sunday, 1 ... 31, last, first-sunday ... last-friday; " \
 		"separated by commas; may be repeated"}, \
 	{"at", 0, "HH:MM", "with --every: the time of day"}, \
-	{"zone", 0, "ZONE", "with --every: the time zone, for example Asia/Tokyo; default: UTC"}
+	{"zone", 0, "ZONE", "with --every: the time zone, for example Asia/Tokyo; default: that of the organization"}
 /* clang-format on */
 
 static const struct cli_option maintenance_start_options[] = {

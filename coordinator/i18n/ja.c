@@ -298,6 +298,8 @@ const struct translation catalog_ja[] = {
 		"'%s' による %s までの交代は当番表とともに削除されます。別の当番表には `quorate rota take` で追加できます"},
 	{"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them",
 		"monitors、services、labels のいずれか 1 つに一致するモニターが対象になります。すべてに一致するものに限るには 'match: all' (--match all) を指定します"},
+	{"is not set, so the time of day is in UTC and not in the local time zone; give a zone such as Asia/Tokyo, or UTC",
+		"未設定のため、時刻は現地時間ではなく UTC として扱われます。Asia/Tokyo や UTC などのタイムゾーンを指定してください"},
 	{"no monitor of organization '%s' has the service '%s'", "組織 '%s' にサービス '%s' のモニターはありません"},
 	{"missing, so monitors of all organizations are selected (now: %.512s); accepted: an organization, or '*' for all",
 		"指定がないため、すべての組織のモニターが対象になります (現在: %.512s)。組織名、またはすべての組織を表す '*' を指定できます"},

@@ -6,6 +6,7 @@
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
+#include "coordinator/registry/zones.h"
 
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
@@ -360,6 +361,8 @@ static void stage(struct applying *a, const struct object_type *type, const json
 			a, object_title(type, staged->old), *source_of(type, staged->old), path, p);
 	result = apply_add_object_result(a, type, staged->kind, staged->now,
 		staged->kind == PLAN_UPDATE ? staged_changes(staged) : NULL);
+	if (type == &maintenance_type)
+		zones_warn_of_maintenance(a->registry, object_owner(type, staged->now), in, result);
 	if (definitions > 1)
 		json_add_warning(result, "name",
 			json_string(tr("is defined more than once; the last definition applies")));

@@ -124,8 +124,8 @@ static void what_people_read(void **state UNUSED)
 			      "\"monday\"],\"at\":\"02:00\",\"zone\":\"Asia/Tokyo\",\"for\":\"2h\","
 			      "\"window\":{\"from\":\"2026-11-22T17:00:00.000Z\",\"to\":\"2026-11-"
 			      "22T19:00:00.000Z\"}}"),
-		request, "add", "--service", "a", "--every", "monday", "--at", "02:00", "--for",
-		"2h");
+		request, "add", "--service", "a", "--every", "monday", "--at", "02:00", "--zone",
+		"Asia/Tokyo", "--for", "2h");
 	assert_contains(r.err, "Maintenance of service a; label team=web; of acme: 2026-11-2");
 	assert_contains(r.err, ", and again monday at 02:00 Asia/Tokyo for 2h.");
 	assert_contains(r.err, "No monitor is covered yet.");

@@ -76,7 +76,7 @@ static const struct openapi_member secret_more[] = {
 #define COVERED \
 	{"covers", "integer", "The number of monitors that it covers."}, \
 	{"covered", "[text]", "The first ten of them, as ORGANIZATION/NAME."}, \
-	{"warnings?", "[mistake]", "It has several criteria, of which a monitor needs only one."}
+	{"warnings?", "[mistake]", "It has several criteria, of which a monitor needs only one; or a recurring maintenance was written without a zone."}
 static const struct openapi_member maintenance_more[] = {
 	{"on", "boolean", "A window is in progress."},
 	{"window", "window|null", "The current window, else the next; null: all have ended."},
