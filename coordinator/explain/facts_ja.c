@@ -216,6 +216,15 @@ char *facts_short(const struct alert_reason *reason, enum notification_language 
 	return NULL;
 }
 
+char *facts_reword(const char *english, const char *format, const char *const *forms,
+	enum notification_language language)
+{
+	struct span values[VALUES_MAX] = {0};
+	char *text = match(format, english, true, values) ? fill(forms[language], values, 0) : NULL;
+
+	return text && language == NOTIFICATION_JAPANESE ? tidy(text) : text;
+}
+
 /* ---- texts without English */
 
 /* The length of the quotation with which TEXT begins; 0: it begins with none. A long one may have lost its end. */

@@ -14,5 +14,8 @@ char *facts_only_japanese(const char *english);
 char *facts_japanese_term(const char *english);
 /* The short form of REASON, which has a code and a text. NULL: it has none. */
 char *facts_short(const struct alert_reason *reason, enum notification_language language);
+/* The one of FORMS for LANGUAGE, filled with the values with which FORMAT has printed ENGLISH. NULL: it has not. */
+char *facts_reword(const char *english, const char *format, const char *const *forms,
+	enum notification_language language);
 
 #endif

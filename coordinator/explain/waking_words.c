@@ -14,7 +14,7 @@
 
 // clang-format off
 static const char *const why_nobody[][NOTIFICATION_LANGUAGES] = {
-	[WAKING_PLANNED] = {"no call, SMS, pager or loud push is routed for this alert", "このアラートで呼び出す通知先がない"},
+	[WAKING_PLANNED] = {"no call, SMS, pager or loud push is set up for this alert", "このアラートで呼び出す通知先がない"},
 	[WAKING_MINORITY] = {"too few seats fail", "失敗しているリージョンが少ない"},
 	[WAKING_REACHED] = {"probes still reach the target", "対象に到達できるプローブがある"},
 	[WAKING_MAINTENANCE] = {"the monitor is in maintenance", "メンテナンス中の"},

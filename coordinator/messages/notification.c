@@ -55,9 +55,27 @@ const char *notification_row_text(const struct notification *n, enum notificatio
 	return NULL;
 }
 
+/* An English voice skips words in other scripts, which begin at U+0370. */
+static bool is_latin(const char *text)
+{
+	for (uint32_t c; *text;) {
+		text += utf8_decode(text, &c);
+		if (c >= 0x370 && (c < 0x1e00 || c > 0x2bff)) /* more Latin letters, and signs */
+			return false;
+	}
+	return true;
+}
+
 const char *notification_owner(const struct notification *n, const char *organization)
 {
-	return n->for_customer && n->title ? n->title : organization;
+	const char *title = n->title;
+	for (size_t i = 0; !title && i < n->n_items; i++)
+		if (text_same(n->items[i].alert.organization, organization))
+			title = n->items[i].title;
+	if (!title || !*title ||
+		(n->spoken && n->language == NOTIFICATION_ENGLISH && !is_latin(title)))
+		return organization;
+	return title;
 }
 
 static bool is_japanese(const struct notification *n)
@@ -172,7 +190,7 @@ static void describe_coordinator(struct notification *n, const json_t *data)
 
 static void describe_jump(struct notification *n, const json_t *data)
 {
-	const char *organization = value_text(data, "organization", "?");
+	const char *organization = notification_owner(n, value_text(data, "organization", "?"));
 	long long before = (long long)value_int(data, "monitors_before", 0),
 		  now = (long long)value_int(data, "monitors", 0);
 	n->mood = NOTIFICATION_NEUTRAL;
@@ -273,6 +291,7 @@ static void read_items(struct notification *n)
 	for (size_t i = 0; i < n->n_items; i++) {
 		const json_t *item = json_array_get(list, i);
 		(void)alert_decode(item, &n->items[i].alert);
+		n->items[i].title = member_text(item, "organization_title");
 		n->items[i].event =
 			member_is_true(item, "worse") ? "worse" : member_text(item, "event");
 		n->items[i].of_organization = value_int(item, "first_of.organization", 0);

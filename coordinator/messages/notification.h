@@ -53,6 +53,7 @@ struct notification_row {
 /* An alert that a digest or a bundle lists. It has only the members that the list has. */
 struct notification_item {
 	struct alert alert;
+	const char *title; /* of its organization, if the digest has several; may be NULL */
 	const char
 		*event; /* what has become of it in a digest, such as "opened"; NULL in a bundle */
 	/* If it is the first of the digest with its organization, its reason or its cause: the number of such alerts. Otherwise 0. */
@@ -82,6 +83,7 @@ struct notification {
 	size_t n_items;
 	const char *time_zone; /* of its organization; NULL: that of this machine */
 	const char *title;     /* of its organization; NULL: that has none */
+	bool spoken;           /* the text is for a call */
 	bool for_customer;
 	bool comment_only; /* the alert has a new comment, and is unchanged otherwise */
 	char *own_text; /* the rendered template of the channel, with marks around the values; NULL: no template applies */

@@ -6,6 +6,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/messages/short_reason.h"
+#include "coordinator/messages/one_seat.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/buf.h"
@@ -289,9 +290,10 @@ static void add_reason(struct notification *n, const struct alert *alert)
 	}
 	char *outage =
 		outage_facts_is_down_again(alert) ? short_reason_shared(alert, n->language) : NULL;
-	if (outage) {
-		notification_add_row(n, LABEL_REASON, outage);
-		free(outage);
+	char *reworded = outage ? outage : one_seat_reason(alert, n->language);
+	if (reworded) {
+		notification_add_row(n, LABEL_REASON, reworded);
+		free(reworded);
 		return;
 	}
 	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
@@ -352,6 +354,18 @@ static void add_regions(struct notification *n, enum notification_label label, c
 	notification_add_row(n, label, regions);
 	free(regions);
 	json_decref(seen);
+}
+
+char *notification_list_regions(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+	json_t *votes = notification_is_closed(n) ? NULL : json_block_load(&alert->votes),
+	       *seen = json_object();
+	char *regions = list_regions(votes, seen, speaks_for,
+		alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : "");
+	json_decref(seen);
+	json_decref(votes);
+	return regions;
 }
 
 char *notification_say_regions(const struct notification *n)
@@ -471,8 +485,9 @@ static void add_rows(struct notification *n, const struct alert *alert)
 	if (!closed) {
 		json_t *votes = json_block_load(&alert->votes);
 		add_failed_requests(n, alert);
-		add_regions(n, LABEL_REGIONS, votes, speaks_for,
-			alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : "");
+		char *regions = one_seat_decides(alert) ? NULL : notification_list_regions(n);
+		notification_add_row(n, LABEL_REGIONS, regions);
+		free(regions);
 		add_regions(n, LABEL_CONFIRMED, votes, has_opinion, "confirms");
 		add_regions(n, LABEL_OVERRULED, votes, has_opinion, "overrules");
 		json_decref(votes);

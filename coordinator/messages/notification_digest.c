@@ -223,7 +223,7 @@ static void put_owner(const struct notification *n, struct buf *out, const struc
 {
 	if (json_is_null(json_object_get(n->event.data, "organization")) && alert->organization &&
 		strcmp(alert->organization, ORGANIZATION_DEFAULT) != 0)
-		put(out, "%s/", alert->organization);
+		put(out, "%s/", notification_owner(n, alert->organization));
 }
 
 void notification_put_notices(

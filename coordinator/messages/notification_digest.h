@@ -50,7 +50,7 @@ char *notification_clean(char *text, bool lines);
 void notification_add_row(struct notification *n, enum notification_label label, const char *text);
 /* NULL: N has no such row. */
 const char *notification_row_text(const struct notification *n, enum notification_label label);
-/* What the text calls the ORGANIZATION of N. Customers know theirs by its title. */
+/* What the text calls ORGANIZATION, which is that of N or of an alert that N lists: its title, if it has one. */
 const char *notification_owner(const struct notification *n, const char *organization);
 
 /* ---- notification_alert.c */
@@ -70,7 +70,8 @@ char *notification_say_event(const struct notification *n); /* "Reminder: ", or 
 /* "shop of acme". LEADING: it begins the sentence about its state. */
 char *notification_say_subject(const struct notification *n, bool leading);
 char *notification_say_person(const struct notification *n, const char *by);
-char *notification_say_reason(const struct notification *n); /* in a few words; may be NULL */
+char *notification_say_reason(const struct notification *n);   /* in a few words; may be NULL */
+char *notification_list_regions(const struct notification *n); /* "tokyo, paris", or "" */
 char *notification_say_regions(
 	const struct notification *n); /* "from 3 of 3 regions"; may be NULL */
 char *notification_say_exceptions(

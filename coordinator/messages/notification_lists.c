@@ -168,6 +168,17 @@ static void naming_clear(struct naming *g)
 
 /* ---- lists */
 
+/* A title may be much longer than a name, so only a title is cut. */
+static void put_title(const struct naming *g, struct buf *out, const char *organization)
+{
+	const char *title = notification_owner(g->n, organization);
+
+	if (title == organization)
+		put(out, "%s", organization);
+	else
+		put_cut(out, title);
+}
+
 static void put_more(const struct naming *g, struct buf *out, long long more)
 {
 	if (more > 0)
@@ -182,8 +193,10 @@ static long long put_alike(const struct naming *g, struct buf *out, size_t leade
 	bool owned = g->several && owner && *owner && strcmp(owner, ORGANIZATION_DEFAULT) != 0;
 	long long named = 0;
 
-	if (owned && g->ja)
-		put(out, "%sの", owner);
+	if (owned && g->ja) {
+		put_title(g, out, owner);
+		put(out, "の");
+	}
 	for (size_t i = leader; i < g->n->n_items; i++) {
 		if (g->entry[i].leader != leader || g->entry[i].turn >= names)
 			continue;
@@ -191,8 +204,10 @@ static long long put_alike(const struct naming *g, struct buf *out, size_t leade
 		put_cut(out, notification_name_of(&g->entry[i].item->alert, g->n->language));
 	}
 	put_more(g, out, first->alike - named);
-	if (owned && !g->ja)
-		put(out, " of %s", owner);
+	if (owned && !g->ja) {
+		put(out, " of ");
+		put_title(g, out, owner);
+	}
 	if (*first->reason)
 		put(out, g->ja ? "（%s）" : " (%s)", first->reason);
 	return first->alike > named ? first->alike : named;
@@ -228,12 +243,10 @@ static void put_organizations(const struct naming *g, struct buf *out, size_t na
 		const struct notification_item *item = g->entry[i].item;
 		if (!item->of_organization || g->entry[i].turn >= names)
 			continue;
-		put(out, g->ja ? "%s%s（%lld件）" : "%s%s (%lld)",
-			named++ == 0 ? ""
-			: g->ja      ? "、"
-				     : ", ",
-			item->alert.organization ? item->alert.organization : ORGANIZATION_DEFAULT,
-			item->of_organization);
+		const char *owner = item->alert.organization;
+		put(out, "%s", named++ == 0 ? "" : g->ja ? "、" : ", ");
+		put_title(g, out, owner ? owner : ORGANIZATION_DEFAULT);
+		put(out, g->ja ? "（%lld件）" : " (%lld)", item->of_organization);
 	}
 	long long more = value_int(g->n->event.data, "organizations", 0) - named;
 	if (more > 0)
@@ -426,9 +439,12 @@ static bool fits_columns(const void *max_columns, const char *text)
 
 char *phone_say_alert(const struct notification *n)
 {
+	struct notification call = *n;
+
+	call.spoken = true;
 	if (n->event.topic != TOPIC_MANY_ALERTS)
-		return notification_say_alone(n, true);
-	return say_within(n,
+		return notification_say_alone(&call, true);
+	return say_within(&call,
 		&(struct room){fits_columns, &(int){SPOKEN_MAX_COLUMNS}, ALIKE_NAMED_MAX},
 		DETAIL_ALL, SPOKEN_ORGANIZATIONS);
 }

@@ -128,7 +128,9 @@ static void set_details(const struct notification *n, json_t *out, const struct 
 	set(out, "state", alert_state_names[alert->state]);
 	set(out, "reason_code", alert->reason.code);
 	set(out, "reason", notification_row_text(n, LABEL_REASON));
-	set(out, "regions", notification_row_text(n, LABEL_REGIONS));
+	char *regions = notification_list_regions(n);
+	set(out, "regions", *regions ? regions : NULL);
+	free(regions);
 	set(out, "comment", notification_row_text(n, LABEL_COMMENT));
 	set(out, "by", alert->closed.by ? alert->closed.by : alert->acknowledged.by);
 	if (memo) /* the only value with several lines */

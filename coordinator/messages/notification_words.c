@@ -4,6 +4,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/registry/registry.h"
+#include "coordinator/messages/one_seat.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -65,6 +66,9 @@ static const struct kind_words exhausted = {.lasts = {"has used up its error bud
 	{"error budget used up", "エラーバジェットの枯渇"}, {"had used up its error budget", "がエラーバジェットを使い切っていました"},
 	.timeless = "has used up its error budget"};
 
+static const struct kind_words not_checked = {.lasts = {"has not been checked", "をチェックできていません"},
+	{"is being checked again", "のチェックが再開されました"}, {"not checked", "未チェック"}, {"was not checked", "をチェックできませんでした"}};
+
 static const struct kind_words flapping_down = {.lasts = {"has been down", "が停止しています"},
 	{"is stable again", "の状態が安定しました"}, {"flapping, now down", "不安定、現在は停止"}, .written = "is DOWN"};
 
@@ -106,8 +110,8 @@ static const struct {
 		{"agrees with the quorum again", "の結果が他のリージョンと一致するようになりました"}, {"contradicts the quorum", "結果の矛盾"}}},
 	{ALERT_PROBE, "probe.quarantine", {.lasts = {"has been in quarantine", "が隔離されています"},
 		{"is out of quarantine", "の隔離が解除されました"}, {"in quarantine", "隔離"}}},
-	{ALERT_PROBE, "probe.excluded", {.lasts = {"has been excluded from voting", "が投票から除外されています"},
-		{"is voting again", "が投票を再開しました"}, {"excluded from voting", "投票から除外"}}},
+	{ALERT_PROBE, "probe.excluded", {.lasts = {"has been unable to run checks", "がチェックを実行できません"},
+		{"runs checks again", "がチェックを再開しました"}, {"cannot run checks", "チェック実行不可"}}},
 	{ALERT_PROBE, "probe.twins", {.lasts = {"has been sharing its token with another process", "のトークンを2つのプロセスが使っています"},
 		{"no longer shares its token", "のトークンの重複が解消しました"}, {"token used twice", "トークンの重複"}}},
 	{ALERT_PROBE, "probe.flood", {.lasts = {"has been exceeding its rate limits", "の送信量が上限を超えています"},
@@ -189,6 +193,8 @@ const struct kind_words *notification_words_of(const struct alert *alert)
 		return &blocked;
 	if (kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_CRITICAL)
 		return outage_facts_failing_wall_ms(alert) != UNSET ? &seen_failing : &seen_down;
+	if (one_seat_is_silent(alert))
+		return &not_checked;
 	if (outage_facts_is_down_again(alert))
 		return &flapping_down;
 	if (outage_facts_works_again(alert))

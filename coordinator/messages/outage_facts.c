@@ -3,6 +3,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/messages/effect.h"
+#include "coordinator/messages/one_seat.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
@@ -76,6 +77,7 @@ void outage_facts_copy(json_t *entry, const json_t *document)
 
 	if (value_at(document, "quorum." RECHECK_TIMED_OUT))
 		json_object_set_new(entry, "quorum", json_pack("{s:b}", RECHECK_TIMED_OUT, true));
+	one_seat_copy(entry, document);
 	if (alert_view_of(document).kind != ALERT_FLAPPING)
 		return;
 	const json_t *vote = outage_facts_vote(json_object_get(document, "votes"));

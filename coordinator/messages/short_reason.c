@@ -4,6 +4,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/messages/notification_words.h"
 #include "coordinator/explain/facts_ja.h"
+#include "coordinator/messages/one_seat.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
@@ -72,6 +73,8 @@ static char *say_outage(const struct alert *alert, enum notification_language la
 
 char *short_reason_shared(const struct alert *alert, enum notification_language language)
 {
+	if (one_seat_is_silent(alert))
+		return one_seat_cause(alert, language);
 	char *outage = say_outage(alert, language);
 
 	return outage ? outage
@@ -80,6 +83,8 @@ char *short_reason_shared(const struct alert *alert, enum notification_language 
 
 char *short_reason(const struct alert *alert, enum notification_language language)
 {
+	if (one_seat_is_silent(alert))
+		return one_seat_reason(alert, language);
 	char *outage = say_outage(alert, language);
 	if (outage)
 		return outage;
@@ -101,7 +106,7 @@ char *short_reason_constant(const struct alert *alert, enum notification_languag
 	/* These alerts are now about another failure or run, or count further changes, so their first reason would mislead. */
 	if (alert->kind == ALERT_FLAPPING || notification_is_about_job(alert) ||
 		outage_facts_is_down_again(alert) || outage_facts_follows_ban(alert) ||
-		(alert->kind == ALERT_UNDETERMINED && alert->opening.wall_ms != UNSET))
+		alert->kind == ALERT_UNDETERMINED)
 		return short_reason(alert, language);
 	const struct alert_reason *first =
 		alert->opening.wall_ms != UNSET && alert->opening.kind == alert->kind

@@ -17,12 +17,18 @@ bool channel_view_is_limited(const struct channel *c)
 	       strncmp(c->name, ORGANIZATION_DEFAULT "/", size_bytes + 1) != 0;
 }
 
-/* The DATA of a message with its time zone; a new reference. Only the alerts of alerts.open, which has no "count", have times. */
-static json_t *with_zones(const json_t *data, struct registry *registry)
+/*
+ * The DATA of a message with the time zone and the title of its organization; a new reference. Listed alerts get their own in
+ * alerts.open, which has no "count", and where people read a digest of several organizations.
+ */
+static json_t *with_zones(const json_t *data, const struct channel *c)
 {
+	struct registry *registry = c->notify->registry;
+	bool each = !json_object_get(data, "count") ||
+		    (c->type->for_people && json_is_null(json_object_get(data, "organization")));
 	json_t *out = notification_with_zone(data, registry),
 	       *alerts = json_object_get(out, "alerts");
-	for (size_t i = 0; !json_object_get(out, "count") && i < json_array_size(alerts); i++)
+	for (size_t i = 0; each && i < json_array_size(alerts); i++)
 		json_array_set_new(
 			alerts, i, notification_with_zone(json_array_get(alerts, i), registry));
 	return out;
@@ -47,7 +53,7 @@ void channel_view_apply(const struct channel *c, json_t *message)
 	if (json_object_get(data, "channel") && json_object_get(data, "detail"))
 		reduce_report(c, data);
 	if (data)
-		json_object_set_new(message, "data", with_zones(data, c->notify->registry));
+		json_object_set_new(message, "data", with_zones(data, c));
 }
 
 static bool has_foreign_messages(const struct channel *c, const char *scope)

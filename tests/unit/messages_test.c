@@ -145,6 +145,18 @@ static const struct {
 	{"they fall silent", {UNJUDGED("(no probe votes); 9 monitors cannot be judged"), WAS_UNKNOWN ",'severity':'unknown'"}},
 };
 
+#define ONE_SEAT(vote) "'quorum':{'seats':1},'votes':[{'region':'local'," vote "}]"
+#define ONE_FAILS ONE_SEAT("'fate':'counted','verdict':'down'")
+
+static const struct sample one_seat[] = {
+	{STATUS_503, ONE_FAILS},
+	{UNJUDGED("(no probe votes); 9 monitors cannot be judged"), ONE_SEAT("'fate':'stale','reason':'ok'") ",'severity':'unknown'"},
+	{UNJUDGED("(no probe votes)"), ONE_SEAT("'fate':'excluded','reason':'internal.network'") ",'severity':'unknown'"},
+	{"failures", "quorum.failures", "7 of 24 checks failed in the last 8m: HTTP status 502; seen from local", ONE_FAILS},
+	{"changed", "same.changed", "1 of 1 seats see \"v2\" in place of \"v1\"", ONE_FAILS},
+	{"slow", "slow.unusual", "900 ms from local, usually below 200 ms at this hour; 1 of 1 seats have been above their limit for 15m", ONE_FAILS},
+};
+
 #define JOB_FAILED "down", "heartbeat.failed", "exit status 2", "'observed':{'body_excerpt':'copying\\ndisk full'}"
 #define SEES(fate, day) "{'fate':'" fate "','certificate':{'not_after':'2027-" day "T12:00:00Z'}}"
 
@@ -343,6 +355,14 @@ static json_t *linked(json_t *message)
 	return message;
 }
 
+static void print_one_seat(FILE *out, const struct sample *s)
+{
+	print_forms(out, message_of(s, &events[0]), SMS | CALL | SUBJECT | CHAT);
+	print_forms(out, digest_with(s, &events[0]), DIGEST);
+	for (size_t k = 1; k < EVENTS_OF_ALL; k++)
+		print_forms(out, message_of(s, &events[k]), SMS);
+}
+
 static void print_all(FILE *out)
 {
 	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
@@ -367,6 +387,10 @@ static void print_all(FILE *out)
 		fprintf(out, "\n== detail: %s\n", details[i].title);
 		print_forms(
 			out, message_of(&details[i].sample, &events[details[i].event]), SMS | CHAT);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(one_seat); i++) {
+		fprintf(out, "\n== one seat: %s\n", one_seat[i].kind);
+		print_one_seat(out, &one_seat[i]);
 	}
 	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
 		fprintf(out, "\n== digest: %s\n", digests[i].title);
@@ -545,7 +569,54 @@ static void only_operators_get_the_output_of_a_job(void **state UNUSED)
 	json_decref(message);
 }
 
-static void customers_read_their_title(void **state UNUSED)
+static void one_seat_is_no_vote(void **state UNUSED)
+{
+	static const char *const words[] = {
+		"vot", "seat", "quorum", "local", "unknown state", "投票", "リージョン", "判定"};
+	static char template[] = "{{regions}}";
+	char *text;
+	size_t size_bytes;
+	FILE *out = open_memstream(&text, &size_bytes);
+
+	for (size_t i = 0; i < ARRAY_LEN(one_seat); i++)
+		print_one_seat(out, &one_seat[i]);
+	assert_int_equal(fclose(out), 0);
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (strstr(text, words[i]))
+			fail_msg("a message has '%.80s'", strstr(text, words[i]));
+	free(text);
+
+	json_t *message = message_of(&one_seat[0], &events[0]);
+	struct notification *b =
+		notification_of(message, &(struct notification_style){.text = template});
+	text = notification_text(b);
+	assert_string_equal(text, "local");
+	free(text);
+	notification_free(b);
+	json_decref(message);
+}
+
+static void a_call_names_what_its_voice_can_say(void **state UNUSED)
+{
+	json_t *message =
+		message_of(&(struct sample){STATUS_503,
+				   "'organization':'tsubaki','organization_title':'椿電機'"},
+			&events[0]);
+
+	for (int language = 0; language < NOTIFICATION_LANGUAGES; language++) {
+		struct notification *b =
+			notification_now(message, language, NOTIFICATION_FOR_OPERATORS);
+		char *text = phone_say_alert(b);
+		assert_non_null(strstr(b->subject, "椿電機"));
+		assert_non_null(
+			strstr(text, language == NOTIFICATION_JAPANESE ? "椿電機" : "tsubaki"));
+		free(text);
+		notification_free(b);
+	}
+	json_decref(message);
+}
+
+static void people_read_the_title(void **state UNUSED)
 {
 	static char template[] = "{{organization_title}} ({{organization}})";
 	json_t *message =
@@ -558,9 +629,7 @@ static void customers_read_their_title(void **state UNUSED)
 			&(struct notification_style){.audience = audience, .text = template});
 		char *text = notification_text(b);
 		assert_string_equal(text, "ACME Ltd. (acme)");
-		assert_non_null(strstr(b->subject, audience == NOTIFICATION_FOR_CUSTOMERS
-							   ? "shop of ACME Ltd.:"
-							   : "shop of acme:"));
+		assert_non_null(strstr(b->subject, "shop of ACME Ltd.:"));
 		free(text);
 		notification_free(b);
 	}
@@ -646,7 +715,9 @@ int main(void)
 		cmocka_unit_test(the_subject_keeps_the_first_reason),
 		cmocka_unit_test(a_call_names_three_organizations),
 		cmocka_unit_test(only_operators_get_the_output_of_a_job),
-		cmocka_unit_test(customers_read_their_title),
+		cmocka_unit_test(one_seat_is_no_vote),
+		cmocka_unit_test(a_call_names_what_its_voice_can_say),
+		cmocka_unit_test(people_read_the_title),
 	};
 	setenv("TZ", "UTC", 1);
 	tzset();

@@ -17,7 +17,7 @@ OCCASION = 120  # pages with no longer a pause between them wake a person once
 LATE_MAX = 10   # for an event of the script
 BLINDING = ("cut", "kill", "restart", "receiver")
 SITE = re.compile(r"site\d\d")
-ABOUT_ITSELF = re.compile(r"Blind|unknown state|cannot be judged|quorate has a problem")
+ABOUT_ITSELF = re.compile(r"Blind|unknown state|not (?:been )?checked|cannot be judged|quorate has a problem")
 
 
 @dataclass(eq=False)

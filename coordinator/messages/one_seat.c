@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/messages/one_seat.h"
+
+#include "coordinator/explain/facts_ja.h"
+#include "proto/base/json_edit.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
+#include "quorate/reason.h"
+#include "quorate/sentence.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+// clang-format off
+/* The sentences of quorate/sentence.h that mention seats or votes, and can occur with one probe. */
+static const struct {
+	const char *format, *form[NOTIFICATION_LANGUAGES];
+} rewordings[] = {
+	{SAY_FAILURES ": %s" SAY_SEEN_FROM "%s", {"$1 of $2 checks failed in the last $3: $4", "直近@3のチェック$2回中$1回が失敗しました（@4）"}},
+	{SAY_VALUE_CHANGED, {"the value is $3 in place of $4", "値が$4から$3に変わりました"}},
+	{SAY_UNUSUAL, {"$1 ms, usually below $3 ms at this hour; above its limit for $6",
+		"応答時間は$1ミリ秒で、@6にわたりしきい値を超えています（この時間帯は通常$3ミリ秒未満）"}},
+	{SAY_PROBE_EXCLUDED, {"probe $1 ($2) is connected, but its results cannot be used: $3; run $4",
+		"プローブは接続中ですが、結果を使えません（$1、リージョン $2、@3。'quorate-probe doctor' で確認できます）"}},
+};
+// clang-format on
+
+static bool is_one_seat(const json_t *quorum)
+{
+	return value_int(quorum, "seats", 2) <= 1;
+}
+
+bool one_seat_decides(const struct alert *alert)
+{
+	json_t *quorum = json_block_load(&alert->quorum);
+	bool is_one = is_one_seat(quorum);
+
+	json_decref(quorum);
+	return is_one;
+}
+
+bool one_seat_is_silent(const struct alert *alert)
+{
+	return alert->kind == ALERT_UNDETERMINED && alert->reason.text &&
+	       strstr(alert->reason.text, SAY_NO_VOTES) && one_seat_decides(alert);
+}
+
+/* The first of VOTES whose probe has reported why it cannot run the check; NULL: there is none. */
+static const json_t *find_obstacle(const json_t *votes)
+{
+	const json_t *vote;
+	size_t i;
+
+	json_array_foreach (votes, i, vote) {
+		enum reason reason = reason_find(member_text_or_empty(vote, "reason"));
+		if (reason != REASON_COUNT && reason_class(reason) == REASON_CLASS_INTERNAL &&
+			text_same(member_text(vote, "fate"), "excluded"))
+			return vote;
+	}
+	return NULL;
+}
+
+char *one_seat_cause(const struct alert *alert, enum notification_language language)
+{
+	if (!one_seat_is_silent(alert))
+		return NULL;
+	bool ja = language == NOTIFICATION_JAPANESE;
+	json_t *votes = json_block_load(&alert->votes);
+	const char *code = member_text(find_obstacle(votes), "reason"),
+		   *text = ja ? "プローブから結果が届きません" : "the probe sends no results";
+
+	if (code)
+		text = (ja ? reason_text_ja : reason_text_en)(reason_find(code));
+	json_decref(votes);
+	return mem_strdup(text);
+}
+
+/* A pager gets one of these alerts for all, so the cause is followed by their number. */
+static char *say_silence(const struct alert *alert, enum notification_language language)
+{
+	static const char *const forms[NOTIFICATION_LANGUAGES] = {
+		"; $2 monitors are affected", "。対象はモニター$2件"};
+	char *text = one_seat_cause(alert, language),
+	     *count = facts_reword(alert->reason.text, "%s" SAY_UNJUDGED, forms, language);
+
+	mem_append(&text, "%s", count ? count : "");
+	free(count);
+	return text;
+}
+
+char *one_seat_reason(const struct alert *alert, enum notification_language language)
+{
+	char *text = NULL;
+
+	if (one_seat_is_silent(alert))
+		return say_silence(alert, language);
+	/* The alert of a probe does not say whether there are others. */
+	if (!alert->reason.text || (alert->kind != ALERT_PROBE && !one_seat_decides(alert)))
+		return NULL;
+	for (size_t i = 0; !text && i < ARRAY_LEN(rewordings); i++)
+		text = facts_reword(
+			alert->reason.text, rewordings[i].format, rewordings[i].form, language);
+	return text;
+}
+
+void one_seat_copy(json_t *entry, const json_t *document)
+{
+	static const char *const finding[] = {"reason", "fate", NULL};
+	const json_t *quorum = json_object_get(document, "quorum");
+
+	if (alert_view_of(document).kind != ALERT_UNDETERMINED || !is_one_seat(quorum))
+		return;
+	const json_t *vote = find_obstacle(json_object_get(document, "votes"));
+	json_object_set(member_or_add(entry, "quorum", json_object), "seats",
+		json_object_get(quorum, "seats"));
+	if (vote)
+		json_object_set_new(entry, "votes", json_pack("[o]", json_pick(vote, finding)));
+}
