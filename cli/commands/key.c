@@ -89,8 +89,8 @@ static void add_row(struct table *t, const json_t *key)
 }
 
 /* Finds the id of a key by its id or name. A name is accepted only if a single key has it. Returns
- * a new text, or NULL after saying why. */
-static char *find_id(struct cli *cli, const char *name)
+ * a new text, or NULL after saying why. IS_FIRST: it is the key that the coordinator has created. */
+static char *find_id(struct cli *cli, const char *name, bool *is_first)
 {
 	const char *near, *names[NAMES_MAX];
 	json_t *list = cli_list(cli, 0, "GET /keys"), *key;
@@ -107,6 +107,7 @@ static char *find_id(struct cli *cli, const char *name)
 		if (strcmp(id, name) != 0 && strcmp(value_text(key, "name", ""), name) != 0)
 			continue;
 		mem_set(&found, id);
+		*is_first = text_same(member_text(key, "name"), "first admin");
 		matches++;
 	}
 	near = matches ? NULL : nearest_name(name, names, i < NAMES_MAX ? i : NAMES_MAX);
@@ -125,11 +126,16 @@ static char *find_id(struct cli *cli, const char *name)
 
 static int command_key_remove(struct cli *cli, const struct args *args)
 {
-	char *id = find_id(cli, args->operand[0]);
+	bool is_first = false;
+	char *id = find_id(cli, args->operand[0], &is_first);
 	json_t *response = id ? cli_call(cli, NULL, "DELETE /keys/%s", id) : NULL;
 
 	if (response)
 		cli_note(cli, "Key %s is removed.", args->operand[0]);
+	if (response && is_first)
+		cli_note(cli,
+			"quorate: warning: the command line on the coordinator's host uses this key by default; "
+			"to get a new one, empty admin.key in the state directory and restart the coordinator");
 	free(id);
 	return cli_finish(response);
 }

@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 import { bundleOptions } from './bundle.mjs';
 
 /** Compressed bytes that a browser loads before it shows the first page: scripts, styles and the texts of the longest language. */
-const BUDGET = 75_000;
+const BUDGET = 78_000;
 /** @type {Record<string, string>} */
 const TYPES = {
   js: 'text/javascript; charset=utf-8',

@@ -3,7 +3,7 @@
 import re
 
 from browser import Browser, fill, pick, press
-from lab import Failure, Lab, equal
+from lab import Failure, Lab, equal, wait_for
 from test_join import Joined
 
 
@@ -24,7 +24,7 @@ def add_probe(lab: Lab, browser: Browser, region: str, **conf: str) -> Joined:
     probe = Joined(lab, f"{region}-1", **conf)
     paste_line(lab, browser, probe)
     probe.start()
-    browser.wait_text("main", f"{region}-1 votes.", 60)
+    wait_for(lambda: any(f"{region}-1 {words}." in browser.text("main") for words in ("votes", "is active")), f"{region}-1 to join", 60)
     return probe
 
 

@@ -27,6 +27,7 @@ for (const key of new Set([...Object.keys(en), ...Object.keys(ja), ...asked])) {
   if (!(key in en) || !(key in ja)) problems.push(`${key}: it is missing in ${key in en ? 'words.ja.js' : 'words.en.js'}`);
   else if (values(en[key]) !== values(ja[key]))
     problems.push(`${key}: values ${values(en[key])} in English, ${values(ja[key])} in Japanese`);
+  else if (key.startsWith('one_')) key.slice(4) in en || problems.push(`${key}: it replaces no text`);
   else if (!named.test(key) && !new RegExp(`['\\s{]${key}[':]`).test(source)) problems.push(`${key}: no page uses it`);
 }
 for (const problem of problems) console.log(problem);

@@ -39,3 +39,9 @@ for (const [kind, stored, present, isClosed, regions] of alerts) {
     `${kind}: ${stored}, now ${present}`,
   );
 }
+
+const { identifierOf } = await load('forms/identifier.js');
+deepEqual(
+  ['São Paulo', '椿電機', '第1当番'].map((text) => identifierOf(text, {})),
+  ['sao-paulo', '', ''],
+);

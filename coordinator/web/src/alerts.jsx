@@ -9,27 +9,27 @@ import { AlertTable, reasonText, severityRank, severityState } from './home/aler
 import { evidenceOf, noteOf } from './home/attention.jsx';
 import { normalize, query } from './home/filter.js';
 import { duration, has, lang, moment, t } from './i18n.js';
-import { isNamed } from './organizations.js';
+import { organizationTitle } from './organizations.js';
 import { go, place, where } from './place.js';
-import { alerts, monitors, now, ready } from './store.js';
+import { alerts, monitors, now, ready, seatsOf } from './store.js';
 import { Button } from './ui/button.jsx';
 import { Callout } from './ui/callout.jsx';
 import { Empty } from './ui/empty.jsx';
 import { Loading } from './ui/loading.jsx';
 import { PageHeader } from './ui/page_header.jsx';
+import { plainReason } from './one_seat/one_seat.js';
 /** @import { Entry } from './home/alert_table.jsx' */
 /** @import { Alert, AlertHead, List } from './types' */
 
 const PAGE = 100;
 
 /** @param {Alert | AlertHead} a */
-export const kindOf = (a) => (has(`k_${a.kind}`) ? t(`k_${a.kind}`) : a.kind);
+const seatsOfAlert = (a) => (typeof a.monitor === 'string' ? seatsOf(a.monitor) : /** @type {Alert} */ (a).quorum?.seats);
+/** @param {Alert | AlertHead} a */
+export const kindOf = (a) => (has(`k_${a.kind}`) ? t(`k_${a.kind}`, { seats: seatsOfAlert(a) }) : a.kind);
 /** In the language that the API was asked for. @param {Alert} a */
-export const reasonOf = (a) => a.reason?.text ?? '';
+export const reasonOf = (a) => plainReason(a, a.reason?.text ?? '', { seats: a.quorum?.seats, votes: a.votes });
 export const signOf = severityState;
-
-/** @param {Alert} a */
-export const summaryOf = (a) => [kindOf(a), t(a.severity), isNamed(a.organization) && a.organization].filter(Boolean).join(' · ');
 
 /** How long the cause has lasted, until nowMs if the alert is open. @param {Alert} a @param {number} nowMs */
 export function lastedOf(a, nowMs = Date.now()) {
@@ -43,7 +43,7 @@ export function lastedOf(a, nowMs = Date.now()) {
 const entryOf = (a, name, reason, more) => ({
   id: a.id,
   alerts: [a],
-  words: () => [a.case, name, a.organization, kindOf(a), t(a.severity), t(a.state), reason].join(' '),
+  words: () => [a.case, name, a.organization, organizationTitle(a.organization), kindOf(a), t(a.severity), t(a.state), reason].join(' '),
   cells: () => ({
     state: severityState(a),
     label: t(a.severity),

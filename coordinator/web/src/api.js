@@ -128,3 +128,6 @@ export async function logOut() {
 const ROLES = ['viewer', 'responder', 'editor', 'admin', 'operator'];
 /** Whether the viewer may do what needs ROLE. @param {Role} role */
 export const may = (role) => ROLES.indexOf(session.value?.role ?? 'viewer') >= ROLES.indexOf(role);
+
+/** The name of the key that the coordinator creates. The command line on its host uses it, and so the link of `quorate setup` does. */
+export const FIRST_KEY = 'first admin';

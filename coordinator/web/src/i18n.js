@@ -14,16 +14,21 @@ export async function speak(language) {
   lang.value = language;
 }
 
+/** Whether the page is about one seat; one_seat.js sets it. */
+export const hasOneSeat = signal(false);
+
 /** @param {string} key */
 export const has = (key) => key in words;
 
 /**
  * The text of KEY. {n} in it is a value, {n|one|other} a word that depends on the value.
+ * With one seat, the text one_KEY takes its place. The value `seats` overrides those of the page.
  * @param {string} key
- * @param {Record<string, string | number>} [values]
+ * @param {Record<string, string | number | undefined>} [values]
  */
 export function t(key, values = {}) {
-  const text = (lang.value && words[key]) ?? key; // reading `lang` draws the text again when the language changes
+  const isPlain = has(`one_${key}`) && (values.seats === undefined ? hasOneSeat.value : Number(values.seats) <= 1);
+  const text = (lang.value && words[isPlain ? `one_${key}` : key]) ?? key; // reading `lang` draws the text again when the language changes
   return text
     .replace(/\{(\w+)\|(.*?)\|(.*?)\}/g, (_, name, one, other) => (values[name] === 1 ? one : other))
     .replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? ''));

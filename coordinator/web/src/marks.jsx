@@ -85,7 +85,7 @@ export const byRegion = (a, b) => ((a.region ?? '') < (b.region ?? '') ? -1 : 1)
 
 /** One bar for each region, always in the same order, so that the eye learns which is which. @param {{ votes: Said[] }} props */
 export function Seats({ votes }) {
-  if (!votes.length) return null;
+  if (votes.length < 2) return null;
   const seats = [...votes].sort(byRegion);
   const words = seats.map((v) => `${title(v.region)}: ${t(says(v))}`).join(', ');
   return (

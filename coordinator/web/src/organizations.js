@@ -2,6 +2,7 @@
 // The organizations that the session sees. They seldom change, and no page waits for them.
 import { computed, effect, signal } from '@preact/signals';
 import { get, session } from './api.js';
+import { t } from './i18n.js';
 import { monitors } from './store.js';
 /** @import { List } from './types' */
 
@@ -10,6 +11,15 @@ const EVERY_MS = 60000;
 export const organizations = signal(/** @type {Map<string, string>} */ (new Map())); // name -> title, or the name again
 /** @param {string} name */
 export const organizationTitle = (name) => organizations.value.get(name) ?? name;
+/** The titles of those that X names. @param {{ organization?: string | null, organizations?: string[] | null }} x */
+export const organizationTitles = (x) => (x.organization ? [x.organization] : (x.organizations ?? [])).map(organizationTitle).join(', ');
+
+const namesakes = computed(() => Map.groupBy(monitors.value, (m) => m.name));
+/** The name of M, with its customer if another one has such a monitor. @param {{ name: string, organization: string }} m @param {(name: string) => string} [shorten] */
+export function distinctName({ name, organization }, shorten = String) {
+  const repeats = organization !== 'default' && (namesakes.value.get(name)?.length ?? 0) > 1;
+  return repeats ? t('name_of', { name: shorten(name), owner: shorten(organizationTitle(organization)) }) : shorten(name);
+}
 
 const timeZones = signal(/** @type {Map<string, string | undefined> | null} */ (null));
 /** The time zone that the organization NAME has chosen, if any. @param {string} name */

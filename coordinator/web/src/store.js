@@ -19,6 +19,8 @@ export const incidents = signal(/** @type {Overview['incidents']} */ ([])); // t
 export const probes = signal(/** @type {Probe[]} */ ([]));
 export const regions = signal(/** @type {Map<string, string>} */ (new Map())); // name -> title
 export const votes = signal(/** @type {Map<string, Attention>} */ (new Map())); // by id, of monitors that need attention
+/** The seats of the monitor ID, if it needs attention. @param {string | null | undefined} id */
+export const seatsOf = (id) => votes.value.get(id ?? '')?.seats;
 export const ready = signal(false);
 export const now = signal(present());
 export const heardAt = signal(0);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The English catalogue. {n} is a value, {n|one|other} a word that depends on it; no text is markup.
 export default {
+  name_of: '{name} of {owner}',
   overview: 'Overview',
   alerts: 'Alerts',
   probes: 'Probes',
@@ -272,7 +273,7 @@ export default {
   told_after: 'after {time}',
   told_wakes: 'wakes {when}',
   told_then_wakes: 'quietly {first}, wakes {when}',
-  reaches_nobody: 'Nobody is notified of this alert: no route leads to a channel.',
+  reaches_nobody: 'Nobody is notified of this alert: no channel receives it.',
   nobody_told: 'No channel would be notified of an alert of this monitor.',
   report_title: 'Availability in {month}',
   report_rule: 'Only observed time counts; planned maintenance does not.',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The Japanese catalogue. {n} is a value, {n|one|other} a word that depends on it; no text is markup.
 export default {
+  name_of: '{owner}の {name}',
   overview: '概要',
   alerts: 'アラート',
   probes: 'プローブ',
@@ -271,7 +272,7 @@ export default {
   told_after: '{time}後',
   told_wakes: '呼び出し：{when}',
   told_then_wakes: '通知のみ：{first}、呼び出し：{when}',
-  reaches_nobody: 'このアラートは誰にも通知されません。該当するルートとチャネルがありません。',
+  reaches_nobody: 'このアラートは誰にも通知されません。受け取るチャネルがありません。',
   nobody_told: 'このモニターのアラートはどのチャネルにも通知されません。',
   report_title: '{month}の可用性',
   report_rule: '観測できた時間だけを数え、計画メンテナンスは除きます。',

@@ -16,6 +16,7 @@ import { Evidence } from './evidence.jsx';
 import { Graph } from './graph.jsx';
 import { AlertSummary } from './summary.jsx';
 import { Timeline } from './timeline.jsx';
+import { useSeats } from '../one_seat/one_seat.js';
 /** @import { Alert as Document } from '../types' */
 
 const POLL_MS = 5000; // a mute or the next escalation step changes an alert without an event
@@ -40,6 +41,7 @@ function Page({ id }) {
   const monitor = value?.a.monitor,
     isLive = !value?.a.closed_at && monitors.value.some((m) => m.id === monitor?.id);
   const live = useAnswer(async () => (isLive ? get(`/monitors/${monitor?.id}/explain`) : null), [isLive], POLL_MS);
+  useSeats(value?.a.quorum?.seats);
   if (!value)
     return (
       <>

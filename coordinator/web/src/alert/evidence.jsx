@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The votes with which an alert opened, and what else the checks have recorded.
 import { responseMs } from '../history.js';
-import { t } from '../i18n.js';
+import { hasOneSeat, t } from '../i18n.js';
 import { Opinion, byRegion, sawWords, says, title } from '../marks.jsx';
 import { FailedRequests, Redirects, Steps } from '../monitor/chains.jsx';
 import { Measures, measuresOf } from '../monitor/measures.jsx';
@@ -68,7 +68,7 @@ export function Evidence({ a }) {
             {t('picture')} · {title(a.picture.region)}
           </a>
         )}
-        <Decision id={a.case} />
+        {!hasOneSeat.value && <Decision id={a.case} />}
       </Panel>
       {a.paths && <Paths paths={a.paths} />}
       {seen && measuresOf(seen).length > 0 && <Measures seen={[seen]} />}

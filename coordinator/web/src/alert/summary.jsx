@@ -2,7 +2,7 @@
 // The panel with which the pages of a monitor and of an alert lead: what is wrong, where and since when, the response, who was notified,
 // and the runbook.
 import { kindOf, lastedOf, reasonOf, signOf } from '../alerts.jsx';
-import { duration, moment, t } from '../i18n.js';
+import { duration, hasOneSeat, moment, t } from '../i18n.js';
 import { byRegion, says, title } from '../marks.jsx';
 import { now } from '../store.js';
 import { Badge, StateIcon, toneOf } from '../ui/badge.jsx';
@@ -36,7 +36,9 @@ export function placeWords(failing, votes) {
   /** @param {Vote[]} some */
   const regionsOf = (some) => [...new Set([...some].sort(byRegion).map((v) => title(v.region)))];
   const names = regionsOf(failing);
-  return names.length ? t('summary_where', { regions: names.join(', '), n: names.length, of: regionsOf(votes).length }) : '';
+  return names.length && regionsOf(votes).length > 1
+    ? t('summary_where', { regions: names.join(', '), n: names.length, of: regionsOf(votes).length })
+    : '';
 }
 
 /** @param {{ name: string, children: ComponentChildren }} props */
@@ -122,7 +124,8 @@ function Handling({ a }) {
 export function AlertSummary({ a, votes, memo, linked, brief }) {
   const start = a.started_at ?? a.opened_at,
     where = whereOf(a, votes),
-    isOver = Boolean(a.closed_at);
+    isOver = Boolean(a.closed_at),
+    isUnchecked = hasOneSeat.value && a.kind === 'undetermined'; // its last response would look current
   return (
     <Summary
       state={isOver ? (a.closed_because ? 'paused' : 'up') : signOf(a)}
@@ -156,7 +159,7 @@ export function AlertSummary({ a, votes, memo, linked, brief }) {
       )}
       {a.kind === 'slow' && <SlowPhase a={a} />}
       {a.muted_until && !isOver && !linked && <p role="status">{t('muted_until', { time: moment(a.muted_until, now.value) })}</p>}
-      <Facts seen={brief ? null : a.observed} isJob={a.monitor?.type === 'heartbeat'} alert={a} memo={memo} />
+      <Facts seen={brief || isUnchecked ? null : a.observed} isJob={a.monitor?.type === 'heartbeat'} alert={a} memo={memo} />
     </Summary>
   );
 }

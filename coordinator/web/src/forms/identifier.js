@@ -5,9 +5,9 @@
 const DERIVED_MAX = 40;
 
 /**
- * FALLBACK is the identifier for a name without Latin letters or digits. TAKEN are those in use. A text that matches VALID is an identifier
- * already, and stays as it is.
- * @typedef {{ fallback: string, taken?: string[], valid?: RegExp }} Naming
+ * A name without Latin letters gets the identifier FALLBACK, or else an empty one, for which the form has to ask. TAKEN are those in use.
+ * A text that matches VALID is an identifier already, and stays as it is.
+ * @typedef {{ fallback?: string, taken?: string[], valid?: RegExp }} Naming
  */
 
 /** @param {string} text @param {Naming} naming */
@@ -15,7 +15,8 @@ export function identifierOf(text, { fallback, taken = [], valid = /^[a-z0-9][a-
   const latin = text.normalize('NFKD').toLowerCase().replace(/\p{M}/gu, '').replaceAll('ß', 'ss');
   const derived = (latin.match(/[a-z0-9]+/g) ?? []).join('-').slice(0, DERIVED_MAX).replace(/-$/, '');
   // The digits of a name such as 第1当番 would say nothing alone.
-  const stem = valid.test(text) ? text : /[a-z]/.test(derived) ? derived : [fallback, derived].filter(Boolean).join('-');
+  const stem = valid.test(text) ? text : /[a-z]/.test(derived) ? derived : fallback && [fallback, derived].filter(Boolean).join('-');
+  if (!stem) return '';
   const used = new Set(taken.map((name) => name.toLowerCase()));
   let name = stem;
   for (let n = 2; used.has(name.toLowerCase()); n++) name = `${stem}-${n}`;

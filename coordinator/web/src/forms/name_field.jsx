@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The name of an object. Any text is accepted: it becomes the title, and the identifier (`name` in the API) is derived from it and shown.
-// <SchemaForm naming={{ fallback: 'route', taken, isNew }} … /> shows this in the place of the fields `name` and `title`.
+// <SchemaForm naming={{ taken, isNew }} … /> shows this in the place of the fields `name` and `title`.
 import { useState } from 'preact/hooks';
 import { t } from '../i18n.js';
 import { Control } from './controls.jsx';
@@ -17,16 +17,18 @@ const TEXT = { type: 'string' };
  */
 export function NameField({ value: { name, title }, write, naming, untitled, label = t('l_name'), error }) {
   const [typed, setTyped] = useState(/** @type {{ text: string, name?: string, title?: string } | null} */ (null)),
-    [isCustom, setCustom] = useState(false);
+    [isChosen, setCustom] = useState(false);
   // What was typed is shown for as long as the value is the one that it gave.
   const text = typed && typed.name === name && typed.title === title ? typed.text : (title ?? name ?? '');
+  const isNeeded = naming.isNew && Boolean(text) && !identifierOf(text, naming),
+    isCustom = isChosen || isNeeded;
   /** @param {string} next @param {string | undefined} identifier */
   const change = (next, identifier) => {
     const names = { name: identifier, title: untitled || !next || next === identifier ? undefined : next };
     setTyped({ text: next, ...names });
     write(names);
   };
-  const rename = (next = '') => change(next, naming.isNew && !isCustom ? (next ? identifierOf(next, naming) : undefined) : name);
+  const rename = (next = '') => change(next, naming.isNew && !isChosen ? (next && identifierOf(next, naming)) || undefined : name);
   const note = name && name !== text && !isCustom && t(untitled ? 'name_saved_as' : 'name_identifier', { name });
   if (untitled && !naming.isNew) return null;
   return (
@@ -42,6 +44,11 @@ export function NameField({ value: { name, title }, write, naming, untitled, lab
           )}
         </p>
       )}
+      {isNeeded && (
+        <p role="alert">
+          <small>{t('name_needed')}</small>
+        </p>
+      )}
       {isCustom && (
         <Control
           schema={TEXT}
@@ -49,7 +56,10 @@ export function NameField({ value: { name, title }, write, naming, untitled, lab
           label={t('name_custom')}
           hint={t('name_custom_hint')}
           value={name}
-          write={(x) => change(text, x)}
+          write={(x) => {
+            setCustom(true);
+            change(text, x);
+          }}
           error={error}
         />
       )}

@@ -3,6 +3,7 @@
 // The coordinator decides what is offered; this file only says how the picker of a kind behaves.
 import { get } from '../api.js';
 import { t } from '../i18n.js';
+import { distinctName } from '../organizations.js';
 import { monitors } from '../store.js';
 import { browserZone } from './time_zones.js';
 /** @import { Found, ReferenceKind } from './types' */
@@ -11,8 +12,11 @@ const SEARCH_MAX = 256;
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** Responses have the names of monitors, and the ids of those that were removed. @param {string} text */
-export const monitorName = (text) =>
-  UUID.test(text) ? (monitors.value.find((m) => m.id === text)?.name ?? t('pick_removed', { id: text.slice(-8) })) : text;
+export function monitorName(text) {
+  if (!UUID.test(text)) return text;
+  const found = monitors.value.find((m) => m.id === text);
+  return found ? distinctName(found) : t('pick_removed', { id: text.slice(-8) });
+}
 
 /** Kinds that are not listed have no peculiarities. @type {Record<string, ReferenceKind | undefined>} */
 export const REFERENCES = {

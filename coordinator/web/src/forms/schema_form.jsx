@@ -48,7 +48,7 @@ export function Fold({ title, refusal, open, children }) {
   );
 }
 
-/** CHANGED, the new value of NODE, with a time zone exactly while it recurs: at first the organization's, or else the browser's. @param {Node} node @param {unknown} changed @param {string} [organization] */
+/** CHANGED, the new value of NODE, with a time zone exactly while it recurs: at first the organization's, the user's own, or else the browser's. @param {Node} node @param {unknown} changed @param {string} [organization] */
 function withZone({ schema, value }, changed, organization) {
   const hasDays = (/** @type {unknown} */ x) => [memberIn(x, 'every') || []].flat().length > 0,
     recurs = hasDays(changed);
@@ -56,7 +56,9 @@ function withZone({ schema, value }, changed, organization) {
   return withValue(
     changed,
     ['zone'],
-    recurs ? (memberIn(changed, 'zone') ?? timeZoneOf(organization ?? ownOrganization.value) ?? browserZone()) : undefined,
+    recurs
+      ? (memberIn(changed, 'zone') ?? timeZoneOf(organization ?? '') ?? timeZoneOf(ownOrganization.value) ?? browserZone())
+      : undefined,
   );
 }
 

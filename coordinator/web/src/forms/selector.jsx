@@ -2,7 +2,7 @@
 // Selectors of monitors, which maintenances, exclusions, SLOs, routes and the components of status pages share.
 import { useMemo } from 'preact/hooks';
 import { number, t } from '../i18n.js';
-import { ownOrganization, severalOrganizations } from '../organizations.js';
+import { distinctName, organizations, ownOrganization, severalOrganizations } from '../organizations.js';
 import { monitors } from '../store.js';
 import { Field } from '../ui/field.jsx';
 import { Control } from './controls.jsx';
@@ -82,8 +82,8 @@ export function unmatched(selectors, stored, organization) {
 /** The monitors that SELECTOR matches now. @param {{ selector: Selector, organization?: string }} props */
 export function Matched({ selector, organization }) {
   const names = useMemo(
-    () => matching(selector, organization).map((m) => m.name),
-    [JSON.stringify(selector), organization, monitors.value],
+    () => matching(selector, organization).map((m) => (organization && !selector.organizations?.length ? m.name : distinctName(m))),
+    [JSON.stringify(selector), organization, monitors.value, organizations.value],
   );
   return (
     <p class={names.length ? 'matches' : 'matches empty'} aria-live="polite">

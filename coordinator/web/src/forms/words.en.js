@@ -2,6 +2,7 @@
 // l_FIELD is a label, h_FIELD its help, and o_VALUE a value of an enumeration. FIELD is any end of a path such as monitor.expect.status.
 // l_FIELD.item names one item of a list.
 export default {
+  name_needed: 'Files and URLs also need a short name in Latin letters.',
   next_run: 'Next: {at} ({zone})',
   next_run_on: 'In effect until {at} ({zone})',
   next_run_never: 'This schedule never runs again.',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // l_FIELD is a label, h_FIELD its help, and o_VALUE a value of an enumeration. FIELD is any end of a path such as monitor.expect.status.
 export default {
+  name_needed: 'ファイルや URL で使う短い英字の名前も入力してください。',
   next_run: '次回：{at}（{zone}）',
   next_run_on: '{at} まで有効（{zone}）',
   next_run_never: 'このスケジュールは今後実行されません。',

@@ -176,18 +176,20 @@ export function Chart({ graph, view, change }) {
           value={view.percentile === '95' ? '95' : ''}
           choose={(percentile) => change({ percentile })}
         />
-        <select aria-label={t('region')} value={view.region} onChange={(event) => change({ region: event.currentTarget.value })}>
-          <option value="">{t('chart_all_regions')}</option>
-          {view.region && !graph.regions.some((r) => r.region === view.region) && <option>{view.region}</option>}
-          {graph.regions.map(
-            (r) =>
-              r.region && (
-                <option key={r.region} value={r.region}>
-                  {r.title ?? r.region}
-                </option>
-              ),
-          )}
-        </select>
+        {(graph.regions.length > 1 || view.region) && (
+          <select aria-label={t('region')} value={view.region} onChange={(event) => change({ region: event.currentTarget.value })}>
+            <option value="">{t('chart_all_regions')}</option>
+            {view.region && !graph.regions.some((r) => r.region === view.region) && <option>{view.region}</option>}
+            {graph.regions.map(
+              (r) =>
+                r.region && (
+                  <option key={r.region} value={r.region}>
+                    {r.title ?? r.region}
+                  </option>
+                ),
+            )}
+          </select>
+        )}
         <span class="switch">
           <button type="button" onClick={() => zoom(from + quarter, to - quarter)}>
             {t('chart_zoom_in')}
@@ -222,24 +224,35 @@ export function Chart({ graph, view, change }) {
   );
 }
 
+/** When GRAPH has its first result or state; Infinity: it is empty. @param {Graph} graph */
+function firstOf(graph) {
+  const steps = graph.regions.map((r) => r.p50_us.findIndex((us) => us !== null)).filter((step) => step >= 0);
+  return Math.min(...steps.map((step) => beginOf(graph, step)), ...graph.states.map((s) => Date.parse(s.from)));
+}
+
 /**
- * The graph of a monitor in the period of VIEW; without one, in that which PERIOD returns.
- * @param {string} id @param {View} view @param {() => number[]} period @param {unknown[]} inputs of PERIOD
+ * The graph of a monitor in the period of VIEW; without one, in that which PERIOD returns. FITTED: that period begins at its first result.
+ * @param {string} id @param {View} view @param {() => number[]} period @param {unknown[]} inputs of PERIOD @param {boolean} [fitted]
  */
-export function useGraph(id, view, period, inputs) {
+export function useGraph(id, view, period, inputs, fitted) {
   /** @returns {Promise<Graph>} */
-  const load = () => {
+  const load = async () => {
     const [from, to] = view.from || view.to ? [view.from, view.to] : period().map(instant);
-    return get(`/monitors/${id}/graph?${query({ from, to, region: view.region })}`);
+    const since = (/** @type {string} */ start) => get(`/monitors/${id}/graph?${query({ from: start, to, region: view.region })}`);
+    const whole = await since(from),
+      first = firstOf(whole);
+    if (!fitted || view.from || view.to || first <= beginOf(whole, 1) || first >= Date.parse(to)) return whole;
+    const finer = await since(instant(first)); // a shorter period has shorter steps
+    return { ...finer, from: instant(Math.min(firstOf(finer), Date.parse(to) - finer.step_s * 1000)) };
   };
-  return useAnswer(load, [id, view.from, view.to, view.region, ...inputs], view.to ? undefined : RENEW_MS);
+  return useAnswer(load, [id, view.from, view.to, view.region, fitted, ...inputs], view.to ? undefined : RENEW_MS);
 }
 
 /** A chart with a view of its own, for other pages. FROM and TO are in milliseconds. @param {{ monitor: { id: string }, from: number, to: number }} props */
 export function MonitorChart({ monitor, from, to }) {
   const [view, set] = useState(DEFAULT_VIEW);
   const minutes = [Math.floor(from / 60000), Math.ceil(to / 60000)]; // a period that follows the clock is not requested every second
-  const { value, error } = useGraph(monitor.id, view, () => minutes.map((n) => n * 60000), minutes);
+  const { value, error } = useGraph(monitor.id, view, () => minutes.map((n) => n * 60000), minutes, true);
   return (
     <>
       <Problem error={error} />

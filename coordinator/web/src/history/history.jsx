@@ -101,7 +101,13 @@ function Reasons({ id, from, to }) {
 function Past({ m, range }) {
   const view = viewOfUrl(),
     length = RANGES[range] * DAY_MS;
-  const { value: graph, error } = useGraph(m.id, view, () => [present() - length, present()], [range]);
+  const { value: graph, error } = useGraph(
+    m.id,
+    view,
+    () => [present() - length, present()],
+    [range],
+    m.type !== 'heartbeat' && !place.value.searchParams.has('range'),
+  );
   if (!graph)
     return error ? (
       <Problem error={error} />

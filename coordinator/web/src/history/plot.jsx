@@ -104,7 +104,7 @@ function create(parent, props) {
     cursor: { y: false, drag: { setScale: false, dist: 8 } },
     scales: { x: { range: [from, to] }, y: { range: (_, __, highest) => [0, top(highest || 100)] } },
     axes: [
-      { ...axis, size: 28, space: 72, grid: { show: false }, values: timeLabels },
+      { ...axis, size: 28, space: (_u, _axis, _min, _max, width) => tickSpace(graph, width), grid: { show: false }, values: timeLabels },
       { ...axis, size: 68, grid: { stroke: token('line'), width: 1 }, values: (_, ticks) => ticks.map((ms) => `${number(ms)} ms`) },
     ],
     series: [
@@ -154,4 +154,9 @@ export function Plot(props) {
     };
   }, [props.lines]);
   return <div ref={element} class="plot" role="img" aria-label={props.label} />;
+}
+
+/** The least distance between the labels of the time axis, which have no seconds. @param {Graph} graph @param {number} width */
+function tickSpace(graph, width) {
+  return Math.max(72, (width * 59000) / (Date.parse(graph.to) - Date.parse(graph.from)));
 }

@@ -5,12 +5,13 @@ import { useState } from 'preact/hooks';
 import { may, send } from '../api.js';
 import { lang, number, t, withLocalTimes } from '../i18n.js';
 import { Age, Seats } from '../marks.jsx';
-import { alerts, now, refresh } from '../store.js';
+import { alerts, now, refresh, votes } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Icon } from '../ui/icon.jsx';
 import { toast } from '../ui/messages.js';
 import { Panel } from '../ui/panel.jsx';
+import { plainReason } from '../one_seat/one_seat.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, AlertHead, Said } from '../types' */
 
@@ -42,7 +43,7 @@ export const severityRank = (a) => SEVERITIES.indexOf(a.severity);
 /** @param {AlertHead | Alert} a */
 export const severityState = (a) => (a.severity === 'critical' ? 'down' : a.severity === 'unknown' ? 'undetermined' : 'degraded');
 /** @param {AlertHead} a */
-export const reasonText = (a) => (lang.value === 'ja' && a.ja) || a.text || '';
+export const reasonText = (a) => plainReason(a, (lang.value === 'ja' && a.ja) || a.text || '', votes.value.get(a.monitor ?? ''));
 
 /** @param {Entry} entry */
 const isUnacknowledged = (entry) => entry.alerts.some((a) => a.state === 'open');

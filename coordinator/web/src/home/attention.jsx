@@ -5,11 +5,12 @@ import { useState } from 'preact/hooks';
 import { lang, low, number, t } from '../i18n.js';
 import { says } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
-import { alerted, alerts, incidents, monitors, votes } from '../store.js';
+import { alerted, alerts, incidents, monitors, seatsOf, votes } from '../store.js';
 import { Button } from '../ui/button.jsx';
 import { AlertTable, reasonText, severityRank, severityState } from './alert_table.jsx';
 import { isSearching, matches, query } from './filter.js';
 import { labelRank, labelState, labelText } from './label.js';
+import { silenceWords } from '../one_seat/one_seat.js';
 /** @import { AlertHead, MonitorHead as Monitor, Overview } from '../types' */
 /** @import { Cells, Entry } from './alert_table.jsx' */
 
@@ -21,16 +22,19 @@ const TIERS = { down: 0, undetermined: 1, critical: 2, other: 3 };
 
 /** @typedef {Entry & { tier: number, rank: number, since: string, monitor?: Monitor, organization?: string }} Problem */
 
-/** The tally of the votes on a monitor, and the finding of a region that sees the problem. A job has no votes to show. @param {Monitor} m */
+/** The tally of the votes on a monitor, and the finding of a region that sees the problem. One seat has no votes to show. @param {Monitor} m */
 export function evidenceOf(m) {
   const e = votes.value.get(m.id);
   if (!e) return {};
   const bad = e.votes.find((v) => says(v) === 'down') ?? e.votes.find((v) => says(v) === 'warning'),
     what = e.tally.warning > 0 && e.tally.down === 0 ? 'warning' : 'down';
   return {
-    votes: m.type === 'heartbeat' ? [] : e.votes,
+    votes: e.seats > 1 ? e.votes : [],
     tally: bad && t('say', { n: e.tally[what], of: e.seats, what: low(what) }),
-    reason: (lang.value === 'ja' && bad?.ja) || bad?.detail,
+    reason:
+      (lang.value === 'ja' && bad?.ja) ||
+      bad?.detail ||
+      (e.seats <= 1 && m.state === 'undetermined' && m.type !== 'heartbeat' ? silenceWords(e.votes) : ''),
   };
 }
 
@@ -50,7 +54,7 @@ function ofMonitor(m) {
     const { reason, ...evidence } = evidenceOf(m);
     return {
       state,
-      label: labelText(m.label),
+      label: labelText(m.label, seatsOf(m.id)),
       name: m.name,
       href: `/monitors/${m.id}`,
       note: noteOf(m.organization, m.service, m.type === 'heartbeat' ? '' : m.target),

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: MIT
 // The first thing to read: what is down, by its name. It is also the title of the tab.
 import { number, t } from '../i18n.js';
-import { alerted, monitors, ready } from '../store.js';
+import { alerted, monitors, ready, seatsOf } from '../store.js';
+import { distinctName } from '../organizations.js';
 /** @import { MonitorHead as Monitor } from '../types' */
 
 /** The worst comes first. */
 export const STATES = ['down', 'undetermined', 'degraded', 'pending', 'maintenance', 'paused', 'up'];
 
 /** @param {Monitor} m */
-const short = (m) => (m.name.length > 34 ? `${m.name.slice(0, 32)}…` : m.name);
+const short = (m) => distinctName(m, (name) => (name.length > 34 ? `${name.slice(0, 32)}…` : name));
 
 /** @param {Monitor[]} down */
 function downWords(down) {
-  const [a, b] = down.map(short);
+  const [a, b] = down.slice(0, 2).map(short);
   if (down.length === 1) return t('is_down', { a });
   return down.length === 2 ? t('two_down', { a, b }) : t('many_down', { a, b, n: number(down.length - 2) });
 }
@@ -26,8 +27,10 @@ export function headline(list) {
   /** @param {string} state */
   const inState = (state) => list.filter((m) => m.state === state).sort((a, b) => ((a.since ?? '') < (b.since ?? '') ? 1 : -1));
   if (n.down) return downWords(inState('down'));
-  if (n.undetermined)
-    return t('nobody_knows', { a: short(inState('undetermined')[0]) + (n.undetermined > 1 ? ` +${n.undetermined - 1}` : '') });
+  if (n.undetermined) {
+    const [m] = inState('undetermined');
+    return t('nobody_knows', { a: short(m) + (n.undetermined > 1 ? ` +${n.undetermined - 1}` : ''), seats: seatsOf(m.id) });
+  }
   if (n.degraded) return t('is_degraded', { n: n.degraded });
   if (n.up !== list.length || (alerted.value.size > 0 && list.some((m) => alerted.value.has(m.id)))) return t('no_down');
   return list.length < monitors.value.length ? t('shown_up', { n: list.length }) : t('all_up');

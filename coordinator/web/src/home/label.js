@@ -30,8 +30,8 @@ const STATES = {
 };
 const RANKS = Object.fromEntries(Object.keys(STATES).map((label, i) => [label, i]));
 
-/** @param {Label} label */
-export const labelText = (label) => t(`label_${label}`);
+/** @param {Label} label @param {number} [seats] */
+export const labelText = (label, seats) => t(`label_${label}`, { seats });
 /** @param {Label} label */
 export const labelState = (label) => STATES[label];
 /** The lower, the worse. @param {Label} label */

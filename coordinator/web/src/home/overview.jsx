@@ -18,6 +18,7 @@ import { PageHeader } from '../ui/page_header.jsx';
 import { Attention } from './attention.jsx';
 import { isFiltered, query, scope } from './filter.js';
 import { STATES, countStates, headline } from './headline.js';
+import { probedRegions } from '../one_seat/one_seat.js';
 
 const total = computed(() => countStates(monitors.value));
 const counts = computed(() => (scope.value === monitors.value ? total.value : countStates(scope.value)));
@@ -86,6 +87,11 @@ export function Overview() {
           <SharedPlaces places={status.value?.shared_places} />
           {!isFiltered.value && <Steps />}
           <MonitorList />
+          {probedRegions.value === 1 && may('operator') && (
+            <p class="more-regions quiet">
+              {t('more_regions')} <a href="/probes">{t('step_probes')}</a>
+            </p>
+          )}
         </>
       ) : (
         <Loading rows={8} />

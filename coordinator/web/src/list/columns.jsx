@@ -6,6 +6,7 @@ import { day, number, t } from '../i18n.js';
 import { organizationTitle } from '../organizations.js';
 import { Badge } from '../ui/badge.jsx';
 import { HistoryBar } from './history_bar.jsx';
+import { seatsOf } from '../store.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { MonitorHead as Monitor } from '../types' */
 /** @import { Figures } from './types' */
@@ -56,7 +57,7 @@ export const COLUMNS = [
   {
     id: 'state',
     title: 'state',
-    cell: (m) => <Badge state={labelState(m.label)}>{labelText(m.label)}</Badge>,
+    cell: (m) => <Badge state={labelState(m.label)}>{labelText(m.label, m.label === 'undetermined' ? seatsOf(m.id) : undefined)}</Badge>,
     value: (m) => labelRank(m.label),
   },
   {

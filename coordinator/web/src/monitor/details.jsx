@@ -8,7 +8,7 @@ import { useAnswer } from '../answer.js';
 import { get, session } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { milliseconds } from '../history.js';
-import { deliveryWords, duration, has, moment, t } from '../i18n.js';
+import { deliveryWords, duration, has, hasOneSeat, moment, t } from '../i18n.js';
 import { byRegion } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { now } from '../store.js';
@@ -18,21 +18,25 @@ import { Loading } from '../ui/loading.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
 import { Measures, measuresOf } from './measures.jsx';
+import { withoutSeats } from '../one_seat/one_seat.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, Explanation, Monitor, Result } from '../types' */
 
 const POLL_MS = 5000;
+/** The reasons to wait that the coordinator explains by seats and votes. */
+const VOTE_HOLDS = ['start', 'silence', 'pace', 'backoff', 'undetermined_after', 'intermittent'];
 
 /** A sentence of the coordinator with its times as the viewer's clock shows them. @param {string} words */
 const withTimes = (words) => words.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => moment(at, now.value));
 
 /** @param {{ e: Explanation }} props */
 function Outlook({ e }) {
+  const isVote = !hasOneSeat.value;
   const lines = [
-    ...(e.outlook ?? []).map((o) => [o.to, has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats }) : o.words]),
-    ...(e.without_news ? [['undetermined', t('news', { time: duration(Date.parse(e.without_news.at) - now.value) })]] : []),
+    ...((isVote && e.outlook) || []).map((o) => [o.to, has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats }) : o.words]),
+    ...(isVote && e.without_news ? [['undetermined', t('news', { time: duration(Date.parse(e.without_news.at) - now.value) })]] : []),
     ...(e.unusual ?? []).map((u) => ['degraded', u.words]),
-    ...(e.holding ?? []).map((h) => ['pending', withTimes(h.words)]),
+    ...(e.holding ?? []).flatMap((h) => (isVote || !VOTE_HOLDS.includes(h.why) ? [['pending', withTimes(h.words)]] : [])),
   ];
   if (lines.length === 0) return null;
   return (
@@ -163,11 +167,13 @@ export function Details({ m, e, results, memo }) {
     <div class="panel-row">
       {e.agreement && (
         <Panel id="agreement" title={t('agreement')}>
-          {e.agreement.findings.map((f) => (
-            <p key={f.words}>
-              <bdi>{f.words}</bdi>
-            </p>
-          ))}
+          {e.agreement.findings
+            .filter((f) => !hasOneSeat.value || f.what !== 'few_seats')
+            .map((f) => (
+              <p key={f.words}>
+                <bdi>{hasOneSeat.value ? withoutSeats(f.words) : f.words}</bdi>
+              </p>
+            ))}
         </Panel>
       )}
       {requests && <FailedRequests seen={requests} />}

@@ -18,6 +18,7 @@ import { Actions } from './actions.jsx';
 import { Details } from './details.jsx';
 import { Regions } from './regions.jsx';
 import { Dispute, Silences, StateSummary, Waking, Weaknesses, isTroubled } from './state.jsx';
+import { useSeats } from '../one_seat/one_seat.js';
 /** @import { Alert } from '../types' */
 
 const POLL_MS = 5000;
@@ -51,6 +52,7 @@ function Page({ id }) {
   const head = monitors.value.find((x) => x.id === id || x.name === id);
   const { value, replace, error } = useAnswer(() => load(id), [lang.value, head?.label], POLL_MS),
     recent = useAnswer(() => loadResults(id), [lang.value, head?.label], POLL_MS);
+  useSeats(value?.e.rule?.seats);
   if (!value && error) return <PageHeader title={t('not_found')} description={error} />;
   if (!value)
     return (

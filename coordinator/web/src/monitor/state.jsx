@@ -9,6 +9,7 @@ import { now } from '../store.js';
 import { Callout } from '../ui/callout.jsx';
 import { RedirectNotice } from './redirect_notice.jsx';
 import { refuses } from './regions.jsx';
+import { silenceWords } from '../one_seat/one_seat.js';
 /** @import { Explanation, Monitor, Result } from '../types' */
 
 /** Why M is not checked, and until when: checks resume at the end of its last pause. @param {Monitor} m */
@@ -53,9 +54,11 @@ function decisionWords(e, m) {
   if (state === 'down') return t('d_down', { n: c.down, of: seats, need: down });
   const dispute = disputeWords(e);
   if (dispute) return dispute;
+  if (seats <= 1 && c.down) return t('d_degraded'); // it is not confirmed yet
   if (state === 'up') return t('d_up', { n: c.up, of: seats, need: up });
   if (state === 'degraded' && !c.down) return t('d_warning', { n: c.warning, of: seats });
   if (state === 'degraded') return t('d_degraded', { n: c.warning + c.down, of: seats });
+  if (seats <= 1 && e.state === 'undetermined' && !c.split) return silenceWords(e.votes);
   return t('d_none', { down, up, d: c.down, u: c.up, a: c.absent });
 }
 

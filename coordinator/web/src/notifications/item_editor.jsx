@@ -21,9 +21,6 @@ import { read, store, takenNames } from './document.js';
 /** @import { Props } from './receivers.jsx' */
 /** @import { List, Receivers } from './types' */
 
-/** The identifier of an item whose name has no Latin letters. @type {Record<List, string>} */
-export const FALLBACKS = { channels: 'channel', groups: 'group', routes: 'route', rotas: 'schedule', people: 'person', senders: '' };
-
 /**
  * The editor is shown in a dialog. FIRST has the names that were typed before it opened, and CREATED gets the identifier of the stored item.
  * @typedef {{ first?: JsonObject, created?: (name: string) => void, close: () => void }} InDialog
@@ -72,7 +69,7 @@ export function useItem({ receivers, reload, list, name, fresh, schema: own, wor
     },
     saved: (changed) => reload().then(() => saved?.(changed[list][indexIn(sent.current)]?.name ?? '')),
   });
-  const naming = { fallback: FALLBACKS[list], taken: takenNames(receivers, list), isNew: !name };
+  const naming = { fallback: list === 'routes' ? 'route' : undefined, taken: takenNames(receivers, list), isNew: !name };
   return { draft, schema, error, naming, sent: sent.current, exists: Boolean(itemOf(receivers)), at: `${list}[${indexIn(sent.current)}]` };
 }
 

@@ -19,7 +19,7 @@ import { Panel } from '../ui/panel.jsx';
 import { ChannelEditor } from './channel_editor.jsx';
 import { channelWords, recipientWords } from './contacts.js';
 import { takenNames } from './document.js';
-import { FALLBACKS, ItemEditor } from './item_editor.jsx';
+import { ItemEditor } from './item_editor.jsx';
 import { Actions, Create, OrganizationChoice, WithReceivers, editedList, useStatus } from './receivers.jsx';
 import { RotaEditor } from './rota_editor.jsx';
 import { OnCallNow } from './rotas.jsx';
@@ -86,7 +86,7 @@ function Sentences({ receivers, reload, all }) {
     [creating, setCreating] = useState(/** @type {{ list: List, dialog: InDialog } | null} */ (null));
   /** @type {import('./route.jsx').Create} */
   const create = (list, text, created) => {
-    const first = text ? namesOf(text, { fallback: FALLBACKS[list], taken: takenNames(receivers, list) }) : undefined;
+    const first = text ? namesOf(text, { taken: takenNames(receivers, list) }) : undefined;
     setCreating({ list, dialog: { first, created, close: () => setCreating(null) } });
   };
   /** @param {string | null} name */
@@ -104,6 +104,11 @@ function Sentences({ receivers, reload, all }) {
   return (
     <>
       <PageHeader title={t('route_title')} description={<TeamZone organization={receivers.organization} />}>
+        {may('editor') && receivers.routes.length === 0 && (
+          <Button primary icon={Plus} href={`/settings/channels?org=${encodeURIComponent(receivers.organization)}&list=channels`}>
+            {t('channel_new')}
+          </Button>
+        )}
         {may('editor') && !hasNew && (
           <Button icon={Plus} onClick={() => setAdding(true)}>
             {t('new_route')}

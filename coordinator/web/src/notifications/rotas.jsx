@@ -24,6 +24,7 @@ import { recipientWords } from './contacts.js';
 import { change, takenNames } from './document.js';
 import { Actions, Create, OrganizationChoice, WithReceivers, editedList, useStatus } from './receivers.jsx';
 import { RotaEditor } from './rota_editor.jsx';
+import { organizationTitle } from '../organizations.js';
 /** @import { Props } from './receivers.jsx' */
 /** @import { Receivers, RotaState, Shift } from './types' */
 
@@ -113,7 +114,7 @@ function shiftWords(r, { on_call, next, zone }) {
 function Unused({ receivers, reload, name }) {
   /** @param {Receivers} latest */
   const addRoute = async (latest) => {
-    const route = { name: identifierOf(name, { fallback: 'route', taken: takenNames(latest, 'routes') }), to: [name] };
+    const route = { name: identifierOf(name, { taken: takenNames(latest, 'routes') }), to: [name] };
     const changed = { ...latest, routes: [...latest.routes, { ...route, title: latest.rotas.find((x) => x.name === name)?.title }] };
     await confirmChange(changed);
     return changed;
@@ -220,7 +221,7 @@ function Everybody({ all }) {
       items={rotas}
       heads={['f_name', 'rota_everybody']}
       id={(r) => `${r.organization}/${r.name}`}
-      row={(r) => [all.length > 1 ? `${r.organization}/${r.title ?? r.name}` : (r.title ?? r.name), shift(r)]}
+      row={(r) => [all.length > 1 ? `${organizationTitle(r.organization)}/${r.title ?? r.name}` : (r.title ?? r.name), shift(r)]}
     />
   );
 }

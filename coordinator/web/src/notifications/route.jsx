@@ -218,7 +218,7 @@ export function RouteCard({ receivers, reload, name, create, close, edited }) {
       const i = latest.routes.findIndex((r) => r.name === name);
       return i < 1 ? latest : { ...latest, routes: latest.routes.toSpliced(i - 1, 2, latest.routes[i], latest.routes[i - 1]) };
     }).then(reload);
-  const title = stored ? (stored.title ?? stored.name) : t('new_route');
+  const title = stored ? (stored.title ?? stored.name) : t(receivers.routes.length ? 'new_route' : 'route_optional');
   const menu = name && isEditable && (
     <Menu
       label={t('route_actions', { name: title })}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 export default {
+  route_optional: 'Optional: choose who gets which alerts',
   route_numbered: 'Route {n}',
   route_title: 'Who is notified',
   route_first: 'Alerts of {monitors} go to {to}',
@@ -28,8 +29,8 @@ export default {
   route_move_up: 'Move up',
   route_from_file:
     'This route comes from the file source “{source}”. Change it there, because the next apply would overwrite a change made here.',
-  route_none: 'There is no route yet, so every alert goes to everybody: {names}.',
-  route_none_nobody: 'Nobody is notified yet. Choose or create a recipient below.',
+  route_none: 'Every alert goes to {names}.',
+  route_none_nobody: 'Nobody is notified yet. Add a channel, and it gets every alert.',
   route_besides: 'These channels of coordinator.yml get alerts regardless of routes: {names}.',
   route_unused: 'No route leads to {names}, so they get no alerts.',
   route_separator: ', ',
@@ -37,7 +38,7 @@ export default {
   test_about: 'If an alert opened now, and nobody acknowledged it.',
   test_alert: 'Send a test alert',
   test_hint: 'A short test message, which names no monitor, goes to those who are notified first. It does not escalate.',
-  test_save_first: 'Save the route to test it.',
+  test_save_first: 'Save your changes to test them.',
   test_sent: 'Sent',
   test_delivered: 'Delivered',
   test_not_sent: 'Failed',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 export default {
+  route_optional: 'アラートごとの通知先（任意）',
   route_numbered: 'ルート {n}',
   route_title: '通知先',
   route_first: '{monitors} のアラートを {to} に通知する',
@@ -28,8 +29,8 @@ export default {
   route_move_up: '上へ移動',
   route_from_file:
     'このルートはファイル（ソース「{source}」）で管理されています。ここで変更しても次の apply で上書きされるため、ファイルを変更してください。',
-  route_none: 'ルートがまだないため、すべてのアラートが全員に届きます：{names}',
-  route_none_nobody: 'まだ誰にも通知されません。下で通知先を選ぶか、作成してください。',
+  route_none: 'すべてのアラートの通知先：{names}',
+  route_none_nobody: 'まだ誰にも通知されません。チャネルを追加すると、すべてのアラートがそこに届きます。',
   route_besides: 'coordinator.yml の次のチャネルには、ルートに関係なくアラートが届きます：{names}',
   route_unused: '{names} へのルートがないため、アラートは届きません。',
   route_separator: '、',
@@ -37,7 +38,7 @@ export default {
   test_about: '今アラートが発生し、誰も対応しなかった場合です。',
   test_alert: 'テストアラートを送信',
   test_hint: '最初に通知される宛先に、短いテストメッセージを送ります（モニター名は含みません）。エスカレーションはしません。',
-  test_save_first: 'テストするには、ルートを保存してください。',
+  test_save_first: 'テストするには変更を保存してください。',
   test_sent: '送信済み',
   test_delivered: '配信済み',
   test_not_sent: '失敗',

@@ -16,7 +16,7 @@ import { Panel } from '../ui/panel.jsx';
 import { InviteDialog } from './invitations.jsx';
 import { accessWords, when } from './list.jsx';
 import { roleOptions } from './roles.js';
-import { RoleMenu } from './team.jsx';
+import { RoleMenu, lossWords } from './team.jsx';
 /** @import { Access } from './list.jsx' */
 
 /** @type {Pick<import('../types').Input<'key'>, 'name' | 'role' | 'organization'>} */
@@ -113,7 +113,13 @@ export function Keys({ access }) {
               <RoleMenu of={k} refresh={refresh} /> <small>{accessWords(k)}</small>
             </span>,
             when(k.used_at),
-            <Do sure key="remove" text={t('remove')} act={() => send('DELETE', `/keys/${k.id}`).then(refresh)} />,
+            <Do
+              sure
+              key="remove"
+              text={t('remove')}
+              consequence={lossWords(k)}
+              act={() => send('DELETE', `/keys/${k.id}`).then(refresh)}
+            />,
           ]}
         />
       )}

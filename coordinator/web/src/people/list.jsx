@@ -2,9 +2,9 @@
 // What the lists of people, keys and sessions share.
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { getAll, may } from '../api.js';
+import { getAll, may, FIRST_KEY } from '../api.js';
 import { moment, t } from '../i18n.js';
-import { severalOrganizations } from '../organizations.js';
+import { organizationTitles, severalOrganizations } from '../organizations.js';
 import { now } from '../store.js';
 
 const REFRESH_MS = 5000; // an accepted invitation or a scanned code changes several lists
@@ -12,9 +12,11 @@ const REFRESH_MS = 5000; // an accepted invitation or a scanned code changes sev
 /** @param {string | null | undefined} at */
 export const when = (at) => (at ? moment(at, now.value) : '–');
 
-/** The organizations of a key or an invitation; empty while there is only one. @param {{ organization?: string, organizations?: string[] | null }} login */
-export const accessWords = (login) =>
-  severalOrganizations.value ? login.organization || login.organizations?.join(', ') || t('pick_all_organizations') : '';
+/** The organizations of a key or an invitation; empty while there is only one. The first key has its purpose. @param {{ name: string, organization?: string, organizations?: string[] | null }} login */
+export function accessWords(login) {
+  if (login.name === FIRST_KEY) return t('keys_first_note');
+  return severalOrganizations.value ? organizationTitles(login) || t('pick_all_organizations') : '';
+}
 
 /** What LOAD returns, which is read again regularly, and by `refresh`. @template T @param {() => Promise<T>} load @param {unknown} [input] */
 export function useRefreshed(load, input) {

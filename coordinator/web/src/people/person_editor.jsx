@@ -45,7 +45,7 @@ export function PersonEditor({ receivers, reload, dialog }) {
         list="people"
         title={t('contact_title')}
         create={t('contact_new')}
-        fresh={login ? namesOf(login, { fallback: 'person', taken: takenNames(receivers, 'people') }) : undefined}
+        fresh={login ? namesOf(login, { taken: takenNames(receivers, 'people') }) : undefined}
         options={() => ({ first: ['name', ...WAYS, 'channels'], omit })}
         more={({ draft: { value, write, refusal } }) => (
           <>

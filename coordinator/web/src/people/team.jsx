@@ -2,7 +2,7 @@
 // The one list of people: who they are, their role if they can log in, and how they are reached.
 import { Users } from 'lucide';
 import { useState } from 'preact/hooks';
-import { may, send, session } from '../api.js';
+import { FIRST_KEY, may, send, session } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { REDACTED } from '../forms/schemas.js';
 import { t } from '../i18n.js';
@@ -51,11 +51,16 @@ function rowsOf(r, { keys, invitations }) {
   return rows.sort((a, b) => a.title.localeCompare(b.title));
 }
 
+/** What stops working if KEY is removed or loses rights. @param {Key | undefined} key */
+export const lossWords = (key) => (key?.name === FIRST_KEY ? t('keys_first_warning') : undefined);
+
 /** Nobody changes their own role here, which could lock them out. @param {{ of: Key, refresh: () => void }} props */
 export function RoleMenu({ of: key, refresh }) {
   if (key.name === session.value?.name || key.group) return <span>{roleWords(key.role)}</span>;
   /** @param {import('../types').Role} role */
   const change = async (role) => {
+    const text = !['admin', 'operator'].includes(role) && lossWords(key);
+    if (text && !(await confirm({ title: t('change_also'), action: t('change_anyway'), text }))) return;
     await send('PUT', `/keys/${key.id}/role`, { role });
     toast(t('role_changed', { name: key.name, role: roleWords(role) }));
     refresh();
@@ -105,7 +110,15 @@ const Ways = ({ receivers, contact, isUnused }) => (
 
 /** Asks, and ends a login or an invitation. @param {{ key?: Key, invitation?: Invitation }} row @param {() => void} refresh */
 async function revoke({ key, invitation }, refresh) {
-  if (!(await confirm({ title: t(key ? 'login_revoke' : 'invite_revoke'), subject: (key ?? invitation)?.name, danger: true }))) return;
+  if (
+    !(await confirm({
+      title: t(key ? 'login_revoke' : 'invite_revoke'),
+      subject: (key ?? invitation)?.name,
+      text: lossWords(key),
+      danger: true,
+    }))
+  )
+    return;
   await (key ? send('DELETE', `/keys/${key.id}`) : send('DELETE', `/invitations/${invitation?.id}`));
   refresh();
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 export default {
+  keys_first_warning:
+    'The command line on the server uses this key, and so does Ansible. They will lose their access, including “quorate dashboard”, which logs you in if you lose your own key.',
+  keys_first_note: 'Command line on the server',
   role_viewer: 'Viewer',
   role_responder: 'Responder',
   role_editor: 'Editor',

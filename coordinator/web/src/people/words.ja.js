@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 export default {
+  keys_first_warning:
+    'このキーは、サーバーのコマンドラインと Ansible が使用しています。続行するとこれらは権限を失い、自分のキーをなくしたときのログイン手段である「quorate dashboard」にも影響します。',
+  keys_first_note: 'サーバーのコマンドライン用',
   role_viewer: '閲覧者',
   role_responder: '対応者',
   role_editor: '編集者',

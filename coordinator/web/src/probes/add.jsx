@@ -41,11 +41,12 @@ export function Joining({ probe: { name, token, join, heard_at: before } }) {
 export function AddProbe() {
   const [typedName, writeName] = useState(''),
     [typedRegion, writeRegion] = useState(''),
+    [typedIdentifier, writeIdentifier] = useState(''),
     [added, setAdded] = useState(/** @type {Credentials[]} */ ([])),
     refusal = useRefusal();
   const known = [...regions.value].find((names) => names.includes(typedRegion))?.[0];
-  const names = known ? { name: known, title: undefined } : namesOf(typedRegion, { fallback: 'region', taken: [...regions.value.keys()] }),
-    region = typedRegion && names.name;
+  const names = known ? { name: known, title: undefined } : namesOf(typedRegion, { taken: [...regions.value.keys()] }),
+    region = typedRegion && (names.name || typedIdentifier);
   // A typed identifier that is in use gets an error, because the user may mean that probe.
   const taken = probes.value.map((probe) => probe.name).filter((other) => other !== typedName),
     name = typedName && identifierOf(typedName, { fallback: region || 'probe', taken });
@@ -67,6 +68,7 @@ export function AddProbe() {
     setAdded((before) => [...before, probe]);
     writeName('');
     writeRegion('');
+    writeIdentifier('');
     refresh();
   };
   return (
@@ -77,13 +79,16 @@ export function AddProbe() {
       <Form refusal={refusal} submit={() => create().catch(refusal.fail)}>
         <Field
           label={t('region')}
-          hint={region === typedRegion ? t('probe_region_hint') : t('name_identifier', { name: region })}
+          hint={region === typedRegion || !names.name ? t('probe_region_hint') : t('name_identifier', { name: region })}
           required
           list={[...regions.value.keys()]}
           value={typedRegion}
           write={writeRegion}
           error={refusal.say('region')}
         />
+        {typedRegion && !names.name && (
+          <Field required label={t('name_custom')} hint={t('name_needed')} value={typedIdentifier} write={writeIdentifier} />
+        )}
         <Field
           label={t('f_name')}
           hint={name === typedName ? t('probe_name_hint', { name: `${region || 'tokyo'}-1` }) : t('name_saved_as', { name })}

@@ -20,7 +20,7 @@ export function EnrolmentKeys() {
         one: (id) => `/enrolment-keys/${id}`,
         role: 'operator',
         fixed: true,
-        named: { fallback: 'probes' },
+        named: {},
         first: ['name', 'region', 'max_probes', 'expires_at'],
         heads: ['f_name', 'region', 'probes', 'until'],
         row: (k) => [k.name, k.region, `${k.probes} / ${k.max_probes}`, k.expires_at ? moment(k.expires_at, 0) : '–'],

@@ -103,7 +103,7 @@ export const Regions = () => (
       none: 'probe_regions_none',
       icon: MapPin,
       schema: 'region',
-      named: { fallback: 'region' },
+      named: {},
       list: '/regions',
       one: (id) => `/regions/${id}`,
       id: (r) => r.name,

@@ -32,7 +32,7 @@ const unknown = (a) => a.seconds.undetermined + a.seconds.not_watched;
 /** @param {Report} report */
 const hasSeveral = (report) => report.monitors.some((a) => a.organization !== report.monitors[0].organization);
 /** @param {Report} report @param {Pick<Availability, 'organization' | 'name'>} a */
-const nameIn = (report, a) => (hasSeveral(report) ? `${a.organization}/${a.name}` : a.name);
+const nameIn = (report, a) => (hasSeveral(report) ? `${organizationTitle(a.organization ?? '')}/${a.name}` : a.name);
 
 /** @param {Report} report */
 const hasExcluded = (report) => report.monitors.some((a) => a.seconds.excluded > 0);

@@ -3,7 +3,7 @@
 import { ObjectPage } from '../forms/object_page.jsx';
 import { NEW_SELECTOR, SELECTOR_FIELDS, owner, selectorWords } from '../forms/selector.jsx';
 import { duration, moment, monthName, t } from '../i18n.js';
-import { ownOrganization, severalOrganizations } from '../organizations.js';
+import { organizationTitles, ownOrganization, severalOrganizations } from '../organizations.js';
 import { percent } from './format.js';
 
 /** A column for the organization, unless there is only one. @template T @param {T} cell */
@@ -26,7 +26,7 @@ export const Objectives = () => (
       create: 'slo_create',
       none: 'slo_none',
       schema: 'objective',
-      named: { fallback: 'slo' },
+      named: {},
       list: '/objectives',
       one: (id) => `/objectives/${id}`,
       id: (o) => `${o.organization}/${o.name}`,
@@ -36,7 +36,7 @@ export const Objectives = () => (
       heads: ['slo', ...ifSeveral('organization'), 'monitors', 'slo_target', 'available', 'slo_budget'],
       row: (o) => [
         o.title ?? o.name,
-        ...ifSeveral(o.organization),
+        ...ifSeveral(organizationTitles(o)),
         selectorWords(o),
         `${Number.parseFloat(String(o.target))} % · ${o.period === 'month' ? t('seal_month') : duration(Number.parseInt(o.period, 10) * 86400000)}`,
         percent(o.standing?.available),
@@ -65,7 +65,14 @@ export const Exclusions = () => (
       fresh: NEW_SELECTOR,
       first: ['reason', 'from', 'to', ...SELECTOR_FIELDS],
       heads: ['why', ...ifSeveral('organization'), 'monitors', 'from', 'until', 'report_by'],
-      row: (x) => [x.reason, ...ifSeveral(x.organization ?? t('all')), selectorWords(x), moment(x.from, 0), moment(x.to, 0), x.by ?? '–'],
+      row: (x) => [
+        x.reason,
+        ...ifSeveral(organizationTitles(x) || t('all')),
+        selectorWords(x),
+        moment(x.from, 0),
+        moment(x.to, 0),
+        x.by ?? '–',
+      ],
     }}
   />
 );
@@ -86,7 +93,7 @@ export const Seals = () => (
         <a key="month" href={`/reports?month=${x.month}&org=${encodeURIComponent(x.organization)}`}>
           {monthName(x.month)}
         </a>,
-        ...ifSeveral(x.organization),
+        ...ifSeveral(organizationTitles(x)),
         x.note ?? '–',
         x.by ?? '–',
       ],

@@ -8,7 +8,7 @@ import { NEW_SELECTOR, SELECTOR_FIELDS, selectorWords } from '../forms/selector.
 import { moment, number, t } from '../i18n.js';
 import { DAYS, dayWords } from '../notifications/days.js';
 import { boxes } from '../notifications/receivers.jsx';
-import { severalOrganizations } from '../organizations.js';
+import { organizationTitles, severalOrganizations } from '../organizations.js';
 import { Do, Part } from '../ui/parts.jsx';
 import { now } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -22,7 +22,7 @@ const when = (at) => (at ? <time dateTime={at}>{moment(at, now.value)}</time> : 
 
 /** @param {Api<'mute'> | Api<'maintenance'>} x */
 function covered(x) {
-  const whose = severalOrganizations.value && (x.organization ?? x.organizations?.join(', '));
+  const whose = severalOrganizations.value && organizationTitles(x);
   return `${number(x.covers)} (${[whose, selectorWords(x)].filter(Boolean).join(' · ')})`;
 }
 

@@ -22,7 +22,7 @@ const ORGANIZATION = {
   list: '/organizations',
   one: (name) => `/organizations/${name}`,
   id: (o) => o.name,
-  named: { fallback: 'organization' },
+  named: {},
   fresh: { time_zone: browserZone() },
   first: ['name', 'title', 'time_zone', 'language'],
   omit: ['defaults'], // they have a form of their own, under Files and defaults

@@ -61,13 +61,7 @@ function Editor({ name }) {
       />
       <div class="object-form">
         <EditorFrame draft={draft} disabled={!id} back="/settings/secrets">
-          <SchemaForm
-            schema={SCHEMA}
-            words="secret"
-            value={secret}
-            {...{ write, refusal }}
-            naming={{ fallback: 'secret', valid: NAME, isNew: !name }}
-          />
+          <SchemaForm schema={SCHEMA} words="secret" value={secret} {...{ write, refusal }} naming={{ valid: NAME, isNew: !name }} />
         </EditorFrame>
       </div>
     </>

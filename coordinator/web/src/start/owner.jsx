@@ -22,7 +22,10 @@ async function storePerson(organization, name, email) {
   const latest = await read(organization),
     known = latest.people.find((p) => p.email === email && (p.title ?? p.name) === name);
   if (known) return known.name;
-  const person = { ...namesOf(name, { fallback: 'person', taken: takenNames(latest, 'people') }), email },
+  const person = {
+      ...namesOf(name, { fallback: namesOf(email.split('@')[0], { fallback: 'owner' }).name, taken: takenNames(latest, 'people') }),
+      email,
+    },
     changed = { ...latest, people: [...latest.people, person] };
   await confirmChange(changed);
   await store(changed);

@@ -2,15 +2,13 @@
 // The steps of a first visit. Each is ticked when the coordinator shows that it is done.
 import { signal } from '@preact/signals';
 import { useAnswer } from '../answer.js';
-import { get, getAll, may, session } from '../api.js';
+import { FIRST_KEY, get, getAll, may, session } from '../api.js';
 import { t } from '../i18n.js';
 import { knowsTimeZones, ownOrganization, timeZoneOf } from '../organizations.js';
 import { monitors, probes, ready } from '../store.js';
 
 /** A quorum tolerates a faulty region from this number on. */
 const REGIONS = 3;
-/** The name of the key that the coordinator creates, with which the link of `quorate setup` logs in. */
-const FIRST_KEY = 'first admin';
 const dismissed = signal(localStorage.getItem('steps') === 'dismissed');
 
 function dismiss() {
@@ -41,7 +39,7 @@ export function StepList() {
       href: '/probes',
       text: t('step_probes'),
       hint: t('step_probes_hint', { n: regions, of: REGIONS }),
-      done: joined >= REGIONS,
+      done: joined === 1 || joined >= REGIONS, // with one, the overview says what more would add
       mine: may('operator'),
     },
     { href: '/new', text: t('first'), hint: t('step_monitor_hint'), done: monitors.value.length > 0, mine: true },

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: MIT
+"""What the owner of an installation with one probe reads: local times, names, and nothing about votes."""
+import json
+import re
+
+from browser import Browser, fill, press, value_of
+from lab import Lab, check, equal, wait_for, write
+from needs import needs
+from peers import Site
+from test_dashboard import V1, log_in, look
+from test_mobile_channels import Mock
+from ui_editor import visit
+from ui_history import drawn_s
+from ui_notifications import save
+
+JARGON = re.compile(r".*(quorum|seat|\bvot|undetermined|seen from|1 of 1 re|\broute).*", re.IGNORECASE)
+
+
+@needs()
+def test_maintenance_zone(lab: Lab) -> None:
+    """The command line gives a new recurring window the local zone. Files and the API keep UTC, and warn."""
+    c = lab.coordinator().start()
+    for name, zone in (("default", "Asia/Tokyo"), ("acme", "Europe/Berlin"), ("bare", None)):
+        c.api.must("POST", f"{V1}/organizations", {"name": name, "time_zone": zone})
+    nightly = ("--service", "nas", "--every", "day", "--at", "02:00", "--for", "1h")
+    for more, zone in (((), "Asia/Tokyo"), (("--org", "acme"), "Europe/Berlin"), (("--org", "bare"), "Asia/Tokyo"), (("--zone", "UTC"), "UTC")):
+        said = lab.cli(c, "maintenance", "add", *nightly, *more).stderr
+        check(f"at 02:00 {zone} " in said and "warning" not in said, f"{more}: {said}")
+
+    window = {"services": ["db"], "every": ["day"], "at": "03:00", "for": "1h"}
+    made = c.api.must("POST", f"{V1}/maintenances", window)
+    equal((made["zone"], [w["path"] for w in made["warnings"]]), ("UTC", ["zone"]), "a window from the API")
+    once = c.api.must("POST", f"{V1}/maintenances", {"services": ["db"], "for": "1h"})
+    for stored, zone in ((made, "UTC"), (once, "Asia/Tokyo")):
+        done = lab.cli(c, "maintenance", "set", stored["id"], *nightly)
+        equal(c.api.must("GET", f"{V1}/maintenances/{stored['id']}").get("zone"), zone, f"the zone after a change ({done.stderr})")
+    for given in ({}, {"zone": "UTC"}):
+        done = lab.cli(c, "apply", "-f", write(lab.file("nightly.yml"), json.dumps({"maintenances": [{**window, **given}]})))
+        equal((done.returncode, "is in UTC" in done.stdout + done.stderr), (0, not given), f"apply: {done.stdout}{done.stderr}")
+
+
+@needs()
+def test_first_key_removed(lab: Lab) -> None:
+    """Only the removal of the key in admin.key gives a warning."""
+    c = lab.coordinator().start()
+    for name in ("old", "anna"):
+        c.api.key = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": name, "role": "admin"})["secret"])
+    equal(["admin.key" in lab.cli(c, "key", "remove", name).stderr for name in ("old", "first admin")], [False, True], "the warnings")
+
+
+@needs("browser", "slow", seconds=60)
+def test_dashboard_one_probe(lab: Lab) -> None:
+    """No page or message mentions votes. Customers are named by their titles, and the first key is not removed unawares."""
+    site, chat = Site(lab), Mock(lab)
+    chat.got["slack"] = []
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [chat.port]}).start()
+    c.api.key = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": "Anna", "role": "admin"})["secret"])
+    c.api.must("POST", f"{V1}/organizations", {"name": "default", "time_zone": "Asia/Tokyo"})
+    lab.regions(c, ["local"])
+    probe = lab.probe(c, "local-1", "local").start()
+    lab.wait_connected(c, probe)
+    nas = lab.monitor(c, "nas", "http", Site(lab, "nas").url, quorum={"undetermined_after": "5s"})
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+
+    def read(path: str, words: str, picture: str = "") -> None:
+        visit(browser, path)
+        browser.wait_text("main", words, 60)
+        if picture:
+            look(browser, f"one-probe-{picture}")
+        equal([found[0] for found in JARGON.finditer(browser.text("main"))], [], f"the jargon of {path}")
+
+    read("/notifications", "Add a channel, and it gets every alert", "channel")
+    browser.click(".page-header a[href*='list=channels']")
+    fill(browser, "Name", "チャット")
+    fill(browser, "Identifier", "chat")
+    fill(browser, "Webhook URL", f"{chat.url}/slack/hook")
+    save(browser)
+    read("/notifications", "Every alert goes to チャット")
+    read("/probes", "1 probe is active")
+    read(f"/monitors/{nas}", "The last check succeeded")
+    check(wait_for(lambda: drawn_s(browser), "the graph") < 3600, "the graph begins long before the first result")
+
+    visit(browser, "/settings/maintenance?new=1")
+    browser.wait_run("the days", "for (const x of document.querySelectorAll('main details')) x.open = true; return !!document.querySelector('details [type=checkbox]')")
+    browser.click("details [type=checkbox]")
+    wait_for(lambda: value_of(browser, "Time zone") == "Asia/Tokyo", "the zone of a recurring maintenance")
+    browser.click("main form .outcome a")
+
+    visit(browser, "/settings/people")
+    press(browser, "Remove", row="first admin")
+    browser.wait_text("dialog", "The command line on the server uses this key")
+    look(browser, "one-probe-key")
+
+    visit(browser, "/settings/organizations?new=1")
+    fill(browser, "Name", "椿電機")
+    fill(browser, "Identifier", "tsubaki")
+    look(browser, "one-probe-customer")
+    save(browser, "Create")
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme", "title": "ACME Ltd."})
+    stored = c.api.must("GET", f"{V1}/receivers/default")
+    c.api.must("PUT", f"{V1}/receivers/default", {"channels": stored["channels"], "routes": [{"name": "all", "organizations": ["all"], "to": ["chat"]}]})
+    sites = [lab.monitor(c, "website", "http", site.url, organization=name) for name in ("tsubaki", "acme")]
+    for monitor in sites:
+        lab.wait_state(c, monitor, "up")
+    site.down()
+    wait_for(lambda: len(c.alerts(kind="down")) == 2, "the outages", 60)
+    read("/", "website of 椿電機", "overview")
+    browser.wait_text(".more-regions", "two more regions")
+    read(f"/alerts/{c.alerts(kind='down')[0]['case']}", "Result when the alert opened", "alert")
+
+    probe.stop()
+    wait_for(lambda: c.alerts(kind="undetermined"), "the alert of nas", 120)
+    read(f"/monitors/{nas}", "the probe sends no results", "monitor")
+    for path in ("/", "/alerts"):
+        read(path, "Not checked")
+
+    def messages() -> str:
+        return "\n".join(json.dumps(r.body, ensure_ascii=False) for r in chat.got["slack"])
+
+    wait_for(lambda: all(words in messages() for words in ("椿電機", "ACME Ltd", "the probe sends no results")), "the messages", 120)
+    check(not JARGON.search(messages()) and "tsubaki" not in messages(), messages())
