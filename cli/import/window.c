@@ -101,8 +101,7 @@ static void add_recurrence(const struct import *im, const struct import_window *
 	strftime(at, sizeof(at), "%H:%M", &local);
 	add_word(line, "--every", w->every);
 	add_word(line, "--at", w->at ? w->at : at);
-	if (zone)
-		add_word(line, "--zone", zone);
+	add_word(line, "--zone", zone ? zone : "UTC"); /* the default is the local zone */
 	if (w->until_s > 0)
 		add_time(line, "--to", w->until_s);
 }

@@ -156,6 +156,10 @@ static void downtimes_become_commands(void **state UNUSED)
 		assert_contains(r.err, cases[i].wanted);
 		assert_string_equal(r.out, WRITTEN(""));
 		ran_free(&r);
+		r = run("import", "mackerel", downtimes, monitors);
+		if (strstr(cases[i].wanted, "--every"))
+			assert_contains(r.err, "--zone UTC");
+		ran_free(&r);
 		file_remove(downtimes);
 	}
 	file_remove(monitors);
