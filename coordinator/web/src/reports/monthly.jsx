@@ -7,6 +7,7 @@ import { get, send } from '../api.js';
 import { csv, save } from '../csv.js';
 import { Problem } from '../forms/form.jsx';
 import { duration, lang, monthName, number, t } from '../i18n.js';
+import { organizationTitle } from '../organizations.js';
 import { Table } from '../ui/parts.jsx';
 import { go, place, where } from '../place.js';
 import { now } from '../store.js';
