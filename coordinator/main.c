@@ -473,6 +473,7 @@ static void close_parts(struct program *p)
 	oidc_provider_free(c->oidc);
 	hand_over_free(c->handing_over);
 	versions_free_all(c->overviews);
+	c->overviews = NULL;
 	if (c->fleet)
 		fleet_close(c->fleet);
 	objectives_free(c->objectives);

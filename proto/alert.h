@@ -90,9 +90,11 @@ struct alert {
 	char *organization;
 	enum alert_state state;
 	enum severity severity; /* SEVERITY_NONE: a partial document lacks it */
-	enum alert_kind kind; /* ALERT_KIND_COUNT: a partial document lacks it, or it is unknown */
-	bool reaches_nobody;  /* no channel has been or will be notified */
-	bool follows_outages; /* it does not escalate, because its outages are handled */
+	enum alert_kind kind;  /* ALERT_KIND_COUNT: a partial document lacks it, or it is unknown */
+	bool reaches_nobody;   /* no channel has been or will be notified */
+	bool follows_outages;  /* it does not escalate, because its outages are handled */
+	bool seen_by_customer; /* its latest acknowledgement does not count for the provider */
+	bool muted_by_customer; /* only in the message that reports this to the provider */
 	struct alert_monitor monitor;
 	struct alert_probe probe;
 	struct alert_objective objective;
@@ -142,6 +144,11 @@ char *alert_text(const struct alert *a);
 /* The id and the name of the monitor, probe or objective that A is about. The id is zero and the name NULL if A lacks them. */
 const struct id *alert_subject_id(const struct alert *a);
 const char *alert_subject_name(const struct alert *a);
+
+/* Whether only the customer has acknowledged A. */
+bool alert_awaits_provider(const struct alert *a);
+/* The state of A for its customer, or else for the provider. */
+enum alert_state alert_state_for(const struct alert *a, bool customer);
 
 /* An event of the stream, or a message of the outbox: {"type", "timestamp", "data", …}. */
 struct alert_event {

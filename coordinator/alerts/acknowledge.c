@@ -102,15 +102,16 @@ static bool has_same_cause(const struct acknowledgement *job, const struct open_
 	return same;
 }
 
-/* An alert that has no room for the comment is acknowledged without it. */
-static void acknowledge(struct acknowledgement *job, struct open_alert *alert, const char *comment)
+/* NAME leads to ALERT. An alert that has no room for the comment is acknowledged without it. */
+static void acknowledge(struct acknowledgement *job, struct open_alert *alert, const char *name,
+	const char *comment)
 {
-	const struct alert_act act = {
-		VERB_ACKNOWLEDGE, job->by, alert->doc.comments.n < COMMENTS_MAX ? comment : NULL};
+	const struct alert_act act = {VERB_ACKNOWLEDGE, job->by,
+		alert->doc.comments.n < COMMENTS_MAX ? comment : NULL, job->request.by_customer};
 	char why[ALERT_WHY_SIZE];
 
-	job->n += alert->doc.state == ALERT_OPEN;
-	(void)!alerts_act(job->alerts, alert->doc.case_id, &act, NULL, why, NULL, NULL);
+	job->n += alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN;
+	(void)!alerts_act(job->alerts, name, &act, NULL, why, NULL, NULL);
 }
 
 static void pass_on(struct acknowledgement *job, const struct open_alert *alert)
@@ -145,12 +146,13 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 		if (job->passed_on_by)
 			pass_on(job, alert);
 		else
-			acknowledge(job, alert, job->comment);
+			acknowledge(job, alert, alert->doc.case_id, job->comment);
 		break;
 	default:
-		if (alert->doc.state == ALERT_OPEN && has_same_cause(job, alert) &&
+		if (alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN &&
+			has_same_cause(job, alert) &&
 			(!r->only_own || causes_is_claimed(job->alerts, alert, job->claim)))
-			acknowledge(job, alert, NULL);
+			acknowledge(job, alert, alert->doc.case_id, NULL);
 	}
 }
 
@@ -180,7 +182,12 @@ static struct open_alert *take_next(struct acknowledgement *job)
 
 	if (job->phase == PHASE_NAMES) {
 		const char *name = json_string_value(json_array_get(job->request.alerts, i));
-		return name ? alert_find_named(job->alerts, name) : NULL;
+		alert = name ? alert_find_current(job->alerts, name) : NULL;
+		if (!alert || alert->doc.case_id)
+			return alert;
+		if (!job->passed_on_by) /* an episode between two alerts takes no part in the phases */
+			acknowledge(job, alert, name, job->comment);
+		return NULL;
 	}
 	HASH_FIND(hh_id, job->alerts->ids, &list_of(job)->item[i], sizeof(struct id), alert);
 	return alert;
@@ -253,7 +260,8 @@ struct acknowledgement *acknowledge_start(
 	json_incref(job->request.alerts);
 	job->causes = json_object();
 	job->covers = json_object();
-	job->claim = json_pack("{s:s, s:{}}", "by", job->by, "recipients");
+	job->claim = json_pack(
+		"{s:s, s:b, s:{}}", "by", job->by, "customer", request->by_customer, "recipients");
 	DL_APPEND2(a->acknowledgements, job, prev, next_job);
 	timer_init(&job->pause, loop, resume, job);
 	resume(job);

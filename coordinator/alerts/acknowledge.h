@@ -25,6 +25,7 @@ struct acknowledge_request {
 	/* The channel whose person passes the alerts on to their next step instead (alerts_pass_on()); NULL: none. */
 	const char *passed_on_by;
 	const char *by;
+	bool by_customer;    /* see provider.h */
 	const char *comment; /* for the named and the selected alerts; NULL: none */
 	/* Called often while the work lasts; may be NULL. */
 	void (*progress)(void *arg);

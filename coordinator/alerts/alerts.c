@@ -73,42 +73,50 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_ty
 	alert_publish(a, alert, &t);
 }
 
-/* Takes BY, which may be NULL. An acknowledgement that an episode has passed on is no news to those whom it has woken. */
-static void commit_cover(struct alerts *a, struct open_alert *alert, char *by, bool is_passed_on)
+/* Takes ACK. One from the episode was given before the failure resumed, so it still ends if that failure lasts. */
+static void commit_cover(struct alerts *a, struct open_alert *alert, struct inherited_ack ack)
 {
-	if (by && alert->doc.state == ALERT_OPEN) {
-		alert_set_acknowledged(alert, by);
-		alert_log(alert, event_type_names[EVENT_ACKNOWLEDGED], NULL, by);
+	int64_t resumed_wall_ms = alert->history->episode.resumed_wall_ms;
+
+	if (ack.by && alert_state_for(&alert->doc, ack.by_customer) == ALERT_OPEN) {
+		alert_set_acknowledged(a, alert, ack.by, ack.by_customer);
+		alert_log(alert, event_type_names[EVENT_ACKNOWLEDGED], NULL, ack.by);
 		commit(a, alert,
 			(struct transition){.type = EVENT_ACKNOWLEDGED,
 				.wall_ms = clock_wall_ms(),
-				.by_person = !is_passed_on});
+				.by_person = !ack.is_known});
 	}
-	free(by);
+	if (ack.of_episode && !ack.is_known) {
+		alert->history->episode.resumed_wall_ms = resumed_wall_ms;
+		alert->next_wall_ms = 0;
+		alert_save(a, alert);
+	}
+	free(ack.by);
 }
 
 /* Commits T, by which ALERT opens or becomes an outage. If somebody has acknowledged its episode, or just now its cause, T only
  * informs, and the acknowledgement follows. */
 static void commit_opening(struct alerts *a, struct open_alert *alert, struct transition t)
 {
-	char *by = NULL;
-	bool is_passed_on = episodes_continue(a, alert, &by) && by;
+	struct inherited_ack ack = {0};
 
-	if (!by)
-		by = causes_covered_by(a, alert);
-	alert->covered = by != NULL;
+	(void)episodes_continue(a, alert, &ack);
+	causes_find_cover(a, alert, &ack);
+	/* No further run follows a cover that the alert has already. */
+	alert->covered = ack.by && !(ack.by_customer && alert_awaits_provider(&alert->doc));
+	alert->covered_by_customer = ack.by_customer;
 	commit(a, alert, t);
-	commit_cover(a, alert, by, is_passed_on);
+	commit_cover(a, alert, ack);
 }
 
 void alert_continue_episode(struct alerts *a, struct open_alert *alert)
 {
-	char *by = NULL;
+	struct inherited_ack ack = {0};
 
-	if (!episodes_continue(a, alert, &by))
+	if (!episodes_continue(a, alert, &ack))
 		return;
 	alert_save(a, alert);
-	commit_cover(a, alert, by, true);
+	commit_cover(a, alert, ack);
 }
 
 bool alerts_hold_back(

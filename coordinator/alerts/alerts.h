@@ -184,6 +184,7 @@ struct alert_act {
 	enum alert_verb verb;
 	const char *by;      /* who: the name of an API key */
 	const char *comment; /* NULL: none; VERB_COMMENT has one */
+	bool by_customer;    /* see provider.h */
 };
 enum alert_outcome {
 	ALERT_ACTED,   /* DONE will be called */

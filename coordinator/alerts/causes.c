@@ -2,6 +2,7 @@
 #include "coordinator/alerts/causes.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/alerts/provider.h"
 #include "coordinator/messages/cause.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/registry.h"
@@ -151,11 +152,21 @@ static char *name_planned(const struct planner_recipient *one)
 	return mem_printf("%s\n%s", one->channel, one->route ? one->route : "");
 }
 
+/* A claim must not depend on which alerts of the cause the customer has acknowledged. */
+static void plan_both_sides(
+	struct alerts *a, const struct open_alert *alert, struct planner_history *h)
+{
+	struct open_alert copy = *alert;
+
+	copy.doc = provider_view(&alert->doc);
+	alert_plan_ahead(a, &copy, 0, h);
+}
+
 void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_t *claim)
 {
 	struct planner_history h;
 
-	alert_plan_ahead(a, alert, 0, &h);
+	plan_both_sides(a, alert, &h);
 	for (size_t i = 0; i < h.n_recipients; i++) {
 		const struct planner_recipient *one = &h.recipients[i];
 		char *name = one->notified && !one->unwoken ? mem_strdup(one->channel)
@@ -176,7 +187,7 @@ bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const j
 
 	if (!names)
 		return true;
-	alert_plan_ahead(a, alert, 0, &h);
+	plan_both_sides(a, alert, &h);
 	for (size_t i = 0; i < h.n_recipients; i++)
 		wakes |= h.recipients[i].wakes_wall_ms != 0;
 	bool claimed = h.n_recipients > 0;
@@ -271,35 +282,36 @@ void causes_cover(struct alerts *a, const struct open_alert *alert, const struct
 	}
 }
 
-static char *find_cover(struct alerts *a, const struct open_alert *alert, const char *key)
+static void find_cover(struct alerts *a, const struct open_alert *alert, const char *key,
+	struct inherited_ack *ack)
 {
-	char *by = NULL;
-
-	for (int severity = SEVERITY_CRITICAL; !by && severity >= (int)severity_of(alert);
-		severity--) {
+	for (int severity = SEVERITY_CRITICAL; severity >= (int)severity_of(alert); severity--) {
 		char *name = name_cover(key, severity);
-		json_t *details = links_find(links_of(a), COVER_LINK, name), *claim = details;
-		while (claim && !causes_is_claimed(a, alert, claim))
-			claim = earlier_claim(claim);
-		by = mem_strdup(value_text(claim, "by", NULL));
+		json_t *details = links_find(links_of(a), COVER_LINK, name);
+		for (const json_t *claim = details; claim; claim = earlier_claim(claim)) {
+			bool by_customer = json_is_true(json_object_get(claim, "customer"));
+			if ((ack->by && (by_customer || !ack->by_customer)) ||
+				!causes_is_claimed(a, alert, claim))
+				continue;
+			free(ack->by);
+			*ack = (struct inherited_ack){
+				.by = mem_strdup(value_text(claim, "by", NULL)),
+				.by_customer = by_customer};
+		}
 		json_decref(details);
 		free(name);
 	}
-	return by;
 }
 
-char *causes_covered_by(struct alerts *a, const struct open_alert *alert)
+void causes_find_cover(struct alerts *a, const struct open_alert *alert, struct inherited_ack *ack)
 {
-	char *by = NULL;
-
 	if (!has_covers(a, &alert->doc))
-		return NULL;
+		return;
 	struct causes c = causes_of(a, alert);
-	for (int type = 0; type < CAUSE_TYPES && !by; type++)
+	for (int type = 0; type < CAUSE_TYPES; type++)
 		if (c.key[type])
-			by = find_cover(a, alert, c.key[type]);
+			find_cover(a, alert, c.key[type], ack);
 	causes_clear(&c);
-	return by;
 }
 
 void causes_uncover(struct alerts *a, const struct open_alert *alert)

@@ -34,7 +34,7 @@ struct causes causes_of(struct alerts *a, const struct open_alert *alert);
 void causes_clear(struct causes *c);
 
 /*
- * A claim, {by, recipients: {NAME: true}}, says which alerts of a cause a person acknowledges: those whose current step wakes only
+ * A claim, {by, customer, recipients: {NAME: true}}, says which alerts of a cause a person acknowledges: those whose current step wakes only
  * these recipients. An alert that wakes nobody must inform only these. Earlier versions have stored claims for all alerts,
  * without `recipients`.
  */
@@ -46,8 +46,8 @@ void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_
  * cover is stored once. */
 void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
 	json_t *claim, json_t *seen);
-/* The name in which ALERT is covered, which the caller frees; NULL: it is not covered. */
-char *causes_covered_by(struct alerts *a, const struct open_alert *alert);
+/* Sets ACK if ALERT is covered, unless ACK says as much already. The provider's acknowledgement says more than the customer's. */
+void causes_find_cover(struct alerts *a, const struct open_alert *alert, struct inherited_ack *ack);
 /* Ends the covers of the causes of ALERT. */
 void causes_uncover(struct alerts *a, const struct open_alert *alert);
 /* Ends the covers in the name of BY. */

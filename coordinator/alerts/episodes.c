@@ -9,7 +9,10 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* All outages of a monitor are one series of episodes, and each of its thresholds is another one. */
 #define OF_OUTAGES ALERT_KIND_COUNT
@@ -26,9 +29,22 @@ struct loose_episode {
 	struct episode_key key;
 	/* What is left of the last alert: the woken recipients, their incidents, and a few members of the document. */
 	struct open_alert rest;
+	int64_t known_wall_ms; /* of the acknowledgement that its recipients have got */
+	char *document;        /* of that alert, without what people did */
 	struct deferred *closings;
 	UT_hash_handle hh;
 };
+
+/* An alert that has passed its episode on. Those whom it has woken know only its case and its link. */
+struct former_alert {
+	struct id id;
+	char case_id[ALERT_CASE_SIZE];
+	struct episode_key key;
+	int64_t woken_wall_ms; /* identifies the episode */
+	int64_t left_at_ms;
+	UT_hash_handle hh, hh_id;
+};
+#define FORMER_ALERT_MS (24 * 60 * MINUTE_MS) /* a crash loop may never end */
 
 /* The last episode of the outages of a monitor. The table is in the order of their ends. */
 struct past_episode {
@@ -138,7 +154,117 @@ void episodes_follow_run(
 		share_worsening(a, alert);
 }
 
+/* ---- alerts that have passed their episode on */
+
+static struct former_alert *find_former(const struct alerts *a, const char *text)
+{
+	char case_id[ALERT_CASE_SIZE] = "";
+	struct former_alert *former = NULL;
+	struct id id;
+
+	if (id_parse(text, &id) == 0) {
+		HASH_FIND(hh_id, a->former_ids, &id, sizeof(id), former);
+	} else if (strlen(text) == ALERT_CASE_SIZE - 1) {
+		for (size_t i = 0; text[i]; i++)
+			case_id[i] = (char)toupper((unsigned char)text[i]);
+		HASH_FIND_STR(a->former_cases, case_id, former);
+	}
+	return former;
+}
+
+static void forget_former(struct alerts *a, struct former_alert *former)
+{
+	HASH_DEL(a->former_cases, former);
+	HASH_DELETE(hh_id, a->former_ids, former);
+	free(former);
+}
+
+static void add_former(struct alerts *a, const struct open_alert *alert)
+{
+	struct former_alert *former = find_former(a, alert->doc.case_id);
+
+	if (former)
+		forget_former(a, former);
+	former = mem_alloc(sizeof(*former));
+	former->id = alert->doc.id;
+	snprintf(former->case_id, sizeof(former->case_id), "%s", alert->doc.case_id);
+	former->key = episode_key_of(alert->kind, &alert->subject);
+	former->woken_wall_ms = alert->history->episode.woken_wall_ms;
+	former->left_at_ms = clock_now_ms();
+	HASH_ADD_STR(a->former_cases, case_id, former);
+	HASH_ADD(hh_id, a->former_ids, id, sizeof(former->id), former);
+}
+
+static bool holds_episode(const struct open_alert *alert, const struct former_alert *former)
+{
+	return alert && episodes_is_open(alert) &&
+	       alert->history->episode.woken_wall_ms == former->woken_wall_ms;
+}
+
+static struct open_alert *holder_of(const struct alerts *a, const struct former_alert *former)
+{
+	const struct id *monitor = &former->key.monitor;
+
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		if (episode_key_of(kind, monitor).series != former->key.series)
+			continue;
+		struct open_alert *alert = alert_find(a->open, kind, monitor);
+		struct loose_episode *loose = find_loose(a, kind, monitor);
+		if (holds_episode(alert, former))
+			return alert;
+		if (loose && holds_episode(&loose->rest, former))
+			return &loose->rest;
+	}
+	return NULL;
+}
+
+struct open_alert *episodes_find_holder(const struct alerts *a, const char *id_or_case)
+{
+	const struct former_alert *former = find_former(a, id_or_case);
+
+	return former ? holder_of(a, former) : NULL;
+}
+
+static void review_formers(struct alerts *a)
+{
+	struct former_alert *former, *next;
+	int64_t now_ms = clock_now_ms();
+
+	if (now_ms - a->formers_read_at_ms < MINUTE_MS)
+		return;
+	a->formers_read_at_ms = now_ms;
+	HASH_ITER (hh, a->former_cases, former, next)
+		if (now_ms - former->left_at_ms > FORMER_ALERT_MS || !holder_of(a, former))
+			forget_former(a, former);
+}
+
 /* ---- between two alerts */
+
+/* The caller frees it. */
+static char *text_without_people(struct alert doc)
+{
+	doc.acknowledged = doc.reopened = doc.action_requested =
+		(struct alert_action){.wall_ms = UNSET};
+	doc.comments = doc.past_actions = (struct list){0};
+	doc.receivers = (struct json_block){0};
+	doc.closed.wall_ms = clock_wall_ms();
+	return alert_text(&doc);
+}
+
+void episodes_describe_rest(
+	const struct alerts *a, const struct open_alert *rest, struct alert *out)
+{
+	const struct loose_episode *loose = find_loose(a, rest->kind, &rest->subject);
+
+	ensure(loose);
+	json_t *document = json_loads(loose->document, 0, NULL);
+	(void)alert_decode(document, out);
+	json_decref(document);
+	out->state = rest->doc.state;
+	out->seen_by_customer = rest->doc.seen_by_customer;
+	out->acknowledged.wall_ms = rest->doc.acknowledged.wall_ms;
+	mem_set(&out->acknowledged.by, rest->doc.acknowledged.by);
+}
 
 /* A wake-up that is not delivered yet ends with its alert, and so does an incident whose key is the id of that alert. */
 static bool stays_woken(
@@ -171,6 +297,7 @@ static void free_loose(struct alerts *a, struct loose_episode *loose)
 	loose->rest.history = NULL;
 	shared_incidents_count(a, &loose->rest);
 	alert_clear(&loose->rest.doc);
+	free(loose->document);
 	free(loose);
 }
 
@@ -202,6 +329,10 @@ static struct loose_episode *add_loose(
 	doc->organization = mem_strdup(alert->doc.organization);
 	doc->reason.blocked = alert->doc.reason.blocked;
 	doc->acknowledged.by = mem_strdup(alert->doc.acknowledged.by);
+	doc->acknowledged.wall_ms = loose->known_wall_ms = alert->doc.acknowledged.wall_ms;
+	doc->seen_by_customer = alert->doc.seen_by_customer;
+	loose->document = text_without_people(alert->doc);
+	add_former(a, alert);
 	shared_incidents_count(a, &loose->rest);
 	HASH_ADD(hh, a->loose_episodes, key, sizeof(loose->key), loose);
 	return loose;
@@ -306,7 +437,7 @@ static bool is_continuation(
 	       (!rest->doc.reason.blocked || alerts_outage(a, &alert->subject).blocked);
 }
 
-bool episodes_continue(struct alerts *a, struct open_alert *alert, char **acknowledged_by)
+bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack)
 {
 	bool is_of_outages = outage_may_be_carried_by(alert->kind);
 
@@ -326,9 +457,17 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, char **acknow
 	free(alert->history);
 	alert->history = h;
 	alert->owes_waking = false;
-	if (rest->doc.state == ALERT_ACKNOWLEDGED && alert->doc.state == ALERT_OPEN &&
+	if (rest->doc.state == ALERT_ACKNOWLEDGED &&
+		alert_state_for(&alert->doc, rest->doc.seen_by_customer) == ALERT_OPEN &&
 		episode_worse_wall_ms(&h->episode) > clock_wall_ms())
-		*acknowledged_by = mem_strdup(rest->doc.acknowledged.by);
+		*ack = (struct inherited_ack){.by = mem_strdup(rest->doc.acknowledged.by),
+			.by_customer = rest->doc.seen_by_customer,
+			.of_episode = true,
+			.is_known = rest->doc.acknowledged.wall_ms == loose->known_wall_ms};
+	if (!alert->doc.comments.item) {
+		alert->doc.comments = rest->doc.comments;
+		loose->rest.doc.comments = (struct list){0};
+	}
 	shared_incidents_count(a, alert);
 	deferred_discard(loose->closings, a->notify);
 	free_loose(a, loose);
@@ -345,19 +484,20 @@ void episodes_review(struct alerts *a, int64_t wall_ms)
 	while (a->past_episodes &&
 		clock_now_ms() - a->past_episodes->ended_at_ms > EPISODE_MEMORY_MS)
 		forget_past(a, a->past_episodes);
+	review_formers(a);
 }
 
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
 	for (struct loose_episode *loose = a->loose_episodes; loose; loose = loose->hh.next)
-		if (text_same(loose->rest.doc.acknowledged.by, person))
-			mem_set(&loose->rest.doc.acknowledged.by, somebody);
+		alert_rename_person(&loose->rest.doc, person, somebody);
 }
 
 void episodes_clear(struct alerts *a)
 {
 	struct loose_episode *loose, *next;
 	struct past_episode *past, *next_past;
+	struct former_alert *former, *next_former;
 
 	HASH_ITER (hh, a->loose_episodes, loose, next) {
 		deferred_free(loose->closings);
@@ -365,4 +505,6 @@ void episodes_clear(struct alerts *a)
 	}
 	HASH_ITER (hh, a->past_episodes, past, next_past)
 		forget_past(a, past);
+	HASH_ITER (hh, a->former_cases, former, next_former)
+		forget_former(a, former);
 }

@@ -25,9 +25,17 @@ bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
 	const struct alert_event *message, const char *channel);
 /*
  * If ALERT reports a failure whose episode is open elsewhere, moves that into its history, and returns true. The caller stores ALERT.
- * *ACKNOWLEDGED_BY is set if an acknowledgement then covers it; the caller frees that name.
+ * *ACK is set if an acknowledgement then covers it.
  */
-bool episodes_continue(struct alerts *a, struct open_alert *alert, char **acknowledged_by);
+bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack);
+/*
+ * The alert that has the episode which the alert ID_OR_CASE has passed on; NULL: there is no such episode, or it has ended. Between
+ * two alerts, this is what is left of the last one: it has no case, and takes only an acknowledgement and comments, without a commit.
+ */
+struct open_alert *episodes_find_holder(const struct alerts *a, const char *id_or_case);
+/* The whole document of such a REST, with a time of closing but the state of its episode. OUT needs alert_clear(). */
+void episodes_describe_rest(
+	const struct alerts *a, const struct open_alert *rest, struct alert *out);
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody);
 /* Sends the closings that have become due. */
 void episodes_review(struct alerts *a, int64_t wall_ms);

@@ -201,6 +201,7 @@ static json_t *stored_recipient(const struct planner_recipient *one)
 		json_object_set_new(out, "incident", json_integer(one->incident));
 	put_flag(out, "joined", one->joined);
 	put_flag(out, "foreign", one->foreign);
+	put_flag(out, "provider", one->is_providers);
 	put_flag(out, "unwoken", one->unwoken);
 	put_flag(out, "unreachable", one->unreachable);
 	return out;
@@ -208,10 +209,11 @@ static json_t *stored_recipient(const struct planner_recipient *one)
 
 static json_t *clock_json(const struct planner_clock *clock)
 {
-	return json_pack("{s:s, s:I, s:I, s:o*, s:o*}", "route", clock->route, "zero_wall_ms",
+	return json_pack("{s:s, s:I, s:I, s:o*, s:o*, s:o*}", "route", clock->route, "zero_wall_ms",
 		(json_int_t)clock->zero_wall_ms, "done_ms", (json_int_t)clock->done_ms, "ahead_ms",
 		clock->ahead_ms ? json_integer(clock->ahead_ms) : NULL, "late_ms",
-		clock->has_woken ? json_integer(clock->late_ms) : NULL);
+		clock->has_woken ? json_integer(clock->late_ms) : NULL, "paused_ms",
+		clock->is_paused ? json_integer(clock->paused_ms) : NULL);
 }
 
 static json_t *episode_json(const struct episode *e)
@@ -304,6 +306,7 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.incident = number(one, "incident"),
 				.joined = flag(one, "joined"),
 				.foreign = flag(one, "foreign"),
+				.is_providers = flag(one, "provider"),
 				.unwoken = flag(one, "unwoken"),
 				.unreachable = flag(one, "unreachable"),
 				.recoveries = flag(one, "recoveries"),
@@ -336,6 +339,8 @@ struct planner_history *history_decode(const json_t *stored)
 			.done_ms = number(one, "done_ms"),
 			.ahead_ms = number(one, "ahead_ms"),
 			.late_ms = number(one, "late_ms"),
+			.paused_ms = number(one, "paused_ms"),
+			.is_paused = json_object_get(one, "paused_ms") != NULL,
 			.has_woken = json_object_get(one, "late_ms") != NULL};
 	struct planner_history *out = history_copy(&h);
 	routing_clear_history(&h);

@@ -24,13 +24,14 @@ struct open_alert {
 	struct id subject;
 	struct id opening_event; /* zero: it was opened in an earlier run */
 	bool dismissed;
-	bool unreached;      /* it counts in alerts.n_unreached */
-	bool got_worse;      /* since the last update that its recipients have got */
-	bool is_graver;      /* that was more than a relapse */
-	bool owes_waking;    /* its first wake-up has been planned, but no attempt has begun */
-	bool wakes_somebody; /* the result of the last run */
-	bool covered;        /* for the next run of the planner, see struct planner_alert */
-	bool kept;           /* the store has it as dismissed */
+	bool unreached;           /* it counts in alerts.n_unreached */
+	bool got_worse;           /* since the last update that its recipients have got */
+	bool is_graver;           /* that was more than a relapse */
+	bool owes_waking;         /* its first wake-up has been planned, but no attempt has begun */
+	bool wakes_somebody;      /* the result of the last run */
+	bool covered;             /* for the next run of the planner, see struct planner_alert */
+	bool covered_by_customer; /* that cover is the customer's */
+	bool kept;                /* the store has it as dismissed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
 	struct planner_cover announced;  /* the kind and severity that its recipients know */
@@ -78,6 +79,8 @@ struct alerts {
 	int64_t companions_debt_ms;           /* a leaky bucket for their rechecks */
 	struct loose_episode *loose_episodes; /* see episodes.c */
 	struct past_episode *past_episodes;
+	struct former_alert *former_cases, *former_ids; /* see episodes.c */
+	int64_t formers_read_at_ms;
 	struct known_outage *outages;       /* by monitor, see outages.c */
 	int64_t forgot_at_ms;               /* when the ended ones were last freed */
 	struct cached_routing *routings;    /* by organization */
@@ -138,6 +141,8 @@ struct subject_state {
 	const struct open_alert
 		*view; /* reports its outage, or that of its parent; NULL: none does */
 	int64_t muted_until_wall_ms; /* 0: it is not muted */
+	bool muted_by_customer;
+	bool customer_has_parent; /* only the customer's acknowledgement handles its parent */
 };
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms);
@@ -194,8 +199,19 @@ void alert_owe_closings(const struct alerts *a, struct open_alert *alert);
 /* ---- people.c */
 /* The open or dismissed alert with this id or case; NULL: there is none. */
 struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
-/* Changes the document only. */
-void alert_set_acknowledged(struct open_alert *alert, const char *by);
+/* The same, or else the result of episodes_find_holder(). */
+struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_case);
+/* An acknowledgement that an alert gets from its cause or its episode. */
+struct inherited_ack {
+	char *by; /* owned; NULL: there is none */
+	bool by_customer;
+	bool of_episode;
+	bool is_known; /* those whom the episode has woken were notified of it */
+};
+/* Commits nothing. */
+void alert_set_acknowledged(
+	struct alerts *a, struct open_alert *alert, const char *by, bool by_customer);
+void alert_rename_person(struct alert *doc, const char *person, const char *somebody);
 /* ALERT has become worse than what was acknowledged, and is open again. */
 void alert_lapse_acknowledgement(struct open_alert *alert);
 /* Takes that back. No other action may have followed it. */
@@ -217,6 +233,9 @@ struct transition {
  * event after the commit. */
 void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert *alert,
 	const char *data, const struct transition *t);
+/* Commits MESSAGE for CHANNELS, without an event. */
+void alerts_post(
+	struct alerts *a, const struct alert_event *message, const struct strings *channels);
 /* Frees the listeners and what is still being committed. */
 void alerts_publish_end(struct alerts *a);
 

@@ -2,6 +2,7 @@
 /* Lists and counts of the open alerts. */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/mem.h"
@@ -122,9 +123,10 @@ void alerts_offer_to_outbox(struct alerts *a)
 	notify_set_open_alerts(a->notify, list_cases, find_alert, a);
 }
 
-static bool is_urgent(const struct alert *doc)
+static bool is_urgent(const struct open_alert *alert, const char *channel)
 {
-	return doc->severity == SEVERITY_CRITICAL && doc->state == ALERT_OPEN;
+	return alert->doc.severity == SEVERITY_CRITICAL &&
+	       provider_state_at(alert, history_find(alert->history, channel)) == ALERT_OPEN;
 }
 
 const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, const char *preferred)
@@ -133,7 +135,8 @@ const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, co
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
 		if ((!found || strcmp(alert->doc.case_id, preferred) == 0) &&
-			is_urgent(&alert->doc) && history_has_notified(alert->history, channel) &&
+			is_urgent(alert, channel) &&
+			history_has_notified(alert->history, channel) &&
 			alert_lacks_waking(a, alert, channel))
 			found = &alert->doc;
 	return found;

@@ -5,6 +5,8 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/provider.h"
+#include "coordinator/alerts/shown_cause.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
@@ -60,7 +62,7 @@ bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const stru
 {
 	const struct open_alert *alert = alert_find(a->open, kind, monitor);
 
-	return alert && alert->owes_waking && alert->doc.state == ALERT_OPEN;
+	return alert && alert->owes_waking && provider_or_customer_is_needed(alert);
 }
 
 static struct subject_state own_state(
@@ -70,6 +72,7 @@ static struct subject_state own_state(
 		a->registry ? registry_monitor(a->registry, subject) : NULL;
 	const struct mute *mute = entry ? registry_mute_of(a->registry, &entry->m, wall_ms) : NULL;
 	struct subject_state s = {.monitor = entry ? &entry->m : NULL,
+		.muted_by_customer = mute && mute->by_customer,
 		.muted_until_wall_ms = mute ? mute->to_wall_ms : 0};
 
 	if (a->condition)
@@ -86,8 +89,11 @@ struct subject_state alerts_subject_state(
 	struct subject_state s = own_state(a, subject, wall_ms);
 
 	if (s.condition.parent) {
-		const struct subject_state parent = own_state(a, s.condition.parent, wall_ms);
+		struct subject_state parent = own_state(a, s.condition.parent, wall_ms);
 		s.condition.outage.parent_handled = outage_is_handled(&parent.condition.outage);
+		parent.condition.outage.acknowledged = false;
+		s.customer_has_parent = parent.view && alert_awaits_provider(&parent.view->doc) &&
+					!outage_is_handled(&parent.condition.outage);
 		s.view = s.view ? s.view : parent.view;
 	}
 	return s;
@@ -163,6 +169,28 @@ struct planner_causes alerts_count_causes(
 	return (struct planner_causes){.handled = n[CAUSE_HANDLED],
 		.unconfirmed = n[CAUSE_UNCONFIRMED],
 		.unhandled = n[CAUSE_UNHANDLED]};
+}
+
+/* Each overview asks for each objective, which would take too long in a large outage. */
+struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct id *id)
+{
+	const struct objective *objective = objects_get(a->registry, &objective_type, id);
+	struct shown_cause common = {0};
+
+	if (!objective || HASH_COUNT(a->outages) > FRESH_RUNS_MAX)
+		return common;
+	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
+		const struct registered *entry = registry_monitor(a->registry, &known->monitor);
+		if (known->ended_at_ms != 0 || !entry ||
+			!coverage_has(&objective->about, &entry->m))
+			continue;
+		const struct shown_cause cause = shown_cause_of_monitor(a, &known->monitor);
+		if (!common.type)
+			common = cause;
+		else if (cause.type && !shown_cause_is_same(&common, &cause))
+			return (struct shown_cause){0};
+	}
+	return common;
 }
 
 void alerts_forget_outages(struct alerts *a, bool all)

@@ -2,6 +2,7 @@
 #include "coordinator/alerts/owed.h"
 
 #include "coordinator/alerts/internal.h"
+#include "coordinator/alerts/provider.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
 
@@ -24,7 +25,7 @@ static bool has_only_unconfirmed_causes(const struct alerts *a, const struct ope
 
 static bool needs_attention(const struct alerts *a, const struct open_alert *alert)
 {
-	if (alert->doc.state != ALERT_OPEN || !alert->history)
+	if (!provider_or_customer_is_needed(alert) || !alert->history)
 		return false;
 	const struct outage outage =
 		alerts_subject_state(a, &alert->subject, clock_wall_ms()).condition.outage;
@@ -52,8 +53,9 @@ bool alerts_read_owed(struct alerts *a, alerts_owed_fn fn, void *arg)
 
 		a->next_read = alert->hh.next;
 		for (size_t k = 0; k < n; k++)
-			fn(arg, &alert->doc, h->recipients[k].channel,
-				planned_wall_ms(h, &h->recipients[k]));
+			if (provider_state_at(alert, &h->recipients[k]) == ALERT_OPEN)
+				fn(arg, &alert->doc, h->recipients[k].channel,
+					planned_wall_ms(h, &h->recipients[k]));
 		if (alert_traits(alert->kind)->follows_outages) /* it has visited all outages */
 			break;
 	}

@@ -8,9 +8,12 @@
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/people.h"
+#include "coordinator/alerts/provider.h"
+#include "coordinator/alerts/shared_incidents.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
@@ -58,6 +61,40 @@ json_t *alerts_find(const struct alerts *a, const char *id_or_case)
 	return doc ? alert_encode(doc) : NULL;
 }
 
+struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_case)
+{
+	struct open_alert *alert = alert_find_named(a, id_or_case);
+
+	return alert ? alert : episodes_find_holder(a, id_or_case);
+}
+
+bool alerts_lead_to_same(const struct alerts *a, const char *x, const char *y)
+{
+	const struct open_alert *alert = alert_find_current(a, x);
+
+	return alert && alert == alert_find_current(a, y);
+}
+
+static json_t *encode_for_side(const struct alert *doc, bool customer)
+{
+	const struct alert view = customer ? *doc : provider_view(doc);
+
+	return alert_encode(&view);
+}
+
+json_t *alerts_find_current(const struct alerts *a, const char *id_or_case, bool customer)
+{
+	const struct open_alert *alert = alert_find_current(a, id_or_case);
+	struct alert last;
+
+	if (!alert || alert->doc.case_id)
+		return alert ? encode_for_side(&alert->doc, customer) : NULL;
+	episodes_describe_rest(a, alert, &last);
+	json_t *document = encode_for_side(&last, customer);
+	alert_clear(&last);
+	return document;
+}
+
 const char *alerts_dismissed_case(
 	const struct alerts *a, enum alert_kind kind, const struct id *subject)
 {
@@ -94,8 +131,14 @@ static void keep_action(struct alert *doc, const char *what, const struct alert_
 		.what = mem_strdup(what), .action = {action->wall_ms, mem_strdup(action->by)}};
 }
 
-void alert_set_acknowledged(struct open_alert *alert, const char *by)
+void alert_set_acknowledged(
+	struct alerts *a, struct open_alert *alert, const char *by, bool by_customer)
 {
+	if (alert_awaits_provider(&alert->doc)) {
+		keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
+		alert->history->state = ALERT_OPEN; /* so the planner sees a new acknowledgement */
+	}
+	alert->doc.seen_by_customer = by_customer && provider_stays_on_duty(a, alert);
 	alert->doc.state = ALERT_ACKNOWLEDGED;
 	set_action(&alert->doc.acknowledged, by);
 }
@@ -151,11 +194,11 @@ static void add_comment(struct alert *doc, const struct alert_act *act)
 /* ---- the verbs. Each returns the event's type. */
 
 /* Whether VERB would change the state of ALERT. */
-static bool has_effect(const struct open_alert *alert, enum alert_verb verb)
+static bool has_effect(const struct open_alert *alert, enum alert_verb verb, bool by_customer)
 {
 	switch (verb) {
 	case VERB_ACKNOWLEDGE:
-		return alert->doc.state != ALERT_ACKNOWLEDGED;
+		return alert_state_for(&alert->doc, by_customer) != ALERT_ACKNOWLEDGED;
 	case VERB_CLOSE:
 		return !alert->dismissed;
 	case VERB_REOPEN:
@@ -165,12 +208,6 @@ static bool has_effect(const struct open_alert *alert, enum alert_verb verb)
 	}
 }
 
-static enum event_type acknowledge(struct open_alert *alert, const struct alert_act *act)
-{
-	alert_set_acknowledged(alert, act->by);
-	return EVENT_ACKNOWLEDGED;
-}
-
 static enum event_type close_by_hand(
 	struct alerts *a, struct open_alert *alert, const struct alert_act *act)
 {
@@ -178,6 +215,8 @@ static enum event_type close_by_hand(
 	set_action(&alert->doc.closed, act->by);
 	mem_set(&alert->doc.closed_because, CLOSED_BY_HAND);
 	alert_owe_closings(a, alert);
+	if (act->by_customer)
+		provider_owe_closings(a, alert);
 	alert_dismiss(a, alert);
 	return EVENT_CLOSED;
 }
@@ -203,6 +242,7 @@ static enum event_type reopen(
 	alert->doc.state = ALERT_OPEN;
 	set_action(&alert->doc.acknowledged, NULL);
 	set_action(&alert->doc.reopened, act->by);
+	alert->doc.seen_by_customer = false;
 	return dismissed ? EVENT_OPENED : EVENT_CHANGED;
 }
 
@@ -211,7 +251,8 @@ static enum event_type carry_out(
 {
 	switch (act->verb) {
 	case VERB_ACKNOWLEDGE:
-		return acknowledge(alert, act);
+		alert_set_acknowledged(a, alert, act->by, act->by_customer);
+		return EVENT_ACKNOWLEDGED;
 	case VERB_REQUEST_ACTION:
 		set_action(&alert->doc.action_requested, act->by);
 		return EVENT_ACTION;
@@ -254,29 +295,55 @@ static struct open_alert *find_for_verb(
 	return entry && !registry_is_checked(entry) ? NULL : alert;
 }
 
-bool alerts_can(const struct alerts *a, const char *id_or_case, enum alert_verb verb)
+bool alerts_can(
+	const struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer)
 {
 	const struct open_alert *alert = find_for_verb(a, id_or_case, verb);
 	bool commented = verb == VERB_COMMENT;
 	char why[ALERT_WHY_SIZE];
 
-	return alert && (commented || has_effect(alert, verb)) &&
+	return alert && (commented || has_effect(alert, verb, by_customer)) &&
 	       !is_refused(alert, &(struct alert_act){.verb = verb}, commented, why);
+}
+
+/* REST has an episode between two alerts. The next alert stores the acknowledgement, and notifies the recipients of it. */
+static enum alert_outcome acknowledge_episode(
+	struct alerts *a, struct open_alert *rest, const struct alert_act *act, json_t **document)
+{
+	struct alert last;
+
+	if (has_effect(rest, act->verb, act->by_customer))
+		alert_set_acknowledged(a, rest, act->by, act->by_customer);
+	if (act->comment && !is_repeated(&rest->doc, act) && rest->doc.comments.n < COMMENTS_MAX)
+		add_comment(&rest->doc, act);
+	shared_incidents_count(a, rest);
+	episodes_describe_rest(a, rest, &last);
+	log_info("alert.episode_acknowledged case=%s by=%s", last.case_id, log_quote(act->by));
+	last.state = ALERT_CLOSED;
+	if (document)
+		*document = alert_encode(&last);
+	alert_clear(&last);
+	return ALERT_SAME;
 }
 
 enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
 	json_t **document, char why[ALERT_WHY_SIZE], alert_done_fn done, void *arg)
 {
-	struct open_alert *alert = find_for_verb(a, id_or_case, act->verb);
+	struct open_alert *alert = act->verb == VERB_ACKNOWLEDGE
+					   ? alert_find_current(a, id_or_case)
+					   : find_for_verb(a, id_or_case, act->verb);
 	enum event_type type;
 	bool commented;
 
 	if (!alert)
 		return ALERT_UNKNOWN;
+	if (!alert->doc.case_id)
+		return acknowledge_episode(a, alert, act, document);
 	commented = act->comment && !is_repeated(&alert->doc, act);
 	if (is_refused(alert, act, commented, why))
 		return ALERT_REFUSED;
-	type = has_effect(alert, act->verb) ? carry_out(a, alert, act) : EVENT_UNKNOWN;
+	type = has_effect(alert, act->verb, act->by_customer) ? carry_out(a, alert, act)
+							      : EVENT_UNKNOWN;
 	if (commented)
 		add_comment(&alert->doc, act);
 	if (type == EVENT_UNKNOWN && commented)
@@ -298,22 +365,25 @@ static void rename_in(struct alert_action *action, const char *person, const cha
 		mem_set(&action->by, somebody);
 }
 
+void alert_rename_person(struct alert *doc, const char *person, const char *somebody)
+{
+	struct alert_action *latest[] = {
+		&doc->acknowledged, &doc->closed, &doc->reopened, &doc->action_requested};
+	struct alert_past_action *past = doc->past_actions.item;
+	struct alert_comment *comments = doc->comments.item;
+
+	for (size_t i = 0; i < ARRAY_LEN(latest); i++)
+		rename_in(latest[i], person, somebody);
+	for (size_t i = 0; i < doc->past_actions.n; i++)
+		rename_in(&past[i].action, person, somebody);
+	for (size_t i = 0; i < doc->comments.n; i++)
+		rename_in(&comments[i].action, person, somebody);
+}
+
 void alerts_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
 	causes_forget_person(a, person);
 	episodes_rename_person(a, person, somebody);
-	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
-		struct alert *doc = &alert->doc;
-		struct alert_action *latest[] = {
-			&doc->acknowledged, &doc->closed, &doc->reopened, &doc->action_requested};
-		struct alert_past_action *past = doc->past_actions.item;
-		struct alert_comment *comments = doc->comments.item;
-
-		for (size_t i = 0; i < ARRAY_LEN(latest); i++)
-			rename_in(latest[i], person, somebody);
-		for (size_t i = 0; i < doc->past_actions.n; i++)
-			rename_in(&past[i].action, person, somebody);
-		for (size_t i = 0; i < doc->comments.n; i++)
-			rename_in(&comments[i].action, person, somebody);
-	}
+	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
+		alert_rename_person(&alert->doc, person, somebody);
 }

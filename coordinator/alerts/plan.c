@@ -3,6 +3,7 @@
 
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/episodes.h"
+#include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/routing_cache.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
@@ -27,7 +28,8 @@ uint64_t plan_fingerprint(const struct plan_inputs *in)
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
 		o->is_unchecked, o->is_target_fault, o->is_unattended, o->is_failing, o->blocked,
-		causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0};
+		causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0,
+		in->alert.customer_has_parent};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		o->distant, o->overstated, o->view, o->reason ? hash_text(o->reason) : 0,
 		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
@@ -55,7 +57,7 @@ static bool has_regional_taken_over(const struct alerts *a, const struct id *sub
 {
 	const struct open_alert *regional = alert_find(a->open, ALERT_REGIONAL, subject);
 
-	return regional && (regional->doc.state == ALERT_ACKNOWLEDGED ||
+	return regional && (!provider_or_customer_is_needed(regional) ||
 				   history_woken_wall_ms(regional->history) != 0);
 }
 
@@ -74,7 +76,9 @@ struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert,
 		.monitor = subject.monitor,
 		.root = subject.condition.parent ? *subject.condition.parent : alert->subject,
 		.muted_until_wall_ms = subject.muted_until_wall_ms,
+		.muted_by_customer = subject.muted_by_customer,
 		.alert = {.kind = alert->kind,
+			.customer_has_parent = subject.customer_has_parent,
 			.outage = subject.condition.outage,
 			.remind_ms = subject.condition.remind_ms}};
 
@@ -83,6 +87,7 @@ struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert,
 		in.alert.outage.reason = NULL;
 		in.alert.outage.blocked = false;
 	}
+	in.alert.outage.parent_handled &= !subject.customer_has_parent;
 	in.alert.outage.unconfirmed |= awaits_source(a, alert);
 	if (in.alert.outage.has_expired && has_regional_taken_over(a, &alert->subject))
 		in.alert.outage.damped |= 1U << ALERT_CERTIFICATE;
@@ -150,6 +155,9 @@ static void describe(const struct alerts *a, struct plan_inputs *in, const struc
 		doc->reason.unconfirmed || text_same(doc->reason.code, "probe.unproven");
 	in->alert.blind = alert->kind == ALERT_UNDETERMINED;
 	in->alert.covered = alert->covered;
+	in->alert.by_customer = alert->covered && doc->state == ALERT_OPEN
+					? alert->covered_by_customer
+					: doc->seen_by_customer;
 	in->alert.was_critical = alert->announced.severity == SEVERITY_CRITICAL;
 	in->alert.got_worse = alert->got_worse;
 	in->alert.only_resumed = !alert->is_graver;
@@ -266,6 +274,9 @@ struct alert_plan plan_run(
 	forget_unreached_addresses(a, alert);
 	struct planner_history h = history_borrow(alert->history);
 	struct alert_plan plan = {0};
+	bool reports_mute = in->muted_by_customer && alert->history &&
+			    alert->doc.state != ALERT_CLOSED &&
+			    in->muted_until_wall_ms > alert->doc.muted_until_wall_ms;
 
 	if (alert->reviewed_wall_ms >
 		h.run_wall_ms) /* so a step of the clock backwards loses no time */
@@ -309,6 +320,8 @@ struct alert_plan plan_run(
 	plan.changed |= show_result(alert, in, &plan.result);
 	alert_count_unreached(a, alert);
 	shared_incidents_count(a, alert);
+	if (reports_mute)
+		provider_report_mute(a, alert);
 	return plan;
 }
 
@@ -373,7 +386,7 @@ bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *c
 	const struct planner_recipient *one = history_find(alert->history, channel);
 	struct planner_history h;
 
-	if (alert->doc.state != ALERT_OPEN)
+	if (provider_state_at(alert, one) != ALERT_OPEN)
 		return false;
 	if (HASH_COUNT(a->open) > FRESH_RUNS_MAX)
 		return one && !one->relieved;
@@ -390,10 +403,7 @@ static const struct planner_route *route_to(
 {
 	const struct planner_recipient *one = history_find(alert->history, channel);
 
-	for (size_t i = 0; one && i < routing->n_routes; i++)
-		if (text_same(routing->routes[i].name, one->route))
-			return &routing->routes[i];
-	return NULL;
+	return one ? planner_find_route(routing, one->route) : NULL;
 }
 
 bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, const char *channel)

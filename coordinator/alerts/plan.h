@@ -9,7 +9,8 @@ struct plan_inputs {
 	struct planner_alert alert; /* without services and labels */
 	const struct planner_routing *routing;
 	const struct monitor *monitor; /* NULL: the alert is about something else, or it is gone */
-	int64_t muted_until_wall_ms;   /* 0: it is not muted */
+	bool muted_by_customer;
+	int64_t muted_until_wall_ms; /* 0: it is not muted */
 	uint64_t routing_number;
 	struct id root;
 	size_t n_spared; /* channels on which another alert stands in for this one */

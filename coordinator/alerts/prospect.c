@@ -47,7 +47,8 @@ static void list_woken(const struct planner_history *h, json_t *out)
 enum waking_status alerts_prospect(
 	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out)
 {
-	const struct outage o = alerts_subject_state(a, &m->id, clock_wall_ms()).condition.outage;
+	const struct subject_state subject = alerts_subject_state(a, &m->id, clock_wall_ms());
+	const struct outage o = subject.condition.outage;
 	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
 				*closed = alert_find(a->dismissed, p->kind, &m->id);
 	int64_t new_wall_ms = p->wall_ms == 0 || (real && episodes_is_open(real) && p->is_relapse)
@@ -57,13 +58,15 @@ enum waking_status alerts_prospect(
 
 	if (o.muted)
 		return WAKING_MUTED;
-	if (o.parent_handled)
+	if (o.parent_handled && !subject.customer_has_parent)
 		return WAKING_PARENT;
 	if (!real && (closed ? new_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
 		return closed ? WAKING_CLOSED : WAKING_MINORITY;
 	const struct open_alert alert = foresee(real, m, p, new_wall_ms);
 	alert_plan_ahead(a, &alert, p->wall_ms, &h);
 	bool is_open = h.state == ALERT_OPEN;
+	for (size_t i = 0; alert_awaits_provider(&alert.doc) && i < h.n_recipients; i++)
+		is_open |= h.recipients[i].is_providers;
 	if (is_open)
 		list_woken(&h, out);
 	routing_clear_history(&h);

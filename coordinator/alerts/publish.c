@@ -8,6 +8,7 @@
 #include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/own_recipients.h"
 #include "coordinator/alerts/position.h"
+#include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/messages/effect.h"
 #include "proto/base/clock.h"
@@ -33,12 +34,20 @@ struct publication {
 	struct notify_posting **postings;
 	size_t n_postings;
 	enum event_type type;
-	char *organization, *text;
+	char *organization;
+	char *text; /* NULL: there are only messages */
 	bool urgent;
 	alert_done_fn done; /* NULL: nobody waits for the commit */
 	void *arg;
 	struct publication *prev, *next;
 };
+
+static void release_postings(const struct publication *p)
+{
+	for (size_t k = 0; k < p->n_postings; k++)
+		if (p->postings[k])
+			notify_release(p->alerts->notify, p->postings[k]);
+}
 
 static void publish(struct publication *p, int64_t sequence)
 {
@@ -50,9 +59,6 @@ static void publish(struct publication *p, int64_t sequence)
 		position_advance(p->alerts, p->organization, sequence);
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, &event);
-	for (size_t i = 0; i < p->n_postings; i++)
-		if (p->postings[i])
-			notify_release(p->alerts->notify, p->postings[i]);
 }
 
 static void publication_free(struct publication *p)
@@ -70,7 +76,9 @@ static void publication_done(void *arg, enum store_error error, int64_t sequence
 	/* A broken store does not hold an alert back: it goes on from memory. */
 	DL_DELETE(p->alerts->publications, p);
 	p->alerts->n_publications--;
-	publish(p, sequence);
+	if (p->text)
+		publish(p, sequence);
+	release_postings(p);
 	if (p->done)
 		p->done(p->arg, error);
 	publication_free(p);
@@ -124,6 +132,36 @@ static void post_to(struct publication *p, struct store_batch *b, const char *ke
 	free(others.channels.item);
 }
 
+/* A pager or a phone learns of the customer's acknowledgement only with its next wake-up. */
+static void post_to_sides(struct publication *p, struct store_batch *b, const char *key,
+	struct alert_event message, const char *data, const struct strings *channels)
+{
+	const struct open_alert *alert = alert_find_named(p->alerts, message.alert.case_id);
+	struct strings providers = {0}, others = {0};
+
+	if (!alert || !alert_awaits_provider(&alert->doc)) {
+		post_to(p, b, key, &message, data, channels);
+		return;
+	}
+	bool is_ack = message.type == EVENT_ACKNOWLEDGED;
+	for (size_t i = 0; i < channels->n; i++) {
+		char *channel = channels->item[i];
+		if (provider_state_at(alert, history_find(alert->history, channel)) != ALERT_OPEN)
+			strings_add(&others, channel);
+		else if (!is_ack || message.wakes || !notify_only_wakes(p->alerts->notify, channel))
+			strings_add(&providers, channel);
+	}
+	post_to(p, b, key, &message, data, &others);
+	if (is_ack && message.wakes) /* it stands for a step that was due in the same run */
+		message.type = EVENT_REMINDER;
+	message.alert = provider_view(&alert->doc);
+	char *view = alert_text(&message.alert);
+	post_to(p, b, key, &message, view, &providers);
+	free(view);
+	free(providers.item);
+	free(others.item);
+}
+
 /* One event can be a different message for each channel: to those that have not seen the alert, it opens. */
 static void post(struct publication *p, struct store_batch *b, struct alert_event message,
 	const char *data, const struct transition *t)
@@ -145,25 +183,54 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 			       : type == MESSAGE_WAKING   ? EVENT_CHANGED
 							  : t->type;
 		effect_mark(&message, wakes);
-		post_to(p, b, key, &message, data, &choice.channels);
+		post_to_sides(p, b, key, message, data, &choice.channels);
 	}
 }
 
 void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert *alert,
 	const char *data, const struct transition *t)
 {
-	const struct alert_event event = {.type = t->type,
+	struct alert_event event = {.type = t->type,
 		.topic = TOPIC_ALERT,
 		.wall_ms = t->wall_ms,
 		.alert = *alert,
 		.mass_flip = t->mass_flip,
 		.lapsed = t->lapsed || t->plan->result.lapsed || t->plan->result.caught_up_lapse};
+	char *plain = NULL;
+
+	if (alert->seen_by_customer) { /* events are the same whoever has acknowledged */
+		event.alert.seen_by_customer = false;
+		data = plain = alert_text(&event.alert);
+	}
 	struct publication *p = publication_new(a, b, &event, data);
 
 	p->done = t->done;
 	p->arg = t->arg;
 	post(p, b, event, data, t);
+	free(plain);
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
+}
+
+static void posted_cb(void *p, enum store_error error)
+{
+	publication_done(p, error, 0);
+}
+
+void alerts_post(
+	struct alerts *a, const struct alert_event *message, const struct strings *channels)
+{
+	struct publication *p = mem_alloc(sizeof(*p));
+	struct store_batch *b = store_batch_new(a->store);
+	const struct notify_choice choice = {.channels = *channels};
+	const struct id id = id_new();
+	char key[ID_TEXT_SIZE], *data = alert_text(&message->alert);
+
+	p->alerts = a;
+	DL_APPEND(a->publications, p);
+	a->n_publications++;
+	add_posting(p, notify_add(a->notify, b, id_format(&id, key), message, data, &choice));
+	store_submit(a->store, b, STORE_EVENTUALLY, posted_cb, p);
+	free(data);
 }
 
 void alerts_announce(struct alerts *a, enum event_type type, json_t *data)

@@ -7,6 +7,7 @@
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/plan.h"
+#include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/routing_cache.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"
@@ -172,7 +173,8 @@ static void refresh_votes(
 
 	if (!a->recheck || !in->monitor || in->monitor->interval_ms <= 2 * REFRESH_MS ||
 		alert->kind != in->alert.outage.view || alert->clock.failing_at_ms == 0 ||
-		alert->doc.state != ALERT_OPEN || now_ms - alert->refreshed_at_ms < REFRESH_MS ||
+		!provider_or_customer_is_needed(alert) ||
+		now_ms - alert->refreshed_at_ms < REFRESH_MS ||
 		!awaits_failing_channel(a, alert, wall_ms) ||
 		!leaky_bucket_admit(
 			&a->refresh_debt_ms, now_ms, REFRESHES_MAX, REFRESH_MS / REFRESHES_MAX))

@@ -403,6 +403,7 @@ static struct planner_route route_of(struct translation *t, const struct alert_r
 		.wake = wake_of(route->wake_after_ms),
 		.recoveries = route->recoveries,
 		.reminders = route->reminders,
+		.shared_ack = route->shared_ack,
 		.customer_links = route->customer_links};
 
 	out.services = own_strings(t, comparable_strings(&route->services));

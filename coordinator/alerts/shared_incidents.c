@@ -2,6 +2,7 @@
 #include "coordinator/alerts/shared_incidents.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/provider.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -62,8 +63,8 @@ static void add_share(
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
 	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
-	incident->n[alert->doc.state]++;
-	*share = (struct incident_share){incident, alert->doc.state, alert->shares};
+	*share = (struct incident_share){incident, provider_state_at(alert, one), alert->shares};
+	incident->n[share->state]++;
 	alert->shares = share;
 }
 

@@ -8,6 +8,7 @@
 
 #include "coordinator/alerts/people.h"
 #include "coordinator/api/objects.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/referrers.h"
@@ -66,7 +67,8 @@ static void offer(struct offers *o, enum action action, json_t *details)
 static void offer_verb(
 	struct offers *o, const struct alert *alert, enum alert_verb verb, enum action action)
 {
-	if (alerts_can(o->r->coordinator->alerts, alert->case_id, verb))
+	if (alerts_can(o->r->coordinator->alerts, alert->case_id, verb,
+		    scope_is_customers(caller_scope(o->r))))
 		offer(o, action, json_pack("{s:s}", "alert", alert->case_id));
 }
 

@@ -3,8 +3,10 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/alerts/people.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/coverage.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -71,9 +73,9 @@ static bool selects(void *arg, const struct alert *alert)
 static void check_selection(struct api_request *r, struct selection *s, struct problems *p)
 {
 	for (size_t i = 0; i < s->alerts.n; i++) {
-		json_t *open = alert_find_open(r->coordinator->alerts, s->alerts.item[i]);
+		json_t *open = alerts_find_current(r->coordinator->alerts, s->alerts.item[i], true);
 		json_t *seen = open ? alert_for_caller(r, open) : NULL;
-		if (!seen)
+		if (!seen || alert_view_of(seen).state == ALERT_CLOSED)
 			problems_add(p, "alerts",
 				"there is no open alert '%.64s'; accepted: the id or case of an open alert",
 				s->alerts.item[i]);
@@ -133,6 +135,7 @@ static void handle_acknowledge(struct api_request *r)
 		.selects = selects_monitors(s) ? selects : NULL,
 		.causes = s->cause,
 		.by = r->key->name,
+		.by_customer = scope_is_customers(caller_scope(r)),
 		.comment = s->comment,
 		.progress = progress_cb,
 		.done = done_cb,

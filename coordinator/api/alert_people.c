@@ -6,6 +6,8 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/alerts/people.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/base/member.h"
 
 #include <string.h>
@@ -116,7 +118,10 @@ static void closing_stored_cb(void *arg, enum store_error error)
 
 static void act(struct api_request *r, enum alert_verb verb, const struct note *note)
 {
-	struct alert_act what = {.verb = verb, .by = r->key->name, .comment = note->comment};
+	struct alert_act what = {.verb = verb,
+		.by = r->key->name,
+		.comment = note->comment,
+		.by_customer = scope_is_customers(caller_scope(r))};
 	char why[ALERT_WHY_SIZE];
 	json_t *alert = NULL;
 	enum alert_outcome outcome =
@@ -151,7 +156,7 @@ static void handle_act(struct api_request *r)
 		(void)!schema_decode(&alert_note_schema, SCHEMA_STRICT, r->body, &note, &problems);
 	if (verb == VERB_COMMENT && !note.comment && problems.total == 0)
 		problems_add(&problems, "comment", "required option is missing");
-	json_t *open = alert_find_open(r->coordinator->alerts, r->params[0]);
+	json_t *open = alerts_find_current(r->coordinator->alerts, r->params[0], true);
 	if (problems.total)
 		reply_invalid(r, &problems);
 	else if (open && !is_callers(r, open))

@@ -7,6 +7,7 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -231,6 +232,11 @@ static void one_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 	const json_t *alert = alert_found(r, list);
 	json_t *out = alert ? shown(alert, (int)(intptr_t)r->context) : NULL;
 
+	/* A key of `default` and some customers has their view, but acts for the provider. */
+	if (caller_scope(r) && !scope_is_customers(caller_scope(r)) &&
+		!((intptr_t)r->context & SHOW_STORY))
+		json_object_set(
+			out, "seen_by_customer", json_object_get(alert, "seen_by_customer"));
 	if (out)
 		api_reply_json(r, 200, person_names_of_alert(r, out));
 	else if (alert)

@@ -121,6 +121,9 @@ static void act_on_alerts(struct call *call)
 		.causes = reaction->act == CALLBACK_ACKNOWLEDGE,
 		.passed_on_by = reaction->act == CALLBACK_PASS_ON ? reaction->channel : NULL,
 		.only_own = true,
+		.by_customer =
+			reaction->channel && !registry_owns_named(ORGANIZATION_DEFAULT,
+						     reaction->channel, ORGANIZATION_DEFAULT),
 		.by = name_person(call),
 		.done = done_cb,
 		.arg = call};

@@ -2,9 +2,13 @@
 /* The incidents of status pages, which the API calls notices. Each change responds with the whole page. */
 #include "coordinator/api/status_pages.h"
 
+#include "coordinator/alerts/shown_cause.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/statuspages/notices.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
 
 /* A copy of the page in the path for the caller to change; NULL after responding. */
 static struct status_page *copy_page(struct api_request *r)
@@ -76,19 +80,47 @@ static void handle_delete(struct api_request *r)
 	save(r, page, &problems);
 }
 
+/* M, and WITH_CAUSE the caller's other monitors that share its cause. The caller frees the array. */
+static const struct monitor **list_affected(
+	const struct api_request *r, const struct monitor *m, bool with_cause, size_t *n)
+{
+	const struct coordinator *c = r->coordinator;
+	const struct shown_cause cause = shown_cause_of_monitor(c->alerts, &m->id);
+	const struct monitor **list = mem_array(1, sizeof(const struct monitor *));
+	const struct registered *entry =
+		with_cause && cause.type ? registry_next_monitor(c->registry, &(struct id){0})
+					 : NULL;
+
+	list[0] = m;
+	for (*n = 1; entry; entry = registry_follow_monitor(c->registry, entry)) {
+		if (&entry->m == m || !registry_owns(caller_scope(r), entry->m.organization))
+			continue;
+		const struct shown_cause other = shown_cause_of_monitor(c->alerts, &entry->m.id);
+		if (!shown_cause_is_same(&cause, &other))
+			continue;
+		list = mem_resize(list, *n + 1, sizeof(const struct monitor *));
+		list[(*n)++] = &entry->m;
+	}
+	return list;
+}
+
 static void handle_drafts(struct api_request *r)
 {
 	const struct registered *entry = find_monitor(r);
 	json_t *drafts, *draft;
+	bool with_cause = false;
+	size_t n;
 
-	if (!entry)
+	if (!entry || !query_bool(r, "cause", &with_cause))
 		return;
+	const struct monitor **affected = list_affected(r, &entry->m, with_cause, &n);
 	drafts = json_array();
 	OBJECTS_FOREACH (
 		r->coordinator->registry, &status_page_type, const struct status_page, page)
 		if (object_is_owned(&status_page_type, page, caller_scope(r)) &&
-			(draft = statuspages_draft(r->coordinator->statuspages, page, &entry->m)))
+			(draft = statuspages_draft(r->coordinator->statuspages, page, affected, n)))
 			json_array_append_new(drafts, draft);
+	free(affected);
 	reply_list(r, drafts, NULL);
 }
 
@@ -128,7 +160,7 @@ static const struct route routes[] = {
 		.by_organization = true, .gives = "status_page", .statuses = "422 503", .view = &status_page_view,
 		.summary = "Removes a notice with all its updates."},
 	{"GET", API_V1 "/monitors/{monitor}/notice-drafts", "listNoticeDrafts", ROLE_RESPONDER, handle_drafts,
-		.by_organization = true, .gives = "[notice_draft]",
+		.by_organization = true, .query = "cause", .gives = "[notice_draft]",
 		.summary = "A proposed notice for each status page that shows the monitor, in the language of that page."},
 	{0},
 };

@@ -816,6 +816,7 @@ const struct translation catalog_ja[] = {
 	{"group '%s' would contain itself", "グループ '%s' が自分自身を含んでしまいます"},
 	{"missing; accepted: the start of the period, such as 18:00", "開始時刻を入力してください（例：18:00）"},
 	{"missing; accepted: the duration of the period, such as 14h", "長さを入力してください（例：14h）"},
+	{"accepted only for a route that selects organizations", "組織を選択するルートでのみ指定できます"},
 	{"the route has conditions; the default route has none, and receives what no other route matches",
 		"条件のあるルートは、ほかに該当しないアラートの送信先にはできません"},
 	{"route '%s' is the default already; accepted: one",

@@ -11,6 +11,7 @@
  *   a shared incident     the outages of one wake-up
  *   an acknowledgement    the alerts of one organization, and on a host those with one reason
  *   a call, a digest      the alerts whose messages wait for the channel
+ *   the dashboard         the outages, and the objectives that only they affect (alerts/shown_cause.h)
  */
 #ifndef QUORATE_MESSAGES_CAUSE_H
 #define QUORATE_MESSAGES_CAUSE_H

@@ -228,7 +228,7 @@ static const char *say_change(const struct notification *n, const struct alert *
 }
 
 /* What has happened to the alert: goes before the sentence about its subject. */
-char *notification_say_event(const struct notification *n)
+static char *say_event_type(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	/* A change that only wakes its recipient, as the loud message after a quiet one does. */
@@ -251,6 +251,21 @@ char *notification_say_event(const struct notification *n)
 	char *by = notification_say_person(n, alert->acknowledged.by),
 	     *text = mem_printf(is_japanese(n) ? "対応中（%s）: " : "Acknowledged by %s: ", by);
 	free(by);
+	return text;
+}
+
+char *notification_say_event(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+	char until[TEXT_SIZE];
+	if (alert->muted_by_customer)
+		return mem_printf(is_japanese(n) ? "顧客がミュート（%sまで）: "
+						 : "Muted by the customer until %s: ",
+			notification_time(until, n->time_zone, alert->muted_until_wall_ms));
+	if (!alert->seen_by_customer || alert->state != ALERT_OPEN || notification_is_closed(n))
+		return say_event_type(n);
+	char *text = n->event.type == EVENT_ACKNOWLEDGED ? mem_strdup("") : say_event_type(n);
+	mem_append(&text, "%s", is_japanese(n) ? "顧客は把握済み: " : "Seen by the customer: ");
 	return text;
 }
 
@@ -546,9 +561,8 @@ void notification_describe_alert(struct notification *n, const struct alert *ale
 	char *subject = notification_say_subject(n, true), *event = notification_say_event(n);
 	char *words = closed ? say_closed(n, alert, subject) : say_lasts(n, alert, subject);
 	char *exceptions = notification_say_exceptions(n);
-	n->mood = closed                                ? NOTIFICATION_GOOD
-		  : n->event.type == EVENT_ACKNOWLEDGED ? NOTIFICATION_NEUTRAL
-							: NOTIFICATION_BAD;
+	bool is_taken = n->event.type == EVENT_ACKNOWLEDGED && !alert->seen_by_customer;
+	n->mood = closed ? NOTIFICATION_GOOD : is_taken ? NOTIFICATION_NEUTRAL : NOTIFICATION_BAD;
 	n->headline = mem_printf("%s%s%s", event, words, exceptions);
 	if (outage_facts_is_down_again(alert))
 		mem_append(&n->headline, "%s",

@@ -359,14 +359,23 @@ static void add_common(struct notification *n, const json_t *data, bool customer
 
 /* ---- lists */
 
+static const char *say_handling(const struct notification *n, const struct alert *alert)
+{
+	if (alert->muted_by_customer)
+		return is_japanese(n) ? "、顧客がミュート" : ", muted by the customer";
+	if (alert->seen_by_customer)
+		return is_japanese(n) ? "、顧客は把握済み" : ", seen by the customer";
+	if (alert->state == ALERT_ACKNOWLEDGED)
+		return is_japanese(n) ? "、対応中" : ", acknowledged";
+	return "";
+}
+
 /* Adds "shop front (K7F-2QX)" to OUT. Kinds other than "down" are named, and organizations where there are several. */
 static void put_alert(const struct notification *n, struct buf *out, const struct alert *alert)
 {
 	const char *name = notification_name_of(alert, n->language),
 		   *case_id = notification_or_unknown(alert->case_id);
-	const char *taken = alert->state != ALERT_ACKNOWLEDGED ? ""
-			    : is_japanese(n)                   ? "、対応中"
-							       : ", acknowledged";
+	const char *taken = say_handling(n, alert);
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
 	put(out, "%s", name);

@@ -143,12 +143,15 @@ static void set_details(const struct notification *n, json_t *out, const struct 
 }
 
 /* Sets the names that say what has happened. */
-static void set_event(json_t *out, enum event_type type)
+static void set_event(json_t *out, const struct alert_event *event)
 {
 	static const char *const names[EVENT_UNKNOWN + 1] = {[EVENT_OPENED] = "opened",
 		[EVENT_CLOSED] = "closed",
 		[EVENT_ACKNOWLEDGED] = "acknowledged",
 		[EVENT_REMINDER] = "reminder"};
+	bool by_customer = event->alert.seen_by_customer || event->alert.muted_by_customer;
+	enum event_type type =
+		event->type == EVENT_ACKNOWLEDGED && by_customer ? EVENT_CHANGED : event->type;
 	/* A comment or a requested action counts as a change. */
 	json_object_set_new(out, names[type] ? names[type] : "changed", json_true());
 }
@@ -195,7 +198,7 @@ static json_t *make_values(const struct notification *n, bool single)
 	if (single) {
 		set_alert(n, out, &n->event.alert);
 		set_details(n, out, &n->event.alert);
-		set_event(out, n->event.type);
+		set_event(out, &n->event);
 	} else {
 		set_list(n, out);
 	}

@@ -81,7 +81,8 @@ static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 		return NULL;
 	}
 	if (!queue->alert[0] || alert_view_of(data).state != ALERT_OPEN ||
-		(type != EVENT_OPENED && type != EVENT_CHANGED && type != EVENT_REMINDER) ||
+		(type != EVENT_OPENED && type != EVENT_CHANGED && type != EVENT_REMINDER &&
+			type != EVENT_ACKNOWLEDGED) ||
 		(customer && !lets_customers(queue->channel, queue->message)))
 		return NULL;
 	return json_pack("{s:s}", "alert", queue->alert);

@@ -8,6 +8,7 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/notify/channel_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -72,21 +73,23 @@ static struct due_backlog backlog_of(const struct delivery_queue *queue)
 	return backlog;
 }
 
-static bool is_urgent_problem(const struct notify *n, const struct content *report)
+static bool is_urgent_problem(const struct channel *c, const struct content *report)
 {
+	const struct notify *n = c->notify;
+
 	if (report->effect != EFFECT_WAKES || report->settled)
 		return false;
 	if (!report->critical || !n->whole_alert)
 		return true;
 	const struct alert *alert = n->whole_alert(n->open_alerts_arg, report->critical);
-	return alert && alert->state == ALERT_OPEN;
+	return alert && alert_state_for(alert, channel_view_is_limited(c)) == ALERT_OPEN;
 }
 
 static bool has_urgent_problem(const struct delivery_queue *queue)
 {
 	const struct queued_message *m = queue->first, *end = due_newest(queue)->next;
 
-	while (m != end && !is_urgent_problem(queue->channel->notify, m->content))
+	while (m != end && !is_urgent_problem(queue->channel, m->content))
 		m = m->next;
 	return m != end;
 }

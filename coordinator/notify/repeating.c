@@ -49,7 +49,9 @@ static json_t *document_of(const struct notify *n, json_t *item)
 	if (!json_is_string(item))
 		return json_incref(item);
 	const struct alert *alert = n->whole_alert(n->open_alerts_arg, json_string_value(item));
-	return alert ? alert_encode(alert) : NULL;
+	json_t *document = alert ? alert_encode(alert) : NULL;
+	json_object_del(document, "seen_by_customer"); /* as in events */
+	return document;
 }
 
 /* Replaces the next items of the round by whole documents, and removes those of which there are none. */

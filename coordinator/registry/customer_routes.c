@@ -33,6 +33,11 @@ bool route_is_within(const struct alert_route *route, const char *scope)
 	return !scope || !strings_have(&route->organizations, ROUTE_ORGANIZATIONS_ALL);
 }
 
+bool scope_is_customers(const char *scope)
+{
+	return !registry_owns(scope, ORGANIZATION_DEFAULT);
+}
+
 const struct receivers *customer_routes_of(struct registry *r, const char *organization)
 {
 	const struct receivers *rc = registry_receivers(r, ORGANIZATION_DEFAULT);

@@ -26,4 +26,7 @@ void route_add_names(const struct alert_route *route, const struct receivers *rc
 /* The receivers of `default`, if one of their routes selects ORGANIZATION, which is another one. Otherwise NULL. */
 const struct receivers *customer_routes_of(struct registry *r, const char *organization);
 
+/* Whether a key with SCOPE acts for a customer. One that covers `default` acts for the provider. */
+bool scope_is_customers(const char *scope);
+
 #endif

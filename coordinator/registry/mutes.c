@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/mutes.h"
 
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
@@ -21,6 +22,8 @@ static const struct field fields[] = {
 	{.name = "reason", .type = FIELD_STRING, .offset = OF(reason), .min = 1, .max = REASON_MAX,
 		.doc = "The reason for the mute."},
 	BY_FIELD(OF(by), "The name of the API key that created it."),
+	{.name = "by_customer", .type = FIELD_BOOL, .offset = OF(by_customer), .flags = FIELD_WIRE | FIELD_SPARSE,
+		.doc = "That key does not cover the organization default."},
 	CREATED_AT_FIELD(OF(created_wall_ms), "When it began."),
 };
 const struct schema mute_schema = {.name = "mute", .fields = fields, .n_fields = ARRAY_LEN(fields),
@@ -41,6 +44,7 @@ static void check(const struct draft *d, struct problems *p)
 	else if (mute->to_wall_ms - mute->created_wall_ms > MUTE_MAX_MS)
 		problems_add(p, "to", "accepted: at most 366 days from now");
 	mute->for_ms = UNSET;
+	mute->by_customer = scope_is_customers(d->scope);
 }
 
 const struct object_type mute_type = {

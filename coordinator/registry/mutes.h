@@ -15,6 +15,7 @@ struct mute {
 	int64_t to_wall_ms;
 	int64_t for_ms; /* as written instead of `to`; not stored */
 	char *reason, *by;
+	bool by_customer; /* its author does not act for the provider */
 	int64_t created_wall_ms;
 };
 extern const struct schema mute_schema;

@@ -181,6 +181,8 @@ static const struct field route_fields[] = {
 	 .doc = "Whether they receive the reminders of the monitor."},
 	{.name = "customer_links", .type = FIELD_BOOL, .offset = OF(customer_links), .fallback = "false",
 	 .doc = "Whether customers, too, get a link that acknowledges the alert. (Channels with audience: customer have none otherwise.)"},
+	{.name = "shared_ack", .type = FIELD_BOOL, .offset = OF(shared_ack), .flags = FIELD_SPARSE,
+	 .doc = "With organizations: an acknowledgement by one of them stops this route, too. This suits organizations that are teams."},
 };
 #undef OF
 static const struct schema route_schema = {.name = "route",

@@ -70,6 +70,7 @@ struct alert_route {
 	struct list then;      /* of struct route_step */
 	int64_t wake_after_ms; /* UNSET: that of the installation */
 	bool recoveries, reminders;
+	bool shared_ack;     /* a customer's acknowledgement stops it, too */
 	bool customer_links; /* messages to customers have a link that acknowledges the alert */
 };
 

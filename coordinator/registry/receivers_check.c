@@ -340,6 +340,13 @@ static bool has_conditions(const struct alert_route *route)
 	       0;
 }
 
+static void check_shared_ack(const struct alert_route *route, const char *path, struct problems *p)
+{
+	if (route->shared_ack && route->organizations.n == 0)
+		problems_add_at(p, path, "shared_ack",
+			"accepted only for a route that selects organizations");
+}
+
 static void check_default(
 	const struct receivers *rc, size_t i, const char *path, struct problems *p)
 {
@@ -401,6 +408,7 @@ static void check_routes(struct registry *r, const struct receivers *rc,
 		route_check_organizations(r, rc->organization, old, &route->organizations, to, p);
 		check_hours(route, path, p);
 		check_default(rc, i, path, p);
+		check_shared_ack(route_at(rc, i), path, p);
 	}
 }
 

@@ -79,21 +79,27 @@ static json_t *draft_json(
 	return out;
 }
 
-json_t *statuspages_draft(
-	struct statuspages *s, const struct status_page *page, const struct monitor *m)
+json_t *statuspages_draft(struct statuspages *s, const struct status_page *page,
+	const struct monitor *const *monitors, size_t n)
 {
 	const struct status_component *component = page->components.item;
 	struct strings names = {0};
+	enum draft_kind kind = DRAFT_PROBLEM;
 	struct view v;
 
 	for (size_t i = 0; i < page->components.n; i++)
-		if (status_component_has(page, &component[i], m) &&
-			!strings_have(&names, component[i].name))
-			strings_add(&names, mem_strdup(component[i].name));
+		for (size_t k = 0; k < n; k++) {
+			if (!status_component_has(page, &component[i], monitors[k]))
+				continue;
+			if (kind != DRAFT_OUTAGE)
+				kind = kind_of(s->coordinator, monitors[k]);
+			if (!strings_have(&names, component[i].name))
+				strings_add(&names, mem_strdup(component[i].name));
+		}
 	if (names.n == 0)
 		return NULL;
 	view_begin(s, page, &v);
-	json_t *out = draft_json(&v, &names, kind_of(s->coordinator, m));
+	json_t *out = draft_json(&v, &names, kind);
 	view_clear(&v);
 	strings_clear(&names);
 	return out;

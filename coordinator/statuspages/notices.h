@@ -25,10 +25,10 @@ void statuspages_add_notice_files(struct statuspages *s, const struct status_pag
 	size_t first, size_t n, json_t *files);
 
 /*
- * An incident about M that could be published on PAGE as it is: it has only the public names of components. A new reference
- * ("notice_draft" in the API); NULL: PAGE does not show M.
+ * An incident about N MONITORS that could be published on PAGE as it is: it has only the public names of components. A new reference
+ * ("notice_draft" in the API); NULL: PAGE shows none of them.
  */
-json_t *statuspages_draft(
-	struct statuspages *s, const struct status_page *page, const struct monitor *m);
+json_t *statuspages_draft(struct statuspages *s, const struct status_page *page,
+	const struct monitor *const *monitors, size_t n);
 
 #endif

@@ -228,7 +228,7 @@ static void read_at(struct reader *r)
 {
 	static const char *const words[] = {"target", "probe", "coordinator", "monitor",
 		"maintenance", "voter", "spare", "quorate", "api", "inbox", "job", "channels",
-		NULL};
+		"customer", "press", NULL};
 	struct scn_step *step = &r->s->step[r->s->n_steps++];
 
 	if (r->s->n_steps == SCN_STEPS_MAX)
@@ -295,6 +295,14 @@ static void read_at(struct reader *r)
 		step->what = reader_accept(r, "fail") ? AT_CHANNELS_FAIL : AT_CHANNELS_WORK;
 		if (step->what == AT_CHANNELS_WORK)
 			reader_need(r, "work");
+		break;
+	case 12:
+		step->what = AT_CUSTOMER;
+		step->words = reader_words(r, 2, 3);
+		break;
+	case 13:
+		step->what = AT_PRESS;
+		step->words = reader_words(r, 2, 2);
 		break;
 	}
 }

@@ -58,6 +58,8 @@
  *
  *   at 10m quorate probe list                        any command
  *   at 10m api METHOD PATH [JSON]                    PATH follows /api/v1
+ *   at 10m customer METHOD PATH [JSON]               the same with a key of customer2. In PATH, CASE is the newest alert
+ *   at 10m press NAME yes|causes                     a button behind the first link in that inbox; shows the page
  *   at 10m job NAME start|STATUS                     a heartbeat reports
  *   at 10m inbox NAME                                reads all that was sent to https://inbox.example/NAME
  *
@@ -135,6 +137,8 @@ enum scn_what {
 	AT_COMMAND,     /* words */
 	AT_REQUEST,     /* words */
 	AT_INBOX,       /* words */
+	AT_CUSTOMER,    /* words */
+	AT_PRESS,       /* words */
 	AT_JOB,         /* words */
 	AT_CHANNELS_FAIL,
 	AT_CHANNELS_WORK,

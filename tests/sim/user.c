@@ -17,14 +17,53 @@ static const char *word_at(const json_t *words, size_t i)
 	return json_string_value(json_array_get(words, i));
 }
 
+/* The caller frees it. */
+static char *request_line(const char *method, const char *path)
+{
+	const char *mark = strstr(path, "CASE");
+
+	if (!mark)
+		return mem_printf("%s /api/v1%s", method, path);
+	json_t *list = client_call(NULL, "GET /api/v1/alerts"),
+	       *items = json_object_get(list, "items");
+	char *line = mem_printf("%s /api/v1%.*s%s%s", method, (int)(mark - path), path,
+		value_text(json_array_get(items, 0), "case", ""), mark + strlen("CASE"));
+	json_decref(list);
+	return line;
+}
+
+/* Returns the page before and after the press, as a new array. */
+static json_t *press_button(const char *inbox, const char *button)
+{
+	char *all = json_dumps(inbox_get(inbox), 0), get[128], post[128], form[32];
+	const char *link = all ? strstr(all, "/ack/") : NULL;
+
+	ensure(link);
+	int length = (int)strcspn(link, "\\\" |>");
+	snprintf(get, sizeof(get), "GET %.*s", length, link);
+	snprintf(post, sizeof(post), "POST %.*s", length, link);
+	snprintf(form, sizeof(form), "confirm=%s", button);
+	char *before = client_send(get, "", "");
+	free(client_send(post, "Content-Type: application/x-www-form-urlencoded\r\n", form));
+	char *after = client_send(get, "", "");
+	json_t *pages = json_pack("[{s:s, s:s}]", "before", before, "after", after);
+	free(after);
+	free(before);
+	free(all);
+	return pages;
+}
+
 /* Returns the items of the response, as a new reference. */
-static json_t *call_api(const json_t *words)
+static json_t *call_api(const json_t *words, bool as_customer)
 {
 	json_t *body = word_at(words, 2) ? json_loads(word_at(words, 2), 0, NULL) : NULL;
 
 	ensure(body || !word_at(words, 2));
-	json_t *response = client_call(body, "%s /api/v1%s", word_at(words, 0), word_at(words, 1)),
+	char *line = request_line(word_at(words, 0), word_at(words, 1));
+	json_t *response = as_customer ? client_call_as("customer2", body, line)
+				       : client_call(body, "%s", line),
 	       *items = json_incref(json_object_get(response, "items"));
+	free(line);
 	if (!items)
 		return json_pack("[o*]", response);
 	json_decref(response);
@@ -101,8 +140,10 @@ void user_take_step(
 		report_job(word_at(step->words, 0), word_at(step->words, 1));
 		return;
 	}
-	if (step->what == AT_REQUEST)
-		items = call_api(step->words);
+	if (step->what == AT_REQUEST || step->what == AT_CUSTOMER)
+		items = call_api(step->words, step->what == AT_CUSTOMER);
+	if (step->what == AT_PRESS)
+		items = press_button(word_at(step->words, 0), word_at(step->words, 1));
 	if (step->what == AT_INBOX)
 		items = json_incref(inbox_get(word_at(step->words, 0)));
 	char *output = items ? json_dumps(items, 0) : command_run(loop, step->words);

@@ -329,6 +329,45 @@ static void test_reports(void **state UNUSED)
 	assert_int_equal(tear_down(NULL), 0);
 }
 
+static int act_as(enum caller who, const char *case_id, const char *verb)
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "alerts/%s/%s", case_id, verb);
+	return send_as(who, "POST", path, "{}");
+}
+
+static void test_who_acts_for_the_provider(void **state UNUSED)
+{
+	begin();
+	const struct monitor *m = &registry_monitor_find(co.registry, NULL, "shop")->m;
+	char id[ID_TEXT_SIZE];
+	const struct alert_facts facts = {.kind = ALERT_DOWN,
+		.subject = m->id,
+		.severity = SEVERITY_CRITICAL,
+		.reason_code = "tcp.refused",
+		.reason_text = "refused",
+		.votes = json_array(),
+		.monitor = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&m->id, id), "name",
+			m->name, "type", "tcp", "target", m->target),
+		.organization = m->organization};
+	const char *case_id = alerts_raise(co.alerts, &facts);
+	json_decref(facts.monitor);
+	json_decref(facts.votes);
+
+	for (enum caller who = 0; who < CALLERS; who++) {
+		assert_int_equal(act_as(who, case_id, "ack"), who == PROVIDER ? 404 : 200);
+		assert_int_equal(
+			alert_awaits_provider(alerts_get(co.alerts, case_id)), who == CUSTOMER);
+		assert_int_equal(act_as(OPERATOR, case_id, "reopen"), 200);
+	}
+	assert_int_equal(act_as(CUSTOMER, case_id, "close"), 200);
+	assert_int_equal(act_as(PROVIDER, case_id, "reopen"), 404);
+	assert_int_equal(alerts_get(co.alerts, case_id)->state, ALERT_CLOSED);
+	assert_int_equal(put_item(OPERATOR, "routes", "{'name': 'own', 'shared_ack': true}"), 422);
+	assert_int_equal(tear_down(NULL), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -338,6 +377,7 @@ int main(void)
 		cmocka_unit_test(test_names_of_organizations),
 		cmocka_unit_test(test_recipients),
 		cmocka_unit_test(test_reports),
+		cmocka_unit_test(test_who_acts_for_the_provider),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -217,7 +217,7 @@ static int expire(struct world *w)
 
 static void acknowledge(struct world *w, enum alert_kind kind)
 {
-	const struct alert_act act = {VERB_ACKNOWLEDGE, "anna", NULL};
+	const struct alert_act act = {.verb = VERB_ACKNOWLEDGE, .by = "anna"};
 	char why[ALERT_WHY_SIZE];
 
 	assert_int_equal(

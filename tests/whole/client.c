@@ -4,6 +4,7 @@
 #include "coordinator/api/http/server.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 #include "tests/whole/machine.h"
 
 #include <stdarg.h>
@@ -73,7 +74,7 @@ char *client_send(const char *line, const char *headers, const char *body)
 	const char *text = buf_text(&response), *content = strstr(text, "\r\n\r\n");
 	ensure(content);
 	int status = atoi(text + strlen("HTTP/1.0 "));
-	if (status >= 300 && status != 409) {
+	if (status >= 300 && status != 303 && status != 409) {
 		fprintf(stderr, "%s: status %d: %s\n", line, status, content + 4);
 		_exit(1);
 	}
@@ -82,16 +83,12 @@ char *client_send(const char *line, const char *headers, const char *body)
 	return out;
 }
 
-json_t *client_call(json_t *body, const char *format, ...)
+static json_t *call_with(const char *secret, json_t *body, const char *line)
 {
-	char line[256], headers[256];
-	va_list args;
+	char headers[256];
 
-	va_start(args, format);
-	vsnprintf(line, sizeof(line), format, args);
-	va_end(args);
 	snprintf(headers, sizeof(headers),
-		"Authorization: Bearer %s\r\nContent-Type: application/json\r\n", key);
+		"Authorization: Bearer %s\r\nContent-Type: application/json\r\n", secret);
 	char *text = body ? json_dumps(body, JSON_COMPACT) : mem_strdup(""),
 	     *response = client_send(line, headers, text);
 	json_t *out = json_loads(response, 0, NULL);
@@ -100,4 +97,29 @@ json_t *client_call(json_t *body, const char *format, ...)
 	free(text);
 	free(response);
 	return out;
+}
+
+json_t *client_call(json_t *body, const char *format, ...)
+{
+	char line[256];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(line, sizeof(line), format, args);
+	va_end(args);
+	return call_with(key, body, line);
+}
+
+json_t *client_call_as(const char *organization, json_t *body, const char *line)
+{
+	static char secret[128];
+
+	if (!secret[0]) {
+		json_t *made = client_call(json_pack("{s:s, s:s, s:s}", "name", organization,
+						   "organization", organization, "role", "admin"),
+			"POST /api/v1/keys");
+		snprintf(secret, sizeof(secret), "%s", value_text(made, "secret", ""));
+		json_decref(made);
+	}
+	return call_with(secret, body, line);
 }

@@ -211,6 +211,7 @@ OBJECT(alert) = {
 	{"receivers?", "[receiver]", "The channels of its organization that receive it."},
 	{"reaches_nobody?", "boolean", "No channel has received it, and no route will send it."},
 	{"follows_outages?", "boolean", "Of an objective: it does not escalate, because its outages are acknowledged, muted or in maintenance."},
+	{"seen_by_customer?", "boolean", "Its latest acknowledgement is the customer's, and does not stop the provider's escalation. Not in events, nor for customers."},
 	{"muted_until?", "time", "Its monitor is muted until then."},
 	{"delayed_until?", "time", "Of a regional alert: it is not sent to people before this time."},
 	{"down_since?", "time", "Of a flapping alert: its monitor is down now, since then."},

@@ -241,6 +241,8 @@ OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},
 	{"state", "monitor_state", NULL}, {"label", "monitor_label", "Its condition in one word: the state, refined by its cause."},
 	{"since", "time|null", NULL}, {"service?", "text", NULL}, {"labels?", "{text}", NULL}, END};
+OBJECT(overview_cause) = {
+	{"type", "text", "host, monitor (one without a host) or probes (votes are missing)."}, {"name", "text", "The host, or the id of that monitor."}, END};
 OBJECT(overview_alert) = {
 	{"id", "id", NULL}, {"case", "text", NULL}, {"kind", "alert_kind", NULL}, {"severity", "severity", NULL}, {"state", "alert_state", NULL},
 	{"opened_at", "time", NULL},
@@ -249,6 +251,9 @@ OBJECT(overview_alert) = {
 	{"organization", "text", NULL}, {"started_at?", "time|null", "When its cause began."},
 	{"names?", "{text}", "For an author such as `anna.email (link)`: the full name of the person."},
 	{"acknowledged_by", "text|null", "null: nobody, or hidden from customers."},
+	{"seen_by_customer?", "boolean", "Only the customer has acknowledged it, and the caller acts for the provider."},
+	{"cause?", "overview_cause", "Of the outage of its monitor, or of all present outages of its SLO."},
+	{"holds_back?", "[text]", "Dependent monitors whose alerts are suppressed: their names, the first 50."},
 	{"text", "text|null", "The reason."}, {"ja", "text|null", "The same in Japanese."}, END};
 OBJECT(overview_vote) = {
 	{"probe", "text", NULL}, {"region", "text", NULL}, {"verdict", "verdict|null", NULL}, {"fate", "fate", NULL}, {"detail?", "text|null", NULL},
@@ -277,7 +282,7 @@ const struct object openapi_objects_operation[] = {
 	PART(retention_clock), PART(store), PART(backup), PART(sign_on_state), PART(standby), PART(heartbeat),
 	PART(outbox), PART(verdict_counts), PART(acme_certificate), PART(door_state), PART(failing_channel), PART(reach),
 	PART(rehearsed_alert), PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(overview_monitor),
-	PART(overview_alert), PART(overview_vote), PART(attention), PART(overview_incident),
+	PART(overview_cause), PART(overview_alert), PART(overview_vote), PART(attention), PART(overview_incident),
 	{"action", action, "An action that would succeed now, and have an effect."},
 	{"delivery", delivery, "The delivery status of a message about an alert."},
 	{"deadletter", deadletter, "A message that no channel could deliver."},

@@ -52,6 +52,7 @@ static const struct openapi_member parameters[] = {
 	{"deleteKey.key", "id", "Its id."},
 	{"listFigures.ids", "text", "Only these monitors: at most 100 ids, separated by commas."},
 	{"listFigures.ledger", "boolean", "Adds hours, down_seconds and available."},
+	{"listNoticeDrafts.cause", "boolean", "Also for the other monitors that are down for the same cause."},
 	{"listAlerts.state", "alert_choice", "Open alerts include those that are acknowledged."},
 	{"listAlerts.digest", "id", "Only alerts that one digest is about: the id in its link."},
 	{"listAlerts.monitor", "text", "Only alerts of this monitor: id, external_id or name."},

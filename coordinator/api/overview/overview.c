@@ -11,7 +11,9 @@
 #include "coordinator/api/person_names.h"
 #include "coordinator/api/status_pages.h"
 
+#include "coordinator/alerts/shown_cause.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -89,7 +91,7 @@ static json_t *alert_json(const json_t *alert)
 	const json_t *objective = json_object_get(alert, "objective");
 	const json_t *probe = json_object_get(alert, "probe");
 	const char *members[] = {"id", "case", "organization", "kind", "severity", "state",
-		"started_at", "opened_at", NULL};
+		"started_at", "opened_at", "holds_back", NULL};
 	json_t *out = json_pick(alert, members);
 
 	put_text(out, "monitor", monitor, "id");
@@ -120,6 +122,21 @@ static json_t *shown(const char *scope, struct alert alert)
 	return own;
 }
 
+static json_t *with_handling(const struct api_request *r, const struct alert *alert, json_t *out)
+{
+	const struct alerts *a = r->coordinator->alerts;
+	const struct shown_cause cause = alert->objective.name
+						 ? shown_cause_of_objective(a, &alert->objective.id)
+						 : shown_cause_of_monitor(a, &alert->monitor.id);
+
+	if (cause.type)
+		json_object_set_new(out, "cause",
+			json_pack("{s:s, s:s}", "type", cause.type, "name", cause.name));
+	if (alert_awaits_provider(alert) && !scope_is_customers(r->scope))
+		json_object_set_new(out, "seen_by_customer", json_true());
+	return out;
+}
+
 static void add_alert(struct overview *o, const struct id *id)
 {
 	char text[ID_TEXT_SIZE];
@@ -129,7 +146,8 @@ static void add_alert(struct overview *o, const struct id *id)
 	if (!seen)
 		return;
 	attention_add_alert(&o->attention, seen);
-	packed_add_json(&o->packed, person_names_of_alert(o->r, alert_json(seen)));
+	packed_add_json(&o->packed,
+		person_names_of_alert(o->r, with_handling(o->r, alert, alert_json(seen))));
 	json_decref(seen);
 }
 

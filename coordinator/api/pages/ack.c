@@ -6,6 +6,7 @@
 #include "coordinator/api/pages/ack_page.h"
 
 #include "coordinator/alerts/acknowledge.h"
+#include "coordinator/alerts/people.h"
 #include "coordinator/api/pages/picture.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/people_names.h"
@@ -22,13 +23,6 @@ struct visit {
 	struct acknowledgement *job; /* of its causes, while that is under way */
 };
 
-/* A new reference; NULL: the alert is not in memory. */
-static json_t *find_alert(const struct api_request *r, const char *id)
-{
-	return people_name_authors(
-		r->coordinator->registry, r->scope, alerts_find(r->coordinator->alerts, id));
-}
-
 static void visit_free(void *arg)
 {
 	struct visit *visit = arg;
@@ -40,6 +34,18 @@ static void visit_free(void *arg)
 static const json_t *details_of(const struct api_request *r)
 {
 	return ((const struct visit *)r->context)->details;
+}
+
+static bool is_customers_link(const struct api_request *r)
+{
+	return json_is_true(json_object_get(details_of(r), "customer"));
+}
+
+/* A new reference; NULL: the alert is not in memory. */
+static json_t *find_alert(const struct api_request *r, const char *id)
+{
+	return people_name_authors(r->coordinator->registry, r->scope,
+		alerts_find_current(r->coordinator->alerts, id, is_customers_link(r)));
 }
 
 /* Links of earlier releases, and those for customers, may not acknowledge causes. */
@@ -68,7 +74,7 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	page->registry = r->coordinator->registry;
 	page->causes = page->not_stored ? wants_causes(r) : offers_causes(r);
 	page->by = value_text(details, "by", "");
-	page->customer = json_is_true(json_object_get(details, "customer"));
+	page->customer = is_customers_link(r);
 	char *html = ack_page_html(page);
 	api_set_header(r, "Content-Security-Policy", ack_page_policy());
 	api_set_header(r, "Referrer-Policy", "no-referrer");
@@ -169,8 +175,9 @@ static void acknowledge(struct api_request *r)
 {
 	char why[ALERT_WHY_SIZE];
 	json_t *alert = NULL;
-	const struct alert_act act = {
-		.verb = VERB_ACKNOWLEDGE, .by = value_text(details_of(r), "by", "?")};
+	const struct alert_act act = {.verb = VERB_ACKNOWLEDGE,
+		.by = value_text(details_of(r), "by", "?"),
+		.by_customer = is_customers_link(r)};
 	enum alert_outcome outcome =
 		alerts_act(r->coordinator->alerts, subject_of(r), &act, &alert, why, acted_cb, r);
 	if (outcome == ALERT_SAME)
@@ -201,6 +208,7 @@ static void acknowledge_causes(struct api_request *r)
 		.alerts = cases ? json_incref(cases) : json_pack("[s]", subject_of(r)),
 		.causes = true,
 		.only_own = true,
+		.by_customer = is_customers_link(r),
 		.by = value_text(visit->details, "by", "?"),
 		.progress = progress_cb,
 		.done = causes_done_cb,
@@ -219,19 +227,17 @@ static void handle_ack(struct api_request *r)
 		acknowledge(r);
 }
 
-/* Whether the link of R is about the alert CASE_ID, alone or among others. */
+/* Whether the link of R is about the alert CASE_ID or its episode, alone or among others. */
 static bool is_about(const struct api_request *r, const char *case_id)
 {
+	const struct alerts *alerts = r->coordinator->alerts;
 	const json_t *one;
 	size_t i;
 	json_array_foreach (json_object_get(details_of(r), "cases"), i, one)
-		if (strcmp(json_string_value(one), case_id) == 0)
+		if (strcmp(json_string_value(one), case_id) == 0 ||
+			alerts_lead_to_same(alerts, json_string_value(one), case_id))
 			return true;
-	json_t *alert = alerts_find(r->coordinator->alerts, case_id);
-	bool same = alert && strcmp(value_text(alert, "id", ""),
-				     value_text(details_of(r), "alert", "none")) == 0;
-	json_decref(alert);
-	return same;
+	return alerts_lead_to_same(alerts, value_text(details_of(r), "alert", ""), case_id);
 }
 
 static void handle_ack_one(struct api_request *r)
@@ -249,7 +255,7 @@ static void handle_ack_picture(struct api_request *r)
 {
 	if (!knows_link(r))
 		return;
-	json_t *alert = alerts_find(r->coordinator->alerts, r->params[1]);
+	json_t *alert = find_alert(r, r->params[1]);
 	if (strcmp(r->params[1], value_text(details_of(r), "alert", "")) == 0 ||
 		(alert && is_about(r, value_text(alert, "case", ""))))
 		reply_alert_picture(r, r->params[1]);

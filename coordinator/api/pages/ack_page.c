@@ -30,6 +30,8 @@ enum phrase {
 	UNKNOWN_WHY,
 	BUTTON,
 	BUTTON_MEANS,
+	BUTTON_MEANS_OWN,
+	MAY_RESUME,
 	BUTTON_CAUSE,
 	BUTTON_CAUSES,
 	CAUSE_MEANS,
@@ -58,6 +60,9 @@ static const char *const phrases[PHRASES][NOTIFICATION_LANGUAGES] = {
 	[BUTTON] = {"Acknowledge", "対応を始める"},
 	[BUTTON_MEANS] = {"This acknowledges the alert {case}: the others are notified that you are handling it, and the escalation stops.",
 		"アラート{case}を「対応中」にします。ほかの担当者に通知され、以後の呼び出しは止まります。"},
+	[BUTTON_MEANS_OWN] = {"This acknowledges the alert {case}: the others are notified that you have seen it, and the escalation in your organization stops.",
+		"アラート{case}を「対応中」にします。ほかの担当者に通知され、あなたの組織内の呼び出しは止まります。"},
+	[MAY_RESUME] = {"The failure may return. An acknowledgement also applies if it does.", "障害が再発する可能性があります。「対応中」は再発した場合にも引き継がれます。"},
 	[BUTTON_CAUSE] = {"Acknowledge all with this cause", "同じ原因のアラートをすべて対応中にする"},
 	[BUTTON_CAUSES] = {"Acknowledge all of these and their causes", "これらと同じ原因のアラートをすべて対応中にする"},
 	[CAUSE_MEANS] = {"This includes your alerts with the same address and reason, or the same parent, that are open or open in the next three minutes.",
@@ -266,6 +271,12 @@ static bool is_in_state(const json_t *alert, enum alert_state state)
 	return alert_view_of(alert).state == state;
 }
 
+/* See alerts_find_current(). */
+static bool is_between_alerts(const json_t *alert)
+{
+	return !is_in_state(alert, ALERT_CLOSED) && member_text(alert, "closed_at");
+}
+
 static void put_who(struct buf *out, const struct ack_page *page, const json_t *document,
 	const struct notification *b)
 {
@@ -297,7 +308,8 @@ static void put_form(struct buf *out, const struct ack_page *page)
 {
 	const struct filling f = {.case_id = value_text(page->alert, "case", "?")};
 	put_button(out, page, BUTTON, ACK_PAGE_ONE);
-	put_phrase(out, phrases[BUTTON_MEANS][page->language], &f);
+	put_phrase(
+		out, phrases[page->customer ? BUTTON_MEANS_OWN : BUTTON_MEANS][page->language], &f);
 }
 
 static void put_cause_form(struct buf *out, const struct ack_page *page, enum phrase label)
@@ -321,7 +333,9 @@ static struct notification *describe(const struct ack_page *page, const json_t *
 		.audience =
 			page->customer ? NOTIFICATION_FOR_CUSTOMERS : NOTIFICATION_FOR_OPERATORS};
 	json_t *message = json_pack("{s:s, s:o}", "type",
-		event_type_names[is_in_state(alert, ALERT_CLOSED) ? EVENT_CLOSED : EVENT_OPENED],
+		event_type_names[is_in_state(alert, ALERT_CLOSED) || is_between_alerts(alert)
+					 ? EVENT_CLOSED
+					 : EVENT_OPENED],
 		"data", notification_with_zone(alert, page->registry));
 	struct notification *b = notification_of(message, &how);
 	json_decref(message);
@@ -340,6 +354,8 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 {
 	put_head(out, page, moods[notification_color(b)]);
 	put_lead(out, b, 1);
+	if (is_between_alerts(page->alert))
+		put_phrase(out, phrases[MAY_RESUME][page->language], &nothing);
 	if (page->not_stored)
 		put_retry(out, page);
 	else if (is_in_state(page->alert, ALERT_OPEN))
@@ -358,7 +374,8 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 		put_text(out, b->url);
 		put(out, "\">%s</a></p>\n", phrases[MORE][page->language]);
 	}
-	if (!page->not_stored && is_in_state(page->alert, ALERT_OPEN))
+	if (!page->not_stored && is_in_state(page->alert, ALERT_OPEN) &&
+		!is_between_alerts(page->alert))
 		put_cause_form(out, page, BUTTON_CAUSE);
 }
 
@@ -373,6 +390,8 @@ static void put_item(struct buf *out, const struct ack_page *page, const json_t 
 	put(out, "</section>\n<section class=\"%s\"><h2>",
 		moods[is_in_state(alert, ALERT_OPEN) ? b->mood : NOTIFICATION_NEUTRAL]);
 	put_lead(out, b, 2);
+	if (is_between_alerts(alert))
+		put_phrase(out, phrases[MAY_RESUME][page->language], &nothing);
 	if (is_in_state(alert, ALERT_OPEN))
 		put(out,
 			"<form method=\"post\" action=\"/ack/%s/%s\"><button name=\"confirm\" "

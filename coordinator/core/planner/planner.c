@@ -51,7 +51,7 @@ static bool stays_at_rest(const struct planner_pass *r)
 	const struct planner_alert *alert = r->alert;
 
 	return alert->informs_only &&
-	       (r->history->state != ALERT_OPEN || outage_suspends(&alert->outage, alert->kind) ||
+	       (!r->is_open || outage_suspends(&alert->outage, alert->kind) ||
 		       !is_supported(alert));
 }
 
@@ -77,7 +77,7 @@ static bool needs_people(const struct planner_pass *r)
 {
 	const struct planner_alert *alert = r->alert;
 
-	return r->history->state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
+	return r->is_open && !outage_suspends(&alert->outage, alert->kind) &&
 	       !(r->result.follows_causes && alert->causes.handled > 0) &&
 	       (alert->outage.unconfirmed || outage_supports(&alert->outage, alert->kind));
 }
@@ -172,7 +172,7 @@ static bool is_worse(const struct planner_pass *r)
 {
 	const struct planner_alert *alert = r->alert;
 
-	return r->has_update && r->history->state == ALERT_OPEN &&
+	return r->has_update && r->is_open &&
 	       (r->result.lapsed || r->result.caught_up_lapse || alert->lapsed ||
 		       (alert->got_worse && !alert->by_person));
 }
@@ -199,11 +199,10 @@ static void send_updates(struct planner_pass *r)
 	}
 }
 
-static bool has_update_due(const struct planner_history *h)
+static bool has_due(const struct planner_history *h, enum planner_message type)
 {
 	for (size_t i = 0; i < h->n_recipients; i++)
-		if (h->recipients[i].due == MESSAGE_UPDATE ||
-			h->recipients[i].due == MESSAGE_CLOSING)
+		if (h->recipients[i].due == type)
 			return true;
 	return false;
 }
@@ -239,7 +238,8 @@ static void mark_urgent(const struct planner_pass *r)
 		struct planner_recipient *one = &r->history->recipients[i];
 		if (one->due == MESSAGE_NONE || one->target->reach >= REACH_BOTH)
 			continue;
-		one->wakes = !r->alert->informs_only && !r->alert->covered &&
+		bool covered = r->alert->covered && !(r->alert->by_customer && one->is_providers);
+		one->wakes = !r->alert->informs_only && !covered &&
 			     (one->due != MESSAGE_UPDATE || (r->worse && one->on_duty));
 	}
 }
@@ -260,11 +260,14 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	planner_follow_episode(&r);
 	enum alert_state before = history->state, state = judge_acknowledgement(&r);
 	history->state = state;
+	bool awaits_provider = state == ALERT_ACKNOWLEDGED && alert->by_customer;
+	r.is_open = state == ALERT_OPEN || awaits_provider;
+	r.only_provider = awaits_provider || alert->customer_has_parent;
 	r.people_kinds = outage_kinds_for_people(&alert->outage, alert->kind, alert->severity);
 	r.carries_outage = outage_stands_in(&alert->outage, alert->kind, alert->severity);
 	r.result.follows_causes = follows_causes(&r);
 	r.outlasts_causes = waking_outlasts_causes(alert) || alert->informs_only;
-	r.result.active = state == ALERT_OPEN && !outage_suspends(&alert->outage, alert->kind) &&
+	r.result.active = r.is_open && !outage_suspends(&alert->outage, alert->kind) &&
 			  !r.result.follows_causes;
 	r.wakes = r.result.active && is_supported(alert);
 	r.has_update = judge_update(&r, before == ALERT_ACKNOWLEDGED && state == ALERT_OPEN);
@@ -295,10 +298,13 @@ struct planner_result planner_run(const struct planner_alert *alert,
 		planner_end_episode(&r);
 	if (r.result.episode_ended || has_improved(&r))
 		release_pagers(&r);
-	r.result.caught_up = !alert->has_news && has_update_due(history);
+	r.result.caught_up = !alert->has_news && (has_due(history, MESSAGE_UPDATE) ||
+							 has_due(history, MESSAGE_CLOSING));
+	r.result.reminded &= !r.only_provider || has_due(history, MESSAGE_REMINDER);
 	mark_urgent(&r);
 	if (r.wakes && r.outlasts_causes && !r.awaits_first_step)
 		rest(&r);
-	r.result.reaches_nobody = history->n_recipients == 0 && !r.is_represented;
+	r.result.reaches_nobody =
+		history->n_recipients == 0 && !r.is_represented && !r.only_provider;
 	return r.result;
 }

@@ -51,6 +51,8 @@
  *    over, and its first waking step may be up to JOIN_AHEAD_MS early. Other channels still wait as law 10 says.
  * 13. With wake_after, a wake-up for an outage or a critical threshold begins an episode (episode.h). Until it ends, the routes that
  *    have woken keep their clocks, and the woken recipients get no recovery. Without one, a failure is over when it ceases to be critical.
+ * 14. An alert that only its customer handles stays active for the provider: for foreign routes, other than those with `shared_ack`, and
+ *    for the unrouted channels that people read. The clocks of the other routes stand still, and their recipients get only updates.
  *
  * A message counts as received when its provider has accepted it. Until then it is in the outbox,
  * which asks due.h before each attempt, and corrects the history if the message is not sent.
@@ -131,6 +133,7 @@ struct planner_route {
 	const struct planner_step *steps;
 	size_t n_steps;
 	bool recoveries, reminders, customer_links;
+	bool shared_ack; /* law 14 */
 	struct planner_wake wake;
 };
 
@@ -161,7 +164,9 @@ struct planner_alert {
 	bool blocked;   /* the target refuses all seats; it matches "blocked" besides its code */
 	bool informs_only; /* law 5 */
 	bool blind;        /* it says that its monitor cannot be judged */
-	bool covered; /* an acknowledgement of its cause follows this run, which wakes nobody */
+	bool covered;     /* an acknowledgement of its cause follows this run, which wakes nobody */
+	bool by_customer; /* law 14: its acknowledgement, or the one that follows, is the customer's */
+	bool customer_has_parent; /* law 14: so is that of its parent */
 	struct planner_wake wake; /* of its monitor */
 	int64_t began_wall_ms;    /* its cause */
 	int64_t opened_wall_ms;
@@ -215,6 +220,7 @@ struct planner_recipient {
 	bool invites; /* law 12: other alerts may join the message that is due */
 	bool wakes;   /* the message that is due */
 	bool on_duty;
+	bool is_providers; /* law 14: people read it, for whom the customer's acknowledgement does not count */
 	bool relieved; /* a message that still waits for it must not wake it */
 	enum planner_message due;
 	const struct planner_target *target; /* NULL: the channel was removed */
@@ -233,6 +239,8 @@ struct planner_clock {
 	int64_t done_ms;      /* steps with a delay up to this one are carried out; -1: none is */
 	int64_t ahead_ms;     /* law 11: its steps are due so much earlier */
 	int64_t late_ms;      /* law 10: if it has woken, its steps wake so much later */
+	int64_t paused_ms;    /* law 14: its reading, while it is paused */
+	bool is_paused;
 	bool has_woken;
 	bool can_wake; /* a result of a run: one of its steps wakes, or is going to */
 };
@@ -291,6 +299,10 @@ struct planner_result {
 	bool wakes_somebody; /* a reachable channel of a current step, or an unrouted one, is or was woken */
 	bool reaches_nobody; /* false for a closed alert */
 };
+
+/* NULL: NAME is NULL, or no route has it. */
+const struct planner_route *planner_find_route(
+	const struct planner_routing *routing, const char *name);
 
 /* NOW_WALL_MS is positive. */
 struct planner_result planner_run(const struct planner_alert *alert,

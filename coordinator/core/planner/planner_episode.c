@@ -37,6 +37,18 @@ static bool has_become_unbroken(struct planner_pass *r)
 	return false;
 }
 
+/* Whether a person acknowledges the alert in this run, for all whom it has woken. */
+static bool is_being_acknowledged(const struct planner_pass *r)
+{
+	const struct planner_history *h = r->history;
+
+	for (size_t i = 0; r->alert->by_customer && i < h->n_recipients; i++)
+		if (h->recipients[i].is_providers && planner_is_woken(&h->recipients[i]))
+			return false;
+	return r->alert->by_person && h->state == ALERT_OPEN &&
+	       r->alert->state == ALERT_ACKNOWLEDGED;
+}
+
 void planner_follow_episode(struct planner_pass *r)
 {
 	struct episode *e = &r->history->episode;
@@ -54,8 +66,7 @@ void planner_follow_episode(struct planner_pass *r)
 	if (e->works_wall_ms != 0)
 		wake_at(r, e->works_wall_ms + e->calm_ms);
 	r->result.unbroken = has_become_unbroken(r);
-	if (r->result.unbroken || (r->alert->by_person && r->history->state == ALERT_OPEN &&
-					  r->alert->state == ALERT_ACKNOWLEDGED))
+	if (r->result.unbroken || is_being_acknowledged(r))
 		e->resumed_wall_ms = 0;
 }
 

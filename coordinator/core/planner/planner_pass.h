@@ -12,12 +12,14 @@ struct planner_pass {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
-	size_t visit;      /* counts the steps, so that a step follows each target once */
-	bool has_update;   /* the recipients get an update in this run */
-	bool worse;        /* that update wakes those on duty */
-	bool wakes_again;  /* also those who were woken already */
-	bool wakes;        /* the alert is active, and the votes support it */
-	bool needs_people; /* it is neither handled nor recovering */
+	size_t visit;       /* counts the steps, so that a step follows each target once */
+	bool has_update;    /* the recipients get an update in this run */
+	bool worse;         /* that update wakes those on duty */
+	bool wakes_again;   /* also those who were woken already */
+	bool wakes;         /* the alert is active, and the votes support it */
+	bool needs_people;  /* it is neither handled nor recovering */
+	bool is_open;       /* at least for the provider */
+	bool only_provider; /* law 14 */
 	bool has_own_routes;
 	/* These two have one element for the organization's own recipients, and one for the foreign ones. */
 	bool informs[2];        /* one of them can be informed */
@@ -105,6 +107,14 @@ static inline void wake_at_boundary(struct planner_pass *r, const struct planner
 static inline int64_t reading_wall_ms(const struct planner_pass *r)
 {
 	return r->result.active ? r->now_wall_ms : r->history->stopped_wall_ms;
+}
+
+/* Law 14. ROUTE leads to CHANNEL, and is NULL if that is unrouted. */
+static inline bool reaches_provider(
+	const struct planner_route *route, const struct planner_target *channel)
+{
+	return channel->reach != REACH_PROGRAM &&
+	       (channel->unrouted || (channel->foreign && !(route && route->shared_ack)));
 }
 
 /* ---- planner_recipients.c */

@@ -21,6 +21,15 @@ const struct planner_target *planner_find_channel(
 	return successor;
 }
 
+const struct planner_route *planner_find_route(
+	const struct planner_routing *routing, const char *name)
+{
+	for (size_t i = 0; name && i < routing->n_routes; i++)
+		if (strcmp(routing->routes[i].name, name) == 0)
+			return &routing->routes[i];
+	return NULL;
+}
+
 static bool has_moved(const struct planner_recipient *one)
 {
 	return one->address != 0 && one->target->address != 0 &&
@@ -51,8 +60,11 @@ void planner_recall_recipients(struct planner_pass *r)
 				continue;
 			if (one.address == 0)
 				one.address = one.target->address;
-			one.unwoken =
-				one.target->reach >= REACH_BOTH && (one.unwoken || r->wakes_again);
+			one.is_providers = reaches_provider(
+				one.foreign ? planner_find_route(r->routing, one.route) : NULL,
+				one.target);
+			one.unwoken |= r->wakes_again && (one.is_providers || !r->only_provider);
+			one.unwoken &= one.target->reach >= REACH_BOTH;
 			r->has_only_joined |= one.joined;
 			has_woken |= one.target->reach >= REACH_BOTH && !one.unwoken && !one.joined;
 			if (one.unwoken) /* this run plans it anew */
@@ -260,6 +272,7 @@ static struct planner_recipient *name_recipient(
 	if (!mark->named)
 		one->reminders = one->customer_links = false;
 	mark->named = true;
+	one->is_providers |= reaches_provider(route, channel);
 	one->recoveries |= !route || route->recoveries;
 	one->reminders |= !route || route->reminders;
 	one->customer_links |= route && route->customer_links;
@@ -345,7 +358,8 @@ void planner_reach_unrouted(struct planner_pass *r)
 		struct planner_lead lead = {
 			.at_wall_ms = reading_wall_ms(r), .due = r->wakes, .summary = &summary};
 		if (target->type != TARGET_CHANNEL || target->foreign ||
-			(!target->unrouted && r->has_own_routes))
+			(!target->unrouted && r->has_own_routes) ||
+			(r->only_provider && !reaches_provider(NULL, target)))
 			continue;
 		if (target->waits && r->history->quiet_wall_ms > lead.at_wall_ms) {
 			lead.at_wall_ms = r->history->quiet_wall_ms;

@@ -219,10 +219,22 @@ static int64_t follow_parts(
 	return next_wall_ms - r->now_wall_ms;
 }
 
+/* Law 14. */
+static void pause_or_resume(const struct planner_pass *r, struct planner_clock *clock, bool pauses)
+{
+	if (pauses && !clock->is_paused)
+		clock->paused_ms = reading_wall_ms(r) - clock->zero_wall_ms;
+	if (!pauses && clock->is_paused)
+		clock->zero_wall_ms = reading_wall_ms(r) - clock->paused_ms;
+	clock->is_paused = pauses;
+	clock->can_wake |= pauses && clock->has_woken;
+}
+
 static void follow_route(
 	struct planner_pass *r, const struct planner_route *route, struct planner_clock *clock)
 {
-	int64_t ahead_ms = follow_parts(r, route, clock);
+	pause_or_resume(r, clock, r->only_provider && (!route->foreign || route->shared_ack));
+	int64_t ahead_ms = clock->is_paused ? 0 : follow_parts(r, route, clock);
 
 	if (ahead_ms == 0)
 		return;

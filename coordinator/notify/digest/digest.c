@@ -264,6 +264,8 @@ static json_t *make_entry(
 	       *first_of = listing_encode(place);
 	if (first_of)
 		json_object_set_new(entry, "first_of", first_of);
+	copy_member(entry, json_object_get(body, "data"), "seen_by_customer");
+	copy_member(entry, json_object_get(body, "data"), "muted_by_customer");
 	if (member_enum(body, "type", event_type_names, EVENT_UNKNOWN) == EVENT_ACKNOWLEDGED) {
 		copy_member(entry, json_object_get(body, "data"), "acknowledged_at");
 		copy_member(entry, json_object_get(body, "data"), "acknowledged_by");

@@ -174,6 +174,7 @@ export default {
   'l_routes.wake_after': 'Wake people after',
   'l_routes.recoveries': 'Send recoveries',
   'l_routes.reminders': 'Send reminders',
+  'l_routes.shared_ack': 'Stop when the selected organization acknowledges',
   'l_routes.customer_links': 'Acknowledgement links for customers',
   'l_rotas.members': 'Members, in the order of their turns',
   'l_rotas.from': 'First day',

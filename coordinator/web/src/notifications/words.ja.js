@@ -175,6 +175,7 @@ export default {
   'l_routes.wake_after': '呼び出しまで',
   'l_routes.recoveries': '復旧も通知',
   'l_routes.reminders': 'リマインダーも通知',
+  'l_routes.shared_ack': '選択した組織が対応中にしたら止める',
   'l_routes.customer_links': '顧客にも確認用リンクを送信',
   'l_rotas.members': 'メンバー（当番の順）',
   'l_rotas.from': '開始日',

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MIT
+/* Chooses the one cause (messages/cause.h) under which a list shows a failure. A parent that is down passes its own on to its children. */
+#ifndef QUORATE_ALERTS_SHOWN_CAUSE_H
+#define QUORATE_ALERTS_SHOWN_CAUSE_H
+
+#include "coordinator/alerts/alerts.h"
+#include "proto/base/url.h"
+
+struct shown_cause {
+	const char
+		*type; /* "host", "monitor" (which has no host) or "probes"; NULL: there is none */
+	char name[URL_HOST_SIZE]; /* the host, or the id of that monitor */
+};
+
+/* The cause for which MONITOR is down, or lacks votes. */
+struct shown_cause shown_cause_of_monitor(const struct alerts *a, const struct id *monitor);
+/* The cause that all present outages of the objective ID share. */
+struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct id *id);
+/* False if there is none. */
+bool shown_cause_is_same(const struct shown_cause *x, const struct shown_cause *y);
+
+#endif
