@@ -5,7 +5,7 @@ import { BellOff, SearchX } from 'lucide';
 import { useState } from 'preact/hooks';
 import { useAnswer } from './answer.js';
 import { get } from './api.js';
-import { AlertTable, reasonText, severityRank, severityState } from './home/alert_table.jsx';
+import { AlertTable, isOpen, reasonText, severityRank, severityState } from './home/alert_table.jsx';
 import { evidenceOf, noteOf } from './home/attention.jsx';
 import { normalize, query } from './home/filter.js';
 import { duration, has, lang, moment, t } from './i18n.js';
@@ -86,7 +86,7 @@ const open = computed(() => {
 function headline() {
   if (!ready.value) return t('loading');
   const n = alerts.value.length,
-    free = alerts.value.filter((a) => a.state === 'open').length;
+    free = alerts.value.filter(isOpen).length;
   return n ? t(free ? 'alert_title' : 'alerts_owned', { n, free }) : t('no_alerts');
 }
 

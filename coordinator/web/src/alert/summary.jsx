@@ -2,6 +2,7 @@
 // The panel with which the pages of a monitor and of an alert lead: what is wrong, where and since when, the response, who was notified,
 // and the runbook.
 import { kindOf, lastedOf, reasonOf, signOf } from '../alerts.jsx';
+import { isOpen, isSeen } from '../home/alert_table.jsx';
 import { duration, hasOneSeat, moment, t } from '../i18n.js';
 import { byRegion, says, title } from '../marks.jsx';
 import { now } from '../store.js';
@@ -113,7 +114,7 @@ function whereOf(a, present) {
 /** @param {{ a: Alert }} props */
 function Handling({ a }) {
   if (a.closed_at) return a.closed_by ? <Badge>{t('t_closed_by', { who: authorOf(a, a.closed_by) })}</Badge> : null;
-  if (a.state === 'open') return <Badge tone={toneOf(signOf(a))}>{t('unowned')}</Badge>;
+  if (isOpen(a)) return <Badge tone={toneOf(signOf(a))}>{t(isSeen(a) ? 'attention_seen' : 'unowned')}</Badge>;
   return <Badge tone="maintenance">{a.acknowledged_by ? t('t_ack', { who: authorOf(a, a.acknowledged_by) }) : t('acknowledged')}</Badge>;
 }
 

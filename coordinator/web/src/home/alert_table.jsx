@@ -28,6 +28,8 @@ import { plainReason } from '../one_seat/one_seat.js';
  * @property {string | null} [since]
  * @property {string} [lasted] Of a closed alert.
  * @property {string} [class]
+ * @property {ComponentChildren} [members] Of a cause; they are shown below the other cells.
+ * @property {boolean} [several] The row stands for several monitors, so it shows no case.
  *
  * @typedef {object} Entry
  * @property {string} id
@@ -45,12 +47,17 @@ export const severityState = (a) => (a.severity === 'critical' ? 'down' : a.seve
 /** @param {AlertHead} a */
 export const reasonText = (a) => plainReason(a, (lang.value === 'ja' && a.ja) || a.text || '', votes.value.get(a.monitor ?? ''));
 
+/** Whether only the customer has acknowledged A, and the reader is its provider. @param {AlertHead | Alert} a */
+export const isSeen = (a) => a.state === 'acknowledged' && Boolean(a.seen_by_customer);
+/** Whether A still needs the reader's acknowledgement. @param {AlertHead | Alert} a */
+export const isOpen = (a) => a.state === 'open' || isSeen(a);
+
 /** @param {Entry} entry */
-const isUnacknowledged = (entry) => entry.alerts.some((a) => a.state === 'open');
+const isUnacknowledged = (entry) => entry.alerts.some(isOpen);
 
 /** Acknowledges those of IDS that are still open. @param {Set<string>} ids */
 async function acknowledgeOpen(ids) {
-  const open = alerts.value.filter((a) => a.state === 'open' && ids.has(a.id)).map((a) => a.id);
+  const open = alerts.value.filter((a) => isOpen(a) && ids.has(a.id)).map((a) => a.id);
   let n = 0;
   try {
     for (let i = 0; i < open.length; i += ALERTS_MAX)
@@ -130,7 +137,7 @@ function Row({ entry, selectable, selected, toggle }) {
       </td>
       <td class="a-time">
         {c.lasted ?? (c.since && <Age at={c.since} />)}
-        {alert && (
+        {alert && !c.several && (
           <a class="case" href={`/alerts/${alert.case}`}>
             {alert.case}
           </a>
@@ -138,7 +145,9 @@ function Row({ entry, selectable, selected, toggle }) {
       </td>
       <td class="a-owner">
         <Owner entry={entry} name={c.name} />
+        {!c.several && entry.alerts.some(isSeen) && <small>{t('attention_seen')}</small>}
       </td>
+      {c.members && <td class="a-members">{c.members}</td>}
     </tr>
   );
 }
@@ -171,6 +180,7 @@ export function AlertTable({ id, title, tone, entries, limit, children }) {
                 {t(key)}
               </th>
             ))}
+            <th scope="col">{t('attention_cause_members')}</th>
           </tr>
         </thead>
         <tbody>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // What needs attention: monitors that are not healthy or have an alert, the alerts of SLOs, and open incidents. Outages come first.
-import { computed } from '@preact/signals';
-import { useState } from 'preact/hooks';
+import { computed, signal } from '@preact/signals';
+import { useEffect, useState } from 'preact/hooks';
 import { lang, low, number, t } from '../i18n.js';
 import { says } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
@@ -117,18 +117,29 @@ const problems = computed(() => {
   ].sort((a, b) => a.tier - b.tier || a.rank - b.rank || (a.since < b.since ? 1 : a.since > b.since ? -1 : 0));
 });
 
+/** causes.jsx is loaded with the first outage. Until then, and if that fails, each problem has its own row. */
+const fold = signal((/** @type {Problem[]} */ all) => all);
+const loadFold = async () => {
+  fold.value = (await import('../details.js')).foldCauses;
+};
+
 const shown = computed(() => {
   const state = query('state'),
     org = query('org');
-  return problems.value.filter(({ monitor: m, organization }) =>
+  const matching = problems.value.filter(({ monitor: m, organization }) =>
     m ? matches.value(m) && (!state || m.state === state) : !isSearching.value && (!org || organization === org),
   );
+  return fold.value(matching);
 });
 
 export function Attention() {
   const [limit, setLimit] = useState(FIRST),
     entries = shown.value,
-    hidden = entries.length - limit;
+    hidden = entries.length - limit,
+    hasCause = alerts.value.some((a) => a.cause);
+  useEffect(() => {
+    if (hasCause) loadFold();
+  }, [hasCause]);
   if (!entries.length) return null;
   return (
     <AlertTable id="ill" title={t('problems')} tone={entries[0].tier === TIERS.down ? 'down' : undefined} {...{ entries, limit }}>

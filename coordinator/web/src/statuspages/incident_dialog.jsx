@@ -91,8 +91,9 @@ function PageEntry({ entry, write, alone, above, errorAt }) {
   );
 }
 
-/** @param {{ proposals: Proposal[], onClose: () => void }} props */
-function Publish({ proposals, onClose }) {
+/** SEPARATE: the pages may be those of different customers, so no text is copied between them.
+ * @param {{ proposals: Proposal[], separate: boolean, onClose: () => void }} props */
+function Publish({ proposals, separate, onClose }) {
   const [entries, setEntries] = useState(() => proposals.map(entryOf)),
     [busy, setBusy] = useState(false),
     [current, setCurrent] = useState(''),
@@ -129,7 +130,7 @@ function Publish({ proposals, onClose }) {
           key={entry.proposal.page}
           {...{ entry, write }}
           alone={entries.length === 1}
-          above={entries.slice(0, i).map(noteOf).filter(Boolean).at(-1)}
+          above={separate ? undefined : entries.slice(0, i).map(noteOf).filter(Boolean).at(-1)}
           errorAt={(path) => (entry.proposal.page === current ? refusal.say(path) : undefined)}
         />
       ))}
@@ -142,11 +143,11 @@ function Publish({ proposals, onClose }) {
   );
 }
 
-/** The texts follow the present state of MONITOR, or of the monitor of ALERT.
- * @param {{ monitor?: { id: string } | null, alert?: { monitor?: { id?: string } | null } | null, onClose: () => void }} props */
-export function IncidentDialog({ monitor, alert, onClose }) {
+/** The texts follow the present state of MONITOR, or of the monitor of ALERT. CAUSE adds the monitors that share its cause.
+ * @param {{ monitor?: { id: string } | null, alert?: { monitor?: { id?: string } | null } | null, cause?: boolean, onClose: () => void }} props */
+export function IncidentDialog({ monitor, alert, cause = false, onClose }) {
   const id = monitor?.id ?? alert?.monitor?.id;
-  const { value, error } = useAnswer(() => get(`/monitors/${id}/notice-drafts`), [id]);
+  const { value, error } = useAnswer(() => get(`/monitors/${id}/notice-drafts?cause=${cause}`), [id]);
   return (
     <Dialog title={t('incident_tell')} wide={value?.items.length !== 0} onClose={onClose}>
       <Problem error={error} />
@@ -162,7 +163,7 @@ export function IncidentDialog({ monitor, alert, onClose }) {
           </Button>
         </Empty>
       )}
-      {value && value.items.length > 0 && <Publish proposals={value.items} onClose={onClose} />}
+      {value && value.items.length > 0 && <Publish proposals={value.items} separate={cause} onClose={onClose} />}
     </Dialog>
   );
 }
