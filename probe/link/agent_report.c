@@ -152,7 +152,11 @@ void agent_suspect(struct agent *a, const struct suspicion *s)
 {
 	if (a->state != AGENT_OPEN || a->n_suspicions == SUSPICIONS_PER_REPORT_MAX)
 		return;
-	a->suspicion[a->n_suspicions++] = *s;
+	struct suspicion *kept = &a->suspicion[a->n_suspicions++];
+	*kept = *s;
+	/* A probe that was frozen has waited for longer, and a coordinator would reject its whole report. */
+	if (kept->waited_ms > TIMEOUT_MAX_MS)
+		kept->waited_ms = TIMEOUT_MAX_MS;
 	agent_plan_report(a);
 }
 

@@ -503,7 +503,8 @@ static void a_failure_leaves_at_once_and_first(void **state)
 static void a_suspicion_leaves_at_once_and_once(void **state)
 {
 	struct world *w = talking(state);
-	const struct suspicion s = {.monitor = id_new(), .monitor_revision = 1, .waited_ms = 1500};
+	/* The probe was frozen, and has waited for longer than a report may say. */
+	const struct suspicion s = {.monitor = id_new(), .monitor_revision = 1, .waited_ms = 90000};
 	int64_t began_at_ms = clock_now_ms();
 	agent_suspect(w->agent, &s);
 	wait_for(w, reports_n, 2);
