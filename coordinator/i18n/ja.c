@@ -40,6 +40,7 @@ const struct translation catalog_ja[] = {
 		"カンマまたはセミコロンが URL の一部かもしれません。URL を二重引用符で囲むか、セルをタブで区切るか、すべての列の見出し行を追加してください"},
 	{"the columns '%s' and '%s' could both be the target; accepted: the heading 'URL' for the target, and a heading such as 'Other' for the other one",
 		"列 '%s' と '%s' のどちらが対象か判断できません。対象の列の見出しを「URL」に、もう一方を「その他」などにしてください"},
+	{"too many columns; accepted: at most %d", "列が多すぎます。%d 列以内にしてください"},
 	{"the columns '%s' and '%s' both set %s; accepted: one of them", "列 '%s' と '%s' がどちらも %s を設定しています。どちらか 1 つにしてください"},
 	{"column '%s': %s", "列 '%s'：%s"},
 	{"the organization '%s' has no mail server; add the sender 'email' first", "組織 '%s' にはメールサーバーがありません。先に送信元 'email' を追加してください"},

@@ -9,8 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define COLUMNS_MAX 256 /* the rest of a longer row is one cell */
-
 /* Zero-width characters and marks of direction, which come along when text is copied from a page. */
 static bool is_invisible(uint32_t c)
 {
@@ -115,9 +113,9 @@ struct row row_split(const char *at, char by)
 			room = room ? 2 * room : 4;
 			row.cell = mem_resize(row.cell, room, sizeof(*row.cell));
 		}
-		while (row.n == COLUMNS_MAX && *at == by)
+		while (row.n == ROW_COLUMNS_MAX && *at == by)
 			at++;
-		at = read_cell(at, row.n == COLUMNS_MAX ? '\n' : by, &row.cell[row.n]);
+		at = read_cell(at, row.n == ROW_COLUMNS_MAX ? '\n' : by, &row.cell[row.n]);
 		row.n++;
 		if (*at != by)
 			break;

@@ -338,10 +338,19 @@ static const char *former_target(const struct list_reader *r, const struct row_r
 	return target_is_valid(r->forms, text) ? text : NULL;
 }
 
+static bool is_too_wide(const struct row *row, char why[MESSAGE_SIZE])
+{
+	if (row_filled(row, ROW_COLUMNS_MAX, NO_COLUMN) == NO_COLUMN)
+		return false;
+	tr_format(why, MESSAGE_SIZE, "too many columns; accepted: at most %d", ROW_COLUMNS_MAX);
+	return true;
+}
+
 static void add_row(struct list_reader *r, const struct row_reading *reading)
 {
 	char why[MESSAGE_SIZE];
-	json_t *monitor = monitor_of(r, reading, why), *lines;
+	json_t *monitor = is_too_wide(&reading->row, why) ? NULL : monitor_of(r, reading, why),
+	       *lines;
 	const char *former = row_text(&reading->row, reading->former_name);
 
 	if (!monitor) {

@@ -31,6 +31,7 @@ struct row {
 	const char *end; /* the beginning of the next row */
 };
 
+#define ROW_COLUMNS_MAX 256 /* the rest of a longer row is one cell */
 /* Splits the row that begins at AT by the separator BY. The result points into the input. */
 struct row row_split(const char *at, char by);
 void row_clear(struct row *row);

@@ -170,6 +170,19 @@ static void the_rows_are_limited(void **state UNUSED)
 	free(text);
 }
 
+static void the_columns_are_limited(void **state UNUSED)
+{
+	for (size_t columns = 256; columns <= 257; columns++) {
+		char text[600] = "URL\tName\nhttps://example.com/", *end = strchr(text, '\0');
+
+		for (size_t i = 1; i < columns; i++)
+			end = stpcpy(end, "\tx");
+		json_t *parsed = parse_in_steps(text, strlen(text));
+		assert_int_equal(json_array_size(value_at(parsed, "errors")), columns - 256);
+		json_decref(parsed);
+	}
+}
+
 /* A mock with the responses of release 0.3.0. test_lists.py tests the command with a real coordinator. */
 static void an_old_coordinator_gets_the_same_monitors(void **state UNUSED)
 {
@@ -198,6 +211,7 @@ int main(void)
 		cmocka_unit_test(the_table),
 		cmocka_unit_test(damaged_text_is_rejected),
 		cmocka_unit_test(the_rows_are_limited),
+		cmocka_unit_test(the_columns_are_limited),
 		cmocka_unit_test(an_old_coordinator_gets_the_same_monitors),
 	};
 
