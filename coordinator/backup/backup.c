@@ -118,6 +118,16 @@ static int write_number(const char *folder, long number)
 	return rc;
 }
 
+/* Makes the name of FOLDER durable, before older backups are removed. A directory that may only be written cannot be synced. */
+static int sync_parent(const char *folder)
+{
+	char *parent = mem_printf("%s/..", folder);
+	int rc = access(parent, R_OK) == 0 ? backup_sync(parent) : 0;
+
+	free(parent);
+	return rc;
+}
+
 /* NUMBER is 0 for a backup that is not one of several. */
 static int make(const struct coordinator_conf *conf, const struct backup_options *o,
 	const char *folder, long number)
@@ -141,6 +151,8 @@ static int make(const struct coordinator_conf *conf, const struct backup_options
 		remove_backup(part);
 	else
 		say_keys(folder, secret_key, link_key);
+	if (rc == 0)
+		rc = sync_parent(folder);
 	free(part);
 	return complete ? rc : -1;
 }
