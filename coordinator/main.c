@@ -194,10 +194,8 @@ static void on_store_health(void *arg, enum store_part part, const char *detail)
 	struct program *p = arg;
 
 	mem_set(&p->c.store_problem[part], detail);
-	if (p->c.alerts)
-		alerts_announce(p->c.alerts, detail ? EVENT_DEGRADED : EVENT_RECOVERED,
-			json_pack(
-				"{s:s, s:s?}", "store", store_part_names[part], "detail", detail));
+	if (p->own_problems)
+		own_problems_follow_store(p->own_problems, part);
 }
 
 /* ---- the regular backups */

@@ -37,8 +37,10 @@ struct own_problems {
 	struct coordinator *c;
 	struct own_problem *list;
 	struct alert_listener *listener;
-	struct timer review;  /* runs while a problem is inherited */
-	struct timer recheck; /* runs while there is a problem */
+	struct timer review;   /* runs while a problem is inherited */
+	struct timer recheck;  /* runs while there is a problem */
+	bool results_withheld; /* see own_problems_follow_store() */
+	struct timer outlast;
 };
 
 static struct own_problem *add(struct own_problems *all, const struct id *id, const json_t *data)
@@ -243,14 +245,48 @@ static void load(void *arg, const struct id *id, const json_t *data)
 	timer_set(&all->review, REVIEW_MS);
 }
 
+static void announce_store(const struct coordinator *c, enum store_part part)
+{
+	const char *detail = c->store_problem[part];
+
+	alerts_announce(c->alerts, detail ? EVENT_DEGRADED : EVENT_RECOVERED,
+		json_pack("{s:s, s:s?}", "store", store_part_names[part], "detail", detail));
+}
+
+static void announce_withheld(void *arg)
+{
+	struct own_problems *all = arg;
+
+	if (all->results_withheld)
+		announce_store(all->c, STORE_PART_RESULTS);
+	all->results_withheld = false;
+}
+
+/* A full disk stops the results with the same sentence. Their problem is announced only if it outlasts that of the disk. */
+void own_problems_follow_store(struct own_problems *all, enum store_part part)
+{
+	const char *detail = all->c->store_problem[part];
+	bool was_withheld = all->results_withheld;
+
+	if (part == STORE_PART_DISK && was_withheld)
+		timer_set(&all->outlast, REVIEW_MS);
+	if (part == STORE_PART_RESULTS) {
+		timer_stop(&all->outlast);
+		all->results_withheld =
+			detail && text_same(detail, all->c->store_problem[STORE_PART_DISK]);
+		if (detail ? all->results_withheld : was_withheld)
+			return;
+	}
+	announce_store(all->c, part);
+}
+
 /* The loop runs while earlier parts open, so the store may have reported a problem before anything could announce it. */
-static void announce_store_problems(const struct coordinator *c)
+static void announce_store_problems(struct own_problems *all)
 {
 	for (int part = 0; part < STORE_PART_COUNT; part++)
-		if (c->store_problem[part])
-			alerts_announce(c->alerts, EVENT_DEGRADED,
-				json_pack("{s:s, s:s}", "store", store_part_names[part], "detail",
-					c->store_problem[part]));
+		if (all->c->store_problem[part])
+			own_problems_follow_store(all, (enum store_part)part);
+	timer_stop(&all->outlast); /* the disk has not changed */
 }
 
 struct own_problems *own_problems_open(struct coordinator *c)
@@ -259,10 +295,11 @@ struct own_problems *own_problems_open(struct coordinator *c)
 
 	all->c = c;
 	timer_init(&all->review, c->loop, review, all);
+	timer_init(&all->outlast, c->loop, announce_withheld, all);
 	timer_init(&all->recheck, c->loop, recheck, all);
 	all->listener = alerts_listen(c->alerts, on_event, all);
 	if (store_each(c->store, STORE_INCIDENT, load, all) == 0) {
-		announce_store_problems(c);
+		announce_store_problems(all);
 		notify_on_trouble(c->notify, on_channel_trouble, all);
 		return all;
 	}
@@ -277,6 +314,7 @@ void own_problems_close(struct own_problems *all)
 		return;
 	alerts_unlisten(all->c->alerts, all->listener);
 	timer_clear(&all->recheck);
+	timer_clear(&all->outlast);
 	timer_clear(&all->review);
 	while (all->list)
 		drop(all, all->list);

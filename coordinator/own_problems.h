@@ -7,11 +7,15 @@
 #ifndef QUORATE_OWN_PROBLEMS_H
 #define QUORATE_OWN_PROBLEMS_H
 
+#include "coordinator/store/store.h"
+
 struct coordinator;
 struct own_problems;
 
 /* C is borrowed until own_problems_close(); its store, outbox and alerts must be open. NULL: the store cannot be read. */
 struct own_problems *own_problems_open(struct coordinator *c);
+/* Announces that the coordinator's store_problem of PART has changed. */
+void own_problems_follow_store(struct own_problems *all, enum store_part part);
 /* To be called before the alerts are freed. ALL may be NULL. */
 void own_problems_close(struct own_problems *own_problems);
 

@@ -247,7 +247,7 @@ def test_disk_ladder(lab):
     healthy = Site(lab)
     for i in range(5):
         lab.monitor(coordinator, f"other-{i}", "http", healthy.url)
-    wait_for(lambda: coordinator.status()["store"]["results"]["used_bytes"] > 150000, "results that take more than 0.1 % of the disk")
+    wait_for(lambda: coordinator.status()["store"]["results"]["used_bytes"] > 110000, "results that take more than 0.1 % of the disk")
 
     leave_free(folder, 12)
     wait_warning("free some space")
@@ -276,3 +276,4 @@ def test_disk_ladder(lab):
     wait_for(lambda: readiness(coordinator) == "ok" or None, "/readyz to be well again", 15)
     wait_for(lambda: any(r["verdict"] == "down" for r in results()) or None, "what the probes kept meanwhile", 30)
     equal([m.type for m in receiver.messages() if m.type.startswith("alert")], ["alert.opened"], "all alerts")
+    equal([e[1] for e in stream.events if e[2]["data"].get("store") == "results"], [], "events that repeat those about the disk")
