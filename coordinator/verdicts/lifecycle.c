@@ -186,7 +186,8 @@ struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
 {
 	struct probe_record *s;
 
-	HASH_FIND(hh, v->probes, &key, sizeof(key), s);
+	/* A key is its own hash value, because each second has several lookups for every seat. */
+	HASH_FIND_BYHASHVALUE(hh, v->probes, &key, sizeof(key), key, s);
 	return s;
 }
 
@@ -205,7 +206,7 @@ static void probe_changed(struct verdicts *v, const struct probe *probe)
 		s->key = probe->key;
 		s->available = probe->joined_wall_ms != UNSET;
 		probe_health_init(&s->health, clock_now_ms());
-		HASH_ADD(hh, v->probes, key, sizeof(s->key), s);
+		HASH_ADD_BYHASHVALUE(hh, v->probes, key, sizeof(s->key), s->key, s);
 	}
 	if (is_bystander(s)) {
 		fill_vacancies_soon(v);

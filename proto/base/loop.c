@@ -33,7 +33,10 @@ struct loop {
 	struct event_base *base;
 	struct event *defer_event;
 	struct deferred *first, **last;
-	struct timer **heap; /* from index 1, sorted by due time */
+	struct heap_item {
+		int64_t due_at_us; /* a copy, so that sorting need not read scattered timers */
+		struct timer *timer;
+	} * heap; /* from index 1, sorted by due time */
 	size_t n_timers, heap_size;
 	/* For the timerfd; for timers that are due already. */
 	struct event *alarm_event, *soon_event;
@@ -154,50 +157,50 @@ void loop_defer(struct loop *loop, void (*run)(void *arg), void *arg)
 
 /* ---- timers: a binary heap by due time, and two events for its top */
 
-static void heap_put(struct loop *loop, size_t place, struct timer *t)
+static void heap_put(struct loop *loop, size_t place, struct heap_item item)
 {
-	loop->heap[place] = t;
-	t->place = place;
+	loop->heap[place] = item;
+	item.timer->place = place;
 }
 
-static void heap_rise(struct loop *loop, size_t place, struct timer *t)
+static void heap_rise(struct loop *loop, size_t place, struct heap_item item)
 {
-	for (; place > 1 && loop->heap[place / 2]->due_at_us > t->due_at_us; place /= 2)
+	for (; place > 1 && loop->heap[place / 2].due_at_us > item.due_at_us; place /= 2)
 		heap_put(loop, place, loop->heap[place / 2]);
-	heap_put(loop, place, t);
+	heap_put(loop, place, item);
 }
 
-static void heap_sink(struct loop *loop, size_t place, struct timer *t)
+static void heap_sink(struct loop *loop, size_t place, struct heap_item item)
 {
 	for (size_t child; (child = 2 * place) <= loop->n_timers; place = child) {
 		if (child < loop->n_timers &&
-			loop->heap[child + 1]->due_at_us < loop->heap[child]->due_at_us)
+			loop->heap[child + 1].due_at_us < loop->heap[child].due_at_us)
 			child++;
-		if (loop->heap[child]->due_at_us >= t->due_at_us)
+		if (loop->heap[child].due_at_us >= item.due_at_us)
 			break;
 		heap_put(loop, place, loop->heap[child]);
 	}
-	heap_put(loop, place, t);
+	heap_put(loop, place, item);
 }
 
 static void heap_add(struct loop *loop, struct timer *t)
 {
 	if (++loop->n_timers >= loop->heap_size) {
 		loop->heap_size = 2 * loop->n_timers + 64;
-		loop->heap = mem_resize(loop->heap, loop->heap_size, sizeof(struct timer *));
+		loop->heap = mem_resize(loop->heap, loop->heap_size, sizeof(*loop->heap));
 	}
-	heap_rise(loop, loop->n_timers, t);
+	heap_rise(loop, loop->n_timers, (struct heap_item){t->due_at_us, t});
 }
 
 static void heap_remove(struct loop *loop, struct timer *t)
 {
 	size_t place = t->place;
-	struct timer *last = loop->heap[loop->n_timers--];
+	struct heap_item last = loop->heap[loop->n_timers--];
 
 	t->place = 0;
-	if (last == t)
+	if (last.timer == t)
 		return;
-	if (place > 1 && loop->heap[place / 2]->due_at_us > last->due_at_us)
+	if (place > 1 && loop->heap[place / 2].due_at_us > last.due_at_us)
 		heap_rise(loop, place, last);
 	else
 		heap_sink(loop, place, last);
@@ -208,7 +211,7 @@ static void heap_remove(struct loop *loop, struct timer *t)
 static void arm(struct loop *loop, int64_t now_us, bool next_turn)
 {
 	static const struct timeval now = {0};
-	int64_t due_at_us = loop->n_timers > 0 ? loop->heap[1]->due_at_us : INT64_MAX;
+	int64_t due_at_us = loop->n_timers > 0 ? loop->heap[1].due_at_us : INT64_MAX;
 
 	if (loop->soon || due_at_us >= loop->alarm_at_us)
 		return;
@@ -235,9 +238,9 @@ static void run_timers(struct loop *loop)
 	int64_t began_at_us = clock_now_us(), now_us = began_at_us;
 
 	loop->soon = true; /* the alarm is set once, at the end */
-	while (loop->n_timers > 0 && loop->heap[1]->due_at_us <= began_at_us && !loop->stopping &&
+	while (loop->n_timers > 0 && loop->heap[1].due_at_us <= began_at_us && !loop->stopping &&
 		now_us - began_at_us < TIMERS_SLICE_US) {
-		struct timer *t = loop->heap[1];
+		struct timer *t = loop->heap[1].timer;
 		int64_t late_us = now_us - t->due_at_us;
 
 		if (late_us > loop->lag_us)
@@ -247,7 +250,7 @@ static void run_timers(struct loop *loop)
 		now_us = clock_now_us();
 	}
 	loop->soon = false;
-	if (loop->n_timers > 0 && loop->heap[1]->due_at_us - ALARM_EARLY_MAX_US > loop->alarm_at_us)
+	if (loop->n_timers > 0 && loop->heap[1].due_at_us - ALARM_EARLY_MAX_US > loop->alarm_at_us)
 		loop->alarm_at_us = INT64_MAX; /* the timer for which it was set has been stopped */
 	arm(loop, now_us, true);
 }
