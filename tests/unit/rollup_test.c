@@ -61,9 +61,36 @@ static void the_stored_bytes_never_change(void **state)
 	rollup_clear(&r);
 }
 
+static void only_the_results_own_members_count(void **state UNUSED)
+{
+	static const struct {
+		const char *document, *reason;
+		int64_t response_us;
+	} cases[] = {
+		{"{\"reason\":\"ok\",\"phases\":{\"tls_us\":1,\"total_us\":7}}", "", 7},
+		{"{\"ping\": {\"avg_us\": 3}, \"phases\": {\"total_us\": 7}, \"reason\": \"a.b\"}",
+			"a.b", 3},
+		{"{\"steps\":[{\"reason\":\"a.b\",\"phases\":{\"total_us\":7}}],\"total_us\":7}",
+			"", -1},
+		{"{\"detail\":\"\\\",\\\"reason\\\":{\\\\\",\"phases\":{\"total_us\":7}}", "", 7},
+		{"{\"phases\":{\"total_us\":-7},\"ping\":{\"avg_us\":1.5},\"reason\":null}", "",
+			-1},
+		{"{\"phases\":{\"total_us\":99999999999999999999,\"\\", "", -1},
+	};
+	char reason[ROLLUP_REASON_SIZE];
+	struct rollup_facts facts;
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		rollup_read_result(&facts, reason, VERDICT_UP, cases[i].document);
+		assert_string_equal(reason, cases[i].reason);
+		assert_int_equal(facts.phase_us[ROLLUP_RESPONSE], cases[i].response_us);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_the_results_own_members_count),
 		cmocka_unit_test(buckets_have_fixed_limits),
 		cmocka_unit_test(a_failed_check_has_no_response_time),
 		cmocka_unit_test(the_stored_bytes_never_change),

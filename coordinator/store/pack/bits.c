@@ -24,9 +24,14 @@ static void put(struct bits_out *out, uint64_t n, int count)
 		memset(out->byte + out->room_bytes, 0, room - out->room_bytes);
 		out->room_bytes = room;
 	}
-	for (int i = count - 1; i >= 0; i--, out->n_bits++)
-		if (n >> i & 1)
-			out->byte[out->n_bits / 8] |= (uint8_t)(0x80 >> out->n_bits % 8);
+	while (count > 0) {
+		int free_bits = 8 - (int)(out->n_bits % 8),
+		    now = count < free_bits ? count : free_bits;
+		count -= now;
+		out->byte[out->n_bits / 8] |=
+			(uint8_t)((n >> count & ((1u << now) - 1)) << (free_bits - now));
+		out->n_bits += (size_t)now;
+	}
 }
 
 static bool take_bit(struct bits_in *in)
@@ -108,16 +113,18 @@ static size_t rice_bits(const uint64_t *number, size_t n, int digits)
 
 int bits_rice_digits(const uint64_t *number, size_t n, size_t *cost)
 {
-	int best = 0;
+	size_t all_digits = 0;
 
-	*cost = SIZE_MAX;
-
-	for (int digits = 0; digits <= RICE_DIGITS_MAX; digits++) {
-		size_t bits = rice_bits(number, n, digits);
-		if (bits < *cost) {
+	for (size_t i = 0; i < n; i++)
+		all_digits += (size_t)log2_of(number[i] | 1);
+	int best = n > 0 ? (int)(all_digits / n) : 0;
+	best = best < RICE_DIGITS_MAX ? best : RICE_DIGITS_MAX;
+	*cost = rice_bits(number, n, best);
+	/* The best parameter is near the average length of the numbers, and the size grows to both sides of it. */
+	for (int step = -1; step <= 1; step += 2)
+		for (size_t bits; best + step >= 0 && best + step <= RICE_DIGITS_MAX &&
+				  (bits = rice_bits(number, n, best + step)) < *cost;
+			best += step)
 			*cost = bits;
-			best = digits;
-		}
-	}
 	return best;
 }

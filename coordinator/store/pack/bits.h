@@ -32,7 +32,7 @@ int64_t bits_take_gamma(struct bits_in *in);
 void bits_put_rice(struct bits_out *out, uint64_t n, int digits);
 /* Reads a Rice code. -1: the number is truncated or too large. */
 int64_t bits_take_rice(struct bits_in *in, int digits);
-/* Returns the Rice parameter (0 … 40) that encodes the N numbers in the fewest bits, and that size in *COST. */
+/* Returns a Rice parameter (0 … 40) that encodes the N numbers in few bits, and that size in *COST. */
 int bits_rice_digits(const uint64_t *number, size_t n, size_t *cost);
 
 #endif

@@ -49,20 +49,26 @@ static bool has_marks(const char *text)
 	return text[strcspn(text, marks)] != '\0';
 }
 
-/* Takes the digits at the beginning of TEXT out. Returns how many there are. */
-static size_t divide_digits(const char *text, struct buf *shape, struct numbers *out)
+static bool is_digit(char c)
 {
-	size_t n = strspn(text, "0123456789");
-	uint64_t value = text[0] == '0' && n > 1;
+	return c >= '0' && c <= '9';
+}
 
+/* Takes the digits at the beginning of TEXT out, and advances *TO past their mark. Returns how many there are. */
+static size_t divide_digits(const char *text, char **to, struct numbers *out)
+{
+	bool zeros = text[0] == '0' && is_digit(text[1]);
+	uint64_t value = zeros;
+	size_t n = 0;
+
+	for (; is_digit(text[n]); n++)
+		value = 10 * value + (uint64_t)(text[n] - '0');
 	if (n > DIGITS_MAX) {
-		put(shape, text, n);
-		return n;
+		*to = mempcpy(*to, text, n);
+	} else {
+		*(*to)++ = zeros ? MARK_ZEROS : MARK_NUMBER;
+		add_number(out, value);
 	}
-	put_mark(shape, value ? MARK_ZEROS : MARK_NUMBER);
-	for (size_t i = 0; i < n; i++)
-		value = 10 * value + (uint64_t)(text[i] - '0');
-	add_number(out, value);
 	return n;
 }
 
@@ -70,37 +76,45 @@ void shape_divide(const struct packed_result *r, struct buf *shape, struct numbe
 {
 	char started[TIME_TEXT_SIZE], sequence[48];
 	const char *at = r->document;
+	bool literal = has_marks(at);
 
-	if (has_marks(at)) {
+	if (literal)
 		put_mark(shape, MARK_LITERAL);
-		put(shape, at, strlen(at));
+	put(shape, at, strlen(at));
+	if (literal)
 		return;
-	}
 	time_format(r->member[PACKED_STARTED_WALL_MS], started);
 	size_t started_bytes = strlen(started),
 	       sequence_bytes = (size_t)snprintf(sequence, sizeof(sequence),
 		       "\"sequence\":%" PRId64 ",", r->member[PACKED_SEQUENCE]);
+	const char *sequence_at = strstr(at, sequence);
+	char *to =
+		shape->data; /* a shape is never longer than the document, whose copy it overwrites */
 	while (*at) {
-		if (strncmp(at, started, started_bytes) == 0) {
-			put_mark(shape, MARK_STARTED);
-			at += started_bytes;
-		} else if (strncmp(at, sequence, sequence_bytes) == 0) {
-			put_mark(shape, MARK_SEQUENCE);
+		if (at == sequence_at) {
+			*to++ = MARK_SEQUENCE;
 			at += sequence_bytes;
-		} else if (*at >= '0' && *at <= '9') {
-			at += divide_digits(at, shape, out);
+		} else if (!is_digit(*at)) {
+			*to++ = *at++;
+		} else if (*at == started[0] && strncmp(at, started, started_bytes) == 0) {
+			*to++ = MARK_STARTED;
+			at += started_bytes;
 		} else {
-			put(shape, at++, 1);
+			at += divide_digits(at, &to, out);
 		}
 	}
+	*to = '\0';
+	shape->size_bytes = (size_t)(to - shape->data);
 }
 
 static int unite_number(uint64_t n, bool zeros, struct buf *document)
 {
-	char text[24];
-	int size = snprintf(text, sizeof(text), "%" PRIu64, n);
+	char text[24], *end = text + sizeof(text), *at = end;
 
-	return buf_add(document, text + zeros, (size_t)size - zeros);
+	do
+		*--at = (char)('0' + n % 10);
+	while ((n /= 10) > 0);
+	return buf_add(document, at + zeros, (size_t)(end - at) - zeros);
 }
 
 int shape_unite(const struct packed_result *r, const char *shape, const uint64_t *item, size_t n,
@@ -112,15 +126,17 @@ int shape_unite(const struct packed_result *r, const char *shape, const uint64_t
 
 	if (shape[0] == MARK_LITERAL)
 		return buf_add(document, shape + 1, strlen(shape + 1));
-	for (; rc == 0 && *shape; shape++) {
-		if (*shape == MARK_STARTED)
+	for (size_t plain; rc == 0 && *shape; shape += plain > 0 ? plain : 1) {
+		for (plain = 0; (unsigned char)shape[plain] >= MARK_LITERAL;)
+			plain++;
+		if (plain > 0)
+			rc = buf_add(document, shape, plain);
+		else if (*shape == MARK_STARTED)
 			rc = buf_printf(document, "%s",
 				time_format(r->member[PACKED_STARTED_WALL_MS], started));
 		else if (*shape == MARK_SEQUENCE)
 			rc = buf_printf(
 				document, "\"sequence\":%" PRId64 ",", r->member[PACKED_SEQUENCE]);
-		else if (*shape != MARK_NUMBER && *shape != MARK_ZEROS)
-			rc = buf_add(document, shape, 1);
 		else if (used < n)
 			rc = unite_number(item[used++], *shape == MARK_ZEROS, document);
 		else
