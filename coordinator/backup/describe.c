@@ -95,7 +95,7 @@ int backup_describe(const char *folder, const char *door, bool *secret_key, bool
 	if (archive_read_recent(folder, &recent, why) == -1)
 		rc = backup_fail("%s: %s", folder, why);
 	else if (recent > 0)
-		printf("results.db-recent  whole: %" PRId64 " result%s of the present hour\n",
+		printf("%-*swhole: %" PRId64 " recent result%s\n", NAME_COLUMNS, "results.db-log",
 			recent, PLURAL_S(recent));
 	print_keys(folder, door, state.key);
 	*secret_key = state.key == KEY_FITS;

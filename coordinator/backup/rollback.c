@@ -9,10 +9,13 @@
 #include "proto/base/plural.h"
 #include "proto/base/text.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 enum { ROLLBACK_READABLE, ROLLBACK_FAILED, ROLLBACK_USAGE, ROLLBACK_UNREADABLE };
 
@@ -62,17 +65,40 @@ static struct state_copy find_newest_copy(const char *store, const struct releas
 	return newest;
 }
 
-static void warn_of_recent_results(const char *store, const struct release *release)
+static bool is_in_use(const char *store)
 {
-	char why[WHY_SIZE];
-	int64_t n = 0;
+	char *path = mem_printf("%s/lock", store);
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	bool in_use = fd != -1 && flock(fd, LOCK_SH | LOCK_NB) == -1;
 
-	if (release->reads.min_version < SINCE_0_5_0)
-		(void)!archive_read_recent(store, &n, why); /* a damaged file is counted too */
-	if (n > 0)
-		printf("It would ignore %" PRId64 " result%s in results.db-recent. Stopping the "
-		       "coordinator saves them; after a crash, start it once first.\n",
-			n, PLURAL_S(n));
+	if (fd != -1)
+		close(fd);
+	free(path);
+	return in_use;
+}
+
+/* 0.5.0 and older read neither the log nor the staged results. This version reads the converted ones too. */
+static int convert_results(const char *store, const struct release *release)
+{
+	int64_t n = release->reads.min_version <= SINCE_0_5_0 ? archive_count_unsettled(store) : 0;
+	char why[WHY_SIZE];
+
+	if (n == 0)
+		return 0;
+	if (is_in_use(store)) {
+		printf("For %s to show the %" PRId64
+		       " newest result%s, stop the coordinator and repeat this command.\n",
+			release->name, n, PLURAL_S(n));
+		return 0;
+	}
+	int lock_fd = backup_lock(store);
+	if (lock_fd == -1)
+		return -1;
+	printf("Converting the %" PRId64 " newest result%s for %s.\n", n, PLURAL_S(n),
+		release->name);
+	int rc = archive_settle(store, why);
+	close(lock_fd);
+	return rc == 0 ? 0 : backup_fail("%s will not show these results: %s", release->name, why);
 }
 
 static int offer_copy(const struct coordinator_conf *conf, const struct backup_options *o,
@@ -115,9 +141,11 @@ static int answer_for_sqlite(const struct coordinator_conf *conf, const struct b
 		return ROLLBACK_FAILED;
 	}
 	bool can_read = print_answer(release, (struct store_level){facts.min_version, 0});
+	int status = can_read ? ROLLBACK_READABLE : offer_copy(conf, o, release);
 
-	warn_of_recent_results(store, release);
-	return can_read ? ROLLBACK_READABLE : offer_copy(conf, o, release);
+	return status == ROLLBACK_READABLE && convert_results(store, release) == -1
+		       ? ROLLBACK_FAILED
+		       : status;
 }
 
 static int answer_for_postgres(const struct coordinator_conf *conf, const struct backup_options *o,

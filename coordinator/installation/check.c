@@ -88,8 +88,8 @@ static int check_permissions(const struct check *c)
 {
 	static const char *const own[] = {"installation.json", NULL};
 	static const char *const stored[] = {"lock", "state.key", "state.db", "state.db-wal",
-		"state.db-shm", "results.db", "results.db-wal", "results.db-shm",
-		"results.db-recent", NULL};
+		"state.db-shm", "results.db", "results.db-wal", "results.db-shm", "results.db-log",
+		"results.db-log.old", "results.db-recent", NULL};
 
 	if (check_directory(c->conf->state_dir, own, R_OK) == -1)
 		return -1;

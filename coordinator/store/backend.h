@@ -206,7 +206,7 @@ struct expiry {
 	int64_t hours_wall_ms; /* of hourly roll-ups */
 	int64_t size_bytes;    /* the oldest results beyond it are removed, whatever their age */
 	bool short_of_room;    /* the disk is nearly full */
-	int64_t now_wall_ms;   /* only to tell which partition is being written */
+	int64_t now_wall_ms;   /* only to tell what is being written, or lies in the future */
 };
 
 struct sql_reader;
@@ -238,6 +238,9 @@ struct backend_ops {
 	/* Measures the disk usage of results, without changing the limits in OUT. The writer of results
 	 * calls it after space(). */
 	void (*measure_results)(void *backend, struct results_room *out);
+	/* Returns a static sentence while damaged results that were put aside wait for the operator, and otherwise NULL. The writer of
+	 * results calls it after space(). The member may be NULL. */
+	const char *(*damage)(void *backend);
 	/* Reads everything, in a thread and with a connection of its own, and notes damage in V (verifier.h). -1: it could not read to the
 	 * end for another reason. The member is NULL if the backend has no disk. */
 	int (*verify)(void *backend, struct verification *v);

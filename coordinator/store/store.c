@@ -36,7 +36,8 @@ struct store {
 	struct timer watch;
 	struct write_backlog backlog;
 	struct verifier *verifier;
-	char *damage; /* the sentence that was reported last; NULL: there is none */
+	const char *put_aside; /* see damage() in backend.h */
+	char *damage;          /* the sentence that was reported last; NULL: there is none */
 	char *loss; /* the sentence about commits that the database has lost; NULL: there is none */
 	int64_t loss_ends_at_ms; /* INT64_MAX: memory and database differ until a restart */
 	struct loop_waker *waker;
@@ -74,19 +75,16 @@ static void tell_health(struct store *store, enum store_part part, const char *d
 		store->health(store->arg, part, detail);
 }
 
-static void follow_damage(struct store *store, bool put_aside)
+static void follow_damage(struct store *store)
 {
 	const char *damage = verifier_poll(store->verifier);
 
-	store->results.damaged = put_aside;
 	if (clock_now_ms() >= store->loss_ends_at_ms)
 		mem_set(&store->loss, NULL);
 	if (!damage)
 		damage = store->loss;
-	if (!damage && put_aside)
-		damage =
-			"results.db was damaged, so earlier results and their history are lost; to clear this warning, "
-			"remove results.damaged* from the store's directory";
+	if (!damage)
+		damage = store->put_aside;
 	if (strcmp(damage ? damage : "", store->damage ? store->damage : "") == 0)
 		return;
 	mem_set(&store->damage, damage);
@@ -108,7 +106,7 @@ static void deliver_loss(struct store *store, const struct lost_commits *lost)
 		      : "all changes and alerts were restored, but results of that time may be missing",
 		(long long)lost->repeated);
 	store->loss_ends_at_ms = lasts ? INT64_MAX : clock_now_ms() + REPAIRED_LOSS_MS;
-	follow_damage(store, store->results.damaged);
+	follow_damage(store);
 }
 
 static void deliver_disk(struct store *store, const struct notice *n)
@@ -120,7 +118,8 @@ static void deliver_disk(struct store *store, const struct notice *n)
 	store->results.used_bytes = n->results.used_bytes;
 	store->results.rollups_bytes = n->results.rollups_bytes;
 	store->results.oldest_wall_ms = n->results.oldest_wall_ms;
-	follow_damage(store, n->results.damaged);
+	store->put_aside = n->put_aside;
+	follow_damage(store);
 	if (!moved)
 		return;
 	char *sentence = disk_sentence(n->level, &n->space);

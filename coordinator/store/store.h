@@ -114,7 +114,6 @@ struct results_room {
 	int64_t used_bytes;    /* 0: not measured yet, or there is no disk */
 	int64_t rollups_bytes; /* approximate size of the roll-ups, which the limit does not cover */
 	int64_t oldest_wall_ms; /* when the oldest result came, within 10 s; 0: there is none */
-	bool damaged; /* a damaged file of results was put aside, and the operator has not removed it yet */
 	struct retention limit; /* zero before store_set_retention() */
 };
 struct results_room store_results_room(const struct store *store);

@@ -26,6 +26,7 @@ struct notice {
 	enum queue_kind queue; /* HEALTH */
 	enum disk_level level; /* DISK */
 	struct disk_space space;
+	const char *put_aside;       /* see damage() in backend.h */
 	struct lost_commits lost;    /* LOSS */
 	struct results_room results; /* without the limits */
 	char *detail; /* DONE with STORE_FAILED: why; HEALTH: why, or NULL when commits work again; owned */

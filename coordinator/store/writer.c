@@ -243,6 +243,7 @@ static void measure(struct writer *w)
 	n->level = level;
 	n->space = space;
 	w->at.ops->measure_results(w->at.backend, &n->results);
+	n->put_aside = w->at.ops->damage ? w->at.ops->damage(w->at.backend) : NULL;
 	w->at.tell(w->at.arg, n);
 }
 

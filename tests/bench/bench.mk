@@ -23,8 +23,8 @@ bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more b
 		$(PYTHON) tests/bench/$(if $(filter counted,$(BENCH)),counted,run).py $(T)
 bench-coordinator: all $(addprefix $(BUILD)/tests/bench/,played_probes result_floor turns.so)
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/coordinator.py
-bench-small: all | build/deps/small build/deps/peers-basic
-	$(Q)BUILD=$(BUILD) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/small.py
+bench-small: all $(BUILD)/tests/bench/played_probes | build/deps/small build/deps/peers-basic
+	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(if $(MONITORS)$(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/small.py
 # The programs of `make released` are not optimized. These are compiled with the flags of this build.
 NEWEST_RELEASE = $(lastword $(shell grep -v '^\#' tests/released))
 $(BUILD)/previous/%/build/quorate: | build/deps/build

@@ -1,14 +1,16 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""What a small installation costs in a day: `make bench T=small`. With PREVIOUS=DIR, the programs in DIR run beside ours.
+"""What an installation costs in a day, and for each result: `make bench T=small`. With PREVIOUS=DIR, the programs in DIR run beside ours.
 
-A coordinator has the settings of `quorate setup`, and three probes join it through its TLS port. They check 20 HTTP and 20 HTTPS
-monitors by host name every 60 s. All runs in a network namespace, with nginx and unbound.
+A coordinator has the settings of `quorate setup`, and three probes join it through its TLS port. They check MONITORS (40) monitors, half
+HTTP and half HTTPS, by host name every 60 s. All runs in a network namespace, with nginx and unbound. Above 250 monitors the probes are
+simulated, and only the coordinator's figures count.
 
 A day is the sum of two measurements:
-- MINUTES (3) of ordinary operation, scaled to 24 hours.
+- MINUTES of ordinary operation, scaled to 24 hours. By default that is long enough for the log of results to be replaced twice.
 - 24 times the hourly packing of results. The probes produce the results of an hour quickly, and the coordinator is then started with
-  its clock two hours ahead. The cost of a start without packing is subtracted. BENCH=quick omits this part.
+  its clock two hours ahead. Only the thread that packs is measured. Beyond PACKED_MAX results the packs are smaller than in real use,
+  which overstates the cost. BENCH=quick omits this part.
 
 Bytes are those that the kernel accounts for the block device, in whole pages, including a checkpoint of SQLite after each part."""
 import contextlib
@@ -22,27 +24,29 @@ import sys
 import tempfile
 import time
 import uuid
-from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import previous
-from coordinator import memory_mb, seconds_of  # it also makes tests/e2e importable
+from coordinator import MANY, NO_LIMIT, memory_mb, seconds_of  # it also makes tests/e2e importable
 from lab import BUILD, PEERS, REGIONS, Child, Failure, Lab, free_port, read, wait_for, write
 from page import machine
 from peers import Nginx, certificates, port_open, server
 
-MONITORS, INTERVAL_S = 40, 60
+MONITORS, INTERVAL_S = int(os.environ.get("MONITORS") or 40), 60
+SIMULATED, PACKED_MAX, APPLIED_AT_ONCE = MONITORS > 250, 1800000, 5000
 RESULTS_PER_HOUR = MONITORS * len(REGIONS) * 3600 // INTERVAL_S
 QUICK = os.environ.get("BENCH") == "quick"
 CPU, WRITTEN, WAKE_UPS, MEMORY = "processor time, s per day", "written to disk, MB per day", "wake-ups per second", "memory, MB"
+CPU_EACH, WRITTEN_EACH = "processor time, µs per result", "written to disk, bytes per result"
 NOISE = {CPU: 10.0, WRITTEN: 20.0, WAKE_UPS: 1.0, MEMORY: 2.0}
 Figures = dict[str, dict[str, float]]  # by row and column
 
 
-def written_mb(pid: int) -> float:
-    io = dict(line.split(": ") for line in read(f"/proc/{pid}/io").splitlines())
-    return (int(io["write_bytes"]) - int(io["cancelled_write_bytes"])) / 1e6
+def written_mb(pid: int, task: int | None = None) -> float:
+    """Pages count even if their file is deleted before the kernel writes them."""
+    io = dict(line.split(": ") for line in read(f"/proc/{pid}/task/{task}/io" if task else f"/proc/{pid}/io").splitlines())
+    return int(io["write_bytes"]) / 1e6
 
 
 def usage(children: list[Child]) -> dict[str, float]:
@@ -56,6 +60,9 @@ class Sites:
     """Each monitor has its own host name and address."""
 
     def __init__(self, lab: Lab) -> None:
+        self.urls = [f"{'https' if i % 2 else 'http'}://site-{i}.bench.test/" for i in range(MONITORS)]
+        if SIMULATED:
+            return
         self.ca, *tls = certificates(lab, names="DNS:*.bench.test")
         Nginx(lab, "nginx", [server("80", "return 200 'hello';"), server("443", "return 200 'hello';", tls)]).start(("127.0.0.1", 443))
         records = "".join(f'local-data: "site-{i}.bench.test 300 A 127.0.1.{i + 1}"\n' for i in range(MONITORS))
@@ -64,19 +71,24 @@ class Sites:
             f'module-config: "iterator"\nlocal-zone: "." static\n{records}remote-control:\ncontrol-enable: no\n'))
         Child(lab, "unbound", [os.path.join(PEERS, "unbound"), "-d", "-c", conf]).start()
         wait_for(lambda: port_open("127.0.0.1", 53), "unbound")
-        self.urls = [f"{'https' if i % 2 else 'http'}://site-{i}.bench.test/" for i in range(MONITORS)]
 
 
 class Installation:
     def __init__(self, lab: Lab, sites: Sites, name: str, programs: str) -> None:
         self.lab, self.sites, self.name, self.programs, self.state = lab, sites, name, programs, lab.file(name)
         door = f"127.0.0.1:{free_port()}"
+        self.link = {stream: f"tcp://127.0.0.1:{free_port()}" for stream in ("report", "orders")}
         conf = self.write("coordinator", {"state_dir": self.state, "door": {"listen": door, "addresses": [door]}, "wake_after": "2m",
                                           "api": {"listen": f"127.0.0.1:{free_port()}"},
-                                          "link": {stream: f"tcp://127.0.0.1:{free_port()}" for stream in ("report", "orders")}})
+                                          "link": self.link, "limits": NO_LIMIT, "per_target": MANY})
         os.makedirs(self.state, mode=0o700)
         self.coordinator = Child(lab, name, [f"{programs}/quorate-coordinator", "-c", conf], env={"RUNTIME_DIRECTORY": self.state})
         self.start()
+        if SIMULATED:
+            self.tokens = write(lab.file(f"{name}-tokens"), "".join(map(self.register_simulated, REGIONS)), 0o600)
+            self.apply(INTERVAL_S)
+            self.probes = [self.simulate(INTERVAL_S)]
+            return
         self.probes = [self.add_probe(region) for region in REGIONS]
         wait_for(lambda: self.cli("probe", "list").count(" voting ") == len(self.probes), "the probes to vote")
         self.apply(INTERVAL_S)
@@ -97,7 +109,7 @@ class Installation:
         with contextlib.suppress(FileNotFoundError):
             os.remove(f"{self.state}/api.sock")
         self.coordinator.start()
-        wait_for(lambda: os.path.exists(f"{self.state}/api.sock") and os.path.exists(f"{self.state}/admin.key"), "the coordinator")
+        wait_for(lambda: os.path.exists(f"{self.state}/api.sock") and os.path.exists(f"{self.state}/admin.key"), "the coordinator", 120)
         self.cli("region", "list")
 
     def add_probe(self, region: str) -> Child:
@@ -110,9 +122,23 @@ class Installation:
         probe: Child = Child(self.lab, name, [f"{self.programs}/quorate-probe", "-c", conf], env=env).start()
         return probe
 
+    def register_simulated(self, region: str) -> str:
+        """Returns lines for played_probes. A probe has at most 40,000 monitors."""
+        self.cli("region", "add", region)
+        names = [f"{region}-{i}" for i in range(1 + MONITORS // 40000)]
+        return "".join(f"{name} {json.loads(self.cli('probe', 'add', name, '--region', region, '--output', 'json'))['token']}\n" for name in names)
+
+    def simulate(self, interval_s: int) -> Child:
+        """INTERVAL_S 0: as fast as the coordinator takes the results."""
+        argv = [f"{BUILD}/tests/bench/played_probes", *self.link.values(), str(interval_s * 1000)]
+        with open(self.tokens) as tokens:
+            probes: Child = Child(self.lab, f"{self.name}-played-{interval_s}", argv).start(stdin=tokens)
+        return probes
+
     def apply(self, interval_s: int) -> None:
         monitors = [{"name": f"site {i}", "http": url, "interval": f"{interval_s}s"} for i, url in enumerate(self.sites.urls)]
-        self.cli("apply", "-f", self.write("monitors", {"monitors": monitors}))
+        for first in range(0, MONITORS, APPLIED_AT_ONCE):
+            self.cli("apply", "-f", self.write("monitors", {"monitors": monitors[first:first + APPLIED_AT_ONCE]}))
 
     def status(self) -> Any:
         return json.loads(self.cli("status", "--output", "json"))
@@ -120,7 +146,7 @@ class Installation:
     def has_settled(self) -> bool:
         time.sleep(1)  # each question starts a program
         status = self.status()
-        return bool(status["monitors"]["up"] == MONITORS and not status["hold"])
+        return bool(status["monitors"]["up"] == MONITORS and not status["hold"] and status["link"]["results"] >= 4 * MONITORS)
 
     def ask(self, database: str, sql: str) -> Any:
         (path,) = glob.glob(f"{self.state}/**/{database}", recursive=True)
@@ -158,38 +184,49 @@ class Installation:
         return figures
 
     def collect_an_hour(self) -> None:
-        self.apply(1)
-        while self.status()["link"]["results"] < RESULTS_PER_HOUR:
+        if SIMULATED:
+            self.probes[0].stop()
+            self.probes = [self.simulate(0)]
+        else:
+            self.apply(1 + MONITORS // 100)
+        while self.status()["link"]["results"] < min(RESULTS_PER_HOUR, PACKED_MAX):
             time.sleep(1)
         for child in self.coordinator, *self.probes:
             child.kill()
 
+    def has_packed_all(self) -> bool:
+        time.sleep(1)
+        staged = self.ask("results.db", "SELECT 1 FROM sqlite_schema WHERE name = 'staged'")  # 0.5.0 has no such table
+        if [path for log in ("log*", "recent") for path in glob.glob(f"{self.state}/**/results.db-{log}", recursive=True)]:
+            return False
+        return not self.ask("results.db", "SELECT 1 FROM result" + (" UNION ALL SELECT 1 FROM staged" if staged else ""))
+
     def hourly(self) -> dict[str, float]:
         """The cost of packing the results of an hour."""
-        costs: list[Counter[str]] = []
-        unpacked = "SELECT NOT EXISTS (SELECT 1 FROM result) AND done = top FROM roll"
         packed = "SELECT total(n) FROM pack"
         before = self.ask("results.db", packed)[0]
         faketime = glob.glob(os.path.join(os.path.dirname(PEERS), "root/usr/lib/*/faketime/libfaketimeMT.so.1"))[0]
-        for hours in 0, 2:
-            self.coordinator.env.update(LD_PRELOAD=faketime, FAKETIME=f"+{hours}h", DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0")
-            self.checkpoint_mb()
-            self.start()
-            wait_for(lambda: not hours or self.ask("results.db", packed)[0] > before and self.ask("results.db", unpacked)[0], "the packing")
-            costs.append(Counter(usage([self.coordinator])))
-            self.coordinator.kill()
-            costs[-1].update({WRITTEN: self.checkpoint_mb()})
+        self.coordinator.env.update(LD_PRELOAD=faketime, FAKETIME="+2h", DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0")
+        self.checkpoint_mb()
+        self.start()
+        wait_for(self.has_packed_all, "the packing", 1800)
+        pid = self.coordinator.pid
+        seconds, packer = max((seconds_of(pid, task), task) for task in map(int, os.listdir(f"/proc/{pid}/task")) if task != pid)
+        written = written_mb(pid, packer)
+        self.coordinator.kill()
+        written += self.checkpoint_mb()
         share = (self.ask("results.db", packed)[0] - before) / RESULTS_PER_HOUR
-        return {row: max(costs[1][row] - costs[0][row], 0) / share for row in (CPU, WRITTEN)}
+        return {CPU: seconds / share, WRITTEN: written / share}
 
 
 def measure(lab: Lab, minutes: float) -> list[Figures]:
     """The figures of this build, and those of the previous release."""
+    lab.env["OPENSSL_CONF"] = os.devnull  # the machine's file may prefer slower algorithms
     sites = Sites(lab)
     builds = {"ours": BUILD, "previous": previous.directory()}
     installations = [Installation(lab, sites, name, programs) for name, programs in builds.items() if programs]
     for one in installations:
-        wait_for(one.has_settled, "all monitors to be up", 180)
+        wait_for(one.has_settled, "all monitors to be up", 300)
     for one in installations:
         one.begin()
     time.sleep(minutes * 60)
@@ -203,14 +240,16 @@ def measure(lab: Lab, minutes: float) -> list[Figures]:
             figures[row]["coordinator"] += 24 * cost
         for cells in figures.values():
             cells["total"] = cells["coordinator"] + cells["three probes"]
+        for each, daily in (CPU_EACH, CPU), (WRITTEN_EACH, WRITTEN):
+            figures[each] = {column: cell * 1e6 / (24 * RESULTS_PER_HOUR) for column, cell in figures[daily].items()}
     return found
 
 
 def show(title: str, figures: Figures) -> None:
     columns = ("total", "three probes", "coordinator", "of this, hourly packing")
-    print(f"  {title:30}" + "".join(f"{column:>24}" for column in columns))
+    print(f"  {title:34}" + "".join(f"{column:>24}" for column in columns))
     for row, cells in figures.items():
-        print(f"  {row:30}" + "".join(f"{cells[column]:24,.1f}" for column in columns if column in cells), flush=True)
+        print(f"  {row:34}" + "".join(f"{cells[column]:24,.1f}" for column in columns if column in cells), flush=True)
 
 
 def main() -> None:
@@ -219,7 +258,7 @@ def main() -> None:
         os.execvp("unshare", ["unshare", *user, "--net", sys.executable, __file__, "--inside"])
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # the programs are stopped
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    minutes = float(os.environ.get("MINUTES") or 3)
+    minutes = float(os.environ.get("MINUTES") or (12 if MONITORS < 250 else 3))
     print(f"{machine()}, load {os.getloadavg()[0]:.1f}; {MONITORS} monitors, three probes, every {INTERVAL_S} s, for {minutes:g} minutes", flush=True)
     with Lab(tempfile.mkdtemp(prefix="quorate-", dir="/var/tmp")) as lab:  # /tmp may be in memory
         found = measure(lab, minutes)
@@ -227,7 +266,7 @@ def main() -> None:
         show(title, figures)
     if found[0][WRITTEN]["coordinator"] == 0:
         sys.exit("bench: the kernel has counted no writes; /var/tmp must be on a block device")
-    if os.environ.get("FIGURES"):
+    if os.environ.get("FIGURES") and not os.environ.get("MONITORS"):
         print("figures: " + json.dumps({"table": "small", "rows": found[0]}))
     if len(found) == 2:
         noise = {f"{column}: {row}": NOISE[row] for column in ("coordinator", "three probes") for row in NOISE}

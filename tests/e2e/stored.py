@@ -120,7 +120,7 @@ def write_state(lab: Lab, released: Released) -> State:
         state.quorate(released, "alert", "comment", cases["names"], "it is the switch")
         state.quorate(released, "alert", "close", cases["queue"])
         state.documents, state.metrics = state.look(released), state.scrape()
-        if any(os.path.exists(path + "-recent") for path in coordinator.databases()):
+        if any(os.path.exists(path + log) for path in coordinator.databases() for log in ("-recent", "-log")):
             coordinator.kill()  # only a crash leaves that file behind
         else:
             equal(coordinator.stop(), 0, "the released coordinator ends")

@@ -43,6 +43,8 @@ class Site:
     def ask(self, sql: str, file: str = "state.db") -> list[Any]:
         if self.server:
             return self.server.ask(sql)
+        if file == "results.db":
+            return self.c.ask_results(sql)
         with contextlib.closing(sqlite3.connect(os.path.join(self.c.dir, "store", file), timeout=60)) as db, db:
             return db.execute(sql).fetchall()
 
@@ -251,7 +253,7 @@ def purge(site: Site, interrupt: Callable[[Callable[[], None]], None]) -> None:
     equal(site.count("message WHERE channel NOT LIKE 'kato/%'"), 0, "messages of others")
     equal(site.count("object WHERE name LIKE '%~%' OR name IN ('dentist', 'florist')"), 0, "objects of others")
     equal(site.count("(SELECT DISTINCT monitor FROM span) AS m"), 1, "monitors with a ledger")
-    equal(site.count("(SELECT DISTINCT monitor FROM result) AS m", "results.db"), 1, "monitors with results")
+    equal(site.count("(SELECT monitor FROM result UNION SELECT monitor FROM pack) AS m", "results.db"), 1, "monitors with results")
     equal(steady.reads("steady"), before, "what another organization reads")
     equal([e["name"] for e in api.items(f"{V1}/audit") if e["what"] == "history"], ["ito~1", "sato~1"], "purges in the audit log")
     bakery = Customer(site, "ito", "bakery")

@@ -130,6 +130,35 @@ def test_rollback_command(lab):
     says("--replace 0.3.0", 0, "/state.db.schema-11,", "/before-rollback.2")
 
 
+@needs("older")
+def test_rollback_results(lab):
+    """After a crash, 0.5.0 destroys no result of the log, and shows all once the command has run. Its own log is read too."""
+    c, older = lab.coordinator().start(60), Released("0.5.0")
+    probes = lab.trio(c)
+    lab.monitor(c, "api", "tcp", f"127.0.0.1:{c.port}")
+    results = lambda: sorted((r["started_at"], str(r["probe"])) for r in c.api.items("/api/v1/monitors/api/results"))
+
+    def collect_and_crash():
+        wait_for(lambda: len(results()) > 5, "results", 60)
+        found = results()
+        c.kill()
+        return found
+
+    ours = collect_and_crash()
+    older.run(c).start(60)
+    theirs = collect_and_crash()
+    for probe in probes:
+        probe.stop()
+    NOW.run(c).start(60)
+    both = results()
+    check(set(ours + theirs) <= set(both) and len(set(both)) == len(both), f"each result once: {both}")
+    check("repeat this command" in administer(NOW, c, "rollback", "0.5.0"), "the advice while the coordinator runs")
+    c.kill()
+    check("Converting" in administer(NOW, c, "rollback", "0.5.0"), "the conversion")
+    older.run(c).start(60)
+    equal(results(), both, "results after the rollback")
+
+
 @needs(seconds=3)
 def test_rollback_samples(lab):
     """Each release reads the store that it wrote, as after an upgrade that failed at once. The oldest known one reads no later store."""

@@ -22,7 +22,7 @@ static struct rng rng = {1};
 
 static const char *self;
 static bool as_rows =
-	true; /* as in a large installation; otherwise results are recent ones first */
+	true; /* as older versions store them; otherwise results are recent ones first */
 
 static int setup(void **state)
 {
@@ -291,7 +291,7 @@ static void the_room_of_roll_ups_is_not_that_of_results(void **state)
 static int64_t count_stored(struct sqlite_store *s)
 {
 	char why[WHY_SIZE];
-	assert_int_equal(recent_flush(s, why), SQLITE_OK);
+	assert_int_equal(recent_settle(s, why), SQLITE_OK);
 	return sqlite_number(s->db[QUEUE_RESULTS],
 		"SELECT (SELECT count(*) FROM result WHERE id > " SQLITE_ROLLED(
 			"result.monitor") ") + (SELECT coalesce(sum(n), 0) FROM pack)");
@@ -325,8 +325,7 @@ static json_t *read_pages(void *backend, int monitor)
 static void let_hours_pass(struct sqlite_store *s)
 {
 	run_sql(s, "UPDATE received SET wall_ms = wall_ms - 7200000");
-	s->recent.first_wall_ms -= 2 * HOUR_MS;
-	while (sqlite_backend.roll_up(s, clock_wall_ms()))
+	while (sqlite_backend.roll_up(s, clock_wall_ms() + (as_rows ? 0 : HOUR_MS)))
 		;
 }
 
@@ -492,7 +491,9 @@ static void a_packed_result_takes_little_room(void **state)
 	struct sqlite_store *s = open_backend(f->folder);
 	for (int m = 0; m < MONITORS; m++)
 		add_https_results(s, 3 + m, 0, SEATS);
-	double fresh = table_bytes(s, "%result%") / RESULTS;
+	char why[WHY_SIZE];
+	assert_int_equal(recent_flush(s, why), SQLITE_OK);
+	double fresh = table_bytes(s, "staged%") / RESULTS;
 	let_hours_pass(s);
 	assert_int_equal(sqlite_number(s->db[QUEUE_RESULTS], "SELECT sum(n) FROM pack"), RESULTS);
 	double packed = (table_bytes(s, "pack") + table_bytes(s, "pack_monitor")) / RESULTS;
@@ -585,12 +586,14 @@ int main(int argc, char **argv)
 			packed_results_are_answered_as_before, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_result_is_counted_once_also_after_kill_9, setup, teardown),
-		cmocka_unit_test_setup_teardown(a_packed_result_takes_little_room, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_purge_leaves_nothing_of_its_monitor, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_year_takes_little_room, setup, teardown),
 	};
 	const struct CMUnitTest of_recent_results[] = {
+		cmocka_unit_test_setup_teardown(a_packed_result_takes_little_room, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			steps_have_only_the_results_of_the_period, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			an_answer_is_the_same_before_and_after_summing_up, setup, teardown),
 		cmocka_unit_test_setup_teardown(roll_ups_outlive_the_results, setup, teardown),

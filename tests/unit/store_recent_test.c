@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The recent results of a small installation: what they write to the disk, and that each one is there exactly once after a crash at
+ * The log and the staged results: what they write to the disk, and that each one is there exactly once after a crash at
  * any step. The tests set the wall clock. A crash is a copy of the store's files, which is what kill -9 leaves.
  */
 #include "tests/unit/size.h"
@@ -17,7 +17,9 @@
 #include <sys/stat.h>
 
 #define BEGIN_MS (INT64_C(1798000000) / DAY_S * DAY_MS)
-#define RECENT   "results.db" RECENT_SUFFIX
+#define RECENT   "results.db-log"
+#define FROZEN   "results.db-log.old"
+#define LEGACY   "results.db-recent"
 #define PROBES   3
 
 static int64_t wall_ms;
@@ -165,10 +167,11 @@ static void copy_file(const char *from, const char *to, const char *name)
 /* Leaves in the store "crashed" what a crash would leave now. */
 static void crash(void)
 {
-	static const char *const files[] = {
-		"state.key", "state.db", "state.db-wal", "results.db", "results.db-wal", RECENT};
+	static const char *const files[] = {"state.key", "state.db", "state.db-wal", "results.db",
+		"results.db-wal", RECENT, FROZEN};
 
 	(void)mkdir(path_of("crashed", ""), 0700);
+	(void)unlink(path_of("crashed", RECENT_DAMAGED));
 	for (size_t i = 0; i < ARRAY_LEN(files); i++)
 		copy_file("live", "crashed", files[i]);
 }
@@ -179,6 +182,7 @@ static void assert_recovers(int n)
 	int64_t before_ms = wall_ms;
 	struct sqlite_store *s = open_store("crashed");
 
+	assert_null(sqlite_damage(s));
 	assert_all(s, n);
 	assert_int_equal(commit(s, n - 10, 12), 0);
 	let_hours_pass(s, 2);
@@ -188,35 +192,65 @@ static void assert_recovers(int n)
 	wall_ms = before_ms;
 }
 
+static void flush(struct sqlite_store *s)
+{
+	char why[WHY_SIZE];
+
+	assert_int_equal(recent_flush(s, why), SQLITE_OK);
+}
+
+/* Opens the store "crashed" as a version that knows only rows, and ignores the log. */
+static struct sqlite_store *open_as_older(void)
+{
+	(void)unlink(path_of("crashed", RECENT));
+	struct sqlite_store *older = open_store("crashed");
+	older->recent.loaded = false;
+	recent_close(older);
+	copy_file("live", "crashed", RECENT);
+	return older;
+}
+
+static void damage(const char *name, int64_t at)
+{
+	FILE *file = fopen(path_of("crashed", name), "r+");
+
+	assert_true(fseek(file, at, SEEK_SET) == 0 && fputs("bad", file) >= 0 && fclose(file) == 0);
+}
+
 /* ---- tests */
 
-/*
- * Counts each page of SQLite's log twice, for its checkpoint. The kernel writes the file's last page and its inode every 30 s. The
- * limit leaves room, within 400 MB a day, for state.db and for the roll-ups of a store that is years old.
- */
-static void forty_monitors_write_little(void **state UNUSED)
+static int64_t take_pages_written(void)
 {
-	int hours = test_size(1, 25), pages, highest;
-	int64_t bytes = 0;
+	int pages, highest;
 
-	site.monitors = 40;
 	(void)sqlite3_db_status(
 		site.store->db[QUEUE_RESULTS], SQLITE_DBSTATUS_CACHE_WRITE, &pages, &highest, 1);
-	for (int minute = 0; minute < 60 * hours; minute++) {
-		int64_t size_bytes = site.store->recent.size_bytes;
-		for (int i = 0; i < 120; i++, wall_ms += 500)
-			add(1);
-		bytes += site.store->recent.size_bytes - size_bytes + 2 * 8192;
-		let_hours_pass(site.store, 0);
+	return pages;
+}
+
+/* Counts each page of SQLite's log twice, for its checkpoint. The kernel writes the last page and the inode of our log every 30 s. */
+static void a_result_writes_little_at_every_size(void **state UNUSED)
+{
+	const int sizes[] = {40, test_size(250, 10000)};
+
+	for (size_t k = 0; k < ARRAY_LEN(sizes); k++) {
+		int64_t bytes = 120 * 8192;
+		int before = site.n;
+		site.monitors = sizes[k];
+		(void)take_pages_written();
+		for (int i = 0; i < 7200; i++, wall_ms += 500) {
+			int64_t had_bytes = site.store->recent.size_bytes;
+			add(site.monitors / 40);
+			int64_t has_bytes = site.store->recent.size_bytes;
+			bytes += has_bytes > had_bytes ? has_bytes - had_bytes : has_bytes;
+		}
+		assert_int_equal(number(site.store, "SELECT count(*) FROM result"), 0);
+		let_hours_pass(site.store, 1);
+		bytes += 2 * 4096 * take_pages_written();
+		assert_in_range(bytes / (site.n - before), 1, 1000);
+		assert_int_equal(number(site.store, "SELECT sum(n) FROM pack"), site.n);
+		assert_int_equal(number(site.store, "SELECT count(*) FROM packed"), PROBES);
 	}
-	(void)sqlite3_db_status(
-		site.store->db[QUEUE_RESULTS], SQLITE_DBSTATUS_CACHE_WRITE, &pages, &highest, 1);
-	bytes += 2 * 4096 * (int64_t)pages;
-	printf("the results of 40 HTTPS monitors write %.0f MB a day\n",
-		(double)bytes * 24 / hours / 1e6);
-	assert_in_range(bytes * 24 / hours, 1, 250000000);
-	assert_int_equal(number(site.store, "SELECT sum(n) FROM pack"), site.n);
-	assert_int_equal(number(site.store, "SELECT count(*) FROM packed"), PROBES);
 }
 
 static void a_result_is_visible_at_once_and_stored_once(void **state UNUSED)
@@ -240,17 +274,18 @@ static void a_crash_at_any_step_of_the_packing_loses_nothing(void **state UNUSED
 	add(24);
 	sqlite_close(site.store);
 	site.store = open_store("live");
-	add(700);
+	site.monitors = 40;
+	add(1700); /* two buckets, which are staged in separate transactions */
 	wall_ms += HOUR_MS;
-	do {
-		add(1);
+	while (tidy(site.store)) {
 		crash();
 		assert_recovers(site.n);
+		add(1);
+		assert_all(site.store, site.n);
 		steps++;
-	} while (tidy(site.store));
-	assert_in_range(steps, 4, 10);
-	assert_all(site.store, site.n);
-	assert_in_range(site.store->recent.n, 0, 1);
+	}
+	assert_in_range(steps, 3, 10);
+	assert_int_equal(number(site.store, "SELECT sum(n) FROM pack"), 1724);
 }
 
 static void a_few_minutes_are_not_packed(void **state UNUSED)
@@ -258,7 +293,8 @@ static void a_few_minutes_are_not_packed(void **state UNUSED)
 	wall_ms += HOUR_MS - 60000;
 	add(3);
 	wall_ms += HOUR_MS / 2 - 1;
-	assert_false(tidy(site.store));
+	let_hours_pass(site.store, 0);
+	assert_int_equal(number(site.store, "SELECT count(*) FROM pack"), 0);
 	wall_ms++;
 	let_hours_pass(site.store, 0);
 	assert_int_equal(number(site.store, "SELECT sum(n) FROM pack"), 3);
@@ -277,16 +313,14 @@ static void a_stop_during_the_packing_loses_nothing(void **state UNUSED)
 
 static void a_crash_before_the_file_is_deleted_repeats_nothing(void **state UNUSED)
 {
-	char why[WHY_SIZE];
-
 	assert_int_equal(mkdir(path_of("saved", ""), 0700), 0);
 	for (int packed = 0; packed < 2; packed++) {
 		add(30);
 		copy_file("live", "saved", RECENT);
 		let_hours_pass(site.store, packed);
-		assert_int_equal(recent_flush(site.store, why), SQLITE_OK);
+		flush(site.store);
 		crash();
-		copy_file("saved", "crashed", RECENT);
+		assert_int_equal(rename(path_of("saved", RECENT), path_of("crashed", FROZEN)), 0);
 		assert_recovers(site.n);
 	}
 }
@@ -296,49 +330,125 @@ static void a_torn_record_costs_only_itself(void **state UNUSED)
 	add(20);
 	int64_t whole_bytes = site.store->recent.size_bytes;
 	add(1);
-	for (int more = 1; more < 400; more += 190) {
+	for (int more = 1; more < 50; more += 20) {
 		crash();
 		assert_int_equal(truncate(path_of("crashed", RECENT), whole_bytes + more), 0);
+		if (more > 40) /* a power cut leaves zeros */
+			assert_int_equal(
+				truncate(path_of("crashed", RECENT), whole_bytes + 4096), 0);
 		assert_recovers(20);
 	}
 }
 
-static void a_check_counts_the_file_and_finds_damage(void **state UNUSED)
+static void damage_costs_one_report_and_is_reported(void **state UNUSED)
 {
+	static const int offsets[] = {
+		0, 4, 6, 10, 40}; /* magic, version, size, checksum, content */
 	char why[WHY_SIZE];
 	int64_t n;
 
 	add(20);
-	int64_t twenty_bytes = site.store->recent.size_bytes;
-	add(1);
-	crash();
-	assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), 0);
-	assert_int_equal(n, 21);
-	assert_int_equal(truncate(path_of("crashed", RECENT), twenty_bytes + 200), 0);
-	assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), 0);
-	assert_int_equal(n, 20);
-
-	FILE *file = fopen(path_of("crashed", RECENT), "r+");
-	assert_true(
-		fseek(file, 200, SEEK_SET) == 0 && fputs("damage", file) >= 0 && fclose(file) == 0);
-	assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), -1);
-	assert_non_null(strstr(why, "is damaged after 0 results"));
+	int64_t second_at = site.store->recent.size_bytes;
+	add(3);
+	add(10);
+	for (size_t i = 0; i < ARRAY_LEN(offsets); i++) {
+		crash();
+		assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), 0);
+		damage(RECENT, second_at + offsets[i]);
+		assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), -1);
+		assert_int_equal(n, 30);
+		struct sqlite_store *s = open_store("crashed");
+		let_hours_pass(s, 0);
+		assert_all(s, 30);
+		assert_non_null(sqlite_damage(s));
+		assert_int_equal(archive_read_recent(path_of("crashed", ""), &n, why), 0);
+		sqlite_close(s);
+	}
+	flush(site.store);
+	assert_int_equal(
+		sqlite_run(site.store->db[QUEUE_RESULTS], "UPDATE staged SET content = x'00'"),
+		SQLITE_OK);
+	add(5);
+	let_hours_pass(site.store, 1);
+	assert_all(site.store, 5);
+	assert_non_null(sqlite_damage(site.store));
 }
 
-/* An older version knows only rows. It finds all results after a stop, and what it adds after a crash displaces none. */
+/* Puts a sample of the fuzzer's corpus into the store "crashed". Each has the first 24 results of commit(), and must never change. */
+static void place_sample(const char *sample, const char *name)
+{
+	struct buf content;
+
+	buf_init(&content, 1 << 20);
+	assert_int_equal(file_read(sample, 0, &content), 0);
+	assert_int_equal(
+		file_create(path_of("crashed", name), content.data, content.size_bytes, 0600), 0);
+	buf_clear(&content);
+}
+
+static void the_logs_of_all_versions_open(void **state UNUSED)
+{
+	crash();
+	place_sample("tests/fuzz/corpus/recent/version-1", RECENT);
+	assert_recovers(24);
+	crash();
+	place_sample("tests/fuzz/corpus/recent/0.5.0", LEGACY);
+	assert_recovers(24);
+	assert_int_equal(access(path_of("crashed", LEGACY), F_OK), -1);
+
+	crash();
+	place_sample("tests/fuzz/corpus/recent/0.5.0", LEGACY);
+	damage(LEGACY, 200);
+	struct sqlite_store *s = open_store("crashed");
+	assert_all(s, 23);
+	assert_non_null(sqlite_damage(s));
+	sqlite_close(s);
+
+	add(30); /* after a rollback, the probes have repeated results of our log to 0.5.0 */
+	crash();
+	place_sample("tests/fuzz/corpus/recent/0.5.0", LEGACY);
+	assert_recovers(30);
+}
+
+/* 0.5.0 has packed the first monitor from its log, and has noted no sequence numbers yet. */
+static void a_pass_that_0_5_0_began_is_completed(void **state UNUSED)
+{
+	assert_int_equal(commit(site.store, 0, PROBES), 0);
+	assert_int_equal(commit(site.store, 12, PROBES), 0);
+	let_hours_pass(site.store, 1);
+	assert_int_equal(
+		sqlite_run(site.store->db[QUEUE_RESULTS],
+			"DELETE FROM packed; UPDATE sqlite_sequence SET seq = 24 WHERE name = 'result';"
+			"UPDATE roll SET done = 0, reached = 24, top = 24, monitor = (SELECT monitor FROM pack)"),
+		SQLITE_OK);
+	crash();
+	place_sample("tests/fuzz/corpus/recent/0.5.0", LEGACY);
+	assert_recovers(24);
+}
+
+/* An older version knows only rows. It finds all results after a stop, and what it adds or prunes after a crash displaces none. */
 static void an_older_version_can_run_meanwhile(void **state UNUSED)
 {
-	add(20);
-	crash();
-	assert_int_equal(unlink(path_of("crashed", RECENT)), 0);
-	struct sqlite_store *older = open_store("crashed");
-	recent_close(older);
-	assert_int_equal(commit(older, 15, 15), 0);
-	let_hours_pass(older, 1);
-	sqlite_close(older);
-	copy_file("live", "crashed", RECENT);
-	assert_recovers(30);
-
+	add(12);
+	flush(site.store);
+	add(8);
+	for (int stops = 0; stops < 2; stops++) {
+		crash();
+		struct sqlite_store *older = open_as_older();
+		sqlite_prune_unused(older, &(struct expiry){0});
+		assert_int_equal(commit(older, 15, 15), 0);
+		assert_int_equal(sqlite_run(older->db[QUEUE_RESULTS],
+					 "UPDATE staging SET published = -published"),
+			SQLITE_OK);
+		let_hours_pass(older, 1); /* it does not see the staged results */
+		assert_int_equal(sqlite_run(older->db[QUEUE_RESULTS],
+					 "UPDATE staging SET published = -published"),
+			SQLITE_OK);
+		sqlite_close(older);
+		if (stops)
+			sqlite_close(open_store("crashed"));
+		assert_recovers(30);
+	}
 	sqlite_close(site.store);
 	assert_int_equal(access(path_of("live", RECENT), F_OK), -1);
 	site.store = open_store("live");
@@ -351,10 +461,11 @@ static void a_backup_and_an_export_have_the_recent_results(void **state UNUSED)
 	void *export;
 
 	add(700);
-	for (int in_pass = 0; in_pass < 2; in_pass++) {
+	for (int in_pass = 0; in_pass < 3; in_pass++) {
 		crash();
 		archive_remove(path_of("crashed", "results.db"));
-		assert_int_equal(unlink(path_of("crashed", RECENT)), 0);
+		(void)unlink(path_of("crashed", RECENT));
+		(void)unlink(path_of("crashed", FROZEN));
 		assert_int_equal(archive_copy(path_of("live", "results.db"),
 					 path_of("crashed", "results.db"), why),
 			0);
@@ -370,27 +481,83 @@ static void a_backup_and_an_export_have_the_recent_results(void **state UNUSED)
 	sqlite_close(export);
 }
 
-static void count_first_ones(void *n, const struct packed_result *r)
+static void count_result(void *n, const struct packed_result *r UNUSED)
 {
-	*(int *)n += atoi(r->document + strlen("{\"n\":")) < PROBES;
+	++*(int *)n;
 }
 
-/* The file is flushed and made anew while a reader has its view. */
-static void a_view_outlives_its_file(void **state UNUSED)
+static void a_reader_sees_a_result_once_while_it_is_staged(void **state UNUSED)
 {
+	const struct id monitor = id_of(10);
 	struct recent_view view;
 	int n = 0;
-	char why[WHY_SIZE];
 
 	add(12);
-	assert_int_equal(recent_view_open(&view, &site.store->recent,
-				 site.store->recent.entry[0].monitor, 0, INT64_MAX),
-		SQLITE_OK);
-	assert_int_equal(recent_flush(site.store, why), SQLITE_OK);
-	add(12);
-	recent_view_each(&view, 0, INT64_MAX, SIZE_MAX, count_first_ones, &n);
+	assert_int_equal(recent_view_open(&view, site.store, &monitor), SQLITE_OK);
+	flush(site.store);
+	int rc = recent_view_read(
+		&view, &(struct recent_reader){0, INT64_MAX, count_result, NULL, &n});
+	assert_int_equal(sqlite_end(view.db, rc), SQLITE_OK);
 	recent_view_close(&view);
 	assert_int_equal(n, PROBES);
+}
+
+static void a_deleted_log_loses_nothing(void **state UNUSED)
+{
+	add(20);
+	assert_int_equal(unlink(path_of("live", RECENT)), 0);
+	add(1);
+	add(1);
+	crash();
+	assert_recovers(22);
+}
+
+static void old_results_with_high_numbers_take_no_younger_ones(void **state UNUSED)
+{
+	add(6);
+	wall_ms += HOUR_MS / 2;
+	add(6);
+	crash();
+	struct sqlite_store *s = open_as_older();
+	wall_ms += DAY_MS;
+	assert_int_equal(commit(s, 12, 12), 0);
+	let_hours_pass(s, 2);
+	sqlite_close(s);
+	s = open_store("crashed");
+	let_hours_pass(s, 0);
+	wall_ms = BEGIN_MS + 7 * DAY_MS + HOUR_MS / 4;
+	let_hours_pass(s, 0);
+	assert_all(s, 24);
+	let_hours_pass(s, 25);
+	assert_int_equal(number(s, "SELECT count(*) FROM pack"), 0);
+	sqlite_close(s);
+}
+
+static void the_oldest_result_keeps_its_age(void **state UNUSED)
+{
+	struct results_room room;
+
+	add(12);
+	wall_ms += HOUR_MS - 1;
+	add(12);
+	wall_ms++;
+	do {
+		sqlite_measure_results(site.store, &room);
+		assert_int_equal(room.oldest_wall_ms, BEGIN_MS);
+	} while (tidy(site.store));
+}
+
+/* The range of the staged results lies within that of the rows around them. */
+static void a_repeat_is_known_after_rows_and_staged_results_mixed(void **state UNUSED)
+{
+	crash();
+	for (int i = 0; i < 3; i++) {
+		struct sqlite_store *s = i == 1 ? open_store("crashed") : open_as_older();
+		assert_int_equal(commit(s, 12 * i, 12), 0);
+		let_hours_pass(s, i == 2 ? 2 : 0);
+		sqlite_close(s);
+	}
+	assert_recovers(36);
 }
 
 static void a_failed_write_is_not_acknowledged(void **state UNUSED)
@@ -400,7 +567,7 @@ static void a_failed_write_is_not_acknowledged(void **state UNUSED)
 	add(20);
 	signal(SIGXFSZ, SIG_IGN);
 	assert_int_equal(getrlimit(RLIMIT_FSIZE, &old), 0);
-	rlim_t room = (rlim_t)site.store->recent.size_bytes + 1000;
+	rlim_t room = (rlim_t)site.store->recent.size_bytes + 30;
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){room, old.rlim_max}), 0);
 	int rc = commit(site.store, site.n, 3);
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);
@@ -411,16 +578,38 @@ static void a_failed_write_is_not_acknowledged(void **state UNUSED)
 	assert_recovers(23);
 }
 
-static void many_results_become_rows_until_they_are_few_again(void **state UNUSED)
+static void many_results_stay_staged_until_a_rollback(void **state UNUSED)
 {
-	add(10);
-	site.store->recent.arrived = RECENT_WINDOW_MAX;
-	for (int window = 0; window < 3; window++, wall_ms += RECENT_WINDOW_MS) {
-		add(10);
-		assert_int_equal(
-			number(site.store, "SELECT count(*) FROM result"), window == 0 ? 20 : 30);
-		assert_all(site.store, site.n);
-	}
+	struct archive_results found;
+	char why[WHY_SIZE];
+
+	while (recent_are_few(site.store))
+		add(1000);
+	crash();
+	sqlite_close(site.store);
+	assert_int_equal(archive_count_unsettled(path_of("live", "")), site.n);
+	assert_int_equal(archive_read_results(path_of("live", ""), &found, why), 0);
+	assert_int_equal(found.results, site.n);
+
+	assert_int_equal(archive_settle(path_of("crashed", ""), why), 0);
+	assert_int_equal(archive_count_unsettled(path_of("crashed", "")), 0);
+	site.store = open_store("crashed");
+	assert_int_equal(number(site.store, "SELECT sum(n) FROM pack"), site.n);
+}
+
+/* The backup is newer, and has summed up an hour that is still staged here. */
+static void a_restore_does_not_count_a_staged_hour_twice(void **state UNUSED)
+{
+	char why[WHY_SIZE];
+
+	add(24);
+	flush(site.store);
+	crash();
+	let_hours_pass(site.store, 1);
+	assert_int_equal(archive_add_history(path_of("live", "results.db"),
+				 path_of("crashed", "results.db"), wall_ms, why),
+		0);
+	assert_recovers(24);
 }
 
 static void unused_numbers_go_and_those_of_recent_results_stay(void **state UNUSED)
@@ -433,26 +622,34 @@ static void unused_numbers_go_and_those_of_recent_results_stay(void **state UNUS
 	assert_int_equal(number(site.store, "SELECT count(*) FROM pack"), 0);
 	assert_int_equal(number(site.store, "SELECT count(*) FROM ident"), PROBES + 2);
 	let_hours_pass(site.store, 1);
-	assert_int_equal(number(site.store, "SELECT count(*) FROM ident"), PROBES + 1);
+	let_hours_pass(site.store, 8 * 24);
+	assert_int_equal(number(site.store, "SELECT count(*) FROM ident"), 0);
 }
 
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(forty_monitors_write_little),
+		TEST(a_result_writes_little_at_every_size),
 		TEST(a_result_is_visible_at_once_and_stored_once),
 		TEST(a_crash_at_any_step_of_the_packing_loses_nothing),
 		TEST(a_few_minutes_are_not_packed),
 		TEST(a_stop_during_the_packing_loses_nothing),
 		TEST(a_crash_before_the_file_is_deleted_repeats_nothing),
 		TEST(a_torn_record_costs_only_itself),
-		TEST(a_check_counts_the_file_and_finds_damage),
+		TEST(damage_costs_one_report_and_is_reported),
+		TEST(the_logs_of_all_versions_open),
+		TEST(a_pass_that_0_5_0_began_is_completed),
 		TEST(an_older_version_can_run_meanwhile),
 		TEST(a_backup_and_an_export_have_the_recent_results),
-		TEST(a_view_outlives_its_file),
+		TEST(a_reader_sees_a_result_once_while_it_is_staged),
+		TEST(a_deleted_log_loses_nothing),
+		TEST(old_results_with_high_numbers_take_no_younger_ones),
+		TEST(the_oldest_result_keeps_its_age),
+		TEST(a_repeat_is_known_after_rows_and_staged_results_mixed),
 		TEST(a_failed_write_is_not_acknowledged),
-		TEST(many_results_become_rows_until_they_are_few_again),
+		TEST(many_results_stay_staged_until_a_rollback),
+		TEST(a_restore_does_not_count_a_staged_hour_twice),
 		TEST(unused_numbers_go_and_those_of_recent_results_stay),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -429,7 +429,7 @@ static void bad_locations_are_refused(void **state)
 static void files_are_for_their_owner_only(void **state)
 {
 	static const char *const files[] = {"state.db", "state.db-wal", "state.db-shm",
-		"results.db", "results.db-wal", "results.db-shm", "results.db-recent", "lock",
+		"results.db", "results.db-wal", "results.db-shm", "results.db-log", "lock",
 		"state.key"};
 	struct fixture *f = *state;
 	struct stat st;
@@ -719,7 +719,7 @@ static void *open_backend(struct fixture *f)
 	assert_int_equal(
 		sqlite_backend.open(&backend, &(struct store_place){.location = f->folder}, why),
 		0);
-	recent_close(backend); /* results become rows at once, as in a large installation */
+	recent_close(backend); /* results become rows at once, as in older versions */
 	return backend;
 }
 

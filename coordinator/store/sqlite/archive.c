@@ -2,7 +2,6 @@
 #include "coordinator/store/sqlite/archive.h"
 
 #include "coordinator/store/min_version.h"
-#include "coordinator/store/sqlite/recent_record.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
@@ -64,14 +63,10 @@ int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 
 	if (!source)
 		return -1;
-	/* The recent results are opened first, so that a flush during the copy loses none. */
-	char *recent_path = mem_printf("%s" RECENT_SUFFIX, from);
-	int recent = open(recent_path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	int64_t recent_bytes = recent == -1 ? 0 : lseek(recent, 0, SEEK_END);
-	if (recent == -1 && errno != ENOENT) {
-		snprintf(why, WHY_SIZE, "%s: %s", recent_path, strerrordesc_np(errno));
+	/* The logs are read first, because their results may move into the database during the copy. */
+	struct recent_files recent;
+	if (recent_files_read(&recent, from, why) == -1)
 		goto out;
-	}
 	fd = open(to, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd == -1) {
 		snprintf(why, WHY_SIZE, "%s: %s", to, strerrordesc_np(errno));
@@ -79,19 +74,17 @@ int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 	}
 	if (sqlite3_open_v2(to, &copy, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK)
 		rc = make_copy(source, copy);
-	if (rc == 0 && recent_bytes > 0)
-		rc = recent_add_to_copy(copy, recent, recent_bytes);
 	if (rc == -1)
 		sqlite_why(why, to, copy);
+	else if (recent_files_merge(copy, &recent, false, why) != SQLITE_OK)
+		rc = -1;
 	sqlite3_close(copy);
 	if (rc == 0 && (rc = fsync(fd)) == -1)
 		snprintf(why, WHY_SIZE, "%s: %s", to, strerrordesc_np(errno));
 out:
 	if (fd != -1)
 		close(fd);
-	if (recent != -1)
-		close(recent);
-	free(recent_path);
+	recent_files_clear(&recent);
 	sqlite3_close(source);
 	return rc;
 }
@@ -303,9 +296,13 @@ static void count_results(sqlite3 *db, struct archive_results *out)
 
 	out->results = packed + sqlite_number(db, packs ? "SELECT count(*)" UNPACKED
 							: "SELECT count(*) FROM result");
+	out->results += staged_count(db, INT64_MAX);
 	out->hours = sqlite_number(db, "SELECT count(*) FROM rollup WHERE NOT daily");
 	out->days = sqlite_number(db, "SELECT count(*) FROM rollup WHERE daily");
 	out->oldest_wall_ms = oldest > 0 && oldest < row ? oldest : row ? row : oldest;
+	if (out->oldest_wall_ms == 0)
+		out->oldest_wall_ms =
+			sqlite_number(db, "SELECT min(from_wall_ms) FROM " STAGED_PUBLISHED);
 }
 
 int archive_read_results(const char *folder, struct archive_results *out, char why[WHY_SIZE])
@@ -323,22 +320,60 @@ int archive_read_results(const char *folder, struct archive_results *out, char w
 
 int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE])
 {
-	char *path = mem_printf("%s/results.db" RECENT_SUFFIX, folder);
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW), error = errno;
+	char *path = mem_printf("%s/results.db", folder);
+	struct recent_files files;
+	int rc = recent_files_read(&files, path, why);
 
-	free(path);
 	*n = 0;
-	if (fd == -1) {
-		snprintf(why, WHY_SIZE, "results.db" RECENT_SUFFIX ": %s", strerrordesc_np(error));
-		return error == ENOENT ? 0 : -1;
+	for (int i = 0; i < RECENT_FILE_COUNT; i++) {
+		if (recent_files_count(&files, (enum recent_file)i, n))
+			continue;
+		snprintf(why, WHY_SIZE,
+			"results.db%s is damaged; the next start keeps its intact results",
+			recent_suffixes[i]);
+		rc = -1;
 	}
-	bool whole = recent_record_count(fd, n);
-	close(fd);
-	snprintf(why, WHY_SIZE,
-		"results.db" RECENT_SUFFIX
-		" is damaged after %lld results; the next start drops the others",
-		(long long)*n);
-	return whole ? 0 : -1;
+	recent_files_clear(&files);
+	free(path);
+	return rc;
+}
+
+/* ---- before a rollback */
+
+int64_t archive_count_unsettled(const char *folder)
+{
+	char *path = mem_printf("%s/results.db", folder), why[WHY_SIZE];
+	sqlite3 *db = open_reading(path, why);
+	int64_t n = 0;
+
+	(void)!archive_read_recent(folder, &n, why); /* a damaged log is counted too */
+	n += db ? staged_count(db, INT64_MAX) : 0;
+	sqlite3_close(db);
+	free(path);
+	return n;
+}
+
+int archive_settle(const char *folder, char why[WHY_SIZE])
+{
+	char *path = mem_printf("%s/results.db", folder);
+	struct recent_files files;
+	sqlite3 *db = recent_files_read(&files, path, why) == 0 ? open_reading(path, why) : NULL;
+	int rc = db ? sqlite_run(db, "PRAGMA query_only=OFF; PRAGMA synchronous=NORMAL")
+		    : SQLITE_CANTOPEN;
+
+	if (rc == SQLITE_OK)
+		rc = recent_files_merge(db, &files, true, why);
+	else if (db)
+		sqlite_why(why, path, db);
+	for (int i = 0; rc == SQLITE_OK && i < RECENT_FILE_COUNT; i++) {
+		char *file = mem_printf("%s%s", path, recent_suffixes[i]);
+		(void)unlink(file);
+		free(file);
+	}
+	sqlite3_close(db);
+	recent_files_clear(&files);
+	free(path);
+	return rc == SQLITE_OK ? 0 : -1;
 }
 
 /* ---- after a restore */

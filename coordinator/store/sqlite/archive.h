@@ -27,8 +27,8 @@ struct archive_results {
 	int64_t hours, days;             /* roll-ups */
 };
 
-/* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, has the recent
- * results (recent.h) as rows, and is safe on the disk when the function returns. */
+/* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, has the results
+ * of the logs (recent.h), and is safe on the disk when the function returns. */
 MUST_CHECK int archive_copy(const char *from, const char *to, char why[WHY_SIZE]);
 /* Removes the database PATH, if it exists, and the files that SQLite keeps beside it. */
 void archive_remove(const char *path);
@@ -45,8 +45,12 @@ MUST_CHECK int archive_read_state(
 	const char *folder, struct archive_state *out, char why[WHY_SIZE]);
 MUST_CHECK int archive_read_results(
 	const char *folder, struct archive_results *out, char why[WHY_SIZE]);
-/* Counts the recent results (recent.h) of FOLDER in *N, which is 0 without their file. -1 and WHY: it is damaged, or cannot be read. */
+/* Counts the intact results in the logs of FOLDER in *N. -1 and WHY: a log is damaged, or cannot be read. */
 MUST_CHECK int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE]);
+/* How many results of FOLDER are in logs or staged, where older versions may not find them. */
+int64_t archive_count_unsettled(const char *folder);
+/* Makes rows or packs of these, in a store that is not in use. It may be interrupted and repeated. */
+MUST_CHECK int archive_settle(const char *folder, char why[WHY_SIZE]);
 
 struct archive_facts {
 	int min_version;         /* see min_version.h */

@@ -93,6 +93,10 @@ struct merge {
 	"INSERT OR IGNORE INTO main.reason(code) SELECT code FROM other.reason; "                       \
 	"CREATE TEMP TABLE open_hour AS SELECT DISTINCT started_wall_ms / 3600000 AS number "           \
 	"FROM main.result WHERE id > " SQLITE_ROLLED("result.monitor")
+#define STAGED_HOURS                                                                                                       \
+	"WITH RECURSIVE span(number, last) AS (SELECT from_wall_ms / 3600000, to_wall_ms / 3600000 FROM " STAGED_PUBLISHED \
+	" UNION SELECT number + 1, last FROM span WHERE number < last LIMIT 1000000) "                                     \
+	"INSERT INTO open_hour SELECT DISTINCT number FROM span"
 #define MISSING                                                                                                  \
 	"SELECT s.id, r.daily, r.number, r.counts FROM other.rollup r "                                          \
 	"JOIN other.series o ON o.id = r.series JOIN main.series s USING (monitor, region) "                     \
@@ -203,6 +207,8 @@ int archive_add_history(const char *from, const char *to, int64_t now_wall_ms, c
 
 	if (db && other_has_rollups(db)) {
 		rc = sqlite_run(db, "BEGIN; " PREPARE_MERGE);
+		if (rc == SQLITE_OK && staged_exists(db))
+			rc = sqlite_run(db, STAGED_HOURS);
 		if (rc == SQLITE_OK)
 			rc = add_missing(db, now_wall_ms);
 		if (rc == SQLITE_OK)

@@ -70,18 +70,35 @@ int64_t sqlite_used_bytes(sqlite3 *db)
 	return pages * sqlite_number(db, "PRAGMA page_size");
 }
 
+#define ARRIVAL_OF(id)                                                                             \
+	"(SELECT wall_ms FROM received WHERE +last_id >= " id " ORDER BY wall_ms LIMIT 1)"
+/* A pack has the number of its newest result only. Its oldest one is dated by a probe's clock, so that time is kept within the arrivals. */
+#define OLDEST_PACKED                                                                              \
+	"SELECT max(" ARRIVAL_OF("0") ", min(from_wall_ms, " ARRIVAL_OF(                           \
+		"pack.last_id") ")) FROM pack ORDER BY id LIMIT 1"
+
 void sqlite_measure_results(void *backend, struct results_room *out)
 {
 	struct sqlite_store *s = backend;
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 
-	out->damaged = sqlite_file_bytes(s, RESULTS_DAMAGED) != -1;
 	out->rollups_bytes = sqlite_rollup_bytes(db);
 	out->used_bytes = sqlite_used_bytes(db) - out->rollups_bytes + s->recent.size_bytes;
-	out->oldest_wall_ms = sqlite_number(db,
-		"SELECT wall_ms FROM received WHERE last_id >= coalesce("
-		"(SELECT last_id FROM pack ORDER BY id LIMIT 1), (SELECT min(id) FROM result)) "
-		"ORDER BY wall_ms LIMIT 1");
-	if (out->oldest_wall_ms == 0 && s->recent.n > 0)
-		out->oldest_wall_ms = s->recent.first_wall_ms;
+	out->oldest_wall_ms = sqlite_number(db, OLDEST_PACKED);
+	if (out->oldest_wall_ms == 0)
+		out->oldest_wall_ms =
+			sqlite_number(db, "SELECT " ARRIVAL_OF("(SELECT min(id) FROM result)"));
+	if (out->oldest_wall_ms == 0)
+		out->oldest_wall_ms = recent_oldest_wall_ms(s);
+}
+
+#define TO_CLEAR "; to clear this warning, remove results.damaged* from the store's directory"
+
+const char *sqlite_damage(void *backend)
+{
+	if (sqlite_file_bytes(backend, RESULTS_DAMAGED) != -1)
+		return "results.db was damaged, so earlier results and their history are lost" TO_CLEAR;
+	if (sqlite_file_bytes(backend, RECENT_DAMAGED) != -1)
+		return "the log of recent results was damaged, so some results are lost" TO_CLEAR;
+	return NULL;
 }

@@ -26,7 +26,7 @@ int sqlite_export_open(void **out, const char *folder, char why[WHY_SIZE])
 	free(state);
 	if (found == -1 || sqlite_backend.open(out, &place, why) == -1)
 		return -1;
-	if (recent_flush(*out, why) == SQLITE_OK)
+	if (recent_settle(*out, why) == SQLITE_OK)
 		return 0;
 	sqlite_close(*out);
 	*out = NULL;

@@ -140,16 +140,16 @@ json_t *sqlite_query_history(struct sqlite_store *s, const struct history_filter
 	json_t *list = NULL;
 	sqlite3 *db = s->reader[QUEUE_RESULTS];
 	struct recent_view recent;
-	int64_t after;
 
 	history_init(&h, filter);
-	int rc = recent_begin_reading(s, &filter->monitor, h.part.from_wall_s * 1000,
-		h.part.to_wall_s * 1000 - 1, &recent, &after);
+	int rc = recent_view_open(&recent, s, &filter->monitor);
 	if (rc == SQLITE_OK)
 		rc = take_all(db, &h);
-	if (rc == SQLITE_OK && recent.n > 0) {
+	if (rc == SQLITE_OK) {
 		struct unpacking u = start_unpacking(db, &h);
-		recent_view_each(&recent, after, INT64_MAX, SIZE_MAX, take_packed, &u);
+		rc = recent_view_read(
+			&recent, &(struct recent_reader){h.part.from_wall_s * 1000,
+					 h.part.to_wall_s * 1000 - 1, take_packed, NULL, &u});
 		(void)sqlite3_finalize(u.find_region);
 	}
 	recent_view_close(&recent);

@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: MIT
-/*
- * The numbers that stand for long keys in the table result; they are rows of the table ident. Each result needs two of them, so the
- * ones that were used are remembered: the newest source, and monitors in a table of which each has one place. A monitor that takes
- * the place of another one costs no more than a look into the database.
- */
+/* The numbers that stand for long keys in results.db; they are rows of the table ident. Each result needs two, so the writer remembers them. */
 #include "coordinator/store/sqlite/sqlite.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define PLACES_MIN 256
-#define PLACES_MAX 262144
+
+int64_t sqlite_find_number(sqlite3 *db, const void *key, int size_bytes)
+{
+	sqlite3_stmt *stmt = NULL;
+
+	if (sqlite3_prepare_v2(db, "SELECT id FROM ident WHERE key = ?1", -1, &stmt, NULL) !=
+		SQLITE_OK)
+		return 0;
+	(void)sqlite3_bind_blob(stmt, 1, key, size_bytes, SQLITE_STATIC);
+	int64_t number = sqlite3_step(stmt) == SQLITE_ROW ? sqlite3_column_int64(stmt, 0) : 0;
+	sqlite3_finalize(stmt);
+	return number;
+}
 
 /* Finds the number of KEY in the database, or makes it. */
 static int find(struct sqlite_store *s, const void *key, int size_bytes, int64_t *out)
@@ -35,60 +43,62 @@ static int find(struct sqlite_store *s, const void *key, int size_bytes, int64_t
 	return rc;
 }
 
-int sqlite_number_of_source(
-	struct sqlite_store *s, const struct id *probe, const struct id *boot, int64_t *out)
+/* The place that has KEY, or the free one where it belongs. */
+static uint32_t *place_of(const struct sqlite_number_table *t, const struct id key[2])
 {
-	struct sqlite_numbers *n = &s->numbers;
-	const struct id key[2] = {*probe, *boot};
-	if (n->source != 0 && memcmp(key, n->source_key, sizeof(key)) == 0) {
-		*out = n->source;
-		return SQLITE_OK;
-	}
-	int rc = find(s, key, sizeof(key), out);
-	memcpy(n->source_key, key, sizeof(key));
-	n->source = rc == SQLITE_OK ? *out : 0;
-	return rc;
+	size_t mask = t->places - 1, i = (id_hash(&key[0]) + id_hash(&key[1])) & mask;
+
+	while (t->place[i] && memcmp(t->known[t->place[i] - 1].key, key, 2 * sizeof(*key)) != 0)
+		i = (i + 1) & mask;
+	return &t->place[i];
 }
 
-static struct sqlite_monitor_number *place_of(
-	const struct sqlite_numbers *n, const struct id *monitor)
+/* Doubles the places when half of them are in use. */
+static void grow(struct sqlite_number_table *t)
 {
-	return &n->monitor[id_hash(monitor) & (n->places - 1)];
-}
-
-/* Doubles the table when half of it is in use. */
-static void grow(struct sqlite_numbers *n)
-{
-	struct sqlite_numbers old = *n;
-	if (old.places == PLACES_MAX || 2 * old.used < old.places)
+	if (2 * t->used < t->places)
 		return;
-	n->places = old.places == 0 ? PLACES_MIN : 2 * old.places;
-	n->monitor = mem_array(n->places, sizeof(*n->monitor));
-	for (size_t i = 0; i < old.places; i++)
-		if (old.monitor[i].number != 0)
-			*place_of(n, &old.monitor[i].id) = old.monitor[i];
-	free(old.monitor);
+	free(t->place);
+	t->places = t->places == 0 ? PLACES_MIN : 2 * t->places;
+	t->place = mem_array(t->places, sizeof(*t->place));
+	for (uint32_t i = 0; i < t->used; i++)
+		*place_of(t, t->known[i].key) = i + 1;
 }
 
-int sqlite_number_of_monitor(struct sqlite_store *s, const struct id *monitor, int64_t *out)
+static int number_of(struct sqlite_store *s, struct sqlite_number_table *t, const struct id key[2],
+	int size_bytes, int64_t *out)
 {
-	struct sqlite_numbers *n = &s->numbers;
-	grow(n);
-	struct sqlite_monitor_number *known = place_of(n, monitor);
-	if (known->number != 0 && id_equal(&known->id, monitor)) {
-		*out = known->number;
+	grow(t);
+	uint32_t *place = place_of(t, key);
+	if (*place) {
+		*out = t->known[*place - 1].number;
 		return SQLITE_OK;
 	}
-	int rc = find(s, monitor, sizeof(*monitor), out);
+	int rc = find(s, key, size_bytes, out);
 	if (rc != SQLITE_OK)
 		return rc;
-	n->used += known->number == 0;
-	*known = (struct sqlite_monitor_number){*monitor, *out};
+	t->known = mem_grow(t->known, t->used, &t->room, PLACES_MIN / 2, sizeof(*t->known));
+	t->known[t->used++] = (struct sqlite_known){{key[0], key[1]}, *out};
+	*place = (uint32_t)t->used;
 	return SQLITE_OK;
+}
+
+int sqlite_numbers_of(
+	struct sqlite_store *s, const struct store_result *r, int64_t *source, int64_t *monitor)
+{
+	const struct id of_source[2] = {r->probe, r->boot}, of_monitor[2] = {r->monitor};
+	int rc = number_of(s, &s->numbers.sources, of_source, sizeof(of_source), source);
+
+	return rc == SQLITE_OK
+		       ? number_of(s, &s->numbers.monitors, of_monitor, sizeof(r->monitor), monitor)
+		       : rc;
 }
 
 void sqlite_forget_numbers(struct sqlite_store *s)
 {
-	free(s->numbers.monitor);
+	free(s->numbers.sources.known);
+	free(s->numbers.sources.place);
+	free(s->numbers.monitors.known);
+	free(s->numbers.monitors.place);
 	s->numbers = (struct sqlite_numbers){0};
 }

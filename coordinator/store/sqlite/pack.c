@@ -22,25 +22,34 @@ void sqlite_pack_add(struct sqlite_packing *p, const struct packed_result *r)
 	p->result[p->n++].document = mem_strdup(r->document);
 }
 
-static int put_pack(struct sqlite_store *s, int64_t monitor, const struct sqlite_packing *p)
+struct packed_result sqlite_packed_result(const struct chunk_record *r, int64_t source)
+{
+	const struct store_result *of = &r->result;
+
+	return (struct packed_result){{r->row, source, of->sequence, of->started_wall_ms,
+					      of->verdict, of->reason, of->late},
+		of->document};
+}
+
+int sqlite_put_pack(
+	struct sqlite_store *s, int64_t monitor, const struct packed_result *results, size_t n)
 {
 	sqlite3_stmt *stmt = s->roll[ROLL_PACK_ADD];
 	int64_t from_wall_ms = INT64_MAX, to_wall_ms = 0, last_id = 0;
 	size_t size_bytes;
 
-	for (size_t i = 0; i < p->n; i++) {
-		const int64_t *member = p->result[i].member,
-			      started = member[PACKED_STARTED_WALL_MS];
+	for (size_t i = 0; i < n; i++) {
+		const int64_t *member = results[i].member, started = member[PACKED_STARTED_WALL_MS];
 		from_wall_ms = started < from_wall_ms ? started : from_wall_ms;
 		to_wall_ms = started > to_wall_ms ? started : to_wall_ms;
 		last_id = member[PACKED_ROW] > last_id ? member[PACKED_ROW] : last_id;
 	}
-	uint8_t *content = pack_encode(p->result, p->n, &size_bytes);
+	uint8_t *content = pack_encode(results, n, &size_bytes);
 	(void)sqlite3_bind_int64(stmt, 1, monitor);
 	(void)sqlite3_bind_int64(stmt, 2, from_wall_ms);
 	(void)sqlite3_bind_int64(stmt, 3, to_wall_ms);
 	(void)sqlite3_bind_int64(stmt, 4, last_id);
-	(void)sqlite3_bind_int64(stmt, 5, (int64_t)p->n);
+	(void)sqlite3_bind_int64(stmt, 5, (int64_t)n);
 	(void)sqlite3_bind_blob64(stmt, 6, content, size_bytes, free);
 	return sqlite_finish(stmt);
 }
@@ -48,7 +57,7 @@ static int put_pack(struct sqlite_store *s, int64_t monitor, const struct sqlite
 int sqlite_pack_end(struct sqlite_store *s, int64_t monitor, struct sqlite_packing *p, int rc)
 {
 	if (rc == SQLITE_OK && p->n > 0)
-		rc = put_pack(s, monitor, p);
+		rc = sqlite_put_pack(s, monitor, p->result, p->n);
 	for (size_t i = 0; i < p->n; i++)
 		free((char *)(uintptr_t)p->result[i].document);
 	free(p->result);
@@ -61,7 +70,7 @@ int sqlite_pack_end(struct sqlite_store *s, int64_t monitor, struct sqlite_packi
 int sqlite_note_range(
 	struct sqlite_store *s, int64_t source, int64_t first, int64_t last, int64_t last_id)
 {
-	static const int sql[] = {ROLL_RANGE_EXTEND, ROLL_RANGE_ADD};
+	static const int sql[] = {ROLL_RANGE_ABSORB, ROLL_RANGE_EXTEND, ROLL_RANGE_ADD};
 	int rc = SQLITE_OK;
 
 	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(sql); i++) {
@@ -71,7 +80,7 @@ int sqlite_note_range(
 		(void)sqlite3_bind_int64(stmt, 3, last);
 		(void)sqlite3_bind_int64(stmt, 4, last_id);
 		rc = sqlite_finish(stmt);
-		if (sqlite3_changes(s->db[QUEUE_RESULTS]) > 0)
+		if (sql[i] == ROLL_RANGE_EXTEND && sqlite3_changes(s->db[QUEUE_RESULTS]) > 0)
 			break;
 	}
 	return rc;
@@ -99,8 +108,7 @@ static int note_ranges(struct sqlite_store *s, int64_t last_id)
 static int64_t newest_to_sweep(sqlite3 *db, int64_t now_wall_ms)
 {
 	return sqlite_number(db,
-		"SELECT min(done, coalesce((SELECT last_id FROM received WHERE wall_ms < %lld "
-		"ORDER BY wall_ms DESC LIMIT 1), 0)) FROM roll",
+		"SELECT min(done, coalesce((SELECT max(last_id) FROM received WHERE +wall_ms < %lld), 0)) FROM roll",
 		(long long)(now_wall_ms - HOUR_S * 1000));
 }
 
@@ -119,15 +127,4 @@ bool sqlite_sweep(struct sqlite_store *s, int64_t now_wall_ms)
 	if (rc == SQLITE_OK)
 		rc = sqlite_runf(db, "DELETE FROM result WHERE id <= %lld", (long long)last);
 	return sqlite_end(db, rc) == SQLITE_OK && last < newest;
-}
-
-bool sqlite_is_packed(struct sqlite_store *s, int64_t source, int64_t sequence)
-{
-	sqlite3_stmt *stmt = s->roll[ROLL_RANGE_FIND];
-
-	(void)sqlite3_bind_int64(stmt, 1, source);
-	(void)sqlite3_bind_int64(stmt, 2, sequence);
-	bool packed = sqlite3_step(stmt) == SQLITE_ROW && sqlite3_column_int(stmt, 0) != 0;
-	(void)sqlite3_reset(stmt);
-	return packed;
 }

@@ -1,78 +1,117 @@
 // SPDX-License-Identifier: MIT
 /*
- * The results of the present hour, while few arrive. A commit of one result would write 20 kB to SQLite's log, so they are appended to
- * the file results.db-recent instead, and are packed from there. Like that log, the file survives kill -9 and is not synced.
+ * The way of a result into results.db. As a row it would cost 5 to 20 kB of writes, so it takes three steps in bulk instead:
  *
- * A recent result is a row of the table result that was not inserted: it has its number, which is above those of all rows. A flush
- * inserts those that are not packed, and deletes the file. It precedes every other write to that table and the close of the store, so
- * only a crash leaves the file behind, and the next start continues it.
+ * 1. A commit appends its results to the log, results.db-log, and keeps them in memory, in the active head. Like SQLite's own log,
+ *    the file survives kill -9 and is not synced.
+ * 2. A head that is full, or whose hour is over, is frozen: its file becomes results.db-log.old, and its results are written to the table
+ *    staged (staged.h). The file is deleted when they are safe on the disk.
+ * 3. When their hour is over, staged results are summed up and packed.
  *
- * All functions are for the writer of results, except those of a view.
+ * A start reads both files. It skips the results whose source and sequence number results.db has, as a commit does. So a crash at any
+ * point repeats none, and an older version may run in between.
+ *
+ * All functions are for the writer of results, except those of a view. Those with WHY return SQLite's code, and set WHY on failure.
  */
 #ifndef QUORATE_STORE_SQLITE_RECENT_H
 #define QUORATE_STORE_SQLITE_RECENT_H
 
 #include "coordinator/store/backend.h"
 #include "coordinator/store/pack/pack.h"
+#include "coordinator/store/sqlite/staged.h"
 
-#include <sqlite3.h>
+#include <stdatomic.h>
 
-#define RECENT_SUFFIX "-recent"
-/* With more results in this window or the previous one, about ten a second, they become rows at once. */
-#define RECENT_WINDOW_MS  900000
-#define RECENT_WINDOW_MAX 9000
+#define RECENT_DAMAGED "results.damaged-log" /* a copy of a damaged log or chunk */
 
-struct sqlite_store;
+/* Results move from the first file to the second and then into the database, so a backup that reads in this order misses none. */
+enum recent_file { RECENT_ACTIVE, RECENT_FROZEN, RECENT_LEGACY, RECENT_FILE_COUNT };
+extern const char *const recent_suffixes[RECENT_FILE_COUNT];
 
-/* All members are 0 if the store does without the file. */
+/* All members are 0 in a store without files, whose results are rows. */
 struct recent {
-	char *path;
-	int fd;             /* with a path; -1: there is no file */
-	int64_t size_bytes; /* of its complete records */
-	struct recent_entry {
-		int64_t row, source, sequence, monitor, started_wall_ms;
-		int64_t highest; /* sequence number of this source, up to this entry */
-		int64_t at;      /* in the file */
-	} * entry;               /* in the order of their rows */
-	size_t n, room;
-	int64_t first_wall_ms, last_wall_ms; /* when the entries came */
-	int64_t window, arrived, arrived_before;
+	char *path[RECENT_FILE_COUNT];
+	bool loaded;            /* the files were read; nothing is stored or packed before */
+	atomic_bool has_tables; /* those of staged.h; a full disk postpones them */
+	bool is_open;           /* `fd` is the active file */
+	int fd;
+	int64_t size_bytes; /* of the active file, up to its last intact chunk */
+	bool damaged;       /* the active file is, so it is replaced soon */
+	struct head active, frozen;
+	bool staging;    /* there is a frozen head, which may be empty */
+	int next_bucket; /* of the frozen head */
+	struct chunk_codec codec;
 };
 
-/* Continues the file that a crash has left. If that fails, the store does without the file, and leaves it for the next start. */
+/* ---- recent.c */
+
+/* Reads the files. After a failure, each commit tries again. */
 void recent_open(struct sqlite_store *s);
 void recent_close(struct sqlite_store *s);
-/* Stores the batches from FIRST on. False: none is stored, and the caller has to flush and to write rows. */
-bool recent_commit(struct sqlite_store *s, struct store_batch *first);
-/* Returns SQLite's code, and sets WHY unless it is SQLITE_OK. */
+/* Precedes the commit of N results: does as much of step 2 as keeps the heads from growing. */
+MUST_CHECK int recent_make_room(struct sqlite_store *s, size_t n, char why[WHY_SIZE]);
+/* Stores B. False: B has more than results, or the log has failed; the caller has to flush, and to commit B to the database. */
+bool recent_append(struct sqlite_store *s, const struct store_batch *b);
+/* Stages both heads. It precedes each insertion into the table result. */
 MUST_CHECK int recent_flush(struct sqlite_store *s, char why[WHY_SIZE]);
-/* Adds the records of FD up to SIZE_BYTES, as rows, to a copy of results.db that was made after they were written. */
-MUST_CHECK int recent_add_to_copy(sqlite3 *copy, int fd, int64_t size_bytes);
+/* Does one transaction of step 2 or 3, if one is due or if the caller is IN_HASTE. Returns SQLite's code; SQLITE_DONE: none was due. */
+int recent_advance(struct sqlite_store *s, int64_t now_wall_ms, bool in_haste);
+/* Makes rows or packs of all results, which older versions and the export read. That takes minutes in a large installation. */
+MUST_CHECK int recent_settle(struct sqlite_store *s, char why[WHY_SIZE]);
+/* When the oldest result came that is neither a row nor packed; 0: there is none. */
+int64_t recent_oldest_wall_ms(const struct sqlite_store *s);
+/* Whether a head needs NUMBER of the table ident. */
+bool recent_uses(const struct recent *r, int64_t number, bool is_monitor);
 
-/* The row of the newest entry, if it is time to pack them all; otherwise 0. */
-int64_t recent_due(const struct recent *r, int64_t now_wall_ms);
-/* These belong into the first and the last transaction of a pass that packs the entries up to TOP. */
-MUST_CHECK int recent_begin_pass(struct sqlite_store *s);
-MUST_CHECK int recent_end_pass(struct sqlite_store *s, int64_t top);
+/* For recent_files.c and recent_view.c. */
+MUST_CHECK int recent_replay(struct sqlite_store *s, const struct buf *records);
+void recent_freeze_head(struct recent *r);
+void recent_drop_heads(struct recent *r);
+/* Whether the recent results can become rows within a moment. */
+bool recent_are_few(const struct sqlite_store *s);
+/* Appends the records of MONITOR in both heads to OUT. Any thread may call it. */
+void recent_copy_heads(
+	const struct recent *r, const struct id *monitor, int bucket, struct buf *out);
 
-/* Some entries of one monitor. A view stays valid after a flush, so a reader opens it before its transaction, and skips the entries
- * that it finds in the database. */
-struct recent_view {
-	int fd;
-	int64_t size_bytes;
-	struct recent_entry *entry;
-	size_t n;
+/* ---- recent_files.c */
+
+struct recent_files {
+	struct buf content[RECENT_FILE_COUNT]; /* empty if the file is missing */
 };
-typedef void (*recent_fn)(void *arg, const struct packed_result *result);
-/* MONITOR is its number in the table ident. The times limit the start of the checks, inclusively. */
-MUST_CHECK int recent_view_open(struct recent_view *v, const struct recent *r, int64_t monitor,
-	int64_t from_wall_ms, int64_t to_wall_ms);
-/* Calls FN for up to MAX results with rows above AFTER, and up to UNTIL. A damaged record is left out, as a damaged pack is. */
-void recent_view_each(const struct recent_view *v, int64_t after, int64_t until, size_t max,
-	recent_fn fn, void *arg);
+/* Reads the files beside the database at PATH. Returns 0, or -1 and WHY. The caller clears OUT in both cases. */
+MUST_CHECK int recent_files_read(struct recent_files *out, const char *path, char why[WHY_SIZE]);
+void recent_files_clear(struct recent_files *files);
+/* Adds the number of intact results in one file to *N. Returns whether the file is undamaged. */
+bool recent_files_count(const struct recent_files *files, enum recent_file which, int64_t *n);
+/* Reads the files of S, unless that is done. */
+MUST_CHECK int recent_load(struct sqlite_store *s, char why[WHY_SIZE]);
+/* Adds the results of FILES to DB, which no store uses. THOROUGH: as recent_settle(); otherwise results stay staged if they are many. */
+MUST_CHECK int recent_files_merge(
+	sqlite3 *db, const struct recent_files *files, bool thorough, char why[WHY_SIZE]);
+/* Logs that BYTES of FILE are damaged, and keeps them as RECENT_DAMAGED, which is reported until the operator removes it. */
+void recent_note_damage(
+	const struct sqlite_store *s, const char *file, const void *bytes, size_t size_bytes);
+
+/* ---- recent_view.c: the results of one monitor in the heads and in the table staged, for the reader */
+
+struct recent_view {
+	sqlite3 *db;
+	struct id monitor;
+	int bucket;      /* -1: the monitor has no such results */
+	struct buf head; /* a copy of its records */
+};
+struct recent_reader {
+	int64_t from_wall_ms, to_wall_ms; /* of the start of the checks, inclusively */
+	void (*take)(void *arg, const struct packed_result *result);
+	/* Whether the results that started up to TO_WALL_MS can be skipped; may be NULL. */
+	bool (*has_enough)(void *arg, int64_t to_wall_ms);
+	void *arg;
+};
+/* Opens V and begins a transaction, which together have each result once. The caller closes and ends them, also after a failure. */
+MUST_CHECK int recent_view_open(
+	struct recent_view *v, struct sqlite_store *s, const struct id *monitor);
+/* A damaged chunk is left out, as a damaged pack is. */
+MUST_CHECK int recent_view_read(const struct recent_view *v, const struct recent_reader *reader);
 void recent_view_close(struct recent_view *v);
-/* Opens the view of MONITOR, begins a transaction of the reader, and gives the row after which the database has no results. */
-MUST_CHECK int recent_begin_reading(struct sqlite_store *s, const struct id *monitor,
-	int64_t from_wall_ms, int64_t to_wall_ms, struct recent_view *v, int64_t *after);
 
 #endif

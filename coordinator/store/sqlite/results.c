@@ -95,17 +95,28 @@ static json_t *list_of(sqlite3 *db, const struct result_page *p)
 	return list;
 }
 
+static bool page_has_enough(void *page, int64_t to_wall_ms)
+{
+	struct result_page *p = page;
+
+	if (p->n < p->limit)
+		return false;
+	result_page_cut(p);
+	return result_page_is_full(p, to_wall_ms);
+}
+
 json_t *sqlite_query_results(struct sqlite_store *s, const struct result_filter *filter, int limit)
 {
 	struct result_page page = {.filter = filter, .limit = (size_t)limit};
 	json_t *list = NULL;
 	sqlite3 *db = s->reader[QUEUE_RESULTS];
 	struct recent_view recent;
-	int64_t after;
-	int rc = recent_begin_reading(
-		s, &filter->monitor, filter->from_wall_ms, filter->to_wall_ms, &recent, &after);
+	int rc = recent_view_open(&recent, s, &filter->monitor);
 
-	recent_view_each(&recent, after, INT64_MAX, SIZE_MAX, result_page_add, &page);
+	if (rc == SQLITE_OK)
+		rc = recent_view_read(
+			&recent, &(struct recent_reader){filter->from_wall_ms, filter->to_wall_ms,
+					 result_page_add, page_has_enough, &page});
 	recent_view_close(&recent);
 	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(parts); i++)
 		rc = take_part(db, i, &page, limit);

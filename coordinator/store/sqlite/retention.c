@@ -6,36 +6,57 @@
 #define PRUNE_PACKS 20
 
 /*
- * The number of the newest result that came before CUTOFF_WALL_MS; 0: none did. A row that is out of order was written while the
- * clock was behind, and must not take all earlier results with it, even if a crash has kept the retention clock from recording that.
+ * The number up to which all results came before CUTOFF_WALL_MS; 0: none did. Old results can have high numbers: after a clock was behind,
+ * or when a log is read after an older version has run. They wait for the younger ones before them. Of the times in the future only the
+ * first counts, or a clock that was years ahead would stop the retention. The plus signs choose the index by number.
  */
-static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms)
+static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms, int64_t now_wall_ms)
 {
 	long long step_wall_ms = cutoff_wall_ms - RECEIVED_STEP_MS;
 
 	return sqlite_number(db,
-		"SELECT max(last_id) FROM received WHERE wall_ms < %lld AND last_id <= coalesce("
-		"(SELECT last_id FROM received WHERE wall_ms >= %lld ORDER BY wall_ms LIMIT 1), last_id)",
-		step_wall_ms, step_wall_ms);
+		"SELECT max(+last_id) FROM received WHERE wall_ms < %lld AND last_id <= coalesce("
+		"(SELECT last_id FROM received WHERE +wall_ms BETWEEN %lld AND "
+		"max(%lld, (SELECT min(wall_ms) FROM received WHERE wall_ms >= %lld)) ORDER BY last_id LIMIT 1), last_id)",
+		step_wall_ms, step_wall_ms, (long long)now_wall_ms, step_wall_ms);
 }
 
-/* A pack has results of an hour, and their sources are needed as
- * long as its newest result is kept: therefore this comes two hours later. The numbers of recent results are in use, so this waits
- * for the moment after their flush. */
+/* A pack has results of an hour, and their sources are needed as long as its newest result is kept. So they go two hours later. */
+static int64_t unused_limit(sqlite3 *db, const struct expiry *expiry)
+{
+	return age_limit(db, expiry->results_wall_ms - 2 * HOUR_S * 1000, expiry->now_wall_ms);
+}
+
+static void is_recent_cb(sqlite3_context *call, int n UNUSED, sqlite3_value **argument)
+{
+	sqlite3_result_int(
+		call, recent_uses(sqlite3_user_data(call), sqlite3_value_int64(argument[0]),
+			      sqlite3_value_bytes(argument[1]) == sizeof(struct id)));
+}
+
+int sqlite_prepare_retention(struct sqlite_store *s)
+{
+	return sqlite3_create_function(s->db[QUEUE_RESULTS], "is_recent", 2,
+		       SQLITE_UTF8 | SQLITE_DIRECTONLY, &s->recent, is_recent_cb, NULL,
+		       NULL) == SQLITE_OK
+		       ? 0
+		       : -1;
+}
+
 void sqlite_prune_unused(struct sqlite_store *s, const struct expiry *expiry)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
-	if (s->recent.n > 0)
-		return;
-	int64_t limit = age_limit(db, expiry->results_wall_ms - 2 * HOUR_S * 1000);
+	long long limit = unused_limit(db, expiry);
+
 	if (sqlite_runf(db,
-		    "DELETE FROM received WHERE last_id <= %lld; DELETE FROM packed WHERE last_id <= "
-		    "%lld;DELETE FROM ident WHERE NOT EXISTS (SELECT 1 FROM result WHERE source = "
-		    "ident.id) AND NOT EXISTS (SELECT 1 FROM packed WHERE source = ident.id) AND NOT "
-		    "EXISTS (SELECT 1 FROM pack WHERE monitor = ident.id) AND NOT "
-		    "EXISTS " SQLITE_RESULTS_OF("ident.id", "(SELECT min(id) - 1 FROM result)",
-			    "(SELECT max(id) FROM result)", ""),
-		    (long long)limit, (long long)limit) == SQLITE_OK &&
+		    "DELETE FROM received WHERE last_id <= %lld; DELETE FROM packed WHERE last_id <= %lld;"
+		    "DELETE FROM ident WHERE NOT is_recent(id, key) "
+		    "AND NOT EXISTS (SELECT 1 FROM pack WHERE monitor = ident.id) "
+		    "AND NOT EXISTS (SELECT 1 FROM packed WHERE source = ident.id) "
+		    "AND NOT EXISTS (SELECT 1 FROM result WHERE source = ident.id) "
+		    "AND NOT EXISTS " SQLITE_RESULTS_OF("ident.id",
+			    "(SELECT min(id) - 1 FROM result)", "(SELECT max(id) FROM result)", ""),
+		    limit, limit) == SQLITE_OK &&
 		sqlite3_changes(db) > 0) /* of the last statement */
 		sqlite_forget_numbers(s);
 }
@@ -95,29 +116,36 @@ static int remove_results(struct sqlite_store *s, int64_t limit, int *deleted)
 	return rc;
 }
 
+static bool has_recent_to_remove(
+	const struct sqlite_store *s, const struct expiry *expiry, bool too_large)
+{
+	int64_t oldest_wall_ms = recent_oldest_wall_ms(s);
+
+	return oldest_wall_ms > 0 && (too_large || oldest_wall_ms < expiry->results_wall_ms);
+}
+
 /* Removes some old results. A failure is ignored here, because the next commit reports it. Removing rows needs some room,
  * too, so on a full disk the reserve is used for it. */
 static bool prune_results(struct sqlite_store *s, const struct expiry *expiry)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
-	char why[WHY_SIZE];
-	if (s->recent.n > 0 &&
-		(s->recent.first_wall_ms < expiry->results_wall_ms ||
-			s->recent.size_bytes > expiry->size_bytes) &&
-		(recent_flush(s, why) & 0xff) == SQLITE_FULL && sqlite_release_reserve(s))
-		return true;
-	int64_t limit = age_limit(db, expiry->results_wall_ms);
-	bool too_large = sqlite_used_bytes(db) - sqlite_rollup_bytes(db) > expiry->size_bytes;
+	int64_t limit = age_limit(db, expiry->results_wall_ms, expiry->now_wall_ms);
+	bool too_large = sqlite_used_bytes(db) - sqlite_rollup_bytes(db) + s->recent.size_bytes >
+			 expiry->size_bytes;
 	int deleted, rc = remove_packs(db, too_large ? INT64_MAX : limit, &deleted);
 	if (rc == SQLITE_OK && deleted == 0 && (too_large || limit > 0))
 		rc = remove_results(s, too_large ? INT64_MAX : limit, &deleted);
+	if (rc == SQLITE_OK && deleted == 0 && has_recent_to_remove(s, expiry, too_large)) {
+		rc = recent_advance(s, expiry->now_wall_ms, true); /* they are removed as packs */
+		deleted = rc == SQLITE_OK;
+	}
 	if ((rc & 0xff) == SQLITE_FULL)
 		return sqlite_release_reserve(s);
 	if (deleted > 0) {
 		give_back(db, expiry->short_of_room);
 		return true;
 	}
-	if (limit > 0)
+	if (limit > 0 && unused_limit(db, expiry) > 0)
 		sqlite_prune_unused(s, expiry);
 	sqlite_forget_old_hours(s, expiry->hours_wall_ms);
 	return false;

@@ -2,7 +2,9 @@
 /*
  * Sums up and packs results in the background, when the hour in which they came is over: monitor after monitor, some hundred results
  * in one transaction. The row of the table `roll` says how far this has come. It changes together with the roll-ups, so each result is
- * counted exactly once, whenever the program is killed. Results that were stored before there were roll-ups are the first ones.
+ * counted exactly once, whenever the program is killed.
+ *
+ * This pass is for rows, which a stop, an import or an older version has left. Staged results (staged.h) need no such record.
  */
 #include "coordinator/store/sqlite/sqlite.h"
 
@@ -47,13 +49,13 @@ static const char *const roll_sql[ROLL_STATEMENT_COUNT] = {
 		"(SELECT source, sequence, id, sequence - row_number() OVER "
 		"(PARTITION BY source ORDER BY sequence) AS range FROM result WHERE id <= ?1) "
 		"GROUP BY source, range",
-	/* Only the range before it can be a neighbour; the key finds it. */
+	/* Rows that were staged are noted twice. No range may lie inside another, because a search reads only the nearest one. */
+	[ROLL_RANGE_ABSORB] =
+		"DELETE FROM packed WHERE source = ?1 AND first > ?2 AND first <= ?3 AND last <= ?3",
 	[ROLL_RANGE_EXTEND] =
-		"UPDATE packed SET last = ?3, last_id = ?4 WHERE source = ?1 AND last = ?2 - 1 "
-		"AND first = (SELECT max(first) FROM packed WHERE source = ?1 AND first < ?2)",
+		"UPDATE packed SET last = max(last, ?3), last_id = max(last_id, ?4) WHERE source = ?1 AND last >= ?2 - 1 "
+		"AND first = (SELECT max(first) FROM packed WHERE source = ?1 AND first <= ?2)",
 	[ROLL_RANGE_ADD] = "INSERT INTO packed VALUES(?1, ?2, ?3, ?4) ON CONFLICT DO NOTHING",
-	[ROLL_RANGE_FIND] = "SELECT last >= ?2 FROM packed WHERE source = ?1 AND first <= ?2 "
-			    "ORDER BY first DESC LIMIT 1",
 	[ROLL_PLACE_ADD] = "INSERT INTO place VALUES(?1, ?2) ON CONFLICT(probe) DO NOTHING",
 };
 
@@ -186,17 +188,6 @@ static void take_rows(struct taking *t, sqlite3_stmt *rows)
 		t->rc = rc;
 }
 
-static void take_recent(struct taking *t, int64_t top)
-{
-	struct recent_view view;
-
-	t->rc = recent_view_open(&view, &t->store->recent, t->monitor, INT64_MIN, INT64_MAX);
-	if (t->rc == SQLITE_OK)
-		recent_view_each(
-			&view, t->last_id, top, (size_t)(PACK_ROWS - t->n), take_result, t);
-	recent_view_close(&view);
-}
-
 /* ---- stored roll-ups */
 
 /* About the room that a roll-up takes: its row, and the part of a page that stays empty. */
@@ -274,6 +265,20 @@ static int put_bins(struct sqlite_store *s, struct bin *bins, int rc, int64_t *b
 	return rc;
 }
 
+int sqlite_roll_up_results(struct sqlite_store *s, int64_t monitor,
+	const struct packed_result *results, size_t n, int64_t *bytes)
+{
+	struct bin *bins = NULL;
+	struct taking t = {.store = s, .bins = &bins, .monitor = monitor};
+
+	for (size_t i = 0; i < n; i++)
+		take_result(&t, &results[i]);
+	for (size_t i = 0; t.rc == SQLITE_OK && i < n; i += PACK_ROWS)
+		t.rc = sqlite_put_pack(
+			s, monitor, results + i, n - i < PACK_ROWS ? n - i : PACK_ROWS);
+	return put_bins(s, bins, t.rc, bytes);
+}
+
 /*
  * ---- a pass over all monitors. The results up to `done` are summed up. During a pass, those of monitors before `monitor` are
  * summed up to `top`, and those of this monitor up to `reached`. Between two passes `top` is `done`, and `monitor` is 0.
@@ -286,13 +291,16 @@ struct pass {
 
 static struct pass read_pass(sqlite3 *db)
 {
-	return (struct pass){
-		.done = sqlite_number(db, "SELECT done FROM roll"),
-		.top = sqlite_number(db, "SELECT top FROM roll"),
-		.monitor = sqlite_number(db, "SELECT monitor FROM roll"),
-		.reached = sqlite_number(db, "SELECT reached FROM roll"),
-		.bytes = sqlite_number(db, "SELECT bytes FROM roll"),
-	};
+	sqlite3_stmt *row =
+		sqlite_first_row(db, "SELECT done, top, monitor, reached, bytes FROM roll");
+	struct pass p = {0};
+
+	if (row)
+		p = (struct pass){sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1),
+			sqlite3_column_int64(row, 2), sqlite3_column_int64(row, 3),
+			sqlite3_column_int64(row, 4)};
+	sqlite3_finalize(row);
+	return p;
 }
 
 static int write_pass(sqlite3 *db, const struct pass *p)
@@ -331,8 +339,6 @@ static int roll_monitor(struct sqlite_store *s, struct pass *p, struct bin **bin
 	(void)sqlite3_bind_int64(rows, 3, p->top);
 	(void)sqlite3_bind_int(rows, 4, PACK_ROWS);
 	take_rows(&t, rows);
-	if (t.rc == SQLITE_OK)
-		take_recent(&t, p->top);
 	p->reached = t.last_id;
 	*rc = sqlite_pack_end(s, p->monitor, &packing, t.rc);
 	if (*rc == SQLITE_OK && t.n < PACK_ROWS)
@@ -353,8 +359,7 @@ static int roll_some(struct sqlite_store *s, struct pass *p)
 /* The newest result that came before the present hour. */
 static int64_t newest_of_past_hours(sqlite3 *db, int64_t now_wall_ms)
 {
-	return sqlite_number(db,
-		"SELECT last_id FROM received WHERE wall_ms < %lld ORDER BY wall_ms DESC LIMIT 1",
+	return sqlite_number(db, "SELECT max(last_id) FROM received WHERE +wall_ms < %lld",
 		(long long)(now_wall_ms / (HOUR_S * 1000) * (HOUR_S * 1000)));
 }
 
@@ -391,30 +396,52 @@ int sqlite_end(sqlite3 *db, int rc)
 	return rc;
 }
 
+/* Limits a new pass to the numbers that rows have. Without any rows, it is over at once. */
+static int narrow_pass(sqlite3 *db, struct pass *p)
+{
+	sqlite3_stmt *row = sqlite_first_row(db,
+		"SELECT (SELECT min(id) FROM result WHERE id > done), (SELECT max(id) FROM result) FROM roll");
+
+	if (!row)
+		return SQLITE_IOERR;
+	int64_t first = sqlite3_column_int64(row, 0), last = sqlite3_column_int64(row, 1);
+	bool has_rows = first > 0 && first <= p->top;
+	sqlite3_finalize(row);
+	p->done = p->reached = has_rows ? first - 1 : p->top;
+	if (has_rows && last < p->top)
+		p->top = last;
+	return SQLITE_OK;
+}
+
+static bool roll_up_rows(struct sqlite_store *s, int64_t now_wall_ms)
+{
+	sqlite3 *db = s->db[QUEUE_RESULTS];
+	struct pass p = read_pass(db);
+	bool is_new = p.done == p.top;
+
+	if (is_new)
+		p.top = newest_of_past_hours(db, now_wall_ms);
+	if (p.done >= p.top)
+		return sqlite_sweep(s, now_wall_ms);
+	int rc = sqlite_run(db, "BEGIN IMMEDIATE");
+	if (rc == SQLITE_OK && is_new)
+		rc = narrow_pass(db, &p);
+	if (rc == SQLITE_OK)
+		rc = roll_some(s, &p);
+	if (rc == SQLITE_OK)
+		rc = write_pass(db, &p);
+	return sqlite_end(db, rc) == SQLITE_OK;
+}
+
 bool sqlite_roll_up(void *backend, int64_t now_wall_ms)
 {
 	struct sqlite_store *s = backend;
-	struct pass p = read_pass(s->db[QUEUE_RESULTS]);
-	int64_t recent_top = p.done == p.top ? recent_due(&s->recent, now_wall_ms) : 0;
 	char why[WHY_SIZE];
 
-	if (s->recent.n > 0 && s->recent.entry[0].row <= p.done)
-		return recent_flush(s, why) == SQLITE_OK; /* the few that came during the pass */
-	if (p.done == p.top)
-		p.top = recent_top > 0 ? recent_top
-				       : newest_of_past_hours(s->db[QUEUE_RESULTS], now_wall_ms);
-	if (p.done >= p.top)
-		return sqlite_sweep(s, now_wall_ms);
-	int rc = sqlite_run(s->db[QUEUE_RESULTS], "BEGIN IMMEDIATE");
-	if (rc == SQLITE_OK && recent_top > 0)
-		rc = recent_begin_pass(s);
-	if (rc == SQLITE_OK)
-		rc = roll_some(s, &p);
-	if (rc == SQLITE_OK && p.done == p.top)
-		rc = recent_end_pass(s, p.top);
-	if (rc == SQLITE_OK)
-		rc = write_pass(s->db[QUEUE_RESULTS], &p);
-	return sqlite_end(s->db[QUEUE_RESULTS], rc) == SQLITE_OK;
+	if (recent_load(s, why) != SQLITE_OK) /* a pass of 0.5.0 must not go on without its log */
+		return false;
+	bool more = roll_up_rows(s, now_wall_ms);
+	return recent_advance(s, now_wall_ms, false) == SQLITE_OK || more;
 }
 
 int64_t sqlite_rollup_bytes(sqlite3 *db)

@@ -2,7 +2,7 @@
 /*
  * Opening and closing the SQLite backend: its two databases and their key.
  *
- * Invariants: one process per folder (an flock); commit returns 0 only after SQLite's COMMIT did;
+ * Invariants: one process per folder (an flock); commit returns 0 only after the write did;
  * after any failure the connection is outside of a transaction again. results.db may be lost
  * without harm to state.db: a damaged one is put aside at the start. A damaged state.db stops the
  * start, and so does a lost one. results.db is created only after state.db is safe on the disk, so
@@ -497,6 +497,7 @@ const struct backend_ops sqlite_backend = {
 	.roll_up = sqlite_roll_up,
 	.space = sqlite_space,
 	.measure_results = sqlite_measure_results,
+	.damage = sqlite_damage,
 	.verify = sqlite_verify,
 	.query = sqlite_query,
 	.start_reader = sqlite_start_reader,

@@ -54,9 +54,11 @@ enum {
 	RESULT_IDENT_FIND,
 	RESULT_IDENT_ADD,
 	RESULT_ADD,
-	RESULT_ADD_MANY,
-	RESULT_ADD_RECENT,
 	RESULT_FIND,
+	RESULT_HIGHEST,
+	RESULT_LAST_ROW,
+	RESULT_BEGIN,
+	RESULT_COMMIT,
 	RESULT_STATEMENT_COUNT
 };
 enum {
@@ -73,19 +75,21 @@ enum {
 	ROLL_RANGES,
 	ROLL_RANGE_EXTEND,
 	ROLL_RANGE_ADD,
-	ROLL_RANGE_FIND,
+	ROLL_RANGE_ABSORB,
 	ROLL_STATEMENT_COUNT
 };
 
 /* The cache of numbers.c. */
 struct sqlite_numbers {
-	struct id source_key[2];
-	int64_t source; /* 0: unknown */
-	struct sqlite_monitor_number {
-		struct id id;
-		int64_t number; /* 0: the place is free */
-	} * monitor;
-	size_t places, used; /* `places` is a power of two */
+	struct sqlite_number_table {
+		struct sqlite_known {
+			struct id key[2]; /* a probe and its boot, or a monitor and zeros */
+			int64_t number;
+		} * known;
+		size_t used, room;
+		uint32_t *place; /* an index into `known` from 1 on; 0: the place is free */
+		size_t places;   /* a power of two */
+	} sources, monitors;
 };
 
 struct sqlite_store {
@@ -138,17 +142,33 @@ MUST_CHECK int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt 
 int sqlite_finish(sqlite3_stmt *stmt);
 int sqlite_commit(
 	void *backend, enum queue_kind queue, struct store_batch *first, char why[WHY_SIZE]);
+/* Runs STMT, which gives one number for up to two parameters. */
+MUST_CHECK int sqlite_ask(sqlite3_stmt *stmt, int64_t first, int64_t second, int64_t *out);
+/* As sqlite_end() for results.db. After a failure it sets WHY, which may be NULL, and forgets the numbers that were rolled back. */
+MUST_CHECK int sqlite_end_results(struct sqlite_store *s, int rc, char *why);
+/* A transaction of results.db that survives a power cut, as do all before it. */
+MUST_CHECK int sqlite_begin_durable(struct sqlite_store *s);
+MUST_CHECK int sqlite_end_durable(struct sqlite_store *s, int rc, char why[WHY_SIZE]);
+/* Whether results.db has R: as a row, staged or packed. */
+MUST_CHECK int sqlite_has_result(struct sqlite_store *s, const struct store_result *r, bool *out);
+/* Inserts R into the table result as ROW; 0: as the next one. */
+MUST_CHECK int sqlite_add_row(struct sqlite_store *s, const struct store_result *r, int64_t row);
 #define RECEIVED_STEP_MS 10000 /* a row of the table received is about so much time */
+/* Notes for the retention that the results up to LAST_ID, or up to the newest row, had come at WALL_MS. */
+MUST_CHECK int sqlite_note_received(sqlite3 *db, int64_t wall_ms, int64_t last_id);
+MUST_CHECK int sqlite_note_rows(sqlite3 *db, int64_t wall_ms);
 
-/* ---- numbers.c: the numbers of the table ident. They are made when they are missing. */
-MUST_CHECK int sqlite_number_of_source(
-	struct sqlite_store *s, const struct id *probe, const struct id *boot, int64_t *out);
-MUST_CHECK int sqlite_number_of_monitor(
-	struct sqlite_store *s, const struct id *monitor, int64_t *out);
+/* ---- numbers.c: the numbers of the table ident */
+/* For the writer. The numbers are made if they are missing. */
+MUST_CHECK int sqlite_numbers_of(
+	struct sqlite_store *s, const struct store_result *r, int64_t *source, int64_t *monitor);
+/* For any connection; 0: KEY has no number. */
+int64_t sqlite_find_number(sqlite3 *db, const void *key, int size_bytes);
 /* To be called after numbers were removed, by a rollback for example, and at the end. */
 void sqlite_forget_numbers(struct sqlite_store *s);
 
 /* ---- retention.c */
+MUST_CHECK int sqlite_prepare_retention(struct sqlite_store *s);
 /* Deletes the results, packs and roll-ups of MONITOR, within the caller's transaction. */
 MUST_CHECK int sqlite_purge_results(sqlite3 *db, const struct id *monitor);
 bool sqlite_prune(void *backend, enum queue_kind queue, const struct expiry *expiry);
@@ -167,6 +187,9 @@ void sqlite_prune_unused(struct sqlite_store *s, const struct expiry *expiry);
 		"(SELECT max(id) FROM result)", more)
 MUST_CHECK int sqlite_prepare_rollups(struct sqlite_store *s);
 bool sqlite_roll_up(void *backend, int64_t now_wall_ms);
+/* Sums up and packs the N results of MONITOR, which have no rows. *BYTES changes by the room that roll-ups take. */
+MUST_CHECK int sqlite_roll_up_results(struct sqlite_store *s, int64_t monitor,
+	const struct packed_result *results, size_t n, int64_t *bytes);
 /* Removes the hours before CUTOFF_WALL_MS of some series. Each call goes on with the next series. */
 void sqlite_forget_old_hours(struct sqlite_store *s, int64_t cutoff_wall_ms);
 /* Sums up the results until LAST_ID that are not summed up yet. The caller removes them in the same transaction. */
@@ -186,16 +209,17 @@ struct sqlite_packing {
 	size_t n, room;
 };
 void sqlite_pack_add(struct sqlite_packing *p, const struct packed_result *r);
+struct packed_result sqlite_packed_result(const struct chunk_record *r, int64_t source);
+MUST_CHECK int sqlite_put_pack(
+	struct sqlite_store *s, int64_t monitor, const struct packed_result *results, size_t n);
 /* Stores a pack of the results, unless RC is an error already, and clears P. */
 MUST_CHECK int sqlite_pack_end(
 	struct sqlite_store *s, int64_t monitor, struct sqlite_packing *p, int rc);
-/* Notes that the sequence numbers FIRST to LAST of SOURCE are packed. LAST_ID is the newest of their rows. */
+/* Notes that the sequence numbers FIRST to LAST of SOURCE are staged or packed. LAST_ID is the newest of their rows. */
 MUST_CHECK int sqlite_note_range(
 	struct sqlite_store *s, int64_t source, int64_t first, int64_t last, int64_t last_id);
 /* Removes some rows of packed results. Returns whether there are more. */
 bool sqlite_sweep(struct sqlite_store *s, int64_t now_wall_ms);
-/* Whether the result SEQUENCE of SOURCE is packed and has no row any more. */
-bool sqlite_is_packed(struct sqlite_store *s, int64_t source, int64_t sequence);
 
 /* ---- results.c */
 json_t *sqlite_query_results(struct sqlite_store *s, const struct result_filter *filter, int limit);
@@ -206,6 +230,7 @@ json_t *sqlite_query_history(struct sqlite_store *s, const struct history_filter
 /* ---- disk.c: the disk of the folder. The file "reserve" holds disk space for state and messages. */
 int sqlite_space(void *backend, struct disk_space *out);
 void sqlite_measure_results(void *backend, struct results_room *out);
+const char *sqlite_damage(void *backend);
 /* The bytes of the pages of DB that have content. */
 int64_t sqlite_used_bytes(sqlite3 *db);
 /* Removes the reserve file; false: there is none. It is recreated when there is enough disk space. */

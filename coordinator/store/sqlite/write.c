@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The writing half of the SQLite backend. commit returns 0 only after SQLite's COMMIT has succeeded.
+ * The writing half of the SQLite backend. commit returns 0 only after SQLite's COMMIT, or the write to the log of results, has succeeded.
  * After a failure no transaction is open.
  */
 #include "coordinator/store/sqlite/folder.h"
@@ -8,24 +8,23 @@
 
 #include "proto/base/clock.h"
 
-/* Each statement opens the table and its indexes, and updates sqlite_sequence, which takes a third of the time for a single row.
- * With OR FAIL a statement keeps no journal of its own; the savepoint of the batch undoes it. */
-#define ADD(rows)                                                                                  \
-	"INSERT OR FAIL INTO result(source, sequence, monitor, started_wall_ms, verdict, reason, " \
-	"late, document) VALUES" rows " ON CONFLICT(source, sequence) DO NOTHING"
-#define ROW       "(?, ?, ?, ?, ?, ?, ?, ?)"
-#define ROWS_5    ROW "," ROW "," ROW "," ROW "," ROW
-#define MANY_ROWS 20
+#include <stdio.h>
 
 static const char *const result_sql[RESULT_STATEMENT_COUNT] = {
 	[RESULT_IDENT_FIND] = "SELECT id FROM ident WHERE key = ?1",
 	[RESULT_IDENT_ADD] = "INSERT INTO ident(key) VALUES(?1)",
-	[RESULT_ADD] = ADD(ROW),
-	[RESULT_ADD_MANY] = ADD(ROWS_5 "," ROWS_5 "," ROWS_5 "," ROWS_5),
-	[RESULT_ADD_RECENT] =
-		"INSERT INTO result(id, source, sequence, started_wall_ms, verdict, reason, late, "
-		"document, monitor) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-	[RESULT_FIND] = "SELECT 1 FROM result WHERE source = ?1 AND sequence = ?2",
+	[RESULT_ADD] =
+		"INSERT INTO result(id, source, sequence, started_wall_ms, verdict, reason, late, document, monitor) "
+		"VALUES(nullif(?, 0), ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT(source, sequence) DO NOTHING",
+	[RESULT_FIND] =
+		"SELECT EXISTS (SELECT 1 FROM result WHERE source = ?1 AND sequence = ?2) OR "
+		"(SELECT last >= ?2 FROM packed WHERE source = ?1 AND first <= ?2 ORDER BY first DESC LIMIT 1)",
+	[RESULT_HIGHEST] =
+		"SELECT max(coalesce((SELECT max(sequence) FROM result WHERE source = ?1), 0), "
+		"coalesce((SELECT last FROM packed WHERE source = ?1 ORDER BY first DESC LIMIT 1), 0))",
+	[RESULT_LAST_ROW] = "SELECT max(seq) FROM sqlite_sequence WHERE name = 'result'",
+	[RESULT_BEGIN] = "BEGIN IMMEDIATE",
+	[RESULT_COMMIT] = "COMMIT",
 };
 
 int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt **out, size_t n)
@@ -39,19 +38,9 @@ int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt **out, size
 
 int sqlite_prepare_results(struct sqlite_store *s)
 {
+	if (sqlite_prepare_retention(s) == -1)
+		return -1;
 	return sqlite_prepare(s->db[QUEUE_RESULTS], result_sql, s->result, RESULT_STATEMENT_COUNT);
-}
-
-/* ---- commit */
-
-static void bind_text(sqlite3_stmt *stmt, int i, const char *text)
-{
-	(void)sqlite3_bind_text(stmt, i, text, -1, SQLITE_STATIC);
-}
-
-static void bind_int(sqlite3_stmt *stmt, int i, int64_t value)
-{
-	(void)sqlite3_bind_int64(stmt, i, value);
 }
 
 int sqlite_finish(sqlite3_stmt *stmt)
@@ -62,62 +51,103 @@ int sqlite_finish(sqlite3_stmt *stmt)
 	return rc == SQLITE_DONE || rc == SQLITE_ROW ? SQLITE_OK : rc;
 }
 
-/* Results that wait to be inserted together. */
-struct rows {
-	struct row {
-		const struct store_result *result;
-		int64_t source, monitor;
-	} row[MANY_ROWS];
-	int n;
-};
-
-/* Inserts the N rows that STMT has room for. */
-static int insert(sqlite3_stmt *stmt, const struct row *row, int n)
+int sqlite_ask(sqlite3_stmt *stmt, int64_t first, int64_t second, int64_t *out)
 {
-	for (int i = 0, column = 0; i < n; i++) {
-		const struct store_result *r = row[i].result;
-		bind_int(stmt, ++column, row[i].source);
-		bind_int(stmt, ++column, r->sequence);
-		bind_int(stmt, ++column, row[i].monitor);
-		bind_int(stmt, ++column, r->started_wall_ms);
-		bind_int(stmt, ++column, r->verdict);
-		bind_int(stmt, ++column, r->reason);
-		bind_int(stmt, ++column, r->late);
-		bind_text(stmt, ++column, r->document);
-	}
-	return sqlite_finish(stmt);
+	for (int i = sqlite3_bind_parameter_count(stmt); i > 0; i--)
+		(void)sqlite3_bind_int64(stmt, i, i == 1 ? first : second);
+	int rc = sqlite3_step(stmt);
+	*out = rc == SQLITE_ROW ? sqlite3_column_int64(stmt, 0) : 0;
+	(void)sqlite3_reset(stmt);
+	return rc == SQLITE_ROW ? SQLITE_OK : rc;
 }
 
-static int flush(struct sqlite_store *s, struct rows *rows)
+/* ---- results.db */
+
+int sqlite_end_results(struct sqlite_store *s, int rc, char *why)
 {
-	int rc = SQLITE_OK, n = rows->n;
-	rows->n = 0;
-	if (n == MANY_ROWS)
-		return insert(s->result[RESULT_ADD_MANY], rows->row, n);
-	for (int i = 0; rc == SQLITE_OK && i < n; i++)
-		rc = insert(s->result[RESULT_ADD], &rows->row[i], 1);
+	if (rc == SQLITE_OK)
+		rc = sqlite_finish(s->result[RESULT_COMMIT]);
+	if (rc == SQLITE_OK)
+		return rc;
+	if (why && sqlite3_errcode(s->db[QUEUE_RESULTS]) != SQLITE_OK)
+		sqlite_why(why, "results.db", s->db[QUEUE_RESULTS]);
+	else if (why) /* a later call has cleared SQLite's message */
+		snprintf(why, WHY_SIZE, "results.db: %s", sqlite3_errstr(rc));
+	sqlite_forget_numbers(s);
+	return sqlite_end(s->db[QUEUE_RESULTS], rc);
+}
+
+/* The pulse makes sure that the commit writes, and so syncs. */
+int sqlite_begin_durable(struct sqlite_store *s)
+{
+	return sqlite_run(s->db[QUEUE_RESULTS],
+		"PRAGMA synchronous=FULL; BEGIN IMMEDIATE; UPDATE pulse SET n = n + 1");
+}
+
+int sqlite_end_durable(struct sqlite_store *s, int rc, char why[WHY_SIZE])
+{
+	rc = sqlite_end_results(s, rc, why);
+	(void)sqlite_run(s->db[QUEUE_RESULTS], "PRAGMA synchronous=NORMAL");
 	return rc;
 }
 
-static int apply_result(struct sqlite_store *s, struct rows *rows, const struct op *op)
+int sqlite_has_result(struct sqlite_store *s, const struct store_result *r, bool *out)
+{
+	int64_t source, monitor, found = 0;
+	int rc = sqlite_numbers_of(s, r, &source, &monitor);
+
+	if (rc == SQLITE_OK)
+		rc = sqlite_ask(s->result[RESULT_FIND], source, r->sequence, &found);
+	*out = found != 0;
+	return rc;
+}
+
+int sqlite_add_row(struct sqlite_store *s, const struct store_result *r, int64_t row)
+{
+	sqlite3_stmt *add = s->result[RESULT_ADD];
+	int64_t source, monitor;
+	int rc = sqlite_numbers_of(s, r, &source, &monitor);
+
+	if (rc != SQLITE_OK)
+		return rc;
+	struct packed_result columns =
+		sqlite_packed_result(&(struct chunk_record){.row = row, .result = *r}, source);
+	for (int m = 0; m < PACKED_MEMBER_COUNT; m++)
+		(void)sqlite3_bind_int64(add, m + 1, columns.member[m]);
+	(void)sqlite3_bind_text(add, PACKED_MEMBER_COUNT + 1, r->document, -1, SQLITE_STATIC);
+	(void)sqlite3_bind_int64(add, PACKED_MEMBER_COUNT + 2, monitor);
+	return sqlite_finish(add);
+}
+
+int sqlite_note_received(sqlite3 *db, int64_t wall_ms, int64_t last_id)
+{
+	return sqlite_runf(db,
+		"INSERT INTO received VALUES(%lld, %lld) "
+		"ON CONFLICT(wall_ms) DO UPDATE SET last_id = max(last_id, excluded.last_id)",
+		(long long)(wall_ms / RECEIVED_STEP_MS * RECEIVED_STEP_MS), (long long)last_id);
+}
+
+int sqlite_note_rows(sqlite3 *db, int64_t wall_ms)
+{
+	return sqlite_note_received(db, wall_ms,
+		sqlite_number(db, "SELECT seq FROM sqlite_sequence WHERE name = 'result'"));
+}
+
+/* ---- commit */
+
+static int apply_result(struct sqlite_store *s, const struct op *op)
 {
 	const struct store_result *r = &op->u.result;
-	struct row row = {.result = r};
+	bool stored;
 	int rc;
+
 	if (op->kind == OP_PURGE_RESULTS) {
-		rc = flush(s, rows);
+		rc = staged_pack_monitor(s, &r->monitor);
 		return rc == SQLITE_OK ? sqlite_purge_results(s->db[QUEUE_RESULTS], &r->monitor)
 				       : rc;
 	}
-	rc = sqlite_number_of_source(s, &r->probe, &r->boot, &row.source);
-	if (rc == SQLITE_OK)
-		rc = sqlite_number_of_monitor(s, &r->monitor, &row.monitor);
-	if (rc != SQLITE_OK)
-		return rc;
-	if (r->late && sqlite_is_packed(s, row.source, r->sequence))
-		return SQLITE_OK; /* the probe repeats it */
-	rows->row[rows->n++] = row;
-	return rows->n == MANY_ROWS ? flush(s, rows) : SQLITE_OK;
+	rc = sqlite_has_result(s, r, &stored);
+	return rc != SQLITE_OK || stored ? rc : sqlite_add_row(s, r, 0);
 }
 
 /* Whether an error was caused by the content of a batch (true) or by the disk. */
@@ -137,14 +167,11 @@ static bool is_refusal(int rc)
 static int apply_batch(struct sqlite_store *s, enum queue_kind queue, struct store_batch *b)
 {
 	sqlite3 *db = s->db[queue];
-	struct rows rows = {.n = 0};
 	int rc = sqlite_run(db, "SAVEPOINT batch");
 	b->sequence = 0; /* an earlier attempt may have set it */
 	for (size_t i = 0; rc == SQLITE_OK && i < b->n_ops; i++)
-		rc = queue == QUEUE_RESULTS ? apply_result(s, &rows, &b->ops[i])
+		rc = queue == QUEUE_RESULTS ? apply_result(s, &b->ops[i])
 					    : sqlite_apply_state(s, b, &b->ops[i]);
-	if (rc == SQLITE_OK)
-		rc = flush(s, &rows);
 	b->error = STORE_OK;
 	if (rc != SQLITE_OK && is_refusal(rc)) {
 		b->error = STORE_FAILED;
@@ -155,29 +182,18 @@ static int apply_batch(struct sqlite_store *s, enum queue_kind queue, struct sto
 	return rc == SQLITE_OK ? sqlite_run(db, "RELEASE batch") : rc;
 }
 
-/* Notes the number of the newest result with the present time, for the retention. */
-static int note_received(sqlite3 *db)
-{
-	int64_t step_wall_ms = clock_wall_ms() / RECEIVED_STEP_MS * RECEIVED_STEP_MS;
-	return sqlite_runf(db,
-		"INSERT INTO received SELECT %lld, id FROM result WHERE id = (SELECT max(id) FROM "
-		"result) " /* by the index; max() with HAVING would read all rows */
-		"ON CONFLICT(wall_ms) DO UPDATE SET last_id = excluded.last_id",
-		(long long)step_wall_ms);
-}
-
-/* Returns SQLite's code; WHY is set unless it is SQLITE_OK. */
+/* Commits the batches from FIRST on and before END. Returns SQLite's code; WHY is set unless it is SQLITE_OK. */
 static int commit_once(struct sqlite_store *s, enum queue_kind queue, struct store_batch *first,
-	char why[WHY_SIZE])
+	const struct store_batch *end, char why[WHY_SIZE])
 {
 	sqlite3 *db = s->db[queue];
 	int rc = sqlite_run(db, "BEGIN IMMEDIATE");
 	if (rc == SQLITE_OK && !first)
 		rc = sqlite_run(db, "UPDATE pulse SET n = n + 1");
-	for (struct store_batch *b = first; rc == SQLITE_OK && b; b = b->next)
+	for (struct store_batch *b = first; rc == SQLITE_OK && b != end; b = b->next)
 		rc = apply_batch(s, queue, b);
 	if (rc == SQLITE_OK && first && queue == QUEUE_RESULTS)
-		rc = note_received(db);
+		rc = sqlite_note_rows(db, clock_wall_ms());
 	if (rc == SQLITE_OK)
 		rc = sqlite_run(db, "COMMIT");
 	if (rc == SQLITE_OK)
@@ -207,6 +223,24 @@ static int keep_readable(
 	return s->copy_failed ? -1 : 0;
 }
 
+/* After a failure, earlier batches stay stored. That does no harm, since their repetition is recognized. */
+static int commit_results(struct sqlite_store *s, struct store_batch *first, char why[WHY_SIZE])
+{
+	size_t n = 0;
+
+	for (const struct store_batch *b = first; b; b = b->next)
+		n += b->n_ops;
+	int rc = recent_make_room(s, n, why);
+	if (rc == SQLITE_OK && !first)
+		return commit_once(s, QUEUE_RESULTS, NULL, NULL, why);
+	for (struct store_batch *b = first; rc == SQLITE_OK && b; b = b->next) {
+		b->error = STORE_OK;
+		if (!recent_append(s, b) && (rc = recent_flush(s, why)) == SQLITE_OK)
+			rc = commit_once(s, QUEUE_RESULTS, b, b->next, why);
+	}
+	return rc;
+}
+
 int sqlite_commit(
 	void *backend, enum queue_kind queue, struct store_batch *first, char why[WHY_SIZE])
 {
@@ -217,15 +251,13 @@ int sqlite_commit(
 	}
 	if (folder_check_in_place(s, queue, why) == -1 || keep_readable(s, first, why) == -1)
 		return -1;
-	if (queue == QUEUE_RESULTS && recent_commit(s, first))
-		return 0;
-	if (queue == QUEUE_RESULTS && recent_flush(s, why) != SQLITE_OK)
-		return -1;
-	int rc = commit_once(s, queue, first, why);
+	if (queue == QUEUE_RESULTS && s->recent.path[RECENT_ACTIVE])
+		return commit_results(s, first, why) == SQLITE_OK ? 0 : -1;
+	int rc = commit_once(s, queue, first, NULL, why);
 	if ((rc & 0xff) == SQLITE_FULL && queue == QUEUE_STATE && s->folder) {
 		/* The writer of results may have given the reserve back a moment ago: there is room then, too. */
 		(void)sqlite_release_reserve(s);
-		rc = commit_once(s, queue, first, why);
+		rc = commit_once(s, queue, first, NULL, why);
 	}
 	return rc == SQLITE_OK ? 0 : -1;
 }
