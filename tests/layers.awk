@@ -241,6 +241,7 @@ BEGIN {
 	job("(rename|mko?stemp)[(]", "files are replaced with file_replace()")
 	except("proto/base/file.c")
 	# These move files or folders that are complete.
+	except("coordinator/store/sqlite/recent.c")
 	except("coordinator/admin.c coordinator/door/own_certificate.c coordinator/store/sqlite/sqlite.c")
 	except("coordinator/backup/backup.c coordinator/backup/import.c coordinator/backup/machine_files.c coordinator/backup/restore.c")
 	except("coordinator/backup/rollback_replace.c")

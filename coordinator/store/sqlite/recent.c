@@ -18,9 +18,9 @@
 #define HEAD_MIN_BYTES     ((size_t)512 << 10)
 #define HEAD_MONITOR_BYTES 320
 #define HEAD_MAX_BYTES     ((size_t)64 << 20)
-/* Each commit stages some milliseconds' worth, and several times what it adds. */
-#define STAGE_BYTES        ((size_t)1 << 20)
-#define STAGE_RESULT_BYTES 4096
+/* Each commit stages some milliseconds' worth, and more than it adds, because its receipts wait meanwhile. */
+#define STAGE_BYTES        ((size_t)512 << 10)
+#define STAGE_RESULT_BYTES 1024
 /* The packing stays out of the way of a coordinator that has started late in the hour. */
 #define PACK_AGE_MS (HOUR_S * 1000 / 2)
 #define FEW_RESULTS 36000 /* an hour of 200 monitors */
