@@ -313,8 +313,7 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 	/* An alert that outlasts its outages reports their beginning and their end as changes. */
 	bool was_outage = cause_is_outage(&alert->doc),
 	     is_outage = alerts_would_carry_outage(a, f->kind, &f->subject, f->severity);
-	bool becomes_outage = is_outage && (!was_outage || alert->doc.changed_wall_ms <
-								   alert->doc.down_since_wall_ms);
+	bool becomes_outage = is_outage && !causes_has_reported_outage(alert);
 	if (was_outage && !is_outage)
 		end_covers(a, alert);
 	alert_change_document(a, alert, f);

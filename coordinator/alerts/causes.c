@@ -314,6 +314,33 @@ void causes_find_cover(struct alerts *a, const struct open_alert *alert, struct 
 	causes_clear(&c);
 }
 
+bool causes_has_reported_outage(const struct open_alert *alert)
+{
+	return cause_is_outage(&alert->doc) &&
+	       alert->doc.changed_wall_ms >= alert->doc.down_since_wall_ms;
+}
+
+bool causes_invite_to_cover(
+	struct alerts *a, const struct open_alert *alert, const struct outage *o)
+{
+	struct open_alert *members[CAUSE_VISITS_MAX];
+
+	if (!a->invite || alert->kind != o->view || o->clock.failing_at_ms == 0 ||
+		!o->has_wake_after || causes_has_reported_outage(alert) ||
+		!has_covers(a, &alert->doc))
+		return false;
+	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	for (size_t i = 0; i < n; i++) {
+		const struct alert *doc = &members[i]->doc;
+		if (doc->acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS &&
+			text_same(scope_of(doc), scope_of(&alert->doc))) {
+			a->invite(a->condition_arg, &members[i]->subject, false);
+			return true;
+		}
+	}
+	return false;
+}
+
 void causes_uncover(struct alerts *a, const struct open_alert *alert)
 {
 	if (!links_of(a))

@@ -48,6 +48,15 @@ void causes_cover(struct alerts *a, const struct open_alert *alert, const struct
 	json_t *claim, json_t *seen);
 /* Sets ACK if ALERT is covered, unless ACK says as much already. The provider's acknowledgement says more than the customer's. */
 void causes_find_cover(struct alerts *a, const struct open_alert *alert, struct inherited_ack *ack);
+/* Whether an event of ALERT has reported the present outage. */
+bool causes_has_reported_outage(const struct open_alert *alert);
+/*
+ * A cover applies when an alert begins to report an outage, and can end before the wait of a flapping or undetermined alert does.
+ * So if such an ALERT waits on a host that may be covered, this makes the host's outages known at once, and returns true.
+ * ALERT may then be freed.
+ */
+bool causes_invite_to_cover(
+	struct alerts *a, const struct open_alert *alert, const struct outage *o);
 /* Ends the covers of the causes of ALERT. */
 void causes_uncover(struct alerts *a, const struct open_alert *alert);
 /* Ends the covers in the name of BY. */

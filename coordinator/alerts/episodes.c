@@ -113,20 +113,25 @@ static void remember_episode(struct alerts *a, const struct open_alert *alert)
 
 /* ---- while an alert has the episode */
 
-/* Whether a wake-up for ALERT reaches everybody whom OTHER has woken, in a form that can stand for both. */
-static bool wakes_for_both(
-	const struct alerts *a, const struct open_alert *alert, const struct open_alert *other)
+/* Counts the wake-up for ALERT as one for OTHER, where it can stand for both. Returns whether that is so for all whom OTHER has woken. */
+static bool wake_for_both(
+	const struct alerts *a, const struct open_alert *alert, struct open_alert *other)
 {
+	bool reaches_all = true;
+
 	for (size_t i = 0; i < other->history->n_recipients; i++) {
-		const struct planner_recipient *one = &other->history->recipients[i],
-					       *own = history_find(alert->history, one->channel);
-		if (planner_is_woken(one) &&
-			!(own &&
-				(one->incident != 0 ? one->incident == own->incident
-						    : notify_has_digests(a->notify, one->channel))))
-			return false;
+		struct planner_recipient *one = &other->history->recipients[i];
+		const struct planner_recipient *own = history_find(alert->history, one->channel);
+		if (!planner_is_woken(one))
+			continue;
+		bool is_shared = own && (own->wakes || own->unwoken) &&
+				 (one->incident != 0 ? one->incident == own->incident
+						     : notify_has_digests(a->notify, one->channel));
+		if (is_shared)
+			one->wakes_wall_ms = alert->history->run_wall_ms;
+		reaches_all &= is_shared;
 	}
-	return true;
+	return reaches_all;
 }
 
 /* The monitors of a server that stays down reach this point one after the other, and it is one change for the worse. */
@@ -137,10 +142,10 @@ static void share_worsening(struct alerts *a, const struct open_alert *alert)
 
 	for (size_t i = 0; i < n; i++) {
 		struct open_alert *other = members[i];
-		if (!episodes_is_open(other) || other->history->episode.resumed_wall_ms == 0 ||
-			!wakes_for_both(a, alert, other))
+		if (!episodes_is_open(other) || other->history->episode.resumed_wall_ms == 0)
 			continue;
-		other->history->episode.resumed_wall_ms = 0;
+		if (wake_for_both(a, alert, other))
+			other->history->episode.resumed_wall_ms = 0;
 		alert_save(a, other);
 	}
 }
@@ -351,19 +356,25 @@ static bool follow_without_alert(
 /* Whether ALERT, which another alert replaces, was acknowledged during the present outage. */
 static bool covers_successor(const struct alerts *a, const struct open_alert *alert)
 {
-	if (!alert->doc.closed_because || alert->doc.state != ALERT_ACKNOWLEDGED ||
+	if (!text_same(alert->doc.closed_because, CLOSED_WHILE_DOWN) ||
+		alert->doc.state != ALERT_ACKNOWLEDGED ||
 		alert->doc.severity != SEVERITY_CRITICAL || !outage_may_be_carried_by(alert->kind))
 		return false;
 	const struct outage o = alerts_outage(a, &alert->subject);
-	return o.has_wake_after &&
+	return o.has_wake_after && o.since_at_ms != 0 &&
 	       alert->doc.acknowledged.wall_ms >= clock_to_wall_ms(o.since_at_ms);
+}
+
+/* Whether the failure of an alert that closes BECAUSE of this can go on. NULL is a recovery. */
+static bool may_resume(const char *because)
+{
+	return !because || text_same(because, CLOSED_WHILE_DOWN) ||
+	       text_same(because, CLOSED_IN_OUTAGE) || text_same(because, CLOSED_MONITOR_CHANGED);
 }
 
 void episodes_detach(struct alerts *a, const struct open_alert *alert)
 {
-	const char *because = alert->doc.closed_because;
-
-	if (!alert->history || (because && !text_same(because, CLOSED_WHILE_DOWN)))
+	if (!alert->history || !may_resume(alert->doc.closed_because))
 		return;
 	bool covers = covers_successor(a, alert);
 	if (!episodes_is_open(alert) && !covers)

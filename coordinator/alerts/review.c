@@ -200,7 +200,8 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 	refresh_votes(a, alert, &in, wall_ms);
 	if (!is_due && !has_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
-		return alert_traits(alert->kind)->follows_outages;
+		return alert_traits(alert->kind)->follows_outages ||
+		       causes_invite_to_cover(a, alert, &in.alert.outage);
 	}
 	alert_continue_episode(a, alert);
 	carry_out(a, alert, &in, wall_ms);

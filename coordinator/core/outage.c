@@ -222,5 +222,9 @@ bool outage_overshadows(const struct outage *o, enum alert_kind kind)
 
 bool outage_outlasts(const struct outage *o, enum alert_kind kind)
 {
-	return outage_is_down(o) && alert_traits(kind)->relation == RELATION_PART;
+	/* A monitor is not stable while it fails without a quorum. */
+	bool fails = outage_is_down(o) ||
+		     (o->has_wake_after && o->is_failing && alert_traits(kind)->stands_for_down);
+
+	return fails && alert_traits(kind)->relation == RELATION_PART;
 }

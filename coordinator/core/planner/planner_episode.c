@@ -66,6 +66,7 @@ void planner_follow_episode(struct planner_pass *r)
 	if (e->works_wall_ms != 0)
 		wake_at(r, e->works_wall_ms + e->calm_ms);
 	r->result.unbroken = has_become_unbroken(r);
+	r->unbroken_wall_ms = r->result.unbroken ? e->resumed_wall_ms : 0;
 	if (r->result.unbroken || is_being_acknowledged(r))
 		e->resumed_wall_ms = 0;
 }

@@ -12,6 +12,8 @@ struct planner_pass {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
+	/* Since when the outage is unbroken, if that wakes now; otherwise 0. */
+	int64_t unbroken_wall_ms;
 	size_t visit;       /* counts the steps, so that a step follows each target once */
 	bool has_update;    /* the recipients get an update in this run */
 	bool worse;         /* that update wakes those on duty */

@@ -36,6 +36,13 @@ static bool has_moved(const struct planner_recipient *one)
 	       one->address != one->target->address;
 }
 
+/* An unbroken outage is no news to somebody who has been woken during it. */
+static bool is_woken_again(const struct planner_pass *r, const struct planner_recipient *one)
+{
+	return r->wakes_again &&
+	       (r->unbroken_wall_ms == 0 || one->wakes_wall_ms <= r->unbroken_wall_ms);
+}
+
 void planner_recall_recipients(struct planner_pass *r)
 {
 	struct planner_history *h = r->history;
@@ -63,7 +70,8 @@ void planner_recall_recipients(struct planner_pass *r)
 			one.is_providers = reaches_provider(
 				one.foreign ? planner_find_route(r->routing, one.route) : NULL,
 				one.target);
-			one.unwoken |= r->wakes_again && (one.is_providers || !r->only_provider);
+			one.unwoken |=
+				is_woken_again(r, &one) && (one.is_providers || !r->only_provider);
 			one.unwoken &= one.target->reach >= REACH_BOTH;
 			r->has_only_joined |= one.joined;
 			has_woken |= one.target->reach >= REACH_BOTH && !one.unwoken && !one.joined;
@@ -205,8 +213,12 @@ static struct planner_lead waking_lead(
 static void remind(
 	struct planner_pass *r, struct planner_recipient *one, const struct planner_lead *lead)
 {
+	const struct episode *e = &r->history->episode;
+	bool awaits_end = e->is_open && e->works_wall_ms != 0 && planner_is_woken(one);
+
 	r->result.stepped |= lead->repeats;
-	if (lead->repeats || (r->result.reminded && (!lead->route || lead->route->reminders)))
+	if (lead->repeats ||
+		(r->result.reminded && !awaits_end && (!lead->route || lead->route->reminders)))
 		one->due = MESSAGE_REMINDER;
 }
 

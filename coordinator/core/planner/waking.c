@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/planner/waking.h"
 
+/* A shorter wait could end between two retries of a channel, or before the probes have reconnected. */
+#define RETURN_MS MINUTE_MS
+
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing)
 {
 	if (!alert_traits(alert->kind)->delayed || alert->informs_only)
@@ -158,7 +161,7 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 		(way->route && !way->has_woken && !way->has_joined))
 		return 0;
 	int64_t failed_wall_ms = alert->failed_wall_ms[way->channel - way->routing->targets];
-	return failed_wall_ms != 0 ? failed_wall_ms + option->after_ms : 0;
+	return failed_wall_ms != 0 ? failed_wall_ms + later(option->after_ms, RETURN_MS) : 0;
 }
 
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
