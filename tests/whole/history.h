@@ -28,9 +28,12 @@ enum verb {
 	DO_CONTENT,
 	DO_PRESSES,  /* the keys that a person presses in each call from now on */
 	DO_RECEIVER, /* how the provider of a way responds from now on */
-	DO_FINDS,    /* what the checks of some seats find from now on */
-	DO_POWER,    /* of a probe, which forgets its schedule when it is off */
-	DO_STALL,    /* the coordinator and the probes stand still */
+	DO_FINDS,    /* what the checks of some seats find at the shop from now on */
+	DO_SERVER,   /* the same for all sites on the shop's server */
+	DO_SERVES,   /* what all seats find at one site */
+	DO_PAGERDUTY, /* a person handles all open incidents there, which the coordinator cannot see */
+	DO_POWER,     /* of a probe, which forgets its schedule when it is off */
+	DO_STALL,     /* the coordinator and the probes stand still */
 	DO_PROBE,
 	/* Responders. */
 	DO_ACK,

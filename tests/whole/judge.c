@@ -10,12 +10,13 @@
 
 const char *const law_names[] = {"none", "notified", "undisturbed", "true", "agreed", "ordered",
 	"runs", "reached", "spared", "obeyed", "current", "unalarmed", "total", "majority", "brief",
-	"unhindered", NULL};
+	"unhindered", "alike", "once", "again", "unassuming", "muted", "over", NULL};
 
 void ruling_require(
 	struct ruling *r, int now_s, enum law law, bool holds, const char *rule, va_list args)
 {
 	r->judged[law]++;
+	r->all_broken |= holds ? 0 : BIT(law);
 	if (holds || r->broken)
 		return;
 	r->broken = law;

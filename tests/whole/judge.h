@@ -29,6 +29,13 @@ enum law {
 	LAW_MAJORITY,
 	LAW_BRIEF,
 	LAW_UNHINDERED,
+	/* Its five laws, and the table of when a failure is over. */
+	LAW_ALIKE,
+	LAW_ONCE,
+	LAW_AGAIN,
+	LAW_UNASSUMING,
+	LAW_MUTED,
+	LAW_OVER,
 	LAWS
 };
 extern const char *const law_names[];
@@ -38,6 +45,8 @@ struct ruling {
 	int at_s;
 	const char *rule; /* static; the part of the law that is broken */
 	char why[200];
+	unsigned
+		all_broken; /* a bit for each law; only the judge of waking/ goes on after the first */
 	long judged[LAWS];     /* how often each law has applied */
 	int met[KINDS][VERBS]; /* how often each action has met an alert of each kind */
 };

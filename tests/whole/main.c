@@ -4,7 +4,7 @@
  * whole random [N]  plays N random histories, and shrinks the first that breaks a law
  * whole survey N    the same, but it only lists all that break a law
  * whole last-mile [N], whole last-mile-survey N   the same two with histories of the last mile
- * whole waking [N], whole waking-survey N         and with those of the four guarantees
+ * whole waking [N], whole waking-survey N         and with those of the guarantees and laws of waking
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
  * whole draw [last-mile|waking]  prints one random history
  * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
@@ -30,7 +30,7 @@ static const struct family {
 } families[] = {
 	{"random", "survey", history_draw, LAW_NOTIFIED, LAW_RUNS, 3},
 	{"last-mile", "last-mile-survey", last_mile_draw, LAW_RUNS, LAW_UNALARMED, 3},
-	{"waking", "waking-survey", guarantees_draw, LAW_TOTAL, LAW_UNHINDERED, 20},
+	{"waking", "waking-survey", guarantees_draw, LAW_TOTAL, LAW_OVER, 20},
 };
 
 static const struct family *family_named(const char *name)
@@ -135,7 +135,7 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 {
 	struct ruling sum = {0};
 	struct history h;
-	int failed = 0;
+	int failed = 0, breaking[LAWS] = {0};
 
 	for (int i = 0; i < n; i++) {
 		f->draw(&h, seed + (uint64_t)i);
@@ -150,6 +150,8 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 		printf("FAIL: SEED=%llu ", (unsigned long long)seed + (unsigned)i);
 		print_ruling(&t.ruling);
 		failed++;
+		for (int law = 0; law < LAWS; law++)
+			breaking[law] += (t.ruling.all_broken & BIT(law)) != 0;
 		if (!surveys) {
 			print_shrunk(&h, &t.ruling);
 			return false;
@@ -160,8 +162,11 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 		print_met(&sum);
 	for (int law = f->first_law; law <= f->last_law; law++) {
 		bool idle = sum.judged[law] == 0 && n >= f->histories;
-		printf("%s %9ld times: %s\n", idle ? "FAIL:" : "     ", sum.judged[law],
+		printf("%s %9ld times: %s", idle ? "FAIL:" : "     ", sum.judged[law],
 			law_names[law]);
+		if (breaking[law] > 0)
+			printf(", broken by %d histories", breaking[law]);
+		putchar('\n');
 		failed += idle;
 	}
 	return failed == 0;

@@ -105,6 +105,15 @@ static json_t *act_on_alert(const struct action *a, const char *state)
 	return out;
 }
 
+static json_t *acknowledge_all(const struct action *a)
+{
+	int n = 0;
+
+	while (n < KINDS && succeeded(act_on_alert(a, "open")))
+		n++;
+	return n > 0 ? json_true() : NULL;
+}
+
 /* ---- mutes and maintenance windows; their reason is the first name of the monitor */
 
 static json_t *silence(const struct action *a, const char *name)
@@ -222,6 +231,7 @@ json_t *people_act(const struct world *w, const struct action *a)
 		world_name(name, monitor_names[a->object], w->set.monitor[a->object].renames);
 	switch (a->verb) {
 	case DO_ACK:
+		return w->with[WITH_GUARANTEES] ? acknowledge_all(a) : act_on_alert(a, "open");
 	case DO_CLOSE:
 	case DO_COMMENT:
 		return act_on_alert(a, "open");

@@ -5,6 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 #include "tests/whole/record.h"
 #include "tests/whole/results.h"
@@ -18,6 +19,7 @@
 
 struct attempt {
 	struct voter *voter;
+	int monitor;
 	enum finding finding;
 	struct result result;
 	struct timer end;
@@ -31,11 +33,11 @@ struct voter {
 	struct schedule *schedule;
 	struct attempt *checks;
 	int scheduled[MONITORS]; /* numbers of checks */
-	enum finding recorded;
-	int64_t recorded_wall_ms;
-	/* A probe that has outlived the coordinator knows its monitor, and makes no check before its phase. */
+	enum finding recorded[MONITORS];
+	int64_t recorded_wall_ms[MONITORS];
+	/* A probe that has outlived the coordinator knows its monitors, and makes no check before their phases. */
 	bool outlived;
-	int64_t phase_at_ms;
+	int64_t phase_at_ms[MONITORS];
 };
 
 static struct {
@@ -56,14 +58,18 @@ static void attempt_free(struct attempt *c)
 }
 
 /* A timeout can end after a later check, which it does not replace. */
-static void record_finding(struct voter *v, enum finding finding, int64_t started_wall_ms)
+static void record_finding(
+	struct voter *v, int monitor, enum finding finding, int64_t started_wall_ms)
 {
-	if (started_wall_ms < v->recorded_wall_ms)
+	bool is_news = finding != v->recorded[monitor] || v->recorded_wall_ms[monitor] == 0;
+
+	if (started_wall_ms < v->recorded_wall_ms[monitor])
 		return;
-	v->recorded_wall_ms = started_wall_ms;
-	if (lab.world->with[WITH_GUARANTEES] && finding != v->recorded)
-		record_add(json_pack("{s:i, s:i}", "seat", v->index, "finds", finding));
-	v->recorded = finding;
+	v->recorded_wall_ms[monitor] = started_wall_ms;
+	v->recorded[monitor] = finding;
+	if (lab.world->with[WITH_GUARANTEES] && is_news)
+		record_add(json_pack(
+			"{s:i, s:i, s:i}", "seat", v->index, "monitor", monitor, "finds", finding));
 }
 
 static void attempt_end_cb(void *arg)
@@ -72,7 +78,7 @@ static void attempt_end_cb(void *arg)
 
 	c->result.sequence = ++c->voter->sequence;
 	if (c->voter->link.session) {
-		record_finding(c->voter, c->finding, c->result.started_wall_ms);
+		record_finding(c->voter, c->monitor, c->finding, c->result.started_wall_ms);
 		uplink_report(&c->voter->link, (struct report){.results = {&c->result, 1}});
 	}
 	attempt_free(c);
@@ -104,12 +110,13 @@ static void attempt_start(void *arg, struct job *job, int64_t round)
 
 	if (lab.world->site[monitor] == SITE_UNCHECKED && v->index < PROBES - 1)
 		return;
-	if (round == 0 && clock_now_ms() < v->phase_at_ms)
+	if (round == 0 && clock_now_ms() < v->phase_at_ms[monitor])
 		return;
 	struct attempt *c = mem_alloc(sizeof(*c));
 	struct result *r = &c->result;
 
 	c->voter = v;
+	c->monitor = monitor;
 	v->scheduled[monitor] += round == 0;
 	result_unset(r);
 	r->monitor = job->monitor->id;
@@ -132,12 +139,15 @@ static void ignore_drop(void *arg UNUSED, const struct id *monitor UNUSED)
 static void take_orders(void *arg, const struct orders *orders)
 {
 	struct voter *v = arg;
-	const struct assignment *first = orders->assign.item;
+	const struct assignment *assigned = orders->assign.item;
 
-	if (orders->assign.n > 0) {
-		v->phase_at_ms = v->outlived ? clock_now_ms() + first->next_in_ms : 0;
-		v->outlived = false;
+	for (size_t i = 0; lab.world->with[WITH_GUARANTEES] && i < orders->assign.n; i++) {
+		int monitor =
+			world_find(monitor_names, value_text(assigned[i].monitor, "name", ""));
+		ensure(monitor != -1);
+		v->phase_at_ms[monitor] = v->outlived ? clock_now_ms() + assigned[i].next_in_ms : 0;
 	}
+	v->outlived &= orders->assign.n == 0;
 	schedule_apply(v->schedule, orders);
 }
 
@@ -156,6 +166,7 @@ static void power_off(struct voter *v)
 		attempt_free(v->checks);
 	v->link.boot = id_new();
 	v->sequence = 0;
+	memset(v->recorded_wall_ms, 0, sizeof(v->recorded_wall_ms));
 	v->outlived = false;
 }
 
@@ -175,7 +186,7 @@ void probes_start(struct loop *loop, const struct world *w, char (*tokens)[PROBE
 	lab.world = w;
 	for (int i = 0; i < w->given[GIVEN_PROBES]; i++) {
 		struct voter *v = &lab.voter[i];
-		*v = (struct voter){.index = i, .recorded = FINDINGS};
+		*v = (struct voter){.index = i};
 		v->link = (struct uplink){.name = seat_names[i],
 			.token = tokens[i],
 			.boot = id_new(),

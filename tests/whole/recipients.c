@@ -75,8 +75,11 @@ REPLACES struct delivery *post_start(
 		.done = done,
 		.arg = arg};
 	ensure(the_loop && (channel != -1 || world->with[WITH_PEOPLE]));
-	if ((world->with[WITH_PEOPLE] || world->with[WITH_GUARANTEES]) && channel != TO_LOG)
+	if ((world->with[WITH_PEOPLE] || world->with[WITH_GUARANTEES]) && channel != TO_LOG &&
+		channel != TO_BOSS)
 		d->response = providers_take_request(world, path, post->body);
+	else if (channel == TO_BOSS && world->service[WAY_CHAT] != SERVICE_WORKS)
+		d->response.status = 500;
 	else
 		record_message(channel, post->body);
 	free(post->body);

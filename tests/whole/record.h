@@ -6,7 +6,7 @@
  *   "action": its index   the action has happened; "saw": what the person got in response
  *   "to": a channel       the channel has received "body"
  *   "way": a way          its provider has responded to "text" as "service" says; PagerDuty also has "event"
- *   "seat": a probe       its check "finds" something else than its last one; only in waking/
+ *   "seat": a probe       its check of "monitor" "finds" something else than its last one; only in waking/
  *   "call": a way         the person presses "key", or hears "text"; with neither, the call has ended
  */
 #ifndef QUORATE_TESTS_WHOLE_RECORD_H

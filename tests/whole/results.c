@@ -3,7 +3,6 @@
 
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"
-#include "tests/whole/last_mile/setting.h"
 
 #define DAY_MS INT64_C(86400000)
 
@@ -114,8 +113,8 @@ void results_fill(
 	r->duration_ms = forms[finding].duration_ms;
 	r->phases.total_us = r->duration_ms * 1000;
 	r->detail = mem_strdup(finding_details[finding]);
-	if (w->with[WITH_PEOPLE])
-		r->address = mem_printf("192.0.2.%d:443", 10 + last_mile_server(monitor));
+	if (w->with[WITH_PEOPLE] || w->with[WITH_GUARANTEES])
+		r->address = mem_printf("192.0.2.%d:443", 10 + world_server(w, monitor));
 	for (enum kind kind = KIND_SLOW; works && kind < KIND_ADDRESSES; kind++)
 		if (kind != KIND_CERTIFICATE)
 			cross(r, kind, world_level(w, probe, monitor, kind));

@@ -61,6 +61,14 @@ MUTANTS = {
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - zero_at(g, drain)", ".level_ms = 0"),
     "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "w->rule.rounds == 0", "true"),
     "ban_hides_outage": ("unhindered", "coordinator/core/worsening.c", "n->is_ban && !ban", "false"),
+    # The five laws, and the table of when it is over.
+    "only_same_kind_joins": ("alike", "coordinator/alerts/companions.c", "return alert_carries_outage(a, other);", "return other->kind == alert->kind;"),
+    "relapse_wakes_again": ("once", PLANNER, "!(alert->only_resumed && history->episode.is_open)", "true"),
+    "woken_once_an_hour": ("again", "coordinator/core/planner/waking.c", "alert->kind != o->view || clock",
+                           "(o->flapping && alert->woken_before_wall_ms != 0) || alert->kind != o->view || clock"),
+    "unbroken_outage_is_known": ("unassuming", "coordinator/core/planner/planner_episode.c", "= has_become_unbroken(r);", "= false;"),
+    "muted_outage_counts": ("muted", CLOCK, "c->is_muted && !is_muted", "false"),
+    "crash_loop_ends_at_once": ("over", "coordinator/core/planner/episode.c", "e.calm_ms = wait_ms;", "e.calm_ms = 0;"),
 }
 # A pair, or a file with a history. Random histories have to find the other mutants.
 SCRIPTS = {
@@ -96,6 +104,12 @@ SCRIPTS = {
     "pages_without_recheck": WAKING + "over_before_next_check",
     "change_opens_incident": WAKING + "cut_off_after_brief_outage",
     "ban_hides_outage": WAKING + "outage_after_acknowledged_ban",
+    "only_same_kind_joins": WAKING + "server_with_flapping_site",
+    "relapse_wakes_again": WAKING + "crash_loop_of_server_becomes_outage",
+    "woken_once_an_hour": WAKING + "second_outage_while_flapping",
+    "unbroken_outage_is_known": WAKING + "crash_loop_of_server_becomes_outage",
+    "muted_outage_counts": WAKING + "brief_outage_after_muted_deploy",
+    "crash_loop_ends_at_once": WAKING + "crash_loop_of_server_becomes_outage",
 }
 
 

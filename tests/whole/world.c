@@ -10,7 +10,7 @@ const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
 const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
 const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", "people",
 	"wake-after", "customer", "provider", "guarantees", "shared", "only-down", "only-critical",
-	"bans-to-chat", NULL};
+	"bans-to-chat", "per-cause", "push", "reminders", "one-server", NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};
@@ -61,7 +61,7 @@ static int64_t origin_wall_ms;
 
 void world_begin(struct world *w, const struct history *h)
 {
-	*w = (struct world){.given = {PROBES, INTERVAL_S, WAKE_AFTER_S}};
+	*w = (struct world){.given = {PROBES, INTERVAL_S, WAKE_AFTER_S, 1}};
 	for (int i = 0; i < h->n; i++)
 		if (h->action[i].verb == DO_WITH)
 			w->with[h->action[i].object] = true;
@@ -88,7 +88,14 @@ int world_seats(const struct world *w, enum extent extent)
 
 bool world_has(const struct world *w, int monitor)
 {
+	if (w->with[WITH_GUARANTEES])
+		return (monitor + MONITORS - SHOP) % MONITORS < w->given[GIVEN_MONITORS];
 	return monitor == SHOP || !w->with[WITH_ONE_MONITOR];
+}
+
+int world_server(const struct world *w, int monitor)
+{
+	return monitor == SWITCH && !w->with[WITH_ONE_SERVER];
 }
 
 bool world_is(const struct world *w, int monitor, enum variant type)
@@ -128,6 +135,12 @@ static void set_grade(struct world *w, const struct action *a, enum kind kind)
 	else if (!crossed)
 		w->came_true[a->object] &= ~BIT(kind);
 	*grade = (enum grade)a->value;
+}
+
+static void set_findings(struct world *w, int monitor, int extent, int finding)
+{
+	for (int p = 0; p < world_seats(w, (enum extent)extent); p++)
+		w->finds[monitor][p] = (enum finding)finding;
 }
 
 static void extend(int *until_s, const struct action *a)
@@ -212,8 +225,15 @@ void world_apply(struct world *w, const struct action *a)
 		w->service[a->object] = (enum service)a->value;
 		break;
 	case DO_FINDS:
-		for (int p = 0; p < world_seats(w, (enum extent)a->object); p++)
-			w->finds[p] = (enum finding)a->value;
+		set_findings(w, SHOP, a->object, a->value);
+		break;
+	case DO_SERVER:
+		for (int m = 0; m < MONITORS; m++)
+			if (world_server(w, m) == world_server(w, SHOP))
+				set_findings(w, m, a->object, a->value);
+		break;
+	case DO_SERVES:
+		set_findings(w, a->object, EXTENT_ALL, a->value);
 		break;
 	case DO_POWER:
 		w->probe[a->object] = a->value ? PROBE_WORKS : PROBE_SILENT;
@@ -251,7 +271,7 @@ enum finding world_finding(const struct world *w, int probe, int monitor)
 	enum finding finding = of_site[site];
 
 	if (w->with[WITH_GUARANTEES])
-		return w->finds[probe];
+		return w->finds[monitor][probe];
 	if (world_is(w, monitor, WITH_JOB))
 		return site == SITE_UP ? FINDS_UP : FINDS_FAILED_JOB;
 	if (w->probe[probe] == PROBE_LIES)

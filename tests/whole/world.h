@@ -21,6 +21,7 @@
 #define DISPUTE_S        60
 #define DIGEST_S         60
 #define REGIONAL_DELAY_S 900
+#define AFTER_SECOND_S   600 /* until the second outage that has woken within an hour is over */
 #define FORECAST_ROUND_S 600
 /* Values of the options. */
 #define WAKE_AFTER_S      120
@@ -41,8 +42,9 @@ enum { PROBES = 3, PROBES_MAX = 5 };
 extern const char *const monitor_names[], *const subject_names[], *const probe_names[];
 extern const char *const seat_names[]; /* of PROBES_MAX probes */
 
-/* Only the histories of waking/ change these. */
-enum figure { GIVEN_PROBES, GIVEN_INTERVAL_S, GIVEN_WAKE_AFTER_S, FIGURES };
+/* Only the histories of waking/ change these. The first monitor is the shop, and the second the wiki. */
+enum figure { GIVEN_PROBES, GIVEN_INTERVAL_S, GIVEN_WAKE_AFTER_S, GIVEN_MONITORS, FIGURES };
+enum handling { PAGERDUTY_ACKNOWLEDGE, PAGERDUTY_RESOLVE };
 /* The first seat, the smallest majority that begins with it, or all seats. */
 enum extent { EXTENT_ONE, EXTENT_MOST, EXTENT_ALL };
 
@@ -62,6 +64,10 @@ enum variant {
 	WITH_ONLY_DOWN,     /* the pager has `kinds: [down]` */
 	WITH_ONLY_CRITICAL, /* its route has `severities: [critical]` */
 	WITH_BANS_TO_CHAT,  /* its route is the default, and `blocked` goes to the chat */
+	WITH_PER_CAUSE,     /* the pager has `incidents: per_cause` */
+	WITH_PUSH,          /* ntfy has the route of the pager, and fails when the chat does */
+	WITH_REMINDERS,
+	WITH_ONE_SERVER, /* the switch is on the server of the shop and the wiki */
 	VARIANTS
 };
 extern const char *const variant_names[];
@@ -228,7 +234,7 @@ struct world {
 	enum site site[MONITORS];
 	bool limited[MONITORS];
 	enum conduct probe[PROBES_MAX];
-	enum finding finds[PROBES_MAX];
+	enum finding finds[MONITORS][PROBES_MAX];
 	enum service service[WAYS];
 	enum habit habit[PERSONS];
 	struct settings set, backup;
@@ -243,6 +249,8 @@ int64_t world_origin_wall_ms(void);
 bool world_allows(const struct world *w, const struct action *a);
 int world_seats(const struct world *w, enum extent extent);
 bool world_has(const struct world *w, int monitor);
+/* The number of the server; that of the shop and the wiki is 0. */
+int world_server(const struct world *w, int monitor);
 bool world_is(const struct world *w, int monitor, enum variant type);
 /* Whether the results of PROBE for MONITOR arrive in time. A job counts as three probes that agree. */
 bool world_reports(const struct world *w, int probe, int monitor);

@@ -34,6 +34,7 @@ struct tie {
 	bool missed;  /* an attempt has failed, so the way may learn of the outage after its end */
 	bool refused; /* the provider has refused the account or the address for this alert */
 	int calls, counts_s; /* calls since this time */
+	bool stays_woken;    /* by an earlier alert of the failure that this one resumes */
 	bool declined;       /* the person has passed the alert on */
 };
 
@@ -52,6 +53,11 @@ struct trouble {
 	bool passed, may_be_passed; /* the second step is due before its time */
 	bool handled_at_stop;
 	bool interrupted; /* by a restart, so it may have outlasted its wait without waking */
+	/* With wake_after, a failure that has woken can outlast its alert. The judge of waking/ tests for how long. */
+	bool has_woken;                 /* an earlier alert may have */
+	int calm_s;                     /* for which the monitor may have to work */
+	int over_s;                     /* by when those who were woken are told of the end */
+	bool resumes, was_acknowledged; /* this alert may continue such a failure */
 	struct tie tie[WAYS];
 };
 
@@ -88,8 +94,7 @@ struct court {
 	struct world world;
 	int now_s;
 	struct trouble trouble[MONITORS];
-	int worked_s[MONITORS];     /* the last second in which at most one probe failed */
-	int muted_left_s[MONITORS]; /* until outages that a mute has hidden are forgotten */
+	int worked_s[MONITORS]; /* the last second in which at most one probe failed */
 	struct line line[WAYS];
 	struct cover cover[COVERS_MAX];
 	struct incident incident[INCIDENTS_MAX];

@@ -210,6 +210,8 @@ static const char *find_due(const struct court *c, int monitor, enum way way)
 	bool due = tie->needed_s == c->now_s && needs_step(c, monitor, way, true) &&
 		   c->world.site[monitor] != SITE_UP;
 
+	if (t->open ? tie->stays_woken : needs_wakes(way) && c->now_s < t->over_s)
+		return NULL;
 	if (way != WAY_PAGER)
 		return tie->owed ? "the end of the alert" : due && !tie->has ? "the alert" : NULL;
 	if (!t->open)

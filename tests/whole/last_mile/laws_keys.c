@@ -37,7 +37,7 @@ static bool covers(const struct court *c, const struct cover *cover, int monitor
 	const struct trouble *t = &c->trouble[monitor];
 	int after_s = t->opened_s - cover->at_s;
 
-	if (last_mile_server(monitor) != last_mile_server(cover->monitor) ||
+	if (world_server(&c->world, monitor) != world_server(&c->world, cover->monitor) ||
 		last_mile_is_customers(&c->world, monitor) !=
 			last_mile_is_customers(&c->world, cover->monitor))
 		return false;
@@ -48,7 +48,7 @@ static bool covers(const struct court *c, const struct cover *cover, int monitor
 	for (int m = 0; m < MONITORS && after_s > 0; m++) {
 		const struct trouble *other = &c->trouble[m];
 		if (other->closed_s <= cover->at_s || other->closed_s > t->opened_s + SLACK_S ||
-			last_mile_server(m) != last_mile_server(monitor))
+			world_server(&c->world, m) != world_server(&c->world, monitor))
 			continue;
 		if (surely || (m == monitor && m == cover->monitor &&
 				      t->reasons == cover->reasons && has_one_bit(t->reasons)))
@@ -104,7 +104,7 @@ void keys_take_opening(struct court *c, int monitor)
 void keys_take_acknowledgement(struct court *c, int monitor)
 {
 	struct trouble *t = &c->trouble[monitor];
-	bool wanted = t->ack_may_s != NEVER;
+	bool wanted = t->ack_may_s != NEVER || t->was_acknowledged;
 
 	for (int i = 0; i < c->n_covers; i++)
 		wanted |= covers(c, &c->cover[i], monitor, false);

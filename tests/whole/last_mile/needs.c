@@ -50,7 +50,7 @@ static bool has_begun(const struct court *c, const struct trouble *t, enum way w
 		return t->down || way == WAY_PAGER || t->delay_s + slack_s >= REGIONAL_DELAY_S;
 	if (!t->down)
 		return way == WAY_PAGER && (slack_s > 0 || c->now_s >= t->started_s + WAKE_AFTER_S);
-	if (slack_s > 0 && t->may_join && way != WAY_PAGER)
+	if (slack_s > 0 && (t->resumes || (t->may_join && way != WAY_PAGER)))
 		return true;
 	return c->now_s + slack_s + (slack_s > 0 ? t->earlier_s : 0) >= t->started_s + WAKE_AFTER_S;
 }
@@ -107,6 +107,29 @@ static int left_of(const struct trouble *before, int started_s)
 	return left_s > 0 && !was_full ? left_s : 0;
 }
 
+/* The next alert of a failure that is not over continues its escalation and its acknowledgement. */
+static void follow_earlier_alert(
+	const struct court *c, struct trouble *t, const struct trouble *before)
+{
+	t->has_woken = before->has_woken;
+	t->over_s = before->over_s;
+	t->resumes = c->now_s < before->over_s;
+	if (c->world.with[WITH_WAKE_AFTER])
+		t->calm_s = t->has_woken ? AFTER_SECOND_S : WAKE_AFTER_S;
+	if (!t->resumes)
+		return;
+	t->was_acknowledged = before->acknowledged || before->was_acknowledged;
+	t->may_be_passed = before->may_be_passed;
+	t->informing.most_s = before->informing.most_s + c->now_s - before->closed_s;
+	t->waking.most_s = before->waking.most_s + c->now_s - before->closed_s;
+	for (enum way way = 0; way < WAYS; way++) {
+		const struct tie *old = &before->tie[way];
+		t->tie[way].stays_woken =
+			needs_wakes(way) && (old->has || old->stays_woken || way == WAY_PAGER);
+		t->tie[way].may_know = t->tie[way].stays_woken;
+	}
+}
+
 static void open_alert(struct court *c, struct trouble *t, const json_t *body)
 {
 	struct trouble before = *t;
@@ -132,6 +155,7 @@ static void open_alert(struct court *c, struct trouble *t, const json_t *body)
 			.may_close = old->may_close,
 			.waiting_s = old->owed ? old->waiting_s : 0};
 	}
+	follow_earlier_alert(c, t, &before);
 }
 
 /* A way that only informs also learns of an outage whose opening it has missed. */
@@ -154,6 +178,10 @@ static void close_alert(struct court *c, int monitor)
 	}
 	if (c->action_s == c->now_s) /* the closing may precede the keys of its second */
 		c->actions_due = 0;
+	if (t->calm_s > 0 && (t->resumes || t->waking.most_s > 0)) {
+		t->has_woken = true;
+		t->over_s = c->now_s + t->calm_s;
+	}
 	t->interrupted = c->world.started_s > t->started_s;
 	t->open = false;
 	t->closed_s = c->now_s;
@@ -210,10 +238,8 @@ void needs_take_event(struct court *c, const json_t *body)
 	if (!same && c->worked_s[monitor] < c->world.started_s &&
 		c->world.started_s <= t->started_s)
 		t->earlier_s += t->started_s - c->worked_s[monitor];
-	if (!same) {
-		t->earlier_s += c->muted_left_s[monitor] / 4;
+	if (!same)
 		keys_take_opening(c, monitor);
-	}
 	if (acknowledged && !t->acknowledged)
 		keys_take_acknowledgement(c, monitor);
 	t->acknowledged = acknowledged;
@@ -242,11 +268,12 @@ static void follow_refusals(struct court *c, int monitor)
 static bool is_needed(const struct court *c, int monitor, enum way way)
 {
 	const struct trouble *t = &c->trouble[monitor];
+	int step = needs_step(c, monitor, way, false);
 
 	if (t->open && t->covered && !needs_wakes(way) && !is_silenced(c, monitor))
-		return needs_step(c, monitor, way, false) == 1 &&
+		return (step == 1 || (step == 2 && t->resumes)) &&
 		       (c->now_s <= t->worse_s + SLACK_S || t->tie[way].may_know);
-	return !needs_is_handled(c, monitor) && needs_step(c, monitor, way, false);
+	return !needs_is_handled(c, monitor) && step > 0;
 }
 
 static bool is_about_to_wake(const struct court *c, int monitor)
@@ -264,7 +291,8 @@ static bool is_about_to_wake(const struct court *c, int monitor)
 static void follow_server(struct court *c, int monitor)
 {
 	for (int m = 0; m < MONITORS && c->trouble[monitor].down; m++)
-		if (m != monitor && last_mile_server(m) == last_mile_server(monitor) &&
+		if (m != monitor &&
+			world_server(&c->world, m) == world_server(&c->world, monitor) &&
 			needs_is_routed(c, monitor))
 			c->trouble[monitor].may_join |= is_about_to_wake(c, m);
 }
@@ -302,19 +330,6 @@ static void advance(struct span *span, bool surely)
 	span->least_s += surely;
 }
 
-/* The log has no event of an outage within a mute, which counts towards the next wait all the same. */
-static void note_working(struct court *c, int monitor)
-{
-	int failed_s = c->now_s - 1 - c->worked_s[monitor], *left_s = &c->muted_left_s[monitor];
-
-	if (failed_s > 0 && !c->trouble[monitor].open && is_silenced(c, monitor))
-		*left_s += 4 * (failed_s + INTERVAL_S);
-	if (*left_s > 4 * WAKE_AFTER_S)
-		*left_s = 4 * WAKE_AFTER_S;
-	*left_s -= *left_s > 0;
-	c->worked_s[monitor] = c->now_s;
-}
-
 void needs_pass_second(struct court *c)
 {
 	bool runs = c->now_s >= c->world.started_s;
@@ -322,9 +337,11 @@ void needs_pass_second(struct court *c)
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		if (c->world.site[m] == SITE_UP || c->world.site[m] == SITE_CUT_ONCE)
-			note_working(c, m);
+			c->worked_s[m] = c->now_s;
 		else if (t->open) /* the reason of an alert changes without an event */
 			t->reasons |= BIT(world_finding(&c->world, 0, m));
+		if (c->now_s < t->over_s && c->worked_s[m] < c->now_s)
+			t->over_s = c->now_s + t->calm_s + INTERVAL_S;
 		t->handled_at_stop = needs_is_handled(c, m) || (!runs && t->handled_at_stop);
 		for (enum way way = 0; way < WAYS; way++)
 			t->tie[way].needing_s =
@@ -335,7 +352,8 @@ void needs_pass_second(struct court *c)
 			advance(&t->informing, !t->handled_at_stop);
 		if (has_begun(c, t, WAY_YUKI_PHONE, 0))
 			advance(&t->waking, !t->handled_at_stop);
-		else if ((t->earlier_s > 0 || t->may_join) && has_begun(c, t, WAY_YUKI_PHONE, 1))
+		else if ((t->earlier_s > 0 || t->may_join || t->resumes) &&
+			 has_begun(c, t, WAY_YUKI_PHONE, 1))
 			advance(&t->waking, false);
 		t->delay_s++;
 	}

@@ -34,12 +34,6 @@ static inline enum medium way_medium(enum way way)
 				  : BY_CHAT;
 }
 
-/* The shop and the wiki share a server. */
-static inline int last_mile_server(int monitor)
-{
-	return monitor == SWITCH;
-}
-
 static inline bool last_mile_is_customers(const struct world *w, int monitor)
 {
 	return monitor == WIKI && w->with[WITH_CUSTOMER];

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: MIT
+/* What must not wake: guarantee 3, and the laws `alike`, `once`, `unassuming` and `muted`. */
+#include "tests/whole/waking/bench.h"
+
+#include <sys/param.h>
+
+#define HOUR_S 3600
+
+/* Whether one wake-up of the receiver of C can stand for C and for MONITOR. */
+static bool groups_with(const struct bench *b, const struct concern *c, int monitor)
+{
+	const struct world *w = &b->world;
+
+	return monitor == c->monitor ||
+	       (world_has(w, monitor) && world_server(w, monitor) == world_server(w, c->monitor) &&
+		       (c->receiver == PUSH || w->with[WITH_PER_CAUSE]));
+}
+
+void pages_judge_length(struct bench *b, const struct concern *c)
+{
+	const struct world *w = &b->world;
+	int lasted_s = 0, unmuted_s = 0, ago_s = b->now_s - b->target[c->monitor].series.until_s;
+
+	for (int m = 0; m < MONITORS; m++) {
+		const struct target *t = &b->target[m];
+		if (!groups_with(b, c, m) || t->series.calm_s > CHECKS_S + DIGEST_S)
+			continue;
+		lasted_s = MAX(lasted_s, t->series.until_s - t->series.from_s);
+		unmuted_s = MAX(unmuted_s, t->unmuted.until_s - t->unmuted.from_s);
+	}
+	bench_require(
+		b, c, LAW_BRIEF, lasted_s >= bench_wait_s(b), "an outage of %d s wakes", lasted_s);
+	if (lasted_s >= bench_wait_s(b))
+		bench_require(b, c, LAW_MUTED, unmuted_s >= bench_wait_s(b),
+			"an outage of %d s wakes after a muted one", unmuted_s);
+	bench_require(b, c, LAW_BRIEF,
+		b->now_s >= b->cut_off_until_s || targets_traits(w, w->finds[c->monitor]) ||
+			b->target[c->monitor].seen_at_s > b->blind_until_s - RETURN_S,
+		"the return of the coordinator's network wakes for a working target");
+	bench_require(b, c, LAW_BRIEF,
+		b->now_s > b->refused_until_s[c->receiver] || b->now_s < b->stopped_until_s ||
+			ago_s <= INTERVAL_S + CHECKS_S,
+		"a retry wakes %d s after the recovery", ago_s);
+}
+
+static bool may_be_worse(const struct bench *b, const struct concern *c)
+{
+	const struct target *t = &b->target[c->monitor];
+	bool was_unsteady = t->relapsed_at_s >= t->may_fail_from_s ||
+			    (c->is_woken && c->woken_at_s < t->may_fail_from_s);
+	int unbroken_at_s = t->may_fail_from_s + UNBROKEN_S;
+
+	return c->problem == PROBLEM_OUTAGE &&
+	       (t->had & (c->is_woken ? c->lacked : t->lacked) ||
+		       (was_unsteady && b->now_s >= unbroken_at_s &&
+			       c->woken_at_s < MAX(unbroken_at_s, t->relapsed_at_s + UNBROKEN_S)));
+}
+
+static void judge_outage(struct bench *b, const struct concern *c)
+{
+	const struct target *t = &b->target[c->monitor];
+
+	pages_judge_length(b, c);
+	bench_require(b, c, LAW_ALIKE,
+		!b->world.with[WITH_BANS_TO_CHAT] || t->no_ban_at_s >= t->may_fail_from_s,
+		"a ban wakes, although it is routed to the chat");
+	if (may_be_worse(b, c))
+		return;
+	bench_require(b, c, LAW_ALIKE, !t->is_covered, "an acknowledged outage wakes");
+	bench_require(b, c, LAW_ALIKE, !c->was_left_out,
+		"an outage wakes apart from the rest of its server");
+}
+
+void pages_judge(struct bench *b, const struct concern *c, bool is_reminder)
+{
+	const struct target *t = &b->target[c->monitor];
+	int ago_s = b->now_s - c->woken_at_s;
+
+	bench_require(b, c, LAW_MUTED, !bench_is_muted(b, c->monitor), "a muted monitor wakes");
+	if (is_reminder && c->is_woken) {
+		bench_require(b, c, LAW_ONCE,
+			b->world.with[WITH_REMINDERS] && !t->is_covered &&
+				(c->problem == PROBLEM_OUTAGE
+						? t->working_s
+						: t->below_critical_s) < CONFIRM_S + DIGEST_S,
+			"a reminder wakes for a failure that is acknowledged or has stopped");
+		return;
+	}
+	if (c->problem == PROBLEM_OUTAGE)
+		judge_outage(b, c);
+	else
+		bench_require(b, c, LAW_BRIEF, t->may_be_slow_s >= bench_wait_s(b),
+			"a threshold wakes after %d s", t->may_be_slow_s);
+	bench_require(b, c, c->is_resolved_by_hand ? LAW_UNASSUMING : LAW_ONCE,
+		!c->is_woken || c->is_vague || may_be_worse(b, c),
+		"woken again after %d s, although it is neither over nor worse", ago_s);
+}
+
+/* An outage of the same server that all seats show belongs to this wake-up, unless a setting holds it back. */
+static void note_neighbors(struct bench *b, const struct concern *c, bool is_first)
+{
+	for (int m = 0; m < MONITORS; m++) {
+		const struct target *t = &b->target[m];
+		struct concern *other = &b->concern[c->receiver][m][PROBLEM_OUTAGE];
+		if (!groups_with(b, c, m))
+			continue;
+		other->alarmed_at_s = b->now_s;
+		other->was_left_out |=
+			is_first && !other->is_woken &&
+			MIN(t->failing_s, c->ready_s) >= CONFIRM_S &&
+			b->now_s - b->world.set.monitor[m].muted_until_s >= CONFIRM_S;
+	}
+}
+
+static bool is_recent(const struct bench *b, const struct concern *c)
+{
+	return b->now_s - c->woken_at_s < HOUR_S + CHECKS_S;
+}
+
+void pages_note(struct bench *b, struct concern *c)
+{
+	const struct target *t = &b->target[c->monitor];
+	bool is_first = !c->is_woken || c->is_vague;
+	const struct concern *other =
+		&b->concern[c->receiver == PAGER ? PUSH : PAGER][c->monitor][c->problem];
+
+	/* The wake-ups of a monitor count, whoever has got them. */
+	c->may_be_second = is_recent(b, c) || (c->is_woken && c->may_be_second) ||
+			   (is_recent(b, other) && (other->may_be_second ||
+							   other->woken_at_s < t->may_fail_from_s));
+	if (is_first) {
+		/* A restart forgets earlier wake-ups. */
+		c->is_second = !c->is_vague && b->world.started_s <= c->first_woken_at_s &&
+			       b->now_s - c->first_woken_at_s < HOUR_S - UNBROKEN_S;
+		c->first_woken_at_s = b->now_s;
+		c->lacked = t->lacked;
+		c->had = 0;
+	} else {
+		c->lacked &= ~targets_traits(&b->world, t->found);
+	}
+	c->had |= t->had | IS_OUTAGE;
+	c->woken_at_s = b->now_s;
+	c->reminded_s = 0;
+	c->is_woken = true;
+	c->is_vague = c->is_overdue = c->was_left_out = c->is_resolved_by_hand = false;
+	if (c->problem == PROBLEM_OUTAGE)
+		note_neighbors(b, c, is_first);
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: MIT
+/* Reads from the requests to PagerDuty and ntfy who is woken for what, and who is told that it is over. */
+#include "tests/whole/waking/bench.h"
+
+#include "proto/base/text.h"
+#include "tests/whole/message.h"
+
+#include <string.h>
+
+static enum problem problem_of(const struct message *m)
+{
+	if (m->kind == KIND_SLOW)
+		return PROBLEM_THRESHOLD;
+	return m->kind == KIND_UNDETERMINED && m->severity != LEVEL_CRITICAL ? PROBLEM_NO_VOTES
+									     : PROBLEM_OUTAGE;
+}
+
+static bool is_about_monitor(const struct message *m)
+{
+	return m->subject >= 0 && m->subject < MONITORS;
+}
+
+/* ---- PagerDuty: only a trigger whose key has no open incident pages */
+
+static bool is_event(const json_t *event, const char *action, const char *key)
+{
+	return text_same(value_text(event, "event_action", ""), action) &&
+	       text_same(value_text(event, "dedup_key", ""), key);
+}
+
+/* An incident that is resolved only to make way for the next one tells nobody that it is over. */
+static bool is_replaced(const json_t *record, size_t index, const char *key, int monitor)
+{
+	int64_t until_ms = value_int(json_array_get(record, index), "at_ms", 0) + 1000;
+	const json_t *entry;
+
+	while ((entry = json_array_get(record, ++index)) &&
+		value_int(entry, "at_ms", 0) <= until_ms)
+		if (is_event(json_object_get(entry, "event"), "trigger", key) ||
+			text_same(value_text(entry, "event.payload.source", ""),
+				monitor_names[monitor]))
+			return true;
+	return false;
+}
+
+static void take_trigger(struct bench *b, json_t *event, const char *key)
+{
+	json_t *entry = json_pack("{s:i, s:O}", "to", TO_PAGER, "body", event);
+	struct message m[MESSAGES_MAX];
+	bool pages = !json_object_get(b->incidents, key);
+
+	(void)message_read(entry, m);
+	json_decref(entry);
+	m->subject = world_find(monitor_names, value_text(event, "payload.source", ""));
+	if (pages)
+		json_object_set_new(b->incidents, key, json_integer(b->now_s));
+	if (!is_about_monitor(m))
+		return;
+	if (problem_of(m) == PROBLEM_NO_VOTES) {
+		if (pages)
+			pages_judge_length(b, &b->concern[PAGER][m->subject][PROBLEM_OUTAGE]);
+		return;
+	}
+	struct concern *c = &b->concern[PAGER][m->subject][problem_of(m)];
+	bool is_reminder = c->is_woken && text_same(c->key, key) &&
+			   strstr(value_text(event, "payload.summary", ""), "Reminder");
+	int opened_s = (int)json_integer_value(json_object_get(b->incidents, key));
+	/* A page stands only for the failures that had begun by then. */
+	bool joins = opened_s >= b->target[c->monitor].may_fail_from_s && opened_s > c->woken_at_s;
+
+	if (pages)
+		pages_judge(b, c, is_reminder);
+	if (!is_reminder && (pages || joins)) {
+		pages_note(b, c);
+		c->key = key;
+	}
+	if (text_same(c->key, key))
+		c->reminded_s = 0;
+}
+
+static void take_resolve(struct bench *b, const char *key, const json_t *record, size_t index)
+{
+	json_object_del(b->incidents, key);
+	for (int m = 0; m < MONITORS; m++)
+		for (enum problem p = 0; p < PROBLEMS; p++)
+			if (text_same(b->concern[PAGER][m][p].key, key) &&
+				!(p == PROBLEM_OUTAGE && is_replaced(record, index, key, m)))
+				endings_take(b, &b->concern[PAGER][m][p]);
+}
+
+/* ---- ntfy: a loud message wakes */
+
+/* A digest is loud for any of its items, so the one with the best claim is judged. */
+static int claim_of(const struct bench *b, const struct concern *c)
+{
+	const struct target *t = &b->target[c->monitor];
+	int lasted_s = c->problem == PROBLEM_OUTAGE ? t->unmuted.until_s - t->unmuted.from_s
+						    : t->may_be_slow_s;
+
+	return (lasted_s >= bench_wait_s(b)) + (!c->is_woken || c->is_vague) + !c->was_left_out +
+	       !t->is_covered + !bench_is_muted(b, c->monitor);
+}
+
+static void take_loud_items(struct bench *b, struct concern **items, int n, bool is_reminder)
+{
+	const struct concern *best = items[0];
+	bool is_mixed = false;
+
+	for (int i = 1; i < n; i++) {
+		is_mixed |= items[i]->problem != best->problem ||
+			    world_server(&b->world, items[i]->monitor) !=
+				    world_server(&b->world, best->monitor);
+		if (claim_of(b, items[i]) > claim_of(b, best))
+			best = items[i];
+	}
+	pages_judge(b, best, is_reminder);
+	for (int i = 0; i < n; i++) {
+		items[i]->reminded_s = 0;
+		items[i]->alarmed_at_s = b->now_s;
+		if (is_reminder && items[i]->is_woken)
+			continue;
+		pages_note(b, items[i]);
+		items[i]->is_vague = is_mixed;
+	}
+}
+
+/* The recovery of a monitor whose flapping alert stays open. */
+static bool works_again(const struct message *m, const char *text)
+{
+	char alone[2 * NAME_SIZE], listed[2 * NAME_SIZE];
+
+	snprintf(alone, sizeof(alone), "%s works again but", m->name);
+	snprintf(listed, sizeof(listed), "%s: flapping, works again", m->name);
+	return m->kind == KIND_FLAPPING && m->event == EVENT_UPDATE &&
+	       (strstr(text, alone) || strstr(text, listed));
+}
+
+static bool says_over(const struct message *m)
+{
+	if (m->kind == KIND_SLOW)
+		return m->good_news || m->severity == LEVEL_WARNING;
+	return m->good_news && (m->kind == KIND_DOWN || m->kind == KIND_FLAPPING);
+}
+
+/* The row "Changed" of a digest has no severity, and that of a down alert can be unknown. */
+static bool may_wake(const struct message *m)
+{
+	return m->severity == LEVEL_CRITICAL || m->event == EVENT_UPDATE ||
+	       (m->kind == KIND_DOWN && m->event == EVENT_OPENING);
+}
+
+static void take_push(struct bench *b, const json_t *entry)
+{
+	struct message all[MESSAGES_MAX];
+	struct concern *items[MESSAGES_MAX];
+	int n = message_read(entry, all), n_items = 0;
+	bool is_reminder = n > 1 && b->world.with[WITH_REMINDERS]; /* a digest does not say so */
+
+	for (int i = 0; i < n; i++)
+		all[i].good_news |= works_again(&all[i], value_text(entry, "body.message", ""));
+	if (all->loud)
+		b->pushed_at_s = b->now_s;
+	for (const struct message *m = all; m < all + n; m++) {
+		if (!is_about_monitor(m))
+			continue;
+		for (enum problem p = 0; p < PROBLEMS && !says_over(m); p++)
+			endings_take_hint(b, &b->concern[PUSH][m->subject][p]);
+		if (problem_of(m) == PROBLEM_NO_VOTES)
+			continue;
+		struct concern *c = &b->concern[PUSH][m->subject][problem_of(m)];
+		is_reminder |= m->event == EVENT_REMINDER;
+		if (says_over(m))
+			endings_take(b, c);
+		else if (all->loud && may_wake(m) && !(m->repeated && c->is_woken))
+			items[n_items++] = c;
+	}
+	if (n_items > 0)
+		take_loud_items(b, items, n_items, is_reminder);
+}
+
+void receivers_take(struct bench *b, const json_t *record, size_t index)
+{
+	const json_t *entry = json_array_get(record, index);
+	json_t *event = value_int(entry, "service", 0) == SERVICE_WORKS
+				? json_object_get(entry, "event")
+				: NULL;
+	const char *key = value_text(event, "dedup_key", "");
+
+	if (value_int(entry, "to", 0) == TO_BOSS)
+		take_push(b, entry);
+	else if (is_event(event, "trigger", key))
+		take_trigger(b, event, key);
+	else if (is_event(event, "resolve", key))
+		take_resolve(b, key, record, index);
+}

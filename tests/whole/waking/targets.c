@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: MIT
+/* Follows what each site does, and what its checks show of that. */
+#include "tests/whole/waking/bench.h"
+
+struct seats targets_count(const struct world *w, const enum finding *findings)
+{
+	struct seats s = {.shared = w->with[WITH_SHARED]};
+
+	for (int p = 0; p < w->given[GIVEN_PROBES]; p++) {
+		if (w->probe[p] == PROBE_SILENT)
+			continue;
+		s.running++;
+		s.failing += findings[p] >= FINDS_503;
+		s.certain |= findings[p] == FINDS_503;
+		s.banned += findings[p] == FINDS_403;
+		s.slow += findings[p] == FINDS_SLOW || findings[p] == FINDS_CRAWLING;
+		s.crawling += findings[p] == FINDS_CRAWLING;
+		s.shared &= findings[p] < FINDS_503 || p < world_seats(w, EXTENT_MOST);
+	}
+	return s;
+}
+
+unsigned targets_traits(const struct world *w, const enum finding *findings)
+{
+	struct seats s = targets_count(w, findings);
+
+	if (2 * s.failing <= s.running)
+		return 0;
+	return IS_OUTAGE | (s.banned < s.failing ? IS_NO_BAN : 0) |
+	       (s.failing == s.running || s.certain ? IS_UNDISPUTED : 0);
+}
+
+void targets_init(struct target *t)
+{
+	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_be_slow_at_s = LONG_AGO;
+	t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s = LONG_AGO;
+	t->series.calm_s = t->unmuted.calm_s = t->before_outage.calm_s = HISTORY_MAX_S;
+}
+
+static int counted(int so_far_s, bool holds)
+{
+	return holds ? so_far_s + 1 : 0;
+}
+
+/* An outage that a quorum has confirmed needs a quorum to end. */
+static bool can_recover(const struct bench *b, const struct target *t, struct seats found)
+{
+	return bench_is_watching(b) &&
+	       (found.running - found.failing >= world_seats(&b->world, EXTENT_MOST) ||
+		       (!t->had_quorum && found.failing == 0));
+}
+
+/* The last vote of a lost probe counts until it expires. */
+static bool may_have_quorum(const struct bench *b)
+{
+	return b->now_s - b->quorum_at_s < 3 * bench_interval_s(b) + CHECKS_S;
+}
+
+static void follow_certainties(
+	struct bench *b, struct target *t, struct seats real, struct seats found)
+{
+	bool has_quorum = b->quorum_at_s == b->now_s,
+	     knows = bench_is_watching(b) && has_quorum == may_have_quorum(b);
+
+	t->failing_s = counted(t->failing_s,
+		knows && found.failing == found.running && real.failing == real.running);
+	t->working_s = counted(
+		t->working_s, can_recover(b, t, found) && found.failing + real.failing == 0);
+	t->crawling_s = counted(t->crawling_s,
+		knows && has_quorum && found.crawling + real.crawling == 2 * real.running);
+	t->below_critical_s = counted(t->below_critical_s,
+		has_quorum && t->working_s > 0 && found.crawling + real.crawling == 0);
+	if (t->failing_s == CONFIRM_S)
+		t->is_unsteady = t->worked_at_s > t->failed_at_s &&
+				 b->now_s - t->failed_at_s < bench_wait_s(b);
+	if (t->failing_s >= CONFIRM_S)
+		t->failed_at_s = b->now_s;
+	if (t->working_s >= TIMEOUT_S)
+		t->worked_at_s = b->now_s;
+	if (t->crawling_s >= CONFIRM_S)
+		t->crawled_at_s = b->now_s;
+	t->is_covered &= real.failing == real.running && !(t->had & ~t->acknowledged);
+}
+
+static void follow_beliefs(struct bench *b, struct target *t, struct seats real, struct seats found)
+{
+	if (real.failing + found.failing > 0) {
+		if (t->may_fail_at_s < b->now_s - 1)
+			t->may_fail_from_s = b->now_s;
+		t->may_fail_at_s = b->now_s;
+		t->had_quorum |= may_have_quorum(b);
+	}
+	if (real.failing + found.failing > real.banned + found.banned)
+		t->no_ban_at_s = b->now_s;
+}
+
+static void follow_slowness(
+	struct bench *b, struct target *t, struct seats real, struct seats found)
+{
+	int level = (real.slow > 0) + (real.crawling > 0), gap_s = b->now_s - t->may_be_slow_at_s;
+
+	t->falls += level < t->level;
+	t->level = level;
+	if (real.slow + found.slow == 0)
+		return;
+	t->may_be_slow_s = gap_s > DAMPED_S + CHECKS_S ? 1 : t->may_be_slow_s + gap_s;
+	t->may_be_slow_at_s = b->now_s;
+}
+
+static void follow_traits(struct bench *b, int monitor, struct seats found)
+{
+	struct target *t = &b->target[monitor];
+	unsigned real = targets_traits(&b->world, b->world.finds[monitor]);
+
+	t->had |= targets_traits(&b->world, t->found);
+	t->lacked |= real ? ALL_TRAITS & ~real : 0;
+	t->healthy_s = counted(t->healthy_s, !real && can_recover(b, t, found));
+	if (t->healthy_s > CONFIRM_S) {
+		t->had = t->lacked = t->acknowledged = 0;
+		t->is_hindered = t->had_quorum = false;
+	}
+}
+
+static void extend_series(const struct bench *b, struct series *s)
+{
+	if (s->calm_s > 4 * bench_wait_s(b) + CHECKS_S)
+		s->from_s = b->now_s;
+	s->until_s = b->now_s + 1;
+	s->calm_s = 0;
+}
+
+/* Time without any probe counts as a failure, since no check can then refute a page. */
+static void follow_series(struct bench *b, int monitor)
+{
+	const struct world *w = &b->world;
+	struct target *t = &b->target[monitor];
+	bool is_calm = !targets_traits(w, t->found) && b->now_s >= b->stopped_until_s;
+	int failing = 0;
+
+	for (int p = 0; p < w->given[GIVEN_PROBES]; p++)
+		failing += w->finds[monitor][p] >= FINDS_503;
+	if (targets_traits(w, w->finds[monitor]) || failing >= world_seats(w, EXTENT_MOST) ||
+		b->now_s < b->blind_until_s) {
+		if (t->series.until_s < b->now_s && t->series.calm_s < bench_wait_s(b) + CONFIRM_S)
+			t->relapsed_at_s = b->now_s;
+		extend_series(b, &t->series);
+		extend_series(b, &t->unmuted);
+		return;
+	}
+	t->series.calm_s += is_calm;
+	t->unmuted.calm_s += is_calm;
+	if (t->working_s == TIMEOUT_S && bench_is_muted(b, monitor))
+		t->unmuted = t->before_outage;
+	else if (is_calm && !bench_is_muted(b, monitor))
+		t->before_outage = t->unmuted;
+}
+
+void targets_follow(struct bench *b, int monitor)
+{
+	struct target *t = &b->target[monitor];
+	struct seats real = targets_count(&b->world, b->world.finds[monitor]),
+		     found = targets_count(&b->world, t->found);
+
+	follow_beliefs(b, t, real, found);
+	follow_slowness(b, t, real, found);
+	follow_certainties(b, t, real, found);
+	follow_traits(b, monitor, found);
+	follow_series(b, monitor);
+}
