@@ -17,12 +17,15 @@ int64_t recheck_done_at(const struct watch *w)
 bool recheck_has_timed_out(const struct watch *w)
 {
 	int64_t at_ms = recheck_done_at(w);
+	/* The first success after a silence does not renew the failures of the other seats. */
+	bool fails = watch_timing(w)->clock.failing.from_ms != 0;
 
 	if (at_ms == INT64_MAX)
 		return w->rule.rounds > 0;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].last_counted;
-		if (vote->present && vote->ended_at_ms >= at_ms)
+		if (vote->present && vote->ended_at_ms >= at_ms &&
+			(!fails || vote->verdict == VERDICT_DOWN))
 			return false;
 	}
 	return at_ms != INT64_MIN;

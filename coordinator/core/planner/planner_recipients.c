@@ -215,10 +215,10 @@ static void remind(
 {
 	const struct episode *e = &r->history->episode;
 	bool awaits_end = e->is_open && e->works_wall_ms != 0 && planner_is_woken(one);
+	bool is_time = r->result.reminded && !awaits_end;
 
 	r->result.stepped |= lead->repeats;
-	if (lead->repeats ||
-		(r->result.reminded && !awaits_end && (!lead->route || lead->route->reminders)))
+	if (lead->repeats || (is_time && (!lead->route || lead->route->reminders)))
 		one->due = MESSAGE_REMINDER;
 }
 
