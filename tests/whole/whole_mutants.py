@@ -18,7 +18,6 @@ LONE_REGIONAL_WAITS = ("coordinator/notify/digests.c", "if (!b && !was_called &&
 
 # For each mutant: the law that it breaks, a file, a text in it, and what stands there instead.
 MUTANTS = {
-    "change_opens_incident": ("brief", "coordinator/notify/due.c", "needed || !may_open_incident(queue)", "true"),
     "flapping_hides_outage": ("notified", OUTAGE, "alert_traits(kind)->stands_for_down && o->phase == OUTAGE_DOWN", "false"),
     "flapping_ends_as_recovery": ("true", "coordinator/alerts/alerts.c", "history);\n\t\talert_withdraw(a, alert, CLOSED_WHILE_DOWN);",
                                   "history);\n\t\talert_withdraw(a, alert, NULL);"),
@@ -60,6 +59,7 @@ MUTANTS = {
     "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - zero_at(g, drain)", ".level_ms = 0"),
     "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "w->rule.rounds == 0", "true"),
+    "pages_between_retries": ("brief", "coordinator/core/planner/waking.c", "later(option->after_ms, RETURN_MS)", "option->after_ms"),
     "ban_hides_outage": ("unhindered", "coordinator/core/worsening.c", "n->is_ban && !ban", "false"),
     # The five laws, and the table of when it is over.
     "only_same_kind_joins": ("alike", "coordinator/alerts/companions.c", "return alert_carries_outage(a, other);", "return other->kind == alert->kind;"),
@@ -102,7 +102,7 @@ SCRIPTS = {
     "clock_needs_quorum": WAKING + "last_probe_sees_outage",
     "recovery_empties_clock": WAKING + "shared_provider_recovers_briefly",
     "pages_without_recheck": WAKING + "over_before_next_check",
-    "change_opens_incident": WAKING + "cut_off_after_brief_outage",
+    "pages_between_retries": WAKING + "cut_off_with_short_wait",
     "ban_hides_outage": WAKING + "outage_after_acknowledged_ban",
     "only_same_kind_joins": WAKING + "server_with_flapping_site",
     "relapse_wakes_again": WAKING + "crash_loop_of_server_becomes_outage",

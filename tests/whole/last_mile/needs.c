@@ -242,6 +242,7 @@ void needs_take_event(struct court *c, const json_t *body)
 		keys_take_opening(c, monitor);
 	if (acknowledged && !t->acknowledged)
 		keys_take_acknowledgement(c, monitor);
+	t->covered &= acknowledged || !t->acknowledged;
 	t->acknowledged = acknowledged;
 }
 
@@ -297,6 +298,14 @@ static void follow_server(struct court *c, int monitor)
 			c->trouble[monitor].may_join |= is_about_to_wake(c, m);
 }
 
+/* A failure that has resumed wakes again when it has lasted ten minutes. */
+static bool may_become_unbroken(const struct court *c, const struct trouble *t)
+{
+	int late_s = c->now_s - t->started_s - UNBROKEN_S;
+
+	return t->resumes && late_s >= 0 && late_s <= INTERVAL_S;
+}
+
 void needs_follow(struct court *c)
 {
 	for (int m = 0; m < MONITORS; m++) {
@@ -307,7 +316,7 @@ void needs_follow(struct court *c)
 			struct tie *tie = &c->trouble[m].tie[way];
 			int step = needs_step(c, m, way, false);
 			/* The second step may begin at any time until it surely has. */
-			bool is_new = step != tie->step ||
+			bool is_new = step != tie->step || may_become_unbroken(c, &c->trouble[m]) ||
 				      (step == 2 && needs_step(c, m, way, true) == 1);
 			if (is_new)
 				tie->declined = false;

@@ -43,7 +43,7 @@ struct target {
 	int no_ban_at_s,
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */
-	int healthy_s;
+	int healthy_s, failures;
 	bool had_quorum; /* since the failure began */
 	struct series series, unmuted, before_outage;
 
@@ -151,6 +151,8 @@ void pages_note(struct bench *b, struct concern *c);
 
 /* ---- laws_debts.c: what must wake */
 
+/* Ends the debts of C if its failure is covered now. */
+void debts_settle(const struct bench *b, struct concern *c);
 void debts_each_second(struct bench *b, struct concern *c);
 
 /* ---- laws_endings.c: when it is over */

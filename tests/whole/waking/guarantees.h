@@ -5,9 +5,6 @@
 
 #include "tests/whole/judge.h"
 
-/* An unsteady failure is worse when it has lasted so long without a break. */
-#define UNBROKEN_S 600
-
 /* Like file_of(). */
 json_t *guarantees_file(const struct world *w);
 void guarantees_draw(struct history *h, uint64_t seed);

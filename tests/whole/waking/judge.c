@@ -36,6 +36,8 @@ static void take_acknowledgement(struct bench *b, int monitor)
 
 	t->acknowledged |= t->had;
 	t->acknowledged_at_s = b->now_s;
+	for (enum receiver r = 0; r < RECEIVERS; r++)
+		debts_settle(b, &b->concern[r][monitor][PROBLEM_OUTAGE]);
 	t->is_covered |= t->failing_s >= CONFIRM_S &&
 			 (b->now_s - b->no_quorum_at_s > CHECKS_S ||
 				 b->concern[PAGER][monitor][PROBLEM_OUTAGE].is_woken);

@@ -39,6 +39,12 @@ static bool needs_no_page(const struct bench *b, const struct concern *c)
 	return is_routed_away(b, c->monitor) || (covered && !(traits & ~covered));
 }
 
+void debts_settle(const struct bench *b, struct concern *c)
+{
+	if (needs_no_page(b, c))
+		c->total = c->majority = (struct debt){0};
+}
+
 /* A loud push begins a digest period, for which the next one waits. */
 static bool can_wake(const struct bench *b, const struct concern *c)
 {
@@ -88,16 +94,18 @@ static void demand_repetition(struct bench *b, struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
 	int lasted_s = is_routed_away(b, c->monitor) ? 0 : MIN(t->failing_s, c->ready_s);
+	/* Reminders belong to an alert, so their period begins anew when a down alert replaces a flapping one. */
+	int periods = t->failures > 3 ? 2 : 1;
 
 	c->reminded_s = lasted_s > 0 ? c->reminded_s + 1 : 0;
 	if (!c->is_woken || lasted_s == 0 || !can_wake(b, c))
 		return;
-	if (t->worked_at_s > c->alarmed_at_s)
+	if (t->worked_at_s > MAX(c->alarmed_at_s, t->acknowledged_at_s))
 		bench_require(b, c, LAW_UNASSUMING, lasted_s <= UNBROKEN_S + CHECKS_S,
 			"an unsteady failure has become an unbroken outage, and nobody is woken");
 	if (b->world.with[WITH_REMINDERS] &&
 		t->acknowledged_at_s < MIN(c->first_woken_at_s, t->may_fail_from_s))
-		bench_require(b, c, LAW_UNASSUMING, c->reminded_s <= REMIND_S + CHECKS_S,
+		bench_require(b, c, LAW_UNASSUMING, c->reminded_s <= periods * REMIND_S + CHECKS_S,
 			"no reminder repeats the page");
 }
 

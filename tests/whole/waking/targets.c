@@ -87,6 +87,9 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 	if (real.failing + found.failing > 0) {
 		if (t->may_fail_at_s < b->now_s - 1)
 			t->may_fail_from_s = b->now_s;
+		t->failures += t->may_fail_from_s == b->now_s;
+		if (b->now_s < b->blind_until_s) /* a gap in the checks looks like a break */
+			t->relapsed_at_s = b->now_s;
 		t->may_fail_at_s = b->now_s;
 		t->had_quorum |= may_have_quorum(b);
 	}
