@@ -47,8 +47,9 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
 bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, enum severity severity)
 {
-	const struct outage o =
-		outage_may_be_carried_by(kind) ? alerts_outage(a, subject) : (struct outage){0};
+	bool depends =
+		outage_may_be_carried_by(kind) && alert_traits(kind)->relation != RELATION_OUTAGE;
+	const struct outage o = depends ? alerts_outage(a, subject) : (struct outage){0};
 
 	return outage_is_carried_by(&o, kind, severity);
 }
