@@ -229,6 +229,12 @@ json_t *people_act(const struct world *w, const struct action *a)
 
 	if (verb_forms[a->verb].object.names == monitor_names)
 		world_name(name, monitor_names[a->object], w->set.monitor[a->object].renames);
+	if (a->verb == DO_ACK && a->object == WIKI && w->with[WITH_CUSTOMER_ACKS]) {
+		json_decref(client_call_as(CUSTOMER,
+			json_pack("{s:[s]}", "monitors", monitor_names[WIKI]),
+			"POST " V1 "/alerts/ack"));
+		return NULL;
+	}
 	switch (a->verb) {
 	case DO_ACK:
 		return w->with[WITH_GUARANTEES] ? acknowledge_all(a) : act_on_alert(a, "open");

@@ -9,8 +9,8 @@
 const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
 const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
 const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", "people",
-	"wake-after", "customer", "provider", "guarantees", "shared", "only-down", "only-critical",
-	"bans-to-chat", "per-cause", "push", "reminders", "one-server", NULL};
+	"wake-after", "customer", "provider", "customer-acks", "guarantees", "shared", "only-down",
+	"only-critical", "bans-to-chat", "per-cause", "push", "reminders", "one-server", NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};

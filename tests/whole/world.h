@@ -54,11 +54,12 @@ enum variant {
 	WITH_PING,        /* the type of the shop's monitor; otherwise it is http */
 	WITH_JOB,
 	WITH_MONTH_END,
-	/* The configuration and the judge of last_mile/. The next three variants need it. */
+	/* The configuration and the judge of last_mile/. The next four variants need it. */
 	WITH_PEOPLE,
 	WITH_WAKE_AFTER,
 	WITH_CUSTOMER, /* the wiki belongs to another organization */
 	WITH_PROVIDER, /* the routes select the alerts of all organizations */
+	WITH_CUSTOMER_ACKS, /* the customer, not the provider, acknowledges the wiki's alerts in the API */
 	/* The configuration and the judge of waking/. The variants after this one need it. */
 	WITH_GUARANTEES,
 	WITH_SHARED,        /* the seats of EXTENT_MOST have one provider */

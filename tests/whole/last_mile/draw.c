@@ -46,7 +46,7 @@ static void add(struct drawing *d, enum verb verb, int object, int value)
 /* Only the shop fails in one region, and only while it is up: other kinds of alerts are left to the general judge. */
 static void change_site(struct drawing *d)
 {
-	int monitor = below(d, MONITORS);
+	int monitor = d->world.with[WITH_CUSTOMER_ACKS] && below(d, 2) ? WIKI : below(d, MONITORS);
 	enum site site = d->world.site[monitor];
 
 	if (site == SITE_UP && monitor == SHOP && below(d, 3) == 0)
@@ -105,6 +105,8 @@ void last_mile_draw(struct history *h, uint64_t seed)
 		add(&d, DO_WITH, WITH_CUSTOMER, 0);
 		if (below(&d, 4) > 0)
 			add(&d, DO_WITH, WITH_PROVIDER, 0);
+		if (seed % 9 != 0)
+			add(&d, DO_WITH, WITH_CUSTOMER_ACKS, 0);
 	}
 	for (int person = 0; person < PERSONS; person++)
 		add(&d, DO_PRESSES, person, below(&d, count(habit_names)));
@@ -118,6 +120,11 @@ void last_mile_draw(struct history *h, uint64_t seed)
 			continue;
 		add_action(&d, verb);
 		d.now_s += 1 + below(&d, gap_max_s);
+		if (d.world.with[WITH_CUSTOMER_ACKS] && d.world.site[WIKI] != SITE_UP &&
+			h->n < ACTIONS_MAX && below(&d, 2) == 0) {
+			add(&d, DO_ACK, WIKI, 0);
+			d.now_s++;
+		}
 	}
 	h->end_s += QUIET_S;
 }

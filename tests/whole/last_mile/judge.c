@@ -73,7 +73,8 @@ static void take_action(struct court *c, struct action a, bool traces)
 		history_print_action(stdout, &a);
 	}
 	world_apply(&c->world, &a);
-	if (a.verb == DO_ACK && a.object < MONITORS)
+	if (a.verb == DO_ACK && a.object < MONITORS &&
+		!(a.object == WIKI && c->world.with[WITH_CUSTOMER_ACKS]))
 		c->trouble[a.object].ack_may_s = c->now_s;
 	if (a.verb == DO_RECEIVER)
 		c->line[a.object].working_s = c->now_s;

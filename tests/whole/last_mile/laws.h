@@ -42,6 +42,7 @@ struct trouble {
 	bool may_join; /* it was open when somebody was about to be woken for its server */
 	char case_id[8];
 	bool open, down, acknowledged;
+	bool seen;    /* the customer has acknowledged it, which counts only for her own chat */
 	bool covered; /* it was acknowledged from its start */
 	int opened_s, started_s, closed_s, worse_s;
 	int earlier_s;    /* so much of earlier outages may count towards wake_after */

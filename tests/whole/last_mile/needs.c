@@ -207,7 +207,8 @@ void needs_take_event(struct court *c, const json_t *body)
 	const char *state = value_text(body, "data.state", ""),
 		   *kind = value_text(body, "data.kind", "");
 	bool down = strcmp(kind, kind_names[KIND_DOWN]) == 0,
-	     acknowledged = strcmp(state, "acknowledged") == 0;
+	     seen = strcmp(value_text(body, "data.acknowledged_by", ""), CUSTOMER) == 0,
+	     acknowledged = strcmp(state, "acknowledged") == 0 && !seen;
 
 	court_require(c, LAW_RUNS,
 		monitor != -1 && (down || strcmp(kind, kind_names[KIND_REGIONAL]) == 0),
@@ -244,6 +245,7 @@ void needs_take_event(struct court *c, const json_t *body)
 		keys_take_acknowledgement(c, monitor);
 	t->covered &= acknowledged || !t->acknowledged;
 	t->acknowledged = acknowledged;
+	t->seen = seen;
 }
 
 /* ---- time */
@@ -274,7 +276,7 @@ static bool is_needed(const struct court *c, int monitor, enum way way)
 	if (t->open && t->covered && !needs_wakes(way) && !is_silenced(c, monitor))
 		return (step == 1 || (step == 2 && t->resumes)) &&
 		       (c->now_s <= t->worse_s + SLACK_S || t->tie[way].may_know);
-	return !needs_is_handled(c, monitor) && step > 0;
+	return !needs_is_handled(c, monitor) && !(t->seen && way == WAY_CLINIC) && step > 0;
 }
 
 static bool is_about_to_wake(const struct court *c, int monitor)
