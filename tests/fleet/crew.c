@@ -225,12 +225,14 @@ static void add_tally(struct tally_of *sum, const struct tally_of *t)
 	add_pages(&sum->pages, &t->pages);
 }
 
-static void add_totals(struct totals *sum, const struct totals *t)
+void crew_add_totals(struct totals *sum, const struct totals *t)
 {
 	for (enum method m = QUORATE; m < METHODS; m++)
 		add_tally(&sum->of[m], &t->of[m]);
 	sum->bursts += t->bursts;
 	sum->opinions += t->opinions;
+	sum->samples += t->samples;
+	sum->outage_samples += t->outage_samples;
 	sum->downward += t->downward;
 	for (int r = 0; r < ROUNDS; r++)
 		sum->reached[r] += t->reached[r];
@@ -262,7 +264,7 @@ struct totals crew_play(const struct fleet_setup *s, struct quarantines *quarant
 	}
 	for (int i = 0; i < s->workers; i++) {
 		pthread_join(c->shard[i].thread, NULL);
-		add_totals(&sum, &c->shard[i].totals);
+		crew_add_totals(&sum, &c->shard[i].totals);
 	}
 	pthread_barrier_destroy(&c->barrier);
 	free(c);

@@ -30,6 +30,7 @@ static const struct column {
 	{MODEL, "median to alert", FIGURE_MEDIAN_TO_ALERT, MEAN_SECONDS},
 	{COSTS, "confirmations per monitor", FIGURE_BURSTS, MEAN},
 	{COSTS, "second opinions per monitor", FIGURE_OPINIONS, MEAN},
+	{COSTS, "samples per monitor", FIGURE_SAMPLES, MEAN},
 	{COSTS, "`probe` alerts per fleet", FIGURE_PROBE_ALERTS, MEAN},
 	{COSTS, "of these, wake-ups", FIGURE_PROBE_WAKE_UPS, MEAN},
 	{REPLAY, "doubtful wake-ups", FIGURE_WAKE_UPS, MEAN},
@@ -83,6 +84,7 @@ void figures_add(struct figures *f, const struct fleet_setup *s, const struct to
 	double years = report_years(s), fleet_years = years / s->monitors;
 
 	f->seeds++;
+	crew_add_totals(&f->sum, totals);
 	for (enum method m = QUORATE; m <= s->world->rivals; m++)
 		add_tally(f->of[m], &totals->of[m], years);
 	if (!has_row(s, COSTS, QUORATE))
@@ -90,6 +92,7 @@ void figures_add(struct figures *f, const struct fleet_setup *s, const struct to
 	struct probe_alerts alerts = probe_alerts_count(s);
 	add(&f->of[QUORATE][FIGURE_BURSTS], (double)totals->bursts / years);
 	add(&f->of[QUORATE][FIGURE_OPINIONS], (double)totals->opinions / years);
+	add(&f->of[QUORATE][FIGURE_SAMPLES], (double)totals->samples / years);
 	add(&f->of[QUORATE][FIGURE_PROBE_ALERTS], (double)alerts.opened / fleet_years);
 	add(&f->of[QUORATE][FIGURE_PROBE_WAKE_UPS], (double)alerts.wake_ups / fleet_years);
 }
@@ -149,7 +152,9 @@ void figures_print(const struct figures *f, const struct fleet_setup *s)
 				continue;
 			if (f->seeds > 1 || table == COSTS)
 				print_spreads(f, table, m);
-			if (getenv("FIGURES"))
+			if (getenv("FIGURES") && s->world->hardship != PARTIAL)
 				print_row(s->world, table, m, f->of[m]);
 		}
+	if (s->world->hardship == PARTIAL)
+		partial_print(s, &f->sum);
 }

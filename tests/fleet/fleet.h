@@ -58,12 +58,26 @@ enum hardship {
 	ONE_HOST,      /* likewise, on one host */
 	DEAD_PROBE,    /* ODD_PROBE stops after ten minutes */
 	NEVER_REACHES, /* ODD_PROBE sees everything down from the start */
-	OVERLOADED,    /* the long outages last an hour, and a share of the requests time out */
+	PARTIAL,       /* the long outages are as `struct part` says */
 	RECORDED /* instead of all faults and outages of the model, the losses of real paths */
 };
 
 enum method { QUORATE, SINGLE, TWO_OF_THREE, RESPONDERS, METHODS };
 extern const char *const method_names[METHODS];
+
+/* A long outage in which only some requests fail. */
+struct part {
+	int per_mille;  /* of the requests */
+	bool in_turn;   /* as behind a round-robin balancer; otherwise at random */
+	bool times_out; /* otherwise they get status 503 */
+	int minutes;    /* its length, below 100; 0: an hour */
+	int every_minutes;    /* requests fail only in one of so many minutes; 0: in all */
+	bool has_broken_path; /* ODD_PROBE does not reach the target meanwhile */
+
+	int page_minutes;  /* the bound for 95 % of the first pages */
+	bool is_harmless;  /* nobody should be woken; such a world has no short outages */
+	double most_paged; /* the share of the harmless ones that may page all the same */
+};
 
 struct world {
 	const char *name; /* its row in docs/benchmarks.md */
@@ -72,7 +86,7 @@ struct world {
 	int seats;  /* quorum.seats; 0: the default */
 	bool quiet; /* paths and regions have no faults but those of the hardship */
 	enum hardship hardship;
-	unsigned timeout_percent; /* for OVERLOADED */
+	struct part part; /* for PARTIAL */
 	int interval_minutes;     /* at most 10; 0: the default */
 	enum second_opinion_option second_opinion;
 	int64_t after_ms;   /* alert.after */
@@ -127,6 +141,8 @@ bool is_silent(const struct fleet_setup *s, int probe, int64_t at_ms);
 int region_of(const struct fleet_setup *s, int probe);
 /* Whether PROBE is one of those that fail together, in a world that has such a hardship. */
 bool is_inside(const struct fleet_setup *s, int probe);
+/* Of how many requests a balancer sends one to a dead back end in a long outage; 0: the world has none. */
+unsigned back_ends_of(const struct world *w);
 bool is_in_long_outage(const struct fleet_setup *s, int monitor, int64_t at_ms);
 /* Whether the region of PROBE sees every target down. */
 bool is_blind(const struct fleet_setup *s, int probe, int64_t at_ms);
@@ -187,6 +203,7 @@ struct tally_of {
 struct totals {
 	struct tally_of of[METHODS];
 	int64_t bursts, opinions;
+	int64_t samples, outage_samples; /* all, and those during long outages */
 	int64_t downward; /* bursts while the target was up and not confirmed as down */
 	/* In how many of these bursts enough seats were broken in each round. */
 	int64_t reached[ROUNDS];
@@ -266,6 +283,7 @@ enum figure {
 	FIGURE_MEDIAN_TO_ALERT,
 	FIGURE_BURSTS,
 	FIGURE_OPINIONS,
+	FIGURE_SAMPLES,
 	FIGURE_PROBE_ALERTS,
 	FIGURE_PROBE_WAKE_UPS,
 	FIGURES
@@ -278,12 +296,18 @@ struct spread {
 
 struct figures {
 	int seeds;
+	struct totals sum;
 	struct spread of[METHODS][FIGURES];
 };
 void figures_add(struct figures *f, const struct fleet_setup *s, const struct totals *totals);
 void figures_print(const struct figures *f, const struct fleet_setup *s);
 
+/* ---- partial.c: for the worlds with the hardship PARTIAL, over all seeds */
+bool partial_is_kept(const struct fleet_setup *s, const struct tally_of *t);
+void partial_print(const struct fleet_setup *s, const struct totals *sum);
+
 /* ---- crew.c: all monitors, on several threads */
+void crew_add_totals(struct totals *sum, const struct totals *t);
 struct totals crew_play(const struct fleet_setup *s, struct quarantines *quarantines);
 
 /* ---- rivals.c: other ways to decide, on scheduled votes only */

@@ -170,7 +170,7 @@ static bool is_below_quorum(const struct world *world)
 {
 	return world->hardship == HALF_FAILS || world->hardship == QUARTER_FAILS ||
 	       world->hardship == BACK_END || world->hardship == DEAD_PROBE ||
-	       world->hardship == NEVER_REACHES || world->hardship == OVERLOADED;
+	       world->hardship == NEVER_REACHES || world->hardship == PARTIAL;
 }
 
 static bool is_needless(const struct play *p, enum alert_kind kind)

@@ -38,6 +38,9 @@
 #define THREE_PROBES .regions = 3, .probes_in_region = 1
 #define THREE_SEATS  .regions = REGIONS, .probes_in_region = PROBES_IN_REGION, .seats = 3
 #define FIVE_SEATS   .regions = REGIONS, .probes_in_region = PROBES_IN_REGION
+#define PROBES_OF(n) .regions = n, .probes_in_region = 1
+#define OUTAGE(...) .hardship = PARTIAL, .part = {.per_mille = __VA_ARGS__}
+#define HARMLESS(...) .quiet = true, OUTAGE(__VA_ARGS__, .is_harmless = true)
 /* The monitors are at different dates, so they are no evidence about a common probe. */
 #define REPLAY(n, size)                                                                            \
 	.regions = n, .probes_in_region = size, .seats = n, .hardship = RECORDED,                  \
@@ -80,16 +83,50 @@ static const struct world worlds[] = {
 	{"five seats, a spare probe in each region", REPLAY(5, 2)},
 	{"three seats, `second_opinion: false`", REPLAY(3, 2), .second_opinion = SECOND_OPINION_OFF},
 	{"one probe", ONE_PROBE},
-	{"60 % time out, three probes", THREE_PROBES, .hardship = OVERLOADED, .timeout_percent = 60},
-	{"50 % time out, three probes", THREE_PROBES, .hardship = OVERLOADED, .timeout_percent = 50},
+	{"60 % time out, three probes", THREE_PROBES, OUTAGE(600, .page_minutes = 12, .times_out = true)},
+	{"50 % time out, three probes", THREE_PROBES, OUTAGE(500, .page_minutes = 12, .times_out = true)},
 	{"three probes, `interval: 5m`", THREE_PROBES, .interval_minutes = 5},
 	{"one probe, `interval: 5m`", ONE_PROBE, .interval_minutes = 5},
+	{"50 % get 503, one probe", PROBES_OF(1), OUTAGE(500, .page_minutes = 24)},
+	{"50 % get 503, three probes", THREE_PROBES, OUTAGE(500, .page_minutes = 12)},
+	{"50 % get 503, five seats", FIVE_SEATS, OUTAGE(500, .page_minutes = 12)},
+	{"25 % get 503, one probe", PROBES_OF(1), OUTAGE(250, .page_minutes = 40)},
+	{"25 % get 503, two probes", PROBES_OF(2), OUTAGE(250, .page_minutes = 40)},
+	{"25 % get 503, three probes", THREE_PROBES, OUTAGE(250, .page_minutes = 20)},
+	{"25 % get 503, five seats", FIVE_SEATS, OUTAGE(250, .page_minutes = 20)},
+	{"50 % time out, five seats", FIVE_SEATS, OUTAGE(500, .page_minutes = 12, .times_out = true)},
+	{"25 % time out, three probes", THREE_PROBES, OUTAGE(250, .page_minutes = 20, .times_out = true)},
+	{"25 % time out, five seats", FIVE_SEATS, OUTAGE(250, .page_minutes = 20, .times_out = true)},
+	{"80 % get 503, three probes", THREE_PROBES, OUTAGE(800, .page_minutes = 12)},
+	{"one of 2 back ends gives 503, one probe", PROBES_OF(1), OUTAGE(500, .page_minutes = 24, .in_turn = true)},
+	{"one of 2 back ends gives 503, three probes", THREE_PROBES, OUTAGE(500, .page_minutes = 12, .in_turn = true)},
+	{"one of 2 back ends gives 503, five seats", FIVE_SEATS, OUTAGE(500, .page_minutes = 12, .in_turn = true)},
+	{"one of 3 back ends gives 503, three probes", THREE_PROBES, OUTAGE(333, .page_minutes = 20, .in_turn = true)},
+	{"one of 4 back ends gives 503, one probe", PROBES_OF(1), OUTAGE(250, .page_minutes = 40, .in_turn = true)},
+	{"one of 4 back ends gives 503, three probes", THREE_PROBES, OUTAGE(250, .page_minutes = 20, .in_turn = true)},
+	{"one of 4 back ends gives 503, five seats", FIVE_SEATS, OUTAGE(250, .page_minutes = 20, .in_turn = true)},
+	{"one of 2 back ends hangs, three probes", THREE_PROBES, OUTAGE(500, .page_minutes = 12, .in_turn = true, .times_out = true)},
+	{"one of 3 back ends hangs, three probes", THREE_PROBES, OUTAGE(333, .page_minutes = 20, .in_turn = true, .times_out = true)},
+	{"one of 4 back ends hangs, five seats", FIVE_SEATS, OUTAGE(250, .page_minutes = 20, .in_turn = true, .times_out = true)},
+	{"5 % get 503, one probe", PROBES_OF(1), HARMLESS(50)},
+	{"5 % get 503, three probes", THREE_PROBES, HARMLESS(50)},
+	{"5 % get 503, five seats", FIVE_SEATS, HARMLESS(50)},
+	{"5 % time out, three probes", THREE_PROBES, HARMLESS(50, .times_out = true)},
+	{"1 % get 503, three probes", THREE_PROBES, HARMLESS(10)},
+	{"0.1 % get 503, three probes", THREE_PROBES, HARMLESS(1)},
+	{"1 % get 503 and a path is broken, three probes", THREE_PROBES, HARMLESS(10, .has_broken_path = true)},
+	{"25 % time out, one probe", PROBES_OF(1), HARMLESS(250, .times_out = true, .most_paged = 1)},
+	{"a deploy of 60 s every five minutes, three probes", THREE_PROBES, HARMLESS(1000, .every_minutes = 5, .most_paged = 1)},
+	{"rolling deploy, one probe", PROBES_OF(1), HARMLESS(500, .minutes = 5, .most_paged = 1)},
+	{"rolling deploy, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .most_paged = 1)},
+	{"rolling deploy, in turn, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .in_turn = true, .most_paged = 1)},
+	{"one probe", REPLAY(1, 1)},
 	// clang-format on
 };
 
 /* The judge assumes simultaneous rounds, which a target that fails only some requests staggers, and
  * outages that every seat sees in each check. Scheduled checks decide in place of rounds under a rate
- * limit, and at times for a single probe (core/confirm_pace.h). An overloaded target is only measured. */
+ * limit, and at times for a single probe (core/confirm_pace.h). partial.c judges its own worlds. */
 static bool keeps_promise(const struct fleet_setup *s, const struct tally_of *t)
 {
 	enum hardship hardship = s->world->hardship;
@@ -97,7 +134,7 @@ static bool keeps_promise(const struct fleet_setup *s, const struct tally_of *t)
 	bool by_rounds = hardship != RATE_LIMIT && s->probes > 1;
 	int64_t missed = t->missed_inside + t->missed_outside;
 
-	if (hardship == OVERLOADED)
+	if (hardship == PARTIAL)
 		return true;
 	if (by_chance)
 		return t->outages < BOUNDED_OUTAGES || 20 * missed <= t->outages;
@@ -116,7 +153,7 @@ static bool blames(const struct fleet_setup *s, const struct quarantines *quaran
 
 	for (int probe = 0; probe < s->probes; probe++)
 		times += quarantines->history[probe].times;
-	return s->world->quiet && s->world->hardship != ONE_REGION && times > 0;
+	return s->world->quiet && s->world->hardship != ONE_REGION && s->world->hardship != PARTIAL && times > 0;
 }
 
 static bool is_within_bounds(const struct fleet_setup *s, const struct figures *f)
@@ -124,6 +161,8 @@ static bool is_within_bounds(const struct fleet_setup *s, const struct figures *
 	const struct world *w = s->world;
 	const struct spread *of = f->of[QUORATE];
 
+	if (w->hardship == PARTIAL)
+		return partial_is_kept(s, &f->sum.of[QUORATE]);
 	return w->most_false == 0 || f->seeds * report_years(s) < BOUNDED_YEARS ||
 	       (of[FIGURE_FALSE].mean <= w->most_false &&
 		       of[FIGURE_NEEDLESS].mean <= w->most_needless &&

@@ -323,6 +323,24 @@ static bool take(struct play *p, const struct arrival *a)
 	return news;
 }
 
+/* Lets a balancer choose the back end for A. Returns false if that hangs: the result is queued again. */
+static bool passes_balancer(struct play *p, struct arrival *a)
+{
+	unsigned back_ends = back_ends_of(p->s->world);
+
+	if (a->how != FAILS_503 || back_ends == 0)
+		return true;
+	a->down = p->requests++ % back_ends == 0;
+	if (!a->down || !p->s->world->part.times_out)
+		return true;
+	if (a->round == 0)
+		push(p, &(struct arrival){.at_ms = a->started_at_ms + SUSPECT_MS, .probe = a->probe, .suspicion = true});
+	a->how = FAILS_HANGING;
+	a->at_ms = a->ended_at_ms = a->started_at_ms + TIMEOUT_MS;
+	push(p, a);
+	return false;
+}
+
 /* Gives all results that arrive until NOW_MS to the watch. Returns whether it should be
  * evaluated. */
 static bool take_arrived(struct play *p, int64_t now_ms)
@@ -332,9 +350,8 @@ static bool take_arrived(struct play *p, int64_t now_ms)
 	while (p->n_pending > 0 && p->pending[p->n_pending - 1].at_ms <= now_ms) {
 		struct arrival a = p->pending[--p->n_pending];
 		p->now_ms = a.at_ms;
-		if (a.how == FAILS_503 && p->s->world->hardship == BACK_END)
-			a.down = p->requests++ % 2 == 0;
-		news |= take(p, &a);
+		if (passes_balancer(p, &a))
+			news |= take(p, &a);
 	}
 	return news;
 }

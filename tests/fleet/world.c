@@ -163,9 +163,9 @@ void world_prepare(struct fleet_setup *s)
 
 	s->liar = w->liar ? LIAR : NOBODY;
 	s->probes = w->regions * w->probes_in_region + w->spares;
-	s->outage_length = w->hardship == QUARTER_FAILS || w->hardship == OVERLOADED ? FAULT_6000S
+	s->outage_length = w->hardship == QUARTER_FAILS || w->hardship == PARTIAL ? FAULT_6000S
 										     : FAULT_600S;
-	s->outage_ms = w->hardship == OVERLOADED ? HOUR_MS : fault_ms[s->outage_length];
+	s->outage_ms = w->hardship != PARTIAL ? fault_ms[s->outage_length] : w->part.minutes != 0 ? w->part.minutes * MINUTE_MS : HOUR_MS;
 	policy_resolve(s);
 	s->quarantine = !w->no_quarantine;
 	s->ill_minutes = calloc((size_t)minutes_of(s), 2);
@@ -272,7 +272,7 @@ unsigned faults_at(const struct fleet_setup *s, int monitor, int probe, int64_t 
 		return recording_next_loss(s->recording, monitor, probe, at_ms) == at_ms
 			       ? 1U << FAULT_600S
 			       : 0;
-	if (fails_with_others(s, probe, at_ms) || is_odd(s, NEVER_REACHES, probe))
+	if (fails_with_others(s, probe, at_ms) || is_odd(s, NEVER_REACHES, probe) || (s->world->part.has_broken_path && probe == ODD_PROBE && is_in_long_outage(s, monitor, at_ms)))
 		return 1U << FAULT_600S;
 	return faults_of(path, s->path_share, at_ms) | shared_faults(s, monitor, probe, at_ms) |
 	       region_faults(s, KIND_REGION_BLIND, probe, at_ms);
@@ -314,7 +314,7 @@ static bool is_in_short_outage(const struct fleet_setup *s, int monitor, int64_t
 
 	if (s->world->hardship == RESTARTS)
 		return restarts(s, monitor, at_ms);
-	if (s->recording || !is_faulty(minute, OUTAGE_MINUTE))
+	if (s->recording || s->world->part.is_harmless || !is_faulty(minute, OUTAGE_MINUTE))
 		return false;
 	uint64_t which = mix(~minute), part = which % OUTAGE_PARTS, place = which >> 32;
 	if (part < OUTAGE_1S)
@@ -365,10 +365,23 @@ static bool sees_long_outages(const struct fleet_setup *s, int monitor, int prob
 }
 
 /* Of how many requests one gets status 503 in a long outage; 0: none gets a response. For a balancer the order of the requests
- * matters, so play.c lets every second one succeed. */
-static unsigned fails_one_in(enum hardship hardship)
+ * matters, so play.c decides what becomes of them. */
+static unsigned fails_one_in(const struct world *w)
 {
-	return hardship == QUARTER_FAILS ? 4 : hardship == HALF_FAILS ? 2 : hardship == BACK_END;
+	return w->hardship == QUARTER_FAILS ? 4 : w->hardship == HALF_FAILS ? 2 : back_ends_of(w) != 0;
+}
+
+unsigned back_ends_of(const struct world *w)
+{
+	return w->hardship == BACK_END ? 2 : w->part.in_turn ? 1000U / (unsigned)w->part.per_mille : 0;
+}
+
+static bool fails_at_random(const struct fleet_setup *s, uint64_t path, int64_t at_ms)
+{
+	const struct part *part = &s->world->part;
+
+	return (part->every_minutes == 0 || at_ms / MINUTE_MS % part->every_minutes == 0) &&
+	       hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % 1000 < (uint64_t)part->per_mille;
 }
 
 enum view seen_at(
@@ -379,23 +392,22 @@ enum view seen_at(
 		faults_at(s, monitor, probe, at_ms) != 0 || is_in_short_outage(s, monitor, at_ms);
 	bool in_outage = !down && sees_long_outages(s, monitor, probe) &&
 			 is_in_long_outage(s, monitor, at_ms);
-	unsigned one_in = fails_one_in(s->world->hardship);
+	unsigned one_in = fails_one_in(s->world);
 	bool partial = in_outage && one_in != 0;
-	bool overloaded = in_outage && s->world->hardship == OVERLOADED;
+	bool at_random = in_outage && !partial && s->world->hardship == PARTIAL;
 
-	if (overloaded)
-		down = hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % 100 <
-		       s->world->timeout_percent;
+	if (at_random)
+		down = fails_at_random(s, path, at_ms);
 	else
 		down |= partial ? hash_of(s, KIND_HALF, path, (uint64_t)at_ms) % one_in ==
 					  one_in - 1
 				: in_outage;
 	down = down != (probe == s->liar);
 	*how = FAILS_AT_ONCE;
-	if (down && partial)
+	if (down && (partial || (at_random && !s->world->part.times_out)))
 		*how = FAILS_503;
 	else if (down &&
-		 (s->recording || overloaded || hash_of(s, KIND_HANG, path, (uint64_t)at_ms) & 1))
+		 (s->recording || at_random || hash_of(s, KIND_HANG, path, (uint64_t)at_ms) & 1))
 		*how = FAILS_HANGING;
 	if (is_silent(s, probe, at_ms) ||
 		is_silent(s, probe, at_ms + (*how == FAILS_HANGING ? TIMEOUT_MS : LATENCY_MS)))
