@@ -347,10 +347,11 @@ static struct loose_episode *add_loose(
 static bool follow_without_alert(
 	const struct alerts *a, const struct open_alert *alert, struct episode *e, int64_t wall_ms)
 {
-	return episode_follow(e,
-		outage_may_be_carried_by(alert->kind) &&
-			alerts_outage(a, &alert->subject).is_failing,
-		wall_ms);
+	const struct outage o = outage_may_be_carried_by(alert->kind)
+					? alerts_outage(a, &alert->subject)
+					: (struct outage){0};
+
+	return episode_follow(e, o.is_failing, o.is_partial, wall_ms);
 }
 
 /* Whether ALERT, which another alert replaces, was acknowledged during the present outage. */
@@ -358,7 +359,8 @@ static bool covers_successor(const struct alerts *a, const struct open_alert *al
 {
 	if (!text_same(alert->doc.closed_because, CLOSED_WHILE_DOWN) ||
 		alert->doc.state != ALERT_ACKNOWLEDGED ||
-		alert->doc.severity != SEVERITY_CRITICAL || !outage_may_be_carried_by(alert->kind))
+		alert->doc.severity != SEVERITY_CRITICAL ||
+		!alert_traits(alert->kind)->replaced_by_down)
 		return false;
 	const struct outage o = alerts_outage(a, &alert->subject);
 	return o.has_wake_after && o.since_at_ms != 0 &&

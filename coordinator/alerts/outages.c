@@ -29,7 +29,8 @@ struct known_outage {
 /* The alert that reports that MONITOR is down, even if it was closed by hand; NULL: there is none. */
 static const struct open_alert *view_of(const struct alerts *a, const struct id *monitor)
 {
-	static const struct outage confirmed = {.phase = OUTAGE_DOWN};
+	const struct outage confirmed = {
+		.phase = OUTAGE_DOWN, .view = alerts_outage(a, monitor).view};
 	const struct open_alert *alert = NULL;
 
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT && !alert; kind++)

@@ -27,8 +27,8 @@ uint64_t plan_fingerprint(const struct plan_inputs *in)
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
-		o->is_unchecked, o->is_target_fault, o->is_unattended, o->is_failing, o->blocked,
-		causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0,
+		o->is_unchecked, o->is_target_fault, o->is_unattended, o->is_failing, o->is_partial,
+		o->blocked, causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0,
 		in->alert.customer_has_parent};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		o->distant, o->overstated, o->view, o->reason ? hash_text(o->reason) : 0,
@@ -371,7 +371,7 @@ void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t 
 	describe(a, &in, alert);
 	if (wall_ms != 0) {
 		in.alert.has_news = true;
-		o->view = alert->kind;
+		outage_set_carrier(o, alert->kind);
 		o->phase = in.alert.blind ? o->phase : OUTAGE_DOWN;
 		o->least_wait_ms = 0;
 		o->rechecked_at_ms = INT64_MAX;

@@ -131,7 +131,7 @@ void shared_incidents_join(struct alerts *a, struct open_alert *alert, const str
 {
 	const struct episode *e = &alert->history->episode;
 	/* The later alerts of an episode share its incident, too. */
-	bool may_outlast = e->is_open && (e->calm_ms > 0 || o->flapping);
+	bool may_outlast = episode_may_outlast(e, o);
 
 	for (size_t i = 0; i < alert->history->n_recipients; i++) {
 		struct planner_recipient *own = &alert->history->recipients[i];

@@ -33,7 +33,7 @@ bool budget_is_full(const struct budget *b, int64_t now_ms)
 int64_t budget_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpose)
 {
 	static const int percent[BUDGET_PURPOSE_COUNT] = {
-		[BUDGET_CONFIRMATION] = 20, [BUDGET_MASS_FLIP] = 300};
+		[BUDGET_CONFIRMATION] = 20, [BUDGET_MASS_FLIP] = 300, [BUDGET_SAMPLE] = 20};
 	int64_t share = scheduled_per_1000_s * percent[purpose] / 100;
 
 	return share > LEAST_PER_1000_S ? share : LEAST_PER_1000_S;

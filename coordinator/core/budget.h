@@ -27,7 +27,7 @@ bool budget_is_full(const struct budget *b, int64_t now_ms);
  * The purpose of a burst's checks. Confirmations follow every failure of a single target, so they must add
  * little load to a probe. Mass flips are rare, and no alert opens until their checks are done.
  */
-enum budget_purpose { BUDGET_CONFIRMATION, BUDGET_MASS_FLIP, BUDGET_PURPOSE_COUNT };
+enum budget_purpose { BUDGET_CONFIRMATION, BUDGET_MASS_FLIP, BUDGET_SAMPLE, BUDGET_PURPOSE_COUNT };
 
 /* The rate for one probe: 20 % of its SCHEDULED_PER_1000_S, or 300 % in a mass flip, and at least 5 checks per second. */
 int64_t budget_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpose);

@@ -143,7 +143,7 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 		!contradict(w, w->steady_since_ms, s->now_ms, &tally))
 		return false;
 	/* A target that fails some of all requests denies recoveries too, at any pace. */
-	if (w->down && w->backoff_ms != 0 && tally.down == 0)
+	if (w->down && w->backoff_ms != 0 && tally.down == 0 && !partial_goes_on(w))
 		slow_down(w, (enum confirm_pace)w->pace, s->now_ms);
 	return true;
 }

@@ -96,6 +96,9 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 		return true;
 	if (failure_share_needs_notes(w, now_ms) || !outage_clock_is_empty(w, now_ms))
 		return true;
+	if (partial_of(w)->phase != PARTIAL_NONE ||
+		now_ms < watch_timing(w)->sampling.paused_until_ms)
+		return true;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->slot[kind].open || w->slot[kind].since_ms != 0 || w->damper[kind].holds ||
 			is_recent(w, w->damper[kind].fell_at_ms, now_ms))

@@ -80,6 +80,8 @@ static bool is_offline(const struct watch *w)
 
 enum alert_kind outage_carrier(const struct watch *w)
 {
+	if (partial_has_alert(w))
+		return ALERT_FAILURES;
 	if (w->slot[ALERT_DOWN].open)
 		return ALERT_DOWN;
 	if (watch_is_blocked(w))
@@ -103,8 +105,8 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 {
 	const struct worsening *n = &watch_timing(w)->worsening;
 	bool several = is_up_after_several(w);
-
-	return (struct outage){.phase = phase_of(w, now_ms),
+	int reason = partial_has_alert(w) ? partial_of(w)->reason : (int)n->reason;
+	struct outage o = {.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = damped_kinds(w, now_ms),
@@ -117,20 +119,35 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.is_watched = true,
 		.has_votes = w->has_votes,
 		.is_offline = is_offline(w),
-		.view = outage_carrier(w),
 		.has_wake_after = w->wake.is_set,
 		.is_failing = w->down || w->slot[ALERT_DOWN].open ||
 			      w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL ||
 			      outage_clock_read(w).failing_at_ms != 0,
 		.blocked = n->is_blocked,
-		.reason = n->reason != REASON_OK ? reason_code((enum reason)n->reason) : NULL,
+		.reason = reason != REASON_OK ? reason_code((enum reason)reason) : NULL,
 		.break_ms = outage_clock_break_ms(w),
-		.clock = outage_clock_read(w),
+		.is_partial = partial_goes_on(w),
+		.may_be_partial = partial_of(w)->phase != PARTIAL_NONE,
+		.partial_at_ms = outage_clock_partial_at(w),
+		.clock_of_votes = outage_clock_read(w),
 		.least_wait_ms = w->slot[ALERT_DOWN].open ? 0 : w->rule.after_ms,
 		.silent_since_ms = w->has_votes ? 0 : unjudged_silent_since(w),
 		.rechecked_at_ms = recheck_done_at(w),
 		.is_unchecked = recheck_has_timed_out(w),
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
+
+	o.clock = o.clock_of_votes;
+	outage_set_carrier(&o, outage_carrier(w));
+	return o;
+}
+
+/* The gauges `failing` and `partial` are full at the same level, so the fuller one stands for both. */
+void outage_set_carrier(struct outage *o, enum alert_kind kind)
+{
+	o->view = kind;
+	if (kind == ALERT_FAILURES && o->partial_at_ms != 0 &&
+		(o->clock.failing_at_ms == 0 || o->partial_at_ms < o->clock.failing_at_ms))
+		o->clock.failing_at_ms = o->partial_at_ms;
 }
 
 bool outage_is_down(const struct outage *o)
@@ -145,6 +162,9 @@ bool outage_is_handled(const struct outage *o)
 
 bool outage_has_added_up(const struct outage *o, int64_t wait_ms, int64_t now_ms)
 {
+	if (o->view == ALERT_FAILURES)
+		return o->phase >= OUTAGE_DOWN &&
+		       outage_clock_full_at(o->clock_of_votes, wait_ms) <= now_ms;
 	return (o->view == ALERT_DOWN || o->view == ALERT_FLAPPING) &&
 	       outage_clock_full_at(o->clock, wait_ms) <= now_ms;
 }
@@ -165,13 +185,36 @@ static bool is_outage(enum alert_kind kind)
 	return alert_traits(kind)->relation == RELATION_OUTAGE;
 }
 
+static bool carries_partial(const struct outage *o, enum alert_kind kind)
+{
+	return kind == ALERT_FAILURES && o->view == ALERT_FAILURES;
+}
+
 bool outage_may_be_carried_by(enum alert_kind kind)
 {
-	return is_outage(kind) || alert_traits(kind)->replaced_by_down;
+	return is_outage(kind) || alert_traits(kind)->replaced_by_down || kind == ALERT_FAILURES;
+}
+
+bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind)
+{
+	return o->is_watched && outage_may_be_carried_by(kind) && !outage_displaces(o, kind);
+}
+
+bool outage_absorbs(const struct outage *o, enum alert_kind kind, enum severity shown)
+{
+	return o->view == ALERT_FAILURES && kind != ALERT_FAILURES &&
+	       outage_may_be_carried_by(kind) && (is_outage(kind) || shown == SEVERITY_CRITICAL);
+}
+
+bool outage_displaces(const struct outage *o, enum alert_kind kind)
+{
+	return alert_traits(kind)->yields && !carries_partial(o, kind);
 }
 
 bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
+	if (o->view == ALERT_FAILURES)
+		return kind == ALERT_FAILURES;
 	if (alert_traits(kind)->stands_for_down)
 		return o->phase == OUTAGE_DOWN;
 	return is_outage(kind) || (kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL &&
@@ -187,7 +230,8 @@ unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, e
 {
 	bool lacks_quorum = kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL;
 
-	return outage_kinds(o, kind) | (lacks_quorum ? OUTAGE_KIND_BIT : 0);
+	return outage_kinds(o, kind) |
+	       (lacks_quorum || carries_partial(o, kind) ? OUTAGE_KIND_BIT : 0);
 }
 
 unsigned outage_kinds(const struct outage *o, enum alert_kind kind)
@@ -211,11 +255,13 @@ bool outage_supports(const struct outage *o, enum alert_kind kind)
 bool outage_suspends(const struct outage *o, enum alert_kind kind)
 {
 	return o->in_maintenance || o->muted || o->parent_handled ||
-	       (alert_traits(kind)->yields && o->phase != OUTAGE_NONE);
+	       (outage_displaces(o, kind) && o->phase != OUTAGE_NONE);
 }
 
 bool outage_overshadows(const struct outage *o, enum alert_kind kind)
 {
+	if (o->view == ALERT_FAILURES && alert_traits(kind)->relation == RELATION_PART)
+		return true;
 	return (o->phase != OUTAGE_NONE || o->flapping) &&
 	       alert_traits(kind)->relation == RELATION_SYMPTOM;
 }

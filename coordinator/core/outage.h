@@ -4,7 +4,7 @@
  * Pure. It is derived when it is needed and never stored, so it cannot differ from its sources.
  *
  * Several alerts are views of one outage. `down` is the usual one; `flapping` replaces it while the
- * state changes often; missing votes make its severity unknown; the alert of an objective follows
+ * state changes often, and `failures` in a partial outage; missing votes make its severity unknown; the alert of an objective follows
  * from it. Routes and channels match the outage behind the view, so no view hides it from them.
  */
 #ifndef QUORATE_CORE_OUTAGE_H
@@ -55,9 +55,13 @@ struct outage {
 	bool has_wake_after;
 	bool is_failing; /* the clock runs, or the recovery is not confirmed or not reported yet */
 	bool blocked;    /* the target refuses all seats that vote */
-	const char *reason; /* the code with which it began; NULL: not known */
-	int64_t break_ms;   /* see outage_clock_break_ms() */
-	struct outage_reading clock;
+	const char *reason;    /* the code with which it began; NULL: not known */
+	int64_t break_ms;      /* see outage_clock_break_ms() */
+	bool is_partial;       /* see partial_goes_on() */
+	bool may_be_partial;   /* that is at least suspected */
+	int64_t partial_at_ms; /* see outage_clock_partial_at() */
+	struct outage_reading clock,
+		clock_of_votes;  /* for its carrier; without the gauge `partial` */
 	int64_t least_wait_ms;   /* alert.after, unless that has delayed the view itself */
 	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
 	int64_t rechecked_at_ms; /* see recheck_done_at() */
@@ -79,6 +83,9 @@ enum alert_kind outage_carrier(const struct watch *w);
 /* The outage of W in a coordinator that started at STARTED_AT_MS. */
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms);
 
+/* Lets an alert of KIND carry O, with the gauges that apply to it. */
+void outage_set_carrier(struct outage *o, enum alert_kind kind);
+
 bool outage_is_down(const struct outage *o);
 bool outage_is_handled(const struct outage *o);
 /* Whether an alert reports the monitor as down, and its outages have added up to WAIT_MS on the outage clock. */
@@ -92,6 +99,12 @@ bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms);
 #define OUTAGE_KIND_BIT (1U << ALERT_DOWN)
 
 bool outage_may_be_carried_by(enum alert_kind kind);
+/* Whether the outage clock says when the alert wakes. */
+bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind);
+/* Whether the alert only shows the ups and downs of a partial outage, of which people are not notified. */
+bool outage_absorbs(const struct outage *o, enum alert_kind kind, enum severity shown);
+/* Whether the alert is about a symptom, which waits while the monitor is down. */
+bool outage_displaces(const struct outage *o, enum alert_kind kind);
 /* Whether the alert, whose displayed severity is SHOWN, carries the outage now. */
 bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether it does so in the place of a down alert, and wake_after is set. */

@@ -66,13 +66,21 @@ struct outage_reading outage_clock_read(const struct watch *w)
 		zero_at(&c->failing, FAILING_DRAIN), zero_at(&c->certain, CERTAIN_DRAIN)};
 }
 
+int64_t outage_clock_partial_at(const struct watch *w)
+{
+	return zero_at(&watch_timing(w)->clock.partial, FAILING_DRAIN);
+}
+
+int64_t outage_clock_long_wait_ms(int64_t wait_ms)
+{
+	return wait_ms + lesser((DISPUTED_WAKE_TIMES - 1) * wait_ms, DISPUTED_EXTRA_MAX_MS);
+}
+
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms)
 {
-	int64_t extra_ms = lesser((DISPUTED_WAKE_TIMES - 1) * wait_ms, DISPUTED_EXTRA_MAX_MS);
-
 	if (reading.failing_at_ms == 0)
 		return INT64_MAX;
-	return lesser(reading.failing_at_ms + wait_ms + extra_ms,
+	return lesser(reading.failing_at_ms + outage_clock_long_wait_ms(wait_ms),
 		reading.certain_at_ms != 0 ? reading.certain_at_ms + wait_ms : INT64_MAX);
 }
 
@@ -213,6 +221,16 @@ void outage_clock_follow(struct watch *w, const struct evaluation *s)
 		stop(&c->failing, FAILING_DRAIN, failed_until(w, c, s->now_ms));
 		stop(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
 	}
+}
+
+void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms)
+{
+	struct outage_gauge *g = &watch_notes(w)->timing.clock.partial;
+
+	if (fills)
+		fill(g, now_ms, now_ms);
+	else
+		stop(g, FAILING_DRAIN, now_ms);
 }
 
 /* ---- emptying */

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * Measures how long a monitor has failed. Pure. The clock reads only votes, so no change of an alert, edit or stall resets it.
+ * Measures how long a monitor has failed. Pure. The clock reads only checks, so no change of an alert, edit or stall resets it.
  * The waits of a dispute, of a critical `undetermined` alert and of wake_after all read it.
  *
  *   gauge     fills while, of the seats that vote now            drains otherwise   is full after
  *   --------  -------------------------------------------------  -----------------  -------------
  *   failing   q fail, or all, or by default more than half       as fast            4 x the wait
  *   certain   the same, and none disputes it (see is_certain())  4 times slower     the wait
+ *   partial   q fail some of their checks (see partial.h)        as fast            4 x the wait
  *
- * A wait is over when either gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Until its
+ * A wait is over when one gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Until its
  * recovery is confirmed, an outage also goes on without any vote, and while one seat sees an error that no path can cause.
  * A clock that has been full is emptied when its outage is over, but not while the wake-up for it is still owed. The end of a mute
  * removes the outages that have ended before it.
@@ -36,7 +37,7 @@ struct outage_gauge {
 
 /* It is kept in the notes of a watch. An instant of 0 means none. */
 struct outage_clock {
-	struct outage_gauge failing, certain;
+	struct outage_gauge failing, certain, partial;
 	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
 	bool was_full;
 	bool was_unsteady;          /* when it became full */
@@ -68,6 +69,11 @@ void outage_clock_attend(struct watch *w, bool is_muted, bool owes_waking);
 int64_t outage_clock_wait_ms(const struct watch *w);
 /* Whether an alert may report the outage of W: its wait has ended at AT_MS (see recheck_await()), or it joins a wake-up. */
 bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
+/* The level at which the gauges `failing` and `partial` are full. */
+int64_t outage_clock_long_wait_ms(int64_t wait_ms);
+/* The reading of the gauge `partial`, even if the failures are too few for an outage. */
+int64_t outage_clock_partial_at(const struct watch *w);
+void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms);
 /* In each evaluation, after outage_times_follow(). */
 void outage_clock_follow(struct watch *w, const struct evaluation *s);
 /* After an alert may have closed. */

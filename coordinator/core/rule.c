@@ -44,6 +44,7 @@ void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule)
 		.recovered_after_ms = m->alert.recovered_after_ms,
 		.flap_changes = (int)m->alert.flapping.changes,
 		.flap_window_ms = m->alert.flapping.window_ms,
+		.takes_samples = !check_traits(m->type)->needs_browser,
 		.counts_as_down = counts_as_down(m),
 		.undetermined_after_ms = watch_undetermined_after_ms(
 			m->interval_ms, m->quorum.undetermined_after_ms),

@@ -20,6 +20,7 @@ void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 void failures_were_an_outage(struct watch *w)
 {
 	failure_share_forget(w, false);
+	partial_take_back(w);
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].failures)
 			failures_take_back(w->voter[i].failures);
@@ -84,27 +85,65 @@ static struct alert_signal rates_signal(struct watch *w, const struct evaluation
 	return signal;
 }
 
+/* Adds a partial outage to SIGNAL. An alert that is waking for a confirmed outage carries that until its recovery. */
+static void judge_partial(const struct watch *w, struct alert_signal *signal)
+{
+	bool is_outage = partial_of(w)->phase == PARTIAL_OUTAGE;
+	bool has_carrier = w->down && watch_timing(w)->clock.was_full;
+	bool has_just_failed =
+		partial_of(w)->successes == 0 && partial_of(w)->failed_at_ms > w->decided_at_ms;
+
+	if (partial_has_alert(w))
+		*signal = (struct alert_signal){.clear = !is_outage, .superseded = w->down};
+	else if (partial_of(w)->phase < PARTIAL_LIKELY || !partial_has_figures(w))
+		return;
+	else if (is_outage && has_just_failed && !has_carrier && !watch_is_blocked(w))
+		*signal = (struct alert_signal){.severity = SEVERITY_CRITICAL};
+	else
+		*signal = (struct alert_signal){
+			.severity = SEVERITY_WARNING, .held = w->down || !has_just_failed};
+}
+
+/* People hear that the outage is over, so its failures and changes must not open or keep another alert. */
+static void end_partial_outage(struct watch *w, struct watch_action *closing)
+{
+	failure_share_forget(w, true);
+	if (w->down)
+		return;
+	closing->ended_at_ms = partial_of(w)->failed_at_ms;
+	flapping_forget(w);
+	w->flapping = false;
+}
+
 void failures_apply(struct watch *w, struct evaluation *s)
 {
 	const struct alert_slot *slot = &w->slot[ALERT_FAILURES];
 	struct failure_share *share = &watch_notes(w)->share;
-	bool by_share = failure_share_applies(w);
+	bool by_share = failure_share_applies(w), was_outage = partial_has_alert(w);
 	struct alert_signal signal = by_share ? failure_share_signal(w, s) : rates_signal(w, s);
 
+	signal.held |= w->down || s->decision == DECISION_DOWN;
+	judge_partial(w, &signal);
 	/* Only one of the two rules may wake, so an edit does not pass an alert on to the other. */
 	if (slot->open && share->has_alert != by_share)
 		signal = (struct alert_signal){.clear = true};
-	signal.held |= w->down || s->decision == DECISION_DOWN;
 	/* The severity of an open alert never falls, because a rate close to a threshold crosses it
 	 * again and again. */
 	if (signal.severity != SEVERITY_NONE && slot->open && slot->severity > signal.severity)
 		signal.severity = slot->severity;
 	struct watch_action *action = alerting_report(w, s, ALERT_FAILURES, &signal, 0);
+	if (action && action->type == WATCH_CLOSE && was_outage)
+		end_partial_outage(w, action);
 	if (!action || action->type == WATCH_CLOSE)
 		return;
 	share->has_alert = by_share;
 	action->reason = by_share ? share->reason : alerting_reason(w, s, true);
 	action->started_at_ms = by_share ? outage_times_limit(w, share->first_ms) : s->now_ms;
+	if (!partial_has_figures(w))
+		return;
+	action->is_relapse = true;
+	action->reason = partial_of(w)->reason;
+	action->started_at_ms = outage_times_limit(w, partial_of(w)->since_ms);
 }
 
 /* ---- when time alone may change something */

@@ -291,6 +291,8 @@ static int64_t next_look(const struct watch *w, const struct evaluation *s)
 				&next_ms);
 	burst_wake(w, s, &next_ms);
 	recheck_wake(w, s->now_ms, &next_ms);
+	partial_wake(w, s->now_ms, &next_ms);
+	wake_at(watch_timing(w)->sampling.due_at_ms, s->now_ms, &next_ms);
 	alerting_wake(w, s, &next_ms);
 	flapping_wake(w, s->now_ms, &next_ms);
 	trends_wake(w, s, &next_ms);
@@ -322,6 +324,7 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 		decide(w, &s);
 		outage_clock_follow(w, &s);
 	}
+	partial_follow(w, &s);
 	recheck_follow(w, &s);
 	burst_begin(w, &s);
 	w->turning = w->state != STATE_PENDING && s.decision != DECISION_UNDETERMINED &&
@@ -329,6 +332,7 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 	w->restored &=
 		s.decision == DECISION_UNDETERMINED || (s.decision == DECISION_DOWN) != w->down;
 	alerting_apply(w, &s);
+	sampling_follow(w, &s);
 	return next_look(w, &s);
 }
 
@@ -409,6 +413,11 @@ bool watch_take(
 		return false;
 	struct vote taken = watch_admit(w, vote, now_ms);
 	struct watch_voter *v = &w->voter[i];
+	if (!sampling_admits(w, v, round, &taken))
+		return false;
+	partial_take(w, v, &taken, round != 0 && !round_is_sample(round));
+	if (round_is_sample(round))
+		return true;
 	if (!confirm_pace_admits(w, v, round, &taken, now_ms))
 		return false;
 	bool in_round = take_round(w, v, round, &taken);

@@ -80,10 +80,12 @@
 #include "coordinator/core/failure_share.h"
 #include "coordinator/core/failures.h"
 #include "coordinator/core/outage.h"
+#include "coordinator/core/partial.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/proof.h"
 #include "coordinator/core/quorum.h"
 #include "coordinator/core/recheck.h"
+#include "coordinator/core/sampling.h"
 #include "coordinator/core/sightings.h"
 #include "coordinator/core/worsening.h"
 
@@ -108,6 +110,7 @@ struct watch_rule {
 	unsigned counts_as_down; /* a bit for each threshold whose critical severity means down */
 	bool witnessed;          /* the coordinator itself votes, whenever its finding changes */
 	bool waits_for_shared;   /* see shared_fault.h */
+	bool takes_samples;      /* see sampling.h */
 	struct failure_rule failures;
 	int64_t undetermined_after_ms; /* WATCH_NEVER_MS: it has no such alert */
 };
@@ -183,6 +186,12 @@ struct watch_voter {
 	bool called;  /* called for the present or last burst */
 	bool in_vain; /* said the same as a burst that failed: has to wait before its next call */
 
+	/* partial.c sets these, from samples too. */
+	bool is_in_run;
+	uint8_t runs,
+		run_reason;    /* recent ones, at most 2; the enum reason that began the newest */
+	int64_t changed_at_ms; /* start of the check that began or ended that run */
+
 	/* remembered.c sets these. While an alert is open and the voter is silent, it counts as
 	 * what they say. */
 	enum severity last_failing; /* severity of its rate of failures */
@@ -221,6 +230,8 @@ struct brief_outages {
 
 struct watch_timing {
 	struct outage_clock clock;
+	struct partial partial;
+	struct sampling sampling;
 	struct recheck recheck;
 	struct worsening worsening;
 };
@@ -350,6 +361,7 @@ enum watch_action_type {
 	WATCH_CHANGE,
 	WATCH_CLOSE,
 	WATCH_ASK_OPINIONS, /* ask for the second opinions from first_opinion on */
+	WATCH_ORDER_SAMPLE, /* as ORDER_VOTER; the caller may leave it out to save checks */
 	WATCH_ORDER_VOTER   /* as ORDER_BURST, for the one `voter` whose turn has come */
 };
 
@@ -469,7 +481,7 @@ int64_t watch_fresh_ms(const struct watch_rule *rule);
  * started last counts. Votes about another revision are ignored, and votes of unknown rounds count
  * as scheduled ones. A result of a probe that could not look (verdict NONE) replaces an older vote
  * like any other. Instants after NOW_MS are taken as NOW_MS. Returns whether the result became a
- * vote. If it did, or was throttled, the caller has to call watch_tick(), now or soon.
+ * vote, or counted as a sample. If it did, or was throttled, the caller has to call watch_tick(), now or soon.
  */
 bool watch_take(
 	struct watch *w, uint32_t key, int64_t round, const struct vote *vote, int64_t now_ms);

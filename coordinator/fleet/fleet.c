@@ -7,6 +7,7 @@
 
 #include "coordinator/fleet/announce.h"
 #include "coordinator/registry/references.h"
+#include "coordinator/core/sampling.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -170,6 +171,9 @@ static void burst_hook(void *arg, uint32_t key, const struct burst_order *order)
 {
 	struct member *m = fleet_find(arg, key);
 
+	/* Samples leave the queue to confirmations. */
+	if (m && round_is_sample(order->first_round) && m->bursts.n >= BURSTS_MAX / 10)
+		return;
 	if (m && queue(m, &m->bursts, BURSTS_MAX, order, sizeof(*order)) && m->bursts.n == 1)
 		m->burst_at_ms = clock_now_ms();
 }

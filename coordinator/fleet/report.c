@@ -6,6 +6,7 @@
 #include "coordinator/fleet/internal.h"
 
 #include "coordinator/store/expect.h"
+#include "coordinator/core/sampling.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -92,6 +93,11 @@ static bool take_result(struct fleet *f, struct member *m, const struct probe *p
 	f->counts.duplicate_results += repeat;
 	if (trial_take(f, probe, r))
 		return true;
+	if (round_is_sample(r->round)) {
+		if (!earlier && !repeat)
+			verdicts_sample(f->c->verdicts, probe, r);
+		return true;
+	}
 	/* Nearly all results are from voters, and each further lookup would miss the processor's cache. */
 	if (!verdicts_has_voter(f->c->verdicts, &r->monitor, probe->key) &&
 		!take_without_seat(f, m, probe, r))

@@ -46,7 +46,8 @@ const char *cause_reason(const struct alert *alert)
 bool cause_is_outage(const struct alert *alert)
 {
 	return alert->kind == ALERT_DOWN || outage_facts_is_down_again(alert) ||
-	       (alert->kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_CRITICAL);
+	       ((alert->kind == ALERT_UNDETERMINED || outage_facts_is_partial(alert)) &&
+		       alert->severity == SEVERITY_CRITICAL);
 }
 
 bool cause_is_lack_of_votes(const struct alert *alert)

@@ -117,6 +117,18 @@ char *notification_say_expires(const struct notification *n, const char *subject
 	return words;
 }
 
+/* "shop is failing 48 % of requests from all 3 regions: status 502" */
+char *notification_say_partial(const struct notification *n, const char *subject)
+{
+	static const char *const plain[NOTIFICATION_LANGUAGES] = {
+		"failing some requests", "一部が失敗"};
+	char *figures = short_reason(&n->event.alert, n->language);
+	char *words = mem_printf(is_japanese(n) ? "%sへのリクエストは、%s" : "%s is %s", subject,
+		figures ? figures : plain[n->language]);
+	free(figures);
+	return words;
+}
+
 /* "shop front of acme has been down since 2026-11-21 18:30:49 UTC" */
 static char *say_lasts(const struct notification *n, const struct alert *alert, const char *subject)
 {
@@ -124,6 +136,8 @@ static char *say_lasts(const struct notification *n, const struct alert *alert, 
 	char since[TEXT_SIZE];
 	if (notification_knows_expiry(alert))
 		return notification_say_expires(n, subject);
+	if (outage_facts_is_partial(alert))
+		return notification_say_partial(n, subject);
 	if (!notification_names_start(alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	notification_time(since, n->time_zone, notification_since_wall_ms(alert));
@@ -500,7 +514,9 @@ static void add_rows(struct notification *n, const struct alert *alert)
 	if (!closed) {
 		json_t *votes = json_block_load(&alert->votes);
 		add_failed_requests(n, alert);
-		char *regions = one_seat_decides(alert) ? NULL : notification_list_regions(n);
+		char *regions = one_seat_decides(alert) || outage_facts_is_partial(alert)
+					? NULL
+					: notification_list_regions(n);
 		notification_add_row(n, LABEL_REGIONS, regions);
 		free(regions);
 		add_regions(n, LABEL_CONFIRMED, votes, has_opinion, "confirms");

@@ -77,6 +77,7 @@ char *notification_say_regions(
 char *notification_say_exceptions(
 	const struct notification *n); /* "; still down from tokyo", or "" */
 char *notification_say_expires(const struct notification *n, const char *subject);
+char *notification_say_partial(const struct notification *n, const char *subject);
 /* "shop works again, after LASTED". LASTED may be NULL. */
 char *notification_say_over(const struct notification *n, const char *subject, const char *lasted);
 /* "shop was down PERIOD, and works again" */

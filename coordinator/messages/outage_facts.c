@@ -10,6 +10,9 @@
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
+#include "quorate/sentence.h"
+
+#include <string.h>
 
 bool outage_facts_is_down_again(const struct alert *alert)
 {
@@ -28,6 +31,12 @@ bool outage_facts_is_recovery(const struct alert_event *event)
 	return event->type == EVENT_CHANGED && outage_facts_works_again(&event->alert) &&
 	       effect_of(event) == EFFECT_INFORMS && !audience_is_comment(event) &&
 	       event->alert.changed_wall_ms > event->alert.reopened.wall_ms + 1000;
+}
+
+bool outage_facts_is_partial(const struct alert *alert)
+{
+	return alert->kind == ALERT_FAILURES && alert->reason.text &&
+	       strstr(alert->reason.text, SAY_REQUESTS);
 }
 
 bool outage_facts_follows_ban(const struct alert *alert)

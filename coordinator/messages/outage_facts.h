@@ -15,6 +15,8 @@ bool outage_facts_works_again(const struct alert *alert);
 bool outage_facts_is_recovery(const struct alert_event *event);
 /* Whether ALERT has opened for a ban, and has another error now. */
 bool outage_facts_follows_ban(const struct alert *alert);
+/* Whether the reason of ALERT is a share of failing requests, which names its regions itself. */
+bool outage_facts_is_partial(const struct alert *alert);
 /* Whether no probe has responded when ALERT was to be rechecked. */
 bool outage_facts_is_unchecked(const struct alert *alert);
 /* The vote among VOTES that gives the reason of an outage; borrowed. NULL: none says down. */

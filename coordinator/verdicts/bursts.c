@@ -4,6 +4,7 @@
  * up, there is no burst, and the scheduled votes of the monitor decide.
  */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/samples.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -50,6 +51,7 @@ void bursts_sweep(struct verdicts *v, int64_t now_ms)
 	HASH_ITER (hh, v->targets, t, next)
 		if (budget_is_full(&t->budget, now_ms))
 			target_free(v, t);
+	samples_sweep(v, now_ms);
 }
 
 void bursts_clear(struct verdicts *v)
@@ -58,6 +60,7 @@ void bursts_clear(struct verdicts *v)
 
 	HASH_ITER (hh, v->targets, t, next)
 		target_free(v, t);
+	samples_sweep(v, INT64_MAX);
 }
 
 /* The record of the voter with the index I, if it takes part in COST. */

@@ -14,6 +14,7 @@
 #include "coordinator/verdicts/forecasts.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
+#include "coordinator/verdicts/samples.h"
 
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -182,7 +183,18 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 	}
 }
 
-static const char *reason_code_of(const struct watch_action *action)
+/* Whether the counts behind the failures alert are gone, as after a restart. */
+static bool lacks_failures(const struct watched_monitor *wd)
+{
+	int64_t period_ms;
+
+	return failure_share_applies(wd->w) && !partial_has_figures(wd->w) &&
+	       (partial_has_alert(wd->w) ||
+		       failure_share_sum(wd->w, clock_now_ms(), &period_ms).failed == 0);
+}
+
+static const char *reason_code_of(
+	const struct watched_monitor *wd, const struct watch_action *action)
 {
 	switch (action->kind) {
 	case ALERT_UNDETERMINED:
@@ -190,7 +202,8 @@ static const char *reason_code_of(const struct watch_action *action)
 			       ? reason_code((enum reason)action->reason)
 			       : "quorum.undetermined";
 	case ALERT_FAILURES:
-		return "quorum.failures";
+		return lacks_failures(wd) && action->type == WATCH_CHANGE ? reason_code(REASON_OK)
+									  : "quorum.failures";
 	case ALERT_FLAPPING:
 		return "quorum.flapping";
 	default:
@@ -290,7 +303,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
 	}
 	if (action->kind == ALERT_FAILURES)
-		facts.unconfirmed = failure_share_of(wd->w)->has_alert;
+		facts.unconfirmed = failure_share_of(wd->w)->has_alert && !partial_has_alert(wd->w);
 	if (action->kind == ALERT_DOWN)
 		facts.unconfirmed = wd->w->rule.witnessed && wd->is_excused;
 	if (action->kind == ALERT_UNDETERMINED && action->severity == SEVERITY_CRITICAL)
@@ -298,7 +311,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
 		facts.started_wall_ms =
 			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));
-	facts.reason_code = reason_code_of(action);
+	facts.reason_code = reason_code_of(wd, action);
 	facts.reason_text = text;
 	if (action->type == WATCH_CHANGE &&
 		strcmp(facts.reason_code, reason_code(REASON_OK)) == 0) {
@@ -358,6 +371,10 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 		break;
 	case WATCH_ORDER_VOTER:
 		order_voter(wd, action, action->voter);
+		break;
+	case WATCH_ORDER_SAMPLE:
+		if (samples_afford(wd, action->voter, clock_now_ms()))
+			order_voter(wd, action, action->voter);
 		break;
 	case WATCH_ASK_OPINIONS:
 		second_opinions_ask(wd, action->first_opinion);

@@ -297,6 +297,10 @@ json_t *evidence_observed(
 	if ((member = json_object_get(result, "detail")))
 		snprintf(text, room, "%s", json_string_value(member));
 	evidence_addresses_text(result, (enum reason)reason, text, room);
+	/* The newest votes of a partial outage may all be successes, and its cause needs the address. */
+	if (!result && kind == ALERT_FAILURES && (result = result_with(wd, kind, REASON_OK)) &&
+		(member = json_object_get(result, "address")))
+		json_object_set(out, "address", member);
 	json_decref(result);
 	return out;
 }
@@ -325,6 +329,10 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 	struct failure_sum all = evidence_count_failures(wd, now_ms, &period_ms);
 	char period[DURATION_TEXT_SIZE];
 
+	if (partial_has_figures(wd->w)) {
+		share_evidence_partial(wd, text, room);
+		return;
+	}
 	snprintf(text, room, SAY_FAILURES, all.failed, all.checks,
 		duration_format(period_ms, period));
 	if (all.failed > 0 && failure_share_applies(wd->w))

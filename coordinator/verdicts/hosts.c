@@ -83,7 +83,8 @@ void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizatio
 
 	for (int i = 0; m && m != &wd->host && i < CAUSE_VISITS_MAX; i++, m = m->next) {
 		struct watched_monitor *other = m->owner;
-		if (!other->is_failing || now_ms - other->invited_at_ms < RECENT_MS ||
+		if (!(other->is_failing || partial_goes_on(other->w)) ||
+			now_ms - other->invited_at_ms < RECENT_MS ||
 			!(all_organizations || have_one_owner(wd, other)))
 			continue;
 		other->invited_at_ms = now_ms;

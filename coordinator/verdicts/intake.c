@@ -11,6 +11,7 @@
 #include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/share_evidence.h"
 #include "coordinator/verdicts/compact_result.h"
+#include "coordinator/verdicts/samples.h"
 #include "proto/base/clock.h"
 
 #include <string.h>
@@ -192,6 +193,7 @@ enum vote_outcome verdicts_result(
 		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));
 		keep_evidence(wd, probe->key, r, text);
 		share_evidence_take(wd, &vote, r);
+		samples_note_address(wd, r);
 		agreements_take(wd, probe->key, &vote, &r->seen);
 		if (vote_is_throttled(&vote))
 			early_checks_throttled(wd, watch_find(wd->w, probe->key));
@@ -200,6 +202,19 @@ enum vote_outcome verdicts_result(
 		verdicts_evaluate(wd);
 	}
 	return VOTE_TAKEN;
+}
+
+void verdicts_sample(struct verdicts *v, const struct probe *probe, const struct result *r)
+{
+	struct watched_monitor *wd = verdicts_find(v, &r->monitor);
+	int64_t now_ms = clock_now_ms();
+	struct vote vote = verdicts_vote_of(r, now_ms);
+
+	if (!wd || watch_find(wd->w, probe->key) < 0 || is_late(wd, probe->key, r) ||
+		!watch_take(wd->w, probe->key, r->round, &vote, now_ms))
+		return;
+	share_evidence_take(wd, &vote, r);
+	verdicts_evaluate(wd);
 }
 
 const struct probe *verdicts_voter(const struct verdicts *v, uint32_t key)

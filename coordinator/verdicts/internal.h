@@ -101,6 +101,8 @@ struct watched_monitor {
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
 	bool is_unjudged;     /* it is part of counted->unjudged */
 
+	uint32_t address_hash; /* of the target, for samples.c; 0: not known */
+
 	/* Mass flips: changed by mass_flip.c. */
 	bool looked_again; /* was checked once more since the doubt began */
 	/* Neighbours in verdicts.looks, while the budgets do not allow that check. */
@@ -210,6 +212,7 @@ struct verdicts {
 	struct mass_flips *flips;      /* by organization */
 	struct watched_monitor *looks; /* wait for a check in a mass flip; changed by mass_flip.c */
 	struct target_budget *targets; /* by host; only those that are not full */
+	struct sampled_address *sampled; /* see samples.c */
 
 	struct timer session;      /* once a second: judges the probes and counts */
 	struct timer session_rest; /* the second half of that, in a turn of its own */

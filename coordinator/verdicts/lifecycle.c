@@ -362,7 +362,9 @@ static void restore_alert(void *arg, const struct alert *alert)
 	if (kind == ALERT_DOWN)
 		watch_notes(wd->w)->timing.worsening.is_ban = alert->reason.blocked;
 	if (kind == ALERT_FAILURES)
-		watch_notes(wd->w)->share.has_alert = alert->reason.unconfirmed;
+		watch_notes(wd->w)->share.has_alert =
+			alert->reason.unconfirmed ||
+			(alert->severity == SEVERITY_CRITICAL && failure_share_applies(wd->w));
 	if (kind == ALERT_REGIONAL && alert->reason.unconfirmed)
 		shared_fault_restore(wd->w);
 	certificates_restore(wd, alert);

@@ -56,6 +56,14 @@ static int64_t critical_at(const struct watch *w)
 		       : at_ms;
 }
 
+/* When the failures alert becomes critical at the earliest; INT64_MAX: it is. */
+static int64_t partial_due_at(const struct watch *w)
+{
+	return partial_has_alert(w) ? INT64_MAX
+				    : outage_clock_partial_at(w) +
+					      outage_clock_long_wait_ms(outage_clock_wait_ms(w));
+}
+
 enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m, json_t *out)
 {
 	struct watched_monitor *wd = verdicts_find(v, &m->id);
@@ -67,12 +75,18 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 		return WAKING_NO_OUTAGE;
 	const struct watch *w = wd->w;
 	bool is_down = watch_explain(w, now_ms, NULL, &tally) == DECISION_DOWN || w->down;
-	if (!is_down && tally.down == 0 && !w->slot[ALERT_UNDETERMINED].open)
+	bool is_partial = partial_has_alert(w) ||
+			  (partial_goes_on(w) && outage_clock_partial_at(w) != 0 && !w->down);
+	if (!is_down && !is_partial && tally.down == 0 && !w->slot[ALERT_UNDETERMINED].open)
 		return WAKING_NO_OUTAGE;
 	if (wd->maintained)
 		return WAKING_MAINTENANCE;
 	if (w->block == BLOCK_PARENT && !w->slot[ALERT_DOWN].open)
 		return WAKING_PARENT;
+	if (is_partial) {
+		p = coming(wd, ALERT_FAILURES, partial_due_at(w), partial_of(w)->since_ms);
+		return alerts_prospect(v->c->alerts, m, &p, out);
+	}
 	if (w->rule.opinions == OPINIONS_DECIDE && w->opinions && w->opinions->overruled)
 		return WAKING_REACHED;
 	if (is_down)

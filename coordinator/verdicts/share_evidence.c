@@ -56,3 +56,21 @@ void share_evidence_append(const struct watched_monitor *wd, char *text, size_t 
 	if (!has_region || share->reason == REASON_OK) /* half of the form has no translation */
 		text[start] = '\0';
 }
+
+void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t room)
+{
+	const struct partial *p = partial_of(wd->w);
+	int failing = __builtin_popcount(p->seats), seats = wd->w->rule.quorum.seats;
+	int status = p->reason == REASON_HTTP_STATUS ? failure_share_of(wd->w)->status : 0;
+	char share[16], status_text[16];
+
+	snprintf(share, sizeof(share), "%d %%", (100 * p->failed + p->checks / 2) / p->checks);
+	snprintf(status_text, sizeof(status_text), SAY_BARE_STATUS, status);
+	const char *why = status != 0 ? status_text : reason_text_en((enum reason)p->reason);
+	if (seats == 1)
+		snprintf(text, room, SAY_PARTIAL, share, why);
+	else if (failing >= seats)
+		snprintf(text, room, SAY_PARTIAL_ALL, share, seats, why);
+	else
+		snprintf(text, room, SAY_PARTIAL_SOME, share, failing, seats, why);
+}

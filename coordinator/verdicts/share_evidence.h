@@ -10,5 +10,7 @@ void share_evidence_take(
 	struct watched_monitor *wd, const struct vote *vote, const struct result *r);
 /* Appends ": HTTP status 502; seen from REGION, …" to TEXT. */
 void share_evidence_append(const struct watched_monitor *wd, char *text, size_t room);
+/* Writes the reason of a partial outage to TEXT. Requires partial_has_figures(). */
+void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t room);
 
 #endif

@@ -5,7 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
-enum member_type { MEMBER_INSTANT, MEMBER_DURATION, MEMBER_FLAG };
+enum member_type { MEMBER_INSTANT, MEMBER_DURATION, MEMBER_NUMBER, MEMBER_FLAG };
 
 // clang-format off
 #define AT(member) offsetof(struct watch_timing, member)
@@ -20,6 +20,11 @@ static const struct member {
 	{"certain_from_wall_ms", MEMBER_INSTANT, AT(clock.certain.from_ms)},
 	{"certain_until_wall_ms", MEMBER_INSTANT, AT(clock.certain.until_ms)},
 	{"certain_level_ms", MEMBER_DURATION, AT(clock.certain.level_ms)},
+	{"partial_from_wall_ms", MEMBER_INSTANT, AT(clock.partial.from_ms)},
+	{"partial_until_wall_ms", MEMBER_INSTANT, AT(clock.partial.until_ms)},
+	{"partial_level_ms", MEMBER_DURATION, AT(clock.partial.level_ms)},
+	{"partial_since_wall_ms", MEMBER_INSTANT, AT(partial.since_ms)},
+	{"partial_phase", MEMBER_NUMBER, AT(partial.phase)},
 	{"severe_wall_ms", MEMBER_INSTANT, AT(worsening.severe_since_ms)},
 	{"recovered_wall_ms", MEMBER_INSTANT, AT(worsening.recovered_at_ms)},
 	{"was_full", MEMBER_FLAG, AT(clock.was_full)},
@@ -58,6 +63,9 @@ static bool is_needed(const struct watched_monitor *wd, int64_t now_ms)
 
 	if (t->worsening.is_ban || t->worsening.is_disputed || t->worsening.is_announced ||
 		t->worsening.recovered_at_ms != 0)
+		return true;
+	if (t->clock.partial.from_ms != 0 || t->clock.partial.level_ms != 0 ||
+		t->partial.phase == PARTIAL_OUTAGE)
 		return true;
 	if (wd->stored_timing != 0)
 		return !outage_clock_is_empty(w, now_ms);
@@ -139,6 +147,7 @@ static void load(void *arg, const struct id *monitor, const json_t *document)
 	t->clock.failed_at_ms = wd->v->started_at_ms;
 	if (t->clock.failing.from_ms != t->clock.certain.from_ms)
 		t->clock.reached_at_ms = wd->v->started_at_ms;
+	partial_resume(wd->w, wd->v->started_at_ms);
 	wd->stored_timing = fingerprint_of(t);
 }
 

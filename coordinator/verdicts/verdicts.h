@@ -59,6 +59,8 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
  * result that was delayed does not vote. */
 enum vote_outcome verdicts_result(struct verdicts *v, const struct probe *probe,
 	const struct result *result, const char *text);
+/* Takes the RESULT of a sample (core/sampling.h). */
+void verdicts_sample(struct verdicts *v, const struct probe *probe, const struct result *result);
 /* Takes a RESULT about no registered monitor. It counts only if PROBE was asked for it as a second opinion. */
 void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struct result *result);
 /* Like verdicts_result(), for the coordinator's own observation of a monitor that no probe checks. */

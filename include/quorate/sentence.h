@@ -42,6 +42,7 @@
 #define SAY_ONE_PROVIDER "; their probes share the provider %s"
 #define SAY_ONE_HOST     "; their probes share one host"
 #define SAY_FAILURES     "%d of %d checks failed in the last %s"
+#define SAY_REQUESTS     " of requests fail"
 #define SAY_SEEN_FROM    "; seen from "
 #define SAY_HTTP_STATUS  "HTTP status %ld"
 #define SAY_DISSENTS     "probe %s (%s) contradicts the quorum on %d of its %d monitors"
@@ -142,6 +143,12 @@
 	NAMED(LIMIT_CROSSED, "%s: usually below %s ms at this hour, limit %s ms; slow", .ja = "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms（超過中）") \
 	NAMED(LIMIT_PENDING, "%s: no limit yet, the history has not been read", .ja = "$1：履歴の読み込み前のため、しきい値はまだありません") \
 	NAMED(NO_LIMIT, "%s: no limit yet, this hour needs two days of results", .ja = "$1：しきい値の学習には、この時間帯の結果が 2 日分必要です") \
+	NAMED(PARTIAL_ALL, "%s" SAY_REQUESTS " from all %d regions: %s", .ja = "全 $2 リージョンからのリクエストの $1、@3", \
+		SHORT("quorum.failures", "failing $1 of requests from all $2 regions: $3", "全$2リージョンで$1が失敗、@3")) \
+	NAMED(PARTIAL_SOME, "%s" SAY_REQUESTS " from %d of %d regions: %s", .ja = "$3 リージョン中 $2 で、リクエストの $1、@4", \
+		SHORT("quorum.failures", "failing $1 of requests from $2 of $3 regions: $4", "$3リージョン中$2で$1が失敗、@4")) \
+	NAMED(PARTIAL, "%s" SAY_REQUESTS ": %s", .ja = "リクエストの $1、@2", \
+		SHORT("quorum.failures", "failing $1 of requests: $2", "$1が失敗、@2")) \
 	ROW(SAY_FAILURES ": %s" SAY_SEEN_FROM "%s", .ja = "直近 @3のチェック $2 回中 $1 回、@4、検知したリージョンは $5", \
 		SHORT("quorum.failures", "$1 of $2 in the last #3, $4", "直近@3に$2回中$1回、@4")) \
 	ROW(SAY_FAILURES, .ja = "直近 @3のチェック $2 回中 $1 回", SHORT("quorum.failures", "$1 of $2 in the last #3", "直近@3に$2回中$1回")) \
@@ -216,6 +223,7 @@
 	ROW("%d days", .ja = "$1 日") \
 	ROW("%d hour", .ja = "$1 時間") \
 	ROW("%d hours", .ja = "$1 時間") \
+	NAMED(BARE_STATUS, "status %d", .ja = "ステータス $1") \
 	/* Stored authors of acknowledgements */ \
 	ROW("the phone …%s", .ja = "電話 …$1") \
 	ROW("%s (link)", .ja = "$1（リンク）") \

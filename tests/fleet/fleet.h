@@ -67,10 +67,10 @@ extern const char *const method_names[METHODS];
 
 /* A long outage in which only some requests fail. */
 struct part {
-	int per_mille;  /* of the requests */
-	bool in_turn;   /* as behind a round-robin balancer; otherwise at random */
-	bool times_out; /* otherwise they get status 503 */
-	int minutes;    /* its length, below 100; 0: an hour */
+	int per_mille;        /* of the requests */
+	bool in_turn;         /* as behind a round-robin balancer; otherwise at random */
+	bool times_out;       /* otherwise they get status 503 */
+	int minutes;          /* its length, below 100; 0: an hour */
 	int every_minutes;    /* requests fail only in one of so many minutes; 0: in all */
 	bool has_broken_path; /* ODD_PROBE does not reach the target meanwhile */
 
@@ -86,8 +86,8 @@ struct world {
 	int seats;  /* quorum.seats; 0: the default */
 	bool quiet; /* paths and regions have no faults but those of the hardship */
 	enum hardship hardship;
-	struct part part; /* for PARTIAL */
-	int interval_minutes;     /* at most 10; 0: the default */
+	struct part part;     /* for PARTIAL */
+	int interval_minutes; /* at most 10; 0: the default */
 	enum second_opinion_option second_opinion;
 	int64_t after_ms;   /* alert.after */
 	bool liar;          /* a probe says the opposite of what it sees */

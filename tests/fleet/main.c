@@ -34,12 +34,12 @@
 
 /* ---- the worlds */
 
-#define ONE_PROBE    .regions = 1, .probes_in_region = 1, .rivals = SINGLE
-#define THREE_PROBES .regions = 3, .probes_in_region = 1
-#define THREE_SEATS  .regions = REGIONS, .probes_in_region = PROBES_IN_REGION, .seats = 3
-#define FIVE_SEATS   .regions = REGIONS, .probes_in_region = PROBES_IN_REGION
-#define PROBES_OF(n) .regions = n, .probes_in_region = 1
-#define OUTAGE(...) .hardship = PARTIAL, .part = {.per_mille = __VA_ARGS__}
+#define ONE_PROBE     .regions = 1, .probes_in_region = 1, .rivals = SINGLE
+#define THREE_PROBES  .regions = 3, .probes_in_region = 1
+#define THREE_SEATS   .regions = REGIONS, .probes_in_region = PROBES_IN_REGION, .seats = 3
+#define FIVE_SEATS    .regions = REGIONS, .probes_in_region = PROBES_IN_REGION
+#define PROBES_OF(n)  .regions = n, .probes_in_region = 1
+#define OUTAGE(...)   .hardship = PARTIAL, .part = {.per_mille = __VA_ARGS__}
 #define HARMLESS(...) .quiet = true, OUTAGE(__VA_ARGS__, .is_harmless = true)
 /* The monitors are at different dates, so they are no evidence about a common probe. */
 #define REPLAY(n, size)                                                                            \
@@ -108,18 +108,18 @@ static const struct world worlds[] = {
 	{"one of 2 back ends hangs, three probes", THREE_PROBES, OUTAGE(500, .page_minutes = 12, .in_turn = true, .times_out = true)},
 	{"one of 3 back ends hangs, three probes", THREE_PROBES, OUTAGE(333, .page_minutes = 20, .in_turn = true, .times_out = true)},
 	{"one of 4 back ends hangs, five seats", FIVE_SEATS, OUTAGE(250, .page_minutes = 20, .in_turn = true, .times_out = true)},
-	{"5 % get 503, one probe", PROBES_OF(1), HARMLESS(50)},
+	{"5 % get 503, one probe", PROBES_OF(1), HARMLESS(50, .most_paged = 0.01)},
 	{"5 % get 503, three probes", THREE_PROBES, HARMLESS(50)},
 	{"5 % get 503, five seats", FIVE_SEATS, HARMLESS(50)},
 	{"5 % time out, three probes", THREE_PROBES, HARMLESS(50, .times_out = true)},
 	{"1 % get 503, three probes", THREE_PROBES, HARMLESS(10)},
 	{"0.1 % get 503, three probes", THREE_PROBES, HARMLESS(1)},
 	{"1 % get 503 and a path is broken, three probes", THREE_PROBES, HARMLESS(10, .has_broken_path = true)},
-	{"25 % time out, one probe", PROBES_OF(1), HARMLESS(250, .times_out = true, .most_paged = 1)},
-	{"a deploy of 60 s every five minutes, three probes", THREE_PROBES, HARMLESS(1000, .every_minutes = 5, .most_paged = 1)},
-	{"rolling deploy, one probe", PROBES_OF(1), HARMLESS(500, .minutes = 5, .most_paged = 1)},
-	{"rolling deploy, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .most_paged = 1)},
-	{"rolling deploy, in turn, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .in_turn = true, .most_paged = 1)},
+	{"25 % time out, one probe", PROBES_OF(1), HARMLESS(250, .times_out = true, .most_paged = 0.2)},
+	{"a deploy of 60 s every five minutes, three probes", THREE_PROBES, HARMLESS(1000, .every_minutes = 5)},
+	{"rolling deploy, one probe", PROBES_OF(1), HARMLESS(500, .minutes = 5, .most_paged = 0.33)},
+	{"rolling deploy, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .most_paged = 0.47)},
+	{"rolling deploy, in turn, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .in_turn = true)},
 	{"one probe", REPLAY(1, 1)},
 	// clang-format on
 };
@@ -153,7 +153,8 @@ static bool blames(const struct fleet_setup *s, const struct quarantines *quaran
 
 	for (int probe = 0; probe < s->probes; probe++)
 		times += quarantines->history[probe].times;
-	return s->world->quiet && s->world->hardship != ONE_REGION && s->world->hardship != PARTIAL && times > 0;
+	return s->world->quiet && s->world->hardship != ONE_REGION &&
+	       s->world->hardship != PARTIAL && times > 0;
 }
 
 static bool is_within_bounds(const struct fleet_setup *s, const struct figures *f)

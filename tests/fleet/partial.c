@@ -44,8 +44,8 @@ bool partial_is_kept(const struct fleet_setup *s, const struct tally_of *t)
 	if (is_short)
 		return pages->not_paged <= 1 + pages->outages / 20;
 	return to_page_s(pages, IN_TIME) <= 60 * part->page_minutes &&
-	       (s->seats < 3 ||
-		       (to_chat_s(t) <= CHAT_WITHIN_S && pages->sent <= MOST_PAGES * pages->outages));
+	       (s->seats < 3 || (to_chat_s(t) <= CHAT_WITHIN_S &&
+					pages->sent <= MOST_PAGES * pages->outages));
 }
 
 static void print_seconds(const char *name, double seconds)
@@ -60,7 +60,8 @@ void partial_print(const struct fleet_setup *s, const struct totals *sum)
 {
 	const struct tally_of *t = &sum->of[QUORATE];
 	const struct page_tally *pages = &t->pages;
-	double scheduled = (double)t->outages * s->seats * (double)s->outage_ms / (double)s->interval_ms;
+	double scheduled =
+		(double)t->outages * s->seats * (double)s->outage_ms / (double)s->interval_ms;
 	bool is_harmless = s->world->part.is_harmless, is_row = getenv("FIGURES") != NULL;
 
 	if (pages->outages == 0 || t->outages == 0)
@@ -75,6 +76,6 @@ void partial_print(const struct fleet_setup *s, const struct totals *sum)
 		print_seconds("95 % to page", to_page_s(pages, IN_TIME));
 		print_seconds("95 % to chat", to_chat_s(t));
 	}
-	printf(", \"samples per scheduled check\": \"%.1f\"%s\n", (double)sum->outage_samples / scheduled,
-		is_row ? "}}}" : "");
+	printf(", \"samples per scheduled check\": \"%.1f\"%s\n",
+		(double)sum->outage_samples / scheduled, is_row ? "}}}" : "");
 }

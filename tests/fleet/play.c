@@ -200,6 +200,13 @@ static void order_voter(struct play *p, const struct watch_action *a, int voter)
 		push_check(p, &p->voter[voter], a->first_round + r, reach_ms + r * a->gap_ms);
 }
 
+static void order_sample(struct play *p, const struct watch_action *a)
+{
+	p->notes->totals->samples++;
+	p->notes->totals->outage_samples += is_in_long_outage(p->s, p->monitor, p->now_ms);
+	order_voter(p, a, a->voter);
+}
+
 static void order_burst(struct play *p, const struct watch_action *a)
 {
 	int64_t reach_ms = p->now_ms + LINK_MS;
@@ -252,6 +259,8 @@ void play_evaluate(struct play *p)
 			order_burst(p, a);
 		else if (a->type == WATCH_ORDER_VOTER)
 			order_voter(p, a, a->voter);
+		else if (a->type == WATCH_ORDER_SAMPLE)
+			order_sample(p, a);
 		else if (a->type == WATCH_ASK_OPINIONS)
 			opinions_ask(p, a->first_opinion);
 		else if (a->type == WATCH_OPEN && a->kind == ALERT_DOWN)
@@ -280,10 +289,10 @@ static bool repeats(const struct play *p, const struct watch_voter *v, bool down
 {
 	const struct vote *held = &v->scheduled;
 
-	return !p->s->every && p->w->burst.goal == BURST_NONE && !p->w->unanswered &&
-	       p->w->pace == PACE_TOGETHER && p->w->steady_since_ms == 0 &&
-	       outage_clock_read(p->w).failing_at_ms == 0 && p->w->onset_ms == 0 &&
-	       v->regular_verdict == held->verdict && held->present &&
+	return !p->s->every && partial_of(p->w)->phase == PARTIAL_NONE && v->is_in_run == down &&
+	       p->w->burst.goal == BURST_NONE && !p->w->unanswered && p->w->pace == PACE_TOGETHER &&
+	       p->w->steady_since_ms == 0 && outage_clock_read(p->w).failing_at_ms == 0 &&
+	       p->w->onset_ms == 0 && v->regular_verdict == held->verdict && held->present &&
 	       (held->verdict == VERDICT_DOWN) == down &&
 	       held->ended_at_ms + watch_fresh_ms(&p->w->rule) >= p->now_ms &&
 	       held->started_at_ms > p->w->decided_at_ms;
@@ -334,7 +343,9 @@ static bool passes_balancer(struct play *p, struct arrival *a)
 	if (!a->down || !p->s->world->part.times_out)
 		return true;
 	if (a->round == 0)
-		push(p, &(struct arrival){.at_ms = a->started_at_ms + SUSPECT_MS, .probe = a->probe, .suspicion = true});
+		push(p, &(struct arrival){.at_ms = a->started_at_ms + SUSPECT_MS,
+				.probe = a->probe,
+				.suspicion = true});
 	a->how = FAILS_HANGING;
 	a->at_ms = a->ended_at_ms = a->started_at_ms + TIMEOUT_MS;
 	push(p, a);
@@ -400,14 +411,16 @@ bool play_is_calm(const struct play *p)
 	const struct watch *w = p->w;
 
 	if (p->s->every || p->n_pending > 0 || w->burst.goal != BURST_NONE || w->down ||
+		partial_of(w)->phase != PARTIAL_NONE || p->routing.loose.history.episode.is_open ||
 		(w->state != STATE_UP && w->state != STATE_DEGRADED) ||
 		(p->s->world->rivals && !rivals_are_calm(&p->rivals)))
 		return false;
 	for (int i = 0; i < w->n_voters; i++) {
 		enum view newest = p->voter[i].newest;
 		const struct watch_voter *v = &w->voter[i];
-		if (newest == SEES_NOTHING || v->regular_verdict != v->scheduled.verdict ||
-			!v->scheduled.present || v->inherited ||
+		if (newest == SEES_NOTHING || (v->is_in_run && v->excluded == EXCLUDED_NOT) ||
+			v->regular_verdict != v->scheduled.verdict || !v->scheduled.present ||
+			v->inherited ||
 			(v->scheduled.verdict == VERDICT_DOWN) != (newest == SEES_DOWN) ||
 			(newest == SEES_DOWN && v->excluded == EXCLUDED_NOT))
 			return false;

@@ -163,9 +163,11 @@ void world_prepare(struct fleet_setup *s)
 
 	s->liar = w->liar ? LIAR : NOBODY;
 	s->probes = w->regions * w->probes_in_region + w->spares;
-	s->outage_length = w->hardship == QUARTER_FAILS || w->hardship == PARTIAL ? FAULT_6000S
-										     : FAULT_600S;
-	s->outage_ms = w->hardship != PARTIAL ? fault_ms[s->outage_length] : w->part.minutes != 0 ? w->part.minutes * MINUTE_MS : HOUR_MS;
+	s->outage_length =
+		w->hardship == QUARTER_FAILS || w->hardship == PARTIAL ? FAULT_6000S : FAULT_600S;
+	s->outage_ms = w->hardship != PARTIAL ? fault_ms[s->outage_length]
+		       : w->part.minutes != 0 ? w->part.minutes * MINUTE_MS
+					      : HOUR_MS;
 	policy_resolve(s);
 	s->quarantine = !w->no_quarantine;
 	s->ill_minutes = calloc((size_t)minutes_of(s), 2);
@@ -272,7 +274,9 @@ unsigned faults_at(const struct fleet_setup *s, int monitor, int probe, int64_t 
 		return recording_next_loss(s->recording, monitor, probe, at_ms) == at_ms
 			       ? 1U << FAULT_600S
 			       : 0;
-	if (fails_with_others(s, probe, at_ms) || is_odd(s, NEVER_REACHES, probe) || (s->world->part.has_broken_path && probe == ODD_PROBE && is_in_long_outage(s, monitor, at_ms)))
+	if (fails_with_others(s, probe, at_ms) || is_odd(s, NEVER_REACHES, probe) ||
+		(s->world->part.has_broken_path && probe == ODD_PROBE &&
+			is_in_long_outage(s, monitor, at_ms)))
 		return 1U << FAULT_600S;
 	return faults_of(path, s->path_share, at_ms) | shared_faults(s, monitor, probe, at_ms) |
 	       region_faults(s, KIND_REGION_BLIND, probe, at_ms);
@@ -368,12 +372,16 @@ static bool sees_long_outages(const struct fleet_setup *s, int monitor, int prob
  * matters, so play.c decides what becomes of them. */
 static unsigned fails_one_in(const struct world *w)
 {
-	return w->hardship == QUARTER_FAILS ? 4 : w->hardship == HALF_FAILS ? 2 : back_ends_of(w) != 0;
+	return w->hardship == QUARTER_FAILS ? 4
+	       : w->hardship == HALF_FAILS  ? 2
+					    : back_ends_of(w) != 0;
 }
 
 unsigned back_ends_of(const struct world *w)
 {
-	return w->hardship == BACK_END ? 2 : w->part.in_turn ? 1000U / (unsigned)w->part.per_mille : 0;
+	return w->hardship == BACK_END ? 2
+	       : w->part.in_turn       ? 1000U / (unsigned)w->part.per_mille
+				       : 0;
 }
 
 static bool fails_at_random(const struct fleet_setup *s, uint64_t path, int64_t at_ms)

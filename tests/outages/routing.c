@@ -22,7 +22,77 @@ static void close_alert(struct routing *r, struct routed_alert *a, int64_t now_m
 	note_sent(r, a, CHAT, now_ms);
 	note_sent(r, a, PAGER, now_ms);
 	a->is_open = false;
+	if (a->history.episode.is_open && outage_may_be_carried_by(a->alert.kind) && r->may_outlast)
+		r->loose = *a;
+	a->history.episode.is_open = false;
 }
+
+/* ---- episodes that pass from one alert to the next, as in coordinator/alerts/episodes.c */
+
+/* The alert that has the open episode of the outages; NULL: there is none. */
+static struct routed_alert *episode_holder(struct routing *r)
+{
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		if (r->of_kind[kind].history.episode.is_open && outage_may_be_carried_by(kind))
+			return &r->of_kind[kind];
+	return r->loose.history.episode.is_open ? &r->loose : NULL;
+}
+
+/* Removes the pager from the recipients of A, and returns it; without a target if A has none. */
+static struct planner_recipient take_pager(struct routed_alert *a)
+{
+	for (size_t i = 0; i < a->history.n_recipients; i++) {
+		struct planner_recipient one = a->recipients[i];
+		if (one.target != &channels[PAGER])
+			continue;
+		a->recipients[i] = a->recipients[--a->history.n_recipients];
+		return one;
+	}
+	return (struct planner_recipient){0};
+}
+
+static void continue_episode(struct routing *r, struct routed_alert *a)
+{
+	struct routed_alert *holder = episode_holder(r);
+
+	if (!holder)
+		r->woken_before_wall_ms = r->woken_wall_ms;
+	a->alert.woken_before_wall_ms = r->woken_before_wall_ms;
+	if (!holder || holder == a || !r->may_outlast ||
+		!outage_is_carried_by(&a->alert.outage, a->alert.kind, a->alert.severity))
+		return;
+	struct planner_recipient pager = take_pager(holder);
+	(void)take_pager(a);
+	if (pager.target)
+		a->recipients[a->history.n_recipients++] = pager;
+	a->history.episode = holder->history.episode;
+	holder->history.episode.is_open = false;
+}
+
+static void note_episode(struct routing *r, const struct routed_alert *a)
+{
+	const struct episode *e = &a->history.episode;
+
+	if (!e->is_open || e->woken_wall_ms == r->woken_wall_ms ||
+		!outage_may_be_carried_by(a->alert.kind))
+		return;
+	r->woken_wall_ms = e->woken_wall_ms;
+	r->may_outlast = episode_may_outlast(e, &a->alert.outage);
+}
+
+/* Returns when time alone can end the episode. */
+static int64_t follow_loose(struct routing *r, const struct watch *w, int64_t now_ms)
+{
+	struct episode *e = &r->loose.history.episode;
+
+	if (!e->is_open)
+		return INT64_MAX;
+	const struct outage o = outage_of(w, 0, now_ms);
+	(void)episode_follow(e, o.is_failing, o.is_partial, now_ms);
+	return e->works_wall_ms + e->calm_ms > now_ms ? e->works_wall_ms + e->calm_ms : INT64_MAX;
+}
+
+/* ---- alerts */
 
 static void open_alert(struct routed_alert *a, const struct watch_action *action, int64_t now_ms)
 {
@@ -40,6 +110,7 @@ static void open_alert(struct routed_alert *a, const struct watch_action *action
 /* An outage is critical even while its severity is unknown. */
 static void change_alert(struct routed_alert *a, const struct watch_action *action)
 {
+	a->alert.only_resumed = action->is_relapse || action->worse_since_ms == 0;
 	a->alert.got_worse = action->worse_since_ms > a->sent_ms[PAGER] ||
 			     (action->kind != ALERT_DOWN && action->severity == SEVERITY_CRITICAL &&
 				     a->alert.severity != SEVERITY_CRITICAL);
@@ -50,7 +121,7 @@ static void change_alert(struct routed_alert *a, const struct watch_action *acti
 static bool informs_only(const struct watch *w, enum alert_kind kind)
 {
 	return (kind == ALERT_REGIONAL && w->shared.informs_only) ||
-	       (kind == ALERT_FAILURES && failure_share_of(w)->has_alert);
+	       (kind == ALERT_FAILURES && failure_share_of(w)->has_alert && !partial_has_alert(w));
 }
 
 static void take(struct routing *r, const struct watch_action *action, int64_t now_ms)
@@ -86,8 +157,10 @@ static int64_t plan(struct routing *r, struct routed_alert *a, struct watch *w, 
 	a->alert.began_wall_ms = a->started_at_ms;
 	a->history.recipients = a->recipients;
 	a->history.clocks = a->clocks;
+	continue_episode(r, a);
 	struct planner_result result = planner_run(&a->alert, &routing, &a->history, marks, now_ms);
 	int64_t next_ms = result.next_wall_ms;
+	note_episode(r, a);
 	if (result.recheck_wall_ms != 0) {
 		recheck_request(w, result.recheck_wall_ms);
 		recheck_wake(w, now_ms, &next_ms);
@@ -110,12 +183,11 @@ static int64_t plan(struct routing *r, struct routed_alert *a, struct watch *w, 
 int64_t routing_follow(
 	struct routing *r, struct watch *w, const struct watch_actions *actions, int64_t now_ms)
 {
-	int64_t next_ms = INT64_MAX;
-
 	w->wake = (struct planner_wake){r->wake_after_ms != UNSET, r->wake_after_ms};
 	r->sent[CHAT] = r->sent[PAGER] = r->opened[CHAT] = r->opened[PAGER] = 0;
 	for (int i = 0; i < actions->n; i++)
 		take(r, &actions->item[i], now_ms);
+	int64_t next_ms = follow_loose(r, w, now_ms);
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
 		int64_t at_ms = r->of_kind[kind].is_open ? plan(r, &r->of_kind[kind], w, now_ms)
 							 : INT64_MAX;

@@ -83,7 +83,7 @@ static void check(struct play *p, int seat, int64_t round, int64_t at_ms)
 static void carry_out_order(struct play *p, const struct watch_action *a, int64_t now_ms)
 {
 	for (int seat = 0; seat < SEATS; seat++) {
-		bool is_asked = a->type == WATCH_ORDER_VOTER
+		bool is_asked = a->type == WATCH_ORDER_VOTER || a->type == WATCH_ORDER_SAMPLE
 					? a->voter == seat
 					: a->type == WATCH_ORDER_BURST && !a->staggered;
 		for (int i = 0; is_asked && i < a->rounds; i++)

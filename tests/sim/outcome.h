@@ -26,7 +26,7 @@ struct outcome {
 	int n_records;
 	/* For each expectation of a state, a seat, a quarantine, output or items: whether it was met at its time. */
 	bool was_shown[SCN_EXPECTS_MAX];
-	int bursts[SCN_MONITORS_MAX], opinions[SCN_MONITORS_MAX];
+	int bursts[SCN_MONITORS_MAX], opinions[SCN_MONITORS_MAX], samples[SCN_MONITORS_MAX];
 	int explained[SCN_MONITORS_MAX][ALERT_KIND_COUNT];
 	char broken[160]; /* a rule that must hold in every scenario, and did not; "": none */
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tests/sim/probes.h"
 
+#include "coordinator/core/sampling.h"
 #include "probe/clock_jump.h"
 #include "probe/engine/schedule.h"
 #include "probe/engine/usual_time.h"
@@ -177,6 +178,7 @@ static void start_cb(void *arg, struct job *job, int64_t round)
 		.monitor = setup_monitor_at(m->target),
 		.is_opinion = is_opinion,
 		.started_at_ms = clock_now_ms()};
+	lab.out->samples[a->monitor] += round_is_sample(round);
 	a->view = look(p, a->monitor);
 	result_unset(&a->result);
 	a->result.monitor = m->id;

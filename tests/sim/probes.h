@@ -9,7 +9,7 @@
 #include "tests/sim/outcome.h"
 #include "tests/sim/setup.h"
 
-/* The pointers are borrowed. OUT receives the numbers of second opinions. */
+/* The pointers are borrowed. OUT receives the numbers of second opinions and samples. */
 void probes_start(const struct scn *s, uint64_t seed, const struct registered_probe *registered,
 	struct outcome *out);
 /* To be called when the coordinator has started, and before it stops. */

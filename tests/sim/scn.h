@@ -45,7 +45,7 @@
  *   expect no alert KINDS [SUBJECT]
  *   expect exactly|at least|at most N alert KINDS [SUBJECT] [open at 20m]
  *   expect exactly|at least|at most N explained KINDS [SUBJECT]
- *   expect exactly|at least|at most N bursts|opinions [MONITOR]
+ *   expect exactly|at least|at most N bursts|opinions|samples [MONITOR]
  *   expect alert|close KINDS [SUBJECT] within 10s    of the last step above
  *   expect state MONITOR|all STATE at 20m
  *   expect quarantine|no quarantine 2 from MONITOR|all at 20m      (probe 2's votes)
@@ -169,6 +169,7 @@ enum scn_expectation {
 	EXPECT_SEVERITY,   /* severity, kinds: some alert had it */
 	EXPECT_BURSTS,     /* relation, number */
 	EXPECT_OPINIONS,   /* the same: requests for a second opinion */
+	EXPECT_SAMPLES,    /* the same */
 	EXPECT_PROMOTED,   /* monitor */
 	EXPECT_QUARANTINE, /* number: 1 or 0; probe, monitor, at_ms */
 	EXPECT_SEAT,       /* the same */

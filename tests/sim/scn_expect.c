@@ -77,6 +77,8 @@ static void read_counted(struct reader *r, struct scn_expect *e)
 		e->what = EXPECT_BURSTS;
 	} else if (reader_accept(r, "opinions")) {
 		e->what = EXPECT_OPINIONS;
+	} else if (reader_accept(r, "samples")) {
+		e->what = EXPECT_SAMPLES;
 	} else {
 		e->what = EXPECT_ALERTS;
 		if (reader_accept(r, "explained"))

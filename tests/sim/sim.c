@@ -64,6 +64,8 @@ static int count_of_monitors(
 			n += o->bursts[i];
 		if (e->what == EXPECT_OPINIONS)
 			n += o->opinions[i];
+		if (e->what == EXPECT_SAMPLES)
+			n += o->samples[i];
 		for (int kind = 0; e->what == EXPECT_EXPLAINED && kind < ALERT_KIND_COUNT; kind++)
 			if (e->kinds & (1U << kind))
 				n += o->explained[i][kind];
@@ -93,6 +95,7 @@ static bool is_met(const struct scn *s, const struct scn_expect *e, const struct
 	case EXPECT_EXPLAINED:
 	case EXPECT_BURSTS:
 	case EXPECT_OPINIONS:
+	case EXPECT_SAMPLES:
 		return scn_allows(e, count_of_monitors(s, e, o));
 	case EXPECT_STATE:
 	case EXPECT_QUARANTINE:
@@ -124,8 +127,8 @@ static void tell_records(const struct scn *s, const struct outcome *o)
 		putchar('\n');
 	}
 	for (int i = 0; i < s->n_monitors; i++)
-		printf("    %s: %d bursts, %d opinions\n", s->monitor[i].name, o->bursts[i],
-			o->opinions[i]);
+		printf("    %s: %d bursts, %d opinions, %d samples\n", s->monitor[i].name,
+			o->bursts[i], o->opinions[i], o->samples[i]);
 }
 
 static bool judge(const struct scn *s, const struct outcome *o)

@@ -5,7 +5,7 @@
 
 bool episode_applies(const struct planner_alert *alert)
 {
-	return (alert->outage.is_failing &&
+	return ((alert->outage.is_failing || alert->outage.is_partial) &&
 		       outage_is_carried_by(&alert->outage, alert->kind, alert->severity)) ||
 	       (waking_is_measured(alert) && alert->severity == SEVERITY_CRITICAL);
 }
@@ -26,7 +26,7 @@ struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms,
 	return e;
 }
 
-bool episode_follow(struct episode *e, bool fails, int64_t wall_ms)
+bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall_ms)
 {
 	if (fails) {
 		if (e->works_wall_ms != 0 || e->resumed_wall_ms > wall_ms)
@@ -37,8 +37,13 @@ bool episode_follow(struct episode *e, bool fails, int64_t wall_ms)
 	if (e->works_wall_ms == 0 || e->works_wall_ms > wall_ms) /* the clock may be set back */
 		e->works_wall_ms = wall_ms;
 	e->resumed_wall_ms = 0;
-	e->is_open = wall_ms < e->works_wall_ms + e->calm_ms;
+	e->is_open = stays_open || wall_ms < e->works_wall_ms + e->calm_ms;
 	return !e->is_open;
+}
+
+bool episode_may_outlast(const struct episode *e, const struct outage *o)
+{
+	return e->is_open && (e->calm_ms > 0 || o->flapping || o->may_be_partial);
 }
 
 int64_t episode_worse_wall_ms(const struct episode *e)

@@ -9,6 +9,7 @@
  *   failures less than W apart                    W
  *   the second outage within EPISODE_MEMORY_MS    EPISODE_STEADY_MS
  *   a critical threshold                          2 W, below critical
+ *   a partial outage                              W, and 30 checks (partial.h)
  *
  * A failure that resumes and then lasts for EPISODE_STEADY_MS is a change for the worse. An episode belongs to the outage and not to
  * an alert, so it passes to the alert that carries the outage next (alerts/episodes.h).
@@ -33,14 +34,17 @@ struct episode {
 	int64_t resumed_wall_ms; /* since when it fails again, until that wakes or is acknowledged */
 };
 
+struct outage;
 struct planner_alert;
 
 /* Whether ALERT reports a failure for which a wake-up begins an episode. */
 bool episode_applies(const struct planner_alert *alert);
 /* The episode of a wake-up for ALERT, to which the wait WAIT_MS has applied. */
 struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms);
-/* Notes whether the monitor of the open episode E fails. Returns whether that ends it. */
-bool episode_follow(struct episode *e, bool fails, int64_t wall_ms);
+/* Whether E, the episode of the outage O, can be expected to pass to another alert. */
+bool episode_may_outlast(const struct episode *e, const struct outage *o);
+/* Notes whether the monitor of the open episode E fails. Returns whether that ends it. With STAYS_OPEN, only its times change. */
+bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall_ms);
 /* Since when an outage has been a change for the worse, or will be; INT64_MAX: it is none. */
 int64_t episode_worse_wall_ms(const struct episode *e);
 

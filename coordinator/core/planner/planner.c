@@ -194,7 +194,8 @@ static void send_updates(struct planner_pass *r)
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		struct planner_recipient *one = &h->recipients[i];
 		if (one->notified && one->target && one->due != MESSAGE_OPENING &&
-			!planner_episode_withholds(r, one))
+			!planner_episode_withholds(r, one) &&
+			(r->alert->by_person || !is_absorbed_for(r, one->target)))
 			one->due = MESSAGE_UPDATE;
 	}
 }

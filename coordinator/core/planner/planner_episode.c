@@ -21,7 +21,8 @@ static bool has_become_unbroken(struct planner_pass *r)
 	const struct planner_alert *alert = r->alert;
 	int64_t wall_ms = episode_worse_wall_ms(&r->history->episode);
 
-	if (wall_ms == INT64_MAX || outage_suspends(&alert->outage, alert->kind) ||
+	if (wall_ms == INT64_MAX || alert->outage.is_partial ||
+		outage_suspends(&alert->outage, alert->kind) ||
 		!outage_is_carried_by(&alert->outage, alert->kind, alert->severity) ||
 		alert->outage.clock.failing_at_ms == 0)
 		return false;
@@ -57,12 +58,11 @@ void planner_follow_episode(struct planner_pass *r)
 		*e = (struct episode){0};
 	if (!e->is_open || r->alert->outage.unconfirmed)
 		return;
-	r->result.episode_ended = episode_follow(e, is_failing(r->alert), r->now_wall_ms);
-	if (episode_applies(
-		    r->alert)) { /* its time counts, but a damped alert cannot report the end */
-		r->result.episode_ended = false;
-		e->is_open = true;
-	}
+	/* A damped alert cannot report the end, and the votes do not show that of a partial outage. */
+	bool stays_open = episode_applies(r->alert) ||
+			  (r->alert->outage.is_partial && !waking_is_measured(r->alert));
+	r->result.episode_ended =
+		episode_follow(e, is_failing(r->alert), stays_open, r->now_wall_ms);
 	if (e->works_wall_ms != 0)
 		wake_at(r, e->works_wall_ms + e->calm_ms);
 	r->result.unbroken = has_become_unbroken(r);

@@ -105,6 +105,14 @@ static inline void wake_at_boundary(struct planner_pass *r, const struct planner
 	wake_at(r, span->to_wall_ms);
 }
 
+/* Whether CHANNEL hears of the outage through another alert. */
+static inline bool is_absorbed_for(
+	const struct planner_pass *r, const struct planner_target *channel)
+{
+	return channel->reach != REACH_PROGRAM &&
+	       outage_absorbs(&r->alert->outage, r->alert->kind, r->alert->severity);
+}
+
 /* The instant at which the clocks are read. */
 static inline int64_t reading_wall_ms(const struct planner_pass *r)
 {

@@ -142,7 +142,8 @@ static int64_t settled_wall_ms(const struct planner_pass *r, const struct waking
 	const struct planner_wake *wake = waking_option(r->alert, r->routing, way->route);
 
 	if (!wake->is_set ||
-		!(alert_traits(r->alert->kind)->yields || waking_follows_outages(r->alert, way)) ||
+		!(outage_displaces(&r->alert->outage, r->alert->kind) ||
+			waking_follows_outages(r->alert, way)) ||
 		r->history->resumed_wall_ms == 0 || (one && !one->unwoken))
 		return 0;
 	return r->history->resumed_wall_ms + wake->after_ms;
@@ -301,6 +302,10 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 	if (((is_program ? r->kinds : r->people_kinds) & ~ignored) == 0 ||
 		(lead->route && (is_program ? r->skips_programs : r->skips_people)))
 		return;
+	if (is_absorbed_for(r, channel)) {
+		r->is_represented = true;
+		return;
+	}
 	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))
 		return;
 	const struct planner_lead waking = waking_lead(r, channel, *lead);

@@ -76,7 +76,7 @@ static int64_t later(int64_t a_ms, int64_t b_ms)
 /* Whether ALERT is of a kind through which the outage clock wakes. */
 static bool follows_clock(const struct planner_alert *alert)
 {
-	return alert->outage.is_watched && outage_may_be_carried_by(alert->kind);
+	return outage_sets_wait_of(&alert->outage, alert->kind);
 }
 
 static int64_t by_clock(

@@ -138,7 +138,7 @@ static char *title_of(const struct pager_options *options, const struct notifica
 	else if (count > 1)
 		mem_append(
 			&title, "%lld monitors%s%s are down: ", count, *host ? " on " : "", host);
-	if (!reason)
+	if (!reason || strstr(n->headline, reason))
 		mem_append(&title, "%s", n->headline);
 	else if (count > 1 || is_blind)
 		mem_append(&title, ja ? "%s。%s" : "%s; %s", reason, n->headline);

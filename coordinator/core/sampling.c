@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/core/sampling.h"
+
+#include "coordinator/core/confirm_pace.h"
+#include "coordinator/core/watch_internal.h"
+
+#include <sys/param.h>
+
+#define PER_INTERVAL  6
+#define PERIOD_MIN_MS 10000
+#define GAP_MIN_MS    2000 /* on average, between the samples of all voters */
+#define CLEARANCE_MS  1500 /* before and after a scheduled check */
+#define SKIP_ONE_IN   4
+#define PAUSE_MS      HOUR_MS
+
+/* A timeout has to arrive before the next result of its voter, or runs would merge. */
+int64_t sampling_period_ms(const struct watch *w)
+{
+	int64_t least_ms = MAX(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
+	int64_t wanted_ms = MAX(w->rule.interval_ms / PER_INTERVAL, w->rule.timeout_ms);
+
+	return MAX(least_ms, wanted_ms);
+}
+
+bool sampling_is_rejected(const struct vote *vote)
+{
+	return vote_is_ban(vote) || vote->reason == REASON_TCP_SERVICE_REFUSED ||
+	       vote->reason == REASON_NTP_REFUSED;
+}
+
+bool sampling_admits(
+	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
+{
+	if (!watch_notes(w))
+		return true;
+	struct sampling *n = &watch_notes(w)->timing.sampling;
+	if (round_is_sample(round))
+		n->taken_at_ms = vote->ended_at_ms;
+	if (!sampling_is_rejected(vote) || sampling_is_rejected(&v->scheduled) ||
+		n->taken_at_ms == 0 || vote->started_at_ms - n->taken_at_ms >= MINUTE_MS)
+		return true;
+	n->paused_until_ms = vote->ended_at_ms + PAUSE_MS;
+	return round != 0 || !vote_is_throttled(vote);
+}
+
+static bool is_allowed(const struct watch *w, int64_t now_ms)
+{
+	return w->rule.takes_samples && confirm_pace_allows_bursts(w) && w->n_voters > 0 &&
+	       sampling_period_ms(w) < w->rule.interval_ms && !watch_is_blocked(w) &&
+	       w->doubt_since_ms == 0 && now_ms >= watch_timing(w)->sampling.paused_until_ms;
+}
+
+/* When a sample disturbs no other check: NOW_MS or later. Scheduled checks that leave no room between them are not avoided. */
+static int64_t free_at(const struct watch *w, int64_t now_ms)
+{
+	int64_t at_ms = MAX(now_ms, watch_certificate(w)->verify_until_ms),
+		interval_ms = w->rule.interval_ms;
+
+	if (w->burst.rounds > 0)
+		at_ms = MAX(at_ms, burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS);
+	for (int i = 0; i < w->n_voters && interval_ms / w->n_voters >= 4 * CLEARANCE_MS; i++) {
+		int64_t into_ms =
+			(at_ms + CLEARANCE_MS - w->voter[i].regular_started_ms) % interval_ms;
+		if (into_ms < 2 * CLEARANCE_MS)
+			return at_ms + 2 * CLEARANCE_MS - into_ms;
+	}
+	return at_ms;
+}
+
+/* The core has no source of randomness, and needs no more than a hash of the time. */
+static int64_t draw(int64_t seed, int64_t below)
+{
+	uint64_t x = (uint64_t)seed * UINT64_C(0x9e3779b97f4a7c15);
+
+	return (int64_t)((x ^ x >> 32) * UINT64_C(0x9e3779b97f4a7c15) >> 32) % below;
+}
+
+static void order(struct watch *w, struct evaluation *s, struct sampling *n)
+{
+	n->voter = (n->voter + 1 + (draw(-s->now_ms, SKIP_ONE_IN) == 0)) % w->n_voters;
+	if (!fate_speaks(s->fate[n->voter]) || sampling_is_rejected(&w->voter[n->voter].scheduled))
+		return;
+	struct watch_action *action = evaluation_act(s, WATCH_ORDER_SAMPLE);
+	action->voter = n->voter;
+	action->rounds = 1;
+	action->first_round = SAMPLE_ROUND_MIN + w->next_round++;
+}
+
+void sampling_follow(struct watch *w, struct evaluation *s)
+{
+	struct sampling *n = &watch_notes(w)->timing.sampling;
+
+	if (!partial_is_in_doubt(w, s) || !is_allowed(w, s->now_ms)) {
+		n->due_at_ms = 0;
+		return;
+	}
+	if (n->due_at_ms != 0 && s->now_ms >= n->due_at_ms)
+		n->due_at_ms = free_at(w, s->now_ms);
+	if (s->now_ms < n->due_at_ms)
+		return;
+	if (n->due_at_ms != 0)
+		order(w, s, n);
+	int64_t gap_ms = sampling_period_ms(w) / w->n_voters;
+	n->due_at_ms = s->now_ms + gap_ms * 3 / 4 + draw(s->now_ms, gap_ms / 2);
+}

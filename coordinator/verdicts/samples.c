@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/samples.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/url.h"
+#include "proto/monitor/monitor.h"
+
+#include <glib.h>
+#include <stdlib.h>
+
+#define PERMIT_PERIODS 3 /* a confirmation can interrupt the samples for that long */
+
+struct sample_permit {
+	struct id monitor;
+	uint64_t organization;
+	int64_t until_ms;
+};
+
+struct sampled_address {
+	uint32_t hash;
+	struct sample_permit permit[SAMPLED_PER_ADDRESS];
+	UT_hash_handle hh;
+};
+
+/* A host with several addresses keeps one of them while it is sampled, and thus its permit. */
+void samples_note_address(struct watched_monitor *wd, const struct result *r)
+{
+	char host[URL_HOST_SIZE];
+
+	if (!r->address ||
+		(wd->address_hash != 0 &&
+			(r->verdict != VERDICT_DOWN || partial_of(wd->w)->phase != PARTIAL_NONE)))
+		return;
+	url_host(r->address, host);
+	wd->address_hash = g_str_hash(host);
+}
+
+/* The name of the host stands in for an address that no result has had. */
+static struct sampled_address *sampled_address_of(const struct watched_monitor *wd)
+{
+	uint32_t hash = wd->address_hash;
+	struct sampled_address *a;
+	char host[MONITOR_HOST_SIZE];
+	int port;
+
+	if (hash == 0) {
+		monitor_destination(&wd->entry->m, host, &port);
+		hash = g_str_hash(host);
+	}
+	HASH_FIND(hh, wd->v->sampled, &hash, sizeof(hash), a);
+	if (a)
+		return a;
+	a = mem_alloc(sizeof(*a));
+	a->hash = hash;
+	HASH_ADD(hh, wd->v->sampled, hash, sizeof(a->hash), a);
+	return a;
+}
+
+static struct sample_permit *held_permit(
+	struct sampled_address *a, const struct id *monitor, int64_t now_ms)
+{
+	for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
+		if (a->permit[i].until_ms > now_ms && id_equal(&a->permit[i].monitor, monitor))
+			return &a->permit[i];
+	return NULL;
+}
+
+static int permits_of(const struct sampled_address *a, uint64_t organization)
+{
+	int n = 0;
+
+	for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
+		n += a->permit[i].organization == organization;
+	return n;
+}
+
+/* Each organization has its own people to wake, so its first monitor displaces the second one of another. */
+static struct sample_permit *vacant_permit(
+	struct sampled_address *a, uint64_t organization, int64_t now_ms)
+{
+	struct sample_permit *spare = NULL;
+
+	for (int i = 0; i < SAMPLED_PER_ADDRESS; i++) {
+		if (a->permit[i].until_ms <= now_ms)
+			return &a->permit[i];
+		if (permits_of(a, a->permit[i].organization) > 1)
+			spare = &a->permit[i];
+	}
+	return permits_of(a, organization) == 0 ? spare : NULL;
+}
+
+bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms)
+{
+	struct probe_record *probe = verdicts_record(wd->v, wd->w->voter[index].key);
+
+	if (!probe)
+		return false;
+	uint64_t organization = quarantine_organization(monitor_organization(&wd->entry->m));
+	int64_t rate = budget_of_probe(probe->scheduled_per_1000_s, BUDGET_SAMPLE);
+	struct budget *budget = &probe->budget[BUDGET_SAMPLE];
+	struct sampled_address *a = sampled_address_of(wd);
+	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);
+
+	/* The second half of a probe's budget is for the monitors that it samples already. */
+	if (!permit && budget_has(budget, rate, 1, now_ms - BUDGET_DEPTH_MS / 2))
+		permit = vacant_permit(a, organization, now_ms);
+	if (!permit)
+		return false;
+	if (!budget_has(budget, rate, 1, now_ms)) {
+		permit->until_ms = 0;
+		return false;
+	}
+	budget_take(budget, rate, 1, now_ms);
+	*permit = (struct sample_permit){
+		wd->id, organization, now_ms + PERMIT_PERIODS * sampling_period_ms(wd->w)};
+	return true;
+}
+
+void samples_sweep(struct verdicts *v, int64_t now_ms)
+{
+	struct sampled_address *a, *next;
+
+	HASH_ITER (hh, v->sampled, a, next) {
+		bool is_used = false;
+		for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
+			is_used |= a->permit[i].until_ms > now_ms;
+		if (is_used)
+			continue;
+		HASH_DEL(v->sampled, a);
+		free(a);
+	}
+}
