@@ -175,6 +175,19 @@ static const struct watch_voter *suspecting(const struct watch *w, int64_t now_m
 	return NULL;
 }
 
+bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms)
+{
+	if (s->down == 0 || s->working == 0 || w->down || !w->wake.is_set ||
+		!failure_share_applies(w) || w->rule.quorum.seats < PATHS_MIN)
+		return false;
+	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
+		if (v->is_in_run && recent_runs(w, v, s->now_ms) > 0 &&
+			v->changed_at_ms > after_ms &&
+			v->regular_started_ms - v->changed_at_ms > w->rule.interval_ms / 2)
+			return true;
+	return false;
+}
+
 bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s)
 {
 	if (partial_of(w)->phase == PARTIAL_NONE)

@@ -70,6 +70,8 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 void partial_take_back(struct watch *w);
 /* Whether further checks would tell more. They do not while the failures are steady. */
 bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s);
+/* Whether a run that began after AFTER_MS looks like a broken path, but could be a dead back end whose turn always meets one voter. */
+bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms);
 /* In each evaluation, after `down` may have changed. */
 void partial_follow(struct watch *w, const struct evaluation *s);
 void partial_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);

@@ -81,6 +81,7 @@ static void order(struct watch *w, struct evaluation *s, struct sampling *n)
 	if (!fate_speaks(s->fate[n->voter]) || sampling_is_rejected(&w->voter[n->voter].scheduled))
 		return;
 	struct watch_action *action = evaluation_act(s, WATCH_ORDER_SAMPLE);
+	n->ordered_at_ms = s->now_ms;
 	action->voter = n->voter;
 	action->rounds = 1;
 	action->first_round = SAMPLE_ROUND_MIN + w->next_round++;
@@ -89,8 +90,10 @@ static void order(struct watch *w, struct evaluation *s, struct sampling *n)
 void sampling_follow(struct watch *w, struct evaluation *s)
 {
 	struct sampling *n = &watch_notes(w)->timing.sampling;
+	/* One sample shifts the turns of a balancer. */
+	bool is_wanted = partial_is_in_doubt(w, s) || partial_may_keep_step(w, s, n->ordered_at_ms);
 
-	if (!partial_is_in_doubt(w, s) || !is_allowed(w, s->now_ms)) {
+	if (!is_wanted || !is_allowed(w, s->now_ms)) {
 		n->due_at_ms = 0;
 		return;
 	}

@@ -20,7 +20,7 @@
 
 /* It is kept in the notes of a watch. An instant of 0 means none. */
 struct sampling {
-	int64_t due_at_ms;
+	int64_t due_at_ms, ordered_at_ms;
 	int64_t taken_at_ms; /* when the newest result arrived */
 	int64_t paused_until_ms;
 	int voter; /* the index of the one that had the last turn */

@@ -142,6 +142,11 @@ const struct stored_field stored_fields[] = {
 	{STORE_MAIL_BUDGET, "", SINCE_ANY},
 	{STORE_PROOFS, "", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "partial_from_wall_ms", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "partial_until_wall_ms", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "partial_level_ms", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "partial_since_wall_ms", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "partial_phase", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "unsteady", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "muted", SINCE_ANY},
 };

@@ -119,7 +119,7 @@ static const struct world worlds[] = {
 	{"a deploy of 60 s every five minutes, three probes", THREE_PROBES, HARMLESS(1000, .every_minutes = 5)},
 	{"rolling deploy, one probe", PROBES_OF(1), HARMLESS(500, .minutes = 5, .most_paged = 0.33)},
 	{"rolling deploy, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .most_paged = 0.47)},
-	{"rolling deploy, in turn, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .in_turn = true)},
+	{"rolling deploy, in turn, three probes", THREE_PROBES, HARMLESS(500, .minutes = 5, .in_turn = true, .most_paged = 0.04)},
 	{"one probe", REPLAY(1, 1)},
 	// clang-format on
 };

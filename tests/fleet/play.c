@@ -289,7 +289,8 @@ static bool repeats(const struct play *p, const struct watch_voter *v, bool down
 {
 	const struct vote *held = &v->scheduled;
 
-	return !p->s->every && partial_of(p->w)->phase == PARTIAL_NONE && v->is_in_run == down &&
+	return !p->s->every && partial_of(p->w)->phase == PARTIAL_NONE &&
+	       (v->excluded != EXCLUDED_NOT || (!v->is_in_run && !down)) &&
 	       p->w->burst.goal == BURST_NONE && !p->w->unanswered && p->w->pace == PACE_TOGETHER &&
 	       p->w->steady_since_ms == 0 && outage_clock_read(p->w).failing_at_ms == 0 &&
 	       p->w->onset_ms == 0 && v->regular_verdict == held->verdict && held->present &&
