@@ -19,11 +19,13 @@ from typing import Any
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PAGE, README = (os.path.join(ROOT, name) for name in ("docs/benchmarks.md", "README.md"))
 PREFIX = "figures: "
-SIMULATED = {"fleet", "fleet costs", "harder fleet", "replay", "recorded outages", "restored outages"}
+SIMULATED = {"fleet", "fleet costs", "harder fleet", "partial outages", "harmless failures", "replay", "recorded outages", "restored outages"}
 # Rows and columns that the simulations print, and the page omits
 NOT_SHOWN = {"five seats, `second_opinion: false`", "five seats, one probe lies, no quarantine", "five seats, one probe lies, `second_opinion: true`",
              "majority of responses", "half fails, five seats, `second_opinion: false`", "two regions, three seats among 24 probes",
-             "one region, no other faults", "one host, no other faults", "quorate, `wake_after: 1m`", "90th percentile to page"}
+             "one region, no other faults", "one host, no other faults", "quorate, `wake_after: 1m`", "90th percentile to page",
+             "half fails, three probes", "half fails, five seats", "a quarter fails, three probes", "a quarter fails, five seats",
+             "back end, three probes", "samples per monitor"}
 # Tables in which each column is a run of its own. Their last row names the version and the processor.
 PER_COLUMN = {"coordinator"}
 ORIGIN_ROW = "measured with"
@@ -37,7 +39,8 @@ MEASURED = [
     ("Processor time of one run, and memory, of all processes", "{} s, {} MB", ["CPU seconds in one run", "Resident MB, all processes"]),
 ]
 SIMULATION = ("A monitor wakes somebody needlessly {} times a year with one probe. With three probes it is {} times if their paths fail independently,\n"
-              "and {} times in the worst of the [harder worlds](docs/benchmarks.md#harder-worlds).\n")
+              "and {} times in the worst of the [harder worlds](docs/benchmarks.md#harder-worlds).\n"
+              "On [recorded Internet paths](docs/benchmarks.md#real-paths), {} wake-ups a year are doubtful with one probe, and {} with three.\n")
 
 
 def read(path: str) -> str:
@@ -147,7 +150,8 @@ def with_headlines(readme: str, page: str) -> str:
     readme = with_part(readme, "measured", head + "|---" * len(rows[0]) + "|\n" + "".join(lines))
     mild, harder = ({row: text.split()[0] for row, text in column_of(page, table, "needless wake-ups").items()} for table in ("fleet", "harder fleet"))
     worst = max((mean for row, mean in harder.items() if row.endswith(", three probes")), key=lambda mean: float(mean.replace(",", "")))
-    return with_part(readme, "simulated", SIMULATION.format(mild["one probe"], mild["three probes"], worst))
+    recorded = column_of(page, "replay", "doubtful wake-ups")
+    return with_part(readme, "simulated", SIMULATION.format(mild["one probe"], mild["three probes"], worst, recorded["one probe"], recorded["three probes"]))
 
 
 def write(path: str, text: str) -> None:
