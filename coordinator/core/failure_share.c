@@ -20,11 +20,6 @@
 
 _Static_assert(SEATS_MAX <= 32, "a bit for each seat");
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* ---- the rule */
 
 bool failure_share_applies(const struct watch *w)

@@ -18,11 +18,6 @@ static int64_t newer(int64_t a_ms, int64_t b_ms)
 	return is_after(a_ms, b_ms) ? a_ms : b_ms;
 }
 
-static int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* ---- one gauge */
 
 static int64_t left_ms(const struct outage_gauge *g, int drain, int64_t at_ms)

@@ -6,8 +6,6 @@
 #include "coordinator/core/unjudged.h"
 #include "coordinator/core/watch_internal.h"
 
-#include <sys/param.h>
-
 /* If a quarter of the checks fail, about 100 of them fill the sum. At 5 % it takes more than 100 million. */
 #define RUN_WEIGHT 7
 #define SUM_FULL   (8 * RUN_WEIGHT)
@@ -72,10 +70,10 @@ static void count(struct partial *p, bool fails, bool begins_run)
 	p->checks++;
 	p->failed = (int16_t)(p->failed + fails);
 	if (begins_run)
-		p->sum = (int16_t)MIN(p->sum + RUN_WEIGHT, SUM_MAX);
+		p->sum = (int16_t)lesser(p->sum + RUN_WEIGHT, SUM_MAX);
 	if (!fails) {
-		p->sum = (int16_t)MAX(p->sum - 1, 0);
-		p->successes = (int16_t)MIN(p->successes + 1, PARTIAL_OVER_CHECKS);
+		p->sum = (int16_t)larger(p->sum - 1, 0);
+		p->successes = (int16_t)lesser(p->successes + 1, PARTIAL_OVER_CHECKS);
 	}
 }
 
@@ -94,7 +92,7 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	struct partial *p = &watch_notes(w)->timing.partial;
 	if (fails) {
 		p->successes = 0;
-		p->failed_at_ms = MAX(p->failed_at_ms, vote->started_at_ms);
+		p->failed_at_ms = larger(p->failed_at_ms, vote->started_at_ms);
 		p->seats |= UINT32_C(1) << v->seat;
 		if (p->phase != PARTIAL_OUTAGE || p->reason == REASON_OK) /* routes select by it */
 			p->reason = vote->reason;
@@ -107,7 +105,7 @@ void partial_take_back(struct watch *w)
 {
 	struct partial *p = &watch_notes(w)->timing.partial;
 
-	p->sum = (int16_t)MAX(p->sum - CONFIRMED_RUNS * RUN_WEIGHT, 0);
+	p->sum = (int16_t)larger(p->sum - CONFIRMED_RUNS * RUN_WEIGHT, 0);
 }
 
 /* ---- seats */
@@ -227,7 +225,7 @@ void partial_resume(struct watch *w, int64_t now_ms)
 
 	if (p->phase == PARTIAL_NONE)
 		return;
-	p->phase = MIN(p->phase, PARTIAL_OUTAGE);
+	p->phase = lesser(p->phase, PARTIAL_OUTAGE);
 	p->resumed_at_ms = now_ms;
 	p->failed_at_ms = now_ms;
 	p->sum = p->phase >= PARTIAL_LIKELY ? SUM_FULL - LIKELY_OF(SUM_FULL) : 0;
@@ -245,7 +243,7 @@ static int64_t unbroken_at(const struct watch *w)
 
 	if (!w->down || g->from_ms != 0)
 		return INT64_MAX;
-	return MAX(w->down_since_ms, g->until_ms - hold_ms(w)) + PARTIAL_UNBROKEN_MS;
+	return larger(w->down_since_ms, g->until_ms - hold_ms(w)) + PARTIAL_UNBROKEN_MS;
 }
 
 static bool is_over(const struct watch *w, const struct partial *p, int64_t now_ms)
@@ -303,7 +301,7 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 	}
 	outage_clock_follow_partial(w, fills(w, s, p), s->now_ms);
 	int64_t reached = phase_reached(w, p);
-	p->phase = MAX(p->phase, reached);
+	p->phase = larger(p->phase, reached);
 }
 
 void partial_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)

@@ -4,8 +4,6 @@
 #include "coordinator/core/confirm_pace.h"
 #include "coordinator/core/watch_internal.h"
 
-#include <sys/param.h>
-
 #define PER_INTERVAL  6
 #define PERIOD_MIN_MS 10000
 #define GAP_MIN_MS    2000 /* on average, between the samples of all voters */
@@ -16,10 +14,10 @@
 /* A timeout has to arrive before the next result of its voter, or runs would merge. */
 int64_t sampling_period_ms(const struct watch *w)
 {
-	int64_t least_ms = MAX(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
-	int64_t wanted_ms = MAX(w->rule.interval_ms / PER_INTERVAL, w->rule.timeout_ms);
+	int64_t least_ms = larger(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
+	int64_t wanted_ms = larger(w->rule.interval_ms / PER_INTERVAL, w->rule.timeout_ms);
 
-	return MAX(least_ms, wanted_ms);
+	return larger(least_ms, wanted_ms);
 }
 
 bool sampling_is_rejected(const struct vote *vote)
@@ -53,11 +51,11 @@ static bool is_allowed(const struct watch *w, int64_t now_ms)
 /* When a sample disturbs no other check: NOW_MS or later. Scheduled checks that leave no room between them are not avoided. */
 static int64_t free_at(const struct watch *w, int64_t now_ms)
 {
-	int64_t at_ms = MAX(now_ms, watch_certificate(w)->verify_until_ms),
+	int64_t at_ms = larger(now_ms, watch_certificate(w)->verify_until_ms),
 		interval_ms = w->rule.interval_ms;
 
 	if (w->burst.rounds > 0)
-		at_ms = MAX(at_ms, burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS);
+		at_ms = larger(at_ms, burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS);
 	for (int i = 0; i < w->n_voters && interval_ms / w->n_voters >= 4 * CLEARANCE_MS; i++) {
 		int64_t into_ms =
 			(at_ms + CLEARANCE_MS - w->voter[i].regular_started_ms) % interval_ms;

@@ -5,7 +5,7 @@
 #include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
 
-#include <glib.h>
+#include <string.h>
 #include <stdlib.h>
 
 #define PERMIT_PERIODS 3 /* a confirmation can interrupt the samples for that long */
@@ -22,6 +22,14 @@ struct sampled_address {
 	UT_hash_handle hh;
 };
 
+static uint32_t hash_host(const char *host)
+{
+	unsigned hash;
+
+	HASH_VALUE(host, strlen(host), hash);
+	return hash;
+}
+
 /* A host with several addresses keeps one of them while it is sampled, and thus its permit. */
 void samples_note_address(struct watched_monitor *wd, const struct result *r)
 {
@@ -32,7 +40,7 @@ void samples_note_address(struct watched_monitor *wd, const struct result *r)
 			(r->verdict != VERDICT_DOWN || partial_of(wd->w)->phase != PARTIAL_NONE)))
 		return;
 	url_host(r->address, host);
-	wd->address_hash = g_str_hash(host);
+	wd->address_hash = hash_host(host);
 }
 
 /* The name of the host stands in for an address that no result has had. */
@@ -45,7 +53,7 @@ static struct sampled_address *sampled_address_of(const struct watched_monitor *
 
 	if (hash == 0) {
 		monitor_destination(&wd->entry->m, host, &port);
-		hash = g_str_hash(host);
+		hash = hash_host(host);
 	}
 	HASH_FIND(hh, wd->v->sampled, &hash, sizeof(hash), a);
 	if (a)
