@@ -135,6 +135,14 @@ static bool works_again(const struct message *m, const char *text)
 	       (strstr(text, alone) || strstr(text, listed));
 }
 
+static bool is_listed_as_acknowledged(const struct message *m, const char *text)
+{
+	char words[NAME_SIZE];
+
+	snprintf(words, sizeof(words), "%s, acknowledged", m->case_id);
+	return strstr(text, words);
+}
+
 static bool says_over(const struct message *m)
 {
 	if (m->kind == KIND_SLOW)
@@ -156,8 +164,11 @@ static void take_push(struct bench *b, const json_t *entry)
 	int n = message_read(entry, all), n_items = 0;
 	bool is_reminder = n > 1 && b->world.with[WITH_REMINDERS]; /* a digest does not say so */
 
-	for (int i = 0; i < n; i++)
-		all[i].good_news |= works_again(&all[i], value_text(entry, "body.message", ""));
+	for (int i = 0; i < n; i++) {
+		const char *text = value_text(entry, "body.message", "");
+		all[i].good_news |= works_again(&all[i], text);
+		all[i].acknowledged = is_listed_as_acknowledged(&all[i], text);
+	}
 	if (all->loud)
 		b->pushed_at_s = b->now_s;
 	for (const struct message *m = all; m < all + n; m++) {
@@ -171,7 +182,8 @@ static void take_push(struct bench *b, const json_t *entry)
 		is_reminder |= m->event == EVENT_REMINDER;
 		if (says_over(m))
 			endings_take(b, c);
-		else if (all->loud && may_wake(m) && !(m->repeated && c->is_woken))
+		else if (all->loud && !m->acknowledged && may_wake(m) &&
+			 !(m->repeated && c->is_woken))
 			items[n_items++] = c;
 	}
 	if (n_items > 0)

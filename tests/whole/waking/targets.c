@@ -84,7 +84,8 @@ static void follow_certainties(
 
 static void follow_beliefs(struct bench *b, struct target *t, struct seats real, struct seats found)
 {
-	if (real.failing + found.failing > 0) {
+	if (real.failing + found.failing > 0 ||
+		(real.running == 0 && t->may_fail_at_s == b->now_s - 1)) {
 		if (t->may_fail_at_s < b->now_s - 1)
 			t->may_fail_from_s = b->now_s;
 		t->failures += t->may_fail_from_s == b->now_s;
