@@ -5,7 +5,7 @@
 all:
   vars:
     ansible_user: admin
-    quorate_packages: ../build/deb        # what `make deb` built
+    quorate_packages: ../build/deb        # what `make deb` built, relative to this file
   children:
     quorate_coordinator:
       hosts:
@@ -38,7 +38,7 @@ all:
             office-1.example.net:
           vars:
             quorate_probe_region: office
-            quorate_probe_proxy: http://proxy.example.net:3128      # its only way out
+            quorate_probe_proxy: http://proxy.example.net:3128      # delete this line if the host needs no proxy
             quorate_probe_allow_addresses: [10.20.0.0/16]           # beyond public addresses
             # quorate_probe_settings:
             #   anchors: [ping: 10.20.0.1, tcp: "10.20.0.53:53", {http: "https://status.example.com/", proxy: office}]
