@@ -110,13 +110,14 @@ def test_page_separate_hosts(lab: Lab) -> None:
 
 @needs(check=True)
 def test_page_readme(lab: Lab) -> None:
-    """README.md: its targets exist, its file applies, and its other commands are those that test_page_quickstart runs."""
-    targets, example, steps = (text for _, _, text in blocks("README.md"))
+    """README.md: its targets exist, its file applies, and its other commands are those that test_page_quickstart and test_docker.py run."""
+    compose, steps, targets, example = (text for _, _, text in blocks("README.md"))
     c = lab.coordinator().start()
     for argv, given in ((["secret", "set", "phone-url"], "https://ntfy.example.net/topic\n"), (["apply", "-f", "-", "--dry-run"], example)):
         done = lab.cli(c, *argv, input=given)
         equal(done.returncode, 0, f"the status of {argv[0]}, which says {done.stderr}")
     equal(steps, blocks("docs/quickstart.md")[0][2], "the commands of the quick start")
+    equal(set(compose.splitlines()) - set(blocks("docs/containers.md")[0][2].splitlines()), set(), "commands that the Compose guide lacks")
     known = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
     for line in targets.splitlines():
         check(re.search(rf"(?m)^{line.partition('#')[0].strip()} ", known), f"make help lacks: {line}")
