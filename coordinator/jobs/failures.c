@@ -12,30 +12,52 @@
 #define OTHER_FAILURE_MS HOUR_MS
 #define SAME_FAILURE_MS  DAY_MS
 
-static enum job_excuse find_excuse(const struct heartbeat *h, int64_t now_wall_ms)
+/* Gives the job of H the EXCUSE, if its period overlaps the two instants. Returns whether the job has changed. */
+static bool try_excuse(
+	struct heartbeat *h, enum job_excuse excuse, int64_t from_wall_ms, int64_t to_wall_ms)
 {
 	const struct coordinator *c = h->jobs->c;
+	struct heartbeat_job *job = &h->record.job;
+	int64_t now_wall_ms = clock_wall_ms(), until_wall_ms = UNSET;
+
+	if (excuse == EXCUSE_OFFLINE)
+		until_wall_ms = offline_until_wall_ms(c->verdicts, from_wall_ms, to_wall_ms);
+	if (excuse == EXCUSE_MAINTENANCE)
+		until_wall_ms = registry_maintenance_until(
+			c->registry, &registry_monitor(c->registry, &h->id)->m, to_wall_ms);
+	until_wall_ms = MIN(until_wall_ms, now_wall_ms); /* a maintenance may be ended early */
+	if (until_wall_ms == UNSET ||
+		(job->excuse != EXCUSE_NONE && until_wall_ms <= job->excused_until_wall_ms))
+		return false;
+	job->excuse = (int)excuse;
+	job->excused_until_wall_ms = until_wall_ms;
+	return true;
+}
+
+static bool find_excuse(struct heartbeat *h, int64_t now_wall_ms)
+{
 	const struct heartbeat_job *job = &h->record.job;
 
 	if (job->state == JOB_FAILED)
-		return EXCUSE_NONE;
+		return false;
 	/* A run can end at any time, so its report is due throughout. */
-	if (job->running && job->state != JOB_MISSING) {
-		int64_t to_wall_ms = job->state == JOB_TOO_LONG ? job->failed_wall_ms : now_wall_ms;
-		return offline_overlaps(c->verdicts, job->started_wall_ms, to_wall_ms)
-			       ? EXCUSE_OFFLINE
-			       : EXCUSE_NONE;
-	}
+	if (job->running && job->state != JOB_MISSING)
+		return try_excuse(h, EXCUSE_OFFLINE, job->started_wall_ms,
+			job->state == JOB_TOO_LONG ? job->failed_wall_ms : now_wall_ms);
 	if (!job->owed)
-		return EXCUSE_NONE;
+		return false;
 	int64_t due_wall_ms = job_due(job, &h->schedule);
-	if (due_wall_ms > now_wall_ms)
-		return EXCUSE_NONE;
-	if (offline_overlaps(c->verdicts, due_wall_ms, due_wall_ms))
-		return EXCUSE_OFFLINE;
-	const struct monitor *m = &registry_monitor(c->registry, &h->id)->m;
-	return registry_maintenance_covers(c->registry, m, due_wall_ms) ? EXCUSE_MAINTENANCE
-									: EXCUSE_NONE;
+	return due_wall_ms <= now_wall_ms &&
+	       (try_excuse(h, EXCUSE_OFFLINE, due_wall_ms, due_wall_ms) ||
+		       try_excuse(h, EXCUSE_MAINTENANCE, due_wall_ms, due_wall_ms));
+}
+
+bool failures_extend_excuse(struct heartbeat *h)
+{
+	int64_t until_wall_ms = h->record.job.excused_until_wall_ms;
+
+	return until_wall_ms != UNSET &&
+	       try_excuse(h, (enum job_excuse)h->record.job.excuse, until_wall_ms, until_wall_ms);
 }
 
 /* Returns whether the job has changed. */
@@ -43,10 +65,8 @@ static bool follow_excuse(struct heartbeat *h, int64_t now_wall_ms)
 {
 	struct heartbeat_job *job = &h->record.job;
 
-	if (job->excuse == EXCUSE_NONE) {
-		job->excuse = (int)find_excuse(h, now_wall_ms);
-		return job->excuse != EXCUSE_NONE;
-	}
+	if (job->excuse == EXCUSE_NONE)
+		return find_excuse(h, now_wall_ms);
 	return job_is_excused(job) &&
 	       job_fail_again(job, &h->schedule, job->failed_wall_ms, now_wall_ms);
 }

@@ -44,6 +44,8 @@ struct failure_review {
 	bool changed; /* the record has to be stored */
 	bool informs; /* the recipients of the acknowledged alert get an update */
 };
+/* An excuse lasts as long as its loss of the connection or its maintenance. Returns whether the job has changed. */
+bool failures_extend_excuse(struct heartbeat *h);
 /* Applies excuses and the acknowledgement of its alert to the job of H. */
 struct failure_review failures_review(struct heartbeat *h);
 

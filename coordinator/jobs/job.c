@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define REPEATED_MS 120000
 
@@ -23,6 +24,7 @@ void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 		.ran_ms = UNSET,
 		.exit_status = UNSET,
 		.failed_wall_ms = UNSET,
+		.excused_until_wall_ms = UNSET,
 		.postponed_wall_ms = UNSET};
 }
 
@@ -32,7 +34,7 @@ static void await_next(struct heartbeat_job *job, int64_t since_wall_ms)
 	job->running = job->owed = false;
 	job->excuse = EXCUSE_NONE;
 	job->since_wall_ms = since_wall_ms;
-	job->first_started_wall_ms = job->postponed_wall_ms = UNSET;
+	job->first_started_wall_ms = job->postponed_wall_ms = job->excused_until_wall_ms = UNSET;
 }
 
 static int64_t running_since(const struct heartbeat_job *job)
@@ -212,12 +214,13 @@ bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t unt
 
 /* ---- further failures of a failing job */
 
-/* Moves JOB on to the first report whose grace time ends after AFTER_WALL_MS, and returns that end. */
+/* Moves JOB on to the first unexcused report whose grace time ends after AFTER_WALL_MS, and returns that end. */
 static int64_t skip_missed(
 	struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms)
 {
-	int64_t skip_ms =
-		after_wall_ms - schedule_grace_ms(s, job_due(job, s)) - job->since_wall_ms;
+	int64_t grace_ms = schedule_grace_ms(s, job_due(job, s)),
+		skip_ms = MAX(after_wall_ms - grace_ms, job->excused_until_wall_ms) -
+			  job->since_wall_ms;
 
 	if (skip_ms > 0)
 		job->since_wall_ms += s->every_ms > 0 ? skip_ms - skip_ms % s->every_ms : skip_ms;

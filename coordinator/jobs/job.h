@@ -47,6 +47,7 @@ struct heartbeat_job {
 	int64_t postponed_wall_ms; /* the deadline that job_resume() has granted; UNSET: none */
 	int64_t failed_wall_ms;    /* the latest failure that was noticed; UNSET: none */
 	int excuse;                /* enum job_excuse */
+	int64_t excused_until_wall_ms; /* the excuse covers all reports due by then; UNSET: none */
 };
 
 enum job_event { JOB_STARTED, JOB_SUCCEEDED, JOB_ENDED_BADLY, JOB_EXITED };
@@ -76,7 +77,7 @@ int64_t job_next_failure(
 /* Returns whether that time has come, and then gives JOB the state of that failure. */
 bool job_fail_again(struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms,
 	int64_t now_wall_ms);
-/* Whether JOB fails only by the lack of one report, which has an excuse. */
+/* Whether JOB fails only by the lack of reports that have the same excuse. */
 bool job_is_excused(const struct heartbeat_job *job);
 /* Writes what is known, as a sentence without its end. Returns TEXT. */
 const char *job_words(

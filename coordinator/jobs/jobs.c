@@ -131,6 +131,7 @@ static void tick(void *arg)
 	if (h->excused_wall_ms < jobs->away_wall_ms)
 		changed = job_resume(job, &h->schedule, jobs->away_wall_ms);
 	h->excused_wall_ms = jobs->away_wall_ms;
+	changed |= failures_extend_excuse(h);
 	changed |= job_tick(job, &h->schedule, clock_wall_ms());
 	if (changed)
 		save(h, NULL, NULL);

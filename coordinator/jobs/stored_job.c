@@ -22,6 +22,7 @@ static const struct field record_fields[] = {
 	{.name = "postponed_until", .type = FIELD_TIME, .offset = OF(job.postponed_wall_ms)},
 	{.name = "failed_at", .type = FIELD_TIME, .offset = OF(job.failed_wall_ms)},
 	{.name = "excuse", .type = FIELD_ENUM, .offset = OF(job.excuse), .names = job_excuse_names, .fallback = "\"none\""},
+	{.name = "excused_until", .type = FIELD_TIME, .offset = OF(job.excused_until_wall_ms)},
 	{.name = "known_failure", .type = FIELD_INT, .offset = OF(known_failure)},
 	{.name = "informed_at", .type = FIELD_TIME, .offset = OF(informed_wall_ms)},
 	{.name = "output", .type = FIELD_STRING, .offset = OF(output), .max = OUTPUT_KEPT_BYTES},

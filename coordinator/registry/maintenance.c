@@ -105,15 +105,16 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 	return last;
 }
 
-bool registry_maintenance_covers(struct registry *r, const struct monitor *m, int64_t wall_ms)
+int64_t registry_maintenance_until(struct registry *r, const struct monitor *m, int64_t wall_ms)
 {
+	int64_t last_wall_ms = UNSET;
 	struct window window;
 
 	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
 		if (coverage_has(&mt->about, m) && window_at(mt, wall_ms, &window) &&
-			window.from_wall_ms <= wall_ms)
-			return true;
-	return false;
+			window.from_wall_ms <= wall_ms && window.to_wall_ms > last_wall_ms)
+			last_wall_ms = window.to_wall_ms - 1;
+	return last_wall_ms;
 }
 
 static int64_t last_end(const struct maintenance *mt, int64_t wall_ms)

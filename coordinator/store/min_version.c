@@ -115,6 +115,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "quorum.failing_since", SINCE_ANY},
 	{STORE_JOB, "failed_at", SINCE_ANY},
 	{STORE_JOB, "excuse", SINCE_ANY},
+	{STORE_JOB, "excused_until", SINCE_ANY},
 	{STORE_JOB, "known_failure", SINCE_ANY},
 	{STORE_JOB, "informed_at", SINCE_ANY},
 	{STORE_INCIDENT, "notifications", SINCE_ANY},

@@ -76,10 +76,12 @@ void offline_session(struct verdicts *v, int64_t now_ms)
 	}
 }
 
-bool offline_overlaps(const struct verdicts *v, int64_t from_wall_ms, int64_t to_wall_ms)
+int64_t offline_until_wall_ms(const struct verdicts *v, int64_t from_wall_ms, int64_t to_wall_ms)
 {
 	const struct offline_period *p = &v->offline;
 
-	return p->from_at_ms != 0 && clock_from_wall_ms(to_wall_ms) >= p->worked_at_ms &&
-	       (p->to_at_ms == 0 || clock_from_wall_ms(from_wall_ms) <= p->to_at_ms);
+	if (p->from_at_ms == 0 || clock_from_wall_ms(to_wall_ms) < p->worked_at_ms)
+		return UNSET;
+	int64_t until_wall_ms = is_lasting(p) ? INT64_MAX : clock_to_wall_ms(p->to_at_ms);
+	return from_wall_ms <= until_wall_ms ? until_wall_ms : UNSET;
 }

@@ -24,7 +24,7 @@ void offline_take(
 	struct verdicts *v, uint32_t key, const struct vote *before, const struct vote *vote);
 /* To be called once a second, after the probes were judged. Reports each change to the outbox. */
 void offline_session(struct verdicts *v, int64_t now_ms);
-/* Whether the coordinator may have been offline at some time between the two instants. */
-bool offline_overlaps(const struct verdicts *v, int64_t from_wall_ms, int64_t to_wall_ms);
+/* The end of the loss that may overlap the time between the two instants. INT64_MAX: it lasts. UNSET: there is none. */
+int64_t offline_until_wall_ms(const struct verdicts *v, int64_t from_wall_ms, int64_t to_wall_ms);
 
 #endif
