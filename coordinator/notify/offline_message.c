@@ -19,8 +19,6 @@
 #define SETTLE_MS (6 * MINUTE_MS)
 #define LOOK_MS   SECOND_MS
 
-/* ---- the loss */
-
 static struct bundle *find_hold(const struct channel *c)
 {
 	struct bundle *b = c->bundles;
@@ -30,29 +28,7 @@ static struct bundle *find_hold(const struct channel *c)
 	return b;
 }
 
-static bool is_unreported(const struct notify *n)
-{
-	for (const struct channel *c = n->channels; c; c = c->next)
-		for (const struct bundle *b = c->bundles; b; b = b->next)
-			if (b->offline != OFFLINE_NOT)
-				return true;
-	return false;
-}
-
-/* A connection that fails again before its message is sent continues the same loss. */
-void offline_message_begin(struct notify *n, int64_t from_at_ms)
-{
-	if (!is_unreported(n) || from_at_ms - n->offline_to_ms > SETTLE_MS)
-		n->offline_from_ms = from_at_ms;
-	n->offline_to_ms = 0;
-}
-
-void offline_message_end(struct notify *n)
-{
-	n->offline_to_ms = clock_now_ms();
-}
-
-/* ---- its messages */
+/* ---- the messages that a loss causes */
 
 bool offline_message_may_replace(const struct alert_event *message)
 {
@@ -105,13 +81,18 @@ static bool has_ended(const struct delivery_queue *queue)
 	return true;
 }
 
+static bool gets_message(const struct channel *c)
+{
+	return c->notify->offline_from_ms != 0 && c->type && c->type->for_people &&
+	       !c->type->answer;
+}
+
 bool offline_message_holds(const struct delivery_queue *queue)
 {
 	const struct channel *c = queue->channel;
 	const struct notify *n = c->notify;
 
-	if (n->offline_from_ms == 0 || !c->type || !c->type->for_people || c->type->answer ||
-		!is_about_loss(queue))
+	if (!gets_message(c) || !is_about_loss(queue))
 		return false;
 	if (n->offline_to_ms == 0)
 		return c->trouble[0] && c->failed_at_ms >= n->offline_from_ms &&
@@ -126,7 +107,32 @@ bool offline_message_is_pending(const struct channel *c)
 	return find_hold(c) != NULL;
 }
 
-/* ---- holding them */
+/* ---- the loss */
+
+/* After a short loss, its messages may not have reached a hold yet. */
+static bool is_unreported(const struct notify *n)
+{
+	for (const struct channel *c = n->channels; c; c = c->next)
+		for (const struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next)
+			if (gets_message(c) && is_about_loss(queue))
+				return true;
+	return false;
+}
+
+/* A connection that fails again before its message is sent continues the same loss. */
+void offline_message_begin(struct notify *n, int64_t from_at_ms)
+{
+	if (!is_unreported(n) || from_at_ms - n->offline_to_ms > SETTLE_MS)
+		n->offline_from_ms = from_at_ms;
+	n->offline_to_ms = 0;
+}
+
+void offline_message_end(struct notify *n)
+{
+	n->offline_to_ms = clock_now_ms();
+}
+
+/* ---- holding its messages */
 
 /* Whether an alert of the loss is still open, or has not reached HOLD yet. */
 static bool awaits_alerts(const struct bundle *hold)
