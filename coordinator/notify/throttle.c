@@ -69,6 +69,12 @@ void throttle_accepted(struct throttle *p, int64_t now_ms)
 	p->pause_until_ms = later(p->pause_until_ms, now_ms + p->spacing_ms);
 }
 
+void throttle_resume(struct throttle *p)
+{
+	p->failures = p->pauses = 0;
+	p->pause_until_ms = p->again_at_ms = 0;
+}
+
 void throttle_failed(struct throttle *p, int64_t now_ms)
 {
 	throttle_failed_for(p, 0, now_ms);

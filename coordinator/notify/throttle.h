@@ -56,6 +56,8 @@ void throttle_began(struct throttle *p, int64_t now_ms);
 void throttle_cancelled(struct throttle *p);
 /* The receiver answered as it should: by taking the message, or by refusing it for good. */
 void throttle_accepted(struct throttle *p, int64_t now_ms);
+/* The receiver is known to work again. */
+void throttle_resume(struct throttle *p);
 /* There was no answer, or one that says that something is wrong. */
 void throttle_failed(struct throttle *p, int64_t now_ms);
 /* The same as throttle_failed(), but failed messages wait for WAIT_MS at least. */

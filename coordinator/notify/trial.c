@@ -133,7 +133,7 @@ static void advance(struct trial *t)
 		if ((t->delivery = start_step(t, c)))
 			return;
 	if (!t->draft)
-		channel_note_success(c);
+		channel_resume(c);
 	finish(t, NULL);
 }
 

@@ -273,7 +273,7 @@ static void on_tried(void *outcome, const struct trial_result *result)
 	*(const char **)outcome = result->problem ? "fails" : result->warning ? "warns" : "passes";
 }
 
-static void apprise_gets_a_message_at_most_twice(void **state)
+static void apprise_goes_on_after_one_retry(void **state)
 {
 	static const struct {
 		const char *path, *response;
@@ -281,7 +281,7 @@ static void apprise_gets_a_message_at_most_twice(void **state)
 		bool is_reported;
 		const char *test;
 	} rows[] = {
-		{"/notify/key", HTTP(424, ""), 4, 0, true, "fails"},
+		{"/notify/key", HTTP(424, ""), 4, 1, true, "fails"},
 		{"/notify/key", HTTP(500, ""), 4, 2, false, "fails"},
 		{"/notify/key", HTTP(204, ""), 2, 0, false, "warns"},
 		{"/hook", HTTP(424, ""), 4, 2, false, "fails"},
@@ -308,6 +308,77 @@ static void apprise_gets_a_message_at_most_twice(void **state)
 	}
 }
 
+static void close_alert(struct stage *s, int alert, int number)
+{
+	json_t *body = make_body(alert, number);
+	json_object_set_new(body, "type", json_string("alert.closed"));
+	json_object_set_new(json_object_get(body, "data"), "state", json_string("closed"));
+	post(s, alert, number, "down", body);
+	release(s, number);
+	json_decref(body);
+}
+
+static void apprise_loses_no_open_alert(void **state)
+{
+	static const char *const digests[] = {"\"digest\":\"0s\"", "\"digest\":\"30s\""};
+	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
+		const struct channel_sample apprise = {
+			.type = "webhook", .url_key = "webhook", .keys = digests[i]};
+		struct channel_conf conf = {0};
+		assert_int_equal(setup(state), 0);
+		struct stage *s = *state;
+		SCRIPT(s, HTTP(424, ""));
+		configure(s, &apprise, "/notify/key", &conf);
+		for (int alert = 1; alert <= 3; alert++)
+			open_alert(s, alert, "shop");
+		test_advance(s->f->loop, 10 * MINUTE_MS);
+		assert_int_equal(s->notify->counts.pending, 3);
+		assert_in_range(s->receiver.n, 4, 3 * 4);
+		int before = s->receiver.n;
+		close_alert(s, 2, 4);
+		test_advance(s->f->loop, MINUTE_MS);
+		assert_int_equal(s->receiver.n, before + 2);
+		assert_int_equal(s->notify->counts.dead, 2);
+		SCRIPT(s, OK200);
+		test_advance(s->f->loop, 15 * MINUTE_MS);
+		assert_int_equal(s->notify->counts.sent, 2);
+		assert_string_equal(reported, "");
+		teardown(state);
+		schema_clear(&channel_conf_schema, &conf);
+	}
+}
+
+static void a_passed_test_sends_what_waits(void **state)
+{
+	const struct {
+		const struct channel_sample *channel;
+		const char *response;
+	} rows[] = {
+		{&pushover, HTTP(429, "{}")},
+		{&pushover,
+			"HTTP/1.1 429 X\r\nRetry-After: 600\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"},
+		{channel_sample_of(&webhook_channel), HTTP(424, "")},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct channel_conf conf = {0};
+		const char *test = NULL;
+		assert_int_equal(setup(state), 0);
+		struct stage *s = *state;
+		s->receiver.script = (const char *const[]){rows[i].response, NULL};
+		configure(s, rows[i].channel, "/notify/key", &conf);
+		open_alert(s, 1, "shop");
+		test_advance(s->f->loop, MINUTE_MS);
+		SCRIPT(s, OK200);
+		assert_true(notify_try(s->notify, "c", false, on_tried, &test));
+		test_advance_until(s->f->loop, test);
+		test_advance(s->f->loop, 3 * SECOND_MS);
+		assert_int_equal(s->notify->counts.sent, 1);
+		assert_false(notify_has_trouble(s->notify, "c"));
+		teardown(state);
+		schema_clear(&channel_conf_schema, &conf);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -317,7 +388,9 @@ int main(void)
 		cmocka_unit_test(a_message_that_is_always_refused_delays_no_other),
 		cmocka_unit_test(every_failure_of_a_channel_for_people_is_reported),
 		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
-		cmocka_unit_test(apprise_gets_a_message_at_most_twice),
+		cmocka_unit_test(apprise_goes_on_after_one_retry),
+		cmocka_unit_test(apprise_loses_no_open_alert),
+		cmocka_unit_test(a_passed_test_sends_what_waits),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

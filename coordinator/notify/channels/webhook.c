@@ -134,14 +134,12 @@ static void judge_apprise(const struct post_answer *answer, struct delivery_resu
 			"HTTP status 204: if this is an Apprise API server, its key has no configuration, and nothing was sent";
 }
 
-/* Each retry repeats the message to the services that work, so there is only one. */
+/* Each retry repeats the message to the services that work, so only the first one comes soon. */
 static void judge_apprise_retry(const struct post_answer *answer, struct delivery_result *out)
 {
 	judge_apprise(answer, out);
-	if (answer->code == CURLE_OK && answer->status == 424) {
-		out->outcome = DELIVERY_DEAD;
-		out->is_failing = true;
-	}
+	if (answer->code == CURLE_OK && answer->status == 424)
+		out->outcome = DELIVERY_DOUBTFUL;
 }
 
 static post_judge_fn judge_for(const struct webhook_options *options, const struct outgoing *m)
