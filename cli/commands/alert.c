@@ -8,6 +8,7 @@
 #include "coordinator/messages/notification_words.h"
 #include "proto/alert.h"
 #include "proto/base/table.h"
+#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
 
@@ -29,7 +30,7 @@ static char *subject_of(const json_t *alert, bool mixed)
 						    value_text(alert, "probe", NULL))));
 }
 
-static void add_row(struct table *t, const json_t *alert, bool mixed)
+static void add_row(struct table *t, const json_t *alert, bool mixed, bool on_terminal)
 {
 	char *subject = subject_of(alert, mixed);
 	const char *state = value_text(alert, "state", NULL),
@@ -37,7 +38,11 @@ static void add_row(struct table *t, const json_t *alert, bool mixed)
 	char ago[TEXT_SIZE];
 
 	table_add_styled(t, STYLE_BOLD, value_text(alert, "case", NULL));
-	table_add_styled(t, style_of(state), state);
+	if (on_terminal && text_same(state, "acknowledged") &&
+		json_is_true(value_at(alert, "seen_by_customer")))
+		table_add_styled(t, style_of("open"), "seen by customer");
+	else
+		table_add_styled(t, style_of(state), state);
 	table_add_styled(t, style_of(severity), severity);
 	table_add(t, value_text(alert, "kind", NULL));
 	table_add(t, subject);
@@ -52,12 +57,12 @@ void evidence_alerts(struct cli *cli, const json_t *alerts)
 	static const char *const headers[] = {
 		"CASE", "STATE", "SEVERITY", "KIND", "ABOUT", "OPENED", "LASTED", "REASON", NULL};
 	struct table *t = table_new(headers);
-	bool mixed = cli_are_mixed(alerts);
+	bool mixed = cli_are_mixed(alerts), on_terminal = terminal_columns(cli->out) > 0;
 	const json_t *alert;
 	size_t i;
 
 	json_array_foreach (alerts, i, alert)
-		add_row(t, alert, mixed);
+		add_row(t, alert, mixed, on_terminal);
 	table_print(t, cli->out, cli->color, 0);
 }
 

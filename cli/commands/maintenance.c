@@ -223,8 +223,9 @@ static void tell_made(struct cli *cli, const json_t *mt)
 
 	text_print(cli->out, value_text(mt, "id", "?"));
 	fputc('\n', cli->out);
-	cli_note(cli, "Maintenance of %s: %s%s%s.", scope, window,
+	cli_note(cli, "Maintenance of %s: %s%s%s%s.", scope, window,
 		strcmp(when, "once") == 0 ? "" : ", and again ",
+		strncmp(when, "day", strlen("day")) == 0 ? "every " : "",
 		strcmp(when, "once") == 0 ? "" : when);
 	if (covers == 0)
 		cli_note(cli, "No monitor is covered yet.");

@@ -265,13 +265,21 @@ static enum event_type carry_out(
 	}
 }
 
-static bool is_refused(const struct open_alert *alert, const struct alert_act *act, bool commented,
-	char why[ALERT_WHY_SIZE])
+static bool is_refused(struct alerts *a, const struct open_alert *alert,
+	const struct alert_act *act, bool commented, char why[ALERT_WHY_SIZE])
 {
 	if (act->verb == VERB_ACKNOWLEDGE && alert->dismissed) {
 		tr_format(why, ALERT_WHY_SIZE,
 			"alert %s was closed manually by %.128s; reopen it first",
 			alert->doc.case_id, alert->doc.closed.by);
+		return true;
+	}
+	if (act->verb == VERB_REOPEN && act->by_customer &&
+		alert_state_for(&alert->doc, false) == ALERT_ACKNOWLEDGED &&
+		provider_stays_on_duty(a, alert)) {
+		tr_format(why, ALERT_WHY_SIZE,
+			"alert %s was acknowledged by the provider; only the provider can undo that",
+			alert->doc.case_id);
 		return true;
 	}
 	if (commented && alert->doc.comments.n >= COMMENTS_MAX) {
@@ -295,15 +303,15 @@ static struct open_alert *find_for_verb(
 	return entry && !registry_is_checked(entry) ? NULL : alert;
 }
 
-bool alerts_can(
-	const struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer)
+bool alerts_can(struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer)
 {
 	const struct open_alert *alert = find_for_verb(a, id_or_case, verb);
 	bool commented = verb == VERB_COMMENT;
 	char why[ALERT_WHY_SIZE];
 
 	return alert && (commented || has_effect(alert, verb, by_customer)) &&
-	       !is_refused(alert, &(struct alert_act){.verb = verb}, commented, why);
+	       !is_refused(a, alert, &(struct alert_act){.verb = verb, .by_customer = by_customer},
+		       commented, why);
 }
 
 /* REST has an episode between two alerts. The next alert stores the acknowledgement, and notifies the recipients of it. */
@@ -340,7 +348,7 @@ enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const st
 	if (!alert->doc.case_id)
 		return acknowledge_episode(a, alert, act, document);
 	commented = act->comment && !is_repeated(&alert->doc, act);
-	if (is_refused(alert, act, commented, why))
+	if (is_refused(a, alert, act, commented, why))
 		return ALERT_REFUSED;
 	type = has_effect(alert, act->verb, act->by_customer) ? carry_out(a, alert, act)
 							      : EVENT_UNKNOWN;

@@ -8,6 +8,7 @@
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/alerts/stand_ins.h"
 #include "coordinator/core/planner/waking.h"
+#include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/base/clock.h"
@@ -267,6 +268,29 @@ static bool plans_waking(const struct planner_history *h)
 	return false;
 }
 
+/* Whether the customer keeps ALERT from the provider as of this run. The runs after a restart must not repeat this. */
+static bool is_newly_silenced(
+	const struct alerts *a, const struct open_alert *alert, const struct plan_inputs *in)
+{
+	const struct alert *doc = &alert->doc;
+	const struct outage *o = &in->alert.outage;
+
+	if (doc->state == ALERT_CLOSED || !in->monitor)
+		return false;
+	if (o->muted) {
+		bool goes_down = alert->kind == ALERT_DOWN && alert->opened_at_ms != 0 &&
+				 outage_is_down(o) && doc->down_since_wall_ms == UNSET;
+		bool is_new = alert->history ? in->muted_until_wall_ms > doc->muted_until_wall_ms
+					     : doc->severity == SEVERITY_CRITICAL;
+		return in->muted_by_customer && (is_new || goes_down);
+	}
+	const struct maintenance *mt =
+		o->in_maintenance ? registry_maintenance_of(a->registry, in->monitor) : NULL;
+	return mt && mt->by_customer &&
+	       (!alert->history || alert->history->stopped_wall_ms == 0 ||
+		       doc->muted_until_wall_ms != UNSET);
+}
+
 struct alert_plan plan_run(
 	struct alerts *a, struct open_alert *alert, struct plan_inputs *in, int64_t wall_ms)
 {
@@ -274,9 +298,7 @@ struct alert_plan plan_run(
 	forget_unreached_addresses(a, alert);
 	struct planner_history h = history_borrow(alert->history);
 	struct alert_plan plan = {0};
-	bool reports_mute = in->muted_by_customer && alert->history &&
-			    alert->doc.state != ALERT_CLOSED &&
-			    in->muted_until_wall_ms > alert->doc.muted_until_wall_ms;
+	bool reports_mute = is_newly_silenced(a, alert, in);
 
 	if (alert->reviewed_wall_ms >
 		h.run_wall_ms) /* so a step of the clock backwards loses no time */

@@ -19,7 +19,7 @@ bool provider_or_customer_is_needed(const struct open_alert *alert);
 struct alert provider_view(const struct alert *doc);
 /* Precedes a manual close by the customer. The provider is informed of it whatever its routes say about delays and recoveries. */
 void provider_owe_closings(const struct alerts *a, struct open_alert *alert);
-/* Informs the provider that the customer has muted ALERT. */
+/* Informs the provider that the customer has silenced ALERT: by a mute, or without muted_until by a maintenance. */
 void provider_report_mute(struct alerts *a, const struct open_alert *alert);
 
 #endif

@@ -862,6 +862,8 @@ const struct translation catalog_ja[] = {
 		"発生中のアラート '%.64s' はありません。指定できる値：発生中のアラートの ID またはケース"},
 	{"nothing is selected; accepted: alerts, monitors, services, labels, or a whole organization",
 		"何も選択されていません。指定できる値：alerts、monitors、services、labels、または組織全体"},
+	{"alert %s was acknowledged by the provider; only the provider can undo that",
+		"アラート %s はプロバイダーが対応中です。取り消せるのはプロバイダーだけです"},
 	{"alert %s was closed manually by %.128s; reopen it first",
 		"アラート %s は %.128s が手動で終了しました。先に再開してください"},
 	{"there is no maintenance with that id, and none in progress for only the monitor of that name; 'quorate maintenance list' shows their ids",

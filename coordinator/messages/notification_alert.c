@@ -272,6 +272,9 @@ char *notification_say_event(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	char until[TEXT_SIZE];
+	if (alert->muted_by_customer && alert->muted_until_wall_ms == UNSET)
+		return mem_strdup(is_japanese(n) ? "顧客のメンテナンスによりミュート: "
+						 : "Muted by the customer's maintenance: ");
 	if (alert->muted_by_customer)
 		return mem_printf(is_japanese(n) ? "顧客がミュート（%sまで）: "
 						 : "Muted by the customer until %s: ",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/maintenance.h"
 
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
@@ -39,6 +40,8 @@ static const struct field fields[] = {
 	{.name = "announced_to", .type = FIELD_STRING, .offset = OF(announced_to), .flags = FIELD_READONLY,
 		.doc = "Without organization: the one whose monitors matched when it was created. Only its status pages show the text."},
 	BY_FIELD(OF(by), "Who created it: the name of an API key."),
+	{.name = "by_customer", .type = FIELD_BOOL, .offset = OF(by_customer), .flags = FIELD_WIRE | FIELD_SPARSE,
+		.doc = "The key that last wrote it does not cover the organization default."},
 	CREATED_AT_FIELD(OF(created_wall_ms), "When it was created."),
 	{.name = "ended_at", .type = FIELD_TIME, .offset = OF(ended_wall_ms), .flags = FIELD_READONLY,
 		.doc = "When a window was last ended manually."},
@@ -232,6 +235,7 @@ static void check(const struct draft *d, struct problems *p)
 	struct maintenance *mt = d->object;
 
 	mt->ended_wall_ms = old ? old->ended_wall_ms : UNSET;
+	mt->by_customer = scope_is_customers(d->scope);
 	coverage_check_draft(d, &maintenance_type, &mt->about, p);
 	if (mt->announce && !p->total)
 		mt->announced_to = coverage_audience(d->registry, &mt->about, p);

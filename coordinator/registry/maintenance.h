@@ -29,6 +29,7 @@ struct maintenance {
 	int64_t created_wall_ms;
 	int64_t ended_wall_ms; /* windows that began before were ended by hand; UNSET: none */
 	char *source;          /* see SOURCE_FIELD() */
+	bool by_customer;      /* its last author does not act for the provider */
 	/* of this run, not stored */
 	bool on;              /* within `window` */
 	bool more;            /* `window` is under way or to come; false: all are over */

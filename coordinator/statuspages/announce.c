@@ -5,6 +5,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/direct.h"
+#include "coordinator/registry/maintenance.h"
 #include "coordinator/statuspages/brand.h"
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/markup.h"
@@ -144,6 +145,36 @@ static void send_news(struct statuspages *s, const struct mailing *m, const stru
 		log_quote(v->page->name), news->n, n);
 	submit(s, b, v, &mail, to, n);
 	free(to);
+}
+
+/* A whole view may have to wait for the store, so the announced state names the series. */
+void announce_series(struct statuspages *s, const struct subscriber *one, struct store_batch *b)
+{
+	json_t *series = json_object_get(one->mailing->announced, "series"), *known;
+	const char *key;
+	struct news news;
+	struct view v;
+
+	view_begin(s, mailing_page(s, one->mailing), &v);
+	v.series = mem_array(json_object_size(series) + 1, sizeof(const struct maintenance *));
+	json_object_foreach (series, key, known) {
+		struct id id;
+		if (id_parse(key, &id) == -1)
+			continue;
+		const struct maintenance *mt =
+			objects_get(s->coordinator->registry, &maintenance_type, &id);
+		if (mt && mt->announce && mt->more && mt->every.n > 0)
+			v.series[v.n_series++] = mt;
+	}
+	news_recall_series(&v, one->mailing->announced, &news);
+	const struct direct_mail mail = {
+		v.title, buf_text(&news.subject), buf_text(&news.text), false, news.html.data};
+	if (news.n > 0 && v.page->email_channel)
+		submit(s, b, &v, &mail, &one->id, 1);
+	else
+		store_submit_later(s->coordinator->store, b);
+	news_clear(&news);
+	view_clear(&v);
 }
 
 /* News waits for one more tick, since components often fail together. */

@@ -77,5 +77,7 @@ void announce_start(struct statuspages *s);
 /* Commits B, which it takes, with the mail that asks ONE to confirm. */
 void announce_confirmation(
 	struct statuspages *s, const struct subscriber *one, struct store_batch *b);
+/* Commits B, which it takes. ONE has just confirmed, and gets the recurring maintenances that were announced before. */
+void announce_series(struct statuspages *s, const struct subscriber *one, struct store_batch *b);
 
 #endif

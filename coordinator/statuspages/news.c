@@ -328,23 +328,16 @@ static void add_cancelled(
 	}
 }
 
-void news_collect(const struct view *v, uint32_t lasting, const json_t *announced, struct news *out)
+static void begin_news(struct news *out, const struct view *v)
 {
-	json_t *down = json_object_get(announced, "down"),
-	       *series = json_object_get(announced, "series");
-
-	*out = (struct news){.lasting = lasting, .announced = news_baseline(v->page)};
 	buf_init(&out->subject, 1024);
 	buf_init(&out->text, STATUS_FILE_MAX_BYTES);
 	buf_init(&out->html, STATUS_FILE_MAX_BYTES);
 	markup_put(&out->subject, "[%s] ", v->title);
-	/* The subject never announces a recovery beside a new outage or incident. */
-	add_components(out, v, down, true);
-	add_notices(out, v, json_object_get(announced, "notices"));
-	add_components(out, v, down, false);
-	add_planned(out, v, json_object_get(announced, "planned"), series);
-	follow_series(out, v, series);
-	add_cancelled(out, v, json_object_get(announced, "planned"), series);
+}
+
+static void end_news(struct news *out, const struct view *v)
+{
 	if (out->n > 1) {
 		char more[24];
 		snprintf(more, sizeof(more), "%zu", out->n - 1);
@@ -352,6 +345,42 @@ void news_collect(const struct view *v, uint32_t lasting, const json_t *announce
 			more, NULL);
 	}
 	add_link(out, v, "", words_of(v)->back);
+}
+
+void news_collect(const struct view *v, uint32_t lasting, const json_t *announced, struct news *out)
+{
+	json_t *down = json_object_get(announced, "down"),
+	       *series = json_object_get(announced, "series");
+
+	*out = (struct news){.lasting = lasting, .announced = news_baseline(v->page)};
+	begin_news(out, v);
+	/* The subject never announces a recovery beside a new outage or incident. */
+	add_components(out, v, down, true);
+	add_notices(out, v, json_object_get(announced, "notices"));
+	add_components(out, v, down, false);
+	add_planned(out, v, json_object_get(announced, "planned"), series);
+	follow_series(out, v, series);
+	add_cancelled(out, v, json_object_get(announced, "planned"), series);
+	end_news(out, v);
+}
+
+/* A series that has changed since ANNOUNCED is left to the next news. */
+void news_recall_series(const struct view *v, const json_t *announced, struct news *out)
+{
+	char id[ID_TEXT_SIZE];
+
+	*out = (struct news){.announced = json_object()};
+	begin_news(out, v);
+	for (size_t i = 0; i < v->n_series; i++) {
+		const json_t *known = json_object_get(
+			json_object_get(announced, "series"), id_format(&v->series[i]->id, id));
+		json_t *terms = series_terms(v->series[i]);
+
+		if (json_equal(terms, json_object_get(known, "terms")))
+			add_series(out, v, v->series[i], NULL);
+		json_decref(terms);
+	}
+	end_news(out, v);
 }
 
 void news_clear(struct news *news)

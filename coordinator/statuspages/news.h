@@ -29,6 +29,8 @@ int64_t news_wait_ms(const struct monitor *m, int64_t wake_after_ms);
 /* LASTING has a bit for each component with such an outage. */
 void news_collect(
 	const struct view *v, uint32_t lasting, const json_t *announced, struct news *out);
+/* For a new subscriber: the recurring maintenances of V that the others already have. */
+void news_recall_series(const struct view *v, const json_t *announced, struct news *out);
 void news_clear(struct news *news);
 
 #endif

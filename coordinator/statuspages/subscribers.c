@@ -144,7 +144,7 @@ enum subscription_state subscription_confirm(struct statuspages *s, const char *
 		m->announced = news_baseline(mailing_page(s, m));
 		mailing_store(m, b);
 	}
-	store_submit_later(s->coordinator->store, b);
+	announce_series(s, one, b);
 	return SUBSCRIPTION_ACTIVE;
 }
 

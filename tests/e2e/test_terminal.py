@@ -145,3 +145,20 @@ def test_terminal_help(lab: Lab) -> None:
     screen, text = on_terminal(argv, lab.env, 80), piped(argv, lab.env)
     equal(screen.split(), text.split(), "the words of the help")
     check({line for line in text.splitlines() if line.startswith("  quorate ")} < set(screen.splitlines()), f"an example is broken:\n{screen}")
+
+
+@needs(seconds=5)
+def test_terminal_seen_by_customer(lab: Lab) -> None:
+    """A terminal shows the provider that only the customer has acknowledged. A pipe gets the state."""
+    c = lab.coordinator().start()
+    lab.trio(c)
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme"})
+    key = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "acme", "role": "admin", "organization": "acme"})["secret"])
+    lab.monitor(c, "shop", "tcp", f"localhost:{free_port()}", organization="acme")
+    case = wait_for(lambda: c.alerts(kind="down"), "the alert", 40)[0]["case"]
+    env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{c.port}", "QUORATE_API_KEY": c.api.key}
+    for who, state in ((key, "seen by customer"), (c.api.key, "acknowledged")):
+        piped(quorate("alert", "ack", case), {**env, "QUORATE_API_KEY": who})
+        for argv in (quorate("alert", "list"), quorate("status")):
+            check(state in on_terminal(argv, env, 120), f"{argv} shows {state}")
+            check("acknowledged" in piped(argv, env), f"{argv} in a pipe")

@@ -639,6 +639,33 @@ static void people_read_the_title(void **state UNUSED)
 	json_decref(message);
 }
 
+static void names_give_way_to_the_link_of_an_sms(void **state UNUSED)
+{
+	json_t *message = message_of(
+		&(struct sample){STATUS_503,
+			"'organization':'tsubaki','organization_title':'医療法人社団椿会 つばき内科・小児科クリニック'"},
+		&events[0]);
+	struct notification *b = notification_now(
+				    message, NOTIFICATION_ENGLISH, NOTIFICATION_FOR_OPERATORS),
+			    linked = *b;
+	char url[] = "https://quorate.example.com/ack/578b9b4c77b28063b96c6317c533d68f",
+	     name[201] = "";
+
+	linked.ack_url = url;
+	linked.ack_label = "Acknowledge";
+	for (int is_long = 0; is_long < 2; is_long++) {
+		if (is_long)
+			linked.event.alert.monitor.name = memset(name, 'x', sizeof(name) - 1);
+		char *text = sms_text(&linked, false);
+		assert_non_null(strstr(text, is_long ? "x... of tsubaki" : "shop of tsubaki"));
+		assert_non_null(strstr(text, "status 503"));
+		assert_non_null(strstr(text, url));
+		free(text);
+	}
+	notification_free(b);
+	json_decref(message);
+}
+
 static void a_flapping_monitor_that_is_down_says_why(void **state UNUSED)
 {
 	json_t *document = json_pack("{s:s, s:s, s:[{s:s}, {s:s, s:i}]}", "kind", "flapping",
@@ -721,6 +748,7 @@ int main(void)
 		cmocka_unit_test(one_seat_is_no_vote),
 		cmocka_unit_test(a_call_names_what_its_voice_can_say),
 		cmocka_unit_test(people_read_the_title),
+		cmocka_unit_test(names_give_way_to_the_link_of_an_sms),
 	};
 	setenv("TZ", "UTC", 1);
 	tzset();

@@ -189,6 +189,12 @@ static void a_repetition_is_no_news(void **state UNUSED)
 		v.planned[0] = (struct planned){.from_wall_ms = mt.window.from_wall_ms,
 			.to_wall_ms = mt.window.to_wall_ms,
 			.text = text};
+		/* A new subscriber gets the series either now or with the others. */
+		struct news recalled;
+		news_recall_series(&v, announced, &recalled);
+		assert_string_equal(buf_text(&recalled.subject) + strlen("[ACME] "),
+			i > 0 && steps[i].next > 0 && !steps[i].subject ? SERIES("") : "");
+		news_clear(&recalled);
 		expect_news(&v, &announced, steps[i].subject);
 	}
 	json_decref(announced);

@@ -114,6 +114,58 @@ static char *compose(const struct notification *b, struct chat_markup markup, co
 	return text;
 }
 
+static char *compose_encoded(const struct notification *b, const char *end)
+{
+	char *text = compose(b, gsm, end);
+	if (is_gsm(text))
+		return text;
+	free(text);
+	return compose(b, ucs2, end);
+}
+
+/* The text with names in the place of the organizations' titles, and with at most CHARS of the name of a single monitor. */
+static char *compose_shortened(const struct notification *b, const char *end, size_t chars)
+{
+	struct notification copy = *b;
+	const char *name = b->event.topic == TOPIC_ALERT ? b->event.alert.monitor.name : NULL;
+	char *cut = NULL;
+	size_t size_bytes = 0;
+
+	copy.title = NULL;
+	copy.items = mem_array(b->n_items + 1, sizeof(*copy.items));
+	for (size_t i = 0; i < b->n_items; i++) {
+		copy.items[i] = b->items[i];
+		copy.items[i].title = NULL;
+	}
+	for (uint32_t c; name && name[size_bytes] && chars > 0; chars--)
+		size_bytes += utf8_decode(name + size_bytes, &c);
+	if (name && name[size_bytes])
+		copy.event.alert.monitor.name = cut = mem_printf("%.*s...", (int)size_bytes, name);
+	char *text = compose_encoded(&copy, end);
+	free(cut);
+	free(copy.items);
+	return text;
+}
+
+/* Names give way to the link that acknowledges. They stay whole if it does not fit even then. */
+static char *compose_best(const struct notification *b, const char *end)
+{
+	static const size_t name_chars[] = {SIZE_MAX, 64, 32, 16, 8};
+	char *whole = compose_encoded(b, end);
+
+	if (!b->ack_url || b->own_text || strstr(whole, b->ack_url))
+		return whole;
+	for (size_t i = 0; i < (b->n_items > 0 ? 1 : ARRAY_LEN(name_chars)); i++) {
+		char *text = compose_shortened(b, end, name_chars[i]);
+		if (strstr(text, b->ack_url)) {
+			free(whole);
+			return text;
+		}
+		free(text);
+	}
+	return whole;
+}
+
 char *sms_text(const struct notification *notification, bool last)
 {
 	const char *case_id = notification->own_text ? NULL : notification->case_id;
@@ -122,11 +174,7 @@ char *sms_text(const struct notification *notification, bool last)
 			     ? again[notification->language]
 			     : "",
 		     last ? last_words[notification->language] : ""),
-	     *text = compose(notification, gsm, end);
-	if (!is_gsm(text)) {
-		free(text);
-		text = compose(notification, ucs2, end);
-	}
+	     *text = compose_best(notification, end);
 	free(end);
 	return text;
 }
