@@ -31,7 +31,7 @@ MUTANTS = {
     "reason_of_the_opening": ("true", "coordinator/alerts/document.c", "(!has_new_reason(&alert->doc, f) &&", "(true &&"),
     "page_counts_twice": ("agreed", "coordinator/statuspages/view.c", "since_s > unread_s ? since_s : unread_s", "since_s"),
     "rename_forgets": ("ordered", RECIPIENTS, "successor = target;", "successor = NULL;"),
-    "slow_escalates_in_outage": ("undisturbed", OUTAGE, "alert_traits(kind)->yields && o->phase != OUTAGE_NONE", "false"),
+    "slow_escalates_in_outage": ("undisturbed", OUTAGE, "outage_displaces(o, kind) && o->phase != OUTAGE_NONE", "false"),
     "worse_pages_in_window": ("undisturbed", PLANNER, "quiet = outage_suspends(&alert->outage, alert->kind)", "quiet = alert->outage.muted"),
     "unsent_change_lapses": ("undisturbed", PLANNER, "state != ALERT_ACKNOWLEDGED && !history->withheld_lapse", "state != ALERT_ACKNOWLEDGED"),
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
