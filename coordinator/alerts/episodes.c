@@ -279,7 +279,7 @@ static bool stays_woken(
 
 	return planner_is_woken(one) && !one->unreachable &&
 	       (one->incident != 0 || !notify_is_pager(a->notify, one->channel)) &&
-	       !notify_has_waking(a->notify, one->channel, id_format(&alert->doc.id, id));
+	       !deferred_is_too_early(a->notify, one->channel, id_format(&alert->doc.id, id));
 }
 
 /* The history of ALERT with only those recipients that stay woken. */

@@ -16,6 +16,7 @@
 
 struct shared_incident {
 	int64_t key, opened_wall_ms;
+	int64_t renewed_wall_ms;    /* 0: not since the last wake-up became owed */
 	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
 	char *host;                 /* "": they have several */
 	struct cause_member member; /* see name_incidents() */
@@ -26,6 +27,7 @@ struct shared_incident {
 struct incident_share {
 	struct shared_incident *incident;
 	enum alert_state state;
+	bool is_owed; /* its wake-up was withdrawn, or has to wait */
 	struct incident_share *next;
 };
 
@@ -43,8 +45,16 @@ static char *name_incidents(const struct open_alert *alert, const struct planner
 	return mem_printf("%s\n%s\n%u", causes_host(alert), one->channel, one->address);
 }
 
-static void add_share(
-	struct alerts *a, struct open_alert *alert, const struct planner_recipient *one)
+static const struct incident_share *find_share(const struct incident_share *list, int64_t key)
+{
+	while (list && list->incident->key != key)
+		list = list->next;
+	return list;
+}
+
+/* BEFORE is the share that the new one replaces, or NULL. */
+static void add_share(struct alerts *a, struct open_alert *alert,
+	const struct planner_recipient *one, const struct incident_share *before)
 {
 	struct shared_incident *incident = find_incident(a, one->incident);
 	struct incident_share *share = mem_alloc(sizeof(*share));
@@ -63,7 +73,12 @@ static void add_share(
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
 	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
-	*share = (struct incident_share){incident, provider_state_at(alert, one), alert->shares};
+	*share = (struct incident_share){.incident = incident,
+		.state = provider_state_at(alert, one),
+		.next = alert->shares};
+	share->is_owed = one->unwoken && share->state == ALERT_OPEN;
+	if (share->is_owed && !(before && before->is_owed))
+		incident->renewed_wall_ms = 0;
 	incident->n[share->state]++;
 	alert->shares = share;
 }
@@ -91,11 +106,40 @@ void shared_incidents_count(struct alerts *a, struct open_alert *alert)
 	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
 		const struct planner_recipient *one = &alert->history->recipients[i];
 		if (one->incident != 0 && one->notified)
-			add_share(a, alert, one);
+			add_share(a, alert, one, find_share(old, one->incident));
 	}
 	for (; old; old = next) {
 		next = old->next;
 		free_share(a, old);
+	}
+}
+
+/* Whether a page at PAGED_WALL_MS stands for the outage O, which wakes at WALL_MS. */
+static bool page_stands_for(const struct outage *o, int64_t paged_wall_ms, int64_t wall_ms)
+{
+	/* The clock also counts earlier outages. */
+	int64_t since_at_ms = o->since_at_ms != 0 ? o->since_at_ms : o->clock.failing_at_ms;
+
+	return since_at_ms != 0 &&
+	       paged_wall_ms >= MAX(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
+}
+
+void shared_incidents_renew(
+	const struct open_alert *alert, struct planner_history *next, const struct outage *o)
+{
+	for (size_t i = 0; i < next->n_recipients; i++) {
+		struct planner_recipient *own = &next->recipients[i];
+		const struct incident_share *share = find_share(alert->shares, own->incident);
+		if (!share || !own->wakes ||
+			(own->due != MESSAGE_WAKING && own->due != MESSAGE_UPDATE))
+			continue;
+		if (share->is_owed &&
+			page_stands_for(o, share->incident->renewed_wall_ms, next->run_wall_ms)) {
+			own->due = MESSAGE_OPENING;
+			own->invites = false;
+		} else {
+			share->incident->renewed_wall_ms = next->run_wall_ms;
+		}
 	}
 }
 
@@ -105,14 +149,11 @@ static int64_t find_missed(const struct alerts *a, const struct open_alert *aler
 {
 	char *name = name_incidents(alert, own);
 	const struct shared_incident *newest = cause_index_newest(a->incidents_by_host, name);
-	/* The clock also counts earlier outages. */
-	int64_t since_at_ms = o->since_at_ms != 0 ? o->since_at_ms : o->clock.failing_at_ms;
 
 	free(name);
-	if (!newest || !*causes_host(alert) || newest->n[ALERT_OPEN] == 0 || since_at_ms == 0)
+	if (!newest || !*causes_host(alert) || newest->n[ALERT_OPEN] == 0)
 		return 0;
-	int64_t from_wall_ms = MAX(clock_to_wall_ms(since_at_ms), own->at_wall_ms - JOIN_LATE_MS);
-	return newest->opened_wall_ms >= from_wall_ms ? newest->key : 0;
+	return page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms) ? newest->key : 0;
 }
 
 /* The key of the incident of its cause that ALERT joins at OWN; 0: there is none. */

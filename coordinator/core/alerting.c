@@ -473,6 +473,10 @@ static void apply_clock(struct watch *w, struct evaluation *s)
 	struct outage_clock *clock = &watch_notes(w)->timing.clock;
 	int64_t at_ms = outage_clock_full_at(outage_clock_read(w), outage_clock_wait_ms(w));
 
+	/* A burst that only lacked answers, as while probes reconnect, has refuted nothing. Its back-off would part the outage from its host. */
+	if (!w->down && s->decision == DECISION_DOWN && clock->failing.from_ms != 0 &&
+		clock->reached_at_ms < w->burst.started_at_ms)
+		(void)recheck_await(w, clock->failing.from_ms, s->now_ms);
 	if (!clock->was_full && recheck_await(w, at_ms, s->now_ms) &&
 		(w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)) {
 		clock->was_full = true;

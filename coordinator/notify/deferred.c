@@ -22,6 +22,19 @@ static struct store_message stored_form(const struct deferred *d)
 		.waits_since_wall_ms = clock_wall_ms()};
 }
 
+bool deferred_is_too_early(const struct notify *n, const char *channel, const char *alert)
+{
+	const struct channel *c = channel_find(n, channel);
+	const struct delivery_queue *queue = NULL;
+
+	if (c)
+		HASH_FIND_STR(c->queues, alert, queue);
+	for (const struct queued_message *m = queue ? queue->first : NULL; m; m = m->next)
+		if (m->content->effect == EFFECT_WAKES && m->content->type != EVENT_REMINDER)
+			return true;
+	return false;
+}
+
 bool deferred_add(struct deferred **list, struct notify *n, struct store_batch *b, const char *key,
 	const struct alert_event *message, const char *channel)
 {

@@ -18,5 +18,7 @@ bool deferred_add(struct deferred **list, struct notify *notify, struct store_ba
 void deferred_resume(struct deferred *list, struct notify *notify);
 void deferred_discard(struct deferred *list, struct notify *notify);
 void deferred_free(struct deferred *list);
+/* Whether a wake-up for ALERT, an id, still waits for CHANNEL, so that its closing must not be deferred. A reminder only repeats one. */
+bool deferred_is_too_early(const struct notify *n, const char *channel, const char *alert);
 
 #endif
