@@ -38,8 +38,9 @@ struct target {
 	bool is_covered;  /* the present failure is acknowledged in quorate */
 	/* What it may believe. */
 	int may_fail_at_s, may_fail_from_s, may_be_slow_s, may_be_slow_at_s;
-	int level, falls;  /* of the response time */
-	int relapsed_at_s; /* a failure began soon after another one */
+	int may_be_down_from_s; /* ignores recoveries that were too brief to be confirmed */
+	int level, falls;       /* of the response time */
+	int relapsed_at_s;      /* a failure began soon after another one */
 	int no_ban_at_s,
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */
@@ -73,6 +74,7 @@ struct concern {
 	int alarmed_at_s;              /* by a wake-up for this monitor or its server */
 	bool was_left_out;             /* of a wake-up for its server, during the present failure */
 	bool is_resolved_by_hand;
+	bool is_half_replaced; /* a request to resolve her incident has failed, and may have had its effect */
 	int ready_s;     /* for how long the coordinator has been able and allowed to tell her */
 	const char *key; /* of the incident; borrowed from the record */
 	int over_at_s;   /* when the end could last have been sent */

@@ -43,17 +43,23 @@ void pages_judge_length(struct bench *b, const struct concern *c)
 		"a retry wakes %d s after the recovery", ago_s);
 }
 
+/* Whether an unsteady failure has become an unbroken outage, if that began at FROM_S. */
+static bool is_unbroken(const struct bench *b, const struct concern *c, int from_s)
+{
+	int relapsed_at_s = b->target[c->monitor].relapsed_at_s;
+	bool was_unsteady = relapsed_at_s >= from_s || (c->is_woken && c->woken_at_s < from_s);
+
+	return was_unsteady && b->now_s >= from_s + UNBROKEN_S &&
+	       c->woken_at_s < MAX(from_s, relapsed_at_s) + UNBROKEN_S;
+}
+
 static bool may_be_worse(const struct bench *b, const struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
-	bool was_unsteady = t->relapsed_at_s >= t->may_fail_from_s ||
-			    (c->is_woken && c->woken_at_s < t->may_fail_from_s);
-	int unbroken_at_s = t->may_fail_from_s + UNBROKEN_S;
 
-	return c->problem == PROBLEM_OUTAGE &&
-	       (t->had & (c->is_woken ? c->lacked : t->lacked) ||
-		       (was_unsteady && b->now_s >= unbroken_at_s &&
-			       c->woken_at_s < MAX(unbroken_at_s, t->relapsed_at_s + UNBROKEN_S)));
+	return c->problem == PROBLEM_OUTAGE && (t->had & (c->is_woken ? c->lacked : t->lacked) ||
+						       is_unbroken(b, c, t->may_fail_from_s) ||
+						       is_unbroken(b, c, t->may_be_down_from_s));
 }
 
 static void judge_outage(struct bench *b, const struct concern *c)
@@ -92,7 +98,7 @@ void pages_judge(struct bench *b, const struct concern *c, bool is_reminder)
 		bench_require(b, c, LAW_BRIEF, t->may_be_slow_s >= bench_wait_s(b),
 			"a threshold wakes after %d s", t->may_be_slow_s);
 	bench_require(b, c, c->is_resolved_by_hand ? LAW_UNASSUMING : LAW_ONCE,
-		!c->is_woken || c->is_vague || may_be_worse(b, c),
+		!c->is_woken || c->is_vague || c->is_half_replaced || may_be_worse(b, c),
 		"woken again after %d s, although it is neither over nor worse", ago_s);
 }
 
@@ -142,6 +148,7 @@ void pages_note(struct bench *b, struct concern *c)
 	c->woken_at_s = b->now_s;
 	c->reminded_s = 0;
 	c->is_woken = true;
+	c->is_half_replaced = false;
 	c->is_vague = c->is_overdue = c->was_left_out = c->is_resolved_by_hand = false;
 	if (c->problem == PROBLEM_OUTAGE)
 		note_neighbors(b, c, is_first);

@@ -6,6 +6,7 @@
 #include "tests/whole/message.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 static enum problem problem_of(const struct message *m)
 {
@@ -43,6 +44,20 @@ static bool is_replaced(const json_t *record, size_t index, const char *key, int
 	return false;
 }
 
+/* Whether the incident KEY has just paged for another monitor, during the failure of C. */
+static bool has_just_paged(const struct bench *b, const struct concern *c, const char *key)
+{
+	int from_s = MAX(b->now_s - CHECKS_S, b->target[c->monitor].may_fail_from_s);
+
+	for (int m = 0; m < MONITORS; m++) {
+		const struct concern *other = &b->concern[PAGER][m][c->problem];
+		if (other->is_woken && !other->is_resolved_by_hand && text_same(other->key, key) &&
+			other->woken_at_s >= from_s)
+			return true;
+	}
+	return false;
+}
+
 static void take_trigger(struct bench *b, json_t *event, const char *key)
 {
 	json_t *entry = json_pack("{s:i, s:O}", "to", TO_PAGER, "body", event);
@@ -68,6 +83,9 @@ static void take_trigger(struct bench *b, json_t *event, const char *key)
 	/* A page stands only for the failures that had begun by then. */
 	bool joins = opened_s >= b->target[c->monitor].may_fail_from_s && opened_s > c->woken_at_s;
 
+	if (pages && !c->is_woken)
+		bench_require(b, c, LAW_ALIKE, !has_just_paged(b, c, key),
+			"a shared incident pages again for another of its monitors");
 	if (pages)
 		pages_judge(b, c, is_reminder);
 	if (!is_reminder && (pages || joins)) {
@@ -86,6 +104,14 @@ static void take_resolve(struct bench *b, const char *key, const json_t *record,
 			if (text_same(b->concern[PAGER][m][p].key, key) &&
 				!(p == PROBLEM_OUTAGE && is_replaced(record, index, key, m)))
 				endings_take(b, &b->concern[PAGER][m][p]);
+}
+
+static void take_failed_request(struct bench *b, const json_t *event)
+{
+	for (int m = 0; m < MONITORS; m++) {
+		struct concern *c = &b->concern[PAGER][m][PROBLEM_OUTAGE];
+		c->is_half_replaced |= c->is_woken && is_event(event, "resolve", c->key);
+	}
 }
 
 /* ---- ntfy: a loud message wakes */
@@ -160,14 +186,15 @@ static bool may_wake(const struct message *m)
 static void take_push(struct bench *b, const json_t *entry)
 {
 	struct message all[MESSAGES_MAX];
-	struct concern *items[MESSAGES_MAX];
-	int n = message_read(entry, all), n_items = 0;
+	struct concern *items[MESSAGES_MAX], *unclear[MESSAGES_MAX];
+	int n = message_read(entry, all), n_items = 0, n_unclear = 0;
 	bool is_reminder = n > 1 && b->world.with[WITH_REMINDERS]; /* a digest does not say so */
 
 	for (int i = 0; i < n; i++) {
 		const char *text = value_text(entry, "body.message", "");
-		all[i].good_news |= works_again(&all[i], text);
 		all[i].acknowledged = is_listed_as_acknowledged(&all[i], text);
+		/* An acknowledgement also shows the present state. */
+		all[i].good_news |= works_again(&all[i], text) && !all[i].acknowledged;
 	}
 	if (all->loud)
 		b->pushed_at_s = b->now_s;
@@ -180,6 +207,10 @@ static void take_push(struct bench *b, const json_t *entry)
 			continue;
 		struct concern *c = &b->concern[PUSH][m->subject][problem_of(m)];
 		is_reminder |= m->event == EVENT_REMINDER;
+		/* The row "Changed" also lists a threshold that has become a warning, which is its end. */
+		if (m->kind == KIND_SLOW && m->event == EVENT_UPDATE && m->severity == LEVEL_NONE &&
+			c->is_woken && c->is_vague)
+			unclear[n_unclear++] = c;
 		if (says_over(m))
 			endings_take(b, c);
 		else if (all->loud && !m->acknowledged && may_wake(m) &&
@@ -188,6 +219,8 @@ static void take_push(struct bench *b, const json_t *entry)
 	}
 	if (n_items > 0)
 		take_loud_items(b, items, n_items, is_reminder);
+	for (int i = 0; n_items > 1 && i < n_unclear; i++)
+		unclear[i]->is_vague = true;
 }
 
 void receivers_take(struct bench *b, const json_t *record, size_t index)
@@ -200,6 +233,8 @@ void receivers_take(struct bench *b, const json_t *record, size_t index)
 
 	if (value_int(entry, "to", 0) == TO_BOSS)
 		take_push(b, entry);
+	else if (!event)
+		take_failed_request(b, json_object_get(entry, "event"));
 	else if (is_event(event, "trigger", key))
 		take_trigger(b, event, key);
 	else if (is_event(event, "resolve", key))

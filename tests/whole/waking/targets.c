@@ -2,6 +2,9 @@
 /* Follows what each site does, and what its checks show of that. */
 #include "tests/whole/waking/bench.h"
 
+#define ROUNDS_S                                                                                   \
+	5 /* for which a target has to work after a successful check, to pass the confirmation */
+
 struct seats targets_count(const struct world *w, const enum finding *findings)
 {
 	struct seats s = {.shared = w->with[WITH_SHARED]};
@@ -88,6 +91,8 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 		(real.running == 0 && t->may_fail_at_s == b->now_s - 1)) {
 		if (t->may_fail_at_s < b->now_s - 1)
 			t->may_fail_from_s = b->now_s;
+		if (t->may_fail_at_s < b->now_s - ROUNDS_S)
+			t->may_be_down_from_s = b->now_s;
 		t->failures += t->may_fail_from_s == b->now_s;
 		if (b->now_s < b->blind_until_s) /* a gap in the checks looks like a break */
 			t->relapsed_at_s = b->now_s;
