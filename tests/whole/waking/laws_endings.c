@@ -54,6 +54,15 @@ static bool is_cut_short(const struct bench *b, const struct concern *c)
 	       c->ready_s <= (c->receiver == PUSH ? DIGEST_S : 0);
 }
 
+/* An outage after the recovery from a ban is another failure, for which the law `again` demands its own page. */
+static bool is_ban_superseded(const struct bench *b, const struct concern *c)
+{
+	const struct target *t = &b->target[c->monitor];
+
+	return c->problem == PROBLEM_OUTAGE && !(c->had & IS_NO_BAN) &&
+	       t->may_fail_from_s > c->woken_at_s && t->no_ban_at_s >= t->may_fail_from_s;
+}
+
 /* The end may have waited for a digest or for its receiver, while the next failure has begun. */
 static bool was_delayed(const struct bench *b, const struct concern *c)
 {
@@ -67,7 +76,8 @@ void endings_take(struct bench *b, struct concern *c)
 	if (!c->is_woken)
 		return;
 	bench_require(b, c, LAW_OVER,
-		c->is_vague || may_be_over(b, c) || was_delayed(b, c) || is_cut_short(b, c),
+		c->is_vague || may_be_over(b, c) || was_delayed(b, c) || is_cut_short(b, c) ||
+			is_ban_superseded(b, c),
 		"told that it is over after %d s, not %d s", longest_well_s(b, c),
 		hold_s(b, c, true));
 	c->is_woken = false;
