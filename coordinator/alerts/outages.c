@@ -45,11 +45,22 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
 	return a->condition ? a->condition(a->condition_arg, monitor).outage : (struct outage){0};
 }
 
+/* Whether MONITOR has an alert that can carry its outage beside a down alert. This is cheaper than looking up the outage. */
+static bool has_rival(const struct alerts *a, const struct id *monitor)
+{
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		if (alert_traits(kind)->yields && outage_may_be_carried_by(kind) &&
+			(alert_find(a->open, kind, monitor) ||
+				alert_find(a->dismissed, kind, monitor)))
+			return true;
+	return false;
+}
+
 bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, enum severity severity)
 {
-	bool depends =
-		outage_may_be_carried_by(kind) && alert_traits(kind)->relation != RELATION_OUTAGE;
+	bool depends = outage_may_be_carried_by(kind) &&
+		       (alert_traits(kind)->relation != RELATION_OUTAGE || has_rival(a, subject));
 	const struct outage o = depends ? alerts_outage(a, subject) : (struct outage){0};
 
 	return outage_is_carried_by(&o, kind, severity);
