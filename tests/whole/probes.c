@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tests/whole/probes.h"
 
+#include "coordinator/core/sampling.h"
 #include "probe/engine/schedule.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -33,7 +34,7 @@ struct voter {
 	struct schedule *schedule;
 	struct attempt *checks;
 	int scheduled[MONITORS]; /* numbers of checks */
-	enum finding recorded[MONITORS];
+	enum finding recorded[MONITORS], voted[MONITORS];
 	int64_t recorded_wall_ms[MONITORS];
 	/* A probe that has outlived the coordinator knows its monitors, and makes no check before their phases. */
 	bool outlived;
@@ -59,17 +60,20 @@ static void attempt_free(struct attempt *c)
 
 /* A timeout can end after a later check, which it does not replace. */
 static void record_finding(
-	struct voter *v, int monitor, enum finding finding, int64_t started_wall_ms)
+	struct voter *v, int monitor, enum finding finding, int64_t started_wall_ms, bool votes)
 {
-	bool is_news = finding != v->recorded[monitor] || v->recorded_wall_ms[monitor] == 0;
+	bool is_news = finding != v->recorded[monitor] || v->recorded_wall_ms[monitor] == 0 ||
+		       (votes && finding != v->voted[monitor]);
 
 	if (started_wall_ms < v->recorded_wall_ms[monitor])
 		return;
 	v->recorded_wall_ms[monitor] = started_wall_ms;
 	v->recorded[monitor] = finding;
+	if (votes)
+		v->voted[monitor] = finding;
 	if (lab.world->with[WITH_GUARANTEES] && is_news)
-		record_add(json_pack(
-			"{s:i, s:i, s:i}", "seat", v->index, "monitor", monitor, "finds", finding));
+		record_add(json_pack("{s:i, s:i, s:i, s:b}", "seat", v->index, "monitor", monitor,
+			"finds", finding, "votes", votes));
 }
 
 static void attempt_end_cb(void *arg)
@@ -78,7 +82,8 @@ static void attempt_end_cb(void *arg)
 
 	c->result.sequence = ++c->voter->sequence;
 	if (c->voter->link.session) {
-		record_finding(c->voter, c->monitor, c->finding, c->result.started_wall_ms);
+		record_finding(c->voter, c->monitor, c->finding, c->result.started_wall_ms,
+			!round_is_sample(c->result.round));
 		uplink_report(&c->voter->link, (struct report){.results = {&c->result, 1}});
 	}
 	attempt_free(c);

@@ -30,6 +30,7 @@ struct series {
 /* A member that ends in _at_s is the last second in which something held; others count for how long it has held now. */
 struct target {
 	enum finding found[PROBES_MAX]; /* by the last check */
+	enum finding voted[PROBES_MAX]; /* by the last one that was no sample */
 	/* What the coordinator surely knows. */
 	int failing_s, failed_at_s;
 	int working_s, worked_at_s;
@@ -38,9 +39,9 @@ struct target {
 	bool is_covered;  /* the present failure is acknowledged in quorate */
 	/* What it may believe. */
 	int may_fail_at_s, may_fail_from_s, may_be_slow_s, may_be_slow_at_s;
-	int may_be_down_from_s; /* ignores recoveries that were too brief to be confirmed */
-	int level, falls;       /* of the response time */
-	int relapsed_at_s;      /* a failure began soon after another one */
+	int may_be_down_at_s, may_be_down_from_s; /* until votes can confirm a recovery */
+	int level, falls;                         /* of the response time */
+	int relapsed_at_s;                        /* a failure began soon after another one */
 	int no_ban_at_s,
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */

@@ -89,10 +89,13 @@ static void take_finding(struct bench *b, const json_t *entry)
 {
 	struct target *t = &b->target[value_int(entry, "monitor", 0)];
 	enum finding finding = (enum finding)value_int(entry, "finds", 0);
+	int64_t seat = value_int(entry, "seat", 0);
 
-	t->found[value_int(entry, "seat", 0)] = finding;
-	if (finding >= FINDS_503)
+	if (finding >= FINDS_503 && finding != t->found[seat])
 		t->seen_at_s = b->now_s;
+	t->found[seat] = finding;
+	if (json_is_true(json_object_get(entry, "votes")))
+		t->voted[seat] = finding;
 }
 
 static void trace_push(const json_t *body)

@@ -91,13 +91,16 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 		(real.running == 0 && t->may_fail_at_s == b->now_s - 1)) {
 		if (t->may_fail_at_s < b->now_s - 1)
 			t->may_fail_from_s = b->now_s;
-		if (t->may_fail_at_s < b->now_s - ROUNDS_S)
-			t->may_be_down_from_s = b->now_s;
 		t->failures += t->may_fail_from_s == b->now_s;
 		if (b->now_s < b->blind_until_s) /* a gap in the checks looks like a break */
 			t->relapsed_at_s = b->now_s;
 		t->may_fail_at_s = b->now_s;
 		t->had_quorum |= may_have_quorum(b);
+	}
+	if (t->may_fail_at_s == b->now_s || targets_count(&b->world, t->voted).failing > 0) {
+		if (t->may_be_down_at_s < b->now_s - ROUNDS_S)
+			t->may_be_down_from_s = b->now_s;
+		t->may_be_down_at_s = b->now_s;
 	}
 	if (real.failing + found.failing > real.banned + found.banned)
 		t->no_ban_at_s = b->now_s;
