@@ -106,12 +106,13 @@ static const struct monitor **list_affected(
 
 static void handle_drafts(struct api_request *r)
 {
-	const struct registered *entry = find_monitor(r);
-	json_t *drafts, *draft;
 	bool with_cause = false;
+	const struct registered *entry =
+		query_bool(r, "cause", &with_cause) ? find_monitor(r) : NULL;
+	json_t *drafts, *draft;
 	size_t n;
 
-	if (!entry || !query_bool(r, "cause", &with_cause))
+	if (!entry)
 		return;
 	const struct monitor **affected = list_affected(r, &entry->m, with_cause, &n);
 	drafts = json_array();
