@@ -219,7 +219,7 @@ static json_t *clock_json(const struct planner_clock *clock)
 static json_t *episode_json(const struct episode *e)
 {
 	if (e->woken_wall_ms == 0)
-		return NULL;
+		return e->is_unknown ? NULL : json_object();
 	return json_pack("{s:b, s:I, s:I, s:I, s:I}", "open", e->is_open, "woken_wall_ms",
 		(json_int_t)e->woken_wall_ms, "calm_ms", (json_int_t)e->calm_ms, "works_wall_ms",
 		(json_int_t)e->works_wall_ms, "resumed_wall_ms", (json_int_t)e->resumed_wall_ms);
@@ -282,6 +282,7 @@ static struct planner_cover cover_of(const json_t *object)
 static struct episode episode_of(const json_t *object)
 {
 	return (struct episode){.is_open = flag(object, "open"),
+		.is_unknown = !object,
 		.woken_wall_ms = number(object, "woken_wall_ms"),
 		.calm_ms = number(object, "calm_ms"),
 		.works_wall_ms = number(object, "works_wall_ms"),

@@ -29,8 +29,8 @@ uint64_t plan_fingerprint(const struct plan_inputs *in)
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled, o->has_votes,
 		o->is_unchecked, o->is_target_fault, o->is_unattended, o->is_failing, o->is_partial,
-		o->blocked, causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0,
-		in->alert.customer_has_parent};
+		o->blocked, o->has_lasted, causes->handled > 0, causes->unconfirmed > 0,
+		causes->unhandled > 0, in->alert.customer_has_parent};
 	const uint64_t numbers[] = {in->routing_number, in->n_spared, o->phase, o->damped,
 		o->distant, o->overstated, o->view, o->reason ? hash_text(o->reason) : 0,
 		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
@@ -89,6 +89,8 @@ struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert,
 		in.alert.outage.blocked = false;
 	}
 	in.alert.outage.parent_handled &= !subject.customer_has_parent;
+	in.alert.outage.has_lasted &=
+		episodes_is_open(alert) && alert->history->episode.resumed_wall_ms != 0;
 	in.alert.outage.unconfirmed |= awaits_source(a, alert);
 	if (in.alert.outage.has_expired && has_regional_taken_over(a, &alert->subject))
 		in.alert.outage.damped |= 1U << ALERT_CERTIFICATE;
@@ -397,6 +399,7 @@ void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t 
 		outage_set_carrier(o, alert->kind);
 		o->phase = in.alert.blind ? o->phase : OUTAGE_DOWN;
 		o->least_wait_ms = 0;
+		o->has_lasted = true;
 		o->rechecked_at_ms = INT64_MAX;
 	}
 	(void)routing_run(in.routing, &in.alert, h, wall_ms != 0 ? wall_ms : clock_wall_ms());

@@ -4,6 +4,8 @@
 #include "coordinator/alerts/episodes.h"
 #include "proto/base/clock.h"
 
+#include <sys/param.h>
+
 /* A shallow copy of REAL, which may be NULL, as it will be at the time of P, which reports a failure from NEW_WALL_MS. */
 static struct open_alert foresee(const struct open_alert *real, const struct monitor *m,
 	const struct prospect *p, int64_t new_wall_ms)
@@ -44,6 +46,22 @@ static void list_woken(const struct planner_history *h, json_t *out)
 	}
 }
 
+/* P, or the change for the worse that follows it if the outage has resumed within the episode of REAL. */
+static struct prospect with_worsening(const struct open_alert *real, const struct prospect *p)
+{
+	int64_t wall_ms =
+		real && real->history ? episode_worse_wall_ms(&real->history->episode) : INT64_MAX;
+
+	if (wall_ms == INT64_MAX || real->doc.state != ALERT_ACKNOWLEDGED ||
+		(p->wall_ms != 0 && !p->is_relapse))
+		return *p;
+	return (struct prospect){.kind = p->kind,
+		.wall_ms = MAX(wall_ms, clock_wall_ms()),
+		.worse_wall_ms = wall_ms,
+		.reason_code = real->doc.reason.code,
+		.blocked = real->doc.reason.blocked};
+}
+
 enum waking_status alerts_prospect(
 	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out)
 {
@@ -51,6 +69,9 @@ enum waking_status alerts_prospect(
 	const struct outage o = subject.condition.outage;
 	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
 				*closed = alert_find(a->dismissed, p->kind, &m->id);
+	const struct prospect next = o.is_partial ? *p : with_worsening(real, p);
+
+	p = &next;
 	int64_t new_wall_ms = p->wall_ms == 0 || (real && episodes_is_open(real) && p->is_relapse)
 				      ? 0
 				      : p->worse_wall_ms;

@@ -120,6 +120,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.has_votes = w->has_votes,
 		.is_offline = is_offline(w),
 		.has_wake_after = w->wake.is_set,
+		.has_lasted = watch_timing(w)->clock.was_full,
 		.is_failing = w->down || w->slot[ALERT_DOWN].open ||
 			      w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL ||
 			      outage_clock_read(w).failing_at_ms != 0,

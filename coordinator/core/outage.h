@@ -53,6 +53,7 @@ struct outage {
 	bool is_offline;      /* it has none, and a probe says that its own network has failed */
 	enum alert_kind view; /* see outage_carrier() */
 	bool has_wake_after;
+	bool has_lasted; /* its wait is over, and a recheck has confirmed it */
 	bool is_failing; /* the clock runs, or the recovery is not confirmed or not reported yet */
 	bool blocked;    /* the target refuses all seats that vote */
 	const char *reason;    /* the code with which it began; NULL: not known */

@@ -430,9 +430,26 @@ static void the_backlog_becomes_one_message(void **state UNUSED)
 	}
 }
 
+static void an_upgrade_does_not_wake_for_the_same_crash_loop(void **state UNUSED)
+{
+	const struct planner_step steps[] = {{0, TO(ANA)}};
+	struct stage s;
+
+	begin(&s, steps, ARRAY_LEN(steps));
+	s.alert.kind = ALERT_FLAPPING;
+	run_until(&s, 200);
+	assert_sent(&s, "100 ana opening!");
+	s.history.episode = (struct episode){.is_unknown = true};
+	s.alert.outage = (struct outage){.phase = OUTAGE_DOWN, .is_failing = true};
+	s.alert.has_news = s.alert.got_worse = s.alert.only_resumed = true;
+	run_until(&s, 300);
+	assert_sent(&s, "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_upgrade_does_not_wake_for_the_same_crash_loop),
 		cmocka_unit_test(the_table_of_the_manual_holds),
 		cmocka_unit_test(the_delay_of_a_fault_counts_from_its_beginning),
 		cmocka_unit_test(a_brief_outage_only_informs),

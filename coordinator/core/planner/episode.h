@@ -28,6 +28,7 @@
 /* All zero before the first wake-up. A time of 0 means none. */
 struct episode {
 	bool is_open;
+	bool is_unknown;         /* a version without episodes has stored the alert */
 	int64_t woken_wall_ms;   /* its first wake-up; it stays after the end */
 	int64_t calm_ms;         /* from the table */
 	int64_t works_wall_ms;   /* since when the monitor works */

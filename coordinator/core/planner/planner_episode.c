@@ -50,10 +50,31 @@ static bool is_being_acknowledged(const struct planner_pass *r)
 	       r->alert->state == ALERT_ACKNOWLEDGED;
 }
 
+/* An alert that has woken before an upgrade must not do so again for the same failure. */
+static struct episode adopt_episode(const struct planner_pass *r)
+{
+	const struct planner_history *h = r->history;
+	bool flaps = alert_traits(r->alert->kind)->stands_for_down;
+
+	for (size_t i = 0; i < h->n_recipients && (flaps || episode_applies(r->alert)); i++) {
+		const struct planner_wake *option = waking_option(r->alert, r->routing, NULL);
+		if (!planner_is_woken(&h->recipients[i]) || !option->is_set)
+			continue;
+		struct episode e =
+			episode_begin(r->alert, option->after_ms, h->recipients[i].wakes_wall_ms);
+		if (flaps)
+			e.calm_ms = option->after_ms;
+		return e;
+	}
+	return (struct episode){0};
+}
+
 void planner_follow_episode(struct planner_pass *r)
 {
 	struct episode *e = &r->history->episode;
 
+	if (e->is_unknown)
+		*e = adopt_episode(r);
 	if (r->alert->state == ALERT_CLOSED)
 		*e = (struct episode){0};
 	if (!e->is_open || r->alert->outage.unconfirmed)
@@ -69,6 +90,16 @@ void planner_follow_episode(struct planner_pass *r)
 	r->unbroken_wall_ms = r->result.unbroken ? e->resumed_wall_ms : 0;
 	if (r->result.unbroken || is_being_acknowledged(r))
 		e->resumed_wall_ms = 0;
+}
+
+bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel)
+{
+	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+	const struct outage *o = &r->alert->outage;
+
+	return r->history->episode.is_open && r->history->episode.resumed_wall_ms != 0 &&
+	       outage_is_carried_by(o, r->alert->kind, r->alert->severity) && !o->has_lasted &&
+	       !o->is_partial && (!one || one->unwoken);
 }
 
 bool planner_episode_withholds(const struct planner_pass *r, const struct planner_recipient *one)

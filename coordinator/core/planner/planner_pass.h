@@ -139,6 +139,8 @@ void planner_reach_unrouted(struct planner_pass *r);
 
 /* ---- planner_episode.c */
 void planner_follow_episode(struct planner_pass *r);
+/* Whether CHANNEL, which the episode has not woken, waits until the resumed outage has lasted like a new one. */
+bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel);
 /* Whether ONE gets no update in this run, because it would read as the end of the failure, or would disturb for nothing new. */
 bool planner_episode_withholds(const struct planner_pass *r, const struct planner_recipient *one);
 /* Notifies the woken recipients, other than pagers, of the present state, and lets the next failure wake them. */

@@ -174,7 +174,9 @@ static struct planner_lead waking_lead(
 		.episode = &r->history->episode,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
-		channel->reach >= REACH_BOTH ? waking_wall_ms(r->alert, &way) : WAKING_NEVER;
+		channel->reach >= REACH_BOTH && !planner_episode_spares(r, channel)
+			? waking_wall_ms(r->alert, &way)
+			: WAKING_NEVER;
 
 	r->withholds_waking |= channel->reach >= REACH_BOTH &&
 			       (earliest_wall_ms == WAKING_NEVER ||

@@ -244,10 +244,11 @@ static void follow_route(
 	(void)follow_parts(r, route, clock);
 }
 
-/* Law 13: the alert reports no failure now, but its episode is open. */
+/* Law 13: the episode is open, and its failure has ceased at least once. */
 static bool is_in_break(const struct planner_pass *r)
 {
-	return r->history->episode.is_open && !episode_applies(r->alert);
+	return r->history->episode.is_open &&
+	       (!episode_applies(r->alert) || r->history->episode.resumed_wall_ms != 0);
 }
 
 /* The fallback routes of the organization and of its provider do not depend on each other. */
