@@ -19,7 +19,7 @@ struct hand_over;
 struct deadman;
 struct jobs;
 struct join_place;
-struct links;
+struct secret_urls;
 struct loop;
 struct cluster;
 struct apply;
@@ -42,7 +42,7 @@ struct coordinator {
 	struct cluster *cluster;
 	struct store *store;           /* the databases, with threads of their own */
 	struct registry *registry;     /* what operators registered: monitors, probes, keys, … */
-	struct links *links;           /* URLs with a secret, which need no API key */
+	struct secret_urls *links;     /* URLs with a secret, which need no API key */
 	struct alerts *alerts;         /* open alerts, and the events about them */
 	struct verdicts *verdicts;     /* votes and decisions */
 	struct objectives *objectives; /* service levels, and their error budgets */

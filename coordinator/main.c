@@ -10,12 +10,12 @@
 #include "coordinator/door/door.h"
 #include "coordinator/door/join.h"
 #include "coordinator/fleet/fleet.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/past.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/verdicts.h"
-#include "coordinator/watchdog.h"
+#include "coordinator/health/watchdog.h"
 #include "coordinator/jobs/jobs.h"
 #include "coordinator/notify/deadman.h"
 #include "coordinator/notify/notify.h"
@@ -27,11 +27,11 @@
 #include "coordinator/backup/outcome.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/own_problems.h"
+#include "coordinator/health/own_problems.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/cluster/stand_by.h"
 #include "coordinator/signon/provider.h"
-#include "coordinator/status_line.h"
+#include "coordinator/health/status_line.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "coordinator/store/place.h"
 #include "coordinator/store/store_clock.h"
@@ -72,7 +72,7 @@ struct program {
 	struct watchdog *watchdog;
 	struct coordinator c;
 	struct options options;
-	struct watch_signal term, interrupt, hangup;
+	struct loop_signal term, interrupt, hangup;
 	struct service service;
 	struct log_switch log_switch;
 	struct backup_watch backups;
@@ -305,9 +305,9 @@ static void on_status(void *arg, char text[SERVICE_STATUS_SIZE])
 
 static void listen_to_the_world(struct program *p)
 {
-	watch_signal_start(&p->term, p->c.loop, SIGTERM, on_stop, p);
-	watch_signal_start(&p->interrupt, p->c.loop, SIGINT, on_stop, p);
-	watch_signal_start(&p->hangup, p->c.loop, SIGHUP, on_hangup, p);
+	loop_signal_start(&p->term, p->c.loop, SIGTERM, on_stop, p);
+	loop_signal_start(&p->interrupt, p->c.loop, SIGINT, on_stop, p);
+	loop_signal_start(&p->hangup, p->c.loop, SIGHUP, on_hangup, p);
 	log_switch_start(&p->log_switch, p->c.loop, &p->c.conf.log_level);
 }
 
@@ -398,7 +398,7 @@ static int open_parts(struct program *p)
 	registry_set_quotas(c->registry, &c->conf.quotas);
 	coordinator_conf_policy(&c->conf, &p->receivers);
 	coordinator_conf_proxy(&c->conf, &p->proxy);
-	if (!(c->links = links_open(c->loop, c->store)))
+	if (!(c->links = secret_urls_open(c->loop, c->store)))
 		return -1;
 	registry_set_links(c->registry, c->links);
 	if (past_open(c->registry) == -1)
@@ -488,7 +488,7 @@ static void close_parts(struct program *p)
 	else
 		cluster_stop(c->cluster);
 	statuspages_close(c->statuspages);
-	links_close(c->links);
+	secret_urls_close(c->links);
 	own_problems_close(p->own_problems);
 	p->own_problems = NULL;
 	if (c->alerts)
@@ -527,9 +527,9 @@ static void run(struct program *p)
 	else
 		service_stopping();
 	service_stop(&p->service);
-	watch_signal_stop(&p->term);
-	watch_signal_stop(&p->interrupt);
-	watch_signal_stop(&p->hangup);
+	loop_signal_stop(&p->term);
+	loop_signal_stop(&p->interrupt);
+	loop_signal_stop(&p->hangup);
 	log_switch_stop(&p->log_switch);
 }
 

@@ -61,7 +61,7 @@ static void learn_cb(void *arg, const struct sockaddr *address)
 static void set_self_test(struct daemon *d)
 {
 	anchors_set(d->anchors, &d->conf.anchors);
-	line_guard_enable(d->line_guard, !anchors_judge(d->anchors));
+	connectivity_guard_enable(d->connectivity_guard, !anchors_judge(d->anchors));
 }
 
 static void reload(struct daemon *d)
@@ -212,10 +212,10 @@ static int open_parts(struct daemon *d)
 		.changed = daemon_self_test_cb,
 		.arg = d};
 	d->anchors = anchors_new(d->loop, d->engine, &self_test);
-	struct line_guard_hooks line = {
+	struct connectivity_guard_hooks line = {
 		.judged = daemon_line_judged_cb, .changed = daemon_self_test_cb, .arg = d};
-	d->line_guard =
-		line_guard_new(d->loop, engine_resolver(d->engine), d->conf.state_dir, &line);
+	d->connectivity_guard = connectivity_guard_new(
+		d->loop, engine_resolver(d->engine), d->conf.state_dir, &line);
 	set_self_test(d);
 	return 0;
 }
@@ -226,7 +226,7 @@ static void close_parts(struct daemon *d)
 	coordinator_addresses_free(d->coordinator_addresses);
 	tracer_free(d->tracer);
 	resolver_guard_free(d->resolver_guard);
-	line_guard_free(d->line_guard);
+	connectivity_guard_free(d->connectivity_guard);
 	engine_free(d->engine);
 	programs_free(d->programs);
 	anchors_free(d->anchors);
@@ -272,9 +272,9 @@ static void status_cb(void *arg, char text[SERVICE_STATUS_SIZE])
 
 static void watch(struct daemon *d)
 {
-	watch_signal_start(&d->on_term, d->loop, SIGTERM, stop_cb, d);
-	watch_signal_start(&d->on_int, d->loop, SIGINT, stop_cb, d);
-	watch_signal_start(&d->on_hup, d->loop, SIGHUP, reload_cb, d);
+	loop_signal_start(&d->on_term, d->loop, SIGTERM, stop_cb, d);
+	loop_signal_start(&d->on_int, d->loop, SIGINT, stop_cb, d);
+	loop_signal_start(&d->on_hup, d->loop, SIGHUP, reload_cb, d);
 	log_switch_start(&d->log_switch, d->loop, &d->conf.log_level);
 	timer_init(&d->tick, d->loop, tick_cb, d);
 	timer_init(&d->stop, d->loop, stop_now, d);
@@ -287,9 +287,9 @@ static void watch(struct daemon *d)
 static void unwatch(struct daemon *d)
 {
 	service_stop(&d->service);
-	watch_signal_stop(&d->on_term);
-	watch_signal_stop(&d->on_int);
-	watch_signal_stop(&d->on_hup);
+	loop_signal_stop(&d->on_term);
+	loop_signal_stop(&d->on_int);
+	loop_signal_stop(&d->on_hup);
 	log_switch_stop(&d->log_switch);
 	timer_clear(&d->tick);
 	timer_clear(&d->stop);

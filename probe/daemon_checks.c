@@ -40,7 +40,7 @@ static bool judged_by_dates(const struct result *r)
 void daemon_flush_held(struct daemon *d)
 {
 	resolver_guard_flush(d->resolver_guard);
-	line_guard_flush(d->line_guard);
+	connectivity_guard_flush(d->connectivity_guard);
 	anchors_flush(d->anchors);
 }
 
@@ -107,7 +107,7 @@ void daemon_guarded_cb(
 	struct daemon *d = arg;
 	if (fault != NULL)
 		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
-	line_guard_take(d->line_guard, job, r, ended_at_ms);
+	connectivity_guard_take(d->connectivity_guard, job, r, ended_at_ms);
 }
 
 void daemon_line_judged_cb(
@@ -124,7 +124,7 @@ void daemon_self_test_cb(void *arg)
 	struct daemon *d = arg;
 	agent_set_self_test(d->agent, anchors_judge(d->anchors)
 					      ? self_test_sum(anchors_state(d->anchors))
-					      : line_guard_state(d->line_guard));
+					      : connectivity_guard_state(d->connectivity_guard));
 }
 
 static void done_cb(void *arg, struct job *job, struct result *result)

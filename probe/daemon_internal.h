@@ -10,7 +10,7 @@
 #include "probe/engine/tracer.h"
 #include "probe/link/agent.h"
 #include "probe/selftest/anchors.h"
-#include "probe/selftest/line_guard.h"
+#include "probe/selftest/connectivity_guard.h"
 #include "probe/selftest/resolver_guard.h"
 #include "proto/base/log_switch.h"
 #include "proto/base/loop.h"
@@ -36,14 +36,14 @@ struct daemon {
 	struct uplinks *uplinks; /* NULL: the coordinator is on this machine */
 	struct agent *agent;     /* NULL, like the other parts, until the probe has enrolled */
 	struct resolver_guard *resolver_guard;
-	struct line_guard *line_guard;
+	struct connectivity_guard *connectivity_guard;
 	struct anchors *anchors;
 	struct clock_jump clock_jump;
 	int64_t memory_limit_bytes; /* the memory limit of this process */
 	struct timer tick, stop;
 	struct service service;
 	bool stopping;
-	struct watch_signal on_term, on_int, on_hup;
+	struct loop_signal on_term, on_int, on_hup;
 	struct log_switch log_switch;
 };
 

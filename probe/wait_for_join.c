@@ -34,7 +34,7 @@ struct waiting {
 	struct loop *loop;
 	struct timer look;
 	struct service service;
-	struct watch_signal on_term, on_int, on_hup;
+	struct loop_signal on_term, on_int, on_hup;
 	struct log_switch log_switch;
 	int status;
 };
@@ -157,9 +157,9 @@ int wait_for_join_run(const char *path, const char *join_file, struct probe_conf
 		log_info(
 			"probe.waiting token=%s detail=\"'quorate-probe join' reads the line that 'quorate probe add' prints\"",
 			log_quote(conf->token_file));
-	watch_signal_start(&w.on_term, w.loop, SIGTERM, stop_cb, &w);
-	watch_signal_start(&w.on_int, w.loop, SIGINT, stop_cb, &w);
-	watch_signal_start(&w.on_hup, w.loop, SIGHUP, reload_cb, &w);
+	loop_signal_start(&w.on_term, w.loop, SIGTERM, stop_cb, &w);
+	loop_signal_start(&w.on_int, w.loop, SIGINT, stop_cb, &w);
+	loop_signal_start(&w.on_hup, w.loop, SIGHUP, reload_cb, &w);
 	log_switch_start(&w.log_switch, w.loop, &conf->log_level);
 	timer_init(&w.look, w.loop, look_cb, &w);
 	timer_set(&w.look, join_file ? 0 : LOOK_MS);
@@ -169,9 +169,9 @@ int wait_for_join_run(const char *path, const char *join_file, struct probe_conf
 	end_join(&w);
 	service_stop(&w.service);
 	timer_clear(&w.look);
-	watch_signal_stop(&w.on_term);
-	watch_signal_stop(&w.on_int);
-	watch_signal_stop(&w.on_hup);
+	loop_signal_stop(&w.on_term);
+	loop_signal_stop(&w.on_int);
+	loop_signal_stop(&w.on_hup);
 	log_switch_stop(&w.log_switch);
 	loop_free(w.loop);
 	return w.status;

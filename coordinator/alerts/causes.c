@@ -4,7 +4,7 @@
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/provider.h"
 #include "coordinator/messages/cause.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -204,7 +204,7 @@ bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const j
 
 /* ---- covers. A cause has one for each severity, so that the acknowledgement of a warning does not replace that of an outage. */
 
-static struct links *links_of(const struct alerts *a)
+static struct secret_urls *links_of(const struct alerts *a)
 {
 	return a->registry ? registry_links(a->registry) : NULL;
 }
@@ -241,7 +241,7 @@ static bool has_covers(const struct alerts *a, const struct alert *doc)
 	if (!links_of(a) || !doc->organization)
 		return false;
 	char *owner = owner_of(doc);
-	bool has_any = links_count(links_of(a), owner) > 0;
+	bool has_any = secret_urls_count(links_of(a), owner) > 0;
 
 	free(owner);
 	return has_any;
@@ -252,16 +252,17 @@ static void put_cover(struct alerts *a, const struct alert *doc, const char *nam
 	struct store_batch *b = store_batch_new(a->store);
 	char *owner = owner_of(doc);
 	json_t *details = json_copy(claim), *last = details;
-	const struct link_use use = {COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
+	const struct secret_url_use use = {
+		COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
 
 	json_object_set_new(details, "until", json_integer(use.until_wall_ms));
-	json_object_set_new(details, "earlier", links_find(links_of(a), COVER_LINK, name));
+	json_object_set_new(details, "earlier", secret_urls_find(links_of(a), COVER_LINK, name));
 	for (int n = 1; n < CLAIMS_MAX && earlier_claim(last); n++)
 		last = earlier_claim(last);
 	json_object_del(last, "earlier");
-	links_remove_secret(links_of(a), b, name);
-	if (links_count(links_of(a), owner) < LINKS_PER_OWNER_MAX)
-		links_note(links_of(a), b, &use, name);
+	secret_urls_remove_secret(links_of(a), b, name);
+	if (secret_urls_count(links_of(a), owner) < SECRET_URLS_PER_OWNER_MAX)
+		secret_urls_note(links_of(a), b, &use, name);
 	store_submit_later(a->store, b);
 	json_decref(details);
 	free(owner);
@@ -287,7 +288,7 @@ static void find_cover(struct alerts *a, const struct open_alert *alert, const c
 {
 	for (int severity = SEVERITY_CRITICAL; severity >= (int)severity_of(alert); severity--) {
 		char *name = name_cover(key, severity);
-		json_t *details = links_find(links_of(a), COVER_LINK, name);
+		json_t *details = secret_urls_find(links_of(a), COVER_LINK, name);
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim)) {
 			bool by_customer = json_is_true(json_object_get(claim, "customer"));
 			if ((ack->by && (by_customer || !ack->by_customer)) ||
@@ -351,7 +352,7 @@ void causes_uncover(struct alerts *a, const struct open_alert *alert)
 	for (int type = 0; type < CAUSE_TYPES; type++)
 		for (int severity = 0; c.key[type] && severity <= SEVERITY_CRITICAL; severity++) {
 			char *name = name_cover(c.key[type], severity);
-			links_remove_secret(links_of(a), b, name);
+			secret_urls_remove_secret(links_of(a), b, name);
 			free(name);
 		}
 	causes_clear(&c);
@@ -363,13 +364,13 @@ void causes_forget_person(struct alerts *a, const char *by)
 	if (!links_of(a))
 		return;
 	struct store_batch *b = store_batch_new(a->store);
-	json_t *covers = links_all(links_of(a), COVER_LINK), *details;
+	json_t *covers = secret_urls_all(links_of(a), COVER_LINK), *details;
 	size_t i;
 
 	json_array_foreach (covers, i, details)
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim))
 			if (text_same(value_text(claim, "by", NULL), by))
-				links_remove(links_of(a), b, COVER_LINK, details);
+				secret_urls_remove(links_of(a), b, COVER_LINK, details);
 	json_decref(covers);
 	store_submit_later(a->store, b);
 }

@@ -4,7 +4,7 @@
  * is no cause: its children fail independently.
  *
  * The acknowledgement of a cause leaves a cover. Alerts with that cause and no higher severity that open while the cover lasts are
- * acknowledged in the same name. Covers are stored as links (registry/links.h), which expire by themselves.
+ * acknowledged in the same name. Covers are stored as links (registry/secret_urls.h), which expire by themselves.
  */
 #ifndef QUORATE_ALERTS_CAUSES_H
 #define QUORATE_ALERTS_CAUSES_H

@@ -3,7 +3,7 @@
  * Invitations: a link that creates an API key and logs a browser in, once. Its secret follows the '#' and is used by a POST, so
  * neither a log nor a link preview sees or spends it.
  *
- * An invitation is a link (registry/links.h) that the inviter's key owns, and ends with that key. Its details are
+ * An invitation is a link (registry/secret_urls.h) that the inviter's key owns, and ends with that key. Its details are
  * {"id", "inviter", "wall", "until", "key"}, where "key" is the body of a POST /keys.
  */
 #include "coordinator/api/people.h"
@@ -96,8 +96,8 @@ static void put(
 {
 	struct id id = id_at(invitation, "id");
 
-	links_put(c->links, b, &id,
-		&(struct link_use){WHAT, invitation, value_int(invitation, "until", 0),
+	secret_urls_put(c->links, b, &id,
+		&(struct secret_url_use){WHAT, invitation, value_int(invitation, "until", 0),
 			value_text(invitation, "inviter", "")},
 		secret);
 }
@@ -110,7 +110,7 @@ static size_t all_ids(struct coordinator *c, struct buf *ids)
 
 	buf_init(ids, LIST_MAX_BYTES);
 	OBJECTS_FOREACH (c->registry, &key_type, const struct api_key, key)
-		n += links_owned_ids(c->links, WHAT, id_format(&key->id, owner), ids);
+		n += secret_urls_owned_ids(c->links, WHAT, id_format(&key->id, owner), ids);
 	return n;
 }
 
@@ -188,7 +188,7 @@ static void withdraw(struct api_request *r, const json_t *invitation, store_done
 	struct store_batch *b = store_batch_new(c->store);
 	const struct id id = id_at(invitation, "id");
 
-	links_remove_id(c->links, b, &id);
+	secret_urls_remove_id(c->links, b, &id);
 	audit(c, b, invitation, true);
 	store_submit(c->store, b, STORE_EVENTUALLY, done, r);
 }
@@ -200,7 +200,8 @@ static json_t *invitations_of(struct coordinator *c, const char *person)
 	struct buf ids;
 
 	for (size_t i = 0, n = all_ids(c, &ids); i < n; i++) {
-		json_t *invitation = links_details(c->links, WHAT, (const struct id *)ids.data + i);
+		json_t *invitation =
+			secret_urls_details(c->links, WHAT, (const struct id *)ids.data + i);
 
 		if (text_same(value_text(invitation, "key.name", NULL), person) ||
 			text_same(value_text(invitation, "key.owner", NULL), person))
@@ -272,8 +273,8 @@ static json_t *draft(struct api_request *r, const struct invitation_request *in,
 	if (in->wall && in->role != ROLE_VIEWER)
 		problems_add(p, "role", "'%s': a wall screen is read-only; accepted: viewer",
 			role_names[in->role]);
-	if (links_owned_ids(r->coordinator->links, WHAT, id_format(&r->key->id, inviter), NULL) >=
-		PER_KEY_MAX)
+	if (secret_urls_owned_ids(r->coordinator->links, WHAT, id_format(&r->key->id, inviter),
+		    NULL) >= PER_KEY_MAX)
 		problems_add(
 			p, "", "this key has %d open invitations; remove one first", PER_KEY_MAX);
 	if (p->total) {
@@ -295,7 +296,7 @@ static void created_cb(void *arg, enum store_error error)
 	json_t *out;
 
 	if (error != STORE_OK) {
-		links_revoke(c->links, &id, NULL, NULL);
+		secret_urls_revoke(c->links, &id, NULL, NULL);
 		reply_store_error(r);
 		return;
 	}
@@ -330,7 +331,7 @@ static void handle_invitations_create(struct api_request *r)
 
 static json_t *invitation_item(struct listing *l, const struct id *id)
 {
-	json_t *invitation = links_details(l->r->coordinator->links, WHAT, id);
+	json_t *invitation = secret_urls_details(l->r->coordinator->links, WHAT, id);
 	json_t *out = invitation && is_within(invitation, l->scope)
 			      ? invitation_json(l->r->coordinator->registry, invitation)
 			      : NULL;
@@ -361,7 +362,7 @@ static void handle_invitation_delete(struct api_request *r)
 	struct coordinator *c = r->coordinator;
 	struct id id;
 	json_t *invitation =
-		id_parse(r->params[0], &id) == 0 ? links_details(c->links, WHAT, &id) : NULL;
+		id_parse(r->params[0], &id) == 0 ? secret_urls_details(c->links, WHAT, &id) : NULL;
 
 	if (invitation && is_within(invitation, r->scope))
 		withdraw(r, invitation, reply_revoked);
@@ -398,7 +399,7 @@ static struct pending *find_usable(struct api_request *r)
 	struct pending *pending = pending_new(r, NULL);
 
 	if (schema_decode(&invitation_use_schema, SCHEMA_STRICT, r->body, &use, &problems) == 0) {
-		pending->invitation = links_find(c->links, WHAT, use.secret);
+		pending->invitation = secret_urls_find(c->links, WHAT, use.secret);
 		pending->stay = use.stay;
 		snprintf(pending->secret, sizeof(pending->secret), "%s", use.secret);
 	}
@@ -519,7 +520,7 @@ static void handle_invitation_accept(struct api_request *r)
 		return;
 	struct id id = id_at(pending->invitation, "id");
 
-	links_revoke(r->coordinator->links, &id, spent_cb, r);
+	secret_urls_revoke(r->coordinator->links, &id, spent_cb, r);
 }
 
 /* ---- personal data */
@@ -547,7 +548,7 @@ void invitations_forget(
 	json_array_foreach (found, i, invitation) {
 		struct id id = id_at(invitation, "id");
 
-		links_remove_id(c->links, b, &id);
+		secret_urls_remove_id(c->links, b, &id);
 	}
 	store_replace_in_audit(b, "\"what\":\"" WHAT "\"", from, to);
 	free(from);

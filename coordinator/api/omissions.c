@@ -3,7 +3,7 @@
 #include "coordinator/api/omissions.h"
 
 #include "coordinator/registry/coverage.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/status_page.h"
@@ -123,8 +123,8 @@ json_t *omissions_list(struct coordinator *c, const char *scope)
 	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
 		if (registry_owns(scope, rc->organization))
 			add(found, "calendar URLs of rotas",
-				links_owned_ids(c->links, "calendar", rc->organization, NULL), NULL,
-				NULL);
+				secret_urls_owned_ids(c->links, "calendar", rc->organization, NULL),
+				NULL, NULL);
 	for (const struct object_type *const *type = object_types; *type; type++)
 		if (*type != &monitor_type)
 			add_type(found, r, *type, scope);

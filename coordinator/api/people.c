@@ -23,7 +23,8 @@ static bool is_held_by(const struct api_key *key, const char *person)
 	       text_same(key->user, person);
 }
 
-static void mention_sessions(const struct links *links, const struct api_key *key, json_t *mentions)
+static void mention_sessions(
+	const struct secret_urls *links, const struct api_key *key, json_t *mentions)
 {
 	char began[TIME_TEXT_SIZE], used[TIME_TEXT_SIZE];
 	struct browser_session s;

@@ -6,7 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -275,11 +275,11 @@ static void handle_rota_feed(struct api_request *r)
 		return;
 	json_t *details = json_pack(
 		"{s:s, s:s}", "organization", f.receivers->organization, "rota", f.rota->name);
-	const struct link_use use = {"calendar", details, UNSET, f.receivers->organization};
+	const struct secret_url_use use = {"calendar", details, UNSET, f.receivers->organization};
 	struct store_batch *b = store_batch_new(c->store);
 	char *secret = api_keep_secret(r, LINK_SECRET_SIZE);
-	links_remove(c->links, b, "calendar", details);
-	if (links_add(c->links, b, &use, secret)) {
+	secret_urls_remove(c->links, b, "calendar", details);
+	if (secret_urls_add(c->links, b, &use, secret)) {
 		/* Only this batch removes the former link from the store. */
 		store_submit(c->store, b, STORE_EVENTUALLY, feed_cb, r);
 	} else {

@@ -73,7 +73,7 @@ static void handle_sessions_delete(struct api_request *r)
 		return;
 	}
 	log_info("session.ended id=%s by=%s", r->params[0], log_quote(r->by));
-	links_revoke(c->links, &id, reply_revoked, r);
+	secret_urls_revoke(c->links, &id, reply_revoked, r);
 }
 
 static const struct route routes[] = {

@@ -80,12 +80,12 @@ static void on_status(void *arg, char text[SERVICE_STATUS_SIZE])
 static void wait_for_turn(struct standby *s)
 {
 	static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
-	struct watch_signal watch[ARRAY_LEN(signals)];
+	struct loop_signal watch[ARRAY_LEN(signals)];
 	struct log_switch log_switch;
 	struct service service;
 
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
-		watch_signal_start(&watch[i], s->c->loop, signals[i], on_signal, s);
+		loop_signal_start(&watch[i], s->c->loop, signals[i], on_signal, s);
 	log_switch_start(&log_switch, s->c->loop, &s->c->conf.log_level);
 	service_start(&service, s->c->loop, on_status, s);
 	loop_run(s->c->loop);
@@ -93,7 +93,7 @@ static void wait_for_turn(struct standby *s)
 	service_stop(&service);
 	log_switch_stop(&log_switch);
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
-		watch_signal_stop(&watch[i]);
+		loop_signal_stop(&watch[i]);
 }
 
 enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place)

@@ -352,7 +352,7 @@ int64_t agreement_tick(struct agreement *a, const struct agreement_rule *rule,
 	struct damping damping = watch_damping(&w->rule);
 	int64_t next_ms = damper_ends_at(&a->differs, &damping);
 	if (rule->changed && out->view.agreed >= 0)
-		wake_at(step_changed(&r, changed, out), now_ms, &next_ms);
+		next_at(step_changed(&r, changed, out), now_ms, &next_ms);
 	if (rule->changed && changed == AGREEMENT_OPEN)
 		report_alternation(&r, out);
 	return next_ms;

@@ -140,7 +140,7 @@ static void end_release(struct watch *w, const struct evaluation *s)
 			? evaluation_decision_since(w, s, w->released_at_ms) == DECISION_DOWN
 			: all_new(w, s)) {
 		w->released_at_ms = 0;
-		w->recheck = false;
+		w->check_after_maintenance = false;
 	}
 }
 
@@ -508,24 +508,24 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 	worsening_apply(w, s);
 }
 
-/* Timers that do not run are 0. They result in instants of the past, which wake_at() ignores. */
-void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
+/* Timers that do not run are 0. They result in instants of the past, which next_at() ignores. */
+void alerting_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
 {
 	struct damping damping = watch_damping(&w->rule);
 
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->damper[kind].holds)
-			wake_at(damper_ends_at(&w->damper[kind], &damping), s->now_ms, next_ms);
-	wake_at(alert_next_at(&w->slot[ALERT_DOWN], w->rule.after_ms, w->rule.recovered_after_ms),
+			next_at(damper_ends_at(&w->damper[kind], &damping), s->now_ms, next_ms);
+	next_at(alert_next_at(&w->slot[ALERT_DOWN], w->rule.after_ms, w->rule.recovered_after_ms),
 		s->now_ms, next_ms);
-	wake_at(w->doubt_since_ms + DOUBT_PAUSE_MS, s->now_ms, next_ms);
-	wake_at(w->doubt_since_ms + DOUBT_MAX_MS, s->now_ms, next_ms);
-	wake_at(outage_clock_over_at(w), s->now_ms, next_ms);
-	wake_at(all_new_at(w), s->now_ms, next_ms);
-	wake_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
+	next_at(w->doubt_since_ms + DOUBT_PAUSE_MS, s->now_ms, next_ms);
+	next_at(w->doubt_since_ms + DOUBT_MAX_MS, s->now_ms, next_ms);
+	next_at(outage_clock_over_at(w), s->now_ms, next_ms);
+	next_at(all_new_at(w), s->now_ms, next_ms);
+	next_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
 	if (w->wake.is_set)
-		wake_at(unjudged_patient_until(w), s->now_ms, next_ms);
-	wake_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
+		next_at(unjudged_patient_until(w), s->now_ms, next_ms);
+	next_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 	if (w->split_since_ms != 0 && w->undetermined_since_ms != 0)
-		wake_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
+		next_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 }

@@ -397,21 +397,21 @@ static void wake_to_begin(const struct watch *w, const struct evaluation *s, int
 
 	for (size_t i = 0; i < sizeof(ends_at_ms) / sizeof(ends_at_ms[0]); i++)
 		if (is_due(w, s, ends_at_ms[i]))
-			wake_at(ends_at_ms[i], s->now_ms, next_ms);
+			next_at(ends_at_ms[i], s->now_ms, next_ms);
 }
 
-/* Timers that do not run are 0. They result in instants of the past, which wake_at() ignores. */
-void burst_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
+/* Timers that do not run are 0. They result in instants of the past, which next_at() ignores. */
+void burst_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
 {
 	wake_to_begin(w, s, next_ms);
-	dispute_wake(w, s->now_ms, next_ms);
-	confirm_pace_wake(w, s->now_ms, next_ms);
+	dispute_next_at(w, s->now_ms, next_ms);
+	confirm_pace_next_at(w, s->now_ms, next_ms);
 	if (next_turn_at(w) != 0) /* it is in the past if the caller was late for several turns */
-		wake_at(next_turn_at(w) > s->now_ms ? next_turn_at(w) : s->now_ms + 1, s->now_ms,
+		next_at(next_turn_at(w) > s->now_ms ? next_turn_at(w) : s->now_ms + 1, s->now_ms,
 			next_ms);
-	wake_at(w->agreed_since_ms + (w->rule.gap_ms > 0 ? w->rule.gap_ms : 1), s->now_ms, next_ms);
+	next_at(w->agreed_since_ms + (w->rule.gap_ms > 0 ? w->rule.gap_ms : 1), s->now_ms, next_ms);
 	for (int i = 0; w->burst.goal != BURST_NONE && i < w->burst.rounds; i++) {
-		wake_at(burst_deadline(w, i), s->now_ms, next_ms);
-		wake_at(w->burst.settled_at_ms[i] + SETTLE_MS, s->now_ms, next_ms);
+		next_at(burst_deadline(w, i), s->now_ms, next_ms);
+		next_at(w->burst.settled_at_ms[i] + SETTLE_MS, s->now_ms, next_ms);
 	}
 }

@@ -198,16 +198,16 @@ bool certificate_alert_is_idle(const struct watch *w)
 	return notes->sightings.item[0].severity == SEVERITY_NONE;
 }
 
-void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void certificate_alert_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
 	const struct sighting *c = watch_leading_certificate(w);
 
 	if (!c)
 		return;
-	wake_at(c->first_at_ms + watch_fresh_ms(&w->rule) + 1, now_ms, next_ms);
-	wake_at(watch_certificate(w)->verify_until_ms, now_ms, next_ms);
+	next_at(c->first_at_ms + watch_fresh_ms(&w->rule) + 1, now_ms, next_ms);
+	next_at(watch_certificate(w)->verify_until_ms, now_ms, next_ms);
 	if (c->partial)
-		wake_at(c->last_at_ms + SIGHTINGS_SILENT_MS, now_ms, next_ms);
+		next_at(c->last_at_ms + SIGHTINGS_SILENT_MS, now_ms, next_ms);
 }
 
 const struct sighting *watch_leading_certificate(const struct watch *w)

@@ -148,15 +148,15 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 	return true;
 }
 
-void confirm_pace_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
 	if (w->pace != PACE_TOGETHER)
-		wake_at(w->paced_at_ms + PACE_LASTS_MS, now_ms, next_ms);
+		next_at(w->paced_at_ms + PACE_LASTS_MS, now_ms, next_ms);
 	if (w->steady_since_ms == 0)
 		return;
-	wake_at(steady_at(w), now_ms, next_ms);
+	next_at(steady_at(w), now_ms, next_ms);
 	for (int i = 0; i < w->n_voters; i++)
-		wake_at(w->voter[i].regular_started_ms + w->rule.timeout_ms +
+		next_at(w->voter[i].regular_started_ms + w->rule.timeout_ms +
 				watch_fresh_ms(&w->rule) + 1,
 			now_ms, next_ms);
 }

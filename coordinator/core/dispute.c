@@ -270,14 +270,14 @@ void dispute_follow(struct watch *w, const struct evaluation *s)
 		w->opinions->overruled = false;
 }
 
-void dispute_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void dispute_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
 	if (w->is_disputed && w->agreed_since_ms != 0)
-		wake_at(dispute_since(w) + DISPUTE_MAX_MS, now_ms, next_ms);
+		next_at(dispute_since(w) + DISPUTE_MAX_MS, now_ms, next_ms);
 	if (!w->opinions || w->burst.goal != BURST_DOWN)
 		return;
-	wake_at(burst_round_at(w, w->burst.rounds - 1), now_ms, next_ms);
+	next_at(burst_round_at(w, w->burst.rounds - 1), now_ms, next_ms);
 	for (int i = 0; i < w->opinions->n; i++)
 		if (!w->opinions->item[i].vote.present)
-			wake_at(second_opinion_deadline(w, i), now_ms, next_ms);
+			next_at(second_opinion_deadline(w, i), now_ms, next_ms);
 }

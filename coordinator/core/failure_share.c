@@ -218,21 +218,21 @@ bool failure_share_explains(const struct watch *w, int64_t now_ms)
 	return any;
 }
 
-void failure_share_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void failure_share_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
 	const struct failure_share *share = failure_share_of(w);
 
 	if (!goes_on(w, now_ms))
 		return;
 	struct failure_rule rule = ring_rule(w);
-	wake_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, clear_ms(w)), now_ms, next_ms);
+	next_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, clear_ms(w)), now_ms, next_ms);
 	if (sum_at(w, now_ms).failed < WANDERING_FAILURES && !has_alert(w))
 		return;
-	wake_at(share->last_ms + window_ms(w), now_ms, next_ms);
+	next_at(share->last_ms + window_ms(w), now_ms, next_ms);
 	if (sum_at(w, now_ms).failed > 0)
-		wake_at(share->first_ms + failures_next_ms(&rule, now_ms - share->first_ms), now_ms,
+		next_at(share->first_ms + failures_next_ms(&rule, now_ms - share->first_ms), now_ms,
 			next_ms);
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].last_counted.verdict == VERDICT_DOWN)
-			wake_at(steady_at(w, &w->voter[i]), now_ms, next_ms);
+			next_at(steady_at(w, &w->voter[i]), now_ms, next_ms);
 }

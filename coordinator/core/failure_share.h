@@ -57,6 +57,6 @@ void failure_share_follow(struct watch *w, const struct evaluation *s);
 void failure_share_forget(struct watch *w, bool all);
 struct alert_signal failure_share_signal(const struct watch *w, const struct evaluation *s);
 bool failure_share_needs_notes(const struct watch *w, int64_t now_ms);
-void failure_share_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+void failure_share_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 #endif

@@ -160,9 +160,9 @@ void flapping_apply(struct watch *w, struct evaluation *s)
 	action->started_at_ms = w->flaps->changed_at_ms[n > 0 ? n - 1 : 0];
 }
 
-void flapping_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
-	wake_at(counts_at(w), now_ms, next_ms);
+	next_at(counts_at(w), now_ms, next_ms);
 	if (w->flapping)
-		wake_at(calm_at(w), now_ms, next_ms);
+		next_at(calm_at(w), now_ms, next_ms);
 }

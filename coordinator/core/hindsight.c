@@ -51,10 +51,10 @@ enum ledger_state hindsight_state(const struct watch_rule *rule, const struct se
 	for (const struct seat_run *run = runs; run < runs + n; run++) {
 		int64_t from_ms = run->first_ms - (run->failed ? 0 : rule->interval_ms),
 			to_ms = run->last_ms + rule->interval_ms;
-		wake_at(from_ms, at_ms, next_ms);
-		wake_at(run->first_ms, at_ms, next_ms);
-		wake_at(run->last_ms, at_ms, next_ms);
-		wake_at(to_ms, at_ms, next_ms);
+		next_at(from_ms, at_ms, next_ms);
+		next_at(run->first_ms, at_ms, next_ms);
+		next_at(run->last_ms, at_ms, next_ms);
+		next_at(to_ms, at_ms, next_ms);
 		if (at_ms < from_ms || at_ms >= to_ms)
 			continue;
 		fails[run->seat] |= run->failed;

@@ -304,12 +304,12 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 	p->phase = larger(p->phase, reached);
 }
 
-void partial_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void partial_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
 	if (partial_of(w)->phase == PARTIAL_NONE)
 		return;
-	wake_at(unbroken_at(w), now_ms, next_ms);
-	wake_at(calm_at(w, partial_of(w)), now_ms, next_ms);
+	next_at(unbroken_at(w), now_ms, next_ms);
+	next_at(calm_at(w, partial_of(w)), now_ms, next_ms);
 	for (int i = 0; i < w->n_voters; i++)
-		wake_at(w->voter[i].changed_at_ms + hold_ms(w), now_ms, next_ms);
+		next_at(w->voter[i].changed_at_ms + hold_ms(w), now_ms, next_ms);
 }

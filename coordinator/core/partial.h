@@ -74,6 +74,6 @@ bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s);
 bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms);
 /* In each evaluation, after `down` may have changed. */
 void partial_follow(struct watch *w, const struct evaluation *s);
-void partial_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+void partial_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 #endif

@@ -82,9 +82,9 @@ static int64_t awaited_at(const struct watch *w, int64_t after_ms)
 	int64_t at_ms = INT64_MAX;
 
 	if (r->needed_at_ms != 0 && w->wake.is_set)
-		wake_at(r->needed_at_ms, after_ms, &at_ms);
+		next_at(r->needed_at_ms, after_ms, &at_ms);
 	if (r->requested_at_ms != 0)
-		wake_at(r->requested_at_ms, after_ms, &at_ms);
+		next_at(r->requested_at_ms, after_ms, &at_ms);
 	return at_ms;
 }
 
@@ -98,12 +98,12 @@ int64_t recheck_burst_at(const struct watch *w)
 	return at_ms > w->denied_until_ms ? at_ms : w->denied_until_ms;
 }
 
-void recheck_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms)
+void recheck_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
-	wake_at(watch_timing(w)->recheck.needed_at_ms, now_ms, next_ms);
+	next_at(watch_timing(w)->recheck.needed_at_ms, now_ms, next_ms);
 	if (awaited_at(w, recheck_done_at(w)) == INT64_MAX)
 		return;
 	int64_t at_ms = recheck_burst_at(w);
-	wake_at(at_ms > now_ms ? at_ms : now_ms + 1, now_ms, next_ms);
-	wake_at(burst_deadline(w, 0), now_ms, next_ms);
+	next_at(at_ms > now_ms ? at_ms : now_ms + 1, now_ms, next_ms);
+	next_at(burst_deadline(w, 0), now_ms, next_ms);
 }

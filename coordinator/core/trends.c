@@ -156,16 +156,16 @@ static bool any_failed(const struct watch *w, int64_t now_ms)
 	return false;
 }
 
-void trends_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
+void trends_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
 {
 	if (failure_share_applies(w)) {
-		failure_share_wake(w, s->now_ms, next_ms);
+		failure_share_next_at(w, s->now_ms, next_ms);
 		return;
 	}
-	wake_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, failures_clear_ms(&w->rule.failures)),
+	next_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, failures_clear_ms(&w->rule.failures)),
 		s->now_ms, next_ms);
 	if (any_failed(w, s->now_ms))
-		wake_at(w->failures_from_ms + failures_next_ms(&w->rule.failures,
+		next_at(w->failures_from_ms + failures_next_ms(&w->rule.failures,
 						      s->now_ms - w->failures_from_ms),
 			s->now_ms, next_ms);
 }

@@ -31,7 +31,7 @@ void watch_block(struct watch *w, enum watch_block block, int64_t now_ms)
 		watch_notes(w)->timing.clock = (struct outage_clock){
 			.failing.until_ms = now_ms, .certain.until_ms = now_ms - 1};
 	if (w->block == BLOCK_MAINTENANCE && block != BLOCK_MAINTENANCE) {
-		w->recheck = !current;
+		w->check_after_maintenance = !current;
 		failures_forget(w);
 		flapping_forget(w);
 		if (!w->slot[ALERT_DOWN].open)
@@ -93,7 +93,7 @@ bool watch_wants_look(const struct watch *w, int64_t now_ms)
 {
 	if (w->held || w->burst.goal != BURST_NONE)
 		return false;
-	if (w->recheck && w->block < BLOCK_PARENT)
+	if (w->check_after_maintenance && w->block < BLOCK_PARENT)
 		return true;
 	return w->doubt_since_ms != 0 && now_ms >= w->doubt_since_ms + DOUBT_PAUSE_MS;
 }
@@ -272,7 +272,7 @@ void watch_stances(const struct watch *w, int64_t now_ms, enum stance *stances, 
 
 /* ---- evaluation */
 
-void wake_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms)
+void next_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms)
 {
 	if (at_ms > now_ms && at_ms < *next_ms)
 		*next_ms = at_ms;
@@ -284,19 +284,19 @@ static int64_t next_look(const struct watch *w, const struct evaluation *s)
 
 	for (int i = 0; i < w->n_voters; i++)
 		if (fate_speaks(s->fate[i]))
-			wake_at(s->ballot[i].vote.ended_at_ms + watch_fresh_ms(&w->rule) + 1,
+			next_at(s->ballot[i].vote.ended_at_ms + watch_fresh_ms(&w->rule) + 1,
 				s->now_ms, &next_ms);
 		else if (w->voter[i].last_counted.present)
-			wake_at(w->voter[i].last_counted.ended_at_ms + REMEMBERED_MS + 1, s->now_ms,
+			next_at(w->voter[i].last_counted.ended_at_ms + REMEMBERED_MS + 1, s->now_ms,
 				&next_ms);
-	burst_wake(w, s, &next_ms);
-	recheck_wake(w, s->now_ms, &next_ms);
-	partial_wake(w, s->now_ms, &next_ms);
-	wake_at(watch_timing(w)->sampling.due_at_ms, s->now_ms, &next_ms);
-	alerting_wake(w, s, &next_ms);
-	flapping_wake(w, s->now_ms, &next_ms);
-	trends_wake(w, s, &next_ms);
-	certificate_alert_wake(w, s->now_ms, &next_ms);
+	burst_next_at(w, s, &next_ms);
+	recheck_next_at(w, s->now_ms, &next_ms);
+	partial_next_at(w, s->now_ms, &next_ms);
+	next_at(watch_timing(w)->sampling.due_at_ms, s->now_ms, &next_ms);
+	alerting_next_at(w, s, &next_ms);
+	flapping_next_at(w, s->now_ms, &next_ms);
+	trends_next_at(w, s, &next_ms);
+	certificate_alert_next_at(w, s->now_ms, &next_ms);
 	return next_ms;
 }
 

@@ -339,8 +339,8 @@ struct watch {
 	int64_t released_at_ms; /* end of a block whose effect still lasts; 0: none */
 	int64_t looked_at_ms;   /* start of the last burst that did not find the monitor down */
 	enum watch_block block;
-	bool recheck;    /* a maintenance has ended: all voters are to check at once */
-	bool asked;      /* a child needs to know the state */
+	bool check_after_maintenance; /* a maintenance has ended: all voters are to check at once */
+	bool asked;                   /* a child needs to know the state */
 	bool is_invited; /* set by the caller for one tick: a wake-up for its host is under way */
 
 	/* Flapping and failures: changed by flapping.c and trends.c. */

@@ -54,7 +54,7 @@ struct watch_action *evaluation_act(struct evaluation *s, enum watch_action_type
 enum decision evaluation_decision_since(
 	const struct watch *w, const struct evaluation *s, int64_t since_ms);
 /* Sets *NEXT_MS to AT_MS if that is earlier, and later than NOW_MS. */
-void wake_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms);
+void next_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms);
 
 /* ---- notes.c */
 #define NOTES_SIZE(votes) (sizeof(struct watch_notes) + (votes) * sizeof(struct vote))
@@ -90,7 +90,7 @@ void burst_advance(struct watch *w, struct evaluation *s); /* closes rounds; may
 void burst_begin(
 	struct watch *w, struct evaluation *s); /* orders a burst when a vote calls for one */
 void burst_cancel(struct watch *w);
-void burst_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
+void burst_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 /* ---- outage_times.c */
 void outage_times_take(const struct watch *w, struct watch_voter *v, const struct vote *vote);
@@ -108,7 +108,7 @@ enum burst_outcome dispute_review(
 bool dispute_delays(struct watch *w, const struct evaluation *s);
 /* Notes the end of a dispute. */
 void dispute_follow(struct watch *w, const struct evaluation *s);
-void dispute_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+void dispute_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- shared_fault.c */
 /* Follows each decision about the regional alert. WAS_OPEN: it was open before. */
@@ -127,7 +127,7 @@ bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t r
 bool confirm_pace_awaits_scheduled(const struct watch *w, int64_t at_ms);
 /* Whether the scheduled checks change the confirmed state now, in spite of the bursts. */
 bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s);
-void confirm_pace_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- flapping.c */
 /* `down` has just changed, and the times of the outage are set. */
@@ -140,7 +140,7 @@ void flapping_rest(struct watch *w, int64_t now_ms);
 void flapping_forget(struct watch *w);
 void flapping_end(struct watch *w, const struct evaluation *s);
 void flapping_apply(struct watch *w, struct evaluation *s);
-void flapping_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- trends.c: the rate of failures */
 /* Counts a scheduled result, which has become the vote of V. */
@@ -150,7 +150,7 @@ void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms);
 void failures_were_an_outage(struct watch *w);
 void failures_forget(struct watch *w);
 void failures_apply(struct watch *w, struct evaluation *s);
-void trends_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
+void trends_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 /* ---- thresholds.c */
 void thresholds_apply(struct watch *w, struct evaluation *s);
@@ -166,7 +166,7 @@ void certificate_alert_judge(
 	struct watch *w, const struct evaluation *s, struct alert_signal *signal);
 /* Whether no certificate is tracked. */
 bool certificate_alert_is_idle(const struct watch *w);
-void certificate_alert_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
+void certificate_alert_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- worsening.c */
 /* Gives the open alert of KIND a CHANGE; see watch_action.worse_since_ms. */
@@ -188,6 +188,6 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 int alerting_reason(const struct watch *w, const struct evaluation *s, bool down);
 /* While W is held: leaves PENDING if possible, which opens no alert. */
 void alerting_learn(struct watch *w, struct evaluation *s);
-void alerting_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
+void alerting_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 #endif

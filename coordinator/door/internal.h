@@ -160,8 +160,8 @@ enum visitor_phase {
 struct visitor {
 	struct door *door;
 	enum visitor_phase phase;
-	int fd;                     /* the accepted socket; -1 since `near` owns it */
-	struct watch_fd first_byte; /* waits for the client to say something, in phase SILENT */
+	int fd;                    /* the accepted socket; -1 since `near` owns it */
+	struct loop_fd first_byte; /* waits for the client to say something, in phase SILENT */
 	struct bufferevent *near, *far;
 	struct splice splice;
 	struct timer deadline;

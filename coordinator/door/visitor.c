@@ -88,7 +88,7 @@ void visitor_end(struct visitor *v, enum door_end why)
 	d->counts.ended[why]++;
 	DL_DELETE(d->visitors, v);
 	if (v->phase == VISITOR_SILENT)
-		watch_fd_clear(&v->first_byte);
+		loop_fd_clear(&v->first_byte);
 	timer_clear(&v->deadline);
 	timer_clear(&v->hold);
 	say_goodbye(v);
@@ -324,7 +324,7 @@ void visitor_begin_handshake(struct visitor *v)
 	d->handshakes_left--;
 	if (!timer_is_set(&d->turn))
 		timer_set(&d->turn, TURN_MS);
-	watch_fd_clear(&v->first_byte);
+	loop_fd_clear(&v->first_byte);
 	visitor_set_phase(v, VISITOR_HANDSHAKE);
 	v->queued = false;
 	v->near = bufferevent_openssl_socket_new(loop_base(d->c->loop), v->fd, ssl,
@@ -408,7 +408,7 @@ static void first_byte_cb(void *arg, int fd, int what UNUSED)
 		visitor_begin_handshake(v);
 	} else {
 		v->queued = true;
-		watch_fd_set(&v->first_byte, 0);
+		loop_fd_set(&v->first_byte, 0);
 	}
 }
 
@@ -436,8 +436,8 @@ struct visitor *visitor_new(struct door *d, int fd, const struct in6_addr *addre
 	if (front)
 		v->front = mem_alloc(sizeof(*v->front));
 	timer_set(&v->deadline, HANDSHAKE_MS);
-	watch_fd_init(&v->first_byte, d->c->loop, fd, first_byte_cb, v);
-	watch_fd_set(&v->first_byte, WATCH_READ);
+	loop_fd_init(&v->first_byte, d->c->loop, fd, first_byte_cb, v);
+	loop_fd_set(&v->first_byte, WATCH_READ);
 	return v;
 }
 

@@ -2,7 +2,7 @@
 #include "coordinator/explain/rule_words.h"
 
 #include "coordinator/core/tolerance.h"
-#include "coordinator/registry/domains.h"
+#include "coordinator/registry/failure_domains.h"
 #include "proto/base/plural.h"
 
 #include <stdio.h>

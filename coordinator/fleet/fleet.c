@@ -23,15 +23,15 @@
 const char *const standing_names[] = {"never-seen", "voting", "lost", "drained", "twins", "revoked",
 	"quarantined", "excluded", NULL};
 
-struct member *fleet_find(const struct fleet *f, uint32_t key)
+struct connected_probe *fleet_find(const struct fleet *f, uint32_t key)
 {
-	struct member *m;
+	struct connected_probe *m;
 
 	HASH_FIND(hh, f->members, &key, sizeof(key), m);
 	return m;
 }
 
-void fleet_drop_requests(struct member *m)
+void fleet_drop_requests(struct connected_probe *m)
 {
 	struct trace_order *all = m->traces.item;
 
@@ -47,7 +47,7 @@ void fleet_drop_requests(struct member *m)
 
 /* ---- answering polls */
 
-static void send_orders(struct member *m)
+static void send_orders(struct connected_probe *m)
 {
 	struct coordinator *c = m->fleet->c;
 	struct orders along = {.reset = m->reset,
@@ -86,21 +86,21 @@ static void send_orders(struct member *m)
 
 static void answer_due(void *arg)
 {
-	struct member *m = arg;
+	struct connected_probe *m = arg;
 
 	if (m->poll)
 		send_orders(m);
 }
 
-void fleet_wake(struct member *m)
+void fleet_wake(struct connected_probe *m)
 {
 	if (m->poll)
 		timer_set(&m->answer, limits_wait_ms(m));
 }
 
-struct member *fleet_member(struct fleet *f, uint32_t key)
+struct connected_probe *fleet_member(struct fleet *f, uint32_t key)
 {
-	struct member *m = fleet_find(f, key);
+	struct connected_probe *m = fleet_find(f, key);
 
 	if (m)
 		return m;
@@ -113,7 +113,7 @@ struct member *fleet_member(struct fleet *f, uint32_t key)
 	return m;
 }
 
-static void free_member(struct member *m)
+static void free_member(struct connected_probe *m)
 {
 	session_end(m);
 	HASH_DELETE(hh, m->fleet->members, m);
@@ -135,7 +135,7 @@ static void free_member(struct member *m)
 void fleet_assign(void *fleet, uint32_t probe_key, const struct id *monitor, int seat, int n_seats,
 	int64_t early_in_ms)
 {
-	struct member *m = fleet_member(fleet, probe_key);
+	struct connected_probe *m = fleet_member(fleet, probe_key);
 
 	order_log_assign(&m->orders, monitor, seat, n_seats);
 	order_log_delay_early(&m->orders, monitor, early_in_ms);
@@ -144,7 +144,7 @@ void fleet_assign(void *fleet, uint32_t probe_key, const struct id *monitor, int
 
 void fleet_drop(void *fleet, uint32_t probe_key, const struct id *monitor)
 {
-	struct member *m = fleet_find(fleet, probe_key);
+	struct connected_probe *m = fleet_find(fleet, probe_key);
 	int64_t revision;
 
 	if (!m)
@@ -157,8 +157,8 @@ void fleet_drop(void *fleet, uint32_t probe_key, const struct id *monitor)
 }
 
 /* Appends a copy of ORDER to LIST, which belongs to M, and returns it. NULL: M has no session, or LIST has MOST already. */
-static void *queue(
-	struct member *m, struct list *list, size_t most, const void *order, size_t size_bytes)
+static void *queue(struct connected_probe *m, struct list *list, size_t most, const void *order,
+	size_t size_bytes)
 {
 	if (!m->session[0] || list->n >= most)
 		return NULL;
@@ -169,7 +169,7 @@ static void *queue(
 
 static void burst_hook(void *arg, uint32_t key, const struct burst_order *order)
 {
-	struct member *m = fleet_find(arg, key);
+	struct connected_probe *m = fleet_find(arg, key);
 
 	/* Samples leave the queue to confirmations. */
 	if (m && round_is_sample(order->first_round) && m->bursts.n >= BURSTS_MAX / 10)
@@ -180,7 +180,7 @@ static void burst_hook(void *arg, uint32_t key, const struct burst_order *order)
 
 static void trace_hook(void *arg, uint32_t key, const struct trace_order *order)
 {
-	struct member *m = fleet_find(arg, key);
+	struct connected_probe *m = fleet_find(arg, key);
 	struct trace_order *copy =
 		m ? queue(m, &m->traces, TRACES_MAX, order, sizeof(*order)) : NULL;
 
@@ -190,7 +190,7 @@ static void trace_hook(void *arg, uint32_t key, const struct trace_order *order)
 
 static void picture_hook(void *arg, uint32_t key, const struct picture_order *order)
 {
-	struct member *m = fleet_find(arg, key);
+	struct connected_probe *m = fleet_find(arg, key);
 
 	if (m)
 		(void)queue(m, &m->pictures, PICTURE_ORDERS_MAX, order, sizeof(*order));
@@ -198,14 +198,14 @@ static void picture_hook(void *arg, uint32_t key, const struct picture_order *or
 
 const char *fleet_probe_address(const struct fleet *f, uint32_t probe_key)
 {
-	const struct member *m = fleet_find(f, probe_key);
+	const struct connected_probe *m = fleet_find(f, probe_key);
 
 	return m ? m->address : NULL;
 }
 
 void fleet_tell_pins(struct fleet *f)
 {
-	struct member *m, *next;
+	struct connected_probe *m, *next;
 
 	HASH_ITER (hh, f->members, m, next)
 		fleet_wake(m);
@@ -218,7 +218,7 @@ void fleet_tell_pins(struct fleet *f)
 static void rephase(void *arg)
 {
 	struct fleet *f = arg;
-	struct member *m, *next;
+	struct connected_probe *m, *next;
 
 	HASH_ITER (hh, f->members, m, next) {
 		if (!m->orders.by_monitor)
@@ -234,7 +234,7 @@ static void rephase(void *arg)
 static void on_poll(
 	struct fleet *f, struct link_held *held, const struct poll *poll, size_t size_bytes)
 {
-	struct member *m = session_member(f, poll->session);
+	struct connected_probe *m = session_member(f, poll->session);
 	struct probe *probe = m ? registry_probe_by_key(f->c->registry, m->key) : NULL;
 
 	if (!probe) {
@@ -299,7 +299,7 @@ static void on_request(void *arg, enum link_stream stream, struct link_held *hel
 /* A session ends together with the token that opened it. */
 static void probe_changed(struct fleet *f, const struct probe *probe)
 {
-	struct member *m = fleet_find(f, probe->key);
+	struct connected_probe *m = fleet_find(f, probe->key);
 
 	if (!m || !m->token_hash ||
 		(probe->token_hash && strcmp(m->token_hash, probe->token_hash) == 0))
@@ -317,7 +317,7 @@ static void probe_changed(struct fleet *f, const struct probe *probe)
  */
 static void secret_changed(struct fleet *f, const struct secret *secret)
 {
-	struct member *m, *next;
+	struct connected_probe *m, *next;
 
 	for (const struct reference *at =
 			references_first(f->c->registry, REFERENT_SECRET, secret->name);
@@ -333,7 +333,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 {
 	struct fleet *f = arg;
 	const struct probe *probe = object;
-	struct member *m;
+	struct connected_probe *m;
 
 	if (change == CHANGED_SECRET)
 		secret_changed(f, object);
@@ -351,7 +351,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 
 static void check_once_hook(void *arg, uint32_t key, struct monitor *monitor)
 {
-	struct member *m = fleet_member(arg, key);
+	struct connected_probe *m = fleet_member(arg, key);
 
 	order_log_try(&m->orders, monitor);
 	fleet_wake(m);
@@ -359,21 +359,21 @@ static void check_once_hook(void *arg, uint32_t key, struct monitor *monitor)
 
 static bool connected_hook(void *arg, uint32_t key)
 {
-	const struct member *m = fleet_find(arg, key);
+	const struct connected_probe *m = fleet_find(arg, key);
 
 	return m && m->session[0];
 }
 
 static bool not_judged_hook(void *arg, uint32_t key)
 {
-	const struct member *m = fleet_find(arg, key);
+	const struct connected_probe *m = fleet_find(arg, key);
 
 	return m && m->seen && m->self_test == SELF_NOT_JUDGED;
 }
 
 static bool hung_up_hook(void *arg, uint32_t key)
 {
-	const struct member *m = fleet_find(arg, key);
+	const struct connected_probe *m = fleet_find(arg, key);
 
 	return m && m->hung_up;
 }
@@ -413,7 +413,7 @@ struct fleet *fleet_open(struct coordinator *c)
 
 void fleet_close(struct fleet *f)
 {
-	struct member *m, *next;
+	struct connected_probe *m, *next;
 	struct receiving *w, *w_next;
 
 	DL_FOREACH_SAFE (f->receiving, w, w_next) {
@@ -440,7 +440,7 @@ void fleet_look_around(struct fleet *f)
 
 void fleet_disconnected(struct fleet *f, uint32_t probe_key)
 {
-	struct member *m = fleet_find(f, probe_key);
+	struct connected_probe *m = fleet_find(f, probe_key);
 
 	if (!m || !m->session[0])
 		return;
@@ -454,7 +454,7 @@ void fleet_disconnected(struct fleet *f, uint32_t probe_key)
 static enum probe_standing standing_of(const struct fleet *f, const struct probe *p)
 {
 	enum probe_fault fault = verdicts_fault(f->c->verdicts, p->key);
-	const struct member *m = fleet_find(f, p->key);
+	const struct connected_probe *m = fleet_find(f, p->key);
 
 	if (fault == FAULT_TWINS)
 		return STANDING_TWINS;
@@ -475,7 +475,7 @@ static enum probe_standing standing_of(const struct fleet *f, const struct probe
 
 void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_facts *out)
 {
-	const struct member *m = fleet_find(f, p->key);
+	const struct connected_probe *m = fleet_find(f, p->key);
 
 	*out = (struct fleet_facts){.standing = standing_of(f, p), .heard_wall_ms = UNSET};
 	if (!m)

@@ -34,7 +34,7 @@ struct probe_tenure {
  * coordinator ends. fleet.c changes the orders, session.c the session, report.c the results'
  * window, limits.c the allowance.
  */
-struct member {
+struct connected_probe {
 	uint32_t key; /* of the probe in the registry */
 	struct fleet *fleet;
 	struct order_log orders; /* what the probe has to check, as a log of changes */
@@ -107,8 +107,9 @@ struct fleet {
 	struct coordinator *c;
 	struct fleet_wire wire;   /* functions of the door; all NULL: there is no door */
 	struct link_server *link; /* receives all messages of probes; fleet.c dispatches them */
-	struct member *members;   /* by key; fleet_member() adds to them */
-	struct member *sessions;  /* those with an open session, by session_index; see session.c */
+	struct connected_probe *members; /* by key; fleet_member() adds to them */
+	struct connected_probe
+		*sessions; /* those with an open session, by session_index; see session.c */
 	/* Reports that are not answered yet, because the store is working; see report.c. */
 	struct receiving *receiving;
 	struct trial *trials; /* those that are under way; see trial.c */
@@ -118,13 +119,13 @@ struct fleet {
 };
 
 /* ---- fleet.c */
-struct member *fleet_find(const struct fleet *f, uint32_t key); /* NULL: none */
-struct member *fleet_member(struct fleet *f, uint32_t key);     /* makes one */
+struct connected_probe *fleet_find(const struct fleet *f, uint32_t key); /* NULL: none */
+struct connected_probe *fleet_member(struct fleet *f, uint32_t key);     /* makes one */
 
 /* Forgets the requests for paths that wait for the next orders. */
-void fleet_drop_requests(struct member *m);
+void fleet_drop_requests(struct connected_probe *m);
 /* There is something to send. All changes of one turn of the loop go out together. */
-void fleet_wake(struct member *m);
+void fleet_wake(struct connected_probe *m);
 
 /* ---- trial.c */
 /* Whether R, which comes from PROBE, belongs to a trial. */
@@ -135,13 +136,13 @@ bool trial_take(struct fleet *f, const struct probe *probe, const struct result 
 void session_hello(struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes);
 /* Fills OUT (with ROOM behind it) with the pins of the door's keys when the next orders for M have
  * to carry them: once in each session, and after a change. */
-void session_pins(struct member *m, struct strings *out, char *room[FLEET_PINS]);
+void session_pins(struct connected_probe *m, struct strings *out, char *room[FLEET_PINS]);
 /* The timer of a session in which no report came for SESSION_SILENT_MS: it is over, and its
  * connections are cut. */
 void session_silent(void *arg);
-void session_end(struct member *m); /* no harm without a session */
+void session_end(struct connected_probe *m); /* no harm without a session */
 /* The member whose session this is, compared in constant time; NULL: a stale or invented one. */
-struct member *session_member(struct fleet *f, const char *session);
+struct connected_probe *session_member(struct fleet *f, const char *session);
 /* Answers that the session is over, so that the probe opens a new one. */
 void session_say_stale(struct link_held *held);
 void session_reply(struct link_held *held, enum message_type type, const void *message);
@@ -155,17 +156,17 @@ void report_forget(struct receiving *w);
 extern const char limits_words[]; /* a sentence for a probe that is refused */
 /* A message of SIZE_BYTES. False: its sender does not wait for answers, and this one is not to be
  * looked at. */
-bool limits_admit(struct member *m, size_t size_bytes);
+bool limits_admit(struct connected_probe *m, size_t size_bytes);
 /* N more of KIND; reading stops while the probe is above its limits. Returns how long that is. */
-int64_t limits_take(struct member *m, enum allowance_kind kind, int64_t n);
-int64_t limits_wait_ms(const struct member *m);
+int64_t limits_take(struct connected_probe *m, enum allowance_kind kind, int64_t n);
+int64_t limits_wait_ms(const struct connected_probe *m);
 /* Notes that MONITOR is no longer assigned to the probe. Results of checks that began before now
  * are still stored. */
-void tenure_add(struct member *m, const struct id *monitor);
+void tenure_add(struct connected_probe *m, const struct id *monitor);
 /* Forgets a removed MONITOR for all probes, because its late results have no history. */
 void tenure_forget(struct fleet *f, const struct id *monitor);
-void tenure_clear(struct member *m);
+void tenure_clear(struct connected_probe *m);
 /* Whether R is about a monitor that is assigned to the probe, or was when the check began. */
-bool tenure_covers(const struct member *m, const struct result *r);
+bool tenure_covers(const struct connected_probe *m, const struct result *r);
 
 #endif

@@ -20,12 +20,12 @@
 const char limits_words[] =
 	"this probe exceeds its rate limit without waiting for responses; see 'limits' in the coordinator's configuration";
 
-int64_t limits_wait_ms(const struct member *m)
+int64_t limits_wait_ms(const struct connected_probe *m)
 {
 	return allowance_wait_ms(&m->allowance, clock_now_ms());
 }
 
-int64_t limits_take(struct member *m, enum allowance_kind kind, int64_t n)
+int64_t limits_take(struct connected_probe *m, enum allowance_kind kind, int64_t n)
 {
 	struct coordinator *c = m->fleet->c;
 	int64_t now_ms = clock_now_ms(), before_ms = allowance_wait_ms(&m->allowance, now_ms),
@@ -44,7 +44,7 @@ int64_t limits_take(struct member *m, enum allowance_kind kind, int64_t n)
 	return wait_ms;
 }
 
-bool limits_admit(struct member *m, size_t size_bytes)
+bool limits_admit(struct connected_probe *m, size_t size_bytes)
 {
 	bool admitted = limits_wait_ms(m) <= ALLOWANCE_REFUSE_MS;
 
@@ -61,7 +61,7 @@ bool limits_admit(struct member *m, size_t size_bytes)
 
 void fleet_charge(struct fleet *f, uint32_t probe_key, int64_t messages, int64_t bytes)
 {
-	struct member *m = fleet_member(f, probe_key);
+	struct connected_probe *m = fleet_member(f, probe_key);
 
 	limits_take(m, ALLOWANCE_MESSAGES, messages);
 	limits_take(m, ALLOWANCE_BYTES, bytes);
@@ -69,7 +69,7 @@ void fleet_charge(struct fleet *f, uint32_t probe_key, int64_t messages, int64_t
 
 int64_t fleet_wait_ms(const struct fleet *f, uint32_t probe_key)
 {
-	const struct member *m = fleet_find(f, probe_key);
+	const struct connected_probe *m = fleet_find(f, probe_key);
 
 	return m ? limits_wait_ms(m) : 0;
 }
@@ -81,7 +81,7 @@ void fleet_link_opened(struct fleet *f, uint32_t probe_key)
 
 void fleet_link_closed(struct fleet *f, uint32_t probe_key)
 {
-	struct member *m = fleet_find(f, probe_key);
+	struct connected_probe *m = fleet_find(f, probe_key);
 
 	if (m && m->links > 0)
 		m->links--;
@@ -89,14 +89,14 @@ void fleet_link_closed(struct fleet *f, uint32_t probe_key)
 
 bool fleet_floods(void *fleet, uint32_t probe_key)
 {
-	struct member *m = fleet_find(fleet, probe_key);
+	struct connected_probe *m = fleet_find(fleet, probe_key);
 
 	return m && allowance_persists(&m->allowance, clock_now_ms());
 }
 
 /* ---- for which monitors */
 
-static struct probe_tenure *find_tenure(const struct member *m, const struct id *monitor)
+static struct probe_tenure *find_tenure(const struct connected_probe *m, const struct id *monitor)
 {
 	struct probe_tenure *t;
 
@@ -104,13 +104,13 @@ static struct probe_tenure *find_tenure(const struct member *m, const struct id 
 	return t;
 }
 
-static void end_tenure(struct member *m, struct probe_tenure *t)
+static void end_tenure(struct connected_probe *m, struct probe_tenure *t)
 {
 	HASH_DELETE(hh, m->tenures, t);
 	free(t);
 }
 
-void tenure_add(struct member *m, const struct id *monitor)
+void tenure_add(struct connected_probe *m, const struct id *monitor)
 {
 	struct probe_tenure *t = find_tenure(m, monitor);
 
@@ -126,7 +126,7 @@ void tenure_add(struct member *m, const struct id *monitor)
 
 void tenure_forget(struct fleet *f, const struct id *monitor)
 {
-	for (struct member *m = f->members; m; m = m->hh.next) {
+	for (struct connected_probe *m = f->members; m; m = m->hh.next) {
 		struct probe_tenure *t = find_tenure(m, monitor);
 
 		if (t)
@@ -134,13 +134,13 @@ void tenure_forget(struct fleet *f, const struct id *monitor)
 	}
 }
 
-void tenure_clear(struct member *m)
+void tenure_clear(struct connected_probe *m)
 {
 	while (m->tenures)
 		end_tenure(m, m->tenures);
 }
 
-bool tenure_covers(const struct member *m, const struct result *r)
+bool tenure_covers(const struct connected_probe *m, const struct result *r)
 {
 	const struct probe_tenure *t;
 	int64_t revision;

@@ -34,7 +34,7 @@ void report_receipt(struct link_held *held, enum receipt_status status, const ch
  * Whether SEQUENCE is new; marks it as known. Numbers below the window count as new: results that
  * old do not vote, and the store counts a repeated one once.
  */
-static bool window_take(struct member *m, int64_t sequence)
+static bool window_take(struct connected_probe *m, int64_t sequence)
 {
 	uint8_t bit = (uint8_t)(1u << (sequence % 8));
 	uint8_t *byte = &m->window[sequence % WINDOW / 8];
@@ -56,8 +56,8 @@ static bool window_take(struct member *m, int64_t sequence)
 }
 
 /* Returns whether R belongs in the history, although PROBE does not vote on its monitor. */
-static bool take_without_seat(
-	struct fleet *f, const struct member *m, const struct probe *probe, const struct result *r)
+static bool take_without_seat(struct fleet *f, const struct connected_probe *m,
+	const struct probe *probe, const struct result *r)
 {
 	if (!registry_monitor(f->c->registry, &r->monitor)) {
 		/* A second opinion, or the monitor was removed meanwhile. Neither has a history. */
@@ -75,7 +75,7 @@ static bool take_without_seat(
  * given to the store again, which counts it once: the first receipt may have been lost, or
  * the first commit have failed.
  */
-static bool take_result(struct fleet *f, struct member *m, const struct probe *probe,
+static bool take_result(struct fleet *f, struct connected_probe *m, const struct probe *probe,
 	const struct result *r, struct store_batch *b, struct buf *text)
 {
 	bool earlier = !id_is_zero(&r->boot) && !id_equal(&r->boot, &m->hello.boot);
@@ -157,7 +157,7 @@ static void patience_over(void *arg)
 	w->held = NULL; /* the commit may still succeed, but the probe no longer waits for it */
 }
 
-static void note_spool(struct member *m, const struct probe *probe, const char *error)
+static void note_spool(struct connected_probe *m, const struct probe *probe, const char *error)
 {
 	if (error && !m->spool_error)
 		log_warning(
@@ -165,7 +165,7 @@ static void note_spool(struct member *m, const struct probe *probe, const char *
 	mem_set(&m->spool_error, error);
 }
 
-static void note_self_test(struct member *m, const struct probe *probe, enum self_test now)
+static void note_self_test(struct connected_probe *m, const struct probe *probe, enum self_test now)
 {
 	if (now != m->self_test && (now == SELF_FAILED || m->self_test == SELF_FAILED))
 		log_warning("probe.self_test name=%s state=%s", log_quote(probe->name),
@@ -175,7 +175,7 @@ static void note_self_test(struct member *m, const struct probe *probe, enum sel
 
 void report_take(struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes)
 {
-	struct member *m = session_member(f, report->session);
+	struct connected_probe *m = session_member(f, report->session);
 	struct probe *probe = m ? registry_probe_by_key(f->c->registry, m->key) : NULL;
 	const struct result *results = report->results.item;
 	const struct suspicion *suspicions = report->suspicions.item;

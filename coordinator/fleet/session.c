@@ -20,7 +20,7 @@ void session_say_stale(struct link_held *held)
 	session_reply(held, MESSAGE_ORDERS, &(struct orders){.stale_session = true});
 }
 
-void session_end(struct member *m)
+void session_end(struct connected_probe *m)
 {
 	if (!m->session[0])
 		return;
@@ -36,7 +36,7 @@ void session_end(struct member *m)
 
 void session_silent(void *arg)
 {
-	struct member *m = arg;
+	struct connected_probe *m = arg;
 	struct fleet *f = m->fleet;
 	const struct probe *probe = registry_probe_by_key(f->c->registry, m->key);
 
@@ -74,7 +74,7 @@ static void refuse(
 	session_reply(held, MESSAGE_REFUSED, &refused);
 }
 
-static void begin_session(struct member *m, struct hello *take)
+static void begin_session(struct connected_probe *m, struct hello *take)
 {
 	session_end(m);
 	if (!id_equal(&m->hello.boot, &take->boot)) {
@@ -103,7 +103,7 @@ static void begin_session(struct member *m, struct hello *take)
  * Whether BOOT was here before another boot took its place. A probe that restarts again and again
  * is a new boot each time and never returns; two programs with one token return in turn.
  */
-static bool comes_back(struct member *m, const struct id *boot)
+static bool comes_back(struct connected_probe *m, const struct id *boot)
 {
 	bool back = false;
 
@@ -120,7 +120,7 @@ static bool comes_back(struct member *m, const struct id *boot)
  * Two programs use one token, so neither is believed: both get REFUSED until one has given up for
  * a while.
  */
-static bool has_twins(struct fleet *f, struct member *m, const struct probe *probe,
+static bool has_twins(struct fleet *f, struct connected_probe *m, const struct probe *probe,
 	const struct hello *hello, struct link_held *held)
 {
 	if (comes_back(m, &hello->boot)) {
@@ -137,7 +137,7 @@ static bool has_twins(struct fleet *f, struct member *m, const struct probe *pro
 	return true;
 }
 
-void session_pins(struct member *m, struct strings *out, char *room[FLEET_PINS])
+void session_pins(struct connected_probe *m, struct strings *out, char *room[FLEET_PINS])
 {
 	const struct fleet_wire *wire = &m->fleet->wire;
 	size_t n = wire->pins ? wire->pins(wire->arg, m->key, room) : 0;
@@ -168,7 +168,7 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	struct welcome welcome = {.heartbeat_ms = f->c->cluster ? HEARTBEAT_SHORT_MS : HEARTBEAT_MS,
 		.now_wall_ms = clock_wall_ms()};
 	char *pins[FLEET_PINS];
-	struct member *m;
+	struct connected_probe *m;
 
 	if (hello->version != LINK_VERSION) {
 		refuse(held, "version",
@@ -217,9 +217,9 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
  * Finds the member by its session, compared in constant time. NULL: the session is over or
  * invented.
  */
-struct member *session_member(struct fleet *f, const char *session)
+struct connected_probe *session_member(struct fleet *f, const char *session)
 {
-	struct member *m;
+	struct connected_probe *m;
 
 	if (!session || strlen(session) != SESSION_TEXT_SIZE - 1)
 		return NULL;

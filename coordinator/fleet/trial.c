@@ -56,7 +56,7 @@ static void delay_turns(const struct trial *t, int64_t ms)
 
 static void order(struct trial *t, struct asked *a)
 {
-	struct member *m = fleet_member(t->fleet, a->key);
+	struct connected_probe *m = fleet_member(t->fleet, a->key);
 
 	a->waits = false;
 	order_log_try(&m->orders, t->m);
@@ -158,7 +158,7 @@ bool trial_is_throttled(const struct trial *t, int i)
 
 static void withdraw(struct trial *t, int i)
 {
-	struct member *m = fleet_find(t->fleet, t->pending[i].key);
+	struct connected_probe *m = fleet_find(t->fleet, t->pending[i].key);
 
 	if (!m) /* the probe was removed */
 		return;

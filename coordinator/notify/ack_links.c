@@ -10,7 +10,7 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/channel_view.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -116,8 +116,8 @@ static char *make_link(
 	json_object_set_new(details, "customer", json_boolean(customer));
 	free(by);
 	char *owner = slash ? mem_strndup(c->name, (size_t)(slash - c->name)) : NULL;
-	const struct link_use use = {"ack", details, clock_wall_ms() + LINK_LASTS_MS, owner};
-	bool added = links_add(c->notify->links, b, &use, secret);
+	const struct secret_url_use use = {"ack", details, clock_wall_ms() + LINK_LASTS_MS, owner};
+	bool added = secret_urls_add(c->notify->links, b, &use, secret);
 	free(owner);
 	return added ? mem_strdup(secret) : NULL;
 }

@@ -3,7 +3,7 @@
  * Finds the call that a receiver asks about, and tells it which keys do something. Few calls are under way at a time, so they are
  * tried one by one.
  *
- * While a call lasts, a link (registry/links.h) with its secret stores what it is about:
+ * While a call lasts, a link (registry/secret_urls.h) with its secret stores what it is about:
  *
  *   id        of the link
  *   channel   that has placed it
@@ -15,7 +15,7 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -156,11 +156,11 @@ void callbacks_store_call(
 	const struct id id = id_new();
 	json_t *record = json_pack("{s:o, s:s, s:o, s:O}", "id", json_id(&id), "channel",
 		s.queue->channel->name, "alerts", cases_of(&s, SIZE_MAX), "memo", resume_data);
-	const struct link_use use = {
+	const struct secret_url_use use = {
 		CALL_LINK, record, clock_wall_ms() + CALL_LASTS_MS, CALL_OWNER};
 	struct store_batch *b = store_batch_new(n->store);
 
-	links_put(n->links, b, &id, &use, secret);
+	secret_urls_put(n->links, b, &id, &use, secret);
 	store_submit_later(n->store, b);
 	json_decref(record);
 }
@@ -172,7 +172,7 @@ void callbacks_forget_call(void *notify, const char *secret)
 	if (!n->links)
 		return;
 	struct store_batch *b = store_batch_new(n->store);
-	links_remove_secret(n->links, b, secret);
+	secret_urls_remove_secret(n->links, b, secret);
 	store_submit_later(n->store, b);
 }
 
@@ -214,13 +214,13 @@ void callbacks_open(struct notify *n)
 
 	if (!n->links)
 		return;
-	buf_init(&ids, LINKS_PER_OWNER_MAX * sizeof(struct id));
-	(void)links_owned_ids(n->links, CALL_LINK, CALL_OWNER, &ids);
+	buf_init(&ids, SECRET_URLS_PER_OWNER_MAX * sizeof(struct id));
+	(void)secret_urls_owned_ids(n->links, CALL_LINK, CALL_OWNER, &ids);
 	for (size_t at = 0; at < ids.size_bytes; at += sizeof(struct id)) {
 		struct id id;
 		memcpy(&id, ids.data + at, sizeof(id));
 		int64_t left_ms = id_wall_ms(&id) + CALL_USUAL_MS - clock_wall_ms();
-		json_t *record = links_details(n->links, CALL_LINK, &id);
+		json_t *record = secret_urls_details(n->links, CALL_LINK, &id);
 		if (left_ms > 0 && left_ms <= CALL_USUAL_MS)
 			(void)resume(n, record, left_ms);
 		json_decref(record);
@@ -259,7 +259,7 @@ static enum callback_verdict ask_attempts(
 static enum callback_verdict ask_stored(
 	struct notify *n, const struct callback *callback, struct callback_reaction *out)
 {
-	json_t *record = n->links ? links_find(n->links, CALL_LINK, callback->secret) : NULL;
+	json_t *record = n->links ? secret_urls_find(n->links, CALL_LINK, callback->secret) : NULL;
 	const struct resumed_call *call = resume(n, record, 0);
 	const struct channel *c = channel_find(n, value_text(record, "channel", ""));
 	const struct call_subject s = {n, c ? c->name : "", NULL, record};

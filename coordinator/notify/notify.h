@@ -44,7 +44,7 @@ const char *notify_part_of(const json_t *data);
 
 struct notify;
 struct registry;
-struct links;
+struct secret_urls;
 /* The dependencies of the outbox. All are borrowed until notify_close(). */
 struct notify_setup {
 	struct loop *loop;
@@ -55,7 +55,7 @@ struct notify_setup {
 	const struct policy *policy; /* the addresses and ports that those may contact */
 	const struct proxy *proxy;   /* for those channels; NULL, or without an address: none */
 	/* creates the links that acknowledge alerts in messages for people; NULL: no links */
-	struct links *links;
+	struct secret_urls *links;
 	const char *url; /* of this coordinator, for these links */
 	/* Whether messages may be sent now; NULL: always. Messages wait while it returns false, and also
 	 * while the store cannot record that they are being sent, because another coordinator might send

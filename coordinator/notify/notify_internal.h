@@ -197,7 +197,7 @@ struct notify {
 	struct egress_rules egress;     /* what those may contact, and by which proxy */
 	struct registry *registry;      /* that has these channels; NULL: there are none */
 	struct own_channels *own;       /* their configuration, by organization */
-	struct links *links;            /* that acknowledge alerts; NULL: messages have none */
+	struct secret_urls *links;      /* that acknowledge alerts; NULL: messages have none */
 	char *url;                      /* of the coordinator, for links */
 	struct channel *channels;
 	struct notify_posting *postings; /* the events that are being committed */
@@ -290,7 +290,7 @@ void callbacks_forget_call(void *n, const char *secret);
 enum callback_verdict callback_try(const struct channel_type *type, struct delivery *d,
 	const struct callback *callback, struct callback_reaction *out);
 
-/* ---- trial.c */
+/* ---- channel_test.c */
 enum callback_verdict trials_answer(
 	struct notify *n, const struct callback *callback, struct callback_reaction *out);
 /* Ends all test messages; nobody is told. */

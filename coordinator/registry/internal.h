@@ -17,7 +17,7 @@ struct change;
 
 struct registry {
 	struct store *store;
-	struct links *links; /* may be NULL */
+	struct secret_urls *links; /* may be NULL */
 	struct collection collection[STORE_KIND_COUNT];
 	uint64_t version;            /* +1 with each change of a collection */
 	struct transaction *entered; /* see transaction_enter() */
@@ -308,7 +308,7 @@ void registry_check_parents(struct registry *r, const struct monitor *m, struct 
 const struct monitor *registry_parent_after(
 	struct registry *r, struct mark *marks, const struct monitor *m, const char *text);
 
-/* ---- domains.c */
+/* ---- failure_domains.c */
 #define REGISTRY_PATH_BYTES 160
 /* "BASE.MEMBER" */
 void registry_path(char out[REGISTRY_PATH_BYTES], const char *base, const char *member);

@@ -4,7 +4,7 @@
  * is made.
  */
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/names.h"
 
 #include "proto/base/clock.h"
@@ -240,7 +240,7 @@ static void applied(struct registry *r, void *key, bool removed)
 	if (!removed || !r->links)
 		return;
 	b = store_batch_new(r->store);
-	links_remove_owned(r->links, b, id_format(key, owner));
+	secret_urls_remove_owned(r->links, b, id_format(key, owner));
 	store_submit_later(r->store, b);
 }
 

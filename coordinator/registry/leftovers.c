@@ -2,7 +2,7 @@
 #include "coordinator/registry/leftovers.h"
 
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/seals.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -80,7 +80,8 @@ json_t *leftovers_find(struct registry *r, const char *organization)
 {
 	char name[NAME_SIZE];
 
-	return r->links ? links_find(r->links, LINK_KIND, link_name(organization, name)) : NULL;
+	return r->links ? secret_urls_find(r->links, LINK_KIND, link_name(organization, name))
+			: NULL;
 }
 
 /* ---- changes */
@@ -92,10 +93,10 @@ static void replace(
 	char name[NAME_SIZE];
 	struct id id;
 
-	links_remove_secret(r->links, b, link_name(organization, name));
+	secret_urls_remove_secret(r->links, b, link_name(organization, name));
 	if (id_parse(member_text_or_empty(record, "id"), &id) == 0)
-		links_put(r->links, b, &id,
-			&(struct link_use){LINK_KIND, record, UNSET, organization}, name);
+		secret_urls_put(r->links, b, &id,
+			&(struct secret_url_use){LINK_KIND, record, UNSET, organization}, name);
 }
 
 void leftovers_stage(struct transaction *t, const char *organization, json_t *take)
@@ -198,7 +199,7 @@ static bool visit(json_t *record, const struct object_type *type, leftovers_fn f
 
 void leftovers_each(struct registry *r, leftovers_fn fn, void *arg, struct store_batch *b)
 {
-	json_t *records = r->links ? links_all(r->links, LINK_KIND) : NULL, *record;
+	json_t *records = r->links ? secret_urls_all(r->links, LINK_KIND) : NULL, *record;
 	size_t i;
 
 	json_array_foreach (records, i, record) {

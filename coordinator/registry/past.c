@@ -3,7 +3,7 @@
 
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/exclusions.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/references.h"
 #include "coordinator/registry/seals.h"
@@ -220,7 +220,7 @@ static struct former_organization *retire(
 	if (all)
 		rename_seals(r, former, b);
 	census_rename(r, former->original, former->name, former->until_wall_ms, b);
-	links_remove_older(r->links, b, former->original, until_wall_ms);
+	secret_urls_remove_older(r->links, b, former->original, until_wall_ms);
 	return former;
 }
 

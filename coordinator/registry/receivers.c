@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/customer_guard.h"
 #include "coordinator/registry/receivers_language.h"
 #include "coordinator/registry/receivers_people.h"
@@ -487,7 +487,7 @@ static void cascade(struct registry *r, const void *before, const void *now, str
 			continue;
 		json_t *details = json_pack(
 			"{s:s, s:s}", "organization", old->organization, "rota", rotas[i].name);
-		links_remove(r->links, b, "calendar", details);
+		secret_urls_remove(r->links, b, "calendar", details);
 		json_decref(details);
 	}
 }

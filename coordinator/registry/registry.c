@@ -129,7 +129,7 @@ void registry_set_per_target(struct registry *r, int64_t per_target)
 	r->per_target = per_target;
 }
 
-void registry_set_links(struct registry *r, struct links *links)
+void registry_set_links(struct registry *r, struct secret_urls *links)
 {
 	r->links = links;
 }

@@ -177,8 +177,8 @@ void registry_close(struct registry *r);
 /* Spreads long operations over several iterations of LOOP. Without a loop, they run to completion at once. */
 void registry_set_loop(struct registry *r, struct loop *loop);
 /* Sets the links, so that the links to an object are removed with the object. */
-struct links;
-void registry_set_links(struct registry *r, struct links *links);
+struct secret_urls;
+void registry_set_links(struct registry *r, struct secret_urls *links);
 void registry_set_per_target(struct registry *r, int64_t per_target);
 void registry_set_quotas(struct registry *r, const struct quotas *quotas);
 void registry_listen(struct registry *r, registry_listener_fn listener, void *arg); /* at most 8 */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define WHAT          "login"
-#define IDS_MAX_BYTES (LINKS_PER_OWNER_MAX * sizeof(struct id))
+#define IDS_MAX_BYTES (SECRET_URLS_PER_OWNER_MAX * sizeof(struct id))
 
 const char *const session_kind_names[] = {"short", "long", "wall", NULL};
 
@@ -73,41 +73,41 @@ static bool decode(json_t *details, struct browser_session *out)
 	return valid;
 }
 
-bool sessions_find(const struct links *links, const char *secret, struct browser_session *out)
+bool sessions_find(const struct secret_urls *links, const char *secret, struct browser_session *out)
 {
-	return decode(links_find(links, WHAT, secret), out);
+	return decode(secret_urls_find(links, WHAT, secret), out);
 }
 
-bool sessions_get(const struct links *links, const struct id *id, struct browser_session *out)
+bool sessions_get(const struct secret_urls *links, const struct id *id, struct browser_session *out)
 {
-	return decode(links_details(links, WHAT, id), out);
+	return decode(secret_urls_details(links, WHAT, id), out);
 }
 
-size_t sessions_of(const struct links *links, const struct api_key *key, struct buf *ids)
+size_t sessions_of(const struct secret_urls *links, const struct api_key *key, struct buf *ids)
 {
 	char owner[ID_TEXT_SIZE];
 
-	return links_owned_ids(links, WHAT, id_format(&key->id, owner), ids);
+	return secret_urls_owned_ids(links, WHAT, id_format(&key->id, owner), ids);
 }
 
 /* ---- changing */
 
-static void end_least_recent(struct links *links, struct store_batch *b, const char *owner)
+static void end_least_recent(struct secret_urls *links, struct store_batch *b, const char *owner)
 {
 	struct browser_session s, least = {.used_wall_ms = INT64_MAX};
 	struct buf ids;
 
 	buf_init(&ids, IDS_MAX_BYTES);
-	size_t n = links_owned_ids(links, WHAT, owner, &ids);
+	size_t n = secret_urls_owned_ids(links, WHAT, owner, &ids);
 	for (size_t i = 0; i < n; i++)
 		if (sessions_get(links, (const struct id *)ids.data + i, &s) &&
 			s.used_wall_ms < least.used_wall_ms)
 			least = s;
 	buf_clear(&ids);
-	links_remove_id(links, b, &least.id);
+	secret_urls_remove_id(links, b, &least.id);
 }
 
-void sessions_put(struct links *links, struct store_batch *b, const struct browser_session *s,
+void sessions_put(struct secret_urls *links, struct store_batch *b, const struct browser_session *s,
 	const char *secret)
 {
 	char id[ID_TEXT_SIZE], owner[ID_TEXT_SIZE];
@@ -117,20 +117,20 @@ void sessions_put(struct links *links, struct store_batch *b, const struct brows
 
 	if (s->until_wall_ms != UNSET)
 		json_object_set_new(details, "until", json_integer(s->until_wall_ms));
-	links_put(links, b, &s->id, &(struct link_use){WHAT, details, s->until_wall_ms, owner},
-		secret);
+	secret_urls_put(links, b, &s->id,
+		&(struct secret_url_use){WHAT, details, s->until_wall_ms, owner}, secret);
 	json_decref(details);
-	if (links_owned_ids(links, WHAT, owner, NULL) > SESSIONS_PER_KEY_MAX)
+	if (secret_urls_owned_ids(links, WHAT, owner, NULL) > SESSIONS_PER_KEY_MAX)
 		end_least_recent(links, b, owner);
 }
 
-void sessions_end_all(struct links *links, struct store_batch *b, const struct api_key *key)
+void sessions_end_all(struct secret_urls *links, struct store_batch *b, const struct api_key *key)
 {
 	struct buf ids;
 
 	buf_init(&ids, IDS_MAX_BYTES);
 	size_t n = sessions_of(links, key, &ids);
 	for (size_t i = 0; i < n; i++)
-		links_remove_id(links, b, (const struct id *)ids.data + i);
+		secret_urls_remove_id(links, b, (const struct id *)ids.data + i);
 	buf_clear(&ids);
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * The stored sessions of browsers. Each is a link (links.h) whose secret is the cookie and whose owner is its API key, so it
+ * The stored sessions of browsers. Each is a link (secret_urls.h) whose secret is the cookie and whose owner is its API key, so it
  * survives restarts and failover, and ends with the key.
  */
 #ifndef QUORATE_REGISTRY_SESSIONS_H
 #define QUORATE_REGISTRY_SESSIONS_H
 
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/registry.h"
 
 #define SESSION_SHORT_MS     (INT64_C(12) * 3600000)
@@ -30,13 +30,15 @@ struct browser_session {
 struct browser_session sessions_make(
 	const struct api_key *key, enum session_kind kind, const char *user_agent);
 /* Adds S, or replaces it. A key with too many sessions loses the one that was used least recently. */
-void sessions_put(struct links *links, struct store_batch *b, const struct browser_session *s,
+void sessions_put(struct secret_urls *links, struct store_batch *b, const struct browser_session *s,
 	const char *secret);
 /* Both return false if there is no such session, or if it has ended. */
-bool sessions_find(const struct links *links, const char *secret, struct browser_session *out);
-bool sessions_get(const struct links *links, const struct id *id, struct browser_session *out);
+bool sessions_find(
+	const struct secret_urls *links, const char *secret, struct browser_session *out);
+bool sessions_get(
+	const struct secret_urls *links, const struct id *id, struct browser_session *out);
 /* Returns the number of sessions of KEY, and appends their ids to IDS, which may be NULL. */
-size_t sessions_of(const struct links *links, const struct api_key *key, struct buf *ids);
-void sessions_end_all(struct links *links, struct store_batch *b, const struct api_key *key);
+size_t sessions_of(const struct secret_urls *links, const struct api_key *key, struct buf *ids);
+void sessions_end_all(struct secret_urls *links, struct store_batch *b, const struct api_key *key);
 
 #endif

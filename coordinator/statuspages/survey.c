@@ -7,7 +7,7 @@
 #include "coordinator/statuspages/view.h"
 
 #include "coordinator/coordinator.h"
-#include "coordinator/registry/domains.h"
+#include "coordinator/registry/failure_domains.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/store/history.h"

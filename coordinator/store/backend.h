@@ -134,7 +134,7 @@ struct store_batch {
 	store_done_fn done; /* at most one of the two */
 	store_event_fn event_done;
 	void *arg;
-	bool answered;          /* the callback's notice was sent, or there is no callback */
+	bool answered;          /* the callback's completion was sent, or there is no callback */
 	bool tried;             /* a commit has had the batch, so it must stay as it is */
 	size_t size_bytes;      /* see store_batch_size(); 0: not measured yet */
 	enum store_error error; /* set by commit: whether the content of this batch was refused */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The functions of store.h. They pass batches and queries to the threads of the store, and call callbacks for their
- * notices. All of this runs in the loop's thread, except wake_loop(), which the other threads call.
+ * completions. All of this runs in the loop's thread, except wake_loop(), which the other threads call.
  */
 #include "coordinator/store/backend.h"
 #include "coordinator/store/backlog.h"
@@ -22,7 +22,7 @@
 #include <string.h>
 
 /* A writer that catches up completes thousands of batches between two turns of the loop. */
-#define NOTICES_SLICE_US 10000
+#define COMPLETIONS_SLICE_US 10000
 /* How long a loss of commits that was repaired is reported. */
 #define REPAIRED_LOSS_MS 3600000
 #define WATCH_MS         1000
@@ -41,7 +41,7 @@ struct store {
 	char *loss; /* the sentence about commits that the database has lost; NULL: there is none */
 	int64_t loss_ends_at_ms; /* INT64_MAX: memory and database differ until a restart */
 	struct loop_waker *waker;
-	struct notice *notices; /* taken from the worker, and not yet delivered */
+	struct completion *completions; /* taken from the worker, and not yet delivered */
 	store_health_fn health;
 	void *arg;
 	enum disk_level level;
@@ -62,7 +62,7 @@ static const struct {
 const char *const store_part_names[STORE_PART_COUNT] = {
 	"state", "results", "disk", "speed", "history", "backlog"};
 
-/* ---- notices */
+/* ---- completions */
 
 static void tell_health(struct store *store, enum store_part part, const char *detail)
 {
@@ -109,7 +109,7 @@ static void deliver_loss(struct store *store, const struct lost_commits *lost)
 	follow_damage(store);
 }
 
-static void deliver_disk(struct store *store, const struct notice *n)
+static void deliver_disk(struct store *store, const struct completion *n)
 {
 	bool moved = n->level != store->level;
 
@@ -127,10 +127,10 @@ static void deliver_disk(struct store *store, const struct notice *n)
 	free(sentence);
 }
 
-static void deliver(struct store *store, const struct notice *n)
+static void deliver(struct store *store, const struct completion *n)
 {
 	switch (n->kind) {
-	case NOTICE_DONE:
+	case COMPLETION_DONE:
 		if (n->detail)
 			log_error("store.refused detail=%s", log_quote(n->detail));
 		if (n->done)
@@ -138,17 +138,17 @@ static void deliver(struct store *store, const struct notice *n)
 		if (n->event_done)
 			n->event_done(n->arg, n->error, n->sequence);
 		break;
-	case NOTICE_HEALTH:
+	case COMPLETION_HEALTH:
 		tell_health(store, n->queue == QUEUE_STATE ? STORE_PART_STATE : STORE_PART_RESULTS,
 			n->detail);
 		break;
-	case NOTICE_DISK:
+	case COMPLETION_DISK:
 		deliver_disk(store, n);
 		break;
-	case NOTICE_LOSS:
+	case COMPLETION_LOSS:
 		deliver_loss(store, &n->lost);
 		break;
-	case NOTICE_LIST:
+	case COMPLETION_LIST:
 		if (n->error == STORE_FAILED)
 			verifier_suspect(store->verifier);
 		n->list_done(n->arg, n->error, n->list);
@@ -170,21 +170,21 @@ static void follow_flood(struct store *store)
 			: NULL);
 }
 
-static void run_notices(void *arg)
+static void run_completions(void *arg)
 {
 	struct store *store = arg;
-	int64_t until_us = clock_now_us() + NOTICES_SLICE_US;
-	bool continues = store->notices != NULL;
+	int64_t until_us = clock_now_us() + COMPLETIONS_SLICE_US;
+	bool continues = store->completions != NULL;
 
 	if (!continues)
-		store->notices = worker_take_notices(store->worker);
-	while (store->notices && clock_now_us() < until_us) {
-		struct notice *n = store->notices;
-		store->notices = n->next;
+		store->completions = worker_take_completions(store->worker);
+	while (store->completions && clock_now_us() < until_us) {
+		struct completion *n = store->completions;
+		store->completions = n->next;
 		deliver(store, n);
-		notice_free(n);
+		completion_free(n);
 	}
-	if (continues || store->notices) /* newer ones may wait in the worker */
+	if (continues || store->completions) /* newer ones may wait in the worker */
 		loop_waker_wake(store->waker);
 	follow_flood(store);
 }
@@ -262,7 +262,7 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 	store->reader = reader;
 	store->health = health;
 	store->arg = arg;
-	store->waker = loop_waker_new(loop, run_notices, store);
+	store->waker = loop_waker_new(loop, run_completions, store);
 	store->verifier = verifier_new(ops, backend);
 	store->clock = store_clock_new(store, loop);
 	store->worker = worker_start(ops, backend, store->clock, wake_loop, store->waker);
@@ -287,9 +287,9 @@ void store_close(struct store *store)
 			"committed\"");
 		return;
 	}
-	for (struct notice *n; (n = store->notices);) {
-		store->notices = n->next;
-		notice_free(n);
+	for (struct completion *n; (n = store->completions);) {
+		store->completions = n->next;
+		completion_free(n);
 	}
 	loop_waker_free(store->waker);
 	if (verifier_free(store->verifier))

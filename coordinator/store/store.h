@@ -48,7 +48,7 @@ enum store_kind {
 	STORE_OBJECTIVE, /* of a service level */
 	STORE_STATUS_PAGE,
 	STORE_JOB,      /* of a heartbeat: its job's URL and last reports; has the monitor's id */
-	STORE_LINK,     /* a URL with a secret, see registry/links.h */
+	STORE_LINK,     /* a URL with a secret, see registry/secret_urls.h */
 	STORE_INCIDENT, /* a problem of the coordinator that was announced and has not ended */
 	STORE_NOTIFIED, /* of an open or dismissed alert: who has got what; has the alert's id */
 	STORE_FORMER_ORGANIZATION, /* see registry/past.h */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The threads of a store: a writer and a reader for each queue. The lock protects notices, stopping, running, and the queries
+ * The threads of a store: a writer and a reader for each queue. The lock protects completions, stopping, running, and the queries
  * and busy_s of the readers.
  */
 #include "coordinator/store/writer.h"
@@ -35,14 +35,14 @@ struct worker {
 	void *arg;
 	pthread_mutex_t lock;
 	pthread_cond_t ended;
-	struct notice *notices, **notices_end;
+	struct completion *completions, **completions_end;
 	bool stopping;
 	int running;
 	struct writer *writer[QUEUE_COUNT];
 	struct reader reader[QUEUE_COUNT];
 };
 
-void notice_free(struct notice *n)
+void completion_free(struct completion *n)
 {
 	json_decref(n->list);
 	free(n->detail);
@@ -88,18 +88,18 @@ void store_thread_start(pthread_t *thread, void *(*run)(void *), void *arg)
 /* ---- what threads tell */
 
 /* The caller holds the lock. */
-static void add_notice(struct worker *w, struct notice *n)
+static void add_completion(struct worker *w, struct completion *n)
 {
-	*w->notices_end = n;
-	w->notices_end = &n->next;
+	*w->completions_end = n;
+	w->completions_end = &n->next;
 	w->wake(w->arg);
 }
 
-static void tell(void *worker, struct notice *n)
+static void tell(void *worker, struct completion *n)
 {
 	struct worker *w = worker;
 	pthread_mutex_lock(&w->lock);
-	add_notice(w, n);
+	add_completion(w, n);
 	pthread_mutex_unlock(&w->lock);
 }
 
@@ -117,13 +117,13 @@ static void thread_left(void *worker)
 /* LIST is taken; NULL: the query failed. The caller holds the lock. */
 static void answer(struct worker *w, const struct query *q, json_t *list)
 {
-	struct notice *n = mem_alloc(sizeof(*n));
-	n->kind = NOTICE_LIST;
+	struct completion *n = mem_alloc(sizeof(*n));
+	n->kind = COMPLETION_LIST;
 	n->list = list;
 	n->error = n->list ? STORE_OK : STORE_FAILED;
 	n->list_done = q->done;
 	n->arg = q->arg;
-	add_notice(w, n);
+	add_completion(w, n);
 }
 
 static void *reader_run(void *arg)
@@ -205,7 +205,7 @@ struct worker *worker_start(const struct backend_ops *ops, void *backend, struct
 	w->backend = backend;
 	w->wake = wake;
 	w->arg = arg;
-	w->notices_end = &w->notices;
+	w->completions_end = &w->completions;
 	w->running = 2 * QUEUE_COUNT;
 	pthread_mutex_init(&w->lock, NULL);
 	store_cond_init(&w->ended);
@@ -262,9 +262,9 @@ bool worker_stop(struct worker *w)
 		writer_free(w->writer[k]);
 		reader_clear(&w->reader[k]);
 	}
-	for (struct notice *n = w->notices, *next; n; n = next) {
+	for (struct completion *n = w->completions, *next; n; n = next) {
 		next = n->next;
-		notice_free(n);
+		completion_free(n);
 	}
 	pthread_cond_destroy(&w->ended);
 	pthread_mutex_destroy(&w->lock);
@@ -302,12 +302,12 @@ void worker_watch(struct worker *w, struct write_backlog *backlog)
 	pthread_mutex_unlock(&w->lock);
 }
 
-struct notice *worker_take_notices(struct worker *w)
+struct completion *worker_take_completions(struct worker *w)
 {
 	pthread_mutex_lock(&w->lock);
-	struct notice *first = w->notices;
-	w->notices = NULL;
-	w->notices_end = &w->notices;
+	struct completion *first = w->completions;
+	w->completions = NULL;
+	w->completions_end = &w->completions;
 	pthread_mutex_unlock(&w->lock);
 	return first;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The threads of a store. State and results have two each: a writer, which commits batches in groups, and
- * a reader, which runs queries. So slow results delay no alert. The threads queue notices for the loop's
+ * a reader, which runs queries. So slow results delay no alert. The threads queue completions for the loop's
  * thread, and then call WAKE.
  */
 #ifndef QUORATE_STORE_WORKER_H
@@ -9,15 +9,21 @@
 
 #include "coordinator/store/backend.h"
 
-/* A notice is a message from a store thread to the loop's thread. The comments name the kinds that use
+/* A completion is a message from a store thread to the loop's thread. The comments name the kinds that use
  * each field. */
-enum notice_kind { NOTICE_DONE, NOTICE_HEALTH, NOTICE_DISK, NOTICE_LIST, NOTICE_LOSS };
+enum completion_kind {
+	COMPLETION_DONE,
+	COMPLETION_HEALTH,
+	COMPLETION_DISK,
+	COMPLETION_LIST,
+	COMPLETION_LOSS
+};
 
-struct notice {
-	struct notice *next;
-	enum notice_kind kind;
+struct completion {
+	struct completion *next;
+	enum completion_kind kind;
 	enum store_error error;
-	store_done_fn done; /* DONE; if both are NULL, the notice is only logged */
+	store_done_fn done; /* DONE; if both are NULL, the completion is only logged */
 	store_event_fn event_done;
 	int64_t sequence;
 	store_list_fn list_done; /* LIST */
@@ -31,7 +37,7 @@ struct notice {
 	struct results_room results; /* without the limits */
 	char *detail; /* DONE with STORE_FAILED: why; HEALTH: why, or NULL when commits work again; owned */
 };
-void notice_free(struct notice *n);
+void completion_free(struct completion *n);
 
 struct worker;
 struct store_clock;
@@ -47,8 +53,8 @@ void worker_ask(struct worker *w, struct query *taken);
  * second. */
 struct write_backlog;
 void worker_watch(struct worker *w, struct write_backlog *backlog);
-/* Returns the queued notices, oldest first; the caller frees them. */
-struct notice *worker_take_notices(struct worker *w);
+/* Returns the queued completions, oldest first; the caller frees them. */
+struct completion *worker_take_completions(struct worker *w);
 void worker_set_retention(struct worker *w, const struct retention *keep);
 int64_t worker_results_queued(const struct worker *w);
 void worker_inject_fault(struct worker *w, enum queue_kind queue, int times);

@@ -61,8 +61,8 @@ static void batch_answer(
 	b->answered = true;
 	if (!b->done && !b->event_done && !detail)
 		return;
-	struct notice *n = mem_alloc(sizeof(*n));
-	n->kind = NOTICE_DONE;
+	struct completion *n = mem_alloc(sizeof(*n));
+	n->kind = COMPLETION_DONE;
 	n->error = error;
 	n->done = b->done;
 	n->event_done = b->event_done;
@@ -74,8 +74,8 @@ static void batch_answer(
 
 static void tell_health(struct writer *w, const char *detail)
 {
-	struct notice *n = mem_alloc(sizeof(*n));
-	n->kind = NOTICE_HEALTH;
+	struct completion *n = mem_alloc(sizeof(*n));
+	n->kind = COMPLETION_HEALTH;
 	n->queue = w->at.queue;
 	n->detail = mem_strdup(detail);
 	w->at.tell(w->at.arg, n);
@@ -87,8 +87,8 @@ static void tell_loss(struct writer *w)
 	if (w->at.queue != QUEUE_STATE || !w->at.ops->take_loss ||
 		!w->at.ops->take_loss(w->at.backend, &lost))
 		return;
-	struct notice *n = mem_alloc(sizeof(*n));
-	n->kind = NOTICE_LOSS;
+	struct completion *n = mem_alloc(sizeof(*n));
+	n->kind = COMPLETION_LOSS;
 	n->lost = lost;
 	w->at.tell(w->at.arg, n);
 }
@@ -238,8 +238,8 @@ static void measure(struct writer *w)
 	pthread_mutex_unlock(&w->lock);
 	w->level = level;
 	w->space = space;
-	struct notice *n = mem_alloc(sizeof(*n));
-	n->kind = NOTICE_DISK;
+	struct completion *n = mem_alloc(sizeof(*n));
+	n->kind = COMPLETION_DISK;
 	n->level = level;
 	n->space = space;
 	w->at.ops->measure_results(w->at.backend, &n->results);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * A writer is the thread that commits one queue of the store: state or results. Each queue has its own
- * thread, so that a disk that is busy with results delays no alert. The thread sends notices to the loop
+ * thread, so that a disk that is busy with results delays no alert. The thread sends completions to the loop
  * through tell().
  */
 #ifndef QUORATE_STORE_WRITER_H
@@ -20,7 +20,7 @@ struct writer_place {
 	struct store_clock *clock;
 	enum queue_kind queue;
 	int deadline_s; /* of one turn of the thread: a commit, and the removal of old rows */
-	void (*tell)(void *arg, struct notice *taken); /* from any thread */
+	void (*tell)(void *arg, struct completion *taken); /* from any thread */
 	void (*left)(void *arg); /* called on the writer's thread just before it exits */
 	void *arg;
 };

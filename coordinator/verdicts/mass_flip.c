@@ -72,7 +72,7 @@ static int voters_needed(const struct watch *w, int64_t now_ms)
 	enum fate fates[VOTERS_MAX];
 	struct tally tally;
 
-	if (w->recheck && !w->down)
+	if (w->check_after_maintenance && !w->down)
 		return w->n_voters;
 	(void)watch_explain(w, now_ms, fates, &tally);
 	for (int i = 0; i < w->n_voters; i++)

@@ -221,7 +221,8 @@ json_t *parents_explain(struct watched_monitor *wd)
 	block = judge(wd, &which);
 	if (which)
 		return held_by(wd, which, block == BLOCK_PARENT);
-	if (watch_is_released(wd->w) && wd->w->down && !wd->maintained && !wd->w->recheck)
+	if (watch_is_released(wd->w) && wd->w->down && !wd->maintained &&
+		!wd->w->check_after_maintenance)
 		return json_pack("{s:s}", "words",
 			"its parent is up again: an alert opens if newer checks still fail");
 	return json_null();

@@ -7,7 +7,7 @@
  */
 #include "coordinator/core/watch.h"
 #include "coordinator/core/rule.h"
-#include "coordinator/registry/domains.h"
+#include "coordinator/registry/failure_domains.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/early_checks.h"
 #include "coordinator/verdicts/internal.h"

@@ -67,7 +67,7 @@ static void hold_maintenance(
 		h->words = mem_printf(
 			"no alert opens before %s, when its maintenance ends; then it is checked again, and remaining failures raise alerts",
 			time_format(wd->maintained_until_wall_ms, until));
-	} else if (watch_is_released(wd->w) && wd->w->recheck) {
+	} else if (watch_is_released(wd->w) && wd->w->check_after_maintenance) {
 		h->words = mem_strdup(
 			"its maintenance has ended: an alert opens if newer checks still fail");
 	}

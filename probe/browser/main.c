@@ -72,19 +72,19 @@ static void *visit(void *arg)
 
 static void serve(struct program *p)
 {
-	struct watch_fd probe;
-	struct watch_signal term;
+	struct loop_fd probe;
+	struct loop_signal term;
 	pthread_t thread;
 	p->visited = loop_waker_new(p->loop, stop, p);
-	watch_fd_init(&probe, p->loop, PROBE_FD, on_probe, p);
-	watch_fd_set(&probe, WATCH_READ);
-	watch_signal_start(&term, p->loop, SIGTERM, on_signal, p);
+	loop_fd_init(&probe, p->loop, PROBE_FD, on_probe, p);
+	loop_fd_set(&probe, WATCH_READ);
+	loop_signal_start(&term, p->loop, SIGTERM, on_signal, p);
 	ensure(pthread_create(&thread, NULL, visit, p) == 0);
 	loop_run(p->loop);
 	driver_kill(p->driver);
 	pthread_join(thread, NULL);
-	watch_signal_stop(&term);
-	watch_fd_clear(&probe);
+	loop_signal_stop(&term);
+	loop_fd_clear(&probe);
 	loop_waker_free(p->visited);
 }
 

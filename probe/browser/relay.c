@@ -19,7 +19,7 @@
 /* One socket of a tunnel, and what was read from it and is not yet written to the other one. */
 struct side {
 	int fd; /* -1: none yet */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	bool has_ended;
 	size_t begin, end;
 	unsigned char bytes[BUFFER_BYTES];
@@ -38,7 +38,7 @@ struct tunnel {
 struct relay {
 	struct loop *loop;
 	int probe_fd, fd, port;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct tunnel *tunnels;
 	int n_tunnels;
 	int64_t last_id;
@@ -50,14 +50,14 @@ static void open_side(struct tunnel *t, struct side *side, int fd)
 {
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
 	side->fd = fd;
-	watch_fd_init(&side->watch, t->relay->loop, fd, on_ready, t);
+	loop_fd_init(&side->watch, t->relay->loop, fd, on_ready, t);
 }
 
 static void close_side(struct side *side)
 {
 	if (side->fd == -1)
 		return;
-	watch_fd_clear(&side->watch);
+	loop_fd_clear(&side->watch);
 	close(side->fd);
 }
 
@@ -82,7 +82,7 @@ static bool ask_probe(struct tunnel *t, char *host, int port)
 {
 	struct browser_message m = {.type = BROWSER_CONNECT, .connect = {t->id, host, port}};
 	t->state = TUNNEL_ASKED;
-	watch_fd_set(&t->browser.watch, 0);
+	loop_fd_set(&t->browser.watch, 0);
 	return browser_message_send(t->relay->probe_fd, &m, -1) == 0;
 }
 
@@ -136,8 +136,8 @@ static bool copy(struct side *from, struct side *to)
 
 static void watch_side(struct side *side, const struct side *other)
 {
-	watch_fd_set(&side->watch, (is_empty(side) && !side->has_ended ? WATCH_READ : 0) |
-					   (is_empty(other) ? 0 : WATCH_WRITE));
+	loop_fd_set(&side->watch, (is_empty(side) && !side->has_ended ? WATCH_READ : 0) |
+					  (is_empty(other) ? 0 : WATCH_WRITE));
 }
 
 static bool copy_both(struct tunnel *t)
@@ -193,7 +193,7 @@ static void on_client(void *arg, int fd, int what UNUSED)
 	t->id = ++relay->last_id;
 	t->server.fd = -1;
 	open_side(t, &t->browser, client);
-	watch_fd_set(&t->browser.watch, WATCH_READ);
+	loop_fd_set(&t->browser.watch, WATCH_READ);
 	DL_APPEND(relay->tunnels, t);
 	relay->n_tunnels++;
 }
@@ -213,8 +213,8 @@ struct relay *relay_new(struct loop *loop, int probe_fd)
 	struct relay *relay = mem_alloc(sizeof(*relay));
 	*relay = (struct relay){
 		.loop = loop, .probe_fd = probe_fd, .fd = fd, .port = ntohs(at.sin_port)};
-	watch_fd_init(&relay->watch, loop, fd, on_client, relay);
-	watch_fd_set(&relay->watch, WATCH_READ);
+	loop_fd_init(&relay->watch, loop, fd, on_client, relay);
+	loop_fd_set(&relay->watch, WATCH_READ);
 	return relay;
 }
 
@@ -226,7 +226,7 @@ void relay_free(struct relay *relay)
 	DL_FOREACH_SAFE (relay->tunnels, t, next) {
 		tunnel_free(t);
 	}
-	watch_fd_clear(&relay->watch);
+	loop_fd_clear(&relay->watch);
 	close(relay->fd);
 	free(relay);
 }

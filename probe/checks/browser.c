@@ -28,7 +28,7 @@ struct browser_check {
 	enum browser_phase phase;
 	struct browser_turn turn;
 	int fd; /* -1: none */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct browser_connections connections;
 	struct browser_message outcome;
 	bool has_picture;
@@ -105,7 +105,7 @@ static int connect_to(struct browser_check *b, const char *path)
 	b->fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (b->fd == -1)
 		return -1;
-	watch_fd_init(&b->watch, b->check->loop, b->fd, on_readable, b);
+	loop_fd_init(&b->watch, b->check->loop, b->fd, on_readable, b);
 	browser_connections_init(&b->connections, b->check, b->fd);
 	return connect(b->fd, (struct sockaddr *)&address, sizeof(address));
 }
@@ -123,7 +123,7 @@ static void send_order(struct browser_check *b, const struct browsers *browsers)
 		check_end(b->check, REASON_INTERNAL_BROWSER,
 			"the steps could not be sent to quorate-browser: %s", strerror(errno));
 	else
-		watch_fd_set(&b->watch, WATCH_READ);
+		loop_fd_set(&b->watch, WATCH_READ);
 	browser_message_clear(&order);
 }
 
@@ -163,7 +163,7 @@ static void browser_stop(struct check *check)
 	browser_connections_clear(&b->connections);
 	browser_message_clear(&b->outcome);
 	if (b->fd != -1) {
-		watch_fd_clear(&b->watch);
+		loop_fd_clear(&b->watch);
 		close(b->fd);
 	}
 	browsers_leave(engine_browsers(check->engine), &b->turn);

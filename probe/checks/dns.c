@@ -56,7 +56,7 @@ struct dns_attempt {
 	struct dns_tls *tls; /* of the open socket; NULL: it has no TLS */
 	enum way way;
 	int fd; /* -1: there is none */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct timer repeat;
 	int64_t began_at_us, repeat_ms;
 	int64_t connect_us, tls_us; /* its phases; UNSET: not completed */
@@ -77,7 +77,7 @@ static void hang_up(struct dns_attempt *s)
 	dns_tls_free(s->tls);
 	s->tls = NULL;
 	if (s->fd != -1) {
-		watch_fd_clear(&s->watch);
+		loop_fd_clear(&s->watch);
 		close(s->fd);
 	}
 	s->fd = -1;
@@ -267,7 +267,7 @@ static int open_socket(struct dns_attempt *s, int type, void (*ready)(void *arg,
 		return -1;
 	}
 	net_want_icmp_errors(s->fd, to->sa_family);
-	watch_fd_init(&s->watch, s->check->loop, s->fd, ready, s);
+	loop_fd_init(&s->watch, s->check->loop, s->fd, ready, s);
 	const char *source = s->check->monitor->request->source;
 	if (net_bind_source(s->fd, source) == -1) {
 		race_fail(&s->base, REASON_INTERNAL_SOURCE,
@@ -289,7 +289,7 @@ static void ask_udp(struct dns_attempt *s)
 	s->repeat_ms = left_ms / 7 < REPEAT_FIRST_MS ? left_ms / 7 + 1 : REPEAT_FIRST_MS;
 	if (open_socket(s, SOCK_DGRAM, on_datagram) != 0)
 		return;
-	watch_fd_set(&s->watch, WATCH_READ);
+	loop_fd_set(&s->watch, WATCH_READ);
 	send_question(s);
 }
 
@@ -330,7 +330,7 @@ static void write_question(struct dns_attempt *s)
 	}
 	s->sent_bytes += n > 0 ? (size_t)n : 0;
 	if (s->sent_bytes == s->query_bytes)
-		watch_fd_set(&s->watch, WATCH_READ);
+		loop_fd_set(&s->watch, WATCH_READ);
 }
 
 /* Returns how long the present phase took, and begins the phase NEXT. */
@@ -402,7 +402,7 @@ static void ask_tcp(struct dns_attempt *s)
 	if (open_socket(s, SOCK_STREAM, on_stream) != 0)
 		return;
 	check_trace(s->check, "querying %s over TCP", s->base.at);
-	watch_fd_set(&s->watch, WATCH_WRITE);
+	loop_fd_set(&s->watch, WATCH_WRITE);
 }
 
 /* ---- the servers */

@@ -14,7 +14,7 @@ struct dns_tls {
 	char host[MONITOR_HOST_SIZE]; /* the name that the certificate must have */
 };
 
-struct dns_tls *dns_tls_new(struct check *check, int fd, struct watch_fd *watch)
+struct dns_tls *dns_tls_new(struct check *check, int fd, struct loop_fd *watch)
 {
 	const char *server_name = check->monitor->request->server_name;
 	struct dns_tls *t = mem_alloc(sizeof(*t));
@@ -46,7 +46,7 @@ static ssize_t end_if_failed(struct tls_stream *s, ssize_t rc)
 	if (rc != -1 || errno != EPROTO)
 		return rc;
 	tls_stream_keep_certificate(s);
-	watch_fd_set(s->watch, 0);
+	loop_fd_set(s->watch, 0);
 	check_end(s->check, s->reason, "%s", s->detail);
 	errno = EAGAIN;
 	return -1;

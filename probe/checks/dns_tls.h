@@ -13,7 +13,7 @@
 struct dns_tls;
 
 /* FD and WATCH, which watches it, are borrowed. */
-struct dns_tls *dns_tls_new(struct check *check, int fd, struct watch_fd *watch);
+struct dns_tls *dns_tls_new(struct check *check, int fd, struct loop_fd *watch);
 void dns_tls_free(struct dns_tls *t); /* accepts NULL; to be called before FD is closed */
 
 /*

@@ -126,7 +126,7 @@ static bool open_socket(struct exchange_attempt *a)
 		return false;
 	}
 	net_want_icmp_errors(a->fd, to->sa_family);
-	watch_fd_init(&a->watch, check->loop, a->fd, on_datagram, a);
+	loop_fd_init(&a->watch, check->loop, a->fd, on_datagram, a);
 	if (net_bind_source(a->fd, source) == -1)
 		race_fail(&a->base, REASON_INTERNAL_SOURCE,
 			mem_printf("this probe cannot check from %s: %s", source, strerror(errno)));
@@ -151,7 +151,7 @@ static void start_attempt(struct race_attempt *base)
 	a->repeat_ms = left_us / 4000 < REPEAT_FIRST_MS ? left_us / 4000 + 1 : REPEAT_FIRST_MS;
 	if (!open_socket(a))
 		return;
-	watch_fd_set(&a->watch, WATCH_READ);
+	loop_fd_set(&a->watch, WATCH_READ);
 	ask(a);
 }
 
@@ -162,7 +162,7 @@ static void stop_attempt(struct race_attempt *base)
 	timer_clear(&a->patience);
 	if (a->fd == -1)
 		return;
-	watch_fd_clear(&a->watch);
+	loop_fd_clear(&a->watch);
 	close(a->fd);
 	a->fd = -1;
 }

@@ -17,7 +17,7 @@
 struct exchange_attempt {
 	struct race_attempt base;
 	int fd; /* -1: there is none */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct timer repeat, patience;
 	int64_t repeat_ms;
 	int tries,

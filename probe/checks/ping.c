@@ -266,7 +266,7 @@ static int64_t wait_for_last_us(const struct series *s)
 		1000 * waits_stretch(WAIT_FOR_LAST_MS, m->timeout_ms));
 }
 
-static void wake_at(struct series *s, int64_t at_us)
+static void next_at(struct series *s, int64_t at_us)
 {
 	if (s->attempt != NULL)
 		timer_set_at(&s->attempt->next, at_us);
@@ -280,7 +280,7 @@ static void take_answer(struct series *s, int64_t at_us)
 	if (s->sent < s->packets)
 		return;
 	if (s->received + s->refused < s->sent) {
-		wake_at(s, s->last_sent_at_us + wait_for_last_us(s));
+		next_at(s, s->last_sent_at_us + wait_for_last_us(s));
 		return;
 	}
 	s->check->ended_at_us = at_us;
@@ -361,9 +361,9 @@ static void send_at(struct series *s, int64_t now_us)
 			(struct sent_packet){.at_us = now_us, .rtt_us = UNANSWERED};
 	s->last_sent_at_us = now_us;
 	if (s->sent < s->packets)
-		wake_at(s, now_us + 1000 * s->spacing_ms);
+		next_at(s, now_us + 1000 * s->spacing_ms);
 	else if (s->received + s->refused > 0)
-		wake_at(s, now_us + wait_for_last_us(s));
+		next_at(s, now_us + wait_for_last_us(s));
 	check_trace(check, "ping %lld to %s is sent", (long long)s->sent, s->at);
 	enum reason reason = pinger_send(engine_pinger(check->engine), &s->packet, &s->listener);
 	if (reason != REASON_OK)

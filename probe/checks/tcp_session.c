@@ -43,7 +43,7 @@ enum turn { TURN_ON, TURN_WAIT }; /* WAIT: for an event of the loop, or the sess
 struct tcp_session {
 	struct check *check;
 	int fd, port;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	char host[NET_HOST_SIZE]; /* the name that the certificate must have */
 	char at[NET_ADDRESS_SIZE];
 	char self[NET_ADDRESS_SIZE]; /* the client's address, as mail clients write it */
@@ -230,7 +230,7 @@ static void on_silence(void *arg)
 		return;
 	check_trace(t->check, "the server sent no error");
 	(void)succeed(t);
-	watch_fd_set(&t->watch, 0);
+	loop_fd_set(&t->watch, 0);
 }
 
 static enum turn ask_for_consent(struct tcp_session *t)
@@ -322,7 +322,7 @@ static enum turn receive(struct tcp_session *t)
 	if (t->tls.ssl != NULL)
 		return tls_stopped(t, n);
 	if (n == -1 && is_later(errno)) {
-		watch_fd_set(&t->watch, WATCH_READ);
+		loop_fd_set(&t->watch, WATCH_READ);
 		return TURN_WAIT;
 	}
 	return hung_up(t, n == -1 ? errno : 0);
@@ -347,7 +347,7 @@ static enum turn flush(struct tcp_session *t)
 	if (t->tls.ssl != NULL)
 		return tls_stopped(t, n);
 	if (is_later(errno)) {
-		watch_fd_set(&t->watch, WATCH_WRITE);
+		loop_fd_set(&t->watch, WATCH_WRITE);
 		return TURN_WAIT;
 	}
 	return hung_up(t, errno);
@@ -381,7 +381,7 @@ static void run(struct tcp_session *t)
 	while (!t->check->ended && turn(t) == TURN_ON)
 		;
 	if (t->check->ended)
-		watch_fd_set(&t->watch, 0);
+		loop_fd_set(&t->watch, 0);
 }
 
 static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
@@ -422,7 +422,7 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 		request->server_name != NULL ? request->server_name : to->host);
 	snprintf(t->at, sizeof(t->at), "%s", to->connector.at);
 	net_want_icmp_errors(fd, AF_INET); /* for IPv6 this was done when the socket was created */
-	watch_fd_init(&t->watch, check->loop, fd, on_ready, t);
+	loop_fd_init(&t->watch, check->loop, fd, on_ready, t);
 	buf_init(&t->out, OUT_MAX_BYTES);
 	dialogue_init(&t->dialogue, &request->dialogue, max_bytes(check));
 	t->ready_at_us = clock_now_us();
@@ -466,7 +466,7 @@ void tcp_session_free(struct tcp_session *t)
 {
 	if (t == NULL)
 		return;
-	watch_fd_clear(&t->watch);
+	loop_fd_clear(&t->watch);
 	timer_clear(&t->silence);
 	leave(t);
 	starttls_clear(&t->starttls);

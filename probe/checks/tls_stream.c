@@ -11,7 +11,7 @@
 #include <errno.h>
 
 void tls_stream_open(
-	struct tls_stream *s, struct check *check, const char *host, int fd, struct watch_fd *watch)
+	struct tls_stream *s, struct check *check, const char *host, int fd, struct loop_fd *watch)
 {
 	s->check = check;
 	s->watch = watch;
@@ -81,7 +81,7 @@ static int translate(struct tls_stream *s, int rc)
 		return rc;
 	int why = SSL_get_error(s->ssl, rc);
 	if (why == SSL_ERROR_WANT_READ || why == SSL_ERROR_WANT_WRITE) {
-		watch_fd_set(s->watch, why == SSL_ERROR_WANT_READ ? WATCH_READ : WATCH_WRITE);
+		loop_fd_set(s->watch, why == SSL_ERROR_WANT_READ ? WATCH_READ : WATCH_WRITE);
 		s->turn++;
 		return fail_with(EAGAIN);
 	}

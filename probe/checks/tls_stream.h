@@ -11,7 +11,7 @@
 /* Embedded; zeroed at first. It must not move while it is open. */
 struct tls_stream {
 	struct check *check;
-	struct watch_fd *watch;
+	struct loop_fd *watch;
 	SSL *ssl; /* NULL: the stream is not open */
 	struct cert_check cert;
 	struct tls_guard guard;
@@ -24,8 +24,8 @@ struct tls_stream {
 };
 
 /* HOST is the name that the certificate must have. It is borrowed, as are FD and WATCH, which watches FD. */
-void tls_stream_open(struct tls_stream *s, struct check *check, const char *host, int fd,
-	struct watch_fd *watch);
+void tls_stream_open(
+	struct tls_stream *s, struct check *check, const char *host, int fd, struct loop_fd *watch);
 /* Sends close_notify without waiting, so FD must still be open. Accepts a stream that was never opened. */
 void tls_stream_close(struct tls_stream *s);
 /* Closes the stream, and returns its connection for closing_start(); NULL: it can carry nothing more. */

@@ -11,7 +11,7 @@ static void disconnect(struct whois *w)
 {
 	if (w->fd == -1)
 		return;
-	watch_fd_clear(&w->watch);
+	loop_fd_clear(&w->watch);
 	close(w->fd);
 	w->fd = -1;
 }
@@ -63,13 +63,13 @@ static void on_connected(void *arg, int fd)
 	char line[WHOIS_QUERY_SIZE];
 
 	w->fd = fd;
-	watch_fd_init(&w->watch, w->check->loop, fd, on_readable, w);
+	loop_fd_init(&w->watch, w->check->loop, fd, on_readable, w);
 	whois_query_write(w->host, w->domain, line);
 	/* One line always fits into the buffer of a new socket. */
 	if (send(fd, line, strlen(line), MSG_NOSIGNAL) == -1)
 		fail(w, strerror(errno));
 	else
-		watch_fd_set(&w->watch, WATCH_READ);
+		loop_fd_set(&w->watch, WATCH_READ);
 }
 
 static void on_failed(

@@ -24,7 +24,7 @@ struct whois {
 	bool referred;
 	struct connect connect;
 	int fd; /* -1: there is none */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct buf response;
 };
 

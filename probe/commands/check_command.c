@@ -157,15 +157,15 @@ static void on_step(void *arg, const struct check *check, const char *text)
 
 static void run(struct check_command *o)
 {
-	struct watch_signal on_int, on_term;
-	watch_signal_start(&on_int, o->loop, SIGINT, on_signal, o);
-	watch_signal_start(&on_term, o->loop, SIGTERM, on_signal, o);
+	struct loop_signal on_int, on_term;
+	loop_signal_start(&on_int, o->loop, SIGINT, on_signal, o);
+	loop_signal_start(&on_term, o->loop, SIGTERM, on_signal, o);
 	timer_init(&o->next_turn, o->loop, begin_turn, o);
 	timer_set(&o->next_turn, 0);
 	loop_run(o->loop);
 	timer_clear(&o->next_turn);
-	watch_signal_stop(&on_int);
-	watch_signal_stop(&on_term);
+	loop_signal_stop(&on_int);
+	loop_signal_stop(&on_term);
 }
 
 /* Returns 0, or -1 with errno. The check's own status stands if the browser has taken no picture. */

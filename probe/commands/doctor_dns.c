@@ -25,7 +25,7 @@ struct dns_server {
 	struct sockaddr_storage address;
 	char name[NET_ADDRESS_SIZE];
 	int fd; /* -1: closed */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct timer again;
 	int tries, error; /* errno */
 	uint16_t id;
@@ -37,7 +37,7 @@ static void end(struct dns_server *s)
 {
 	if (s->fd == -1)
 		return;
-	watch_fd_clear(&s->watch);
+	loop_fd_clear(&s->watch);
 	timer_stop(&s->again);
 	close(s->fd);
 	s->fd = -1;
@@ -98,8 +98,8 @@ static void begin_one(struct doctor *d, struct dns_server *s)
 		return;
 	}
 	d->pending++;
-	watch_fd_init(&s->watch, d->loop, s->fd, on_answer, s);
-	watch_fd_set(&s->watch, WATCH_READ);
+	loop_fd_init(&s->watch, d->loop, s->fd, on_answer, s);
+	loop_fd_set(&s->watch, WATCH_READ);
 	ask(s);
 }
 

@@ -126,7 +126,7 @@ struct visit {
 	int64_t now_wall_ms, offset_ms, rtt_ms;
 
 	int fd6; /* a connection that only tests IPv6; -1: none */
-	struct watch_fd watch6;
+	struct loop_fd watch6;
 	struct timer patience6;
 	char address6[NET_ADDRESS_SIZE];
 	enum reach reach6;

@@ -26,7 +26,7 @@ static void end_ipv6(struct visit *v, enum reach reach)
 {
 	if (v->fd6 == -1)
 		return;
-	watch_fd_clear(&v->watch6);
+	loop_fd_clear(&v->watch6);
 	timer_stop(&v->patience6);
 	close(v->fd6);
 	v->fd6 = -1;
@@ -71,13 +71,13 @@ static void try_ipv6(struct visit *v, const struct sockaddr_storage *address)
 	if (v->fd6 == -1)
 		return;
 	v->d->pending++;
-	watch_fd_init(&v->watch6, v->d->loop, v->fd6, on_ipv6, v);
+	loop_fd_init(&v->watch6, v->d->loop, v->fd6, on_ipv6, v);
 	timer_set(&v->patience6, IPV6_MS);
 	if (connect(v->fd6, (struct sockaddr *)&to, net_length((struct sockaddr *)&to)) == -1 &&
 		errno != EINPROGRESS)
 		end_ipv6(v, REACH_FAILS);
 	else
-		watch_fd_set(&v->watch6, WATCH_WRITE);
+		loop_fd_set(&v->watch6, WATCH_WRITE);
 }
 
 /* ---- the name */

@@ -33,7 +33,7 @@ struct closing {
 	bool is_shut; /* nothing more is sent */
 	bool is_over; /* the server has closed the connection, so nothing is unread */
 	size_t received;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct timer limit;
 };
 
@@ -93,7 +93,7 @@ static void drop(struct closings *all, struct closing *c)
 	if (--all->n == 0 && all->stops_loop)
 		loop_stop(c->limit.loop);
 	timer_clear(&c->limit);
-	watch_fd_clear(&c->watch);
+	loop_fd_clear(&c->watch);
 	job_unref(c->job);
 	SSL_free(c->ssl);
 	if (c->is_over)
@@ -119,7 +119,7 @@ static void linger(struct closing *c)
 
 static enum step wait_for(struct closing *c, int what)
 {
-	watch_fd_set(&c->watch, what);
+	loop_fd_set(&c->watch, what);
 	return STEP_WAIT;
 }
 
@@ -236,7 +236,7 @@ void closing_start(const struct check *check, int fd, SSL *ssl, const struct goo
 		tls_guard_replace(ssl, &c->guard);
 	DL_APPEND(all->first, c);
 	all->n++;
-	watch_fd_init(&c->watch, check->loop, fd, on_ready, c);
+	loop_fd_init(&c->watch, check->loop, fd, on_ready, c);
 	timer_init(&c->limit, check->loop, on_limit, c);
 	timer_set_us(&c->limit, timeout_us < CLOSING_MAX_US ? timeout_us : CLOSING_MAX_US);
 	on_ready(c, fd, 0);

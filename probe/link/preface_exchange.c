@@ -10,7 +10,7 @@
 
 struct preface_exchange {
 	struct dial *dial;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	introduced_fn done;
 	void *arg;
 	char line[PREFACE_MAX_BYTES + 1]; /* the preface, then the answer */
@@ -19,7 +19,7 @@ struct preface_exchange {
 
 static void say(struct preface_exchange *i, const struct preface_answer *answer, const char *error)
 {
-	watch_fd_set(&i->watch, 0);
+	loop_fd_set(&i->watch, 0);
 	i->done(i->arg, answer, error);
 }
 
@@ -65,7 +65,7 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 			say(i, NULL, "the connection broke during the preface");
 		if (sent != 1)
 			return;
-		watch_fd_set(&i->watch, WATCH_READ);
+		loop_fd_set(&i->watch, WATCH_READ);
 	}
 	ssize_t n = 1;
 	while (n > 0 && i->line_bytes < PREFACE_MAX_BYTES) {
@@ -92,8 +92,8 @@ struct preface_exchange *preface_exchange_start(struct loop *loop, struct dial *
 	preface_clear(&preface);
 	ensure(n > 0); /* name and token have limits far below this size */
 	i->line_bytes = (size_t)n;
-	watch_fd_init(&i->watch, loop, dial_fd(dial), on_ready, i);
-	watch_fd_set(&i->watch, WATCH_WRITE);
+	loop_fd_init(&i->watch, loop, dial_fd(dial), on_ready, i);
+	loop_fd_set(&i->watch, WATCH_WRITE);
 	return i;
 }
 
@@ -101,7 +101,7 @@ void preface_exchange_free(struct preface_exchange *i)
 {
 	if (!i)
 		return;
-	watch_fd_clear(&i->watch);
+	loop_fd_clear(&i->watch);
 	explicit_bzero(i, sizeof *i);
 	free(i);
 }

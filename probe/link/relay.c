@@ -31,7 +31,7 @@ struct relay {
 	struct relay_hooks hooks;
 	struct sockaddr_un at;
 	int listener, local; /* -1: none */
-	struct watch_fd on_listener, on_local, on_dial;
+	struct loop_fd on_listener, on_local, on_dial;
 	struct timer more; /* continues when one turn was not enough */
 	unsigned char greeting[GREETING_BYTES];
 	/* Received bytes of the greeting; when all are there, bytes are passed on. */
@@ -120,21 +120,21 @@ static ssize_t step_down(struct relay *r, const char **why)
 
 static void watch_again(struct relay *r)
 {
-	watch_fd_set(&r->on_dial,
+	loop_fd_set(&r->on_dial,
 		(half_room(&r->down) ? WATCH_READ : 0) | (half_waiting(&r->up) ? WATCH_WRITE : 0));
 	if (is_spliced(r))
-		watch_fd_set(&r->on_local, (half_room(&r->up) ? WATCH_READ : 0) |
-						   (half_waiting(&r->down) ? WATCH_WRITE : 0));
+		loop_fd_set(&r->on_local, (half_room(&r->up) ? WATCH_READ : 0) |
+						  (half_waiting(&r->down) ? WATCH_WRITE : 0));
 }
 
 static void quiet(struct relay *r)
 {
 	timer_stop(&r->more);
-	watch_fd_set(&r->on_dial, 0);
+	loop_fd_set(&r->on_dial, 0);
 	if (r->local != -1)
-		watch_fd_set(&r->on_local, 0);
+		loop_fd_set(&r->on_local, 0);
 	if (r->listener != -1)
-		watch_fd_set(&r->on_listener, 0);
+		loop_fd_set(&r->on_listener, 0);
 }
 
 /* Must be the last call of its caller, because the hook may close the relay. */
@@ -171,7 +171,7 @@ static void stop_listening(struct relay *r)
 {
 	if (r->listener == -1)
 		return;
-	watch_fd_clear(&r->on_listener);
+	loop_fd_clear(&r->on_listener);
 	close(r->listener);
 	(void)unlink(r->at.sun_path);
 	r->listener = -1;
@@ -181,7 +181,7 @@ static void drop_local(struct relay *r)
 {
 	if (r->local == -1)
 		return;
-	watch_fd_clear(&r->on_local);
+	loop_fd_clear(&r->on_local);
 	close(r->local);
 	r->local = -1;
 	r->greeted = 0;
@@ -190,8 +190,8 @@ static void drop_local(struct relay *r)
 static void splice_now(struct relay *r)
 {
 	stop_listening(r);
-	watch_fd_clear(&r->on_local);
-	watch_fd_init(&r->on_local, r->loop, r->local, on_ready, r);
+	loop_fd_clear(&r->on_local);
+	loop_fd_init(&r->on_local, r->loop, r->local, on_ready, r);
 	r->hooks.spliced(r->hooks.arg);
 	move(r);
 }
@@ -226,8 +226,8 @@ static void on_connection(void *arg, int fd, int what UNUSED)
 		return;
 	drop_local(r); /* nanomsg has given up its earlier connection */
 	r->local = local;
-	watch_fd_init(&r->on_local, r->loop, local, on_greeting, r);
-	watch_fd_set(&r->on_local, WATCH_READ);
+	loop_fd_init(&r->on_local, r->loop, local, on_greeting, r);
+	loop_fd_set(&r->on_local, WATCH_READ);
 }
 
 /* ---- the relay */
@@ -251,8 +251,8 @@ static int listen_at(struct relay *r, const char *path)
 		r->listener = -1;
 		return -1;
 	}
-	watch_fd_init(&r->on_listener, r->loop, r->listener, on_connection, r);
-	watch_fd_set(&r->on_listener, WATCH_READ);
+	loop_fd_init(&r->on_listener, r->loop, r->listener, on_connection, r);
+	loop_fd_set(&r->on_listener, WATCH_READ);
 	return 0;
 }
 
@@ -269,8 +269,8 @@ struct relay *relay_open(
 	r->up.data = mem_alloc(RELAY_BUFFER_BYTES);
 	r->down.data = mem_alloc(RELAY_BUFFER_BYTES);
 	timer_init(&r->more, loop, on_more, r);
-	watch_fd_init(&r->on_dial, loop, dial_fd(dial), on_ready, r);
-	watch_fd_set(&r->on_dial, WATCH_READ);
+	loop_fd_init(&r->on_dial, loop, dial_fd(dial), on_ready, r);
+	loop_fd_set(&r->on_dial, WATCH_READ);
 	return r;
 }
 
@@ -280,7 +280,7 @@ void relay_close(struct relay *r)
 		return;
 	stop_listening(r);
 	drop_local(r);
-	watch_fd_clear(&r->on_dial);
+	loop_fd_clear(&r->on_dial);
 	timer_clear(&r->more);
 	/* The session and the token went through these buffers. */
 	explicit_bzero(r->up.data, RELAY_BUFFER_BYTES);

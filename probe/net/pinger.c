@@ -408,7 +408,7 @@ int pinger_socket(int family, bool *raw)
 }
 
 /* Sends further packets over FD, and reads it with WATCH. */
-static void use_socket(struct ping_channel *c, int fd, struct watch_fd *watch)
+static void use_socket(struct ping_channel *c, int fd, struct loop_fd *watch)
 {
 	int on = 1, bytes = BUFFER_BYTES;
 	c->fd = fd;
@@ -419,15 +419,15 @@ static void use_socket(struct ping_channel *c, int fd, struct watch_fd *watch)
 	(void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof(bytes));
 	net_want_icmp_errors(fd, c->family);
-	watch_fd_init(watch, c->flush.loop, fd, pinger_read, c);
-	watch_fd_set(watch, WATCH_READ);
+	loop_fd_init(watch, c->flush.loop, fd, pinger_read, c);
+	loop_fd_set(watch, WATCH_READ);
 }
 
-static void close_socket(struct watch_fd *watch)
+static void close_socket(struct loop_fd *watch)
 {
 	if (watch->event == NULL)
 		return;
-	watch_fd_clear(watch);
+	loop_fd_clear(watch);
 	close(watch->fd);
 }
 
@@ -509,7 +509,7 @@ bool pinger_overflowed(struct pinger *pinger, int family, int64_t since_us)
 /* The identifier of an unprivileged socket is fixed, so another one takes its place. */
 static void replace_socket(struct ping_channel *c)
 {
-	struct watch_fd *former = &c->watch[c->watch[0].fd == c->fd];
+	struct loop_fd *former = &c->watch[c->watch[0].fd == c->fd];
 	bool raw;
 	int fd = pinger_socket(c->family, &raw);
 	if (fd == -1)

@@ -64,7 +64,7 @@ struct out_packet {
 
 struct ping_channel {
 	/* One watches `fd`. The other one is zeroed, or has the socket that pinger_renew() has replaced. */
-	struct watch_fd watch[2];
+	struct loop_fd watch[2];
 	struct timer flush;
 	int family, fd; /* fd is -1 where pings are not allowed */
 	bool raw;

@@ -64,7 +64,7 @@ struct channel_query {
 
 struct channel_socket {
 	struct channel_socket *next;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct resolver_channel *channel;
 };
 
@@ -114,7 +114,7 @@ static void forget_socket(struct channel_socket **at)
 {
 	struct channel_socket *gone = *at;
 	*at = gone->next;
-	watch_fd_clear(&gone->watch);
+	loop_fd_clear(&gone->watch);
 	free(gone);
 }
 
@@ -133,9 +133,9 @@ static void on_wanted(void *arg, ares_socket_t fd, int readable, int writable)
 	if (*at == NULL) {
 		*at = mem_alloc(sizeof(**at));
 		(*at)->channel = c;
-		watch_fd_init(&(*at)->watch, c->loop, fd, on_ready, *at);
+		loop_fd_init(&(*at)->watch, c->loop, fd, on_ready, *at);
 	}
-	watch_fd_set(&(*at)->watch,
+	loop_fd_set(&(*at)->watch,
 		(readable != 0 ? WATCH_READ : 0) | (writable != 0 ? WATCH_WRITE : 0));
 }
 

@@ -142,7 +142,7 @@ static void leave(struct program_run *run)
 	if (run->began_at_us != 0) {
 		DL_DELETE(p->running, run);
 		p->n_running--;
-		watch_fd_clear(&run->watch);
+		loop_fd_clear(&run->watch);
 		close(run->fd);
 		timer_set(&p->pump, 0);
 	} else {
@@ -197,7 +197,7 @@ static void begin(struct programs *p, struct program_run *run)
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) == -1)
 		log_errno("programs.socket");
 	run->fd = pair[0];
-	watch_fd_init(&run->watch, p->loop, run->fd, on_answer, run);
+	loop_fd_init(&run->watch, p->loop, run->fd, on_answer, run);
 	if (pair[0] == -1 || order(p, run, pair[1]) == -1) {
 		close(pair[1]);
 		finish(run);
@@ -205,7 +205,7 @@ static void begin(struct programs *p, struct program_run *run)
 	}
 	close(pair[1]);
 	fcntl(run->fd, F_SETFL, O_NONBLOCK);
-	watch_fd_set(&run->watch, WATCH_READ);
+	loop_fd_set(&run->watch, WATCH_READ);
 }
 
 static void pump(void *arg)

@@ -39,7 +39,7 @@ struct program_run {
 	program_done_fn done;
 	void *arg;
 	int fd; /* to the supervisor; -1: none */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct buf answer;
 	struct program_run *prev, *next;
 };

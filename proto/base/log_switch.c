@@ -18,12 +18,12 @@ static void on_signal(void *arg, int number)
 void log_switch_start(struct log_switch *s, struct loop *loop, const int *configured)
 {
 	s->configured = configured;
-	watch_signal_start(&s->on, loop, SIGUSR1, on_signal, s);
-	watch_signal_start(&s->off, loop, SIGUSR2, on_signal, s);
+	loop_signal_start(&s->on, loop, SIGUSR1, on_signal, s);
+	loop_signal_start(&s->off, loop, SIGUSR2, on_signal, s);
 }
 
 void log_switch_stop(struct log_switch *s)
 {
-	watch_signal_stop(&s->on);
-	watch_signal_stop(&s->off);
+	loop_signal_stop(&s->on);
+	loop_signal_stop(&s->off);
 }

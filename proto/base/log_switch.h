@@ -7,7 +7,7 @@
 #include "proto/base/loop.h"
 
 struct log_switch {
-	struct watch_signal on, off;
+	struct loop_signal on, off;
 	const int *configured; /* points to an enum log_level; borrowed, read at each SIGUSR2 */
 };
 void log_switch_start(struct log_switch *s, struct loop *loop, const int *configured);

@@ -342,22 +342,22 @@ void timer_clear(struct timer *t)
 
 static void fd_cb(evutil_socket_t fd, short what, void *arg)
 {
-	struct watch_fd *w = arg;
+	struct loop_fd *w = arg;
 
 	w->run(w->arg, fd,
 		((what & EV_READ) != 0 ? WATCH_READ : 0) |
 			((what & EV_WRITE) != 0 ? WATCH_WRITE : 0));
 }
 
-void watch_fd_init(struct watch_fd *w, struct loop *loop, int fd,
+void loop_fd_init(struct loop_fd *w, struct loop *loop, int fd,
 	void (*run)(void *arg, int fd, int what), void *arg)
 {
-	*w = (struct watch_fd){.run = run, .arg = arg, .fd = fd, .loop = loop};
+	*w = (struct loop_fd){.run = run, .arg = arg, .fd = fd, .loop = loop};
 	w->event = event_new(loop->base, fd, EV_PERSIST, fd_cb, w);
 	ensure(w->event != NULL);
 }
 
-void watch_fd_set(struct watch_fd *w, int what)
+void loop_fd_set(struct loop_fd *w, int what)
 {
 	short events = EV_PERSIST;
 
@@ -375,7 +375,7 @@ void watch_fd_set(struct watch_fd *w, int what)
 	ensure(event_add(w->event, NULL) == 0);
 }
 
-void watch_fd_clear(struct watch_fd *w)
+void loop_fd_clear(struct loop_fd *w)
 {
 	if (w->event != NULL)
 		event_free(w->event);

@@ -55,23 +55,23 @@ void timer_clear(struct timer *t);
 /* Watches a file descriptor (level-triggered) until it is closed. */
 #define WATCH_READ  1
 #define WATCH_WRITE 2
-struct watch_fd {
+struct loop_fd {
 	struct event *event;
 	void (*run)(void *arg, int fd, int what);
 	void *arg;
 	int fd, what;
 	struct loop *loop;
 };
-void watch_fd_init(struct watch_fd *w, struct loop *loop, int fd,
+void loop_fd_init(struct loop_fd *w, struct loop *loop, int fd,
 	void (*run)(void *arg, int fd, int what), void *arg);
 /* WHAT is WATCH_READ | WATCH_WRITE. 0 stops watching. */
-void watch_fd_set(struct watch_fd *w, int what);
-void watch_fd_clear(struct watch_fd *w);
+void loop_fd_set(struct loop_fd *w, int what);
+void loop_fd_clear(struct loop_fd *w);
 
 /* Watches a socket once: RUN is called one time, when the socket is ready for WHAT or has failed
  * (WATCH_FAILED). After that nothing is watched until RUN asks again. This takes a third of the
- * work of watch_fd. There must be no duplicate of the descriptor, since the kernel forgets the
- * socket when it is closed. A watch_fd of the same socket is not affected. */
+ * work of loop_fd. There must be no duplicate of the descriptor, since the kernel forgets the
+ * socket when it is closed. A loop_fd of the same socket is not affected. */
 #define WATCH_FAILED 4
 struct watch_once {
 	void (*run)(void *arg, int fd, int what);
@@ -87,14 +87,14 @@ void watch_once_again(struct watch_once *w, int what);
 void watch_once_stop(struct watch_once *w); /* does nothing if the socket is not watched */
 
 /* Handles a signal in the loop. A signal has at most one watcher. */
-struct watch_signal {
+struct loop_signal {
 	void (*run)(void *arg, int signal);
 	void *arg;
 	int signal;
 };
-void watch_signal_start(struct watch_signal *w, struct loop *loop, int signal,
+void loop_signal_start(struct loop_signal *w, struct loop *loop, int signal,
 	void (*run)(void *arg, int signal), void *arg);
-void watch_signal_stop(struct watch_signal *w);
+void loop_signal_stop(struct loop_signal *w);
 /* For a program that goes on with other watchers: a signal whose watcher is stopped now waits for the next one. */
 void signals_keep(void);
 

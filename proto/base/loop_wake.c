@@ -37,18 +37,18 @@ static void catch_signal(int number)
 
 static void signal_cb(void *arg)
 {
-	struct watch_signal *w = arg;
+	struct loop_signal *w = arg;
 
 	if (atomic_exchange(&arrived[w->signal], false))
 		w->run(w->arg, w->signal);
 }
 
-void watch_signal_start(struct watch_signal *w, struct loop *loop, int signal_number,
+void loop_signal_start(struct loop_signal *w, struct loop *loop, int signal_number,
 	void (*run)(void *arg, int signal), void *arg)
 {
 	const struct sigaction action = {.sa_handler = catch_signal, .sa_flags = SA_RESTART};
 
-	*w = (struct watch_signal){.run = run, .arg = arg, .signal = signal_number};
+	*w = (struct loop_signal){.run = run, .arg = arg, .signal = signal_number};
 	wakers[signal_number] = loop_waker_new(loop, signal_cb, w);
 	keeping = false;
 	ensure(sigaction(signal_number, &action, NULL) == 0);
@@ -56,7 +56,7 @@ void watch_signal_start(struct watch_signal *w, struct loop *loop, int signal_nu
 		loop_waker_wake(wakers[signal_number]);
 }
 
-void watch_signal_stop(struct watch_signal *w)
+void loop_signal_stop(struct loop_signal *w)
 {
 	if (!keeping)
 		signal(w->signal, SIG_DFL);

@@ -26,7 +26,7 @@ struct stream {
 	struct link_client *client;
 	enum link_stream kind;
 	int socket; /* -1: not open */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct timer timeout;
 	bool ready; /* watch and timeout are initialised */
 	bool busy;
@@ -110,8 +110,8 @@ static int stream_open(struct stream *stream, struct loop *loop, const char *add
 	if (fd == -1)
 		return -1;
 	timer_init(&stream->timeout, loop, timeout_cb, stream);
-	watch_fd_init(&stream->watch, loop, fd, readable_cb, stream);
-	watch_fd_set(&stream->watch, WATCH_READ);
+	loop_fd_init(&stream->watch, loop, fd, readable_cb, stream);
+	loop_fd_set(&stream->watch, WATCH_READ);
 	stream->ready = true;
 	return 0;
 }
@@ -141,7 +141,7 @@ void link_client_close(struct link_client *client)
 	for (int i = 0; i < LINK_STREAM_COUNT; i++) {
 		struct stream *stream = &client->stream[i];
 		if (stream->ready) {
-			watch_fd_clear(&stream->watch);
+			loop_fd_clear(&stream->watch);
 			timer_clear(&stream->timeout);
 		}
 		if (stream->socket == -1)

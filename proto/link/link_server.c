@@ -31,7 +31,7 @@ struct stream {
 	struct link_server *server;
 	enum link_stream kind;
 	int socket; /* -1: not open */
-	struct watch_fd watch;
+	struct loop_fd watch;
 	bool watching;
 	struct link_held *by_pipe; /* hash: the newest request of each pipe */
 };
@@ -180,8 +180,8 @@ static int stream_open(struct stream *stream, struct loop *loop, const char *add
 	int fd = link_socket_fd(stream->socket);
 	if (fd == -1)
 		return -1;
-	watch_fd_init(&stream->watch, loop, fd, readable_cb, stream);
-	watch_fd_set(&stream->watch, WATCH_READ);
+	loop_fd_init(&stream->watch, loop, fd, readable_cb, stream);
+	loop_fd_set(&stream->watch, WATCH_READ);
 	stream->watching = true;
 	return 0;
 }
@@ -221,7 +221,7 @@ void link_server_close(struct link_server *server)
 	for (int i = 0; i < LINK_STREAM_COUNT; i++) {
 		struct stream *stream = &server->stream[i];
 		if (stream->watching)
-			watch_fd_clear(&stream->watch);
+			loop_fd_clear(&stream->watch);
 		if (stream->socket != -1)
 			nn_close(stream->socket);
 	}

@@ -483,7 +483,7 @@ static void read_probes(void)
 int main(int argc, char **argv)
 {
 	static const int signals[] = {SIGUSR1, SIGUSR2, SIGTERM};
-	struct watch_signal watch[ARRAY_LEN(signals)] = {0};
+	struct loop_signal watch[ARRAY_LEN(signals)] = {0};
 
 	if (argc != 4)
 		log_fatal("usage: played_probes REPORT ORDERS INTERVAL_MS <PROBES");
@@ -492,7 +492,7 @@ int main(int argc, char **argv)
 	all.n_slots = (int)(all.interval_ms / TICK_MS);
 	read_probes();
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
-		watch_signal_start(&watch[i], all.loop, signals[i], signal_cb, NULL);
+		loop_signal_start(&watch[i], all.loop, signals[i], signal_cb, NULL);
 	for (int i = 0; i < all.n_probes; i++) {
 		struct played_probe *p = &all.probes[i];
 		if (link_client_open(&p->link, all.loop, argv[1], argv[2], reply_cb, p) == -1)

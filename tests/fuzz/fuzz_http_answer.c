@@ -34,13 +34,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);
 /* ---- the server, on the check's own loop */
 
 struct peer {
-	struct watch_fd watch;
+	struct loop_fd watch;
 	bool answered;
 };
 
 static struct {
 	int port;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct peer peers[PEERS_MAX];
 	int accepted; /* of this input */
 	const char *rest;
@@ -73,7 +73,7 @@ static void on_peer(void *arg, int fd, int what UNUSED)
 	peer->answered = true;
 	if (n > 0)
 		return;
-	watch_fd_clear(&peer->watch);
+	loop_fd_clear(&peer->watch);
 	close(fd);
 }
 
@@ -83,8 +83,8 @@ static void on_connection(void *arg UNUSED, int listener, int what UNUSED)
 	ensure(fd != -1 && server.accepted < PEERS_MAX);
 	struct peer *peer = &server.peers[server.accepted++];
 	peer->answered = false;
-	watch_fd_init(&peer->watch, loop, fd, on_peer, peer);
-	watch_fd_set(&peer->watch, WATCH_READ);
+	loop_fd_init(&peer->watch, loop, fd, on_peer, peer);
+	loop_fd_set(&peer->watch, WATCH_READ);
 }
 
 static void server_reset(const char *data, size_t n)
@@ -92,7 +92,7 @@ static void server_reset(const char *data, size_t n)
 	for (int i = 0; i < server.accepted; i++)
 		if (server.peers[i].watch.event != NULL) {
 			int fd = server.peers[i].watch.fd;
-			watch_fd_clear(&server.peers[i].watch);
+			loop_fd_clear(&server.peers[i].watch);
 			close(fd);
 		}
 	server.accepted = 0;
@@ -128,7 +128,7 @@ static int open_socket(int type, int *port)
 
 static void set_up(void)
 {
-	static struct watch_fd names;
+	static struct loop_fd names;
 	static struct policy policy;
 	const struct engine_limits limits = {.in_flight_max = 2,
 		.per_second = 1000000,
@@ -149,10 +149,10 @@ static void set_up(void)
 	ensure(engine != NULL);
 	/* without "nameserver" in its file: that of this host, at the port that it is told */
 	engine_use_resolver(engine, resolver_new_with(loop, "/dev/null", names_port));
-	watch_fd_init(&names, loop, names_fd, on_question, NULL);
-	watch_fd_set(&names, WATCH_READ);
-	watch_fd_init(&server.watch, loop, fd, on_connection, NULL);
-	watch_fd_set(&server.watch, WATCH_READ);
+	loop_fd_init(&names, loop, names_fd, on_question, NULL);
+	loop_fd_set(&names, WATCH_READ);
+	loop_fd_init(&server.watch, loop, fd, on_connection, NULL);
+	loop_fd_set(&server.watch, WATCH_READ);
 }
 
 /* ---- the check */

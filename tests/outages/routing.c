@@ -163,7 +163,7 @@ static int64_t plan(struct routing *r, struct routed_alert *a, struct watch *w, 
 	note_episode(r, a);
 	if (result.recheck_wall_ms != 0) {
 		recheck_request(w, result.recheck_wall_ms);
-		recheck_wake(w, now_ms, &next_ms);
+		recheck_next_at(w, now_ms, &next_ms);
 	}
 	a->alert.has_news = a->alert.got_worse = false;
 	for (size_t i = 0; i < a->history.n_recipients; i++) {

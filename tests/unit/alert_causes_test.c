@@ -5,7 +5,7 @@
 
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/messages/effect.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -59,7 +59,7 @@ uint64_t notify_revision(const struct notify *n UNUSED)
 /* ---- the stage */
 
 static struct world *world;
-static struct links *links;
+static struct secret_urls *links;
 static struct alerts *alerts;
 static struct id parent_id, children[2]; /* the parent is down */
 
@@ -72,7 +72,7 @@ static struct alert_condition condition_of(void *arg UNUSED, const struct id *su
 
 static void start(void)
 {
-	links = links_open(world->loop, world->store);
+	links = secret_urls_open(world->loop, world->store);
 	registry_set_links(world->registry, links);
 	alerts = alerts_new(
 		world->store, (struct notify *)messages /* only the fakes get it */, "http://q");
@@ -85,7 +85,7 @@ static void restart(void)
 	test_settle(world->loop);
 	test_advance(world->loop, 1000);
 	alerts_free(alerts);
-	links_close(links);
+	secret_urls_close(links);
 	start();
 }
 
@@ -105,7 +105,7 @@ static int close_stage(void **state)
 {
 	store_close(world->store);
 	alerts_free(alerts);
-	links_close(links);
+	secret_urls_close(links);
 	registry_close(world->registry);
 	loop_free(world->loop);
 	free(*state);

@@ -250,14 +250,14 @@ static void test_log_outs_have_a_limit(void **state UNUSED)
 		sign_cookie(&key, &session);
 		expect_status(204, ask_by(&session, "DELETE", "/api/v1/session", NULL));
 	}
-	assert_int_equal(links_count(co.links, id), 1);
+	assert_int_equal(secret_urls_count(co.links, id), 1);
 	expect_status(401, ask_by(&session, "GET", "/api/v1/session", NULL));
 	expect_status(401, ask_by(&kept, "GET", "/api/v1/session", NULL));
 	expect_status(429, log_in(&key, &session));
 	expect_status(200, ask_by(&key, "GET", "/api/v1/session", NULL));
 	expect_status(201, log_in(&other, &session));
 	expect_status(204, ask("DELETE", key.path, NULL));
-	assert_int_equal(links_count(co.links, id), 0);
+	assert_int_equal(secret_urls_count(co.links, id), 0);
 }
 
 static void test_streams_are_shared(void **state UNUSED)

@@ -15,7 +15,7 @@
 #include "tests/unit/api_client.h"
 
 #include "coordinator/door/move.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/openapi/openapi.h"
 #include "coordinator/api/http/router.h"
@@ -478,7 +478,7 @@ static inline int set_up(void **state UNUSED)
 	co.conf.api_listen = mem_strdup("127.0.0.1:0");
 	assert_int_equal(store_open(&co.store, co.loop, "memory:", health_cb, NULL), 0);
 	co.registry = registry_open(co.store, 100000);
-	co.links = links_open(co.loop, co.store);
+	co.links = secret_urls_open(co.loop, co.store);
 	registry_set_links(co.registry, co.links);
 	assert_non_null(co.links);
 	co.alerts = alerts_new(co.store, NULL, "http://q");
@@ -510,7 +510,7 @@ static inline int tear_down(void **state UNUSED)
 	store_close(co.store);
 	statuspages_close(co.statuspages);
 	alerts_free(co.alerts);
-	links_close(co.links);
+	secret_urls_close(co.links);
 	registry_close(co.registry);
 	loop_free(co.loop);
 	free(co.conf.api_listen);

@@ -280,8 +280,8 @@ static void add_link(void)
 	struct store_batch *b = store_batch_new(co.store);
 	char secret[LINK_SECRET_SIZE];
 
-	assert_true(
-		links_add(co.links, b, &(struct link_use){"ack", details, UNSET, NULL}, secret));
+	assert_true(secret_urls_add(
+		co.links, b, &(struct secret_url_use){"ack", details, UNSET, NULL}, secret));
 	store_submit(co.store, b, STORE_EVENTUALLY, NULL, NULL);
 	note("link", secret);
 	json_decref(details);
@@ -455,10 +455,10 @@ static void restart(void)
 	jobs_free(co.jobs);
 	statuspages_close(co.statuspages);
 	alerts_free(co.alerts);
-	links_close(co.links);
+	secret_urls_close(co.links);
 	registry_close(co.registry);
 	co.registry = registry_open(co.store, 100000);
-	co.links = links_open(co.loop, co.store);
+	co.links = secret_urls_open(co.loop, co.store);
 	registry_set_links(co.registry, co.links);
 	co.alerts = alerts_new(co.store, NULL, "http://q");
 	co.statuspages = statuspages_open(&co);

@@ -11,7 +11,7 @@
 #include "coordinator/registry/transaction.h"
 #include "tests/unit/verdicts_walks.h"
 
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/past.h"
 #include "tests/unit/registry_shortcuts.h"
@@ -120,7 +120,7 @@ static int work_among(int monitors)
 	int work;
 
 	kit_open(&k, "memory:", NULL);
-	struct links *links = links_open(k.c.loop, k.c.store);
+	struct secret_urls *links = secret_urls_open(k.c.loop, k.c.store);
 	registry_set_links(k.c.registry, links);
 	assert_int_equal(past_open(k.c.registry), 0);
 	kit_add_monitors(&k, monitors, json_object());
@@ -129,7 +129,7 @@ static int work_among(int monitors)
 	examined = 0;
 	change_each_kind(&k);
 	work = examined;
-	links_close(links);
+	secret_urls_close(links);
 	kit_close(&k);
 	return work;
 }

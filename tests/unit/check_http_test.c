@@ -953,12 +953,12 @@ static void a_busy_loop_is_no_response_time(void **state)
 		bool tls, until_close;
 		int pauses_left_out;
 	} cases[] = {{false, false, 1}, {true, false, 2}, {false, true, 0}, {true, true, 1}};
-	struct watch_fd watch;
+	struct loop_fd watch;
 	int pair[2];
 	(void)state;
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair), 0);
-	watch_fd_init(&watch, kit.loop, pair[1], keep_loop_busy, NULL);
-	watch_fd_set(&watch, WATCH_READ);
+	loop_fd_init(&watch, kit.loop, pair[1], keep_loop_busy, NULL);
+	loop_fd_set(&watch, WATCH_READ);
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		busy = (struct busy){cases[i].tls, cases[i].until_close, pair[0]};
 		/* The kernel begins to stamp packets only shortly after the first request to do so. */
@@ -969,7 +969,7 @@ static void a_busy_loop_is_no_response_time(void **state)
 					"case %zu: the response time includes the delay of the loop",
 					i);
 	}
-	watch_fd_clear(&watch);
+	loop_fd_clear(&watch);
 	close(pair[0]);
 	close(pair[1]);
 }

@@ -31,7 +31,7 @@ struct stage {
 	struct curl_loop *curl;
 	struct proxy proxy;
 	struct egress_rules rules;
-	struct watch_fd listener, connection[CONNECTIONS_MAX];
+	struct loop_fd listener, connection[CONNECTIONS_MAX];
 	int n_connections;
 	const int *status; /* of the answers to CONNECT, each for one; 0: there is no answer */
 	struct buf asked;  /* what the proxy was asked for, for example "192.0.2.1:80 " */
@@ -71,7 +71,7 @@ static void on_request(void *arg, int fd, int what)
 	}
 	for (int i = 0; i < s->n_connections; i++)
 		if (s->connection[i].fd == fd)
-			watch_fd_set(&s->connection[i], 0);
+			loop_fd_set(&s->connection[i], 0);
 }
 
 static void on_connect(void *arg, int fd, int what)
@@ -79,9 +79,9 @@ static void on_connect(void *arg, int fd, int what)
 	struct stage *s = arg;
 	(void)what;
 	assert_in_range(s->n_connections, 0, CONNECTIONS_MAX - 1);
-	struct watch_fd *w = &s->connection[s->n_connections++];
-	watch_fd_init(w, s->loop, accept(fd, NULL, NULL), on_request, s);
-	watch_fd_set(w, WATCH_READ);
+	struct loop_fd *w = &s->connection[s->n_connections++];
+	loop_fd_init(w, s->loop, accept(fd, NULL, NULL), on_request, s);
+	loop_fd_set(w, WATCH_READ);
 }
 
 /* ---- the stage */
@@ -105,8 +105,8 @@ static int open_stage(void **state)
 	assert_int_equal(listen(fd, 8), 0);
 	assert_int_equal(getsockname(fd, (struct sockaddr *)&a, &size), 0);
 	s->loop = loop_new();
-	watch_fd_init(&s->listener, s->loop, fd, on_connect, s);
-	watch_fd_set(&s->listener, WATCH_READ);
+	loop_fd_init(&s->listener, s->loop, fd, on_connect, s);
+	loop_fd_set(&s->listener, WATCH_READ);
 	snprintf(address, sizeof(address), "http://127.0.0.1:%d", ntohs(a.sin_port));
 	const struct proxy proxy = {.address = address};
 	proxy_copy(&s->proxy, &proxy);
@@ -125,10 +125,10 @@ static int close_stage(void **state)
 	curl_loop_free(s->curl);
 	for (int i = 0; i < s->n_connections; i++) {
 		close(s->connection[i].fd);
-		watch_fd_clear(&s->connection[i]);
+		loop_fd_clear(&s->connection[i]);
 	}
 	close(s->listener.fd);
-	watch_fd_clear(&s->listener);
+	loop_fd_clear(&s->listener);
 	proxy_clear(&s->proxy);
 	buf_clear(&s->asked);
 	buf_clear(&s->hosts);

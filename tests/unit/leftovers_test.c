@@ -3,7 +3,7 @@
 #include "tests/unit/object_kit.h"
 
 #include "coordinator/registry/apply.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/past.h"
 
 #define NONE "{\"organizations\": []}"
@@ -29,12 +29,12 @@ static enum fate fate_of(const struct sample *s)
 	return FATE_UNKNOWN;
 }
 
-static struct links *links;
+static struct secret_urls *links;
 static struct id id; /* of the sample */
 
 static void open_past(struct world *w)
 {
-	links = links_open(w->loop, w->store);
+	links = secret_urls_open(w->loop, w->store);
 	registry_set_links(w->registry, links);
 	registry_set_loop(w->registry, w->loop);
 	assert_int_equal(past_open(w->registry), 0);
@@ -55,7 +55,7 @@ static void flush(struct world *w)
 static void start_again(struct world *w)
 {
 	flush(w);
-	links_close(links);
+	secret_urls_close(links);
 	restart(w);
 	open_past(w);
 	flush(w);
@@ -113,7 +113,7 @@ static int set_up_customer(void **state)
 static int tear_down_customer(void **state)
 {
 	flush(*state);
-	links_close(links);
+	secret_urls_close(links);
 	return teardown(state);
 }
 
@@ -154,7 +154,7 @@ static void it_returns_to_the_same_source(void **state)
 		after = document(w);
 		assert_int_equal(json_equal(before, after), n);
 		assert_int_equal(belongs_to_acme(w), n);
-		assert_int_equal(links_count(links, "acme"), 0);
+		assert_int_equal(secret_urls_count(links, "acme"), 0);
 		json_decref(after);
 	}
 	json_decref(before);
@@ -168,11 +168,11 @@ static void another_source_deletes_it(void **state)
 	if (n == -1)
 		return;
 	assert_int_equal(apply(w, ACME, "other", true, "deleted"), n);
-	assert_int_equal(links_count(links, "acme"), n);
+	assert_int_equal(secret_urls_count(links, "acme"), n);
 	assert_int_equal(apply(w, ACME, "other", false, "deleted"), n);
 	start_again(w);
 	assert_false(belongs_to_acme(w));
-	assert_int_equal(links_count(links, "acme"), 0);
+	assert_int_equal(secret_urls_count(links, "acme"), 0);
 }
 
 static void any_other_use_of_the_name_deletes_it(void **state)

@@ -188,13 +188,13 @@ static void read_and_stop_cb(void *arg, int fd, int what)
 static void who_is_always_due_starves_nobody(void **state)
 {
 	int pipes[2];
-	struct watch_fd w;
+	struct loop_fd w;
 	struct timer again;
 
 	(void)state;
 	assert_int_equal(pipe(pipes), 0);
-	watch_fd_init(&w, loop, pipes[0], read_and_stop_cb, &w);
-	watch_fd_set(&w, WATCH_READ);
+	loop_fd_init(&w, loop, pipes[0], read_and_stop_cb, &w);
+	loop_fd_set(&w, WATCH_READ);
 	timer_init(&again, loop, again_cb, &again);
 	again_left = 20;
 	timer_set(&again, 0);
@@ -203,7 +203,7 @@ static void who_is_always_due_starves_nobody(void **state)
 	assert_true(again_left > 15);
 	assert_non_null(strchr(order, 'd'));
 	timer_clear(&again);
-	watch_fd_clear(&w);
+	loop_fd_clear(&w);
 	close(pipes[0]);
 	close(pipes[1]);
 }
@@ -308,19 +308,19 @@ static void a_waker_wakes_from_another_thread(void **state)
 
 static void fd_cb(void *arg, int fd, int what)
 {
-	struct watch_fd *w = arg;
+	struct loop_fd *w = arg;
 	char byte = 0;
 
 	assert_int_equal(fd, w->fd);
 	if ((what & WATCH_WRITE) != 0) {
 		note('W');
-		watch_fd_set(w, WATCH_READ);
+		loop_fd_set(w, WATCH_READ);
 		return;
 	}
 	assert_int_equal(read(fd, &byte, 1), 1);
 	note(byte);
 	if (byte == 'y') {
-		watch_fd_clear(w); /* inside of its own callback */
+		loop_fd_clear(w); /* inside of its own callback */
 		loop_stop(loop);
 	}
 }
@@ -328,16 +328,16 @@ static void fd_cb(void *arg, int fd, int what)
 static void a_descriptor_is_level_triggered(void **state)
 {
 	int pipes[2];
-	struct watch_fd w;
+	struct loop_fd w;
 
 	(void)state;
 	assert_int_equal(pipe(pipes), 0);
-	watch_fd_init(&w, loop, pipes[0], fd_cb, &w);
-	watch_fd_set(&w, WATCH_READ);
+	loop_fd_init(&w, loop, pipes[0], fd_cb, &w);
+	loop_fd_set(&w, WATCH_READ);
 	assert_int_equal(write(pipes[1], "xy", 2), 2); /* one write, two callbacks */
 	loop_run(loop);
 	assert_string_equal(order, "xy");
-	watch_fd_clear(&w);
+	loop_fd_clear(&w);
 	close(pipes[0]);
 	close(pipes[1]);
 }
@@ -350,34 +350,34 @@ static void signal_cb(void *arg, int number)
 
 static void a_signal_comes_through_the_loop(void **state)
 {
-	struct watch_signal w;
+	struct loop_signal w;
 
 	(void)state;
-	watch_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "s");
+	loop_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "s");
 	raise(SIGUSR1);
 	assert_string_equal(order, "");
 	loop_run(loop);
 	assert_string_equal(order, "s");
-	watch_signal_stop(&w);
+	loop_signal_stop(&w);
 }
 
 /* The first signal arrives in the last turn of its watcher, the second one between two watchers. */
 static void a_kept_signal_reaches_the_next_watcher(void **state)
 {
-	struct watch_signal w;
+	struct loop_signal w;
 
 	(void)state;
 	for (int late = 0; late < 2; late++) {
-		watch_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "1");
+		loop_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "1");
 		if (!late)
 			raise(SIGUSR1);
 		signals_keep();
-		watch_signal_stop(&w);
+		loop_signal_stop(&w);
 		if (late)
 			raise(SIGUSR1);
-		watch_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "2");
+		loop_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "2");
 		loop_run(loop);
-		watch_signal_stop(&w);
+		loop_signal_stop(&w);
 	}
 	assert_string_equal(order, "22");
 }

@@ -8,7 +8,7 @@
 #include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/unattempted.h"
-#include "coordinator/own_problems.h"
+#include "coordinator/health/own_problems.h"
 #include "proto/base/text.h"
 
 #define WAKE_MS (14 * SECOND_MS)

@@ -53,14 +53,14 @@ struct received {
 struct receiver;
 struct connection {
 	struct receiver *receiver;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	struct buf in;
 	bool used, flooding;
 };
 
 struct receiver {
 	struct loop *loop;
-	struct watch_fd watch;
+	struct loop_fd watch;
 	int fd, port;
 	const char *const *script; /* an answer per request; the last one for all that follow */
 	const char *(*respond)(const char *body); /* replaces the script; may be NULL */
@@ -74,7 +74,7 @@ struct receiver {
 static inline void connection_close(struct connection *c)
 {
 	int fd = c->watch.fd;
-	watch_fd_clear(&c->watch);
+	loop_fd_clear(&c->watch);
 	close(fd);
 	buf_clear(&c->in);
 	c->used = false;
@@ -115,7 +115,7 @@ static inline void serve(struct connection *c, const char *body)
 		answer = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n";
 		assert_int_equal(write(c->watch.fd, answer, strlen(answer)), strlen(answer));
 		c->flooding = true;
-		watch_fd_set(&c->watch, WATCH_READ | WATCH_WRITE);
+		loop_fd_set(&c->watch, WATCH_READ | WATCH_WRITE);
 		return;
 	}
 	assert_int_equal(write(c->watch.fd, answer, strlen(answer)), strlen(answer));
@@ -176,8 +176,8 @@ static inline void on_connect(void *arg, int fd, int what)
 		c->receiver = r;
 		c->used = true;
 		buf_init(&c->in, 1 << 20);
-		watch_fd_init(&c->watch, r->loop, accept(fd, NULL, NULL), on_connection, c);
-		watch_fd_set(&c->watch, WATCH_READ);
+		loop_fd_init(&c->watch, r->loop, accept(fd, NULL, NULL), on_connection, c);
+		loop_fd_set(&c->watch, WATCH_READ);
 		int open = open_connections(r);
 		if (open > r->most_open)
 			r->most_open = open;
@@ -196,8 +196,8 @@ static inline void receiver_open(struct receiver *r, struct loop *loop)
 	assert_int_equal(listen(r->fd, 64), 0);
 	assert_int_equal(getsockname(r->fd, (struct sockaddr *)&a, &size), 0);
 	r->port = ntohs(a.sin_port);
-	watch_fd_init(&r->watch, loop, r->fd, on_connect, r);
-	watch_fd_set(&r->watch, WATCH_READ);
+	loop_fd_init(&r->watch, loop, r->fd, on_connect, r);
+	loop_fd_set(&r->watch, WATCH_READ);
 }
 
 static inline void receiver_close(struct receiver *r)
@@ -208,7 +208,7 @@ static inline void receiver_close(struct receiver *r)
 		free(r->request[i].head);
 		free(r->request[i].body);
 	}
-	watch_fd_clear(&r->watch);
+	loop_fd_clear(&r->watch);
 	close(r->fd);
 }
 

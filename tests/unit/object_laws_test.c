@@ -7,7 +7,7 @@
 #include "tests/unit/size.h"
 
 #include "coordinator/registry/apply.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "proto/monitor/files.h"
 
 /* ---- the laws of each kind */
@@ -515,7 +515,7 @@ static void set_receivers(struct world *w, const char *rota)
 static void the_calendar_link_ends_with_its_rota(void **state)
 {
 	struct world *w = *state;
-	struct links *links = links_open(w->loop, w->store);
+	struct secret_urls *links = secret_urls_open(w->loop, w->store);
 	json_t *details = json("{\"organization\":\"acme\",\"rota\":\"oncall\"}"), *found;
 	struct store_batch *b = store_batch_new(w->store);
 	char secret[LINK_SECRET_SIZE];
@@ -523,18 +523,18 @@ static void the_calendar_link_ends_with_its_rota(void **state)
 	problems = (struct problems){0};
 	registry_set_links(w->registry, links);
 	set_receivers(w, "oncall");
-	assert_true(links_add(
-		links, b, &(struct link_use){"calendar", details, UNSET, "acme"}, secret));
+	assert_true(secret_urls_add(
+		links, b, &(struct secret_url_use){"calendar", details, UNSET, "acme"}, secret));
 	store_submit(w->store, b, STORE_OR_FAIL, stored_cb, w);
 	settle(w);
 	set_receivers(w, "oncall");
-	assert_non_null(found = links_find(links, "calendar", secret));
+	assert_non_null(found = secret_urls_find(links, "calendar", secret));
 	set_receivers(w, "other");
-	assert_null(links_find(links, "calendar", secret));
-	links_close(links);
-	links = links_open(w->loop, w->store);
-	assert_null(links_find(links, "calendar", secret));
-	links_close(links);
+	assert_null(secret_urls_find(links, "calendar", secret));
+	secret_urls_close(links);
+	links = secret_urls_open(w->loop, w->store);
+	assert_null(secret_urls_find(links, "calendar", secret));
+	secret_urls_close(links);
 	json_decref(found);
 	json_decref(details);
 }

@@ -84,14 +84,14 @@ static void heard_cb(void *arg, int fd, int what)
 static void run_until(const char *expected)
 {
 	struct timer deadline;
-	struct watch_fd w;
+	struct loop_fd w;
 
 	timer_init(&deadline, loop, stop_cb, NULL);
 	timer_set(&deadline, 10000);
-	watch_fd_init(&w, loop, manager, heard_cb, (void *)(uintptr_t)expected);
-	watch_fd_set(&w, WATCH_READ);
+	loop_fd_init(&w, loop, manager, heard_cb, (void *)(uintptr_t)expected);
+	loop_fd_set(&w, WATCH_READ);
 	loop_run(loop);
-	watch_fd_clear(&w);
+	loop_fd_clear(&w);
 	timer_clear(&deadline);
 	assert_string_equal(heard, expected);
 }

@@ -28,7 +28,7 @@ static void test_lifetimes(void **state UNUSED)
 static void test_use_and_end(void **state UNUSED)
 {
 	struct fixture *f = fixture_new("sqlite:FOLDER");
-	struct links *links = links_open(f->loop, f->store);
+	struct secret_urls *links = secret_urls_open(f->loop, f->store);
 	struct store_batch *b = store_batch_new(f->store);
 	struct api_key key = {.id = id_new(), .expires_wall_ms = UNSET};
 	struct browser_session s = sessions_make(&key, SESSION_WALL, "(iPhone) CriOS/1 Safari/6");
@@ -50,7 +50,7 @@ static void test_use_and_end(void **state UNUSED)
 	assert_false(cookie_stored(links, cookies, &s));
 	assert_int_equal(sessions_of(links, &key, NULL), 0);
 	store_batch_free(b);
-	links_close(links);
+	secret_urls_close(links);
 	fixture_free(f);
 }
 

@@ -19,7 +19,7 @@ struct script {
 
 struct server {
 	struct loop *loop;
-	struct watch_fd door, line;
+	struct loop_fd door, line;
 	int port, sessions, mails;
 	const struct script *script; /* one for each session */
 	struct buf in;
@@ -32,12 +32,12 @@ static struct server server;
 static inline void hang_up(void)
 {
 	int fd = server.line.fd;
-	watch_fd_clear(&server.line);
+	loop_fd_clear(&server.line);
 	server.line.fd = 0;
 	close(fd);
 	buf_clear(&server.in);
 	server.sessions++;
-	watch_fd_set(&server.door, WATCH_READ);
+	loop_fd_set(&server.door, WATCH_READ);
 }
 
 static inline bool answer(const char *scripted, const char *usual)
@@ -117,9 +117,9 @@ static inline void on_line(void *arg UNUSED, int fd, int what UNUSED)
 
 static inline void on_call(void *arg UNUSED, int fd, int what UNUSED)
 {
-	watch_fd_set(&server.door, 0); /* one at a time */
-	watch_fd_init(&server.line, server.loop, accept(fd, NULL, NULL), on_line, NULL);
-	watch_fd_set(&server.line, WATCH_READ);
+	loop_fd_set(&server.door, 0); /* one at a time */
+	loop_fd_init(&server.line, server.loop, accept(fd, NULL, NULL), on_line, NULL);
+	loop_fd_set(&server.line, WATCH_READ);
 	buf_init(&server.in, 1 << 20);
 	server.in_mail = false;
 	answer(now()->greeting, "220 mail.test\r\n");
@@ -136,8 +136,8 @@ static inline void server_open(struct stage *s)
 	assert_int_equal(listen(fd, 8), 0);
 	assert_int_equal(getsockname(fd, (struct sockaddr *)&a, &size), 0);
 	server.port = ntohs(a.sin_port);
-	watch_fd_init(&server.door, server.loop, fd, on_call, NULL);
-	watch_fd_set(&server.door, WATCH_READ);
+	loop_fd_init(&server.door, server.loop, fd, on_call, NULL);
+	loop_fd_set(&server.door, WATCH_READ);
 }
 
 static inline void server_close(void)
@@ -145,7 +145,7 @@ static inline void server_close(void)
 	int fd = server.door.fd;
 	if (server.line.fd > 0)
 		hang_up();
-	watch_fd_clear(&server.door);
+	loop_fd_clear(&server.door);
 	close(fd);
 	free(server.mail);
 }

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/status_line.h"
+#include "coordinator/health/status_line.h"
 #include "coordinator_kit.h"
 
 #include <string.h>

@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "coordinator/api/overview/versions.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/internal.h"
 #include "proto/base/rand.h"
@@ -387,7 +387,7 @@ static int setup(void **state)
 	applied = bounds_enforced() ? 16000 : test_runs(test_size(200, 1000));
 	if (getenv("TURNS_MONITORS"))
 		monitors = atoi(getenv("TURNS_MONITORS"));
-	w->c.links = links_open(w->c.loop, w->c.store);
+	w->c.links = secret_urls_open(w->c.loop, w->c.store);
 	make_key(w, NULL);
 	registry_set_per_target(w->c.registry, 1000000);
 	fill(w);
@@ -400,7 +400,7 @@ static int teardown(void **state)
 	struct world *w = *state;
 
 	versions_free_all(w->c.overviews);
-	links_close(w->c.links);
+	secret_urls_close(w->c.links);
 	world_free(w);
 	return 0;
 }

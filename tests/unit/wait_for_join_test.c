@@ -104,16 +104,16 @@ static void stop_loop(void *arg, int signal_number)
 static void a_stop_at_the_end_of_the_wait_reaches_the_daemon(void **state)
 {
 	struct probe_conf conf;
-	struct watch_signal term;
+	struct loop_signal term;
 	(void)state;
 	load(&conf, "tokyo-1");
 	put(token, "x\n");
 	assert_int_equal(wait_for_join_run(file, joined, &conf), 0);
 	raise(SIGTERM);
 	struct loop *loop = loop_new();
-	watch_signal_start(&term, loop, SIGTERM, stop_loop, loop);
+	loop_signal_start(&term, loop, SIGTERM, stop_loop, loop);
 	loop_run(loop);
-	watch_signal_stop(&term);
+	loop_signal_stop(&term);
 	loop_free(loop);
 	schema_clear(&probe_conf_schema, &conf);
 }

@@ -38,7 +38,7 @@ static void maintenance_over(struct watched_monitor *wd)
 {
 	wd->w->down = true;
 	wd->w->released_at_ms = NOW - 1000;
-	wd->w->recheck = true;
+	wd->w->check_after_maintenance = true;
 }
 
 static void released(struct watched_monitor *wd)

@@ -7,7 +7,7 @@
 #include "coordinator/alerts/owed.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/deadman.h"
-#include "coordinator/watchdog.h"
+#include "coordinator/health/watchdog.h"
 #include "proto/base/text.h"
 
 #define CHAT  "slack", "\"digest\":\"1m\""

@@ -16,14 +16,14 @@ struct worker {
 	void *backend;
 	void (*wake)(void *arg);
 	void *arg;
-	struct notice *notices, **notices_end;
+	struct completion *completions, **completions_end;
 };
 
-static void add_notice(struct worker *w, const struct notice *n)
+static void add_completion(struct worker *w, const struct completion *n)
 {
-	*w->notices_end = mem_alloc(sizeof(*n));
-	**w->notices_end = *n;
-	w->notices_end = &(*w->notices_end)->next;
+	*w->completions_end = mem_alloc(sizeof(*n));
+	**w->completions_end = *n;
+	w->completions_end = &(*w->completions_end)->next;
 	w->wake(w->arg);
 }
 
@@ -32,15 +32,15 @@ REPLACES struct worker *worker_start(const struct backend_ops *ops, void *backen
 {
 	struct worker *w = mem_alloc(sizeof(*w));
 
-	*w = (struct worker){ops, backend, wake, arg, NULL, &w->notices};
+	*w = (struct worker){ops, backend, wake, arg, NULL, &w->completions};
 	return w;
 }
 
 REPLACES bool worker_stop(struct worker *w)
 {
-	for (struct notice *n = w->notices, *next; n; n = next) {
+	for (struct completion *n = w->completions, *next; n; n = next) {
 		next = n->next;
-		notice_free(n);
+		completion_free(n);
 	}
 	free(w);
 	return true;
@@ -54,11 +54,11 @@ REPLACES void worker_submit(struct worker *w, struct store_batch *taken)
 	ensure(w->ops->commit(w->backend, taken->queue, taken, why) == 0);
 	ensure(taken->error == STORE_OK);
 	if (taken->done || taken->event_done)
-		add_notice(w, &(struct notice){.kind = NOTICE_DONE,
-				      .done = taken->done,
-				      .event_done = taken->event_done,
-				      .sequence = taken->sequence,
-				      .arg = taken->arg});
+		add_completion(w, &(struct completion){.kind = COMPLETION_DONE,
+					  .done = taken->done,
+					  .event_done = taken->event_done,
+					  .sequence = taken->sequence,
+					  .arg = taken->arg});
 	store_batch_free(taken);
 }
 
@@ -67,10 +67,10 @@ REPLACES void worker_ask(struct worker *w, struct query *taken)
 	json_t *list = w->ops->query(w->backend, taken);
 
 	ensure(list);
-	add_notice(w, &(struct notice){.kind = NOTICE_LIST,
-			      .list = list,
-			      .list_done = taken->done,
-			      .arg = taken->arg});
+	add_completion(w, &(struct completion){.kind = COMPLETION_LIST,
+				  .list = list,
+				  .list_done = taken->done,
+				  .arg = taken->arg});
 	free(taken->text);
 	free(taken->monitor_text);
 	free(taken->scope);
@@ -79,12 +79,12 @@ REPLACES void worker_ask(struct worker *w, struct query *taken)
 	free(taken);
 }
 
-REPLACES struct notice *worker_take_notices(struct worker *w)
+REPLACES struct completion *worker_take_completions(struct worker *w)
 {
-	struct notice *first = w->notices;
+	struct completion *first = w->completions;
 
-	w->notices = NULL;
-	w->notices_end = &w->notices;
+	w->completions = NULL;
+	w->completions_end = &w->completions;
 	return first;
 }
 

@@ -107,29 +107,30 @@ static bool is_signed(const char *text)
 	return strchr(text, '.') != NULL;
 }
 
-bool cookie_stored(const struct links *links, const char *cookies, struct browser_session *out)
+bool cookie_stored(
+	const struct secret_urls *links, const char *cookies, struct browser_session *out)
 {
 	char text[COOKIE_TEXT_SIZE];
 
 	return links && cookies && cookie_session(cookies, text) && sessions_find(links, text, out);
 }
 
-static bool is_noted(const struct links *links, const char *what, const char *text)
+static bool is_noted(const struct secret_urls *links, const char *what, const char *text)
 {
-	json_t *found = links ? links_find(links, what, text) : NULL;
+	json_t *found = links ? secret_urls_find(links, what, text) : NULL;
 
 	json_decref(found);
 	return found != NULL;
 }
 
-bool cookie_is_locked(const struct links *links, const struct api_key *key)
+bool cookie_is_locked(const struct secret_urls *links, const struct api_key *key)
 {
 	char id[ID_TEXT_SIZE];
 
 	return is_noted(links, LOCKED, id_format(&key->id, id));
 }
 
-bool cookie_was_ended(const struct links *links, const struct api_key *key, const char *text)
+bool cookie_was_ended(const struct secret_urls *links, const struct api_key *key, const char *text)
 {
 	struct browser_session s;
 
@@ -157,29 +158,29 @@ const struct api_key *cookie_key(const struct cookie_places *places, const char 
 void cookie_end(const struct cookie_places *places, struct store_batch *b, const char *cookies)
 {
 	char text[COOKIE_TEXT_SIZE], id[ID_TEXT_SIZE];
-	struct link_use use = {.what = ENDED, .owner = id};
+	struct secret_url_use use = {.what = ENDED, .owner = id};
 	const struct api_key *key =
 		cookie_key(places, cookies, clock_wall_ms(), &use.until_wall_ms);
 	struct browser_session s;
 
 	if (cookie_stored(places->links, cookies, &s)) {
-		links_remove_id(places->links, b, &s.id);
+		secret_urls_remove_id(places->links, b, &s.id);
 		return;
 	}
 	if (!places->links || !key || !cookie_session(cookies, text))
 		return;
 	json_t *nothing = json_object();
 	use.details = nothing;
-	if (links_owned_ids(places->links, ENDED, id_format(&key->id, id), NULL) <
+	if (secret_urls_owned_ids(places->links, ENDED, id_format(&key->id, id), NULL) <
 		COOKIE_LOG_OUTS_MAX) {
-		links_note(places->links, b, &use, text);
+		secret_urls_note(places->links, b, &use, text);
 	} else {
 		log_warning("api.sessions_locked key=%s log_outs=%d", log_quote(key->name),
 			COOKIE_LOG_OUTS_MAX);
 		use.what = LOCKED;
 		use.until_wall_ms = clock_wall_ms() + COOKIE_MS;
-		links_remove_owned(places->links, b, id);
-		links_note(places->links, b, &use, id);
+		secret_urls_remove_owned(places->links, b, id);
+		secret_urls_note(places->links, b, &use, id);
 	}
 	json_decref(nothing);
 }
@@ -203,7 +204,7 @@ void cookie_header_of(const struct browser_session *s, const char *text, const c
 	cookie_header(text, max_age_s[s->kind], origin, out);
 }
 
-bool cookie_used(struct links *links, struct store *store, const char *cookies,
+bool cookie_used(struct secret_urls *links, struct store *store, const char *cookies,
 	struct browser_session *s, char out[COOKIE_HEADER_SIZE])
 {
 	char text[COOKIE_TEXT_SIZE];

@@ -18,7 +18,7 @@ void cookie_make(const struct api_key *key, int64_t until_wall_ms, char out[COOK
 /* Where sessions are looked up. */
 struct cookie_places {
 	struct registry *registry;
-	struct links *links; /* has the sessions that were ended; NULL: none was */
+	struct secret_urls *links; /* has the sessions that were ended; NULL: none was */
 };
 /*
  * Returns the API key that a Cookie header represents, and sets *UNTIL_WALL_MS to the session's expiry (UNSET:
@@ -29,15 +29,16 @@ const struct api_key *cookie_key(const struct cookie_places *places, const char 
 /* Copies the session value from a Cookie header, valid or not. False: it has none. */
 bool cookie_session(const char *cookies, char out[COOKIE_TEXT_SIZE]);
 /* The stored session in a Cookie header, which may be NULL. False: it has none that is valid. */
-bool cookie_stored(const struct links *links, const char *cookies, struct browser_session *out);
+bool cookie_stored(
+	const struct secret_urls *links, const char *cookies, struct browser_session *out);
 /* Whether the session TEXT of KEY was ended before its time. LINKS may be NULL. */
-bool cookie_was_ended(const struct links *links, const struct api_key *key, const char *text);
+bool cookie_was_ended(const struct secret_urls *links, const struct api_key *key, const char *text);
 /*
  * Each log-out of a signed cookie is stored, so their number has a limit. When a key reaches it, all of its sessions end, and it is locked out of
  * browsers for COOKIE_MS, which no session that it has outlasts.
  */
 #define COOKIE_LOG_OUTS_MAX 1000
-bool cookie_is_locked(const struct links *links, const struct api_key *key);
+bool cookie_is_locked(const struct secret_urls *links, const struct api_key *key);
 /* Ends the session in the Cookie header, also for copies of it; B stores this. */
 void cookie_end(const struct cookie_places *places, struct store_batch *b, const char *cookies);
 /*
@@ -54,7 +55,7 @@ void cookie_header_of(const struct browser_session *s, const char *text, const c
  * Records that the stored session S, from the Cookie header, is in use. Returns true if it has written a Set-Cookie header
  * that the response should have.
  */
-bool cookie_used(struct links *links, struct store *store, const char *cookies,
+bool cookie_used(struct secret_urls *links, struct store *store, const char *cookies,
 	struct browser_session *s, char out[COOKIE_HEADER_SIZE]);
 
 #endif

@@ -8,7 +8,7 @@
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/people.h"
 #include "coordinator/api/pages/picture.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/people_names.h"
 #include "proto/alert_view.h"
 #include "proto/base/mem.h"
@@ -117,7 +117,7 @@ static void found_cb(void *arg, enum store_error error UNUSED, const json_t *lis
 /* Keeps the details of the link as the request's context. Returns false after answering. */
 static bool knows_link(struct api_request *r)
 {
-	json_t *details = links_find(r->coordinator->links, "ack", r->params[0]);
+	json_t *details = secret_urls_find(r->coordinator->links, "ack", r->params[0]);
 	struct visit *visit = api_keep(r, mem_alloc(sizeof(*visit)), visit_free);
 	visit->details = details;
 	if (!details)

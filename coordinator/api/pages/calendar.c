@@ -5,7 +5,7 @@
  */
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -115,7 +115,7 @@ static char *rota_calendar_text(const struct rota_calendar *c)
 static void handle_calendar(struct api_request *r)
 {
 	char *secret = mem_strndup(r->params[0], strcspn(r->params[0], "."));
-	json_t *details = links_find(r->coordinator->links, "calendar", secret);
+	json_t *details = secret_urls_find(r->coordinator->links, "calendar", secret);
 	const char *organization = value_text(details, "organization", "");
 	const struct receivers *rc = registry_receivers(r->coordinator->registry, organization);
 	const struct rota *rota = rota_find(rc, value_text(details, "rota", ""));

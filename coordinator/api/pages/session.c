@@ -164,7 +164,7 @@ static void stored_cb(void *arg, enum store_error error)
 	bool ok = error == STORE_OK;
 
 	if (!ok)
-		links_revoke(c->links, &g->id, NULL, NULL);
+		secret_urls_revoke(c->links, &g->id, NULL, NULL);
 	api_set_header(g->r, "Set-Cookie", ok ? g->stored.cookie : g->unstored.cookie);
 	json_decref(ok ? g->unstored.session : g->stored.session);
 	g->done(g->r, ok ? g->stored.session : g->unstored.session);

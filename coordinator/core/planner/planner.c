@@ -134,13 +134,13 @@ static void judge_reminder(struct planner_pass *r)
 	if (!r->wakes || r->outlasts_causes || every_ms <= 0)
 		return;
 	if (r->now_wall_ms - h->reminded_wall_ms < every_ms) {
-		wake_at(r, h->reminded_wall_ms + every_ms);
+		next_at(r, h->reminded_wall_ms + every_ms);
 	} else if (r->has_update) { /* a recipient gets one message in a run */
-		wake_at(r, r->now_wall_ms + 1);
+		next_at(r, r->now_wall_ms + 1);
 	} else {
 		r->result.reminded = true;
 		h->reminded_wall_ms = r->now_wall_ms;
-		wake_at(r, r->now_wall_ms + every_ms);
+		next_at(r, r->now_wall_ms + every_ms);
 	}
 }
 
@@ -184,7 +184,7 @@ static void rest(struct planner_pass *r)
 	r->history->stopped_wall_ms = r->now_wall_ms;
 	r->result.follows_causes = true;
 	if (!r->alert->informs_only)            /* its next run would only rest again */
-		wake_at(r, r->now_wall_ms + 1); /* the planned steps move */
+		next_at(r, r->now_wall_ms + 1); /* the planned steps move */
 }
 
 static void send_updates(struct planner_pass *r)
@@ -228,7 +228,7 @@ static void release_pagers(struct planner_pass *r)
 			continue;
 		one->due = MESSAGE_CLOSING;
 		one->notified = false;
-		wake_at(r, r->now_wall_ms + 1); /* the next run forgets it */
+		next_at(r, r->now_wall_ms + 1); /* the next run forgets it */
 	}
 }
 

@@ -28,13 +28,13 @@ static bool has_become_unbroken(struct planner_pass *r)
 		return false;
 	wall_ms += REPLACEMENT_MS;
 	if (wall_ms > r->now_wall_ms || alert->has_news) {
-		wake_at(r, wall_ms > r->now_wall_ms ? wall_ms : r->now_wall_ms + 1);
+		next_at(r, wall_ms > r->now_wall_ms ? wall_ms : r->now_wall_ms + 1);
 		return false;
 	}
 	if (!waking_awaits_recheck(alert, wall_ms))
 		return true;
 	r->result.recheck_wall_ms = wall_ms;
-	wake_at(r, r->now_wall_ms + WAKING_RECHECK_MS);
+	next_at(r, r->now_wall_ms + WAKING_RECHECK_MS);
 	return false;
 }
 
@@ -85,7 +85,7 @@ void planner_follow_episode(struct planner_pass *r)
 	r->result.episode_ended =
 		episode_follow(e, is_failing(r->alert), stays_open, r->now_wall_ms);
 	if (e->works_wall_ms != 0)
-		wake_at(r, e->works_wall_ms + e->calm_ms);
+		next_at(r, e->works_wall_ms + e->calm_ms);
 	r->result.unbroken = has_become_unbroken(r);
 	r->unbroken_wall_ms = r->result.unbroken ? e->resumed_wall_ms : 0;
 	if (r->result.unbroken || is_being_acknowledged(r))

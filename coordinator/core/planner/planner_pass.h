@@ -72,7 +72,7 @@ struct planner_lead {
 	struct step_summary *summary;
 };
 
-static inline void wake_at(struct planner_pass *r, int64_t wall_ms)
+static inline void next_at(struct planner_pass *r, int64_t wall_ms)
 {
 	if (wall_ms > r->now_wall_ms && wall_ms < r->result.next_wall_ms)
 		r->result.next_wall_ms = wall_ms;
@@ -101,8 +101,8 @@ static inline void wake_at_boundary(struct planner_pass *r, const struct planner
 
 	if (!span)
 		return;
-	wake_at(r, span->from_wall_ms);
-	wake_at(r, span->to_wall_ms);
+	next_at(r, span->from_wall_ms);
+	next_at(r, span->to_wall_ms);
 }
 
 /* Whether CHANNEL hears of the outage through another alert. */

@@ -208,7 +208,7 @@ static struct planner_lead waking_lead(
 	lead.repeats = lead.due && lead.is_later &&
 		       lead.at_wall_ms - lead.clock->zero_wall_ms > lead.clock->done_ms;
 	if (r->result.active)
-		wake_at(r, lead.at_wall_ms);
+		next_at(r, lead.at_wall_ms);
 	return lead;
 }
 
@@ -234,7 +234,7 @@ static void wake(
 	if (one->due != MESSAGE_OPENING && one->due != MESSAGE_WAKING) {
 		one->due = one->wakes ? one->due : MESSAGE_NONE;
 		if (owed && r->has_update && !r->worse) /* a recipient gets one message in a run */
-			wake_at(r, r->now_wall_ms + 1);
+			next_at(r, r->now_wall_ms + 1);
 		else if (owed)
 			one->due = MESSAGE_WAKING;
 		else
@@ -384,7 +384,7 @@ void planner_reach_unrouted(struct planner_pass *r)
 			lead.at_wall_ms = r->history->quiet_wall_ms;
 			lead.due = false;
 			if (r->result.active)
-				wake_at(r, r->history->quiet_wall_ms);
+				next_at(r, r->history->quiet_wall_ms);
 		}
 		reach_channel(r, i, &lead);
 		r->awaits_first_step |= summary.woken.at_wall_ms > r->now_wall_ms;

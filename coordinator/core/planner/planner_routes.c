@@ -180,7 +180,7 @@ static struct progress follow_steps(struct planner_pass *r, const struct planner
 		if (lead.due && delay_ms > p.done_ms)
 			p.done_ms = delay_ms;
 		if (r->result.active)
-			wake_at(r, lead.at_wall_ms);
+			next_at(r, lead.at_wall_ms);
 		r->visit++;
 		for (size_t k = 0; k < step->to.n; k++)
 			planner_follow_lead(r, step->to.item[k], &lead);

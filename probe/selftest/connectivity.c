@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "probe/selftest/line.h"
+#include "probe/selftest/connectivity.h"
 
 #include "probe/selftest/self_test.h"
 #include "proto/monitor/monitor.h"
@@ -56,7 +56,7 @@ static const char *first_address(const struct result *r)
 	return r->hops.n > 0 ? hop[0].address : r->address;
 }
 
-bool line_is_used(const struct monitor *m, const struct result *r)
+bool connectivity_is_used(const struct monitor *m, const struct result *r)
 {
 	char host[MONITOR_HOST_SIZE];
 	struct network network;
@@ -98,20 +98,21 @@ static bool hides_silence(const struct monitor *m)
 	return m->type == CHECK_PROGRAM || m->expect->silence || m->expect->port == PORT_CLOSED;
 }
 
-static bool is_reached(const struct line *l, const struct network *network)
+static bool is_reached(const struct connectivity *l, const struct network *network)
 {
-	const struct line_reach *reach = &l->reach[network->is_ipv6];
+	const struct connectivity_reach *reach = &l->reach[network->is_ipv6];
 	return reach->networks > 1 || (reach->networks == 1 && reach->first == network->prefix);
 }
 
-static bool is_cut_off(const struct line *l, int reason, const char *address)
+static bool is_cut_off(const struct connectivity *l, int reason, const char *address)
 {
 	struct network network;
 	return is_silence(reason) && public_network(address, &network) && !is_reached(l, &network);
 }
 
 /* Whether a failure of the line would explain all that is down in R. */
-static bool could_explain(const struct line *l, const struct monitor *m, const struct result *r)
+static bool could_explain(
+	const struct connectivity *l, const struct monitor *m, const struct result *r)
 {
 	/* The resolver guard has judged failed look-ups. */
 	if (!l->proven || r->verdict != VERDICT_DOWN || self_test_suspects_resolver(m, r))
@@ -130,7 +131,7 @@ static bool could_explain(const struct line *l, const struct monitor *m, const s
 
 /* ---- the state */
 
-void line_tested(struct line *l, bool worked, int64_t began_at_ms)
+void connectivity_tested(struct connectivity *l, bool worked, int64_t began_at_ms)
 {
 	if (worked && l->failing && l->proven)
 		l->trusted_from_ms = began_at_ms;
@@ -144,30 +145,32 @@ void line_tested(struct line *l, bool worked, int64_t began_at_ms)
 	l->tested_at_ms = began_at_ms;
 }
 
-bool line_note(struct line *l, const struct monitor *m, const struct result *r, int64_t began_at_ms)
+bool connectivity_note(struct connectivity *l, const struct monitor *m, const struct result *r,
+	int64_t began_at_ms)
 {
 	struct network network;
 	if (!l->failing || began_at_ms < l->failing_since_ms || r->verdict == VERDICT_NONE ||
 		is_silence(r->reason) || hides_silence(m) ||
 		!public_network(r->address, &network) || is_reached(l, &network))
 		return false;
-	struct line_reach *reach = &l->reach[network.is_ipv6];
+	struct connectivity_reach *reach = &l->reach[network.is_ipv6];
 	reach->first = network.prefix;
 	if (++reach->networks > 1)
 		l->discarded_at_ms = INT64_MIN;
 	return true;
 }
 
-bool line_awaits(
-	const struct line *l, const struct monitor *m, const struct result *r, int64_t began_at_ms)
+bool connectivity_awaits(const struct connectivity *l, const struct monitor *m,
+	const struct result *r, int64_t began_at_ms)
 {
 	/* The responses during a failure that is over say nothing about the next one. */
-	const struct line *known = l->failing ? l : &(struct line){.proven = l->proven};
-	return l->tested_at_ms < began_at_ms - LINE_FRESH_MS && could_explain(known, m, r);
+	const struct connectivity *known =
+		l->failing ? l : &(struct connectivity){.proven = l->proven};
+	return l->tested_at_ms < began_at_ms - CONNECTIVITY_FRESH_MS && could_explain(known, m, r);
 }
 
-bool line_discards(
-	struct line *l, const struct monitor *m, const struct result *r, int64_t began_at_ms)
+bool connectivity_discards(struct connectivity *l, const struct monitor *m, const struct result *r,
+	int64_t began_at_ms)
 {
 	if ((!l->failing && began_at_ms >= l->trusted_from_ms) || !could_explain(l, m, r))
 		return false;
@@ -175,19 +178,20 @@ bool line_discards(
 	return true;
 }
 
-int64_t line_pause_ms(const struct line *l)
+int64_t connectivity_pause_ms(const struct connectivity *l)
 {
 	if (!l->failing)
-		return LINE_EVERY_MS;
-	int64_t ms = l->tested_at_ms - l->failing_since_ms + LINE_FRESH_MS;
-	return ms < LINE_EVERY_MS ? ms : LINE_EVERY_MS;
+		return CONNECTIVITY_EVERY_MS;
+	int64_t ms = l->tested_at_ms - l->failing_since_ms + CONNECTIVITY_FRESH_MS;
+	return ms < CONNECTIVITY_EVERY_MS ? ms : CONNECTIVITY_EVERY_MS;
 }
 
-enum self_test line_state(const struct line *l)
+enum self_test connectivity_state(const struct connectivity *l)
 {
 	if (!l->proven || l->tested_at_ms == INT64_MIN)
 		return SELF_NOT_JUDGED;
 	if (!l->failing)
 		return SELF_OK;
-	return l->discarded_at_ms > l->tested_at_ms - LINE_EVERY_MS ? SELF_FAILED : SELF_NOT_JUDGED;
+	return l->discarded_at_ms > l->tested_at_ms - CONNECTIVITY_EVERY_MS ? SELF_FAILED
+									    : SELF_NOT_JUDGED;
 }

@@ -3,7 +3,7 @@
 #include "tests/unit/check_kit.h"
 #include "tests/unit/virtual_time.h"
 
-#include "probe/selftest/line_guard.h"
+#include "probe/selftest/connectivity_guard.h"
 #include "proto/base/file.h"
 
 #define NXDOMAIN 3
@@ -18,7 +18,7 @@ struct stage {
 	struct dns dns;
 	struct dns_entry names[1];
 	struct resolver *resolver;
-	struct line_guard *guard;
+	struct connectivity_guard *guard;
 	char dir[32];
 	int votes, discarded;
 	int64_t waited_ms; /* by the last result */
@@ -39,10 +39,11 @@ static void changed_cb(void *arg UNUSED)
 
 static void restart(struct stage *s)
 {
-	line_guard_free(s->guard);
-	s->guard = line_guard_new(s->loop, s->resolver, s->dir,
-		&(struct line_guard_hooks){.judged = judged_cb, .changed = changed_cb, .arg = s});
-	line_guard_enable(s->guard, true);
+	connectivity_guard_free(s->guard);
+	s->guard = connectivity_guard_new(s->loop, s->resolver, s->dir,
+		&(struct connectivity_guard_hooks){
+			.judged = judged_cb, .changed = changed_cb, .arg = s});
+	connectivity_guard_enable(s->guard, true);
 }
 
 static int setup(void **state)
@@ -63,7 +64,7 @@ static int teardown(void **state)
 {
 	struct stage *s = *state;
 	char path[64];
-	line_guard_free(s->guard);
+	connectivity_guard_free(s->guard);
 	resolver_free(s->resolver);
 	dns_stop(&s->dns);
 	loop_free(s->loop);
@@ -101,7 +102,7 @@ static bool pass(struct stage *s, struct job *take, struct result r)
 {
 	s->votes = s->discarded = 0;
 	test_advance(s->loop, 3000);
-	line_guard_take(s->guard, take, &r, clock_now_ms());
+	connectivity_guard_take(s->guard, take, &r, clock_now_ms());
 	job_unref(take);
 	test_advance_until(s->loop, s->votes + s->discarded == 1);
 	return s->votes == 1;
@@ -124,10 +125,10 @@ static void cut(struct stage *s, int rcode)
 	resolver_gives(s, NXDOMAIN);
 	assert_true(votes(s, REASON_OK, SHOP));
 	(void)votes(s, REASON_TCP_TIMEOUT, "198.18.0.1:443");
-	assert_int_equal(line_guard_state(s->guard), SELF_OK);
+	assert_int_equal(connectivity_guard_state(s->guard), SELF_OK);
 	resolver_gives(s, rcode);
 	assert_false(votes(s, REASON_TCP_TIMEOUT, SHOP));
-	assert_int_equal(line_guard_state(s->guard), SELF_FAILED);
+	assert_int_equal(connectivity_guard_state(s->guard), SELF_FAILED);
 }
 
 static void only_public_silence_is_no_vote(void **state)
@@ -191,7 +192,7 @@ static void a_dead_server_is_reported_without_delay(void **state)
 		struct job *job = job_of("www.shop.test:443");
 		struct result r = result_of(REASON_L3_HOST_UNREACHABLE, SHOP);
 		test_advance(s->loop, 100);
-		line_guard_take(s->guard, job, &r, clock_now_ms());
+		connectivity_guard_take(s->guard, job, &r, clock_now_ms());
 		job_unref(job);
 		test_settle(s->loop);
 		assert_int_equal(s->votes, i + 2);
@@ -209,7 +210,7 @@ static void a_closed_network_keeps_its_votes(void **state)
 	}
 	restart(s);
 	assert_true(votes(s, REASON_TCP_TIMEOUT, SHOP));
-	assert_int_equal(line_guard_state(s->guard), SELF_NOT_JUDGED);
+	assert_int_equal(connectivity_guard_state(s->guard), SELF_NOT_JUDGED);
 }
 
 static void responses_show_that_only_the_resolver_has_failed(void **state)
@@ -228,9 +229,9 @@ static void responses_show_that_only_the_resolver_has_failed(void **state)
 	assert_true(votes(s, REASON_OK, WIKI));
 	assert_true(votes(s, REASON_TCP_TIMEOUT, SHOP));
 	assert_int_equal(s->waited_ms, 0);
-	assert_int_equal(line_guard_state(s->guard), SELF_NOT_JUDGED);
+	assert_int_equal(connectivity_guard_state(s->guard), SELF_NOT_JUDGED);
 	resolver_gives(s, NXDOMAIN);
-	test_advance(s->loop, LINE_EVERY_MS);
+	test_advance(s->loop, CONNECTIVITY_EVERY_MS);
 	cut(s, SERVFAIL); /* the next failure is judged anew */
 }
 
@@ -242,7 +243,7 @@ static void a_check_that_began_before_the_recovery_is_no_vote(void **state)
 	resolver_gives(s, NXDOMAIN);
 	r.duration_ms = 3500;
 	assert_false(pass(s, job_of("www.shop.test:443"), r));
-	assert_int_equal(line_guard_state(s->guard), SELF_OK);
+	assert_int_equal(connectivity_guard_state(s->guard), SELF_OK);
 	assert_true(votes(s, REASON_TCP_TIMEOUT, SHOP));
 }
 
@@ -268,12 +269,12 @@ static void a_disabled_guard_changes_nothing(void **state)
 {
 	struct stage *s = *state;
 	cut(s, SERVFAIL);
-	line_guard_enable(s->guard, false);
+	connectivity_guard_enable(s->guard, false);
 	int before = questions(s);
 	assert_true(votes(s, REASON_TCP_TIMEOUT, SHOP));
-	test_advance(s->loop, 2 * LINE_EVERY_MS);
+	test_advance(s->loop, 2 * CONNECTIVITY_EVERY_MS);
 	assert_int_equal(questions(s), before);
-	assert_int_equal(line_guard_state(s->guard), SELF_NOT_JUDGED);
+	assert_int_equal(connectivity_guard_state(s->guard), SELF_NOT_JUDGED);
 }
 
 static void queries_are_hourly_while_there_are_public_names(void **state)
@@ -281,12 +282,12 @@ static void queries_are_hourly_while_there_are_public_names(void **state)
 	struct stage *s = *state;
 	assert_true(votes(s, REASON_TCP_TIMEOUT, "127.0.0.1:443"));
 	assert_true(pass(s, job_of(SHOP), result_of(REASON_TCP_TIMEOUT, SHOP)));
-	test_advance(s->loop, 2 * LINE_EVERY_MS);
+	test_advance(s->loop, 2 * CONNECTIVITY_EVERY_MS);
 	assert_int_equal(questions(s), 0);
 	assert_true(votes(s, REASON_OK, SHOP));
-	test_advance(s->loop, 2 * LINE_EVERY_MS + 1000);
+	test_advance(s->loop, 2 * CONNECTIVITY_EVERY_MS + 1000);
 	assert_int_equal(questions(s), 3 * CONTROL_ZONES);
-	test_advance(s->loop, 48 * LINE_EVERY_MS);
+	test_advance(s->loop, 48 * CONNECTIVITY_EVERY_MS);
 	assert_in_range(questions(s), 26 * CONTROL_ZONES, 27 * CONTROL_ZONES);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "probe/selftest/line_guard.h"
+#include "probe/selftest/connectivity_guard.h"
 
 #include "probe/selftest/held.h"
 #include "proto/base/clock.h"
@@ -19,10 +19,10 @@
 #define FILE_SIZE 256
 #define FAULT     "the probe's own line is down: its control query, which worked before, fails too"
 
-struct line_guard {
+struct connectivity_guard {
 	struct resolver *resolver;
-	struct line_guard_hooks hooks;
-	struct line line;
+	struct connectivity_guard_hooks hooks;
+	struct connectivity line;
 	enum self_test reported;
 	bool is_used, is_saved;
 	int64_t used_at_ms;
@@ -36,7 +36,7 @@ struct line_guard {
 
 /* ---- the file */
 
-static void load(struct line_guard *g)
+static void load(struct connectivity_guard *g)
 {
 	char *text = file_read_text(g->path, O_NONBLOCK, FILE_SIZE), *rest;
 	if (text == NULL)
@@ -48,7 +48,7 @@ static void load(struct line_guard *g)
 	free(text);
 }
 
-static void save(struct line_guard *g)
+static void save(struct connectivity_guard *g)
 {
 	if (g->is_saved == g->line.proven)
 		return;
@@ -61,14 +61,14 @@ static void save(struct line_guard *g)
 
 /* ---- queries */
 
-enum self_test line_guard_state(const struct line_guard *g)
+enum self_test connectivity_guard_state(const struct connectivity_guard *g)
 {
 	return g->reported;
 }
 
-static void report(struct line_guard *g)
+static void report(struct connectivity_guard *g)
 {
-	enum self_test now = g->enabled ? line_state(&g->line) : SELF_NOT_JUDGED;
+	enum self_test now = g->enabled ? connectivity_state(&g->line) : SELF_NOT_JUDGED;
 	if (now == g->reported)
 		return;
 	g->reported = now;
@@ -80,19 +80,20 @@ static void report(struct line_guard *g)
 	g->hooks.changed(g->hooks.arg);
 }
 
-static void plan(struct line_guard *g)
+static void plan(struct connectivity_guard *g)
 {
 	if (g->running || !g->enabled || !g->is_used)
 		return;
-	int64_t wait_ms = g->urgent || g->held.n > 0
-				  ? 0
-				  : g->line.tested_at_ms + line_pause_ms(&g->line) - clock_now_ms();
+	int64_t wait_ms =
+		g->urgent || g->held.n > 0
+			? 0
+			: g->line.tested_at_ms + connectivity_pause_ms(&g->line) - clock_now_ms();
 	timer_set(&g->next, wait_ms > 0 ? wait_ms : 0);
 }
 
 static void start_cb(void *arg)
 {
-	struct line_guard *g = arg;
+	struct connectivity_guard *g = arg;
 	g->running = true;
 	g->urgent = false;
 	control_query_start(&g->query, g->resolver);
@@ -100,14 +101,14 @@ static void start_cb(void *arg)
 
 static void outcome_cb(void *arg, const struct control_outcome *outcome)
 {
-	struct line_guard *g = arg;
+	struct connectivity_guard *g = arg;
 	g->running = false;
-	line_tested(&g->line, outcome->reason == REASON_OK, g->query.began_at_ms);
-	held_release_begun(&g->held, g->query.began_at_ms + LINE_FRESH_MS);
+	connectivity_tested(&g->line, outcome->reason == REASON_OK, g->query.began_at_ms);
+	held_release_begun(&g->held, g->query.began_at_ms + CONNECTIVITY_FRESH_MS);
 	if (outcome->reason == REASON_OK && g->held.n == 0) {
 		g->is_used = clock_now_ms() - g->used_at_ms <= UNUSED_MS;
 		if (!g->is_used)
-			g->line = LINE_NEW;
+			g->line = CONNECTIVITY_NEW;
 		save(g);
 	}
 	report(g);
@@ -118,23 +119,23 @@ static void outcome_cb(void *arg, const struct control_outcome *outcome)
 
 static void release_cb(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
 {
-	struct line_guard *g = arg;
-	bool discards = g->enabled && line_discards(&g->line, job->monitor, take,
+	struct connectivity_guard *g = arg;
+	bool discards = g->enabled && connectivity_discards(&g->line, job->monitor, take,
 					      ended_at_ms - take->duration_ms);
 	g->hooks.judged(g->hooks.arg, job, take, ended_at_ms, discards ? FAULT : NULL);
 }
 
-void line_guard_take(
-	struct line_guard *g, struct job *job, struct result *take, int64_t ended_at_ms)
+void connectivity_guard_take(
+	struct connectivity_guard *g, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	int64_t began_at_ms = ended_at_ms - take->duration_ms;
-	if (g->enabled && line_is_used(job->monitor, take)) {
+	if (g->enabled && connectivity_is_used(job->monitor, take)) {
 		g->urgent |= !g->is_used;
 		g->is_used = true;
 		g->used_at_ms = ended_at_ms;
 	}
-	g->urgent |= line_note(&g->line, job->monitor, take, began_at_ms);
-	if (g->enabled && line_awaits(&g->line, job->monitor, take, began_at_ms))
+	g->urgent |= connectivity_note(&g->line, job->monitor, take, began_at_ms);
+	if (g->enabled && connectivity_awaits(&g->line, job->monitor, take, began_at_ms))
 		held_add(&g->held, job, take, ended_at_ms);
 	else
 		release_cb(g, job, take, ended_at_ms);
@@ -143,31 +144,31 @@ void line_guard_take(
 		plan(g);
 }
 
-void line_guard_flush(struct line_guard *g)
+void connectivity_guard_flush(struct connectivity_guard *g)
 {
 	held_release(&g->held, INT64_MAX);
 }
 
 /* ---- the whole */
 
-void line_guard_enable(struct line_guard *g, bool enabled)
+void connectivity_guard_enable(struct connectivity_guard *g, bool enabled)
 {
 	g->enabled = enabled;
 	g->urgent = true; /* the name servers may have changed, too */
 	timer_stop(&g->next);
 	if (!enabled)
-		line_guard_flush(g);
+		connectivity_guard_flush(g);
 	report(g);
 	plan(g);
 }
 
-struct line_guard *line_guard_new(struct loop *loop, struct resolver *resolver,
-	const char *state_dir, const struct line_guard_hooks *hooks)
+struct connectivity_guard *connectivity_guard_new(struct loop *loop, struct resolver *resolver,
+	const char *state_dir, const struct connectivity_guard_hooks *hooks)
 {
-	struct line_guard *g = mem_alloc(sizeof *g);
-	*g = (struct line_guard){.resolver = resolver,
+	struct connectivity_guard *g = mem_alloc(sizeof *g);
+	*g = (struct connectivity_guard){.resolver = resolver,
 		.hooks = *hooks,
-		.line = LINE_NEW,
+		.line = CONNECTIVITY_NEW,
 		.path = mem_printf("%s/line", state_dir),
 		.held = {.release = release_cb, .arg = g}};
 	control_query_init(&g->query, loop, outcome_cb, g);
@@ -176,7 +177,7 @@ struct line_guard *line_guard_new(struct loop *loop, struct resolver *resolver,
 	return g;
 }
 
-void line_guard_free(struct line_guard *g)
+void connectivity_guard_free(struct connectivity_guard *g)
 {
 	if (g == NULL)
 		return;

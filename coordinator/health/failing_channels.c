@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/failing_channels.h"
+#include "coordinator/health/failing_channels.h"
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/alerts/fallback.h"

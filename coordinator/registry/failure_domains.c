@@ -3,7 +3,7 @@
  * What a monitor's electorate is made of: the regions it names, and the failure domains among the
  * registered probes that may check it. Who is alive has no say in any of it.
  */
-#include "coordinator/registry/domains.h"
+#include "coordinator/registry/failure_domains.h"
 
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"

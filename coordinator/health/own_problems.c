@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/own_problems.h"
+#include "coordinator/health/own_problems.h"
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/door/acme.h"
-#include "coordinator/failing_channels.h"
+#include "coordinator/health/failing_channels.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/notify/notify.h"
 #include "proto/alert_view.h"

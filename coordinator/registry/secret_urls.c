@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The links in memory, which the store mirrors. A secret is random, so that its hash needs no salt and need not be slow. */
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "coordinator/store/store_clock.h"
 
 #include "proto/base/buf.h"
@@ -44,7 +44,7 @@ struct link_owner {
 	char name[];
 };
 
-struct links {
+struct secret_urls {
 	struct store *store;
 	struct link *all, *by_id;
 	struct link_owner *owners;
@@ -53,19 +53,19 @@ struct links {
 
 /* ---- owners */
 
-static struct link_owner *find_owner(const struct links *links, const char *name)
+static struct link_owner *find_owner(const struct secret_urls *links, const char *name)
 {
 	struct link_owner *owner;
 	HASH_FIND_STR(links->owners, name, owner);
 	return owner;
 }
 
-static const char *owner_name(const struct link_use *use)
+static const char *owner_name(const struct secret_url_use *use)
 {
 	return use->owner ? use->owner : ORGANIZATION_DEFAULT;
 }
 
-static void join_owner(struct links *links, struct link *link, const char *name)
+static void join_owner(struct secret_urls *links, struct link *link, const char *name)
 {
 	struct link_owner *owner = find_owner(links, name);
 	if (!owner) {
@@ -79,7 +79,7 @@ static void join_owner(struct links *links, struct link *link, const char *name)
 	owner->n++;
 }
 
-static void leave_owner(struct links *links, struct link *link)
+static void leave_owner(struct secret_urls *links, struct link *link)
 {
 	struct link_owner *owner = link->owner;
 	DL_DELETE(owner->links, link);
@@ -89,7 +89,7 @@ static void leave_owner(struct links *links, struct link *link)
 	free(owner);
 }
 
-size_t links_count(const struct links *links, const char *owner)
+size_t secret_urls_count(const struct secret_urls *links, const char *owner)
 {
 	const struct link_owner *found = find_owner(links, owner);
 	return found ? found->n : 0;
@@ -97,7 +97,7 @@ size_t links_count(const struct links *links, const char *owner)
 
 /* ---- coming and going */
 
-static void forget(struct links *links, struct link *link)
+static void forget(struct secret_urls *links, struct link *link)
 {
 	HASH_DEL(links->all, link);
 	HASH_DELETE(hh_id, links->by_id, link);
@@ -107,14 +107,14 @@ static void forget(struct links *links, struct link *link)
 	free(link);
 }
 
-static void drop(struct links *links, struct store_batch *b, struct link *link)
+static void drop(struct secret_urls *links, struct store_batch *b, struct link *link)
 {
 	store_remove(b, STORE_LINK, &link->id);
 	forget(links, link);
 }
 
-static struct link *insert(
-	struct links *links, const char *hash, const struct id *id, const struct link_use *use)
+static struct link *insert(struct secret_urls *links, const char *hash, const struct id *id,
+	const struct secret_url_use *use)
 {
 	struct link *link;
 	HASH_FIND_STR(links->all, hash, link);
@@ -133,8 +133,8 @@ static struct link *insert(
 	return link;
 }
 
-void links_put(struct links *links, struct store_batch *b, const struct id *id,
-	const struct link_use *use, const char *secret)
+void secret_urls_put(struct secret_urls *links, struct store_batch *b, const struct id *id,
+	const struct secret_url_use *use, const char *secret)
 {
 	char *hash = registry_secret_hash(secret);
 
@@ -147,28 +147,28 @@ void links_put(struct links *links, struct store_batch *b, const struct id *id,
 	free(hash);
 }
 
-void links_note(
-	struct links *links, struct store_batch *b, const struct link_use *use, const char *secret)
+void secret_urls_note(struct secret_urls *links, struct store_batch *b,
+	const struct secret_url_use *use, const char *secret)
 {
 	struct id id = id_new();
-	links_put(links, b, &id, use, secret);
+	secret_urls_put(links, b, &id, use, secret);
 }
 
-static struct link *find_id(const struct links *links, const struct id *id)
+static struct link *find_id(const struct secret_urls *links, const struct id *id)
 {
 	struct link *link;
 	HASH_FIND(hh_id, links->by_id, id, sizeof(*id), link);
 	return link;
 }
 
-void links_remove_id(struct links *links, struct store_batch *b, const struct id *id)
+void secret_urls_remove_id(struct secret_urls *links, struct store_batch *b, const struct id *id)
 {
 	struct link *link = find_id(links, id);
 	if (link)
 		drop(links, b, link);
 }
 
-static struct link *find_secret(const struct links *links, const char *secret)
+static struct link *find_secret(const struct secret_urls *links, const char *secret)
 {
 	struct link *link;
 	char *hash = registry_secret_hash(secret);
@@ -178,37 +178,38 @@ static struct link *find_secret(const struct links *links, const char *secret)
 	return link;
 }
 
-void links_remove_secret(struct links *links, struct store_batch *b, const char *secret)
+void secret_urls_remove_secret(struct secret_urls *links, struct store_batch *b, const char *secret)
 {
 	struct link *link = find_secret(links, secret);
 	if (link)
 		drop(links, b, link);
 }
 
-void links_revoke(struct links *links, const struct id *id, store_done_fn done, void *arg)
+void secret_urls_revoke(
+	struct secret_urls *links, const struct id *id, store_done_fn done, void *arg)
 {
 	struct store_batch *b = store_batch_new(links->store);
 
-	links_remove_id(links, b, id);
+	secret_urls_remove_id(links, b, id);
 	store_submit(links->store, b, STORE_EVENTUALLY, done, arg);
 }
 
-bool links_add(struct links *links, struct store_batch *b, const struct link_use *use,
-	char secret[LINK_SECRET_SIZE])
+bool secret_urls_add(struct secret_urls *links, struct store_batch *b,
+	const struct secret_url_use *use, char secret[LINK_SECRET_SIZE])
 {
-	if (links_count(links, owner_name(use)) >= LINKS_PER_OWNER_MAX) {
+	if (secret_urls_count(links, owner_name(use)) >= SECRET_URLS_PER_OWNER_MAX) {
 		if (log_ratelimit("links.full", 60000) >= 0)
 			log_warning("links.full owner=%s links=%d", log_quote(owner_name(use)),
-				LINKS_PER_OWNER_MAX);
+				SECRET_URLS_PER_OWNER_MAX);
 		return false;
 	}
 	rand_hex(secret, LINK_SECRET_BYTES);
-	links_note(links, b, use, secret);
+	secret_urls_note(links, b, use, secret);
 	return true;
 }
 
-void links_remove(
-	struct links *links, struct store_batch *b, const char *what, const json_t *details)
+void secret_urls_remove(
+	struct secret_urls *links, struct store_batch *b, const char *what, const json_t *details)
 {
 	char *text = dump_json(details, JSON_COMPACT | JSON_SORT_KEYS);
 	struct link *link, *next;
@@ -219,13 +220,13 @@ void links_remove(
 	free(text);
 }
 
-void links_remove_owned(struct links *links, struct store_batch *b, const char *owner)
+void secret_urls_remove_owned(struct secret_urls *links, struct store_batch *b, const char *owner)
 {
-	links_remove_older(links, b, owner, INT64_MAX);
+	secret_urls_remove_older(links, b, owner, INT64_MAX);
 }
 
-void links_remove_older(
-	struct links *links, struct store_batch *b, const char *owner, int64_t until_wall_ms)
+void secret_urls_remove_older(
+	struct secret_urls *links, struct store_batch *b, const char *owner, int64_t until_wall_ms)
 {
 	const struct link_owner *found = find_owner(links, owner);
 	struct link *link, *next;
@@ -248,14 +249,14 @@ static bool is_valid_for(const struct link *link, const char *what)
 	return link && strcmp(link->what, what) == 0 && !has_ended(link, clock_wall_ms());
 }
 
-json_t *links_details(const struct links *links, const char *what, const struct id *id)
+json_t *secret_urls_details(const struct secret_urls *links, const char *what, const struct id *id)
 {
 	const struct link *link = find_id(links, id);
 	return is_valid_for(link, what) ? json_loads(link->details, 0, NULL) : NULL;
 }
 
-size_t links_owned_ids(
-	const struct links *links, const char *what, const char *owner, struct buf *ids)
+size_t secret_urls_owned_ids(
+	const struct secret_urls *links, const char *what, const char *owner, struct buf *ids)
 {
 	const struct link_owner *found = find_owner(links, owner);
 	size_t n = 0;
@@ -266,13 +267,13 @@ size_t links_owned_ids(
 	return n;
 }
 
-json_t *links_find(const struct links *links, const char *what, const char *secret)
+json_t *secret_urls_find(const struct secret_urls *links, const char *what, const char *secret)
 {
 	const struct link *link = find_secret(links, secret);
 	return is_valid_for(link, what) ? json_loads(link->details, 0, NULL) : NULL;
 }
 
-json_t *links_all(const struct links *links, const char *what)
+json_t *secret_urls_all(const struct secret_urls *links, const char *what)
 {
 	json_t *all = json_array();
 
@@ -286,7 +287,7 @@ json_t *links_all(const struct links *links, const char *what)
 
 static void sweep(void *arg)
 {
-	struct links *links = arg;
+	struct secret_urls *links = arg;
 	struct store_batch *b = store_batch_new(links->store);
 	struct link *link, *next;
 	int64_t cutoff_wall_ms = store_clock_cutoff(store_clock_of(links->store), 0);
@@ -306,7 +307,7 @@ static void sweep(void *arg)
 static void load(void *arg, const struct id *id, const json_t *document)
 {
 	const char *hash = value_text(document, "hash", "");
-	const struct link_use use = {.what = value_text(document, "what", ""),
+	const struct secret_url_use use = {.what = value_text(document, "what", ""),
 		.details = json_object_get(document, "details"),
 		.until_wall_ms = value_int(document, "until", 0),
 		.owner = value_text(
@@ -315,26 +316,26 @@ static void load(void *arg, const struct id *id, const json_t *document)
 		(void)insert(arg, hash, id, &use);
 }
 
-struct links *registry_links(const struct registry *r)
+struct secret_urls *registry_links(const struct registry *r)
 {
 	return r->links;
 }
 
-struct links *links_open(struct loop *loop, struct store *store)
+struct secret_urls *secret_urls_open(struct loop *loop, struct store *store)
 {
-	struct links *links = mem_alloc(sizeof(*links));
+	struct secret_urls *links = mem_alloc(sizeof(*links));
 	links->store = store;
 	timer_init(&links->sweep, loop, sweep, links);
 	if (store_each(store, STORE_LINK, load, links) == -1) {
 		log_error("links.open error=\"the links cannot be read\"");
-		links_close(links);
+		secret_urls_close(links);
 		return NULL;
 	}
 	timer_set(&links->sweep, SWEEP_MS);
 	return links;
 }
 
-void links_close(struct links *links)
+void secret_urls_close(struct secret_urls *links)
 {
 	struct link *link, *next;
 	if (!links)

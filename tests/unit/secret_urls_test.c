@@ -2,7 +2,7 @@
 /* Links with a secret: what the store has of them, when they end, and that a secret is good for one thing only. */
 #include "tests/unit/store_fixture.h"
 
-#include "coordinator/registry/links.h"
+#include "coordinator/registry/secret_urls.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"
@@ -11,7 +11,7 @@
 
 struct stage {
 	struct fixture *f;
-	struct links *links;
+	struct secret_urls *links;
 	json_t *details;
 };
 
@@ -19,7 +19,7 @@ static int open_stage(void **state)
 {
 	struct stage *s = mem_alloc(sizeof(*s));
 	s->f = fixture_new("sqlite:FOLDER");
-	s->links = links_open(s->f->loop, s->f->store);
+	s->links = secret_urls_open(s->f->loop, s->f->store);
 	assert_non_null(s->links);
 	s->details = json_pack("{s:s}", "alert", "0193");
 	*state = s;
@@ -29,7 +29,7 @@ static int open_stage(void **state)
 static int close_stage(void **state)
 {
 	struct stage *s = *state;
-	links_close(s->links);
+	secret_urls_close(s->links);
 	json_decref(s->details);
 	fixture_free(s->f);
 	free(s);
@@ -38,15 +38,15 @@ static int close_stage(void **state)
 
 static void add(struct stage *s, int64_t until_wall_ms, char secret[LINK_SECRET_SIZE])
 {
-	const struct link_use use = {"ack", s->details, until_wall_ms, "acme"};
+	const struct secret_url_use use = {"ack", s->details, until_wall_ms, "acme"};
 	struct store_batch *b = store_batch_new(s->f->store);
-	assert_true(links_add(s->links, b, &use, secret));
+	assert_true(secret_urls_add(s->links, b, &use, secret));
 	assert_int_equal(fixture_commit(s->f, b, STORE_OR_FAIL), STORE_OK);
 }
 
 static bool leads(struct stage *s, const char *what, const char *secret)
 {
-	json_t *found = links_find(s->links, what, secret);
+	json_t *found = secret_urls_find(s->links, what, secret);
 	bool same = found && json_equal(found, s->details);
 	assert_true(same || !found);
 	json_decref(found);
@@ -94,11 +94,11 @@ static void test_restart(void **state)
 	const char *text = secret;
 	add(s, UNSET, secret);
 	assert_int_equal(store_each(s->f->store, STORE_LINK, find_text, &text), 0);
-	links_close(s->links);
-	s->links = links_open(s->f->loop, s->f->store);
+	secret_urls_close(s->links);
+	s->links = secret_urls_open(s->f->loop, s->f->store);
 	assert_non_null(s->links);
 	assert_true(leads(s, "ack", secret));
-	assert_int_equal(links_count(s->links, "acme"), 1);
+	assert_int_equal(secret_urls_count(s->links, "acme"), 1);
 }
 
 static void test_removal(void **state)
@@ -108,14 +108,14 @@ static void test_removal(void **state)
 	json_t *others = json_pack("{s:s}", "alert", "0194");
 	add(s, UNSET, secret);
 	struct store_batch *b = store_batch_new(s->f->store);
-	links_remove(s->links, b, "ack", others);
-	links_remove(s->links, b, "feed", s->details);
+	secret_urls_remove(s->links, b, "ack", others);
+	secret_urls_remove(s->links, b, "feed", s->details);
 	assert_true(leads(s, "ack", secret));
-	links_remove(s->links, b, "ack", s->details);
+	secret_urls_remove(s->links, b, "ack", s->details);
 	assert_false(leads(s, "ack", secret));
 	assert_int_equal(fixture_commit(s->f, b, STORE_OR_FAIL), STORE_OK);
-	links_close(s->links);
-	s->links = links_open(s->f->loop, s->f->store);
+	secret_urls_close(s->links);
+	s->links = secret_urls_open(s->f->loop, s->f->store);
 	assert_false(leads(s, "ack", secret));
 	json_decref(others);
 }
@@ -125,15 +125,15 @@ static void test_quota(void **state)
 {
 	struct stage *s = *state;
 	char secret[LINK_SECRET_SIZE];
-	struct link_use use = {"ack", s->details, UNSET, "acme"};
+	struct secret_url_use use = {"ack", s->details, UNSET, "acme"};
 	struct store_batch *b = store_batch_new(s->f->store);
-	for (int i = 0; i < LINKS_PER_OWNER_MAX; i++)
-		assert_true(links_add(s->links, b, &use, secret));
-	assert_false(links_add(s->links, b, &use, secret));
+	for (int i = 0; i < SECRET_URLS_PER_OWNER_MAX; i++)
+		assert_true(secret_urls_add(s->links, b, &use, secret));
+	assert_false(secret_urls_add(s->links, b, &use, secret));
 	use.owner = NULL;
-	assert_true(links_add(s->links, b, &use, secret));
-	links_remove_owned(s->links, b, "acme");
-	assert_int_equal(links_count(s->links, "acme"), 0);
+	assert_true(secret_urls_add(s->links, b, &use, secret));
+	secret_urls_remove_owned(s->links, b, "acme");
+	assert_int_equal(secret_urls_count(s->links, "acme"), 0);
 	assert_true(leads(s, "ack", secret));
 	store_batch_free(b);
 }

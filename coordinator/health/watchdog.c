@@ -3,7 +3,7 @@
  * Each pass over the open alerts finds the oldest debts of each channel. A debt ages by one period whenever the next pass finds it again
  * and the channel has no excuse. So excused time does not count, nor does a step of the clock, and the memory depends only on the channels.
  */
-#include "coordinator/watchdog.h"
+#include "coordinator/health/watchdog.h"
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/alerts/owed.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* For example "3 of 4 probes voting; 12 monitors: 11 up, 1 down; 1 alert open". */
-#include "coordinator/status_line.h"
+#include "coordinator/health/status_line.h"
 
 #include "coordinator/store/store.h"
 #include "proto/base/plural.h"
