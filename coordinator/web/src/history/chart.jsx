@@ -242,7 +242,8 @@ export function useGraph(id, view, period, inputs, fitted) {
     const whole = await since(from),
       first = firstOf(whole);
     if (!fitted || view.from || view.to || first <= beginOf(whole, 1) || first >= Date.parse(to)) return whole;
-    const finer = await since(instant(first)); // a shorter period has shorter steps
+    // A shorter period has shorter steps. The API accepts none below a minute.
+    const finer = await since(instant(Math.min(first, Date.parse(to) - 60000)));
     return { ...finer, from: instant(Math.min(firstOf(finer), Date.parse(to) - finer.step_s * 1000)) };
   };
   return useAnswer(load, [id, view.from, view.to, view.region, fitted, ...inputs], view.to ? undefined : RENEW_MS);
