@@ -446,8 +446,15 @@ static struct loose_episode *detach_from_open(struct alerts *a, const struct id 
 static bool is_continuation(
 	const struct alerts *a, const struct open_alert *alert, const struct open_alert *rest)
 {
+	const struct outage o = alerts_outage(a, &alert->subject);
+
+	/* Nor does somebody who acknowledged a partial outage before it became total. */
+	if (outage_is_partial_in(rest->kind) && rest->doc.state == ALERT_ACKNOWLEDGED &&
+		!o.may_be_partial && o.since_at_ms != 0 &&
+		clock_to_wall_ms(o.since_at_ms) > rest->doc.acknowledged.wall_ms)
+		return false;
 	return text_same(alert->doc.organization, rest->doc.organization) &&
-	       (!rest->doc.reason.blocked || alerts_outage(a, &alert->subject).blocked);
+	       (!rest->doc.reason.blocked || o.blocked);
 }
 
 bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack)

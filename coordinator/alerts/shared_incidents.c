@@ -18,6 +18,7 @@ struct shared_incident {
 	int64_t key, opened_wall_ms;
 	int64_t renewed_wall_ms;    /* 0: not since the last wake-up became owed */
 	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
+	bool is_partial;            /* a partial outage has been among them */
 	char *host;                 /* "": they have several */
 	struct cause_member member; /* see name_incidents() */
 	UT_hash_handle hh;
@@ -73,6 +74,7 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
 	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
+	incident->is_partial |= outage_is_partial_in(alert->kind);
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_at(alert, one),
 		.next = alert->shares};
@@ -151,9 +153,18 @@ static int64_t find_missed(const struct alerts *a, const struct open_alert *aler
 	const struct shared_incident *newest = cause_index_newest(a->incidents_by_host, name);
 
 	free(name);
-	if (!newest || !*causes_host(alert) || newest->n[ALERT_OPEN] == 0)
+	if (!newest || !*causes_host(alert))
 		return 0;
-	return page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms) ? newest->key : 0;
+	/* Few monitors of a host are sampled, so the others show the same partial outage much later. */
+	if (newest->is_partial &&
+		((o->may_be_partial && newest->n[ALERT_OPEN] > 0) ||
+			(outage_is_partial_in(o->view) && newest->n[ALERT_ACKNOWLEDGED] > 0)))
+		return newest->key;
+	if (newest->n[ALERT_OPEN] == 0)
+		return 0;
+	return o->is_partial || page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms)
+		       ? newest->key
+		       : 0;
 }
 
 /* The key of the incident of its cause that ALERT joins at OWN; 0: there is none. */

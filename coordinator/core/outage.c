@@ -212,6 +212,11 @@ bool outage_displaces(const struct outage *o, enum alert_kind kind)
 	return alert_traits(kind)->yields && !carries_partial(o, kind);
 }
 
+bool outage_is_partial_in(enum alert_kind kind)
+{
+	return kind == ALERT_FAILURES;
+}
+
 bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
 	if (o->view == ALERT_FAILURES)

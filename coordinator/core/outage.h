@@ -100,6 +100,8 @@ bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms);
 #define OUTAGE_KIND_BIT (1U << ALERT_DOWN)
 
 bool outage_may_be_carried_by(enum alert_kind kind);
+/* Whether an outage that KIND carries is a partial one, which is a milder failure than a total one. */
+bool outage_is_partial_in(enum alert_kind kind);
 /* Whether the outage clock says when the alert wakes. */
 bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind);
 /* Whether the alert only shows the ups and downs of a partial outage, of which people are not notified. */

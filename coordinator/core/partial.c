@@ -96,6 +96,8 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 		p->seats |= UINT32_C(1) << v->seat;
 		if (p->phase != PARTIAL_OUTAGE || p->reason == REASON_OK) /* routes select by it */
 			p->reason = vote->reason;
+	} else {
+		p->worked_at_ms = larger(p->worked_at_ms, vote->started_at_ms);
 	}
 	if (!is_round)
 		count(p, fails, begins_run);
@@ -227,7 +229,7 @@ void partial_resume(struct watch *w, int64_t now_ms)
 		return;
 	p->phase = lesser(p->phase, PARTIAL_OUTAGE);
 	p->resumed_at_ms = now_ms;
-	p->failed_at_ms = now_ms;
+	p->failed_at_ms = p->worked_at_ms = now_ms;
 	p->sum = p->phase >= PARTIAL_LIKELY ? SUM_FULL - LIKELY_OF(SUM_FULL) : 0;
 }
 
@@ -240,7 +242,13 @@ static int64_t calm_at(const struct watch *w, const struct partial *p)
 static int64_t unbroken_at(const struct watch *w)
 {
 	const struct outage_gauge *g = &watch_timing(w)->clock.partial;
+	const struct partial *p = partial_of(w);
+	int64_t total_since_ms = larger(w->down_since_ms, p->worked_at_ms);
 
+	/* An acknowledgement must not hide a worse failure than the one that it was given for. */
+	if (w->down && p->acknowledged_at_ms != 0 && p->acknowledged_at_ms < w->down_since_ms)
+		return total_since_ms +
+		       lesser(larger(w->wake.after_ms, hold_ms(w)), PARTIAL_UNBROKEN_MS);
 	if (!w->down || g->from_ms != 0)
 		return INT64_MAX;
 	return larger(w->down_since_ms, g->until_ms - hold_ms(w)) + PARTIAL_UNBROKEN_MS;
@@ -257,11 +265,20 @@ static bool is_over(const struct watch *w, const struct partial *p, int64_t now_
 	return p->successes >= PARTIAL_OVER_CHECKS && now_ms >= calm_at(w, p) && !w->down;
 }
 
-/* After a restart, the gauge stays as it was until the voters have had time for new runs. */
+static bool lacks_samples(const struct watch *w, const struct partial *p, int64_t now_ms)
+{
+	const struct sampling_rest *rest = &watch_timing(w)->sampling.rest;
+	int64_t resumed_at_ms = larger(p->resumed_at_ms, rest->ended_at_ms);
+
+	if (sampling_rests(rest, now_ms))
+		return now_ms < rest->from_ms + MEMORY_HOLDS * hold_ms(w);
+	return resumed_at_ms != 0 && now_ms < resumed_at_ms + 2 * hold_ms(w);
+}
+
+/* After a restart or a rest, the gauge stays as it was until the voters have had time for new runs. */
 static bool fills(const struct watch *w, const struct evaluation *s, const struct partial *p)
 {
-	if (p->resumed_at_ms != 0 && s->now_ms < p->resumed_at_ms + 2 * hold_ms(w) &&
-		watch_timing(w)->clock.partial.from_ms != 0)
+	if (lacks_samples(w, p, s->now_ms) && watch_timing(w)->clock.partial.from_ms != 0)
 		return true;
 	return is_quorum_unsteady(w, s, true) || is_quorum_unsteady(w, s, false);
 }
@@ -274,7 +291,8 @@ static enum partial_phase phase_reached(const struct watch *w, const struct part
 
 	if (zero_at_ms == 0 || level_ms < LIKELY_OF(full_ms) || p->sum < LIKELY_OF(SUM_FULL))
 		return PARTIAL_SUSPECTED;
-	return (level_ms >= full_ms && p->sum >= SUM_FULL) ||
+	return (level_ms >= full_ms && p->sum >= SUM_FULL &&
+		       !sampling_rests(&watch_timing(w)->sampling.rest, p->failed_at_ms)) ||
 			       (w->is_invited && level_ms >= w->rule.after_ms)
 		       ? PARTIAL_OUTAGE
 		       : PARTIAL_LIKELY;

@@ -18,7 +18,8 @@
  *   OUTAGE     when both are full, and a check that began since then has failed      it is an outage (outage.h)
  *              (a likely one also joins a wake-up for its host)
  *   NONE       after wake_after and 30 successes in a row; a suspicion ends earlier;
- *              also after PARTIAL_UNBROKEN_MS of a confirmed outage with steady results
+ *              also after PARTIAL_UNBROKEN_MS of a confirmed outage with steady results,
+ *              or wake_after without a success if its alert is acknowledged
  */
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H
@@ -36,8 +37,10 @@ enum partial_phase { PARTIAL_NONE, PARTIAL_SUSPECTED, PARTIAL_LIKELY, PARTIAL_OU
 struct partial {
 	int64_t phase;    /* enum partial_phase */
 	int64_t since_ms; /* when the suspicion began; in the phase NONE, when the last one ended */
-	int64_t failed_at_ms;  /* the start of the newest failed check */
-	int64_t resumed_at_ms; /* when it was restored; 0: it began in this run */
+	int64_t failed_at_ms;       /* the start of the newest failed check */
+	int64_t worked_at_ms;       /* the same for a success */
+	int64_t resumed_at_ms;      /* when it was restored; 0: it began in this run */
+	int64_t acknowledged_at_ms; /* of its alert, set by the caller; 0: it is not */
 	int16_t sum;
 	int16_t successes; /* in a row */
 

@@ -2,6 +2,7 @@
 #include "coordinator/core/sampling.h"
 
 #include "coordinator/core/confirm_pace.h"
+#include "coordinator/core/dispute.h"
 #include "coordinator/core/watch_internal.h"
 
 #define PER_INTERVAL  6
@@ -10,6 +11,11 @@
 #define CLEARANCE_MS  1500 /* before and after a scheduled check */
 #define SKIP_ONE_IN   4
 #define PAUSE_MS      HOUR_MS
+
+#define LIMIT_WINDOW_MS MINUTE_MS /* for so long, a rate limit is assumed to remember a request */
+#define REST_EVERY_MS   (15 * MINUTE_MS)
+#define REST_EARLY_MS   (2 * MINUTE_MS)
+#define REST_LATE_MS    (8 * MINUTE_MS)
 
 /* A timeout has to arrive before the next result of its voter, or runs would merge. */
 int64_t sampling_period_ms(const struct watch *w)
@@ -26,16 +32,63 @@ bool sampling_is_rejected(const struct vote *vote)
 	       vote->reason == REASON_NTP_REFUSED;
 }
 
+bool sampling_rests(const struct sampling_rest *rest, int64_t now_ms)
+{
+	return rest->from_ms > rest->ended_at_ms && now_ms < rest->from_ms + REST_EVERY_MS;
+}
+
+void sampling_share_rest(struct watch *w, struct sampling_rest *shared)
+{
+	struct sampling_rest *own = &watch_notes(w)->timing.sampling.rest;
+
+	shared->from_ms = larger(shared->from_ms, own->from_ms);
+	shared->ended_at_ms = larger(shared->ended_at_ms, own->ended_at_ms);
+	*own = *shared;
+}
+
+/* The first rest waits for an alert, which it would delay. */
+static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest, int64_t now_ms)
+{
+	const struct partial *p = partial_of(w);
+
+	if (p->phase == PARTIAL_NONE || sampling_rests(rest, now_ms))
+		return false;
+	if (rest->from_ms > p->since_ms)
+		return now_ms >= rest->from_ms + REST_EVERY_MS;
+	if (p->phase >= PARTIAL_LIKELY && w->slot[ALERT_FAILURES].open && partial_has_figures(w))
+		return true;
+	return now_ms - larger(p->since_ms, p->resumed_at_ms) >=
+	       (w->down_since_ms >= p->since_ms ? REST_EARLY_MS : REST_LATE_MS);
+}
+
+static void follow_rest(
+	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
+{
+	struct sampling_rest *rest = &watch_notes(w)->timing.sampling.rest;
+	bool may_be_path = dispute_is_doubtful(vote);
+
+	if (vote->verdict != VERDICT_DOWN || v->excluded != EXCLUDED_NOT ||
+		sampling_is_rejected(vote))
+		return;
+	if (round_is_sample(round) && !may_be_path && is_rest_due(w, rest, vote->ended_at_ms))
+		rest->from_ms = vote->ended_at_ms;
+	else if (round == 0 && sampling_rests(rest, vote->ended_at_ms) &&
+		 vote->started_at_ms >= rest->from_ms + LIMIT_WINDOW_MS &&
+		 !(may_be_path && v->is_in_run))
+		rest->ended_at_ms = vote->ended_at_ms;
+}
+
 bool sampling_admits(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
 {
 	if (!watch_notes(w))
 		return true;
 	struct sampling *n = &watch_notes(w)->timing.sampling;
+	follow_rest(w, v, round, vote);
 	if (round_is_sample(round))
 		n->taken_at_ms = vote->ended_at_ms;
 	if (!sampling_is_rejected(vote) || sampling_is_rejected(&v->scheduled) ||
-		n->taken_at_ms == 0 || vote->started_at_ms - n->taken_at_ms >= MINUTE_MS)
+		n->taken_at_ms == 0 || vote->started_at_ms - n->taken_at_ms >= LIMIT_WINDOW_MS)
 		return true;
 	n->paused_until_ms = vote->ended_at_ms + PAUSE_MS;
 	return round != 0 || !vote_is_throttled(vote);
@@ -91,7 +144,7 @@ void sampling_follow(struct watch *w, struct evaluation *s)
 	/* One sample shifts the turns of a balancer. */
 	bool is_wanted = partial_is_in_doubt(w, s) || partial_may_keep_step(w, s, n->ordered_at_ms);
 
-	if (!is_wanted || !is_allowed(w, s->now_ms)) {
+	if (!is_wanted || sampling_rests(&n->rest, s->now_ms) || !is_allowed(w, s->now_ms)) {
 		n->due_at_ms = 0;
 		return;
 	}

@@ -8,6 +8,8 @@
  *   sample is ordered until the last round of another order has begun.
  * - Samples keep away from the scheduled checks. They stop for an hour when the target begins to reject a voter, and a status 429
  *   that they may have caused is no vote.
+ * - A rate limit that responds with 503 looks like a failure, which samples would keep up. So they *rest* before a partial outage
+ *   wakes, and now and then during it, until a scheduled check fails without them.
  */
 #ifndef QUORATE_CORE_SAMPLING_H
 #define QUORATE_CORE_SAMPLING_H
@@ -18,11 +20,17 @@
 /* The number of its round marks a sample, even if its result arrives after a restart. Other rounds count from the wall clock. */
 #define SAMPLE_ROUND_MIN (INT64_C(1) << 52)
 
+/* The newest rest. Both instants only grow, so the monitors of an address can share it. */
+struct sampling_rest {
+	int64_t from_ms, ended_at_ms;
+};
+
 /* It is kept in the notes of a watch. An instant of 0 means none. */
 struct sampling {
 	int64_t due_at_ms, ordered_at_ms;
 	int64_t taken_at_ms; /* when the newest result arrived */
 	int64_t paused_until_ms;
+	struct sampling_rest rest;
 	int voter; /* the index of the one that had the last turn */
 };
 
@@ -38,6 +46,9 @@ static inline bool round_is_sample(int64_t round)
 
 /* The mean time between two samples of one voter. */
 int64_t sampling_period_ms(const struct watch *w);
+bool sampling_rests(const struct sampling_rest *rest, int64_t now_ms);
+/* Brings the rest of W and that of its address up to date with each other. */
+void sampling_share_rest(struct watch *w, struct sampling_rest *shared);
 
 /* ---- for the core */
 

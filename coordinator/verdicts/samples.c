@@ -8,7 +8,9 @@
 #include <string.h>
 #include <stdlib.h>
 
-#define PERMIT_PERIODS 3 /* a confirmation can interrupt the samples for that long */
+#define PERMIT_PERIODS     3 /* a confirmation can interrupt the samples for that long */
+#define STATUS_UNAVAILABLE 503
+#define REST_KEPT_MS       HOUR_MS
 
 struct sample_permit {
 	struct id monitor;
@@ -19,6 +21,7 @@ struct sample_permit {
 struct sampled_address {
 	uint32_t hash;
 	struct sample_permit permit[SAMPLED_PER_ADDRESS];
+	struct sampling_rest rest;
 	UT_hash_handle hh;
 };
 
@@ -97,6 +100,24 @@ static struct sample_permit *vacant_permit(
 	return permits_of(a, organization) == 0 ? spare : NULL;
 }
 
+/* Status 503 may come from a rate limit. Once samples have exceeded it, the confirmations of many monitors can keep it exceeded. */
+static bool must_yield(const struct sampled_address *a, const struct watched_monitor *wd,
+	uint64_t organization, int64_t now_ms)
+{
+	if (failure_share_of(wd->w)->status != STATUS_UNAVAILABLE)
+		return false;
+	for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
+		if (a->permit[i].until_ms > now_ms && a->permit[i].organization == organization)
+			return !id_equal(&a->permit[i].monitor, &wd->id);
+	return false;
+}
+
+void samples_follow(struct watched_monitor *wd)
+{
+	if (partial_of(wd->w)->phase != PARTIAL_NONE)
+		sampling_share_rest(wd->w, &sampled_address_of(wd)->rest);
+}
+
 bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms)
 {
 	struct probe_record *probe = verdicts_record(wd->v, wd->w->voter[index].key);
@@ -109,6 +130,8 @@ bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms)
 	struct sampled_address *a = sampled_address_of(wd);
 	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);
 
+	if (sampling_rests(&a->rest, now_ms) || must_yield(a, wd, organization, now_ms))
+		return false;
 	/* The second half of a probe's budget is for the monitors that it samples already. */
 	if (!permit && budget_has(budget, rate, 1, now_ms - BUDGET_DEPTH_MS / 2))
 		permit = vacant_permit(a, organization, now_ms);
@@ -129,7 +152,7 @@ void samples_sweep(struct verdicts *v, int64_t now_ms)
 	struct sampled_address *a, *next;
 
 	HASH_ITER (hh, v->sampled, a, next) {
-		bool is_used = false;
+		bool is_used = now_ms < a->rest.from_ms + REST_KEPT_MS && a->rest.from_ms != 0;
 		for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
 			is_used |= a->permit[i].until_ms > now_ms;
 		if (is_used)

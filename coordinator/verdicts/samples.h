@@ -16,5 +16,7 @@ void samples_note_address(struct watched_monitor *wd, const struct result *r);
 bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms);
 /* Forgets the addresses that are no longer sampled at NOW_MS; with INT64_MAX, all. */
 void samples_sweep(struct verdicts *v, int64_t now_ms);
+/* After each evaluation. A rate limit may count all requests to an address, so its monitors rest together. */
+void samples_follow(struct watched_monitor *wd);
 
 #endif

@@ -69,8 +69,9 @@ void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t
 	const char *why = status != 0 ? status_text : reason_text_en((enum reason)p->reason);
 	if (seats == 1)
 		snprintf(text, room, SAY_PARTIAL, share, why);
-	else if (failing >= seats)
+	else if (failing >= seats && seats > 2)
 		snprintf(text, room, SAY_PARTIAL_ALL, share, seats, why);
 	else
-		snprintf(text, room, SAY_PARTIAL_SOME, share, failing, seats, why);
+		snprintf(text, room, SAY_PARTIAL_SOME, share, failing < seats ? failing : seats,
+			seats, why);
 }

@@ -10,6 +10,7 @@
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 #include "tests/prop/rng.h"
 #include "tests/sim/scn_reader.h"
 #include "tests/whole/machine.h"
@@ -65,6 +66,8 @@ static struct {
 		struct scn_view view;
 		int64_t served_at_ms; /* the last check that its rate limit has let through */
 	} target[SCN_MONITORS_MAX];
+	int64_t busy_until_ms[SCN_MONITORS_MAX]
+			     [SCN_RATE_MAX]; /* by the first monitor of a network */
 } lab;
 
 static const struct scn_view works = {.verdict = VERDICT_UP, .reason = REASON_OK};
@@ -75,6 +78,21 @@ static struct scn_view no_vote(enum reason reason)
 }
 
 /* ---- checks */
+
+static bool is_within_rate(int monitor, int per_minute)
+{
+	int network = lab.s->monitor[monitor].network, first = network != 0 ? 0 : monitor;
+
+	ensure(per_minute <= SCN_RATE_MAX);
+	while (lab.s->monitor[first].network != network)
+		first++;
+	for (int i = 0; i < per_minute; i++)
+		if (lab.busy_until_ms[first][i] <= clock_now_ms()) {
+			lab.busy_until_ms[first][i] = clock_now_ms() + MINUTE_MS;
+			return true;
+		}
+	return false;
+}
 
 static struct scn_view look(struct sim_probe *p, int monitor)
 {
@@ -99,7 +117,7 @@ static struct scn_view look(struct sim_probe *p, int monitor)
 		target->served_at_ms = clock_now_ms();
 		return works;
 	}
-	return view;
+	return is_within_rate(monitor, view.per_minute) ? works : view;
 }
 
 static void send_result(const struct attempt *a)

@@ -20,6 +20,10 @@ static struct scn_view now_and_then(struct reader *r, struct scn_view view)
 		reader_need(r, "one");
 		reader_need(r, "per");
 		view.limit_ms = reader_duration(r);
+	} else if (reader_accept(r, "beyond")) {
+		view.per_minute = reader_number(r);
+		reader_need(r, "a");
+		reader_need(r, "minute");
 	}
 	return view;
 }

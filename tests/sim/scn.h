@@ -19,7 +19,8 @@
  *
  * what happens (VIEW: up, down [refused|status|403|429|nxdomain|timeout] [one in N],
  * slow warning|critical; one in N: of the checks only, by chance; "down … above one per 1s": the
- * target serves one check in that time, and fails the others):
+ * target serves one check in that time, and fails the others; "beyond 12 a minute": the same for all
+ * targets of its network together):
  *
  *   at 10m target NAME|all VIEW
  *   at 10m probe 2 sees NAME|all VIEW|again          a broken path, only from there; "again" ends it
@@ -85,6 +86,7 @@
 #define SCN_MONITORS_MAX 60
 #define SCN_STEPS_MAX    100
 #define SCN_EXPECTS_MAX  60
+#define SCN_RATE_MAX     100
 #define SCN_LINE_SIZE    512
 #define SCN_HOLD_MS      30000
 #define SCN_ALL          (-1) /* every probe, every monitor */
@@ -102,6 +104,7 @@ struct scn_view {
 	int reason;
 	int status;
 	int64_t limit_ms; /* down only if the target served another check less than this before; 0: no limit */
+	int per_minute; /* down only if its network has served so many checks in the last minute; 0: no limit */
 	bool hangs; /* and takes its whole timeout for it */
 	int slow;   /* enum severity of THRESHOLD_SLOW */
 	int every;  /* down at one of so many checks, by chance; 0: always */
