@@ -126,10 +126,10 @@ void job_alert_follow(struct verdicts *v UNUSED, const struct id *monitor UNUSED
 {
 }
 
-bool offline_overlaps(
+int64_t offline_until_wall_ms(
 	const struct verdicts *v UNUSED, int64_t from_wall_ms UNUSED, int64_t to_wall_ms UNUSED)
 {
-	return false;
+	return UNSET;
 }
 
 bool verdicts_sight_is_lost(const struct verdicts *v UNUSED)
