@@ -233,7 +233,7 @@ static void one_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 	json_t *out = alert ? shown(alert, (int)(intptr_t)r->context) : NULL;
 
 	/* A key of `default` and some customers has their view, but acts for the provider. */
-	if (caller_scope(r) && !scope_is_customers(caller_scope(r)) &&
+	if (out && caller_scope(r) && !scope_is_customers(caller_scope(r)) &&
 		!((intptr_t)r->context & SHOW_STORY))
 		json_object_set(
 			out, "seen_by_customer", json_object_get(alert, "seen_by_customer"));
