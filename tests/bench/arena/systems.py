@@ -54,15 +54,14 @@ class System:
 class Quorate(System):
     """What `quorate setup` writes, two channels, and monitors with --follow. Probes must be allowed the arena's addresses."""
 
-    def __init__(self, name: str, world: World, programs: Path, fleet: bool, interval: str | None = None,
-                 incidents: str = "per_alert", port: int = 7443) -> None:
+    def __init__(self, name: str, world: World, programs: Path, fleet: bool, interval: str | None = None) -> None:
         super().__init__(name, world, fleet)
         self.bin, self.state = programs, self.folder / "state"
-        door = f"{self.home.address}:{port}"
+        door = f"{self.home.address}:7443"
         conf = write(self.folder / "coordinator.yml", {
             "state_dir": str(self.state), "door": {"listen": door, "addresses": [door]}, "wake_after": "2m",
             "channels": [{"name": "chat", "slack": f"{RECEIVER_URL}/{name}/chat"},
-                         {"name": "pager", "pagerduty": PAGER_KEY, "incidents": incidents, "events_url": f"{RECEIVER_URL}/{name}/pager"}]})
+                         {"name": "pager", "pagerduty": PAGER_KEY, "events_url": f"{RECEIVER_URL}/{name}/pager"}]})
         conf.chmod(0o600)
         self.spawn("centre", self.home, self.bin / "quorate-coordinator", "-c", conf)
         wait_for(lambda: (self.state / "api.sock").exists() and (self.state / "admin.key").exists(), name + " does not start")
@@ -155,6 +154,5 @@ class Prometheus(System):
 
 def start_all(world: World, programs: Path) -> list[System]:
     return [Quorate("quorate-3", world, programs, fleet=True), Prometheus("prometheus-3", world, fleet=True),
-            Quorate("quorate-grouped-3", world, programs, fleet=True, incidents="per_cause", port=7444),
             Quorate("quorate-1-10s", world, programs, fleet=False, interval="10s"), Quorate("quorate-1", world, programs, fleet=False),
             Prometheus("prometheus-1", world, fleet=False)]
