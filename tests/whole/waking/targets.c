@@ -65,8 +65,10 @@ static void follow_certainties(
 	bool has_quorum = b->quorum_at_s == b->now_s,
 	     knows = bench_is_watching(b) && has_quorum == may_have_quorum(b);
 
+	/* Samples are no votes, so they begin no confirmation. */
 	t->failing_s = counted(t->failing_s,
-		knows && found.failing == found.running && real.failing == real.running);
+		knows && found.failing == found.running && real.failing == real.running &&
+			targets_count(&b->world, t->voted).failing > 0);
 	t->working_s = counted(
 		t->working_s, can_recover(b, t, found) && found.failing + real.failing == 0);
 	t->crawling_s = counted(t->crawling_s,
