@@ -87,11 +87,25 @@ bool outage_clock_is_empty(const struct watch *w, int64_t now_ms)
 	       left_ms(&c->certain, CERTAIN_DRAIN, now_ms) == 0;
 }
 
+/* Samples are no votes, so a recovery between two failed votes does not stop the clock. It only begins another run (partial.h). */
+static bool has_sampled_break(const struct watch *w)
+{
+	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
+		if (v->is_in_run && is_after(v->failing.last_ms, v->working.last_ms) &&
+			v->changed_at_ms > v->failing.first_ms &&
+			partial_of(w)->worked_at_ms > v->failing.first_ms)
+			return true;
+	return false;
+}
+
 int64_t outage_clock_break_ms(const struct watch *w)
 {
 	const struct outage_gauge *g = &watch_timing(w)->clock.failing;
 
-	return g->from_ms != 0 && g->until_ms != 0 ? g->from_ms - g->until_ms : 0;
+	if (g->from_ms == 0)
+		return 0;
+	int64_t break_ms = g->until_ms != 0 ? g->from_ms - g->until_ms : 0;
+	return has_sampled_break(w) ? 1 : break_ms;
 }
 
 bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms)

@@ -56,7 +56,7 @@ struct outage_reading outage_clock_read(const struct watch *w);
 /* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
-/* For how long the monitor had worked before the present failure; 0: it had not failed before. */
+/* For how long the monitor had worked before the present failure; 0: it had not failed before; 1: too briefly for a vote. */
 int64_t outage_clock_break_ms(const struct watch *w);
 /* Whether failures that are BREAK_MS apart are one unsteady failure, such as a crash loop. */
 bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms);
