@@ -81,7 +81,8 @@ static void take_trigger(struct bench *b, json_t *event, const char *key)
 			   strstr(value_text(event, "payload.summary", ""), "Reminder");
 	int opened_s = (int)json_integer_value(json_object_get(b->incidents, key));
 	/* A page stands only for the failures that had begun by then. */
-	bool joins = opened_s >= b->target[c->monitor].may_fail_from_s && opened_s > c->woken_at_s;
+	bool joins =
+		opened_s >= b->target[c->monitor].may_be_down_from_s && opened_s > c->woken_at_s;
 
 	if (pages && !c->is_woken)
 		bench_require(b, c, LAW_ALIKE, !has_just_paged(b, c, key),
