@@ -2,6 +2,7 @@
 #include "coordinator/alerts/episodes.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/alerts/former_alerts.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/notify/deferred.h"
 #include "proto/alert_closing.h"
@@ -9,8 +10,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
-#include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -34,17 +33,6 @@ struct loose_episode {
 	struct deferred *closings;
 	UT_hash_handle hh;
 };
-
-/* An alert that has passed its episode on. Those whom it has woken know only its case and its link. */
-struct former_alert {
-	struct id id;
-	char case_id[ALERT_CASE_SIZE];
-	struct episode_key key;
-	int64_t woken_wall_ms; /* identifies the episode */
-	int64_t left_at_ms;
-	UT_hash_handle hh, hh_id;
-};
-#define FORMER_ALERT_MS (24 * 60 * MINUTE_MS) /* a crash loop may never end */
 
 /* The last episode of the outages of a monitor. The table is in the order of their ends. */
 struct past_episode {
@@ -71,6 +59,28 @@ static struct loose_episode *find_loose(
 bool episodes_is_open(const struct open_alert *alert)
 {
 	return alert->history && alert->history->episode.is_open;
+}
+
+static bool holds_episode(const struct open_alert *alert, int64_t woken_wall_ms)
+{
+	return alert && episodes_is_open(alert) &&
+	       alert->history->episode.woken_wall_ms == woken_wall_ms;
+}
+
+struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first,
+	const struct id *monitor, int64_t woken_wall_ms)
+{
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		if (episode_key_of(kind, monitor).series != episode_key_of(first, monitor).series)
+			continue;
+		struct open_alert *alert = alert_find(a->open, kind, monitor);
+		struct loose_episode *loose = find_loose(a, kind, monitor);
+		if (holds_episode(alert, woken_wall_ms))
+			return alert;
+		if (loose && holds_episode(&loose->rest, woken_wall_ms))
+			return &loose->rest;
+	}
+	return NULL;
 }
 
 /* ---- episodes that have ended */
@@ -157,90 +167,6 @@ void episodes_follow_run(
 		remember_episode(a, alert);
 	if (result->unbroken)
 		share_worsening(a, alert);
-}
-
-/* ---- alerts that have passed their episode on */
-
-static struct former_alert *find_former(const struct alerts *a, const char *text)
-{
-	char case_id[ALERT_CASE_SIZE] = "";
-	struct former_alert *former = NULL;
-	struct id id;
-
-	if (id_parse(text, &id) == 0) {
-		HASH_FIND(hh_id, a->former_ids, &id, sizeof(id), former);
-	} else if (strlen(text) == ALERT_CASE_SIZE - 1) {
-		for (size_t i = 0; text[i]; i++)
-			case_id[i] = (char)toupper((unsigned char)text[i]);
-		HASH_FIND_STR(a->former_cases, case_id, former);
-	}
-	return former;
-}
-
-static void forget_former(struct alerts *a, struct former_alert *former)
-{
-	HASH_DEL(a->former_cases, former);
-	HASH_DELETE(hh_id, a->former_ids, former);
-	free(former);
-}
-
-static void add_former(struct alerts *a, const struct open_alert *alert)
-{
-	struct former_alert *former = find_former(a, alert->doc.case_id);
-
-	if (former)
-		forget_former(a, former);
-	former = mem_alloc(sizeof(*former));
-	former->id = alert->doc.id;
-	snprintf(former->case_id, sizeof(former->case_id), "%s", alert->doc.case_id);
-	former->key = episode_key_of(alert->kind, &alert->subject);
-	former->woken_wall_ms = alert->history->episode.woken_wall_ms;
-	former->left_at_ms = clock_now_ms();
-	HASH_ADD_STR(a->former_cases, case_id, former);
-	HASH_ADD(hh_id, a->former_ids, id, sizeof(former->id), former);
-}
-
-static bool holds_episode(const struct open_alert *alert, const struct former_alert *former)
-{
-	return alert && episodes_is_open(alert) &&
-	       alert->history->episode.woken_wall_ms == former->woken_wall_ms;
-}
-
-static struct open_alert *holder_of(const struct alerts *a, const struct former_alert *former)
-{
-	const struct id *monitor = &former->key.monitor;
-
-	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
-		if (episode_key_of(kind, monitor).series != former->key.series)
-			continue;
-		struct open_alert *alert = alert_find(a->open, kind, monitor);
-		struct loose_episode *loose = find_loose(a, kind, monitor);
-		if (holds_episode(alert, former))
-			return alert;
-		if (loose && holds_episode(&loose->rest, former))
-			return &loose->rest;
-	}
-	return NULL;
-}
-
-struct open_alert *episodes_find_holder(const struct alerts *a, const char *id_or_case)
-{
-	const struct former_alert *former = find_former(a, id_or_case);
-
-	return former ? holder_of(a, former) : NULL;
-}
-
-static void review_formers(struct alerts *a)
-{
-	struct former_alert *former, *next;
-	int64_t now_ms = clock_now_ms();
-
-	if (now_ms - a->formers_read_at_ms < MINUTE_MS)
-		return;
-	a->formers_read_at_ms = now_ms;
-	HASH_ITER (hh, a->former_cases, former, next)
-		if (now_ms - former->left_at_ms > FORMER_ALERT_MS || !holder_of(a, former))
-			forget_former(a, former);
 }
 
 /* ---- between two alerts */
@@ -337,7 +263,7 @@ static struct loose_episode *add_loose(
 	doc->acknowledged.wall_ms = loose->known_wall_ms = alert->doc.acknowledged.wall_ms;
 	doc->seen_by_customer = alert->doc.seen_by_customer;
 	loose->document = text_without_people(alert->doc);
-	add_former(a, alert);
+	former_alerts_add(a, alert);
 	shared_incidents_count(a, &loose->rest);
 	HASH_ADD(hh, a->loose_episodes, key, sizeof(loose->key), loose);
 	return loose;
@@ -504,7 +430,7 @@ void episodes_review(struct alerts *a, int64_t wall_ms)
 	while (a->past_episodes &&
 		clock_now_ms() - a->past_episodes->ended_at_ms > EPISODE_MEMORY_MS)
 		forget_past(a, a->past_episodes);
-	review_formers(a);
+	former_alerts_review(a);
 }
 
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody)
@@ -517,7 +443,6 @@ void episodes_clear(struct alerts *a)
 {
 	struct loose_episode *loose, *next;
 	struct past_episode *past, *next_past;
-	struct former_alert *former, *next_former;
 
 	HASH_ITER (hh, a->loose_episodes, loose, next) {
 		deferred_free(loose->closings);
@@ -525,6 +450,5 @@ void episodes_clear(struct alerts *a)
 	}
 	HASH_ITER (hh, a->past_episodes, past, next_past)
 		forget_past(a, past);
-	HASH_ITER (hh, a->former_cases, former, next_former)
-		forget_former(a, former);
+	former_alerts_clear(a);
 }

@@ -29,10 +29,11 @@ bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
  */
 bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack);
 /*
- * The alert that has the episode which the alert ID_OR_CASE has passed on; NULL: there is no such episode, or it has ended. Between
+ * The alert that has the episode of MONITOR which an alert of the kind FIRST began at WOKEN_WALL_MS; NULL: it has ended. Between
  * two alerts, this is what is left of the last one: it has no case, and takes only an acknowledgement and comments, without a commit.
  */
-struct open_alert *episodes_find_holder(const struct alerts *a, const char *id_or_case);
+struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first,
+	const struct id *monitor, int64_t woken_wall_ms);
 /* The whole document of such a REST, with a time of closing but the state of its episode. OUT needs alert_clear(). */
 void episodes_describe_rest(
 	const struct alerts *a, const struct open_alert *rest, struct alert *out);

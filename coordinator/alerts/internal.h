@@ -79,7 +79,7 @@ struct alerts {
 	int64_t companions_debt_ms;           /* a leaky bucket for their rechecks */
 	struct loose_episode *loose_episodes; /* see episodes.c */
 	struct past_episode *past_episodes;
-	struct former_alert *former_cases, *former_ids; /* see episodes.c */
+	struct former_alert *former_cases, *former_ids;
 	int64_t formers_read_at_ms;
 	struct known_outage *outages;       /* by monitor, see outages.c */
 	int64_t forgot_at_ms;               /* when the ended ones were last freed */
@@ -199,7 +199,7 @@ void alert_owe_closings(const struct alerts *a, struct open_alert *alert);
 /* ---- people.c */
 /* The open or dismissed alert with this id or case; NULL: there is none. */
 struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
-/* The same, or else the result of episodes_find_holder(). */
+/* The same, or else the result of former_alerts_find_holder(). */
 struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_case);
 /* An acknowledgement that an alert gets from its cause or its episode. */
 struct inherited_ack {

@@ -7,6 +7,7 @@
 
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/episodes.h"
+#include "coordinator/alerts/former_alerts.h"
 #include "coordinator/alerts/people.h"
 #include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shared_incidents.h"
@@ -65,7 +66,7 @@ struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_
 {
 	struct open_alert *alert = alert_find_named(a, id_or_case);
 
-	return alert ? alert : episodes_find_holder(a, id_or_case);
+	return alert ? alert : former_alerts_find_holder(a, id_or_case);
 }
 
 bool alerts_lead_to_same(const struct alerts *a, const char *x, const char *y)
