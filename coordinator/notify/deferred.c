@@ -44,6 +44,7 @@ bool deferred_add(struct deferred **list, struct notify *n, struct store_batch *
 		return c != NULL;
 	struct deferred *d = mem_alloc(sizeof(*d));
 	char *data = alert_text(&message->alert);
+	struct delivery_queue *queue;
 
 	*d = (struct deferred){.channel = mem_strdup(c->name),
 		.key = message_key(key, c->name),
@@ -51,6 +52,9 @@ bool deferred_add(struct deferred **list, struct notify *n, struct store_batch *
 		.next = *list};
 	id_format(&message->alert.id, d->alert);
 	*list = d;
+	HASH_FIND_STR(c->queues, d->alert, queue);
+	if (queue)
+		queue->awaits_closing = true;
 	free(data);
 	const struct store_message m = stored_form(d);
 	store_add_message(b, &m);

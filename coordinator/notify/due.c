@@ -164,6 +164,8 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	queue->due = due_now(reach_of(c), &backlog, needed);
 	queue->due.sends &= needed || !may_open_incident(queue);
 	queue->due.sends &= !resolves_too_early(queue);
+	/* The closing would have replaced these messages, which still say that the monitor is down. */
+	queue->due.sends &= !queue->awaits_closing || backlog.closes || !c->type->for_people;
 	/* Only a new incident undoes an acknowledgement. */
 	queue->due.wakes |= needed && is_pager(c) && due_newest(queue)->content->reopens;
 	queue->due.sends |= repeats;

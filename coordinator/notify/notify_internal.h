@@ -83,6 +83,7 @@ struct delivery_queue {
 	size_t bundled;      /* how many of the first messages go out together; 0 stands for one */
 	struct due due;      /* what the planner has made of them for the last attempt */
 	bool delayed;        /* the channel has failed while they were waiting */
+	bool awaits_closing; /* their alert has closed, but that message is deferred */
 	struct claim *claim; /* SENDING: the commit of the claim is awaited; NULL: it is done */
 	/* SENDING: the attempt with the first message, or with the bundle that the queue leads */
 	struct delivery *sending;
