@@ -16,6 +16,8 @@
 
 #define STRIDE 64 /* so many unchanged alerts take less than a millisecond */
 
+#define SAME_STEP_MS 2000 /* the recipients of one step can become due in consecutive reviews */
+
 #define REFRESH_MS       30000 /* the longest pause between the retries of a channel */
 #define REFRESHES_MAX    15    /* in that time, which is a small part of a probe's budget */
 #define FAILED_LATELY_MS (2 * MINUTE_MS) /* probes reconnect later than channels work again */
@@ -100,7 +102,7 @@ static void keep_order(struct alerts *a, const struct open_alert *alert)
 		for (const struct planner_recipient *one = first;
 			next->wakes && next->wakes_wall_ms != 0 && one < end; one++)
 			if (!one->unwoken && !one->joined && one->wakes_wall_ms != 0 &&
-				one->wakes_wall_ms < next->wakes_wall_ms &&
+				one->wakes_wall_ms + SAME_STEP_MS < next->wakes_wall_ms &&
 				notify_hurry(
 					a->notify, one->channel, id_format(&alert->doc.id, id)))
 				notify_hold(a->notify, next->channel);
