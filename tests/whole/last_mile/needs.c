@@ -174,6 +174,9 @@ static void close_alert(struct court *c, int monitor)
 			 c->now_s >= c->world.started_s + UNDETERMINED_S;
 		tie->owed |= tie->knows || (lacks && !tie->refused);
 		tie->may_close |= tie->may_know || tie->missed || c->line[way].failing;
+		/* A shift may have begun in this second. */
+		tie->may_close |= !needs_wakes(way) && needs_step(c, monitor, way, true) &&
+				  !needs_is_handled(c, monitor);
 		tie->knows = tie->may_know = false;
 	}
 	if (c->action_s == c->now_s) /* the closing may precede the keys of its second */
