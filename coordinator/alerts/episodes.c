@@ -34,13 +34,6 @@ struct loose_episode {
 	UT_hash_handle hh;
 };
 
-/* The last episode of the outages of a monitor. The table is in the order of their ends. */
-struct past_episode {
-	struct id monitor;
-	int64_t woken_wall_ms, ended_at_ms;
-	UT_hash_handle hh;
-};
-
 static struct episode_key episode_key_of(enum alert_kind kind, const struct id *monitor)
 {
 	return (struct episode_key){outage_may_be_carried_by(kind) ? OF_OUTAGES : kind, *monitor};
@@ -83,44 +76,6 @@ struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first
 	return NULL;
 }
 
-/* ---- episodes that have ended */
-
-static struct past_episode *find_past(const struct alerts *a, const struct id *monitor)
-{
-	struct past_episode *past;
-
-	HASH_FIND(hh, a->past_episodes, monitor, sizeof(*monitor), past);
-	return past;
-}
-
-int64_t episodes_woken_before(const struct alerts *a, const struct id *monitor)
-{
-	const struct past_episode *past = find_past(a, monitor);
-
-	return past ? past->woken_wall_ms : 0;
-}
-
-static void forget_past(struct alerts *a, struct past_episode *past)
-{
-	HASH_DEL(a->past_episodes, past);
-	free(past);
-}
-
-static void remember_episode(struct alerts *a, const struct open_alert *alert)
-{
-	struct past_episode *past = find_past(a, &alert->subject);
-
-	if (!outage_may_be_carried_by(alert->kind) || alert->owes_waking)
-		return;
-	if (past)
-		forget_past(a, past);
-	past = mem_alloc(sizeof(*past));
-	past->monitor = alert->subject;
-	past->woken_wall_ms = alert->history->episode.woken_wall_ms;
-	past->ended_at_ms = clock_now_ms();
-	HASH_ADD(hh, a->past_episodes, monitor, sizeof(past->monitor), past);
-}
-
 /* ---- while an alert has the episode */
 
 /* Counts the wake-up for ALERT as one for OTHER, where it can stand for both. Returns whether that is so for all whom OTHER has woken. */
@@ -145,7 +100,7 @@ static bool wake_for_both(
 }
 
 /* The monitors of a server that stays down reach this point one after the other, and it is one change for the worse. */
-static void share_worsening(struct alerts *a, const struct open_alert *alert)
+void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
 	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
@@ -158,15 +113,6 @@ static void share_worsening(struct alerts *a, const struct open_alert *alert)
 			other->history->episode.resumed_wall_ms = 0;
 		alert_save(a, other);
 	}
-}
-
-void episodes_follow_run(
-	struct alerts *a, struct open_alert *alert, const struct planner_result *result)
-{
-	if (result->episode_ended)
-		remember_episode(a, alert);
-	if (result->unbroken)
-		share_worsening(a, alert);
 }
 
 /* ---- between two alerts */
@@ -236,7 +182,6 @@ static void end_loose(struct alerts *a, struct loose_episode *loose)
 {
 	struct deferred *closings = loose->closings;
 
-	remember_episode(a, &loose->rest);
 	free_loose(a, loose);
 	deferred_resume(closings, a->notify);
 }
@@ -313,12 +258,10 @@ void episodes_detach(struct alerts *a, const struct open_alert *alert)
 	if (h->episode.works_wall_ms == 0 && alert->doc.ended_wall_ms > 0)
 		h->episode.works_wall_ms = alert->doc.ended_wall_ms;
 	if ((h->n_recipients > 0 || covers) &&
-		!follow_without_alert(a, alert, &h->episode, clock_wall_ms())) {
+		!follow_without_alert(a, alert, &h->episode, clock_wall_ms()))
 		(void)add_loose(a, alert, h);
-		return;
-	}
-	remember_episode(a, alert);
-	free(h);
+	else
+		free(h);
 }
 
 bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
@@ -427,9 +370,6 @@ void episodes_review(struct alerts *a, int64_t wall_ms)
 	HASH_ITER (hh, a->loose_episodes, loose, next)
 		if (follow_without_alert(a, &loose->rest, &loose->rest.history->episode, wall_ms))
 			end_loose(a, loose);
-	while (a->past_episodes &&
-		clock_now_ms() - a->past_episodes->ended_at_ms > EPISODE_MEMORY_MS)
-		forget_past(a, a->past_episodes);
 	former_alerts_review(a);
 }
 
@@ -442,13 +382,10 @@ void episodes_rename_person(struct alerts *a, const char *person, const char *so
 void episodes_clear(struct alerts *a)
 {
 	struct loose_episode *loose, *next;
-	struct past_episode *past, *next_past;
 
 	HASH_ITER (hh, a->loose_episodes, loose, next) {
 		deferred_free(loose->closings);
 		free_loose(a, loose);
 	}
-	HASH_ITER (hh, a->past_episodes, past, next_past)
-		forget_past(a, past);
 	former_alerts_clear(a);
 }

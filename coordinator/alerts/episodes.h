@@ -14,10 +14,8 @@
 
 /* Whether ALERT, which may have no history yet, has an open episode. */
 bool episodes_is_open(const struct open_alert *alert);
-/* When the last episode of an outage of MONITOR began, if it has ended lately; otherwise 0. */
-int64_t episodes_woken_before(const struct alerts *a, const struct id *monitor);
-void episodes_follow_run(
-	struct alerts *a, struct open_alert *alert, const struct planner_result *result);
+/* Follows a run in which the failure of ALERT has become an unbroken outage. */
+void episodes_share_worsening(struct alerts *a, const struct open_alert *alert);
 /* Precedes the closing of ALERT, and keeps its episode if that goes on. */
 void episodes_detach(struct alerts *a, const struct open_alert *alert);
 /* If MESSAGE is such a closing, and CHANNEL has to wait for it, adds it to B and returns true. KEY is as for notify_add(). */

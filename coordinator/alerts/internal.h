@@ -78,7 +78,6 @@ struct alerts {
 	const struct open_alert *leader;      /* while its wake-up gathers its companions */
 	int64_t companions_debt_ms;           /* a leaky bucket for their rechecks */
 	struct loose_episode *loose_episodes; /* see episodes.c */
-	struct past_episode *past_episodes;
 	struct former_alert *former_cases, *former_ids;
 	int64_t formers_read_at_ms;
 	struct known_outage *outages;       /* by monitor, see outages.c */

@@ -164,7 +164,6 @@ static void describe(const struct alerts *a, struct plan_inputs *in, const struc
 	in->alert.was_critical = alert->announced.severity == SEVERITY_CRITICAL;
 	in->alert.got_worse = alert->got_worse;
 	in->alert.only_resumed = !alert->is_graver;
-	in->alert.woken_before_wall_ms = episodes_woken_before(a, &alert->subject);
 	in->alert.began_wall_ms =
 		doc->started_wall_ms != UNSET ? doc->started_wall_ms : doc->opened_wall_ms;
 	in->alert.wall_ahead_ms = clock_to_wall_ms(0);
@@ -322,7 +321,8 @@ struct alert_plan plan_run(
 			      !plan.result.episode_ended && plans_waking(next);
 	free(alert->history);
 	alert->history = next;
-	episodes_follow_run(a, alert, &plan.result);
+	if (plan.result.unbroken)
+		episodes_share_worsening(a, alert);
 	stand_ins_follow(a, alert, in->routing, wall_ms);
 	alert->covered = false;
 	causes_follow_root(a, alert, &in->root);

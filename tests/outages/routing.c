@@ -55,9 +55,6 @@ static void continue_episode(struct routing *r, struct routed_alert *a)
 {
 	struct routed_alert *holder = episode_holder(r);
 
-	if (!holder)
-		r->woken_before_wall_ms = r->woken_wall_ms;
-	a->alert.woken_before_wall_ms = r->woken_before_wall_ms;
 	if (!holder || holder == a || !r->may_outlast ||
 		!outage_is_carried_by(&a->alert.outage, a->alert.kind, a->alert.severity))
 		return;

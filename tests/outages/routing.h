@@ -26,9 +26,8 @@ struct routing {
 	/* The last routing_follow() sets a bit for each kind whose alert had a message, and whose alert had its first one. */
 	unsigned sent[CHANNELS], opened[CHANNELS];
 	struct routed_alert loose; /* a closed alert whose episode goes on */
-	int64_t woken_wall_ms,
-		woken_before_wall_ms; /* the beginnings of the last episode, and of the last one that has ended */
-	bool may_outlast; /* the incident of the last episode can pass to another alert */
+	int64_t woken_wall_ms;     /* the beginning of the last episode */
+	bool may_outlast;          /* the incident of the last episode can pass to another alert */
 	struct routed_alert of_kind[ALERT_VOTED_COUNT];
 };
 

@@ -21,7 +21,6 @@
 #define DISPUTE_S        60
 #define DIGEST_S         60
 #define REGIONAL_DELAY_S 900
-#define AFTER_SECOND_S   600 /* until the second outage that has woken within an hour is over */
 #define UNBROKEN_S       600 /* after which an unsteady failure has become worse */
 #define FORECAST_ROUND_S 600
 /* Values of the options. */

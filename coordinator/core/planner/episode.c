@@ -14,15 +14,10 @@ struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms,
 {
 	struct episode e = {.is_open = true, .woken_wall_ms = wall_ms};
 
-	if (waking_is_measured(alert)) {
+	if (waking_is_measured(alert))
 		e.calm_ms = 2 * wait_ms;
-		return e;
-	}
-	if (outage_clock_is_unsteady(alert->outage.break_ms, wait_ms))
+	else if (outage_clock_is_unsteady(alert->outage.break_ms, wait_ms))
 		e.calm_ms = wait_ms;
-	if (alert->woken_before_wall_ms != 0 && e.calm_ms < EPISODE_STEADY_MS &&
-		wall_ms - alert->woken_before_wall_ms < EPISODE_MEMORY_MS)
-		e.calm_ms = EPISODE_STEADY_MS;
 	return e;
 }
 

@@ -7,7 +7,6 @@
  *   --------------------------------------------  ------------------------------------------------
  *   a single outage                               no time
  *   failures less than W apart                    W
- *   the second outage within EPISODE_MEMORY_MS    EPISODE_STEADY_MS
  *   a critical threshold                          2 W, below critical
  *   a partial outage                              W, and 30 checks (partial.h)
  *
@@ -23,7 +22,6 @@
 #include <stdint.h>
 
 #define EPISODE_STEADY_MS (10 * MINUTE_MS)
-#define EPISODE_MEMORY_MS HOUR_MS
 
 /* All zero before the first wake-up. A time of 0 means none. */
 struct episode {

@@ -170,9 +170,8 @@ struct planner_alert {
 	struct planner_wake wake; /* of its monitor */
 	int64_t began_wall_ms;    /* its cause */
 	int64_t opened_wall_ms;
-	int64_t woken_before_wall_ms; /* the start of its monitor's previous episode; 0: none */
-	struct strings joins;         /* law 12: channels that are being woken */
-	struct strings spared;        /* channels that need no opening, see stand_in.h */
+	struct strings joins;  /* law 12: channels that are being woken */
+	struct strings spared; /* channels that need no opening, see stand_in.h */
 	/* If no vote shows an outage: for each target, until when it could not be reached, or 0. Otherwise NULL. */
 	int64_t *failed_wall_ms;
 	struct strings services;

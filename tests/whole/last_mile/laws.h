@@ -55,7 +55,6 @@ struct trouble {
 	bool handled_at_stop;
 	bool interrupted; /* by a restart, so it may have outlasted its wait without waking */
 	/* With wake_after, a failure that has woken can outlast its alert. The judge of waking/ tests for how long. */
-	bool has_woken;                 /* an earlier alert may have */
 	int calm_s;                     /* for which the monitor may have to work */
 	int over_s;                     /* by when those who were woken are told of the end */
 	bool resumes, was_acknowledged; /* this alert may continue such a failure */

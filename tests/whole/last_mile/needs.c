@@ -111,11 +111,10 @@ static int left_of(const struct trouble *before, int started_s)
 static void follow_earlier_alert(
 	const struct court *c, struct trouble *t, const struct trouble *before)
 {
-	t->has_woken = before->has_woken;
 	t->over_s = before->over_s;
 	t->resumes = c->now_s < before->over_s;
 	if (c->world.with[WITH_WAKE_AFTER])
-		t->calm_s = t->has_woken ? AFTER_SECOND_S : WAKE_AFTER_S;
+		t->calm_s = WAKE_AFTER_S;
 	if (!t->resumes)
 		return;
 	t->was_acknowledged = before->acknowledged || before->was_acknowledged;
@@ -181,10 +180,8 @@ static void close_alert(struct court *c, int monitor)
 	}
 	if (c->action_s == c->now_s) /* the closing may precede the keys of its second */
 		c->actions_due = 0;
-	if (t->calm_s > 0 && (t->resumes || t->waking.most_s > 0)) {
-		t->has_woken = true;
+	if (t->calm_s > 0 && (t->resumes || t->waking.most_s > 0))
 		t->over_s = c->now_s + t->calm_s;
-	}
 	t->interrupted = c->world.started_s > t->started_s;
 	t->open = false;
 	t->closed_s = c->now_s;

@@ -68,12 +68,11 @@ struct concern {
 	enum receiver receiver;
 	int monitor;
 	enum problem problem;
-	bool is_woken;                 /* and has not been told that it is over */
-	bool is_vague;                 /* the receiver does not show whether that is still so */
-	bool was_told, is_overdue;     /* the end of the last failure has come, or should have */
-	bool is_second, may_be_second; /* wake-up within an hour */
-	int alarmed_at_s;              /* by a wake-up for this monitor or its server */
-	bool was_left_out;             /* of a wake-up for its server, during the present failure */
+	bool is_woken;             /* and has not been told that it is over */
+	bool is_vague;             /* the receiver does not show whether that is still so */
+	bool was_told, is_overdue; /* the end of the last failure has come, or should have */
+	int alarmed_at_s;          /* by a wake-up for this monitor or its server */
+	bool was_left_out;         /* of a wake-up for its server, during the present failure */
 	bool is_resolved_by_hand;
 	bool is_half_replaced; /* a request to resolve her incident has failed, and may have had its effect */
 	int ready_s;     /* for how long the coordinator has been able and allowed to tell her */

@@ -13,8 +13,6 @@ static int hold_s(const struct bench *b, const struct concern *c, bool surely)
 	if (c->problem == PROBLEM_THRESHOLD)
 		return MAX(2 * bench_wait_s(b),
 			!surely && t->falls >= 3 ? MAX(DAMPED_S, 3 * bench_interval_s(b)) : 0);
-	if (surely ? c->is_second : c->may_be_second)
-		return AFTER_SECOND_S;
 	if (surely)
 		return t->is_unsteady && t->failed_at_s - t->may_fail_from_s < UNBROKEN_S
 			       ? bench_wait_s(b)

@@ -4,8 +4,6 @@
 
 #include <sys/param.h>
 
-#define HOUR_S 3600
-
 /* Whether one wake-up of the receiver of C can stand for C and for MONITOR. */
 static bool groups_with(const struct bench *b, const struct concern *c, int monitor)
 {
@@ -118,26 +116,12 @@ static void note_neighbors(struct bench *b, const struct concern *c, bool is_fir
 	}
 }
 
-static bool is_recent(const struct bench *b, const struct concern *c)
-{
-	return b->now_s - c->woken_at_s < HOUR_S + CHECKS_S;
-}
-
 void pages_note(struct bench *b, struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
 	bool is_first = !c->is_woken || c->is_vague;
-	const struct concern *other =
-		&b->concern[c->receiver == PAGER ? PUSH : PAGER][c->monitor][c->problem];
 
-	/* The wake-ups of a monitor count, whoever has got them. */
-	c->may_be_second = is_recent(b, c) || (c->is_woken && c->may_be_second) ||
-			   (is_recent(b, other) && (other->may_be_second ||
-							   other->woken_at_s < t->may_fail_from_s));
 	if (is_first) {
-		/* A restart forgets earlier wake-ups. */
-		c->is_second = !c->is_vague && b->world.started_s <= c->first_woken_at_s &&
-			       b->now_s - c->first_woken_at_s < HOUR_S - UNBROKEN_S;
 		c->first_woken_at_s = b->now_s;
 		c->lacked = t->lacked;
 		c->had = 0;
