@@ -49,7 +49,7 @@ def test_routes_written(lab: Lab) -> None:
     open_settings(browser, "channels")
     browser.wait_text("h1", "Channels")
     open_settings(browser, "routes")
-    browser.wait_text("main", "every alert goes to everybody: chat, phone.", 60)
+    browser.wait_text("main", "Every alert goes to chat, phone.", 60)
     pick(browser, "Notify", "chat")
     pick(browser, "Services and labels", "tier=gold")
     press(browser, "Add an escalation")
