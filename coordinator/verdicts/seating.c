@@ -17,6 +17,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
+#include "proto/monitor/login_services.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>
@@ -171,6 +172,9 @@ static void replace_watch(struct watched_monitor *wd, const struct monitor *m, i
 	struct watch_rule rule;
 
 	rule_of(m, wd->n_seats, &rule);
+	/* Firewalls allow an address only a few connections a minute to such services, and a lockout looks like an outage. */
+	if (m->type == CHECK_TCP || m->type == CHECK_TLS)
+		rule.takes_samples = login_service_of_monitor(m) == LOGIN_SERVICE_NONE;
 	quorum_reserve(&m->quorum, awaited, &rule.quorum);
 	rule.proof.awaited = (uint8_t)awaited;
 	rule.proof.suspended = wd->proofs.is_incomplete;

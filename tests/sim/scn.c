@@ -156,6 +156,8 @@ static void read_option(struct reader *r, struct scn_monitor *m)
 			set_option(m->options, "organization", json_sprintf("customer%d", n));
 	} else if (reader_accept(r, "canary"))
 		set_option(m->options, "labels", json_pack("{s:s}", "quorate.canary", "true"));
+	else if (reader_accept(r, "port"))
+		m->port = reader_number(r);
 	else if (reader_accept(r, "network"))
 		m->network = reader_number(r);
 	else if (reader_accept(r, "same_seats"))

@@ -12,6 +12,7 @@
  *                [failures WINDOW WARNING% CRITICAL%] [slow_is_down] [parent NAME]
  *                [organization NUMBER] (1 is the default one) [network NUMBER] (default: its own) [canary]
  *                [second_opinion|no_second_opinion] [dispute 1m] [same_seats] (as the first monitor)
+ *                [port 22] (a tcp check instead of http)
  *   monitors N [the same]          named m1 to mN; Q and U: majority, a number or a percentage
  *   webhook                        coordinator.yml has the channel "ops"
  *   latency 80ms                   of a check
@@ -95,6 +96,7 @@ struct scn_monitor {
 	char name[32];
 	json_t *options; /* as in the API */
 	int network;     /* 0: its own */
+	int port;
 	bool same_seats;
 };
 

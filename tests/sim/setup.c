@@ -13,7 +13,7 @@
 #include <string.h>
 
 #define V1   "/api/v1"
-#define SITE "https://www.site" /* and the index of the monitor */
+#define SITE "www.site" /* and the index of the monitor */
 
 static const struct scn *scn;
 static uint64_t the_seed;
@@ -36,7 +36,7 @@ int setup_find_monitor(const struct id *id)
 
 int setup_monitor_at(const char *target)
 {
-	return atoi(target + strlen(SITE));
+	return atoi(strstr(target, SITE) + strlen(SITE));
 }
 
 int setup_find_probe(const char *name)
@@ -108,8 +108,12 @@ const struct registered_probe *setup_add_probes(const struct scn *s, uint64_t se
 /* The target has another path in each revision. */
 static json_t *definition(int monitor)
 {
-	json_t *out = json_pack("{s:s, s:o}", "name", scn->monitor[monitor].name, "http",
-		json_sprintf(SITE "%d.example/%lld", monitor, (long long)machine_now_ms()));
+	int port = scn->monitor[monitor].port;
+	json_t *out =
+		json_pack("{s:s, s:o}", "name", scn->monitor[monitor].name, port ? "tcp" : "http",
+			port ? json_sprintf(SITE "%d.example:%d", monitor, port)
+			     : json_sprintf("https://" SITE "%d.example/%lld", monitor,
+				       (long long)machine_now_ms()));
 
 	json_object_update(out, scn->monitor[monitor].options);
 	return out;
