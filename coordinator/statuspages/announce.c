@@ -189,8 +189,9 @@ static bool is_due(struct mailing *m)
 
 /* A bit for each component. */
 struct outages {
-	uint32_t lasting;  /* its outage is long enough, alone or with those before it */
-	uint32_t resuming; /* it may be between two outages of a crash loop */
+	uint32_t lasting; /* its outage is long enough, alone or with those before it */
+	uint32_t
+		resuming; /* it may be between two outages of a crash loop, or fail some requests */
 };
 
 /* Routes, mutes and acknowledgements concern only the team. */
@@ -208,7 +209,7 @@ static struct outages find_outages(struct coordinator *c, const struct view *v)
 			continue;
 		const struct outage o = alerts_outage(c->alerts, &member->id);
 		int64_t wait_ms = news_wait_ms(&found->m, c->conf.wake_after_ms);
-		if (outage_may_resume(&o, wait_ms, now_ms))
+		if (outage_may_resume(&o, wait_ms, now_ms) || o.is_partial || o.partial_at_ms != 0)
 			out.resuming |= member->components;
 		if (verdicts_public_state(c->verdicts, &member->id, &since_wall_ms) != STATE_DOWN)
 			continue;

@@ -271,6 +271,10 @@ enum monitor_state verdicts_public_state(
 	if ((state == STATE_PENDING || state == STATE_UNDETERMINED) &&
 		outage_of(wd->w, v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN)
 		return STATE_DOWN;
+	if ((state == STATE_UP || state == STATE_DEGRADED) && partial_has_alert(wd->w)) {
+		*since_wall_ms = clock_to_wall_ms(partial_of(wd->w)->since_ms);
+		return STATE_DEGRADED;
+	}
 	return state == STATE_DEGRADED && !is_slow(wd->w) ? STATE_UP : state;
 }
 

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/core/sampling.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/registry/transaction.h"
 #include "coordinator/statuspages/mailing.h"
@@ -14,7 +15,7 @@
 
 #define STEP_MS (30 * SECOND_MS)
 
-/* `script` has a D for each step in which the target is down. `mails` has an O for an outage, and an R for a recovery. */
+/* `script` has a D for each step in which the target is down, and a p if only samples fail. `mails` has an O for an outage, and an R for a recovery. */
 static struct row {
 	const char *name, *alert, *script, *mails;
 } rows[] = {
@@ -43,6 +44,9 @@ static struct row {
 	{"a crash loop below alert.after", "{\"after\": \"100s\", \"wake_after\": \"0s\"}",
 		".DDD.DDD.DDD.DDD.DDD.DDD......................",
 		".....................O......................R."},
+	{"an outage that becomes a partial one", "{}",
+		"ppDDDDDpppppppppp............",
+		".....O....................R.."},
 	{"no wait", "{\"wake_after\": \"0s\"}",
 		".D.D.D..",
 		".OROROR."},
@@ -79,6 +83,18 @@ static void add_page_with_subscriber(void)
 	assert_int_equal(subscription_confirm(s, "a"), SUBSCRIPTION_ACTIVE);
 }
 
+static void fail_sample(const struct monitor *m)
+{
+	struct result r = {.monitor = m->id,
+		.monitor_revision = m->revision,
+		.round = SAMPLE_ROUND_MIN,
+		.verdict = VERDICT_DOWN,
+		.reason = REASON_HTTP_STATUS,
+		.duration_ms = 1};
+
+	(void)verdicts_result(k.c.verdicts, registry_probe(k.c.registry, "probe-0"), &r, "{}");
+}
+
 static void play(void **state)
 {
 	const struct row *row = *state;
@@ -99,7 +115,10 @@ static void play(void **state)
 			verdicts_heard(k.c.verdicts, registry_probe(k.c.registry, "probe-0"));
 			kit_report(
 				&k, 0, m, 0, row->script[step] == 'D' ? VERDICT_DOWN : VERDICT_UP);
-			test_advance(k.c.loop, m->interval_ms);
+			test_advance(k.c.loop, m->interval_ms / 2);
+			if (row->script[step] == 'p')
+				fail_sample(m);
+			test_advance(k.c.loop, m->interval_ms / 2);
 		}
 	}
 	mails[step] = '\0';
