@@ -42,7 +42,7 @@
 #define SAY_ONE_PROVIDER "; their probes share the provider %s"
 #define SAY_ONE_HOST     "; their probes share one host"
 #define SAY_FAILURES     "%d of %d checks failed in the last %s"
-#define SAY_REQUESTS     " of requests fail"
+#define SAY_REQUESTS     " of requests failed"
 #define SAY_SEEN_FROM    "; seen from "
 #define SAY_HTTP_STATUS  "HTTP status %ld"
 #define SAY_DISSENTS     "probe %s (%s) contradicts the quorum on %d of its %d monitors"

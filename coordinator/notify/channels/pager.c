@@ -124,6 +124,7 @@ static char *title_of(const struct pager_options *options, const struct notifica
 	long long count = value_int(n->event.incident, "open", 0);
 	bool ja = n->language == NOTIFICATION_JAPANESE,
 	     is_blind = alert->kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_UNKNOWN;
+	bool is_partial = alert->kind == ALERT_FAILURES;
 	bool is_per_cause =
 		options->incidents == INCIDENTS_PER_CAUSE && n->event.topic == TOPIC_ALERT;
 	char *reason =
@@ -133,11 +134,11 @@ static char *title_of(const struct pager_options *options, const struct notifica
 	char *title = mem_strdup("");
 
 	if (count > 1 && ja)
-		mem_append(&title, "%s%sモニター%lld件が停止しています: ", host,
-			*host ? "上の" : "", count);
+		mem_append(&title, "%s%sモニター%lld件%sしています: ", host, *host ? "上の" : "",
+			count, is_partial ? "でエラーが発生" : "が停止");
 	else if (count > 1)
-		mem_append(
-			&title, "%lld monitors%s%s are down: ", count, *host ? " on " : "", host);
+		mem_append(&title, "%lld monitors%s%s are %s: ", count, *host ? " on " : "", host,
+			is_partial ? "failing" : "down");
 	if (!reason || strstr(n->headline, reason))
 		mem_append(&title, "%s", n->headline);
 	else if (count > 1 || is_blind)
