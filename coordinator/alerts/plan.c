@@ -104,12 +104,18 @@ static int64_t uninformed_until_wall_ms(const struct alerts *a,
 	const struct planner_routing *routing, const struct open_alert *alert)
 {
 	int64_t wall_ms = INT64_MAX;
+	char id[ID_TEXT_SIZE];
 
+	id_format(&alert->doc.id, id);
 	for (size_t i = 0; i < routing->n_targets; i++) {
 		const struct planner_target *t = &routing->targets[i];
-		if ((t->reach == REACH_INFORMS || t->reach == REACH_BOTH) &&
-			history_has_notified(alert->history, t->name))
-			wall_ms = MIN(wall_ms, notify_failed_wall_ms(a->notify, t->name));
+		if ((t->reach != REACH_INFORMS && t->reach != REACH_BOTH) ||
+			!history_has_notified(alert->history, t->name))
+			continue;
+		int64_t failed_wall_ms = notify_failed_wall_ms(a->notify, t->name);
+		/* A message that still waits for its digest does not show that the channel works. */
+		if (failed_wall_ms != 0 || !notify_has_opening(a->notify, t->name, id))
+			wall_ms = MIN(wall_ms, failed_wall_ms);
 	}
 	return wall_ms == INT64_MAX ? 0 : wall_ms;
 }
