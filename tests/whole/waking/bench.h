@@ -162,6 +162,8 @@ void debts_each_second(struct bench *b, struct concern *c);
 void endings_take(struct bench *b, struct concern *c);
 /* A message such as "The alert about shop is closed" can mean the end, if the time for that has come. */
 void endings_take_hint(const struct bench *b, struct concern *c);
+/* Whether the end can have waited for a digest, in which the next wake-up has replaced it. */
+bool endings_may_be_merged(const struct bench *b, const struct concern *c);
 void endings_each_second(struct bench *b, struct concern *c);
 
 #endif

@@ -100,7 +100,7 @@ static void demand_repetition(struct bench *b, struct concern *c)
 	c->reminded_s = lasted_s > 0 ? c->reminded_s + 1 : 0;
 	if (!c->is_woken || lasted_s == 0 || !can_wake(b, c))
 		return;
-	if (t->worked_at_s > MAX(c->alarmed_at_s, t->acknowledged_at_s))
+	if (MIN(t->worked_at_s, t->may_be_down_from_s) > MAX(c->alarmed_at_s, t->acknowledged_at_s))
 		bench_require(b, c, LAW_UNASSUMING, lasted_s <= UNBROKEN_S + CHECKS_S,
 			"an unsteady failure has become an unbroken outage, and nobody is woken");
 	if (b->world.with[WITH_REMINDERS] &&

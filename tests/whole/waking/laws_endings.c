@@ -69,6 +69,11 @@ static bool was_delayed(const struct bench *b, const struct concern *c)
 	return c->over_at_s > c->woken_at_s && ago_s <= (c->receiver == PUSH ? DIGEST_S : 0) + 1;
 }
 
+bool endings_may_be_merged(const struct bench *b, const struct concern *c)
+{
+	return c->receiver == PUSH && c->problem == PROBLEM_THRESHOLD && was_delayed(b, c);
+}
+
 void endings_take(struct bench *b, struct concern *c)
 {
 	if (!c->is_woken)

@@ -96,7 +96,8 @@ void pages_judge(struct bench *b, const struct concern *c, bool is_reminder)
 		bench_require(b, c, LAW_BRIEF, t->may_be_slow_s >= bench_wait_s(b),
 			"a threshold wakes after %d s", t->may_be_slow_s);
 	bench_require(b, c, c->is_resolved_by_hand ? LAW_UNASSUMING : LAW_ONCE,
-		!c->is_woken || c->is_vague || c->is_half_replaced || may_be_worse(b, c),
+		!c->is_woken || c->is_vague || c->is_half_replaced || may_be_worse(b, c) ||
+			endings_may_be_merged(b, c),
 		"woken again after %d s, although it is neither over nor worse", ago_s);
 }
 
@@ -128,7 +129,7 @@ void pages_note(struct bench *b, struct concern *c)
 	} else {
 		c->lacked &= ~targets_traits(&b->world, t->found);
 	}
-	c->had |= t->had | IS_OUTAGE;
+	c->had |= t->had | targets_traits(&b->world, t->found) | IS_OUTAGE;
 	c->woken_at_s = b->now_s;
 	c->reminded_s = 0;
 	c->is_woken = true;

@@ -147,7 +147,7 @@ static void take_loud_items(struct bench *b, struct concern **items, int n, bool
 		if (is_reminder && items[i]->is_woken)
 			continue;
 		pages_note(b, items[i]);
-		items[i]->is_vague = is_mixed;
+		items[i]->is_vague = is_mixed || bench_is_muted(b, items[i]->monitor);
 	}
 }
 
