@@ -144,11 +144,11 @@ def test_dashboard_contacts(lab: Lab) -> None:
     equal(must("GET", receivers)["people"], [ken, {**ken, "name": "mai", "title": "Mai Ito", "email": "ito@example.com"}], "the people after a change")
 
     # An invitation creates the login and the ways, and both stay in one row.
-    link = invite(browser, "佐藤 花子", "responder", "hanako@example.com")
+    link = invite(browser, "佐藤 花子", "responder", "hanako@example.com", identifier="hanako")
     must("POST", f"{V1}/invitation/accept", {"secret": link.partition("=")[2]}, key=None)
     choose(browser, "Editor", row="佐藤 花子")
     browser.wait_text(".toast", "now has the role Editor", 60)
-    equal([(k["role"], k["person"]) for k in c.api.items(f"{V1}/keys") if k["name"] == "佐藤 花子"], [("editor", "default/person")], "her key")
+    equal([(k["role"], k["person"]) for k in c.api.items(f"{V1}/keys") if k["name"] == "佐藤 花子"], [("editor", "default/hanako")], "her key")
     equal(browser.text(".team").count("佐藤 花子"), 1, "her rows")
     look(browser, "team")
     choose(browser, "Stop notifying", row="佐藤 花子")

@@ -3,10 +3,12 @@
 from browser import Browser, fill, press
 
 
-def invite(browser: Browser, name: str, role: str | None, email: str = "") -> str:
+def invite(browser: Browser, name: str, role: str | None, email: str = "", identifier: str = "") -> str:
     """On the page of people: the link for a person with ROLE, or (None) for a wall screen."""
     press(browser, "New person" if role else "Add a wall screen")
     fill(browser, "Name", name)
+    if identifier:
+        fill(browser, "Identifier", identifier)
     if email:
         fill(browser, "Email address", email)
     if role:
