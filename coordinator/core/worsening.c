@@ -31,6 +31,16 @@ static bool is_ban(const struct watch *w, const struct evaluation *s)
 	return balance > 0;
 }
 
+/* A down alert that replaces a flapping one wakes nobody again, so a change for the worse that is waiting has to outlast that. */
+static bool begins_report(
+	const struct evaluation *s, const struct worsening *n, enum alert_kind kind)
+{
+	const struct watch_action *action = s->reported[kind];
+
+	return action &&
+	       (kind != ALERT_DOWN || (action->type == WATCH_OPEN && n->severe_since_ms == 0));
+}
+
 static void follow_outage(struct watch *w, struct evaluation *s, struct watch_timing *t)
 {
 	struct worsening *n = &t->worsening;
@@ -41,8 +51,7 @@ static void follow_outage(struct watch *w, struct evaluation *s, struct watch_ti
 
 	if (kind == ALERT_UNDETERMINED && w->slot[kind].severity != SEVERITY_CRITICAL) {
 		n->is_ban = n->is_disputed = false;
-	} else if (s->reported[kind] &&
-		   (kind != ALERT_DOWN || s->reported[kind]->type == WATCH_OPEN)) {
+	} else if (begins_report(s, n, kind)) {
 		n->is_ban = ban;
 		/* A seat that has not checked since the beginning disputes nothing. */
 		n->is_disputed = !is_certain && t->clock.reached_at_ms > t->clock.failing.from_ms;
