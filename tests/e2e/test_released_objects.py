@@ -38,21 +38,22 @@ monitors:
   - {name: billing, http: "https://example.com/", enabled: false,
      request: {auth: {token_url: "https://example.com/token", user: "urn:acme:monitor", password: {secret: acme/key}}}}
   - {name: cellar, heartbeat: 30d}
+  - {name: payroll, heartbeat: 30d, service: payroll}
   - {name: banner, browser: "https://example.com/", enabled: false, interval: 10m, steps: [{name: accept, click: "#accept", optional: true}]}
 channels:
   - {name: chat, title: 運用チャット, webhook: {secret: acme/chat}, secret: {secret: acme/key}}
   - {name: yuki, webhook: {secret: acme/yuki}, secret: {secret: acme/key}}
   - {name: ken, webhook: {secret: acme/ken}, secret: {secret: acme/key}}
-  - {name: mail, email: {secret: acme/address}, from_name: ACME Status}
+  - {name: mail, email: {secret: acme/address}, from_name: ACME Status, customer: true}
   - {name: pager, pagerduty: {secret: acme/pager}, events_url: "https://pager.example.com/v2/enqueue", incidents: per_cause}
   - {name: push, webhook: {secret: acme/chat}, format: pushover, body: {secret: acme/push}}
 senders:
-  - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500}
+  - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500, customer: true}
   - {name: twilio, account: AC0123456789abcdef0123456789abcdef, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
 people:
   - {name: aiko, channels: [yuki]}
   - {name: ben, channels: [ken]}
-  - {name: unrouted, formerly: [chie], title: Chie Sato, email: chie@example.com, sms: "+819012345678", phone: "+819012345678"}
+  - {name: unrouted, formerly: [chie], title: Chie Sato, email: chie@example.com, sms: "+819012345678", phone: "+819012345678", customer: true}
 groups:
   - {name: team, title: The team, members: [yuki, ken]}
 rotas:
@@ -71,8 +72,10 @@ status_pages:
 PROVIDER_FILE = """
 channels:
   - {name: provider, webhook: {secret: provider}, secret: {secret: key}}
+  - {name: duty, pagerduty: {secret: pager}, events_url: "PAGER_URL"}
 routes:
-  - {name: customers, organizations: [acme], services: [office], to: [provider]}
+  - {name: customers, organizations: [acme], services: [office], to: [provider], shared_ack: true}
+  - {name: pages, organizations: [acme], services: [payroll], to: [duty], wake_after: 1s, reminders: false}
 """
 IMAGE = "data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAUwAOw=="
 
@@ -125,7 +128,7 @@ class Installation:
         """PORTS are those of the receivers that a sample names; empty: any."""
         used_ports.update(ports.values())
         self.lab, self.clock, self.programs = lab, WallClock(lab, "fixed"), NOW
-        self.receivers = {name: Receiver(lab, name, start=False) for name in PEOPLE}
+        self.receivers = {name: Receiver(lab, name, start=False) for name in (*PEOPLE, "duty")}
         for name, receiver in self.receivers.items():
             receiver.port = ports.get(name, receiver.port)
             receiver.start()
@@ -153,6 +156,10 @@ class Installation:
         """The status of a request to ADDRESS, a URL with a secret in its path."""
         return int(self.coordinator.api.get("/" + address.split("/", 3)[3], key=None).status)
 
+    def pages(self) -> list[tuple[str, str]]:
+        """The action and the incident of each event at the provider's PagerDuty."""
+        return [(d.json["event_action"], d.json["dedup_key"]) for d in self.receivers["duty"].deliveries]
+
     def documents(self) -> dict[str, Any]:
         out = {c: without(json.loads(self.quorate("-o", "json", *c.split())), names) for c, names in SHOWN.items()}
         out["results"] = without(self.coordinator.api.items(f"{V1}/monitors/steady/results"), ("row",))
@@ -167,6 +174,20 @@ class Installation:
 
 # ---- writing
 
+def begin_episode(site: Installation, job: str) -> str:
+    """A failure of JOB wakes the provider. The customer acknowledges it, and adds a mute and a maintenance. Returns the incident's key."""
+    c = site.coordinator
+    equal(site.get(job + "/fail"), 200, "a failure of payroll")
+    [(_, incident)] = wait_for(site.pages, "the page", 60)
+    [case] = (alert["case"] for alert in c.alerts() if alert["monitor"]["name"] == "payroll")
+    key = site.lab.secret(site.quorate(*"key add customer --role editor --org acme".split()).strip())
+    c.api.must("POST", f"{V1}/alerts/{case}/ack", {}, key=key)
+    check(c.api.must("GET", f"{V1}/alerts/{case}").get("seen_by_customer"), "the provider stays on duty")
+    c.api.must("POST", f"{V1}/mutes", {"services": ["office"], "for": "1d"}, key=key)
+    c.api.must("POST", f"{V1}/maintenances", {"services": ["office"], "from": "2027-01-10T02:00:00Z", "for": "2h"}, key=key)
+    return str(incident)
+
+
 def fill(site: Installation, released: Released, ask: Callable[[str, str], list[Any]]) -> dict[str, Any]:
     """Lets RELEASED store one of everything, and returns what a later version has to find. ASK(FILE, SQL) queries the store."""
     c, chat = site.coordinator, site.receivers["chat"]
@@ -174,7 +195,8 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
     site.quorate(*"org add acme --title ACME --zone Asia/Tokyo --contact it@acme.example.com --quota monitors=500".split())
     for name, value in (*((r.name, r.url) for r in site.receivers.values()), ("key", chat.secret), ("address", "it@acme.example.com")):
         site.quorate("secret", "set", f"acme/{name}", input=value)
-    site.quorate("secret", "set", "acme/pager", input="invented0123456789invented012345")
+    for name in ("acme/pager", "pager"):
+        site.quorate("secret", "set", name, input="invented0123456789invented012345")
     site.quorate("secret", "set", "acme/push", input=json.dumps({"token": "invented", "user": "invented"}))
     site.quorate("secret", "set", "provider", input=chat.url)
     site.quorate("secret", "set", "key", input=chat.secret)
@@ -182,9 +204,9 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
     site.stop()
 
     site.start(released, -6 * HOUR_S)
-    for file in PROVIDER_FILE, json.dumps({"organization": "acme", "status_pages": [PAGE]}):
+    for file in PROVIDER_FILE.replace("PAGER_URL", site.receivers["duty"].url), json.dumps({"organization": "acme", "status_pages": [PAGE]}):
         site.quorate("apply", "-f", "-", input=file)
-    jobs = {name: c.api.must("GET", f"{V1}/monitors/{name}/heartbeat")["address"] for name in ("taken", "waiting", "steady")}
+    jobs = {name: c.api.must("GET", f"{V1}/monitors/{name}/heartbeat")["address"] for name in ("taken", "waiting", "steady", "payroll")}
     for name, address in jobs.items():
         equal(site.get(address), 200, f"a report of {name}")
         site.lab.wait_state(c, name, "up")
@@ -200,6 +222,7 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
         equal(site.get(jobs[name] + "/fail"), 200, f"a failure of {name}")
     chat.wait("both alerts", type="alert.opened", count=2)
     cases = {alert["monitor"]["name"]: alert["case"] for alert in c.alerts()}
+    incident = begin_episode(site, jobs["payroll"])
     chat.answer = 503
     site.quorate("alert", "ack", cases["taken"], "--comment", "on it")
     wait_for(lambda: chat.deliveries[-1].answered == 503, "a message that has to wait")
@@ -208,7 +231,7 @@ def fill(site: Installation, released: Released, ask: Callable[[str, str], list[
     check(documents["sealed objectives"]["items"], "the sealed month has objectives")
     site.stop()
     return {"ports": {r.name: r.port for r in site.receivers.values()}, "documents": documents, "jobs": jobs, "feed": feed, "cases": cases,
-            "waits": chat.deliveries[-1].id}
+            "waits": chat.deliveries[-1].id, "incident": incident}
 
 
 def save(lab: Lab, facts: dict[str, Any], sample: str, *names: str) -> None:
@@ -269,6 +292,10 @@ def goes_on(site: Installation, facts: dict[str, Any]) -> None:
     for name, case in facts["cases"].items():
         equal(site.get(facts["jobs"][name]), 200, f"a report of {name}")
         chat.wait(f"the recovery of {name}", type="alert.closed", case=case)
+    if "incident" in facts:  # from 0.6.0
+        equal(site.pages(), [], "pages while the episode lasts")
+        equal(site.get(facts["jobs"]["payroll"]), 200, "a report of payroll")
+        equal(wait_for(site.pages, "the end of the episode", 60), [("resolve", facts["incident"])], "events at PagerDuty")
     wait_for(lambda: site.coordinator.status()["outbox"]["pending"] == 0, "all messages")
     equal({d.alert["case"] for d in ken.deliveries}, {facts["cases"]["waiting"]}, "alerts that were escalated")
     equal(yuki.deliveries, [], "messages to the person who was replaced")

@@ -172,7 +172,7 @@ def test_typed_target_defaults_yield(lab: Lab) -> None:
         equal(implied(), {(False, False)}, button)
 
 
-@needs("browser", "released", "slow", seconds=10)
+@needs("browser", "older", seconds=10)
 def test_released_inventory_again(lab: Lab) -> None:
     """Lists of which 0.5.0 has taken the IP addresses change and duplicate nothing. Its coordinator accepts and keeps today's typed monitors."""
     old, c = Released("0.5.0"), lab.coordinator()
