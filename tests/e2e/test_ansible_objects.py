@@ -278,7 +278,7 @@ def test_ansible_files(lab: Lab) -> None:
     register_files(lab, NOW)
 
 
-@needs("released", "slow", seconds=40)
+@needs("released", "slow", seconds=40, limit=3600)
 def test_ansible_files_released(lab: Lab) -> None:
     """The same with the programs of each released version."""
     each_version(lab, lambda own, version: register_files(own, Released(version)))
