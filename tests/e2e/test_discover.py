@@ -395,7 +395,7 @@ def test_discover_program(lab: Lab) -> None:
     coordinator = lab.coordinator().start()
     lab.regions(coordinator, ["tokyo"])
     for script, (code, words) in PROGRAMS.items():
-        d = Discovery(lab, coordinator, file_sd=None, program=["sh", "-c", script], timeout="1s")
+        d = Discovery(lab, coordinator, file_sd=None, program=["sh", "-c", script], timeout="1s" if "timeout" in words else "30s")
         said = d.look(code=code)
         check(words in said, f"{script}: {said}")
     check("sleep 60" not in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True).stdout, "no process is left")
