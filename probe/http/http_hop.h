@@ -21,8 +21,10 @@
 
 #include <curl/curl.h>
 
-#define HTTP_READ_BYTES                                                                            \
-	2048L /* libcurl reads this a hundred times before other events have a turn */
+/* The receive buffer of the curl program. If the last DATA frame of an HTTP/2 response overflows the buffer, libcurl 7.88
+ * never notices the end of the stream. The buffer has to hold the decoded headers and one read from the connection, which is
+ * 16 KiB with TLS and 32 KiB without, so libcurl's default of 16 KiB is too small. */
+#define HTTP_READ_BYTES       102400L
 #define HTTP_USER_AGENT       "quorate/" QUORATE_VERSION
 #define HTTP_HEADER_BYTES_MAX 262144 /* as in Chromium */
 #define HTTP_HEADER_LINES_MAX 2000   /* looking up a header in libcurl reads all of them */
