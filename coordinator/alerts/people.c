@@ -279,7 +279,7 @@ static bool is_refused(struct alerts *a, const struct open_alert *alert,
 		alert_state_for(&alert->doc, false) == ALERT_ACKNOWLEDGED &&
 		provider_stays_on_duty(a, alert)) {
 		tr_format(why, ALERT_WHY_SIZE,
-			"alert %s was acknowledged by the provider; only the provider can undo that",
+			"alert %s was acknowledged by the provider; only the provider can undo that, unless its routes have shared_ack",
 			alert->doc.case_id);
 		return true;
 	}

@@ -361,6 +361,8 @@ static void test_who_acts_for_the_provider(void **state UNUSED)
 			alert_awaits_provider(alerts_get(co.alerts, case_id)), who == CUSTOMER);
 		assert_int_equal(act_as(CUSTOMER, case_id, "reopen"),
 			who == CUSTOMER || who == PROVIDER ? 200 : 409);
+		if (who == OPERATOR)
+			assert_non_null(strstr(client_body(&c), "shared_ack"));
 		assert_int_equal(act_as(OPERATOR, case_id, "reopen"), 200);
 	}
 	assert_int_equal(act_as(CUSTOMER, case_id, "close"), 200);
