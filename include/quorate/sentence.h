@@ -245,8 +245,8 @@
 	NAMED(PUSHOVER_REQUEST, "Pushover rejects the request; check the URL and 'body'", \
 		.ja = "Pushoverがリクエストを受け付けません。URLと「body」を確認してください") \
 	NAMED(PUSHOVER_NO_DEVICE, "the Pushover account has no active device", .ja = "Pushoverのアカウントに有効な端末がありません") \
-	NAMED(APPRISE_FAILED, "Apprise could not send to at least one of its services", \
-		.ja = "Appriseが 1 つ以上のサービスに送信できませんでした") \
+	NAMED(APPRISE_FAILED, "Apprise could not send to at least one of its services, or none has the tag in body", \
+		.ja = "Appriseが 1 つ以上のサービスに送信できなかったか、body の tag に一致するサービスがありません") \
 	NAMED(NO_CALLBACK, "no request from Twilio reached callback_url, so calls have no message; check the door's certificate and the firewall", \
 		.ja = "Twilioからcallback_urlに接続がなく、電話で内容を読み上げられません。証明書とファイアウォールを確認してください") \
 	NAMED(DAILY_LIMIT, "the limit of %lld messages in 24 hours is reached (most_a_day)", .ja = "24 時間の上限 $1 件（most_a_day）に達しました") \

@@ -273,19 +273,18 @@ static void on_tried(void *outcome, const struct trial_result *result)
 	*(const char **)outcome = result->problem ? "fails" : result->warning ? "warns" : "passes";
 }
 
-static void apprise_goes_on_after_one_retry(void **state)
+static void apprise_is_retried_like_any_webhook(void **state)
 {
 	static const struct {
 		const char *path, *response;
 		int requests, left; /* of two messages, after a minute */
-		bool is_reported;
 		const char *test;
 	} rows[] = {
-		{"/notify/key", HTTP(424, ""), 4, 1, true, "fails"},
-		{"/notify/key", HTTP(500, ""), 4, 2, false, "fails"},
-		{"/notify/key", HTTP(204, ""), 2, 0, false, "warns"},
-		{"/hook", HTTP(424, ""), 4, 2, false, "fails"},
-		{"/hook", HTTP(204, ""), 2, 0, false, "passes"},
+		{"/notify/key", HTTP(424, ""), 4, 2, "fails"},
+		{"/notify/key", HTTP(500, ""), 4, 2, "fails"},
+		{"/notify/key", HTTP(204, ""), 2, 0, "warns"},
+		{"/hook", HTTP(424, ""), 4, 2, "fails"},
+		{"/hook", HTTP(204, ""), 2, 0, "passes"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct channel_conf conf = {0};
@@ -299,7 +298,7 @@ static void apprise_goes_on_after_one_retry(void **state)
 		test_advance(s->f->loop, MINUTE_MS);
 		assert_int_equal(s->receiver.n, rows[i].requests);
 		assert_int_equal(s->notify->counts.pending, rows[i].left);
-		assert_int_equal(reported[0] != '\0', rows[i].is_reported);
+		assert_string_equal(reported, "");
 		assert_true(notify_try(s->notify, "c", false, on_tried, &test));
 		test_advance_until(s->f->loop, test);
 		assert_string_equal(test, rows[i].test);
@@ -318,7 +317,7 @@ static void close_alert(struct stage *s, int alert, int number)
 	json_decref(body);
 }
 
-static void apprise_loses_no_open_alert(void **state)
+static void apprise_loses_no_message(void **state)
 {
 	static const char *const digests[] = {"\"digest\":\"0s\"", "\"digest\":\"30s\""};
 	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
@@ -333,15 +332,13 @@ static void apprise_loses_no_open_alert(void **state)
 			open_alert(s, alert, "shop");
 		test_advance(s->f->loop, 10 * MINUTE_MS);
 		assert_int_equal(s->notify->counts.pending, 3);
-		assert_in_range(s->receiver.n, 4, 3 * 4);
-		int before = s->receiver.n;
+		assert_non_null(strstr(reported, "tag"));
 		close_alert(s, 2, 4);
 		test_advance(s->f->loop, MINUTE_MS);
-		assert_int_equal(s->receiver.n, before + 2);
-		assert_int_equal(s->notify->counts.dead, 2);
 		SCRIPT(s, OK200);
-		test_advance(s->f->loop, 15 * MINUTE_MS);
-		assert_int_equal(s->notify->counts.sent, 2);
+		test_advance(s->f->loop, 2 * MINUTE_MS);
+		assert_int_equal(s->notify->counts.dead, 0);
+		assert_int_equal(s->notify->counts.sent, 4);
 		assert_string_equal(reported, "");
 		teardown(state);
 		schema_clear(&channel_conf_schema, &conf);
@@ -388,8 +385,8 @@ int main(void)
 		cmocka_unit_test(a_message_that_is_always_refused_delays_no_other),
 		cmocka_unit_test(every_failure_of_a_channel_for_people_is_reported),
 		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
-		cmocka_unit_test(apprise_goes_on_after_one_retry),
-		cmocka_unit_test(apprise_loses_no_open_alert),
+		cmocka_unit_test(apprise_is_retried_like_any_webhook),
+		cmocka_unit_test(apprise_loses_no_message),
 		cmocka_unit_test(a_passed_test_sends_what_waits),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
