@@ -176,14 +176,14 @@ static const struct failure {
 	{"phone", TWILIO_STATUS("CA", "completed"), 20 * SECOND_MS, "callback_url", "証明書", 2 * 6},
 	/* rejected */
 	{NULL, HTTP(401, "{}"), 0, "401", NULL, 0},
-	{"pushover", HTTP(400, "{\"user\":\"invalid\",\"errors\":[\"user key is invalid\"]}"), 0, "'user'", "「user」", 1},
-	{"pushover", HTTP(400, "{\"message\":\"cannot be blank\"}"), 6 * MINUTE_MS, "'message'", "「message」", 1},
+	{"pushover", HTTP(400, "{\"status\":0,\"user\":\"invalid\",\"errors\":[\"user key is invalid\"]}"), 0, "'user'", "「user」", 1},
+	{"pushover", HTTP(400, "{\"status\":0,\"message\":\"cannot be blank\"}"), 6 * MINUTE_MS, "'message'", "「message」", 1},
 	/* moved */
 	{NULL, MOVED302, 6 * MINUTE_MS, "302", NULL, 0},
 	{"telegram", SUPERGROUP, 0, "-1004001", NULL, 0},
 	/* rate limited */
 	{NULL, HTTP(429, "{}"), 7 * MINUTE_MS, "429", NULL, 0},
-	{"pushover", HTTP(429, "{}"), 0, "monthly", "月間", 1},
+	{"pushover", HTTP(429, "{\"status\":0}"), 0, "monthly", "月間", 1},
 	{"ntfy", HTTP(429, "daily message quota reached"), 0, "daily", "1日", 0},
 };
 // clang-format on
@@ -249,6 +249,34 @@ static void every_failure_of_a_channel_for_people_is_reported(void **state UNUSE
 			if ((*type)->for_people && channel_sample_of(*type)->url_key)
 				check_failure(channel_sample_of(*type), f);
 	}
+}
+
+static void check_retry_after_filter(const struct channel_sample *t)
+{
+	static const char *const pages[] = {HTTP(400, "<html>"), HTTP(403, "<html>"),
+		HTTP(404, "<html>"), HTTP(429, "<html>"),
+		HTTP(403, "{\"status\":403,\"message\":\"Forbidden\"}")};
+	for (size_t i = 0; t->url_key && i < ARRAY_LEN(pages); i++) {
+		struct channel_conf conf = {0};
+		void *state;
+		assert_int_equal(setup(&state), 0);
+		struct stage *s = state;
+		s->receiver.script = (const char *const[]){pages[i], NULL};
+		configure(s, t, "/h", &conf);
+		open_alert(s, 1, "shop");
+		test_advance(s->f->loop, 15 * SECOND_MS);
+		if (s->receiver.n < 2 || s->notify->counts.dead > 0)
+			fail_msg("%s does not retry soon after %s", t->type, pages[i]);
+		teardown(&state);
+		schema_clear(&channel_conf_schema, &conf);
+	}
+}
+
+static void the_page_of_a_filter_pauses_no_channel(void **state UNUSED)
+{
+	check_retry_after_filter(&pushover);
+	for (const struct channel_type *const *type = channel_types; *type; type++)
+		check_retry_after_filter(channel_sample_of(*type));
 }
 
 static void telegram_follows_a_new_id(void **state)
@@ -351,7 +379,7 @@ static void a_passed_test_sends_what_waits(void **state)
 		const struct channel_sample *channel;
 		const char *response;
 	} rows[] = {
-		{&pushover, HTTP(429, "{}")},
+		{&pushover, HTTP(429, "{\"status\":0}")},
 		{&pushover,
 			"HTTP/1.1 429 X\r\nRetry-After: 600\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"},
 		{channel_sample_of(&webhook_channel), HTTP(424, "")},
@@ -384,6 +412,7 @@ int main(void)
 		cmocka_unit_test(an_unknown_refusal_is_retried),
 		cmocka_unit_test(a_message_that_is_always_refused_delays_no_other),
 		cmocka_unit_test(every_failure_of_a_channel_for_people_is_reported),
+		cmocka_unit_test(the_page_of_a_filter_pauses_no_channel),
 		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
 		cmocka_unit_test(apprise_is_retried_like_any_webhook),
 		cmocka_unit_test(apprise_loses_no_message),

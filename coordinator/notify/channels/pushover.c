@@ -84,7 +84,14 @@ static void judge_rejection(const struct post_answer *answer, struct delivery_re
 	size_t i = 0;
 	while (i < ARRAY_LEN(request_fields) && !json_object_get(body, request_fields[i].name))
 		i++;
+	const json_t *status = json_object_get(body, "status");
+	bool is_pushovers = json_is_integer(status) && json_integer_value(status) == 0;
 	json_decref(body);
+	if (!is_pushovers) { /* a proxy or a filter may let the next attempt pass */
+		if (answer->status != 429)
+			out->outcome = DELIVERY_DENIED;
+		return;
+	}
 	if (answer->status == 429) {
 		post_deny(answer, SAY_PUSHOVER_QUOTA, out);
 	} else if (i == ARRAY_LEN(request_fields)) {
