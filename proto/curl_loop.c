@@ -9,6 +9,7 @@
 #include "proto/curl_loop.h"
 
 #include "proto/base/arrival.h"
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -17,6 +18,8 @@
 #include <utlist.h>
 
 #define NUDGE_MS 500
+/* Longer than the 118 s after which libcurl discards an idle connection. */
+#define NO_REUSE_MS 180000
 
 struct transfer {
 	struct transfer *next, *prev;
@@ -48,8 +51,9 @@ struct curl_loop {
 	struct watched *watched;
 	struct watched *at_work; /* curl acts on it, and may change what it waits for; NULL: none */
 	uint64_t turn;
-	bool stamps;           /* see curl_loop_stamp_arrivals() */
-	int ready_fd;          /* the socket for which curl was called */
+	int64_t no_reuse_until_ms; /* see avoid_dead_connections() */
+	bool stamps;               /* see curl_loop_stamp_arrivals() */
+	int ready_fd;              /* the socket for which curl was called */
 	int64_t arrived_at_us; /* of the bytes that waited in it; 0: unknown, or curl has returned */
 	const struct egress_rules
 		*rules; /* see curl_loop_set_egress(); NULL: every address is permitted */
@@ -64,6 +68,13 @@ static void add(struct curl_loop *cl, CURL *easy)
 		log_error("curl.add error=%s", log_quote(curl_multi_strerror(code)));
 		ensure(code == CURLM_OK);
 	}
+}
+
+static bool is_connecting(const struct transfer *t)
+{
+	curl_off_t connected_us = 0;
+	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected_us);
+	return connected_us == 0;
 }
 
 static void reap(struct curl_loop *cl)
@@ -85,6 +96,8 @@ static void reap(struct curl_loop *cl)
 			add(cl, easy);
 			continue;
 		}
+		if (code != CURLE_OK && !is_connecting(t))
+			cl->no_reuse_until_ms = clock_now_ms() + NO_REUSE_MS;
 		t->needs_nudges = false;
 		if (!t->stays)
 			curl_loop_cancel(cl, easy);
@@ -105,13 +118,6 @@ static void act(struct curl_loop *cl, curl_socket_t fd, int what)
 static void on_timer(void *arg)
 {
 	act(arg, CURL_SOCKET_TIMEOUT, 0);
-}
-
-static bool is_connecting(const struct transfer *t)
-{
-	curl_off_t connected_us = 0;
-	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected_us);
-	return connected_us == 0;
 }
 
 /*
@@ -274,6 +280,18 @@ static void let_resolve(struct curl_loop *cl, struct transfer *t)
 		timer_set(&cl->nudge, NUDGE_MS);
 }
 
+/*
+ * libcurl keeps an HTTP/2 connection after a timeout, and each retry renews its idle time. Its other idle connections may be
+ * dead too, and it has no call that closes them. So after a failure, transfers bypass them until all have expired.
+ */
+static void avoid_dead_connections(const struct curl_loop *cl, CURL *easy)
+{
+	if (clock_now_ms() >= cl->no_reuse_until_ms)
+		return;
+	curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+}
+
 void curl_loop_start(struct curl_loop *cl, CURL *easy, curl_done_fn done, void *arg)
 {
 	ensure(cl->rules == NULL); /* such transfers need a limit */
@@ -286,6 +304,7 @@ void curl_loop_start_within(
 {
 	struct transfer *t = transfer_new(cl, easy, done, arg);
 	let_resolve(cl, t);
+	avoid_dead_connections(cl, easy);
 	if (cl->rules != NULL) {
 		t->egress = mem_alloc(sizeof(*t->egress));
 		egress_start(t->egress, cl->rules, easy, timeout_ms);
