@@ -271,8 +271,8 @@ json_t *value_at(const json_t *document, const char *path)
 
 const char *value_text(const json_t *document, const char *path, const char *otherwise)
 {
-	static char made[8][32];
-	static unsigned next;
+	static _Thread_local char made[8][32];
+	static _Thread_local unsigned next;
 	const json_t *v = value_at(document, path);
 	char *text = made[next++ % ARRAY_LEN(made)];
 

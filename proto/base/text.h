@@ -60,7 +60,7 @@ char *text_double(char out[32], double value);
 /* The value at PATH ("monitor.name") in DOCUMENT, borrowed; NULL: there is none. */
 json_t *value_at(const json_t *document, const char *path);
 /* Returns the value at PATH as a string, or OTHERWISE if it is missing or null. Numbers and
- * booleans are converted into a few rotating static buffers. */
+ * booleans are converted into a few rotating buffers of the calling thread. */
 const char *value_text(const json_t *document, const char *path, const char *otherwise);
 int64_t value_int(const json_t *document, const char *path, int64_t otherwise);
 /* Formats any value briefly: a list as "[a, b]", an object as JSON, null as "none". The caller
