@@ -69,6 +69,8 @@ const struct translation catalog_ja[] = {
 	{"a string", "文字列"},
 	{"a number", "数値"},
 	{"a boolean", "真偽値"},
+	{" (for a number, remove the quotes)", "（数値は引用符で囲まないでください）"},
+	{" (it contains a no-break space, U+00A0)", "（ノーブレークスペース U+00A0 が含まれています）"},
 	{" (for a string, put it in quotes)", "（文字列は引用符で囲んでください）"},
 	{"no unit, such as s or m", "s や m などの単位がありません"},
 	{"needs a unit, for example %ss", "には単位が必要です（例：%ss）"},

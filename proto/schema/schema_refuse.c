@@ -125,10 +125,25 @@ void schema_refuse(const struct decoder *d, const struct schema_place *at, const
 		accepts);
 }
 
+/* Explains why a value that looks right has the wrong type. */
+static const char *type_hint(const struct schema_place *at)
+{
+	enum field_type type = at->f->type;
+	const char *text = json_string_value(at->in);
+
+	if ((type == FIELD_STRING || type == FIELD_CREDENTIAL) && json_is_number(at->in))
+		return tr(" (for a string, put it in quotes)");
+	if (text != NULL && strstr(text, "\xc2\xa0") != NULL)
+		return tr(" (it contains a no-break space, U+00A0)");
+	json_t *bare = text != NULL ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
+	bool is_quoted = (type == FIELD_INT || type == FIELD_NUMBER) && json_is_number(bare);
+
+	json_decref(bare);
+	return is_quoted ? tr(" (for a number, remove the quotes)") : "";
+}
+
 void schema_refuse_type(const struct decoder *d, const struct schema_place *at)
 {
-	bool text = at->f->type == FIELD_STRING || at->f->type == FIELD_CREDENTIAL;
-	bool quotable = text && json_is_number(at->in);
 	char found[FOUND_SIZE], shown[FOUND_SIZE + 4] = "", accepts[ACCEPTS_SIZE];
 
 	schema_show(at, found);
@@ -136,7 +151,7 @@ void schema_refuse_type(const struct decoder *d, const struct schema_place *at)
 		tr_format(shown, sizeof(shown), "%s is ", found);
 	field_accepts(at->f, accepts);
 	problems_add(d->problems, at->path, "%s%s%s; accepted: %s", shown, kind_of(at->in),
-		quotable ? tr(" (for a string, put it in quotes)") : "", accepts);
+		type_hint(at), accepts);
 }
 
 /* Writes, for example: "not an option of type http, only of: tcp". */

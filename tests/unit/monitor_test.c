@@ -219,6 +219,8 @@ static void says_what_is_wrong(void **state)
 			"'61s' is too long; accepted: a duration from 100ms to 1m"},
 		{HTTP "interval: 5s\ntimeout: 6s", "m[3].timeout",
 			"6s is longer than the interval (5s); accepted: at most"},
+		{HTTP "quorum: {seats: \"3\"}", "m[3].quorum.seats", "remove the quotes"},
+		{HTTP "quorum: {seats: 3\xc2\xa0}", "m[3].quorum.seats", "no-break space"},
 		{HTTP "enabled: yes", "m[3].enabled", "'yes' is a string; accepted: true or false"},
 		{"name: 5\nhttp: http://x", "m[3].name",
 			"5 is a number (for a string, put it in quotes); accepted: a string"},
