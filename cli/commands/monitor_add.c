@@ -14,6 +14,7 @@
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/monitor/files.h"
+#include "proto/monitor/login_services.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -64,6 +65,23 @@ static void tell_address(struct cli *cli, const json_t *monitor)
 	json_decref(job);
 }
 
+/* This is no warning of the monitor, which every apply would repeat, because a plain check is the safe one for these services. */
+static void note_frozen_server(struct cli *cli, const json_t *monitor)
+{
+	const struct url url = url_split(value_text(monitor, "target", ""));
+	const char *options = login_service_full_check(url_port(&url, 0));
+
+	if (options && text_same(member_text(monitor, "type"), "tcp") &&
+		!json_is_true(value_at(monitor, "request.tls")) &&
+		!value_text(monitor, "request.starttls", NULL) &&
+		json_array_size(value_at(monitor, "request.dialogue")) == 0 &&
+		!text_same(value_text(monitor, "expect.port", NULL), "closed"))
+		cli_note(cli,
+			"This check shows that the port is open, and misses a frozen server. To detect one, use %s --interval 5m.\n"
+			"The server may block the probe for such checks; see 'Services that count connections' in the manual.",
+			options);
+}
+
 /* Creates MONITOR, and appends the response to CREATED. */
 static int post(struct cli *cli, const json_t *monitor, struct files *files, json_t *created)
 {
@@ -82,6 +100,7 @@ static int post(struct cli *cli, const json_t *monitor, struct files *files, jso
 				: NULL,
 			answer);
 		cli_note(cli, "Monitor %s is registered.", value_text(answer, "name", "?"));
+		note_frozen_server(cli, answer);
 	}
 	if (done && !cli->json && text_same(value_text(answer, "type", NULL), "heartbeat"))
 		tell_address(cli, answer);
@@ -168,6 +187,10 @@ static int add(struct cli *cli, const struct args *args, const char *name, json_
 		cli_no_effect(cli, "the name '%s' has no effect: --name overrides it", name);
 	if (args_has(args, "file"))
 		return add_file(cli, args, monitor, created);
+	/* A schedule would not identify its job, and the arguments of a program may be secret. */
+	if (!name && !option && monitor_flags_target(monitor) && !args_has(args, "heartbeat") &&
+		!args_has(args, "program"))
+		json_object_set_new(monitor, "name", json_string(monitor_flags_target(monitor)));
 	if (monitor_flags_check(cli, args, monitor) == -1)
 		return CLI_USAGE;
 	json_t *one = json_pack("[O]", monitor);
@@ -215,6 +238,15 @@ static bool resembles_target(const char *word, int n_operands)
 			      : strchr(word, '.') && strpbrk(word, "/?");
 }
 
+/* Whether WORD ends like "example.com:80-90", or has the form of "192.0.2.1-20". */
+static bool is_range(const char *word)
+{
+	const char *colon = strrchr(word, ':'), *numbers = colon ? colon + 1 : word;
+
+	return strpbrk(word, ".:") && strchr(numbers, '-') &&
+	       numbers[strspn(numbers, "0123456789.-")] == '\0';
+}
+
 /* A file may be named after its site, so this is no error. */
 static void warn_of_file(struct cli *cli, const char *word)
 {
@@ -251,6 +283,10 @@ static int read_operands(struct cli *cli, const struct args *args, json_t *optio
 		}
 		if (*why)
 			return cli_usage(cli, "%s", why);
+		if (!has_target && is_range(args->operand[i]))
+			return cli_usage(cli,
+				"monitor add: '%s' is a range; accepted: one target for each port or address",
+				args->operand[i]);
 		if (!has_target && resembles_target(args->operand[i], n))
 			return cli_usage(cli,
 				"monitor add: '%s' is not a target; accepted: a URL with http:// or "

@@ -83,6 +83,25 @@ enum login_service login_service_of_monitor(const struct monitor *m)
 	return service_at(port);
 }
 
+const char *login_service_full_check(int port)
+{
+	static const uint16_t tls_ports[PORTS_MAX] = {465, 993, 995};
+	static const char *const options[LOGIN_SERVICE_COUNT] = {
+		[LOGIN_SERVICE_SSH] = "--dialogue 'expect: SSH-'",
+		[LOGIN_SERVICE_VNC] = "--dialogue 'expect: RFB'",
+		[LOGIN_SERVICE_MYSQL] = "--starttls mysql",
+		[LOGIN_SERVICE_IMAP] = "--dialogue 'expect: \"* OK\"'",
+		[LOGIN_SERVICE_POP3] = "--dialogue 'expect: +OK'",
+		[LOGIN_SERVICE_SMTP] = "--dialogue 'expect: \"220\"'",
+	};
+
+	if (has_port(tls_ports, port))
+		return "--tls HOST:PORT";
+	return options[has_port(services[LOGIN_SERVICE_SMTP].goodbye_ports, port)
+			       ? LOGIN_SERVICE_SMTP
+			       : service_at(port)];
+}
+
 bool login_service_needs_half_open(int port, enum login_service greeted)
 {
 	enum login_service s = greeted != LOGIN_SERVICE_NONE ? greeted : service_at(port);

@@ -26,6 +26,8 @@ enum login_service {
 enum login_service login_service_of_greeting(const void *data, size_t n);
 /* The service of the tcp or tls monitor M, judged by request.starttls, the greeting that its dialogue expects, or its port. */
 enum login_service login_service_of_monitor(const struct monitor *m);
+/* The options of `monitor add` for a check that needs a response from the service at PORT. NULL: it is no such service. */
+const char *login_service_full_check(int port);
 /* Whether a plain check of PORT has to leave the TCP handshake unfinished. GREETED is what an earlier check has recognized. */
 bool login_service_needs_half_open(int port, enum login_service greeted);
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """A typed target gives the same monitor in the dashboard, in a list and on the command line. There is no probe, so no target is contacted."""
 import json
+import shlex
 
 from browser import Browser, fill, press
 from lab import Lab, check, equal, write
@@ -113,6 +114,7 @@ def test_typed_target_or_name(lab: Lab) -> None:
     for words, expected in (
             ("shop a.test", [("shop", "https://a.test/", True)]),
             ("a.test --name shop --status 200", [("shop", "https://a.test/", True)]),
+            ("--ping a.test", [("a.test", "a.test", None)]), ("--http https://a.test/", [("https://a.test/", "https://a.test/", None)]),
             ("a.test --tcp b.test:9", [("a.test", "b.test:9", None)]),
             ("a.test https://b.test/", [("a.test", "https://b.test/", None)]),
             ("a.test b.test:9 https://c.test/", [(*site, True), ("b.test:9", "b.test:9", None), ("https://c.test/", "https://c.test/", None)]),
@@ -126,12 +128,29 @@ def test_typed_target_or_name(lab: Lab) -> None:
             ("shop", "the target is missing"), ("db:5432", "the target is missing"), ("v1.2", "the target is missing"),
             ("a.test tcp", "the target is missing"), ("a.test tcp b.test:9 c.test:9", "too many arguments"),
             *((f"{word} b.test", f"'{word}' is not a target") for word in ("192.0.2.1/x", "a.test,", "db:5432")),
+            *((word, "is a range") for word in ("a.test:80-90", "192.0.2.1-20", "192.0.2.1-192.0.2.9")),
             ("192.0.2.0/24", "'192.0.2.0/24' is not a target"),
             ("a.test shop", "too many arguments"), ("a.test b.test --name x", "too many arguments"), ("a.test:99999", "65535"),
             ("htps://x", "'htps://x' is not a URL; did you mean 'https://x'?"), ("shop https//x", "'https//x' is not a URL; did you mean 'https://x'?")):
         done = lab.cli(c, "monitor", "add", *words.split())
         check(done.returncode == 2 and error in done.stderr, f"{words}: {done.stderr}")
     equal(stored(c), [], "the monitors of rejected commands")
+
+
+@needs()
+def test_typed_target_frozen(lab: Lab) -> None:
+    """`monitor add` says that a plain check of a login service misses a frozen server, and accepts the options that it suggests."""
+    c = lab.coordinator().start()
+    for port in (22, 25, 110, 143, 993, 3306, 5900):
+        target = f"a.test:{port}"
+        said = lab.cli(c, "monitor", "add", target).stderr
+        check("misses a frozen server" in said, said)
+        options = said.split("To detect one, use ")[1].split(".\n")[0].replace("HOST:PORT", target)
+        done = lab.cli(c, "monitor", "add", target, "--name", f"full {port}", *shlex.split(options))
+        check(done.returncode == 0 and "frozen" not in done.stderr, done.stderr)
+    for words in ("b.test:5432", "b.test:22 --closed"):
+        done = lab.cli(c, "monitor", "add", *words.split())
+        check(done.returncode == 0 and "frozen" not in done.stderr, done.stderr)
 
 
 @needs()
