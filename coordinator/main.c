@@ -19,6 +19,7 @@
 #include "coordinator/jobs/jobs.h"
 #include "coordinator/notify/deadman.h"
 #include "coordinator/notify/notify.h"
+#include "coordinator/notify/forbidden_receivers.h"
 #include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/api/api.h"
 #include "coordinator/api/coordinators.h"
@@ -270,6 +271,7 @@ static void reload(struct program *p)
 	coordinator_conf_proxy(&conf, &p->proxy);
 	notify_configure(p->c.notify, conf.channels.item, conf.channels.n);
 	unknown_organizations_log(p->c.notify);
+	forbidden_receivers_review_all(p->c.notify);
 	notify_set_room(p->c.notify, conf.outbox_mib * MIB);
 	alerts_set_delays(p->c.alerts, conf.regional_delay_ms, conf.wake_after_ms);
 	deadman_configure(p->c.deadman, conf.heartbeats.item, conf.heartbeats.n);
@@ -416,6 +418,7 @@ static int open_parts(struct program *p)
 	if (notify_open_with(&c->notify, &outbox, c->conf.channels.item, c->conf.channels.n) == -1)
 		return -1;
 	unknown_organizations_log(c->notify);
+	forbidden_receivers_review_all(c->notify);
 	notify_set_room(c->notify, c->conf.outbox_mib * MIB);
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;

@@ -136,6 +136,7 @@ static void print_troubles(struct cli *cli, const json_t *status)
 			"%" PRId64 " waiting to be delivered, %" PRId64 " undeliverable", pending,
 			dead);
 	evidence_list(cli, "channel", value_at(status, "notifications.unknown_organizations"));
+	evidence_list(cli, "channel", value_at(status, "notifications.channel_warnings"));
 	print_unrouted(cli, value_at(status, "notifications"));
 	/* A key of organizations does not see the outbox. */
 	if (value_at(status, "outbox"))

@@ -86,7 +86,7 @@ static void count(struct reach *reach, const struct registered *entry)
 
 struct channel_walk {
 	bool found, can_wake;
-	json_t *failing;
+	json_t *failing, *warnings;
 };
 
 static void add_channel(void *arg, const struct channel_facts *facts)
@@ -95,6 +95,9 @@ static void add_channel(void *arg, const struct channel_facts *facts)
 
 	w->found |= facts->type != NULL;
 	w->can_wake |= facts->can_wake;
+	if (facts->warning && json_array_size(w->warnings) < NAMED_MAX)
+		json_array_append_new(
+			w->warnings, json_sprintf("%s: %s", facts->name, facts->warning));
 	if (facts->trouble && json_array_size(w->failing) < NAMED_MAX)
 		json_array_append_new(
 			w->failing, json_pack("{s:s, s:s*, s:o, s:I}", "name", facts->name, "title",
@@ -128,7 +131,7 @@ static json_t *count_json(const struct reach *reach)
 /* Takes STATUS and COUNTED. */
 static void reply(struct api_request *r, json_t *status, json_t *counted)
 {
-	struct channel_walk w = {.failing = json_array()};
+	struct channel_walk w = {.failing = json_array(), .warnings = json_array()};
 	json_t *failing;
 	size_t i;
 
@@ -144,6 +147,9 @@ static void reply(struct api_request *r, json_t *status, json_t *counted)
 	if (json_array_size(unknown) > 0)
 		json_object_set(counted, "unknown_organizations", unknown);
 	json_decref(unknown);
+	if (json_array_size(w.warnings) > 0)
+		json_object_set(counted, "channel_warnings", w.warnings);
+	json_decref(w.warnings);
 	json_object_set_new(counted, "failing_channels", w.failing);
 	json_object_set_new(status, "notifications", counted);
 	api_reply_json(r, 200, status);

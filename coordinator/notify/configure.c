@@ -5,6 +5,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/notify/forbidden_receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -191,6 +192,7 @@ static void channel_open(struct channel *c)
 	c->notify->revision += c->address != 0 && c->address != address;
 	c->address = address;
 	warn_of_grouping(c);
+	forbidden_receivers_review(c);
 	throttle_init(&c->throttle, &type->rate, c->notify->times->again);
 	c->throttle.in_flight = before.in_flight;
 	c->throttle.accepts = before.accepts;
@@ -221,6 +223,7 @@ void channel_free(struct channel *c)
 	}
 	channel_close(c);
 	timer_clear(&c->timer);
+	free(c->unreviewed_origin);
 	free(c->name);
 	free(c);
 }

@@ -5,6 +5,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/notify/forbidden_receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -251,6 +252,7 @@ void notify_close(struct notify *n)
 	content_unref(n->loaded);
 	timer_clear(&n->look);
 	registered_close(n);
+	forbidden_receivers_close(n);
 	curl_loop_free(n->own_tools.curl);
 	free(n->url);
 	free(n);
@@ -332,6 +334,7 @@ void notify_each_channel(
 			.pending = c->pending,
 			.trouble = c->trouble[0] ? c->trouble : NULL,
 			.trouble_ms = c->trouble[0] ? now_ms - c->trouble_since_ms : 0,
+			.warning = c->is_forbidden && !c->trouble[0] ? CHANNEL_NOT_PERMITTED : NULL,
 			.stopped = !c->state,
 			.recipients = c->conf ? recipients_of(&c->conf->to) : NULL};
 		fn(arg, &facts);

@@ -196,6 +196,7 @@ struct channel_facts {
 	bool stopped;        /* the channel sends nothing until the configuration is read again */
 	const struct strings
 		*recipients; /* addresses or numbers; NULL: the type has no such list */
+	const char *warning; /* why its next message is expected to fail; NULL: it is not */
 };
 /* How CHANNEL writes: {"organization", "language", "audience", "subject", "text", "html"}, of which it may have only some. A new
  * reference; NULL: no channel has this name. */

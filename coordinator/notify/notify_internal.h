@@ -169,6 +169,8 @@ struct channel {
 	struct repeating *repeating;
 	struct renewal *renewal; /* uses idle credentials; NULL: the type has none */
 	struct mail_budget budget;
+	char *unreviewed_origin; /* its receiver, until forbidden_receivers.c has resolved it */
+	bool is_forbidden;       /* the policy permitted none of its addresses then */
 };
 
 /* How long a bundle gathers: until no message came for QUIET_MS, and MAX_MS in all. */
@@ -210,6 +212,7 @@ struct notify {
 	struct trial *trials;               /* test messages that are on their way */
 	struct resumed_call *resumed_calls; /* see callbacks.c */
 	const struct outbox_times *times;
+	struct receiver_review *receiver_review; /* see forbidden_receivers.h */
 	struct gather_times gather;
 	/* The latest loss of the connection. The start is 0 if there was none, and the end while it lasts. */
 	int64_t offline_from_ms, offline_to_ms;

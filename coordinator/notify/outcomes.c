@@ -147,6 +147,7 @@ static void retry_all(struct channel *c)
 
 void channel_resume(struct channel *c)
 {
+	c->is_forbidden = false;
 	throttle_resume(&c->throttle);
 	retry_all(c);
 	for (struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next)

@@ -110,6 +110,7 @@ def test_receivers_fenced(lab: Lab) -> None:
     coordinator = lab.coordinator().start()
     keep_secrets(lab, coordinator, chat)
     said(lab, coordinator, "channel", "add", "chat", "webhook={secret: acme/chat}", "secret={secret: acme/chat-key}", "--org", "acme")
+    wait_for(lambda: re.search(r"(?s)acme/chat: .*receivers\.allow", said(lab, coordinator, "status")), "the warning in the status")
     refused = said(lab, coordinator, "channel", "test", "acme/chat", code=1)
     check("may not be contacted by channels of organizations" in refused, refused)
     check("receivers.allow and receivers.ports in coordinator.yml" in refused, refused)

@@ -35,13 +35,14 @@ static char *with_private_key(const char *keys)
 	return out;
 }
 
-static enum delivery_outcome outcome_of(
+static struct delivery_result result_of(
 	struct stage *s, const struct channel_sample *t, const struct refusal *row)
 {
 	const char *const script[] = {row->response, NULL};
 	struct lone_channel c;
 	if (!t->url_key)
-		return smtp_reply_judge(row->stage, row->response);
+		return (struct delivery_result){
+			.outcome = smtp_reply_judge(row->stage, row->response)};
 	char *keys =
 		strcmp(t->type, "lineworks") == 0 ? with_private_key(t->keys) : mem_strdup(t->keys);
 	s->receiver.script = script;
@@ -51,7 +52,7 @@ static enum delivery_outcome outcome_of(
 	lone_close(&c);
 	free(keys);
 	s->receiver.script = NULL;
-	return c.result.outcome;
+	return c.result;
 }
 
 static void only_a_refused_message_is_given_up(void **state)
@@ -60,7 +61,7 @@ static void only_a_refused_message_is_given_up(void **state)
 	for (size_t i = 0; channel_types[i]; i++) {
 		const struct channel_sample *t = channel_sample_of(channel_types[i]);
 		for (size_t k = 0; k < ARRAY_LEN(t->row) && t->row[k].response; k++) {
-			enum delivery_outcome outcome = outcome_of(s, t, &t->row[k]);
+			enum delivery_outcome outcome = result_of(s, t, &t->row[k]).outcome;
 			if (outcome != t->row[k].outcome)
 				fail_msg("%s: outcome %d of %s", t->type, (int)outcome,
 					t->row[k].response);
@@ -80,7 +81,7 @@ static void an_unknown_refusal_is_retried(void **state)
 		struct stage *s = *state;
 		for (size_t k = 0; k < ARRAY_LEN(unknown); k++) {
 			enum delivery_outcome outcome =
-				outcome_of(s, t, &(struct refusal){.response = unknown[k]});
+				result_of(s, t, &(struct refusal){.response = unknown[k]}).outcome;
 			if (outcome != ACCOUNT && outcome != RETRIED)
 				fail_msg("%s: outcome %d of %s", t->type, (int)outcome, unknown[k]);
 		}
@@ -256,20 +257,16 @@ static void check_retry_after_filter(const struct channel_sample *t)
 	static const char *const pages[] = {HTTP(400, "<html>"), HTTP(403, "<html>"),
 		HTTP(404, "<html>"), HTTP(429, "<html>"),
 		HTTP(403, "{\"status\":403,\"message\":\"Forbidden\"}")};
+	void *state;
+	assert_int_equal(setup(&state), 0);
 	for (size_t i = 0; t->url_key && i < ARRAY_LEN(pages); i++) {
-		struct channel_conf conf = {0};
-		void *state;
-		assert_int_equal(setup(&state), 0);
-		struct stage *s = state;
-		s->receiver.script = (const char *const[]){pages[i], NULL};
-		configure(s, t, "/h", &conf);
-		open_alert(s, 1, "shop");
-		test_advance(s->f->loop, 15 * SECOND_MS);
-		if (s->receiver.n < 2 || s->notify->counts.dead > 0)
+		struct delivery_result r =
+			result_of(state, t, &(struct refusal){.response = pages[i]});
+		if (r.pause_ms > 0 || (r.outcome != ACCOUNT && r.outcome != RETRIED &&
+					      r.outcome != DELIVERY_BUSY))
 			fail_msg("%s does not retry soon after %s", t->type, pages[i]);
-		teardown(&state);
-		schema_clear(&channel_conf_schema, &conf);
 	}
+	teardown(&state);
 }
 
 static void the_page_of_a_filter_pauses_no_channel(void **state UNUSED)

@@ -6,6 +6,7 @@
 #include "tests/unit/alert_kit.h"
 #undef request
 
+#include "coordinator/notify/forbidden_receivers.h"
 #include "coordinator/notify/channels/post.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/text.h"
@@ -532,6 +533,25 @@ static void check_refusals(struct own_stage *s, const struct schema *type, json_
 	}
 }
 
+static void note_warning(void *found, const struct channel_facts *facts)
+{
+	*(bool *)found |= facts->warning != NULL;
+}
+
+static bool is_reviewed(void *channel)
+{
+	return !((const struct channel *)channel)->unreviewed_origin;
+}
+
+static bool has_warning(struct own_stage *s)
+{
+	bool found = false;
+	for (struct channel *c = s->notify->channels; c; c = c->next)
+		fixture_wait(s->f, is_reviewed, c);
+	notify_each_channel(s->notify, note_warning, &found);
+	return found;
+}
+
 static void test_every_type(void **state)
 {
 	struct own_stage *s = *state;
@@ -551,6 +571,13 @@ static void test_every_type(void **state)
 			"name", "all", "to", type->name);
 		char *text = json_dumps(in, 0), *name = mem_printf("acme/%s", type->name);
 		set_receivers(s, "acme", text);
+		permit(s, "127.0.0.1/32", s->receiver.port);
+		forbidden_receivers_review_all(s->notify);
+		assert_false(has_warning(s));
+		permit(s, NULL, s->receiver.port);
+		forbidden_receivers_review_all(s->notify);
+		if (!has_warning(s))
+			fail_msg("%s has no warning about its receiver", type->name);
 		if (!strstr(try(s, name), CHANNEL_NOT_PERMITTED))
 			fail_msg("%s is not under the address policy: %s", type->name, s->trouble);
 		free(name);
