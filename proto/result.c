@@ -213,6 +213,7 @@ static const struct field result_fields[] = {
 	TEXT(address, ADDRESS_MAX, "The address and port that were connected to."),
 	INT(status, 0, 999, "Status code."),
 	INT(bytes, 0, COUNT_MAX, "Bytes of the body."),
+	INT(decoded_bytes, 0, COUNT_MAX, "Bytes of the body after decompression, with `request.compression` or if it was decompressed."),
 	{.name = "value", .type = FIELD_CUSTOM, .offset = OF(value), .custom = &number_custom,
 		.doc = "The number extracted from the body (expect.value)."},
 	{.name = "seen", .type = FIELD_CUSTOM, .offset = OF(seen), .custom = &seen_custom,
@@ -290,7 +291,7 @@ void result_unset_zeroed(struct result *r)
 	struct certificate *c = &r->certificate;
 	p->resolve_us = p->connect_us = p->tls_us = UNSET;
 	p->first_byte_us = p->transfer_us = p->total_us = UNSET;
-	r->status = r->bytes = UNSET;
+	r->status = r->bytes = r->decoded_bytes = UNSET;
 	r->value = NAN;
 	c->chain_ends_wall_ms = UNSET;
 	c->not_before_wall_ms = c->not_after_wall_ms = c->days = c->key_bits = c->sent = UNSET;

@@ -24,7 +24,7 @@ static const struct phrase {
 	PHRASE(",\"duration_ms\":"), PHRASE(",\"age_ms\":"), PHRASE(",\"verdict\":\""), PHRASE(",\"detail\":\""),
 	PHRASE(",\"phases\":{\"resolve_us\":"), PHRASE(",\"connect_us\":"), PHRASE(",\"tls_us\":"), PHRASE(",\"first_byte_us\":"),
 	PHRASE(",\"transfer_us\":"), PHRASE(",\"total_us\":"), PHRASE(",\"address\":\""), PHRASE(",\"status\":"),
-	PHRASE(",\"bytes\":"), PHRASE(",\"certificate\":"), PHRASE(",\"issuer\":\""), PHRASE(",\"names\":\""),
+	PHRASE(",\"bytes\":"), PHRASE(",\"decoded_bytes\":"), PHRASE(",\"certificate\":"), PHRASE(",\"issuer\":\""), PHRASE(",\"names\":\""),
 	PHRASE(",\"not_before\":\""), PHRASE(",\"not_after\":\""), PHRASE(",\"key_type\":\""), PHRASE(",\"key_bits\":"),
 	PHRASE(",\"signature\":\""), PHRASE(",\"tls_version\":\""), PHRASE(",\"cipher\":\""), PHRASE(",\"loop_lag_us\":"),
 	// clang-format on

@@ -173,7 +173,9 @@ struct result {
 	struct phases phases;
 	char *address; /* the address actually connected to: "192.0.2.1:443"; NULL: none */
 	int64_t status;
-	int64_t bytes;      /* of the body as received */
+	int64_t bytes; /* of the body as received */
+	/* Of the body after decompression. UNSET: compression was neither requested nor undone, or the body is invalid. */
+	int64_t decoded_bytes;
 	double value;       /* the number extracted from the body; NAN: none */
 	char *http_version; /* the version used, unless it is "1.1"; may be NULL */
 	char *body_excerpt; /* of a failed content check; at most BODY_EXCERPT_MAX_BYTES of UTF-8 */

@@ -92,6 +92,7 @@ static void record(struct http_chain *chain, const char *target)
 	phases_add(&result->phases, &hop->phases);
 	result->status = hop->status;
 	result->bytes = hop->bytes;
+	result->decoded_bytes = http_coding_decoded_bytes(hop);
 	bool usual = hop->http_version == NULL || strcmp(hop->http_version, "1.1") == 0;
 	mem_set(&result->http_version, usual ? NULL : hop->http_version);
 	if (hop->address[0] != '\0')

@@ -54,6 +54,16 @@ void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_M
 		http_decoder_error(hop->decoder));
 }
 
+/* With request.compression, an uncompressed body has this size too, because the coordinator could not tell its result from
+ * that of an older probe. */
+int64_t http_coding_decoded_bytes(const struct http_hop *hop)
+{
+	bool applies =
+		hop->decoder != NULL || (hop->unfolds && hop->check->monitor->request->compression);
+	return applies && hop->bytes != UNSET && !hop->unreadable ? (int64_t)hop->body.bytes
+								  : UNSET;
+}
+
 bool http_coding_is_folded(const struct http_hop *hop)
 {
 	return !hop->unfolds && is_compressed(hop);

@@ -177,6 +177,8 @@ enum http_decoder_state http_coding_take(
 	struct http_hop *hop, const char *data, size_t n, size_t nested_max_bytes);
 /* Writes why the body is `unreadable`. */
 void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BYTES]);
+/* The `decoded_bytes` of a result. */
+int64_t http_coding_decoded_bytes(const struct http_hop *hop);
 /* Whether the body was kept in its compressed form. */
 bool http_coding_is_folded(const struct http_hop *hop);
 

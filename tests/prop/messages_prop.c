@@ -131,6 +131,7 @@ static void make_result(struct result *r)
 	r->body_excerpt = next() & 1 ? text(BODY_EXCERPT_MAX_BYTES) : NULL;
 	r->phases.total_us = number(60000000);
 	r->status = next() & 1 ? below(500) + 100 : UNSET;
+	r->decoded_bytes = next() & 1 ? number(BIG) : UNSET;
 	r->ping.sent = next() & 1 ? number(100) : UNSET;
 }
 

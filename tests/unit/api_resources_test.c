@@ -1420,6 +1420,30 @@ static void expect_documented_labels(const char *sample, size_t name_bytes)
 	free(name);
 }
 
+static void test_metric_of_the_body_size(void **state UNUSED)
+{
+	add_region_and_probe();
+	co.conf.metrics.series = 1000;
+	expect_status(201, ask("POST", "/api/v1/monitors",
+				   "{\"name\":\"plain\",\"http\":\"https://a.example/\"}"));
+	expect_status(201, ask("POST", "/api/v1/monitors",
+				   "{\"name\":\"packed\",\"http\":\"https://a.example/\","
+				   "\"request\":{\"compression\":true}}"));
+	results =
+		json_loads("[{\"probe\":\"old\",\"region\":\"r\",\"verdict\":\"up\",\"bytes\":50},"
+			   "{\"probe\":\"new\",\"region\":\"r\",\"verdict\":\"up\",\"bytes\":50,"
+			   "\"decoded_bytes\":4000}]",
+			0, NULL);
+	expect_status(200, ask_as(ROLE_VIEWER, "GET", "/metrics", "", NULL));
+#define SIZE_OF(monitor, probe)                                                                    \
+	"probe_http_uncompressed_body_length{monitor=\"" monitor "\",probe=\"" probe               \
+	"\",region=\"r\"}"
+	assert_true(has_line(SIZE_OF("plain", "old") " 50"));
+	assert_true(has_line(SIZE_OF("plain", "new") " 4000"));
+	assert_true(has_line(SIZE_OF("packed", "new") " 4000"));
+	assert_null(strstr(client_body(&c), SIZE_OF("packed", "old")));
+}
+
 static void test_metrics(void **state UNUSED)
 {
 	const char *body;
@@ -1598,6 +1622,7 @@ int main(void)
 		TEST(test_status),
 		TEST(test_channel_test),
 		TEST(test_metrics),
+		TEST(test_metric_of_the_body_size),
 		cmocka_unit_test(test_metrics_numbers),
 		TEST(test_metrics_labels),
 		TEST(test_metrics_limit),

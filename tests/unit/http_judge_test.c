@@ -509,13 +509,17 @@ static void compression_is_asked_for_only_on_request(void **state UNUSED)
 	check_cases("http", plain_port, &cases[0], 1);
 	int64_t plain_bytes = kit.result.bytes;
 	assert_int_equal(plain_bytes, strlen("{\"status\": \"packed\"}"));
+	assert_int_equal(kit.result.decoded_bytes, UNSET);
 	check_cases("http", plain_port, &cases[1], 1);
 	assert_int_not_equal(kit.result.bytes, plain_bytes); /* it did come compressed */
+	assert_int_equal(kit.result.decoded_bytes, plain_bytes);
 	check_cases("http", plain_port, &cases[2], 1);
 	assert_int_not_equal(kit.result.bytes, plain_bytes);
+	assert_int_equal(kit.result.decoded_bytes, plain_bytes);
 	/* a body of which nothing is expected stays as it came, and is shown to nobody */
 	check_cases("http", plain_port, &cases[3], 1);
 	assert_null(kit.result.body_excerpt);
+	assert_int_equal(kit.result.decoded_bytes, UNSET);
 }
 
 /* Answers "needle", which is said to be in the coding that the path names. */

@@ -256,9 +256,10 @@ static void result_samples(void *arg, const char *probe, const char *region, con
 	certificate_sample(s, r);
 	connection_samples(s, r);
 	seen_sample(s, r);
-	if (check_traits(type)->one_response &&
-		!of->m->request->compression) /* a result has the size as received */
-		sample(s, FAMILY_HTTP_BODY, "", r->bytes, 1);
+	/* With compression, `bytes` is the wrong size, also if an older probe reports no other. */
+	bool is_plain = r->decoded_bytes == UNSET && !of->m->request->compression;
+	if (check_traits(type)->one_response)
+		sample(s, FAMILY_HTTP_BODY, "", is_plain ? r->bytes : r->decoded_bytes, 1);
 	if (samples_of[check_traits(type)->metrics])
 		samples_of[check_traits(type)->metrics](s, r);
 }
