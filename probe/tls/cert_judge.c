@@ -115,6 +115,9 @@ static void add_issuer(struct flaws *f, X509 *x, int depth)
 			"");
 	else if (depth == 0)
 		add_name(f, UNKNOWN_ISSUER, "is issued by ", issuer, ", which is not trusted");
+	else if (tells_issuer(x) && X509_self_signed(x, 0) != 1) /* it may name a root, too */
+		add_name(f, UNKNOWN_ISSUER, "leads to ", issuer,
+			", which is not trusted, or is an intermediate that the server omits");
 	else
 		add_name(f, UNKNOWN_ISSUER, "leads to ", issuer, ", which is not trusted");
 }
@@ -302,14 +305,23 @@ static enum reason conclude(const struct flaws *f, char detail[RESULT_DETAIL_MAX
 	return reason;
 }
 
+/* Other kinds of keys have fixed sizes. Those of ML-DSA are large, but cheap to use. */
+static bool may_have_any_size(const EVP_PKEY *key)
+{
+	int kind = key != NULL ? EVP_PKEY_get_base_id(key) : EVP_PKEY_NONE;
+	return kind == EVP_PKEY_RSA || kind == EVP_PKEY_RSA_PSS || kind == EVP_PKEY_DSA;
+}
+
 /* What such a key signed is costly to verify, and verified before anybody asks whether it is
  * trusted. */
 static bool has_giant(X509_STORE_CTX *ctx)
 {
 	STACK_OF(X509) *sent = X509_STORE_CTX_get0_untrusted(ctx);
 	for (int i = 0; i < sk_X509_num(sent); i++) {
-		const ASN1_BIT_STRING *key = X509_get0_pubkey_bitstr(sk_X509_value(sent, i));
-		if (key == NULL || ASN1_STRING_length(key) > KEY_BYTES_MAX)
+		const X509 *x = sk_X509_value(sent, i);
+		const ASN1_BIT_STRING *key = X509_get0_pubkey_bitstr(x);
+		if (key == NULL || (ASN1_STRING_length(key) > KEY_BYTES_MAX &&
+					   may_have_any_size(X509_get0_pubkey(x))))
 			return true;
 	}
 	return false;

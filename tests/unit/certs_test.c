@@ -83,7 +83,7 @@ static bool handshake(
 	return handshake_as(true, certs, check, leaf, via);
 }
 
-enum who { CA, OTHER, OLD, SELF, VIA, VIA_UNSENT, VIA_UNTRUSTED, WEAK_VIA };
+enum who { CA, OTHER, OLD, SELF, VIA, VIA_UNSENT, VIA_UNTRUSTED, WEAK_VIA, SECOND_VIA };
 enum how { PLAIN, RSA_1024, RSA_2048, BY_SHA1, WITH_AIA };
 
 static const struct {
@@ -138,6 +138,9 @@ static const struct {
 	{SELF, "DNS:a.test", -1, 30, "a.test", "tls.self_signed", "", WITH_AIA},
 	{VIA_UNTRUSTED, "DNS:a.test", -1, 30, "a.test", "tls.unknown_issuer",
 		"leads to CN=Unknown CA, which is not trusted", WITH_AIA},
+	{SECOND_VIA, "DNS:a.test", -1, 30, "a.test", "tls.unknown_issuer",
+		"CN=Intermediate, which is not trusted, or is an intermediate that the server omits",
+		WITH_AIA},
 	{CA, "DNS:*.a.test", -1, 30, "my_shop.A.test.", "ok", "", PLAIN},
 	{CA, "DNS:*.a.test", -1, 30, "my_shop.b.a.test", "tls.wrong_name", "", PLAIN},
 	{CA, "DNS:my-shop.a.test", -1, 30, "my_shop.a.test", "tls.wrong_name", "", PLAIN},
@@ -180,6 +183,11 @@ static void each_failure_has_its_name(void **state)
 	struct pki_cert via = pki_make("Intermediate", NULL, &ca, -PKI_DAY, 90 * PKI_DAY),
 			stray = pki_make("Stray", NULL, &other_ca, -PKI_DAY, 90 * PKI_DAY),
 			weak_via = pki_make_as(&weak);
+	struct pki_cert second_via = pki_make_as(&(struct pki_spec){.cn = "Second intermediate",
+		.issuer = &via,
+		.from_s = -PKI_DAY,
+		.to_s = 90 * PKI_DAY,
+		.aia = "caIssuers;URI:http://ca.test/via.crt"});
 	const struct pki_cert *issuers[] = {[CA] = &ca,
 		[OTHER] = &other_ca,
 		[OLD] = &old_ca,
@@ -187,7 +195,8 @@ static void each_failure_has_its_name(void **state)
 		[VIA] = &via,
 		[VIA_UNSENT] = &via,
 		[VIA_UNTRUSTED] = &stray,
-		[WEAK_VIA] = &weak_via};
+		[WEAK_VIA] = &weak_via,
+		[SECOND_VIA] = &second_via};
 	(void)state;
 	write_bundle(&ca, &old_ca);
 	struct certs *certs = certs_new(bundle);
@@ -220,6 +229,7 @@ static void each_failure_has_its_name(void **state)
 	pki_free(&via);
 	pki_free(&stray);
 	pki_free(&weak_via);
+	pki_free(&second_via);
 }
 
 static void facts_are_told(void **state)
@@ -343,6 +353,29 @@ static EVP_PKEY *giant(void)
 	return key;
 }
 
+/* OpenSSL before 3.5 cannot use such a key, so its certificate is sent without being part of the chain. */
+static void a_key_of_ml_dsa_is_no_giant(void **state UNUSED)
+{
+	const int key_bytes = 1312;
+	struct cert_check check;
+	struct pki_cert leaf = pki_make("leaf", "DNS:a.test", &ca, -PKI_DAY, PKI_DAY);
+	struct pki_cert other = pki_make("ML-DSA-44", NULL, &ca, -PKI_DAY, PKI_DAY);
+	X509_PUBKEY *key =
+		(X509_PUBKEY *)(uintptr_t)X509_get_X509_PUBKEY(other.x509); /* const in OpenSSL 4 */
+	assert_true(X509_PUBKEY_set0_param(key, OBJ_txt2obj("2.16.840.1.101.3.4.3.17", 1),
+		V_ASN1_UNDEF, NULL, OPENSSL_zalloc(key_bytes), key_bytes));
+	assert_true(X509_sign(other.x509, ca.key, EVP_sha256()) > 0);
+	write_bundle(&ca, NULL);
+	struct certs *certs = certs_new(bundle);
+	cert_check_init(&check, "a.test", true);
+	assert_true(handshake(certs, &check, &leaf, other.x509));
+	assert_int_equal(check.facts.sent, 2);
+	cert_check_clear(&check);
+	certs_free(certs);
+	pki_free(&other);
+	pki_free(&leaf);
+}
+
 static void a_giants_signature_is_not_looked_at(void **state)
 {
 	struct cert_check check;
@@ -435,6 +468,7 @@ int main(void)
 		cmocka_unit_test(the_bundle_is_read_again),
 		cmocka_unit_test(without_a_bundle_it_is_our_own_failure),
 		cmocka_unit_test(facts_have_ceilings),
+		cmocka_unit_test(a_key_of_ml_dsa_is_no_giant),
 		cmocka_unit_test(a_giants_signature_is_not_looked_at),
 		cmocka_unit_test(days_are_rounded_down),
 		cmocka_unit_test(days_are_those_of_the_chain),
