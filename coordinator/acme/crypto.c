@@ -184,16 +184,18 @@ X509 *acme_challenge_certificate(EVP_PKEY *key, const char *name, const char *ke
 {
 	X509_EXTENSION *names = alternative_name(name), *proof = acme_identifier(key_authorization);
 	X509 *x = X509_new();
+	X509_NAME *subject = X509_NAME_new();
 
-	ensure(x && X509_set_version(x, X509_VERSION_3) &&
+	ensure(x && subject && X509_set_version(x, X509_VERSION_3) &&
 		ASN1_INTEGER_set(X509_get_serialNumber(x), 1) &&
 		X509_gmtime_adj(X509_getm_notBefore(x), -DAY_S) &&
 		X509_gmtime_adj(X509_getm_notAfter(x), DAY_S) &&
-		X509_NAME_add_entry_by_txt(X509_get_subject_name(x), "CN", MBSTRING_ASC,
+		X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,
 			(const unsigned char *)"ACME challenge", -1, -1, 0) &&
-		X509_set_issuer_name(x, X509_get_subject_name(x)) && X509_add_ext(x, names, -1) &&
-		X509_add_ext(x, proof, -1) && X509_set_pubkey(x, key) &&
-		X509_sign(x, key, EVP_sha256()));
+		X509_set_subject_name(x, subject) && X509_set_issuer_name(x, subject) &&
+		X509_add_ext(x, names, -1) && X509_add_ext(x, proof, -1) &&
+		X509_set_pubkey(x, key) && X509_sign(x, key, EVP_sha256()));
+	X509_NAME_free(subject);
 	X509_EXTENSION_free(names);
 	X509_EXTENSION_free(proof);
 	return x;

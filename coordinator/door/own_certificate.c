@@ -58,10 +58,13 @@ static int add_name(X509 *x, const char *name)
 {
 	char *names = mem_printf("DNS:%s", name);
 	X509_EXTENSION *e = X509V3_EXT_conf_nid(NULL, NULL, NID_subject_alt_name, names);
-	int ok = e && X509_add_ext(x, e, -1) &&
-		 X509_NAME_add_entry_by_txt(X509_get_subject_name(x), "CN", MBSTRING_ASC,
-			 (const unsigned char *)name, -1, -1, 0);
+	X509_NAME *subject = X509_NAME_new();
+	int ok = e && subject && X509_add_ext(x, e, -1) &&
+		 X509_NAME_add_entry_by_txt(
+			 subject, "CN", MBSTRING_ASC, (const unsigned char *)name, -1, -1, 0) &&
+		 X509_set_subject_name(x, subject);
 
+	X509_NAME_free(subject);
 	X509_EXTENSION_free(e);
 	free(names);
 	return ok;

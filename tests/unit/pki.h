@@ -47,8 +47,11 @@ UNUSED static struct pki_cert pki_make_as(const struct pki_spec *spec)
 	ASN1_INTEGER_set(X509_get_serialNumber(c.x509), serial++);
 	X509_gmtime_adj(X509_getm_notBefore(c.x509), spec->from_s);
 	X509_gmtime_adj(X509_getm_notAfter(c.x509), spec->to_s);
-	X509_NAME_add_entry_by_txt(X509_get_subject_name(c.x509), "CN", MBSTRING_UTF8,
-		(const unsigned char *)spec->cn, -1, -1, 0);
+	X509_NAME *subject = X509_NAME_new();
+	X509_NAME_add_entry_by_txt(
+		subject, "CN", MBSTRING_UTF8, (const unsigned char *)spec->cn, -1, -1, 0);
+	X509_set_subject_name(c.x509, subject);
+	X509_NAME_free(subject);
 	X509 *by = spec->issuer != NULL ? spec->issuer->x509 : c.x509;
 	X509_set_issuer_name(c.x509, X509_get_subject_name(by));
 	X509_set_pubkey(c.x509, c.key);
