@@ -340,7 +340,6 @@ static void set_common(struct curl_handle *handle)
 	 * error. */
 	curl_easy_setopt(easy, CURLOPT_MAXFILESIZE_LARGE, (curl_off_t)INT64_MAX);
 	curl_easy_setopt(easy, CURLOPT_NETRC, (long)CURL_NETRC_IGNORED);
-	curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, HTTP_READ_BYTES);
 	/* No CA file, because prepare_tls() sets the common store and checks the names. */
 	curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
 	curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
@@ -583,6 +582,7 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 	hop->fd = hop->asked_fd = -1;
 	http_hop_begin_body(hop);
 	hop->https = http_url_is_https(request->url);
+	hop->request.keeps_connection = request->keeps_connection && http_request_can_reuse(hop);
 	hop->url = http_url_parse(request->url, hop->host, &hop->port);
 	if (hop->url == NULL || find_way(hop) != 0) {
 		http_hop_finish(hop, REASON_INTERNAL_ERROR, "the URL cannot be used");

@@ -158,6 +158,8 @@ bool http_header_is_harmless(const char *name);
 
 /* Whether the request needs no options of its own. */
 bool http_request_is_usual(const struct http_hop *hop);
+/* Whether libcurl can send the request on the connection of an earlier one. */
+bool http_request_can_reuse(const struct http_hop *hop);
 /* Gives the request to libcurl. Returns 0, or -1 after ending the hop. */
 MUST_CHECK int http_request_prepare(struct http_hop *hop);
 

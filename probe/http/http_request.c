@@ -10,6 +10,10 @@
 #include <string.h>
 #include <strings.h>
 
+/* The receive buffer where HTTP/2 is impossible. Without TLS, only its size limits what a response can make the probe
+ * parse and decompress before other checks have a turn. */
+#define HTTP1_READ_BYTES 2048L
+
 /* The range that libcurl accepts; its default is 64 KiB. */
 #define UPLOAD_BUFFER_MIN 16384
 #define UPLOAD_BUFFER_MAX 2097152
@@ -133,15 +137,29 @@ static int set_auth(struct http_hop *hop)
 	return 0;
 }
 
+static int version_of(const struct http_hop *hop)
+{
+	return hop->request.http_version != HTTP_ANY ? hop->request.http_version
+						     : hop->check->monitor->request->http_version;
+}
+
+/* Before 8.0, libcurl fails the second request on a connection that speaks HTTP/2 without TLS. */
+bool http_request_can_reuse(const struct http_hop *hop)
+{
+	return hop->https || version_of(hop) != HTTP_2 ||
+	       curl_version_info(CURLVERSION_NOW)->version_num >= 0x080000;
+}
+
 static void set_version(struct http_hop *hop)
 {
-	int version = hop->request.http_version != HTTP_ANY
-			      ? hop->request.http_version
-			      : hop->check->monitor->request->http_version;
+	int version = version_of(hop);
 	long asked = version == HTTP_1_1                ? CURL_HTTP_VERSION_1_1
 		     : version == HTTP_2 && !hop->https ? CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE
 							: CURL_HTTP_VERSION_2TLS;
 	curl_easy_setopt(hop->easy, CURLOPT_HTTP_VERSION, asked);
+	bool may_be_http2 = hop->https ? version != HTTP_1_1 : version == HTTP_2;
+	curl_easy_setopt(
+		hop->easy, CURLOPT_BUFFERSIZE, may_be_http2 ? HTTP_READ_BYTES : HTTP1_READ_BYTES);
 }
 
 static size_t length_of(const char *text)
