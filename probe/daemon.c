@@ -18,6 +18,7 @@
 #include "probe/conf/join_state.h"
 #include "probe/engine/browsers.h"
 #include "probe/programs/programs.h"
+#include "probe/engine/curl_memory.h"
 #include "probe/engine/memory.h"
 #include "probe/link/enroller.h"
 #include "proto/base/version.h"
@@ -257,6 +258,7 @@ static int begin(struct daemon *d)
 	struct enroller_hooks hooks = {.is_heard = is_heard_cb, .decided = decided_cb, .arg = d};
 	if (!d->enrolment)
 		return open_parts(d);
+	curl_memory_init(); /* the enroller uses libcurl before there is an engine */
 	d->enroller = enroller_new(d->loop, d->enrolment, &d->conf.coordinator, &hooks);
 	return d->enroller ? 0 : -1;
 }

@@ -18,6 +18,7 @@
 #include "probe/tls/certs.h"
 #include "probe/engine/address_lookup.h"
 #include "probe/engine/curl_handles.h"
+#include "probe/engine/curl_memory.h"
 #include "probe/engine/lag.h"
 #include "probe/tls/openssl_trim.h"
 #include "probe/engine/rate_limit.h"
@@ -566,6 +567,7 @@ struct engine *engine_new(
 		log_debug("engine.openssl lean=false");
 	engine->certs = certs_new(NULL);
 	engine_set_limits(engine, limits);
+	curl_memory_init();
 	engine->curl = curl_loop_new(loop);
 	curl_loop_stamp_arrivals(engine->curl);
 	engine->handles = curl_handles_new();

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "probe/engine/curl_memory.h"
 #include "probe/engine/memory.h"
 #include "proto/base/mem.h"
 
@@ -13,7 +14,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 struct file {
 	const char *path, *text;
@@ -115,12 +118,26 @@ static void what_a_check_takes(void **state)
 	assert_true(memory_of_check(&m) <= plain);
 }
 
+static void a_receive_buffer_is_not_resident_until_it_is_used(void **state UNUSED)
+{
+	const size_t page = (size_t)sysconf(_SC_PAGESIZE), size_bytes = 16 * page;
+	for (int i = 0; i < 3; i++) { /* malloc() returns the used block again */
+		unsigned char resident;
+		char *block = curl_memory_alloc(size_bytes), *middle = block + size_bytes / 2;
+		assert_int_equal(mincore(middle - (uintptr_t)middle % page, page, &resident), 0);
+		assert_int_equal(resident & 1, 0);
+		explicit_bzero(block, size_bytes);
+		free(block);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(limits_of_control_groups),
 		cmocka_unit_test(what_is_left_for_checks),
 		cmocka_unit_test(what_a_check_takes),
+		cmocka_unit_test(a_receive_buffer_is_not_resident_until_it_is_used),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
