@@ -22,7 +22,7 @@ import traceback
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "e2e"))
 
-from lab import BUILD, REGIONS, ROOT, Failure, Lab, free_port, read, wait_for
+from lab import BUILD, REGIONS, ROOT, Failure, Lab, free_port, read, wait_for, write
 from names import Unbound
 from peers import Nginx, Receiver, certificates, may_ping, server
 
@@ -110,13 +110,18 @@ class Demo:
         self.shop_port, self.entrance_port, self.tls_port = free_port(), free_port(), free_port()
         self.shop = Nginx(self.lab, "shop", [
             server(f"127.0.0.1:{self.shop_port}", 'location / { return 200 "<h1>Shop</h1> Add to cart\\n"; }')])
+        pages = self.lab.file("www")
+        os.mkdir(pages)
+        products = "".join(f'<li><a href="/products/{i * 7919 % 100003}">Product {i}</a></li>\n' for i in range(1200))
+        page = write(os.path.join(pages, "index.html"), f"<h1>Welcome</h1>\n<ul>\n{products}</ul>\n<footer>Contact us</footer>\n")
         self.front = Nginx(self.lab, "front", [
             server(f"127.0.0.1:{self.entrance_port}", f"return 301 https://{WWW}:{self.tls_port}/;"),
-            server(f"127.0.0.1:{self.tls_port}", 'location / { return 200 "<h1>Welcome</h1>\\n"; }', tls=(cert, key))])
+            server(f"127.0.0.1:{self.tls_port} http2", f'root "{pages}"; gzip on;', tls=(cert, key))])
         self.shop.start(("127.0.0.1", self.shop_port))
         self.front.start(("127.0.0.1", self.entrance_port), ("127.0.0.1", self.tls_port))
         say(f"shop      http://{SHOP}:{self.shop_port}/        (a server of its own: it will be stopped)")
         say(f"entrance  http://{WWW}:{self.entrance_port}/        redirects to https://{WWW}:{self.tls_port}/")
+        say(f"home page https://{WWW}:{self.tls_port}/       {os.path.getsize(page) // 1000} kB, sent with HTTP/2 and gzip")
         upstream = system_name_servers()  # for the names of your own monitors
         self.names = Unbound(self.lab, records=dict.fromkeys((SHOP, WWW), "127.0.0.1"), forward={".": upstream} if upstream else {}).run()
         say(f"unbound   {self.names.address} resolves these names for the probes, and forwards others to this machine's name servers")
@@ -159,7 +164,7 @@ class Demo:
         return False
 
     def add_monitors(self):
-        step(f"Four monitors through the public API, every {INTERVAL_S} s from all three regions (a quorum is 2 of 3)")
+        step(f"Five monitors through the public API, every {INTERVAL_S} s from all three regions (a quorum is 2 of 3)")
         self.pinging = may_ping()
         if not self.pinging:
             say("This account may send no pings (net.ipv4.ping_group_range is closed to it and CAP_NET_RAW is missing), so the probes", "!")
@@ -169,6 +174,8 @@ class Demo:
             self.register("host", "ping", SHOP, request={"packets": 3, "packet_interval": "100ms"}) or not self.pinging,
             self.register("tls port", "tcp", f"{WWW}:{self.tls_port}"),
             self.register("shop", "http", f"http://{SHOP}:{self.shop_port}/", expect={"body_contains": "Add to cart"}),
+            self.register("home page", "http", f"https://{WWW}:{self.tls_port}/", request={"compression": True}, expect={
+                "http_version": "2", "body_contains": "Contact us"}),
             self.register("entrance", "redirect", f"http://{WWW}:{self.entrance_port}/", expect={
                 "hops": [{"status": 301, "location": f"https://{WWW}:{self.tls_port}/"}], "final_status": 200}),
         ]

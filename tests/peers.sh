@@ -82,7 +82,7 @@ unpack() {
     libraries=$root/usr/lib/$(uname -m)-linux-gnu
     for program in $linked; do ln -sf "../root/usr/$program" "$dir/bin"; done
     for program in $wrapped; do
-        printf '#!/bin/sh\nLD_LIBRARY_PATH=%s exec %s/usr/%s "$@"\n' "$libraries" "$root" "$program" >"$dir/bin/${program#*/}"
+        printf '#!/bin/sh\nLD_LIBRARY_PATH="%s" exec "%s/usr/%s" "$@"\n' "$libraries" "$root" "$program" >"$dir/bin/${program#*/}"
         chmod +x "$dir/bin/${program#*/}"
     done
     for program in $linked $wrapped; do

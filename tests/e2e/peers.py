@@ -209,12 +209,12 @@ class Nginx(Child):
     def __init__(self, lab, name, servers, prefix=(), streams=()):
         folder = lab.file(name)
         os.makedirs(folder, exist_ok=True)
-        temp = "".join(f"  {kind}_temp_path {folder}/{kind};\n" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+        temp = "".join(f'  {kind}_temp_path "{folder}/{kind}";\n' for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         user = "user root;\n" if os.geteuid() == 0 else ""
-        module = f"load_module {os.path.dirname(PEERS)}/root/usr/lib/nginx/modules/ngx_stream_module.so;\n" if streams else ""
+        module = f'load_module "{os.path.dirname(PEERS)}/root/usr/lib/nginx/modules/ngx_stream_module.so";\n' if streams else ""
         stream = f"stream {{\n{''.join(streams)}}}\n" if streams else ""
         conf = write(os.path.join(folder, "nginx.conf"), (
-            f"{module}{user}daemon off;\npid {folder}/pid;\nerror_log stderr warn;\nworker_processes 1;\n"
+            f'{module}{user}daemon off;\npid "{folder}/pid";\nerror_log stderr warn;\nworker_processes 1;\n'
             f"events {{ worker_connections {1000 if streams else 512}; }}\n{stream}"
             f"http {{\n  access_log off;\n  server_tokens off;\n  default_type text/html;\n{temp}{''.join(servers)}}}\n"))
         program = os.path.join(PEERS, "nginx")
@@ -240,7 +240,7 @@ class Nginx(Child):
 
 def server(listen, body, tls=None):
     """An nginx server block; TLS is (certificate, key)."""
-    crypto = f"    ssl_certificate {tls[0]};\n    ssl_certificate_key {tls[1]};\n" if tls else ""
+    crypto = f'    ssl_certificate "{tls[0]}";\n    ssl_certificate_key "{tls[1]}";\n' if tls else ""
     return f"  server {{\n    listen {listen}{' ssl' if tls else ''};\n{crypto}    {body}\n  }}\n"
 
 
