@@ -157,7 +157,7 @@ RELEASE_PARTS := $(addprefix release-,slow versions histories libraries hosts lo
 ALL_release-slow      := "check-slow FULL= UBSAN="
 ALL_release-versions  := "check-released UBSAN="
 ALL_release-histories := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
-ALL_release-libraries := check-libraries "lint LINT_NODES=20000"
+ALL_release-libraries := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
 ALL_release-hosts     := e2e-upgrade e2e-journey
 ALL_release-load      := cluster "bench-previous FULL="
 ALL_release := $(foreach part,$(RELEASE_PARTS),$(ALL_$(part)))

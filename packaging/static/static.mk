@@ -63,6 +63,7 @@ static-programs: $$(addprefix $(BUILD)/static/,$$(static_names))
 build/hosts/.done: tests/hosttree.sh | build/deps/hosts
 	$(Q)sh $< && touch $@
 
-STATIC_TESTS := $(STATIC_ARCHES:%=static_%) $(addprefix static_alert_,$(filter-out armhf,$(STATIC_ARCHES))) static_resolver static_setup static_release
+STATIC_TESTS := $(STATIC_ARCHES:%=static_%) $(addprefix static_alert_,$(filter-out armhf,$(STATIC_ARCHES))) static_resolver static_setup static_release \
+	loading_static
 check-static: static-all | build/deps/qemu build/deps/e2e build/deps/peers-basic
 	+$(Q)$(MAKE) e2e TEST="$(STATIC_TESTS)"

@@ -69,6 +69,7 @@ NEEDS = {
     "released": Need("the newest released version, or all with FULL=1", "released", "build/released"),
     "older": Need("older released versions, which CI does not build", "released-all", "build/released"),
     "deb": Need("the Debian packages", "deb", "build/deb"),
+    "static": Need("the static programs for this machine", "static", "build/static"),
     "images": Need("the container images", "images", "build/images"),
     "docker": Need("a guest system with Docker, and the images of 0.3.0", "docker-host", "build/docker/.done"),
     "hosts": Need("the root file system of a bare host", "hosts", "build/hosts/.done"),
