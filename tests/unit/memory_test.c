@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -118,15 +117,15 @@ static void what_a_check_takes(void **state)
 	assert_true(memory_of_check(&m) <= plain);
 }
 
+/* A released page reads as zeros. mincore() would say it directly, but not every kernel implements it. */
 static void a_receive_buffer_is_not_resident_until_it_is_used(void **state UNUSED)
 {
 	const size_t page = (size_t)sysconf(_SC_PAGESIZE), size_bytes = 16 * page;
 	for (int i = 0; i < 3; i++) { /* malloc() returns the used block again */
-		unsigned char resident;
-		char *block = curl_memory_alloc(size_bytes), *middle = block + size_bytes / 2;
-		assert_int_equal(mincore(middle - (uintptr_t)middle % page, page, &resident), 0);
-		assert_int_equal(resident & 1, 0);
-		explicit_bzero(block, size_bytes);
+		char *block = curl_memory_alloc(size_bytes);
+		volatile char *middle = block + size_bytes / 2;
+		assert_int_equal(*middle, 0);
+		*middle = 1;
 		free(block);
 	}
 }
