@@ -116,7 +116,8 @@ enum reason http_proxy_reason(const struct http_hop *hop, enum reason reason)
 	if (!needs_tunnel(hop))
 		return reason_of_plain(hop, reason);
 	long status = connect_status(hop);
-	if (reason == REASON_OK || (hop->https ? hop->tls_at_us != 0 : status / 100 == 2))
+	bool has_tunnel = hop->reused || (hop->https ? hop->tls_at_us != 0 : status / 100 == 2);
+	if (reason == REASON_OK || has_tunnel)
 		return reason;
 	bool target = status > 0 ? !is_refusal(status) : hop->fd != -1;
 	return target ? REASON_HTTP_PROXY : REASON_INTERNAL_PROXY;

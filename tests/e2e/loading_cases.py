@@ -136,6 +136,12 @@ def full_reads(rng: random.Random, nginx: Server) -> list[Case]:
             for size in range((read - 3900) * 4 // 3, (read - 1800) * 4 // 3, 400)]
 
 
+def broken_tunnels(rng: random.Random, nginx: Server) -> list[Case]:
+    """The response breaks in a proxy's tunnel that the redirect before it has opened. That is no fault of the proxy."""
+    return [Case(f"tunnel-{protocol}", "journey", nginx, protocol, f"/live/tunnel-{protocol}.html",
+                 content(rng, "journey", 20000, 1)._replace(fault="cut"), moved=True, proxied=True) for protocol in ("https", "h2")]
+
+
 # ---- monitors
 def request_of(case: Case) -> Json:
     request = {"headers": {**case.headers, **({"Accept-Encoding": case.coding} if case.coding not in ("", USUAL_CODINGS) else {})},

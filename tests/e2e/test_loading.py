@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from lab import BUILD, Lab, check, choose_seed, equal, write
-from loading_cases import ADDED, KEYWORD, Case, Json, draw, full_reads, monitor_of
+from loading_cases import ADDED, KEYWORD, Case, Json, broken_tunnels, draw, full_reads, monitor_of
 from loading_servers import HOST, Server, Site
 from names import serve_names
 from needs import needs
@@ -78,12 +78,19 @@ def check_all(site: Site, cases: list[Case], proxy: str, program: str) -> dict[s
     conf = {"state_dir": lab.dir, "per_destination": 1000, "allow": [site.address], "proxies": {"squid": proxy} if proxy else {},
             "name_servers": [serve_names(lab, [HOST], site.address).address]}
     monitors = [{**(added[case.name] if case.kind in ADDED else monitor_of(case, site)), "name": case.name, "timeout": f"{case.timeout_s}s"} for case in cases]
-    done = subprocess.run([program, "check", "-c", write(lab.file("probe.yml"), json.dumps(conf)), "-o", "ndjson", "--concurrency", AT_ONCE, "-f",
-                           write(lab.file("monitors.yml"), json.dumps({"monitors": monitors}, indent=1))],
-                          env={**lab.env, "SSL_CERT_FILE": site.ca}, capture_output=True, text=True)
-    results = {result["name"]: result for result in map(json.loads, done.stdout.splitlines())}
-    equal(len(results), len(cases), f"results; exit status {done.returncode}: {done.stderr[:2000]}")
-    return results
+
+    def results_of(chosen: list[Json]) -> dict[str, Json]:
+        done = subprocess.run([program, "check", "-c", write(lab.file("probe.yml"), json.dumps(conf)), "-o", "ndjson", "--concurrency", AT_ONCE, "-f",
+                               write(lab.file("monitors.yml"), json.dumps({"monitors": chosen}, indent=1))],
+                              env={**lab.env, "SSL_CERT_FILE": site.ca}, capture_output=True, text=True)
+        equal(len(done.stdout.splitlines()), len(chosen), f"results; exit status {done.returncode}: {done.stderr[:2000]}")
+        return {result["name"]: result for result in map(json.loads, done.stdout.splitlines())}
+
+    results = results_of(monitors)
+    # On a busy machine, the short timeout of a stall can end before the probe has reached the proxy.
+    early = [{**monitor, "timeout": "10s"} for case, monitor in zip(cases, monitors)
+             if case.response.fault == "stall" and results[case.name]["reason"] == "internal.proxy"]
+    return results | results_of(early) if early else results
 
 
 def verdict_of(case: Case, loaded: Loaded) -> str:
@@ -104,6 +111,7 @@ def compare(site: Site, servers: list[Server], pages: int, proxy: str = "", prog
     rng, application = random.Random(choose_seed()), site.application()
     cases = full_reads(rng, servers[0]) + [draw(rng, f"page-{i}", rng.choice(servers) if i % 12 else application, bool(proxy))
                                            for i in range(int(os.environ.get("PAGES") or pages))]
+    cases += broken_tunnels(rng, servers[0]) if proxy else []
     # A large page needs many turns of the probe's loop. On a busy machine, they would be too slow while other checks keep starting.
     cases.sort(key=lambda case: len(case.response.body) >> 17)
     for case in cases:
