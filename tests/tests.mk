@@ -130,7 +130,7 @@ check-e2e-parts:
 check-services:
 	+$(call suite,e2e SET=services)
 check-histories:
-	+$(Q)bash tests/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-mutants HISTORIES=100
+	+$(Q)bash tests/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-mutants compare HISTORIES=100
 check-slow:
 	+$(call suite,e2e SET=slow)
 check-released:

@@ -200,6 +200,7 @@ bool driver_play(const struct history *h, unsigned options)
 	play->h = h;
 	play->options = options;
 	world_begin(&play->world, h);
+	machine_seed_by_time(play->world.given[GIVEN_SEED]);
 	write_configuration(options & PLAY_LOGS);
 	while (play->world.started_s <= h->end_s) {
 		play->crash = -1;

@@ -15,7 +15,7 @@ static const char *const value_grades[] = {"fine", "warning", "critical", "fores
 static const char *const certificate_grades[] = {
 	"fine", "warning", "critical", "foreseen", "intercepted", "partly-renewed", NULL};
 static const char *const contents[] = {"first", "differs", "second", "third", NULL};
-static const char *const figures[] = {"probes", "interval", "wake-after", "monitors", NULL};
+static const char *const figures[] = {"probes", "interval", "wake-after", "monitors", "seed", NULL};
 static const char *const handlings[] = {"acknowledge", "resolve", NULL};
 static const char *const extents[] = {"one", "most", "all", NULL};
 static const char *const findings[] = {
@@ -37,6 +37,7 @@ const struct verb_form verb_forms[VERBS] = {
 	[DO_FINDS]          = {"finds",          {extents, 0},       {findings, 0}},
 	[DO_SERVER]         = {"server",         {extents, 0},       {findings, 0}},
 	[DO_SERVES]         = {"serves",         {monitor_names, 0}, {findings, 0}},
+	[DO_FAILS]          = {"fails",          {monitor_names, 0}, {NULL, 99}},
 	[DO_PAGERDUTY]      = {"pagerduty",      {handlings, 0},     {NULL, 0}},
 	[DO_POWER]          = {"power",          {seat_names, 0},    {off_on, 0}},
 	[DO_STALL]          = {"stall",          {NULL, 0},          {NULL, 60}},

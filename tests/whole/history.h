@@ -31,6 +31,7 @@ enum verb {
 	DO_FINDS,    /* what the checks of some seats find at the shop from now on */
 	DO_SERVER,   /* the same for all sites on the shop's server */
 	DO_SERVES,   /* what all seats find at one site */
+	DO_FAILS, /* the percentage of its requests that a site fails, until one of those three */
 	DO_PAGERDUTY, /* a person handles all open incidents there, which the coordinator cannot see */
 	DO_POWER,     /* of a probe, which forgets its schedule when it is off */
 	DO_STALL,     /* the coordinator and the probes stand still */
@@ -77,7 +78,7 @@ struct history {
 	int end_s;
 };
 
-/* An object or a value is one of `names`, or else a number of seconds up to `max`. All zero: the verb has none. */
+/* An object or a value is one of `names`, or else a number up to `max`. All zero: the verb has none. */
 struct operand {
 	const char *const *names;
 	int max;

@@ -16,6 +16,7 @@
 #define UPTIME_US INT64_C(1000000000000) /* the monotonic clock at second 0 */
 
 static int64_t now_us, origin_wall_ms;
+static uint64_t time_seed;
 
 /* Each machine has one loop, and random numbers of its own. */
 static struct machine {
@@ -31,6 +32,11 @@ void machine_boot(int64_t wall_ms, int now_s)
 	origin_wall_ms = wall_ms;
 	now_us = now_s * INT64_C(1000000);
 	local.rng.state = (uint64_t)now_s;
+}
+
+void machine_seed_by_time(int seed)
+{
+	time_seed = (uint64_t)seed << 48;
 }
 
 struct loop *machine_boot_remote(uint64_t seed)
@@ -109,6 +115,11 @@ REPLACES int timerfd_settime(
 
 REPLACES ssize_t getrandom(void *out, size_t size_bytes, unsigned flags UNUSED)
 {
+	static int64_t seeded_at_us = -1;
+
+	if (time_seed != 0 && seeded_at_us != now_us)
+		running->rng.state = time_seed | (uint64_t)now_us;
+	seeded_at_us = now_us;
 	for (size_t i = 0; i < size_bytes; i++)
 		((unsigned char *)out)[i] = (unsigned char)rng_next(&running->rng);
 	return (ssize_t)size_bytes;

@@ -13,6 +13,8 @@
 
 /* Sets the clock of a new process to NOW_S after the origin WALL_MS, and seeds its random numbers with NOW_S. */
 void machine_boot(int64_t wall_ms, int now_s);
+/* Lets random numbers follow from SEED and the time, so that an additional alert does not move all later checks. 0: they form one sequence. */
+void machine_seed_by_time(int seed);
 /* Makes the loop of a second machine with the same clock, for probes that outlive the coordinator. The caller frees it. */
 struct loop *machine_boot_remote(uint64_t seed);
 /* Since the start of the history. */

@@ -7,6 +7,7 @@
  * whole waking [N], whole waking-survey N         and with those of the guarantees and laws of waking
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
  * whole draw [last-mile|waking]  prints one random history
+ * whole record FILE plays this history, and prints its record for tests/compare
  * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
  *
  * The random histories have the seeds SEED, SEED + 1, and so on.
@@ -225,6 +226,10 @@ int main(int argc, char **argv)
 		f->draw(&h, rng_seed(0, argv));
 		history_print(stdout, &h);
 		return 0;
+	}
+	if (strcmp(mode, "record") == 0 && argc == 3) {
+		struct history h;
+		return history_read(&h, argv[2]) == -1 || !trial_print_record(&h);
 	}
 	if (strcmp(mode, "pairs") == 0)
 		return !pairs_pass(argc > 2 ? argv[2] : "");

@@ -8,6 +8,7 @@
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "tests/prop/rng.h"
 #include "tests/whole/record.h"
 #include "tests/whole/results.h"
 #include "tests/whole/uplink.h"
@@ -89,6 +90,15 @@ static void attempt_end_cb(void *arg)
 	attempt_free(c);
 }
 
+/* The result must not depend on earlier requests, whose number differs between versions. */
+static bool hits_error(int probe, int monitor)
+{
+	struct rng rng = {(uint64_t)clock_now_ms() << 20 |
+			  (unsigned)(lab.world->given[GIVEN_SEED] << 8 | monitor << 4 | probe)};
+
+	return rng_below(&rng, 100) < lab.world->error_percent[monitor];
+}
+
 static enum finding find(const struct voter *v, int monitor, int64_t round)
 {
 	enum finding finding = world_finding(lab.world, v->index, monitor);
@@ -96,6 +106,8 @@ static enum finding find(const struct voter *v, int monitor, int64_t round)
 
 	if (lab.world->probe[v->index] == PROBE_LIES || finding > FINDS_503)
 		return finding;
+	if (hits_error(v->index, monitor))
+		return FINDS_503;
 	if (site >= SITE_FLAKY && round == 0 &&
 		(v->scheduled[monitor] + v->index) % (site == SITE_FLAKY ? 8 : 3) == 0)
 		return world_is(lab.world, monitor, WITH_PING) ? FINDS_NO_REPLY : FINDS_503;

@@ -49,6 +49,19 @@ static void play_and_judge(void *arg)
 	json_decref(record);
 }
 
+static void play_and_print(void *h)
+{
+	ensure(driver_play(h, 0));
+	json_t *record = record_read();
+	ensure(json_dumpf(record, stdout, JSON_COMPACT) == 0);
+	json_decref(record);
+}
+
+bool trial_print_record(struct history *h)
+{
+	return sandbox_run(play_and_print, h);
+}
+
 struct trial trial_run(const struct history *h, unsigned options)
 {
 	struct trial *shared = mmap(

@@ -13,6 +13,8 @@ struct trial {
 
 /* OPTIONS are those of driver.h. */
 struct trial trial_run(const struct history *h, unsigned options);
+/* Plays H without a judge, and prints its record as a JSON array. False: the coordinator has failed. */
+bool trial_print_record(struct history *h);
 /* Makes H as small as it can be while it breaks the same rule as in RULING. In shrink.c. */
 void trial_shrink(struct history *h, const struct ruling *ruling);
 

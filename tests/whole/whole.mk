@@ -1,6 +1,6 @@
 # The simulation of the whole coordinator. tests/README.md describes the targets.
 
-.PHONY: whole whole-last-mile whole-waking whole-pairs whole-mutants
+.PHONY: whole whole-last-mile whole-waking whole-pairs whole-mutants compare
 
 WHOLE_OBJ := $(call obj,$(wildcard tests/whole/*.c tests/whole/*/*.c)) $(BUILD)/obj/tests/whole/coordinator.o
 SIM_OBJ   := $(call obj,$(wildcard tests/sim/*.c) $(patsubst %,tests/whole/%.c,client coordinator disk machine sandbox uplink))
@@ -25,6 +25,10 @@ whole-last-mile: $(BUILD)/tests/whole | $(SHARED)
 whole-waking: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$(call brief,$@) $< $(wildcard tests/whole/waking/histories/*)
 	$(Q)$(call brief,$@-random) $< waking $(HISTORIES)
+
+compare: $(BUILD)/tests/whole | $(SHARED)
+	+$(Q)$(if $(IN_SUITE),$(call brief,$@)) $(PYTHON) -B tests/compare/compare_releases.py $< $(addprefix --with ,$(WITH)) \
+		$(addprefix --seed ,$(FROM)) $(addprefix --histories ,$(COUNT)) $(if $(RECORD),--record) $(HISTORY)
 
 # AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
 FAST_ASAN := ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4

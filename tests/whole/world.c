@@ -10,7 +10,8 @@ const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
 const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
 const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", "people",
 	"wake-after", "customer", "provider", "customer-acks", "guarantees", "shared", "only-down",
-	"only-critical", "bans-to-chat", "per-cause", "push", "reminders", "one-server", NULL};
+	"only-critical", "bans-to-chat", "per-cause", "push", "reminders", "one-server", "steps",
+	NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};
@@ -139,6 +140,7 @@ static void set_grade(struct world *w, const struct action *a, enum kind kind)
 
 static void set_findings(struct world *w, int monitor, int extent, int finding)
 {
+	w->error_percent[monitor] = 0;
 	for (int p = 0; p < world_seats(w, (enum extent)extent); p++)
 		w->finds[monitor][p] = (enum finding)finding;
 }
@@ -234,6 +236,10 @@ void world_apply(struct world *w, const struct action *a)
 		break;
 	case DO_SERVES:
 		set_findings(w, a->object, EXTENT_ALL, a->value);
+		break;
+	case DO_FAILS:
+		set_findings(w, a->object, EXTENT_ALL, FINDS_UP);
+		w->error_percent[a->object] = a->value;
 		break;
 	case DO_POWER:
 		w->probe[a->object] = a->value ? PROBE_WORKS : PROBE_SILENT;

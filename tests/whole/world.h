@@ -43,7 +43,14 @@ extern const char *const monitor_names[], *const subject_names[], *const probe_n
 extern const char *const seat_names[]; /* of PROBES_MAX probes */
 
 /* Only the histories of waking/ change these. The first monitor is the shop, and the second the wiki. */
-enum figure { GIVEN_PROBES, GIVEN_INTERVAL_S, GIVEN_WAKE_AFTER_S, GIVEN_MONITORS, FIGURES };
+enum figure {
+	GIVEN_PROBES,
+	GIVEN_INTERVAL_S,
+	GIVEN_WAKE_AFTER_S,
+	GIVEN_MONITORS,
+	GIVEN_SEED,
+	FIGURES
+};
 enum handling { PAGERDUTY_ACKNOWLEDGE, PAGERDUTY_RESOLVE };
 /* The first seat, the smallest majority that begins with it, or all seats. */
 enum extent { EXTENT_ONE, EXTENT_MOST, EXTENT_ALL };
@@ -69,6 +76,7 @@ enum variant {
 	WITH_PUSH,          /* ntfy has the route of the pager, and fails when the chat does */
 	WITH_REMINDERS,
 	WITH_ONE_SERVER, /* the switch is on the server of the shop and the wiki */
+	WITH_STEPS,      /* ntfy is an escalation step behind the pager; no judge knows that */
 	VARIANTS
 };
 extern const char *const variant_names[];
@@ -234,6 +242,7 @@ struct world {
 		[MONITORS]; /* the kinds whose threshold was foreseen, and is crossed now */
 	enum site site[MONITORS];
 	bool limited[MONITORS];
+	int error_percent[MONITORS];
 	enum conduct probe[PROBES_MAX];
 	enum finding finds[MONITORS][PROBES_MAX];
 	enum service service[WAYS];

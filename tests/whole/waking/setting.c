@@ -13,6 +13,9 @@ static json_t *routes(const struct world *w)
 {
 	const char *push = w->with[WITH_PUSH] ? channel_names[TO_BOSS] : NULL;
 
+	if (w->with[WITH_STEPS])
+		return json_pack("[{s:s, s:[s, s], s:[{s:s, s:[s]}]}]", "name", "escalation", "to",
+			"chat", "pager", "then", "after", "5m", "to", channel_names[TO_BOSS]);
 	if (w->with[WITH_BANS_TO_CHAT])
 		return json_pack("[{s:s, s:[s], s:[s]}, {s:s, s:b, s:[s, s, s*]}]", "name", "bans",
 			"reasons", "blocked", "to", "chat", "name", "rest", "default", true, "to",
@@ -34,6 +37,8 @@ static json_t *monitor(const struct world *w, int m)
 	if (w->with[WITH_REMINDERS])
 		json_object_set_new(
 			out, "alert", json_pack("{s:o}", "remind", json_sprintf("%ds", REMIND_S)));
+	if (w->set.option[OPTION_PARENT] && m == SHOP)
+		json_object_set_new(out, "parents", json_pack("[s]", monitor_names[SWITCH]));
 	return out;
 }
 
