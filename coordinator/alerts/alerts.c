@@ -76,7 +76,7 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_ty
 /* Takes ACK. One from the episode was given before the failure resumed, so it still ends if that failure lasts. */
 static void commit_cover(struct alerts *a, struct open_alert *alert, struct inherited_ack ack)
 {
-	int64_t resumed_wall_ms = alert->history->episode.resumed_wall_ms;
+	const struct episode before = alert->history->episode;
 
 	if (ack.by && alert_state_for(&alert->doc, ack.by_customer) == ALERT_OPEN) {
 		alert_set_acknowledged(a, alert, ack.by, ack.by_customer);
@@ -87,7 +87,7 @@ static void commit_cover(struct alerts *a, struct open_alert *alert, struct inhe
 				.by_person = !ack.is_known});
 	}
 	if (ack.of_episode && !ack.is_known) {
-		alert->history->episode.resumed_wall_ms = resumed_wall_ms;
+		alert->history->episode = before;
 		alert->next_wall_ms = 0;
 		alert_save(a, alert);
 	}

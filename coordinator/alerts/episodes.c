@@ -107,10 +107,22 @@ void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 
 	for (size_t i = 0; i < n; i++) {
 		struct open_alert *other = members[i];
-		if (!episodes_is_open(other) || other->history->episode.resumed_wall_ms == 0)
+		if (!episodes_is_open(other) || !alert_carries_outage(a, other))
 			continue;
-		if (wake_for_both(a, alert, other))
-			other->history->episode.resumed_wall_ms = 0;
+		struct episode *e = &other->history->episode;
+		const struct outage o =
+			alerts_subject_state(a, &other->subject, clock_wall_ms()).condition.outage;
+		if (episode_worse_wall_ms(e, &o, clock_to_wall_ms(0)) == INT64_MAX ||
+			outage_suspends(&o, other->kind))
+			continue;
+		if (wake_for_both(a, alert, other)) {
+			e->resumed_wall_ms = 0;
+			e->known_wall_ms = alert->history->run_wall_ms;
+			e->was_total |= o.total_due_at_ms < clock_now_ms() + MINUTE_MS;
+			if (other->doc.state == ALERT_ACKNOWLEDGED)
+				alert_lapse_acknowledgement(other);
+			other->next_wall_ms = 0;
+		}
 		alert_save(a, other);
 	}
 }
@@ -311,21 +323,6 @@ static struct loose_episode *detach_from_open(struct alerts *a, const struct id 
 	return NULL;
 }
 
-/* Whether ALERT is about the same failure as REST. Whoever was woken for a ban does not know of an outage. */
-static bool is_continuation(
-	const struct alerts *a, const struct open_alert *alert, const struct open_alert *rest)
-{
-	const struct outage o = alerts_outage(a, &alert->subject);
-
-	/* Nor does somebody who acknowledged a partial outage before it became total. */
-	if (outage_is_partial_in(rest->kind) && rest->doc.state == ALERT_ACKNOWLEDGED &&
-		!o.may_be_partial && o.since_at_ms != 0 &&
-		clock_to_wall_ms(o.since_at_ms) > rest->doc.acknowledged.wall_ms)
-		return false;
-	return text_same(alert->doc.organization, rest->doc.organization) &&
-	       (!rest->doc.reason.blocked || o.blocked);
-}
-
 bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack)
 {
 	bool is_of_outages = outage_may_be_carried_by(alert->kind);
@@ -338,7 +335,10 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 	if (!loose)
 		return false;
 	const struct open_alert *rest = &loose->rest;
-	if (!is_continuation(a, alert, rest)) {
+	const struct outage o = alerts_outage(a, &alert->subject);
+	/* Whoever was woken for a ban does not know of an outage. */
+	if (!text_same(alert->doc.organization, rest->doc.organization) ||
+		(rest->doc.reason.blocked && !o.blocked)) {
 		end_loose(a, loose);
 		return false;
 	}
@@ -348,7 +348,7 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 	alert->owes_waking = false;
 	if (rest->doc.state == ALERT_ACKNOWLEDGED &&
 		alert_state_for(&alert->doc, rest->doc.seen_by_customer) == ALERT_OPEN &&
-		episode_worse_wall_ms(&h->episode) > clock_wall_ms())
+		episode_worse_wall_ms(&h->episode, &o, clock_to_wall_ms(0)) > clock_wall_ms())
 		*ack = (struct inherited_ack){.by = mem_strdup(rest->doc.acknowledged.by),
 			.by_customer = rest->doc.seen_by_customer,
 			.of_episode = true,

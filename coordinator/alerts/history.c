@@ -220,7 +220,8 @@ static json_t *episode_json(const struct episode *e)
 {
 	if (e->woken_wall_ms == 0)
 		return e->is_unknown ? NULL : json_object();
-	return json_pack("{s:b, s:I, s:I, s:I, s:I}", "open", e->is_open, "woken_wall_ms",
+	return json_pack("{s:b, s:b, s:I, s:I, s:I, s:I, s:I}", "open", e->is_open, "total",
+		e->was_total, "known_wall_ms", (json_int_t)e->known_wall_ms, "woken_wall_ms",
 		(json_int_t)e->woken_wall_ms, "calm_ms", (json_int_t)e->calm_ms, "works_wall_ms",
 		(json_int_t)e->works_wall_ms, "resumed_wall_ms", (json_int_t)e->resumed_wall_ms);
 }
@@ -284,6 +285,8 @@ static struct episode episode_of(const json_t *object)
 	return (struct episode){.is_open = flag(object, "open"),
 		.is_unknown = !object,
 		.woken_wall_ms = number(object, "woken_wall_ms"),
+		.was_total = flag(object, "total"),
+		.known_wall_ms = number(object, "known_wall_ms"),
 		.calm_ms = number(object, "calm_ms"),
 		.works_wall_ms = number(object, "works_wall_ms"),
 		.resumed_wall_ms = number(object, "resumed_wall_ms")};

@@ -47,10 +47,12 @@ static void list_woken(const struct planner_history *h, json_t *out)
 }
 
 /* P, or the change for the worse that follows it if the outage has resumed within the episode of REAL. */
-static struct prospect with_worsening(const struct open_alert *real, const struct prospect *p)
+static struct prospect with_worsening(
+	const struct open_alert *real, const struct outage *o, const struct prospect *p)
 {
-	int64_t wall_ms =
-		real && real->history ? episode_worse_wall_ms(&real->history->episode) : INT64_MAX;
+	int64_t wall_ms = real && real->history ? episode_worse_wall_ms(&real->history->episode, o,
+							  clock_to_wall_ms(0))
+						: INT64_MAX;
 
 	if (wall_ms == INT64_MAX || real->doc.state != ALERT_ACKNOWLEDGED ||
 		(p->wall_ms != 0 && !p->is_relapse))
@@ -69,7 +71,7 @@ enum waking_status alerts_prospect(
 	const struct outage o = subject.condition.outage;
 	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
 				*closed = alert_find(a->dismissed, p->kind, &m->id);
-	const struct prospect next = o.is_partial ? *p : with_worsening(real, p);
+	const struct prospect next = o.is_partial ? *p : with_worsening(real, &o, p);
 
 	p = &next;
 	int64_t new_wall_ms = p->wall_ms == 0 || (real && episodes_is_open(real) && p->is_relapse)

@@ -71,6 +71,7 @@ static bool is_wait_shorter(const struct open_alert *alert, const struct outage 
 
 	return (alert->recheck_at_ms != 0 && o->rechecked_at_ms >= alert->recheck_at_ms) ||
 	       (o->clock.failing_at_ms != 0 && o->clock.failing_at_ms != old->failing_at_ms) ||
+	       (o->clock.total_at_ms != 0 && o->clock.total_at_ms != old->total_at_ms) ||
 	       (o->clock.certain_at_ms != 0 && o->clock.certain_at_ms != old->certain_at_ms);
 }
 

@@ -489,7 +489,6 @@ static void apply_clock(struct watch *w, struct evaluation *s)
 
 void alerting_apply(struct watch *w, struct evaluation *s)
 {
-	watch_notes(w)->timing.recheck.needed_at_ms = 0;
 	apply_state(w, s);
 	run_timers(w, s);
 	if (w->down && !is_recovering(w, s))

@@ -131,6 +131,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.may_be_partial = partial_of(w)->phase != PARTIAL_NONE,
 		.partial_at_ms = outage_clock_partial_at(w),
 		.clock_of_votes = outage_clock_read(w),
+		.total_due_at_ms = partial_total_due_at(w),
 		.least_wait_ms = w->slot[ALERT_DOWN].open ? 0 : w->rule.after_ms,
 		.silent_since_ms = w->has_votes ? 0 : unjudged_silent_since(w),
 		.rechecked_at_ms = recheck_done_at(w),
@@ -138,6 +139,9 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 
 	o.clock = o.clock_of_votes;
+	int64_t worked_ms = outage_clock_worked_at(w);
+	o.follows_success =
+		worked_ms != 0 && o.clock.total_at_ms - worked_ms < 2 * watch_fresh_ms(&w->rule);
 	outage_set_carrier(&o, outage_carrier(w));
 	return o;
 }

@@ -63,6 +63,8 @@ struct outage {
 	int64_t partial_at_ms; /* see outage_clock_partial_at() */
 	struct outage_reading clock,
 		clock_of_votes;  /* for its carrier; without the gauge `partial` */
+	int64_t total_due_at_ms; /* see partial_total_due_at() */
+	bool follows_success; /* a success has preceded the total outage, and not a gap in the votes */
 	int64_t least_wait_ms;   /* alert.after, unless that has delayed the view itself */
 	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
 	int64_t rechecked_at_ms; /* see recheck_done_at() */

@@ -53,12 +53,32 @@ static void stop(struct outage_gauge *g, int drain, int64_t at_ms)
 
 /* ---- reading */
 
+int64_t outage_clock_worked_at(const struct watch *w)
+{
+	int64_t at_ms = partial_of(w)->worked_at_ms;
+
+	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
+		at_ms = v->excluded == EXCLUDED_NOT ? newer(v->working.last_ms, at_ms) : at_ms;
+	return at_ms;
+}
+
+/* A success need not stop the gauges. After one, the outage is total from the newest run (partial.h). */
+static int64_t total_at(const struct watch *w, int64_t from_ms)
+{
+	if (from_ms == 0 || watch_timing(w)->worsening.is_blocked)
+		return 0;
+	int64_t worked_ms = outage_clock_worked_at(w), run_ms = 0;
+	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
+		run_ms = v->is_in_run ? newer(v->changed_at_ms, run_ms) : run_ms;
+	return is_after(from_ms, worked_ms) ? from_ms : is_after(run_ms, worked_ms) ? run_ms : 0;
+}
+
 struct outage_reading outage_clock_read(const struct watch *w)
 {
 	const struct outage_clock *c = &watch_timing(w)->clock;
 
-	return (struct outage_reading){
-		zero_at(&c->failing, FAILING_DRAIN), zero_at(&c->certain, CERTAIN_DRAIN)};
+	return (struct outage_reading){zero_at(&c->failing, FAILING_DRAIN),
+		zero_at(&c->certain, CERTAIN_DRAIN), total_at(w, c->failing.from_ms)};
 }
 
 int64_t outage_clock_partial_at(const struct watch *w)

@@ -47,6 +47,7 @@ struct outage_clock {
 /* For each gauge that fills, when an unbroken outage would have begun to reach its level; otherwise 0. */
 struct outage_reading {
 	int64_t failing_at_ms, certain_at_ms;
+	int64_t total_at_ms; /* since when every check and sample has failed; a ban does not count */
 };
 
 struct evaluation;
@@ -55,6 +56,8 @@ struct watch;
 struct outage_reading outage_clock_read(const struct watch *w);
 /* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
+/* The start of the newest successful check or sample since the coordinator's start, or 0. */
+int64_t outage_clock_worked_at(const struct watch *w);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
 /* For how long the monitor had worked before the present failure; 0: it had not failed before; 1: too briefly for a vote. */
 int64_t outage_clock_break_ms(const struct watch *w);

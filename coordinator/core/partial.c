@@ -195,7 +195,7 @@ bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s)
 	for (int i = 0; i < w->n_voters; i++)
 		if (has_changed(w, &w->voter[i], 1, s->now_ms))
 			return true;
-	return s->working != 0 && !w->down;
+	return w->down ? partial_has_alert(w) : s->working != 0;
 }
 
 /* ---- phases */
@@ -238,17 +238,19 @@ static int64_t calm_at(const struct watch *w, const struct partial *p)
 	return p->failed_at_ms + w->wake.after_ms;
 }
 
+int64_t partial_total_due_at(const struct watch *w)
+{
+	int64_t at_ms = outage_clock_read(w).total_at_ms;
+	int64_t wait_ms = larger(outage_clock_wait_ms(w), hold_ms(w));
+
+	return at_ms != 0 ? at_ms + lesser(wait_ms, PARTIAL_UNBROKEN_MS) : INT64_MAX;
+}
+
 /* When the outage is a whole one again, which its down alert carries. `down` alone does not show that: recoveries are rarely confirmed. */
 static int64_t unbroken_at(const struct watch *w)
 {
 	const struct outage_gauge *g = &watch_timing(w)->clock.partial;
-	const struct partial *p = partial_of(w);
-	int64_t total_since_ms = larger(w->down_since_ms, p->worked_at_ms);
 
-	/* An acknowledgement must not hide a worse failure than the one that it was given for. */
-	if (w->down && p->acknowledged_at_ms != 0 && p->acknowledged_at_ms < w->down_since_ms)
-		return total_since_ms +
-		       lesser(larger(w->wake.after_ms, hold_ms(w)), PARTIAL_UNBROKEN_MS);
 	if (!w->down || g->from_ms != 0)
 		return INT64_MAX;
 	return larger(w->down_since_ms, g->until_ms - hold_ms(w)) + PARTIAL_UNBROKEN_MS;
@@ -312,8 +314,11 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 			.failed_at_ms = v->changed_at_ms,
 			.sum = RUN_WEIGHT};
 	}
-	if (is_over(w, p, s->now_ms)) {
-		*p = (struct partial){.since_ms = s->now_ms, .failed_at_ms = p->failed_at_ms};
+	if (is_over(w, p, s->now_ms) ||
+		(w->down && recheck_await(w, partial_total_due_at(w), s->now_ms))) {
+		*p = (struct partial){.since_ms = s->now_ms,
+			.failed_at_ms = p->failed_at_ms,
+			.worked_at_ms = p->worked_at_ms};
 		t->clock.partial = (struct outage_gauge){0};
 		return;
 	}

@@ -19,7 +19,7 @@
  *              (a likely one also joins a wake-up for its host)
  *   NONE       after wake_after and 30 successes in a row; a suspicion ends earlier;
  *              also after PARTIAL_UNBROKEN_MS of a confirmed outage with steady results,
- *              or wake_after without a success if its alert is acknowledged
+ *              or when it has become total (partial_total_due_at())
  */
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H
@@ -37,10 +37,9 @@ enum partial_phase { PARTIAL_NONE, PARTIAL_SUSPECTED, PARTIAL_LIKELY, PARTIAL_OU
 struct partial {
 	int64_t phase;    /* enum partial_phase */
 	int64_t since_ms; /* when the suspicion began; in the phase NONE, when the last one ended */
-	int64_t failed_at_ms;       /* the start of the newest failed check */
-	int64_t worked_at_ms;       /* the same for a success */
-	int64_t resumed_at_ms;      /* when it was restored; 0: it began in this run */
-	int64_t acknowledged_at_ms; /* of its alert, set by the caller; 0: it is not */
+	int64_t failed_at_ms;  /* the start of the newest failed check */
+	int64_t worked_at_ms;  /* the same for a success */
+	int64_t resumed_at_ms; /* when it was restored; 0: it began in this run */
 	int16_t sum;
 	int16_t successes; /* in a row */
 
@@ -62,6 +61,8 @@ bool partial_goes_on(const struct watch *w);
 bool partial_has_alert(const struct watch *w);
 /* Whether it has counted enough checks to state a share. */
 bool partial_has_figures(const struct watch *w);
+/* When the outage will have been total for too long to be a run of a partial one: wake_after, or about an interval. INT64_MAX: it is not total. */
+int64_t partial_total_due_at(const struct watch *w);
 /* Follows the restoring of the phase and the clock. The runs and the sum are not stored. */
 void partial_resume(struct watch *w, int64_t now_ms);
 

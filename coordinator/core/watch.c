@@ -324,9 +324,10 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 		decide(w, &s);
 		outage_clock_follow(w, &s);
 	}
-	partial_follow(w, &s);
 	recheck_follow(w, &s);
 	burst_begin(w, &s);
+	watch_notes(w)->timing.recheck.needed_at_ms = 0;
+	partial_follow(w, &s);
 	w->turning = w->state != STATE_PENDING && s.decision != DECISION_UNDETERMINED &&
 		     (s.decision == DECISION_DOWN) != w->down;
 	w->restored &=

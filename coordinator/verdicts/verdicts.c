@@ -107,19 +107,6 @@ static void attend_clock(struct watched_monitor *wd, int64_t now_ms)
 		runs && alerts_owes_waking(c->alerts, outage_carrier(wd->w), &wd->id));
 }
 
-static void attend_partial(struct watched_monitor *wd, int64_t now_ms)
-{
-	if (!partial_has_alert(wd->w))
-		return;
-	const char *case_id = alerts_case(wd->v->c->alerts, ALERT_FAILURES, &wd->id);
-	const struct alert *alert = case_id ? alerts_get(wd->v->c->alerts, case_id) : NULL;
-
-	watch_notes(wd->w)->timing.partial.acknowledged_at_ms =
-		alert && alert->state == ALERT_ACKNOWLEDGED
-			? now_ms - (clock_wall_ms() - alert->acknowledged.wall_ms)
-			: 0;
-}
-
 static void evaluate(struct watched_monitor *wd)
 {
 	struct watch_actions actions = {0};
@@ -135,7 +122,6 @@ static void evaluate(struct watched_monitor *wd)
 	maintenance_now_judge(wd, now_ms);
 	freeze_dismissed(wd);
 	attend_clock(wd, now_ms);
-	attend_partial(wd, now_ms);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
 	next_ms = watch_tick(wd->w, now_ms, &actions);
 	counts_update(wd);

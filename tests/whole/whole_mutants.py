@@ -66,7 +66,9 @@ MUTANTS = {
     "relapse_wakes_again": ("once", PLANNER, "!(alert->only_resumed && history->episode.is_open)", "true"),
     "flapping_wakes_once": ("again", "coordinator/core/planner/waking.c", "alert->kind != o->view || clock",
                            "(o->flapping && way->episode && way->episode->woken_wall_ms != 0) || alert->kind != o->view || clock"),
-    "unbroken_outage_is_known": ("unassuming", "coordinator/core/planner/planner_episode.c", "= has_become_unbroken(r);", "= false;"),
+    "unbroken_outage_is_known": ("unassuming", "coordinator/core/planner/planner_episode.c", "= unbroken_since(r, e);", "= 0;"),
+    "total_outage_waits_ten_minutes": ("unassuming", "coordinator/core/planner/episode.c", "!e->was_total &&", "false &&"),
+    "each_long_relapse_wakes": ("once", "coordinator/core/planner/episode.c", "!e->was_total &&", ""),
     "muted_outage_counts": ("muted", CLOCK, "c->is_muted && !is_muted", "false"),
     "crash_loop_ends_at_once": ("over", "coordinator/core/planner/episode.c", "e.calm_ms = wait_ms;", "e.calm_ms = 0;"),
 }
@@ -108,6 +110,8 @@ SCRIPTS = {
     "relapse_wakes_again": WAKING + "crash_loop_of_server_becomes_outage",
     "flapping_wakes_once": WAKING + "second_outage_while_flapping",
     "unbroken_outage_is_known": WAKING + "crash_loop_of_server_becomes_outage",
+    "total_outage_waits_ten_minutes": WAKING + "outage_after_acknowledged_crash_loop",
+    "each_long_relapse_wakes": WAKING + "crash_loop_with_long_outages",
     "muted_outage_counts": WAKING + "brief_outage_after_muted_deploy",
     "crash_loop_ends_at_once": WAKING + "crash_loop_of_server_becomes_outage",
 }

@@ -12,8 +12,10 @@ bool episode_applies(const struct planner_alert *alert)
 
 struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms)
 {
-	struct episode e = {.is_open = true, .woken_wall_ms = wall_ms};
+	struct episode e = {.is_open = true, .woken_wall_ms = wall_ms, .known_wall_ms = wall_ms};
+	int64_t total_at_ms = alert->outage.clock.total_at_ms;
 
+	e.was_total = total_at_ms != 0 && total_at_ms + alert->wall_ahead_ms + wait_ms <= wall_ms;
 	if (waking_is_measured(alert))
 		e.calm_ms = 2 * wait_ms;
 	else if (outage_clock_is_unsteady(alert->outage.break_ms, wait_ms))
@@ -41,9 +43,15 @@ bool episode_may_outlast(const struct episode *e, const struct outage *o)
 	return e->is_open && (e->calm_ms > 0 || o->flapping || o->may_be_partial);
 }
 
-int64_t episode_worse_wall_ms(const struct episode *e)
+int64_t episode_worse_wall_ms(const struct episode *e, const struct outage *o, int64_t ahead_ms)
 {
-	if (!e->is_open || e->resumed_wall_ms == 0)
-		return INT64_MAX;
-	return e->resumed_wall_ms + EPISODE_STEADY_MS;
+	bool has_resumed = e->resumed_wall_ms != 0;
+	int64_t wall_ms =
+		has_resumed && !o->is_partial ? e->resumed_wall_ms + EPISODE_STEADY_MS : INT64_MAX;
+
+	if (!e->was_total && o->clock.total_at_ms != 0 && (has_resumed || o->follows_success) &&
+		o->clock.total_at_ms + ahead_ms > e->known_wall_ms &&
+		o->total_due_at_ms + ahead_ms < wall_ms)
+		wall_ms = o->total_due_at_ms + ahead_ms;
+	return e->is_open ? wall_ms : INT64_MAX;
 }

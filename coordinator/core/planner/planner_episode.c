@@ -15,27 +15,28 @@ static bool is_failing(const struct planner_alert *alert)
 	       (alert->blind && !alert->outage.has_votes && alert->outage.is_watched);
 }
 
-/* Whether the outage is a change for the worse now. It needs a run of its own, because a recipient gets one message in a run. */
-static bool has_become_unbroken(struct planner_pass *r)
+/* The start of the outage if it is a change for the worse now, or 0. That needs a run of its own, because a recipient gets one message in a run. */
+static int64_t unbroken_since(struct planner_pass *r, const struct episode *e)
 {
 	const struct planner_alert *alert = r->alert;
-	int64_t wall_ms = episode_worse_wall_ms(&r->history->episode);
+	const struct outage *o = &alert->outage;
+	int64_t wall_ms = episode_worse_wall_ms(e, o, alert->wall_ahead_ms);
+	bool is_steady = wall_ms == e->resumed_wall_ms + EPISODE_STEADY_MS;
 
-	if (wall_ms == INT64_MAX || alert->outage.is_partial ||
-		outage_suspends(&alert->outage, alert->kind) ||
-		!outage_is_carried_by(&alert->outage, alert->kind, alert->severity) ||
-		alert->outage.clock.failing_at_ms == 0)
-		return false;
-	wall_ms += REPLACEMENT_MS;
+	if (wall_ms == INT64_MAX || outage_suspends(o, alert->kind) ||
+		!outage_is_carried_by(o, alert->kind, alert->severity) ||
+		o->clock.failing_at_ms == 0)
+		return 0;
+	wall_ms += is_steady ? REPLACEMENT_MS : 0;
 	if (wall_ms > r->now_wall_ms || alert->has_news) {
 		next_at(r, wall_ms > r->now_wall_ms ? wall_ms : r->now_wall_ms + 1);
-		return false;
+		return 0;
 	}
 	if (!waking_awaits_recheck(alert, wall_ms))
-		return true;
+		return is_steady ? e->resumed_wall_ms : o->clock.total_at_ms + alert->wall_ahead_ms;
 	r->result.recheck_wall_ms = wall_ms;
 	next_at(r, r->now_wall_ms + WAKING_RECHECK_MS);
-	return false;
+	return 0;
 }
 
 /* Whether a person acknowledges the alert in this run, for all whom it has woken. */
@@ -86,10 +87,14 @@ void planner_follow_episode(struct planner_pass *r)
 		episode_follow(e, is_failing(r->alert), stays_open, r->now_wall_ms);
 	if (e->works_wall_ms != 0)
 		next_at(r, e->works_wall_ms + e->calm_ms);
-	r->result.unbroken = has_become_unbroken(r);
-	r->unbroken_wall_ms = r->result.unbroken ? e->resumed_wall_ms : 0;
-	if (r->result.unbroken || is_being_acknowledged(r))
+	r->unbroken_wall_ms = unbroken_since(r, e);
+	r->result.unbroken = r->unbroken_wall_ms != 0;
+	e->was_total |= r->result.unbroken && r->alert->outage.clock.total_at_ms != 0;
+	e->was_total &= !outage_is_partial_in(r->alert->kind); /* people take it for partial now */
+	if (r->result.unbroken || is_being_acknowledged(r)) {
 		e->resumed_wall_ms = 0;
+		e->known_wall_ms = r->now_wall_ms;
+	}
 }
 
 bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel)

@@ -40,12 +40,13 @@ struct target {
 	/* What it may believe. */
 	int may_fail_at_s, may_fail_from_s, may_be_slow_s, may_be_slow_at_s;
 	int may_be_down_at_s, may_be_down_from_s; /* until votes can confirm a recovery */
+	int partly_at_s;                          /* only some seats failed */
 	int level, falls;                         /* of the response time */
 	int relapsed_at_s;                        /* a failure began soon after another one */
 	int no_ban_at_s,
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */
-	int healthy_s, failures;
+	int healthy_s, failures, banned_at_s;
 	bool had_quorum; /* since the failure began */
 	struct series series, unmuted, before_outage;
 
@@ -74,6 +75,8 @@ struct concern {
 	int alarmed_at_s;          /* by a wake-up for this monitor or its server */
 	bool was_left_out;         /* of a wake-up for its server, during the present failure */
 	bool is_resolved_by_hand;
+	/* A page of her incident was for an outage that had been total for the wait: surely, or possibly. */
+	bool knows_total, may_know_total;
 	bool is_half_replaced; /* a request to resolve her incident has failed, and may have had its effect */
 	int ready_s;     /* for how long the coordinator has been able and allowed to tell her */
 	const char *key; /* of the incident; borrowed from the record */

@@ -89,6 +89,15 @@ static void demand_page(struct bench *b, const struct concern *c, struct debt *d
 			d->bound_s);
 }
 
+static int relapse_wait_s(const struct bench *b, const struct concern *c)
+{
+	const struct target *t = &b->target[c->monitor];
+
+	if (c->may_know_total || t->banned_at_s >= t->may_fail_from_s)
+		return UNBROKEN_S;
+	return MIN(MAX(bench_wait_s(b), MAX(bench_interval_s(b), INTERVAL_S) * 7 / 6), UNBROKEN_S);
+}
+
 /* She may have gone back to sleep when the site worked again, or have resolved the incident. */
 static void demand_repetition(struct bench *b, struct concern *c)
 {
@@ -101,7 +110,7 @@ static void demand_repetition(struct bench *b, struct concern *c)
 	if (!c->is_woken || lasted_s == 0 || !can_wake(b, c))
 		return;
 	if (MIN(t->worked_at_s, t->may_be_down_from_s) > MAX(c->alarmed_at_s, t->acknowledged_at_s))
-		bench_require(b, c, LAW_UNASSUMING, lasted_s <= UNBROKEN_S + CHECKS_S,
+		bench_require(b, c, LAW_UNASSUMING, lasted_s <= relapse_wait_s(b, c) + CHECKS_S,
 			"an unsteady failure has become an unbroken outage, and nobody is woken");
 	if (b->world.with[WITH_REMINDERS] &&
 		t->acknowledged_at_s < MIN(c->first_woken_at_s, t->may_fail_from_s))

@@ -46,18 +46,22 @@ static bool is_unbroken(const struct bench *b, const struct concern *c, int from
 {
 	int relapsed_at_s = b->target[c->monitor].relapsed_at_s;
 	bool was_unsteady = relapsed_at_s >= from_s || (c->is_woken && c->woken_at_s < from_s);
+	int wait_s = c->knows_total ? UNBROKEN_S : bench_wait_s(b);
 
-	return was_unsteady && b->now_s >= from_s + UNBROKEN_S &&
-	       c->woken_at_s < MAX(from_s, relapsed_at_s) + UNBROKEN_S;
+	return was_unsteady && b->now_s >= from_s + wait_s &&
+	       c->woken_at_s < MAX(from_s, relapsed_at_s) +
+				       (b->now_s >= from_s + UNBROKEN_S ? UNBROKEN_S : 0);
 }
 
 static bool may_be_worse(const struct bench *b, const struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
 
-	return c->problem == PROBLEM_OUTAGE && (t->had & (c->is_woken ? c->lacked : t->lacked) ||
-						       is_unbroken(b, c, t->may_fail_from_s) ||
-						       is_unbroken(b, c, t->may_be_down_from_s));
+	return c->problem == PROBLEM_OUTAGE &&
+	       (t->had & (c->is_woken ? c->lacked : t->lacked) ||
+		       is_unbroken(b, c, t->may_fail_from_s) ||
+		       (t->partly_at_s > t->may_fail_from_s && is_unbroken(b, c, t->partly_at_s)) ||
+		       is_unbroken(b, c, t->may_be_down_from_s));
 }
 
 static void judge_outage(struct bench *b, const struct concern *c)
@@ -110,6 +114,9 @@ static void note_neighbors(struct bench *b, const struct concern *c, bool is_fir
 		if (!groups_with(b, c, m))
 			continue;
 		other->alarmed_at_s = b->now_s;
+		other->may_know_total |=
+			b->now_s - t->may_be_down_from_s + (other != c ? CHECKS_S : 0) >=
+			bench_wait_s(b);
 		other->was_left_out |=
 			is_first && !other->is_woken &&
 			MIN(t->failing_s, c->ready_s) >= CONFIRM_S &&
@@ -122,7 +129,9 @@ void pages_note(struct bench *b, struct concern *c)
 	const struct target *t = &b->target[c->monitor];
 	bool is_first = !c->is_woken || c->is_vague;
 
+	c->may_know_total &= c->is_woken;
 	if (is_first) {
+		c->knows_total = false;
 		c->first_woken_at_s = b->now_s;
 		c->lacked = t->lacked;
 		c->had = 0;
@@ -130,6 +139,10 @@ void pages_note(struct bench *b, struct concern *c)
 		c->lacked &= ~targets_traits(&b->world, t->found);
 	}
 	c->had |= t->had | targets_traits(&b->world, t->found) | IS_OUTAGE;
+	/* A page that has waited for its receiver or a digest was decided earlier. */
+	c->knows_total |=
+		c->receiver == PAGER &&
+		MIN(MIN(t->failing_s, c->ready_s), b->now_s - t->banned_at_s) > bench_wait_s(b);
 	c->woken_at_s = b->now_s;
 	c->reminded_s = 0;
 	c->is_woken = true;

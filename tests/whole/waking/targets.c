@@ -36,7 +36,8 @@ unsigned targets_traits(const struct world *w, const enum finding *findings)
 void targets_init(struct target *t)
 {
 	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_be_slow_at_s = LONG_AGO;
-	t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s = LONG_AGO;
+	t->banned_at_s = t->partly_at_s = t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s =
+		LONG_AGO;
 	t->series.calm_s = t->unmuted.calm_s = t->before_outage.calm_s = HISTORY_MAX_S;
 }
 
@@ -104,6 +105,10 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 			t->may_be_down_from_s = b->now_s;
 		t->may_be_down_at_s = b->now_s;
 	}
+	if (real.failing > 0 && real.failing < real.running)
+		t->partly_at_s = b->now_s;
+	if (real.banned + found.banned > 0)
+		t->banned_at_s = b->now_s;
 	if (real.failing + found.failing > real.banned + found.banned)
 		t->no_ban_at_s = b->now_s;
 }
