@@ -28,7 +28,7 @@ ci-deps: deps
 # ---- test programs
 # One shared library saves linking 300 programs after each edit. A test replaces a function of it by defining the same name.
 SHARED := $(BUILD)/libquorate-test.so
-$(SHARED): $(call obj,$(foreach part,$(PARTS),$(SRC_$(part))) build/web/none.c tests/shared/no_sync.c tests/shared/no_receiver_review.c)
+$(SHARED): $(call obj,$(foreach part,$(PARTS),$(SRC_$(part))) build/web/none.c tests/shared/no_sync.c)
 	$(call link,$^,-shared -Wl$(comma)-soname$(comma)$(@F))
 USE_SHARED = $(SHARED) -Wl,-rpath,$(abspath $(BUILD))
 STATIC    := $(call obj,build/web/none.c) $(call lib,$(PARTS))
@@ -181,6 +181,3 @@ format:
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write
 pages: $(addprefix $(BUILD)/tests/unit/,pages_test reference_test) | $(SHARED)
 	$(Q)for generator in $^; do PAGES=write $$generator || exit 1; done
-
-# The simulations resolve no names.
-$(BUILD)/obj/tests/whole/coordinator.o: private ALL_CFLAGS += -Dforbidden_receivers_review_all=no_receiver_review

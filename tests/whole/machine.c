@@ -156,3 +156,10 @@ REPLACES struct thread_task *thread_task_start(
 	loop_waker_wake(a->waker);
 	return a;
 }
+
+/* Its lookups would need a name server and real time. Releases that tests/compare builds lack its header. */
+struct notify;
+REPLACES void forbidden_receivers_review_all(struct notify *notify);
+REPLACES void forbidden_receivers_review_all(struct notify *notify UNUSED)
+{
+}
