@@ -109,14 +109,15 @@ static void commit_opening(struct alerts *a, struct open_alert *alert, struct tr
 	commit_cover(a, alert, ack);
 }
 
-void alert_continue_episode(struct alerts *a, struct open_alert *alert)
+bool alert_continue_episode(struct alerts *a, struct open_alert *alert)
 {
 	struct inherited_ack ack = {0};
 
 	if (!episodes_continue(a, alert, &ack))
-		return;
+		return false;
 	alert_save(a, alert);
 	commit_cover(a, alert, ack);
+	return true;
 }
 
 bool alerts_hold_back(

@@ -153,6 +153,9 @@ bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 /* The outages that OBJECTIVE covers. If its alert OPENS, those that have just ended count, too. */
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms);
+/* Adds to OUT the channels that an open episode of these outages has woken. The names are borrowed. */
+void alerts_list_woken(
+	const struct alerts *a, const struct objective *objective, struct strings *out);
 /* Frees ALL, or now and then those that no longer count. */
 void alerts_forget_outages(struct alerts *a, bool all);
 
@@ -248,8 +251,8 @@ struct open_alert *alert_find_outage(struct alerts *a, const struct id *subject)
 struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document);
 /* Commits ALERT with the event T, which has a plan. */
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
-/* Lets ALERT, which has no event now, continue the episode of its monitor (episodes.h). */
-void alert_continue_episode(struct alerts *a, struct open_alert *alert);
+/* Lets ALERT, which has no event now, continue the episode of its monitor (episodes.h). False: there is none. */
+bool alert_continue_episode(struct alerts *a, struct open_alert *alert);
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
 /* Gives the monitor in the document of ALERT the present name and memo in C. The evidence, and so the target, stays. */

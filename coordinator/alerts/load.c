@@ -89,9 +89,10 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 	alert->history = history_decode(document);
 	shared_incidents_count(l->alerts, alert);
 	alert->ended_wall_ms = json_integer_value(json_object_get(document, "ended_wall_ms"));
-	/* What a withheld change was is not stored. If it can have been a rise, it is taken for one. */
+	alert->got_worse = alert->is_graver = json_is_true(json_object_get(document, "graver"));
+	/* What another withheld change was is not stored. If it can have been a rise, it is taken for one. */
 	const struct alert *doc = &alert->doc;
-	alert->got_worse =
+	alert->got_worse |=
 		alert->history->withheld &&
 		(doc->opening.reason.unconfirmed ||
 			(doc->severity == SEVERITY_CRITICAL &&

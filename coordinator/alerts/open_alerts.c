@@ -122,6 +122,8 @@ void alert_put_history(struct store_batch *b, const struct open_alert *alert)
 
 	if (alert->ended_wall_ms != 0)
 		json_object_set_new(stored, "ended_wall_ms", json_integer(alert->ended_wall_ms));
+	if (alert->is_graver && alert->history->withheld)
+		json_object_set_new(stored, "graver", json_true());
 	store_put_new(b, STORE_NOTIFIED, &alert->doc.id, alert->doc.case_id, stored);
 }
 

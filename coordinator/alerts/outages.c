@@ -5,11 +5,13 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shown_cause.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -161,6 +163,14 @@ void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down)
 	known->ended_at_ms = down ? 0 : clock_now_ms();
 }
 
+static bool is_covered(
+	const struct alerts *a, const struct objective *objective, const struct known_outage *known)
+{
+	const struct registered *entry = registry_monitor(a->registry, &known->monitor);
+
+	return entry && coverage_has(&objective->about, &entry->m);
+}
+
 /* One unhandled cause decides, so the count ends there. */
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms)
@@ -170,10 +180,7 @@ struct planner_causes alerts_count_causes(
 	for (const struct known_outage *known = a->outages; known && n[CAUSE_UNHANDLED] == 0;
 		known = known->hh.next) {
 		bool ended = known->ended_at_ms != 0;
-		if (ended && !(opens && has_aftermath(known)))
-			continue;
-		const struct registered *entry = registry_monitor(a->registry, &known->monitor);
-		if (!entry || !coverage_has(&objective->about, &entry->m))
+		if ((ended && !(opens && has_aftermath(known))) || !is_covered(a, objective, known))
 			continue;
 		const struct subject_state s = alerts_subject_state(a, &known->monitor, wall_ms);
 		enum cause cause = ended ? CAUSE_NONE : cause_of(&s);
@@ -182,6 +189,21 @@ struct planner_causes alerts_count_causes(
 	return (struct planner_causes){.handled = n[CAUSE_HANDLED],
 		.unconfirmed = n[CAUSE_UNCONFIRMED],
 		.unhandled = n[CAUSE_UNHANDLED]};
+}
+
+void alerts_list_woken(
+	const struct alerts *a, const struct objective *objective, struct strings *out)
+{
+	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
+		const struct open_alert *view =
+			is_covered(a, objective, known) ? view_of(a, &known->monitor) : NULL;
+		for (size_t i = 0;
+			view && episodes_is_open(view) && i < view->history->n_recipients; i++) {
+			const struct planner_recipient *one = &view->history->recipients[i];
+			if (planner_is_woken(one) && !strings_have(out, one->channel))
+				strings_add(out, (char *)(uintptr_t)one->channel);
+		}
+	}
 }
 
 /* Each overview asks for each objective, which would take too long in a large outage. */
@@ -193,9 +215,7 @@ struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct
 	if (!objective || HASH_COUNT(a->outages) > FRESH_RUNS_MAX)
 		return common;
 	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
-		const struct registered *entry = registry_monitor(a->registry, &known->monitor);
-		if (known->ended_at_ms != 0 || !entry ||
-			!coverage_has(&objective->about, &entry->m))
+		if (known->ended_at_ms != 0 || !is_covered(a, objective, known))
 			continue;
 		const struct shown_cause cause = shown_cause_of_monitor(a, &known->monitor);
 		if (!common.type)

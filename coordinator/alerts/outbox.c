@@ -73,8 +73,8 @@ static void waking(void *arg, struct store_batch *b, const char *id, const char 
 
 	if (one)
 		alert->owes_waking = false;
-	if (!one || one->wakes_wall_ms == 0 || wall_ms - one->wakes_wall_ms < LATE_MS ||
-		HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+	if (!one || one->wakes_wall_ms < one->at_wall_ms ||
+		wall_ms - one->wakes_wall_ms < LATE_MS || HASH_COUNT(a->open) > FRESH_RUNS_MAX)
 		return;
 	if (one->at_wall_ms == one->wakes_wall_ms)
 		one->at_wall_ms = wall_ms;

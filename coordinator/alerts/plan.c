@@ -175,6 +175,9 @@ static void describe(const struct alerts *a, struct plan_inputs *in, const struc
 	in->alert.wall_ahead_ms = clock_to_wall_ms(0);
 	in->alert.opened_wall_ms = doc->opened_wall_ms;
 	describe_failures(a, in, alert);
+	if (in->alert.causes.unhandled > 0)
+		alerts_list_woken(a, objects_get(a->registry, &objective_type, &alert->subject),
+			&in->alert.awake);
 	if (in->monitor)
 		routing_describe_monitor(&in->alert, in->monitor);
 	else

@@ -206,7 +206,8 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		return alert_traits(alert->kind)->follows_outages ||
 		       causes_invite_to_cover(a, alert, &in.alert.outage);
 	}
-	alert_continue_episode(a, alert);
+	if (alert_continue_episode(a, alert)) /* its commit can free the routing */
+		in = plan_gather(a, alert, wall_ms);
 	carry_out(a, alert, &in, wall_ms);
 	return true;
 }

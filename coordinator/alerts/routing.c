@@ -535,6 +535,7 @@ void routing_forget(struct planner_alert *alert)
 		free(alert->labels.item[i].value);
 	}
 	free(alert->spared.item);
+	free(alert->awake.item);
 	free(alert->failed_wall_ms);
 	free(alert->services.item);
 	free(alert->labels.item);

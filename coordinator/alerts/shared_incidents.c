@@ -18,7 +18,6 @@ struct shared_incident {
 	int64_t key, opened_wall_ms;
 	int64_t renewed_wall_ms;    /* 0: not since the last wake-up became owed */
 	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
-	bool is_partial;            /* a partial outage has been among them */
 	char *host;                 /* "": they have several */
 	struct cause_member member; /* see name_incidents() */
 	UT_hash_handle hh;
@@ -74,7 +73,6 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
 	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
-	incident->is_partial |= outage_is_partial_in(alert->kind);
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_at(alert, one),
 		.next = alert->shares};
@@ -146,8 +144,8 @@ void shared_incidents_renew(
 }
 
 /* The key of the incident that the outage O of ALERT has missed at OWN; 0: there is none. */
-static int64_t find_missed(const struct alerts *a, const struct open_alert *alert,
-	const struct outage *o, const struct planner_recipient *own)
+static int64_t find_missed(const struct alerts *a, struct open_alert *alert, const struct outage *o,
+	struct planner_recipient *own)
 {
 	char *name = name_incidents(alert, own);
 	const struct shared_incident *newest = cause_index_newest(a->incidents_by_host, name);
@@ -155,21 +153,25 @@ static int64_t find_missed(const struct alerts *a, const struct open_alert *aler
 	free(name);
 	if (!newest || !*causes_host(alert))
 		return 0;
-	/* Few monitors of a host are sampled, so the others show the same partial outage much later. */
-	if (newest->is_partial &&
-		((o->may_be_partial && newest->n[ALERT_OPEN] > 0) ||
-			(outage_is_partial_in(o->view) && newest->n[ALERT_ACKNOWLEDGED] > 0)))
+	if (newest->n[ALERT_OPEN] > 0 &&
+		page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms))
 		return newest->key;
-	if (newest->n[ALERT_OPEN] == 0)
+	/* Few monitors of a host are sampled, so the others show the same partial outage much later. */
+	if (o->suspected_at_ms == 0 ||
+		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms ||
+		(newest->n[ALERT_OPEN] == 0 &&
+			!(outage_is_partial_in(o->view) && newest->n[ALERT_ACKNOWLEDGED] > 0)))
 		return 0;
-	return o->is_partial || page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms)
-		       ? newest->key
-		       : 0;
+	/* That page does not stand for an outage that has become total since. */
+	own->wakes_wall_ms = alert->history->episode.known_wall_ms = newest->opened_wall_ms;
+	alert->history->episode.was_total = false;
+	alert->next_wall_ms = 0;
+	return newest->key;
 }
 
 /* The key of the incident of its cause that ALERT joins at OWN; 0: there is none. */
-static int64_t find_shared(const struct alerts *a, const struct open_alert *alert,
-	const struct outage *o, const struct planner_recipient *own)
+static int64_t find_shared(const struct alerts *a, struct open_alert *alert, const struct outage *o,
+	struct planner_recipient *own)
 {
 	const struct planner_recipient *leader =
 		a->leader ? history_find(a->leader->history, own->channel) : NULL;

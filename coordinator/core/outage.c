@@ -43,6 +43,10 @@ static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
 {
 	unsigned kinds = is_certificate_unsupported(w, now_ms) ? 1U << ALERT_CERTIFICATE : 0;
 
+	/* A partial outage stays open for minutes after its repair. */
+	if (partial_has_alert(w) && partial_of(w)->successes > 0 &&
+		now_ms - partial_of(w)->failed_at_ms > partial_steady_ms(w))
+		kinds |= 1U << ALERT_FAILURES;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->damper[kind].holds && w->slot[kind].since_ms == 0)
 			kinds |= 1U << kind;
@@ -128,7 +132,8 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.reason = reason != REASON_OK ? reason_code((enum reason)reason) : NULL,
 		.break_ms = outage_clock_break_ms(w),
 		.is_partial = partial_goes_on(w),
-		.may_be_partial = partial_of(w)->phase != PARTIAL_NONE,
+		.suspected_at_ms =
+			partial_of(w)->phase != PARTIAL_NONE ? partial_of(w)->since_ms : 0,
 		.partial_at_ms = outage_clock_partial_at(w),
 		.clock_of_votes = outage_clock_read(w),
 		.total_due_at_ms = partial_total_due_at(w),

@@ -56,11 +56,11 @@ struct outage {
 	bool has_lasted; /* its wait is over, and a recheck has confirmed it */
 	bool is_failing; /* the clock runs, or the recovery is not confirmed or not reported yet */
 	bool blocked;    /* the target refuses all seats that vote */
-	const char *reason;    /* the code with which it began; NULL: not known */
-	int64_t break_ms;      /* see outage_clock_break_ms() */
-	bool is_partial;       /* see partial_goes_on() */
-	bool may_be_partial;   /* that is at least suspected */
-	int64_t partial_at_ms; /* see outage_clock_partial_at() */
+	const char *reason;      /* the code with which it began; NULL: not known */
+	int64_t break_ms;        /* see outage_clock_break_ms() */
+	bool is_partial;         /* see partial_goes_on() */
+	int64_t suspected_at_ms; /* since when that is at least suspected; 0: it is not */
+	int64_t partial_at_ms;   /* see outage_clock_partial_at() */
 	struct outage_reading clock,
 		clock_of_votes;  /* for its carrier; without the gauge `partial` */
 	int64_t total_due_at_ms; /* see partial_total_due_at() */

@@ -238,12 +238,16 @@ static int64_t calm_at(const struct watch *w, const struct partial *p)
 	return p->failed_at_ms + w->wake.after_ms;
 }
 
+int64_t partial_steady_ms(const struct watch *w)
+{
+	return lesser(larger(outage_clock_wait_ms(w), hold_ms(w)), PARTIAL_UNBROKEN_MS);
+}
+
 int64_t partial_total_due_at(const struct watch *w)
 {
 	int64_t at_ms = outage_clock_read(w).total_at_ms;
-	int64_t wait_ms = larger(outage_clock_wait_ms(w), hold_ms(w));
 
-	return at_ms != 0 ? at_ms + lesser(wait_ms, PARTIAL_UNBROKEN_MS) : INT64_MAX;
+	return at_ms != 0 ? at_ms + partial_steady_ms(w) : INT64_MAX;
 }
 
 /* When the outage is a whole one again, which its down alert carries. `down` alone does not show that: recoveries are rarely confirmed. */

@@ -61,7 +61,9 @@ bool partial_goes_on(const struct watch *w);
 bool partial_has_alert(const struct watch *w);
 /* Whether it has counted enough checks to state a share. */
 bool partial_has_figures(const struct watch *w);
-/* When the outage will have been total for too long to be a run of a partial one: wake_after, or about an interval. INT64_MAX: it is not total. */
+/* The time after which equal results are no chance: wake_after, but at least about an interval. */
+int64_t partial_steady_ms(const struct watch *w);
+/* When the outage will have been total for that long; INT64_MAX: it is not total. */
 int64_t partial_total_due_at(const struct watch *w);
 /* Follows the restoring of the phase and the clock. The runs and the sum are not stored. */
 void partial_resume(struct watch *w, int64_t now_ms);

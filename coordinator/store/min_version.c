@@ -121,6 +121,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_INCIDENT, "notifications", SINCE_ANY},
 	{STORE_NOTIFIED, "quiet_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "ended_wall_ms", SINCE_ANY},
+	{STORE_NOTIFIED, "graver", SINCE_ANY},
 	{STORE_NOTIFIED, "episode", SINCE_ANY},
 	{STORE_NOTIFIED, "withheld_lapse", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.address", SINCE_ANY},

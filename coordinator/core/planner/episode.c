@@ -40,7 +40,7 @@ bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall
 
 bool episode_may_outlast(const struct episode *e, const struct outage *o)
 {
-	return e->is_open && (e->calm_ms > 0 || o->flapping || o->may_be_partial);
+	return e->is_open && (e->calm_ms > 0 || o->flapping || o->suspected_at_ms != 0);
 }
 
 int64_t episode_worse_wall_ms(const struct episode *e, const struct outage *o, int64_t ahead_ms)

@@ -131,7 +131,9 @@ static void judge_reminder(struct planner_pass *r)
 	struct planner_history *h = r->history;
 	int64_t every_ms = r->alert->remind_ms;
 
-	if (!r->wakes || r->outlasts_causes || every_ms <= 0)
+	/* A reminder in the break of a crash loop would be used up without reaching the woken. */
+	if (!r->wakes || r->outlasts_causes || every_ms <= 0 ||
+		(h->episode.is_open && !episode_applies(r->alert)))
 		return;
 	if (r->now_wall_ms - h->reminded_wall_ms < every_ms) {
 		next_at(r, h->reminded_wall_ms + every_ms);

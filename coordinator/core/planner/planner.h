@@ -31,6 +31,7 @@
  *    worse or has a new cause. If they end unhandled, only first steps are still carried out, and
  *    after them the alert follows its causes in the same way. An alert that only informs also has
  *    only first steps, of each route whenever it matches. Its clocks stand still while none is to come.
+ *    The first step that wakes leaves out those whom a cause has woken, unless the kind is named.
  * 6. An alert that nobody has got, and that no step is going to send, reaches nobody. A channel on
  *    which another alert stands in for it gets no opening, and counts as reached.
  * 7. While an alert is suspended, its recipients get only what people do with it, and its closing.
@@ -171,6 +172,7 @@ struct planner_alert {
 	int64_t began_wall_ms;    /* its cause */
 	int64_t opened_wall_ms;
 	struct strings joins;  /* law 12: channels that are being woken */
+	struct strings awake;  /* law 5: channels that its causes have woken */
 	struct strings spared; /* channels that need no opening, see stand_in.h */
 	/* If no vote shows an outage: for each target, until when it could not be reached, or 0. Otherwise NULL. */
 	int64_t *failed_wall_ms;

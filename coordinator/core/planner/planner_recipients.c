@@ -312,6 +312,15 @@ static void reach_channel(struct planner_pass *r, size_t index, const struct pla
 		return;
 	const struct planner_lead waking = waking_lead(r, channel, *lead);
 	bool can_wake = waking.at_wall_ms != WAKING_NEVER;
+	if (waking.due && !lead->follows_waking && strings_have(&r->alert->awake, channel->name) &&
+		waking_follows_outages(
+			r->alert, &(struct waking_way){.route = lead->route, .channel = channel})) {
+		/* The page for the outage counts as this alert's, so later steps keep their times. */
+		summarize(r, &(struct planner_recipient){.target = channel}, &waking, true);
+		r->history->episode.woken_wall_ms = r->alert->opened_wall_ms;
+		r->is_represented = true;
+		can_wake = false;
+	}
 	if (channel->reach == REACH_WAKES && !can_wake)
 		return;
 	if (!r->marks[index].recipient && strings_have(&r->alert->spared, channel->name)) {
