@@ -18,10 +18,10 @@ class Page(NamedTuple):
 
 
 def play(program: str, history: History) -> list[Page]:
-    """A page is a loud message of ntfy, or a trigger that opens an incident. The latter stands for all monitors that the incident gets."""
+    """A page is a loud message of ntfy, or a trigger that opens an incident. The latter stands for the monitors that the incident has by a minute later."""
     pages: list[Page] = []
-    incidents: set[str] = set()
-    members: dict[str, list[str]] = {}
+    incidents: dict[str, Page] = {}
+    members: dict[str, set[str]] = {}
     for entry in json.loads(subprocess.check_output([program, "record", "/dev/stdin"], input=history.text, text=True)):
         second, body = entry["at_ms"] // 1000, entry.get("body", {})
         if "action" in entry and history.actions[entry["action"]][1:] == ["pagerduty", "resolve"]:
@@ -32,13 +32,14 @@ def play(program: str, history: History) -> list[Page]:
             continue
         event, key = entry["event"], entry["event"]["dedup_key"]
         if event["event_action"] == "resolve":
-            incidents.discard(key)
+            incidents.pop(key, None)
         elif event["event_action"] == "trigger":
-            if event["payload"]["source"] not in members.setdefault(key, []):
-                members[key].append(event["payload"]["source"])
+            members.setdefault(key, set()).add(event["payload"]["source"])
             if key not in incidents:
-                pages.append(Page(second, "pager", members[key]))
-            incidents.add(key)
+                incidents[key] = Page(second, "pager", [])
+                pages.append(incidents[key])
+            if second <= incidents[key].second + TOLERANCE_S:
+                incidents[key].monitors[:] = sorted(members[key])
     return pages
 
 

@@ -39,6 +39,7 @@ static void act_on_case(struct judge *j, const struct action *a, const json_t *a
 	c->taken = a->verb == DO_REOPEN ? NO : YES;
 	c->taken_s = j->now_s;
 	c->worse_s = 0;
+	c->exhausted = json_is_true(value_at(alert, "objective.exhausted"));
 	c->unconfirmed = json_is_true(value_at(alert, "reason.unconfirmed"));
 	c->taken_level = strcmp(value_text(alert, "severity", ""), "critical") == 0 ? LEVEL_CRITICAL
 										    : LEVEL_WARNING;

@@ -103,6 +103,10 @@ static void take_message(struct judge *j, struct message *m, bool traces)
 		m->kind = c->kind;
 	if (traces)
 		trace(m);
+	/* A spent budget is news to somebody who closed the alert about its rate. */
+	for (struct case_file *old = j->cases; m->exhausted && old < j->cases + j->n_cases; old++)
+		if (old != c && old->kind == KIND_OBJECTIVE && old->dismissed && !old->exhausted)
+			old->taken = NO;
 	laws_of_message(j, m, c);
 	cases_take(j, m, c);
 }

@@ -176,7 +176,8 @@ static void note_checks(struct judge *j, int monitor)
 		flags |= SOME_WORK;
 	if (up >= QUORUM && !erratic)
 		flags |= QUORUM_WORKS;
-	if (down >= QUORUM)
+	/* The failures of seats that have never reached the target do not date an outage. */
+	if (down >= (k->proven ? QUORUM : PROBES))
 		flags |= QUORUM_FAILS;
 	if (count_votes(k, true, j->now_s - VOTE_S) >= QUORUM || erratic)
 		flags |= QUORUM_MAY_FAIL;

@@ -60,6 +60,7 @@ struct case_file {
 	int subject;
 	enum kind kind;
 	unsigned open, closed;         /* channels that have its opening, or its closing */
+	bool exhausted;                /* its error budget was spent when a person handled it */
 	int read_s[CHANNELS];          /* when each has got its last message */
 	enum level severity[CHANNELS]; /* the last one that each has read */
 	int since_s,

@@ -25,7 +25,7 @@ static bool is_confirmed_since_start(const struct judge *j, const struct knowled
 	for (int p = 0; p < PROBES; p++)
 		if (k->voted_s[p][true] >= j->world.started_s)
 			return true;
-	return k->limited_s != NEVER ||
+	return k->limited_s != NEVER || j->world.site[k - j->of] == SITE_SHAKY ||
 	       (j->now_s - j->world.started_s >= UNDETERMINED_S - SLACK_S &&
 		       k->blind_s >= j->world.started_s);
 }

@@ -115,6 +115,7 @@ static int read_webhook(const json_t *body, struct message *m)
 	m->lapsed = json_is_true(json_object_get(body, "acknowledgement_lapsed"));
 	m->unconfirmed = json_is_true(value_at(body, "data.reason.unconfirmed"));
 	m->unproven = begins(value_text(body, "data.reason.code", ""), "probe.unproven");
+	m->exhausted = json_is_true(value_at(body, "data.objective.exhausted"));
 	m->excluded = begins(value_text(body, "data.probe.fault", ""), "excluded");
 	m->informs = webhook_informs(body, m);
 	m->good_news = m->event == EVENT_CLOSING && !value_text(body, "data.closed_because", NULL);

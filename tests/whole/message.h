@@ -38,6 +38,7 @@ struct message {
 	enum level severity;  /* LEVEL_NONE: not given, or unknown */
 	bool unconfirmed;     /* it says that only one seat has seen the certificate */
 	bool unproven;        /* it lists monitors with seats that have never reached the target */
+	bool exhausted;       /* it says that an error budget is spent */
 	bool excluded;        /* it is about a probe whose results are no votes */
 	bool acknowledged;    /* it says that the alert still is */
 	bool lapsed;          /* it ends an acknowledgement */

@@ -95,6 +95,9 @@ struct court {
 	int now_s;
 	struct trouble trouble[MONITORS];
 	int worked_s[MONITORS]; /* the last second in which at most one probe failed */
+	int unreported_s
+		[MONITORS]; /* of failures without an alert since the end of a maintenance */
+	int passed_on_s;    /* when somebody last pressed key 2 */
 	struct line line[WAYS];
 	struct cover cover[COVERS_MAX];
 	struct incident incident[INCIDENTS_MAX];

@@ -18,7 +18,8 @@ static bool is_handing_on(const struct court *c, enum way way)
 
 	for (int m = 0; m < MONITORS; m++)
 		if (needs_lately(c, m, way) && needs_lately(c, m, next) &&
-			c->now_s <= c->trouble[m].tie[next].counts_s + 2 * SLACK_S)
+			(c->now_s <= c->trouble[m].tie[next].counts_s + 2 * SLACK_S ||
+				c->now_s <= c->passed_on_s + 1))
 			return true;
 	return false;
 }

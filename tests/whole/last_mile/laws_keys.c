@@ -142,6 +142,8 @@ static void press_2(struct court *c, enum way way)
 {
 	bool passes = c->line[way].offers_2 && can_pass_on(c, way);
 
+	if (c->line[way].offers_2)
+		c->passed_on_s = c->now_s;
 	for (int m = 0; m < MONITORS; m++) {
 		struct trouble *t = &c->trouble[m];
 		t->may_be_passed |= c->line[way].about & BIT(m) &&

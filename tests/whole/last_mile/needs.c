@@ -239,6 +239,9 @@ void needs_take_event(struct court *c, const json_t *body)
 	if (!same && c->worked_s[monitor] < c->world.started_s &&
 		c->world.started_s <= t->started_s)
 		t->earlier_s += t->started_s - c->worked_s[monitor];
+	int window_s = c->world.set.monitor[monitor].window_until_s;
+	if (!same && t->started_s < window_s + 4 * WAKE_AFTER_S)
+		t->earlier_s += c->unreported_s[monitor];
 	if (!same)
 		keys_take_opening(c, monitor);
 	if (acknowledged && !t->acknowledged)
@@ -351,6 +354,9 @@ void needs_pass_second(struct court *c)
 			c->worked_s[m] = c->now_s;
 		else if (t->open) /* the reason of an alert changes without an event */
 			t->reasons |= BIT(world_finding(&c->world, 0, m));
+		int window_s = c->world.set.monitor[m].window_until_s;
+		if (window_s != 0 && c->worked_s[m] < window_s && window_s <= c->now_s)
+			c->unreported_s[m] = t->open ? 0 : c->now_s - window_s + SLACK_S;
 		if (c->now_s < t->over_s && c->worked_s[m] < c->now_s)
 			t->over_s = c->now_s + t->calm_s + INTERVAL_S;
 		t->handled_at_stop = needs_is_handled(c, m) || (!runs && t->handled_at_stop);

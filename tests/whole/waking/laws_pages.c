@@ -46,11 +46,11 @@ static bool is_unbroken(const struct bench *b, const struct concern *c, int from
 {
 	int relapsed_at_s = b->target[c->monitor].relapsed_at_s;
 	bool was_unsteady = relapsed_at_s >= from_s || (c->is_woken && c->woken_at_s < from_s);
-	int wait_s = c->knows_total ? UNBROKEN_S : bench_wait_s(b);
+	int wait_s =
+		c->knows_total || b->now_s >= from_s + UNBROKEN_S ? UNBROKEN_S : bench_wait_s(b);
 
 	return was_unsteady && b->now_s >= from_s + wait_s &&
-	       c->woken_at_s < MAX(from_s, relapsed_at_s) +
-				       (b->now_s >= from_s + UNBROKEN_S ? UNBROKEN_S : 0);
+	       c->woken_at_s < MAX(from_s, relapsed_at_s) + wait_s;
 }
 
 static bool may_be_worse(const struct bench *b, const struct concern *c)

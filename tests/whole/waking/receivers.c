@@ -144,6 +144,9 @@ static void take_loud_items(struct bench *b, struct concern **items, int n, bool
 	for (int i = 0; i < n; i++) {
 		items[i]->reminded_s = 0;
 		items[i]->alarmed_at_s = b->now_s;
+		/* A digest may be loud for a worse failure instead. */
+		if (is_reminder && n > 1)
+			items[i]->had |= b->target[items[i]->monitor].had;
 		if (is_reminder && items[i]->is_woken)
 			continue;
 		pages_note(b, items[i]);
@@ -173,7 +176,8 @@ static bool is_listed_as_acknowledged(const struct message *m, const char *text)
 static bool says_over(const struct message *m)
 {
 	if (m->kind == KIND_SLOW)
-		return m->good_news || m->severity == LEVEL_WARNING;
+		return m->good_news ||
+		       (m->severity == LEVEL_WARNING && m->event != EVENT_ACKNOWLEDGED);
 	return m->good_news && (m->kind == KIND_DOWN || m->kind == KIND_FLAPPING);
 }
 
