@@ -293,17 +293,6 @@ static void telegram_follows_a_new_id(void **state)
 	}
 }
 
-/* The channel is only decoded, so nothing is sent. */
-static void a_token_does_not_lift_the_quota_of_ntfy(void **state UNUSED)
-{
-	struct channel_conf conf = {0};
-	assert_int_equal(channel_decode("\"ntfy\":\"https://ntfy.sh/t\",\"token\":\"tk_1\"", &conf,
-				 &(struct problems){0}),
-		0);
-	assert_int_equal(channel_type_of(&conf)->daily_quota(conf.to.object), 250);
-	schema_clear(&channel_conf_schema, &conf);
-}
-
 static void on_tried(void *outcome, const struct trial_result *result)
 {
 	*(const char **)outcome = result->problem ? "fails" : result->warning ? "warns" : "passes";
@@ -422,7 +411,6 @@ int main(void)
 		cmocka_unit_test(every_failure_of_a_channel_for_people_is_reported),
 		cmocka_unit_test(the_page_of_a_filter_pauses_no_channel),
 		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
-		cmocka_unit_test(a_token_does_not_lift_the_quota_of_ntfy),
 		cmocka_unit_test(apprise_is_retried_like_any_webhook),
 		cmocka_unit_test(apprise_loses_no_message),
 		cmocka_unit_test(a_passed_test_sends_what_waits),

@@ -172,11 +172,13 @@ static struct delivery *ntfy_start(
 	return d;
 }
 
-/* docs.ntfy.sh, "Limitations". A free account has the same quota, and a token does not show the plan. */
+/* docs.ntfy.sh, "Limitations". The quota of an account or of another server is unknown. */
 static int daily_quota(const void *options)
 {
 	const struct ntfy_options *o = options;
-	return url_part_is(url_split(o->url).host, "ntfy.sh") ? 250 : 0;
+	const struct url url = url_split(o->url);
+	bool has_account = url.user.at || o->token.value || o->token.file;
+	return url_part_is(url.host, "ntfy.sh") && !has_account ? 250 : 0;
 }
 
 NOTIFICATION_HEARS(struct ntfy_options)
