@@ -65,7 +65,7 @@ int64_t outage_clock_worked_at(const struct watch *w)
 /* A success need not stop the gauges. After one, the outage is total from the newest run (partial.h). */
 static int64_t total_at(const struct watch *w, int64_t from_ms)
 {
-	if (from_ms == 0 || watch_timing(w)->worsening.is_blocked)
+	if (from_ms == 0 || watch_timing(w)->worsening.is_blocked || partial_of(w)->by_chance > 0)
 		return 0;
 	int64_t worked_ms = outage_clock_worked_at(w), run_ms = 0;
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)

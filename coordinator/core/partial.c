@@ -18,6 +18,7 @@
 	7 /* of one voter; slightly more than an interval, for a monitor that gets no samples */
 #define MEMORY_HOLDS     4
 #define UNFOUNDED_CHECKS 20 /* successes in a row that end a suspicion */
+#define MISSED_SUCCESSES 9  /* so many that are due, and do not come, show a total outage */
 #define PATHS_MIN        3
 #define SHOWN_CHECKS_MIN 10
 #define SHOWN_CHECKS_MAX 400
@@ -101,6 +102,10 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	}
 	if (!is_round)
 		count(p, fails, begins_run);
+	int gap = p->sum < LIKELY_OF(SUM_FULL)
+			  ? 0
+			  : MISSED_SUCCESSES * p->checks / (p->checks - p->failed + 1);
+	p->by_chance = (int16_t)(fails ? larger(p->by_chance - 1, 0) : gap);
 }
 
 void partial_take_back(struct watch *w)
@@ -195,7 +200,8 @@ bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s)
 	for (int i = 0; i < w->n_voters; i++)
 		if (has_changed(w, &w->voter[i], 1, s->now_ms))
 			return true;
-	return w->down ? partial_has_alert(w) : s->working != 0;
+	return w->down ? partial_of(w)->by_chance > 0 || outage_clock_read(w).total_at_ms != 0
+		       : s->working != 0;
 }
 
 /* ---- phases */

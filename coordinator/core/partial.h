@@ -42,6 +42,7 @@ struct partial {
 	int64_t resumed_at_ms; /* when it was restored; 0: it began in this run */
 	int16_t sum;
 	int16_t successes; /* in a row */
+	int16_t by_chance; /* so many further failures in a row would not show that the outage is total */
 
 	/* For the words of the alert. */
 	int16_t checks, failed;

@@ -510,7 +510,7 @@ static struct alert_condition one_seat_votes(void *arg UNUSED, const struct id *
 		const struct id id = id_of(n);
 		if (id_equal(&id, subject))
 			c.outage.clock =
-				(struct outage_reading){failing_at_ms[n], failing_at_ms[n]};
+				(struct outage_reading){failing_at_ms[n], failing_at_ms[n], 0};
 	}
 	return c;
 }
