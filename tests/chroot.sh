@@ -3,6 +3,7 @@
 # the demo, the tests, and everything a second time (which has to install and rebuild nothing).
 #
 #   make check-chroot            or  sh tests/chroot.sh [TARGET …]; default: demo again check
+#   make check-source-stage      the commands of the Containerfile's stage `source`, without git and make
 #
 # Needs root and debootstrap. The mirror is the one of this machine's apt. The empty root is kept as build/chroot/base.tar;
 # the one that was used is removed, KEEP=1 leaves it. Mounts and processes are in namespaces of their own and end with it.
@@ -45,10 +46,32 @@ done
 mount -t proc proc "$root/proc"
 mkdir -p "$root/dev/shm" && mount -t tmpfs tmpfs "$root/dev/shm"
 
+# npm needs this machine's registry and certificate authorities, if it has special ones.
+registry=$(npm config get registry 2>/dev/null) || registry=
+[ -z "${NODE_EXTRA_CA_CERTS:-}" ] || cp -L "$NODE_EXTRA_CA_CERTS" "$root/root/authorities.pem"
+
 inside() {
     env -i HOME=/root TERM="${TERM:-dumb}" PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
         ${http_proxy:+http_proxy="$http_proxy"} ${https_proxy:+https_proxy="$https_proxy"} \
-        chroot "$root" sh -ec "$1"
+        ${registry:+npm_config_registry="$registry"} ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS=/root/authorities.pem} \
+        ${DEB_BUILD_OPTIONS:+DEB_BUILD_OPTIONS="$DEB_BUILD_OPTIONS"} chroot "$root" sh -ec "$1"
+}
+source_stage() {
+    local version instruction arguments folder=/ package
+    version=$(inside 'cd /root/quorate && sh packaging/version.sh')
+    inside 'apt-get -qq -y purge --auto-remove git make >/dev/null; rm -rf /var/lib/apt/lists/*'
+    while read -r instruction arguments; do
+        case "$instruction $arguments" in
+        "FROM "* | "ARG "* | "#"* | " ") ;;
+        "WORKDIR "*) folder=$arguments; mkdir -p "$root$folder" ;;
+        "COPY . .") tar -C "$root/root/quorate" --exclude=./.git -c . | tar -C "$root$folder" -x ;;
+        "RUN "*) inside "cd $folder; export VERSION=$version; $arguments" </dev/null ;;
+        *) echo "tests/chroot.sh: cannot run '$instruction $arguments'" >&2; exit 1 ;;
+        esac
+    done < <(sed -n '/^FROM .* AS source$/,/^FROM /p' "$root/root/quorate/packaging/containers/Containerfile")
+    for package in quorate quorate-probe quorate-coordinator browser/quorate-browser; do
+        inside "dpkg-deb --show /packages/${package}_${version}_*.deb"
+    done
 }
 git bundle create -q "$root/root/quorate.bundle" HEAD
 inside 'cd /root && git -c advice.detachedHead=false clone -q quorate.bundle quorate'
@@ -61,6 +84,7 @@ for step in "$@"; do
     again) say "once more: nothing to install, nothing to build"
         out=$(inside 'cd /root/quorate && DEMO_EXIT=1 make demo 2>&1') || { echo "$out"; exit 1; }
         ! grep -E 'Installing|Unpacking|  CC |  LINK ' <<<"$out" || { echo "a second run did something" >&2; exit 1; } ;;
+    source-stage) say "the stage source of the Containerfile"; source_stage ;;
     *) say "make $step"; inside "cd /root/quorate && make $step" ;;
     esac
     say "$step: $((SECONDS - began)) s"

@@ -17,7 +17,7 @@ SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-released check-libraries check-all \
-	check-chroot ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
+	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
 
 deps: build/deps/build build/deps/check
 # Everything that the jobs of .ci/run download. apt does one thing at a time.
@@ -143,13 +143,16 @@ coverage: | build/deps/coverage
 	+$(Q)MAKE="$(MAKE)" sh tests/coverage.sh
 check-chroot:
 	$(Q)tests/chroot.sh
+check-source-stage:
+	$(Q)sh packaging/deps.sh debootstrap
+	$(Q)tests/chroot.sh source-stage
 
 # The arguments of make for each part of check-all. The parts exist because a hosted job ends after six hours.
 ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories SANITIZE=address" "lint LINT_NODES=225000" \
 	"CC=clang CI=true all test-programs" cluster-mutants fuzz \
 	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
-	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot
+	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot check-source-stage
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI, in parts of at most an hour on two cores.
@@ -158,7 +161,7 @@ ALL_release-slow      := "check-slow FULL= UBSAN="
 ALL_release-versions  := "check-released UBSAN="
 ALL_release-histories := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
 ALL_release-libraries := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
-ALL_release-hosts     := e2e-upgrade e2e-journey
+ALL_release-hosts     := e2e-upgrade e2e-journey check-source-stage
 ALL_release-load      := cluster "bench-previous FULL="
 ALL_release := $(foreach part,$(RELEASE_PARTS),$(ALL_$(part)))
 ALL_PARTS  := code hosts long bounds release $(RELEASE_PARTS)
