@@ -9,6 +9,7 @@
 
 #include <stdint.h>
 
+/* The percentages are of the disk, but of no more than 20 GiB and ten times the size of the store. */
 enum disk_level {
 	DISK_FINE,
 	DISK_LOW,    /* less than 15 % is free: the operator gets a warning */
@@ -19,6 +20,7 @@ enum disk_level {
 struct disk_space {
 	int64_t free_bytes;  /* the room that this program may still use */
 	int64_t total_bytes; /* 0: not known */
+	int64_t own_bytes;   /* the size of the databases */
 };
 
 /* The level for SPACE, when the level was NOW before. A level is left only when one percent more than its limit is free, so

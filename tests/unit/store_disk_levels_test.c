@@ -17,7 +17,7 @@
 /* FREE in hundredths of a percent of a disk of a million bytes. */
 static enum disk_level step(enum disk_level now, int free)
 {
-	struct disk_space space = {free * INT64_C(100), 1000000};
+	struct disk_space space = {free * INT64_C(100), 1000000, 0};
 
 	return disk_level(now, &space);
 }
@@ -68,7 +68,7 @@ static void goes_up_one_percent_later(void **state UNUSED)
 
 static void an_unknown_disk_is_fine(void **state UNUSED)
 {
-	struct disk_space none = {0, 0}, huge = {INT64_MAX / 2, INT64_MAX};
+	struct disk_space none = {0, 0, 0}, huge = {INT64_MAX / 2, INT64_MAX, 0};
 
 	assert_int_equal(disk_level(DISK_CLOSED, &none), DISK_FINE);
 	assert_int_equal(disk_level(DISK_FINE, &huge), DISK_FINE);
@@ -76,7 +76,7 @@ static void an_unknown_disk_is_fine(void **state UNUSED)
 
 static void says_it_in_words(void **state UNUSED)
 {
-	struct disk_space space = {GIB * 6 / 100 + 1, GIB};
+	struct disk_space space = {GIB * 6 / 100 + 1, GIB, 0};
 	char *said = disk_sentence(DISK_SHRINK, &space);
 
 	assert_string_equal(said,
@@ -86,9 +86,40 @@ static void says_it_in_words(void **state UNUSED)
 	assert_null(disk_sentence(DISK_FINE, &space));
 }
 
+static void large_disks_have_absolute_limits(void **state UNUSED)
+{
+	static const struct {
+		int64_t free_mib, total_gib, own_gib;
+		enum disk_level level;
+	} rows[] = {
+		{70000, 500, 0, DISK_FINE},
+		{3072, 500, 0, DISK_FINE},
+		{3071, 500, 0, DISK_LOW},
+		{1433, 500, 0, DISK_SHRINK},
+		{614, 500, 0, DISK_CLOSED},
+		{9216, 500, 4, DISK_FINE},
+		{9215, 500, 4, DISK_LOW},
+		{70000, 500, 60, DISK_LOW},
+		{3072, 20, 4, DISK_FINE},
+		{3071, 20, 4, DISK_LOW},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct disk_space space = {
+			rows[i].free_mib << 20, rows[i].total_gib * GIB, rows[i].own_gib * GIB};
+
+		assert_int_equal(disk_level(DISK_FINE, &space), rows[i].level);
+	}
+	char *said = disk_sentence(DISK_LOW, &(struct disk_space){2 * GIB, 100 * GIB, 0});
+
+	assert_string_equal(said,
+		"2.0 % of the disk is free (2048 of 102400 MiB): free some space; below 1433 MiB the oldest results are removed");
+	free(said);
+}
+
 static void few_results_stay(void **state UNUSED)
 {
-	const struct disk_space space = {0, 100 * GIB};
+	const struct disk_space space = {0, 100 * GIB, 0};
 
 	assert_int_equal(disk_results_bytes(DISK_LOW, &space, 4 * GIB), 4 * GIB);
 	assert_int_equal(disk_results_bytes(DISK_SHRINK, &space, 4 * GIB), GIB);
@@ -98,7 +129,7 @@ static void few_results_stay(void **state UNUSED)
 
 static void keeps_back_a_hundredth(void **state UNUSED)
 {
-	struct disk_space small = {0, 64 << 20}, usual = {0, GIB}, large = {0, 4096 * GIB};
+	struct disk_space small = {0, 64 << 20, 0}, usual = {0, GIB, 0}, large = {0, 4096 * GIB, 0};
 
 	assert_int_equal(disk_reserve_bytes(&small), 4 << 20);
 	assert_int_equal(disk_reserve_bytes(&usual), GIB / 100);
@@ -112,6 +143,7 @@ int main(void)
 		cmocka_unit_test(goes_up_one_percent_later),
 		cmocka_unit_test(an_unknown_disk_is_fine),
 		cmocka_unit_test(says_it_in_words),
+		cmocka_unit_test(large_disks_have_absolute_limits),
 		cmocka_unit_test(few_results_stay),
 		cmocka_unit_test(keeps_back_a_hundredth),
 	};

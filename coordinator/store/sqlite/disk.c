@@ -58,6 +58,7 @@ int sqlite_space(void *backend, struct disk_space *out)
 		return -1;
 	out->free_bytes = (int64_t)disk.f_bavail * (int64_t)disk.f_frsize;
 	out->total_bytes = (int64_t)disk.f_blocks * (int64_t)disk.f_frsize;
+	out->own_bytes = sqlite_file_bytes(s, "state.db") + sqlite_file_bytes(s, "results.db");
 	if (!s->reserve && disk_level(DISK_CLOSED, out) <= DISK_LOW)
 		make_reserve(s, disk_reserve_bytes(out));
 	return 0;
