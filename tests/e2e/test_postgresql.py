@@ -3,6 +3,7 @@
 import os
 import shutil
 import subprocess
+import time
 
 from lab import BUILD, Coordinator, Lab, check, equal, wait_for
 from needs import needs
@@ -32,6 +33,7 @@ def test_postgresql_store(lab: Lab) -> None:
 @needs("netns", "root", "servers", seconds=60)
 def test_postgresql_coordinator(lab: Lab) -> None:
     """Alerts, their messages and results survive a kill -9 of the coordinator and a crash of the server, and come once."""
+    began = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
     server = Postgresql(lab).start()
     receiver, site = Receiver(lab), Site(lab)
     coordinator = coordinator_on(lab, server, channels=[receiver.channel]).start(60)
@@ -55,6 +57,8 @@ def test_postgresql_coordinator(lab: Lab) -> None:
     wait_for(lambda: "store.recovered part=state" in coordinator.text(), "the coordinator to write again", 60)
     equal([m.type for m in of(receiver, monitor)], ["alert.opened", "alert.closed"], "all messages, each once")
     wait_for(lambda: coordinator.api.must("GET", f"/api/v1/monitors/{monitor}/results?limit=5")["items"], "results", 30)
+    oldest = wait_for(lambda: coordinator.api.must("GET", "/api/v1/status")["store"]["results"]["oldest_at"], "the time of the oldest result", 30)
+    check(oldest[:19] >= began, f"the oldest result precedes the test: {oldest}")
     events = coordinator.api.must("GET", "/api/v1/alerts?state=any")["items"]
     equal([a["state"] for a in events], ["closed"], "the alert in the end")
 

@@ -125,6 +125,18 @@ int postgres_space(void *backend UNUSED, struct disk_space *out)
 	return 0;
 }
 
+/* No index has the oldest time of a partition, but its first rows are those that were written first. A probe's clock may be wrong. */
+static int64_t oldest_in_partition(struct pg_session *s, bool packed, int64_t number)
+{
+	int64_t span_ms = packed ? DAY_S * 1000 : HOUR_MS;
+	int64_t wall_ms = number_of(s,
+		packed ? "SELECT min(from_wall_ms) FROM (SELECT from_wall_ms FROM pack WHERE day = $1 LIMIT 100) p"
+		       : "SELECT min(started_wall_ms) FROM (SELECT started_wall_ms FROM result WHERE hour = $1 LIMIT 100) r",
+		number);
+
+	return wall_ms / span_ms == number ? wall_ms : number * span_ms;
+}
+
 void postgres_measure_results(void *backend, struct results_room *out)
 {
 	struct postgres_store *s = backend;
@@ -137,5 +149,7 @@ void postgres_measure_results(void *backend, struct results_room *out)
 	out->rollups_bytes =
 		number_of(session, "SELECT pg_total_relation_size('rollup') WHERE $1::int = 0", 0);
 	out->rollups_bytes = out->rollups_bytes > 0 ? out->rollups_bytes : 0;
-	out->oldest_wall_ms = day > 0 ? day * DAY_S * 1000 : hour > 0 ? hour * HOUR_MS : 0;
+	out->oldest_wall_ms = day > 0    ? oldest_in_partition(session, true, day)
+			      : hour > 0 ? oldest_in_partition(session, false, hour)
+					 : 0;
 }
