@@ -36,6 +36,23 @@ static bool print_answer(const struct release *release, struct store_level deman
 	return false;
 }
 
+/* Whether only the RECORDED version keeps RELEASE out, although the content needs no more than LOWEST_VERSION. */
+static bool needs_lowering(
+	const struct release *release, struct store_level recorded, int lowest_version)
+{
+	return !releases_can_read(release, recorded) &&
+	       releases_can_read(
+		       release, (struct store_level){lowest_version, recorded.postgres_steps});
+}
+
+static int ask_to_stop(const struct release *release)
+{
+	printf("%s would not start yet, because the state once had a newer option. Nothing will be lost:\n"
+	       "stop every coordinator, and run 'quorate-coordinator rollback %s'.\n",
+		release->name, release->name);
+	return ROLLBACK_UNREADABLE;
+}
+
 struct state_copy {
 	char name[32]; /* "": there is none */
 	struct archive_facts facts;
@@ -129,6 +146,19 @@ static int offer_copy(const struct coordinator_conf *conf, const struct backup_o
 	return ROLLBACK_UNREADABLE;
 }
 
+static int lower_sqlite_version(const char *store)
+{
+	int lock_fd = backup_lock(store);
+	char why[WHY_SIZE];
+
+	if (lock_fd == -1)
+		return -1;
+	int rc = archive_lower_version(store, why);
+
+	close(lock_fd);
+	return rc == 0 ? 0 : backup_fail("%s: %s", store, why);
+}
+
 static int answer_for_sqlite(const struct coordinator_conf *conf, const struct backup_options *o,
 	const struct release *release)
 {
@@ -140,7 +170,14 @@ static int answer_for_sqlite(const struct coordinator_conf *conf, const struct b
 		(void)backup_fail("%s: %s", store, why);
 		return ROLLBACK_FAILED;
 	}
-	bool can_read = print_answer(release, (struct store_level){facts.min_version, 0});
+	if (needs_lowering(
+		    release, (struct store_level){facts.min_version, 0}, facts.lowest_version)) {
+		if (is_in_use(store))
+			return ask_to_stop(release);
+		if (lower_sqlite_version(store) == -1)
+			return ROLLBACK_FAILED;
+	}
+	bool can_read = print_answer(release, (struct store_level){facts.lowest_version, 0});
 	int status = can_read ? ROLLBACK_READABLE : offer_copy(conf, o, release);
 
 	return status == ROLLBACK_READABLE && convert_results(store, release) == -1
@@ -156,13 +193,19 @@ static int answer_for_postgres(const struct coordinator_conf *conf, const struct
 		.password_file = conf->store_password_file,
 		.key_file = key_file};
 	struct store_level demanded;
-	int rc = postgres_read_level(&place, &demanded, why);
+	int lowest_version;
+	int rc = postgres_read_level(&place, &demanded, &lowest_version, why);
 
+	if (rc == 0 && needs_lowering(release, demanded, lowest_version))
+		rc = postgres_lower_version(&place, why);
 	free(key_file);
 	if (rc == -1) {
 		(void)backup_fail("%s", why);
 		return ROLLBACK_FAILED;
 	}
+	if (rc == 1)
+		return ask_to_stop(release);
+	demanded.min_version = lowest_version;
 	if (print_answer(release, demanded))
 		return ROLLBACK_READABLE;
 	puts("It needs your dump from before the upgrade: see \"Roll back\" in postgresql.md of the manual.\n"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * quorate-coordinator rollback VERSION: whether an older version can read the state, and otherwise which copy it needs and what that
- * lacks. Only --replace changes files. The command installs no program, and deletes no state.
+ * lacks. Only --replace undoes changes. The command installs no program, and deletes no state.
  */
 #ifndef QUORATE_COORDINATOR_BACKUP_ROLLBACK_H
 #define QUORATE_COORDINATOR_BACKUP_ROLLBACK_H

@@ -248,6 +248,7 @@ enum min_version min_version_of_text(enum store_kind kind, const char *text)
 struct scan {
 	enum store_kind kind;
 	enum min_version version;
+	json_t *rewrites; /* borrowed; may be NULL */
 };
 
 static void scan_document(void *arg, const struct id *id UNUSED, const json_t *document)
@@ -283,5 +284,51 @@ int min_version_of_store(const struct sql_reader *reader, int recorded)
 	if (may_be_unrecorded(scan.kind, recorded) &&
 		sql_each_open_alert(reader, scan_document, &scan) == -1)
 		return -1;
+	return (int)scan.version;
+}
+
+/* Channels and senders are stored as they were given, and 0.5 rejects their key `customer` even if it is false. */
+static void scan_receivers(void *arg, const struct id *id, const json_t *document)
+{
+	static const char *const lists[] = {"channels", "senders"};
+	struct scan *scan = arg;
+	json_t *plain = json_deep_copy(document), *item;
+	size_t k;
+
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_array_foreach (json_object_get(plain, lists[i]), k, item)
+			if (!member_is_true(item, "customer"))
+				json_object_del(item, "customer");
+	if (scan->rewrites &&
+		min_version_of(scan->kind, plain) < min_version_of(scan->kind, document))
+		json_array_append(scan->rewrites, plain);
+	scan_document(scan, id, plain);
+	json_decref(plain);
+}
+
+/* Only objects are scanned. Fields of alerts stay in the history, and some options up to 0.5.0 also shape the stored messages. */
+static int version_beyond_objects(void)
+{
+	int version = SINCE_0_5_0;
+
+	for (size_t i = 0; i < stored_fields_n; i++)
+		if (stored_fields[i].kind >= STORE_KIND_COUNT &&
+			(int)stored_fields[i].since > version)
+			version = (int)stored_fields[i].since;
+	return version;
+}
+
+int min_version_lowest(const struct sql_reader *reader, int recorded, json_t *rewrites)
+{
+	struct scan scan = {
+		.version = (enum min_version)version_beyond_objects(), .rewrites = rewrites};
+
+	if (recorded <= (int)scan.version)
+		return recorded;
+	for (; scan.kind < STORE_KIND_COUNT; scan.kind++)
+		if (sql_each_object(reader, scan.kind, NULL,
+			    scan.kind == STORE_RECEIVERS ? scan_receivers : scan_document,
+			    &scan) == -1)
+			return -1;
 	return (int)scan.version;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The oldest version that may use a store. A store raises it in the transaction that first writes something that an older version
- * would misread or drop, and never lowers it. Until then the previous release keeps working, as a rolling upgrade requires.
+ * would misread or drop, and only `rollback` lowers it. Until it rises, the previous release keeps working, as a rolling upgrade requires.
  */
 #ifndef QUORATE_STORE_MIN_VERSION_H
 #define QUORATE_STORE_MIN_VERSION_H
@@ -47,5 +47,11 @@ enum min_version min_version_of_text(enum store_kind kind, const char *text);
  */
 struct sql_reader;
 int min_version_of_store(const struct sql_reader *reader, int recorded);
+
+/*
+ * The version to which RECORDED can be lowered, because the documents that needed it are gone; -1: they cannot be read. It holds only
+ * after the receivers that are appended to the array REWRITES (may be NULL) are stored: they have lost options that had no effect.
+ */
+int min_version_lowest(const struct sql_reader *reader, int recorded, json_t *rewrites);
 
 #endif

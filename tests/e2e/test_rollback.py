@@ -5,6 +5,7 @@ import os
 import shutil
 import sqlite3
 import subprocess
+from collections.abc import Callable
 
 import lab as laboratory
 from lab import ROOT, check, equal, wait_for, write
@@ -12,6 +13,7 @@ from needs import needs
 from postgresql import Postgresql
 from released import NOW, Released, each_record, each_version, versions
 from test_cluster import Pair, coordinators
+from test_crash import small_disk
 from test_pages import blocks
 from test_postgresql import coordinator_on
 from test_postgresql_operation import refusal
@@ -128,6 +130,62 @@ def test_rollback_command(lab):
     with contextlib.closing(sqlite3.connect(shutil.copy(folder + "/state.db.schema-13", folder + "/state.db.schema-11"))) as later:
         later.executescript("UPDATE audit SET wall_ms = wall_ms + 3600000")
     says("--replace 0.3.0", 0, "/state.db.schema-11,", "/before-rollback.2")
+
+
+def withdraw_option(lab: laboratory.Lab, c: laboratory.Coordinator, verify: Callable[[], None]) -> None:
+    """Sets `customer`, and then makes it false or removes it. VERIFY is called when 0.5.0 must be able to start."""
+    def put(**option: bool) -> None:
+        c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "chat", "slack": {"secret": "hook"}, "kinds": ["certificate"], **option}]})
+
+    equal(lab.cli(c.start(60), "secret", "set", "hook", input="https://chat.example.test/").returncode, 0, "the secret")
+    for n, option in enumerate(({"customer": False}, {})):
+        put(customer=True)
+        add_job(c, f"job-{n}")
+        check("cannot read" in administer(NOW, c, "rollback", "0.5.0", status=3), "the output while the option is in use")
+        put(**option)
+        check("stop every coordinator" in administer(NOW, c, "rollback", "0.5.0", status=3), "the output while the coordinator runs")
+        c.stop()
+        administer(NOW, c, "rollback", "0.5.0")
+        verify()
+        equal(len(monitors(NOW.run(c).start(60))), n + 1, "monitors")
+        equal(["customer" in channel for channel in c.api.must("GET", "/api/v1/receivers/default")["channels"]], [False], "the option")
+        administer(NOW, c, "rollback", "0.5.0")
+    c.stop()
+
+
+@needs(seconds=2)
+def test_rollback_withdrawn_option(lab: laboratory.Lab) -> None:
+    """An option that is false or was removed again does not prevent a rollback."""
+    withdraw_option(lab, lab.coordinator(), lambda: None)
+
+
+@needs("netns", "root", "servers", "older", seconds=10)
+def test_rollback_withdrawn_option_released(lab: laboratory.Lab) -> None:
+    """0.5.0 then starts on both databases, and accepts the stored channel."""
+    def verify() -> None:
+        older = Released("0.5.0")
+        done = older.quorate(lab, older.run(c).start(60), "channel", "set", "chat", "title=Chat")
+        equal(done.returncode, 0, f"an edit: {done.stderr}")
+        c.stop()
+    for c in (lab.coordinator(name="on-sqlite"), coordinator_on(lab, Postgresql(lab).start())):
+        withdraw_option(lab, c, verify)
+
+
+@needs("netns", "root", "slow", seconds=5)
+def test_rollback_full_disk(lab: laboratory.Lab) -> None:
+    """The coordinator still starts after the command has run on a full disk."""
+    folder = small_disk(lab, 32)
+    c = lab.coordinator().start(60)
+    lab.trio(c)
+    lab.monitor(c, "api", "tcp", f"127.0.0.1:{c.port}")
+    wait_for(lambda: c.api.items("/api/v1/monitors/api/results"), "results", 60)
+    c.stop()
+    os.unlink(folder + "/store/reserve")  # as after the first write to a full disk
+    fill = ["sh", "-c", f"head -c 32M /dev/zero >>{folder}/filler"]
+    for argv in (fill, [c.argv[0], "rollback", *c.argv[1:], "0.5.0"], fill):
+        subprocess.run(argv, env=c.env, capture_output=True, timeout=60)
+    equal(monitors(c.start(60)), ["api"], "monitors")
+    os.unlink(folder + "/filler")
 
 
 @needs("older")

@@ -7,7 +7,9 @@
 #include "coordinator/store/postgres/presence.h"
 #include "coordinator/store/postgres/results.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/permission.h"
 #include "proto/base/rand.h"
 #include "proto/base/secret.h"
@@ -240,8 +242,8 @@ bool postgres_is_blank(const struct store_place *place)
 	return responded && is_blank;
 }
 
-int postgres_read_level(
-	const struct store_place *place, struct store_level *out, char why[WHY_SIZE])
+int postgres_read_level(const struct store_place *place, struct store_level *out,
+	int *lowest_version, char why[WHY_SIZE])
 {
 	struct postgres_store *s = postgres_new(place, why);
 	int rc = -1;
@@ -253,12 +255,69 @@ int postgres_read_level(
 		struct sql_reader content = postgres_start_reader(s);
 
 		out->min_version = min_version_of_store(&content, out->min_version);
-		if (out->min_version == -1)
+		*lowest_version = min_version_lowest(&content, out->min_version, NULL);
+		if (*lowest_version == -1)
 			snprintf(why, WHY_SIZE, "the stored objects cannot be read with %s",
 				place->key_file);
 		else
 			rc = 0;
 	}
+	postgres_free(s);
+	return rc;
+}
+
+static bool rewrite_receivers(struct postgres_store *s, const json_t *document, char why[WHY_SIZE])
+{
+	struct id id;
+
+	if (id_parse(member_text_or_empty(document, "id"), &id) != 0)
+		return false;
+	char *text = dump_json(document, JSON_COMPACT);
+
+	ensure(text);
+	uint8_t *sealed = sql_seal_object(&s->key, STORE_RECEIVERS, &id, text, strlen(text));
+	const struct sql_value args[] = {
+		sql_bytes(sealed, strlen(text) + SEAL_ROOM), sql_int(STORE_RECEIVERS), sql_id(&id)};
+	enum pg_end end =
+		pg_ask(&s->opener, "UPDATE object SET document = $1 WHERE kind = $2 AND id = $3",
+			args, NULL, NULL, why);
+
+	free(sealed);
+	free(text);
+	return end == PG_DONE;
+}
+
+/* This needs no transaction, because the rewritten documents mean the same, and the version comes last. */
+static int lower_recorded_version(struct postgres_store *s, char why[WHY_SIZE])
+{
+	struct sql_reader content = postgres_start_reader(s);
+	json_t *rewrites = json_array();
+	int version = min_version_lowest(&content, postgres_min_version(&s->opener, why), rewrites);
+	const struct sql_value args[] = {sql_int(version)};
+	bool ok = version != -1;
+
+	for (size_t i = 0; ok && i < json_array_size(rewrites); i++)
+		ok = rewrite_receivers(s, json_array_get(rewrites, i), why);
+	json_decref(rewrites);
+	return ok && pg_ask(&s->opener, "UPDATE min_version SET version = $1", args, NULL, NULL,
+			     why) == PG_DONE
+		       ? 0
+		       : -1;
+}
+
+int postgres_lower_version(const struct store_place *place, char why[WHY_SIZE])
+{
+	struct postgres_store *s = postgres_new(place, why);
+	int64_t unused = 0;
+	int rc = -1;
+
+	if (!s)
+		return -1;
+	/* Every coordinator holds this lock, alone or shared (owner.c). */
+	if (load_key(s, place->key_file, false, why) == 0 &&
+		pg_ask(&s->opener, "SELECT pg_try_advisory_lock(1366442324, 0)::int::bigint", NULL,
+			pg_take_number, &unused, why) == PG_DONE)
+		rc = unused ? lower_recorded_version(s, why) : 1;
 	postgres_free(s);
 	return rc;
 }

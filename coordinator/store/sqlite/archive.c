@@ -43,6 +43,16 @@ static sqlite3 *open_reading(const char *path, char why[WHY_SIZE])
 	return NULL;
 }
 
+/* Closes a database of the store itself, which may be NULL. On a full disk, the coordinator could not create a new log at its start. */
+static void close_keeping_log(sqlite3 *db)
+{
+	int keep = 1;
+
+	if (db)
+		(void)sqlite3_file_control(db, NULL, SQLITE_FCNTL_PERSIST_WAL, &keep);
+	sqlite3_close(db);
+}
+
 static int make_copy(sqlite3 *from, sqlite3 *to)
 {
 	sqlite3_backup *backup = sqlite3_backup_init(to, "main", from, "main");
@@ -85,7 +95,10 @@ out:
 	if (fd != -1)
 		close(fd);
 	recent_files_clear(&recent);
-	sqlite3_close(source);
+	if (rc == 0)
+		sqlite3_close(source);
+	else
+		close_keeping_log(source);
 	return rc;
 }
 
@@ -211,6 +224,15 @@ static int64_t read_written_wall_ms(sqlite3 *db)
 	return newest_wall_ms;
 }
 
+/* The version of state.db also counts the steps of its schema, which cannot be undone. */
+static int lowest_state_version(const struct sql_reader *reader, int recorded, json_t *rewrites)
+{
+	int version = min_version_lowest(reader, recorded, rewrites);
+	int steps = recorded < sqlite_state_schema.n_steps ? recorded : sqlite_state_schema.n_steps;
+
+	return version == -1 || version > steps ? version : steps;
+}
+
 static int inspect_content(struct sqlite_store *s, struct archive_facts *out, archive_content_fn fn,
 	void *arg, char why[WHY_SIZE])
 {
@@ -225,7 +247,8 @@ static int inspect_content(struct sqlite_store *s, struct archive_facts *out, ar
 	/* A lower version is exact, because each release up to 0.3.0 raised it at its first start. */
 	if (out->min_version >= SINCE_0_3_0)
 		out->min_version = min_version_of_store(&reader, out->min_version);
-	if (out->min_version != -1 && (!fn || fn(arg, &reader) == 0))
+	out->lowest_version = lowest_state_version(&reader, out->min_version, NULL);
+	if (out->lowest_version != -1 && (!fn || fn(arg, &reader) == 0))
 		return 0;
 	snprintf(why, WHY_SIZE, "the stored objects and alerts cannot be read");
 	return -1;
@@ -248,7 +271,7 @@ int archive_inspect(const char *folder, const char *name, struct archive_facts *
 	int rc = inspect_content(&s, out, fn, arg, why);
 
 	seal_key_clear(&s.key);
-	sqlite3_close(s.reader[QUEUE_STATE]);
+	close_keeping_log(s.reader[QUEUE_STATE]);
 	return rc;
 }
 
@@ -348,7 +371,7 @@ int64_t archive_count_unsettled(const char *folder)
 
 	(void)!archive_read_recent(folder, &n, why); /* a damaged log is counted too */
 	n += db ? staged_count(db, INT64_MAX) : 0;
-	sqlite3_close(db);
+	close_keeping_log(db);
 	free(path);
 	return n;
 }
@@ -370,7 +393,7 @@ int archive_settle(const char *folder, char why[WHY_SIZE])
 		(void)unlink(file);
 		free(file);
 	}
-	sqlite3_close(db);
+	close_keeping_log(db);
 	recent_files_clear(&files);
 	free(path);
 	return rc == SQLITE_OK ? 0 : -1;
@@ -418,6 +441,42 @@ int archive_update_object(
 	seal_key_clear(&s.key);
 	sqlite3_close(*db);
 	free(path);
+	return rc;
+}
+
+static int lower_state(struct sqlite_store *s, int recorded)
+{
+	sqlite3 *db = s->reader[QUEUE_STATE];
+	struct sql_reader reader = sqlite_start_reader(s);
+	json_t *rewrites = json_array();
+	int version = lowest_state_version(&reader, recorded, rewrites);
+	bool ok =
+		version != -1 &&
+		sqlite_run(db, "PRAGMA query_only=OFF; PRAGMA synchronous=FULL; BEGIN IMMEDIATE") ==
+			SQLITE_OK;
+
+	for (size_t i = 0; ok && i < json_array_size(rewrites); i++)
+		ok = update_object(s, STORE_RECEIVERS, json_array_get(rewrites, i)) == 0;
+	json_decref(rewrites);
+	return ok && sqlite_runf(db, "PRAGMA user_version=%d; COMMIT", version) == SQLITE_OK ? 0
+											     : -1;
+}
+
+int archive_lower_version(const char *folder, char why[WHY_SIZE])
+{
+	struct sqlite_store s = {.folder = (char *)(uintptr_t)folder, .lock_fd = -1};
+	int recorded;
+	sqlite3 *db = s.reader[QUEUE_STATE] =
+		open_whole(folder, "state.db", &sqlite_state_schema, &recorded, why);
+
+	if (!db)
+		return -1;
+	int rc = load_key(&s) == KEY_FITS ? lower_state(&s, recorded) : -1;
+
+	if (rc == -1)
+		sqlite_why(why, "state.db", db);
+	seal_key_clear(&s.key);
+	close_keeping_log(db);
 	return rc;
 }
 

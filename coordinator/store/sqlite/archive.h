@@ -54,6 +54,7 @@ MUST_CHECK int archive_settle(const char *folder, char why[WHY_SIZE]);
 
 struct archive_facts {
 	int min_version;         /* see min_version.h */
+	int lowest_version;      /* what archive_lower_version() would leave */
 	int64_t written_wall_ms; /* the newest time that it records; 0: none */
 };
 struct sql_reader;
@@ -61,6 +62,8 @@ typedef int (*archive_content_fn)(void *arg, const struct sql_reader *content);
 /* Checks NAME, which is state.db or a copy of it in FOLDER, and lets FN (may be NULL) read it. FN returns 0 or -1. */
 MUST_CHECK int archive_inspect(const char *folder, const char *name, struct archive_facts *out,
 	archive_content_fn fn, void *arg, char why[WHY_SIZE]);
+/* Lowers the minimum version of a state that is not in use to what its content needs. */
+MUST_CHECK int archive_lower_version(const char *folder, char why[WHY_SIZE]);
 
 /* The objects of KIND by their member "id", as a new reference. NULL: they cannot be read with the state.key in KEY_FOLDER. */
 json_t *archive_read_objects(const char *folder, const char *key_folder, enum store_kind kind);
