@@ -34,6 +34,7 @@ expect() { # VERSION WHAT [DIRECTORY]
 expect_problems() { [ "$(compare_records | wc -l)" = "$1" ] || { echo "$2: expected $1 problems, found: $(compare_records)"; exit 1; }; }
 commit() { git add -A && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m "$1"; }
 hash() { git rev-parse --short=7 HEAD; }
+dated() { git log -1 --format=1.2.0+0.t%ct.g%h; }
 expect_copies() { # OF-AN-ARCHIVE OF-A-SHALLOW-CLONE WHAT
     rm -rf ../archive ../shallow
     git archive --prefix=archive/ HEAD | tar -x -C ..
@@ -55,7 +56,7 @@ echo '- a change' >>CHANGELOG.md
 commit first
 commit second
 expect "1.2.0+2.g$(hash)" "two commits later"
-expect_copies 1.2.0+0.dev "1.2.0+0.g$(hash)" "a commit without the tag"
+expect_copies "$(dated)" "$(dated)" "a commit without the tag"
 expect_problems 1 "a release that was not recorded"
 
 git tag v1.2.0
@@ -68,7 +69,7 @@ rm new.c
 echo "1.2.0 $(git rev-parse HEAD~1)" >>tests/released
 expect "1.2.0+1.g$(hash)" "the tag and a changed file, one commit after the recorded one"
 commit record
-expect_copies 1.2.0+0.dev "1.2.0+0.g$(hash)" "a commit after the release"
+expect_copies "$(dated)" "$(dated)" "a commit after the release"
 mkdir tests/released-interface/1.2.0 tests/released-interface/1.3.0
 expect_problems 1 "a later collection with the version of the release"
 echo 'version: 1.2.0+0.dev' >ansible/galaxy.yml
