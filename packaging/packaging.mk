@@ -55,7 +55,7 @@ previous-packages: hosts
 e2e-upgrade: previous-packages
 	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade hosts_upgrade_postgresql
 e2e-journey: previous-packages
-	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 hosts_journey hosts_journey_ansible
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 hosts_journey hosts_journey_ansible hosts_external_coordinator hosts_ordinary_changes
 e2e-ansible: hosts static
 	+$(Q)MAKE="$(MAKE)" FULL=1 sh tests/released.sh --packages
 	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_after_quickstart ansible_changes ansible_reruns ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart ansible_first_time

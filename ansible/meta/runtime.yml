@@ -4,3 +4,7 @@ plugin_routing:
   modules:
     apply:
       action_plugin: quorate.quorate.apply_documents
+    probe:
+      action_plugin: quorate.quorate.external
+    quorum:
+      action_plugin: quorate.quorate.external

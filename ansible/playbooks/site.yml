@@ -13,8 +13,22 @@
   roles:
     - quorate.quorate.coordinator
 
+# A change of probes is judged by the monitors that this run will leave.
+- name: Planned monitors
+  hosts: quorate_coordinator[0]
+  strategy: linear
+  gather_facts: false
+  tags: [monitors]
+  tasks:
+    - name: Read the monitors
+      ansible.builtin.include_role:
+        name: quorate.quorate.coordinator
+        tasks_from: defer
+
 - name: Probes
   ansible.builtin.import_playbook: probes.yml
+  vars:
+    quorate_within_site: true
 
 - name: Command line
   hosts: quorate_cli
@@ -104,3 +118,12 @@
         - name: Name the monitors that are not up
           ansible.builtin.debug:
             msg: "{{ (quorate_monitors.stdout | from_json)['items'] | quorate.quorate.failing_monitors }}"
+
+- name: Failed probes
+  hosts: quorate_probes
+  strategy: linear
+  gather_facts: false
+  tags: [probes]
+  tasks:
+    - name: Report the failures
+      ansible.builtin.import_tasks: tasks/probe_failures.yml

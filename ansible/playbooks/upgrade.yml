@@ -39,9 +39,29 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: See which monitors of the external coordinator lack votes already
+      quorate.quorate.quorum:
+        wait: 0
+        fail: false
+        external: "{{ quorate_external_coordinator }}"
+      delegate_to: "{{ quorate_probe_coordinator | default('localhost') }}"
+      run_once: true
+      register: quorate_upgrade_external
+      when: quorate_external_coordinator | default({}) | length > 0
+
     - name: Upgrade the probes of a region
       ansible.builtin.include_tasks: tasks/upgrade_region.yml
       loop: "{{ ansible_play_hosts_all | map('extract', hostvars, 'quorate_probe_region') | unique | sort }}"
       loop_control:
         loop_var: quorate_upgrade_region
       when: quorate_probe_region == quorate_upgrade_region
+
+- name: Command line
+  hosts: quorate_cli:!quorate_coordinator
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Name the hosts whose command line is not upgraded
+      ansible.builtin.debug:
+        msg: To upgrade the command line on {{ ansible_play_hosts | join(', ') }}, run 'ansible-playbook quorate.quorate.site --tags cli'
+      run_once: true

@@ -111,6 +111,19 @@ def test_ansible_region_rename(lab: Lab) -> None:
         check("so it is not checked" in done.stderr and done.returncode == 0, done.stderr)
 
 
+@needs(seconds=1)
+def test_ansible_planned_monitors(lab: Lab) -> None:
+    """Which edits in the coordinator's dry run excuse a monitor that loses its votes."""
+    c, planned = lab.coordinator().start(), plugin("filter/planned_monitors")
+    lab.regions(c, ["a", "b"])
+    wiki = {"name": "wiki", "type": "http", "target": "http://old.example.test/", "regions": ["a"]}
+    made = c.api.must("POST", "/api/v1/monitors", wiki)
+    for edit, moves in (({"target": "http://new.example.test/"}, True), ({"target": "https://old.example.test/health"}, False), ({"interval": "5m"}, False),
+                        ({"regions": ["b"]}, True), ({"regions": ["a", "b"]}, False), ({"regions": ["*"]}, False)):
+        [item] = c.api.must("POST", "/api/v1/apply", {"dry_run": True, "monitors": [{**wiki, **edit}]})["items"]
+        equal(planned({"results": [{"objects": [{"type": "monitor", **item}]}]}, "move"), [made["id"]] * moves, str(item))
+
+
 @needs(seconds=3)
 def test_probe_egress_list(lab: Lab) -> None:
     """A connection outside of QUORATE_EGRESS is no vote, also after a redirect. Inside of it, an outage is one."""
@@ -166,7 +179,7 @@ def stage_repeat(fleet: Fleet) -> None:
     """a failed run is repeated, and then runs while the silent host is dead: no further region stays silent"""
     play(fleet, "first", "probes", refused="frankfurt-1: failed with", **DEAD_ANCHORS)
     before, office = configured(fleet), fleet.hosts["office-1"]
-    play(fleet, "second", "probes", refused="frankfurt-1: failed with", **DEAD_ANCHORS)
+    play(fleet, "second", "probes", refused="frankfurt-1: was silent before this run", **DEAD_ANCHORS)
     equal(configured(fleet), before, "the hosts after the second run")
 
     files = "cat /etc/quorate/* /var/lib/quorate-probe.ansible/written/* | sha256sum"

@@ -91,7 +91,7 @@ class Page:
             check("quorate_store_ok 1" in self.machine.scrape(text, what), f"{what}: Prometheus gets the metrics")
         elif keys == {"verify"}:  # a job of a pipeline
             sh("\n".join(re.findall(r"(?m)^    - (.*)", text)), what)
-        elif "quorate_coordinator" in keys:  # groups of an inventory
+        elif keys & {"quorate_coordinator", "quorate_probes"}:  # groups of an inventory
             known = "".join(map(read, glob.glob(os.path.join(ROOT, "ansible/roles/*/meta/argument_specs.yml"))))
             for name in re.findall(r"[ {](quorate_\w+):", text):
                 check(f"  {name}:" in known, f"{what}: the variable {name}")

@@ -6,7 +6,10 @@
 
 - name: Wait until every monitor has its votes
   quorate.quorate.quorum:
-    excuse: "{{ hostvars[groups['quorate_coordinator'][0]].quorate_upgrade_before.short | default([]) }}"
+    excuse: >-
+      {{ quorate_upgrade_external.short if quorate_upgrade_external.short is defined
+         else hostvars[groups['quorate_coordinator'][0]].quorate_upgrade_before.short | default([]) }}
     wait: "{{ quorate_upgrade_patience | default(180) }}"
-  delegate_to: "{{ groups['quorate_coordinator'][0] }}"
+    external: "{{ quorate_external_coordinator | default({}) }}"
+  delegate_to: "{{ quorate_probe_coordinator | default('localhost') if quorate_external_coordinator | default({}) else groups['quorate_coordinator'][0] }}"
   run_once: true

@@ -2,13 +2,14 @@
 """The controller's part of the module apply: reads, decrypts and renders the files, and passes them on as texts."""
 from __future__ import annotations
 
+import base64
 import json
 from collections.abc import Iterator, Mapping
 from datetime import date
 from typing import Any
 
 import yaml
-from ansible.errors import AnsibleActionFail
+from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase  # type: ignore[attr-defined]  # mypy finds this folder under that name
 from ansible_collections.quorate.quorate.plugins.module_utils.numeric import with_numbers
 
@@ -76,9 +77,8 @@ class ActionModule(ActionBase):
                                     "refer to a secret instead, or add .j2 to the name of the file to make it a template")
         return text
 
-    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        result = super().run(tmp, task_vars)
-        args = dict(self._task.args)
+    def _arguments(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        args = {name: value for name, value in self._task.args.items() if name != "defer"}
         files, objects = args.pop("files", None) or [], args.pop("objects", None) or {}
         if not isinstance(objects, Mapping):
             raise AnsibleActionFail("objects: accepted: a dictionary with the keys of a file, such as monitors and channels")
@@ -90,4 +90,15 @@ class ActionModule(ActionBase):
             args["documents"].append({"name": "objects", "text": json.dumps(with_numbers(objects), indent=1, ensure_ascii=False, default=plain)})
         if len(args["documents"]) > 1:
             refuse_inherited_organization(args["documents"])
+        return args
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        result = super().run(tmp, task_vars)
+        if self._task.args.get("defer"):
+            try:  # encoded, so that Ansible neither expands nor converts the texts again
+                return {**result, "deferred": base64.b64encode(json.dumps(self._arguments(task_vars), default=plain).encode()).decode()}
+            except AnsibleError:  # a template may need facts that a later play gathers
+                return {**result, "skipped": True}
+        deferred = self._task.args.get("deferred")
+        args = json.loads(base64.b64decode(deferred)) if deferred else self._arguments(task_vars)
         return {**result, **self._execute_module(module_name="quorate.quorate.apply", module_args=args, task_vars=task_vars)}

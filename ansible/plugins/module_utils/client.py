@@ -131,7 +131,10 @@ class Client:
             return http.client.HTTPConnection(u.hostname, u.port or 80, timeout=self.timeout)
         if self.pins:
             return PinnedConnection(u.hostname, u.port or 443, self.timeout, self.pins)
-        context = ssl.create_default_context(cafile=self.ca_file)
+        try:
+            context = ssl.create_default_context(cafile=self.ca_file)
+        except OSError as e:
+            raise ApiError("ca_file: %s: %s" % (self.ca_file, e.strerror)) from None
         return http.client.HTTPSConnection(u.hostname, u.port or 443, timeout=self.timeout, context=context)
 
     def _once(self, method, path, body):

@@ -53,6 +53,31 @@ options:
     type: list
     elements: str
     default: []
+  pending_objects:
+    description:
+      - Likewise, the names of other objects that earlier tasks would have created.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.7.0
+  pending_regions:
+    description:
+      - Likewise, the regions whose probes earlier tasks would have added or changed.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.7.0
+  defer:
+    description:
+      - For the playbook C(site). Only read the files, and return them with the options as C(deferred). The task needs C(no_log).
+    type: bool
+    default: false
+    version_added: 0.7.0
+  deferred:
+    description:
+      - The result of I(defer), in place of all other options.
+    type: str
+    version_added: 0.7.0
 extends_documentation_fragment:
   - quorate.quorate.coordinator
 attributes: {}
@@ -90,6 +115,12 @@ objects:
   returned: success
   type: list
   elements: dict
+pending_objects:
+  description: Those of the option, and the names of the objects that this task would create.
+  returned: in check mode
+  type: list
+  elements: str
+  version_added: 0.7.0
 """
 
 import json
@@ -146,7 +177,11 @@ def pending_changes(params: dict[str, Any], messages: list[str]) -> list[str]:
     """The changes of earlier tasks that a failed dry run depends on. Empty if it has any other error."""
     causes = {f"there is no secret '{prefix}{name}'": f"the new secret {name}" for name in params["pending_secrets"] for prefix in ("", "default/")}
     causes.update({f"the API key '{name}' is for it": f"the removal of the API key {name}" for name in params["pending_key_removals"]})
-    errors = [line for line in messages if not line.startswith(NOT_ERRORS)]
+    causes.update({f"'{name}'": f"the new object {name}" for name in params["pending_objects"]})
+    for name in params["pending_regions"]:
+        causes[f"'{name}' is not a registered region"] = f"the new region {name}"
+        causes["no probe of its regions would check it"] = "the changes of probes"
+    errors = [line.partition("did you mean")[0] for line in messages if not line.startswith(NOT_ERRORS)]
     found = [next((cause for text, cause in causes.items() if text in line), "") for line in errors]
     return sorted(set(found)) if all(found) else []
 
@@ -188,9 +223,14 @@ def main() -> None:
         prune_max={"type": "int"},
         pending_secrets={"type": "list", "elements": "str", "default": [], "no_log": False},
         pending_key_removals={"type": "list", "elements": "str", "default": [], "no_log": False},
+        pending_objects={"type": "list", "elements": "str", "default": []},
+        pending_regions={"type": "list", "elements": "str", "default": []},
     ))
     try:
-        module.exit_json(**apply(module))
+        result = apply(module)
+        if module.check_mode:
+            result["pending_objects"] = module.params["pending_objects"] + [item["name"] for item in result["objects"] if item["kind"] == "create"]
+        module.exit_json(**result)
     except ApiError as e:
         module.fail_json(msg=str(e))
 

@@ -41,6 +41,12 @@ options:
     description:
       - A copy of the host's C(/var/lib/dpkg/status). Without it, dependencies are left alone.
     type: path
+  optional:
+    description:
+      - Without I(sources), leave the dependencies alone instead of failing if the controller has another release or no apt.
+    type: bool
+    default: false
+    version_added: 0.7.0
   distribution:
     description:
       - The host's distribution, C(Debian) or C(Ubuntu).
@@ -80,6 +86,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+complete:
+  description: Whether I(files) includes the dependencies.
+  returned: success
+  type: bool
+  version_added: 0.7.0
 packages:
   description: The packages asked for, as C(NAME=VERSION).
   returned: success
@@ -136,7 +147,8 @@ def source_lines(params):
     if params["release"] == own_release():
         return None
     raise DebError("the controller has no packages for %s %s: say where they come from with quorate_packages_sources, "
-                   "lines as in the host's /etc/apt/sources.list" % (params["distribution"], params["release"]))
+                   "lines as in the host's /etc/apt/sources.list, or set quorate_packages_dependencies to target"
+                   % (params["distribution"], params["release"]))
 
 
 class Apt:
@@ -225,6 +237,7 @@ def main():
         also=dict(type="list", elements="str", default=[]),
         architecture=dict(type="str", required=True),
         status=dict(type="path"),
+        optional=dict(type="bool", default=False),
         distribution=dict(type="str", default="Debian"),
         release=dict(type="str", default="bookworm"),
         sources=dict(type="list", elements="str", default=[]),
@@ -235,14 +248,16 @@ def main():
     try:
         found = [find(module.params["folder"], n, module.params["architecture"]) for n in module.params["names"]]
         packages, files = [p for p, path in found], [path for p, path in found]
-        if module.params["status"]:
+        has_sources = module.params["sources"] or (module.params["release"] == own_release() and module.get_bin_path("apt-get"))
+        complete = bool(module.params["status"] and (has_sources or not module.params["optional"]))
+        if complete:
             if not module.get_bin_path("apt-get"):
                 raise DebError("the controller has no apt-get to fetch dependencies with; let the hosts fetch them themselves "
                                "(quorate_packages_dependencies: target)")
             files = locked(module, lambda: Apt(module).download(files, module.params["also"])) + files
         if module.params["bundle"]:
             pack(files, module.params["bundle"])
-        module.exit_json(changed=False, packages=packages, files=files)
+        module.exit_json(changed=False, packages=packages, files=files, complete=complete)
     except DebError as e:
         module.fail_json(msg=str(e))
     except OSError as e:

@@ -84,6 +84,11 @@ options:
         takes it for lost only after half a minute.
     type: bool
     default: false
+  external:
+    description:
+      - For the roles, the value of C(quorate_external_coordinator). It sets the connection options, and disables C(become).
+    type: dict
+    version_added: 0.7.0
 extends_documentation_fragment:
   - quorate.quorate.coordinator
 attributes: {}

@@ -22,7 +22,7 @@ options:
     default: 120
   excuse:
     description:
-      - Names of monitors that are not waited for.
+      - Names or ids of monitors that are not waited for.
     type: list
     elements: str
     default: []
@@ -36,6 +36,11 @@ options:
       - Whether it is an error when the time is over and votes are still missing.
     type: bool
     default: true
+  external:
+    description:
+      - For the roles, the value of C(quorate_external_coordinator). It sets the connection options, and disables C(become).
+    type: dict
+    version_added: 0.7.0
 extends_documentation_fragment:
   - quorate.quorate.coordinator
 attributes: {}
@@ -97,7 +102,7 @@ def lacks(explanation, without):
 
 def look(client, excused, without):
     """(how many monitors, name -> what it lacks, whether the coordinator only listens)."""
-    monitors = [m for m in client.items("/monitors?limit=500") if m["state"] != "paused" and m["name"] not in excused]
+    monitors = [m for m in client.items("/monitors?limit=500") if m["state"] != "paused" and excused.isdisjoint((m["name"], m["id"]))]
     short = {}
     for m in monitors:
         explanation = client.find(path_of("monitors", m["id"]) + "/explain")  # None: removed meanwhile

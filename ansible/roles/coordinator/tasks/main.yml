@@ -13,8 +13,12 @@
 - name: Install the packages
   ansible.builtin.import_tasks: install.yml
 
+- name: Note whether only a real run would install it
+  ansible.builtin.set_fact:
+    quorate_coordinator_is_pending: "{{ ansible_check_mode and 'none' in quorate_packages_plan.diff.before.values() }}"
+
 - name: The rest, when the package is there (in check mode it may not be)
-  when: not (ansible_check_mode and "none" in quorate_packages_plan.diff.before.values())
+  when: not quorate_coordinator_is_pending
   block:
     - name: Prepare the common store
       ansible.builtin.include_tasks: store.yml

@@ -1,7 +1,7 @@
 ---
 # Secrets come before the objects that refer to them, and are removed after those. For keys it is the reverse: they name organizations.
 - name: Register, when the package is there (in check mode it may not be)
-  when: not (ansible_check_mode and quorate_packages_plan is defined and "none" in quorate_packages_plan.diff.before.values())
+  when: not quorate_coordinator_is_pending | default(false)
   block:
     - name: Remove the API keys that are declared absent
       quorate.quorate.api_key:
@@ -37,6 +37,10 @@
           {{ quorate_coordinator_secret_changes.results | default([]) | selectattr('kind', 'defined') | selectattr('kind', 'equalto', 'create')
              | map(attribute='name') | list }}
         pending_key_removals: "{{ quorate_coordinator_key_changes.results | default([]) | select('changed') | map(attribute='item.name') | list }}"
+        pending_objects: "{{ quorate_coordinator_applied.pending_objects | default([]) }}" # within the loop, the previous file's result
+        pending_regions: >-
+          {{ groups['quorate_probes'] | default([]) | map('extract', hostvars) | map(attribute='quorate_probe_pending_region', default='')
+             | select | unique | list if ansible_check_mode else [] }}
       loop: "{{ quorate_coordinator_transactions }}"
       register: quorate_coordinator_applied
 

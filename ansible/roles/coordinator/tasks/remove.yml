@@ -1,7 +1,7 @@
 ---
 - name: Back it up, unless the playbook has done so
   ansible.builtin.include_tasks: last_backup.yml
-  when: quorate_coordinator_sqlite.rc is not defined or quorate_removes_coordinator is not defined
+  when: quorate_coordinator_state_place.rc is not defined or quorate_removes_coordinator is not defined
 
 - name: Remove what was added beside the package
   ansible.builtin.file:

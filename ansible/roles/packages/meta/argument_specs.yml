@@ -2,7 +2,7 @@
 argument_specs:
   main:
     short_description: Install packages from the controller
-    description: Used by the other roles. Needs facts.
+    description: Used by the other roles.
     options: &options
       quorate_packages_names:
         description: Names of the packages.
@@ -33,9 +33,10 @@ argument_specs:
           - Who fetches what the packages depend on.
           - C(controller) downloads it with its own apt and brings it along, so that the host needs no package repository.
           - C(target) lets the host ask the repositories that it is configured for.
+          - C(auto) is C(target) if the controller has another release or no apt, and I(quorate_packages_sources) is empty. Otherwise it is C(controller).
         type: str
-        choices: [controller, target]
-        default: controller
+        choices: [auto, controller, target]
+        default: auto
       quorate_packages_sources:
         description:
           - With C(controller), lines for C(sources.list).

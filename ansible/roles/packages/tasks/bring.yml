@@ -25,7 +25,7 @@
         dest: "{{ quorate_packages_here.path }}/status"
         flat: true
       changed_when: false
-      when: quorate_packages_dependencies == "controller"
+      when: quorate_packages_dependencies != "target"
 
     - name: Download what the host lacks to the controller
       quorate.quorate.package_offer:
@@ -33,7 +33,8 @@
         names: "{{ quorate_packages_names }}"
         also: "{{ quorate_packages_also }}"
         architecture: "{{ quorate_packages_architecture.stdout }}"
-        status: "{{ (quorate_packages_here.path ~ '/status') if quorate_packages_dependencies == 'controller' else omit }}"
+        status: "{{ (quorate_packages_here.path ~ '/status') if quorate_packages_dependencies != 'target' else omit }}"
+        optional: "{{ quorate_packages_dependencies == 'auto' }}"
         distribution: "{{ ansible_facts.distribution }}"
         release: "{{ ansible_facts.distribution_release }}"
         sources: "{{ quorate_packages_sources }}"
@@ -41,6 +42,7 @@
         bundle: "{{ quorate_packages_here.path }}/bundle.tar"
       delegate_to: localhost
       vars: *unprivileged
+      register: quorate_packages_bundle
 
     - name: Copy the packages to the host
       ansible.builtin.copy:
@@ -54,7 +56,7 @@
         packages: "{{ quorate_packages_offer.packages }}"
         also: "{{ quorate_packages_also }}"
         bundle: "{{ quorate_packages_there.path }}/bundle.tar"
-        offline: "{{ quorate_packages_dependencies == 'controller' }}"
+        offline: "{{ quorate_packages_bundle.complete }}"
         proxy: "{{ quorate_packages_proxy | default(omit, true) }}"
 
   always:

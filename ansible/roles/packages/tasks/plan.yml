@@ -1,4 +1,9 @@
 ---
+- name: Gather facts, if the play has not
+  ansible.builtin.setup:
+    gather_subset: ["!all"]
+  when: ansible_facts.distribution is not defined
+
 - name: Refuse what the packages are not made for
   ansible.builtin.assert:
     that:

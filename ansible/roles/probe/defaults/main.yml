@@ -10,7 +10,8 @@ quorate_probe_egress: []
 quorate_probe_browser: false
 quorate_probe_settings: {}
 quorate_probe_discard: []
-quorate_probe_coordinator: "{{ groups['quorate_coordinator'] | first }}"
+quorate_external_coordinator: {}
+quorate_probe_coordinator: "{{ 'localhost' if quorate_external_coordinator else groups['quorate_coordinator'] | first }}"
 quorate_probe_patience: 60
 quorate_probe_install: auto
 quorate_probe_static: ../build/static

@@ -67,6 +67,12 @@ argument_specs:
       quorate_probe_coordinator:
         description: The host of the inventory that the coordinator runs on, and that is asked to register the probe.
         type: str
+      quorate_external_coordinator:
+        description:
+          - A coordinator that is not in the inventory. The controller calls its API.
+          - Its keys are C(url), C(api_key) with the role C(operator), and C(pins) or C(ca_file), which is relative to the inventory's folder.
+        type: raw
+        default: {}
       quorate_probe_patience:
         description: How many seconds to wait for its first vote. 0 does not wait.
         type: int

@@ -30,6 +30,7 @@
         state: registered
         join: "{{ quorate_probe_needs_token }}"
         former_name: "{{ quorate_probe_former_name | default(omit, true) }}"
+        external: "{{ quorate_external_coordinator }}"
       delegate_to: "{{ quorate_probe_coordinator }}"
       register: quorate_probe_registered
       failed_when: false
@@ -68,7 +69,8 @@
         that: quorate_probe_join.rc | default(0) == 0
         fail_msg: >-
           {{ quorate_probe_join.stderr | default('') }}.
-          The probe uses the addresses in quorate_coordinator_addresses, or quorate_probe_url if that is set
+          The probe uses the addresses in {{ 'door.addresses of coordinator.yml' if quorate_external_coordinator else 'quorate_coordinator_addresses' }},
+          or quorate_probe_url if that is set
         quiet: true
 
   always:

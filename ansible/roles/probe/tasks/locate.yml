@@ -13,4 +13,4 @@
   register: quorate_probe_coordinator_file
   failed_when: false # a coordinator needs no file
   no_log: true # it may contain secrets of channels
-  when: quorate_probe_joined.rc == 0 and quorate_probe_url | length == 0
+  when: quorate_probe_joined.rc == 0 and quorate_probe_url | length == 0 and not quorate_external_coordinator

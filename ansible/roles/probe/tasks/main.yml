@@ -16,3 +16,4 @@
 
     - name: Start it
       ansible.builtin.include_tasks: start.yml
+      when: not quorate_probe_lacks_api

@@ -1,5 +1,10 @@
 ---
 # Leaves in quorate_packages_plan which version the host has, and which one it would get.
+- name: Gather facts, if the play has not
+  ansible.builtin.setup:
+    gather_subset: ["!all"]
+  when: ansible_facts.distribution is not defined
+
 - name: Compare the package
   ansible.builtin.include_role:
     name: quorate.quorate.packages

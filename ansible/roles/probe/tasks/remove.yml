@@ -14,6 +14,7 @@
   quorate.quorate.probe:
     name: "{{ quorate_probe_name }}"
     state: absent
+    external: "{{ quorate_external_coordinator }}"
   delegate_to: "{{ quorate_probe_coordinator }}"
   when: quorate_probe_coordinator | length > 0
 

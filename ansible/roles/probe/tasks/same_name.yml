@@ -11,13 +11,13 @@
       check_mode: false
 
     - name: Check whether that name is registered
-      ansible.builtin.command:
-        argv: [quorate, probe, show, "{{ quorate_probe_adopted_name }}"]
+      quorate.quorate.probe:
+        name: "{{ quorate_probe_adopted_name }}"
+        state: query
+        external: "{{ quorate_external_coordinator }}"
       delegate_to: "{{ quorate_probe_coordinator }}"
       register: quorate_probe_adopted_registration
-      changed_when: false
       failed_when: false
-      check_mode: false
       when: quorate_probe_adopted_name != quorate_probe_name
 
     - name: Report a name that the inventory lacks
@@ -26,4 +26,4 @@
           This host is the probe {{ quorate_probe_adopted_name }}, but the inventory calls it {{ quorate_probe_name }}. This role has changed nothing.
           If you mean that probe, set quorate_probe_name to {{ quorate_probe_adopted_name }}.
           Otherwise first run 'quorate probe remove {{ quorate_probe_adopted_name }}' on the coordinator's host
-      when: quorate_probe_adopted_registration.rc | default(1) == 0
+      when: quorate_probe_adopted_registration.standing | default(none) is not none

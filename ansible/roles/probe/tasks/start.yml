@@ -13,6 +13,7 @@
         anew: >-
           {{ quorate_probe_turn | default('') | length > 0 or quorate_probe_registered.join is defined
              or (quorate_turns | default(['']) != [''] and quorate_probe_diagnosis.rc | default(0) != 0) }}
+        external: "{{ quorate_external_coordinator }}"
       delegate_to: "{{ quorate_probe_coordinator }}"
 
   rescue:
@@ -34,6 +35,7 @@
             without: "{{ quorate_probe_turn }}"
             wait: 0
             fail: false
+            external: "{{ quorate_external_coordinator }}"
           delegate_to: "{{ quorate_probe_coordinator }}"
           register: quorate_probe_others
           failed_when: false
@@ -42,6 +44,13 @@
           ansible.builtin.include_tasks: undo.yml
           when: quorate_probe_others.short is not defined or (quorate_probe_others.short + quorate_probe_others.silent) | length > 0
 
+    - name: Note that the change was undone
+      ansible.builtin.set_fact:
+        quorate_probe_failure: >-
+          {{ quorate_probe_failure + (['Its previous settings were restored.'] if quorate_probe_undone.changed | default(false) else []) }}
+
+    # For a probe that had joined, the playbooks fail at their end. Ansible would skip the monitors if this host is the coordinator's, or the only probe.
     - name: Say what the probe's doctor says
-      ansible.builtin.fail:
-        msg: "{{ quorate_probe_failure + (['Its previous settings were restored.'] if quorate_probe_undone.changed | default(false) else []) }}"
+      ansible.builtin.debug:
+        msg: "{{ quorate_probe_failure }}"
+      failed_when: quorate_turn is not defined or quorate_probe_registration.standing is not defined

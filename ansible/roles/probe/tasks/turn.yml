@@ -13,11 +13,12 @@
     provider: "{{ quorate_probe_provider | default(omit, true) }}"
     organization: "{{ quorate_probe_organization | default(omit, true) }}"
     create_region: true
+    external: "{{ quorate_external_coordinator }}"
   delegate_to: "{{ quorate_probe_coordinator }}"
   check_mode: true
   changed_when: false
   register: quorate_probe_registration
-  when: quorate_probe_here.probe is defined
+  when: quorate_probe_here.probe is defined and not quorate_probe_lacks_api
 
 # This comes before the slow steps, because the monitors page when no probe has voted for a few minutes.
 - name: Give the coordinator's new address to a probe that has lost it
@@ -41,6 +42,7 @@
   ansible.builtin.set_fact:
     quorate_probe_failure: []
     quorate_probe_turn: "{{ quorate_probe_region if quorate_probe_runs and quorate_probe_differs else '' }}"
+    quorate_probe_pending_region: "{{ quorate_probe_region if quorate_probe_differs or quorate_probe_registration.created | default(true) else '' }}"
   vars:
     # Silent probes have no votes to protect. They come first, so that a repair does not wait for other regions.
     quorate_probe_runs: "{{ 'none' not in quorate_packages_plan.diff.before.values() and not quorate_probe_registration.silent | default(false) }}"

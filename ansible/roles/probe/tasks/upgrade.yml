@@ -8,6 +8,7 @@
     state: query
     wait: "{{ quorate_probe_patience }}"
     anew: "{{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after and not ansible_check_mode }}"
+    external: "{{ quorate_external_coordinator }}"
   delegate_to: "{{ quorate_probe_coordinator }}"
 
 - name: Bring its browser up to date

@@ -1,6 +1,8 @@
 ---
 quorate_probe_door: "{{ quorate_probe_url | regex_replace('^https://', '') | regex_replace('/+$', '') }}"
 quorate_probe_addresses: "{{ [quorate_probe_door ~ ('' if quorate_probe_door is search(':[0-9]+$') else ':443')] if quorate_probe_url else [] }}"
+# In check mode, the coordinator may not be installed yet.
+quorate_probe_lacks_api: "{{ ansible_check_mode and hostvars[quorate_probe_coordinator].quorate_coordinator_is_pending | default(false) }}"
 quorate_probe_way: >-
   {{ ({'proxy': quorate_probe_proxy} if quorate_probe_proxy else {})
      | combine({'proxy_password_file': '/etc/quorate/proxy.password'} if quorate_probe_proxy_password else {}) }}
