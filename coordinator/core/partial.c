@@ -18,6 +18,7 @@
 	7 /* of one voter; slightly more than an interval, for a monitor that gets no samples */
 #define MEMORY_HOLDS     4
 #define UNFOUNDED_CHECKS 20 /* successes in a row that end a suspicion */
+#define UNSAMPLED_CHECKS 12 /* the same for its samples */
 #define MISSED_SUCCESSES 9  /* so many that are due, and do not come, show a total outage */
 #define PATHS_MIN        3
 #define SHOWN_CHECKS_MIN 10
@@ -102,6 +103,8 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	}
 	if (!is_round)
 		count(p, fails, begins_run);
+	p->has_recurred |= begins_run && p->worked_at_ms != 0;
+	p->has_recurred &= p->sum > 0 || p->successes < UNSAMPLED_CHECKS;
 	int gap = p->sum < LIKELY_OF(SUM_FULL)
 			  ? 0
 			  : MISSED_SUCCESSES * p->checks / (p->checks - p->failed + 1);
@@ -113,6 +116,7 @@ void partial_take_back(struct watch *w)
 	struct partial *p = &watch_notes(w)->timing.partial;
 
 	p->sum = (int16_t)larger(p->sum - CONFIRMED_RUNS * RUN_WEIGHT, 0);
+	p->has_recurred &= p->sum > 0;
 }
 
 /* ---- seats */
@@ -195,7 +199,7 @@ bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, in
 
 bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s)
 {
-	if (partial_of(w)->phase == PARTIAL_NONE)
+	if (partial_of(w)->phase <= PARTIAL_SUSPECTED && !partial_of(w)->has_recurred)
 		return false;
 	for (int i = 0; i < w->n_voters; i++)
 		if (has_changed(w, &w->voter[i], 1, s->now_ms))
@@ -322,7 +326,9 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 		*p = (struct partial){.phase = PARTIAL_SUSPECTED,
 			.since_ms = v->changed_at_ms,
 			.failed_at_ms = v->changed_at_ms,
-			.sum = RUN_WEIGHT};
+			.sum = RUN_WEIGHT,
+			/* A single voter would take too long to see a second run. */
+			.has_recurred = is_doubtful(v) || w->down || w->n_voters == 1};
 	}
 	if (is_over(w, p, s->now_ms) ||
 		(w->down && recheck_await(w, partial_total_due_at(w), s->now_ms))) {

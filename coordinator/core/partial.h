@@ -13,7 +13,7 @@
  *
  *   phase      begins                                                                effect
  *   ---------  --------------------------------------------------------------------  ---------------------------------
- *   SUSPECTED  with an error that no path can cause, or with runs of two seats       samples are taken (sampling.h)
+ *   SUSPECTED  with an error that no path can cause, or with runs of two seats       samples, once failures recur (sampling.h)
  *   LIKELY     when both measures are at 3/8                                         the `failures` alert informs
  *   OUTAGE     when both are full, and a check that began since then has failed      it is an outage (outage.h)
  *              (a likely one also joins a wake-up for its host)
@@ -43,6 +43,7 @@ struct partial {
 	int16_t sum;
 	int16_t successes; /* in a row */
 	int16_t by_chance; /* so many further failures in a row would not show that the outage is total */
+	bool has_recurred; /* a suspicion rests on more than one run, and deserves samples */
 
 	/* For the words of the alert. */
 	int16_t checks, failed;

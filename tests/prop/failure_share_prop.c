@@ -21,13 +21,14 @@ struct target {
 	int back_ends;   /* they take turns, and one of them fails; 0: there is no balancer */
 	unsigned steady; /* a bit for each seat whose requests all fail */
 	enum reason reason;
+	int errors; /* so many of the next requests fail */
 };
 
 struct stage {
 	struct kit k;
 	struct rng rng;
 	struct target target;
-	int requests;
+	int requests, checks;
 	int64_t check_at_ms[SEATS_USED], round_at_ms[SEATS_USED], round[SEATS_USED];
 	int rounds_left[SEATS_USED];
 	int64_t gap_ms;
@@ -39,9 +40,11 @@ struct stage {
 
 static bool fails(struct stage *s, int seat)
 {
-	const struct target *t = &s->target;
+	struct target *t = &s->target;
 
-	return t->steady >> seat & 1 || (t->back_ends > 0 && s->requests++ % t->back_ends == 0) ||
+	s->checks++;
+	return t->errors-- > 0 || t->steady >> seat & 1 ||
+	       (t->back_ends > 0 && s->requests++ % t->back_ends == 0) ||
 	       rng_below(&s->rng, 1000) < t->per_mille;
 }
 
@@ -62,8 +65,10 @@ static void carry_out(struct stage *s, const struct watch_action *a)
 		s->started_at_ms[a->kind] = a->started_at_ms;
 	}
 	for (int seat = 0; seat < s->k.w->n_voters; seat++) {
-		if (a->type == WATCH_ORDER_BURST ? a->staggered
-						 : a->type != WATCH_ORDER_VOTER || a->voter != seat)
+		if (a->type == WATCH_ORDER_BURST
+				? a->staggered
+				: (a->type != WATCH_ORDER_VOTER && a->type != WATCH_ORDER_SAMPLE) ||
+					  a->voter != seat)
 			continue;
 		s->round[seat] = a->first_round;
 		s->rounds_left[seat] = a->rounds;
@@ -318,6 +323,39 @@ static void test_stated_thresholds_close_the_alert(void **state UNUSED)
 	kit_clear(&s.k);
 }
 
+/* ---- the table of requests in docs/quorum.md */
+
+static int requests_in(struct stage *s, struct target target, int minutes)
+{
+	s->checks = 0;
+	play(s, target, minutes * MINUTE_MS);
+	return s->checks;
+}
+
+static void test_requests_are_few(void **state UNUSED)
+{
+	static const struct {
+		int seats, after_error, most_a_minute;
+	} rows[] = {{3, 6, 30}, {1, 15, 10}};
+	struct stage s;
+
+	for (int run = 0; run < 180; run++) {
+		int i = run % 2, seats = rows[i].seats;
+		start(&s, seats, MINUTE_MS, run);
+		s.k.w->wake = (struct planner_wake){true, 2 * MINUTE_MS};
+		s.k.w->rule.takes_samples = true;
+		assert_int_equal(requests_in(&s, (struct target){0}, 10), 10 * seats);
+		assert_in_range(requests_in(&s, (struct target){.errors = 1}, 30) - 30 * seats,
+			2 * seats, rows[i].after_error);
+		for (int k = 0; k < 3; k++)
+			assert_in_range(
+				requests_in(
+					&s, (struct target){.per_mille = 100 + run % 9 * 100}, 10),
+				10 * seats, 10 * rows[i].most_a_minute);
+		free(s.k.w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -329,6 +367,7 @@ int main(void)
 		cmocka_unit_test(test_outages_regions_and_paths_are_no_share),
 		cmocka_unit_test(test_the_alert_hides_no_other),
 		cmocka_unit_test(test_stated_thresholds_close_the_alert),
+		cmocka_unit_test(test_requests_are_few),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
