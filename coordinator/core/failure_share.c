@@ -3,6 +3,7 @@
 #include "coordinator/core/failure_share.h"
 
 #include "coordinator/core/dispute.h"
+#include "coordinator/core/packet_loss.h"
 #include "coordinator/core/watch_internal.h"
 
 #include "quorate/duration.h"
@@ -79,6 +80,8 @@ void failure_share_take(const struct watch *w, struct watch_voter *v, bool is_sc
 {
 	const struct vote *vote = &v->scheduled;
 
+	if (is_scheduled && failure_share_applies(w))
+		packet_loss_take(v);
 	if (!failure_share_applies(w) || w->down || v->excluded != EXCLUDED_NOT ||
 		v->suspect == SUSPECT_WRONG) {
 		v->share_run = 0;
@@ -135,6 +138,8 @@ void failure_share_follow(struct watch *w, const struct evaluation *s)
 	if (w->down && w->slot[ALERT_DOWN].open && !has_alert(w) &&
 		s->now_ms - w->down_since_ms >= OUTAGE_INTERVALS * w->rule.interval_ms)
 		restart(share, 0);
+	if (packet_loss_seats(w, PACKET_LOSS_OPENS, s->now_ms) > 0 && !goes_on(w, s->now_ms))
+		restart(share, s->now_ms);
 	for (int i = 0; i < w->n_voters; i++)
 		count_voter(w, &w->voter[i], s->now_ms);
 }
@@ -143,6 +148,8 @@ void failure_share_forget(struct watch *w, bool all)
 {
 	for (int i = 0; i < w->n_voters; i++)
 		w->voter[i].share_run = w->voter[i].share_ended = 0;
+	for (int i = 0; all && i < w->n_voters; i++)
+		w->voter[i].lost_per_mille = 0;
 	if (all && watch_notes(w))
 		restart(&watch_notes(w)->share, 0);
 }
@@ -184,11 +191,14 @@ struct alert_signal failure_share_signal(const struct watch *w, const struct eva
 	int failed = sum_at(w, s->now_ms).failed, needed = failures_needed(w);
 	bool is_sustained = share->last_ms - share->first_ms >=
 			    larger(SUSTAINED_INTERVALS * w->rule.interval_ms, SUSTAINED_MIN_MS);
+	bool is_lossy = packet_loss_seats(w, PACKET_LOSS_OPENS, s->now_ms) > 0;
 
 	return (struct alert_signal){
-		.severity = failed >= needed && is_sustained ? SEVERITY_WARNING : SEVERITY_NONE,
+		.severity = (failed >= needed && is_sustained) || is_lossy ? SEVERITY_WARNING
+									   : SEVERITY_NONE,
 		.held = w->flapping || w->slot[ALERT_DOWN].open,
-		.clear = failed <= needed / CLEAR_PART && s->decision != DECISION_UNDETERMINED,
+		.clear = failed <= needed / CLEAR_PART && s->decision != DECISION_UNDETERMINED &&
+			 packet_loss_seats(w, PACKET_LOSS_CLEARS, s->now_ms) == 0,
 		.clear_after_ms = clear_ms(w),
 	};
 }

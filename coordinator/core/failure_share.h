@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The `failures` alert of a monitor that does not state expect.failures. Pure. With wake_after, partial.h can open it too.
+ * The `failures` alert of a monitor that does not state expect.failures. Pure. packet_loss.h and, with wake_after, partial.h can open it too.
  *
  * Law: if a sustained share of the scheduled checks fails with errors that no path can cause, an alert opens that only informs.
  * Neither a whole outage, nor a restart, nor the steady failure of a seat is such a share.

@@ -37,9 +37,10 @@ static inline enum refusal refusal_of_status(int64_t status)
 struct vote {
 	bool present : 1;
 	bool unusual : 1; /* it crosses the threshold `slow` only by a learned limit, see unusual.h */
-	unsigned refusal : 2; /* enum refusal */
-	uint8_t verdict;      /* enum verdict; NONE (the probe could not check) never counts */
-	uint8_t reason;       /* enum reason */
+	unsigned refusal : 2;     /* enum refusal */
+	unsigned lost_tenths : 4; /* of its packets, see packet_loss.h */
+	uint8_t verdict;          /* enum verdict; NONE (the probe could not check) never counts */
+	uint8_t reason;           /* enum reason */
 	uint8_t severity[THRESHOLD_COUNT];
 	int64_t started_at_ms, ended_at_ms;
 	int64_t revision; /* revision of the monitor that was checked */

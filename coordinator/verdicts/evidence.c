@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Describes the evidence of a watch as JSON: its votes with their fates, and what the probes found. Changes nothing. */
+#include "coordinator/core/packet_loss.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/share_evidence.h"
@@ -331,6 +332,11 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 
 	if (partial_has_figures(wd->w)) {
 		share_evidence_partial(wd, text, room);
+		return;
+	}
+	int lossy = packet_loss_seats(wd->w, PACKET_LOSS_OPENS, now_ms);
+	if (lossy > 0 && all.failed == 0) {
+		snprintf(text, room, SAY_LASTING_LOSS, lossy, wd->w->rule.quorum.seats);
 		return;
 	}
 	snprintf(text, room, SAY_FAILURES, all.failed, all.checks,

@@ -183,6 +183,10 @@ enum vote_outcome verdicts_result(
 		outage_times_take_late(wd->w, probe->key, &vote, now_ms);
 		return VOTE_LATE;
 	}
+	if (r->ping.received > 0 && r->ping.received < r->ping.sent &&
+		wd->entry->m.expect->loss.warning < 0 && wd->entry->m.expect->loss.critical < 0)
+		vote.lost_tenths =
+			(10 - (10 * r->ping.received + r->ping.sent / 2) / r->ping.sent) & 15;
 	if (wd->baseline)
 		baselines_judge(wd, probe, r, &vote);
 	if (r->round <= 0)

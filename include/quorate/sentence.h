@@ -149,6 +149,8 @@
 		SHORT("quorum.failures", "failing $1 of requests from $2 of $3 regions: $4", "$3リージョン中$2で$1が失敗、@4")) \
 	NAMED(PARTIAL, "%s" SAY_REQUESTS ": %s", .ja = "リクエストの $1、@2", \
 		SHORT("quorum.failures", "failing $1 of requests: $2", "$1が失敗、@2")) \
+	NAMED(LASTING_LOSS, "a fifth or more of the pings were lost from %d of %d regions", .ja = "$2 リージョン中 $1 で、ping の 2 割以上が損失", \
+		SHORT("quorum.failures", "packet loss from $1 of $2 regions", "$2リージョン中$1でパケット損失")) \
 	ROW(SAY_FAILURES ": %s" SAY_SEEN_FROM "%s", .ja = "直近 @3のチェック $2 回中 $1 回、@4、検知したリージョンは $5", \
 		SHORT("quorum.failures", "$1 of $2 in the last #3, $4", "直近@3に$2回中$1回、@4")) \
 	ROW(SAY_FAILURES, .ja = "直近 @3のチェック $2 回中 $1 回", SHORT("quorum.failures", "$1 of $2 in the last #3", "直近@3に$2回中$1回")) \

@@ -21,7 +21,8 @@ struct target {
 	int back_ends;   /* they take turns, and one of them fails; 0: there is no balancer */
 	unsigned steady; /* a bit for each seat whose requests all fail */
 	enum reason reason;
-	int errors; /* so many of the next requests fail */
+	int loss_percent[SEATS_USED]; /* of the five packets of a check */
+	int errors;                   /* so many of the next requests fail */
 };
 
 struct stage {
@@ -54,6 +55,12 @@ static void check(struct stage *s, int seat, int64_t round)
 
 	if (vote.verdict == VERDICT_DOWN)
 		vote.reason = s->target.reason != REASON_OK ? s->target.reason : REASON_HTTP_STATUS;
+	for (int i = 0; i < 5 && s->target.loss_percent[seat] > 0; i++)
+		vote.lost_tenths += 2 * (rng_below(&s->rng, 100) < s->target.loss_percent[seat]);
+	if (vote.lost_tenths == 10) {
+		vote.verdict = VERDICT_DOWN;
+		vote.reason = REASON_L3_NO_REPLY;
+	}
 	vote.started_at_ms = s->k.now_ms;
 	watch_take(s->k.w, (uint32_t)seat + 1, round, &vote, s->k.now_ms);
 }
@@ -323,6 +330,33 @@ static void test_stated_thresholds_close_the_alert(void **state UNUSED)
 	kit_clear(&s.k);
 }
 
+static void test_lasting_packet_loss_is_one_warning(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		int seats, minutes, alerts;
+		struct target target;
+	} rows[] = {
+		{3, 20, 1, {.loss_percent = {40, 40, 40}}}, {3, 60, 1, {.loss_percent = {25, 25, 25}}}, {3, 600, 1, {.loss_percent = {25, 25}}},
+		{3, 600, 0, {.loss_percent = {5, 5, 5}}}, {3, 600, 0, {.loss_percent = {60, 5, 5}}}, {3, 3, 0, {.loss_percent = {60, 60, 60}}},
+		{3, 60, 0, {.loss_percent = {100, 100, 100}}}, {2, 60, 0, {.loss_percent = {40, 40}}}, {5, 60, 0, {.loss_percent = {40, 40}}},
+	};
+	// clang-format on
+	struct stage s;
+
+	for (size_t run = 0; run < 20 * ARRAY_LEN(rows); run++) {
+		size_t i = run % ARRAY_LEN(rows);
+		start(&s, rows[i].seats, MINUTE_MS, (int)run);
+		play(&s, rows[i].target, rows[i].minutes * MINUTE_MS);
+		assert_int_equal(s.k.w->slot[ALERT_FAILURES].severity,
+			rows[i].alerts ? SEVERITY_WARNING : SEVERITY_NONE);
+		play(&s, (struct target){0}, 40 * MINUTE_MS);
+		assert_int_equal(s.opened[ALERT_FAILURES], rows[i].alerts);
+		assert_false(is_open(&s, ALERT_FAILURES));
+		free(s.k.w);
+	}
+}
+
 /* ---- the table of requests in docs/quorum.md */
 
 static int requests_in(struct stage *s, struct target target, int minutes)
@@ -367,6 +401,7 @@ int main(void)
 		cmocka_unit_test(test_outages_regions_and_paths_are_no_share),
 		cmocka_unit_test(test_the_alert_hides_no_other),
 		cmocka_unit_test(test_stated_thresholds_close_the_alert),
+		cmocka_unit_test(test_lasting_packet_loss_is_one_warning),
 		cmocka_unit_test(test_requests_are_few),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
