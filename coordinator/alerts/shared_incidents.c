@@ -18,6 +18,7 @@ struct shared_incident {
 	int64_t key, opened_wall_ms;
 	int64_t renewed_wall_ms;    /* 0: not since the last wake-up became owed */
 	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
+	bool is_partial;            /* a partial outage has been among them */
 	char *host;                 /* "": they have several */
 	struct cause_member member; /* see name_incidents() */
 	UT_hash_handle hh;
@@ -73,6 +74,7 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
 	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
+	incident->is_partial |= outage_is_partial_in(alert->kind);
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_at(alert, one),
 		.next = alert->shares};
@@ -157,10 +159,12 @@ static int64_t find_missed(const struct alerts *a, struct open_alert *alert, con
 		page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms))
 		return newest->key;
 	/* Few monitors of a host are sampled, so the others show the same partial outage much later. */
-	if (o->suspected_at_ms == 0 ||
-		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms ||
-		(newest->n[ALERT_OPEN] == 0 &&
-			!(outage_is_partial_in(o->view) && newest->n[ALERT_ACKNOWLEDGED] > 0)))
+	bool is_alike = newest->n[ALERT_OPEN] > 0
+				? newest->is_partial || o->is_partial
+				: newest->is_partial && outage_is_partial_in(o->view) &&
+					  newest->n[ALERT_ACKNOWLEDGED] > 0;
+	if (!is_alike || o->suspected_at_ms == 0 ||
+		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms)
 		return 0;
 	/* That page does not stand for an outage that has become total since. */
 	own->wakes_wall_ms = alert->history->episode.known_wall_ms = newest->opened_wall_ms;

@@ -105,6 +105,17 @@ static bool is_up_after_several(const struct watch *w)
 	return !w->down && changes > 2;
 }
 
+/* A suspicion ends with each run that looks like a whole outage, but only its start survives a restart. */
+static int64_t suspected_at(const struct watch *w)
+{
+	int64_t since_ms = partial_of(w)->since_ms,
+		series_ms = watch_timing(w)->clock.series_from_ms;
+
+	if (partial_of(w)->phase == PARTIAL_NONE)
+		return 0;
+	return series_ms != 0 && series_ms < since_ms ? series_ms : since_ms;
+}
+
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
 	const struct worsening *n = &watch_timing(w)->worsening;
@@ -132,8 +143,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.reason = reason != REASON_OK ? reason_code((enum reason)reason) : NULL,
 		.break_ms = outage_clock_break_ms(w),
 		.is_partial = partial_goes_on(w),
-		.suspected_at_ms =
-			partial_of(w)->phase != PARTIAL_NONE ? partial_of(w)->since_ms : 0,
+		.suspected_at_ms = suspected_at(w),
 		.partial_at_ms = outage_clock_partial_at(w),
 		.clock_of_votes = outage_clock_read(w),
 		.total_due_at_ms = partial_total_due_at(w),

@@ -237,6 +237,11 @@ void outage_clock_follow(struct watch *w, const struct evaluation *s)
 	bool fails = s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally) ||
 		     (w->down && s->decision != DECISION_UNDETERMINED && has_target_fault(w, s));
 
+	if (s->down != 0) {
+		if (c->series_from_ms == 0 || s->now_ms - c->series_until_ms > PARTIAL_UNBROKEN_MS)
+			c->series_from_ms = s->now_ms;
+		c->series_until_ms = s->now_ms;
+	}
 	if (!fails && !w->down && c->failing.from_ms == 0)
 		return;
 	note_checks(w, c);

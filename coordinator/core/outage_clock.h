@@ -39,6 +39,7 @@ struct outage_gauge {
 struct outage_clock {
 	struct outage_gauge failing, certain, partial;
 	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
+	int64_t series_from_ms, series_until_ms; /* of failed votes without a long pause */
 	bool was_full;
 	bool was_unsteady;          /* when it became full */
 	bool is_muted, owes_waking; /* see outage_clock_attend() */

@@ -79,6 +79,16 @@ static void count(struct partial *p, bool fails, bool begins_run)
 	}
 }
 
+/* A monitor that is denied its samples has failing neighbors, and too few checks to know its own share. */
+static int64_t longest_chance_run(const struct watch *w, const struct partial *p)
+{
+	const struct sampling *n = &watch_timing(w)->sampling;
+
+	if (p->sum >= LIKELY_OF(SUM_FULL))
+		return MISSED_SUCCESSES * p->checks / (p->checks - p->failed + 1);
+	return n->ordered_at_ms > n->taken_at_ms + hold_ms(w) ? UNSAMPLED_CHECKS : 0;
+}
+
 void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vote, bool is_round)
 {
 	bool fails = vote->verdict == VERDICT_DOWN;
@@ -105,10 +115,7 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 		count(p, fails, begins_run);
 	p->has_recurred |= begins_run && p->worked_at_ms != 0;
 	p->has_recurred &= p->sum > 0 || p->successes < UNSAMPLED_CHECKS;
-	int gap = p->sum < LIKELY_OF(SUM_FULL)
-			  ? 0
-			  : MISSED_SUCCESSES * p->checks / (p->checks - p->failed + 1);
-	p->by_chance = (int16_t)(fails ? larger(p->by_chance - 1, 0) : gap);
+	p->by_chance = (int16_t)(fails ? larger(p->by_chance - 1, 0) : longest_chance_run(w, p));
 }
 
 void partial_take_back(struct watch *w)

@@ -353,7 +353,7 @@ static void test_lasting_packet_loss_is_one_warning(void **state UNUSED)
 		play(&s, (struct target){0}, 40 * MINUTE_MS);
 		assert_int_equal(s.opened[ALERT_FAILURES], rows[i].alerts);
 		assert_false(is_open(&s, ALERT_FAILURES));
-		free(s.k.w);
+		kit_clear(&s.k);
 	}
 }
 
@@ -386,7 +386,7 @@ static void test_requests_are_few(void **state UNUSED)
 				requests_in(
 					&s, (struct target){.per_mille = 100 + run % 9 * 100}, 10),
 				10 * seats, 10 * rows[i].most_a_minute);
-		free(s.k.w);
+		kit_clear(&s.k);
 	}
 }
 
