@@ -11,7 +11,7 @@ from collections.abc import Iterable
 
 from lab import BUILD, ROOT, Child, Lab, Skip, check, equal, read, wait_for, write
 from needs import needs
-from peers import certificates
+from peers import Receiver, certificates
 from reader import Machine
 
 PIN = "sha256//47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU="  # of no key: the pages' own
@@ -108,15 +108,40 @@ def test_page_separate_hosts(lab: Lab) -> None:
     equal(set(m.told_elsewhere()), {"apt"}, "what the laboratory cannot run")
 
 
+def fields(value: object, path: str = "") -> set[str]:
+    """The paths of all members of a JSON value, with their types."""
+    if isinstance(value, dict):
+        return {field for key, member in value.items() for field in fields(member, f"{path}.{key}")}
+    if isinstance(value, list):
+        return {field for item in value for field in fields(item, path)}
+    return {f"{path}: {type(value).__name__}"}
+
+
+@needs("netns", "root", "peers", seconds=12)
+def test_page_readme_in_order(lab: Lab) -> None:
+    """README.md: its monitors are up, and an outage reaches its webhook, with the fields that it and docs/webhooks.md show."""
+    m, receiver = Machine(lab).start("tokyo", "frankfurt", "virginia"), Receiver(lab)
+    receiver.verify = lambda headers, body: None  # the example has no key for signatures
+    write(COORDINATOR, read(COORDINATOR) + f"receivers: {{allow: [127.0.0.1/32], ports: [{receiver.port}]}}\n")
+    m.sh("systemctl reload quorate-coordinator", "the permission for a local receiver")
+    monitors, register, consume = (text for _, _, text in blocks("README.md") if text.startswith("monitors:") or "sudo quorate" in text)
+    write(os.path.join(m.home, "shop.yml"), "defaults: {interval: 2s}\n" + monitors)
+    m.sh(register + consume.replace("https://hooks.example.com/quorate", receiver.url), "README.md")
+    wait_for(lambda: m.sh("quorate monitor list", "the list").count(" up ") == 4, "all monitors to be up", 30)
+    m.world.nginx.stop()
+    real = wait_for(lambda: [d.json for d in receiver.deliveries if d.json["data"].get("kind") == "down"], "the outage", 60)[0]
+    for page in ("README.md", "docs/webhooks.md"):
+        shown = next(json.loads(text) for _, _, text in blocks(page) if text.startswith('{"type": "alert.opened"'))
+        equal(fields(shown) - fields(real), set(), f"fields in {page} that the message lacks")
+
+
 @needs(check=True)
 def test_page_readme(lab: Lab) -> None:
-    """README.md: its targets exist, its file applies, and its other commands are those that test_page_quickstart and test_docker.py run."""
-    compose, steps, targets, example = (text for _, _, text in blocks("README.md"))
-    c = lab.coordinator().start()
-    for argv, given in ((["secret", "set", "phone-url"], "https://ntfy.example.net/topic\n"), (["apply", "-f", "-", "--dry-run"], example)):
-        done = lab.cli(c, *argv, input=given)
-        equal(done.returncode, 0, f"the status of {argv[0]}, which says {done.stderr}")
-    equal(steps, blocks("docs/quickstart.md")[0][2], "the commands of the quick start")
+    """README.md: its targets exist, and it deploys with the commands and hosts that the tests of the guides run."""
+    targets, steps, compose, *_ = (text for _, language, text in blocks("README.md") if language == "sh")
+    inventory = next(text for _, language, text in blocks("README.md") if language == "yaml")
+    guide = {line.partition("#")[0].rstrip() for _, _, text in blocks("docs/ansible.md") for line in text.splitlines()}
+    equal(set((steps + inventory[inventory.index("quorate_coordinator:"):]).splitlines()) - guide, set(), "lines that the Ansible guide lacks")
     equal(set(compose.splitlines()) - set(blocks("docs/containers.md")[0][2].splitlines()), set(), "commands that the Compose guide lacks")
     known = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
     for line in targets.splitlines():

@@ -100,7 +100,7 @@ def test_page_phone(lab: Lab) -> None:
 
     equal(wait_for(lambda: priorities("This is a test"), "the test alert"), [5], "the priority of the test alert")
     m.world.nginx.stop()
-    write(os.path.join(m.home, "shop.yml"), next(text for _, language, text in blocks("README.md") if language == "yaml"))
+    write(os.path.join(m.home, "shop.yml"), next(text for _, language, text in blocks("README.md") if text.startswith("monitors:")))
     m.sh("quorate apply -f shop.yml", "README.md")
     equal(wait_for(lambda: priorities("shop has been down"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
 
