@@ -7,6 +7,12 @@
 #include "tests/unit/api_kit.h"
 #include "tests/unit/size.h"
 
+#include "coordinator/registry/choices.h"
+#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/transaction.h"
+#include "proto/base/json_edit.h"
+#include "proto/base/member.h"
+
 #define MONITOR                                                                                    \
 	"{\"name\": \"glx-name\", \"external_id\": \"glx-external\", \"organization\": "           \
 	"\"globex\", \"http\": \"https://glx-host.example/\", \"memo\": \"glx-memo\", "            \
@@ -20,7 +26,7 @@
 
 /* Texts that only globex's objects have. */
 static const char *secrets_of_globex[32];
-static char ids[4][ID_TEXT_SIZE]; /* of its monitor, maintenance, alert and key */
+static char ids[3][ID_TEXT_SIZE]; /* of its monitor, maintenance and alert */
 static char org_header[ROLE_ADMIN + 1][KEY_TEXT_SIZE + 32];
 
 static void add_key(const char *name, int role, const char *organization, char header[])
@@ -82,7 +88,7 @@ static void add_globex(void)
 {
 	static const char *const texts[] = {"glx-name", "glx-external", "glx-host", "glx-memo",
 		"glx-service", "glx-label", "glx-value", "glx-region", "glx-probe", "glx-secret",
-		"glx-key", "glx-why", "glx-reason", "globex", "10.9.8.0"};
+		"glx-key", "glx-why", "glx-reason", "globex", "10.9.8.0", "glx-"};
 
 	add_region_and_probe();
 	expect_status(201, ask("POST", "/api/v1/regions",
@@ -113,6 +119,137 @@ static void add_globex(void)
 		secrets_of_globex[ARRAY_LEN(texts) + i] = ids[i];
 }
 
+/* ---- the parameters of paths */
+
+static json_t *parameters; /* for each one, a list of the ways to name objects of globex */
+
+// clang-format off
+static const char *const names[][2] = {
+	{"monitor", ids[0]}, {"monitor", "glx-name"}, {"monitor", "glx-external"}, {"monitor", "globex%2Fglx-name"}, {"monitor", "glx-nam"},
+	{"probe", "glx-probe"}, {"probe", "glx-prob"}, {"probe", "tokyo-1"},
+	{"region", "glx-region"}, {"region", "glx-regio"}, {"region", "tokyo"},
+	{"secret", "globex%2Fglx-secret"}, {"secret", "glx-secret"},
+	{"maintenance", ids[1]}, {"maintenance", "glx-name"}, {"alert", ids[2]}, {"key", "glx-key"},
+	{"organization", "globex"}, {"objective", "glx-slo"}, {"objective", "globex%2Fglx-slo"}, {"page", "glx-page"},
+	{"seal", "globex%2F2019-01"}, {"rota", "glx-rota"}, {"rota", "globex%2Fglx-rota"},
+	{"channel", "glx-hook"}, {"channel", "globex%2Fglx-hook"}, {"person", "glx-person"},
+	/* No subscriber or preview has this id. */
+	{"subscriber", ids[0]}, {"preview", ids[0]},
+};
+
+/* In a body, ' stands for ". The id in the response, or in the first item of its LIST, is a value of PARAMETER. */
+static const struct setup_request {
+	const char *method, *path, *body, *parameter, *list;
+} objects[] = {
+	{"PUT", "organizations/globex", "{'title':'glx-why','contacts':['glx-person']}", NULL, NULL},
+	{"POST", "mutes", "{'organization':'globex','monitors':['twin'],'for':'1h','reason':'glx-why'}", "mute", NULL},
+	{"POST", "exclusions", "{'organization':'globex','monitors':['twin'],'from':'2020-01-01T00:00:00Z','for':'2h','reason':'glx-why'}", "exclusion", NULL},
+	{"POST", "seals", "{'organization':'globex','month':'2019-01','note':'glx-why'}", "seal", NULL},
+	{"POST", "objectives", "{'organization':'globex','name':'glx-slo','services':['glx-service'],'target':99}", "objective", NULL},
+	{"POST", "shared-graphs", "{'organization':'globex','monitor':'glx-name'}", "shared_graph", NULL},
+	{"GET", "enrolment-keys", NULL, "enrolment_key", "items"},
+	{"POST", "status-pages", "{'organization':'globex','name':'glx-page','private':true,'components':[{'name':'glx-why','services':['glx-service']}]}", "page", NULL},
+	{"POST", "status-pages/glx-page/notices", "{'title':'glx-why','text':'glx-memo'}", "notice", "notices"},
+	{"POST", "invitations", "{'organizations':['globex'],'name':'glx-guest'}", "invitation", NULL},
+	{"PUT", "secrets/globex%2Fglx-url", "{'value':'https://glx-host.example/hook'}", NULL, NULL},
+	{"PUT", "receivers/globex", "{'channels':[{'name':'glx-hook','webhook':{'secret':'globex/glx-url'}}],"
+		"'rotas':[{'name':'glx-rota','members':['glx-hook'],'from':'2020-01-06'}]}", NULL, NULL},
+	{"POST", "rotas/globex%2Fglx-rota/exceptions", "{'who':'glx-hook','for':'2h'}", "exception", "exceptions"},
+};
+
+static const struct setup_request former_monitors[] = {
+	{"POST", "organizations", "{'name':'acme'}", NULL, NULL},
+	{"POST", "organizations", "{'name':'globex'}", NULL, NULL},
+	{"POST", "monitors", "{'organization':'acme','name':'moved','tcp':'a.example:1'}", NULL, NULL},
+	{"POST", "monitors", "{'organization':'globex','name':'glx-gone','tcp':'glx-host.example:1'}", "monitor", NULL},
+	{"DELETE", "monitors/glx-gone", NULL, NULL, NULL},
+	{"PUT", "monitors/moved", "{'organization':'globex','name':'moved','tcp':'glx-host.example:1'}", "monitor", NULL},
+};
+// clang-format on
+
+static void add_value(const char *parameter, const char *value)
+{
+	assert_true(value && *value);
+	json_array_append_new(member_or_add(parameters, parameter, json_array), json_string(value));
+}
+
+static void add_object(struct setup_request o)
+{
+	char *path = mem_printf("/api/v1/%s", o.path), *body = mem_strdup(o.body);
+
+	for (char *quote = body; quote && (quote = strchr(quote, '\''));)
+		*quote = '"';
+	if (ask(o.method, path, body) / 100 != 2)
+		fail_msg("%s %s: %s", o.method, path, client_body(&c));
+	if (o.parameter) {
+		json_t *made = answer();
+		add_value(o.parameter,
+			text_of(o.list ? json_array_get(json_object_get(made, o.list), 0) : made,
+				"id"));
+		json_decref(made);
+	}
+	free(body);
+	free(path);
+}
+
+/* The API would need a door for the join string. */
+static void add_enrolment_key(void)
+{
+	json_t *in = json_pack("{s:s, s:s, s:s}", "organization", "globex", "name", "glx-group",
+		"region", "glx-region");
+	const struct put put = {.type = &enrolment_key_type, .in = in, .name = "qe_glx"};
+
+	pending++;
+	assert_int_equal(
+		registry_put(co.registry, NULL, &put, &(struct problems){0}, added_cb, NULL), 0);
+	assert_true(client_wait(&c, pending == 0));
+	json_decref(in);
+}
+
+static void add_session(void)
+{
+	add_object((struct setup_request){"POST", "keys",
+		"{'organization':'globex','name':'glx-login','role':'viewer'}", "key", NULL});
+	json_t *key = answer();
+	char *login = mem_printf("{'key':'%s'}", text_of(key, "secret"));
+
+	add_object((struct setup_request){"POST", "session", login, NULL, NULL});
+	add_object((struct setup_request){"GET", "sessions", NULL, "session", "items"});
+	free(login);
+	json_decref(key);
+}
+
+/* A closed alert is read from the store, and one that a person has closed from a table of its own. */
+static void add_closed_alerts(void)
+{
+	const struct id twin = registry_monitor_by_name(co.registry, "globex", "twin")->m.id;
+	char path[64];
+
+	raise_alert("globex", "twin", "glx-reason");
+	add_value("alert", alerts_case(co.alerts, ALERT_DOWN, &twin));
+	alerts_withdraw(co.alerts, ALERT_DOWN, &twin, "glx-why");
+	raise_alert("globex", "twin", "glx-reason");
+	snprintf(path, sizeof(path), "alerts/%s/close", alerts_case(co.alerts, ALERT_DOWN, &twin));
+	add_object((struct setup_request){"POST", path, "{}", "alert", NULL});
+}
+
+static void add_all_of_globex(void)
+{
+	parameters = json_object();
+	for (size_t i = 0; i < ARRAY_LEN(former_monitors); i++)
+		add_object(former_monitors[i]);
+	add_globex();
+	add_enrolment_key();
+	for (const struct choice_kind *kind = choice_kinds; kind->name; kind++)
+		add_value("reference", kind->name);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		add_value(names[i][0], names[i][1]);
+	for (size_t i = 0; i < ARRAY_LEN(objects); i++)
+		add_object(objects[i]);
+	add_session();
+	add_closed_alerts();
+}
+
 /* ---- the questions */
 
 static char *state_of_globex(void)
@@ -120,7 +257,11 @@ static char *state_of_globex(void)
 	char *out = mem_strdup(""), maintenance[128];
 	const char *const paths[] = {"/api/v1/monitors/globex%2Fglx-name",
 		"/api/v1/monitors/globex%2Ftwin", "/api/v1/alerts", "/api/v1/probes/glx-probe",
-		"/api/v1/regions/glx-region", "/api/v1/secrets/globex%2Fglx-secret", maintenance};
+		"/api/v1/regions/glx-region", "/api/v1/secrets/globex%2Fglx-secret", maintenance,
+		"/api/v1/alerts?state=any", "/api/v1/receivers/globex",
+		"/api/v1/organizations/globex", "/api/v1/status-pages/glx-page", "/api/v1/mutes",
+		"/api/v1/exclusions", "/api/v1/seals", "/api/v1/shared-graphs",
+		"/api/v1/enrolment-keys", "/api/v1/objectives"};
 
 	snprintf(maintenance, sizeof(maintenance), "/api/v1/maintenances/%s", ids[1]);
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++) {
@@ -151,27 +292,6 @@ static void ask_about_globex(
 				route->method, path, role_names[role], body ? body : "no body",
 				status, text, client_body(&c));
 	}
-}
-
-/* What could be meant by the capture in PATTERN. */
-static const char *const *names_for(const char *pattern)
-{
-	static const char *const none[] = {"", NULL},
-				 *const monitors[] = {ids[0], "glx-name", "glx-external",
-					 "globex%2Fglx-name", "glx-nam", NULL},
-				 *const probes[] = {"glx-probe", "glx-prob", "tokyo-1", NULL},
-				 *const regions[] = {"glx-region", "glx-regio", "tokyo", NULL},
-				 *const secrets[] = {"globex%2Fglx-secret", "glx-secret", NULL},
-				 *const maintenances[] = {ids[1], "glx-name", NULL},
-				 *const alerts[] = {ids[2], NULL}, *const keys[] = {ids[3], NULL};
-	return strstr(pattern, "{monitor}")       ? monitors
-	       : strstr(pattern, "{probe}")       ? probes
-	       : strstr(pattern, "{region}")      ? regions
-	       : strstr(pattern, "{secret}")      ? secrets
-	       : strstr(pattern, "{maintenance}") ? maintenances
-	       : strstr(pattern, "{alert}")       ? alerts
-	       : strstr(pattern, "{key}")         ? keys
-						  : none;
 }
 
 static const char *const *bodies_for(const struct route *route)
@@ -229,19 +349,28 @@ static void ask_queries(const struct route *route, int role, const char *path, c
 	}
 }
 
-static void ask_route(const struct route *route, int role)
+/* Replaces the parameters in PATH with each of their values. */
+static void ask_route(const struct route *route, int role, const char *path)
 {
-	const char *capture = strchr(route->pattern, '{');
-	const char *after = capture ? strchr(capture, '}') + 1 : "";
-	int before = (int)(capture ? capture - route->pattern : (long)strlen(route->pattern));
+	const char *capture = strchr(path, '{'), *const *body = bodies_for(route);
+	json_t *value;
+	size_t i;
 
-	for (const char *const *name = names_for(route->pattern); *name; name++) {
-		char *path = mem_printf("%.*s%s%s", before, route->pattern, *name, after);
-		const char *const *body = bodies_for(route);
+	if (!capture) {
 		do
 			ask_queries(route, role, path, *body);
 		while (*body && *++body);
-		free(path);
+		return;
+	}
+	const char *end = strchr(capture, '}');
+	json_t *values = json_object_getn(parameters, capture + 1, (size_t)(end - capture - 1));
+	if (!values)
+		fail_msg("%s: add an object of globex for %s", route->pattern, capture);
+	json_array_foreach (values, i, value) {
+		char *filled = mem_printf(
+			"%.*s%s%s", (int)(capture - path), path, json_string_value(value), end + 1);
+		ask_route(route, role, filled);
+		free(filled);
 	}
 }
 
@@ -252,14 +381,14 @@ static void ask_routes(const char *name, bool with)
 		for (int role = test_small(ROLE_ADMIN, ROLE_VIEWER); role <= ROLE_ADMIN; role++)
 			if (route->role >= 0 && (strstr(route->pattern, name) != NULL) == with &&
 				strcmp(route->gives ? route->gives : "", "event-stream") != 0)
-				ask_route(route, role);
+				ask_route(route, role, route->pattern);
 }
 
 static void no_answer_tells_of_another_organization(void **state UNUSED)
 {
 	char *before, *after;
 
-	add_globex();
+	add_all_of_globex();
 	for (int role = ROLE_VIEWER; role <= ROLE_ADMIN; role++)
 		add_key(role_names[role], role, "acme", org_header[role]);
 	before = state_of_globex();
@@ -271,6 +400,7 @@ static void no_answer_tells_of_another_organization(void **state UNUSED)
 	assert_true(asked > 500);
 	free(before);
 	free(after);
+	json_decref(parameters);
 }
 
 static int ask_with(const char *header, const char *method, const char *path, const char *body)
