@@ -13,6 +13,7 @@
 #include "coordinator/api/status_pages.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/notify/channel.h"
 #include "coordinator/registry/apply.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -378,6 +379,13 @@ static bool commit(struct apply *a)
 	return committed == 0;
 }
 
+static bool only_wakes(const json_t *channel)
+{
+	const struct channel_type *type = channel_type_written(channel);
+
+	return type && type->reach == REACH_WAKES;
+}
+
 /* Begins, or begins again because the registry has changed: the rules have to be checked against its new state. */
 static void begin(struct apply *a)
 {
@@ -401,6 +409,7 @@ static void begin(struct apply *a)
 	registry_set_author(registry, NULL);
 	a->objects = apply_new(registry, &(struct apply_request){.lists = a->r->body,
 						 .source = &a->source,
+						 .only_wakes = only_wakes,
 						 .rights = a->rights,
 						 .transaction = a->transaction});
 }

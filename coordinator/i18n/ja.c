@@ -303,6 +303,8 @@ const struct translation catalog_ja[] = {
 		"monitors、services、labels のいずれか 1 つに一致するモニターが対象になります。すべてに一致するものに限るには 'match: all' (--match all) を指定します"},
 	{"is not set, so the time of day is in UTC and not in the local time zone; give a zone such as Asia/Tokyo, or UTC",
 		"未設定のため、時刻は現地時間ではなく UTC として扱われます。Asia/Tokyo や UTC などのタイムゾーンを指定してください"},
+	{"this route can only wake, so it does not report that a customer has muted or closed an alert; add a chat or an email address",
+		"このルートには呼び出し用のチャネルしかないため、顧客によるアラートのミュートや終了は通知されません。チャットかメールアドレスを追加してください"},
 	{"no monitor of organization '%s' has the service '%s'", "組織 '%s' にサービス '%s' のモニターはありません"},
 	{"missing, so monitors of all organizations are selected (now: %.512s); accepted: an organization, or '*' for all",
 		"指定がないため、すべての組織のモニターが対象になります (現在: %.512s)。組織名、またはすべての組織を表す '*' を指定できます"},

@@ -6,6 +6,7 @@
 #ifndef QUORATE_REGISTRY_APPLY_H
 #define QUORATE_REGISTRY_APPLY_H
 
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/transaction.h"
 
 /* Whether NAME is one of these lists. */
@@ -17,6 +18,7 @@ struct apply_request {
 	const struct plan_source *source;
 	enum role rights; /* of the author */
 	struct transaction *transaction;
+	only_wakes_fn only_wakes; /* for a warning; may be NULL */
 };
 
 struct applying;

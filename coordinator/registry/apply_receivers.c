@@ -376,6 +376,21 @@ static void warn_of_services(struct merge *m, const json_t *route, json_t *resul
 	transaction_leave(m->a->request.transaction);
 }
 
+static void warn_of_only_waking(const struct merge *m, const char *name, json_t *result)
+{
+	only_wakes_fn only_wakes = m->a->request.only_wakes;
+
+	for (size_t i = 0; only_wakes && m->staged && i < m->staged->routes.n; i++) {
+		const struct alert_route *route =
+			(const struct alert_route *)m->staged->routes.item + i;
+		if (text_same(route->name, name) &&
+			route_informs_nobody(route, m->staged, only_wakes))
+			json_add_warning(result, "to",
+				json_string(tr(
+					"this route can only wake, so it does not report that a customer has muted or closed an alert; add a chat or an email address")));
+	}
+}
+
 /* NOW is the document as it will be stored. Returns whether the item NAME changes. */
 static bool report_item(struct merge *m, const struct receivers_list *list, const char *name,
 	const json_t *old, const json_t *now, bool is_written)
@@ -394,8 +409,10 @@ static bool report_item(struct merge *m, const struct receivers_list *list, cons
 		if (kind == PLAN_REMOVE && strcmp(list->name, "rotas") == 0)
 			warn_of_overrides(m, name, result);
 		warn_of_rename(m, list, name, result);
-		if (strcmp(list->name, "routes") == 0)
+		if (strcmp(list->name, "routes") == 0) {
 			warn_of_services(m, is, result);
+			warn_of_only_waking(m, name, result);
+		}
 	}
 	json_decref(was);
 	json_decref(is);

@@ -2,6 +2,7 @@
 #include "coordinator/registry/customer_routes.h"
 
 #include "coordinator/registry/rota_ways.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -108,4 +109,52 @@ void route_add_names(const struct alert_route *route, const struct receivers *rc
 	add_names(rc, &route->to, names);
 	for (size_t i = 0; i < route->then.n; i++)
 		add_names(rc, &then[i].to, names);
+}
+
+/* ---- whether a route informs */
+
+/* Like add_names(), without the calls and SMS of rotas, which would count as all of their ways. */
+static void add_informing(const struct receivers *rc, const struct strings *to, json_t *names)
+{
+	for (size_t i = 0; i < to->n; i++) {
+		struct rota_way one = rota_way_find(rc, to->item[i]);
+		if (!one.rota || one.way == &person_ways[WAY_EMAIL])
+			add_name(rc, to->item[i], names);
+	}
+}
+
+static bool informs_about(
+	const struct receivers *rc, const char *customer, only_wakes_fn only_wakes)
+{
+	const struct alert_route *routes = rc->routes.item;
+	json_t *names = json_object(), *channels = receivers_channels(rc), *channel;
+	bool informs = false;
+	size_t i;
+
+	for (i = 0; i < rc->routes.n; i++) {
+		const struct route_step *then = routes[i].then.item;
+		if (!route_selects(&routes[i], rc->organization, customer))
+			continue;
+		add_informing(rc, &routes[i].to, names);
+		for (size_t k = 0; k < routes[i].then.n; k++)
+			add_informing(rc, &then[k].to, names);
+	}
+	json_array_foreach (channels, i, channel)
+		informs |= json_object_get(names, member_text_or_empty(channel, "name")) &&
+			   !only_wakes(channel);
+	json_decref(channels);
+	json_decref(names);
+	return informs;
+}
+
+bool route_informs_nobody(
+	const struct alert_route *route, const struct receivers *rc, only_wakes_fn only_wakes)
+{
+	for (size_t i = 0; i < route->organizations.n; i++) {
+		const char *customer = route->organizations.item[i];
+		if (strcmp(customer, rc->organization) != 0 &&
+			!informs_about(rc, customer, only_wakes))
+			return true;
+	}
+	return false;
 }

@@ -23,6 +23,12 @@ bool route_is_within(const struct alert_route *route, const char *scope);
  */
 void route_add_names(const struct alert_route *route, const struct receivers *rc, json_t *names);
 
+/* Whether CHANNEL, as it is written, cannot inform anybody without waking them. */
+typedef bool (*only_wakes_fn)(const json_t *channel);
+/* Whether ROUTE selects a customer for whom no route of RC has a channel that informs. */
+bool route_informs_nobody(
+	const struct alert_route *route, const struct receivers *rc, only_wakes_fn only_wakes);
+
 /* The receivers of `default`, if one of their routes selects ORGANIZATION, which is another one. Otherwise NULL. */
 const struct receivers *customer_routes_of(struct registry *r, const char *organization);
 

@@ -59,7 +59,7 @@
  * customer2 to customerN. A word in double quotes may contain blanks.
  *
  *   at 10m quorate probe list                        any command
- *   at 10m api METHOD PATH [JSON]                    PATH follows /api/v1
+ *   at 10m api METHOD PATH [JSON]                    PATH follows /api/v1, or is /metrics
  *   at 10m customer METHOD PATH [JSON]               the same with a key of customer2. In PATH, CASE is the newest alert
  *   at 10m press NAME yes|causes                     a button behind the first link in that inbox; shows the page
  *   at 10m job NAME start|STATUS                     a heartbeat reports

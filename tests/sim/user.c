@@ -53,12 +53,26 @@ static json_t *press_button(const char *inbox, const char *button)
 	return pages;
 }
 
+/* Returns an item for each line, as a new reference. */
+static json_t *read_metrics(void)
+{
+	char *text = client_read("GET /metrics"), *rest = text;
+	json_t *lines = json_array();
+
+	for (char *line; (line = strsep(&rest, "\n"));)
+		json_array_append_new(lines, json_string(line));
+	free(text);
+	return lines;
+}
+
 /* Returns the items of the response, as a new reference. */
 static json_t *call_api(const json_t *words, bool as_customer)
 {
 	json_t *body = word_at(words, 2) ? json_loads(word_at(words, 2), 0, NULL) : NULL;
 
 	ensure(body || !word_at(words, 2));
+	if (strcmp(word_at(words, 1), "/metrics") == 0)
+		return read_metrics();
 	char *line = request_line(word_at(words, 0), word_at(words, 1));
 	json_t *response = as_customer ? client_call_as("customer2", body, line)
 				       : client_call(body, "%s", line),
@@ -66,6 +80,7 @@ static json_t *call_api(const json_t *words, bool as_customer)
 	free(line);
 	if (!items)
 		return json_pack("[o*]", response);
+	json_array_extend(items, json_object_get(response, "objects")); /* of an apply */
 	json_decref(response);
 	return items;
 }

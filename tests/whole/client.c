@@ -83,6 +83,14 @@ char *client_send(const char *line, const char *headers, const char *body)
 	return out;
 }
 
+char *client_read(const char *line)
+{
+	char headers[256];
+
+	snprintf(headers, sizeof(headers), "Authorization: Bearer %s\r\n", key);
+	return client_send(line, headers, "");
+}
+
 static json_t *call_with(const char *secret, json_t *body, const char *line)
 {
 	char headers[256];

@@ -17,6 +17,8 @@ void client_start(struct loop *loop);
 json_t *client_call(json_t *body, const char *format, ...) PRINTF_LIKE(2, 3);
 /* The same with a key of ORGANIZATION, which has its name. A process has one such key. */
 json_t *client_call_as(const char *organization, json_t *body, const char *line);
+/* A request whose response is no JSON. The caller frees that. */
+char *client_read(const char *line);
 /* A request without a key, and with any body. Each of HEADERS ends with CRLF. The caller frees the response. */
 char *client_send(const char *line, const char *headers, const char *body);
 
