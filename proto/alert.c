@@ -38,14 +38,14 @@ const struct schema alert_probe_schema = SCHEMA("alert_probe", probe_fields);
 #define OF alert_objective
 static const struct field objective_fields[] = {
 	ROW("id", id, .type = FIELD_ID), TEXT("name", name, 0), ROW("target", target, .type = FIELD_NUMBER), TEXT("period", period, 0),
-	BLOCK("services", services, 0), ROW("exhausted", exhausted, .type = FIELD_BOOL, .flags = FIELD_ALWAYS), OTHERS};
+	TEXT("title", title, 0), BLOCK("services", services, 0), ROW("exhausted", exhausted, .type = FIELD_BOOL, .flags = FIELD_ALWAYS), OTHERS};
 const struct schema alert_objective_schema = SCHEMA("alert_objective", objective_fields);
 #undef OF
 
 #define OF alert_reason
 static const struct field reason_fields[] = {
 	TEXT("code", code, 0), TEXT("text", text, 0), ROW("blocked", blocked, .type = FIELD_BOOL), TEXT("class", class, 0),
-	TEXT("ja", ja, 0), ROW("unconfirmed", unconfirmed, .type = FIELD_BOOL), OTHERS};
+	TEXT("ja", ja, 0), TEXT("pattern", pattern, 0), ROW("unconfirmed", unconfirmed, .type = FIELD_BOOL), OTHERS};
 static const struct schema reason_schema = SCHEMA("alert_reason", reason_fields);
 #undef OF
 

@@ -28,7 +28,7 @@ struct alert_probe {
 
 struct alert_objective {
 	struct id id;
-	char *name;
+	char *name, *title; /* the latter may be NULL */
 	double target;
 	char *period;
 	struct json_block services;
@@ -36,10 +36,14 @@ struct alert_objective {
 	struct json_block others;
 };
 
+#define PATTERN_PARTIAL_OUTAGE "partial_outage"
+#define PATTERN_INTERMITTENT   "intermittent"
+
 struct alert_reason {
 	char *code; /* of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping" */
-	char *text;   /* what was seen */
-	bool blocked; /* the target blocks all seats */
+	char *text;    /* what was seen */
+	char *pattern; /* of a failures alert, one of the above; NULL: 0.6.0 or older wrote it */
+	bool blocked;  /* the target blocks all seats */
 	bool unconfirmed; /* the alert only informs: one seat saw its certificate, or its seats fail together */
 	char *class, *ja; /* of the reason of a check: its class, and its Japanese sentence */
 	struct json_block others;

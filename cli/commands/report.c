@@ -77,8 +77,8 @@ static void add_time(struct table *t, const json_t *item, const char *state)
 
 static void add_row(struct table *t, const json_t *item)
 {
-	static const char *const shown[] = {
-		"down", "undetermined", "maintenance", "paused", "not_watched", "excluded"};
+	static const char *const shown[] = {"down", "undetermined", "maintenance", "paused",
+		"not_watched", "excluded", "degraded"};
 	const json_t *observed = json_object_get(item, "observed");
 
 	const char *name = value_text(item, "name", NULL);
@@ -100,7 +100,8 @@ static void add_row(struct table *t, const json_t *item)
 static void print_table(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {"NAME", "ORG", ">AVAILABLE", ">OBSERVED", ">DOWN",
-		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT MONITORED", ">EXCLUDED", NULL};
+		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT MONITORED", ">EXCLUDED",
+		">DEGRADED", NULL};
 
 	cli_print_table(cli, headers, value_at(list, "items"), add_row);
 	seal_print_corrections(cli, list);

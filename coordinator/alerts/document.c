@@ -144,6 +144,7 @@ static void keep_opening(struct alert *doc)
 	if (doc->reason.code)
 		set_reason(&o->reason, doc->reason.code, doc->reason.text, doc->reason.blocked);
 	o->reason.unconfirmed = doc->reason.unconfirmed;
+	mem_set(&o->reason.pattern, doc->reason.pattern);
 	json_block_copy(&o->quorum, &doc->quorum);
 	json_t *votes = json_block_load(&doc->votes), *slim = json_array(), *vote;
 	json_array_foreach (votes, i, vote)
@@ -199,6 +200,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	if (f->reason_code) {
 		set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
 		doc->reason.unconfirmed = f->unconfirmed;
+		mem_set(&doc->reason.pattern, f->pattern);
 	}
 	if (!before) {
 		doc->opened_wall_ms = clock_wall_ms();

@@ -32,6 +32,7 @@ struct group {
 	enum by by;
 	int64_t monitors;
 	int64_t target;          /* of an objective, in thousandths of a percent */
+	char *title;             /* of an objective; may be NULL */
 	struct id first, latest; /* the oldest of its monitors, and the one that was added last */
 	struct availability sum;
 	struct availability corrected; /* in a sealed month: with the later exclusions, too */
@@ -147,9 +148,12 @@ static void add_objective(void *arg, const struct objective *o)
 {
 	const struct objective_portion *of = arg;
 
-	if (coverage_has(&o->about, of->portion->as))
-		add_to(of->report, BY_OBJECTIVE, o->name, of->portion)->target =
-			objective_target(o);
+	if (!coverage_has(&o->about, of->portion->as))
+		return;
+	struct group *g = add_to(of->report, BY_OBJECTIVE, o->name, of->portion);
+
+	g->target = objective_target(o);
+	mem_set(&g->title, o->title);
 }
 
 static void add_objectives(
@@ -295,6 +299,8 @@ static json_t *group_json(const struct availability_report *p, const struct grou
 	if (g->by == BY_OBJECTIVE) {
 		int64_t share = availability_share(&g->sum);
 
+		if (g->title)
+			json_set_text(out, "title", g->title);
 		json_object_set_new(out, "target", json_percent(g->target));
 		json_object_set_new(
 			out, "met", share < 0 ? json_null() : json_boolean(share >= g->target));
@@ -338,6 +344,7 @@ static void clear(struct listing *base)
 		HASH_DEL(p->groups, g);
 		free(g->organization);
 		free(g->name);
+		free(g->title);
 		json_decref(g->corrections);
 		free(g);
 	}

@@ -77,6 +77,9 @@ enum monitor_label label_decide(const struct label_facts *f)
 	case STATE_PENDING: /* After a restart, an outage lasts until votes say otherwise. */
 		return f->has[ALERT_DOWN] ? LABEL_DOWN : worst_of(f, LABEL_PENDING);
 	case STATE_DEGRADED:
+		/* A partial outage opens and closes other alerts by chance. */
+		if (f->is_partial && !f->has[ALERT_UNDETERMINED])
+			return LABEL_UNSTABLE;
 		return worst_of(f, LABEL_DEGRADED);
 	case STATE_UP:
 		break;

@@ -41,6 +41,7 @@ struct label_facts {
 	enum check_kind type;
 	enum monitor_state state;
 	enum reason reason; /* of the newest result of a job; REASON_OK: none is known */
+	bool is_partial;    /* a partial outage makes it degraded */
 	/* The kinds of its open alerts. While it is degraded, also those that are about to open. */
 	bool has[ALERT_KIND_COUNT];
 };

@@ -7,6 +7,7 @@
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/messages/one_seat.h"
+#include "coordinator/messages/cause.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/alert_closing.h"
 #include "proto/base/buf.h"
@@ -81,7 +82,9 @@ static char *say_probes(const struct notification *n, bool leading)
 char *notification_say_subject(const struct notification *n, bool leading)
 {
 	const struct alert *alert = &n->event.alert;
-	const char *name = alert->monitor.name ? alert->monitor.name : alert->objective.name;
+	const char *name = alert->monitor.name      ? alert->monitor.name
+			   : alert->objective.title ? alert->objective.title
+						    : alert->objective.name;
 	if (!name)
 		return say_probes(n, leading);
 	if (!alert->organization || strcmp(alert->organization, ORGANIZATION_DEFAULT) == 0)
@@ -145,8 +148,20 @@ static char *say_lasts(const struct notification *n, const struct alert *alert, 
 			      : mem_printf("%s %s since %s", subject, words, since);
 }
 
+/* Closing is the usual way to handle the alert of a job, which stays down until its next run. */
+static bool is_closed_in_outage(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+	return n->event.type == EVENT_CLOSED && text_same(alert->closed_because, CLOSED_BY_HAND) &&
+	       cause_is_outage(alert) && !notification_is_about_job(alert);
+}
+
 char *notification_say_withdrawn(const struct notification *n, bool alone)
 {
+	static const char *const still[][NOTIFICATION_LANGUAGES] = {
+		{", although it was still reported as down", "（終了時点では停止中の判定でした）"},
+		{", although it was still reported as failing",
+			"（終了時点ではエラー発生中の判定でした）"}};
 	const struct alert *alert = &n->event.alert;
 	char *subject = notification_say_subject(n, false);
 	char *text =
@@ -157,6 +172,8 @@ char *notification_say_withdrawn(const struct notification *n, bool alone)
 		      : mem_printf(is_japanese(n) ? "%sのアラートは終了しました"
 						  : "The alert about %s is closed",
 				subject);
+	if (!alone && is_closed_in_outage(n))
+		mem_append(&text, "%s", still[outage_facts_is_partial(alert)][n->language]);
 	free(subject);
 	return text;
 }

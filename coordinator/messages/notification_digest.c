@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/messages/notification_digest.h"
 
+#include "coordinator/messages/cause.h"
 #include "coordinator/messages/notification_certificate.h"
 #include "proto/base/buf.h"
 #include "proto/base/lists.h"
@@ -86,10 +87,33 @@ static void say_opened(
 		put(out, is_japanese(n) ? "（重大%lld件）" : ", %lld critical", g.critical);
 }
 
+static bool has_relapsed(const struct notification *n, const struct alert *alert)
+{
+	if (alert->state != ALERT_CLOSED || alert->closed_because || id_is_zero(&alert->monitor.id))
+		return false;
+	for (size_t i = 0; i < n->n_items; i++) {
+		const struct alert *other = &n->items[i].alert;
+		if (other->state != ALERT_CLOSED && cause_is_outage(other) &&
+			id_equal(&other->monitor.id, &alert->monitor.id))
+			return true;
+	}
+	return false;
+}
+
+const char *notification_relapse_note(const struct notification *n, const struct alert *alert)
+{
+	if (!has_relapsed(n, alert))
+		return "";
+	return is_japanese(n) ? "の以前のアラート" : "'s earlier alert";
+}
+
 static void say_closed(
 	const struct notification *n, struct buf *out, struct group g, const char *of)
 {
 	const char *many = g.alerts == 1 ? "" : "s";
+	for (size_t i = 0; i < n->n_items; i++) /* such a monitor does not work again */
+		g.down -= text_same(n->items[i].event, "closed") &&
+			  has_relapsed(n, &n->items[i].alert);
 	if (is_japanese(n))
 		put(out,
 			g.down == g.alerts ? "%sモニター%lld件が復旧しました"
@@ -378,7 +402,7 @@ static void put_alert(const struct notification *n, struct buf *out, const struc
 	const char *taken = say_handling(n, alert);
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
-	put(out, "%s", name);
+	put(out, "%s%s", name, notification_relapse_note(n, alert));
 	if (alert->kind != ALERT_DOWN)
 		put(out, ": %s", notification_words_of(alert)->noun[n->language]);
 	put(out, is_japanese(n) ? "（%s%s）" : " (%s%s)", case_id, taken);

@@ -77,6 +77,8 @@ char *notification_say_regions(
 char *notification_say_exceptions(
 	const struct notification *n); /* "; still down from tokyo", or "" */
 char *notification_say_expires(const struct notification *n, const char *subject);
+/* What follows the name of ALERT in a list: a note if it is closed while N also lists an outage of its monitor, or else "". */
+const char *notification_relapse_note(const struct notification *n, const struct alert *alert);
 char *notification_say_partial(const struct notification *n, const char *subject);
 /* "shop works again, after LASTED". LASTED may be NULL. */
 char *notification_say_over(const struct notification *n, const char *subject, const char *lasted);

@@ -202,6 +202,7 @@ static long long put_alike(const struct naming *g, struct buf *out, size_t leade
 			continue;
 		put(out, "%s", named++ == 0 ? "" : g->ja ? "、" : ", ");
 		put_cut(out, notification_name_of(&g->entry[i].item->alert, g->n->language));
+		put(out, "%s", notification_relapse_note(g->n, &g->entry[i].item->alert));
 	}
 	put_more(g, out, first->alike - named);
 	if (owned && !g->ja) {

@@ -108,7 +108,8 @@ static void set_alert(const struct notification *n, json_t *out, const struct al
 	bool closed = n->event.type == EVENT_CLOSED || n->event.type == EVENT_BUNDLE_CLOSED ||
 		      alert->state == ALERT_CLOSED;
 	set(out, "monitor",
-		alert_subject_name(alert) ? notification_name_of(alert, n->language) : NULL);
+		alert->probe.name ? notification_name_of(alert, n->language)
+				  : alert_subject_name(alert));
 	set(out, "case", alert->case_id);
 	set(out, "organization", alert->organization);
 	set(out, "kind", notification_words_of(alert)->noun[n->language]);

@@ -241,6 +241,8 @@ const char *notification_name_of(const struct alert *alert, enum notification_la
 {
 	if (language == NOTIFICATION_JAPANESE && notification_is_about_fleet(alert))
 		return "複数のプローブ";
+	if (alert->objective.title)
+		return alert->objective.title;
 	return notification_or_unknown(alert_subject_name(alert));
 }
 

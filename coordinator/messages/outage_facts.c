@@ -10,7 +10,6 @@
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
-#include "quorate/sentence.h"
 
 #include <string.h>
 
@@ -35,8 +34,11 @@ bool outage_facts_is_recovery(const struct alert_event *event)
 
 bool outage_facts_is_partial(const struct alert *alert)
 {
+	if (alert->reason.pattern)
+		return text_same(alert->reason.pattern, PATTERN_PARTIAL_OUTAGE);
+	/* Alerts and queued messages of 0.6.0 have only its sentence. */
 	return alert->kind == ALERT_FAILURES && alert->reason.text &&
-	       strstr(alert->reason.text, SAY_REQUESTS);
+	       strstr(alert->reason.text, " of requests failed");
 }
 
 bool outage_facts_follows_ban(const struct alert *alert)

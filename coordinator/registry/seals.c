@@ -21,6 +21,7 @@
 /* The organization is that of the seal, which follows renames. */
 static const struct field objective_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = offsetof(struct objective, name), .flags = FIELD_REQUIRED, .doc = "Its name."},
+	TITLE_FIELD(offsetof(struct objective, title)),
 	COVERAGE_CRITERIA_FIELDS(offsetof(struct objective, about)),
 	{.name = "target", .type = FIELD_PERCENT, .offset = offsetof(struct objective, target), .flags = FIELD_REQUIRED, .doc = "Its target."},
 };

@@ -167,9 +167,9 @@ static void tell(struct objectives *os, const struct objective *o, const struct 
 	int pace = objective_burns(&s->sums, objective_target(o));
 	char id[ID_TEXT_SIZE], *text = say_reason(o, s, pace);
 	json_t *labels = labels_json(&o->about.labels),
-	       *about = json_pack("{s:s, s:s, s:f, s:s, s:o, s:b}", "id", id_format(&o->id, id),
-		       "name", o->name, "target", o->target, "period",
-		       objective_range_names[o->period], "services",
+	       *about = json_pack("{s:s, s:s, s:s*, s:f, s:s, s:o, s:b}", "id",
+		       id_format(&o->id, id), "name", o->name, "title", o->title, "target",
+		       o->target, "period", objective_range_names[o->period], "services",
 		       json_strings(&o->about.services), "exhausted", s->exhausted);
 	struct alert_facts facts = {.kind = ALERT_OBJECTIVE,
 		.severity = s->slot.severity,

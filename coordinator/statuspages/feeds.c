@@ -345,18 +345,26 @@ static int width_of(const char *text)
 	return width;
 }
 
+static const char *badge_state(const struct view *v, const struct words *w)
+{
+	bool partly = true;
+
+	for (size_t i = 0; i < v->n; i++) {
+		if (v->worst == SLOW && v->component[i].fails_requests)
+			return w->badge_failing;
+		partly &= v->component[i].condition != v->worst || v->component[i].partly;
+	}
+	return (partly ? w->badge_partly : w->badge)[v->worst];
+}
+
 /* Like the page, the badge says by itself that it is old. */
 void status_badge_write(struct buf *out, const struct view *v)
 {
 	static const char *const colours[] = {
 		"#006a6e", "#8a4e00", "#565c66", "#5a45b8", "#565c66", "#a50028"};
 	const struct words *w = words_of(v);
-	bool partly = true, reported = view_has_reported(v, NULL);
-
-	for (size_t i = 0; i < v->n; i++)
-		partly &= v->component[i].condition != v->worst || v->component[i].partly;
-	const char *state =
-		reported ? w->reported : (partly ? w->badge_partly : w->badge)[v->worst];
+	bool reported = view_has_reported(v, NULL);
+	const char *state = reported ? w->reported : badge_state(v, w);
 	int left = width_of(w->status) + 12, right = width_of(state) + 12;
 
 	markup_put(out,

@@ -23,7 +23,8 @@ static enum draft_kind kind_of(struct coordinator *c, const struct monitor *m)
 
 	if (state == STATE_DOWN)
 		return DRAFT_OUTAGE;
-	return state == STATE_DEGRADED ? DRAFT_SLOW : DRAFT_PROBLEM;
+	return state == STATE_DEGRADED && !verdicts_is_partial(c->verdicts, &m->id) ? DRAFT_SLOW
+										    : DRAFT_PROBLEM;
 }
 
 /* FORMAT with NAMES, or OTHERWISE if that would be longer than MAX_BYTES. */

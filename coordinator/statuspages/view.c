@@ -66,6 +66,7 @@ static void judge(struct coordinator *c, const struct page_past *past, size_t i,
 	size_t count[CONDITION_COUNT] = {0}, total = 0;
 
 	out->condition = WORKS;
+	out->fails_requests = false;
 	out->since_wall_ms = UNSET;
 	for (size_t k = 0; k < past->n_members; k++) {
 		int64_t since_wall_ms = UNSET;
@@ -75,6 +76,8 @@ static void judge(struct coordinator *c, const struct page_past *past, size_t i,
 		enum condition one = condition_of(c, &past->member[k].id, &since_wall_ms);
 		if (blind && one <= SLOW)
 			one = UNKNOWN;
+		out->fails_requests |=
+			one == SLOW && verdicts_is_partial(c->verdicts, &past->member[k].id);
 		count[one]++;
 		total++;
 		unsigned hash;

@@ -27,7 +27,8 @@ struct view {
 	struct view_component {
 		const char *name, *group; /* the latter may be NULL */
 		enum condition condition;
-		bool partly; /* another of its monitors is better */
+		bool partly;         /* another of its monitors is better */
+		bool fails_requests; /* one of its monitors is degraded by a partial outage */
 		bool has_graph;
 		uint32_t monitors_hash; /* identifies it after a rename */
 		int64_t since_wall_ms;  /* UNSET: not known */

@@ -32,6 +32,7 @@ struct words {
 	const char *watched_work;  /* the headline if the others are not watched */
 	const char *status;        /* on the badge */
 	const char *old_badge;
+	const char *badge_failing; /* degraded by failed requests, not by slow ones */
 	const char *contact;
 	const char *subscribe, *subscribe_label, *back;
 	/* Formats for mails: with the component or notice, with the title of the page, and with a link. */

@@ -136,6 +136,9 @@ const struct stored_field stored_fields[] = {
 	{STORE_NOTIFIED, "clocks.paused_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.provider", SINCE_ANY},
 	{STORE_ALERT_KIND, "seen_by_customer", SINCE_ANY},
+	{STORE_ALERT_KIND, "reason.pattern", SINCE_ANY},
+	{STORE_ALERT_KIND, "objective.title", SINCE_ANY},
+	{STORE_SEAL, "objectives.title", SINCE_ANY},
 	{STORE_MAINTENANCE, "by_customer", SINCE_ANY},
 	{STORE_MUTE, "by_customer", SINCE_ANY},
 	{STORE_RECEIVERS, "routes.shared_ack", SINCE_ANY}, /* 0.5 shares every acknowledgement */

@@ -302,8 +302,11 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		facts.certificate = certificates_describe(wd);
 		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
 	}
-	if (action->kind == ALERT_FAILURES)
+	if (action->kind == ALERT_FAILURES) {
 		facts.unconfirmed = failure_share_of(wd->w)->has_alert && !partial_has_alert(wd->w);
+		facts.pattern =
+			partial_has_figures(wd->w) ? PATTERN_PARTIAL_OUTAGE : PATTERN_INTERMITTENT;
+	}
 	if (action->kind == ALERT_DOWN)
 		facts.unconfirmed = wd->w->rule.witnessed && wd->is_excused;
 	if (action->kind == ALERT_UNDETERMINED && action->severity == SEVERITY_CRITICAL)

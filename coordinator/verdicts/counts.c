@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Counts the monitors by state and margin as they change, so that a request for the status does not visit them all. */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shown_state.h"
 
 static void add(struct verdicts *v, const struct counted_as *as, int64_t n)
 {
@@ -24,7 +25,7 @@ void counts_update(struct watched_monitor *wd)
 
 	counts_leave(wd);
 	wd->counted_as = (struct counted_as){
-		.state = (uint8_t)(wd->maintained ? STATE_MAINTENANCE : wd->w->state),
+		.state = (uint8_t)(wd->maintained ? STATE_MAINTENANCE : shown_state(wd)),
 		.exists = true,
 		.held = wd->w->held,
 		.blind = was_checked && wd->lacks_quorum,

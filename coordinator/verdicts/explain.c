@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Explains the state of a monitor as JSON: the rule in words, the votes, and all that holds an alert back. Changes nothing. */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shown_state.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/redirect_notice.h"
@@ -106,6 +107,10 @@ static json_t *explain_sentence(
 				: "");
 	case DECISION_UP:
 	case DECISION_DEGRADED:
+		if (shown_state_is_partial(wd))
+			return json_sprintf(
+				"DEGRADED: some requests fail, although %d of %d seats say up at present.",
+				t->up + t->warning, rule->seats);
 		return json_sprintf("%s: %d of %d seats say up (%d of them with a warning), %d %s "
 				    "needed, and %d say down, fewer than %d.",
 			decision == DECISION_UP ? "UP" : "DEGRADED", t->up + t->warning,

@@ -101,7 +101,8 @@ struct watched_monitor {
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
 	bool is_unjudged;     /* it is part of counted->unjudged */
 
-	uint32_t address_hash; /* of the target, for samples.c; 0: not known */
+	uint32_t address_hash;         /* of the target, for samples.c; 0: not known */
+	int64_t partial_until_wall_ms; /* when shown_state_is_partial() last held; 0: never */
 
 	/* Mass flips: changed by mass_flip.c. */
 	bool looked_again; /* was checked once more since the doubt began */

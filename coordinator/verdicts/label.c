@@ -2,6 +2,7 @@
 #include "coordinator/verdicts/label.h"
 
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shown_state.h"
 
 enum monitor_label verdicts_label(
 	const struct verdicts *v, const struct monitor *m, enum monitor_state state)
@@ -11,6 +12,7 @@ enum monitor_label verdicts_label(
 
 	if (!wd)
 		return label_decide(&f);
+	f.is_partial = shown_state_is_partial(wd);
 	if (state == STATE_DOWN && wd->w->n_voters > 0)
 		f.reason = wd->w->voter[0].scheduled.reason;
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)

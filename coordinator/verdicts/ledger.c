@@ -12,6 +12,7 @@
 #include "coordinator/store/ledger.h"
 #include "coordinator/verdicts/backfill.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shown_state.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -88,7 +89,7 @@ static enum ledger_state state_of(const struct watched_monitor *wd)
 		[STATE_DOWN] = LEDGER_DOWN,
 		[STATE_UNDETERMINED] = LEDGER_UNDETERMINED,
 	};
-	enum ledger_state state = states[wd->w->state];
+	enum ledger_state state = states[shown_state(wd)];
 
 	if (maintenance_now_excuses(wd))
 		return LEDGER_MAINTENANCE;

@@ -4,6 +4,7 @@
 #include "coordinator/core/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shown_state.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/store/ledger.h"
@@ -234,14 +235,14 @@ enum monitor_state verdicts_state(
 	const struct maintenance *mt;
 	const struct registered *entry = wd ? NULL : registry_monitor(v->c->registry, monitor);
 
-	*since_wall_ms = wd ? wd->state_since_wall_ms : v->c->started_wall_ms;
+	*since_wall_ms = wd ? shown_state_since_wall_ms(wd) : v->c->started_wall_ms;
 	if (entry && registry_longest_pause(entry))
 		*since_wall_ms = registry_paused_since(entry);
 	if (wd && (mt = maintenance_of(wd))) {
 		*since_wall_ms = mt->window.from_wall_ms;
 		return STATE_MAINTENANCE;
 	}
-	return wd ? wd->w->state : STATE_PAUSED;
+	return wd ? shown_state(wd) : STATE_PAUSED;
 }
 
 /* Response times and lost packets are the only thresholds that delay a visitor. */
@@ -260,22 +261,20 @@ enum monitor_state verdicts_public_state(
 
 	if (!wd)
 		return state;
+	/* An outage lasts until enough probes have seen its end, also if its alert was closed by hand. */
+	bool is_unseen = (wd->w->state == STATE_PENDING || wd->w->state == STATE_UNDETERMINED) &&
+			 outage_of(wd->w, v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN;
+	bool is_down = state == STATE_MAINTENANCE ? !maintenance_now_excuses(wd) : is_unseen;
+
+	if (is_down)
+		*since_wall_ms = is_unseen && wd->w->down ? clock_to_wall_ms(wd->w->down_since_ms)
+							  : wd->state_since_wall_ms;
 	/* As in the ledger, an outage that began within a window counts from its end. */
 	if (state != STATE_MAINTENANCE && wd->w->down && *since_wall_ms < wd->excused_until_wall_ms)
 		*since_wall_ms = wd->excused_until_wall_ms;
-	if (state == STATE_MAINTENANCE && !maintenance_now_excuses(wd)) {
-		*since_wall_ms = wd->state_since_wall_ms;
-		return STATE_DOWN;
-	}
-	/* An outage lasts until enough probes have seen its end, also if its alert was closed by hand. */
-	if ((state == STATE_PENDING || state == STATE_UNDETERMINED) &&
-		outage_of(wd->w, v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN)
-		return STATE_DOWN;
-	if ((state == STATE_UP || state == STATE_DEGRADED) && partial_has_alert(wd->w)) {
-		*since_wall_ms = clock_to_wall_ms(partial_of(wd->w)->since_ms);
-		return STATE_DEGRADED;
-	}
-	return state == STATE_DEGRADED && !is_slow(wd->w) ? STATE_UP : state;
+	if (state == STATE_DEGRADED && !is_slow(wd->w) && !shown_state_is_partial(wd))
+		return STATE_UP;
+	return is_down ? STATE_DOWN : state;
 }
 
 json_t *verdicts_maintenance(struct verdicts *v, const struct id *monitor)
@@ -289,8 +288,8 @@ json_t *verdicts_maintenance(struct verdicts *v, const struct id *monitor)
 	time_format(mt->window.to_wall_ms, until);
 	return json_pack("{s:s, s:o, s:s, s:s?, s:s, s:s, s:o}", "id", id_format(&mt->id, id),
 		"from", json_time(mt->window.from_wall_ms), "until", until, "reason", mt->reason,
-		"by", mt->by, "finds", monitor_state_names[wd->w->state], "words",
+		"by", mt->by, "finds", monitor_state_names[shown_state(wd)], "words",
 		json_sprintf("until %s%s%s%s: no alert opens meanwhile; its checks show %s", until,
 			mt->reason ? " (" : "", mt->reason ? mt->reason : "", mt->reason ? ")" : "",
-			monitor_state_names[wd->w->state]));
+			monitor_state_names[shown_state(wd)]));
 }

@@ -18,6 +18,7 @@
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shown_state.h"
 #include "coordinator/verdicts/samples.h"
 #include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/timing_store.h"
@@ -114,6 +115,7 @@ static void evaluate(struct watched_monitor *wd)
 	bool was_turning = wd->w->turning;
 	bool was_down = wd->w->down, was_looking = watch_is_looking(wd->w);
 	bool held_children = watch_holds_children(wd->w);
+	bool was_partial = shown_state_is_partial(wd);
 
 	if (watch_needs_wake(wd->w))
 		wd->w->wake = alerts_wake_after(wd->v->c->alerts, &wd->entry->m);
@@ -124,6 +126,8 @@ static void evaluate(struct watched_monitor *wd)
 	attend_clock(wd, now_ms);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
 	next_ms = watch_tick(wd->w, now_ms, &actions);
+	if (was_partial || shown_state_is_partial(wd))
+		wd->partial_until_wall_ms = clock_wall_ms();
 	counts_update(wd);
 	if (wd->w->held)
 		next_ms = wd->hold_until_ms;

@@ -96,8 +96,10 @@ bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key);
  * whatever its checks say. */
 enum monitor_state verdicts_state(
 	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);
-/* Like verdicts_state(), but as visitors of the target experience it. DEGRADED: the target is slow or
- * loses packets; with other warnings it is UP. DOWN includes an outage that is older than the current
+/* Whether a partial outage makes MONITOR degraded. */
+bool verdicts_is_partial(const struct verdicts *v, const struct id *monitor);
+/* Like verdicts_state(), but as visitors of the target experience it. DEGRADED: the target is slow,
+ * loses packets or has a partial outage; with other warnings it is UP. DOWN includes an outage that is older than the current
  * maintenance. */
 enum monitor_state verdicts_public_state(
 	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);

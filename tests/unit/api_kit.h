@@ -58,6 +58,11 @@ enum monitor_state verdicts_public_state(
 	return verdicts_state(v, monitor, since_wall_ms);
 }
 
+bool verdicts_is_partial(const struct verdicts *v UNUSED, const struct id *monitor UNUSED)
+{
+	return false;
+}
+
 enum monitor_label verdicts_label(
 	const struct verdicts *v UNUSED, const struct monitor *m, enum monitor_state state)
 {

@@ -398,6 +398,64 @@ static void an_accepted_value_is_a_regular_end(void **state)
 	json_decref(parsed);
 }
 
+#define SHOP_OF_RELAPSE                                                                            \
+	"\"monitor\":{\"name\":\"shop\",\"id\":\"01900000-0000-7000-8000-000000000001\"}"
+
+static void a_site_that_is_down_again_does_not_work(void **state UNUSED)
+{
+	static const char *const bodies[] = {
+		"{\"type\":\"alert.closed\",\"data\":{\"kind\":\"down\",\"state\":\"closed\",\"case\":\"A\"," SHOP_OF_RELAPSE
+		"}}",
+		"{\"type\":\"alert.opened\",\"data\":{\"kind\":\"down\",\"state\":\"open\",\"case\":\"B\"," SHOP_OF_RELAPSE
+		"}}"};
+	struct digest_facts facts[2];
+	struct digest_item items[2];
+
+	for (size_t i = 0; i < 2; i++) {
+		json_t *body = json_loads(bodies[i], 0, NULL);
+		digest_facts_read(kit_event(body), &facts[i]);
+		items[i] = (struct digest_item){
+			&facts[i], &facts[i], bodies[i], false, (int64_t)i, false};
+		json_decref(body);
+	}
+	char *body = digest_compose(items, 2, &(struct digest_frame){.id = "1"});
+	struct notification *n = notification_new(body, &customer);
+	char *text = notification_text(n);
+
+	assert_string_equal(text,
+		"1 monitor is down; 1 alert is over\nNew: shop (B)\nOver: shop's earlier alert (A)\n");
+	free(text);
+	notification_free(n);
+	free(body);
+	digest_facts_clear(&facts[0]);
+	digest_facts_clear(&facts[1]);
+}
+
+static void the_text_marks_a_partial_outage_only_without_a_pattern(void **state UNUSED)
+{
+	static const struct {
+		const char *pattern, *text;
+		bool is_outage;
+	} table[] = {
+		{PATTERN_PARTIAL_OUTAGE, "any words", true},
+		{PATTERN_INTERMITTENT, "48 % of requests failed", false},
+		{NULL, "48 % of requests failed", true},
+		{NULL, "5 of 9 checks failed", false},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		struct digest_facts facts;
+		json_t *body = json_pack("{s:s, s:{s:s, s:s, s:{s:s*, s:s}}}", "type",
+			"alert.opened", "data", "kind", "failures", "severity", "critical",
+			"reason", "pattern", table[i].pattern, "text", table[i].text);
+
+		digest_facts_read(kit_event(body), &facts);
+		assert_int_equal(facts.is_outage, table[i].is_outage);
+		digest_facts_clear(&facts);
+		json_decref(body);
+	}
+}
+
 static void a_pause_is_no_recovery(void **state)
 {
 	static const char *const bodies[] = {
@@ -466,6 +524,8 @@ int main(void)
 		cmocka_unit_test(acknowledgements_are_no_alarm),
 		cmocka_unit_test(a_common_reason_comes_first),
 		cmocka_unit_test(probes_and_objectives_have_names),
+		cmocka_unit_test(a_site_that_is_down_again_does_not_work),
+		cmocka_unit_test(the_text_marks_a_partial_outage_only_without_a_pattern),
 		cmocka_unit_test(a_pause_is_no_recovery),
 		cmocka_unit_test(an_accepted_value_is_a_regular_end),
 		cmocka_unit_test(a_long_list_says_how_many_more),

@@ -83,6 +83,8 @@ static void the_worst_of_several_alerts_decides(void **unused UNUSED)
 	assert_int_equal(label_decide(&f), LABEL_PARTLY_DOWN);
 	f.has[ALERT_FLAPPING] = true;
 	assert_int_equal(label_decide(&f), LABEL_FLAPPING);
+	f.is_partial = true;
+	assert_int_equal(label_decide(&f), LABEL_UNSTABLE);
 }
 
 int main(void)

@@ -127,7 +127,7 @@ static const struct {
 		ALERT("alert.closed", "down", "shop",
 			"\"closed_at\":\"2026-11-21T18:34:07.310Z\",\"closed_by\":\"anna\","
 			"\"closed_because\":\"closed by hand\","),
-		"The alert about shop of acme is closed\n"
+		"The alert about shop of acme is closed, although it was still reported as down\n"
 		"Target: https://shop.example.com/\n"
 		"Reason: closed by hand\n"
 		"Case: K7F-2QX\n"},

@@ -31,7 +31,7 @@ static const struct {
 	{"secret", " name "},
 	{"maintenance", " organization monitors services labels every at zone reason announce announced_to source "},
 	{"exclusion", " organization monitors services labels reason source "},
-	{"seal", " organization month note time_zone exclusions objectives.name objectives.monitors objectives.services objectives.labels "},
+	{"seal", " organization month note time_zone exclusions objectives.name objectives.title objectives.monitors objectives.services objectives.labels "},
 	{"receivers", " organization channels groups.name groups.title routes.name routes.title rotas.title "
 		"routes.organizations routes.services routes.labels routes.kinds "
 		"routes.severities routes.reasons routes.every routes.at routes.zone rotas.name rotas.from rotas.at rotas.zone "

@@ -229,6 +229,19 @@ static void a_disputed_outage_covers_time_that_was_stored_as_up(void **state)
 	expect_ledger(w, "down 50-150 ");
 }
 
+static void a_public_outage_keeps_its_start_without_votes(void **state)
+{
+	struct world *w = *state;
+	int64_t since_wall_ms;
+
+	begin(w, "0s", "0s");
+	keep(w, "DDD", 100);
+	test_advance(w->k.c.loop, 600000);
+	assert_int_equal(verdicts_state(w->k.c.verdicts, &entry_of(w)->m.id, &since_wall_ms),
+		STATE_UNDETERMINED);
+	expect_public(w, STATE_DOWN, 30);
+}
+
 static void other_seats_may_carry_an_outage_on(void **state)
 {
 	struct world *w = *state;
@@ -575,6 +588,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(a_disputed_outage_covers_time_that_was_stored_as_up),
+		TEST(a_public_outage_keeps_its_start_without_votes),
 		TEST(other_seats_may_carry_an_outage_on),
 		TEST(a_break_begins_the_outage_anew),
 		TEST(an_outage_begins_no_earlier_than_a_window_ends),

@@ -132,6 +132,7 @@ OBJECT(cause) = {
 	{"class?", "reason_class", "Absent when the reason is not that of a check."},
 	{"ja?", "text", "The same in Japanese."},
 	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, if the failing seats of a regional alert shared a provider or a host, if the missing report of a job is excused, or if a failures alert has opened without expect.failures. Such an alert wakes nobody."},
+	{"pattern?", "text", "Of a failures alert: partial_outage or intermittent. Alerts of 0.6.0 and older lack it."},
 	{"blocked?", "boolean", "Present if all seats got status 403 or 429, or a bot challenge: the probes may be blocked."},
 	END};
 OBJECT(evidence) = {
@@ -151,7 +152,7 @@ OBJECT(faulty_probe) = {
 OBJECT(past_act) = {{"what", "text", "acknowledged, closed or reopened."}, {"at", "time", NULL}, {"by", "text", NULL}, END};
 OBJECT(comment) = {{"at", "time", NULL}, {"by", "text", NULL}, {"text", "text", NULL}, END};
 OBJECT(missed) = {
-	{"id", "id", NULL}, {"name", "text", NULL}, {"target", "number", "In percent."}, {"period", "objective_range", NULL},
+	{"id", "id", NULL}, {"name", "text", NULL}, {"title?", "text", NULL}, {"target", "number", "In percent."}, {"period", "objective_range", NULL},
 	{"services", "[text]", "The services that it covers."},
 	{"exhausted?", "boolean", "Its error budget is used up."},
 	END};

@@ -253,6 +253,7 @@ OBJECT(overview_alert) = {
 	{"names?", "{text}", "For an author such as `anna.email (link)`: the full name of the person."},
 	{"acknowledged_by", "text|null", "null: nobody, or hidden from customers."},
 	{"seen_by_customer?", "boolean", "Only the customer has acknowledged it, and the caller acts for the provider."},
+	{"objective_title?", "text", NULL}, {"muted_until?", "time", NULL}, {"partial_outage?", "boolean", "It reports a partial outage."},
 	{"cause?", "overview_cause", "Of the outage of its monitor, or of all present outages of its SLO."},
 	{"holds_back?", "[text]", "Dependent monitors whose alerts are suppressed: their names, the first 50."},
 	{"text", "text|null", "The reason."}, {"ja", "text|null", "The same in Japanese."}, END};

@@ -86,6 +86,7 @@ OBJECT(sealed) = {
 	END};
 #define AVAILABILITY \
 	{"monitor_id?", "id", "With by=monitor. It finds the ledger, history and results, also of a removed monitor."}, \
+	{"title?", "text", "With by=objective: its title, if it has one."}, \
 	{"target?", "number", "With by=objective: its current target, in percent."}, \
 	{"met?", "boolean|null", "With by=objective: whether available reaches the target; null: nothing was observed."}, \
 	{"seal?", "sealed", "The month is sealed, and the other figures do not include later exclusions."}, \

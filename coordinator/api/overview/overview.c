@@ -17,6 +17,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 
@@ -91,7 +92,7 @@ static json_t *alert_json(const json_t *alert)
 	const json_t *objective = json_object_get(alert, "objective");
 	const json_t *probe = json_object_get(alert, "probe");
 	const char *members[] = {"id", "case", "organization", "kind", "severity", "state",
-		"started_at", "opened_at", "holds_back", NULL};
+		"started_at", "opened_at", "holds_back", "muted_until", NULL};
 	json_t *out = json_pick(alert, members);
 
 	put_text(out, "monitor", monitor, "id");
@@ -132,6 +133,10 @@ static json_t *with_handling(const struct api_request *r, const struct alert *al
 	if (cause.type)
 		json_object_set_new(out, "cause",
 			json_pack("{s:s, s:s}", "type", cause.type, "name", cause.name));
+	if (alert->objective.title)
+		json_object_set_new(out, "objective_title", json_string(alert->objective.title));
+	if (text_same(alert->reason.pattern, PATTERN_PARTIAL_OUTAGE))
+		json_object_set_new(out, "partial_outage", json_true());
 	if (alert_awaits_provider(alert) && !scope_is_customers(r->scope))
 		json_object_set_new(out, "seen_by_customer", json_true());
 	return out;

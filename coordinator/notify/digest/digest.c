@@ -227,7 +227,7 @@ static json_t *list_entry(const json_t *alert, enum group group)
 	static const char *const members[] = {"case", "organization", "state", "kind", "severity",
 		"reason", "closed_because", "held_ms", "holds_back", "url"},
 				 *const subjects[] = {"monitor", "probe", "objective"},
-				 *const subject[] = {"id", "name", "target", "exhausted"};
+				 *const subject[] = {"id", "name", "title", "target", "exhausted"};
 	/* Programs know one event for the end of an alert; "closed_because" tells the two apart. */
 	enum group event = group == GROUP_WITHDRAWN ? GROUP_CLOSED
 			   : group == GROUP_WORSE   ? GROUP_CHANGED
