@@ -26,7 +26,7 @@ def test_dashboard_cause(lab: Lab) -> None:
         return [part.get_content() for mail in server.mails() for part in mail.walk() if part.get_content_type() == "text/html"]
 
     lab.trio(c)
-    site = Site(lab, rules="location /down { return 503; }")
+    site = Site(lab, rules="location /down { return 503; } location /down/kaede { return 404; }")
     for name, title in CUSTOMERS.items():
         must("PUT", f"{V1}/organizations/{name}", {"title": title})
         for service in ("shop", "blog"):
@@ -54,6 +54,8 @@ def test_dashboard_cause(lab: Lab) -> None:
     browser.wait_text(".problems", "かえで商店")
     equal(browser.run("return ['tbody tr', '.slo', '.a-members small'].map((x) => document.querySelectorAll(`.problems ${x}`).length)"), [1, 3, 2],
           "the rows, their SLO alerts, and the alerts that the customer has seen")
+    for status in (503, 404):
+        browser.wait_text(".a-reason", f"status {status}")
     look(browser, "home-cause")
     press(browser, "Tell customers")
     browser.wait_text("dialog", "Affected components")

@@ -18,6 +18,13 @@ for (const [limits, units] of [
   deepEqual(unitsOf(`A length. (a duration from ${limits})`).join(' '), units, limits);
 deepEqual(unitsOf(undefined), undefined);
 
+const { distinctReasons } = await load('home/reasons.js');
+for (const [first, alike, other] of [
+  ['status 503 from https://a.example/', 'status 503 from https://b.example/x', 'status 404 from https://c.example/'],
+  ['48 % of requests failed: status 502', '51 % of requests failed: status 502', '48 % of requests failed: status 500'],
+])
+  deepEqual(distinctReasons([first, '', alike, other]), [first, other]);
+
 const { placesOf } = await load('alert/places.js');
 /** A vote for each letter of STATES: d is down, u is up, and s is slow. @param {string} states */
 const votes = (states) => [...states].map((state, region) => ({ region, state, crossed: state === 's' ? { slow: 'warning' } : undefined }));

@@ -58,7 +58,7 @@ const entryOf = (a, name, reason, more) => ({
 
 /** @param {Alert} a */
 const ofDocument = (a) =>
-  entryOf(a, a.monitor?.name ?? a.probe?.name ?? a.objective?.name ?? '–', reasonOf(a), () =>
+  entryOf(a, a.monitor?.name ?? a.probe?.name ?? a.objective?.title ?? a.objective?.name ?? '–', reasonOf(a), () =>
     a.closed_at ? { state: 'closed', lasted: lastedOf(a), class: 'closed' } : { votes: a.votes },
   );
 
@@ -78,7 +78,7 @@ const open = computed(() => {
   return alerts.value
     .map((a) => {
       const m = byId.get(a.monitor ?? '');
-      return entryOf(a, m?.name ?? a.probe ?? a.objective ?? '–', reasonText(a), () => (m ? evidenceOf(m) : {}));
+      return entryOf(a, m?.name ?? a.probe ?? a.objective_title ?? a.objective ?? '–', reasonText(a), () => (m ? evidenceOf(m) : {}));
     })
     .sort(bySeverity);
 });

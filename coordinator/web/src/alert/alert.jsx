@@ -30,7 +30,7 @@ async function load(id) {
 
 /** @param {{ a: Document }} props */
 function Title({ a }) {
-  const name = <bdi>{a.monitor?.name ?? a.probe?.name ?? a.objective?.name}</bdi>;
+  const name = <bdi>{a.monitor?.name ?? a.probe?.name ?? a.objective?.title ?? a.objective?.name}</bdi>;
   return a.monitor ? <a href={`/monitors/${a.monitor.id}`}>{name}</a> : name;
 }
 

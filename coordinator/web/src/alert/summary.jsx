@@ -107,6 +107,7 @@ export function Summary({ state, title, aside, children }) {
 function whereOf(a, present) {
   if (a.probe) return a.probe.region === '*' ? '' : t('summary_region', { region: title(a.probe.region) });
   if (a.monitor?.type === 'heartbeat') return '';
+  if (a.reason?.pattern === 'partial_outage') return ''; // its reason counts the regions, and single votes fail by chance
   const { affected, all } = placesOf(a, present, isFailing);
   return placeWords(affected, all);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// The outages of a monitor, newest first, each with the reason of its alert.
+// The outages of a monitor, newest first, each with the reason of its alert, and its degraded time.
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, present } from '../api.js';
@@ -36,19 +36,32 @@ async function load(id) {
   const alerts = outages.some((x) => x.case)
     ? (await get(`/alerts?state=any&kind=down&monitor=${id}&limit=${MOST_SHOWN}&lang=${lang.value}`)).items
     : [];
-  return outages.map((x) => ({ ...x, reason: alerts.find((a) => a.case === x.case)?.reason?.text }));
+  return {
+    outages: outages.map((x) => ({ ...x, reason: alerts.find((a) => a.case === x.case)?.reason?.text })),
+    degraded: ledger.items.filter((s) => s.state === 'degraded'),
+  };
+}
+
+/** @param {{ spans: Api<'ledger_entry'>[] }} props */
+function Degraded({ spans }) {
+  const last = spans.at(-1),
+    time = duration(spans.reduce((sum, s) => sum + s.seconds, 0) * 1000);
+  if (!last) return null;
+  return <p>{last.to ? t('outages_degraded', { time, at: minute(last.to) }) : t('outages_degraded_now', { time })}</p>;
 }
 
 /** A change of STATE or of ALERTS, the number of open ones, reloads the table. @param {{ id: string, state: string, alerts: number }} props */
 export function Outages({ id, state, alerts }) {
-  const { value, error } = useAnswer(() => load(id), [id, state, alerts, lang.value], RENEW_MS),
+  const { value: past, error } = useAnswer(() => load(id), [id, state, alerts, lang.value], RENEW_MS),
+    value = past?.outages,
     [limit, setLimit] = useState(FIRST_SHOWN);
   const hidden = (value?.length ?? 0) - limit;
   return (
     <Panel id="past-outages" title={t('outages_title', { n: DAYS })}>
       <Problem error={error} />
       {!value && !error && <Loading rows={1} />}
-      {value?.length === 0 && <p class="quiet">{t('outages_none')}</p>}
+      {past && <Degraded spans={past.degraded} />}
+      {value?.length === 0 && past?.degraded.length === 0 && <p class="quiet">{t('outages_none')}</p>}
       {value && value.length > 0 && (
         <Table
           items={value.slice(0, limit)}

@@ -5,6 +5,8 @@ export default {
   uptime_observed: '{n} % of the period observed',
   period_history: 'History',
   outages_title: 'Outages in the last {n} days',
+  outages_degraded: 'Degraded for {time} in total, most recently on {at}. This does not count as downtime.',
+  outages_degraded_now: 'Degraded now, and for {time} in total. This does not count as downtime.',
   outages_none: 'No outage.',
   outages_ongoing: '{time} so far',
   outages_earlier: 'Show earlier outages',

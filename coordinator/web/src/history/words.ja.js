@@ -5,6 +5,8 @@ export default {
   uptime_observed: '期間の {n} % を観測',
   period_history: '履歴',
   outages_title: '過去 {n} 日間の障害',
+  outages_degraded: '低下していた時間は合計 {time}です（直近は {at}）。停止時間には含まれません。',
+  outages_degraded_now: '現在低下しています（合計 {time}）。停止時間には含まれません。',
   outages_none: '障害はありません。',
   outages_ongoing: '{time}（継続中）',
   outages_earlier: 'これより前の障害を表示',

@@ -3,7 +3,7 @@
 import { Check } from 'lucide';
 import { useState } from 'preact/hooks';
 import { may, send } from '../api.js';
-import { lang, number, t, withLocalTimes } from '../i18n.js';
+import { lang, moment, number, t, withLocalTimes } from '../i18n.js';
 import { Age, Seats } from '../marks.jsx';
 import { alerts, now, refresh, votes } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -23,6 +23,7 @@ import { plainReason } from '../one_seat/one_seat.js';
  * @property {string} href
  * @property {string} note
  * @property {string} reason
+ * @property {string[]} [otherReasons] Of the other members of a cause.
  * @property {Said[]} [votes]
  * @property {string} [tally]
  * @property {string | null} [since]
@@ -52,8 +53,14 @@ export const isSeen = (a) => a.state === 'acknowledged' && Boolean(a.seen_by_cus
 /** Whether A still needs the reader's acknowledgement. @param {AlertHead | Alert} a */
 export const isOpen = (a) => a.state === 'open' || isSeen(a);
 
+/** @param {{ alert?: AlertHead | Alert }} props */
+export const Muted = ({ alert }) =>
+  alert?.muted_until && alert.state !== 'closed' ? (
+    <small>{t('attention_muted', { time: moment(alert.muted_until, now.peek()) })}</small>
+  ) : null;
+
 /** @param {Entry} entry */
-const isUnacknowledged = (entry) => entry.alerts.some(isOpen);
+export const isUnacknowledged = (entry) => entry.alerts.some(isOpen);
 
 /** Acknowledges those of IDS that are still open. @param {Set<string>} ids */
 async function acknowledgeOpen(ids) {
@@ -129,11 +136,17 @@ function Row({ entry, selectable, selected, toggle }) {
       </th>
       <td class="a-reason">
         <bdi>{withLocalTimes(c.reason, now.peek())}</bdi>
+        {c.otherReasons?.map((reason) => (
+          <div key={reason}>
+            <bdi>{withLocalTimes(reason, now.peek())}</bdi>
+          </div>
+        ))}
         {c.votes && c.votes.length > 0 && (
           <small>
             <Seats votes={c.votes} /> {c.tally}
           </small>
         )}
+        {!c.several && <Muted alert={alert} />}
       </td>
       <td class="a-time">
         {c.lasted ?? (c.since && <Age at={c.since} />)}

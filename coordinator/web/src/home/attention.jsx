@@ -22,10 +22,13 @@ const TIERS = { down: 0, undetermined: 1, critical: 2, other: 3 };
 
 /** @typedef {Entry & { tier: number, rank: number, since: string, monitor?: Monitor, organization?: string }} Problem */
 
+/** The alert about the partial outage that makes M degraded. It says more than the newest votes. @param {Monitor} m */
+const partialOutageOf = (m) => (m.state === 'degraded' ? alerted.value.get(m.id)?.find((a) => a.partial_outage) : undefined);
+
 /** The tally of the votes on a monitor, and the finding of a region that sees the problem. One seat has no votes to show. @param {Monitor} m */
 export function evidenceOf(m) {
   const e = votes.value.get(m.id);
-  if (!e) return {};
+  if (!e || partialOutageOf(m)) return {};
   const bad = e.votes.find((v) => says(v) === 'down') ?? e.votes.find((v) => says(v) === 'warning'),
     what = e.tally.warning > 0 && e.tally.down === 0 ? 'warning' : 'down';
   return {
@@ -58,7 +61,7 @@ function ofMonitor(m) {
       name: m.name,
       href: `/monitors/${m.id}`,
       note: noteOf(m.organization, m.service, m.type === 'heartbeat' ? '' : m.target),
-      reason: reason || (open[0] ? reasonText(open[0]) : ''),
+      reason: reason || (open[0] ? reasonText(partialOutageOf(m) ?? open[0]) : ''),
       since,
       ...evidence,
     };
@@ -78,7 +81,7 @@ const ofObjective = (a) => ({
   cells: () => ({
     state: severityState(a),
     label: t('k_objective'),
-    name: a.objective ?? '',
+    name: a.objective_title ?? a.objective ?? '',
     href: `/alerts/${a.case}`,
     note: noteOf(a.organization, 'SLO'),
     reason: reasonText(a),

@@ -7,13 +7,15 @@ import { number, t } from '../i18n.js';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { IncidentDialog } from '../statuspages/incident_dialog.jsx';
 import { Button } from '../ui/button.jsx';
-import { isSeen } from './alert_table.jsx';
+import { Muted, isSeen, isUnacknowledged } from './alert_table.jsx';
+import { distinctReasons } from './reasons.js';
 /** @import { AlertHead } from '../types' */
 /** @import { Problem } from './attention.jsx' */
 
 /** @typedef {NonNullable<AlertHead['cause']>} Cause */
 
 const FIRST = 18; // members
+const REASONS_MAX = 5;
 /** @type {Record<string, string>} */
 const TITLES = { host: 'attention_cause_host', monitor: 'attention_cause_monitor', probes: 'attention_cause_probes' };
 
@@ -51,6 +53,7 @@ function Member({ problem, detailed }) {
         </a>
       )}
       {problem.alerts.some(isSeen) && <small>{t('attention_seen')}</small>}
+      <Muted alert={alert} />
     </p>
   );
 }
@@ -89,13 +92,20 @@ function Members({ members, cause }) {
 
 /** @param {Cause} cause @param {Problem[]} monitors @param {Problem[]} objectives */
 function cellsOf(cause, monitors, objectives) {
-  const first = monitors.filter((p) => p.alerts.length > 0).at(-1) ?? monitors[0],
+  const alerted = monitors.filter((p) => p.alerts.length > 0).reverse(),
+    urgentFirst = [...alerted.filter(isUnacknowledged), ...alerted.filter((p) => !isUnacknowledged(p))],
+    first = urgentFirst[0] ?? monitors[0],
     own = first.cells();
   if (monitors.length === 1) return { ...own, members: objectives.map((p) => <Member key={p.id} problem={p} detailed />) };
   const owners = new Set(monitors.map(ownerOf)).size,
     name = cause.type === 'monitor' ? (monitors.find((p) => p.id === cause.name) ?? first).monitor?.name : cause.name;
+  const reasons = cause.type === 'probes' ? [] : distinctReasons(urgentFirst.map((p) => p.cells().reason)),
+    hidden = reasons.length - REASONS_MAX;
   return {
     ...own,
+    reason: reasons[0] ?? own.reason,
+    otherReasons: [...reasons.slice(1, REASONS_MAX), ...(hidden > 0 ? [t('attention_more_reasons', { n: hidden })] : [])],
+    votes: reasons.length > 1 ? [] : own.votes,
     state: monitors[0].cells().state,
     label: monitors[0].cells().label,
     name: t(TITLES[cause.type], { n: number(monitors.length), name: name ?? '' }),

@@ -27,6 +27,8 @@ export default {
   attention_incident_open: 'The status page shows it until it is resolved.',
   alerts_more: 'Show more alerts',
   alerts_empty: 'An alert opens when a quorum of probes confirms a problem.',
+  attention_muted: 'Muted until {time}',
+  attention_more_reasons: 'and {n} more {n|reason|reasons}',
   attention_seen: 'Seen by the customer',
   attention_cause_host: '{n} monitors on {name}',
   attention_cause_monitor: '{name} and its dependent monitors',

@@ -27,6 +27,8 @@ export default {
   attention_incident_open: '解決済みにするまでステータスページに表示されます。',
   alerts_more: 'アラートをさらに表示',
   alerts_empty: '定足数のプローブが問題を確認すると、アラートが発生します。',
+  attention_muted: '{time} までミュート中',
+  attention_more_reasons: 'ほか {n} 件の理由',
   attention_seen: '顧客は把握済み',
   attention_cause_host: '{name}のモニター{n}件',
   attention_cause_monitor: '{name}とそれに依存するモニター',

@@ -54,6 +54,7 @@ function decisionWords(e, m) {
   if (state === 'down') return t('d_down', { n: c.down, of: seats, need: down });
   const dispute = disputeWords(e);
   if (dispute) return dispute;
+  if (state === 'degraded' && e.label === 'unstable' && e.decision !== 'degraded') return t('state_partial');
   if (seats <= 1 && c.down) return t('d_degraded'); // it is not confirmed yet
   if (state === 'up') return t('d_up', { n: c.up, of: seats, need: up });
   if (state === 'degraded' && !c.down) return t('d_warning', { n: c.warning, of: seats });

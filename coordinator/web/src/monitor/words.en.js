@@ -19,6 +19,7 @@ export default {
   monitor_service: 'Service',
   monitor_source: 'Applied from',
   state_closed_by_hand: 'Its alert was closed manually, but the cause persists.',
+  state_partial: 'Some requests fail.',
   state_disabled: 'Not checked: it is disabled in its settings.',
   state_held_back: 'No alert opens while its parent {parent} is down.',
   state_maintenance: 'In maintenance until {time}: no alert opens.',

@@ -19,6 +19,7 @@ export default {
   monitor_service: 'サービス',
   monitor_source: '適用元',
   state_closed_by_hand: 'アラートは手動でクローズされましたが、原因は続いています。',
+  state_partial: '一部のリクエストが失敗しています。',
   state_disabled: '設定で無効になっているため、チェックされません。',
   state_held_back: '親モニター {parent} が停止している間、アラートは発生しません。',
   state_maintenance: '{time} までメンテナンス中です。アラートは発生しません。',

@@ -37,6 +37,8 @@ const nameIn = (report, a) => (hasSeveral(report) ? `${organizationTitle(a.organ
 
 /** @param {Report} report */
 const hasExcluded = (report) => report.monitors.some((a) => a.seconds.excluded > 0);
+/** @param {Report} report */
+const hasDegraded = (report) => report.lines.some((a) => a.seconds.degraded > 0);
 
 /** @param {string} key @param {number} n of the rows that a table leaves out */
 const omitted = (key, n) => n > 0 && t(key, { n: number(n) });
@@ -80,7 +82,7 @@ const Objectives = ({ report }) => (
       heads={['slo', 'slo_target', 'available', 'slo_result']}
       id={(o) => `${o.organization}/${o.name}`}
       row={(o) => [
-        nameIn(report, o),
+        nameIn(report, { ...o, name: o.title ?? o.name }),
         `${o.target} %`,
         percent(o.available),
         o.met === null ? (
@@ -110,6 +112,7 @@ const Monitors = ({ report, excluded }) => (
         'report_days',
         'available',
         'down',
+        ...(hasDegraded(report) ? ['degraded'] : []),
         'maintenance',
         ...(excluded ? ['report_not_counted'] : []),
         'not_known',
@@ -121,6 +124,7 @@ const Monitors = ({ report, excluded }) => (
         <Days key="days" days={a.days.map((state, i) => (a.excluded_days.includes(i + 1) ? 'undetermined' : state))} />,
         percent(a.available),
         long(a.seconds.down),
+        ...(hasDegraded(report) ? [long(a.seconds.degraded)] : []),
         long(a.seconds.maintenance),
         ...(excluded ? [long(a.seconds.excluded)] : []),
         long(unknown(a)),
