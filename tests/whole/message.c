@@ -48,7 +48,7 @@ static const char *row(const char *text, const char *label)
 
 static void read_name(struct message *m, const char *text)
 {
-	snprintf(m->name, sizeof(m->name), "%.*s", (int)strcspn(text, " :\n"), text);
+	snprintf(m->name, sizeof(m->name), "%.*s", (int)strcspn(text, " :'\n"), text);
 	m->subject = m->kind == KIND_PROBE ? FLEET : world_find(subject_names, m->name);
 }
 
