@@ -79,6 +79,11 @@ static void count(struct partial *p, bool fails, bool begins_run)
 	}
 }
 
+static bool is_fresh(const struct partial *p)
+{
+	return p->sum > 0 || p->successes < UNSAMPLED_CHECKS;
+}
+
 /* A monitor that is denied its samples has failing neighbors, and too few checks to know its own share. */
 static int64_t longest_chance_run(const struct watch *w, const struct partial *p)
 {
@@ -103,6 +108,8 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 		return;
 	struct partial *p = &watch_notes(w)->timing.partial;
 	if (fails) {
+		p->has_recurred |=
+			begins_run && p->worked_at_ms != 0 && (is_fresh(p) || w->n_voters == 1);
 		p->successes = 0;
 		p->failed_at_ms = larger(p->failed_at_ms, vote->started_at_ms);
 		p->seats |= UINT32_C(1) << v->seat;
@@ -113,8 +120,7 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	}
 	if (!is_round)
 		count(p, fails, begins_run);
-	p->has_recurred |= begins_run && p->worked_at_ms != 0;
-	p->has_recurred &= p->sum > 0 || p->successes < UNSAMPLED_CHECKS;
+	p->has_recurred &= is_fresh(p);
 	p->by_chance = (int16_t)(fails ? larger(p->by_chance - 1, 0) : longest_chance_run(w, p));
 }
 

@@ -381,6 +381,9 @@ static void test_requests_are_few(void **state UNUSED)
 		assert_int_equal(requests_in(&s, (struct target){0}, 10), 10 * seats);
 		assert_in_range(requests_in(&s, (struct target){.errors = 1}, 30) - 30 * seats,
 			2 * seats, rows[i].after_error);
+		if (seats == 3) /* errors that are far apart cost no more than single ones */
+			assert_in_range(requests_in(&s, (struct target){.back_ends = 20}, 15), 45,
+				45 + 4 * rows[i].after_error);
 		for (int k = 0; k < 3; k++)
 			assert_in_range(
 				requests_in(
