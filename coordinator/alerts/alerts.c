@@ -87,7 +87,8 @@ static void commit_cover(struct alerts *a, struct open_alert *alert, struct inhe
 				.by_person = !ack.is_known});
 	}
 	if (ack.of_episode && !ack.is_known) {
-		alert->history->episode = before;
+		alert->history->episode.resumed_wall_ms = before.resumed_wall_ms;
+		alert->history->episode.known_wall_ms = before.known_wall_ms;
 		alert->next_wall_ms = 0;
 		alert_save(a, alert);
 	}

@@ -78,10 +78,13 @@ struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first
 
 /* ---- while an alert has the episode */
 
-/* Counts the wake-up for ALERT as one for OTHER, where it can stand for both. Returns whether that is so for all whom OTHER has woken. */
-static bool wake_for_both(
-	const struct alerts *a, const struct open_alert *alert, struct open_alert *other)
+/* Lets the wake-up for ALERT stand for the outage O of OTHER too, for each recipient where it can. */
+static void wake_for_both(struct alerts *a, const struct open_alert *alert,
+	struct open_alert *other, const struct outage *o)
 {
+	struct episode *e = &other->history->episode;
+	int64_t since_wall_ms = o->clock.total_at_ms != 0 ? clock_to_wall_ms(o->clock.total_at_ms)
+							  : e->resumed_wall_ms;
 	bool reaches_all = true;
 
 	for (size_t i = 0; i < other->history->n_recipients; i++) {
@@ -92,11 +95,23 @@ static bool wake_for_both(
 		bool is_shared = own && (own->wakes || own->unwoken) &&
 				 (one->incident != 0 ? one->incident == own->incident
 						     : notify_has_digests(a->notify, one->channel));
+		/* A digest names only the monitors that join it. */
+		one->unwoken =
+			is_shared && one->incident == 0 && one->wakes_wall_ms < since_wall_ms;
+		other->got_worse |= one->unwoken;
 		if (is_shared)
 			one->wakes_wall_ms = alert->history->run_wall_ms;
 		reaches_all &= is_shared;
 	}
-	return reaches_all;
+	if (reaches_all) {
+		e->resumed_wall_ms = 0;
+		e->known_wall_ms = alert->history->run_wall_ms;
+		e->was_total |= o->total_due_at_ms < clock_now_ms() + MINUTE_MS;
+	}
+	if ((reaches_all || other->got_worse) && other->doc.state == ALERT_ACKNOWLEDGED)
+		alert_lapse_acknowledgement(other);
+	other->next_wall_ms = 0;
+	alert_save(a, other);
 }
 
 /* The monitors of a server that stays down reach this point one after the other, and it is one change for the worse. */
@@ -109,21 +124,14 @@ void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 		struct open_alert *other = members[i];
 		if (!episodes_is_open(other) || !alert_carries_outage(a, other))
 			continue;
-		struct episode *e = &other->history->episode;
-		const struct outage o =
-			alerts_subject_state(a, &other->subject, clock_wall_ms()).condition.outage;
-		if (episode_worse_wall_ms(e, &o, clock_to_wall_ms(0)) == INT64_MAX ||
-			outage_suspends(&o, other->kind))
-			continue;
-		if (wake_for_both(a, alert, other)) {
-			e->resumed_wall_ms = 0;
-			e->known_wall_ms = alert->history->run_wall_ms;
-			e->was_total |= o.total_due_at_ms < clock_now_ms() + MINUTE_MS;
-			if (other->doc.state == ALERT_ACKNOWLEDGED)
-				alert_lapse_acknowledgement(other);
-			other->next_wall_ms = 0;
-		}
-		alert_save(a, other);
+		const struct episode *e = &other->history->episode;
+		const struct subject_state s =
+			alerts_subject_state(a, &other->subject, clock_wall_ms());
+		const struct outage *o = &s.condition.outage;
+		if (!outage_suspends(o, other->kind) &&
+			(e->resumed_wall_ms != 0 ||
+				episode_worse_wall_ms(e, o, clock_to_wall_ms(0)) != INT64_MAX))
+			wake_for_both(a, alert, other, o);
 	}
 }
 

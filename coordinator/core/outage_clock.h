@@ -57,7 +57,7 @@ struct watch;
 struct outage_reading outage_clock_read(const struct watch *w);
 /* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
-/* The start of the newest successful check or sample since the coordinator's start, or 0. */
+/* The start of the newest successful check or sample, or 0. partial_resume() counts as one. */
 int64_t outage_clock_worked_at(const struct watch *w);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
 /* For how long the monitor had worked before the present failure; 0: it had not failed before; 1: too briefly for a vote. */

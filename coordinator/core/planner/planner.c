@@ -133,7 +133,7 @@ static void judge_reminder(struct planner_pass *r)
 
 	/* A reminder in the break of a crash loop would be used up without reaching the woken. */
 	if (!r->wakes || r->outlasts_causes || every_ms <= 0 ||
-		(h->episode.is_open && !episode_applies(r->alert)))
+		(h->episode.is_open && !episode_applies(r->alert) && !waking_is_measured(r->alert)))
 		return;
 	if (r->now_wall_ms - h->reminded_wall_ms < every_ms) {
 		next_at(r, h->reminded_wall_ms + every_ms);
