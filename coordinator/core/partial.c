@@ -20,6 +20,7 @@
 #define UNFOUNDED_CHECKS 20 /* successes in a row that end a suspicion */
 #define UNSAMPLED_CHECKS 12 /* the same for its samples */
 #define MISSED_SUCCESSES 9  /* so many that are due, and do not come, show a total outage */
+#define RECHECK_GAP_MS   4000
 #define PATHS_MIN        3
 #define SHOWN_CHECKS_MIN 10
 #define SHOWN_CHECKS_MAX 400
@@ -351,6 +352,12 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 		t->clock.partial = (struct outage_gauge){0};
 		return;
 	}
+	/* Without samples, scheduled checks would need many minutes to rule out chance. */
+	if (w->down && p->by_chance > 0)
+		(void)recheck_await(w,
+			larger(p->worked_at_ms + partial_steady_ms(w),
+				p->failed_at_ms + RECHECK_GAP_MS),
+			s->now_ms);
 	outage_clock_follow_partial(w, fills(w, s, p), s->now_ms);
 	int64_t reached = phase_reached(w, p);
 	p->phase = larger(p->phase, reached);
