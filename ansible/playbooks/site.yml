@@ -46,11 +46,29 @@
   become: true
   gather_facts: false
   tags: [monitors]
+  vars:
+    quorate_turn_stopped: >-
+      {{ groups['quorate_probes'] | default([]) | map('extract', hostvars) | map(attribute='quorate_turn_blockers', default=[])
+         | select | list | length > 0 }}
   tasks:
     - name: Register secrets, objects and API keys
       ansible.builtin.include_role:
         name: quorate.quorate.coordinator
         tasks_from: register
+      when: not quorate_turn_stopped
+
+    # A monitor may need settings that a failed probe has held back. Its rejection must not end the run before the last play names that probe.
+    - name: Register them although a probe has failed
+      when: quorate_turn_stopped
+      block:
+        - name: Register what the unchanged probes permit
+          ansible.builtin.include_role:
+            name: quorate.quorate.coordinator
+            tasks_from: register
+      rescue:
+        - name: Note the error for the end of the run
+          ansible.builtin.set_fact:
+            quorate_turn_unregistered: The play Monitors failed too (see above), possibly because a monitor needs the new settings of the probes.
 
 - name: Probes outside the inventory
   hosts: quorate_coordinator[0]

@@ -242,6 +242,18 @@ def test_ansible_register_errors(lab: Lab) -> None:
     equal((names(c, "monitors"), names(c, "secrets")), ([], []), "what is stored")
 
 
+@needs("slow", seconds=10)
+def test_ansible_register_after_silent_probe(lab: Lab) -> None:
+    """A rejected monitor does not hide the probe that has stopped the changes. The inventory has the facts that the play of the probes would leave."""
+    c, _, _, _ = start(lab)
+    probes = write(lab.file("probes.json"), json.dumps({"quorate_probes": {"hosts": {"b": {
+        "ansible_connection": "local", "ansible_become": False, "quorate_probe_failure": ["does not vote"], "quorate_turn_blockers": ["b: was silent"]}}}}))
+    rejected = {"quorate_coordinator_objects": {"monitors": [{"name": "api", "http": "http://127.0.0.1:9/", "regions": ["nowhere"]}]}}
+    text = Controller(lab, c).play(rejected, "-i", probes, "--tags", "probes", "--start-at-task", "Register secrets, objects and API keys", status=2).text
+    before, _, last = text.rpartition("fatal: ")
+    check("'nowhere'" in before and last.startswith("[b]") and "b: was silent" in last and "Monitors failed too" in last, text[-3000:])
+
+
 @needs("slow", seconds=5)
 def test_ansible_renamed_monitor(lab: Lab) -> None:
     """A run names the monitor that a rename leaves behind, but not those of another source."""
