@@ -247,6 +247,13 @@ static bool is_range(const char *word)
 	       numbers[strspn(numbers, "0123456789.-")] == '\0';
 }
 
+static int refuse_range(struct cli *cli, const char *word)
+{
+	return cli_usage(cli,
+		"monitor add: '%s' is a range; accepted: one target for each port or address",
+		word);
+}
+
 /* A file may be named after its site, so this is no error. */
 static void warn_of_file(struct cli *cli, const char *word)
 {
@@ -268,7 +275,10 @@ static int read_operands(struct cli *cli, const struct args *args, json_t *optio
 				text_same(args->operand[0], args->operand[1])
 			? 1
 			: args->n_operands;
+	const char *pinged = value_text(options, "ping", "");
 
+	if (is_range(pinged))
+		return refuse_range(cli, pinged);
 	for (int i = 0; i < n; i++) {
 		char why[MESSAGE_SIZE] = "";
 		json_t *monitor =
@@ -284,9 +294,7 @@ static int read_operands(struct cli *cli, const struct args *args, json_t *optio
 		if (*why)
 			return cli_usage(cli, "%s", why);
 		if (!has_target && is_range(args->operand[i]))
-			return cli_usage(cli,
-				"monitor add: '%s' is a range; accepted: one target for each port or address",
-				args->operand[i]);
+			return refuse_range(cli, args->operand[i]);
 		if (!has_target && resembles_target(args->operand[i], n))
 			return cli_usage(cli,
 				"monitor add: '%s' is not a target; accepted: a URL with http:// or "

@@ -128,7 +128,7 @@ def test_typed_target_or_name(lab: Lab) -> None:
             ("shop", "the target is missing"), ("db:5432", "the target is missing"), ("v1.2", "the target is missing"),
             ("a.test tcp", "the target is missing"), ("a.test tcp b.test:9 c.test:9", "too many arguments"),
             *((f"{word} b.test", f"'{word}' is not a target") for word in ("192.0.2.1/x", "a.test,", "db:5432")),
-            *((word, "is a range") for word in ("a.test:80-90", "192.0.2.1-20", "192.0.2.1-192.0.2.9")),
+            *((word, "is a range") for word in ("a.test:80-90", "192.0.2.1-20", "192.0.2.1-192.0.2.9", "r --ping 192.0.2.40-42", "--ping 192.0.2.40-42")),
             ("192.0.2.0/24", "'192.0.2.0/24' is not a target"),
             ("a.test shop", "too many arguments"), ("a.test b.test --name x", "too many arguments"), ("a.test:99999", "65535"),
             ("htps://x", "'htps://x' is not a URL; did you mean 'https://x'?"), ("shop https//x", "'https//x' is not a URL; did you mean 'https://x'?")):
