@@ -78,7 +78,7 @@ static void note_frozen_server(struct cli *cli, const json_t *monitor)
 		!text_same(value_text(monitor, "expect.port", NULL), "closed"))
 		cli_note(cli,
 			"This check shows that the port is open, and misses a frozen server. To detect one, use %s --interval 5m.\n"
-			"The server may block the probe for such checks; see 'Services that count connections' in the manual.",
+			"The server may block the probe for such checks, so configure it first, or keep this check; see 'Services that count connections' in the manual.",
 			options);
 }
 

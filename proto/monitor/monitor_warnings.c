@@ -118,10 +118,10 @@ static void warn_of_ban(const struct monitor *m, const char *path, struct proble
 			"MySQL and MariaDB block the probe's address after max_connect_errors such checks; use plain tcp or request.starttls: mysql, or run the server with skip_name_resolve");
 	else if (service == LOGIN_SERVICE_SSH)
 		problems_add_at(warnings, path, "target",
-			"fail2ban's modes ddos and aggressive ban the probe for such checks of SSH; use plain tcp, or add the probes to ignoreip");
+			"fail2ban's modes ddos and aggressive ban the probe for such checks of SSH; add the probes to ignoreip, or use plain tcp, which misses a frozen server");
 	else if (service == LOGIN_SERVICE_VNC)
 		problems_add_at(warnings, path, "target",
-			"TigerVNC blocks the probe's address after five such checks; use plain tcp");
+			"TigerVNC blocks the probe's address after five such checks; set UseBlacklist=0, which permits password guessing, or use plain tcp, which misses a frozen server");
 	else if ((service == LOGIN_SERVICE_IMAP || service == LOGIN_SERVICE_POP3) && !may_log_in(r))
 		problems_add_at(warnings, path, "target",
 			"if the server is Dovecot, fail2ban's mode aggressive bans the probe for checks without a login; in that mode, add the probes to ignoreip");

@@ -147,7 +147,8 @@ def test_typed_target_frozen(lab: Lab) -> None:
         check("misses a frozen server" in said, said)
         options = said.split("To detect one, use ")[1].split(".\n")[0].replace("HOST:PORT", target)
         done = lab.cli(c, "monitor", "add", target, "--name", f"full {port}", *shlex.split(options))
-        check(done.returncode == 0 and "frozen" not in done.stderr, done.stderr)
+        check(done.returncode == 0 and "To detect one" not in done.stderr, done.stderr)
+        equal("use plain tcp, which misses a frozen server" in done.stderr, port in (22, 5900), f"whether the warning names the cost: {done.stderr}")
     for words in ("b.test:5432", "b.test:22 --closed"):
         done = lab.cli(c, "monitor", "add", *words.split())
         check(done.returncode == 0 and "frozen" not in done.stderr, done.stderr)
