@@ -91,9 +91,9 @@ def test_ansible_monitor(lab):
         (MONITOR, {"name": "x", "type": "tcp", "target": "x.example.com:80", "expect": {"prot": "open"}, **socket}),
         (MONITOR, {"name": "x", **socket}), (MONITOR, {**shop, **door, "pins": ["sha256//" + "A" * 43 + "="]}),
         (MONITOR, {**shop, **loopback, "api_key": "qk_wrong"}), (MONITOR, {**shop, "url": "unix:/nowhere", "api_key": "k"}),
-        (MONITOR, {**shop, "url": "http://198.51.100.1", "api_key": "k"}),
+        (MONITOR, {**shop, "url": "http://198.51.100.1", "api_key": "k"}), (MONITOR, {**shop, **door, "pins": []}),
     ])
-    equal(outcome(results), ["changed", "changed", "changed", "ok"] + ["failed"] * 7, "the rest")
+    equal(outcome(results), ["changed", "changed", "changed", "ok"] + ["failed"] * 8, "the rest")
     says(results[4], "monitor 'shop'", "interval: '30'", "accepted")
     says(results[5], "expect.prot", "did you mean 'port'")
     says(results[6], "type, target")
@@ -101,6 +101,7 @@ def test_ansible_monitor(lab):
     says(results[8], "does not know this API key")
     says(results[9], "unix:/nowhere", "No such file")
     says(results[10], "in the clear")
+    says(results[11], "cannot verify the certificate", "pins", "ca_file")
     equal([m["name"] for m in c.api.items("/api/v1/monitors")], ["the database"], "what is left")
 
 

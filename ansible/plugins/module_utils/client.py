@@ -146,6 +146,9 @@ class Client:
             connection.request(method, "/api/v1" + path, body=body, headers=headers)
             answer = connection.getresponse()
             return answer.status, answer.read(ANSWER_MAX_BYTES)
+        except ssl.SSLCertVerificationError as e:
+            raise ApiError("cannot verify the certificate of the coordinator at %s: %s. Set pins to the pins that 'quorate door show' prints, "
+                           "or ca_file to the certificate of its CA" % (self.url, e.verify_message.rstrip("."))) from None
         except (OSError, http.client.HTTPException) as e:
             raise ApiError("cannot talk to the coordinator at %s: %s" % (self.url, e or type(e).__name__)) from None
         finally:
