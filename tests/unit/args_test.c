@@ -146,7 +146,7 @@ static void exit_statuses(void **state UNUSED)
 		{{"monitor", "add", "shop"}, CLI_USAGE, "",
 			"one of --ping, --tcp, --http, --redirect, --tls, --dns"},
 		{{"monitor", "add", "shop", "--http", "ftp://x/"}, CLI_USAGE, "", "--http: "},
-		{{"monitor", "add", "--tcp", "x:1"}, CLI_USAGE, "", "name: "},
+		{{"monitor", "add", "--heartbeat", "5m"}, CLI_USAGE, "", "name: "},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		const char *words[7] = {"quorate"};
