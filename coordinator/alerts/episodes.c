@@ -111,6 +111,7 @@ static void wake_for_both(struct alerts *a, const struct open_alert *alert,
 	if ((reaches_all || other->got_worse) && other->doc.state == ALERT_ACKNOWLEDGED)
 		alert_lapse_acknowledgement(other);
 	other->next_wall_ms = 0;
+	shared_incidents_count(a, other);
 	alert_save(a, other);
 }
 
@@ -128,8 +129,11 @@ void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 		const struct subject_state s =
 			alerts_subject_state(a, &other->subject, clock_wall_ms());
 		const struct outage *o = &s.condition.outage;
+		/* Without samples, a monitor needs longer to show that its outage is total. */
+		bool may_be_total = o->is_partial && o->clock.total_at_ms == 0 &&
+				    o->clock_of_votes.failing_at_ms != 0;
 		if (!outage_suspends(o, other->kind) &&
-			(e->resumed_wall_ms != 0 ||
+			(e->resumed_wall_ms != 0 || may_be_total ||
 				episode_worse_wall_ms(e, o, clock_to_wall_ms(0)) != INT64_MAX))
 			wake_for_both(a, alert, other, o);
 	}

@@ -126,17 +126,22 @@ static bool page_stands_for(const struct outage *o, int64_t paged_wall_ms, int64
 	       paged_wall_ms >= MAX(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
 }
 
-void shared_incidents_renew(
-	const struct open_alert *alert, struct planner_history *next, const struct outage *o)
+void shared_incidents_renew(const struct open_alert *alert, struct planner_history *next,
+	const struct outage *o, bool is_unbroken)
 {
+	int64_t total_wall_ms = is_unbroken && o->clock.total_at_ms != 0
+					? clock_to_wall_ms(o->clock.total_at_ms)
+					: INT64_MAX;
+
 	for (size_t i = 0; i < next->n_recipients; i++) {
 		struct planner_recipient *own = &next->recipients[i];
 		const struct incident_share *share = find_share(alert->shares, own->incident);
 		if (!share || !own->wakes ||
 			(own->due != MESSAGE_WAKING && own->due != MESSAGE_UPDATE))
 			continue;
-		if (share->is_owed &&
-			page_stands_for(o, share->incident->renewed_wall_ms, next->run_wall_ms)) {
+		int64_t paged_wall_ms = share->incident->renewed_wall_ms;
+		if (paged_wall_ms >= total_wall_ms ||
+			(share->is_owed && page_stands_for(o, paged_wall_ms, next->run_wall_ms))) {
 			own->due = MESSAGE_OPENING;
 			own->invites = false;
 		} else {
@@ -167,7 +172,8 @@ static int64_t find_missed(const struct alerts *a, struct open_alert *alert, con
 		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms)
 		return 0;
 	/* That page does not stand for an outage that has become total since. */
-	own->wakes_wall_ms = alert->history->episode.known_wall_ms = newest->opened_wall_ms;
+	own->wakes_wall_ms = alert->history->episode.known_wall_ms =
+		MAX(newest->opened_wall_ms, newest->renewed_wall_ms);
 	alert->history->episode.was_total = false;
 	alert->next_wall_ms = 0;
 	return newest->key;
