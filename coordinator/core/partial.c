@@ -19,11 +19,14 @@
 #define MEMORY_HOLDS     4
 #define UNFOUNDED_CHECKS 20 /* successes in a row that end a suspicion */
 #define UNSAMPLED_CHECKS 12 /* the same for its samples */
-#define MISSED_SUCCESSES 9  /* so many that are due, and do not come, show a total outage */
 #define RECHECK_GAP_MS   4000
 #define PATHS_MIN        3
 #define SHOWN_CHECKS_MIN 10
 #define SHOWN_CHECKS_MAX 400
+
+/* With these, less than one run of failures in a million is longer by chance, at any share. */
+#define CHANCE_RUN_MIN      6
+#define CHANCE_RUN_PER_ODDS 16
 
 const struct partial *partial_of(const struct watch *w)
 {
@@ -91,7 +94,8 @@ static int64_t longest_chance_run(const struct watch *w, const struct partial *p
 	const struct sampling *n = &watch_timing(w)->sampling;
 
 	if (p->sum >= LIKELY_OF(SUM_FULL))
-		return MISSED_SUCCESSES * p->checks / (p->checks - p->failed + 1);
+		return CHANCE_RUN_MIN +
+		       CHANCE_RUN_PER_ODDS * p->failed / (p->checks - p->failed + 1);
 	return n->ordered_at_ms > n->taken_at_ms + hold_ms(w) ? UNSAMPLED_CHECKS : 0;
 }
 
