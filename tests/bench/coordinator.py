@@ -192,14 +192,19 @@ class Bench:
         self.tell_longest_turn("probes join")
         return played
 
-    def steady(self, seconds: float) -> None:
-        """A result each minute from each seat."""
-        reader, began, spent = Reader(self.c), time.monotonic(), self.cpu_s()
-        time.sleep(seconds)
+    def steady(self, intervals: int) -> None:
+        """The cost of scheduled results alone: whole intervals, without requests to the API. Call it after await_all_results()."""
+        began, spent = time.monotonic(), self.cpu_s()
+        time.sleep(intervals * INTERVAL_S)
         self.tell("share of one processor", f"{100 * (self.cpu_s() - spent) / (time.monotonic() - began):.1f} %")
         self.tell("memory", f"{memory_mb(self.c.pid):.0f} MB")
-        self.tell("API latency meanwhile, 99th percentile", f"{reader.p99_ms():.1f} ms")
         self.tell_longest_turn("results of each minute")
+
+    def poll(self, seconds: float) -> None:
+        reader = Reader(self.c)
+        time.sleep(seconds)
+        self.tell("API latency with scheduled results, 99th percentile", f"{reader.p99_ms():.1f} ms")
+        self.tell_longest_turn("first results")
 
     def await_all_results(self, played: Played) -> None:
         """The newest result of each seat stays in memory."""
@@ -275,9 +280,10 @@ def costs(lab: Lab, monitors: int, release: str | None) -> dict[str, str]:
     b.one_more()
     b.restart()
     played = b.join()
-    b.steady(15)
+    b.poll(15)
     b.scrape()
     b.await_all_results(played)
+    b.steady(2)
     b.outage(played)
     played.stop()
     b.full_speed(10)
