@@ -130,6 +130,8 @@ class Ground:
             servers += (f"server {{ listen 0.0.0.0:{port} ssl backlog=4096; ssl_certificate {chain}; ssl_certificate_key {key};"
                         f" ssl_protocols TLSv1.2 TLSv1.3; location / {{ return 200 'hello\\n'; }}"
                         f" location /wait {{ proxy_pass http://127.0.0.1:{self.silent()}; proxy_read_timeout 600s; }} }}\n")
+        self.redirect = free_port()
+        servers += f"server {{ listen 127.0.0.1:{self.redirect} backlog=4096; return 301 https://127.0.0.1:{self.https['p256']}/; }}\n"
         self.logging = free_port()  # its own server, so that the log costs the measured ones nothing
         servers += (f"log_format tls '$ssl_protocol, $ssl_curve, $ssl_cipher'; server {{ listen 127.0.0.1:{self.logging} ssl;"
                     f" ssl_certificate {chain}; ssl_certificate_key {key}; ssl_protocols TLSv1.2 TLSv1.3; access_log tls.log tls; return 200 'hello'; }}\n")

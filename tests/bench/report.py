@@ -22,12 +22,22 @@ def tell_figures():
             print("figures: " + json.dumps({"table": name, "rows": rows}))
 
 
+def cpu_time(rounds: list[dict[str, float]]) -> str:
+    us = middle(rounds, "cpu_us")
+    return f"{us:,.0f} µs" if us >= 100 else f"{us:.1f} µs"
+
+
 def cost(found, what):
     """The probe's CPU time as the figure of WHAT."""
-    if COUNTED:
-        return
-    us = middle(found["quorate"], "cpu_us")
-    figure(f"CPU time of {what}", f"{us:,.0f} µs" if us >= 100 else f"{us:.1f} µs")
+    if not COUNTED:
+        figure(f"CPU time of {what}", cpu_time(found["quorate"]))
+
+
+def cost_beside_others(found: dict[str, list[dict[str, float]]], row: str, bare: str) -> None:
+    """A row of the table of the main checks. BARE names the bare loop in FOUND."""
+    if not COUNTED:
+        for name, column in ("quorate", "quorate"), ("blackbox", "blackbox_exporter"), (bare, "bare loop"):
+            figure(row, cpu_time(found[name]), column, "checks")
 
 
 def goal(what, value, limit, unit="", least=False):

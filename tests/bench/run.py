@@ -4,7 +4,7 @@
 rounds, as ratios of the same round. `make bench`; T=NAME runs one case, BENCH=quick fewer rounds, BENCH=counted counts instructions where
 the machine cannot (counted.py: this program in an emulated machine).
 
-  icmp udp ntp tcp http https_p256 https_rsa https_le grpc websocket    one check, set beside a bare loop in C, plain libcurl and the tools that people use
+  icmp udp ntp tcp http https_p256 https_rsa https_le redirect grpc websocket    one check, set beside a bare loop in C, plain libcurl and the tools that people use
   by_name                HTTP and HTTPS by host name, with unbound as the resolver, beside the same checks by address
   programs               a Nagios plugin run by the probe, beside the same plugin alone
   journey                several requests on one connection, beside checks with a connection each
@@ -23,7 +23,7 @@ import many
 import resolved
 from ground import BUILD, PROBER, ROOT, Blackbox, child_us, echo, etcd, fping, on, plugin, program, time_server, websocket_server
 from page import machine
-from report import COUNTED, QUICK, cost, figure, goal, goals, measure, middle, ratio, seldom, table, tell_figures
+from report import COUNTED, QUICK, cost, cost_beside_others, figure, goal, goals, measure, middle, ratio, seldom, table, tell_figures
 
 
 def quorate(monitor, n, at_a_time=20, env=None):  # 20: a thousand a second that take 20 ms each
@@ -53,7 +53,7 @@ def icmp(g):
         "check_icmp": seldom(lambda: plugin("check_icmp", "-n", "1", "127.0.0.1")),
     })
     table("ICMP: one echo request and its reply", found)
-    cost(found, "a ping")
+    cost_beside_others(found, "ping", "… 20 at a time")
     limit = 1.15
     goal("ICMP, 20 at a time ÷ bare sendmmsg loop, 64", ratio(found, "quorate", "bare sendmmsg loop"), limit)
     goal("ICMP ÷ bare sendmmsg loop, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), limit)
@@ -87,7 +87,7 @@ def tcp(g):
         "check_tcp": seldom(lambda: plugin("check_tcp", "-H", "127.0.0.1", "-p", str(g.http))),
     })
     table("TCP connect", found)
-    cost(found, "a TCP check")
+    cost_beside_others(found, "TCP", "… 20 at a time")
     goal("TCP, 20 at a time ÷ bare connect + close, one by one", ratio(found, "quorate", "bare connect + close"), 1.3)
     goal("TCP ÷ bare connect + close, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), 1.3)
 
@@ -104,6 +104,7 @@ def http(g):
         "check_http": seldom(lambda: plugin("check_http", "-I", "127.0.0.1", "-p", str(g.http))),
     })
     table("HTTP, new connection", found)
+    cost_beside_others(found, "HTTP", "bare loop")
     goal("HTTP ÷ plain libcurl", ratio(found, "quorate", "plain libcurl"), 1.1)
 
 
@@ -130,9 +131,8 @@ def https(g, name, title, limit, stretch=None):
         "check_http": seldom(lambda: plugin("check_http", "-S", "-I", "127.0.0.1", "-p", str(port))),
     })
     table(f"{title}, new connection, full handshake ({handshake})", found)
-    # The page has the time of P-256 by host name. That by address comes from other rounds, and would invite a false comparison.
-    if name == "le":
-        cost(found, f"an HTTPS check ({title.partition(', ')[2]})")
+    if name != "rsa":
+        cost_beside_others(found, title, "bare OpenSSL handshake")
     goal(f"{title} ÷ blackbox", ratio(found, "quorate", "blackbox"), limit)
     if stretch:
         print(f"            stretch ≤ {stretch}: {'reached' if ratio(found, 'quorate', 'blackbox') <= stretch else 'not reached'}")
@@ -148,6 +148,24 @@ def https_rsa(g):
 
 def https_le(g):  # P-256, P-384, RSA-4096
     https(g, "le", "HTTPS, chain like Let's Encrypt's", 0.45)
+
+
+def redirect(g: ground.Ground) -> None:
+    blackbox, n, port = Blackbox(g), 200 if QUICK else 500, g.https["p256"]
+    url = f"http://127.0.0.1:{g.redirect}/"
+    monitor = {"redirect": url, "expect": {"final_url": f"https://127.0.0.1:{port}/"}}
+
+    def bare() -> dict[str, float]:
+        plain, secure = program("floor", "http", n, g.http)[0], program("floor", "tls", n, port, g.roots)[0]
+        return {key: plain[key] + secure[key] for key in ("cpu_us", "instructions", "failed") if key in plain}
+
+    found = measure({
+        "quorate": lambda: quorate(monitor, n, env={"SSL_CERT_FILE": g.roots}),
+        "bare HTTP + bare HTTPS": bare,
+        "blackbox": lambda: blackbox.run("http", url, n // 2),
+    })
+    table("Redirect from HTTP to HTTPS, P-256", found)
+    cost_beside_others(found, "redirect from HTTP to HTTPS, P-256", "bare HTTP + bare HTTPS")
 
 
 def by_name(_):
@@ -212,7 +230,7 @@ def mass_event(_):
     subprocess.run([os.path.join(ground.BUILD, "tests/bench/mass_event")], check=True)
 
 
-CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.isolation, many.accuracy, mass_event)}
+CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, redirect, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.isolation, many.accuracy, mass_event)}
 
 
 def calibrate():
