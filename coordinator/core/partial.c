@@ -12,6 +12,7 @@
 #define SUM_MAX    (12 * RUN_WEIGHT)
 
 #define LIKELY_OF(full) ((full)*3 / 8)
+#define SUM_ASSUMED     (SUM_FULL - LIKELY_OF(SUM_FULL))
 #define CONFIRMED_RUNS  2 /* the other runs of a whole outage begin in its rounds */
 #define UNSTEADY_RUNS   2
 #define HOLD_CHECKS                                                                                \
@@ -222,7 +223,9 @@ bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s)
 	for (int i = 0; i < w->n_voters; i++)
 		if (has_changed(w, &w->voter[i], 1, s->now_ms))
 			return true;
-	return w->down ? partial_of(w)->by_chance > 0 || outage_clock_read(w).total_at_ms != 0
+	int64_t due_at_ms = partial_total_due_at(w);
+	return w->down ? partial_of(w)->by_chance > 0 ||
+				 (due_at_ms != INT64_MAX && s->now_ms < due_at_ms)
 		       : s->working != 0;
 }
 
@@ -258,7 +261,7 @@ void partial_resume(struct watch *w, int64_t now_ms)
 	p->phase = lesser(p->phase, PARTIAL_OUTAGE);
 	p->resumed_at_ms = now_ms;
 	p->failed_at_ms = p->worked_at_ms = now_ms;
-	p->sum = p->phase >= PARTIAL_LIKELY ? SUM_FULL - LIKELY_OF(SUM_FULL) : 0;
+	p->sum = p->phase >= PARTIAL_LIKELY ? SUM_ASSUMED : 0;
 }
 
 static int64_t calm_at(const struct watch *w, const struct partial *p)
@@ -348,12 +351,19 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 			/* A single voter would take too long to see a second run. */
 			.has_recurred = is_doubtful(v) || w->down || w->n_voters == 1};
 	}
-	if (is_over(w, p, s->now_ms) ||
-		(w->down && recheck_await(w, partial_total_due_at(w), s->now_ms))) {
+	if (is_over(w, p, s->now_ms)) {
 		*p = (struct partial){.since_ms = s->now_ms,
 			.failed_at_ms = p->failed_at_ms,
 			.worked_at_ms = p->worked_at_ms};
 		t->clock.partial = (struct outage_gauge){0};
+		return;
+	}
+	/* The down alert takes over. Its first successes may only mean that the outage is partial again, so some evidence stays. */
+	if (w->down && recheck_await(w, partial_total_due_at(w), s->now_ms)) {
+		p->phase = lesser(p->phase, PARTIAL_LIKELY);
+		p->sum = (int16_t)lesser(p->sum, SUM_ASSUMED);
+		p->checks = p->failed = 0;
+		outage_clock_follow_partial(w, false, s->now_ms);
 		return;
 	}
 	/* Without samples, scheduled checks would need many minutes to rule out chance. */

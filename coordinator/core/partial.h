@@ -15,11 +15,11 @@
  *   ---------  --------------------------------------------------------------------  ---------------------------------
  *   SUSPECTED  with an error that no path can cause, or with runs of two seats       samples, once failures recur (sampling.h)
  *   LIKELY     when both measures are at 3/8                                         the `failures` alert informs
+ *              or when the outage has become total (partial_total_due_at())
  *   OUTAGE     when both are full, and a check that began since then has failed      it is an outage (outage.h)
  *              (a likely one also joins a wake-up for its host)
  *   NONE       after wake_after and 30 successes in a row; a suspicion ends earlier;
- *              also after PARTIAL_UNBROKEN_MS of a confirmed outage with steady results,
- *              or when it has become total (partial_total_due_at())
+ *              also after PARTIAL_UNBROKEN_MS of a confirmed outage with steady results
  */
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H
