@@ -40,6 +40,8 @@ enum delivery_outcome {
 	DELIVERY_BUSY,   /* the receiver asks for a pause; this does not count as an attempt */
 	/* The receiver refuses the account: its credentials, rights or quota. Like FAILED, but this is reported at once. */
 	DELIVERY_DENIED,
+	/* Some recipients may have the message, and each retry would repeat it to them. Only the newest one of an open alert is kept. */
+	DELIVERY_DOUBTFUL,
 	DELIVERY_DEAD, /* the receiver will never accept this message */
 	/* A call has ended and has settled nothing. The next attempt begins at once, with all that is due then. */
 	DELIVERY_UNANSWERED,
@@ -87,6 +89,7 @@ struct outgoing {
 	int calls;          /* that were made for its oldest message, and have settled nothing */
 	const char
 		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
+	const char *error; /* of the previous attempt; NULL: none; borrowed until start returned */
 };
 
 struct delivery; /* one attempt with one message; each type has a struct of its own */

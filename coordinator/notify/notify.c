@@ -115,6 +115,7 @@ void notify_release(struct notify *n, struct notify_posting *posting)
 	for (struct queued_message *m = posting->first, *next; m; m = next) {
 		next = m->next_posted;
 		m->posting = NULL;
+		attempt_supersede(m->queue);
 		if (m == m->queue->first)
 			delivery_queue_schedule(m->queue);
 		else

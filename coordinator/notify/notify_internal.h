@@ -51,9 +51,10 @@ struct queued_message {
 	int refusals;   /* attempts that failed while the receiver accepted other messages */
 	char *error;    /* why the last attempt of this run failed; NULL: none has failed */
 	char *receipts; /* which recipients have the message (receipts.c); NULL: none has it */
-	int64_t give_up_at_ms; /* the message becomes a dead letter at this instant */
-	int64_t held_ms;       /* how long a mass flip held the alert back */
-	bool from_memory;      /* it may be sent while the database does not answer */
+	int64_t give_up_at_ms;     /* the message becomes a dead letter at this instant */
+	int64_t doubtful_until_ms; /* its next attempt after DELIVERY_DOUBTFUL; 0: it had none */
+	int64_t held_ms;           /* how long a mass flip held the alert back */
+	bool from_memory;          /* it may be sent while the database does not answer */
 	bool repeated; /* the last run ended while the message was being sent, so its receiver may have it */
 	char *link; /* SECRET: that of the link which acknowledges the alert; NULL: the message has none (yet) */
 	char *topic; /* of a mass flip: "TYPE ORGANIZATION"; messages with the same topic can be told together. NULL: none */
@@ -395,6 +396,8 @@ void attempt_unclaim(struct delivery_queue *queue);
 void attempt_end(struct delivery_queue *queue, const char *error);
 /* The delivery_fn of the queue ARG. */
 void attempt_done(void *arg, const struct delivery_result *result);
+/* QUEUE has got a newer message, which does not wait for a doubtful one. */
+void attempt_supersede(struct delivery_queue *queue);
 /* C has passed a test. This ends its trouble and its pauses, and all messages that have failed are sent. */
 void channel_resume(struct channel *c);
 /* Gives up the messages that C could not deliver in time. */

@@ -28,6 +28,9 @@
 static const int64_t alone_ms[] = {
 	5 * SECOND_MS, 30 * SECOND_MS, 5 * MINUTE_MS, 30 * MINUTE_MS, 2 * HOUR_MS};
 static const struct throttle_waits alone = {alone_ms, ARRAY_LEN(alone_ms)};
+static const int64_t doubtful_ms[] = {
+	2 * MINUTE_MS, 5 * MINUTE_MS, 15 * MINUTE_MS, 30 * MINUTE_MS, HOUR_MS};
+static const struct throttle_waits doubtful = {doubtful_ms, ARRAY_LEN(doubtful_ms)};
 const struct outbox_times outbox_times_standard = {
 	.again = &throttle_retry_waits,
 	.alone = &alone,
@@ -155,6 +158,55 @@ void channel_resume(struct channel *c)
 			delivery_queue_move(queue, QUEUE_READY);
 	timer_set(&c->timer, 0);
 	channel_set_trouble(c, NULL);
+}
+
+/* Of the messages that QUEUE sends, those with the newest state of an open alert wait until UNTIL_MS. The others are given up. */
+static void keep_newest(struct delivery_queue *queue, int64_t until_ms)
+{
+	struct store *store = queue->channel->notify->store;
+	struct store_batch *b = store_batch_new(store);
+	struct bundle *bundle = queue->bundle;
+	size_t n, kept = 0, n_ended = 0;
+	struct delivery_queue **sent = sent_by(&queue, &n),
+			      **ended = mem_array(n, sizeof(struct delivery_queue *));
+	delivery_queue_move(queue, QUEUE_IDLE);
+	for (size_t i = 0; i < n; i++) {
+		const struct queued_message *newest = due_newest(sent[i]);
+		if (sent[i]->alert[0] && !newest->next && !newest->content->settled) {
+			sent[i]->first->doubtful_until_ms = until_ms;
+			sent[kept++] = sent[i];
+			continue;
+		}
+		for (size_t k = count_sent(sent[i]); k > 0; k--)
+			message_end(b, sent[i], sent[i]->first->error);
+		sent[i]->bundle = NULL;
+		ended[n_ended++] = sent[i];
+	}
+	if (bundle && kept < n) {
+		bundle->n = kept;
+		bundle_renew(bundle, b);
+	}
+	store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
+	if (kept > 0) {
+		int64_t left_ms = until_ms - clock_now_ms();
+		delivery_queue_move(sent[0], QUEUE_ALONE);
+		timer_set(&sent[0]->timer, left_ms > 0 ? left_ms : 0);
+	} else if (bundle) {
+		bundle_free(bundle);
+	}
+	for (size_t i = 0; i < n_ended; i++)
+		delivery_queue_go_on(ended[i]);
+	free(ended);
+}
+
+void attempt_supersede(struct delivery_queue *queue)
+{
+	int64_t until_ms = queue->first->doubtful_until_ms;
+	if (until_ms == 0)
+		return;
+	struct delivery_queue *leader = queue->bundle ? queue->bundle->queue[0] : queue;
+	if (leader->state == QUEUE_ALONE)
+		keep_newest(leader, until_ms);
 }
 
 /* Stops C because of WHY. Its messages wait until an operator has the configuration read again. */
@@ -285,6 +337,17 @@ static void on_partial(
 	retry_all(c);
 }
 
+static void on_doubtful(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	throttle_accepted(&c->throttle, now_ms);
+	fail_messages(queue, result->error, true);
+	keep_newest(queue, now_ms + throttle_wait_ms(&doubtful, queue->first->refusals));
+	channel_set_denied(c, result->error);
+	retry_all(c);
+}
+
 static bool is_overdue(const struct delivery_queue *queue, int64_t now_ms)
 {
 	return queue->first && !queue->first->posting && queue->state != QUEUE_SENDING &&
@@ -306,6 +369,9 @@ void attempt_done(void *arg, const struct delivery_result *result)
 		break;
 	case DELIVERY_UNANSWERED:
 		on_unanswered(queue, result, now_ms);
+		break;
+	case DELIVERY_DOUBTFUL:
+		on_doubtful(queue, result, now_ms);
 		break;
 	case DELIVERY_PARTIAL:
 		on_partial(queue, result, now_ms);
@@ -343,7 +409,8 @@ void attempt_done(void *arg, const struct delivery_result *result)
 		is_overdue(queue, now_ms))
 		attempt_end(queue, result->error);
 	if (c->trouble[0] && result->outcome != DELIVERY_DEAD)
-		due_report_trouble(c, result->outcome == DELIVERY_DENIED);
+		due_report_trouble(c,
+			result->outcome == DELIVERY_DENIED || result->outcome == DELIVERY_DOUBTFUL);
 	c->notify->counts.failed_attempts += result->outcome != DELIVERY_DONE &&
 					     result->outcome != DELIVERY_BUSY &&
 					     result->outcome != DELIVERY_UNANSWERED;

@@ -56,6 +56,7 @@ static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_mem
 	return (struct outgoing){.key = queue->bundle ? queue->bundle->key : due_newest(queue)->key,
 		.message = queue->message,
 		.receipts = queue->first->receipts,
+		.error = queue->first->error,
 		.calls = queue->first->calls,
 		.timeout_ms = queue->channel->conf->timeout_ms};
 }

@@ -298,18 +298,26 @@ static void on_tried(void *outcome, const struct trial_result *result)
 	*(const char **)outcome = result->problem ? "fails" : result->warning ? "warns" : "passes";
 }
 
-static void apprise_is_retried_like_any_webhook(void **state)
+/* The relevant part of a response of Apprise API 1.3.3. */
+#define APPRISE_FAILS(services)                                                                    \
+	HTTP(424, "{\"details\": [[\"INFO\", \"\", \"Notifying " #services                         \
+		  " service(s) with threads.\"]]}")
+
+static void apprise_goes_on_after_one_retry(void **state)
 {
 	static const struct {
 		const char *path, *response;
 		int requests, left; /* of two messages, after a minute */
+		bool is_reported;
 		const char *test;
 	} rows[] = {
-		{"/notify/key", HTTP(424, ""), 4, 2, "fails"},
-		{"/notify/key", HTTP(500, ""), 4, 2, "fails"},
-		{"/notify/key", HTTP(204, ""), 2, 0, "warns"},
-		{"/hook", HTTP(424, ""), 4, 2, "fails"},
-		{"/hook", HTTP(204, ""), 2, 0, "passes"},
+		{"/notify/key", APPRISE_FAILS(2), 4, 1, true, "fails"},
+		{"/notify/key", APPRISE_FAILS(1), 4, 2, false, "fails"},
+		{"/notify/key", HTTP(424, ""), 4, 2, false, "fails"},
+		{"/notify/key", HTTP(500, ""), 4, 2, false, "fails"},
+		{"/notify/key", HTTP(204, ""), 2, 0, false, "warns"},
+		{"/hook", APPRISE_FAILS(2), 4, 2, false, "fails"},
+		{"/hook", HTTP(204, ""), 2, 0, false, "passes"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct channel_conf conf = {0};
@@ -323,7 +331,7 @@ static void apprise_is_retried_like_any_webhook(void **state)
 		test_advance(s->f->loop, MINUTE_MS);
 		assert_int_equal(s->receiver.n, rows[i].requests);
 		assert_int_equal(s->notify->counts.pending, rows[i].left);
-		assert_string_equal(reported, "");
+		assert_int_equal(reported[0] != '\0', rows[i].is_reported);
 		assert_true(notify_try(s->notify, "c", false, on_tried, &test));
 		test_advance_until(s->f->loop, test);
 		assert_string_equal(test, rows[i].test);
@@ -342,7 +350,7 @@ static void close_alert(struct stage *s, int alert, int number)
 	json_decref(body);
 }
 
-static void apprise_loses_no_message(void **state)
+static void a_single_apprise_service_loses_no_message(void **state)
 {
 	static const char *const digests[] = {"\"digest\":\"0s\"", "\"digest\":\"30s\""};
 	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
@@ -364,6 +372,36 @@ static void apprise_loses_no_message(void **state)
 		test_advance(s->f->loop, 2 * MINUTE_MS);
 		assert_int_equal(s->notify->counts.dead, 0);
 		assert_int_equal(s->notify->counts.sent, 4);
+		assert_string_equal(reported, "");
+		teardown(state);
+		schema_clear(&channel_conf_schema, &conf);
+	}
+}
+
+static void apprise_loses_no_open_alert(void **state)
+{
+	static const char *const digests[] = {"\"digest\":\"0s\"", "\"digest\":\"30s\""};
+	for (size_t i = 0; i < ARRAY_LEN(digests); i++) {
+		const struct channel_sample apprise = {
+			.type = "webhook", .url_key = "webhook", .keys = digests[i]};
+		struct channel_conf conf = {0};
+		assert_int_equal(setup(state), 0);
+		struct stage *s = *state;
+		SCRIPT(s, APPRISE_FAILS(2));
+		configure(s, &apprise, "/notify/key", &conf);
+		for (int alert = 1; alert <= 3; alert++)
+			open_alert(s, alert, "shop");
+		test_advance(s->f->loop, 10 * MINUTE_MS);
+		assert_int_equal(s->notify->counts.pending, 3);
+		assert_in_range(s->receiver.n, 4, 3 * 4);
+		int before = s->receiver.n;
+		close_alert(s, 2, 4);
+		test_advance(s->f->loop, MINUTE_MS);
+		assert_int_equal(s->receiver.n, before + 2);
+		assert_int_equal(s->notify->counts.dead, 2);
+		SCRIPT(s, OK200);
+		test_advance(s->f->loop, 15 * MINUTE_MS);
+		assert_int_equal(s->notify->counts.sent, 2);
 		assert_string_equal(reported, "");
 		teardown(state);
 		schema_clear(&channel_conf_schema, &conf);
@@ -411,8 +449,9 @@ int main(void)
 		cmocka_unit_test(every_failure_of_a_channel_for_people_is_reported),
 		cmocka_unit_test(the_page_of_a_filter_pauses_no_channel),
 		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
-		cmocka_unit_test(apprise_is_retried_like_any_webhook),
-		cmocka_unit_test(apprise_loses_no_message),
+		cmocka_unit_test(apprise_goes_on_after_one_retry),
+		cmocka_unit_test(a_single_apprise_service_loses_no_message),
+		cmocka_unit_test(apprise_loses_no_open_alert),
 		cmocka_unit_test(a_passed_test_sends_what_waits),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -134,13 +134,31 @@ static void judge_apprise(const struct post_answer *answer, struct delivery_resu
 			"HTTP status 204: if this is an Apprise API server, its key has no configuration, and nothing was sent";
 }
 
-static post_judge_fn judge_for(const struct webhook_options *options)
+/* Only the log in the response shows this: "Notifying 2 service(s)". */
+static bool has_several_services(const char *response)
+{
+	const char *entry = strstr(response, "Notifying ");
+
+	return entry && strtol(entry + strlen("Notifying "), NULL, 10) > 1;
+}
+
+/* Each retry repeats the message to the services that work, so only the first one comes soon. */
+static void judge_apprise_retry(const struct post_answer *answer, struct delivery_result *out)
+{
+	judge_apprise(answer, out);
+	if (answer->code == CURLE_OK && answer->status == 424 && has_several_services(answer->text))
+		out->outcome = DELIVERY_DOUBTFUL;
+}
+
+static post_judge_fn judge_for(const struct webhook_options *options, const struct outgoing *m)
 {
 	const struct url_part path = url_split(options->webhook).path;
 	if (options->format == FORMAT_PUSHOVER)
 		return pushover_judge;
-	return memmem(path.at, path.n, "/notify/", strlen("/notify/")) ? judge_apprise
-								       : webhook_judge;
+	if (!memmem(path.at, path.n, "/notify/", strlen("/notify/")))
+		return webhook_judge;
+	return m->error && strstr(m->error, SAY_APPRISE_FAILED) ? judge_apprise_retry
+								: judge_apprise;
 }
 
 static struct curl_slist *make_headers(
@@ -192,7 +210,7 @@ static struct delivery *webhook_start(
 		.headers = make_headers(headers, &w->keys, m->key, body),
 		.body = body,
 		.timeout_ms = m->timeout_ms,
-		.judge = judge_for(w->options)};
+		.judge = judge_for(w->options, m)};
 	return post_start(w->curl, &post, done, arg);
 }
 
