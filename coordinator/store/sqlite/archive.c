@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/store/sqlite/archive.h"
+#include "coordinator/store/sqlite/archive_internal.h"
 
 #include "coordinator/store/min_version.h"
-#include "coordinator/store/sqlite/sqlite.h"
-#include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -16,12 +13,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define NUMBERS_LEFT_OUT 1000000
-#define BUSY_MS          5000
+#define BUSY_MS 5000
 
-/* Opens a database for reading. While a coordinator uses it, SQLite has to write to shared memory beside it. A copy on a
- * read-only disk can be opened without that. */
-static sqlite3 *open_reading(const char *path, char why[WHY_SIZE])
+sqlite3 *archive_open_reading(const char *path, char why[WHY_SIZE])
 {
 	sqlite3 *db = NULL;
 	int rc;
@@ -43,8 +37,7 @@ static sqlite3 *open_reading(const char *path, char why[WHY_SIZE])
 	return NULL;
 }
 
-/* Closes a database of the store itself, which may be NULL. On a full disk, the coordinator could not create a new log at its start. */
-static void close_keeping_log(sqlite3 *db)
+void archive_close_keeping_log(sqlite3 *db)
 {
 	int keep = 1;
 
@@ -68,7 +61,7 @@ static int make_copy(sqlite3 *from, sqlite3 *to)
 
 int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 {
-	sqlite3 *source = open_reading(from, why), *copy = NULL;
+	sqlite3 *source = archive_open_reading(from, why), *copy = NULL;
 	int fd = -1, rc = -1;
 
 	if (!source)
@@ -98,7 +91,7 @@ out:
 	if (rc == 0)
 		sqlite3_close(source);
 	else
-		close_keeping_log(source);
+		archive_close_keeping_log(source);
 	return rc;
 }
 
@@ -115,12 +108,11 @@ void archive_remove(const char *path)
 
 /* ---- what is in it */
 
-/* Opens the database NAME in FOLDER if it is not damaged, and has SCHEMA or an older version of it. */
-static sqlite3 *open_whole(const char *folder, const char *name, const struct sqlite_schema *schema,
-	int *version, char why[WHY_SIZE])
+sqlite3 *archive_open_whole(const char *folder, const char *name,
+	const struct sqlite_schema *schema, int *version, char why[WHY_SIZE])
 {
 	char *path = mem_printf("%s/%s", folder, name);
-	sqlite3 *db = open_reading(path, why);
+	sqlite3 *db = archive_open_reading(path, why);
 	sqlite3_stmt *stmt = NULL;
 	const char *found = NULL;
 
@@ -152,7 +144,7 @@ static void count_object(void *arg, const struct id *id UNUSED, const json_t *do
 	++*(int64_t *)arg;
 }
 
-static enum archive_key load_key(struct sqlite_store *s)
+enum archive_key archive_load_key(struct sqlite_store *s)
 {
 	char *path = mem_printf("%s/state.key", s->folder);
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -192,10 +184,10 @@ int archive_read_state(const char *folder, struct archive_state *out, char why[W
 
 	*out = (struct archive_state){0};
 	db = s.reader[QUEUE_STATE] =
-		open_whole(folder, "state.db", &sqlite_state_schema, &out->schema, why);
+		archive_open_whole(folder, "state.db", &sqlite_state_schema, &out->schema, why);
 	if (!db)
 		return -1;
-	out->key = load_key(&s);
+	out->key = archive_load_key(&s);
 	out->alerts = sqlite_number(db, "SELECT count(*) FROM alert");
 	out->open_alerts = sqlite_number(db, "SELECT count(*) FROM alert WHERE open = 1");
 	out->events = sqlite_number(db, "SELECT count(*) FROM event");
@@ -224,8 +216,7 @@ static int64_t read_written_wall_ms(sqlite3 *db)
 	return newest_wall_ms;
 }
 
-/* The version of state.db also counts the steps of its schema, which cannot be undone. */
-static int lowest_state_version(const struct sql_reader *reader, int recorded, json_t *rewrites)
+int archive_lowest_state_version(const struct sql_reader *reader, int recorded, json_t *rewrites)
 {
 	int version = min_version_lowest(reader, recorded, rewrites);
 	int steps = recorded < sqlite_state_schema.n_steps ? recorded : sqlite_state_schema.n_steps;
@@ -238,7 +229,7 @@ static int inspect_content(struct sqlite_store *s, struct archive_facts *out, ar
 {
 	struct sql_reader reader = sqlite_start_reader(s);
 
-	if (load_key(s) != KEY_FITS) {
+	if (archive_load_key(s) != KEY_FITS) {
 		snprintf(why, WHY_SIZE, "state.key is missing, or is not the key of this database");
 		return -1;
 	}
@@ -247,7 +238,7 @@ static int inspect_content(struct sqlite_store *s, struct archive_facts *out, ar
 	/* A lower version is exact, because each release up to 0.3.0 raised it at its first start. */
 	if (out->min_version >= SINCE_0_3_0)
 		out->min_version = min_version_of_store(&reader, out->min_version);
-	out->lowest_version = lowest_state_version(&reader, out->min_version, NULL);
+	out->lowest_version = archive_lowest_state_version(&reader, out->min_version, NULL);
 	if (out->lowest_version != -1 && (!fn || fn(arg, &reader) == 0))
 		return 0;
 	snprintf(why, WHY_SIZE, "the stored objects and alerts cannot be read");
@@ -265,13 +256,13 @@ int archive_inspect(const char *folder, const char *name, struct archive_facts *
 		return -1;
 	}
 	s.reader[QUEUE_STATE] =
-		open_whole(folder, name, &sqlite_state_schema, &out->min_version, why);
+		archive_open_whole(folder, name, &sqlite_state_schema, &out->min_version, why);
 	if (!s.reader[QUEUE_STATE])
 		return -1;
 	int rc = inspect_content(&s, out, fn, arg, why);
 
 	seal_key_clear(&s.key);
-	close_keeping_log(s.reader[QUEUE_STATE]);
+	archive_close_keeping_log(s.reader[QUEUE_STATE]);
 	return rc;
 }
 
@@ -286,7 +277,8 @@ json_t *archive_read_objects(const char *folder, const char *key_folder, enum st
 	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file), why[WHY_SIZE];
 	struct stat st;
 	/* The files may be all that is left of a damaged state. SQLite would delete the log of an empty database. */
-	sqlite3 *db = stat(path, &st) == 0 && st.st_size > 0 ? open_reading(path, why) : NULL;
+	sqlite3 *db =
+		stat(path, &st) == 0 && st.st_size > 0 ? archive_open_reading(path, why) : NULL;
 
 	free(path);
 	if (!db)
@@ -294,7 +286,7 @@ json_t *archive_read_objects(const char *folder, const char *key_folder, enum st
 	s.reader[QUEUE_STATE] = db;
 	struct sql_reader reader = sqlite_start_reader(&s);
 	json_t *objects = json_object();
-	enum archive_key key = load_key(&s);
+	enum archive_key key = archive_load_key(&s);
 
 	s.folder = NULL; /* or the reader would open the database beside the key */
 	if (key != KEY_FITS ||
@@ -333,7 +325,7 @@ int archive_read_results(const char *folder, struct archive_results *out, char w
 	sqlite3 *db;
 
 	*out = (struct archive_results){0};
-	db = open_whole(folder, "results.db", &sqlite_results_schema, &out->schema, why);
+	db = archive_open_whole(folder, "results.db", &sqlite_results_schema, &out->schema, why);
 	if (!db)
 		return -1;
 	count_results(db, out);
@@ -359,153 +351,4 @@ int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE])
 	recent_files_clear(&files);
 	free(path);
 	return rc;
-}
-
-/* ---- before a rollback */
-
-int64_t archive_count_unsettled(const char *folder)
-{
-	char *path = mem_printf("%s/results.db", folder), why[WHY_SIZE];
-	sqlite3 *db = open_reading(path, why);
-	int64_t n = 0;
-
-	(void)!archive_read_recent(folder, &n, why); /* a damaged log is counted too */
-	n += db ? staged_count(db, INT64_MAX) : 0;
-	close_keeping_log(db);
-	free(path);
-	return n;
-}
-
-int archive_settle(const char *folder, char why[WHY_SIZE])
-{
-	char *path = mem_printf("%s/results.db", folder);
-	struct recent_files files;
-	sqlite3 *db = recent_files_read(&files, path, why) == 0 ? open_reading(path, why) : NULL;
-	int rc = db ? sqlite_run(db, "PRAGMA query_only=OFF; PRAGMA synchronous=NORMAL")
-		    : SQLITE_CANTOPEN;
-
-	if (rc == SQLITE_OK)
-		rc = recent_files_merge(db, &files, true, why);
-	else if (db)
-		sqlite_why(why, path, db);
-	for (int i = 0; rc == SQLITE_OK && i < RECENT_FILE_COUNT; i++) {
-		char *file = mem_printf("%s%s", path, recent_suffixes[i]);
-		(void)unlink(file);
-		free(file);
-	}
-	close_keeping_log(db);
-	recent_files_clear(&files);
-	free(path);
-	return rc == SQLITE_OK ? 0 : -1;
-}
-
-/* ---- after a restore */
-
-static int update_object(struct sqlite_store *s, enum store_kind kind, const json_t *document)
-{
-	static const char *const update =
-		"UPDATE object SET document = ?1 WHERE kind = ?2 AND id = ?3";
-	sqlite3_stmt *stmt;
-	struct id id;
-
-	if (id_parse(value_text(document, "id", ""), &id) != 0 ||
-		sqlite3_prepare_v2(s->reader[QUEUE_STATE], update, -1, &stmt, NULL) != SQLITE_OK)
-		return -1;
-	char *text = dump_json(document, JSON_COMPACT);
-
-	ensure(text);
-	(void)sqlite3_bind_blob64(stmt, 1, sql_seal_object(&s->key, kind, &id, text, strlen(text)),
-		strlen(text) + SEAL_ROOM, free);
-	(void)sqlite3_bind_int(stmt, 2, (int)kind);
-	(void)sqlite3_bind_blob(stmt, 3, &id, sizeof(id), SQLITE_STATIC);
-	int rc = sqlite3_step(stmt);
-
-	sqlite3_finalize(stmt);
-	free(text);
-	return rc == SQLITE_DONE ? 0 : -1;
-}
-
-int archive_update_object(
-	const char *folder, enum store_kind kind, const json_t *document, char why[WHY_SIZE])
-{
-	struct sqlite_store s = {.folder = (char *)(uintptr_t)folder, .lock_fd = -1};
-	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file);
-	sqlite3 **db = &s.reader[QUEUE_STATE];
-	int rc = -1;
-
-	if (sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
-		load_key(&s) == KEY_FITS)
-		rc = update_object(&s, kind, document);
-	if (rc == -1)
-		sqlite_why(why, path, *db);
-	seal_key_clear(&s.key);
-	sqlite3_close(*db);
-	free(path);
-	return rc;
-}
-
-static int lower_state(struct sqlite_store *s, int recorded)
-{
-	sqlite3 *db = s->reader[QUEUE_STATE];
-	struct sql_reader reader = sqlite_start_reader(s);
-	json_t *rewrites = json_array();
-	int version = lowest_state_version(&reader, recorded, rewrites);
-	bool ok =
-		version != -1 &&
-		sqlite_run(db, "PRAGMA query_only=OFF; PRAGMA synchronous=FULL; BEGIN IMMEDIATE") ==
-			SQLITE_OK;
-
-	for (size_t i = 0; ok && i < json_array_size(rewrites); i++)
-		ok = update_object(s, STORE_RECEIVERS, json_array_get(rewrites, i)) == 0;
-	json_decref(rewrites);
-	return ok && sqlite_runf(db, "PRAGMA user_version=%d; COMMIT", version) == SQLITE_OK ? 0
-											     : -1;
-}
-
-int archive_lower_version(const char *folder, char why[WHY_SIZE])
-{
-	struct sqlite_store s = {.folder = (char *)(uintptr_t)folder, .lock_fd = -1};
-	int recorded;
-	sqlite3 *db = s.reader[QUEUE_STATE] =
-		open_whole(folder, "state.db", &sqlite_state_schema, &recorded, why);
-
-	if (!db)
-		return -1;
-	int rc = load_key(&s) == KEY_FITS ? lower_state(&s, recorded) : -1;
-
-	if (rc == -1)
-		sqlite_why(why, "state.db", db);
-	seal_key_clear(&s.key);
-	close_keeping_log(db);
-	return rc;
-}
-
-int archive_renumber(const char *folder, int64_t now_wall_ms, char why[WHY_SIZE])
-{
-	/* The backup may have any schema. These columns are in the first one, and later ones have defaults. */
-	static const char *const insert =
-		"INSERT INTO event(sequence, type, alert, wall_ms, document) "
-		"SELECT coalesce(max(sequence), 0) + ?1, 'coordinator.restored', "
-		"zeroblob(16), ?2, json_object('type', 'coordinator.restored', 'timestamp', ?3, "
-		"'data', json_object()) FROM event";
-	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file), now[TIME_TEXT_SIZE];
-	sqlite3_stmt *stmt = NULL;
-	sqlite3 *db = NULL;
-	int rc = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
-
-	if (rc == SQLITE_OK)
-		rc = sqlite3_prepare_v2(db, insert, -1, &stmt, NULL);
-	if (rc == SQLITE_OK) {
-		time_format(now_wall_ms, now);
-		(void)sqlite3_bind_int64(stmt, 1, NUMBERS_LEFT_OUT);
-		(void)sqlite3_bind_int64(stmt, 2, now_wall_ms);
-		(void)sqlite3_bind_text(stmt, 3, now, -1, SQLITE_STATIC);
-		rc = sqlite3_step(stmt);
-	}
-	sqlite3_finalize(stmt);
-	if (rc != SQLITE_DONE)
-		sqlite_why(why, path, db);
-	sqlite3_close(db);
-	free(path);
-	return rc == SQLITE_DONE ? 0 : -1;
 }
