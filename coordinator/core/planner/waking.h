@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * When an alert informs, and when it may wake: the tables of docs/waking-reference.md as functions. Pure. The
+ * When an alert informs, and when it may wake: the table of docs/waking.md as functions. Pure. The
  * planner adds the delays of the routes.
  */
 #ifndef QUORATE_CORE_WAKING_H
