@@ -142,7 +142,8 @@ def test_export_law(lab: Lab) -> None:
     """Random changes from a fixed seed (or SEED); the export applies without a change, and moves the installation or lists what it cannot."""
     dice, receiver, accepted = random.Random(choose_seed()), Receiver(lab), collections.Counter()
     here = Installation(lab, receiver, "first")
-    for step in range(1, 301 if os.environ.get("FULL") else 151):
+    least = 300 if os.environ.get("FULL") else 150
+    for step in range(1, 1501):  # some seeds need more steps until each kind has been accepted
         choices = changes(dice, here)
         kind = dice.choices(list(choices), [WEIGHTS.get(kind, 1) for kind in choices])[0]
         change = choices[kind]
@@ -157,7 +158,10 @@ def test_export_law(lab: Lab) -> None:
             exported = applies_unchanged(here, f"step {step}, {change}")
         if step % 50 == 0:
             moves(here, Installation(lab, receiver, f"copy-{step}"), exported)
-    equal([kind for kind in choices if not accepted[kind] and kind != "remove organization"], [], "kinds of changes that were never accepted")
+            missing = [kind for kind in choices if not accepted[kind] and kind != "remove organization"]
+            if step >= least and not missing:
+                break
+    equal(missing, [], "kinds of changes that were never accepted")
 
 
 @needs(seconds=5)
