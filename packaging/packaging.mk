@@ -54,7 +54,7 @@ previous-packages: hosts
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages "$$(tail -n 1 tests/released | cut -d' ' -f1)"
 e2e-upgrade: previous-packages
 	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade hosts_upgrade_postgresql
-e2e-journey: previous-packages
+e2e-journey: all previous-packages
 	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 hosts_journey hosts_journey_ansible hosts_external_coordinator hosts_ordinary_changes
 e2e-ansible: hosts static
 	+$(Q)MAKE="$(MAKE)" FULL=1 sh tests/released.sh --packages
