@@ -76,7 +76,7 @@ def test_page_quickstart(lab: Lab) -> None:
 
 @needs("netns", "root", "peers", "ntfy", "slow", seconds=20)
 def test_page_phone(lab: Lab) -> None:
-    """docs/quickstart.md: a real ntfy, under the public server's name, gets the test alert, and then an outage of the README's monitor."""
+    """docs/quickstart.md: a real ntfy, under the public server's name, gets the test alert, and then an outage of the README's monitors."""
     _, certificate, key = certificates(lab, names="DNS:ntfy.sh,DNS:example.com,DNS:*.example.com")  # the machine's world takes the same
     m = installed(lab)
     run(*m.world.site.prefix, "ip", "address", "add", f"{PUBLIC}/32", "dev", "lo")
@@ -102,7 +102,7 @@ def test_page_phone(lab: Lab) -> None:
     m.world.nginx.stop()
     write(os.path.join(m.home, "shop.yml"), next(text for _, language, text in blocks("README.md") if text.startswith("monitors:")))
     m.sh("quorate apply -f shop.yml", "README.md")
-    equal(wait_for(lambda: priorities("shop has been down"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
+    equal(wait_for(lambda: priorities("has been down"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
 
 
 @needs("netns", "root", "peers", "slow", seconds=25)
