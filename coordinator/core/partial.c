@@ -127,6 +127,7 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	if (!is_round)
 		count(p, fails, begins_run);
 	p->has_recurred &= is_fresh(p);
+	p->is_assumed &= fails || p->sum <= SUM_ASSUMED;
 	p->by_chance = (int16_t)(fails ? larger(p->by_chance - 1, 0) : longest_chance_run(w, p));
 }
 
@@ -249,7 +250,7 @@ bool partial_has_alert(const struct watch *w)
 bool partial_has_figures(const struct watch *w)
 {
 	return partial_of(w)->checks >= SHOWN_CHECKS_MIN && partial_goes_on(w) &&
-	       partial_of(w)->failed > 0;
+	       partial_of(w)->failed > 0 && !partial_of(w)->is_assumed;
 }
 
 void partial_resume(struct watch *w, int64_t now_ms)
@@ -299,7 +300,10 @@ static bool is_over(const struct watch *w, const struct partial *p, int64_t now_
 	if (p->phase <= PARTIAL_SUSPECTED &&
 		(is_whole_outage(w, now_ms) || (p->sum == 0 && p->successes >= UNFOUNDED_CHECKS)))
 		return true;
-	return p->successes >= PARTIAL_OVER_CHECKS && now_ms >= calm_at(w, p) && !w->down;
+	bool needs_no_checks =
+		p->is_assumed && !sampling_rests(&watch_timing(w)->sampling.rest, now_ms);
+	return (needs_no_checks || p->successes >= PARTIAL_OVER_CHECKS) &&
+	       now_ms >= calm_at(w, p) && !w->down;
 }
 
 static bool lacks_samples(const struct watch *w, const struct partial *p, int64_t now_ms)
@@ -361,8 +365,10 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 	/* The down alert takes over. Its first successes may only mean that the outage is partial again, so some evidence stays. */
 	if (w->down && recheck_await(w, partial_total_due_at(w), s->now_ms)) {
 		p->phase = lesser(p->phase, PARTIAL_LIKELY);
-		p->sum = (int16_t)lesser(p->sum, SUM_ASSUMED);
+		if (p->phase == PARTIAL_LIKELY || p->sum > SUM_ASSUMED)
+			p->sum = SUM_ASSUMED;
 		p->checks = p->failed = 0;
+		p->is_assumed = true;
 		outage_clock_follow_partial(w, false, s->now_ms);
 		return;
 	}
