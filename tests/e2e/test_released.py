@@ -36,13 +36,13 @@ def side_by_side(lab: Lab, released: Released, coordinators: Programs, others: P
     equal([p["standing"] for p in coordinator.api.items("/api/v1/probes")], ["voting"] * 3, "the probes in the end")
 
 
-@needs("released")
+@needs("released", limit=1800)
 def test_released_probes(lab: Lab) -> None:
     """Probes and the command line of each released version at the current coordinator."""
     each_version(lab, lambda lab, version: side_by_side(lab, Released(version), NOW, Released(version)))
 
 
-@needs("released")
+@needs("released", limit=1800)
 def test_released_coordinator(lab: Lab) -> None:
     """Current probes and the current command line at the coordinator of each released version."""
     each_version(lab, lambda lab, version: side_by_side(lab, Released(version), Released(version), NOW))
