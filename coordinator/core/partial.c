@@ -18,9 +18,10 @@
 #define HOLD_CHECKS                                                                                \
 	7 /* of one voter; slightly more than an interval, for a monitor that gets no samples */
 #define MEMORY_HOLDS     4
-#define UNFOUNDED_CHECKS 20 /* successes in a row that end a suspicion */
-#define UNSAMPLED_CHECKS 12 /* the same for its samples */
-#define RECHECK_GAP_MS   4000
+#define UNFOUNDED_CHECKS 20   /* successes in a row that end a suspicion */
+#define UNSAMPLED_CHECKS 12   /* the same for its samples */
+#define RECHECK_GAP_MS   1500 /* for each check of a round */
+#define RECHECK_LEAD_MS  30000
 #define PATHS_MIN        3
 #define SHOWN_CHECKS_MIN 10
 #define SHOWN_CHECKS_MAX 400
@@ -372,11 +373,13 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 		outage_clock_follow_partial(w, false, s->now_ms);
 		return;
 	}
-	/* Without samples, scheduled checks would need many minutes to rule out chance. */
+	/* Without samples, scheduled checks would not rule out chance in time. */
+	int64_t gap_ms = (int64_t)w->n_voters * RECHECK_GAP_MS;
+	int64_t lead_ms = lesser((int64_t)p->by_chance * RECHECK_GAP_MS, RECHECK_LEAD_MS);
 	if (w->down && p->by_chance > 0)
 		(void)recheck_await(w,
-			larger(p->worked_at_ms + partial_steady_ms(w),
-				p->failed_at_ms + RECHECK_GAP_MS),
+			larger(p->worked_at_ms + partial_steady_ms(w) - lead_ms,
+				p->failed_at_ms + gap_ms),
 			s->now_ms);
 	outage_clock_follow_partial(w, fills(w, s, p), s->now_ms);
 	int64_t reached = phase_reached(w, p);

@@ -111,7 +111,9 @@ static struct scn_view look(struct sim_probe *p, int monitor)
 		return p->lie;
 	if (p->flaps && p->checks % 2 == 0)
 		return (struct scn_view){.verdict = VERDICT_DOWN, .reason = REASON_TCP_RESET};
-	if (view.every > 0 && rng_next(&sight->rng) % (uint64_t)view.every != 0)
+	if (view.every > 0 && (view.in_turn ? (uint64_t)p->checks : rng_next(&sight->rng)) %
+					      (uint64_t)view.every !=
+				      0)
 		return works;
 	if (view.limit_ms > 0 && clock_now_ms() - target->served_at_ms >= view.limit_ms) {
 		target->served_at_ms = clock_now_ms();

@@ -16,6 +16,7 @@ static struct scn_view now_and_then(struct reader *r, struct scn_view view)
 	if (reader_accept(r, "one")) {
 		reader_need(r, "in");
 		view.every = reader_number(r);
+		view.in_turn = reader_accept(r, "round-robin");
 	} else if (reader_accept(r, "above")) {
 		reader_need(r, "one");
 		reader_need(r, "per");
