@@ -301,8 +301,7 @@ static bool is_over(const struct watch *w, const struct partial *p, int64_t now_
 	if (p->phase <= PARTIAL_SUSPECTED &&
 		(is_whole_outage(w, now_ms) || (p->sum == 0 && p->successes >= UNFOUNDED_CHECKS)))
 		return true;
-	bool needs_no_checks =
-		p->is_assumed && !sampling_rests(&watch_timing(w)->sampling.rest, now_ms);
+	bool needs_no_checks = p->is_assumed && p->failed == 0;
 	return (needs_no_checks || p->successes >= PARTIAL_OVER_CHECKS) &&
 	       now_ms >= calm_at(w, p) && !w->down;
 }

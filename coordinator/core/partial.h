@@ -44,7 +44,7 @@ struct partial {
 	int16_t successes; /* in a row */
 	int16_t by_chance; /* so many further failures in a row would not show that the outage is total */
 	bool has_recurred; /* a suspicion rests on more than one run, and deserves samples */
-	bool is_assumed; /* it became total, and has not shown since that it is partial again; wake_after alone ends it */
+	bool is_assumed;   /* it became total, and has not shown since that it is partial again */
 
 	/* For the words of the alert. */
 	int16_t checks, failed;
