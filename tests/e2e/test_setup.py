@@ -94,15 +94,15 @@ def test_page_phone(lab: Lab) -> None:
     shown = m.sh("exec 2>&1\n" + test, PAGE)
     check("accepted" in shown, shown)
 
-    def priorities(words: str) -> list[int]:
+    def priorities(pattern: str) -> list[int]:
         messages = map(json.loads, m.sh(f"/usr/bin/curl -s 'https://ntfy.sh/{topic}/json?poll=1'", "the topic").splitlines())
-        return [message.get("priority", 3) for message in messages if words in message.get("message", "")]
+        return [message.get("priority", 3) for message in messages if re.search(pattern, message.get("message", ""))]
 
     equal(wait_for(lambda: priorities("This is a test"), "the test alert"), [5], "the priority of the test alert")
     m.world.nginx.stop()
     write(os.path.join(m.home, "shop.yml"), next(text for _, language, text in blocks("README.md") if text.startswith("monitors:")))
     m.sh("quorate apply -f shop.yml", "README.md")
-    equal(wait_for(lambda: priorities("has been down"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
+    equal(wait_for(lambda: priorities(r"shop has been down|Critical: .*\bshop\b"), "the outage", 120)[0], 2, "the priority of the first message, which is quiet")
 
 
 @needs("netns", "root", "peers", "slow", seconds=25)
