@@ -21,7 +21,6 @@
 #define UNFOUNDED_CHECKS 20   /* successes in a row that end a suspicion */
 #define UNSAMPLED_CHECKS 12   /* the same for its samples */
 #define RECHECK_GAP_MS   1500 /* for each check of a round */
-#define RECHECK_LEAD_MS  30000
 #define PATHS_MIN        3
 #define SHOWN_CHECKS_MIN 10
 #define SHOWN_CHECKS_MAX 400
@@ -372,9 +371,10 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 		outage_clock_follow_partial(w, false, s->now_ms);
 		return;
 	}
-	/* Without samples, scheduled checks would not rule out chance in time. */
+	/* Without samples, scheduled checks would not rule out chance in time. Rechecks before wake_after would be too many. */
 	int64_t gap_ms = (int64_t)w->n_voters * RECHECK_GAP_MS;
-	int64_t lead_ms = lesser((int64_t)p->by_chance * RECHECK_GAP_MS, RECHECK_LEAD_MS);
+	int64_t spare_ms = larger(partial_steady_ms(w) - outage_clock_wait_ms(w), 0);
+	int64_t lead_ms = lesser((int64_t)p->by_chance * RECHECK_GAP_MS, spare_ms);
 	if (w->down && p->by_chance > 0)
 		(void)recheck_await(w,
 			larger(p->worked_at_ms + partial_steady_ms(w) - lead_ms,
