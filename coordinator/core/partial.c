@@ -68,7 +68,7 @@ static bool follow_run(const struct watch *w, struct watch_voter *v, const struc
 	return fails;
 }
 
-static void count(struct partial *p, bool fails, bool begins_run)
+static void count_share(struct partial *p, bool fails)
 {
 	if (p->checks == SHOWN_CHECKS_MAX) {
 		p->checks /= 2;
@@ -76,6 +76,10 @@ static void count(struct partial *p, bool fails, bool begins_run)
 	}
 	p->checks++;
 	p->failed = (int16_t)(p->failed + fails);
+}
+
+static void count(struct partial *p, bool fails, bool begins_run)
+{
 	if (begins_run)
 		p->sum = (int16_t)lesser(p->sum + RUN_WEIGHT, SUM_MAX);
 	if (!fails) {
@@ -124,6 +128,9 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	} else {
 		p->worked_at_ms = larger(p->worked_at_ms, vote->started_at_ms);
 	}
+	/* The rounds of a single voter overload nothing, and may get all the good turns of a balancer. */
+	if (!is_round || w->n_voters == 1)
+		count_share(p, fails);
 	if (!is_round)
 		count(p, fails, begins_run);
 	p->has_recurred &= is_fresh(p);

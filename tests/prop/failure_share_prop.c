@@ -357,6 +357,22 @@ static void test_lasting_packet_loss_is_one_warning(void **state UNUSED)
 	}
 }
 
+/* A failed check and its two confirmations are one turn of this balancer, so the next scheduled check fails too. */
+static void test_one_probe_measures_the_share_of_a_balancer(void **state UNUSED)
+{
+	struct stage s;
+
+	for (int run = 0; run < 20; run++) {
+		start(&s, 1, 10000, run);
+		s.k.w->wake = (struct planner_wake){true, 20000};
+		play(&s, (struct target){.back_ends = 3}, 5 * MINUTE_MS);
+		const struct partial *p = partial_of(s.k.w);
+		assert_true(p->checks > 0);
+		assert_in_range(100 * p->failed / p->checks, 25, 40);
+		kit_clear(&s.k);
+	}
+}
+
 /* ---- the table of requests in docs/quorum.md */
 
 static int requests_in(struct stage *s, struct target target, int minutes)
@@ -405,6 +421,7 @@ int main(void)
 		cmocka_unit_test(test_the_alert_hides_no_other),
 		cmocka_unit_test(test_stated_thresholds_close_the_alert),
 		cmocka_unit_test(test_lasting_packet_loss_is_one_warning),
+		cmocka_unit_test(test_one_probe_measures_the_share_of_a_balancer),
 		cmocka_unit_test(test_requests_are_few),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
