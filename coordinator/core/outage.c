@@ -44,8 +44,10 @@ static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
 	unsigned kinds = is_certificate_unsupported(w, now_ms) ? 1U << ALERT_CERTIFICATE : 0;
 
 	/* A partial outage stays open for minutes after its repair. */
-	if (partial_has_alert(w) && partial_of(w)->successes > 0 &&
-		now_ms - partial_of(w)->failed_at_ms > partial_steady_ms(w))
+	const struct partial *p = partial_of(w);
+	if (partial_has_alert(w) &&
+		(p->phase < PARTIAL_OUTAGE ||
+			(p->successes > 0 && now_ms - p->failed_at_ms > partial_steady_ms(w))))
 		kinds |= 1U << ALERT_FAILURES;
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (w->damper[kind].holds && w->slot[kind].since_ms == 0)
@@ -84,7 +86,7 @@ static bool is_offline(const struct watch *w)
 
 enum alert_kind outage_carrier(const struct watch *w)
 {
-	if (partial_has_alert(w))
+	if (partial_is_carrier(w))
 		return ALERT_FAILURES;
 	if (w->slot[ALERT_DOWN].open)
 		return ALERT_DOWN;
@@ -120,7 +122,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 {
 	const struct worsening *n = &watch_timing(w)->worsening;
 	bool several = is_up_after_several(w);
-	int reason = partial_has_alert(w) ? partial_of(w)->reason : (int)n->reason;
+	int reason = partial_is_carrier(w) ? partial_of(w)->reason : (int)n->reason;
 	struct outage o = {.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,

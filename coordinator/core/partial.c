@@ -243,7 +243,7 @@ bool partial_goes_on(const struct watch *w)
 {
 	const struct partial *p = partial_of(w);
 
-	return p->phase == PARTIAL_OUTAGE ||
+	return p->phase == PARTIAL_OUTAGE || partial_has_alert(w) ||
 	       (p->sum >= LIKELY_OF(SUM_FULL) &&
 		       (p->phase == PARTIAL_LIKELY || outage_clock_partial_at(w) != 0));
 }
@@ -252,6 +252,12 @@ bool partial_has_alert(const struct watch *w)
 {
 	return w->slot[ALERT_FAILURES].severity == SEVERITY_CRITICAL &&
 	       failure_share_of(w)->has_alert;
+}
+
+bool partial_is_carrier(const struct watch *w)
+{
+	return partial_has_alert(w) &&
+	       (partial_of(w)->phase == PARTIAL_OUTAGE || !(w->down || w->slot[ALERT_DOWN].open));
 }
 
 bool partial_has_figures(const struct watch *w)
@@ -345,7 +351,7 @@ static enum partial_phase phase_reached(const struct watch *w, const struct part
 		       : PARTIAL_LIKELY;
 }
 
-void partial_follow(struct watch *w, const struct evaluation *s)
+void partial_follow(struct watch *w, struct evaluation *s)
 {
 	struct watch_timing *t = &watch_notes(w)->timing;
 	struct partial *p = &t->partial;
@@ -389,6 +395,8 @@ void partial_follow(struct watch *w, const struct evaluation *s)
 			s->now_ms);
 	outage_clock_follow_partial(w, fills(w, s, p), s->now_ms);
 	int64_t reached = phase_reached(w, p);
+	if (reached > p->phase && partial_has_alert(w)) /* people last heard of a recovery */
+		worsening_report(w, s, ALERT_FAILURES, 0)->reason = p->reason;
 	p->phase = larger(p->phase, reached);
 }
 

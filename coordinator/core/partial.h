@@ -62,6 +62,8 @@ const struct partial *partial_of(const struct watch *w);
 bool partial_goes_on(const struct watch *w);
 /* Whether the `failures` alert has become critical for a partial outage. */
 bool partial_has_alert(const struct watch *w);
+/* That alert yields to a total outage, but stays open to take the episode back: between two alerts, a restart would end it. */
+bool partial_is_carrier(const struct watch *w);
 /* Whether it has counted enough checks to state a share. */
 bool partial_has_figures(const struct watch *w);
 /* The time after which equal results are no chance: wake_after, but at least about an interval. */
@@ -82,7 +84,7 @@ bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s);
 /* Whether a run that began after AFTER_MS looks like a broken path, but could be a dead back end whose turn always meets one voter. */
 bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms);
 /* In each evaluation, after `down` may have changed. */
-void partial_follow(struct watch *w, const struct evaluation *s);
+void partial_follow(struct watch *w, struct evaluation *s);
 void partial_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 #endif

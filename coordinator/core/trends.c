@@ -94,7 +94,8 @@ static void judge_partial(const struct watch *w, struct alert_signal *signal)
 		partial_of(w)->successes == 0 && partial_of(w)->failed_at_ms > w->decided_at_ms;
 
 	if (partial_has_alert(w))
-		*signal = (struct alert_signal){.clear = !is_outage, .superseded = w->down};
+		*signal = (struct alert_signal){
+			.clear = partial_of(w)->phase < PARTIAL_LIKELY, .superseded = w->down};
 	else if (partial_of(w)->phase < PARTIAL_LIKELY || !partial_has_figures(w))
 		return;
 	else if (is_outage && has_just_failed && !has_carrier && !watch_is_blocked(w))

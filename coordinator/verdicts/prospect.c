@@ -75,7 +75,7 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 		return WAKING_NO_OUTAGE;
 	const struct watch *w = wd->w;
 	bool is_down = watch_explain(w, now_ms, NULL, &tally) == DECISION_DOWN || w->down;
-	bool is_partial = partial_has_alert(w) ||
+	bool is_partial = partial_is_carrier(w) ||
 			  (partial_goes_on(w) && outage_clock_partial_at(w) != 0 && !w->down);
 	if (!is_down && !is_partial && tally.down == 0 && !w->slot[ALERT_UNDETERMINED].open)
 		return WAKING_NO_OUTAGE;

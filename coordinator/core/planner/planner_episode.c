@@ -90,7 +90,9 @@ void planner_follow_episode(struct planner_pass *r)
 	r->unbroken_wall_ms = unbroken_since(r, e);
 	r->result.unbroken = r->unbroken_wall_ms != 0;
 	e->was_total |= r->result.unbroken && r->alert->outage.clock.total_at_ms != 0;
-	e->was_total &= !outage_is_partial_in(r->alert->kind); /* people take it for partial now */
+	if (outage_is_partial_in(r->alert->kind) &&
+		outage_supports(&r->alert->outage, r->alert->kind))
+		e->was_total = false; /* people take it for partial now */
 	if (r->result.unbroken || is_being_acknowledged(r)) {
 		e->resumed_wall_ms = 0;
 		e->known_wall_ms = r->now_wall_ms;
