@@ -70,10 +70,13 @@ static void find_ancestors(struct watched_monitor *wd, const struct registered *
 	}
 }
 
+/* Must precede each use of the ancestors, since a change may have freed one. */
 static void find_families(struct verdicts *v)
 {
 	struct watched_monitor *wd, *next;
 
+	if (v->parents_known)
+		return;
 	v->parents_known = true;
 	DL_FOREACH_SAFE2(v->relatives, wd, next, next_relative)
 	{
@@ -123,8 +126,7 @@ void parents_hold(struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct watched_monitor *which;
 
-	if (!wd->v->parents_known)
-		find_families(wd->v);
+	find_families(wd->v);
 	watch_block(wd->w, judge(wd, &which), now_ms);
 }
 
@@ -134,8 +136,7 @@ const struct id *parents_down(struct watched_monitor *wd)
 
 	if (!wd->has_parents)
 		return NULL;
-	if (!wd->v->parents_known)
-		find_families(wd->v);
+	find_families(wd->v);
 	return judge(wd, &which) == BLOCK_PARENT ? &which->id : NULL;
 }
 
@@ -180,6 +181,7 @@ static void list_held(struct watched_monitor *wd)
 
 void parents_follow(struct watched_monitor *wd, bool held_children, bool was_looking)
 {
+	find_families(wd->v);
 	if (wd->n_ancestors > 0) {
 		ask_parents(wd);
 		list_held(wd);
@@ -216,8 +218,7 @@ json_t *parents_explain(struct watched_monitor *wd)
 	const struct watched_monitor *which;
 	enum watch_block block;
 
-	if (!wd->v->parents_known)
-		find_families(wd->v);
+	find_families(wd->v);
 	block = judge(wd, &which);
 	if (which)
 		return held_by(wd, which, block == BLOCK_PARENT);
