@@ -335,6 +335,20 @@ static enum alert_outcome acknowledge_episode(
 	return ALERT_SAME;
 }
 
+/* The alert of a partial outage stays open when that becomes total, and its page still stands for the whole incident. */
+static void acknowledge_total(
+	struct alerts *a, const struct open_alert *alert, const struct alert_act *act)
+{
+	if (!outage_is_partial_in(alert->kind) || !alert->history || episodes_is_open(alert))
+		return;
+	struct open_alert *total = episodes_holder(
+		a, alert->kind, &alert->subject, alert->history->episode.woken_wall_ms);
+	if (!total || !total->doc.case_id || !has_effect(total, act->verb, act->by_customer))
+		return;
+	alert_log(total, event_type_names[EVENT_ACKNOWLEDGED], NULL, act->by);
+	alert_commit(a, total, carry_out(a, total, act), NULL, NULL);
+}
+
 enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
 	json_t **document, char why[ALERT_WHY_SIZE], alert_done_fn done, void *arg)
 {
@@ -351,6 +365,8 @@ enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const st
 	commented = act->comment && !is_repeated(&alert->doc, act);
 	if (is_refused(a, alert, act, commented, why))
 		return ALERT_REFUSED;
+	if (act->verb == VERB_ACKNOWLEDGE)
+		acknowledge_total(a, alert, act);
 	type = has_effect(alert, act->verb, act->by_customer) ? carry_out(a, alert, act)
 							      : EVENT_UNKNOWN;
 	if (commented)
