@@ -319,7 +319,7 @@ struct alert_plan plan_run(
 	plan.result = routing_run(in->routing, &in->alert, &h, wall_ms);
 	routing_forget(&in->alert);
 	struct planner_history *next = history_copy(&h);
-	shared_incidents_renew(alert, next, &in->alert.outage, plan.result.unbroken);
+	shared_incidents_renew(a, alert, next, &in->alert.outage);
 	list_messages(&plan, next);
 	plan.changed = show_time(&alert->doc.delayed_until_wall_ms, delayed_until(&h));
 	routing_clear_history(&h);

@@ -17,6 +17,7 @@
 struct shared_incident {
 	int64_t key, opened_wall_ms;
 	int64_t renewed_wall_ms;    /* 0: not since the last wake-up became owed */
+	int64_t worse_wall_ms;      /* the newest page for a total outage on its host */
 	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
 	bool is_partial;            /* a partial outage has been among them */
 	char *host;                 /* "": they have several */
@@ -126,9 +127,23 @@ static bool page_stands_for(const struct outage *o, int64_t paged_wall_ms, int64
 	       paged_wall_ms >= MAX(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
 }
 
-void shared_incidents_renew(const struct open_alert *alert, struct planner_history *next,
-	const struct outage *o, bool is_unbroken)
+/* A partial outage can open several incidents for one host, but it becomes total only once. */
+static void note_worse(struct shared_incident *incident, bool for_host, int64_t wall_ms)
 {
+	const struct cause_member *own = &incident->member;
+
+	incident->worse_wall_ms = wall_ms;
+	for (const struct cause_member *m = own->next; for_host && m && m != own; m = m->next)
+		((struct shared_incident *)m->owner)->worse_wall_ms = wall_ms;
+}
+
+void shared_incidents_renew(const struct alerts *a, const struct open_alert *alert,
+	struct planner_history *next, const struct outage *o)
+{
+	/* The wake-up for a total outage may have waited for a recheck. */
+	const struct episode *e = &next->episode;
+	bool is_unbroken = e->was_total && e->known_wall_ms > e->woken_wall_ms &&
+			   next->run_wall_ms - e->known_wall_ms < MINUTE_MS;
 	int64_t total_wall_ms = is_unbroken && o->clock.total_at_ms != 0
 					? clock_to_wall_ms(o->clock.total_at_ms)
 					: INT64_MAX;
@@ -141,11 +156,18 @@ void shared_incidents_renew(const struct open_alert *alert, struct planner_histo
 			continue;
 		int64_t paged_wall_ms = share->incident->renewed_wall_ms;
 		if (paged_wall_ms >= total_wall_ms ||
+			share->incident->worse_wall_ms >=
+				MAX(total_wall_ms, next->run_wall_ms - JOIN_LATE_MS) ||
 			(share->is_owed && page_stands_for(o, paged_wall_ms, next->run_wall_ms))) {
 			own->due = MESSAGE_OPENING;
 			own->invites = false;
 		} else {
 			share->incident->renewed_wall_ms = next->run_wall_ms;
+			if (is_unbroken)
+				note_worse(share->incident,
+					*causes_host(alert) &&
+						notify_shares_incidents(a->notify, own->channel),
+					next->run_wall_ms);
 		}
 	}
 }

@@ -15,11 +15,11 @@
 void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o);
 /*
  * A further wake-up resolves its incident and triggers it again. That page stands for all members whose wake-up was owed by then, so
- * theirs become openings, which only trigger. So does the wake-up for an outage that was total by then, if it IS_UNBROKEN now.
+ * theirs become openings, which only trigger. So does the wake-up for an outage that was total by then, also in another incident of its host.
  * NEXT is the result of a run, and is about to become the history of ALERT.
  */
-void shared_incidents_renew(const struct open_alert *alert, struct planner_history *next,
-	const struct outage *o, bool is_unbroken);
+void shared_incidents_renew(const struct alerts *a, const struct open_alert *alert,
+	struct planner_history *next, const struct outage *o);
 /* To be called when the history or the state of ALERT has changed. Without a history, it leaves its incidents. */
 void shared_incidents_count(struct alerts *a, struct open_alert *alert);
 /* The `incident` of a message about ALERT to CHANNEL, a new reference; NULL: it shares none. */
