@@ -70,6 +70,8 @@ static int64_t total_at(const struct watch *w, int64_t from_ms)
 	int64_t worked_ms = outage_clock_worked_at(w), run_ms = 0;
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
 		run_ms = v->is_in_run ? newer(v->changed_at_ms, run_ms) : run_ms;
+	if (is_after(partial_of(w)->resumed_at_ms, worked_ms)) /* the runs are not stored */
+		run_ms = worked_ms + 1;
 	return is_after(from_ms, worked_ms) ? from_ms : is_after(run_ms, worked_ms) ? run_ms : 0;
 }
 

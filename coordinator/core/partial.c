@@ -28,6 +28,7 @@
 /* With these, less than one run of failures in a million is longer by chance, at any share. */
 #define CHANCE_RUN_MIN      6
 #define CHANCE_RUN_PER_ODDS 16
+#define CHANCE_RUN_UNKNOWN  70 /* a restart has lost the share, so 80 % is assumed */
 
 const struct partial *partial_of(const struct watch *w)
 {
@@ -98,6 +99,8 @@ static int64_t longest_chance_run(const struct watch *w, const struct partial *p
 {
 	const struct sampling *n = &watch_timing(w)->sampling;
 
+	if (p->resumed_at_ms != 0 && p->checks < PARTIAL_OVER_CHECKS)
+		return CHANCE_RUN_UNKNOWN;
 	if (p->sum >= LIKELY_OF(SUM_FULL))
 		return CHANCE_RUN_MIN +
 		       CHANCE_RUN_PER_ODDS * p->failed / (p->checks - p->failed + 1);
@@ -273,8 +276,10 @@ void partial_resume(struct watch *w, int64_t now_ms)
 	if (p->phase == PARTIAL_NONE)
 		return;
 	p->phase = lesser(p->phase, PARTIAL_OUTAGE);
-	p->resumed_at_ms = now_ms;
-	p->failed_at_ms = p->worked_at_ms = now_ms;
+	p->resumed_at_ms = p->failed_at_ms = now_ms;
+	p->worked_at_ms = p->worked_at_ms != 0 ? p->worked_at_ms : now_ms;
+	p->by_chance = CHANCE_RUN_UNKNOWN;
+	p->has_recurred = true;
 	p->sum = p->phase >= PARTIAL_LIKELY ? SUM_ASSUMED : 0;
 }
 

@@ -153,6 +153,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_OUTAGE_CLOCK, "partial_level_ms", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "partial_since_wall_ms", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "partial_phase", SINCE_ANY},
+	{STORE_OUTAGE_CLOCK, "partial_worked_wall_ms", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "unsteady", SINCE_ANY},
 	{STORE_OUTAGE_CLOCK, "muted", SINCE_ANY},
 };

@@ -24,6 +24,7 @@ static const struct member {
 	{"partial_until_wall_ms", MEMBER_INSTANT, AT(clock.partial.until_ms)},
 	{"partial_level_ms", MEMBER_DURATION, AT(clock.partial.level_ms)},
 	{"partial_since_wall_ms", MEMBER_INSTANT, AT(partial.since_ms)},
+	{"partial_worked_wall_ms", MEMBER_INSTANT, AT(partial.worked_at_ms)},
 	{"partial_phase", MEMBER_NUMBER, AT(partial.phase)},
 	{"severe_wall_ms", MEMBER_INSTANT, AT(worsening.severe_since_ms)},
 	{"recovered_wall_ms", MEMBER_INSTANT, AT(worsening.recovered_at_ms)},
@@ -40,6 +41,10 @@ static int64_t get(const struct watch_timing *t, const struct member *m)
 {
 	const void *at = (const char *)t + m->offset;
 
+	/* Only a total outage needs the last success, and storing each one would be too many writes. */
+	if (at == &t->partial.worked_at_ms &&
+		(t->clock.failing.from_ms == 0 || t->partial.phase == PARTIAL_NONE))
+		return 0;
 	return m->type == MEMBER_FLAG ? *(const bool *)at : *(const int64_t *)at;
 }
 
