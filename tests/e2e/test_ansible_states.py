@@ -6,6 +6,7 @@ import os
 import runpy
 import shutil
 import subprocess
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -17,6 +18,8 @@ from playbook import environment
 from test_join import Joined, add, standing
 
 needs_token = runpy.run_path(os.path.join(ROOT, "ansible/plugins/filter/needs_token.py"))["needs_token"]
+
+JOINS = threading.Semaphore(4)  # with sanitizers, all joins at once can time out on a busy machine
 
 # What happened, the state before the run, what the run does, and the state after it.
 ROWS = (
@@ -62,7 +65,9 @@ class Case:
         return next((p["standing"] for p in self.c.api.items("/api/v1/probes") if p["name"] == self.name), None)
 
     def start(self) -> None:
-        equal(self.host.join(self.line).returncode, 0, "join")
+        with JOINS:
+            done = self.host.join(self.line)
+        equal(done.returncode, 0, f"join: {done.stderr}")
         self.host.start()
         wait_for(lambda: standing(self.c, self.name) != "never-seen", f"{self.name} to connect")
 
