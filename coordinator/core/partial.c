@@ -185,9 +185,11 @@ static bool is_quorum_unsteady(
 	       shared_fault_of(w, ballots, fates).place == SHARED_NOTHING;
 }
 
-/* Whether a confirmed outage explains all recent runs. */
+/* Whether a confirmed outage explains all recent runs. Those before a restart are unknown. */
 static bool is_whole_outage(const struct watch *w, int64_t now_ms)
 {
+	if (partial_of(w)->resumed_at_ms != 0 && partial_of(w)->by_chance > 0)
+		return false;
 	for (int i = 0; w->down && i < w->n_voters; i++)
 		if (recent_runs(w, &w->voter[i], now_ms) == UNSTEADY_RUNS)
 			return false;
