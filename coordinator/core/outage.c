@@ -157,8 +157,8 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 
 	o.clock = o.clock_of_votes;
 	int64_t worked_ms = outage_clock_worked_at(w);
-	o.follows_success = worked_ms != 0 && worked_ms != partial_of(w)->resumed_at_ms &&
-			    o.clock.total_at_ms - worked_ms < 2 * watch_fresh_ms(&w->rule);
+	o.follows_success =
+		worked_ms != 0 && o.clock.total_at_ms - worked_ms < 2 * watch_fresh_ms(&w->rule);
 	outage_set_carrier(&o, outage_carrier(w));
 	return o;
 }

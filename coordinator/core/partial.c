@@ -279,7 +279,6 @@ void partial_resume(struct watch *w, int64_t now_ms)
 		return;
 	p->phase = lesser(p->phase, PARTIAL_OUTAGE);
 	p->resumed_at_ms = p->failed_at_ms = now_ms;
-	p->worked_at_ms = p->worked_at_ms != 0 ? p->worked_at_ms : now_ms;
 	p->by_chance = CHANCE_RUN_UNKNOWN;
 	p->has_recurred = true;
 	p->sum = p->phase >= PARTIAL_LIKELY ? SUM_ASSUMED : 0;
@@ -377,7 +376,8 @@ void partial_follow(struct watch *w, struct evaluation *s)
 	if (is_over(w, p, s->now_ms)) {
 		*p = (struct partial){.since_ms = s->now_ms,
 			.failed_at_ms = p->failed_at_ms,
-			.worked_at_ms = p->worked_at_ms};
+			.worked_at_ms = p->worked_at_ms,
+			.resumed_at_ms = p->resumed_at_ms};
 		t->clock.partial = (struct outage_gauge){0};
 		return;
 	}
