@@ -350,6 +350,37 @@ static void close_alert(struct stage *s, int alert, int number)
 	json_decref(body);
 }
 
+static void only_a_retry_after_424_requests_the_log_of_apprise(void **state)
+{
+	static const struct {
+		const char *path, *response, *keys;
+		bool is_requested;
+	} rows[] = {
+		{"/notify/key", HTTP(424, ""), "\"headers\":{\"X-Team\":\"ops\"}", true},
+		{"/notify/key", HTTP(424, ""), "\"headers\":{\"x-apprise-log-level\":\"debug\"}",
+			false},
+		{"/notify/key", HTTP(500, ""), "\"headers\":{}", false},
+		{"/hook", HTTP(424, ""), "\"headers\":{}", false},
+	};
+	static const char line[] = "X-Apprise-Log-Level: info\r\n";
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct channel_sample apprise = {
+			.type = "webhook", .url_key = "webhook", .keys = rows[i].keys};
+		struct channel_conf conf = {0};
+		assert_int_equal(setup(state), 0);
+		struct stage *s = *state;
+		s->receiver.script = (const char *const[]){rows[i].response, NULL};
+		configure(s, &apprise, rows[i].path, &conf);
+		send_one(s, 1, 1);
+		test_advance_until(s->f->loop, s->receiver.n >= 2);
+		assert_null(strstr(s->receiver.request[0].head, line));
+		assert_int_equal(
+			strstr(s->receiver.request[1].head, line) != NULL, rows[i].is_requested);
+		teardown(state);
+		schema_clear(&channel_conf_schema, &conf);
+	}
+}
+
 static void a_single_apprise_service_loses_no_message(void **state)
 {
 	static const char *const digests[] = {"\"digest\":\"0s\"", "\"digest\":\"30s\""};
@@ -450,6 +481,7 @@ int main(void)
 		cmocka_unit_test(the_page_of_a_filter_pauses_no_channel),
 		cmocka_unit_test_setup_teardown(telegram_follows_a_new_id, setup, teardown),
 		cmocka_unit_test(apprise_goes_on_after_one_retry),
+		cmocka_unit_test(only_a_retry_after_424_requests_the_log_of_apprise),
 		cmocka_unit_test(a_single_apprise_service_loses_no_message),
 		cmocka_unit_test(apprise_loses_no_open_alert),
 		cmocka_unit_test(a_passed_test_sends_what_waits),

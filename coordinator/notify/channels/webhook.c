@@ -142,6 +142,16 @@ static bool has_several_services(const char *response)
 	return entry && strtol(entry + strlen("Notifying "), NULL, 10) > 1;
 }
 
+/* A server whose LOG_LEVEL is above INFO omits that entry unless it gets this header, which its own web page sends too. */
+static struct curl_slist *request_apprise_log(struct curl_slist *headers, const struct pairs *own)
+{
+	static const char name[] = "X-Apprise-Log-Level";
+	for (size_t i = 0; i < own->n; i++)
+		if (strcasecmp(own->item[i].name, name) == 0)
+			return headers;
+	return post_header(headers, mem_printf("%s: info", name));
+}
+
 /* Each retry repeats the message to the services that work, so only the first one comes soon. */
 static void judge_apprise_retry(const struct post_answer *answer, struct delivery_result *out)
 {
@@ -211,6 +221,8 @@ static struct delivery *webhook_start(
 		.body = body,
 		.timeout_ms = m->timeout_ms,
 		.judge = judge_for(w->options, m)};
+	if (post.judge == judge_apprise_retry)
+		post.headers = request_apprise_log(post.headers, &w->options->headers);
 	return post_start(w->curl, &post, done, arg);
 }
 
