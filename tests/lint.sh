@@ -1,6 +1,7 @@
 #!/bin/sh
 # usage: lint.sh SOURCE…   include layers, format, clang-tidy, Python, man pages, links. Says what is wrong, exits 1.
 # LINT=quick leaves out clang-tidy and ansible-lint. The objects in BUILD (default: build/quick) have to be current.
+# LINT=changed gives clang-tidy only the C files that differ from the newest release.
 # LINT_NODES is how far clang-tidy's analyzer looks into each function. The default is for every day and CI. A release
 # has four times as many, and `make check-all` has clang's own default.
 set -eu
@@ -47,8 +48,17 @@ unique_tags() { # no two headers of the programs define the same struct, union o
         }
         END { exit faults }'
 }
-# shellcheck disable=SC2086
-tidy() { sh tests/tidy_test.sh && /usr/bin/python3 tests/tidy.py $sources; }
+# The C files that have passed the deeper analysis of the newest release. None without its history, or if the checks have changed.
+released_sources() {
+    release=$(tail -n 1 tests/released | cut -d' ' -f2)
+    git diff --quiet "$release" -- .clang-tidy tests/analyzer tests/tidy.py 2>/dev/null || return 0
+    git ls-tree -r --name-only "$release" | grep '\.c$' | grep -vxF "$(git diff --name-only "$release" -- '*.c')"
+}
+# shellcheck disable=SC2046
+tidy() {
+    if [ "${LINT:-}" = changed ]; then released_sources; fi >$stamps/omitted
+    sh tests/tidy_test.sh && /usr/bin/python3 tests/tidy.py $(echo "$sources" | grep -vxFf $stamps/omitted)
+}
 man_pages() {
     for page in docs/man/*; do
         [ -e "$page" ] || continue
