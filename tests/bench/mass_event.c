@@ -13,17 +13,35 @@
 #define REPORT   1000 /* results of one message */
 #define TICK_MS  1
 #define AGAIN_MS 5000
+#define HUNG_S   600
 
 struct bench {
 	struct coordinator_kit k;
 	int n;
 	struct timer tick, next;
 	int64_t ticked_at_ms, worst_ms;
-	size_t wanted; /* open alerts, to end a phase */
+	size_t wanted; /* open alerts about monitors, to end a phase */
 	struct registered *at;
 	int probe;
 	enum verdict verdict;
 };
+
+static void count_alert(void *count, const struct alert *alert)
+{
+	(void)alert;
+	++*(size_t *)count;
+}
+
+/* The probes never connect, so they get alerts too. Counting in every tick would lengthen the turns. */
+static bool phase_is_over(const struct bench *b)
+{
+	size_t all = alerts_count_open(b->k.c.alerts), of_monitors = 0;
+
+	if (all < b->wanted || all > b->wanted + PROBES + 1)
+		return false;
+	alerts_each_lasting(b->k.c.alerts, SUBJECT_MONITOR, count_alert, &of_monitors);
+	return of_monitors == b->wanted;
+}
 
 static void tick(void *arg)
 {
@@ -33,7 +51,7 @@ static void tick(void *arg)
 	if (b->ticked_at_ms && now_ms - b->ticked_at_ms > b->worst_ms)
 		b->worst_ms = now_ms - b->ticked_at_ms;
 	b->ticked_at_ms = now_ms;
-	if (alerts_count_open(b->k.c.alerts) == b->wanted)
+	if (phase_is_over(b))
 		loop_stop(b->k.c.loop);
 	timer_set(&b->tick, TICK_MS);
 }
@@ -64,6 +82,7 @@ static void run_phase(struct bench *b, const char *name, enum verdict verdict, s
 	b->probe = 0;
 	b->worst_ms = b->ticked_at_ms = 0;
 	timer_set(&b->next, 0);
+	alarm(HUNG_S);
 	loop_run(b->k.c.loop);
 	printf("%-6s %d alerts within %lld ms; the longest turn of the loop took %lld ms\n", name,
 		b->n, (long long)(clock_now_ms() - began_at_ms), (long long)b->worst_ms);
