@@ -48,7 +48,7 @@ unique_tags() { # no two headers of the programs define the same struct, union o
         }
         END { exit faults }'
 }
-# The C files that have passed the deeper analysis of the newest release. None without its history, or if the checks have changed.
+# The C files that are unchanged since the newest release. None without its history, or if the checks have changed.
 released_sources() {
     release=$(tail -n 1 tests/released | cut -d' ' -f2)
     git diff --quiet "$release" -- .clang-tidy tests/analyzer tests/tidy.py 2>/dev/null || return 0
