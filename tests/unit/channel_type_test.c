@@ -199,6 +199,31 @@ static void a_channel_may_change_its_type(void **state)
 	notify_configure(s->notify, s->channel, 1);
 }
 
+static void assert_types_fit(void *arg, const char *channel UNUSED, const char *why UNUSED)
+{
+	struct stage *s = arg;
+	for (const struct channel *c = s->notify->channels; c; c = c->next)
+		if (c->conf)
+			assert_ptr_equal(c->type, channel_type_of(c->conf));
+	s->n_left++;
+}
+
+/* The report about a removed channel is offered to the others before they are opened. */
+static void options_are_never_read_as_another_type(void **state)
+{
+	static char text[] = "green";
+	struct stage *s = *state;
+	struct wall_options options = {text};
+	struct channel_conf changed = s->channel[1];
+	changed.to = (struct schema_form){&wall_schema, &options};
+	notify_configure(s->notify, s->channel, 2);
+	notify_on_trouble(s->notify, assert_types_fit, s);
+	add(s, 1, 1, "down");
+	notify_configure(s->notify, &changed, 1);
+	assert_int_equal(s->n_left, 1);
+	notify_configure(s->notify, s->channel, 2);
+}
+
 static void what_cannot_be_opened_sends_nothing(void **state)
 {
 	static char text[] = "grey";
@@ -247,6 +272,7 @@ int main(void)
 		cmocka_unit_test(its_keys_are_read_with_those_of_the_others),
 		STAGED(messages_go_to_each_channel_by_its_type),
 		STAGED(a_channel_may_change_its_type),
+		STAGED(options_are_never_read_as_another_type),
 		STAGED(what_cannot_be_opened_sends_nothing),
 		STAGED(the_rate_is_that_of_the_type),
 	};
