@@ -22,6 +22,7 @@ struct bundle *bundle_new(struct channel *c)
 {
 	struct bundle *b = mem_alloc(sizeof(*b));
 
+	b->notify = c->notify;
 	b->channel = c;
 	timer_init(&b->timer, c->notify->loop, bundle_commit, b);
 	DL_APPEND(c->bundles, b);
@@ -72,16 +73,27 @@ void bundle_free(struct bundle *b)
 	destroy(b);
 }
 
-void bundles_clear(struct channel *c, bool staying)
+void bundles_clear(struct channel *c)
 {
 	struct bundle *b, *next;
 
 	DL_FOREACH_SAFE (c->bundles, b, next) {
 		detach(b);
 		timer_stop(&b->timer);
-		if (!b->committing || !staying) /* else its callback frees it */
+		if (b->committing)
+			DL_APPEND(b->notify->orphans, b);
+		else
 			destroy(b);
 	}
+}
+
+void bundles_free_orphans(struct notify *n)
+{
+	struct bundle *b, *next;
+
+	DL_FOREACH_SAFE (n->orphans, b, next)
+		destroy(b);
+	n->orphans = NULL;
 }
 
 /* ---- gathering */
@@ -139,6 +151,7 @@ static void on_committed(void *arg, enum store_error error UNUSED)
 	/* If the store is broken, the bundle is sent all the same. */
 	b->committing = false;
 	if (!b->channel) {
+		DL_DELETE(b->notify->orphans, b);
 		destroy(b);
 		return;
 	}

@@ -421,6 +421,48 @@ static void a_storm_is_two_messages(void **state)
 	assert_int_equal(stored_pending(s), 0);
 }
 
+/* Purges the organization of a channel while the store commits its digest. */
+static void purge_during_a_commit(struct stage *s)
+{
+	static char name[] = "acme/chat";
+	char *names[] = {name};
+	const struct notify_choice choice = {.channels = {names, 1}};
+
+	s->channel[1].name = name;
+	s->channel[1].digest_ms = WINDOW;
+	notify_configure_for(s->notify, "acme", &s->channel[1], 1);
+	notify_hold(s->notify, name);
+	for (int i = 1; i <= 2; i++) {
+		struct store_batch *b = store_batch_new(s->f->store);
+		json_t *body = make_event("alert.opened", i, "critical");
+		notify_release(s->notify,
+			kit_notify(s->notify, b, i == 1 ? "a" : "b", "down", body, &choice));
+		store_submit(s->f->store, b, STORE_EVENTUALLY, NULL, NULL);
+		json_decref(body);
+	}
+	struct bundle *bundle = channel_find(s->notify, name)->bundles;
+	bundle_commit(bundle);
+	assert_true(bundle->committing);
+	channels_purge(s->notify, "acme");
+	assert_counts(s, 0, 0, 0, 0);
+}
+
+static void a_digest_outlives_its_purged_channel(void **state)
+{
+	struct stage *s = *state;
+
+	purge_during_a_commit(s);
+	assert_int_equal(
+		fixture_commit(s->f, store_batch_new(s->f->store), STORE_OR_FAIL), STORE_OK);
+	assert_int_equal(s->receiver.n, 0);
+}
+
+/* LeakSanitizer judges this, since the commit's callback never runs. */
+static void a_stop_frees_such_a_digest(void **state)
+{
+	purge_during_a_commit(*state);
+}
+
 #define STAGED(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 
 int main(void)
@@ -440,6 +482,8 @@ int main(void)
 		STAGED(what_was_being_sent_is_repeated_as_it_was),
 		STAGED(a_change_of_the_configuration_gathers_what_waits),
 		STAGED(a_storm_is_two_messages),
+		STAGED(a_digest_outlives_its_purged_channel),
+		STAGED(a_stop_frees_such_a_digest),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
