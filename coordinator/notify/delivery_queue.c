@@ -129,6 +129,16 @@ char *message_key(const char *event, const char *channel)
 	return key;
 }
 
+bool message_is_added(const struct store_batch *b, const char *event, const struct channel *c)
+{
+	if (!c->conf || c->conf->formerly.n == 0)
+		return false;
+	char *key = message_key(event, c->name);
+	bool is_added = store_batch_has_message(b, key);
+	free(key);
+	return is_added;
+}
+
 json_t *message_parse(const char *text, bool repeated)
 {
 	json_t *message = json_pack("{s:o*}", "repeated", repeated ? json_true() : NULL);

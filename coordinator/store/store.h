@@ -180,6 +180,8 @@ void store_put_alert(struct store_batch *b, const struct alert *alert, const cha
 struct alert_event;
 void store_add_event(struct store_batch *b, const struct alert_event *event, const char *text);
 void store_add_message(struct store_batch *b, const struct store_message *m);
+/* Whether B adds the message KEY. The store rejects a batch that repeats a key. */
+bool store_batch_has_message(const struct store_batch *b, const char *key);
 void store_mark_message(struct store_batch *b, const char *key, enum message_state state,
 	int64_t attempts, const char *last_error);
 /* Assigns the pending message KEY to BUNDLE. */

@@ -201,6 +201,14 @@ void store_add_message(struct store_batch *b, const struct store_message *m)
 	op->u.message.last_error = op_text(op, m->last_error);
 }
 
+bool store_batch_has_message(const struct store_batch *b, const char *key)
+{
+	for (size_t i = 0; i < b->n_ops; i++)
+		if (b->ops[i].kind == OP_MESSAGE && strcmp(b->ops[i].u.message.key, key) == 0)
+			return true;
+	return false;
+}
+
 void store_bundle_message(struct store_batch *b, const char *key, const struct id *bundle)
 {
 	struct op *op = batch_add(b, OP_BUNDLE);

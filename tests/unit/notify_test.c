@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The outbox and the webhook channel: signatures, retries, order, restarts, configuration. */
 #include "tests/unit/notify_kit.h"
+#include "coordinator/notify/deferred.h"
 #include "tests/unit/virtual_time.h"
 
 #include <curl/curl.h>
@@ -646,6 +647,32 @@ static void a_former_name_is_needed_only_once(void **state)
 	assert_string_equal(s->receiver.request[0].path, "/hook/TOKEN1");
 }
 
+/* The store would reject the whole batch, with the alert's new state. */
+static void merged_channels_get_an_event_once(void **state)
+{
+	static char old_name[] = "chat", new_name[] = "ops";
+	struct stage *s = *state;
+	char *names[] = {old_name, new_name};
+	const struct notify_choice both = {.channels = {names, 2}};
+	struct store_batch *b = store_batch_new(s->f->store);
+	struct deferred *deferred = NULL;
+	json_t *body = make_body(1, 1);
+	json_object_set_new(json_object_get(body, "data"), "kind", json_string("down"));
+	SCRIPT(s, OK200);
+	s->channel[1].formerly = (struct strings){names, 1};
+	notify_configure(s->notify, &s->channel[1], 1);
+	struct notify_posting *posting = kit_notify(s->notify, b, "now", "down", body, &both);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		assert_true(
+			deferred_add(&deferred, s->notify, b, "later", kit_event(body), names[i]));
+	assert_int_equal(fixture_commit(s->f, b, STORE_OR_FAIL), STORE_OK);
+	notify_release(s->notify, posting);
+	deferred_resume(deferred, s->notify);
+	fixture_wait(s->f, has_ended, s);
+	assert_counts(s, 0, 2, 0, 0);
+	json_decref(body);
+}
+
 /* ---- dead letters */
 
 /* So much that N messages of these tests fit, and no further one. */
@@ -879,6 +906,7 @@ int main(void)
 		STAGED(a_renamed_channel_sends_what_waited_for_its_old_name),
 		STAGED(older_messages_go_first_after_a_failure),
 		STAGED(a_former_name_is_needed_only_once),
+		STAGED(merged_channels_get_an_event_once),
 		STAGED(what_finds_no_room_is_a_dead_letter_and_can_be_sent_again),
 		STAGED(a_dead_letter_is_sent_again_with_its_key),
 		STAGED(many_dead_letters_wait_again_in_their_order),
