@@ -214,21 +214,21 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};
 
-static bool is_about_probe(const json_t *alert)
+bool audience_is_about_probe(const json_t *alert)
 {
 	return alert_traits(alert_view_of(alert).kind)->subject == SUBJECT_PROBE;
 }
 
 json_t *audience_alert(const json_t *alert)
 {
-	return is_about_probe(alert) ? NULL : show(alert, alert_shown);
+	return audience_is_about_probe(alert) ? NULL : show(alert, alert_shown);
 }
 
 static bool is_about_shared_probe(const json_t *alert)
 {
 	const char *owner = value_text(alert, "organization", ORGANIZATION_DEFAULT);
 
-	return is_about_probe(alert) && strcmp(owner, ORGANIZATION_DEFAULT) == 0;
+	return audience_is_about_probe(alert) && strcmp(owner, ORGANIZATION_DEFAULT) == 0;
 }
 
 static void copy_member(json_t *out, const json_t *from, const char *name)
@@ -249,7 +249,7 @@ json_t *audience_own_alert(const json_t *alert)
 	copy_member(out, alert, "url");
 	copy_member(out, alert, "superseded");
 	copy_member(json_object_get(out, "monitor"), json_object_get(alert, "monitor"), "memo");
-	if (is_about_probe(alert)) {
+	if (audience_is_about_probe(alert)) {
 		copy_member(out, alert, "probe");
 		copy_member(out, alert, "reason");
 	}

@@ -14,6 +14,7 @@
  * NULL for an alert about a probe: that is none of theirs. */
 json_t *audience_alert(const json_t *alert);
 json_t *audience_explanation(const json_t *explanation);
+bool audience_is_about_probe(const json_t *alert);
 
 /*
  * What a customer may read of its own alert, by the API, the event stream and its channels alike; a new reference. This is

@@ -8,6 +8,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/channel_view.h"
 #include "coordinator/registry/secret_urls.h"
@@ -35,7 +36,11 @@ static bool is_for_customers(const struct schema_form *options)
 /* Whether a route says that customers may acknowledge the alert of MESSAGE by the messages of C. */
 static bool lets_customers(const struct channel *c, const json_t *message)
 {
-	const json_t *receivers = json_object_get(json_object_get(message, "data"), "receivers");
+	const json_t *alert = json_object_get(message, "data"),
+		     *receivers = json_object_get(alert, "receivers");
+	/* Such a message was queued before the audience changed, and a digest omits it. */
+	if (audience_is_about_probe(alert))
+		return false;
 	return member_is_true(item_with(receivers, "channel", c->name), "customer_links");
 }
 

@@ -7,6 +7,9 @@
 
 #include "coordinator/notify/channels/smtp_reply.h"
 
+#include <openssl/pem.h>
+#include <openssl/rsa.h>
+
 #define HTTP(status, body) "HTTP/1.1 " #status " X\r\nConnection: close\r\n\r\n" body
 #define NO_KEYS            "\"timeout\":\"10s\""
 #define ACCOUNT            DELIVERY_DENIED
@@ -112,6 +115,25 @@ static const struct channel_sample {
 		ROW(HTTP(200, "{\"FailedEntryCount\":1,\"Entries\":[{\"ErrorCode\":\"MalformedDetail\"}]}"), MESSAGE)}},
 };
 /* clang-format on */
+
+/* KEYS with a private RSA key, as LINE WORKS needs. The caller frees the text. */
+static inline char *with_private_key(const char *keys)
+{
+	static EVP_PKEY *key;
+	BIO *bio = BIO_new(BIO_s_mem());
+	char *pem;
+	if (!key)
+		key = EVP_RSA_gen(2048);
+	assert_true(PEM_write_bio_PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL));
+	long n = BIO_get_mem_data(bio, &pem);
+	json_t *text = json_stringn(pem, (size_t)n);
+	char *quoted = json_dumps(text, JSON_ENCODE_ANY),
+	     *out = mem_printf("%s,\"private_key\":%s", keys, quoted);
+	free(quoted);
+	json_decref(text);
+	BIO_free(bio);
+	return out;
+}
 
 static inline const struct channel_sample *channel_sample_of(const struct channel_type *type)
 {

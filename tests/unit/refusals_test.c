@@ -9,31 +9,9 @@
 
 #include "coordinator/explain/facts_ja.h"
 
-#include <openssl/pem.h>
-#include <openssl/rsa.h>
-
 #define OPENED                                                                                             \
 	"{\"type\":\"alert.opened\",\"timestamp\":\"2026-11-21T18:30:53.156Z\",\"data\":{\"id\":\"0193\"," \
 	"\"kind\":\"down\",\"severity\":\"critical\",\"state\":\"open\",\"case\":\"K7F-2QX\",\"monitor\":{\"name\":\"shop\"}}}"
-
-/* KEYS and a private key, which is generated only once; the caller frees the text. */
-static char *with_private_key(const char *keys)
-{
-	static EVP_PKEY *key;
-	BIO *bio = BIO_new(BIO_s_mem());
-	char *pem;
-	if (!key)
-		key = EVP_RSA_gen(2048);
-	assert_true(PEM_write_bio_PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL));
-	long n = BIO_get_mem_data(bio, &pem);
-	json_t *text = json_stringn(pem, (size_t)n);
-	char *quoted = json_dumps(text, JSON_ENCODE_ANY),
-	     *out = mem_printf("%s,\"private_key\":%s", keys, quoted);
-	free(quoted);
-	json_decref(text);
-	BIO_free(bio);
-	return out;
-}
 
 static struct delivery_result result_of(
 	struct stage *s, const struct channel_sample *t, const struct refusal *row)
