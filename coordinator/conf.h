@@ -105,9 +105,14 @@ extern const struct schema coordinator_conf_schema;
  * depend on state_dir. 0, or -1 after every problem was printed with file and line. */
 MUST_CHECK int coordinator_conf_load(
 	const char *path, bool missing_ok, struct coordinator_conf *conf);
-/* Like coordinator_conf_load(), but prints the problems to OUT. */
-MUST_CHECK int coordinator_conf_load_to(
-	const char *path, bool missing_ok, struct coordinator_conf *conf, FILE *out);
+/* Like coordinator_conf_load(), but prints the problems to OUT. For a reload, RUNNING is the configuration in
+ * effect, and success includes coordinator_conf_keep_fixed(); otherwise it is NULL. */
+MUST_CHECK int coordinator_conf_load_to(const char *path, bool missing_ok,
+	struct coordinator_conf *conf, struct coordinator_conf *running, FILE *out);
+/* Exchanges the values of the keys that need a restart, and logs those that differ. WANTED then has to replace RUNNING. */
+void coordinator_conf_keep_fixed(struct coordinator_conf *wanted, struct coordinator_conf *running);
+/* Logs that KEY needs a restart, if its values differ. */
+void coordinator_conf_warn_of_restart(const char *key, const char *now, const char *wanted);
 void coordinator_conf_clear(struct coordinator_conf *conf);
 /* Puts what the channels of organizations may contact into OUT, whose old content is cleared. */
 void coordinator_conf_policy(const struct coordinator_conf *conf, struct policy *out);
