@@ -446,6 +446,32 @@ static struct problems problems_of(struct own_stage *s, json_t *channel)
 	return p;
 }
 
+static void a_secret_body_may_be_json(void **state)
+{
+	static const struct {
+		const char *secret, *header, *type, *sent;
+	} table[] = {
+		{"{\"a\": \"{{type}}\"}", NULL, "application/json", "{\"a\":\"channel.test\"}"},
+		{"[1, \"{{type}}\"]", NULL, "application/json", "[1,\"channel.test\"]"},
+		{"[1, 2]", "application/ld+json", "application/ld+json", "[1,2]"},
+		{"[1, 2]", "text/csv", "text/csv", "[1, 2]"},
+		{"{{type}}", NULL, "text/plain; charset=utf-8", "channel.test"},
+		{"\"text\"", NULL, "text/plain; charset=utf-8", "\"text\""},
+	};
+	struct own_stage *s = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		json_t *channel = json_pack("{s:s, s:{s:s}, s:{s:s}, s:{s:s*}}", "name", "hook",
+			"webhook", "secret", "acme/hook", "body", "secret", "acme/body", "headers",
+			"content-type", table[i].header);
+		set_secret(s, "acme/body", table[i].secret);
+		assert_string_equal(try_draft(s, channel), "delivered");
+		assert_string_equal(s->receiver.kit_request[i].type, table[i].type);
+		assert_string_equal(s->receiver.kit_request[i].body, table[i].sent);
+		json_decref(channel);
+	}
+}
+
 static void pushover_takes_its_credentials_from_a_secret(void **state)
 {
 	struct own_stage *s = *state;
@@ -666,6 +692,7 @@ int main(void)
 			pushover_takes_its_credentials_from_a_secret, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(
 			test_no_message_about_a_comment, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(a_secret_body_may_be_json, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_egress, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_secret_changes, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_unfitting_secret, open_stage, close_stage),
