@@ -87,11 +87,61 @@ static void one_url_has_several_spellings(void **state UNUSED)
 	}
 }
 
+/* `make check-libraries` runs this with each version of libcurl, whose parsers differ. */
+static void a_location_leads_to_one_url_in_every_version(void **state UNUSED)
+{
+	static const struct {
+		const char *location, *url; /* NULL: it is rejected */
+	} cases[] = {
+		{"https://b.test/login?msg=Please log in",
+			"https://b.test/login?msg=Please+log+in"},
+		{"https://b.test/my files/", "https://b.test/my%20files/"},
+		{"//b.test/my files?a b", "https://b.test/my%20files?a+b"},
+		{"/my files?a b", "https://a.test/my%20files?a+b"},
+		{"my files", "https://a.test/d/my%20files"},
+		{"https://b.test/x#a b", "https://b.test/x"},
+		{"https://b.test/a%20b?c%20d", "https://b.test/a%20b?c%20d"},
+		{"https://b.test/\xe5\xa4\xa9?q=\xe5\xa4\xa9",
+			"https://b.test/%E5%A4%A9?q=%E5%A4%A9"},
+		{"/caf\xe9", "https://a.test/caf%E9"},
+		{"/a|b[1]?c={d}", "https://a.test/a|b[1]?c={d}"},
+		{"/100%", "https://a.test/100%"},
+		{"?x=1", "https://a.test/d/p?x=1"},
+		{"../../x", "https://a.test/x"},
+		{"./", "https://a.test/d/"},
+		{"/a//b/./c/../d", "https://a.test/a//b/d"},
+		{"/go?to=https://b.test/../x", "https://a.test/go?to=https://b.test/../x"},
+		{"HTTPS://B.test:443", "https://b.test/"},
+		{"https://b.test?x", "https://b.test/?x"},
+		{"https://u:p@b.test/", "https://b.test/"},
+		{"https://b\xc3\xbc"
+		 "cher.test/",
+			"https://xn--bcher-kva.test/"},
+		{"http://[::1]:81/", "http://[::1]:81/"},
+		{"https://b .test/", NULL},
+		{"https://b.test:65536/", NULL},
+		{"ftp://b.test/", NULL},
+	};
+	int wrong = 0;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *why;
+		char *url = http_url_normalize("https://a.test/d/p?q", cases[i].location, &why);
+		if (url && cases[i].url ? strcasecmp(url, cases[i].url) != 0
+					: url != cases[i].url) {
+			print_error("%s leads to %s\n", cases[i].location, url ? url : why);
+			wrong++;
+		}
+		free(url);
+	}
+	assert_int_equal(wrong, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_url_has_a_host_and_a_port),
 		cmocka_unit_test(what_is_no_url_has_none),
+		cmocka_unit_test(a_location_leads_to_one_url_in_every_version),
 		cmocka_unit_test(one_url_has_several_spellings),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
