@@ -32,17 +32,26 @@ static void set_ring(
 	cause_index_set(&a->causes[ring], &alert->member[ring], alert, key);
 }
 
+/* Like set_ring(), among the alerts of one organization. */
+static void set_own_ring(
+	struct alerts *a, struct open_alert *alert, enum cause_ring ring, const char *name)
+{
+	const char *organization = alert->doc.organization;
+	char *key = *name && organization ? mem_printf("%s\n%s", organization, name) : NULL;
+
+	set_ring(a, alert, ring, key);
+	free(key);
+}
+
 void causes_follow_host(struct alerts *a, struct open_alert *alert)
 {
-	const struct alert *doc = &alert->doc;
-	char host[URL_HOST_SIZE];
+	char host[URL_HOST_SIZE], domain[URL_HOST_SIZE];
 
-	cause_host(doc, monitor_behind(a, alert), host);
-	char *own =
-		*host && doc->organization ? mem_printf("%s\n%s", doc->organization, host) : NULL;
+	cause_host(&alert->doc, monitor_behind(a, alert), host);
+	cause_unresolved_domain(&alert->doc, domain);
 	set_ring(a, alert, RING_HOST, host);
-	set_ring(a, alert, RING_OWN_HOST, own);
-	free(own);
+	set_own_ring(a, alert, RING_OWN_HOST, host);
+	set_own_ring(a, alert, RING_OWN_DOMAIN, domain);
 }
 
 void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct id *root)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Indexes the open alerts by their causes (messages/cause.h): the host, and the parent whose outage explains them. A parent that works
- * is no cause: its children fail independently.
+ * Indexes the open alerts by their causes (messages/cause.h): the host, the domain that does not resolve, and the parent whose outage
+ * explains them. A parent that works is no cause: its children fail independently.
  *
  * The acknowledgement of a cause leaves a cover. Alerts with that cause and no higher severity that open while the cover lasts are
  * acknowledged in the same name. Covers are stored as links (registry/secret_urls.h), which expire by themselves.

@@ -12,7 +12,7 @@
 #define ALERT_CASE_SIZE 8
 
 /* The causes under which an alert is indexed, see causes.h. A host can have thousands of customers, so each has a ring of its own. */
-enum cause_ring { RING_PARENT, RING_OWN_HOST, RING_HOST, RING_COUNT };
+enum cause_ring { RING_PARENT, RING_OWN_HOST, RING_OWN_DOMAIN, RING_HOST, RING_COUNT };
 
 /*
  * An alert in memory: open, or dismissed. A dismissed alert was closed by a person while its cause lasts.

@@ -3,7 +3,8 @@
  * The one definition of the cause of an alert. Pure. It reads only the document, so it also applies to a message in the outbox.
  *
  * A failure belongs to its host, and to a parent that is down (alerts/causes.h, which has the index). All monitors that lack votes
- * have one cause: the probes. Each user of a cause selects among its members:
+ * have one cause: the probes. For a wake-up and its incident, so have an organization's names of one domain that do not resolve.
+ * Each user of a cause selects among its members:
  *
  *   user                  selects
  *   --------------------  ----------------------------------------------------------------------------------
@@ -26,6 +27,8 @@ bool cause_is_at_address(const struct monitor *m);
 /* The address that the probes have contacted, without its port; or else the host of the target. "": there is neither.
  * M is the monitor of ALERT, or NULL if that is not known. */
 void cause_host(const struct alert *alert, const struct monitor *m, char out[URL_HOST_SIZE]);
+/* The domain of the target, if ALERT reports that its name does not resolve; otherwise "". */
+void cause_unresolved_domain(const struct alert *alert, char out[URL_HOST_SIZE]);
 /* The reason code of the failure that ALERT reports, borrowed; NULL: it has none. */
 const char *cause_reason(const struct alert *alert);
 /* Whether ALERT says that its monitor is down. */

@@ -111,6 +111,9 @@ static struct scn_view look(struct sim_probe *p, int monitor)
 		return p->lie;
 	if (p->flaps && p->checks % 2 == 0)
 		return (struct scn_view){.verdict = VERDICT_DOWN, .reason = REASON_TCP_RESET};
+	/* A rate limit on the path is a proxy, which passes the other requests to the target. */
+	if (sight->has_own_view && is_within_rate(monitor, view.per_minute))
+		view = target->view;
 	if (view.every > 0 && (view.in_turn ? (uint64_t)p->checks : rng_next(&sight->rng)) %
 					      (uint64_t)view.every !=
 				      0)
@@ -130,7 +133,7 @@ static void send_result(const struct attempt *a)
 
 	snprintf(address, sizeof(address), "10.%d.%d.1:443", network == 0,
 		network ? network : a->monitor);
-	r.address = address;
+	r.address = a->view.reason == REASON_DNS_NXDOMAIN ? NULL : address;
 	r.verdict = a->view.verdict;
 	r.reason = a->view.reason;
 	r.status = a->view.status ? a->view.status : UNSET;

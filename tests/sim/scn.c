@@ -159,6 +159,8 @@ static void read_option(struct reader *r, struct scn_monitor *m)
 		set_option(m->options, "labels", json_pack("{s:s}", "quorate.canary", "true"));
 	else if (reader_accept(r, "port"))
 		m->port = reader_number(r);
+	else if (reader_accept(r, "domain"))
+		snprintf(m->domain, sizeof(m->domain), "%s", reader_next(r));
 	else if (reader_accept(r, "network"))
 		m->network = reader_number(r);
 	else if (reader_accept(r, "same_seats"))

@@ -12,7 +12,7 @@
  *                [failures WINDOW WARNING% CRITICAL%] [slow_is_down] [parent NAME]
  *                [organization NUMBER] (1 is the default one) [network NUMBER] (default: its own) [canary]
  *                [second_opinion|no_second_opinion] [dispute 1m] [same_seats] (as the first monitor)
- *                [port 22] (a tcp check instead of http)
+ *                [port 22] (a tcp check instead of http) [domain NAME] (of its host; default: its own)
  *   monitors N [the same]          named m1 to mN; Q and U: majority, a number or a percentage
  *   webhook                        coordinator.yml has the channel "ops"
  *   latency 80ms                   of a check
@@ -21,7 +21,7 @@
  * what happens (VIEW: up, down [refused|status|403|429|nxdomain|timeout] [one in N [round-robin]],
  * slow warning|critical; one in N: of the checks only, by chance; "down … above one per 1s": the
  * target serves one check in that time, and fails the others; "beyond 12 a minute": the same for all
- * targets of its network together):
+ * targets of its network together, and after "sees" a proxy that passes so many checks on):
  *
  *   at 10m target NAME|all VIEW
  *   at 10m probe 2 sees NAME|all VIEW|again          a broken path, only from there; "again" ends it
@@ -93,7 +93,7 @@
 #define SCN_ALL          (-1) /* every probe, every monitor */
 
 struct scn_monitor {
-	char name[32];
+	char name[32], domain[32];
 	json_t *options; /* as in the API */
 	int network;     /* 0: its own */
 	int port;

@@ -109,10 +109,11 @@ const struct registered_probe *setup_add_probes(const struct scn *s, uint64_t se
 static json_t *definition(int monitor)
 {
 	int port = scn->monitor[monitor].port;
+	const char *own = scn->monitor[monitor].domain, *domain = *own ? own : "example";
 	json_t *out =
 		json_pack("{s:s, s:o}", "name", scn->monitor[monitor].name, port ? "tcp" : "http",
-			port ? json_sprintf(SITE "%d.example:%d", monitor, port)
-			     : json_sprintf("https://" SITE "%d.example/%lld", monitor,
+			port ? json_sprintf(SITE "%d.%s:%d", monitor, domain, port)
+			     : json_sprintf("https://" SITE "%d.%s/%lld", monitor, domain,
 				       (long long)machine_now_ms()));
 
 	json_object_update(out, scn->monitor[monitor].options);
