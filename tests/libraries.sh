@@ -6,7 +6,7 @@ set -eu
 set=${1:?usage: libraries.sh SET}
 make="${MAKE:-make} --no-print-directory SANITIZE=address WEB=0"
 build=build/libraries/$set
-end_to_end='options path_by_name websocket grpc journey_check doctor_faults tolerance tolerance_limits loading_servers'
+end_to_end='options path_by_name websocket grpc journey_check doctor_faults tolerance tolerance_limits loading_servers loading_early receiver_protocols'
 
 fail() { echo "$0: $1" >&2; exit 1; }
 

@@ -46,7 +46,7 @@ static json_t *item_json(struct registry *registry, const struct plan_item *item
 		return out;
 	if (item->kind != PLAN_UNCHANGED)
 		json_object_set_new(out, "rule", rule_of_monitor(registry, &item->m));
-	monitor_set_warnings(registry, out, &item->m, in);
+	monitor_set_warnings(registry, out, &item->m, in, item->kind == PLAN_CREATE);
 	apply_warn_of_takeover(out);
 	return out;
 }

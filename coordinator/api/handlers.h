@@ -133,9 +133,9 @@ json_t *monitor_fill_in(struct registry *registry, json_t *take);
 void monitor_restate(struct registry *registry, const struct monitor *m, json_t *shown);
 
 /* Adds "warnings" to OUT, when M has credentials in the clear that should be secrets, or IN, what it was
- * made from, has values that are often meant otherwise. */
-void monitor_set_warnings(
-	struct registry *registry, json_t *out, const struct monitor *m, const json_t *in);
+ * made from, has values that are often meant otherwise. IS_NEW: M is being added. */
+void monitor_set_warnings(struct registry *registry, json_t *out, const struct monitor *m,
+	const json_t *in, bool is_new);
 
 /* ---- results.c */
 /* The present and the next pin of the door's own key, separated by a semicolon; null without a door. */

@@ -110,8 +110,8 @@ static void warn_of_empty_regions(
 			"none of these regions has a probe for this monitor, so it is not checked");
 }
 
-void monitor_set_warnings(
-	struct registry *registry, json_t *out, const struct monitor *m, const json_t *in)
+void monitor_set_warnings(struct registry *registry, json_t *out, const struct monitor *m,
+	const json_t *in, bool is_new)
 {
 	struct problems warnings = {0};
 
@@ -120,6 +120,8 @@ void monitor_set_warnings(
 	warn_of_empty_regions(registry, m, &warnings);
 	monitor_warn(m, "", &warnings);
 	monitor_warn_of_check(m, "", &warnings);
+	if (is_new)
+		monitor_warn_of_new(m, "", &warnings);
 	schema_question(&monitor_schema, in, "", &warnings);
 	set_warnings(out, &warnings);
 }
@@ -127,7 +129,7 @@ void monitor_set_warnings(
 static void set_warnings_of_request(
 	const struct api_request *r, json_t *out, const struct monitor *m)
 {
-	monitor_set_warnings(r->coordinator->registry, out, m, r->body);
+	monitor_set_warnings(r->coordinator->registry, out, m, r->body, r->status == 201);
 	if (!check_traits(m->type)->needs_browser)
 		return;
 	json_t *planned = json_object();

@@ -378,6 +378,8 @@ const struct translation catalog_ja[] = {
 		"別のプローブでの確認は再現できません。それで防げたはずのアラートも数えています。"},
 	{"has no effect, because the schedule is a duration, which accepts a report at any time",
 		"スケジュールが間隔で指定されており、報告はいつでも受け付けられるため、効果がありません"},
+	{"if the server responds before it reads the body, a probe with libcurl 7.88 (Debian 12) can lose a check over HTTP/2; 1.1 avoids that",
+		"サーバーが本文を読む前に応答すると、libcurl 7.88（Debian 12）のプローブは HTTP/2 でのチェック結果を得られないことがあります。1.1 にすると回避できます"},
 	{"has no effect, because quorum.rounds is 0, which allows no extra checks; set it to false here",
 		"quorum.rounds が 0 で追加のチェックを行わないため、効果がありません。ここでは false にしてください"},
 	{"has no effect, because secrets are sent only to probes with a seat; set it to false here",

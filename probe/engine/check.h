@@ -37,6 +37,7 @@ struct job {
 	/* Properties of the monitor, computed once instead of in every check. */
 	bool has_secrets;     /* results have to be searched for its credentials */
 	bool is_normal;       /* the target is spelled as http_url_normalize() would spell it */
+	bool may_repeat;      /* the result of monitor_may_repeat_request() */
 	uint32_t check_bytes; /* the result of memory_of_check() */
 	/* The host by which checks per second are counted; NULL before the first check. */
 	struct place *destination;
@@ -51,6 +52,7 @@ struct job {
 	uint8_t rejected_tokens;
 	bool token_is_rejected;
 
+	bool bodies_avoid_http2; /* see http_early.c; inherited like `fallback` */
 	/* Owned, and inherited by a new order for the same monitor; see http_fallback.c. NULL: no request was repeated. */
 	struct fallback_memory *fallback;
 

@@ -27,6 +27,7 @@ struct job *job_new(struct monitor *take, int64_t assignment)
 	*job->monitor = *take;
 	job->assignment = assignment;
 	memset(take, 0, sizeof(*take));
+	job->may_repeat = monitor_may_repeat_request(job->monitor);
 	job->check_bytes = (uint32_t)memory_of_check(job->monitor);
 	monitor_each_credential(job->monitor, "", see_credential, job);
 	if (check_traits(job->monitor->type)->target == TARGET_HOST && job->monitor->target != NULL)
@@ -57,6 +58,7 @@ void job_inherit(struct job *to, struct job *from)
 	to->usual_time = from->usual_time;
 	to->average = from->average;
 	from->average = NULL;
+	to->bodies_avoid_http2 = from->bodies_avoid_http2;
 	to->fallback = from->fallback;
 	from->fallback = NULL;
 }

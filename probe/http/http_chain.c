@@ -296,7 +296,8 @@ static void on_hop(void *arg, enum reason reason, const char *detail)
 	char seen[RESULT_DETAIL_MAX_BYTES];
 	if (chain->check->ended) /* the deadline has passed, and everything was recorded */
 		return;
-	if (http_fallback_begin(chain, reason, detail)) {
+	if (http_early_repeats(chain, &reason, &detail) ||
+		http_fallback_begin(chain, reason, detail)) {
 		next_hop(chain);
 		return;
 	}
@@ -358,6 +359,7 @@ static void start_hop(struct http_chain *chain)
 	const struct chain_request *asked = &chain->request;
 	bool own = may_send(chain, asked->url), target = may_send(chain, chain->target_url);
 	bool closes = http_fallback_seeks_header(chain);
+	bool avoids_http2 = http_fallback_applies(chain) || http_early_avoids_http2(chain);
 	chain->withheld = (!target && has_credentials(chain->check->monitor->request)) ||
 			  (!own && (may_hold_credentials(asked->headers) ||
 					   (chain->with_body && asked->body_is_secret)));
@@ -366,7 +368,7 @@ static void start_hop(struct http_chain *chain)
 		.method = chain->method,
 		.body = chain->with_body && (own || !asked->body_is_secret) ? asked->body : NULL,
 		.body_bytes = asked->body_bytes,
-		.http_version = http_fallback_applies(chain) ? HTTP_1_1 : asked->http_version,
+		.http_version = avoids_http2 ? HTTP_1_1 : asked->http_version,
 		.talk = asked->talk,
 		.talk_arg = asked->talk_arg,
 		.authorization = target ? chain->bearer : NULL,

@@ -26,10 +26,15 @@ static bool http2_has_failed(const struct http_hop *hop, CURLcode code)
 	       (code == CURLE_GOT_NOTHING && alpn != NULL && strcmp(alpn, "h2") == 0);
 }
 
+bool http_strict_http2_failed(const struct http_hop *hop, CURLcode code)
+{
+	return is_of_page(hop) && http2_has_failed(hop, code);
+}
+
 /* Other errors of a stream, such as INTERNAL_ERROR, come from the server. */
 bool http_strict_rejects_http2(const struct http_hop *hop, CURLcode code)
 {
-	return is_of_page(hop) && http2_has_failed(hop, code) && !hop->headers_ended &&
+	return http_strict_http2_failed(hop, code) && !hop->headers_ended &&
 	       (strstr(hop->error, "(err") == NULL || strstr(hop->error, "PROTOCOL") != NULL);
 }
 

@@ -58,6 +58,8 @@ const char *monitor_organization(const struct monitor *m);
 bool monitor_same_check(const struct monitor *a, const struct monitor *b);
 /* Whether a check of M changes something at the target, as a POST does, so that it must not be repeated freely. */
 bool monitor_changes_target(const struct monitor *m);
+/* Whether a confirmation would send the same request again, so that a check may do so too. */
+bool monitor_may_repeat_request(const struct monitor *m);
 
 /* Calls FN for each credential that is set in M; see schema_each_credential(). */
 void monitor_each_credential(

@@ -340,6 +340,11 @@ bool monitor_changes_target(const struct monitor *m)
 	return m->type != CHECK_JOURNEY && method_changes(m->type, m->request->method);
 }
 
+bool monitor_may_repeat_request(const struct monitor *m)
+{
+	return m->type != CHECK_JOURNEY && m->quorum.rounds > 0;
+}
+
 /* Registries answer few questions, and the end of a registration is no news. */
 static void check_registration(const struct monitor *m, const char *path, struct problems *problems)
 {

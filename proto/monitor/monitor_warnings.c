@@ -159,6 +159,26 @@ static void warn_of_second_opinion(
 			"has no effect, because secrets are sent only to probes with a seat; set it to false here");
 }
 
+static bool sends_body(const struct monitor *m)
+{
+	const struct journey_step *steps = m->steps.item;
+
+	for (size_t i = 0; i < m->steps.n; i++)
+		if (steps[i].body.value || steps[i].body.secret || steps[i].form.n > 0 ||
+			steps[i].json)
+			return true;
+	return m->request->body.value || m->request->body.secret;
+}
+
+void monitor_warn_of_new(const struct monitor *m, const char *path, struct problems *warnings)
+{
+	if (m->request->http_version > HTTP_ANY || m->expect->http_version > HTTP_ANY)
+		return;
+	if (sends_body(m) && url_is_https(m->target) && !monitor_may_repeat_request(m))
+		problems_add_at(warnings, path, "request.http_version",
+			"if the server responds before it reads the body, a probe with libcurl 7.88 (Debian 12) can lose a check over HTTP/2; 1.1 avoids that");
+}
+
 void monitor_warn_of_check(const struct monitor *m, const char *path, struct problems *warnings)
 {
 	if (m->target == NULL)

@@ -7,7 +7,9 @@
 
 /* Adds a warning for each such setting of M, which is valid. */
 void monitor_warn_of_check(const struct monitor *m, const char *path, struct problems *warnings);
-/* The part of these warnings that concerns request.dialogue. */
+/* Adds advice that suits only some targets. It is given when M is added, so that no later apply repeats it. */
+void monitor_warn_of_new(const struct monitor *m, const char *path, struct problems *warnings);
+/* The part of monitor_warn_of_check() that concerns request.dialogue. */
 void monitor_warn_of_dialogue(const struct monitor *m, const char *path, struct problems *warnings);
 /* Why M can have no second opinion, as a clause; NULL: it can. */
 const char *monitor_second_opinion_obstacle(const struct monitor *m);

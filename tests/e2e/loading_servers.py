@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""The servers of test_loading.py, with HTTP/2 and compression. Each serves /files/ from the disk, and passes other paths to the application."""
+"""The servers of test_loading.py, with HTTP/2 and compression. Each serves /files/ from the disk, and passes other paths to the application.
+
+Each responds to the paths of EARLY by itself, without reading the body of the request."""
 import os
 import signal
 from typing import NamedTuple
@@ -10,6 +12,7 @@ from peers import PEERS, Nginx, certificates, port_open, server
 
 HOST = "shop.example.test"
 GRPC_PATH = "/grpc.health.v1.Health/Check"
+EARLY = {"/early/page": 200, "/early/empty": 204, "/early/moved": 301, "/early/denied": 401, "/early/broken": 503}
 
 
 class Server(NamedTuple):
@@ -55,6 +58,11 @@ class Site:
             location /files/policy/ {{ add_header Content-Security-Policy "{policy(3000)}"; }}
             location /live/ {{ {backend} proxy_buffering off; }}
             location {GRPC_PATH} {{ {backend} add_trailer grpc-status 0; }}
+            location /early/page {{ return 200 ok; }}
+            location /early/empty {{ return 204; access_log {self.lab.file("early.log")}; }}
+            location /early/moved {{ return 301 /early/page; }}
+            location /early/denied {{ return 401; }}
+            location /early/broken {{ return 503; }}
             location / {{ {backend} }}"""
         Nginx(self.lab, "nginx", [server(f"{self.address}:{tls} http2", rules, (self.cert, self.key))]).start((self.address, tls))
         return Server("nginx", {"http": http, "h2c": h2c, "https": tls, "h2": tls}, ("gzip",))
@@ -63,7 +71,7 @@ class Site:
         http, tls, folder = free_port(), free_port(), os.path.join(ROOT, "build/peers-apache")
         os.chmod(self.lab.dir, 0o711)  # its workers run as nobody
         modules = "".join(f"LoadModule {name}_module {folder}/root/usr/lib/apache2/modules/mod_{name}.so\n"
-                          for name in "mpm_event authz_core ssl http2 filter deflate brotli proxy proxy_http".split())
+                          for name in "mpm_event authz_core alias ssl http2 filter deflate brotli proxy proxy_http".split())
         conf = write(self.lab.file("apache.conf"), f"""{modules}
             ServerName {HOST}
             User nobody
@@ -76,6 +84,12 @@ class Site:
             Protocols h2 h2c http/1.1
             DocumentRoot {self.root}
             AddOutputFilterByType BROTLI_COMPRESS;DEFLATE text/html application/json
+            Redirect 200 /early/page
+            Redirect 204 /early/empty
+            Redirect 301 /early/moved /early/page
+            Redirect 401 /early/denied
+            Redirect 503 /early/broken
+            ProxyPass /early/ !
             ProxyPass /files/ !
             ProxyPass / http://{self.backend}/
             <Location /files/>
@@ -92,6 +106,7 @@ class Site:
     def caddy(self) -> Server:
         http, tls = free_port(), free_port()
         rules = f"bind {self.address}\nencode zstd gzip\nroot * {self.root}\nfile_server\n@dynamic not path /files/*\nreverse_proxy @dynamic {self.backend}\n"
+        rules += "respond /early/page ok\nrespond /early/empty 204\nredir /early/moved /early/page 301\nrespond /early/denied 401\nrespond /early/broken 503\n"
         conf = write(self.lab.file("Caddyfile"), "{\nadmin off\nauto_https off\ngrace_period 1s\n}\n"
                      f"http://{HOST}:{http} {{\n{rules}}}\nhttps://{HOST}:{tls} {{\ntls {self.cert} {self.key}\n{rules}}}\n")
         self._run(Child(self.lab, "caddy", [os.path.join(ROOT, "build/peers-quic/bin/caddy"), "run", "--config", conf]), http, tls)
@@ -112,6 +127,11 @@ class Site:
                 bind {self.address}:{tls} ssl crt {pem} alpn h2,http/1.1
                 compression algo gzip deflate
                 compression type text/html application/json
+                http-request return status 200 content-type text/plain string ok if {{ path /early/page }}
+                http-request return status 204 if {{ path /early/empty }}
+                http-request redirect code 301 location /early/page if {{ path /early/moved }}
+                http-request return status 401 if {{ path /early/denied }}
+                http-request return status 503 if {{ path /early/broken }}
                 server application {self.backend}\n""")
         child = Child(self.lab, "haproxy", [os.path.join(PEERS, "haproxy"), "-db", "-f", conf])
         child.ends = (-signal.SIGTERM,)

@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: MIT
+"""Servers respond before they have read the body of a request. Debian 12's curl fails there too, so the judge is their configuration."""
+import itertools
+import json
+import subprocess
+
+from lab import Lab, check, equal, read, wait_for, write
+from loading_cases import Json
+from loading_servers import EARLY, HOST, Server, Site
+from names import serve_names
+from needs import needs
+from peers import Network
+from test_loading import PROBE
+
+# With 65,536 bytes, one more than HTTP/2's first window, libcurl 7.88 sometimes never finishes a request to Apache.
+SIZES = (10, 20000, 60000)
+POST = {"method": "POST", "body": "x" * 65536}
+
+
+def results_of(site: Site, monitors: list[Json]) -> list[Json]:
+    lab = site.lab
+    conf = {"state_dir": lab.dir, "per_destination": 1000, "allow": [site.address], "name_servers": [serve_names(lab, [HOST], site.address).address]}
+    done = subprocess.run([PROBE, "check", "-c", write(lab.file("probe.yml"), json.dumps(conf)), "-o", "ndjson", "--concurrency", "25", "-f",
+                           write(lab.file("monitors.yml"), json.dumps({"monitors": [{"timeout": "60s", **m} for m in monitors]}, indent=1))],
+                          env={**lab.env, "SSL_CERT_FILE": site.ca}, capture_output=True, text=True)
+    equal(len(done.stdout.splitlines()), len(monitors), f"results: {done.stderr[:2000]}")
+    return [json.loads(line) for line in done.stdout.splitlines()]
+
+
+def monitors_of(server: Server) -> list[Json]:
+    return [{"name": f"{server.name} {status} {size} {follow}", "http": f"https://{HOST}:{server.ports['h2']}{path}", "quorum": {"rounds": 2},
+             "request": {"method": "POST", "body": "x" * size}, "expect": {"follow": follow, "status": [200, 204, 301, 401]}}
+            for (path, status), size, follow in itertools.product(EARLY.items(), SIZES, (False, True))]
+
+
+def expected_of(name: str) -> tuple[str, int]:
+    _, status, _, follow = name.split()
+    return "down" if status == "503" else "up", 200 if (status, follow) == ("301", "True") else int(status)
+
+
+@needs("netns", "root", "peers", "apache", "quic", seconds=10)
+def test_loading_early(lab: Lab) -> None:
+    """A POST with confirmation rounds gets the status that nginx, Apache, Caddy and HAProxy were configured to send early."""
+    Network(lab)
+    site = Site(lab, "10.77.0.1")
+    results = results_of(site, [m for server in (site.nginx(), site.apache(), site.caddy(), site.haproxy()) for m in monitors_of(server)])
+    wrong = [f"\n    {r['name']}: {r['verdict']} {r.get('status')} {r.get('reason')}: {r.get('detail')}"
+             for r in results if (r["verdict"], r.get("status")) != expected_of(r["name"])]
+    check(not wrong, f"{len(wrong)} of {len(results)} results differ from the configuration:{''.join(wrong)}")
+
+
+@needs()
+def test_loading_early_once(lab: Lab) -> None:
+    """nginx gets a POST only once if the monitor has no rounds, is a journey, or states a version."""
+    site = Site(lab, "127.0.0.1")
+    url = f"https://{HOST}:{site.nginx().ports['h2']}/early/empty?"
+    monitors: list[Json] = [
+        {"name": "plain", "http": url + "plain", "request": POST},
+        {"name": "journey", "journey": url + "journey", "quorum": {"rounds": 2}, "steps": [{"name": "order", **POST}]},
+        {"name": "stated", "http": url + "stated", "quorum": {"rounds": 2}, "request": {**POST, "http_version": "2"}}]
+    for r in results_of(site, monitors):
+        check(r["verdict"] == "up" or "http_version" in r["detail"], f"a failure names the remedy: {r}")
+        check(r["verdict"] != "down" or r["name"] == "stated", f"the site is not blamed: {r}")
+        equal(wait_for(lambda: read(lab.file("early.log")).count("?" + r["name"]), "nginx's log"), 1, f"the requests of {r['name']}")
+
+
+@needs("peers")
+def test_loading_early_scheduled(lab: Lab) -> None:
+    """With the defaults, a POST that HAProxy does not read is up or down by its status. Only adding the monitor names http_version."""
+    site = Site(lab, "127.0.0.1")
+    url = f"https://{HOST}:{site.haproxy().ports['h2']}/early/"
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    lab.probe(c, "tokyo-1", "tokyo", env={"SSL_CERT_FILE": site.ca}, name_servers=[serve_names(lab, [HOST], site.address).address]).start()
+    monitors = json.dumps({"monitors": [{"name": name, "http": url + name, "request": POST, "interval": "10s"} for name in ("page", "broken")]})
+    for warnings in (2, 0):
+        done = lab.cli(c, "apply", "-f", "-", input=monitors)
+        equal((done.stdout + done.stderr).count("request.http_version"), warnings, f"warnings in {done.stderr}")
+    ids = {m["name"]: m["id"] for m in c.api.items("/api/v1/monitors")}
+    lab.wait_state(c, ids["page"], "up")
+    wait_for(lambda: c.alerts(kind="down"), "the outage")
+    equal([(a["monitor"]["name"], a["reason"]["code"]) for a in c.alerts(kind="down")], [("broken", "http.status")], "the alerts")
