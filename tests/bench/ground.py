@@ -2,6 +2,7 @@
 """What is measured against, and how: nginx with its certificates on one processor, what CPU time and instructions a
 process took, the peers that ours is set beside."""
 import ctypes
+import gzip
 import http.client
 import json
 import os
@@ -130,6 +131,13 @@ class Ground:
             servers += (f"server {{ listen 0.0.0.0:{port} ssl backlog=4096; ssl_certificate {chain}; ssl_certificate_key {key};"
                         f" ssl_protocols TLSv1.2 TLSv1.3; location / {{ return 200 'hello\\n'; }}"
                         f" location /wait {{ proxy_pass http://127.0.0.1:{self.silent()}; proxy_read_timeout 600s; }} }}\n")
+        self.stalling = free_port()  # sends half of a compressed page, and then almost nothing
+        rng = random.Random(1)
+        page = gzip.compress("".join(f'<li><a href="/offers/{rng.getrandbits(64):x}">Offer</a></li>\n' for _ in range(2000)).encode())
+        with open(os.path.join(self.dir, "page.html.gz"), "wb") as file:
+            file.write(page)
+        servers += (f"server {{ listen 0.0.0.0:{self.stalling} ssl http2 backlog=4096; ssl_certificate {chain}; ssl_certificate_key {key};"
+                    f" ssl_protocols TLSv1.3; root {self.dir}; gzip_static on; limit_rate_after {len(page) // 2}; limit_rate 50; }}\n")
         self.redirect = free_port()
         servers += f"server {{ listen 127.0.0.1:{self.redirect} backlog=4096; return 301 https://127.0.0.1:{self.https['p256']}/; }}\n"
         self.logging = free_port()  # its own server, so that the log costs the measured ones nothing

@@ -14,7 +14,9 @@ from report import QUICK, figure, goal
 
 sys.path.insert(0, os.path.join(ground.ROOT, "tests/e2e"))
 from lab import Lab
+from test_memory import limited
 
+UNIT_MB = 256  # MemoryMax of the probe's unit
 MONITORS = 10000
 SETTLED_MS = 2500  # what came earlier waited for all monitors to be read
 
@@ -290,6 +292,25 @@ def memory_tls(g):
         print("\nThe daemon with 600 monitors that hang in TLS")
         daemon.probe.start()
         goal("resident with 500 TLS checks in flight, at most", hang_in_tls(g, daemon), 64, " MB")
+    finally:
+        daemon.close()
+
+
+def memory_stalled(g: ground.Ground) -> None:
+    """As many compressed pages as the probe opens by default stall half way. Where possible, the unit's limit is enforced."""
+    daemon = Daemon(g)
+    try:
+        limit = limited(daemon.lab, UNIT_MB)
+        print(f"\nThe daemon with 1,200 pages that stall, {'under' if limit else 'without'} a limit of {UNIT_MB} MB")
+        daemon.probe.prefix += limit
+        daemon.register({"type": "http", "target": f"https://{address(i)}:{g.stalling}/page.html", "interval": "30s", "timeout": "29s",
+                         "request": {"verify": False, "compression": True}, "expect": {"follow": True}} for i in range(1200))
+        daemon.probe.start()
+        wait_for(lambda: len(os.listdir(f"/proc/{daemon.probe.pid}/fd")) > 1000, "1,000 stalled checks", 120)
+        time.sleep(60)  # the heap fragments while checks replace each other
+        stalled_mb = daemon.kb("VmHWM") / 1024
+        goal("resident with 1,000 stalled downloads, at most", stalled_mb, UNIT_MB, " MB")
+        figure("memory of a probe with 1,000 stalled downloads (HTTP/2, gzip)", f"{stalled_mb:.0f} MB", table="stalled")
     finally:
         daemon.close()
 

@@ -8,7 +8,7 @@ the machine cannot (counted.py: this program in an emulated machine).
   by_name                HTTP and HTTPS by host name, with unbound as the resolver, beside the same checks by address
   programs               a Nagios plugin run by the probe, beside the same plugin alone
   journey                several requests on one connection, beside checks with a connection each
-  memory memory_tls isolation accuracy    many monitors on their schedule
+  memory memory_tls memory_stalled isolation accuracy    many monitors on their schedule
   mass_event             every monitor of a coordinator changes at once
 """
 import functools
@@ -230,7 +230,7 @@ def mass_event(_):
     subprocess.run([os.path.join(ground.BUILD, "tests/bench/mass_event")], check=True)
 
 
-CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, redirect, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.isolation, many.accuracy, mass_event)}
+CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, redirect, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.memory_stalled, many.isolation, many.accuracy, mass_event)}
 
 
 def calibrate():

@@ -9,7 +9,7 @@ from lab import BUILD, Skip, check, free_port, read, wait_for, write
 from needs import needs
 from peers import certificates
 
-LIMIT_KIB = 64 * 1024  # MemoryMax of its unit
+LIMIT_KIB = 64 * 1024  # MemoryMax of the unit up to 0.7.0, which copied manifests keep
 MONITORS = 1000
 
 # Accepts every TLS connection and never answers; says how many are open.
@@ -73,7 +73,7 @@ def limited(lab, mebibytes):
 
 @needs("long", seconds=150)
 def test_probe_memory(lab):
-    """A probe with 1,000 monitors, as many checks as it may have hanging in TLS and nobody to report to, lives in its unit's 64 MB."""
+    """A probe with 1,000 monitors, as many checks as it may have hanging in TLS and nobody to report to, lives in 64 MB."""
     if b"asan" in subprocess.run(["ldd", os.path.join(BUILD, "quorate-probe")], capture_output=True).stdout:
         raise Skip("a program with sanitizers needs more memory than it would")
     c = lab.coordinator().start()
