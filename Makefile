@@ -158,11 +158,11 @@ completion_fish := share/fish/vendor_completions.d/quorate.fish
 install: all
 	$(foreach sh,bash zsh fish,install -D -m 644 packaging/completion/quorate.$(sh) $(DESTDIR)$(PREFIX)/$(completion_$(sh)) &&) true
 	install -D -m 755 -t $(DESTDIR)$(PREFIX)/bin $(addprefix $(BUILD)/,$(PROGRAMS))
-	install -D -m 755 -t $(DESTDIR)$(PREFIX)/libexec/quorate cli/discover/discover-aws cli/discover/discover-kubernetes
+	install -D -m 755 -t $(DESTDIR)$(PREFIX)/libexec/quorate $(addprefix cli/discover/discover-,aws docker kubernetes)
 	$(foreach page,$(MAN_PAGES),install -D -m 644 $(page) $(call man_path,$(page)) &&) true
 
 uninstall:
-	rm -f $(addprefix $(DESTDIR)$(PREFIX)/,$(PROGRAMS:%=bin/%) libexec/quorate/discover-aws libexec/quorate/discover-kubernetes $(completion_bash) $(completion_zsh) $(completion_fish))
+	rm -f $(addprefix $(DESTDIR)$(PREFIX)/,$(PROGRAMS:%=bin/%) $(addprefix libexec/quorate/discover-,aws docker kubernetes) $(completion_bash) $(completion_zsh) $(completion_fish))
 	rm -f $(foreach page,$(MAN_PAGES),$(call man_path,$(page)))
 	[ ! -d $(DESTDIR)$(PREFIX)/libexec/quorate ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(PREFIX)/libexec/quorate
 

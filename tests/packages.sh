@@ -54,6 +54,7 @@ contents() {
 -rw-r--r-- root/root ./usr/lib/tmpfiles.d/quorate-coordinator.conf
 -rw-r--r-- root/root ./usr/lib/tmpfiles.d/quorate-probe.conf
 -rwxr-xr-x root/root ./usr/libexec/quorate/discover-aws
+-rwxr-xr-x root/root ./usr/libexec/quorate/discover-docker
 -rwxr-xr-x root/root ./usr/libexec/quorate/discover-kubernetes
 -rw-r--r-- root/root ./usr/share/bash-completion/completions/quorate
 -rw-r--r-- root/root ./usr/share/fish/vendor_completions.d/quorate.fish

@@ -7,6 +7,8 @@ PACKAGES_browser := chromium chromium-driver chromium-headless-shell fonts-ipafo
 PACKAGES_xvfb    := xvfb
 PACKAGES_providers := python3-botocore
 PACKAGES_busybox := busybox
+PACKAGES_podman := podman runc
+PACKAGES_apprise := apprise
 PACKAGES_spreadsheet := gnumeric
 
 .PHONY: e2e released released-all cluster mutants cluster-mutants

@@ -57,6 +57,8 @@ NEEDS = {
     "xvfb": Need("the X server Xvfb", "build/deps/xvfb", "/usr/bin/Xvfb"),
     "applications": Need("the applications for browser checks", "build/applications/site/react.js", "build/applications/site/react.js"),
     "busybox": Need("BusyBox", "build/deps/busybox"),
+    "podman": Need("Podman", "build/deps/podman", "/usr/bin/podman"),
+    "apprise": Need("Apprise", "build/deps/apprise", "/usr/bin/apprise"),
     "spreadsheet": Need("Gnumeric", "build/deps/spreadsheet"),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),

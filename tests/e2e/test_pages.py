@@ -19,6 +19,7 @@ COORDINATOR, PROBE, MONITORS = "/etc/quorate/coordinator.yml", "/etc/quorate/pro
 
 
 PAGES = sorted(os.path.relpath(p, ROOT) for folder in ("", "docs", "ansible", "tests") for p in glob.glob(os.path.join(ROOT, folder, "*.md")))
+DOCKER_RECIPE = ("# /etc/quorate/docker.yml", "sudo quorate discover -c /etc/quorate/docker.yml")  # test_docker_discovery.py follows it
 
 
 def blocks(page: str) -> list[tuple[int, str, str]]:
@@ -190,7 +191,7 @@ def test_page_monitors(lab: Lab) -> None:
     write("/etc/prometheus/targets/web.yml", "- targets: [shop.example.com]\n  labels: {team: web}\n")
     pin = json.loads(m.sh("quorate door show -o json", "the pin"))["pin"]
     for name in ("monitors", "check-types", "discovery", "organizations", "heartbeats", "maintenance", "migrating"):
-        Page(m, f"docs/{name}.md", [("2026-12-24", to_come), (PIN, pin)]).follow()
+        Page(m, f"docs/{name}.md", [("2026-12-24", to_come), (PIN, pin)]).follow(skip=DOCKER_RECIPE)
     wait_for(lambda: "web shop.example.com" in m.sh("quorate monitor list --label team=web", "the list"), "the monitor that was discovered")
     m.sh("systemctl stop quorate-discover", "the end of the discovery")
     equal(m.told_elsewhere(), {}, "what the laboratory cannot run")
