@@ -32,6 +32,7 @@ static char *origin_of(const struct channel *c)
 		const char *value = f->type == FIELD_STRING ? *(char *const *)at : NULL;
 		bool is_url = (text_same(f->name, type->name) || text_same(f->name, "api_url") ||
 				      text_same(f->name, "events_url") ||
+				      text_same(f->name, "server_url") ||
 				      text_same(f->name, "endpoint")) &&
 			      url_is_http(value);
 

@@ -17,7 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);
 
 static const struct chat_markup *const markups[] = {&chat_slack, &chat_markdown, &chat_discord,
 	&chat_chatwork, &chat_plain, &chat_lineworks, &chat_google, &chat_telegram, &chat_ntfy,
-	&chat_html};
+	&chat_html, &chat_matrix};
 
 static void check_and_free(const struct chat_markup *markup, char *result)
 {

@@ -86,6 +86,13 @@ static const struct channel_sample {
 		ROW(HTTP(429, "{\"code\":42908,\"error\":\"limit reached: daily message quota reached\"}"), ACCOUNT),
 		ROW(HTTP(429, "{\"code\":42901}"), DELIVERY_BUSY), ROW(HTTP(413, ""), MESSAGE),
 		ROW(HTTP(400, "{\"code\":40010,\"error\":\"invalid request: topic name is not allowed\"}"), ACCOUNT)}},
+	{"gotify", "server_url", "\"gotify\":\"a\"", {NULL}, {ROW(HTTP(401, ""), ACCOUNT), ROW(HTTP(404, ""), ACCOUNT), ROW(HTTP(500, ""), RETRIED),
+		ROW(HTTP(400, "{\"errorDescription\":\"appid is required when not authenticating with an application token\"}"), ACCOUNT),
+		ROW(HTTP(400, "{\"errorDescription\":\"Field 'message' is required\"}"), MESSAGE)}},
+	{"matrix", "server_url", "\"matrix\":\"a\",\"room_id\":\"!a:b\"", {"@all"}, {ROW(HTTP(401, "{\"errcode\":\"M_UNKNOWN_TOKEN\"}"), ACCOUNT),
+		ROW(HTTP(403, "{\"errcode\":\"M_FORBIDDEN\"}"), ACCOUNT), ROW(HTTP(400, "{\"errcode\":\"M_UNKNOWN\"}"), ACCOUNT),
+		ROW(HTTP(429, "{\"errcode\":\"M_LIMIT_EXCEEDED\",\"retry_after_ms\":1500}"), DELIVERY_BUSY),
+		ROW(HTTP(413, "{\"errcode\":\"M_TOO_LARGE\"}"), MESSAGE), ROW(HTTP(400, "{\"errcode\":\"M_BAD_JSON\"}"), MESSAGE)}},
 	{"chatwork", "api_url", "\"chatwork\":\"a\",\"room\":1", {"[toall]"}, {ROW(HTTP(401, ""), ACCOUNT), ROW(HTTP(413, ""), MESSAGE)}},
 	{"line", "api_url", "\"line\":\"a\",\"to\":\"C0123456789abcdef0123456789abcdef\"", {NULL}, {
 		ROW(HTTP(429, "{\"message\":\"You have reached your monthly limit.\"}"), ACCOUNT),

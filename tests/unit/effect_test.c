@@ -90,8 +90,8 @@ static bool pages(const struct row *row, const char *body)
 static const struct {
 	const char *type;
 	bool (*obeys)(const struct row *row, const char *body); /* NULL: all messages are alike */
-} types[] = {{"phone", calls}, {"telegram", sounds}, {"ntfy", sounds}, {"pagerduty", pages},
-	{"sms", NULL}};
+} types[] = {{"phone", calls}, {"telegram", sounds}, {"ntfy", sounds}, {"gotify", sounds},
+	{"pagerduty", pages}, {"sms", NULL}};
 
 static void check_row(const struct row *row, enum alert_kind kind)
 {

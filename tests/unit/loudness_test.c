@@ -151,6 +151,7 @@ static const struct push {
 	const char *tests; /* a plain one, and a quiet one */
 } pushes[] = {
 	{NTFY, "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | ", "5 2 "},
+	{"\"gotify\":\"a\",\"server_url\"", "2 | 8 | 2 | ", "8 | | 2 | ", "5 | | 2 | ", "8 2 "},
 	{"\"telegram\":\"1:a\",\"to\":\"1\",\"api_url\"", "off | on | off | ", "on | | off | ",
 		"off | | off | ", "on off "},
 	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "0 | | -1 | ", "1 -1 "},

@@ -43,7 +43,7 @@
 #define REQUESTS_MAX 64
 
 struct received {
-	char method[8], path[64], id[200], signature[400], type[64];
+	char method[8], path[160], id[200], signature[400], type[64];
 	long long timestamp;
 	int64_t at_ms;
 	char *head; /* the request line and the headers */
@@ -99,8 +99,9 @@ static inline void serve(struct connection *c, const char *body)
 		i++;
 	const char *answer = r->respond ? r->respond(body) : r->script[i];
 	struct received *q = &r->request[r->n++];
-	assert_int_equal(sscanf(text, "%7s %63s HTTP/1.1", q->method, q->path), 2);
-	assert_string_equal(q->method, !*body ? "GET" : r->method ? r->method : "POST");
+	assert_int_equal(sscanf(text, "%7s %159s HTTP/1.1", q->method, q->path), 2);
+	const char *usual = strstr(q->path, "/_matrix/") ? "PUT" : "POST";
+	assert_string_equal(q->method, !*body ? "GET" : r->method ? r->method : usual);
 	q->head = mem_printf("%.*s", (int)(body - text), text);
 	header(text, "\r\nwebhook-id: ", q->id, sizeof(q->id));
 	header(text, "\r\nwebhook-signature: ", q->signature, sizeof(q->signature));

@@ -174,6 +174,8 @@ static const char *const message_errors[] = {
 	"Invalid JSON payload", /* Google Chat */
 	"\"messages[", /* LINE names the invalid property */
 	"must be UTF-8 encoded", /* ntfy */
+	"'message' is required", /* Gotify */
+	"M_TOO_LARGE", "M_BAD_JSON", /* Matrix */
 	NULL};
 // clang-format on
 

@@ -42,6 +42,12 @@ static const char *escape_telegram(char c)
 	return c == '@' ? "@\u200b" : c == '#' ? "#\u200b" : c == '/' ? "/\u200b" : NULL;
 }
 
+/* Older Matrix servers notify everybody of "@room", and clients make links of @user:server and #room:server. */
+static const char *escape_matrix(char c)
+{
+	return c == '/' ? NULL : escape_telegram(c);
+}
+
 static const char *escape_html(char c)
 {
 	return html_replacement(c, HTML_APOSTROPHES | HTML_LINE_BREAKS);
@@ -65,6 +71,7 @@ const struct chat_markup chat_plain = {.max_chars = 4000};
 const struct chat_markup chat_lineworks = {.max_chars = 2000, .escape = escape_tags};
 const struct chat_markup chat_google = {.max_chars = 4000, .escape = escape_tags};
 const struct chat_markup chat_telegram = {.max_chars = 4000, .escape = escape_telegram};
+const struct chat_markup chat_matrix = {.max_chars = 4000, .escape = escape_matrix};
 const struct chat_markup chat_ntfy = {.max_chars = 4000, .width = json_bytes};
 const struct chat_markup chat_html = {
 	.max_chars = SIZE_MAX, .escape = escape_html, .escape_in_links = escape_html};

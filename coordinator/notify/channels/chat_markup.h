@@ -24,6 +24,6 @@ struct chat_markup {
 };
 
 extern const struct chat_markup chat_slack, chat_markdown, chat_discord, chat_chatwork, chat_plain,
-	chat_lineworks, chat_google, chat_telegram, chat_ntfy, chat_html;
+	chat_lineworks, chat_google, chat_telegram, chat_matrix, chat_ntfy, chat_html;
 
 #endif

@@ -13,10 +13,12 @@
 #include "proto/base/utf8.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
-#define ROW_MIN_CHARS  40         /* no row is cut to less */
-#define TEXT_MAX_BYTES (4u << 20) /* the longest message, with every character escaped */
+#define TITLE_MAX_CHARS 250
+#define ROW_MIN_CHARS   40         /* no row is cut to less */
+#define TEXT_MAX_BYTES  (4u << 20) /* the longest message, with every character escaped */
 
 struct writer {
 	const struct chat_markup *markup;
@@ -190,6 +192,16 @@ char *chat_escape(const struct notification *notification, const struct chat_mar
 	writer_init(&w, notification, markup);
 	add_cut(&w, reader_of(text, source == CHAT_TEMPLATE), markup->max_chars);
 	return writer_take(&w);
+}
+
+char *chat_title(const struct notification *notification, const struct chat_markup *markup)
+{
+	struct chat_markup shorter = *markup;
+	shorter.max_chars = TITLE_MAX_CHARS;
+	char *plain = notification_title(notification),
+	     *title = chat_escape(notification, &shorter, plain, CHAT_VALUE);
+	free(plain);
+	return title;
 }
 
 /* ---- the whole text */

@@ -20,6 +20,8 @@ enum chat_source {
 /* TEXT, which is a part of NOTIFICATION, escaped and cut in the same way; the caller frees it. */
 char *chat_escape(const struct notification *notification, const struct chat_markup *markup,
 	const char *text, enum chat_source source);
+/* The title of NOTIFICATION for a push service, escaped and cut; the caller frees it. */
+char *chat_title(const struct notification *notification, const struct chat_markup *markup);
 /* The length of TEXT, without further escaping, in the unit of MARKUP's max_chars. */
 size_t chat_width(const struct chat_markup *markup, const char *text);
 

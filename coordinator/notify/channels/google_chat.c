@@ -29,19 +29,6 @@ static const struct schema options_schema = {.name = "google_chat",
 	.size_bytes = sizeof(struct chat_options),
 	.check = check_style};
 
-struct google_chat {
-	const struct chat_options *options;
-	struct curl_loop *curl;
-};
-
-static void *google_chat_open(
-	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE] UNUSED)
-{
-	struct google_chat *chat = mem_alloc(sizeof(*chat));
-	*chat = (struct google_chat){options, tools->curl};
-	return chat;
-}
-
 /* Without messageReplyOption, Google ignores the key of the thread. The caller frees the URL. */
 static char *make_url(const char *url, bool threaded)
 {
@@ -75,11 +62,12 @@ static char *make_body(const struct notification *notification)
 static struct delivery *google_chat_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
-	const struct google_chat *chat = state;
-	struct notification *notification = notification_of(m->message, &chat->options->style);
+	const struct post_channel *chat = state;
+	const struct chat_options *options = chat->options;
+	struct notification *notification = notification_of(m->message, &options->style);
 	if (!notification)
 		return NULL;
-	char *url = make_url(chat->options->url, is_in_thread(notification));
+	char *url = make_url(options->url, is_in_thread(notification));
 	struct post post = {.url = url,
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = make_body(notification),
@@ -100,7 +88,7 @@ const struct channel_type google_chat_channel = {
 	.reach = REACH_INFORMS,
 	.hears = hears,
 	.rate = {.interval_ms = 1000, .burst = 1},
-	.open = google_chat_open,
+	.open = post_channel_open,
 	.close = free,
 	.start = google_chat_start,
 	.cancel = post_cancel,

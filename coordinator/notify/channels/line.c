@@ -51,19 +51,6 @@ static const struct schema options_schema = {.name = "line",
 
 /* ---- a channel */
 
-struct line {
-	const struct line_options *options;
-	struct curl_loop *curl;
-};
-
-static void *line_open(
-	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE] UNUSED)
-{
-	struct line *line = mem_alloc(sizeof(*line));
-	*line = (struct line){options, tools->curl};
-	return line;
-}
-
 /* 409: LINE has accepted the message before. 429 with "monthly limit" can be temporary: a large broadcast of the same
  * account reserves messages while it runs. */
 void line_judge(const struct post_answer *answer, struct delivery_result *out)
@@ -91,19 +78,19 @@ static char *make_retry_key(const char *key)
 static struct delivery *line_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
-	const struct line *line = state;
-	struct notification *notification = notification_of(m->message, &line->options->style);
+	const struct post_channel *line = state;
+	const struct line_options *options = line->options;
+	struct notification *notification = notification_of(m->message, &options->style);
 	if (!notification)
 		return NULL;
 	notification->repeated = NULL; /* LINE recognizes a repeated message */
 	char *text = chat_text(notification, &chat_plain),
-	     *url = mem_printf("%s/message/push", line->options->api_url);
-	json_t *message = json_pack("{s:s, s:[{s:s, s:s}]}", "to", line->options->to, "messages",
-		"type", "text", "text", text);
+	     *url = mem_printf("%s/message/push", options->api_url);
+	json_t *message = json_pack("{s:s, s:[{s:s, s:s}]}", "to", options->to, "messages", "type",
+		"text", "text", text);
 	struct curl_slist *headers =
 		post_header(NULL, mem_strdup("Content-Type: application/json"));
-	headers =
-		post_header(headers, mem_printf("Authorization: Bearer %s", line->options->token));
+	headers = post_header(headers, mem_printf("Authorization: Bearer %s", options->token));
 	struct post post = {.url = url,
 		.headers = post_header(headers, make_retry_key(m->key)),
 		.body = dump_json(message, JSON_COMPACT),
@@ -127,7 +114,7 @@ const struct channel_type line_channel = {
 	.deduplicates = true,
 	.hears = hears,
 	.rate = {.interval_ms = 200, .burst = 5},
-	.open = line_open,
+	.open = post_channel_open,
 	.close = free,
 	.start = line_start,
 	.cancel = post_cancel,

@@ -23,7 +23,6 @@
 #define TOPIC_CHARS     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 #define TOPIC_MAX_BYTES 64
 #define TOKEN_MAX_BYTES 256
-#define TITLE_MAX_BYTES 250
 
 struct ntfy_options {
 	char *url; /* SECRET: the server and the topic */
@@ -114,16 +113,6 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 	}
 }
 
-static char *make_title(const struct notification *notification)
-{
-	struct chat_markup markup = chat_ntfy;
-	markup.max_chars = TITLE_MAX_BYTES;
-	char *plain = notification_title(notification),
-	     *title = chat_escape(notification, &markup, plain, CHAT_VALUE);
-	free(plain);
-	return title;
-}
-
 /* The link that acknowledges is a button, and is not repeated in the text. */
 static char *make_body(const char *topic, const struct notification *notification)
 {
@@ -133,7 +122,8 @@ static char *make_body(const char *topic, const struct notification *notificatio
 		[URGENCY_CRITICAL] = 5};
 	struct notification without_button = *notification;
 	without_button.ack_url = NULL;
-	char *title = make_title(notification), *text = chat_text(&without_button, &chat_ntfy);
+	char *title = chat_title(notification, &chat_ntfy),
+	     *text = chat_text(&without_button, &chat_ntfy);
 	json_t *message = json_pack("{s:s, s:s, s:s, s:i, s:s*}", "topic", topic, "title", title,
 		"message", text, "priority", priorities[urgency_of(notification)], "click",
 		notification->url);

@@ -189,7 +189,38 @@ int post_check_url(const void *value, const char **why)
 	return fine ? 0 : -1;
 }
 
+/* The field is no secret, so it must not hold a password or a token. */
+int post_check_server_url(const void *value, const char **why)
+{
+	const char *url = *(char *const *)value;
+	if (!url)
+		return 0;
+	bool is_url = post_check_url(value, why) == 0;
+	*why = "an http:// or https:// URL without credentials, query and fragment";
+	return is_url && !strpbrk(url, "?#") && !url_split(url).user.at ? 0 : -1;
+}
+
+char *post_join_url(const char *server_url, const char *path)
+{
+	return mem_printf("%s%s", server_url, path + (server_url[strlen(server_url) - 1] == '/'));
+}
+
+int post_check_token(const void *value, const char **why)
+{
+	const char *token = *(char *const *)value;
+	*why = "a token without spaces";
+	return !token || !strpbrk(token, " \t\r\n") ? 0 : -1;
+}
+
 /* ---- an attempt */
+
+void *post_channel_open(
+	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE] UNUSED)
+{
+	struct post_channel *channel = mem_alloc(sizeof(*channel));
+	*channel = (struct post_channel){options, tools->curl};
+	return channel;
+}
 
 static void set_options(struct delivery *d, const struct post *post)
 {

@@ -43,7 +43,25 @@ int post_check_url(const void *value, const char **why);
 	{.name = (key), .type = FIELD_STRING, .offset = (at), .fallback = "\"" usual "\"", .max = URL_MAX_BYTES, \
 		.check = post_check_url, .doc = (words)}
 #define POST_API_URL_FIELD(at, usual) POST_URL_FIELD("api_url", at, usual, "Base URL of the service's API.")
+/* The row of a service that users host themselves. */
+#define POST_SERVER_URL_FIELD(at, words) \
+	{.name = "server_url", .type = FIELD_STRING, .offset = (at), .flags = FIELD_REQUIRED, .min = 1, .max = URL_MAX_BYTES, \
+		.check = post_check_server_url, .doc = (words)}
 // clang-format on
+int post_check_server_url(const void *value, const char **why);
+/* PATH, which begins with a slash, below SERVER_URL. The caller frees the URL. */
+char *post_join_url(const char *server_url, const char *path);
+/* Validates a field that is sent in a header. */
+int post_check_token(const void *value, const char **why);
+
+/* The state of a type that keeps nothing of its own, and its open(). free() closes it. */
+struct post_channel {
+	const void *options;
+	struct curl_loop *curl;
+};
+void *post_channel_open(
+	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE]);
+
 /* Begins an attempt, as start() of a channel type does. Redirects are not followed, because they would carry the message to
  * another place. */
 struct delivery *post_start(

@@ -12,7 +12,9 @@
 	X(teams) \
 	X(google_chat) \
 	X(telegram) \
+	X(matrix) \
 	X(ntfy) \
+	X(gotify) \
 	X(chatwork) \
 	X(line) \
 	X(lineworks) \

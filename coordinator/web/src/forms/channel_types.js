@@ -68,6 +68,21 @@ export const CHANNEL_TYPES = {
       token: { help: 'サーバーのアクセストークンです。' },
     },
   },
+  gotify: {
+    name: ['Gotify (push notifications)', 'Gotify（プッシュ通知）'],
+    keys: {
+      gotify: { label: ['Application token', 'アプリケーショントークン'], help: 'Gotify のアプリケーションのトークンです。' },
+      server_url: { label: ['Server URL', 'サーバーの URL'], help: 'Gotify サーバーの URL です。例：https://gotify.example.net' },
+    },
+  },
+  matrix: {
+    name: 'Matrix',
+    keys: {
+      matrix: { label: ['Access token', 'アクセストークン'], help: 'ルームに参加している Matrix アカウントのアクセストークンです。' },
+      server_url: { help: 'アカウントのホームサーバーの URL です。例：https://matrix.example.net' },
+      room_id: { label: ['Room ID', 'ルーム ID'], help: '! で始まるルームの ID です。メッセージはエンドツーエンドでは暗号化されません。' },
+    },
+  },
   chatwork: {
     name: 'Chatwork',
     keys: {
@@ -154,6 +169,9 @@ export const CHANNEL_TYPES = {
     },
   },
 };
+
+/** The form offers this webhook like a type. */
+export const PUSHOVER = { webhook: 'https://api.pushover.net/1/messages.json', format: 'pushover' };
 
 const keys = Object.entries(CHANNEL_TYPES).flatMap(([type, row]) => Object.entries(row.keys).map(([key, x]) => ({ type, key, ...x })));
 

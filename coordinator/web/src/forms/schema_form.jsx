@@ -6,7 +6,7 @@ import { Problem } from './form.jsx';
 import { lang, t } from '../i18n.js';
 import { labelOf, lookUp } from '../labels.js';
 import { ownOrganization, severalOrganizations, timeZoneOf } from '../organizations.js';
-import { CHANNEL_TYPES } from './channel_types.js';
+import { CHANNEL_TYPES, PUSHOVER } from './channel_types.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe } from './help.js';
 import { NameField } from './name_field.jsx';
@@ -202,9 +202,11 @@ function FormChoice({ node: { schema, value, write } }) {
     <Control
       label={t('l_type')}
       required
-      schema={{ enum: Object.keys(forms) }}
-      value={form}
-      write={(name) => write({ ...Object.fromEntries(rest), ...CHANNEL_TYPES[name]?.initial, [name]: '' })}
+      schema={{ enum: Object.keys(forms).flatMap((name) => (name === 'gotify' ? [name, PUSHOVER.format] : name)) }}
+      value={textAt(value, 'format') === PUSHOVER.format ? PUSHOVER.format : form}
+      write={(name) =>
+        write({ ...Object.fromEntries(rest), ...(name === PUSHOVER.format ? PUSHOVER : { ...CHANNEL_TYPES[name]?.initial, [name]: '' }) })
+      }
     />
   );
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // Which fields the form of a channel shows, and the inputs for those that are stored as secrets.
-import { CHANNEL_TYPES } from '../forms/channel_types.js';
+import { CHANNEL_TYPES, PUSHOVER } from '../forms/channel_types.js';
 import { Control } from '../forms/controls.jsx';
 import { Picker } from '../forms/picker.jsx';
 import { REDACTED, formOf, isGeneratedSecret, textAt, withForm } from '../forms/schemas.js';
@@ -65,6 +65,20 @@ const credential = (stored) => (/** @type {ControlProps} */ props) => (
 export const credentialControls = (stored = {}) =>
   Object.fromEntries(Object.entries(stored).flatMap(([key, x]) => (isGeneratedSecret(textAt(x, 'secret')) ? [[key, credential(x)]] : [])));
 
+/** Two inputs for the body of a Pushover channel, which is stored as one secret. @param {ControlProps} props */
+const PushoverKeys = ({ value, write, error }) =>
+  ['token', 'user'].map((key, i) => (
+    <Control
+      key={key}
+      required
+      label={t(i ? 'channel_pushover_user' : 'channel_pushover_token')}
+      error={i ? undefined : error}
+      schema={{ type: 'string' }}
+      value={value?.[key]}
+      write={(text) => write({ ...value, [key]: text })}
+    />
+  ));
+
 /** @param {Context} c */
 const kindPicker =
   ({ kinds }) =>
@@ -105,8 +119,11 @@ export function channelFields(channel, schema, c) {
   const controls = { language: InheritedLanguage, kinds: kindPicker(c), ...credentialControls(c.stored) };
   if (properties[type]?.type === 'array') controls[type] = recipients(c);
   if (sender) controls[account.key] = senderNote(c, sender);
+  const isPushover = channel.format === PUSHOVER.format;
+  if (isPushover && maySetSecrets() && typeof channel.body !== 'string' && !textAt(channel.body, 'secret') && !c.stored?.body)
+    controls.body = PushoverKeys;
   return {
-    first: [...required, ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key'])],
+    first: [...required, ...(isPushover ? ['body'] : []), ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key'])],
     parts: { channel_message: ['language', 'audience', 'subject', 'text', 'html'] },
     omit: ['formerly', 'headers', ...(channel.customer ? ['audience'] : []), ...hidden], // headers must be a secret, whose text cannot be an object
     controls,
