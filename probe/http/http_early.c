@@ -5,16 +5,22 @@
  *
  * The request is repeated at once only if a confirmation would repeat it anyway. Otherwise the check
  * is no vote, and the monitor's later checks use HTTP/1.1 for as long as the server accepts that.
+ * For a server that offers only HTTP/2, there is no remedy, and libcurl's error stands.
  */
 #include "probe/http/http_chain.h"
 
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 
+#include <openssl/ssl.h>
 #include <string.h>
 
 #define FIXED_LIBCURL 0x080500 /* the oldest version that was seen to work */
 
-/* Undocumented: the fault leaves part of the body unsent. Test: loading_early in tests/e2e. */
+/*
+ * Undocumented: the fault leaves part of the body unsent, and has no message, or that of HAProxy's
+ * CANCEL. Any other reset of the stream is a failure of the server. Tests: loading_early* in tests/e2e.
+ */
 static bool has_lost_response(const struct http_chain *chain)
 {
 	const struct http_hop *hop = &chain->hop;
@@ -22,9 +28,19 @@ static bool has_lost_response(const struct http_chain *chain)
 
 	if (!hop->http2_failed || hop->request.body == NULL || http_fallback_states_version(chain))
 		return false;
+	if (hop->error[0] != '\0' && strstr(hop->error, "CANCEL") == NULL)
+		return false;
 	(void)curl_easy_getinfo(hop->easy, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
 	return (size_t)sent_bytes < strlen(hop->request.body) &&
 	       curl_version_info(CURLVERSION_NOW)->version_num < FIXED_LIBCURL;
+}
+
+/* The request has not reached the application. Node.js 18 sends status 403 in place of the alert. */
+static bool refuses_http1(const struct http_hop *hop)
+{
+	return !hop->reused && (hop->cert.alert_received == TLS1_AD_NO_APPLICATION_PROTOCOL ||
+				       (hop->status == 403 && url_is_https(hop->request.url) &&
+					       !text_same(hop->cert.facts.alpn, "http/1.1")));
 }
 
 static bool accepts_http1(const struct http_hop *hop)
@@ -45,11 +61,17 @@ bool http_early_repeats(struct http_chain *chain, enum reason *reason, const cha
 	struct job *job = chain->check->job;
 
 	if (hop->request.http_version == HTTP_1_1) {
+		if (http_early_avoids_http2(chain) && refuses_http1(hop)) {
+			chain->bodies_avoid_http2 = job->bodies_avoid_http2 = false;
+			job->needs_http2 = true;
+			return true;
+		}
 		if (chain->with_body && !accepts_http1(hop))
 			job->bodies_avoid_http2 = false;
 		return false;
 	}
-	if (reason_class(*reason) != REASON_CLASS_DOWN || !has_lost_response(chain))
+	if (job->needs_http2 || reason_class(*reason) != REASON_CLASS_DOWN ||
+		!has_lost_response(chain))
 		return false;
 	if (job->may_repeat) {
 		chain->bodies_avoid_http2 = true;

@@ -9,6 +9,7 @@ PACKAGES_providers := python3-botocore
 PACKAGES_busybox := busybox
 PACKAGES_podman := podman runc
 PACKAGES_apprise := apprise
+PACKAGES_node := nodejs
 PACKAGES_spreadsheet := gnumeric
 
 .PHONY: e2e released released-all cluster mutants cluster-mutants

@@ -59,6 +59,7 @@ NEEDS = {
     "busybox": Need("BusyBox", "build/deps/busybox"),
     "podman": Need("Podman", "build/deps/podman", "/usr/bin/podman"),
     "apprise": Need("Apprise", "build/deps/apprise", "/usr/bin/apprise"),
+    "node": Need("Node.js", "build/deps/node"),
     "spreadsheet": Need("Gnumeric", "build/deps/spreadsheet"),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),

@@ -4,17 +4,24 @@ import itertools
 import json
 import subprocess
 
-from lab import Lab, check, equal, read, wait_for, write
+from lab import Child, Lab, check, equal, free_port, read, wait_for, write
 from loading_cases import Json
 from loading_servers import EARLY, HOST, Server, Site
 from names import serve_names
 from needs import needs
-from peers import Network
+from peers import Network, port_open
 from test_loading import PROBE
 
 # With 65,536 bytes, one more than HTTP/2's first window, libcurl 7.88 sometimes never finishes a request to Apache.
 SIZES = (10, 20000, 60000)
 POST = {"method": "POST", "body": "x" * 65536}
+# The path is the error code with which it resets an HTTP/2 stream.
+NODE = """const [key, cert, ...ports] = process.argv.slice(1), read = require('fs').readFileSync;
+process.on('SIGTERM', () => process.exit());
+ports.forEach((port, i) => require('http2').createSecureServer({key: read(key), cert: read(cert), allowHTTP1: i === 0}, (request, response) => {
+    if (request.httpVersion !== '2.0' || request.url === '/') return response.end('ok');
+    request.stream.on('error', () => {}).close(Number(request.url.slice(1)));
+}).listen(port, '127.0.0.1'));"""
 
 
 def results_of(site: Site, monitors: list[Json]) -> list[Json]:
@@ -80,3 +87,16 @@ def test_loading_early_scheduled(lab: Lab) -> None:
     lab.wait_state(c, ids["page"], "up")
     wait_for(lambda: c.alerts(kind="down"), "the outage")
     equal([(a["monitor"]["name"], a["reason"]["code"]) for a in c.alerts(kind="down")], [("broken", "http.status")], "the alerts")
+
+
+@needs("node")
+def test_loading_early_broken(lab: Lab) -> None:
+    """HTTP/1.1 hides no failure of HTTP/2, and a server that offers only HTTP/2 is not blamed for refusing it."""
+    site, both, only = Site(lab, "127.0.0.1"), free_port(), free_port()
+    Child(lab, "node", ["node", "-e", NODE, site.key, site.cert, str(both), str(only)]).start()
+    wait_for(lambda: port_open(site.address, only), "Node.js to listen", asserts=False)
+    for r in results_of(site, [{"name": f"{code} {rounds}", "http": f"https://{HOST}:{both}/{code}", "request": POST, "quorum": {"rounds": rounds}}
+                               for code, rounds in itertools.product((0, 1, 2, 11), (0, 2))]):
+        equal(r["verdict"], "down", f"a reset stream: {r}")
+    for r in results_of(site, [{"name": str(i), "http": f"https://{HOST}:{only}/", "request": POST, "quorum": {"rounds": 2}} for i in range(8)]):
+        check(r["verdict"] == "up" or "HTTP/2" in r["detail"], f"the result of HTTP/2: {r}")
