@@ -455,6 +455,8 @@ static void a_secret_body_may_be_json(void **state)
 		{"[1, \"{{type}}\"]", NULL, "application/json", "[1,\"channel.test\"]"},
 		{"[1, 2]", "application/ld+json", "application/ld+json", "[1,2]"},
 		{"[1, 2]", "text/csv", "text/csv", "[1, 2]"},
+		{"[{\"{{type}}\": 1}]", NULL, "text/plain; charset=utf-8",
+			"[{\"channel.test\": 1}]"},
 		{"{{type}}", NULL, "text/plain; charset=utf-8", "channel.test"},
 		{"\"text\"", NULL, "text/plain; charset=utf-8", "\"text\""},
 	};
