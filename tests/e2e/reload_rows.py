@@ -25,7 +25,8 @@ def derived_row(accepted: str) -> Row | None:
     if accepted == "true or false":
         return Row(True, False)
     if re.fullmatch(r"([\w.]+, )*[\w.]+ or [\w.]+", accepted):
-        return Row(*re.split(", | or ", accepted)[-2:])
+        choices = re.split(", | or ", accepted)
+        return Row(choices[-2], choices[-1])
     return Row("7m", "8m") if accepted.startswith("a duration") else None
 
 
