@@ -61,7 +61,7 @@ const ENTRIES = {
   close: { text: 'close', icon: CircleX, request: close },
   reopen: { text: 'action_reopen', icon: RotateCcw, button: 'always', request: reopen },
   resume: { text: 'resume', icon: Play, button: 'always', request: async (_, id) => void (await send('POST', `/monitors/${id}/resume`)) },
-  check: { text: 'check', icon: RefreshCw, button: 'calm' },
+  check: { text: 'check', icon: RefreshCw, button: 'always' },
   tell_customers: { text: 'action_tell_customers', icon: Megaphone, button: 'urgent' },
   start_maintenance: {
     text: 'maintenance',
