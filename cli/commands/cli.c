@@ -14,6 +14,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <sys/stat.h>
 
 const struct cli_option global_options[] = {
@@ -171,6 +172,23 @@ int cli_print_secret(struct cli *cli, const char *secret, const char *save)
 	return CLI_OK;
 }
 
+/* Sets *OUT to the start of the local day TEXT, or to its end. */
+static bool read_date(const char *text, bool is_end, int64_t *out)
+{
+	char *midnight = mem_printf("%sT00:00:00Z", text);
+	bool is_date = time_parse(midnight, out) == 0;
+	time_t seconds = (time_t)(*out / 1000);
+	struct tm day;
+
+	free(midnight);
+	if (!is_date || !gmtime_r(&seconds, &day))
+		return false;
+	day.tm_mday += is_end;
+	day.tm_isdst = -1;
+	*out = (int64_t)mktime(&day) * 1000;
+	return true;
+}
+
 bool cli_read_instant(
 	struct cli *cli, const struct args *args, const char *name, int64_t ago_ms, int64_t *out)
 {
@@ -184,8 +202,10 @@ bool cli_read_instant(
 		*out = clock_wall_ms() - ms;
 		return true;
 	}
+	if (read_date(text, strcmp(name, "to") == 0, out))
+		return true;
 	cli_usage(cli,
-		"--%s: '%s' is not accepted; accepted: a time such as 2026-11-21T18:30:00Z, or how "
+		"--%s: '%s' is not accepted; accepted: a time such as 2026-11-21T18:30:00Z, a date, or how "
 		"long ago, such as 7d",
 		name, text);
 	return false;

@@ -4,9 +4,12 @@
 #include "cli/client/client.h"
 #include "cli/commands/csv.h"
 #include "cli/commands/seal.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/terminal.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -107,13 +110,25 @@ static void print_table(struct cli *cli, const json_t *list)
 	seal_print_corrections(cli, list);
 }
 
+/* The option NAME, with a duration before now as a time. The coordinator reads dates, since it knows the time zone. */
+static const char *limit_of(const struct args *args, const char *name, char out[TIME_TEXT_SIZE])
+{
+	const char *text = args_value(args, name);
+	int64_t ms;
+
+	return text && duration_parse(text, &ms) == 0
+		       ? time_format((clock_wall_ms() - ms) / 1000 * 1000, out)
+		       : text;
+}
+
 static int command_report_availability(struct cli *cli, const struct args *args)
 {
 	const char *by = args_value(args, "by");
+	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE];
 	json_t *list = cli_call(cli, NULL,
 		"GET /reports/availability?by=%s&month=%s&quarter=%s&year=%s&from=%s&to=%s&hours=%s&organization=%s",
 		by ? by : "monitor", args_value(args, "month"), args_value(args, "quarter"),
-		args_value(args, "year"), args_value(args, "from"), args_value(args, "to"),
+		args_value(args, "year"), limit_of(args, "from", from), limit_of(args, "to", to),
 		args_value(args, "hours"), args_value(args, "org"));
 
 	if (!list || cli->json || !args_has(args, "csv"))
@@ -167,7 +182,8 @@ static const struct cli_option report_options[] = {
 	{"month", 0, "MONTH", "the month, for example 2026-12; default: the current one"},
 	{"quarter", 0, "QUARTER", "a quarter instead, for example 2026-Q4"},
 	{"year", 0, "YEAR", "a year instead"},
-	{"from", 0, "DATE", "the first day of any other period (2026-04-01), or a time"},
+	{"from", 0, "DATE",
+		"the first day of any other period (2026-04-01), a time, or how long ago (7d)"},
 	{"to", 0, "DATE", "the last day of that period, or a time; default: now"},
 	{"hours", 0, "HOURS", "count only business hours, for example 'mon-fri 09:00-18:00'"},
 	{"org", 0, "ORG", "only monitors of this organization"},

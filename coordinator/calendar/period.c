@@ -4,6 +4,7 @@
 #include "coordinator/calendar/month.h"
 #include "coordinator/calendar/zone.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
@@ -122,17 +123,19 @@ struct window period_window(const struct period *p, const char *zone, int64_t no
 
 /* ---- business hours */
 
+static const char *const weekdays[] = {
+	"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"};
+
 /* Reads "mon" or "monday" at *AT. Returns 0 for Monday, and -1 for no weekday. */
 static int take_weekday(const char **at)
 {
-	static const char *const names[] = {
-		"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"};
 	size_t n = 0;
 
 	while (isalpha((unsigned char)(*at)[n]))
 		n++;
 	for (int day = 0; day < 7; day++)
-		if ((n == 3 || n == strlen(names[day])) && strncasecmp(*at, names[day], n) == 0) {
+		if ((n == 3 || n == strlen(weekdays[day])) &&
+			strncasecmp(*at, weekdays[day], n) == 0) {
 			*at += n;
 			return day;
 		}
@@ -154,6 +157,26 @@ static unsigned take_weekdays(const char **at)
 	for (; day != last; day = (day + 1) % 7)
 		days |= 1U << day;
 	return days | 1U << last;
+}
+
+void period_spell_weekdays(void *strings)
+{
+	struct strings *list = strings, out = {0};
+
+	for (size_t i = 0; i < list->n; i++) {
+		const char *at = list->item[i];
+		unsigned days = take_weekdays(&at);
+		if (days == 0 || *at) {
+			strings_add(&out, list->item[i]);
+			continue;
+		}
+		for (int day = 0; day < 7; day++)
+			if (days >> day & 1 && !strings_have(&out, weekdays[day]))
+				strings_add(&out, mem_strdup(weekdays[day]));
+		free(list->item[i]);
+	}
+	free(list->item);
+	*list = out;
 }
 
 /* TEXT begins with the form 99:99. Returns -1 for no time from 00:00 to 24:00. */

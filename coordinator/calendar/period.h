@@ -53,4 +53,7 @@ bool business_hours_parse(const char *text, struct business_hours *out);
 struct window *business_hours_windows(
 	const struct business_hours *hours, const char *zone, struct window within, size_t *n);
 
+/* In a struct strings, replaces "mon" and "mon-fri" by the full names of these days, which older versions can read too. */
+void period_spell_weekdays(void *strings);
+
 #endif

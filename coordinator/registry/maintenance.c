@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/maintenance.h"
 
+#include "coordinator/calendar/period.h"
 #include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
@@ -29,6 +30,7 @@ static const struct field fields[] = {
 	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = MAINTENANCE_FOR_MIN_MS, .max = MAINTENANCE_FOR_MAX_MS,
 		.doc = "Or its duration. With every: that of each window."},
 	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = registry_check_days,
+		.normalize = period_spell_weekdays,
 		.doc = "It recurs on these days: " RECURRENCE_DAYS "."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at,
 		.doc = "With every: the time of day, such as 02:00."},

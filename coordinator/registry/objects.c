@@ -40,7 +40,7 @@ int registry_check_days(const void *value, const char **why)
 	for (size_t i = 0; i < every->n; i++)
 		if (!recurrence_day_known(every->item[i]))
 			return -1;
-	return 0;
+	return every->n <= RECURRENCE_DAYS_MAX ? 0 : -1; /* ranges have been spelled out */
 }
 
 json_t *json_field_encode(const void *in)

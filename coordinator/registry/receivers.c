@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
 #include "coordinator/registry/internal.h"
+#include "coordinator/calendar/period.h"
 #include "coordinator/registry/secret_urls.h"
 #include "coordinator/registry/customer_guard.h"
 #include "coordinator/registry/receivers_language.h"
@@ -160,6 +161,7 @@ static const struct field route_fields[] = {
 	 .doc = "Only alerts that opened for one of these reasons: codes such as dns.timeout, classes such as dns.*, "
 	        "and blocked for a target that refuses all seats."},
 	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = registry_check_days,
+		.normalize = period_spell_weekdays,
 	 .doc = "Only at certain times, which begin on these days: " RECURRENCE_DAYS "."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at,
 	 .doc = "With every: when the time begins, such as 18:00."},

@@ -133,6 +133,8 @@ struct field {
 	/* An additional validator for the decoded value (may be NULL). Returns 0, or -1 with a
 	 * static string in *WHY that describes the accepted values. */
 	int (*check)(const void *value, const char **why);
+	/* Replaces other spellings in a decoded value, before `check`. May be NULL. */
+	void (*normalize)(void *value);
 };
 
 /* What schema_clear() has to free, determined once, because results are cleared by the hundred

@@ -259,8 +259,11 @@ static void decode_field(const struct decoder *d, const struct schema_place *at,
 		set_fallback(at->f, scope, out);
 		return;
 	}
-	if (decode_value(d, at, scope, out) == 0 && at->f->check != NULL &&
-		at->f->check(out, &why) == -1)
+	if (decode_value(d, at, scope, out) != 0)
+		return;
+	if (at->f->normalize != NULL)
+		at->f->normalize(out);
+	if (at->f->check != NULL && at->f->check(out, &why) == -1)
 		problems_add(d->problems, at->path, "%s cannot be used; accepted: %s",
 			schema_show(at, found),
 			tr(why                   ? why
