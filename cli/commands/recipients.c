@@ -65,6 +65,12 @@ void recipients_print_preview(struct cli *cli, const json_t *preview)
 		evidence_line(cli, i == 0 ? "notifies" : "", line);
 		free(line);
 	}
+	if (value_text(preview, "silent_route", NULL)) {
+		char *line = mem_printf("the silent route %s excludes the organization's channels",
+			value_text(preview, "silent_route", ""));
+		evidence_line(cli, "", line);
+		free(line);
+	}
 }
 
 void recipients_print_of_monitor(struct cli *cli, const char *monitor)

@@ -62,6 +62,9 @@ static void print_told(struct cli *cli, const json_t *answer)
 		wakes_later |= recipients_delay_ms(answer, one, "wakes_at") > 0;
 	}
 	table_print(t, cli->out, cli->color, 2);
+	if (value_text(answer, "silent_route", NULL))
+		text_printf(cli->out, "The silent route %s excludes the organization's channels.\n",
+			value_text(answer, "silent_route", ""));
 	if (wakes_later && kind == ALERT_FLAPPING)
 		fputs("With wake_after, it wakes only while the monitor is down.\n", cli->out);
 	if (wakes_later && kind == ALERT_UNDETERMINED)

@@ -430,7 +430,7 @@ static void add_receivers(struct translation *t, const struct receivers *rc, con
 	t->routes =
 		mem_resize(t->routes, t->routing.n_routes + rc->routes.n + 1, sizeof(*t->routes));
 	for (size_t i = 0; i < rc->routes.n; i++)
-		if (route_selects(&routes[i], owner, organization))
+		if (!routes[i].silent && route_selects(&routes[i], owner, organization))
 			t->routes[t->routing.n_routes++] = route_of(t, &routes[i]);
 	json_decref(t->indexes);
 	t->routing.routes = t->routes;
@@ -498,6 +498,12 @@ void routing_describe_monitor(struct planner_alert *alert, const struct monitor 
 
 	routing_describe(alert, &(struct strings){&service, service != NULL}, &m->labels);
 	alert->wake = wake_of(m->alert.wake_after_ms);
+}
+
+void routing_describe_silence(struct planner_alert *alert, struct silent_routes silence)
+{
+	alert->is_silent[0] = silence.own != NULL;
+	alert->is_silent[1] = silence.providers != NULL;
 }
 
 /* The alert of an objective is about all services that the objective covers. */

@@ -9,6 +9,7 @@
 #include "coordinator/core/planner/planner.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/silent_routes.h"
 #include "quorate/duration.h"
 
 /* The periods of a routing are complete for planner runs within this time after its creation. */
@@ -38,6 +39,7 @@ void routing_free(struct planner_routing *routing);
 void routing_describe(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels);
 void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m);
+void routing_describe_silence(struct planner_alert *alert, struct silent_routes silence);
 /* DOC may be NULL. */
 void routing_describe_document(struct planner_alert *out, const struct alert *doc);
 /* Frees what the functions above have set. */

@@ -77,7 +77,11 @@ static bool is_reached(const struct reach_organization *o, const struct monitor 
 static void count(struct reach *reach, const struct registered *entry)
 {
 	struct reach_organization *o = organization_of(reach, entry->m.organization);
+	const struct silent_routes silence =
+		silence_of(reach->r->coordinator->registry, NULL, &entry->m);
 
+	if (silence.own || silence.providers)
+		return;
 	if (is_reached(o, &entry->m))
 		o->reached++;
 	else

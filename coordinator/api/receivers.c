@@ -253,11 +253,14 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 		.reason = blocked ? reason_code(REASON_HTTP_STATUS) : q->reason,
 		.blocked = blocked};
 	struct planner_routing *routing = routing_for(r, m->organization, rc, q->wall_ms);
+	const struct silent_routes silence = silence_of(r->coordinator->registry, rc, m);
 	routing_describe_monitor(&alert, m);
+	routing_describe_silence(&alert, silence);
 	api_reply_json(r, 200,
-		json_pack("{s:s, s:s, s:s, s:s, s:o, s:o}", "monitor", m->name, "organization",
-			m->organization, "kind", alert_kind_names[alert.kind], "severity",
-			severity_names[alert.severity], "at", json_time(q->wall_ms), "receivers",
+		json_pack("{s:s, s:s, s:s, s:s, s:o, s:s*, s:o}", "monitor", m->name,
+			"organization", m->organization, "kind", alert_kind_names[alert.kind],
+			"severity", severity_names[alert.severity], "at", json_time(q->wall_ms),
+			"silent_route", silence.own ? silence.own->name : NULL, "receivers",
 			person_names_of_channels(r, routing_preview(routing, &alert, q->wall_ms))));
 	routing_forget(&alert);
 	routing_free(routing);

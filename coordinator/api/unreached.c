@@ -113,6 +113,7 @@ static void count(struct unreached *u, const struct monitor *m)
 	bool lost = false, kept = false;
 
 	routing_describe_monitor(&alert, m);
+	routing_describe_silence(&alert, silence_of(u->r->coordinator->registry, u->changed, m));
 	for (size_t i = 0; i < u->n_instants; i++)
 		if (reaches(u->after[i], &alert, u->instant_wall_ms[i]))
 			kept = true;

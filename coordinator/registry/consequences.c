@@ -32,10 +32,11 @@ void consequences_add(json_t *list, const char *kind, const char *format, ...)
 
 bool consequences_has_routes(const struct receivers *rc)
 {
-	for (size_t i = 0; rc && i < rc->routes.n; i++)
-		if (route_selects((const struct alert_route *)rc->routes.item + i, rc->organization,
-			    rc->organization))
+	for (size_t i = 0; rc && i < rc->routes.n; i++) {
+		const struct alert_route *route = (const struct alert_route *)rc->routes.item + i;
+		if (!route->silent && route_selects(route, rc->organization, rc->organization))
 			return true;
+	}
 	return false;
 }
 

@@ -150,7 +150,7 @@ static bool informs_about(
 bool route_informs_nobody(
 	const struct alert_route *route, const struct receivers *rc, only_wakes_fn only_wakes)
 {
-	for (size_t i = 0; i < route->organizations.n; i++) {
+	for (size_t i = 0; !route->silent && i < route->organizations.n; i++) {
 		const char *customer = route->organizations.item[i];
 		if (strcmp(customer, rc->organization) != 0 &&
 			!informs_about(rc, customer, only_wakes))

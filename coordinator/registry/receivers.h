@@ -69,6 +69,7 @@ struct alert_route {
 	int64_t after_ms;      /* they are told if the alert is still open after this time */
 	struct list then;      /* of struct route_step */
 	int64_t wake_after_ms; /* UNSET: that of the installation */
+	bool silent;           /* see silent_routes.h */
 	bool recoveries, reminders;
 	bool shared_ack;     /* a customer's acknowledgement stops it, too */
 	bool customer_links; /* messages to customers have a link that acknowledges the alert */

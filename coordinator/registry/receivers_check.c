@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What has to hold between the channels, groups and routes of an organization. */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/silent_routes.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/customer_routes.h"
@@ -396,7 +397,13 @@ static void check_routes(struct registry *r, const struct receivers *rc,
 		char path[64], to[96];
 		snprintf(path, sizeof(path), "routes[%zu]", i);
 		snprintf(to, sizeof(to), "%s.to", path);
-		check_names_known(rc, &route->to, true, to, p);
+		if (route->silent)
+			silent_route_check(route, path, p);
+		else if (route->to.n == 0)
+			problems_add(p, to,
+				"is required, and must not be empty; accepted: names of people, channels, groups and rotas, or silent: true to notify nobody");
+		else
+			check_names_known(rc, &route->to, true, to, p);
 		for (size_t k = 0; k < route->then.n; k++) {
 			snprintf(to, sizeof(to), "%s.then[%zu].to", path, k);
 			check_names_known(rc, &then[k].to, true, to, p);

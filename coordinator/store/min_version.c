@@ -71,6 +71,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "senders.text~organization_title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "senders.html~organization_title", SINCE_0_4_0},
 	{STORE_RECEIVERS, "channels.incidents", SINCE_0_5_0},
+	{STORE_RECEIVERS, "routes.silent", SINCE_0_8_0},
 	{STORE_RECEIVERS, "channels.gotify", SINCE_0_8_0},
 	{STORE_RECEIVERS, "channels.matrix", SINCE_0_8_0},
 	{STORE_RECEIVERS, "channels.server_url", SINCE_0_8_0},

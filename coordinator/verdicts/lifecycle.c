@@ -298,6 +298,8 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 			maintenance_now_changed(v, object);
 		break;
 	case CHANGED_RECEIVERS:
+		v->parents_known = false; /* a parent may have become silent */
+		break;
 	case CHANGED_ORGANIZATION:
 	case RENAMED_ORGANIZATION: /* both concern the history of one that is gone */
 	case PURGED_ORGANIZATION:

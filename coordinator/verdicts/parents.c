@@ -7,6 +7,7 @@
 
 #include "coordinator/core/parents.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/silent_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -44,7 +45,7 @@ static void join_relatives(struct watched_monitor *wd)
 }
 
 /* Finds all ancestors of WD, also through parents that are paused. A paused parent itself holds no
- * alert back. */
+ * alert back, and a silent one none that notifies. */
 static void find_ancestors(struct watched_monitor *wd, const struct registered *entry)
 {
 	const struct registered *seen[ANCESTORS_MAX];
@@ -59,7 +60,7 @@ static void find_ancestors(struct watched_monitor *wd, const struct registered *
 				continue;
 			seen[n++] = parent;
 			struct watched_monitor *found = verdicts_find(wd->v, &parent->m.id);
-			if (!found || !found->w)
+			if (!found || !found->w || silence_hides_parent(r, &parent->m, &entry->m))
 				continue;
 			join_relatives(found);
 			found->is_ancestor = true;

@@ -57,6 +57,16 @@ static const struct {
 	 "{\"name\": \"b\", \"members\": [\"c\"]}, {\"name\": \"c\", \"members\": [\"a\"]}]}",
 		"groups[0].members", "group 'a' would contain itself"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"all\"}]}", "routes[0].to", "is required"},
+	{"{" CHANNELS ", \"routes\": [{\"name\": \"a\", \"services\": \"x\", \"to\": []}]}",
+		"routes[0].to", "must not be empty"},
+	{"{" CHANNELS ", \"routes\": [{\"name\": \"a\", \"silent\": true, \"services\": []}]}",
+		"routes[0].services", "missing"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"a\", \"silent\": true, \"services\": \"x\", \"to\": \"chat\"}]}",
+		"routes[0].to", "not for a silent route"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"a\", \"silent\": true, \"services\": \"x\", \"kinds\": \"slow\"}]}",
+		"routes[0].kinds", "not for a silent route"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"all\", \"to\": \"nobody\"}]}", "routes[0].to",
 		"no group 'nobody'"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"all\", \"to\": \"chat\", \"then\": [{\"after\": "

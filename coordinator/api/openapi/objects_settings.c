@@ -113,6 +113,7 @@ OBJECT(rota_feed) = {{"url", "text", "The address, with its secret."}, END};
 OBJECT(told) = {
 	{"monitor", "text", NULL},
 	{"organization", "text", NULL},
+	{"silent_route?", "text", "The silent route of that organization which selects the monitor."},
 	{"kind", "alert_kind", NULL},
 	{"severity", "severity", NULL},
 	{"at", "time", "When the alert would open."},

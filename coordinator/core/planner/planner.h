@@ -54,6 +54,8 @@
  *    have woken keep their clocks, and the woken recipients get no recovery. Without one, a failure is over when it ceases to be critical.
  * 14. An alert that only its customer handles stays active for the provider: for foreign routes, other than those with `shared_ack`, and
  *    for the unrouted channels that people read. The clocks of the other routes stand still, and their recipients get only updates.
+ * 15. An alert that is silent for the organization, or for its provider, matches none of their routes, and gets no new recipient
+ *    among their channels. Law 6 does not apply to it.
  *
  * A message counts as received when its provider has accepted it. Until then it is in the outbox,
  * which asks due.h before each attempt, and corrects the history if the message is not sent.
@@ -167,6 +169,7 @@ struct planner_alert {
 	bool blind;        /* it says that its monitor cannot be judged */
 	bool covered;     /* an acknowledgement of its cause follows this run, which wakes nobody */
 	bool by_customer; /* law 14: its acknowledgement, or the one that follows, is the customer's */
+	bool is_silent[2];        /* law 15: for the organization, and for its provider */
 	bool customer_has_parent; /* law 14: so is that of its parent */
 	struct planner_wake wake; /* of its monitor */
 	int64_t began_wall_ms;    /* its cause */

@@ -386,7 +386,7 @@ void planner_reach_unrouted(struct planner_pass *r)
 		struct planner_lead lead = {
 			.at_wall_ms = reading_wall_ms(r), .due = r->wakes, .summary = &summary};
 		if (target->type != TARGET_CHANNEL || target->foreign ||
-			(!target->unrouted && r->has_own_routes) ||
+			(!target->unrouted && (r->has_own_routes || r->alert->is_silent[0])) ||
 			(r->only_provider && !reaches_provider(NULL, target)))
 			continue;
 		if (target->waits && r->history->quiet_wall_ms > lead.at_wall_ms) {

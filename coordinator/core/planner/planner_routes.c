@@ -261,7 +261,8 @@ static void follow_routes(struct planner_pass *r)
 	size_t n = 0;
 
 	for (size_t i = 0; i < r->routing->n_routes; i++) {
-		if (routes[i].fallback || !matches(r, &routes[i]))
+		if (routes[i].fallback || r->alert->is_silent[routes[i].foreign] ||
+			!matches(r, &routes[i]))
 			continue;
 		r->skips_programs = !selects_alert(r, &routes[i], r->kinds);
 		r->skips_people = false;
@@ -273,7 +274,8 @@ static void follow_routes(struct planner_pass *r)
 	for (size_t i = 0; i < r->routing->n_routes; i++) {
 		r->skips_programs = for_programs[routes[i].foreign];
 		r->skips_people = for_people[routes[i].foreign];
-		if (routes[i].fallback && !(r->skips_programs && r->skips_people))
+		if (routes[i].fallback && !r->alert->is_silent[routes[i].foreign] &&
+			!(r->skips_programs && r->skips_people))
 			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
 	}
 	for (size_t i = n; i < h->n_clocks && is_in_break(r); i++)

@@ -17,6 +17,7 @@ import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { MonitorFields, defaultName } from './fields.jsx';
+import { addSilentRoute } from './silence.jsx';
 import { TrialResult, isSameCheck, tally, useTrial } from './trial.jsx';
 import { Plan, YamlText, format, withParsed } from './yaml.jsx';
 /** @import { ComponentChildren } from 'preact' */
@@ -83,7 +84,7 @@ export const useNewDraft = (key, first) =>
     first,
     schema: 'monitor',
     parse,
-    store: (monitor) => send('POST', '/monitors', named(monitor)),
+    store: (monitor) => addSilentRoute(monitor).then(() => send('POST', '/monitors', named(monitor))),
     saved({ id, warnings }) {
       savedWarnings.value = inWords(warnings ?? []);
       go(`/monitors/${id}`);
@@ -103,7 +104,8 @@ export const useStoredDraft = (schema, stored, saved) =>
     parse,
     read: () => get(`/monitors/${stored.id}`),
     editable: (latest) => editable(schema, latest),
-    store: (monitor, latest) => send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest)),
+    store: (monitor, latest) =>
+      addSilentRoute(monitor).then(() => send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest))),
     saved,
   });
 

@@ -19,6 +19,7 @@ import { Panel } from '../ui/panel.jsx';
 import { OptionSearch, optionLabel } from './option_search.jsx';
 import { COMPRESSION, DOWNGRADE } from './list.js';
 import { SLOW, isWithin, only, optionsOf, valueAt, withDefaultsOf } from './options.js';
+import { SilenceSwitch } from './silence.jsx';
 import { TypeField, TypeSummary } from './types.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ControlProps, FormOptions, Refusal, Schema } from '../forms/types' */
@@ -245,7 +246,10 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, i
         </div>
       </Panel>
       {result}
-      <Panel title={t('editor_settings')}>{rows(usual)}</Panel>
+      <Panel title={t('editor_settings')}>
+        {rows(usual)}
+        <SilenceSwitch {...{ value, write, organization, id }} />
+      </Panel>
       <Panel title={t('form_more')}>
         {rows([...added].filter((path) => !usual.includes(path)))}
         {hasCertificate && !added.has(CERTIFICATE) && (

@@ -85,7 +85,9 @@ function Recipients({ id }) {
     <Panel id="told" title={t('monitor_recipients')}>
       <Problem error={error} />
       {!value && !error && <Loading />}
-      {value?.receivers.length === 0 && // a customer does not see the operator's channels
+      {value?.silent_route && <p class="quiet">{t('monitor_silent', { name: value.silent_route })}</p>}
+      {!value?.silent_route &&
+        value?.receivers.length === 0 && // a customer does not see the operator's channels
         (session.value?.organizations ? (
           <p class="quiet">{t('none_of_yours')}</p>
         ) : (

@@ -28,7 +28,7 @@ const personOf = (r, name) => (r.channels.some((c) => c.name === name) ? undefin
 function States({ all, reload }) {
   const { value, error } = useAnswer(() => get('/channels'), [all], 5000);
   const unused = useAnswer(async () => {
-    const routed = all.filter((r) => r.routes.length > 0);
+    const routed = all.filter((r) => r.routes.some((route) => !route.silent));
     const lists = await Promise.all(routed.map((r) => get(`/receivers/${encodeURIComponent(r.organization)}/status`)));
     return lists.flatMap((status, i) => status.unused.map((name) => `${routed[i].organization}/${name}`));
   }, [all]).value;

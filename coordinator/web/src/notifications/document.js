@@ -67,7 +67,7 @@ export function dependentOf(rest, list, name) {
     ...rest.routes.map((x) => ({
       list: /** @type {const} */ ('routes'),
       name: x.name,
-      uses: [x, ...(x.then ?? [])].flatMap((step) => step.to),
+      uses: [x, ...(x.then ?? [])].flatMap((step) => step.to ?? []),
     })),
   ];
   return items.find(({ uses }) => uses.some((x) => gone.includes(x)));
@@ -88,6 +88,7 @@ export function without(r, list, name, sources = {}) {
   const each = (kind, items, edit) => items.flatMap((item) => (sources[`${kind}/${item.name}`] ? item : edit(item)));
   /** @param {Route} route @returns {Route | []} */
   const routeWithout = (route) => {
+    if (!route.to?.length) return route; // a silent one
     const steps = (route.then ?? []).slice(0, (route.then ?? []).findLastIndex((step) => others(step.to).length) + 1);
     if (steps.length === 0 && others(route.to).length === 0) return [];
     return withSteps(

@@ -131,6 +131,7 @@ function EditedSentences({ item: { draft, at }, organization, create }) {
   );
   const to = recipients(t('l_routes.to'), 'to', route.to, (to) => write({ ...route, to }));
   const monitors = <Scope {...{ route, write, organization }} error={refusal.say(`${at}.services`) || refusal.say(`${at}.labels`)} />;
+  if (route.silent) return <Sentence of="route_silent" parts={{ monitors }} />;
   return (
     <>
       <Sentence of={route.default && scopeOf(route).length === 0 ? 'route_rest' : 'route_first'} parts={{ monitors, to }} />
@@ -180,8 +181,8 @@ function PlainSentences({ route, receivers }) {
   return (
     <>
       <Sentence
-        of={route.default ? 'route_rest' : 'route_first'}
-        parts={{ monitors: bold(scope.length ? scope : [t('route_all_monitors')]), to: names(route.to) }}
+        of={route.silent ? 'route_silent' : route.default ? 'route_rest' : 'route_first'}
+        parts={{ monitors: bold(scope.length ? scope : [t('route_all_monitors')]), to: names(route.to ?? []) }}
       />
       {route.then?.map((step, i) => (
         <Sentence key={i} of={i ? 'route_later' : 'route_then'} parts={{ after: bold([durationWords(step.after)]), to: names(step.to) }} />

@@ -15,6 +15,7 @@ import { boxes } from './receivers.jsx';
 
 export const SEVERITIES = ['critical', 'warning', 'unknown'];
 const IN_SENTENCES = ['services', 'labels', 'to', 'then'];
+const OF_SILENT = ['name', 'title', 'silent', 'services', 'labels', 'organizations'];
 const HOURS = ['every', 'at', 'for', 'zone'];
 
 /** The kinds of alerts that the coordinator knows. */
@@ -32,7 +33,8 @@ function summary(route, schema) {
   const named = Object.entries(route).flatMap(([key, value]) => {
     const option = schema.properties?.[key] ?? {},
       values = [value ?? []].flat().map(String);
-    if (['name', 'title', 'default', ...IN_SENTENCES, ...HOURS].includes(key) || value === option.default || values.length === 0) return [];
+    if (['name', 'title', 'default', 'silent', ...IN_SENTENCES, ...HOURS].includes(key) || value === option.default || values.length === 0)
+      return [];
     const words =
       typeof value === 'boolean' ? () => t(value ? 'route_on' : 'route_off') : isDuration(option) ? durationWords : (WORDS[key] ?? String);
     return t('route_option', { name: labelOf(`routes.${key}`), value: values.map((x) => words(x)).join(', ') });
@@ -62,16 +64,19 @@ export function OptionSummary({ route, schema, organization }) {
 
 /** @param {{ item: import('./item_editor.jsx').Item, schema: Schema, organization: string }} props */
 export function OptionForm({ item: { draft, naming, at }, schema, organization }) {
-  const kinds = useKinds();
+  const kinds = useKinds(),
+    unused = draft.value.silent ? Object.keys(schema.properties ?? {}).filter((key) => !OF_SILENT.includes(key)) : [];
   return (
     <SchemaForm
       {...{ schema, naming, at, organization }}
       value={draft.value}
-      write={draft.write}
+      write={(route) =>
+        draft.write(route.silent ? Object.fromEntries(Object.entries(route).filter(([key]) => OF_SILENT.includes(key))) : route)
+      }
       refusal={draft.refusal}
       words="routes"
-      first={['name', 'after', 'wake_after']}
-      omit={organization === 'default' ? IN_SENTENCES : [...IN_SENTENCES, 'organizations']}
+      first={['name', 'after', 'wake_after', 'silent']}
+      omit={[...IN_SENTENCES, ...unused, ...(organization === 'default' ? [] : ['organizations'])]}
       parts={{ only_these: ['organizations', 'severities', 'kinds', 'reasons', 'default'], route_hours: HOURS }}
       controls={{
         severities: boxes(SEVERITIES, t),

@@ -49,7 +49,7 @@ export function TestAlert({ receivers, isEdited, status }) {
   const given = String(new URLSearchParams(Object.entries(query).filter(([, x]) => x)));
   const wanted = { id, given, body: isEdited && { ...bodyOf(receivers), revision: undefined }, revision: receivers.revision },
     asked = useSettled(wanted);
-  const isComplete = routes.every((r) => r.name && [r, ...(r.then ?? [])].every((step) => step.to?.length));
+  const isComplete = routes.every((r) => r.name && (r.silent || [r, ...(r.then ?? [])].every((step) => step.to?.length)));
   const { value, error } = useAnswer(
     async () => {
       if (!asked.id || !isComplete) return null;

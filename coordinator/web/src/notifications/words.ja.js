@@ -4,6 +4,8 @@ export default {
   route_numbered: 'ルート {n}',
   route_title: '通知先',
   route_first: '{monitors} のアラートを {to} に通知する',
+  'l_routes.silent': '誰にも通知しない',
+  route_silent: '{monitors} のアラートを誰にも通知しない',
   route_rest: 'ほかのルートに該当しないアラートを {to} に通知する',
   route_then: '{after} たっても対応中にならなければ {to} に通知する',
   route_later: 'さらに {after} たったら {to} に通知する',

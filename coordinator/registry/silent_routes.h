@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A silent route selects monitors of whose alerts the receivers of its owner are not notified, whatever the other routes say.
+ * It is no route in any other respect.
+ */
+#ifndef QUORATE_REGISTRY_SILENT_ROUTES_H
+#define QUORATE_REGISTRY_SILENT_ROUTES_H
+
+#include "coordinator/registry/receivers.h"
+
+/* The silent routes that select a monitor; NULL: none does. They are borrowed from the receivers. */
+struct silent_routes {
+	const struct alert_route *own, *providers;
+};
+
+/* DRAFT, unless it is NULL, takes the place of the stored receivers of its organization. */
+struct silent_routes silence_of(
+	struct registry *r, const struct receivers *draft, const struct monitor *m);
+/* Whether a silent route keeps the alerts of PARENT, but not those of CHILD, from somebody. */
+bool silence_hides_parent(
+	struct registry *r, const struct monitor *parent, const struct monitor *child);
+/* Validates the keys of a silent ROUTE, which is at PATH. */
+void silent_route_check(const struct alert_route *route, const char *path, struct problems *p);
+
+#endif
