@@ -32,6 +32,17 @@ static bool is_notice_file(const char *name)
 	return end > 0 && !name[end];
 }
 
+/* Whether NAME is that of a component's badge. */
+static bool is_badge_file(const char *name)
+{
+	int end = 0;
+
+	(void)!sscanf(name, "badge.%*64[0-9a-z_-].svg%n", &end);
+	if (end == 0)
+		(void)!sscanf(name, "badge.%*64[0-9a-z_-].%*2[0-9]d.svg%n", &end);
+	return end > 0 && !name[end];
+}
+
 static int remove_file(const char *folder, const char *name, FILE *err)
 {
 	char *path = mem_printf("%s/%s", folder, name);
@@ -43,14 +54,15 @@ static int remove_file(const char *folder, const char *name, FILE *err)
 	return rc;
 }
 
-/* An incident that was removed from the page must not stay public here. */
-static int remove_other_notices(const char *folder, const json_t *files, FILE *err)
+/* An incident or a component that was removed from the page must not stay public here. */
+static int remove_outdated(const char *folder, const json_t *files, FILE *err)
 {
 	DIR *dir = opendir(folder);
 	int rc = 0;
 
 	for (const struct dirent *e; dir && (e = readdir(dir));)
-		if (is_notice_file(e->d_name) && !json_object_get(files, e->d_name) &&
+		if ((is_notice_file(e->d_name) || is_badge_file(e->d_name)) &&
+			!json_object_get(files, e->d_name) &&
 			remove_file(folder, e->d_name, err) == -1)
 			rc = -1;
 	if (dir)
@@ -75,7 +87,7 @@ int site_write(const char *folder, const json_t *files, FILE *err)
 			rc = complain(err, path);
 		free(path);
 	}
-	return files && remove_other_notices(folder, files, err) == -1 ? -1 : rc;
+	return files && remove_outdated(folder, files, err) == -1 ? -1 : rc;
 }
 
 bool site_exists(const char *folder)
@@ -91,7 +103,7 @@ int site_remove(const char *folder, const json_t *files, FILE *err)
 {
 	const char *name;
 	json_t *text;
-	int rc = remove_other_notices(folder, files, err);
+	int rc = remove_outdated(folder, files, err);
 
 	json_object_foreach ((json_t *)(uintptr_t)files, name, text)
 		if (!strchr(name, '/') && remove_file(folder, name, err) == -1)
@@ -126,8 +138,8 @@ static int mark_if_old(const char *folder, const char *name, int64_t cutoff_wall
 	struct stat st;
 	int n = 0;
 
-	if ((is_page || strcmp(name, "badge.svg") == 0) && stat(path, &st) == 0 &&
-		st.st_mtim.tv_sec * 1000 < cutoff_wall_ms)
+	if ((is_page || strcmp(name, "badge.svg") == 0 || is_badge_file(name)) &&
+		stat(path, &st) == 0 && st.st_mtim.tv_sec * 1000 < cutoff_wall_ms)
 		n = is_page ? mark(path, "<body>", "<body class=stale>")
 			    : mark(path, "<svg xmlns", "<svg class=\"stale\" xmlns");
 	free(path);

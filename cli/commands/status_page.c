@@ -286,6 +286,18 @@ static void add_subscriber_row(struct table *t, const json_t *subscriber)
 	table_add(t, value_text(subscriber, "id", NULL));
 }
 
+static const char *const badge_columns[] = {"COMPONENT", "SHOWS", "URL", NULL};
+
+static void add_badge_row(struct table *t, const json_t *badge)
+{
+	table_add(t, value_text(badge, "component", NULL));
+	if (value_at(badge, "days"))
+		table_printf(t, "uptime of %d days", (int)value_int(badge, "days", 0));
+	else
+		table_add(t, "state");
+	table_add(t, value_text(badge, "url", NULL));
+}
+
 /* ---- another host */
 
 /* All files of the page NAME, a new reference; NULL after saying why not. */
@@ -427,6 +439,8 @@ const struct command status_page_commands[] = {
 		.summary = "Edit a status page in your editor"},
 	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s", .done = "Status page %s is removed.",
 		.summary = "Remove a status page with its notices and subscribers"},
+	{"status-page", "badges", "PAGE", 1, 1, .call = "GET /status-pages/%s/badges", .columns = badge_columns,
+		.add_row = add_badge_row, .summary = "List the URLs of the badges of a page's components"},
 	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers", .columns = subscriber_columns,
 		.add_row = add_subscriber_row, .summary = "List the email subscribers of a status page"},
 	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .call = "DELETE /status-pages/%s/subscribers/%s",

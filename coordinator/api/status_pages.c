@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/status_pages.h"
 
+#include "coordinator/statuspages/badges.h"
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/notices.h"
 #include "coordinator/statuspages/subscribers.h"
@@ -130,6 +131,14 @@ static void handle_status_page_move(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
+static void handle_status_page_badges(struct api_request *r)
+{
+	const struct status_page *page = object_of_path(r);
+
+	if (page)
+		reply_list(r, badges_list(r->coordinator->statuspages, page), NULL);
+}
+
 /* ---- files: somebody may have to wait until the past is read */
 
 struct visitor {
@@ -187,6 +196,8 @@ static void serve_files(struct api_request *r)
 		json_object_set_new(out, status_file_names[file],
 			json_string(buf_text(
 				&statuspages_file(s, page, (enum status_file)file)->text)));
+	if (part == 1)
+		badges_add_files(s, page, out);
 	statuspages_add_notice_files(
 		s, page, (size_t)(part - 1) * NOTICE_FILES_MAX, NOTICE_FILES_MAX, out);
 	api_reply_json(r, 200, out);
@@ -283,12 +294,16 @@ static void serve_visitor(struct api_request *r)
 
 	if (page && file < 0 && (made = statuspages_notice_file(s, page, r->params[1])))
 		file = STATUS_HTML;
+	int badge = page && file < 0 ? badges_find(page, r->params[1]) : -1;
+	if (badge >= 0)
+		file = STATUS_BADGE;
 	if (!page || file < 0) {
 		api_refuse(r, 404, "not-found", "there is no status page at this URL");
 		return;
 	}
 	if (!made)
-		made = statuspages_file(s, page, (enum status_file)file);
+		made = badge >= 0 ? badges_file(s, page, badge)
+				  : statuspages_file(s, page, (enum status_file)file);
 	if (!made) {
 		wait_for(r, page, serve_visitor);
 		return;
@@ -330,6 +345,8 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR, handle_status_page_move,
 		.by_organization = true, .gives = "status_page", .statuses = "422 503", .view = &status_page_view,
 		.summary = "Issues a new URL for a private status page, and revokes the old one immediately."},
+	{"GET", API_V1 "/status-pages/{page}/badges", "listBadges", ROLE_VIEWER, handle_status_page_badges,
+		.by_organization = true, .gives = "[badge]", .view = &status_page_view, .summary = "The badges of the components of a status page."},
 	{"GET", API_V1 "/status-pages/{page}/files", "getStatusFiles", ROLE_VIEWER, serve_files,
 		.by_organization = true, .gives = "status_files", .query = "part", .view = &status_page_view,
 		.summary = "The files of a status page, for another host: each field is the content of one file."},
@@ -344,7 +361,7 @@ static const struct route routes[] = {
 	{"GET", "/s/{address}/", "showStatusPage", NO_KEY, serve_visitor, .query = ANY_QUERY, .gives = "status_file",
 		.statuses = "304", .summary = "A status page, without a login."},
 	{"GET", "/s/{address}/{file}", "getStatusFile", NO_KEY, serve_visitor, .query = ANY_QUERY, .gives = "status_file",
-		.statuses = "304", .summary = "A file beside a status page: feed.atom, status.json, badge.svg, page.css, page.js, icon.svg, an incident or the history."},
+		.statuses = "304", .summary = "A file beside a status page: feed.atom, status.json, badge.svg, page.css, page.js, icon.svg, the badge of a component, an incident or the history."},
 	{0},
 };
 // clang-format on

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A status page for programs: an Atom feed (RFC 4287), JSON, and a badge for other pages. */
+/* A status page for programs: an Atom feed (RFC 4287) and JSON. */
 #include "coordinator/statuspages/files.h"
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/markup.h"
@@ -9,7 +9,6 @@
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
-#include "proto/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -330,62 +329,4 @@ void status_json_write(struct buf *out, const struct view *v)
 	text = json_text(whole, 0);
 	markup_put(out, "%s\n", text);
 	free(text);
-}
-
-/* ---- the badge */
-
-/* About how wide TEXT is at 11 px. The browser is told to keep to it. */
-static int width_of(const char *text)
-{
-	int width = 0;
-	uint32_t c;
-
-	for (; *text; text += utf8_decode(text, &c))
-		width += (unsigned char)*text < 0x80 ? 7 : 12;
-	return width;
-}
-
-static const char *badge_state(const struct view *v, const struct words *w)
-{
-	bool partly = true;
-
-	for (size_t i = 0; i < v->n; i++) {
-		if (v->worst == SLOW && v->component[i].fails_requests)
-			return w->badge_failing;
-		partly &= v->component[i].condition != v->worst || v->component[i].partly;
-	}
-	return (partly ? w->badge_partly : w->badge)[v->worst];
-}
-
-/* Like the page, the badge says by itself that it is old. */
-void status_badge_write(struct buf *out, const struct view *v)
-{
-	static const char *const colours[] = {
-		"#006a6e", "#8a4e00", "#565c66", "#5a45b8", "#565c66", "#a50028"};
-	const struct words *w = words_of(v);
-	bool reported = view_has_reported(v, NULL);
-	const char *state = reported ? w->reported : badge_state(v, w);
-	int left = width_of(w->status) + 12, right = width_of(state) + 12;
-
-	markup_put(out,
-		"<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"20\" role=\"img\" "
-		"aria-label=\"%s: %s\"><title>%s: %s, ",
-		left + right, w->status, state, w->status, state);
-	words_time(out, v, v->now_wall_ms);
-	markup_put(out,
-		"</title><style>.o{visibility:hidden;animation:o 0s 300s forwards}.stale "
-		".o,.stale.o{animation-delay:0s}@keyframes o{to{visibility:visible}}</style><g "
-		"font-family=\"Verdana,Noto Sans CJK JP,sans-serif\" font-size=\"11\" "
-		"fill=\"#fff\" text-anchor=\"middle\"><path fill=\"#33383f\" d=\"M0 "
-		"0h%dv20H0z\"/><text x=\"%d\" y=\"14\" textLength=\"%d\">%s</text>",
-		left, left / 2, left - 12, w->status);
-	markup_put(out,
-		"<path fill=\"%s\" d=\"M%d 0h%dv20H%dz\"/><text x=\"%d\" y=\"14\" "
-		"textLength=\"%d\">%s</text>",
-		colours[reported ? SLOW : v->worst], left, right, left, left + right / 2,
-		right - 12, state);
-	markup_put(out,
-		"<g class=\"o\"><path fill=\"#565c66\" d=\"M%d 0h%dv20H%dz\"/><text x=\"%d\" "
-		"y=\"14\">%s</text></g></g></svg>\n",
-		left, right, left, left + right / 2, w->old_badge);
 }

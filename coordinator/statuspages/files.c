@@ -7,6 +7,7 @@
 #include "coordinator/statuspages/files.h"
 
 #include "coordinator/statuspages/assets.h"
+#include "coordinator/statuspages/badges.h"
 #include "proto/base/clock.h"
 #include "proto/base/gzip.h"
 #include "proto/base/mem.h"
@@ -44,6 +45,10 @@ void files_forget(struct shown *page)
 		made_clear(&page->made[i]);
 	for (size_t i = 0; i < NOTICE_FILES_KEPT; i++)
 		made_clear(&page->notice_file[i].made);
+	for (int i = 0; page->badges && i < BADGES_MAX; i++)
+		made_clear(&page->badges[i]);
+	free(page->badges);
+	page->badges = NULL;
 }
 
 void made_begin(struct status_made *made)

@@ -12,5 +12,7 @@ void status_html_write(struct buf *out, const struct view *v);
 void status_atom_write(struct buf *out, const struct view *v);
 void status_json_write(struct buf *out, const struct view *v);
 void status_badge_write(struct buf *out, const struct view *v);
+void status_component_badge_write(struct buf *out, const struct view *v, size_t component);
+void status_uptime_badge_write(struct buf *out, const struct view *v, size_t component, int days);
 
 #endif

@@ -172,16 +172,14 @@ static void put_bars(struct html_writer *p, size_t component, const struct day *
 /* "99.92% uptime · 3 h 8 min of outage on 2 days" */
 static void put_uptime(struct html_writer *p, size_t component)
 {
-	int hundredths = view_availability(p->v, component);
-	char text[24];
+	int hundredths = view_availability(p->v, component, STATUS_DAYS);
 
 	if (hundredths < 0) {
 		markup_put(p->out, "%s", p->w->legend_nothing);
 		return;
 	}
-	snprintf(text, sizeof(text), "%d.%02d", hundredths / 100, hundredths % 100);
 	markup_put(p->out, "<span class=a>");
-	markup_fill(p->out, p->w->availability, hundredths == 10000 ? "100" : text, NULL);
+	words_uptime(p->out, p->v, hundredths);
 	markup_put(p->out, "</span>");
 	if (hundredths < 10000)
 		put_sum(p, component);

@@ -48,6 +48,7 @@ struct shown {
 	struct survey *survey;  /* reads the ledgers; NULL: nothing does */
 	struct page_past *past; /* NULL: nobody has asked for the page yet */
 	struct status_made made[STATUS_FILE_COUNT];
+	struct status_made *badges; /* BADGES_MAX of them; NULL: none was requested */
 	struct notice_file {
 		char name[NOTICE_FILE_SIZE];
 		struct status_made made;

@@ -199,11 +199,11 @@ int64_t view_day_length_s(const struct view *v, size_t day)
 	return (end_ms - v->past->day_wall_ms[day]) / 1000;
 }
 
-int view_availability(const struct view *v, size_t component)
+int view_availability(const struct view *v, size_t component, size_t days)
 {
 	int64_t counted_s = 0, down_s = 0;
 
-	for (size_t day = 0; day < STATUS_DAYS; day++) {
+	for (size_t day = STATUS_DAYS - days; day < STATUS_DAYS; day++) {
 		struct status_day d = view_day(v, component, day);
 		int64_t seen_s = view_day_length_s(v, day) - d.unknown_s - d.maintenance_s;
 		/* One monitor may be down during the maintenance of another. */

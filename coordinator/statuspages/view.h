@@ -74,7 +74,7 @@ void view_clear(struct view *v);
 struct status_day view_day(const struct view *v, size_t component, size_t day);
 /* The length of that day; of today, until now. */
 int64_t view_day_length_s(const struct view *v, size_t day);
-/* The share of the observed time outside of maintenance without an outage, in 1/100 %, rounded down. -1: there is no such time. */
-int view_availability(const struct view *v, size_t component);
+/* For the last DAYS, the share of the observed time outside of maintenance without an outage, in 1/100 %, rounded down. -1: there is no such time. */
+int view_availability(const struct view *v, size_t component, size_t days);
 
 #endif

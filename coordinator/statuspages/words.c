@@ -34,7 +34,7 @@ static const struct words english = {
 	.outage_lasts = "Outage: %s", .outage_ended = "Resolved: outage affecting %s (%s)",
 	.outage_unseen = "%s: outage of at least %s, no recovery observed", .planned_title = "Maintenance: %s",
 	.watched_work = "All monitored systems operational",
-	.status = "status", .old_badge = "old", .badge_failing = "Degraded",
+	.status = "status", .old_badge = "old", .badge_days = "%s, %s days", .badge_failing = "Degraded",
 	.subscribe = "Subscribe", .subscribe_label = "Get status updates by email", .back = "Show the status page",
 	.outage_in_part = "Partial outage: %s", .recovered = "Resolved: outage affecting %s", .updated = "Update: %s", .resolved = "Resolved: %s",
 	.one_more = ", and 1 more update", .more = ", and %s more updates",
@@ -76,7 +76,7 @@ static const struct words japanese = {
 	.outage_lasts = "%sで障害が発生しています", .outage_ended = "解決済み：%sの障害（%s）",
 	.outage_unseen = "%s：%s以上の停止（復旧は未確認）", .planned_title = "メンテナンス：%s",
 	.watched_work = "監視中のサービスはすべて正常に稼働しています",
-	.status = "稼働状況", .old_badge = "古い情報", .badge_failing = "不安定になっています",
+	.status = "稼働状況", .old_badge = "古い情報", .badge_days = "%s（%s日間）", .badge_failing = "不安定になっています",
 	.subscribe = "購読する", .subscribe_label = "障害とお知らせをメールで受け取る", .back = "ステータスページを表示",
 	.outage_in_part = "%sの一部で障害が発生しています", .recovered = "解決済み：%sの障害", .updated = "続報：%s", .resolved = "解決済み：%s",
 	.one_more = "（ほか 1 件）", .more = "（ほか %s 件）",
@@ -268,4 +268,16 @@ void words_duration(struct buf *out, const struct view *v, int64_t seconds)
 	if (first < 2 && seconds >= length_s[first + 1])
 		markup_put(out, " %" PRId64 "%s", seconds / length_s[first + 1],
 			units[v->japanese][first + 1]);
+}
+
+void words_uptime(struct buf *out, const struct view *v, int hundredths)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%d.%02d", hundredths / 100, hundredths % 100);
+	if (hundredths < 0)
+		markup_put(out, "%s", words_of(v)->legend_nothing);
+	else
+		markup_fill(
+			out, words_of(v)->availability, hundredths == 10000 ? "100" : text, NULL);
 }

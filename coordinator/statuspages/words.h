@@ -32,6 +32,7 @@ struct words {
 	const char *watched_work;  /* the headline if the others are not watched */
 	const char *status;        /* on the badge */
 	const char *old_badge;
+	const char *badge_days;    /* a format with a component and a number */
 	const char *badge_failing; /* degraded by failed requests, not by slow ones */
 	const char *contact;
 	const char *subscribe, *subscribe_label, *back;
@@ -69,5 +70,7 @@ void words_hours(struct buf *out, const struct view *v, int64_t from_s, int64_t 
 void words_day(struct buf *out, const struct view *v, int64_t wall_ms);
 /* "2 h 5 min" */
 void words_duration(struct buf *out, const struct view *v, int64_t seconds);
+/* "99.98% uptime" for a result of view_availability() */
+void words_uptime(struct buf *out, const struct view *v, int hundredths);
 
 #endif

@@ -186,6 +186,7 @@ def use_status_pages(c: Coordinator) -> None:
     check(must("GET", f"{V1}/overview")["incidents"], "the open incident")
     must("DELETE", f"{page}/notices/{note}")
     must("GET", f"{page}/files")
+    must("GET", f"{page}/badges")
     must("PUT", page, dict(body, private=False))
     must("GET", f"{V1}/status-pages")
     preview = must("POST", f"{V1}/status-previews", body)["id"]

@@ -263,7 +263,8 @@ def test_status_page_export(lab: Lab) -> None:
     folder = lab.file("www")
     cli(lab, coordinator, "export", folder)
     equal(sorted(os.listdir(folder)), ["acme"], "pages that are exported unless somebody names them")
-    equal(sorted(os.listdir(f"{folder}/acme")), ["badge.svg", "feed.atom", "history.html", "icon.svg", "index.html", "page.css", "page.js", "status.json"],
+    equal(sorted(name for name in os.listdir(f"{folder}/acme") if name.count(".") == 1),  # test_badges.py has the others
+          ["badge.svg", "feed.atom", "history.html", "icon.svg", "index.html", "page.css", "page.js", "status.json"],
           "files of a page")
     cli(lab, coordinator, "export", f"{folder}/hidden", "hidden")
     index = f"{folder}/acme/index.html"

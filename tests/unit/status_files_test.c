@@ -378,7 +378,7 @@ static void a_day_has_details_and_a_component_a_percentage(void **state UNUSED)
 	assert_non_null(strstr(out.data, "99.98% uptime"));
 	assert_non_null(strstr(out.data, "100% uptime"));
 	past.component[1].day[0].down_s = 1;
-	assert_int_equal(view_availability(&v, 1), 9999);
+	assert_int_equal(view_availability(&v, 1, STATUS_DAYS), 9999);
 	buf_clear(&out);
 }
 

@@ -45,6 +45,10 @@ OBJECT(public_status) = {
 	{"maintenances", "[public_maintenance]", "Those that were announced."},
 	END};
 OBJECT(status_preview) = {{"id", "id", "For showStatusPreview."}, END};
+OBJECT(badge) = {
+	{"component", "text", NULL}, {"group?", "text", NULL},
+	{"days?", "integer", "It shows the uptime of so many days. Absent: it shows the state."},
+	{"url", "text", "For a private page, it contains the page's secret."}, END};
 OBJECT(subscriber) = {{"id", "id", NULL}, {"address", "text", NULL}, {"created_at", "time", NULL}, END};
 OBJECT(status_files) = {
 	{"index.html", "text", "The page."}, {"feed.atom", "text", NULL}, {"status.json", "text", NULL}, {"badge.svg", "text", NULL},
@@ -53,6 +57,7 @@ OBJECT(status_files) = {
 const struct object openapi_objects_status_pages[] = {
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(open_notice), PART(public_maintenance),
 	{"public_status", public_status, "The content of a status page, in machine-readable form."},
+	{"badge", badge, "An image for other sites."},
 	{"status_preview", status_preview, "A status page that is not stored."},
 	{"subscriber", subscriber, "A person who gets the outages and notices of a status page by email."},
 	{"notice_draft", notice_draft, "A notice about a monitor that has only what customers may know."},

@@ -30,7 +30,7 @@ static const struct openapi_member parameters[] = {
 	{"subscription", "text", "The secret in the link of an email."},
 	{"notice", "id", "Its id."},
 	{"address", "text", "The name of the status page; of a private one with its secret part."},
-	{"getStatusFile.file", "text", "feed.atom, status.json, badge.svg, index.html, history.html, history-N.html or incident-ID.html."},
+	{"getStatusFile.file", "text", "feed.atom, status.json, badge.svg, a file from listBadges, index.html, history.html, history-N.html or incident-ID.html."},
 	{"getStatusFiles.part", "integer", "Each part has up to 100 files of incidents and their history; the default is 1. A part with fewer is the last."},
 	{"person", "text", "The name that keys, contacts and comments give the person."},
 	{"region", "text", "The name of the region."},
