@@ -146,6 +146,8 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 
 	if (!body)
 		return CLI_USAGE;
+	if (args_has(args, "status-pages"))
+		json_object_set_new(body, "status_pages", json_true());
 	json_t *answer = cli_call(cli, body, "POST /exclusions");
 	if (!answer)
 		return CLI_FAILED;
@@ -154,8 +156,9 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 	else
 		text_printf(cli->out, "%s\n", value_text(answer, "id", "?"));
 	char *words = cli_coverage_words(answer);
-	cli_note(cli, "Reports exclude this period of %s. 'quorate report include ID' undoes that.",
-		words);
+	cli_note(cli,
+		"Reports%s exclude this period of %s. 'quorate report include ID' undoes that.",
+		args_has(args, "status-pages") ? " and status pages" : "", words);
 	cli_note_covered(cli, answer);
 	free(words);
 	return cli_finish(answer);
@@ -166,6 +169,8 @@ static void add_exclusion(struct table *t, const json_t *exclusion)
 	char *words = cli_coverage_words(exclusion);
 
 	table_add(t, value_text(exclusion, "id", NULL));
+	if (json_is_true(value_at(exclusion, "status_pages")))
+		mem_append(&words, ", also on status pages");
 	table_add(t, words);
 	table_add_local(t, value_text(exclusion, "from", NULL));
 	table_add_local(t, value_text(exclusion, "to", NULL));
@@ -198,6 +203,7 @@ static const struct cli_option exclude_options[] = {
 	{"from", 0, "TIME", "start: 2026-12-24T02:00:00Z"},
 	{"to", 0, "TIME", "end time"},
 	{"for", 0, "DURATION", "duration instead of --to, for example 2h"},
+	{"status-pages", 0, NULL, "also remove its downtime from status pages"},
 	{0},
 };
 

@@ -13,7 +13,8 @@ struct excluded_period {
 	struct id id;
 	struct coverage about;
 	int64_t from_wall_ms, to_wall_ms;
-	int64_t for_ms; /* as written instead of `to`; not stored */
+	int64_t for_ms;    /* as written instead of `to`; not stored */
+	bool status_pages; /* they omit its downtime too */
 	char *reason, *by;
 	int64_t created_wall_ms;
 	char *source; /* see SOURCE_FIELD() */

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define ROWS_AT_ONCE 500
 #define RANGE_ROWS   5000
@@ -200,6 +201,31 @@ void ledger_exclude(
 	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w)
 {
 	ledger_exclude_sealed(g, registry, w, NULL);
+}
+
+/* Appends the parts of EXCLUDED in which one of the first N spans of G is down. */
+static void exclude_downtime(struct ledger_reading *g, size_t n, const struct span *excluded)
+{
+	for (size_t i = 0; i < n && g->span[i].from_s < excluded->to_s; i++) {
+		const struct span part = {MAX(g->span[i].from_s, excluded->from_s),
+			MIN(g->span[i].to_s, excluded->to_s), LEDGER_EXCLUDED, ""};
+		if (part.from_s < part.to_s &&
+			(g->span[i].state == LEDGER_DOWN || g->span[i].state == LEDGER_DOWN_UNSEEN))
+			ledger_append(g, &part);
+	}
+}
+
+void ledger_exclude_public(
+	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w)
+{
+	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
+		size_t n = g->n;
+		struct span span;
+		if (e->status_pages && ledger_excluded_span(e, w, NULL, &span))
+			exclude_downtime(g, n, &span);
+		if (g->n > n)
+			resolve(g);
+	}
 }
 
 void ledger_clear(struct ledger_reading *g)

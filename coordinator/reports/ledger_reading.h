@@ -46,6 +46,9 @@ void ledger_exclude(
 /* Like ledger_exclude(), but only with the exclusions that SEAL includes; NULL: all. */
 void ledger_exclude_sealed(struct ledger_reading *g, struct registry *registry,
 	const struct tenure_walk *w, const struct sealed_month *seal);
+/* Like ledger_exclude(), but only with the exclusions for status pages, and only on downtime. */
+void ledger_exclude_public(
+	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w);
 void ledger_clear(struct ledger_reading *g);
 
 #endif

@@ -163,6 +163,8 @@ static void add_times(struct survey *g, const struct former_monitor *m)
 	const struct status_page *page = g->page->page;
 	const struct status_component *component = page->components.item;
 
+	for (struct tenure_walk w = tenures_of(g, m); tenure_next(&w);)
+		ledger_exclude_public(&g->reading, g->all->coordinator->registry, &w);
 	for (size_t i = 0; i < page->components.n; i++) {
 		struct tenure_walk w = tenures_of(g, m);
 

@@ -43,7 +43,7 @@ void times_add(struct times *t, const struct span *span, size_t n, int64_t from_
 		if (span->state == LEDGER_MAINTENANCE)
 			add(&t->maintenance, begin_s, span->to_s, false);
 		if (span->state >= LEDGER_UP && span->state != LEDGER_UNDETERMINED &&
-			span->state != LEDGER_PAUSED)
+			span->state != LEDGER_PAUSED && span->state != LEDGER_EXCLUDED)
 			add(&t->known, begin_s, span->to_s, false);
 	}
 }

@@ -37,6 +37,7 @@ const struct stored_field stored_fields[] = {
 
 	{STORE_MAINTENANCE, "match", SINCE_0_3_0},
 	{STORE_EXCLUSION, "match", SINCE_0_3_0},
+	{STORE_EXCLUSION, "status_pages", SINCE_0_8_0},
 	{STORE_OBJECTIVE, "match", SINCE_0_3_0},
 	{STORE_MUTE, "match", SINCE_0_3_0},
 	{STORE_CENSUS, "last_settings", SINCE_ANY},

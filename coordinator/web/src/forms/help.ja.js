@@ -328,6 +328,7 @@ export default {
   'exclusion.from': 'レポートから除外する期間の開始日時です。',
   'exclusion.to': '除外する期間の終了日時です。',
   'exclusion.for': '終了日時の代わりに、長さで指定します。',
+  'exclusion.status_pages': 'この期間の停止を、ステータスページの履歴からも除外します。',
   'exclusion.reason': 'この期間を集計に含めない理由です。',
   'seal.organization': 'レポートを確定する組織です。未設定の場合はキーの組織、それもなければ default です。',
   'seal.month': '終了してから 1 時間以上たった月を指定します。例：2026-11',

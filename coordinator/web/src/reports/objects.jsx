@@ -63,10 +63,10 @@ export const Exclusions = () => (
       one: (id) => `/exclusions/${id}`,
       fixed: true,
       fresh: NEW_SELECTOR,
-      first: ['reason', 'from', 'to', ...SELECTOR_FIELDS],
+      first: ['reason', 'from', 'to', 'status_pages', ...SELECTOR_FIELDS],
       heads: ['why', ...ifSeveral('organization'), 'monitors', 'from', 'until', 'report_by'],
       row: (x) => [
-        x.reason,
+        x.status_pages ? t('exclusion_public', { reason: x.reason }) : x.reason,
         ...ifSeveral(organizationTitles(x) || t('all')),
         selectorWords(x),
         moment(x.from, 0),

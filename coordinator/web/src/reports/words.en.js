@@ -45,6 +45,8 @@ export default {
   slo_exhausted: 'Exhausted',
   exclusions: 'Excluded periods',
   exclusion_create: 'Exclude a period',
+  exclusion_public: '{reason} (also on status pages)',
+  'l_exclusion.status_pages': 'Also remove from status pages',
   'h_exclusion.reason':
     'Why this period does not count toward availability. If the exclusion names an organization, its report shows this.',
   exclusion_none: 'No period is excluded. An excluded period counts neither as up nor as down in reports and SLOs.',

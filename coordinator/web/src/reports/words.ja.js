@@ -45,6 +45,8 @@ export default {
   slo_exhausted: '使い切りました',
   exclusions: '除外期間',
   exclusion_create: '期間を除外',
+  exclusion_public: '{reason}（ステータスページからも除外）',
+  'l_exclusion.status_pages': 'ステータスページからも除外する',
   'h_exclusion.reason': 'この期間を可用性の集計に含めない理由です。組織を指定した場合は、その組織のレポートに表示されます。',
   exclusion_none: '除外期間はありません。除外した期間は、レポートとSLOで稼働にも停止にも数えません。',
   seals: '確定した月',
