@@ -98,6 +98,7 @@ struct alert {
 	bool reaches_nobody;   /* no channel has been or will be notified */
 	bool follows_outages;  /* it does not escalate, because its outages are handled */
 	bool seen_by_customer; /* its latest acknowledgement does not count for the provider */
+	bool still_failing;    /* the monitor is no longer down, but its partial outage continues */
 	bool muted_by_customer; /* only in the message that reports this to the provider */
 	struct alert_monitor monitor;
 	struct alert_probe probe;

@@ -18,5 +18,7 @@
 void packet_loss_take(struct watch_voter *v);
 /* The number of seats that lose at least PER_MILLE, if they are a quorum; otherwise 0. */
 int packet_loss_seats(const struct watch *w, int per_mille, int64_t now_ms);
+/* The loss of the voters that have one, since it began, in steps of 5 %. Only messages use it. */
+int packet_loss_percent(const struct watch *w);
 
 #endif

@@ -192,7 +192,9 @@ struct watch_voter {
 		run_reason;    /* recent ones, at most 2; the enum reason that began the newest */
 	int64_t changed_at_ms; /* start of the check that began or ended that run */
 
-	uint16_t lost_per_mille; /* packet_loss.c sets this */
+	/* packet_loss.c sets these. */
+	uint16_t lost_per_mille;
+	uint8_t lossy_checks; /* since the loss began */
 
 	/* remembered.c sets these. While an alert is open and the voter is silent, it counts as
 	 * what they say. */

@@ -209,7 +209,7 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "quorum"}, {.name = "labels"}, {.name = "picture", .inside = picture_shown},
 	{.name = "holds_back"}, {.name = "reaches_nobody"}, {.name = "follows_outages"},
 	{.name = "muted_until"}, {.name = "delayed_until"}, {.name = "down_since"},
-	{.name = "certificate", .inside = certificate_shown},
+	{.name = "still_failing"}, {.name = "certificate", .inside = certificate_shown},
 	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};

@@ -369,7 +369,7 @@ void notification_free(struct notification *n)
 
 enum notification_mood notification_color(const struct notification *n)
 {
-	bool withdrawn = n->event.alert.closed_because ||
+	bool withdrawn = n->event.alert.closed_because || n->event.alert.still_failing ||
 			 value_int(n->event.data, "groups.withdrawn.alerts", 0) > 0;
 	if (outage_facts_is_recovery(&n->event))
 		return NOTIFICATION_GOOD;
@@ -387,7 +387,7 @@ char *notification_title(const struct notification *n)
 	char *subject = notification_say_subject(n, true),
 	     *over = notification_say_over(n, subject, NULL);
 	char *title = mem_printf(is_japanese(n) ? "%s%s（%s）" : "%s%s (%s)",
-		notification_recovered_tags[n->language], over,
+		alert->still_failing ? "" : notification_recovered_tags[n->language], over,
 		notification_or_unknown(alert->case_id));
 	free(over);
 	free(subject);

@@ -126,8 +126,10 @@ char *notification_say_partial(const struct notification *n, const char *subject
 	static const char *const plain[NOTIFICATION_LANGUAGES] = {
 		"failing some requests", "一部が失敗"};
 	char *figures = short_reason(&n->event.alert, n->language);
-	char *words = mem_printf(is_japanese(n) ? "%sへのリクエストは、%s" : "%s is %s", subject,
-		figures ? figures : plain[n->language]);
+	char *words = mem_printf(!is_japanese(n)                         ? "%s is %s"
+				 : outage_facts_is_loss(&n->event.alert) ? "%sへのパケットは、%s"
+									 : "%sへのリクエストは、%s",
+		subject, figures ? figures : plain[n->language]);
 	free(figures);
 	return words;
 }
@@ -139,7 +141,7 @@ static char *say_lasts(const struct notification *n, const struct alert *alert, 
 	char since[TEXT_SIZE];
 	if (notification_knows_expiry(alert))
 		return notification_say_expires(n, subject);
-	if (outage_facts_is_partial(alert))
+	if (outage_facts_is_partial(alert) || outage_facts_is_loss(alert))
 		return notification_say_partial(n, subject);
 	if (!notification_names_start(alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
@@ -181,7 +183,7 @@ char *notification_say_withdrawn(const struct notification *n, bool alone)
 char *notification_say_over(const struct notification *n, const char *subject, const char *lasted)
 {
 	const struct alert *alert = &n->event.alert;
-	const char *words = notification_words_of(alert)->over[n->language];
+	const char *words = notification_words_over(alert, n->language);
 	if (text_same(alert->closed_because, CLOSED_WHILE_DOWN))
 		return mem_printf(is_japanese(n)
 					  ? "%sが停止しています。アラート「%s」は終了しました"
@@ -193,7 +195,7 @@ char *notification_say_over(const struct notification *n, const char *subject, c
 			subject, notification_words_of(alert)->noun[n->language]);
 	if (alert->closed_because)
 		return notification_say_withdrawn(n, false);
-	if (!lasted)
+	if (!lasted || alert->still_failing)
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	return mem_printf(
 		is_japanese(n) ? "%s%s（%s後）" : "%s %s, after %s", subject, words, lasted);
@@ -210,11 +212,14 @@ char *notification_say_brief(const struct notification *n, const char *subject, 
 			subject, was, period, because);
 	else if (is_japanese(n) && n->event.alert.objective.exhausted) /* that is not over */
 		text = mem_printf("%s%s（%s）。停止は収まりました", subject, was, period);
+	else if (is_japanese(n) && n->event.alert.still_failing)
+		text = mem_printf("%s%s（%s）。一部のリクエストは引き続き失敗しています", subject,
+			was, period);
 	else if (is_japanese(n))
 		text = mem_printf("%s%s（%s）。現在は解消しています", subject, was, period);
 	else
-		text = mem_printf(
-			"%s %s %s, and %s", subject, was, period, words->over[n->language]);
+		text = mem_printf("%s %s %s, and %s", subject, was, period,
+			notification_words_over(&n->event.alert, n->language));
 	free(was);
 	return text;
 }
@@ -563,7 +568,7 @@ static const char *subject_tag(const struct notification *n, const struct alert 
 {
 	if (!notification_is_closed(n))
 		return "";
-	if (!alert->closed_because)
+	if (!alert->closed_because && !alert->still_failing)
 		return notification_recovered_tags[n->language];
 	return is_japanese(n) ? "[終了] " : "[Closed] ";
 }

@@ -113,7 +113,7 @@ static void say_closed(
 	const char *many = g.alerts == 1 ? "" : "s";
 	for (size_t i = 0; i < n->n_items; i++) /* such a monitor does not work again */
 		g.down -= text_same(n->items[i].event, "closed") &&
-			  has_relapsed(n, &n->items[i].alert);
+			  (has_relapsed(n, &n->items[i].alert) || n->items[i].alert.still_failing);
 	if (is_japanese(n))
 		put(out,
 			g.down == g.alerts ? "%sモニター%lld件が復旧しました"
@@ -385,6 +385,9 @@ static void add_common(struct notification *n, const json_t *data, bool customer
 
 static const char *say_handling(const struct notification *n, const struct alert *alert)
 {
+	if (alert->still_failing && alert->state == ALERT_CLOSED)
+		return is_japanese(n) ? "、一部のリクエストは引き続き失敗"
+				      : ", some requests still fail";
 	if (alert->muted_by_customer)
 		return is_japanese(n) ? "、顧客がミュート" : ", muted by the customer";
 	if (alert->seen_by_customer)

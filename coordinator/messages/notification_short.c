@@ -54,7 +54,7 @@ static char *say_open(const struct notification *n, const struct pieces *p)
 {
 	if (notification_knows_expiry(&n->event.alert))
 		return notification_say_expires(n, p->subject);
-	if (outage_facts_is_partial(&n->event.alert))
+	if (outage_facts_is_partial(&n->event.alert) || outage_facts_is_loss(&n->event.alert))
 		return notification_say_partial(n, p->subject);
 	bool status = strncmp(p->reason, "status ", strlen("status ")) == 0;
 	char *text = append(say_lasts(n, p),

@@ -115,7 +115,8 @@ static void set_alert(const struct notification *n, json_t *out, const struct al
 	set(out, "kind", notification_words_of(alert)->noun[n->language]);
 	set(out, "severity", notification_severities[alert->severity][n->language]);
 	set(out, "url", alert->url);
-	json_object_set_new(out, "recovered", json_boolean(closed && !alert->closed_because));
+	json_object_set_new(out, "recovered",
+		json_boolean(closed && !alert->closed_because && !alert->still_failing));
 	json_object_set_new(out, "critical", json_boolean(alert->severity == SEVERITY_CRITICAL));
 }
 

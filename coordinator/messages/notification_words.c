@@ -75,6 +75,11 @@ static const struct kind_words flapping_down = {.lasts = {"has been down", "が�
 static const struct kind_words flapping_up = {.lasts = {"works again but has been flapping between up and down", "が復旧しましたが、停止と復旧を繰り返しています"},
 	{"is stable again", "の状態が安定しました"}, {"flapping, works again", "不安定、現在は復旧"}, .timeless = "works again but is still flapping"};
 
+#define STILL_FAILING_JA "の停止は収まりましたが、一部のリクエストは引き続き失敗しています"
+static const struct kind_words flapping_failing = {.lasts = {"still fails some requests, and has been flapping between up and down", STILL_FAILING_JA},
+	{"is stable again", "の状態が安定しました"}, {"flapping, some requests still fail", "不安定、一部のリクエストが失敗"},
+	.timeless = "is no longer down, but some requests still fail"};
+
 const char *const notification_unchecked[NOTIFICATION_LANGUAGES] = {"; no probe could recheck it", "。プローブによる再確認はできませんでした"};
 
 /* The reasons for which the words of the kind would mislead. */
@@ -193,13 +198,22 @@ const struct kind_words *notification_words_of(const struct alert *alert)
 		return &blocked;
 	if (kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_CRITICAL)
 		return outage_facts_failing_wall_ms(alert) != UNSET ? &seen_failing : &seen_down;
+	if (outage_facts_is_loss(alert))
+		return &kinds[ALERT_LOSS];
 	if (one_seat_is_silent(alert))
 		return &not_checked;
 	if (outage_facts_is_down_again(alert))
 		return &flapping_down;
 	if (outage_facts_works_again(alert))
-		return &flapping_up;
+		return alert->still_failing ? &flapping_failing : &flapping_up;
 	return own ? own : &kinds[kind];
+}
+
+const char *notification_words_over(const struct alert *alert, enum notification_language language)
+{
+	if (!alert->still_failing)
+		return notification_words_of(alert)->over[language];
+	return language == NOTIFICATION_JAPANESE ? STILL_FAILING_JA : flapping_failing.timeless;
 }
 
 char *notification_past(const struct kind_words *words, enum notification_language language)

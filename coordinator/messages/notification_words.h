@@ -19,6 +19,8 @@ struct kind_words {
 };
 /* The words for the kind of ALERT, or more exact ones for its reason. */
 const struct kind_words *notification_words_of(const struct alert *alert);
+/* Its `over`, unless a partial outage continues. */
+const char *notification_words_over(const struct alert *alert, enum notification_language language);
 /* Whether the words for an alert of KIND with the reason CODE (may be NULL) are those of that reason. */
 bool notification_has_own_words(enum alert_kind kind, const char *code);
 /* The past tense of `lasts`: "was down". The caller frees it. */

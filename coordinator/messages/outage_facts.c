@@ -10,6 +10,7 @@
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
+#include "quorate/sentence.h"
 
 #include <string.h>
 
@@ -39,6 +40,12 @@ bool outage_facts_is_partial(const struct alert *alert)
 	/* Alerts and queued messages of 0.6.0 have only its sentence. */
 	return alert->kind == ALERT_FAILURES && alert->reason.text &&
 	       strstr(alert->reason.text, " of requests failed");
+}
+
+bool outage_facts_is_loss(const struct alert *alert)
+{
+	return alert->kind == ALERT_FAILURES && alert->reason.text &&
+	       strstr(alert->reason.text, SAY_PACKETS);
 }
 
 bool outage_facts_follows_ban(const struct alert *alert)

@@ -17,6 +17,8 @@ bool outage_facts_is_recovery(const struct alert_event *event);
 bool outage_facts_follows_ban(const struct alert *alert);
 /* Whether the reason of ALERT is a share of failing requests, which names its regions itself. */
 bool outage_facts_is_partial(const struct alert *alert);
+/* Whether it is the failures alert about lasting packet loss. */
+bool outage_facts_is_loss(const struct alert *alert);
 /* Whether no probe has responded when ALERT was to be rechecked. */
 bool outage_facts_is_unchecked(const struct alert *alert);
 /* The vote among VOTES that gives the reason of an outage; borrowed. NULL: none says down. */

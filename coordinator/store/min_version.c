@@ -141,6 +141,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_NOTIFIED, "clocks.late_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "clocks.paused_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.provider", SINCE_ANY},
+	{STORE_ALERT_KIND, "still_failing", SINCE_ANY},
 	{STORE_ALERT_KIND, "seen_by_customer", SINCE_ANY},
 	{STORE_ALERT_KIND, "reason.pattern", SINCE_ANY},
 	{STORE_ALERT_KIND, "objective.title", SINCE_ANY},

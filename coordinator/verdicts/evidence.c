@@ -335,8 +335,11 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 		return;
 	}
 	int lossy = packet_loss_seats(wd->w, PACKET_LOSS_OPENS, now_ms);
-	if (lossy > 0 && all.failed == 0) {
-		snprintf(text, room, SAY_LASTING_LOSS, lossy, wd->w->rule.quorum.seats);
+	/* With heavy loss, a few checks get no reply at all. */
+	if (lossy > 0 && all.failed <= all.checks / 5) {
+		char share[16];
+		snprintf(share, sizeof(share), "%d %%", packet_loss_percent(wd->w));
+		snprintf(text, room, SAY_LASTING_LOSS, share, lossy, wd->w->rule.quorum.seats);
 		return;
 	}
 	snprintf(text, room, SAY_FAILURES, all.failed, all.checks,

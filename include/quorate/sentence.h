@@ -42,6 +42,7 @@
 #define SAY_ONE_PROVIDER "; their probes share the provider %s"
 #define SAY_ONE_HOST     "; their probes share one host"
 #define SAY_FAILURES     "%d of %d checks failed in the last %s"
+#define SAY_PACKETS      " of the packets were lost"
 #define SAY_REQUESTS     " of requests failed"
 #define SAY_SEEN_FROM    "; seen from "
 #define SAY_HTTP_STATUS  "HTTP status %ld"
@@ -149,7 +150,10 @@
 		SHORT("quorum.failures", "failing $1 of requests from $2 of $3 regions: $4", "$3リージョン中$2で$1が失敗、@4")) \
 	NAMED(PARTIAL, "%s" SAY_REQUESTS ": %s", .ja = "リクエストの $1、@2", \
 		SHORT("quorum.failures", "failing $1 of requests: $2", "$1が失敗、@2")) \
-	NAMED(LASTING_LOSS, "a fifth or more of the pings were lost from %d of %d regions", .ja = "$2 リージョン中 $1 で、ping の 2 割以上が損失", \
+	NAMED(LASTING_LOSS, "%s" SAY_PACKETS " from %d of %d regions", .ja = "$3 リージョン中 $2 で、パケットの $1 が損失", \
+		SHORT("quorum.failures", "losing $1 of its packets from $2 of $3 regions", "$3リージョン中$2で$1が損失")) \
+	/* In stored alerts of 0.7.0 */ \
+	ROW("a fifth or more of the pings were lost from %d of %d regions", .ja = "$2 リージョン中 $1 で、ping の 2 割以上が損失", \
 		SHORT("quorum.failures", "packet loss from $1 of $2 regions", "$2リージョン中$1でパケット損失")) \
 	ROW(SAY_FAILURES ": %s" SAY_SEEN_FROM "%s", .ja = "直近 @3のチェック $2 回中 $1 回、@4、検知したリージョンは $5", \
 		SHORT("quorum.failures", "$1 of $2 in the last #3, $4", "直近@3に$2回中$1回、@4")) \
@@ -225,6 +229,8 @@
 	ROW("%d days", .ja = "$1 日") \
 	ROW("%d hour", .ja = "$1 時間") \
 	ROW("%d hours", .ja = "$1 時間") \
+	ROW("%d minute", .ja = "$1 分") \
+	ROW("%d minutes", .ja = "$1 分") \
 	NAMED(BARE_STATUS, "status %d", .ja = "ステータス $1") \
 	/* Stored authors of acknowledgements */ \
 	ROW("the phone …%s", .ja = "電話 …$1") \

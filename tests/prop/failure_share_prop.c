@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/core/dispute.h"
+#include "coordinator/core/packet_loss.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
@@ -357,6 +358,23 @@ static void test_lasting_packet_loss_is_one_warning(void **state UNUSED)
 	}
 }
 
+/* The warning opens at a fifth, whatever the loss is. Its figure has to be that of the target. */
+static void test_the_warning_has_the_true_loss(void **state UNUSED)
+{
+	struct stage s;
+	int sum = 0;
+
+	for (int run = 0; run < 20; run++) {
+		start(&s, 3, MINUTE_MS, run);
+		for (int minute = 0; minute < 60 && !is_open(&s, ALERT_FAILURES); minute++)
+			play(&s, (struct target){.loss_percent = {40, 40, 40}}, MINUTE_MS);
+		assert_in_range(packet_loss_percent(s.k.w), 30, 50);
+		sum += packet_loss_percent(s.k.w);
+		kit_clear(&s.k);
+	}
+	assert_in_range(sum / 20, 37, 43);
+}
+
 /* A failed check and its two confirmations are one turn of this balancer, so the next scheduled check fails too. */
 static void test_one_probe_measures_the_share_of_a_balancer(void **state UNUSED)
 {
@@ -421,6 +439,7 @@ int main(void)
 		cmocka_unit_test(test_the_alert_hides_no_other),
 		cmocka_unit_test(test_stated_thresholds_close_the_alert),
 		cmocka_unit_test(test_lasting_packet_loss_is_one_warning),
+		cmocka_unit_test(test_the_warning_has_the_true_loss),
 		cmocka_unit_test(test_one_probe_measures_the_share_of_a_balancer),
 		cmocka_unit_test(test_requests_are_few),
 	};

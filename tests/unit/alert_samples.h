@@ -44,6 +44,7 @@ static const struct sample samples[] = {
 	{"addresses", "addresses.failing", "192.0.2.11: connection refused by 192.0.2.11:443, 3 of 3 seats say so", ""},
 	{"failures", "quorum.failures", "48 % of requests failed from all 3 regions: status 502", ""},
 	{"failures", "quorum.failures", "31 % of requests failed from 2 of 3 regions: the body lacks the expected text", ""},
+	{"failures", "quorum.failures", "35 % of the packets were lost from 2 of 3 regions", ""},
 	{"failures", "quorum.failures", "a fifth or more of the pings were lost from 2 of 3 regions", ""},
 	{"failures", "quorum.failures", "48 % of requests failed: status 502", ""},
 	{"failures", "quorum.failures", "7 of 30 checks failed in the last 10m", ""},

@@ -215,6 +215,7 @@ OBJECT(alert) = {
 	{"seen_by_customer?", "boolean", "Its latest acknowledgement is the customer's, and does not stop the provider's escalation. Not in events, nor for customers."},
 	{"muted_until?", "time", "Its monitor is muted until then."},
 	{"delayed_until?", "time", "Of a regional alert: it is not sent to people before this time."},
+	{"still_failing?", "boolean", "The outage that it reported is over, but the monitor had an open failures alert then."},
 	{"down_since?", "time", "Of a flapping alert: its monitor is down now, since then."},
 	{"reminded_at?", "time", NULL},
 	{"reminders?", "integer", "How many were sent."},

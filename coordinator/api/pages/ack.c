@@ -82,10 +82,31 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	free(html);
 }
 
+/* See `other_case` of the page. A monitor that has moved to another organization is no business of the link. */
+static const char *find_other_case(const struct api_request *r, const json_t *alert)
+{
+	static const enum alert_kind kinds[] = {
+		ALERT_DOWN, ALERT_FLAPPING, ALERT_FAILURES, ALERT_REGIONAL, ALERT_UNDETERMINED};
+	const char *found = NULL;
+	struct id id;
+
+	if (!alert || alert_view_of(alert).state != ALERT_CLOSED ||
+		id_parse(value_text(alert, "monitor.id", ""), &id) == -1)
+		return NULL;
+	const struct registered *entry = registry_monitor(r->coordinator->registry, &id);
+	if (!entry || !text_same(entry->m.organization, value_text(alert, "organization", NULL)))
+		return NULL;
+	for (size_t i = 0; !found && i < ARRAY_LEN(kinds); i++)
+		found = alerts_case(r->coordinator->alerts, kinds[i], &id);
+	return found;
+}
+
 /* Answers with the page about ALERT; NULL: there is none for this link. */
 static void reply_page(struct api_request *r, const json_t *alert)
 {
-	reply_html(r, &(struct ack_page){.alert = alert, .secret = r->params[0]});
+	reply_html(r, &(struct ack_page){.alert = alert,
+			      .other_case = find_other_case(r, alert),
+			      .secret = r->params[0]});
 }
 
 /* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */

@@ -16,7 +16,9 @@ struct ack_page {
 	const json_t *alert; /* NULL: the link is unknown or has expired; or there is a list */
 	/* The alerts of a digest that are not over; each has a button of its own. NULL: the link is about one alert. */
 	const json_t *list;
-	size_t over;               /* how many alerts of the digest are over */
+	size_t over; /* how many alerts of the digest are over */
+	const char *
+		other_case; /* of a closed alert: the one that reports a failure of its monitor now, or NULL */
 	const char *secret;        /* of the link; NULL: no screenshot is shown */
 	struct registry *registry; /* has the time zones of organizations; may be NULL */
 	const char *by;            /* in whose name the link acknowledges */

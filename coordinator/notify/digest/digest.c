@@ -266,6 +266,7 @@ static json_t *make_entry(
 		json_object_set_new(entry, "first_of", first_of);
 	copy_member(entry, json_object_get(body, "data"), "seen_by_customer");
 	copy_member(entry, json_object_get(body, "data"), "muted_by_customer");
+	copy_member(entry, json_object_get(body, "data"), "still_failing");
 	if (member_enum(body, "type", event_type_names, EVENT_UNKNOWN) == EVENT_ACKNOWLEDGED) {
 		copy_member(entry, json_object_get(body, "data"), "acknowledged_at");
 		copy_member(entry, json_object_get(body, "data"), "acknowledged_by");
