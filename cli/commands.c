@@ -98,6 +98,7 @@ static const struct command *const tables[] = {
 	person_commands,
 	audit_commands,
 	report_commands,
+	outage_commands,
 	seal_commands,
 	objective_commands,
 	org_commands,

@@ -78,8 +78,8 @@ extern const struct command alert_commands[], alert_people_commands[], apply_com
 	monitor_set_commands[], monitor_commands[], mute_commands[], objective_commands[],
 	org_commands[], person_commands[], probe_commands[], probe_show_commands[],
 	receivers_commands[], receivers_change_commands[], region_commands[], rehearse_commands[],
-	report_commands[], route_commands[], secret_commands[], status_commands[],
-	status_page_commands[], status_notice_commands[];
+	outage_commands[], report_commands[], route_commands[], secret_commands[],
+	status_commands[], status_page_commands[], status_notice_commands[];
 extern const struct cli_option global_options[];
 
 /* An alias for a verb, valid for all nouns that have the verb. The help does not list aliases. */
@@ -152,7 +152,7 @@ int cli_usage(struct cli *cli, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Prints a line of explanation to ERR. */
 void cli_note(struct cli *cli, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Parses the option NAME as a time, or as a duration before now; the default is AGO_MS ago.
+/* Parses the option NAME as a time, a date, or a duration before now; the default is AGO_MS ago.
  * Returns false after printing what is accepted. */
 bool cli_read_instant(
 	struct cli *cli, const struct args *args, const char *name, int64_t ago_ms, int64_t *out);

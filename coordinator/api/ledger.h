@@ -29,6 +29,8 @@ typedef void (*monitor_past_fn)(struct api_request *r, const struct id *monitor)
 void find_monitor_past(struct api_request *r, monitor_past_fn then);
 /* Returns false after responding that there is no such monitor. */
 bool require_monitor(struct api_request *r, const struct id *monitor);
+/* results.c: a stored ROW as a new object: the result itself, with the names of its probe and region. */
+json_t *result_json(struct registry *registry, const json_t *row);
 
 /* ---- history.c */
 /* response resolve connect tls first_byte transfer */

@@ -28,8 +28,7 @@ static const struct probe *probe_by_id(struct registry *registry, const char *te
 	return registry_probe_by_id(registry, &id);
 }
 
-/* The stored row as an object: the result itself, with the names of its probe and region. */
-static json_t *result_json(struct registry *registry, const json_t *row)
+json_t *result_json(struct registry *registry, const json_t *row)
 {
 	const json_t *document = json_object_get(row, "document");
 	const char *probe_id = member_text(row, "probe");

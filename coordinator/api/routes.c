@@ -21,6 +21,7 @@
 	X(trial_resource)                                                                          \
 	X(receivers_resource)                                                                      \
 	X(results_resource)                                                                        \
+	X(outages_resource)                                                                        \
 	X(ledger_resource)                                                                         \
 	X(history_resource)                                                                        \
 	X(usual_times_resource)                                                                    \

@@ -91,6 +91,7 @@ def use_alerts(lab: Lab, c: Coordinator, shop: str) -> None:
     for since in ("", f"?since={must('GET', f'{V1}/overview')['revision']}"):
         check(must("GET", f"{V1}/overview{since}")["attention"], "the votes about the shop")
     must("GET", f"{V1}/monitors/{shop}/ledger")
+    must("GET", f"{V1}/monitors/{shop}/outages")
     must("GET", f"{V1}/overview/figures?ledger=true&ids={shop}")
     must("GET", f"{V1}/monitors/{shop}/history?step=1m&phase=connect")
     must("GET", f"{V1}/monitors/{shop}/usual-times")

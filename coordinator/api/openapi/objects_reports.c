@@ -11,6 +11,13 @@ OBJECT(ledger_entry) = {
 	{"state", "ledger_state", "down_unseen: a down alert was open, and too few probes could determine whether the outage was over. It counts as down."},
 	{"case", "text|null", "Of the down alert."},
 	END};
+OBJECT(outage) = {
+	{"from", "time", NULL},
+	{"to", "time|null", "null: it continues."},
+	{"seconds", "integer", "Until now, if it continues."},
+	{"reason", "text|null", "null: it had no alert, and its results have expired."},
+	{"case", "text|null", "Of its alert."},
+	END};
 OBJECT(history_step) = {
 	{"region", "text|null", "null: of a probe that was removed."},
 	{"from", "time", NULL},
@@ -154,6 +161,7 @@ const struct object openapi_objects_reports[] = {
 	PART(history_step), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state), PART(state_seconds),
 	PART(correction), PART(corrected), PART(sealed), PART(report_line), PART(excluded_part), PART(report_outage), PART(budget),
 	PART(pace), PART(standing_of_objective), PART(month), PART(worst),
+	{"outage", outage, "A period in which a monitor was down."},
 	{"ledger_entry", ledger_entry, "A period in which a monitor had one state."},
 	{"history", history, "The results of each region, and the quorum's decision."},
 	{"usual_times", usual_times, "The response times from which alert.unusual derives its limits."},

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Files for spreadsheets.
 
-/** @import { Availability } from './types' */
+/** @import { Api, Availability } from './types' */
 
 /** @type {(keyof Availability['seconds'] | 'down_unseen')[]} */
 const STATES = ['up', 'degraded', 'down', 'down_unseen', 'undetermined', 'maintenance', 'paused', 'not_watched', 'excluded'];
@@ -16,6 +16,9 @@ function name(text) {
   if (text === null || new TextEncoder().encode(text).length > 255 || /[\t\r\n]/.test(text)) return cell(text);
   return /^[^A-Za-z\u0080-\uffff]|[0-9\uff00-\uff3f]|^(true|false)$/i.test(text) ? quoted(`=${quoted(text)}`) : cell(text);
 }
+
+/** @param {unknown[][]} rows */
+const file = (rows) => `\ufeff${rows.map((cells) => `${cells.join(',')}\r\n`).join('')}`;
 
 /** @param {Availability} a */
 const row = (a) => [
@@ -36,8 +39,23 @@ export function csv(list) {
     ...STATES.map((s) => `${s}_seconds`),
     'removed_at',
   ];
-  return `\ufeff${[head, ...list.map(row)].map((cells) => `${cells.join(',')}\r\n`).join('')}`;
+  return file([head, ...list.map(row)]);
 }
+
+/** The file of `quorate report outages --csv --spreadsheet`. @param {{ organization?: string, name: string }} monitor @param {Api<'outage'>[]} list */
+export const outagesCsv = (monitor, list) =>
+  file([
+    ['organization,monitor,start,end,duration_seconds,reason,case'],
+    ...list.map((x) => [
+      name(monitor.organization ?? 'default'),
+      name(monitor.name),
+      cell(x.from),
+      cell(x.to),
+      x.seconds,
+      name(x.reason),
+      name(x.case),
+    ]),
+  ]);
 
 /** Lets the browser save TEXT as the file NAME. @param {string} name @param {string} text */
 export function save(name, text) {

@@ -1,46 +1,42 @@
 // SPDX-License-Identifier: MIT
-// The outages of a monitor, newest first, each with the reason of its alert, and its degraded time.
+// The outages of a monitor, newest first, each with its reason, and its degraded time.
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { get, present } from '../api.js';
+import { get, getAll, present } from '../api.js';
+import { outagesCsv, save } from '../csv.js';
 import { Problem } from '../forms/form.jsx';
 import { duration, lang, t, withLocalTimes } from '../i18n.js';
 import { Button } from '../ui/button.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { Table } from '../ui/parts.jsx';
+import { Do, Table } from '../ui/parts.jsx';
 import { RENEW_MS, minute } from './chart.jsx';
 import { DAY_MS, instant, query } from './view.js';
-/** @import { Api } from '../types' */
+/** @import { Api, Monitor } from '../types' */
 
 const DAYS = 90;
 const FIRST_SHOWN = 5;
 const MOST_SHOWN = 100;
 
-/** The ledger splits an outage where too few probes saw it. @param {Api<'ledger_entry'>[]} spans */
-function outagesOf(spans) {
-  /** @type {Api<'ledger_entry'>[]} */
-  const outages = [];
-  for (const span of spans.filter((s) => s.state === 'down' || s.state === 'down_unseen')) {
-    const last = outages.at(-1);
-    if (last?.to === span.from) Object.assign(last, { to: span.to, seconds: last.seconds + span.seconds, case: last.case ?? span.case });
-    else outages.push({ ...span });
-  }
-  return outages.reverse();
-}
+/** @param {Api<'ledger_entry'> | undefined} span */
+const isDown = (span) => span?.state === 'down' || span?.state === 'down_unseen';
 
-/** @param {string} id */
-async function load(id) {
-  const ledger = await get(`/monitors/${id}/ledger?${query({ from: instant(present() - DAYS * DAY_MS) })}`),
-    outages = outagesOf(ledger.items);
-  const alerts = outages.some((x) => x.case)
-    ? (await get(`/alerts?state=any&kind=down&monitor=${id}&limit=${MOST_SHOWN}&lang=${lang.value}`)).items
-    : [];
+const period = () => query({ from: instant(present() - DAYS * DAY_MS) });
+
+/** @param {string} id @param {number} limit */
+async function load(id, limit) {
+  const { items: spans } = await get(`/monitors/${id}/ledger?${period()}`),
+    total = spans.filter((span, i) => isDown(span) && !isDown(spans[i - 1])).length;
   return {
-    outages: outages.map((x) => ({ ...x, reason: alerts.find((a) => a.case === x.case)?.reason?.text })),
-    degraded: ledger.items.filter((s) => s.state === 'degraded'),
+    total,
+    outages: total ? (await get(`/monitors/${id}/outages?${period()}&limit=${limit}&lang=${lang.value}`)).items : [],
+    degraded: spans.filter((s) => s.state === 'degraded'),
   };
 }
+
+/** @param {Monitor} m */
+const download = async (m) =>
+  save(`quorate-${m.name}-outages.csv`, outagesCsv(m, await getAll(`/monitors/${m.id}/outages?${period()}&lang=${lang.value}`)));
 
 /** @param {{ spans: Api<'ledger_entry'>[] }} props */
 function Degraded({ spans }) {
@@ -50,21 +46,25 @@ function Degraded({ spans }) {
   return <p>{last.to ? t('outages_degraded', { time, at: minute(last.to) }) : t('outages_degraded_now', { time })}</p>;
 }
 
-/** A change of STATE or of ALERTS, the number of open ones, reloads the table. @param {{ id: string, state: string, alerts: number }} props */
-export function Outages({ id, state, alerts }) {
-  const { value: past, error } = useAnswer(() => load(id), [id, state, alerts, lang.value], RENEW_MS),
-    value = past?.outages,
-    [limit, setLimit] = useState(FIRST_SHOWN);
-  const hidden = (value?.length ?? 0) - limit;
+/** A change of STATE or of ALERTS, the number of open ones, reloads the table. @param {{ m: Monitor, state: string, alerts: number }} props */
+export function Outages({ m, state, alerts }) {
+  const [limit, setLimit] = useState(FIRST_SHOWN),
+    { value: past, error } = useAnswer(() => load(m.id, limit), [m.id, limit, state, alerts, lang.value], RENEW_MS),
+    value = past?.outages;
+  const hidden = (past?.total ?? 0) - limit;
   return (
-    <Panel id="past-outages" title={t('outages_title', { n: DAYS })}>
+    <Panel
+      id="past-outages"
+      title={t('outages_title', { n: DAYS })}
+      actions={Boolean(past?.total) && <Do text="CSV" act={() => download(m)} />}
+    >
       <Problem error={error} />
       {!value && !error && <Loading rows={1} />}
       {past && <Degraded spans={past.degraded} />}
       {value?.length === 0 && past?.degraded.length === 0 && <p class="quiet">{t('outages_none')}</p>}
       {value && value.length > 0 && (
         <Table
-          items={value.slice(0, limit)}
+          items={value}
           heads={['began', 'lasted', 'period_reason', 'period_alert']}
           id={(x) => x.from}
           row={(x) => [

@@ -6,6 +6,7 @@ import { get, present } from '../api.js';
 import { Heartbeat } from '../history/heartbeat.jsx';
 import { Availability, History } from '../history/history.jsx';
 import { Outages } from '../history/outages.jsx';
+import { Runs } from '../history/runs.jsx';
 import { labelState, labelText } from '../home/label.js';
 import { lang, t } from '../i18n.js';
 import { isNamed, organizationTitle } from '../organizations.js';
@@ -97,8 +98,9 @@ function Page({ id }) {
             <Heartbeat id={m.id} />
           </Panel>
         )}
+        {m.type === 'heartbeat' && <Runs id={m.id} state={e.state} />}
         <History m={m} />
-        <Outages id={m.id} state={e.state} alerts={alerts.length} />
+        <Outages m={m} state={e.state} alerts={alerts.length} />
         {m.type !== 'heartbeat' && <Regions m={m} recent={recent.value} error={recent.error} explained={e} />}
         <Details m={m} e={e} results={results} memo={urgent ? undefined : m.memo} />
       </div>
