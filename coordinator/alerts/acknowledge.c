@@ -102,6 +102,18 @@ static bool has_same_cause(const struct acknowledgement *job, const struct open_
 	return same;
 }
 
+static size_t count_unhandled(const struct acknowledgement *job, const struct id *subject)
+{
+	size_t n = 0;
+
+	for (int kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		const struct open_alert *one =
+			alert_find(job->alerts->open, (enum alert_kind)kind, subject);
+		n += one && alert_state_for(&one->doc, job->request.by_customer) == ALERT_OPEN;
+	}
+	return n;
+}
+
 /* NAME leads to ALERT. An alert that has no room for the comment is acknowledged without it. */
 static void acknowledge(struct acknowledgement *job, struct open_alert *alert, const char *name,
 	const char *comment)
@@ -109,9 +121,14 @@ static void acknowledge(struct acknowledgement *job, struct open_alert *alert, c
 	const struct alert_act act = {VERB_ACKNOWLEDGE, job->by,
 		alert->doc.comments.n < COMMENTS_MAX ? comment : NULL, job->request.by_customer};
 	char why[ALERT_WHY_SIZE];
+	const struct id subject = alert->subject;
+	size_t before = count_unhandled(job, &subject);
+	bool is_open = alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN;
 
-	job->n += alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN;
 	(void)!alerts_act(job->alerts, name, &act, NULL, why, NULL, NULL);
+	/* The alert of a partial outage takes that of the total one along. */
+	size_t after = count_unhandled(job, &subject);
+	job->n += before > after ? before - after : is_open;
 }
 
 static void pass_on(struct acknowledgement *job, const struct open_alert *alert)
