@@ -79,8 +79,8 @@ static void judge(
 			followed + 1, (long long)status, wanted);
 	} else if (expect->final_url != NULL && !same_url(chain->url, expect->final_url)) {
 		check_end(check, REASON_HTTP_REDIRECT_FINAL,
-			"the chain ends at %.100s instead of %.100s", chain->url,
-			expect->final_url);
+			"the chain ends at %.100s instead of %.100s, with status %lld", chain->url,
+			expect->final_url, (long long)status);
 	} else if (!final_status_fits(expect, status)) {
 		check_end(check, REASON_HTTP_STATUS, SAY_CHAIN_STATUS, (long long)status,
 			chain->url, http_chain_withheld_note(chain));

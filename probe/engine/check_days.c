@@ -58,8 +58,11 @@ void check_judge_days(struct check *check, const char *host)
 	bool critical = severity == SEVERITY_CRITICAL;
 	bool over = cert->days < 0; /* it comes this far only without verification */
 	char span[SPAN_SIZE], limit[SPAN_SIZE];
-	if (cert->days == 0)
-		write_count((int64_t)(left_days(check, cert) * 24), "hour", span);
+	int64_t minutes = (int64_t)(left_days(check, cert) * 24 * 60);
+	if (cert->days == 0 && minutes < 60)
+		write_count(minutes > 0 ? minutes : 1, "minute", span);
+	else if (cert->days == 0)
+		write_count(minutes / 60, "hour", span);
 	else
 		write_count(over ? -cert->days : cert->days, "day", span);
 	char subject[200];

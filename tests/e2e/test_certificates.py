@@ -180,7 +180,7 @@ def test_certificates_short_lived(lab):
 
     cases = [  # lifetime in days, age in hours, options, severity, words
         (6, 1, (), None, ""), (6, 96, (), None, ""), (6, 114, (), "warning", "warning below 33.6 hours"),
-        (6, 138, (), "critical", "expires in 5 hours"), (1, 16, (), None, ""), (45, 30 * 24, (), None, ""),
+        (6, 138, (), "critical", "expires in 5 hours"), (6, 143, (), "critical", " minutes"), (1, 16, (), None, ""), (45, 30 * 24, (), None, ""),
         (45, 35 * 24, (), "warning", "below 10.5 days"), (90, 70 * 24, (), "warning", "below 21 days"), (365, 343 * 24, (), None, ""),
         (14, 11 * 24 + 6, (), None, ""), (14, 12 * 24, (), "warning", "below 2.1 days"),
         (30, 24 * 24, (), None, ""), (30, 26 * 24, (), "warning", "below 4.5 days"),

@@ -166,7 +166,7 @@ static const struct {
 		"should have ended"},
 	{"/3", {{308, "/"}, {301, "/x"}}, NULL, NULL, UNSET, "http.redirect_hop",
 		"hop 2: status 200"},
-	{"/1", {{0}}, "/3", NULL, UNSET, "http.redirect_final", "instead of"},
+	{"/1", {{0}}, "/3", NULL, UNSET, "http.redirect_final", "/3, with status 200"},
 	{"/1", {{0}}, "/", NULL, UNSET, "ok", NULL},
 	{"/gone", {{0}}, NULL, NULL, UNSET, "http.status", "404"},
 	{"/gone", {{0}}, NULL, "404", UNSET, "ok", NULL},
