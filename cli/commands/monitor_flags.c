@@ -356,6 +356,11 @@ int monitor_flags_check(struct cli *cli, const struct args *args, const json_t *
 		if (strcmp(path, "target") == 0 && member_text(in, "type") &&
 			member_text(in, "target"))
 			cli_usage(cli, "%s", problems.item[i].message);
+		else if (strcmp(path, "name") == 0 && member_text(in, "name") &&
+			 text_same(member_text(in, "name"), monitor_flags_target(in)))
+			cli_usage(cli,
+				"the target cannot also be the name of its monitor; add --name NAME (name: %s)",
+				problems.item[i].message);
 		else if (strcmp(path, "target") != 0 ||
 			 strcmp(said, "type") != 0) /* asks about one mistake only once */
 			monitor_flags_print_problem(cli, args, path, problems.item[i].message);

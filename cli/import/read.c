@@ -33,21 +33,7 @@ static const char *foreign(const char *text)
 	return NULL;
 }
 
-static json_t *parse_json(const char *name, const char *text, size_t size, FILE *err)
-{
-	json_error_t error;
-	json_t *root = json_loadb(text, size, JSON_REJECT_DUPLICATES, &error);
-	char *near;
-
-	if (root)
-		return root;
-	if ((near = strstr(error.text, " near '"))) /* it may be a credential */
-		*near = '\0';
-	text_printf(
-		err, "%s:%d:%d: not valid JSON: %s\n", name, error.line, error.column, error.text);
-	return NULL;
-}
-
+/* ERR may be NULL. */
 static json_t *parse_yaml(const char *name, const char *text, size_t size, FILE *err)
 {
 	struct yaml_error error;
@@ -55,12 +41,30 @@ static json_t *parse_yaml(const char *name, const char *text, size_t size, FILE 
 	json_t *root;
 
 	if (yaml_load_foreign(name, text, size, &doc, &error) == -1) {
-		yaml_print_error(&error, err);
+		if (err)
+			yaml_print_error(&error, err);
 		return NULL;
 	}
 	root = json_incref(yaml_root(doc));
 	yaml_doc_free(doc);
 	return root;
+}
+
+static json_t *parse_json(const char *name, const char *text, size_t size, FILE *err)
+{
+	json_error_t error;
+	json_t *root = json_loadb(text, size, JSON_REJECT_DUPLICATES, &error);
+	char *near;
+
+	if (!root && json_error_code(&error) != json_error_duplicate_key)
+		root = parse_yaml(name, text, size, NULL); /* its flow style begins like JSON */
+	if (root)
+		return root;
+	if ((near = strstr(error.text, " near '"))) /* it may be a credential */
+		*near = '\0';
+	text_printf(
+		err, "%s:%d:%d: not valid JSON: %s\n", name, error.line, error.column, error.text);
+	return NULL;
 }
 
 /* Returns the value of the whole text, a new reference, or NULL after saying what is wrong. */

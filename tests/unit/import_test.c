@@ -26,7 +26,7 @@ static void broken_files_have_a_place(void **state UNUSED)
 	} cases[] = {
 		{"", ": the file is empty\n"},
 		{"\n \n", ": the file is empty\n"},
-		{"{\"monitors\": [\n  {\"name\": }]}", ":2:12: not valid JSON: unexpected token\n"},
+		{"{\"monitors\": [\n  {\"name\": ]}", ":2:12: not valid JSON: unexpected token\n"},
 		{"{\"monitors\": []", ":1:15: not valid JSON: "},
 		{"{\"monitors\": [], \"monitors\": []}", "not valid JSON: duplicate object key"},
 		{"monitors: [\n", ":2:1: "},
@@ -54,6 +54,14 @@ static void broken_files_have_a_place(void **state UNUSED)
 		ran_free(&r);
 		file_remove(path);
 	}
+}
+
+static void yaml_may_begin_like_json(void **state UNUSED)
+{
+	struct ran r = import_text("gatus",
+		"{endpoints: [{name: shop, url: 'https://shop.test/', conditions: ['[STATUS] == 200']},]}");
+	assert_contains(r.out, "https://shop.test/");
+	ran_free(&r);
 }
 
 /* Parsers like to quote what they found. */
@@ -333,6 +341,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(broken_files_have_a_place),
 		cmocka_unit_test(a_broken_file_tells_no_secret),
+		cmocka_unit_test(yaml_may_begin_like_json),
 		cmocka_unit_test(encodings_do_not_matter),
 		cmocka_unit_test(a_file_beyond_the_limit_is_refused),
 		cmocka_unit_test(formats_are_suggested),
