@@ -122,6 +122,7 @@ def test_editor_keeps(lab: Lab) -> None:
 
     browser.click("a[href^='/new?from=']")
     browser.wait_text("main .callout", "not copied")
+    equal(browser.run("return document.querySelectorAll('[placeholder^=Stored]').length"), 0, "fields of a copy that claim a stored value")
     press(browser, "YAML")
     text = wait_for(lambda: value_of(browser, "YAML"), "the YAML")
     fill(browser, "YAML", text.replace("[redacted]", "other"))

@@ -63,6 +63,7 @@ def test_dashboard_people(lab: Lab) -> None:
 
     accept(browser, lobby)
     browser.wait_run("the wall screen", "return location.search === '?wall=1' && Boolean(document.querySelector('header nav'))")
+    equal(browser.run("return [...document.querySelectorAll('header nav > a')].map((a) => a.pathname)"), ["/"], "the tabs of the wall screen")
     browser.wait_run("the wall screen's data", "return Boolean(document.querySelector('.live time'))")
     equal(browser.run("return performance.getEntriesByType('resource').filter((r) => r.responseStatus === 403).map((r) => r.name)"), [], "refused requests")
     show_form("/settings/people")

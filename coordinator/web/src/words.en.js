@@ -243,6 +243,7 @@ export default {
   columns_used: 'Columns used: {columns}',
   columns_ignored: 'Columns ignored: {columns}',
   cells_ignored: 'ignored: {cells}',
+  seen_forbidden: 'To check a private address, add it to “allow” in probe.yml, and reload the probe.',
   nobody_looks: 'No probe can run this check now.',
   status: 'status {n}',
   f_slow: 'Response time limit (ms)',

@@ -242,6 +242,7 @@ export default {
   columns_used: '使用する列：{columns}',
   columns_ignored: '使用しない列：{columns}',
   cells_ignored: '使用しないセル：{cells}',
+  seen_forbidden: 'プライベートアドレスを監視するには、probe.yml の「allow」に追加して、プローブを再読み込みしてください。',
   nobody_looks: '現在チェックを実行できるプローブがありません。',
   status: 'ステータス {n}',
   f_slow: '応答時間の上限（ミリ秒）',

@@ -4,6 +4,7 @@ import { Play } from 'lucide';
 import { useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may } from '../api.js';
+import { IsCopy } from '../forms/controls.jsx';
 import { Form, useRefusal } from '../forms/form.jsx';
 import { hasRedacted, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
@@ -38,7 +39,9 @@ function Copy({ schema, original }) {
   return (
     <>
       {hasRedacted(copy) && <Callout tone="degraded">{t('editor_not_copied')}</Callout>}
-      <Editor {...{ draft, schema }} />
+      <IsCopy.Provider value={true}>
+        <Editor {...{ draft, schema }} />
+      </IsCopy.Provider>
     </>
   );
 }

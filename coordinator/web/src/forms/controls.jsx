@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The inputs of generated forms. A value changes only when its input is edited.
-import { useRef, useState } from 'preact/hooks';
+import { createContext } from 'preact';
+import { useContext, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { unitsOf } from '../history.js';
 import { has, t } from '../i18n.js';
@@ -37,10 +38,14 @@ function useTyped(value, show, read, write) {
   ];
 }
 
+/** The form is that of a copy, which lacks the hidden values of its original. */
+export const IsCopy = createContext(false);
+
 /** @param {ControlProps & { attributes: object }} props */
 function TextInput({ schema, value, write, attributes }) {
   // An input that is emptied again returns to the stored value.
-  const hidden = useRef(false);
+  const hidden = useRef(false),
+    isCopy = useContext(IsCopy);
   if (value === REDACTED || value === undefined) hidden.current = value === REDACTED;
   const [text, type] = useTyped(
     value,
@@ -51,7 +56,7 @@ function TextInput({ schema, value, write, attributes }) {
   const common = {
     ...attributes,
     value: text,
-    placeholder: hidden.current ? t('form_stored') : toText(schema, schema.default),
+    placeholder: hidden.current && !isCopy ? t('form_stored') : toText(schema, schema.default),
     autocomplete: 'off',
     spellcheck: false,
     onInput: (/** @type {{ currentTarget: { value: string } }} */ event) => type(event.currentTarget.value),

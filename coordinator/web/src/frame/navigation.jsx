@@ -2,6 +2,7 @@
 // The main navigation, and the tabs of a section.
 import { Activity, Bell, ChartColumn, Globe, Menu, Settings, Users, Wrench, X } from 'lucide';
 import { useEffect, useState } from 'preact/hooks';
+import { session } from '../api.js';
 import { t } from '../i18n.js';
 import { findPage, pagesOf, sectionOf } from '../pages.js';
 import { place } from '../place.js';
@@ -55,7 +56,7 @@ export function Navigation({ children }) {
         {count}
       </Button>
       <nav aria-label={t('menu')}>
-        {SECTIONS.map(([address, title, icon]) => (
+        {SECTIONS.filter(([address]) => address === '/' || session.value?.kind !== 'wall').map(([address, title, icon]) => (
           <a key={address} href={entryOf(address)} aria-current={here(address === section)}>
             <Icon of={icon} />
             {t(title)}

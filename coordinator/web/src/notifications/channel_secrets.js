@@ -12,10 +12,23 @@ export const secretsOf = (channels) => channels.flatMap((c) => Object.values(c).
 /** The coordinator refuses to remove a secret that is in use. One that stays is listed under Secrets. @param {string[]} names */
 const discard = (names) => Promise.allSettled(names.map((name) => send('DELETE', `/secrets/${encodeURIComponent(name)}`)));
 
+/** CHANNEL with one recipient for each address in a text such as "a@example.com, b@example.com". @template {Record<string, unknown>} T @param {T} channel @returns {T} */
+export function withSingleRecipients(channel) {
+  const split = (/** @type {unknown} */ x) =>
+    typeof x === 'string'
+      ? x
+          .trim()
+          .split(/\s*[,;、]\s*/)
+          .filter(Boolean)
+      : [x];
+  const key = ['email', 'sms', 'phone'].find((type) => channel[type]);
+  return key ? { ...channel, [key]: [channel[key]].flat().flatMap(split) } : channel;
+}
+
 /** Replaces BEFORE by CHANGED. Each value gets a new secret, so a refused change leaves all as it was. @param {Receivers} changed @param {Receivers} before */
 export async function storeWithSecrets(changed, before) {
   const schema = (await loadSchemas()).channel_settings,
-    { channels, senders } = structuredClone(changed),
+    { channels, senders } = structuredClone({ ...changed, channels: changed.channels.map(withSingleRecipients) }),
     prefix = changed.organization === 'default' ? '' : `${changed.organization}/`;
   /** @type {string[]} */
   const created = [];

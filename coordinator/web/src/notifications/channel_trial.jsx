@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import { Refused, send } from '../api.js';
 import { t } from '../i18n.js';
+import { withSingleRecipients } from './channel_secrets.js';
 /** @import { DraftOf } from '../draft/draft.js' */
 /** @import { JsonObject } from '../forms/types' */
 /** @import { Api, Input } from '../types' */
@@ -37,7 +38,7 @@ export function TestDraft({ draft, organization, at, channelOf = (value) => valu
     const result = await send(
       'POST',
       `/receivers/${encodeURIComponent(organization)}/test`,
-      withoutGaps(channelOf(channel)),
+      withoutGaps(withSingleRecipients(channelOf(channel))),
       TIMEOUT_MS,
     ).catch((/** @type {Refused} */ refused) => {
       const errors = refused.mistakes.map((x) => ({ ...x, path: x.path && `${at}.${x.path}` }));

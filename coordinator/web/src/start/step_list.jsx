@@ -34,6 +34,7 @@ export function StepList() {
       done: false,
       mine: isNameless && !keys?.some((key) => key.holder === 'person' && key.role === 'admin' && key.name !== FIRST_KEY),
       optional: true,
+      stays: true,
     },
     {
       href: '/probes',
@@ -53,12 +54,14 @@ export function StepList() {
     },
     { href: '/notifications', text: t('step_channel'), hint: t('step_channel_hint'), done: channels.length > 0, mine: true },
   ].filter((step) => step.mine);
-  // An installation that works with UTC, or with its first key, does not get the steps back for that alone.
-  if (monitors.value.length > 0 && steps.every((step) => step.done || step.optional)) return null;
+  // An installation that works with UTC does not get the steps back for that alone.
+  const works = monitors.value.length > 0 && steps.every((step) => step.done || step.optional),
+    shown = steps.filter((step) => !works || step.stays);
+  if (shown.length === 0) return null;
   return (
     <section class="first-steps" aria-label={t('step_all')}>
       <ol>
-        {steps.map(({ href, text, hint, done }) => (
+        {shown.map(({ href, text, hint, done }) => (
           <li key={href} class={done ? 'done' : undefined}>
             <a href={href}>{text}</a>
             <small>{done ? t('step_done') : hint}</small>

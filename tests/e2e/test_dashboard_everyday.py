@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: MIT
+"""Small tasks of every day in the dashboard."""
+import csv
+import urllib.parse
+
+from browser import Browser, fill, press
+from lab import Lab, check, equal, wait_for
+from needs import needs
+from peers import Receiver, Site
+from test_dashboard import V1, log_in, look
+from test_mobile_channels import Mock
+from ui_editor import save, visit
+from ui_notifications import save as save_item
+
+KEEP_DOWNLOAD = "URL.createObjectURL = (blob) => { blob.text().then((x) => { window.saved = x; }); return '#'; }; HTMLAnchorElement.prototype.click = () => {}"
+
+
+@needs("browser", "slow", seconds=30)
+def test_dashboard_everyday_monitors(lab: Lab) -> None:
+    """A monitor is silenced, its repair is checked at once, and its outage is saved as CSV. A status page offers badges, and a job lists its runs."""
+    c = lab.coordinator(channels=[Receiver(lab, "ops").channel]).start()
+    lab.trio(c)
+    site, browser = Site(lab), Browser(lab)
+    site.down()
+    shop = lab.monitor(c, "=shop", "http", site.url, interval="12h")
+    log_in(lab, c, browser)
+    browser.wait_text(".first-steps", "Create your own login")
+    look(browser, "everyday-login")
+
+    visit(browser, f"/monitors/{shop}/edit")
+    fill(browser, "Notify nobody", "true")
+    browser.wait_text(".options", "Still notified: ops")
+    look(browser, "everyday-silent")
+    save(browser)
+    check("silent_route" in c.api.must("GET", f"{V1}/monitors/{shop}/receivers"), "the monitor is silent")
+    visit(browser, "/notifications")
+    browser.wait_text(".route", "notify nobody")
+    look(browser, "everyday-route")
+
+    lab.wait_state(c, shop, "down")
+    visit(browser, f"/monitors/{shop}")
+    browser.wait_text("main", "CSV")
+    look(browser, "everyday-down")
+    site.up()
+    press(browser, "Check now")
+    wait_for(lambda: c.api.items(f"{V1}/monitors/{shop}/outages")[0]["to"], "the end of the outage", 60)
+    browser.run(KEEP_DOWNLOAD)
+    press(browser, "CSV")
+    saved = wait_for(lambda: browser.run("return window.saved"), "the file").splitlines()
+    equal(saved, lab.cli(c, "report", "outages", "--csv", "--spreadsheet").stdout.lstrip("\ufeff").splitlines(), "the file of the command")
+    row, = csv.DictReader(saved)
+    check(row["monitor"] == '="=shop"' and row["reason"] and row["start"] < row["end"], str(row))
+
+    c.api.must("PUT", f"{V1}/status-pages/acme", {"components": [{"name": "Shop", "monitors": [shop]}]})
+    visit(browser, "/settings/status-pages?page=acme")
+    browser.wait_run("the badges", "return document.querySelectorAll('main option').length === 5")
+    fill(browser, "Badge", c.api.items(f"{V1}/status-pages/acme/badges")[2]["url"])
+    browser.wait_text(".copy", "/s/acme/badge.shop.30d.svg)]")
+    browser.wait_run("the image", "return document.querySelector('.sp-badge').naturalWidth > 0")
+    look(browser, "everyday-badges")
+    visit(browser, "/reports/exclusions?new=1")
+    fill(browser, "Also remove from status pages", "true")
+    look(browser, "everyday-exclusion")
+
+    job = c.api.must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "1h"})["id"]
+    path = urllib.parse.urlsplit(c.api.must("GET", f"{V1}/monitors/{job}/heartbeat")["address"]).path
+    for n, ending in enumerate(("", "/fail"), 1):
+        for event in ("/start", ending):
+            c.api.get(path + event, key=None)
+        wait_for(lambda: len(c.api.items(f"{V1}/monitors/{job}/results")) == n, "the run")
+    visit(browser, f"/monitors/{job}")
+    for words in ("Succeeded", "Failed"):
+        browser.wait_text("[aria-labelledby=past-runs]", words)
+    check("–" not in browser.text("[aria-labelledby=past-runs]"), "each run has its duration")
+    look(browser, "everyday-runs")
+
+
+@needs("browser", "slow", seconds=20)
+def test_dashboard_everyday_channels(lab: Lab) -> None:
+    """The forms of Gotify, Matrix and Pushover, and two email addresses in one field."""
+    receiver = Mock(lab)
+    receiver.got["pushover"] = []
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [receiver.port, 9]}).start()
+    c.api.must("PUT", f"{V1}/receivers/default", {"senders": [{"name": "email", "server": "127.0.0.1:9", "from": "quorate@example.test"}]})
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    forms = {"gotify": {"Application token": "Atoken", "Server URL": "http://127.0.0.1:9"},
+             "matrix": {"Access token": "syt_token", "Server URL": "http://127.0.0.1:9", "Room ID": "!room:example.test"},
+             "pushover": {"Application token": "app", "User key": "me", "URL": f"{receiver.url}/pushover/1"},
+             "email": {"Recipient": "a@example.test, b@example.test"}}
+    for kind, fields in forms.items():
+        visit(browser, "/settings/channels?list=channels")
+        for label, value in {"Type": kind, "Name": kind, **fields}.items():
+            fill(browser, label, value)
+        if kind != "email":
+            look(browser, f"everyday-{kind}")
+        save_item(browser)
+    channels = {x["name"].split("/")[1]: x for x in c.api.items(f"{V1}/channels")}
+    equal({name: x["type"] for name, x in channels.items()}, {kind: kind.replace("pushover", "webhook") for kind in forms}, "the types")
+    equal(channels["email"]["recipients"], ["a@example.test", "b@example.test"], "the recipients")
+    lab.cli(c, "channel", "test", "default/pushover")
+    sent = receiver.got["pushover"][0].body
+    equal((sent["token"], sent["user"]), ("app", "me"), "the keys in the request")
