@@ -164,7 +164,8 @@ int rollup_decode_below(struct rollup *r, const uint8_t *bytes, size_t size_byte
 			return -1;
 		if (next + distance > key)
 			return 0;
-		add(r, (uint32_t)(next + distance - 1), n);
+		if (r)
+			add(r, (uint32_t)(next + distance - 1), n);
 		next += distance;
 	}
 	return (int)distance;

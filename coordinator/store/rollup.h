@@ -69,7 +69,7 @@ int64_t rollup_bucket_us(int bucket);
 /* Serializes R for storage; the caller frees the bytes. */
 uint8_t *rollup_encode(const struct rollup *r, size_t *size_bytes);
 /* Adds the roll-up serialized in BYTES to R. Returns -1 if BYTES is malformed; R then contains a part of
- * it. */
+ * it. If R is NULL, BYTES is only validated. */
 MUST_CHECK int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes);
 /* Like rollup_decode(), but only for counters whose keys are smaller than KEY. The remaining bytes are not
  * read. */

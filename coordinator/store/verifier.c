@@ -108,17 +108,11 @@ bool verification_is_over(const struct verification *v)
 	return v->stop || v->damage[0];
 }
 
-static void ignore_result(void *arg UNUSED, const struct packed_result *result UNUSED)
-{
-}
-
 bool verification_decode(struct verification *v, bool is_pack, const void *bytes, size_t size_bytes)
 {
-	struct rollup rollup = {0};
-	int rc = is_pack ? pack_decode(bytes, size_bytes, ignore_result, NULL)
-			 : rollup_decode(&rollup, bytes, size_bytes);
+	int rc = is_pack ? pack_decode(bytes, size_bytes, NULL, NULL)
+			 : rollup_decode(NULL, bytes, size_bytes);
 
-	rollup_clear(&rollup);
 	v->read_bytes += size_bytes;
 	return rc == 0;
 }

@@ -29,6 +29,12 @@ static void read_cb(void *arg UNUSED, const struct packed_result *r)
 	ensure(strlen(reason) < sizeof(reason));
 }
 
+static void try_pack(const uint8_t *data, size_t size_bytes)
+{
+	ensure(pack_decode(data, size_bytes, read_cb, NULL) ==
+		pack_decode(data, size_bytes, NULL, NULL));
+}
+
 static void compare_cb(void *arg, const struct packed_result *r)
 {
 	struct expected *e = arg;
@@ -59,7 +65,7 @@ static void round_trip(const uint8_t *data, size_t size_bytes)
 	/* Random bytes rarely pass the checksum of the shapes, so the columns behind them are damaged here. */
 	if (size_bytes >= 2) {
 		packed[packed_bytes - 1 - data[0] % packed_bytes] ^= data[1];
-		(void)pack_decode(packed, packed_bytes, read_cb, NULL);
+		try_pack(packed, packed_bytes);
 	}
 	free(packed);
 	free(text);
@@ -84,7 +90,7 @@ static void try_rollup(const uint8_t *data, size_t size_bytes)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
-	(void)pack_decode(data, size_bytes, read_cb, NULL);
+	try_pack(data, size_bytes);
 	try_rollup(data, size_bytes);
 	round_trip(data, size_bytes);
 	return 0;

@@ -12,6 +12,7 @@
 #include "coordinator/store/pack/bits.h"
 #include "coordinator/store/pack/pack.h"
 #include "proto/base/clock.h"
+#include "proto/base/gzip.h"
 #include "tests/prop/rng.h"
 
 #include <string.h>
@@ -91,6 +92,7 @@ static void nothing_is_lost(void **state)
 		found = 0;
 		assert_int_equal(pack_decode(bytes, size_bytes, check_result, NULL), 0);
 		assert_int_equal(found, n_results);
+		assert_int_equal(pack_decode(bytes, size_bytes, NULL, NULL), 0);
 		free(bytes);
 	}
 }
@@ -114,7 +116,9 @@ static void damaged_bytes_do_no_harm(void **state)
 			bytes[(size_t)rng_ms(&rng, (int64_t)size_bytes)] ^=
 				(uint8_t)(1 + rng_below(&rng, 255));
 		size_t cut = rng_below(&rng, 4) ? 0 : (size_t)rng_ms(&rng, (int64_t)size_bytes);
-		refused += pack_decode(bytes, size_bytes - cut, ignore, &length) == -1;
+		int rc = pack_decode(bytes, size_bytes - cut, ignore, &length);
+		assert_int_equal(pack_decode(bytes, size_bytes - cut, NULL, NULL), rc);
+		refused += rc == -1;
 		free(bytes);
 	}
 	assert_in_range(refused, 20, 150);
@@ -148,12 +152,51 @@ static void a_count_needs_bits(void **state)
 	free(bytes);
 }
 
+/* Validates a pack of one result without numbers, whose shape is TEXT repeated N times. */
+static int validate_shape(const char *text, size_t n)
+{
+	struct packed_result one = {.member[PACKED_SEQUENCE] = INT64_C(1) << 60, .document = "{}"};
+	struct gzip *gzip = gzip_new();
+	struct buf shape, texts, pack;
+	size_t size_bytes;
+	uint8_t *bytes = pack_encode(&one, 1, &size_bytes);
+	size_t groups_at = 4 + bytes[0];
+
+	buf_init(&shape, 4 << 20);
+	for (size_t i = 0; i < n; i++)
+		assert_int_equal(buf_add(&shape, text, strlen(text)), 0);
+	gzip_add(gzip, shape.data, shape.size_bytes + 1);
+	gzip_end(gzip, &texts);
+	const uint8_t head[4] = {(uint8_t)texts.size_bytes, (uint8_t)(texts.size_bytes >> 8)};
+	buf_init(&pack, UINT16_MAX);
+	assert_int_equal(buf_add(&pack, head, sizeof(head)), 0);
+	assert_int_equal(buf_add(&pack, texts.data, texts.size_bytes), 0);
+	assert_int_equal(buf_add(&pack, bytes + groups_at, size_bytes - groups_at), 0);
+	int rc = pack_decode((const uint8_t *)pack.data, pack.size_bytes, NULL, NULL);
+	buf_clear(&shape);
+	buf_clear(&texts);
+	buf_clear(&pack);
+	free(bytes);
+	return rc;
+}
+
+/* Shapes have a checksum, so random damage does not find these. */
+static void validation_rejects_shapes_without_a_document(void **state)
+{
+	(void)state;
+	assert_int_equal(validate_shape("\4", 1000), 0);
+	assert_int_equal(validate_shape("\4", 2200000), -1); /* 68 MB of sequence numbers */
+	assert_int_equal(validate_shape("\5\1", 1), 0);
+	assert_int_equal(validate_shape("a\5\1", 1), -1); /* a number without a column */
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_count_needs_bits),
 		cmocka_unit_test(nothing_is_lost),
 		cmocka_unit_test(damaged_bytes_do_no_harm),
+		cmocka_unit_test(validation_rejects_shapes_without_a_document),
 		cmocka_unit_test(too_large_numbers_are_refused),
 	};
 

@@ -138,7 +138,9 @@ static void damaged_bytes_do_no_harm(void **state)
 			malloc(n ? n : 1); /* so that a sanitizer sees what is read behind it */
 		assert_non_null(exact);
 		memcpy(exact, bytes, n);
-		refused += rollup_decode(&r, exact, n) == -1;
+		int rc = rollup_decode(&r, exact, n);
+		assert_int_equal(rollup_decode(NULL, exact, n), rc);
+		refused += rc == -1;
 		free(exact);
 		rollup_clear(&r);
 	}

@@ -271,7 +271,7 @@ static int unite_group(
 		buf_reset(&document);
 		rc = shape_unite(&r, shape, numbers, n_numbers, &document);
 		r.document = buf_text(&document);
-		if (rc == 0)
+		if (rc == 0 && fn)
 			fn(arg, &r);
 	}
 	buf_clear(&document);
@@ -294,7 +294,7 @@ static int take_group(
 	int64_t *values = mem_array(n * columns, sizeof(*values));
 	for (size_t c = 0; rc == 0 && c < columns; c++)
 		rc = take_column(in, values + c * n, n);
-	if (rc == 0)
+	if (rc == 0 && (fn || !shape_always_unites(shape, TEXT_MAX_BYTES)))
 		rc = unite_group(shape, values, n, columns, fn, arg);
 	free(values);
 	return rc;

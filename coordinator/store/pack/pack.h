@@ -32,7 +32,8 @@ struct packed_result {
 
 /* Encodes the N results, no two of which may be equal in all members. The caller frees the returned bytes. */
 uint8_t *pack_encode(const struct packed_result *results, size_t n, size_t *size_bytes);
-/* Calls FN with each result; it is borrowed during the call. -1: BYTES are damaged. Results before the damage were given to FN. */
+/* Calls FN with each result; it is borrowed during the call. -1: BYTES are damaged. Results before the damage were given to FN.
+ * If FN is NULL, BYTES are only validated, which is faster. */
 int pack_decode(const uint8_t *bytes, size_t size_bytes,
 	void (*fn)(void *arg, const struct packed_result *result), void *arg);
 

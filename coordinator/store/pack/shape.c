@@ -22,7 +22,8 @@ enum mark {
 	MARK_END
 };
 
-#define DIGITS_MAX 17
+#define DIGITS_MAX          17
+#define MARK_TEXT_MAX_BYTES 64 /* no mark stands for a longer text */
 
 static void put(struct buf *out, const char *text, size_t size_bytes)
 {
@@ -143,6 +144,12 @@ int shape_unite(const struct packed_result *r, const char *shape, const uint64_t
 			rc = -1;
 	}
 	return rc;
+}
+
+/* shape_numbers() does not count the marks after MARK_LITERAL. */
+bool shape_always_unites(const char *shape, size_t limit_bytes)
+{
+	return !strchr(shape, MARK_LITERAL) && strlen(shape) < limit_bytes / MARK_TEXT_MAX_BYTES;
 }
 
 size_t shape_numbers(const char *shape)

@@ -6,6 +6,8 @@
 #include "coordinator/store/pack/pack.h"
 #include "proto/base/buf.h"
 
+#include <stdbool.h>
+
 /* The numbers of one document, in the order of its text. */
 struct numbers {
 	uint64_t *item; /* owned */
@@ -17,6 +19,8 @@ void shape_divide(const struct packed_result *r, struct buf *shape, struct numbe
 /* Writes the document of R, which has SHAPE and the N numbers in ITEM, into DOCUMENT. -1: they do not fit together. */
 MUST_CHECK int shape_unite(const struct packed_result *r, const char *shape, const uint64_t *item,
 	size_t n, struct buf *document);
+/* Whether shape_unite() succeeds with any values of the numbers, in a buffer of LIMIT_BYTES. */
+bool shape_always_unites(const char *shape, size_t limit_bytes);
 /* How many numbers a document with SHAPE has. */
 size_t shape_numbers(const char *shape);
 
