@@ -222,6 +222,7 @@ static bool read_history(struct survey *g)
 		.from_wall_s = g->past->hours_from_s,
 		.to_wall_s = g->past->hours_from_s + STATUS_HOURS * HOUR_S,
 		.step_s = HOUR_S,
+		.times_only = true,
 		.columns = true};
 
 	for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
