@@ -6,6 +6,8 @@
  */
 #include "tests/unit/alert_kit.h"
 #include "coordinator/store/min_version.h"
+#include "coordinator/store/sqlite/export.h"
+#include "coordinator/store/sqlite/sqlite.h"
 #include "quorate/duration.h"
 #include "tests/unit/store_sqlite_kit.h"
 #include "tests/unit/size.h"
@@ -655,6 +657,24 @@ static void damaged_results_are_put_aside_damaged_state_stops(void **state)
 	fixture_open(f);
 }
 
+/* No verifier would find the damage after a move to PostgreSQL. */
+static void damaged_history_opens_but_is_not_exported(void **state)
+{
+	struct fixture *f = *state;
+	char why[WHY_SIZE] = "";
+	void *backend;
+
+	fixture_close(f);
+	sqlite3 *db = open_file(path_in(f, "state.db"));
+	int64_t page =
+		sqlite_number(db, "SELECT rootpage FROM sqlite_schema WHERE name = 'alert_case'");
+	sqlite3_close(db);
+	write_bytes(path_in(f, "state.db"), (page - 1) * 4096, "garbage ", 512);
+	assert_int_equal(sqlite_export_open(&backend, f->folder, why), -1);
+	assert_non_null(strstr(why, "state.db is damaged"));
+	fixture_open(f);
+}
+
 static void remove_files(const struct fixture *f, const char *const *names)
 {
 	for (; *names; names++)
@@ -1135,6 +1155,8 @@ int main(int argc, char **argv)
 		cmocka_unit_test_setup_teardown(documents_are_sealed_on_disk, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			damaged_results_are_put_aside_damaged_state_stops, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			damaged_history_opens_but_is_not_exported, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			monitors_of_refused_results_have_no_number, setup, teardown),
 		cmocka_unit_test_setup_teardown(old_results_go_in_slices, setup, teardown),

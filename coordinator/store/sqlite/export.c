@@ -26,7 +26,7 @@ int sqlite_export_open(void **out, const char *folder, char why[WHY_SIZE])
 	free(state);
 	if (found == -1 || sqlite_backend.open(out, &place, why) == -1)
 		return -1;
-	if (recent_settle(*out, why) == SQLITE_OK)
+	if (sqlite_check_whole_state(*out, why) == 0 && recent_settle(*out, why) == SQLITE_OK)
 		return 0;
 	sqlite_close(*out);
 	*out = NULL;

@@ -109,8 +109,13 @@ struct sqlite_store {
 	int64_t series_tidied; /* up to here, old hours were removed a short time ago */
 	/* of the readers */
 	sqlite3 *reader[QUEUE_COUNT];
+	atomic_bool damage_logged;
 };
 void sqlite_close(void *backend);
+/* Checks all pages of state.db, including the alerts and events that opening it skips. */
+MUST_CHECK int sqlite_check_whole_state(const struct sqlite_store *s, char why[WHY_SIZE]);
+/* Logs the remedy once if RC, the result of reading state.db, means damage. A start that fails never runs the verifier. */
+void sqlite_log_damage(struct sqlite_store *s, int rc);
 /* Reserves DB for the calling thread, if threads share it (in_memory.c). Other connections have no mutex. */
 void sqlite_lock(sqlite3 *db);
 void sqlite_unlock(sqlite3 *db);

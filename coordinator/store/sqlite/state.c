@@ -59,8 +59,8 @@ static int bind_args(sqlite3_stmt *stmt, const struct sql_args *a)
 
 /* ---- reading */
 
-static int each_row(
-	sqlite3 *db, const char *sql, const struct sql_args *args, sql_row_fn fn, void *arg)
+static int each_row(struct sqlite_store *s, sqlite3 *db, const char *sql,
+	const struct sql_args *args, sql_row_fn fn, void *arg)
 {
 	sqlite3_stmt *stmt = NULL;
 
@@ -71,18 +71,19 @@ static int each_row(
 			fn(arg, &stmt);
 	sqlite3_finalize(stmt);
 	sqlite_unlock(db);
+	sqlite_log_damage(s, rc);
 	return rc == SQLITE_DONE ? 0 : -1;
 }
 
 static int select_rows(void *backend, bool at_start, const char *sql, const struct sql_args *args,
 	sql_row_fn fn, void *arg)
 {
-	const struct sqlite_store *s = backend;
+	struct sqlite_store *s = backend;
 
 	if (!at_start || !s->folder)
-		return each_row(s->reader[QUEUE_STATE], sql, args, fn, arg);
+		return each_row(s, s->reader[QUEUE_STATE], sql, args, fn, arg);
 	sqlite3 *db = sqlite_open_reader(s, QUEUE_STATE);
-	int rc = db ? each_row(db, sql, args, fn, arg) : -1;
+	int rc = db ? each_row(s, db, sql, args, fn, arg) : -1;
 	sqlite3_close(db);
 	return rc;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Reads all tables of both databases, see verifier.h. Each table has a transaction of its own, so that the log can be reused between them. */
+/* Reads both databases, see verifier.h. Each table of results.db has a transaction of its own, so that the log can be reused between them. */
 #include "coordinator/store/sqlite/sqlite.h"
 #include "coordinator/store/verifier.h"
 
@@ -14,11 +14,19 @@ struct scan {
 	sqlite3 *db;
 };
 
+#define STATE_DAMAGED                                                                              \
+	"state.db is damaged: restore a backup (quorate-coordinator restore --replace BACKUP)"
+
+/* TABLE is NULL for state.db as a whole. */
 static void note_damage(const struct scan *scan, const char *table)
 {
+	if (!table) {
+		snprintf(scan->v->damage, WHY_SIZE, STATE_DAMAGED);
+		return;
+	}
 	snprintf(scan->v->damage, WHY_SIZE,
 		scan->queue == QUEUE_STATE
-			? "the table %s of state.db is damaged: restore a backup (quorate-coordinator restore --replace BACKUP)"
+			? "the table %s of " STATE_DAMAGED
 			: "the table %s of results.db is damaged, so results or their history are missing: stop the coordinator, "
 			  "move results.db* away, and restore a backup to get the history back",
 		table);
@@ -35,10 +43,11 @@ static int end_statement(const struct scan *scan, sqlite3_stmt *stmt, int rc, co
 	return code == SQLITE_DONE || code == SQLITE_ROW || scan->v->damage[0] ? 0 : -1;
 }
 
-/* The pages of TABLE and of its indexes. */
+/* The pages of TABLE and of its indexes; NULL: all pages. */
 static int check_pages(const struct scan *scan, const char *table)
 {
-	char *sql = sqlite3_mprintf("PRAGMA quick_check(%Q)", table);
+	char *sql =
+		sqlite3_mprintf(table ? "PRAGMA quick_check(%Q)" : "PRAGMA quick_check(1)", table);
 	sqlite3_stmt *stmt = NULL;
 	int rc = sqlite3_prepare_v2(scan->db, sql, -1, &stmt, NULL);
 
@@ -72,6 +81,20 @@ static int check_tables(const struct scan *scan)
 		rc = check_pages(scan, table);
 	}
 	return rc;
+}
+
+/* Only a check of the whole file finds pages that no table refers to. The checks of single tables then name the damaged one. */
+static int check_state_file(const struct scan *scan)
+{
+	int rc = check_pages(scan, NULL);
+
+	if (!scan->v->damage[0])
+		return rc;
+	scan->v->damage[0] = '\0';
+	(void)check_tables(scan);
+	if (!scan->v->damage[0])
+		note_damage(scan, NULL);
+	return 0;
 }
 
 /* SQLite cannot see damage inside of a value. SQL gives a key and a value of some rows behind the key ?1. */
@@ -113,7 +136,7 @@ static int check_database(
 	if (!scan.db)
 		return -1;
 	sqlite3_progress_handler(scan.db, PROGRESS_STEPS, has_to_stop, v);
-	int rc = check_tables(&scan);
+	int rc = queue == QUEUE_STATE ? check_state_file(&scan) : check_tables(&scan);
 	if (rc == 0 && queue == QUEUE_RESULTS)
 		rc = check_values(&scan, "rollup",
 			"SELECT series, counts FROM rollup WHERE series = (SELECT min(series) FROM rollup WHERE series > ?1)");
