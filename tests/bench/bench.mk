@@ -6,7 +6,8 @@ PACKAGES_arena := nftables iproute2 iputils-ping procps curl openssl ca-certific
 MEASURED = $(PYTHON) tests/bench/page.py
 BENCH_PROGRAMS := $(call program,$(wildcard tests/bench/*.c))
 
-.PHONY: bench bench-checks bench-coordinator bench-small bench-previous bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn
+.PHONY: bench bench-checks bench-coordinator bench-small bench-previous bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn \
+	bench-years bench-years-history
 
 $(BENCH_PROGRAMS): $(BUILD)/%: $(BUILD)/obj/%.o $(STATIC)
 	$(call link,$< $(USE_STATIC))
@@ -16,7 +17,7 @@ test-programs: $(BUILD)/tests/outages
 $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 	$(Q)mkdir -p $(@D) && $(CC) -std=c11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
-bench: $(if $(filter coordinator small changes dashboard unusual replay outages arena learning,$(T)),bench-$(T),bench-checks)
+bench: $(if $(filter coordinator small changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
 	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick counted,$(BENCH)),,$(MEASURED)) \
@@ -34,6 +35,10 @@ $(BUILD)/previous/%/build/quorate: | build/deps/build
 bench-previous: export override PREVIOUS := $(or $(PREVIOUS),$(BUILD)/previous/$(NEWEST_RELEASE)/build)
 bench-previous: $(if $(PREVIOUS),,$(BUILD)/previous/$(NEWEST_RELEASE)/build/quorate)
 	+$(Q)$(MAKE) bench-small MEASURED= MINUTES=2; failed=$$?; $(MAKE) bench-coordinator MEASURED= MONITORS=10000 && exit $$failed
+bench-years-history: all | build/deps/small build/deps/peers-basic
+	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/years_history.py
+bench-years: bench-years-history
+	$(Q)BUILD=$(BUILD) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/years.py
 bench-changes: all $(BUILD)/tests/bench/played_probes
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/changes.py
 bench-dashboard: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | build/deps/browser
