@@ -15,6 +15,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -675,6 +676,47 @@ static void damaged_history_opens_but_is_not_exported(void **state)
 	fixture_open(f);
 }
 
+static atomic_int trims;
+
+int malloc_trim(size_t pad UNUSED)
+{
+	trims++;
+	return 1;
+}
+
+static int trims_after_forgetting(struct fixture *f, const char *person)
+{
+	struct store_batch *b = store_batch_new(NULL);
+	char why[WHY_SIZE] = "";
+	void *backend;
+
+	trims = 0;
+	store_rename_person(b, person, "somebody");
+	assert_int_equal(
+		sqlite_backend.open(&backend, &(struct store_place){.location = f->folder}, why),
+		0);
+	assert_int_equal(sqlite_backend.commit(backend, QUEUE_STATE, b, why), 0);
+	sqlite_backend.close(backend);
+	store_batch_free(b);
+	return trims;
+}
+
+static void only_a_large_change_returns_memory(void **state)
+{
+	struct fixture *f = *state;
+
+	fixture_close(f);
+	sqlite3 *db = open_file(path_in(f, "state.db"));
+	run_sql(db,
+		"WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 6000) "
+		"INSERT INTO event(type, alert, wall_ms, document) SELECT '', zeroblob(16), 0, "
+		"json_object('by', iif(i > 10, 'ann', 'ben'), 'text', hex(zeroblob(1500))) FROM n");
+	sqlite3_close(db);
+	assert_int_equal(trims_after_forgetting(f, "ann"), 1);
+	assert_int_equal(trims_after_forgetting(f, "ben"), 0);
+	fixture_open(f);
+}
+
 static void remove_files(const struct fixture *f, const char *const *names)
 {
 	for (; *names; names++)
@@ -1155,6 +1197,8 @@ int main(int argc, char **argv)
 		cmocka_unit_test_setup_teardown(documents_are_sealed_on_disk, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			damaged_results_are_put_aside_damaged_state_stops, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			only_a_large_change_returns_memory, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			damaged_history_opens_but_is_not_exported, setup, teardown),
 		cmocka_unit_test_setup_teardown(

@@ -8,7 +8,10 @@
 
 #include "proto/base/clock.h"
 
+#include <malloc.h>
 #include <stdio.h>
+
+#define TRIM_FROM_BYTES (16 << 20)
 
 static const char *const result_sql[RESULT_STATEMENT_COUNT] = {
 	[RESULT_IDENT_FIND] = "SELECT id FROM ident WHERE key = ?1",
@@ -182,6 +185,18 @@ static int apply_batch(struct sqlite_store *s, enum queue_kind queue, struct sto
 	return rc == SQLITE_OK ? sqlite_run(db, "RELEASE batch") : rc;
 }
 
+/*
+ * SQLite keeps the old content of each page that a batch changes in memory. Forgetting a person can change years of history, and
+ * malloc would keep that memory for this thread forever. Trimming blocks other threads for a moment, so it follows only a large peak.
+ */
+static void return_memory(void)
+{
+	if (sqlite3_memory_highwater(false) - sqlite3_memory_used() < TRIM_FROM_BYTES)
+		return;
+	(void)sqlite3_memory_highwater(true); /* resets the peak */
+	(void)malloc_trim(0);
+}
+
 /* Commits the batches from FIRST on and before END. Returns SQLite's code; WHY is set unless it is SQLITE_OK. */
 static int commit_once(struct sqlite_store *s, enum queue_kind queue, struct store_batch *first,
 	const struct store_batch *end, char why[WHY_SIZE])
@@ -196,8 +211,10 @@ static int commit_once(struct sqlite_store *s, enum queue_kind queue, struct sto
 		rc = sqlite_note_rows(db, clock_wall_ms());
 	if (rc == SQLITE_OK)
 		rc = sqlite_run(db, "COMMIT");
-	if (rc == SQLITE_OK)
+	if (rc == SQLITE_OK) {
+		return_memory();
 		return SQLITE_OK;
+	}
 	sqlite_why(why, queue == QUEUE_STATE ? "state.db" : "results.db", db);
 	if (!sqlite3_get_autocommit(db))
 		(void)sqlite_run(db, "ROLLBACK");
