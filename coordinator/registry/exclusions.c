@@ -18,7 +18,7 @@ static const struct field fields[] = {
 		.doc = "Or its duration."},
 	{.name = "reason", .type = FIELD_STRING, .offset = OF(reason), .flags = FIELD_REQUIRED, .min = 1, .max = REASON_MAX,
 		.doc = "Why the period is excluded."},
-	{.name = "status_pages", .type = FIELD_BOOL, .offset = OF(status_pages), .flags = FIELD_SPARSE,
+	{.name = "status_pages", .type = FIELD_BOOL, .offset = OF(status_pages), .flags = FIELD_SPARSE, .fallback = "false",
 		.doc = "The downtime in this period is also removed from the history on status pages."},
 	BY_FIELD(OF(by), "The name of the API key that created it."),
 	CREATED_AT_FIELD(OF(created_wall_ms), "When it was created."),

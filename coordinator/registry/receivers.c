@@ -171,7 +171,7 @@ static const struct field route_fields[] = {
 	 .doc = "With every: the IANA time zone, such as Asia/Tokyo; the default is the one of the organization."},
 	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .max = RECEIVERS_MAX,
 	 .doc = "Names of people, channels, groups and rotas, or of one of their ways, such as oncall.phone. Required unless the route is silent."},
-	{.name = "silent", .type = FIELD_BOOL, .offset = OF(silent), .flags = FIELD_SPARSE,
+	{.name = "silent", .type = FIELD_BOOL, .offset = OF(silent), .flags = FIELD_SPARSE, .fallback = "false",
 	 .doc = "Nobody in this organization is notified of the monitors that services and labels select, whatever other routes say."},
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0, .max = ROUTE_AFTER_MAX_MS, .fallback = "\"0s\"",
 	 .doc = "They are notified after this delay, if the alert is still open and unacknowledged."},

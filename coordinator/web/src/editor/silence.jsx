@@ -57,7 +57,7 @@ export function SilenceSwitch({ value, write, organization, id }) {
   return (
     <div class="option">
       <Control
-        schema={{ type: 'boolean' }}
+        schema={{ type: 'boolean', default: false }}
         label={t('silent_switch')}
         hint={[t('silent_hint'), isOn && rest].filter(Boolean).join(' ')}
         value={isOn}

@@ -38,12 +38,13 @@ function Remarks({ receivers, status }) {
   const everybody = status.receivers.filter((r) => !r.route).map((r) => r.person?.title ?? channelWords(receivers, r.channel)),
     names = [...new Set(everybody)].join(t('route_separator'));
   const unused = status.unused.filter((name) => !receivers.rotas.some((rota) => rota.name === name));
-  const isLost = !status.has_routes && status.receivers.length === 0;
+  const isLost = !status.has_routes && status.receivers.length === 0,
+    unrouted = receivers.routes.some((route) => route.silent) ? 'route_none_other' : 'route_none';
   return (
     <>
       {(names || isLost) && (
         <Callout tone={isLost ? 'degraded' : 'neutral'}>
-          <bdi>{t(isLost ? 'route_none_nobody' : status.has_routes ? 'route_besides' : 'route_none', { names })}</bdi>
+          <bdi>{t(isLost ? 'route_none_nobody' : status.has_routes ? 'route_besides' : unrouted, { names })}</bdi>
         </Callout>
       )}
       {unused.length > 0 && (

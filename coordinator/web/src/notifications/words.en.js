@@ -31,6 +31,7 @@ export default {
   route_move_up: 'Move up',
   route_from_file:
     'This route comes from the file source “{source}”. Change it there, because the next apply would overwrite a change made here.',
+  route_none_other: 'Every other alert goes to {names}.',
   route_none: 'Every alert goes to {names}.',
   route_none_nobody: 'Nobody is notified yet. Add a channel, and it gets every alert.',
   route_besides: 'These channels of coordinator.yml get alerts regardless of routes: {names}.',

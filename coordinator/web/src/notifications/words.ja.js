@@ -31,6 +31,7 @@ export default {
   route_move_up: '上へ移動',
   route_from_file:
     'このルートはファイル（ソース「{source}」）で管理されています。ここで変更しても次の apply で上書きされるため、ファイルを変更してください。',
+  route_none_other: 'そのほかのすべてのアラートの通知先：{names}',
   route_none: 'すべてのアラートの通知先：{names}',
   route_none_nobody: 'まだ誰にも通知されません。チャネルを追加すると、すべてのアラートがそこに届きます。',
   route_besides: 'coordinator.yml の次のチャネルには、ルートに関係なくアラートが届きます：{names}',
