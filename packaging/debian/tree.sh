@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 tree=$1 version=$2 maintainer=${MAINTAINER:-Unpublished build <nobody@unpublished.invalid>}
 mkdir -p "$tree"
-rsync -a --delete --exclude=/.git --exclude='/build*' --exclude=/debian --exclude=__pycache__ --exclude=.mypy_cache ./ "$tree/"
+rsync -a --delete --exclude=/.git --exclude='/build*' --exclude=/debian --exclude=/fleet --exclude=__pycache__ --exclude=.mypy_cache ./ "$tree/"
 rsync -a --delete --exclude=build.sh --exclude=tree.sh --exclude=sysroot.sh packaging/debian/ "$tree/debian/"
 # The dashboard is built already, so that building from the source package needs neither Node.js nor its packages.
 mkdir -p "$tree/build/web"

@@ -61,6 +61,8 @@ def test_ansible_apt_words(lab):
     check("trying to overwrite '/usr/bin/quorate-probe', which is also in package other 1.0" in shown, shown)
     equal(deb.last_words("Reading package lists...\nW: old\nE: Unable to locate package x\n"), "E: Unable to locate package x", "apt's own error")
     equal(deb.last_words("first\nlast\n", 1), "last", "a program without errors")
+    unmet = "The following packages have unmet dependencies:\n quorate : Depends: libc6 (>= 2.38) but 2.36-9 is to be installed\n"
+    check("libc6 (>= 2.38)" in deb.last_words(unmet + "E: Unable to correct problems, you have held broken packages.\n"), "the missing dependency")
 
 
 @needs(seconds=10)

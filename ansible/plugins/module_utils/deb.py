@@ -39,7 +39,8 @@ def last_words(text, n=3):
     """What a program said in the end, on one line. apt only says that dpkg failed; dpkg says why."""
     lines = [line for line in text.splitlines() if line.strip() and not line.startswith("W:")]
     errors = [line for line in lines if line.startswith("E:")] or lines
-    return " / ".join(words_of_dpkg(lines)[:2 * n] or [line.strip() for line in errors[-n:]]) or "it said nothing"
+    unmet = [line.strip() for line in lines if re.search(r"\b(Depends|PreDepends|Conflicts|Breaks): ", line)]
+    return " / ".join(words_of_dpkg(lines)[:2 * n] or unmet[:2 * n] + [line.strip() for line in errors[-n:]]) or "it said nothing"
 
 
 def apt_get(module, options, arguments, environment=None):

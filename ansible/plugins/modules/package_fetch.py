@@ -88,6 +88,8 @@ def prepare(root: str, repository: str, key: str, architecture: str) -> list[str
 def fetch(module: AnsibleModule) -> list[str]:
     """Leaves the newest packages in the folder: their paths."""
     p = module.params
+    if not module.get_bin_path("apt-get"):
+        raise DebError("quorate_packages_repository needs apt on the controller; instead, download the packages into a folder, and name it in quorate_packages")
     if not os.access(p["key"], os.R_OK):
         raise DebError(f"{p['key']} cannot be read: quorate_packages_key names the file quorate.asc of the repository")
     options = prepare(os.path.join(p["folder"], "apt-" + p["architecture"]), p["repository"], p["key"], p["architecture"])
