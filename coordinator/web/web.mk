@@ -3,9 +3,9 @@
 build/web/.packages: coordinator/web/package-lock.json | build/deps/build
 	$(Q)sh coordinator/web/packages.sh $(@D) && touch $@
 build/web/files.c: $(filter-out %.mk,$(wildcard coordinator/web/*.* coordinator/web/src/*.* coordinator/web/src/*/*))
-	$(Q)sh coordinator/web/packages.sh $(@D)
+	$(Q)sh coordinator/web/packages.sh $(@D) --omit=dev
 	$(if $(V),,@echo "  WEB   coordinator/web")
-	$(Q)rm -rf $(@D)/src && cp -r coordinator/web/. $(@D) && cd $(@D) && node build.mjs $(@F)
+	$(Q)rm -rf $(@D)/src && cp -r coordinator/web/. $(@D) && cd $(@D) && flock .lock node build.mjs $(@F)
 build/web/none.c:
 	@mkdir -p $(@D)
 	@printf '%s\n' '#include "coordinator/api/pages/pages.h"' 'const struct web_file web_files[1] = {{0}};' 'const size_t web_files_n = 0;' >$@

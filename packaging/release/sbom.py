@@ -68,7 +68,8 @@ def debian(name: str, version: str = "", source: str = "", **more: str) -> dict[
 def bundled() -> list[dict[str, Any]]:
     """The entries of the npm packages that the dashboard contains."""
     with open(os.path.join(os.path.dirname(__file__), "../../coordinator/web/package-lock.json")) as file:
-        locked = {path.rpartition("node_modules/")[2]: x for path, x in json.load(file)["packages"].items() if path and not x.get("dev")}
+        locked = {path.rpartition("node_modules/")[2]: x for path, x in json.load(file)["packages"].items()
+                  if path and not x.get("dev") and "esbuild" not in path}  # the bundler is not in the bundle
     return [{"SPDXID": identifier("npm", name), "name": name, "versionInfo": x["version"], "filesAnalyzed": False, **NOT_KNOWN, "licenseDeclared": x["license"],
              "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": f"pkg:npm/{name.replace('@', '%40')}@{x['version']}"}]}
             for name, x in locked.items()]
