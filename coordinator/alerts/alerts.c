@@ -457,19 +457,30 @@ const char *alerts_case(const struct alerts *a, enum alert_kind kind, const stru
 
 typedef void (*each_fn)(void *arg, const struct alert *alert);
 
-static void each_in(struct open_alert *table, enum alert_subject about, each_fn fn, void *arg)
+/* FN withdraws by kind and subject. If the store had two such alerts, that can free either, so no pointer is kept. */
+static void each_in(
+	struct open_alert *const *table, enum alert_subject about, each_fn fn, void *arg)
 {
-	struct open_alert *alert, *next;
+	struct lasting {
+		enum alert_kind kind;
+		struct id subject;
+	} *keys = mem_array(HASH_COUNT(*table) + 1, sizeof(*keys));
+	const struct open_alert *alert;
+	size_t n = 0;
 
-	HASH_ITER (hh, table, alert, next)
+	for (alert = *table; alert; alert = alert->hh.next)
 		if (alert_traits(alert->kind)->subject == about)
+			keys[n++] = (struct lasting){alert->kind, alert->subject};
+	for (size_t i = 0; i < n; i++)
+		if ((alert = alert_find(*table, keys[i].kind, &keys[i].subject)))
 			fn(arg, &alert->doc);
+	free(keys);
 }
 
 void alerts_each_lasting(const struct alerts *a, enum alert_subject about, each_fn fn, void *arg)
 {
-	each_in(a->open, about, fn, arg);
-	each_in(a->dismissed, about, fn, arg);
+	each_in(&a->open, about, fn, arg);
+	each_in(&a->dismissed, about, fn, arg);
 }
 
 void alerts_each_outage(const struct alerts *a, int64_t since_ms,

@@ -461,6 +461,27 @@ static void the_copy_of_an_earlier_release_is_erased(void **state UNUSED)
 	forget_across_restarts(true);
 }
 
+static void withdraw_cb(void *arg UNUSED, const struct alert *alert)
+{
+	alerts_withdraw(alerts, alert->kind, &monitor_id, "the monitor was removed");
+}
+
+/* The store has two open alerts of one kind and monitor if it has rejected the closing of the first. */
+static void a_start_withdraws_both_of_two_equal_alerts(void **state UNUSED)
+{
+	struct alerts *first = alerts;
+	struct alerts *second = alerts_new(store, (struct notify *)&n_told, "http://q");
+
+	raise_alert(ALERT_DOWN, SEVERITY_CRITICAL);
+	alerts = second;
+	raise_alert(ALERT_DOWN, SEVERITY_CRITICAL);
+	restart();
+	alerts_free(first);
+	alerts_each_lasting(alerts, SUBJECT_MONITOR, withdraw_cb, NULL);
+	assert_int_equal(n_told, 2);
+	assert_null(alerts_case(alerts, ALERT_DOWN, &monitor_id));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -473,6 +494,7 @@ int main(void)
 		TEST(comments_have_a_ceiling),
 		TEST(a_forgotten_name_does_not_return),
 		TEST(the_copy_of_an_earlier_release_is_erased),
+		TEST(a_start_withdraws_both_of_two_equal_alerts),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
