@@ -8,16 +8,17 @@
 #include "proto/base/loop.h"
 
 enum stand_by_turn {
-	TURN_WORKS,   /* this coordinator works now */
-	TURN_ENDS,    /* the program was told to end */
-	TURN_RELOADS, /* the configuration is to be read again, and then this function called again */
-	TURN_FAILED   /* this coordinator cannot take part, which was logged */
+	TURN_WORKS, /* this coordinator works now */
+	TURN_ENDS,  /* the program was told to end */
+	TURN_FAILED /* this coordinator cannot take part, which was logged */
 };
 /*
  * Joins the coordinators that share the database PLACE, and waits until it is this one's turn. C needs
  * its loop and its configuration; c->cluster is set while this coordinator is among the others.
+ * SIGHUP calls RELOAD.
  */
-MUST_CHECK enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place);
+MUST_CHECK enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place,
+	void (*reload)(void *arg), void *arg);
 
 /* While this coordinator works: tells the operator when no other one has stood by for a minute. */
 struct standby_watch {

@@ -243,7 +243,7 @@ def test_cluster_grows(lab: Lab) -> None:
     wait_for(lambda: addresses() == pair.addresses, "the probe to learn both addresses", 30)
     pair.stand_by(second)
     second.signal(signal.SIGHUP)
-    wait_for(lambda: second.text().count("cluster.stands_by") == 2, "the second to stand by with its configuration read again", 30)
+    wait_for(lambda: "config.reloaded" in second.text(), "the second to stand by with its configuration read again", 30)
     first.kill()
     wait_for(lambda: "coordinator.started" in second.text(), "the second to take over", TAKES_MS / 1000)
     lab.wait_connected(second, probe, timeout=TAKES_MS / 1000)
@@ -276,6 +276,21 @@ def test_cluster_log_level(lab: Lab) -> None:
     equal(first.stop(), 0, "the end of the first")
     wait_for(lambda: second.api.answers() and second.api.get("/api/v1/monitors").status == 200, "the second to take over", 60)
     check("coordinator.started" not in second.text(), "the second logs no information at the level 'warning'")
+
+
+@needs("netns", "root", "servers", seconds=30)
+def test_cluster_reload_without_database(lab: Lab) -> None:
+    """A standby that is reloaded during an outage of the database keeps running, and takes over later."""
+    pair = Pair(lab)
+    first, second = pair.all
+    pair.server.crash()
+    for count in (1, 2):
+        second.signal(signal.SIGHUP)
+        wait_for(lambda: not second.alive() or second.text().count("config.reloaded") == count, "the reload", 30)
+        check(second.alive(), f"the standby runs: {second.text()[-500:]}")
+    first.kill()
+    pair.server.start()
+    wait_for(lambda: "coordinator.started" in second.text(), "the second to take over", 60)
 
 
 class Patient(Receiver):
