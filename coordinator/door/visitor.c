@@ -75,6 +75,15 @@ static void say_goodbye(struct visitor *v)
 	ERR_clear_error();
 }
 
+/* A deferred callback can keep the connection alive, which must not watch its socket meanwhile. */
+static void free_connection(struct bufferevent *connection)
+{
+	if (!connection)
+		return;
+	bufferevent_disable(connection, EV_READ | EV_WRITE);
+	bufferevent_free(connection);
+}
+
 void visitor_end(struct visitor *v, enum door_end why)
 {
 	struct door *d = v->door;
@@ -92,10 +101,8 @@ void visitor_end(struct visitor *v, enum door_end why)
 	timer_clear(&v->deadline);
 	timer_clear(&v->hold);
 	say_goodbye(v);
-	if (v->near)
-		bufferevent_free(v->near);
-	if (v->far)
-		bufferevent_free(v->far);
+	free_connection(v->near);
+	free_connection(v->far);
 	if (v->fd != -1)
 		close(v->fd);
 	free(v->front);

@@ -98,6 +98,18 @@ struct loop *loop_new(void)
 	return loop;
 }
 
+/*
+ * A deferred callback of libevent keeps a freed connection alive, and event_base_free() would leak it.
+ * Nothing runs if an event is still registered, such as that of an abandoned thread.
+ */
+static void release_connections(struct event_base *base)
+{
+	int active = event_base_get_num_events(base, EVENT_BASE_COUNT_ACTIVE);
+
+	if (active > 0 && active == event_base_get_num_events(base, EVENT_BASE_COUNT_ADDED))
+		(void)event_base_loop(base, EVLOOP_NONBLOCK);
+}
+
 void loop_free(struct loop *loop)
 {
 	if (loop == NULL)
@@ -110,6 +122,7 @@ void loop_free(struct loop *loop)
 	event_free(loop->once_event);
 	close(loop->once_epoll);
 	free(loop->once);
+	release_connections(loop->base);
 	event_base_free(loop->base);
 	free(loop);
 }

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MIT
 """The door: probes and API clients over TLS, and thousands of strangers who are neither."""
-import concurrent.futures
-import hashlib
-import os
 import base64
+import concurrent.futures
+import contextlib
+import hashlib
+import http.client
+import os
 import signal
 import socket
 import ssl
@@ -13,7 +15,7 @@ import threading
 import time
 
 from bounds import within
-from lab import REGIONS, WAIT_S, Skip, check, equal, free_port, read, stays, wait_for, write
+from lab import REGIONS, WAIT_S, Lab, Skip, check, equal, free_port, read, stays, wait_for, write
 from needs import needs
 from peers import Receiver, Site, certificates
 from wire import Wire
@@ -304,3 +306,25 @@ def test_door_half_open(lab):
     finally:
         subprocess.run(["nft", "delete", "table", "inet", "cut"], check=True)
     wait_for(lambda: links(coordinator) == 6, "the links to be back", 70)
+
+
+@needs(seconds=10)
+def test_door_stops_during_downloads(lab: Lab) -> None:
+    """A stop in the middle of TLS writes leaks no connection. LeakSanitizer judges this."""
+    port = free_port()
+    coordinator = lab.coordinator(door={"listen": f"127.0.0.1:{port}"})
+
+    def download(sizes: list[int]) -> None:
+        connection = http.client.HTTPSConnection("127.0.0.1", port, context=ssl._create_unverified_context())
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            for _ in range(1000):
+                connection.request("GET", "/api/v1/openapi.json")
+                sizes.append(len(connection.getresponse().read()))
+
+    for _ in range(4):
+        coordinator.start()
+        sizes: list[int] = []
+        for _ in range(8):
+            threading.Thread(target=download, args=(sizes,), daemon=True).start()
+        wait_for(lambda: len(sizes) >= 16, "downloads", 60)
+        equal(coordinator.stop(), 0, "the exit status")

@@ -12,6 +12,8 @@
 #include "proto/base/tick.h"
 #include "tests/unit/virtual_time.h"
 
+#include <event2/bufferevent.h>
+#include <event2/event.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -546,10 +548,35 @@ static void a_former_owners_event_is_not_told(void **state)
 	close(full[1]);
 }
 
+static void never_written_cb(struct bufferevent *connection UNUSED, void *arg UNUSED)
+{
+	fail();
+}
+
+/* libevent defers the callback after each TLS write, and the loop may stop before it runs. */
+static void a_deferred_callback_keeps_no_connection(void **state UNUSED)
+{
+	struct loop *own = loop_new();
+	int ends[2];
+	char byte;
+
+	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends), 0);
+	struct bufferevent *connection =
+		bufferevent_socket_new(loop_base(own), ends[0], BEV_OPT_CLOSE_ON_FREE);
+
+	bufferevent_setcb(connection, NULL, never_written_cb, NULL, NULL);
+	bufferevent_trigger(connection, EV_WRITE, BEV_TRIG_DEFER_CALLBACKS);
+	bufferevent_free(connection);
+	loop_free(own);
+	assert_int_equal(read(ends[1], &byte, 1), 0);
+	close(ends[1]);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_deferred_callback_keeps_no_connection),
 		TEST(timers_run_in_order_and_never_early),
 		TEST(a_timer_moves_and_stops),
 		TEST(an_instant_is_kept),
