@@ -34,20 +34,24 @@ int receivers_read_field(struct cli *cli, json_t *item, const char *word)
 {
 	const char *equals = strchr(word, '=');
 	struct yaml_error error;
-	struct yaml_doc *doc;
+	struct yaml_doc *doc = NULL;
 	int status = CLI_OK;
 
 	if (!equals || equals == word)
 		return cli_usage(cli, "'%s' is not accepted; accepted: KEY=VALUE", word);
-	if (yaml_load_text(word, equals + 1, strlen(equals + 1), &doc, &error) == -1)
+	/* YAML would take the ID of a Matrix room for a tag. */
+	json_t *text = equals[1] == '!' ? json_string(equals + 1) : NULL;
+	if (!text && yaml_load_text(word, equals + 1, strlen(equals + 1), &doc, &error) == -1)
 		return cli_usage(cli, "'%s' is not accepted: %s", word, error.message);
+	json_t *value = text ? text : json_incref(yaml_root(doc));
 	char *key = mem_strndup(word, (size_t)(equals - word));
-	if (json_object_get(item, key) && !json_equal(json_object_get(item, key), yaml_root(doc)))
+	if (json_object_get(item, key) && !json_equal(json_object_get(item, key), value))
 		status = cli_no_effect(
 			cli, "%s is given more than once; the earlier value has no effect", key);
-	json_object_set(item, key, yaml_root(doc));
+	json_object_set_new(item, key, value);
 	free(key);
-	yaml_doc_free(doc);
+	if (doc)
+		yaml_doc_free(doc);
 	return status;
 }
 

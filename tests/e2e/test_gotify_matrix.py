@@ -91,6 +91,7 @@ def test_gotify_matrix_outage(lab: Lab) -> None:
         {"name": "room", **room, "room_id": ROOM, "kinds": ["down"]}, {"name": "other", **room, "room_id": "!other", "kinds": ["loss"]}]).start()
     said(lab, c, "secret", "set", "token", given=lab.secret(GOTIFY_TOKEN))
     said(lab, c, "channel", "add", "push", "gotify={secret: token}", f"server_url=http://{mock.host}/gotify/")
+    said(lab, c, "channel", "add", "typed", "matrix={secret: token}", f"server_url=http://{mock.host}", f"room_id={ROOM}", "kinds=[loss]")
     check("has not joined the room" in said(lab, c, "channel", "test", "other", code=1), "the error for another room")
     lab.trio(c)
     lab.wait_state(c, lab.monitor(c, "shop @room", "http", shop.url), "up")
