@@ -64,7 +64,8 @@ def test_discover_docker_labels(lab: Lab) -> None:
     equal({group["targets"][0]: group["labels"] for group in json.loads(podman.run(SCRIPT, "--podman"))},
           {url: {"container": f"c{i:02}"} for i, (_, urls) in enumerate(CASES) for url in urls}, "the targets")
     equal(len(json.loads(podman.run(SCRIPT, "--podman", "--filter", "label=quorate.url"))), 2, "the targets with a filter")
-    for options, env in ((["--filter", "status=running"], {}), ([], {"CONTAINER_HOST": "unix://" + lab.file("absent.sock")})):
+    podman.create("typo", {"quorate.url": "shop.test/"})
+    for options, env in (([], {}), (["--filter", "status=running"], {}), (["--filter", "label=x"], {"CONTAINER_HOST": "unix://" + lab.file("absent.sock")})):
         done = subprocess.run([SCRIPT, "--podman", *options], env={**lab.env, **env}, capture_output=True, text=True)
         check(done.returncode and done.stderr and not done.stdout, f"{options} {env} is an error: {done}")
 
