@@ -25,7 +25,7 @@ struct stems {
 	int n_badges;
 };
 
-/* "europe-web-shop". A hash tells names apart that lose characters, such as Japanese ones. */
+/* "europe-web-shop". A hash tells names apart that lose characters, such as C++ or Japanese ones. */
 static void make_stem(const struct status_component *c, char out[STEM_SIZE])
 {
 	char *name = c->group ? mem_printf("%s %s", c->group, c->name) : mem_strdup(c->name);
@@ -34,7 +34,8 @@ static void make_stem(const struct status_component *c, char out[STEM_SIZE])
 	size_t n = 0;
 
 	for (const unsigned char *at = (const unsigned char *)name; *at; at++) {
-		if (*at >= 0x80 || n == READABLE_MAX_BYTES)
+		if (n == READABLE_MAX_BYTES || *at >= 0x80 ||
+			!(isalnum(*at) || strchr(" .-_", *at)))
 			is_whole = false;
 		else if (isalnum(*at))
 			out[n++] = (char)tolower(*at);

@@ -18,7 +18,7 @@ def test_badges(lab: Lab) -> None:
     """Each component has its own names and the figures of its page, under the page's access rules, and in an export."""
     c = lab.coordinator().start()
     remember(c, lab.monitor(c, "shop", "http", "http://127.0.0.1:9/"), [(100 * DAY, 0, UP), (21 * DAY, 18 * DAY, DOWN)])
-    components = [{"name": name, "monitors": ["shop"]} for name in ("Web shop", "web-shop", "予約", "通販", HOSTILE)]
+    components = [{"name": name, "monitors": ["shop"]} for name in ("Web shop", "web-shop", "予約", "通販", "C++", "C#", HOSTILE)]
     c.api.must("PUT", f"{V1}/status-pages/acme", {"components": components})
 
     def paths() -> list[str]:
@@ -26,10 +26,11 @@ def test_badges(lab: Lab) -> None:
 
     labels = {path.split("/")[-1]: ElementTree.fromstring(visit(c, path).body).attrib["aria-label"] for path in paths()}
     equal(len(labels), 4 * len(components), "the number of different names")
+    equal(sum("_2" in name for name in labels), 4, "the names that depend on the order")
     equal(labels["badge.web-shop.7d.svg"], "Web shop, 7 days: 100% uptime", "the last week")
     check(re.search(r"^web-shop, 30 days: (89\.[6-9]\d|90\.00)% uptime", labels["badge.web-shop_2.30d.svg"]), f"3 of 29 to 30 days: {labels}")
     check(labels["badge.web-shop.90d.svg"].split(": ")[1] in page(c, "acme"), "the page has the same figure")
-    check(labels["badge.script-s.svg"].startswith(HOSTILE + ": "), "a name stays text")
+    check(any(label.startswith(HOSTILE + ": ") for label in labels.values()), "a name stays text")
     equal(visit(c, "/s/acme/badge.web-shop.8d.svg").status, 404, "another period")
 
     folder = lab.file("www")
