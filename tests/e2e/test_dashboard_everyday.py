@@ -64,14 +64,14 @@ def test_dashboard_everyday_monitors(lab: Lab) -> None:
 
     job = c.api.must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "1h"})["id"]
     path = urllib.parse.urlsplit(c.api.must("GET", f"{V1}/monitors/{job}/heartbeat")["address"]).path
-    for n, ending in enumerate(("", "/fail"), 1):
-        for event in ("/start", ending):
+    for n, events in enumerate((("/start", ""), ("/fail",)), 1):
+        for event in events:
             c.api.get(path + event, key=None)
         wait_for(lambda: len(c.api.items(f"{V1}/monitors/{job}/results")) == n, "the run")
     visit(browser, f"/monitors/{job}")
     for words in ("Succeeded", "Failed"):
         browser.wait_text("[aria-labelledby=past-runs]", words)
-    check("–" not in browser.text("[aria-labelledby=past-runs]"), "each run has its duration")
+    equal(browser.text("[aria-labelledby=past-runs]").count("–"), 1, "the runs without a duration")
     look(browser, "everyday-runs")
 
 

@@ -32,10 +32,10 @@ export function Runs({ id, state }) {
           <span key="result">
             <StateIcon state={x.verdict} /> {t(x.verdict === 'up' ? 'runs_succeeded' : 'runs_failed')}
           </span>,
-          x.duration_ms == null ? '–' : duration(x.duration_ms),
+          x.phases?.total_us == null ? '–' : duration(x.phases.total_us / 1000),
         ]}
       />
-      {runs.every((x) => x.duration_ms == null) && <p class="quiet">{t('runs_no_start')}</p>}
+      {runs.every((x) => x.phases?.total_us == null) && <p class="quiet">{t('runs_no_start')}</p>}
       {runs.length > limit && <Button onClick={() => setLimit(MOST_SHOWN)}>{t('runs_earlier')}</Button>}
     </Panel>
   );
