@@ -235,7 +235,8 @@ def test_dashboard_monitor_outage(lab: Lab) -> None:
         browser.open(url)
         for selector, words in ((".summary h2", "Down since"), (".summary .panel-body > p + p", "of 3 regions)"), (".response", "503 no <b>healthy</b> upstream"),
                                 (".recipients .sent", "Anna Weber, by email\nSent"), (".recipients .next", "Ken Mori, by email\nNext: in 2"),
-                                (".runbook a", "https://deploy.example.com/checkout"), (".monitor-actions", "Acknowledge\nTell customers\nMaintenance")):
+                                (".runbook a", "https://deploy.example.com/checkout"),
+                                (".monitor-actions", "Acknowledge\nCheck now\nTell customers\nMaintenance")):
             browser.wait_text(selector, words)
             check(browser.run(IS_ON_SCREEN, selector), f"{words!r} is not on the first screen of {url}")
         equal(browser.text(".runbook"), RUNBOOK, "the runbook")

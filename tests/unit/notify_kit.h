@@ -40,7 +40,7 @@
 #define SILENCE "" /* no answer, the connection stays */
 #define FLOOD   "flood"
 
-#define REQUESTS_MAX 64
+#define REQUESTS_MAX 96
 
 struct received {
 	char method[8], path[160], id[200], signature[400], type[64];
