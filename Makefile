@@ -16,6 +16,16 @@
 ## Missing libraries are installed with apt (and sudo) where apt exists, and are listed otherwise. WEB=0 leaves the dashboard out, and
 ## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang, have build folders of their own. V=1 shows the commands.
 
+# This comes first, because the make of macOS cannot read the rest.
+DEB_BY_DOCKER := docker build -f packaging/containers/Containerfile --target deb --platform linux/amd64 \
+	--build-arg VERSION="$$(sh packaging/version.sh)" --output build/deb .
+ifneq ($(shell uname -s),Linux)
+$(error quorate builds only on Linux. Docker builds its Debian packages anywhere: $(DEB_BY_DOCKER)  (see docs/install.md))
+endif
+ifneq ($(and $(filter deb,$(MAKECMDGOALS)),$(shell command -v dpkg >/dev/null || echo none)),)
+$(error make deb needs Debian or Ubuntu. Docker builds the packages anywhere: $(DEB_BY_DOCKER)  (see docs/install.md))
+endif
+
 PREFIX   ?= /usr/local
 # Single tests use the quick build of `make demo` and `make check`. Sub-makes inherit the choice, so a benchmark that starts `make e2e` stays optimized.
 TEST_GOALS := $(filter unit% sim planner whole% compare fuzz-replay pages e2e,$(MAKECMDGOALS))
@@ -54,11 +64,12 @@ SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no
 LIGHT  := $(and $(filter address,$(SANITIZE)),$(if $(filter all,$(UBSAN)),,yes))
 SAN    += $(if $(LIGHT),-fno-sanitize=null$(comma)alignment$(comma)pointer-overflow$(comma)object-size)
 UNITY  := $(or $(LIGHT),$(filter quick,$(FLAVOR)))
+FORTIFY := $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-D_FORTIFY_SOURCE=2)
 # The tests link the same objects as a shared library. Without interposition the code is as fast as with -fPIE, but a test could not
 # replace a function for the other sources of its group.
-HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(if $(FLAVOR),,-fstack-protector-strong -D_FORTIFY_SOURCE=2)
+HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(if $(FLAVOR),,-fstack-protector-strong $(FORTIFY))
 CFLAGS ?= $(if $(FLAVOR),$(if $(UNITY),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
-ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(CFLAGS) $(SAN) $(PKG_CFLAGS)
+ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(strip $(CPPFLAGS) $(CFLAGS)) $(SAN) $(PKG_CFLAGS)
 ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(FLAVOR),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
@@ -135,6 +146,8 @@ $(BUILD)/quorate-browser: $(call obj,probe/browser/main.c) $(call lib,browser pr
 	$(call link,$^)
 $(call obj,probe/browser/page.c): probe/browser/page.js
 $(call obj,coordinator/statuspages/assets.c): $(wildcard coordinator/statuspages/assets/*)
+# These embed their files by top-level asm, whose symbols link-time optimization does not see.
+$(call obj,probe/browser/page.c coordinator/statuspages/assets.c): OWN_CFLAGS = -fno-lto
 $(BUILD)/quorate: $(call obj,$(SRC_quorate)) $(call lib,cli core proto)
 	$(call link,$^)
 

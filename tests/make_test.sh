@@ -17,6 +17,15 @@ out=$(without_apt) || fail "without apt: $out"
 ! out=$(without_apt PKG_CONFIG_LIBDIR="$dir" PKG_CONFIG_PATH=) || fail "missing libraries were not noticed"
 case $out in *"has no apt"*"libnanomsg-dev (pkg-config module nanomsg)"*) ;; *) fail "missing libraries are not named: $out" ;; esac
 
+# Mocks of other machines.
+mkdir "$dir/mac" "$dir/arm"
+printf '#!/bin/sh\necho Darwin\n' >"$dir/mac/uname"
+printf '#!/bin/sh\necho arm64\n' >"$dir/arm/dpkg"
+chmod +x "$dir/mac/uname" "$dir/arm/dpkg"
+documented=$(grep -o 'docker build .*--target deb.* \.' "$root/docs/install.md")
+PATH="$dir/mac:$PATH" make -s -n -C "$root" deb 2>&1 | grep -qF "$documented" || fail "macOS does not get the manual's Docker command"
+PATH="$dir/arm:$PATH" make -n -p -C "$root" help ARCH=amd64 2>/dev/null | grep -q '^deb:.* build/deps/amd64' || fail "ARM gets no cross compiler"
+
 # This mock of npm records its calls. The first one starts the second request, and continues when that waits for a lock or calls npm too.
 mkdir "$dir/mock"
 cat >"$dir/mock/npm" <<'END'

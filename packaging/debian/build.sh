@@ -11,6 +11,16 @@ out=$PWD/build/deb work=$PWD/build/deb/$arch
 mkdir -p "$work"
 sh packaging/debian/tree.sh "$work/quorate" "$version"
 
+show_progress() {
+    total=$(find proto probe coordinator cli -name '*.c' | wc -l) n=0
+    while IFS= read -r line; do
+        case $line in
+        "  CC  "*) n=$((n + 1)); [ $((n % 25)) != 0 ] || echo "  CC    $n of about $total files" ;;
+        "  LINK  "*) echo "$line" ;;
+        esac
+    done
+}
+
 if [ "$arch" != "$(dpkg --print-architecture)" ]; then
     sh packaging/debian/sysroot.sh "$arch" "$@"
     SYSROOT=$PWD/build/deb/sysroot-$arch
@@ -20,7 +30,10 @@ fi
 
 rm -f "$work"/*.deb "$work"/*.changes "$work"/*.buildinfo "$out"/*_"$arch".deb "$out"/browser/*_"$arch".deb "$out"/debug/*_"$arch".deb
 cd "$work/quorate"
-dpkg-buildpackage --host-arch "$arch" -b -d -nc -us -uc >"$work/log" 2>&1 || {
+echo "Building the packages for $arch (the log is build/deb/$arch/log)"
+rm -f "$work/succeeded"
+{ dpkg-buildpackage --host-arch "$arch" -b -d -nc -us -uc 2>&1 && touch "$work/succeeded"; } | tee "$work/log" | show_progress
+[ -e "$work/succeeded" ] || {
     tail -40 "$work/log" >&2
     echo "make deb: the whole log is $work/log" >&2
     exit 1
