@@ -28,7 +28,7 @@ endif
 
 PREFIX   ?= /usr/local
 # Single tests use the quick build of `make demo` and `make check`. Sub-makes inherit the choice, so a benchmark that starts `make e2e` stays optimized.
-TEST_GOALS := $(filter unit% sim planner whole% compare fuzz-replay pages e2e,$(MAKECMDGOALS))
+TEST_GOALS := $(filter unit% sim planner whole% operations compare fuzz-replay pages e2e,$(MAKECMDGOALS))
 export SANITIZE ?=
 export QUICK ?= $(if $(filter-out $(TEST_GOALS),$(MAKECMDGOALS)),,$(if $(TEST_GOALS),1))
 FLAVOR   := $(or $(SANITIZE),$(if $(QUICK),quick))
@@ -92,7 +92,7 @@ lib       = $(patsubst %,$(BUILD)/lib%.a,$(1))
 .SUFFIXES:
 all: $(addprefix $(BUILD)/,$(PROGRAMS))
 
-include $(if $(UNITY),tests/unity/unity.mk) coordinator/web/web.mk tests/tests.mk tests/whole/whole.mk tests/e2e/e2e.mk tests/bench/bench.mk packaging/packaging.mk
+include $(if $(UNITY),tests/unity/unity.mk) coordinator/web/web.mk tests/tests.mk tests/whole/whole.mk tests/operations/operations.mk tests/e2e/e2e.mk tests/bench/bench.mk packaging/packaging.mk
 
 help:
 	@sed -n 's/^## \{0,1\}//p' Makefile

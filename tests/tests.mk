@@ -14,7 +14,7 @@ UNIT        := $(call program,$(UNIT_SRC))
 UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
 FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
 SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
-SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/analyzer/*/*/*.h)
+SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-released check-libraries check-all \
 	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
@@ -122,7 +122,7 @@ suite = $(Q)bash tests/summary.sh $@ $(MAKE) SANITIZE=address $(1)
 # use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
 check-parts: all | build/deps/check build/deps/peers-basic
-	+$(call beside_e2e,check,$(if $(SMALL),scenarios whole-waking unit-light,whole whole-last-mile whole-waking sim fuzz-replay unit))
+	+$(call beside_e2e,check,$(if $(SMALL),scenarios whole-waking unit-light,operations whole whole-last-mile whole-waking sim fuzz-replay unit))
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:
@@ -153,16 +153,17 @@ ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories
 	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot check-source-stage check-ubuntu-flags
-ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases
+ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases operations-real operations-threads
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI, in parts of at most an hour on two cores.
-RELEASE_PARTS := $(addprefix release-,slow versions histories libraries hosts load)
-ALL_release-slow      := "check-slow FULL= UBSAN="
-ALL_release-versions  := "check-released UBSAN="
-ALL_release-histories := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
-ALL_release-libraries := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
-ALL_release-hosts     := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags
-ALL_release-load      := cluster "bench-previous FULL="
+RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts load)
+ALL_release-slow       := "check-slow FULL= UBSAN="
+ALL_release-versions   := "check-released UBSAN="
+ALL_release-histories  := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
+ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operations-real UBSAN= RUNS=2" operations-threads
+ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
+ALL_release-hosts      := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags
+ALL_release-load       := cluster "bench-previous FULL="
 ALL_release := $(foreach part,$(RELEASE_PARTS),$(ALL_$(part)))
 ALL_PARTS  := code hosts long bounds release $(RELEASE_PARTS)
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))

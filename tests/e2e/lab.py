@@ -422,6 +422,7 @@ class Lab:
             # With the default quarantine of 256 MB, a short test never reuses memory, and pays for each new page.
             "ASAN_OPTIONS": f"log_path={report}:exitcode=77:quarantine_size_mb=16",
             "LSAN_OPTIONS": f"log_path={report}:exitcode=77:print_suppressions=0:suppressions={ROOT}/tests/e2e/leaks.suppress",
+            "TSAN_OPTIONS": f"log_path={report}",
             "UBSAN_OPTIONS": f"log_path={report}:print_stacktrace=1:halt_on_error=1",
         }
 

@@ -99,6 +99,8 @@ static void contact_cb(void *arg)
 	}
 	schema_defaults(&capabilities_schema, &hello.capabilities);
 	hello.capabilities.ipv4 = hello.capabilities.icmp = hello.capabilities.compares = true;
+	if (u->announce)
+		u->announce(&hello.capabilities);
 	send_message(u, MESSAGE_HELLO, &hello);
 }
 
@@ -111,8 +113,12 @@ static void follow_reply(struct uplink *u, const struct message *reply)
 		timer_set(&u->contact, 0);
 		if (u->welcomed)
 			u->welcomed(u->arg);
+	} else if (reply->type != MESSAGE_ORDERS || reply->u.orders.stale_session) {
+		ensure(u->may_be_rejected);
+		uplink_disconnect(u);
+		uplink_connect(u, HEARTBEAT_MS);
+		return;
 	} else {
-		ensure(reply->type == MESSAGE_ORDERS && !reply->u.orders.stale_session);
 		u->take_orders(u->arg, &reply->u.orders);
 		poll.revision = reply->u.orders.revision;
 	}

@@ -12,6 +12,8 @@ struct uplink {
 	struct id boot;
 	int64_t delay_ms; /* each way */
 	bool fails_self_test;
+	bool may_be_rejected; /* it then connects again; otherwise a rejection ends the process */
+	void (*announce)(struct capabilities *can); /* adds capabilities; may be NULL */
 	void (*take_orders)(void *arg, const struct orders *orders);
 	void (*welcomed)(void *arg); /* may be NULL */
 	void *arg;
