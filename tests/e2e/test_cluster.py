@@ -280,9 +280,13 @@ def test_cluster_log_level(lab: Lab) -> None:
 
 @needs("netns", "root", "servers", seconds=30)
 def test_cluster_reload_without_database(lab: Lab) -> None:
-    """A standby that is reloaded during an outage of the database keeps running, and takes over later."""
+    """A standby that is reloaded during an outage of the database keeps running, and takes over later, with the password that its file has by then."""
     pair = Pair(lab)
     first, second = pair.all
+    pair.server.ask("ALTER ROLE quorate PASSWORD 'another one'")
+    pair.server.password = lab.secret("another one")
+    with open(pair.server.password_file, "w") as file:
+        file.write(pair.server.password)
     pair.server.crash()
     for count in (1, 2):
         second.signal(signal.SIGHUP)

@@ -21,8 +21,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PASSWORD_SIZE 1024
-
 /* ---- address and password */
 
 /* Whether ADDRESS names a password, which would stand in configuration and logs. -1 and WHY: it does, or is no address. */
@@ -50,10 +48,11 @@ static int check_address(const char *address, char why[WHY_SIZE])
 
 static int read_password(struct pg_place *place, const char *file, char why[WHY_SIZE])
 {
-	char password[PASSWORD_SIZE];
+	char password[PG_PASSWORD_SIZE];
 
 	if (!file)
 		return 0;
+	place->password_file = mem_strdup(file);
 	int rc = secret_load(file, password, sizeof(password), why, WHY_SIZE);
 	if (rc == 0)
 		place->password = mem_strdup(password);
@@ -202,6 +201,7 @@ void postgres_free(void *backend)
 		pg_close(&s->reader[k]);
 	}
 	mem_free_secret(s->place.password);
+	free(s->place.password_file);
 	free(s->place.address);
 	free(s->place.boot);
 	free(s->place.check);

@@ -11,6 +11,8 @@
 
 #include "coordinator/store/sql.h"
 
+#define PG_PASSWORD_SIZE 1024
+
 #define PATIENCE_MS 10000
 
 /* Declared as in libpq-fe.h, so that users of sessions need not include it. */
@@ -19,9 +21,10 @@ typedef struct pg_result PGresult;
 
 /* How sessions are opened; shared by all sessions of a store, and constant after its start. */
 struct pg_place {
-	char *address;  /* "postgresql://…" */
-	char *password; /* NULL: the server wants none, or libpq finds it */
-	char *boot;     /* the random name of this run of the program */
+	char *address;       /* "postgresql://…" */
+	char *password;      /* NULL: the server wants none, or libpq finds it */
+	char *password_file; /* from which it was read, or NULL */
+	char *boot;          /* the random name of this run of the program */
 	char *check; /* the SQL that fails when another run has replaced this one; NULL: nobody can */
 };
 
