@@ -79,6 +79,8 @@ def route(t: Turn, name: str, recipients: list[str]) -> Json:
               **t.some(0.12, services=[t.one(*SERVICES)], severities=["critical"], wake_after=t.duration(0, 60), recoveries=False)}
     if t.organization == "default" and t.chance(0.5):
         fields.update(t.some(0.3, shared_ack=True), organizations=["all"])
+    if fields.keys() >= {"services", "then"}:
+        return {"silent": True, **{key: fields[key] for key in ("name", "services", "organizations") if key in fields}}
     return fields
 
 
