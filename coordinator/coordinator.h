@@ -58,6 +58,7 @@ struct coordinator {
 	struct join_place *join;         /* what join strings contain; NULL: there is no door */
 	/* The present problem of each part of the store, for /status; NULL: there is none. */
 	char *store_problem[STORE_PART_COUNT];
+	int64_t damaged_event; /* the event at which damage has ended a replay; 0: none */
 	/* The secret with which coordinators that share a database authenticate each other; NULL: this one
 	 * runs alone. */
 	const char *cluster_secret;

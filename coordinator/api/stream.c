@@ -240,6 +240,9 @@ static void replay_cb(void *arg, enum store_error error, const json_t *list)
 		!list) { /* the client comes back and asks again: better than a silent gap */
 		if (log_ratelimit("api.stream.replay", 60000) >= 0)
 			log_warning("api.stream.replay_failed detail=\"the store cannot be read\"");
+		if (store_needs_restore(f->coordinator->store_problem[STORE_PART_HISTORY]) &&
+			f->after < INT64_MAX)
+			f->coordinator->damaged_event = f->after + 1;
 		alerts_unlisten(f->coordinator->alerts, f->listener);
 		api_stream_end(f->stream);
 		follower_free(f);
@@ -306,6 +309,11 @@ static void handle_follow(struct api_request *r)
 			"stream, a whole number");
 		return;
 	}
+	if (last != UNSET && last < c->damaged_event) {
+		api_refuse(r, 409, "damaged",
+			"these events cannot be read, because the database is damaged; follow without an event id, or restore a backup");
+		return;
+	}
 	f = mem_alloc(sizeof(*f));
 	f->scope = mem_strdup(caller_scope(r));
 	f->stream = api_stream_begin(r, closed_cb, f);
@@ -337,10 +345,11 @@ static void handle_follow(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/alerts/stream", "streamAlerts", ROLE_VIEWER, handle_follow,
 		.by_organization = true, .query = "last_event_id", .gives = "event-stream",
-		.statuses = "503", .summary = "Alert events as they happen (server-sent events)."},
+		.statuses = "409 503",
+		.summary = "Alert events as they happen (server-sent events)."},
 	{"GET", API_V1 "/stream", "streamEvents", ROLE_VIEWER, handle_follow,
 		.by_organization = true, .query = "last_event_id", .variant = true,
-		.gives = "event-stream", .statuses = "503",
+		.gives = "event-stream", .statuses = "409 503",
 		.summary =
 			"Alert events, and every 5 s a beat event with the time at which monitors were last evaluated."},
 	{0},

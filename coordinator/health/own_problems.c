@@ -204,6 +204,10 @@ static bool lasts(const struct coordinator *c, const struct own_problem *one)
 		return c->cluster && cluster_others(c->cluster) == 0;
 	if (strcmp(name, INSTALLATION_PART) == 0)
 		return installation_problem() != NULL;
+	/* The start does not check all tables, so it is no evidence of a repair. */
+	if (store_needs_restore(value_text(one->data, "detail", NULL)) &&
+		!store_is_verified(c->store))
+		return true;
 	for (int part = 0; part < STORE_PART_COUNT; part++)
 		if (strcmp(name, store_part_names[part]) == 0)
 			return c->store_problem[part] != NULL;

@@ -91,6 +91,16 @@ static void follow_damage(struct store *store)
 	tell_health(store, STORE_PART_HISTORY, damage);
 }
 
+bool store_needs_restore(const char *detail)
+{
+	return detail && strstr(detail, STORE_STATE_DAMAGED);
+}
+
+bool store_is_verified(const struct store *store)
+{
+	return verifier_has_result(store->verifier);
+}
+
 static void deliver_loss(struct store *store, const struct lost_commits *lost)
 {
 	bool lasts = lost->incomplete || store->loss_ends_at_ms == INT64_MAX;

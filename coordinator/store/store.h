@@ -85,6 +85,11 @@ enum store_part {
 };
 extern const char *const store_part_names[];
 typedef void (*store_health_fn)(void *arg, enum store_part part, const char *detail);
+#define STORE_STATE_DAMAGED "state.db is damaged"
+/* Whether DETAIL of STORE_PART_HISTORY, which may be NULL, is damage that only a restore repairs. */
+bool store_needs_restore(const char *detail);
+/* Whether the integrity check has had a result since the start. */
+bool store_is_verified(const struct store *store);
 
 /*
  * Opens the store at LOCATION: "sqlite:" and a directory, which is created if it is missing, or "memory:".

@@ -24,7 +24,7 @@ struct verifier {
 	int64_t due_at_ms,
 		suspect_at_ms; /* the next pass; from when on a failed query begins one */
 	char damage[WHY_SIZE];
-	bool running;
+	bool running, has_result;
 	pthread_t thread;
 	/* The thread owns `pass` and `rc` until it sets `ended`. */
 	struct verification pass;
@@ -73,8 +73,10 @@ static void end_pass(struct verifier *v)
 
 	pthread_join(v->thread, NULL);
 	v->running = false;
-	if (conclusive)
+	if (conclusive) {
 		memcpy(v->damage, v->pass.damage, sizeof(v->damage));
+		v->has_result = true;
+	}
 	v->due_at_ms = clock_now_ms() + (conclusive ? PERIOD_MS : RETRY_MS);
 }
 
@@ -89,6 +91,11 @@ const char *verifier_poll(struct verifier *v)
 		store_thread_start(&v->thread, run_pass, v);
 	}
 	return v->damage[0] ? v->damage : NULL;
+}
+
+bool verifier_has_result(const struct verifier *v)
+{
+	return v->has_result || !v->ops->verify;
 }
 
 void verifier_suspect(struct verifier *v)

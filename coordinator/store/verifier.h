@@ -17,6 +17,7 @@ struct verifier *verifier_new(const struct backend_ops *ops, void *backend);
 MUST_CHECK bool verifier_free(struct verifier *v);
 /* To be called every few seconds. Returns the damage that the last pass has found, borrowed until the next call; NULL: none. */
 const char *verifier_poll(struct verifier *v);
+bool verifier_has_result(const struct verifier *v);
 /* A query has failed: the next pass begins at once, but only once in an hour for this reason. */
 void verifier_suspect(struct verifier *v);
 

@@ -109,6 +109,25 @@ def test_damaged_alerts(lab: Lab) -> None:
         "event, first leaf page: zeros", "alert, last leaf page: zeros", "event_alert, first internal page: loop", "event: lost write")])
 
 
+@needs(seconds=20)
+def test_damaged_alerts_stay_reported(lab: Lab) -> None:
+    """A stream names the damage that it cannot replay, and a restart is not taken for a repair."""
+    original, receiver, clock = Original(lab), Receiver(lab), WallClock(lab, "copy")
+    c = lab.coordinator(name="copy", channels=[receiver.channel], prefix=[word for word in clock.prefix if "DONT_FAKE_MONOTONIC" not in word])
+    shutil.copytree(original.dir, c.dir, dirs_exist_ok=True, ignore=shutil.ignore_patterns("reserve", "*.sock"))
+    next(damage for damage in original.damages() if damage.name == "event, first leaf page: zeros").apply(state_file(c))
+    c.start()
+    clock.set(FIRST_VERIFICATION_S)
+    receiver.wait("the notice of the damage", type="coordinator.degraded", store="history")
+    done = lab.cli(c, "alert", "follow", "--after", "0")
+    check(done.returncode == 1 and "the database is damaged" in done.stderr, str(done))
+    equal(c.stop(), 0, "the exit code")
+    c.start()
+    clock.set(2 * FIRST_VERIFICATION_S)
+    wait_for(lambda: c.status()["store"]["history_problem"] and not c.status()["outbox"]["pending"], "the second verification")
+    equal(receiver.messages(type="coordinator.recovered", store="history"), [], "the recoveries")
+
+
 @needs("slow", seconds=200, limit=1800)
 def test_damaged_alerts_everywhere(lab: Lab) -> None:
     """The same for each kind of damage, in each kind of page of both tables and of all their indexes."""

@@ -2,6 +2,7 @@
 /* Refusals: problem documents (RFC 9457), in English or Japanese. Outside of the API, a browser gets a page instead. */
 #include "coordinator/api/http/server.h"
 
+#include "coordinator/coordinator.h"
 #include "coordinator/i18n/forms.h"
 #include "coordinator/i18n/ja.h"
 #include "proto/base/i18n.h"
@@ -119,6 +120,11 @@ void exchange_refuse(struct exchange *rq, int status, const char *type, const ch
 
 void reply_not_stored(struct api_request *r)
 {
+	if (store_needs_restore(r->coordinator->store_problem[STORE_PART_HISTORY])) {
+		api_refuse(r, 503, "not-stored",
+			"this is in effect until the next restart, but cannot be stored, because the database is damaged; restore a backup");
+		return;
+	}
 	api_refuse(r, 503, "not-stored",
 		"this is in effect, but the store could not commit it yet, so a restart or a "
 		"failover would lose it; repeat the request until it succeeds");

@@ -15,7 +15,7 @@ struct scan {
 };
 
 #define STATE_DAMAGED                                                                              \
-	"state.db is damaged: restore a backup (quorate-coordinator restore --replace BACKUP)"
+	STORE_STATE_DAMAGED ": restore a backup (quorate-coordinator restore --replace BACKUP)"
 
 /* TABLE is NULL for state.db as a whole. */
 static void note_damage(const struct scan *scan, const char *table)
