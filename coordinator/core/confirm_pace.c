@@ -58,6 +58,7 @@ static void note_throttled_round(struct watch *w, int64_t now_ms)
 	if (staggered && ++w->burst.throttled < w->n_voters)
 		return;
 	slow_down(w, staggered ? PACE_STAGGERED : PACE_TOGETHER, now_ms);
+	w->was_throttled = true;
 	w->denied_until_ms = quiet_at(w);
 	burst_cancel(w);
 }
@@ -128,8 +129,10 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 	struct tally tally;
 
 	if (w->pace != PACE_TOGETHER && w->burst.goal == BURST_NONE &&
-		s->now_ms >= w->paced_at_ms + PACE_LASTS_MS)
+		s->now_ms >= w->paced_at_ms + PACE_LASTS_MS) {
 		w->pace = PACE_TOGETHER;
+		w->was_throttled = false;
+	}
 	if (!confirm_pace_allows_bursts(w) || !contradict(w, w->decided_at_ms, s->now_ms, &tally)) {
 		w->steady_since_ms = 0;
 		return false;

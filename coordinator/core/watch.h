@@ -323,7 +323,8 @@ struct watch {
 	uint32_t confirmed_certificate;
 
 	/* Changed by confirm_pace.c. */
-	uint8_t pace; /* enum confirm_pace */
+	uint8_t pace;       /* enum confirm_pace */
+	bool was_throttled; /* status 429 in a round is among the reasons for that pace */
 	int64_t paced_at_ms;
 	int64_t steady_since_ms; /* since when the scheduled checks contradict `down`; 0: they do not */
 

@@ -391,6 +391,21 @@ static void test_one_probe_measures_the_share_of_a_balancer(void **state UNUSED)
 	}
 }
 
+/* With one probe, chance alone can stop the bursts. A short run of failures must not count as a total outage then. */
+static void test_only_a_rate_limit_shortens_the_run(void **state UNUSED)
+{
+	struct stage s;
+
+	start(&s, 1, 10000, 0);
+	s.k.w->wake = (struct planner_wake){true, 20000};
+	play(&s, (struct target){.back_ends = 3}, 5 * MINUTE_MS);
+	s.k.w->pace = PACE_SCHEDULED;
+	s.k.w->paced_at_ms = s.k.now_ms;
+	play(&s, (struct target){.back_ends = 3}, 20000);
+	assert_true(partial_of(s.k.w)->by_chance > 0);
+	kit_clear(&s.k);
+}
+
 /* ---- the table of requests in docs/quorum.md */
 
 static int requests_in(struct stage *s, struct target target, int minutes)
@@ -439,6 +454,7 @@ int main(void)
 		cmocka_unit_test(test_the_alert_hides_no_other),
 		cmocka_unit_test(test_stated_thresholds_close_the_alert),
 		cmocka_unit_test(test_lasting_packet_loss_is_one_warning),
+		cmocka_unit_test(test_only_a_rate_limit_shortens_the_run),
 		cmocka_unit_test(test_the_warning_has_the_true_loss),
 		cmocka_unit_test(test_one_probe_measures_the_share_of_a_balancer),
 		cmocka_unit_test(test_requests_are_few),
