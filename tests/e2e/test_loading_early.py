@@ -50,7 +50,10 @@ def test_loading_early(lab: Lab) -> None:
     """A POST with confirmation rounds gets the status that nginx, Apache, Caddy and HAProxy were configured to send early."""
     Network(lab)
     site = Site(lab, "10.77.0.1")
-    results = results_of(site, [m for server in (site.nginx(), site.apache(), site.caddy(), site.haproxy()) for m in monitors_of(server)])
+    monitors = {m["name"]: m for server in (site.nginx(), site.apache(), site.caddy(), site.haproxy()) for m in monitors_of(server)}
+    # A server that closes with unread data occasionally resets the connection before its response is read (RFC 9112, section 9.6).
+    # Such a check is repeated once, as a confirmation would repeat it.
+    results = [results_of(site, [monitors[r["name"]]])[0] if r.get("reason") == "tcp.reset" else r for r in results_of(site, list(monitors.values()))]
     wrong = [f"\n    {r['name']}: {r['verdict']} {r.get('status')} {r.get('reason')}: {r.get('detail')}"
              for r in results if (r["verdict"], r.get("status")) != expected_of(r["name"])]
     check(not wrong, f"{len(wrong)} of {len(results)} results differ from the configuration:{''.join(wrong)}")
