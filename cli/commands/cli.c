@@ -3,6 +3,7 @@
 
 #include "cli/client/client.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/terminal.h"
 #include "proto/base/text.h"
