@@ -123,6 +123,10 @@ static json_t *item_schema(const char *list)
 		return schema;
 	assert_non_null(field); /* otherwise files_lists[] has a list that the coordinator lacks */
 	schema = field->sub ? as_written(schema_describe(field->sub)) : channel_schema();
+	if (strcmp(list, "routes") == 0)
+		json_object_set_new(schema, "anyOf",
+			json_pack("[{s:[s]}, {s:[s], s:{s:{s:b}}}]", "required", "to", "required",
+				"silent", "properties", "silent", "const", true));
 	add_property(schema, "organization",
 		described("string", "Its organization; the default is that of the file."));
 	return schema;
