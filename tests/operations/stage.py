@@ -9,6 +9,8 @@ from .client import Client, Exchange
 from .memory import Memory
 from .world import StoreDelays, World
 
+READ_INTERVAL_MS = 2000
+
 
 class Stage:
     def __init__(self, world: World) -> None:
@@ -47,7 +49,13 @@ class Stage:
         self.slow_until = 0
 
     def pause(self, ms: int) -> None:
-        self.world.wait(ms // self.world.speed)
+        ms //= self.world.speed
+        # A large response does not fit into its socket, and the coordinator disconnects a client that does not read.
+        while ms > READ_INTERVAL_MS and any(not exchange.status for exchange in self.client.in_flight):
+            self.world.wait(READ_INTERVAL_MS)
+            self.client.poll()
+            ms -= READ_INTERVAL_MS
+        self.world.wait(ms)
         if 0 < self.slow_until <= self.world.now():
             self.restore_store()
         self.client.poll()
