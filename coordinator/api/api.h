@@ -54,6 +54,7 @@ struct api_request {
 	const char *client_text; /* for display: "192.0.2.1", "local", "gone" */
 	/* The API key; NULL on routes that need none. Valid only until the handler returns. */
 	const struct api_key *key;
+	int rights;                          /* of the key, also after it was removed */
 	const char *scope;                   /* of the key, see registry_sees() */
 	const char *by;                      /* name of the key */
 	const char *user;                    /* the single sign-on user; NULL: unknown */

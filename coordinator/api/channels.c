@@ -155,7 +155,7 @@ struct channel_listing {
 /* Recipients are secrets or personal data, which only those who may edit the channel can read. The API edits none of coordinator.yml. */
 static json_t *recipients_json(const struct api_request *r, const struct channel_facts *facts)
 {
-	if (!facts->recipients || !strchr(facts->name, '/') || r->key->rights < ROLE_EDITOR)
+	if (!facts->recipients || !strchr(facts->name, '/') || r->rights < ROLE_EDITOR)
 		return NULL;
 	return json_strings(facts->recipients);
 }

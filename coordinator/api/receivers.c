@@ -36,7 +36,7 @@ static json_t *show(
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
 		(void)member_or_add(out, lists[i], json_array);
 	json_object_del(out, "id");
-	if (r->key->rights < ROLE_EDITOR)
+	if (r->rights < ROLE_EDITOR)
 		people_redact(json_object_get(out, "people"));
 	return out;
 }

@@ -125,7 +125,7 @@ bool api_permits(const struct api_request *r, const char *operation)
 	while (route->method && strcmp(route->id, operation) != 0)
 		route++;
 	ensure(route->method);
-	return (int)r->key->rights >= route->role && (!r->scope || route->by_organization);
+	return r->rights >= route->role && (!r->scope || route->by_organization);
 }
 
 static char *mount(const struct api_request *r, const char *path)

@@ -278,6 +278,7 @@ static bool check_key(struct exchange *rq)
 	rq->r.scope = rq->scope;
 	mem_set(&rq->by, rq->r.key->name);
 	rq->r.by = rq->by;
+	rq->r.rights = (int)rq->r.key->rights;
 	if ((int)rq->r.key->rights < rq->route->role) {
 		exchange_refuse(rq, 403, "forbidden",
 			"this needs a key of role %s or higher; this key's role is %s",
