@@ -441,8 +441,7 @@ static void remove_keys(json_t *object)
 	json_t *value;
 	void *next;
 
-	json_object_foreach_safe(object, next, name, value)
-	{
+	json_object_foreach_safe (object, next, name, value) {
 		if (!json_is_string(value) ||
 			!url_find_authority(json_string_value(value), SIZE_MAX))
 			continue;

@@ -298,6 +298,6 @@ void acknowledge_end(struct alerts *a)
 {
 	struct acknowledgement *job, *next;
 
-	DL_FOREACH_SAFE2(a->acknowledgements, job, next, next_job)
-	job_free(job);
+	DL_FOREACH_SAFE2 (a->acknowledgements, job, next, next_job)
+		job_free(job);
 }

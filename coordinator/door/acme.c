@@ -389,9 +389,10 @@ static void follow_names(struct door_acme *a, const struct coordinator_conf *con
 		DL_APPEND(a->hosts, h);
 		load_certificate(a, h, conf->door_acme.directory);
 	}
-	json_object_foreach_safe(a->state.certificates, later, name,
-		value) if (!json_object_get(names, name) &&
-			   json_object_del(a->state.certificates, name) == 0) a->unsaved = true;
+	json_object_foreach_safe (a->state.certificates, later, name, value)
+		if (!json_object_get(names, name) &&
+			json_object_del(a->state.certificates, name) == 0)
+			a->unsaved = true;
 	json_decref(names);
 }
 

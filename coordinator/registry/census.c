@@ -117,11 +117,11 @@ void census_rename(struct registry *r, const char *from, const char *to, int64_t
 	void *next;
 
 	time_format(until_wall_ms, last);
-	json_object_foreach_safe(months, next, month, pair) if (strcmp(month, last) <= 0)
-	{
-		json_object_set(json_object_get(former->document, "months"), month, pair);
-		json_object_del(months, month);
-	}
+	json_object_foreach_safe (months, next, month, pair)
+		if (strcmp(month, last) <= 0) {
+			json_object_set(json_object_get(former->document, "months"), month, pair);
+			json_object_del(months, month);
+		}
 	if (census_last_settings(r, from))
 		json_object_set(former->document, "last_settings", census_last_settings(r, from));
 	json_object_del(old->document, "last_settings");

@@ -201,8 +201,7 @@ static void serve_looks(struct verdicts *v, int64_t now_ms)
 	struct watched_monitor *wd, *next;
 	int denied = 0;
 
-	DL_FOREACH_SAFE2(v->looks, wd, next, look_next)
-	{
+	DL_FOREACH_SAFE2 (v->looks, wd, next, look_next) {
 		if (watch_wants_look(wd->w, now_ms)) {
 			wd->looked_again = look_again(wd, now_ms);
 			denied += !wd->looked_again;

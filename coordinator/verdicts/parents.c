@@ -79,16 +79,15 @@ static void find_families(struct verdicts *v)
 	if (v->parents_known)
 		return;
 	v->parents_known = true;
-	DL_FOREACH_SAFE2(v->relatives, wd, next, next_relative)
-	{
+	DL_FOREACH_SAFE2 (v->relatives, wd, next, next_relative) {
 		wd->n_ancestors = 0;
 		wd->is_ancestor = false;
 		if (!wd->has_parents)
 			DL_DELETE2(v->relatives, wd, prev_relative, next_relative);
 	}
-	DL_FOREACH2(v->relatives, wd, next_relative)
-	if (wd->has_parents)
-		find_ancestors(wd, wd->entry);
+	DL_FOREACH2 (v->relatives, wd, next_relative)
+		if (wd->has_parents)
+			find_ancestors(wd, wd->entry);
 }
 
 void parents_changed(struct watched_monitor *wd)
@@ -161,9 +160,9 @@ static void tell_children(struct watched_monitor *wd)
 {
 	struct watched_monitor *child;
 
-	DL_FOREACH2(wd->v->relatives, child, next_relative)
-	if (has(child, wd))
-		verdicts_evaluate(child);
+	DL_FOREACH2 (wd->v->relatives, child, next_relative)
+		if (has(child, wd))
+			verdicts_evaluate(child);
 }
 
 /* Adds the monitor to the alert of the parent that holds it back. */

@@ -183,8 +183,7 @@ static void keep_only(struct requests *r, const char *loader)
 	const char *id;
 	json_t *request;
 	void *next;
-	json_object_foreach_safe(r->in_flight, next, id, request)
-	{
+	json_object_foreach_safe (r->in_flight, next, id, request) {
 		if (!text_same(value_text(request, "loader", ""), loader))
 			json_object_del(r->in_flight, id);
 	}

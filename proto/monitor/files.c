@@ -278,9 +278,11 @@ static void drop_nulls(json_t *object)
 	json_t *value;
 	void *next;
 
-	json_object_foreach_safe(object, next, name, value) if (json_is_null(value))
-		json_object_del(object, name);
-	else drop_nulls(value);
+	json_object_foreach_safe (object, next, name, value)
+		if (json_is_null(value))
+			json_object_del(object, name);
+		else
+			drop_nulls(value);
 }
 
 static bool may_be_valid_with_defaults(const json_t *monitor)

@@ -55,8 +55,9 @@ static void drop_notes(struct yaml_doc *doc)
 	json_t *value;
 	void *next;
 
-	json_object_foreach_safe(doc->root, next, key, value) if (strncmp(key, "x-", 2) == 0)
-		json_object_del(doc->root, key);
+	json_object_foreach_safe (doc->root, next, key, value)
+		if (strncmp(key, "x-", 2) == 0)
+			json_object_del(doc->root, key);
 }
 
 /* Passes DOC on, unless it is empty ("---" and nothing else). */

@@ -117,8 +117,7 @@ static void slot_is_due(struct played_probe *p, int slot)
 {
 	struct target *t;
 
-	DL_FOREACH2(p->slots[slot], t, slot_next)
-	{
+	DL_FOREACH2 (p->slots[slot], t, slot_next) {
 		if (t->is_due)
 			continue;
 		DL_APPEND2(p->due, t, due_prev, due_next);

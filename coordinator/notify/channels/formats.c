@@ -93,9 +93,9 @@ static json_t *common_to(const json_t *alerts, const char *name)
 	void *next;
 	for (size_t i = 1; i < json_array_size(alerts); i++) {
 		const json_t *other = json_object_get(json_array_get(alerts, i), name);
-		json_object_foreach_safe(
-			out, next, key, value) if (!json_equal(value, json_object_get(other, key)))
-			json_object_del(out, key);
+		json_object_foreach_safe (out, next, key, value)
+			if (!json_equal(value, json_object_get(other, key)))
+				json_object_del(out, key);
 	}
 	return out;
 }
