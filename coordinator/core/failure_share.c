@@ -7,6 +7,7 @@
 #include "coordinator/core/watch_internal.h"
 
 #include "quorate/duration.h"
+#include "quorate/minmax.h"
 
 #define WINDOW_INTERVALS    15
 #define WINDOW_CHECKS       45
@@ -35,9 +36,9 @@ bool failure_share_counts(const struct vote *vote)
 
 static int64_t window_ms(const struct watch *w)
 {
-	int64_t intervals = larger(WINDOW_INTERVALS, WINDOW_CHECKS / larger(w->n_voters, 1));
+	int64_t intervals = max_i64(WINDOW_INTERVALS, WINDOW_CHECKS / max_i64(w->n_voters, 1));
 
-	return larger(intervals * w->rule.interval_ms, WINDOW_MIN_MS);
+	return max_i64(intervals * w->rule.interval_ms, WINDOW_MIN_MS);
 }
 
 static struct failure_rule ring_rule(const struct watch *w)
@@ -47,14 +48,14 @@ static struct failure_rule ring_rule(const struct watch *w)
 
 static int failures_needed(const struct watch *w)
 {
-	int64_t due = larger(w->n_voters * window_ms(w) / w->rule.interval_ms, WINDOW_CHECKS);
+	int64_t due = max_i64(w->n_voters * window_ms(w) / w->rule.interval_ms, WINDOW_CHECKS);
 
 	return (int)((due + OPEN_PART - 1) / OPEN_PART);
 }
 
 static int64_t clear_ms(const struct watch *w)
 {
-	return larger(window_ms(w), CLEAR_MIN_MS);
+	return max_i64(window_ms(w), CLEAR_MIN_MS);
 }
 
 /* ---- counting */
@@ -119,7 +120,7 @@ static void count_voter(struct watch *w, struct watch_voter *v, int64_t now_ms)
 	if (v->share_ended > 0) {
 		if (!goes_on(w, now_ms))
 			restart(share, v->failing.first_ms != 0 ? v->failing.first_ms : now_ms);
-		share->last_ms = larger(share->last_ms, v->failing.last_ms);
+		share->last_ms = max_i64(share->last_ms, v->failing.last_ms);
 		share->seats |= UINT32_C(1) << v->seat;
 	}
 	for (; v->share_ended > 0; v->share_ended--)
@@ -190,7 +191,7 @@ struct alert_signal failure_share_signal(const struct watch *w, const struct eva
 		return (struct alert_signal){0};
 	int failed = sum_at(w, s->now_ms).failed, needed = failures_needed(w);
 	bool is_sustained = share->last_ms - share->first_ms >=
-			    larger(SUSTAINED_INTERVALS * w->rule.interval_ms, SUSTAINED_MIN_MS);
+			    max_i64(SUSTAINED_INTERVALS * w->rule.interval_ms, SUSTAINED_MIN_MS);
 	bool is_lossy = packet_loss_seats(w, PACKET_LOSS_OPENS, s->now_ms) > 0;
 
 	return (struct alert_signal){

@@ -7,6 +7,7 @@
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/core/unjudged.h"
 #include "coordinator/core/watch_internal.h"
+#include "quorate/minmax.h"
 
 static bool is_after(int64_t at_ms, int64_t other_ms)
 {
@@ -23,7 +24,7 @@ static int64_t newer(int64_t a_ms, int64_t b_ms)
 static int64_t left_ms(const struct outage_gauge *g, int drain, int64_t at_ms)
 {
 	return g->level_ms == 0 ? 0
-				: g->level_ms - lesser(g->level_ms, (at_ms - g->until_ms) / drain);
+				: g->level_ms - min_i64(g->level_ms, (at_ms - g->until_ms) / drain);
 }
 
 static int64_t zero_at(const struct outage_gauge *g, int drain)
@@ -90,14 +91,14 @@ int64_t outage_clock_partial_at(const struct watch *w)
 
 int64_t outage_clock_long_wait_ms(int64_t wait_ms)
 {
-	return wait_ms + lesser((DISPUTED_WAKE_TIMES - 1) * wait_ms, DISPUTED_EXTRA_MAX_MS);
+	return wait_ms + min_i64((DISPUTED_WAKE_TIMES - 1) * wait_ms, DISPUTED_EXTRA_MAX_MS);
 }
 
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms)
 {
 	if (reading.failing_at_ms == 0)
 		return INT64_MAX;
-	return lesser(reading.failing_at_ms + outage_clock_long_wait_ms(wait_ms),
+	return min_i64(reading.failing_at_ms + outage_clock_long_wait_ms(wait_ms),
 		reading.certain_at_ms != 0 ? reading.certain_at_ms + wait_ms : INT64_MAX);
 }
 
@@ -209,7 +210,7 @@ static void note_checks(const struct watch *w, struct outage_clock *c)
 /* A failed check says nothing about the time after the next one was due. */
 static int64_t failed_until(const struct watch *w, const struct outage_clock *c, int64_t now_ms)
 {
-	return c->failed_at_ms == 0 ? 0 : lesser(now_ms, c->failed_at_ms + w->rule.interval_ms);
+	return c->failed_at_ms == 0 ? 0 : min_i64(now_ms, c->failed_at_ms + w->rule.interval_ms);
 }
 
 static void follow_failure(
@@ -302,8 +303,8 @@ void outage_clock_settle(struct watch *w, int64_t now_ms)
 		return;
 	/* An outage that has begun since, or that has yet to wake somebody, keeps its level. */
 	c->was_full &= c->failing.from_ms == 0 && !c->owes_waking;
-	c->failing.level_ms = c->was_full ? 0 : lesser(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
+	c->failing.level_ms = c->was_full ? 0 : min_i64(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
 	c->certain.level_ms =
-		c->was_full ? 0 : lesser(c->certain.level_ms, outage_clock_wait_ms(w));
+		c->was_full ? 0 : min_i64(c->certain.level_ms, outage_clock_wait_ms(w));
 	c->was_full = false;
 }

@@ -4,13 +4,9 @@
 
 #include "coordinator/core/second_opinion.h"
 #include "coordinator/core/watch_internal.h"
+#include "quorate/minmax.h"
 
 #define NEVER INT64_MAX
-
-static int64_t later(int64_t a_ms, int64_t b_ms)
-{
-	return a_ms > b_ms ? a_ms : b_ms;
-}
 
 static int64_t or_earliest(int64_t at_ms)
 {
@@ -113,7 +109,7 @@ static int64_t failed_until(const struct watch *w)
 
 	for (int i = 0; i < w->n_voters; i++)
 		negated[i] = -or_earliest(w->voter[i].failing.last_ms);
-	return later(-reached_at(w, negated, w->rule.quorum.down), or_earliest(w->failed_at_ms));
+	return max_i64(-reached_at(w, negated, w->rule.quorum.down), or_earliest(w->failed_at_ms));
 }
 
 /* ---- the beginning */
@@ -171,12 +167,12 @@ void outage_times_follow(struct watch *w, const struct evaluation *s)
 	for (int i = 0; i < w->n_voters; i++)
 		if (evaluation_says(s, i, true) && s->ballot[i].vote.started_at_ms < oldest_ms)
 			oldest_ms = s->ballot[i].vote.started_at_ms;
-	w->failed_at_ms = later(oldest_ms, or_earliest(w->failed_at_ms));
+	w->failed_at_ms = max_i64(oldest_ms, or_earliest(w->failed_at_ms));
 }
 
 int64_t outage_times_limit(const struct watch *w, int64_t at_ms)
 {
-	return later(at_ms, or_earliest(w->excused_until_ms));
+	return max_i64(at_ms, or_earliest(w->excused_until_ms));
 }
 
 void outage_times_excuse(struct watch *w, int64_t at_ms)
@@ -191,7 +187,7 @@ void outage_times_excuse(struct watch *w, int64_t at_ms)
 static int64_t recovered_at(const struct watch *w, int64_t now_ms)
 {
 	const struct quorum_rule *rule = &w->rule.quorum;
-	int needed = (int)later(rule->up, rule->seats - rule->down + 1);
+	int needed = (int)max_i64(rule->up, rule->seats - rule->down + 1);
 	int64_t first_ms[VOTERS_MAX], end_ms = now_ms;
 
 	for (int i = 0; i < w->n_voters; i++)
@@ -200,7 +196,7 @@ static int64_t recovered_at(const struct watch *w, int64_t now_ms)
 				      : NEVER;
 	/* While the other seats were silent, the votes of a few confirmed nothing. */
 	int64_t enough_ms = reached_at(w, first_ms, needed);
-	int64_t after_ms = later(failed_until(w),
+	int64_t after_ms = max_i64(failed_until(w),
 		(enough_ms != NEVER ? enough_ms : now_ms) - watch_fresh_ms(&w->rule));
 	for (int i = 0; i < w->n_voters; i++)
 		if (first_ms[i] > after_ms && first_ms[i] < end_ms)
@@ -213,13 +209,13 @@ void outage_times_decide(struct watch *w, int64_t now_ms)
 	if (w->down) {
 		int64_t since_ms = w->onset_ms != 0 ? w->onset_ms : now_ms;
 		w->down_since_ms =
-			outage_times_limit(w, later(since_ms, or_earliest(w->up_since_ms)));
+			outage_times_limit(w, max_i64(since_ms, or_earliest(w->up_since_ms)));
 		w->up_since_ms = 0;
 		return;
 	}
 	/* Only outage_times_recall() sets up_since_ms during an outage. */
 	if (w->up_since_ms == 0 || w->up_since_ms < failed_until(w))
-		w->up_since_ms = later(recovered_at(w, now_ms), w->down_since_ms);
+		w->up_since_ms = max_i64(recovered_at(w, now_ms), w->down_since_ms);
 	w->onset_ms = w->onset_noticed_ms = 0;
 }
 
@@ -232,7 +228,7 @@ bool outage_times_recall(struct watch *w, bool down, int64_t since_ms)
 	if (!down) {
 		if (failed_until(w) > since_ms)
 			return false;
-		w->up_since_ms = later(since_ms, w->down_since_ms);
+		w->up_since_ms = max_i64(since_ms, w->down_since_ms);
 		return true;
 	}
 	if (!w->down)
@@ -258,7 +254,7 @@ bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t n
 		changed_ms >= started_at_ms)
 		return false;
 	/* An alert that is overdue must not report the time of the restart as time for which it was held back. */
-	int64_t from_ms = later(changed_ms, now_ms - delay_ms);
+	int64_t from_ms = max_i64(changed_ms, now_ms - delay_ms);
 	if (from_ms == 0) /* that would stop the timer */
 		from_ms = -1;
 	if (from_ms >= *timer_ms)

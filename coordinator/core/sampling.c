@@ -4,6 +4,7 @@
 #include "coordinator/core/confirm_pace.h"
 #include "coordinator/core/dispute.h"
 #include "coordinator/core/watch_internal.h"
+#include "quorate/minmax.h"
 
 #define PER_INTERVAL  6
 #define PERIOD_MIN_MS 10000
@@ -20,10 +21,10 @@
 /* A timeout has to arrive before the next result of its voter, or runs would merge. */
 int64_t sampling_period_ms(const struct watch *w)
 {
-	int64_t least_ms = larger(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
-	int64_t wanted_ms = larger(w->rule.interval_ms / PER_INTERVAL, w->rule.timeout_ms);
+	int64_t least_ms = max_i64(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
+	int64_t wanted_ms = max_i64(w->rule.interval_ms / PER_INTERVAL, w->rule.timeout_ms);
 
-	return larger(least_ms, wanted_ms);
+	return max_i64(least_ms, wanted_ms);
 }
 
 bool sampling_is_rejected(const struct vote *vote)
@@ -41,8 +42,8 @@ void sampling_share_rest(struct watch *w, struct sampling_rest *shared)
 {
 	struct sampling_rest *own = &watch_notes(w)->timing.sampling.rest;
 
-	shared->from_ms = larger(shared->from_ms, own->from_ms);
-	shared->ended_at_ms = larger(shared->ended_at_ms, own->ended_at_ms);
+	shared->from_ms = max_i64(shared->from_ms, own->from_ms);
+	shared->ended_at_ms = max_i64(shared->ended_at_ms, own->ended_at_ms);
 	*own = *shared;
 }
 
@@ -57,7 +58,7 @@ static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest,
 		return now_ms >= rest->from_ms + REST_EVERY_MS;
 	if (p->phase >= PARTIAL_LIKELY && w->slot[ALERT_FAILURES].open && partial_has_figures(w))
 		return true;
-	return now_ms - larger(p->since_ms, p->resumed_at_ms) >=
+	return now_ms - max_i64(p->since_ms, p->resumed_at_ms) >=
 	       (w->down_since_ms >= p->since_ms ? REST_EARLY_MS : REST_LATE_MS);
 }
 
@@ -104,11 +105,11 @@ static bool is_allowed(const struct watch *w, int64_t now_ms)
 /* When a sample disturbs no other check: NOW_MS or later. Scheduled checks that leave no room between them are not avoided. */
 static int64_t free_at(const struct watch *w, int64_t now_ms)
 {
-	int64_t at_ms = larger(now_ms, watch_certificate(w)->verify_until_ms),
+	int64_t at_ms = max_i64(now_ms, watch_certificate(w)->verify_until_ms),
 		interval_ms = w->rule.interval_ms;
 
 	if (w->burst.rounds > 0)
-		at_ms = larger(at_ms, burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS);
+		at_ms = max_i64(at_ms, burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS);
 	for (int i = 0; i < w->n_voters && interval_ms / w->n_voters >= 4 * CLEARANCE_MS; i++) {
 		int64_t into_ms =
 			(at_ms + CLEARANCE_MS - w->voter[i].regular_started_ms) % interval_ms;

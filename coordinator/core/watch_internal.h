@@ -34,16 +34,6 @@ static inline bool lasted(int64_t since_ms, int64_t after_ms, int64_t now_ms)
 	return since_ms != 0 && now_ms - since_ms >= after_ms;
 }
 
-static inline int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
-static inline int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* ---- watch.c */
 struct quorum_view watch_view(const struct watch *w, int64_t now_ms);
 /* VOTE as the watch keeps it: without instants after NOW_MS, and with rule.counts_as_down applied. */

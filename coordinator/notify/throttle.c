@@ -3,6 +3,7 @@
 
 #include "quorate/attr.h"
 #include "quorate/duration.h"
+#include "quorate/minmax.h"
 
 #define LEARNED_MS    (60 * SECOND_MS) /* for how long a rate that was learned holds */
 #define DOUBLINGS_MAX 5 /* of a second, for pauses whose length the receiver leaves to us */
@@ -22,11 +23,6 @@ void throttle_init(
 	*p = (struct throttle){.rate = *rate, .again = again};
 }
 
-static int64_t later(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* Whether messages are sent one at a time: the receiver has failed, or could not keep up. */
 static bool is_careful(const struct throttle *p)
 {
@@ -40,16 +36,17 @@ int64_t throttle_next_at(const struct throttle *p, bool again, int64_t now_ms)
 	if (p->in_flight >= (is_careful(p) ? 1 : most))
 		return THROTTLE_AFTER_RESPONSE;
 	if (p->rate.interval_ms > 0)
-		at_ms = later(at_ms, p->spent_until_ms - (p->rate.burst - 1) * p->rate.interval_ms);
+		at_ms = max_i64(
+			at_ms, p->spent_until_ms - (p->rate.burst - 1) * p->rate.interval_ms);
 	if (again)
-		at_ms = later(at_ms, p->again_at_ms);
-	return later(at_ms, now_ms);
+		at_ms = max_i64(at_ms, p->again_at_ms);
+	return max_i64(at_ms, now_ms);
 }
 
 void throttle_began(struct throttle *p, int64_t now_ms)
 {
 	p->in_flight++;
-	p->spent_until_ms = later(p->spent_until_ms, now_ms) + p->rate.interval_ms;
+	p->spent_until_ms = max_i64(p->spent_until_ms, now_ms) + p->rate.interval_ms;
 }
 
 void throttle_cancelled(struct throttle *p)
@@ -66,7 +63,7 @@ void throttle_accepted(struct throttle *p, int64_t now_ms)
 		p->taken_since_ms = now_ms;
 	if (now_ms - p->learned_at_ms > LEARNED_MS)
 		p->spacing_ms = 0;
-	p->pause_until_ms = later(p->pause_until_ms, now_ms + p->spacing_ms);
+	p->pause_until_ms = max_i64(p->pause_until_ms, now_ms + p->spacing_ms);
 }
 
 void throttle_resume(struct throttle *p)
@@ -88,7 +85,7 @@ void throttle_failed_for(struct throttle *p, int64_t wait_ms, int64_t now_ms)
 		return;
 	p->failures++;
 	p->accepts = false;
-	p->again_at_ms = now_ms + later(wait_ms, throttle_wait_ms(p->again, p->failures));
+	p->again_at_ms = now_ms + max_i64(wait_ms, throttle_wait_ms(p->again, p->failures));
 }
 
 /* Finds out how fast the receiver can be. The messages that it accepted between its last pause and the end of this one are
@@ -110,5 +107,5 @@ void throttle_paused(struct throttle *p, int64_t pause_ms, int64_t now_ms)
 	if (pause_ms <= 0)
 		pause_ms = SECOND_MS << doublings;
 	learn(p, now_ms + pause_ms, now_ms);
-	p->pause_until_ms = later(p->pause_until_ms, now_ms + pause_ms);
+	p->pause_until_ms = max_i64(p->pause_until_ms, now_ms + pause_ms);
 }

@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/retention_clock.h"
 
+#include "quorate/minmax.h"
+
 #include <stdlib.h>
 #include <string.h>
-
-static int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
-static int64_t greater(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
 
 /* A merge delays deletion by the difference of the offsets. That matters less for old stretches, which only long retentions reach. */
 static double merge_cost(const struct retention_clock *c, int i)
@@ -33,7 +25,7 @@ static void merge_two(struct retention_clock *c)
 	struct retention_stretch *s = &c->stretch[best];
 	s[1].from_ms = s[0].from_ms;
 	s[1].doubted |= s[0].doubted;
-	s[1].offset_ms = lesser(s[0].offset_ms, s[1].offset_ms);
+	s[1].offset_ms = min_i64(s[0].offset_ms, s[1].offset_ms);
 	memmove(s, s + 1, (size_t)(--c->n - best) * sizeof(*s));
 }
 
@@ -46,10 +38,10 @@ static void adopt(struct retention_clock *c)
 	if (since_ms < 0)
 		return;
 	for (int i = c->n - 1; i >= 0 && c->stretch[i].until_ms > since_ms; i--) {
-		low_ms = lesser(low_ms, c->stretch[i].offset_ms);
-		high_ms = greater(high_ms, c->stretch[i].offset_ms);
+		low_ms = min_i64(low_ms, c->stretch[i].offset_ms);
+		high_ms = max_i64(high_ms, c->stretch[i].offset_ms);
 	}
-	c->offset_ms = greater(low_ms, lesser(c->offset_ms, high_ms));
+	c->offset_ms = max_i64(low_ms, min_i64(c->offset_ms, high_ms));
 }
 
 /* Whether the last stretch is a lapse, if the next one has NEXT_OFFSET_MS. */
@@ -59,10 +51,10 @@ static bool ends_lapse(const struct retention_clock *c, int64_t next_offset_ms)
 		return false;
 
 	const struct retention_stretch *s = &c->stretch[c->n - 1];
-	int64_t around_ms = lesser(s[-1].offset_ms, next_offset_ms);
+	int64_t around_ms = min_i64(s[-1].offset_ms, next_offset_ms);
 
 	if (c->offset_ms != 0)
-		around_ms = lesser(around_ms, c->offset_ms);
+		around_ms = min_i64(around_ms, c->offset_ms);
 	return s->until_ms - s->from_ms <= RETENTION_LAPSE_MS &&
 	       s->offset_ms < around_ms - RETENTION_STEP_MS;
 }
@@ -84,7 +76,7 @@ static void begin_stretch(struct retention_clock *c, int64_t offset_ms)
 		struct retention_stretch s = c->stretch[i];
 		if (s.until_ms > c->running_ms - RETENTION_ADOPT_MS) {
 			s.doubted |= leaps;
-			highest_ms = greater(highest_ms, s.offset_ms);
+			highest_ms = max_i64(highest_ms, s.offset_ms);
 		} else if (!s.doubted) {
 			continue;
 		}
@@ -109,9 +101,9 @@ bool retention_clock_advance(struct retention_clock *c, int64_t elapsed_ms, int6
 		struct retention_stretch *last = &c->stretch[c->n - 1];
 		last->until_ms = c->running_ms;
 		if (!begins)
-			last->offset_ms = lesser(last->offset_ms, offset_ms);
+			last->offset_ms = min_i64(last->offset_ms, offset_ms);
 		/* Timestamps count as right once their clock has held long enough to be adopted. */
-		last->from_ms = greater(last->from_ms, c->running_ms - RETENTION_ADOPT_MS);
+		last->from_ms = max_i64(last->from_ms, c->running_ms - RETENTION_ADOPT_MS);
 	}
 	if (begins)
 		begin_stretch(c, offset_ms);
@@ -125,16 +117,16 @@ int64_t retention_clock_cutoff(const struct retention_clock *c, int64_t age_ms)
 		return 0;
 
 	int64_t since_ms = c->running_ms - age_ms,
-		cutoff_wall_ms = since_ms + lesser(c->offset_ms, c->stretch[c->n - 1].offset_ms);
+		cutoff_wall_ms = since_ms + min_i64(c->offset_ms, c->stretch[c->n - 1].offset_ms);
 
 	for (int i = c->n - 1; i >= 0 && c->stretch[i].until_ms >= since_ms; i--) {
 		const struct retention_stretch *s = &c->stretch[i];
 		if (s->doubted || s->until_ms > c->running_ms - RETENTION_ADOPT_MS)
-			cutoff_wall_ms = lesser(
-				cutoff_wall_ms, greater(since_ms, s->from_ms) + s->offset_ms);
+			cutoff_wall_ms = min_i64(
+				cutoff_wall_ms, max_i64(since_ms, s->from_ms) + s->offset_ms);
 	}
 	/* An error of less than a step begins no stretch, so a timestamp may be too old by that much. An expiry is no such timestamp. */
-	return greater(cutoff_wall_ms - (age_ms > 0 ? RETENTION_STEP_MS : 0), 0);
+	return max_i64(cutoff_wall_ms - (age_ms > 0 ? RETENTION_STEP_MS : 0), 0);
 }
 
 struct retention_status retention_clock_status(const struct retention_clock *c)

@@ -13,6 +13,7 @@
 #include "proto/base/grow.h"
 #include "proto/base/log.h"
 #include "proto/base/member.h"
+#include "quorate/minmax.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,16 +44,6 @@ struct spans {
 	struct span *span;
 	size_t n, room;
 };
-
-static int64_t later(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
-static int64_t earlier(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
 
 /* ---- spans */
 
@@ -95,9 +86,9 @@ static struct spans ledger_of(const json_t *rows)
 static int64_t earliest_ms(const struct backfill *b)
 {
 	const struct watch *w = b->wd->w;
-	int64_t at_ms = later(b->oldest_ms - w->rule.interval_ms, b->whole_from_ms);
+	int64_t at_ms = max_i64(b->oldest_ms - w->rule.interval_ms, b->whole_from_ms);
 
-	return w->excused_until_ms != 0 ? later(at_ms, w->excused_until_ms) : at_ms;
+	return w->excused_until_ms != 0 ? max_i64(at_ms, w->excused_until_ms) : at_ms;
 }
 
 static bool is_in_outage(const struct watch *w, int64_t at_ms)
@@ -113,7 +104,7 @@ static int64_t began_ms(const struct backfill *b, int64_t shown_ms)
 
 	if (!is_in_outage(w, shown_ms))
 		return shown_ms;
-	return later(later(w->down_since_ms, shown_ms - w->rule.interval_ms), earliest_ms(b));
+	return max_i64(max_i64(w->down_since_ms, shown_ms - w->rule.interval_ms), earliest_ms(b));
 }
 
 /*
@@ -131,10 +122,10 @@ static int64_t continue_outage(
 		if (s[-1].state != LEDGER_DOWN || s->state != LEDGER_NOT_WATCHED ||
 			stop_ms > b->oldest_ms + interval_ms)
 			continue;
-		int64_t to_ms = earlier(later(stop_ms, b->oldest_ms) + interval_ms, until_ms);
+		int64_t to_ms = min_i64(max_i64(stop_ms, b->oldest_ms) + interval_ms, until_ms);
 		for (const struct seat_run *run = b->runs; run < b->runs + b->n; run++)
 			if (!run->failed && run->last_ms >= stop_ms)
-				to_ms = earlier(to_ms, run->first_ms);
+				to_ms = min_i64(to_ms, run->first_ms);
 		if (to_ms <= stop_ms)
 			break;
 		append(shown, ledger_open_past_s(b->wd->v, stop_ms),
@@ -152,7 +143,7 @@ static struct spans shown_by(const struct backfill *b, const struct spans *ledge
 	struct spans shown = {0};
 
 	if (maintenance_now_excuses(wd))
-		until_ms = earlier(until_ms, wd->excused_from_ms);
+		until_ms = min_i64(until_ms, wd->excused_from_ms);
 	for (int64_t at_ms = continue_outage(b, ledger, until_ms, &shown); at_ms < until_ms;
 		at_ms = next_ms) {
 		enum ledger_state state =
@@ -160,7 +151,7 @@ static struct spans shown_by(const struct backfill *b, const struct spans *ledge
 		if (state == LEDGER_DOWN || (state == LEDGER_UP && shown.n > 0))
 			append(&shown,
 				ledger_open_past_s(wd->v, shown.n > 0 ? at_ms : began_ms(b, at_ms)),
-				ledger_open_past_s(wd->v, earlier(next_ms, until_ms)), state);
+				ledger_open_past_s(wd->v, min_i64(next_ms, until_ms)), state);
 	}
 	resolve(&shown);
 	return shown;
@@ -184,8 +175,8 @@ static int64_t fill(struct spans *ledger, const struct spans *shown)
 		if (gap.state != LEDGER_NOT_WATCHED && gap.state != LEDGER_UNDETERMINED)
 			continue;
 		for (size_t k = 0; k < shown->n; k++) {
-			int64_t from_s = later(gap.from_s, shown->span[k].from_s),
-				to_s = earlier(gap.to_s, shown->span[k].to_s);
+			int64_t from_s = max_i64(gap.from_s, shown->span[k].from_s),
+				to_s = min_i64(gap.to_s, shown->span[k].to_s);
 			if (from_s >= to_s)
 				continue;
 			struct span *s = append(ledger, from_s, to_s, shown->span[k].state);
@@ -193,7 +184,7 @@ static int64_t fill(struct spans *ledger, const struct spans *shown)
 				adopt_case(s, &ledger->span[i - 1]);
 			if (i + 1 < n)
 				adopt_case(s, &ledger->span[i + 1]);
-			changed_s = earlier(changed_s, from_s);
+			changed_s = min_i64(changed_s, from_s);
 		}
 	}
 	resolve(ledger);
@@ -290,7 +281,7 @@ static void drop_oldest_run(struct backfill *b)
 	for (size_t i = 1; i < b->n; i++)
 		if (b->runs[i].last_ms < oldest->last_ms)
 			oldest = &b->runs[i];
-	b->whole_from_ms = later(b->whole_from_ms, oldest->last_ms + b->wd->w->rule.interval_ms);
+	b->whole_from_ms = max_i64(b->whole_from_ms, oldest->last_ms + b->wd->w->rule.interval_ms);
 	*oldest = b->runs[--b->n];
 }
 
@@ -339,7 +330,7 @@ void backfill_take(
 	if (!is_buffered)
 		return;
 	b->is_outdated |= at_ms < b->oldest_ms;
-	b->oldest_ms = earlier(b->oldest_ms, at_ms);
+	b->oldest_ms = min_i64(b->oldest_ms, at_ms);
 	b->arrived_at_ms = now_ms;
 	if (b->deadline_ms == 0)
 		b->deadline_ms = now_ms + WAIT_MAX_MS;

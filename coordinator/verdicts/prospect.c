@@ -6,11 +6,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "proto/base/clock.h"
-
-static int64_t later(int64_t a_ms, int64_t b_ms)
-{
-	return a_ms > b_ms ? a_ms : b_ms;
-}
+#include "quorate/minmax.h"
 
 /* The alert of KIND as it will be at AT_MS; INT64_MAX: as it is. */
 static struct prospect coming(
@@ -21,7 +17,7 @@ static struct prospect coming(
 	if (at_ms == INT64_MAX)
 		return (struct prospect){.kind = kind};
 	return (struct prospect){.kind = kind,
-		.wall_ms = clock_to_wall_ms(later(at_ms, now_ms)),
+		.wall_ms = clock_to_wall_ms(max_i64(at_ms, now_ms)),
 		.worse_wall_ms = worse_at_ms != 0 ? clock_to_wall_ms(worse_at_ms) : 0,
 		.is_relapse = worse_at_ms != watch_timing(wd->w)->worsening.severe_since_ms,
 		.reason_code = kind == ALERT_FLAPPING ? "quorum.flapping"
@@ -52,7 +48,7 @@ static int64_t critical_at(const struct watch *w)
 	int64_t at_ms = outage_clock_full_at(
 		outage_clock_read(w), w->wake.is_set && wait_ms < after_ms ? wait_ms : after_ms);
 	return after_ms > watch_undetermined_after_ms(w->rule.interval_ms, -1)
-		       ? later(at_ms, w->undetermined_since_ms + after_ms)
+		       ? max_i64(at_ms, w->undetermined_since_ms + after_ms)
 		       : at_ms;
 }
 

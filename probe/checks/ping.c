@@ -23,6 +23,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/minmax.h"
 #include "quorate/sentence.h"
 
 #include <math.h>
@@ -252,17 +253,12 @@ static void conclude(struct series *s)
 	end_series(s, reason, detail);
 }
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* The wait is at least twice the longest round trip that was seen, or that a threshold names. */
 static int64_t wait_for_last_us(const struct series *s)
 {
 	const struct monitor *m = s->check->monitor;
-	int64_t threshold_ms = larger(m->expect->rtt.critical_ms, m->expect->rtt.warning_ms);
-	return larger(2 * larger(1000 * threshold_ms, s->max_us),
+	int64_t threshold_ms = max_i64(m->expect->rtt.critical_ms, m->expect->rtt.warning_ms);
+	return max_i64(2 * max_i64(1000 * threshold_ms, s->max_us),
 		1000 * waits_stretch(WAIT_FOR_LAST_MS, m->timeout_ms));
 }
 
@@ -507,7 +503,7 @@ static void ping_stop(struct check *check)
  * far has passed. If the target has never answered, there are none. */
 static int64_t count_under_way(const struct series *s, int64_t now_us)
 {
-	int64_t due_after_us = larger(2 * s->max_us, DUE_AT_LEAST_US), n = 0;
+	int64_t due_after_us = max_i64(2 * s->max_us, DUE_AT_LEAST_US), n = 0;
 	for (int64_t i = 0; s->each != NULL && s->received > 0 && i < s->sent; i++)
 		n += s->each[i].rtt_us == UNANSWERED && now_us - s->each[i].at_us < due_after_us;
 	return n;

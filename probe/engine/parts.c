@@ -2,6 +2,7 @@
 #include "probe/engine/parts.h"
 
 #include "proto/base/mem.h"
+#include "quorate/minmax.h"
 #include "quorate/monitor.h"
 
 static int worst_severity(const struct result *r)
@@ -43,11 +44,6 @@ void part_summarize(struct family_finding *f, int family, const struct result *r
 		.rtt_us = r->ping.avg_us};
 }
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 void part_add_severities(struct result *out, const struct result *other)
 {
 	for (int i = 0; i < THRESHOLD_COUNT; i++)
@@ -68,8 +64,8 @@ void part_add_evidence(struct result *out, struct result *other)
 		out->certificate = other->certificate;
 		other->certificate = kept;
 	}
-	out->duration_ms = larger(out->duration_ms, other->duration_ms);
-	out->loop_lag_us = larger(out->loop_lag_us, other->loop_lag_us);
+	out->duration_ms = max_i64(out->duration_ms, other->duration_ms);
+	out->loop_lag_us = max_i64(out->loop_lag_us, other->loop_lag_us);
 }
 
 void part_swap(struct result *a, struct result *b)

@@ -59,7 +59,7 @@ MUTANTS = {
     "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - zero_at(g, drain)", ".level_ms = 0"),
     "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "w->rule.rounds == 0", "true"),
-    "pages_between_retries": ("brief", "coordinator/core/planner/waking.c", "later(option->after_ms, RETURN_MS)", "option->after_ms"),
+    "pages_between_retries": ("brief", "coordinator/core/planner/waking.c", "max_i64(option->after_ms, RETURN_MS)", "option->after_ms"),
     "ban_hides_outage": ("unhindered", "coordinator/core/worsening.c", "n->is_ban && !ban", "false"),
     # The five laws, and the table of when it is over.
     "only_same_kind_joins": ("alike", "coordinator/alerts/companions.c", "return alert_carries_outage(a, other);", "return other->kind == alert->kind;"),

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/planner/waking.h"
 
+#include "quorate/minmax.h"
+
 /* A shorter wait could end between two retries of a channel, or before the probes have reconnected. */
 #define RETURN_MS MINUTE_MS
 
@@ -68,11 +70,6 @@ static bool is_named(
 	       (way->route && waking_selects_old_code(alert, way->route));
 }
 
-static int64_t later(int64_t a_ms, int64_t b_ms)
-{
-	return a_ms > b_ms ? a_ms : b_ms;
-}
-
 /* Whether ALERT is of a kind through which the outage clock wakes. */
 static bool follows_clock(const struct planner_alert *alert)
 {
@@ -90,7 +87,7 @@ static int64_t by_clock(
 	/* The longer wait of a dispute needs a recipient who is informed meanwhile. */
 	if (way->informs_nobody && clock.certain_at_ms == 0)
 		clock.certain_at_ms = clock.failing_at_ms;
-	return outage_clock_full_at(clock, later(after_ms, o->least_wait_ms)) +
+	return outage_clock_full_at(clock, max_i64(after_ms, o->least_wait_ms)) +
 	       alert->wall_ahead_ms;
 }
 
@@ -100,7 +97,7 @@ static int64_t by_table(
 	const struct outage *o = &alert->outage;
 	/* If a probe has lost its network, the delivery of the opening shows whether the channels are lost too. */
 	int64_t began_wall_ms = alert->blind && o->is_offline
-					? later(alert->opened_wall_ms, alert->began_wall_ms)
+					? max_i64(alert->opened_wall_ms, alert->began_wall_ms)
 					: alert->began_wall_ms;
 
 	/* The wait of an episode is over, although the outage clock begins anew with each alert. */
@@ -129,7 +126,7 @@ static int64_t by_table(
 	if (alert->blind && alert->severity != SEVERITY_CRITICAL && o->is_unattended)
 		return WAKING_NEVER;
 	if (follows_clock(alert) && o->silent_since_ms != 0 && !way->has_woken)
-		began_wall_ms = later(began_wall_ms, o->silent_since_ms + alert->wall_ahead_ms);
+		began_wall_ms = max_i64(began_wall_ms, o->silent_since_ms + alert->wall_ahead_ms);
 	return waking_severities(alert) & 1U << SEVERITY_CRITICAL ? began_wall_ms + after_ms
 								  : WAKING_NEVER;
 }
@@ -161,7 +158,7 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 		(way->route && !way->has_woken && !way->has_joined))
 		return 0;
 	int64_t failed_wall_ms = alert->failed_wall_ms[way->channel - way->routing->targets];
-	return failed_wall_ms != 0 ? failed_wall_ms + later(option->after_ms, RETURN_MS) : 0;
+	return failed_wall_ms != 0 ? failed_wall_ms + max_i64(option->after_ms, RETURN_MS) : 0;
 }
 
 int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
@@ -175,6 +172,6 @@ int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_wa
 	int64_t wall_ms = by_table(alert, way, option->after_ms);
 	if (wall_ms == WAKING_NEVER && way->informs_nobody &&
 		!(way->episode && way->episode->woken_wall_ms != 0))
-		wall_ms = alert->opened_wall_ms + later(option->after_ms, UNINFORMED_WAKE_MS);
-	return later(wall_ms, waking_retry_wall_ms(alert, way));
+		wall_ms = alert->opened_wall_ms + max_i64(option->after_ms, UNINFORMED_WAKE_MS);
+	return max_i64(wall_ms, waking_retry_wall_ms(alert, way));
 }
