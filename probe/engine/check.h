@@ -52,7 +52,7 @@ struct job {
 	uint8_t rejected_tokens;
 	bool token_is_rejected;
 
-	bool bodies_avoid_http2, needs_http2; /* see http_early.c; inherited like `fallback` */
+	bool needs_http2; /* see http_early.c; inherited like `fallback` */
 	/* Owned, and inherited by a new order for the same monitor; see http_fallback.c. NULL: no request was repeated. */
 	struct fallback_memory *fallback;
 

@@ -58,7 +58,6 @@ void job_inherit(struct job *to, struct job *from)
 	to->usual_time = from->usual_time;
 	to->average = from->average;
 	from->average = NULL;
-	to->bodies_avoid_http2 = from->bodies_avoid_http2;
 	to->needs_http2 = from->needs_http2;
 	to->fallback = from->fallback;
 	from->fallback = NULL;

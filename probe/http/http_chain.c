@@ -296,8 +296,7 @@ static void on_hop(void *arg, enum reason reason, const char *detail)
 	char seen[RESULT_DETAIL_MAX_BYTES];
 	if (chain->check->ended) /* the deadline has passed, and everything was recorded */
 		return;
-	if (http_early_repeats(chain, &reason, &detail) ||
-		http_fallback_begin(chain, reason, detail)) {
+	if (http_early_repeats(chain, reason) || http_fallback_begin(chain, reason, detail)) {
 		next_hop(chain);
 		return;
 	}

@@ -1,38 +1,89 @@
 // SPDX-License-Identifier: MIT
 /*
  * A server may respond before it has read the request's body (RFC 9113, section 8.1). Over HTTP/2,
- * libcurl 7.88 then discards the response and reports an error, so the body has to go by HTTP/1.1.
+ * libcurl 7.88 loses that response if it has not sent the whole body by then.
  *
- * The request is repeated at once only if a confirmation would repeat it anyway. Otherwise the check
- * is no vote, and the monitor's later checks use HTTP/1.1 for as long as the server accepts that.
- * For a server that offers only HTTP/2, there is no remedy, and libcurl's error stands.
+ * It writes the headers one turn of the loop before the body. The socket is corked meanwhile, so
+ * that the server receives both together, as it does from newer versions. The cork ends after the
+ * first DATA frame (16 KiB), because flow control may make the rest wait for the server.
+ *
+ * A larger request is repeated by HTTP/1.1, but only if a confirmation would repeat it anyway.
+ * For a server that offers only HTTP/2, libcurl's error stands.
  */
 #include "probe/http/http_chain.h"
 
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <string.h>
+#include <strings.h>
 
 #define FIXED_LIBCURL 0x080500 /* the oldest version that was seen to work */
 
-/*
- * Undocumented: the fault leaves part of the body unsent, and has no message, or that of HAProxy's
- * CANCEL. Any other reset of the stream is a failure of the server. Tests: loading_early* in tests/e2e.
- */
-static bool has_lost_response(const struct http_chain *chain)
+static bool libcurl_has_fault(void)
 {
-	const struct http_hop *hop = &chain->hop;
+	return curl_version_info(CURLVERSION_NOW)->version_num < FIXED_LIBCURL;
+}
+
+static void set_cork(struct http_hop *hop, int on)
+{
+	hop->is_corked = on;
+	if (hop->fd != -1)
+		(void)setsockopt(hop->fd, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
+}
+
+static bool uses_http2(const SSL *ssl)
+{
+	const unsigned char *name = NULL;
+	unsigned n = 0;
+
+	if (ssl != NULL)
+		SSL_get0_alpn_selected(ssl, &name, &n);
+	return n == 2 && memcmp(name, "h2", 2) == 0;
+}
+
+/* Otherwise the kernel would hold the corked headers for 200 ms. */
+static bool body_follows_at_once(const struct http_hop *hop)
+{
+	const struct http_request *r = &hop->request;
+
+	if (r->body == NULL || r->body[0] == '\0' || r->method == METHOD_HEAD)
+		return false;
+	if (hop->check->monitor->request->auth.scheme == AUTH_DIGEST)
+		return false; /* the request for the challenge has no body */
+	for (const struct curl_slist *header = hop->headers; header != NULL; header = header->next)
+		if (strncasecmp(header->data, "Expect:", strlen("Expect:")) == 0)
+			return false;
+	return true;
+}
+
+void http_early_cork(struct http_hop *hop, const SSL *ssl)
+{
+	if (body_follows_at_once(hop) && uses_http2(ssl) && libcurl_has_fault())
+		set_cork(hop, 1);
+}
+
+void http_early_uncork(struct http_hop *hop)
+{
+	if (hop->is_corked)
+		set_cork(hop, 0);
+}
+
+/*
+ * Undocumented: the fault leaves part of the body unsent, and has no message. A reset with an error
+ * code has one, and is a failure of the server. Tests: loading_early* in tests/e2e.
+ */
+static bool has_lost_response(const struct http_hop *hop)
+{
 	curl_off_t sent_bytes = 0;
 
-	if (!hop->http2_failed || hop->request.body == NULL || http_fallback_states_version(chain))
-		return false;
-	if (hop->error[0] != '\0' && strstr(hop->error, "CANCEL") == NULL)
+	if (!hop->http2_failed || hop->request.body == NULL || hop->error[0] != '\0')
 		return false;
 	(void)curl_easy_getinfo(hop->easy, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
-	return (size_t)sent_bytes < strlen(hop->request.body) &&
-	       curl_version_info(CURLVERSION_NOW)->version_num < FIXED_LIBCURL;
+	return (size_t)sent_bytes < strlen(hop->request.body) && libcurl_has_fault();
 }
 
 /* The request has not reached the application. Node.js 18 sends status 403 in place of the alert. */
@@ -43,48 +94,28 @@ static bool refuses_http1(const struct http_hop *hop)
 					       !text_same(hop->cert.facts.alpn, "http/1.1")));
 }
 
-static bool accepts_http1(const struct http_hop *hop)
-{
-	return hop->reused || text_same(hop->cert.facts.alpn, "http/1.1") ||
-	       (hop->status != UNSET && hop->status < 400);
-}
-
 bool http_early_avoids_http2(const struct http_chain *chain)
 {
-	return (chain->bodies_avoid_http2 || chain->check->job->bodies_avoid_http2) &&
-	       chain->with_body && !http_fallback_states_version(chain);
+	return chain->bodies_avoid_http2 && chain->with_body;
 }
 
-bool http_early_repeats(struct http_chain *chain, enum reason *reason, const char **detail)
+bool http_early_repeats(struct http_chain *chain, enum reason reason)
 {
 	const struct http_hop *hop = &chain->hop;
 	struct job *job = chain->check->job;
 
-	if (hop->request.http_version == HTTP_1_1) {
-		if (http_early_avoids_http2(chain) && refuses_http1(hop)) {
-			chain->bodies_avoid_http2 = job->bodies_avoid_http2 = false;
-			job->needs_http2 = true;
-			return true;
-		}
-		if (chain->with_body && !accepts_http1(hop))
-			job->bodies_avoid_http2 = false;
-		return false;
-	}
-	if (job->needs_http2 || reason_class(*reason) != REASON_CLASS_DOWN ||
-		!has_lost_response(chain))
-		return false;
-	if (job->may_repeat) {
-		chain->bodies_avoid_http2 = true;
-		chain->check->lost_us += hop->phases.total_us;
-		check_trace(
-			chain->check, "HTTP/2 failed before the body was sent; trying HTTP/1.1");
+	if (http_early_avoids_http2(chain) && refuses_http1(hop)) {
+		chain->bodies_avoid_http2 = false;
+		job->needs_http2 = true;
 		return true;
 	}
-	job->bodies_avoid_http2 = true;
-	if (hop->status < 500) { /* an error page shows an outage even without its body */
-		*reason = REASON_INTERNAL_LIMIT;
-		*detail =
-			"this libcurl cannot read an HTTP/2 response that precedes the request's body; set request.http_version: 1.1";
-	}
-	return false;
+	if (!job->may_repeat || job->needs_http2 || http_fallback_states_version(chain))
+		return false;
+	if (chain->bodies_avoid_http2 || reason_class(reason) != REASON_CLASS_DOWN ||
+		!has_lost_response(hop))
+		return false;
+	chain->bodies_avoid_http2 = true;
+	chain->check->lost_us += hop->phases.total_us;
+	check_trace(chain->check, "HTTP/2 failed before the body was sent; trying HTTP/1.1");
+	return true;
 }

@@ -176,7 +176,7 @@ void monitor_warn_of_new(const struct monitor *m, const char *path, struct probl
 		return;
 	if (sends_body(m) && url_is_https(m->target) && !monitor_may_repeat_request(m))
 		problems_add_at(warnings, path, "request.http_version",
-			"if the server responds before it reads the body, a probe with libcurl 7.88 (Debian 12) can lose a check over HTTP/2; 1.1 avoids that");
+			"if the server responds before it reads a large body, a check over HTTP/2 can fail with libcurl 7.88 (Debian 12); 1.1 avoids that");
 }
 
 void monitor_warn_of_check(const struct monitor *m, const char *path, struct problems *warnings)

@@ -13,7 +13,7 @@ from peers import Network, port_open
 from test_loading import PROBE
 
 # With 65,536 bytes, one more than HTTP/2's first window, libcurl 7.88 sometimes never finishes a request to Apache.
-SIZES = (10, 20000, 60000)
+SMALL, LARGE = (10, 1000), (20000, 60000)
 POST = {"method": "POST", "body": "x" * 65536}
 # The path is the error code with which it resets an HTTP/2 stream.
 NODE = """const [key, cert, ...ports] = process.argv.slice(1), read = require('fs').readFileSync;
@@ -35,9 +35,12 @@ def results_of(site: Site, monitors: list[Json]) -> list[Json]:
 
 
 def monitors_of(server: Server) -> list[Json]:
-    return [{"name": f"{server.name} {status} {size} {follow}", "http": f"https://{HOST}:{server.ports['h2']}{path}", "quorum": {"rounds": 2},
+    # HAProxy resets the stream of an unfinished request with CANCEL, which is an error for curl 8.14 too.
+    sizes = SMALL if server.name == "haproxy" else SMALL + LARGE
+    return [{"name": f"{server.name} {status} {size} {follow}", "http": f"https://{HOST}:{server.ports['h2']}{path}",
+             "quorum": {"rounds": 2 if size in LARGE else 0},
              "request": {"method": "POST", "body": "x" * size}, "expect": {"follow": follow, "status": [200, 204, 301, 401]}}
-            for (path, status), size, follow in itertools.product(EARLY.items(), SIZES, (False, True))]
+            for (path, status), size, follow in itertools.product(EARLY.items(), sizes, (False, True))]
 
 
 def expected_of(name: str) -> tuple[str, int]:
@@ -47,7 +50,7 @@ def expected_of(name: str) -> tuple[str, int]:
 
 @needs("netns", "root", "peers", "apache", "quic", seconds=10)
 def test_loading_early(lab: Lab) -> None:
-    """A POST with confirmation rounds gets the status that nginx, Apache, Caddy and HAProxy were configured to send early."""
+    """A POST gets the status that nginx, Apache, Caddy and HAProxy were configured to send early; a large one needs confirmation rounds."""
     Network(lab)
     site = Site(lab, "10.77.0.1")
     monitors = {m["name"]: m for server in (site.nginx(), site.apache(), site.caddy(), site.haproxy()) for m in monitors_of(server)}
@@ -70,7 +73,6 @@ def test_loading_early_once(lab: Lab) -> None:
         {"name": "stated", "http": url + "stated", "quorum": {"rounds": 2}, "request": {**POST, "http_version": "2"}}]
     for r in results_of(site, monitors):
         check(r["verdict"] == "up" or "http_version" in r["detail"], f"a failure names the remedy: {r}")
-        check(r["verdict"] != "down" or r["name"] == "stated", f"the site is not blamed: {r}")
         equal(wait_for(lambda: read(lab.file("early.log")).count("?" + r["name"]), "nginx's log"), 1, f"the requests of {r['name']}")
 
 
@@ -82,7 +84,8 @@ def test_loading_early_scheduled(lab: Lab) -> None:
     c = lab.coordinator().start()
     lab.regions(c, ["tokyo"])
     lab.probe(c, "tokyo-1", "tokyo", env={"SSL_CERT_FILE": site.ca}, name_servers=[serve_names(lab, [HOST], site.address).address]).start()
-    monitors = json.dumps({"monitors": [{"name": name, "http": url + name, "request": POST, "interval": "10s"} for name in ("page", "broken")]})
+    small = {**POST, "body": "ping"}
+    monitors = json.dumps({"monitors": [{"name": name, "http": url + name, "request": small, "interval": "10s"} for name in ("page", "broken")]})
     for warnings in (2, 0):
         done = lab.cli(c, "apply", "-f", "-", input=monitors)
         equal((done.stdout + done.stderr).count("request.http_version"), warnings, f"warnings in {done.stderr}")
@@ -99,7 +102,7 @@ def test_loading_early_broken(lab: Lab) -> None:
     Child(lab, "node", ["node", "-e", NODE, site.key, site.cert, str(both), str(only)]).start()
     wait_for(lambda: port_open(site.address, only), "Node.js to listen", asserts=False)
     for r in results_of(site, [{"name": f"{code} {rounds}", "http": f"https://{HOST}:{both}/{code}", "request": POST, "quorum": {"rounds": rounds}}
-                               for code, rounds in itertools.product((0, 1, 2, 11), (0, 2))]):
+                               for code, rounds in itertools.product((0, 1, 2, 8, 11), (0, 2))]):
         equal(r["verdict"], "down", f"a reset stream: {r}")
     for r in results_of(site, [{"name": str(i), "http": f"https://{HOST}:{only}/", "request": POST, "quorum": {"rounds": 2}} for i in range(8)]):
         check(r["verdict"] == "up" or "HTTP/2" in r["detail"], f"the result of HTTP/2: {r}")
