@@ -18,11 +18,7 @@
 
 #define OWN_MS   20000 /* the server notices within 15 s that a machine is gone */
 #define PAUSE_US 200000
-#define LOCKS    1366442324 /* "QrAT" */
-#define OWN_LOCK 1000       /* and the number of the node; the lock 1 is that of the migration */
-
-#define TEXT(n)    TEXT_OF(n)
-#define TEXT_OF(n) #n
+#define OWN_LOCK 1000 /* and the number of the node; the lock 1 is that of the migration */
 
 struct holder {
 	bool free, mine;
@@ -46,18 +42,20 @@ static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_S
 	char *mine = mem_printf("quorate-coordinator %.8s %s", s->place.boot, session->part);
 	const struct sql_value args[] = {sql_text(mine), sql_int(s->node ? OWN_LOCK + s->node : 0)};
 	enum pg_end end = pg_ask(session,
-		"WITH mine AS MATERIALIZED (SELECT pg_try_advisory_lock(" TEXT(
-			LOCKS) ", $2::int) AS free) SELECT free, format('%s from %s', "
-			       "a.application_name, coalesce(host(a.client_addr), 'the database "
-			       "server itself')), a.application_name = $1, CASE WHEN NOT free AND "
-			       "a.application_name = $1 THEN pg_terminate_backend(a.pid) END FROM "
-			       "mine LEFT JOIN (SELECT pid FROM pg_locks WHERE locktype = "
-			       "'advisory' AND granted AND database = (SELECT oid FROM pg_database "
-			       "WHERE datname = current_database()) AND classid "
-			       "= " TEXT(LOCKS) " AND objid = $2::int::oid AND "
-						"objsubid = 2 AND pid <> "
-						"pg_backend_pid()) l ON true LEFT JOIN "
-						"pg_stat_activity a ON a.pid = l.pid",
+		"WITH mine AS MATERIALIZED "
+		"(SELECT pg_try_advisory_lock(" LOCK_CLASS ", $2::int) AS free) "
+		"SELECT free, "
+		"format('%s from %s', a.application_name, "
+		"coalesce(host(a.client_addr), 'the database server itself')), "
+		"a.application_name = $1, "
+		"CASE WHEN NOT free AND a.application_name = $1 "
+		"THEN pg_terminate_backend(a.pid) END "
+		"FROM mine "
+		"LEFT JOIN (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted "
+		"AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) "
+		"AND classid = " LOCK_CLASS " AND objid = $2::int::oid AND objsubid = 2 "
+		"AND pid <> pg_backend_pid()) l ON true "
+		"LEFT JOIN pg_stat_activity a ON a.pid = l.pid",
 		args, take_holder, out, why);
 	free(mine);
 	return end == PG_DONE ? 0 : -1;

@@ -315,8 +315,8 @@ int postgres_lower_version(const struct store_place *place, char why[WHY_SIZE])
 		return -1;
 	/* Every coordinator holds this lock, alone or shared (owner.c). */
 	if (load_key(s, place->key_file, false, why) == 0 &&
-		pg_ask(&s->opener, "SELECT pg_try_advisory_lock(1366442324, 0)::int::bigint", NULL,
-			pg_take_number, &unused, why) == PG_DONE)
+		pg_ask(&s->opener, "SELECT pg_try_advisory_lock(" LOCK_CLASS ", 0)::int::bigint",
+			NULL, pg_take_number, &unused, why) == PG_DONE)
 		rc = unused ? lower_recorded_version(s, why) : 1;
 	postgres_free(s);
 	return rc;

@@ -14,6 +14,9 @@
 #include "coordinator/store/postgres/session.h"
 #include "coordinator/store/sql.h"
 
+/* The first key of all advisory locks: "QrAT". Released steps of schema.c repeat it. */
+#define LOCK_CLASS "1366442324"
+
 struct postgres_store {
 	struct pg_place place;
 	struct id boot;

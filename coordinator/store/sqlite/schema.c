@@ -14,22 +14,45 @@
 
 static const char *const state_steps[] = {
 	"CREATE TABLE object("
-	" kind INTEGER NOT NULL, id BLOB NOT NULL, name TEXT NOT NULL, document BLOB NOT NULL,"
-	" PRIMARY KEY(kind, id)) STRICT;"
+	" kind INTEGER NOT NULL,"
+	" id BLOB NOT NULL,"
+	" name TEXT NOT NULL,"
+	" document BLOB NOT NULL,"
+	" PRIMARY KEY(kind, id)"
+	") STRICT;"
 
-	"CREATE TABLE alert( id BLOB PRIMARY KEY NOT NULL, case_id TEXT COLLATE NOCASE NOT NULL, "
-	"open INTEGER NOT NULL, opened_wall_ms INTEGER NOT NULL, kind TEXT NOT NULL, monitor_id "
-	"TEXT, document TEXT NOT NULL) STRICT;CREATE INDEX alert_case ON alert(case_id);CREATE "
-	"INDEX alert_open ON alert(id) WHERE open = 1;CREATE INDEX alert_monitor ON "
-	"alert(monitor_id, id);"
+	"CREATE TABLE alert("
+	" id BLOB PRIMARY KEY NOT NULL,"
+	" case_id TEXT COLLATE NOCASE NOT NULL,"
+	" open INTEGER NOT NULL,"
+	" opened_wall_ms INTEGER NOT NULL,"
+	" kind TEXT NOT NULL,"
+	" monitor_id TEXT,"
+	" document TEXT NOT NULL"
+	") STRICT;"
+	"CREATE INDEX alert_case ON alert(case_id);"
+	"CREATE INDEX alert_open ON alert(id) WHERE open = 1;"
+	"CREATE INDEX alert_monitor ON alert(monitor_id, id);"
 
-	"CREATE TABLE event( sequence INTEGER PRIMARY KEY, type TEXT NOT NULL, alert BLOB NOT "
-	"NULL, wall_ms INTEGER NOT NULL, document TEXT NOT NULL) STRICT;"
+	"CREATE TABLE event("
+	" sequence INTEGER PRIMARY KEY,"
+	" type TEXT NOT NULL,"
+	" alert BLOB NOT NULL,"
+	" wall_ms INTEGER NOT NULL,"
+	" document TEXT NOT NULL"
+	") STRICT;"
 
 	"CREATE TABLE message("
-	" key TEXT PRIMARY KEY NOT NULL, sequence INTEGER NOT NULL, channel TEXT NOT NULL,"
-	" body TEXT NOT NULL, created_wall_ms INTEGER NOT NULL, state INTEGER NOT NULL,"
-	" attempts INTEGER NOT NULL, next_wall_ms INTEGER NOT NULL, last_error TEXT) STRICT;"
+	" key TEXT PRIMARY KEY NOT NULL,"
+	" sequence INTEGER NOT NULL,"
+	" channel TEXT NOT NULL,"
+	" body TEXT NOT NULL,"
+	" created_wall_ms INTEGER NOT NULL,"
+	" state INTEGER NOT NULL,"
+	" attempts INTEGER NOT NULL,"
+	" next_wall_ms INTEGER NOT NULL,"
+	" last_error TEXT"
+	") STRICT;"
 	"CREATE INDEX message_state ON message(state, sequence);"
 
 	/* A commit without batches changes this row, to find out whether commits work. */
@@ -49,15 +72,25 @@ static const char *const state_steps[] = {
 	"UPDATE message SET waits_since_wall_ms = created_wall_ms;",
 
 	/* 5: who changed what. */
-	"CREATE TABLE audit( number INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER NOT NULL, "
-	"organization TEXT NOT NULL, object BLOB NOT NULL, document TEXT NOT NULL) STRICT;CREATE "
-	"INDEX audit_object ON audit(object, number);",
+	"CREATE TABLE audit("
+	" number INTEGER PRIMARY KEY AUTOINCREMENT,"
+	" wall_ms INTEGER NOT NULL,"
+	" organization TEXT NOT NULL,"
+	" object BLOB NOT NULL,"
+	" document TEXT NOT NULL"
+	") STRICT;"
+	"CREATE INDEX audit_object ON audit(object, number);",
 
 	/* 6: the ledger of each monitor. A span without an end lasts. `beat` has the time until which all is written. */
 	"CREATE TABLE span("
-	" monitor BLOB NOT NULL, number INTEGER NOT NULL, from_wall_s INTEGER NOT NULL, "
-	"to_wall_s INTEGER, state INTEGER NOT NULL, alert_case TEXT, "
-	"PRIMARY KEY(monitor, number)) STRICT, WITHOUT ROWID;"
+	" monitor BLOB NOT NULL,"
+	" number INTEGER NOT NULL,"
+	" from_wall_s INTEGER NOT NULL,"
+	" to_wall_s INTEGER,"
+	" state INTEGER NOT NULL,"
+	" alert_case TEXT,"
+	" PRIMARY KEY(monitor, number)"
+	") STRICT, WITHOUT ROWID;"
 	"CREATE INDEX span_lasts ON span(monitor) WHERE to_wall_s IS NULL;"
 	"CREATE TABLE beat(id INTEGER PRIMARY KEY CHECK(id = 1), wall_s INTEGER NOT NULL) STRICT;"
 	"INSERT INTO beat VALUES(1, 0);",
@@ -74,17 +107,18 @@ static const char *const state_steps[] = {
 	/* 10: the alerts, the events and the audit log of an organization are found without reading those of the others, and so are the
 	   removals of organizations. */
 	"ALTER TABLE alert ADD COLUMN organization TEXT;"
-	"UPDATE alert SET organization = json_extract(document, '$.organization') "
-	"WHERE json_valid(document);"
+	"UPDATE alert SET organization = json_extract(document, '$.organization')"
+	" WHERE json_valid(document);"
 	"CREATE INDEX alert_organization ON alert(organization, id);"
 	"ALTER TABLE event ADD COLUMN organization TEXT NOT NULL DEFAULT '';"
-	"UPDATE event SET organization = "
-	"coalesce(json_extract(document, '$.data.organization'), '') "
-	"WHERE alert <> zeroblob(16) AND json_valid(document);"
+	"UPDATE event"
+	" SET organization = coalesce(json_extract(document, '$.data.organization'), '')"
+	" WHERE alert <> zeroblob(16) AND json_valid(document);"
 	"CREATE INDEX event_organization ON event(organization, sequence);"
 	"CREATE INDEX audit_organization ON audit(organization, number);"
-	"CREATE INDEX audit_removal ON audit(number) WHERE instr(substr(document, 1, 100), "
-	"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;",
+	"CREATE INDEX audit_removal ON audit(number)"
+	" WHERE instr(substr(document, 1, 100),"
+	" '\"what\":\"organization\",\"verb\":\"removed\"') > 0;",
 
 	/* 11: documents have new members, which an older program would drop. */
 	"",
@@ -108,13 +142,23 @@ int min_version_accepted(void)
 
 static const char *const results_steps[] = {
 	/* A number stands for each long key: the id of a monitor (16 bytes), or probe and boot of a source (32 bytes). */
-	"CREATE TABLE ident(id INTEGER PRIMARY KEY AUTOINCREMENT, key BLOB UNIQUE NOT NULL) STRICT;"
+	"CREATE TABLE ident("
+	"id INTEGER PRIMARY KEY AUTOINCREMENT,"
+	" key BLOB UNIQUE NOT NULL"
+	") STRICT;"
 
 	"CREATE TABLE result("
-	" id INTEGER PRIMARY KEY AUTOINCREMENT, source INTEGER NOT NULL, sequence INTEGER NOT NULL,"
-	" monitor INTEGER NOT NULL, started_wall_ms INTEGER NOT NULL, verdict INTEGER NOT NULL,"
-	" reason INTEGER NOT NULL, late INTEGER NOT NULL, document TEXT NOT NULL,"
-	" UNIQUE(source, sequence)) STRICT;"
+	" id INTEGER PRIMARY KEY AUTOINCREMENT,"
+	" source INTEGER NOT NULL,"
+	" sequence INTEGER NOT NULL,"
+	" monitor INTEGER NOT NULL,"
+	" started_wall_ms INTEGER NOT NULL,"
+	" verdict INTEGER NOT NULL,"
+	" reason INTEGER NOT NULL,"
+	" late INTEGER NOT NULL,"
+	" document TEXT NOT NULL,"
+	" UNIQUE(source, sequence)"
+	") STRICT;"
 	"CREATE INDEX result_monitor ON result(monitor, started_wall_ms);"
 
 	/* When results came. They are kept by this time, and not by the clock of a probe. */
@@ -125,25 +169,55 @@ static const char *const results_steps[] = {
 
 	/* 2: roll-ups (store/rollup.h) of all results of a monitor in one region, by the hour and by the day since 1970. A place is
 	   the region of a probe, also when it is not registered any more. rollup.c explains `roll`. */
-	"CREATE TABLE series( id INTEGER PRIMARY KEY AUTOINCREMENT, monitor BLOB NOT NULL, region "
-	"TEXT NOT NULL, UNIQUE(monitor, region)) STRICT;CREATE TABLE rollup( series INTEGER NOT "
-	"NULL, daily INTEGER NOT NULL, number INTEGER NOT NULL, counts BLOB NOT NULL, PRIMARY "
-	"KEY(series, daily, number)) STRICT, WITHOUT ROWID;CREATE TABLE reason(number INTEGER "
-	"PRIMARY KEY, code TEXT UNIQUE NOT NULL) STRICT;CREATE TABLE place(probe BLOB PRIMARY KEY "
-	"NOT NULL, region TEXT NOT NULL) STRICT, WITHOUT ROWID;CREATE TABLE roll( id INTEGER "
-	"PRIMARY KEY CHECK(id = 1), done INTEGER NOT NULL, top INTEGER NOT NULL, monitor INTEGER "
-	"NOT NULL, reached INTEGER NOT NULL, bytes INTEGER NOT NULL) STRICT;INSERT INTO roll "
-	"VALUES(1, 0, 0, 0, 0, 0);",
+	"CREATE TABLE series("
+	" id INTEGER PRIMARY KEY AUTOINCREMENT,"
+	" monitor BLOB NOT NULL,"
+	" region TEXT NOT NULL,"
+	" UNIQUE(monitor, region)"
+	") STRICT;"
+	"CREATE TABLE rollup("
+	" series INTEGER NOT NULL,"
+	" daily INTEGER NOT NULL,"
+	" number INTEGER NOT NULL,"
+	" counts BLOB NOT NULL,"
+	" PRIMARY KEY(series, daily, number)"
+	") STRICT, WITHOUT ROWID;"
+	"CREATE TABLE reason(number INTEGER PRIMARY KEY, code TEXT UNIQUE NOT NULL) STRICT;"
+	"CREATE TABLE place("
+	"probe BLOB PRIMARY KEY NOT NULL,"
+	" region TEXT NOT NULL"
+	") STRICT, WITHOUT ROWID;"
+	"CREATE TABLE roll("
+	" id INTEGER PRIMARY KEY CHECK(id = 1),"
+	" done INTEGER NOT NULL,"
+	" top INTEGER NOT NULL,"
+	" monitor INTEGER NOT NULL,"
+	" reached INTEGER NOT NULL,"
+	" bytes INTEGER NOT NULL"
+	") STRICT;"
+	"INSERT INTO roll VALUES(1, 0, 0, 0, 0, 0);",
 
 	/* 3: packs (store/pack/pack.h) of results of one monitor, and the ranges of sequence numbers that are packed and have no rows any
 	   more. Results are summed up once more, because they are packed then. */
-	"CREATE TABLE pack( id INTEGER PRIMARY KEY, monitor INTEGER NOT NULL, from_wall_ms INTEGER "
-	"NOT NULL, to_wall_ms INTEGER NOT NULL, last_id INTEGER NOT NULL, n INTEGER NOT NULL, "
-	"content BLOB NOT NULL) STRICT;CREATE INDEX pack_monitor ON pack(monitor, "
-	"to_wall_ms);CREATE TABLE packed( source INTEGER NOT NULL, first INTEGER NOT NULL, last "
-	"INTEGER NOT NULL, last_id INTEGER NOT NULL, PRIMARY KEY(source, first)) STRICT, WITHOUT "
-	"ROWID;DELETE FROM rollup;UPDATE roll SET done = 0, top = 0, monitor = 0, reached = 0, "
-	"bytes = 0;",
+	"CREATE TABLE pack("
+	" id INTEGER PRIMARY KEY,"
+	" monitor INTEGER NOT NULL,"
+	" from_wall_ms INTEGER NOT NULL,"
+	" to_wall_ms INTEGER NOT NULL,"
+	" last_id INTEGER NOT NULL,"
+	" n INTEGER NOT NULL,"
+	" content BLOB NOT NULL"
+	") STRICT;"
+	"CREATE INDEX pack_monitor ON pack(monitor, to_wall_ms);"
+	"CREATE TABLE packed("
+	" source INTEGER NOT NULL,"
+	" first INTEGER NOT NULL,"
+	" last INTEGER NOT NULL,"
+	" last_id INTEGER NOT NULL,"
+	" PRIMARY KEY(source, first)"
+	") STRICT, WITHOUT ROWID;"
+	"DELETE FROM rollup;"
+	"UPDATE roll SET done = 0, top = 0, monitor = 0, reached = 0, bytes = 0;",
 
 	/* 4: sqlite_index_results() replaces the index result_monitor, in the background, since that reads all results. */
 	"",
