@@ -83,7 +83,7 @@ static bool went_to(const struct ping_slot *slot, const struct sockaddr *address
 }
 
 /* The slot that ECHO's cookie names, if it still holds the same packet; otherwise NULL. */
-static struct ping_slot *spoken_of(const struct ping_channel *c, const struct icmp_echo *echo)
+static struct ping_slot *slot_of_cookie(const struct ping_channel *c, const struct icmp_echo *echo)
 {
 	uint32_t number, used;
 	memcpy(&number, echo->cookie, 4);
@@ -144,9 +144,8 @@ static int64_t round_trip_us(struct msghdr *m, const struct clock_pair *at, int6
 	return longest_us > 0 ? longest_us : 0;
 }
 
-/* The TTL and size of replies on raw sockets are read from their headers, so the kernel need not be
- * asked. */
-static bool came_from_there(
+/* Whether the reply comes from the address that SLOT has pinged. */
+static bool source_matches(
 	const struct ping_slot *slot, const struct icmp_echo *echo, const struct msghdr *m)
 {
 	return echo->from != NULL ? memcmp(echo->from, slot->to, 4) == 0
@@ -160,11 +159,11 @@ void pinger_take_reply(
 	if (icmp_parse(c->family, is_framed(c), m->msg_iov->iov_base, n, &echo) != 0 ||
 		!echo.reply || !echo.has_cookie)
 		return;
-	struct ping_slot *slot = spoken_of(c, &echo);
+	struct ping_slot *slot = slot_of_cookie(c, &echo);
 	if (slot == NULL)
 		return;
 	struct ping_listener *listener = slot->listener;
-	if (!is_ours(c, &echo, slot) || !came_from_there(slot, &echo, m)) {
+	if (!is_ours(c, &echo, slot) || !source_matches(slot, &echo, m)) {
 		listener->strays++;
 	} else if (slot->state == SLOT_ANSWERED) {
 		listener->duplicates++;
@@ -234,7 +233,7 @@ void pinger_take_error(struct ping_channel *c, struct msghdr *m, size_t n)
 	if (told.reason == REASON_L3_FRAGMENTATION_NEEDED)
 		told.mtu = error.ee_info;
 	struct ping_slot *slot =
-		echo.has_cookie ? spoken_of(c, &echo) : waiting_at(c, &echo, m->msg_name);
+		echo.has_cookie ? slot_of_cookie(c, &echo) : waiting_at(c, &echo, m->msg_name);
 	if (slot == NULL || slot->state != SLOT_WAITING)
 		return;
 	if ((echo.has_cookie && !is_ours(c, &echo, slot)) || !went_to(slot, m->msg_name))
