@@ -21,12 +21,12 @@ changelog='# C\n\n%s\n\n- new\n\n## [2.0]\n\n- [two](a.md#b) [c](https://d/)\n\n
 
 # ---- what `make release` rejects, and what it then builds: in a repository of its own, with echo in place of make
 mkdir "$dir/tagged"
-cp --parents packaging/version.sh packaging/release/{make,notes}.sh "$dir/tagged"
+cp --parents packaging/version.sh packaging/release/{make,notes,commands}.sh "$dir/tagged"
 (
     cd "$dir/tagged"
     mkdir build
     echo /build/ >.gitignore
-    echo 'echo "$1 by $MAINTAINER"' >packaging/release/release.sh
+    echo 'echo "$1 by $MAINTAINER, key ${KEY:-default}"' >packaging/release/release.sh
     printf '## [3.0]\n\n- new\n' >CHANGELOG.md
     git init -q && git add -A && git -c user.name=test -c user.email=test@example.net commit -q -m release
     says() { # WORDS VARIABLE=VALUE…
@@ -43,13 +43,21 @@ cp --parents packaging/version.sh packaging/release/{make,notes}.sh "$dir/tagged
     says "EARLIER is ''" EARLIER=
     says "EARLIER is 'absent'" EARLIER=absent
     says "cannot sign with absent" KEY=absent
+    says "REGISTRY is 'https://r'" REGISTRY=https://r
+    says "DOWNLOADS is 'files'" DOWNLOADS=files
+    mkdir -m 700 "$dir/no-key" "$dir/empty"
+    says "3.0 by test <test@example.net>, key none" GNUPGHOME="$dir/no-key" EARLIER="$dir/empty" REGISTRY=r.example.net/Owner
+    grep -q r.example.net/owner/quorate-probe:3.0 build/NOTES.md && [ "$(tail -n 1 build/NOTES.md)" = "- new" ] || fail "the notes: $(cat build/NOTES.md)"
+    says "key none" KEY=none
+    says "the signed repository in packaging must continue" GNUPGHOME="$dir/no-key" EARLIER=packaging
 )
+bash tests/systems/earlier_test.sh
 
 # ---- two releases differ in their signatures only
 mkdir -p "$dir/old/DEBIAN" "$dir/earlier/pool"
 printf 'Package: quorate\nVersion: 0.0.1\nArchitecture: %s\nMaintainer: A test <test@example.net>\nDescription: old\n' "$arch" >"$dir/old/DEBIAN/control"
 dpkg-deb --build "$dir/old" "$dir/earlier/pool" >/dev/null
-export EARLIER=$dir/earlier HOMEPAGE=https://git.example.net/quorate
+export EARLIER=$dir/earlier HOMEPAGE=https://git.example.net/quorate REGISTRY=r.example.net
 echo "- a note" >"$dir/notes"
 for n in 1 2; do RELEASE=$dir/$n sh packaging/release/release.sh "$version" "$dir/notes" >"$dir/log" 2>&1 || fail "$(cat "$dir/log")"; done
 diff -r -x '*.asc' -x '*.gpg' -x InRelease -x SHA256SUMS "$dir/1" "$dir/2" || fail "two releases differ"
@@ -57,6 +65,8 @@ diff -r -x '*.asc' -x '*.gpg' -x InRelease -x SHA256SUMS "$dir/1" "$dir/2" || fa
 [ "$(find "$dir/1" build/deb/*.deb -name '*-dbgsym_*' -printf '%h\n' | sort -u)" = "$dir/1/debug" ] || fail "debug packages are not in their directory alone"
 cp "$dir"/earlier/pool/*.deb "$dir/earlier/quorate_${version}_$arch.deb"
 ! sh packaging/release/repository.sh "$dir/3" "$dir/1" "$dir/earlier" 2>"$dir/log" && grep -q 'must not change' "$dir/log" || fail "a published version was replaced"
+[ "$(grep -E '^ *(image|build|pull_policy):' "$dir/1/compose.yml" | xargs)" = "$(echo "image: $REGISTRY/quorate-"{coordinator,probe}":${version/+/_}")" ] ||
+    fail "the Compose bundle does not pull its version"
 
 # ---- apt takes packages and sources from it, and refuses a changed index
 apt() { # FOLDER ARGUMENT…
@@ -85,6 +95,7 @@ export ANSIBLE_COLLECTIONS_PATH="$dir/collections" ANSIBLE_COLLECTIONS_PATHS="$d
 ansible-galaxy collection install --offline "$dir"/1/quorate-quorate-*.tar.gz >"$dir/log" 2>&1 || fail "$(cat "$dir/log")"
 collection=$dir/collections/ansible_collections/quorate/quorate
 python3 tests/links.py "$collection" || fail "links of the collection"
+cmp {"$collection/roles/packages/files",build/deb}/"quorate-probe_${version}_$arch.deb" || fail "the collection lacks the packages"
 [ -e "$collection/docs/ansible.md" ] && cmp LICENSE "$collection/LICENSE" || fail "the collection lacks its manual or its licence"
 grep -q "\"repository\": \"$HOMEPAGE\"" "$collection/MANIFEST.json" || fail "the collection lacks the publisher's address"
 ansible localhost -i localhost, -c local -e ansible_python_interpreter=/usr/bin/python3 -m quorate.quorate.package_fetch -a "{

@@ -1,4 +1,4 @@
-# A tag such as v0.3.0 is built, signed and published. CONTRIBUTING.md lists the settings that the repository needs.
+# A tag such as v0.3.0 is built and published. With the secret SIGNING_KEY, it is also signed and added to a package repository; see CONTRIBUTING.md.
 name: Release
 
 on:
@@ -11,6 +11,9 @@ permissions:
 # Each release must find the previous one.
 concurrency: release
 
+env:
+  REGISTRY: ghcr.io/${{ github.repository }}
+
 jobs:
   build:
     runs-on: ubuntu-24.04
@@ -21,6 +24,8 @@ jobs:
     defaults:
       run:
         shell: bash
+    outputs:
+      signed: ${{ steps.key.outputs.signed }}
     steps:
       - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends ca-certificates gh git gpg gpg-agent make
       - uses: actions/checkout@v6
@@ -30,7 +35,12 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       # npm runs before the key is on this machine.
       - run: make build/web/files.c
-      - run: gpg --batch --import <<<"$SIGNING_KEY"
+      - id: key
+        run: |
+          [ -n "$SIGNING_KEY" ] || exit 0
+          gpg --batch --import <<<"$SIGNING_KEY"
+          [ -n "$(gpg --batch --list-secret-keys)" ] || { echo "SIGNING_KEY has no secret key; accepted: the output of gpg --armor --export-secret-keys"; exit 1; }
+          echo signed=true >>"$GITHUB_OUTPUT"
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
       - run: sh packaging/release/earlier.sh build/earlier
@@ -56,13 +66,38 @@ jobs:
       - run: |
           mapfile -t files < <(awk '{ print $2 }' SHA256SUMS)
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "quorate ${GITHUB_REF_NAME#v}" --notes-file NOTES.md \
-            SHA256SUMS SHA256SUMS.asc "${files[@]}"
+            SHA256SUMS* "${files[@]}"
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
 
-  repository:
+  # This follows `attach`, which fails for a version that exists, so published images are never replaced.
+  images:
     needs: attach
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      packages: write
+    container:
+      image: debian:12
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends buildah ca-certificates git
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          name: release
+          path: build/release
+      - run: printenv PASSWORD | sh packaging/release/push.sh build/release "$REGISTRY"
+        env:
+          REGISTRY_USER: ${{ github.actor }}
+          PASSWORD: ${{ github.token }}
+
+  repository:
+    needs: [build, attach]
+    if: needs.build.outputs.signed == 'true'
     runs-on: ubuntu-24.04
     permissions:
       pages: write

@@ -5,7 +5,7 @@
 all:
   vars:
     ansible_user: admin
-    quorate_packages: ../build/deb        # what `make deb` built, relative to this file
+    quorate_packages: ../build/deb        # what `make deb` built, relative to this file; if absent, the packages of a released collection
   children:
     quorate_coordinator:
       hosts:

@@ -2,7 +2,8 @@
 # usage: release.sh VERSION NOTES     (by make.sh) collects what was built for VERSION in build/release/, or in RELEASE, and signs it.
 # NOTES is the file with the release notes. It reads these variables, which are all optional:
 #
-#   KEY                            the key of gpg that signs, by default gpg's own default
+#   KEY                            the key of gpg that signs, by default gpg's own default; none: no signatures and no package repository
+#   REGISTRY, HOMEPAGE             for the Compose bundle; see compose.sh
 #   EARLIER                        a directory with the packages of earlier releases, at any depth, or none
 #   STATIC_ARCHES, IMAGE_ARCHES    the static programs in build/static/ and the images in build/images/ that it includes
 #
@@ -24,10 +25,12 @@ cp build/deb/debug/*_"$version"_*.deb "$out/debug/"
 sh packaging/debian/tree.sh "$out/source/quorate-$version" "$version"
 (cd "$out/source" && dpkg-source -z2 --build "quorate-$version" >/dev/null && mv ./*.dsc ./*.tar.* ..)
 rm -rf "$out/source"
-set -- "$out"
-[ "${EARLIER:-none}" = none ] || set -- "$@" "$EARLIER"
-sh packaging/release/repository.sh "$out/apt" "$@"
-cp "$out/apt/quorate.asc" "$out/"
+if [ "${KEY:-}" != none ]; then
+    set -- "$out"
+    [ "${EARLIER:-none}" = none ] || set -- "$@" "$EARLIER"
+    sh packaging/release/repository.sh "$out/apt" "$@"
+    cp "$out/apt/quorate.asc" "$out/"
+fi
 
 set -- "$out"/*.deb
 if [ -n "${STATIC_ARCHES:-}" ]; then
@@ -46,6 +49,7 @@ for arch in ${IMAGE_ARCHES:-}; do
 done
 python3 packaging/release/sbom.py "$version" "$@" >"$out/quorate-$version.spdx.json"
 sh packaging/release/collection.sh "$out" "$version"
+[ -z "${REGISTRY:-}" ] || sh packaging/release/compose.sh "$out" "$version"
 cp "$notes" "$out/NOTES.md"
 
 # The repository has a signed index of its own.
@@ -53,8 +57,9 @@ cp "$notes" "$out/NOTES.md"
     cd "$out"
     sums=$(find . -path ./apt -prune -o -type f -printf '%P\n' | LC_ALL=C sort | xargs sha256sum)
     printf '%s\n' "$sums" >SHA256SUMS
-    gpg --batch --yes ${KEY:+--local-user "$KEY"} --armor --detach-sign SHA256SUMS
+    [ "${KEY:-}" = none ] || gpg --batch --yes ${KEY:+--local-user "$KEY"} --armor --detach-sign SHA256SUMS
 )
 rm -rf "$result"
 mv "$out" "$result"
-echo "  $result/: apt/ is a package repository; the notes are in NOTES.md"
+echo "  $result/: the notes are in NOTES.md"
+[ ! -d "$result/apt" ] || echo "  $result/apt/ is a package repository"

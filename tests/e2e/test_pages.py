@@ -400,7 +400,7 @@ def test_page_ansible(lab: Lab) -> None:
     """docs/ansible.md: names the commands that need hosts, and runs the others."""
     m = Machine(lab)
     os.symlink(os.path.join(ROOT, "ansible"), os.path.join(m.home, "ansible"))
-    Page(m, "docs/ansible.md").follow(skip=["ansible-galaxy collection install quorate-quorate"])  # test_ansible_first_time runs it
+    Page(m, "docs/ansible.md").follow(skip=["ansible-galaxy collection install quorate-quorate", "sudo systemctl stop"])  # tests with hosts run them
     equal(set(m.told_elsewhere()), {"make", "apt-get", "editor", "ansible-galaxy", "ansible-playbook", "ansible-vault"}, "what the laboratory cannot run")
 
 

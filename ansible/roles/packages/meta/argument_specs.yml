@@ -15,7 +15,9 @@ argument_specs:
         elements: str
         default: []
       quorate_packages:
-        description: Folder on the controller with the packages, as C(make deb) leaves them. Relative to the inventory's folder.
+        description:
+          - Folder on the controller with the packages, as C(make deb) leaves them. Relative to the inventory's folder.
+          - If this has its default and that folder does not exist, a released collection installs the packages that it contains.
         type: path
         default: ../build/deb
       quorate_packages_repository:

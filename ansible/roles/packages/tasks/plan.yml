@@ -43,6 +43,13 @@
   vars: *unprivileged
   register: quorate_packages_offer
 
+- name: Print the version and the source of the packages
+  ansible.builtin.debug:
+    msg: >-
+      {{ quorate_packages_offer.packages | join(', ') }} from
+      {{ 'the package repository' if quorate_packages_repository
+         else 'the collection' if quorate_packages_uses_bundled | bool else quorate_packages_path }}
+
 - name: Compare with what the host has
   quorate.quorate.package:
     packages: "{{ quorate_packages_offer.packages }}"
