@@ -6,7 +6,7 @@
 set -eu
 dir=build/docker
 tree=$dir/tree
-packages=user-mode-linux,kmod,tini,openssh-server,iproute2,iptables,sudo,git,ca-certificates,docker.io,docker-cli,docker-compose,docker-buildx
+packages=user-mode-linux,kmod,tini,openssh-server,iproute2,iptables,sudo,git,ca-certificates,curl,docker.io,docker-cli,docker-compose,docker-buildx
 
 [ "$(cat "$dir/.done" 2>/dev/null)" = "$packages" ] && exit 0
 [ "$(id -u)" = 0 ] || { echo "tests/dockertree.sh: needs root, to make a tree whose files belong to root" >&2; exit 1; }

@@ -152,17 +152,19 @@ ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories
 	"CC=clang CI=true all test-programs" cluster-mutants fuzz \
 	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
-	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker check-chroot check-source-stage check-ubuntu-flags
+	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker e2e-candidate check-workflows check-chroot check-source-stage \
+	check-ubuntu-flags
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases operations-real operations-threads
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI, in parts of at most an hour on two cores.
-RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts load)
+RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts files load)
 ALL_release-slow       := "check-slow FULL= UBSAN="
 ALL_release-versions   := "check-released UBSAN="
 ALL_release-histories  := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
 ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operations-real UBSAN= RUNS=2" operations-threads
 ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
 ALL_release-hosts      := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags
+ALL_release-files      := check-workflows e2e-candidate
 ALL_release-load       := cluster "bench-previous FULL="
 ALL_release := $(foreach part,$(RELEASE_PARTS),$(ALL_$(part)))
 ALL_PARTS  := code hosts long bounds release $(RELEASE_PARTS)

@@ -36,8 +36,8 @@ def ssh_keys(lab):
 class Host:
     """NAME at ADDRESS; site is its end of the wire."""
 
-    def __init__(self, lab, network, name, *nspawn_options):
-        if os.geteuid() or not os.path.exists(os.path.join(HOSTS, ".done")):
+    def __init__(self, lab, network, name, *nspawn_options, tree=TREE):
+        if os.geteuid() or not os.path.exists(os.path.join(tree, "../.done")):
             raise Skip("needs root and the tree of tests/hosttree.sh: make hosts")
         self.lab, self.name = lab, name
         self.site = network.site(name)
@@ -49,7 +49,7 @@ class Host:
         run("mount", "-t", "tmpfs", "-o", "mode=755", name, lab.file("hosts", name))
         for folder in (self.root, upper, work):
             os.makedirs(folder)
-        run("mount", "-t", "overlay", name, "-o", f"lowerdir={TREE},upperdir={upper},workdir={work}", self.root)
+        run("mount", "-t", "overlay", name, "-o", f"lowerdir={tree},upperdir={upper},workdir={work}", self.root)
         lab.closers.append(self.clean)
         self.furnish()
         self.cgroup = os.path.join(unified(), os.path.basename(lab.dir) + "-" + name)

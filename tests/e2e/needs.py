@@ -75,6 +75,7 @@ NEEDS = {
     "static": Need("the static programs for this machine", "static", "build/static"),
     "images": Need("the container images", "images", "build/images"),
     "docker": Need("a guest system with Docker, and the images of 0.3.0", "docker-host", "build/docker/.done"),
+    "candidate": Need("a release of this tree, and hosts that install it", "candidate-hosts", "build/candidate/build/release"),
     "hosts": Need("the root file system of a bare host", "hosts", "build/hosts/.done"),
     "bare_host": Need("the root file system of a bare host, without packages to install", "build/hosts/.done", "build/hosts/.done"),
     "mutants": Need("coordinators with deliberate mistakes", "mutants", os.path.join(BUILD, "mutants")),

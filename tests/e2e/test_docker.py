@@ -37,7 +37,7 @@ class Operator:
         self.host = DockerHost(lab)
         Names(lab, NEAR)
         self.host.boot().sh("git config --global user.name Operator; git config --global user.email operator@example.com; git init -q -b main origin")
-        self.key = ""
+        self.key, self.here = "", HERE
 
     def publish(self, files: dict[str, str], images: str) -> None:
         """Commits a version with the FILES of packaging/containers. A build of it results in the images in the folder IMAGES."""
@@ -56,7 +56,7 @@ class Operator:
         self.publish({name: read(os.path.join(FOLDER, name)) for name in FILES}, "build/images")
 
     def sh(self, script: str, typed: str = "") -> str:
-        return self.host.sh(HERE + script, typed)
+        return self.host.sh(self.here + script, typed)
 
     def read_key(self) -> None:
         self.key = self.sh("sudo cat /var/lib/docker/volumes/quorate_coordinator/_data/admin.key").strip()

@@ -12,6 +12,7 @@ from lab import ROOT, Lab, check, equal, read, wait_for, write
 from needs import needs
 from peers import run
 from playbook import install
+from postgresql import Postgresql
 from published import debian_packages
 from test_hosts_journey import ANSIBLE, World, phrase
 from test_hosts_manual import HERE, block, furnish
@@ -110,3 +111,26 @@ def test_hosts_ordinary_changes(lab: Lab) -> None:
     key = read(w.server.root + "/var/lib/quorate-coordinator/state.key")
     copy = re.findall(r"No dump .* are in (\S+)", w.play("remove", "remove", quorate_remove=True).text)[0]
     check(read(f"{w.server.root}{copy}/state.key") == key, "the copy of the key differs")
+
+
+@needs("netns", "root", "hosts", "servers", "by_name", limit=3600)
+def test_hosts_redeploy_postgresql(lab: Lab) -> None:
+    """After `remove`, the guide's steps bring a coordinator back on its database."""
+    w, database = World(lab, {}), Postgresql(lab, listen=HERE)
+    with open(database.data + "/pg_hba.conf", "a") as file:
+        file.write("host all all 10.77.0.0/16 scram-sha-256\n")
+    database.start()
+    w.server = Host(lab, w.network, "server").start().wait_booted()
+    w.inventory = {"quorate_probes": {"hosts": {}}, "quorate_coordinator": {"hosts": {"server": {
+        "ansible_host": w.server.address, "quorate_coordinator_store": f"postgresql://quorate@{HERE}/postgres",
+        "quorate_coordinator_store_password": database.password}}}}
+    w.play("deploy", "site")
+    w.server.sh("quorate region add kept")
+    pins = re.findall(r"sha256//\S+=", w.server.sh("quorate door show"))
+    keys = re.findall(r"No dump .* are in (\S+)", w.play("remove", "remove", quorate_remove=True).text)[0]
+
+    w.play("install", "site", "--tags", "coordinator", refused="state.key")
+    w.paste(block(ANSIBLE, "sh", "KEYS").replace("KEYS", keys))
+    w.play("again", "site")
+    equal([region["name"] for region in w.ask("region list")["items"]], ["kept"], "the regions")
+    check(pins[0] in w.server.sh("quorate door show"), "the door has another key")
