@@ -113,13 +113,15 @@ static void test_scopes_are_apart(void **state)
 	assert_ptr_not_equal(versions_of(&all, NULL, 6), acme);
 	read_all(acme, hash, 1, text);
 	assert_int_equal(read_all(versions_of(&all, "globex", 7), hash, 1, text), 1);
-	for (int i = 0; i < 1000;
-		i++) { /* the list does not grow for ever, and the last used one stays */
+	assert_int_equal(read_all(versions_of(&all, "globex", 8), hash, 1, text), 0);
+	for (int i = 0; i < 1000; i++) {
 		char name[16];
 		snprintf(name, sizeof(name), "o%d", i);
 		versions_of(&all, name, 8);
 		assert_ptr_equal(versions_of(&all, "acme", 9), acme);
 	}
+	/* The list is limited: the scope in use has stayed, but the idle one starts again. */
+	assert_int_equal(read_all(versions_of(&all, "globex", 10), hash, 1, text), 1);
 	versions_free_all(all);
 }
 
