@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Decisions depend on failures and time only. Successes are counted for the words of the alert. */
+/* Decisions depend only on failures and time. Successes are counted for the text of the alert. */
 #include "coordinator/core/failure_share.h"
 
 #include "coordinator/core/dispute.h"
@@ -9,16 +9,27 @@
 #include "quorate/duration.h"
 #include "quorate/minmax.h"
 
-#define WINDOW_INTERVALS    15
-#define WINDOW_CHECKS       45
-#define WINDOW_MIN_MS       150000
-#define OPEN_PART           10 /* of the checks in a window */
-#define CLEAR_PART          10 /* of the failures that open the alert */
-#define CLEAR_MIN_MS        (15 * MINUTE_MS)
+/*
+ * The least size of the window. 45 checks are 15 intervals of three seats, and 150 s are 15
+ * intervals of 10 s. A longer window is less sensitive to stray errors, but reacts later.
+ */
+#define WINDOW_INTERVALS 15
+#define WINDOW_CHECKS    45
+#define WINDOW_MIN_MS    150000
+/*
+ * Hysteresis: a tenth of the checks in a window must fail to open the alert. It closes after at
+ * least CLEAR_MIN_MS with a tenth of that number, so that a varying share opens only one alert.
+ */
+#define OPEN_DIVISOR  10
+#define CLEAR_DIVISOR 10
+#define CLEAR_MIN_MS  (15 * MINUTE_MS)
+/* Failures must span this time. Less would report restarts; more would delay the alert. */
 #define SUSTAINED_INTERVALS 4
 #define SUSTAINED_MIN_MS    30000
-#define OUTAGE_INTERVALS    3
-#define WANDERING_FAILURES  2
+/* A longer outage explains the failures before it. A shorter one may be a run by chance. */
+#define OUTAGE_INTERVALS 3
+/* One earlier failure may be a stray error, so it takes two to suppress a regional alert. */
+#define INTERMITTENT_FAILURES 2
 
 _Static_assert(SEATS_MAX <= 32, "a bit for each seat");
 
@@ -48,9 +59,10 @@ static struct failure_rule ring_rule(const struct watch *w)
 
 static int failures_needed(const struct watch *w)
 {
-	int64_t due = max_i64(w->n_voters * window_ms(w) / w->rule.interval_ms, WINDOW_CHECKS);
+	int64_t expected_checks =
+		max_i64(w->n_voters * window_ms(w) / w->rule.interval_ms, WINDOW_CHECKS);
 
-	return (int)((due + OPEN_PART - 1) / OPEN_PART);
+	return (int)((expected_checks + OPEN_DIVISOR - 1) / OPEN_DIVISOR);
 }
 
 static int64_t clear_ms(const struct watch *w)
@@ -70,7 +82,7 @@ static bool has_alert(const struct watch *w)
 	return w->slot[ALERT_FAILURES].open && failure_share_of(w)->has_alert;
 }
 
-static bool goes_on(const struct watch *w, int64_t now_ms)
+static bool is_series_active(const struct watch *w, int64_t now_ms)
 {
 	const struct failure_share *share = failure_share_of(w);
 
@@ -97,14 +109,15 @@ void failure_share_take(const struct watch *w, struct watch_voter *v, bool is_sc
 	}
 }
 
-static void restart(struct failure_share *share, int64_t first_ms)
+static void restart_series(struct failure_share *share, int64_t first_ms)
 {
 	share->ring = (struct failure_ring){0};
 	share->first_ms = share->last_ms = first_ms;
 	share->seats = 0;
 }
 
-static void add(const struct watch *w, struct failure_share *share, int64_t now_ms, bool failed)
+static void count_check(
+	const struct watch *w, struct failure_share *share, int64_t now_ms, bool failed)
 {
 	struct failure_rule rule = ring_rule(w);
 
@@ -118,15 +131,16 @@ static void count_voter(struct watch *w, struct watch_voter *v, int64_t now_ms)
 	if (v->share_run > 0 && failure_share_counts(&v->scheduled))
 		share->reason = v->scheduled.reason;
 	if (v->share_ended > 0) {
-		if (!goes_on(w, now_ms))
-			restart(share, v->failing.first_ms != 0 ? v->failing.first_ms : now_ms);
+		if (!is_series_active(w, now_ms))
+			restart_series(
+				share, v->failing.first_ms != 0 ? v->failing.first_ms : now_ms);
 		share->last_ms = max_i64(share->last_ms, v->failing.last_ms);
 		share->seats |= UINT32_C(1) << v->seat;
 	}
 	for (; v->share_ended > 0; v->share_ended--)
-		add(w, share, now_ms, true);
-	if (v->share_worked && goes_on(w, now_ms))
-		add(w, share, now_ms, false);
+		count_check(w, share, now_ms, true);
+	if (v->share_worked && is_series_active(w, now_ms))
+		count_check(w, share, now_ms, false);
 	v->share_worked = false;
 }
 
@@ -135,12 +149,13 @@ void failure_share_follow(struct watch *w, const struct evaluation *s)
 	struct failure_share *share = &watch_notes(w)->share;
 
 	if (has_alert(w) && share->first_ms == 0) /* the counts do not survive a restart */
-		restart(share, s->now_ms);
+		restart_series(share, s->now_ms);
 	if (w->down && w->slot[ALERT_DOWN].open && !has_alert(w) &&
 		s->now_ms - w->down_since_ms >= OUTAGE_INTERVALS * w->rule.interval_ms)
-		restart(share, 0);
-	if (packet_loss_seats(w, PACKET_LOSS_OPENS, s->now_ms) > 0 && !goes_on(w, s->now_ms))
-		restart(share, s->now_ms);
+		restart_series(share, 0);
+	if (packet_loss_seats(w, PACKET_LOSS_OPENS, s->now_ms) > 0 &&
+		!is_series_active(w, s->now_ms))
+		restart_series(share, s->now_ms);
 	for (int i = 0; i < w->n_voters; i++)
 		count_voter(w, &w->voter[i], s->now_ms);
 }
@@ -152,14 +167,14 @@ void failure_share_forget(struct watch *w, bool all)
 	for (int i = 0; all && i < w->n_voters; i++)
 		w->voter[i].lost_per_mille = 0;
 	if (all && watch_notes(w))
-		restart(&watch_notes(w)->share, 0);
+		restart_series(&watch_notes(w)->share, 0);
 }
 
 static struct failure_sum sum_at(const struct watch *w, int64_t now_ms)
 {
 	const struct failure_share *share = failure_share_of(w);
 
-	if (!goes_on(w, now_ms))
+	if (!is_series_active(w, now_ms))
 		return (struct failure_sum){0, 0};
 	struct failure_rule rule = ring_rule(w);
 	return failures_in(&share->ring, &rule, now_ms - share->first_ms);
@@ -178,7 +193,7 @@ bool failure_share_needs_notes(const struct watch *w, int64_t now_ms)
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].share_run > 0)
 			return true;
-	return goes_on(w, now_ms);
+	return is_series_active(w, now_ms);
 }
 
 /* ---- alerts */
@@ -187,7 +202,7 @@ struct alert_signal failure_share_signal(const struct watch *w, const struct eva
 {
 	const struct failure_share *share = failure_share_of(w);
 
-	if (!goes_on(w, s->now_ms))
+	if (!is_series_active(w, s->now_ms))
 		return (struct alert_signal){0};
 	int failed = sum_at(w, s->now_ms).failed, needed = failures_needed(w);
 	bool is_sustained = share->last_ms - share->first_ms >=
@@ -198,14 +213,14 @@ struct alert_signal failure_share_signal(const struct watch *w, const struct eva
 		.severity = (failed >= needed && is_sustained) || is_lossy ? SEVERITY_WARNING
 									   : SEVERITY_NONE,
 		.held = w->flapping || w->slot[ALERT_DOWN].open,
-		.clear = failed <= needed / CLEAR_PART && s->decision != DECISION_UNDETERMINED &&
+		.clear = failed <= needed / CLEAR_DIVISOR && s->decision != DECISION_UNDETERMINED &&
 			 packet_loss_seats(w, PACKET_LOSS_CLEARS, s->now_ms) == 0,
 		.clear_after_ms = clear_ms(w),
 	};
 }
 
 /* When V will have failed SHARE_STEADY_CHECKS scheduled checks in a row, if it goes on failing. */
-static int64_t steady_at(const struct watch *w, const struct watch_voter *v)
+static int64_t fails_steadily_at(const struct watch *w, const struct watch_voter *v)
 {
 	return v->failing.first_ms + (SHARE_STEADY_CHECKS - 1) * w->rule.interval_ms +
 	       w->rule.timeout_ms;
@@ -216,13 +231,13 @@ bool failure_share_explains(const struct watch *w, int64_t now_ms)
 {
 	bool any = false;
 
-	if (!has_alert(w) && sum_at(w, now_ms).failed < WANDERING_FAILURES)
+	if (!has_alert(w) && sum_at(w, now_ms).failed < INTERMITTENT_FAILURES)
 		return false;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct watch_voter *v = &w->voter[i];
 		if (v->last_counted.verdict != VERDICT_DOWN)
 			continue;
-		if (!failure_share_counts(&v->last_counted) || now_ms >= steady_at(w, v))
+		if (!failure_share_counts(&v->last_counted) || now_ms >= fails_steadily_at(w, v))
 			return false;
 		any = true;
 	}
@@ -233,11 +248,11 @@ void failure_share_next_at(const struct watch *w, int64_t now_ms, int64_t *next_
 {
 	const struct failure_share *share = failure_share_of(w);
 
-	if (!goes_on(w, now_ms))
+	if (!is_series_active(w, now_ms))
 		return;
 	struct failure_rule rule = ring_rule(w);
 	next_at(alert_next_at(&w->slot[ALERT_FAILURES], 0, clear_ms(w)), now_ms, next_ms);
-	if (sum_at(w, now_ms).failed < WANDERING_FAILURES && !has_alert(w))
+	if (sum_at(w, now_ms).failed < INTERMITTENT_FAILURES && !has_alert(w))
 		return;
 	next_at(share->last_ms + window_ms(w), now_ms, next_ms);
 	if (sum_at(w, now_ms).failed > 0)
@@ -245,5 +260,5 @@ void failure_share_next_at(const struct watch *w, int64_t now_ms, int64_t *next_
 			next_ms);
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].last_counted.verdict == VERDICT_DOWN)
-			next_at(steady_at(w, &w->voter[i]), now_ms, next_ms);
+			next_at(fails_steadily_at(w, &w->voter[i]), now_ms, next_ms);
 }

@@ -13,8 +13,8 @@ static void advance(struct failure_ring *ring, int64_t number)
 	int64_t steps = number - ring->newest;
 
 	for (int64_t i = 1; i <= steps && i <= FAILURE_BUCKETS; i++) {
-		int64_t place = (ring->newest + i) % FAILURE_BUCKETS;
-		ring->checks[place] = ring->failed[place] = 0;
+		int64_t index = (ring->newest + i) % FAILURE_BUCKETS;
+		ring->checks[index] = ring->failed[index] = 0;
 	}
 	if (steps > 0)
 		ring->newest = number;
@@ -24,20 +24,20 @@ void failures_add(
 	struct failure_ring *ring, const struct failure_rule *rule, int64_t elapsed_ms, bool failed)
 {
 	advance(ring, elapsed_ms / bucket_ms(rule));
-	int64_t place = ring->newest % FAILURE_BUCKETS;
-	ring->checks[place]++;
-	ring->failed[place] = (uint16_t)(ring->failed[place] + failed);
+	int64_t index = ring->newest % FAILURE_BUCKETS;
+	ring->checks[index]++;
+	ring->failed[index] = (uint16_t)(ring->failed[index] + failed);
 	ring->last_failed = failed;
 }
 
 void failures_take_back(struct failure_ring *ring)
 {
-	int64_t place = ring->newest % FAILURE_BUCKETS;
+	int64_t index = ring->newest % FAILURE_BUCKETS;
 
 	if (!ring->last_failed)
 		return;
-	ring->checks[place]--;
-	ring->failed[place]--;
+	ring->checks[index]--;
+	ring->failed[index]--;
 	ring->last_failed = false;
 }
 
@@ -62,14 +62,14 @@ int64_t failures_next_ms(const struct failure_rule *rule, int64_t elapsed_ms)
 	return (elapsed_ms / bucket_ms(rule) + 1) * bucket_ms(rule);
 }
 
-static bool crosses(const struct failure_sum *sum, double percent)
+static bool reaches_percent(const struct failure_sum *sum, double percent)
 {
 	return percent >= 0 && sum->failed > 0 && 100.0 * sum->failed >= percent * sum->checks;
 }
 
 enum severity failures_severity(const struct failure_rule *rule, const struct failure_sum *sum)
 {
-	if (crosses(sum, rule->critical))
+	if (reaches_percent(sum, rule->critical))
 		return SEVERITY_CRITICAL;
-	return crosses(sum, rule->warning) ? SEVERITY_WARNING : SEVERITY_NONE;
+	return reaches_percent(sum, rule->warning) ? SEVERITY_WARNING : SEVERITY_NONE;
 }

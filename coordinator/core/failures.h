@@ -8,7 +8,7 @@
  * make a third of all checks of three probes fail. Instead, each voter's own rate crosses the
  * thresholds or does not, and q seats are needed for a severity, as for any other threshold (see
  * failures_apply() in trends.c). A voter with fewer than FAILURE_SAMPLES_MIN checks in the window
- * has no opinion.
+ * counts as silent.
  */
 #ifndef QUORATE_CORE_FAILURES_H
 #define QUORATE_CORE_FAILURES_H
@@ -19,6 +19,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* More buckets would move the window more smoothly, at four bytes each for every voter. */
 #define FAILURE_BUCKETS 20
 
 struct failure_rule {

@@ -18,7 +18,10 @@ static enum outage_phase phase_of(const struct watch *w, int64_t now_ms)
 	return w->slot[ALERT_FLAPPING].open && !delayed ? OUTAGE_DOWN : OUTAGE_HELD;
 }
 
-/* The wait is limited, since probes that stay silent must not hide an outage. */
+/*
+ * Whether restored alerts still wait for votes after a restart. The wait is limited, since silent
+ * probes must not hide an outage.
+ */
 static bool awaits_votes(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
 	int64_t limit_ms = w->rule.undetermined_after_ms;
@@ -39,7 +42,7 @@ static bool is_certificate_unsupported(const struct watch *w, int64_t now_ms)
 		       watch_reason(w, ALERT_DOWN, now_ms) == REASON_TLS_EXPIRED);
 }
 
-static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
+static unsigned unsupported_kinds(const struct watch *w, int64_t now_ms)
 {
 	unsigned kinds = is_certificate_unsupported(w, now_ms) ? 1U << ALERT_CERTIFICATE : 0;
 
@@ -55,7 +58,7 @@ static unsigned damped_kinds(const struct watch *w, int64_t now_ms)
 	return kinds;
 }
 
-static unsigned overstated_kinds(const struct watch *w)
+static unsigned damped_severity_kinds(const struct watch *w)
 {
 	unsigned kinds = 0;
 
@@ -95,8 +98,11 @@ enum alert_kind outage_carrier(const struct watch *w)
 	return w->down && w->slot[ALERT_FLAPPING].open ? ALERT_FLAPPING : ALERT_UNDETERMINED;
 }
 
-/* Each outage is two changes in one of the lists. */
-static bool is_up_after_several(const struct watch *w)
+/*
+ * Whether the monitor is up after at least two recent outages. Each outage adds two changes, either
+ * to the list for flapping or to that of brief outages.
+ */
+static bool is_up_after_relapse(const struct watch *w)
 {
 	const struct rare_notes *rare = watch_rare_notes(w);
 	int changes = 0;
@@ -107,8 +113,12 @@ static bool is_up_after_several(const struct watch *w)
 	return !w->down && changes > 2;
 }
 
-/* A suspicion ends with each run that looks like a whole outage, but only its start survives a restart. */
-static int64_t suspected_at(const struct watch *w)
+/*
+ * Since when a partial outage is suspected: the start of the suspicion or of the series of down
+ * votes, whichever is earlier. The former is reset by each run that looks like a total outage, and
+ * the latter by a restart.
+ */
+static int64_t partial_suspected_since(const struct watch *w)
 {
 	int64_t since_ms = partial_of(w)->since_ms,
 		series_ms = watch_timing(w)->clock.series_from_ms;
@@ -120,19 +130,19 @@ static int64_t suspected_at(const struct watch *w)
 
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
-	const struct worsening *n = &watch_timing(w)->worsening;
-	bool several = is_up_after_several(w);
-	int reason = partial_is_carrier(w) ? partial_of(w)->reason : (int)n->reason;
+	const struct worsening *worsening = &watch_timing(w)->worsening;
+	bool has_relapsed = is_up_after_relapse(w);
+	int reason = partial_is_carrier(w) ? partial_of(w)->reason : (int)worsening->reason;
 	struct outage o = {.phase = phase_of(w, now_ms),
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
-		.damped = damped_kinds(w, now_ms),
-		.overstated = overstated_kinds(w),
+		.damped = unsupported_kinds(w, now_ms),
+		.overstated = damped_severity_kinds(w),
 		.is_target_fault = is_target_fault(w),
 		.has_expired = watch_certificate(w)->is_expired,
 		.flapping = w->slot[ALERT_FLAPPING].open,
-		.relapsed_at_ms = several ? w->down_since_ms : 0,
-		.recovered_at_ms = several ? w->up_since_ms : 0,
+		.relapsed_at_ms = has_relapsed ? w->down_since_ms : 0,
+		.recovered_at_ms = has_relapsed ? w->up_since_ms : 0,
 		.is_watched = true,
 		.has_votes = w->has_votes,
 		.is_offline = is_offline(w),
@@ -141,11 +151,11 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.is_failing = w->down || w->slot[ALERT_DOWN].open ||
 			      w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL ||
 			      outage_clock_read(w).failing_at_ms != 0,
-		.blocked = n->is_blocked,
+		.blocked = worsening->is_blocked,
 		.reason = reason != REASON_OK ? reason_code((enum reason)reason) : NULL,
 		.break_ms = outage_clock_break_ms(w),
 		.is_partial = partial_goes_on(w),
-		.suspected_at_ms = suspected_at(w),
+		.suspected_at_ms = partial_suspected_since(w),
 		.partial_at_ms = outage_clock_partial_at(w),
 		.clock_of_votes = outage_clock_read(w),
 		.total_due_at_ms = partial_total_due_at(w),
@@ -163,7 +173,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 	return o;
 }
 
-/* The gauges `failing` and `partial` are full at the same level, so the fuller one stands for both. */
+/* The gauges `failing` and `partial` are full at the same level, so the fuller one is used. */
 void outage_set_carrier(struct outage *o, enum alert_kind kind)
 {
 	o->view = kind;
@@ -191,7 +201,10 @@ bool outage_has_added_up(const struct outage *o, int64_t wait_ms, int64_t now_ms
 	       outage_clock_full_at(o->clock, wait_ms) <= now_ms;
 }
 
-/* A full clock is emptied when its alert closes, so this uses the time in which it would have drained. */
+/*
+ * A full clock is emptied when its alert closes, so this uses the time in which it would have
+ * drained.
+ */
 bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms)
 {
 	int64_t up_ms = now_ms - o->recovered_at_ms;
@@ -202,7 +215,7 @@ bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms)
 	       up_ms < CERTAIN_DRAIN * wait_ms && up_ms < DOWNTIME_WINDOW_MS;
 }
 
-static bool is_outage(enum alert_kind kind)
+static bool is_outage_kind(enum alert_kind kind)
 {
 	return alert_traits(kind)->relation == RELATION_OUTAGE;
 }
@@ -214,7 +227,8 @@ static bool carries_partial(const struct outage *o, enum alert_kind kind)
 
 bool outage_may_be_carried_by(enum alert_kind kind)
 {
-	return is_outage(kind) || alert_traits(kind)->replaced_by_down || kind == ALERT_FAILURES;
+	return is_outage_kind(kind) || alert_traits(kind)->replaced_by_down ||
+	       kind == ALERT_FAILURES;
 }
 
 bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind)
@@ -225,7 +239,8 @@ bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind)
 bool outage_absorbs(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
 	return o->view == ALERT_FAILURES && kind != ALERT_FAILURES &&
-	       outage_may_be_carried_by(kind) && (is_outage(kind) || shown == SEVERITY_CRITICAL);
+	       outage_may_be_carried_by(kind) &&
+	       (is_outage_kind(kind) || shown == SEVERITY_CRITICAL);
 }
 
 bool outage_displaces(const struct outage *o, enum alert_kind kind)
@@ -244,13 +259,13 @@ bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum sev
 		return kind == ALERT_FAILURES;
 	if (alert_traits(kind)->stands_for_down)
 		return o->phase == OUTAGE_DOWN;
-	return is_outage(kind) || (kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL &&
-					  o->view != ALERT_FLAPPING);
+	return is_outage_kind(kind) || (kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL &&
+					       o->view != ALERT_FLAPPING);
 }
 
 bool outage_stands_in(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
-	return o->has_wake_after && !is_outage(kind) && outage_is_carried_by(o, kind, shown);
+	return o->has_wake_after && !is_outage_kind(kind) && outage_is_carried_by(o, kind, shown);
 }
 
 unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, enum severity shown)
@@ -270,13 +285,13 @@ unsigned outage_kinds(const struct outage *o, enum alert_kind kind)
 
 enum severity outage_severity(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
-	return is_outage(kind) && o->severity > shown ? o->severity : shown;
+	return is_outage_kind(kind) && o->severity > shown ? o->severity : shown;
 }
 
 bool outage_supports(const struct outage *o, enum alert_kind kind)
 {
 	return !o->unconfirmed && !(o->damped & 1U << kind) &&
-	       !(is_outage(kind) && o->phase == OUTAGE_ENDING);
+	       !(is_outage_kind(kind) && o->phase == OUTAGE_ENDING);
 }
 
 bool outage_suspends(const struct outage *o, enum alert_kind kind)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Instants before the start of this machine are negative, so 0 ("none") must not be compared with them. */
+/* Times before the boot of this machine are negative, so 0 ("none") needs a separate test. */
 #include "coordinator/core/outage_clock.h"
 
 #include "coordinator/core/dispute.h"
@@ -14,29 +14,33 @@ static bool is_after(int64_t at_ms, int64_t other_ms)
 	return at_ms != 0 && (other_ms == 0 || at_ms > other_ms);
 }
 
-static int64_t newer(int64_t a_ms, int64_t b_ms)
+static int64_t latest_time(int64_t a_ms, int64_t b_ms)
 {
 	return is_after(a_ms, b_ms) ? a_ms : b_ms;
 }
 
 /* ---- one gauge */
 
-static int64_t left_ms(const struct outage_gauge *g, int drain, int64_t at_ms)
+static int64_t drained_level_ms(const struct outage_gauge *g, int drain, int64_t at_ms)
 {
 	return g->level_ms == 0 ? 0
 				: g->level_ms - min_i64(g->level_ms, (at_ms - g->until_ms) / drain);
 }
 
-static int64_t zero_at(const struct outage_gauge *g, int drain)
+/* When a continuous outage would have begun to reach the level of G; 0: G is draining. */
+static int64_t effective_start(const struct outage_gauge *g, int drain)
 {
 	if (g->from_ms == 0)
 		return 0;
-	int64_t at_ms = g->from_ms - left_ms(g, drain, g->from_ms);
+	int64_t at_ms = g->from_ms - drained_level_ms(g, drain, g->from_ms);
 	return at_ms != 0 ? at_ms : -1;
 }
 
-/* SINCE_MS is what the checks show. Late results can move it back, but not into the previous filling. */
-static void fill(struct outage_gauge *g, int64_t since_ms, int64_t now_ms)
+/*
+ * SINCE_MS is the start of the failure according to the checks. Late results can move the start
+ * back, but not before the time at which G last stopped filling.
+ */
+static void start_filling(struct outage_gauge *g, int64_t since_ms, int64_t now_ms)
 {
 	if (!is_after(since_ms, g->until_ms))
 		since_ms = now_ms;
@@ -44,12 +48,13 @@ static void fill(struct outage_gauge *g, int64_t since_ms, int64_t now_ms)
 		g->from_ms = since_ms;
 }
 
-static void stop(struct outage_gauge *g, int drain, int64_t at_ms)
+static void stop_filling(struct outage_gauge *g, int drain, int64_t at_ms)
 {
 	if (g->from_ms == 0)
 		return;
-	at_ms = newer(at_ms, g->from_ms);
-	*g = (struct outage_gauge){.until_ms = at_ms, .level_ms = at_ms - zero_at(g, drain)};
+	at_ms = latest_time(at_ms, g->from_ms);
+	*g = (struct outage_gauge){
+		.until_ms = at_ms, .level_ms = at_ms - effective_start(g, drain)};
 }
 
 /* ---- reading */
@@ -59,18 +64,23 @@ int64_t outage_clock_worked_at(const struct watch *w)
 	int64_t at_ms = partial_of(w)->worked_at_ms;
 
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
-		at_ms = v->excluded == EXCLUDED_NOT ? newer(v->working.last_ms, at_ms) : at_ms;
+		at_ms = v->excluded == EXCLUDED_NOT ? latest_time(v->working.last_ms, at_ms)
+						    : at_ms;
 	return at_ms;
 }
 
-/* A success need not stop the gauges. After one, the outage is total from the newest run (partial.h). */
-static int64_t total_at(const struct watch *w, int64_t from_ms)
+/*
+ * Since when all checks have failed; 0: the outage is not total. A single success need not stop the
+ * gauges, so after one this is the start of the newest run (partial.h).
+ */
+static int64_t total_outage_since(const struct watch *w, int64_t from_ms)
 {
-	if (from_ms == 0 || watch_timing(w)->worsening.is_blocked || partial_of(w)->by_chance > 0)
+	if (from_ms == 0 || watch_timing(w)->worsening.is_blocked ||
+		partial_of(w)->chance_failures_left > 0)
 		return 0;
 	int64_t worked_ms = outage_clock_worked_at(w), run_ms = 0;
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
-		run_ms = v->is_in_run ? newer(v->changed_at_ms, run_ms) : run_ms;
+		run_ms = v->is_in_run ? latest_time(v->changed_at_ms, run_ms) : run_ms;
 	if (is_after(partial_of(w)->resumed_at_ms, worked_ms)) /* the runs are not stored */
 		run_ms = worked_ms + 1;
 	return is_after(from_ms, worked_ms) ? from_ms : is_after(run_ms, worked_ms) ? run_ms : 0;
@@ -80,13 +90,14 @@ struct outage_reading outage_clock_read(const struct watch *w)
 {
 	const struct outage_clock *c = &watch_timing(w)->clock;
 
-	return (struct outage_reading){zero_at(&c->failing, FAILING_DRAIN),
-		zero_at(&c->certain, CERTAIN_DRAIN), total_at(w, c->failing.from_ms)};
+	return (struct outage_reading){effective_start(&c->failing, FAILING_DRAIN),
+		effective_start(&c->certain, CERTAIN_DRAIN),
+		total_outage_since(w, c->failing.from_ms)};
 }
 
 int64_t outage_clock_partial_at(const struct watch *w)
 {
-	return zero_at(&watch_timing(w)->clock.partial, FAILING_DRAIN);
+	return effective_start(&watch_timing(w)->clock.partial, FAILING_DRAIN);
 }
 
 int64_t outage_clock_long_wait_ms(int64_t wait_ms)
@@ -106,11 +117,15 @@ bool outage_clock_is_empty(const struct watch *w, int64_t now_ms)
 {
 	const struct outage_clock *c = &watch_timing(w)->clock;
 
-	return c->failing.from_ms == 0 && left_ms(&c->failing, FAILING_DRAIN, now_ms) == 0 &&
-	       left_ms(&c->certain, CERTAIN_DRAIN, now_ms) == 0;
+	return c->failing.from_ms == 0 &&
+	       drained_level_ms(&c->failing, FAILING_DRAIN, now_ms) == 0 &&
+	       drained_level_ms(&c->certain, CERTAIN_DRAIN, now_ms) == 0;
 }
 
-/* Samples are no votes, so a recovery between two failed votes does not stop the clock. It only begins another run (partial.h). */
+/*
+ * Whether a sample succeeded between two down votes. Samples do not vote, so that does not stop the
+ * clock. It only begins another run (partial.h).
+ */
 static bool has_sampled_break(const struct watch *w)
 {
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
@@ -156,8 +171,11 @@ static bool is_overruled(const struct watch *w)
 	return w->rule.opinions == OPINIONS_DECIDE && w->opinions && w->opinions->overruled;
 }
 
-/* A voter that has just failed itself is poor evidence that the target works: that is how an overload looks. */
-static bool is_witness(const struct watch *w, const struct watch_voter *v)
+/*
+ * Whether a success of V can dispute an outage. It cannot if V has failed recently, because an
+ * overloaded target gives such mixed results.
+ */
+static bool can_dispute(const struct watch *w, const struct watch_voter *v)
 {
 	return v->failing.last_ms == 0 ||
 	       v->scheduled.started_at_ms - v->failing.last_ms > 2 * watch_fresh_ms(&w->rule);
@@ -173,16 +191,20 @@ static bool has_target_fault(const struct watch *w, const struct evaluation *s)
 	return false;
 }
 
+/* Whether no seat disputes the outage. A target error cannot be disputed. */
 static bool is_certain(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
 		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, false) &&
-			is_witness(w, &w->voter[i]))
+			can_dispute(w, &w->voter[i]))
 			return w->rule.dispute_ms == 0 || has_target_fault(w, s);
 	return true;
 }
 
-/* Without a quorum, the outage begins when the last voting seat fails, unless a seat has reached the target since. */
+/*
+ * Without a quorum, the outage begins when the last voting seat fails, unless a seat has reached
+ * the target since.
+ */
 static int64_t failing_since(const struct watch *w, const struct evaluation *s)
 {
 	int64_t since_ms = w->onset_ms;
@@ -191,19 +213,19 @@ static int64_t failing_since(const struct watch *w, const struct evaluation *s)
 		return w->down_since_ms;
 	for (int i = 0; w->onset_ms == 0 && i < w->n_voters; i++)
 		if (evaluation_says(s, i, true))
-			since_ms = newer(w->voter[i].failing.first_ms, since_ms);
+			since_ms = latest_time(w->voter[i].failing.first_ms, since_ms);
 	if (w->onset_ms == 0 && !is_after(since_ms, watch_timing(w)->clock.reached_at_ms))
 		return s->now_ms;
 	return outage_times_limit(w, since_ms);
 }
 
-static void note_checks(const struct watch *w, struct outage_clock *c)
+static void record_newest_checks(const struct watch *w, struct outage_clock *c)
 {
 	for (int i = 0; i < w->n_voters; i++) {
 		if (w->voter[i].excluded != EXCLUDED_NOT)
 			continue;
-		c->failed_at_ms = newer(w->voter[i].failing.last_ms, c->failed_at_ms);
-		c->reached_at_ms = newer(w->voter[i].working.last_ms, c->reached_at_ms);
+		c->failed_at_ms = latest_time(w->voter[i].failing.last_ms, c->failed_at_ms);
+		c->reached_at_ms = latest_time(w->voter[i].working.last_ms, c->reached_at_ms);
 	}
 }
 
@@ -213,21 +235,23 @@ static int64_t failed_until(const struct watch *w, const struct outage_clock *c,
 	return c->failed_at_ms == 0 ? 0 : min_i64(now_ms, c->failed_at_ms + w->rule.interval_ms);
 }
 
-static void follow_failure(
-	const struct watch *w, const struct evaluation *s, struct outage_clock *c)
+static void fill_gauges(const struct watch *w, const struct evaluation *s, struct outage_clock *c)
 {
 	bool begins = c->failing.from_ms == 0, is_unanimous = s->working == 0;
 
-	fill(&c->failing, failing_since(w, s), s->now_ms);
+	start_filling(&c->failing, failing_since(w, s), s->now_ms);
 	if (!is_certain(w, s))
-		stop(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
+		stop_filling(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
 	else if ((begins && !is_unanimous) || !is_after(c->reached_at_ms, c->failing.from_ms))
-		fill(&c->certain, c->failing.from_ms, s->now_ms);
+		start_filling(&c->certain, c->failing.from_ms, s->now_ms);
 	else
-		fill(&c->certain, s->now_ms, s->now_ms);
+		start_filling(&c->certain, s->now_ms, s->now_ms);
 }
 
-/* After a start or an edit, missing votes stop no clock. Nor does the success of a seat that may have disputed the outage before. */
+/*
+ * Whether the gauges keep filling because votes are still missing after a start or an edit. The
+ * success of a seat that may have disputed the outage before does not stop them either.
+ */
 static bool awaits_votes(const struct watch *w, const struct evaluation *s)
 {
 	return w->state == STATE_PENDING && s->decision == DECISION_UNDETERMINED &&
@@ -247,16 +271,16 @@ void outage_clock_follow(struct watch *w, const struct evaluation *s)
 	}
 	if (!fails && !w->down && c->failing.from_ms == 0)
 		return;
-	note_checks(w, c);
+	record_newest_checks(w, c);
 	if (is_overruled(w)) {
 		c->failing = c->certain = (struct outage_gauge){.until_ms = s->now_ms};
 	} else if (fails) {
-		follow_failure(w, s, c);
+		fill_gauges(w, s, c);
 	} else if (w->down && !w->has_votes) {
-		fill(&c->failing, s->now_ms, s->now_ms);
+		start_filling(&c->failing, s->now_ms, s->now_ms);
 	} else if (!awaits_votes(w, s)) {
-		stop(&c->failing, FAILING_DRAIN, failed_until(w, c, s->now_ms));
-		stop(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
+		stop_filling(&c->failing, FAILING_DRAIN, failed_until(w, c, s->now_ms));
+		stop_filling(&c->certain, CERTAIN_DRAIN, failed_until(w, c, s->now_ms));
 	}
 }
 
@@ -265,22 +289,22 @@ void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms)
 	struct outage_gauge *g = &watch_notes(w)->timing.clock.partial;
 
 	if (fills)
-		fill(g, now_ms, now_ms);
+		start_filling(g, now_ms, now_ms);
 	else
-		stop(g, FAILING_DRAIN, now_ms);
+		stop_filling(g, FAILING_DRAIN, now_ms);
 }
 
 /* ---- emptying */
 
-/* Status pages ignore mutes and read the clock, so it runs during one. */
-void outage_clock_attend(struct watch *w, bool is_muted, bool owes_waking)
+/* The clock keeps running during a mute, because status pages read it and ignore mutes. */
+void outage_clock_attend(struct watch *w, bool is_muted, bool has_pending_page)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 
 	if (c->is_muted && !is_muted)
 		c->failing.level_ms = c->certain.level_ms = 0;
 	c->is_muted = is_muted;
-	c->owes_waking = owes_waking;
+	c->has_pending_page = has_pending_page;
 }
 
 int64_t outage_clock_over_at(const struct watch *w)
@@ -292,7 +316,7 @@ int64_t outage_clock_over_at(const struct watch *w)
 	return c->failing.until_ms + (c->was_unsteady ? w->wake.after_ms : 0);
 }
 
-/* The limits keep hours of failures that were never confirmed from counting for hours more. */
+/* The levels are capped, so that hours of unconfirmed failures do not take hours to drain. */
 void outage_clock_settle(struct watch *w, int64_t now_ms)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
@@ -301,8 +325,8 @@ void outage_clock_settle(struct watch *w, int64_t now_ms)
 		(w->slot[ALERT_FLAPPING].open && now_ms < outage_clock_over_at(w)) ||
 		w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
 		return;
-	/* An outage that has begun since, or that has yet to wake somebody, keeps its level. */
-	c->was_full &= c->failing.from_ms == 0 && !c->owes_waking;
+	/* Keep the levels if a new outage has begun, or if the page is still pending. */
+	c->was_full &= c->failing.from_ms == 0 && !c->has_pending_page;
 	c->failing.level_ms = c->was_full ? 0 : min_i64(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
 	c->certain.level_ms =
 		c->was_full ? 0 : min_i64(c->certain.level_ms, outage_clock_wait_ms(w));

@@ -1,18 +1,36 @@
 // SPDX-License-Identifier: MIT
 /*
- * Measures how long a monitor has failed. Pure. The clock reads only checks, so no change of an alert, edit or stall resets it.
- * The waits of a dispute, of a critical `undetermined` alert and of wake_after all read it.
+ * Measures how long a monitor has failed. Pure.
  *
- *   gauge     fills while, of the seats that vote now            drains otherwise   is full after
- *   --------  -------------------------------------------------  -----------------  -------------
- *   failing   q fail, or all, or by default more than half       as fast            4 x the wait
- *   certain   the same, and none disputes it (see is_certain())  4 times slower     the wait
- *   partial   q fail some of their checks (see partial.h)        as fast            4 x the wait
+ * PROBLEM. An outage pages when it has lasted for wake_after. A plain timer would start again at
+ * each brief recovery, so a crash loop would never page. A timer that belongs to an alert would
+ * also be reset by a change of the alert, an edit or a stall.
  *
- * A wait is over when one gauge is full. The gauges do not add up: a brief outage next to two broken paths stays brief. Until its
- * recovery is confirmed, an outage also goes on without any vote, and while one seat sees an error that no path can cause.
- * A clock that has been full is emptied when its outage is over, but not while the wake-up for it is still owed. The end of a mute
- * removes the outages that have ended before it.
+ * METHOD. Three leaky buckets, called gauges, depend only on the checks. Each gains a second per
+ * second while its condition holds, and drains otherwise. A wait is over when one gauge is full.
+ * The waits of wake_after, of a dispute and of a critical `undetermined` alert all use this clock.
+ *
+ *   gauge    fills while, of the seats that vote now            drains          is full after
+ *   -------  -------------------------------------------------  --------------  -------------
+ *   failing  a quorum fails, or all, or by default a majority   as fast         4 x the wait
+ *   certain  the same, and none disputes it (see is_certain())  4 times slower  the wait
+ *   partial  a quorum fails some of its checks (see partial.h)  as fast         4 x the wait
+ *
+ * EXAMPLE. wake_after is 2 minutes. The times are those at which the votes change.
+ *
+ *         failing  certain
+ *   0:00      0 s      0 s  All seats fail.
+ *   1:00     60 s     60 s  The target recovers.
+ *   1:40     20 s     50 s  All seats fail again. The gauges have lost 40 s and 10 s.
+ *   2:50     90 s    120 s  `certain` is full. The outage pages after a recheck (recheck.h).
+ *
+ * If two seats time out from 0:00 on while the third reaches the target, only `failing` fills, and
+ * the outage pages at 8:00.
+ *
+ * The gauges are not added together, so a brief outage next to two broken paths stays brief. Until
+ * its recovery is confirmed, an outage also continues while no seat votes, and while one seat sees
+ * a target error (dispute.h). A clock that has been full is emptied when its outage is over, unless
+ * the page for it is still pending. The end of a mute discards the outages that ended before it.
  */
 #ifndef QUORATE_CORE_OUTAGE_CLOCK_H
 #define QUORATE_CORE_OUTAGE_CLOCK_H
@@ -22,33 +40,44 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Two broken paths often overlap for some minutes, so a disputed outage waits longer. */
+/*
+ * Two broken paths often overlap for some minutes, so a disputed outage waits four times as long,
+ * but at most ten minutes longer. A longer wait would avoid more false pages, and delay true ones:
+ * guarantee 2 in docs/waking.md allows 10 minutes, of which this takes 8.
+ */
 #define DISPUTED_WAKE_TIMES   4
 #define DISPUTED_EXTRA_MAX_MS (10 * MINUTE_MS)
 
-/* A gauge drains so many times slower than it fills. */
+/*
+ * A gauge drains this many times slower than it fills. So disputed failures add up if they take
+ * more than half of the time, and certain ones if they take more than a fifth. A slower drain would
+ * also add up unrelated restarts.
+ */
 #define FAILING_DRAIN 1
 #define CERTAIN_DRAIN 4
 
 struct outage_gauge {
-	int64_t from_ms;            /* since when it fills; 0: it drains */
-	int64_t until_ms, level_ms; /* the end of the previous filling, and the level then */
+	int64_t from_ms;            /* when the gauge began to fill; 0: it is draining */
+	int64_t until_ms, level_ms; /* when it last stopped filling, and its level then */
 };
 
-/* It is kept in the notes of a watch. An instant of 0 means none. */
+/* Part of struct watch_notes. A time of 0 means none. */
 struct outage_clock {
 	struct outage_gauge failing, certain, partial;
 	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
-	int64_t series_from_ms, series_until_ms; /* of failed votes without a long pause */
+	/* The newest series of down votes without a gap longer than PARTIAL_UNBROKEN_MS. */
+	int64_t series_from_ms, series_until_ms;
 	bool was_full;
-	bool was_unsteady;          /* when it became full */
-	bool is_muted, owes_waking; /* see outage_clock_attend() */
+	/* outage_clock_is_unsteady() applied when the clock became full. */
+	bool was_unsteady;
+	bool is_muted, has_pending_page; /* see outage_clock_attend() */
 };
 
-/* For each gauge that fills, when an unbroken outage would have begun to reach its level; otherwise 0. */
+/* The effective start of each gauge that is filling, which is now minus its level; otherwise 0. */
 struct outage_reading {
 	int64_t failing_at_ms, certain_at_ms;
-	int64_t total_at_ms; /* since when every check and sample has failed; a ban does not count */
+	/* Since when every check and sample has failed; a ban does not count. */
+	int64_t total_at_ms;
 };
 
 struct evaluation;
@@ -60,29 +89,38 @@ int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
 /* The start of the newest successful check or sample, or 0. partial_resume() counts as one. */
 int64_t outage_clock_worked_at(const struct watch *w);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
-/* For how long the monitor had worked before the present failure; 0: it had not failed before; 1: too briefly for a vote. */
+/*
+ * How long the monitor had worked before the current failure. 0: it had not failed before. 1: only
+ * a sample saw it work.
+ */
 int64_t outage_clock_break_ms(const struct watch *w);
 /* Whether failures that are BREAK_MS apart are one unsteady failure, such as a crash loop. */
 bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms);
-/* Precedes an evaluation. OWES_WAKING: a wake-up is planned for the outage, but no attempt has begun. W must have notes. */
-void outage_clock_attend(struct watch *w, bool is_muted, bool owes_waking);
+/*
+ * Passes the state of the notifications to the clock. Call before an evaluation. HAS_PENDING_PAGE:
+ * a page is planned for the outage, but no delivery has begun. W must have notes.
+ */
+void outage_clock_attend(struct watch *w, bool is_muted, bool has_pending_page);
 
 /* ---- for the core */
 
 /* The wait of W itself: wake_after, or alert.after if that is longer. */
 int64_t outage_clock_wait_ms(const struct watch *w);
-/* Whether an alert may report the outage of W: its wait has ended at AT_MS (see recheck_await()), or it joins a wake-up. */
+/*
+ * Whether an alert may report the outage of W: its wait has ended at AT_MS (see recheck_await()),
+ * or it joins a page for its host.
+ */
 bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
 /* The level at which the gauges `failing` and `partial` are full. */
 int64_t outage_clock_long_wait_ms(int64_t wait_ms);
-/* The reading of the gauge `partial`, even if the failures are too few for an outage. */
+/* The effective start of the gauge `partial`, whatever the phase is; 0: it is not filling. */
 int64_t outage_clock_partial_at(const struct watch *w);
 void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms);
-/* In each evaluation, after outage_times_follow(). */
+/* Updates `failing` and `certain`. Call in each evaluation, after outage_times_follow(). */
 void outage_clock_follow(struct watch *w, const struct evaluation *s);
-/* After an alert may have closed. */
+/* Empties or limits the gauges if the outage is over. Call after an alert may have closed. */
 void outage_clock_settle(struct watch *w, int64_t now_ms);
-/* When the outage of a flapping monitor that works is over; INT64_MAX: when its alert closes. */
+/* When the outage of a flapping monitor that is up again ends; INT64_MAX: when its alert closes. */
 int64_t outage_clock_over_at(const struct watch *w);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Instants before the start of this machine are negative, so 0 ("none") must not be compared with them. */
+/* Times before the boot of this machine are negative, so 0 ("none") needs a separate test. */
 #include "coordinator/core/outage_times.h"
 
 #include "coordinator/core/second_opinion.h"
@@ -8,7 +8,8 @@
 
 #define NEVER INT64_MAX
 
-static int64_t or_earliest(int64_t at_ms)
+/* Maps 0 ("none") to a time before all others, for comparisons. */
+static int64_t time_or_earliest(int64_t at_ms)
 {
 	return at_ms != 0 ? at_ms : -NEVER;
 }
@@ -20,8 +21,11 @@ static bool is_between(int64_t at_ms, int64_t from_ms, int64_t to_ms)
 	return at_ms != 0 && at_ms > from_ms && at_ms < to_ms;
 }
 
-/* Whether two checks with the same outcome belong to one streak. OTHER is the streak of the other outcome. */
-static bool adjoin(
+/*
+ * Whether two checks with the same outcome belong to one streak. OTHER is the streak of the other
+ * outcome.
+ */
+static bool is_same_streak(
 	const struct watch *w, const struct streak *other, int64_t from_ms, int64_t to_ms)
 {
 	return to_ms - from_ms <= watch_fresh_ms(&w->rule) &&
@@ -38,21 +42,24 @@ void outage_times_take(const struct watch *w, struct watch_voter *v, const struc
 
 	if (vote->verdict < VERDICT_UP || vote->verdict > VERDICT_DOWN)
 		return;
-	if (at_ms > or_earliest(own->last_ms)) {
-		if (own->last_ms == 0 || !adjoin(w, other, own->last_ms, at_ms))
+	if (at_ms > time_or_earliest(own->last_ms)) {
+		if (own->last_ms == 0 || !is_same_streak(w, other, own->last_ms, at_ms))
 			own->first_ms = at_ms;
 		own->last_ms = at_ms;
-	} else if (at_ms < own->first_ms && adjoin(w, other, at_ms, own->first_ms)) {
+	} else if (at_ms < own->first_ms && is_same_streak(w, other, at_ms, own->first_ms)) {
 		own->first_ms = at_ms;
 	}
+	/* VOTE splits the other streak, of which only the last check is known to be later. */
 	if (is_between(at_ms, other->first_ms, other->last_ms))
-		other->first_ms =
-			other->last_ms; /* only that check is known to be after the break */
+		other->first_ms = other->last_ms;
 }
 
 enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote, int64_t now_ms)
 {
-	/* A confirmation may have caused the status 429, which confirm_pace.c can judge only at the time. */
+	/*
+	 * A confirmation may have caused the status 429, which confirm_pace.c can judge only at the
+	 * time.
+	 */
 	if (vote->revision != w->rule.revision || vote_is_throttled(vote))
 		return VERDICT_NONE;
 	return (enum verdict)watch_admit(w, vote, now_ms).verdict;
@@ -68,20 +75,23 @@ void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vo
 	outage_times_take(w, &w->voter[i], &taken);
 }
 
-static bool fails(const struct watch_voter *v)
+static bool last_check_failed(const struct watch_voter *v)
 {
-	return or_earliest(v->failing.last_ms) > or_earliest(v->working.last_ms);
+	return time_or_earliest(v->failing.last_ms) > time_or_earliest(v->working.last_ms);
 }
 
-static bool works(const struct watch_voter *v)
+static bool last_check_succeeded(const struct watch_voter *v)
 {
-	return or_earliest(v->working.last_ms) > or_earliest(v->failing.last_ms);
+	return time_or_earliest(v->working.last_ms) > time_or_earliest(v->failing.last_ms);
 }
 
 /* ---- seats */
 
-/* The lowest of the voters' VALUES such that the voters up to it make SEATS seats; NEVER: there is none. */
-static int64_t reached_at(const struct watch *w, const int64_t *values, int seats)
+/*
+ * The lowest limit for which the voters with VALUES up to that limit fill SEATS seats; NEVER: there
+ * is none.
+ */
+static int64_t lowest_for_seats(const struct watch *w, const int64_t *values, int seats)
 {
 	const struct quorum_view view = {0};
 	struct ballot ballots[VOTERS_MAX];
@@ -102,34 +112,38 @@ static int64_t reached_at(const struct watch *w, const int64_t *values, int seat
 	return lowest;
 }
 
-/* The latest instant at which q seats had a failure still ahead; -NEVER: they have had none. */
-static int64_t failed_until(const struct watch *w)
+/* The latest time at or after which a quorum of seats had a failed check; -NEVER: none. */
+static int64_t quorum_failed_until(const struct watch *w)
 {
 	int64_t negated[VOTERS_MAX];
 
 	for (int i = 0; i < w->n_voters; i++)
-		negated[i] = -or_earliest(w->voter[i].failing.last_ms);
-	return max_i64(-reached_at(w, negated, w->rule.quorum.down), or_earliest(w->failed_at_ms));
+		negated[i] = -time_or_earliest(w->voter[i].failing.last_ms);
+	return max_i64(-lowest_for_seats(w, negated, w->rule.quorum.down),
+		time_or_earliest(w->failed_at_ms));
 }
 
 /* ---- the beginning */
 
 /* Since when q of the seats that say down in S have failed. */
-static int64_t failing_since(const struct watch *w, const struct evaluation *s)
+static int64_t quorum_failing_since(const struct watch *w, const struct evaluation *s)
 {
 	int64_t first_ms[VOTERS_MAX];
 
 	for (int i = 0; i < w->n_voters; i++)
-		first_ms[i] = evaluation_says(s, i, true) && fails(&w->voter[i])
+		first_ms[i] = evaluation_says(s, i, true) && last_check_failed(&w->voter[i])
 				      ? w->voter[i].failing.first_ms
 				      : NEVER;
-	return reached_at(w, first_ms, w->rule.quorum.down);
+	return lowest_for_seats(w, first_ms, w->rule.quorum.down);
 }
 
-/* The streaks alone would lose the beginning when a seat takes the place of another among the failing ones. */
-static void follow_onset(struct watch *w, const struct evaluation *s)
+/*
+ * Records since when a quorum has failed. The streaks alone would lose that time when one seat
+ * recovers while another begins to fail.
+ */
+static void update_onset(struct watch *w, const struct evaluation *s)
 {
-	int64_t since_ms = s->decision == DECISION_DOWN ? failing_since(w, s) : NEVER;
+	int64_t since_ms = s->decision == DECISION_DOWN ? quorum_failing_since(w, s) : NEVER;
 
 	if (since_ms == NEVER) {
 		w->onset_ms = w->onset_noticed_ms = 0;
@@ -141,7 +155,10 @@ static void follow_onset(struct watch *w, const struct evaluation *s)
 		w->onset_ms = since_ms;
 }
 
-/* Second opinions that decide have found that the failures before the newest burst were the probes' own. */
+/*
+ * Discards the failures before the newest burst if second opinions have attributed them to the
+ * probes (OPINIONS_DECIDE).
+ */
 static void forget_overruled(struct watch *w)
 {
 	if (w->rule.opinions != OPINIONS_DECIDE || !w->opinions || !w->opinions->overruled)
@@ -160,19 +177,19 @@ void outage_times_follow(struct watch *w, const struct evaluation *s)
 
 	if (!w->down) {
 		forget_overruled(w);
-		follow_onset(w, s);
+		update_onset(w, s);
 	}
 	if (s->decision != DECISION_DOWN)
 		return;
 	for (int i = 0; i < w->n_voters; i++)
 		if (evaluation_says(s, i, true) && s->ballot[i].vote.started_at_ms < oldest_ms)
 			oldest_ms = s->ballot[i].vote.started_at_ms;
-	w->failed_at_ms = max_i64(oldest_ms, or_earliest(w->failed_at_ms));
+	w->failed_at_ms = max_i64(oldest_ms, time_or_earliest(w->failed_at_ms));
 }
 
 int64_t outage_times_limit(const struct watch *w, int64_t at_ms)
 {
-	return max_i64(at_ms, or_earliest(w->excused_until_ms));
+	return max_i64(at_ms, time_or_earliest(w->excused_until_ms));
 }
 
 void outage_times_excuse(struct watch *w, int64_t at_ms)
@@ -191,12 +208,13 @@ static int64_t recovered_at(const struct watch *w, int64_t now_ms)
 	int64_t first_ms[VOTERS_MAX], end_ms = now_ms;
 
 	for (int i = 0; i < w->n_voters; i++)
-		first_ms[i] = works(&w->voter[i]) && w->voter[i].excluded == EXCLUDED_NOT
-				      ? w->voter[i].working.first_ms
-				      : NEVER;
-	/* While the other seats were silent, the votes of a few confirmed nothing. */
-	int64_t enough_ms = reached_at(w, first_ms, needed);
-	int64_t after_ms = max_i64(failed_until(w),
+		first_ms[i] =
+			last_check_succeeded(&w->voter[i]) && w->voter[i].excluded == EXCLUDED_NOT
+				? w->voter[i].working.first_ms
+				: NEVER;
+	/* Successes from a time when too few seats voted do not date the recovery. */
+	int64_t enough_ms = lowest_for_seats(w, first_ms, needed);
+	int64_t after_ms = max_i64(quorum_failed_until(w),
 		(enough_ms != NEVER ? enough_ms : now_ms) - watch_fresh_ms(&w->rule));
 	for (int i = 0; i < w->n_voters; i++)
 		if (first_ms[i] > after_ms && first_ms[i] < end_ms)
@@ -209,12 +227,12 @@ void outage_times_decide(struct watch *w, int64_t now_ms)
 	if (w->down) {
 		int64_t since_ms = w->onset_ms != 0 ? w->onset_ms : now_ms;
 		w->down_since_ms =
-			outage_times_limit(w, max_i64(since_ms, or_earliest(w->up_since_ms)));
+			outage_times_limit(w, max_i64(since_ms, time_or_earliest(w->up_since_ms)));
 		w->up_since_ms = 0;
 		return;
 	}
 	/* Only outage_times_recall() sets up_since_ms during an outage. */
-	if (w->up_since_ms == 0 || w->up_since_ms < failed_until(w))
+	if (w->up_since_ms == 0 || w->up_since_ms < quorum_failed_until(w))
 		w->up_since_ms = max_i64(recovered_at(w, now_ms), w->down_since_ms);
 	w->onset_ms = w->onset_noticed_ms = 0;
 }
@@ -226,7 +244,7 @@ bool outage_times_recall(struct watch *w, bool down, int64_t since_ms)
 	int64_t worked_ms[VOTERS_MAX];
 
 	if (!down) {
-		if (failed_until(w) > since_ms)
+		if (quorum_failed_until(w) > since_ms)
 			return false;
 		w->up_since_ms = max_i64(since_ms, w->down_since_ms);
 		return true;
@@ -236,8 +254,8 @@ bool outage_times_recall(struct watch *w, bool down, int64_t since_ms)
 	if (since_ms >= w->down_since_ms)
 		return true;
 	for (int i = 0; i < w->n_voters; i++)
-		worked_ms[i] = or_earliest(w->voter[i].working.last_ms);
-	if (reached_at(w, worked_ms, w->rule.quorum.down) > since_ms)
+		worked_ms[i] = time_or_earliest(w->voter[i].working.last_ms);
+	if (lowest_for_seats(w, worked_ms, w->rule.quorum.down) > since_ms)
 		return false;
 	w->down_since_ms = since_ms;
 	return true;
@@ -253,9 +271,12 @@ bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t n
 	if (slot->open == w->down || *timer_ms == 0 || changed_ms == 0 ||
 		changed_ms >= started_at_ms)
 		return false;
-	/* An alert that is overdue must not report the time of the restart as time for which it was held back. */
+	/*
+	 * An alert that is overdue must not report the time of the restart as time for which it was
+	 * held back.
+	 */
 	int64_t from_ms = max_i64(changed_ms, now_ms - delay_ms);
-	if (from_ms == 0) /* that would stop the timer */
+	if (from_ms == 0) /* 0 would mean that the timer is stopped */
 		from_ms = -1;
 	if (from_ms >= *timer_ms)
 		return false;

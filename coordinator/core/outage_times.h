@@ -3,11 +3,12 @@
  * When an outage began and ended, according to the checks. Pure. These times do not depend on when
  * the change was confirmed, or when an alert followed. All are starts of checks.
  *
- * BEGINNING. The instant from which q seats have failed without a break. A voter's checks have a
- * break where one succeeded, or where the results of more than an interval are missing.
+ * BEGINNING. The instant from which a quorum of q seats has failed without a break. A voter's
+ * checks have a break where one succeeded, or where the results of more than an interval are
+ * missing.
  *
  * END. The first vote of the confirmed recovery. A seat that worked while q others still failed is
- * no part of the recovery.
+ * not part of the recovery.
  *
  * Results that arrive too late to vote, such as those buffered during a restart, count for both.
  */
@@ -16,20 +17,30 @@
 
 #include "coordinator/core/watch.h"
 
-/* What VOTE, which may be too old to vote, says about the target; NONE: nothing. */
+/* The verdict of VOTE, which may be too old to count in the quorum; NONE: it is unusable. */
 enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote, int64_t now_ms);
-/* Takes a result of probe KEY that is too old to vote. Such results should arrive newest first, or oldest first. */
+/*
+ * Takes a result of probe KEY that is too old to vote. Such results should arrive newest first, or
+ * oldest first.
+ */
 void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms);
-/* Excludes failures before AT_MS from outages, because of a maintenance or a pause. No alert starts earlier. */
+/*
+ * Excludes failures before AT_MS from outages, because of a maintenance or a pause. No alert starts
+ * earlier.
+ */
 void outage_times_excuse(struct watch *w, int64_t at_ms);
 
 /* ---- after a restart */
 
-/* The earlier run had confirmed a change to DOWN (false: to up) that began at SINCE_MS. It counts unless the checks of this run
- * contradict it. Returns whether it does. */
+/*
+ * Restores a change to DOWN (false: to up) that began at SINCE_MS and was confirmed before the
+ * restart. Returns false, and ignores the change, if newer checks contradict it.
+ */
 bool outage_times_recall(struct watch *w, bool down, int64_t since_ms);
-/* Lets rule.after_ms and rule.recovered_after_ms count from a beginning or an end before STARTED_AT_MS, the start of this run. To be
- * called after watch_tick(). Returns whether the caller has to call that again. */
+/*
+ * Lets rule.after_ms and rule.recovered_after_ms count from a change before STARTED_AT_MS, the
+ * start of the coordinator. Call after watch_tick(). Returns whether another tick is needed.
+ */
 bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t now_ms);
 
 #endif

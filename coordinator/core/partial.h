@@ -1,25 +1,51 @@
 // SPDX-License-Identifier: MIT
 /*
- * A partial outage: the target fails some of its requests. Pure. It applies with wake_after and without expect.failures.
+ * Detects a partial outage, in which the target fails only some of its requests. Pure. It applies
+ * with wake_after and without expect.failures.
  *
- * The evidence is *runs*, the unbroken series of failed checks of one voter. A broken path or a whole outage is one run, however long
- * it lasts, so neither looks partial. Bans are left out. Two measures have to agree:
+ * PROBLEM. A site with one dead back end passes most confirmations, so it is rarely down for long
+ * enough to page. A broken network path, a restart or a few stray errors must still page nobody.
  *
- * - Where and for how long: a voter is *unsteady* while it has had two runs, and its result has changed within about an interval. The
- *   gauge `partial` of the outage clock fills while the unsteady seats are a quorum. Errors that a path can cause need most of at
- *   least three seats, which must not be a shared fault.
- * - How much: a cumulative sum (CUSUM) gains 7 for a run and loses 1 for a success, so it grows if more than a seventh of the checks fail.
- *   Rounds do not count here, since they reach the target together and may overload it.
+ * METHOD. The evidence is *runs*: series of consecutive failed checks of one voter. A broken path
+ * or a total outage is one run, however long it lasts, so neither looks partial. Bans are ignored.
+ * Extra checks, called samples, supply enough results (sampling.h). Two measures have to agree:
  *
- *   phase      begins                                                                effect
- *   ---------  --------------------------------------------------------------------  ---------------------------------
- *   SUSPECTED  with an error that no path can cause, or with runs of two seats       samples, once failures recur (sampling.h)
- *   LIKELY     when both measures are at 3/8                                         the `failures` alert informs
- *              or when the outage has become total (partial_total_due_at())
- *   OUTAGE     when both are full, and a check that began since then has failed      it is an outage (outage.h)
- *              (a likely one also joins a wake-up for its host)
- *   NONE       after wake_after and 30 successes in a row; a suspicion ends earlier;
- *              also after PARTIAL_UNBROKEN_MS of a confirmed outage with steady results
+ * - How many requests fail: a cumulative sum (CUSUM) gains 7 for a run and loses 1 for a success,
+ *   so it grows if more than a seventh of the checks fail. It is full at 56. Confirmation rounds do
+ *   not count here, since they reach the target together and may overload it.
+ * - Where and for how long: a leaky bucket, the gauge `partial` of outage_clock.h, fills while a
+ *   quorum of seats is *unsteady*. It is full after 4 x wake_after (outage_clock_long_wait_ms()). A
+ *   voter is unsteady while it has had two recent runs, and its result has changed within about an
+ *   interval. Path errors (dispute.h) need a majority of at least three seats, and do not count in
+ *   a shared fault (shared_fault.h).
+ *
+ * EXAMPLE. Three seats check once a minute, and wake_after is 2 minutes. Every second request of
+ * each seat times out, and no confirmation finds the monitor down.
+ *
+ *    0:00  A second seat has a timeout: SUSPECTED, with a sum of 7. Samples begin, about 18
+ *          a minute. Each failure and success together add 6, so nine such pairs fill the sum.
+ *    0:30  Two seats have begun their second run. The gauge starts to fill.
+ *    3:30  The gauge is at 3 minutes. The next failure makes the phase LIKELY: a warning opens.
+ *    8:30  The gauge is full. The next failure makes the phase OUTAGE: the alert becomes
+ *          critical, and pages after a recheck (recheck.h).
+ *   20:00  The last check fails. The next 30 checks succeed, in less than 2 minutes.
+ *   22:00  wake_after has passed too: NONE. The alert closes, and the incident ends.
+ *
+ * The page comes earlier if votes fail in a row by chance, and fill another gauge of the clock.
+ *
+ *   phase      begins                                          effect
+ *   ---------  ----------------------------------------------  -----------------------------
+ *   SUSPECTED  with a target error, or with runs of two of     samples, once failures recur
+ *              at least three seats
+ *   LIKELY     when both measures are at 3/8; after OUTAGE,    the `failures` alert informs
+ *              when the outage has become total
+ *   OUTAGE     when both measures are full, and a later check  the alert becomes critical,
+ *              fails while samples are not paused; or early,   and pages (trends.c, outage.h)
+ *              if a LIKELY one joins a page for its host
+ *   NONE       after 30 consecutive successes and wake_after   the alert closes if it was
+ *              without a failure (a suspicion ends sooner);    critical
+ *              or after PARTIAL_UNBROKEN_MS of a confirmed
+ *              outage with steady results
  */
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H
@@ -27,28 +53,43 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/*
+ * Consecutive successes that end a partial outage. If a quarter of the requests still fail, 30
+ * given checks all succeed with a probability of 0.02 %. More would delay the recovery.
+ */
 #define PARTIAL_OVER_CHECKS 30
+/*
+ * After this time, a confirmed outage is no longer expected to become partial again. A shorter time
+ * would split more incidents; a longer one keeps an outdated `failures` alert open.
+ */
 #define PARTIAL_UNBROKEN_MS 600000
 
-/* The values are stored. */
+/* These values are stored, so they must not change. */
 enum partial_phase { PARTIAL_NONE, PARTIAL_SUSPECTED, PARTIAL_LIKELY, PARTIAL_OUTAGE };
 
-/* It is kept in the notes of a watch. */
+/* The state of the detection. It is part of struct watch_notes. */
 struct partial {
 	int64_t phase;    /* enum partial_phase */
 	int64_t since_ms; /* when the suspicion began; in the phase NONE, when the last one ended */
 	int64_t failed_at_ms;  /* the start of the newest failed check */
-	int64_t worked_at_ms;  /* the same for a success */
-	int64_t resumed_at_ms; /* when it was restored; 0: it began in this run */
+	int64_t worked_at_ms;  /* the start of the newest successful check */
+	int64_t resumed_at_ms; /* when a restart restored this state; 0: none did */
+	/* The CUSUM. */
 	int16_t sum;
-	int16_t successes; /* in a row */
-	int16_t by_chance; /* so many further failures in a row would not show that the outage is total */
-	bool has_recurred; /* a suspicion rests on more than one run, and deserves samples */
-	bool is_assumed;   /* it became total, and has not shown since that it is partial again */
+	int16_t successes; /* consecutive, of all voters */
+	/*
+	 * The number of further consecutive failures that chance could explain. The outage can
+	 * count as total only when this is 0.
+	 */
+	int16_t chance_failures_left;
+	/* The suspicion justifies samples, usually because it rests on more than one run. */
+	bool has_recurred;
+	/* The outage became total, and the results have not yet shown that it is partial again. */
+	bool is_assumed;
 
-	/* For the words of the alert. */
+	/* The measured share of failures, and other details for the text of the alert. */
 	int16_t checks, failed;
-	uint32_t seats; /* a bit for each that has failed */
+	uint32_t seats; /* a bit for each seat that has failed */
 	uint8_t reason;
 };
 
@@ -58,32 +99,51 @@ struct watch;
 struct watch_voter;
 
 const struct partial *partial_of(const struct watch *w);
-/* Whether the target fails some requests, or did too recently to call it recovered, even if that is no outage yet. */
+/*
+ * Whether the target fails some requests, or did too recently to count as recovered. This can be
+ * true before the phase OUTAGE.
+ */
 bool partial_goes_on(const struct watch *w);
 /* Whether the `failures` alert has become critical for a partial outage. */
 bool partial_has_alert(const struct watch *w);
-/* That alert yields to a total outage, but stays open to take the episode back: between two alerts, a restart would end it. */
+/*
+ * Whether the `failures` alert carries the outage (outage.h). During a total outage the down alert
+ * does. The `failures` alert stays open meanwhile to take the episode back, because a restart would
+ * end an episode that has no open alert.
+ */
 bool partial_is_carrier(const struct watch *w);
-/* Whether it has counted enough checks to state a share. */
+/* Whether enough checks were counted to report the share of failures. */
 bool partial_has_figures(const struct watch *w);
-/* The time after which equal results are no chance: wake_after, but at least about an interval. */
+/*
+ * How long results must stay the same to count as steady: wake_after, but at least about an
+ * interval, and at most PARTIAL_UNBROKEN_MS.
+ */
 int64_t partial_steady_ms(const struct watch *w);
-/* When the outage will have been total for that long; INT64_MAX: it is not total. */
+/* When the outage will have been total for partial_steady_ms(); INT64_MAX: it is not total. */
 int64_t partial_total_due_at(const struct watch *w);
-/* Follows the restoring of the phase and the clock. The runs and the sum are not stored. */
+/*
+ * Call after restoring the phase and the outage clock. Sets defaults for the evidence, because the
+ * runs and the sum are not stored.
+ */
 void partial_resume(struct watch *w, int64_t now_ms);
 
 /* ---- for the core */
 
-/* Counts a check of V. The watch may have no notes. */
+/* Counts a check or sample of V. W need not have notes. */
 void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vote, bool is_round);
-/* Takes back the runs that have led to a confirmed outage, so that a crash loop is no partial one. */
+/*
+ * Subtracts the runs that led to a confirmed outage from the sum, so that a crash loop does not
+ * count as a partial outage.
+ */
 void partial_take_back(struct watch *w);
-/* Whether further checks would tell more. They do not while the failures are steady. */
+/* Whether samples would add evidence. They do not while the failures are steady. */
 bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s);
-/* Whether a run that began after AFTER_MS looks like a broken path, but could be a dead back end whose turn always meets one voter. */
+/*
+ * Whether a run that began after AFTER_MS looks like a broken path, but could come from a
+ * round-robin balancer that always sends the same voter to its dead back end.
+ */
 bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms);
-/* In each evaluation, after `down` may have changed. */
+/* Updates the phase. Call in each evaluation, after w->down may have changed. */
 void partial_follow(struct watch *w, struct evaluation *s);
 void partial_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 

@@ -13,11 +13,13 @@ int64_t recheck_done_at(const struct watch *w)
 	return at_ms != 0 ? at_ms : INT64_MIN;
 }
 
-/* The newest burst need not be the one that has timed out, since another one may follow at once. */
+/*
+ * This examines the votes, because another burst may already have replaced the one that timed out.
+ */
 bool recheck_has_timed_out(const struct watch *w)
 {
 	int64_t at_ms = recheck_done_at(w);
-	/* The first success after a silence does not renew the failures of the other seats. */
+	/* During an outage only down votes count: one success does not recheck the other seats. */
 	bool fails = watch_timing(w)->clock.failing.from_ms != 0;
 
 	if (at_ms == INT64_MAX)
@@ -50,8 +52,11 @@ bool recheck_await(struct watch *w, int64_t at_ms, int64_t now_ms)
 	return false;
 }
 
-/* The start of the newest burst, unless a budget, the target or a hold has cut it short; otherwise INT64_MIN. */
-static int64_t ordered_at(const struct watch *w)
+/*
+ * The start of the newest burst; INT64_MIN: there is none, or it was cancelled by a budget, a rate
+ * limit or w->held.
+ */
+static int64_t burst_started_at(const struct watch *w)
 {
 	return w->burst.rounds > 0 && w->denied_until_ms <= w->burst.started_at_ms
 		       ? w->burst.started_at_ms
@@ -69,14 +74,14 @@ void recheck_follow(struct watch *w, const struct evaluation *s)
 	for (int i = 0; i < w->n_voters; i++)
 		if (voters >> i & 1 && s->ballot[i].vote.started_at_ms < at_ms)
 			at_ms = s->ballot[i].vote.started_at_ms;
-	if (ordered_at(w) > at_ms && s->now_ms >= burst_deadline(w, 0))
-		at_ms = ordered_at(w);
+	if (burst_started_at(w) > at_ms && s->now_ms >= burst_deadline(w, 0))
+		at_ms = burst_started_at(w);
 	if (at_ms > recheck_done_at(w))
 		t->recheck.done_at_ms = at_ms;
 }
 
-/* The earliest instant after AFTER_MS for which somebody waits; INT64_MAX: there is none. */
-static int64_t awaited_at(const struct watch *w, int64_t after_ms)
+/* The earliest time after AFTER_MS whose recheck is needed or requested; INT64_MAX: none. */
+static int64_t next_awaited_at(const struct watch *w, int64_t after_ms)
 {
 	const struct recheck *r = &watch_timing(w)->recheck;
 	int64_t at_ms = INT64_MAX;
@@ -91,7 +96,8 @@ static int64_t awaited_at(const struct watch *w, int64_t after_ms)
 int64_t recheck_burst_at(const struct watch *w)
 {
 	int64_t done_ms = recheck_done_at(w);
-	int64_t at_ms = awaited_at(w, ordered_at(w) > done_ms ? ordered_at(w) : done_ms);
+	int64_t at_ms =
+		next_awaited_at(w, burst_started_at(w) > done_ms ? burst_started_at(w) : done_ms);
 
 	if (w->burst.goal != BURST_NONE || !confirm_pace_allows_bursts(w))
 		return INT64_MAX;
@@ -101,7 +107,7 @@ int64_t recheck_burst_at(const struct watch *w)
 void recheck_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
 	next_at(watch_timing(w)->recheck.needed_at_ms, now_ms, next_ms);
-	if (awaited_at(w, recheck_done_at(w)) == INT64_MAX)
+	if (next_awaited_at(w, recheck_done_at(w)) == INT64_MAX)
 		return;
 	int64_t at_ms = recheck_burst_at(w);
 	next_at(at_ms > now_ms ? at_ms : now_ms + 1, now_ms, next_ms);

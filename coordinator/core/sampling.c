@@ -6,23 +6,36 @@
 #include "coordinator/core/watch_internal.h"
 #include "quorate/minmax.h"
 
-#define PER_INTERVAL  6
-#define PERIOD_MIN_MS 10000
-#define GAP_MIN_MS    2000 /* on average, between the samples of all voters */
-#define CLEARANCE_MS  1500 /* before and after a scheduled check */
-#define SKIP_ONE_IN   4
-#define PAUSE_MS      HOUR_MS
+/*
+ * The sample rate of one voter. It trades the load on the target against the time to a page, which
+ * "Partial outages" in docs/benchmarks.md lists.
+ */
+#define SAMPLES_PER_INTERVAL 6
+#define PERIOD_MIN_MS        10000
+/* The least mean gap between samples of all voters, so that more voters do not add load. */
+#define GAP_MIN_MS 2000
+/* The distance from a scheduled check. It satisfies a limit of one request a second. */
+#define CLEARANCE_MS 1500
+/* Skipping more turns would mix the order better, but leave longer gaps for each voter. */
+#define SKIP_ONE_IN 4
+/* The pause after a rejection. A shorter one risks another ban; a longer one delays detection. */
+#define REJECTED_PAUSE_MS HOUR_MS
 
-#define LIMIT_WINDOW_MS MINUTE_MS /* for so long, a rate limit is assumed to remember a request */
-#define REST_EVERY_MS   (15 * MINUTE_MS)
-#define REST_EARLY_MS   (2 * MINUTE_MS)
-#define REST_LATE_MS    (8 * MINUTE_MS)
+#define LIMIT_WINDOW_MS MINUTE_MS /* how long a rate limit is assumed to count a request */
+/*
+ * The period of rests, and the time from a suspicion to the first one: EARLY if the monitor has
+ * been down since, otherwise LATE. These two equal the default waits before a total and a partial
+ * outage page. More rests would expose a rate limit sooner, but slow down the measurement.
+ */
+#define REST_EVERY_MS (15 * MINUTE_MS)
+#define REST_EARLY_MS (2 * MINUTE_MS)
+#define REST_LATE_MS  (8 * MINUTE_MS)
 
-/* A timeout has to arrive before the next result of its voter, or runs would merge. */
+/* The period is at least the timeout. Otherwise results would overtake it, and runs merge. */
 int64_t sampling_period_ms(const struct watch *w)
 {
 	int64_t least_ms = max_i64(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
-	int64_t wanted_ms = max_i64(w->rule.interval_ms / PER_INTERVAL, w->rule.timeout_ms);
+	int64_t wanted_ms = max_i64(w->rule.interval_ms / SAMPLES_PER_INTERVAL, w->rule.timeout_ms);
 
 	return max_i64(least_ms, wanted_ms);
 }
@@ -47,7 +60,7 @@ void sampling_share_rest(struct watch *w, struct sampling_rest *shared)
 	*own = *shared;
 }
 
-/* The first rest waits for an alert, which it would delay. */
+/* The first rest waits for the `failures` alert, for a limited time, because it would delay it. */
 static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest, int64_t now_ms)
 {
 	const struct partial *p = partial_of(w);
@@ -62,20 +75,20 @@ static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest,
 	       (w->down_since_ms >= p->since_ms ? REST_EARLY_MS : REST_LATE_MS);
 }
 
-static void follow_rest(
+static void start_or_end_rest(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
 {
 	struct sampling_rest *rest = &watch_notes(w)->timing.sampling.rest;
-	bool may_be_path = dispute_is_doubtful(vote);
+	bool is_path_error = dispute_is_doubtful(vote);
 
 	if (vote->verdict != VERDICT_DOWN || v->excluded != EXCLUDED_NOT ||
 		sampling_is_rejected(vote))
 		return;
-	if (round_is_sample(round) && !may_be_path && is_rest_due(w, rest, vote->ended_at_ms))
+	if (round_is_sample(round) && !is_path_error && is_rest_due(w, rest, vote->ended_at_ms))
 		rest->from_ms = vote->ended_at_ms;
 	else if (round == 0 && sampling_rests(rest, vote->ended_at_ms) &&
 		 vote->started_at_ms >= rest->from_ms + LIMIT_WINDOW_MS &&
-		 !(may_be_path && v->is_in_run))
+		 !(is_path_error && v->is_in_run))
 		rest->ended_at_ms = vote->ended_at_ms;
 }
 
@@ -84,26 +97,30 @@ bool sampling_admits(
 {
 	if (!watch_notes(w))
 		return true;
-	struct sampling *n = &watch_notes(w)->timing.sampling;
-	follow_rest(w, v, round, vote);
+	struct sampling *sampling = &watch_notes(w)->timing.sampling;
+	start_or_end_rest(w, v, round, vote);
 	if (round_is_sample(round))
-		n->taken_at_ms = vote->ended_at_ms;
+		sampling->taken_at_ms = vote->ended_at_ms;
 	if (!sampling_is_rejected(vote) || sampling_is_rejected(&v->scheduled) ||
-		n->taken_at_ms == 0 || vote->started_at_ms - n->taken_at_ms >= LIMIT_WINDOW_MS)
+		sampling->taken_at_ms == 0 ||
+		vote->started_at_ms - sampling->taken_at_ms >= LIMIT_WINDOW_MS)
 		return true;
-	n->paused_until_ms = vote->ended_at_ms + PAUSE_MS;
+	sampling->paused_until_ms = vote->ended_at_ms + REJECTED_PAUSE_MS;
 	return round != 0 || !vote_is_throttled(vote);
 }
 
-static bool is_allowed(const struct watch *w, int64_t now_ms)
+static bool may_sample(const struct watch *w, int64_t now_ms)
 {
 	return w->rule.takes_samples && confirm_pace_allows_bursts(w) && w->n_voters > 0 &&
 	       sampling_period_ms(w) < w->rule.interval_ms && !watch_is_blocked(w) &&
 	       w->doubt_since_ms == 0 && now_ms >= watch_timing(w)->sampling.paused_until_ms;
 }
 
-/* When a sample disturbs no other check: NOW_MS or later. Scheduled checks that leave no room between them are not avoided. */
-static int64_t free_at(const struct watch *w, int64_t now_ms)
+/*
+ * The time, from NOW_MS on, at which a sample disturbs no other check. Scheduled checks are not
+ * avoided if they are too close together for that.
+ */
+static int64_t next_free_time(const struct watch *w, int64_t now_ms)
 {
 	int64_t at_ms = max_i64(now_ms, watch_certificate(w)->verify_until_ms),
 		interval_ms = w->rule.interval_ms;
@@ -111,50 +128,53 @@ static int64_t free_at(const struct watch *w, int64_t now_ms)
 	if (w->burst.rounds > 0)
 		at_ms = max_i64(at_ms, burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS);
 	for (int i = 0; i < w->n_voters && interval_ms / w->n_voters >= 4 * CLEARANCE_MS; i++) {
-		int64_t into_ms =
+		int64_t offset_ms =
 			(at_ms + CLEARANCE_MS - w->voter[i].regular_started_ms) % interval_ms;
-		if (into_ms < 2 * CLEARANCE_MS)
-			return at_ms + 2 * CLEARANCE_MS - into_ms;
+		if (offset_ms < 2 * CLEARANCE_MS)
+			return at_ms + 2 * CLEARANCE_MS - offset_ms;
 	}
 	return at_ms;
 }
 
-/* The core has no source of randomness, and needs no more than a hash of the time. */
-static int64_t draw(int64_t seed, int64_t below)
+/* Hashes SEED to a number in [0, BELOW). The core has no source of randomness. */
+static int64_t pseudo_random(int64_t seed, int64_t below)
 {
 	uint64_t x = (uint64_t)seed * UINT64_C(0x9e3779b97f4a7c15);
 
 	return (int64_t)((x ^ x >> 32) * UINT64_C(0x9e3779b97f4a7c15) >> 32) % below;
 }
 
-static void order(struct watch *w, struct evaluation *s, struct sampling *n)
+static void order_sample(struct watch *w, struct evaluation *s, struct sampling *sampling)
 {
-	n->voter = (n->voter + 1 + (draw(-s->now_ms, SKIP_ONE_IN) == 0)) % w->n_voters;
-	if (!fate_speaks(s->fate[n->voter]) || sampling_is_rejected(&w->voter[n->voter].scheduled))
+	sampling->voter =
+		(sampling->voter + 1 + (pseudo_random(-s->now_ms, SKIP_ONE_IN) == 0)) % w->n_voters;
+	if (!fate_speaks(s->fate[sampling->voter]) ||
+		sampling_is_rejected(&w->voter[sampling->voter].scheduled))
 		return;
 	struct watch_action *action = evaluation_act(s, WATCH_ORDER_SAMPLE);
-	n->ordered_at_ms = s->now_ms;
-	action->voter = n->voter;
+	sampling->ordered_at_ms = s->now_ms;
+	action->voter = sampling->voter;
 	action->rounds = 1;
 	action->first_round = SAMPLE_ROUND_MIN + w->next_round++;
 }
 
 void sampling_follow(struct watch *w, struct evaluation *s)
 {
-	struct sampling *n = &watch_notes(w)->timing.sampling;
-	/* One sample shifts the turns of a balancer. */
-	bool is_wanted = partial_is_in_doubt(w, s) || partial_may_keep_step(w, s, n->ordered_at_ms);
+	struct sampling *sampling = &watch_notes(w)->timing.sampling;
+	/* One extra request shifts the rotation of a round-robin balancer. */
+	bool is_wanted =
+		partial_is_in_doubt(w, s) || partial_may_keep_step(w, s, sampling->ordered_at_ms);
 
-	if (!is_wanted || sampling_rests(&n->rest, s->now_ms) || !is_allowed(w, s->now_ms)) {
-		n->due_at_ms = 0;
+	if (!is_wanted || sampling_rests(&sampling->rest, s->now_ms) || !may_sample(w, s->now_ms)) {
+		sampling->due_at_ms = 0;
 		return;
 	}
-	if (n->due_at_ms != 0 && s->now_ms >= n->due_at_ms)
-		n->due_at_ms = free_at(w, s->now_ms);
-	if (s->now_ms < n->due_at_ms)
+	if (sampling->due_at_ms != 0 && s->now_ms >= sampling->due_at_ms)
+		sampling->due_at_ms = next_free_time(w, s->now_ms);
+	if (s->now_ms < sampling->due_at_ms)
 		return;
-	if (n->due_at_ms != 0)
-		order(w, s, n);
+	if (sampling->due_at_ms != 0)
+		order_sample(w, s, sampling);
 	int64_t gap_ms = sampling_period_ms(w) / w->n_voters;
-	n->due_at_ms = s->now_ms + gap_ms * 3 / 4 + draw(s->now_ms, gap_ms / 2);
+	sampling->due_at_ms = s->now_ms + gap_ms * 3 / 4 + pseudo_random(s->now_ms, gap_ms / 2);
 }

@@ -3,6 +3,9 @@
  * Private to the watch: watch.c takes votes in, burst.c confirms, and alerting.c turns what is
  * confirmed into states and alerts. A struct evaluation is what the scheduled votes say at one
  * instant. It lives on the stack.
+ *
+ * Each *_next_at() function lowers *NEXT_MS to the time at which its module needs the next
+ * evaluation, as next_at() does.
  */
 #ifndef QUORATE_CORE_WATCH_INTERNAL_H
 #define QUORATE_CORE_WATCH_INTERNAL_H
@@ -15,14 +18,15 @@ struct evaluation {
 	enum fate fate[VOTERS_MAX];
 	struct tally tally;
 	enum decision decision;
-	/* One bit for each voter that freshly says down, or that the target works. */
+	/* A bit for each voter with a fresh down vote, and with a fresh up or warning vote. */
 	uint64_t down, working;
 	struct watch_actions *actions;
-	struct watch_action *reported[ALERT_VOTED_COUNT]; /* by alerting_report(); NULL: nothing */
+	/* The action of this evaluation for each kind of alert; NULL: there is none. */
+	struct watch_action *reported[ALERT_VOTED_COUNT];
 };
 _Static_assert(VOTERS_MAX <= 64, "a bit for each voter");
 
-/* Whether voter I freshly says down (DOWN false: that the target works). */
+/* Whether voter I has a fresh down vote (DOWN false: a fresh up or warning vote). */
 static inline bool evaluation_says(const struct evaluation *s, int i, bool down)
 {
 	return (down ? s->down : s->working) >> i & 1;
@@ -36,7 +40,9 @@ static inline bool lasted(int64_t since_ms, int64_t after_ms, int64_t now_ms)
 
 /* ---- watch.c */
 struct quorum_view watch_view(const struct watch *w, int64_t now_ms);
-/* VOTE as the watch keeps it: without instants after NOW_MS, and with rule.counts_as_down applied. */
+/*
+ * VOTE as the watch keeps it: without instants after NOW_MS, and with rule.counts_as_down applied.
+ */
 struct vote watch_admit(const struct watch *w, const struct vote *vote, int64_t now_ms);
 /* Appends an action of TYPE. Its other members are zero. */
 struct watch_action *evaluation_act(struct evaluation *s, enum watch_action_type type);
@@ -53,13 +59,19 @@ void notes_copy(struct watch *w, struct watch_notes *notes, struct rare_notes *r
 	const struct watch *from);
 
 /* ---- remembered.c: how silent voters count while an alert is open */
+/*
+ * How long the last vote of a silent voter holds against a quorum of fresh ones. A shorter time
+ * risks a false recovery; a longer one keeps an alert open after its probes are gone.
+ */
 #define REMEMBERED_MS 3600000
-/* Whether a vote with this fate is fresh and counts, even if its seat answers otherwise. */
+/* Whether a vote with this fate is fresh and valid, even if its seat outvotes it. */
 bool fate_speaks(enum fate fate);
 /* Remembers what each voter says now, for the time when it is silent. */
 void remembered_note(struct watch *w, const struct evaluation *s);
-/* Like quorum_decide(). But while W is down, a silent seat whose last answer was down still counts
- * against "it works"; if that prevents a recovery, the decision is UNDETERMINED. */
+/*
+ * Like quorum_decide(). But while W is down, a silent seat whose last vote was down still counts as
+ * down. If that prevents a recovery, the decision is UNDETERMINED.
+ */
 enum decision remembered_decide(const struct watch *w, const struct quorum_view *view,
 	const struct ballot *ballots, const enum fate *fates, const struct tally *tally);
 /* The number of seats that say down now, or are silent and said so last. */
@@ -77,21 +89,25 @@ int64_t burst_round_at(const struct watch *w, int round);
 /* The instant from which ROUND of the running burst waits for no more results. */
 int64_t burst_deadline(const struct watch *w, int round);
 void burst_advance(struct watch *w, struct evaluation *s); /* closes rounds; may change w->down */
-void burst_begin(
-	struct watch *w, struct evaluation *s); /* orders a burst when a vote calls for one */
+/* Orders a burst if a vote needs confirmation. */
+void burst_begin(struct watch *w, struct evaluation *s);
 void burst_cancel(struct watch *w);
 void burst_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 /* ---- outage_times.c */
 void outage_times_take(const struct watch *w, struct watch_voter *v, const struct vote *vote);
-/* In each evaluation, before `down` may change. */
+/* Tracks the start of an outage. Call in each evaluation, before w->down may change. */
 void outage_times_follow(struct watch *w, const struct evaluation *s);
-void outage_times_decide(struct watch *w, int64_t now_ms); /* `down` has just changed */
+/* Sets the start or end of the outage. Call when w->down has just changed. */
+void outage_times_decide(struct watch *w, int64_t now_ms);
 /* AT_MS, or the end of the last maintenance or pause if that is later. */
 int64_t outage_times_limit(const struct watch *w, int64_t at_ms);
 
 /* ---- dispute.c */
-/* Returns the outcome of the running burst towards DOWN, whose rounds alone have OUTCOME. */
+/*
+ * Applies the rules for disputes to the running burst towards DOWN. OUTCOME is the result of its
+ * rounds alone. Returns the final outcome.
+ */
 enum burst_outcome dispute_review(
 	struct watch *w, struct evaluation *s, enum burst_outcome outcome);
 /* Whether scheduled votes that would confirm an outage without a burst have to wait. */
@@ -101,30 +117,41 @@ void dispute_follow(struct watch *w, const struct evaluation *s);
 void dispute_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- shared_fault.c */
-/* Follows each decision about the regional alert. WAS_OPEN: it was open before. */
+/*
+ * Reports a shared fault in the regional alert. Call after each decision about that alert.
+ * WAS_OPEN: it was open before the decision.
+ */
 void shared_fault_report(struct watch *w, struct evaluation *s, bool was_open);
 
 /* ---- second_opinion.c: only for a watch that has `opinions` */
-/* Wants an opinion about each seat that has none in the running burst, and whose entry in VOTERS is not 0. */
+/* Requests a second opinion for each seat whose entry in VOTERS is not 0, once per burst. */
 void second_opinion_want(struct watch *w, struct evaluation *s, const uint32_t voters[SEATS_MAX]);
 
 /* ---- confirm_pace.c */
-/* Whether VOTE of V in ROUND is to be taken. It may be changed into one that does not count, and may
- * cancel the burst. */
+/*
+ * Returns false if VOTE of V in ROUND must be discarded. A status 429 may instead lose its verdict,
+ * and may cancel the burst.
+ */
 bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t round,
 	struct vote *vote, int64_t now_ms);
-/* Whether bursts have failed, and the scheduled checks are so near to their decision at AT_MS that no further burst is to begin. */
+/*
+ * Whether bursts have failed, and the scheduled checks are so near to their decision at AT_MS that
+ * no further burst is to begin.
+ */
 bool confirm_pace_awaits_scheduled(const struct watch *w, int64_t at_ms);
 /* Whether the scheduled checks change the confirmed state now, in spite of the bursts. */
 bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s);
 void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- flapping.c */
-/* `down` has just changed, and the times of the outage are set. */
+/* Records a change of w->down. The times of the outage must be set already. */
 void flapping_note(struct watch *w, int64_t now_ms);
-/* Counts the present outage if its down alert is due. Not to be called while the votes show a recovery. */
+/*
+ * Counts the present outage if its down alert is due. Not to be called while the votes show a
+ * recovery.
+ */
 void flapping_count_outage(struct watch *w, int64_t now_ms);
-/* While W is held: this time does not count as calm. */
+/* Restarts the stable period that ends flapping. Call while w->held is set. */
 void flapping_rest(struct watch *w, int64_t now_ms);
 /* Forgets all changes; an open alert ends in the usual way. */
 void flapping_forget(struct watch *w);
@@ -159,12 +186,15 @@ bool certificate_alert_is_idle(const struct watch *w);
 void certificate_alert_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- worsening.c */
-/* Gives the open alert of KIND a CHANGE; see watch_action.worse_since_ms. */
+/* Adds a WATCH_CHANGE for the open alert of KIND; see watch_action.worse_since_ms. */
 struct watch_action *worsening_report(
 	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms);
 
 /* ---- unjudged.c */
-/* Until when missing votes are awaited before an outage is reported without them; INT64_MAX: none are missing. */
+/*
+ * Until when missing votes are awaited before an outage is reported without them; INT64_MAX: none
+ * are missing.
+ */
 int64_t unjudged_patient_until(const struct watch *w);
 /* The severity that the undetermined alert should have; NONE: it is not due. */
 enum severity unjudged_severity(struct watch *w, const struct evaluation *s);
@@ -176,7 +206,7 @@ struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum
 	const struct alert_signal *signal, int64_t after_ms);
 /* The most frequent reason among the votes that say down (DOWN false: that the target works). */
 int alerting_reason(const struct watch *w, const struct evaluation *s, bool down);
-/* While W is held: leaves PENDING if possible, which opens no alert. */
+/* Leaves the state PENDING if the votes allow it, but opens no alert. For use while w->held. */
 void alerting_learn(struct watch *w, struct evaluation *s);
 void alerting_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 

@@ -402,7 +402,7 @@ static void test_only_a_rate_limit_shortens_the_run(void **state UNUSED)
 	s.k.w->pace = PACE_SCHEDULED;
 	s.k.w->paced_at_ms = s.k.now_ms;
 	play(&s, (struct target){.back_ends = 3}, 20000);
-	assert_true(partial_of(s.k.w)->by_chance > 0);
+	assert_true(partial_of(s.k.w)->chance_failures_left > 0);
 	kit_clear(&s.k);
 }
 

@@ -12,7 +12,9 @@ struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, 
 	due.retraction = RETRACT_WAKING;
 	if (reach == REACH_BOTH)
 		return due;
-	/* An outage that a failing channel has hidden is reported even after its end. */
+	/*
+	 * If a failing channel has delayed the opening, the outage is reported even after its end.
+	 */
 	if (backlog->opens && !backlog->attempted && !(due.brief && backlog->delayed))
 		return (struct due){.retraction = RETRACT_OPENING};
 	due.sends = backlog->informs;

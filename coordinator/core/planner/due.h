@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The last step of the planner: what a channel sends about an alert at the moment when it is ready.
- * Pure. The outbox keeps the messages that the provider has not accepted yet. For a channel that
- * people read they only record what the recipient lacks, and due_now() turns them into one message.
+ * Pure. The outbox keeps the messages that the provider has not accepted yet. If people read the
+ * channel, due_now() reduces this backlog to at most one message.
  */
 #ifndef QUORATE_CORE_DUE_H
 #define QUORATE_CORE_DUE_H
@@ -19,8 +19,8 @@ enum planner_reach {
 
 /* The messages about one alert that a recipient has not received. */
 struct due_backlog {
-	bool opens;     /* the first one is its opening */
-	bool closes;    /* the last one is its closing */
+	bool opens;     /* the first message is the opening of the alert */
+	bool closes;    /* the last message is its closing */
 	bool wakes;     /* one of them was planned to wake the recipient */
 	bool informs;   /* the last one was not planned to wake */
 	bool attempted; /* the recipient may have received the first one */
@@ -30,8 +30,8 @@ struct due_backlog {
 /* How the history of the alert changes, because a planned message is not sent. */
 enum due_retraction {
 	RETRACT_NOTHING,
-	RETRACT_WAKING, /* the recipient is woken when the alert needs it again */
-	RETRACT_OPENING /* the recipient knows nothing of the alert */
+	RETRACT_WAKING, /* the page is planned again when the alert needs it */
+	RETRACT_OPENING /* the recipient counts as not yet notified */
 };
 
 struct due {
@@ -41,7 +41,10 @@ struct due {
 	enum due_retraction retraction;
 };
 
-/* Decides what to send for BACKLOG. NEEDED: the alert is open and unhandled, and the recipient is on duty for it. */
+/*
+ * Decides what to send for BACKLOG. NEEDED: the alert is open and unhandled, and the recipient is
+ * on duty for it.
+ */
 struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, bool needed);
 
 #endif

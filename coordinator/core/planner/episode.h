@@ -1,18 +1,40 @@
 // SPDX-License-Identifier: MIT
 /*
- * An episode lasts from a wake-up until the woken recipients are notified that the failure is over. Pure. Within it, a failure that
- * resumes wakes none of them again. After it, the next failure is a new one. There are episodes only with wake_after (W).
+ * Decides when an incident ends. Pure. An *episode* is what the manual calls an incident: it lasts
+ * from a page until the paged recipients are notified that the failure is over. Episodes exist only
+ * with wake_after (W).
  *
- *   the wake-up was for                           the episode ends when the monitor has worked for
- *   --------------------------------------------  ------------------------------------------------
- *   a single outage                               no time
- *   failures less than W apart                    W
- *   a critical threshold                          2 W, below critical
- *   a partial outage                              W, and 30 checks (partial.h)
+ * PROBLEM. A service that crashes every minute opens and closes many alerts, but should page once.
+ * Yet an open incident must not hide a new, worse outage.
  *
- * A total outage that begins after the last wake-up and acknowledgement is a change for the worse when it has lasted W, unless the
- * episode has woken for such an outage. Any failure that resumes is one after EPISODE_STEADY_MS. An episode belongs to the outage and not
- * to an alert, so it passes to the alert that carries the outage next (alerts/episodes.h).
+ * METHOD. Hysteresis with a hold-down timer. The episode ends only when the monitor has worked
+ * without interruption for a time that depends on the failure. Until then, a failure that resumes
+ * pages none of these recipients again. Afterwards, the next failure is a new incident.
+ *
+ *   the page was for            the episode ends
+ *   --------------------------  -----------------------------------------------
+ *   a single outage             at the recovery
+ *   failures less than W apart  when the monitor has worked for W
+ *   a critical threshold        when the value has been below it for 2 W, and
+ *                               damping (damping.h) has let the severity fall
+ *   a partial outage            after W and 30 successes in a row (partial.h)
+ *
+ * EXAMPLE. W is 2 minutes. This continues the example of outage_clock.h.
+ *
+ *   2:50  The second of two outages pages. They were 40 s apart, so the hold-down time is W.
+ *   3:00  The monitor recovers. The episode would end at 5:00.
+ *   4:00  It fails again, which cancels the timer. Nobody is paged again.
+ *   4:30  It recovers.
+ *   6:30  It has worked for W. The episode ends, and the paged recipients get the recovery.
+ *
+ * Two failures count as worse, and page again within an episode:
+ *
+ * - a total outage that begins after the last page and acknowledgement and lasts for W (see
+ *   partial_total_due_at()), unless the episode has already paged for a total outage;
+ * - a failure that resumes and lasts for EPISODE_STEADY_MS, unless the outage is partial.
+ *
+ * An episode belongs to the outage and not to an alert, so it passes to the alert that carries the
+ * outage next (alerts/episodes.h).
  */
 #ifndef QUORATE_CORE_EPISODE_H
 #define QUORATE_CORE_EPISODE_H
@@ -22,32 +44,43 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/*
+ * A shorter time would page for each long relapse of a crash loop. A longer one would exceed the 12
+ * minutes of guarantee 1 in docs/waking.md.
+ */
 #define EPISODE_STEADY_MS (10 * MINUTE_MS)
 
-/* All zero before the first wake-up. A time of 0 means none. */
+/* All zero before the first page. A time of 0 means none. */
 struct episode {
 	bool is_open;
-	bool is_unknown;         /* a version without episodes has stored the alert */
-	bool was_total;          /* it has woken for an outage that had been total for W */
-	int64_t woken_wall_ms;   /* its first wake-up; it stays after the end */
-	int64_t known_wall_ms;   /* its last wake-up for a new failure, or acknowledgement */
-	int64_t calm_ms;         /* from the table */
-	int64_t works_wall_ms;   /* since when the monitor works */
-	int64_t resumed_wall_ms; /* since when it fails again, until that wakes or is acknowledged */
+	bool is_unknown;       /* a version without episodes has stored the alert */
+	bool was_total;        /* it has paged for an outage that had been total for W */
+	int64_t woken_wall_ms; /* the first page; kept after the episode ends */
+	int64_t known_wall_ms; /* the last page for a new failure, or the last acknowledgement */
+	int64_t calm_ms;       /* the hold-down time, from the table above */
+	int64_t works_wall_ms; /* when the monitor recovered; 0: it is failing */
+	/* When the failure resumed. Reset when that pages, is acknowledged, or ends. */
+	int64_t resumed_wall_ms;
 };
 
 struct outage;
 struct planner_alert;
 
-/* Whether ALERT reports a failure for which a wake-up begins an episode. */
+/* Whether ALERT reports a failure for which a page begins an episode. */
 bool episode_applies(const struct planner_alert *alert);
-/* The episode of a wake-up for ALERT, to which the wait WAIT_MS has applied. */
+/* Returns the episode that a page for ALERT begins at WALL_MS. WAIT_MS is its wake_after. */
 struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms);
 /* Whether E, the episode of the outage O, can be expected to pass to another alert. */
 bool episode_may_outlast(const struct episode *e, const struct outage *o);
-/* Notes whether the monitor of the open episode E fails. Returns whether that ends it. With STAYS_OPEN, only its times change. */
+/*
+ * Records whether the monitor of the open episode E fails, and returns whether E ends now. With
+ * STAYS_OPEN, only its times change.
+ */
 bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall_ms);
-/* Since when the outage O has been a change for the worse, or will be; INT64_MAX: it is none. AHEAD_MS converts its times. */
+/*
+ * When the outage O counts as worse and pages again; INT64_MAX: never. AHEAD_MS is the wall clock
+ * minus the monotonic clock of O.
+ */
 int64_t episode_worse_wall_ms(const struct episode *e, const struct outage *o, int64_t ahead_ms);
 
 #endif

@@ -1,64 +1,80 @@
 // SPDX-License-Identifier: MIT
 /*
  * Decides who is notified of an alert. Pure: planner_run() takes the alert, the routing, the
- * history (what each recipient has got) and the time. It updates the history, marks the messages
- * that are due, and returns when to run again. It has to run after every event of the alert, after
- * every change of an input, and at that time. Any further run is harmless.
+ * history (what each recipient has received) and the time. It updates the history, marks the
+ * messages that are due, and returns when to run again. It has to run after every event of the
+ * alert, after every change of an input, and at that time. Any further run is harmless.
  *
  * An alert is a view of the outage of its monitor (outage.h). Routes and channels match the kind
  * and the severity of both. An alert is *suspended* by a mute, a maintenance, the handled outage of
- * a parent, and, if its kind yields, an outage of its own monitor. It is *active* while it is open,
- * neither acknowledged nor suspended, and does not follow its causes (law 5).
+ * a parent, and, if it is about a symptom, an outage of its own monitor. It is *active* while it is
+ * open, neither acknowledged nor suspended, and not idle because of its causes (law 5).
  *
- * 1. While an alert is active, every channel that a matching route names now has got an opening,
- *    once the delay of the step is over (but see law 10). Openings and reminders are sent only while it is active.
+ * An *opening* is a recipient's first message about an alert, and a *closing* its last. To *wake*
+ * is to page; to *inform* is to notify quietly. The *provider* is the organization that runs the
+ * monitoring for a customer; its routes and channels are *foreign* to that customer.
+ *
+ * Code and tests refer to the following rules as laws 1 to 15.
+ *
+ * 1. While an alert is active, every channel that a matching route names now has received an
+ *    opening, once the delay of the step is over (but see law 10). Openings and reminders are sent
+ *    only while it is active.
  * 2. A recipient's first message is an opening. Each opening gets exactly one closing, unless all
  *    routes that have named the recipient say `recoveries: false`. Nothing follows the closing,
  *    until the alert is reopened. A renamed channel is the same recipient, and one with another
  *    address a new one. A removed channel gets nothing but its closing. A pager gets its closing
- *    early if the failure is over (law 13), and the alert would no longer reach it. It is then a new recipient.
+ *    early if the failure is over (law 13), and the alert would no longer reach it. It is then a
+ *    new recipient.
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
- *    severities. It lapses when the alert gets worse, but applies again if the alert returns to what it
- *    covered while law 7 still withholds that change.
+ *    severities. It lapses when the alert gets worse, but applies again if the alert returns to
+ *    what it covered while law 7 still withholds that change.
  * 4. Each route has a clock, which starts at 0 when the route begins to match, and is discarded
  *    when it ceases to. A route is known by its name. Clocks stand still while the alert is not
  *    active, and a step of the wall clock backwards takes no time. A step other than the first one
  *    sends a reminder to those of its channels that have the alert already. Periodic reminders go
  *    only to channels that a step whose delay is over names now. Only those are on duty: an update
  *    wakes no other recipient.
- * 5. An alert that has causes is not active while all of them are acknowledged, closed by hand,
- *    muted or in maintenance. If the last ones end in that condition, it stays so until it gets
- *    worse or has a new cause. If they end unhandled, only first steps are still carried out, and
- *    after them the alert follows its causes in the same way. An alert that only informs also has
- *    only first steps, of each route whenever it matches. Its clocks stand still while none is to come.
- *    The first step that wakes leaves out those whom a cause has woken, unless the kind is named.
- * 6. An alert that nobody has got, and that no step is going to send, reaches nobody. A channel on
- *    which another alert stands in for it gets no opening, and counts as reached.
- * 7. While an alert is suspended, its recipients get only what people do with it, and its closing.
- *    If it has changed meanwhile, they get one update when that ends.
- * 8. An alert that opens as `regional` is information first. For a channel that `waits`, no clock
+ * 5. An alert that has causes (the outages behind an SLO alert) *follows* them: it is not active
+ *    while all of them are acknowledged, closed by hand, muted or in maintenance. If the last ones
+ *    end in that condition, it stays so until it gets worse or has a new cause. If they end
+ *    unhandled, only first steps are still carried out, and after them the alert follows its causes
+ *    in the same way. An alert that only informs also has only first steps, of each route whenever
+ *    it matches. Its clocks stand still while none is to come. The first step that wakes leaves out
+ *    those whom a cause has woken, unless the kind is named.
+ * 6. An alert that nobody has received, and that no step is going to send, is reported as reaching
+ *    nobody. A channel on which another alert stands in for it gets no opening, and counts as
+ *    reached.
+ * 7. While an alert is suspended, its recipients get only actions of people, such as comments, and
+ *    its closing. If it has changed meanwhile, they get one update when that ends.
+ * 8. An alert that opens as `regional` is delayed for people. For a channel that `waits`, no clock
  *    starts until the alert has been active for the regional delay, or has become another kind.
- *    This does not apply to the steps of a route that names `regional`, nor to an alert that only informs.
+ *    This does not apply to the steps of a route that names `regional`, nor to an alert that only
+ *    informs.
  * 9. While the votes support neither an alert nor an unhandled cause of it, its recipients get only
- *    what they would get if it were suspended. Its clocks run, so overdue steps follow a confirmation at once.
- * 10. A channel that can wake is woken no earlier than waking.h permits, and only after a recheck of that
- *    instant (recheck.h). If it can do nothing else,
- *    its opening waits for that time. It is woken once, and again by a later step, a reminder, or
- *    a change for the worse. With wake_after, the first step of a route that wakes somebody sets
- *    how late all its steps wake, so that each person has the whole time of a step.
+ *    what they would get if it were suspended. Its clocks run, so overdue steps follow a
+ *    confirmation at once.
+ * 10. A channel that can wake is woken no earlier than waking.h permits, and only after a recheck
+ *     of that instant (recheck.h). If it can do nothing else, its opening waits for that time. It
+ *     is woken once, and again by a later step, a reminder, or a change for the worse. With
+ *     wake_after, the first step of a route that wakes somebody delays the pages of all later steps
+ *     by as much as it had to wait, so that each person has the whole time of a step.
  * 11. The next step that reaches somebody else is due at once if a recipient passes the alert on,
  *    or if all recipients of the current step are unreachable. Those who are woken count first.
- * 12. With wake_after, an alert *joins* a wake-up that another alert of its cause sends: for that channel alone, its wait is
- *    over, and its first waking step may be up to JOIN_AHEAD_MS early. Other channels still wait as law 10 says.
- * 13. With wake_after, a wake-up for an outage or a critical threshold begins an episode (episode.h). Until it ends, the routes that
- *    have woken keep their clocks, and the woken recipients get no recovery. Without one, a failure is over when it ceases to be critical.
- * 14. An alert that only its customer handles stays active for the provider: for foreign routes, other than those with `shared_ack`, and
- *    for the unrouted channels that people read. The clocks of the other routes stand still, and their recipients get only updates.
- * 15. An alert that is silent for the organization, or for its provider, matches none of their routes, and gets no new recipient
- *    among their channels. Law 6 does not apply to it.
+ * 12. With wake_after, an alert *joins* a wake-up that another alert of its cause sends: for that
+ *     channel alone, its wait is over, and its first waking step may be up to JOIN_AHEAD_MS early.
+ *     Other channels still wait as law 10 says.
+ * 13. With wake_after, a wake-up for an outage or a critical threshold begins an episode
+ *     (episode.h). Until it ends, the routes that have woken keep their clocks, and the woken
+ *     recipients get no recovery. Without one, a failure is over when it ceases to be critical.
+ * 14. An alert that only its customer handles stays active for the provider: for foreign routes,
+ *     other than those with `shared_ack`, and for the unrouted channels that people read. The
+ *     clocks of the other routes stand still, and their recipients get only updates.
+ * 15. An alert that is silent for the organization, or for its provider, matches none of their
+ *     routes, and gets no new recipient among their channels. Law 6 does not apply to it.
  *
- * A message counts as received when its provider has accepted it. Until then it is in the outbox,
- * which asks due.h before each attempt, and corrects the history if the message is not sent.
+ * A message counts as received when the channel's service has accepted it. Until then it is in the
+ * outbox, which asks due.h before each attempt, and corrects the history if the message is not
+ * sent.
  */
 #ifndef QUORATE_CORE_PLANNER_H
 #define QUORATE_CORE_PLANNER_H
@@ -76,14 +92,17 @@
 
 /* The default of the regional delay (law 8). Most faults of a path are over by then. */
 #define REGIONAL_DELAY_DEFAULT_MS (15 * MINUTE_MS)
-/* Law 12. The monitors of one server notice its failure up to an interval apart. */
+/*
+ * How early a step may join another alert's page (law 12). The monitors of one server notice its
+ * failure up to an interval apart, and this is twice the default interval.
+ */
 #define JOIN_AHEAD_MS (2 * MINUTE_MS)
 
-/* ---- the routing of one organization. Everything is borrowed, and texts are compared bytewise. */
+/* ---- the routing of one organization. All is borrowed, and strings are compared bytewise. */
 
 /* A period: hours of a route, or a shift of a rota. Lists of them are sorted and do not overlap. */
 struct planner_span {
-	int64_t from_wall_ms, to_wall_ms; /* the latter is not within */
+	int64_t from_wall_ms, to_wall_ms; /* the end is exclusive */
 	size_t target;                    /* of a shift: the channel or group that is on call */
 };
 struct planner_spans {
@@ -98,21 +117,24 @@ struct planner_indexes {
 };
 
 enum planner_target_type { TARGET_CHANNEL, TARGET_GROUP, TARGET_ROTA };
+/* A recipient that a step can name: a channel, a group, or an on-call schedule (rota). */
 struct planner_target {
 	enum planner_target_type type;
 	const char *name;
-	struct strings formerly; /* of a channel: its earlier names */
-	unsigned ignored_kinds;  /* of a channel: 1 << kind for each kind that it does not take */
-	unsigned
-		optional_kinds; /* of a channel: those that it takes only from a route that names them */
-	bool unrouted; /* of a channel: it gets alerts whatever the routes say (coordinator.yml) */
-	bool waits;    /* of a channel: it reaches people, and does not name `regional` (law 8) */
-	bool foreign;  /* of a channel: it is the provider's, and only foreign routes name it */
-	bool is_pager; /* of a channel: it opens an incident for each alert */
-	enum planner_reach reach; /* of a channel */
-	unsigned named_kinds;     /* of a channel: 1 << kind for each one in its `kinds` */
-	uint32_t address;         /* of a channel: a hash of where it sends; 0: not known */
-	size_t person; /* of a channel: equal for the ways of one person; 0: it is nobody's */
+	/* The fields from here to `person` apply to channels. These are its earlier names. */
+	struct strings formerly;
+	unsigned ignored_kinds; /* 1 << kind for each kind that the channel does not accept */
+	/* The kinds that it accepts only from a route that names them. */
+	unsigned optional_kinds;
+	bool unrouted; /* it gets alerts regardless of routes (coordinator.yml) */
+	/* The regional delay applies (law 8): people read it, and it does not name `regional`. */
+	bool waits;
+	bool foreign;  /* it belongs to the provider, and only foreign routes name it */
+	bool is_pager; /* it opens an incident for each alert */
+	enum planner_reach reach;
+	unsigned named_kinds; /* 1 << kind for each kind in its option `kinds` */
+	uint32_t address;     /* a hash of its destination; 0: unknown */
+	size_t person;        /* equal for all channels of one person; 0: it is not personal */
 	struct planner_indexes members; /* of a group */
 	struct planner_spans shifts;    /* of a rota; outside of them nobody is on call */
 };
@@ -136,7 +158,7 @@ struct planner_route {
 	const struct planner_step *steps;
 	size_t n_steps;
 	bool recoveries, reminders, customer_links;
-	bool shared_ack; /* law 14 */
+	bool shared_ack; /* the customer's acknowledgement also stops this route (law 14) */
 	struct planner_wake wake;
 };
 
@@ -146,13 +168,13 @@ struct planner_routing {
 	size_t n_targets;
 	const struct planner_route *routes;
 	size_t n_routes;
-	int64_t regional_delay_ms; /* law 8 */
-	struct planner_wake wake;  /* of the installation */
+	int64_t regional_delay_ms; /* how long regional alerts are delayed for people (law 8) */
+	struct planner_wake wake;  /* the default wake_after of the installation */
 };
 
 /* ---- the alert */
 
-/* The numbers of the outages that cause the alert of an objective. */
+/* How many outages cause an SLO alert, by their state. */
 struct planner_causes {
 	size_t handled;
 	size_t unconfirmed, unhandled; /* those that are not handled count in one of these */
@@ -162,22 +184,31 @@ struct planner_alert {
 	enum alert_state state;
 	enum alert_kind kind;
 	enum severity severity;
-	const char *
-		reason; /* its code at the opening, which a later one does not replace; NULL: none */
-	bool blocked;   /* the target refuses all seats; it matches "blocked" besides its code */
-	bool informs_only; /* law 5 */
-	bool blind;        /* it says that its monitor cannot be judged */
-	bool covered;     /* an acknowledgement of its cause follows this run, which wakes nobody */
-	bool by_customer; /* law 14: its acknowledgement, or the one that follows, is the customer's */
-	bool is_silent[2];        /* law 15: for the organization, and for its provider */
-	bool customer_has_parent; /* law 14: so is that of its parent */
-	struct planner_wake wake; /* of its monitor */
-	int64_t began_wall_ms;    /* its cause */
+	/* The reason code at the opening, which a later one does not replace; NULL: none. */
+	const char *reason;
+	bool blocked;      /* the target bans all seats, so the reason "blocked" matches too */
+	bool informs_only; /* the alert never pages or escalates (law 5) */
+	bool blind;        /* the alert is of the kind `undetermined` */
+	/*
+	 * The alert inherits the acknowledgement of its cause after this run, so it pages nobody.
+	 */
+	bool covered;
+	/* The current or inherited acknowledgement is the customer's (law 14). */
+	bool by_customer;
+	/* Notifications are off for the organization [0], or for its provider [1] (law 15). */
+	bool is_silent[2];
+	/* Only the customer handles the outage of the monitor's parent (law 14). */
+	bool customer_has_parent;
+	struct planner_wake wake; /* the wake_after of its monitor */
+	int64_t began_wall_ms;    /* when its cause began */
 	int64_t opened_wall_ms;
-	struct strings joins;  /* law 12: channels that are being woken */
-	struct strings awake;  /* law 5: channels that its causes have woken */
+	struct strings joins;  /* channels that another alert is paging now (law 12) */
+	struct strings awake;  /* channels that its causes have paged (law 5) */
 	struct strings spared; /* channels that need no opening, see stand_in.h */
-	/* If no vote shows an outage: for each target, until when it could not be reached, or 0. Otherwise NULL. */
+	/*
+	 * For each target, until when deliveries to it failed, or 0. NULL if a vote shows an
+	 * outage.
+	 */
 	int64_t *failed_wall_ms;
 	struct strings services;
 	struct pairs labels;
@@ -185,14 +216,17 @@ struct planner_alert {
 	int64_t wall_ahead_ms; /* the wall clock minus the clock of `outage` */
 	struct planner_causes causes;
 	int64_t remind_ms; /* 0: never */
-	/* This run is for an event (a change, an acknowledgement, a comment), which all recipients get. */
+	/*
+	 * This run is for an event (a change, an acknowledgement, a comment), which all recipients
+	 * get.
+	 */
 	bool has_news;
 	bool by_person;    /* the event is an action of a person */
-	bool was_critical; /* at the last update that its recipients have got */
-	bool got_worse;    /* since the last update that its recipients have got */
-	bool only_resumed; /* that change has only repeated the failure of its episode */
+	bool was_critical; /* the alert was critical in the last update that was sent */
+	bool got_worse;    /* it has become worse since that update */
+	bool only_resumed; /* it is worse only in that the failure of its episode has resumed */
 	bool lapsed; /* the event has ended an acknowledgement for a reason other than law 3 */
-	const char *passed_on_by; /* law 11: a channel; NULL: none */
+	const char *passed_on_by; /* the channel that escalates it by hand (law 11); NULL: none */
 };
 
 /* ---- the history of one alert; all zero before the first run */
@@ -200,32 +234,38 @@ struct planner_alert {
 enum planner_message {
 	MESSAGE_NONE,
 	MESSAGE_OPENING,
-	MESSAGE_UPDATE, /* the event of this run; it also stands for a reminder of a step */
+	MESSAGE_UPDATE, /* the event of this run; it also replaces the reminder of a step */
 	MESSAGE_REMINDER,
-	MESSAGE_WAKING, /* law 10: it repeats the present state, and wakes */
+	MESSAGE_WAKING, /* a page that repeats the current state (law 10) */
 	MESSAGE_CLOSING
 };
 
 struct planner_recipient {
 	/* These members have to be kept between runs, for recipients that are `notified`. */
 	const char *channel;
-	const char *route;  /* that led to the opening, or is going to; NULL: it is unrouted */
-	bool notified;      /* it has got an opening; false: a step is going to send one */
+	const char *route;  /* the route of the sent or planned opening; NULL: unrouted */
+	bool notified;      /* it has received an opening; false: one is planned */
 	int64_t at_wall_ms; /* of the opening; a planned one moves when the clocks start again */
-	int64_t wakes_wall_ms; /* when it was woken for the present state, or is going to be; 0: never */
+	/* When it was woken for the present state, or is going to be; 0: never. */
+	int64_t wakes_wall_ms;
 	uint32_t address;
 	bool recoveries, reminders, customer_links;
 	bool foreign;
-	bool unwoken;     /* it can be woken, and was not for the present state of the alert */
-	bool unreachable; /* its provider has rejected the last attempt */
-	bool joined;      /* law 12: it was woken before the wait was over */
-	int64_t incident; /* for the caller: the key of one that several alerts share; 0: none */
+	bool unwoken;     /* it can be paged, but was not for the current state of the alert */
+	bool unreachable; /* the last delivery to it was rejected */
+	bool joined;      /* it was paged early, together with another alert (law 12) */
+	/* For the caller: the key of a pager incident that several alerts share; 0: none. */
+	int64_t incident;
 	/* These are results of a run. */
 	bool invites; /* law 12: other alerts may join the message that is due */
-	bool wakes;   /* the message that is due */
+	bool wakes;   /* the message that is due is a page */
 	bool on_duty;
-	bool is_providers; /* law 14: people read it, for whom the customer's acknowledgement does not count */
-	bool relieved; /* a message that still waits for it must not wake it */
+	/*
+	 * It reaches the provider's staff, for whom the customer's acknowledgement does not count
+	 * (law 14).
+	 */
+	bool is_providers;
+	bool relieved; /* a message that is still in the outbox must no longer page it */
 	enum planner_message due;
 	const struct planner_target *target; /* NULL: the channel was removed */
 	const struct planner_target *rota;   /* that leads to a new or planned opening; or NULL */
@@ -237,13 +277,14 @@ static inline bool planner_is_woken(const struct planner_recipient *one)
 	return one->notified && !one->unwoken && one->wakes_wall_ms != 0;
 }
 
+/* The escalation timer of one route (law 4). */
 struct planner_clock {
 	const char *route;
 	int64_t zero_wall_ms; /* when it would have shown 0, had it never stood still */
 	int64_t done_ms;      /* steps with a delay up to this one are carried out; -1: none is */
-	int64_t ahead_ms;     /* law 11: its steps are due so much earlier */
-	int64_t late_ms;      /* law 10: if it has woken, its steps wake so much later */
-	int64_t paused_ms;    /* law 14: its reading, while it is paused */
+	int64_t ahead_ms;     /* its steps were brought forward by this time (law 11) */
+	int64_t late_ms;   /* its first page had to wait this long, so later ones do too (law 10) */
+	int64_t paused_ms; /* its value while it is paused (law 14) */
 	bool is_paused;
 	bool has_woken;
 	bool can_wake; /* a result of a run: one of its steps wakes, or is going to */
@@ -256,8 +297,9 @@ struct planner_cover {
 };
 
 /*
- * A run lets the texts point into the routing, so the caller copies them before that goes. Before a
- * run, `recipients` has room for n_recipients + n_targets, and `clocks` for n_clocks + n_routes.
+ * After a run, the strings point into the routing, so the caller must copy them before it frees the
+ * routing. Before a run, `recipients` needs a capacity of n_recipients + n_targets, and `clocks` of
+ * n_clocks + n_routes.
  */
 struct planner_history {
 	struct planner_recipient *recipients;
@@ -265,16 +307,19 @@ struct planner_history {
 	struct planner_clock *clocks; /* of the routes that match, in their order */
 	size_t n_clocks;
 	enum alert_state state;   /* after the last run */
-	int64_t run_wall_ms;      /* of the last run; an earlier one does no harm */
+	int64_t run_wall_ms;      /* the time of the last run; an older value is harmless */
 	int64_t stopped_wall_ms;  /* since when the clocks stand still; 0: they run */
 	int64_t resumed_wall_ms;  /* when they last started again; it need not be stored */
 	int64_t reminded_wall_ms; /* the last periodic reminder, or when the alert became open */
-	int64_t quiet_wall_ms; /* law 8: the end of the delay, which moves like a clock; 0: none */
-	struct planner_cover acknowledged; /* it also stays while its lapse is withheld */
-	struct planner_cover followed;     /* law 5 */
-	struct episode episode;            /* law 13 */
-	bool withheld;                     /* law 7: an event was not sent */
-	bool withheld_lapse;               /* that event has ended an acknowledgement */
+	/* The end of the regional delay (law 8), which is shifted with the clocks; 0: none. */
+	int64_t quiet_wall_ms;
+	/* What the acknowledgement covers. It is kept while law 7 withholds its lapse. */
+	struct planner_cover acknowledged;
+	/* The kind and severity up to which the alert stays idle because of its causes (law 5). */
+	struct planner_cover followed;
+	struct episode episode; /* the incident (law 13) */
+	bool withheld;          /* law 7: an event was not sent */
+	bool withheld_lapse;    /* that event has ended an acknowledgement */
 };
 
 /* ---- a run */
@@ -288,27 +333,29 @@ struct planner_mark {
 
 struct planner_result {
 	int64_t next_wall_ms;    /* later than now; INT64_MAX: time alone changes nothing */
-	int64_t recheck_wall_ms; /* law 10: somebody is woken once this is rechecked; 0: nobody */
+	int64_t recheck_wall_ms; /* a page waits for the recheck of this time (law 10); 0: none */
 	bool active;
-	bool lapsed;          /* law 3: the caller sets the state of the alert to open */
-	bool restored;        /* law 3: the caller takes that back */
-	bool stepped;         /* an opening, a waking, or the reminder of a step, is due */
-	bool passed_on;       /* law 11: a step was brought forward for passed_on_by */
-	bool reminded;        /* the periodic reminder is due, even if no recipient gets it */
-	bool caught_up;       /* law 7: updates are due for events that were withheld */
+	bool lapsed;    /* the acknowledgement has lapsed: the caller reopens the alert (law 3) */
+	bool restored;  /* the acknowledgement applies again: the caller restores it (law 3) */
+	bool stepped;   /* an opening, a page, or the reminder of a step is due */
+	bool passed_on; /* law 11: a step was brought forward for passed_on_by */
+	bool reminded;  /* the periodic reminder is due, even if no recipient gets it */
+	bool caught_up; /* law 7: updates are due for events that were withheld */
 	bool caught_up_lapse; /* one of them has ended an acknowledgement */
-	bool episode_ended;   /* law 13 */
-	bool unbroken;        /* the failure of the episode has become an unbroken outage */
+	bool episode_ended;   /* the incident has ended in this run (law 13) */
+	/* The failure of the episode has become a continuous outage, and pages again. */
+	bool unbroken;
 	bool follows_causes;
-	bool wakes_somebody; /* a reachable channel of a current step, or an unrouted one, is or was woken */
+	/* A reachable channel of a current step, or an unrouted one, is or was woken. */
+	bool wakes_somebody;
 	bool reaches_nobody; /* false for a closed alert */
 };
 
-/* NULL: NAME is NULL, or no route has it. */
+/* Returns the route NAME, or NULL if there is none or NAME is NULL. */
 const struct planner_route *planner_find_route(
 	const struct planner_routing *routing, const char *name);
 
-/* NOW_WALL_MS is positive. */
+/* Runs the planner. MARKS has an entry for each target. NOW_WALL_MS must be positive. */
 struct planner_result planner_run(const struct planner_alert *alert,
 	const struct planner_routing *routing, struct planner_history *history,
 	struct planner_mark *marks, int64_t now_wall_ms);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* Follows the episode of an alert through one run (law 13 of planner.h). */
+/* Updates the episode of an alert in one run of the planner (law 13 of planner.h). */
 #include "coordinator/core/planner/planner_pass.h"
 
-/* A down alert replaces a flapping one after as long as EPISODE_STEADY_MS, which would interrupt a call that had just begun. */
-#define REPLACEMENT_MS 20000
+/*
+ * A down alert replaces a flapping one after the same time as EPISODE_STEADY_MS. The page waits
+ * this much longer, so that the replacement does not interrupt a call that has just begun.
+ */
+#define REPLACEMENT_GRACE_MS 20000
 
 static bool is_failing(const struct planner_alert *alert)
 {
@@ -15,8 +18,11 @@ static bool is_failing(const struct planner_alert *alert)
 	       (alert->blind && !alert->outage.has_votes && alert->outage.is_watched);
 }
 
-/* The start of the outage if it is a change for the worse now, or 0. That needs a run of its own, because a recipient gets one message in a run. */
-static int64_t unbroken_since(struct planner_pass *r, const struct episode *e)
+/*
+ * Returns the start of the outage if it pages again now (episode.h), otherwise 0. A run for an
+ * event defers this to the next one, because a recipient gets only one message per run.
+ */
+static int64_t worse_outage_since(struct planner_pass *r, const struct episode *e)
 {
 	const struct planner_alert *alert = r->alert;
 	const struct outage *o = &alert->outage;
@@ -27,7 +33,7 @@ static int64_t unbroken_since(struct planner_pass *r, const struct episode *e)
 		!outage_is_carried_by(o, alert->kind, alert->severity) ||
 		o->clock.failing_at_ms == 0)
 		return 0;
-	wall_ms += is_steady ? REPLACEMENT_MS : 0;
+	wall_ms += is_steady ? REPLACEMENT_GRACE_MS : 0;
 	if (wall_ms > r->now_wall_ms || alert->has_news) {
 		next_at(r, wall_ms > r->now_wall_ms ? wall_ms : r->now_wall_ms + 1);
 		return 0;
@@ -39,7 +45,7 @@ static int64_t unbroken_since(struct planner_pass *r, const struct episode *e)
 	return 0;
 }
 
-/* Whether a person acknowledges the alert in this run, for all whom it has woken. */
+/* Whether a person acknowledges the alert in this run, with effect for all paged recipients. */
 static bool is_being_acknowledged(const struct planner_pass *r)
 {
 	const struct planner_history *h = r->history;
@@ -51,8 +57,11 @@ static bool is_being_acknowledged(const struct planner_pass *r)
 	       r->alert->state == ALERT_ACKNOWLEDGED;
 }
 
-/* An alert that has woken before an upgrade must not do so again for the same failure. */
-static struct episode adopt_episode(const struct planner_pass *r)
+/*
+ * Reconstructs the episode of an alert that an older version stored, so that the same failure does
+ * not page again after an upgrade.
+ */
+static struct episode reconstruct_episode(const struct planner_pass *r)
 {
 	const struct planner_history *h = r->history;
 	bool flaps = alert_traits(r->alert->kind)->stands_for_down;
@@ -75,24 +84,28 @@ void planner_follow_episode(struct planner_pass *r)
 	struct episode *e = &r->history->episode;
 
 	if (e->is_unknown)
-		*e = adopt_episode(r);
+		*e = reconstruct_episode(r);
 	if (r->alert->state == ALERT_CLOSED)
 		*e = (struct episode){0};
 	if (!e->is_open || r->alert->outage.unconfirmed)
 		return;
-	/* A damped alert cannot report the end, and the votes do not show that of a partial outage. */
+	/*
+	 * The timer alone must not end the episode: a damped alert cannot report the end yet, and
+	 * the votes do not show whether a partial outage is over.
+	 */
 	bool stays_open = episode_applies(r->alert) ||
 			  (r->alert->outage.is_partial && !waking_is_measured(r->alert));
 	r->result.episode_ended =
 		episode_follow(e, is_failing(r->alert), stays_open, r->now_wall_ms);
 	if (e->works_wall_ms != 0)
 		next_at(r, e->works_wall_ms + e->calm_ms);
-	r->unbroken_wall_ms = unbroken_since(r, e);
-	r->result.unbroken = r->unbroken_wall_ms != 0;
+	r->worse_since_wall_ms = worse_outage_since(r, e);
+	r->result.unbroken = r->worse_since_wall_ms != 0;
 	e->was_total |= r->result.unbroken && r->alert->outage.clock.total_at_ms != 0;
+	/* Recipients now know the outage as partial, so a total one may page again. */
 	if (outage_is_partial_in(r->alert->kind) &&
 		outage_supports(&r->alert->outage, r->alert->kind))
-		e->was_total = false; /* people take it for partial now */
+		e->was_total = false;
 	if (r->result.unbroken || is_being_acknowledged(r)) {
 		e->resumed_wall_ms = 0;
 		e->known_wall_ms = r->now_wall_ms;
@@ -101,34 +114,37 @@ void planner_follow_episode(struct planner_pass *r)
 
 bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel)
 {
-	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+	const struct planner_recipient *recipient =
+		r->marks[channel - r->routing->targets].recipient;
 	const struct outage *o = &r->alert->outage;
 
 	return r->history->episode.is_open && r->history->episode.resumed_wall_ms != 0 &&
 	       outage_is_carried_by(o, r->alert->kind, r->alert->severity) && !o->has_lasted &&
-	       !o->is_partial && (!one || one->unwoken);
+	       !o->is_partial && (!recipient || recipient->unwoken);
 }
 
-bool planner_episode_withholds(const struct planner_pass *r, const struct planner_recipient *one)
+bool planner_episode_withholds(
+	const struct planner_pass *r, const struct planner_recipient *recipient)
 {
 	const struct episode *e = &r->history->episode;
 
-	return e->is_open && planner_is_woken(one) && !one->wakes && !r->alert->by_person &&
-	       (e->works_wall_ms != 0 || one->target->reach == REACH_WAKES);
+	return e->is_open && planner_is_woken(recipient) && !recipient->wakes &&
+	       !r->alert->by_person &&
+	       (e->works_wall_ms != 0 || recipient->target->reach == REACH_WAKES);
 }
 
 void planner_end_episode(struct planner_pass *r)
 {
 	for (size_t i = 0; i < r->routing->n_targets; i++) {
-		struct planner_recipient *one = r->marks[i].recipient;
-		if (!one || !planner_is_woken(one) || one->wakes)
+		struct planner_recipient *recipient = r->marks[i].recipient;
+		if (!recipient || !planner_is_woken(recipient) || recipient->wakes)
 			continue;
-		if (!one->target->is_pager && one->recoveries)
-			one->due = MESSAGE_UPDATE;
-		if (r->marks[i].can_wake) /* for the milder state, too */
+		if (!recipient->target->is_pager && recipient->recoveries)
+			recipient->due = MESSAGE_UPDATE;
+		if (r->marks[i].can_wake) /* the lower severity pages this recipient too */
 			continue;
-		one->unwoken = true;
-		one->joined = false;
-		one->wakes_wall_ms = 0;
+		recipient->unwoken = true;
+		recipient->joined = false;
+		recipient->wakes_wall_ms = 0;
 	}
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What the files of the planner share during one run. */
+/* The state that the planner's files share during one run. planner.h has the numbered laws. */
 #ifndef QUORATE_CORE_PLANNER_PASS_H
 #define QUORATE_CORE_PLANNER_PASS_H
 
@@ -12,66 +12,76 @@ struct planner_pass {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
-	/* Since when the outage is unbroken, if that wakes now; otherwise 0. */
-	int64_t unbroken_wall_ms;
-	size_t visit;       /* counts the steps, so that a step follows each target once */
+	/* The start of a continuous outage that pages again in this run; otherwise 0. */
+	int64_t worse_since_wall_ms;
+	size_t visit;       /* numbers the steps, so that each step visits a target only once */
 	bool has_update;    /* the recipients get an update in this run */
-	bool worse;         /* that update wakes those on duty */
-	bool wakes_again;   /* also those who were woken already */
-	bool wakes;         /* the alert is active, and the votes support it */
-	bool needs_people;  /* it is neither handled nor recovering */
-	bool is_open;       /* at least for the provider */
-	bool only_provider; /* law 14 */
+	bool worse;         /* the update reports a worse state, and pages those on duty */
+	bool wakes_again;   /* the run also pages recipients that were paged before */
+	bool may_notify;    /* the alert is active, and the votes support it */
+	bool needs_action;  /* the alert is neither handled nor recovering */
+	bool is_open;       /* the alert is unacknowledged, at least for the provider */
+	bool only_provider; /* the customer handles it, so only the provider is paged (law 14) */
 	bool has_own_routes;
-	/* These two have one element for the organization's own recipients, and one for the foreign ones. */
-	bool informs[2];        /* one of them can be informed */
-	bool informs_nobody[2]; /* an earlier pass over the routes has found none */
-	bool withholds_waking;  /* a channel is not woken for an alert like this one, or later */
-	const struct planner_target *passer; /* law 11; NULL: nobody passes the alert on */
-	bool has_only_joined;       /* law 12: it has woken somebody, but nobody by itself */
-	bool is_represented;        /* law 6: another alert stands in for it on a channel */
-	bool outlasts_causes;       /* law 5: only first steps are carried out */
+	/* In both arrays, [0] is for the organization's recipients and [1] for the provider's. */
+	bool informs[2];        /* some recipient can be notified quietly */
+	bool informs_nobody[2]; /* the first pass over the routes found no such recipient */
+	/* A page is omitted or delayed, on the assumption that somebody is notified quietly. */
+	bool withholds_waking;
+	/* The channel that passes the alert on to the next step (law 11); NULL: none. */
+	const struct planner_target *escalated_by;
+	bool has_only_joined;       /* all its pages so far were part of another alert's (law 12) */
+	bool has_substitute;        /* another alert reports it on some channel (law 6) */
+	bool only_first_steps;      /* law 5: only first steps are carried out */
 	bool awaits_first_step;     /* a first step is still to come */
 	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
-	/* For people, selectors also match the outage that the alert carries. Programs get only `kinds`. */
+	/*
+	 * For people, selectors also match the outage that the alert carries. Programs get only
+	 * `kinds`.
+	 */
 	unsigned people_kinds;
 	bool carries_outage;
-	bool skips_programs, skips_people; /* the route that is being followed */
+	bool skips_programs, skips_people; /* whom the current route leaves out */
 	struct planner_result result;
 };
 
-/* Law 8 can make a step due at two times, each for a part of its channels. */
-enum lead_part { TO_ALL, TO_PROMPT, TO_WAITING };
+/*
+ * The channels of a step that are being visited: all, those without the regional delay, or those
+ * with it (law 8).
+ */
+enum channel_subset { TO_ALL, TO_UNDELAYED, TO_DELAYED };
 
-/* Whom a step reaches in one way: by waking or by informing. */
+/* Summarizes either the paged or the informed recipients of a step. */
 struct step_audience {
-	int64_t at_wall_ms; /* the earliest time; 0: it reaches nobody in this way */
-	bool has_other; /* one of them is reachable, and is not the person who passes the alert on */
+	int64_t at_wall_ms; /* when the first one is notified; 0: there is none */
+	/* One of them is reachable, and is not the person who passes the alert on. */
+	bool has_responder;
 };
 
 struct step_summary {
 	struct step_audience woken, informed;
-	bool has_passer;
+	bool has_escalating_person;
 };
 
-/* A step on its way to the channels. */
-struct planner_lead {
-	enum lead_part part;
+/* An escalation step with its timing, as it is passed through groups and rotas to channels. */
+struct step_visit {
+	enum channel_subset subset;
 	const struct planner_route *route; /* NULL: to an unrouted channel */
 	const struct planner_clock *clock; /* of that route */
 	int64_t at_wall_ms;                /* when it is due */
-	int64_t late_ms;                   /* law 10: it wakes so much later */
-	bool due;                          /* the alert wakes, and the delay is over */
+	int64_t late_ms;                   /* its pages are delayed by this time (law 10) */
+	bool due;                          /* the alert may notify, and the delay is over */
 	bool follows_waking;               /* an earlier step wakes */
-	bool joins;                        /* law 12 has ended its wait */
-	bool is_later;                     /* it is not the first step */
-	bool may_advance; /* law 11: it is due now if it reaches somebody else now */
+	bool joins;       /* it pages early, together with another alert (law 12) */
+	bool is_later;    /* it is not the first step */
+	bool may_advance; /* it is brought forward if it reaches another person now (law 11) */
 	bool repeats;     /* it is a later step, and carried out in this run */
 	const struct planner_target *rota;
 	const struct planner_span *shift;
 	struct step_summary *summary;
 };
 
+/* Requests another run no later than WALL_MS, if that is in the future. */
 static inline void next_at(struct planner_pass *r, int64_t wall_ms)
 {
 	if (wall_ms > r->now_wall_ms && wall_ms < r->result.next_wall_ms)
@@ -95,7 +105,7 @@ static inline const struct planner_span *span_at(const struct planner_spans *spa
 	return span && span->from_wall_ms <= wall_ms ? span : NULL;
 }
 
-static inline void wake_at_boundary(struct planner_pass *r, const struct planner_spans *spans)
+static inline void rerun_at_boundary(struct planner_pass *r, const struct planner_spans *spans)
 {
 	const struct planner_span *span = span_from(spans, r->now_wall_ms);
 
@@ -105,21 +115,24 @@ static inline void wake_at_boundary(struct planner_pass *r, const struct planner
 	next_at(r, span->to_wall_ms);
 }
 
-/* Whether CHANNEL hears of the outage through another alert. */
-static inline bool is_absorbed_for(
+/* Whether CHANNEL is notified of the outage by another alert, that of a partial outage. */
+static inline bool is_redundant_for(
 	const struct planner_pass *r, const struct planner_target *channel)
 {
 	return channel->reach != REACH_PROGRAM &&
 	       outage_absorbs(&r->alert->outage, r->alert->kind, r->alert->severity);
 }
 
-/* The instant at which the clocks are read. */
-static inline int64_t reading_wall_ms(const struct planner_pass *r)
+/* The current time for the escalation clocks: now, or when they were stopped. */
+static inline int64_t clocks_now_wall_ms(const struct planner_pass *r)
 {
 	return r->result.active ? r->now_wall_ms : r->history->stopped_wall_ms;
 }
 
-/* Law 14. ROUTE leads to CHANNEL, and is NULL if that is unrouted. */
+/*
+ * Whether CHANNEL reaches the provider's staff, whom a customer's acknowledgement does not release
+ * (law 14). ROUTE leads to CHANNEL, and is NULL if that is unrouted.
+ */
 static inline bool reaches_provider(
 	const struct planner_route *route, const struct planner_target *channel)
 {
@@ -131,23 +144,36 @@ static inline bool reaches_provider(
 /* The channel that has the name NAME, or else had it; NULL: there is none. */
 const struct planner_target *planner_find_channel(
 	const struct planner_routing *routing, const char *name);
-/* Keeps the recipients that have got an opening, under the present names of their channels. */
+/*
+ * Prepares the history for a run: keeps the recipients that have received an opening, under the
+ * current names of their channels.
+ */
 void planner_recall_recipients(struct planner_pass *r);
-/* Follows LEAD to the channels of the target INDEX. */
-void planner_follow_lead(struct planner_pass *r, size_t index, const struct planner_lead *lead);
+/* Plans the messages of VISIT for all channels of the target INDEX. */
+void planner_follow_lead(struct planner_pass *r, size_t index, const struct step_visit *visit);
 void planner_reach_unrouted(struct planner_pass *r);
 
 /* ---- planner_episode.c */
 void planner_follow_episode(struct planner_pass *r);
-/* Whether CHANNEL, which the episode has not woken, waits until the resumed outage has lasted like a new one. */
+/*
+ * Whether the page for CHANNEL, which the episode has not paged yet, waits until the resumed outage
+ * has lasted as long as a new one would have to.
+ */
 bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel);
-/* Whether ONE gets no update in this run, because it would read as the end of the failure, or would disturb for nothing new. */
-bool planner_episode_withholds(const struct planner_pass *r, const struct planner_recipient *one);
-/* Notifies the woken recipients, other than pagers, of the present state, and lets the next failure wake them. */
+/*
+ * Whether RECIPIENT gets no update in this run, because it would look like the end of the failure,
+ * or would be a page without news.
+ */
+bool planner_episode_withholds(
+	const struct planner_pass *r, const struct planner_recipient *recipient);
+/*
+ * Notifies the woken recipients, other than pagers, of the present state, and lets the next failure
+ * wake them.
+ */
 void planner_end_episode(struct planner_pass *r);
 
 /* ---- planner_routes.c */
-/* Follows the unrouted channels, and all routes that match. */
+/* Plans the messages of the unrouted channels, and of all routes that match. */
 void planner_reach_all(struct planner_pass *r);
 
 #endif

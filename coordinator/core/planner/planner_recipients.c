@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Follows one step to its channels, and marks the message that each of them gets (laws 1, 2 and 10 of planner.h). */
+/*
+ * Resolves one escalation step to its channels, and marks the message that each of them gets (laws
+ * 1, 2 and 10 of planner.h).
+ */
 #include "coordinator/core/planner/planner_pass.h"
 
 #include <string.h>
@@ -30,17 +33,17 @@ const struct planner_route *planner_find_route(
 	return NULL;
 }
 
-static bool has_moved(const struct planner_recipient *one)
+static bool has_new_address(const struct planner_recipient *recipient)
 {
-	return one->address != 0 && one->target->address != 0 &&
-	       one->address != one->target->address;
+	return recipient->address != 0 && recipient->target->address != 0 &&
+	       recipient->address != recipient->target->address;
 }
 
-/* An unbroken outage is no news to somebody who has been woken during it. */
-static bool is_woken_again(const struct planner_pass *r, const struct planner_recipient *one)
+/* A continuous outage does not page a recipient again who was already paged after it began. */
+static bool is_woken_again(const struct planner_pass *r, const struct planner_recipient *recipient)
 {
 	return r->wakes_again &&
-	       (r->unbroken_wall_ms == 0 || one->wakes_wall_ms <= r->unbroken_wall_ms);
+	       (r->worse_since_wall_ms == 0 || recipient->wakes_wall_ms <= r->worse_since_wall_ms);
 }
 
 void planner_recall_recipients(struct planner_pass *r)
@@ -52,39 +55,42 @@ void planner_recall_recipients(struct planner_pass *r)
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		r->marks[i] = (struct planner_mark){0};
 	for (size_t i = 0; i < h->n_recipients; i++) {
-		struct planner_recipient one = h->recipients[i];
-		if (!one.notified)
+		struct planner_recipient recipient = h->recipients[i];
+		if (!recipient.notified)
 			continue;
-		one.target = planner_find_channel(r->routing, one.channel);
-		one.due = MESSAGE_NONE;
-		one.wakes = one.invites = one.on_duty = false;
-		one.relieved = true;
-		one.rota = NULL;
-		one.shift = NULL;
-		if (one.target) {
-			struct planner_mark *mark = &r->marks[one.target - r->routing->targets];
-			if (r->wakes && has_moved(&one))
+		recipient.target = planner_find_channel(r->routing, recipient.channel);
+		recipient.due = MESSAGE_NONE;
+		recipient.wakes = recipient.invites = recipient.on_duty = false;
+		recipient.relieved = true;
+		recipient.rota = NULL;
+		recipient.shift = NULL;
+		if (recipient.target) {
+			struct planner_mark *mark =
+				&r->marks[recipient.target - r->routing->targets];
+			if (r->may_notify && has_new_address(&recipient))
 				continue;
-			if (one.address == 0)
-				one.address = one.target->address;
-			one.is_providers = reaches_provider(
-				one.foreign ? planner_find_route(r->routing, one.route) : NULL,
-				one.target);
-			one.unwoken |=
-				is_woken_again(r, &one) && (one.is_providers || !r->only_provider);
-			one.unwoken &= one.target->reach >= REACH_BOTH;
-			r->has_only_joined |= one.joined;
-			has_woken |= one.target->reach >= REACH_BOTH && !one.unwoken && !one.joined;
-			if (one.unwoken) /* this run plans it anew */
-				one.wakes_wall_ms = 0;
-			if (mark->recipient) { /* two channels have become one */
-				mark->recipient->recoveries |= one.recoveries;
+			if (recipient.address == 0)
+				recipient.address = recipient.target->address;
+			recipient.is_providers = reaches_provider(
+				recipient.foreign ? planner_find_route(r->routing, recipient.route)
+						  : NULL,
+				recipient.target);
+			recipient.unwoken |= is_woken_again(r, &recipient) &&
+					     (recipient.is_providers || !r->only_provider);
+			recipient.unwoken &= recipient.target->reach >= REACH_BOTH;
+			r->has_only_joined |= recipient.joined;
+			has_woken |= recipient.target->reach >= REACH_BOTH && !recipient.unwoken &&
+				     !recipient.joined;
+			if (recipient.unwoken) /* this run plans the page again */
+				recipient.wakes_wall_ms = 0;
+			if (mark->recipient) { /* two recipients now name the same channel */
+				mark->recipient->recoveries |= recipient.recoveries;
 				continue;
 			}
 			mark->recipient = &h->recipients[kept];
-			one.channel = one.target->name;
+			recipient.channel = recipient.target->name;
 		}
-		h->recipients[kept++] = one;
+		h->recipients[kept++] = recipient;
 	}
 	h->n_recipients = kept;
 	r->has_only_joined &= !has_woken;
@@ -92,38 +98,42 @@ void planner_recall_recipients(struct planner_pass *r)
 
 /* A channel that several steps name gets its opening from the earliest one. */
 static void plan_opening(
-	struct planner_pass *r, struct planner_recipient *one, const struct planner_lead *lead)
+	struct planner_pass *r, struct planner_recipient *recipient, const struct step_visit *visit)
 {
-	int64_t at_wall_ms = lead->due ? r->now_wall_ms : lead->at_wall_ms;
+	int64_t at_wall_ms = visit->due ? r->now_wall_ms : visit->at_wall_ms;
 
-	if (at_wall_ms >= one->at_wall_ms)
+	if (at_wall_ms >= recipient->at_wall_ms)
 		return;
-	one->at_wall_ms = at_wall_ms;
-	one->route = lead->route ? lead->route->name : NULL;
-	one->rota = lead->rota;
-	one->shift = lead->shift;
-	if (!lead->due)
+	recipient->at_wall_ms = at_wall_ms;
+	recipient->route = visit->route ? visit->route->name : NULL;
+	recipient->rota = visit->rota;
+	recipient->shift = visit->shift;
+	if (!visit->due)
 		return;
-	one->notified = true;
-	one->due = MESSAGE_OPENING;
+	recipient->notified = true;
+	recipient->due = MESSAGE_OPENING;
 	r->result.stepped = true;
 }
 
-/* Whether LEAD could wake CHANNEL, but no check has followed the end of the wait: WALL_MS, the step, a shift or a mute. Requests the check. */
+/*
+ * Whether the page for CHANNEL waits only for a recheck, which is then requested. The checks must
+ * be newer than WALL_MS, the time of the step, the start of the shift and the end of a mute.
+ */
 static bool awaits_recheck(struct planner_pass *r, const struct planner_target *channel,
-	const struct planner_lead *lead, int64_t wall_ms)
+	const struct step_visit *visit, int64_t wall_ms)
 {
-	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+	const struct planner_recipient *recipient =
+		r->marks[channel - r->routing->targets].recipient;
 
 	if (wall_ms == 0)
 		return false;
-	if (lead->route && lead->at_wall_ms + lead->late_ms > wall_ms)
-		wall_ms = lead->at_wall_ms + lead->late_ms;
-	if (lead->shift && lead->shift->from_wall_ms > wall_ms)
-		wall_ms = lead->shift->from_wall_ms;
+	if (visit->route && visit->at_wall_ms + visit->late_ms > wall_ms)
+		wall_ms = visit->at_wall_ms + visit->late_ms;
+	if (visit->shift && visit->shift->from_wall_ms > wall_ms)
+		wall_ms = visit->shift->from_wall_ms;
 	if (r->history->resumed_wall_ms > wall_ms)
 		wall_ms = r->history->resumed_wall_ms;
-	if (wall_ms > r->now_wall_ms || !r->result.active || (one && !one->unwoken) ||
+	if (wall_ms > r->now_wall_ms || !r->result.active || (recipient && !recipient->unwoken) ||
 		!waking_awaits_recheck(r->alert, wall_ms))
 		return false;
 	if (r->result.recheck_wall_ms == 0 || wall_ms < r->result.recheck_wall_ms)
@@ -132,42 +142,47 @@ static bool awaits_recheck(struct planner_pass *r, const struct planner_target *
 }
 
 /*
- * A target is often slow just after an outage, so a symptom that has woken nobody waits anew when it resumes. So does the alert of
- * an objective, which resumes with each outage. 0: it need not.
+ * The earliest page after a suspension; 0: no limit. A target is often slow just after an outage,
+ * so a symptom that has paged nobody waits for wake_after again when it resumes. So does an SLO
+ * alert, which resumes with each outage.
  */
-static int64_t settled_wall_ms(const struct planner_pass *r, const struct waking_way *way)
+static int64_t resumed_wait_end(const struct planner_pass *r, const struct waking_way *path)
 {
-	const struct planner_recipient *one =
-		r->marks[way->channel - r->routing->targets].recipient;
-	const struct planner_wake *wake = waking_option(r->alert, r->routing, way->route);
+	const struct planner_recipient *recipient =
+		r->marks[path->channel - r->routing->targets].recipient;
+	const struct planner_wake *wake = waking_option(r->alert, r->routing, path->route);
 
 	if (!wake->is_set ||
 		!(outage_displaces(&r->alert->outage, r->alert->kind) ||
-			waking_follows_outages(r->alert, way)) ||
-		r->history->resumed_wall_ms == 0 || (one && !one->unwoken))
+			waking_follows_outages(r->alert, path)) ||
+		r->history->resumed_wall_ms == 0 || (recipient && !recipient->unwoken))
 		return 0;
 	return r->history->resumed_wall_ms + wake->after_ms;
 }
 
-/* Law 12. The person who passes an alert on has heard of it, so the next one need not wait either. */
-static bool joins(const struct planner_pass *r, const struct planner_target *channel,
-	const struct planner_lead *lead)
+/*
+ * Whether CHANNEL is paged early, together with another alert (law 12). If somebody who was paged
+ * in this way passes the alert on, the next person need not wait either.
+ */
+static bool joins_other_page(const struct planner_pass *r, const struct planner_target *channel,
+	const struct step_visit *visit)
 {
-	const struct planner_recipient *one = r->marks[channel - r->routing->targets].recipient;
+	const struct planner_recipient *recipient =
+		r->marks[channel - r->routing->targets].recipient;
 
-	if (one && !one->unwoken)
-		return one->joined;
+	if (recipient && !recipient->unwoken)
+		return recipient->joined;
 	return strings_have(&r->alert->joins, channel->name) ||
-	       (r->passer && r->has_only_joined && lead->follows_waking);
+	       (r->escalated_by && r->has_only_joined && visit->follows_waking);
 }
 
-/* LEAD as it applies to waking CHANNEL. Its time is WAKING_NEVER if it does not. */
-static struct planner_lead waking_lead(
-	struct planner_pass *r, const struct planner_target *channel, struct planner_lead lead)
+/* Returns VISIT with the time at which it pages CHANNEL, which may be WAKING_NEVER. */
+static struct step_visit schedule_page(
+	struct planner_pass *r, const struct planner_target *channel, struct step_visit visit)
 {
-	bool has_woken = lead.clock && lead.clock->has_woken;
-	const struct waking_way way = {.routing = r->routing,
-		.route = lead.route,
+	bool has_woken = visit.clock && visit.clock->has_woken;
+	const struct waking_way path = {.routing = r->routing,
+		.route = visit.route,
 		.channel = channel,
 		.has_woken = has_woken && !r->has_only_joined,
 		.has_joined = has_woken && r->has_only_joined,
@@ -175,99 +190,102 @@ static struct planner_lead waking_lead(
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH && !planner_episode_spares(r, channel)
-			? waking_wall_ms(r->alert, &way)
+			? waking_wall_ms(r->alert, &path)
 			: WAKING_NEVER;
 
 	r->withholds_waking |= channel->reach >= REACH_BOTH &&
 			       (earliest_wall_ms == WAKING_NEVER ||
 				       (r->alert->outage.clock.failing_at_ms != 0 &&
 					       r->alert->outage.clock.certain_at_ms == 0));
-	if (!has_woken && earliest_wall_ms < settled_wall_ms(r, &way))
-		earliest_wall_ms = settled_wall_ms(r, &way);
-	if (earliest_wall_ms != WAKING_NEVER && joins(r, channel, &lead)) {
-		lead.joins = earliest_wall_ms > r->now_wall_ms ||
-			     (!way.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));
-		earliest_wall_ms = waking_retry_wall_ms(r->alert, &way);
+	if (!has_woken && earliest_wall_ms < resumed_wait_end(r, &path))
+		earliest_wall_ms = resumed_wait_end(r, &path);
+	if (earliest_wall_ms != WAKING_NEVER && joins_other_page(r, channel, &visit)) {
+		visit.joins =
+			earliest_wall_ms > r->now_wall_ms ||
+			(!path.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));
+		earliest_wall_ms = waking_retry_wall_ms(r->alert, &path);
 		if (earliest_wall_ms <= r->now_wall_ms)
 			earliest_wall_ms = 0;
-		if (!has_woken && !lead.follows_waking && lead.at_wall_ms > r->now_wall_ms &&
-			lead.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
-			lead.at_wall_ms = r->now_wall_ms;
+		if (!has_woken && !visit.follows_waking && visit.at_wall_ms > r->now_wall_ms &&
+			visit.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
+			visit.at_wall_ms = r->now_wall_ms;
 	}
 	/* A step that law 11 has brought forward is due at once. */
-	if ((!way.has_woken || lead.clock->ahead_ms == 0) &&
-		awaits_recheck(r, channel, &lead, earliest_wall_ms))
+	if ((!path.has_woken || visit.clock->ahead_ms == 0) &&
+		awaits_recheck(r, channel, &visit, earliest_wall_ms))
 		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
-	if (!has_woken && waking_option(r->alert, r->routing, lead.route)->is_set &&
-		earliest_wall_ms < reading_wall_ms(r))
-		earliest_wall_ms = reading_wall_ms(r);
-	lead.at_wall_ms += lead.late_ms;
-	if (lead.at_wall_ms < earliest_wall_ms)
-		lead.at_wall_ms = earliest_wall_ms;
-	lead.due = r->wakes && !r->alert->covered && lead.at_wall_ms <= r->now_wall_ms;
-	lead.repeats = lead.due && lead.is_later &&
-		       lead.at_wall_ms - lead.clock->zero_wall_ms > lead.clock->done_ms;
+	if (!has_woken && waking_option(r->alert, r->routing, visit.route)->is_set &&
+		earliest_wall_ms < clocks_now_wall_ms(r))
+		earliest_wall_ms = clocks_now_wall_ms(r);
+	visit.at_wall_ms += visit.late_ms;
+	if (visit.at_wall_ms < earliest_wall_ms)
+		visit.at_wall_ms = earliest_wall_ms;
+	visit.due = r->may_notify && !r->alert->covered && visit.at_wall_ms <= r->now_wall_ms;
+	visit.repeats = visit.due && visit.is_later &&
+			visit.at_wall_ms - visit.clock->zero_wall_ms > visit.clock->done_ms;
 	if (r->result.active)
-		next_at(r, lead.at_wall_ms);
-	return lead;
+		next_at(r, visit.at_wall_ms);
+	return visit;
 }
 
-/* Sends ONE, which has its opening, what the step or the periodic reminder adds. */
-static void remind(
-	struct planner_pass *r, struct planner_recipient *one, const struct planner_lead *lead)
+/* Marks a reminder for a notified RECIPIENT, if a later step or the periodic reminder is due. */
+static void plan_reminder(
+	struct planner_pass *r, struct planner_recipient *recipient, const struct step_visit *visit)
 {
 	const struct episode *e = &r->history->episode;
-	bool awaits_end = e->is_open && e->works_wall_ms != 0 && planner_is_woken(one);
-	bool is_time = r->result.reminded && !awaits_end;
+	bool awaits_end = e->is_open && e->works_wall_ms != 0 && planner_is_woken(recipient);
+	bool is_reminder_due = r->result.reminded && !awaits_end;
 
-	r->result.stepped |= lead->repeats;
-	if (lead->repeats || (is_time && (!lead->route || lead->route->reminders)))
-		one->due = MESSAGE_REMINDER;
+	r->result.stepped |= visit->repeats;
+	if (visit->repeats || (is_reminder_due && (!visit->route || visit->route->reminders)))
+		recipient->due = MESSAGE_REMINDER;
 }
 
-/* LEAD is due, and may wake ONE. */
-static void wake(
-	struct planner_pass *r, struct planner_recipient *one, const struct planner_lead *lead)
+/* Marks the page for RECIPIENT, if it needs one. VISIT must be due. */
+static void plan_page(
+	struct planner_pass *r, struct planner_recipient *recipient, const struct step_visit *visit)
 {
-	bool owed = one->unwoken && (r->worse || !one->unreachable);
+	bool needs_page = recipient->unwoken && (r->worse || !recipient->unreachable);
 
-	if (one->due != MESSAGE_OPENING && one->due != MESSAGE_WAKING) {
-		one->due = one->wakes ? one->due : MESSAGE_NONE;
-		if (owed && r->has_update && !r->worse) /* a recipient gets one message in a run */
+	if (recipient->due != MESSAGE_OPENING && recipient->due != MESSAGE_WAKING) {
+		recipient->due = recipient->wakes ? recipient->due : MESSAGE_NONE;
+		/* A recipient gets only one message per run, so the page follows the update. */
+		if (needs_page && r->has_update && !r->worse)
 			next_at(r, r->now_wall_ms + 1);
-		else if (owed)
-			one->due = MESSAGE_WAKING;
+		else if (needs_page)
+			recipient->due = MESSAGE_WAKING;
 		else
-			remind(r, one, lead);
-		r->result.stepped |= one->due == MESSAGE_WAKING && !r->has_update;
+			plan_reminder(r, recipient, visit);
+		r->result.stepped |= recipient->due == MESSAGE_WAKING && !r->has_update;
 	}
-	one->wakes = one->due != MESSAGE_NONE;
-	const struct planner_wake *option = waking_option(r->alert, r->routing, lead->route);
-	one->invites |= one->wakes && option->is_set;
-	if (one->wakes && option->is_set && !r->history->episode.is_open &&
+	recipient->wakes = recipient->due != MESSAGE_NONE;
+	const struct planner_wake *option = waking_option(r->alert, r->routing, visit->route);
+	recipient->invites |= recipient->wakes && option->is_set;
+	if (recipient->wakes && option->is_set && !r->history->episode.is_open &&
 		episode_applies(r->alert))
 		r->history->episode = episode_begin(r->alert, option->after_ms, r->now_wall_ms);
-	if (one->wakes && one->unwoken)
-		one->joined = lead->joins;
-	one->unwoken &= !one->wakes;
+	if (recipient->wakes && recipient->unwoken)
+		recipient->joined = visit->joins;
+	recipient->unwoken &= !recipient->wakes;
 }
 
-static void summarize(const struct planner_pass *r, const struct planner_recipient *one,
-	const struct planner_lead *lead, bool wakes)
+static void add_to_summary(const struct planner_pass *r, const struct planner_recipient *recipient,
+	const struct step_visit *visit, bool wakes)
 {
-	struct step_audience *audience = wakes ? &lead->summary->woken : &lead->summary->informed;
-	const struct planner_target *passer = r->passer;
-	bool is_passer =
-		passer && (one->target == passer ||
-				  (passer->person != 0 && passer->person == one->target->person));
+	struct step_audience *audience = wakes ? &visit->summary->woken : &visit->summary->informed;
+	const struct planner_target *escalated_by = r->escalated_by;
+	bool is_escalating =
+		escalated_by && (recipient->target == escalated_by ||
+					(escalated_by->person != 0 &&
+						escalated_by->person == recipient->target->person));
 
-	if (audience->at_wall_ms == 0 || lead->at_wall_ms < audience->at_wall_ms)
-		audience->at_wall_ms = lead->at_wall_ms;
-	audience->has_other |= !is_passer && !one->unreachable;
-	lead->summary->has_passer |= is_passer;
+	if (audience->at_wall_ms == 0 || visit->at_wall_ms < audience->at_wall_ms)
+		audience->at_wall_ms = visit->at_wall_ms;
+	audience->has_responder |= !is_escalating && !recipient->unreachable;
+	visit->summary->has_escalating_person |= is_escalating;
 }
 
-static struct planner_recipient *name_recipient(
+static struct planner_recipient *find_or_add_recipient(
 	struct planner_pass *r, size_t index, const struct planner_route *route)
 {
 	const struct planner_target *channel = &r->routing->targets[index];
@@ -283,86 +301,91 @@ static struct planner_recipient *name_recipient(
 			.unwoken = channel->reach >= REACH_BOTH,
 			.relieved = true};
 	}
-	struct planner_recipient *one = mark->recipient;
+	struct planner_recipient *recipient = mark->recipient;
 	if (!mark->named)
-		one->reminders = one->customer_links = false;
+		recipient->reminders = recipient->customer_links = false;
 	mark->named = true;
-	one->is_providers |= reaches_provider(route, channel);
-	one->recoveries |= !route || route->recoveries;
-	one->reminders |= !route || route->reminders;
-	one->customer_links |= route && route->customer_links;
-	return one;
+	recipient->is_providers |= reaches_provider(route, channel);
+	recipient->recoveries |= !route || route->recoveries;
+	recipient->reminders |= !route || route->reminders;
+	recipient->customer_links |= route && route->customer_links;
+	return recipient;
 }
 
-static void reach_channel(struct planner_pass *r, size_t index, const struct planner_lead *lead)
+static void visit_channel(struct planner_pass *r, size_t index, const struct step_visit *visit)
 {
 	const struct planner_target *channel = &r->routing->targets[index];
 	bool is_program = channel->reach == REACH_PROGRAM;
 	unsigned ignored = channel->ignored_kinds |
-			   (channel->optional_kinds & ~(lead->route ? lead->route->kinds : 0));
+			   (channel->optional_kinds & ~(visit->route ? visit->route->kinds : 0));
 
 	if (((is_program ? r->kinds : r->people_kinds) & ~ignored) == 0 ||
-		(lead->route && (is_program ? r->skips_programs : r->skips_people)))
+		(visit->route && (is_program ? r->skips_programs : r->skips_people)))
 		return;
-	if (is_absorbed_for(r, channel)) {
-		r->is_represented = true;
+	if (is_redundant_for(r, channel)) {
+		r->has_substitute = true;
 		return;
 	}
-	if (lead->part == (channel->waits ? TO_PROMPT : TO_WAITING))
+	if (visit->subset == (channel->waits ? TO_UNDELAYED : TO_DELAYED))
 		return;
-	const struct planner_lead waking = waking_lead(r, channel, *lead);
-	bool can_wake = waking.at_wall_ms != WAKING_NEVER;
-	if (waking.due && !lead->follows_waking && strings_have(&r->alert->awake, channel->name) &&
-		waking_follows_outages(
-			r->alert, &(struct waking_way){.route = lead->route, .channel = channel})) {
-		/* The page for the outage counts as this alert's, so later steps keep their times. */
-		summarize(r, &(struct planner_recipient){.target = channel}, &waking, true);
+	const struct step_visit page = schedule_page(r, channel, *visit);
+	bool can_wake = page.at_wall_ms != WAKING_NEVER;
+	if (page.due && !visit->follows_waking && strings_have(&r->alert->awake, channel->name) &&
+		waking_follows_outages(r->alert,
+			&(struct waking_way){.route = visit->route, .channel = channel})) {
+		/*
+		 * The page for the outage counts as this alert's, so later steps keep their times.
+		 */
+		add_to_summary(r, &(struct planner_recipient){.target = channel}, &page, true);
 		r->history->episode.woken_wall_ms = r->alert->opened_wall_ms;
-		r->is_represented = true;
+		r->has_substitute = true;
 		can_wake = false;
 	}
 	if (channel->reach == REACH_WAKES && !can_wake)
 		return;
 	if (!r->marks[index].recipient && strings_have(&r->alert->spared, channel->name)) {
-		r->is_represented = true;
+		r->has_substitute = true;
 		return;
 	}
-	struct planner_recipient *one = name_recipient(r, index, lead->route);
-	const struct planner_lead *duty = can_wake ? &waking : lead;
+	struct planner_recipient *recipient = find_or_add_recipient(r, index, visit->route);
+	const struct step_visit *effective = can_wake ? &page : visit;
 	r->marks[index].can_wake |= can_wake;
-	one->on_duty |= duty->due;
-	one->relieved &= !r->needs_people || duty->at_wall_ms > reading_wall_ms(r) ||
-			 (channel->reach >= REACH_BOTH && !can_wake);
-	r->informs[channel->foreign] |= !one->unreachable && (channel->reach == REACH_INFORMS ||
-								     channel->reach == REACH_BOTH);
-	summarize(r, one, duty, can_wake);
-	if (can_wake && (one->wakes_wall_ms == 0 || waking.at_wall_ms < one->wakes_wall_ms) &&
-		one->unwoken)
-		one->wakes_wall_ms = waking.due ? r->now_wall_ms : waking.at_wall_ms;
-	if (!one->notified)
-		plan_opening(r, one, channel->reach == REACH_WAKES || waking.due ? &waking : lead);
-	if (can_wake && waking.due)
-		wake(r, one, &waking);
-	else if (one->notified && one->due == MESSAGE_NONE && lead->due && !can_wake)
-		remind(r, one, lead);
+	recipient->on_duty |= effective->due;
+	recipient->relieved &= !r->needs_action || effective->at_wall_ms > clocks_now_wall_ms(r) ||
+			       (channel->reach >= REACH_BOTH && !can_wake);
+	r->informs[channel->foreign] |=
+		!recipient->unreachable &&
+		(channel->reach == REACH_INFORMS || channel->reach == REACH_BOTH);
+	add_to_summary(r, recipient, effective, can_wake);
+	if (can_wake &&
+		(recipient->wakes_wall_ms == 0 || page.at_wall_ms < recipient->wakes_wall_ms) &&
+		recipient->unwoken)
+		recipient->wakes_wall_ms = page.due ? r->now_wall_ms : page.at_wall_ms;
+	if (!recipient->notified)
+		plan_opening(
+			r, recipient, channel->reach == REACH_WAKES || page.due ? &page : visit);
+	if (can_wake && page.due)
+		plan_page(r, recipient, &page);
+	else if (recipient->notified && recipient->due == MESSAGE_NONE && visit->due && !can_wake)
+		plan_reminder(r, recipient, visit);
 }
 
-static void reach_rota(
-	struct planner_pass *r, const struct planner_target *rota, struct planner_lead lead)
+static void visit_rota(
+	struct planner_pass *r, const struct planner_target *rota, struct step_visit visit)
 {
-	/* While no step is sent, a hand-over can change whether the alert reaches nobody. */
-	if (lead.may_advance || lead.due || !r->wakes)
-		wake_at_boundary(r, &rota->shifts);
-	lead.rota = rota;
-	lead.shift = span_at(&rota->shifts, lead.at_wall_ms > r->now_wall_ms && !lead.may_advance
-						    ? lead.at_wall_ms
-						    : r->now_wall_ms);
-	if (lead.shift)
-		planner_follow_lead(r, lead.shift->target, &lead);
+	/* Even while no step is sent, a change of shift can alter `reaches_nobody`. */
+	if (visit.may_advance || visit.due || !r->may_notify)
+		rerun_at_boundary(r, &rota->shifts);
+	visit.rota = rota;
+	visit.shift = span_at(&rota->shifts, visit.at_wall_ms > r->now_wall_ms && !visit.may_advance
+						     ? visit.at_wall_ms
+						     : r->now_wall_ms);
+	if (visit.shift)
+		planner_follow_lead(r, visit.shift->target, &visit);
 }
 
 /* The depth is bounded by the number of targets, since a step visits each one once. */
-void planner_follow_lead(struct planner_pass *r, size_t index, const struct planner_lead *lead)
+void planner_follow_lead(struct planner_pass *r, size_t index, const struct step_visit *visit)
 {
 	const struct planner_target *target = &r->routing->targets[index];
 
@@ -370,12 +393,12 @@ void planner_follow_lead(struct planner_pass *r, size_t index, const struct plan
 		return;
 	r->marks[index].visit = r->visit;
 	if (target->type == TARGET_CHANNEL)
-		reach_channel(r, index, lead);
+		visit_channel(r, index, visit);
 	else if (target->type == TARGET_ROTA)
-		reach_rota(r, target, *lead);
+		visit_rota(r, target, *visit);
 	else
 		for (size_t i = 0; i < target->members.n; i++)
-			planner_follow_lead(r, target->members.item[i], lead);
+			planner_follow_lead(r, target->members.item[i], visit);
 }
 
 void planner_reach_unrouted(struct planner_pass *r)
@@ -383,21 +406,22 @@ void planner_reach_unrouted(struct planner_pass *r)
 	for (size_t i = 0; i < r->routing->n_targets; i++) {
 		const struct planner_target *target = &r->routing->targets[i];
 		struct step_summary summary = {0};
-		struct planner_lead lead = {
-			.at_wall_ms = reading_wall_ms(r), .due = r->wakes, .summary = &summary};
+		struct step_visit visit = {.at_wall_ms = clocks_now_wall_ms(r),
+			.due = r->may_notify,
+			.summary = &summary};
 		if (target->type != TARGET_CHANNEL || target->foreign ||
 			(!target->unrouted && (r->has_own_routes || r->alert->is_silent[0])) ||
 			(r->only_provider && !reaches_provider(NULL, target)))
 			continue;
-		if (target->waits && r->history->quiet_wall_ms > lead.at_wall_ms) {
-			lead.at_wall_ms = r->history->quiet_wall_ms;
-			lead.due = false;
+		if (target->waits && r->history->quiet_wall_ms > visit.at_wall_ms) {
+			visit.at_wall_ms = r->history->quiet_wall_ms;
+			visit.due = false;
 			if (r->result.active)
 				next_at(r, r->history->quiet_wall_ms);
 		}
-		reach_channel(r, i, &lead);
+		visit_channel(r, i, &visit);
 		r->awaits_first_step |= summary.woken.at_wall_ms > r->now_wall_ms;
 		r->result.wakes_somebody |=
-			summary.woken.has_other && summary.woken.at_wall_ms <= r->now_wall_ms;
+			summary.woken.has_responder && summary.woken.at_wall_ms <= r->now_wall_ms;
 	}
 }

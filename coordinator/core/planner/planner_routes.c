@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* Finds the routes that match an alert, and the times of their steps (laws 4, 8, 10 and 11 of planner.h). */
+/*
+ * Finds the routes that match an alert, and the times of their steps (laws 4, 8, 10 and 11 of
+ * planner.h).
+ */
 #include "coordinator/core/planner/planner_pass.h"
 
 #include <string.h>
 
 /* ---- which routes match */
 
-static bool has_any(unsigned selector, unsigned values)
+static bool selector_matches(unsigned selector, unsigned values)
 {
 	return selector == 0 || (selector & values) != 0;
 }
@@ -43,55 +46,61 @@ static bool selects_alert(
 	const struct planner_pass *r, const struct planner_route *route, unsigned kinds)
 {
 	return waking_selects_old_code(r->alert, route) ||
-	       (has_any(route->kinds, kinds) &&
+	       (selector_matches(route->kinds, kinds) &&
 		       has_reason(&route->reasons, r->alert->reason, r->alert->blocked));
 }
 
-/* Whether they would select the outage that the alert carries, if it had a down alert. */
+/* Whether ROUTE would select the outage that the alert carries, if that had a down alert. */
 static bool selects_outage(const struct planner_pass *r, const struct planner_route *route)
 {
 	const struct outage *o = &r->alert->outage;
 
-	return r->carries_outage && has_any(route->kinds, OUTAGE_KIND_BIT) &&
+	return r->carries_outage && selector_matches(route->kinds, OUTAGE_KIND_BIT) &&
 	       has_reason(&route->reasons, o->reason, o->blocked);
 }
 
-static bool matches(struct planner_pass *r, const struct planner_route *route)
+static bool route_matches(struct planner_pass *r, const struct planner_route *route)
 {
 	for (size_t i = 0; i < route->labels.n; i++)
 		if (!has_label(r->alert, &route->labels.item[i]))
 			return false;
-	if (!has_any(route->severities, r->severities) ||
+	if (!selector_matches(route->severities, r->severities) ||
 		!has_service(r->alert, &route->services) ||
 		!(selects_alert(r, route, r->people_kinds) || selects_outage(r, route)))
 		return false;
 	if (!route->has_hours)
 		return true;
-	wake_at_boundary(r, &route->hours);
+	rerun_at_boundary(r, &route->hours);
 	return span_at(&route->hours, r->now_wall_ms) != NULL;
 }
 
-/* ---- their steps */
+/* ---- the steps of a route */
 
-/* Release 0.3.0 woke with each opening, and stored that neither for recipients nor for clocks. */
+/*
+ * Whether ROUTE has paged under release 0.3.0, which paged with each opening, and recorded that
+ * neither for recipients nor for clocks.
+ */
 static bool has_woken_unrecorded(const struct planner_history *h, const struct planner_route *route)
 {
 	for (size_t i = 0; i < h->n_recipients; i++) {
-		const struct planner_recipient *one = &h->recipients[i];
-		if (one->target && one->target->reach >= REACH_BOTH && !one->unwoken &&
-			one->wakes_wall_ms == 0 && one->route &&
-			strcmp(one->route, route->name) == 0)
+		const struct planner_recipient *recipient = &h->recipients[i];
+		if (recipient->target && recipient->target->reach >= REACH_BOTH &&
+			!recipient->unwoken && recipient->wakes_wall_ms == 0 && recipient->route &&
+			strcmp(recipient->route, route->name) == 0)
 			return true;
 	}
 	return false;
 }
 
-/* Moves the clock of ROUTE to the place N, behind those that this run has used, or starts it there. */
-static struct planner_clock *take_clock(
+/*
+ * Returns the clock of ROUTE, or a new one. It is moved to index N, after the clocks that this run
+ * has already used.
+ */
+static struct planner_clock *find_or_start_clock(
 	struct planner_pass *r, const struct planner_route *route, size_t n)
 {
 	struct planner_history *h = r->history;
-	struct planner_clock clock = {.zero_wall_ms = reading_wall_ms(r), .done_ms = -1};
+	struct planner_clock clock = {.zero_wall_ms = clocks_now_wall_ms(r), .done_ms = -1};
 	size_t i = n;
 
 	while (i < h->n_clocks && strcmp(h->clocks[i].route, route->name) != 0)
@@ -108,177 +117,182 @@ static struct planner_clock *take_clock(
 	return &h->clocks[n];
 }
 
-/* What the steps of a route have reached so far, and law 11's choice of the next one. */
-struct progress {
+/* The result of a route's steps so far, and the step that law 11 would bring forward. */
+struct route_progress {
 	int64_t done_ms, late_ms;
 	bool can_wake, has_woken;
-	bool is_passed_on, is_stuck; /* the steps that are due give a reason to go on */
-	bool current_wakes;          /* one of those steps wakes */
-	int64_t next_woken_wall_ms,
-		next_informed_wall_ms; /* 0: no later step reaches somebody else */
+	/* A recipient of a due step has passed the alert on; the current step has no responder. */
+	bool is_passed_on, lacks_responder;
+	bool current_wakes; /* a step that is due pages somebody */
+	/* The next steps that page and that inform another person; 0: there is none. */
+	int64_t next_woken_wall_ms, next_informed_wall_ms;
 };
 
-static void note_step(
-	const struct planner_pass *r, struct progress *p, const struct planner_lead *lead)
+static void record_step(
+	const struct planner_pass *r, struct route_progress *p, const struct step_visit *visit)
 {
-	const struct step_summary *s = lead->summary;
+	const struct step_summary *s = visit->summary;
 	bool wakes = s->woken.at_wall_ms != 0;
 	const struct step_audience *audience = wakes ? &s->woken : &s->informed;
 
-	if (wakes && !p->can_wake && !lead->clock->has_woken)
-		p->late_ms = s->woken.at_wall_ms - lead->at_wall_ms;
+	if (wakes && !p->can_wake && !visit->clock->has_woken)
+		p->late_ms = s->woken.at_wall_ms - visit->at_wall_ms;
 	p->can_wake |= wakes;
 	if (audience->at_wall_ms == 0)
 		return;
 	if (audience->at_wall_ms <= r->now_wall_ms) {
-		p->is_passed_on |= s->has_passer;
+		p->is_passed_on |= s->has_escalating_person;
 		if (wakes || !p->current_wakes)
-			p->is_stuck = !audience->has_other;
+			p->lacks_responder = !audience->has_responder;
 		p->current_wakes |= wakes;
-	} else if (s->woken.has_other && p->next_woken_wall_ms == 0) {
-		p->next_woken_wall_ms = lead->at_wall_ms + lead->late_ms;
-	} else if (s->informed.has_other && p->next_informed_wall_ms == 0) {
-		p->next_informed_wall_ms = lead->at_wall_ms;
+	} else if (s->woken.has_responder && p->next_woken_wall_ms == 0) {
+		p->next_woken_wall_ms = visit->at_wall_ms + visit->late_ms;
+	} else if (s->informed.has_responder && p->next_informed_wall_ms == 0) {
+		p->next_informed_wall_ms = visit->at_wall_ms;
 	}
-	if (!wakes || !r->wakes || r->alert->covered || s->woken.at_wall_ms > r->now_wall_ms)
+	if (!wakes || !r->may_notify || r->alert->covered || s->woken.at_wall_ms > r->now_wall_ms)
 		return;
 	p->has_woken = true;
-	if (s->woken.at_wall_ms - lead->clock->zero_wall_ms > p->done_ms)
-		p->done_ms = s->woken.at_wall_ms - lead->clock->zero_wall_ms;
+	if (s->woken.at_wall_ms - visit->clock->zero_wall_ms > p->done_ms)
+		p->done_ms = s->woken.at_wall_ms - visit->clock->zero_wall_ms;
 }
 
-/* Follows the steps for PART of their channels, each LATE_MS after its delay. */
-static struct progress follow_steps(struct planner_pass *r, const struct planner_route *route,
-	const struct planner_clock *clock, enum lead_part part, int64_t late_ms)
+/* Visits the steps of ROUTE for a SUBSET of their channels, each LATE_MS after its delay. */
+static struct route_progress visit_steps(struct planner_pass *r, const struct planner_route *route,
+	const struct planner_clock *clock, enum channel_subset subset, int64_t late_ms)
 {
 	const struct planner_span *hours = route->has_hours && !route->fallback
 						   ? span_at(&route->hours, r->now_wall_ms)
 						   : NULL;
-	struct progress p = {.done_ms = clock->done_ms, .late_ms = clock->late_ms};
+	struct route_progress p = {.done_ms = clock->done_ms, .late_ms = clock->late_ms};
 
 	for (size_t i = 0; i < route->n_steps; i++) {
 		const struct planner_step *step = &route->steps[i];
 		int64_t delay_ms = late_ms + step->delay_ms;
 		struct step_summary summary = {0};
 		delay_ms -= clock->ahead_ms;
-		struct planner_lead lead = {.part = part,
+		struct step_visit visit = {.subset = subset,
 			.route = route,
 			.clock = clock,
 			.at_wall_ms = clock->zero_wall_ms + delay_ms,
 			.late_ms = p.late_ms,
 			.is_later = i > 0,
 			.follows_waking = p.can_wake,
-			.may_advance = (p.is_passed_on || p.is_stuck) && r->needs_people &&
+			.may_advance = (p.is_passed_on || p.lacks_responder) && r->needs_action &&
 				       p.next_woken_wall_ms == 0,
 			.summary = &summary};
-		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
+		if (hours && r->result.active && visit.at_wall_ms >= hours->to_wall_ms)
 			break;
-		if (r->outlasts_causes && step->delay_ms > route->steps[0].delay_ms)
+		if (r->only_first_steps && step->delay_ms > route->steps[0].delay_ms)
 			break;
-		lead.due = r->wakes && lead.at_wall_ms <= r->now_wall_ms;
-		lead.repeats = lead.due && i > 0 && delay_ms > clock->done_ms;
-		if (lead.due && delay_ms > p.done_ms)
+		visit.due = r->may_notify && visit.at_wall_ms <= r->now_wall_ms;
+		visit.repeats = visit.due && i > 0 && delay_ms > clock->done_ms;
+		if (visit.due && delay_ms > p.done_ms)
 			p.done_ms = delay_ms;
 		if (r->result.active)
-			next_at(r, lead.at_wall_ms);
+			next_at(r, visit.at_wall_ms);
 		r->visit++;
 		for (size_t k = 0; k < step->to.n; k++)
-			planner_follow_lead(r, step->to.item[k], &lead);
+			planner_follow_lead(r, step->to.item[k], &visit);
 		r->awaits_first_step |=
-			i == 0 && (!lead.due || summary.woken.at_wall_ms > r->now_wall_ms);
-		note_step(r, &p, &lead);
+			i == 0 && (!visit.due || summary.woken.at_wall_ms > r->now_wall_ms);
+		record_step(r, &p, &visit);
 	}
 	return p;
 }
 
-/* Returns by how much law 11 brings the steps forward. */
-static int64_t follow_parts(
+/*
+ * Visits the steps for the channels without and with the regional delay, and updates CLOCK. Returns
+ * the time by which law 11 brings the steps forward.
+ */
+static int64_t visit_subsets(
 	struct planner_pass *r, const struct planner_route *route, struct planner_clock *clock)
 {
 	int64_t late_ms = r->history->quiet_wall_ms - clock->zero_wall_ms;
 	bool is_split = late_ms > 0 && !(route->kinds & 1U << ALERT_REGIONAL);
-	struct progress prompt = {.done_ms = -1};
+	struct route_progress undelayed = {.done_ms = -1};
 
 	if (is_split)
-		prompt = follow_steps(r, route, clock, TO_PROMPT, 0);
-	struct progress p = follow_steps(
-		r, route, clock, is_split ? TO_WAITING : TO_ALL, is_split ? late_ms : 0);
-	clock->done_ms = prompt.done_ms > p.done_ms ? prompt.done_ms : p.done_ms;
-	r->result.wakes_somebody |= p.current_wakes && !p.is_stuck;
-	clock->can_wake |= prompt.can_wake || p.can_wake;
+		undelayed = visit_steps(r, route, clock, TO_UNDELAYED, 0);
+	struct route_progress p = visit_steps(
+		r, route, clock, is_split ? TO_DELAYED : TO_ALL, is_split ? late_ms : 0);
+	clock->done_ms = undelayed.done_ms > p.done_ms ? undelayed.done_ms : p.done_ms;
+	r->result.wakes_somebody |= p.current_wakes && !p.lacks_responder;
+	clock->can_wake |= undelayed.can_wake || p.can_wake;
 	/* This also applies without wake_after, which may be set while the alert is open. */
-	if (!clock->has_woken && (prompt.has_woken || p.has_woken)) {
+	if (!clock->has_woken && (undelayed.has_woken || p.has_woken)) {
 		clock->has_woken = true;
-		clock->late_ms = p.has_woken ? p.late_ms : prompt.late_ms;
+		clock->late_ms = p.has_woken ? p.late_ms : undelayed.late_ms;
 	}
 	int64_t next_wall_ms =
 		p.next_woken_wall_ms ? p.next_woken_wall_ms : p.next_informed_wall_ms;
-	if (!(p.is_passed_on || p.is_stuck) || !r->needs_people || next_wall_ms <= r->now_wall_ms)
+	if (!(p.is_passed_on || p.lacks_responder) || !r->needs_action ||
+		next_wall_ms <= r->now_wall_ms)
 		return 0;
 	r->result.passed_on |= p.is_passed_on;
 	return next_wall_ms - r->now_wall_ms;
 }
 
-/* Law 14. */
+/* Pauses CLOCK while the customer handles the alert, and resumes it afterwards (law 14). */
 static void pause_or_resume(const struct planner_pass *r, struct planner_clock *clock, bool pauses)
 {
 	if (pauses && !clock->is_paused)
-		clock->paused_ms = reading_wall_ms(r) - clock->zero_wall_ms;
+		clock->paused_ms = clocks_now_wall_ms(r) - clock->zero_wall_ms;
 	if (!pauses && clock->is_paused)
-		clock->zero_wall_ms = reading_wall_ms(r) - clock->paused_ms;
+		clock->zero_wall_ms = clocks_now_wall_ms(r) - clock->paused_ms;
 	clock->is_paused = pauses;
 	clock->can_wake |= pauses && clock->has_woken;
 }
 
-static void follow_route(
+static void visit_route(
 	struct planner_pass *r, const struct planner_route *route, struct planner_clock *clock)
 {
 	pause_or_resume(r, clock, r->only_provider && (!route->foreign || route->shared_ack));
-	int64_t ahead_ms = clock->is_paused ? 0 : follow_parts(r, route, clock);
+	int64_t ahead_ms = clock->is_paused ? 0 : visit_subsets(r, route, clock);
 
 	if (ahead_ms == 0)
 		return;
 	clock->ahead_ms += ahead_ms;
-	clock->done_ms =
-		r->now_wall_ms - clock->zero_wall_ms - 1; /* skipped steps repeat nothing */
-	(void)follow_parts(r, route, clock);
+	/* Skipped steps count as done, so they send no reminders. */
+	clock->done_ms = r->now_wall_ms - clock->zero_wall_ms - 1;
+	(void)visit_subsets(r, route, clock);
 }
 
 /* Law 13: the episode is open, and its failure has ceased at least once. */
-static bool is_in_break(const struct planner_pass *r)
+static bool is_episode_interrupted(const struct planner_pass *r)
 {
 	return r->history->episode.is_open &&
 	       (!episode_applies(r->alert) || r->history->episode.resumed_wall_ms != 0);
 }
 
 /* The fallback routes of the organization and of its provider do not depend on each other. */
-static void follow_routes(struct planner_pass *r)
+static void visit_routes(struct planner_pass *r)
 {
 	const struct planner_route *routes = r->routing->routes;
 	struct planner_history *h = r->history;
-	bool for_programs[2] = {false, false},
-	     for_people[2] = {false, false}; /* a route has matched */
+	/* Whether a route has matched: [0] of the organization, [1] of its provider. */
+	bool for_programs[2] = {false, false}, for_people[2] = {false, false};
 	size_t n = 0;
 
 	for (size_t i = 0; i < r->routing->n_routes; i++) {
 		if (routes[i].fallback || r->alert->is_silent[routes[i].foreign] ||
-			!matches(r, &routes[i]))
+			!route_matches(r, &routes[i]))
 			continue;
 		r->skips_programs = !selects_alert(r, &routes[i], r->kinds);
 		r->skips_people = false;
 		for_programs[routes[i].foreign] |= !r->skips_programs;
 		for_people[routes[i].foreign] |=
 			r->carries_outage ? selects_outage(r, &routes[i]) : !r->skips_programs;
-		follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+		visit_route(r, &routes[i], find_or_start_clock(r, &routes[i], n++));
 	}
 	for (size_t i = 0; i < r->routing->n_routes; i++) {
 		r->skips_programs = for_programs[routes[i].foreign];
 		r->skips_people = for_people[routes[i].foreign];
 		if (routes[i].fallback && !r->alert->is_silent[routes[i].foreign] &&
 			!(r->skips_programs && r->skips_people))
-			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+			visit_route(r, &routes[i], find_or_start_clock(r, &routes[i], n++));
 	}
-	for (size_t i = n; i < h->n_clocks && is_in_break(r); i++)
+	for (size_t i = n; i < h->n_clocks && is_episode_interrupted(r); i++)
 		if (h->clocks[i].has_woken)
 			h->clocks[n++] = h->clocks[i];
 	h->n_clocks = n;
@@ -293,19 +307,22 @@ void planner_reach_all(struct planner_pass *r)
 	for (size_t i = 0; i < h->n_clocks; i++)
 		h->clocks[i].can_wake = false;
 	if (r->alert->passed_on_by)
-		r->passer = planner_find_channel(r->routing, r->alert->passed_on_by);
+		r->escalated_by = planner_find_channel(r->routing, r->alert->passed_on_by);
 	planner_reach_unrouted(r);
-	follow_routes(r);
-	/* Only the first pass shows whether anybody can be informed. A second one sends nothing twice. */
+	visit_routes(r);
+	/*
+	 * Only the first pass shows whether anybody can be informed. A second one sends nothing
+	 * twice.
+	 */
 	if (r->withholds_waking && !r->result.passed_on && !(r->informs[0] && r->informs[1])) {
 		r->informs_nobody[0] = !r->informs[0];
 		r->informs_nobody[1] = !r->informs[1];
 		planner_reach_unrouted(r);
-		follow_routes(r);
+		visit_routes(r);
 	}
-	/* If the alert gets worse again, the first person has the whole time of her step again. */
+	/* If the alert gets worse again, the first person gets the full time of the step again. */
 	for (size_t i = 0; i < h->n_clocks; i++)
-		if (!h->clocks[i].can_wake && !is_in_break(r)) {
+		if (!h->clocks[i].can_wake && !is_episode_interrupted(r)) {
 			h->clocks[i].has_woken = false;
 			h->clocks[i].late_ms = 0;
 		}

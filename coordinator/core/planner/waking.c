@@ -3,22 +3,25 @@
 
 #include "quorate/minmax.h"
 
-/* A shorter wait could end between two retries of a channel, or before the probes have reconnected. */
-#define RETURN_MS MINUTE_MS
+/*
+ * The least wait after a failed delivery. A shorter one could end between two retries of a channel,
+ * or before the probes have reconnected.
+ */
+#define RECONNECT_WAIT_MS MINUTE_MS
 
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing)
 {
 	if (!alert_traits(alert->kind)->delayed || alert->informs_only)
 		return 0;
 	int64_t delay_ms = routing->regional_delay_ms,
-		passed_ms = alert->opened_wall_ms - alert->began_wall_ms;
+		elapsed_ms = alert->opened_wall_ms - alert->began_wall_ms;
 
 	if (!alert->outage.is_target_fault)
 		return delay_ms;
 	if (delay_ms > REGIONAL_FAULT_DELAY_MS)
 		delay_ms = REGIONAL_FAULT_DELAY_MS;
-	if (passed_ms > 0)
-		delay_ms -= passed_ms;
+	if (elapsed_ms > 0)
+		delay_ms -= elapsed_ms;
 	return delay_ms > 0 ? delay_ms : 0;
 }
 
@@ -50,88 +53,98 @@ bool waking_outlasts_causes(const struct planner_alert *alert)
 	       c->handled + c->unconfirmed + c->unhandled == 0;
 }
 
-static bool is_kind_named(const struct planner_alert *alert, const struct waking_way *way)
+static bool is_kind_selected(const struct planner_alert *alert, const struct waking_way *path)
 {
-	return (way->channel->named_kinds | (way->route ? way->route->kinds : 0)) &
+	return (path->channel->named_kinds | (path->route ? path->route->kinds : 0)) &
 	       1U << alert->kind;
 }
 
-bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *way)
+bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *path)
 {
-	return alert_traits(alert->kind)->follows_outages && !is_kind_named(alert, way);
+	return alert_traits(alert->kind)->follows_outages && !is_kind_selected(alert, path);
 }
 
-/* Whether the user has asked by name for alerts like this one, with SEVERITY. */
-static bool is_named(
-	const struct planner_alert *alert, enum severity severity, const struct waking_way *way)
+/* Whether the route or channel explicitly selects the kind of ALERT, SEVERITY, or its old code. */
+static bool is_explicitly_selected(
+	const struct planner_alert *alert, enum severity severity, const struct waking_way *path)
 {
-	return is_kind_named(alert, way) ||
-	       (way->route && way->route->severities & 1U << severity) ||
-	       (way->route && waking_selects_old_code(alert, way->route));
+	return is_kind_selected(alert, path) ||
+	       (path->route && path->route->severities & 1U << severity) ||
+	       (path->route && waking_selects_old_code(alert, path->route));
 }
 
-/* Whether ALERT is of a kind through which the outage clock wakes. */
-static bool follows_clock(const struct planner_alert *alert)
+/* Whether the outage clock determines when ALERT pages. */
+static bool uses_outage_clock(const struct planner_alert *alert)
 {
 	return outage_sets_wait_of(&alert->outage, alert->kind);
 }
 
-static int64_t by_clock(
-	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
+/* When the outage clock will be full for the wait AFTER_MS, if ALERT carries the outage. */
+static int64_t clock_full_wall_ms(
+	const struct planner_alert *alert, const struct waking_way *path, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
 	struct outage_reading clock = o->clock;
 
 	if (alert->kind != o->view || clock.failing_at_ms == 0)
 		return WAKING_NEVER;
-	/* The longer wait of a dispute needs a recipient who is informed meanwhile. */
-	if (way->informs_nobody && clock.certain_at_ms == 0)
+	/* A disputed outage waits longer only if somebody is notified quietly meanwhile. */
+	if (path->informs_nobody && clock.certain_at_ms == 0)
 		clock.certain_at_ms = clock.failing_at_ms;
 	return outage_clock_full_at(clock, max_i64(after_ms, o->least_wait_ms)) +
 	       alert->wall_ahead_ms;
 }
 
-static int64_t by_table(
-	const struct planner_alert *alert, const struct waking_way *way, int64_t after_ms)
+/* When ALERT pages according to the table "What wakes" in docs/waking.md. */
+static int64_t page_due_wall_ms(
+	const struct planner_alert *alert, const struct waking_way *path, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
-	/* If a probe has lost its network, the delivery of the opening shows whether the channels are lost too. */
+	/*
+	 * If a probe has lost its network, the wait counts from the opening, whose delivery shows
+	 * whether the channels are unreachable too.
+	 */
 	int64_t began_wall_ms = alert->blind && o->is_offline
 					? max_i64(alert->opened_wall_ms, alert->began_wall_ms)
 					: alert->began_wall_ms;
 
-	/* The wait of an episode is over, although the outage clock begins anew with each alert. */
-	if (way->has_woken && way->episode && way->episode->is_open &&
+	/*
+	 * An open episode does not wait again, although the outage clock restarts with each alert.
+	 */
+	if (path->has_woken && path->episode && path->episode->is_open &&
 		outage_is_carried_by(o, alert->kind, alert->severity))
-		return way->episode->woken_wall_ms;
-	if (follows_clock(alert) && !alert->blind) {
-		int64_t wall_ms = by_clock(alert, way, after_ms);
-		/* The route may have woken for a regional alert, or in a version without episodes. */
-		return way->has_woken && alert->kind == o->view &&
+		return path->episode->woken_wall_ms;
+	if (uses_outage_clock(alert) && !alert->blind) {
+		int64_t wall_ms = clock_full_wall_ms(alert, path, after_ms);
+		/*
+		 * The route may have woken for a regional alert, or in a version without episodes.
+		 */
+		return path->has_woken && alert->kind == o->view &&
 				       began_wall_ms + after_ms < wall_ms
 			       ? began_wall_ms + after_ms
 			       : wall_ms;
 	}
-	/* One brief outage burns a budget for minutes after its end. */
-	if (waking_outlasts_causes(alert) && waking_follows_outages(alert, way))
+	/* An SLO alert stays open for minutes after a brief outage, which must not page. */
+	if (waking_outlasts_causes(alert) && waking_follows_outages(alert, path))
 		return WAKING_NEVER;
-	if (o->distant & 1U << alert->kind && !way->has_woken)
-		return is_named(alert, SEVERITY_WARNING, way) ? began_wall_ms + after_ms
-							      : WAKING_NEVER;
-	if (is_named(alert, alert->severity, way) &&
+	if (o->distant & 1U << alert->kind && !path->has_woken)
+		return is_explicitly_selected(alert, SEVERITY_WARNING, path)
+			       ? began_wall_ms + after_ms
+			       : WAKING_NEVER;
+	if (is_explicitly_selected(alert, alert->severity, path) &&
 		!(alert->blind && alert->severity == SEVERITY_CRITICAL))
 		return began_wall_ms + after_ms;
-	if (follows_clock(alert) && o->has_votes)
-		return by_clock(alert, way, after_ms);
+	if (uses_outage_clock(alert) && o->has_votes)
+		return clock_full_wall_ms(alert, path, after_ms);
 	if (alert->blind && alert->severity != SEVERITY_CRITICAL && o->is_unattended)
 		return WAKING_NEVER;
-	if (follows_clock(alert) && o->silent_since_ms != 0 && !way->has_woken)
+	if (uses_outage_clock(alert) && o->silent_since_ms != 0 && !path->has_woken)
 		began_wall_ms = max_i64(began_wall_ms, o->silent_since_ms + alert->wall_ahead_ms);
 	return waking_severities(alert) & 1U << SEVERITY_CRITICAL ? began_wall_ms + after_ms
 								  : WAKING_NEVER;
 }
 
-/* A certificate does not recover by itself, and a check may get another one. */
+/* Certificates are exempt: one does not recover by itself, and a recheck may get another one. */
 bool waking_is_measured(const struct planner_alert *alert)
 {
 	return alert->outage.is_watched && alert_traits(alert->kind)->crosses_limit &&
@@ -140,38 +153,39 @@ bool waking_is_measured(const struct planner_alert *alert)
 
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
 {
-	return (follows_clock(alert) || waking_is_measured(alert)) && wall_ms != 0 &&
+	return (uses_outage_clock(alert) || waking_is_measured(alert)) && wall_ms != 0 &&
 	       wall_ms - alert->wall_ahead_ms > alert->outage.rechecked_at_ms;
 }
 
 /*
- * A coordinator that loses its network loses its votes and its channels together, and votes return only after the channels. So a wait
- * that no vote supports begins again with each failed delivery. The first wake-up of a route is exempt, since its later steps would
- * wait for it.
+ * A coordinator that loses its network loses its votes and its channels together, and votes return
+ * only after the channels. So a wait that no vote supports begins again with each failed delivery.
+ * The first wake-up of a route is exempt, since its later steps would wait for it.
  */
-int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
+int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *path)
 {
-	const struct planner_wake *option = waking_option(alert, way->routing, way->route);
+	const struct planner_wake *option = waking_option(alert, path->routing, path->route);
 
 	/* A channel without a name stands for any, and is not among the targets. */
-	if (!alert->failed_wall_ms || !way->channel->name || !option->is_set ||
-		(way->route && !way->has_woken && !way->has_joined))
+	if (!alert->failed_wall_ms || !path->channel->name || !option->is_set ||
+		(path->route && !path->has_woken && !path->has_joined))
 		return 0;
-	int64_t failed_wall_ms = alert->failed_wall_ms[way->channel - way->routing->targets];
-	return failed_wall_ms != 0 ? failed_wall_ms + max_i64(option->after_ms, RETURN_MS) : 0;
+	int64_t failed_wall_ms = alert->failed_wall_ms[path->channel - path->routing->targets];
+	return failed_wall_ms != 0 ? failed_wall_ms + max_i64(option->after_ms, RECONNECT_WAIT_MS)
+				   : 0;
 }
 
-int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way)
+int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *path)
 {
-	const struct planner_wake *option = waking_option(alert, way->routing, way->route);
+	const struct planner_wake *option = waking_option(alert, path->routing, path->route);
 
 	if (alert->informs_only)
 		return WAKING_NEVER;
 	if (!option->is_set)
 		return 0;
-	int64_t wall_ms = by_table(alert, way, option->after_ms);
-	if (wall_ms == WAKING_NEVER && way->informs_nobody &&
-		!(way->episode && way->episode->woken_wall_ms != 0))
+	int64_t wall_ms = page_due_wall_ms(alert, path, option->after_ms);
+	if (wall_ms == WAKING_NEVER && path->informs_nobody &&
+		!(path->episode && path->episode->woken_wall_ms != 0))
 		wall_ms = alert->opened_wall_ms + max_i64(option->after_ms, UNINFORMED_WAKE_MS);
-	return max_i64(wall_ms, waking_retry_wall_ms(alert, way));
+	return max_i64(wall_ms, waking_retry_wall_ms(alert, path));
 }

@@ -8,19 +8,31 @@
 
 #include "coordinator/core/planner/planner.h"
 
-/* A regional alert about a fault of the target waits at most so long from the beginning of that fault. */
+/*
+ * The longest delay of a regional alert about a target error, from the start of that error. It is
+ * shorter than the usual regional delay, which gives a network path time to recover.
+ */
 #define REGIONAL_FAULT_DELAY_MS (5 * MINUTE_MS)
-/* An alert that informs nobody wakes after this time, whatever its severity. */
+/*
+ * An alert that reaches no quiet channel pages after this time, whatever its severity. A shorter
+ * time would page for more transient warnings; a longer one leaves them unnoticed.
+ */
 #define UNINFORMED_WAKE_MS (15 * MINUTE_MS)
-/* The planner expects a recheck within this time, and requests it again afterwards. */
+/*
+ * The planner requests a recheck again after this time. It covers a check with the default timeout
+ * of 10 s, and its delivery.
+ */
 #define WAKING_RECHECK_MS 15000
 #define WAKING_NEVER      INT64_MAX
 
-/* The delay before channels that wait are notified of ALERT (law 8 of the planner). */
+/* The regional delay that applies to ALERT (law 8 of planner.h); 0: none. */
 int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing);
 /* The severities that routes match, as 1 << severity for each. */
 unsigned waking_severities(const struct planner_alert *alert);
-/* Whether ROUTE selects a monitor that cannot be judged by the reason with which versions up to 0.3 reported it. */
+/*
+ * Whether ALERT is `undetermined`, and ROUTE selects the reason "probe.quorum", with which versions
+ * up to 0.3 reported that.
+ */
 bool waking_selects_old_code(const struct planner_alert *alert, const struct planner_route *route);
 
 /* One path from an alert to a channel that can wake. */
@@ -37,17 +49,20 @@ struct waking_way {
 /* The value of wake_after that applies to ALERT on ROUTE, which may be NULL. */
 const struct planner_wake *waking_option(const struct planner_alert *alert,
 	const struct planner_routing *routing, const struct planner_route *route);
-/* The earliest time at which ALERT may wake by WAY: a wall time, 0 or WAKING_NEVER. */
-int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
-/* The part of that time which a failed delivery imposes; 0: none. It also holds for an alert that joins another one. */
-int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *way);
+/* The earliest wall time at which ALERT may page through PATH; 0: at once; or WAKING_NEVER. */
+int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *path);
+/*
+ * The earliest wall time of a page after a failed delivery; 0: no limit. waking_wall_ms() includes
+ * this limit, but it also applies to an alert that joins another one's page.
+ */
+int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *path);
 /* Whether ALERT is about a number that each check measures anew. */
 bool waking_is_measured(const struct planner_alert *alert);
-/* Whether WALL_MS, such a time, still needs the checks of recheck.h. */
+/* Whether a page that is due at WALL_MS still needs a recheck (recheck.h). */
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
-/* Whether ALERT is about an objective, and wakes through WAY only for an outage that lasts. */
-bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *way);
-/* Whether ALERT is about an objective, and the outages that have caused it are over. */
+/* Whether ALERT is an SLO alert that pages through PATH only while an outage continues. */
+bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *path);
+/* Whether ALERT is an SLO alert whose outages are over. */
 bool waking_outlasts_causes(const struct planner_alert *alert);
 
 #endif
