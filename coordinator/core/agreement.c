@@ -3,9 +3,14 @@
 
 #include "coordinator/core/watch_internal.h"
 
-#define RESTLESS_CHANGES    3
+/*
+ * A value that changes in this many consecutive checks is volatile, like a timestamp. A release and
+ * its rollback make only two changes.
+ */
+#define VOLATILE_CHANGES 3
+/* Repeats that make a value steady. More would be safer against chance, but close alerts later. */
 #define STEADY_REPEATS      2
-#define ALTERNATING_RETURNS 2 /* one return is a rollback */
+#define ALTERNATING_RETURNS 2 /* a single return may be a rollback */
 
 /* ---- voters and their values */
 
@@ -48,7 +53,7 @@ static int find_past(const struct agreement_voter *v, const struct seen_hash *va
 }
 
 /* Moves the value of V into its past, because it now sees NEXT. */
-static void leave_value(struct agreement_voter *v, const struct watch *w,
+static void record_value_change(struct agreement_voter *v, const struct watch *w,
 	const struct seen_hash *next, int64_t now_ms)
 {
 	if (!has_changed_lately(v, w, now_ms)) {
@@ -63,7 +68,7 @@ static void leave_value(struct agreement_voter *v, const struct watch *w,
 	for (int i = v->returned ? at : AGREEMENT_PAST - 1; i > 0; i--)
 		v->past[i] = v->past[i - 1];
 	v->past[0] = v->value;
-	if (seen_hash_is_set(&v->value) && v->changes < RESTLESS_CHANGES)
+	if (seen_hash_is_set(&v->value) && v->changes < VOLATILE_CHANGES)
 		v->changes++;
 	v->repeats = 0;
 	v->changed_at_ms = now_ms;
@@ -85,7 +90,7 @@ bool agreement_take(struct agreement *a, const struct watch *w, int index,
 		if (v->repeats < STEADY_REPEATS)
 			v->repeats++;
 	} else {
-		leave_value(v, w, &seen->hash, now_ms);
+		record_value_change(v, w, &seen->hash, now_ms);
 	}
 	v->value = seen->hash;
 	v->mixed = seen->mixed;
@@ -96,7 +101,7 @@ bool agreement_take(struct agreement *a, const struct watch *w, int index,
 
 bool agreement_is_restless(const struct agreement_voter *v)
 {
-	return v->changes >= RESTLESS_CHANGES;
+	return v->changes >= VOLATILE_CHANGES;
 }
 
 bool agreement_alternates(const struct agreement_voter *v, const struct watch *w, int64_t now_ms)
@@ -111,18 +116,18 @@ static bool same_value(const struct agreement *a, int i, int k)
 
 /* ---- from voters to seats, and to the agreed value */
 
-static bool speaks_for_seat(
+static bool has_seat_majority(
 	const struct agreement *a, const struct watch *w, const bool *counts, int index)
 {
-	int assigned = 0, alike = 0;
+	int assigned = 0, matching = 0;
 
 	for (int i = 0; i < a->n_voters; i++) {
 		if (w->voter[i].seat != w->voter[index].seat)
 			continue;
 		assigned += w->voter[i].excluded != EXCLUDED_REPLACED;
-		alike += counts[i] && same_value(a, i, index);
+		matching += counts[i] && same_value(a, i, index);
 	}
-	return counts[index] && 2 * alike > assigned;
+	return counts[index] && 2 * matching > assigned;
 }
 
 void agreement_look(const struct agreement *a, const struct watch *w, int64_t now_ms,
@@ -138,22 +143,23 @@ void agreement_look(const struct agreement *a, const struct watch *w, int64_t no
 	for (int i = 0; i < a->n_voters; i++)
 		view->counts[i] = a->voter[i].current && fate_speaks(fates[i]);
 	for (int i = 0; i < a->n_voters; i++)
-		if (speaks_for_seat(a, w, view->counts, i))
+		if (has_seat_majority(a, w, view->counts, i))
 			view->speaker[w->voter[i].seat] = i;
 	for (int s = 0; s < SEATS_MAX; s++) {
-		int i = view->speaker[s], alike = 0;
+		int i = view->speaker[s], matching = 0;
 		for (int t = 0; i >= 0 && t < SEATS_MAX; t++)
-			alike += same_value(a, i, view->speaker[t]);
-		if (2 * alike > w->rule.quorum.seats && !a->voter[i].mixed) {
+			matching += same_value(a, i, view->speaker[t]);
+		if (2 * matching > w->rule.quorum.seats && !a->voter[i].mixed) {
 			view->agreed = i;
-			view->agreeing = alike;
+			view->agreeing = matching;
 		}
 	}
 }
 
 /* ---- differs */
 
-struct round {
+/* The arguments of one agreement_tick(). */
+struct comparison {
 	struct agreement *a;
 	const struct agreement_rule *rule;
 	const struct watch *w;
@@ -162,111 +168,116 @@ struct round {
 };
 
 /* Whether voter I sees the value of its seat now. */
-static bool is_heard(const struct round *r, int i)
+static bool sees_seat_value(const struct comparison *cmp, int i)
 {
-	return r->view->counts[i] && same_value(r->a, i, r->view->speaker[r->w->voter[i].seat]);
+	return cmp->view->counts[i] &&
+	       same_value(cmp->a, i, cmp->view->speaker[cmp->w->voter[i].seat]);
 }
 
-static bool is_contradicted(const struct round *r, int i)
+static bool is_contradicted(const struct comparison *cmp, int i)
 {
-	bool found = r->a->voter[i].mixed;
+	bool found = cmp->a->voter[i].mixed;
 
-	for (int k = 0; k < r->a->n_voters; k++)
-		found |= is_heard(r, k) && !same_value(r->a, i, k);
+	for (int k = 0; k < cmp->a->n_voters; k++)
+		found |= sees_seat_value(cmp, k) && !same_value(cmp->a, i, k);
 	return found;
 }
 
-static bool is_distrusted(const struct watch_voter *v)
+static bool is_quarantined(const struct watch_voter *v)
 {
 	return v->excluded == EXCLUDED_QUARANTINE || v->excluded == EXCLUDED_REPLACED;
 }
 
 /* The time of a maintenance does not count, since the work may have caused the difference. */
-static void follow_voters(const struct round *r)
+static void update_apart_times(const struct comparison *cmp)
 {
-	for (int i = 0; i < r->a->n_voters; i++) {
-		struct agreement_voter *v = &r->a->voter[i];
-		if (same_value(r->a, i, r->view->agreed) || is_distrusted(&r->w->voter[i]) ||
-			r->w->block == BLOCK_MAINTENANCE)
+	for (int i = 0; i < cmp->a->n_voters; i++) {
+		struct agreement_voter *v = &cmp->a->voter[i];
+		if (same_value(cmp->a, i, cmp->view->agreed) || is_quarantined(&cmp->w->voter[i]) ||
+			cmp->w->block == BLOCK_MAINTENANCE)
 			v->apart_since_ms = 0;
-		else if (v->apart_since_ms == 0 && is_heard(r, i) && is_contradicted(r, i))
-			v->apart_since_ms = r->now_ms;
+		else if (v->apart_since_ms == 0 && sees_seat_value(cmp, i) &&
+			 is_contradicted(cmp, i))
+			v->apart_since_ms = cmp->now_ms;
 	}
 }
 
-/* Whether a check of voter I began so long after SINCE_MS that any release was over. */
-static bool has_checked_after(const struct round *r, int i, int64_t since_ms)
+/* Whether a check of voter I began more than differs_after_ms after SINCE_MS. */
+static bool has_checked_after(const struct comparison *cmp, int i, int64_t since_ms)
 {
-	return since_ms != 0 && is_heard(r, i) &&
-	       r->a->voter[i].checked_at_ms > since_ms + r->rule->differs_after_ms;
+	return since_ms != 0 && sees_seat_value(cmp, i) &&
+	       cmp->a->voter[i].checked_at_ms > since_ms + cmp->rule->differs_after_ms;
 }
 
-static bool has_stayed_apart(const struct round *r, int i)
+static bool has_stayed_apart(const struct comparison *cmp, int i)
 {
-	return has_checked_after(r, i, r->a->voter[i].apart_since_ms);
+	return has_checked_after(cmp, i, cmp->a->voter[i].apart_since_ms);
 }
 
-static bool proves_difference(const struct round *r, int i)
+static bool proves_difference(const struct comparison *cmp, int i)
 {
-	const struct agreement_voter *v = &r->a->voter[i];
+	const struct agreement_voter *v = &cmp->a->voter[i];
 	bool proved = v->mixed;
 
-	if (!has_stayed_apart(r, i))
+	if (!has_stayed_apart(cmp, i))
 		return false;
-	for (int k = 0; k < r->a->n_voters; k++)
-		proved |= !same_value(r->a, i, k) && has_checked_after(r, k, v->apart_since_ms) &&
-			  (r->view->agreed >= 0 ? same_value(r->a, k, r->view->agreed)
-						: has_stayed_apart(r, k));
+	for (int k = 0; k < cmp->a->n_voters; k++)
+		proved |= !same_value(cmp->a, i, k) &&
+			  has_checked_after(cmp, k, v->apart_since_ms) &&
+			  (cmp->view->agreed >= 0 ? same_value(cmp->a, k, cmp->view->agreed)
+						  : has_stayed_apart(cmp, k));
 	return proved;
 }
 
 bool agreement_is_awaited(const struct agreement *a, const struct watch *w,
 	const struct agreement_view *view, int index, int64_t now_ms)
 {
-	return !is_distrusted(&w->voter[index]) && !same_value(a, index, view->agreed) &&
+	return !is_quarantined(&w->voter[index]) && !same_value(a, index, view->agreed) &&
 	       now_ms <= a->voter[index].heard_at_ms + REMEMBERED_MS;
 }
 
-static bool holds_open(const struct round *r, int i)
+static bool keeps_differs_open(const struct comparison *cmp, int i)
 {
-	int speaker = r->view->speaker[r->w->voter[i].seat];
+	int speaker = cmp->view->speaker[cmp->w->voter[i].seat];
 
-	return speaker >= 0 ? !same_value(r->a, speaker, r->view->agreed)
-			    : agreement_is_awaited(r->a, r->w, r->view, i, r->now_ms);
+	return speaker >= 0 ? !same_value(cmp->a, speaker, cmp->view->agreed)
+			    : agreement_is_awaited(cmp->a, cmp->w, cmp->view, i, cmp->now_ms);
 }
 
 static enum alert_step step_differs(
-	const struct round *r, enum agreement_alert alert, int64_t *since_ms)
+	const struct comparison *cmp, enum agreement_alert alert, int64_t *since_ms)
 {
-	struct damping damping = watch_damping(&r->w->rule);
-	bool over = r->view->agreed >= 0;
+	struct damping damping = watch_damping(&cmp->w->rule);
+	bool over = cmp->view->agreed >= 0;
 
 	*since_ms = INT64_MAX;
-	for (int i = 0; i < r->a->n_voters; i++) {
-		over = over && !holds_open(r, i);
-		if (r->a->voter[i].apart_since_ms < *since_ms && proves_difference(r, i))
-			*since_ms = r->a->voter[i].apart_since_ms;
+	for (int i = 0; i < cmp->a->n_voters; i++) {
+		over = over && !keeps_differs_open(cmp, i);
+		if (cmp->a->voter[i].apart_since_ms < *since_ms && proves_difference(cmp, i))
+			*since_ms = cmp->a->voter[i].apart_since_ms;
 	}
 	if (alert != AGREEMENT_NO_ALERT)
-		return damper_step(&r->a->differs, &damping, SEVERITY_WARNING,
-			       over ? SEVERITY_NONE : SEVERITY_WARNING, r->now_ms) == SEVERITY_NONE
+		return damper_step(&cmp->a->differs, &damping, SEVERITY_WARNING,
+			       over ? SEVERITY_NONE : SEVERITY_WARNING,
+			       cmp->now_ms) == SEVERITY_NONE
 			       ? ALERT_STEP_CLOSE
 			       : ALERT_STEP_NONE;
-	r->a->differs.holds = false; /* the alert may have been withdrawn */
-	return *since_ms != INT64_MAX && r->w->block == BLOCK_NONE ? ALERT_STEP_OPEN
-								   : ALERT_STEP_NONE;
+	cmp->a->differs.holds = false; /* the alert may have been withdrawn */
+	return *since_ms != INT64_MAX && cmp->w->block == BLOCK_NONE ? ALERT_STEP_OPEN
+								     : ALERT_STEP_NONE;
 }
 
 /* ---- changed */
 
-/* Whether the agreed value is an earlier one, which may only be having its turn. */
-static bool is_passing(const struct round *r)
+/* Whether the agreed value is an earlier one that is not steady yet, as behind a balancer. */
+static bool is_transient(const struct comparison *cmp)
 {
-	for (int i = 0; i < r->a->n_voters; i++) {
-		const struct agreement_voter *v = &r->a->voter[i];
-		if (r->view->counts[i] && same_value(r->a, i, r->view->agreed) &&
-			(v->returned || seen_hash_equal(&v->value, &r->a->accepted)) &&
-			(v->repeats < STEADY_REPEATS || agreement_alternates(v, r->w, r->now_ms)))
+	for (int i = 0; i < cmp->a->n_voters; i++) {
+		const struct agreement_voter *v = &cmp->a->voter[i];
+		if (cmp->view->counts[i] && same_value(cmp->a, i, cmp->view->agreed) &&
+			(v->returned || seen_hash_equal(&v->value, &cmp->a->accepted)) &&
+			(v->repeats < STEADY_REPEATS ||
+				agreement_alternates(v, cmp->w, cmp->now_ms)))
 			return true;
 	}
 	return false;
@@ -279,42 +290,46 @@ static bool has_moved(
 }
 
 /* Whether a voter alternates between the announced value and the accepted one. */
-static bool announced_alternates(const struct round *r)
+static bool announced_alternates(const struct comparison *cmp)
 {
-	for (int i = 0; i < r->a->n_voters; i++) {
-		const struct agreement_voter *v = &r->a->voter[i];
-		if (r->view->counts[i] && v->returned && agreement_alternates(v, r->w, r->now_ms) &&
-			(has_moved(v, &r->a->accepted, &r->a->announced) ||
-				has_moved(v, &r->a->announced, &r->a->accepted)))
+	for (int i = 0; i < cmp->a->n_voters; i++) {
+		const struct agreement_voter *v = &cmp->a->voter[i];
+		if (cmp->view->counts[i] && v->returned &&
+			agreement_alternates(v, cmp->w, cmp->now_ms) &&
+			(has_moved(v, &cmp->a->accepted, &cmp->a->announced) ||
+				has_moved(v, &cmp->a->announced, &cmp->a->accepted)))
 			return true;
 	}
 	return false;
 }
 
-/* Lets an open alert say, once, that its value alternates. */
-static void report_alternation(const struct round *r, struct agreement_actions *out)
+/* Updates an open alert, once, to report that its value alternates. */
+static void report_alternation(const struct comparison *cmp, struct agreement_actions *out)
 {
-	if (out->changed != ALERT_STEP_NONE || r->a->alternating || !announced_alternates(r))
+	if (out->changed != ALERT_STEP_NONE || cmp->a->alternating || !announced_alternates(cmp))
 		return;
-	r->a->alternating = out->same_value = true;
+	cmp->a->alternating = out->same_value = true;
 	out->changed = ALERT_STEP_CHANGE;
 }
 
-/* A dismissed alert lasts while its value is agreed, so that reopening it takes the acceptance back. */
+/*
+ * Decides about the alert `changed`, and returns when to evaluate again. A dismissed alert is kept
+ * while its value is agreed, so that reopening it undoes the acceptance.
+ */
 static int64_t step_changed(
-	const struct round *r, enum agreement_alert alert, struct agreement_actions *out)
+	const struct comparison *cmp, enum agreement_alert alert, struct agreement_actions *out)
 {
-	struct agreement *a = r->a;
-	const struct seen_hash *agreed = &a->voter[r->view->agreed].value;
+	struct agreement *a = cmp->a;
+	const struct seen_hash *agreed = &a->voter[cmp->view->agreed].value;
 	const struct seen_hash *known = alert == AGREEMENT_NO_ALERT ? &a->accepted : &a->announced;
 
 	if (!seen_hash_equal(agreed, &a->candidate)) {
 		a->candidate = *agreed;
-		a->candidate_since_ms = r->now_ms;
+		a->candidate_since_ms = cmp->now_ms;
 	}
-	if (seen_hash_equal(agreed, known) || (alert != AGREEMENT_NO_ALERT && is_passing(r)))
+	if (seen_hash_equal(agreed, known) || (alert != AGREEMENT_NO_ALERT && is_transient(cmp)))
 		return INT64_MAX;
-	if (!seen_hash_is_set(&a->accepted) || r->w->block == BLOCK_MAINTENANCE) {
+	if (!seen_hash_is_set(&a->accepted) || cmp->w->block == BLOCK_MAINTENANCE) {
 		out->accepted_agreed = !seen_hash_equal(agreed, &a->accepted);
 		out->changed = alert == AGREEMENT_NO_ALERT ? ALERT_STEP_NONE : ALERT_STEP_CLOSE;
 		a->accepted = *agreed;
@@ -324,15 +339,15 @@ static int64_t step_changed(
 		out->changed = ALERT_STEP_CLOSE;
 		return INT64_MAX;
 	}
-	if (r->now_ms < a->candidate_since_ms + r->w->rule.after_ms)
-		return a->candidate_since_ms + r->w->rule.after_ms;
-	if (alert != AGREEMENT_OPEN && r->w->block != BLOCK_NONE)
+	if (cmp->now_ms < a->candidate_since_ms + cmp->w->rule.after_ms)
+		return a->candidate_since_ms + cmp->w->rule.after_ms;
+	if (alert != AGREEMENT_OPEN && cmp->w->block != BLOCK_NONE)
 		return INT64_MAX;
 	out->accepted_announced = alert == AGREEMENT_DISMISSED;
 	if (out->accepted_announced)
 		a->accepted = a->announced;
 	a->announced = *agreed;
-	a->alternating = announced_alternates(r);
+	a->alternating = announced_alternates(cmp);
 	out->changed = alert == AGREEMENT_OPEN ? ALERT_STEP_CHANGE : ALERT_STEP_OPEN;
 	return INT64_MAX;
 }
@@ -341,19 +356,19 @@ int64_t agreement_tick(struct agreement *a, const struct agreement_rule *rule,
 	const struct watch *w, enum agreement_alert differs, enum agreement_alert changed,
 	int64_t now_ms, struct agreement_actions *out)
 {
-	const struct round r = {a, rule, w, &out->view, now_ms};
+	const struct comparison cmp = {a, rule, w, &out->view, now_ms};
 
 	*out = (struct agreement_actions){0};
 	agreement_look(a, w, now_ms, &out->view);
 	if (w->held)
 		return INT64_MAX;
-	follow_voters(&r);
-	out->differs = step_differs(&r, differs, &out->differs_since_ms);
+	update_apart_times(&cmp);
+	out->differs = step_differs(&cmp, differs, &out->differs_since_ms);
 	struct damping damping = watch_damping(&w->rule);
 	int64_t next_ms = damper_ends_at(&a->differs, &damping);
 	if (rule->changed && out->view.agreed >= 0)
-		next_at(step_changed(&r, changed, out), now_ms, &next_ms);
+		next_at(step_changed(&cmp, changed, out), now_ms, &next_ms);
 	if (rule->changed && changed == AGREEMENT_OPEN)
-		report_alternation(&r, out);
+		report_alternation(&cmp, out);
 	return next_ms;
 }

@@ -12,13 +12,13 @@
  * the voter's value changes or is agreed, and runs on during silence and failed checks.
  *
  * DIFFERS opens when two checks saw different values, and both began differs_after_ms or more after
- * one of the voters came apart. The other one must have the agreed value or, if there is none, have
- * been apart as long. For a mixed value, one such check is enough. So only checks open the alert,
- * and the passing of time does not. It closes when a value is agreed and no seat has another one. A
- * silent voter holds it open for REMEMBERED_MS, unless it last saw the agreed value.
+ * one of the voters became APART. The other one must have the agreed value or, if there is none,
+ * have been apart as long. For a mixed value, one such check is enough. So only checks open the
+ * alert, and the passing of time does not. It closes when a value is agreed and no seat has another
+ * one. A silent voter holds it open for REMEMBERED_MS, unless it last saw the agreed value.
  *
- * CHANGED opens when the agreed value has not been the accepted one for after_ms, and closes when it
- * is again. These are accepted: the first agreed value, one that is first agreed during a
+ * CHANGED opens when the agreed value has not been the accepted one for after_ms, and closes when
+ * it is again. These are accepted: the first agreed value, one that is first agreed during a
  * maintenance, and that of an alert which a person has closed.
  *
  * A voter ALTERNATES when it has twice returned to a value that it had left, until its value has
@@ -42,9 +42,10 @@
 
 struct agreement_rule {
 	int64_t differs_after_ms;
-	bool changed; /* the monitor wants that alert */
+	bool changed; /* the alert `changed` is enabled */
 };
 
+/* With the current value, this recognizes a rotation of eight servers. More costs memory. */
 #define AGREEMENT_PAST 7
 
 /* The last values that a voter has seen. */
@@ -56,24 +57,26 @@ struct agreement_voter {
 	uint8_t changes; /* checks in a row that saw another value than the one before */
 	uint8_t repeats; /* checks in a row that saw the same value as the one before */
 	uint8_t returns; /* how often it has returned to a value of `past` */
-	bool returned;   /* it has done so with `value` */
+	bool returned;   /* `value` is such a return */
 	/* The other values since it was last steady, the newest first. */
 	struct seen_hash past[AGREEMENT_PAST];
-	int64_t changed_at_ms;  /* arrival of the first result with `value` */
-	int64_t checked_at_ms;  /* start of the check */
-	int64_t heard_at_ms;    /* its arrival; without a value, when the voter got its seat */
+	int64_t changed_at_ms; /* arrival of the first result with `value` */
+	int64_t checked_at_ms; /* start of the check */
+	/* Arrival of its result; without a value, when the voter got its seat. */
+	int64_t heard_at_ms;
 	int64_t apart_since_ms; /* 0: it is not apart */
 };
 
 struct agreement {
 	struct seen_hash accepted;  /* zero: none so far */
 	struct seen_hash announced; /* the new value in the alert `changed` */
-	struct seen_hash candidate; /* the last agreed value, and since when it is that */
+	struct seen_hash candidate; /* the last agreed value */
 	int64_t candidate_since_ms;
-	bool alternating; /* the alert `changed` says that its value alternates with the accepted one */
+	/* The alert `changed` says that its value alternates with the accepted one. */
+	bool alternating;
 	struct damper differs;
 	int n_voters;
-	struct agreement_voter *voter; /* the caller's; in the order of the watch's voters */
+	struct agreement_voter *voter; /* owned by the caller; in the order of the watch's voters */
 };
 
 /* The state of an alert. DISMISSED: a person has closed it, and its cause has not ended. */
@@ -93,15 +96,18 @@ struct agreement_actions {
 	bool accepted_announced, accepted_agreed;
 	enum alert_step differs, changed;
 	bool same_value;          /* with a CHANGE of `changed`: only `alternating` is new */
-	int64_t differs_since_ms; /* with OPEN */
+	int64_t differs_since_ms; /* if `differs` opens: when the difference began */
 };
 
-/* Whether the voters of A are those of W. If not, agreement_seat() has to follow. */
+/* Whether the voters of A are those of W. If not, call agreement_seat(). */
 bool agreement_is_seated(const struct agreement *a, const struct watch *w);
-/* Fills VOTERS (w->n_voters entries) for W, with what those that stay have seen, and uses them from now on. */
+/* Makes A use the array VOTERS (w->n_voters entries). Voters that stay keep their values. */
 void agreement_seat(
 	struct agreement *a, const struct watch *w, struct agreement_voter *voters, int64_t now_ms);
-/* Takes the value of the result that has just become the newest vote of voter INDEX in W. Returns whether it had one. */
+/*
+ * Takes the value of the result that has just become the newest vote of voter INDEX in W. Returns
+ * whether it had one.
+ */
 bool agreement_take(struct agreement *a, const struct watch *w, int index,
 	const struct seen_value *seen, int64_t now_ms);
 void agreement_look(const struct agreement *a, const struct watch *w, int64_t now_ms,
@@ -112,7 +118,10 @@ bool agreement_alternates(const struct agreement_voter *v, const struct watch *w
 /* Whether voter INDEX, whose seat has no value now, keeps an open `differs` from closing. */
 bool agreement_is_awaited(const struct agreement *a, const struct watch *w,
 	const struct agreement_view *view, int index, int64_t now_ms);
-/* Evaluates A, given the states of its two alerts. Returns when to call again if no result arrives; INT64_MAX: never. */
+/*
+ * Evaluates A, given the states of its two alerts. Returns when to call again if no result arrives;
+ * INT64_MAX: never.
+ */
 int64_t agreement_tick(struct agreement *a, const struct agreement_rule *rule,
 	const struct watch *w, enum agreement_alert differs, enum agreement_alert changed,
 	int64_t now_ms, struct agreement_actions *out);

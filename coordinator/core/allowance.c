@@ -15,7 +15,7 @@ int64_t allowance_wait_ms(const struct allowance *a, int64_t now_ms)
 	return a->held_until_ms > now_ms ? a->held_until_ms - now_ms : 0;
 }
 
-static void hold_until(struct allowance *a, int64_t until_ms, int64_t now_ms)
+static void throttle_until(struct allowance *a, int64_t until_ms, int64_t now_ms)
 {
 	int64_t from_ms = a->held_until_ms > now_ms ? a->held_until_ms : now_ms;
 
@@ -29,7 +29,7 @@ int64_t allowance_take(struct allowance *a, const struct allowance_rates *rates,
 	enum allowance_kind kind, int64_t n, int64_t now_ms)
 {
 	const int64_t burst_ns = ALLOWANCE_BURST_MS * NS_PER_MS, now_ns = now_ms * NS_PER_MS,
-		      most_ns = now_ns + burst_ns + ALLOWANCE_HOLD_MAX_MS * NS_PER_MS;
+		      limit_ns = now_ns + burst_ns + ALLOWANCE_HOLD_MAX_MS * NS_PER_MS;
 	int64_t *full_at_ns = &a->full_at_ns[kind];
 	double cost_ns;
 
@@ -38,12 +38,12 @@ int64_t allowance_take(struct allowance *a, const struct allowance_rates *rates,
 	cost_ns = (double)n * (double)NS_PER_S / (double)rates->per_second[kind];
 	if (*full_at_ns < now_ns)
 		*full_at_ns = now_ns;
-	if (cost_ns < (double)(most_ns - *full_at_ns))
+	if (cost_ns < (double)(limit_ns - *full_at_ns))
 		*full_at_ns += (int64_t)cost_ns;
 	else
-		*full_at_ns = most_ns;
+		*full_at_ns = limit_ns;
 	/* Rounded up, so that the debt is paid after the wait. */
-	hold_until(a, (*full_at_ns - burst_ns + NS_PER_MS - 1) / NS_PER_MS, now_ms);
+	throttle_until(a, (*full_at_ns - burst_ns + NS_PER_MS - 1) / NS_PER_MS, now_ms);
 	return allowance_wait_ms(a, now_ms);
 }
 

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/budget.h"
 
-#define LEAST_PER_1000_S 5000
-#define US_OF_1000_S     INT64_C(1000000000)
-#define PER_1000_S_MAX   INT64_C(1000000000)
+/* Five checks a second, so that a probe with few monitors can still confirm at once. */
+#define PER_1000_S_MIN 5000
+#define US_PER_1000_S  INT64_C(1000000000)
+/* At a higher rate, the cost of a check would be rounded to 0 microseconds. */
+#define PER_1000_S_MAX INT64_C(1000000000)
 
 /* The time in which N checks are added to the budget again. */
 static int64_t cost_us(int64_t per_1000_s, int64_t n)
 {
-	return n * US_OF_1000_S / (per_1000_s < PER_1000_S_MAX ? per_1000_s : PER_1000_S_MAX);
+	return n * US_PER_1000_S / (per_1000_s < PER_1000_S_MAX ? per_1000_s : PER_1000_S_MAX);
 }
 
 bool budget_has(const struct budget *b, int64_t per_1000_s, int64_t n, int64_t now_ms)
@@ -36,5 +38,5 @@ int64_t budget_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpos
 		[BUDGET_CONFIRMATION] = 20, [BUDGET_MASS_FLIP] = 300, [BUDGET_SAMPLE] = 20};
 	int64_t share = scheduled_per_1000_s * percent[purpose] / 100;
 
-	return share > LEAST_PER_1000_S ? share : LEAST_PER_1000_S;
+	return share > PER_1000_S_MIN ? share : PER_1000_S_MIN;
 }

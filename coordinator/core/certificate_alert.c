@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: MIT
 /*
- * The alert of the kind certificate, from the sightings of a watch (sightings.h). It is open while a certificate is present, and
- * also while q seats cross the threshold with whatever certificates. Like any alert, it closes only if u seats agree.
+ * The alert of the kind certificate, from the sightings of a watch (sightings.h defines hit, miss,
+ * present and lead). It is open while a certificate is present, and also while q seats cross the
+ * threshold with any certificates. Like any alert, it closes only if u seats agree.
  *
- * The first checks after a renewal cannot show whether some servers behind a balancer still have the old certificate. So the first
- * miss calls for a verification: each voter checks several times, and the alert stays open meanwhile. That ends before the
- * scheduled checks of the other seats would have seen the renewal.
+ * The first checks after a renewal cannot show whether some servers behind a balancer still have
+ * the old certificate. So the first miss calls for a verification: each voter checks several times,
+ * and the alert stays open meanwhile. That ends before the scheduled checks of the other seats
+ * would have seen the renewal.
  */
 #include "coordinator/core/watch_internal.h"
 
+/* The gap between the checks of a verification. A longer one would delay the recovery. */
 #define RENEWAL_GAP_MAX_MS 1000
 
 struct fresh_votes {
@@ -17,8 +20,11 @@ struct fresh_votes {
 	int n;
 };
 
-/* With `counts_as: down`, a critical vote has become one that says down, and has lost its severity. */
-static bool is_fatal(const struct vote *vote)
+/*
+ * Whether VOTE is down because of the certificate's expiry. With `counts_as: down`, a critical vote
+ * has been turned into a down vote without a severity.
+ */
+static bool is_down_by_expiry(const struct vote *vote)
 {
 	return vote->verdict == VERDICT_DOWN &&
 	       (vote->reason == REASON_TLS_EXPIRED ||
@@ -33,12 +39,13 @@ static struct sighting_vote vote_of(const struct watch_voter *v)
 		.fingerprint = v->certificate,
 		.severity = (enum severity)v->scheduled.severity[THRESHOLD_CERTIFICATE],
 		.fails = v->scheduled.verdict == VERDICT_DOWN,
-		.fatal = is_fatal(&v->scheduled),
+		.fatal = is_down_by_expiry(&v->scheduled),
 		.is_new = v->is_unsighted,
 		.started_at_ms = v->scheduled.started_at_ms};
 }
 
-static void collect(const struct watch *w, const struct evaluation *s, struct fresh_votes *out)
+static void collect_fresh_votes(
+	const struct watch *w, const struct evaluation *s, struct fresh_votes *out)
 {
 	out->n = 0;
 	for (int i = 0; i < w->n_voters; i++) {
@@ -61,10 +68,10 @@ static uint64_t hits_of(const struct sighting *c, const struct fresh_votes *vote
 }
 
 /*
- * The voters whose next check may confirm C. Without this wait, each certificate that is new to all seats would first be
- * reported as seen by one seat only.
+ * The voters whose next check may confirm C. Without this wait, each certificate that is new to all
+ * seats would first be reported as seen by one seat only.
  */
-static uint64_t awaited_by(
+static uint64_t awaited_voters(
 	const struct watch *w, const struct evaluation *s, const struct sighting *c)
 {
 	uint64_t voters = 0;
@@ -79,7 +86,7 @@ static uint64_t awaited_by(
 }
 
 /* Asks VOTERS for one check, once for each time that the alert waits for them. */
-static void await(struct certificate_notes *notes, uint64_t voters)
+static void request_checks(struct certificate_notes *notes, uint64_t voters)
 {
 	if (!notes->awaits)
 		notes->to_check = voters;
@@ -94,8 +101,11 @@ static bool is_expired(const struct evaluation *s, uint64_t hits)
 	return false;
 }
 
-/* The sightings do not outlive a pause, a restart without an alert, or the notes. */
-static void recall_confirmation(const struct watch *w, struct sightings *all)
+/*
+ * Marks the last confirmed certificate as confirmed again. Sightings are lost in a pause, in a
+ * restart without an alert, and when the notes are freed.
+ */
+static void restore_confirmation(const struct watch *w, struct sightings *all)
 {
 	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++)
 		c->confirmed |= c->fingerprint != 0 && c->fingerprint == w->confirmed_certificate;
@@ -116,15 +126,16 @@ void watch_deny_verification(struct watch *w)
 	watch_rare_notes(w)->certificate.verify_until_ms = 0;
 }
 
-/* A probe runs one burst of a monitor at a time, and that of a change of state matters more. */
+/* A probe runs only one burst per monitor at a time, and confirming a change has priority. */
 static bool may_verify(const struct watch *w)
 {
 	return w->rule.rounds > 0 && w->pace == PACE_TOGETHER && w->burst.goal == BURST_NONE;
 }
 
 /*
- * Begins a verification at the first miss of the last lead, and again when its last holder has lost it. LEAD is the present one,
- * and N_VOTES the number of fresh votes. Returns whether a verification is under way.
+ * Begins a verification at the first miss of the previous lead, and again when no seat gets that
+ * certificate any more. LEAD is the current lead, and N_VOTES the number of fresh votes. Returns
+ * whether a verification is under way.
  */
 static bool verify_renewal(struct watch *w, int lead, int n_votes, int64_t now_ms)
 {
@@ -154,9 +165,9 @@ void certificate_alert_judge(
 	bool open = w->slot[ALERT_CERTIFICATE].open, by_quorum = signal->severity != SEVERITY_NONE;
 	struct fresh_votes votes;
 
-	collect(w, s, &votes);
+	collect_fresh_votes(w, s, &votes);
 	sightings_take(&notes->sightings, &w->rule.quorum, votes.item, votes.n);
-	recall_confirmation(w, &notes->sightings);
+	restore_confirmation(w, &notes->sightings);
 	int lead =
 		sightings_lead(&notes->sightings, &w->rule.quorum, votes.item, votes.n, s->now_ms);
 	bool verifies = open && verify_renewal(w, lead, votes.n, s->now_ms);
@@ -167,22 +178,25 @@ void certificate_alert_judge(
 	notes->is_expired = false;
 	notes->is_unconfirmed &= !by_quorum;
 	if (lead < 0) {
-		await(notes, 0);
+		request_checks(notes, 0);
 		return;
 	}
 	const struct sighting *c = &notes->sightings.item[lead];
-	uint64_t hits = hits_of(c, &votes, open), awaited = by_quorum ? 0 : awaited_by(w, s, c);
+	uint64_t hits = hits_of(c, &votes, open), awaited = by_quorum ? 0 : awaited_voters(w, s, c);
 
 	notes->lead = (uint8_t)lead;
 	notes->is_missed = !by_quorum && hits == 0 && c->misses > 0;
 	notes->is_expired = is_expired(s, hits);
 	if (c->confirmed)
 		w->confirmed_certificate = c->fingerprint;
-	/* After a renewal that u seats have seen, the votes of the others are probably only older. */
+	/*
+	 * Once enough seats for a recovery have seen the renewal, the remaining hits are probably
+	 * just older votes, so those voters check again.
+	 */
 	if (open)
-		await(notes, signal->clear && !c->intermittent && !verifies ? hits : 0);
+		request_checks(notes, signal->clear && !c->intermittent && !verifies ? hits : 0);
 	else
-		await(notes, w->block == BLOCK_NONE ? awaited : 0);
+		request_checks(notes, w->block == BLOCK_NONE ? awaited : 0);
 	signal->clear = false;
 	if (open ? awaited != 0 && !notes->is_unconfirmed : hits == 0 || awaited != 0)
 		return;

@@ -5,12 +5,14 @@
 
 const char *const place_kind_names[] = {"provider", "host", "address", NULL};
 
-/* A bit for each seat that the place of voter FIRST holds; none if an earlier voter is there too. */
+/*
+ * A bit for each seat that the place of voter FIRST holds; none if an earlier voter is there too.
+ */
 static unsigned held_seats(
 	const struct placed_voter *voters, int n, enum place_kind kind, int first)
 {
 	const uint8_t place = voters[first].place[kind];
-	int lead[SEATS_MAX] = {0};
+	int majority_margin[SEATS_MAX] = {0};
 	unsigned held = 0;
 
 	if (place == 0)
@@ -19,10 +21,10 @@ static unsigned held_seats(
 		bool is_there = voters[i].place[kind] == place;
 		if (is_there && i < first)
 			return 0;
-		lead[voters[i].seat] += is_there ? 1 : -1;
+		majority_margin[voters[i].seat] += is_there ? 1 : -1;
 	}
 	for (int seat = 0; seat < SEATS_MAX; seat++)
-		held |= (unsigned)(lead[seat] > 0) << seat;
+		held |= (unsigned)(majority_margin[seat] > 0) << seat;
 	return held;
 }
 
@@ -38,7 +40,7 @@ static void merge_groups(unsigned group[SEATS_MAX], unsigned seats)
 }
 
 /* How many groups, the largest first, have no more than BUDGET seats together. */
-static int count_affordable(const unsigned group[SEATS_MAX], int budget)
+static int count_tolerated_faults(const unsigned group[SEATS_MAX], int budget)
 {
 	unsigned taken = 0;
 
@@ -74,7 +76,7 @@ void concentration_find(const struct quorum_rule *rule, const struct placed_vote
 	}
 	if (out->n_shared == 0)
 		return;
-	out->left.lying = count_affordable(group, out->left.lying);
-	out->left.broken = count_affordable(group, out->left.broken);
-	out->left.silent = count_affordable(group, out->left.silent);
+	out->left.lying = count_tolerated_faults(group, out->left.lying);
+	out->left.broken = count_tolerated_faults(group, out->left.broken);
+	out->left.silent = count_tolerated_faults(group, out->left.silent);
 }

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds the seats of a monitor that share a provider, a host or a source address, and the fault tolerance that remains. Pure. It
- * decides nothing; its results are warnings for people.
+ * Finds the seats of a monitor that share a provider, a host or a source address, and the fault
+ * tolerance that remains. Pure. It decides nothing; its results are warnings for people.
  *
- * A place *holds* a seat if more than half of the seat's voters are there. With one voter per seat, and where one fault takes
- * any one seat or all seats of any one place:
+ * A *place* is a provider, a host or an address. It *holds* a seat if more than half of the seat's
+ * voters are there. Assume one voter per seat, and that one fault affects either one seat or all
+ * seats of one place. Then:
  *
- *   `left.broken` faults take fewer than q seats, and `left.silent` faults leave at least q.
+ *   `left.broken` faults affect fewer than q seats, and `left.silent` faults leave at least q.
  *
- * If no seats share a place, `left` equals tolerance_of(). tests/prop/concentration_prop.c checks both.
+ * If no seats share a place, `left` equals tolerance_of(). tests/prop/concentration_prop.c checks
+ * both.
  */
 #ifndef QUORATE_CORE_CONCENTRATION_H
 #define QUORATE_CORE_CONCENTRATION_H
@@ -34,6 +36,7 @@ struct concentration {
 	/* By kind, and then by voter. A seat is held by one place of each kind at most. */
 	struct seat_holder shared[PLACE_KIND_COUNT * (SEATS_MAX / 2)];
 	int n_shared;
+	/* The numbers of faults that are still tolerated. */
 	struct seat_faults left;
 };
 

@@ -3,14 +3,19 @@
 
 #include "coordinator/core/watch_internal.h"
 
-#define STAGGER_MIN_MS   1000
-#define STAGGER_MAX_MS   5000
+/*
+ * The gap between staggered checks. The minimum suits a limit of one request a second, and the
+ * maximum bounds the delay of a confirmation.
+ */
+#define STAGGER_MIN_MS 1000
+#define STAGGER_MAX_MS 5000
+/* Scheduled checks override bursts after this time, in which each voter checks twice. */
 #define STEADY_INTERVALS 2
 
 /* ---- the pace */
 
 /* Divides the time between two scheduled checks among the checks of a burst. */
-static int64_t room_ms(const struct watch *w)
+static int64_t available_gap_ms(const struct watch *w)
 {
 	int64_t voters = w->n_voters > 0 ? w->n_voters : 1;
 
@@ -19,7 +24,7 @@ static int64_t room_ms(const struct watch *w)
 
 int64_t confirm_pace_stagger_ms(const struct watch *w)
 {
-	int64_t ms = room_ms(w);
+	int64_t ms = available_gap_ms(w);
 
 	if (w->pace == PACE_TOGETHER)
 		return 0;
@@ -30,10 +35,10 @@ bool confirm_pace_allows_bursts(const struct watch *w)
 {
 	return w->rule.rounds > 0 &&
 	       (w->pace == PACE_TOGETHER ||
-		       (w->pace == PACE_STAGGERED && room_ms(w) >= STAGGER_MIN_MS));
+		       (w->pace == PACE_STAGGERED && available_gap_ms(w) >= STAGGER_MIN_MS));
 }
 
-/* Notes that checks at the pace TRIED were too much for the target. */
+/* Switches to the pace after TRIED, which has overloaded the target. */
 static void slow_down(struct watch *w, enum confirm_pace tried, int64_t now_ms)
 {
 	if (tried < w->pace || tried == PACE_SCHEDULED)
@@ -45,12 +50,15 @@ static void slow_down(struct watch *w, enum confirm_pace tried, int64_t now_ms)
 /* ---- votes */
 
 /* When the checks of the newest burst have all begun, even if it was cancelled. */
-static int64_t quiet_at(const struct watch *w)
+static int64_t burst_sent_at(const struct watch *w)
 {
 	return w->burst.rounds > 0 ? burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS : 0;
 }
 
-/* A check of a staggered burst can meet a scheduled one by chance, which says nothing about the pace. */
+/*
+ * A check of a staggered burst can meet a scheduled one by chance, which says nothing about the
+ * pace.
+ */
 static void note_throttled_round(struct watch *w, int64_t now_ms)
 {
 	bool staggered = w->burst.stagger_ms > 0;
@@ -59,7 +67,7 @@ static void note_throttled_round(struct watch *w, int64_t now_ms)
 		return;
 	slow_down(w, staggered ? PACE_STAGGERED : PACE_TOGETHER, now_ms);
 	w->was_throttled = true;
-	w->denied_until_ms = quiet_at(w);
+	w->denied_until_ms = burst_sent_at(w);
 	burst_cancel(w);
 }
 
@@ -80,13 +88,15 @@ bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t r
 		vote->reason = REASON_INTERNAL_RATE_LIMITED;
 		return true;
 	}
-	return vote->started_at_ms <= w->burst.started_at_ms || vote->started_at_ms >= quiet_at(w);
+	return vote->started_at_ms <= w->burst.started_at_ms ||
+	       vote->started_at_ms >= burst_sent_at(w);
 }
 
-/* ---- scheduled checks against bursts */
+/* ---- scheduled checks that override bursts */
 
 /* Whether the scheduled checks that began after SINCE_MS contradict the confirmed state. */
-static bool contradict(const struct watch *w, int64_t since_ms, int64_t now_ms, struct tally *tally)
+static bool scheduled_contradict(
+	const struct watch *w, int64_t since_ms, int64_t now_ms, struct tally *tally)
 {
 	struct quorum_view view = watch_view(w, now_ms);
 	struct ballot ballots[VOTERS_MAX];
@@ -113,7 +123,7 @@ static bool contradict(const struct watch *w, int64_t since_ms, int64_t now_ms, 
 	return decision == DECISION_DOWN && tally->up + tally->warning == 0;
 }
 
-static int64_t steady_at(const struct watch *w)
+static int64_t override_at(const struct watch *w)
 {
 	return w->steady_since_ms + STEADY_INTERVALS * w->rule.interval_ms;
 }
@@ -121,7 +131,7 @@ static int64_t steady_at(const struct watch *w)
 bool confirm_pace_awaits_scheduled(const struct watch *w, int64_t at_ms)
 {
 	return w->steady_since_ms != 0 && w->backoff_ms != 0 &&
-	       at_ms >= steady_at(w) - w->rule.interval_ms;
+	       at_ms >= override_at(w) - w->rule.interval_ms;
 }
 
 bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
@@ -133,7 +143,8 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 		w->pace = PACE_TOGETHER;
 		w->was_throttled = false;
 	}
-	if (!confirm_pace_allows_bursts(w) || !contradict(w, w->decided_at_ms, s->now_ms, &tally)) {
+	if (!confirm_pace_allows_bursts(w) ||
+		!scheduled_contradict(w, w->decided_at_ms, s->now_ms, &tally)) {
 		w->steady_since_ms = 0;
 		return false;
 	}
@@ -141,11 +152,11 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 		w->steady_since_ms = s->now_ms;
 	/* Votes stay fresh for longer than a short interval, so they have to be renewed. The newest
 	 * votes have to agree too, because they are the evidence of the alert. */
-	if (s->now_ms < steady_at(w) || w->burst.goal != BURST_NONE ||
+	if (s->now_ms < override_at(w) || w->burst.goal != BURST_NONE ||
 		s->decision == DECISION_UNDETERMINED || (s->decision == DECISION_DOWN) == w->down ||
-		!contradict(w, w->steady_since_ms, s->now_ms, &tally))
+		!scheduled_contradict(w, w->steady_since_ms, s->now_ms, &tally))
 		return false;
-	/* A target that fails some of all requests denies recoveries too, at any pace. */
+	/* In a partial outage, bursts fail to confirm a recovery at any pace. */
 	if (w->down && w->backoff_ms != 0 && tally.down == 0 && !partial_goes_on(w))
 		slow_down(w, (enum confirm_pace)w->pace, s->now_ms);
 	return true;
@@ -157,7 +168,7 @@ void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_m
 		next_at(w->paced_at_ms + PACE_LASTS_MS, now_ms, next_ms);
 	if (w->steady_since_ms == 0)
 		return;
-	next_at(steady_at(w), now_ms, next_ms);
+	next_at(override_at(w), now_ms, next_ms);
 	for (int i = 0; i < w->n_voters; i++)
 		next_at(w->voter[i].regular_started_ms + w->rule.timeout_ms +
 				watch_fresh_ms(&w->rule) + 1,

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/damping.h"
 
-#define CALM_FINDINGS 3
+/* The least number of findings in the hold-down time. Fewer would often agree by chance. */
+#define HOLD_DOWN_FINDINGS 3
 
 struct damping damping_of(int changes, int64_t window_ms, int64_t interval_ms)
 {
-	int64_t least_ms = interval_ms * CALM_FINDINGS * DAMPING_CALM_PART;
+	int64_t least_ms = interval_ms * HOLD_DOWN_FINDINGS * DAMPING_CALM_PART;
 
 	if (changes <= 0)
 		return (struct damping){0};

@@ -5,6 +5,7 @@
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/core/watch_internal.h"
 
+/* A longer wait would filter out more network faults, but delay the alerts of real outages. */
 #define DISPUTE_DEFAULT_MS 60000
 
 void dispute_resolve(const struct quorum_policy *policy, struct watch_rule *rule)
@@ -78,16 +79,16 @@ bool dispute_is_doubtful(const struct vote *vote)
 
 /* ---- what the seats say */
 
-struct seats {
-	uint32_t doubtful[SEATS_MAX]; /* the key of a voter for which the seat is; otherwise 0 */
-	bool awaited[SEATS_MAX];      /* it does not say down, but its last round may still do so */
-	int certain;                  /* seats that say down and are not doubtful */
+struct dispute_seats {
+	uint32_t doubtful[SEATS_MAX]; /* for a seat with a path error, its voter's key; else 0 */
+	bool awaited[SEATS_MAX];      /* the seat is not down, but its last round is pending */
+	int target_errors;            /* the number of seats with a target error */
 	bool is_shared;               /* see shared_fault.h */
 };
 
 /* Fills SEATS, except `awaited`. Returns whether the outage is disputed. */
 static bool is_disputed(const struct watch *w, const struct ballot *ballots, const enum fate *fates,
-	const struct tally *tally, struct seats *seats)
+	const struct tally *tally, struct dispute_seats *seats)
 {
 	if (tally->down < w->rule.quorum.down || tally->up + tally->warning == 0)
 		return false;
@@ -99,13 +100,14 @@ static bool is_disputed(const struct watch *w, const struct ballot *ballots, con
 		if (dispute_is_doubtful(&ballots[i].vote))
 			seats->doubtful[ballots[i].seat] = w->voter[i].key;
 		else
-			seats->certain++;
+			seats->target_errors++;
 	}
-	/* Those who ask for second opinions get them for each doubtful seat that matters. */
-	return seats->certain < (w->rule.opinions == OPINIONS_DECIDE ? w->rule.quorum.down : 1);
+	/* One target error normally ends the dispute. With OPINIONS_DECIDE it takes a quorum. */
+	return seats->target_errors <
+	       (w->rule.opinions == OPINIONS_DECIDE ? w->rule.quorum.down : 1);
 }
 
-static bool burst_is_disputed(const struct watch *w, int64_t now_ms, struct seats *seats)
+static bool burst_is_disputed(const struct watch *w, int64_t now_ms, struct dispute_seats *seats)
 {
 	struct quorum_view view = {w->rule.revision, now_ms, INT64_MAX / 2};
 	int last = w->burst.rounds - 1;
@@ -113,7 +115,7 @@ static bool burst_is_disputed(const struct watch *w, int64_t now_ms, struct seat
 	enum fate fates[VOTERS_MAX];
 	struct tally tally;
 
-	*seats = (struct seats){0};
+	*seats = (struct dispute_seats){0};
 	watch_ballots(w, w->burst.first_round + last, ballots);
 	for (int i = 0; i < w->n_voters; i++) {
 		struct ballot *b = &ballots[i];
@@ -142,7 +144,7 @@ static bool burst_is_after(const struct watch *w, int64_t after_ms)
 }
 
 /* When a check after the newest burst found a failure that no path can cause; 0: none did. */
-static int64_t certain_at(const struct watch *w)
+static int64_t target_error_at(const struct watch *w)
 {
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].scheduled;
@@ -159,8 +161,8 @@ int64_t dispute_due_at(const struct watch *w)
 {
 	if (!w->is_disputed)
 		return 0;
-	if (w->shared.has_held && certain_at(w) != 0)
-		return certain_at(w);
+	if (w->shared.has_held && target_error_at(w) != 0)
+		return target_error_at(w);
 	if (!burst_is_after(w, w->rule.dispute_ms))
 		return dispute_since(w) + w->rule.dispute_ms;
 	if (w->rule.opinions == OPINIONS_DELAY && !burst_is_after(w, DISPUTE_MAX_MS))
@@ -170,11 +172,15 @@ int64_t dispute_due_at(const struct watch *w)
 	return 0;
 }
 
-/* A seat whose check is still running may yet replace one that was overruled. Otherwise a slow
- * failure could be left out of every confirmation. */
-static enum burst_outcome weigh(struct watch *w, const struct seats *seats, int64_t now_ms)
+/*
+ * Decides a disputed burst from the seats and their second opinions. A seat whose check is still
+ * running may yet replace one that was overruled. Otherwise a slow failure could be left out of
+ * every confirmation.
+ */
+static enum burst_outcome decide_disputed_burst(
+	struct watch *w, const struct dispute_seats *seats, int64_t now_ms)
 {
-	int standing = seats->certain, waiting = 0, open = 0, q = w->rule.quorum.down;
+	int standing = seats->target_errors, waiting = 0, pending = 0, q = w->rule.quorum.down;
 
 	for (int seat = 0; seat < SEATS_MAX; seat++) {
 		enum opinion_state state = second_opinion_of_seat(w, seat, now_ms);
@@ -182,9 +188,9 @@ static enum burst_outcome weigh(struct watch *w, const struct seats *seats, int6
 		if (state == OPINION_OVERRULES)
 			continue;
 		if (seats->doubtful[seat] == 0)
-			open += seats->awaited[seat];
+			pending += seats->awaited[seat];
 		else if (state == OPINION_PENDING)
-			open++;
+			pending++;
 		else if ((state == OPINION_CONFIRMS && w->rule.opinions == OPINIONS_DECIDE) ||
 			 burst_is_after(w, w->rule.dispute_ms))
 			standing++;
@@ -193,19 +199,22 @@ static enum burst_outcome weigh(struct watch *w, const struct seats *seats, int6
 	}
 	if (standing >= q)
 		return BURST_CONFIRMED;
-	if (standing + open >= q)
+	if (standing + pending >= q)
 		return BURST_GOING_ON;
 	w->is_disputed = true;
-	if (w->opinions && standing + open + waiting < q)
+	if (w->opinions && standing + pending + waiting < q)
 		w->opinions->overruled = true;
 	return BURST_FAILED;
 }
 
 enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum burst_outcome outcome)
 {
-	struct seats seats;
+	struct dispute_seats seats;
 
-	/* Opinions are wanted with the last round, so that they and its votes are about the same moment. */
+	/*
+	 * Opinions are wanted with the last round, so that they and its votes are about the same
+	 * moment.
+	 */
 	if (outcome == BURST_FAILED ||
 		(outcome == BURST_GOING_ON && s->now_ms < burst_round_at(w, w->burst.rounds - 1)) ||
 		!burst_is_disputed(w, s->now_ms, &seats))
@@ -220,13 +229,16 @@ enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum bu
 		return outcome;
 	if (w->opinions)
 		second_opinion_want(w, s, seats.doubtful);
-	return outcome == BURST_GOING_ON ? outcome : weigh(w, &seats, s->now_ms);
+	return outcome == BURST_GOING_ON ? outcome : decide_disputed_burst(w, &seats, s->now_ms);
 }
 
 /* ---- without bursts */
 
-/* Seats check one after the other, so at the start of every outage one has not noticed it yet. */
-static bool has_witness(const struct watch *w, const struct evaluation *s)
+/*
+ * Whether a seat has reached the target since the first failure. Older successes do not count:
+ * seats check in turn, so at the start of every outage some have not noticed it yet.
+ */
+static bool has_newer_success(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
 		if (evaluation_says(s, i, false) &&
@@ -237,13 +249,15 @@ static bool has_witness(const struct watch *w, const struct evaluation *s)
 
 bool dispute_delays(struct watch *w, const struct evaluation *s)
 {
-	struct seats seats = {0};
+	struct dispute_seats seats = {0};
 
 	if (!is_disputed(w, s->ballot, s->fate, &s->tally, &seats))
 		return false;
-	/* The fault of a provider affects so many monitors that it can use up the budget for bursts. So
-	 * the next check of the seat outside has to show whether it is one. */
-	if (!has_witness(w, s))
+	/*
+	 * A provider's fault affects so many monitors that it can exhaust the budget for bursts. So
+	 * a fault that looks shared waits for the next scheduled check of the seat outside.
+	 */
+	if (!has_newer_success(w, s))
 		return seats.is_shared;
 	if (seats.is_shared) {
 		w->is_disputed = w->shared.has_held = true;

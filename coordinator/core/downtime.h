@@ -12,13 +12,16 @@
 #include <stdint.h>
 
 #define DOWNTIME_WINDOW_MS (15 * MINUTE_MS)
-/* With this much downtime within the window, brief outages are a crash loop. */
+/*
+ * Brief outages are a crash loop if they fill a third of the window. A lower limit would alert for
+ * a few restarts, which alert.after is meant to hide.
+ */
 #define DOWNTIME_MOSTLY_MS (5 * MINUTE_MS)
 #define DOWNTIME_MINUTES   (DOWNTIME_WINDOW_MS / MINUTE_MS + 1)
 
 /* All zero at first. */
 struct downtime {
-	int64_t newest_minute;         /* of the clock */
+	int64_t newest_minute;         /* monotonic time, in minutes */
 	uint16_t ms[DOWNTIME_MINUTES]; /* a ring, indexed by the minute */
 };
 

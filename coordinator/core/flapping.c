@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* A target that changes between up and down: which changes count, and its alert. FLAPPING in watch.h has the rules. */
+/*
+ * Counts the changes between up and down, and decides about the flapping alert. FLAPPING in watch.h
+ * has the rules.
+ */
 #include "coordinator/core/watch_internal.h"
 
 /* ---- counting */
@@ -16,7 +19,7 @@ int watch_changes(const struct watch *w, int64_t now_ms)
 }
 
 /* Inserts AT_MS into a list that has the newest change first. A full list loses its oldest one. */
-static void insert(int64_t list[FLAPPING_CHANGES_MAX], int64_t at_ms)
+static void insert_change(int64_t list[FLAPPING_CHANGES_MAX], int64_t at_ms)
 {
 	for (int i = 0; i < FLAPPING_CHANGES_MAX; i++) {
 		int64_t listed_ms = list[i];
@@ -27,9 +30,9 @@ static void insert(int64_t list[FLAPPING_CHANGES_MAX], int64_t at_ms)
 	}
 }
 
-static void count(struct watch *w, int64_t at_ms, int64_t now_ms)
+static void count_change(struct watch *w, int64_t at_ms, int64_t now_ms)
 {
-	insert(w->flaps->changed_at_ms, at_ms);
+	insert_change(w->flaps->changed_at_ms, at_ms);
 	if (at_ms > w->flap_from_ms)
 		w->flap_from_ms = at_ms;
 	/* With flap_changes 0 (never) this is always true, but flapping_end() resets it before it
@@ -43,55 +46,61 @@ static bool is_crash_loop(const struct watch *w, int64_t now_ms)
 	       DOWNTIME_MOSTLY_MS;
 }
 
-/* Counts the brief outages that make up a crash loop. Their list has the end of each, then its beginning. */
-static void count_brief(struct watch *w, int64_t now_ms)
+/*
+ * Counts the brief outages that make up a crash loop. Their list has the end of each, then its
+ * beginning.
+ */
+static void count_brief_outages(struct watch *w, int64_t now_ms)
 {
 	int64_t *at_ms = watch_rare_notes(w)->brief.changed_at_ms;
 
 	for (int i = 0; i + 1 < FLAPPING_CHANGES_MAX; i += 2) {
 		if (at_ms[i] != 0 && now_ms - at_ms[i] < DOWNTIME_WINDOW_MS) {
-			count(w, at_ms[i + 1], now_ms);
-			count(w, at_ms[i], now_ms);
+			count_change(w, at_ms[i + 1], now_ms);
+			count_change(w, at_ms[i], now_ms);
 		}
 		at_ms[i] = at_ms[i + 1] = 0;
 	}
 }
 
-static void note_beginning(struct watch *w, int64_t now_ms)
+static void record_outage_start(struct watch *w, int64_t now_ms)
 {
 	if (w->rule.after_ms == 0 || w->flapping)
-		count(w, now_ms, now_ms);
+		count_change(w, now_ms, now_ms);
 	else
 		w->flaps->undecided_at_ms = now_ms;
 }
 
-static void note_end(struct watch *w, int64_t now_ms)
+static void record_outage_end(struct watch *w, int64_t now_ms)
 {
 	struct flapping_notes *f = w->flaps;
 	struct brief_outages *brief = &watch_rare_notes(w)->brief;
 
 	if (f->undecided_at_ms == 0) {
-		count(w, now_ms, now_ms);
+		count_change(w, now_ms, now_ms);
 		return;
 	}
 	downtime_add(&brief->downtime, w->down_since_ms, w->up_since_ms);
-	insert(brief->changed_at_ms, f->undecided_at_ms);
-	insert(brief->changed_at_ms, now_ms);
+	insert_change(brief->changed_at_ms, f->undecided_at_ms);
+	insert_change(brief->changed_at_ms, now_ms);
 	f->undecided_at_ms = 0;
 	if (is_crash_loop(w, now_ms))
-		count_brief(w, now_ms);
+		count_brief_outages(w, now_ms);
 }
 
 void flapping_note(struct watch *w, int64_t now_ms)
 {
 	if (w->down)
-		note_beginning(w, now_ms);
+		record_outage_start(w, now_ms);
 	else
-		note_end(w, now_ms);
+		record_outage_end(w, now_ms);
 }
 
-/* When the present outage ceases to be brief; INT64_MAX: never. It has the timer of the down alert, which a restart resumes. */
-static int64_t counts_at(const struct watch *w)
+/*
+ * When the current outage has lasted for alert.after; INT64_MAX: never. This uses the timer of the
+ * down alert, which continues after a restart.
+ */
+static int64_t outage_counts_at(const struct watch *w)
 {
 	int64_t since_ms = w->slot[ALERT_DOWN].since_ms;
 
@@ -101,9 +110,9 @@ static int64_t counts_at(const struct watch *w)
 
 void flapping_count_outage(struct watch *w, int64_t now_ms)
 {
-	if (now_ms < counts_at(w))
+	if (now_ms < outage_counts_at(w))
 		return;
-	count(w, w->flaps->undecided_at_ms, now_ms);
+	count_change(w, w->flaps->undecided_at_ms, now_ms);
 	w->flaps->undecided_at_ms = 0;
 }
 
@@ -131,7 +140,7 @@ struct damping watch_damping(const struct watch_rule *rule)
 	return damping_of(rule->flap_changes, rule->flap_window_ms, rule->interval_ms);
 }
 
-static int64_t calm_at(const struct watch *w)
+static int64_t flapping_ends_at(const struct watch *w)
 {
 	return w->flap_from_ms + watch_calm_ms(&w->rule);
 }
@@ -139,13 +148,13 @@ static int64_t calm_at(const struct watch *w)
 /* To be called before the down alert, which waits for the end of flapping. */
 void flapping_end(struct watch *w, const struct evaluation *s)
 {
-	if (w->rule.flap_changes == 0 || s->now_ms >= calm_at(w))
+	if (w->rule.flap_changes == 0 || s->now_ms >= flapping_ends_at(w))
 		w->flapping = false;
 }
 
 void flapping_apply(struct watch *w, struct evaluation *s)
 {
-	/* The alert stands for an outage until the down alert replaces it. */
+	/* The alert keeps reporting an outage until the down alert replaces it. */
 	struct alert_signal signal = {
 		.clear = !w->flapping && (!w->down || w->slot[ALERT_DOWN].open)};
 
@@ -154,7 +163,7 @@ void flapping_apply(struct watch *w, struct evaluation *s)
 	struct watch_action *action = alerting_report(w, s, ALERT_FLAPPING, &signal, 0);
 	if (!action || action->type == WATCH_CLOSE)
 		return;
-	/* 0 when all changes are older than the window, after a long hold. */
+	/* The count is 0 if the alert was suppressed for longer than the window. */
 	int n = watch_changes(w, s->now_ms);
 	action->reason = alerting_reason(w, s, true);
 	action->started_at_ms = w->flaps->changed_at_ms[n > 0 ? n - 1 : 0];
@@ -162,7 +171,7 @@ void flapping_apply(struct watch *w, struct evaluation *s)
 
 void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 {
-	next_at(counts_at(w), now_ms, next_ms);
+	next_at(outage_counts_at(w), now_ms, next_ms);
 	if (w->flapping)
-		next_at(calm_at(w), now_ms, next_ms);
+		next_at(flapping_ends_at(w), now_ms, next_ms);
 }

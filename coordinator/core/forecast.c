@@ -9,12 +9,13 @@
 
 const char *const forecast_of_names[] = {"certificate", "response", "value"};
 
+/* Earlier in the month, one busy day would dominate the extrapolation. */
 #define COUNT_MIN_S  (2 * DAY_S)
 #define SLOPES_MAX   (FORECAST_POINTS_MAX * (FORECAST_POINTS_MAX - 1) / 2)
 #define FUTURE_MAX_S (366.0 * 86400)
 
-/* NOW_S and SECONDS more. Whatever is further away than a year is no forecast. */
-static int64_t later(int64_t now_s, double seconds)
+/* NOW_S plus SECONDS; FORECAST_NEVER if that is in the past, or more than a year ahead. */
+static int64_t time_after(int64_t now_s, double seconds)
 {
 	return seconds >= 0 && seconds <= FUTURE_MAX_S ? now_s + (int64_t)seconds : FORECAST_NEVER;
 }
@@ -26,26 +27,26 @@ int64_t forecast_count(double value, double limit, int64_t from_s, int64_t now_s
 
 	if (now_s - from_s < COUNT_MIN_S || !(value > 0) || !(limit > value))
 		return FORECAST_NEVER;
-	at_s = later(now_s, passed_s * (limit / value) - passed_s);
+	at_s = time_after(now_s, passed_s * (limit / value) - passed_s);
 	return at_s < to_s ? at_s : FORECAST_NEVER;
 }
 
-/* Sorts VALUE; there are few. */
-static void sort(double *value, size_t n)
+/* Shellsort, which needs no memory and is fast enough for SLOPES_MAX values. */
+static void sort_values(double *value, size_t n)
 {
 	for (size_t gap = n / 2; gap > 0; gap /= 2)
 		for (size_t i = gap; i < n; i++) {
-			double one = value[i];
+			double current = value[i];
 			size_t k = i;
-			for (; k >= gap && value[k - gap] > one; k -= gap)
+			for (; k >= gap && value[k - gap] > current; k -= gap)
 				value[k] = value[k - gap];
-			value[k] = one;
+			value[k] = current;
 		}
 }
 
 static double median(double *value, size_t n)
 {
-	sort(value, n);
+	sort_values(value, n);
 	return n % 2 ? value[n / 2] : (value[n / 2 - 1] + value[n / 2]) / 2;
 }
 
@@ -86,7 +87,7 @@ int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, i
 	if (!(slope > 0))
 		return FORECAST_NEVER;
 	now = level_of(p, n, slope, now_s);
-	return now < limit ? later(now_s, (limit - now) / slope) : FORECAST_NEVER;
+	return now < limit ? time_after(now_s, (limit - now) / slope) : FORECAST_NEVER;
 }
 
 int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t now_s)
@@ -100,13 +101,16 @@ int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t 
 	return at_s;
 }
 
-/* ---- all of them */
+/* ---- all forecasts of one monitor */
 
-/* An open forecast holds until its threshold is this much further away. */
-#define HOLD_TIME  1.25
-#define HOLD_LIMIT 0.97
+/*
+ * Hysteresis: an open forecast looks 25 % further ahead, and also uses limits that are 3 % lower.
+ * Wider margins would reopen fewer alerts, but keep outdated ones for longer.
+ */
+#define OPEN_HORIZON_FACTOR 1.25
+#define OPEN_LIMIT_FACTOR   0.97
 
-static void take(struct forecast *out, enum forecast_of of, int64_t at_s)
+static void keep_earliest(struct forecast *out, enum forecast_of of, int64_t at_s)
 {
 	if (at_s < out->at_s)
 		*out = (struct forecast){of, at_s};
@@ -121,33 +125,33 @@ double forecast_certificate_days(
 	       (rule->certificate_scaled ? certificate_days_scale(lifetime_s) : 1);
 }
 
-/* PART: of each limit, so much has to be reached. */
-static void look(const struct forecast_rule *rule, const struct forecast_facts *facts, double part,
-	int64_t now_s, struct forecast *out)
+/* Updates OUT with the earliest forecast. The response and value limits are scaled by FACTOR. */
+static void find_earliest(const struct forecast_rule *rule, const struct forecast_facts *facts,
+	double factor, int64_t now_s, struct forecast *out)
 {
 	if (rule->certificate_days >= 0)
-		take(out, FORECAST_CERTIFICATE,
+		keep_earliest(out, FORECAST_CERTIFICATE,
 			forecast_certificate(facts->certificate_from_s, facts->certificate_to_s,
 				forecast_certificate_days(rule, facts), now_s));
 	if (rule->response_us > 0)
-		take(out, FORECAST_RESPONSE,
+		keep_earliest(out, FORECAST_RESPONSE,
 			forecast_drift(facts->response, facts->n_responses,
-				rule->response_us * part, now_s));
+				rule->response_us * factor, now_s));
 	if (facts->month_to_s > 0)
-		take(out, FORECAST_VALUE,
-			forecast_count(facts->value, rule->value * part, facts->month_from_s, now_s,
-				facts->month_to_s));
+		keep_earliest(out, FORECAST_VALUE,
+			forecast_count(facts->value, rule->value * factor, facts->month_from_s,
+				now_s, facts->month_to_s));
 }
 
 bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts *facts, bool open,
 	int64_t now_s, struct forecast *out)
 {
-	double within_s = (double)rule->within_s * (open ? HOLD_TIME : 1);
+	double within_s = (double)rule->within_s * (open ? OPEN_HORIZON_FACTOR : 1);
 
 	out->at_s = FORECAST_NEVER;
-	look(rule, facts, 1, now_s, out);
+	find_earliest(rule, facts, 1, now_s, out);
 	if (open)
-		look(rule, facts, HOLD_LIMIT, now_s, out);
+		find_earliest(rule, facts, OPEN_LIMIT_FACTOR, now_s, out);
 	return out->at_s != FORECAST_NEVER && (double)(out->at_s - now_s) <= within_s;
 }
 

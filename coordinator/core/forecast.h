@@ -2,8 +2,8 @@
 /*
  * Predicts when a threshold will be reached if the current trend continues. Pure.
  *
- * Each forecast has a rule that suppresses it while it would be unreliable: the first days of a month, a response time that only
- * fluctuates, a certificate whose renewal is not due yet.
+ * Each forecast has a rule that suppresses it while it would be unreliable: the first days of a
+ * month, a response time that only fluctuates, a certificate whose renewal is not due yet.
  */
 #ifndef QUORATE_CORE_FORECAST_H
 #define QUORATE_CORE_FORECAST_H
@@ -17,9 +17,9 @@
 #define FORECAST_NEVER INT64_MAX
 
 /*
- * Predicts when a monthly counter reaches LIMIT. It starts from 0 at FROM_S, the beginning of the month, runs
- * until TO_S, its end, and is VALUE now. NEVER: not in this month, or less than 2 days of the month have
- * passed.
+ * Predicts when a monthly counter reaches LIMIT. It starts from 0 at FROM_S, the beginning of the
+ * month, runs until TO_S, its end, and is VALUE now. NEVER: not in this month, or less than 2 days
+ * of the month have passed.
  */
 int64_t forecast_count(double value, double limit, int64_t from_s, int64_t now_s, int64_t to_s);
 
@@ -28,22 +28,27 @@ struct forecast_point {
 	int64_t at_s;
 	double value;
 };
+/*
+ * With fewer points, noise looks like a trend. The number of slopes grows with the square of the
+ * maximum, and they are kept on the stack.
+ */
 #define FORECAST_POINTS_MIN 10
 #define FORECAST_POINTS_MAX 60
 /*
- * When a value that drifts reaches LIMIT. The line through the N points of P, at most FORECAST_POINTS_MAX, has the median of all
- * slopes between two of them (Theil and Sen), so single bad days do not bend it. NEVER: there are fewer points than
- * FORECAST_POINTS_MIN; or less than three quarters of the slopes rise, so it is no drift; or the line has reached LIMIT already.
+ * When a value that drifts reaches LIMIT. The line through the N points of P, at most
+ * FORECAST_POINTS_MAX, has the median of all slopes between two of them (Theil and Sen), so single
+ * bad days do not bend it. NEVER: there are fewer points than FORECAST_POINTS_MIN; or less than
+ * three quarters of the slopes rise, so there is no trend; or the line has reached LIMIT already.
  */
 int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, int64_t now_s);
 
 /*
- * When a certificate that is valid from FROM_S to TO_S has DAYS left. NEVER: its renewal is not overdue. It is overdue
- * when less than 90 % of certificate_renewal_days() are left.
+ * When a certificate that is valid from FROM_S to TO_S has DAYS left. NEVER: its renewal is not
+ * overdue. It is overdue when less than 90 % of certificate_renewal_days() are left.
  */
 int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t now_s);
 
-/* ---- all of them for one monitor */
+/* ---- all forecasts of one monitor */
 
 enum forecast_of { FORECAST_CERTIFICATE, FORECAST_RESPONSE, FORECAST_VALUE };
 extern const char *const forecast_of_names[]; /* certificate response value */
@@ -51,7 +56,7 @@ extern const char *const forecast_of_names[]; /* certificate response value */
 /* The thresholds, and how far in advance a forecast is reported. */
 struct forecast_rule {
 	int64_t within_s;
-	int64_t certificate_days; /* negative: none, as below */
+	int64_t certificate_days; /* negative: no threshold; likewise for response_us */
 	double response_us;
 	double value; /* of a value that counts from the beginning of the month; NAN: none */
 	bool certificate_scaled; /* certificate_days is the default, which follows the lifetime */
@@ -75,8 +80,9 @@ struct forecast {
 	int64_t at_s; /* when the threshold is reached */
 };
 /*
- * Finds the first threshold that will be reached within rule->within_s. OPEN: the forecast was already
- * reported, and is withdrawn only when it clearly no longer holds. Returns false if there is none.
+ * Finds the first threshold that will be reached within rule->within_s. OPEN: the forecast was
+ * already reported, and is withdrawn only when it clearly no longer holds. Returns false if there
+ * is none.
  */
 bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts *facts, bool open,
 	int64_t now_s, struct forecast *out);
@@ -85,8 +91,11 @@ struct forecast_rule forecast_rule_for(const struct forecast_rule *rule, enum fo
 /* Whether a threshold of RULE has been reached. forecast_find() returns false then, too. */
 bool forecast_came_true(
 	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s);
-/* Whether the alert, which is OPEN or not, is to be open after forecast_find() has returned FOUND. The newest results can
- * alternate, for example between two certificates, so it is damped with the monitor's RULE, on a longer scale. */
+/*
+ * Whether the alert, which is OPEN or not, is to be open after forecast_find() has returned FOUND.
+ * The newest results can alternate, for example between two certificates, so it is damped with the
+ * monitor's RULE, on a longer scale.
+ */
 bool forecast_is_due(
 	struct damper *d, const struct damping *rule, bool open, bool found, int64_t now_ms);
 

@@ -4,7 +4,7 @@
 #include "coordinator/core/watch_internal.h"
 
 /* Whether A and B are of one seat, and no scheduled check is missing between them. */
-static bool adjoin(
+static bool are_adjacent(
 	const struct watch_rule *rule, const struct seat_run *a, const struct seat_run *b)
 {
 	int64_t gap_ms = rule->interval_ms * 3 / 2;
@@ -17,7 +17,7 @@ size_t hindsight_add(
 	const struct watch_rule *rule, struct seat_run *runs, size_t n, struct seat_run run)
 {
 	for (size_t i = n; i-- > 0;) {
-		if (runs[i].failed != run.failed || !adjoin(rule, &runs[i], &run))
+		if (runs[i].failed != run.failed || !are_adjacent(rule, &runs[i], &run))
 			continue;
 		if (runs[i].first_ms < run.first_ms)
 			run.first_ms = runs[i].first_ms;
@@ -29,12 +29,15 @@ size_t hindsight_add(
 	return n + 1;
 }
 
-/* Whether the success RUN stands for AT_MS, which is within an interval of it. It does unless the seat's check on that side failed. */
-static bool stands_for(const struct watch_rule *rule, const struct seat_run *runs, size_t n,
+/*
+ * Whether the successful RUN also counts for AT_MS, which is within an interval of it. It does
+ * unless the seat's adjacent check in that direction failed.
+ */
+static bool success_covers(const struct watch_rule *rule, const struct seat_run *runs, size_t n,
 	const struct seat_run *run, int64_t at_ms)
 {
 	for (const struct seat_run *other = runs; other < runs + n; other++)
-		if (other->failed && adjoin(rule, run, other) &&
+		if (other->failed && are_adjacent(rule, run, other) &&
 			((at_ms < run->first_ms && other->first_ms < run->first_ms) ||
 				(at_ms >= run->last_ms && other->last_ms > run->last_ms)))
 			return false;
@@ -58,7 +61,7 @@ enum ledger_state hindsight_state(const struct watch_rule *rule, const struct se
 		if (at_ms < from_ms || at_ms >= to_ms)
 			continue;
 		fails[run->seat] |= run->failed;
-		works[run->seat] |= !run->failed && stands_for(rule, runs, n, run, at_ms);
+		works[run->seat] |= !run->failed && success_covers(rule, runs, n, run, at_ms);
 	}
 	for (int seat = 0; seat < SEATS_MAX; seat++) {
 		failing += fails[seat];

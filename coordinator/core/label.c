@@ -10,7 +10,10 @@ const char *const monitor_label_names[] = {"down", "missed", "failed", "undeterm
 _Static_assert(sizeof(monitor_label_names) / sizeof(*monitor_label_names) == LABEL_COUNT + 1,
 	"each label has a name");
 
-/* What an alert of KIND says about a monitor that responds. The compiler demands a case for each new kind. */
+/*
+ * What an alert of KIND says about a monitor that responds. The compiler demands a case for each
+ * new kind.
+ */
 static enum monitor_label label_of_alert(enum alert_kind kind, enum check_kind type)
 {
 	switch (kind) {

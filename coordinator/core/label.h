@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The label of a monitor: the single word that is displayed for its condition. It refines the state by the cause, and is decided only
- * here, so that no two pages disagree.
+ * The label of a monitor: the single word that is displayed for its condition. It refines the state
+ * by the cause, and is decided only here, so that no two pages disagree.
  */
 #ifndef QUORATE_CORE_LABEL_H
 #define QUORATE_CORE_LABEL_H
@@ -41,7 +41,7 @@ struct label_facts {
 	enum check_kind type;
 	enum monitor_state state;
 	enum reason reason; /* of the newest result of a job; REASON_OK: none is known */
-	bool is_partial;    /* a partial outage makes it degraded */
+	bool is_partial;    /* the monitor is degraded because of a partial outage */
 	/* The kinds of its open alerts. While it is degraded, also those that are about to open. */
 	bool has[ALERT_KIND_COUNT];
 };

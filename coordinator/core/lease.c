@@ -6,11 +6,11 @@
 #include <string.h>
 
 /*
- * The others wait for half a second longer than a lease lasts: clocks of machines may differ by that
- * much in five seconds, and still nobody acts twice.
+ * A takeover waits half a second longer than a lease lasts. So two runs are never active together,
+ * even if their clocks drift apart by that much in five seconds.
  *
- * A loop that hangs is noticed after 4 s. With 100,000 monitors, the longest turn of a loop that is only busy takes a fifth of a second of
- * processor time.
+ * A hung loop is noticed after 4 s. For comparison, the longest iteration of a busy loop with
+ * 100,000 monitors takes 0.2 s of processor time.
  */
 const struct lease_rules lease_rules_standard = {
 	.beat_ms = 500,
@@ -28,7 +28,7 @@ void lease_init(struct lease *l, const struct lease_rules *rules, const struct i
 	l->rules = rules;
 	l->boot = *boot;
 	l->valid_until_ms = INT64_MIN / 2;
-	l->raises = true;
+	l->may_increment = true;
 }
 
 void lease_lost_sight(struct lease *l)
@@ -43,30 +43,31 @@ bool lease_is_valid(const struct lease *l, int64_t now_ms)
 
 bool lease_sees_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms)
 {
-	bool late = now_ms - l->looked_at_ms > l->rules->turn_ms;
-	bool last = turned_at_ms == l->turned_at_ms && l->still + 1 == l->rules->hang_beats;
+	bool was_frozen = now_ms - l->looked_at_ms > l->rules->turn_ms;
+	bool is_about_to_hang =
+		turned_at_ms == l->turned_at_ms && l->stalled_beats + 1 == l->rules->hang_beats;
 
 	l->looked_at_ms = now_ms;
-	l->raises = now_ms - turned_at_ms <= l->rules->turn_ms;
-	l->waits = !l->raises && (late || (last && !l->waits));
-	if (l->waits)
+	l->may_increment = now_ms - turned_at_ms <= l->rules->turn_ms;
+	l->awaits_loop = !l->may_increment && (was_frozen || (is_about_to_hang && !l->awaits_loop));
+	if (l->awaits_loop)
 		return false;
-	l->still = turned_at_ms == l->turned_at_ms ? l->still + 1 : 0;
+	l->stalled_beats = turned_at_ms == l->turned_at_ms ? l->stalled_beats + 1 : 0;
 	l->turned_at_ms = turned_at_ms;
 	return true;
 }
 
 bool lease_raises(const struct lease *l)
 {
-	return l->raises;
+	return l->may_increment;
 }
 
 bool lease_hangs(const struct lease *l)
 {
-	return l->still >= l->rules->hang_beats;
+	return l->stalled_beats >= l->rules->hang_beats;
 }
 
-/* ---- what was seen of the others */
+/* ---- observing the other runs */
 
 static const struct lease_seen *find_seen(const struct lease_seen *seen, int n, const struct id *b)
 {
@@ -76,8 +77,8 @@ static const struct lease_seen *find_seen(const struct lease_seen *seen, int n, 
 	return NULL;
 }
 
-static void watch_others(
-	struct lease *l, const struct lease_table *table, bool prompt, int64_t now_ms)
+static void observe_other_runs(
+	struct lease *l, const struct lease_table *table, bool is_timely, int64_t now_ms)
 {
 	struct lease_seen before[LEASE_RUNS_MAX];
 	int n = l->n_seen;
@@ -87,15 +88,15 @@ static void watch_others(
 	for (int i = 0; i < table->n_runs; i++) {
 		const struct lease_run *run = &table->run[i];
 		struct lease_seen *now = &l->seen[l->n_seen];
-		const struct lease_seen *old =
-			&before[l->n_seen]; /* mostly, the order has not changed */
+		/* The order of the rows rarely changes, so try the same index first. */
+		const struct lease_seen *old = &before[l->n_seen];
 		if (l->n_seen >= n || !id_equal(&old->run.boot, &run->boot))
 			old = find_seen(before, n, &run->boot);
 		if (id_equal(&run->boot, &l->boot))
 			continue;
 		if (old && old->run.beat == run->beat) {
 			*now = *old;
-			now->prompt += prompt;
+			now->timely_beats += is_timely;
 		} else {
 			*now = (struct lease_seen){*run, now_ms, 0};
 		}
@@ -118,21 +119,21 @@ bool lease_answered(
 		l->valid_until_ms = INT64_MIN / 2;
 		return false;
 	}
-	if (l->raises)
+	if (l->may_increment)
 		l->valid_until_ms = sent_ms + l->rules->valid_ms;
-	watch_others(l, table, now_ms - sent_ms <= l->rules->prompt_ms, now_ms);
+	observe_other_runs(l, table, now_ms - sent_ms <= l->rules->prompt_ms, now_ms);
 	return true;
 }
 
 static bool is_gone(const struct lease *l, const struct lease_seen *seen, int64_t now_ms)
 {
 	return now_ms - seen->since_ms >= l->rules->unchanged_ms &&
-	       seen->prompt >= l->rules->prompt_beats;
+	       seen->timely_beats >= l->rules->prompt_beats;
 }
 
 /* ---- taking over */
 
-static bool is_another_working(
+static bool is_another_active(
 	const struct lease *l, const struct lease_table *table, int64_t now_ms)
 {
 	for (int i = 0; i < LEASE_SLOTS; i++) {
@@ -160,7 +161,7 @@ bool lease_decide(const struct lease *l, const struct lease_table *table, int64_
 		if (is_gone(l, &l->seen[i], now_ms))
 			out->gone[out->n_gone++] = l->seen[i].run;
 	out->to = l->boot;
-	if (!is_another_working(l, table, now_ms))
+	if (!is_another_active(l, table, now_ms))
 		for (int i = 0; i < LEASE_SLOTS; i++)
 			if (!id_equal(&table->slot[i].owner, &l->boot))
 				move_slot(out, table, i);
@@ -177,7 +178,7 @@ bool lease_hears(const struct lease *l, const struct id *boot, int64_t now_ms)
 }
 
 /* NULL: no other run can take the slots. */
-static const struct lease_run *find_heir(
+static const struct lease_run *find_successor(
 	const struct lease *l, const struct lease_table *table, int64_t now_ms)
 {
 	for (int i = 0; i < table->n_runs; i++)
@@ -189,12 +190,12 @@ static const struct lease_run *find_heir(
 bool lease_hand_over(const struct lease *l, const struct lease_table *table, int64_t now_ms,
 	struct lease_moves *out)
 {
-	const struct lease_run *heir = find_heir(l, table, now_ms);
+	const struct lease_run *successor = find_successor(l, table, now_ms);
 
 	memset(out, 0, sizeof(*out));
-	if (!heir)
+	if (!successor)
 		return false;
-	out->to = heir->boot;
+	out->to = successor->boot;
 	for (int i = 0; i < LEASE_SLOTS; i++)
 		if (id_equal(&table->slot[i].owner, &l->boot))
 			move_slot(out, table, i);
@@ -204,14 +205,14 @@ bool lease_hand_over(const struct lease *l, const struct lease_table *table, int
 /* ---- without the database */
 
 /*
- * Another coordinator has taken over after 6 s, or some seconds later if it has very many monitors. A probe that gets no receipt asks for it
- * after 2 to 4 s.
+ * A takeover needs 6 s, or some seconds more with very many monitors. A probe that gets no receipt
+ * tries other coordinators after 2 to 4 s. Reports from memory wait well beyond both.
  */
 const struct away_rules away_rules_standard = {
 	.ask_ms = 3000, .rarely_ms = 60000, .tell_ms = 40000};
 
-/* The probes ask again each time when the database has been away for twice as long. */
-static bool has_to_ask(const struct away *a, const struct away_rules *rules, int64_t now_ms)
+/* Exponential backoff: probes search again whenever the database's downtime has doubled. */
+static bool is_search_due(const struct away *a, const struct away_rules *rules, int64_t now_ms)
 {
 	int64_t pause_ms = a->asked_at_ms - a->since_ms;
 
@@ -232,7 +233,7 @@ struct away_steps away_step(
 	if (!a->since_ms)
 		a->since_ms = answered_at_ms;
 	struct away_steps steps = {
-		.ask = has_to_ask(a, rules, now_ms), .tell = away_ms >= rules->tell_ms};
+		.ask = is_search_due(a, rules, now_ms), .tell = away_ms >= rules->tell_ms};
 	if (steps.ask)
 		a->asked_at_ms = now_ms;
 	return steps;

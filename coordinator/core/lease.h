@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * Decides which of several coordinators works. They share only a database.
+ * Decides which of several coordinators is active. They share only a database.
  *
- * The working coordinator owns all slots; there are several because released versions, which may use the same
- * database, expect these rows. The database has a row for each run of a coordinator, with a counter
- * that the run increments regularly (its beat), and a row for each slot, with its owner. A run whose
- * beat succeeded may act for some seconds: this is its lease. A run whose beat is unchanged for longer
- * than a lease is gone, and another takes its slots. A run increments its counter only while its main
- * loop makes progress, so the others treat a hung loop like a frozen process.
+ * The active coordinator owns all slots; there are several because released versions, which may use
+ * the same database, expect these rows. The database has a row for each run (process) of a
+ * coordinator, with a counter that the run increments regularly (its beat), and a row for each
+ * slot, with its owner. A run whose beat succeeded may act for some seconds: this is its lease. A
+ * run whose beat is unchanged for longer than a lease is gone, and another takes its slots. A run
+ * increments its counter only while its main loop makes progress, so the others treat a hung loop
+ * like a frozen process.
  *
- * LAWS. No clocks are compared: each coordinator measures durations, by a clock that also runs while
- * the machine sleeps. A run that is slow itself, or has just reconnected to the database, declares no
+ * No clocks are compared: each coordinator measures durations, by a clock that also runs while the
+ * machine sleeps. A run that is slow itself, or has just reconnected to the database, declares no
  * other run gone. The lease only determines when a run must stop acting. The database prevents a
  * replaced run from making changes: each transaction checks that the row of its run is still there.
  *
- * lease.c decides and does not act. Its caller carries out the moves in one transaction, which fails
- * if any row differs from what the move says.
+ * lease.c decides and does not act. Its caller carries out the moves in one transaction, which
+ * fails if any row differs from what the move says.
  */
 #ifndef QUORATE_LEASE_H
 #define QUORATE_LEASE_H
@@ -26,28 +27,36 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define LEASE_SLOTS    64
+/* The number of rows that released versions expect. */
+#define LEASE_SLOTS 64
+/* Bounds the tables below. Only one run is active, so more standbys would add little. */
 #define LEASE_RUNS_MAX 16
 
 struct lease_rules {
-	int64_t beat_ms;      /* from one beat to the next */
-	int64_t valid_ms;     /* the duration of a lease, from the sending of a successful beat */
-	int64_t unchanged_ms; /* a run whose beat does not change for so long is gone … */
-	int64_t prompt_ms; /* … if meanwhile the observer's own beats succeeded within this time … */
-	int prompt_beats; /* … so many times */
-	int64_t turn_ms; /* a main loop that has not turned for so long gives no sign of life … */
-	int hang_beats;  /* … and after so many beats without any turn, its run is of no use */
+	int64_t beat_ms;  /* from one beat to the next */
+	int64_t valid_ms; /* the duration of a lease, from the sending of a successful beat */
+	/*
+	 * A run is gone if its beat has not changed for unchanged_ms, and meanwhile prompt_beats of
+	 * the observer's own beats have each succeeded within prompt_ms.
+	 */
+	int64_t unchanged_ms;
+	int64_t prompt_ms;
+	int prompt_beats;
+	int64_t turn_ms; /* a main loop without an iteration for this long stops the counter */
+	int hang_beats;  /* after this many beats without an iteration, the loop counts as hung */
 };
 extern const struct lease_rules lease_rules_standard;
 
-/* A run's row in the database. A run is identified by its boot ID, which is random and never zero. */
+/*
+ * A run's row in the database. A run is identified by its boot ID, which is random and never zero.
+ */
 struct lease_run {
 	struct id boot;
 	int64_t beat;
 	bool unfit; /* it reports that it cannot take over now */
 };
 struct lease_slot {
-	struct id owner; /* the boot of a run that may be gone; zero: nobody */
+	struct id owner; /* a boot ID, whose run may be gone; zero: no owner */
 	int64_t epoch;   /* rises with each change of the owner */
 };
 struct lease_table {
@@ -62,33 +71,33 @@ struct lease {
 	struct id boot;
 	int64_t valid_until_ms; /* the end of its lease */
 	int64_t looked_at_ms;   /* when it last checked its main loop */
-	int64_t turned_at_ms;   /* the last turn of the main loop, as it was at the last beat */
-	int still;              /* for how many beats this time has been the same */
-	bool waits;             /* the main loop got a moment for a turn at the last check */
-	bool raises;            /* the last beat was a sign of life */
+	int64_t turned_at_ms;   /* time of the main loop's last iteration, as of the last beat */
+	int stalled_beats;      /* consecutive beats without an iteration */
+	bool awaits_loop;       /* the last check gave the main loop time to run */
+	bool may_increment;     /* the beat may increment the counter */
 	int n_seen;
 	struct lease_seen {
 		struct lease_run run;
 		int64_t since_ms; /* when this beat was first seen */
-		int prompt;       /* own beats that succeeded in time since then */
+		int timely_beats; /* own beats that succeeded in time since then */
 	} seen[LEASE_RUNS_MAX];   /* the other runs */
 };
 
 void lease_init(struct lease *l, const struct lease_rules *rules, const struct id *boot);
 /*
- * Call before each beat. TURNED_AT_MS is the time of the main loop's last iteration. Returns false if the
- * whole process seems to have been frozen, and once before the loop counts as hung. The caller then gives the
- * loop a moment to run before the beat, and calls this again.
+ * Call before each beat. TURNED_AT_MS is the time of the main loop's last iteration. Returns false
+ * if the whole process seems to have been frozen, and once before the loop counts as hung. The
+ * caller then gives the loop a moment to run before the beat, and calls this again.
  */
 MUST_CHECK bool lease_sees_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms);
 /*
- * Whether the beat may increment the run's counter. Otherwise it only reads the table, and does not extend the
- * lease.
+ * Whether the beat may increment the run's counter. Otherwise it only reads the table, and does not
+ * extend the lease.
  */
 bool lease_raises(const struct lease *l);
 /*
- * Records that the beat sent at SENT_MS returned TABLE at NOW_MS. Returns false if the run was replaced: it
- * must exit without any further action.
+ * Records that the beat sent at SENT_MS returned TABLE at NOW_MS. Returns false if the run was
+ * replaced: it must exit without any further action.
  */
 MUST_CHECK bool lease_answered(
 	struct lease *l, const struct lease_table *table, int64_t sent_ms, int64_t now_ms);
@@ -97,8 +106,9 @@ void lease_lost_sight(struct lease *l);
 /* Whether the run may act at NOW_MS. */
 bool lease_is_valid(const struct lease *l, int64_t now_ms);
 /*
- * Whether the main loop hangs while the beat thread still runs. The run must then exit, so that another takes
- * over immediately. This counts beats rather than time, so a freeze of the whole process is not a hang.
+ * Whether the main loop hangs while the beat thread still runs. The run must then exit, so that
+ * another takes over immediately. This counts beats rather than time, so a freeze of the whole
+ * process is not a hang.
  */
 bool lease_hangs(const struct lease *l);
 
@@ -118,43 +128,48 @@ bool lease_decide(const struct lease *l, const struct lease_table *table, int64_
 	struct lease_moves *out);
 
 /*
- * Whether the counter of the other run BOOT has changed within the last few seconds. False does not yet mean
- * that the run is gone.
+ * Whether the counter of the other run BOOT has changed within the last few seconds. False does not
+ * yet mean that the run is gone.
  */
 bool lease_hears(const struct lease *l, const struct id *boot, int64_t now_ms);
 /*
- * Plans the handover at shutdown: all slots of this run go to the first run that is responsive and fit.
- * Returns false if there is no such run.
+ * Plans the handover at shutdown: all slots of this run go to the first run that is responsive and
+ * fit. Returns false if there is no such run.
  */
 bool lease_hand_over(const struct lease *l, const struct lease_table *table, int64_t now_ms,
 	struct lease_moves *out);
 
-/* ---- without the database
+/*
+ * ---- without the database
  *
- * A run whose lease has ended cannot know whether another one has taken over. Its probes find out: they are made to ask the other coordinators
- * now and then, and go to one that works. So a run may report an outage from memory when, long after another one must have taken over, more than
- * half of the seats still report to this run, and the quorum says down. A probe reports to one coordinator at a time: two of them never have
- * more than half of the seats at once.
+ * A run whose lease has expired cannot know whether another one has taken over. So it periodically
+ * makes its probes try the other coordinators, and they move to an active one. The run may report
+ * an outage from memory if, long after any takeover, more than half of the seats still report to it
+ * and the quorum is down. A probe reports to one coordinator at a time, so two coordinators never
+ * both have more than half of the seats.
  */
 struct watch;
 struct away_rules {
-	int64_t ask_ms; /* Probes search for another coordinator this long after the database's last response, and then repeatedly … */
-	int64_t rarely_ms; /* … so often at least */
+	/*
+	 * Probes first search for another coordinator this long after the database's last response.
+	 */
+	int64_t ask_ms;
+	int64_t rarely_ms; /* the longest interval between further searches */
 	int64_t tell_ms;   /* outages are reported from memory this long after the last response */
 };
 extern const struct away_rules away_rules_standard;
 struct away {
 	int64_t since_ms;    /* when the database last responded; 0: it is responding */
-	int64_t asked_at_ms; /* when the probes last had to ask; 0: not yet */
+	int64_t asked_at_ms; /* when the probes last had to search; 0: not yet */
 };
 struct away_steps {
 	bool ask;  /* let the probes look for another coordinator now */
 	bool tell; /* outages that away_confirms() may be reported */
 };
-/* To be called about once a second. ANSWERED_AT_MS: when the last beat or commit was sent to which the database has responded. */
+/* Call about once a second. ANSWERED_AT_MS: when the last successful beat or commit was sent. */
 struct away_steps away_step(
 	struct away *a, const struct away_rules *rules, int64_t answered_at_ms, int64_t now_ms);
-/* Whether enough seats have said that W is down, and answered at all, in checks that began at FROM_MS or later. */
+/* Whether a quorum of seats is down and a majority has voted, in checks from FROM_MS on. */
 bool away_confirms(const struct watch *w, int64_t from_ms, int64_t now_ms);
 
 #endif

@@ -6,45 +6,47 @@
 const char *const ledger_state_names[] = {"not_watched", "up", "degraded", "down", "down_unseen",
 	"undetermined", "maintenance", "paused", "excluded", NULL};
 
-/* Puts S over the M spans of OUT. Returns how many there are then. New spans nearly always come last, so the search begins at
- * the end. */
-static size_t cover(struct span *out, size_t m, const struct span *s)
+/*
+ * Inserts S into the M spans of OUT, replacing what it overlaps. Returns the new number. New spans
+ * nearly always come last, so the search begins at the end.
+ */
+static size_t overlay_span(struct span *out, size_t m, const struct span *s)
 {
-	struct span put[3];
-	size_t first = m, behind = m, n = 0;
+	struct span pieces[3];
+	size_t first = m, end = m, n = 0;
 
 	while (first > 0 && out[first - 1].to_s > s->from_s)
 		first--;
-	while (behind > first && out[behind - 1].from_s >= s->to_s)
-		behind--;
-	if (first < behind && out[first].from_s < s->from_s) {
-		put[n] = out[first];
-		put[n++].to_s = s->from_s;
+	while (end > first && out[end - 1].from_s >= s->to_s)
+		end--;
+	if (first < end && out[first].from_s < s->from_s) {
+		pieces[n] = out[first];
+		pieces[n++].to_s = s->from_s;
 	}
-	put[n++] = *s;
-	if (first < behind && out[behind - 1].to_s > s->to_s) {
-		put[n] = out[behind - 1];
-		put[n++].from_s = s->to_s;
+	pieces[n++] = *s;
+	if (first < end && out[end - 1].to_s > s->to_s) {
+		pieces[n] = out[end - 1];
+		pieces[n++].from_s = s->to_s;
 	}
-	memmove(out + first + n, out + behind, (m - behind) * sizeof(*out));
-	memcpy(out + first, put, n * sizeof(*out));
-	return first + n + (m - behind);
+	memmove(out + first + n, out + end, (m - end) * sizeof(*out));
+	memcpy(out + first, pieces, n * sizeof(*out));
+	return first + n + (m - end);
 }
 
 /* Whether span B continues span A. */
-static bool goes_on(const struct span *a, const struct span *b)
+static bool is_continuation(const struct span *a, const struct span *b)
 {
 	return a->state == b->state && a->to_s == b->from_s &&
 	       strcmp(a->alert_case, b->alert_case) == 0;
 }
 
 /* Merges spans that continue each other. Any state between them lasted for less than a second. */
-static size_t join(struct span *span, size_t n)
+static size_t merge_adjacent(struct span *span, size_t n)
 {
 	size_t m = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		if (m > 0 && goes_on(&span[m - 1], &span[i]))
+		if (m > 0 && is_continuation(&span[m - 1], &span[i]))
 			span[m - 1].to_s = span[i].to_s;
 		else
 			span[m++] = span[i];
@@ -58,8 +60,8 @@ size_t ledger_resolve(const struct span *written, size_t n, struct span *out)
 
 	for (size_t i = 0; i < n; i++)
 		if (written[i].from_s < written[i].to_s)
-			m = cover(out, m, &written[i]);
-	return join(out, m);
+			m = overlay_span(out, m, &written[i]);
+	return merge_adjacent(out, m);
 }
 
 void availability_add(
@@ -78,19 +80,19 @@ void availability_add(
 	a->seconds[LEDGER_NOT_WATCHED] += rest_s;
 }
 
-static int64_t good_s(const struct availability *a)
+static int64_t available_s(const struct availability *a)
 {
 	return a->seconds[LEDGER_UP] + a->seconds[LEDGER_DEGRADED];
 }
 
 static int64_t observed_s(const struct availability *a)
 {
-	return good_s(a) + a->seconds[LEDGER_DOWN] + a->seconds[LEDGER_DOWN_UNSEEN];
+	return available_s(a) + a->seconds[LEDGER_DOWN] + a->seconds[LEDGER_DOWN_UNSEEN];
 }
 
 int64_t availability_share(const struct availability *a)
 {
-	return observed_s(a) > 0 ? good_s(a) * AVAILABILITY_WHOLE / observed_s(a) : -1;
+	return observed_s(a) > 0 ? available_s(a) * AVAILABILITY_WHOLE / observed_s(a) : -1;
 }
 
 int64_t availability_observed(const struct availability *a)

@@ -2,10 +2,10 @@
 /*
  * The ledger of a monitor records its state over time, to the second. Pure.
  *
- * Spans are kept in the order in which they were written. A later span overrides earlier ones for the same
- * time: a confirmed outage begins before its confirmation, and a time repeats after the clock was set
- * back. Time without a span was not monitored: the coordinator was not running, or the monitor did not
- * exist.
+ * Spans are kept in the order in which they were written. A later span overrides earlier ones for
+ * the same time: a confirmed outage begins before its confirmation, and a time repeats after the
+ * clock was set back. Time without a span was not monitored: the coordinator was not running, or
+ * the monitor did not exist.
  */
 #ifndef QUORATE_CORE_LEDGER_H
 #define QUORATE_CORE_LEDGER_H
@@ -20,7 +20,7 @@ enum ledger_state {
 	LEDGER_UP,
 	LEDGER_DEGRADED,
 	LEDGER_DOWN,
-	LEDGER_DOWN_UNSEEN, /* a down alert is open, and too few votes say whether it is over */
+	LEDGER_DOWN_UNSEEN, /* a down alert is open, and too few seats vote to decide */
 	LEDGER_UNDETERMINED,
 	LEDGER_MAINTENANCE,
 	LEDGER_PAUSED,
@@ -34,11 +34,14 @@ extern const char *const ledger_state_names[]; /* ends with NULL */
 struct span {
 	int64_t from_s, to_s; /* seconds since 1970; `to_s` is exclusive */
 	enum ledger_state state;
-	char alert_case[LEDGER_CASE_SIZE]; /* of the down alert; "": none was open */
+	/* The case (short id) of the down alert; "": none was open. */
+	char alert_case[LEDGER_CASE_SIZE];
 };
 
-/* Resolves the N spans of WRITTEN into non-overlapping spans in chronological order. Writes them to OUT,
- * which has room for 2 * N spans, and returns their number. */
+/*
+ * Resolves the N spans of WRITTEN into non-overlapping spans in chronological order. Writes them to
+ * OUT, which has room for 2 * N spans, and returns their number.
+ */
 size_t ledger_resolve(const struct span *written, size_t n, struct span *out);
 
 /* How long one or several monitors were in each state. Zeroed at first. */
@@ -50,8 +53,10 @@ struct availability {
 void availability_add(
 	struct availability *a, const struct span *span, size_t n, int64_t from_s, int64_t to_s);
 
-/* The two functions below return thousandths of a percent, rounded down: 99999 is 99.999 %, and only
- * exactly 100 % is 100000. */
+/*
+ * The two functions below return thousandths of a percent, rounded down: 99999 is 99.999 %, and
+ * only exactly 100 % is 100000.
+ */
 #define AVAILABILITY_WHOLE 100000
 /* (up + degraded) / (up + degraded + down). -1: nothing was observed, so there is no figure. */
 int64_t availability_share(const struct availability *a);

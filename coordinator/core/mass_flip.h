@@ -11,9 +11,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* The default interval, within which all monitors notice a common fault. */
 #define MASS_FLIP_WINDOW_S 60
-#define MASS_FLIP_LEAST    20 /* monitors */
-#define MASS_FLIP_SHARE    4  /* a mass is at least 1/4 of the monitors */
+/*
+ * The least number of monitors, and their least share (1/4). Lower limits would also delay the
+ * alerts of an ordinary server failure; higher ones would miss more faults of the probes.
+ */
+#define MASS_FLIP_LEAST 20
+#define MASS_FLIP_SHARE 4
 
 /* A zeroed struct means that no monitor has changed. */
 struct mass_flip {

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/mass_silence.h"
 
-#define FEW 3 /* with up to so many probes, all of them must be silent */
+/* Fewer silent probes can be a coincidence, unless they are all that there are. */
+#define SILENT_PROBES_MIN 3
 
-static bool is_lost(const struct mass_silence *s, const struct mass_silence_facts *f)
+static bool is_mass_silence(const struct mass_silence *s, const struct mass_silence_facts *f)
 {
 	if (2 * f->silent <= f->probes)
 		return false;
-	return s->lost || f->silent >= FEW || (f->silent == f->probes && f->silent > 1);
+	return s->lost || f->silent >= SILENT_PROBES_MIN ||
+	       (f->silent == f->probes && f->silent > 1);
 }
 
 void mass_silence_restore(struct mass_silence *s, enum severity severity, int64_t opened_at_ms)
@@ -24,7 +26,7 @@ enum alert_step mass_silence_tick(
 
 	if (facts->held)
 		return ALERT_STEP_NONE;
-	s->lost = is_lost(s, facts);
+	s->lost = is_mass_silence(s, facts);
 	if (s->lost)
 		signal.severity = facts->undetermined > 0 ? SEVERITY_UNKNOWN : SEVERITY_WARNING;
 	return alert_step(&s->slot, &signal, 0, now_ms);

@@ -22,14 +22,14 @@
  * as lost. */
 #define MASS_SILENCE_SILENT_MS 18000
 
-/* A zeroed struct means that probes are heard. */
+/* A zeroed struct means that there is no mass silence. */
 struct mass_silence {
 	bool lost;
 	struct alert_slot slot;
 };
 
 struct mass_silence_facts {
-	/* Probes that should be heard from, without those that are lost already. */
+	/* The number of probes that should be reporting, without those that are already lost. */
 	int probes;
 	/* How many of them have been silent for MASS_SILENCE_SILENT_MS or longer. */
 	int silent;

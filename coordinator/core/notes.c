@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: MIT
-/* Where the notes of a watch are, and how long it needs them. The caller of the core allocates them. */
+/*
+ * Manages the *notes* of a watch: the part of its state that is all zero for a healthy monitor. To
+ * save memory, the caller of the core allocates them only while they are needed.
+ */
 #include "coordinator/core/watch_internal.h"
 
 #include "quorate/duration.h"
 
 #include <string.h>
 
-/* All watches without notes share these. They are constant, so that a write faults and cannot change other monitors. */
+/*
+ * All watches without notes share these. They are constant, so that a write faults and cannot
+ * change other monitors.
+ */
 static const int64_t empty[NOTES_SIZE((size_t)VOTERS_MAX * ROUNDS_MAX) / sizeof(int64_t)] = {0};
 _Static_assert(sizeof(empty) >= sizeof(struct rare_notes), "it stands for both kinds of notes");
 
@@ -15,12 +21,12 @@ static struct watch_notes *notes_of(const struct watch *w)
 	return (void *)w->slot;
 }
 
-static struct rare_notes *rare_of(const struct watch *w)
+static struct rare_notes *rare_notes_of(const struct watch *w)
 {
 	return (void *)w->damper;
 }
 
-static void point_to(struct watch *w, struct watch_notes *notes, struct rare_notes *rare)
+static void attach_notes(struct watch *w, struct watch_notes *notes, struct rare_notes *rare)
 {
 	w->slot = notes->slot;
 	w->flaps = &notes->flaps;
@@ -31,8 +37,8 @@ void notes_copy(struct watch *w, struct watch_notes *notes, struct rare_notes *r
 	const struct watch *from)
 {
 	*notes = *notes_of(from);
-	*rare = *rare_of(from);
-	point_to(w, notes, rare);
+	*rare = *rare_notes_of(from);
+	attach_notes(w, notes, rare);
 }
 
 size_t watch_notes_size(const struct watch *w)
@@ -44,7 +50,7 @@ void watch_set_notes(struct watch *w, struct watch_notes *notes, struct rare_not
 {
 	if (!notes)
 		notes = (void *)(uintptr_t)empty;
-	point_to(w, notes, rare ? rare : (void *)(uintptr_t)empty);
+	attach_notes(w, notes, rare ? rare : (void *)(uintptr_t)empty);
 	for (int i = 0; i < w->n_voters; i++)
 		w->voter[i].round = &notes->round[(ptrdiff_t)i * w->round_room];
 }
@@ -56,10 +62,10 @@ struct watch_notes *watch_notes(const struct watch *w)
 
 struct rare_notes *watch_rare_notes(const struct watch *w)
 {
-	return (const void *)w->damper == (const void *)empty ? NULL : rare_of(w);
+	return (const void *)w->damper == (const void *)empty ? NULL : rare_notes_of(w);
 }
 
-/* Padding that is not zero only costs memory. */
+/* Nonzero padding can cause a false positive, which only keeps the notes allocated. */
 bool watch_has_rare_notes(const struct watch *w)
 {
 	// NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): padding cannot hide a note
@@ -68,10 +74,13 @@ bool watch_has_rare_notes(const struct watch *w)
 
 const struct certificate_notes *watch_certificate(const struct watch *w)
 {
-	return &rare_of(w)->certificate;
+	return &rare_notes_of(w)->certificate;
 }
 
-/* Changes and falls count within the windows of the rule. The hour covers a rule that has none, or that gets longer ones. */
+/*
+ * Whether AT_MS can still matter for flapping or damping. The minimum of an hour covers a rule
+ * without these windows, and an edit that extends them.
+ */
 static bool is_recent(const struct watch *w, int64_t at_ms, int64_t now_ms)
 {
 	return at_ms != 0 &&
@@ -92,7 +101,7 @@ bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 	if (w->down || w->flapping || watch_certificate(w)->has_lead ||
 		w->burst.goal != BURST_NONE || is_recent(w, w->burst.started_at_ms, now_ms) ||
 		is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
-		is_recent(w, rare_of(w)->brief.changed_at_ms[0], now_ms))
+		is_recent(w, rare_notes_of(w)->brief.changed_at_ms[0], now_ms))
 		return true;
 	if (failure_share_needs_notes(w, now_ms) || !outage_clock_is_empty(w, now_ms))
 		return true;

@@ -3,6 +3,7 @@
 
 #include "quorate/duration.h"
 
+/* The windows and shares of the book that objective.h cites. */
 const struct burn_pace objective_paces[PACE_COUNT] = {
 	{HOUR_S, 5 * MINUTE_S, 2, SEVERITY_CRITICAL},
 	{6 * HOUR_S, 30 * MINUTE_S, 5, SEVERITY_CRITICAL},
@@ -19,8 +20,10 @@ static int64_t counted_s(const struct availability *a)
 	return a->seconds[LEDGER_UP] + a->seconds[LEDGER_DEGRADED] + down_s(a);
 }
 
-/* Downtime in the last WINDOW_S seconds of the period. A month that has just begun has a budget of its own. */
-static int64_t recent_s(
+/*
+ * Downtime in the last WINDOW_S seconds. It excludes the previous month, which had its own budget.
+ */
+static int64_t recent_downtime_s(
 	const struct span *span, size_t n, const struct objective_period *period, int64_t window_s)
 {
 	int64_t from_s = period->now_s - window_s;
@@ -32,7 +35,7 @@ static int64_t recent_s(
 }
 
 /* How much time of a monitor will count once the period is complete. */
-static int64_t to_come_s(const struct span *span, size_t n, const struct objective_period *period)
+static int64_t remaining_s(const struct span *span, size_t n, const struct objective_period *period)
 {
 	if (period->to_s > 0)
 		return period->to_s - period->now_s;
@@ -40,10 +43,11 @@ static int64_t to_come_s(const struct span *span, size_t n, const struct objecti
 }
 
 /*
- * Whether the rest of the period counts for a monitor. A paused one can resume. A retired one keeps its share while its downtime can
- * support an alert, because that downtime would otherwise be compared with a much smaller budget.
+ * Whether the rest of the period counts for a monitor. A paused one can resume. A retired one keeps
+ * its share while its downtime can support an alert, because that downtime would otherwise be
+ * compared with a much smaller budget.
  */
-static bool has_time_to_come(const struct span *span, size_t n,
+static bool counts_remaining_time(const struct span *span, size_t n,
 	const struct objective_period *period, enum objective_member member)
 {
 	struct availability own = {{0}};
@@ -76,11 +80,11 @@ void objective_add(struct objective_sums *sums, const struct span *span, size_t 
 {
 	availability_add(&sums->period, span, n, period->from_s, period->now_s);
 	for (int i = 0; i < PACE_COUNT; i++) {
-		sums->long_s[i] += recent_s(span, n, period, objective_paces[i].long_s);
-		sums->short_s[i] += recent_s(span, n, period, objective_paces[i].short_s);
+		sums->long_s[i] += recent_downtime_s(span, n, period, objective_paces[i].long_s);
+		sums->short_s[i] += recent_downtime_s(span, n, period, objective_paces[i].short_s);
 	}
-	if (has_time_to_come(span, n, period, member))
-		sums->rest_s += to_come_s(span, n, period);
+	if (counts_remaining_time(span, n, period, member))
+		sums->rest_s += remaining_s(span, n, period);
 	note_last_downtime(sums, span, n, member);
 }
 
@@ -93,7 +97,7 @@ struct error_budget objective_budget(const struct objective_sums *sums, int64_t 
 		.spent_s = down_s(&sums->period)};
 }
 
-static bool exceeds(const struct objective_sums *sums, int i, int64_t whole_s)
+static bool exceeds_burn_rate(const struct objective_sums *sums, int i, int64_t whole_s)
 {
 	const struct burn_pace *pace = &objective_paces[i];
 	int64_t allowed = whole_s * pace->percent; /* in hundredths of seconds */
@@ -107,7 +111,7 @@ int objective_burns(const struct objective_sums *sums, int64_t target)
 	int64_t whole_s = objective_budget(sums, target).whole_s;
 	int i = 0;
 
-	while (i < PACE_COUNT && !exceeds(sums, i, whole_s))
+	while (i < PACE_COUNT && !exceeds_burn_rate(sums, i, whole_s))
 		i++;
 	return i;
 }
@@ -130,7 +134,7 @@ enum severity objective_severity(const struct objective_sums *sums, int64_t targ
 		       : SEVERITY_NONE;
 }
 
-/* In a rolling period the sum alone does not show it, since old downtime leaves while new downtime arrives. */
+/* The sum alone is not enough: in a rolling period, old downtime leaves as new downtime arrives. */
 bool objective_has_new_downtime(
 	const struct objective_sums *before, const struct objective_sums *now)
 {

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * A service level objective: the share of a period in which monitors have to be available. The rest is the error budget. Pure.
+ * A service level objective: the share of a period in which monitors have to be available. The rest
+ * is the error budget. Pure.
  *
- * The figures are those of the report: (up + degraded) / (up + degraded + down), of the time of all monitors together. So
- * maintenance, undetermined, paused, excluded and unwatched time neither spends the budget nor adds to it.
+ * The figures are those of the report: (up + degraded) / (up + degraded + down), of the time of all
+ * monitors together. So maintenance, undetermined, paused, excluded and unwatched time neither
+ * spends the budget nor adds to it.
  *
- * An alert opens when the budget is spent too fast. Each pace has two windows, as in "The Site Reliability Workbook" (Google),
- * chapter 5: the long one shows that the burn is significant, and the short one that it continues.
+ * An alert opens when the budget is spent too fast. Each pace has two windows, as in "The Site
+ * Reliability Workbook" (Google), chapter 5: the long one shows that the burn is significant, and
+ * the short one that it continues.
  */
 #ifndef QUORATE_CORE_OBJECTIVE_H
 #define QUORATE_CORE_OBJECTIVE_H
@@ -14,7 +17,10 @@
 #include "coordinator/core/ledger.h"
 #include "quorate/verdict.h"
 
-/* A burn rate (pace) at which the budget must not be spent. objective_paces lists the worst one first. */
+/*
+ * A burn rate (pace) at which the budget must not be spent. objective_paces lists the worst one
+ * first.
+ */
 struct burn_pace {
 	int64_t long_s, short_s;
 	int percent; /* of the budget of the whole period, spent within the long window */
@@ -31,8 +37,10 @@ struct objective_period {
 /* The totals of all monitors of an objective. Initialize them to zero. */
 struct objective_sums {
 	struct availability period; /* the part of the period that is over */
-	/* Time that will count when the period is complete: the rest of the month, or what a monitor misses that is newer than
-	 * the period. */
+	/*
+	 * Time that will count when the period is complete: the rest of the month, or the part of a
+	 * rolling period before a monitor existed.
+	 */
 	int64_t rest_s;
 	int64_t long_s[PACE_COUNT], short_s[PACE_COUNT]; /* downtime in these windows */
 	int64_t down_until_s; /* the end of the latest downtime; 0: there was none */
@@ -61,8 +69,9 @@ int objective_burns(const struct objective_sums *sums, int64_t target);
 /* Whether the downtime has reached the budget. */
 bool objective_is_exhausted(const struct objective_sums *sums, int64_t target);
 /*
- * The severity of the alert: that of the worst pace that is exceeded. Slower downtime uses a budget up, too, so without a budget any
- * downtime in the short window of the last pace is a warning. The alert thus closes after an outage, and opens again for the next one.
+ * The severity of the alert: that of the worst pace that is exceeded. Slower downtime uses a budget
+ * up, too, so once it is exhausted, any downtime in the short window of the last pace is a warning.
+ * The alert thus closes after an outage, and opens again for the next one.
  */
 enum severity objective_severity(const struct objective_sums *sums, int64_t target);
 

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * For each decision there is one best answer: a seat that changes to it helps with every missing
- * condition, and no other answer helps more. So a turn is a number of seats taken from each of the
- * other answers. The functions below say which. They use these numbers:
+ * For each decision there is one best vote: a seat that changes to it helps with every unmet
+ * condition, and no other vote helps more. So a struct turn only has to say how many seats change
+ * from each other vote. The functions below compute that from these numbers, where q and u are the
+ * quorums for down and up:
  *
- *   leave   seats that must stop saying down, for down < q
- *   works   more seats that must say up or warning, for up + warning >= u
+ *   excess_down  seats that must stop voting down, for down < q
+ *   works        seats by which up + warning must change, to cross u
+ *   bad          seats by which down + warning must change, to cross q
  */
 #include "coordinator/core/outlook.h"
 
@@ -13,26 +15,25 @@
 
 const char *const answer_names[] = {"down", "up", "warning", "silent", NULL};
 
-static int above_zero(int n)
+static int at_least_zero(int n)
 {
 	return n > 0 ? n : 0;
 }
 
-static int most(int a, int b)
+static int max_int(int a, int b)
 {
 	return a > b ? a : b;
 }
 
-static int least(int a, int b)
+static int min_int(int a, int b)
 {
 	return a < b ? a : b;
 }
 
-/* Adds up to N seats that answer FROM now to the turn. Returns how many of the N are still
- * missing. */
-static int take(struct turn *t, const int now[ANSWER_COUNT], enum answer from, int n)
+/* Adds up to N seats that now vote FROM to T. Returns how many of the N are still missing. */
+static int move_seats(struct turn *t, const int now[ANSWER_COUNT], enum answer from, int n)
 {
-	int taken = least(n, now[from] - t->from[from]);
+	int taken = min_int(n, now[from] - t->from[from]);
 
 	t->from[from] += taken;
 	return n - taken;
@@ -42,9 +43,9 @@ static void to_down(const struct quorum_rule *rule, const int now[ANSWER_COUNT],
 {
 	int missing = rule->down - now[ANSWER_DOWN];
 
-	missing = take(t, now, ANSWER_UP, missing);
-	missing = take(t, now, ANSWER_WARNING, missing);
-	missing = take(t, now, ANSWER_SILENT, missing);
+	missing = move_seats(t, now, ANSWER_UP, missing);
+	missing = move_seats(t, now, ANSWER_WARNING, missing);
+	missing = move_seats(t, now, ANSWER_SILENT, missing);
 	assert(missing == 0);
 	t->whoever = true;
 }
@@ -53,45 +54,45 @@ static void to_down(const struct quorum_rule *rule, const int now[ANSWER_COUNT],
  * `works`. */
 static void to_up(const struct quorum_rule *rule, const int now[ANSWER_COUNT], struct turn *t)
 {
-	int bad = above_zero(now[ANSWER_WARNING] + now[ANSWER_DOWN] - rule->down + 1);
-	int works = above_zero(rule->up - now[ANSWER_UP] - now[ANSWER_WARNING]);
-	int down = least(now[ANSWER_DOWN], most(bad, works));
+	int bad = at_least_zero(now[ANSWER_WARNING] + now[ANSWER_DOWN] - rule->down + 1);
+	int works = at_least_zero(rule->up - now[ANSWER_UP] - now[ANSWER_WARNING]);
+	int down = min_int(now[ANSWER_DOWN], max_int(bad, works));
 
 	t->whoever = bad == 0; /* any seat that does not say up will do, silent or not */
 	t->from[ANSWER_DOWN] = down;
-	t->from[ANSWER_WARNING] = above_zero(bad - down);
-	t->from[ANSWER_SILENT] = above_zero(works - down);
+	t->from[ANSWER_WARNING] = at_least_zero(bad - down);
+	t->from[ANSWER_SILENT] = at_least_zero(works - down);
 }
 
 /* Changing a silent seat helps with `works` and with the warnings. Changing one that says down
  * helps only with `works`, and one that says up only with the warnings. */
 static void to_degraded(const struct quorum_rule *rule, const int now[ANSWER_COUNT], struct turn *t)
 {
-	int leave = above_zero(now[ANSWER_DOWN] - rule->down + 1);
-	int works = above_zero(rule->up - now[ANSWER_UP] - now[ANSWER_WARNING]);
-	int bad = above_zero(rule->down - now[ANSWER_WARNING] - now[ANSWER_DOWN]);
+	int excess_down = at_least_zero(now[ANSWER_DOWN] - rule->down + 1);
+	int works = at_least_zero(rule->up - now[ANSWER_UP] - now[ANSWER_WARNING]);
+	int bad = at_least_zero(rule->down - now[ANSWER_WARNING] - now[ANSWER_DOWN]);
 
-	if (leave > 0) {
-		t->from[ANSWER_DOWN] = least(now[ANSWER_DOWN], most(leave, works));
-		t->from[ANSWER_SILENT] = above_zero(works - t->from[ANSWER_DOWN]);
+	if (excess_down > 0) {
+		t->from[ANSWER_DOWN] = min_int(now[ANSWER_DOWN], max_int(excess_down, works));
+		t->from[ANSWER_SILENT] = at_least_zero(works - t->from[ANSWER_DOWN]);
 		return;
 	}
-	t->from[ANSWER_SILENT] = least(now[ANSWER_SILENT], works);
+	t->from[ANSWER_SILENT] = min_int(now[ANSWER_SILENT], works);
 	t->from[ANSWER_DOWN] = works - t->from[ANSWER_SILENT];
-	bad = above_zero(bad - t->from[ANSWER_SILENT]);
-	bad = take(t, now, ANSWER_UP, bad);
-	bad = take(t, now, ANSWER_SILENT, bad);
+	bad = at_least_zero(bad - t->from[ANSWER_SILENT]);
+	bad = move_seats(t, now, ANSWER_UP, bad);
+	bad = move_seats(t, now, ANSWER_SILENT, bad);
 	assert(bad == 0);
 }
 
 static void to_undetermined(
 	const struct quorum_rule *rule, const int now[ANSWER_COUNT], struct turn *t)
 {
-	int works = above_zero(now[ANSWER_UP] + now[ANSWER_WARNING] - rule->up + 1);
+	int works = at_least_zero(now[ANSWER_UP] + now[ANSWER_WARNING] - rule->up + 1);
 
-	t->from[ANSWER_DOWN] = above_zero(now[ANSWER_DOWN] - rule->down + 1);
-	works = take(t, now, ANSWER_UP, works);
-	works = take(t, now, ANSWER_WARNING, works);
+	t->from[ANSWER_DOWN] = at_least_zero(now[ANSWER_DOWN] - rule->down + 1);
+	works = move_seats(t, now, ANSWER_UP, works);
+	works = move_seats(t, now, ANSWER_WARNING, works);
 	assert(works == 0);
 }
 
@@ -102,14 +103,14 @@ static const struct {
 	enum answer answer;
 	void (*fill)(
 		const struct quorum_rule *rule, const int now[ANSWER_COUNT], struct turn *turn);
-} ways[] = {
+} transitions[] = {
 	{DECISION_DOWN, ANSWER_DOWN, to_down},
 	{DECISION_UP, ANSWER_UP, to_up},
 	{DECISION_UNDETERMINED, ANSWER_SILENT, to_undetermined},
 	{DECISION_DEGRADED, ANSWER_WARNING, to_degraded},
 };
 
-static void insert(struct turn *turns, int n, const struct turn *turn)
+static void insert_sorted(struct turn *turns, int n, const struct turn *turn)
 {
 	int i = n;
 
@@ -126,14 +127,14 @@ int outlook_turns(
 	enum decision decision = quorum_decide(rule, tally);
 	int n = 0;
 
-	for (size_t i = 0; i < sizeof(ways) / sizeof(*ways); i++) {
-		struct turn turn = {.to = ways[i].to, .answer = ways[i].answer};
+	for (size_t i = 0; i < sizeof(transitions) / sizeof(*transitions); i++) {
+		struct turn turn = {.to = transitions[i].to, .answer = transitions[i].answer};
 		if (turn.to == decision)
 			continue;
-		ways[i].fill(rule, now, &turn);
+		transitions[i].fill(rule, now, &turn);
 		for (int a = 0; a < ANSWER_COUNT; a++)
 			turn.seats += turn.from[a];
-		insert(turns, n++, &turn);
+		insert_sorted(turns, n++, &turn);
 	}
 	return n;
 }

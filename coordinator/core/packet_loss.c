@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/packet_loss.h"
 
+/* The time constant of the exponential average, as long as the window of failure_share.h. */
 #define AVERAGED_CHECKS 15
-#define LOSS_SEATS_MIN  3
-#define CALM_PER_MILLE  10 /* rounding keeps the average from returning to 0 */
+/* With fewer seats, the loss cannot be attributed to the target. */
+#define LOSS_SEATS_MIN 3
+/* An average up to this counts as no loss, because rounding keeps it from returning to 0. */
+#define NO_LOSS_PER_MILLE 10
 
 void packet_loss_take(struct watch_voter *v)
 {
@@ -13,25 +16,28 @@ void packet_loss_take(struct watch_voter *v)
 	if (vote->verdict != VERDICT_UP && vote->verdict != VERDICT_WARNING)
 		return;
 	v->lost_per_mille = (uint16_t)((sum + AVERAGED_CHECKS / 2) / AVERAGED_CHECKS);
-	if (v->lost_per_mille <= CALM_PER_MILLE)
+	if (v->lost_per_mille <= NO_LOSS_PER_MILLE)
 		v->lossy_checks = 0;
 	else if (v->lossy_checks < UINT8_MAX)
 		v->lossy_checks++;
 }
 
-/* The average lags: when the warning opens, it is at the threshold whatever the loss is. So the checks before the loss get no weight. */
+/*
+ * The average lags: when the warning opens, it is at the threshold whatever the loss is. So the
+ * checks before the loss get no weight.
+ */
 int packet_loss_percent(const struct watch *w)
 {
 	double sum = 0, weight = 0;
 
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++) {
-		double earlier = 1;
+		double earlier_weight = 1;
 		if (v->lost_per_mille < PACKET_LOSS_CLEARS || v->excluded != EXCLUDED_NOT)
 			continue;
 		for (int i = 0; i < v->lossy_checks; i++)
-			earlier *= (AVERAGED_CHECKS - 1.0) / AVERAGED_CHECKS;
+			earlier_weight *= (AVERAGED_CHECKS - 1.0) / AVERAGED_CHECKS;
 		sum += v->lost_per_mille / 10.0;
-		weight += v->lossy_checks > 0 ? 1 - earlier : 1;
+		weight += v->lossy_checks > 0 ? 1 - earlier_weight : 1;
 	}
 	return weight > 0 ? 5 * (int)(sum / weight / 5 + 0.5) : 0;
 }

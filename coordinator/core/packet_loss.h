@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds lasting packet loss of a ping monitor without expect.loss, for the warning of failure_share.h. Pure.
+ * Finds lasting packet loss of a ping monitor without expect.loss, for the warning of
+ * failure_share.h. Pure.
  *
- * Each voter has a moving average over its scheduled checks. A check without any reply is left out, since it may belong to an outage.
- * A path can lose packets too, so the warning needs a quorum of at least three seats.
+ * Each voter has a moving average over its scheduled checks. A check without any reply is left out,
+ * since it may belong to an outage. A path can lose packets too, so the warning needs a quorum of
+ * at least three seats.
  */
 #ifndef QUORATE_CORE_PACKET_LOSS_H
 #define QUORATE_CORE_PACKET_LOSS_H
 
 #include "coordinator/core/watch.h"
 
-/* In thousandths. A loss of a quarter has to open the warning, although its average scatters. */
+/*
+ * The levels that open and clear the warning, in thousandths. A loss of a quarter has to open it,
+ * although its average fluctuates. It clears at half that level, for hysteresis.
+ */
 #define PACKET_LOSS_OPENS  200
 #define PACKET_LOSS_CLEARS 100
 
@@ -18,7 +23,7 @@
 void packet_loss_take(struct watch_voter *v);
 /* The number of seats that lose at least PER_MILLE, if they are a quorum; otherwise 0. */
 int packet_loss_seats(const struct watch *w, int per_mille, int64_t now_ms);
-/* The loss of the voters that have one, since it began, in steps of 5 %. Only messages use it. */
+/* The mean loss of the affected voters since it began, in steps of 5 %. Only messages use it. */
 int packet_loss_percent(const struct watch *w);
 
 #endif

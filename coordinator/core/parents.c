@@ -2,7 +2,7 @@
 #include "coordinator/core/parents.h"
 
 /* Whether a child that may have been down since SINCE_MS has to wait for checks of ANCESTOR. */
-static bool waits_for(const struct watch *ancestor, int64_t since_ms)
+static bool awaits_ancestor(const struct watch *ancestor, int64_t since_ms)
 {
 	return since_ms != INT64_MAX &&
 	       (watch_is_looking(ancestor) || watch_owes_look(ancestor, since_ms));
@@ -19,8 +19,11 @@ static bool has_failure(const struct watch *w, bool is_ban)
 	return false;
 }
 
-/* A parent that bans the probes is running, and its alert may wake nobody. So it explains only bans. */
-static bool explains(const struct watch *ancestor, const struct watch *child)
+/*
+ * Whether the outage of ANCESTOR explains that of CHILD. A parent that bans the probes is running,
+ * and its alert may page nobody, so with wake_after it explains only bans.
+ */
+static bool explains_failure(const struct watch *ancestor, const struct watch *child)
 {
 	return watch_holds_children(ancestor) &&
 	       !(child->wake.is_set && has_failure(ancestor, true) &&
@@ -34,14 +37,14 @@ enum watch_block parents_judge(
 	enum watch_block block = BLOCK_NONE;
 
 	for (int i = 0; i < n; i++) {
-		enum watch_block one = BLOCK_NONE;
-		if (explains(ancestors[i], child))
-			one = BLOCK_PARENT;
-		else if (waits_for(ancestors[i], since_ms))
-			one = BLOCK_ASKED;
-		if (one == BLOCK_NONE || one < block)
+		enum watch_block ancestor_block = BLOCK_NONE;
+		if (explains_failure(ancestors[i], child))
+			ancestor_block = BLOCK_PARENT;
+		else if (awaits_ancestor(ancestors[i], since_ms))
+			ancestor_block = BLOCK_ASKED;
+		if (ancestor_block == BLOCK_NONE || ancestor_block < block)
 			continue;
-		block = one;
+		block = ancestor_block;
 		if (which)
 			*which = i;
 	}

@@ -24,8 +24,8 @@
 enum watch_block parents_judge(
 	const struct watch *child, const struct watch *const *ancestors, int n, int *which);
 /*
- * Requests a check of each of the N ancestors whose state CHILD needs. If ASKED[i] is set, the caller must
- * evaluate ancestor i now.
+ * Requests a check of each of the N ancestors whose state CHILD needs. If ASKED[i] is set, the
+ * caller must evaluate ancestor i now.
  */
 void parents_ask(const struct watch *child, struct watch *const *ancestors, int n, bool *asked);
 

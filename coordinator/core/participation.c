@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/participation.h"
 
-/* A discarded result shows a failed self-test for this long, whatever other checks return: some
+/*
+ * A discarded result shows a failed self-test for this long, whatever other checks return: some
  * names resolve without the name servers. Afterwards a newer vote overrides it, so that a monitor
- * with a long interval does not keep a recovered probe excluded. */
-#define DISCARDED_MS 90000
+ * with a long interval does not keep a recovered probe excluded. The value spans a default interval
+ * and its timeout.
+ */
+#define SELF_TEST_MEMORY_MS 90000
 
 static bool is_own_failure(enum reason reason)
 {
@@ -23,11 +26,11 @@ void participation_add(struct participation *p, const struct watch *w, int index
 	int64_t since_ms, int64_t heard_at_ms)
 {
 	const struct vote *vote = &w->voter[index].scheduled;
-	bool own = vote->present && !w->voter[index].inherited;
+	bool has_own_vote = vote->present && !w->voter[index].inherited;
 	int64_t fresh_ms = watch_fresh_ms(&w->rule);
 
-	if (!own || heard_at_ms - vote->ended_at_ms > fresh_ms) {
-		if (own)
+	if (!has_own_vote || heard_at_ms - vote->ended_at_ms > fresh_ms) {
+		if (has_own_vote)
 			keep_latest(&since_ms, vote->ended_at_ms);
 		p->missing++;
 		/* One missed check, as during a restart of the probe, is tolerated. */
@@ -48,8 +51,9 @@ enum reason participation_obstacle(
 {
 	for (int i = 0; i < 2; i++) {
 		int64_t at_ms = p->discarded_at_ms[i];
-		self_test_failed |= at_ms != 0 && (at_ms > p->voted_at_ms[i] ||
-							  heard_at_ms - at_ms < DISCARDED_MS);
+		self_test_failed |=
+			at_ms != 0 &&
+			(at_ms > p->voted_at_ms[i] || heard_at_ms - at_ms < SELF_TEST_MEMORY_MS);
 	}
 	if (self_test_failed)
 		return REASON_INTERNAL_SELF_TEST;

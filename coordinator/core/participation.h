@@ -18,8 +18,10 @@
 /* The newest results of one probe, summed over its monitors. A zeroed struct has none. */
 struct participation {
 	int votes;
-	int missing,
-		overdue; /* fresh results that it lacks, and those that it has lacked for long */
+	/*
+	 * Monitors without a fresh result, and those without one for twice the lifetime of a vote.
+	 */
+	int missing, overdue;
 	enum reason failure; /* one failure of the probe itself; REASON_OK: there is none */
 	/* The newest vote, and the newest result that the self-test discarded; 0: there is none.
 	 * Index 1 has the monitors of host names, which need the resolver; index 0 the others. */
@@ -28,7 +30,7 @@ struct participation {
 
 /*
  * Adds voter INDEX of W. The probe has been connected and seated since SINCE_MS. It is judged as of
- * HEARD_AT_MS, its last message, because silence is a fault of its own.
+ * HEARD_AT_MS, its last message, because a silent probe is reported separately, as lost.
  */
 void participation_add(struct participation *p, const struct watch *w, int index, bool by_name,
 	int64_t since_ms, int64_t heard_at_ms);

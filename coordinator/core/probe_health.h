@@ -8,15 +8,15 @@
  *   quarantine   its votes do not count (see quarantine.h)
  *   dissent      it has contradicted the quorum on at least two monitors, and on more than half of
  *                its monitors, for dissent_after_ms
- *   flood        it sends more than it may, as the caller says
+ *   flood        it keeps exceeding its rate limits (see allowance.h)
  *   excluded     it is connected, but has not voted (see participation.h) for PROBE_EXCLUDED_MS, or
  *                for less if a monitor is undetermined because of that
  *
  * A probe has at most one alert, which is about its most important fault. The alert changes when a
- * quarantine or an exclusion begins or ends, or a quarantine changes its extent. It closes when all faults are over: a dissent when
- * the probe has agreed for dissent_after_ms, and twins TAKEOVERS_MS after the last take-over. Its
- * severity is UNKNOWN while monitors are undetermined because of this probe. A drained probe is
- * expected to leave, so twins are the only fault that it can have.
+ * quarantine or an exclusion begins or ends, or a quarantine changes its extent. It closes when all
+ * faults are over: a dissent when the probe has agreed for dissent_after_ms, and twins TAKEOVERS_MS
+ * after the last take-over. Its severity is UNKNOWN while monitors are undetermined because of this
+ * probe. A drained probe is expected to leave, so twins are the only fault that it can have.
  */
 #ifndef QUORATE_CORE_PROBE_HEALTH_H
 #define QUORATE_CORE_PROBE_HEALTH_H
@@ -26,10 +26,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define PROBE_LOST_MS     30000
+/* Three times HEARTBEAT_MS, so that one late report raises no alert. */
+#define PROBE_LOST_MS 30000
+/* Two default intervals. A shorter time would report transient faults of a probe. */
 #define PROBE_EXCLUDED_MS 120000
-#define TAKEOVERS_MAX     3
-#define TAKEOVERS_MS      300000
+/*
+ * Two programs with one token displace each other repeatedly. A lower limit would detect that
+ * sooner, but could lock out a probe whose old and new processes overlap briefly.
+ */
+#define TAKEOVERS_MAX 3
+#define TAKEOVERS_MS  300000
 
 enum probe_fault {
 	FAULT_NONE,
@@ -45,9 +51,9 @@ extern const char *const probe_fault_names[];
 
 /* What a probe's fault explains about its votes. */
 enum suspect {
-	SUSPECT_NOT,    /* nothing, since it has no fault */
-	SUSPECT_SILENT, /* why its votes are missing; its earlier votes are credible */
-	SUSPECT_WRONG   /* why its votes are missing, and also what they say */
+	SUSPECT_NOT,    /* the probe has no fault */
+	SUSPECT_SILENT, /* its fault explains missing votes; its earlier votes are credible */
+	SUSPECT_WRONG   /* its fault explains both missing and wrong votes */
 };
 
 struct probe_health {
@@ -86,7 +92,7 @@ struct probe_health_action {
 
 void probe_health_init(struct probe_health *c, int64_t now_ms);
 void probe_health_heard(struct probe_health *c, int64_t now_ms);
-/* No probe can be heard at present, so silence until NOW_MS is no fault of this one. */
+/* Excuses the probe's silence until NOW_MS, because the coordinator cannot receive reports. */
 void probe_health_excuse(struct probe_health *c, int64_t now_ms);
 /* Notes that the session went back to a program that had lost it before. So two programs use the
  * same token. */

@@ -52,12 +52,15 @@ unsigned proof_aside(const struct watch *w)
 
 bool proof_all_count(const struct watch *w)
 {
-	/* Empty seats can take the place of those that are set aside. */
+	/*
+	 * Reserved empty seats can replace those that are set aside, so the count is not enough
+	 * then.
+	 */
 	return w->rule.proof.awaited > 0 ? proof_aside(w) == 0
 					 : w->rule.quorum.seats >= w->rule.proof.seats;
 }
 
-static void follow_seat(struct watch_voter *v, bool is_aside)
+static void update_exclusion(struct watch_voter *v, bool is_aside)
 {
 	if (is_aside && v->excluded == EXCLUDED_NOT)
 		v->excluded = EXCLUDED_UNPROVEN;
@@ -66,7 +69,9 @@ static void follow_seat(struct watch_voter *v, bool is_aside)
 		v->last_failing = SEVERITY_NONE;
 	} else if (v->excluded == EXCLUDED_UNPROVEN) {
 		v->excluded = EXCLUDED_NOT;
-		/* Failures from the time when the seat did not count date no outage. */
+		/*
+		 * Failures from the time when the seat did not count must not backdate an outage.
+		 */
 		v->failing.first_ms = v->failing.last_ms;
 	}
 }
@@ -81,7 +86,7 @@ void proof_apply(struct watch *w)
 	if (rule->seats == 0)
 		return;
 	for (int i = 0; i < w->n_voters; i++)
-		follow_seat(&w->voter[i], aside >> w->voter[i].seat & 1);
+		update_exclusion(&w->voter[i], aside >> w->voter[i].seat & 1);
 	/* A stated q or u that the remaining seats cannot meet is limited to their number. */
 	(void)!quorum_resolve(&policy, rule->seats - __builtin_popcount(aside), &w->rule.quorum);
 	quorum_reserve(&policy, rule->awaited, &w->rule.quorum);

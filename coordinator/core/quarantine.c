@@ -8,7 +8,7 @@
 
 /* ---- sorting by organization and network: heapsort, which needs no memory */
 
-static bool before(const struct contradiction *a, const struct contradiction *b)
+static bool sorts_before(const struct contradiction *a, const struct contradiction *b)
 {
 	return a->organization != b->organization ? a->organization < b->organization
 						  : a->network < b->network;
@@ -23,12 +23,12 @@ static void swap(struct contradiction *a, struct contradiction *b)
 }
 
 /* Moves the entry at AT down the heap to its place. */
-static void sift(struct contradiction *t, size_t at, size_t n)
+static void sift_down(struct contradiction *t, size_t at, size_t n)
 {
 	for (size_t child; (child = 2 * at + 1) < n; at = child) {
-		if (child + 1 < n && before(&t[child], &t[child + 1]))
+		if (child + 1 < n && sorts_before(&t[child], &t[child + 1]))
 			child++;
-		if (!before(&t[at], &t[child]))
+		if (!sorts_before(&t[at], &t[child]))
 			return;
 		swap(&t[at], &t[child]);
 	}
@@ -37,10 +37,10 @@ static void sift(struct contradiction *t, size_t at, size_t n)
 void quarantine_sort(struct contradiction *t, size_t n)
 {
 	for (size_t i = n / 2; i > 0; i--)
-		sift(t, i - 1, n);
+		sift_down(t, i - 1, n);
 	for (size_t left = n; left > 1; left--) {
 		swap(&t[0], &t[left - 1]);
-		sift(t, 0, left - 1);
+		sift_down(t, 0, left - 1);
 	}
 }
 
@@ -72,7 +72,7 @@ size_t quarantine_count(const struct contradiction *t, size_t n, struct organiza
 	return i;
 }
 
-static void follow(struct lasting *l, bool found, int64_t interval_ms, int64_t now_ms)
+static void debounce(struct lasting *l, bool found, int64_t interval_ms, int64_t now_ms)
 {
 	int rounds = l->on ? QUARANTINE_CALM_ROUNDS : QUARANTINE_ROUNDS;
 
@@ -97,8 +97,8 @@ void quarantine_follow(
 	c->heard_ms = now_ms;
 	if (disputes)
 		c->network = found->network;
-	follow(&c->disputes, disputes, found->interval_ms, now_ms);
-	follow(&c->wide, wide, found->interval_ms, now_ms);
+	debounce(&c->disputes, disputes, found->interval_ms, now_ms);
+	debounce(&c->wide, wide, found->interval_ms, now_ms);
 	if (!c->wide.on || c->organization == QUARANTINE_CANARIES)
 		c->own_since_ms = 0;
 	else if (c->own_since_ms == 0)
@@ -122,9 +122,11 @@ bool quarantine_is_lapsed(const struct organization_case *c, int64_t now_ms)
 
 /* ---- the decision */
 
-/* Whether an earlier case with little evidence names the same network. The two count as one
- * finding. */
-static bool is_repeat(const struct organization_case *c, size_t i)
+/*
+ * Whether an earlier case that is not `wide` names the same network as case I. That network then
+ * counts only once.
+ */
+static bool is_duplicate_network(const struct organization_case *c, size_t i)
 {
 	for (size_t j = 0; j < i; j++)
 		if (c[j].disputes.on && c[j].organization != QUARANTINE_CANARIES && !c[j].wide.on &&
@@ -148,7 +150,7 @@ bool quarantine_everywhere(const struct organization_case *c, size_t n, int orga
 		disputing++;
 		if (c[i].wide.on)
 			networks += QUARANTINE_LEAST;
-		else if (!is_repeat(c, i))
+		else if (!is_duplicate_network(c, i))
 			networks++;
 	}
 	return disputing >= QUARANTINE_LEAST && networks >= QUARANTINE_LEAST &&
@@ -157,34 +159,34 @@ bool quarantine_everywhere(const struct organization_case *c, size_t n, int orga
 
 /* ---- which voters of one monitor are excluded */
 
-static bool earlier(const struct excluded_voter *a, const struct excluded_voter *b)
+static bool is_quarantined_earlier(const struct excluded_voter *a, const struct excluded_voter *b)
 {
 	return a->since_ms != b->since_ms ? a->since_ms < b->since_ms : a->key < b->key;
 }
 
-void quarantine_take(const struct excluded_voter *d, int n, int seats, bool *taken)
+void quarantine_take(const struct excluded_voter *voters, int n, int seats, bool *taken)
 {
 	int left = (seats - 1) / 3, seat = -1;
 
 	for (int i = 0; i < n; i++) {
 		taken[i] = false;
-		if (!d[i].gone)
+		if (!voters[i].gone)
 			continue;
 		left--;
-		if (seat != -1 && seat != d[i].seat)
+		if (seat != -1 && seat != voters[i].seat)
 			left = 0; /* more than one seat is missing already */
-		seat = d[i].seat;
+		seat = voters[i].seat;
 	}
 	while (left-- > 0) {
 		int first = -1;
 		for (int i = 0; i < n; i++)
-			if (d[i].wanted && !d[i].gone && !taken[i] &&
-				(seat == -1 || d[i].seat == seat) &&
-				(first == -1 || earlier(&d[i], &d[first])))
+			if (voters[i].wanted && !voters[i].gone && !taken[i] &&
+				(seat == -1 || voters[i].seat == seat) &&
+				(first == -1 || is_quarantined_earlier(&voters[i], &voters[first])))
 				first = i;
 		if (first == -1)
 			return;
 		taken[first] = true;
-		seat = d[first].seat;
+		seat = voters[first].seat;
 	}
 }

@@ -4,18 +4,19 @@
  *
  * The evidence is what a probe says about monitors on which the other probes have decided. It
  * counts once for each organization and network of targets, by the majority of the monitors there.
- * An organization disputes the probe when more than half of its networks contradict the probe during
- * QUARANTINE_ROUNDS of its longest interval (which counts as QUARANTINE_INTERVAL_MAX_MS at most).
- * The dispute ends after QUARANTINE_CALM_ROUNDS of agreement. The operator's canaries count as
- * an organization of their own.
+ * An organization disputes the probe when more than half of its networks contradict the probe
+ * during QUARANTINE_ROUNDS of its longest interval (which counts as QUARANTINE_INTERVAL_MAX_MS at
+ * most). The dispute ends after QUARANTINE_CALM_ROUNDS of agreement. The operator's canary monitors
+ * count as an organization of their own.
  *
  * The votes of the probe do not count
- *   everywhere           when the canaries dispute it in QUARANTINE_LEAST networks; or when at least
- *                        QUARANTINE_LEAST organizations dispute it, in as many networks, and they
- *                        are more than half of all organizations that it checks for
- *   for an organization  otherwise, when that organization disputes it in QUARANTINE_LEAST networks
  *
- * So no organization can silence a probe for others: it has one voice, however many monitors it
+ * - anywhere, if the canaries dispute it in QUARANTINE_LEAST networks; or if at least
+ *   QUARANTINE_LEAST organizations dispute it, in as many networks, and they are more than half of
+ *   all organizations that it checks for;
+ * - for one organization, if that organization disputes it in QUARANTINE_LEAST networks.
+ *
+ * So no organization can silence a probe for others: it counts once, however many monitors it
  * has. A monitor never loses more than one seat in this way, nor more than (n - 1) / 3 of its
  * voters.
  */
@@ -28,12 +29,22 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define QUARANTINE_LEAST           3
-#define QUARANTINE_ROUNDS          3
-#define QUARANTINE_CALM_ROUNDS     5
+/* With fewer networks or organizations, a broken path or a ban could quarantine a sound probe. */
+#define QUARANTINE_LEAST 3
+/*
+ * Intervals until a dispute begins, and until it ends. Fewer would react to transient faults. The
+ * end takes longer, so that an unreliable probe does not return too easily.
+ */
+#define QUARANTINE_ROUNDS      3
+#define QUARANTINE_CALM_ROUNDS 5
+/* Keeps a monitor with a long interval from delaying a quarantine beyond 15 minutes. */
 #define QUARANTINE_INTERVAL_MAX_MS 300000
-#define QUARANTINE_REPLACED_MS     300000 /* after this time other probes get its seats */
-/* A case without new evidence for this time is dropped. */
+/*
+ * After this time other probes get its seats. A shorter time would restore redundancy sooner, but
+ * move seats for brief quarantines.
+ */
+#define QUARANTINE_REPLACED_MS 300000
+/* A case is dropped after a day without evidence. Less would forget rarely checked monitors. */
 #define QUARANTINE_LAPSED_MS 86400000
 /* The canaries, in place of an organization's hash. */
 #define QUARANTINE_CANARIES UINT64_C(0)
@@ -48,7 +59,7 @@ struct contradiction {
 /* The evidence from one organization, in which each network counts once. */
 struct organization_tally {
 	uint64_t organization;
-	/* All networks in which the probe has a say; those that contradict it. */
+	/* The number of networks in which the probe votes, and of those that contradict it. */
 	int networks, against;
 	uint64_t network;    /* one of the networks that contradict the probe */
 	int64_t interval_ms; /* the longest interval, at most QUARANTINE_INTERVAL_MAX_MS */
@@ -60,15 +71,17 @@ void quarantine_sort(struct contradiction *t, size_t n);
  * entries in T. */
 size_t quarantine_count(const struct contradiction *t, size_t n, struct organization_tally *out);
 
-/* A finding that is switched on after it has lasted for some time, and off after its opposite has
- * lasted for longer. */
+/*
+ * A debounced flag: it is set when its condition has lasted for some time, and cleared when the
+ * opposite has lasted for longer.
+ */
 struct lasting {
 	bool on;
 	/* Since when the evidence has been the opposite of `on`; 0: it is not. */
 	int64_t turning_ms;
 };
 
-/* The case of one organization against a probe. A zeroed struct is no case. */
+/* The evidence of one organization against a probe, called a case. All zero: there is none. */
 struct organization_case {
 	uint64_t organization, network;
 	/* `wide`: it disputes the probe in QUARANTINE_LEAST networks or more */

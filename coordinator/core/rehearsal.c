@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/rehearsal.h"
 
-#define BURST_SLACK_MS 2000 /* how far the order in the rehearsal and the real one may be apart */
+/*
+ * How far a replayed burst and the recorded one may be apart. It equals ROUND_SLACK_MS, the time
+ * allowed for delivery.
+ */
+#define BURST_SLACK_MS 2000
 
-struct stage {
+struct replay {
 	const struct rehearsal_vote *votes;
 	size_t n, at; /* `at`: index of the next vote */
 	struct watch *w;
 	int64_t heard_at_ms[VOTERS_MAX];
 	struct unusual_voter unusual[VOTERS_MAX];
 	int64_t now_ms, next_ms;
-	/* The recorded round that answers for the first round of the running burst; 0: none. */
+	/* The recorded round that supplies the first round of the running burst; 0: none. */
 	int64_t recorded_first;
 	struct rehearsal_alert open[ALERT_VOTED_COUNT]; /* opened_at_ms is 0 when it is not open */
 	rehearsal_fn fn;
@@ -19,7 +23,7 @@ struct stage {
 
 /* ---- alerts */
 
-static void end_alert(struct stage *s, enum alert_kind kind, int64_t closed_at_ms, bool promoted)
+static void end_alert(struct replay *s, enum alert_kind kind, int64_t closed_at_ms, bool promoted)
 {
 	struct rehearsal_alert *alert = &s->open[kind];
 
@@ -31,7 +35,7 @@ static void end_alert(struct stage *s, enum alert_kind kind, int64_t closed_at_m
 	alert->opened_at_ms = 0;
 }
 
-static void take_alert(struct stage *s, const struct watch_action *a)
+static void apply_alert_action(struct replay *s, const struct watch_action *a)
 {
 	struct rehearsal_alert *alert = &s->open[a->kind];
 
@@ -55,7 +59,7 @@ static void take_alert(struct stage *s, const struct watch_action *a)
 
 /* The first round of a burst with at least ROUNDS rounds that was really run at about this time; 0:
  * there is none. */
-static int64_t recorded_burst(const struct stage *s, int rounds)
+static int64_t recorded_burst(const struct replay *s, int rounds)
 {
 	const struct watch_rule *rule = &s->w->rule;
 	int64_t staggered_ms = (int64_t)rounds * s->w->n_voters * s->w->burst.stagger_ms;
@@ -75,8 +79,8 @@ static int64_t recorded_burst(const struct stage *s, int rounds)
 	return last - first + 1 >= rounds ? first : 0;
 }
 
-/* Whether the history has answers for the burst. */
-static bool order_burst(struct stage *s, int rounds)
+/* Matches the ordered burst with a recorded one. Denies it and returns false if there is none. */
+static bool order_burst(struct replay *s, int rounds)
 {
 	s->recorded_first = recorded_burst(s, rounds);
 	if (s->recorded_first == 0)
@@ -84,7 +88,7 @@ static bool order_burst(struct stage *s, int rounds)
 	return s->recorded_first != 0;
 }
 
-static void evaluate(struct stage *s)
+static void evaluate(struct replay *s)
 {
 	struct watch_actions actions = {.n = 0};
 	bool again = false;
@@ -95,15 +99,20 @@ static void evaluate(struct stage *s)
 		if (a->type == WATCH_ORDER_BURST)
 			again = !order_burst(s, a->rounds);
 		else if (a->type != WATCH_STATE && a->type != WATCH_ORDER_VOTER)
-			take_alert(s, a);
+			apply_alert_action(s, a);
 	}
-	if (again) /* only once, since a denied burst is not ordered again at the same instant */
+	/*
+	 * This recurses only once, since a denied burst is not ordered again at the same instant.
+	 */
+	if (again)
 		evaluate(s);
 }
 
-/* Translates the number of a recorded round into one of the running burst. Without a burst the round
- * counts as a scheduled check, unless it was throttled. */
-static int64_t round_here(const struct stage *s, int64_t recorded, const struct vote *vote)
+/*
+ * Translates the number of a recorded round into one of the running burst. Without a burst the
+ * round counts as a scheduled check, unless it was throttled.
+ */
+static int64_t translate_round(const struct replay *s, int64_t recorded, const struct vote *vote)
 {
 	const struct burst *b = &s->w->burst;
 
@@ -116,8 +125,11 @@ static int64_t round_here(const struct stage *s, int64_t recorded, const struct 
 
 /* ---- votes */
 
-/* Gives a new KEY the place in SEAT that is free, or whose probe has been silent for longest. Returns its place. */
-static int sit_down(struct stage *s, uint32_t key, int seat)
+/*
+ * Gives a new KEY the place in SEAT that is free, or whose probe has been silent for longest.
+ * Returns its place.
+ */
+static int seat_probe(struct replay *s, uint32_t key, int seat)
 {
 	int place = watch_find(s->w, key);
 
@@ -137,7 +149,7 @@ static int sit_down(struct stage *s, uint32_t key, int seat)
 	return place;
 }
 
-static void take(struct stage *s, const struct rehearsal_vote *v)
+static void replay_vote(struct replay *s, const struct rehearsal_vote *v)
 {
 	struct vote vote = {
 		.verdict = v->verdict,
@@ -149,13 +161,13 @@ static void take(struct stage *s, const struct rehearsal_vote *v)
 
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		vote.severity[t] = v->severity[t];
-	unusual_judge(
-		&s->unusual[sit_down(s, v->key, v->seat)], s->w, &v->sample, v->round == 0, &vote);
-	if (watch_take(s->w, v->key, round_here(s, v->round, &vote), &vote, s->now_ms))
+	unusual_judge(&s->unusual[seat_probe(s, v->key, v->seat)], s->w, &v->sample, v->round == 0,
+		&vote);
+	if (watch_take(s->w, v->key, translate_round(s, v->round, &vote), &vote, s->now_ms))
 		watch_identify(s->w, v->key, &vote, v->certificate);
 }
 
-static void play(struct stage *s, int64_t end_ms)
+static void replay_until(struct replay *s, int64_t end_ms)
 {
 	for (;;) {
 		int64_t vote_ms = s->at < s->n ? s->votes[s->at].ended_at_ms : INT64_MAX;
@@ -164,7 +176,7 @@ static void play(struct stage *s, int64_t end_ms)
 			return;
 		s->now_ms = at_ms > s->now_ms ? at_ms : s->now_ms;
 		if (vote_ms <= s->next_ms)
-			take(s, &s->votes[s->at++]);
+			replay_vote(s, &s->votes[s->at++]);
 		evaluate(s);
 	}
 }
@@ -173,7 +185,7 @@ void rehearsal_play(const struct watch_rule *rule, int per_seat, const struct re
 	size_t n, int64_t end_ms, rehearsal_fn fn, void *arg)
 {
 	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
-	struct stage s = {.votes = votes,
+	struct replay s = {.votes = votes,
 		.n = n,
 		.w = (struct watch *)memory,
 		.next_ms = INT64_MAX,
@@ -185,7 +197,7 @@ void rehearsal_play(const struct watch_rule *rule, int per_seat, const struct re
 	watch_init(s.w, &own, rule->quorum.seats * per_seat);
 	for (int i = 0; i < s.w->n_voters; i++)
 		s.w->voter[i].seat = i / per_seat;
-	play(&s, end_ms);
+	replay_until(&s, end_ms);
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		end_alert(&s, kind, INT64_MAX, false);
 }

@@ -4,7 +4,7 @@
  * watch. Pure.
  *
  * Confirmation bursts are taken from the history. If a burst with enough rounds was really run at
- * about the time at which the watch orders one, its votes are the answer. Otherwise the order is
+ * about the time at which the watch orders one, its votes are used. Otherwise the order is
  * denied, and the scheduled votes decide, as when a budget is used up.
  */
 #ifndef QUORATE_CORE_REHEARSAL_H

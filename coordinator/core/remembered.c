@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Silence ends no alert. While an alert is open, a voter that has fallen silent counts as what it
- * last said while its vote still counted. Only votes for the alert are remembered in this way: that
- * the target works has to be said by a fresh vote.
+ * Keeps missing votes from closing an alert. While an alert is open, a silent voter counts with its
+ * last valid vote. Only votes that support the alert are remembered in this way: a recovery needs
+ * fresh votes.
  */
 #include "coordinator/core/watch_internal.h"
 
@@ -36,11 +36,14 @@ void watch_recall(struct watch *w, uint32_t key, const struct vote *vote, enum s
 	w->voter[i].last_failing = failing;
 }
 
-/* ---- silent voters among the others */
+/* ---- counting silent voters */
 
-/* Writes the remembered vote of V, as an alert of KIND sees it, to VOTE. Returns whether it speaks
- * for the alert. */
-static bool last_vote(const struct watch_voter *v, enum alert_kind kind, struct vote *vote)
+/*
+ * Writes the remembered vote of V, in the form that an alert of KIND counts, to VOTE. Returns
+ * whether it supports the alert.
+ */
+static bool recall_supporting_vote(
+	const struct watch_voter *v, enum alert_kind kind, struct vote *vote)
 {
 	*vote = v->last_counted;
 	if (kind == ALERT_DOWN)
@@ -52,39 +55,39 @@ static bool last_vote(const struct watch_voter *v, enum alert_kind kind, struct 
 }
 
 /*
- * Copies BALLOTS to WITH, and gives silent voters, as FATES tell, their last votes. OUTWEIGHED
- * means that the seats which say the opposite now would be enough to raise the alert. In that case
- * votes older than REMEMBERED_MS do not count. Otherwise an alert raised by few seats would stay
- * open for ever if their probes never come back.
+ * Copies BALLOTS to MERGED, and gives the voters that are silent according to FATES their last
+ * votes. OUTWEIGHED means that the seats which say the opposite now would be enough to raise the
+ * alert. In that case votes older than REMEMBERED_MS do not count. Otherwise an alert raised by few
+ * seats would stay open for ever if their probes never come back.
  */
-static void add_silent(const struct watch *w, const struct quorum_view *view, enum alert_kind kind,
-	const struct ballot *ballots, const enum fate *fates, bool outweighed,
-	struct ballot with[VOTERS_MAX])
+static void add_remembered_votes(const struct watch *w, const struct quorum_view *view,
+	enum alert_kind kind, const struct ballot *ballots, const enum fate *fates, bool outweighed,
+	struct ballot merged[VOTERS_MAX])
 {
 	struct vote vote;
 
 	for (int i = 0; i < w->n_voters; i++) {
-		with[i] = ballots[i];
-		if (fate_speaks(fates[i]) || !last_vote(&w->voter[i], kind, &vote) ||
+		merged[i] = ballots[i];
+		if (fate_speaks(fates[i]) || !recall_supporting_vote(&w->voter[i], kind, &vote) ||
 			(outweighed && vote.ended_at_ms + REMEMBERED_MS < view->now_ms))
 			continue;
 		vote.revision = view->revision;
 		vote.ended_at_ms = view->now_ms;
-		with[i].excluded = EXCLUDED_NOT;
-		with[i].vote = vote;
+		merged[i].excluded = EXCLUDED_NOT;
+		merged[i].vote = vote;
 	}
 }
 
 /* The number of seats that say down when silent voters count with their last votes. */
-static int count_down(const struct watch *w, const struct quorum_view *view,
+static int count_down_seats(const struct watch *w, const struct quorum_view *view,
 	const struct ballot *ballots, const enum fate *fates, const struct tally *tally)
 {
 	bool outweighed = tally->up + tally->warning >= w->rule.quorum.down;
-	struct ballot with[VOTERS_MAX];
+	struct ballot merged[VOTERS_MAX];
 	struct tally all;
 
-	add_silent(w, view, ALERT_DOWN, ballots, fates, outweighed, with);
-	quorum_count(&w->rule.quorum, view, with, w->n_voters, NULL, &all);
+	add_remembered_votes(w, view, ALERT_DOWN, ballots, fates, outweighed, merged);
+	quorum_count(&w->rule.quorum, view, merged, w->n_voters, NULL, &all);
 	return all.down;
 }
 
@@ -92,7 +95,7 @@ int remembered_down(const struct watch *w, const struct evaluation *s)
 {
 	struct quorum_view view = watch_view(w, s->now_ms);
 
-	return count_down(w, &view, s->ballot, s->fate, &s->tally);
+	return count_down_seats(w, &view, s->ballot, s->fate, &s->tally);
 }
 
 enum decision remembered_decide(const struct watch *w, const struct quorum_view *view,
@@ -102,7 +105,7 @@ enum decision remembered_decide(const struct watch *w, const struct quorum_view 
 
 	if (!w->down || decision == DECISION_DOWN || decision == DECISION_UNDETERMINED)
 		return decision;
-	return count_down(w, view, ballots, fates, tally) >= w->rule.quorum.down
+	return count_down_seats(w, view, ballots, fates, tally) >= w->rule.quorum.down
 		       ? DECISION_UNDETERMINED
 		       : decision;
 }
@@ -128,7 +131,7 @@ struct alert_signal remembered_signal(const struct watch *w, int64_t now_ms, enu
 	enum threshold t = kind == ALERT_FAILURES ? 0 : (enum threshold)(kind - ALERT_SLOW);
 	const struct alert_slot *slot = &w->slot[kind];
 	struct quorum_view view = watch_view(w, now_ms);
-	struct ballot with[VOTERS_MAX];
+	struct ballot merged[VOTERS_MAX];
 	struct alert_signal signal = {0};
 	bool clear;
 
@@ -136,8 +139,10 @@ struct alert_signal remembered_signal(const struct watch *w, int64_t now_ms, enu
 		quorum_threshold(&w->rule.quorum, &view, ballots, w->n_voters, t, &signal.clear);
 	if (!slot->open)
 		return signal;
-	add_silent(w, &view, kind, ballots, fates, is_outweighed(w, &view, ballots, t), with);
-	enum severity all = quorum_threshold(&w->rule.quorum, &view, with, w->n_voters, t, &clear);
+	add_remembered_votes(
+		w, &view, kind, ballots, fates, is_outweighed(w, &view, ballots, t), merged);
+	enum severity all =
+		quorum_threshold(&w->rule.quorum, &view, merged, w->n_voters, t, &clear);
 	signal.clear &= clear;
 	if (all > slot->severity) /* remembered votes never make an alert worse */
 		all = slot->severity;

@@ -23,8 +23,11 @@ static unsigned counts_as_down(const struct monitor *m)
 	return set;
 }
 
-/* What the coordinator itself has seen needs no confirmation. Before it has seen anything, there is nothing to tell. */
-static void believe(struct watch_rule *rule)
+/*
+ * For monitors that the coordinator observes itself, such as jobs. Their results need no
+ * confirmation, and the time before the first one opens no `undetermined` alert.
+ */
+static void disable_confirmation(struct watch_rule *rule)
 {
 	rule->witnessed = true;
 	rule->rounds = 0;
@@ -50,7 +53,7 @@ void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule)
 			m->interval_ms, m->quorum.undetermined_after_ms),
 	};
 	if (check_traits(m->type)->witnessed)
-		believe(rule);
+		disable_confirmation(rule);
 	dispute_resolve(&m->quorum, rule);
 	if (m->expect->failures.window_ms != UNSET)
 		rule->failures = (struct failure_rule){m->expect->failures.window_ms,

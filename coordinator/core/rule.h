@@ -5,7 +5,9 @@
 
 #include "coordinator/core/watch.h"
 
-/* Writes the rule of monitor M with N_SEATS seats to RULE. N_SEATS is 0 when no probe may check M. */
+/*
+ * Writes the rule of monitor M with N_SEATS seats to RULE. N_SEATS is 0 when no probe may check M.
+ */
 void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule);
 
 #endif

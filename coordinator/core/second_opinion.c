@@ -9,7 +9,10 @@ const char *const opinion_state_names[] = {
 
 /* ---- one opinion */
 
-/* If no probe was asked, the next evaluation finds that out: the caller asks after this one. */
+/*
+ * The caller chooses the probe after the evaluation. If it finds none, the opinion expires after
+ * 1 ms, in the next evaluation.
+ */
 int64_t second_opinion_deadline(const struct watch *w, int index)
 {
 	const struct second_opinion *o = &w->opinions->item[index];
@@ -31,7 +34,7 @@ enum opinion_state second_opinion_state(const struct watch *w, int index, int64_
 }
 
 /* The index of the opinion that probe KEY was asked for, or -1. */
-static int find_asked(const struct second_opinions *all, uint32_t key)
+static int find_opinion_by_probe(const struct second_opinions *all, uint32_t key)
 {
 	for (int i = 0; i < all->n; i++)
 		if (all->item[i].key == key)
@@ -57,15 +60,19 @@ static bool has_seat_in(const struct watch *w, uint64_t domain, const struct can
 
 enum fitness { FIT_NOT, FIT_ELSEWHERE, FIT_SAME_REGION };
 
-/* A probe elsewhere cannot see an outage that only some regions have, so it may only delay an alert. */
-static enum fitness fitness_of(const struct watch *w, const struct candidate *one,
+/*
+ * A probe elsewhere cannot see an outage that only some regions have, so it may only delay an
+ * alert.
+ */
+static enum fitness fitness_of(const struct watch *w, const struct candidate *candidate,
 	const struct candidate *voter, const struct candidate *c, size_t n)
 {
-	if (!voter || !one->available || one->barred || watch_find(w, one->key) >= 0)
+	if (!voter || !candidate->available || candidate->barred ||
+		watch_find(w, candidate->key) >= 0)
 		return FIT_NOT;
-	if (one->domain == voter->domain)
+	if (candidate->domain == voter->domain)
 		return FIT_SAME_REGION;
-	return w->rule.opinions == OPINIONS_DELAY && !has_seat_in(w, one->domain, c, n)
+	return w->rule.opinions == OPINIONS_DELAY && !has_seat_in(w, candidate->domain, c, n)
 		       ? FIT_ELSEWHERE
 		       : FIT_NOT;
 }
@@ -94,7 +101,7 @@ uint32_t second_opinion_choose(const struct watch *w, int index, uint64_t monito
 
 		/* One probe must not overrule two seats. */
 		if (fitness == FIT_NOT || fitness < best_fitness ||
-			find_asked(w->opinions, c[i].key) >= 0)
+			find_opinion_by_probe(w->opinions, c[i].key) >= 0)
 			continue;
 		if (!best || fitness > best_fitness ||
 			assign_is_heavier(salt, c[i].hash, best->hash))
@@ -107,7 +114,7 @@ uint32_t second_opinion_choose(const struct watch *w, int index, uint64_t monito
 int second_opinion_take(
 	struct watch *w, uint32_t key, int64_t first_round, const struct vote *vote, int64_t now_ms)
 {
-	int i = w->opinions ? find_asked(w->opinions, key) : -1;
+	int i = w->opinions ? find_opinion_by_probe(w->opinions, key) : -1;
 
 	if (i < 0 || first_round != w->opinions->first_round ||
 		vote->revision != w->rule.revision ||
@@ -147,7 +154,7 @@ enum stance second_opinion_stance(const struct watch *w, int index, int64_t now_
 /* ---- the burst */
 
 /* The index of the opinion about SEAT in the running burst, or -1. */
-static int find_seat(const struct watch *w, int seat)
+static int find_opinion_by_seat(const struct watch *w, int seat)
 {
 	if (!w->opinions || w->opinions->first_round != w->burst.first_round)
 		return -1;
@@ -161,7 +168,7 @@ static int find_seat(const struct watch *w, int seat)
 
 enum opinion_state second_opinion_of_seat(const struct watch *w, int seat, int64_t now_ms)
 {
-	int i = find_seat(w, seat);
+	int i = find_opinion_by_seat(w, seat);
 
 	return i < 0 ? OPINION_UNASKED : second_opinion_state(w, i, now_ms);
 }
@@ -175,7 +182,7 @@ void second_opinion_want(struct watch *w, struct evaluation *s, const uint32_t v
 	all->first_round = w->burst.first_round;
 	int first = all->n;
 	for (int seat = 0; seat < SEATS_MAX && all->n < SEATS_MAX; seat++)
-		if (voters[seat] != 0 && find_seat(w, seat) < 0)
+		if (voters[seat] != 0 && find_opinion_by_seat(w, seat) < 0)
 			all->item[all->n++] = (struct second_opinion){
 				.voter = voters[seat], .asked_at_ms = s->now_ms};
 	if (all->n > first)

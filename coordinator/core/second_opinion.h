@@ -2,13 +2,13 @@
 /*
  * Second opinions: before a disputed outage is confirmed, other probes check the target. Pure.
  *
- * dispute.h says when the watch wants them (WATCH_ASK_OPINIONS), and what follows from them. An
- * opinion comes from a probe without a seat in the same region, or, with OPINIONS_DELAY, else from a
- * region without a seat.
+ * dispute.h says when the watch requests them (WATCH_ASK_OPINIONS), and what follows from them. An
+ * opinion comes from a probe without a seat in the same region, or, with OPINIONS_DELAY, else from
+ * a region without a seat.
  *
  * - Only a result within timeout + 2 s counts.
- * - An opinion is no vote. It has no part in a recovery, in a threshold or in a regional alert, nor
- *   in a decision that scheduled votes make without a burst.
+ * - An opinion is not a vote. It has no part in a recovery, in a threshold or in a regional alert,
+ *   nor in a decision that scheduled votes make without a burst.
  */
 #ifndef QUORATE_CORE_SECOND_OPINION_H
 #define QUORATE_CORE_SECOND_OPINION_H
@@ -42,7 +42,7 @@ enum opinion_state {
 /* unasked pending silent confirms overrules */
 extern const char *const opinion_state_names[];
 enum opinion_state second_opinion_state(const struct watch *w, int index, int64_t now_ms);
-/* The state of the opinion about SEAT in the running burst. W need not have room for opinions. */
+/* The state of the opinion about SEAT in the running burst. w->opinions may be NULL. */
 enum opinion_state second_opinion_of_seat(const struct watch *w, int seat, int64_t now_ms);
 /* The instant from which a result for the opinion INDEX is too late. */
 int64_t second_opinion_deadline(const struct watch *w, int index);
@@ -66,8 +66,9 @@ int second_opinion_take(struct watch *w, uint32_t key, int64_t first_round, cons
 
 /*
  * Compares the opinion INDEX with the outage that its burst has confirmed, as evidence for a
- * quarantine. The probe is not asked again, so its stance lasts as long as the outage, but not beyond
- * second_opinion_lapses_at(), which leaves enough time for a dispute. NONE: the burst confirmed nothing.
+ * quarantine. The probe is not asked again, so its stance lasts as long as the outage, but not
+ * beyond second_opinion_lapses_at(), which leaves enough time for a dispute. NONE: the burst
+ * confirmed nothing.
  */
 enum stance second_opinion_stance(const struct watch *w, int index, int64_t now_ms);
 int64_t second_opinion_lapses_at(const struct watch *w, int index);

@@ -4,32 +4,35 @@
 #include "coordinator/core/dispute.h"
 #include "coordinator/core/watch_internal.h"
 
-static unsigned number_of(const struct watch_voter *v, enum shared_place place)
+static unsigned place_id(const struct watch_voter *v, enum shared_place place)
 {
 	return place == SHARED_HOST ? v->host : v->provider;
 }
 
 /* A voter that its own seat outvotes says nothing about that seat. */
-static bool gives_answer(enum fate fate)
+static bool agrees_with_seat(enum fate fate)
 {
 	return fate == FATE_COUNTED || fate == FATE_SAME_SEAT;
 }
 
-/* Whether the failures are confined to the place of FAULT, and a voter elsewhere reaches the target. */
+/*
+ * Whether the failures are confined to the place of FAULT, and a voter elsewhere reaches the
+ * target.
+ */
 static bool is_confined(const struct watch *w, const struct ballot *ballots, const enum fate *fates,
 	struct shared_fault fault)
 {
-	unsigned number = number_of(&w->voter[fault.voter], fault.place);
-	bool has_witness = false;
+	unsigned number = place_id(&w->voter[fault.voter], fault.place);
+	bool works_elsewhere = false;
 
 	for (int i = 0; i < w->n_voters; i++) {
-		if (!gives_answer(fates[i]) || number_of(&w->voter[i], fault.place) == number)
+		if (!agrees_with_seat(fates[i]) || place_id(&w->voter[i], fault.place) == number)
 			continue;
 		if (ballots[i].vote.verdict == VERDICT_DOWN)
 			return false;
-		has_witness = true;
+		works_elsewhere = true;
 	}
-	return number != 0 && has_witness;
+	return number != 0 && works_elsewhere;
 }
 
 struct shared_fault shared_fault_of(
@@ -39,7 +42,7 @@ struct shared_fault shared_fault_of(
 	int seats = 0, voter = -1;
 
 	for (int i = 0; w->rule.waits_for_shared && i < w->n_voters; i++) {
-		if (!gives_answer(fates[i]) || ballots[i].vote.verdict != VERDICT_DOWN)
+		if (!agrees_with_seat(fates[i]) || ballots[i].vote.verdict != VERDICT_DOWN)
 			continue;
 		if (!dispute_is_doubtful(&ballots[i].vote))
 			return none;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/sightings.h"
 
-#define LEAST_SEATS                                                                                \
-	3 /* with fewer, the patience would be too few checks to find a rare certificate */
+/* With fewer seats, the miss limit would be too low to find a rarely served certificate. */
+#define MISS_LIMIT_SEATS_MIN 3
 
 /* ---- fingerprints (FNV-1a) */
 
@@ -52,8 +52,9 @@ static bool is_miss(const struct sighting *c, const struct sighting_vote *vote)
 }
 
 /*
- * Whether a check has failed with another certificate. That is no miss, since an outage may end before the server that has C.
- * But beside a hit it shows that not every check gets C.
+ * Whether a check has failed with another certificate. That is not a miss, since in an outage the
+ * request may not reach the server that has C. But together with a hit it shows that not every
+ * check gets C.
  */
 static bool is_contradicted(const struct sighting *c, const struct sighting_vote *votes, int n)
 {
@@ -65,7 +66,7 @@ static bool is_contradicted(const struct sighting *c, const struct sighting_vote
 }
 
 /* Whether VOTE has got the certificate, even if it is within the thresholds for that check. */
-static bool shows(const struct sighting *c, const struct sighting_vote *vote)
+static bool has_certificate(const struct sighting *c, const struct sighting_vote *vote)
 {
 	return sighting_is_hit(c, vote) ||
 	       (vote->fingerprint != 0 && vote->fingerprint == c->fingerprint);
@@ -78,30 +79,31 @@ enum severity sighting_severity(const struct sighting *c)
 
 int sighting_patience(const struct sighting *c, const struct quorum_rule *rule)
 {
-	int least = SIGHTINGS_ROUNDS * (rule->seats > LEAST_SEATS ? rule->seats : LEAST_SEATS);
+	int least = SIGHTINGS_ROUNDS *
+		    (rule->seats > MISS_LIMIT_SEATS_MIN ? rule->seats : MISS_LIMIT_SEATS_MIN);
 	int learned = SIGHTINGS_GAP_FACTOR * c->longest_gap;
 
 	return learned > least ? learned : least;
 }
 
-/* A witness that has moved to another seat is no second seat. */
+/* Confirms C if a second seat sees it. The first voter does not count again on another seat. */
 static void confirm(struct sighting *c, const struct sighting_vote *votes, int n)
 {
 	for (int i = 0; i < n; i++)
 		if (votes[i].key == c->witness)
 			c->witness_seat = votes[i].seat;
 	for (int i = 0; i < n; i++)
-		c->confirmed |= shows(c, &votes[i]) && votes[i].seat != c->witness_seat;
+		c->confirmed |= has_certificate(c, &votes[i]) && votes[i].seat != c->witness_seat;
 }
 
-/* Whether at least q seats have it now, and no voter has another one. */
+/* Whether a quorum of seats gets C now, and no voter has a miss. */
 static bool is_everywhere(const struct sighting *c, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n)
 {
 	unsigned seats = 0;
 
 	for (int i = 0; i < n; i++) {
-		if (shows(c, &votes[i]))
+		if (has_certificate(c, &votes[i]))
 			seats |= bit_of(votes[i].seat);
 		else if (is_miss(c, &votes[i]))
 			return false;
@@ -109,7 +111,7 @@ static bool is_everywhere(const struct sighting *c, const struct quorum_rule *ru
 	return __builtin_popcount(seats) >= rule->down;
 }
 
-static void note_gap(struct sighting *c, uint16_t seat)
+static void record_gap(struct sighting *c, uint16_t seat)
 {
 	c->partial |= c->misses > 0;
 	if (c->seen & ~c->holders & seat)
@@ -120,7 +122,7 @@ static void note_gap(struct sighting *c, uint16_t seat)
 }
 
 /* The worst of the fresh hits counts, since a probe with a slow clock crosses a threshold later. */
-static void note_severity(struct sighting *c, const struct sighting_vote *votes, int n)
+static void update_severity(struct sighting *c, const struct sighting_vote *votes, int n)
 {
 	enum severity worst = SEVERITY_NONE;
 
@@ -131,15 +133,15 @@ static void note_severity(struct sighting *c, const struct sighting_vote *votes,
 		c->severity = worst;
 }
 
-static void take_hit(struct sighting *c, const struct quorum_rule *rule,
+static void record_hit(struct sighting *c, const struct quorum_rule *rule,
 	const struct sighting_vote *vote, const struct sighting_vote *votes, int n)
 {
 	uint16_t seat = bit_of(vote->seat);
 	bool everywhere = is_everywhere(c, rule, votes, n);
 
-	note_gap(c, seat);
+	record_gap(c, seat);
 	if (!vote->fatal)
-		note_severity(c, votes, n);
+		update_severity(c, votes, n);
 	confirm(c, votes, n);
 	c->seen |= seat;
 	c->holders |= seat;
@@ -159,12 +161,12 @@ static void take_hit(struct sighting *c, const struct quorum_rule *rule,
 	}
 }
 
-static void take_miss(struct sighting *c, const struct sighting_vote *vote)
+static void record_miss(struct sighting *c, const struct sighting_vote *vote)
 {
 	uint16_t seat = bit_of(vote->seat);
 
 	c->checked |= seat;
-	if (shows(c, vote)) { /* it is still served, but no longer beyond a threshold */
+	if (has_certificate(c, vote)) { /* it is still served, but no longer beyond a threshold */
 		c->confirmed |= vote->seat != c->witness_seat;
 		c->intermittent &= !(c->holders & seat);
 		c->returned &= c->intermittent;
@@ -177,7 +179,7 @@ static void take_miss(struct sighting *c, const struct sighting_vote *vote)
 	c->holders &= (uint16_t)~seat;
 }
 
-/* ---- all of them */
+/* ---- all certificates of a monitor */
 
 static bool is_tracked(const struct sightings *all, uint32_t fingerprint)
 {
@@ -187,8 +189,11 @@ static bool is_tracked(const struct sightings *all, uint32_t fingerprint)
 	return false;
 }
 
-/* An intercepting proxy may make a certificate for each connection. These must not displace a confirmed one. */
-static struct sighting *least_needed(struct sightings *all)
+/*
+ * Returns a free entry, or the one to evict. An intercepting proxy may make a certificate for each
+ * connection, and these must not displace a confirmed one.
+ */
+static struct sighting *entry_to_replace(struct sightings *all)
 {
 	struct sighting *least = &all->item[0];
 
@@ -205,7 +210,7 @@ static struct sighting *least_needed(struct sightings *all)
 static void track(
 	struct sightings *all, const struct quorum_rule *rule, const struct sighting_vote *vote)
 {
-	*least_needed(all) = (struct sighting){.severity = vote->severity,
+	*entry_to_replace(all) = (struct sighting){.severity = vote->severity,
 		.fingerprint = vote->fingerprint,
 		.witness = vote->key,
 		.witness_seat = vote->seat,
@@ -223,13 +228,16 @@ void sightings_take(struct sightings *all, const struct quorum_rule *rule,
 			!is_tracked(all, vote->fingerprint))
 			track(all, rule, vote);
 	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++) {
-		/* The order of votes that arrive together is unknown. Hits come last, which errs towards the alert. */
+		/*
+		 * The order of votes that arrive together is unknown. Hits come last, which errs
+		 * towards the alert.
+		 */
 		for (int i = 0; i < n && is_used(c); i++)
 			if (votes[i].is_new && is_miss(c, &votes[i]))
-				take_miss(c, &votes[i]);
+				record_miss(c, &votes[i]);
 		for (int i = 0; i < n && is_used(c); i++)
 			if (votes[i].is_new && sighting_is_hit(c, &votes[i]))
-				take_hit(c, rule, &votes[i], votes, n);
+				record_hit(c, rule, &votes[i], votes, n);
 	}
 }
 
@@ -244,8 +252,8 @@ void sightings_restore(struct sightings *all, const struct quorum_rule *rule,
 {
 	uint16_t seats = (uint16_t)((1U << rule->seats) - 1);
 
-	/* Any seat may be the one that has it, until its next check. */
-	*least_needed(all) = (struct sighting){.severity = stored->severity,
+	/* Assume that each seat gets the certificate, until its next check. */
+	*entry_to_replace(all) = (struct sighting){.severity = stored->severity,
 		.fingerprint = stored->fingerprint,
 		.witness = stored->witness,
 		.witness_seat = stored->witness_seat,

@@ -1,29 +1,40 @@
 // SPDX-License-Identifier: MIT
 /*
- * The expiring certificates of one monitor, by fingerprint. Pure. A certificate is a fact and no noisy measurement: one check
- * proves that a server has it, and a check that gets another one says nothing about the other servers.
+ * The expiring certificates of one monitor, by fingerprint. Pure. Unlike a measurement, a
+ * certificate needs no quorum: one check proves that a server has it, and a check that gets another
+ * one says nothing about the other servers.
  *
- * A HIT is a check that gets the certificate. A MISS is a check that works with another one or without one, or that gets
- * another one beyond a threshold. Any other check that fails is neither.
+ * A HIT is a check that gets the certificate. A MISS is a check that works with another one or
+ * without one, or that gets another one beyond a threshold. Any other check that fails is neither.
  *
- * 1. A hit beyond a threshold begins to track the certificate. Its severity changes only with a hit.
- * 2. It is *confirmed* once a second seat has seen it, also before it crossed the threshold. One seat suffices where q is 1.
- *    An unconfirmed certificate is a warning at most.
- * 3. It is *intermittent* until it has been seen by all seats at once or SIGHTINGS_STEADY times in a row, and again when a seat
- *    gets it after a miss, which ends with as many hits in a row as its patience, or while a check fails with another one.
- * 4. The *patience* is SIGHTINGS_ROUNDS checks for each seat (at least three seats), or SIGHTINGS_GAP_FACTOR times the longest
- *    run of misses between two hits, if that is more. It counts checks, so silence and outages do not use it up.
- * 5. A certificate is *present* while the fresh vote of a voter is a hit; while it is intermittent, and has had fewer misses
- *    since its last hit than its patience; and, for SIGHTINGS_SILENT_MS, while a seat that kept it after a miss of another
- *    seat has had no miss. So an ordinary renewal ends it with the first check of each seat.
- * 6. The *lead* is the present certificate that an alert reports: a confirmed one first, then the most severe, then the oldest.
+ * 1. A hit beyond a threshold begins to track the certificate. Its severity changes only with a
+ *    hit.
+ * 2. It is *confirmed* once a second seat has seen it, also before it crossed the threshold. One
+ *    seat suffices where q is 1. An unconfirmed certificate is a warning at most.
+ * 3. It is *intermittent* until it has been seen by all seats at once or SIGHTINGS_STEADY times in
+ *    a row, and while a check fails with another certificate. It becomes intermittent again when a
+ *    seat gets it after a miss; that takes as many hits in a row to end as its miss limit.
+ * 4. The *miss limit* is SIGHTINGS_ROUNDS checks for each seat (at least three seats), or
+ *    SIGHTINGS_GAP_FACTOR times the longest run of misses between two hits, if that is more. It
+ *    counts checks, so silence and outages do not use it up.
+ * 5. A certificate is *present* while the fresh vote of a voter is a hit; while it is intermittent,
+ *    and has had fewer misses since its last hit than its miss limit; and, for SIGHTINGS_SILENT_MS,
+ *    while a seat that kept it after a miss of another seat has had no miss. So an ordinary renewal
+ *    ends it with the first check of each seat.
+ * 6. The *lead* is the present certificate that an alert reports: a confirmed one first, then the
+ *    most severe, then the oldest.
  */
 #ifndef QUORATE_CORE_SIGHTINGS_H
 #define QUORATE_CORE_SIGHTINGS_H
 
 #include "coordinator/core/quorum.h"
 
-#define SIGHTINGS_MAX        4
+/* Certificates that are tracked per monitor. Each costs memory in struct rare_notes. */
+#define SIGHTINGS_MAX 4
+/*
+ * See rules 3 to 5. Higher values are less likely to miss a certificate that only a few servers
+ * have, but keep the alert open for longer after a renewal.
+ */
 #define SIGHTINGS_STEADY     5
 #define SIGHTINGS_ROUNDS     10
 #define SIGHTINGS_GAP_FACTOR 4
@@ -37,8 +48,9 @@ struct sighting_vote {
 	uint32_t fingerprint; /* 0: the result has no certificate */
 	enum severity severity;
 	bool fails; /* the check has failed, for any reason */
-	bool fatal; /* it has failed because of this certificate's expiry, which the down alert reports */
-	bool is_new; /* no earlier call of sightings_take() has had it */
+	/* It has failed because of this certificate's expiry, which the down alert reports. */
+	bool fatal;
+	bool is_new; /* sightings_take() has not counted this vote yet */
 	int64_t started_at_ms;
 };
 
@@ -49,12 +61,15 @@ struct sighting {
 	int witness_seat;
 	bool confirmed;
 	bool intermittent;
-	bool returned;          /* a seat has got it after a miss */
-	bool partial;           /* a hit has followed a miss, and not all seats have it */
-	uint16_t seen, holders; /* a bit for each seat with a hit; with no miss since then */
-	uint16_t checked;       /* a bit for each seat with a hit or a miss */
-	int32_t hits, misses;   /* in a row */
-	int32_t longest_gap;    /* in misses */
+	bool returned; /* a seat has got it after a miss */
+	bool partial;  /* a hit has followed a miss, and not all seats have it */
+	/*
+	 * A bit for each seat that has had a hit, and for each that has had no miss since its hit.
+	 */
+	uint16_t seen, holders;
+	uint16_t checked;                /* a bit for each seat with a hit or a miss */
+	int32_t hits, misses;            /* in a row */
+	int32_t longest_gap;             /* in misses */
 	int64_t first_at_ms, last_at_ms; /* starts of its first and its newest hit */
 };
 _Static_assert(SEATS_MAX <= 16, "a bit for each seat");
@@ -65,8 +80,9 @@ struct sightings {
 };
 
 /*
- * The identity of a certificate, from what probes of all versions report. It is never 0. ENDS_WALL_MS is the end of the verified
- * chain, so the same certificate with a chain that ends earlier is another one. The strings may be NULL.
+ * The identity of a certificate, from what probes of all versions report. It is never 0.
+ * ENDS_WALL_MS is the end of the verified chain, so the same certificate with a chain that ends
+ * earlier is another one. The strings may be NULL.
  */
 uint32_t sightings_fingerprint(
 	const char *subject, const char *issuer, const char *names, int64_t ends_wall_ms);
@@ -76,7 +92,10 @@ void sightings_take(struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n);
 /* Forgets which certificates are intermittent, since the monitor may have another target now. */
 void sightings_revise(struct sightings *all);
-/* Tracks STORED again after a restart. Only its severity, fingerprint, witness, flags and longest gap are read. */
+/*
+ * Tracks STORED again after a restart. Only its severity, fingerprint, witness, flags and longest
+ * gap are read.
+ */
 void sightings_restore(struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting *stored, int64_t now_ms);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Alerts of the kinds slow, certificate, loss, value and addresses. A check that fails may also cross
- * a threshold for the same cause: a check that times out is slow, too. While the target is down, or
- * about to be found down, such a vote speaks only for the down alert.
+ * Alerts of the kinds slow, certificate, loss, value and addresses. A check that fails may also
+ * cross a threshold for the same cause: a check that times out is slow, too. While the target is
+ * down, or about to be found down, such a vote counts only for the down alert.
  */
 #include "coordinator/core/watch_internal.h"
 
@@ -11,7 +11,7 @@ static enum alert_kind kind_of(enum threshold t)
 	return (enum alert_kind)(ALERT_SLOW + t);
 }
 
-static bool speaks(const struct evaluation *s, int i)
+static bool has_fresh_vote(const struct evaluation *s, int i)
 {
 	return evaluation_says(s, i, true) || evaluation_says(s, i, false);
 }
@@ -36,7 +36,7 @@ static void leave_out_same_cause(
 	}
 }
 
-/* ---- what the alert says */
+/* ---- the reason and start of an alert */
 
 static bool is_reason_of(int reason, enum threshold t)
 {
@@ -64,14 +64,15 @@ static bool is_reason_of(int reason, enum threshold t)
 }
 
 /* Whether voter I says that threshold T is crossed at the severity of its alert. */
-static bool supports(const struct watch *w, const struct evaluation *s, int i, enum threshold t)
+static bool supports_alert(
+	const struct watch *w, const struct evaluation *s, int i, enum threshold t)
 {
 	int severity = s->ballot[i].vote.severity[t];
 
 	/* A check that fails because the certificate has expired need not have a severity. */
 	if (t == THRESHOLD_CERTIFICATE && watch_leading_certificate(w))
-		return speaks(s, i) && watch_sees_certificate(w, i);
-	return speaks(s, i) && severity >= SEVERITY_WARNING &&
+		return has_fresh_vote(s, i) && watch_sees_certificate(w, i);
+	return has_fresh_vote(s, i) && severity >= SEVERITY_WARNING &&
 	       severity >= (int)w->slot[kind_of(t)].severity;
 }
 
@@ -91,7 +92,7 @@ static int reason_of(const struct watch *w, const struct evaluation *s, enum thr
 		int reason =
 			t == THRESHOLD_SLOW && vote->unusual ? REASON_SLOW_UNUSUAL : vote->reason;
 
-		if (supports(w, s, i, t) && is_reason_of(reason, t))
+		if (supports_alert(w, s, i, t) && is_reason_of(reason, t))
 			count[reason]++;
 	}
 	for (int r = 0; r < REASON_COUNT; r++)
@@ -103,19 +104,19 @@ static int reason_of(const struct watch *w, const struct evaluation *s, enum thr
 int thresholds_reason(const struct watch *w, const struct evaluation *s, enum threshold t)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		if (supports(w, s, i, t))
+		if (supports_alert(w, s, i, t))
 			return reason_of(w, s, t);
 	return REASON_OK;
 }
 
 /* Start of the earliest check that crossed threshold T. */
-static int64_t first_crossed(const struct watch *w, const struct evaluation *s, enum threshold t)
+static int64_t first_crossed_at(const struct watch *w, const struct evaluation *s, enum threshold t)
 {
 	int64_t first_ms = s->now_ms;
 
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &s->ballot[i].vote;
-		if (speaks(s, i) && vote->severity[t] >= SEVERITY_WARNING &&
+		if (has_fresh_vote(s, i) && vote->severity[t] >= SEVERITY_WARNING &&
 			vote->started_at_ms < first_ms)
 			first_ms = vote->started_at_ms;
 	}
@@ -149,7 +150,7 @@ static struct watch_action *report_certificate(
 	return action;
 }
 
-static void apply(struct watch *w, struct evaluation *s, enum threshold t)
+static void apply_threshold(struct watch *w, struct evaluation *s, enum threshold t)
 {
 	const struct alert_slot *slot = &w->slot[kind_of(t)];
 	struct ballot ballots[VOTERS_MAX];
@@ -165,18 +166,21 @@ static void apply(struct watch *w, struct evaluation *s, enum threshold t)
 	if (!action || action->type == WATCH_CLOSE)
 		return;
 	action->reason = reason_of(w, s, t);
-	action->started_at_ms = first_crossed(w, s, t);
+	action->started_at_ms = first_crossed_at(w, s, t);
 }
 
 void thresholds_apply(struct watch *w, struct evaluation *s)
 {
 	for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
-		apply(w, s, t);
+		apply_threshold(w, s, t);
 	for (int i = 0; i < w->n_voters; i++)
 		w->voter[i].is_unsighted = false;
 }
 
-/* A certificate alert has only announced the failure, perhaps weeks ago, so it does not report it. */
+/*
+ * A certificate alert only predicted the failure, perhaps weeks ago, so it does not explain down
+ * votes.
+ */
 static bool can_explain(const struct watch *w, enum threshold t)
 {
 	return w->slot[kind_of(t)].open && t != THRESHOLD_CERTIFICATE;
@@ -186,11 +190,11 @@ bool thresholds_tell(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &s->ballot[i].vote;
-		bool told = !evaluation_says(s, i, true);
+		bool is_explained = !evaluation_says(s, i, true);
 		for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
-			told |= can_explain(w, t) && is_same_cause(vote, t) &&
-				vote->severity[t] >= SEVERITY_WARNING;
-		if (!told)
+			is_explained |= can_explain(w, t) && is_same_cause(vote, t) &&
+					vote->severity[t] >= SEVERITY_WARNING;
+		if (!is_explained)
 			return false;
 	}
 	return true;

@@ -27,12 +27,12 @@ bool tolerance_possible(int seats, const struct seat_faults *f)
 
 struct seat_faults tolerance_of(const struct quorum_rule *rule)
 {
-	int wrong = rule->down - 1, unheard = rule->seats - rule->down;
+	int max_broken = rule->down - 1, max_silent = rule->seats - rule->down;
 
 	return (struct seat_faults){
-		.lying = wrong < unheard ? wrong : unheard,
-		.broken = wrong,
-		.silent = unheard,
+		.lying = max_broken < max_silent ? max_broken : max_silent,
+		.broken = max_broken,
+		.silent = max_silent,
 	};
 }
 

@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * Which faults a quorum rule tolerates; docs/quorum.md has the table for users. Pure arithmetic,
- * for n seats of which b lie, p have a broken path (they see everything down) and c are silent:
+ * Which faults a quorum rule tolerates; docs/quorum.md has the table for users. Pure arithmetic. q
+ * and u are the quorums for down and up. For n seats of which b lie, p have a broken path (they see
+ * everything down) and c are silent:
  *
  *   no false alert     <=>  q >= b + p + 1
  *   no missed alert    <=>  q <= n - b - c
  *   no false recovery  <=>  u >= b + 1  or  q <= n - b - c
  *
  * These hold for the defaults of a dispute too, which only delay. With quorum.second_opinion, let k
- * of the p seats have a second probe that sees the truth, and s of the seats that see the target one
- * that lies. A liar can report an error that is never overruled. Opinions are requested only if a seat says up, so k counts only if
- * b + p + c < n, and s only if b > 0:
+ * of the p seats have a second probe that sees the truth, and s of the seats that see the target
+ * one that lies. A liar can report an error that is never overruled. Opinions are requested only if
+ * a seat says up, so k counts only if b + p + c < n, and s only if b > 0:
  *
  *   no false alert     <=>  q >= b + p - k + 1
  *   no missed alert    <=>  q <= n - b - c - s
  *
- * Without them, a rule with the first two exists <=> n >= 2b + p + c + 1. 
+ * Without second opinions, a rule without false and missed alerts exists <=> n >= 2b + p + c + 1.
  * tests/prop/quorum_prop.c and second_opinion_prop.c compare all of this with the real rule.
  */
 #ifndef QUORATE_CORE_TOLERANCE_H
@@ -43,7 +44,7 @@ bool tolerance_possible(int seats, const struct seat_faults *f);
 struct seat_faults tolerance_of(const struct quorum_rule *rule);
 
 /* How many more seats may fall silent before fresh votes can no longer reach q. TALLY says which
- * seats answer now. Negative: q cannot be reached even now. */
+ * seats vote now. Negative: q cannot be reached even now. */
 int tolerance_margin(const struct quorum_rule *rule, const struct tally *tally);
 
 #endif

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* A finding that needs time: a target that fails now and then without ever being down. */
+/*
+ * The `failures` alert, for a target that fails intermittently. It follows either the rates of
+ * expect.failures (failures.h), or the default rules (failure_share.h and partial.h).
+ */
 #include "coordinator/core/watch_internal.h"
 
-#define CLEAR_PART 2 /* a failures alert closes after 1/2 of the window below the thresholds */
+/*
+ * The alert closes after half a window below the thresholds. A shorter time would let a rate near a
+ * threshold open alert after alert.
+ */
+#define CLEAR_WINDOW_DIVISOR 2
 
 void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 {
@@ -68,7 +75,7 @@ static void failures_ballots(struct watch *w, const struct evaluation *s,
 
 static int64_t failures_clear_ms(const struct failure_rule *rule)
 {
-	return rule->window_ms / CLEAR_PART;
+	return rule->window_ms / CLEAR_WINDOW_DIVISOR;
 }
 
 static struct alert_signal rates_signal(struct watch *w, const struct evaluation *s)
@@ -85,8 +92,12 @@ static struct alert_signal rates_signal(struct watch *w, const struct evaluation
 	return signal;
 }
 
-/* Adds a partial outage to SIGNAL. An alert that is waking for a confirmed outage carries that until its recovery. */
-static void judge_partial(const struct watch *w, struct alert_signal *signal)
+/*
+ * Applies the phase of a partial outage to SIGNAL: LIKELY is a warning, and OUTAGE is critical. If
+ * another alert is already paging for a confirmed outage, that stays the carrier until the
+ * recovery.
+ */
+static void apply_partial_phase(const struct watch *w, struct alert_signal *signal)
 {
 	bool is_outage = partial_of(w)->phase == PARTIAL_OUTAGE;
 	bool has_carrier = w->down && watch_timing(w)->clock.was_full;
@@ -105,7 +116,10 @@ static void judge_partial(const struct watch *w, struct alert_signal *signal)
 			.severity = SEVERITY_WARNING, .held = w->down || !has_just_failed};
 }
 
-/* People hear that the outage is over, so its failures and changes must not open or keep another alert. */
+/*
+ * Recipients are notified that the outage is over, so its failures and changes must not open or
+ * prolong another alert.
+ */
 static void end_partial_outage(struct watch *w, struct watch_action *closing)
 {
 	failure_share_forget(w, true);
@@ -124,8 +138,11 @@ void failures_apply(struct watch *w, struct evaluation *s)
 	struct alert_signal signal = by_share ? failure_share_signal(w, s) : rates_signal(w, s);
 
 	signal.held |= w->down || s->decision == DECISION_DOWN;
-	judge_partial(w, &signal);
-	/* Only one of the two rules may wake, so an edit does not pass an alert on to the other. */
+	apply_partial_phase(w, &signal);
+	/*
+	 * An edit that switches between expect.failures and the default rules closes the alert,
+	 * because they page differently.
+	 */
 	if (slot->open && share->has_alert != by_share)
 		signal = (struct alert_signal){.clear = true};
 	/* The severity of an open alert never falls, because a rate close to a threshold crosses it
@@ -147,7 +164,7 @@ void failures_apply(struct watch *w, struct evaluation *s)
 	action->started_at_ms = outage_times_limit(w, partial_of(w)->since_ms);
 }
 
-/* ---- when time alone may change something */
+/* ---- the time of the next evaluation */
 
 static bool any_failed(const struct watch *w, int64_t now_ms)
 {

@@ -35,7 +35,7 @@ bool unjudged_lacks_up(enum decision decision, const struct tally *tally)
 	return decision == DECISION_UNDETERMINED && tally->up + tally->warning == 0;
 }
 
-static bool has_witness(const struct watch *w)
+static bool has_valid_down_vote(const struct watch *w)
 {
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].excluded == EXCLUDED_NOT &&
@@ -44,6 +44,7 @@ static bool has_witness(const struct watch *w)
 	return false;
 }
 
+/* Whether the remaining votes show an outage, which makes the alert critical (rule 3). */
 static bool is_seen_down(struct watch *w, const struct evaluation *s)
 {
 	struct outage_reading clock = outage_clock_read(w);
@@ -51,8 +52,9 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 	bool lacks_up = s->tally.up + s->tally.warning == 0;
 
 	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
-		return s->tally.down > 0 ? lacks_up || (w->wake.is_set && clock.failing_at_ms != 0)
-					 : lacks_up && remembered_down(w, s) > 0 && has_witness(w);
+		return s->tally.down > 0
+			       ? lacks_up || (w->wake.is_set && clock.failing_at_ms != 0)
+			       : lacks_up && remembered_down(w, s) > 0 && has_valid_down_vote(w);
 	if (s->tally.down == 0)
 		return false;
 	if (!w->wake.is_set)
@@ -64,7 +66,7 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 }
 
 /* The number of voters from which a first result can still be expected. */
-static int awaited(const struct watch *w)
+static int count_awaited_voters(const struct watch *w)
 {
 	int n = 0;
 
@@ -77,7 +79,10 @@ static int awaited(const struct watch *w)
 	return n;
 }
 
-/* Whether an outage opens the alert before undetermined_after. Votes that are about to arrive, as after an edit, are awaited. */
+/*
+ * Whether an outage opens the alert before undetermined_after. Votes that are about to arrive, as
+ * after an edit, are awaited.
+ */
 static bool may_open_early(const struct watch *w, int64_t now_ms)
 {
 	return w->wake.is_set && now_ms >= unjudged_patient_until(w) &&
@@ -86,14 +91,17 @@ static bool may_open_early(const struct watch *w, int64_t now_ms)
 		       watch_undetermined_after_ms(w->rule.interval_ms, -1);
 }
 
-/* After a start, the other voters may check only when the first failure asks them to. */
+/*
+ * Allows the time of two checks. After a start, the other voters may not check until the first
+ * failure triggers a burst, so the wait then counts from that failure.
+ */
 int64_t unjudged_patient_until(const struct watch *w)
 {
 	int64_t from_ms = w->undetermined_since_ms;
 
 	if (from_ms == 0)
 		return INT64_MAX;
-	if (w->split_since_ms > from_ms && awaited(w) > 0)
+	if (w->split_since_ms > from_ms && count_awaited_voters(w) > 0)
 		from_ms = w->split_since_ms;
 	return from_ms + 2 * (w->rule.timeout_ms + ROUND_SLACK_MS);
 }
@@ -112,6 +120,6 @@ enum severity unjudged_severity(struct watch *w, const struct evaluation *s)
 bool unjudged_lacks_quorum(const struct watch *w, int margin, int64_t seated_at_ms, int64_t now_ms)
 {
 	if (margin < 0 && now_ms - seated_at_ms <= watch_fresh_ms(&w->rule))
-		margin += awaited(w);
+		margin += count_awaited_voters(w);
 	return margin < 0;
 }

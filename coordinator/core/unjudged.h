@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: MIT
 /*
- * Monitors that cannot be judged. Pure. The rule counts only votes, so it covers every cause of their absence.
+ * The `undetermined` alert, for monitors with too few votes for a decision. Pure. The rule counts
+ * only votes, so it covers every cause of their absence.
  *
- * 1. A monitor is *unjudged* while its decision is UNDETERMINED, while fewer than q seats vote, or while most of the voting seats
- *    fail but are fewer than q. In the last two cases it can still be up, but no outage could be confirmed.
- * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the severity UNKNOWN. No alert about a
- *    probe replaces it.
- * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It stays so if that seat falls
- *    silent, but not if its votes are excluded. With wake_after, the outage clock or a wake-up of its host decides instead, and then opens the alert early
- *    unless the policy states a longer time. That critical alert continues as the down alert, like a regional one.
+ * 1. A monitor is *unjudged* while its decision is UNDETERMINED, while fewer than q seats vote, or
+ *    while most of the voting seats fail but are fewer than q. In the last two cases it can still
+ *    be up, but no outage could be confirmed.
+ * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the
+ *    severity UNKNOWN. No alert about a probe replaces it.
+ * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It
+ *    stays so if that seat falls silent, but not if its votes are excluded. With wake_after, the
+ *    outage clock or a page for its host decides instead, and then opens the alert early unless the
+ *    policy states a longer time. That critical alert continues as the down alert, like a regional
+ *    one.
  * 4. While no seat says up in an undetermined decision, no regional alert opens.
  */
 #ifndef QUORATE_CORE_UNJUDGED_H
@@ -16,16 +20,21 @@
 
 #include "coordinator/core/watch.h"
 
-/* Whether a monitor with this DECISION and TALLY is unjudged (law 1). */
+/* Whether a monitor with this DECISION and TALLY is unjudged (rule 1). */
 bool unjudged_applies(const struct watch *w, enum decision decision, const struct tally *tally);
-/* Whether all seats that vote say down, or more than half of them if the policy asks for a majority. */
+/*
+ * Whether all seats that vote say down, or more than half of them if the policy asks for a
+ * majority.
+ */
 bool unjudged_most_fail(const struct watch *w, const struct tally *tally);
 /* When the check after the newest vote was due; 0: no vote is known. */
 int64_t unjudged_silent_since(const struct watch *w);
-/* Whether the decision is undetermined and no seat votes up (law 4). */
+/* Whether the decision is undetermined and no seat votes up (rule 4). */
 bool unjudged_lacks_up(enum decision decision, const struct tally *tally);
-/* For the status: whether W, whose tolerance_margin() is MARGIN, could not confirm an outage. Voters that were seated at
- * SEATED_AT_MS get the time for a first result. */
+/*
+ * For the status: whether W, whose tolerance_margin() is MARGIN, could not confirm an outage.
+ * Voters that were seated at SEATED_AT_MS get the time for a first result.
+ */
 bool unjudged_lacks_quorum(const struct watch *w, int margin, int64_t seated_at_ms, int64_t now_ms);
 
 #endif

@@ -5,7 +5,10 @@
 
 /* ---- limits */
 
-/* The usual times change an hour after midnight UTC, when the last results of the day have been rolled up. */
+/*
+ * The usual times change an hour after midnight UTC, when the last results of the day have been
+ * rolled up.
+ */
 struct unusual_span unusual_span_at(const struct monitor *m, int64_t wall_ms)
 {
 	int64_t to_s = (wall_ms - HOUR_MS) / DAY_MS * DAY_S, from_s = to_s - UNUSUAL_DAYS * DAY_S;
@@ -31,66 +34,73 @@ bool unusual_is_on(const struct unusual_policy *policy)
 
 int64_t unusual_limit_us(const struct unusual_policy *policy, int64_t usual_us)
 {
-	int64_t times_us = (int64_t)((double)usual_us * policy->factor);
+	int64_t scaled_us = (int64_t)((double)usual_us * policy->factor);
 
 	if (usual_us < 0)
 		return usual_us;
-	return times_us > usual_us + UNUSUAL_MARGIN_US ? times_us : usual_us + UNUSUAL_MARGIN_US;
+	return scaled_us > usual_us + UNUSUAL_MARGIN_US ? scaled_us : usual_us + UNUSUAL_MARGIN_US;
 }
 
 /* ---- one voter */
 
-/* Adds a check to the window of VOTER. Returns whether the median has contradicted its state for long enough. */
-static bool turns(struct unusual_voter *voter, const struct watch *w,
+/*
+ * Adds a check to the window of VOTER. Returns whether the median has contradicted its state for
+ * long enough.
+ */
+static bool update_window(struct unusual_voter *voter, const struct watch *w,
 	const struct unusual_sample *sample, const struct vote *vote)
 {
 	int64_t gap_ms = vote->started_at_ms - voter->last_at_ms;
 
 	voter->was_above = sample->response_us > sample->limit_us;
 	if (sample->limit_us == UNUSUAL_NONE) {
-		voter->against = 0;
+		voter->contradicting = 0;
 		return voter->slow;
 	}
-	/* Nothing is known about a long silence or outage, so it does not count as time beyond the limit. */
+	/*
+	 * Nothing is known about a long silence or outage, so it does not count as time beyond the
+	 * limit.
+	 */
 	if (gap_ms > sample->for_ms && gap_ms > 2 * watch_fresh_ms(&w->rule))
-		voter->against = 0;
+		voter->contradicting = 0;
 	if (voter->was_above == voter->slow) {
-		if (voter->against > 0 && ++voter->along >= voter->against)
-			voter->against = 0;
+		if (voter->contradicting > 0 && ++voter->agreeing >= voter->contradicting)
+			voter->contradicting = 0;
 		return false;
 	}
-	if (voter->against++ == 0) {
-		voter->along = 0;
+	if (voter->contradicting++ == 0) {
+		voter->agreeing = 0;
 		voter->window_at_ms = vote->started_at_ms;
 	}
-	return voter->against >= UNUSUAL_CHECKS &&
+	return voter->contradicting >= UNUSUAL_CHECKS &&
 	       vote->ended_at_ms - voter->window_at_ms >= sample->for_ms;
 }
 
-static enum unusual_change count(struct unusual_voter *voter, const struct watch *w,
+static enum unusual_change count_sample(struct unusual_voter *voter, const struct watch *w,
 	const struct unusual_sample *sample, const struct vote *vote)
 {
-	bool turned = turns(voter, w, sample, vote);
+	bool has_changed = update_window(voter, w, sample, vote);
 
 	voter->last_at_ms = vote->started_at_ms;
-	if (turned) {
+	if (has_changed) {
 		voter->slow = !voter->slow;
 		voter->since_ms = voter->window_at_ms;
-		voter->against = 0;
+		voter->contradicting = 0;
 	}
-	if (voter->slow && (turned || voter->first_limit_us == 0))
+	if (voter->slow && (has_changed || voter->first_limit_us == 0))
 		voter->first_limit_us = sample->limit_us;
-	if (!turned)
+	if (!has_changed)
 		return UNUSUAL_SAME;
 	if (voter->slow)
 		return UNUSUAL_BEGAN;
-	bool outgrown = sample->limit_us == UNUSUAL_NONE ||
-			(voter->first_limit_us > 0 && sample->response_us > voter->first_limit_us);
-	return outgrown ? UNUSUAL_OUTGROWN : UNUSUAL_RECOVERED;
+	bool limit_has_risen =
+		sample->limit_us == UNUSUAL_NONE ||
+		(voter->first_limit_us > 0 && sample->response_us > voter->first_limit_us);
+	return limit_has_risen ? UNUSUAL_OUTGROWN : UNUSUAL_RECOVERED;
 }
 
 /* A fixed threshold that was crossed keeps its severity and its reason. */
-static void warn(struct vote *vote)
+static void add_slow_warning(struct vote *vote)
 {
 	if (vote->severity[THRESHOLD_SLOW] >= SEVERITY_WARNING)
 		return;
@@ -116,8 +126,8 @@ enum unusual_change unusual_judge(struct unusual_voter *voter, const struct watc
 			.last_at_ms = vote->started_at_ms - 1};
 	if (scheduled && sample->response_us >= 0 && sample->limit_us != UNUSUAL_PENDING &&
 		vote->started_at_ms > voter->last_at_ms)
-		change = count(voter, w, sample, vote);
+		change = count_sample(voter, w, sample, vote);
 	if (voter->slow && (voter->was_above || w->slot[ALERT_SLOW].open))
-		warn(vote);
+		add_slow_warning(vote);
 	return change;
 }

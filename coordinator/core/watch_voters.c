@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Lays out the memory of a watch, seats its voters, and carries what is known over to a new rule or from an earlier run. */
+/*
+ * Lays out the memory of a watch, assigns its voters to seats, and preserves its state across an
+ * edit or a restart.
+ */
 #include "coordinator/core/watch_internal.h"
 
 #include <assert.h>
@@ -9,8 +12,8 @@ size_t watch_size(int n_voters)
 	return WATCH_SIZE((size_t)n_voters);
 }
 
-/* Makes V a copy of FROM, which has N_ROUNDS. V keeps its own room for rounds and failures. */
-static void set_voter(
+/* Copies FROM, which has N_ROUNDS round votes, to V. V keeps its own buffers. */
+static void copy_voter(
 	const struct watch *w, struct watch_voter *v, const struct watch_voter *from, int n_rounds)
 {
 	struct vote *round = v->round;
@@ -25,7 +28,7 @@ static void set_voter(
 	v->failures = failures;
 }
 
-/* The memory behind the voters has their rings of failures. Returns its end. */
+/* Places the failure rings after the array of voters. Returns the first byte after them. */
 static void *lay_out_failures(struct watch *w, bool failures)
 {
 	struct failure_ring *rings = (void *)&w->voter[w->n_voters];
@@ -49,7 +52,7 @@ void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
 	*notes = (struct watch_notes){0};
 	watch_set_notes(w, notes, rare);
 	for (int i = 0; i < n_voters; i++)
-		set_voter(w, &w->voter[i], &(struct watch_voter){0}, 0);
+		copy_voter(w, &w->voter[i], &(struct watch_voter){0}, 0);
 }
 
 /* The last burst may be from an earlier rule with more rounds. */
@@ -83,7 +86,7 @@ void watch_copy_apart(struct watch *copy, struct watch_notes *notes, struct rare
 	watch_set_notes(copy, notes, rare);
 	notes_copy(copy, notes, rare, w);
 	for (int i = 0; i < w->n_voters; i++)
-		set_voter(copy, &copy->voter[i], &w->voter[i], w->round_room);
+		copy_voter(copy, &copy->voter[i], &w->voter[i], w->round_room);
 }
 
 void watch_copy(struct watch *copy, const struct watch *w)
@@ -103,12 +106,12 @@ int watch_find(const struct watch *w, uint32_t key)
 
 /* Gives the place V to another probe, KEY. The votes stay, but not what was known about the old
  * probe. */
-static void succeed(const struct watch *w, struct watch_voter *v, uint32_t key)
+static void replace_probe(const struct watch *w, struct watch_voter *v, uint32_t key)
 {
-	bool vote_stands = v->key != 0 && v->excluded == EXCLUDED_NOT && v->scheduled.present;
+	bool inherits_vote = v->key != 0 && v->excluded == EXCLUDED_NOT && v->scheduled.present;
 
-	if (!vote_stands)
-		set_voter(w, v,
+	if (!inherits_vote)
+		copy_voter(w, v,
 			&(struct watch_voter){.seat = v->seat,
 				.last_counted = v->last_counted,
 				.last_failing = v->last_failing},
@@ -119,21 +122,21 @@ static void succeed(const struct watch *w, struct watch_voter *v, uint32_t key)
 	v->provider = v->host = 0;
 	v->suspect = SUSPECT_NOT;
 	v->proof = PROOF_NONE;
-	v->inherited = vote_stands;
+	v->inherited = inherits_vote;
 }
 
 void watch_seat(struct watch *w, int index, int seat, uint32_t key)
 {
 	assert(index >= 0 && index < w->n_voters && seat >= 0 && seat < SEATS_MAX);
 	struct watch_voter *v = &w->voter[index];
-	int elsewhere = watch_find(w, key);
+	int old_index = watch_find(w, key);
 
-	if (elsewhere >= 0 && elsewhere != index) {
-		struct watch_voter other = w->voter[elsewhere];
-		w->voter[elsewhere] = *v;
+	if (old_index >= 0 && old_index != index) {
+		struct watch_voter other = w->voter[old_index];
+		w->voter[old_index] = *v;
 		*v = other;
-	} else if (elsewhere < 0) {
-		succeed(w, v, key);
+	} else if (old_index < 0) {
+		replace_probe(w, v, key);
 	}
 	v->seat = (int16_t)seat;
 }
@@ -164,9 +167,9 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 
 	if (!from)
 		return;
-	set_voter(w, v, from, old->round_room);
+	copy_voter(w, v, from, old->round_room);
 	if (at < 0)
-		succeed(w, v, key);
+		replace_probe(w, v, key);
 	if (at < 0 || old->rule.revision != w->rule.revision)
 		v->waits_since_ms = 0; /* that check was for another revision or by another probe */
 	if (old->rule.revision != w->rule.revision) {
