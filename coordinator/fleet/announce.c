@@ -8,8 +8,9 @@
 #include <stdlib.h>
 
 /*
- * The ports in door.addresses may be those of a proxy or a router, so a probe on loopback gets the port that the door listens on.
- * A probe at a port that the door never had uses a tunnel, and stays there.
+ * The ports in door.addresses may be those of a proxy or a router, so a probe on loopback gets the
+ * port that the door listens on. A probe at a port that the door never had uses a tunnel, and stays
+ * there.
  */
 static char *loopback_address(const struct coordinator_conf *conf, const char *reported)
 {

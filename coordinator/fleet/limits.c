@@ -4,8 +4,8 @@
  * monitors.
  *
  * A probe that sends more is slowed down first: the door stops reading from it, and its receipts
- * and orders wait. If it goes on without waiting, its messages are refused as `busy`, unread. If
- * that lasts, the probe's health becomes an alert.
+ * and orders wait. If it goes on without waiting, its messages are rejected as `busy`. If that
+ * continues, an alert about the probe opens.
  */
 #include "coordinator/fleet/internal.h"
 
@@ -15,7 +15,7 @@
 
 #include <stdlib.h>
 
-/* ---- how much */
+/* ---- rate limits */
 
 const char limits_words[] =
 	"this probe exceeds its rate limit without waiting for responses; see 'limits' in the coordinator's configuration";
@@ -94,9 +94,10 @@ bool fleet_floods(void *fleet, uint32_t probe_key)
 	return m && allowance_persists(&m->allowance, clock_now_ms());
 }
 
-/* ---- for which monitors */
+/* ---- former assignments */
 
-static struct probe_tenure *find_tenure(const struct connected_probe *m, const struct id *monitor)
+static struct probe_tenure *find_former_assignment(
+	const struct connected_probe *m, const struct id *monitor)
 {
 	struct probe_tenure *t;
 
@@ -104,7 +105,7 @@ static struct probe_tenure *find_tenure(const struct connected_probe *m, const s
 	return t;
 }
 
-static void end_tenure(struct connected_probe *m, struct probe_tenure *t)
+static void remove_former_assignment(struct connected_probe *m, struct probe_tenure *t)
 {
 	HASH_DELETE(hh, m->tenures, t);
 	free(t);
@@ -112,12 +113,12 @@ static void end_tenure(struct connected_probe *m, struct probe_tenure *t)
 
 void tenure_add(struct connected_probe *m, const struct id *monitor)
 {
-	struct probe_tenure *t = find_tenure(m, monitor);
+	struct probe_tenure *t = find_former_assignment(m, monitor);
 
 	if (t)
-		end_tenure(m, t); /* it becomes the newest */
+		remove_former_assignment(m, t); /* it is added again as the newest */
 	else if (HASH_COUNT(m->tenures) >= TENURES_MAX)
-		end_tenure(m, m->tenures);
+		remove_former_assignment(m, m->tenures);
 	t = mem_alloc(sizeof(*t));
 	t->monitor = *monitor;
 	t->until_ms = clock_now_ms();
@@ -127,17 +128,17 @@ void tenure_add(struct connected_probe *m, const struct id *monitor)
 void tenure_forget(struct fleet *f, const struct id *monitor)
 {
 	for (struct connected_probe *m = f->members; m; m = m->hh.next) {
-		struct probe_tenure *t = find_tenure(m, monitor);
+		struct probe_tenure *t = find_former_assignment(m, monitor);
 
 		if (t)
-			end_tenure(m, t);
+			remove_former_assignment(m, t);
 	}
 }
 
 void tenure_clear(struct connected_probe *m)
 {
 	while (m->tenures)
-		end_tenure(m, m->tenures);
+		remove_former_assignment(m, m->tenures);
 }
 
 bool tenure_covers(const struct connected_probe *m, const struct result *r)
@@ -147,6 +148,6 @@ bool tenure_covers(const struct connected_probe *m, const struct result *r)
 
 	if (order_log_has(&m->orders, &r->monitor, &revision))
 		return true;
-	t = find_tenure(m, &r->monitor);
+	t = find_former_assignment(m, &r->monitor);
 	return t && clock_now_ms() - r->age_ms - r->duration_ms < t->until_ms + TENURE_GRACE_MS;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Results as they arrive: they vote at once, and the store keeps them as history. The receipt says
- * "stored" after the commit, or "seen" when the store takes longer than a second or is broken.
+ * Handles the reports of probes. Their results vote at once, and the store keeps them as history.
+ * The receipt says "stored" after the commit, or "seen" when the store takes longer than a second
+ * or is broken.
  */
 #include "coordinator/fleet/internal.h"
 
@@ -16,8 +17,10 @@
 #include <string.h>
 #include <utlist.h>
 
-#define STORE_PATIENCE_MS 1000
-#define HOLD_MAX_MS       3000 /* for a receipt; a probe that is used to it waits 5 s */
+/* Less than the 2 s after which a probe sends its next report without a receipt. */
+#define STORE_TIMEOUT_MS 1000
+/* The longest delay of a receipt by throttling. A probe with slow receipts waits for 5 s. */
+#define RECEIPT_DELAY_MAX_MS 3000
 
 /* ---- reports */
 
@@ -34,16 +37,17 @@ void report_receipt(struct link_held *held, enum receipt_status status, const ch
  * Whether SEQUENCE is new; marks it as known. Numbers below the window count as new: results that
  * old do not vote, and the store counts a repeated one once.
  */
-static bool window_take(struct connected_probe *m, int64_t sequence)
+static bool record_sequence(struct connected_probe *m, int64_t sequence)
 {
 	uint8_t bit = (uint8_t)(1u << (sequence % 8));
-	uint8_t *byte = &m->window[sequence % WINDOW / 8];
+	uint8_t *byte = &m->window[sequence % SEQUENCE_WINDOW / 8];
 
-	if (sequence <= m->window_top - WINDOW)
+	if (sequence <= m->window_top - SEQUENCE_WINDOW)
 		return true;
-	for (; m->window_top < sequence && sequence - m->window_top <= WINDOW; m->window_top++) {
+	for (; m->window_top < sequence && sequence - m->window_top <= SEQUENCE_WINDOW;
+		m->window_top++) {
 		int64_t next = m->window_top + 1;
-		m->window[next % WINDOW / 8] &= (uint8_t) ~(1u << (next % 8));
+		m->window[next % SEQUENCE_WINDOW / 8] &= (uint8_t) ~(1u << (next % 8));
 	}
 	if (m->window_top < sequence) {
 		memset(m->window, 0, sizeof(m->window));
@@ -56,7 +60,7 @@ static bool window_take(struct connected_probe *m, int64_t sequence)
 }
 
 /* Returns whether R belongs in the history, although PROBE does not vote on its monitor. */
-static bool take_without_seat(struct fleet *f, const struct connected_probe *m,
+static bool accept_without_seat(struct fleet *f, const struct connected_probe *m,
 	const struct probe *probe, const struct result *r)
 {
 	if (!registry_monitor(f->c->registry, &r->monitor)) {
@@ -78,86 +82,91 @@ static bool take_without_seat(struct fleet *f, const struct connected_probe *m,
 static bool take_result(struct fleet *f, struct connected_probe *m, const struct probe *probe,
 	const struct result *r, struct store_batch *b, struct buf *text)
 {
-	bool earlier = !id_is_zero(&r->boot) && !id_equal(&r->boot, &m->hello.boot);
+	bool is_earlier_boot = !id_is_zero(&r->boot) && !id_equal(&r->boot, &m->hello.boot);
 	struct store_result row = {.probe = probe->id,
-		.boot = earlier ? r->boot : m->hello.boot,
+		.boot = is_earlier_boot ? r->boot : m->hello.boot,
 		.monitor = r->monitor,
 		.sequence = r->sequence,
 		.started_wall_ms = r->started_wall_ms,
 		.verdict = r->verdict,
 		.reason = r->reason};
-	bool repeat = !earlier && !window_take(m, r->sequence);
+	bool is_duplicate = !is_earlier_boot && !record_sequence(m, r->sequence);
 
 	f->counts.results++;
 	m->results++;
-	f->counts.duplicate_results += repeat;
+	f->counts.duplicate_results += is_duplicate;
 	if (trial_take(f, probe, r))
 		return true;
 	if (round_is_sample(r->round)) {
-		if (!earlier && !repeat)
+		if (!is_earlier_boot && !is_duplicate)
 			verdicts_sample(f->c->verdicts, probe, r);
 		return true;
 	}
-	/* Nearly all results are from voters, and each further lookup would miss the processor's cache. */
+	/*
+	 * Nearly all results are from voters, and each further lookup would miss the processor's
+	 * cache.
+	 */
 	if (!verdicts_has_voter(f->c->verdicts, &r->monitor, probe->key) &&
-		!take_without_seat(f, m, probe, r))
+		!accept_without_seat(f, m, probe, r))
 		return true;
 	result_write(text, r);
 	/* The age of a result from an earlier boot is not known for sure. */
-	row.late = earlier || repeat ||
+	row.late = is_earlier_boot || is_duplicate ||
 		   verdicts_result(f->c->verdicts, probe, r, text->data) != VOTE_TAKEN;
-	f->counts.late_results += row.late && !repeat;
+	f->counts.late_results += row.late && !is_duplicate;
 	row.document = text->data;
-	bool room = store_takes_results(f->c->store);
-	if (room)
+	bool has_capacity = store_takes_results(f->c->store);
+	if (has_capacity)
 		store_add_result(b, &row);
 	else
 		f->counts.unstored_results++;
-	return room;
+	return has_capacity;
 }
 
 void report_forget(struct receiving *w)
 {
 	DL_DELETE(w->fleet->receiving, w);
-	timer_clear(&w->patience);
+	timer_clear(&w->receipt_timer);
 	free(w);
 }
 
-static void answer(struct receiving *w)
+static void finish_report(struct receiving *pending)
 {
-	if (w->held)
-		report_receipt(w->held, w->status, NULL);
-	report_forget(w);
+	if (pending->held)
+		report_receipt(pending->held, pending->status, NULL);
+	report_forget(pending);
 }
 
 static void results_committed(void *arg, enum store_error error)
 {
-	struct receiving *w = arg;
+	struct receiving *pending = arg;
 
-	int64_t wait_ms = w->hold_until_ms - clock_now_ms();
+	int64_t wait_ms = pending->hold_until_ms - clock_now_ms();
 
-	w->committed = true;
-	w->status = error == STORE_OK && !w->incomplete ? RECEIPT_STORED : RECEIPT_SEEN;
-	if (w->held && wait_ms > 0)
-		timer_set(&w->patience, wait_ms);
+	pending->committed = true;
+	pending->status = error == STORE_OK && !pending->incomplete ? RECEIPT_STORED : RECEIPT_SEEN;
+	if (pending->held && wait_ms > 0)
+		timer_set(&pending->receipt_timer, wait_ms);
 	else
-		answer(w);
+		finish_report(pending);
 }
 
-static void patience_over(void *arg)
+static void receipt_timer_cb(void *arg)
 {
-	struct receiving *w = arg;
+	struct receiving *pending = arg;
 
-	if (w->committed) {
-		answer(w);
+	if (pending->committed) {
+		finish_report(pending);
 		return;
 	}
-	if (w->held)
-		report_receipt(w->held, RECEIPT_SEEN, NULL);
-	w->held = NULL; /* the commit may still succeed, but the probe no longer waits for it */
+	if (pending->held)
+		report_receipt(pending->held, RECEIPT_SEEN, NULL);
+	pending->held =
+		NULL; /* the commit may still succeed, but the probe no longer waits for it */
 }
 
-static void note_spool(struct connected_probe *m, const struct probe *probe, const char *error)
+static void record_spool_error(
+	struct connected_probe *m, const struct probe *probe, const char *error)
 {
 	if (error && !m->spool_error)
 		log_warning(
@@ -165,12 +174,13 @@ static void note_spool(struct connected_probe *m, const struct probe *probe, con
 	mem_set(&m->spool_error, error);
 }
 
-static void note_self_test(struct connected_probe *m, const struct probe *probe, enum self_test now)
+static void record_self_test(
+	struct connected_probe *m, const struct probe *probe, enum self_test state)
 {
-	if (now != m->self_test && (now == SELF_FAILED || m->self_test == SELF_FAILED))
+	if (state != m->self_test && (state == SELF_FAILED || m->self_test == SELF_FAILED))
 		log_warning("probe.self_test name=%s state=%s", log_quote(probe->name),
-			self_test_names[now]);
-	m->self_test = now;
+			self_test_names[state]);
+	m->self_test = state;
 }
 
 void report_take(struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes)
@@ -179,7 +189,7 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	struct probe *probe = m ? registry_probe_by_key(f->c->registry, m->key) : NULL;
 	const struct result *results = report->results.item;
 	const struct suspicion *suspicions = report->suspicions.item;
-	struct receiving *w;
+	struct receiving *pending;
 	struct store_batch *b;
 	struct buf text = {0};
 	int64_t wait_ms;
@@ -195,8 +205,8 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	m->spooled = report->spooled;
 	m->dropped = report->dropped;
 	mem_set(&m->address, report->address);
-	note_spool(m, probe, report->spool_error);
-	note_self_test(m, probe, (enum self_test)report->self_test);
+	record_spool_error(m, probe, report->spool_error);
+	record_self_test(m, probe, (enum self_test)report->self_test);
 	verdicts_self_test(f->c->verdicts, probe, m->self_test == SELF_FAILED);
 	if (report->pins_kept && m->pins_told)
 		registry_probe_pinned(f->c->registry, probe, m->pins_told);
@@ -212,7 +222,8 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 			f->c->verdicts, probe, (const struct trace *)report->traces.item + i);
 	if (report->pictures.n > 0)
 		verdicts_picture(f->c->verdicts, probe, report->pictures.item);
-	if (m->looked_around != f->look_around) { /* it hears nothing, and so asks the others */
+	/* Without a response, the probe tries the other coordinators. */
+	if (m->looked_around != f->look_around) {
 		m->looked_around = f->look_around;
 		link_drop(held);
 		held = NULL;
@@ -222,18 +233,19 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 			report_receipt(held, RECEIPT_STORED, NULL);
 		return;
 	}
-	w = mem_alloc(sizeof(*w));
-	w->fleet = f;
+	pending = mem_alloc(sizeof(*pending));
+	pending->fleet = f;
 	b = store_batch_new(f->c->store);
 	store_batch_expect(b, report->results.n);
 	for (size_t i = 0; i < report->results.n; i++)
-		w->incomplete |= !take_result(f, m, probe, &results[i], b, &text);
+		pending->incomplete |= !take_result(f, m, probe, &results[i], b, &text);
 	buf_clear(&text);
-	w->held = held;
+	pending->held = held;
 	wait_ms = limits_take(m, ALLOWANCE_RESULTS, (int64_t)report->results.n);
-	w->hold_until_ms = clock_now_ms() + (wait_ms < HOLD_MAX_MS ? wait_ms : HOLD_MAX_MS);
-	timer_init(&w->patience, f->c->loop, patience_over, w);
-	timer_set(&w->patience, STORE_PATIENCE_MS);
-	DL_APPEND(f->receiving, w);
-	store_submit(f->c->store, b, STORE_OR_FAIL, results_committed, w);
+	pending->hold_until_ms =
+		clock_now_ms() + (wait_ms < RECEIPT_DELAY_MAX_MS ? wait_ms : RECEIPT_DELAY_MAX_MS);
+	timer_init(&pending->receipt_timer, f->c->loop, receipt_timer_cb, pending);
+	timer_set(&pending->receipt_timer, STORE_TIMEOUT_MS);
+	DL_APPEND(f->receiving, pending);
+	store_submit(f->c->store, b, STORE_OR_FAIL, results_committed, pending);
 }

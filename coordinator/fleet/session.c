@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Identity on the link. A probe's token opens a session, and a message is believed only for the
+ * Authenticates probes. A probe's token opens a session, and a message is trusted only for the
  * probe whose session it carries. When the same probe logs in again, the first session ends.
  */
 #include "coordinator/fleet/internal.h"
@@ -14,7 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Answers that the session is over, so that the probe opens a new one. */
 void session_say_stale(struct link_held *held)
 {
 	session_reply(held, MESSAGE_ORDERS, &(struct orders){.stale_session = true});
@@ -44,7 +43,11 @@ void session_silent(void *arg)
 		"probe.silent name=%s silent_ms=%d detail=\"no heartbeat: its session has ended\"",
 		log_quote(probe ? probe->name : NULL), SESSION_SILENT_MS);
 	f->counts.silent_sessions++;
-	m->hung_up = m->links == 0; /* without the door, there is no network that could fail */
+	/*
+	 * With no connection left at the door, the probe has closed it, or it is local. Neither is
+	 * a network failure.
+	 */
+	m->hung_up = m->links == 0;
 	session_end(m);
 	if (f->wire.cut_silent)
 		f->wire.cut_silent(f->wire.arg, m->key);
@@ -61,7 +64,7 @@ void session_reply(struct link_held *held, enum message_type type, const void *m
 	free(text);
 }
 
-static void refuse(
+static void reject_hello(
 	struct link_held *held, const char *code, const char *detail, const struct hello *hello)
 {
 	char code_text[32], detail_text[256];
@@ -74,16 +77,16 @@ static void refuse(
 	session_reply(held, MESSAGE_REFUSED, &refused);
 }
 
-static void begin_session(struct connected_probe *m, struct hello *take)
+static void begin_session(struct connected_probe *m, struct hello *hello)
 {
 	session_end(m);
-	if (!id_equal(&m->hello.boot, &take->boot)) {
+	if (!id_equal(&m->hello.boot, &hello->boot)) {
 		memset(m->window, 0, sizeof(m->window));
 		m->window_top = 0;
 	}
 	schema_clear(&hello_schema, &m->hello);
-	m->hello = *take;
-	memset(take, 0, sizeof(*take));
+	m->hello = *hello;
+	memset(hello, 0, sizeof(*hello));
 	explicit_bzero(m->hello.token, strlen(m->hello.token));
 	rand_hex(m->session, (SESSION_TEXT_SIZE - 1) / 2);
 	memcpy(m->session_index, m->session, SESSION_INDEX_BYTES);
@@ -100,55 +103,56 @@ static void begin_session(struct connected_probe *m, struct hello *take)
 }
 
 /*
- * Whether BOOT was here before another boot took its place. A probe that restarts again and again
- * is a new boot each time and never returns; two programs with one token return in turn.
+ * Records BOOT, and returns whether another process had replaced it before. A probe that keeps
+ * restarting has a new boot each time, whereas two processes with one token alternate.
  */
-static bool comes_back(struct connected_probe *m, const struct id *boot)
+static bool record_boot(struct connected_probe *m, const struct id *boot)
 {
-	bool back = false;
+	bool has_returned = false;
 
 	if (id_equal(&m->boot, boot))
 		return false;
 	for (int i = 0; i < PAST_BOOTS; i++)
-		back |= id_equal(&m->past[i], boot);
+		has_returned |= id_equal(&m->past[i], boot);
 	m->past[m->next_past++ % PAST_BOOTS] = m->boot;
 	m->boot = *boot;
-	return back;
+	return has_returned;
 }
 
 /*
- * Two programs use one token, so neither is believed: both get REFUSED until one has given up for
- * a while.
+ * Rejects HELLO and returns true if two processes use its token. Neither is trusted until one of
+ * them has stopped for a while.
  */
-static bool has_twins(struct fleet *f, struct connected_probe *m, const struct probe *probe,
-	const struct hello *hello, struct link_held *held)
+static bool reject_shared_token(struct fleet *f, struct connected_probe *m,
+	const struct probe *probe, const struct hello *hello, struct link_held *held)
 {
-	if (comes_back(m, &hello->boot)) {
+	if (record_boot(m, &hello->boot)) {
 		f->counts.takeovers++;
 		verdicts_takeover(f->c->verdicts, probe);
 	}
 	if (!verdicts_token_is_shared(f->c->verdicts, probe->key))
 		return false;
-	session_end(
-		m); /* their connections may stay, since nothing that comes on them is believed */
-	refuse(held, "twins",
+	/* The connections may stay open, since their messages are rejected without a session. */
+	session_end(m);
+	reject_hello(held, "twins",
 		"another program uses this probe's token too, so both are rejected; 'quorate probe token NAME' issues a new one",
 		hello);
 	return true;
 }
 
-void session_pins(struct connected_probe *m, struct strings *out, char *room[FLEET_PINS])
+void session_pins(struct connected_probe *m, struct strings *out, char *storage[FLEET_PINS])
 {
 	const struct fleet_wire *wire = &m->fleet->wire;
-	size_t n = wire->pins ? wire->pins(wire->arg, m->key, room) : 0;
+	size_t n = wire->pins ? wire->pins(wire->arg, m->key, storage) : 0;
 
-	if (!m->session[0] || n == 0 || (m->pins_told && strcmp(m->pins_told, room[n - 1]) == 0))
+	if (!m->session[0] || n == 0 || (m->pins_told && strcmp(m->pins_told, storage[n - 1]) == 0))
 		return;
-	mem_set(&m->pins_told, room[n - 1]);
-	*out = (struct strings){.item = room, .n = n};
+	mem_set(&m->pins_told, storage[n - 1]);
+	*out = (struct strings){.item = storage, .n = n};
 }
 
-static void locate(struct fleet *f, struct probe *probe, const char *host, const char *address)
+static void update_location(
+	struct fleet *f, struct probe *probe, const char *host, const char *address)
 {
 	if (registry_locate_probe(f->c->registry, probe, host, address))
 		verdicts_capable(f->c->verdicts, probe);
@@ -159,7 +163,7 @@ void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address)
 	struct probe *probe = registry_probe_by_key(f->c->registry, probe_key);
 
 	if (probe)
-		locate(f, probe, probe->host, address);
+		update_location(f, probe, probe->host, address);
 }
 
 void session_hello(struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes)
@@ -171,13 +175,13 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	struct connected_probe *m;
 
 	if (hello->version != LINK_VERSION) {
-		refuse(held, "version",
+		reject_hello(held, "version",
 			"this coordinator speaks version 1 of the link; upgrade the older side",
 			hello);
 		return;
 	}
 	if (!probe || !registry_token_fits(probe, hello->token)) {
-		refuse(held, "unauthorized",
+		reject_hello(held, "unauthorized",
 			"no probe of this name is registered with this token; 'quorate probe add NAME' registers one, "
 			"'quorate probe token NAME' issues a new token",
 			hello);
@@ -185,10 +189,10 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	}
 	m = fleet_member(f, probe->key);
 	if (!limits_admit(m, size_bytes)) {
-		refuse(held, "busy", limits_words, hello);
+		reject_hello(held, "busy", limits_words, hello);
 		return;
 	}
-	if (has_twins(f, m, probe, hello, held))
+	if (reject_shared_token(f, m, probe, hello, held))
 		return;
 	begin_session(m, hello);
 	m->pipe = link_pipe(held);
@@ -209,14 +213,10 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 		verdicts_capable(f->c->verdicts, probe);
 	}
 	/* Only the door knows the address of a probe. */
-	locate(f, probe, m->hello.host, m->links > 0 ? probe->source_address : NULL);
+	update_location(f, probe, m->hello.host, m->links > 0 ? probe->source_address : NULL);
 	verdicts_heard(f->c->verdicts, probe);
 }
 
-/*
- * Finds the member by its session, compared in constant time. NULL: the session is over or
- * invented.
- */
 struct connected_probe *session_member(struct fleet *f, const char *session)
 {
 	struct connected_probe *m;

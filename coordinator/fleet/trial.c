@@ -13,16 +13,19 @@
 
 /* The pause after a result, which satisfies a limit of one request a second. */
 #define PAUSE_MS 1100
-/* A check that has no result after this time no longer delays a repetition. */
-#define RESULT_MS 3000
+/*
+ * A check without a result delays a repetition for at most this time. A longer time would avoid
+ * more overlaps, but let a silent probe stall the trial.
+ */
+#define RESULT_WAIT_MS 3000
 /* A repeated check can still meet a scheduled one, so it is repeated once more. */
 #define REPEATS_MAX 2
 
 /* A probe that has no final result yet. */
-struct asked {
+struct pending_probe {
 	uint32_t key;
 	int throttled; /* how many of its checks got status 429 */
-	bool waits;    /* for its turn to repeat the check */
+	bool waits;    /* it waits for its turn to repeat the check */
 };
 
 struct trial {
@@ -31,41 +34,41 @@ struct trial {
 	char host[MONITOR_HOST_SIZE];
 	trial_fn result;
 	void *arg;
-	struct asked pending[TRIAL_PROBES_MAX];
+	struct pending_probe pending[TRIAL_PROBES_MAX];
 	int n;
-	struct timer turn; /* for the next repetition */
+	struct timer repeat_timer; /* for the next repetition */
 	struct trial *prev, *next;
 };
 
 /* ---- repetitions */
 
-/* The tests of a pipeline run side by side, and share the limit of their host. */
+/* Concurrent trials of one host, as in a CI pipeline, share the rate limit of that host. */
 static bool share_target(const struct trial *a, const struct trial *b)
 {
 	return text_same(a->host, b->host) && text_same(a->m->organization, b->m->organization);
 }
 
-static void delay_turns(const struct trial *t, int64_t ms)
+static void delay_repeats(const struct trial *t, int64_t ms)
 {
 	struct trial *other;
 
 	DL_FOREACH (t->fleet->trials, other)
 		if (share_target(t, other))
-			timer_set(&other->turn, ms);
+			timer_set(&other->repeat_timer, ms);
 }
 
-static void order(struct trial *t, struct asked *a)
+static void order_check(struct trial *t, struct pending_probe *a)
 {
 	struct connected_probe *m = fleet_member(t->fleet, a->key);
 
 	a->waits = false;
 	order_log_try(&m->orders, t->m);
 	fleet_wake(m);
-	delay_turns(t, RESULT_MS);
+	delay_repeats(t, RESULT_WAIT_MS);
 }
 
 /* Repeats one check of the oldest trial that has the same target. */
-static void turn_cb(void *arg)
+static void repeat_cb(void *arg)
 {
 	const struct trial *t = arg;
 	struct trial *other;
@@ -73,13 +76,17 @@ static void turn_cb(void *arg)
 	DL_FOREACH (t->fleet->trials, other)
 		for (int i = 0; i < other->n && share_target(t, other); i++)
 			if (other->pending[i].waits && trial_silent(other, i)) {
-				order(other, &other->pending[i]);
+				order_check(other, &other->pending[i]);
 				return;
 			}
 }
 
-/* A rejected request has changed nothing, but the steps before it may have. */
-static bool is_to_repeat(const struct trial *t, const struct asked *a, const struct result *r)
+/*
+ * Whether to repeat a check after status 429. Not if its earlier steps may have changed data on the
+ * target.
+ */
+static bool should_repeat(
+	const struct trial *t, const struct pending_probe *a, const struct result *r)
 {
 	return r->verdict == VERDICT_DOWN && refusal_of_status(r->status) == REFUSAL_RATE &&
 	       a->throttled < REPEATS_MAX && (t->m->steps.n == 0 || !monitor_changes_target(t->m));
@@ -97,7 +104,7 @@ static bool has_region(const struct trial *t, const char *region)
 	return false;
 }
 
-static bool can_try(const struct trial *t, const struct probe *p)
+static bool is_eligible(const struct trial *t, const struct probe *p)
 {
 	struct fleet_facts facts;
 
@@ -107,8 +114,8 @@ static bool can_try(const struct trial *t, const struct probe *p)
 	return facts.standing == STANDING_VOTING;
 }
 
-/* Whether there is room for another one, also for this organization: none may keep all others waiting. */
-static bool has_room(const struct fleet *f, const struct monitor *m)
+/* Whether another trial of M is within the limits, in total and for its organization. */
+static bool has_capacity(const struct fleet *f, const struct monitor *m)
 {
 	const struct trial *t;
 	int all = 0, own = 0;
@@ -125,19 +132,19 @@ struct trial *trial_start(struct fleet *f, struct monitor *m, trial_fn result, v
 	struct trial *t;
 	int port;
 
-	if (!has_room(f, m))
+	if (!has_capacity(f, m))
 		return NULL;
 	t = mem_alloc(sizeof(*t));
 	*t = (struct trial){.fleet = f, .m = m, .result = result, .arg = arg};
 	monitor_destination(m, t->host, &port);
-	timer_init(&t->turn, f->c->loop, turn_cb, t);
+	timer_init(&t->repeat_timer, f->c->loop, repeat_cb, t);
 	DL_APPEND(f->trials, t);
 	for (struct probe *p = NULL;
 		t->n < TRIAL_PROBES_MAX && (p = registry_next_probe(f->c->registry, p));)
-		if (can_try(t, p))
+		if (is_eligible(t, p))
 			t->pending[t->n++].key = p->key;
 	for (int i = 0; i < t->n; i++)
-		order(t, &t->pending[i]);
+		order_check(t, &t->pending[i]);
 	return t;
 }
 
@@ -156,7 +163,7 @@ bool trial_is_throttled(const struct trial *t, int i)
 	return t->pending[i].throttled > 0;
 }
 
-static void withdraw(struct trial *t, int i)
+static void withdraw_order(struct trial *t, int i)
 {
 	struct connected_probe *m = fleet_find(t->fleet, t->pending[i].key);
 
@@ -166,9 +173,9 @@ static void withdraw(struct trial *t, int i)
 	fleet_wake(m);
 }
 
-static void drop(struct trial *t, int i)
+static void remove_pending(struct trial *t, int i)
 {
-	withdraw(t, i);
+	withdraw_order(t, i);
 	memmove(&t->pending[i], &t->pending[i + 1], (size_t)(t->n - i - 1) * sizeof(t->pending[0]));
 	t->n--;
 }
@@ -176,8 +183,8 @@ static void drop(struct trial *t, int i)
 void trial_stop(struct trial *t)
 {
 	while (t->n > 0)
-		drop(t, t->n - 1);
-	timer_clear(&t->turn);
+		remove_pending(t, t->n - 1);
+	timer_clear(&t->repeat_timer);
 	DL_DELETE(t->fleet->trials, t);
 	free(t);
 }
@@ -192,17 +199,17 @@ bool trial_take(struct fleet *f, const struct probe *probe, const struct result 
 	if (!t)
 		return false;
 	for (int i = 0; i < t->n; i++) {
-		struct asked *a = &t->pending[i];
+		struct pending_probe *a = &t->pending[i];
 		if (a->key != probe->key || a->waits)
 			continue;
-		delay_turns(t, PAUSE_MS);
-		if (is_to_repeat(t, a, r)) {
+		delay_repeats(t, PAUSE_MS);
+		if (should_repeat(t, a, r)) {
 			a->throttled++;
 			a->waits = true;
-			withdraw(t, i);
+			withdraw_order(t, i);
 			break;
 		}
-		drop(t, i);
+		remove_pending(t, i);
 		t->result(t->arg, probe, r, t->n); /* may stop T */
 		break;
 	}
