@@ -2,12 +2,15 @@
 #include "coordinator/core/planner/episode.h"
 
 #include "coordinator/core/planner/waking.h"
+#include "quorate/minmax.h"
 
 bool episode_applies(const struct planner_alert *alert)
 {
-	return ((alert->outage.is_failing || alert->outage.is_partial) &&
-		       outage_is_carried_by(&alert->outage, alert->kind, alert->severity)) ||
-	       (waking_is_measured(alert) && alert->severity == SEVERITY_CRITICAL);
+	bool fails = alert->outage.is_failing || alert->outage.is_partial;
+
+	if (fails && outage_is_carried_by(&alert->outage, alert->kind, alert->severity))
+		return true;
+	return waking_is_measured(alert) && alert->severity == SEVERITY_CRITICAL;
 }
 
 struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms)
@@ -43,15 +46,22 @@ bool episode_may_outlast(const struct episode *e, const struct outage *o)
 	return e->is_open && (e->calm_ms > 0 || o->flapping || o->suspected_at_ms != 0);
 }
 
+/* Whether O became total after a success, and after the last page and acknowledgement of E. */
+static bool is_new_total_outage(const struct episode *e, const struct outage *o, int64_t ahead_ms)
+{
+	bool had_worked = e->resumed_wall_ms != 0 || o->follows_success;
+
+	return o->clock.total_at_ms != 0 && had_worked &&
+	       o->clock.total_at_ms + ahead_ms > e->known_wall_ms;
+}
+
 int64_t episode_worse_wall_ms(const struct episode *e, const struct outage *o, int64_t ahead_ms)
 {
 	bool has_resumed = e->resumed_wall_ms != 0;
 	int64_t wall_ms =
 		has_resumed && !o->is_partial ? e->resumed_wall_ms + EPISODE_STEADY_MS : INT64_MAX;
 
-	if (!e->was_total && o->clock.total_at_ms != 0 && (has_resumed || o->follows_success) &&
-		o->clock.total_at_ms + ahead_ms > e->known_wall_ms &&
-		o->total_due_at_ms + ahead_ms < wall_ms)
-		wall_ms = o->total_due_at_ms + ahead_ms;
+	if (!e->was_total && is_new_total_outage(e, o, ahead_ms))
+		wall_ms = min_i64(wall_ms, o->total_due_at_ms + ahead_ms);
 	return e->is_open ? wall_ms : INT64_MAX;
 }

@@ -101,7 +101,8 @@ void planner_follow_episode(struct planner_pass *r)
 		next_at(r, e->works_wall_ms + e->calm_ms);
 	r->worse_since_wall_ms = worse_outage_since(r, e);
 	r->result.unbroken = r->worse_since_wall_ms != 0;
-	e->was_total |= r->result.unbroken && r->alert->outage.clock.total_at_ms != 0;
+	if (r->result.unbroken && r->alert->outage.clock.total_at_ms != 0)
+		e->was_total = true;
 	/* Recipients now know the outage as partial, so a total one may page again. */
 	if (outage_is_partial_in(r->alert->kind) &&
 		outage_supports(&r->alert->outage, r->alert->kind))
@@ -118,9 +119,12 @@ bool planner_episode_spares(const struct planner_pass *r, const struct planner_t
 		r->marks[channel - r->routing->targets].recipient;
 	const struct outage *o = &r->alert->outage;
 
-	return r->history->episode.is_open && r->history->episode.resumed_wall_ms != 0 &&
-	       outage_is_carried_by(o, r->alert->kind, r->alert->severity) && !o->has_lasted &&
-	       !o->is_partial && (!recipient || recipient->unwoken);
+	if (!r->history->episode.is_open || r->history->episode.resumed_wall_ms == 0)
+		return false;
+	if (recipient && !recipient->unwoken)
+		return false;
+	return outage_is_carried_by(o, r->alert->kind, r->alert->severity) && !o->has_lasted &&
+	       !o->is_partial;
 }
 
 bool planner_episode_withholds(
@@ -128,9 +132,11 @@ bool planner_episode_withholds(
 {
 	const struct episode *e = &r->history->episode;
 
-	return e->is_open && planner_is_woken(recipient) && !recipient->wakes &&
-	       !r->alert->by_person &&
-	       (e->works_wall_ms != 0 || recipient->target->reach == REACH_WAKES);
+	if (!e->is_open || !planner_is_woken(recipient))
+		return false;
+	if (recipient->wakes || r->alert->by_person)
+		return false;
+	return e->works_wall_ms != 0 || recipient->target->reach == REACH_WAKES;
 }
 
 void planner_end_episode(struct planner_pass *r)

@@ -136,8 +136,11 @@ static inline int64_t clocks_now_wall_ms(const struct planner_pass *r)
 static inline bool reaches_provider(
 	const struct planner_route *route, const struct planner_target *channel)
 {
-	return channel->reach != REACH_PROGRAM &&
-	       (channel->unrouted || (channel->foreign && !(route && route->shared_ack)));
+	bool shares_ack = route && route->shared_ack;
+
+	if (channel->reach == REACH_PROGRAM)
+		return false;
+	return channel->unrouted || (channel->foreign && !shares_ack);
 }
 
 /* ---- planner_recipients.c */

@@ -46,6 +46,23 @@ static bool is_woken_again(const struct planner_pass *r, const struct planner_re
 	       (r->worse_since_wall_ms == 0 || recipient->wakes_wall_ms <= r->worse_since_wall_ms);
 }
 
+/* Updates a stored RECIPIENT from its current channel, and decides whether it needs a new page. */
+static void refresh_recipient(const struct planner_pass *r, struct planner_recipient *recipient)
+{
+	const struct planner_route *route =
+		recipient->foreign ? planner_find_route(r->routing, recipient->route) : NULL;
+
+	if (recipient->address == 0)
+		recipient->address = recipient->target->address;
+	recipient->is_providers = reaches_provider(route, recipient->target);
+	if (is_woken_again(r, recipient) && (recipient->is_providers || !r->only_provider))
+		recipient->unwoken = true;
+	if (recipient->target->reach < REACH_BOTH)
+		recipient->unwoken = false;
+	if (recipient->unwoken) /* this run plans the page again */
+		recipient->wakes_wall_ms = 0;
+}
+
 void planner_recall_recipients(struct planner_pass *r)
 {
 	struct planner_history *h = r->history;
@@ -69,22 +86,14 @@ void planner_recall_recipients(struct planner_pass *r)
 				&r->marks[recipient.target - r->routing->targets];
 			if (r->may_notify && has_new_address(&recipient))
 				continue;
-			if (recipient.address == 0)
-				recipient.address = recipient.target->address;
-			recipient.is_providers = reaches_provider(
-				recipient.foreign ? planner_find_route(r->routing, recipient.route)
-						  : NULL,
-				recipient.target);
-			recipient.unwoken |= is_woken_again(r, &recipient) &&
-					     (recipient.is_providers || !r->only_provider);
-			recipient.unwoken &= recipient.target->reach >= REACH_BOTH;
-			r->has_only_joined |= recipient.joined;
-			has_woken |= recipient.target->reach >= REACH_BOTH && !recipient.unwoken &&
-				     !recipient.joined;
-			if (recipient.unwoken) /* this run plans the page again */
-				recipient.wakes_wall_ms = 0;
+			refresh_recipient(r, &recipient);
+			if (recipient.joined)
+				r->has_only_joined = true;
+			else if (recipient.target->reach >= REACH_BOTH && !recipient.unwoken)
+				has_woken = true;
 			if (mark->recipient) { /* two recipients now name the same channel */
-				mark->recipient->recoveries |= recipient.recoveries;
+				if (recipient.recoveries)
+					mark->recipient->recoveries = true;
 				continue;
 			}
 			mark->recipient = &h->recipients[kept];
@@ -93,7 +102,8 @@ void planner_recall_recipients(struct planner_pass *r)
 		h->recipients[kept++] = recipient;
 	}
 	h->n_recipients = kept;
-	r->has_only_joined &= !has_woken;
+	if (has_woken)
+		r->has_only_joined = false;
 }
 
 /* A channel that several steps name gets its opening from the earliest one. */
@@ -133,8 +143,9 @@ static bool awaits_recheck(struct planner_pass *r, const struct planner_target *
 		wall_ms = visit->shift->from_wall_ms;
 	if (r->history->resumed_wall_ms > wall_ms)
 		wall_ms = r->history->resumed_wall_ms;
-	if (wall_ms > r->now_wall_ms || !r->result.active || (recipient && !recipient->unwoken) ||
-		!waking_awaits_recheck(r->alert, wall_ms))
+	if (!r->result.active || (recipient && !recipient->unwoken))
+		return false;
+	if (wall_ms > r->now_wall_ms || !waking_awaits_recheck(r->alert, wall_ms))
 		return false;
 	if (r->result.recheck_wall_ms == 0 || wall_ms < r->result.recheck_wall_ms)
 		r->result.recheck_wall_ms = wall_ms;
@@ -152,10 +163,12 @@ static int64_t resumed_wait_end(const struct planner_pass *r, const struct wakin
 		r->marks[path->channel - r->routing->targets].recipient;
 	const struct planner_wake *wake = waking_option(r->alert, r->routing, path->route);
 
-	if (!wake->is_set ||
-		!(outage_displaces(&r->alert->outage, r->alert->kind) ||
-			waking_follows_outages(r->alert, path)) ||
-		r->history->resumed_wall_ms == 0 || (recipient && !recipient->unwoken))
+	if (!wake->is_set || r->history->resumed_wall_ms == 0)
+		return 0;
+	if (recipient && !recipient->unwoken)
+		return 0;
+	if (!outage_displaces(&r->alert->outage, r->alert->kind) &&
+		!waking_follows_outages(r->alert, path))
 		return 0;
 	return r->history->resumed_wall_ms + wake->after_ms;
 }
@@ -193,10 +206,10 @@ static struct step_visit schedule_page(
 			? waking_wall_ms(r->alert, &path)
 			: WAKING_NEVER;
 
-	r->withholds_waking |= channel->reach >= REACH_BOTH &&
-			       (earliest_wall_ms == WAKING_NEVER ||
-				       (r->alert->outage.clock.failing_at_ms != 0 &&
-					       r->alert->outage.clock.certain_at_ms == 0));
+	bool is_disputed = r->alert->outage.clock.failing_at_ms != 0 &&
+			   r->alert->outage.clock.certain_at_ms == 0;
+	if (channel->reach >= REACH_BOTH && (earliest_wall_ms == WAKING_NEVER || is_disputed))
+		r->withholds_waking = true;
 	if (!has_woken && earliest_wall_ms < resumed_wait_end(r, &path))
 		earliest_wall_ms = resumed_wait_end(r, &path);
 	if (earliest_wall_ms != WAKING_NEVER && joins_other_page(r, channel, &visit)) {
@@ -236,7 +249,8 @@ static void plan_reminder(
 	bool awaits_end = e->is_open && e->works_wall_ms != 0 && planner_is_woken(recipient);
 	bool is_reminder_due = r->result.reminded && !awaits_end;
 
-	r->result.stepped |= visit->repeats;
+	if (visit->repeats)
+		r->result.stepped = true;
 	if (visit->repeats || (is_reminder_due && (!visit->route || visit->route->reminders)))
 		recipient->due = MESSAGE_REMINDER;
 }
@@ -256,17 +270,20 @@ static void plan_page(
 			recipient->due = MESSAGE_WAKING;
 		else
 			plan_reminder(r, recipient, visit);
-		r->result.stepped |= recipient->due == MESSAGE_WAKING && !r->has_update;
+		if (recipient->due == MESSAGE_WAKING && !r->has_update)
+			r->result.stepped = true;
 	}
 	recipient->wakes = recipient->due != MESSAGE_NONE;
+	if (!recipient->wakes)
+		return;
 	const struct planner_wake *option = waking_option(r->alert, r->routing, visit->route);
-	recipient->invites |= recipient->wakes && option->is_set;
-	if (recipient->wakes && option->is_set && !r->history->episode.is_open &&
-		episode_applies(r->alert))
+	if (option->is_set)
+		recipient->invites = true;
+	if (option->is_set && !r->history->episode.is_open && episode_applies(r->alert))
 		r->history->episode = episode_begin(r->alert, option->after_ms, r->now_wall_ms);
-	if (recipient->wakes && recipient->unwoken)
+	if (recipient->unwoken)
 		recipient->joined = visit->joins;
-	recipient->unwoken &= !recipient->wakes;
+	recipient->unwoken = false;
 }
 
 static void add_to_summary(const struct planner_pass *r, const struct planner_recipient *recipient,
@@ -281,8 +298,10 @@ static void add_to_summary(const struct planner_pass *r, const struct planner_re
 
 	if (audience->at_wall_ms == 0 || visit->at_wall_ms < audience->at_wall_ms)
 		audience->at_wall_ms = visit->at_wall_ms;
-	audience->has_responder |= !is_escalating && !recipient->unreachable;
-	visit->summary->has_escalating_person |= is_escalating;
+	if (is_escalating)
+		visit->summary->has_escalating_person = true;
+	else if (!recipient->unreachable)
+		audience->has_responder = true;
 }
 
 static struct planner_recipient *find_or_add_recipient(
@@ -305,22 +324,36 @@ static struct planner_recipient *find_or_add_recipient(
 	if (!mark->named)
 		recipient->reminders = recipient->customer_links = false;
 	mark->named = true;
-	recipient->is_providers |= reaches_provider(route, channel);
-	recipient->recoveries |= !route || route->recoveries;
-	recipient->reminders |= !route || route->reminders;
-	recipient->customer_links |= route && route->customer_links;
+	if (reaches_provider(route, channel))
+		recipient->is_providers = true;
+	if (!route || route->recoveries)
+		recipient->recoveries = true;
+	if (!route || route->reminders)
+		recipient->reminders = true;
+	if (route && route->customer_links)
+		recipient->customer_links = true;
 	return recipient;
+}
+
+/* Whether CHANNEL accepts the alert from ROUTE, which is NULL for an unrouted channel. */
+static bool channel_accepts(const struct planner_pass *r, const struct planner_target *channel,
+	const struct planner_route *route)
+{
+	bool is_program = channel->reach == REACH_PROGRAM;
+	unsigned kinds = is_program ? r->kinds : r->people_kinds;
+	unsigned ignored =
+		channel->ignored_kinds | (channel->optional_kinds & ~(route ? route->kinds : 0));
+
+	if (route && (is_program ? r->skips_programs : r->skips_people))
+		return false;
+	return (kinds & ~ignored) != 0;
 }
 
 static void visit_channel(struct planner_pass *r, size_t index, const struct step_visit *visit)
 {
 	const struct planner_target *channel = &r->routing->targets[index];
-	bool is_program = channel->reach == REACH_PROGRAM;
-	unsigned ignored = channel->ignored_kinds |
-			   (channel->optional_kinds & ~(visit->route ? visit->route->kinds : 0));
 
-	if (((is_program ? r->kinds : r->people_kinds) & ~ignored) == 0 ||
-		(visit->route && (is_program ? r->skips_programs : r->skips_people)))
+	if (!channel_accepts(r, channel, visit->route))
 		return;
 	if (is_redundant_for(r, channel)) {
 		r->has_substitute = true;
@@ -349,17 +382,20 @@ static void visit_channel(struct planner_pass *r, size_t index, const struct ste
 	}
 	struct planner_recipient *recipient = find_or_add_recipient(r, index, visit->route);
 	const struct step_visit *effective = can_wake ? &page : visit;
-	r->marks[index].can_wake |= can_wake;
-	recipient->on_duty |= effective->due;
-	recipient->relieved &= !r->needs_action || effective->at_wall_ms > clocks_now_wall_ms(r) ||
-			       (channel->reach >= REACH_BOTH && !can_wake);
-	r->informs[channel->foreign] |=
-		!recipient->unreachable &&
-		(channel->reach == REACH_INFORMS || channel->reach == REACH_BOTH);
+	bool is_page_withheld = channel->reach >= REACH_BOTH && !can_wake;
+	bool can_inform = channel->reach == REACH_INFORMS || channel->reach == REACH_BOTH;
+	if (can_wake)
+		r->marks[index].can_wake = true;
+	if (effective->due)
+		recipient->on_duty = true;
+	if (r->needs_action && effective->at_wall_ms <= clocks_now_wall_ms(r) && !is_page_withheld)
+		recipient->relieved = false;
+	if (can_inform && !recipient->unreachable)
+		r->informs[channel->foreign] = true;
 	add_to_summary(r, recipient, effective, can_wake);
-	if (can_wake &&
-		(recipient->wakes_wall_ms == 0 || page.at_wall_ms < recipient->wakes_wall_ms) &&
-		recipient->unwoken)
+	bool is_earliest_page =
+		recipient->wakes_wall_ms == 0 || page.at_wall_ms < recipient->wakes_wall_ms;
+	if (can_wake && is_earliest_page && recipient->unwoken)
 		recipient->wakes_wall_ms = page.due ? r->now_wall_ms : page.at_wall_ms;
 	if (!recipient->notified)
 		plan_opening(
@@ -401,6 +437,16 @@ void planner_follow_lead(struct planner_pass *r, size_t index, const struct step
 			planner_follow_lead(r, target->members.item[i], visit);
 }
 
+static bool is_notified_without_route(
+	const struct planner_pass *r, const struct planner_target *target)
+{
+	if (target->type != TARGET_CHANNEL || target->foreign)
+		return false;
+	if (!target->unrouted && (r->has_own_routes || r->alert->is_silent[0]))
+		return false;
+	return !r->only_provider || reaches_provider(NULL, target);
+}
+
 void planner_reach_unrouted(struct planner_pass *r)
 {
 	for (size_t i = 0; i < r->routing->n_targets; i++) {
@@ -409,9 +455,7 @@ void planner_reach_unrouted(struct planner_pass *r)
 		struct step_visit visit = {.at_wall_ms = clocks_now_wall_ms(r),
 			.due = r->may_notify,
 			.summary = &summary};
-		if (target->type != TARGET_CHANNEL || target->foreign ||
-			(!target->unrouted && (r->has_own_routes || r->alert->is_silent[0])) ||
-			(r->only_provider && !reaches_provider(NULL, target)))
+		if (!is_notified_without_route(r, target))
 			continue;
 		if (target->waits && r->history->quiet_wall_ms > visit.at_wall_ms) {
 			visit.at_wall_ms = r->history->quiet_wall_ms;
@@ -420,8 +464,9 @@ void planner_reach_unrouted(struct planner_pass *r)
 				next_at(r, r->history->quiet_wall_ms);
 		}
 		visit_channel(r, i, &visit);
-		r->awaits_first_step |= summary.woken.at_wall_ms > r->now_wall_ms;
-		r->result.wakes_somebody |=
-			summary.woken.has_responder && summary.woken.at_wall_ms <= r->now_wall_ms;
+		if (summary.woken.at_wall_ms > r->now_wall_ms)
+			r->awaits_first_step = true;
+		else if (summary.woken.has_responder)
+			r->result.wakes_somebody = true;
 	}
 }

@@ -5,6 +5,8 @@
  */
 #include "coordinator/core/planner/planner_pass.h"
 
+#include "quorate/minmax.h"
+
 #include <string.h>
 
 /* ---- which routes match */
@@ -84,9 +86,10 @@ static bool has_woken_unrecorded(const struct planner_history *h, const struct p
 {
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		const struct planner_recipient *recipient = &h->recipients[i];
-		if (recipient->target && recipient->target->reach >= REACH_BOTH &&
-			!recipient->unwoken && recipient->wakes_wall_ms == 0 && recipient->route &&
-			strcmp(recipient->route, route->name) == 0)
+		if (!recipient->target || recipient->target->reach < REACH_BOTH)
+			continue;
+		bool is_unrecorded = !recipient->unwoken && recipient->wakes_wall_ms == 0;
+		if (is_unrecorded && recipient->route && strcmp(recipient->route, route->name) == 0)
 			return true;
 	}
 	return false;
@@ -137,14 +140,17 @@ static void record_step(
 
 	if (wakes && !p->can_wake && !visit->clock->has_woken)
 		p->late_ms = s->woken.at_wall_ms - visit->at_wall_ms;
-	p->can_wake |= wakes;
+	if (wakes)
+		p->can_wake = true;
 	if (audience->at_wall_ms == 0)
 		return;
 	if (audience->at_wall_ms <= r->now_wall_ms) {
-		p->is_passed_on |= s->has_escalating_person;
+		if (s->has_escalating_person)
+			p->is_passed_on = true;
 		if (wakes || !p->current_wakes)
 			p->lacks_responder = !audience->has_responder;
-		p->current_wakes |= wakes;
+		if (wakes)
+			p->current_wakes = true;
 	} else if (s->woken.has_responder && p->next_woken_wall_ms == 0) {
 		p->next_woken_wall_ms = visit->at_wall_ms + visit->late_ms;
 	} else if (s->informed.has_responder && p->next_informed_wall_ms == 0) {
@@ -194,8 +200,8 @@ static struct route_progress visit_steps(struct planner_pass *r, const struct pl
 		r->visit++;
 		for (size_t k = 0; k < step->to.n; k++)
 			planner_follow_lead(r, step->to.item[k], &visit);
-		r->awaits_first_step |=
-			i == 0 && (!visit.due || summary.woken.at_wall_ms > r->now_wall_ms);
+		if (i == 0 && (!visit.due || summary.woken.at_wall_ms > r->now_wall_ms))
+			r->awaits_first_step = true;
 		record_step(r, &p, &visit);
 	}
 	return p;
@@ -216,9 +222,11 @@ static int64_t visit_subsets(
 		undelayed = visit_steps(r, route, clock, TO_UNDELAYED, 0);
 	struct route_progress p = visit_steps(
 		r, route, clock, is_split ? TO_DELAYED : TO_ALL, is_split ? late_ms : 0);
-	clock->done_ms = undelayed.done_ms > p.done_ms ? undelayed.done_ms : p.done_ms;
-	r->result.wakes_somebody |= p.current_wakes && !p.lacks_responder;
-	clock->can_wake |= undelayed.can_wake || p.can_wake;
+	clock->done_ms = max_i64(undelayed.done_ms, p.done_ms);
+	if (p.current_wakes && !p.lacks_responder)
+		r->result.wakes_somebody = true;
+	if (undelayed.can_wake || p.can_wake)
+		clock->can_wake = true;
 	/* This also applies without wake_after, which may be set while the alert is open. */
 	if (!clock->has_woken && (undelayed.has_woken || p.has_woken)) {
 		clock->has_woken = true;
@@ -229,7 +237,8 @@ static int64_t visit_subsets(
 	if (!(p.is_passed_on || p.lacks_responder) || !r->needs_action ||
 		next_wall_ms <= r->now_wall_ms)
 		return 0;
-	r->result.passed_on |= p.is_passed_on;
+	if (p.is_passed_on)
+		r->result.passed_on = true;
 	return next_wall_ms - r->now_wall_ms;
 }
 
@@ -241,7 +250,8 @@ static void pause_or_resume(const struct planner_pass *r, struct planner_clock *
 	if (!pauses && clock->is_paused)
 		clock->zero_wall_ms = clocks_now_wall_ms(r) - clock->paused_ms;
 	clock->is_paused = pauses;
-	clock->can_wake |= pauses && clock->has_woken;
+	if (pauses && clock->has_woken)
+		clock->can_wake = true;
 }
 
 static void visit_route(
@@ -280,9 +290,10 @@ static void visit_routes(struct planner_pass *r)
 			continue;
 		r->skips_programs = !selects_alert(r, &routes[i], r->kinds);
 		r->skips_people = false;
-		for_programs[routes[i].foreign] |= !r->skips_programs;
-		for_people[routes[i].foreign] |=
-			r->carries_outage ? selects_outage(r, &routes[i]) : !r->skips_programs;
+		if (!r->skips_programs)
+			for_programs[routes[i].foreign] = true;
+		if (r->carries_outage ? selects_outage(r, &routes[i]) : !r->skips_programs)
+			for_people[routes[i].foreign] = true;
 		visit_route(r, &routes[i], find_or_start_clock(r, &routes[i], n++));
 	}
 	for (size_t i = 0; i < r->routing->n_routes; i++) {
@@ -303,7 +314,8 @@ void planner_reach_all(struct planner_pass *r)
 	struct planner_history *h = r->history;
 
 	for (size_t i = 0; i < r->routing->n_routes; i++)
-		r->has_own_routes |= !r->routing->routes[i].foreign;
+		if (!r->routing->routes[i].foreign)
+			r->has_own_routes = true;
 	for (size_t i = 0; i < h->n_clocks; i++)
 		h->clocks[i].can_wake = false;
 	if (r->alert->passed_on_by)

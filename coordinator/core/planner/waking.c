@@ -22,7 +22,7 @@ int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_
 		delay_ms = REGIONAL_FAULT_DELAY_MS;
 	if (elapsed_ms > 0)
 		delay_ms -= elapsed_ms;
-	return delay_ms > 0 ? delay_ms : 0;
+	return max_i64(delay_ms, 0);
 }
 
 unsigned waking_severities(const struct planner_alert *alert)
@@ -68,9 +68,12 @@ bool waking_follows_outages(const struct planner_alert *alert, const struct waki
 static bool is_explicitly_selected(
 	const struct planner_alert *alert, enum severity severity, const struct waking_way *path)
 {
-	return is_kind_selected(alert, path) ||
-	       (path->route && path->route->severities & 1U << severity) ||
-	       (path->route && waking_selects_old_code(alert, path->route));
+	if (is_kind_selected(alert, path))
+		return true;
+	if (!path->route)
+		return false;
+	return path->route->severities & 1U << severity ||
+	       waking_selects_old_code(alert, path->route);
 }
 
 /* Whether the outage clock determines when ALERT pages. */
@@ -119,10 +122,9 @@ static int64_t page_due_wall_ms(
 		/*
 		 * The route may have woken for a regional alert, or in a version without episodes.
 		 */
-		return path->has_woken && alert->kind == o->view &&
-				       began_wall_ms + after_ms < wall_ms
-			       ? began_wall_ms + after_ms
-			       : wall_ms;
+		if (path->has_woken && alert->kind == o->view)
+			return min_i64(began_wall_ms + after_ms, wall_ms);
+		return wall_ms;
 	}
 	/* An SLO alert stays open for minutes after a brief outage, which must not page. */
 	if (waking_outlasts_causes(alert) && waking_follows_outages(alert, path))
@@ -167,8 +169,9 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 	const struct planner_wake *option = waking_option(alert, path->routing, path->route);
 
 	/* A channel without a name stands for any, and is not among the targets. */
-	if (!alert->failed_wall_ms || !path->channel->name || !option->is_set ||
-		(path->route && !path->has_woken && !path->has_joined))
+	if (!alert->failed_wall_ms || !path->channel->name || !option->is_set)
+		return 0;
+	if (path->route && !path->has_woken && !path->has_joined)
 		return 0;
 	int64_t failed_wall_ms = alert->failed_wall_ms[path->channel - path->routing->targets];
 	return failed_wall_ms != 0 ? failed_wall_ms + max_i64(option->after_ms, RECONNECT_WAIT_MS)
