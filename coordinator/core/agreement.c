@@ -176,11 +176,10 @@ static bool sees_seat_value(const struct comparison *cmp, int i)
 
 static bool is_contradicted(const struct comparison *cmp, int i)
 {
-	bool found = cmp->a->voter[i].mixed;
-
 	for (int k = 0; k < cmp->a->n_voters; k++)
-		found |= sees_seat_value(cmp, k) && !same_value(cmp->a, i, k);
-	return found;
+		if (sees_seat_value(cmp, k) && !same_value(cmp->a, i, k))
+			return true;
+	return cmp->a->voter[i].mixed;
 }
 
 static bool is_quarantined(const struct watch_voter *v)
@@ -217,16 +216,17 @@ static bool has_stayed_apart(const struct comparison *cmp, int i)
 static bool proves_difference(const struct comparison *cmp, int i)
 {
 	const struct agreement_voter *v = &cmp->a->voter[i];
-	bool proved = v->mixed;
+	int agreed = cmp->view->agreed;
 
 	if (!has_stayed_apart(cmp, i))
 		return false;
-	for (int k = 0; k < cmp->a->n_voters; k++)
-		proved |= !same_value(cmp->a, i, k) &&
-			  has_checked_after(cmp, k, v->apart_since_ms) &&
-			  (cmp->view->agreed >= 0 ? same_value(cmp->a, k, cmp->view->agreed)
-						  : has_stayed_apart(cmp, k));
-	return proved;
+	for (int k = 0; k < cmp->a->n_voters; k++) {
+		if (same_value(cmp->a, i, k) || !has_checked_after(cmp, k, v->apart_since_ms))
+			continue;
+		if (agreed >= 0 ? same_value(cmp->a, k, agreed) : has_stayed_apart(cmp, k))
+			return true;
+	}
+	return v->mixed;
 }
 
 bool agreement_is_awaited(const struct agreement *a, const struct watch *w,
@@ -274,10 +274,12 @@ static bool is_transient(const struct comparison *cmp)
 {
 	for (int i = 0; i < cmp->a->n_voters; i++) {
 		const struct agreement_voter *v = &cmp->a->voter[i];
-		if (cmp->view->counts[i] && same_value(cmp->a, i, cmp->view->agreed) &&
-			(v->returned || seen_hash_equal(&v->value, &cmp->a->accepted)) &&
-			(v->repeats < STEADY_REPEATS ||
-				agreement_alternates(v, cmp->w, cmp->now_ms)))
+		if (!cmp->view->counts[i] || !same_value(cmp->a, i, cmp->view->agreed))
+			continue;
+		bool is_earlier_value =
+			v->returned || seen_hash_equal(&v->value, &cmp->a->accepted);
+		if (is_earlier_value && (v->repeats < STEADY_REPEATS ||
+						agreement_alternates(v, cmp->w, cmp->now_ms)))
 			return true;
 	}
 	return false;
@@ -294,10 +296,11 @@ static bool announced_alternates(const struct comparison *cmp)
 {
 	for (int i = 0; i < cmp->a->n_voters; i++) {
 		const struct agreement_voter *v = &cmp->a->voter[i];
-		if (cmp->view->counts[i] && v->returned &&
-			agreement_alternates(v, cmp->w, cmp->now_ms) &&
-			(has_moved(v, &cmp->a->accepted, &cmp->a->announced) ||
-				has_moved(v, &cmp->a->announced, &cmp->a->accepted)))
+		if (!cmp->view->counts[i] || !v->returned ||
+			!agreement_alternates(v, cmp->w, cmp->now_ms))
+			continue;
+		if (has_moved(v, &cmp->a->accepted, &cmp->a->announced) ||
+			has_moved(v, &cmp->a->announced, &cmp->a->accepted))
 			return true;
 	}
 	return false;

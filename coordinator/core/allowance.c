@@ -3,6 +3,8 @@
  * byte costs less than 1 ms. */
 #include "coordinator/core/allowance.h"
 
+#include "quorate/minmax.h"
+
 #include <stddef.h>
 
 #define NS_PER_MS INT64_C(1000000)
@@ -17,7 +19,7 @@ int64_t allowance_wait_ms(const struct allowance *a, int64_t now_ms)
 
 static void throttle_until(struct allowance *a, int64_t until_ms, int64_t now_ms)
 {
-	int64_t from_ms = a->held_until_ms > now_ms ? a->held_until_ms : now_ms;
+	int64_t from_ms = max_i64(a->held_until_ms, now_ms);
 
 	if (until_ms <= from_ms)
 		return;

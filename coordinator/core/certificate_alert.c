@@ -11,6 +11,8 @@
  */
 #include "coordinator/core/watch_internal.h"
 
+#include "quorate/minmax.h"
+
 /* The gap between the checks of a verification. A longer one would delay the recovery. */
 #define RENEWAL_GAP_MAX_MS 1000
 
@@ -108,7 +110,8 @@ static bool is_expired(const struct evaluation *s, uint64_t hits)
 static void restore_confirmation(const struct watch *w, struct sightings *all)
 {
 	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++)
-		c->confirmed |= c->fingerprint != 0 && c->fingerprint == w->confirmed_certificate;
+		if (c->fingerprint != 0 && c->fingerprint == w->confirmed_certificate)
+			c->confirmed = true;
 }
 
 /* ---- the verification of a renewal */
@@ -118,7 +121,7 @@ int64_t watch_renewal_gap_ms(const struct watch_rule *rule)
 	int seats = rule->quorum.seats > 0 ? rule->quorum.seats : 1;
 	int64_t ms = rule->interval_ms / seats / RENEWAL_ROUNDS;
 
-	return ms < RENEWAL_GAP_MAX_MS ? ms : RENEWAL_GAP_MAX_MS;
+	return min_i64(ms, RENEWAL_GAP_MAX_MS);
 }
 
 void watch_deny_verification(struct watch *w)
@@ -146,8 +149,9 @@ static bool verify_renewal(struct watch *w, int lead, int n_votes, int64_t now_m
 		return false;
 	if (now_ms < notes->verify_until_ms)
 		return true;
-	if (c->misses == 0 || c->last_at_ms < notes->verify_from_ms || !may_verify(w) ||
-		(lead >= 0 && (lead != notes->lead || c->partial)))
+	if (c->misses == 0 || c->last_at_ms < notes->verify_from_ms || !may_verify(w))
+		return false;
+	if (lead >= 0 && (lead != notes->lead || c->partial))
 		return false;
 	notes->to_verify = true;
 	notes->verify_from_ms = now_ms;
@@ -174,9 +178,12 @@ void certificate_alert_judge(
 	if (verifies && lead < 0)
 		lead = notes->lead;
 	notes->has_lead = lead >= 0;
-	notes->is_missed &= open && !by_quorum; /* too few seats may be left to close the alert */
+	/* An open alert keeps `is_missed`, since too few seats may be left to close it. */
+	if (!open || by_quorum)
+		notes->is_missed = false;
 	notes->is_expired = false;
-	notes->is_unconfirmed &= !by_quorum;
+	if (by_quorum)
+		notes->is_unconfirmed = false;
 	if (lead < 0) {
 		request_checks(notes, 0);
 		return;

@@ -2,6 +2,7 @@
 #include "coordinator/core/confirm_pace.h"
 
 #include "coordinator/core/watch_internal.h"
+#include "quorate/minmax.h"
 
 /*
  * The gap between staggered checks. The minimum suits a limit of one request a second, and the
@@ -28,7 +29,7 @@ int64_t confirm_pace_stagger_ms(const struct watch *w)
 
 	if (w->pace == PACE_TOGETHER)
 		return 0;
-	return ms < STAGGER_MIN_MS ? STAGGER_MIN_MS : ms < STAGGER_MAX_MS ? ms : STAGGER_MAX_MS;
+	return max_i64(STAGGER_MIN_MS, min_i64(ms, STAGGER_MAX_MS));
 }
 
 bool confirm_pace_allows_bursts(const struct watch *w)
@@ -104,8 +105,9 @@ static bool scheduled_contradict(
 	bool any = false;
 
 	for (int i = 0; i < w->n_voters; i++)
-		any |= w->voter[i].regular_verdict != VERDICT_NONE &&
-		       (w->voter[i].regular_verdict == VERDICT_DOWN) != w->down;
+		if (w->voter[i].regular_verdict != VERDICT_NONE &&
+			(w->voter[i].regular_verdict == VERDICT_DOWN) != w->down)
+			any = true;
 	if (!any)
 		return false;
 	for (int i = 0; i < w->n_voters; i++) {
@@ -150,10 +152,11 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 	}
 	if (w->steady_since_ms == 0)
 		w->steady_since_ms = s->now_ms;
+	if (s->now_ms < override_at(w) || w->burst.goal != BURST_NONE)
+		return false;
 	/* Votes stay fresh for longer than a short interval, so they have to be renewed. The newest
 	 * votes have to agree too, because they are the evidence of the alert. */
-	if (s->now_ms < override_at(w) || w->burst.goal != BURST_NONE ||
-		s->decision == DECISION_UNDETERMINED || (s->decision == DECISION_DOWN) == w->down ||
+	if (s->decision == DECISION_UNDETERMINED || (s->decision == DECISION_DOWN) == w->down ||
 		!scheduled_contradict(w, w->steady_since_ms, s->now_ms, &tally))
 		return false;
 	/* In a partial outage, bursts fail to confirm a recovery at any pace. */

@@ -119,8 +119,9 @@ static bool burst_is_disputed(const struct watch *w, int64_t now_ms, struct disp
 	watch_ballots(w, w->burst.first_round + last, ballots);
 	for (int i = 0; i < w->n_voters; i++) {
 		struct ballot *b = &ballots[i];
-		seats->awaited[b->seat] |= !b->vote.present && b->excluded == EXCLUDED_NOT &&
-					   now_ms < burst_deadline(w, last);
+		if (!b->vote.present && b->excluded == EXCLUDED_NOT &&
+			now_ms < burst_deadline(w, last))
+			seats->awaited[b->seat] = true;
 		for (int r = last - 1; r >= 0 && !b->vote.present; r--)
 			b->vote = w->voter[i].round[r];
 	}

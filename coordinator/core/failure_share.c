@@ -102,7 +102,8 @@ void failure_share_take(const struct watch *w, struct watch_voter *v, bool is_sc
 		if (v->share_run > 0 && v->share_run < SHARE_STEADY_CHECKS)
 			v->share_ended = v->share_run & 3U;
 		v->share_run = 0;
-		v->share_worked |= is_scheduled;
+		if (is_scheduled)
+			v->share_worked = true;
 	} else if (is_scheduled && failure_share_counts(vote) &&
 		   v->share_run < SHARE_STEADY_CHECKS) {
 		v->share_run++;
@@ -184,7 +185,7 @@ struct failure_sum failure_share_sum(const struct watch *w, int64_t now_ms, int6
 {
 	int64_t minutes = (now_ms - failure_share_of(w)->first_ms) / MINUTE_MS + 1;
 
-	*period_ms = minutes * MINUTE_MS < window_ms(w) ? minutes * MINUTE_MS : window_ms(w);
+	*period_ms = min_i64(minutes * MINUTE_MS, window_ms(w));
 	return sum_at(w, now_ms);
 }
 
@@ -209,9 +210,9 @@ struct alert_signal failure_share_signal(const struct watch *w, const struct eva
 			    max_i64(SUSTAINED_INTERVALS * w->rule.interval_ms, SUSTAINED_MIN_MS);
 	bool is_lossy = packet_loss_seats(w, PACKET_LOSS_OPENS, s->now_ms) > 0;
 
+	bool warns = (failed >= needed && is_sustained) || is_lossy;
 	return (struct alert_signal){
-		.severity = (failed >= needed && is_sustained) || is_lossy ? SEVERITY_WARNING
-									   : SEVERITY_NONE,
+		.severity = warns ? SEVERITY_WARNING : SEVERITY_NONE,
 		.held = w->flapping || w->slot[ALERT_DOWN].open,
 		.clear = failed <= needed / CLEAR_DIVISOR && s->decision != DECISION_UNDETERMINED &&
 			 packet_loss_seats(w, PACKET_LOSS_CLEARS, s->now_ms) == 0,

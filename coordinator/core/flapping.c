@@ -37,7 +37,8 @@ static void count_change(struct watch *w, int64_t at_ms, int64_t now_ms)
 		w->flap_from_ms = at_ms;
 	/* With flap_changes 0 (never) this is always true, but flapping_end() resets it before it
 	 * has an effect. */
-	w->flapping |= watch_changes(w, now_ms) >= w->rule.flap_changes;
+	if (watch_changes(w, now_ms) >= w->rule.flap_changes)
+		w->flapping = true;
 }
 
 static bool is_crash_loop(const struct watch *w, int64_t now_ms)
@@ -125,7 +126,8 @@ void flapping_forget(struct watch *w)
 {
 	*w->flaps = (struct flapping_notes){0};
 	watch_rare_notes(w)->brief = (struct brief_outages){0};
-	w->flapping &= w->slot[ALERT_FLAPPING].open;
+	if (!w->slot[ALERT_FLAPPING].open)
+		w->flapping = false;
 }
 
 /* ---- the alert */

@@ -36,11 +36,14 @@ size_t hindsight_add(
 static bool success_covers(const struct watch_rule *rule, const struct seat_run *runs, size_t n,
 	const struct seat_run *run, int64_t at_ms)
 {
-	for (const struct seat_run *other = runs; other < runs + n; other++)
-		if (other->failed && are_adjacent(rule, run, other) &&
-			((at_ms < run->first_ms && other->first_ms < run->first_ms) ||
-				(at_ms >= run->last_ms && other->last_ms > run->last_ms)))
+	for (const struct seat_run *other = runs; other < runs + n; other++) {
+		if (!other->failed || !are_adjacent(rule, run, other))
+			continue;
+		if (at_ms < run->first_ms && other->first_ms < run->first_ms)
 			return false;
+		if (at_ms >= run->last_ms && other->last_ms > run->last_ms)
+			return false;
+	}
 	return true;
 }
 
@@ -60,8 +63,10 @@ enum ledger_state hindsight_state(const struct watch_rule *rule, const struct se
 		next_at(to_ms, at_ms, next_ms);
 		if (at_ms < from_ms || at_ms >= to_ms)
 			continue;
-		fails[run->seat] |= run->failed;
-		works[run->seat] |= !run->failed && success_covers(rule, runs, n, run, at_ms);
+		if (run->failed)
+			fails[run->seat] = true;
+		else if (success_covers(rule, runs, n, run, at_ms))
+			works[run->seat] = true;
 	}
 	for (int seat = 0; seat < SEATS_MAX; seat++) {
 		failing += fails[seat];

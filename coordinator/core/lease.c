@@ -2,6 +2,7 @@
 #include "coordinator/core/lease.h"
 
 #include "coordinator/core/watch.h"
+#include "quorate/minmax.h"
 
 #include <string.h>
 
@@ -216,9 +217,7 @@ static bool is_search_due(const struct away *a, const struct away_rules *rules, 
 {
 	int64_t pause_ms = a->asked_at_ms - a->since_ms;
 
-	return !a->asked_at_ms ||
-	       now_ms - a->asked_at_ms >=
-		       (pause_ms < rules->rarely_ms ? pause_ms : rules->rarely_ms);
+	return !a->asked_at_ms || now_ms - a->asked_at_ms >= min_i64(pause_ms, rules->rarely_ms);
 }
 
 struct away_steps away_step(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/ledger.h"
 
+#include "quorate/minmax.h"
+
 #include <string.h>
 
 const char *const ledger_state_names[] = {"not_watched", "up", "degraded", "down", "down_unseen",
@@ -70,8 +72,8 @@ void availability_add(
 	int64_t rest_s = to_s > from_s ? to_s - from_s : 0;
 
 	for (size_t i = 0; i < n; i++) {
-		int64_t begin_s = span[i].from_s > from_s ? span[i].from_s : from_s;
-		int64_t end_s = span[i].to_s < to_s ? span[i].to_s : to_s;
+		int64_t begin_s = max_i64(span[i].from_s, from_s);
+		int64_t end_s = min_i64(span[i].to_s, to_s);
 		if (begin_s >= end_s)
 			continue;
 		a->seconds[span[i].state] += end_s - begin_s;

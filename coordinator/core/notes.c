@@ -98,9 +98,11 @@ bool watch_needs_wake(const struct watch *w)
 
 bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 {
-	if (w->down || w->flapping || watch_certificate(w)->has_lead ||
-		w->burst.goal != BURST_NONE || is_recent(w, w->burst.started_at_ms, now_ms) ||
-		is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
+	if (w->down || w->flapping || watch_certificate(w)->has_lead)
+		return true;
+	if (w->burst.goal != BURST_NONE || is_recent(w, w->burst.started_at_ms, now_ms))
+		return true;
+	if (is_recent(w, w->flaps->changed_at_ms[0], now_ms) ||
 		is_recent(w, rare_notes_of(w)->brief.changed_at_ms[0], now_ms))
 		return true;
 	if (failure_share_needs_notes(w, now_ms) || !outage_clock_is_empty(w, now_ms))

@@ -2,6 +2,7 @@
 #include "coordinator/core/objective.h"
 
 #include "quorate/duration.h"
+#include "quorate/minmax.h"
 
 /* The windows and shares of the book that objective.h cites. */
 const struct burn_pace objective_paces[PACE_COUNT] = {
@@ -29,8 +30,7 @@ static int64_t recent_downtime_s(
 	int64_t from_s = period->now_s - window_s;
 	struct availability a = {{0}};
 
-	availability_add(
-		&a, span, n, from_s > period->from_s ? from_s : period->from_s, period->now_s);
+	availability_add(&a, span, n, max_i64(from_s, period->from_s), period->now_s);
 	return down_s(&a);
 }
 
@@ -71,7 +71,8 @@ static void note_last_downtime(struct objective_sums *sums, const struct span *s
 			sums->down_until_s = span[n].to_s;
 			sums->cut_off = cut_off;
 		}
-		cut_off &= span[n].state != LEDGER_UP && span[n].state != LEDGER_DEGRADED;
+		if (span[n].state == LEDGER_UP || span[n].state == LEDGER_DEGRADED)
+			cut_off = false;
 	}
 }
 

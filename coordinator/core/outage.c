@@ -128,6 +128,13 @@ static int64_t partial_suspected_since(const struct watch *w)
 	return series_ms != 0 && series_ms < since_ms ? series_ms : since_ms;
 }
 
+static bool is_monitor_failing(const struct watch *w)
+{
+	return w->down || w->slot[ALERT_DOWN].open ||
+	       w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL ||
+	       outage_clock_read(w).failing_at_ms != 0;
+}
+
 struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t now_ms)
 {
 	const struct worsening *worsening = &watch_timing(w)->worsening;
@@ -148,9 +155,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.is_offline = is_offline(w),
 		.has_wake_after = w->wake.is_set,
 		.has_lasted = watch_timing(w)->clock.was_full,
-		.is_failing = w->down || w->slot[ALERT_DOWN].open ||
-			      w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL ||
-			      outage_clock_read(w).failing_at_ms != 0,
+		.is_failing = is_monitor_failing(w),
 		.blocked = worsening->is_blocked,
 		.reason = reason != REASON_OK ? reason_code((enum reason)reason) : NULL,
 		.break_ms = outage_clock_break_ms(w),
@@ -238,8 +243,9 @@ bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind)
 
 bool outage_absorbs(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
-	return o->view == ALERT_FAILURES && kind != ALERT_FAILURES &&
-	       outage_may_be_carried_by(kind) &&
+	if (o->view != ALERT_FAILURES || kind == ALERT_FAILURES)
+		return false;
+	return outage_may_be_carried_by(kind) &&
 	       (is_outage_kind(kind) || shown == SEVERITY_CRITICAL);
 }
 
@@ -296,8 +302,9 @@ bool outage_supports(const struct outage *o, enum alert_kind kind)
 
 bool outage_suspends(const struct outage *o, enum alert_kind kind)
 {
-	return o->in_maintenance || o->muted || o->parent_handled ||
-	       (outage_displaces(o, kind) && o->phase != OUTAGE_NONE);
+	if (outage_displaces(o, kind) && o->phase != OUTAGE_NONE)
+		return true;
+	return o->in_maintenance || o->muted || o->parent_handled;
 }
 
 bool outage_overshadows(const struct outage *o, enum alert_kind kind)

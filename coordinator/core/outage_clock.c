@@ -83,7 +83,9 @@ static int64_t total_outage_since(const struct watch *w, int64_t from_ms)
 		run_ms = v->is_in_run ? latest_time(v->changed_at_ms, run_ms) : run_ms;
 	if (is_after(partial_of(w)->resumed_at_ms, worked_ms)) /* the runs are not stored */
 		run_ms = worked_ms + 1;
-	return is_after(from_ms, worked_ms) ? from_ms : is_after(run_ms, worked_ms) ? run_ms : 0;
+	if (is_after(from_ms, worked_ms))
+		return from_ms;
+	return is_after(run_ms, worked_ms) ? run_ms : 0;
 }
 
 struct outage_reading outage_clock_read(const struct watch *w)
@@ -153,7 +155,7 @@ bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms)
 
 int64_t outage_clock_wait_ms(const struct watch *w)
 {
-	return w->wake.after_ms > w->rule.after_ms ? w->wake.after_ms : w->rule.after_ms;
+	return max_i64(w->wake.after_ms, w->rule.after_ms);
 }
 
 bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms)
@@ -254,15 +256,22 @@ static void fill_gauges(const struct watch *w, const struct evaluation *s, struc
  */
 static bool awaits_votes(const struct watch *w, const struct evaluation *s)
 {
-	return w->state == STATE_PENDING && s->decision == DECISION_UNDETERMINED &&
-	       (s->working == 0 || (s->down == 0 && watch_timing(w)->clock.certain.from_ms == 0));
+	if (w->state != STATE_PENDING || s->decision != DECISION_UNDETERMINED)
+		return false;
+	return s->working == 0 || (s->down == 0 && watch_timing(w)->clock.certain.from_ms == 0);
+}
+
+static bool votes_show_outage(const struct watch *w, const struct evaluation *s)
+{
+	if (s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally))
+		return true;
+	return w->down && s->decision != DECISION_UNDETERMINED && has_target_fault(w, s);
 }
 
 void outage_clock_follow(struct watch *w, const struct evaluation *s)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
-	bool fails = s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally) ||
-		     (w->down && s->decision != DECISION_UNDETERMINED && has_target_fault(w, s));
+	bool fails = votes_show_outage(w, s);
 
 	if (s->down != 0) {
 		if (c->series_from_ms == 0 || s->now_ms - c->series_until_ms > PARTIAL_UNBROKEN_MS)
@@ -316,17 +325,24 @@ int64_t outage_clock_over_at(const struct watch *w)
 	return c->failing.until_ms + (c->was_unsteady ? w->wake.after_ms : 0);
 }
 
+static bool has_outage_alert(const struct watch *w, int64_t now_ms)
+{
+	if (w->slot[ALERT_FLAPPING].open && now_ms < outage_clock_over_at(w))
+		return true;
+	return w->slot[ALERT_DOWN].open ||
+	       w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL;
+}
+
 /* The levels are capped, so that hours of unconfirmed failures do not take hours to drain. */
 void outage_clock_settle(struct watch *w, int64_t now_ms)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 
-	if (w->down || w->slot[ALERT_DOWN].open ||
-		(w->slot[ALERT_FLAPPING].open && now_ms < outage_clock_over_at(w)) ||
-		w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
+	if (w->down || has_outage_alert(w, now_ms))
 		return;
 	/* Keep the levels if a new outage has begun, or if the page is still pending. */
-	c->was_full &= c->failing.from_ms == 0 && !c->has_pending_page;
+	if (c->failing.from_ms != 0 || c->has_pending_page)
+		c->was_full = false;
 	c->failing.level_ms = c->was_full ? 0 : min_i64(c->failing.level_ms, SHARED_FAULT_WAIT_MS);
 	c->certain.level_ms =
 		c->was_full ? 0 : min_i64(c->certain.level_ms, outage_clock_wait_ms(w));

@@ -25,9 +25,12 @@ static bool has_failure(const struct watch *w, bool is_ban)
  */
 static bool explains_failure(const struct watch *ancestor, const struct watch *child)
 {
-	return watch_holds_children(ancestor) &&
-	       !(child->wake.is_set && has_failure(ancestor, true) &&
-		       !has_failure(ancestor, false) && has_failure(child, false));
+	if (!watch_holds_children(ancestor))
+		return false;
+	if (!child->wake.is_set)
+		return true;
+	bool only_bans = has_failure(ancestor, true) && !has_failure(ancestor, false);
+	return !only_bans || !has_failure(child, false);
 }
 
 enum watch_block parents_judge(

@@ -51,9 +51,9 @@ enum reason participation_obstacle(
 {
 	for (int i = 0; i < 2; i++) {
 		int64_t at_ms = p->discarded_at_ms[i];
-		self_test_failed |=
-			at_ms != 0 &&
-			(at_ms > p->voted_at_ms[i] || heard_at_ms - at_ms < SELF_TEST_MEMORY_MS);
+		if (at_ms != 0 &&
+			(at_ms > p->voted_at_ms[i] || heard_at_ms - at_ms < SELF_TEST_MEMORY_MS))
+			self_test_failed = true;
 	}
 	if (self_test_failed)
 		return REASON_INTERNAL_SELF_TEST;

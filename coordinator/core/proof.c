@@ -116,9 +116,10 @@ bool proof_is_awaited(const struct watch *w)
 		return false;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct watch_voter *v = &w->voter[i];
-		if (v->proof == PROOF_NONE && v->excluded == EXCLUDED_NOT &&
-			v->suspect == SUSPECT_NOT &&
-			(!v->scheduled.present || v->scheduled.revision != w->rule.revision))
+		if (v->proof != PROOF_NONE || v->excluded != EXCLUDED_NOT ||
+			v->suspect != SUSPECT_NOT)
+			continue;
+		if (!v->scheduled.present || v->scheduled.revision != w->rule.revision)
 			return true;
 	}
 	return false;

@@ -179,11 +179,14 @@ void quarantine_take(const struct excluded_voter *voters, int n, int seats, bool
 	}
 	while (left-- > 0) {
 		int first = -1;
-		for (int i = 0; i < n; i++)
-			if (voters[i].wanted && !voters[i].gone && !taken[i] &&
-				(seat == -1 || voters[i].seat == seat) &&
-				(first == -1 || is_quarantined_earlier(&voters[i], &voters[first])))
+		for (int i = 0; i < n; i++) {
+			if (!voters[i].wanted || voters[i].gone || taken[i])
+				continue;
+			if (seat != -1 && voters[i].seat != seat)
+				continue;
+			if (first == -1 || is_quarantined_earlier(&voters[i], &voters[first]))
 				first = i;
+		}
 		if (first == -1)
 			return;
 		taken[first] = true;

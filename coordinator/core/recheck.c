@@ -3,6 +3,7 @@
 
 #include "coordinator/core/confirm_pace.h"
 #include "coordinator/core/watch_internal.h"
+#include "quorate/minmax.h"
 
 int64_t recheck_done_at(const struct watch *w)
 {
@@ -96,12 +97,11 @@ static int64_t next_awaited_at(const struct watch *w, int64_t after_ms)
 int64_t recheck_burst_at(const struct watch *w)
 {
 	int64_t done_ms = recheck_done_at(w);
-	int64_t at_ms =
-		next_awaited_at(w, burst_started_at(w) > done_ms ? burst_started_at(w) : done_ms);
+	int64_t at_ms = next_awaited_at(w, max_i64(burst_started_at(w), done_ms));
 
 	if (w->burst.goal != BURST_NONE || !confirm_pace_allows_bursts(w))
 		return INT64_MAX;
-	return at_ms > w->denied_until_ms ? at_ms : w->denied_until_ms;
+	return max_i64(at_ms, w->denied_until_ms);
 }
 
 void recheck_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)

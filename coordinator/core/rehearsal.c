@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/rehearsal.h"
 
+#include "quorate/minmax.h"
+
 /*
  * How far a replayed burst and the recorded one may be apart. It equals ROUND_SLACK_MS, the time
  * allowed for delivery.
@@ -74,7 +76,7 @@ static int64_t recorded_burst(const struct replay *s, int rounds)
 			v->started_at_ms > until_ms)
 			continue;
 		first = first == 0 || v->round < first ? v->round : first;
-		last = v->round > last ? v->round : last;
+		last = max_i64(v->round, last);
 	}
 	return last - first + 1 >= rounds ? first : 0;
 }
@@ -171,10 +173,10 @@ static void replay_until(struct replay *s, int64_t end_ms)
 {
 	for (;;) {
 		int64_t vote_ms = s->at < s->n ? s->votes[s->at].ended_at_ms : INT64_MAX;
-		int64_t at_ms = vote_ms < s->next_ms ? vote_ms : s->next_ms;
+		int64_t at_ms = min_i64(vote_ms, s->next_ms);
 		if (at_ms > end_ms)
 			return;
-		s->now_ms = at_ms > s->now_ms ? at_ms : s->now_ms;
+		s->now_ms = max_i64(at_ms, s->now_ms);
 		if (vote_ms <= s->next_ms)
 			replay_vote(s, &s->votes[s->at++]);
 		evaluate(s);

@@ -143,7 +143,8 @@ struct alert_signal remembered_signal(const struct watch *w, int64_t now_ms, enu
 		w, &view, kind, ballots, fates, is_outweighed(w, &view, ballots, t), merged);
 	enum severity all =
 		quorum_threshold(&w->rule.quorum, &view, merged, w->n_voters, t, &clear);
-	signal.clear &= clear;
+	if (!clear)
+		signal.clear = false;
 	if (all > slot->severity) /* remembered votes never make an alert worse */
 		all = slot->severity;
 	if (all > signal.severity)

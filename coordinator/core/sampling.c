@@ -75,6 +75,16 @@ static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest,
 	       (w->down_since_ms >= p->since_ms ? REST_EARLY_MS : REST_LATE_MS);
 }
 
+/* Whether the failed scheduled check VOTE shows that the target also fails without samples. */
+static bool failure_ends_rest(
+	const struct sampling_rest *rest, const struct watch_voter *v, const struct vote *vote)
+{
+	bool may_be_broken_path = dispute_is_doubtful(vote) && v->is_in_run;
+
+	return sampling_rests(rest, vote->ended_at_ms) &&
+	       vote->started_at_ms >= rest->from_ms + LIMIT_WINDOW_MS && !may_be_broken_path;
+}
+
 static void start_or_end_rest(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
 {
@@ -86,9 +96,7 @@ static void start_or_end_rest(
 		return;
 	if (round_is_sample(round) && !is_path_error && is_rest_due(w, rest, vote->ended_at_ms))
 		rest->from_ms = vote->ended_at_ms;
-	else if (round == 0 && sampling_rests(rest, vote->ended_at_ms) &&
-		 vote->started_at_ms >= rest->from_ms + LIMIT_WINDOW_MS &&
-		 !(is_path_error && v->is_in_run))
+	else if (round == 0 && failure_ends_rest(rest, v, vote))
 		rest->ended_at_ms = vote->ended_at_ms;
 }
 
@@ -111,9 +119,12 @@ bool sampling_admits(
 
 static bool may_sample(const struct watch *w, int64_t now_ms)
 {
-	return w->rule.takes_samples && confirm_pace_allows_bursts(w) && w->n_voters > 0 &&
-	       sampling_period_ms(w) < w->rule.interval_ms && !watch_is_blocked(w) &&
-	       w->doubt_since_ms == 0 && now_ms >= watch_timing(w)->sampling.paused_until_ms;
+	if (!w->rule.takes_samples || !confirm_pace_allows_bursts(w))
+		return false;
+	if (w->n_voters <= 0 || sampling_period_ms(w) >= w->rule.interval_ms)
+		return false;
+	return !watch_is_blocked(w) && w->doubt_since_ms == 0 &&
+	       now_ms >= watch_timing(w)->sampling.paused_until_ms;
 }
 
 /*

@@ -3,6 +3,7 @@
 
 #include "coordinator/core/quarantine.h"
 #include "coordinator/core/watch_internal.h"
+#include "quorate/minmax.h"
 
 const char *const opinion_state_names[] = {
 	"unasked", "pending", "silent", "confirms", "overrules", NULL};
@@ -128,9 +129,7 @@ int second_opinion_take(
 
 int64_t second_opinion_lapses_at(const struct watch *w, int index)
 {
-	int64_t interval_ms = w->rule.interval_ms < QUARANTINE_INTERVAL_MAX_MS
-				      ? w->rule.interval_ms
-				      : QUARANTINE_INTERVAL_MAX_MS;
+	int64_t interval_ms = min_i64(w->rule.interval_ms, QUARANTINE_INTERVAL_MAX_MS);
 
 	return second_opinion_deadline(w, index) +
 	       (QUARANTINE_ROUNDS + QUARANTINE_CALM_ROUNDS) * interval_ms;
@@ -141,10 +140,12 @@ enum stance second_opinion_stance(const struct watch *w, int index, int64_t now_
 	const struct second_opinion *o = &w->opinions->item[index];
 	enum opinion_state state = second_opinion_state(w, index, now_ms);
 
+	if (!w->down || w->confirmed_first != w->opinions->first_round)
+		return STANCE_NONE;
+	if (o->vote.revision != w->rule.revision || now_ms >= second_opinion_lapses_at(w, index))
+		return STANCE_NONE;
 	/* A probe that has got a seat meanwhile is judged by its votes. */
-	if (!w->down || w->confirmed_first != w->opinions->first_round ||
-		o->vote.revision != w->rule.revision || watch_find(w, o->key) >= 0 ||
-		now_ms >= second_opinion_lapses_at(w, index))
+	if (watch_find(w, o->key) >= 0)
 		return STANCE_NONE;
 	if (state == OPINION_OVERRULES)
 		return STANCE_DISSENTS;

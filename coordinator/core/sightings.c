@@ -93,7 +93,8 @@ static void confirm(struct sighting *c, const struct sighting_vote *votes, int n
 		if (votes[i].key == c->witness)
 			c->witness_seat = votes[i].seat;
 	for (int i = 0; i < n; i++)
-		c->confirmed |= has_certificate(c, &votes[i]) && votes[i].seat != c->witness_seat;
+		if (has_certificate(c, &votes[i]) && votes[i].seat != c->witness_seat)
+			c->confirmed = true;
 }
 
 /* Whether a quorum of seats gets C now, and no voter has a miss. */
@@ -113,7 +114,8 @@ static bool is_everywhere(const struct sighting *c, const struct quorum_rule *ru
 
 static void record_gap(struct sighting *c, uint16_t seat)
 {
-	c->partial |= c->misses > 0;
+	if (c->misses > 0)
+		c->partial = true;
 	if (c->seen & ~c->holders & seat)
 		c->returned = c->intermittent = true;
 	if (c->returned && c->misses > c->longest_gap)
@@ -149,7 +151,8 @@ static void record_hit(struct sighting *c, const struct quorum_rule *rule,
 	c->hits += c->hits < INT32_MAX;
 	if (vote->started_at_ms > c->last_at_ms)
 		c->last_at_ms = vote->started_at_ms;
-	c->partial &= !everywhere;
+	if (everywhere)
+		c->partial = false;
 	if (is_contradicted(c, votes, n)) {
 		c->intermittent = true;
 		c->hits = 0;
@@ -167,9 +170,12 @@ static void record_miss(struct sighting *c, const struct sighting_vote *vote)
 
 	c->checked |= seat;
 	if (has_certificate(c, vote)) { /* it is still served, but no longer beyond a threshold */
-		c->confirmed |= vote->seat != c->witness_seat;
-		c->intermittent &= !(c->holders & seat);
-		c->returned &= c->intermittent;
+		if (vote->seat != c->witness_seat)
+			c->confirmed = true;
+		if (c->holders & seat)
+			c->intermittent = false;
+		if (!c->intermittent)
+			c->returned = false;
 		c->seen &= (uint16_t)~seat;
 	} else {
 		c->misses += c->misses < INT32_MAX;
@@ -275,8 +281,9 @@ static bool is_present(const struct sighting *c, const struct quorum_rule *rule,
 	for (int i = 0; i < n; i++)
 		if (sighting_is_hit(c, &votes[i]))
 			return true;
-	return (c->intermittent && c->misses < sighting_patience(c, rule)) ||
-	       (c->partial && c->holders != 0 && now_ms - c->last_at_ms < SIGHTINGS_SILENT_MS);
+	if (c->intermittent && c->misses < sighting_patience(c, rule))
+		return true;
+	return c->partial && c->holders != 0 && now_ms - c->last_at_ms < SIGHTINGS_SILENT_MS;
 }
 
 static bool outranks(const struct sighting *c, const struct sighting *other)

@@ -155,7 +155,8 @@ static void apply_threshold(struct watch *w, struct evaluation *s, enum threshol
 	const struct alert_slot *slot = &w->slot[kind_of(t)];
 	struct ballot ballots[VOTERS_MAX];
 
-	if (!slot->open && slot->since_ms == 0 && !any_crosses(w, s, t) &&
+	bool is_alert_idle = !slot->open && slot->since_ms == 0;
+	if (is_alert_idle && !any_crosses(w, s, t) &&
 		(t != THRESHOLD_CERTIFICATE || certificate_alert_is_idle(w)))
 		return; /* the usual case; saves the work below */
 	leave_out_same_cause(w, s, t, ballots);
@@ -192,8 +193,9 @@ bool thresholds_tell(const struct watch *w, const struct evaluation *s)
 		const struct vote *vote = &s->ballot[i].vote;
 		bool is_explained = !evaluation_says(s, i, true);
 		for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
-			is_explained |= can_explain(w, t) && is_same_cause(vote, t) &&
-					vote->severity[t] >= SEVERITY_WARNING;
+			if (can_explain(w, t) && is_same_cause(vote, t) &&
+				vote->severity[t] >= SEVERITY_WARNING)
+				is_explained = true;
 		if (!is_explained)
 			return false;
 	}

@@ -15,8 +15,9 @@ void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 {
 	int verdict = v->scheduled.verdict;
 
-	if (w->rule.failures.window_ms == 0 || w->down || v->excluded != EXCLUDED_NOT ||
-		verdict < VERDICT_UP || verdict > VERDICT_DOWN)
+	if (w->rule.failures.window_ms == 0 || w->down || v->excluded != EXCLUDED_NOT)
+		return;
+	if (verdict < VERDICT_UP || verdict > VERDICT_DOWN)
 		return;
 	if (w->failures_from_ms == 0)
 		w->failures_from_ms = now_ms;
@@ -137,7 +138,8 @@ void failures_apply(struct watch *w, struct evaluation *s)
 	bool by_share = failure_share_applies(w), was_outage = partial_has_alert(w);
 	struct alert_signal signal = by_share ? failure_share_signal(w, s) : rates_signal(w, s);
 
-	signal.held |= w->down || s->decision == DECISION_DOWN;
+	if (w->down || s->decision == DECISION_DOWN)
+		signal.held = true;
 	apply_partial_phase(w, &signal);
 	/*
 	 * An edit that switches between expect.failures and the default rules closes the alert,

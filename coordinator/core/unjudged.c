@@ -14,8 +14,9 @@ bool unjudged_most_fail(const struct watch *w, const struct tally *tally)
 
 bool unjudged_applies(const struct watch *w, enum decision decision, const struct tally *tally)
 {
-	return decision == DECISION_UNDETERMINED || tolerance_margin(&w->rule.quorum, tally) < 0 ||
-	       (w->wake.is_set && decision != DECISION_DOWN && unjudged_most_fail(w, tally));
+	if (decision == DECISION_UNDETERMINED || tolerance_margin(&w->rule.quorum, tally) < 0)
+		return true;
+	return w->wake.is_set && decision != DECISION_DOWN && unjudged_most_fail(w, tally);
 }
 
 int64_t unjudged_silent_since(const struct watch *w)
@@ -51,10 +52,11 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 	int64_t wait_ms = w->rule.undetermined_after_ms;
 	bool lacks_up = s->tally.up + s->tally.warning == 0;
 
-	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)
-		return s->tally.down > 0
-			       ? lacks_up || (w->wake.is_set && clock.failing_at_ms != 0)
-			       : lacks_up && remembered_down(w, s) > 0 && has_valid_down_vote(w);
+	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL) {
+		if (s->tally.down > 0)
+			return lacks_up || (w->wake.is_set && clock.failing_at_ms != 0);
+		return lacks_up && remembered_down(w, s) > 0 && has_valid_down_vote(w);
+	}
 	if (s->tally.down == 0)
 		return false;
 	if (!w->wake.is_set)
@@ -72,9 +74,11 @@ static int count_awaited_voters(const struct watch *w)
 
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct watch_voter *v = &w->voter[i];
-		n += v->suspect == SUSPECT_NOT && v->excluded == EXCLUDED_NOT &&
-		     (!v->scheduled.present || v->inherited ||
-			     v->scheduled.revision != w->rule.revision);
+		if (v->suspect != SUSPECT_NOT || v->excluded != EXCLUDED_NOT)
+			continue;
+		if (!v->scheduled.present || v->inherited ||
+			v->scheduled.revision != w->rule.revision)
+			n++;
 	}
 	return n;
 }
@@ -85,10 +89,12 @@ static int count_awaited_voters(const struct watch *w)
  */
 static bool may_open_early(const struct watch *w, int64_t now_ms)
 {
-	return w->wake.is_set && now_ms >= unjudged_patient_until(w) &&
-	       !(w->down && w->slot[ALERT_FLAPPING].open) &&
-	       w->rule.undetermined_after_ms <=
-		       watch_undetermined_after_ms(w->rule.interval_ms, -1);
+	if (!w->wake.is_set || now_ms < unjudged_patient_until(w))
+		return false;
+	if (w->down && w->slot[ALERT_FLAPPING].open)
+		return false;
+	return w->rule.undetermined_after_ms <=
+	       watch_undetermined_after_ms(w->rule.interval_ms, -1);
 }
 
 /*
@@ -108,9 +114,10 @@ int64_t unjudged_patient_until(const struct watch *w)
 
 enum severity unjudged_severity(struct watch *w, const struct evaluation *s)
 {
-	bool is_due = lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms) ||
-		      (w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
-			      w->slot[ALERT_UNDETERMINED].open);
+	bool stays_open = w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
+			  w->slot[ALERT_UNDETERMINED].open;
+	bool is_due = stays_open ||
+		      lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms);
 
 	if ((is_due || may_open_early(w, s->now_ms)) && is_seen_down(w, s))
 		return SEVERITY_CRITICAL;

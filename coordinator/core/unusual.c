@@ -2,6 +2,7 @@
 #include "coordinator/core/unusual.h"
 
 #include "quorate/duration.h"
+#include "quorate/minmax.h"
 
 /* ---- limits */
 
@@ -16,7 +17,7 @@ struct unusual_span unusual_span_at(const struct monitor *m, int64_t wall_ms)
 	int64_t until_ms = to_s * 1000 + DAY_MS + HOUR_MS;
 
 	if (m->retargeted_wall_ms <= wall_ms && retargeted_s > from_s)
-		from_s = retargeted_s < to_s ? retargeted_s : to_s;
+		from_s = min_i64(retargeted_s, to_s);
 	else if (m->retargeted_wall_ms > wall_ms && m->retargeted_wall_ms < until_ms)
 		until_ms = m->retargeted_wall_ms;
 	return (struct unusual_span){from_s, to_s, until_ms};
@@ -38,7 +39,7 @@ int64_t unusual_limit_us(const struct unusual_policy *policy, int64_t usual_us)
 
 	if (usual_us < 0)
 		return usual_us;
-	return scaled_us > usual_us + UNUSUAL_MARGIN_US ? scaled_us : usual_us + UNUSUAL_MARGIN_US;
+	return max_i64(scaled_us, usual_us + UNUSUAL_MARGIN_US);
 }
 
 /* ---- one voter */

@@ -70,7 +70,8 @@ static void report_worse_outage(struct watch *w, struct evaluation *s, struct wa
 		return;
 	worsening_report(w, s, kind, state->severe_since_ms);
 	state->is_ban = ban;
-	state->is_disputed &= !is_certain;
+	if (is_certain)
+		state->is_disputed = false;
 	state->severe_since_ms = 0;
 }
 
@@ -136,12 +137,14 @@ static void update_reason(
 		state->is_blocked = false;
 		return;
 	}
-	state->is_blocked |= s->down != 0 && s->working == 0;
+	if (s->down != 0 && s->working == 0)
+		state->is_blocked = true;
 	for (int i = 0; i < w->n_voters; i++)
-		state->is_blocked &=
-			!evaluation_says(s, i, true) || vote_is_ban(&s->ballot[i].vote);
-	if (state->reason == REASON_OK || (was_blocked && !state->is_blocked) ||
-		(state->is_ban && !most_failures_are_bans(w, s) && s->down != 0))
+		if (evaluation_says(s, i, true) && !vote_is_ban(&s->ballot[i].vote))
+			state->is_blocked = false;
+	bool is_unblocked = was_blocked && !state->is_blocked;
+	bool ban_became_error = state->is_ban && !most_failures_are_bans(w, s) && s->down != 0;
+	if (state->reason == REASON_OK || is_unblocked || ban_became_error)
 		state->reason = alerting_reason(w, s, true);
 }
 

@@ -12,6 +12,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/result_text.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -238,12 +239,12 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	b = store_batch_new(f->c->store);
 	store_batch_expect(b, report->results.n);
 	for (size_t i = 0; i < report->results.n; i++)
-		pending->incomplete |= !take_result(f, m, probe, &results[i], b, &text);
+		if (!take_result(f, m, probe, &results[i], b, &text))
+			pending->incomplete = true;
 	buf_clear(&text);
 	pending->held = held;
 	wait_ms = limits_take(m, ALLOWANCE_RESULTS, (int64_t)report->results.n);
-	pending->hold_until_ms =
-		clock_now_ms() + (wait_ms < RECEIPT_DELAY_MAX_MS ? wait_ms : RECEIPT_DELAY_MAX_MS);
+	pending->hold_until_ms = clock_now_ms() + min_i64(wait_ms, RECEIPT_DELAY_MAX_MS);
 	timer_init(&pending->receipt_timer, f->c->loop, receipt_timer_cb, pending);
 	timer_set(&pending->receipt_timer, STORE_TIMEOUT_MS);
 	DL_APPEND(f->receiving, pending);

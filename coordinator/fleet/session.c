@@ -113,7 +113,8 @@ static bool record_boot(struct connected_probe *m, const struct id *boot)
 	if (id_equal(&m->boot, boot))
 		return false;
 	for (int i = 0; i < PAST_BOOTS; i++)
-		has_returned |= id_equal(&m->past[i], boot);
+		if (id_equal(&m->past[i], boot))
+			has_returned = true;
 	m->past[m->next_past++ % PAST_BOOTS] = m->boot;
 	m->boot = *boot;
 	return has_returned;

@@ -88,8 +88,9 @@ static void repeat_cb(void *arg)
 static bool should_repeat(
 	const struct trial *t, const struct pending_probe *a, const struct result *r)
 {
-	return r->verdict == VERDICT_DOWN && refusal_of_status(r->status) == REFUSAL_RATE &&
-	       a->throttled < REPEATS_MAX && (t->m->steps.n == 0 || !monitor_changes_target(t->m));
+	if (r->verdict != VERDICT_DOWN || refusal_of_status(r->status) != REFUSAL_RATE)
+		return false;
+	return a->throttled < REPEATS_MAX && (t->m->steps.n == 0 || !monitor_changes_target(t->m));
 }
 
 /* ---- a trial */
