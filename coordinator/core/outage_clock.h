@@ -27,10 +27,11 @@
  * If two seats time out from 0:00 on while the third reaches the target, only `failing` fills, and
  * the outage pages at 8:00.
  *
- * The gauges are not added together, so a brief outage next to two broken paths stays brief. Until
- * its recovery is confirmed, an outage also continues while no seat votes, and while one seat sees
- * a target error (dispute.h). A clock that has been full is emptied when its outage is over, unless
- * the page for it is still pending. The end of a mute discards the outages that ended before it.
+ * The longer wait exceeds the wait by at most DISPUTED_EXTRA_MAX_MS. The gauges are not added
+ * together, so a brief outage next to two broken paths stays brief. Until its recovery is
+ * confirmed, an outage also continues while no seat votes, and while one seat sees a target error
+ * (dispute.h). A clock that has been full is emptied when its outage is over, unless the page for
+ * it is still pending. The end of a mute discards the outages that ended before it.
  */
 #ifndef QUORATE_CORE_OUTAGE_CLOCK_H
 #define QUORATE_CORE_OUTAGE_CLOCK_H

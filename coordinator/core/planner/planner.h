@@ -257,7 +257,7 @@ struct planner_recipient {
 	/* For the caller: the key of a pager incident that several alerts share; 0: none. */
 	int64_t incident;
 	/* These are results of a run. */
-	bool invites; /* law 12: other alerts may join the message that is due */
+	bool invites; /* other alerts may join the page that is due (law 12) */
 	bool wakes;   /* the message that is due is a page */
 	bool on_duty;
 	/*
@@ -338,7 +338,7 @@ struct planner_result {
 	bool lapsed;    /* the acknowledgement has lapsed: the caller reopens the alert (law 3) */
 	bool restored;  /* the acknowledgement applies again: the caller restores it (law 3) */
 	bool stepped;   /* an opening, a page, or the reminder of a step is due */
-	bool passed_on; /* law 11: a step was brought forward for passed_on_by */
+	bool passed_on; /* a step was brought forward for passed_on_by (law 11) */
 	bool reminded;  /* the periodic reminder is due, even if no recipient gets it */
 	bool caught_up; /* law 7: updates are due for events that were withheld */
 	bool caught_up_lapse; /* one of them has ended an acknowledgement */
