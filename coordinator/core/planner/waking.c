@@ -83,7 +83,7 @@ static bool uses_outage_clock(const struct planner_alert *alert)
 }
 
 /* When the outage clock will be full for the wait AFTER_MS, if ALERT carries the outage. */
-static int64_t clock_full_wall_ms(
+static int64_t outage_due_wall_ms(
 	const struct planner_alert *alert, const struct waking_way *path, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
@@ -118,7 +118,7 @@ static int64_t page_due_wall_ms(
 		outage_is_carried_by(o, alert->kind, alert->severity))
 		return path->episode->woken_wall_ms;
 	if (uses_outage_clock(alert) && !alert->blind) {
-		int64_t wall_ms = clock_full_wall_ms(alert, path, after_ms);
+		int64_t wall_ms = outage_due_wall_ms(alert, path, after_ms);
 		/*
 		 * The route may have woken for a regional alert, or in a version without episodes.
 		 */
@@ -137,7 +137,7 @@ static int64_t page_due_wall_ms(
 		!(alert->blind && alert->severity == SEVERITY_CRITICAL))
 		return began_wall_ms + after_ms;
 	if (uses_outage_clock(alert) && o->has_votes)
-		return clock_full_wall_ms(alert, path, after_ms);
+		return outage_due_wall_ms(alert, path, after_ms);
 	if (alert->blind && alert->severity != SEVERITY_CRITICAL && o->is_unattended)
 		return WAKING_NEVER;
 	if (uses_outage_clock(alert) && o->silent_since_ms != 0 && !path->has_woken)
