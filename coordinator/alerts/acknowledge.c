@@ -8,47 +8,51 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+/* The polling interval while the store has a backlog. It trades idle polls against lost time. */
 #define BACKLOG_WAIT_MS 20
 
-/* Causes are covered before the slow part begins, so an alert that opens meanwhile is not missed. */
+/*
+ * The phases of a job, in order. Covers (causes.h) are stored before the slow last phases, so that
+ * an alert that opens meanwhile is not missed.
+ */
 enum phase {
-	PHASE_NAMES,
-	PHASE_SELECT,
-	PHASE_CAUSES,
-	PHASE_CLAIM,
-	PHASE_COVER,
-	PHASE_CHOSEN,
-	PHASE_SAME_CAUSE,
+	PHASE_NAMES,      /* look up the named alerts */
+	PHASE_SELECT,     /* add those that request.selects accepts */
+	PHASE_CAUSES,     /* collect the causes and recipients of these chosen alerts */
+	PHASE_CLAIM,      /* add the recipients of other alerts with the same causes */
+	PHASE_COVER,      /* store a cover for each cause */
+	PHASE_CHOSEN,     /* acknowledge or escalate the chosen alerts */
+	PHASE_SAME_CAUSE, /* acknowledge the other alerts with the same causes */
 	PHASE_DONE
 };
 
-/* Alerts open and close between two steps, so they are kept by their ids. */
+/* Alerts can close between two steps, so a job keeps ids instead of pointers. */
 struct id_list {
 	struct id *item;
-	size_t n, room;
+	size_t n, capacity;
 };
 
 struct acknowledgement {
 	struct alerts *alerts;
-	struct acknowledge_request request; /* with copies of its texts */
+	struct acknowledge_request request; /* its strings point to the copies below */
 	char *by, *comment, *passed_on_by;
 	enum phase phase;
-	size_t next;            /* within the phase */
+	size_t next;            /* index of the next alert in this phase */
 	struct id_list chosen;  /* named or selected */
 	struct id_list open;    /* all open alerts at the beginning of the phase */
-	json_t *causes;         /* an object with the keys of the chosen alerts */
+	json_t *causes;         /* the set of cause keys of the chosen alerts */
 	json_t *claim, *covers; /* for causes_cover() */
-	size_t n;               /* alerts that it has acknowledged or passed on */
+	size_t n;               /* alerts acknowledged or escalated so far */
 	struct task task;
-	struct timer pause; /* while the store is behind */
+	struct timer pause; /* runs while the store has a backlog */
 	struct acknowledgement *prev, *next_job;
 };
 
 static void add_id(struct id_list *list, const struct id *id)
 {
-	if (list->n == list->room) {
-		list->room = 2 * list->room + 16;
-		list->item = mem_resize(list->item, list->room, sizeof(*list->item));
+	if (list->n == list->capacity) {
+		list->capacity = 2 * list->capacity + 16;
+		list->item = mem_resize(list->item, list->capacity, sizeof(*list->item));
 	}
 	list->item[list->n++] = *id;
 }
@@ -72,7 +76,7 @@ static void job_free(struct acknowledgement *job)
 
 /* ---- what a phase does with one alert */
 
-static void note_causes(struct acknowledgement *job, const struct open_alert *alert)
+static void collect_causes(struct acknowledgement *job, const struct open_alert *alert)
 {
 	struct causes c = causes_of(job->alerts, alert);
 
@@ -83,7 +87,7 @@ static void note_causes(struct acknowledgement *job, const struct open_alert *al
 	causes_extend_claim(job->alerts, alert, job->claim);
 }
 
-static void cover(struct acknowledgement *job, const struct open_alert *alert)
+static void cover_causes(struct acknowledgement *job, const struct open_alert *alert)
 {
 	struct causes c = causes_of(job->alerts, alert);
 
@@ -102,7 +106,7 @@ static bool has_same_cause(const struct acknowledgement *job, const struct open_
 	return same;
 }
 
-static size_t count_unhandled(const struct acknowledgement *job, const struct id *subject)
+static size_t count_unacknowledged(const struct acknowledgement *job, const struct id *subject)
 {
 	size_t n = 0;
 
@@ -114,7 +118,10 @@ static size_t count_unhandled(const struct acknowledgement *job, const struct id
 	return n;
 }
 
-/* NAME leads to ALERT. An alert that has no room for the comment is acknowledged without it. */
+/*
+ * NAME is an id or case that resolves to ALERT. If the alert already has COMMENTS_MAX comments, it
+ * is acknowledged without COMMENT.
+ */
 static void acknowledge(struct acknowledgement *job, struct open_alert *alert, const char *name,
 	const char *comment)
 {
@@ -122,22 +129,22 @@ static void acknowledge(struct acknowledgement *job, struct open_alert *alert, c
 		alert->doc.comments.n < COMMENTS_MAX ? comment : NULL, job->request.by_customer};
 	char why[ALERT_WHY_SIZE];
 	const struct id subject = alert->subject;
-	size_t before = count_unhandled(job, &subject);
+	size_t before = count_unacknowledged(job, &subject);
 	bool is_open = alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN;
 
 	(void)!alerts_act(job->alerts, name, &act, NULL, why, NULL, NULL);
-	/* The alert of a partial outage takes that of the total one along. */
-	size_t after = count_unhandled(job, &subject);
+	/* Acknowledging a partial outage also acknowledges the alert of the total outage. */
+	size_t after = count_unacknowledged(job, &subject);
 	job->n += before > after ? before - after : is_open;
 }
 
-static void pass_on(struct acknowledgement *job, const struct open_alert *alert)
+static void escalate_alert(struct acknowledgement *job, const struct open_alert *alert)
 {
 	job->n++;
 	alerts_pass_on(job->alerts, alert->doc.case_id, job->passed_on_by);
 }
 
-static void treat(struct acknowledgement *job, struct open_alert *alert)
+static void apply_phase(struct acknowledgement *job, struct open_alert *alert)
 {
 	const struct acknowledge_request *r = &job->request;
 
@@ -150,18 +157,18 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 			add_id(&job->chosen, &alert->doc.id);
 		break;
 	case PHASE_CAUSES:
-		note_causes(job, alert);
+		collect_causes(job, alert);
 		break;
 	case PHASE_CLAIM:
 		if (has_same_cause(job, alert))
 			causes_extend_claim(job->alerts, alert, job->claim);
 		break;
 	case PHASE_COVER:
-		cover(job, alert);
+		cover_causes(job, alert);
 		break;
 	case PHASE_CHOSEN:
 		if (job->passed_on_by)
-			pass_on(job, alert);
+			escalate_alert(job, alert);
 		else
 			acknowledge(job, alert, alert->doc.case_id, job->comment);
 		break;
@@ -175,7 +182,7 @@ static void treat(struct acknowledgement *job, struct open_alert *alert)
 
 /* ---- the phases */
 
-static const struct id_list *list_of(const struct acknowledgement *job)
+static const struct id_list *list_of_phase(const struct acknowledgement *job)
 {
 	return job->phase == PHASE_CAUSES || job->phase == PHASE_COVER || job->phase == PHASE_CHOSEN
 		       ? &job->chosen
@@ -188,11 +195,11 @@ static size_t length_of_phase(const struct acknowledgement *job)
 		return json_array_size(job->request.alerts);
 	return (job->phase == PHASE_CAUSES || job->phase == PHASE_COVER) && !job->request.causes
 		       ? 0
-		       : list_of(job)->n;
+		       : list_of_phase(job)->n;
 }
 
-/* NULL: it has ended. */
-static struct open_alert *take_next(struct acknowledgement *job)
+/* Advances JOB. Returns NULL if the next alert has closed meanwhile. */
+static struct open_alert *next_alert_of_phase(struct acknowledgement *job)
 {
 	size_t i = job->next++;
 	struct open_alert *alert = NULL;
@@ -202,11 +209,12 @@ static struct open_alert *take_next(struct acknowledgement *job)
 		alert = name ? alert_find_current(job->alerts, name) : NULL;
 		if (!alert || alert->doc.case_id)
 			return alert;
-		if (!job->passed_on_by) /* an episode between two alerts takes no part in the phases */
+		/* A detached episode (episodes.h) skips the other phases. */
+		if (!job->passed_on_by)
 			acknowledge(job, alert, name, job->comment);
 		return NULL;
 	}
-	HASH_FIND(hh_id, job->alerts->ids, &list_of(job)->item[i], sizeof(struct id), alert);
+	HASH_FIND(hh_id, job->alerts->ids, &list_of_phase(job)->item[i], sizeof(struct id), alert);
 	return alert;
 }
 
@@ -223,7 +231,7 @@ static void begin_next_phase(struct acknowledgement *job)
 			add_id(&job->open, &alert->doc.id);
 }
 
-static void finish(struct acknowledgement *job)
+static void job_finish(struct acknowledgement *job)
 {
 	const struct acknowledge_request request = job->request;
 	const struct acknowledge_result result = {job->n, json_object_size(job->covers) > 0};
@@ -233,7 +241,7 @@ static void finish(struct acknowledgement *job)
 		request.done(request.arg, &result);
 }
 
-static bool step(void *arg)
+static bool job_step(void *arg)
 {
 	struct acknowledgement *job = arg;
 
@@ -243,25 +251,25 @@ static bool step(void *arg)
 		begin_next_phase(job);
 		if (job->phase != PHASE_DONE)
 			return true;
-		finish(job);
+		job_finish(job);
 		return false;
 	}
-	/* A few alerts do not wait for the store, which may be away. */
+	/* Only large jobs wait for the store, because it may be unavailable. */
 	if (job->n >= ALERTS_BACKLOG_EVENTS && alerts_has_backlog(job->alerts)) {
 		timer_set(&job->pause, BACKLOG_WAIT_MS);
 		return false;
 	}
-	struct open_alert *alert = take_next(job);
+	struct open_alert *alert = next_alert_of_phase(job);
 	if (alert && !alert->dismissed)
-		treat(job, alert);
+		apply_phase(job, alert);
 	return true;
 }
 
-static void resume(void *arg)
+static void job_resume(void *arg)
 {
 	struct acknowledgement *job = arg;
 
-	task_start(&job->task, job->pause.loop, step, job);
+	task_start(&job->task, job->pause.loop, job_step, job);
 }
 
 struct acknowledgement *acknowledge_start(
@@ -280,8 +288,8 @@ struct acknowledgement *acknowledge_start(
 	job->claim = json_pack(
 		"{s:s, s:b, s:{}}", "by", job->by, "customer", request->by_customer, "recipients");
 	DL_APPEND2(a->acknowledgements, job, prev, next_job);
-	timer_init(&job->pause, loop, resume, job);
-	resume(job);
+	timer_init(&job->pause, loop, job_resume, job);
+	job_resume(job);
 	return job;
 }
 

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: MIT
-/* Acknowledges any number of alerts, and optionally their causes (causes.h), while the loop goes on. */
+/*
+ * Acknowledges any number of alerts, and optionally their causes (causes.h). The work runs in small
+ * steps, so that it does not block the event loop.
+ */
 #ifndef QUORATE_ALERTS_ACKNOWLEDGE_H
 #define QUORATE_ALERTS_ACKNOWLEDGE_H
 
 #include "coordinator/alerts/alerts.h"
 
-/* Alerts that open this long after the acknowledgement of their cause are still covered. */
+/*
+ * Alerts that open within this time after their cause was acknowledged are acknowledged too. The
+ * alerts of a failed server open over a whole check interval; this is three default intervals.
+ */
 #define CAUSE_COVER_MS INT64_C(180000)
 
 struct acknowledge_result {
@@ -13,34 +19,50 @@ struct acknowledge_result {
 	bool covered; /* a cause was acknowledged */
 };
 
-/* The caller has checked that the person may act on the organizations of the named and the selected alerts. */
+/*
+ * The caller has checked that the person may act on the organizations of the named and the selected
+ * alerts.
+ */
 struct acknowledge_request {
-	json_t *alerts; /* an array of ids or cases, which is kept; those that are not open are skipped. NULL: none */
-	/* Whether a further open alert is meant. NULL: none is. */
+	/*
+	 * An array of ids or cases, or NULL. The job keeps a reference. Alerts that are not open
+	 * are skipped.
+	 */
+	json_t *alerts;
+	/* Selects further open alerts; may be NULL. */
 	bool (*selects)(void *arg, const struct alert *alert);
-	bool causes;
-	/* Of the open alerts with these causes, only those that wake the recipients of the named ones. In any case, a later alert
-	 * is covered only if it wakes nobody but the recipients of those that are acknowledged now. */
+	bool causes; /* also acknowledge the causes of these alerts */
+	/*
+	 * Limits the other open alerts with these causes to those that page only recipients of the
+	 * named alerts. Regardless of this flag, an alert that opens later is acknowledged only if
+	 * it pages nobody but the recipients of the alerts acknowledged now.
+	 */
 	bool only_own;
-	/* The channel whose person passes the alerts on to their next step instead (alerts_pass_on()); NULL: none. */
+	/*
+	 * If not NULL, the alerts are not acknowledged, but escalated to their next step on behalf
+	 * of this channel (alerts_pass_on()).
+	 */
 	const char *passed_on_by;
 	const char *by;
 	bool by_customer;    /* see provider.h */
 	const char *comment; /* for the named and the selected alerts; NULL: none */
-	/* Called often while the work lasts; may be NULL. */
+	/* Called at each step of the job; may be NULL. */
 	void (*progress)(void *arg);
-	/* Called once from the loop, when everything is in effect. The commits may still be under way. */
+	/*
+	 * Called once from the loop, when everything is in effect. The commits may still be under
+	 * way.
+	 */
 	void (*done)(void *arg, const struct acknowledge_result *result);
 	void *arg;
 };
 
 struct acknowledgement;
-/* The result is valid until DONE is called. */
+/* Starts a job. The returned pointer is valid until request->done is called. */
 struct acknowledgement *acknowledge_start(
 	struct alerts *a, struct loop *loop, const struct acknowledge_request *request);
-/* The work goes on, but no function of the request is called any more. JOB may be NULL. */
+/* Lets JOB, which may be NULL, continue without calling the callbacks of its request. */
 void acknowledge_detach(struct acknowledgement *job);
-/* Ends all work without callbacks. */
+/* Cancels all jobs without calling their callbacks. */
 void acknowledge_end(struct alerts *a);
 
 #endif

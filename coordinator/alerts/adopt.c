@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * An alert that was reported from memory passes to another run as a snapshot:
+ * Transfers an alert that was notified while the database was unavailable to another coordinator
+ * process. The snapshot has these fields:
  *
- *   alert     its document
- *   history   the planner's, so that the same recipients get the closing
- *   event     the id of its opening, so that a repeated message has the same key
- *   unopened  the channels that are not known to have got their opening
- *   behind    the channels for which only later messages wait
+ *   alert     the alert's document
+ *   history   the planner's history, so that the same recipients get the closing
+ *   event     the id of the opening event, so that a resent message has the same key
+ *   unopened  the channels that are not known to have received the opening
+ *   behind    the channels for which only later messages are queued
  */
 #include "coordinator/alerts/internal.h"
 
@@ -20,7 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static void add_waiting(void *snapshot, const char *channel, bool opening)
+static void add_pending_channel(void *snapshot, const char *channel, bool opening)
 {
 	json_array_append_new(
 		json_object_get(snapshot, opening ? "unopened" : "behind"), json_string(channel));
@@ -37,12 +38,16 @@ json_t *alerts_snapshot(struct alerts *a, const struct id *monitor)
 	snapshot = json_pack("{s:o, s:o?, s:s, s:[], s:[]}", "alert", alert_encode(&alert->doc),
 		"history", alert->history ? history_encode(alert->history) : NULL, "event",
 		id_format(&alert->opening_event, text), "unopened", "behind");
-	notify_each_waiting(a->notify, id_format(&alert->doc.id, text), add_waiting, snapshot);
+	notify_each_waiting(
+		a->notify, id_format(&alert->doc.id, text), add_pending_channel, snapshot);
 	return snapshot;
 }
 
-/* Publishes the event T of ALERT, which goes as a message of the kind MESSAGE to the channels in the list NAMES. */
-static void repeat(struct alerts *a, struct open_alert *alert, struct transition t,
+/*
+ * Publishes the event T of ALERT, which goes as a message of the kind MESSAGE to the channels in
+ * the list NAMES.
+ */
+static void republish_event(struct alerts *a, struct open_alert *alert, struct transition t,
 	enum planner_message message, const json_t *names)
 {
 	struct alert_plan plan = {0};
@@ -60,8 +65,8 @@ static void repeat(struct alerts *a, struct open_alert *alert, struct transition
 	alert_plan_clear(&plan);
 }
 
-/* Whether SNAPSHOT has what the alerts rely on. Sets the ids of its alert and its monitor. */
-static bool is_sound(const json_t *snapshot, struct id *id, struct id *monitor)
+/* Whether SNAPSHOT has all required fields. Sets *ID and *MONITOR from its alert. */
+static bool is_valid_snapshot(const json_t *snapshot, struct id *id, struct id *monitor)
 {
 	const json_t *document = json_object_get(snapshot, "alert");
 
@@ -73,13 +78,15 @@ static bool is_sound(const json_t *snapshot, struct id *id, struct id *monitor)
 	       json_is_object(json_object_get(snapshot, "history"));
 }
 
-/* Closes the outages of MONITOR that began before the alert ID. They had ended, but their closing was never committed. Returns a
- * later one, which stays; NULL: there is none. */
-static const struct open_alert *make_way(
+/*
+ * If WITHDRAWS is set, closes the outage alerts of MONITOR that are older than the alert ID: they
+ * had ended, but their closing was never committed. Returns an outage alert that remains, or NULL.
+ */
+static const struct open_alert *withdraw_older_outages(
 	struct alerts *a, const struct id *monitor, const struct id *id, bool withdraws)
 {
 	static const enum alert_kind kinds[] = {ALERT_REGIONAL, ALERT_DOWN};
-	const struct open_alert *stays = NULL;
+	const struct open_alert *remaining = NULL;
 
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
 		const struct open_alert *other = alert_find(a->open, kinds[i], monitor);
@@ -89,9 +96,9 @@ static const struct open_alert *make_way(
 			alerts_withdraw(a, kinds[i], monitor,
 				"it ended while the database was unavailable");
 		else if (other)
-			stays = other;
+			remaining = other;
 	}
-	return stays;
+	return remaining;
 }
 
 bool alerts_adopt(struct alerts *a, const json_t *snapshot, bool goes_on)
@@ -102,7 +109,7 @@ bool alerts_adopt(struct alerts *a, const json_t *snapshot, bool goes_on)
 	struct open_alert *alert;
 	struct id id, monitor;
 
-	if (!is_sound(snapshot, &id, &monitor) ||
+	if (!is_valid_snapshot(snapshot, &id, &monitor) ||
 		id_parse(member_text_or_empty(snapshot, "event"), &opening.event) == -1) {
 		log_error("alert.memo_unreadable");
 		return false;
@@ -112,7 +119,7 @@ bool alerts_adopt(struct alerts *a, const json_t *snapshot, bool goes_on)
 	HASH_FIND(hh_id, a->ids, &id, sizeof(id), alert);
 	if (alert)
 		return true;
-	const struct open_alert *other = make_way(a, &monitor, &id, goes_on);
+	const struct open_alert *other = withdraw_older_outages(a, &monitor, &id, goes_on);
 	if (other)
 		snprintf(why, sizeof(why), "it continues as case %s", other->doc.case_id);
 	if (!(alert = alert_load(a, &id, json_object_get(snapshot, "alert"))))
@@ -120,10 +127,10 @@ bool alerts_adopt(struct alerts *a, const json_t *snapshot, bool goes_on)
 	alert->history = history_decode(json_object_get(snapshot, "history"));
 	shared_incidents_count(a, alert);
 	alert_log(alert, "alert.adopted", NULL, NULL);
-	repeat(a, alert, opening, MESSAGE_OPENING, json_object_get(snapshot, "unopened"));
+	republish_event(a, alert, opening, MESSAGE_OPENING, json_object_get(snapshot, "unopened"));
 	if (json_array_size(behind) > 0)
-		repeat(a, alert, (struct transition){.type = EVENT_CHANGED}, MESSAGE_UPDATE,
-			behind);
+		republish_event(a, alert, (struct transition){.type = EVENT_CHANGED},
+			MESSAGE_UPDATE, behind);
 	if (other || !goes_on)
 		alert_withdraw(a, alert, why);
 	return true;

@@ -321,7 +321,7 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 	alert_change_document(a, alert, f);
 	bool is_worse = f->worse_wall_ms > history_woken_wall_ms(alert->history);
 	alert->got_worse |= is_worse;
-	alert->is_graver |= (is_worse || t.lapsed) && !f->is_relapse;
+	alert->is_worse_than_relapse |= (is_worse || t.lapsed) && !f->is_relapse;
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	(becomes_outage ? commit_opening : commit)(a, alert, t);
 }

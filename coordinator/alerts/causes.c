@@ -14,11 +14,13 @@
 #include <stdlib.h>
 
 #define COVER_LINK "cover"
-#define CLAIMS_MAX 16 /* of one cover */
+/* Claims per cover. This bounds the stored record; older claims are dropped. */
+#define CLAIMS_MAX 16
 
 /* ---- the index */
 
-static const struct monitor *monitor_behind(const struct alerts *a, const struct open_alert *alert)
+static const struct monitor *monitor_of_alert(
+	const struct alerts *a, const struct open_alert *alert)
 {
 	const struct registered *entry =
 		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
@@ -33,7 +35,7 @@ static void set_ring(
 }
 
 /* Like set_ring(), among the alerts of one organization. */
-static void set_own_ring(
+static void set_organization_ring(
 	struct alerts *a, struct open_alert *alert, enum cause_ring ring, const char *name)
 {
 	const char *organization = alert->doc.organization;
@@ -47,11 +49,11 @@ void causes_follow_host(struct alerts *a, struct open_alert *alert)
 {
 	char host[URL_HOST_SIZE], domain[URL_HOST_SIZE];
 
-	cause_host(&alert->doc, monitor_behind(a, alert), host);
+	cause_host(&alert->doc, monitor_of_alert(a, alert), host);
 	cause_unresolved_domain(&alert->doc, domain);
 	set_ring(a, alert, RING_HOST, host);
-	set_own_ring(a, alert, RING_OWN_HOST, host);
-	set_own_ring(a, alert, RING_OWN_DOMAIN, domain);
+	set_organization_ring(a, alert, RING_OWN_HOST, host);
+	set_organization_ring(a, alert, RING_OWN_DOMAIN, domain);
 }
 
 void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct id *root)
@@ -98,7 +100,7 @@ size_t causes_members(const struct open_alert *alert, struct open_alert **out, s
 	return n;
 }
 
-/* ---- the members that an acknowledgement selects */
+/* ---- acknowledging a cause */
 
 /* Acknowledgements and their covers never span organizations. */
 static const char *scope_of(const struct alert *doc)
@@ -115,7 +117,7 @@ struct causes causes_of(struct alerts *a, const struct open_alert *alert)
 
 	if (traits->subject != SUBJECT_MONITOR || !doc->organization || !doc->monitor.type)
 		return c;
-	const struct monitor *m = monitor_behind(a, alert);
+	const struct monitor *m = monitor_of_alert(a, alert);
 	const char *reason =
 		m && alerts_wake_after(a, m).is_set ? cause_reason(doc) : doc->reason.code;
 	if (*causes_host(alert) && reason)
@@ -139,8 +141,11 @@ void causes_clear(struct causes *c)
 
 /* ---- claims */
 
-/* Whether ONE has been woken, or is among the first whom its route is going to wake. Unless WAKES: the same for being informed. */
-static bool is_current(
+/*
+ * Whether ONE has been paged, or is among the first recipients that its route will page. If WAKES
+ * is false, the same test applies to being informed.
+ */
+static bool is_in_current_step(
 	const struct planner_history *h, const struct planner_recipient *one, bool wakes)
 {
 	int64_t wall_ms = wakes ? one->wakes_wall_ms : one->at_wall_ms;
@@ -155,14 +160,17 @@ static bool is_current(
 	return wall_ms != 0;
 }
 
-/* Somebody who is yet to be woken may also be the first person of another team, so she counts only for this route. */
-static char *name_planned(const struct planner_recipient *one)
+/*
+ * A recipient that has not been paged yet may also be the first contact of another team, so its key
+ * includes the route. The caller frees the key.
+ */
+static char *planned_recipient_key(const struct planner_recipient *one)
 {
 	return mem_printf("%s\n%s", one->channel, one->route ? one->route : "");
 }
 
 /* A claim must not depend on which alerts of the cause the customer has acknowledged. */
-static void plan_both_sides(
+static void plan_ignoring_customer_ack(
 	struct alerts *a, const struct open_alert *alert, struct planner_history *h)
 {
 	struct open_alert copy = *alert;
@@ -175,12 +183,12 @@ void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_
 {
 	struct planner_history h;
 
-	plan_both_sides(a, alert, &h);
+	plan_ignoring_customer_ack(a, alert, &h);
 	for (size_t i = 0; i < h.n_recipients; i++) {
 		const struct planner_recipient *one = &h.recipients[i];
 		char *name = one->notified && !one->unwoken ? mem_strdup(one->channel)
-							    : name_planned(one);
-		if (is_current(&h, one, one->wakes_wall_ms != 0))
+							    : planned_recipient_key(one);
+		if (is_in_current_step(&h, one, one->wakes_wall_ms != 0))
 			json_object_set_new(
 				json_object_get(claim, "recipients"), name, json_true());
 		free(name);
@@ -196,42 +204,48 @@ bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const j
 
 	if (!names)
 		return true;
-	plan_both_sides(a, alert, &h);
+	plan_ignoring_customer_ack(a, alert, &h);
 	for (size_t i = 0; i < h.n_recipients; i++)
 		wakes |= h.recipients[i].wakes_wall_ms != 0;
 	bool claimed = h.n_recipients > 0;
 	for (size_t i = 0; i < h.n_recipients && claimed; i++) {
 		const struct planner_recipient *one = &h.recipients[i];
-		char *planned = name_planned(one);
-		claimed = !is_current(&h, one, wakes) || json_object_get(names, one->channel) ||
-			  json_object_get(names, planned);
+		char *planned = planned_recipient_key(one);
+		claimed = !is_in_current_step(&h, one, wakes) ||
+			  json_object_get(names, one->channel) || json_object_get(names, planned);
 		free(planned);
 	}
 	routing_clear_history(&h);
 	return claimed;
 }
 
-/* ---- covers. A cause has one for each severity, so that the acknowledgement of a warning does not replace that of an outage. */
+/* ---- covers */
 
-static struct secret_urls *links_of(const struct alerts *a)
+static struct secret_urls *cover_table(const struct alerts *a)
 {
 	return a->registry ? registry_links(a->registry) : NULL;
 }
 
 /* An outage is critical even while its severity is unknown. */
-static enum severity severity_of(const struct open_alert *alert)
+static enum severity cover_severity(const struct open_alert *alert)
 {
 	return alert_traits(alert->kind)->relation == RELATION_OUTAGE ? SEVERITY_CRITICAL
 								      : alert->doc.severity;
 }
 
-/* The caller frees it. */
-static char *name_cover(const char *key, int severity)
+/*
+ * A cause has one cover per severity, so that acknowledging a warning does not replace the cover of
+ * an outage. The caller frees the key.
+ */
+static char *cover_key(const char *key, int severity)
 {
 	return mem_printf("%s\n%s", key, severity_names[severity]);
 }
 
-/* Several teams may acknowledge one cause, so a cover is a chain of claims, the newest first. NULL: no earlier one is in effect. */
+/*
+ * Returns the unexpired claim before CLAIM, or NULL. Several teams may acknowledge one cause, so a
+ * cover is a chain of claims, newest first.
+ */
 static json_t *earlier_claim(const json_t *claim)
 {
 	json_t *earlier = json_object_get(claim, "earlier");
@@ -239,18 +253,21 @@ static json_t *earlier_claim(const json_t *claim)
 	return value_int(earlier, "until", 0) > clock_wall_ms() ? earlier : NULL;
 }
 
-/* Covers have a quota of their own, so that they do not use up that of the links in messages. The caller frees its name. */
-static char *owner_of(const struct alert *doc)
+/*
+ * Covers have their own quota, so that they do not use up the quota for URLs in notifications. The
+ * caller frees the result.
+ */
+static char *cover_quota_owner(const struct alert *doc)
 {
 	return mem_printf("%s/" COVER_LINK, scope_of(doc));
 }
 
 static bool has_covers(const struct alerts *a, const struct alert *doc)
 {
-	if (!links_of(a) || !doc->organization)
+	if (!cover_table(a) || !doc->organization)
 		return false;
-	char *owner = owner_of(doc);
-	bool has_any = secret_urls_count(links_of(a), owner) > 0;
+	char *owner = cover_quota_owner(doc);
+	bool has_any = secret_urls_count(cover_table(a), owner) > 0;
 
 	free(owner);
 	return has_any;
@@ -259,32 +276,34 @@ static bool has_covers(const struct alerts *a, const struct alert *doc)
 static void put_cover(struct alerts *a, const struct alert *doc, const char *name, json_t *claim)
 {
 	struct store_batch *b = store_batch_new(a->store);
-	char *owner = owner_of(doc);
+	char *owner = cover_quota_owner(doc);
 	json_t *details = json_copy(claim), *last = details;
 	const struct secret_url_use use = {
 		COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
 
 	json_object_set_new(details, "until", json_integer(use.until_wall_ms));
-	json_object_set_new(details, "earlier", secret_urls_find(links_of(a), COVER_LINK, name));
+	json_object_set_new(details, "earlier", secret_urls_find(cover_table(a), COVER_LINK, name));
 	for (int n = 1; n < CLAIMS_MAX && earlier_claim(last); n++)
 		last = earlier_claim(last);
 	json_object_del(last, "earlier");
-	secret_urls_remove_secret(links_of(a), b, name);
-	if (secret_urls_count(links_of(a), owner) < SECRET_URLS_PER_OWNER_MAX)
-		secret_urls_note(links_of(a), b, &use, name);
+	secret_urls_remove_secret(cover_table(a), b, name);
+	if (secret_urls_count(cover_table(a), owner) < SECRET_URLS_PER_OWNER_MAX)
+		secret_urls_note(cover_table(a), b, &use, name);
 	store_submit_later(a->store, b);
 	json_decref(details);
 	free(owner);
 }
 
-/* A monitor that is down suppresses the alerts of its children, so its own outage needs no cover. */
+/*
+ * A monitor that is down suppresses the alerts of its children, so its own outage needs no cover.
+ */
 void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
 	json_t *claim, json_t *seen)
 {
-	for (int type = 0; type < CAUSE_TYPES && links_of(a); type++) {
+	for (int type = 0; type < CAUSE_TYPES && cover_table(a); type++) {
 		if (!c->key[type] || (type == CAUSE_BY_PARENT && c->is_own_parent))
 			continue;
-		char *name = name_cover(c->key[type], (int)severity_of(alert));
+		char *name = cover_key(c->key[type], (int)cover_severity(alert));
 		if (!json_object_get(seen, name))
 			put_cover(a, &alert->doc, name, claim);
 		json_object_set_new_nocheck(seen, name, json_true());
@@ -295,9 +314,9 @@ void causes_cover(struct alerts *a, const struct open_alert *alert, const struct
 static void find_cover(struct alerts *a, const struct open_alert *alert, const char *key,
 	struct inherited_ack *ack)
 {
-	for (int severity = SEVERITY_CRITICAL; severity >= (int)severity_of(alert); severity--) {
-		char *name = name_cover(key, severity);
-		json_t *details = secret_urls_find(links_of(a), COVER_LINK, name);
+	for (int severity = SEVERITY_CRITICAL; severity >= (int)cover_severity(alert); severity--) {
+		char *name = cover_key(key, severity);
+		json_t *details = secret_urls_find(cover_table(a), COVER_LINK, name);
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim)) {
 			bool by_customer = json_is_true(json_object_get(claim, "customer"));
 			if ((ack->by && (by_customer || !ack->by_customer)) ||
@@ -353,15 +372,15 @@ bool causes_invite_to_cover(
 
 void causes_uncover(struct alerts *a, const struct open_alert *alert)
 {
-	if (!links_of(a))
+	if (!cover_table(a))
 		return;
 	struct store_batch *b = store_batch_new(a->store);
 	struct causes c = causes_of(a, alert);
 
 	for (int type = 0; type < CAUSE_TYPES; type++)
 		for (int severity = 0; c.key[type] && severity <= SEVERITY_CRITICAL; severity++) {
-			char *name = name_cover(c.key[type], severity);
-			secret_urls_remove_secret(links_of(a), b, name);
+			char *name = cover_key(c.key[type], severity);
+			secret_urls_remove_secret(cover_table(a), b, name);
 			free(name);
 		}
 	causes_clear(&c);
@@ -370,16 +389,16 @@ void causes_uncover(struct alerts *a, const struct open_alert *alert)
 
 void causes_forget_person(struct alerts *a, const char *by)
 {
-	if (!links_of(a))
+	if (!cover_table(a))
 		return;
 	struct store_batch *b = store_batch_new(a->store);
-	json_t *covers = secret_urls_all(links_of(a), COVER_LINK), *details;
+	json_t *covers = secret_urls_all(cover_table(a), COVER_LINK), *details;
 	size_t i;
 
 	json_array_foreach (covers, i, details)
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim))
 			if (text_same(value_text(claim, "by", NULL), by))
-				secret_urls_remove(links_of(a), b, COVER_LINK, details);
+				secret_urls_remove(cover_table(a), b, COVER_LINK, details);
 	json_decref(covers);
 	store_submit_later(a->store, b);
 }

@@ -14,8 +14,12 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define RECHECK_AHEAD_MS 5000 /* enough to confirm a recovery */
-/* Over all causes, so that the smallest budget of a probe still allows the rechecks for which pages wait. */
+/* Companions are rechecked this long before the page, which is enough to confirm a recovery. */
+#define RECHECK_AHEAD_MS 5000
+/*
+ * The burst size and refill interval of the rate limit on these rechecks, across all causes. They
+ * leave enough of the smallest probe budget for the rechecks on which pages wait.
+ */
 #define RECHECKS_MAX    20
 #define RECHECK_COST_MS 1500
 
@@ -24,7 +28,7 @@ struct companion {
 	struct alert_plan plan;
 };
 
-/* OTHER is a member of a cause of ALERT. */
+/* Whether OTHER, which shares a cause with ALERT, can be paged together with it. */
 static bool is_companion(
 	const struct alerts *a, const struct open_alert *alert, const struct open_alert *other)
 {
@@ -38,8 +42,9 @@ static bool is_companion(
 		       text_same(other->doc.reason.code, alert->doc.reason.code));
 }
 
-/* Whether the next run for ALERT has CHANNEL among its recipients. */
-static bool will_name(struct alerts *a, const struct open_alert *alert, const char *channel)
+/* Whether the next planner run for ALERT will have CHANNEL among its recipients. */
+static bool will_have_recipient(
+	struct alerts *a, const struct open_alert *alert, const char *channel)
 {
 	struct planner_history h;
 
@@ -50,24 +55,33 @@ static bool will_name(struct alerts *a, const struct open_alert *alert, const ch
 }
 
 /*
- * The planner decides, but an alert that runs as a companion takes no companions of its own, so only those of CHANNELS run.
- * A plan that awaits its review may lack a step that law 11 brings forward, a new channel, or the new address of a channel.
+ * Whether ALERT may join the page of LEADER on one of CHANNELS. This is only a filter, and the
+ * planner decides. It is needed because an alert that is planned as a companion cannot gather
+ * companions of its own.
+ *
+ * The history of ALERT can be outdated until its next review: it may lack a step that law 11 brings
+ * forward, a new channel, or a channel's new address.
  */
 static bool may_join(struct alerts *a, const struct open_alert *alert,
 	const struct open_alert *leader, const struct strings *channels, bool is_event)
 {
 	const struct planner_history *h = alert->history;
 	int64_t wall_ms = leader->history->run_wall_ms;
-	/* A host can have thousands of customers, each with a channel of its own. An event is no sign of new routes. */
-	bool is_near = !is_event && text_same(alert->doc.organization, leader->doc.organization);
+	/*
+	 * Limit the dry runs: a host can have thousands of customers with separate channels, and an
+	 * opening caused by an event does not indicate a new route.
+	 */
+	bool may_have_new_route =
+		!is_event && text_same(alert->doc.organization, leader->doc.organization);
 
 	for (size_t i = 0; i < channels->n; i++) {
 		const struct planner_recipient *one = history_find(h, channels->item[i]);
-		const struct planner_recipient *own =
+		const struct planner_recipient *of_leader =
 			history_find(leader->history, channels->item[i]);
-		if (own->due == MESSAGE_OPENING &&
-			(one ? one->address != own->address
-			     : is_near && will_name(a, alert, channels->item[i])))
+		if (of_leader->due == MESSAGE_OPENING &&
+			(one ? one->address != of_leader->address
+			     : may_have_new_route &&
+						will_have_recipient(a, alert, channels->item[i])))
 			return true;
 		if (one && one->unwoken && one->wakes_wall_ms != 0 &&
 			(one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS ||
@@ -77,9 +91,12 @@ static bool may_join(struct alerts *a, const struct open_alert *alert,
 	return false;
 }
 
-/* The channels that the last run of ALERT wakes, and that can take others along. The caller frees only `item`. */
-static struct strings inviting_channels(
-	const struct alerts *a, const struct open_alert *alert, bool *serves_others)
+/*
+ * Returns the channels that the last run of ALERT pages, and on which other alerts can join. Sets
+ * *HAS_SHARED_CHANNEL if one also serves other organizations. The caller frees only `item`.
+ */
+static struct strings groupable_page_channels(
+	const struct alerts *a, const struct open_alert *alert, bool *has_shared_channel)
 {
 	struct strings channels = {0};
 
@@ -90,27 +107,30 @@ static struct strings inviting_channels(
 			!(opens_incident || notify_has_digests(a->notify, one->channel)))
 			continue;
 		strings_add(&channels, (char *)(uintptr_t)one->channel);
-		*serves_others |= one->foreign || !strchr(one->channel, '/');
+		*has_shared_channel |= one->foreign || !strchr(one->channel, '/');
 	}
 	return channels;
 }
 
-static struct companions take_along(struct alerts *a, const struct open_alert *alert,
+static struct companions plan_companions(struct alerts *a, const struct open_alert *alert,
 	const struct strings *channels, bool is_event)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
 	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
 	struct companions c = {0};
-	bool has_any = false;
+	bool has_companions = false;
 
 	for (size_t i = 0; i < n; i++) {
 		struct open_alert *other = members[i];
 		if (!is_companion(a, alert, other))
 			continue;
-		has_any = true;
+		has_companions = true;
 		if (!may_join(a, other, alert, channels, is_event))
 			continue;
-		/* An invited alert has run after the leader, and its time must not go back. */
+		/*
+		 * An alert raised by a->invite() was planned after the leader, and its planner time
+		 * must not go backwards.
+		 */
 		int64_t wall_ms = MAX(alert->history->run_wall_ms,
 			MIN(other->history->run_wall_ms, clock_wall_ms()));
 		struct plan_inputs in = plan_gather(a, other, wall_ms);
@@ -118,26 +138,26 @@ static struct companions take_along(struct alerts *a, const struct open_alert *a
 		if (!c.item)
 			c.item = mem_array(n, sizeof(*c.item));
 		c.item[c.n++] = (struct companion){other, plan_run(a, other, &in, wall_ms)};
-		/* This run has planned later steps as if they joined, too. */
+		/* Replan at the next review: this run assumed that later steps join too. */
 		other->next_wall_ms = 0;
 	}
-	for (size_t i = 0; has_any && i < channels->n; i++)
+	for (size_t i = 0; has_companions && i < channels->n; i++)
 		notify_hold(a->notify, channels->item[i]);
 	return c;
 }
 
 struct companions companions_gather(struct alerts *a, struct open_alert *alert, bool is_event)
 {
-	bool serves_others = false;
-	struct strings channels = inviting_channels(a, alert, &serves_others);
+	bool has_shared_channel = false;
+	struct strings channels = groupable_page_channels(a, alert, &has_shared_channel);
 	struct companions c = {0};
 
-	/* The event of an invited alert is a part of the wake-up that is under way. */
+	/* If a leader is set, a->invite() has raised ALERT, which joins that leader's page. */
 	if (channels.n > 0 && !a->leader) {
 		a->leader = alert;
 		if (a->invite && alert_carries_outage(a, alert))
-			a->invite(a->condition_arg, &alert->subject, serves_others);
-		c = take_along(a, alert, &channels, is_event);
+			a->invite(a->condition_arg, &alert->subject, has_shared_channel);
+		c = plan_companions(a, alert, &channels, is_event);
 		a->leader = NULL;
 	}
 	free(channels.item);
@@ -174,7 +194,7 @@ static int64_t first_wake_wall_ms(const struct open_alert *alert)
 	return wall_ms;
 }
 
-static bool has_wake_after(struct alerts *a, const struct open_alert *alert)
+static bool any_recipient_has_wake_after(struct alerts *a, const struct open_alert *alert)
 {
 	for (size_t i = 0; i < alert->history->n_recipients; i++)
 		if (alert_has_wake_after(a, alert, alert->history->recipients[i].channel))
@@ -190,7 +210,7 @@ void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall
 	size_t n_later = 0;
 
 	if (!a->recheck || from_wall_ms <= alert->reviewed_wall_ms || from_wall_ms > wall_ms ||
-		!alert_carries_outage(a, alert) || !has_wake_after(a, alert))
+		!alert_carries_outage(a, alert) || !any_recipient_has_wake_after(a, alert))
 		return;
 	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
 	for (size_t i = 0; i < n && n_later < RECHECKS_MAX; i++) {
@@ -198,7 +218,7 @@ void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall
 		if (other_wall_ms == INT64_MAX || !is_companion(a, alert, members[i]))
 			continue;
 		if (other_wall_ms < own_wall_ms)
-			return; /* that one has just asked */
+			return; /* that alert pages first, and requested the rechecks */
 		if (other_wall_ms > own_wall_ms)
 			members[n_later++] = members[i];
 	}

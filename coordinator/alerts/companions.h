@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * One cause, one wake-up (law 12 of the planner). The *companions* of an alert are the members of its cause that its wake-up selects.
- * Outages of another organization join only on a channel that both have: one of the operator or the provider.
+ * Groups the alerts of one cause into one page (law 12 in core/planner/planner.h). The alert that
+ * pages first is the *leader*, and the alerts that join its page are its *companions*. Outages of
+ * another organization join only on a shared channel, which is the operator's or the provider's.
  */
 #ifndef QUORATE_ALERTS_COMPANIONS_H
 #define QUORATE_ALERTS_COMPANIONS_H
@@ -13,12 +14,18 @@ struct companions {
 	size_t n;
 };
 
-/* Runs the planner for those that wait for a channel which the last run of ALERT wakes, and lets these channels wait for their messages.
- * IS_EVENT: that run was for an event. */
+/*
+ * Runs the planner for the companions that are waiting to page a channel which the last run of
+ * ALERT pages. Those channels are held briefly, so that one digest has all the messages. IS_EVENT
+ * says whether that run was for an event.
+ */
 struct companions companions_gather(struct alerts *a, struct open_alert *alert, bool is_event);
-/* Follows the commit of that alert, and frees C. */
+/* Commits the notifications of C, and frees it. Call after committing the leader. */
 void companions_commit(struct alerts *a, struct companions *c);
-/* To be called at each review. Shortly before ALERT wakes, has its companions rechecked, so that none joins on old votes. Nothing waits for that. */
+/*
+ * Requests rechecks of the companions shortly before ALERT pages, so that none joins on stale
+ * votes. The page does not wait for the results. Call at each review.
+ */
 void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
 
 #endif

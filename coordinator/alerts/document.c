@@ -17,8 +17,13 @@
 
 #include <stdlib.h>
 
-#define SUPERSEDED_MAX 16   /* so that a message stays small */
-#define CLOCK_STEP_MS  5000 /* a smaller difference may be a delay between two readings */
+/* Former identities kept per alert. The limit keeps notifications small. */
+#define SUPERSEDED_MAX 16
+/*
+ * The smallest difference that counts as a step of the wall clock. A smaller one may be a delay
+ * between reading the two clocks.
+ */
+#define CLOCK_STEP_MS 5000
 
 /* Replaces PART, which SCHEMA describes, unless VALUE is NULL. */
 static void set_part(const struct schema *schema, void *part, const json_t *value)
@@ -32,7 +37,7 @@ static void set_part(const struct schema *schema, void *part, const json_t *valu
 	ensure(schema_decode(schema, SCHEMA_WIRE, value, part, &problems) == 0);
 }
 
-static bool is_part(const struct schema *schema, const void *part, const json_t *value)
+static bool part_equals(const struct schema *schema, const void *part, const json_t *value)
 {
 	json_t *present = schema_encode(schema, SCHEMA_WIRE, part);
 	bool same = json_equal(present, value);
@@ -50,13 +55,13 @@ static void set_block(struct json_block *block, const json_t *value)
 static void set_reason(struct alert_reason *out, const char *code, const char *text, bool blocked)
 {
 	enum reason reason = reason_find(code);
-	bool of_check = reason != REASON_COUNT;
+	bool is_check_reason = reason != REASON_COUNT;
 
 	mem_set(&out->code, code);
 	mem_set(&out->text, text);
 	out->blocked = blocked;
-	mem_set(&out->class, of_check ? reason_class_names[reason_class(reason)] : NULL);
-	mem_set(&out->ja, of_check ? reason_text_ja(reason) : NULL);
+	mem_set(&out->class, is_check_reason ? reason_class_names[reason_class(reason)] : NULL);
+	mem_set(&out->ja, is_check_reason ? reason_text_ja(reason) : NULL);
 	json_block_set(&out->others, NULL);
 }
 
@@ -68,10 +73,10 @@ static bool has_new_reason(const struct alert *doc, const struct alert_facts *f)
 					 f->unconfirmed != doc->reason.unconfirmed);
 }
 
-/* ---- what the alert has been */
+/* ---- earlier states of the alert */
 
-/* NULL for an object without members. */
-static json_t *unless_empty(json_t *object)
+/* Returns OBJECT, or releases it and returns NULL if it is empty. */
+static json_t *null_if_empty(json_t *object)
 {
 	if (json_object_size(object) > 0)
 		return object;
@@ -79,7 +84,10 @@ static json_t *unless_empty(json_t *object)
 	return NULL;
 }
 
-/* The members of DOC by which a receiver such as Alertmanager may identify the alert; a new reference. */
+/*
+ * The fields of DOC by which a receiver such as Alertmanager may identify the alert; a new
+ * reference.
+ */
 static json_t *identity_of(const struct alert *doc)
 {
 	const struct alert_monitor *m = &doc->monitor;
@@ -88,12 +96,12 @@ static json_t *identity_of(const struct alert *doc)
 		alert_kind_names[doc->kind], "severity", severity_names[doc->severity],
 		"organization", doc->organization, "labels", json_block_load(&doc->labels),
 		"monitor",
-		unless_empty(json_pack("{s:s*, s:s*, s:s*}", "name", m->name, "target", m->target,
+		null_if_empty(json_pack("{s:s*, s:s*, s:s*}", "name", m->name, "target", m->target,
 			"service", m->service)),
 		"probe",
-		unless_empty(json_pack(
+		null_if_empty(json_pack(
 			"{s:s*, s:s*}", "name", doc->probe.name, "region", doc->probe.region)),
-		"objective", unless_empty(json_pack("{s:s*}", "name", doc->objective.name)));
+		"objective", null_if_empty(json_pack("{s:s*}", "name", doc->objective.name)));
 }
 
 static bool has_identity(json_t *entry, const json_t *identity)
@@ -107,7 +115,7 @@ static bool has_identity(json_t *entry, const json_t *identity)
 }
 
 /* Appends BEFORE to the list "superseded" if DOC has another identity now. */
-static void keep_superseded(struct alert *doc, json_t *before)
+static void record_superseded(struct alert *doc, json_t *before)
 {
 	json_t *now = identity_of(doc), *earlier;
 	bool same = json_equal(now, before);
@@ -128,8 +136,11 @@ static void keep_superseded(struct alert *doc, json_t *before)
 	json_block_take(&doc->superseded, list);
 }
 
-/* The story of the alert needs only who voted what, so the findings of the votes are left out. */
-static void keep_opening(struct alert *doc)
+/*
+ * Saves the state at the opening in doc->opening, once. The alert's timeline needs only who voted
+ * what, so the details of the checks are omitted.
+ */
+static void record_opening(struct alert *doc)
 {
 	static const char *const kept[] = {"probe", "region", "seat", "verdict", "reason", "at",
 		"age_ms", "fate", "why", "second_opinion", NULL};
@@ -146,23 +157,29 @@ static void keep_opening(struct alert *doc)
 	o->reason.unconfirmed = doc->reason.unconfirmed;
 	mem_set(&o->reason.pattern, doc->reason.pattern);
 	json_block_copy(&o->quorum, &doc->quorum);
-	json_t *votes = json_block_load(&doc->votes), *slim = json_array(), *vote;
+	json_t *votes = json_block_load(&doc->votes), *trimmed = json_array(), *vote;
 	json_array_foreach (votes, i, vote)
-		json_array_append_new(slim, json_pick(vote, kept));
+		json_array_append_new(trimmed, json_pick(vote, kept));
 	json_decref(votes);
-	json_block_take(&o->votes, slim);
+	json_block_take(&o->votes, trimmed);
 }
 
-/* ---- what it is now */
+/* ---- the current state */
 
-/* Neither a change of severity nor, for most kinds, another reason moves the start of an alert. */
+/*
+ * Whether F moves the start time of the alert. A new severity does not, and for most kinds neither
+ * does a new reason.
+ */
 static bool has_another_cause(const struct alert *doc, const struct alert_facts *f)
 {
 	return f->kind != doc->kind || (alert_traits(f->kind)->cause_is_reason && f->reason_code &&
 					       !text_same(f->reason_code, doc->reason.code));
 }
 
-/* Unlike the monotonic clock, the time since the boot includes a suspension, which is no step. */
+/*
+ * The wall-clock time of the boot. The boot clock, unlike the monotonic clock, runs during a system
+ * suspend, so a suspend is not mistaken for a clock step.
+ */
 static int64_t booted_wall_ms(void)
 {
 	return clock_wall_ms() - clock_boot_ms();
@@ -213,12 +230,12 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	set_block(&doc->labels, f->labels);
 	set_block(&doc->monitors, f->monitors);
 	set_block(&doc->votes, f->votes);
-	if (!doc->votes.text) /* about a probe: nobody votes on that */
+	if (!doc->votes.text) /* an alert about a probe has no votes */
 		json_block_take(&doc->votes, json_array());
 	free(doc->url);
 	doc->url = mem_printf("%s/alerts/%s", a->url, doc->case_id);
 	if (before)
-		keep_superseded(doc, before);
+		record_superseded(doc, before);
 	json_decref(before);
 }
 
@@ -234,7 +251,7 @@ void alert_change_document(struct alerts *a, struct open_alert *alert, const str
 	struct alert *doc = &alert->doc;
 	bool was_critical = is_critical(doc), was_unconfirmed = doc->reason.unconfirmed;
 
-	keep_opening(doc);
+	record_opening(doc);
 	doc->changed_wall_ms = clock_wall_ms();
 	alert_fill_document(a, alert, f);
 	if (is_critical(doc) != was_critical)
@@ -254,33 +271,36 @@ void alert_rename_monitor(struct open_alert *alert, const struct alert_condition
 	json_t *before = identity_of(doc);
 
 	mem_set(&doc->monitor.name, c->name);
-	keep_superseded(doc, before);
+	record_superseded(doc, before);
 	json_decref(before);
 }
 
-/* Returns the alert if it has changed. */
-static struct open_alert *restate(struct alerts *a, const struct alert_facts *f)
+/*
+ * Applies F to its open alert if the reason, the monitor or the recheck status has changed. Returns
+ * that alert, or NULL if nothing has changed.
+ */
+static struct open_alert *update_evidence(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 	bool is_unchecked = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
 
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
 			      is_unchecked == outage_facts_is_unchecked(&alert->doc) &&
-			      is_part(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
+			      part_equals(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
 		return NULL;
 	alert_change_document(a, alert, f);
-	alert->fingerprint = 0; /* routes can select by the reason */
+	alert->fingerprint = 0; /* force a planner run: routes can match on the reason */
 	return alert;
 }
 
 void alerts_restate(struct alerts *a, const struct alert_facts *f)
 {
-	(void)restate(a, f);
+	(void)update_evidence(a, f);
 }
 
 void alerts_restate_and_save(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = restate(a, f);
+	struct open_alert *alert = update_evidence(a, f);
 
 	if (alert)
 		alert_save(a, alert);
@@ -315,9 +335,9 @@ bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *
 	struct alert *doc = &alert->doc;
 
 	if (!has_new_reason(doc, f) &&
-		is_part(&alert_objective_schema, &doc->objective, f->objective))
+		part_equals(&alert_objective_schema, &doc->objective, f->objective))
 		return false;
-	keep_opening(doc);
+	record_opening(doc);
 	set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
 	set_block(&doc->monitors, f->monitors);

@@ -13,8 +13,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* All outages of a monitor are one series of episodes, and each of its thresholds is another one. */
-#define OF_OUTAGES ALERT_KIND_COUNT
+/*
+ * The alert kinds that can report an outage share one series of episodes per monitor. Each other
+ * kind, such as a threshold, has its own.
+ */
+#define OUTAGE_SERIES ALERT_KIND_COUNT
 
 struct episode_key {
 	enum alert_kind series;
@@ -23,30 +26,34 @@ struct episode_key {
 _Static_assert(sizeof(struct episode_key) == sizeof(enum alert_kind) + sizeof(struct id),
 	"a key has no padding");
 
-/* An episode between two alerts. */
-struct loose_episode {
+/* An episode whose alert has closed, and that no other alert has continued yet. */
+struct detached_episode {
 	struct episode_key key;
-	/* What is left of the last alert: the woken recipients, their incidents, and a few members of the document. */
-	struct open_alert rest;
-	int64_t known_wall_ms; /* of the acknowledgement that its recipients have got */
-	char *document;        /* of that alert, without what people did */
+	/*
+	 * A reduced copy of the last alert: the paged recipients, their pager incidents, and a few
+	 * fields of the document.
+	 */
+	struct open_alert stub;
+	int64_t known_wall_ms; /* time of the acknowledgement already notified */
+	char *document;        /* the last alert as JSON, without user actions */
 	struct deferred *closings;
 	UT_hash_handle hh;
 };
 
 static struct episode_key episode_key_of(enum alert_kind kind, const struct id *monitor)
 {
-	return (struct episode_key){outage_may_be_carried_by(kind) ? OF_OUTAGES : kind, *monitor};
+	return (struct episode_key){
+		outage_may_be_carried_by(kind) ? OUTAGE_SERIES : kind, *monitor};
 }
 
-static struct loose_episode *find_loose(
+static struct detached_episode *find_detached(
 	const struct alerts *a, enum alert_kind kind, const struct id *monitor)
 {
 	const struct episode_key key = episode_key_of(kind, monitor);
-	struct loose_episode *loose;
+	struct detached_episode *detached;
 
-	HASH_FIND(hh, a->loose_episodes, &key, sizeof(key), loose);
-	return loose;
+	HASH_FIND(hh, a->detached_episodes, &key, sizeof(key), detached);
+	return detached;
 }
 
 bool episodes_is_open(const struct open_alert *alert)
@@ -67,20 +74,23 @@ struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first
 		if (episode_key_of(kind, monitor).series != episode_key_of(first, monitor).series)
 			continue;
 		struct open_alert *alert = alert_find(a->open, kind, monitor);
-		struct loose_episode *loose = find_loose(a, kind, monitor);
+		struct detached_episode *detached = find_detached(a, kind, monitor);
 		if (holds_episode(alert, woken_wall_ms))
 			return alert;
-		if (loose && holds_episode(&loose->rest, woken_wall_ms))
-			return &loose->rest;
+		if (detached && holds_episode(&detached->stub, woken_wall_ms))
+			return &detached->stub;
 	}
 	return NULL;
 }
 
 /* ---- while an alert has the episode */
 
-/* Lets the wake-up for ALERT stand for the outage O of OTHER too, for each recipient where it can. */
-static void wake_for_both(struct alerts *a, const struct open_alert *alert,
-	struct open_alert *other, const struct outage *o)
+/*
+ * Counts the page for ALERT as a page for the outage O of OTHER too. This applies to each recipient
+ * that has both alerts in one pager incident or one digest.
+ */
+static void share_page(struct alerts *a, const struct open_alert *alert, struct open_alert *other,
+	const struct outage *o)
 {
 	struct episode *e = &other->history->episode;
 	int64_t since_wall_ms = o->clock.total_at_ms != 0 ? clock_to_wall_ms(o->clock.total_at_ms)
@@ -89,13 +99,14 @@ static void wake_for_both(struct alerts *a, const struct open_alert *alert,
 
 	for (size_t i = 0; i < other->history->n_recipients; i++) {
 		struct planner_recipient *one = &other->history->recipients[i];
-		const struct planner_recipient *own = history_find(alert->history, one->channel);
+		const struct planner_recipient *of_alert =
+			history_find(alert->history, one->channel);
 		if (!planner_is_woken(one))
 			continue;
-		bool is_shared = own && (own->wakes || own->unwoken) &&
-				 (one->incident != 0 ? one->incident == own->incident
+		bool is_shared = of_alert && (of_alert->wakes || of_alert->unwoken) &&
+				 (one->incident != 0 ? one->incident == of_alert->incident
 						     : notify_has_digests(a->notify, one->channel));
-		/* A digest names only the monitors that join it. */
+		/* A digest lists only the alerts that join it, so OTHER must be due again. */
 		one->unwoken =
 			is_shared && one->incident == 0 && one->wakes_wall_ms < since_wall_ms;
 		other->got_worse |= one->unwoken;
@@ -115,7 +126,7 @@ static void wake_for_both(struct alerts *a, const struct open_alert *alert,
 	alert_save(a, other);
 }
 
-/* The monitors of a server that stays down reach this point one after the other, and it is one change for the worse. */
+/* When a server stays down, its monitors worsen one after the other, but should page only once. */
 void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
@@ -135,14 +146,14 @@ void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 		if (!outage_suspends(o, other->kind) &&
 			(e->resumed_wall_ms != 0 || may_be_total ||
 				episode_worse_wall_ms(e, o, clock_to_wall_ms(0)) != INT64_MAX))
-			wake_for_both(a, alert, other, o);
+			share_page(a, alert, other, o);
 	}
 }
 
-/* ---- between two alerts */
+/* ---- detached episodes */
 
-/* The caller frees it. */
-static char *text_without_people(struct alert doc)
+/* Returns DOC as JSON text, with the current time as its closing time. The caller frees it. */
+static char *text_without_user_actions(struct alert doc)
 {
 	doc.acknowledged = doc.reopened = doc.action_requested =
 		(struct alert_action){.wall_ms = UNSET};
@@ -153,22 +164,25 @@ static char *text_without_people(struct alert doc)
 }
 
 void episodes_describe_rest(
-	const struct alerts *a, const struct open_alert *rest, struct alert *out)
+	const struct alerts *a, const struct open_alert *stub, struct alert *out)
 {
-	const struct loose_episode *loose = find_loose(a, rest->kind, &rest->subject);
+	const struct detached_episode *loose = find_detached(a, stub->kind, &stub->subject);
 
 	ensure(loose);
 	json_t *document = json_loads(loose->document, 0, NULL);
 	(void)alert_decode(document, out);
 	json_decref(document);
-	out->state = rest->doc.state;
-	out->seen_by_customer = rest->doc.seen_by_customer;
-	out->acknowledged.wall_ms = rest->doc.acknowledged.wall_ms;
-	mem_set(&out->acknowledged.by, rest->doc.acknowledged.by);
+	out->state = stub->doc.state;
+	out->seen_by_customer = stub->doc.seen_by_customer;
+	out->acknowledged.wall_ms = stub->doc.acknowledged.wall_ms;
+	mem_set(&out->acknowledged.by, stub->doc.acknowledged.by);
 }
 
-/* A wake-up that is not delivered yet ends with its alert, and so does an incident whose key is the id of that alert. */
-static bool stays_woken(
+/*
+ * Whether the recipient ONE remains in the episode after ALERT closes. An undelivered page ends
+ * with its alert, and so does a pager incident whose key is the alert's id.
+ */
+static bool stays_in_episode(
 	const struct alerts *a, const struct open_alert *alert, const struct planner_recipient *one)
 {
 	char id[ID_TEXT_SIZE];
@@ -178,68 +192,72 @@ static bool stays_woken(
 	       !deferred_is_too_early(a->notify, one->channel, id_format(&alert->doc.id, id));
 }
 
-/* The history of ALERT with only those recipients that stay woken. */
-static struct planner_history *woken_part(const struct alerts *a, const struct open_alert *alert)
+/* Returns a copy of the history of ALERT with only the recipients that remain in the episode. */
+static struct planner_history *copy_paged_history(
+	const struct alerts *a, const struct open_alert *alert)
 {
 	struct planner_history *h = history_copy(alert->history);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < h->n_recipients; i++)
-		if (stays_woken(a, alert, &h->recipients[i]))
+		if (stays_in_episode(a, alert, &h->recipients[i]))
 			h->recipients[kept++] = h->recipients[i];
 	h->n_recipients = kept;
 	return h;
 }
 
-static void free_loose(struct alerts *a, struct loose_episode *loose)
+static void free_detached(struct alerts *a, struct detached_episode *detached)
 {
-	HASH_DEL(a->loose_episodes, loose);
-	free(loose->rest.history);
-	loose->rest.history = NULL;
-	shared_incidents_count(a, &loose->rest);
-	alert_clear(&loose->rest.doc);
-	free(loose->document);
-	free(loose);
+	HASH_DEL(a->detached_episodes, detached);
+	free(detached->stub.history);
+	detached->stub.history = NULL;
+	shared_incidents_count(a, &detached->stub);
+	alert_clear(&detached->stub.doc);
+	free(detached->document);
+	free(detached);
 }
 
-static void end_loose(struct alerts *a, struct loose_episode *loose)
+static void end_detached(struct alerts *a, struct detached_episode *detached)
 {
-	struct deferred *closings = loose->closings;
+	struct deferred *closings = detached->closings;
 
-	free_loose(a, loose);
+	free_detached(a, detached);
 	deferred_resume(closings, a->notify);
 }
 
-/* Takes H, the woken part of the history of ALERT. */
-static struct loose_episode *add_loose(
+/* Takes ownership of H, a result of copy_paged_history(). */
+static struct detached_episode *add_detached(
 	struct alerts *a, const struct open_alert *alert, struct planner_history *h)
 {
-	struct loose_episode *loose = find_loose(a, alert->kind, &alert->subject);
+	struct detached_episode *detached = find_detached(a, alert->kind, &alert->subject);
 
-	if (loose)
-		end_loose(a, loose);
-	loose = mem_alloc(sizeof(*loose));
-	loose->key = episode_key_of(alert->kind, &alert->subject);
-	loose->rest =
+	if (detached)
+		end_detached(a, detached);
+	detached = mem_alloc(sizeof(*detached));
+	detached->key = episode_key_of(alert->kind, &alert->subject);
+	detached->stub =
 		(struct open_alert){.kind = alert->kind, .subject = alert->subject, .history = h};
-	struct alert *doc = &loose->rest.doc;
+	struct alert *doc = &detached->stub.doc;
 	alert_init(doc);
 	doc->id = alert->doc.id;
 	doc->state = alert->doc.state;
 	doc->organization = mem_strdup(alert->doc.organization);
 	doc->reason.blocked = alert->doc.reason.blocked;
 	doc->acknowledged.by = mem_strdup(alert->doc.acknowledged.by);
-	doc->acknowledged.wall_ms = loose->known_wall_ms = alert->doc.acknowledged.wall_ms;
+	doc->acknowledged.wall_ms = detached->known_wall_ms = alert->doc.acknowledged.wall_ms;
 	doc->seen_by_customer = alert->doc.seen_by_customer;
-	loose->document = text_without_people(alert->doc);
+	detached->document = text_without_user_actions(alert->doc);
 	former_alerts_add(a, alert);
-	shared_incidents_count(a, &loose->rest);
-	HASH_ADD(hh, a->loose_episodes, key, sizeof(loose->key), loose);
-	return loose;
+	shared_incidents_count(a, &detached->stub);
+	HASH_ADD(hh, a->detached_episodes, key, sizeof(detached->key), detached);
+	return detached;
 }
 
-/* Returns whether E, the episode of an alert like ALERT that is not open, has ended. */
-static bool follow_without_alert(
+/*
+ * Updates E, the episode of the closing alert or stub ALERT, from the state of its monitor. Returns
+ * whether the episode has ended.
+ */
+static bool update_detached_episode(
 	const struct alerts *a, const struct open_alert *alert, struct episode *e, int64_t wall_ms)
 {
 	const struct outage o = outage_may_be_carried_by(alert->kind)
@@ -250,7 +268,7 @@ static bool follow_without_alert(
 }
 
 /* Whether ALERT, which another alert replaces, was acknowledged during the present outage. */
-static bool covers_successor(const struct alerts *a, const struct open_alert *alert)
+static bool ack_passes_to_successor(const struct alerts *a, const struct open_alert *alert)
 {
 	if (!text_same(alert->doc.closed_because, CLOSED_WHILE_DOWN) ||
 		alert->doc.state != ALERT_ACKNOWLEDGED ||
@@ -262,7 +280,10 @@ static bool covers_successor(const struct alerts *a, const struct open_alert *al
 	       alert->doc.acknowledged.wall_ms >= clock_to_wall_ms(o.since_at_ms);
 }
 
-/* Whether the failure of an alert that closes BECAUSE of this can go on. NULL is a recovery. */
+/*
+ * Whether an episode can continue after its alert closes for the reason BECAUSE. NULL means a
+ * recovery.
+ */
 static bool may_resume(const char *because)
 {
 	return !because || text_same(because, CLOSED_WHILE_DOWN) ||
@@ -273,17 +294,17 @@ void episodes_detach(struct alerts *a, const struct open_alert *alert)
 {
 	if (!alert->history || !may_resume(alert->doc.closed_because))
 		return;
-	bool covers = covers_successor(a, alert);
-	if (!episodes_is_open(alert) && !covers)
+	bool passes_ack = ack_passes_to_successor(a, alert);
+	if (!episodes_is_open(alert) && !passes_ack)
 		return;
-	struct planner_history *h = woken_part(a, alert);
+	struct planner_history *h = copy_paged_history(a, alert);
 	if (!episodes_is_open(alert))
 		h->n_recipients = 0;
 	if (h->episode.works_wall_ms == 0 && alert->doc.ended_wall_ms > 0)
 		h->episode.works_wall_ms = alert->doc.ended_wall_ms;
-	if ((h->n_recipients > 0 || covers) &&
-		!follow_without_alert(a, alert, &h->episode, clock_wall_ms()))
-		(void)add_loose(a, alert, h);
+	if ((h->n_recipients > 0 || passes_ack) &&
+		!update_detached_episode(a, alert, &h->episode, clock_wall_ms()))
+		(void)add_detached(a, alert, h);
 	else
 		free(h);
 }
@@ -292,36 +313,45 @@ bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
 	const struct alert_event *message, const char *channel)
 {
 	const struct alert *doc = &message->alert;
-	struct loose_episode *loose =
-		message->type == EVENT_CLOSED ? find_loose(a, doc->kind, &doc->monitor.id) : NULL;
-	const struct planner_recipient *one = loose && id_equal(&loose->rest.doc.id, &doc->id)
-						      ? history_find(loose->rest.history, channel)
-						      : NULL;
+	struct detached_episode *detached = message->type == EVENT_CLOSED
+						    ? find_detached(a, doc->kind, &doc->monitor.id)
+						    : NULL;
+	const struct planner_recipient *one =
+		detached && id_equal(&detached->stub.doc.id, &doc->id)
+			? history_find(detached->stub.history, channel)
+			: NULL;
 
 	if (!one)
 		return false;
-	/* The numbers of a shared incident would be outdated, so the outbox asks whether it is still open. */
+	/*
+	 * Store only the key. The counts of a shared incident would be outdated at delivery, when
+	 * the outbox checks whether the incident is still open.
+	 */
 	json_t *incident =
 		one->incident ? json_pack("{s:I}", "key", (json_int_t)one->incident) : NULL;
 	struct alert_event closing = *message;
 	closing.incident = incident;
-	bool is_deferred = deferred_add(&loose->closings, a->notify, b, key, &closing, channel);
+	bool is_deferred = deferred_add(&detached->closings, a->notify, b, key, &closing, channel);
 	json_decref(incident);
 	return is_deferred;
 }
 
-/* Takes the episode from an open alert that no longer carries the outage of MONITOR; NULL: none has one. */
-static struct loose_episode *detach_from_open(struct alerts *a, const struct id *monitor)
+/*
+ * Detaches the episode from an open alert that no longer reports the outage of MONITOR. Returns
+ * NULL if there is no such episode.
+ */
+static struct detached_episode *detach_from_open(struct alerts *a, const struct id *monitor)
 {
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
 		struct open_alert *alert =
 			outage_may_be_carried_by(kind) ? alert_find(a->open, kind, monitor) : NULL;
 		if (!alert || !episodes_is_open(alert) || alert_carries_outage(a, alert))
 			continue;
-		struct loose_episode *loose = add_loose(a, alert, woken_part(a, alert));
+		struct detached_episode *detached =
+			add_detached(a, alert, copy_paged_history(a, alert));
 		for (size_t i = 0; i < alert->history->n_recipients; i++) {
 			struct planner_recipient *one = &alert->history->recipients[i];
-			if (!history_find(loose->rest.history, one->channel))
+			if (!history_find(detached->stub.history, one->channel))
 				continue;
 			one->unwoken = true;
 			one->notified = !notify_only_wakes(a->notify, one->channel);
@@ -330,74 +360,76 @@ static struct loose_episode *detach_from_open(struct alerts *a, const struct id 
 		alert->next_wall_ms = 0;
 		shared_incidents_count(a, alert);
 		alert_save(a, alert);
-		return loose;
+		return detached;
 	}
 	return NULL;
 }
 
 bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack)
 {
-	bool is_of_outages = outage_may_be_carried_by(alert->kind);
+	bool is_outage_series = outage_may_be_carried_by(alert->kind);
 
-	if (episodes_is_open(alert) || (is_of_outages && !alert_carries_outage(a, alert)))
+	if (episodes_is_open(alert) || (is_outage_series && !alert_carries_outage(a, alert)))
 		return false;
-	struct loose_episode *loose = find_loose(a, alert->kind, &alert->subject);
-	if (!loose && is_of_outages)
-		loose = detach_from_open(a, &alert->subject);
-	if (!loose)
+	struct detached_episode *detached = find_detached(a, alert->kind, &alert->subject);
+	if (!detached && is_outage_series)
+		detached = detach_from_open(a, &alert->subject);
+	if (!detached)
 		return false;
-	const struct open_alert *rest = &loose->rest;
+	const struct open_alert *stub = &detached->stub;
 	const struct outage o = alerts_outage(a, &alert->subject);
-	/* Whoever was woken for a ban does not know of an outage. */
-	if (!text_same(alert->doc.organization, rest->doc.organization) ||
-		(rest->doc.reason.blocked && !o.blocked)) {
-		end_loose(a, loose);
+	/* A page for a ban of the probes does not cover a real outage, which must page again. */
+	if (!text_same(alert->doc.organization, stub->doc.organization) ||
+		(stub->doc.reason.blocked && !o.blocked)) {
+		end_detached(a, detached);
 		return false;
 	}
-	struct planner_history *h = history_merge(alert->history, rest->history, clock_wall_ms());
+	struct planner_history *h = history_merge(alert->history, stub->history, clock_wall_ms());
 	free(alert->history);
 	alert->history = h;
 	alert->owes_waking = false;
-	if (rest->doc.state == ALERT_ACKNOWLEDGED &&
-		alert_state_for(&alert->doc, rest->doc.seen_by_customer) == ALERT_OPEN &&
+	if (stub->doc.state == ALERT_ACKNOWLEDGED &&
+		alert_state_for(&alert->doc, stub->doc.seen_by_customer) == ALERT_OPEN &&
 		episode_worse_wall_ms(&h->episode, &o, clock_to_wall_ms(0)) > clock_wall_ms())
-		*ack = (struct inherited_ack){.by = mem_strdup(rest->doc.acknowledged.by),
-			.by_customer = rest->doc.seen_by_customer,
+		*ack = (struct inherited_ack){.by = mem_strdup(stub->doc.acknowledged.by),
+			.by_customer = stub->doc.seen_by_customer,
 			.of_episode = true,
-			.is_known = rest->doc.acknowledged.wall_ms == loose->known_wall_ms};
+			.is_known = stub->doc.acknowledged.wall_ms == detached->known_wall_ms};
 	if (!alert->doc.comments.item) {
-		alert->doc.comments = rest->doc.comments;
-		loose->rest.doc.comments = (struct list){0};
+		alert->doc.comments = stub->doc.comments;
+		detached->stub.doc.comments = (struct list){0};
 	}
 	shared_incidents_count(a, alert);
-	deferred_discard(loose->closings, a->notify);
-	free_loose(a, loose);
+	deferred_discard(detached->closings, a->notify);
+	free_detached(a, detached);
 	return true;
 }
 
 void episodes_review(struct alerts *a, int64_t wall_ms)
 {
-	struct loose_episode *loose, *next;
+	struct detached_episode *detached, *next;
 
-	HASH_ITER (hh, a->loose_episodes, loose, next)
-		if (follow_without_alert(a, &loose->rest, &loose->rest.history->episode, wall_ms))
-			end_loose(a, loose);
+	HASH_ITER (hh, a->detached_episodes, detached, next)
+		if (update_detached_episode(
+			    a, &detached->stub, &detached->stub.history->episode, wall_ms))
+			end_detached(a, detached);
 	former_alerts_review(a);
 }
 
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
-	for (struct loose_episode *loose = a->loose_episodes; loose; loose = loose->hh.next)
-		alert_rename_person(&loose->rest.doc, person, somebody);
+	for (struct detached_episode *detached = a->detached_episodes; detached;
+		detached = detached->hh.next)
+		alert_rename_person(&detached->stub.doc, person, somebody);
 }
 
 void episodes_clear(struct alerts *a)
 {
-	struct loose_episode *loose, *next;
+	struct detached_episode *detached, *next;
 
-	HASH_ITER (hh, a->loose_episodes, loose, next) {
-		deferred_free(loose->closings);
-		free_loose(a, loose);
+	HASH_ITER (hh, a->detached_episodes, detached, next) {
+		deferred_free(detached->closings);
+		free_detached(a, detached);
 	}
 	former_alerts_clear(a);
 }

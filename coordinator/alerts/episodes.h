@@ -1,11 +1,27 @@
 // SPDX-License-Identifier: MIT
 /*
- * Lets an episode (core/planner/episode.h) outlast its alert. The closing of that alert is deferred for the woken recipients. If the
- * failure resumes, the alert that carries it takes them over, with their incidents, the escalation and the acknowledgement.
- * Otherwise they get the closing when the episode ends.
+ * Keeps an incident open from one alert to the next. The sources call the manual's incident an
+ * *episode*: it lasts from a page until the failure is over. core/planner/episode.h defines how
+ * long the monitor must have worked by then, and core/partial.h when a partial outage is over.
  *
- * Between two alerts, the episode is only in memory, and the closings are pending messages in the store. So the next coordinator sends
- * them after a crash, a failover or a rollback, and no incident stays open.
+ * While an alert holds the episode, the planner ends it (plan.c). When that alert closes:
+ *
+ * 1. episodes_detach() tests whether the episode is over. After a single outage it is, and the
+ *    recovery is sent at once. Otherwise the episode becomes *detached*: it continues without an
+ *    alert.
+ * 2. episodes_defer() withholds the closing from the recipients that were paged. Other recipients
+ *    get it as usual.
+ * 3. If the failure resumes, episodes_continue() moves these recipients to the new alert, with
+ *    their pager incidents, the escalation and the acknowledgement. The withheld closings are
+ *    discarded.
+ * 4. Otherwise episodes_review() ends the episode once the monitor has worked long enough and no
+ *    partial outage continues. The closings are then sent, which resolves the pager incidents.
+ *
+ * An episode ends early if its alert is withdrawn, for example because the monitor is removed, or
+ * if an outage follows a page for a ban of the probes.
+ *
+ * A detached episode exists only in memory, but its closings are stored as pending messages. After
+ * a restart, a failover or a rollback, the next coordinator sends them, so no incident stays open.
  */
 #ifndef QUORATE_ALERTS_EPISODES_H
 #define QUORATE_ALERTS_EPISODES_H
@@ -14,29 +30,42 @@
 
 /* Whether ALERT, which may have no history yet, has an open episode. */
 bool episodes_is_open(const struct open_alert *alert);
-/* Follows a run in which the failure of ALERT has become an unbroken outage. */
+/*
+ * Call after a planner run in which the failure of ALERT has become a continuous outage. The
+ * resulting page then also counts for the other alerts of its cause.
+ */
 void episodes_share_worsening(struct alerts *a, const struct open_alert *alert);
-/* Precedes the closing of ALERT, and keeps its episode if that goes on. */
+/* Call before closing ALERT. Detaches its episode, unless that ends with the alert. */
 void episodes_detach(struct alerts *a, const struct open_alert *alert);
-/* If MESSAGE is such a closing, and CHANNEL has to wait for it, adds it to B and returns true. KEY is as for notify_add(). */
+/*
+ * If MESSAGE closes the alert of a detached episode that has paged CHANNEL, adds it to B as a
+ * deferred message and returns true. KEY is as for notify_add().
+ */
 bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
 	const struct alert_event *message, const char *channel);
 /*
- * If ALERT reports a failure whose episode is open elsewhere, moves that into its history, and returns true. The caller stores ALERT.
- * *ACK is set if an acknowledgement then covers it.
+ * If ALERT reports a failure whose episode is detached or held by another alert, moves the episode
+ * into the history of ALERT and returns true. The caller stores ALERT. Sets *ACK if ALERT inherits
+ * an acknowledgement.
  */
 bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack);
 /*
- * The alert that has the episode of MONITOR which an alert of the kind FIRST began at WOKEN_WALL_MS; NULL: it has ended. Between
- * two alerts, this is what is left of the last one: it has no case, and takes only an acknowledgement and comments, without a commit.
+ * Returns the alert that now holds the episode of MONITOR which an alert of the kind FIRST began at
+ * WOKEN_WALL_MS, or NULL if the episode has ended.
+ *
+ * For a detached episode, the result is a *stub* of its last alert. A stub has no case id, accepts
+ * only acknowledgements and comments, and is never committed.
  */
 struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first,
 	const struct id *monitor, int64_t woken_wall_ms);
-/* The whole document of such a REST, with a time of closing but the state of its episode. OUT needs alert_clear(). */
+/*
+ * Builds the full document of STUB, with a closing time but the episode's state. OUT needs
+ * alert_clear().
+ */
 void episodes_describe_rest(
-	const struct alerts *a, const struct open_alert *rest, struct alert *out);
+	const struct alerts *a, const struct open_alert *stub, struct alert *out);
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody);
-/* Sends the closings that have become due. */
+/* Ends the detached episodes that are over, and sends their deferred closings. */
 void episodes_review(struct alerts *a, int64_t wall_ms);
 void episodes_clear(struct alerts *a);
 

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-/* A copy of the routing, which each attempt gives other routes. */
+/* The state of a search. Each attempt replaces the routes in its copy of the routing. */
 struct search {
 	struct planner_routing routing;
 	const struct planner_alert *alert;
@@ -53,7 +53,7 @@ static bool try_step(struct search *s, const struct planner_routing *from, size_
 	return more;
 }
 
-static void try_all(struct search *s, enum planner_target_type type)
+static void try_all_targets(struct search *s, enum planner_target_type type)
 {
 	size_t *all = mem_array(s->routing.n_targets + 1, sizeof(*all)), n = 0;
 
@@ -68,7 +68,7 @@ static void try_all(struct search *s, enum planner_target_type type)
 json_t *fallback_recipients(const struct planner_routing *routing,
 	const struct planner_alert *critical, fallback_usable_fn usable, void *arg, int64_t wall_ms)
 {
-	/* No route that selects kinds matches this one. */
+	/* This alert has no valid kind, so it matches only routes that do not filter by kind. */
 	static const struct planner_alert warning = {
 		.kind = ALERT_KIND_COUNT, .severity = SEVERITY_WARNING};
 	struct planner_target *targets = mem_array(routing->n_targets + 1, sizeof(*targets));
@@ -85,9 +85,9 @@ json_t *fallback_recipients(const struct planner_routing *routing,
 	for (size_t step = 0; try_step(&s, routing, step) && critical && !has_found(&s);)
 		step++;
 	if (critical && !has_found(&s))
-		try_all(&s, TARGET_ROTA);
+		try_all_targets(&s, TARGET_ROTA);
 	if (critical && !has_found(&s))
-		try_all(&s, TARGET_CHANNEL);
+		try_all_targets(&s, TARGET_CHANNEL);
 	free(targets);
 	return s.found;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Chooses the channels of an organization that are notified when another of its channels fails. The planner decides, with the
- * organization's routes, hours and rotas. Nobody can acknowledge such a problem, so it has no delay and no escalation.
+ * Chooses the channels of an organization that are notified when another of its channels fails. The
+ * planner decides, with the organization's routes, hours and rotas. Nobody can acknowledge such a
+ * problem, so it has no delay and no escalation.
  */
 #ifndef QUORATE_ALERTS_FALLBACK_H
 #define QUORATE_ALERTS_FALLBACK_H
@@ -10,13 +11,16 @@
 
 #include <jansson.h>
 
-/* Whether CHANNEL works, and takes the message. */
+/* Whether CHANNEL works and accepts the message. */
 typedef bool (*fallback_usable_fn)(void *arg, const char *channel);
 
 /*
- * Returns the names of usable channels in a new array. Without a CRITICAL alert (NULL) that depends on the failing channel, they
- * are those of the first steps of the routes for a warning, and may be none. With one, they are the first of these that has any:
- * the first steps of the routes for that alert, their later steps, whoever is on call in any rota, and all channels.
+ * Returns the names of usable channels in a new array. CRITICAL is a critical alert that depends on
+ * the failing channel, or NULL.
+ *
+ * With NULL, the result is the first steps of the routes for a warning, and may be empty. Otherwise
+ * it is the first non-empty set among: the first steps of the routes for CRITICAL, their later
+ * steps, whoever is on call in any rota, and all channels.
  */
 json_t *fallback_recipients(const struct planner_routing *routing,
 	const struct planner_alert *critical, fallback_usable_fn usable, void *arg,

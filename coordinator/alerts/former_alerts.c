@@ -16,10 +16,14 @@ struct former_alert {
 	enum alert_kind kind;
 	struct id monitor;
 	int64_t woken_wall_ms; /* identifies the episode */
-	int64_t left_at_ms;
+	int64_t added_at_ms;
 	UT_hash_handle hh, hh_id;
 };
-#define FORMER_ALERT_MS (24 * 60 * MINUTE_MS) /* a crash loop may never end */
+/*
+ * The lifetime of an entry. A crash loop may never end, so this trades memory against how long an
+ * old link works.
+ */
+#define FORMER_ALERT_MS (24 * 60 * MINUTE_MS)
 
 static struct former_alert *find_former(const struct alerts *a, const char *text)
 {
@@ -56,7 +60,7 @@ void former_alerts_add(struct alerts *a, const struct open_alert *alert)
 	former->kind = alert->kind;
 	former->monitor = alert->subject;
 	former->woken_wall_ms = alert->history->episode.woken_wall_ms;
-	former->left_at_ms = clock_now_ms();
+	former->added_at_ms = clock_now_ms();
 	HASH_ADD_STR(a->former_cases, case_id, former);
 	HASH_ADD(hh_id, a->former_ids, id, sizeof(former->id), former);
 }
@@ -78,11 +82,11 @@ void former_alerts_review(struct alerts *a)
 	struct former_alert *former, *next;
 	int64_t now_ms = clock_now_ms();
 
-	if (now_ms - a->formers_read_at_ms < MINUTE_MS)
+	if (now_ms - a->formers_pruned_at_ms < MINUTE_MS)
 		return;
-	a->formers_read_at_ms = now_ms;
+	a->formers_pruned_at_ms = now_ms;
 	HASH_ITER (hh, a->former_cases, former, next)
-		if (now_ms - former->left_at_ms > FORMER_ALERT_MS || !holder_of(a, former))
+		if (now_ms - former->added_at_ms > FORMER_ALERT_MS || !holder_of(a, former))
 			forget_former(a, former);
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Remembers the alerts that have passed their episode on (episodes.h). The people whom such an alert has woken know only its case and
- * its link, so these have to lead to the present alert. Nothing is stored.
+ * Maps earlier alerts of an open episode (episodes.h) to its current alert. A person who was paged
+ * knows only the case id and the link of that page, so these must keep working. The map is not
+ * stored.
  */
 #ifndef QUORATE_ALERTS_FORMER_ALERTS_H
 #define QUORATE_ALERTS_FORMER_ALERTS_H
@@ -9,9 +10,12 @@
 #include "coordinator/alerts/internal.h"
 
 void former_alerts_add(struct alerts *a, const struct open_alert *alert);
-/* The result of episodes_holder() for the episode that the alert ID_OR_CASE has passed on; NULL if it has passed none on. */
+/*
+ * Returns episodes_holder() for the episode that the alert ID_OR_CASE used to hold; NULL if the
+ * alert is not in the map.
+ */
 struct open_alert *former_alerts_find_holder(const struct alerts *a, const char *id_or_case);
-/* Forgets the alerts whose episode has ended. */
+/* Once a minute, removes the entries that have expired or whose episode has ended. */
 void former_alerts_review(struct alerts *a);
 void former_alerts_clear(struct alerts *a);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The planner's history of an alert as a stored object (STORE_NOTIFIED). It is no part of the
- * alert's document, because it names the operator's channels, which customers must not see.
+ * Copies, encodes and decodes the planner's history of an alert. It is stored as STORE_NOTIFIED,
+ * apart from the alert's document, because it names the operator's channels, which customers must
+ * not see.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -13,18 +14,18 @@
 
 #include <string.h>
 
-static int64_t number(const json_t *object, const char *name)
+static int64_t read_integer(const json_t *object, const char *name)
 {
 	return json_integer_value(json_object_get(object, name));
 }
 
-static bool flag(const json_t *object, const char *name)
+static bool read_flag(const json_t *object, const char *name)
 {
 	return json_is_true(json_object_get(object, name));
 }
 
-/* 0: OBJECT has no such time. */
-static int64_t instant(const json_t *object, const char *name)
+/* Returns 0 if the field is missing or is not a time. */
+static int64_t read_wall_ms_field(const json_t *object, const char *name)
 {
 	const char *text = member_text(object, name);
 	int64_t wall_ms;
@@ -34,7 +35,7 @@ static int64_t instant(const json_t *object, const char *name)
 
 /* ---- in memory */
 
-static size_t room_for(const char *name)
+static size_t name_size_bytes(const char *name)
 {
 	return name ? strlen(name) + 1 : 0;
 }
@@ -55,9 +56,10 @@ struct planner_history *history_copy(const struct planner_history *h)
 			    h->n_clocks * sizeof(*h->clocks);
 
 	for (size_t i = 0; i < h->n_recipients; i++)
-		size_bytes += room_for(h->recipients[i].channel) + room_for(h->recipients[i].route);
+		size_bytes += name_size_bytes(h->recipients[i].channel) +
+			      name_size_bytes(h->recipients[i].route);
 	for (size_t i = 0; i < h->n_clocks; i++)
-		size_bytes += room_for(h->clocks[i].route);
+		size_bytes += name_size_bytes(h->clocks[i].route);
 	struct planner_history *out = mem_alloc(size_bytes);
 	*out = *h;
 	out->recipients = (void *)(out + 1);
@@ -68,7 +70,7 @@ struct planner_history *history_copy(const struct planner_history *h)
 		*one = h->recipients[i];
 		one->channel = copy_name(&names, one->channel);
 		one->route = copy_name(&names, one->route);
-		one->target = one->rota = NULL; /* the routing may go */
+		one->target = one->rota = NULL; /* the copy can outlive the routing */
 		one->shift = NULL;
 	}
 	for (size_t i = 0; i < h->n_clocks; i++) {
@@ -110,7 +112,7 @@ static void merge_clock(struct planner_history *h, struct planner_clock clock)
 	h->clocks[i] = clock;
 }
 
-static int64_t clocks_read_at(const struct planner_history *h, int64_t wall_ms)
+static int64_t escalation_now_wall_ms(const struct planner_history *h, int64_t wall_ms)
 {
 	return h->stopped_wall_ms != 0 ? h->stopped_wall_ms : wall_ms;
 }
@@ -130,7 +132,8 @@ struct planner_history *history_merge(
 	}
 	for (size_t i = 0; i < from->n_clocks; i++) {
 		struct planner_clock clock = from->clocks[i];
-		clock.zero_wall_ms += clocks_read_at(&all, wall_ms) - clocks_read_at(from, wall_ms);
+		clock.zero_wall_ms += escalation_now_wall_ms(&all, wall_ms) -
+				      escalation_now_wall_ms(from, wall_ms);
 		if (clock.has_woken)
 			merge_clock(&all, clock);
 	}
@@ -259,13 +262,13 @@ json_t *history_encode(const struct planner_history *h)
 		"recipients", recipients, "clocks", clocks);
 }
 
-/* The stored forms are compared, so that a new member cannot be forgotten here. */
+/* The stored forms are compared, so that a new field cannot be forgotten here. */
 bool history_same(const struct planner_history *old, const struct planner_history *new)
 {
-	struct planner_history then = *old;
+	struct planner_history old_at_new_time = *old;
 
-	then.run_wall_ms = new->run_wall_ms;
-	json_t *a = history_encode(&then), *b = history_encode(new);
+	old_at_new_time.run_wall_ms = new->run_wall_ms;
+	json_t *a = history_encode(&old_at_new_time), *b = history_encode(new);
 	bool same = json_equal(a, b);
 	json_decref(a);
 	json_decref(b);
@@ -274,22 +277,22 @@ bool history_same(const struct planner_history *old, const struct planner_histor
 
 /* ---- reading */
 
-static struct planner_cover cover_of(const json_t *object)
+static struct planner_cover decode_cover(const json_t *object)
 {
 	return (struct planner_cover){member_enum(object, "kind", alert_kind_names, ALERT_DOWN),
 		member_enum(object, "severity", severity_names, SEVERITY_NONE)};
 }
 
-static struct episode episode_of(const json_t *object)
+static struct episode decode_episode(const json_t *object)
 {
-	return (struct episode){.is_open = flag(object, "open"),
+	return (struct episode){.is_open = read_flag(object, "open"),
 		.is_unknown = !object,
-		.woken_wall_ms = number(object, "woken_wall_ms"),
-		.was_total = flag(object, "total"),
-		.known_wall_ms = number(object, "known_wall_ms"),
-		.calm_ms = number(object, "calm_ms"),
-		.works_wall_ms = number(object, "works_wall_ms"),
-		.resumed_wall_ms = number(object, "resumed_wall_ms")};
+		.woken_wall_ms = read_integer(object, "woken_wall_ms"),
+		.was_total = read_flag(object, "total"),
+		.known_wall_ms = read_integer(object, "known_wall_ms"),
+		.calm_ms = read_integer(object, "calm_ms"),
+		.works_wall_ms = read_integer(object, "works_wall_ms"),
+		.resumed_wall_ms = read_integer(object, "resumed_wall_ms")};
 }
 
 static void add_recipients(struct planner_history *h, const json_t *list)
@@ -303,19 +306,19 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 		h->recipients[h->n_recipients++] =
 			(struct planner_recipient){.channel = member_text_or_empty(one, "channel"),
 				.route = member_text(one, "route"),
-				.notified = flag(one, "told"),
-				.at_wall_ms = instant(one, "at"),
-				.wakes_wall_ms = instant(one, "wakes_at"),
-				.address = (uint32_t)number(one, "address"),
-				.incident = number(one, "incident"),
-				.joined = flag(one, "joined"),
-				.foreign = flag(one, "foreign"),
-				.is_providers = flag(one, "provider"),
-				.unwoken = flag(one, "unwoken"),
-				.unreachable = flag(one, "unreachable"),
-				.recoveries = flag(one, "recoveries"),
-				.reminders = flag(one, "reminders"),
-				.customer_links = flag(one, "customer_links")};
+				.notified = read_flag(one, "told"),
+				.at_wall_ms = read_wall_ms_field(one, "at"),
+				.wakes_wall_ms = read_wall_ms_field(one, "wakes_at"),
+				.address = (uint32_t)read_integer(one, "address"),
+				.incident = read_integer(one, "incident"),
+				.joined = read_flag(one, "joined"),
+				.foreign = read_flag(one, "foreign"),
+				.is_providers = read_flag(one, "provider"),
+				.unwoken = read_flag(one, "unwoken"),
+				.unreachable = read_flag(one, "unreachable"),
+				.recoveries = read_flag(one, "recoveries"),
+				.reminders = read_flag(one, "reminders"),
+				.customer_links = read_flag(one, "customer_links")};
 }
 
 struct planner_history *history_decode(const json_t *stored)
@@ -323,15 +326,15 @@ struct planner_history *history_decode(const json_t *stored)
 	const json_t *clocks = json_object_get(stored, "clocks"), *one;
 	struct planner_history h = {
 		.state = member_enum(stored, "state", alert_state_names, ALERT_OPEN),
-		.run_wall_ms = number(stored, "run_wall_ms"),
-		.stopped_wall_ms = number(stored, "stopped_wall_ms"),
-		.reminded_wall_ms = number(stored, "reminded_wall_ms"),
-		.quiet_wall_ms = number(stored, "quiet_wall_ms"),
-		.acknowledged = cover_of(json_object_get(stored, "acknowledged")),
-		.followed = cover_of(json_object_get(stored, "followed")),
-		.episode = episode_of(json_object_get(stored, "episode")),
-		.withheld = flag(stored, "withheld"),
-		.withheld_lapse = flag(stored, "withheld_lapse"),
+		.run_wall_ms = read_integer(stored, "run_wall_ms"),
+		.stopped_wall_ms = read_integer(stored, "stopped_wall_ms"),
+		.reminded_wall_ms = read_integer(stored, "reminded_wall_ms"),
+		.quiet_wall_ms = read_integer(stored, "quiet_wall_ms"),
+		.acknowledged = decode_cover(json_object_get(stored, "acknowledged")),
+		.followed = decode_cover(json_object_get(stored, "followed")),
+		.episode = decode_episode(json_object_get(stored, "episode")),
+		.withheld = read_flag(stored, "withheld"),
+		.withheld_lapse = read_flag(stored, "withheld_lapse"),
 		.clocks = mem_array(json_array_size(clocks) + 1, sizeof(*h.clocks)),
 		.n_clocks = json_array_size(clocks)};
 	size_t i;
@@ -339,11 +342,11 @@ struct planner_history *history_decode(const json_t *stored)
 	add_recipients(&h, json_object_get(stored, "recipients"));
 	json_array_foreach (clocks, i, one)
 		h.clocks[i] = (struct planner_clock){.route = member_text_or_empty(one, "route"),
-			.zero_wall_ms = number(one, "zero_wall_ms"),
-			.done_ms = number(one, "done_ms"),
-			.ahead_ms = number(one, "ahead_ms"),
-			.late_ms = number(one, "late_ms"),
-			.paused_ms = number(one, "paused_ms"),
+			.zero_wall_ms = read_integer(one, "zero_wall_ms"),
+			.done_ms = read_integer(one, "done_ms"),
+			.ahead_ms = read_integer(one, "ahead_ms"),
+			.late_ms = read_integer(one, "late_ms"),
+			.paused_ms = read_integer(one, "paused_ms"),
 			.is_paused = json_object_get(one, "paused_ms") != NULL,
 			.has_woken = json_object_get(one, "late_ms") != NULL};
 	struct planner_history *out = history_copy(&h);
@@ -359,11 +362,12 @@ static bool same_route(const char *a, const char *b)
 }
 
 /*
- * When ROUTE began to match, judged by the times in the alert's RECEIVERS. FRESH is the history of a
- * first run, and so has the delay of each channel. Returns 0 if they do not name the route.
+ * Estimates when ROUTE began to match from the times in the alert's RECEIVERS. FRESH is the history
+ * after a first planner run, which gives each channel's delay. Returns 0 if RECEIVERS does not
+ * mention the route.
  */
-static int64_t zero_of(const char *route, const struct alert *doc, const json_t *receivers,
-	const struct planner_history *fresh)
+static int64_t route_start_wall_ms(const char *route, const struct alert *doc,
+	const json_t *receivers, const struct planner_history *fresh)
 {
 	int64_t zero_wall_ms = 0;
 	const json_t *one;
@@ -377,7 +381,8 @@ static int64_t zero_of(const char *route, const struct alert *doc, const json_t 
 			const struct planner_recipient *now = &fresh->recipients[k];
 			if (same_route(now->route, route) &&
 				strcmp(now->channel, member_text_or_empty(one, "channel")) == 0)
-				return instant(one, "at") - (now->at_wall_ms - fresh->run_wall_ms);
+				return read_wall_ms_field(one, "at") -
+				       (now->at_wall_ms - fresh->run_wall_ms);
 		}
 	}
 	return zero_wall_ms;
@@ -390,14 +395,17 @@ static void recover_clocks(
 
 	for (size_t i = 0; i < h->n_clocks; i++) {
 		struct planner_clock *clock = &h->clocks[i];
-		clock->zero_wall_ms = zero_of(clock->route, doc, receivers, h);
+		clock->zero_wall_ms = route_start_wall_ms(clock->route, doc, receivers, h);
 		if (clock->zero_wall_ms <= 0 || clock->zero_wall_ms > read_wall_ms)
 			clock->zero_wall_ms = read_wall_ms;
 		clock->done_ms = read_wall_ms - clock->zero_wall_ms;
 	}
 }
 
-/* The channels of coordinator.yml were not recorded: they got every alert that they took. */
+/*
+ * Those releases did not record the channels of coordinator.yml, which received every alert that
+ * passed their filters.
+ */
 static void recover_recipients(struct planner_history *h, const json_t *receivers)
 {
 	size_t kept = 0;
@@ -412,14 +420,14 @@ static void recover_recipients(struct planner_history *h, const json_t *receiver
 struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms)
 {
-	const int64_t reminding[] = {
+	const int64_t reminder_bases[] = {
 		doc->opened_wall_ms, doc->reopened.wall_ms, doc->reminded_wall_ms};
 	const int64_t stopped_wall_ms = doc->acknowledged.wall_ms != UNSET
 						? doc->acknowledged.wall_ms
 						: doc->closed.wall_ms;
 	json_t *receivers = json_block_load(&doc->receivers);
 	struct planner_alert opened = *alert;
-	struct planner_routing undelayed = *routing; /* as those releases notified */
+	struct planner_routing undelayed = *routing; /* those releases had no delays */
 	struct planner_history h = {0};
 
 	opened.state = ALERT_OPEN;
@@ -433,9 +441,9 @@ struct planner_history *history_recover(const struct alert *doc, const struct pl
 	if (alert->state != ALERT_OPEN)
 		h.stopped_wall_ms = stopped_wall_ms != UNSET ? stopped_wall_ms : 0;
 	h.reminded_wall_ms = 0;
-	for (size_t i = 0; i < ARRAY_LEN(reminding); i++)
-		if (reminding[i] > h.reminded_wall_ms)
-			h.reminded_wall_ms = reminding[i];
+	for (size_t i = 0; i < ARRAY_LEN(reminder_bases); i++)
+		if (reminder_bases[i] > h.reminded_wall_ms)
+			h.reminded_wall_ms = reminder_bases[i];
 	recover_clocks(&h, doc, receivers);
 	recover_recipients(&h, receivers);
 	struct planner_history *out = history_copy(&h);

@@ -1,5 +1,21 @@
 // SPDX-License-Identifier: MIT
-/* What the files of the alerts share: the alerts in memory, and how a change of one is committed. */
+/*
+ * Private declarations of this directory: the alerts in memory, and how their changes are
+ * committed.
+ *
+ * An alert passes through these files:
+ *
+ *   alerts.c    opens, changes and closes it, as verdicts/carry_out.c requests
+ *   plan.c      runs the planner, which decides who is informed or paged, and when
+ *   review.c    runs the planner again when a wait ends or an input changes
+ *   publish.c   commits the event with its notifications, and releases them to the outbox
+ *   people.c    applies acknowledgements, comments and manual closes
+ *   episodes.c  keeps the incident open after the alert has closed, until the failure is over
+ *
+ * The "history" of an alert is the planner's record of what each recipient has received. An
+ * "opening" is a recipient's first notification of an alert, and a "closing" is its last. A "law"
+ * is one of the numbered rules in core/planner/planner.h.
+ */
 #ifndef QUORATE_ALERTS_INTERNAL_H
 #define QUORATE_ALERTS_INTERNAL_H
 
@@ -9,41 +25,58 @@
 
 #include <uthash.h>
 
-#define ALERT_CASE_SIZE 8
+#define ALERT_CASE_SIZE 8 /* a case id such as K7F-2QX, and its terminator */
 
-/* The causes under which an alert is indexed, see causes.h. A host can have thousands of customers, so each has a ring of its own. */
+/*
+ * The indexes of alerts by cause (causes.h). Alerts with the same cause form a circular list. A
+ * host can have thousands of customers, so the RING_OWN_ lists are separate for each organization.
+ */
 enum cause_ring { RING_PARENT, RING_OWN_HOST, RING_OWN_DOMAIN, RING_HOST, RING_COUNT };
 
 /*
- * An alert in memory: open, or dismissed. A dismissed alert was closed by a person while its cause lasts.
- * It counts as closed everywhere, and is kept here so that the same cause does not open a second
- * alert, not even after a restart. alerts.c changes alerts for the verdicts, people.c for people.
+ * An alert in memory: open, or dismissed. A dismissed alert was closed by a person while its cause
+ * lasts. It counts as closed everywhere, and is kept here so that the same cause does not open a
+ * second alert, not even after a restart. alerts.c changes alerts for the verdicts, people.c for
+ * people.
  */
 struct open_alert {
-	enum alert_kind kind; /* this and the subject are its key */
+	enum alert_kind kind; /* kind and subject form the hash key */
 	struct id subject;
-	struct id opening_event; /* zero: it was opened in an earlier run */
+	struct id opening_event; /* zero: the alert opened before this process started */
 	bool dismissed;
-	bool unreached;           /* it counts in alerts.n_unreached */
-	bool got_worse;           /* since the last update that its recipients have got */
-	bool is_graver;           /* that was more than a relapse */
-	bool owes_waking;         /* its first wake-up has been planned, but no attempt has begun */
-	bool wakes_somebody;      /* the result of the last run */
-	bool covered;             /* for the next run of the planner, see struct planner_alert */
-	bool covered_by_customer; /* that cover is the customer's */
-	bool kept;                /* the store has it as dismissed */
-	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
+	bool unreached; /* reaches nobody; counted in alerts.n_unreached */
+	/* The alert has worsened since its recipients were last updated. */
+	bool got_worse;
+	/* That worsening was more than the same failure resuming. */
+	bool is_worse_than_relapse;
+	/* The first page is planned, but no delivery attempt has begun. */
+	bool owes_waking;
+	bool wakes_somebody; /* from the last planner_result */
+	/*
+	 * An inherited acknowledgement follows the next planner run, which therefore must not page.
+	 */
+	bool covered;
+	bool covered_by_customer; /* that acknowledgement is the customer's */
+	bool kept;                /* the store has a dismissal marker for the alert */
+	/* When the alert opened or changed to its current kind; 0: before this process started. */
+	int64_t opened_at_ms;
 	struct planner_history *history; /* see history.c; NULL: the planner has not run yet */
-	struct planner_cover announced;  /* the kind and severity that its recipients know */
-	uint64_t fingerprint;            /* of the inputs of its last run */
-	struct outage_reading clock;     /* at its last run */
+	struct planner_cover announced;  /* the kind and severity last notified */
+	uint64_t fingerprint;            /* plan_fingerprint() at the last planner run */
+	struct outage_reading clock;     /* the outage clock at the last planner run */
 	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
 	int64_t next_wall_ms;     /* when the planner has to run again */
-	int64_t recheck_at_ms;    /* it also runs when this instant is rechecked; 0: none */
-	int64_t ended_wall_ms;    /* see cause_end.h; 0: the cause is not known to have ended */
-	int64_t booted_wall_ms;   /* see alert_follow_clock(); 0: it is from an earlier run */
-	int64_t refreshed_at_ms;  /* the last request of a recheck for a delayed wake-up */
-	struct id root; /* at its last review: the parent that is down, or else its subject */
+	/* The planner also runs when the recheck requested for this time is complete; 0: none. */
+	int64_t recheck_at_ms;
+	int64_t ended_wall_ms; /* see cause_end.h; 0: the cause is not known to have ended */
+	/*
+	 * The boot time, for alert_follow_clock(); 0: the alert opened before this process started.
+	 */
+	int64_t booted_wall_ms;
+	/* When a recheck was last requested because a failing channel delays the page. */
+	int64_t refreshed_at_ms;
+	/* The root cause at the last review: the parent that is down, or else the subject. */
+	struct id root;
 	struct cause_member member[RING_COUNT];
 	struct incident_share *shares; /* see shared_incidents.c */
 	UT_hash_handle hh;
@@ -52,44 +85,46 @@ struct open_alert {
 	struct alert doc; /* the alert as the API shows it */
 };
 
-/* All alerts that are open or dismissed, and who listens to their events. */
+/* All open and dismissed alerts, their indexes, and the event listeners. */
 struct alerts {
 	struct store *store;
 	struct notify *notify;
-	struct registry *registry; /* has the receivers of organizations; NULL: there are none */
+	struct registry *registry; /* for the organizations' channels and routes; may be NULL */
 	char *url;                 /* of this coordinator, for links in alerts */
 	int64_t started_at_ms;
-	int64_t refresh_debt_ms;      /* a leaky bucket for the rechecks of delayed wake-ups */
+	int64_t refresh_debt_ms;      /* leaky bucket for rechecks of delayed pages */
 	struct open_alert *open;      /* by key */
 	struct open_alert *dismissed; /* by key */
-	/* where alerts_review() goes on in `open`; NULL: with the first one */
-	struct open_alert *next_look;
-	struct open_alert *next_read; /* the same for alerts_read_owed() */
-	struct open_alert *cases;     /* both, by case id */
-	struct open_alert *ids;       /* both, by id */
-	size_t n_unreached;           /* open ones that reach nobody */
+	/* The next open alert that alerts_review() visits; NULL: the first. */
+	struct open_alert *review_cursor;
+	struct open_alert *owed_cursor; /* the same for alerts_read_owed() */
+	struct open_alert *cases;       /* open and dismissed alerts, by case id */
+	struct open_alert *ids;         /* open and dismissed alerts, by id */
+	size_t n_unreached;             /* open alerts that reach nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	alert_recheck_fn recheck;
 	alert_invite_fn invite;
-	void *condition_arg; /* of these four */
+	void *condition_arg; /* passed to the four callbacks above */
 	struct cause_index *causes[RING_COUNT], *incidents_by_host;
-	struct shared_incident *incidents;    /* by key */
-	const struct open_alert *leader;      /* while its wake-up gathers its companions */
-	int64_t companions_debt_ms;           /* a leaky bucket for their rechecks */
-	struct loose_episode *loose_episodes; /* see episodes.c */
-	struct former_alert *former_cases, *former_ids;
-	int64_t formers_read_at_ms;
-	struct known_outage *outages;       /* by monitor, see outages.c */
-	int64_t forgot_at_ms;               /* when the ended ones were last freed */
-	struct cached_routing *routings;    /* by organization */
-	struct routing_delays delays;       /* that they are made with */
-	uint64_t n_routings;                /* how many were ever made */
-	struct alert repeated;              /* a shallow copy, see lists.c */
+	struct shared_incident *incidents; /* by key */
+	/* The alert whose page is being grouped with others now (companions.h), or NULL. */
+	const struct open_alert *leader;
+	int64_t companions_debt_ms;                     /* leaky bucket for companions_recheck() */
+	struct detached_episode *detached_episodes;     /* see episodes.c */
+	struct former_alert *former_cases, *former_ids; /* see former_alerts.h */
+	int64_t formers_pruned_at_ms;
+	struct known_outage *outages;    /* by monitor, see outages.c */
+	int64_t outages_pruned_at_ms;    /* when ended outages were last freed */
+	struct cached_routing *routings; /* by organization */
+	struct routing_delays delays;    /* from coordinator.yml */
+	uint64_t n_routings;             /* routings built since startup */
+	/* Holds the shallow copy that find_as_announced() in lists.c returns. */
+	struct alert repeated;
 	struct channel_stand_in *stand_ins; /* by channel */
 	struct alert_listener *listeners;
-	struct acknowledgement *acknowledgements; /* that are under way, see acknowledge.c */
-	/* Given to the store; listeners get them after the commit. */
+	struct acknowledgement *acknowledgements; /* jobs in progress, see acknowledge.c */
+	/* Events that the store is committing. Listeners receive them after the commit. */
 	struct publication *publications;
 	size_t n_publications;
 	bool ahead_of_store; /* the last event was published without a commit */
@@ -97,79 +132,114 @@ struct alerts {
 };
 
 /* ---- document.c */
-/* Writes what F knows into the document of ALERT. */
+/* Copies the fields that F sets into the document of ALERT. */
 void alert_fill_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
-/* Moves the start of ALERT by any step of the wall clock since the last call, so that its duration stays true. */
+/*
+ * If the wall clock was stepped since the last call, shifts the start times of ALERT by that step,
+ * so that its duration stays correct.
+ */
 void alert_follow_clock(struct open_alert *alert);
-/* The same, and what it was opened with is kept beside what it says now. */
+/*
+ * Like alert_fill_document(), but first saves the original evidence in doc.opening. Also updates
+ * got_worse.
+ */
 void alert_change_document(struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
-/* Returns whether the reason or the objective of F is new. */
+/*
+ * Copies the reason, objective and monitors of F into ALERT. Returns false, and copies nothing, if
+ * the reason and the objective are unchanged.
+ */
 bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f);
 
-/* ---- history.c. A history from one of these functions is one allocation with its lists and names, which free() releases. */
+/* ---- history.c. A history returned by pointer is a single allocation; release it with free(). */
 struct planner_history *history_copy(const struct planner_history *h);
-/* H, which may be NULL, as the input of routing_run(). The names are borrowed from it; routing_clear_history() frees the rest. */
+/*
+ * Returns a working copy of H, which may be NULL, for routing_run(). The copy borrows the names
+ * from H, and needs routing_clear_history().
+ */
 struct planner_history history_borrow(const struct planner_history *h);
-/* A new reference. */
+/* Returns the stored form of H as a new reference. */
 json_t *history_encode(const struct planner_history *h);
 /* The recipients that belong to the organization, a new reference; NULL: there are none. */
 json_t *history_own_recipients(const struct planner_history *h);
 struct planner_history *history_decode(const json_t *stored);
-/* Whether NEW need not be stored if OLD is. */
+/* Whether OLD and NEW have the same stored form, apart from the time of the last run. */
 bool history_same(const struct planner_history *old, const struct planner_history *new);
 /* The history of an alert that continues the escalation of H, and has no recipients yet. */
 struct planner_history *history_continue(const struct planner_history *h);
-/* H, which may be NULL, with the episode, the recipients and the running escalations of FROM in the place of its own. */
+/*
+ * Returns a copy of H, which may be NULL, merged with the episode of FROM, its recipients, and the
+ * escalation clocks of its routes that have paged. FROM takes precedence.
+ */
 struct planner_history *history_merge(
 	const struct planner_history *h, const struct planner_history *from, int64_t wall_ms);
-/* NULL: CHANNEL is no recipient in H, which may be NULL. */
+/* Returns the recipient CHANNEL in H, or NULL. H may be NULL. */
 struct planner_recipient *history_find(const struct planner_history *h, const char *channel);
 bool history_has_notified(const struct planner_history *h, const char *channel);
 /* When a recipient in H, which may be NULL, was last woken; 0: none was. */
 int64_t history_woken_wall_ms(const struct planner_history *h);
-/* The history of ALERT, which an earlier release has stored as DOC without one. */
+/* Reconstructs the history of ALERT, which an earlier release stored as DOC without one. */
 struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms);
 
 /* ---- outages.c */
 struct objective;
-/* The present state of what an alert is about. All pointers are borrowed. */
+/* The current state of an alert's subject. All pointers are borrowed. */
 struct subject_state {
-	struct alert_condition condition; /* with all that handles its outage */
-	const struct monitor *monitor;    /* NULL: it is something else, or it is gone */
-	const struct open_alert
-		*view; /* reports its outage, or that of its parent; NULL: none does */
+	struct alert_condition condition; /* including mutes and acknowledgements */
+	const struct monitor *monitor;    /* NULL: the subject is not a monitor, or was removed */
+	/* The alert that reports the subject's outage, or else its parent's; NULL: none. */
+	const struct open_alert *view;
 	int64_t muted_until_wall_ms; /* 0: it is not muted */
 	bool muted_by_customer;
-	bool customer_has_parent; /* only the customer's acknowledgement handles its parent */
+	/*
+	 * The parent's outage is acknowledged only by the customer, and is not otherwise
+	 * suppressed.
+	 */
+	bool customer_has_parent;
 };
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms);
 /* Whether ALERT reports the outage of its monitor now. */
 bool alert_carries_outage(const struct alerts *a, const struct open_alert *alert);
-/* The same for an alert of KIND that gets SEVERITY. */
+/* Whether an alert of KIND and SEVERITY would report the outage of SUBJECT. */
 bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, enum severity severity);
-/* The outages that OBJECTIVE covers. If its alert OPENS, those that have just ended count, too. */
+/*
+ * Counts the outages of the monitors in OBJECTIVE. OPENS means that its alert is opening; recently
+ * ended outages then count too.
+ */
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms);
-/* Adds to OUT the channels that an open episode of these outages has woken. The names are borrowed. */
+/*
+ * Adds to OUT the channels that were paged in an open episode of a monitor in OBJECTIVE. The names
+ * are borrowed.
+ */
 void alerts_list_woken(
 	const struct alerts *a, const struct objective *objective, struct strings *out);
-/* Frees ALL, or now and then those that no longer count. */
+/* Frees all outage records if ALL is set. Otherwise, periodically frees the expired ones. */
 void alerts_forget_outages(struct alerts *a, bool all);
 
 /* ---- plan.c, review.c, routing_cache.c */
-/* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
+/*
+ * The review compares the planner inputs of about REVIEWS_PER_S alerts per second, but those of
+ * each alert at least every REVIEW_MAX_S. Both trade CPU time in a large outage against the delay
+ * in noticing a changed input. Planned steps and reminders are not delayed.
+ */
 #define REVIEWS_PER_S 12000
 #define REVIEW_MAX_S  10
-/* With more open alerts, a digest cannot run the planner for each one within a turn of the loop. */
+/*
+ * With more open alerts than this, the results of the last review are reused, because running the
+ * planner for each alert of a digest would block the event loop.
+ */
 #define FRESH_RUNS_MAX 2000
 #define MESSAGE_TYPES  (MESSAGE_CLOSING + 1)
-/* What a run of the planner has found. */
+/* The result of a planner run, with the notifications that are due. */
 struct alert_plan {
 	struct planner_result result;
-	/* The channels for each type of message, and whether it wakes them. The names are borrowed until the next run. */
+	/*
+	 * The channels to notify, indexed by message type and by whether the message pages. The
+	 * names are borrowed until the next run.
+	 */
 	struct strings to[MESSAGE_TYPES][2];
 	bool changed; /* the alert has to be stored */
 };
@@ -177,100 +247,135 @@ struct transition;
 /* Runs the planner for the event T of ALERT, and updates its document and its history. */
 struct alert_plan alert_plan_event(
 	struct alerts *a, struct open_alert *alert, const struct transition *t);
-/* Commits what PLAN, a run without an event, has found due. Takes PLAN. */
+/* Commits the notifications of PLAN, the result of a run without an event, and clears PLAN. */
 void alert_commit_due(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms);
-/* Whether a message that waits for CHANNEL may still wake it for ALERT. */
+/* Whether a queued notification of ALERT may still page CHANNEL. */
 bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
-/* Whether wake_after applies to ALERT on CHANNEL. Without an ALERT (NULL), any route of the channel's organization counts. */
+/*
+ * Whether wake_after applies to ALERT on CHANNEL. Without an ALERT (NULL), any route of the
+ * channel's organization counts.
+ */
 bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, const char *channel);
-/* Whether ALERT may wake by the route that has led to CHANNEL, but no working channel of its current steps does. */
+/*
+ * Whether ALERT is due to page on the route to CHANNEL, but no working channel of its current
+ * escalation steps is paged.
+ */
 bool alert_lacks_waking(struct alerts *a, const struct open_alert *alert, const char *channel);
-/* Runs the planner on H, a copy of the history of ALERT, which then needs routing_clear_history(). Unless WALL_MS is 0, the run is
- * for an event at that time, from which on ALERT reports the outage of its monitor. */
+/*
+ * A dry run of the planner. H receives the resulting history of ALERT, and needs
+ * routing_clear_history(). If WALL_MS is not 0, the run assumes an event at that time which makes
+ * ALERT report the outage of its monitor.
+ */
 void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t wall_ms,
 	struct planner_history *h);
 void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
 
 /* ---- outbox.c */
-/* Precedes the closing of ALERT. People whose opening still waits get the closing whatever their routes say, so that both become one
- * message in the past tense. */
+/*
+ * Call before closing ALERT. Recipients whose opening is still queued get the closing even if their
+ * routes disable recoveries, so that the outbox merges both into one past-tense message.
+ */
 void alert_owe_closings(const struct alerts *a, struct open_alert *alert);
 
 /* ---- people.c */
 /* The open or dismissed alert with this id or case; NULL: there is none. */
 struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
-/* The same, or else the result of former_alerts_find_holder(). */
+/*
+ * Like alert_find_named(), but a closed alert resolves to the alert that continues its episode
+ * (former_alerts.h).
+ */
 struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_case);
 /* An acknowledgement that an alert gets from its cause or its episode. */
 struct inherited_ack {
 	char *by; /* owned; NULL: there is none */
 	bool by_customer;
-	bool of_episode;
-	bool is_known; /* those whom the episode has woken were notified of it */
+	bool of_episode; /* inherited from the episode, not from the cause */
+	bool is_known;   /* the episode's paged recipients were already notified of it */
 };
-/* Commits nothing. */
+/* Marks ALERT as acknowledged in memory. The caller commits the change. */
 void alert_set_acknowledged(
 	struct alerts *a, struct open_alert *alert, const char *by, bool by_customer);
 void alert_rename_person(struct alert *doc, const char *person, const char *somebody);
-/* ALERT has become worse than what was acknowledged, and is open again. */
+/* Cancels the acknowledgement of ALERT, because the alert has become worse. */
 void alert_lapse_acknowledgement(struct open_alert *alert);
-/* Takes that back. No other action may have followed it. */
+/* Undoes alert_lapse_acknowledgement(). No other action may have occurred in between. */
 void alert_restore_acknowledgement(struct open_alert *alert);
 
 /* ---- publish.c */
 struct transition {
 	enum event_type type;
-	int64_t wall_ms;   /* when it happens */
-	struct id event;   /* the keys of its messages follow from it; zero: a new one */
-	json_t *mass_flip; /* borrowed; NULL: of none */
+	int64_t wall_ms;               /* when it happens */
+	struct id event;               /* the basis of the message keys; zero: generate an id */
+	json_t *mass_flip;             /* borrowed; NULL: no mass flip delayed the event */
 	const struct alert_plan *plan; /* who gets which message */
-	bool by_person;                /* a mute does not withhold it */
-	bool lapsed; /* it ends an acknowledgement, for a reason that the planner does not know */
-	alert_done_fn done; /* NULL: nobody waits for it */
+	bool by_person;                /* a user's action, which a mute does not suppress */
+	/* The event cancels an acknowledgement, for a reason that the planner does not see. */
+	bool lapsed;
+	alert_done_fn done; /* called after the commit; may be NULL */
 	void *arg;
 };
-/* Takes B and commits it together with the event T of ALERT, which has the JSON text DATA, and with its messages. Listeners get the
- * event after the commit. */
+/*
+ * Adds the event T of ALERT and its notifications to B, and submits B. DATA is the alert as JSON
+ * text. Listeners receive the event after the commit.
+ */
 void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert *alert,
 	const char *data, const struct transition *t);
 /* Commits MESSAGE for CHANNELS, without an event. */
 void alerts_post(
 	struct alerts *a, const struct alert_event *message, const struct strings *channels);
-/* Frees the listeners and what is still being committed. */
+/* Frees the listeners and the events whose commit is pending. */
 void alerts_publish_end(struct alerts *a);
 
 /* ---- alerts.c, open_alerts.c */
-/* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the dismissed ones. NULL: there is none. */
+/* Returns the alert of KIND about SUBJECT, or NULL. TABLE is alerts.open or alerts.dismissed. */
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject);
-/* The open alert about the monitor SUBJECT being down, everywhere or in some regions; NULL: there is none. */
+/* Returns the open `down` or `regional` alert of the monitor SUBJECT, or NULL. */
 struct open_alert *alert_find_outage(struct alerts *a, const struct id *subject);
-/* Adds a copy of DOCUMENT to the open alerts, without an event. NULL after logging that it is unreadable. */
+/*
+ * Adds a copy of DOCUMENT to the open alerts, without an event. NULL after logging that it is
+ * unreadable.
+ */
 struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document);
-/* Commits ALERT with the event T, which has a plan. */
+/* Commits ALERT with the event T. T->plan must be set. */
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
-/* Lets ALERT, which has no event now, continue the episode of its monitor (episodes.h). False: there is none. */
+/*
+ * Moves the open episode of its monitor to ALERT, outside of an event (episodes.h). Returns false
+ * if there is none to continue.
+ */
 bool alert_continue_episode(struct alerts *a, struct open_alert *alert);
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
-/* Gives the monitor in the document of ALERT the present name and memo in C. The evidence, and so the target, stays. */
+/*
+ * Copies the monitor's current name and memo from C into ALERT. The target is not updated, because
+ * it belongs to the evidence.
+ */
 void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c);
-/* To be called when reaches_nobody in the document of ALERT may have changed. */
+/* Updates alerts.n_unreached. Call when doc.reaches_nobody of ALERT may have changed. */
 void alert_count_unreached(struct alerts *a, struct open_alert *alert);
-/* The kind of ALERT is a part of its key, so it may change only while ALERT is taken out of the open alerts. */
+/*
+ * Remove ALERT from the table of open alerts, and insert it. Its kind is part of the hash key, so
+ * the kind may change only between these calls.
+ */
 void alert_take_out(struct alerts *a, struct open_alert *alert);
 void alert_put_in(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the dismissed ones, and back. */
 void alert_dismiss(struct alerts *a, struct open_alert *alert);
 void alert_undismiss(struct alerts *a, struct open_alert *alert);
-/* Logs WHAT, the name of an event. FROM: the kind it had; BY: who did it; both may be NULL. */
+/*
+ * Logs the event named WHAT. FROM is the alert's previous kind and BY the acting person; both may
+ * be NULL.
+ */
 void alert_log(const struct open_alert *alert, const char *what, const char *from, const char *by);
-/* Document, event, messages, and whether it is dismissed: one transaction. DONE may be NULL. */
+/*
+ * Runs the planner for a user's action, and commits the document, event, notifications and
+ * dismissal marker in one transaction. DONE may be NULL.
+ */
 void alert_commit(struct alerts *a, struct open_alert *alert, enum event_type type,
 	alert_done_fn done, void *arg);
-/* The same for an event that PLAN, the last run of the planner, has caused. */
+/* Commits an event that the planner itself has caused. PLAN is the result of that run. */
 void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_type type,
 	const struct alert_plan *plan, int64_t wall_ms);
 void alert_put_history(struct store_batch *b, const struct open_alert *alert);
@@ -279,12 +384,16 @@ void alert_save(struct alerts *a, struct open_alert *alert);
 
 /* ---- open_alerts.c, for load.c */
 /*
- * The mark lets the coordinator find a dismissed alert at the next start. It has no content: a copy of
- * the alert would miss what the store changes in the alert's row, such as a forgotten name.
+ * Adds to B the marker by which the coordinator finds a dismissed alert at startup. The marker is
+ * empty, because a copy of the alert would miss later changes to the alert's row, such as an
+ * anonymized name.
  */
 void alert_put_dismissal(struct store_batch *b, const struct id *alert);
 void alert_free_open(struct alerts *a, struct open_alert *alert);
-/* Takes the contents of DOC, which has an id, a case and a kind. */
+/*
+ * Adds an open alert, which takes ownership of the contents of DOC. DOC must have an id, a case and
+ * a kind.
+ */
 struct open_alert *alert_add_open(
 	struct alerts *a, const struct id *subject, const struct alert *doc);
 

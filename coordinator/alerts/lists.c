@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* KIND is that of F; ALERT_KIND_COUNT: any. MONITOR is that of F, too; zero: any. */
-static bool fits(const struct open_alert *alert, const struct alert_filter *f, enum alert_kind kind,
-	const struct id *monitor)
+/* KIND and MONITOR are parsed from F. ALERT_KIND_COUNT matches any kind. */
+static bool matches_filter(const struct open_alert *alert, const struct alert_filter *f,
+	enum alert_kind kind, const struct id *monitor)
 {
 	return (kind == ALERT_KIND_COUNT || alert->kind == kind) &&
 	       (id_is_zero(&f->before) || id_compare(&alert->doc.id, &f->before) < 0) &&
@@ -22,7 +22,7 @@ static bool fits(const struct open_alert *alert, const struct alert_filter *f, e
 	       registry_owns(f->scope, alert->doc.organization);
 }
 
-/* The number of the N IDS, which have the newest first, that are newer than ID. */
+/* Counts the ids that are newer than ID, by binary search. IDS is sorted newest first. */
 static size_t count_newer(const struct id *ids, size_t n, const struct id *id)
 {
 	size_t newer = 0;
@@ -37,7 +37,10 @@ static size_t count_newer(const struct id *ids, size_t n, const struct id *id)
 	return newer;
 }
 
-/* Sorting all alerts of a large outage would hold the loop. The table is nearly in the order of the ids, so it is read backwards. */
+/*
+ * Sorting all alerts of a large outage would block the event loop. The table is nearly in id order,
+ * so an insertion sort that reads it backwards is fast.
+ */
 json_t *alerts_open_ids(const struct alerts *a, const struct alert_filter *f)
 {
 	enum alert_kind kind = name_index(alert_kind_names, f->kind, ALERT_KIND_COUNT);
@@ -50,7 +53,7 @@ json_t *alerts_open_ids(const struct alerts *a, const struct alert_filter *f)
 
 	ensure(!f->monitor_id || id_parse(f->monitor_id, &monitor) == 0);
 	for (; alert; alert = alert->hh.prev) {
-		if (!fits(alert, f, kind, &monitor))
+		if (!matches_filter(alert, f, kind, &monitor))
 			continue;
 		size_t at = count_newer(ids, n, &alert->doc.id);
 		memmove(&ids[at + 1], &ids[at], (n - at) * sizeof(*ids));
@@ -88,8 +91,11 @@ static json_t *list_cases(void *a, const char *channel)
 	return alerts_open_cases(a, channel);
 }
 
-/* What the recipients of ALERT know. After a start, that is taken to be what it was before its last change. */
-static struct planner_cover announced_of(const struct open_alert *alert)
+/*
+ * The kind and severity that the recipients of ALERT were last notified of. These are not stored,
+ * so after a restart the values before its last change are assumed.
+ */
+static struct planner_cover last_announced(const struct open_alert *alert)
 {
 	if (alert->announced.severity != SEVERITY_NONE)
 		return alert->announced;
@@ -103,15 +109,18 @@ static struct planner_cover announced_of(const struct open_alert *alert)
 		       : (struct planner_cover){alert->kind, alert->doc.severity};
 }
 
-/* A change that is withheld from the channels must not reach them in a repetition, where it would be a new alert. */
-static const struct alert *find_alert(void *arg, const char *id_or_case)
+/*
+ * Returns the alert as its recipients know it, for the outbox to resend. A suppressed change must
+ * not appear there, because the receiver would treat it as a new alert.
+ */
+static const struct alert *find_as_announced(void *arg, const char *id_or_case)
 {
 	struct alerts *a = arg;
 	const struct open_alert *alert = alert_find_named(a, id_or_case);
 
 	if (!alert || !alert->history || !alert->history->withheld)
 		return alert ? &alert->doc : NULL;
-	const struct planner_cover announced = announced_of(alert);
+	const struct planner_cover announced = last_announced(alert);
 	a->repeated = alert->doc;
 	a->repeated.kind = announced.kind;
 	a->repeated.severity = announced.severity;
@@ -120,10 +129,10 @@ static const struct alert *find_alert(void *arg, const char *id_or_case)
 
 void alerts_offer_to_outbox(struct alerts *a)
 {
-	notify_set_open_alerts(a->notify, list_cases, find_alert, a);
+	notify_set_open_alerts(a->notify, list_cases, find_as_announced, a);
 }
 
-static bool is_urgent(const struct open_alert *alert, const char *channel)
+static bool is_critical_and_unacknowledged(const struct open_alert *alert, const char *channel)
 {
 	return alert->doc.severity == SEVERITY_CRITICAL &&
 	       provider_state_at(alert, history_find(alert->history, channel)) == ALERT_OPEN;
@@ -135,7 +144,7 @@ const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, co
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
 		if ((!found || strcmp(alert->doc.case_id, preferred) == 0) &&
-			is_urgent(alert, channel) &&
+			is_critical_and_unacknowledged(alert, channel) &&
 			history_has_notified(alert->history, channel) &&
 			alert_lacks_waking(a, alert, channel))
 			found = &alert->doc;
@@ -192,12 +201,12 @@ json_t *alerts_recipients(const struct alerts *a, const char *id_or_case)
 	for (size_t i = 0; h && i < h->n_recipients; i++) {
 		struct planner_recipient one = h->recipients[i];
 		bool woken = one.notified && !one.unwoken && one.wakes_wall_ms != 0;
-		/* Its calls were cut short, or it has missed a change. */
+		/* The recipient was paged, but its calls were cancelled or it missed a change. */
 		if (one.notified && one.unwoken && notify_only_wakes(a->notify, one.channel)) {
 			one.wakes_wall_ms = one.at_wall_ms;
 			woken = true;
 		}
-		/* While the clocks stand still, the planned times mean nothing. */
+		/* While the escalation is paused, the planned times are not valid. */
 		if (h->stopped_wall_ms != 0 && !one.notified)
 			continue;
 		if (h->stopped_wall_ms != 0 && !woken)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The start and the end: open alerts, their histories and the marks of those closed by hand are read from the store. */
+/* Startup and shutdown. Loads the open and dismissed alerts and their histories from the store. */
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/shared_incidents.h"
@@ -51,17 +51,19 @@ static void load_dismissed(void *a, const struct id *id, const json_t *document)
 	alert->kept = true;
 }
 
-static void empty_dismissal(void *batch, const struct id *id, const json_t *document)
+static void strip_dismissal_marker(void *batch, const struct id *id, const json_t *document)
 {
 	if (json_object_size(document) > 0)
 		alert_put_dismissal(batch, id);
 }
 
-/* Releases up to 0.2 stored a copy of the alert in its mark. */
-static int empty_dismissals(struct store *store)
+/*
+ * Releases up to 0.2 stored a copy of the alert in its dismissal marker. This removes the copies.
+ */
+static int strip_dismissal_markers(struct store *store)
 {
 	struct store_batch *b = store_batch_new(store);
-	int result = store_each(store, STORE_DISMISSED, empty_dismissal, b);
+	int result = store_each(store, STORE_DISMISSED, strip_dismissal_marker, b);
 
 	if (result == 0 && !store_batch_is_empty(b))
 		store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
@@ -70,15 +72,15 @@ static int empty_dismissals(struct store *store)
 	return result;
 }
 
-struct loading {
+struct history_loader {
 	struct alerts *alerts;
-	struct store_batch
-		*orphans; /* removes the histories whose alerts an earlier release has closed */
+	/* Removes the histories whose alerts an earlier release has closed. */
+	struct store_batch *orphans;
 };
 
 static void load_history(void *arg, const struct id *id, const json_t *document)
 {
-	const struct loading *l = arg;
+	const struct history_loader *l = arg;
 	struct open_alert *alert;
 
 	HASH_FIND(hh_id, l->alerts->ids, id, sizeof(*id), alert);
@@ -89,8 +91,12 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 	alert->history = history_decode(document);
 	shared_incidents_count(l->alerts, alert);
 	alert->ended_wall_ms = json_integer_value(json_object_get(document, "ended_wall_ms"));
-	alert->got_worse = alert->is_graver = json_is_true(json_object_get(document, "graver"));
-	/* What another withheld change was is not stored. If it can have been a rise, it is taken for one. */
+	alert->got_worse = alert->is_worse_than_relapse =
+		json_is_true(json_object_get(document, "graver"));
+	/*
+	 * The nature of any other suppressed change is not stored. If the change may have been a
+	 * worsening, assume that it was.
+	 */
 	const struct alert *doc = &alert->doc;
 	alert->got_worse |=
 		alert->history->withheld &&
@@ -102,9 +108,9 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 /* The dismissed alerts are loaded first, since they pass through the table of the open ones. */
 static bool load_all(struct alerts *a)
 {
-	struct loading l = {a, store_batch_new(a->store)};
+	struct history_loader l = {a, store_batch_new(a->store)};
 	bool loaded = store_each_dismissed_alert(a->store, load_dismissed, a) == 0 &&
-		      empty_dismissals(a->store) == 0 &&
+		      strip_dismissal_markers(a->store) == 0 &&
 		      store_each_open_alert(a->store, load_open, a) == 0 &&
 		      store_each(a->store, STORE_NOTIFIED, load_history, &l) == 0;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keeps the document of each open alert, in memory and in the store. An event is committed in one transaction with the document
- * and the outgoing messages, and published afterwards.
+ * Keeps the document of each open alert, in memory and in the store. An event is committed in one
+ * transaction with the document and the outgoing messages, and published afterwards.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -41,10 +41,10 @@ void alert_put_in(struct alerts *a, struct open_alert *alert)
 
 void alert_take_out(struct alerts *a, struct open_alert *alert)
 {
-	if (a->next_look == alert)
-		a->next_look = alert->hh.next;
-	if (a->next_read == alert)
-		a->next_read = alert->hh.next;
+	if (a->review_cursor == alert)
+		a->review_cursor = alert->hh.next;
+	if (a->owed_cursor == alert)
+		a->owed_cursor = alert->hh.next;
 	HASH_DEL(a->open, alert);
 }
 
@@ -122,7 +122,7 @@ void alert_put_history(struct store_batch *b, const struct open_alert *alert)
 
 	if (alert->ended_wall_ms != 0)
 		json_object_set_new(stored, "ended_wall_ms", json_integer(alert->ended_wall_ms));
-	if (alert->is_graver && alert->history->withheld)
+	if (alert->is_worse_than_relapse && alert->history->withheld)
 		json_object_set_new(stored, "graver", json_true());
 	store_put_new(b, STORE_NOTIFIED, &alert->doc.id, alert->doc.case_id, stored);
 }
@@ -160,7 +160,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	char *text = put_alert(b, alert);
 
 	alert->got_worse &= alert->history && alert->history->withheld;
-	alert->is_graver &= alert->got_worse;
+	alert->is_worse_than_relapse &= alert->got_worse;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);
 }

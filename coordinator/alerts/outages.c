@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Completes the outage of a monitor (core/outage.h) with what handles it, and finds the outages that
- * cause the alert of an objective. Only monitors that are down, or were a moment ago, take memory.
+ * Adds acknowledgements, mutes and the parent's state to the outage of a monitor (core/outage.h),
+ * and finds the outages that cause an SLO alert. Only monitors that are or recently were down use
+ * memory.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -16,20 +17,26 @@
 
 #include <stdlib.h>
 
-/* Objectives are counted periodically, so an outage can open their alert after its end. */
-#define AFTERMATH_MS 120000
+/*
+ * How long an ended outage still counts as a cause. Objectives are evaluated periodically, so their
+ * alert can open after the outage has ended. A longer time would blame unrelated outages.
+ */
+#define RECENT_OUTAGE_MS 120000
 
 enum cause { CAUSE_NONE, CAUSE_HANDLED, CAUSE_UNCONFIRMED, CAUSE_UNHANDLED };
 
 struct known_outage {
 	struct id monitor;
-	enum cause last;     /* the latest one other than CAUSE_NONE */
+	enum cause last;     /* the latest value other than CAUSE_NONE */
 	int64_t ended_at_ms; /* 0: the monitor is down */
 	UT_hash_handle hh;
 };
 
-/* The alert that reports that MONITOR is down, even if it was closed by hand; NULL: there is none. */
-static const struct open_alert *view_of(const struct alerts *a, const struct id *monitor)
+/*
+ * The alert that reports that MONITOR is down, even if it was closed by hand; NULL: there is none.
+ */
+static const struct open_alert *find_reporting_alert(
+	const struct alerts *a, const struct id *monitor)
 {
 	const struct outage confirmed = {
 		.phase = OUTAGE_DOWN, .view = alerts_outage(a, monitor).view};
@@ -47,8 +54,11 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
 	return a->condition ? a->condition(a->condition_arg, monitor).outage : (struct outage){0};
 }
 
-/* Whether MONITOR has an alert that can carry its outage beside a down alert. This is cheaper than looking up the outage. */
-static bool has_rival(const struct alerts *a, const struct id *monitor)
+/*
+ * Whether MONITOR has an alert that can report its outage in place of an open down alert. This is
+ * cheaper than looking up the outage.
+ */
+static bool has_other_carrier(const struct alerts *a, const struct id *monitor)
 {
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (alert_traits(kind)->yields && outage_may_be_carried_by(kind) &&
@@ -61,9 +71,10 @@ static bool has_rival(const struct alerts *a, const struct id *monitor)
 bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, enum severity severity)
 {
-	bool depends = outage_may_be_carried_by(kind) &&
-		       (alert_traits(kind)->relation != RELATION_OUTAGE || has_rival(a, subject));
-	const struct outage o = depends ? alerts_outage(a, subject) : (struct outage){0};
+	bool needs_outage =
+		outage_may_be_carried_by(kind) &&
+		(alert_traits(kind)->relation != RELATION_OUTAGE || has_other_carrier(a, subject));
+	const struct outage o = needs_outage ? alerts_outage(a, subject) : (struct outage){0};
 
 	return outage_is_carried_by(&o, kind, severity);
 }
@@ -80,7 +91,7 @@ bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const stru
 	return alert && alert->owes_waking && provider_or_customer_is_needed(alert);
 }
 
-static struct subject_state own_state(
+static struct subject_state state_without_parent(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms)
 {
 	const struct registered *entry =
@@ -93,7 +104,7 @@ static struct subject_state own_state(
 	if (a->condition)
 		s.condition = a->condition(a->condition_arg, subject);
 	s.condition.outage.muted = mute != NULL;
-	s.view = outage_is_down(&s.condition.outage) ? view_of(a, subject) : NULL;
+	s.view = outage_is_down(&s.condition.outage) ? find_reporting_alert(a, subject) : NULL;
 	s.condition.outage.acknowledged = s.view && s.view->doc.state != ALERT_OPEN;
 	return s;
 }
@@ -101,10 +112,10 @@ static struct subject_state own_state(
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms)
 {
-	struct subject_state s = own_state(a, subject, wall_ms);
+	struct subject_state s = state_without_parent(a, subject, wall_ms);
 
 	if (s.condition.parent) {
-		struct subject_state parent = own_state(a, s.condition.parent, wall_ms);
+		struct subject_state parent = state_without_parent(a, s.condition.parent, wall_ms);
 		s.condition.outage.parent_handled = outage_is_handled(&parent.condition.outage);
 		parent.condition.outage.acknowledged = false;
 		s.customer_has_parent = parent.view && alert_awaits_provider(&parent.view->doc) &&
@@ -116,28 +127,28 @@ struct subject_state alerts_subject_state(
 
 /* ---- the causes of an objective's alert */
 
-static enum cause cause_of(const struct subject_state *s)
+static enum cause classify_cause(const struct subject_state *s)
 {
 	const struct outage *o = &s->condition.outage;
 
-	if (o->in_maintenance && !s->view) /* it costs no error budget */
+	if (o->in_maintenance && !s->view) /* maintenance uses no error budget */
 		return CAUSE_NONE;
 	if (outage_is_handled(o))
 		return CAUSE_HANDLED;
-	if (!s->view) /* its alert is about to open, or it is about to end */
+	if (!s->view) /* the alert is about to open, or the outage to end */
 		return CAUSE_NONE;
 	return o->unconfirmed ? CAUSE_UNCONFIRMED : CAUSE_UNHANDLED;
 }
 
-static void forget(struct alerts *a, struct known_outage *known)
+static void free_known_outage(struct alerts *a, struct known_outage *known)
 {
 	HASH_DEL(a->outages, known);
 	free(known);
 }
 
-static bool has_aftermath(const struct known_outage *known)
+static bool has_ended_recently(const struct known_outage *known)
 {
-	return clock_now_ms() - known->ended_at_ms < AFTERMATH_MS;
+	return clock_now_ms() - known->ended_at_ms < RECENT_OUTAGE_MS;
 }
 
 void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down)
@@ -154,16 +165,16 @@ void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down)
 	}
 	struct subject_state s = alerts_subject_state(a, monitor, clock_wall_ms());
 	if (!down) { /* the alert has not closed yet */
-		s.view = view_of(a, monitor);
+		s.view = find_reporting_alert(a, monitor);
 		s.condition.outage.acknowledged = s.view && s.view->doc.state != ALERT_OPEN;
 	}
-	enum cause cause = cause_of(&s);
+	enum cause cause = classify_cause(&s);
 	if (cause != CAUSE_NONE || (down && known->ended_at_ms != 0))
 		known->last = cause;
 	known->ended_at_ms = down ? 0 : clock_now_ms();
 }
 
-static bool is_covered(
+static bool is_in_objective(
 	const struct alerts *a, const struct objective *objective, const struct known_outage *known)
 {
 	const struct registered *entry = registry_monitor(a->registry, &known->monitor);
@@ -171,7 +182,7 @@ static bool is_covered(
 	return entry && coverage_has(&objective->about, &entry->m);
 }
 
-/* One unhandled cause decides, so the count ends there. */
+/* One unhandled outage determines the planner's decision, so counting stops at the first. */
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms)
 {
@@ -180,10 +191,11 @@ struct planner_causes alerts_count_causes(
 	for (const struct known_outage *known = a->outages; known && n[CAUSE_UNHANDLED] == 0;
 		known = known->hh.next) {
 		bool ended = known->ended_at_ms != 0;
-		if ((ended && !(opens && has_aftermath(known))) || !is_covered(a, objective, known))
+		if ((ended && !(opens && has_ended_recently(known))) ||
+			!is_in_objective(a, objective, known))
 			continue;
 		const struct subject_state s = alerts_subject_state(a, &known->monitor, wall_ms);
-		enum cause cause = ended ? CAUSE_NONE : cause_of(&s);
+		enum cause cause = ended ? CAUSE_NONE : classify_cause(&s);
 		n[cause != CAUSE_NONE ? cause : known->last]++;
 	}
 	return (struct planner_causes){.handled = n[CAUSE_HANDLED],
@@ -195,8 +207,9 @@ void alerts_list_woken(
 	const struct alerts *a, const struct objective *objective, struct strings *out)
 {
 	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
-		const struct open_alert *view =
-			is_covered(a, objective, known) ? view_of(a, &known->monitor) : NULL;
+		const struct open_alert *view = is_in_objective(a, objective, known)
+							? find_reporting_alert(a, &known->monitor)
+							: NULL;
 		for (size_t i = 0;
 			view && episodes_is_open(view) && i < view->history->n_recipients; i++) {
 			const struct planner_recipient *one = &view->history->recipients[i];
@@ -206,7 +219,10 @@ void alerts_list_woken(
 	}
 }
 
-/* Each overview asks for each objective, which would take too long in a large outage. */
+/*
+ * Returns no cause in a large outage: each overview calls this for every objective, which would
+ * take too long.
+ */
 struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct id *id)
 {
 	const struct objective *objective = objects_get(a->registry, &objective_type, id);
@@ -215,7 +231,7 @@ struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct
 	if (!objective || HASH_COUNT(a->outages) > FRESH_RUNS_MAX)
 		return common;
 	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
-		if (known->ended_at_ms != 0 || !is_covered(a, objective, known))
+		if (known->ended_at_ms != 0 || !is_in_objective(a, objective, known))
 			continue;
 		const struct shown_cause cause = shown_cause_of_monitor(a, &known->monitor);
 		if (!common.type)
@@ -230,10 +246,10 @@ void alerts_forget_outages(struct alerts *a, bool all)
 {
 	struct known_outage *known, *next;
 
-	if (!all && clock_now_ms() - a->forgot_at_ms < AFTERMATH_MS)
+	if (!all && clock_now_ms() - a->outages_pruned_at_ms < RECENT_OUTAGE_MS)
 		return;
-	a->forgot_at_ms = clock_now_ms();
+	a->outages_pruned_at_ms = clock_now_ms();
 	HASH_ITER (hh, a->outages, known, next)
-		if (all || (known->ended_at_ms != 0 && !has_aftermath(known)))
-			forget(a, known);
+		if (all || (known->ended_at_ms != 0 && !has_ended_recently(known)))
+			free_known_outage(a, known);
 }

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: MIT
-/* Lets the outbox ask the planner what is still due, and corrects the history of an alert by what has become of its messages. */
+/*
+ * The outbox's callbacks (struct notify_planner). They report whether a queued notification is
+ * still due, and correct the history of an alert by the outcome of each delivery.
+ */
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/notify/offline_message.h"
 #include "proto/base/clock.h"
 
-#define LATE_MS 5000
+/*
+ * A page that starts at least this late gets its real time in the history. A smaller error is not
+ * worth a write.
+ */
+#define PAGE_LATE_MS 5000
 
-static bool needs(void *arg, const char *id, const char *channel)
+static bool may_still_page(void *arg, const char *id, const char *channel)
 {
 	const struct open_alert *alert = alert_find_named(arg, id);
 
@@ -29,8 +36,8 @@ static void store_correction(struct store_batch *b, struct open_alert *alert)
 	alert->next_wall_ms = 0;
 }
 
-static void retract(void *arg, struct store_batch *b, const char *id, const char *channel,
-	enum due_retraction what)
+static void retract_notification(void *arg, struct store_batch *b, const char *id,
+	const char *channel, enum due_retraction what)
 {
 	struct open_alert *alert = alert_find_named(arg, id);
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
@@ -38,14 +45,14 @@ static void retract(void *arg, struct store_batch *b, const char *id, const char
 	if (!one)
 		return;
 	one->unwoken = true;
-	/* No message is left whose delivery would show that the channel works again. */
+	/* A channel that only pages has no message left whose delivery could clear the flag. */
 	one->unreachable &= !notify_only_wakes(((struct alerts *)arg)->notify, channel);
 	one->notified &= what != RETRACT_OPENING;
 	shared_incidents_count(arg, alert);
 	store_correction(b, alert);
 }
 
-static void reached(void *arg, const char *id, const char *channel, bool is_reached)
+static void record_delivery(void *arg, const char *id, const char *channel, bool is_reached)
 {
 	struct alerts *a = arg;
 	struct open_alert *alert = alert_find_named(a, id);
@@ -57,14 +64,18 @@ static void reached(void *arg, const char *id, const char *channel, bool is_reac
 		return;
 	struct store_batch *b = store_batch_new(a->store);
 	one->unreachable = !is_reached;
-	if (is_reached) /* the address may have been corrected; the next run notes the present one */
+	/* The address may have been corrected. The next planner run records the current one. */
+	if (is_reached)
 		one->address = 0;
 	store_correction(b, alert);
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-/* The history has the time at which the message became due. In a large outage that has to do, since each alert would be stored again. */
-static void waking(void *arg, struct store_batch *b, const char *id, const char *channel)
+/*
+ * Replaces the time at which the page became due with the time of its first attempt. This is
+ * skipped in a large outage, because every alert would be stored again.
+ */
+static void record_page_start(void *arg, struct store_batch *b, const char *id, const char *channel)
 {
 	struct alerts *a = arg;
 	struct open_alert *alert = alert_find_named(a, id);
@@ -74,7 +85,7 @@ static void waking(void *arg, struct store_batch *b, const char *id, const char 
 	if (one)
 		alert->owes_waking = false;
 	if (!one || one->wakes_wall_ms < one->at_wall_ms ||
-		wall_ms - one->wakes_wall_ms < LATE_MS || HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+		wall_ms - one->wakes_wall_ms < PAGE_LATE_MS || HASH_COUNT(a->open) > FRESH_RUNS_MAX)
 		return;
 	if (one->at_wall_ms == one->wakes_wall_ms)
 		one->at_wall_ms = wall_ms;
@@ -131,11 +142,11 @@ static bool has_incident(void *a, int64_t key)
 
 struct notify_planner alerts_as_planner(struct alerts *a)
 {
-	return (struct notify_planner){.needs = needs,
+	return (struct notify_planner){.needs = may_still_page,
 		.has_wake_after = has_wake_after,
-		.retract = retract,
-		.reached = reached,
-		.waking = waking,
+		.retract = retract_notification,
+		.reached = record_delivery,
+		.waking = record_page_start,
 		.has_next_step = has_next_step,
 		.has_notified = has_notified,
 		.has_woken = has_woken,

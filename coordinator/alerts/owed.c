@@ -6,9 +6,9 @@
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
 
-#define STRIDE 64 /* so many alerts take less than a millisecond */
+#define OWED_ALERTS_PER_CALL 64 /* this many take less than a millisecond */
 
-/* The alert of an objective has no votes of its own. */
+/* An SLO alert has no votes of its own, so those of the outages that cause it are used. */
 static bool has_only_unconfirmed_causes(const struct alerts *a, const struct open_alert *alert)
 {
 	const struct objective *objective =
@@ -35,7 +35,7 @@ static bool needs_attention(const struct alerts *a, const struct open_alert *ale
 
 static int64_t planned_wall_ms(const struct planner_history *h, const struct planner_recipient *one)
 {
-	if (h->stopped_wall_ms != 0) /* the times move when the clocks start again */
+	if (h->stopped_wall_ms != 0) /* the times shift when the escalation resumes */
 		return UNSET;
 	if (!one->notified)
 		return one->at_wall_ms;
@@ -45,19 +45,20 @@ static int64_t planned_wall_ms(const struct planner_history *h, const struct pla
 
 bool alerts_read_owed(struct alerts *a, alerts_owed_fn fn, void *arg)
 {
-	const struct open_alert *alert = a->next_read ? a->next_read : a->open;
+	const struct open_alert *alert = a->owed_cursor ? a->owed_cursor : a->open;
 
-	for (int i = 0; alert && i < STRIDE; i++, alert = a->next_read) {
+	for (int i = 0; alert && i < OWED_ALERTS_PER_CALL; i++, alert = a->owed_cursor) {
 		const struct planner_history *h = alert->history;
 		size_t n = needs_attention(a, alert) ? h->n_recipients : 0;
 
-		a->next_read = alert->hh.next;
+		a->owed_cursor = alert->hh.next;
 		for (size_t k = 0; k < n; k++)
 			if (provider_state_at(alert, &h->recipients[k]) == ALERT_OPEN)
 				fn(arg, &alert->doc, h->recipients[k].channel,
 					planned_wall_ms(h, &h->recipients[k]));
-		if (alert_traits(alert->kind)->follows_outages) /* it has visited all outages */
+		/* An SLO alert has scanned all outages, which is enough work for one call. */
+		if (alert_traits(alert->kind)->follows_outages)
 			break;
 	}
-	return a->next_read != NULL;
+	return a->owed_cursor != NULL;
 }

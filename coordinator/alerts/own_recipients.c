@@ -6,24 +6,24 @@
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 
-struct search {
+struct recipient_search {
 	const struct notify *notify;
 	json_t *message, *data;
-	bool is_taken; /* by a channel of coordinator.yml */
+	bool is_accepted; /* by a channel of coordinator.yml */
 };
 
 static void try_operator_channel(
 	void *arg, const struct channel_conf *conf, unsigned ignored UNUSED)
 {
-	struct search *s = arg;
+	struct recipient_search *s = arg;
 
-	s->is_taken |= notify_accepts_notice(s->notify, conf->name, s->message);
+	s->is_accepted |= notify_accepts_notice(s->notify, conf->name, s->message);
 }
 
-/* A channel of an organization accepts only a problem that lists it. */
-static bool accepts(void *arg, const char *channel)
+/* An organization's channel accepts a problem only if "recipients" lists that channel. */
+static bool accepts_if_listed(void *arg, const char *channel)
 {
-	struct search *s = arg;
+	struct recipient_search *s = arg;
 
 	json_object_set_new(s->data, "recipients", json_pack("[s]", channel));
 	bool accepted = notify_accepts_notice(s->notify, channel, s->message);
@@ -39,16 +39,16 @@ void own_recipients_add(const struct alerts *a, json_t *data)
 	if (!rc || !notify_part_of(data) || json_object_get(data, "channel") ||
 		json_object_get(data, "notifications") || json_object_get(data, "recipients"))
 		return;
-	struct search s = {a->notify,
+	struct recipient_search s = {a->notify,
 		json_pack("{s:s, s:O}", "type", event_type_names[EVENT_DEGRADED], "data", data),
 		data, false};
 	notify_each_operator_channel(a->notify, ORGANIZATION_DEFAULT, try_operator_channel, &s);
-	if (!s.is_taken) {
+	if (!s.is_accepted) {
 		int64_t wall_ms = clock_wall_ms();
 		struct planner_routing *routing =
 			routing_new(NULL, ORGANIZATION_DEFAULT, rc, ROUTING_NO_DELAYS, wall_ms);
 		json_object_set_new(data, "recipients",
-			fallback_recipients(routing, NULL, accepts, &s, wall_ms));
+			fallback_recipients(routing, NULL, accepts_if_listed, &s, wall_ms));
 		routing_free(routing);
 	}
 	json_decref(s.message);

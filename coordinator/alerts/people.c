@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * What people do with alerts: acknowledge one, comment on it, close it by hand, reopen it. A
- * repeated command changes nothing and sends no message.
+ * User actions on alerts: acknowledge, comment, close manually and reopen. A repeated command
+ * changes nothing and sends no notification.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -23,7 +23,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- finding: case ids in either case of letters, as people type them */
+/* ---- lookup. People type case ids, so these are case-insensitive. */
 
 static struct open_alert *find_by_case(const struct alerts *a, const char *text)
 {
@@ -76,7 +76,7 @@ bool alerts_lead_to_same(const struct alerts *a, const char *x, const char *y)
 	return alert && alert == alert_find_current(a, y);
 }
 
-static json_t *encode_for_side(const struct alert *doc, bool customer)
+static json_t *encode_for_viewer(const struct alert *doc, bool customer)
 {
 	const struct alert view = customer ? *doc : provider_view(doc);
 
@@ -89,9 +89,9 @@ json_t *alerts_find_current(const struct alerts *a, const char *id_or_case, bool
 	struct alert last;
 
 	if (!alert || alert->doc.case_id)
-		return alert ? encode_for_side(&alert->doc, customer) : NULL;
+		return alert ? encode_for_viewer(&alert->doc, customer) : NULL;
 	episodes_describe_rest(a, alert, &last);
-	json_t *document = encode_for_side(&last, customer);
+	json_t *document = encode_for_viewer(&last, customer);
 	alert_clear(&last);
 	return document;
 }
@@ -113,8 +113,11 @@ static void set_action(struct alert_action *action, const char *by)
 	mem_set(&action->by, by);
 }
 
-/* Keeps ACTION for the alert's story before it is replaced. The oldest ones go when there are too many. */
-static void keep_action(struct alert *doc, const char *what, const struct alert_action *action)
+/*
+ * Appends ACTION to the alert's past actions before it is replaced. A full list drops its oldest
+ * entry.
+ */
+static void archive_action(struct alert *doc, const char *what, const struct alert_action *action)
 {
 	struct list *list = &doc->past_actions;
 	struct alert_past_action *past = list->item;
@@ -136,7 +139,7 @@ void alert_set_acknowledged(
 	struct alerts *a, struct open_alert *alert, const char *by, bool by_customer)
 {
 	if (alert_awaits_provider(&alert->doc)) {
-		keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
+		archive_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
 		alert->history->state = ALERT_OPEN; /* so the planner sees a new acknowledgement */
 	}
 	alert->doc.seen_by_customer = by_customer && provider_stays_on_duty(a, alert);
@@ -147,7 +150,7 @@ void alert_set_acknowledged(
 void alert_lapse_acknowledgement(struct open_alert *alert)
 {
 	alert_log(alert, "alert.unacknowledged", NULL, NULL);
-	keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
+	archive_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
 	alert->doc.state = ALERT_OPEN;
 	set_action(&alert->doc.acknowledged, NULL);
 }
@@ -173,7 +176,7 @@ void alert_restore_acknowledgement(struct open_alert *alert)
  * Whether the newest comment has the same text by the same person, which means that a command was
  * repeated.
  */
-static bool is_repeated(const struct alert *doc, const struct alert_act *act)
+static bool is_repeated_comment(const struct alert *doc, const struct alert_act *act)
 {
 	const struct alert_comment *comments = doc->comments.item;
 	size_t n = doc->comments.n;
@@ -192,7 +195,7 @@ static void add_comment(struct alert *doc, const struct alert_act *act)
 	list->item = comments;
 }
 
-/* ---- the verbs. Each returns the event's type. */
+/* ---- the actions. The functions that apply one return the type of its event. */
 
 /* Whether VERB would change the state of ALERT. */
 static bool has_effect(const struct open_alert *alert, enum alert_verb verb, bool by_customer)
@@ -209,7 +212,7 @@ static bool has_effect(const struct open_alert *alert, enum alert_verb verb, boo
 	}
 }
 
-static enum event_type close_by_hand(
+static enum event_type close_manually(
 	struct alerts *a, struct open_alert *alert, const struct alert_act *act)
 {
 	alert->doc.state = ALERT_CLOSED;
@@ -223,8 +226,8 @@ static enum event_type close_by_hand(
 }
 
 /*
- * Undoes a close by hand, or else an acknowledgement. The event of a reopened alert is of a type
- * that receivers which know "opened" and "closed" only understand, too.
+ * Undoes a manual close, or else an acknowledgement. The former is reported as EVENT_OPENED,
+ * because some receivers understand only "opened" and "closed".
  */
 static enum event_type reopen(
 	struct alerts *a, struct open_alert *alert, const struct alert_act *act)
@@ -232,9 +235,9 @@ static enum event_type reopen(
 	bool dismissed = alert->dismissed;
 
 	causes_uncover(a, alert); /* nobody is handling its cause any more */
-	keep_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
-	keep_action(&alert->doc, "closed", &alert->doc.closed);
-	keep_action(&alert->doc, "reopened", &alert->doc.reopened);
+	archive_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
+	archive_action(&alert->doc, "closed", &alert->doc.closed);
+	archive_action(&alert->doc, "reopened", &alert->doc.reopened);
 	if (dismissed) {
 		alert_undismiss(a, alert);
 		set_action(&alert->doc.closed, NULL);
@@ -247,7 +250,7 @@ static enum event_type reopen(
 	return dismissed ? EVENT_OPENED : EVENT_CHANGED;
 }
 
-static enum event_type carry_out(
+static enum event_type apply_verb(
 	struct alerts *a, struct open_alert *alert, const struct alert_act *act)
 {
 	switch (act->verb) {
@@ -258,7 +261,7 @@ static enum event_type carry_out(
 		set_action(&alert->doc.action_requested, act->by);
 		return EVENT_ACTION;
 	case VERB_CLOSE:
-		return close_by_hand(a, alert, act);
+		return close_manually(a, alert, act);
 	case VERB_REOPEN:
 		return reopen(a, alert, act);
 	default:
@@ -266,7 +269,7 @@ static enum event_type carry_out(
 	}
 }
 
-static bool is_refused(struct alerts *a, const struct open_alert *alert,
+static bool is_rejected(struct alerts *a, const struct open_alert *alert,
 	const struct alert_act *act, bool commented, char why[ALERT_WHY_SIZE])
 {
 	if (act->verb == VERB_ACKNOWLEDGE && alert->dismissed) {
@@ -292,7 +295,10 @@ static bool is_refused(struct alerts *a, const struct open_alert *alert,
 	return false;
 }
 
-/* The manual close of a job's alert outlasts a pause, but a paused monitor must have no open alert. */
+/*
+ * Like alert_find_named(), but finds nothing to reopen if the monitor is paused. The dismissed
+ * alert of a job survives a pause, and a paused monitor must have no open alert.
+ */
 static struct open_alert *find_for_verb(
 	const struct alerts *a, const char *id_or_case, enum alert_verb verb)
 {
@@ -311,22 +317,26 @@ bool alerts_can(struct alerts *a, const char *id_or_case, enum alert_verb verb, 
 	char why[ALERT_WHY_SIZE];
 
 	return alert && (commented || has_effect(alert, verb, by_customer)) &&
-	       !is_refused(a, alert, &(struct alert_act){.verb = verb, .by_customer = by_customer},
+	       !is_rejected(a, alert, &(struct alert_act){.verb = verb, .by_customer = by_customer},
 		       commented, why);
 }
 
-/* REST has an episode between two alerts. The next alert stores the acknowledgement, and notifies the recipients of it. */
+/*
+ * Acknowledges the detached episode of STUB (episodes.h). The next alert of the episode stores the
+ * acknowledgement, and notifies the recipients.
+ */
 static enum alert_outcome acknowledge_episode(
-	struct alerts *a, struct open_alert *rest, const struct alert_act *act, json_t **document)
+	struct alerts *a, struct open_alert *stub, const struct alert_act *act, json_t **document)
 {
 	struct alert last;
 
-	if (has_effect(rest, act->verb, act->by_customer))
-		alert_set_acknowledged(a, rest, act->by, act->by_customer);
-	if (act->comment && !is_repeated(&rest->doc, act) && rest->doc.comments.n < COMMENTS_MAX)
-		add_comment(&rest->doc, act);
-	shared_incidents_count(a, rest);
-	episodes_describe_rest(a, rest, &last);
+	if (has_effect(stub, act->verb, act->by_customer))
+		alert_set_acknowledged(a, stub, act->by, act->by_customer);
+	if (act->comment && !is_repeated_comment(&stub->doc, act) &&
+		stub->doc.comments.n < COMMENTS_MAX)
+		add_comment(&stub->doc, act);
+	shared_incidents_count(a, stub);
+	episodes_describe_rest(a, stub, &last);
 	log_info("alert.episode_acknowledged case=%s by=%s", last.case_id, log_quote(act->by));
 	last.state = ALERT_CLOSED;
 	if (document)
@@ -335,8 +345,11 @@ static enum alert_outcome acknowledge_episode(
 	return ALERT_SAME;
 }
 
-/* The alert of a partial outage stays open when that becomes total, and its page still stands for the whole incident. */
-static void acknowledge_total(
+/*
+ * If the partial outage of ALERT has become total, acknowledges the alert of the total outage too.
+ * ALERT stays open in that case, and its page still represents the whole incident.
+ */
+static void acknowledge_total_outage(
 	struct alerts *a, const struct open_alert *alert, const struct alert_act *act)
 {
 	if (!outage_is_partial_in(alert->kind) || !alert->history || episodes_is_open(alert))
@@ -346,7 +359,7 @@ static void acknowledge_total(
 	if (!total || !total->doc.case_id || !has_effect(total, act->verb, act->by_customer))
 		return;
 	alert_log(total, event_type_names[EVENT_ACKNOWLEDGED], NULL, act->by);
-	alert_commit(a, total, carry_out(a, total, act), NULL, NULL);
+	alert_commit(a, total, apply_verb(a, total, act), NULL, NULL);
 }
 
 enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
@@ -362,12 +375,12 @@ enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const st
 		return ALERT_UNKNOWN;
 	if (!alert->doc.case_id)
 		return acknowledge_episode(a, alert, act, document);
-	commented = act->comment && !is_repeated(&alert->doc, act);
-	if (is_refused(a, alert, act, commented, why))
+	commented = act->comment && !is_repeated_comment(&alert->doc, act);
+	if (is_rejected(a, alert, act, commented, why))
 		return ALERT_REFUSED;
 	if (act->verb == VERB_ACKNOWLEDGE)
-		acknowledge_total(a, alert, act);
-	type = has_effect(alert, act->verb, act->by_customer) ? carry_out(a, alert, act)
+		acknowledge_total_outage(a, alert, act);
+	type = has_effect(alert, act->verb, act->by_customer) ? apply_verb(a, alert, act)
 							      : EVENT_UNKNOWN;
 	if (commented)
 		add_comment(&alert->doc, act);
@@ -382,9 +395,9 @@ enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const st
 	return type != EVENT_UNKNOWN ? ALERT_ACTED : ALERT_SAME;
 }
 
-/* ---- a person who wants to be forgotten */
+/* ---- anonymizing a person */
 
-static void rename_in(struct alert_action *action, const char *person, const char *somebody)
+static void rename_in_action(struct alert_action *action, const char *person, const char *somebody)
 {
 	if (action->by && strcmp(action->by, person) == 0)
 		mem_set(&action->by, somebody);
@@ -398,11 +411,11 @@ void alert_rename_person(struct alert *doc, const char *person, const char *some
 	struct alert_comment *comments = doc->comments.item;
 
 	for (size_t i = 0; i < ARRAY_LEN(latest); i++)
-		rename_in(latest[i], person, somebody);
+		rename_in_action(latest[i], person, somebody);
 	for (size_t i = 0; i < doc->past_actions.n; i++)
-		rename_in(&past[i].action, person, somebody);
+		rename_in_action(&past[i].action, person, somebody);
 	for (size_t i = 0; i < doc->comments.n; i++)
-		rename_in(&comments[i].action, person, somebody);
+		rename_in_action(&comments[i].action, person, somebody);
 }
 
 void alerts_rename_person(struct alerts *a, const char *person, const char *somebody)

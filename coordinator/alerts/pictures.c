@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int decode(const char *base64, struct buf *jpeg)
+static int decode_base64_jpeg(const char *base64, struct buf *jpeg)
 {
 	size_t length = strlen(base64), padding = length - strcspn(base64, "=");
 
@@ -33,7 +33,7 @@ static int decode(const char *base64, struct buf *jpeg)
 
 int alerts_read_picture(const json_t *document, struct buf *jpeg)
 {
-	return decode(member_text_or_empty(document, "jpeg"), jpeg);
+	return decode_base64_jpeg(member_text_or_empty(document, "jpeg"), jpeg);
 }
 
 /* The alert is stored afterwards, so it never announces a screenshot that is not there yet. */
@@ -58,7 +58,7 @@ bool alerts_add_picture(struct alerts *a, const struct id *monitor, const struct
 
 	if (!picture->jpeg)
 		return false;
-	bool valid = decode(picture->jpeg, &jpeg) == 0;
+	bool valid = decode_base64_jpeg(picture->jpeg, &jpeg) == 0;
 	buf_clear(&jpeg);
 	if (!valid)
 		log_warning("alert.picture probe=%s error=\"not a JPEG\"", log_quote(probe->name));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* The position of a new listener in the sequence of events. It is kept in memory, so that it is known while the store is unavailable. */
+/*
+ * The position of a new listener in the sequence of events. It is kept in memory, so that it is
+ * known while the store is unavailable.
+ */
 #ifndef QUORATE_ALERTS_POSITION_H
 #define QUORATE_ALERTS_POSITION_H
 
@@ -7,9 +10,14 @@
 
 struct alerts;
 
-/* Records that the event SEQUENCE, about ORGANIZATION (NULL: none), has been stored and published. */
+/*
+ * Records that the event SEQUENCE, about ORGANIZATION (NULL: none), has been stored and published.
+ */
 void position_advance(struct alerts *a, const char *organization, int64_t sequence);
-/* The sequence after which the future events of SCOPE follow. Alerts of other organizations do not move it, which would reveal them. */
+/*
+ * Returns the sequence number after which the future events of SCOPE follow. Alerts of other
+ * organizations do not advance it, because that would reveal them.
+ */
 int64_t position_of(const struct alerts *a, const char *scope);
 
 #endif

@@ -6,14 +6,17 @@
 
 #include <sys/param.h>
 
-/* A shallow copy of REAL, which may be NULL, as it will be at the time of P, which reports a failure from NEW_WALL_MS. */
-static struct open_alert foresee(const struct open_alert *real, const struct monitor *m,
-	const struct prospect *p, int64_t new_wall_ms)
+/*
+ * Returns a shallow copy of EXISTING, which may be NULL, as it will be at the time of P. An
+ * acknowledgement from before NEW_FAILURE_WALL_MS is dropped.
+ */
+static struct open_alert predict_alert(const struct open_alert *existing, const struct monitor *m,
+	const struct prospect *p, int64_t new_failure_wall_ms)
 {
 	struct open_alert alert = {.kind = p->kind, .subject = m->id};
 
-	if (real) {
-		alert = *real;
+	if (existing) {
+		alert = *existing;
 	} else {
 		alert_init(&alert.doc);
 		alert.doc.kind = p->kind;
@@ -23,8 +26,8 @@ static struct open_alert foresee(const struct open_alert *real, const struct mon
 	if (p->wall_ms == 0)
 		return alert;
 	alert.got_worse = p->worse_wall_ms > history_woken_wall_ms(alert.history);
-	alert.is_graver = alert.got_worse && !p->is_relapse;
-	if (new_wall_ms > 0 && new_wall_ms > alert.doc.acknowledged.wall_ms)
+	alert.is_worse_than_relapse = alert.got_worse && !p->is_relapse;
+	if (new_failure_wall_ms > 0 && new_failure_wall_ms > alert.doc.acknowledged.wall_ms)
 		alert.doc.state = ALERT_OPEN;
 	alert.doc.severity = SEVERITY_CRITICAL;
 	alert.doc.reason = (struct alert_reason){
@@ -46,22 +49,26 @@ static void list_woken(const struct planner_history *h, json_t *out)
 	}
 }
 
-/* P, or the change for the worse that follows it if the outage has resumed within the episode of REAL. */
+/*
+ * Returns P, or the worsening that will follow if the outage has resumed within the acknowledged
+ * episode of EXISTING.
+ */
 static struct prospect with_worsening(
-	const struct open_alert *real, const struct outage *o, const struct prospect *p)
+	const struct open_alert *existing, const struct outage *o, const struct prospect *p)
 {
-	int64_t wall_ms = real && real->history ? episode_worse_wall_ms(&real->history->episode, o,
-							  clock_to_wall_ms(0))
-						: INT64_MAX;
+	int64_t wall_ms =
+		existing && existing->history
+			? episode_worse_wall_ms(&existing->history->episode, o, clock_to_wall_ms(0))
+			: INT64_MAX;
 
-	if (wall_ms == INT64_MAX || real->doc.state != ALERT_ACKNOWLEDGED ||
+	if (wall_ms == INT64_MAX || existing->doc.state != ALERT_ACKNOWLEDGED ||
 		(p->wall_ms != 0 && !p->is_relapse))
 		return *p;
 	return (struct prospect){.kind = p->kind,
 		.wall_ms = MAX(wall_ms, clock_wall_ms()),
 		.worse_wall_ms = wall_ms,
-		.reason_code = real->doc.reason.code,
-		.blocked = real->doc.reason.blocked};
+		.reason_code = existing->doc.reason.code,
+		.blocked = existing->doc.reason.blocked};
 }
 
 enum waking_status alerts_prospect(
@@ -69,23 +76,25 @@ enum waking_status alerts_prospect(
 {
 	const struct subject_state subject = alerts_subject_state(a, &m->id, clock_wall_ms());
 	const struct outage o = subject.condition.outage;
-	const struct open_alert *real = alert_find(a->open, p->kind, &m->id),
+	const struct open_alert *existing = alert_find(a->open, p->kind, &m->id),
 				*closed = alert_find(a->dismissed, p->kind, &m->id);
-	const struct prospect next = o.is_partial ? *p : with_worsening(real, &o, p);
+	const struct prospect next = o.is_partial ? *p : with_worsening(existing, &o, p);
 
 	p = &next;
-	int64_t new_wall_ms = p->wall_ms == 0 || (real && episodes_is_open(real) && p->is_relapse)
-				      ? 0
-				      : p->worse_wall_ms;
+	int64_t new_failure_wall_ms =
+		p->wall_ms == 0 || (existing && episodes_is_open(existing) && p->is_relapse)
+			? 0
+			: p->worse_wall_ms;
 	struct planner_history h;
 
 	if (o.muted)
 		return WAKING_MUTED;
 	if (o.parent_handled && !subject.customer_has_parent)
 		return WAKING_PARENT;
-	if (!real && (closed ? new_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
+	if (!existing &&
+		(closed ? new_failure_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
 		return closed ? WAKING_CLOSED : WAKING_MINORITY;
-	const struct open_alert alert = foresee(real, m, p, new_wall_ms);
+	const struct open_alert alert = predict_alert(existing, m, p, new_failure_wall_ms);
 	alert_plan_ahead(a, &alert, p->wall_ms, &h);
 	bool is_open = h.state == ALERT_OPEN;
 	for (size_t i = 0; alert_awaits_provider(&alert.doc) && i < h.n_recipients; i++)

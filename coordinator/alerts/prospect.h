@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Asks the planner whom an outage will wake if the votes stay as they are, also before its alert opens. Changes nothing. */
+/*
+ * Predicts whom an outage will page if the votes stay as they are, even before its alert opens.
+ * This is a dry run of the planner, for `quorate explain`.
+ */
 #ifndef QUORATE_ALERTS_PROSPECT_H
 #define QUORATE_ALERTS_PROSPECT_H
 
@@ -11,14 +14,20 @@ struct alerts;
 /* The alert that reports an outage, or is going to. */
 struct prospect {
 	enum alert_kind kind;
-	int64_t wall_ms; /* when it opens or changes for this outage; 0: it has, and the rest is not used */
+	/*
+	 * When the alert will open or change for this outage. 0: it already has, and the fields
+	 * below are unused.
+	 */
+	int64_t wall_ms;
 	int64_t worse_wall_ms; /* see struct alert_facts */
 	const char *reason_code;
 	bool blocked, is_relapse;
 };
 
-/* Appends the recipients that were or will be woken to the array OUT, as alerts_recipients() has them. Returns WAKING_PLANNED, or why
- * the planner was not asked. */
+/*
+ * Appends the recipients that were or will be paged to the array OUT, in the format of
+ * alerts_recipients(). Returns WAKING_PLANNED, or the reason why nobody will be paged.
+ */
 enum waking_status alerts_prospect(
 	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out);
 

@@ -9,7 +9,10 @@
 
 #include <stdlib.h>
 
-/* The channels of coordinator.yml have no route, so they follow the provider's routes if those agree. */
+/*
+ * True unless at least one route of the provider matches, and all that match have shared_ack. The
+ * channels of coordinator.yml have no route, and follow this result.
+ */
 bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert)
 {
 	const char *organization = alert->doc.organization;
@@ -73,7 +76,10 @@ void provider_owe_closings(const struct alerts *a, struct open_alert *alert)
 	}
 }
 
-/* The message has the type of an acknowledgement, since a change would be read as news about the monitor. */
+/*
+ * The message has the type of an acknowledgement, since a change would be read as news about the
+ * monitor.
+ */
 void provider_report_mute(struct alerts *a, const struct open_alert *alert)
 {
 	struct alert_event message = {.type = EVENT_ACKNOWLEDGED,

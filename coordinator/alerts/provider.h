@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keeps the provider on duty when a customer acts on an alert (law 14 of planner.h). The document has one state, which programs and
- * the customer see. The provider's people get a view of it, in which an alert that only the customer has acknowledged is open.
+ * Keeps an alert escalating for the provider, the company that operates quorate, when its customer
+ * acts on it (law 14 in core/planner/planner.h). The document has one state, which programs and the
+ * customer see. The provider's staff get a view in which an alert that only the customer has
+ * acknowledged is still open.
  */
 #ifndef QUORATE_ALERTS_PROVIDER_H
 #define QUORATE_ALERTS_PROVIDER_H
@@ -13,13 +15,19 @@ bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert);
 /* The state of ALERT for its recipient ONE, which may be NULL. */
 enum alert_state provider_state_at(
 	const struct open_alert *alert, const struct planner_recipient *one);
-/* Whether ALERT is open, at least for a recipient of the provider. */
+/* Whether ALERT is unacknowledged for the customer or for a recipient of the provider. */
 bool provider_or_customer_is_needed(const struct open_alert *alert);
-/* A shallow copy of DOC for the provider's people. */
+/* Returns a shallow copy of DOC as the provider's staff see it. */
 struct alert provider_view(const struct alert *doc);
-/* Precedes a manual close by the customer. The provider is informed of it whatever its routes say about delays and recoveries. */
+/*
+ * Call before committing a manual close by the customer. Ensures that the provider is informed,
+ * regardless of the delays and `recoveries` of its routes.
+ */
 void provider_owe_closings(const struct alerts *a, struct open_alert *alert);
-/* Informs the provider that the customer has silenced ALERT: by a mute, or without muted_until by a maintenance. */
+/*
+ * Informs the provider that the customer has suppressed ALERT: by a mute if muted_until is set,
+ * otherwise by maintenance.
+ */
 void provider_report_mute(struct alerts *a, const struct open_alert *alert);
 
 #endif

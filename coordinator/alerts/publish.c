@@ -30,12 +30,12 @@ struct alert_listener {
 /* An event that the store is committing. */
 struct publication {
 	struct alerts *alerts;
-	/* to the channels, for each type of message; borrowed until they are released */
+	/* The event's entries in the outbox; borrowed until notify_release(). */
 	struct notify_posting **postings;
 	size_t n_postings;
 	enum event_type type;
 	char *organization;
-	char *text; /* NULL: there are only messages */
+	char *text; /* the event as JSON; NULL: notifications without an event */
 	bool urgent;
 	alert_done_fn done; /* NULL: nobody waits for the commit */
 	void *arg;
@@ -49,7 +49,7 @@ static void release_postings(const struct publication *p)
 			notify_release(p->alerts->notify, p->postings[k]);
 }
 
-static void publish(struct publication *p, int64_t sequence)
+static void notify_listeners(struct publication *p, int64_t sequence)
 {
 	const struct published_event event = {p->type, p->organization, p->urgent, p->text};
 	struct alert_listener *l, *next;
@@ -73,11 +73,11 @@ static void publication_done(void *arg, enum store_error error, int64_t sequence
 {
 	struct publication *p = arg;
 
-	/* A broken store does not hold an alert back: it goes on from memory. */
+	/* Publish even if the commit has failed: alerting then continues from memory. */
 	DL_DELETE(p->alerts->publications, p);
 	p->alerts->n_publications--;
 	if (p->text)
-		publish(p, sequence);
+		notify_listeners(p, sequence);
 	release_postings(p);
 	if (p->done)
 		p->done(p->arg, error);
@@ -107,8 +107,11 @@ static void add_posting(struct publication *p, struct notify_posting *posting)
 	p->postings[p->n_postings++] = posting;
 }
 
-/* Only its own pager learns of a shared incident. */
-static void post_to(struct publication *p, struct store_batch *b, const char *key,
+/*
+ * A pager with a shared incident gets a separate message, so that no other channel sees that
+ * incident.
+ */
+static void queue_for_channels(struct publication *p, struct store_batch *b, const char *key,
 	struct alert_event *message, const char *data, const struct strings *channels)
 {
 	const struct open_alert *alert = alert_find_named(p->alerts, message->alert.case_id);
@@ -132,15 +135,19 @@ static void post_to(struct publication *p, struct store_batch *b, const char *ke
 	free(others.channels.item);
 }
 
-/* A pager or a phone learns of the customer's acknowledgement only with its next wake-up. */
-static void post_to_sides(struct publication *p, struct store_batch *b, const char *key,
-	struct alert_event message, const char *data, const struct strings *channels)
+/*
+ * If only the customer has acknowledged the alert, the provider's channels get provider_view(). Its
+ * pagers and phones learn of that acknowledgement only with their next page.
+ */
+static void queue_for_customer_and_provider(struct publication *p, struct store_batch *b,
+	const char *key, struct alert_event message, const char *data,
+	const struct strings *channels)
 {
 	const struct open_alert *alert = alert_find_named(p->alerts, message.alert.case_id);
 	struct strings providers = {0}, others = {0};
 
 	if (!alert || !alert_awaits_provider(&alert->doc)) {
-		post_to(p, b, key, &message, data, channels);
+		queue_for_channels(p, b, key, &message, data, channels);
 		return;
 	}
 	bool is_ack = message.type == EVENT_ACKNOWLEDGED;
@@ -151,22 +158,29 @@ static void post_to_sides(struct publication *p, struct store_batch *b, const ch
 		else if (!is_ack || message.wakes || !notify_only_wakes(p->alerts->notify, channel))
 			strings_add(&providers, channel);
 	}
-	post_to(p, b, key, &message, data, &others);
-	if (is_ack && message.wakes) /* it stands for a step that was due in the same run */
+	queue_for_channels(p, b, key, &message, data, &others);
+	/* An escalation step was due in the same planner run. */
+	if (is_ack && message.wakes)
 		message.type = EVENT_REMINDER;
 	message.alert = provider_view(&alert->doc);
 	char *view = alert_text(&message.alert);
-	post_to(p, b, key, &message, view, &providers);
+	queue_for_channels(p, b, key, &message, view, &providers);
 	free(view);
 	free(providers.item);
 	free(others.item);
 }
 
-/* One event can be a different message for each channel: to those that have not seen the alert, it opens. */
-static void post(struct publication *p, struct store_batch *b, struct alert_event message,
-	const char *data, const struct transition *t)
+/*
+ * The message type can differ by channel. For example, a channel that has not seen the alert gets
+ * an opening, whatever the event.
+ */
+static void queue_planned_messages(struct publication *p, struct store_batch *b,
+	struct alert_event message, const char *data, const struct transition *t)
 {
-	/* The number that the store gives an event cannot name it: one that a full disk cannot take yet is sent without a number. */
+	/*
+	 * The store's sequence number cannot serve as the key, because an event has none while the
+	 * disk is full.
+	 */
 	const struct id id = id_is_zero(&t->event) ? id_new() : t->event;
 	char key[ID_TEXT_SIZE];
 
@@ -183,7 +197,7 @@ static void post(struct publication *p, struct store_batch *b, struct alert_even
 			       : type == MESSAGE_WAKING   ? EVENT_CHANGED
 							  : t->type;
 		effect_mark(&message, wakes);
-		post_to_sides(p, b, key, message, data, &choice.channels);
+		queue_for_customer_and_provider(p, b, key, message, data, &choice.channels);
 	}
 }
 
@@ -206,7 +220,7 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert 
 
 	p->done = t->done;
 	p->arg = t->arg;
-	post(p, b, event, data, t);
+	queue_planned_messages(p, b, event, data, t);
 	free(plain);
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
 }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs the planner for an open alert when one of its inputs has changed or its time has come, and commits what has become due.
- * The review compares inputs instead of listening for changes, so no source of changes can be forgotten.
+ * Runs the planner for an open alert when an input has changed or a planned time is reached, and
+ * commits the notifications that are due. This is how a page goes out when wake_after ends. After
+ * each pass, episodes_review() ends the incidents that have outlasted their alerts.
+ *
+ * The review polls the inputs instead of listening for changes, so no source of changes can be
+ * forgotten.
  */
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/companions.h"
@@ -14,39 +18,53 @@
 
 #include <string.h>
 
-#define STRIDE 64 /* so many unchanged alerts take less than a millisecond */
+/* This many unchanged alerts take less than a millisecond. */
+#define REVIEWS_PER_CALL 64
 
-#define SAME_STEP_MS 2000 /* the recipients of one step can become due in consecutive reviews */
+/*
+ * Pages this close together count as one escalation step, whose recipients can become due in
+ * consecutive reviews, a second apart.
+ */
+#define SAME_STEP_MS 2000
 
-#define REFRESH_MS       30000 /* the longest pause between the retries of a channel */
-#define REFRESHES_MAX    15    /* in that time, which is a small part of a probe's budget */
-#define FAILED_LATELY_MS (2 * MINUTE_MS) /* probes reconnect later than channels work again */
+/*
+ * The interval of rechecks while a failing channel delays a page. It equals the longest pause
+ * between the retries of a channel.
+ */
+#define REFRESH_MS 30000
+/* The most such rechecks per REFRESH_MS, which is a small part of a probe's budget. */
+#define REFRESHES_MAX 15
+/*
+ * A channel counts as failing for this long after a failure, because probes reconnect later than
+ * channels recover.
+ */
+#define RECENT_FAILURE_MS (2 * MINUTE_MS)
 
-static void leave_out(struct alert_plan *plan, enum planner_message type)
+static void drop_messages(struct alert_plan *plan, enum planner_message type)
 {
 	plan->to[type][false].n = plan->to[type][true].n = 0;
 }
 
 /* Sends the updates of PLAN, and removes them from it. */
-static void commit_catch_up(
+static void commit_withheld_updates(
 	struct alerts *a, struct open_alert *alert, struct alert_plan *plan, int64_t wall_ms)
 {
 	struct alert_plan updates = {.result = plan->result};
 
 	memcpy(updates.to[MESSAGE_UPDATE], plan->to[MESSAGE_UPDATE], sizeof(plan->to[0]));
 	memcpy(updates.to[MESSAGE_CLOSING], plan->to[MESSAGE_CLOSING], sizeof(plan->to[0]));
-	leave_out(plan, MESSAGE_UPDATE);
-	leave_out(plan, MESSAGE_CLOSING);
+	drop_messages(plan, MESSAGE_UPDATE);
+	drop_messages(plan, MESSAGE_CLOSING);
 	plan->result.caught_up_lapse = false;
 	alert_log(alert, event_type_names[EVENT_CHANGED], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_CHANGED, &updates, wall_ms);
 }
 
-static void commit_step(
+static void commit_escalation(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
 {
-	if (plan.result.reminded) /* they belong to the event that follows */
-		leave_out(&plan, MESSAGE_REMINDER);
+	if (plan.result.reminded) /* commit_reminder() sends the reminders */
+		drop_messages(&plan, MESSAGE_REMINDER);
 	alert_log(alert, event_type_names[EVENT_ESCALATED], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_ESCALATED, &plan, wall_ms);
 }
@@ -56,15 +74,18 @@ static void commit_reminder(
 {
 	struct alert *doc = &alert->doc;
 
-	leave_out(&plan, MESSAGE_OPENING);
-	leave_out(&plan, MESSAGE_WAKING);
+	drop_messages(&plan, MESSAGE_OPENING);
+	drop_messages(&plan, MESSAGE_WAKING);
 	doc->reminded_wall_ms = wall_ms;
 	doc->reminders = doc->reminders == UNSET ? 1 : doc->reminders + 1;
 	alert_log(alert, event_type_names[EVENT_REMINDER], NULL, NULL);
 	alert_commit_plan(a, alert, EVENT_REMINDER, &plan, wall_ms);
 }
 
-/* Whether the wait may end earlier than at the last run. A later end needs no run: one follows at the planned time. */
+/*
+ * Whether the wait before a page may end earlier than the last planner run expected. A later end
+ * needs no extra run, since one follows at the planned time.
+ */
 static bool is_wait_shorter(const struct open_alert *alert, const struct outage *o)
 {
 	const struct outage_reading *old = &alert->clock;
@@ -76,10 +97,11 @@ static bool is_wait_shorter(const struct open_alert *alert, const struct outage 
 }
 
 /*
- * Whether IN differs from the inputs of the last run. The beginning of a recovery is no change: it only withholds what becomes due,
- * and the planner runs at that time anyway. So the end of a large outage does not run it twice for each alert.
+ * Whether IN differs from the inputs of the last planner run. The start of a recovery is ignored:
+ * it only suppresses notifications that become due, and the planner runs then anyway. This saves
+ * one run per alert at the end of a large outage.
  */
-static bool has_changed(const struct open_alert *alert, struct plan_inputs in)
+static bool inputs_have_changed(const struct open_alert *alert, struct plan_inputs in)
 {
 	if (is_wait_shorter(alert, &in.alert.outage))
 		return true;
@@ -92,8 +114,11 @@ static bool has_changed(const struct open_alert *alert, struct plan_inputs in)
 	return plan_fingerprint(&in) != alert->fingerprint;
 }
 
-/* Before a step wakes the backup, a message that waits in a digest for an earlier recipient is sent. */
-static void keep_order(struct alerts *a, const struct open_alert *alert)
+/*
+ * Before a later escalation step pages, sends the pages of earlier steps that are still waiting in
+ * a digest.
+ */
+static void flush_earlier_pages(struct alerts *a, const struct open_alert *alert)
 {
 	const struct planner_recipient *first = alert->history->recipients,
 				       *end = first + alert->history->n_recipients;
@@ -113,13 +138,13 @@ void alert_commit_due(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
 {
 	if (plan.result.stepped)
-		keep_order(a, alert);
+		flush_earlier_pages(a, alert);
 	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))
 		a->restate(a->condition_arg, alert->kind, &alert->subject);
 	if (plan.result.caught_up)
-		commit_catch_up(a, alert, &plan, wall_ms);
+		commit_withheld_updates(a, alert, &plan, wall_ms);
 	if (plan.result.stepped)
-		commit_step(a, alert, plan, wall_ms);
+		commit_escalation(a, alert, plan, wall_ms);
 	if (plan.result.reminded)
 		commit_reminder(a, alert, plan, wall_ms);
 	if (plan.changed && !plan.result.stepped && !plan.result.reminded)
@@ -127,8 +152,11 @@ void alert_commit_due(
 	alert_plan_clear(&plan);
 }
 
-/* Runs the planner without an event, also for the companions of ALERT, and commits what has become due. */
-static void carry_out(
+/*
+ * Runs the planner without an event, also for the companions of ALERT, and commits what has become
+ * due.
+ */
+static void plan_and_commit(
 	struct alerts *a, struct open_alert *alert, struct plan_inputs *in, int64_t wall_ms)
 {
 	struct alert_plan plan = plan_run(a, alert, in, wall_ms);
@@ -147,7 +175,7 @@ void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channe
 		return;
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 	in.alert.passed_on_by = channel;
-	carry_out(a, alert, &in, wall_ms);
+	plan_and_commit(a, alert, &in, wall_ms);
 }
 
 static bool awaits_failing_channel(
@@ -159,7 +187,7 @@ static bool awaits_failing_channel(
 		const struct planner_recipient *one = &alert->history->recipients[i];
 		if (one->wakes_wall_ms != 0 &&
 			wall_ms - notify_failed_wall_ms(a->notify, one->channel) <
-				FAILED_LATELY_MS &&
+				RECENT_FAILURE_MS &&
 			(one->unwoken || notify_has_waking(a->notify, one->channel,
 						 id_format(&alert->doc.id, id))) &&
 			alert_has_wake_after(a, alert, one->channel))
@@ -168,7 +196,10 @@ static bool awaits_failing_channel(
 	return false;
 }
 
-/* At a long interval, the retry of a wake-up would rest on votes that are minutes old. No retry waits for this recheck. */
+/*
+ * Requests a recheck while a failing channel delays the page. With a long check interval, a retry
+ * would otherwise rely on votes that are minutes old. Retries do not wait for the result.
+ */
 static void refresh_votes(
 	struct alerts *a, struct open_alert *alert, const struct plan_inputs *in, int64_t wall_ms)
 {
@@ -186,8 +217,8 @@ static void refresh_votes(
 	a->recheck(a->condition_arg, &alert->subject, now_ms);
 }
 
-/* Returns whether this took more than a few lookups. */
-static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+/* Returns whether the review was expensive, so that the caller should yield to the event loop. */
+static bool review_alert(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
 	bool is_due = wall_ms < alert->reviewed_wall_ms || wall_ms >= alert->next_wall_ms;
 	int64_t pause_s = HASH_COUNT(a->open) / REVIEWS_PER_S;
@@ -201,27 +232,27 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 
 	causes_follow_root(a, alert, &in.root);
 	refresh_votes(a, alert, &in, wall_ms);
-	if (!is_due && !has_changed(alert, in)) {
+	if (!is_due && !inputs_have_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages ||
 		       causes_invite_to_cover(a, alert, &in.alert.outage);
 	}
 	if (alert_continue_episode(a, alert)) /* its commit can free the routing */
 		in = plan_gather(a, alert, wall_ms);
-	carry_out(a, alert, &in, wall_ms);
+	plan_and_commit(a, alert, &in, wall_ms);
 	return true;
 }
 
 bool alerts_review(struct alerts *a, int64_t wall_ms)
 {
-	struct open_alert *alert = a->next_look ? a->next_look : a->open;
+	struct open_alert *alert = a->review_cursor ? a->review_cursor : a->open;
 
-	for (int i = 0; alert && i < STRIDE; i++, alert = a->next_look) {
-		a->next_look = alert->hh.next;
-		if (review(a, alert, wall_ms))
+	for (int i = 0; alert && i < REVIEWS_PER_CALL; i++, alert = a->review_cursor) {
+		a->review_cursor = alert->hh.next;
+		if (review_alert(a, alert, wall_ms))
 			break;
 	}
-	if (a->next_look)
+	if (a->review_cursor)
 		return true;
 	routing_cache_expire(a, wall_ms);
 	alerts_forget_outages(a, false);

@@ -14,21 +14,23 @@
 
 /* A routing with all the memory that it points to. */
 struct translation {
-	struct planner_routing routing; /* first, see routing_free() */
+	struct planner_routing routing; /* must be first: routing_free() casts it */
 	struct planner_target *targets;
 	struct planner_route *routes;
-	void **blocks;
+	void **blocks; /* allocations that routing_free() releases */
 	size_t n_blocks;
-	/* These are used while it is built. */
+	/* The remaining fields are used only while the routing is built. */
 	const struct notify *notify;
 	const struct receivers *receivers;
-	const char *owner; /* of the receivers */
-	json_t *wanted; /* of a provider's receivers, the names that are translated; otherwise NULL */
-	json_t *indexes;                  /* of the organization's targets, by their names */
-	int64_t from_wall_ms, to_wall_ms; /* what the periods have to cover */
+	const char *owner; /* the organization that owns `receivers` */
+	/* While a provider's receivers are added: the set of names to translate. Otherwise NULL. */
+	json_t *wanted;
+	json_t *indexes;                  /* maps a name to its index in `targets` */
+	int64_t from_wall_ms, to_wall_ms; /* the range in which hours and shifts are expanded */
 };
 
-static void *own(struct translation *t, void *block)
+/* Registers BLOCK to be freed with the routing, and returns it. */
+static void *pool_add(struct translation *t, void *block)
 {
 	if ((t->n_blocks & (t->n_blocks - 1)) == 0)
 		t->blocks = mem_resize(t->blocks, 2 * t->n_blocks + 1, sizeof(*t->blocks));
@@ -36,56 +38,56 @@ static void *own(struct translation *t, void *block)
 	return block;
 }
 
-static void *own_array(struct translation *t, size_t n, size_t size_bytes)
+static void *pool_array(struct translation *t, size_t n, size_t size_bytes)
 {
-	return own(t, mem_array(n + 1, size_bytes));
+	return pool_add(t, mem_array(n + 1, size_bytes));
 }
 
 /* ---- names */
 
-/* The planner compares bytes, so names that are the same for people get the same bytes. */
-static char *comparable(const char *name)
+/* The planner compares bytes, so equivalent spellings of a name are normalized. */
+static char *normalized_name(const char *name)
 {
 	char *form = name_form(name);
 
 	return form ? form : mem_strdup(name);
 }
 
-static struct strings comparable_strings(const struct strings *list)
+static struct strings normalized_strings(const struct strings *list)
 {
 	struct strings out = {mem_array(list->n + 1, sizeof(*out.item)), list->n};
 
 	for (size_t i = 0; i < list->n; i++)
-		out.item[i] = comparable(list->item[i]);
+		out.item[i] = normalized_name(list->item[i]);
 	return out;
 }
 
-static struct pairs comparable_pairs(const struct pairs *list)
+static struct pairs normalized_pairs(const struct pairs *list)
 {
 	struct pairs out = {mem_array(list->n + 1, sizeof(*out.item)), list->n};
 
 	for (size_t i = 0; i < list->n; i++) {
 		out.item[i].name = mem_strdup(list->item[i].name);
-		out.item[i].value = comparable(list->item[i].value);
+		out.item[i].value = normalized_name(list->item[i].value);
 	}
 	return out;
 }
 
-static struct strings own_strings(struct translation *t, struct strings list)
+static struct strings pool_add_strings(struct translation *t, struct strings list)
 {
 	for (size_t i = 0; i < list.n; i++)
-		own(t, list.item[i]);
-	own(t, list.item);
+		pool_add(t, list.item[i]);
+	pool_add(t, list.item);
 	return list;
 }
 
-static struct pairs own_pairs(struct translation *t, struct pairs list)
+static struct pairs pool_add_pairs(struct translation *t, struct pairs list)
 {
 	for (size_t i = 0; i < list.n; i++) {
-		own(t, list.item[i].name);
-		own(t, list.item[i].value);
+		pool_add(t, list.item[i].name);
+		pool_add(t, list.item[i].value);
 	}
-	own(t, list.item);
+	pool_add(t, list.item);
 	return list;
 }
 
@@ -118,7 +120,7 @@ static bool is_wanted(const struct translation *t, const char *name)
 
 static struct planner_indexes indexes_of(struct translation *t, const struct strings *names)
 {
-	size_t *item = own_array(t, names->n, sizeof(*item)), n = 0;
+	size_t *item = pool_array(t, names->n, sizeof(*item)), n = 0;
 
 	for (size_t i = 0; i < names->n; i++)
 		n += find_target(t, names->item[i], &item[n]);
@@ -146,13 +148,13 @@ static struct planner_spans hours_of(struct translation *t, const struct alert_r
 		}
 		item[n - 1].to_wall_ms = w.to_wall_ms;
 	}
-	return (struct planner_spans){own(t, item), n};
+	return (struct planner_spans){pool_add(t, item), n};
 }
 
-static bool find_member(
+static bool find_rota_member(
 	struct translation *t, const char *who, const struct way *way, size_t *index);
 
-/* WAY may be NULL. */
+/* Expands ROTA into shifts. WAY, if not NULL, selects one contact method, such as SMS. */
 static struct planner_spans shifts_of(
 	struct translation *t, const struct rota *rota, const struct way *way)
 {
@@ -164,10 +166,10 @@ static struct planner_spans shifts_of(
 		item = mem_resize(item, n + 1, sizeof(*item));
 		item[n] = (struct planner_span){.from_wall_ms = n > 0 ? at_wall_ms : s.from_wall_ms,
 			.to_wall_ms = s.to_wall_ms};
-		n += find_member(t, s.who, way, &item[n].target);
+		n += find_rota_member(t, s.who, way, &item[n].target);
 		at_wall_ms = s.to_wall_ms;
 	}
-	return (struct planner_spans){own(t, item), n};
+	return (struct planner_spans){pool_add(t, item), n};
 }
 
 static int64_t longest_delay_ms(const struct receivers *rc)
@@ -188,7 +190,7 @@ static int64_t longest_delay_ms(const struct receivers *rc)
 
 /* ---- targets */
 
-/* The pointer is valid until the next call. */
+/* Takes ownership of NAME. The returned pointer is valid until the next call. */
 static struct planner_target *add_target(
 	struct translation *t, enum planner_target_type type, char *name)
 {
@@ -196,12 +198,12 @@ static struct planner_target *add_target(
 
 	t->targets = mem_resize(t->targets, n + 1, sizeof(*t->targets));
 	t->targets[n] = (struct planner_target){
-		.type = type, .name = own(t, name), .foreign = t->wanted != NULL};
+		.type = type, .name = pool_add(t, name), .foreign = t->wanted != NULL};
 	t->routing.targets = t->targets;
 	return &t->targets[n];
 }
 
-static void describe_channel(const struct translation *t, struct planner_target *channel,
+static void set_channel_traits(const struct translation *t, struct planner_target *channel,
 	const struct channel_type *type, unsigned named_kinds)
 {
 	enum planner_reach reach = type ? type->reach : REACH_PROGRAM;
@@ -217,24 +219,24 @@ static void add_operator_channel(void *arg, const struct channel_conf *conf, uns
 {
 	struct translation *t = arg;
 	struct planner_target *target = add_target(t, TARGET_CHANNEL, mem_strdup(conf->name));
-	char **formerly = own_array(t, conf->formerly.n, sizeof(*formerly));
+	char **formerly = pool_array(t, conf->formerly.n, sizeof(*formerly));
 
 	for (size_t i = 0; i < conf->formerly.n; i++)
-		formerly[i] = own(t, mem_strdup(conf->formerly.item[i]));
+		formerly[i] = pool_add(t, mem_strdup(conf->formerly.item[i]));
 	target->formerly = (struct strings){formerly, conf->formerly.n};
 	target->ignored_kinds = ignored_kinds;
 	target->unrouted = true;
-	describe_channel(t, target, conf->to.schema ? channel_type_of(conf) : NULL,
+	set_channel_traits(t, target, conf->to.schema ? channel_type_of(conf) : NULL,
 		bits_of(alert_kind_names, &conf->kinds));
 }
 
-/* A list in a channel may be written as one text. */
-static size_t count_texts(const json_t *list)
+/* A list in a channel's configuration may be written as a single string. */
+static size_t count_strings(const json_t *list)
 {
 	return json_is_string(list) ? 1 : json_array_size(list);
 }
 
-static const char *text_at(const json_t *list, size_t i)
+static const char *string_at(const json_t *list, size_t i)
 {
 	const char *text = json_string_value(json_is_string(list) ? list : json_array_get(list, i));
 
@@ -246,26 +248,26 @@ static unsigned named_kinds_of(const json_t *channel)
 	const json_t *kinds = json_object_get(channel, "kinds");
 	unsigned named = 0;
 
-	for (size_t i = 0; i < count_texts(kinds); i++)
-		named |= bit_of(alert_kind_names, text_at(kinds, i));
+	for (size_t i = 0; i < count_strings(kinds); i++)
+		named |= bit_of(alert_kind_names, string_at(kinds, i));
 	return named;
 }
 
 static unsigned ignored_kinds_of(const json_t *channel)
 {
-	unsigned named = named_kinds_of(channel), taken = named ? named : ~0U;
+	unsigned named = named_kinds_of(channel), accepted = named ? named : ~0U;
 
 	if (member_is_true(channel, "customer") ||
 		strcmp(member_text_or_empty(channel, "audience"), "customer") == 0)
-		taken &= ~(1U << ALERT_PROBE);
-	return ~taken;
+		accepted &= ~(1U << ALERT_PROBE);
+	return ~accepted;
 }
 
-static struct planner_target *add_named(
-	struct translation *t, enum planner_target_type type, const char *name, char *shown)
+static struct planner_target *add_indexed_target(
+	struct translation *t, enum planner_target_type type, const char *name, char *display_name)
 {
 	json_object_set_new(t->indexes, name, json_integer((json_int_t)t->routing.n_targets));
-	return add_target(t, type, shown);
+	return add_target(t, type, display_name);
 }
 
 static void add_channel(struct translation *t, const json_t *channel)
@@ -273,49 +275,52 @@ static void add_channel(struct translation *t, const json_t *channel)
 	const char *name = member_text_or_empty(channel, "name");
 	const json_t *names = json_object_get(channel, "formerly");
 	struct planner_target *target =
-		add_named(t, TARGET_CHANNEL, name, mem_printf("%s/%s", t->owner, name));
-	char **formerly = own_array(t, count_texts(names), sizeof(*formerly));
+		add_indexed_target(t, TARGET_CHANNEL, name, mem_printf("%s/%s", t->owner, name));
+	char **formerly = pool_array(t, count_strings(names), sizeof(*formerly));
 
-	for (size_t i = 0; i < count_texts(names); i++)
-		formerly[i] = own(t, mem_printf("%s/%s", t->owner, text_at(names, i)));
-	target->formerly = (struct strings){formerly, count_texts(names)};
+	for (size_t i = 0; i < count_strings(names); i++)
+		formerly[i] = pool_add(t, mem_printf("%s/%s", t->owner, string_at(names, i)));
+	target->formerly = (struct strings){formerly, count_strings(names)};
 	target->ignored_kinds = ignored_kinds_of(channel);
 	if (member_is_true(channel, "customer"))
 		target->optional_kinds = 1U << ALERT_OBJECTIVE & ~named_kinds_of(channel);
-	describe_channel(t, target, channel_type_written(channel), named_kinds_of(channel));
+	set_channel_traits(t, target, channel_type_written(channel), named_kinds_of(channel));
 }
 
-/* The target for WHO, a member of a rota. For one WAY of it, this is a group of the same name, which is added when it is first needed. */
-static bool find_member(
+/*
+ * Finds the target for WHO, a member of a rota. With a contact method WAY, the target is a group of
+ * WHO's channels of that type, which is created on first use.
+ */
+static bool find_rota_member(
 	struct translation *t, const char *who, const struct way *way, size_t *index)
 {
 	if (!way)
 		return find_target(t, who, index);
-	char *key = own(t, mem_printf("%s/%s", who, way->type)); /* no name has a slash */
+	char *key = pool_add(t, mem_printf("%s/%s", who, way->type)); /* no name has a slash */
 	if (find_target(t, key, index))
 		return true;
 	json_t *names = rota_way_recipients(t->receivers, who, way), *value;
-	size_t *item = own_array(t, json_object_size(names), sizeof(*item)), n = 0;
+	size_t *item = pool_array(t, json_object_size(names), sizeof(*item)), n = 0;
 	const char *name;
 
 	json_object_foreach (names, name, value)
 		n += find_target(t, name, &item[n]);
 	json_decref(names);
-	add_named(t, TARGET_GROUP, key, mem_strdup(who))->members =
+	add_indexed_target(t, TARGET_GROUP, key, mem_strdup(who))->members =
 		(struct planner_indexes){item, n};
 	return find_target(t, key, index);
 }
 
-/* NAME is that of ROTA, or of one WAY of it. */
+/* NAME refers to ROTA as a whole, or to its contact method WAY. */
 static void add_rota(
 	struct translation *t, const char *name, const struct rota *rota, const struct way *way)
 {
 	const struct planner_spans shifts = shifts_of(t, rota, way);
 
-	add_named(t, TARGET_ROTA, name, mem_strdup(rota->name))->shifts = shifts;
+	add_indexed_target(t, TARGET_ROTA, name, mem_strdup(rota->name))->shifts = shifts;
 }
 
-/* Whether CHANNEL, a member of PERSON, reaches nobody else. A chat may be shared. */
+/* Whether CHANNEL, one of PERSON's channels, reaches nobody else. A chat may be shared. */
 static bool is_personal(const struct planner_target *channel, const struct receiver_person *person)
 {
 	const char *slash = strchr(channel->name, '/');
@@ -336,19 +341,20 @@ static void add_targets(struct translation *t)
 			add_channel(t, json_array_get(channels, i));
 	json_decref(channels);
 	for (size_t i = 0; i < rc->people.n; i++) {
-		const struct strings members = own_strings(t, person_members(&people[i]));
+		const struct strings members = pool_add_strings(t, person_members(&people[i]));
 		const struct planner_indexes indexes = indexes_of(t, &members);
 		if (t->wanted && indexes.n == 0)
 			continue;
 		for (size_t k = 0; k < indexes.n; k++)
 			if (is_personal(&t->targets[indexes.item[k]], &people[i]))
 				t->targets[indexes.item[k]].person = t->routing.n_targets;
-		add_named(t, TARGET_GROUP, people[i].name, mem_strdup(people[i].name))->members =
-			indexes;
+		add_indexed_target(t, TARGET_GROUP, people[i].name, mem_strdup(people[i].name))
+			->members = indexes;
 	}
 	for (size_t i = 0; i < rc->groups.n; i++)
 		if (is_wanted(t, groups[i].name))
-			add_named(t, TARGET_GROUP, groups[i].name, mem_strdup(groups[i].name));
+			add_indexed_target(
+				t, TARGET_GROUP, groups[i].name, mem_strdup(groups[i].name));
 	for (size_t i = 0, index; i < rc->groups.n; i++)
 		if (find_target(t, groups[i].name, &index))
 			t->targets[index].members = indexes_of(t, &groups[i].members);
@@ -364,7 +370,10 @@ static struct planner_wake wake_of(int64_t after_ms)
 	return (struct planner_wake){after_ms != UNSET, after_ms};
 }
 
-/* Adds the ways of rotas among NAMES when they are first needed. */
+/*
+ * Resolves NAMES to target indexes. The target for one contact method of a rota is created on first
+ * use.
+ */
 static struct planner_indexes recipients_of(struct translation *t, const struct strings *names)
 {
 	for (size_t i = 0, index; i < names->n; i++) {
@@ -380,7 +389,7 @@ static struct planner_indexes recipients_of(struct translation *t, const struct 
 static const struct planner_step *steps_of(struct translation *t, const struct alert_route *route)
 {
 	const struct route_step *then = route->then.item;
-	struct planner_step *steps = own_array(t, route->then.n + 1, sizeof(*steps));
+	struct planner_step *steps = pool_array(t, route->then.n + 1, sizeof(*steps));
 
 	steps[0] = (struct planner_step){route->after_ms, recipients_of(t, &route->to)};
 	for (size_t i = 0; i < route->then.n; i++)
@@ -393,7 +402,7 @@ static struct planner_route route_of(struct translation *t, const struct alert_r
 {
 	char *name =
 		t->wanted ? mem_printf("%s/%s", t->owner, route->name) : mem_strdup(route->name);
-	struct planner_route out = {.name = own(t, name),
+	struct planner_route out = {.name = pool_add(t, name),
 		.foreign = t->wanted != NULL,
 		.fallback = route->fallback,
 		.kinds = bits_of(alert_kind_names, &route->kinds),
@@ -406,16 +415,18 @@ static struct planner_route route_of(struct translation *t, const struct alert_r
 		.shared_ack = route->shared_ack,
 		.customer_links = route->customer_links};
 
-	out.services = own_strings(t, comparable_strings(&route->services));
-	out.reasons = own_strings(t, comparable_strings(&route->reasons));
-	out.labels = own_pairs(t, comparable_pairs(&route->labels));
+	out.services = pool_add_strings(t, normalized_strings(&route->services));
+	out.reasons = pool_add_strings(t, normalized_strings(&route->reasons));
+	out.labels = pool_add_pairs(t, normalized_pairs(&route->labels));
 	out.steps = steps_of(t, route);
 	if (out.has_hours)
 		out.hours = hours_of(t, route);
 	return out;
 }
 
-/* Adds the targets of RC, which belong to OWNER, and those of its routes that select ORGANIZATION. */
+/*
+ * Adds the targets of RC, which belong to OWNER, and those of its routes that select ORGANIZATION.
+ */
 static void add_receivers(struct translation *t, const struct receivers *rc, const char *owner,
 	const char *organization)
 {
@@ -452,7 +463,10 @@ struct planner_routing *routing_new(const struct notify *notify, const char *org
 	return &t->routing;
 }
 
-/* Only what the routes lead to is added, so that any other channel of the provider gets nothing more than a closing. */
+/*
+ * Only the recipients of the selected routes are added. The planner treats any other channel of the
+ * provider as removed, so it gets at most a closing.
+ */
 void routing_add_provider(
 	struct planner_routing *routing, const char *organization, const struct receivers *provider)
 {
@@ -488,8 +502,8 @@ void routing_free(struct planner_routing *routing)
 void routing_describe(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels)
 {
-	alert->services = comparable_strings(services);
-	alert->labels = comparable_pairs(labels);
+	alert->services = normalized_strings(services);
+	alert->labels = normalized_pairs(labels);
 }
 
 void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m)

@@ -16,8 +16,11 @@ static uint64_t hash_receivers(const struct receivers *rc)
 	       (rc->zone ? hash_text(rc->zone) : 0);
 }
 
-/* All of the provider's receivers count, because finding the routes that select an organization takes too long for each review. */
-static uint64_t source_of(const struct alerts *a, const struct receivers *rc)
+/*
+ * The hash includes all of the provider's receivers, because finding the routes that select one
+ * organization is too slow for each review.
+ */
+static uint64_t hash_configuration(const struct alerts *a, const struct receivers *rc)
 {
 	const uint64_t parts[] = {notify_revision(a->notify), (uint64_t)a->delays.regional_ms,
 		(uint64_t)a->delays.wake_after_ms, hash_receivers(rc),
@@ -27,7 +30,7 @@ static uint64_t source_of(const struct alerts *a, const struct receivers *rc)
 	return hash_bytes(parts, sizeof(parts));
 }
 
-static bool is_current(const struct cached_routing *c, int64_t wall_ms)
+static bool is_unexpired(const struct cached_routing *c, int64_t wall_ms)
 {
 	return wall_ms >= c->made_wall_ms && wall_ms - c->made_wall_ms < ROUTING_LIFE_MS;
 }
@@ -45,11 +48,11 @@ const struct cached_routing *routing_cache_get(
 {
 	const struct receivers *rc =
 		a->registry ? registry_receivers(a->registry, organization) : NULL;
-	uint64_t source = source_of(a, rc);
+	uint64_t source = hash_configuration(a, rc);
 	struct cached_routing *c;
 
 	HASH_FIND_STR(a->routings, organization, c);
-	if (c && c->source == source && is_current(c, wall_ms))
+	if (c && c->source == source && is_unexpired(c, wall_ms))
 		return c;
 	if (c)
 		drop_routing(a, c);
@@ -94,7 +97,7 @@ void routing_cache_expire(struct alerts *a, int64_t wall_ms)
 	struct cached_routing *c, *next;
 
 	HASH_ITER (hh, a->routings, c, next)
-		if (!is_current(c, wall_ms))
+		if (!is_unexpired(c, wall_ms))
 			drop_routing(a, c);
 }
 

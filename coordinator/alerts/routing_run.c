@@ -8,14 +8,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int by_time(const void *a, const void *b)
+static int compare_opening_times(const void *a, const void *b)
 {
 	const struct planner_recipient *x = a, *y = b;
-	bool x_own = strchr(x->channel, '/'), y_own = strchr(y->channel, '/');
+	bool x_in_organization = strchr(x->channel, '/'),
+	     y_in_organization = strchr(y->channel, '/');
 
 	if (x->at_wall_ms != y->at_wall_ms)
 		return x->at_wall_ms < y->at_wall_ms ? -1 : 1;
-	return x_own != y_own ? x_own - y_own : strcmp(x->channel, y->channel);
+	return x_in_organization != y_in_organization ? x_in_organization - y_in_organization
+						      : strcmp(x->channel, y->channel);
 }
 
 struct planner_result routing_run(const struct planner_routing *routing,
@@ -28,7 +30,7 @@ struct planner_result routing_run(const struct planner_routing *routing,
 	h->clocks = mem_resize(h->clocks, h->n_clocks + routing->n_routes + 1, sizeof(*h->clocks));
 	struct planner_result result = planner_run(alert, routing, h, marks, wall_ms);
 	free(marks);
-	qsort(h->recipients, h->n_recipients, sizeof(*h->recipients), by_time);
+	qsort(h->recipients, h->n_recipients, sizeof(*h->recipients), compare_opening_times);
 	return result;
 }
 

@@ -11,25 +11,29 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-/* An outage that a mute has held back for longer needs its own page. */
+/*
+ * How long a page also counts for other outages of its host. An outage that was delayed for longer,
+ * as by a mute, gets its own page. The value trades duplicate pages against missed ones.
+ */
 #define JOIN_LATE_MS (5 * MINUTE_MS)
 
 struct shared_incident {
 	int64_t key, opened_wall_ms;
-	int64_t renewed_wall_ms;    /* 0: not since the last wake-up became owed */
-	int64_t worse_wall_ms;      /* the newest page for a total outage on its host */
-	int n[ALERT_CLOSED + 1];    /* its alerts in each state */
-	bool is_partial;            /* a partial outage has been among them */
-	char *host;                 /* "": they have several */
-	struct cause_member member; /* see name_incidents() */
+	/* The last repeated page; 0: none since a page last became pending. */
+	int64_t renewed_wall_ms;
+	int64_t total_paged_wall_ms; /* the newest page for a total outage on its host */
+	int n[ALERT_CLOSED + 1];     /* the number of its alerts in each state */
+	bool is_partial;             /* one of them has reported a partial outage */
+	char *host;                  /* "": its alerts have different hosts */
+	struct cause_member member;  /* in alerts.incidents_by_host */
 	UT_hash_handle hh;
 };
 
-/* How an alert is counted in an incident. */
+/* The membership of one alert in one incident. */
 struct incident_share {
 	struct shared_incident *incident;
 	enum alert_state state;
-	bool is_owed; /* its wake-up was withdrawn, or has to wait */
+	bool is_page_pending; /* the alert's page was retracted, or has to wait */
 	struct incident_share *next;
 };
 
@@ -41,8 +45,11 @@ static struct shared_incident *find_incident(const struct alerts *a, int64_t key
 	return incident;
 }
 
-/* The key in the index for the incidents that the host of ALERT has at ONE. The caller frees it. */
-static char *name_incidents(const struct open_alert *alert, const struct planner_recipient *one)
+/*
+ * The key in alerts.incidents_by_host for the host of ALERT and the recipient ONE. The caller frees
+ * it.
+ */
+static char *host_incidents_key(const struct open_alert *alert, const struct planner_recipient *one)
 {
 	return mem_printf("%s\n%s\n%u", causes_host(alert), one->channel, one->address);
 }
@@ -62,7 +69,7 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	struct incident_share *share = mem_alloc(sizeof(*share));
 
 	if (!incident) {
-		char *name = name_incidents(alert, one);
+		char *name = host_incidents_key(alert, one);
 		incident = mem_alloc(sizeof(*incident));
 		incident->key = one->incident;
 		incident->opened_wall_ms = one->at_wall_ms;
@@ -79,8 +86,8 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_at(alert, one),
 		.next = alert->shares};
-	share->is_owed = one->unwoken && share->state == ALERT_OPEN;
-	if (share->is_owed && !(before && before->is_owed))
+	share->is_page_pending = one->unwoken && share->state == ALERT_OPEN;
+	if (share->is_page_pending && !(before && before->is_page_pending))
 		incident->renewed_wall_ms = 0;
 	incident->n[share->state]++;
 	alert->shares = share;
@@ -117,100 +124,116 @@ void shared_incidents_count(struct alerts *a, struct open_alert *alert)
 	}
 }
 
-/* Whether a page at PAGED_WALL_MS stands for the outage O, which wakes at WALL_MS. */
-static bool page_stands_for(const struct outage *o, int64_t paged_wall_ms, int64_t wall_ms)
+/* Whether a page at PAGED_WALL_MS also counts for the outage O, which is due to page at WALL_MS. */
+static bool page_covers_outage(const struct outage *o, int64_t paged_wall_ms, int64_t wall_ms)
 {
-	/* The clock also counts earlier outages. */
+	/* Prefer since_at_ms, because the outage clock also includes earlier outages. */
 	int64_t since_at_ms = o->since_at_ms != 0 ? o->since_at_ms : o->clock.failing_at_ms;
 
 	return since_at_ms != 0 &&
 	       paged_wall_ms >= MAX(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
 }
 
-/* A partial outage can open several incidents for one host, but it becomes total only once. */
-static void note_worse(struct shared_incident *incident, bool for_host, int64_t wall_ms)
+/*
+ * Records a page for a total outage in INCIDENT, and with FOR_HOST in all incidents of its host. A
+ * partial outage can open several incidents for one host, but becomes total only once.
+ */
+static void record_total_page(struct shared_incident *incident, bool for_host, int64_t wall_ms)
 {
-	const struct cause_member *own = &incident->member;
+	const struct cause_member *one = &incident->member;
 
-	incident->worse_wall_ms = wall_ms;
-	for (const struct cause_member *m = own->next; for_host && m && m != own; m = m->next)
-		((struct shared_incident *)m->owner)->worse_wall_ms = wall_ms;
+	incident->total_paged_wall_ms = wall_ms;
+	for (const struct cause_member *m = one->next; for_host && m && m != one; m = m->next)
+		((struct shared_incident *)m->owner)->total_paged_wall_ms = wall_ms;
 }
 
 void shared_incidents_renew(const struct alerts *a, const struct open_alert *alert,
 	struct planner_history *next, const struct outage *o)
 {
-	/* The wake-up for a total outage may have waited for a recheck. */
+	/* Allow a minute, because the page for a total outage may have waited for a recheck. */
 	const struct episode *e = &next->episode;
-	bool is_unbroken = e->was_total && e->known_wall_ms > e->woken_wall_ms &&
-			   next->run_wall_ms - e->known_wall_ms < MINUTE_MS;
-	int64_t total_wall_ms = is_unbroken && o->clock.total_at_ms != 0
+	bool has_become_total = e->was_total && e->known_wall_ms > e->woken_wall_ms &&
+				next->run_wall_ms - e->known_wall_ms < MINUTE_MS;
+	int64_t total_wall_ms = has_become_total && o->clock.total_at_ms != 0
 					? clock_to_wall_ms(o->clock.total_at_ms)
 					: INT64_MAX;
 
 	for (size_t i = 0; i < next->n_recipients; i++) {
-		struct planner_recipient *own = &next->recipients[i];
-		const struct incident_share *share = find_share(alert->shares, own->incident);
-		if (!share || !own->wakes ||
-			(own->due != MESSAGE_WAKING && own->due != MESSAGE_UPDATE))
+		struct planner_recipient *one = &next->recipients[i];
+		const struct incident_share *share = find_share(alert->shares, one->incident);
+		if (!share || !one->wakes ||
+			(one->due != MESSAGE_WAKING && one->due != MESSAGE_UPDATE))
 			continue;
 		int64_t paged_wall_ms = share->incident->renewed_wall_ms;
 		if (paged_wall_ms >= total_wall_ms ||
-			share->incident->worse_wall_ms >=
+			share->incident->total_paged_wall_ms >=
 				MAX(total_wall_ms, next->run_wall_ms - JOIN_LATE_MS) ||
-			(share->is_owed && page_stands_for(o, paged_wall_ms, next->run_wall_ms))) {
-			own->due = MESSAGE_OPENING;
-			own->invites = false;
+			(share->is_page_pending &&
+				page_covers_outage(o, paged_wall_ms, next->run_wall_ms))) {
+			one->due = MESSAGE_OPENING;
+			one->invites = false;
 		} else {
 			share->incident->renewed_wall_ms = next->run_wall_ms;
-			if (is_unbroken)
-				note_worse(share->incident,
+			if (has_become_total)
+				record_total_page(share->incident,
 					*causes_host(alert) &&
-						notify_shares_incidents(a->notify, own->channel),
+						notify_shares_incidents(a->notify, one->channel),
 					next->run_wall_ms);
 		}
 	}
 }
 
-/* The key of the incident that the outage O of ALERT has missed at OWN; 0: there is none. */
-static int64_t find_missed(const struct alerts *a, struct open_alert *alert, const struct outage *o,
-	struct planner_recipient *own)
+/*
+ * Returns the key of the host's newest incident at the recipient ONE, if its page also counts for
+ * the outage O of ALERT; otherwise 0.
+ */
+static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *alert,
+	const struct outage *o, struct planner_recipient *one)
 {
-	char *name = name_incidents(alert, own);
+	char *name = host_incidents_key(alert, one);
 	const struct shared_incident *newest = cause_index_newest(a->incidents_by_host, name);
 
 	free(name);
 	if (!newest || !*causes_host(alert))
 		return 0;
 	if (newest->n[ALERT_OPEN] > 0 &&
-		page_stands_for(o, newest->opened_wall_ms, own->at_wall_ms))
+		page_covers_outage(o, newest->opened_wall_ms, one->at_wall_ms))
 		return newest->key;
-	/* Few monitors of a host are sampled, so the others show the same partial outage much later. */
-	bool is_alike = newest->n[ALERT_OPEN] > 0
-				? newest->is_partial || o->is_partial
-				: newest->is_partial && outage_is_partial_in(o->view) &&
-					  newest->n[ALERT_ACKNOWLEDGED] > 0;
-	if (!is_alike || o->suspected_at_ms == 0 ||
+	/*
+	 * Few monitors of a host are sampled, so the others show the same partial outage much
+	 * later.
+	 */
+	bool is_same_partial_outage =
+		newest->n[ALERT_OPEN] > 0 ? newest->is_partial || o->is_partial
+					  : newest->is_partial && outage_is_partial_in(o->view) &&
+						    newest->n[ALERT_ACKNOWLEDGED] > 0;
+	if (!is_same_partial_outage || o->suspected_at_ms == 0 ||
 		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms)
 		return 0;
-	/* That page does not stand for an outage that has become total since. */
-	own->wakes_wall_ms = alert->history->episode.known_wall_ms =
+	/*
+	 * Backdate this page to the incident's, so that an outage that has since become total pages
+	 * again.
+	 */
+	one->wakes_wall_ms = alert->history->episode.known_wall_ms =
 		MAX(newest->opened_wall_ms, newest->renewed_wall_ms);
 	alert->history->episode.was_total = false;
 	alert->next_wall_ms = 0;
 	return newest->key;
 }
 
-/* The key of the incident of its cause that ALERT joins at OWN; 0: there is none. */
-static int64_t find_shared(const struct alerts *a, struct open_alert *alert, const struct outage *o,
-	struct planner_recipient *own)
+/*
+ * Returns the key of the incident that ALERT joins at the recipient ONE: the leader's
+ * (companions.h), or an earlier one. 0: there is none.
+ */
+static int64_t join_incident_of_cause(const struct alerts *a, struct open_alert *alert,
+	const struct outage *o, struct planner_recipient *one)
 {
 	const struct planner_recipient *leader =
-		a->leader ? history_find(a->leader->history, own->channel) : NULL;
+		a->leader ? history_find(a->leader->history, one->channel) : NULL;
 
 	return leader && leader->invites && leader->due == MESSAGE_OPENING
 		       ? leader->incident
-		       : find_missed(a, alert, o, own);
+		       : join_earlier_incident(a, alert, o, one);
 }
 
 void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o)
@@ -220,16 +243,16 @@ void shared_incidents_join(struct alerts *a, struct open_alert *alert, const str
 	bool may_outlast = episode_may_outlast(e, o);
 
 	for (size_t i = 0; i < alert->history->n_recipients; i++) {
-		struct planner_recipient *own = &alert->history->recipients[i];
-		if (own->due != MESSAGE_OPENING || !own->invites ||
-			!notify_is_pager(a->notify, own->channel))
+		struct planner_recipient *one = &alert->history->recipients[i];
+		if (one->due != MESSAGE_OPENING || !one->invites ||
+			!notify_is_pager(a->notify, one->channel))
 			continue;
-		bool is_shared = notify_shares_incidents(a->notify, own->channel) &&
+		bool is_shared = notify_shares_incidents(a->notify, one->channel) &&
 				 alert_carries_outage(a, alert);
-		own->incident = is_shared ? find_shared(a, alert, o, own) : 0;
-		own->invites = is_shared && own->incident == 0; /* only a new incident wakes */
-		if (own->incident == 0 && (is_shared || may_outlast))
-			own->incident = 1 + (int64_t)rand_below(UINT64_C(1) << 52);
+		one->incident = is_shared ? join_incident_of_cause(a, alert, o, one) : 0;
+		one->invites = is_shared && one->incident == 0; /* only a new incident wakes */
+		if (one->incident == 0 && (is_shared || may_outlast))
+			one->incident = 1 + (int64_t)rand_below(UINT64_C(1) << 52);
 	}
 }
 
@@ -244,14 +267,14 @@ json_t *shared_incidents_encode(
 	const struct alerts *a, const struct open_alert *alert, const char *channel)
 {
 	static const struct shared_incident ended;
-	const struct planner_recipient *own = alert ? history_find(alert->history, channel) : NULL;
+	const struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
-	if (!own || own->incident == 0)
+	if (!one || one->incident == 0)
 		return NULL;
-	const struct shared_incident *incident = find_incident(a, own->incident);
+	const struct shared_incident *incident = find_incident(a, one->incident);
 	if (!incident)
 		incident = &ended;
-	return json_pack("{s:I, s:i, s:i, s:s*}", "key", (json_int_t)own->incident, "open",
+	return json_pack("{s:I, s:i, s:i, s:s*}", "key", (json_int_t)one->incident, "open",
 		incident->n[ALERT_OPEN], "acknowledged", incident->n[ALERT_ACKNOWLEDGED], "host",
 		incident->host);
 }

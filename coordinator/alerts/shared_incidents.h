@@ -1,28 +1,43 @@
 // SPDX-License-Identifier: MIT
 /*
- * On a pager with an incident for each cause, the outages of one wake-up share an incident. Each of them triggers it, so the page does not
- * depend on one alert staying open until the provider responds.
+ * Tracks the incidents in a pager, such as PagerDuty, that several alerts share: the successive
+ * alerts of an episode (episodes.h), and, with `incidents: per_cause`, the outages of one page.
+ * Each of these outages triggers the incident, so the page does not depend on one alert staying
+ * open until the pager responds. An incident ends when no alert or detached episode is left in it.
  *
- * An outage that the wake-up could not take along joins the incident of its host when it wakes, if it had begun when that opened.
- * A later one never joins, because the incident may be acknowledged in the pager. Only the keys are stored, in the histories.
+ * An outage that missed the grouped page joins the incident of its host when it is due to page,
+ * provided that it began before the incident opened. A later outage never joins, because the
+ * incident may be acknowledged in the pager. Only the incident keys are stored, in the histories.
  */
 #ifndef QUORATE_ALERTS_SHARED_INCIDENTS_H
 #define QUORATE_ALERTS_SHARED_INCIDENTS_H
 
 #include "coordinator/alerts/internal.h"
 
-/* Gives keys to the openings that the last run of the planner has made due for ALERT, whose monitor has the outage O. */
+/*
+ * Assigns incident keys to the openings that the last planner run made due for ALERT. O is the
+ * outage of its monitor.
+ */
 void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o);
 /*
- * A further wake-up resolves its incident and triggers it again. That page stands for all members whose wake-up was owed by then, so
- * theirs become openings, which only trigger. So does the wake-up for an outage that was total by then, also in another incident of its host.
- * NEXT is the result of a run, and is about to become the history of ALERT.
+ * Keeps the alerts of one incident from each paging again. A repeated page resolves the incident
+ * and triggers it anew, and counts for all alerts whose page was pending then. This function turns
+ * their pages into openings, which only trigger. It does the same for an outage that was already
+ * total at that page, even in another incident of its host.
+ *
+ * NEXT is the result of a planner run, and is about to become the history of ALERT.
  */
 void shared_incidents_renew(const struct alerts *a, const struct open_alert *alert,
 	struct planner_history *next, const struct outage *o);
-/* To be called when the history or the state of ALERT has changed. Without a history, it leaves its incidents. */
+/*
+ * Recounts ALERT in its incidents. Call when its history or state has changed. An alert without a
+ * history is removed from them.
+ */
 void shared_incidents_count(struct alerts *a, struct open_alert *alert);
-/* The `incident` of a message about ALERT to CHANNEL, a new reference; NULL: it shares none. */
+/*
+ * Returns the field `incident` of a message about ALERT to CHANNEL, as a new reference; NULL if the
+ * alert shares no incident there.
+ */
 json_t *shared_incidents_encode(
 	const struct alerts *a, const struct open_alert *alert, const char *channel);
 /* Whether an alert or an episode still has the incident KEY. */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Chooses the one cause (messages/cause.h) under which a list shows a failure. A parent that is down passes its own on to its children. */
+/*
+ * Chooses the one cause (messages/cause.h) under which a list shows a failure. Children inherit the
+ * cause of a parent that is down.
+ */
 #ifndef QUORATE_ALERTS_SHOWN_CAUSE_H
 #define QUORATE_ALERTS_SHOWN_CAUSE_H
 
@@ -7,8 +10,8 @@
 #include "proto/base/url.h"
 
 struct shown_cause {
-	const char
-		*type; /* "host", "monitor" (which has no host) or "probes"; NULL: there is none */
+	/* "host", "monitor" (which has no host) or "probes"; NULL: there is none. */
+	const char *type;
 	char name[URL_HOST_SIZE]; /* the host, or the id of that monitor */
 };
 
@@ -16,7 +19,7 @@ struct shown_cause {
 struct shown_cause shown_cause_of_monitor(const struct alerts *a, const struct id *monitor);
 /* The cause that all present outages of the objective ID share. */
 struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct id *id);
-/* False if there is none. */
+/* Whether X and Y are the same cause. False if either is empty. */
 bool shown_cause_is_same(const struct shown_cause *x, const struct shown_cause *y);
 
 #endif

@@ -16,13 +16,16 @@ struct channel_stand_in {
 	UT_hash_handle hh;
 };
 
-/* A monitor that a seat sees down has to be named. */
+/*
+ * Whether ALERT can be a stand-in, or be replaced by one. A monitor that some seat reports as down
+ * needs its own page.
+ */
 static bool is_interchangeable(const struct open_alert *alert)
 {
 	return cause_is_lack_of_votes(&alert->doc) && alert->doc.state != ALERT_CLOSED;
 }
 
-static struct channel_stand_in *find(const struct alerts *a, const char *channel)
+static struct channel_stand_in *find_stand_in(const struct alerts *a, const char *channel)
 {
 	struct channel_stand_in *s;
 
@@ -30,7 +33,8 @@ static struct channel_stand_in *find(const struct alerts *a, const char *channel
 	return s;
 }
 
-static bool covers(const struct channel_stand_in *s, const struct alert *doc, int64_t wall_ms)
+static bool stands_in_for(
+	const struct channel_stand_in *s, const struct alert *doc, int64_t wall_ms)
 {
 	return s && !id_equal(&s->alert, &doc->id) &&
 	       stand_in_covers(&s->times, doc->opened_wall_ms, wall_ms);
@@ -43,7 +47,8 @@ size_t stand_ins_find(const struct alerts *a, const struct open_alert *alert,
 
 	for (size_t i = 0; is_interchangeable(alert) && i < routing->n_targets; i++) {
 		const struct planner_target *target = &routing->targets[i];
-		if (!target->is_pager || !covers(find(a, target->name), &alert->doc, wall_ms))
+		if (!target->is_pager ||
+			!stands_in_for(find_stand_in(a, target->name), &alert->doc, wall_ms))
 			continue;
 		n++;
 		if (out)
@@ -52,17 +57,17 @@ size_t stand_ins_find(const struct alerts *a, const struct open_alert *alert,
 	return n;
 }
 
-static void follow(
+static void update_stand_in(
 	struct alerts *a, const struct open_alert *alert, const char *channel, int64_t wall_ms)
 {
-	struct channel_stand_in *s = find(a, channel);
+	struct channel_stand_in *s = find_stand_in(a, channel);
 
 	if (!is_interchangeable(alert) || !history_has_notified(alert->history, channel)) {
 		if (s && id_equal(&s->alert, &alert->doc.id) && s->times.ended_wall_ms == 0)
 			s->times.ended_wall_ms = wall_ms;
 		return;
 	}
-	if (covers(s, &alert->doc, wall_ms) && s->times.ended_wall_ms == 0)
+	if (stands_in_for(s, &alert->doc, wall_ms) && s->times.ended_wall_ms == 0)
 		return;
 	if (!s) {
 		s = mem_alloc(sizeof(*s));
@@ -78,7 +83,7 @@ void stand_ins_follow(struct alerts *a, const struct open_alert *alert,
 {
 	for (size_t i = 0; alert->kind == ALERT_UNDETERMINED && i < routing->n_targets; i++)
 		if (routing->targets[i].is_pager)
-			follow(a, alert, routing->targets[i].name, wall_ms);
+			update_stand_in(a, alert, routing->targets[i].name, wall_ms);
 }
 
 void stand_ins_clear(struct alerts *a)
