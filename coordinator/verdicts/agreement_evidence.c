@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Describes the comparison of a monitor for `explain`. Names no probe, so customers may read all of it. */
+/*
+ * Describes the values that the seats of a monitor with expect.same see, for `quorate explain`. The
+ * output names no probe, so customers may read all of it.
+ */
 #include "coordinator/verdicts/agreements.h"
 
 #include "coordinator/explain/agreement_words.h"
@@ -31,7 +34,8 @@ json_t *agreement_evidence_seats(const struct watched_monitor *wd, const struct 
 	return list;
 }
 
-static void add_restless(json_t *findings, const struct watched_monitor *wd,
+/* Adds a finding that lists the regions whose value keeps changing. */
+static void add_unstable_regions(json_t *findings, const struct watched_monitor *wd,
 	const struct comparison *c, const struct agreement_view *view, int64_t now_ms)
 {
 	char *regions = NULL;
@@ -51,8 +55,11 @@ static void add_restless(json_t *findings, const struct watched_monitor *wd,
 	free(regions);
 }
 
-/* Says when `differs` would open, or which seats keep it open although they have no value. */
-static void add_differing(json_t *findings, const struct watched_monitor *wd,
+/*
+ * Adds findings that state when the `differs` alert will open, or which seats keep it open because
+ * they report no value.
+ */
+static void add_differing_regions(json_t *findings, const struct watched_monitor *wd,
 	const struct comparison *c, const struct agreement_view *view, int64_t now_ms)
 {
 	bool open = agreements_alert(wd->v, ALERT_DIFFERS, &c->id) != AGREEMENT_NO_ALERT;
@@ -60,11 +67,11 @@ static void add_differing(json_t *findings, const struct watched_monitor *wd,
 
 	for (int i = 0; i < c->a.n_voters; i++) {
 		const struct agreement_voter *v = &c->a.voter[i];
-		int speaker = view->speaker[wd->w->voter[i].seat];
-		if (open && speaker < 0 && agreement_is_awaited(&c->a, wd->w, view, i, now_ms))
+		int seat_voter = view->speaker[wd->w->voter[i].seat];
+		if (open && seat_voter < 0 && agreement_is_awaited(&c->a, wd->w, view, i, now_ms))
 			agreement_add_finding(findings, "silent",
 				json_sprintf(SAY_VALUE_AWAITED, region_of(wd, i)));
-		if (!open && speaker == i && v->apart_since_ms != 0 && !agreement_is_restless(v))
+		if (!open && seat_voter == i && v->apart_since_ms != 0 && !agreement_is_restless(v))
 			agreement_add_finding(findings, "waiting",
 				json_sprintf(SAY_HAS_DIFFERED, region_of(wd, i),
 					text_duration(lasted, now_ms - v->apart_since_ms),
@@ -95,8 +102,8 @@ json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now
 				   : c->accepted;
 	agreement_add_values(findings, list, seats);
 	json_decref(list);
-	add_differing(findings, wd, c, &view, now_ms);
-	add_restless(findings, wd, c, &view, now_ms);
+	add_differing_regions(findings, wd, c, &view, now_ms);
+	add_unstable_regions(findings, wd, c, &view, now_ms);
 	add_refusals(findings, wd);
 	if (accepted) {
 		char *value = agreement_quote(accepted);

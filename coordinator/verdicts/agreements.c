@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Only the accepted value is stored here. The new one is in the document of the alert `changed`, and a person accepts it by closing
- * that alert. So the acceptance is committed with the close, and no crash can separate them.
+ * Only the accepted value is stored here. The new one is in the document of the alert `changed`,
+ * and a person accepts it by closing that alert. So the acceptance is committed with the close, and
+ * no crash can separate them.
  */
 #include "coordinator/verdicts/agreements.h"
 
@@ -21,7 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static struct comparison *find(const struct verdicts *v, const struct id *monitor)
+static struct comparison *find_comparison(const struct verdicts *v, const struct id *monitor)
 {
 	struct comparison *c;
 
@@ -29,11 +30,11 @@ static struct comparison *find(const struct verdicts *v, const struct id *monito
 	return c;
 }
 
-static void set_value(json_t **place, json_t *value)
+static void replace_json(json_t **slot, json_t *value)
 {
 	json_incref(value);
-	json_decref(*place);
-	*place = value;
+	json_decref(*slot);
+	*slot = value;
 }
 
 enum agreement_alert agreements_alert(
@@ -68,7 +69,7 @@ static void store_accepted(struct verdicts *v, const struct comparison *c)
 
 static void accept_value(struct verdicts *v, struct comparison *c, json_t *value)
 {
-	set_value(&c->accepted, value);
+	replace_json(&c->accepted, value);
 	c->a.accepted = seen_hash_in(value);
 	store_accepted(v, c);
 	log_info("monitor.accepted name=%s hash=%s",
@@ -80,17 +81,20 @@ static void forget_accepted(struct verdicts *v, struct comparison *c)
 {
 	if (c->accepted)
 		remove_stored(v, &c->id);
-	set_value(&c->accepted, NULL);
+	replace_json(&c->accepted, NULL);
 	c->a.accepted = (struct seen_hash){{0}};
 }
 
-static void load(void *arg, const struct id *id, const json_t *document)
+static void load_accepted(void *arg, const struct id *id, const json_t *document)
 {
-	struct comparison *c = find(arg, id);
+	struct comparison *c = find_comparison(arg, id);
 	const json_t *value = json_object_get(document, "value");
 	struct seen_hash hash = seen_hash_in(value);
 
-	/* The coordinator was stopped between the change of the monitor and the removal of its value. */
+	/*
+	 * The coordinator was stopped between the change of the monitor and the removal of its
+	 * value.
+	 */
 	if (!c || !c->rule.changed || !seen_hash_is_set(&hash) ||
 		c->revision != json_integer_value(json_object_get(document, "revision"))) {
 		remove_stored(arg, id);
@@ -102,7 +106,7 @@ static void load(void *arg, const struct id *id, const json_t *document)
 
 void agreements_load(struct verdicts *v)
 {
-	if (store_each(v->c->store, STORE_ACCEPTED, load, v) == -1)
+	if (store_each(v->c->store, STORE_ACCEPTED, load_accepted, v) == -1)
 		log_error(
 			"agreements.load detail=\"the accepted values cannot be read, and the next agreed ones replace them\"");
 }
@@ -110,7 +114,7 @@ void agreements_load(struct verdicts *v)
 void agreements_restore(struct verdicts *v, const struct alert *alert)
 {
 	const struct id monitor = alert->monitor.id;
-	struct comparison *c = find(v, &monitor);
+	struct comparison *c = find_comparison(v, &monitor);
 	json_t *observed = json_block_load(&alert->observed),
 	       *value = json_object_get(observed, "seen");
 
@@ -123,7 +127,7 @@ void agreements_restore(struct verdicts *v, const struct alert *alert)
 	json_decref(observed);
 }
 
-/* ---- monitors come, change and go */
+/* ---- adding, changing and removing monitors */
 
 static void forget_voters(struct comparison *c)
 {
@@ -131,7 +135,7 @@ static void forget_voters(struct comparison *c)
 	c->a = (struct agreement){.accepted = c->a.accepted,
 		.announced = c->a.announced,
 		.alternating = c->a.alternating};
-	set_value(&c->seen, NULL);
+	replace_json(&c->seen, NULL);
 }
 
 static void comparison_free(struct verdicts *v, struct comparison *c)
@@ -145,7 +149,7 @@ static void comparison_free(struct verdicts *v, struct comparison *c)
 
 void agreements_remove(struct verdicts *v, const struct id *monitor)
 {
-	struct comparison *c = find(v, monitor);
+	struct comparison *c = find_comparison(v, monitor);
 
 	if (!c)
 		return;
@@ -153,7 +157,10 @@ void agreements_remove(struct verdicts *v, const struct id *monitor)
 	comparison_free(v, c);
 }
 
-/* Hashes what M requests and which part of the response it compares. When, from where and against which limits it checks is left out. */
+/*
+ * Hashes the request of M and the part of the response that it compares. The schedule, regions and
+ * thresholds are omitted.
+ */
 static void hash_source(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENGTH])
 {
 	static const char *const paths[] = {
@@ -171,8 +178,8 @@ static void hash_source(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENG
 	json_decref(all);
 }
 
-/* Takes C over to the revision of M, unless that compares something else. */
-static bool carry_over(struct verdicts *v, struct comparison *c, const struct monitor *m)
+/* Updates C to the revision of M. Returns false if that revision compares a different value. */
+static bool adopt_revision(struct verdicts *v, struct comparison *c, const struct monitor *m)
 {
 	uint8_t source[SHA256_DIGEST_LENGTH];
 
@@ -191,14 +198,14 @@ static bool carry_over(struct verdicts *v, struct comparison *c, const struct mo
 void agreements_follow(struct verdicts *v, const struct registered *entry)
 {
 	const struct monitor *m = &entry->m;
-	struct comparison *c = find(v, &m->id);
-	bool anew = c && !carry_over(v, c, m);
+	struct comparison *c = find_comparison(v, &m->id);
+	bool starts_over = c && !adopt_revision(v, c, m);
 
-	if (c && (anew || !m->alert.changed)) {
+	if (c && (starts_over || !m->alert.changed)) {
 		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &m->id, CLOSED_MONITOR_CHANGED);
 		forget_accepted(v, c);
 	}
-	if (anew) {
+	if (starts_over) {
 		alerts_withdraw(v->c->alerts, ALERT_DIFFERS, &m->id, CLOSED_MONITOR_CHANGED);
 		comparison_free(v, c);
 		c = NULL;
@@ -232,7 +239,7 @@ void agreements_clear(struct verdicts *v)
 
 /* ---- voters and their values */
 
-static void reseat(struct comparison *c, const struct watch *w)
+static void update_voters(struct comparison *c, const struct watch *w)
 {
 	struct agreement old = c->a;
 	json_t *seen = json_array();
@@ -253,10 +260,10 @@ static void reseat(struct comparison *c, const struct watch *w)
 
 struct comparison *agreements_of(const struct watched_monitor *wd)
 {
-	struct comparison *c = find(wd->v, &wd->id);
+	struct comparison *c = find_comparison(wd->v, &wd->id);
 
 	if (c && !agreement_is_seated(&c->a, wd->w))
-		reseat(c, wd->w);
+		update_voters(c, wd->w);
 	return c;
 }
 
@@ -275,16 +282,19 @@ void agreements_take(struct watched_monitor *wd, uint32_t key, const struct vote
 
 /* ---- alerts */
 
-struct outcome {
+struct comparison_outcome {
 	struct watched_monitor *wd;
 	struct comparison *c;
 	struct agreement_actions actions;
-	json_t *agreed; /* borrowed; NULL: no value is */
+	json_t *agreed; /* borrowed; NULL: no value has a majority */
 	int64_t now_ms;
 };
 
-/* Marks the votes that speak for an alert of KIND, which notifications name under "Seen from". */
-static json_t *marked_votes(const struct outcome *o, enum alert_kind kind)
+/*
+ * Returns the votes, and marks those that support an alert of KIND. Notifications list these under
+ * "Seen from".
+ */
+static json_t *marked_votes(const struct comparison_outcome *o, enum alert_kind kind)
 {
 	json_t *votes = evidence_votes(o->wd, 0, o->now_ms);
 	struct seen_hash agreed =
@@ -301,9 +311,12 @@ static json_t *marked_votes(const struct outcome *o, enum alert_kind kind)
 	return votes;
 }
 
-/* Completes F, whose JSON is taken, and carries out STEP with it. */
-static void publish(
-	const struct outcome *o, enum alert_step step, struct alert_facts *f, json_t *text)
+/*
+ * Completes F, and opens, changes or closes the alert according to STEP. Releases TEXT and the JSON
+ * in F.
+ */
+static void apply_alert_step(const struct comparison_outcome *o, enum alert_step step,
+	struct alert_facts *f, json_t *text)
 {
 	const struct monitor *m = &o->wd->entry->m;
 	struct alerts *alerts = o->wd->v->c->alerts;
@@ -332,7 +345,7 @@ static void publish(
 	json_decref(text);
 }
 
-static void publish_differs(const struct outcome *o)
+static void publish_differs(const struct comparison_outcome *o)
 {
 	json_t *seats = agreement_evidence_seats(o->wd, o->c, &o->actions.view);
 	bool opens = o->actions.differs == ALERT_STEP_OPEN;
@@ -341,12 +354,12 @@ static void publish_differs(const struct outcome *o)
 		.started_wall_ms = opens ? clock_to_wall_ms(o->actions.differs_since_ms) : UNSET,
 		.ended_wall_ms = clock_to_wall_ms(o->c->a.differs.fell_at_ms)};
 
-	publish(o, o->actions.differs, &facts,
+	apply_alert_step(o, o->actions.differs, &facts,
 		agreement_sentence(seats, o->wd->w->rule.quorum.seats));
 	json_decref(seats);
 }
 
-static void publish_changed(const struct outcome *o)
+static void publish_changed(const struct comparison_outcome *o)
 {
 	struct comparison *c = o->c;
 	json_t *value = o->actions.same_value ? c->announced : o->agreed;
@@ -355,13 +368,13 @@ static void publish_changed(const struct outcome *o)
 	struct alert_facts facts = {.kind = ALERT_CHANGED,
 		.reason_code = "same.changed",
 		.started_wall_ms = opens ? clock_to_wall_ms(c->a.candidate_since_ms) : UNSET,
-		/* The first members are those that every "observed" has. */
+		/* The null fields are required in every "observed". */
 		.observed = json_pack("{s:n, s:n, s:n, s:n, s:n, s:n, s:n, s:O, s:O}", "status",
 			"value", "body_excerpt", "certificate", "ping", "dns", "hops", "seen",
 			value, "accepted", c->accepted)};
 
-	set_value(&c->announced, value);
-	publish(o, o->actions.changed, &facts,
+	replace_json(&c->announced, value);
+	apply_alert_step(o, o->actions.changed, &facts,
 		c->a.alternating ? json_sprintf(SAY_ALTERNATES, new, old)
 				 : json_sprintf(SAY_VALUE_CHANGED, o->actions.view.agreeing,
 					   o->wd->w->rule.quorum.seats, new, old));
@@ -369,8 +382,11 @@ static void publish_changed(const struct outcome *o)
 	free(old);
 }
 
-/* Whether two seats have different values now. A missing value, as after a restart, is no difference. */
-static bool sees_difference(const struct outcome *o)
+/*
+ * Whether two seats have different values now. A missing value, as after a restart, is no
+ * difference.
+ */
+static bool sees_difference(const struct comparison_outcome *o)
 {
 	const struct seen_hash *first = NULL;
 
@@ -388,7 +404,7 @@ static bool sees_difference(const struct outcome *o)
 
 json_t *agreements_difference(struct watched_monitor *wd, json_t **votes)
 {
-	struct outcome o = {.wd = wd, .c = agreements_of(wd), .now_ms = clock_now_ms()};
+	struct comparison_outcome o = {.wd = wd, .c = agreements_of(wd), .now_ms = clock_now_ms()};
 
 	if (!o.c)
 		return NULL;
@@ -411,7 +427,7 @@ int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t nex
 
 	if (!c)
 		return next_ms;
-	struct outcome o = {.wd = wd, .c = c, .now_ms = now_ms};
+	struct comparison_outcome o = {.wd = wd, .c = c, .now_ms = now_ms};
 	int64_t due_ms =
 		agreement_tick(&c->a, &c->rule, wd->w, agreements_alert(v, ALERT_DIFFERS, &c->id),
 			agreements_alert(v, ALERT_CHANGED, &c->id), now_ms, &o.actions);

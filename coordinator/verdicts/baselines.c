@@ -12,7 +12,8 @@
 #include <string.h>
 #include <utlist.h>
 
-#define RETRY_MS 60000 /* after the store has failed */
+/* The delay after a failed query. It spares a failing store, and baselines change slowly. */
+#define RETRY_MS 60000
 
 struct usual_region {
 	char *name;
@@ -27,7 +28,7 @@ struct compared_voter {
 
 struct baseline {
 	struct watched_monitor *wd;
-	int64_t retargeted_wall_ms; /* of the monitor that the members below are about */
+	int64_t retargeted_wall_ms; /* the monitor's value; another one means a new target */
 
 	bool learned; /* false: the history has not been read yet */
 	struct usual_region *regions;
@@ -36,16 +37,19 @@ struct baseline {
 
 	struct compared_voter *voters;
 	size_t n_voters;
-	int64_t outgrown_at_ms; /* when a voter last ceased to be slow, if by UNUSUAL_OUTGROWN; else 0 */
+	/* When a voter last stopped being slow, if that was because its limit rose; otherwise 0. */
+	int64_t limit_rose_at_ms;
 
-	struct baseline *prev, *next; /* in learner.queue; `prev` is NULL outside of it */
+	struct baseline *prev, *next; /* in learner.queue; `prev` is NULL if not queued */
 };
 
+/* Reads the queued baselines from the store, one at a time. */
 struct learner {
 	struct verdicts *v;
 	struct baseline *queue;
-	bool reads;               /* a query is under way */
-	struct baseline *reading; /* what it is for; NULL: that has gone, or has another target */
+	bool is_reading; /* a query is under way */
+	/* The subject of that query; NULL: its monitor was removed or has a new target. */
+	struct baseline *reading;
 	int64_t valid_until_wall_ms;
 };
 
@@ -73,7 +77,7 @@ static void clear_regions(struct baseline *b)
 	b->n_regions = 0;
 }
 
-static void take_regions(struct baseline *b, const json_t *list)
+static void load_regions(struct baseline *b, const json_t *list)
 {
 	clear_regions(b);
 	b->learned = true;
@@ -93,7 +97,7 @@ static void take_regions(struct baseline *b, const json_t *list)
 	}
 }
 
-static void read_next(struct learner *l);
+static void read_next_baseline(struct learner *l);
 
 static void read_cb(void *arg, enum store_error error, const json_t *list)
 {
@@ -101,14 +105,14 @@ static void read_cb(void *arg, enum store_error error, const json_t *list)
 	struct baseline *b = l->reading;
 
 	if (b && error != STORE_FAILED && list) {
-		take_regions(b, list);
+		load_regions(b, list);
 		b->due_wall_ms = l->valid_until_wall_ms;
 	} else if (b) {
 		b->due_wall_ms = clock_wall_ms() + RETRY_MS;
 	}
-	l->reads = false;
+	l->is_reading = false;
 	l->reading = NULL;
-	read_next(l);
+	read_next_baseline(l);
 }
 
 static void unqueue(struct learner *l, struct baseline *b)
@@ -118,13 +122,13 @@ static void unqueue(struct learner *l, struct baseline *b)
 	b->prev = NULL;
 }
 
-static void read_next(struct learner *l)
+static void read_next_baseline(struct learner *l)
 {
 	int64_t now_wall_ms = clock_wall_ms();
 
-	if (l->reads || !l->queue)
+	if (l->is_reading || !l->queue)
 		return;
-	l->reads = true;
+	l->is_reading = true;
 	l->reading = l->queue;
 	unqueue(l, l->reading);
 	const struct monitor *m = &l->reading->wd->entry->m;
@@ -132,7 +136,7 @@ static void read_next(struct learner *l)
 	baselines_query(l->v->c->store, m, now_wall_ms, read_cb, l);
 }
 
-/* The times are also due when the clock was set back, because they would stay for more than a day. */
+/* A due time more than a day ahead means that the clock was set back, and also counts as due. */
 static void learn_if_due(struct baseline *b)
 {
 	struct learner *l = b->wd->v->learner;
@@ -141,10 +145,10 @@ static void learn_if_due(struct baseline *b)
 	if ((left_ms > 0 && left_ms <= DAY_MS) || b->prev || l->reading == b)
 		return;
 	DL_APPEND(l->queue, b);
-	read_next(l);
+	read_next_baseline(l);
 }
 
-static int64_t usual_of(const struct baseline *b, const char *region, int64_t wall_ms)
+static int64_t usual_response_us(const struct baseline *b, const char *region, int64_t wall_ms)
 {
 	for (size_t i = 0; i < b->n_regions; i++)
 		if (strcmp(b->regions[i].name, region) == 0)
@@ -152,7 +156,7 @@ static int64_t usual_of(const struct baseline *b, const char *region, int64_t wa
 	return b->learned ? UNUSUAL_NONE : UNUSUAL_PENDING;
 }
 
-/* ---- monitors come and go */
+/* ---- adding, changing and removing monitors */
 
 static const struct unusual_policy *policy_of(const struct watched_monitor *wd)
 {
@@ -210,8 +214,8 @@ static struct compared_voter *find_voter(const struct baseline *b, uint32_t key)
 	return NULL;
 }
 
-/* A new voter takes the place of one that has lost its seat. */
-static struct compared_voter *voter_of(struct baseline *b, uint32_t key)
+/* A new voter reuses the entry of one that has lost its seat. */
+static struct compared_voter *find_or_add_voter(struct baseline *b, uint32_t key)
 {
 	struct compared_voter *voter = find_voter(b, key);
 	size_t i = 0;
@@ -230,8 +234,9 @@ void baselines_judge(struct watched_monitor *wd, const struct probe *probe, cons
 	struct vote *vote)
 {
 	struct baseline *b = wd->baseline;
-	struct compared_voter *voter = voter_of(b, probe->key);
-	int64_t usual_us = usual_of(b, probe->region, clock_to_wall_ms(vote->started_at_ms));
+	struct compared_voter *voter = find_or_add_voter(b, probe->key);
+	int64_t usual_us =
+		usual_response_us(b, probe->region, clock_to_wall_ms(vote->started_at_ms));
 	const struct unusual_sample sample = {.response_us = result_response_us(r),
 		.limit_us = unusual_limit_us(policy_of(wd), usual_us),
 		.for_ms = policy_of(wd)->for_ms};
@@ -243,7 +248,7 @@ void baselines_judge(struct watched_monitor *wd, const struct probe *probe, cons
 		voter->usual_us = usual_us;
 	}
 	if (change != UNUSUAL_SAME)
-		b->outgrown_at_ms = change == UNUSUAL_OUTGROWN ? clock_now_ms() : 0;
+		b->limit_rose_at_ms = change == UNUSUAL_OUTGROWN ? clock_now_ms() : 0;
 	learn_if_due(b);
 }
 
@@ -251,20 +256,20 @@ bool baselines_are_outgrown(const struct watched_monitor *wd)
 {
 	const struct baseline *b = wd->baseline;
 
-	return b && b->outgrown_at_ms != 0 &&
-	       clock_now_ms() - b->outgrown_at_ms <= watch_fresh_ms(&wd->w->rule);
+	return b && b->limit_rose_at_ms != 0 &&
+	       clock_now_ms() - b->limit_rose_at_ms <= watch_fresh_ms(&wd->w->rule);
 }
 
-/* ---- for people */
+/* ---- descriptions for alerts and `quorate explain` */
 
-/* Milliseconds, with a decimal where whole ones would hide too much. */
+/* Formats US as milliseconds, with one decimal below 10 ms. */
 static const char *ms_text(char text[DURATION_TEXT_SIZE], int64_t us)
 {
 	snprintf(text, DURATION_TEXT_SIZE, "%.*f", us < 9950 ? 1 : 0, (double)us / 1000);
 	return text;
 }
 
-/* The voter with the index I of the watch, if it is slow by a limit that is known; else NULL. */
+/* Returns voter I of the watch if it is slow and its baseline is known, otherwise NULL. */
 static const struct compared_voter *slow_voter(const struct watched_monitor *wd, int i)
 {
 	const struct compared_voter *voter = find_voter(wd->baseline, wd->w->voter[i].key);
@@ -282,8 +287,11 @@ int64_t baselines_slow_since_ms(const struct watched_monitor *wd, int64_t otherw
 	return since_ms != 0 ? since_ms : otherwise_ms;
 }
 
-/* The example is the first vote that counts, so that a probe in quarantine cannot put its figures into an alert. */
-void baselines_reason(const struct watched_monitor *wd, char *text, size_t room)
+/*
+ * The text quotes the first slow vote that counts, so that a quarantined probe cannot put its
+ * figures into an alert.
+ */
+void baselines_reason(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	char took[DURATION_TEXT_SIZE], usual[DURATION_TEXT_SIZE], lasted[DURATION_TEXT_SIZE];
 	const struct compared_voter *example = NULL;
@@ -303,7 +311,7 @@ void baselines_reason(const struct watched_monitor *wd, char *text, size_t room)
 	}
 	if (!example || !(probe = verdicts_voter(wd->v, example->key)))
 		return;
-	snprintf(text, room, SAY_UNUSUAL, ms_text(took, example->response_us), probe->region,
+	snprintf(text, text_size, SAY_UNUSUAL, ms_text(took, example->response_us), probe->region,
 		ms_text(usual, example->usual_us), seats, wd->w->rule.quorum.seats,
 		duration_format(policy_of(wd)->for_ms, lasted));
 }
@@ -338,7 +346,7 @@ static json_t *time_or_null(int64_t us)
 
 static json_t *region_json(const struct watched_monitor *wd, const char *region)
 {
-	int64_t usual_us = usual_of(wd->baseline, region, clock_wall_ms());
+	int64_t usual_us = usual_response_us(wd->baseline, region, clock_wall_ms());
 	int64_t limit_us = unusual_limit_us(policy_of(wd), usual_us);
 	bool slow = false;
 

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#define ONE_PER_MINUTE 1000
+#define ONE_PER_MINUTE 1000 /* the load of one check per minute */
 
 /* Rounded down, so that three monitors with an interval of 3m fit into one check per minute. */
 static int load_of(const struct monitor *m)
@@ -16,28 +16,28 @@ static int load_of(const struct monitor *m)
 	return load > 0 ? (int)load : 1;
 }
 
-static void change(struct watched_monitor *wd, int by)
+static void adjust_voter_loads(struct watched_monitor *wd, int delta)
 {
-	for (int i = 0; by != 0 && i < wd->w->n_voters; i++) {
+	for (int i = 0; delta != 0 && i < wd->w->n_voters; i++) {
 		struct probe_record *s = verdicts_record(wd->v, wd->seats[i].key);
 		if (s)
-			s->browser_load += by;
+			s->browser_load += delta;
 	}
 }
 
 void browser_load_add(struct watched_monitor *wd, const struct monitor *m)
 {
 	wd->browser_load = check_traits(m->type)->needs_browser ? load_of(m) : 0;
-	change(wd, wd->browser_load);
+	adjust_voter_loads(wd, wd->browser_load);
 }
 
 void browser_load_remove(struct watched_monitor *wd)
 {
-	change(wd, -wd->browser_load);
+	adjust_voter_loads(wd, -wd->browser_load);
 	wd->browser_load = 0;
 }
 
-static int64_t load_with(
+static int64_t load_including(
 	const struct verdicts *v, const struct probe *probe, const struct monitor *m)
 {
 	const struct probe_record *s = verdicts_record(v, probe->key);
@@ -45,18 +45,19 @@ static int64_t load_with(
 	return (s ? s->browser_load : 0) + load_of(m);
 }
 
-/* A probe that has never connected is taken for able, as in registry_restriction(). */
-static bool fits(const struct verdicts *v, const struct probe *probe, const struct monitor *m,
-	const json_t *planned)
+/* A probe that has never connected is assumed to have capacity, as in registry_restriction(). */
+static bool has_capacity(const struct verdicts *v, const struct probe *probe,
+	const struct monitor *m, const json_t *planned)
 {
 	return !check_traits(m->type)->needs_browser || probe->announced_wall_ms == UNSET ||
-	       load_with(v, probe, m) + json_integer_value(json_object_get(planned, probe->name)) <=
+	       load_including(v, probe, m) +
+			       json_integer_value(json_object_get(planned, probe->name)) <=
 		       probe->announced.browser_checks_per_minute * ONE_PER_MINUTE;
 }
 
 bool browser_load_fits(const struct verdicts *v, const struct probe *probe, const struct monitor *m)
 {
-	return fits(v, probe, m, NULL);
+	return has_capacity(v, probe, m, NULL);
 }
 
 size_t browser_load_keep_fitting(const struct verdicts *v, const struct monitor *m,
@@ -67,7 +68,7 @@ size_t browser_load_keep_fitting(const struct verdicts *v, const struct monitor 
 	if (!check_traits(m->type)->needs_browser)
 		return n;
 	for (size_t i = 0; i < n; i++)
-		if (fits(v, verdicts_voter(v, c[i].key), m, planned))
+		if (has_capacity(v, verdicts_voter(v, c[i].key), m, planned))
 			c[kept++] = c[i];
 	return kept;
 }
@@ -86,22 +87,22 @@ json_t *browser_load_explain(
 			(long long)probe->announced.browser_checks_per_minute),
 		"remedy",
 		json_sprintf("browser_checks_per_minute: %lld",
-			(long long)((load_with(v, probe, m) + ONE_PER_MINUTE - 1) /
+			(long long)((load_including(v, probe, m) + ONE_PER_MINUTE - 1) /
 				    ONE_PER_MINUTE)));
 }
 
-/* ---- changes that are not stored yet */
+/* ---- previews of uncommitted changes */
 
-static void plan(
-	const struct verdicts *v, const struct assigned *voters, int n, int by, json_t *planned)
+static void adjust_planned_loads(
+	const struct verdicts *v, const struct assigned *voters, int n, int delta, json_t *planned)
 {
-	for (int i = 0; by != 0 && i < n; i++) {
+	for (int i = 0; delta != 0 && i < n; i++) {
 		const struct probe *probe = verdicts_voter(v, voters[i].key);
 		if (probe)
 			json_object_set_new(planned, probe->name,
 				json_integer(
 					json_integer_value(json_object_get(planned, probe->name)) +
-					by));
+					delta));
 	}
 }
 
@@ -110,10 +111,10 @@ void browser_load_plan_removal(const struct verdicts *v, const struct id *monito
 	const struct watched_monitor *wd = verdicts_find(v, monitor);
 
 	if (wd)
-		plan(v, wd->seats, wd->w->n_voters, -wd->browser_load, planned);
+		adjust_planned_loads(v, wd->seats, wd->w->n_voters, -wd->browser_load, planned);
 }
 
-static void warn(json_t *out, int seats, int possible)
+static void add_capacity_warning(json_t *out, int seats, int possible)
 {
 	char message[400];
 
@@ -136,7 +137,7 @@ void browser_load_plan(
 	browser_load_plan_removal(v, &m->id, planned);
 	if (!check_traits(m->type)->needs_browser ||
 		(!wd && registry_monitor(v->c->registry, &m->id)))
-		return; /* the latter is paused */
+		return; /* a registered monitor without a watch is paused */
 	size_t n = seating_candidates(v, m, registry_seat_domain(v->c->registry, m), &c);
 	(void)assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
 		NULL, 0, voters, &possible);
@@ -144,8 +145,8 @@ void browser_load_plan(
 	int n_voters =
 		assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
 			wd ? wd->seats : NULL, wd ? wd->w->n_voters : 0, voters, &seats);
-	plan(v, voters, n_voters, load_of(m), planned);
+	adjust_planned_loads(v, voters, n_voters, load_of(m), planned);
 	if (seats < possible)
-		warn(out, seats, possible);
+		add_capacity_warning(out, seats, possible);
 	free(c);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keeps the browser checks that a probe is assigned within the rate that it has announced. Monitors that have a seat keep it, so
- * a new monitor never displaces another one. Loads are in thousandths of a check per minute.
+ * Keeps the browser checks that a probe is assigned within the rate that it has announced. Monitors
+ * that have a seat keep it, so a new monitor never displaces another one. Loads are in thousandths
+ * of a check per minute.
  */
 #ifndef QUORATE_VERDICTS_BROWSER_LOAD_H
 #define QUORATE_VERDICTS_BROWSER_LOAD_H
@@ -17,23 +18,38 @@ struct probe;
 struct verdicts;
 struct watched_monitor;
 
-/* Adds the load of WD, whose monitor is M, to its voters; and takes it away again, before they change. */
+/*
+ * Add the load of WD, whose monitor is M, to its voters, and subtract it. Subtract it before the
+ * voters change.
+ */
 void browser_load_add(struct watched_monitor *wd, const struct monitor *m);
 void browser_load_remove(struct watched_monitor *wd);
-/* Whether PROBE has room for M besides its present load. Always true for other types. */
+/* Whether PROBE has capacity for M on top of its load. Always true if M needs no browser. */
 bool browser_load_fits(
 	const struct verdicts *v, const struct probe *probe, const struct monitor *m);
-/* Why PROBE has no room for M: {"probe", "region", "why", "remedy"}, a new reference. NULL: it has room, or checks M. */
+/*
+ * Explains why PROBE has no capacity for M: {"probe", "region", "why", "remedy"}, a new reference.
+ * Returns NULL if it has capacity, is not eligible, or already checks M.
+ */
 json_t *browser_load_explain(
 	const struct verdicts *v, const struct probe *probe, const struct monitor *m);
-/* Removes those of the N candidates that have no room for M, and returns the number of the others. PLANNED may be NULL. */
+/*
+ * Removes the candidates without capacity for M from the N in C, and returns how many remain.
+ * PLANNED (see below) may be NULL.
+ */
 size_t browser_load_keep_fitting(const struct verdicts *v, const struct monitor *m,
 	const json_t *planned, struct candidate *c, size_t n);
 
-/* ---- changes that are not stored yet. PLANNED is an object, at first empty, that keeps their load by the name of the probe. */
+/*
+ * ---- previews of uncommitted changes. PLANNED, initially an empty object, maps each probe's name
+ * to the change in its load.
+ */
 
 void browser_load_plan_removal(const struct verdicts *v, const struct id *monitor, json_t *planned);
-/* Plans the seats of M. If it gets fewer for lack of room, adds a warning to the list "warnings" of OUT. */
+/*
+ * Adds the load of M to PLANNED. If M gets fewer seats for lack of capacity, appends a warning to
+ * the list "warnings" in OUT.
+ */
 void browser_load_plan(
 	const struct verdicts *v, const struct monitor *m, json_t *planned, json_t *out);
 

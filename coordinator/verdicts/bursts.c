@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The budgets of confirmation bursts. Each voter and each target has one. If one of them is used
- * up, there is no burst, and the scheduled votes of the monitor decide.
+ * Rate limits for bursts, the extra checks that confirm a change of state. Each probe and each
+ * target has a budget. If one is exhausted, the burst is skipped, and the scheduled checks decide.
  */
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/samples.h"
@@ -13,7 +13,7 @@
 
 #include <stdlib.h>
 
-#define SCARCE_TOLD_MS 60000
+#define EXHAUSTED_LOG_INTERVAL_MS 60000 /* keeps a large outage from flooding the log */
 
 /* The budget of a target. It exists only while it is not full. */
 struct target_budget {
@@ -22,7 +22,7 @@ struct target_budget {
 	UT_hash_handle hh;
 };
 
-static struct target_budget *target_of(struct verdicts *v, const struct monitor *m)
+static struct target_budget *target_budget_of(struct verdicts *v, const struct monitor *m)
 {
 	char host[MONITOR_HOST_SIZE];
 	struct target_budget *t;
@@ -63,19 +63,19 @@ void bursts_clear(struct verdicts *v)
 	samples_sweep(v, INT64_MAX);
 }
 
-/* The record of the voter with the index I, if it takes part in COST. */
-static struct probe_record *payer(
+/* Returns the probe record of voter I if COST includes that voter, otherwise NULL. */
+static struct probe_record *participant(
 	const struct watched_monitor *wd, const struct burst_cost *cost, int i)
 {
 	return cost->voters >> i & 1 ? verdicts_record(wd->v, wd->w->voter[i].key) : NULL;
 }
 
-/* The first voter whose budget does not have so many checks; NULL: all have. */
-static const struct probe_record *poorest(
+/* Returns the first voter whose budget cannot cover COST, or NULL. */
+static const struct probe_record *find_exhausted_voter(
 	const struct watched_monitor *wd, const struct burst_cost *cost, int64_t now_ms)
 {
 	for (int i = 0; i < wd->n_seated; i++) {
-		const struct probe_record *s = payer(wd, cost, i);
+		const struct probe_record *s = participant(wd, cost, i);
 		if (s && !budget_has(&s->budget[cost->purpose],
 				 budget_of_probe(s->scheduled_per_1000_s, cost->purpose),
 				 cost->rounds, now_ms))
@@ -84,7 +84,7 @@ static const struct probe_record *poorest(
 	return NULL;
 }
 
-static int n_payers(const struct watched_monitor *wd, const struct burst_cost *cost)
+static int count_participants(const struct watched_monitor *wd, const struct burst_cost *cost)
 {
 	int n = 0;
 
@@ -93,12 +93,12 @@ static int n_payers(const struct watched_monitor *wd, const struct burst_cost *c
 	return n;
 }
 
-static void tell_scarce(
-	const struct watched_monitor *wd, const struct probe_record *poor, const char *host)
+static void log_exhausted_budget(
+	const struct watched_monitor *wd, const struct probe_record *exhausted, const char *host)
 {
 	const struct probe *probe =
-		poor ? registry_probe_by_key(wd->v->c->registry, poor->key) : NULL;
-	int skipped = log_ratelimit("bursts.scarce", SCARCE_TOLD_MS);
+		exhausted ? registry_probe_by_key(wd->v->c->registry, exhausted->key) : NULL;
+	int skipped = log_ratelimit("bursts.scarce", EXHAUSTED_LOG_INTERVAL_MS);
 
 	if (skipped < 0)
 		return;
@@ -110,22 +110,23 @@ static void tell_scarce(
 
 bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost)
 {
-	int64_t now_ms = clock_now_ms(), all = (int64_t)cost->rounds * n_payers(wd, cost);
-	const struct probe_record *poor = poorest(wd, cost, now_ms);
+	int64_t now_ms = clock_now_ms(),
+		n_checks = (int64_t)cost->rounds * count_participants(wd, cost);
+	const struct probe_record *exhausted = find_exhausted_voter(wd, cost, now_ms);
 
-	if (poor) {
-		tell_scarce(wd, poor, "?");
+	if (exhausted) {
+		log_exhausted_budget(wd, exhausted, "?");
 		return false;
 	}
-	/* The host is "" if the checks ask the resolvers of the probes. */
-	struct target_budget *target = target_of(wd->v, &wd->entry->m);
-	if (!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, all, now_ms)) {
-		tell_scarce(wd, NULL, target->host);
+	/* The host is "" if the checks query the probes' own resolvers. */
+	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);
+	if (!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms)) {
+		log_exhausted_budget(wd, NULL, target->host);
 		return false;
 	}
-	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, all, now_ms);
+	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms);
 	for (int i = 0; i < wd->n_seated; i++) {
-		struct probe_record *s = payer(wd, cost, i);
+		struct probe_record *s = participant(wd, cost, i);
 		if (s)
 			budget_take(&s->budget[cost->purpose],
 				budget_of_probe(s->scheduled_per_1000_s, cost->purpose),
@@ -137,15 +138,15 @@ bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost)
 bool bursts_afford_opinion(struct watched_monitor *wd, uint32_t key)
 {
 	struct probe_record *s = verdicts_record(wd->v, key);
-	struct budget *own = &s->budget[BUDGET_CONFIRMATION];
+	struct budget *probe_budget = &s->budget[BUDGET_CONFIRMATION];
 	int64_t rate = budget_of_probe(s->scheduled_per_1000_s, BUDGET_CONFIRMATION);
-	struct target_budget *target = target_of(wd->v, &wd->entry->m);
+	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);
 	int64_t now_ms = clock_now_ms();
 
-	if (!budget_has(own, rate, 1, now_ms) ||
+	if (!budget_has(probe_budget, rate, 1, now_ms) ||
 		!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, 1, now_ms))
 		return false;
-	budget_take(own, rate, 1, now_ms);
+	budget_take(probe_budget, rate, 1, now_ms);
 	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, 1, now_ms);
 	return true;
 }

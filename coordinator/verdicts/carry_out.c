@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* Carries out what a watch has decided: sends bursts to the fleet, writes new states to the log,
- * and passes alerts with their evidence to alerts.c. No other file does that. */
+/*
+ * Executes the actions of a watch (core/watch.h): sends bursts and samples to the fleet, logs new
+ * states, and opens, changes and closes alerts with their evidence (alerts/alerts.h).
+ *
+ * Opening an alert does not itself page, and closing it does not always end the incident.
+ * alerts/plan.h and alerts/episodes.h decide that, from the outage that carry_out_condition()
+ * reports to them. samples.h traces the path of a partial outage.
+ */
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/explain/json.h"
@@ -62,7 +68,7 @@ static void order_burst(struct watched_monitor *wd, const struct watch_action *a
 		order_voter(wd, action, i);
 }
 
-/* The start or end of an outage is older than its confirmation. */
+/* An outage starts and ends with the first check that shows it, not with the confirmation. */
 static int64_t state_began_wall_ms(const struct watch *w, const struct watch_action *action)
 {
 	if (action->to == STATE_DOWN)
@@ -93,24 +99,27 @@ json_t *carry_out_labels(const struct monitor *m)
 }
 
 /* Writes "down only as seen from REGION …" to TEXT. */
-static void seen_from(json_t *votes, char *text, size_t room)
+static void write_failing_regions(json_t *votes, char *text, size_t text_size)
 {
 	size_t i, used;
 	json_t *vote;
 
-	used = (size_t)snprintf(text, room, SAY_DOWN_FROM);
+	used = (size_t)snprintf(text, text_size, SAY_DOWN_FROM);
 	json_array_foreach (votes, i, vote) {
 		const char *verdict = json_string_value(json_object_get(vote, "verdict"));
-		if (verdict && strcmp(verdict, "down") == 0 && used < room &&
+		if (verdict && strcmp(verdict, "down") == 0 && used < text_size &&
 			!text_same(json_string_value(json_object_get(vote, "fate")),
 				fate_names[FATE_EXCLUDED]))
-			used += (size_t)snprintf(text + used, room - used, " %s",
+			used += (size_t)snprintf(text + used, text_size - used, " %s",
 				json_string_value(json_object_get(vote, "region")));
 	}
 }
 
-/* Appends to TEXT what the failing seats have in common. A host has no name, only a fingerprint. */
-static void name_shared_fault(const struct watched_monitor *wd, char *text, size_t room)
+/*
+ * Appends to TEXT the provider or host that the failing seats share. The host is not named, because
+ * only its fingerprint is known.
+ */
+static void append_shared_fault(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	struct shared_fault fault = shared_fault_now(wd->w, clock_now_ms());
 	const struct probe *probe = fault.place == SHARED_PROVIDER
@@ -120,12 +129,12 @@ static void name_shared_fault(const struct watched_monitor *wd, char *text, size
 	size_t used = strlen(text);
 
 	if (fault.place == SHARED_HOST)
-		snprintf(text + used, room - used, SAY_ONE_HOST);
+		snprintf(text + used, text_size - used, SAY_ONE_HOST);
 	else if (provider)
-		snprintf(text + used, room - used, SAY_ONE_PROVIDER, provider);
+		snprintf(text + used, text_size - used, SAY_ONE_PROVIDER, provider);
 }
 
-static const char *remaining_votes(const struct watch *w)
+static const char *remaining_votes_text(const struct watch *w)
 {
 	struct tally tally;
 
@@ -135,48 +144,53 @@ static const char *remaining_votes(const struct watch *w)
 	return tally.up + tally.warning > 0 ? SAY_REST_REACH : SAY_NO_VOTES;
 }
 
-/* A pager gets only one of these alerts (core/planner/stand_in.h), so each says how many there are. */
-static void too_few_votes(const struct watched_monitor *wd, char *text, size_t room)
+/*
+ * A pager gets only one of several `undetermined` alerts (core/planner/stand_in.h), so each states
+ * how many there are.
+ */
+static void write_too_few_votes(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	int others = wd->counted ? wd->counted->unjudged - wd->is_unjudged : 0;
 	bool works = wd->w->state == STATE_UP || wd->w->state == STATE_DEGRADED;
-	size_t used = (size_t)snprintf(text, room, SAY_FEW_VOTES "%s",
+	size_t used = (size_t)snprintf(text, text_size, SAY_FEW_VOTES "%s",
 		works ? "confirm an outage" : "determine whether it is up or down",
-		remaining_votes(wd->w));
+		remaining_votes_text(wd->w));
 
-	if (others > 0 && used < room)
-		snprintf(text + used, room - used, SAY_UNJUDGED, others + 1);
+	if (others > 0 && used < text_size)
+		snprintf(text + used, text_size - used, SAY_UNJUDGED, others + 1);
 }
 
-/* Writes the reason of an alert to TEXT. Alerts that rest on several checks have their own words;
- * for the others it is what the voters found. */
-static void reason_of(const struct watched_monitor *wd, const struct watch_action *action,
-	json_t *votes, char *text, size_t room)
+/*
+ * TEXT contains the detail that a voter reported. This replaces or extends it for the kinds of
+ * alert that summarize several checks.
+ */
+static void write_alert_reason(const struct watched_monitor *wd, const struct watch_action *action,
+	json_t *votes, char *text, size_t text_size)
 {
 	switch (action->kind) {
 	case ALERT_UNDETERMINED:
 		if (action->severity != SEVERITY_CRITICAL)
-			too_few_votes(wd, text, room);
+			write_too_few_votes(wd, text, text_size);
 		break;
 	case ALERT_REGIONAL:
-		seen_from(votes, text, room);
-		name_shared_fault(wd, text, room);
+		write_failing_regions(votes, text, text_size);
+		append_shared_fault(wd, text, text_size);
 		break;
 	case ALERT_SLOW:
 		if (action->reason == REASON_SLOW_UNUSUAL)
-			baselines_reason(wd, text, room);
+			baselines_reason(wd, text, text_size);
 		break;
 	case ALERT_CERTIFICATE:
-		certificates_name_seat(wd, text, room);
+		certificates_name_seat(wd, text, text_size);
 		break;
 	case ALERT_ADDRESSES:
-		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, room);
+		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, text_size);
 		break;
 	case ALERT_FAILURES:
-		evidence_failures(wd, clock_now_ms(), text, room);
+		evidence_failures(wd, clock_now_ms(), text, text_size);
 		break;
 	case ALERT_FLAPPING:
-		evidence_flapping(wd, clock_now_ms(), text, room);
+		evidence_flapping(wd, clock_now_ms(), text, text_size);
 		break;
 	default:
 		break;
@@ -184,7 +198,7 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 }
 
 /* Whether the counts behind the failures alert are gone, as after a restart. */
-static bool lacks_failures(const struct watched_monitor *wd)
+static bool lacks_failure_counts(const struct watched_monitor *wd)
 {
 	int64_t period_ms;
 
@@ -202,8 +216,9 @@ static const char *reason_code_of(
 			       ? reason_code((enum reason)action->reason)
 			       : "quorum.undetermined";
 	case ALERT_FAILURES:
-		return lacks_failures(wd) && action->type == WATCH_CHANGE ? reason_code(REASON_OK)
-									  : "quorum.failures";
+		return lacks_failure_counts(wd) && action->type == WATCH_CHANGE
+			       ? reason_code(REASON_OK)
+			       : "quorum.failures";
 	case ALERT_FLAPPING:
 		return "quorum.flapping";
 	default:
@@ -212,13 +227,12 @@ static const char *reason_code_of(
 }
 
 /* Whether a mass flip may have delayed this action. */
-static bool told_of_mass(const struct watch_action *action)
+static bool mass_flip_applies(const struct watch_action *action)
 {
 	return action->kind == ALERT_DOWN && action->type != WATCH_CHANGE;
 }
 
-/* The part of an alert that describes its monitor. Besides what other answers say, it has the notes
- * for the receivers of alerts. */
+/* The result of evidence_monitor(), plus the memo for the alert's recipients. */
 json_t *carry_out_monitor(const struct monitor *m)
 {
 	json_t *out = evidence_monitor(m);
@@ -228,7 +242,10 @@ json_t *carry_out_monitor(const struct monitor *m)
 	return out;
 }
 
-/* The reason of an outage can change without an event. If the votes then expire, the newest of them still has it. */
+/*
+ * Gives a change of a down alert that has no reason the reason of the newest down vote. The reason
+ * of an outage can change without an event, and the votes may have expired since.
+ */
 static struct watch_action with_last_reason(const struct watch *w, struct watch_action action)
 {
 	const struct vote *last = NULL;
@@ -260,16 +277,16 @@ static void add_failing_since(const struct watch *w, json_t *quorum)
 }
 
 /* Collects the evidence for an action, and calls FN with it. */
-static void with_facts(struct watched_monitor *wd, const struct monitor *m,
+static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 	const struct watch_action *decided,
 	void (*fn)(struct alerts *a, const struct alert_facts *facts))
 {
 	const struct watch_action completed = with_last_reason(wd->w, *decided),
 				  *action = &completed;
 	int64_t now_ms = clock_now_ms(),
-		number = action->rounds > 0 ? action->first_round + action->rounds - 1 : 0;
+		last_round = action->rounds > 0 ? action->first_round + action->rounds - 1 : 0;
 	char text[DETAIL_BYTES] = "";
-	json_t *votes = evidence_votes_verbatim(wd, number, now_ms);
+	json_t *votes = evidence_votes_verbatim(wd, last_round, now_ms);
 	struct alert_facts facts = {
 		.kind = action->kind,
 		.severity = action->severity,
@@ -283,18 +300,19 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.worse_wall_ms =
 			action->worse_since_ms ? clock_to_wall_ms(action->worse_since_ms) : 0,
 		.is_relapse = action->is_relapse,
-		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, number, now_ms),
+		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, last_round, now_ms),
+		/* A closing alert keeps what was observed during the failure. */
 		.observed = action->type == WATCH_CLOSE
-				    ? NULL /* the alert keeps that of the failure */
+				    ? NULL
 				    : evidence_observed(
 					      wd, action->kind, action->reason, text, sizeof(text)),
-		.quorum = evidence_quorum(wd, number, action->rounds, now_ms),
+		.quorum = evidence_quorum(wd, last_round, action->rounds, now_ms),
 		.labels = carry_out_labels(m),
 		.votes = votes,
-		.mass_flip = told_of_mass(action) ? mass_flips_words(wd) : NULL,
+		.mass_flip = mass_flip_applies(action) ? mass_flips_words(wd) : NULL,
 	};
 
-	reason_of(wd, action, votes, text, sizeof(text));
+	write_alert_reason(wd, action, votes, text, sizeof(text));
 	if (wd->w->wake.is_set && action->type != WATCH_CLOSE && recheck_has_timed_out(wd->w))
 		json_object_set_new(facts.quorum, RECHECK_TIMED_OUT, json_true());
 	facts.unconfirmed = action->kind == ALERT_REGIONAL && wd->w->shared.informs_only;
@@ -363,10 +381,10 @@ static enum alert_kind promoted_kind(const struct watch_actions *actions)
 	return ALERT_KIND_COUNT;
 }
 
-static void carry_out(struct watched_monitor *wd, const struct monitor *m,
+static void execute_action(struct watched_monitor *wd, const struct monitor *m,
 	const struct watch_action *action, enum alert_kind promoted)
 {
-	if (action->explained) /* the alerts of the probes responsible report it */
+	if (action->explained) /* an alert about the probes already reports this */
 		return;
 	switch (action->type) {
 	case WATCH_ORDER_BURST:
@@ -387,14 +405,14 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 		break;
 	case WATCH_OPEN:
 		if (action->kind != ALERT_DOWN || promoted == ALERT_KIND_COUNT)
-			with_facts(wd, m, action, raise_alert);
+			call_with_facts(wd, m, action, raise_alert);
 		else
-			with_facts(wd, m, action,
+			call_with_facts(wd, m, action,
 				promoted == ALERT_REGIONAL ? promote_regional
 							   : promote_undetermined);
 		break;
 	case WATCH_CHANGE:
-		with_facts(wd, m, action, alerts_change);
+		call_with_facts(wd, m, action, alerts_change);
 		break;
 	case WATCH_CLOSE:
 		if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
@@ -403,7 +421,7 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 			alerts_withdraw(
 				wd->v->c->alerts, ALERT_REGIONAL, &wd->id, CLOSED_BY_PROBE_ALERT);
 		else if (!action->promoted)
-			with_facts(wd, m, action, alerts_resolve);
+			call_with_facts(wd, m, action, alerts_resolve);
 		break;
 	}
 	if ((action->type == WATCH_OPEN || action->type == WATCH_CHANGE) &&
@@ -432,8 +450,11 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
 }
 
-/* For the kinds that the watch does not decide, all of which are warnings. Without a present finding, an alert keeps its reason. */
-static void restate_unvoted(struct watched_monitor *wd, enum alert_kind kind)
+/*
+ * Updates the evidence of an alert that the watch does not decide; all such kinds are warnings.
+ * Without a current finding, the alert keeps its reason.
+ */
+static void refresh_unvoted_alert(struct watched_monitor *wd, enum alert_kind kind)
 {
 	struct alert_facts facts = {.kind = kind,
 		.severity = SEVERITY_WARNING,
@@ -452,7 +473,7 @@ static void restate_unvoted(struct watched_monitor *wd, enum alert_kind kind)
 	json_decref(text);
 }
 
-static void restate_voted(struct watched_monitor *wd, enum alert_kind kind,
+static void refresh_voted_alert(struct watched_monitor *wd, enum alert_kind kind,
 	void (*fn)(struct alerts *, const struct alert_facts *))
 {
 	if (!wd->w->slot[kind].open)
@@ -461,7 +482,7 @@ static void restate_voted(struct watched_monitor *wd, enum alert_kind kind,
 		.kind = kind,
 		.severity = wd->w->slot[kind].severity,
 		.reason = watch_reason(wd->w, kind, clock_now_ms())};
-	with_facts(wd, &wd->entry->m, &action, fn);
+	call_with_facts(wd, &wd->entry->m, &action, fn);
 }
 
 void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject)
@@ -471,14 +492,14 @@ void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject
 	if (!wd || !wd->w || !wd->entry)
 		return;
 	if (kind >= ALERT_VOTED_COUNT)
-		restate_unvoted(wd, kind);
+		refresh_unvoted_alert(wd, kind);
 	else
-		restate_voted(wd, kind, alerts_restate);
+		refresh_voted_alert(wd, kind, alerts_restate);
 }
 
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change)
 {
-	with_facts(wd, &wd->entry->m, change, alerts_change);
+	call_with_facts(wd, &wd->entry->m, change, alerts_change);
 }
 
 void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms)
@@ -491,7 +512,7 @@ void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms)
 	verdicts_evaluate(wd);
 }
 
-static bool review_some(void *arg)
+static bool review_alerts_step(void *arg)
 {
 	struct verdicts *v = arg;
 
@@ -501,11 +522,14 @@ static bool review_some(void *arg)
 void carry_out_reminders(struct verdicts *v)
 {
 	if (!v->reminders.waits)
-		task_start(&v->reminders, v->c->loop, review_some, v);
+		task_start(&v->reminders, v->c->loop, review_alerts_step, v);
 }
 
-/* Without a finding, as after a restart, an alert keeps the end that it has. */
-static void note_cause_ends(const struct watched_monitor *wd)
+/*
+ * Records when the cause of each damped alert ended. If the watch does not know, as after a
+ * restart, the alert keeps its stored time.
+ */
+static void record_cause_ends(const struct watched_monitor *wd)
 {
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
 		const struct damper *d = &wd->w->damper[kind];
@@ -521,10 +545,10 @@ void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *a
 	enum alert_kind promoted = promoted_kind(actions);
 
 	for (int i = 0; i < actions->n; i++)
-		carry_out(wd, &wd->entry->m, &actions->item[i], promoted);
-	note_cause_ends(wd);
+		execute_action(wd, &wd->entry->m, &actions->item[i], promoted);
+	record_cause_ends(wd);
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT && wd->fails_differently; kind++)
 		if (alert_traits(kind)->outage)
-			restate_voted(wd, kind, alerts_restate_and_save);
+			refresh_voted_alert(wd, kind, alerts_restate_and_save);
 	wd->fails_differently = false;
 }

@@ -22,7 +22,7 @@ uint32_t certificates_fingerprint(const struct result *r)
 
 /* ---- the document */
 
-static int voter_that_sees(const struct watched_monitor *wd)
+static int find_voter_with_certificate(const struct watched_monitor *wd)
 {
 	for (int i = 0; i < wd->w->n_voters; i++)
 		if (wd->evidence[i].compact && watch_sees_certificate(wd->w, i))
@@ -30,8 +30,8 @@ static int voter_that_sees(const struct watched_monitor *wd)
 	return -1;
 }
 
-/* The probe that alone has seen the certificate; NULL: there is none. */
-static const struct probe *lone_witness(const struct watched_monitor *wd)
+/* If only one probe has seen the certificate, returns that probe; otherwise NULL. */
+static const struct probe *sole_observer(const struct watched_monitor *wd)
 {
 	const struct sighting *c = watch_leading_certificate(wd->w);
 
@@ -39,8 +39,8 @@ static const struct probe *lone_witness(const struct watched_monitor *wd)
 							     : NULL;
 }
 
-/* The first of its alternative names, or else its subject. */
-static json_t *name_of(const struct certificate *c)
+/* The first subject alternative name of C, or else its subject. */
+static json_t *certificate_display_name(const struct certificate *c)
 {
 	if (c->names && c->names[0])
 		return json_stringn(c->names, strcspn(c->names, ","));
@@ -50,51 +50,53 @@ static json_t *name_of(const struct certificate *c)
 json_t *certificates_describe(const struct watched_monitor *wd)
 {
 	const struct sighting *c = watch_leading_certificate(wd->w);
-	const struct probe *witness = lone_witness(wd);
-	int voter = voter_that_sees(wd);
-	struct expanded_result read;
+	const struct probe *observer = sole_observer(wd);
+	int voter = find_voter_with_certificate(wd);
+	struct expanded_result expanded;
 	char fingerprint[9];
 
 	if (voter < 0)
 		return NULL;
-	compact_result_read(wd->evidence[voter].compact, &wd->id, &read);
-	const struct certificate *seen = &read.result.certificate;
+	compact_result_read(wd->evidence[voter].compact, &wd->id, &expanded);
+	const struct certificate *seen = &expanded.result.certificate;
 	int64_t ends_wall_ms = certificate_ends_wall_ms(seen);
 	snprintf(fingerprint, sizeof(fingerprint), "%08" PRIx32, c->fingerprint);
 	json_t *out =
 		ends_wall_ms == UNSET
 			? NULL
 			: json_pack("{s:s, s:o*, s:o, s:s*, s:s*, s:b, s:b, s:i}", "fingerprint",
-				  fingerprint, "name", name_of(seen), "expires_at",
-				  json_time(ends_wall_ms), "probe", witness ? witness->name : NULL,
-				  "region", witness ? witness->region : NULL, "partial", c->partial,
+				  fingerprint, "name", certificate_display_name(seen), "expires_at",
+				  json_time(ends_wall_ms), "probe",
+				  observer ? observer->name : NULL, "region",
+				  observer ? observer->region : NULL, "partial", c->partial,
 				  "intermittent", c->intermittent, "longest_gap", c->longest_gap);
-	expanded_result_clear(&read);
+	expanded_result_clear(&expanded);
 	return out;
 }
 
-void certificates_name_seat(const struct watched_monitor *wd, char *text, size_t room)
+void certificates_name_seat(const struct watched_monitor *wd, char *text, size_t text_size)
 {
-	const struct probe *witness = lone_witness(wd);
+	const struct probe *observer = sole_observer(wd);
 	size_t used = strlen(text);
 
-	if (witness)
-		snprintf(text + used, room - used, "; seen only from %s, which may be intercepted",
-			witness->region);
+	if (observer)
+		snprintf(text + used, text_size - used,
+			"; seen only from %s, which may be intercepted", observer->region);
 }
 
 void certificates_restore(struct watched_monitor *wd, const struct alert *alert)
 {
 	const struct alert_certificate *stored = &alert->certificate;
-	const struct probe *witness =
+	const struct probe *observer =
 		stored->probe ? registry_probe(wd->v->c->registry, stored->probe) : NULL;
-	int voter = witness ? watch_find(wd->w, witness->key) : -1;
+	int voter = observer ? watch_find(wd->w, observer->key) : -1;
 
-	if (!stored->fingerprint) /* it has another kind, or an earlier version has opened it */
+	/* The alert is of another kind, or an earlier version opened it. */
+	if (!stored->fingerprint)
 		return;
 	const struct sighting c = {.severity = alert->severity,
 		.fingerprint = (uint32_t)strtoul(stored->fingerprint, NULL, 16),
-		.witness = witness ? witness->key : 0,
+		.witness = observer ? observer->key : 0,
 		.witness_seat = voter >= 0 ? wd->w->voter[voter].seat : -1,
 		.confirmed = !alert->reason.unconfirmed,
 		.intermittent = stored->intermittent,
@@ -114,7 +116,7 @@ static bool is_stored(const struct sighting *c, const struct alert_certificate *
 	       stored->longest_gap == c->longest_gap;
 }
 
-static void store(struct watched_monitor *wd)
+static void store_certificate(struct watched_monitor *wd)
 {
 	const struct sighting *c = watch_leading_certificate(wd->w);
 	const struct alert_certificate *stored = alerts_certificate(wd->v->c->alerts, &wd->id);
@@ -125,8 +127,11 @@ static void store(struct watched_monitor *wd)
 	json_decref(described);
 }
 
-/* Gives the alert the reason of the expiry. That is no event, because the regional or the down alert reports it. */
-static void restate_expiry(struct watched_monitor *wd)
+/*
+ * Changes the alert's reason to tls.expired. No event is sent, because the regional or down alert
+ * reports the expiry.
+ */
+static void set_expired_reason(struct watched_monitor *wd)
 {
 	struct alerts *alerts = wd->v->c->alerts;
 	const char *case_id = alerts_case(alerts, ALERT_CERTIFICATE, &wd->id);
@@ -160,9 +165,9 @@ void certificates_follow(struct watched_monitor *wd)
 	notes->to_check = 0;
 	notes->to_verify = false;
 	if (notes->is_expired)
-		restate_expiry(wd);
+		set_expired_reason(wd);
 	wd->proofs.is_changed |= wd->proofs.certificate != wd->w->confirmed_certificate;
 	wd->proofs.certificate = wd->w->confirmed_certificate;
 	if (wd->w->slot[ALERT_CERTIFICATE].open)
-		store(wd);
+		store_certificate(wd);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* JSON text has no control characters, so these can stand for the most frequent phrases. */
+/* Dictionary compression: control characters, which JSON text lacks, encode frequent phrases. */
 #include "coordinator/verdicts/compact_result.h"
 
 #include "proto/base/log.h"
@@ -9,12 +9,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PHRASE_SIZE 32
-#define ROOM_STEP   24
+#define PHRASE_SIZE     32 /* holds the longest phrase */
+#define ALLOCATION_STEP 24 /* trades unused bytes against reallocations */
 // clang-format off
 #define PHRASE(text) {text, sizeof(text) - 1}
 // clang-format on
-/* The character I + 1 stands for phrase I. They are in the order of result_schema, which only matters for speed. */
+/*
+ * The character I + 1 stands for phrase I. They are in the order of result_schema, which only
+ * matters for speed.
+ */
 static const struct phrase {
 	char text[PHRASE_SIZE];
 	size_t n;
@@ -37,15 +40,18 @@ static const struct phrase {
 #define HEAD_SIZE  (sizeof(HEAD_START) - 1 + ID_TEXT_SIZE)
 _Static_assert(HEAD_MARK < ' ', "each phrase has a control character");
 
-/* Writes HEAD_SIZE bytes, the last of which is a NUL. Returns its place. */
+/* Writes the start of a result: HEAD_SIZE bytes including a NUL. Returns a pointer to the NUL. */
 static char *write_head(char *out, const struct id *monitor)
 {
 	id_format(monitor, mempcpy(out, HEAD_START, sizeof(HEAD_START) - 1));
 	return out + HEAD_SIZE - 1;
 }
 
-/* The phrase with which the LEFT bytes of TEXT begin; N_PHRASES: none. The search begins with phrase FIRST. */
-static size_t find(const char *text, size_t left, size_t first)
+/*
+ * Returns the index of the phrase that starts TEXT, which has LEFT bytes, or N_PHRASES. The search
+ * begins at index FIRST.
+ */
+static size_t find_phrase(const char *text, size_t left, size_t first)
 {
 	for (size_t k = 0; k < N_PHRASES; k++) {
 		size_t i = first + k < N_PHRASES ? first + k : first + k - N_PHRASES;
@@ -57,13 +63,13 @@ static size_t find(const char *text, size_t left, size_t first)
 	return N_PHRASES;
 }
 
-/* Returns the end of OUT, behind its NUL. */
+/* Compresses JSON into OUT, and returns a pointer just past the terminating NUL. */
 static char *abbreviate(const char *json, const char *end, char *out)
 {
 	size_t next = 0;
 
 	for (const char *comma; (comma = memchr(json, ',', (size_t)(end - json)));) {
-		size_t i = find(comma, (size_t)(end - comma), next);
+		size_t i = find_phrase(comma, (size_t)(end - comma), next);
 
 		out = mempcpy(out, json, (size_t)(comma - json));
 		if (i == N_PHRASES) {
@@ -78,16 +84,16 @@ static char *abbreviate(const char *json, const char *end, char *out)
 	return mempcpy(out, json, (size_t)(end - json) + 1);
 }
 
-/* Results of one voter differ by a few digits, so the next one mostly fits into the same room. */
-static size_t room_for(size_t size_bytes)
+/* Rounds up. A voter's results differ by a few digits, so the next usually fits the same block. */
+static size_t allocation_size(size_t size_bytes)
 {
-	return (size_bytes + ROOM_STEP - 1) / ROOM_STEP * ROOM_STEP;
+	return (size_bytes + ALLOCATION_STEP - 1) / ALLOCATION_STEP * ALLOCATION_STEP;
 }
 
-void compact_result_set(char **place, const struct id *monitor, const char *json)
+void compact_result_set(char **compact, const struct id *monitor, const char *json)
 {
 	size_t n = strlen(json);
-	char usual[2048], *out = n < sizeof(usual) ? usual : mem_alloc(n + 1);
+	char on_stack[2048], *out = n < sizeof(on_stack) ? on_stack : mem_alloc(n + 1);
 	char head[HEAD_SIZE], *to = out;
 	const char *from = json;
 
@@ -97,10 +103,10 @@ void compact_result_set(char **place, const struct id *monitor, const char *json
 		from += HEAD_SIZE - 1;
 	}
 	n = (size_t)(abbreviate(from, json + n, to) - out);
-	if (!*place || room_for(strlen(*place) + 1) != room_for(n))
-		*place = mem_resize(*place, room_for(n), 1);
-	memcpy(*place, out, n);
-	if (out != usual)
+	if (!*compact || allocation_size(strlen(*compact) + 1) != allocation_size(n))
+		*compact = mem_resize(*compact, allocation_size(n), 1);
+	memcpy(*compact, out, n);
+	if (out != on_stack)
 		free(out);
 }
 
@@ -108,12 +114,12 @@ void compact_result_set(char **place, const struct id *monitor, const char *json
 static char *expand(const char *compact, const struct id *monitor)
 {
 	const unsigned char *at = (const unsigned char *)compact;
-	size_t room =
-		HEAD_SIZE + PHRASE_SIZE; /* nearly exact, since malloc() is slow for large blocks */
+	/* Compute a nearly exact size, because malloc() is slow for large blocks. */
+	size_t size_bytes = HEAD_SIZE + PHRASE_SIZE;
 
 	for (const unsigned char *c = at; *c; c++)
-		room += *c > N_PHRASES ? 1 : phrases[*c - 1].n;
-	char *json = mem_resize(NULL, room, 1), *to = json;
+		size_bytes += *c > N_PHRASES ? 1 : phrases[*c - 1].n;
+	char *json = mem_resize(NULL, size_bytes, 1), *to = json;
 
 	if (*at == HEAD_MARK) {
 		to = write_head(to, monitor);
@@ -124,7 +130,8 @@ static char *expand(const char *compact, const struct id *monitor)
 			*to++ = (char)*at;
 			continue;
 		}
-		memcpy(to, phrases[*at - 1].text, PHRASE_SIZE); /* a fixed size needs no call */
+		/* The compiler inlines a copy of constant size. */
+		memcpy(to, phrases[*at - 1].text, PHRASE_SIZE);
 		to += phrases[*at - 1].n;
 	}
 	*to = '\0';
@@ -140,7 +147,7 @@ json_t *compact_result_load(const char *compact, const struct id *monitor)
 	return value;
 }
 
-/* The comma or brace that ends the member of an object which begins AT. */
+/* Returns the comma or brace that ends the JSON field starting at AT. */
 static char *member_end(char *at)
 {
 	for (int depth = 0; *at && (depth > 0 || (*at != ',' && *at != '}')); at++) {
@@ -178,8 +185,8 @@ char *compact_result_pick(
 	return NULL;
 }
 
-/* Takes VALUE. */
-static void decode(json_t *value, struct result *out)
+/* Takes ownership of VALUE. */
+static void decode_result(json_t *value, struct result *out)
 {
 	struct problems problems = {0};
 
@@ -204,7 +211,7 @@ void compact_result_read(const char *compact, const struct id *monitor, struct e
 	*out = (struct expanded_result){.result = blank};
 	if (!verdict || wire_read_over(&findings, json + 1, strlen(json + 1), &out->result,
 				&out->memory) == -1)
-		decode(compact_result_load(compact, monitor), &out->result);
+		decode_result(compact_result_load(compact, monitor), &out->result);
 	free(json);
 }
 

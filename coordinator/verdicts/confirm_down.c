@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
-/* Lets the voters of a monitor that is down check once more, before its outage is told without the database. */
+/*
+ * Rechecks a monitor that is down, before its outage is notified while the database is unavailable.
+ */
 #include "coordinator/core/lease.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
 
-#define ASK_AGAIN_MS 10000
+/* The minimum time between these rechecks. It trades load on the target against delay. */
+#define RECHECK_INTERVAL_MS 10000
 
 bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t from_ms)
 {
@@ -16,7 +19,7 @@ bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t
 		return false;
 	if (away_confirms(wd->w, from_ms, now_ms))
 		return true;
-	if (now_ms - wd->w->burst.started_at_ms >= ASK_AGAIN_MS)
+	if (now_ms - wd->w->burst.started_at_ms >= RECHECK_INTERVAL_MS)
 		carry_out_recheck(v, monitor, now_ms);
 	return false;
 }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* Counts the monitors by state and margin as they change, so that a request for the status does not visit them all. */
+/*
+ * Maintains the counts of monitors by state and by margin (how many more seats may fall silent), so
+ * that a status request need not visit every monitor.
+ */
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shown_state.h"
 
-static void add(struct verdicts *v, const struct counted_as *as, int64_t n)
+static void adjust_counts(struct verdicts *v, const struct counted_as *as, int64_t n)
 {
 	v->counts.by_state[as->state] += n * as->exists;
 	v->counts.blind += n * as->blind;
@@ -15,7 +18,7 @@ static void add(struct verdicts *v, const struct counted_as *as, int64_t n)
 
 void counts_leave(struct watched_monitor *wd)
 {
-	add(wd->v, &wd->counted_as, -1);
+	adjust_counts(wd->v, &wd->counted_as, -1);
 	wd->counted_as = (struct counted_as){0};
 }
 
@@ -33,7 +36,7 @@ void counts_update(struct watched_monitor *wd)
 		.margin_1 = was_checked && wd->margin == 1,
 		.margin_more = was_checked && wd->margin > 1,
 	};
-	add(wd->v, &wd->counted_as, 1);
+	adjust_counts(wd->v, &wd->counted_as, 1);
 }
 
 void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
@@ -42,7 +45,7 @@ void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
 	out->unproven = unproven_count(v);
 	out->sight_lost = v->silence.lost;
 	out->held = v->n_held > 0;
-	if (v->started) /* from then on, all other monitors are watched */
+	if (v->started) /* after startup, only paused monitors have no watch */
 		out->by_state[STATE_PAUSED] =
 			(int64_t)(registry_count_monitors(v->c->registry) - HASH_COUNT(v->watched));
 }

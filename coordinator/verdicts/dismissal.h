@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* A heartbeat stays down from one failed run to the next, so its votes cannot tell when a manual close stops covering it. */
+/*
+ * Handles the manual close (dismissal) of a heartbeat monitor's alert. Such a monitor stays down
+ * from one failed run to the next, so its votes do not show when the dismissal should end.
+ */
 #ifndef QUORATE_VERDICTS_DISMISSAL_H
 #define QUORATE_VERDICTS_DISMISSAL_H
 
@@ -7,13 +10,16 @@
 
 struct alerts;
 
-/* When the down alert of MONITOR was closed by hand; UNSET: no such close is in effect. */
+/* When the down alert of MONITOR was closed manually; UNSET: no dismissal is in effect. */
 int64_t dismissal_wall_ms(const struct alerts *a, const struct id *monitor);
-/* Ends the effect of that close. The next alert opens like any other, so it waits for parents and maintenance. */
+/* Ends the dismissal. The next alert opens like any other, subject to parents and maintenance. */
 void dismissal_end(struct verdicts *v, const struct id *monitor);
-/* Whether MONITOR is a heartbeat with such a close. Other monitors are checked anew after a pause, but a job does not run again. */
+/*
+ * Whether MONITOR is a heartbeat with a dismissed alert. That dismissal survives a pause: other
+ * monitors are checked again when resumed, but a job does not run again.
+ */
 bool dismissal_outlasts_pause(const struct verdicts *v, const struct id *monitor);
-/* Applies that close to the new watch that MONITOR has after a pause. */
+/* Restores the dismissal in the new watch that MONITOR gets after a pause. */
 void dismissal_resume(struct verdicts *v, const struct id *monitor);
 
 #endif

@@ -4,7 +4,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
 
-#define NAMED_MAX 20
+#define NAMED_MAX 20 /* keeps the response short; further monitors are only counted */
 
 bool drain_is_unattended(const struct watched_monitor *wd)
 {
@@ -33,17 +33,18 @@ static void add_loss(json_t *loss, const struct monitor *m)
 
 void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out)
 {
-	json_t *seat = json_pack("{s:i, s:[]}", "count", 0, "monitors"),
-	       *all = json_deep_copy(seat);
+	json_t *lose_seat = json_pack("{s:i, s:[]}", "count", 0, "monitors"),
+	       *lose_checks = json_deep_copy(lose_seat);
 
 	for (struct watched_monitor *wd = v->watched; wd; wd = wd->hh.next) {
-		bool votes = false, has_others;
+		bool has_drained_voter = false, has_others;
 
 		for (size_t i = 0; wd->w && i < n; i++)
-			votes |= watch_find(wd->w, keys[i]) >= 0;
-		if (votes && (seating_would_keep(wd, keys, n, &has_others) || !has_others))
-			add_loss(has_others ? seat : all, &wd->entry->m);
+			has_drained_voter |= watch_find(wd->w, keys[i]) >= 0;
+		if (has_drained_voter &&
+			(seating_would_keep(wd, keys, n, &has_others) || !has_others))
+			add_loss(has_others ? lose_seat : lose_checks, &wd->entry->m);
 	}
-	json_object_set_new(out, "lose_seat", seat);
-	json_object_set_new(out, "lose_checks", all);
+	json_object_set_new(out, "lose_seat", lose_seat);
+	json_object_set_new(out, "lose_checks", lose_checks);
 }

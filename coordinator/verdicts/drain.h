@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Monitors whose probes are out of service on purpose. */
+/* The effect on monitors of drained probes, which are deliberately out of service. */
 #ifndef QUORATE_VERDICTS_DRAIN_H
 #define QUORATE_VERDICTS_DRAIN_H
 
@@ -7,9 +7,15 @@
 
 struct watched_monitor;
 
-/* Whether probes may check WD, but each is drained, has never joined, or has had no time for its first result. */
+/*
+ * Whether WD has eligible probes, but each is drained, has never joined, or joined too recently to
+ * have a result.
+ */
 bool drain_is_unattended(const struct watched_monitor *wd);
-/* Adds to OUT the monitors that lose a seat, or all checks, without the N probes KEYS. */
+/*
+ * Adds to OUT the monitors that would lose a seat, or all checks, if the N probes in KEYS were
+ * drained.
+ */
 void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out);
 
 #endif

@@ -27,13 +27,13 @@ bool evidence_addresses_show(const json_t *result, enum reason reason)
 	return find_address(result, reason) != NULL;
 }
 
-void evidence_addresses_text(const json_t *result, enum reason reason, char *text, size_t room)
+void evidence_addresses_text(const json_t *result, enum reason reason, char *text, size_t text_size)
 {
 	const json_t *one = find_address(result, reason);
 
 	if (one == NULL || reason_class(reason) != REASON_CLASS_WARNING)
 		return;
-	snprintf(text, room, "%s: %s", member_text_or_empty(one, "address"),
+	snprintf(text, text_size, "%s: %s", member_text_or_empty(one, "address"),
 		member_text_or_empty(one, "detail"));
 	utf8_trim(text);
 }
@@ -54,12 +54,12 @@ static int count_seats(const json_t *votes)
 	return __builtin_popcount(seen);
 }
 
-void evidence_addresses_add_seats(const json_t *votes, int seats, char *text, size_t room)
+void evidence_addresses_add_seats(const json_t *votes, int seats, char *text, size_t text_size)
 {
 	int n = count_seats(votes);
 	size_t used = strlen(text);
-	int wanted = snprintf(text + used, room - used, ", %d of %d seats say so", n, seats);
+	int wanted = snprintf(text + used, text_size - used, ", %d of %d seats say so", n, seats);
 
-	if (n == 0 || (size_t)wanted >= room - used)
+	if (n == 0 || (size_t)wanted >= text_size - used)
 		text[used] = '\0';
 }

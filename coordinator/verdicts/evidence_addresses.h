@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What alerts say about results that have one entry for each address of a name. */
+/* Alert texts for results that have one entry for each address of a host name. */
 #ifndef QUORATE_VERDICTS_EVIDENCE_ADDRESSES_H
 #define QUORATE_VERDICTS_EVIDENCE_ADDRESSES_H
 
@@ -9,12 +9,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Whether the addresses of RESULT give REASON, whatever the reason of RESULT itself is. */
+/* Whether an address in RESULT has REASON, regardless of the overall reason of RESULT. */
 bool evidence_addresses_show(const json_t *result, enum reason reason);
 /* If one address of RESULT crossed a threshold with REASON, replaces TEXT by that address and its
  * detail. */
-void evidence_addresses_text(const json_t *result, enum reason reason, char *text, size_t room);
-/* Appends to TEXT how many of the SEATS report failing addresses in VOTES, if there is room. */
-void evidence_addresses_add_seats(const json_t *votes, int seats, char *text, size_t room);
+void evidence_addresses_text(
+	const json_t *result, enum reason reason, char *text, size_t text_size);
+/* Appends to TEXT how many of the SEATS report failing addresses in VOTES, if that fits. */
+void evidence_addresses_add_seats(const json_t *votes, int seats, char *text, size_t text_size);
 
 #endif

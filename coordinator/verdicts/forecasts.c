@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Looks ahead for monitors that want it (alert.forecast), one after the other, and raises an alert before a threshold is reached.
- * core/forecast.c decides. Response times come from the history of the last weeks, everything else from the newest results.
+ * Raises an alert before a threshold is reached, for monitors with alert.forecast. core/forecast.c
+ * decides. Response times come from the history of the last weeks, everything else from the newest
+ * results.
  *
- * Between two rounds there is a pause of ROUND_MS, or longer where a round takes long: it gets a hundredth of a processor at most.
+ * A *round* evaluates these monitors one after the other. The pause between rounds is ROUND_MS, or
+ * longer if needed to keep forecasts within 1 % of a processor.
  */
 #include "coordinator/verdicts/forecasts.h"
 
@@ -21,12 +23,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Forecasts look days ahead, so more frequent rounds would gain little. */
 #define ROUND_MS INT64_C(600000)
-#define RETRY_MS                                                                                   \
-	INT64_C(30000) /* the same after a round in which some monitors were not calm, or changed */
-#define SOON_MS    5000
-#define PAUSE_PART 100
-#define AT_ONCE    50 /* monitors in one step that want no forecast */
+/* The shorter pause after a round in which a monitor was skipped or changed. */
+#define RETRY_MS INT64_C(30000)
+/* The delay after an edit, so that a batch of edits needs one round. */
+#define SOON_MS 5000
+/* The pause is at least this multiple of the round's work, which gives the 1 % above. */
+#define PAUSE_FACTOR 100
+/* Monitors without forecasts to skip per step. The limit keeps a step short. */
+#define SKIPS_PER_STEP 50
 
 #define CODE_PREFIX "forecast."
 
@@ -35,21 +41,21 @@ struct forecasts {
 	struct timer timer; /* until the next round */
 	struct task task;
 	struct stopwatch work;
-	struct id last; /* the monitor that was looked at last */
-	bool looks;     /* a round is under way */
-	bool skipped;   /* a monitor needs another round soon */
+	struct id last;   /* the monitor that was visited last */
+	bool is_running;  /* a round is under way */
+	bool needs_retry; /* a monitor needs another round soon */
 };
 
 /* ---- one monitor */
 
-/* Nobody is told what will be while something is wrong now, or not known. */
-static bool is_calm(const struct watched_monitor *wd)
+/* Forecasts are made only for a monitor that is known to work, and is not in maintenance. */
+static bool can_forecast(const struct watched_monitor *wd)
 {
 	return !wd->w->held && !wd->maintained &&
 	       (wd->w->state == STATE_UP || wd->w->state == STATE_DEGRADED);
 }
 
-static void find_month(
+static void set_month_bounds(
 	struct verdicts *v, const struct monitor *m, int64_t now_s, struct forecast_facts *f)
 {
 	struct window month;
@@ -62,8 +68,8 @@ static void find_month(
 	f->month_to_s = month.to_wall_ms / 1000;
 }
 
-static void tell(struct verdicts *v, const struct monitor *m, const struct forecast_facts *f,
-	const struct forecast *found)
+static void raise_forecast(struct verdicts *v, const struct monitor *m,
+	const struct forecast_facts *f, const struct forecast *found)
 {
 	char day[CALENDAR_DAY_SIZE], code[32];
 	char *text;
@@ -86,8 +92,8 @@ static void tell(struct verdicts *v, const struct monitor *m, const struct forec
 	free(text);
 }
 
-/* The open alert, or the one that was closed by hand while its cause lasts; NULL: there is none. */
-static const struct alert *lasting_alert(
+/* Returns the open alert, or one that was closed manually while its cause persists, or NULL. */
+static const struct alert *open_or_dismissed_alert(
 	const struct alerts *alerts, enum alert_kind kind, const struct id *monitor)
 {
 	const char *case_id = alerts_case(alerts, kind, monitor);
@@ -97,7 +103,7 @@ static const struct alert *lasting_alert(
 	return case_id ? alerts_get(alerts, case_id) : NULL;
 }
 
-static bool is_about(const struct alert *alert, enum forecast_of of)
+static bool is_forecast_of(const struct alert *alert, enum forecast_of of)
 {
 	const char *code = alert->reason.code;
 
@@ -105,8 +111,12 @@ static bool is_about(const struct alert *alert, enum forecast_of of)
 	       strcmp(code + strlen(CODE_PREFIX), forecast_of_names[of]) == 0;
 }
 
-/* Whether an alert reports that MONITOR has reached the threshold of OF. A certificate that only one seat has seen does not count. */
-static bool is_reached(const struct alerts *alerts, const struct id *monitor, enum forecast_of of)
+/*
+ * Whether an alert reports that MONITOR has reached the threshold for the quantity OF. A
+ * certificate that only one seat has seen does not count.
+ */
+static bool is_threshold_reached(
+	const struct alerts *alerts, const struct id *monitor, enum forecast_of of)
 {
 	static const struct {
 		enum forecast_of of;
@@ -122,7 +132,8 @@ static bool is_reached(const struct alerts *alerts, const struct id *monitor, en
 	for (size_t i = 0; i < ARRAY_LEN(thresholds); i++) {
 		if (thresholds[i].of != of)
 			continue;
-		const struct alert *alert = lasting_alert(alerts, thresholds[i].kind, monitor);
+		const struct alert *alert =
+			open_or_dismissed_alert(alerts, thresholds[i].kind, monitor);
 		if (alert && !alert->reason.unconfirmed &&
 			text_same(alert->reason.code, reason_code(thresholds[i].reason)))
 			return true;
@@ -132,10 +143,10 @@ static bool is_reached(const struct alerts *alerts, const struct id *monitor, en
 
 void forecasts_close_if_reached(struct alerts *alerts, const struct id *monitor)
 {
-	const struct alert *alert = lasting_alert(alerts, ALERT_FORECAST, monitor);
+	const struct alert *alert = open_or_dismissed_alert(alerts, ALERT_FORECAST, monitor);
 
 	for (enum forecast_of of = 0; alert && of <= FORECAST_VALUE; of++) {
-		if (is_about(alert, of) && is_reached(alerts, monitor, of)) {
+		if (is_forecast_of(alert, of) && is_threshold_reached(alerts, monitor, of)) {
 			alerts_withdraw(alerts, ALERT_FORECAST, monitor, CLOSED_CAME_TRUE);
 			return;
 		}
@@ -146,26 +157,26 @@ void forecasts_close_if_reached(struct alerts *alerts, const struct id *monitor)
 static void omit_reached(
 	struct forecast_rule *rule, const struct alerts *alerts, const struct id *monitor)
 {
-	if (is_reached(alerts, monitor, FORECAST_CERTIFICATE))
+	if (is_threshold_reached(alerts, monitor, FORECAST_CERTIFICATE))
 		rule->certificate_days = -1;
-	if (is_reached(alerts, monitor, FORECAST_RESPONSE))
+	if (is_threshold_reached(alerts, monitor, FORECAST_RESPONSE))
 		rule->response_us = -1;
-	if (is_reached(alerts, monitor, FORECAST_VALUE))
+	if (is_threshold_reached(alerts, monitor, FORECAST_VALUE))
 		rule->value = NAN;
 }
 
-/* Closes ALERT, whose forecast by RULE is no longer found. */
-static void end(struct watched_monitor *wd, const struct alert *alert,
+/* Closes ALERT, because RULE no longer predicts that its threshold will be reached. */
+static void close_forecast(struct watched_monitor *wd, const struct alert *alert,
 	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s)
 {
 	struct alerts *alerts = wd->v->c->alerts;
 
 	/* The newest results can miss a certificate that only some servers still have. */
 	if (forecast_came_true(rule, facts, now_s) ||
-		(is_about(alert, FORECAST_CERTIFICATE) &&
+		(is_forecast_of(alert, FORECAST_CERTIFICATE) &&
 			alerts_case(alerts, ALERT_CERTIFICATE, &wd->id))) {
 		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_CAME_TRUE);
-	} else if (is_about(alert, FORECAST_VALUE) &&
+	} else if (is_forecast_of(alert, FORECAST_VALUE) &&
 		   alert->opened_wall_ms / 1000 < facts->month_from_s) {
 		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_NEW_MONTH);
 	} else {
@@ -173,11 +184,11 @@ static void end(struct watched_monitor *wd, const struct alert *alert,
 		alerts_resolve(
 			alerts, &(struct alert_facts){.kind = ALERT_FORECAST, .subject = wd->id});
 	}
-	wd->v->forecasts->skipped = true; /* another threshold may be near */
+	wd->v->forecasts->needs_retry = true; /* another threshold may be near */
 }
 
-/* STEPS: the days of its history; NULL: response times do not matter. */
-static void judge(struct verdicts *v, const struct monitor *m, const json_t *steps)
+/* STEPS is the daily history of M, or NULL if its response time is not forecast. */
+static void evaluate_forecast(struct verdicts *v, const struct monitor *m, const json_t *steps)
 {
 	struct watched_monitor *wd = verdicts_find(v, &m->id);
 	int64_t now_s = clock_wall_ms() / 1000;
@@ -187,39 +198,39 @@ static void judge(struct verdicts *v, const struct monitor *m, const json_t *ste
 	json_t *results;
 
 	forecasts_close_if_reached(v->c->alerts, &m->id);
-	const struct alert *alert = lasting_alert(v->c->alerts, ALERT_FORECAST, &m->id);
+	const struct alert *alert = open_or_dismissed_alert(v->c->alerts, ALERT_FORECAST, &m->id);
 	bool open = alert != NULL;
 
-	v->forecasts->skipped |= wd && !is_calm(wd);
-	if (!wd || !is_calm(wd) || !forecast_rule_of(m, &rule))
+	v->forecasts->needs_retry |= wd && !can_forecast(wd);
+	if (!wd || !can_forecast(wd) || !forecast_rule_of(m, &rule))
 		return;
 	omit_reached(&rule, v->c->alerts, &m->id);
-	/* An alert is about the threshold that its reason names, and another one does not keep it open. */
+	/* Only the threshold named in its reason can keep an open alert open. */
 	for (enum forecast_of of = 0; open && of <= FORECAST_VALUE; of++)
-		if (is_about(alert, of))
+		if (is_forecast_of(alert, of))
 			rule = forecast_rule_for(&rule, of);
 	results = verdicts_results(v, &m->id);
 	forecast_take_results(&facts, results);
 	json_decref(results);
 	forecast_take_history(&facts, steps, now_s);
-	find_month(v, m, now_s, &facts);
+	set_month_bounds(v, m, now_s, &facts);
 	struct damping damping = watch_damping(&wd->w->rule);
-	bool foreseen = forecast_is_due(&wd->w->forecast_damper, &damping, open,
+	bool is_predicted = forecast_is_due(&wd->w->forecast_damper, &damping, open,
 		forecast_find(&rule, &facts, open, now_s, &found), clock_now_ms());
-	if (foreseen && !open)
-		tell(v, m, &facts, &found);
-	else if (!foreseen && open)
-		end(wd, alert, &rule, &facts, now_s);
+	if (is_predicted && !open)
+		raise_forecast(v, m, &facts, &found);
+	else if (!is_predicted && open)
+		close_forecast(wd, alert, &rule, &facts, now_s);
 	wd->open_when_revised[ALERT_FORECAST] = false;
 }
 
-/* ---- all of them */
+/* ---- rounds over all monitors */
 
-static bool step(void *arg);
+static bool round_step(void *arg);
 
-static void start(struct forecasts *fs)
+static void continue_round(struct forecasts *fs)
 {
-	task_start(&fs->task, fs->v->c->loop, step, fs);
+	task_start(&fs->task, fs->v->c->loop, round_step, fs);
 	fs->task.watch = &fs->work;
 }
 
@@ -229,11 +240,11 @@ static void days_cb(void *arg, enum store_error error, const json_t *list)
 	const struct registered *entry = registry_monitor(fs->v->c->registry, &fs->last);
 
 	if (entry && error != STORE_FAILED && list)
-		judge(fs->v, &entry->m, list);
-	start(fs);
+		evaluate_forecast(fs->v, &entry->m, list);
+	continue_round(fs);
 }
 
-static void read_days(struct forecasts *fs, const struct monitor *m)
+static void query_daily_history(struct forecasts *fs, const struct monitor *m)
 {
 	int64_t now_s = clock_wall_ms() / 1000, today = now_s - now_s % DAY_S;
 	const struct history_filter filter = {.monitor = m->id,
@@ -247,19 +258,19 @@ static void read_days(struct forecasts *fs, const struct monitor *m)
 
 static void end_round(struct forecasts *fs)
 {
-	int64_t pause_ms = fs->work.total_us * PAUSE_PART / 1000,
-		least_ms = fs->skipped ? RETRY_MS : ROUND_MS;
+	int64_t pause_ms = fs->work.total_us * PAUSE_FACTOR / 1000,
+		least_ms = fs->needs_retry ? RETRY_MS : ROUND_MS;
 
-	fs->looks = false;
+	fs->is_running = false;
 	timer_set(&fs->timer, pause_ms > least_ms ? pause_ms : least_ms);
 }
 
-static bool step(void *arg)
+static bool round_step(void *arg)
 {
 	struct forecasts *fs = arg;
 	struct alerts *alerts = fs->v->c->alerts;
 
-	for (int i = 0; i < AT_ONCE; i++) {
+	for (int i = 0; i < SKIPS_PER_STEP; i++) {
 		const struct registered *entry =
 			registry_next_monitor(fs->v->c->registry, &fs->last);
 		struct forecast_rule rule;
@@ -273,30 +284,30 @@ static bool step(void *arg)
 			continue;
 		}
 		if (rule.response_us > 0) {
-			read_days(fs, &entry->m);
+			query_daily_history(fs, &entry->m);
 			return false;
 		}
-		judge(fs->v, &entry->m, NULL);
+		evaluate_forecast(fs->v, &entry->m, NULL);
 		return true;
 	}
 	return true;
 }
 
-static void begin(void *arg)
+static void begin_round(void *arg)
 {
 	struct forecasts *fs = arg;
 
-	fs->looks = true;
-	fs->skipped = false;
+	fs->is_running = true;
+	fs->needs_retry = false;
 	fs->last = (struct id){0};
 	fs->work = (struct stopwatch){0};
-	start(fs);
+	continue_round(fs);
 }
 
 void forecasts_soon(struct verdicts *v)
 {
-	if (v->forecasts->looks)
-		v->forecasts->skipped = true;
+	if (v->forecasts->is_running)
+		v->forecasts->needs_retry = true;
 	else
 		timer_set(&v->forecasts->timer, SOON_MS);
 }
@@ -306,7 +317,7 @@ void forecasts_start(struct verdicts *v)
 	struct forecasts *fs = v->forecasts = mem_alloc(sizeof(*fs));
 
 	fs->v = v;
-	timer_init(&fs->timer, v->c->loop, begin, fs);
+	timer_init(&fs->timer, v->c->loop, begin_round, fs);
 	forecasts_soon(v);
 }
 

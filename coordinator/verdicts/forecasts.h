@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What ends a forecast between two rounds of forecasts.c. */
+/* Closes a forecast alert without waiting for the next round of forecasts.c. */
 #ifndef QUORATE_VERDICTS_FORECASTS_H
 #define QUORATE_VERDICTS_FORECASTS_H
 

@@ -7,10 +7,21 @@
 
 #include <sys/param.h>
 
-#define FAILING_MAX 100 /* a larger outage needs the budgets for its confirmations */
-/* At a time, which spares the budgets. Each monitor that is found down asks further ones. */
+/*
+ * With more failing monitors, no extra checks are requested, because confirmations need the
+ * budgets.
+ */
+#define FAILING_MAX 100
+/*
+ * Extra checks per new outage, limited to spare the budgets. Each monitor that is found down
+ * requests further ones.
+ */
 #define BURSTS_MAX 12
-#define RECENT_MS  10000 /* for so long, a monitor is not asked or invited again */
+/*
+ * A monitor is not checked or evaluated for its host again within this time, so that simultaneous
+ * outages do not repeat the work.
+ */
+#define RECENT_MS 10000
 
 /* Regions may get different addresses, so the first voter that has a recent one decides. */
 void hosts_note_address(struct watched_monitor *wd, int voter, const char *address)
@@ -29,12 +40,12 @@ void hosts_note_address(struct watched_monitor *wd, int voter, const char *addre
 	cause_index_set(&wd->v->hosts, &wd->host, wd, host);
 }
 
-static bool have_one_owner(const struct watched_monitor *a, const struct watched_monitor *b)
+static bool in_same_organization(const struct watched_monitor *a, const struct watched_monitor *b)
 {
 	return text_same(monitor_organization(&a->entry->m), monitor_organization(&b->entry->m));
 }
 
-static void ask_slow_monitors(const struct watched_monitor *wd)
+static void check_long_interval_monitors(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
 	int64_t since_ms = watch_timing(w)->clock.failing.from_ms;
@@ -48,7 +59,7 @@ static void ask_slow_monitors(const struct watched_monitor *wd)
 		if (other->maintained || other->is_failing ||
 			other->w->rule.interval_ms <= MIN(left_ms, w->wake.after_ms) / 2 ||
 			!watch_owes_look(other->w, since_ms - RECENT_MS) ||
-			!have_one_owner(wd, other))
+			!in_same_organization(wd, other))
 			continue;
 		bursts++;
 		if (watch_ask(other->w, since_ms - RECENT_MS))
@@ -66,7 +77,7 @@ void hosts_follow(struct watched_monitor *wd)
 	wd->v->n_failing += wd->is_failing - was_failing;
 	if (wd->is_failing && !was_failing && w->wake.after_ms > 0 &&
 		wd->v->n_failing <= FAILING_MAX)
-		ask_slow_monitors(wd);
+		check_long_interval_monitors(wd);
 }
 
 void hosts_leave(struct watched_monitor *wd)
@@ -85,7 +96,7 @@ void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizatio
 		struct watched_monitor *other = m->owner;
 		if (!(other->is_failing || partial_goes_on(other->w)) ||
 			now_ms - other->invited_at_ms < RECENT_MS ||
-			!(all_organizations || have_one_owner(wd, other)))
+			!(all_organizations || in_same_organization(wd, other)))
 			continue;
 		other->invited_at_ms = now_ms;
 		other->w->is_invited = true;

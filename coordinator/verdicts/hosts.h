@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: MIT
-/* Indexes monitors by their host (messages/cause.h), so that its wake-up also finds outages that no alert reports yet. */
+/*
+ * Indexes monitors by their target's host (messages/cause.h), so that a page for one outage can
+ * include the host's other outages, even those without an alert yet (alerts/companions.h).
+ */
 #ifndef QUORATE_VERDICTS_HOSTS_H
 #define QUORATE_VERDICTS_HOSTS_H
 
 #include "coordinator/verdicts/internal.h"
 
-/* VOTER of WD has contacted ADDRESS, which may be NULL. */
+/* Records that VOTER of WD has contacted ADDRESS, which may be NULL. */
 void hosts_note_address(struct watched_monitor *wd, int voter, const char *address);
-/* After each evaluation. When an outage begins, asks for checks of those monitors of its host that would notice a failure too late. */
+/*
+ * When an outage begins, requests checks of the host's other monitors whose interval is too long to
+ * detect it before the page. Call after each evaluation.
+ */
 void hosts_follow(struct watched_monitor *wd);
 void hosts_leave(struct watched_monitor *wd);
-/* An alert_invite_fn. */
+/* The alert_invite_fn (alerts/alerts.h): evaluates the host's other failing monitors at once. */
 void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizations);
 
 #endif

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* What the fleet reports: the state of probes, and results, which become votes. */
+/*
+ * Receives the fleet's reports: the state of probes, results, which become votes, and samples,
+ * which measure a partial outage (samples.h).
+ */
 #include "coordinator/verdicts/internal.h"
 
 #include "coordinator/core/outage_times.h"
@@ -16,7 +19,10 @@
 
 #include <string.h>
 
-/* From this interval on, a late first vote is better than waiting for the next check. */
+/*
+ * With an interval of at least this length, a late first vote is better than waiting for the next
+ * check.
+ */
 #define LONG_INTERVAL_MS 300000
 
 void verdicts_heard(struct verdicts *v, const struct probe *probe)
@@ -89,37 +95,45 @@ enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
 static void keep_evidence(
 	struct watched_monitor *wd, uint32_t key, const struct result *r, const char *text)
 {
-	struct evidence *place = &wd->evidence[watch_find(wd->w, key)];
+	struct evidence *newest = &wd->evidence[watch_find(wd->w, key)];
 
 	if (r->verdict == VERDICT_DOWN) {
 		uint32_t failure = (uint32_t)r->reason << 16 | (uint16_t)r->status;
-		wd->fails_differently |= place->failure != 0 && place->failure != failure;
-		place->failure = failure;
+		wd->fails_differently |= newest->failure != 0 && newest->failure != failure;
+		newest->failure = failure;
 	}
-	hosts_note_address(wd, (int)(place - wd->evidence), r->address);
-	place->network = quarantine_network(r->address);
-	place->family = !r->address               ? FAMILY_AUTO
-			: strchr(r->address, ':') ? FAMILY_IPV6
-						  : FAMILY_IPV4;
-	place->measured = measured_in(&wd->entry->m, r);
-	compact_result_set(&place->compact, &wd->id, text);
+	hosts_note_address(wd, (int)(newest - wd->evidence), r->address);
+	newest->network = quarantine_network(r->address);
+	newest->family = !r->address               ? FAMILY_AUTO
+			 : strchr(r->address, ':') ? FAMILY_IPV6
+						   : FAMILY_IPV4;
+	newest->measured = measured_in(&wd->entry->m, r);
+	compact_result_set(&newest->compact, &wd->id, text);
 }
 
-/* What a probe repeats after our start counts as long as a vote is fresh, unless there is a newer one. */
-static bool is_repeated(const struct watched_monitor *wd, uint32_t key, const struct result *r)
+/*
+ * After the coordinator starts, probes resend their newest results. Such a result counts if it is
+ * fresh, and the voter has no vote yet.
+ */
+static bool is_resent_after_start(
+	const struct watched_monitor *wd, uint32_t key, const struct result *r)
 {
 	return wd->w->held && wd->held_from_ms == wd->v->started_at_ms &&
 	       !wd->w->voter[watch_find(wd->w, key)].scheduled.present &&
 	       r->age_ms < watch_fresh_ms(&wd->w->rule);
 }
 
-/* The probe may have been disconnected when it made its first check, or until after the hold. */
-static bool is_awaited(const struct watched_monitor *wd, uint32_t key, const struct result *r)
+/*
+ * With a long interval, a voter's first result counts even if it is late. The probe may have been
+ * disconnected during that check, or until after the startup hold.
+ */
+static bool is_awaited_first_vote(
+	const struct watched_monitor *wd, uint32_t key, const struct result *r)
 {
-	const struct vote *held = &wd->w->voter[watch_find(wd->w, key)].scheduled;
+	const struct vote *previous = &wd->w->voter[watch_find(wd->w, key)].scheduled;
 
 	return wd->w->rule.interval_ms >= LONG_INTERVAL_MS &&
-	       (!held->present || held->revision != wd->w->rule.revision) &&
+	       (!previous->present || previous->revision != wd->w->rule.revision) &&
 	       r->age_ms < watch_fresh_ms(&wd->w->rule);
 }
 
@@ -127,7 +141,7 @@ static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct
 {
 	int64_t half_ms = wd->w->rule.interval_ms / 2;
 
-	if (is_repeated(wd, key, r) || is_awaited(wd, key, r))
+	if (is_resent_after_start(wd, key, r) || is_awaited_first_vote(wd, key, r))
 		return false;
 	/* A probe holds such a result while its self-test times out. The result can decide nothing,
 	 * but it shows why the probe does not vote. */

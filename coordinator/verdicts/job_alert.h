@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: MIT
-/* A heartbeat stays down from one failed run to the next, so its votes cannot tell when its open alert has to change. */
+/*
+ * Updates the open alert of a heartbeat monitor. Such a monitor stays down from one failed run to
+ * the next, so its votes do not show when the alert has to change.
+ */
 #ifndef QUORATE_VERDICTS_JOB_ALERT_H
 #define QUORATE_VERDICTS_JOB_ALERT_H
 
 #include "coordinator/verdicts/verdicts.h"
 
-/* Follows each verdicts_witness() for MONITOR. IS_EXCUSED: its failure only informs. HAS_NEWS: the recipients get an update. */
+/*
+ * Call after each verdicts_witness() for MONITOR. IS_EXCUSED means that the failure only informs
+ * (docs/heartbeats.md). HAS_NEWS sends the recipients an update even if IS_EXCUSED is unchanged.
+ */
 void job_alert_follow(struct verdicts *v, const struct id *monitor, bool is_excused, bool has_news);
 
 #endif

@@ -6,7 +6,7 @@
 #include "coordinator/core/label.h"
 #include "coordinator/verdicts/verdicts.h"
 
-/* STATE is what verdicts_state() says of M. */
+/* STATE is the result of verdicts_state() for M. */
 enum monitor_label verdicts_label(
 	const struct verdicts *v, const struct monitor *m, enum monitor_state state);
 

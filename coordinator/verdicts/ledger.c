@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Writes the ledger: a row for each state of a monitor, which lasts until the next one. Rows wait here for a second at most, and
- * are then one transaction with a beat, which says that the ledger is complete until now. A beat is written at least every
- * BEAT_MS. What lasts when the coordinator is killed ends at the last beat.
+ * Writes the ledger: one row for each state of a monitor, which lasts until the next row. Rows are
+ * batched for at most a second, and committed with a *beat*, a timestamp up to which the ledger is
+ * complete. If the coordinator is killed, the open rows end at the last beat.
  *
- * The ledger begins anew when the time of the wall clock between two sessions is too long or negative: this machine was stopped,
- * or its clock was changed. A time that nobody has watched is a gap. backfill.c enters the outages within it.
+ * ledger_session() runs once a second. If the wall clock has jumped between two calls, the machine
+ * was suspended or its clock was changed. All rows then end and begin again, leaving a gap that
+ * counts as not monitored. backfill.c adds the outages within such gaps.
  */
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/seals.h"
@@ -18,43 +19,50 @@
 #include "proto/base/log.h"
 #include "quorate/duration.h"
 
-#define BEAT_MS    10000
-#define GAP_S      30
-#define NOTES_MAX  500
-#define RECENTLY_S 10
+/* The longest time between beats. It trades idle writes against the time lost in a crash. */
+#define BEAT_MS 10000
+/* A longer forward jump is a gap. A smaller value would turn brief stalls into gaps. */
+#define GAP_S 30
+/* Writes per batch. The limit keeps each transaction short. */
+#define BATCH_WRITES_MAX 500
+/*
+ * Maintenance that is noticed within this time is dated from the start of its window. This allows
+ * for the delay until the monitor is evaluated.
+ */
+#define WINDOW_BACKDATE_S 10
 
 static int64_t wall_s(void)
 {
 	return clock_wall_ms() / 1000;
 }
 
-/* Also a refusal is an answer: alerts go on without the disk. */
-static void store_answered(void *arg, enum store_error error UNUSED)
+/* An error also counts as a response of the store, because alerting continues without the disk. */
+static void batch_done_cb(void *arg, enum store_error error UNUSED)
 {
 	struct verdicts *v = arg;
 
 	v->worked_at_ms = clock_now_ms();
 }
 
-static void submit(struct verdicts *v, enum store_mode mode)
+static void submit_ledger_batch(struct verdicts *v, enum store_mode mode)
 {
 	if (v->notes)
-		store_submit(v->c->store, v->notes, mode, store_answered, v);
+		store_submit(v->c->store, v->notes, mode, batch_done_cb, v);
 	v->notes = NULL;
 	v->n_notes = 0;
 }
 
 struct store_batch *ledger_batch(struct verdicts *v)
 {
-	if (v->n_notes >= NOTES_MAX)
-		submit(v, STORE_EVENTUALLY);
+	if (v->n_notes >= BATCH_WRITES_MAX)
+		submit_ledger_batch(v, STORE_EVENTUALLY);
 	if (!v->notes)
 		v->notes = store_batch_new(v->c->store);
 	v->n_notes++;
 	return v->notes;
 }
 
-static void note(struct verdicts *v, const struct id *monitor, enum ledger_state state,
+static void write_span(struct verdicts *v, const struct id *monitor, enum ledger_state state,
 	int64_t from_s, const char *alert_case)
 {
 	struct store_span span = {*monitor, from_s, (int)state, alert_case};
@@ -80,7 +88,7 @@ void verdicts_write_ledger(struct verdicts *v, store_done_fn done, void *arg)
 
 /* ---- states */
 
-static enum ledger_state state_of(const struct watched_monitor *wd)
+static enum ledger_state current_ledger_state(const struct watched_monitor *wd)
 {
 	static const enum ledger_state states[] = {
 		[STATE_PENDING] = LEDGER_NOT_WATCHED,
@@ -116,17 +124,20 @@ int64_t ledger_open_past_s(struct verdicts *v, int64_t at_ms)
 	return at_s;
 }
 
-/* When STATE began. CHANGED: `down` has just changed, which the checks date earlier. */
-static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state, bool changed)
+/*
+ * When STATE began. CHANGED means that an outage or a recovery was just confirmed, which is dated
+ * back to the checks that first showed it.
+ */
+static int64_t span_start_s(const struct watched_monitor *wd, enum ledger_state state, bool changed)
 {
 	int64_t now_s = wall_s(), from_s = now_s;
 	const struct maintenance *mt = NULL;
-	/* A maintenance follows an outage only from the recovery on. */
+	/* After an outage, maintenance is recorded only from the recovery on. */
 	bool window_begins = state == LEDGER_MAINTENANCE && !is_down(wd->written);
 
 	if (window_begins)
 		mt = registry_maintenance_of(wd->v->c->registry, &wd->entry->m);
-	if (mt && now_s - mt->window.from_wall_ms / 1000 < RECENTLY_S)
+	if (mt && now_s - mt->window.from_wall_ms / 1000 < WINDOW_BACKDATE_S)
 		from_s = mt->window.from_wall_ms / 1000;
 	else if (!window_begins && changed)
 		from_s = ledger_open_past_s(
@@ -136,7 +147,7 @@ static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state
 	return from_s < now_s ? from_s : now_s;
 }
 
-static const char *case_of(const struct watched_monitor *wd)
+static const char *down_alert_case(const struct watched_monitor *wd)
 {
 	return alerts_case(wd->v->c->alerts, ALERT_DOWN, &wd->id);
 }
@@ -146,17 +157,18 @@ void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t
 	for (const struct span *s = spans; s < spans + n; s++) {
 		if (s->to_s <= from_s)
 			continue;
-		/* The store would not begin a span with the state of the lasting one. */
-		note(wd->v, &wd->id, LEDGER_NOT_WATCHED, from_s, NULL);
-		note(wd->v, &wd->id, s->state, from_s, s->alert_case[0] ? s->alert_case : NULL);
+		/* End the open span first: the store ignores a new span with the same state. */
+		write_span(wd->v, &wd->id, LEDGER_NOT_WATCHED, from_s, NULL);
+		write_span(
+			wd->v, &wd->id, s->state, from_s, s->alert_case[0] ? s->alert_case : NULL);
 		from_s = s->to_s;
 	}
 }
 
 void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 {
-	enum ledger_state state = state_of(wd);
-	const char *alert_case = is_down(state) ? case_of(wd) : NULL;
+	enum ledger_state state = current_ledger_state(wd);
+	const char *alert_case = is_down(state) ? down_alert_case(wd) : NULL;
 	bool changed = wd->w->decided_at_ms == now_ms;
 
 	if (state != wd->written || (alert_case && !wd->written_case))
@@ -167,15 +179,21 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 		wd->written_case |= alert_case != NULL;
 		return;
 	}
-	/* An outage that is confirmed within the window but began before it covers its start. */
+	/*
+	 * Forbid backdating into maintenance only once the window is over. An outage that began
+	 * before the window and is confirmed within it may overwrite its start.
+	 */
 	if (wd->written == LEDGER_MAINTENANCE && !wd->maintained)
 		wd->written_from_s = wall_s();
-	note(wd->v, &wd->id, state, began_s(wd, state, changed), alert_case);
-	/* After a crash, the ledger must have the start and the end of each alert's outage, or the next outage would continue the
-	 * last one. In a mass outage, the rows wait for each other. */
+	write_span(wd->v, &wd->id, state, span_start_s(wd, state, changed), alert_case);
+	/*
+	 * Commit the start and end of an alert's outage at once. If a crash lost them, the next
+	 * outage would continue this one. While more evaluations are queued, as in a mass outage,
+	 * the rows stay batched.
+	 */
 	if ((alert_case || wd->written_case) && changed && !wd->v->ready) {
 		store_beat(ledger_batch(wd->v), wd->v->ledger_wall_s);
-		submit(wd->v, STORE_EVENTUALLY);
+		submit_ledger_batch(wd->v, STORE_EVENTUALLY);
 	}
 	wd->written = state;
 	wd->written_case = alert_case != NULL;
@@ -183,17 +201,17 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 
 void ledger_pause(struct verdicts *v, const struct id *monitor)
 {
-	note(v, monitor, LEDGER_PAUSED, wall_s(), NULL);
+	write_span(v, monitor, LEDGER_PAUSED, wall_s(), NULL);
 }
 
 void ledger_leave(struct verdicts *v, const struct id *monitor)
 {
-	note(v, monitor, LEDGER_NOT_WATCHED, wall_s(), NULL);
+	write_span(v, monitor, LEDGER_NOT_WATCHED, wall_s(), NULL);
 }
 
 /* ---- the whole ledger */
 
-static void note_paused(struct verdicts *v)
+static void write_paused_monitors(struct verdicts *v)
 {
 	const struct registered *entry = NULL;
 
@@ -202,23 +220,23 @@ static void note_paused(struct verdicts *v)
 			ledger_pause(v, &entry->m.id);
 }
 
-static void begin(struct verdicts *v)
+static void restart_ledger(struct verdicts *v)
 {
 	store_end_spans(ledger_batch(v));
-	submit(v, STORE_EVENTUALLY);
+	submit_ledger_batch(v, STORE_EVENTUALLY);
 	if (v->follow)
 		v->follow(v->follow_arg, NULL, v->ledger_wall_s, LEDGER_NOT_WATCHED);
 	v->ledger_wall_s = wall_s();
 	v->worked_at_ms = clock_now_ms();
-	note_paused(v);
+	write_paused_monitors(v);
 }
 
 void ledger_start(struct verdicts *v)
 {
-	begin(v);
+	restart_ledger(v);
 }
 
-static void begin_one(struct watched_monitor *wd)
+static void restart_monitor_ledger(struct watched_monitor *wd)
 {
 	wd->written = LEDGER_NOT_WATCHED;
 	wd->written_from_s = wd->v->ledger_wall_s;
@@ -235,16 +253,16 @@ void ledger_session(struct verdicts *v, int64_t now_ms)
 			"ledger.gap passed_s=%lld detail=\"the clock was changed, or this machine was stopped; this time counts as not monitored\"",
 			(long long)passed_s);
 		store_beat(ledger_batch(v), v->ledger_wall_s);
-		begin(v);
-		walk_start(v, WALK_LEDGER, begin_one, NULL);
+		restart_ledger(v);
+		walk_start(v, WALK_LEDGER, restart_monitor_ledger, NULL);
 	}
 	v->ledger_wall_s = now_s;
 	if (!v->notes && now_ms - v->beat_at_ms < BEAT_MS)
 		return;
-	/* A beat alone may be lost: the next one says the same. */
+	/* A batch with only a beat need not be retried, because the next beat replaces it. */
 	enum store_mode mode = v->notes ? STORE_EVENTUALLY : STORE_OR_FAIL;
 	store_beat(ledger_batch(v), now_s);
-	submit(v, mode);
+	submit_ledger_batch(v, mode);
 	v->beat_at_ms = now_ms;
 }
 
@@ -253,7 +271,7 @@ void ledger_stop(struct verdicts *v)
 	if (!v->started && !v->notes)
 		return;
 	store_beat(ledger_batch(v), wall_s());
-	submit(v, STORE_EVENTUALLY);
+	submit_ledger_batch(v, STORE_EVENTUALLY);
 }
 
 int64_t verdicts_worked_at_ms(const struct verdicts *v)

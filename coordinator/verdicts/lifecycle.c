@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Creates and frees the watches of monitors and the records of probes: at the start, and when the registry changes. */
+/*
+ * Creates and frees the watches of monitors and the records of probes, at startup and when the
+ * registry changes.
+ */
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/places.h"
@@ -83,9 +86,9 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why, bool ke
 static void monitor_changed(struct verdicts *v, const struct registered *entry)
 {
 	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
-	bool fresh = !wd;
+	bool is_new = !wd;
 
-	if (fresh)
+	if (is_new)
 		wd = watched_new(v, &entry->m);
 	parents_changed(wd);
 	mass_flips_count(wd);
@@ -98,7 +101,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 		watched_free(wd);
 		return;
 	}
-	if (fresh) { /* its pause is over, if there was one */
+	if (is_new) { /* the monitor was created or resumed */
 		ledger_leave(v, &entry->m.id);
 		outage_times_excuse(wd->w, clock_now_ms());
 		dismissal_resume(v, &wd->id);
@@ -110,8 +113,11 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	verdicts_evaluate(wd);
 }
 
-/* Why the alerts of MONITOR close, which is no longer registered. Alerts stay with their organization. */
-static const char *why_gone(const struct verdicts *v, const struct id *monitor)
+/*
+ * The reason for closing the alerts of MONITOR, which is no longer registered. If it has moved to
+ * another organization, its alerts do not move with it.
+ */
+static const char *removal_reason(const struct verdicts *v, const struct id *monitor)
 {
 	char id[ID_TEXT_SIZE];
 
@@ -141,8 +147,8 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	for (int i = 0; i < wd->w->n_voters; i++)
 		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
 	second_opinions_withdraw(wd);
-	/* The search for a move is too slow for each of many removed monitors. */
-	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "", false);
+	/* removal_reason() is too slow to call for every monitor in a bulk removal. */
+	withdraw_alerts(wd, has_alert(v, &wd->id) ? removal_reason(v, &wd->id) : "", false);
 	watched_free(wd);
 	proofs_remove(v, &entry->m.id);
 }
@@ -159,7 +165,7 @@ static void fill_vacancy(struct watched_monitor *wd)
 		reseat_one(wd);
 }
 
-static void reseat(void *arg)
+static void reseat_cb(void *arg)
 {
 	struct verdicts *v = arg;
 
@@ -191,8 +197,11 @@ struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
 	return s;
 }
 
-/* Such a probe has no votes, and matters only to monitors with a vacancy. This is so until a new probe joins. */
-static bool is_bystander(const struct probe_record *s)
+/*
+ * Whether the probe is unavailable and has had no seat, like a new probe before it joins. It has no
+ * votes, and matters only to monitors with a vacant seat.
+ */
+static bool is_unused_probe(const struct probe_record *s)
 {
 	return s && !s->available && !s->was_seated;
 }
@@ -208,7 +217,7 @@ static void probe_changed(struct verdicts *v, const struct probe *probe)
 		probe_health_init(&s->health, clock_now_ms());
 		HASH_ADD_BYHASHVALUE(hh, v->probes, key, sizeof(s->key), s->key, s);
 	}
-	if (is_bystander(s)) {
+	if (is_unused_probe(s)) {
 		fill_vacancies_soon(v);
 		return;
 	}
@@ -243,7 +252,7 @@ static void probe_removed(struct verdicts *v, const struct probe *probe)
 {
 	struct probe_record *s = verdicts_record(v, probe->key);
 
-	if (is_bystander(s)) {
+	if (is_unused_probe(s)) {
 		fill_vacancies_soon(v);
 	} else {
 		withdraw_votes(v, probe->key);
@@ -264,8 +273,8 @@ static bool has_probes(struct registry *r, const struct region *region)
 	return false;
 }
 
-/* A browser monitor that changes or goes may leave room for those that lack seats. */
-static void offer_browsers(struct verdicts *v, const struct registered *entry)
+/* Changing or removing a browser monitor may free capacity for those that lack seats. */
+static void reassign_browser_capacity(struct verdicts *v, const struct registered *entry)
 {
 	const struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
 
@@ -279,11 +288,11 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 
 	switch (change) {
 	case CHANGED_MONITOR:
-		offer_browsers(v, object);
+		reassign_browser_capacity(v, object);
 		monitor_changed(v, object);
 		break;
 	case REMOVED_MONITOR:
-		offer_browsers(v, object);
+		reassign_browser_capacity(v, object);
 		monitor_removed(v, object);
 		break;
 	case CHANGED_PROBE:
@@ -293,15 +302,16 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 		probe_removed(v, object);
 		break;
 	case CHANGED_MAINTENANCE:
-		/* Also when a monitor was removed, whose maintenance then covers nothing. */
+		/* This also follows the removal of a monitor that a maintenance covered. */
 		if (v->started)
 			maintenance_now_changed(v, object);
 		break;
 	case CHANGED_RECEIVERS:
-		v->parents_known = false; /* a parent may have become silent */
+		v->parents_known = false; /* a silent route may now match a parent */
 		break;
 	case CHANGED_ORGANIZATION:
-	case RENAMED_ORGANIZATION: /* both concern the history of one that is gone */
+	/* Renaming and purging affect only the history of a removed organization. */
+	case RENAMED_ORGANIZATION:
 	case PURGED_ORGANIZATION:
 	case CHANGED_OBJECTIVE:
 	case REMOVED_OBJECTIVE:
@@ -324,7 +334,7 @@ struct verdicts *verdicts_new(struct coordinator *c)
 	v->c = c;
 	timer_init(&v->session, c->loop, verdicts_session, v);
 	timer_init(&v->session_rest, c->loop, verdicts_session_rest, v);
-	timer_init(&v->reseat, c->loop, reseat, v);
+	timer_init(&v->reseat, c->loop, reseat_cb, v);
 	timer_init(&v->evaluate, c->loop, verdicts_evaluate_slice, v);
 	registry_listen(c->registry, on_registry, v);
 	return v;
@@ -346,7 +356,7 @@ static void restore_alert(void *arg, const struct alert *alert)
 		return;
 	/* The coordinator was stopped between the two commits that removed the monitor. */
 	if (!wd) {
-		alerts_withdraw(v->c->alerts, kind, &subject, why_gone(v, &subject));
+		alerts_withdraw(v->c->alerts, kind, &subject, removal_reason(v, &subject));
 		return;
 	}
 	if (alert_traits(kind)->compares)

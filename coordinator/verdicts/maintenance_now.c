@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* Knows which monitors are in maintenance now, and describes it for people. The registry knows the
- * times, and core/watch.c decides what a maintenance means for alerts. */
+/*
+ * Tracks which monitors are in maintenance now, and reports their state to the API. The registry
+ * has the schedules, and core/watch.c decides how maintenance affects alerts. A failure is
+ * *excused* if it counts as maintenance instead of downtime.
+ */
 #include "coordinator/core/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/internal.h"
@@ -15,9 +18,11 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-#define STRIDE    64  /* monitors in one step, as in walk.c */
-#define SPANS_MAX 500 /* of one window; it has more only after hundreds of restarts or pauses */
+#define UPDATES_PER_STEP 64 /* monitors in one step, as in walk.c */
+/* Ledger rows to read for one window, which has more only after hundreds of restarts or pauses. */
+#define SPANS_MAX 500
 
+/* Adds WD to the list of monitors in maintenance, or removes it. */
 static void list_maintained(struct watched_monitor *wd, bool listed)
 {
 	if (listed && !wd->maintained_prev) {
@@ -28,6 +33,7 @@ static void list_maintained(struct watched_monitor *wd, bool listed)
 	}
 }
 
+/* Adds WD to the queue of monitors whose maintenance must be looked up again, or removes it. */
 static void list_unplaced(struct watched_monitor *wd, bool listed)
 {
 	if (listed && !wd->unplaced_prev) {
@@ -46,26 +52,28 @@ void maintenance_now_leave(struct watched_monitor *wd)
 
 void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms)
 {
-	bool was_in = wd->w->block == BLOCK_MAINTENANCE;
+	bool was_in_maintenance = wd->w->block == BLOCK_MAINTENANCE;
 
 	if (wd->maintained)
 		watch_block(wd->w, BLOCK_MAINTENANCE, now_ms);
 	else
 		parents_hold(wd, now_ms);
-	if (was_in && !wd->maintained)
+	if (was_in_maintenance && !wd->maintained)
 		wd->looked_again = false;
 }
 
 /*
- * No alert opens during a maintenance, so an open one is older, also after a restart. Without an
- * alert, the arrival of the first failure counts and not the start of its check: a check that is
- * running when the work begins may fail because of that work.
+ * An outage that began before the maintenance is not excused. No alert opens during maintenance, so
+ * an open alert shows that the outage is older, even after a restart. Without an alert, the arrival
+ * of the first failure counts, not the start of its check: a check that is running when the work
+ * begins may fail because of that work.
  */
 bool maintenance_now_excuses(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
+	/* The onset precedes the last suspicion if earlier bursts were disputed. */
 	int64_t noticed_ms = w->onset_noticed_ms != 0 && w->onset_noticed_ms < w->suspected_at_ms
-				     ? w->onset_noticed_ms /* earlier bursts were disputed */
+				     ? w->onset_noticed_ms
 				     : w->suspected_at_ms;
 	/* An alert that waits for alert.recovered_after can outlast its outage. */
 	bool has_alert =
@@ -74,7 +82,7 @@ bool maintenance_now_excuses(const struct watched_monitor *wd)
 	return wd->maintained && !(w->down && (has_alert || noticed_ms < wd->excused_from_ms));
 }
 
-/* A start in the past does not turn a known outage into maintenance. */
+/* A window that starts in the past does not turn a known outage into maintenance. */
 static int64_t excused_from_ms(const struct watched_monitor *wd, const struct maintenance *mt)
 {
 	if (wd->w->down)
@@ -117,19 +125,19 @@ void maintenance_now_recall(struct watched_monitor *wd)
 		outage_times_excuse(wd->w, clock_from_wall_ms(ended_wall_ms));
 }
 
-static bool place_some(void *arg)
+static bool update_queued_monitors(void *arg)
 {
 	struct verdicts *v = arg;
 	struct watched_monitor *wd;
 
-	for (int i = 0; i < STRIDE && (wd = v->unplaced); i++) {
+	for (int i = 0; i < UPDATES_PER_STEP && (wd = v->unplaced); i++) {
 		list_unplaced(wd, false);
 		maintenance_now_place(wd, &wd->entry->m);
 	}
 	return v->unplaced != NULL;
 }
 
-static void unplace(void *v, const struct registered *entry)
+static void queue_for_update(void *v, const struct registered *entry)
 {
 	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
 
@@ -138,20 +146,20 @@ static void unplace(void *v, const struct registered *entry)
 }
 
 /*
- * A monitor can only leave maintenance if it is in one, and only enter if MT covers it. They are placed later, so that a window
- * that ends as another begins leaves no gap.
+ * Queues the monitors that may be affected: those in maintenance, and those that MT covers. They
+ * are updated later, so that a window that ends as another begins leaves no gap.
  */
 void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt)
 {
 	for (struct watched_monitor *wd = v->maintained; wd; wd = wd->maintained_next)
 		list_unplaced(wd, true);
 	if (mt->on)
-		coverage_each(v->c->registry, &mt->about, unplace, v);
+		coverage_each(v->c->registry, &mt->about, queue_for_update, v);
 	if (v->unplaced && !v->placing.waits)
-		task_start(&v->placing, v->c->loop, place_some, v);
+		task_start(&v->placing, v->c->loop, update_queued_monitors, v);
 }
 
-/* ---- an outage without an alert, after a restart or a pause within the window */
+/* ---- after a restart or a pause within a window: finding an older outage that has no alert */
 
 struct outage_lookup {
 	struct verdicts *v;
@@ -173,7 +181,7 @@ void maintenance_now_stop(struct verdicts *v)
 		lookup_free(lookup);
 }
 
-/* Whether the last of SPANS that says how the target was is an outage. */
+/* Whether the last of SPANS, ignoring paused and undetermined ones, is an outage. */
 static bool ends_in_outage(const json_t *spans)
 {
 	for (size_t i = json_array_size(spans); i-- > 0;) {
@@ -218,7 +226,7 @@ void maintenance_now_follow(struct watched_monitor *wd)
 	store_query_spans(wd->v->c->store, &filter, spans_cb, lookup);
 }
 
-/* ---- for people */
+/* ---- states for the API and status pages */
 
 static const struct maintenance *maintenance_of(const struct watched_monitor *wd)
 {
@@ -261,14 +269,20 @@ enum monitor_state verdicts_public_state(
 
 	if (!wd)
 		return state;
-	/* An outage lasts until enough probes have seen its end, also if its alert was closed by hand. */
-	bool is_unseen = (wd->w->state == STATE_PENDING || wd->w->state == STATE_UNDETERMINED) &&
-			 outage_of(wd->w, v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN;
-	bool is_down = state == STATE_MAINTENANCE ? !maintenance_now_excuses(wd) : is_unseen;
+	/*
+	 * An outage lasts until enough probes have seen its end, also if its alert was closed by
+	 * hand.
+	 */
+	bool is_down_without_votes =
+		(wd->w->state == STATE_PENDING || wd->w->state == STATE_UNDETERMINED) &&
+		outage_of(wd->w, v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN;
+	bool is_down =
+		state == STATE_MAINTENANCE ? !maintenance_now_excuses(wd) : is_down_without_votes;
 
 	if (is_down)
-		*since_wall_ms = is_unseen && wd->w->down ? clock_to_wall_ms(wd->w->down_since_ms)
-							  : wd->state_since_wall_ms;
+		*since_wall_ms = is_down_without_votes && wd->w->down
+					 ? clock_to_wall_ms(wd->w->down_since_ms)
+					 : wd->state_since_wall_ms;
 	/* As in the ledger, an outage that began within a window counts from its end. */
 	if (state != STATE_MAINTENANCE && wd->w->down && *since_wall_ms < wd->excused_until_wall_ms)
 		*since_wall_ms = wd->excused_until_wall_ms;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Mass flips, in one organization or over all of them: counts monitors that change their state, and
- * has each change checked once more before its alert opens or closes. The failures of one
- * organization are no reason to doubt those of another, so a mass flip over all organizations needs
- * changes in several.
+ * Handles mass flips (core/mass_flip.h), in which many monitors change state at once. Counts the
+ * changes per organization and overall. During a mass flip, each change is rechecked before its
+ * alert opens or closes. One organization's failures are no reason to doubt another's, so an
+ * overall mass flip needs changes in several.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -17,9 +17,14 @@
 #include <string.h>
 #include <utlist.h>
 
-#define DENIED_MAX 100 /* monitors without a budget, before the others are not tried either */
+/*
+ * A pass over the recheck queue stops after this many monitors without budget. This saves work, but
+ * can delay a monitor whose own budgets are not exhausted.
+ */
+#define DENIED_MAX 100
 
-#define ALL "" /* the key for all organizations together; no organization has this name */
+/* The key for all organizations together; no organization has this name. */
+#define ALL_ORGANIZATIONS ""
 
 static struct mass_flips *mass_flips_of(struct verdicts *v, const char *organization)
 {
@@ -55,7 +60,7 @@ static const char *organization_of(const struct watched_monitor *wd)
 }
 
 /* The number of organizations with recent changes. */
-static int contributors(struct verdicts *v, int64_t now_ms)
+static int count_changed_organizations(struct verdicts *v, int64_t now_ms)
 {
 	struct mass_flips *f, *next;
 	int n = 0;
@@ -65,8 +70,11 @@ static int contributors(struct verdicts *v, int64_t now_ms)
 	return n;
 }
 
-/* How many voters are sure to make a quorum. One that is silent, is excluded or shares its seat may add nothing to it.
- * After a maintenance, alerts other than an outage wait for all voters. */
+/*
+ * How many voters must check to be sure of a quorum. All must if one is silent, is excluded or
+ * shares its seat, since it may add nothing. After maintenance, alerts other than an outage also
+ * wait for all voters.
+ */
 static int voters_needed(const struct watch *w, int64_t now_ms)
 {
 	enum fate fates[VOTERS_MAX];
@@ -81,9 +89,12 @@ static int voters_needed(const struct watch *w, int64_t now_ms)
 	return w->down ? w->rule.quorum.down : w->rule.quorum.up;
 }
 
-/* The voters that have to check again: as many as can confirm the new state together. Those count, too, that their schedule has let
- * check since the doubt's pause, or the end of the maintenance. */
-static uint64_t lookers(const struct watch *w, int64_t now_ms)
+/*
+ * Returns a bit mask of just enough voters to confirm the new state. A voter counts without a
+ * recheck if its newest check began after DOUBT_PAUSE_MS had passed, or after the maintenance
+ * ended.
+ */
+static uint64_t recheck_voters(const struct watch *w, int64_t now_ms)
 {
 	int64_t since_ms =
 		w->doubt_since_ms != 0 ? w->doubt_since_ms + DOUBT_PAUSE_MS : w->released_at_ms;
@@ -101,12 +112,12 @@ static uint64_t lookers(const struct watch *w, int64_t now_ms)
 	return voters;
 }
 
-static bool look_again(struct watched_monitor *wd, int64_t now_ms)
+static bool order_recheck(struct watched_monitor *wd, int64_t now_ms)
 {
-	return bursts_check(wd, lookers(wd->w, now_ms), 1, 0);
+	return bursts_check(wd, recheck_voters(wd->w, now_ms), 1, 0);
 }
 
-static void doubt(struct watched_monitor *wd, const struct mass *mass, int64_t now_ms)
+static void require_recheck(struct watched_monitor *wd, const struct mass *mass, int64_t now_ms)
 {
 	watch_doubt(wd->w, now_ms);
 	if (id_is_zero(&wd->mass.id))
@@ -115,7 +126,7 @@ static void doubt(struct watched_monitor *wd, const struct mass *mass, int64_t n
 	verdicts_evaluate(wd);
 }
 
-static void begin(struct verdicts *v, struct mass_flips *f, int changed, int64_t now_ms)
+static void begin_mass_flip(struct verdicts *v, struct mass_flips *f, int changed, int64_t now_ms)
 {
 	struct watched_monitor *wd, *next;
 
@@ -133,9 +144,10 @@ static void begin(struct verdicts *v, struct mass_flips *f, int changed, int64_t
 	HASH_ITER (hh, v->watched, wd, next)
 		if (wd->w->turning &&
 			(!f->organization[0] || strcmp(organization_of(wd), f->organization) == 0))
-			doubt(wd, &f->mass, now_ms);
+			require_recheck(wd, &f->mass, now_ms);
 }
 
+/* Removes WD from the recheck queue. */
 static void stop_waiting(struct watched_monitor *wd)
 {
 	if (wd->waits_for_look)
@@ -158,7 +170,7 @@ void mass_flips_uncount(struct watched_monitor *wd)
 		return;
 	mass_flips_count_unjudged(wd, false);
 	wd->counted->enabled--;
-	mass_flips_of(wd->v, ALL)->enabled--;
+	mass_flips_of(wd->v, ALL_ORGANIZATIONS)->enabled--;
 	wd->counted = NULL;
 }
 
@@ -167,10 +179,10 @@ void mass_flips_count(struct watched_monitor *wd)
 	mass_flips_uncount(wd);
 	wd->counted = mass_flips_of(wd->v, organization_of(wd));
 	wd->counted->enabled++;
-	mass_flips_of(wd->v, ALL)->enabled++;
+	mass_flips_of(wd->v, ALL_ORGANIZATIONS)->enabled++;
 }
 
-static void note(struct verdicts *v, struct mass_flips *f, int64_t now_ms)
+static void count_state_change(struct verdicts *v, struct mass_flips *f, int64_t now_ms)
 {
 	int changed;
 
@@ -178,32 +190,35 @@ static void note(struct verdicts *v, struct mass_flips *f, int64_t now_ms)
 	changed = mass_flip_count(&f->flip, now_ms);
 	if (f->since_ms != 0 || !mass_flip_is_mass(changed, f->enabled))
 		return;
-	if (!f->organization[0] && contributors(v, now_ms) < 2)
+	if (!f->organization[0] && count_changed_organizations(v, now_ms) < 2)
 		return;
-	begin(v, f, changed, now_ms);
+	begin_mass_flip(v, f, changed, now_ms);
 }
 
-/* A monitor that the budgets do not allow to check again waits for its turn, unless scheduled checks answer before. */
-static void follow_doubt(struct watched_monitor *wd, int64_t now_ms)
+/*
+ * If the budgets do not allow the recheck, the monitor is queued until they do, or until scheduled
+ * checks make it unnecessary.
+ */
+static void order_or_queue_recheck(struct watched_monitor *wd, int64_t now_ms)
 {
 	if (wd->looked_again || wd->waits_for_look || !watch_wants_look(wd->w, now_ms))
 		return;
-	wd->looked_again = look_again(wd, now_ms);
+	wd->looked_again = order_recheck(wd, now_ms);
 	if (wd->looked_again)
 		return;
 	wd->waits_for_look = true;
 	DL_APPEND2(wd->v->looks, wd, look_prev, look_next);
 }
 
-/* Lets those check that have waited longest, until the budgets are used up. */
-static void serve_looks(struct verdicts *v, int64_t now_ms)
+/* Orders the queued rechecks, oldest first, until the budgets are exhausted. */
+static void run_recheck_queue(struct verdicts *v, int64_t now_ms)
 {
 	struct watched_monitor *wd, *next;
 	int denied = 0;
 
 	DL_FOREACH_SAFE2 (v->looks, wd, next, look_next) {
 		if (watch_wants_look(wd->w, now_ms)) {
-			wd->looked_again = look_again(wd, now_ms);
+			wd->looked_again = order_recheck(wd, now_ms);
 			denied += !wd->looked_again;
 			if (denied == DENIED_MAX)
 				return;
@@ -215,7 +230,7 @@ static void serve_looks(struct verdicts *v, int64_t now_ms)
 }
 
 /* Once the change was announced, or has reverted, the monitor leaves the mass flip. */
-static void follow_mass(struct watched_monitor *wd)
+static void leave_mass_flip_if_settled(struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
 
@@ -240,21 +255,21 @@ void mass_flips_follow(struct watched_monitor *wd, bool was_turning, int64_t now
 	struct verdicts *v = wd->v;
 	struct mass_flips *own, *all;
 
-	follow_doubt(wd, now_ms);
-	follow_mass(wd);
+	order_or_queue_recheck(wd, now_ms);
+	leave_mass_flip_if_settled(wd);
 	if (!wd->w->turning || was_turning || wd->w->held || wd->w->block == BLOCK_MAINTENANCE ||
 		now_ms - wd->turned_at_ms < MASS_FLIP_WINDOW_S * 1000)
 		return;
 	wd->turned_at_ms = now_ms;
 	own = mass_flips_of(v, organization_of(wd));
-	all = mass_flips_of(v, ALL);
-	note(v, own, now_ms);
-	note(v, all, now_ms);
+	all = mass_flips_of(v, ALL_ORGANIZATIONS);
+	count_state_change(v, own, now_ms);
+	count_state_change(v, all, now_ms);
 	if (own->since_ms != 0 || all->since_ms != 0)
-		doubt(wd, own->since_ms != 0 ? &own->mass : &all->mass, now_ms);
+		require_recheck(wd, own->since_ms != 0 ? &own->mass : &all->mass, now_ms);
 }
 
-static void end(struct mass_flips *f, int64_t now_ms)
+static void end_mass_flip(struct mass_flips *f, int64_t now_ms)
 {
 	log_info("verdicts.mass_flip_over of=%s lasted_ms=%lld",
 		f->organization[0] ? log_quote(f->organization) : "all",
@@ -264,14 +279,14 @@ static void end(struct mass_flips *f, int64_t now_ms)
 
 void mass_flips_session(struct verdicts *v, int64_t now_ms)
 {
-	struct mass_flips *f, *f_next, *all = mass_flips_of(v, ALL);
+	struct mass_flips *f, *f_next, *all = mass_flips_of(v, ALL_ORGANIZATIONS);
 
-	serve_looks(v, now_ms);
+	run_recheck_queue(v, now_ms);
 	v->counts.mass_flip = false;
 	HASH_ITER (hh, v->flips, f, f_next) {
 		if (f->since_ms != 0 &&
 			!mass_flip_is_mass(mass_flip_count(&f->flip, now_ms), f->enabled))
-			end(f, now_ms);
+			end_mass_flip(f, now_ms);
 		v->counts.mass_flip |= f->since_ms != 0;
 		if (f->enabled == 0 && f != all)
 			mass_flips_free(v, f);

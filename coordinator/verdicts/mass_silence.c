@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Mass silence on real time: collects which probes are silent, raises the one alert about it, and
- * marks the probes whose silence it explains. The alert has the kind of an alert about a probe, and
- * a subject that is no probe.
+ * Runs core/mass_silence.c, which detects that most probes have stopped reporting at once. Counts
+ * the silent probes, raises a single alert, and marks the probes that it covers. The alert has the
+ * kind `probe`, with a synthetic subject.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -23,31 +23,33 @@ static bool is_silent(const struct probe_record *s, int64_t now_ms)
 }
 
 /* Enrolled probes come and go in groups, so their silence says nothing about the network. */
-static bool is_missed(const struct probe_record *s, const struct probe *probe)
+static bool is_expected_to_report(const struct probe_record *s, const struct probe *probe)
 {
 	return probe && probe->joined_wall_ms != UNSET && probe->token_hash && !probe->drained &&
 	       !probe->enrolment_key && s->health.fault != FAULT_LOST;
 }
 
 /*
- * A network that fails closes no connections. A program that ends does: then the probes were stopped,
- * or do not accept their new configuration.
+ * A network failure closes no connections, but an exiting process does. If most were closed, the
+ * probes were stopped, or reject their new configuration.
  */
 static const char *likely_cause(const struct mass_silence_facts *f)
 {
 	return 2 * f->hung_up > f->silent ? SAY_PROBES_ENDED : SAY_OWN_NETWORK;
 }
 
-static void tell(struct verdicts *v, enum alert_step step, const struct mass_silence_facts *f)
+static void update_mass_silence_alert(
+	struct verdicts *v, enum alert_step step, const struct mass_silence_facts *f)
 {
 	char id[ID_TEXT_SIZE], text[256];
-	json_t *several = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&mass_silence_id, id),
-		"name", "several probes", "region", "*", "fault", "sight");
+	json_t *synthetic_probe =
+		json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&mass_silence_id, id), "name",
+			"several probes", "region", "*", "fault", "sight");
 	struct alert_facts facts = {
 		.kind = ALERT_PROBE,
 		.severity = v->silence.slot.severity,
 		.subject = mass_silence_id,
-		.probe = several,
+		.probe = synthetic_probe,
 		.reason_code = "probe.sight",
 		.reason_text = text,
 		.started_wall_ms = clock_wall_ms() - MASS_SILENCE_SILENT_MS,
@@ -63,7 +65,7 @@ static void tell(struct verdicts *v, enum alert_step step, const struct mass_sil
 		alerts_withdraw(v->c->alerts, ALERT_PROBE, &mass_silence_id, CLOSED_OUT_OF_SERVICE);
 	else
 		alerts_resolve(v->c->alerts, &facts);
-	json_decref(several);
+	json_decref(synthetic_probe);
 }
 
 /* Updates which probes are part of the mass silence. */
@@ -74,7 +76,7 @@ static void update_silent(struct verdicts *v, int64_t now_ms)
 	HASH_ITER (hh, v->probes, s, next) {
 		const struct probe *probe = registry_probe_by_key(v->c->registry, s->key);
 		bool in_mass_silence =
-			v->silence.lost && is_missed(s, probe) && is_silent(s, now_ms);
+			v->silence.lost && is_expected_to_report(s, probe) && is_silent(s, now_ms);
 		if (v->silence.lost && s->health.fault != FAULT_LOST)
 			probe_health_excuse(&s->health, now_ms);
 		if (in_mass_silence == s->in_mass_silence)
@@ -90,7 +92,7 @@ void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms)
 	struct probe_record *s, *next;
 
 	HASH_ITER (hh, v->probes, s, next) {
-		if (!is_missed(s, registry_probe_by_key(v->c->registry, s->key)))
+		if (!is_expected_to_report(s, registry_probe_by_key(v->c->registry, s->key)))
 			continue;
 		facts.probes++;
 		if (!is_silent(s, now_ms))
@@ -100,7 +102,7 @@ void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms)
 	}
 	enum alert_step step = mass_silence_tick(&v->silence, &facts, now_ms);
 	if (step != ALERT_STEP_NONE)
-		tell(v, step, &facts);
+		update_mass_silence_alert(v, step, &facts);
 	if (!held)
 		v->silence_probes = facts.probes;
 	update_silent(v, now_ms);

@@ -7,7 +7,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define DAYS_MAX 36600 /* a probe may send any number */
+#define DAYS_MAX 36600 /* a century; a larger value from a probe is ignored */
 
 struct measured measured_in(const struct monitor *m, const struct result *r)
 {
@@ -15,7 +15,10 @@ struct measured measured_in(const struct monitor *m, const struct result *r)
 	struct measured out = {responded ? result_response_us(r) : UNSET,
 		certificate_ends_wall_ms(&r->certificate)};
 
-	/* The value is the number of whole days that are left, so the middle of the last day is the best estimate. */
+	/*
+	 * The value is the number of whole days that are left, so the middle of the last day is the
+	 * best estimate.
+	 */
 	if (check_traits(m->type)->counts_days)
 		out.expires_wall_ms =
 			fabs(r->value) < DAYS_MAX
@@ -24,7 +27,7 @@ struct measured measured_in(const struct monitor *m, const struct result *r)
 	return out;
 }
 
-static int ascending(const void *a, const void *b)
+static int compare_times_us(const void *a, const void *b)
 {
 	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
 
@@ -52,7 +55,7 @@ struct measured measured_now(const struct verdicts *v, const struct id *monitor)
 				one->expires_wall_ms < out.expires_wall_ms))
 			out.expires_wall_ms = one->expires_wall_ms;
 	}
-	qsort(times_us, n, sizeof(*times_us), ascending);
+	qsort(times_us, n, sizeof(*times_us), compare_times_us);
 	if (n > 0)
 		out.response_us = times_us[n / 2];
 	return out;

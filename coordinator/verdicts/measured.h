@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
-/* What the newest results of a monitor have measured, for lists of many monitors. No result is parsed for this. */
+/*
+ * Response times and expiry dates from a monitor's newest results. They are cached on arrival, so
+ * that listing many monitors parses no result.
+ */
 #ifndef QUORATE_VERDICTS_MEASURED_H
 #define QUORATE_VERDICTS_MEASURED_H
 
 #include "coordinator/verdicts/verdicts.h"
 
-/* Each member is UNSET if no result has it. */
+/* Each field is UNSET if no result provides it. */
 struct measured {
 	int64_t response_us;     /* failed checks have none */
 	int64_t expires_wall_ms; /* of the certificate chain, or of the domain's registration */

@@ -7,10 +7,13 @@
 
 #include <sys/param.h>
 
-/* A loss can begin an interval before a check notices it. Longer intervals count as this one. */
+/*
+ * A loss can begin up to one check interval before it is detected. This caps that allowance, so
+ * that a long interval does not attribute much earlier failures to the loss.
+ */
 #define UNNOTICED_MAX_MS (5 * MINUTE_MS)
 
-static bool is_lasting(const struct offline_period *p)
+static bool is_ongoing(const struct offline_period *p)
 {
 	return p->from_at_ms != 0 && p->to_at_ms == 0;
 }
@@ -28,30 +31,33 @@ void offline_take(
 		return;
 	struct offline_period *p = &s->offline;
 	if (!discarded) {
-		if (vote->verdict != VERDICT_NONE && is_lasting(p) && at_ms > p->from_at_ms)
+		if (vote->verdict != VERDICT_NONE && is_ongoing(p) && at_ms > p->from_at_ms)
 			p->to_at_ms = vote->ended_at_ms;
 		return;
 	}
-	if (!is_lasting(p))
+	if (!is_ongoing(p))
 		*p = (struct offline_period){at_ms - UNNOTICED_MAX_MS, at_ms, 0};
 	if (before->present && !was_discarded && before->started_at_ms < p->from_at_ms)
 		p->worked_at_ms = MAX(p->worked_at_ms, before->started_at_ms);
 }
 
-/* The latest period among the probes that are heard; NULL: one of them has a network, or none is heard. */
+/*
+ * If all probes that still report are offline, returns the latest of their periods. Returns NULL if
+ * one is online, or none reports.
+ */
 static const struct offline_period *find_shared_period(struct verdicts *v, int64_t now_ms)
 {
 	const struct offline_period *latest = NULL;
 	bool is_online = false;
 
 	for (struct probe_record *s = v->probes; s; s = s->hh.next) {
-		/* The monitors whose results were discarded may be gone. */
-		if (is_lasting(&s->offline) && s->obstacle != REASON_INTERNAL_SELF_TEST &&
+		/* End a period that no vote ends, as when the affected monitors were removed. */
+		if (is_ongoing(&s->offline) && s->obstacle != REASON_INTERNAL_SELF_TEST &&
 			now_ms - s->offline.from_at_ms > MINUTE_MS)
 			s->offline.to_at_ms = now_ms;
 		if (now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS)
 			continue;
-		is_online |= !is_lasting(&s->offline);
+		is_online |= !is_ongoing(&s->offline);
 		if (!latest || s->offline.from_at_ms > latest->from_at_ms)
 			latest = &s->offline;
 	}
@@ -61,7 +67,7 @@ static const struct offline_period *find_shared_period(struct verdicts *v, int64
 void offline_session(struct verdicts *v, int64_t now_ms)
 {
 	const struct offline_period *shared = find_shared_period(v, now_ms);
-	bool was_offline = is_lasting(&v->offline);
+	bool was_offline = is_ongoing(&v->offline);
 
 	if (shared)
 		v->offline = *shared;
@@ -82,6 +88,6 @@ int64_t offline_until_wall_ms(const struct verdicts *v, int64_t from_wall_ms, in
 
 	if (p->from_at_ms == 0 || clock_from_wall_ms(to_wall_ms) < p->worked_at_ms)
 		return UNSET;
-	int64_t until_wall_ms = is_lasting(p) ? INT64_MAX : clock_to_wall_ms(p->to_at_ms);
+	int64_t until_wall_ms = is_ongoing(p) ? INT64_MAX : clock_to_wall_ms(p->to_at_ms);
 	return from_wall_ms <= until_wall_ms ? until_wall_ms : UNSET;
 }

@@ -15,9 +15,9 @@
 #include <string.h>
 #include <utlist.h>
 
-/* ---- who is whose parent */
+/* ---- finding ancestors */
 
-static bool has(const struct watched_monitor *wd, const struct watched_monitor *ancestor)
+static bool has_ancestor(const struct watched_monitor *wd, const struct watched_monitor *ancestor)
 {
 	for (int i = 0; i < wd->n_ancestors; i++)
 		if (wd->ancestor[i] == ancestor)
@@ -25,7 +25,8 @@ static bool has(const struct watched_monitor *wd, const struct watched_monitor *
 	return false;
 }
 
-static bool was_seen(const struct registered **seen, int n, const struct registered *entry)
+static bool is_visited_or_full(
+	const struct registered **seen, int n, const struct registered *entry)
 {
 	for (int i = 0; i < n; i++)
 		if (seen[i] == entry)
@@ -33,19 +34,21 @@ static bool was_seen(const struct registered **seen, int n, const struct registe
 	return n == ANCESTORS_MAX;
 }
 
-static bool is_relative(const struct watched_monitor *wd)
+static bool is_parent_or_child(const struct watched_monitor *wd)
 {
 	return wd->has_parents || wd->is_ancestor;
 }
 
 static void join_relatives(struct watched_monitor *wd)
 {
-	if (!is_relative(wd))
+	if (!is_parent_or_child(wd))
 		DL_APPEND2(wd->v->relatives, wd, prev_relative, next_relative);
 }
 
-/* Finds all ancestors of WD, also through parents that are paused. A paused parent itself holds no
- * alert back, and a silent one none that notifies. */
+/*
+ * Finds all ancestors of WD, including those beyond a paused parent. A paused parent itself
+ * suppresses no alert. A parent on a silent route suppresses no alert that would notify somebody.
+ */
 static void find_ancestors(struct watched_monitor *wd, const struct registered *entry)
 {
 	const struct registered *seen[ANCESTORS_MAX];
@@ -56,7 +59,7 @@ static void find_ancestors(struct watched_monitor *wd, const struct registered *
 		const struct monitor *m = done < 0 ? &entry->m : &seen[done]->m;
 		for (size_t i = 0; i < m->parents.n; i++) {
 			const struct registered *parent = registry_parent(r, m, m->parents.item[i]);
-			if (!parent || parent == entry || was_seen(seen, n, parent))
+			if (!parent || parent == entry || is_visited_or_full(seen, n, parent))
 				continue;
 			seen[n++] = parent;
 			struct watched_monitor *found = verdicts_find(wd->v, &parent->m.id);
@@ -71,7 +74,7 @@ static void find_ancestors(struct watched_monitor *wd, const struct registered *
 	}
 }
 
-/* Must precede each use of the ancestors, since a change may have freed one. */
+/* Recomputes all ancestors after a change. Call before each use, since one may have been freed. */
 static void find_families(struct verdicts *v)
 {
 	struct watched_monitor *wd, *next;
@@ -100,17 +103,17 @@ void parents_changed(struct watched_monitor *wd)
 
 void parents_leave(struct watched_monitor *wd)
 {
-	if (is_relative(wd))
+	if (is_parent_or_child(wd))
 		DL_DELETE2(wd->v->relatives, wd, prev_relative, next_relative);
 	wd->has_parents = wd->is_ancestor = false;
 	wd->n_ancestors = 0;
 	wd->v->parents_known = false;
 }
 
-/* ---- around an evaluation */
+/* ---- before and after an evaluation */
 
-static enum watch_block judge(
-	const struct watched_monitor *wd, const struct watched_monitor **which)
+static enum watch_block find_blocking_parent(
+	const struct watched_monitor *wd, const struct watched_monitor **blocker)
 {
 	const struct watch *parents[ANCESTORS_MAX];
 	int i = 0;
@@ -118,29 +121,29 @@ static enum watch_block judge(
 	for (int k = 0; k < wd->n_ancestors; k++)
 		parents[k] = wd->ancestor[k]->w;
 	enum watch_block block = parents_judge(wd->w, parents, wd->n_ancestors, &i);
-	*which = block == BLOCK_NONE ? NULL : wd->ancestor[i];
+	*blocker = block == BLOCK_NONE ? NULL : wd->ancestor[i];
 	return block;
 }
 
 void parents_hold(struct watched_monitor *wd, int64_t now_ms)
 {
-	const struct watched_monitor *which;
+	const struct watched_monitor *blocker;
 
 	find_families(wd->v);
-	watch_block(wd->w, judge(wd, &which), now_ms);
+	watch_block(wd->w, find_blocking_parent(wd, &blocker), now_ms);
 }
 
 const struct id *parents_down(struct watched_monitor *wd)
 {
-	const struct watched_monitor *which;
+	const struct watched_monitor *blocker;
 
 	if (!wd->has_parents)
 		return NULL;
 	find_families(wd->v);
-	return judge(wd, &which) == BLOCK_PARENT ? &which->id : NULL;
+	return find_blocking_parent(wd, &blocker) == BLOCK_PARENT ? &blocker->id : NULL;
 }
 
-static void ask_parents(struct watched_monitor *wd)
+static void request_parent_checks(struct watched_monitor *wd)
 {
 	struct watch *parents[ANCESTORS_MAX];
 	bool asked[ANCESTORS_MAX];
@@ -151,60 +154,62 @@ static void ask_parents(struct watched_monitor *wd)
 	for (int i = 0; i < wd->n_ancestors; i++)
 		if (asked[i])
 			verdicts_evaluate(wd->ancestor[i]);
-	/* A child that turned out to work asks no parent, so no parent's answer would release it. */
+	/*
+	 * A child that turns out to be up requests no parent check, so no result would unblock it.
+	 */
 	if (wd->w->block == BLOCK_ASKED && watch_suspects_since(wd->w) == INT64_MAX)
 		verdicts_evaluate(wd);
 }
 
-static void tell_children(struct watched_monitor *wd)
+static void evaluate_children(struct watched_monitor *wd)
 {
 	struct watched_monitor *child;
 
 	DL_FOREACH2 (wd->v->relatives, child, next_relative)
-		if (has(child, wd))
+		if (has_ancestor(child, wd))
 			verdicts_evaluate(child);
 }
 
-/* Adds the monitor to the alert of the parent that holds it back. */
-static void list_held(struct watched_monitor *wd)
+/* Adds the monitor's name to the alert of the parent that suppresses its own alert. */
+static void list_in_parent_alert(struct watched_monitor *wd)
 {
 	bool held = wd->w->block == BLOCK_PARENT && wd->w->down && !wd->w->slot[ALERT_DOWN].open;
 	const struct registered *entry = registry_monitor(wd->v->c->registry, &wd->id);
-	const struct watched_monitor *which;
+	const struct watched_monitor *blocker;
 
 	if (!held)
 		wd->listed = false;
-	if (!held || wd->listed || !entry || judge(wd, &which) != BLOCK_PARENT)
+	if (!held || wd->listed || !entry || find_blocking_parent(wd, &blocker) != BLOCK_PARENT)
 		return;
-	wd->listed = alerts_hold_back(wd->v->c->alerts, ALERT_DOWN, &which->id, entry->m.name);
+	wd->listed = alerts_hold_back(wd->v->c->alerts, ALERT_DOWN, &blocker->id, entry->m.name);
 }
 
 void parents_follow(struct watched_monitor *wd, bool held_children, bool was_looking)
 {
 	find_families(wd->v);
 	if (wd->n_ancestors > 0) {
-		ask_parents(wd);
-		list_held(wd);
+		request_parent_checks(wd);
+		list_in_parent_alert(wd);
 	}
 	if (wd->is_ancestor && (held_children != watch_holds_children(wd->w) ||
 				       was_looking != watch_is_looking(wd->w)))
-		tell_children(wd);
+		evaluate_children(wd);
 }
 
-/* ---- for people */
+/* ---- for `quorate explain` */
 
-static json_t *held_by(
-	const struct watched_monitor *wd, const struct watched_monitor *which, bool down)
+static json_t *describe_blocking_parent(
+	const struct watched_monitor *wd, const struct watched_monitor *blocker, bool down)
 {
-	const struct registered *entry = registry_monitor(wd->v->c->registry, &which->id);
+	const struct registered *entry = registry_monitor(wd->v->c->registry, &blocker->id);
 	const char *name = entry ? entry->m.name : "?";
-	const char *case_id = alerts_case(wd->v->c->alerts, ALERT_DOWN, &which->id);
+	const char *case_id = alerts_case(wd->v->c->alerts, ALERT_DOWN, &blocker->id);
 	char since[TIME_TEXT_SIZE] = "";
 
 	if (!down)
 		return json_pack("{s:s, s:o}", "by", name, "words",
 			json_sprintf("parent %s is checked first", name));
-	time_format(which->state_since_wall_ms, since);
+	time_format(blocker->state_since_wall_ms, since);
 	return json_pack("{s:s, s:s, s:s?, s:o}", "by", name, "since", since, "case", case_id,
 		"words",
 		json_sprintf(
@@ -215,13 +220,13 @@ static json_t *held_by(
 
 json_t *parents_explain(struct watched_monitor *wd)
 {
-	const struct watched_monitor *which;
+	const struct watched_monitor *blocker;
 	enum watch_block block;
 
 	find_families(wd->v);
-	block = judge(wd, &which);
-	if (which)
-		return held_by(wd, which, block == BLOCK_PARENT);
+	block = find_blocking_parent(wd, &blocker);
+	if (blocker)
+		return describe_blocking_parent(wd, blocker, block == BLOCK_PARENT);
 	if (watch_is_released(wd->w) && wd->w->down && !wd->maintained &&
 		!wd->w->check_after_maintenance)
 		return json_pack("{s:s}", "words",

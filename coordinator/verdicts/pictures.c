@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Fetches the screenshot for an alert about a browser monitor, after the alert has opened. The probes that say down are asked one
- * after the other, until one has a screenshot. No decision and no notification waits for it.
+ * Fetches the screenshot for an alert about a browser monitor, after the alert has opened. The
+ * probes that say down are asked one after the other, until one has a screenshot. No decision and
+ * no notification waits for it.
  */
 #include "coordinator/verdicts/pictures.h"
 
@@ -16,21 +17,26 @@
 #include <string.h>
 #include <utlist.h>
 
-#define WAIT_MS     10000 /* for one probe */
-#define RETRY_MS    1000
-#define PATIENCE_MS 300000 /* for probes that are not connected, as after a start */
-#define PROBES_MAX  3
+/* The wait before the next probe is asked. It can be short, since a late response still counts. */
+#define WAIT_MS 10000
+/* The polling interval while none of the remaining probes is connected. */
+#define RETRY_MS 1000
+/* The lifetime of a request. It allows for probes that have to reconnect, as after a restart. */
+#define REQUEST_LIFETIME_MS 300000
+/* Probes to try. More would raise the chance of a screenshot, but also the traffic. */
+#define PROBES_MAX 3
 
 struct picture_request {
 	struct verdicts *v;
 	struct picture_order order;
-	uint32_t probe[PROBES_MAX]; /* keys */
+	uint32_t probe[PROBES_MAX]; /* keys of the probes, in the order of asking */
 	int n, asked;
 	int64_t until_ms;
 	struct timer next_probe;
 	struct picture_request *prev, *next;
 };
 
+/* Unlinks and frees the request Q. */
 static void forget(struct picture_request *q)
 {
 	DL_DELETE(q->v->picture_requests, q);
@@ -38,7 +44,7 @@ static void forget(struct picture_request *q)
 	free(q);
 }
 
-static void ask_next(void *arg)
+static void ask_next_probe(void *arg)
 {
 	struct picture_request *q = arg;
 	const struct verdicts_hooks *probes = &q->v->hooks;
@@ -59,7 +65,7 @@ static void ask_next(void *arg)
 	probes->picture(probes->arg, key, &q->order);
 }
 
-/* A slow probe's screenshot is still welcome after the next probe was asked. */
+/* A slow probe's screenshot is still accepted after the next probe was asked. */
 void verdicts_picture(struct verdicts *v, const struct probe *probe, const struct picture *picture)
 {
 	struct picture_request *q;
@@ -75,17 +81,23 @@ void verdicts_picture(struct verdicts *v, const struct probe *probe, const struc
 	if (alerts_add_picture(v->c->alerts, &q->order.monitor, probe, picture))
 		forget(q);
 	else if (i == q->asked - 1)
-		ask_next(q);
+		ask_next_probe(q);
 }
 
-/* Such a seat has seen a fault of its own path, and its screenshot shows nothing about the outage. */
+/*
+ * A seat that a second opinion has overruled saw a fault of its own network path, so its screenshot
+ * does not show the outage.
+ */
 static bool is_overruled(const json_t *vote)
 {
 	return strcmp(member_text_or_empty(json_object_get(vote, "second_opinion"), "state"),
 		       opinion_state_names[OPINION_OVERRULES]) == 0;
 }
 
-/* Adds the voters whose vote for down counts, with the reason of the alert or, unless SAME_REASON, with another. */
+/*
+ * Adds the voters with a valid down vote. SAME_REASON selects those with the alert's reason, or
+ * else those with another reason.
+ */
 static void add_probes(struct picture_request *q, const struct alert_facts *facts, bool same_reason)
 {
 	const json_t *vote;
@@ -113,17 +125,17 @@ static struct picture_request *request_new(
 
 	*q = (struct picture_request){.v = wd->v,
 		.order = {.id = id_new(), .monitor = wd->id},
-		.until_ms = clock_now_ms() + PATIENCE_MS};
+		.until_ms = clock_now_ms() + REQUEST_LIFETIME_MS};
 	add_probes(q, facts, true);
 	add_probes(q, facts, false);
-	timer_init(&q->next_probe, wd->v->c->loop, ask_next, q);
+	timer_init(&q->next_probe, wd->v->c->loop, ask_next_probe, q);
 	DL_APPEND(wd->v->picture_requests, q);
 	return q;
 }
 
 void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts)
 {
-	ask_next(request_new(wd, facts));
+	ask_next_probe(request_new(wd, facts));
 }
 
 void pictures_restore(struct watched_monitor *wd, const struct alert *alert, json_t *votes)

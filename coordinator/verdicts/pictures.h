@@ -5,7 +5,10 @@
 
 #include "coordinator/verdicts/internal.h"
 
-/* After a start: asks for the screenshot that the open ALERT, about WD and with VOTES, should have but lacks. */
+/*
+ * At startup, requests the screenshot for the open ALERT of WD if it is still missing. VOTES are
+ * the alert's votes.
+ */
 void pictures_restore(struct watched_monitor *wd, const struct alert *alert, json_t *votes);
 
 #endif

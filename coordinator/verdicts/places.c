@@ -7,7 +7,10 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 
-/* The place of PROBE, which may be NULL; NULL: it is unknown. */
+/*
+ * The provider, host or address of PROBE, according to KIND. NULL if PROBE is NULL or the value is
+ * unknown.
+ */
 static const char *place_of(
 	const struct verdicts *v, const struct probe *probe, enum place_kind kind)
 {
@@ -23,7 +26,7 @@ static const struct probe *probe_of(const struct watched_monitor *wd, int voter)
 	return registry_probe_by_key(wd->v->c->registry, wd->w->voter[voter].key);
 }
 
-/* Fills OUT for all voters of WD. A place has the number of its first voter, counted from 1. */
+/* Fills OUT for all voters of WD. A place is identified by the 1-based index of its first voter. */
 static void number_places(const struct watched_monitor *wd, struct placed_voter *out)
 {
 	const char *names[VOTERS_MAX][PLACE_KIND_COUNT];
@@ -43,19 +46,20 @@ static void number_places(const struct watched_monitor *wd, struct placed_voter 
 	}
 }
 
-/* Takes the seats that are set aside (core/proof.h) out of all places, and numbers the others from 0. */
+/* Removes the unproven seats (core/proof.h) from all places, and renumbers the others from 0. */
 static void leave_out_unproven(const struct watch *w, struct placed_voter *voters)
 {
-	unsigned aside = proof_aside(w);
+	unsigned unproven = proof_aside(w);
 
-	for (int i = 0; aside != 0 && i < w->n_voters; i++)
-		if (aside >> voters[i].seat & 1)
+	for (int i = 0; unproven != 0 && i < w->n_voters; i++)
+		if (unproven >> voters[i].seat & 1)
 			voters[i] = (struct placed_voter){.seat = SEATS_MAX - 1};
 		else
-			voters[i].seat -= __builtin_popcount(aside & ((1U << voters[i].seat) - 1));
+			voters[i].seat -=
+				__builtin_popcount(unproven & ((1U << voters[i].seat) - 1));
 }
 
-static void set_holder(struct watched_monitor *wd, enum place_kind kind, int holder)
+static void set_quorum_holder(struct watched_monitor *wd, enum place_kind kind, int holder)
 {
 	wd->v->n_quorum_holders += (holder != 0) - (wd->quorum_holder[kind] != 0);
 	wd->quorum_holder[kind] = (uint8_t)holder;
@@ -64,14 +68,14 @@ static void set_holder(struct watched_monitor *wd, enum place_kind kind, int hol
 void places_leave(struct watched_monitor *wd)
 {
 	for (enum place_kind kind = 0; kind < PLACE_KIND_COUNT; kind++)
-		set_holder(wd, kind, 0);
+		set_quorum_holder(wd, kind, 0);
 }
 
 void places_update(struct watched_monitor *wd)
 {
 	struct placed_voter voters[VOTERS_MAX] = {0};
 	struct concentration found;
-	int most[PLACE_KIND_COUNT] = {0};
+	int max_seats[PLACE_KIND_COUNT] = {0};
 
 	number_places(wd, voters);
 	for (int i = 0; i < wd->w->n_voters; i++)
@@ -81,16 +85,16 @@ void places_update(struct watched_monitor *wd)
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
 	places_leave(wd);
 	for (const struct seat_holder *p = found.shared; p < found.shared + found.n_shared; p++) {
-		if (p->seats < wd->w->rule.quorum.down || p->seats <= most[p->kind])
+		if (p->seats < wd->w->rule.quorum.down || p->seats <= max_seats[p->kind])
 			continue;
-		most[p->kind] = p->seats;
-		set_holder(wd, p->kind, p->voter + 1);
+		max_seats[p->kind] = p->seats;
+		set_quorum_holder(wd, p->kind, p->voter + 1);
 	}
 }
 
-/* ---- for people */
+/* ---- for `quorate explain` and the status */
 
-/* The identifier of a host means nothing to people, who know it by its probes. */
+/* A host's identifier is an opaque fingerprint, so the host is described only by its probes. */
 static json_t *place_new(enum place_kind kind, const char *name)
 {
 	return json_pack("{s:s, s:s*, s:[], s:[]}", "kind", place_kind_names[kind], "name",

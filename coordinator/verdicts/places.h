@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* Where the voters of a monitor run: tells its watch, and tells people if several seats share a provider, a host or an address. */
+/*
+ * Tracks the *places* of a monitor's voters: their provider, host and source address. Passes them
+ * to the watch, and reports places that several seats share. A place *holds the quorum* if its
+ * seats alone can declare the monitor down.
+ */
 #ifndef QUORATE_VERDICTS_PLACES_H
 #define QUORATE_VERDICTS_PLACES_H
 
@@ -7,7 +11,7 @@
 
 struct watched_monitor;
 
-/* Follows each seating of WD, also one that changes no voter, since a probe may have moved. */
+/* Call after each seat assignment of WD, even if no voter changed, since a probe may have moved. */
 void places_update(struct watched_monitor *wd);
 /* To be called before WD is removed. */
 void places_leave(struct watched_monitor *wd);
@@ -16,9 +20,12 @@ void places_explain(const struct watched_monitor *wd, json_t *explanation);
 
 /* Counts MONITOR in the object COUNTS, for each place that holds its quorum. */
 void places_count(struct verdicts *v, const struct id *monitor, json_t *counts);
-/* Lists the places in COUNTS for the organizations in SCOPE; NULL: for an operator. A new reference. */
+/*
+ * Lists the places in COUNTS as the organizations in SCOPE may see them, as a new reference. A NULL
+ * SCOPE is an operator.
+ */
 json_t *places_list(struct verdicts *v, json_t *counts, const char *scope);
-/* Both, over all monitors and for an operator. */
+/* places_count() for all monitors, followed by places_list() for an operator. */
 json_t *places_list_all(struct verdicts *v);
 
 #endif

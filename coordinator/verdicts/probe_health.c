@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Judges each probe once a second: collects on which monitors it contradicts the quorum, and which
- * ones are undetermined because of it, and opens or closes its alert. core/probe_health.c makes the
- * decision. A probe with an open alert is a suspect in all watches in which it votes.
+ * Evaluates each probe once a second, in a pass that is called a *session*. Counts the monitors on
+ * which the probe contradicts the quorum (dissents), and those that are undetermined because of it,
+ * and opens or closes its alert. core/probe_health.c decides. A probe with an open alert is marked
+ * as a suspect in all watches in which it votes.
  */
 #include "coordinator/core/tolerance.h"
 #include "coordinator/core/unjudged.h"
@@ -19,9 +20,15 @@
 #include <stdio.h>
 #include <string.h>
 
-#define GONE_MS        300000 /* after this time without a message, other probes get its seats */
-#define START_PAUSE_MS 30000
-#define LISTED_MAX     100 /* so many monitors are named in the alert of a probe */
+/*
+ * After this time without a message, a probe's seats go to other probes. A shorter time would move
+ * seats at each reboot; a longer one leaves monitors short of votes.
+ */
+#define UNAVAILABLE_AFTER_MS 300000
+/* The grace period for probes after startup or a stall. It equals HOLD_MAX_MS in verdicts.c. */
+#define PROBE_HOLD_MS 30000
+/* Monitors named in the alert of a probe. The limit keeps notifications small. */
+#define LISTED_MAX 100
 
 static void clear_facts(struct verdicts *v, bool held)
 {
@@ -39,7 +46,7 @@ static void clear_facts(struct verdicts *v, bool held)
 	v->n_unseen = 0;
 }
 
-static void list(json_t **names, int *n, const struct monitor *m)
+static void add_monitor_name(json_t **names, int *n, const struct monitor *m)
 {
 	if (!*names)
 		*names = json_array();
@@ -70,7 +77,7 @@ static void gather_opinions(const struct watched_monitor *wd)
 	}
 }
 
-static void gather(struct watched_monitor *wd)
+static void gather_monitor_facts(struct watched_monitor *wd)
 {
 	const struct registered *entry = wd->entry;
 	enum stance stance[VOTERS_MAX];
@@ -85,7 +92,8 @@ static void gather(struct watched_monitor *wd)
 		unjudged_lacks_quorum(wd->w, wd->margin, wd->seated_at_ms, wd->v->session_at_ms);
 	counts_update(wd);
 	mass_flips_count_unjudged(wd, wd->w->undetermined_since_ms != 0);
-	bool is_reported = wd->w->slot[ALERT_UNDETERMINED].open, unseen = false;
+	bool has_undetermined_alert = wd->w->slot[ALERT_UNDETERMINED].open,
+	     is_due_to_silence = false;
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		struct probe_record *s = verdicts_record(wd->v, wd->w->voter[i].key);
 		if (!s)
@@ -96,15 +104,15 @@ static void gather(struct watched_monitor *wd)
 		s->gathered.dissents += stance[i] == STANCE_DISSENTS;
 		if (wd->w->rule.interval_ms > s->gathered.dissent_after_ms)
 			s->gathered.dissent_after_ms = wd->w->rule.interval_ms;
-		if (is_reported && wd->w->voter[i].suspect && !s->in_mass_silence &&
+		if (has_undetermined_alert && wd->w->voter[i].suspect && !s->in_mass_silence &&
 			i < wd->n_seated)
-			list(&s->undetermined, &s->gathered.undetermined, &entry->m);
-		unseen |= is_reported && s->in_mass_silence;
+			add_monitor_name(&s->undetermined, &s->gathered.undetermined, &entry->m);
+		is_due_to_silence |= has_undetermined_alert && s->in_mass_silence;
 	}
 	gather_opinions(wd);
 	quarantine_note(wd, stance);
-	if (unseen)
-		list(&wd->v->unseen, &wd->v->n_unseen, &entry->m);
+	if (is_due_to_silence)
+		add_monitor_name(&wd->v->unseen, &wd->v->n_unseen, &entry->m);
 }
 
 enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
@@ -130,7 +138,7 @@ enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key)
 
 bool probe_health_tell(struct watched_monitor *wd)
 {
-	bool any = false;
+	bool has_marked_voter = false;
 
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		uint32_t key = wd->w->voter[i].key;
@@ -138,21 +146,21 @@ bool probe_health_tell(struct watched_monitor *wd)
 		if (!s || s->mark == UNMARKED)
 			continue;
 		watch_suspect(wd->w, key, probe_health_suspects(wd->v, key));
-		any = true;
+		has_marked_voter = true;
 	}
-	if (any)
+	if (has_marked_voter)
 		quarantine_apply(wd);
-	return any;
+	return has_marked_voter;
 }
 
-static void mark(struct watched_monitor *wd)
+static void apply_probe_marks(struct watched_monitor *wd)
 {
 	if (probe_health_tell(wd))
 		verdicts_evaluate(wd);
 }
 
-/* Probes that were marked during the walk are told in the next one. */
-static void marked(struct verdicts *v)
+/* A probe that was marked during this walk stays marked for the next one. */
+static void finish_marks_walk(struct verdicts *v)
 {
 	struct probe_record *s, *next;
 
@@ -163,54 +171,57 @@ static void marked(struct verdicts *v)
 void probe_health_mark(struct verdicts *v, uint32_t key)
 {
 	verdicts_record(v, key)->mark = v->walk[WALK_MARKS].walks ? MARKED_AGAIN : MARKED;
-	walk_start(v, WALK_MARKS, mark, marked);
+	walk_start(v, WALK_MARKS, apply_probe_marks, finish_marks_walk);
 }
 
-static void describe(const struct verdicts *v, const struct probe_record *s,
-	const struct probe *probe, enum probe_fault fault, int64_t now_ms, char *text, size_t room)
+static void describe_probe_fault(const struct verdicts *v, const struct probe_record *s,
+	const struct probe *probe, enum probe_fault fault, int64_t now_ms, char *text,
+	size_t text_size)
 {
 	int64_t silent_s = (now_ms - s->health.heard_at_ms) / 1000;
 	char where[QUARANTINE_WORDS_SIZE];
 
 	quarantine_words(v, s, where, sizeof(where));
 	if (fault == FAULT_LOST)
-		snprintf(text, room, SAY_PROBE_LOST, probe->name, probe->region,
+		snprintf(text, text_size, SAY_PROBE_LOST, probe->name, probe->region,
 			(long long)silent_s);
 	else if (fault == FAULT_TWINS)
-		snprintf(text, room,
+		snprintf(text, text_size,
 			SAY_TWINS "both are rejected. 'quorate probe token %s' issues a new token",
 			probe->name, probe->region, probe->name);
 	else if (fault == FAULT_EXCLUDED)
-		snprintf(text, room, SAY_PROBE_EXCLUDED, probe->name, probe->region,
+		snprintf(text, text_size, SAY_PROBE_EXCLUDED, probe->name, probe->region,
 			s->last_obstacle == REASON_OK ? SAY_WAS_EXCLUDED
 						      : reason_text_en(s->last_obstacle),
 			"'quorate-probe doctor' on it");
 	else if (fault == FAULT_FLOOD)
-		snprintf(text, room,
+		snprintf(text, text_size,
 			"probe %s (%s) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them",
 			probe->name, probe->region);
 	else if (s->facts.dissents == 0) /* the alert outlasts its cause */
-		snprintf(text, room, SAY_DISSENTED "%s", probe->name, probe->region, where);
+		snprintf(text, text_size, SAY_DISSENTED "%s", probe->name, probe->region, where);
 	else
-		snprintf(text, room, SAY_DISSENTS "%s", probe->name, probe->region,
+		snprintf(text, text_size, SAY_DISSENTS "%s", probe->name, probe->region,
 			s->facts.dissents, s->facts.monitors, where);
 }
 
-static int64_t started_at_ms(const struct probe_health *h, enum probe_fault fault, int64_t now_ms)
+static int64_t fault_started_at_ms(
+	const struct probe_health *h, enum probe_fault fault, int64_t now_ms)
 {
 	if (fault == FAULT_LOST)
 		return h->heard_at_ms;
 	return fault == FAULT_EXCLUDED && h->excluded_since_ms != 0 ? h->excluded_since_ms : now_ms;
 }
 
-/* A dissent has to be over for some time before its alert closes. */
-static int64_t ended_at_ms(const struct probe_health *h, enum probe_fault fault, int64_t now_ms)
+/* A dissent ends when the probe agrees again, which is some time before its alert closes. */
+static int64_t fault_ended_at_ms(
+	const struct probe_health *h, enum probe_fault fault, int64_t now_ms)
 {
 	return fault == FAULT_DISSENT && h->agree_since_ms != 0 ? h->agree_since_ms : now_ms;
 }
 
-static void carry_out(struct verdicts *v, struct probe_record *s, const struct probe *probe,
-	const struct probe_health_action *action, int64_t now_ms)
+static void update_probe_alert(struct verdicts *v, struct probe_record *s,
+	const struct probe *probe, const struct probe_health_action *action, int64_t now_ms)
 {
 	char id[ID_TEXT_SIZE], text[512], code[32];
 	json_t *of_probe = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&probe->id, id),
@@ -225,13 +236,14 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 		.reason_code = code,
 		.reason_text = text,
 		.started_wall_ms =
-			clock_to_wall_ms(started_at_ms(&s->health, action->fault, now_ms)),
-		.ended_wall_ms = clock_to_wall_ms(ended_at_ms(&s->health, action->fault, now_ms)),
+			clock_to_wall_ms(fault_started_at_ms(&s->health, action->fault, now_ms)),
+		.ended_wall_ms =
+			clock_to_wall_ms(fault_ended_at_ms(&s->health, action->fault, now_ms)),
 		.monitors = s->undetermined,
 	};
 
 	snprintf(code, sizeof(code), "probe.%s", probe_fault_names[action->fault]);
-	describe(v, s, probe, action->fault, now_ms, text, sizeof(text));
+	describe_probe_fault(v, s, probe, action->fault, now_ms, text, sizeof(text));
 	switch (action->step) {
 	case ALERT_STEP_OPEN:
 		(void)alerts_raise(v->c->alerts, &facts);
@@ -252,14 +264,21 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 	json_decref(of_probe);
 }
 
-/* An enrolled probe may vanish without a word. That is no fault, and its seats go to others long before it would count as lost. */
-static bool has_left(const struct probe_record *s, const struct probe *probe, int64_t now_ms)
+/*
+ * An enrolled probe may disappear without notice. That is not a fault, and its seats are reassigned
+ * long before it would count as lost.
+ */
+static bool has_enrolled_probe_left(
+	const struct probe_record *s, const struct probe *probe, int64_t now_ms)
 {
 	return probe->enrolment_key && now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS;
 }
 
-/* Silence counts from the start of the coordinator, and not during a mass silence or a delay of its loop. */
-static void expire(
+/*
+ * The silence that expires a probe is measured from no earlier than startup, the last mass silence,
+ * or the last stall of the event loop.
+ */
+static void expire_enrolled_probe(
 	struct verdicts *v, const struct probe_record *s, const struct probe *probe, int64_t now_ms)
 {
 	int64_t since_ms = s->health.heard_at_ms;
@@ -271,11 +290,14 @@ static void expire(
 	enrolment_expire(v->c->registry, probe, now_ms - since_ms);
 }
 
-/* Notes when S has been silent for so long that other probes are preferred for its seats. Returns
- * whether that has changed. */
+/*
+ * Marks S as unavailable after a long silence, so that other probes are preferred for its seats.
+ * Returns whether this call did so.
+ */
 static bool update_availability(struct probe_record *s, const struct probe *probe, int64_t now_ms)
 {
-	bool gone = now_ms - s->health.heard_at_ms > GONE_MS || has_left(s, probe, now_ms);
+	bool gone = now_ms - s->health.heard_at_ms > UNAVAILABLE_AFTER_MS ||
+		    has_enrolled_probe_left(s, probe, now_ms);
 
 	if (!s->available || !gone)
 		return false;
@@ -283,8 +305,8 @@ static bool update_availability(struct probe_record *s, const struct probe *prob
 	return true;
 }
 
-/* Judges one probe by the facts. Returns whether seats may change. */
-static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
+/* Evaluates one probe from the gathered facts. Returns whether seats may change. */
+static bool evaluate_probe(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 {
 	const struct probe *probe = registry_probe_by_key(v->c->registry, s->key);
 	enum probe_fault before = s->health.fault;
@@ -293,9 +315,9 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 	if (!probe)
 		return false;
 	if (probe->enrolment_key)
-		expire(v, s, probe, now_ms);
+		expire_enrolled_probe(v, s, probe, now_ms);
 	s->facts.drained = probe->drained || !probe->token_hash || probe->joined_wall_ms == UNSET ||
-			   has_left(s, probe, now_ms);
+			   has_enrolled_probe_left(s, probe, now_ms);
 	s->facts.quarantined = quarantine_lasts(s);
 	s->facts.quarantine_changed = s->quarantine && s->quarantine->changed;
 	s->facts.floods = v->hooks.floods(v->hooks.arg, s->key);
@@ -304,12 +326,12 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 	s->facts.excluded = s->obstacle != REASON_OK;
 	if (s->facts.excluded)
 		s->last_obstacle = s->obstacle;
-	else if (before ==
-		 FAULT_EXCLUDED) /* after a restart, missing results are not overdue yet */
+	else if (before == FAULT_EXCLUDED)
+		/* After a restart, missing results are not overdue yet. */
 		s->facts.excluded = s->participation.votes == 0 && s->participation.missing > 0;
 	struct probe_health_action action = probe_health_tick(&s->health, &s->facts, now_ms);
 	if (action.step != ALERT_STEP_NONE)
-		carry_out(v, s, probe, &action, now_ms);
+		update_probe_alert(v, s, probe, &action, now_ms);
 	if (s->health.fault != before || probe_health_suspect(&s->health) != suspected)
 		probe_health_mark(v, s->key);
 	bool reseat = (before == FAULT_TWINS) != (s->health.fault == FAULT_TWINS);
@@ -318,11 +340,11 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 
 static bool is_held(const struct verdicts *v)
 {
-	return v->session_at_ms < v->hold_from_ms + START_PAUSE_MS;
+	return v->session_at_ms < v->hold_from_ms + PROBE_HOLD_MS;
 }
 
-/* All monitors were looked at: the probes are judged. */
-static void judge_all(struct verdicts *v)
+/* Runs when the facts of all monitors have been gathered. */
+static void evaluate_probes(struct verdicts *v)
 {
 	struct probe_record *s, *next;
 	int64_t now_ms = v->session_at_ms;
@@ -331,7 +353,7 @@ static void judge_all(struct verdicts *v)
 	unproven_session(v, is_held(v), now_ms);
 	mass_silence_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
-		reseat |= judge(v, s, now_ms);
+		reseat |= evaluate_probe(v, s, now_ms);
 	offline_session(v, now_ms);
 	v->reseats_all |= reseat;
 	if (reseat && !timer_is_set(&v->reseat))
@@ -339,7 +361,7 @@ static void judge_all(struct verdicts *v)
 	timer_set(&v->session_rest, 0);
 }
 
-static void gathered(struct verdicts *v)
+static void finish_gathering(struct verdicts *v)
 {
 	struct probe_record *s, *next;
 
@@ -348,9 +370,9 @@ static void gathered(struct verdicts *v)
 		s->scheduled_per_1000_s = s->gathered_per_1000_s;
 	}
 	if (quarantine_begin(v, is_held(v)))
-		walk_start(v, WALK_CASES, quarantine_gather, judge_all);
+		walk_start(v, WALK_CASES, quarantine_gather, evaluate_probes);
 	else
-		judge_all(v);
+		evaluate_probes(v);
 }
 
 void probe_health_session(struct verdicts *v, int64_t now_ms)
@@ -358,10 +380,10 @@ void probe_health_session(struct verdicts *v, int64_t now_ms)
 	v->session_at_ms = now_ms;
 	clear_facts(v, is_held(v));
 	quarantine_reset(v);
-	walk_start(v, WALK_FACTS, gather, gathered);
+	walk_start(v, WALK_FACTS, gather_monitor_facts, finish_gathering);
 }
 
-static enum probe_fault fault_of(const char *name)
+static enum probe_fault parse_fault(const char *name)
 {
 	for (enum probe_fault fault = FAULT_LOST; name && probe_fault_names[fault]; fault++) {
 		if (strcmp(name, probe_fault_names[fault]) == 0)
@@ -370,7 +392,7 @@ static enum probe_fault fault_of(const char *name)
 	return FAULT_LOST;
 }
 
-static void restore(void *arg, const struct alert *alert)
+static void restore_probe_alert(void *arg, const struct alert *alert)
 {
 	const struct id id = alert->probe.id, *subject = &id;
 	const enum severity severity = alert->severity;
@@ -396,9 +418,9 @@ static void restore(void *arg, const struct alert *alert)
 		return;
 	}
 	struct probe_record *s = verdicts_record(v, probe->key);
-	enum probe_fault fault = fault_of(alert->probe.fault);
+	enum probe_fault fault = parse_fault(alert->probe.fault);
 	if (fault == FAULT_QUARANTINE && !quarantine_lasts(s))
-		fault = FAULT_DISSENT; /* the best guess until it has been judged again */
+		fault = FAULT_DISSENT; /* until the probe is evaluated again */
 	probe_health_restore(&s->health, fault, severity, clock_now_ms());
 	HASH_ITER (hh, v->watched, wd, next)
 		watch_suspect(wd->w, probe->key, probe_health_suspects(v, probe->key));
@@ -406,7 +428,7 @@ static void restore(void *arg, const struct alert *alert)
 
 void probe_health_load(struct verdicts *v)
 {
-	alerts_each_lasting(v->c->alerts, SUBJECT_PROBE, restore, v);
+	alerts_each_lasting(v->c->alerts, SUBJECT_PROBE, restore_probe_alert, v);
 }
 
 void probe_health_withdraw(struct verdicts *v, const struct probe *probe)

@@ -22,7 +22,7 @@ static uint32_t entry_of_probe(
 	return entry_of(registry_domain(v->c->registry, probe, (enum failure_domain)p->level));
 }
 
-static uint32_t *find(const struct proofs *p, uint32_t entry)
+static uint32_t *find_domain_entry(const struct proofs *p, uint32_t entry)
 {
 	for (int i = 0; i < p->n; i++)
 		if ((p->domain[i] & ~PROOF_IS_BLOCKED) == entry)
@@ -30,14 +30,14 @@ static uint32_t *find(const struct proofs *p, uint32_t entry)
 	return NULL;
 }
 
-static enum proof proof_in(const struct proofs *p, uint32_t entry)
+static enum proof recorded_proof(const struct proofs *p, uint32_t entry)
 {
-	const uint32_t *found = find(p, entry);
+	const uint32_t *found = find_domain_entry(p, entry);
 
 	return !found ? PROOF_NONE : *found & PROOF_IS_BLOCKED ? PROOF_BLOCKED : PROOF_REACHED;
 }
 
-static uint32_t *append(struct proofs *p)
+static uint32_t *append_domain_entry(struct proofs *p)
 {
 	if (p->n == PROOF_DOMAINS_MAX)
 		memmove(p->domain, p->domain + 1, (p->n - 1U) * sizeof(*p->domain));
@@ -46,14 +46,15 @@ static uint32_t *append(struct proofs *p)
 	return &p->domain[p->n - 1];
 }
 
-static void add(struct watched_monitor *wd, const struct probe *probe, enum proof proof)
+static void record_proof(struct watched_monitor *wd, const struct probe *probe, enum proof proof)
 {
 	struct proofs *p = &wd->proofs;
-	uint32_t entry = entry_of_probe(wd->v, p, probe), *place = find(p, entry);
+	uint32_t entry = entry_of_probe(wd->v, p, probe), *existing = find_domain_entry(p, entry);
 
-	if (proof <= proof_in(p, entry))
+	if (proof <= recorded_proof(p, entry))
 		return;
-	*(place ? place : append(p)) = entry | (proof == PROOF_BLOCKED ? PROOF_IS_BLOCKED : 0);
+	*(existing ? existing : append_domain_entry(p)) =
+		entry | (proof == PROOF_BLOCKED ? PROOF_IS_BLOCKED : 0);
 	p->is_changed = true;
 }
 
@@ -62,16 +63,16 @@ void proofs_add(struct watched_monitor *wd, uint32_t key, enum proof proof)
 	const struct probe *probe = registry_probe_by_key(wd->v->c->registry, key);
 
 	if (probe)
-		add(wd, probe, proof);
+		record_proof(wd, probe, proof);
 }
 
-/* The voters come last, so that they are not the ones forgotten in a full record. */
+/* The current voters are added last, so that a full record does not drop them. */
 void proofs_add_all(struct watched_monitor *wd, proof_fn proof_of, const void *arg)
 {
 	for (int voters = 0; voters <= 1; voters++)
 		for (struct probe *p = NULL; (p = registry_next_probe(wd->v->c->registry, p));)
 			if ((wd->w && watch_find(wd->w, p->key) >= 0) == voters)
-				add(wd, p, proof_of(arg, p));
+				record_proof(wd, p, proof_of(arg, p));
 }
 
 bool proofs_has_seat(const struct watched_monitor *wd, const struct probe *probe)
@@ -99,10 +100,10 @@ static enum proof proof_at_former_level(const void *arg, const struct probe *pro
 	const struct former_level *f = arg;
 	const struct watch *w = f->wd->w;
 
-	/* The proof of a provider says little about its other regions. */
+	/* That one region of a provider has reached the target proves little about the others. */
 	if (f->proofs.level == DOMAIN_PROVIDER && w && watch_find(w, probe->key) < 0)
 		return PROOF_NONE;
-	return proof_in(&f->proofs, entry_of_probe(f->wd->v, &f->proofs, probe));
+	return recorded_proof(&f->proofs, entry_of_probe(f->wd->v, &f->proofs, probe));
 }
 
 static uint32_t hash_with_type(const struct monitor *m, const char *text)
@@ -110,8 +111,8 @@ static uint32_t hash_with_type(const struct monitor *m, const char *text)
 	return (entry_of(hash_text(text)) + 2 * (uint32_t)m->type) | 1;
 }
 
-/* Whether a probe can reach a target does not depend on the rest of its URL. */
-static uint32_t target_of(const struct monitor *m)
+/* Hashes the type, host and port. Reachability does not depend on the rest of a URL. */
+static uint32_t hash_target(const struct monitor *m)
 {
 	const struct check_traits *traits = check_traits(m->type);
 	char host[MONITOR_HOST_SIZE], text[MONITOR_HOST_SIZE + 16];
@@ -128,7 +129,7 @@ void proofs_prepare(struct watched_monitor *wd, enum failure_domain level)
 {
 	const struct monitor *m = &wd->entry->m;
 	struct proofs *p = &wd->proofs;
-	uint32_t target = target_of(m);
+	uint32_t target = hash_target(m);
 
 	/* Version 0.4.0 stored the hash of the whole target. */
 	if (p->target != target && p->target == hash_with_type(m, m->target)) {
@@ -167,27 +168,27 @@ bool proofs_make_room(const struct watched_monitor *wd, struct candidate *c, siz
 	const struct assigned *seats, int n)
 {
 	const struct proofs *p = &wd->proofs;
-	uint64_t leaving = 0;
+	uint64_t evicted_domain = 0;
 	bool has_proven = false;
 	size_t kept = 0;
 
-	/* A single seat would never move to a new region. */
+	/* With a single seat, this rule would keep the monitor from ever moving to a new region. */
 	if (p->n == 0 || wd->entry->m.quorum.seats < 2)
 		return false;
 	for (size_t i = 0; i < *n_candidates; i++) {
-		bool is_proven = proof_in(p, entry_of(c[i].domain)) == PROOF_REACHED;
+		bool is_proven = recorded_proof(p, entry_of(c[i].domain)) == PROOF_REACHED;
 		has_proven |= is_proven && c[i].available;
 		if (!is_voter(c[i].key, seats, n))
 			continue;
 		if (is_proven)
 			return false;
-		leaving = c[i].domain > leaving ? c[i].domain : leaving;
+		evicted_domain = c[i].domain > evicted_domain ? c[i].domain : evicted_domain;
 	}
 	if (!has_proven)
 		return false;
 	for (size_t i = 0; i < *n_candidates; i++)
-		if (proof_in(p, entry_of(c[i].domain)) == PROOF_REACHED ||
-			(c[i].domain != leaving && is_voter(c[i].key, seats, n)))
+		if (recorded_proof(p, entry_of(c[i].domain)) == PROOF_REACHED ||
+			(c[i].domain != evicted_domain && is_voter(c[i].key, seats, n)))
 			c[kept++] = c[i];
 	*n_candidates = kept;
 	return true;
@@ -203,7 +204,7 @@ void proofs_restore(struct watched_monitor *wd)
 		const struct probe *probe =
 			registry_probe_by_key(wd->v->c->registry, w->voter[i].key);
 		enum proof proof =
-			probe ? proof_in(p, entry_of_probe(wd->v, p, probe)) : PROOF_NONE;
+			probe ? recorded_proof(p, entry_of_probe(wd->v, p, probe)) : PROOF_NONE;
 		if (p->has_new_target || proof > w->voter[i].proof)
 			proof_set(w, i, proof);
 		if (proof == PROOF_BLOCKED && i < wd->n_seated)
@@ -218,9 +219,12 @@ void proofs_restore(struct watched_monitor *wd)
 	proof_apply(w);
 }
 
-/* ---- what the watch learns */
+/* ---- recording new proofs */
 
-/* Whether V has failed repeatedly while the target worked. One failure says nothing: a target may come up between two checks. */
+/*
+ * Whether V has failed repeatedly while the target worked. One failure says nothing: a target may
+ * come up between two checks.
+ */
 static bool keeps_failing(const struct watched_monitor *wd, const struct watch_voter *v)
 {
 	const struct watch *w = wd->w;
@@ -235,9 +239,12 @@ static bool keeps_failing(const struct watched_monitor *wd, const struct watch_v
 	       v->failing.last_ms - since_ms >= w->rule.interval_ms + w->rule.timeout_ms;
 }
 
-static void complete(struct watched_monitor *wd, unsigned reached)
+static void complete_record(struct watched_monitor *wd, unsigned reached)
 {
-	/* With all seats proven, stored results have nothing to add. So a healthy monitor costs no query. */
+	/*
+	 * With all seats proven, stored results have nothing to add. So a healthy monitor costs no
+	 * query.
+	 */
 	if (__builtin_popcount(reached) == wd->n_seats && reached != 0)
 		wd->proofs.is_incomplete = wd->w->rule.proof.suspended = false;
 	else if (reached != 0 && proof_seats(wd->w, PROOF_BLOCKED) != 0)
@@ -253,16 +260,16 @@ void proofs_follow(struct watched_monitor *wd)
 	if (w->rule.proof.seats == 0)
 		return;
 	if (p->is_incomplete)
-		complete(wd, reached);
+		complete_record(wd, reached);
 	if (reached == p->reached && proof_all_count(w))
 		return;
-	unsigned aside = proof_aside(w), blocked = p->blocked;
+	unsigned unproven = proof_aside(w), blocked = p->blocked;
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct watch_voter *v = &w->voter[i];
 		unsigned seat = 1U << v->seat;
 		if (reached & ~p->reached & seat)
 			proofs_add(wd, v->key, PROOF_REACHED);
-		if ((aside & ~p->blocked & seat) && keeps_failing(wd, v)) {
+		if ((unproven & ~p->blocked & seat) && keeps_failing(wd, v)) {
 			proofs_add(wd, v->key, PROOF_BLOCKED);
 			p->blocked |= (uint16_t)seat;
 		}

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Derives the proofs of a monitor that has no stored record, as after an upgrade, from its history. All its seats count until then,
- * so the start waits for nothing. The history is read only when a seat would be set aside, and one monitor at a time.
+ * Derives the proofs of a monitor without a stored record, as after an upgrade, from its result
+ * history. All its seats count until then, so startup does not wait. The history is read only when
+ * a seat would be excluded as unproven, and for one monitor at a time.
  *
- * The history knows regions and reasons, but neither probes nor statuses. In case of doubt a seat is taken as proven.
+ * The history has regions and reasons, but neither probes nor HTTP statuses. In case of doubt, a
+ * seat counts as proven.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -15,17 +17,20 @@
 #include <string.h>
 #include <utlist.h>
 
-/* The results of a target that is younger are read by the hour, to leave out more of those of the target before. */
-#define BY_HOUR_S (7 * DAY_S)
+/*
+ * If the target was set more recently than this, the query starts at a whole hour instead of a
+ * whole day. That reads more rows, but includes fewer results of the previous target.
+ */
+#define HOURLY_HISTORY_S (7 * DAY_S)
 
 struct proof_lookup {
 	struct history_filter filter;
 	struct proof_lookup *prev, *next;
 };
 
-static bool has_response(const json_t *step)
+static bool has_reached_target(const json_t *step)
 {
-	json_int_t others = json_integer_value(json_object_get(step, "count"));
+	json_int_t n_reached = json_integer_value(json_object_get(step, "count"));
 	const char *code;
 	json_t *count;
 
@@ -35,9 +40,9 @@ static bool has_response(const json_t *step)
 		bool is_threshold = reason == REASON_L3_LOSS || strncmp(code, "slow.", 5) == 0;
 		if (strncmp(code, "internal.", 9) == 0 ||
 			(!is_threshold && proof_of_vote(&vote) != PROOF_REACHED))
-			others -= json_integer_value(count);
+			n_reached -= json_integer_value(count);
 	}
-	return others > 0;
+	return n_reached > 0;
 }
 
 static enum proof proof_in_history(const void *steps, const struct probe *probe)
@@ -46,14 +51,17 @@ static enum proof proof_in_history(const void *steps, const struct probe *probe)
 		const json_t *step = json_array_get(steps, i);
 		const char *region = json_string_value(json_object_get(step, "region"));
 		if (region && (!region[0] || strcmp(region, probe->region) == 0) &&
-			has_response(step))
+			has_reached_target(step))
 			return PROOF_REACHED;
 	}
 	return PROOF_NONE;
 }
 
-/* After a failure the record stays incomplete, and the next result asks again. */
-static void conclude(struct watched_monitor *wd, const json_t *steps)
+/*
+ * STEPS is NULL if the query failed. The record then stays incomplete, and the next evaluation
+ * retries.
+ */
+static void apply_history(struct watched_monitor *wd, const json_t *steps)
 {
 	wd->proofs.is_looked_up = false;
 	if (!steps || !wd->proofs.is_incomplete)
@@ -76,18 +84,18 @@ static void history_cb(void *arg, enum store_error error UNUSED, const json_t *s
 	if (v->proofs.lookups)
 		store_query_history(v->c->store, &v->proofs.lookups->filter, history_cb, v);
 	if (wd)
-		conclude(wd, steps);
+		apply_history(wd, steps);
 }
 
-/* One step, from when the monitor got its target until tomorrow. */
-static struct history_filter filter_of(const struct registered *entry)
+/* Selects one aggregate, from when the monitor got its target until the end of tomorrow. */
+static struct history_filter history_filter_of(const struct registered *entry)
 {
 	int64_t now_s = clock_wall_ms() / 1000, retargeted_ms = entry->m.retargeted_wall_ms;
 	int64_t from_s =
 		retargeted_ms != UNSET && retargeted_ms / 1000 <= now_s ? retargeted_ms / 1000 : 0;
 	int64_t to_s = (now_s / DAY_S + 2) * DAY_S;
 
-	from_s -= from_s % (now_s - from_s < BY_HOUR_S ? HOUR_S : DAY_S);
+	from_s -= from_s % (now_s - from_s < HOURLY_HISTORY_S ? HOUR_S : DAY_S);
 	return (struct history_filter){.monitor = entry->m.id,
 		.from_wall_s = from_s,
 		.to_wall_s = to_s,
@@ -102,7 +110,7 @@ void proofs_look_up(struct watched_monitor *wd)
 		return;
 	wd->proofs.is_looked_up = true;
 	struct proof_lookup *l = mem_alloc(sizeof(*l));
-	l->filter = filter_of(wd->entry);
+	l->filter = history_filter_of(wd->entry);
 	DL_APPEND(v->proofs.lookups, l);
 	if (v->proofs.lookups == l)
 		store_query_history(v->c->store, &l->filter, history_cb, v);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Stores the proofs of each monitor as one small object. A healthy monitor is written once, when all its seats have reported. If
- * the coordinator crashes before that, proofs_history.c finds the proofs again.
+ * Stores the proofs of each monitor as one small object. A healthy monitor is written once, when
+ * all its seats have reported. If the coordinator crashes before that, proofs_history.c finds the
+ * proofs again.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -10,16 +11,20 @@
 
 #include <stdlib.h>
 
-/* After an upgrade all monitors are due at once, and alerts must not wait behind them. */
-#define WRITES_PER_SESSION 500
+/*
+ * The most records written per second. After an upgrade all monitors are due at once, and alerts
+ * must not wait behind them.
+ */
+#define WRITES_PER_S 500
 
+/* The record of a monitor that has no watch, such as a paused one. */
 struct parked_proofs {
 	struct id monitor;
 	struct proofs proofs;
 	UT_hash_handle hh;
 };
 
-static struct store_batch *batch_of(struct verdicts *v)
+static struct store_batch *proofs_batch(struct verdicts *v)
 {
 	if (!v->proofs.batch)
 		v->proofs.batch = store_batch_new(v->c->store);
@@ -46,22 +51,22 @@ static json_t *proofs_json(const struct proofs *p)
 		p->certificate ? json_integer(p->certificate) : NULL);
 }
 
-/* An incomplete record is not stored, so that the next run still reads the results. */
-static void put(struct verdicts *v, const struct id *monitor, struct proofs *p)
+/* An incomplete record is not stored, so that the history is still read after a restart. */
+static void store_if_changed(struct verdicts *v, const struct id *monitor, struct proofs *p)
 {
 	if (!p->is_changed || p->is_incomplete)
 		return;
-	store_put_new(batch_of(v), STORE_PROOFS, monitor, NULL, proofs_json(p));
+	store_put_new(proofs_batch(v), STORE_PROOFS, monitor, NULL, proofs_json(p));
 	p->is_changed = false;
 }
 
 void proofs_save(struct watched_monitor *wd, int64_t now_ms)
 {
-	if (!wd->proofs.is_changed || wd->v->proofs.n_batched >= WRITES_PER_SESSION)
+	if (!wd->proofs.is_changed || wd->v->proofs.n_batched >= WRITES_PER_S)
 		return;
 	if (proof_seats(wd->w, PROOF_NONE) == 0 ||
 		now_ms - wd->seated_at_ms > watch_fresh_ms(&wd->w->rule))
-		put(wd->v, &wd->id, &wd->proofs);
+		store_if_changed(wd->v, &wd->id, &wd->proofs);
 }
 
 /* ---- monitors that are not watched */
@@ -97,7 +102,7 @@ void proofs_adopt(struct watched_monitor *wd)
 
 void proofs_park(struct watched_monitor *wd)
 {
-	put(wd->v, &wd->id, &wd->proofs);
+	store_if_changed(wd->v, &wd->id, &wd->proofs);
 	wd->proofs.is_looked_up = false;
 	park(wd->v, &wd->id, &wd->proofs);
 	wd->proofs = (struct proofs){0};
@@ -109,12 +114,12 @@ void proofs_remove(struct verdicts *v, const struct id *monitor)
 
 	(void)unpark(v, monitor, &p);
 	free(p.domain);
-	store_remove(batch_of(v), STORE_PROOFS, monitor);
+	store_remove(proofs_batch(v), STORE_PROOFS, monitor);
 }
 
 /* ---- start and stop */
 
-static void load(void *arg, const struct id *monitor, const json_t *document)
+static void load_proofs_record(void *arg, const struct id *monitor, const json_t *document)
 {
 	struct verdicts *v = arg;
 	const json_t *domains = json_object_get(document, "domains");
@@ -143,11 +148,13 @@ void proofs_load(struct verdicts *v)
 {
 	struct registered *entry = NULL;
 
-	if (store_each(v->c->store, STORE_PROOFS, load, v) == -1)
+	if (store_each(v->c->store, STORE_PROOFS, load_proofs_record, v) == -1)
 		log_error(
 			"proofs.load detail=\"cannot read which seats have reached their targets; "
 			"deriving this from the results\"");
-	/* When these are resumed, they must not be taken for new monitors. */
+	/*
+	 * Give each paused monitor a record, so that it is not treated as new when it is resumed.
+	 */
 	while ((entry = registry_next_monitor(v->c->registry, entry ? &entry->m.id : NULL))) {
 		struct proofs p = {.is_incomplete = true};
 		if (registry_is_checked(entry))

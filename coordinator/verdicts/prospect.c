@@ -8,8 +8,8 @@
 #include "proto/base/clock.h"
 #include "quorate/minmax.h"
 
-/* The alert of KIND as it will be at AT_MS; INT64_MAX: as it is. */
-static struct prospect coming(
+/* Describes the alert of KIND as it will be at AT_MS, or as it is now if AT_MS is INT64_MAX. */
+static struct prospect predict_alert_at(
 	const struct watched_monitor *wd, enum alert_kind kind, int64_t at_ms, int64_t worse_at_ms)
 {
 	int64_t now_ms = clock_now_ms();
@@ -26,20 +26,23 @@ static struct prospect coming(
 		.blocked = kind == ALERT_DOWN && evidence_blocked(wd, 0, now_ms)};
 }
 
-static struct prospect of_outage(struct watched_monitor *wd, int64_t now_ms)
+static struct prospect predict_outage_alert(struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct watch *w = wd->w;
 	int64_t since_ms = 0, at_ms = worsening_due_at(w, &since_ms);
 
 	if (w->slot[ALERT_DOWN].open)
-		return coming(wd, ALERT_DOWN, at_ms, since_ms);
+		return predict_alert_at(wd, ALERT_DOWN, at_ms, since_ms);
 	if (w->slot[ALERT_FLAPPING].open && w->down)
-		return coming(wd, ALERT_FLAPPING, at_ms, since_ms);
-	return coming(wd, ALERT_DOWN, wait_reasons_down_at(wd, now_ms), 0);
+		return predict_alert_at(wd, ALERT_FLAPPING, at_ms, since_ms);
+	return predict_alert_at(wd, ALERT_DOWN, wait_reasons_down_at(wd, now_ms), 0);
 }
 
-/* When the undetermined alert becomes critical (law 3 of unjudged.h); INT64_MAX: never, or it is. */
-static int64_t critical_at(const struct watch *w)
+/*
+ * When the undetermined alert becomes critical (law 3 in core/unjudged.h); INT64_MAX: never, or it
+ * already is.
+ */
+static int64_t undetermined_critical_at(const struct watch *w)
 {
 	int64_t after_ms = w->rule.undetermined_after_ms, wait_ms = outage_clock_wait_ms(w);
 
@@ -52,7 +55,10 @@ static int64_t critical_at(const struct watch *w)
 		       : at_ms;
 }
 
-/* When the failures alert becomes critical at the earliest; INT64_MAX: it is. */
+/*
+ * The earliest time at which a partial outage makes the `failures` alert critical, and so pages;
+ * INT64_MAX: it already is critical.
+ */
 static int64_t partial_due_at(const struct watch *w)
 {
 	return partial_has_alert(w) ? INT64_MAX
@@ -80,16 +86,17 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 	if (w->block == BLOCK_PARENT && !w->slot[ALERT_DOWN].open)
 		return WAKING_PARENT;
 	if (is_partial) {
-		p = coming(wd, ALERT_FAILURES, partial_due_at(w), partial_of(w)->since_ms);
+		p = predict_alert_at(
+			wd, ALERT_FAILURES, partial_due_at(w), partial_of(w)->since_ms);
 		return alerts_prospect(v->c->alerts, m, &p, out);
 	}
 	if (w->rule.opinions == OPINIONS_DECIDE && w->opinions && w->opinions->overruled)
 		return WAKING_REACHED;
 	if (is_down)
-		p = of_outage(wd, now_ms);
+		p = predict_outage_alert(wd, now_ms);
 	else if (w->slot[ALERT_UNDETERMINED].open || unjudged_most_fail(w, &tally))
-		p = coming(
-			wd, ALERT_UNDETERMINED, critical_at(w), outage_clock_read(w).failing_at_ms);
+		p = predict_alert_at(wd, ALERT_UNDETERMINED, undetermined_critical_at(w),
+			outage_clock_read(w).failing_at_ms);
 	enum waking_status status = alerts_prospect(v->c->alerts, m, &p, out);
 	if (status != WAKING_PLANNED || json_array_size(out) > 0 || is_down || !w->has_votes ||
 		unjudged_most_fail(w, &tally))

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Finds the alert through which the present votes on a monitor will wake people, and when it opens or changes. Changes nothing. */
+/*
+ * Predicts which alert will page if a monitor's votes stay as they are, and when that alert opens
+ * or changes. This is for `quorate explain`, and changes no state.
+ */
 #ifndef QUORATE_VERDICTS_PROSPECT_H
 #define QUORATE_VERDICTS_PROSPECT_H
 
@@ -7,7 +10,7 @@
 
 struct verdicts;
 
-/* Like alerts_prospect(), for that alert. */
+/* Calls alerts_prospect() for the predicted alert of M, or returns why there is none. */
 enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m, json_t *out);
 
 #endif

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * Quarantine on real time: collects what suspicious probes say about the networks of each
- * organization, lets core/quarantine.c decide, and tells the watches whose votes do not count. A
- * probe in quarantine goes on checking, because only so it can show that it agrees again. After
- * five minutes another probe gets its seat, if there is one. The old one then is a shadow: it is
- * asked, but does not count.
+ * Collects the evidence against probes that contradict the quorum, by organization and target
+ * network. core/quarantine.c decides on quarantine, and this file excludes the votes in the
+ * watches. A quarantined probe keeps checking, so that it can show that it agrees again. After five
+ * minutes another probe gets its seat, if one is available. The old probe is then a *shadow*: it
+ * checks, but its votes do not count.
  *
- * The network of a monitor is the one to which voters that agree with the quorum connected, not
- * what the suspicious probe says. Otherwise that probe could choose how much its contradictions
- * count.
+ * A monitor's network is taken from the voters that agree with the quorum. Otherwise the suspected
+ * probe could choose how much its contradictions count.
  */
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -26,7 +25,7 @@
 #define CANARY_LABEL "quorate.canary"
 
 /* The hash of a network or name. It is never 0, which stands for "none". */
-static uint64_t hash_not_0(const void *bytes, size_t n)
+static uint64_t nonzero_hash(const void *bytes, size_t n)
 {
 	uint64_t hash = hash_bytes(bytes, n);
 
@@ -43,15 +42,15 @@ uint64_t quarantine_network(const char *address)
 	url_host(address, host);
 	host[strcspn(host, "%")] = '\0'; /* the zone of a link-local address */
 	if (inet_pton(AF_INET, host, raw) == 1)
-		return hash_not_0(raw, 3);
-	return inet_pton(AF_INET6, host, raw) == 1 ? hash_not_0(raw, 6) : 0;
+		return nonzero_hash(raw, 3);
+	return inet_pton(AF_INET6, host, raw) == 1 ? nonzero_hash(raw, 6) : 0;
 }
 
 /* ---- collecting the evidence */
 
 uint64_t quarantine_organization(const char *name)
 {
-	return *name ? hash_not_0(name, strlen(name)) : QUARANTINE_CANARIES;
+	return *name ? nonzero_hash(name, strlen(name)) : QUARANTINE_CANARIES;
 }
 
 const char *quarantine_organization_name(const struct verdicts *v, uint64_t organization)
@@ -84,8 +83,10 @@ static uint64_t network_seen_by(const struct watched_monitor *wd, uint32_t key)
 	return i < 0 ? 0 : wd->evidence[i].network;
 }
 
-/* The network of the target, as seen by a voter other than DISSENTER that agrees with the quorum. If
- * there is none, it is the hash of the target's name. */
+/*
+ * The network of the target, as seen by a voter other than DISSENTER that agrees with the quorum.
+ * If there is none, it is the hash of the target's name.
+ */
 static uint64_t network_of(const struct watched_monitor *wd, const struct monitor *m,
 	const enum stance *stance, int dissenter)
 {
@@ -99,7 +100,7 @@ static uint64_t network_of(const struct watched_monitor *wd, const struct monito
 	if (network)
 		return network;
 	monitor_destination(m, host, &port);
-	return hash_not_0(host, strlen(host));
+	return nonzero_hash(host, strlen(host));
 }
 
 static void add_contradiction(struct quarantine_case *q, struct contradiction t)
@@ -112,8 +113,11 @@ static void add_contradiction(struct quarantine_case *q, struct contradiction t)
 	q->contradictions[q->n_contradictions++] = t;
 }
 
-/* Notes the stance OWN of the probe KEY. VOTERS has those of the voters of WD. */
-static void gather_one(
+/*
+ * Records OWN, whether the probe KEY agrees with the quorum on WD. VOTERS has the stances of all
+ * voters.
+ */
+static void record_stance(
 	const struct watched_monitor *wd, const enum stance *voters, uint32_t key, enum stance own)
 {
 	const struct monitor *m = &wd->entry->m;
@@ -145,9 +149,9 @@ void quarantine_note(const struct watched_monitor *wd, const enum stance *stance
 	int64_t now_ms = wd->v->session_at_ms;
 
 	for (int i = 0; i < w->n_voters; i++)
-		gather_one(wd, stance, w->voter[i].key, stance[i]);
+		record_stance(wd, stance, w->voter[i].key, stance[i]);
 	for (int i = 0; w->opinions && i < w->opinions->n; i++)
-		gather_one(
+		record_stance(
 			wd, stance, w->opinions->item[i].key, second_opinion_stance(w, i, now_ms));
 }
 
@@ -162,7 +166,7 @@ void quarantine_gather(struct watched_monitor *wd)
 
 /* ---- the decision */
 
-static struct organization_case *case_of(struct quarantine_case *q, uint64_t organization)
+static struct organization_case *find_or_add_case(struct quarantine_case *q, uint64_t organization)
 {
 	for (size_t i = 0; i < q->n; i++)
 		if (q->cases[i].organization == organization)
@@ -172,7 +176,7 @@ static struct organization_case *case_of(struct quarantine_case *q, uint64_t org
 	return &q->cases[q->n++];
 }
 
-static void drop_idle(struct quarantine_case *q, int64_t now_ms)
+static void drop_idle_cases(struct quarantine_case *q, int64_t now_ms)
 {
 	size_t kept = 0;
 
@@ -192,9 +196,9 @@ static void update_cases(struct quarantine_case *q, int64_t now_ms)
 	for (size_t i = 0; i < q->n_contradictions;) {
 		i += quarantine_count(&q->contradictions[i], q->n_contradictions - i, &found);
 		organizations += found.organization != QUARANTINE_CANARIES;
-		quarantine_follow(case_of(q, found.organization), &found, now_ms);
+		quarantine_follow(find_or_add_case(q, found.organization), &found, now_ms);
 	}
-	drop_idle(q, now_ms);
+	drop_idle_cases(q, now_ms);
 	bool everywhere = quarantine_everywhere(q->cases, q->n, organizations);
 	if (everywhere != (q->everywhere_since_ms != 0))
 		q->everywhere_since_ms = everywhere ? now_ms : 0;
@@ -210,39 +214,40 @@ void quarantine_clear(struct probe_record *s)
 	s->quarantine = NULL;
 }
 
-static bool is_ripe(int64_t since_ms, int64_t now_ms)
+static bool is_due_for_replacement(int64_t since_ms, int64_t now_ms)
 {
 	return since_ms != 0 && now_ms - since_ms >= QUARANTINE_REPLACED_MS;
 }
 
 /* The number of quarantines that are old enough for other probes to get the seats. */
-static int count_ripe(const struct quarantine_case *q, int64_t now_ms)
+static int count_due_for_replacement(const struct quarantine_case *q, int64_t now_ms)
 {
-	int n = is_ripe(q->everywhere_since_ms, now_ms);
+	int n = is_due_for_replacement(q->everywhere_since_ms, now_ms);
 
 	for (size_t i = 0; i < q->n; i++)
-		n += is_ripe(q->cases[i].own_since_ms, now_ms);
+		n += is_due_for_replacement(q->cases[i].own_since_ms, now_ms);
 	return n;
 }
 
-/* A number that changes when the extent of the quarantine changes, or with ALL also when its
- * evidence does. If the votes do not count anywhere, it does not matter for which organizations
- * they would not. */
-static uint64_t summary(const struct quarantine_case *q, bool all)
+/*
+ * A hash that changes with the scope of the quarantine, and if WITH_EVIDENCE is set, with its
+ * evidence too. The scope of a global quarantine does not depend on individual organizations.
+ */
+static uint64_t quarantine_fingerprint(const struct quarantine_case *q, bool with_evidence)
 {
 	uint64_t sum = q->everywhere_since_ms != 0;
 
-	for (size_t i = 0; i < q->n && (all || !q->everywhere_since_ms); i++) {
+	for (size_t i = 0; i < q->n && (with_evidence || !q->everywhere_since_ms); i++) {
 		const struct organization_case *c = &q->cases[i];
 		uint64_t bits = c->own_since_ms != 0;
-		if (all)
+		if (with_evidence)
 			bits |= (uint64_t)c->disputes.on << 1 | (uint64_t)c->wide.on << 2;
 		sum += bits * (c->organization | 8);
 	}
 	return sum;
 }
 
-static void tell(const struct verdicts *v, const struct probe_record *s)
+static void log_quarantine(const struct verdicts *v, const struct probe_record *s)
 {
 	const struct probe *probe = registry_probe_by_key(v->c->registry, s->key);
 	char where[QUARANTINE_WORDS_SIZE];
@@ -257,20 +262,21 @@ static void tell(const struct verdicts *v, const struct probe_record *s)
 static bool update_quarantine(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 {
 	struct quarantine_case *q = s->quarantine;
-	uint64_t extent = summary(q, false), all = summary(q, true);
-	bool lasted = quarantine_lasts(s);
-	int ripe = q->ripe;
+	uint64_t extent = quarantine_fingerprint(q, false),
+		 with_evidence = quarantine_fingerprint(q, true);
+	bool was_quarantined = quarantine_lasts(s);
+	int n_due_before = q->ripe;
 
 	update_cases(q, now_ms);
-	q->ripe = count_ripe(q, now_ms);
-	q->changed = summary(q, false) != extent;
-	if (summary(q, true) != all)
-		quarantine_save(v, s, lasted);
+	q->ripe = count_due_for_replacement(q, now_ms);
+	q->changed = quarantine_fingerprint(q, false) != extent;
+	if (quarantine_fingerprint(q, true) != with_evidence)
+		quarantine_save(v, s, was_quarantined);
 	if (q->changed) {
-		tell(v, s);
+		log_quarantine(v, s);
 		probe_health_mark(v, s->key);
 	}
-	bool reseat = ripe != q->ripe || (q->changed && ripe > 0);
+	bool reseat = n_due_before != q->ripe || (q->changed && n_due_before > 0);
 	if (q->n == 0 && s->facts.dissents == 0)
 		quarantine_clear(s);
 	return reseat;
@@ -329,13 +335,13 @@ int64_t quarantine_since(const struct probe_record *s, const struct monitor *m)
 
 /* Determines which of the N voters of M are excluded. Shadows are excluded already. */
 static void find_excluded(const struct verdicts *v, const struct monitor *m,
-	const struct assigned *seats, int n, int n_seats, struct excluded_voter d[VOTERS_MAX],
-	bool taken[VOTERS_MAX])
+	const struct assigned *seats, int n, int n_seats, struct excluded_voter states[VOTERS_MAX],
+	bool is_excluded[VOTERS_MAX])
 {
 	for (int i = 0; i < n; i++) {
 		uint32_t key = seats[i].key;
 		int64_t since_ms = quarantine_since(verdicts_record(v, key), m);
-		d[i] = (struct excluded_voter){
+		states[i] = (struct excluded_voter){
 			.seat = seats[i].seat,
 			.wanted = since_ms != 0,
 			.gone = seats[i].shadow || probe_health_exclusion(v, key) != EXCLUDED_NOT,
@@ -343,33 +349,34 @@ static void find_excluded(const struct verdicts *v, const struct monitor *m,
 			.key = key,
 		};
 	}
-	quarantine_take(d, n, n_seats, taken);
+	quarantine_take(states, n, n_seats, is_excluded);
 }
 
 void quarantine_apply(struct watched_monitor *wd)
 {
 	const struct monitor *m = &registry_monitor(wd->v->c->registry, &wd->id)->m;
-	struct excluded_voter d[VOTERS_MAX];
-	bool taken[VOTERS_MAX];
+	struct excluded_voter states[VOTERS_MAX];
+	bool is_excluded[VOTERS_MAX];
 
-	find_excluded(wd->v, m, wd->seats, wd->w->n_voters, wd->n_seats, d, taken);
+	find_excluded(wd->v, m, wd->seats, wd->w->n_voters, wd->n_seats, states, is_excluded);
 	for (int i = 0; i < wd->w->n_voters; i++)
-		watch_exclude(wd->w, d[i].key,
-			wd->seats[i].shadow     ? EXCLUDED_REPLACED
-			: d[i].gone || taken[i] ? EXCLUDED_QUARANTINE
-						: EXCLUDED_NOT);
+		watch_exclude(wd->w, states[i].key,
+			wd->seats[i].shadow                ? EXCLUDED_REPLACED
+			: states[i].gone || is_excluded[i] ? EXCLUDED_QUARANTINE
+							   : EXCLUDED_NOT);
 }
 
 int quarantine_reseat(const struct verdicts *v, const struct monitor *m, struct candidate *c,
 	size_t n_candidates, struct assigned seats[VOTERS_MAX], int n, int n_seats)
 {
 	int64_t now_ms = clock_now_ms();
-	struct excluded_voter d[VOTERS_MAX];
-	bool taken[VOTERS_MAX];
+	struct excluded_voter states[VOTERS_MAX];
+	bool is_excluded[VOTERS_MAX];
 
-	find_excluded(v, m, seats, n, n_seats, d, taken);
+	find_excluded(v, m, seats, n, n_seats, states, is_excluded);
 	for (int i = 0; i < n; i++)
-		taken[i] = taken[i] && is_ripe(d[i].since_ms, now_ms);
-	return assign_replace(id_hash(&m->id), c, n_candidates, (int)m->quorum.per_seat, taken,
-		seats, n, n_seats);
+		is_excluded[i] =
+			is_excluded[i] && is_due_for_replacement(states[i].since_ms, now_ms);
+	return assign_replace(id_hash(&m->id), c, n_candidates, (int)m->quorum.per_seat,
+		is_excluded, seats, n, n_seats);
 }

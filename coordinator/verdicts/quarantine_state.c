@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Describes quarantines in words, and keeps them over a restart: a probe stays in quarantine until
- * it agrees again. The store has only quarantines in force, with their evidence.
+ * Describes quarantines for users, and stores them across restarts, so that a probe stays
+ * quarantined until it agrees again. Only active quarantines are stored, with their evidence.
  */
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/internal.h"
@@ -17,10 +17,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAMED_MAX    3 /* so many organizations are named in an alert */
-#define NETWORK_SIZE 17
+#define NAMED_MAX    3  /* organizations named in an alert, to keep it short */
+#define NETWORK_SIZE 17 /* 64 bits in hexadecimal, and a terminator */
 
-/* ---- in words */
+/* ---- descriptions */
 
 bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key)
 {
@@ -40,7 +40,7 @@ bool quarantine_lasts(const struct probe_record *s)
 }
 
 void quarantine_words(
-	const struct verdicts *v, const struct probe_record *s, char *text, size_t room)
+	const struct verdicts *v, const struct probe_record *s, char *text, size_t text_size)
 {
 	static const char end[] = " until it agrees again (where there are four seats or more)";
 	const struct quarantine_case *q = s->quarantine;
@@ -50,24 +50,24 @@ void quarantine_words(
 	text[0] = '\0';
 	if (!quarantine_lasts(s))
 		return;
-	used = (size_t)snprintf(text, room, SAY_QUARANTINED);
+	used = (size_t)snprintf(text, text_size, SAY_QUARANTINED);
 	for (size_t i = 0; !q->everywhere_since_ms && i < q->n; i++) {
 		const char *name = quarantine_organization_name(v, q->cases[i].organization);
-		if (!q->cases[i].own_since_ms || named > NAMED_MAX || used >= room)
+		if (!q->cases[i].own_since_ms || named > NAMED_MAX || used >= text_size)
 			continue;
-		used += (size_t)snprintf(text + used, room - used, "%s%s",
+		used += (size_t)snprintf(text + used, text_size - used, "%s%s",
 			named == 0 ? " for monitors of " : ", ",
 			named == NAMED_MAX ? "others"
 			: name             ? name
 					   : "?");
 		named++;
 	}
-	if (used < room)
-		snprintf(text + used, room - used, "%s", end);
+	if (used < text_size)
+		snprintf(text + used, text_size - used, "%s", end);
 }
 
-/* Says what the quarantine means for this monitor. */
-static const char *outcome_words(const struct watched_monitor *wd, int i)
+/* Describes how the quarantine of voter I affects this monitor. */
+static const char *quarantine_effect_text(const struct watched_monitor *wd, int i)
 {
 	switch (wd->w->voter[i].excluded) {
 	case EXCLUDED_REPLACED:
@@ -83,8 +83,8 @@ static const char *outcome_words(const struct watched_monitor *wd, int i)
 
 /* Describes one voter in quarantine. The numbers in the probe's alert are left out here, because
  * they include other organizations. */
-static json_t *explain_one(const struct watched_monitor *wd, int i, const struct probe *probe,
-	const struct probe_record *s, int64_t since_ms)
+static json_t *explain_quarantined_voter(const struct watched_monitor *wd, int i,
+	const struct probe *probe, const struct probe_record *s, int64_t since_ms)
 {
 	enum exclusion excluded = wd->w->voter[i].excluded;
 	const char *what = s->facts.dissents > 0 ? "contradicts the quorum"
@@ -93,8 +93,8 @@ static json_t *explain_one(const struct watched_monitor *wd, int i, const struct
 	return json_pack("{s:s, s:s, s:o, s:b, s:b, s:o}", "probe", probe->name, "region",
 		probe->region, "since", json_time(clock_to_wall_ms(since_ms)), "set_aside",
 		excluded != EXCLUDED_NOT, "replaced", excluded == EXCLUDED_REPLACED, "words",
-		json_sprintf(
-			"%s (%s) %s: %s", probe->name, probe->region, what, outcome_words(wd, i)));
+		json_sprintf("%s (%s) %s: %s", probe->name, probe->region, what,
+			quarantine_effect_text(wd, i)));
 }
 
 json_t *quarantine_explain(const struct watched_monitor *wd)
@@ -108,12 +108,13 @@ json_t *quarantine_explain(const struct watched_monitor *wd)
 		const struct probe_record *s = verdicts_record(wd->v, key);
 		int64_t since_ms = quarantine_since(s, m);
 		if (probe && since_ms != 0 && probe_health_exclusion(wd->v, key) == EXCLUDED_NOT)
-			json_array_append_new(out, explain_one(wd, i, probe, s, since_ms));
+			json_array_append_new(
+				out, explain_quarantined_voter(wd, i, probe, s, since_ms));
 	}
 	return out;
 }
 
-/* ---- saved over a restart */
+/* ---- storage */
 
 static json_t *since_json(int64_t at_ms)
 {
@@ -132,18 +133,18 @@ static json_t *case_json(const struct organization_case *c, const char *organiza
 
 static json_t *quarantine_json(const struct verdicts *v, const struct quarantine_case *q)
 {
-	json_t *charges = json_array();
+	json_t *cases = json_array();
 
 	for (size_t i = 0; i < q->n; i++) {
 		const char *name = quarantine_organization_name(v, q->cases[i].organization);
 		if (name)
-			json_array_append_new(charges, case_json(&q->cases[i], name));
+			json_array_append_new(cases, case_json(&q->cases[i], name));
 	}
 	return json_pack("{s:o, s:o}", "everywhere_since", since_json(q->everywhere_since_ms),
-		"charges", charges);
+		"charges", cases);
 }
 
-static void submit(const struct verdicts *v, struct store_batch *b)
+static void submit_quarantine_batch(const struct verdicts *v, struct store_batch *b)
 {
 	store_submit(v->c->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
@@ -153,16 +154,16 @@ void quarantine_forget(const struct verdicts *v, const struct probe *probe)
 	struct store_batch *b = store_batch_new(v->c->store);
 
 	store_remove(b, STORE_QUARANTINE, &probe->id);
-	submit(v, b);
+	submit_quarantine_batch(v, b);
 }
 
-void quarantine_save(const struct verdicts *v, const struct probe_record *s, bool lasted)
+void quarantine_save(const struct verdicts *v, const struct probe_record *s, bool was_quarantined)
 {
 	const struct probe *probe = registry_probe_by_key(v->c->registry, s->key);
 	struct store_batch *b;
 	json_t *document;
 
-	if (!probe || (!lasted && !quarantine_lasts(s)))
+	if (!probe || (!was_quarantined && !quarantine_lasts(s)))
 		return;
 	if (!quarantine_lasts(s)) {
 		quarantine_forget(v, probe);
@@ -172,12 +173,14 @@ void quarantine_save(const struct verdicts *v, const struct probe_record *s, boo
 	document = quarantine_json(v, s->quarantine);
 	store_put(b, STORE_QUARANTINE, &probe->id, probe->name, document);
 	json_decref(document);
-	submit(v, b);
+	submit_quarantine_batch(v, b);
 }
 
-/* Converts a time in DOCUMENT to a monotonic instant; 0 for null. An instant before the start of
- * this machine is negative. */
-static int64_t since_of(const json_t *document, const char *member)
+/*
+ * Converts a time in DOCUMENT to the monotonic clock; 0 for null. A time before the machine booted
+ * is negative.
+ */
+static int64_t read_monotonic_ms(const json_t *document, const char *member)
 {
 	const char *text = json_string_value(json_object_get(document, member));
 	int64_t wall_ms, at_ms;
@@ -203,12 +206,12 @@ static void load_case(struct quarantine_case *q, const json_t *document)
 		.network = strtoull(network, NULL, 16),
 		.disputes.on = json_is_true(json_object_get(document, "accuses")),
 		.wide.on = json_is_true(json_object_get(document, "wide")),
-		.own_since_ms = since_of(document, "own_since"),
+		.own_since_ms = read_monotonic_ms(document, "own_since"),
 		.heard_ms = clock_now_ms(),
 	};
 }
 
-static void load(void *arg, const struct id *id, const json_t *document)
+static void load_quarantine(void *arg, const struct id *id, const json_t *document)
 {
 	struct verdicts *v = arg;
 	const struct probe *probe = NULL;
@@ -223,7 +226,7 @@ static void load(void *arg, const struct id *id, const json_t *document)
 		return;
 	struct probe_record *s = verdicts_record(v, probe->key);
 	q = s->quarantine = mem_alloc(sizeof(*q));
-	q->everywhere_since_ms = since_of(document, "everywhere_since");
+	q->everywhere_since_ms = read_monotonic_ms(document, "everywhere_since");
 	json_array_foreach (json_object_get(document, "charges"), i, one)
 		load_case(q, one);
 	log_info("probe.quarantine name=%s detail=\"as before the restart\"",
@@ -232,7 +235,7 @@ static void load(void *arg, const struct id *id, const json_t *document)
 
 void quarantine_load(struct verdicts *v)
 {
-	if (store_each(v->c->store, STORE_QUARANTINE, load, v) == -1)
+	if (store_each(v->c->store, STORE_QUARANTINE, load_quarantine, v) == -1)
 		log_error(
 			"quarantine.load detail=\"the quarantines from before the start cannot be read\"");
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* If the first decision after a change of a monitor closes an alert that was open then, that is no recovery: the target may be as it was. */
+/*
+ * If the first decision after a monitor is edited closes an alert that was open at the edit, the
+ * alert is withdrawn instead of reported as recovered, because the target may not have changed.
+ */
 #include "coordinator/verdicts/internal.h"
 
 #include "coordinator/core/unusual.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 
-static bool is_open(const struct watched_monitor *wd, enum alert_kind kind)
+static bool has_open_alert(const struct watched_monitor *wd, enum alert_kind kind)
 {
 	return kind < ALERT_VOTED_COUNT ? wd->w->slot[kind].open
 					: alerts_case(wd->v->c->alerts, kind, &wd->id) != NULL;
@@ -14,27 +17,32 @@ static bool is_open(const struct watched_monitor *wd, enum alert_kind kind)
 
 void revised_note(struct watched_monitor *wd, const struct monitor *m)
 {
-	/* alert.unusual and alert.forecast are no part of the check, but decide about their alerts. */
+	/*
+	 * alert.unusual and alert.forecast do not change the revision, but do affect their alerts.
+	 */
 	bool stops_comparing = wd->baseline && !unusual_is_on(&m->alert.unusual);
-	bool other_forecast = wd->forecast_within_ms != m->alert.forecast.within_ms ||
-			      wd->forecast_value != m->alert.forecast.value;
+	bool forecast_changed = wd->forecast_within_ms != m->alert.forecast.within_ms ||
+				wd->forecast_value != m->alert.forecast.value;
 
 	wd->forecast_within_ms = m->alert.forecast.within_ms;
 	wd->forecast_value = m->alert.forecast.value;
 	if (!wd->w)
 		return;
-	if (other_forecast) {
-		wd->open_when_revised[ALERT_FORECAST] = is_open(wd, ALERT_FORECAST);
+	if (forecast_changed) {
+		wd->open_when_revised[ALERT_FORECAST] = has_open_alert(wd, ALERT_FORECAST);
 		wd->w->forecast_damper = (struct damper){0};
 	}
 	if (wd->w->rule.revision == m->revision && !stops_comparing)
 		return;
 	wd->revised_at_ms = clock_now_ms();
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
-		wd->open_when_revised[kind] = is_open(wd, kind);
+		wd->open_when_revised[kind] = has_open_alert(wd, kind);
 }
 
-/* How long the first decision can take. Forecasts have rounds of their own, each of which clears the mark. */
+/*
+ * How long the first decision after an edit can take. Forecasts need no limit, because each of
+ * their rounds clears open_when_revised.
+ */
 static int64_t decided_within_ms(const struct watch_rule *rule, enum alert_kind kind)
 {
 	if (kind == ALERT_FORECAST)

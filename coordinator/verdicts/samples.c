@@ -8,9 +8,16 @@
 #include <string.h>
 #include <stdlib.h>
 
-#define PERMIT_PERIODS     3 /* a confirmation can interrupt the samples for that long */
+/*
+ * A permit lasts this many sampling periods, since a confirmation can interrupt samples that long.
+ */
+#define PERMIT_PERIODS     3
 #define STATUS_UNAVAILABLE 503
-#define REST_KEPT_MS       HOUR_MS
+/*
+ * How long an address remembers its last pause in sampling. This must exceed the 15 minutes between
+ * pauses.
+ */
+#define PAUSE_KEPT_MS HOUR_MS
 
 struct sample_permit {
 	struct id monitor;
@@ -33,7 +40,10 @@ static uint32_t hash_host(const char *host)
 	return hash;
 }
 
-/* A host with several addresses keeps one of them while it is sampled, and thus its permit. */
+/*
+ * If the target has several addresses, the recorded one stays fixed during sampling, so that the
+ * monitor keeps its permit.
+ */
 void samples_note_address(struct watched_monitor *wd, const struct result *r)
 {
 	char host[URL_HOST_SIZE];
@@ -46,7 +56,7 @@ void samples_note_address(struct watched_monitor *wd, const struct result *r)
 	wd->address_hash = hash_host(host);
 }
 
-/* The name of the host stands in for an address that no result has had. */
+/* Finds or adds the entry for WD. The host name is the key until a result provides an address. */
 static struct sampled_address *sampled_address_of(const struct watched_monitor *wd)
 {
 	uint32_t hash = wd->address_hash;
@@ -76,7 +86,7 @@ static struct sample_permit *held_permit(
 	return NULL;
 }
 
-static int permits_of(const struct sampled_address *a, uint64_t organization)
+static int count_permits(const struct sampled_address *a, uint64_t organization)
 {
 	int n = 0;
 
@@ -85,24 +95,31 @@ static int permits_of(const struct sampled_address *a, uint64_t organization)
 	return n;
 }
 
-/* Each organization has its own people to wake, so its first monitor displaces the second one of another. */
+/*
+ * Returns a permit that ORGANIZATION may take, or NULL. Each organization pages its own people, so
+ * one without a permit takes one from an organization that has several.
+ */
 static struct sample_permit *vacant_permit(
 	struct sampled_address *a, uint64_t organization, int64_t now_ms)
 {
-	struct sample_permit *spare = NULL;
+	struct sample_permit *displaceable = NULL;
 
 	for (int i = 0; i < SAMPLED_PER_ADDRESS; i++) {
 		if (a->permit[i].until_ms <= now_ms)
 			return &a->permit[i];
-		if (permits_of(a, a->permit[i].organization) > 1)
-			spare = &a->permit[i];
+		if (count_permits(a, a->permit[i].organization) > 1)
+			displaceable = &a->permit[i];
 	}
-	return permits_of(a, organization) == 0 ? spare : NULL;
+	return count_permits(a, organization) == 0 ? displaceable : NULL;
 }
 
-/* Status 503 may come from a rate limit. Once samples have exceeded it, the confirmations of many monitors can keep it exceeded. */
-static bool must_yield(const struct sampled_address *a, const struct watched_monitor *wd,
-	uint64_t organization, int64_t now_ms)
+/*
+ * With status 503, only one monitor per organization and address is sampled. That status may come
+ * from a rate limit, and once samples have exceeded the limit, the confirmations of many monitors
+ * can keep it exceeded.
+ */
+static bool must_yield_to_other_monitor(const struct sampled_address *a,
+	const struct watched_monitor *wd, uint64_t organization, int64_t now_ms)
 {
 	if (failure_share_of(wd->w)->status != STATUS_UNAVAILABLE)
 		return false;
@@ -130,9 +147,10 @@ bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms)
 	struct sampled_address *a = sampled_address_of(wd);
 	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);
 
-	if (sampling_rests(&a->rest, now_ms) || must_yield(a, wd, organization, now_ms))
+	if (sampling_rests(&a->rest, now_ms) ||
+		must_yield_to_other_monitor(a, wd, organization, now_ms))
 		return false;
-	/* The second half of a probe's budget is for the monitors that it samples already. */
+	/* Half of a probe's budget is reserved for monitors that already have a permit. */
 	if (!permit && budget_has(budget, rate, 1, now_ms - BUDGET_DEPTH_MS / 2))
 		permit = vacant_permit(a, organization, now_ms);
 	if (!permit)
@@ -152,7 +170,7 @@ void samples_sweep(struct verdicts *v, int64_t now_ms)
 	struct sampled_address *a, *next;
 
 	HASH_ITER (hh, v->sampled, a, next) {
-		bool is_used = now_ms < a->rest.from_ms + REST_KEPT_MS && a->rest.from_ms != 0;
+		bool is_used = now_ms < a->rest.from_ms + PAUSE_KEPT_MS && a->rest.from_ms != 0;
 		for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
 			is_used |= a->permit[i].until_ms > now_ms;
 		if (is_used)

@@ -1,22 +1,43 @@
 // SPDX-License-Identifier: MIT
 /*
- * The budgets of samples (core/sampling.h), which are apart from those of confirmations. A few samples of many monitors would show
- * nothing, so a monitor gets either all of its samples or none.
+ * Limits the load of samples, the extra checks that measure a partial outage. Their budgets are
+ * separate from those of confirmations. A few samples each from many monitors would show nothing,
+ * so a monitor gets all of its samples or none: it needs one of the *permits* of its target
+ * address.
+ *
+ * A partial outage leads to a page in these steps, provided that wake_after is set:
+ *
+ * 1. Results alternate between failure and success, so core/sampling.h orders samples. carry_out.c
+ *    sends those that samples_afford() allows, and intake.c passes their results to the watch.
+ * 2. core/partial.h opens a `failures` alert, which only informs. It makes the alert critical when
+ *    a quorum of seats has seen more than about a seventh of the checks fail for the long wait of
+ *    core/outage_clock.h: 8 minutes with a wake_after of 2.
+ * 3. carry_out.c passes that change to the alerts, where the planner pages (alerts/plan.h). A page
+ *    for the same host can include the outage earlier (hosts.h).
+ * 4. The incident ends after wake_after without a failure and PARTIAL_OVER_CHECKS consecutive
+ *    successes (core/partial.h, alerts/episodes.h).
  */
 #ifndef QUORATE_VERDICTS_SAMPLES_H
 #define QUORATE_VERDICTS_SAMPLES_H
 
 #include "coordinator/verdicts/internal.h"
 
-#define SAMPLED_PER_ADDRESS 4 /* monitors at a time */
+/*
+ * Monitors of one address that are sampled at a time. More would add load to a failing server; the
+ * others detect its partial outage later.
+ */
+#define SAMPLED_PER_ADDRESS 4
 
-/* Follows each result R that has become a vote. */
+/* Records the target address of WD. Call for each result R that has become a vote. */
 void samples_note_address(struct watched_monitor *wd, const struct result *r);
-/* Takes one sample by the voter with this INDEX from the budgets, if they have it. */
+/* Charges the budgets for one sample by the voter INDEX. Returns false if it is not allowed. */
 bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms);
 /* Forgets the addresses that are no longer sampled at NOW_MS; with INT64_MAX, all. */
 void samples_sweep(struct verdicts *v, int64_t now_ms);
-/* After each evaluation. A rate limit may count all requests to an address, so its monitors rest together. */
+/*
+ * Synchronizes the pauses in sampling among the monitors of an address, because the target's rate
+ * limit may count all their requests. Call after each evaluation.
+ */
 void samples_follow(struct watched_monitor *wd);
 
 #endif

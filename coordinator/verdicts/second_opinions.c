@@ -14,11 +14,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REGIONS_TEXT_MAX_BYTES 2048
+#define REGIONS_TEXT_MAX_BYTES 2048 /* bounds the list of regions in an explanation */
 
-/* What the probes were asked to check in one burst. It exists while a result is awaited. */
+/* The second opinions requested in one burst. The request exists while a result is outstanding. */
 struct opinion_request {
-	struct monitor m; /* the copy */
+	struct monitor m; /* a copy of the monitor, with a new id */
 	struct watched_monitor *wd;
 	int64_t first_round;
 	uint32_t pending[SEATS_MAX]; /* keys of the probes that have the copy */
@@ -27,7 +27,7 @@ struct opinion_request {
 	UT_hash_handle hh; /* verdicts.opinion_requests, by the id of the copy */
 };
 
-/* The room of one monitor, to whose first member its watch points. */
+/* The opinion state of one monitor. watch.opinions points to its first field. */
 struct opinions {
 	struct second_opinions core;
 	char *detail[SEATS_MAX]; /* of the results, in the order of core.item */
@@ -89,31 +89,31 @@ static struct opinion_request *request_new(struct watched_monitor *wd)
 	return r;
 }
 
-/* ---- the room */
+/* ---- allocating and freeing the state */
 
 void second_opinions_withdraw(struct watched_monitor *wd)
 {
-	struct opinions *all = opinions_of(wd);
+	struct opinions *opinions = opinions_of(wd);
 
-	if (all && all->request)
-		request_end(all->request);
+	if (opinions && opinions->request)
+		request_end(opinions->request);
 }
 
 void second_opinions_free(struct watched_monitor *wd)
 {
-	struct opinions *all = opinions_of(wd);
+	struct opinions *opinions = opinions_of(wd);
 
-	if (!all)
+	if (!opinions)
 		return;
-	if (all->request)
-		request_free(all->request);
+	if (opinions->request)
+		request_free(opinions->request);
 	for (int i = 0; i < SEATS_MAX; i++)
-		free(all->detail[i]);
-	free(all);
+		free(opinions->detail[i]);
+	free(opinions);
 	wd->w->opinions = NULL;
 }
 
-static bool are_allowed(const struct watched_monitor *wd, const struct registered *entry)
+static bool opinions_are_allowed(const struct watched_monitor *wd, const struct registered *entry)
 {
 	return wd->w->rule.opinions != OPINIONS_NONE && registry_is_checked(entry) &&
 	       !monitor_second_opinion_obstacle(&entry->m);
@@ -121,7 +121,7 @@ static bool are_allowed(const struct watched_monitor *wd, const struct registere
 
 void second_opinions_setup(struct watched_monitor *wd, const struct registered *entry)
 {
-	if (!wd->w->opinions || are_allowed(wd, entry))
+	if (!wd->w->opinions || opinions_are_allowed(wd, entry))
 		return;
 	second_opinions_withdraw(wd);
 	second_opinions_free(wd);
@@ -129,14 +129,15 @@ void second_opinions_setup(struct watched_monitor *wd, const struct registered *
 
 void second_opinions_prepare(struct watched_monitor *wd)
 {
-	if (wd->w->opinions || wd->w->burst.goal != BURST_DOWN || !are_allowed(wd, wd->entry))
+	if (wd->w->opinions || wd->w->burst.goal != BURST_DOWN ||
+		!opinions_are_allowed(wd, wd->entry))
 		return;
-	struct opinions *all = mem_alloc(sizeof(*all));
-	wd->w->opinions = &all->core;
+	struct opinions *opinions = mem_alloc(sizeof(*opinions));
+	wd->w->opinions = &opinions->core;
 }
 
-/* Whether the opinions are those of the outage, or of the dispute, that lasts now. */
-static bool are_current(const struct watch *w)
+/* Whether the opinions belong to the current outage or dispute. */
+static bool opinions_are_current(const struct watch *w)
 {
 	if (w->opinions->n == 0)
 		return false;
@@ -148,23 +149,27 @@ static bool are_current(const struct watch *w)
 
 void second_opinions_release(struct watched_monitor *wd)
 {
-	const struct opinions *all = opinions_of(wd);
+	const struct opinions *opinions = opinions_of(wd);
 
-	if (all && !all->request && wd->w->burst.goal != BURST_DOWN && !are_current(wd->w))
+	if (opinions && !opinions->request && wd->w->burst.goal != BURST_DOWN &&
+		!opinions_are_current(wd->w))
 		second_opinions_free(wd);
 }
 
 /* ---- asking */
 
 /* Whether the results of the probe would count if it had a seat. */
-static bool is_credible(const struct watched_monitor *wd, uint32_t key)
+static bool is_trusted_probe(const struct watched_monitor *wd, uint32_t key)
 {
 	return quarantine_since(verdicts_record(wd->v, key), &wd->entry->m) == 0 &&
 	       probe_health_exclusion(wd->v, key) == EXCLUDED_NOT;
 }
 
-/* The candidates for seats, by region. An available one can also respond now. The caller frees *OUT. */
-static size_t collect(const struct watched_monitor *wd, struct candidate **out)
+/*
+ * Lists the probes that may check WD, with regions as failure domains. `available` is set only for
+ * those that can respond now. The caller frees *OUT.
+ */
+static size_t list_opinion_candidates(const struct watched_monitor *wd, struct candidate **out)
 {
 	const struct verdicts *v = wd->v;
 	size_t n = seating_candidates(v, &wd->entry->m, DOMAIN_REGION, out);
@@ -177,41 +182,42 @@ static size_t collect(const struct watched_monitor *wd, struct candidate **out)
 	return n;
 }
 
-static void ask(struct watched_monitor *wd, int index, uint32_t key)
+static void request_opinion(struct watched_monitor *wd, int index, uint32_t key)
 {
-	struct opinions *all = opinions_of(wd);
+	struct opinions *opinions = opinions_of(wd);
 	struct verdicts *v = wd->v;
 
-	if (!all->request)
-		all->request = request_new(wd);
-	if (!all->request)
+	if (!opinions->request)
+		opinions->request = request_new(wd);
+	if (!opinions->request)
 		return;
-	all->core.item[index].key = key;
-	all->request->pending[all->request->n_pending++] = key;
-	timer_set(&all->request->deadline, second_opinion_deadline(wd->w, index) - clock_now_ms());
-	v->hooks.check_once(v->hooks.arg, key, &all->request->m);
+	opinions->core.item[index].key = key;
+	opinions->request->pending[opinions->request->n_pending++] = key;
+	timer_set(&opinions->request->deadline,
+		second_opinion_deadline(wd->w, index) - clock_now_ms());
+	v->hooks.check_once(v->hooks.arg, key, &opinions->request->m);
 	v->counts.opinions++;
 }
 
 void second_opinions_ask(struct watched_monitor *wd, int first)
 {
-	struct opinions *all = opinions_of(wd);
+	struct opinions *opinions = opinions_of(wd);
 	struct candidate *c;
-	size_t n = collect(wd, &c);
+	size_t n = list_opinion_candidates(wd, &c);
 
 	if (first == 0) /* the request of an earlier burst is of no use any more */
 		second_opinions_withdraw(wd);
-	for (int i = first; i < all->core.n; i++) {
+	for (int i = first; i < opinions->core.n; i++) {
 		uint32_t key = second_opinion_choose(wd->w, i, id_hash(&wd->id), c, n);
-		mem_set(&all->detail[i], NULL);
+		mem_set(&opinions->detail[i], NULL);
 		if (key != 0 && bursts_afford_opinion(wd, key))
-			ask(wd, i, key);
+			request_opinion(wd, i, key);
 	}
 	free(c);
 }
 
-static void take(struct watched_monitor *wd, int64_t first_round, const struct probe *probe,
-	const struct result *result)
+static void record_opinion(struct watched_monitor *wd, int64_t first_round,
+	const struct probe *probe, const struct result *result)
 {
 	int64_t now_ms = clock_now_ms();
 	struct vote vote = verdicts_vote_of(result, now_ms);
@@ -238,20 +244,20 @@ void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struc
 	if (!r || i == r->n_pending)
 		return;
 	request_drop(r, i);
-	if (is_credible(r->wd, probe->key))
-		take(r->wd, r->first_round, probe, result);
+	if (is_trusted_probe(r->wd, probe->key))
+		record_opinion(r->wd, r->first_round, probe, result);
 	if (r->n_pending == 0)
 		request_free(r);
 }
 
-/* ---- for people */
+/* ---- descriptions for alerts and `quorate explain` */
 
 json_t *second_opinions_of_vote(const struct watched_monitor *wd, uint32_t key, int64_t now_ms)
 {
-	const struct opinions *all = opinions_of(wd);
+	const struct opinions *opinions = opinions_of(wd);
 
-	for (int i = 0; all && are_current(wd->w) && i < all->core.n; i++) {
-		const struct second_opinion *o = &all->core.item[i];
+	for (int i = 0; opinions && opinions_are_current(wd->w) && i < opinions->core.n; i++) {
+		const struct second_opinion *o = &opinions->core.item[i];
 		if (o->voter != key)
 			continue;
 		const struct probe *probe = registry_probe_by_key(wd->v->c->registry, o->key);
@@ -262,17 +268,17 @@ json_t *second_opinions_of_vote(const struct watched_monitor *wd, uint32_t key, 
 			json_time(clock_to_wall_ms(o->asked_at_ms)), "probe",
 			probe ? probe->name : NULL, "reason",
 			o->vote.present ? reason_code((enum reason)o->vote.reason) : NULL, "detail",
-			all->detail[i]);
+			opinions->detail[i]);
 	}
 	return NULL;
 }
 
 /* The regions of the voters in which no other probe could be asked now. */
-static json_t *regions_without(const struct watched_monitor *wd, struct buf *text)
+static json_t *regions_without_spare_probe(const struct watched_monitor *wd, struct buf *text)
 {
 	json_t *out = json_array(), *seen = json_object();
 	struct candidate *c;
-	size_t n = collect(wd, &c);
+	size_t n = list_opinion_candidates(wd, &c);
 
 	for (int i = 0; i < wd->n_seated; i++) {
 		uint32_t key = wd->w->voter[i].key;
@@ -299,7 +305,7 @@ json_t *second_opinions_explain(const struct watched_monitor *wd)
 			json_sprintf("no second opinion is requested: %s",
 				monitor_second_opinion_obstacle(m)));
 	buf_init(&text, REGIONS_TEXT_MAX_BYTES);
-	json_t *without = regions_without(wd, &text);
+	json_t *without = regions_without_spare_probe(wd, &text);
 	json_t *words = json_sprintf(
 		"if a seat says up against the quorum, another probe in each failing region checks "
 		"before the alert opens%s%s",

@@ -33,7 +33,7 @@ static bool is_named_before(const struct watched_monitor *wd, int n, const char 
 	return false;
 }
 
-void share_evidence_append(const struct watched_monitor *wd, char *text, size_t room)
+void share_evidence_append(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	const struct failure_share *share = failure_share_of(wd->w);
 	const char *separator = SAY_SEEN_FROM;
@@ -41,23 +41,25 @@ void share_evidence_append(const struct watched_monitor *wd, char *text, size_t 
 	bool has_region = false;
 
 	if (share->reason == REASON_HTTP_STATUS && share->status != 0)
-		snprintf(text + used, room - used, ": " SAY_HTTP_STATUS, (long)share->status);
+		snprintf(text + used, text_size - used, ": " SAY_HTTP_STATUS, (long)share->status);
 	else
-		snprintf(text + used, room - used, ": %s",
+		snprintf(text + used, text_size - used, ": %s",
 			reason_text_en((enum reason)share->reason));
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		const char *region = failing_region(wd, i);
 		if (!region || is_named_before(wd, i, region))
 			continue;
 		used = strlen(text);
-		snprintf(text + used, room - used, "%s%s", has_region ? ", " : separator, region);
+		snprintf(text + used, text_size - used, "%s%s", has_region ? ", " : separator,
+			region);
 		has_region = true;
 	}
-	if (!has_region || share->reason == REASON_OK) /* half of the form has no translation */
+	/* Only the complete sentence has a translation, so drop an incomplete one. */
+	if (!has_region || share->reason == REASON_OK)
 		text[start] = '\0';
 }
 
-void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t room)
+void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	const struct partial *p = partial_of(wd->w);
 	int failing = __builtin_popcount(p->seats), seats = wd->w->rule.quorum.seats;
@@ -68,10 +70,10 @@ void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t
 	snprintf(status_text, sizeof(status_text), SAY_BARE_STATUS, status);
 	const char *why = status != 0 ? status_text : reason_text_en((enum reason)p->reason);
 	if (seats == 1)
-		snprintf(text, room, SAY_PARTIAL, share, why);
+		snprintf(text, text_size, SAY_PARTIAL, share, why);
 	else if (failing >= seats && seats > 2)
-		snprintf(text, room, SAY_PARTIAL_ALL, share, seats, why);
+		snprintf(text, text_size, SAY_PARTIAL_ALL, share, seats, why);
 	else
-		snprintf(text, room, SAY_PARTIAL_SOME, share, failing < seats ? failing : seats,
-			seats, why);
+		snprintf(text, text_size, SAY_PARTIAL_SOME, share,
+			failing < seats ? failing : seats, seats, why);
 }

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: MIT
-/* With what and where a share of the checks fails (core/failure_share.h). The newest results cannot say it, since most of them succeed. */
+/*
+ * Describes the error and the regions for a `failures` alert, which reports that a share of the
+ * checks fails (core/failure_share.h, core/partial.h). The newest results cannot provide this,
+ * since most of them succeed.
+ */
 #ifndef QUORATE_VERDICTS_SHARE_EVIDENCE_H
 #define QUORATE_VERDICTS_SHARE_EVIDENCE_H
 
 #include "coordinator/verdicts/internal.h"
 
-/* Follows watch_take() of VOTE, which was made from R. */
+/* Records the HTTP status of a failed result R. Call after watch_take() of its VOTE. */
 void share_evidence_take(
 	struct watched_monitor *wd, const struct vote *vote, const struct result *r);
 /* Appends ": HTTP status 502; seen from REGION, …" to TEXT. */
-void share_evidence_append(const struct watched_monitor *wd, char *text, size_t room);
+void share_evidence_append(const struct watched_monitor *wd, char *text, size_t text_size);
 /* Writes the reason of a partial outage to TEXT. Requires partial_has_figures(). */
-void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t room);
+void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t text_size);
 
 #endif

@@ -11,7 +11,10 @@ bool shown_state_is_partial(const struct watched_monitor *wd)
 	if (p->phase == PARTIAL_NONE || !w->slot[ALERT_FAILURES].open ||
 		(w->state != STATE_UP && w->state != STATE_DEGRADED))
 		return false;
-	/* With short intervals, the alert already reports a suspicion. Its figures come and go, but the state stays. */
+	/*
+	 * With short intervals, the alert opens while a partial outage is only suspected.
+	 * partial_has_figures() can then alternate, so the last term keeps the state stable.
+	 */
 	return p->phase >= PARTIAL_LIKELY || partial_has_figures(w) ||
 	       wd->partial_until_wall_ms > clock_to_wall_ms(p->since_ms);
 }

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: MIT
 /*
- * The state that all views and the ledger show. It is that of the votes, except that a partial outage turns up into degraded.
- * Alerts are decided by the state of the watch, never by this one.
+ * The state that the API, the dashboard and the ledger show. It equals the state of the watch,
+ * except that a partial outage turns up into degraded. Alerts never depend on it.
  */
 #ifndef QUORATE_VERDICTS_SHOWN_STATE_H
 #define QUORATE_VERDICTS_SHOWN_STATE_H
 
 #include "coordinator/verdicts/internal.h"
 
-/* Whether the votes say that the target works, during a partial outage that has an alert. Closing that by hand changes nothing. */
+/*
+ * Whether the monitor is up or degraded by its votes, but has a partial outage with an alert.
+ * Closing that alert manually does not change the result.
+ */
 bool shown_state_is_partial(const struct watched_monitor *wd);
 enum monitor_state shown_state(const struct watched_monitor *wd);
 int64_t shown_state_since_wall_ms(const struct watched_monitor *wd);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * What silent voters count as while an alert is open (see core/remembered.c). This is stored with
- * the votes of the alert, restored after a restart, and shown to people who ask why the alert stays
- * open.
+ * While an alert is open, a voter that stops reporting counts with its last vote
+ * (core/remembered.c). This file stores those votes with the alert, restores them after a restart,
+ * and lists the silent regions to explain why the alert stays open.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -16,7 +16,7 @@
 
 /* The severities that V has reported by kind of alert, for example {"slow": "warning", "failures":
  * "critical"}; NULL: none. */
-static json_t *crossed_by(const struct watch_voter *v)
+static json_t *crossed_severities(const struct watch_voter *v)
 {
 	json_t *out = NULL;
 
@@ -42,7 +42,7 @@ static bool is_silent(enum fate fate)
 void silent_votes_write(const struct watch_voter *v, enum fate fate, json_t *vote)
 {
 	const struct vote *last = &v->last_counted;
-	json_t *crossed = last->present ? crossed_by(v) : NULL;
+	json_t *crossed = last->present ? crossed_severities(v) : NULL;
 
 	if (crossed)
 		json_object_set_new(vote, "crossed", crossed);
@@ -62,15 +62,16 @@ static void load_vote(struct watched_monitor *wd, const json_t *stored)
 	const char *name = json_string_value(json_object_get(stored, "probe"));
 	const char *at = json_string_value(json_object_get(stored, "at"));
 	const struct probe *probe = name ? registry_probe(wd->v->c->registry, name) : NULL;
-	const json_t *said = json_object_get(stored, "last_said"),
+	const json_t *last_verdict = json_object_get(stored, "last_said"),
 		     *crossed = json_object_get(stored, "crossed");
 	struct clock_pair now = clock_read_both();
 	int64_t now_ms = now.now_us / 1000, now_wall_ms = now.wall_us / 1000, at_wall_ms;
 	struct vote vote = {.present = true};
 
 	vote.verdict = name_index(verdict_names,
-		said ? json_string_value(said) : member_text(stored, "verdict"), VERDICT_NONE);
-	if (!probe || vote.verdict == VERDICT_NONE || (!said && was_excluded(stored)))
+		last_verdict ? json_string_value(last_verdict) : member_text(stored, "verdict"),
+		VERDICT_NONE);
+	if (!probe || vote.verdict == VERDICT_NONE || (!last_verdict && was_excluded(stored)))
 		return;
 	if (!at || time_parse(at, &at_wall_ms) == -1 || at_wall_ms > now_wall_ms)
 		at_wall_ms = now_wall_ms;
@@ -92,7 +93,7 @@ void silent_votes_load(struct watched_monitor *wd, const json_t *votes)
 		load_vote(wd, vote);
 }
 
-/* ---- for people */
+/* ---- for `quorate explain` */
 
 static const char *region_of(const struct watched_monitor *wd, int voter)
 {
@@ -101,7 +102,8 @@ static const char *region_of(const struct watched_monitor *wd, int voter)
 	return probe ? probe->region : "?";
 }
 
-int silent_votes_regions(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room)
+int silent_votes_regions(
+	const struct watched_monitor *wd, int64_t now_ms, char *text, size_t text_size)
 {
 	enum fate fates[VOTERS_MAX];
 	struct tally tally;
@@ -113,8 +115,8 @@ int silent_votes_regions(const struct watched_monitor *wd, int64_t now_ms, char 
 	for (int i = 0; i < wd->n_seated; i++) {
 		if (!is_silent(fates[i]))
 			continue;
-		if (used < room)
-			used += (size_t)snprintf(text + used, room - used, "%s%s",
+		if (used < text_size)
+			used += (size_t)snprintf(text + used, text_size - used, "%s%s",
 				n > 0 ? ", " : "", region_of(wd, i));
 		n++;
 	}

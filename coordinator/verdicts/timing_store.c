@@ -37,18 +37,21 @@ static const struct member {
 };
 // clang-format on
 
-static int64_t get(const struct watch_timing *t, const struct member *m)
+static int64_t get_timing_member(const struct watch_timing *t, const struct member *m)
 {
 	const void *at = (const char *)t + m->offset;
 
-	/* Only a total outage needs the last success, and storing each one would be too many writes. */
+	/*
+	 * Only a total outage needs the last success, and storing each one would be too many
+	 * writes.
+	 */
 	if (at == &t->partial.worked_at_ms &&
 		(t->clock.failing.from_ms == 0 || t->partial.phase == PARTIAL_NONE))
 		return 0;
 	return m->type == MEMBER_FLAG ? *(const bool *)at : *(const int64_t *)at;
 }
 
-static void set(struct watch_timing *t, const struct member *m, int64_t value)
+static void set_timing_member(struct watch_timing *t, const struct member *m, int64_t value)
 {
 	void *at = (char *)t + m->offset;
 
@@ -60,7 +63,7 @@ static void set(struct watch_timing *t, const struct member *m, int64_t value)
 
 /* ---- writing */
 
-static bool is_needed(const struct watched_monitor *wd, int64_t now_ms)
+static bool needs_stored_timing(const struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct watch *w = wd->w;
 	const struct watch_timing *t = watch_timing(w);
@@ -83,22 +86,22 @@ static bool is_needed(const struct watched_monitor *wd, int64_t now_ms)
 	       (wd->lacks_quorum && !w->down);
 }
 
-/* Never 0. */
+/* A hash of the stored fields. It is never 0, which means that nothing is stored. */
 static uint64_t fingerprint_of(const struct watch_timing *t)
 {
 	uint64_t sum = 0;
 
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
-		sum = sum * UINT64_C(1099511628211) + (uint64_t)get(t, &members[i]);
+		sum = sum * UINT64_C(1099511628211) + (uint64_t)get_timing_member(t, &members[i]);
 	return sum << 1 | 1;
 }
 
-static json_t *encode(const struct watch_timing *t)
+static json_t *encode_timing(const struct watch_timing *t)
 {
 	json_t *out = json_object();
 
 	for (const struct member *m = members; m < members + ARRAY_LEN(members); m++) {
-		int64_t value = get(t, m);
+		int64_t value = get_timing_member(t, m);
 		if (value != 0)
 			json_object_set_new(out, m->name,
 				json_integer(m->type == MEMBER_INSTANT ? clock_to_wall_ms(value)
@@ -118,17 +121,18 @@ void timing_store_follow(struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct watch_timing *t = watch_timing(wd->w);
 
-	if (!is_needed(wd, now_ms)) {
+	if (!needs_stored_timing(wd, now_ms)) {
 		timing_store_remove(wd);
 	} else if (fingerprint_of(t) != wd->stored_timing) {
 		wd->stored_timing = fingerprint_of(t);
-		store_put_new(ledger_batch(wd->v), STORE_OUTAGE_CLOCK, &wd->id, NULL, encode(t));
+		store_put_new(
+			ledger_batch(wd->v), STORE_OUTAGE_CLOCK, &wd->id, NULL, encode_timing(t));
 	}
 }
 
 /* ---- reading */
 
-static void load(void *arg, const struct id *monitor, const json_t *document)
+static void load_timing(void *arg, const struct id *monitor, const json_t *document)
 {
 	struct watched_monitor *wd = verdicts_find(arg, monitor);
 	int64_t wall_ms = clock_wall_ms();
@@ -143,12 +147,12 @@ static void load(void *arg, const struct id *monitor, const json_t *document)
 		int64_t value = json_integer_value(json_object_get(document, m->name));
 		if (value > wall_ms) /* the wall clock was set back */
 			value = wall_ms;
-		set(t, m,
+		set_timing_member(t, m,
 			value <= 0                  ? 0
 			: m->type == MEMBER_INSTANT ? clock_from_wall_ms(value)
 						    : value);
 	}
-	/* The checks of the earlier run are not stored, so its findings hold until now. */
+	/* The check times are not stored, so assume that the stored state held until startup. */
 	t->clock.failed_at_ms = wd->v->started_at_ms;
 	if (t->clock.failing.from_ms != t->clock.certain.from_ms)
 		t->clock.reached_at_ms = wd->v->started_at_ms;
@@ -158,7 +162,7 @@ static void load(void *arg, const struct id *monitor, const json_t *document)
 
 void timing_store_load(struct verdicts *v)
 {
-	if (store_each(v->c->store, STORE_OUTAGE_CLOCK, load, v) == -1)
+	if (store_each(v->c->store, STORE_OUTAGE_CLOCK, load_timing, v) == -1)
 		log_error("clocks.load detail=\"cannot read how long monitors have failed; "
 			  "deriving this from their alerts\"");
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keeps the outage clock of a monitor across restarts and failovers. An unbroken outage that all seats see is not stored, since its
- * alert or the ledger has its beginning. So a mass outage causes no writes.
+ * Stores a monitor's outage clock (core/outage_clock.h) and partial outage, so that a restart or
+ * failover does not reset the wait before a page. A continuous outage that all seats see is not
+ * stored, since its alert or the ledger has its start. A mass outage therefore causes no writes.
  */
 #ifndef QUORATE_VERDICTS_TIMING_STORE_H
 #define QUORATE_VERDICTS_TIMING_STORE_H
@@ -11,11 +12,11 @@
 struct verdicts;
 struct watched_monitor;
 
-/* At the start, after the alerts are restored. */
+/* Loads the stored clocks. Call at startup, after the alerts are restored. */
 void timing_store_load(struct verdicts *v);
-/* After each evaluation. */
+/* Stores or deletes the clock of WD as needed. Call after each evaluation. */
 void timing_store_follow(struct watched_monitor *wd, int64_t now_ms);
-/* For a monitor that is paused or removed. */
+/* Deletes the stored clock of a monitor that is paused or removed. */
 void timing_store_remove(struct watched_monitor *wd);
 
 #endif

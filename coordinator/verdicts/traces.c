@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * When an alert opens although some probes find nothing wrong, the fault may be on the way. Then one probe that says down and one
- * that does not trace the path to the target, once, and the alert gets both. A probe that cannot is not asked; one that does not
- * answer is not waited for. No decision depends on it.
+ * If an alert opens although some probes reach the target, the fault may be in the network path.
+ * One failing and one passing probe then run a traceroute, once, and both paths are attached to the
+ * alert. Probes that cannot trace are skipped, and a missing response times out. No decision
+ * depends on the result.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -17,32 +18,36 @@
 #include <string.h>
 #include <utlist.h>
 
-#define WAIT_MS    15000
-#define PER_MINUTE 20 /* in an outage of many monitors the first ones show where it is */
+/* The wait for both paths. A longer one delays the first path if the other never arrives. */
+#define WAIT_MS 15000
+/* Limits the load in a large outage, where the first traces already locate the fault. */
+#define TRACES_PER_MINUTE 20
 
 enum { FAILING, PASSING, SIDES };
 
+/* A pending pair of traces. */
 struct inquiry {
 	struct verdicts *v;
 	struct id id, monitor;
-	uint32_t probe[SIDES]; /* keys */
+	uint32_t probe[SIDES]; /* keys of the two probes */
 	json_t *path[SIDES];   /* NULL: not known yet */
-	struct timer limit;
+	struct timer timeout;
 	struct inquiry *prev, *next;
 };
 
-/* ---- answers */
+/* ---- responses */
 
+/* Unlinks and frees the request Q. */
 static void forget(struct inquiry *q)
 {
 	DL_DELETE(q->v->inquiries, q);
-	timer_clear(&q->limit);
+	timer_clear(&q->timeout);
 	for (int i = 0; i < SIDES; i++)
 		json_decref(q->path[i]);
 	free(q);
 }
 
-static void conclude(void *arg)
+static void attach_paths(void *arg)
 {
 	struct inquiry *q = arg;
 
@@ -79,13 +84,17 @@ void verdicts_trace(struct verdicts *v, const struct probe *probe, const struct 
 		if (q->probe[i] == probe->key && !q->path[i])
 			q->path[i] = path_json(probe, trace);
 	if (q && q->path[FAILING] && q->path[PASSING])
-		timer_set(&q->limit, 0); /* conclude() */
+		timer_set(&q->timeout, 0); /* calls attach_paths() */
 }
 
-/* ---- questions */
+/* ---- requests */
 
-/* The first voter that says down, or the first one that does not, and that can trace a path. NULL: there is none. */
-static const struct probe *find(const struct verdicts *v, const json_t *votes, bool down)
+/*
+ * Returns the first voter that can trace a path and that votes down (if DOWN) or otherwise (if
+ * not). NULL: there is none.
+ */
+static const struct probe *find_tracing_probe(
+	const struct verdicts *v, const json_t *votes, bool down)
 {
 	const json_t *vote;
 	size_t i;
@@ -95,16 +104,17 @@ static const struct probe *find(const struct verdicts *v, const json_t *votes, b
 		const char *fate = json_string_value(json_object_get(vote, "fate"));
 		const char *name = json_string_value(json_object_get(vote, "probe"));
 		const struct probe *probe = name ? registry_probe(v->c->registry, name) : NULL;
-		bool says = verdict && strcmp(verdict, verdict_names[VERDICT_NONE]) != 0 && fate &&
-			    (strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0);
-		if (says && (strcmp(verdict, verdict_names[VERDICT_DOWN]) == 0) == down && probe &&
-			probe->announced.traces)
+		bool is_valid_vote =
+			verdict && strcmp(verdict, verdict_names[VERDICT_NONE]) != 0 && fate &&
+			(strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0);
+		if (is_valid_vote && (strcmp(verdict, verdict_names[VERDICT_DOWN]) == 0) == down &&
+			probe && probe->announced.traces)
 			return probe;
 	}
 	return NULL;
 }
 
-static bool afford(struct verdicts *v)
+static bool admit_trace(struct verdicts *v)
 {
 	int64_t now_ms = clock_now_ms();
 
@@ -112,24 +122,25 @@ static bool afford(struct verdicts *v)
 		v->inquiries_since_ms = now_ms;
 		v->n_inquiries = 0;
 	}
-	return v->n_inquiries++ < PER_MINUTE;
+	return v->n_inquiries++ < TRACES_PER_MINUTE;
 }
 
 void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_t *votes)
 {
 	struct verdicts *v = wd->v;
-	const struct probe *probe[SIDES] = {find(v, votes, true), find(v, votes, false)};
+	const struct probe *probe[SIDES] = {
+		find_tracing_probe(v, votes, true), find_tracing_probe(v, votes, false)};
 	char host[MONITOR_HOST_SIZE];
 	int port;
 
 	monitor_destination(m, host, &port);
-	if (!probe[FAILING] || !probe[PASSING] || !host[0] || m->request->proxy || !afford(v))
+	if (!probe[FAILING] || !probe[PASSING] || !host[0] || m->request->proxy || !admit_trace(v))
 		return;
 	struct inquiry *q = mem_alloc(sizeof(*q));
 	struct trace_order order = {.id = id_new(), .host = host, .family = monitor_family(m)};
 	*q = (struct inquiry){.v = v, .id = order.id, .monitor = wd->id};
-	timer_init(&q->limit, v->c->loop, conclude, q);
-	timer_set(&q->limit, WAIT_MS);
+	timer_init(&q->timeout, v->c->loop, attach_paths, q);
+	timer_set(&q->timeout, WAIT_MS);
 	DL_APPEND(v->inquiries, q);
 	for (int i = 0; i < SIDES; i++) {
 		q->probe[i] = probe[i]->key;

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* Finds voters without a self-test. An outage of their own network looks like one of the
- * target. */
+/*
+ * Lists the voters that have no network self-test, for `quorate explain`. A failure of their own
+ * network looks like an outage of the target.
+ */
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
 
-static json_t *words_of(const json_t *names)
+static json_t *missing_self_test_text(const json_t *names)
 {
 	char *list = mem_strdup("");
 	const json_t *name;
@@ -39,7 +41,8 @@ json_t *unjudged_voters_explain(const struct watched_monitor *wd)
 			json_array_append_new(names, json_string(probe->name));
 	}
 	if (json_array_size(names) > 0)
-		return json_pack("{s:o, s:o}", "words", words_of(names), "not_judged", names);
+		return json_pack(
+			"{s:o, s:o}", "words", missing_self_test_text(names), "not_judged", names);
 	json_decref(names);
 	return json_null();
 }

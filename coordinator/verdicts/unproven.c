@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reports the monitors that have seats which do not count, because they have never reached the target or were given up. One alert
- * lists all those of an organization. It has the kind of an alert about a probe, and a subject that is no probe.
+ * Reports monitors with seats that do not count, because they have never reached the target
+ * (proofs.h) or their probe's policy rejects it (unreachable.c). One alert lists all such monitors
+ * of an organization. It has the kind `probe`, with a synthetic subject.
  */
 #include "coordinator/verdicts/internal.h"
 
@@ -16,33 +17,38 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LISTED_MAX 100
-#define NAMED_MAX  5
+#define LISTED_MAX 100 /* monitors in the alert's list, to keep it small */
+#define NAMED_MAX  5   /* monitors in its reason, to keep that one sentence */
 #define WHAT_TO_SET                                                                                \
 	"'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall"
-/* A new region affects many monitors, one after the other. The message waits until the list is complete, but not for ever. */
+/*
+ * A new region affects many monitors, one after the other. The alert waits until the list has been
+ * unchanged for STEADY_MS, but at most WAIT_MAX_MS. Both trade delay against repeated updates.
+ */
 #define STEADY_MS   10000
 #define WAIT_MAX_MS 300000
 
 struct unproven_list {
-	int n, n_unsettled; /* the latter may soon be listed */
+	int n, n_unsettled; /* monitors that are listed, and that may soon be */
 	uint64_t sum;       /* of the hashes of the monitors' ids */
 	json_t *names;      /* NULL: none */
 };
 
-/* Exists while an organization has such monitors, or an alert about them. */
+/* Exists while an organization has monitors with unproven seats, or an alert about them. */
 struct unproven_report {
 	char *organization;
-	struct unproven_list gathered, listed; /* in the running session, and in the last one */
+	/* The list being built in this second's pass, and the last complete one. */
+	struct unproven_list gathered, listed;
 	bool has_alert;
-	int n_reported; /* 0: nothing in this run */
+	int n_reported; /* monitors last reported; 0: no report since startup */
 	uint64_t reported_sum;
 	int64_t changed_at_ms; /* when `listed` last changed */
-	int64_t due_since_ms; /* since when it has differed from what was reported; 0: it does not */
+	/* Since when `listed` has differed from the last report; 0: it does not. */
+	int64_t due_since_ms;
 	UT_hash_handle hh;
 };
 
-/* A UUID that no probe has. */
+/* The synthetic subject of the organization's alert: a UUID that no probe has. */
 static struct id subject_of(const char *organization)
 {
 	struct id id = {{0, 0, 0, 0, 0, 0, 0x70, 0, 0x80}};
@@ -110,8 +116,11 @@ int unproven_count(const struct verdicts *v)
 
 /* ---- the list */
 
-/* The probe of entry I in wd->unreachable, if its policy has cost its domain the seat; otherwise NULL. */
-static const struct probe *given_up(const struct watched_monitor *wd, size_t i)
+/*
+ * Returns the probe wd->unreachable[I] if its failure domain has lost its seat because of an
+ * address policy; otherwise NULL.
+ */
+static const struct probe *probe_unseated_by_policy(const struct watched_monitor *wd, size_t i)
 {
 	const struct probe *probe =
 		wd->refusal.is_known ? registry_probe_by_key(wd->v->c->registry, wd->unreachable[i])
@@ -120,10 +129,10 @@ static const struct probe *given_up(const struct watched_monitor *wd, size_t i)
 	return probe && !proofs_has_seat(wd, probe) ? probe : NULL;
 }
 
-static bool has_given_up(const struct watched_monitor *wd)
+static bool has_lost_seat_to_policy(const struct watched_monitor *wd)
 {
 	for (size_t i = 0; i < wd->n_unreachable; i++)
-		if (given_up(wd, i))
+		if (probe_unseated_by_policy(wd, i))
 			return true;
 	return false;
 }
@@ -131,10 +140,10 @@ static bool has_given_up(const struct watched_monitor *wd)
 void unproven_gather(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
-	unsigned aside = proof_all_count(w) ? 0 : proof_aside(w);
-	bool is_listed = (aside & wd->proofs.blocked) || has_given_up(wd);
+	unsigned unproven = proof_all_count(w) ? 0 : proof_aside(w);
+	bool is_listed = (unproven & wd->proofs.blocked) || has_lost_seat_to_policy(wd);
 
-	if (!is_listed && (aside == 0 || w->down))
+	if (!is_listed && (unproven == 0 || w->down))
 		return;
 	struct unproven_list *list =
 		&report_of(wd->v, monitor_organization(&wd->entry->m))->gathered;
@@ -152,7 +161,7 @@ void unproven_gather(const struct watched_monitor *wd)
 /* ---- the alert */
 
 /* The caller frees it. */
-static char *describe(const struct unproven_list *list)
+static char *describe_unproven(const struct unproven_list *list)
 {
 	char *names = mem_strdup("");
 
@@ -167,20 +176,20 @@ static char *describe(const struct unproven_list *list)
 	return text;
 }
 
-static void report(struct verdicts *v, struct unproven_report *r)
+static void update_unproven_alert(struct verdicts *v, struct unproven_report *r)
 {
 	const struct id subject = subject_of(r->organization);
 	int n = r->listed.n;
-	char id[ID_TEXT_SIZE], *text = describe(&r->listed);
-	json_t *several = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&subject, id), "name",
-		"several probes", "region", "*", "fault", "unproven");
+	char id[ID_TEXT_SIZE], *text = describe_unproven(&r->listed);
+	json_t *synthetic_probe = json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&subject, id),
+		"name", "several probes", "region", "*", "fault", "unproven");
 	struct alert_facts facts = {
 		.kind = ALERT_PROBE,
 		.severity = SEVERITY_WARNING,
 		.subject = subject,
 		.organization =
 			text_same(r->organization, ORGANIZATION_DEFAULT) ? NULL : r->organization,
-		.probe = several,
+		.probe = synthetic_probe,
 		.reason_code = "probe.unproven",
 		.reason_text = text,
 		.started_wall_ms = r->has_alert ? UNSET : clock_to_wall_ms(r->due_since_ms),
@@ -193,9 +202,9 @@ static void report(struct verdicts *v, struct unproven_report *r)
 		(void)alerts_raise(v->c->alerts, &facts);
 	else if (r->n_reported > 0 && n >= r->n_reported)
 		alerts_change(v->c->alerts, &facts);
-	else /* a shorter list is no news, and neither is the first one after a start */
+	else /* no notification for a shorter list, or for the first one after startup */
 		alerts_refresh(v->c->alerts, &facts);
-	json_decref(several);
+	json_decref(synthetic_probe);
 	free(text);
 	r->has_alert = n > 0;
 	r->n_reported = n;
@@ -203,7 +212,8 @@ static void report(struct verdicts *v, struct unproven_report *r)
 	r->due_since_ms = 0;
 }
 
-static void follow(struct verdicts *v, struct unproven_report *r, bool held, int64_t now_ms)
+static void report_when_stable(
+	struct verdicts *v, struct unproven_report *r, bool held, int64_t now_ms)
 {
 	if (r->gathered.sum != r->listed.sum)
 		r->changed_at_ms = now_ms;
@@ -218,7 +228,7 @@ static void follow(struct verdicts *v, struct unproven_report *r, bool held, int
 		r->due_since_ms = now_ms;
 	if ((r->listed.n_unsettled == 0 && now_ms - r->changed_at_ms >= STEADY_MS) ||
 		now_ms - r->due_since_ms >= WAIT_MAX_MS)
-		report(v, r);
+		update_unproven_alert(v, r);
 }
 
 void unproven_session(struct verdicts *v, bool held, int64_t now_ms)
@@ -226,7 +236,7 @@ void unproven_session(struct verdicts *v, bool held, int64_t now_ms)
 	struct unproven_report *r, *next;
 
 	HASH_ITER (hh, v->proofs.reports, r, next) {
-		follow(v, r, held, now_ms);
+		report_when_stable(v, r, held, now_ms);
 		if (r->listed.n == 0 && !r->has_alert)
 			report_free(v, r);
 	}
@@ -246,17 +256,17 @@ static void add_name(char **text, json_t *names, const char *name)
 
 json_t *unproven_explain(const struct watched_monitor *wd)
 {
-	unsigned aside = proof_aside(wd->w);
+	unsigned unproven = proof_aside(wd->w);
 	char *failing = NULL, *refusing = NULL;
 	json_t *names = json_array(), *out = NULL;
 	const struct probe *probe;
 
 	for (int i = 0; i < wd->n_seated; i++)
-		if (aside >> wd->seats[i].seat & 1 &&
+		if (unproven >> wd->seats[i].seat & 1 &&
 			(probe = verdicts_voter(wd->v, wd->seats[i].key)))
 			add_name(&failing, names, probe->name);
 	for (size_t i = 0; i < wd->n_unreachable; i++)
-		if ((probe = given_up(wd, i)))
+		if ((probe = probe_unseated_by_policy(wd, i)))
 			add_name(&refusing, names, probe->name);
 	if (failing || refusing)
 		out = json_pack("{s:O, s:o}", "probes", names, "words",

@@ -5,16 +5,21 @@
  * no route, and another voter has used an address of that family. No probe can take the seat from
  * another one in this way, since the first result has to come from the probe itself.
  *
- * The same happens to a probe whose policy refuses the address to which the name resolves. It tries again when its policy or the
- * monitor changes, or when another voter finds the target in another network.
+ * The same happens to a probe whose policy refuses the address to which the name resolves. It tries
+ * again when its policy or the monitor changes, or when another voter finds the target in another
+ * network.
  */
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
-#define RETRY_MS 3600000 /* the name may have other addresses by then */
-/* A name may alternate between networks. */
+/*
+ * When an unseated probe tries again, since the name may have other addresses by then. Each failed
+ * try costs the monitor a vote for a while.
+ */
+#define RETRY_MS 3600000
+/* The minimum wait if the target has moved, because a name may alternate between networks. */
 #define RETRY_MOVED_MS 60000
 
 bool unreachable_has(const struct watched_monitor *wd, uint32_t key)
@@ -39,7 +44,7 @@ static bool has_result(const struct watched_monitor *wd, const struct watch_vote
 	       voter->scheduled.revision == wd->w->rule.revision;
 }
 
-static bool cannot_reach(const struct watched_monitor *wd, const struct watch_voter *voter)
+static bool lacks_target_family(const struct watched_monitor *wd, const struct watch_voter *voter)
 {
 	if (voter->scheduled.reason != REASON_INTERNAL_NETWORK || !has_result(wd, voter))
 		return false;
@@ -52,27 +57,28 @@ static bool cannot_reach(const struct watched_monitor *wd, const struct watch_vo
 	return false;
 }
 
-static bool refuses(const struct watched_monitor *wd, const struct watch_voter *voter)
+static bool is_rejected_by_policy(const struct watched_monitor *wd, const struct watch_voter *voter)
 {
 	return wd->by_name && voter->scheduled.reason == REASON_INTERNAL_POLICY &&
 	       has_result(wd, voter);
 }
 
 /*
- * Refusals of checks that began after the returned instant cost the seat. If all voters refuse, that is any refusal: other domains
- * get the seats, or else all keep theirs. Otherwise a refusal has to last for about an interval, because the name may just be
- * moving to or from an address that all probes refuse.
+ * A voter loses its seat if its policy refuses a check that began after the returned time. If all
+ * voters refuse, any refusal counts: other failure domains get the seats, or else all keep theirs.
+ * Otherwise a refusal has to last for about an interval, because the name may just be moving to or
+ * from an address that all probes refuse.
  */
 static int64_t refusals_count_after(struct watched_monitor *wd, int64_t now_ms)
 {
-	int refusing = 0, heard = 0;
+	int refusing = 0, reporting = 0;
 
 	for (int i = 0; i < wd->n_seated; i++) {
-		refusing += refuses(wd, &wd->w->voter[i]);
-		heard += has_result(wd, &wd->w->voter[i]);
+		refusing += is_rejected_by_policy(wd, &wd->w->voter[i]);
+		reporting += has_result(wd, &wd->w->voter[i]);
 	}
 	if (refusing == wd->n_seated ||
-		(refusing == 0 && heard == wd->n_seated && wd->n_unreachable == 0))
+		(refusing == 0 && reporting == wd->n_seated && wd->n_unreachable == 0))
 		wd->refusal.since_ms = 0;
 	else if (refusing > 0 && wd->refusal.since_ms == 0)
 		wd->refusal.since_ms = now_ms;
@@ -80,8 +86,11 @@ static int64_t refusals_count_after(struct watched_monitor *wd, int64_t now_ms)
 					: wd->refusal.since_ms + wd->w->rule.interval_ms * 3 / 4;
 }
 
-/* The networks that the voters have connected to, as one number that does not depend on how many agree. 0: none. */
-static uint32_t address_of(const struct watched_monitor *wd)
+/*
+ * The highest hash among the networks that the voters have connected to, which does not depend on
+ * how many voters agree. 0: none has connected.
+ */
+static uint32_t target_network_hash(const struct watched_monitor *wd)
 {
 	uint32_t highest = 0;
 
@@ -94,7 +103,7 @@ static uint32_t address_of(const struct watched_monitor *wd)
 static bool is_time_to_retry(struct watched_monitor *wd, int64_t now_ms)
 {
 	int64_t waited_ms = now_ms - wd->unreachable_since_ms;
-	uint32_t address = address_of(wd);
+	uint32_t address = target_network_hash(wd);
 
 	if (waited_ms >= RETRY_MS || !wd->refusal.is_known)
 		return waited_ms >= RETRY_MS;
@@ -113,7 +122,7 @@ static bool is_time_to_retry(struct watched_monitor *wd, int64_t now_ms)
 	return address != 0 && address != wd->refusal.address && waited_ms >= RETRY_MOVED_MS;
 }
 
-static void add(struct watched_monitor *wd, uint32_t key, int64_t now_ms)
+static void add_unreachable(struct watched_monitor *wd, uint32_t key, int64_t now_ms)
 {
 	log_info("probe.unreachable name=%s monitor=%s",
 		log_quote(verdicts_voter(wd->v, key)->name), log_quote(wd->entry->m.name));
@@ -134,13 +143,14 @@ void unreachable_judge(struct watched_monitor *wd, int64_t now_ms)
 
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct watch_voter *voter = &wd->w->voter[i];
-		bool is_refused = refuses(wd, voter) && voter->scheduled.started_at_ms > after_ms;
-		if ((!is_refused && !cannot_reach(wd, voter)) || unreachable_has(wd, voter->key) ||
-			!verdicts_voter(wd->v, voter->key))
+		bool is_refused = is_rejected_by_policy(wd, voter) &&
+				  voter->scheduled.started_at_ms > after_ms;
+		if ((!is_refused && !lacks_target_family(wd, voter)) ||
+			unreachable_has(wd, voter->key) || !verdicts_voter(wd->v, voter->key))
 			continue;
-		add(wd, voter->key, now_ms);
+		add_unreachable(wd, voter->key, now_ms);
 		wd->refusal.is_known |= is_refused;
-		/* When it tries again, its seat must not count as absent. */
+		/* When the probe tries again, its seat must count as unproven, not as absent. */
 		if (is_refused && proof_seats(wd->w, PROOF_REACHED) != 0)
 			proofs_add(wd, voter->key, PROOF_BLOCKED);
 	}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Explains why the alerts of a monitor, or the checks that would confirm them, have to wait: one
- * sentence for each reason, and the instant at which it ends, if time ends it.
+ * Explains why the alerts of a monitor, or the checks that would confirm them, are delayed. Each
+ * reason has one sentence, and its end time if that is known.
  */
 #ifndef QUORATE_WAIT_REASONS_H
 #define QUORATE_WAIT_REASONS_H

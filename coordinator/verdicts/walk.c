@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
-/* Walks through all watched monitors, a few in each turn of the loop. */
+/* Iterates over all watched monitors, a few in each iteration of the event loop. */
 #include "coordinator/verdicts/internal.h"
 
-/* So many take less than a millisecond. Tasks take turns, so a walk with smaller steps would wait for longer ones. */
-#define STRIDE 64
+/*
+ * This many take less than a millisecond. Tasks alternate, so a walk with smaller steps would
+ * mostly wait for the longer steps of other tasks.
+ */
+#define MONITORS_PER_STEP 64
 
-#define CACHE_LINE_BYTES 64
+#define CACHE_LINE_BYTES 64 /* as on x86-64 */
 
 static void prefetch(const void *memory, size_t size_bytes)
 {
@@ -25,7 +28,7 @@ static bool walk_step(void *arg)
 	struct walk *walk = arg;
 	struct watched_monitor *wd;
 
-	for (int i = 0; i < STRIDE && (wd = walk->next); i++) {
+	for (int i = 0; i < MONITORS_PER_STEP && (wd = walk->next); i++) {
 		walk->next = wd->hh.next;
 		if (walk->next) {
 			prefetch(walk->next->hh.next, sizeof(*wd));
@@ -40,7 +43,7 @@ static bool walk_step(void *arg)
 	walk->again = false;
 	walk->next = walk->v->watched;
 	if (walk->done)
-		walk->done(walk->v); /* may start this walk anew */
+		walk->done(walk->v); /* may restart this walk */
 	return again;
 }
 
