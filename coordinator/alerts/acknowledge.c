@@ -101,7 +101,8 @@ static bool has_same_cause(const struct acknowledgement *job, const struct open_
 	bool same = false;
 
 	for (int type = 0; type < CAUSE_TYPES; type++)
-		same |= c.key[type] && json_object_get(job->causes, c.key[type]);
+		if (c.key[type] && json_object_get(job->causes, c.key[type]))
+			same = true;
 	causes_clear(&c);
 	return same;
 }
@@ -218,15 +219,27 @@ static struct open_alert *next_alert_of_phase(struct acknowledgement *job)
 	return alert;
 }
 
-static void begin_next_phase(struct acknowledgement *job)
+static bool phase_visits_all_alerts(const struct acknowledgement *job)
 {
 	bool has_causes = json_object_size(job->causes) > 0;
 
+	switch (job->phase) {
+	case PHASE_SELECT:
+		return job->request.selects != NULL;
+	case PHASE_CLAIM:
+		return has_causes && !job->request.only_own;
+	case PHASE_SAME_CAUSE:
+		return has_causes;
+	default:
+		return false;
+	}
+}
+
+static void begin_next_phase(struct acknowledgement *job)
+{
 	job->phase++;
 	job->next = job->open.n = 0;
-	if ((job->phase == PHASE_SELECT && job->request.selects) ||
-		(job->phase == PHASE_CLAIM && has_causes && !job->request.only_own) ||
-		(job->phase == PHASE_SAME_CAUSE && has_causes))
+	if (phase_visits_all_alerts(job))
 		for (struct open_alert *alert = job->alerts->open; alert; alert = alert->hh.next)
 			add_id(&job->open, &alert->doc.id);
 }

@@ -70,11 +70,14 @@ static bool is_valid_snapshot(const json_t *snapshot, struct id *id, struct id *
 {
 	const json_t *document = json_object_get(snapshot, "alert");
 
-	return id_parse(member_text_or_empty(document, "id"), id) == 0 &&
-	       id_parse(member_text_or_empty(json_object_get(document, "monitor"), "id"),
-		       monitor) == 0 &&
-	       member_text(document, "state") && member_text(document, "opened_at") &&
-	       member_text(document, "severity") && alert_view_of(document).kind == ALERT_DOWN &&
+	if (id_parse(member_text_or_empty(document, "id"), id) != 0 ||
+		id_parse(member_text_or_empty(json_object_get(document, "monitor"), "id"),
+			monitor) != 0)
+		return false;
+	if (!member_text(document, "state") || !member_text(document, "opened_at") ||
+		!member_text(document, "severity"))
+		return false;
+	return alert_view_of(document).kind == ALERT_DOWN &&
 	       json_is_object(json_object_get(snapshot, "history"));
 }
 

@@ -206,7 +206,8 @@ bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const j
 		return true;
 	plan_ignoring_customer_ack(a, alert, &h);
 	for (size_t i = 0; i < h.n_recipients; i++)
-		wakes |= h.recipients[i].wakes_wall_ms != 0;
+		if (h.recipients[i].wakes_wall_ms != 0)
+			wakes = true;
 	bool claimed = h.n_recipients > 0;
 	for (size_t i = 0; i < h.n_recipients && claimed; i++) {
 		const struct planner_recipient *one = &h.recipients[i];
@@ -349,14 +350,18 @@ bool causes_has_reported_outage(const struct open_alert *alert)
 	       alert->doc.changed_wall_ms >= alert->doc.down_since_wall_ms;
 }
 
+static bool waits_to_report_outage(const struct open_alert *alert, const struct outage *o)
+{
+	return alert->kind == o->view && o->clock.failing_at_ms != 0 && o->has_wake_after &&
+	       !causes_has_reported_outage(alert);
+}
+
 bool causes_invite_to_cover(
 	struct alerts *a, const struct open_alert *alert, const struct outage *o)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
 
-	if (!a->invite || alert->kind != o->view || o->clock.failing_at_ms == 0 ||
-		!o->has_wake_after || causes_has_reported_outage(alert) ||
-		!has_covers(a, &alert->doc))
+	if (!a->invite || !waits_to_report_outage(alert, o) || !has_covers(a, &alert->doc))
 		return false;
 	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
 	for (size_t i = 0; i < n; i++) {

@@ -9,10 +9,10 @@
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 /* Companions are rechecked this long before the page, which is enough to confirm a recovery. */
 #define RECHECK_AHEAD_MS 5000
@@ -83,9 +83,11 @@ static bool may_join(struct alerts *a, const struct open_alert *alert,
 			     : may_have_new_route &&
 						will_have_recipient(a, alert, channels->item[i])))
 			return true;
-		if (one && one->unwoken && one->wakes_wall_ms != 0 &&
-			(one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS ||
-				alert->next_wall_ms == 0 || history_woken_wall_ms(h) == 0))
+		if (!one || !one->unwoken || one->wakes_wall_ms == 0)
+			continue;
+		bool is_due_soon = one->wakes_wall_ms <= wall_ms + JOIN_AHEAD_MS;
+		bool is_plan_outdated = alert->next_wall_ms == 0;
+		if (is_due_soon || is_plan_outdated || history_woken_wall_ms(h) == 0)
 			return true;
 	}
 	return false;
@@ -107,7 +109,8 @@ static struct strings groupable_page_channels(
 			!(opens_incident || notify_has_digests(a->notify, one->channel)))
 			continue;
 		strings_add(&channels, (char *)(uintptr_t)one->channel);
-		*has_shared_channel |= one->foreign || !strchr(one->channel, '/');
+		if (one->foreign || !strchr(one->channel, '/'))
+			*has_shared_channel = true;
 	}
 	return channels;
 }
@@ -131,8 +134,8 @@ static struct companions plan_companions(struct alerts *a, const struct open_ale
 		 * An alert raised by a->invite() was planned after the leader, and its planner time
 		 * must not go backwards.
 		 */
-		int64_t wall_ms = MAX(alert->history->run_wall_ms,
-			MIN(other->history->run_wall_ms, clock_wall_ms()));
+		int64_t wall_ms = max_i64(alert->history->run_wall_ms,
+			min_i64(other->history->run_wall_ms, clock_wall_ms()));
 		struct plan_inputs in = plan_gather(a, other, wall_ms);
 		in.alert.joins = *channels;
 		if (!c.item)
@@ -208,9 +211,11 @@ void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall
 		from_wall_ms = own_wall_ms - RECHECK_AHEAD_MS;
 	struct open_alert *members[CAUSE_VISITS_MAX];
 	size_t n_later = 0;
+	bool has_become_due = from_wall_ms > alert->reviewed_wall_ms && from_wall_ms <= wall_ms;
 
-	if (!a->recheck || from_wall_ms <= alert->reviewed_wall_ms || from_wall_ms > wall_ms ||
-		!alert_carries_outage(a, alert) || !any_recipient_has_wake_after(a, alert))
+	if (!a->recheck || !has_become_due)
+		return;
+	if (!alert_carries_outage(a, alert) || !any_recipient_has_wake_after(a, alert))
 		return;
 	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
 	for (size_t i = 0; i < n && n_later < RECHECKS_MAX; i++) {

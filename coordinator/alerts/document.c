@@ -67,10 +67,11 @@ static void set_reason(struct alert_reason *out, const char *code, const char *t
 
 static bool has_new_reason(const struct alert *doc, const struct alert_facts *f)
 {
-	return f->reason_code && (!text_same(f->reason_code, doc->reason.code) ||
-					 !text_same(f->reason_text, doc->reason.text) ||
-					 f->blocked != doc->reason.blocked ||
-					 f->unconfirmed != doc->reason.unconfirmed);
+	if (!f->reason_code)
+		return false;
+	return !text_same(f->reason_code, doc->reason.code) ||
+	       !text_same(f->reason_text, doc->reason.text) || f->blocked != doc->reason.blocked ||
+	       f->unconfirmed != doc->reason.unconfirmed;
 }
 
 /* ---- earlier states of the alert */
@@ -256,7 +257,8 @@ void alert_change_document(struct alerts *a, struct open_alert *alert, const str
 	alert_fill_document(a, alert, f);
 	if (is_critical(doc) != was_critical)
 		alert->got_worse = !was_critical;
-	alert->got_worse |= was_unconfirmed && !doc->reason.unconfirmed;
+	if (was_unconfirmed && !doc->reason.unconfirmed)
+		alert->got_worse = true;
 }
 
 void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c)

@@ -85,6 +85,17 @@ struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first
 
 /* ---- while an alert has the episode */
 
+/* Whether a due or pending page of PAGING, which may be NULL, shares ONE's incident or digest. */
+static bool can_share_page(const struct alerts *a, const struct planner_recipient *paging,
+	const struct planner_recipient *one)
+{
+	if (!paging || !(paging->wakes || paging->unwoken))
+		return false;
+	if (one->incident != 0)
+		return one->incident == paging->incident;
+	return notify_has_digests(a->notify, one->channel);
+}
+
 /*
  * Counts the page for ALERT as a page for the outage O of OTHER too. This applies to each recipient
  * that has both alerts in one pager incident or one digest.
@@ -103,21 +114,22 @@ static void share_page(struct alerts *a, const struct open_alert *alert, struct 
 			history_find(alert->history, one->channel);
 		if (!planner_is_woken(one))
 			continue;
-		bool is_shared = of_alert && (of_alert->wakes || of_alert->unwoken) &&
-				 (one->incident != 0 ? one->incident == of_alert->incident
-						     : notify_has_digests(a->notify, one->channel));
+		bool is_shared = can_share_page(a, of_alert, one);
 		/* A digest lists only the alerts that join it, so OTHER must be due again. */
 		one->unwoken =
 			is_shared && one->incident == 0 && one->wakes_wall_ms < since_wall_ms;
-		other->got_worse |= one->unwoken;
+		if (one->unwoken)
+			other->got_worse = true;
 		if (is_shared)
 			one->wakes_wall_ms = alert->history->run_wall_ms;
-		reaches_all &= is_shared;
+		else
+			reaches_all = false;
 	}
 	if (reaches_all) {
 		e->resumed_wall_ms = 0;
 		e->known_wall_ms = alert->history->run_wall_ms;
-		e->was_total |= o->total_due_at_ms < clock_now_ms() + MINUTE_MS;
+		if (o->total_due_at_ms < clock_now_ms() + MINUTE_MS)
+			e->was_total = true;
 	}
 	if ((reaches_all || other->got_worse) && other->doc.state == ALERT_ACKNOWLEDGED)
 		alert_lapse_acknowledgement(other);
@@ -187,9 +199,11 @@ static bool stays_in_episode(
 {
 	char id[ID_TEXT_SIZE];
 
-	return planner_is_woken(one) && !one->unreachable &&
-	       (one->incident != 0 || !notify_is_pager(a->notify, one->channel)) &&
-	       !deferred_is_too_early(a->notify, one->channel, id_format(&alert->doc.id, id));
+	if (!planner_is_woken(one) || one->unreachable)
+		return false;
+	if (one->incident == 0 && notify_is_pager(a->notify, one->channel))
+		return false;
+	return !deferred_is_too_early(a->notify, one->channel, id_format(&alert->doc.id, id));
 }
 
 /* Returns a copy of the history of ALERT with only the recipients that remain in the episode. */

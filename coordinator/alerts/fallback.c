@@ -40,7 +40,8 @@ static bool try_step(struct search *s, const struct planner_routing *from, size_
 
 	for (size_t i = 0; i < from->n_routes; i++) {
 		routes[i] = from->routes[i];
-		more |= step + 1 < routes[i].n_steps;
+		if (step + 1 < routes[i].n_steps)
+			more = true;
 		if (step < routes[i].n_steps)
 			steps[i].to = routes[i].steps[step].to;
 		routes[i].steps = &steps[i];

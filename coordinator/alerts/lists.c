@@ -15,11 +15,14 @@
 static bool matches_filter(const struct open_alert *alert, const struct alert_filter *f,
 	enum alert_kind kind, const struct id *monitor)
 {
-	return (kind == ALERT_KIND_COUNT || alert->kind == kind) &&
-	       (id_is_zero(&f->before) || id_compare(&alert->doc.id, &f->before) < 0) &&
-	       (!f->monitor_id || (alert_traits(alert->kind)->subject == SUBJECT_MONITOR &&
-					  id_equal(&alert->subject, monitor))) &&
-	       registry_owns(f->scope, alert->doc.organization);
+	if (kind != ALERT_KIND_COUNT && alert->kind != kind)
+		return false;
+	if (!id_is_zero(&f->before) && id_compare(&alert->doc.id, &f->before) >= 0)
+		return false;
+	if (f->monitor_id && (alert_traits(alert->kind)->subject != SUBJECT_MONITOR ||
+				     !id_equal(&alert->subject, monitor)))
+		return false;
+	return registry_owns(f->scope, alert->doc.organization);
 }
 
 /* Counts the ids that are newer than ID, by binary search. IDS is sorted newest first. */
@@ -138,15 +141,21 @@ static bool is_critical_and_unacknowledged(const struct open_alert *alert, const
 	       provider_state_at(alert, history_find(alert->history, channel)) == ALERT_OPEN;
 }
 
+static bool needs_fallback_page(
+	struct alerts *a, const struct open_alert *alert, const char *channel)
+{
+	return is_critical_and_unacknowledged(alert, channel) &&
+	       history_has_notified(alert->history, channel) &&
+	       alert_lacks_waking(a, alert, channel);
+}
+
 const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, const char *preferred)
 {
 	const struct alert *found = NULL;
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
 		if ((!found || strcmp(alert->doc.case_id, preferred) == 0) &&
-			is_critical_and_unacknowledged(alert, channel) &&
-			history_has_notified(alert->history, channel) &&
-			alert_lacks_waking(a, alert, channel))
+			needs_fallback_page(a, alert, channel))
 			found = &alert->doc;
 	return found;
 }

@@ -78,6 +78,14 @@ struct history_loader {
 	struct store_batch *orphans;
 };
 
+static bool may_have_worsened(const struct alert *doc)
+{
+	if (doc->opening.reason.unconfirmed)
+		return true;
+	return doc->severity == SEVERITY_CRITICAL &&
+	       (doc->kind != ALERT_DOWN || doc->opening.kind == ALERT_REGIONAL);
+}
+
 static void load_history(void *arg, const struct id *id, const json_t *document)
 {
 	const struct history_loader *l = arg;
@@ -97,12 +105,8 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 	 * The nature of any other suppressed change is not stored. If the change may have been a
 	 * worsening, assume that it was.
 	 */
-	const struct alert *doc = &alert->doc;
-	alert->got_worse |=
-		alert->history->withheld &&
-		(doc->opening.reason.unconfirmed ||
-			(doc->severity == SEVERITY_CRITICAL &&
-				(doc->kind != ALERT_DOWN || doc->opening.kind == ALERT_REGIONAL)));
+	if (alert->history->withheld && may_have_worsened(&alert->doc))
+		alert->got_worse = true;
 }
 
 /* The dismissed alerts are loaded first, since they pass through the table of the open ones. */

@@ -159,8 +159,10 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);
 
-	alert->got_worse &= alert->history && alert->history->withheld;
-	alert->is_worse_than_relapse &= alert->got_worse;
+	if (!alert->history || !alert->history->withheld)
+		alert->got_worse = false;
+	if (!alert->got_worse)
+		alert->is_worse_than_relapse = false;
 	alerts_publish(a, b, &alert->doc, text, t);
 	free(text);
 }

@@ -46,8 +46,10 @@ static void retract_notification(void *arg, struct store_batch *b, const char *i
 		return;
 	one->unwoken = true;
 	/* A channel that only pages has no message left whose delivery could clear the flag. */
-	one->unreachable &= !notify_only_wakes(((struct alerts *)arg)->notify, channel);
-	one->notified &= what != RETRACT_OPENING;
+	if (notify_only_wakes(((struct alerts *)arg)->notify, channel))
+		one->unreachable = false;
+	if (what == RETRACT_OPENING)
+		one->notified = false;
 	shared_incidents_count(arg, alert);
 	store_correction(b, alert);
 }

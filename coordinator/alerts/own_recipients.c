@@ -17,7 +17,8 @@ static void try_operator_channel(
 {
 	struct recipient_search *s = arg;
 
-	s->is_accepted |= notify_accepts_notice(s->notify, conf->name, s->message);
+	if (notify_accepts_notice(s->notify, conf->name, s->message))
+		s->is_accepted = true;
 }
 
 /* An organization's channel accepts a problem only if "recipients" lists that channel. */
@@ -31,13 +32,18 @@ static bool accepts_if_listed(void *arg, const char *channel)
 	return accepted;
 }
 
+static bool may_name_customer_alert(const json_t *data)
+{
+	return json_object_get(data, "channel") || json_object_get(data, "notifications");
+}
+
 void own_recipients_add(const struct alerts *a, json_t *data)
 {
 	const struct receivers *rc =
 		a->registry ? registry_receivers(a->registry, ORGANIZATION_DEFAULT) : NULL;
 
-	if (!rc || !notify_part_of(data) || json_object_get(data, "channel") ||
-		json_object_get(data, "notifications") || json_object_get(data, "recipients"))
+	if (!rc || !notify_part_of(data) || may_name_customer_alert(data) ||
+		json_object_get(data, "recipients"))
 		return;
 	struct recipient_search s = {a->notify,
 		json_pack("{s:s, s:O}", "type", event_type_names[EVENT_DEGRADED], "data", data),

@@ -3,8 +3,7 @@
 
 #include "coordinator/alerts/episodes.h"
 #include "proto/base/clock.h"
-
-#include <sys/param.h>
+#include "quorate/minmax.h"
 
 /*
  * Returns a shallow copy of EXISTING, which may be NULL, as it will be at the time of P. An
@@ -65,7 +64,7 @@ static struct prospect with_worsening(
 		(p->wall_ms != 0 && !p->is_relapse))
 		return *p;
 	return (struct prospect){.kind = p->kind,
-		.wall_ms = MAX(wall_ms, clock_wall_ms()),
+		.wall_ms = max_i64(wall_ms, clock_wall_ms()),
 		.worse_wall_ms = wall_ms,
 		.reason_code = existing->doc.reason.code,
 		.blocked = existing->doc.reason.blocked};
@@ -81,10 +80,8 @@ enum waking_status alerts_prospect(
 	const struct prospect next = o.is_partial ? *p : with_worsening(existing, &o, p);
 
 	p = &next;
-	int64_t new_failure_wall_ms =
-		p->wall_ms == 0 || (existing && episodes_is_open(existing) && p->is_relapse)
-			? 0
-			: p->worse_wall_ms;
+	bool resumes_episode = existing && episodes_is_open(existing) && p->is_relapse;
+	int64_t new_failure_wall_ms = p->wall_ms == 0 || resumes_episode ? 0 : p->worse_wall_ms;
 	struct planner_history h;
 
 	if (o.muted)
@@ -98,7 +95,8 @@ enum waking_status alerts_prospect(
 	alert_plan_ahead(a, &alert, p->wall_ms, &h);
 	bool is_open = h.state == ALERT_OPEN;
 	for (size_t i = 0; alert_awaits_provider(&alert.doc) && i < h.n_recipients; i++)
-		is_open |= h.recipients[i].is_providers;
+		if (h.recipients[i].is_providers)
+			is_open = true;
 	if (is_open)
 		list_woken(&h, out);
 	routing_clear_history(&h);

@@ -170,6 +170,23 @@ static void queue_for_customer_and_provider(struct publication *p, struct store_
 	free(others.item);
 }
 
+/* An update has the type of the EVENT that caused it. */
+static enum event_type event_type_of_message(enum planner_message message, enum event_type event)
+{
+	switch (message) {
+	case MESSAGE_OPENING:
+		return EVENT_OPENED;
+	case MESSAGE_REMINDER:
+		return EVENT_REMINDER;
+	case MESSAGE_CLOSING:
+		return EVENT_CLOSED;
+	case MESSAGE_WAKING:
+		return EVENT_CHANGED;
+	default:
+		return event;
+	}
+}
+
 /*
  * The message type can differ by channel. For example, a channel that has not seen the alert gets
  * an opening, whatever the event.
@@ -191,11 +208,7 @@ static void queue_planned_messages(struct publication *p, struct store_batch *b,
 		const struct notify_choice choice = {.channels = t->plan->to[type][wakes]};
 		if (choice.channels.n == 0)
 			continue;
-		message.type = type == MESSAGE_OPENING    ? EVENT_OPENED
-			       : type == MESSAGE_REMINDER ? EVENT_REMINDER
-			       : type == MESSAGE_CLOSING  ? EVENT_CLOSED
-			       : type == MESSAGE_WAKING   ? EVENT_CHANGED
-							  : t->type;
+		message.type = event_type_of_message(type, t->type);
 		effect_mark(&message, wakes);
 		queue_for_customer_and_provider(p, b, key, message, data, &choice.channels);
 	}

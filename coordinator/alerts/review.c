@@ -82,6 +82,11 @@ static void commit_reminder(
 	alert_commit_plan(a, alert, EVENT_REMINDER, &plan, wall_ms);
 }
 
+static bool is_set_and_changed(int64_t at_ms, int64_t old_at_ms)
+{
+	return at_ms != 0 && at_ms != old_at_ms;
+}
+
 /*
  * Whether the wait before a page may end earlier than the last planner run expected. A later end
  * needs no extra run, since one follows at the planned time.
@@ -90,10 +95,11 @@ static bool is_wait_shorter(const struct open_alert *alert, const struct outage 
 {
 	const struct outage_reading *old = &alert->clock;
 
-	return (alert->recheck_at_ms != 0 && o->rechecked_at_ms >= alert->recheck_at_ms) ||
-	       (o->clock.failing_at_ms != 0 && o->clock.failing_at_ms != old->failing_at_ms) ||
-	       (o->clock.total_at_ms != 0 && o->clock.total_at_ms != old->total_at_ms) ||
-	       (o->clock.certain_at_ms != 0 && o->clock.certain_at_ms != old->certain_at_ms);
+	if (alert->recheck_at_ms != 0 && o->rechecked_at_ms >= alert->recheck_at_ms)
+		return true;
+	return is_set_and_changed(o->clock.failing_at_ms, old->failing_at_ms) ||
+	       is_set_and_changed(o->clock.total_at_ms, old->total_at_ms) ||
+	       is_set_and_changed(o->clock.certain_at_ms, old->certain_at_ms);
 }
 
 /*
@@ -114,6 +120,13 @@ static bool inputs_have_changed(const struct open_alert *alert, struct plan_inpu
 	return plan_fingerprint(&in) != alert->fingerprint;
 }
 
+static bool was_paged_in_earlier_step(
+	const struct planner_recipient *one, const struct planner_recipient *next)
+{
+	return !one->unwoken && !one->joined && one->wakes_wall_ms != 0 &&
+	       one->wakes_wall_ms + SAME_STEP_MS < next->wakes_wall_ms;
+}
+
 /*
  * Before a later escalation step pages, sends the pages of earlier steps that are still waiting in
  * a digest.
@@ -127,8 +140,7 @@ static void flush_earlier_pages(struct alerts *a, const struct open_alert *alert
 	for (const struct planner_recipient *next = first; next < end; next++)
 		for (const struct planner_recipient *one = first;
 			next->wakes && next->wakes_wall_ms != 0 && one < end; one++)
-			if (!one->unwoken && !one->joined && one->wakes_wall_ms != 0 &&
-				one->wakes_wall_ms + SAME_STEP_MS < next->wakes_wall_ms &&
+			if (was_paged_in_earlier_step(one, next) &&
 				notify_hurry(
 					a->notify, one->channel, id_format(&alert->doc.id, id)))
 				notify_hold(a->notify, next->channel);
@@ -185,12 +197,13 @@ static bool awaits_failing_channel(
 
 	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
 		const struct planner_recipient *one = &alert->history->recipients[i];
-		if (one->wakes_wall_ms != 0 &&
-			wall_ms - notify_failed_wall_ms(a->notify, one->channel) <
-				RECENT_FAILURE_MS &&
-			(one->unwoken || notify_has_waking(a->notify, one->channel,
-						 id_format(&alert->doc.id, id))) &&
-			alert_has_wake_after(a, alert, one->channel))
+		if (one->wakes_wall_ms == 0 ||
+			wall_ms - notify_failed_wall_ms(a->notify, one->channel) >=
+				RECENT_FAILURE_MS)
+			continue;
+		bool is_page_pending = one->unwoken || notify_has_waking(a->notify, one->channel,
+							       id_format(&alert->doc.id, id));
+		if (is_page_pending && alert_has_wake_after(a, alert, one->channel))
 			return true;
 	}
 	return false;
@@ -205,13 +218,17 @@ static void refresh_votes(
 {
 	int64_t now_ms = clock_now_ms();
 
-	if (!a->recheck || !in->monitor || in->monitor->interval_ms <= 2 * REFRESH_MS ||
-		alert->kind != in->alert.outage.view || alert->clock.failing_at_ms == 0 ||
-		!provider_or_customer_is_needed(alert) ||
-		now_ms - alert->refreshed_at_ms < REFRESH_MS ||
-		!awaits_failing_channel(a, alert, wall_ms) ||
-		!leaky_bucket_admit(
-			&a->refresh_debt_ms, now_ms, REFRESHES_MAX, REFRESH_MS / REFRESHES_MAX))
+	if (!a->recheck || !in->monitor || in->monitor->interval_ms <= 2 * REFRESH_MS)
+		return;
+	bool reports_outage =
+		alert->kind == in->alert.outage.view && alert->clock.failing_at_ms != 0;
+	if (!reports_outage || !provider_or_customer_is_needed(alert))
+		return;
+	if (now_ms - alert->refreshed_at_ms < REFRESH_MS ||
+		!awaits_failing_channel(a, alert, wall_ms))
+		return;
+	if (!leaky_bucket_admit(
+		    &a->refresh_debt_ms, now_ms, REFRESHES_MAX, REFRESH_MS / REFRESHES_MAX))
 		return;
 	alert->refreshed_at_ms = now_ms;
 	a->recheck(a->condition_arg, &alert->subject, now_ms);

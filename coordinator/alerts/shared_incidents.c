@@ -7,9 +7,9 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 /*
  * How long a page also counts for other outages of its host. An outage that was delayed for longer,
@@ -81,8 +81,9 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	}
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
-	incident->opened_wall_ms = MIN(incident->opened_wall_ms, one->at_wall_ms);
-	incident->is_partial |= outage_is_partial_in(alert->kind);
+	incident->opened_wall_ms = min_i64(incident->opened_wall_ms, one->at_wall_ms);
+	if (outage_is_partial_in(alert->kind))
+		incident->is_partial = true;
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_at(alert, one),
 		.next = alert->shares};
@@ -131,7 +132,7 @@ static bool page_covers_outage(const struct outage *o, int64_t paged_wall_ms, in
 	int64_t since_at_ms = o->since_at_ms != 0 ? o->since_at_ms : o->clock.failing_at_ms;
 
 	return since_at_ms != 0 &&
-	       paged_wall_ms >= MAX(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
+	       paged_wall_ms >= max_i64(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
 }
 
 /*
@@ -167,7 +168,7 @@ void shared_incidents_renew(const struct alerts *a, const struct open_alert *ale
 		int64_t paged_wall_ms = share->incident->renewed_wall_ms;
 		if (paged_wall_ms >= total_wall_ms ||
 			share->incident->total_paged_wall_ms >=
-				MAX(total_wall_ms, next->run_wall_ms - JOIN_LATE_MS) ||
+				max_i64(total_wall_ms, next->run_wall_ms - JOIN_LATE_MS) ||
 			(share->is_page_pending &&
 				page_covers_outage(o, paged_wall_ms, next->run_wall_ms))) {
 			one->due = MESSAGE_OPENING;
@@ -181,6 +182,15 @@ void shared_incidents_renew(const struct alerts *a, const struct open_alert *ale
 					next->run_wall_ms);
 		}
 	}
+}
+
+static bool may_be_same_partial_outage(
+	const struct shared_incident *incident, const struct outage *o)
+{
+	if (incident->n[ALERT_OPEN] > 0)
+		return incident->is_partial || o->is_partial;
+	return incident->is_partial && outage_is_partial_in(o->view) &&
+	       incident->n[ALERT_ACKNOWLEDGED] > 0;
 }
 
 /*
@@ -203,11 +213,7 @@ static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *
 	 * Few monitors of a host are sampled, so the others show the same partial outage much
 	 * later.
 	 */
-	bool is_same_partial_outage =
-		newest->n[ALERT_OPEN] > 0 ? newest->is_partial || o->is_partial
-					  : newest->is_partial && outage_is_partial_in(o->view) &&
-						    newest->n[ALERT_ACKNOWLEDGED] > 0;
-	if (!is_same_partial_outage || o->suspected_at_ms == 0 ||
+	if (!may_be_same_partial_outage(newest, o) || o->suspected_at_ms == 0 ||
 		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms)
 		return 0;
 	/*
@@ -215,7 +221,7 @@ static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *
 	 * again.
 	 */
 	one->wakes_wall_ms = alert->history->episode.known_wall_ms =
-		MAX(newest->opened_wall_ms, newest->renewed_wall_ms);
+		max_i64(newest->opened_wall_ms, newest->renewed_wall_ms);
 	alert->history->episode.was_total = false;
 	alert->next_wall_ms = 0;
 	return newest->key;
