@@ -17,6 +17,7 @@
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 #include "proto/seen.h"
+#include "quorate/minmax.h"
 #include "quorate/sentence.h"
 
 #include <stdlib.h>
@@ -445,5 +446,5 @@ int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t nex
 			v->c->alerts, ALERT_CHANGED, &c->id, CLOSED_ACCEPTED_IN_MAINTENANCE);
 	else if (o.actions.changed != ALERT_STEP_NONE)
 		publish_changed(&o);
-	return due_ms < next_ms ? due_ms : next_ms;
+	return min_i64(due_ms, next_ms);
 }

@@ -354,7 +354,8 @@ void backfill_take(
 		verdict == VERDICT_DOWN);
 	if (!is_buffered)
 		return;
-	b->is_outdated |= at_ms < b->oldest_ms;
+	if (at_ms < b->oldest_ms)
+		b->is_outdated = true;
 	b->oldest_ms = min_i64(b->oldest_ms, at_ms);
 	b->arrived_at_ms = now_ms;
 	if (b->deadline_ms == 0)

@@ -353,7 +353,8 @@ static json_t *region_json(const struct watched_monitor *wd, const char *region)
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct probe *probe = verdicts_voter(wd->v, wd->w->voter[i].key);
 
-		slow |= probe && strcmp(probe->region, region) == 0 && slow_voter(wd, i);
+		if (probe && strcmp(probe->region, region) == 0 && slow_voter(wd, i))
+			slow = true;
 	}
 	return json_pack("{s:s, s:o, s:o, s:b, s:o}", "region", region, "usual_us",
 		time_or_null(usual_us), "limit_us", time_or_null(limit_us), "slow", slow, "words",

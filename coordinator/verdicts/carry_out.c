@@ -242,6 +242,14 @@ json_t *carry_out_monitor(const struct monitor *m)
 	return out;
 }
 
+static bool has_valid_down_vote(const struct watch *w, const struct watch_voter *voter)
+{
+	const struct vote *vote = &voter->scheduled;
+
+	return vote->present && vote->verdict == VERDICT_DOWN &&
+	       vote->revision == w->rule.revision && voter->excluded == EXCLUDED_NOT;
+}
+
 /*
  * Gives a change of a down alert that has no reason the reason of the newest down vote. The reason
  * of an outage can change without an event, and the votes may have expired since.
@@ -254,9 +262,7 @@ static struct watch_action with_last_reason(const struct watch *w, struct watch_
 		return action;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].scheduled;
-		if (vote->present && vote->verdict == VERDICT_DOWN &&
-			vote->revision == w->rule.revision &&
-			w->voter[i].excluded == EXCLUDED_NOT &&
+		if (has_valid_down_vote(w, &w->voter[i]) &&
 			(!last || vote->ended_at_ms > last->ended_at_ms))
 			last = vote;
 	}

@@ -166,7 +166,8 @@ void certificates_follow(struct watched_monitor *wd)
 	notes->to_verify = false;
 	if (notes->is_expired)
 		set_expired_reason(wd);
-	wd->proofs.is_changed |= wd->proofs.certificate != wd->w->confirmed_certificate;
+	if (wd->proofs.certificate != wd->w->confirmed_certificate)
+		wd->proofs.is_changed = true;
 	wd->proofs.certificate = wd->w->confirmed_certificate;
 	if (wd->w->slot[ALERT_CERTIFICATE].open)
 		store_certificate(wd);

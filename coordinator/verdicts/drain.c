@@ -40,7 +40,8 @@ void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t
 		bool has_drained_voter = false, has_others;
 
 		for (size_t i = 0; wd->w && i < n; i++)
-			has_drained_voter |= watch_find(wd->w, keys[i]) >= 0;
+			if (watch_find(wd->w, keys[i]) >= 0)
+				has_drained_voter = true;
 		if (has_drained_voter &&
 			(seating_would_keep(wd, keys, n, &has_others) || !has_others))
 			add_loss(has_others ? lose_seat : lose_checks, &wd->entry->m);

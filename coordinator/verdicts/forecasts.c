@@ -18,6 +18,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/minmax.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -201,7 +202,8 @@ static void evaluate_forecast(struct verdicts *v, const struct monitor *m, const
 	const struct alert *alert = open_or_dismissed_alert(v->c->alerts, ALERT_FORECAST, &m->id);
 	bool open = alert != NULL;
 
-	v->forecasts->needs_retry |= wd && !can_forecast(wd);
+	if (wd && !can_forecast(wd))
+		v->forecasts->needs_retry = true;
 	if (!wd || !can_forecast(wd) || !forecast_rule_of(m, &rule))
 		return;
 	omit_reached(&rule, v->c->alerts, &m->id);
@@ -262,7 +264,7 @@ static void end_round(struct forecasts *fs)
 		least_ms = fs->needs_retry ? RETRY_MS : ROUND_MS;
 
 	fs->is_running = false;
-	timer_set(&fs->timer, pause_ms > least_ms ? pause_ms : least_ms);
+	timer_set(&fs->timer, max_i64(pause_ms, least_ms));
 }
 
 static bool round_step(void *arg)

@@ -4,8 +4,7 @@
 #include "coordinator/messages/cause.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
-
-#include <sys/param.h>
+#include "quorate/minmax.h"
 
 /*
  * With more failing monitors, no extra checks are requested, because confirmations need the
@@ -56,9 +55,11 @@ static void check_long_interval_monitors(const struct watched_monitor *wd)
 	for (const struct cause_member *m = wd->host.next;
 		m && m != &wd->host && bursts < BURSTS_MAX; m = m->next) {
 		struct watched_monitor *other = m->owner;
-		if (other->maintained || other->is_failing ||
-			other->w->rule.interval_ms <= MIN(left_ms, w->wake.after_ms) / 2 ||
-			!watch_owes_look(other->w, since_ms - RECENT_MS) ||
+		bool detects_in_time =
+			other->w->rule.interval_ms <= min_i64(left_ms, w->wake.after_ms) / 2;
+		if (other->maintained || other->is_failing || detects_in_time)
+			continue;
+		if (!watch_owes_look(other->w, since_ms - RECENT_MS) ||
 			!in_same_organization(wd, other))
 			continue;
 		bursts++;
@@ -71,9 +72,10 @@ void hosts_follow(struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
 	bool was_failing = wd->is_failing;
+	bool is_down_or_undetermined = w->down || w->undetermined_since_ms != 0;
 
-	wd->is_failing = (w->down || w->undetermined_since_ms != 0) && w->wake.is_set &&
-			 !watch_is_blocked(w) && outage_clock_read(w).failing_at_ms != 0;
+	wd->is_failing = is_down_or_undetermined && w->wake.is_set && !watch_is_blocked(w) &&
+			 outage_clock_read(w).failing_at_ms != 0;
 	wd->v->n_failing += wd->is_failing - was_failing;
 	if (wd->is_failing && !was_failing && w->wake.after_ms > 0 &&
 		wd->v->n_failing <= FAILING_MAX)
@@ -94,9 +96,10 @@ void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizatio
 
 	for (int i = 0; m && m != &wd->host && i < CAUSE_VISITS_MAX; i++, m = m->next) {
 		struct watched_monitor *other = m->owner;
-		if (!(other->is_failing || partial_goes_on(other->w)) ||
-			now_ms - other->invited_at_ms < RECENT_MS ||
-			!(all_organizations || in_same_organization(wd, other)))
+		bool has_outage = other->is_failing || partial_goes_on(other->w);
+		if (!has_outage || now_ms - other->invited_at_ms < RECENT_MS)
+			continue;
+		if (!all_organizations && !in_same_organization(wd, other))
 			continue;
 		other->invited_at_ms = now_ms;
 		other->w->is_invited = true;

@@ -16,6 +16,7 @@
 #include "coordinator/verdicts/compact_result.h"
 #include "coordinator/verdicts/samples.h"
 #include "proto/base/clock.h"
+#include "quorate/minmax.h"
 
 #include <string.h>
 
@@ -83,7 +84,8 @@ enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
 	const struct probe *probe = registry_probe_by_key(v->c->registry, probe_key);
 
 	/* An enrolled probe that is silent has no alert. */
-	if (s && probe && probe->enrolment_key && !s->available && s->health.fault == FAULT_NONE)
+	bool is_enrolled = probe && probe->enrolment_key;
+	if (s && is_enrolled && !s->available && s->health.fault == FAULT_NONE)
 		return FAULT_LOST;
 	/* The mass silence is not the probe's fault, but no message arrives from it. */
 	if (s && s->in_mass_silence &&
@@ -99,7 +101,8 @@ static void keep_evidence(
 
 	if (r->verdict == VERDICT_DOWN) {
 		uint32_t failure = (uint32_t)r->reason << 16 | (uint16_t)r->status;
-		wd->fails_differently |= newest->failure != 0 && newest->failure != failure;
+		if (newest->failure != 0 && newest->failure != failure)
+			wd->fails_differently = true;
 		newest->failure = failure;
 	}
 	hosts_note_address(wd, (int)(newest - wd->evidence), r->address);
@@ -147,7 +150,7 @@ static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct
 	 * but it shows why the probe does not vote. */
 	if (r->verdict == VERDICT_NONE && r->reason == REASON_INTERNAL_SELF_TEST)
 		return r->age_ms > watch_fresh_ms(&wd->w->rule);
-	return r->age_ms > (half_ms < 10000 ? half_ms : 10000);
+	return r->age_ms > min_i64(half_ms, 10000);
 }
 
 struct vote verdicts_vote_of(const struct result *r, int64_t now_ms)

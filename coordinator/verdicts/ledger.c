@@ -18,6 +18,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "quorate/duration.h"
+#include "quorate/minmax.h"
 
 /* The longest time between beats. It trades idle writes against the time lost in a crash. */
 #define BEAT_MS 10000
@@ -117,7 +118,7 @@ int64_t ledger_open_past_s(struct verdicts *v, int64_t at_ms)
 	int64_t now_s = wall_s(), at_s = clock_to_wall_ms(at_ms) / 1000;
 
 	if (now_s - at_s < HOUR_MS / 1000) /* a month cannot be sealed sooner */
-		return at_s < now_s ? at_s : now_s;
+		return min_i64(at_s, now_s);
 	OBJECTS_FOREACH (v->c->registry, &seal_type, const struct sealed_month, seal)
 		if (seal->to_wall_ms / 1000 > at_s)
 			at_s = seal->to_wall_ms / 1000;
@@ -144,7 +145,7 @@ static int64_t span_start_s(const struct watched_monitor *wd, enum ledger_state 
 			wd->v, wd->w->down ? wd->w->down_since_ms : wd->w->up_since_ms);
 	if (from_s < wd->written_from_s)
 		from_s = wd->written_from_s;
-	return from_s < now_s ? from_s : now_s;
+	return min_i64(from_s, now_s);
 }
 
 static const char *down_alert_case(const struct watched_monitor *wd)
@@ -176,7 +177,8 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 	if (state == wd->written) {
 		if (alert_case && !wd->written_case)
 			store_name_span(ledger_batch(wd->v), &wd->id, alert_case);
-		wd->written_case |= alert_case != NULL;
+		if (alert_case)
+			wd->written_case = true;
 		return;
 	}
 	/*

@@ -184,7 +184,8 @@ static void fill_vacancies_soon(struct verdicts *v)
 
 void verdicts_reseat_soon(struct verdicts *v)
 {
-	v->reseats_all |= v->started;
+	if (v->started)
+		v->reseats_all = true;
 	fill_vacancies_soon(v);
 }
 

@@ -14,6 +14,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <utlist.h>
@@ -87,9 +88,7 @@ static int64_t excused_from_ms(const struct watched_monitor *wd, const struct ma
 {
 	if (wd->w->down)
 		return clock_now_ms() + 1;
-	return clock_from_wall_ms(mt->window.from_wall_ms > mt->created_wall_ms
-					  ? mt->window.from_wall_ms
-					  : mt->created_wall_ms);
+	return clock_from_wall_ms(max_i64(mt->window.from_wall_ms, mt->created_wall_ms));
 }
 
 void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)

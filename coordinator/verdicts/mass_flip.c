@@ -257,8 +257,10 @@ void mass_flips_follow(struct watched_monitor *wd, bool was_turning, int64_t now
 
 	order_or_queue_recheck(wd, now_ms);
 	leave_mass_flip_if_settled(wd);
-	if (!wd->w->turning || was_turning || wd->w->held || wd->w->block == BLOCK_MAINTENANCE ||
-		now_ms - wd->turned_at_ms < MASS_FLIP_WINDOW_S * 1000)
+	bool begins_to_change = wd->w->turning && !was_turning;
+	if (!begins_to_change || wd->w->held || wd->w->block == BLOCK_MAINTENANCE)
+		return;
+	if (now_ms - wd->turned_at_ms < MASS_FLIP_WINDOW_S * 1000)
 		return;
 	wd->turned_at_ms = now_ms;
 	own = mass_flips_of(v, organization_of(wd));
@@ -287,7 +289,8 @@ void mass_flips_session(struct verdicts *v, int64_t now_ms)
 		if (f->since_ms != 0 &&
 			!mass_flip_is_mass(mass_flip_count(&f->flip, now_ms), f->enabled))
 			end_mass_flip(f, now_ms);
-		v->counts.mass_flip |= f->since_ms != 0;
+		if (f->since_ms != 0)
+			v->counts.mass_flip = true;
 		if (f->enabled == 0 && f != all)
 			mass_flips_free(v, f);
 	}

@@ -25,8 +25,10 @@ static bool is_silent(const struct probe_record *s, int64_t now_ms)
 /* Enrolled probes come and go in groups, so their silence says nothing about the network. */
 static bool is_expected_to_report(const struct probe_record *s, const struct probe *probe)
 {
-	return probe && probe->joined_wall_ms != UNSET && probe->token_hash && !probe->drained &&
-	       !probe->enrolment_key && s->health.fault != FAULT_LOST;
+	bool is_in_service =
+		probe && probe->joined_wall_ms != UNSET && probe->token_hash && !probe->drained;
+
+	return is_in_service && !probe->enrolment_key && s->health.fault != FAULT_LOST;
 }
 
 /*

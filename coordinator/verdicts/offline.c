@@ -4,8 +4,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-
-#include <sys/param.h>
+#include "quorate/minmax.h"
 
 /*
  * A loss can begin up to one check interval before it is detected. This caps that allowance, so
@@ -38,7 +37,7 @@ void offline_take(
 	if (!is_ongoing(p))
 		*p = (struct offline_period){at_ms - UNNOTICED_MAX_MS, at_ms, 0};
 	if (before->present && !was_discarded && before->started_at_ms < p->from_at_ms)
-		p->worked_at_ms = MAX(p->worked_at_ms, before->started_at_ms);
+		p->worked_at_ms = max_i64(p->worked_at_ms, before->started_at_ms);
 }
 
 /*
@@ -57,7 +56,8 @@ static const struct offline_period *find_shared_period(struct verdicts *v, int64
 			s->offline.to_at_ms = now_ms;
 		if (now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS)
 			continue;
-		is_online |= !is_ongoing(&s->offline);
+		if (!is_ongoing(&s->offline))
+			is_online = true;
 		if (!latest || s->offline.from_at_ms > latest->from_at_ms)
 			latest = &s->offline;
 	}

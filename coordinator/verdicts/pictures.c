@@ -94,6 +94,14 @@ static bool is_overruled(const json_t *vote)
 		       opinion_state_names[OPINION_OVERRULES]) == 0;
 }
 
+static bool is_valid_down_vote(const json_t *vote)
+{
+	const char *fate = member_text_or_empty(vote, "fate");
+
+	return (strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0) &&
+	       strcmp(member_text_or_empty(vote, "verdict"), verdict_names[VERDICT_DOWN]) == 0;
+}
+
 /*
  * Adds the voters with a valid down vote. SAME_REASON selects those with the alert's reason, or
  * else those with another reason.
@@ -104,16 +112,15 @@ static void add_probes(struct picture_request *q, const struct alert_facts *fact
 	size_t i;
 
 	json_array_foreach (facts->votes, i, vote) {
-		const char *fate = member_text_or_empty(vote, "fate");
 		const struct probe *probe =
 			registry_probe(q->v->c->registry, member_text_or_empty(vote, "probe"));
-		if (probe && q->n < PROBES_MAX &&
-			!(facts->kind == ALERT_DOWN && is_overruled(vote)) &&
-			(strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0) &&
-			strcmp(member_text_or_empty(vote, "verdict"),
-				verdict_names[VERDICT_DOWN]) == 0 &&
-			(strcmp(member_text_or_empty(vote, "reason"), facts->reason_code) == 0) ==
-				same_reason)
+		if (!probe || q->n >= PROBES_MAX || !is_valid_down_vote(vote))
+			continue;
+		if (facts->kind == ALERT_DOWN && is_overruled(vote))
+			continue;
+		bool has_alert_reason =
+			strcmp(member_text_or_empty(vote, "reason"), facts->reason_code) == 0;
+		if (has_alert_reason == same_reason)
 			q->probe[q->n++] = probe->key;
 	}
 }

@@ -15,6 +15,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/text.h"
+#include "quorate/minmax.h"
 #include "quorate/sentence.h"
 
 #include <stdio.h>
@@ -59,7 +60,7 @@ static void gather_participation(struct probe_record *s, const struct watched_mo
 	int64_t since_ms = s->health.heard_since_ms;
 
 	participation_add(&s->participation, wd->w, i, wd->by_name,
-		since_ms > wd->seated_at_ms ? since_ms : wd->seated_at_ms, s->health.heard_at_ms);
+		max_i64(since_ms, wd->seated_at_ms), s->health.heard_at_ms);
 }
 
 /* Counts second opinions about the present outage like votes. */
@@ -107,7 +108,8 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 		if (has_undetermined_alert && wd->w->voter[i].suspect && !s->in_mass_silence &&
 			i < wd->n_seated)
 			add_monitor_name(&s->undetermined, &s->gathered.undetermined, &entry->m);
-		is_due_to_silence |= has_undetermined_alert && s->in_mass_silence;
+		if (has_undetermined_alert && s->in_mass_silence)
+			is_due_to_silence = true;
 	}
 	gather_opinions(wd);
 	quarantine_note(wd, stance);
@@ -353,9 +355,11 @@ static void evaluate_probes(struct verdicts *v)
 	unproven_session(v, is_held(v), now_ms);
 	mass_silence_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
-		reseat |= evaluate_probe(v, s, now_ms);
+		if (evaluate_probe(v, s, now_ms))
+			reseat = true;
 	offline_session(v, now_ms);
-	v->reseats_all |= reseat;
+	if (reseat)
+		v->reseats_all = true;
 	if (reseat && !timer_is_set(&v->reseat))
 		timer_set(&v->reseat, 0);
 	timer_set(&v->session_rest, 0);

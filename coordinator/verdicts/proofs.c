@@ -6,6 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/minmax.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -177,7 +178,8 @@ bool proofs_make_room(const struct watched_monitor *wd, struct candidate *c, siz
 		return false;
 	for (size_t i = 0; i < *n_candidates; i++) {
 		bool is_proven = recorded_proof(p, entry_of(c[i].domain)) == PROOF_REACHED;
-		has_proven |= is_proven && c[i].available;
+		if (is_proven && c[i].available)
+			has_proven = true;
 		if (!is_voter(c[i].key, seats, n))
 			continue;
 		if (is_proven)
@@ -214,7 +216,8 @@ void proofs_restore(struct watched_monitor *wd)
 	w->confirmed_certificate = p->certificate;
 	w->rule.proof.was_reached = false;
 	for (int i = 0; i < p->n; i++)
-		w->rule.proof.was_reached |= !(p->domain[i] & PROOF_IS_BLOCKED);
+		if (!(p->domain[i] & PROOF_IS_BLOCKED))
+			w->rule.proof.was_reached = true;
 	w->rule.proof.suspended = p->is_incomplete;
 	proof_apply(w);
 }
@@ -228,8 +231,7 @@ void proofs_restore(struct watched_monitor *wd)
 static bool keeps_failing(const struct watched_monitor *wd, const struct watch_voter *v)
 {
 	const struct watch *w = wd->w;
-	int64_t since_ms =
-		v->failing.first_ms > w->up_since_ms ? v->failing.first_ms : w->up_since_ms;
+	int64_t since_ms = max_i64(v->failing.first_ms, w->up_since_ms);
 
 	if (w->down || (w->state != STATE_UP && w->state != STATE_DEGRADED))
 		return false;

@@ -49,7 +49,7 @@ static int64_t undetermined_critical_at(const struct watch *w)
 	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL || after_ms == WATCH_NEVER_MS)
 		return INT64_MAX;
 	int64_t at_ms = outage_clock_full_at(
-		outage_clock_read(w), w->wake.is_set && wait_ms < after_ms ? wait_ms : after_ms);
+		outage_clock_read(w), w->wake.is_set ? min_i64(wait_ms, after_ms) : after_ms);
 	return after_ms > watch_undetermined_after_ms(w->rule.interval_ms, -1)
 		       ? max_i64(at_ms, w->undetermined_since_ms + after_ms)
 		       : at_ms;
@@ -98,8 +98,9 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 		p = predict_alert_at(wd, ALERT_UNDETERMINED, undetermined_critical_at(w),
 			outage_clock_read(w).failing_at_ms);
 	enum waking_status status = alerts_prospect(v->c->alerts, m, &p, out);
-	if (status != WAKING_PLANNED || json_array_size(out) > 0 || is_down || !w->has_votes ||
-		unjudged_most_fail(w, &tally))
+	if (status != WAKING_PLANNED || json_array_size(out) > 0)
+		return status;
+	if (is_down || !w->has_votes || unjudged_most_fail(w, &tally))
 		return status;
 	return tally.down > 0 ? WAKING_MINORITY : WAKING_REACHED;
 }

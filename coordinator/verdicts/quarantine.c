@@ -310,8 +310,8 @@ bool quarantine_judge(struct verdicts *v, int64_t now_ms)
 	bool reseat = false;
 
 	HASH_ITER (hh, v->probes, s, next)
-		if (v->cases_open && s->quarantine)
-			reseat |= update_quarantine(v, s, now_ms);
+		if (v->cases_open && s->quarantine && update_quarantine(v, s, now_ms))
+			reseat = true;
 	v->cases_open = false;
 	return reseat;
 }

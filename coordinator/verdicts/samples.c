@@ -172,7 +172,8 @@ void samples_sweep(struct verdicts *v, int64_t now_ms)
 	HASH_ITER (hh, v->sampled, a, next) {
 		bool is_used = now_ms < a->rest.from_ms + PAUSE_KEPT_MS && a->rest.from_ms != 0;
 		for (int i = 0; i < SAMPLED_PER_ADDRESS; i++)
-			is_used |= a->permit[i].until_ms > now_ms;
+			if (a->permit[i].until_ms > now_ms)
+				is_used = true;
 		if (is_used)
 			continue;
 		HASH_DEL(v->sampled, a);

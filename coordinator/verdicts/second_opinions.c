@@ -165,6 +165,15 @@ static bool is_trusted_probe(const struct watched_monitor *wd, uint32_t key)
 	       probe_health_exclusion(wd->v, key) == EXCLUDED_NOT;
 }
 
+static bool can_give_opinion(const struct watched_monitor *wd, uint32_t key)
+{
+	const struct verdicts *v = wd->v;
+
+	return !unreachable_has(wd, key) && verdicts_obstacle(v, key) == REASON_OK &&
+	       v->hooks.connected(v->hooks.arg, key) &&
+	       browser_load_fits(v, verdicts_voter(v, key), &wd->entry->m);
+}
+
 /*
  * Lists the probes that may check WD, with regions as failure domains. `available` is set only for
  * those that can respond now. The caller frees *OUT.
@@ -175,10 +184,7 @@ static size_t list_opinion_candidates(const struct watched_monitor *wd, struct c
 	size_t n = seating_candidates(v, &wd->entry->m, DOMAIN_REGION, out);
 
 	for (struct candidate *c = *out; n > 0 && c < *out + n; c++)
-		c->available = c->available && !unreachable_has(wd, c->key) &&
-			       verdicts_obstacle(v, c->key) == REASON_OK &&
-			       v->hooks.connected(v->hooks.arg, c->key) &&
-			       browser_load_fits(v, verdicts_voter(v, c->key), &wd->entry->m);
+		c->available = c->available && can_give_opinion(wd, c->key);
 	return n;
 }
 

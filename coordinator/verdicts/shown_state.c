@@ -2,6 +2,7 @@
 #include "coordinator/verdicts/shown_state.h"
 
 #include "proto/base/clock.h"
+#include "quorate/minmax.h"
 
 bool shown_state_is_partial(const struct watched_monitor *wd)
 {
@@ -28,9 +29,9 @@ int64_t shown_state_since_wall_ms(const struct watched_monitor *wd)
 {
 	if (shown_state_is_partial(wd))
 		return clock_to_wall_ms(partial_of(wd->w)->since_ms);
-	return wd->w->state == STATE_UP && wd->partial_until_wall_ms > wd->state_since_wall_ms
-		       ? wd->partial_until_wall_ms
-		       : wd->state_since_wall_ms;
+	if (wd->w->state == STATE_UP)
+		return max_i64(wd->partial_until_wall_ms, wd->state_since_wall_ms);
+	return wd->state_since_wall_ms;
 }
 
 bool verdicts_is_partial(const struct verdicts *v, const struct id *monitor)

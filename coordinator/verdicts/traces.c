@@ -104,8 +104,9 @@ static const struct probe *find_tracing_probe(
 		const char *fate = json_string_value(json_object_get(vote, "fate"));
 		const char *name = json_string_value(json_object_get(vote, "probe"));
 		const struct probe *probe = name ? registry_probe(v->c->registry, name) : NULL;
+		bool has_verdict = verdict && strcmp(verdict, verdict_names[VERDICT_NONE]) != 0;
 		bool is_valid_vote =
-			verdict && strcmp(verdict, verdict_names[VERDICT_NONE]) != 0 && fate &&
+			has_verdict && fate &&
 			(strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0);
 		if (is_valid_vote && (strcmp(verdict, verdict_names[VERDICT_DOWN]) == 0) == down &&
 			probe && probe->announced.traces)
@@ -134,7 +135,9 @@ void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_
 	int port;
 
 	monitor_destination(m, host, &port);
-	if (!probe[FAILING] || !probe[PASSING] || !host[0] || m->request->proxy || !admit_trace(v))
+	if (!probe[FAILING] || !probe[PASSING])
+		return;
+	if (!host[0] || m->request->proxy || !admit_trace(v))
 		return;
 	struct inquiry *q = mem_alloc(sizeof(*q));
 	struct trace_order order = {.id = id_new(), .host = host, .family = monitor_family(m)};

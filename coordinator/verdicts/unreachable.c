@@ -33,9 +33,10 @@ bool unreachable_has(const struct watched_monitor *wd, uint32_t key)
 
 static bool lacks_family(const struct probe *probe, enum address_family family)
 {
-	return probe && probe->announced_wall_ms != UNSET &&
-	       ((family == FAMILY_IPV4 && !probe->announced.ipv4) ||
-		       (family == FAMILY_IPV6 && !probe->announced.ipv6));
+	if (!probe || probe->announced_wall_ms == UNSET)
+		return false;
+	return (family == FAMILY_IPV4 && !probe->announced.ipv4) ||
+	       (family == FAMILY_IPV6 && !probe->announced.ipv6);
 }
 
 static bool has_result(const struct watched_monitor *wd, const struct watch_voter *voter)
@@ -149,7 +150,8 @@ void unreachable_judge(struct watched_monitor *wd, int64_t now_ms)
 			unreachable_has(wd, voter->key) || !verdicts_voter(wd->v, voter->key))
 			continue;
 		add_unreachable(wd, voter->key, now_ms);
-		wd->refusal.is_known |= is_refused;
+		if (is_refused)
+			wd->refusal.is_known = true;
 		/* When the probe tries again, its seat must count as unproven, not as absent. */
 		if (is_refused && proof_seats(wd->w, PROOF_REACHED) != 0)
 			proofs_add(wd, voter->key, PROOF_BLOCKED);

@@ -316,9 +316,11 @@ static void explain_backoff(struct watched_monitor *wd, int64_t now_ms, struct w
 	const struct watch *w = wd->w;
 	char left[WAIT_TEXT_SIZE];
 
-	if (w->burst.goal != BURST_NONE || w->unanswered || w->backoff_ms == 0 || w->is_disputed ||
-		!confirm_pace_allows_bursts(w) || w->calm_since_ms != 0 ||
-		w->no_burst_before_ms <= now_ms)
+	if (w->burst.goal != BURST_NONE || w->unanswered || w->is_disputed)
+		return;
+	bool is_backing_off =
+		w->backoff_ms != 0 && w->calm_since_ms == 0 && w->no_burst_before_ms > now_ms;
+	if (!is_backing_off || !confirm_pace_allows_bursts(w))
 		return;
 	reason->until_ms = w->no_burst_before_ms;
 	reason->words = mem_printf(
@@ -334,8 +336,9 @@ static void explain_undetermined_wait(
 	const struct watch *w = wd->w;
 	char left[WAIT_TEXT_SIZE];
 
-	if (w->undetermined_since_ms == 0 || w->rule.undetermined_after_ms == WATCH_NEVER_MS ||
-		w->slot[ALERT_DOWN].open || w->slot[ALERT_UNDETERMINED].open || wd->maintained)
+	if (w->undetermined_since_ms == 0 || w->rule.undetermined_after_ms == WATCH_NEVER_MS)
+		return;
+	if (w->slot[ALERT_DOWN].open || w->slot[ALERT_UNDETERMINED].open || wd->maintained)
 		return;
 	reason->until_ms = w->undetermined_since_ms + w->rule.undetermined_after_ms;
 	if (reason->until_ms > now_ms)
