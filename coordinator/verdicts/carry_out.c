@@ -251,7 +251,7 @@ static bool has_valid_down_vote(const struct watch *w, const struct watch_voter 
 }
 
 /*
- * Gives a change of a down alert that has no reason the reason of the newest down vote. The reason
+ * If ACTION changes a down alert and has no reason, uses that of the newest down vote. The reason
  * of an outage can change without an event, and the votes may have expired since.
  */
 static struct watch_action with_last_reason(const struct watch *w, struct watch_action action)

@@ -39,7 +39,7 @@ static struct prospect predict_outage_alert(struct watched_monitor *wd, int64_t 
 }
 
 /*
- * When the undetermined alert becomes critical (law 3 in core/unjudged.h); INT64_MAX: never, or it
+ * When the undetermined alert becomes critical (rule 3 in core/unjudged.h); INT64_MAX: never, or it
  * already is.
  */
 static int64_t undetermined_critical_at(const struct watch *w)

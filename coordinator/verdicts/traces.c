@@ -89,10 +89,7 @@ void verdicts_trace(struct verdicts *v, const struct probe *probe, const struct 
 
 /* ---- requests */
 
-/*
- * Returns the first voter that can trace a path and that votes down (if DOWN) or otherwise (if
- * not). NULL: there is none.
- */
+/* Returns the first failing (DOWN) or passing voter that can trace a path, or NULL. */
 static const struct probe *find_tracing_probe(
 	const struct verdicts *v, const json_t *votes, bool down)
 {
