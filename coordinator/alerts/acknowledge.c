@@ -41,7 +41,7 @@ struct acknowledgement {
 	struct id_list chosen;  /* named or selected */
 	struct id_list open;    /* all open alerts at the beginning of the phase */
 	json_t *causes;         /* the set of cause keys of the chosen alerts */
-	json_t *claim, *covers; /* for causes_cover() */
+	json_t *claim, *covers; /* for causes_add_covers() */
 	size_t n;               /* alerts acknowledged or escalated so far */
 	struct task task;
 	struct timer pause; /* runs while the store has a backlog */
@@ -91,7 +91,7 @@ static void cover_causes(struct acknowledgement *job, const struct open_alert *a
 {
 	struct causes c = causes_of(job->alerts, alert);
 
-	causes_cover(job->alerts, alert, &c, job->claim, job->covers);
+	causes_add_covers(job->alerts, alert, &c, job->claim, job->covers);
 	causes_clear(&c);
 }
 
@@ -315,7 +315,7 @@ void acknowledge_detach(struct acknowledgement *job)
 	job->request.done = NULL;
 }
 
-void acknowledge_end(struct alerts *a)
+void acknowledge_cancel_all(struct alerts *a)
 {
 	struct acknowledgement *job, *next;
 

@@ -63,6 +63,6 @@ struct acknowledgement *acknowledge_start(
 /* Lets JOB, which may be NULL, continue without calling the callbacks of its request. */
 void acknowledge_detach(struct acknowledgement *job);
 /* Cancels all jobs without calling their callbacks. */
-void acknowledge_end(struct alerts *a);
+void acknowledge_cancel_all(struct alerts *a);
 
 #endif

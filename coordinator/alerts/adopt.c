@@ -128,7 +128,7 @@ bool alerts_adopt(struct alerts *a, const json_t *snapshot, bool goes_on)
 	if (!(alert = alert_load(a, &id, json_object_get(snapshot, "alert"))))
 		return false;
 	alert->history = history_decode(json_object_get(snapshot, "history"));
-	shared_incidents_count(a, alert);
+	shared_incidents_recount(a, alert);
 	alert_log(alert, "alert.adopted", NULL, NULL);
 	republish_event(a, alert, opening, MESSAGE_OPENING, json_object_get(snapshot, "unopened"));
 	if (json_array_size(behind) > 0)

@@ -294,7 +294,7 @@ static bool outgrows_acknowledgement(const struct open_alert *alert, const struc
 static void end_covers(struct alerts *a, const struct open_alert *alert)
 {
 	if (alert->doc.acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS)
-		causes_uncover(a, alert);
+		causes_remove_covers(a, alert);
 }
 
 void alerts_change(struct alerts *a, const struct alert_facts *f)
@@ -348,7 +348,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 		alerts_raise(a, f);
 		return;
 	}
-	alert_take_out(a, alert);
+	alert_unlink_open(a, alert);
 	free(close_replaced(a, f));
 	/* Whoever has acknowledged it as critical knows of this outage. */
 	if (alert->history && alert->history->acknowledged.severity == SEVERITY_CRITICAL)
@@ -356,7 +356,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 	alert->kind = f->kind;
 	alert->ended_wall_ms = 0;
 	alert->opened_at_ms = clock_now_ms();
-	alert_put_in(a, alert);
+	alert_link_open(a, alert);
 	alert_change_document(a, alert, f);
 	alert_log(alert, event_type_names[EVENT_CHANGED], alert_kind_names[from], NULL);
 	commit_opening(a, alert,
@@ -370,7 +370,7 @@ static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass
 	episodes_detach(a, alert);
 	alert->doc.state = ALERT_CLOSED;
 	alert->doc.closed.wall_ms = clock_wall_ms();
-	alert_owe_closings(a, alert);
+	alert_force_closings(a, alert);
 	alert_log(alert, event_type_names[EVENT_CLOSED], NULL, NULL);
 	commit(a, alert,
 		(struct transition){
@@ -402,11 +402,11 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 	if (!alert)
 		return;
 	const struct subject_state subject = alerts_subject_state(a, &f->subject, clock_wall_ms());
-	if (outage_outlasts(&subject.condition.outage, f->kind)) {
+	if (outage_continues_after(&subject.condition.outage, f->kind)) {
 		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
 		return;
 	}
-	if (outage_overshadows(&subject.condition.outage, f->kind)) {
+	if (outage_contradicts_recovery(&subject.condition.outage, f->kind)) {
 		alert_withdraw(a, alert, CLOSED_IN_OUTAGE);
 		return;
 	}

@@ -62,7 +62,7 @@ struct alert_facts {
 	bool is_relapse; /* it is worse only in that the monitor had worked before */
 	json_t *observed, *quorum, *votes, *labels;
 	json_t *monitors;  /* names listed in a probe's alert */
-	json_t *mass_flip; /* that held this transition back, see mass_flips_words; NULL: none */
+	json_t *mass_flip; /* that held this transition back, see mass_flips_json; NULL: none */
 };
 
 MUST_CHECK struct alerts *alerts_new(

@@ -45,7 +45,7 @@ static void set_organization_ring(
 	free(key);
 }
 
-void causes_follow_host(struct alerts *a, struct open_alert *alert)
+void causes_index_by_host(struct alerts *a, struct open_alert *alert)
 {
 	char host[URL_HOST_SIZE], domain[URL_HOST_SIZE];
 
@@ -56,7 +56,7 @@ void causes_follow_host(struct alerts *a, struct open_alert *alert)
 	set_organization_ring(a, alert, RING_OWN_DOMAIN, domain);
 }
 
-void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct id *root)
+void causes_index_by_root(struct alerts *a, struct open_alert *alert, const struct id *root)
 {
 	char id[ID_TEXT_SIZE];
 
@@ -65,7 +65,7 @@ void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct
 	alert->root = *root;
 }
 
-void causes_leave(struct alerts *a, struct open_alert *alert)
+void causes_unindex(struct alerts *a, struct open_alert *alert)
 {
 	for (enum cause_ring ring = 0; ring < RING_COUNT; ring++)
 		set_ring(a, alert, ring, NULL);
@@ -176,7 +176,7 @@ static void plan_ignoring_customer_ack(
 	struct open_alert copy = *alert;
 
 	copy.doc = provider_view(&alert->doc);
-	alert_plan_ahead(a, &copy, 0, h);
+	alert_plan_dry_run(a, &copy, 0, h);
 }
 
 void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_t *claim)
@@ -298,7 +298,7 @@ static void put_cover(struct alerts *a, const struct alert *doc, const char *nam
 /*
  * A monitor that is down suppresses the alerts of its children, so its own outage needs no cover.
  */
-void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
+void causes_add_covers(struct alerts *a, const struct open_alert *alert, const struct causes *c,
 	json_t *claim, json_t *seen)
 {
 	for (int type = 0; type < CAUSE_TYPES && cover_table(a); type++) {
@@ -356,7 +356,7 @@ static bool waits_to_report_outage(const struct open_alert *alert, const struct 
 	       !causes_has_reported_outage(alert);
 }
 
-bool causes_invite_to_cover(
+bool causes_report_outages_while_covered(
 	struct alerts *a, const struct open_alert *alert, const struct outage *o)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
@@ -375,7 +375,7 @@ bool causes_invite_to_cover(
 	return false;
 }
 
-void causes_uncover(struct alerts *a, const struct open_alert *alert)
+void causes_remove_covers(struct alerts *a, const struct open_alert *alert)
 {
 	if (!cover_table(a))
 		return;

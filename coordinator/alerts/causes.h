@@ -15,10 +15,10 @@
 #include "coordinator/alerts/internal.h"
 
 /* Reindexes ALERT by host and domain. Call when these may have changed in its document. */
-void causes_follow_host(struct alerts *a, struct open_alert *alert);
+void causes_index_by_host(struct alerts *a, struct open_alert *alert);
 /* Reindexes ALERT by ROOT: the parent that is down, or else the subject of ALERT. */
-void causes_follow_root(struct alerts *a, struct open_alert *alert, const struct id *root);
-void causes_leave(struct alerts *a, struct open_alert *alert);
+void causes_index_by_root(struct alerts *a, struct open_alert *alert, const struct id *root);
+void causes_unindex(struct alerts *a, struct open_alert *alert);
 /* Returns the borrowed host of ALERT, or "" if it has none. */
 const char *causes_host(const struct open_alert *alert);
 /*
@@ -53,7 +53,7 @@ void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_
  * Stores a cover with CLAIM for each of the causes C of ALERT. SEEN is a set that the caller keeps
  * during one acknowledgement, so that each cover is stored once.
  */
-void causes_cover(struct alerts *a, const struct open_alert *alert, const struct causes *c,
+void causes_add_covers(struct alerts *a, const struct open_alert *alert, const struct causes *c,
 	json_t *claim, json_t *seen);
 /*
  * Sets *ACK if a cover applies to ALERT. An *ACK that is already set is replaced only if it is the
@@ -68,10 +68,10 @@ bool causes_has_reported_outage(const struct open_alert *alert);
  * was recently acknowledged, this function has the host's outages reported at once, and returns
  * true. ALERT may then have been freed.
  */
-bool causes_invite_to_cover(
+bool causes_report_outages_while_covered(
 	struct alerts *a, const struct open_alert *alert, const struct outage *o);
 /* Removes the covers of the causes of ALERT. */
-void causes_uncover(struct alerts *a, const struct open_alert *alert);
+void causes_remove_covers(struct alerts *a, const struct open_alert *alert);
 /* Removes the covers that contain a claim by the person BY. */
 void causes_forget_person(struct alerts *a, const char *by);
 

@@ -48,7 +48,7 @@ static bool will_have_recipient(
 {
 	struct planner_history h;
 
-	alert_plan_ahead(a, alert, 0, &h);
+	alert_plan_dry_run(a, alert, 0, &h);
 	bool is_named = history_find(&h, channel) != NULL;
 	routing_clear_history(&h);
 	return is_named;

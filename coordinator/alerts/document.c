@@ -186,7 +186,7 @@ static int64_t booted_wall_ms(void)
 	return clock_wall_ms() - clock_boot_ms();
 }
 
-void alert_follow_clock(struct open_alert *alert)
+void alert_adjust_for_clock_step(struct open_alert *alert)
 {
 	struct alert *doc = &alert->doc;
 	int64_t *const times[] = {&doc->started_wall_ms, &doc->opened_wall_ms,
@@ -206,7 +206,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	struct alert *doc = &alert->doc;
 	json_t *before = doc->opened_wall_ms != UNSET ? identity_of(doc) : NULL;
 
-	alert_follow_clock(alert);
+	alert_adjust_for_clock_step(alert);
 	if (f->started_wall_ms != UNSET && (!before || has_another_cause(doc, f)))
 		doc->started_wall_ms = f->started_wall_ms;
 	doc->severity = f->severity;
@@ -226,7 +226,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 		doc->held_ms = f->held_ms;
 	}
 	set_block(&doc->observed, f->observed);
-	causes_follow_host(a, alert);
+	causes_index_by_host(a, alert);
 	set_block(&doc->quorum, f->quorum);
 	set_block(&doc->labels, f->labels);
 	set_block(&doc->monitors, f->monitors);

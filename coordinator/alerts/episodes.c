@@ -134,7 +134,7 @@ static void share_page(struct alerts *a, const struct open_alert *alert, struct 
 	if ((reaches_all || other->got_worse) && other->doc.state == ALERT_ACKNOWLEDGED)
 		alert_lapse_acknowledgement(other);
 	other->next_wall_ms = 0;
-	shared_incidents_count(a, other);
+	shared_incidents_recount(a, other);
 	alert_save(a, other);
 }
 
@@ -175,7 +175,7 @@ static char *text_without_user_actions(struct alert doc)
 	return alert_text(&doc);
 }
 
-void episodes_describe_rest(
+void episodes_stub_document(
 	const struct alerts *a, const struct open_alert *stub, struct alert *out)
 {
 	const struct detached_episode *loose = find_detached(a, stub->kind, &stub->subject);
@@ -225,7 +225,7 @@ static void free_detached(struct alerts *a, struct detached_episode *detached)
 	HASH_DEL(a->detached_episodes, detached);
 	free(detached->stub.history);
 	detached->stub.history = NULL;
-	shared_incidents_count(a, &detached->stub);
+	shared_incidents_recount(a, &detached->stub);
 	alert_clear(&detached->stub.doc);
 	free(detached->document);
 	free(detached);
@@ -262,7 +262,7 @@ static struct detached_episode *add_detached(
 	doc->seen_by_customer = alert->doc.seen_by_customer;
 	detached->document = text_without_user_actions(alert->doc);
 	former_alerts_add(a, alert);
-	shared_incidents_count(a, &detached->stub);
+	shared_incidents_recount(a, &detached->stub);
 	HASH_ADD(hh, a->detached_episodes, key, sizeof(detached->key), detached);
 	return detached;
 }
@@ -278,7 +278,7 @@ static bool update_detached_episode(
 					? alerts_outage(a, &alert->subject)
 					: (struct outage){0};
 
-	return episode_follow(e, o.is_failing, o.is_partial, wall_ms);
+	return episode_update(e, o.is_failing, o.is_partial, wall_ms);
 }
 
 /* Whether ALERT, which another alert replaces, was acknowledged during the present outage. */
@@ -372,7 +372,7 @@ static struct detached_episode *detach_from_open(struct alerts *a, const struct 
 		}
 		alert->history->episode.is_open = false;
 		alert->next_wall_ms = 0;
-		shared_incidents_count(a, alert);
+		shared_incidents_recount(a, alert);
 		alert_save(a, alert);
 		return detached;
 	}
@@ -413,7 +413,7 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 		alert->doc.comments = stub->doc.comments;
 		detached->stub.doc.comments = (struct list){0};
 	}
-	shared_incidents_count(a, alert);
+	shared_incidents_recount(a, alert);
 	deferred_discard(detached->closings, a->notify);
 	free_detached(a, detached);
 	return true;

@@ -62,7 +62,7 @@ struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first
  * Builds the full document of STUB, with a closing time but the episode's state. OUT needs
  * alert_clear().
  */
-void episodes_describe_rest(
+void episodes_stub_document(
 	const struct alerts *a, const struct open_alert *stub, struct alert *out);
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody);
 /* Ends the detached episodes that are over, and sends their deferred closings. */

@@ -85,7 +85,7 @@ static void *copy_items(const void *items, size_t n, size_t size_bytes)
 	return n > 0 ? memcpy(mem_array(n, size_bytes), items, n * size_bytes) : NULL;
 }
 
-struct planner_history history_borrow(const struct planner_history *h)
+struct planner_history history_working_copy(const struct planner_history *h)
 {
 	struct planner_history out = h ? *h : (struct planner_history){0};
 
@@ -120,7 +120,7 @@ static int64_t escalation_now_wall_ms(const struct planner_history *h, int64_t w
 struct planner_history *history_merge(
 	const struct planner_history *h, const struct planner_history *from, int64_t wall_ms)
 {
-	struct planner_history all = history_borrow(h);
+	struct planner_history all = history_working_copy(h);
 
 	all.episode = from->episode;
 	all.recipients = mem_resize(
@@ -204,7 +204,7 @@ static json_t *stored_recipient(const struct planner_recipient *one)
 		json_object_set_new(out, "incident", json_integer(one->incident));
 	put_flag(out, "joined", one->joined);
 	put_flag(out, "foreign", one->foreign);
-	put_flag(out, "provider", one->is_providers);
+	put_flag(out, "provider", one->is_provider_staff);
 	put_flag(out, "unwoken", one->unwoken);
 	put_flag(out, "unreachable", one->unreachable);
 	return out;
@@ -229,7 +229,7 @@ static json_t *episode_json(const struct episode *e)
 		(json_int_t)e->works_wall_ms, "resumed_wall_ms", (json_int_t)e->resumed_wall_ms);
 }
 
-json_t *history_own_recipients(const struct planner_history *h)
+json_t *history_organization_recipients(const struct planner_history *h)
 {
 	json_t *list = NULL;
 
@@ -313,7 +313,7 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.incident = read_integer(one, "incident"),
 				.joined = read_flag(one, "joined"),
 				.foreign = read_flag(one, "foreign"),
-				.is_providers = read_flag(one, "provider"),
+				.is_provider_staff = read_flag(one, "provider"),
 				.unwoken = read_flag(one, "unwoken"),
 				.unreachable = read_flag(one, "unreachable"),
 				.recoveries = read_flag(one, "recoveries"),

@@ -70,7 +70,8 @@ struct open_alert {
 	int64_t recheck_at_ms;
 	int64_t ended_wall_ms; /* see cause_end.h; 0: the cause is not known to have ended */
 	/*
-	 * The boot time, for alert_follow_clock(); 0: the alert opened before this process started.
+	 * The boot time, for alert_adjust_for_clock_step(); 0: the alert opened before this process
+	 * started.
 	 */
 	int64_t booted_wall_ms;
 	/* When a recheck was last requested because a failing channel delays the page. */
@@ -97,7 +98,7 @@ struct alerts {
 	struct open_alert *dismissed; /* by key */
 	/* The next open alert that alerts_review() visits; NULL: the first. */
 	struct open_alert *review_cursor;
-	struct open_alert *owed_cursor; /* the same for alerts_read_owed() */
+	struct open_alert *owed_cursor; /* the same for alerts_scan_planned() */
 	struct open_alert *cases;       /* open and dismissed alerts, by case id */
 	struct open_alert *ids;         /* open and dismissed alerts, by id */
 	size_t n_unreached;             /* open alerts that reach nobody */
@@ -138,7 +139,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
  * If the wall clock was stepped since the last call, shifts the start times of ALERT by that step,
  * so that its duration stays correct.
  */
-void alert_follow_clock(struct open_alert *alert);
+void alert_adjust_for_clock_step(struct open_alert *alert);
 /*
  * Like alert_fill_document(), but first saves the original evidence in doc.opening. Also updates
  * got_worse.
@@ -156,11 +157,11 @@ struct planner_history *history_copy(const struct planner_history *h);
  * Returns a working copy of H, which may be NULL, for routing_run(). The copy borrows the names
  * from H, and needs routing_clear_history().
  */
-struct planner_history history_borrow(const struct planner_history *h);
+struct planner_history history_working_copy(const struct planner_history *h);
 /* Returns the stored form of H as a new reference. */
 json_t *history_encode(const struct planner_history *h);
 /* The recipients that belong to the organization, a new reference; NULL: there are none. */
-json_t *history_own_recipients(const struct planner_history *h);
+json_t *history_organization_recipients(const struct planner_history *h);
 struct planner_history *history_decode(const json_t *stored);
 /* Whether OLD and NEW have the same stored form, apart from the time of the last run. */
 bool history_same(const struct planner_history *old, const struct planner_history *new);
@@ -195,7 +196,7 @@ struct subject_state {
 	 * The parent's outage is acknowledged only by the customer, and is not otherwise
 	 * suppressed.
 	 */
-	bool customer_has_parent;
+	bool customer_handles_parent;
 };
 struct subject_state alerts_subject_state(
 	const struct alerts *a, const struct id *subject, int64_t wall_ms);
@@ -231,8 +232,8 @@ void alerts_forget_outages(struct alerts *a, bool all);
  * With more open alerts than this, the results of the last review are reused, because running the
  * planner for each alert of a digest would block the event loop.
  */
-#define FRESH_RUNS_MAX 2000
-#define MESSAGE_TYPES  (MESSAGE_CLOSING + 1)
+#define LARGE_OUTAGE_ALERTS 2000
+#define MESSAGE_TYPES       (MESSAGE_CLOSING + 1)
 /* The result of a planner run, with the notifications that are due. */
 struct alert_plan {
 	struct planner_result result;
@@ -251,7 +252,7 @@ struct alert_plan alert_plan_event(
 void alert_commit_due(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms);
 /* Whether a queued notification of ALERT may still page CHANNEL. */
-bool alert_needs(struct alerts *a, const struct open_alert *alert, const char *channel);
+bool alert_may_still_page(struct alerts *a, const struct open_alert *alert, const char *channel);
 /*
  * Whether wake_after applies to ALERT on CHANNEL. Without an ALERT (NULL), any route of the
  * channel's organization counts.
@@ -261,30 +262,31 @@ bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, cons
  * Whether ALERT is due to page on the route to CHANNEL, but no working channel of its current
  * escalation steps is paged.
  */
-bool alert_lacks_waking(struct alerts *a, const struct open_alert *alert, const char *channel);
+bool alert_lacks_working_pager(
+	struct alerts *a, const struct open_alert *alert, const char *channel);
 /*
  * A dry run of the planner. H receives the resulting history of ALERT, and needs
  * routing_clear_history(). If WALL_MS is not 0, the run assumes an event at that time which makes
  * ALERT report the outage of its monitor.
  */
-void alert_plan_ahead(struct alerts *a, const struct open_alert *alert, int64_t wall_ms,
+void alert_plan_dry_run(struct alerts *a, const struct open_alert *alert, int64_t wall_ms,
 	struct planner_history *h);
 void alert_plan_clear(struct alert_plan *plan);
-void alerts_plan_end(struct alerts *a);
+void alerts_plan_cleanup(struct alerts *a);
 
 /* ---- outbox.c */
 /*
  * Call before closing ALERT. Recipients whose opening is still queued get the closing even if their
  * routes disable recoveries, so that the outbox merges both into one past-tense message.
  */
-void alert_owe_closings(const struct alerts *a, struct open_alert *alert);
+void alert_force_closings(const struct alerts *a, struct open_alert *alert);
 
 /* ---- people.c */
 /* The open or dismissed alert with this id or case; NULL: there is none. */
-struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
+struct open_alert *alert_find_by_id_or_case(const struct alerts *a, const char *id_or_case);
 /*
- * Like alert_find_named(), but a closed alert resolves to the alert that continues its episode
- * (former_alerts.h).
+ * Like alert_find_by_id_or_case(), but a closed alert resolves to the alert that continues its
+ * episode (former_alerts.h).
  */
 struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_case);
 /* An acknowledgement that an alert gets from its cause or its episode. */
@@ -326,7 +328,7 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert 
 void alerts_post(
 	struct alerts *a, const struct alert_event *message, const struct strings *channels);
 /* Frees the listeners and the events whose commit is pending. */
-void alerts_publish_end(struct alerts *a);
+void alerts_publish_cleanup(struct alerts *a);
 
 /* ---- alerts.c, open_alerts.c */
 /* Returns the alert of KIND about SUBJECT, or NULL. TABLE is alerts.open or alerts.dismissed. */
@@ -359,8 +361,8 @@ void alert_count_unreached(struct alerts *a, struct open_alert *alert);
  * Remove ALERT from the table of open alerts, and insert it. Its kind is part of the hash key, so
  * the kind may change only between these calls.
  */
-void alert_take_out(struct alerts *a, struct open_alert *alert);
-void alert_put_in(struct alerts *a, struct open_alert *alert);
+void alert_unlink_open(struct alerts *a, struct open_alert *alert);
+void alert_link_open(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the dismissed ones, and back. */
 void alert_dismiss(struct alerts *a, struct open_alert *alert);
 void alert_undismiss(struct alerts *a, struct open_alert *alert);

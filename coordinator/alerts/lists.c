@@ -119,7 +119,7 @@ static struct planner_cover last_announced(const struct open_alert *alert)
 static const struct alert *find_as_announced(void *arg, const char *id_or_case)
 {
 	struct alerts *a = arg;
-	const struct open_alert *alert = alert_find_named(a, id_or_case);
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 
 	if (!alert || !alert->history || !alert->history->withheld)
 		return alert ? &alert->doc : NULL;
@@ -138,7 +138,8 @@ void alerts_offer_to_outbox(struct alerts *a)
 static bool is_critical_and_unacknowledged(const struct open_alert *alert, const char *channel)
 {
 	return alert->doc.severity == SEVERITY_CRITICAL &&
-	       provider_state_at(alert, history_find(alert->history, channel)) == ALERT_OPEN;
+	       provider_state_for_recipient(alert, history_find(alert->history, channel)) ==
+		       ALERT_OPEN;
 }
 
 static bool needs_fallback_page(
@@ -146,7 +147,7 @@ static bool needs_fallback_page(
 {
 	return is_critical_and_unacknowledged(alert, channel) &&
 	       history_has_notified(alert->history, channel) &&
-	       alert_lacks_waking(a, alert, channel);
+	       alert_lacks_working_pager(a, alert, channel);
 }
 
 const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, const char *preferred)
@@ -203,7 +204,7 @@ size_t alerts_count_unreached(const struct alerts *a)
 
 json_t *alerts_recipients(const struct alerts *a, const char *id_or_case)
 {
-	const struct open_alert *alert = alert_find_named(a, id_or_case);
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 	const struct planner_history *h = alert ? alert->history : NULL;
 	json_t *list = json_array();
 

@@ -97,7 +97,7 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 		return;
 	}
 	alert->history = history_decode(document);
-	shared_incidents_count(l->alerts, alert);
+	shared_incidents_recount(l->alerts, alert);
 	alert->ended_wall_ms = json_integer_value(json_object_get(document, "ended_wall_ms"));
 	alert->got_worse = alert->is_worse_than_relapse =
 		json_is_true(json_object_get(document, "graver"));
@@ -148,15 +148,15 @@ void alerts_free(struct alerts *a)
 {
 	struct open_alert *alert, *next;
 
-	acknowledge_end(a);
+	acknowledge_cancel_all(a);
 	episodes_clear(a);
 	HASH_ITER (hh, a->open, alert, next)
 		alert_free_open(a, alert);
 	HASH_ITER (hh, a->dismissed, alert, next)
 		alert_free_open(a, alert);
 	stand_ins_clear(a);
-	alerts_plan_end(a);
-	alerts_publish_end(a);
+	alerts_plan_cleanup(a);
+	alerts_publish_cleanup(a);
 	json_decref(a->positions);
 	free(a->url);
 	free(a);

@@ -34,12 +34,12 @@ void alert_count_unreached(struct alerts *a, struct open_alert *alert)
 	a->n_unreached += alert->unreached;
 }
 
-void alert_put_in(struct alerts *a, struct open_alert *alert)
+void alert_link_open(struct alerts *a, struct open_alert *alert)
 {
 	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
 }
 
-void alert_take_out(struct alerts *a, struct open_alert *alert)
+void alert_unlink_open(struct alerts *a, struct open_alert *alert)
 {
 	if (a->review_cursor == alert)
 		a->review_cursor = alert->hh.next;
@@ -50,7 +50,7 @@ void alert_take_out(struct alerts *a, struct open_alert *alert)
 
 void alert_dismiss(struct alerts *a, struct open_alert *alert)
 {
-	alert_take_out(a, alert);
+	alert_unlink_open(a, alert);
 	HASH_ADD_KEYPTR(hh, a->dismissed, alert, KEY_BYTES, alert);
 	alert->dismissed = true;
 	alert_count_unreached(a, alert);
@@ -59,7 +59,7 @@ void alert_dismiss(struct alerts *a, struct open_alert *alert)
 void alert_undismiss(struct alerts *a, struct open_alert *alert)
 {
 	HASH_DEL(a->dismissed, alert);
-	alert_put_in(a, alert);
+	alert_link_open(a, alert);
 	alert->dismissed = false;
 	alert_count_unreached(a, alert);
 }
@@ -69,15 +69,15 @@ void alert_free_open(struct alerts *a, struct open_alert *alert)
 	if (alert->dismissed)
 		HASH_DEL(a->dismissed, alert);
 	else
-		alert_take_out(a, alert);
+		alert_unlink_open(a, alert);
 	HASH_DELETE(hh_case, a->cases, alert);
 	HASH_DELETE(hh_id, a->ids, alert);
 	a->n_unreached -= alert->unreached;
 	alert_clear(&alert->doc);
 	free(alert->history);
 	alert->history = NULL;
-	shared_incidents_count(a, alert);
-	causes_leave(a, alert);
+	shared_incidents_recount(a, alert);
+	causes_unindex(a, alert);
 	free(alert);
 }
 
@@ -89,11 +89,11 @@ struct open_alert *alert_add_open(
 	alert->kind = doc->kind;
 	alert->subject = *subject;
 	alert->doc = *doc;
-	alert_put_in(a, alert);
+	alert_link_open(a, alert);
 	HASH_ADD_KEYPTR(hh_case, a->cases, doc->case_id, ALERT_CASE_SIZE - 1, alert);
 	HASH_ADD(hh_id, a->ids, doc.id, sizeof(doc->id), alert);
 	alert_count_unreached(a, alert);
-	causes_follow_host(a, alert);
+	causes_index_by_host(a, alert);
 	return alert;
 }
 

@@ -88,7 +88,7 @@ bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const stru
 {
 	const struct open_alert *alert = alert_find(a->open, kind, monitor);
 
-	return alert && alert->owes_waking && provider_or_customer_is_needed(alert);
+	return alert && alert->owes_waking && provider_or_customer_must_acknowledge(alert);
 }
 
 static struct subject_state state_without_parent(
@@ -118,8 +118,9 @@ struct subject_state alerts_subject_state(
 		struct subject_state parent = state_without_parent(a, s.condition.parent, wall_ms);
 		s.condition.outage.parent_handled = outage_is_handled(&parent.condition.outage);
 		parent.condition.outage.acknowledged = false;
-		s.customer_has_parent = parent.view && alert_awaits_provider(&parent.view->doc) &&
-					!outage_is_handled(&parent.condition.outage);
+		s.customer_handles_parent = parent.view &&
+					    alert_awaits_provider(&parent.view->doc) &&
+					    !outage_is_handled(&parent.condition.outage);
 		s.view = s.view ? s.view : parent.view;
 	}
 	return s;
@@ -228,7 +229,7 @@ struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct
 	const struct objective *objective = objects_get(a->registry, &objective_type, id);
 	struct shown_cause common = {0};
 
-	if (!objective || HASH_COUNT(a->outages) > FRESH_RUNS_MAX)
+	if (!objective || HASH_COUNT(a->outages) > LARGE_OUTAGE_ALERTS)
 		return common;
 	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
 		if (known->ended_at_ms != 0 || !is_in_objective(a, objective, known))

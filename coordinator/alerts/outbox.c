@@ -17,14 +17,14 @@
 
 static bool may_still_page(void *arg, const char *id, const char *channel)
 {
-	const struct open_alert *alert = alert_find_named(arg, id);
+	const struct open_alert *alert = alert_find_by_id_or_case(arg, id);
 
-	return alert && alert_needs(arg, alert, channel);
+	return alert && alert_may_still_page(arg, alert, channel);
 }
 
 static bool has_wake_after(void *a, const char *id, const char *channel)
 {
-	const struct open_alert *alert = alert_find_named(a, id);
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id);
 
 	return (id[0] && !alert) || alert_has_wake_after(a, alert, channel);
 }
@@ -39,7 +39,7 @@ static void store_correction(struct store_batch *b, struct open_alert *alert)
 static void retract_notification(void *arg, struct store_batch *b, const char *id,
 	const char *channel, enum due_retraction what)
 {
-	struct open_alert *alert = alert_find_named(arg, id);
+	struct open_alert *alert = alert_find_by_id_or_case(arg, id);
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
 	if (!one)
@@ -50,14 +50,14 @@ static void retract_notification(void *arg, struct store_batch *b, const char *i
 		one->unreachable = false;
 	if (what == RETRACT_OPENING)
 		one->notified = false;
-	shared_incidents_count(arg, alert);
+	shared_incidents_recount(arg, alert);
 	store_correction(b, alert);
 }
 
 static void record_delivery(void *arg, const char *id, const char *channel, bool is_reached)
 {
 	struct alerts *a = arg;
-	struct open_alert *alert = alert_find_named(a, id);
+	struct open_alert *alert = alert_find_by_id_or_case(a, id);
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
 	if (one && is_reached && planner_is_woken(one))
@@ -80,14 +80,15 @@ static void record_delivery(void *arg, const char *id, const char *channel, bool
 static void record_page_start(void *arg, struct store_batch *b, const char *id, const char *channel)
 {
 	struct alerts *a = arg;
-	struct open_alert *alert = alert_find_named(a, id);
+	struct open_alert *alert = alert_find_by_id_or_case(a, id);
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 	int64_t wall_ms = clock_wall_ms();
 
 	if (one)
 		alert->owes_waking = false;
 	if (!one || one->wakes_wall_ms < one->at_wall_ms ||
-		wall_ms - one->wakes_wall_ms < PAGE_LATE_MS || HASH_COUNT(a->open) > FRESH_RUNS_MAX)
+		wall_ms - one->wakes_wall_ms < PAGE_LATE_MS ||
+		HASH_COUNT(a->open) > LARGE_OUTAGE_ALERTS)
 		return;
 	if (one->at_wall_ms == one->wakes_wall_ms)
 		one->at_wall_ms = wall_ms;
@@ -95,7 +96,7 @@ static void record_page_start(void *arg, struct store_batch *b, const char *id, 
 	store_correction(b, alert);
 }
 
-void alert_owe_closings(const struct alerts *a, struct open_alert *alert)
+void alert_force_closings(const struct alerts *a, struct open_alert *alert)
 {
 	char id[ID_TEXT_SIZE];
 
@@ -114,14 +115,14 @@ static bool has_next_step(void *a, const char *id, const char *channel)
 
 static bool has_notified(void *a, const char *id, const char *channel)
 {
-	const struct open_alert *alert = alert_find_named(a, id);
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id);
 
 	return alert && history_has_notified(alert->history, channel);
 }
 
 static bool has_woken(void *a, const char *id, const char *channel)
 {
-	const struct open_alert *alert = alert_find_named(a, id);
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id);
 	const struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
 	return one && !one->unwoken;

@@ -25,7 +25,7 @@ static bool has_only_unconfirmed_causes(const struct alerts *a, const struct ope
 
 static bool needs_attention(const struct alerts *a, const struct open_alert *alert)
 {
-	if (!provider_or_customer_is_needed(alert) || !alert->history)
+	if (!provider_or_customer_must_acknowledge(alert) || !alert->history)
 		return false;
 	const struct outage outage =
 		alerts_subject_state(a, &alert->subject, clock_wall_ms()).condition.outage;
@@ -43,7 +43,7 @@ static int64_t planned_wall_ms(const struct planner_history *h, const struct pla
 									    : UNSET;
 }
 
-bool alerts_read_owed(struct alerts *a, alerts_owed_fn fn, void *arg)
+bool alerts_scan_planned(struct alerts *a, alerts_planned_fn fn, void *arg)
 {
 	const struct open_alert *alert = a->owed_cursor ? a->owed_cursor : a->open;
 
@@ -53,7 +53,7 @@ bool alerts_read_owed(struct alerts *a, alerts_owed_fn fn, void *arg)
 
 		a->owed_cursor = alert->hh.next;
 		for (size_t k = 0; k < n; k++)
-			if (provider_state_at(alert, &h->recipients[k]) == ALERT_OPEN)
+			if (provider_state_for_recipient(alert, &h->recipients[k]) == ALERT_OPEN)
 				fn(arg, &alert->doc, h->recipients[k].channel,
 					planned_wall_ms(h, &h->recipients[k]));
 		/* An SLO alert has scanned all outages, which is enough work for one call. */

@@ -38,7 +38,7 @@ static struct open_alert *find_by_case(const struct alerts *a, const char *text)
 	return alert;
 }
 
-struct open_alert *alert_find_named(const struct alerts *a, const char *text)
+struct open_alert *alert_find_by_id_or_case(const struct alerts *a, const char *text)
 {
 	struct open_alert *alert = find_by_case(a, text);
 	struct id id;
@@ -50,7 +50,7 @@ struct open_alert *alert_find_named(const struct alerts *a, const char *text)
 
 const struct alert *alerts_get(const struct alerts *a, const char *id_or_case)
 {
-	const struct open_alert *alert = alert_find_named(a, id_or_case);
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 
 	return alert ? &alert->doc : NULL;
 }
@@ -64,12 +64,12 @@ json_t *alerts_find(const struct alerts *a, const char *id_or_case)
 
 struct open_alert *alert_find_current(const struct alerts *a, const char *id_or_case)
 {
-	struct open_alert *alert = alert_find_named(a, id_or_case);
+	struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 
 	return alert ? alert : former_alerts_find_holder(a, id_or_case);
 }
 
-bool alerts_lead_to_same(const struct alerts *a, const char *x, const char *y)
+bool alerts_resolve_to_same(const struct alerts *a, const char *x, const char *y)
 {
 	const struct open_alert *alert = alert_find_current(a, x);
 
@@ -90,7 +90,7 @@ json_t *alerts_find_current(const struct alerts *a, const char *id_or_case, bool
 
 	if (!alert || alert->doc.case_id)
 		return alert ? encode_for_viewer(&alert->doc, customer) : NULL;
-	episodes_describe_rest(a, alert, &last);
+	episodes_stub_document(a, alert, &last);
 	json_t *document = encode_for_viewer(&last, customer);
 	alert_clear(&last);
 	return document;
@@ -218,9 +218,9 @@ static enum event_type close_manually(
 	alert->doc.state = ALERT_CLOSED;
 	set_action(&alert->doc.closed, act->by);
 	mem_set(&alert->doc.closed_because, CLOSED_BY_HAND);
-	alert_owe_closings(a, alert);
+	alert_force_closings(a, alert);
 	if (act->by_customer)
-		provider_owe_closings(a, alert);
+		provider_force_closings(a, alert);
 	alert_dismiss(a, alert);
 	return EVENT_CLOSED;
 }
@@ -234,7 +234,7 @@ static enum event_type reopen(
 {
 	bool dismissed = alert->dismissed;
 
-	causes_uncover(a, alert); /* nobody is handling its cause any more */
+	causes_remove_covers(a, alert); /* nobody is handling its cause any more */
 	archive_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
 	archive_action(&alert->doc, "closed", &alert->doc.closed);
 	archive_action(&alert->doc, "reopened", &alert->doc.reopened);
@@ -296,13 +296,13 @@ static bool is_rejected(struct alerts *a, const struct open_alert *alert,
 }
 
 /*
- * Like alert_find_named(), but finds nothing to reopen if the monitor is paused. The dismissed
- * alert of a job survives a pause, and a paused monitor must have no open alert.
+ * Like alert_find_by_id_or_case(), but finds nothing to reopen if the monitor is paused. The
+ * dismissed alert of a job survives a pause, and a paused monitor must have no open alert.
  */
 static struct open_alert *find_for_verb(
 	const struct alerts *a, const char *id_or_case, enum alert_verb verb)
 {
-	struct open_alert *alert = alert_find_named(a, id_or_case);
+	struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 
 	if (!alert || verb != VERB_REOPEN || !a->registry)
 		return alert;
@@ -310,7 +310,8 @@ static struct open_alert *find_for_verb(
 	return entry && !registry_is_checked(entry) ? NULL : alert;
 }
 
-bool alerts_can(struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer)
+bool alerts_can_act(
+	struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer)
 {
 	const struct open_alert *alert = find_for_verb(a, id_or_case, verb);
 	bool commented = verb == VERB_COMMENT;
@@ -335,8 +336,8 @@ static enum alert_outcome acknowledge_episode(
 	if (act->comment && !is_repeated_comment(&stub->doc, act) &&
 		stub->doc.comments.n < COMMENTS_MAX)
 		add_comment(&stub->doc, act);
-	shared_incidents_count(a, stub);
-	episodes_describe_rest(a, stub, &last);
+	shared_incidents_recount(a, stub);
+	episodes_stub_document(a, stub, &last);
 	log_info("alert.episode_acknowledged case=%s by=%s", last.case_id, log_quote(act->by));
 	last.state = ALERT_CLOSED;
 	if (document)

@@ -9,7 +9,8 @@
  * Whether alerts_act() would accept VERB for this alert, and change something. Assumes that only
  * VERB_COMMENT has a comment.
  */
-bool alerts_can(struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer);
+bool alerts_can_act(
+	struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer);
 /*
  * Returns the alert to which an acknowledgement of ID_OR_CASE applies, as a new reference, or NULL.
  * CUSTOMER selects the customer's view instead of the provider's. The result is a later alert if
@@ -19,6 +20,6 @@ bool alerts_can(struct alerts *a, const char *id_or_case, enum alert_verb verb, 
 json_t *alerts_find_current(const struct alerts *a, const char *id_or_case, bool customer);
 
 /* Whether alerts_find_current() finds one and the same alert for X and Y. */
-bool alerts_lead_to_same(const struct alerts *a, const char *x, const char *y);
+bool alerts_resolve_to_same(const struct alerts *a, const char *x, const char *y);
 
 #endif

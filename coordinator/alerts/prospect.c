@@ -70,7 +70,7 @@ static struct prospect with_worsening(
 		.blocked = existing->doc.reason.blocked};
 }
 
-enum waking_status alerts_prospect(
+enum waking_status alerts_predict_pages(
 	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out)
 {
 	const struct subject_state subject = alerts_subject_state(a, &m->id, clock_wall_ms());
@@ -86,16 +86,16 @@ enum waking_status alerts_prospect(
 
 	if (o.muted)
 		return WAKING_MUTED;
-	if (o.parent_handled && !subject.customer_has_parent)
+	if (o.parent_handled && !subject.customer_handles_parent)
 		return WAKING_PARENT;
 	if (!existing &&
 		(closed ? new_failure_wall_ms <= closed->doc.closed.wall_ms : p->wall_ms == 0))
 		return closed ? WAKING_CLOSED : WAKING_MINORITY;
 	const struct open_alert alert = predict_alert(existing, m, p, new_failure_wall_ms);
-	alert_plan_ahead(a, &alert, p->wall_ms, &h);
+	alert_plan_dry_run(a, &alert, p->wall_ms, &h);
 	bool is_open = h.state == ALERT_OPEN;
 	for (size_t i = 0; alert_awaits_provider(&alert.doc) && i < h.n_recipients; i++)
-		if (h.recipients[i].is_providers)
+		if (h.recipients[i].is_provider_staff)
 			is_open = true;
 	if (is_open)
 		list_woken(&h, out);

@@ -28,7 +28,7 @@ struct prospect {
  * Appends the recipients that were or will be paged to the array OUT, in the format of
  * alerts_recipients(). Returns WAKING_PLANNED, or the reason why nobody will be paged.
  */
-enum waking_status alerts_prospect(
+enum waking_status alerts_predict_pages(
 	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out);
 
 #endif

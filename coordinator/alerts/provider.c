@@ -34,16 +34,17 @@ bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert)
 	return !is_shared;
 }
 
-enum alert_state provider_state_at(
+enum alert_state provider_state_for_recipient(
 	const struct open_alert *alert, const struct planner_recipient *one)
 {
-	return alert_state_for(&alert->doc, !one || !one->is_providers);
+	return alert_state_for(&alert->doc, !one || !one->is_provider_staff);
 }
 
-bool provider_or_customer_is_needed(const struct open_alert *alert)
+bool provider_or_customer_must_acknowledge(const struct open_alert *alert)
 {
 	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++)
-		if (provider_state_at(alert, &alert->history->recipients[i]) == ALERT_OPEN)
+		if (provider_state_for_recipient(alert, &alert->history->recipients[i]) ==
+			ALERT_OPEN)
 			return true;
 	return alert->doc.state == ALERT_OPEN;
 }
@@ -63,11 +64,11 @@ struct alert provider_view(const struct alert *doc)
 static bool informs_provider(
 	const struct alerts *a, const struct open_alert *alert, const struct planner_recipient *one)
 {
-	return one->is_providers && !notify_only_wakes(a->notify, one->channel) &&
+	return one->is_provider_staff && !notify_only_wakes(a->notify, one->channel) &&
 	       !text_same(alert->doc.organization, ORGANIZATION_DEFAULT);
 }
 
-void provider_owe_closings(const struct alerts *a, struct open_alert *alert)
+void provider_force_closings(const struct alerts *a, struct open_alert *alert)
 {
 	for (size_t i = 0; alert->history && i < alert->history->n_recipients; i++) {
 		struct planner_recipient *one = &alert->history->recipients[i];

@@ -13,17 +13,17 @@
 /* Whether ALERT stays open for the provider if its customer acknowledges it now. */
 bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert);
 /* The state of ALERT for its recipient ONE, which may be NULL. */
-enum alert_state provider_state_at(
+enum alert_state provider_state_for_recipient(
 	const struct open_alert *alert, const struct planner_recipient *one);
 /* Whether ALERT is unacknowledged for the customer or for a recipient of the provider. */
-bool provider_or_customer_is_needed(const struct open_alert *alert);
+bool provider_or_customer_must_acknowledge(const struct open_alert *alert);
 /* Returns a shallow copy of DOC as the provider's staff see it. */
 struct alert provider_view(const struct alert *doc);
 /*
  * Call before committing a manual close by the customer. Ensures that the provider is informed,
  * regardless of the delays and `recoveries` of its routes.
  */
-void provider_owe_closings(const struct alerts *a, struct open_alert *alert);
+void provider_force_closings(const struct alerts *a, struct open_alert *alert);
 /*
  * Informs the provider that the customer has suppressed ALERT: by a mute if muted_until is set,
  * otherwise by maintenance.

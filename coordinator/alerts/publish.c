@@ -114,7 +114,8 @@ static void add_posting(struct publication *p, struct notify_posting *posting)
 static void queue_for_channels(struct publication *p, struct store_batch *b, const char *key,
 	struct alert_event *message, const char *data, const struct strings *channels)
 {
-	const struct open_alert *alert = alert_find_named(p->alerts, message->alert.case_id);
+	const struct open_alert *alert =
+		alert_find_by_id_or_case(p->alerts, message->alert.case_id);
 	struct notify_choice others = {0};
 
 	for (size_t i = 0; i < channels->n; i++) {
@@ -143,7 +144,7 @@ static void queue_for_customer_and_provider(struct publication *p, struct store_
 	const char *key, struct alert_event message, const char *data,
 	const struct strings *channels)
 {
-	const struct open_alert *alert = alert_find_named(p->alerts, message.alert.case_id);
+	const struct open_alert *alert = alert_find_by_id_or_case(p->alerts, message.alert.case_id);
 	struct strings providers = {0}, others = {0};
 
 	if (!alert || !alert_awaits_provider(&alert->doc)) {
@@ -153,7 +154,8 @@ static void queue_for_customer_and_provider(struct publication *p, struct store_
 	bool is_ack = message.type == EVENT_ACKNOWLEDGED;
 	for (size_t i = 0; i < channels->n; i++) {
 		char *channel = channels->item[i];
-		if (provider_state_at(alert, history_find(alert->history, channel)) != ALERT_OPEN)
+		if (provider_state_for_recipient(alert, history_find(alert->history, channel)) !=
+			ALERT_OPEN)
 			strings_add(&others, channel);
 		else if (!is_ack || message.wakes || !notify_only_wakes(p->alerts->notify, channel))
 			strings_add(&providers, channel);
@@ -306,7 +308,7 @@ bool alerts_has_backlog(const struct alerts *a)
 	return a->n_publications >= ALERTS_BACKLOG_EVENTS;
 }
 
-void alerts_publish_end(struct alerts *a)
+void alerts_publish_cleanup(struct alerts *a)
 {
 	struct publication *p, *p_next;
 	struct alert_listener *l, *l_next;

@@ -180,7 +180,7 @@ static void plan_and_commit(
 
 void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel)
 {
-	struct open_alert *alert = alert_find_named(a, id_or_case);
+	struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 	int64_t wall_ms = clock_wall_ms();
 
 	if (!alert || alert->dismissed)
@@ -222,7 +222,7 @@ static void refresh_votes(
 		return;
 	bool reports_outage =
 		alert->kind == in->alert.outage.view && alert->clock.failing_at_ms != 0;
-	if (!reports_outage || !provider_or_customer_is_needed(alert))
+	if (!reports_outage || !provider_or_customer_must_acknowledge(alert))
 		return;
 	if (now_ms - alert->refreshed_at_ms < REFRESH_MS ||
 		!awaits_failing_channel(a, alert, wall_ms))
@@ -247,12 +247,12 @@ static bool review_alert(struct alerts *a, struct open_alert *alert, int64_t wal
 	companions_recheck(a, alert, wall_ms);
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 
-	causes_follow_root(a, alert, &in.root);
+	causes_index_by_root(a, alert, &in.root);
 	refresh_votes(a, alert, &in, wall_ms);
 	if (!is_due && !inputs_have_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages ||
-		       causes_invite_to_cover(a, alert, &in.alert.outage);
+		       causes_report_outages_while_covered(a, alert, &in.alert.outage);
 	}
 	if (alert_continue_episode(a, alert)) /* its commit can free the routing */
 		in = plan_gather(a, alert, wall_ms);

@@ -546,7 +546,7 @@ void routing_describe_document(struct planner_alert *out, const struct alert *do
 	json_decref(list);
 }
 
-void routing_forget(struct planner_alert *alert)
+void routing_clear_alert(struct planner_alert *alert)
 {
 	for (size_t i = 0; i < alert->services.n; i++)
 		free(alert->services.item[i]);

@@ -51,7 +51,7 @@ void routing_describe_silence(struct planner_alert *alert, struct silent_routes 
 /* Sets the services and labels of OUT from DOC, which may be NULL. */
 void routing_describe_document(struct planner_alert *out, const struct alert *doc);
 /* Frees the lists in ALERT. */
-void routing_forget(struct planner_alert *alert);
+void routing_clear_alert(struct planner_alert *alert);
 
 /*
  * Allocates the memory that planner_run() needs, calls it, and sorts the recipients by the time of

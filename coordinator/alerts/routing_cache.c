@@ -101,7 +101,7 @@ void routing_cache_expire(struct alerts *a, int64_t wall_ms)
 			drop_routing(a, c);
 }
 
-void alerts_plan_end(struct alerts *a)
+void alerts_plan_cleanup(struct alerts *a)
 {
 	struct cached_routing *c, *next;
 

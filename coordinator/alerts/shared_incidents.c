@@ -85,7 +85,7 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	if (outage_is_partial_in(alert->kind))
 		incident->is_partial = true;
 	*share = (struct incident_share){.incident = incident,
-		.state = provider_state_at(alert, one),
+		.state = provider_state_for_recipient(alert, one),
 		.next = alert->shares};
 	share->is_page_pending = one->unwoken && share->state == ALERT_OPEN;
 	if (share->is_page_pending && !(before && before->is_page_pending))
@@ -109,7 +109,7 @@ static void free_share(struct alerts *a, struct incident_share *share)
 	free(incident);
 }
 
-void shared_incidents_count(struct alerts *a, struct open_alert *alert)
+void shared_incidents_recount(struct alerts *a, struct open_alert *alert)
 {
 	struct incident_share *old = alert->shares, *next;
 
@@ -246,7 +246,7 @@ void shared_incidents_join(struct alerts *a, struct open_alert *alert, const str
 {
 	const struct episode *e = &alert->history->episode;
 	/* The later alerts of an episode share its incident, too. */
-	bool may_outlast = episode_may_outlast(e, o);
+	bool may_outlast = episode_may_outlast_alert(e, o);
 
 	for (size_t i = 0; i < alert->history->n_recipients; i++) {
 		struct planner_recipient *one = &alert->history->recipients[i];

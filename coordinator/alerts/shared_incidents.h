@@ -33,7 +33,7 @@ void shared_incidents_renew(const struct alerts *a, const struct open_alert *ale
  * Recounts ALERT in its incidents. Call when its history or state has changed. An alert without a
  * history is removed from them.
  */
-void shared_incidents_count(struct alerts *a, struct open_alert *alert);
+void shared_incidents_recount(struct alerts *a, struct open_alert *alert);
 /*
  * Returns the field `incident` of a message about ALERT to CHANNEL, as a new reference; NULL if the
  * alert shares no incident there.

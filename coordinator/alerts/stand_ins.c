@@ -78,7 +78,7 @@ static void update_stand_in(
 	s->times = (struct stand_in){.opened_wall_ms = alert->doc.opened_wall_ms};
 }
 
-void stand_ins_follow(struct alerts *a, const struct open_alert *alert,
+void stand_ins_update(struct alerts *a, const struct open_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms)
 {
 	for (size_t i = 0; alert->kind == ALERT_UNDETERMINED && i < routing->n_targets; i++)

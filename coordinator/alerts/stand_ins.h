@@ -17,7 +17,7 @@
 size_t stand_ins_find(const struct alerts *a, const struct open_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms, struct strings *out);
 /* Updates the stand-ins of the pagers in ROUTING. Call after each planner run for ALERT. */
-void stand_ins_follow(struct alerts *a, const struct open_alert *alert,
+void stand_ins_update(struct alerts *a, const struct open_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms);
 void stand_ins_clear(struct alerts *a);
 

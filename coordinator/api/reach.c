@@ -69,7 +69,7 @@ static bool is_reached(const struct reach_organization *o, const struct monitor 
 	routing_describe_monitor(&alert, m);
 	bool nobody = routing_run(o->routing, &alert, &history, o->wall_ms).reaches_nobody;
 	routing_clear_history(&history);
-	routing_forget(&alert);
+	routing_clear_alert(&alert);
 	return !nobody;
 }
 

@@ -262,7 +262,7 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 			"severity", severity_names[alert.severity], "at", json_time(q->wall_ms),
 			"silent_route", silence.own ? silence.own->name : NULL, "receivers",
 			person_names_of_channels(r, routing_preview(routing, &alert, q->wall_ms))));
-	routing_forget(&alert);
+	routing_clear_alert(&alert);
 	routing_free(routing);
 }
 

@@ -46,7 +46,7 @@ json_t *trial_votes_new(
 		if (p->joined_wall_ms != UNSET && registry_eligible(registry, p, m))
 			set_vote(votes, p->region, true, VERDICT_NONE, unasked);
 	for (int i = 0; i < trial_pending(trial); i++)
-		set_vote(votes, trial_silent(trial, i)->region, true, VERDICT_NONE,
+		set_vote(votes, trial_pending_probe(trial, i)->region, true, VERDICT_NONE,
 			"the probe did not respond");
 	return votes;
 }

@@ -119,7 +119,7 @@ static void count(struct unreached *u, const struct monitor *m)
 			kept = true;
 		else
 			lost |= reaches(u->before[i], &alert, u->instant_wall_ms[i]);
-	routing_forget(&alert);
+	routing_clear_alert(&alert);
 	struct tally *tally = kept ? &u->sometimes : &u->always;
 	if (lost && tally->n++ == 0)
 		tally->example = mem_strdup(m->name);

@@ -16,7 +16,7 @@ void api_add_waking(struct api_request *r, const struct api_view *view, const st
 	if (view->customer && !scope) /* the operator is going to pass this text on */
 		return;
 	json_t *all = json_array();
-	enum waking_status status = verdicts_prospect(r->coordinator->verdicts, m, all);
+	enum waking_status status = verdicts_predict_pages(r->coordinator->verdicts, m, all);
 	for (size_t i = json_array_size(all); i-- > 0;)
 		if (!registry_owns_named(
 			    scope, member_text(json_array_get(all, i), "channel"), NULL))

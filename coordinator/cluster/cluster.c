@@ -236,15 +236,15 @@ static void beat(struct cluster *m)
 	char words[RUNS_OBSTACLE_SIZE];
 
 	if ((!m->runs && join(m, news.trouble) == -1) ||
-		runs_beat(m->runs, lease_raises(&m->lease), obstacle(m, words), &m->answer,
+		runs_beat(m->runs, lease_may_increment(&m->lease), obstacle(m, words), &m->answer,
 			news.trouble) == -1) {
-		lease_lost_sight(&m->lease);
+		lease_forget_observations(&m->lease);
 		set_news(m, &news);
 		return;
 	}
 	now_ms = clock_boot_ms();
 	m->answered_after_ms = now_ms - sent_ms;
-	if (!lease_answered(&m->lease, &m->answer.table, sent_ms, now_ms)) {
+	if (!lease_record_beat(&m->lease, &m->answer.table, sent_ms, now_ms)) {
 		begin_anew(m);
 		return;
 	}
@@ -260,7 +260,7 @@ static bool sees_loop(struct cluster *m)
 {
 	int64_t turned_at_ms = atomic_load(&m->turned_at_ms), now_ms = clock_boot_ms();
 
-	return lease_sees_loop(&m->lease, turned_at_ms ? turned_at_ms : now_ms, now_ms);
+	return lease_check_main_loop(&m->lease, turned_at_ms ? turned_at_ms : now_ms, now_ms);
 }
 
 /*
@@ -269,7 +269,7 @@ static bool sees_loop(struct cluster *m)
  */
 static void end_if_hung(struct cluster *m)
 {
-	if (!lease_hangs(&m->lease) || !m->runs || atomic_load(&m->others) == 0 ||
+	if (!lease_is_loop_hung(&m->lease) || !m->runs || atomic_load(&m->others) == 0 ||
 		!cluster_may_act(m))
 		return;
 	atomic_store(&m->valid_until_ms, INT64_MIN / 2);

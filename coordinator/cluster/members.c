@@ -31,7 +31,7 @@ void members_take(struct members *out, const struct runs_answer *answer, const s
 			.heard_at_ms = heard_at_ms(l, run, now_ms)};
 		if (m->works)
 			m->run.since_wall_ms = works_since_ms;
-		if (!id_equal(run, &l->boot) && !lease_hears(l, run, now_ms))
+		if (!id_equal(run, &l->boot) && !lease_is_responsive(l, run, now_ms))
 			m->silent_ms = now_ms - m->heard_at_ms;
 	}
 }

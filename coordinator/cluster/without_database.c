@@ -66,7 +66,8 @@ static void look(void *arg)
 	struct coordinator *c = w->c;
 	struct fleet_counts fleet;
 	int64_t now_ms = clock_now_ms();
-	struct away_steps steps = away_step(&w->away, &w->rules, answered_at_ms(w, now_ms), now_ms);
+	struct db_outage_steps steps =
+		db_outage_step(&w->away, &w->rules, answered_at_ms(w, now_ms), now_ms);
 
 	timer_set(&w->timer, LOOK_MS);
 	if (steps.ask)
@@ -86,7 +87,7 @@ void without_database_start(
 	const char *test = getenv(TEST_SETTING);
 
 	*w = (struct without_database){
-		.c = c, .snapshots = snapshots, .rules = away_rules_standard};
+		.c = c, .snapshots = snapshots, .rules = db_outage_rules_standard};
 	if (test && atoi(test) > 0)
 		w->rules.tell_ms = atoi(test);
 	timer_init(&w->timer, c->loop, look, w);

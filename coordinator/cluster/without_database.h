@@ -15,7 +15,7 @@
 struct without_database {
 	struct coordinator *c;
 	struct alert_snapshots *snapshots;
-	struct away_rules rules;
+	struct db_outage_rules rules;
 	struct away away;
 	struct timer timer;
 	int64_t commits_fail_since_ms; /* 0: they do not fail */

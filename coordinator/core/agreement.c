@@ -14,7 +14,7 @@
 
 /* ---- voters and their values */
 
-bool agreement_is_seated(const struct agreement *a, const struct watch *w)
+bool agreement_has_same_voters(const struct agreement *a, const struct watch *w)
 {
 	bool same = a->n_voters == w->n_voters;
 
@@ -23,7 +23,7 @@ bool agreement_is_seated(const struct agreement *a, const struct watch *w)
 	return same;
 }
 
-void agreement_seat(
+void agreement_set_voters(
 	struct agreement *a, const struct watch *w, struct agreement_voter *voters, int64_t now_ms)
 {
 	for (int i = 0; i < w->n_voters; i++) {
@@ -99,7 +99,7 @@ bool agreement_take(struct agreement *a, const struct watch *w, int index,
 	return true;
 }
 
-bool agreement_is_restless(const struct agreement_voter *v)
+bool agreement_is_volatile(const struct agreement_voter *v)
 {
 	return v->changes >= VOLATILE_CHANGES;
 }
@@ -130,7 +130,7 @@ static bool has_seat_majority(
 	return counts[index] && 2 * matching > assigned;
 }
 
-void agreement_look(const struct agreement *a, const struct watch *w, int64_t now_ms,
+void agreement_get_view(const struct agreement *a, const struct watch *w, int64_t now_ms,
 	struct agreement_view *view)
 {
 	enum fate fates[VOTERS_MAX];
@@ -141,7 +141,7 @@ void agreement_look(const struct agreement *a, const struct watch *w, int64_t no
 	for (int s = 0; s < SEATS_MAX; s++)
 		view->speaker[s] = -1;
 	for (int i = 0; i < a->n_voters; i++)
-		view->counts[i] = a->voter[i].current && fate_speaks(fates[i]);
+		view->counts[i] = a->voter[i].current && fate_is_valid_vote(fates[i]);
 	for (int i = 0; i < a->n_voters; i++)
 		if (has_seat_majority(a, w, view->counts, i))
 			view->speaker[w->voter[i].seat] = i;
@@ -362,7 +362,7 @@ int64_t agreement_tick(struct agreement *a, const struct agreement_rule *rule,
 	const struct comparison cmp = {a, rule, w, &out->view, now_ms};
 
 	*out = (struct agreement_actions){0};
-	agreement_look(a, w, now_ms, &out->view);
+	agreement_get_view(a, w, now_ms, &out->view);
 	if (w->held)
 		return INT64_MAX;
 	update_apart_times(&cmp);

@@ -99,10 +99,10 @@ struct agreement_actions {
 	int64_t differs_since_ms; /* if `differs` opens: when the difference began */
 };
 
-/* Whether the voters of A are those of W. If not, call agreement_seat(). */
-bool agreement_is_seated(const struct agreement *a, const struct watch *w);
+/* Whether the voters of A are those of W. If not, call agreement_set_voters(). */
+bool agreement_has_same_voters(const struct agreement *a, const struct watch *w);
 /* Makes A use the array VOTERS (w->n_voters entries). Voters that stay keep their values. */
-void agreement_seat(
+void agreement_set_voters(
 	struct agreement *a, const struct watch *w, struct agreement_voter *voters, int64_t now_ms);
 /*
  * Takes the value of the result that has just become the newest vote of voter INDEX in W. Returns
@@ -110,10 +110,10 @@ void agreement_seat(
  */
 bool agreement_take(struct agreement *a, const struct watch *w, int index,
 	const struct seen_value *seen, int64_t now_ms);
-void agreement_look(const struct agreement *a, const struct watch *w, int64_t now_ms,
+void agreement_get_view(const struct agreement *a, const struct watch *w, int64_t now_ms,
 	struct agreement_view *view);
 /* Whether the value of V changes too often to be compared. */
-bool agreement_is_restless(const struct agreement_voter *v);
+bool agreement_is_volatile(const struct agreement_voter *v);
 bool agreement_alternates(const struct agreement_voter *v, const struct watch *w, int64_t now_ms);
 /* Whether voter INDEX, whose seat has no value now, keeps an open `differs` from closing. */
 bool agreement_is_awaited(const struct agreement *a, const struct watch *w,

@@ -170,7 +170,7 @@ static bool is_told(const struct watch *w, const struct evaluation *s, enum aler
 	if (kind != ALERT_REGIONAL)
 		return false;
 	return (w->slot[ALERT_FAILURES].open && !failure_share_applies(w)) ||
-	       thresholds_tell(w, s) || (disagree && w->slot[ALERT_UNDETERMINED].open);
+	       thresholds_explain_failures(w, s) || (disagree && w->slot[ALERT_UNDETERMINED].open);
 }
 
 static bool works(enum decision decision)
@@ -484,7 +484,7 @@ static void apply_clock(struct watch *w, struct evaluation *s)
 			outage_clock_is_unsteady(outage_clock_break_ms(w), w->wake.after_ms);
 		report_relapse(w, s);
 	}
-	outage_clock_settle(w, s->now_ms);
+	outage_clock_reset_if_over(w, s->now_ms);
 }
 
 void alerting_apply(struct watch *w, struct evaluation *s)
@@ -503,7 +503,7 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 	failures_apply(w, s);
 	apply_clock(w, s);
 	flapping_apply(w, s);
-	outage_clock_settle(w, s->now_ms);
+	outage_clock_reset_if_over(w, s->now_ms);
 	worsening_apply(w, s);
 }
 
@@ -523,7 +523,7 @@ void alerting_next_at(const struct watch *w, const struct evaluation *s, int64_t
 	next_at(all_new_at(w), s->now_ms, next_ms);
 	next_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
 	if (w->wake.is_set)
-		next_at(unjudged_patient_until(w), s->now_ms, next_ms);
+		next_at(unjudged_awaits_votes_until(w), s->now_ms, next_ms);
 	next_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 	if (w->split_since_ms != 0 && w->undetermined_since_ms != 0)
 		next_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);

@@ -27,7 +27,7 @@ static void throttle_until(struct allowance *a, int64_t until_ms, int64_t now_ms
 	a->held_until_ms = until_ms;
 }
 
-int64_t allowance_take(struct allowance *a, const struct allowance_rates *rates,
+int64_t allowance_charge(struct allowance *a, const struct allowance_rates *rates,
 	enum allowance_kind kind, int64_t n, int64_t now_ms)
 {
 	const int64_t burst_ns = ALLOWANCE_BURST_MS * NS_PER_MS, now_ns = now_ms * NS_PER_MS,
@@ -49,7 +49,7 @@ int64_t allowance_take(struct allowance *a, const struct allowance_rates *rates,
 	return allowance_wait_ms(a, now_ms);
 }
 
-bool allowance_persists(struct allowance *a, int64_t now_ms)
+bool allowance_is_often_exceeded(struct allowance *a, int64_t now_ms)
 {
 	int64_t held_ms, elapsed_ms = now_ms - a->window_at_ms;
 

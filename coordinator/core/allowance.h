@@ -21,7 +21,7 @@
 #define ALLOWANCE_HOLD_MAX_MS 8000
 /* More than the longest delay of a receipt (fleet/report.c), so slowing down comes first. */
 #define ALLOWANCE_REFUSE_MS 4000
-/* The window of allowance_persists(). A shorter one would also report brief backlogs. */
+/* The window of allowance_is_often_exceeded(). A shorter one would also report brief backlogs. */
 #define ALLOWANCE_WINDOW_MS 30000
 
 enum allowance_kind { ALLOWANCE_MESSAGES, ALLOWANCE_BYTES, ALLOWANCE_RESULTS, ALLOWANCE_COUNT };
@@ -46,13 +46,13 @@ struct allowance {
  * Charges N units of KIND. Returns how long the probe is throttled from now on, for any kind; 0: it
  * is not.
  */
-int64_t allowance_take(struct allowance *a, const struct allowance_rates *rates,
+int64_t allowance_charge(struct allowance *a, const struct allowance_rates *rates,
 	enum allowance_kind kind, int64_t n, int64_t now_ms);
 int64_t allowance_wait_ms(const struct allowance *a, int64_t now_ms);
 /*
  * Whether the probe was throttled for half of the last ALLOWANCE_WINDOW_MS. Call about once a
  * second.
  */
-bool allowance_persists(struct allowance *a, int64_t now_ms);
+bool allowance_is_often_exceeded(struct allowance *a, int64_t now_ms);
 
 #endif

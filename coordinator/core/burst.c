@@ -133,9 +133,9 @@ static void decide(struct watch *w, const struct evaluation *s, int rounds)
 		w->suspected_at_ms = w->agreed_since_ms != 0 ? w->agreed_since_ms : s->now_ms;
 	w->confirmed_first = rounds > 0 ? w->burst.first_round : 0;
 	outage_times_decide(w, s->now_ms);
-	flapping_note(w, s->now_ms);
+	flapping_record_change(w, s->now_ms);
 	if (w->down)
-		failures_were_an_outage(w);
+		failures_discount_outage(w);
 	w->calm_since_ms = w->agreed_since_ms = w->steady_since_ms = 0;
 	forget_back_off(w);
 	burst_cancel(w);
@@ -240,7 +240,7 @@ void burst_advance(struct watch *w, struct evaluation *s)
 		agree(w, s);
 	else
 		w->agreed_since_ms = 0;
-	dispute_follow(w, s);
+	dispute_end_if_over(w, s);
 }
 
 /* ---- when a burst begins */

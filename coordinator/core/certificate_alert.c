@@ -51,7 +51,7 @@ static void collect_fresh_votes(
 {
 	out->n = 0;
 	for (int i = 0; i < w->n_voters; i++) {
-		if (!fate_speaks(s->fate[i]))
+		if (!fate_is_valid_vote(s->fate[i]))
 			continue;
 		out->voter[out->n] = i;
 		out->item[out->n++] = vote_of(&w->voter[i]);
@@ -162,7 +162,7 @@ static bool verify_renewal(struct watch *w, int lead, int n_votes, int64_t now_m
 
 /* ---- the alert */
 
-void certificate_alert_judge(
+void certificate_alert_evaluate(
 	struct watch *w, const struct evaluation *s, struct alert_signal *signal)
 {
 	struct certificate_notes *notes = &watch_rare_notes(w)->certificate;
@@ -261,6 +261,6 @@ void watch_restore_certificate(struct watch *w, const struct sighting *stored, i
 	*notes = (struct certificate_notes){.has_lead = true, .is_unconfirmed = !stored->confirmed};
 	struct quorum_rule rule = w->rule.quorum;
 
-	rule.seats += __builtin_popcount(proof_aside(w)); /* the numbers of all seats */
+	rule.seats += __builtin_popcount(proof_seats_set_aside(w)); /* the numbers of all seats */
 	sightings_restore(&notes->sightings, &rule, stored, now_ms);
 }

@@ -160,7 +160,7 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 		!scheduled_contradict(w, w->steady_since_ms, s->now_ms, &tally))
 		return false;
 	/* In a partial outage, bursts fail to confirm a recovery at any pace. */
-	if (w->down && w->backoff_ms != 0 && tally.down == 0 && !partial_goes_on(w))
+	if (w->down && w->backoff_ms != 0 && tally.down == 0 && !partial_is_ongoing(w))
 		slow_down(w, (enum confirm_pace)w->pace, s->now_ms);
 	return true;
 }

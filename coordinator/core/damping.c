@@ -6,14 +6,15 @@
 
 struct damping damping_of(int changes, int64_t window_ms, int64_t interval_ms)
 {
-	int64_t least_ms = interval_ms * HOLD_DOWN_FINDINGS * DAMPING_CALM_PART;
+	int64_t least_ms = interval_ms * HOLD_DOWN_FINDINGS * DAMPING_HOLD_DOWN_DIVISOR;
 
 	if (changes <= 0)
 		return (struct damping){0};
 	if (window_ms < least_ms)
 		window_ms = least_ms;
 	/* Every second change is a fall. */
-	return (struct damping){(changes + 1) / 2, window_ms, window_ms / DAMPING_CALM_PART};
+	return (struct damping){
+		(changes + 1) / 2, window_ms, window_ms / DAMPING_HOLD_DOWN_DIVISOR};
 }
 
 enum severity damper_step(struct damper *d, const struct damping *rule, enum severity shown,

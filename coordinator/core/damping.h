@@ -25,7 +25,7 @@
  * The hold-down time is the window divided by this. A longer time merges more alerts, but delays
  * the recovery.
  */
-#define DAMPING_CALM_PART 6
+#define DAMPING_HOLD_DOWN_DIVISOR 6
 
 /* All members 0: nothing is damped. */
 struct damping {

@@ -24,7 +24,7 @@ void dispute_resolve(const struct quorum_policy *policy, struct watch_rule *rule
 		rule->opinions = OPINIONS_DECIDE;
 }
 
-bool dispute_is_doubtful(const struct vote *vote)
+bool dispute_is_path_error(const struct vote *vote)
 {
 	switch ((enum reason)vote->reason) {
 	/* Names: each probe has its own resolver. */
@@ -97,7 +97,7 @@ static bool is_disputed(const struct watch *w, const struct ballot *ballots, con
 		if (fates[i] != FATE_COUNTED || ballots[i].vote.verdict != VERDICT_DOWN)
 			continue;
 		seats->awaited[ballots[i].seat] = false;
-		if (dispute_is_doubtful(&ballots[i].vote))
+		if (dispute_is_path_error(&ballots[i].vote))
 			seats->doubtful[ballots[i].seat] = w->voter[i].key;
 		else
 			seats->target_errors++;
@@ -150,7 +150,7 @@ static int64_t target_error_at(const struct watch *w)
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].scheduled;
 		if (w->voter[i].excluded == EXCLUDED_NOT && vote->verdict == VERDICT_DOWN &&
-			!dispute_is_doubtful(vote) &&
+			!dispute_is_path_error(vote) &&
 			vote->started_at_ms >
 				burst_round_at(w, w->burst.rounds - 1) + ROUND_SLACK_MS)
 			return vote->ended_at_ms;
@@ -229,7 +229,7 @@ enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum bu
 	if (w->rule.opinions != OPINIONS_DECIDE && burst_is_after(w, DISPUTE_MAX_MS))
 		return outcome;
 	if (w->opinions)
-		second_opinion_want(w, s, seats.doubtful);
+		second_opinion_request(w, s, seats.doubtful);
 	return outcome == BURST_GOING_ON ? outcome : decide_disputed_burst(w, &seats, s->now_ms);
 }
 
@@ -275,7 +275,7 @@ bool dispute_delays(struct watch *w, const struct evaluation *s)
 
 /* ---- time */
 
-void dispute_follow(struct watch *w, const struct evaluation *s)
+void dispute_end_if_over(struct watch *w, const struct evaluation *s)
 {
 	if (w->down || s->decision == DECISION_UP || s->decision == DECISION_DEGRADED) {
 		w->is_disputed = false;

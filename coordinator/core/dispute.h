@@ -30,7 +30,7 @@
 #include "coordinator/core/watch.h"
 
 /* Whether the down vote VOTE is a path error: the network path or a ban can be its cause. */
-bool dispute_is_doubtful(const struct vote *vote);
+bool dispute_is_path_error(const struct vote *vote);
 
 /* The instant from which the waits of a dispute count. It is read from the outage clock. */
 int64_t dispute_since(const struct watch *w);

@@ -16,8 +16,8 @@
  * Brief outages are a crash loop if they fill a third of the window. A lower limit would alert for
  * a few restarts, which alert.after is meant to hide.
  */
-#define DOWNTIME_MOSTLY_MS (5 * MINUTE_MS)
-#define DOWNTIME_MINUTES   (DOWNTIME_WINDOW_MS / MINUTE_MS + 1)
+#define DOWNTIME_CRASH_LOOP_MS (5 * MINUTE_MS)
+#define DOWNTIME_MINUTES       (DOWNTIME_WINDOW_MS / MINUTE_MS + 1)
 
 /* All zero at first. */
 struct downtime {

@@ -42,7 +42,7 @@ bool failure_share_applies(const struct watch *w)
 
 bool failure_share_counts(const struct vote *vote)
 {
-	return vote->verdict == VERDICT_DOWN && !dispute_is_doubtful(vote);
+	return vote->verdict == VERDICT_DOWN && !dispute_is_path_error(vote);
 }
 
 static int64_t window_ms(const struct watch *w)
@@ -89,7 +89,7 @@ static bool is_series_active(const struct watch *w, int64_t now_ms)
 	return share->first_ms != 0 && (now_ms - share->last_ms < window_ms(w) || has_alert(w));
 }
 
-void failure_share_take(const struct watch *w, struct watch_voter *v, bool is_scheduled)
+void failure_share_record_vote(const struct watch *w, struct watch_voter *v, bool is_scheduled)
 {
 	const struct vote *vote = &v->scheduled;
 
@@ -145,7 +145,7 @@ static void count_voter(struct watch *w, struct watch_voter *v, int64_t now_ms)
 	v->share_worked = false;
 }
 
-void failure_share_follow(struct watch *w, const struct evaluation *s)
+void failure_share_update(struct watch *w, const struct evaluation *s)
 {
 	struct failure_share *share = &watch_notes(w)->share;
 
@@ -178,7 +178,7 @@ static struct failure_sum sum_at(const struct watch *w, int64_t now_ms)
 	if (!is_series_active(w, now_ms))
 		return (struct failure_sum){0, 0};
 	struct failure_rule rule = ring_rule(w);
-	return failures_in(&share->ring, &rule, now_ms - share->first_ms);
+	return failures_in_window(&share->ring, &rule, now_ms - share->first_ms);
 }
 
 struct failure_sum failure_share_sum(const struct watch *w, int64_t now_ms, int64_t *period_ms)

@@ -6,7 +6,7 @@
  * If a sustained share of the scheduled checks fails with target errors (dispute.h), an alert opens
  * that only informs. A total outage, a restart and the steady failure of one seat do not count.
  *
- * - Failures are pooled over the seats, since no path can cause them (dispute_is_doubtful()).
+ * - Failures are pooled over the seats, since no path can cause them (dispute_is_path_error()).
  *   Confirmation rounds would bias the share: they follow failures, and behind a round-robin
  *   balancer they alternate.
  * - A failure counts when its voter reaches the target again, in a round or not. It never counts if
@@ -66,9 +66,9 @@ bool failure_share_explains(const struct watch *w, int64_t now_ms);
 /* ---- for the core */
 
 /* Records the new vote of V. Only V is changed, because W need not have notes. */
-void failure_share_take(const struct watch *w, struct watch_voter *v, bool is_scheduled);
+void failure_share_record_vote(const struct watch *w, struct watch_voter *v, bool is_scheduled);
 /* Adds the results that the voters have recorded to the share. Call first in an evaluation. */
-void failure_share_follow(struct watch *w, const struct evaluation *s);
+void failure_share_update(struct watch *w, const struct evaluation *s);
 /* Forgets the failures that do not count yet, and with ALL the others too. */
 void failure_share_forget(struct watch *w, bool all);
 struct alert_signal failure_share_signal(const struct watch *w, const struct evaluation *s);

@@ -30,7 +30,7 @@ void failures_add(
 	ring->last_failed = failed;
 }
 
-void failures_take_back(struct failure_ring *ring)
+void failures_undo_last(struct failure_ring *ring)
 {
 	int64_t index = ring->newest % FAILURE_BUCKETS;
 
@@ -41,7 +41,7 @@ void failures_take_back(struct failure_ring *ring)
 	ring->last_failed = false;
 }
 
-struct failure_sum failures_in(
+struct failure_sum failures_in_window(
 	const struct failure_ring *ring, const struct failure_rule *rule, int64_t elapsed_ms)
 {
 	int64_t first = elapsed_ms / bucket_ms(rule) - FAILURE_BUCKETS + 1;

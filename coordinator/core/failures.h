@@ -44,11 +44,14 @@ struct failure_sum {
 void failures_add(struct failure_ring *ring, const struct failure_rule *rule, int64_t elapsed_ms,
 	bool failed);
 /* Undoes the count of the last check if it had failed. */
-void failures_take_back(struct failure_ring *ring);
+void failures_undo_last(struct failure_ring *ring);
 /* The sum over the window that ends at ELAPSED_MS. */
-struct failure_sum failures_in(
+struct failure_sum failures_in_window(
 	const struct failure_ring *ring, const struct failure_rule *rule, int64_t elapsed_ms);
-/* When the next bucket begins. Without new checks, failures_in() returns the same until then. */
+/*
+ * When the next bucket begins. Without new checks, failures_in_window() returns the same until
+ * then.
+ */
 int64_t failures_next_ms(const struct failure_rule *rule, int64_t elapsed_ms);
 /* The severity of SUM according to RULE. */
 enum severity failures_severity(const struct failure_rule *rule, const struct failure_sum *sum);

@@ -44,7 +44,7 @@ static void count_change(struct watch *w, int64_t at_ms, int64_t now_ms)
 static bool is_crash_loop(const struct watch *w, int64_t now_ms)
 {
 	return downtime_recent_ms(&watch_rare_notes(w)->brief.downtime, now_ms) >=
-	       DOWNTIME_MOSTLY_MS;
+	       DOWNTIME_CRASH_LOOP_MS;
 }
 
 /*
@@ -89,7 +89,7 @@ static void record_outage_end(struct watch *w, int64_t now_ms)
 		count_brief_outages(w, now_ms);
 }
 
-void flapping_note(struct watch *w, int64_t now_ms)
+void flapping_record_change(struct watch *w, int64_t now_ms)
 {
 	if (w->down)
 		record_outage_start(w, now_ms);
@@ -117,7 +117,7 @@ void flapping_count_outage(struct watch *w, int64_t now_ms)
 	w->flaps->undecided_at_ms = 0;
 }
 
-void flapping_rest(struct watch *w, int64_t now_ms)
+void flapping_restart_hold_down(struct watch *w, int64_t now_ms)
 {
 	w->flap_from_ms = now_ms;
 }
@@ -134,7 +134,7 @@ void flapping_forget(struct watch *w)
 
 int64_t watch_calm_ms(const struct watch_rule *rule)
 {
-	return rule->flap_window_ms / DAMPING_CALM_PART;
+	return rule->flap_window_ms / DAMPING_HOLD_DOWN_DIVISOR;
 }
 
 struct damping watch_damping(const struct watch_rule *rule)

@@ -168,7 +168,7 @@ struct forecast_rule forecast_rule_for(const struct forecast_rule *rule, enum fo
 	return out;
 }
 
-bool forecast_came_true(
+bool forecast_is_reached(
 	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s)
 {
 	const struct forecast_point *p = facts->response;

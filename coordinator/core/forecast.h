@@ -89,7 +89,7 @@ bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts
 /* RULE without its thresholds other than that of OF. */
 struct forecast_rule forecast_rule_for(const struct forecast_rule *rule, enum forecast_of of);
 /* Whether a threshold of RULE has been reached. forecast_find() returns false then, too. */
-bool forecast_came_true(
+bool forecast_is_reached(
 	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s);
 /*
  * Whether the alert, which is OPEN or not, is to be open after forecast_find() has returned FOUND.

@@ -32,7 +32,7 @@ void lease_init(struct lease *l, const struct lease_rules *rules, const struct i
 	l->may_increment = true;
 }
 
-void lease_lost_sight(struct lease *l)
+void lease_forget_observations(struct lease *l)
 {
 	l->n_seen = 0;
 }
@@ -42,7 +42,7 @@ bool lease_is_valid(const struct lease *l, int64_t now_ms)
 	return now_ms < l->valid_until_ms;
 }
 
-bool lease_sees_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms)
+bool lease_check_main_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms)
 {
 	bool was_frozen = now_ms - l->looked_at_ms > l->rules->turn_ms;
 	bool is_about_to_hang =
@@ -58,12 +58,12 @@ bool lease_sees_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms)
 	return true;
 }
 
-bool lease_raises(const struct lease *l)
+bool lease_may_increment(const struct lease *l)
 {
 	return l->may_increment;
 }
 
-bool lease_hangs(const struct lease *l)
+bool lease_is_loop_hung(const struct lease *l)
 {
 	return l->stalled_beats >= l->rules->hang_beats;
 }
@@ -113,7 +113,7 @@ static bool has_run(const struct lease_table *table, const struct id *boot)
 	return false;
 }
 
-bool lease_answered(
+bool lease_record_beat(
 	struct lease *l, const struct lease_table *table, int64_t sent_ms, int64_t now_ms)
 {
 	if (!has_run(table, &l->boot)) {
@@ -171,7 +171,7 @@ bool lease_decide(const struct lease *l, const struct lease_table *table, int64_
 
 /* ---- handing over */
 
-bool lease_hears(const struct lease *l, const struct id *boot, int64_t now_ms)
+bool lease_is_responsive(const struct lease *l, const struct id *boot, int64_t now_ms)
 {
 	const struct lease_seen *seen = find_seen(l->seen, l->n_seen, boot);
 
@@ -183,7 +183,7 @@ static const struct lease_run *find_successor(
 	const struct lease *l, const struct lease_table *table, int64_t now_ms)
 {
 	for (int i = 0; i < table->n_runs; i++)
-		if (!table->run[i].unfit && lease_hears(l, &table->run[i].boot, now_ms))
+		if (!table->run[i].unfit && lease_is_responsive(l, &table->run[i].boot, now_ms))
 			return &table->run[i];
 	return NULL;
 }
@@ -209,36 +209,37 @@ bool lease_hand_over(const struct lease *l, const struct lease_table *table, int
  * A takeover needs 6 s, or some seconds more with very many monitors. A probe that gets no receipt
  * tries other coordinators after 2 to 4 s. Reports from memory wait well beyond both.
  */
-const struct away_rules away_rules_standard = {
-	.ask_ms = 3000, .rarely_ms = 60000, .tell_ms = 40000};
+const struct db_outage_rules db_outage_rules_standard = {
+	.ask_ms = 3000, .search_max_interval_ms = 60000, .tell_ms = 40000};
 
 /* Exponential backoff: probes search again whenever the database's downtime has doubled. */
-static bool is_search_due(const struct away *a, const struct away_rules *rules, int64_t now_ms)
+static bool is_search_due(const struct away *a, const struct db_outage_rules *rules, int64_t now_ms)
 {
 	int64_t pause_ms = a->asked_at_ms - a->since_ms;
 
-	return !a->asked_at_ms || now_ms - a->asked_at_ms >= min_i64(pause_ms, rules->rarely_ms);
+	return !a->asked_at_ms ||
+	       now_ms - a->asked_at_ms >= min_i64(pause_ms, rules->search_max_interval_ms);
 }
 
-struct away_steps away_step(
-	struct away *a, const struct away_rules *rules, int64_t answered_at_ms, int64_t now_ms)
+struct db_outage_steps db_outage_step(
+	struct away *a, const struct db_outage_rules *rules, int64_t answered_at_ms, int64_t now_ms)
 {
 	int64_t away_ms = now_ms - answered_at_ms;
 
 	if (away_ms < rules->ask_ms) {
 		*a = (struct away){0};
-		return (struct away_steps){0};
+		return (struct db_outage_steps){0};
 	}
 	if (!a->since_ms)
 		a->since_ms = answered_at_ms;
-	struct away_steps steps = {
+	struct db_outage_steps steps = {
 		.ask = is_search_due(a, rules, now_ms), .tell = away_ms >= rules->tell_ms};
 	if (steps.ask)
 		a->asked_at_ms = now_ms;
 	return steps;
 }
 
-bool away_confirms(const struct watch *w, int64_t from_ms, int64_t now_ms)
+bool db_outage_confirms_down(const struct watch *w, int64_t from_ms, int64_t now_ms)
 {
 	const struct quorum_rule *rule = &w->rule.quorum;
 	const struct quorum_view view = {w->rule.revision, now_ms, watch_fresh_ms(&w->rule)};

@@ -89,20 +89,20 @@ void lease_init(struct lease *l, const struct lease_rules *rules, const struct i
  * if the whole process seems to have been frozen, and once before the loop counts as hung. The
  * caller then gives the loop a moment to run before the beat, and calls this again.
  */
-MUST_CHECK bool lease_sees_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms);
+MUST_CHECK bool lease_check_main_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms);
 /*
  * Whether the beat may increment the run's counter. Otherwise it only reads the table, and does not
  * extend the lease.
  */
-bool lease_raises(const struct lease *l);
+bool lease_may_increment(const struct lease *l);
 /*
  * Records that the beat sent at SENT_MS returned TABLE at NOW_MS. Returns false if the run was
  * replaced: it must exit without any further action.
  */
-MUST_CHECK bool lease_answered(
+MUST_CHECK bool lease_record_beat(
 	struct lease *l, const struct lease_table *table, int64_t sent_ms, int64_t now_ms);
 /* Discards earlier observations, after a beat got no response or the connection was replaced. */
-void lease_lost_sight(struct lease *l);
+void lease_forget_observations(struct lease *l);
 /* Whether the run may act at NOW_MS. */
 bool lease_is_valid(const struct lease *l, int64_t now_ms);
 /*
@@ -110,7 +110,7 @@ bool lease_is_valid(const struct lease *l, int64_t now_ms);
  * another takes over immediately. This counts beats rather than time, so a freeze of the whole
  * process is not a hang.
  */
-bool lease_hangs(const struct lease *l);
+bool lease_is_loop_hung(const struct lease *l);
 
 struct lease_moves {
 	int n_gone;
@@ -131,7 +131,7 @@ bool lease_decide(const struct lease *l, const struct lease_table *table, int64_
  * Whether the counter of the other run BOOT has changed within the last few seconds. False does not
  * yet mean that the run is gone.
  */
-bool lease_hears(const struct lease *l, const struct id *boot, int64_t now_ms);
+bool lease_is_responsive(const struct lease *l, const struct id *boot, int64_t now_ms);
 /*
  * Plans the handover at shutdown: all slots of this run go to the first run that is responsive and
  * fit. Returns false if there is no such run.
@@ -149,27 +149,27 @@ bool lease_hand_over(const struct lease *l, const struct lease_table *table, int
  * both have more than half of the seats.
  */
 struct watch;
-struct away_rules {
+struct db_outage_rules {
 	/*
 	 * Probes first search for another coordinator this long after the database's last response.
 	 */
 	int64_t ask_ms;
-	int64_t rarely_ms; /* the longest interval between further searches */
-	int64_t tell_ms;   /* outages are reported from memory this long after the last response */
+	int64_t search_max_interval_ms; /* the longest interval between further searches */
+	int64_t tell_ms; /* outages are reported from memory this long after the last response */
 };
-extern const struct away_rules away_rules_standard;
+extern const struct db_outage_rules db_outage_rules_standard;
 struct away {
 	int64_t since_ms;    /* when the database last responded; 0: it is responding */
 	int64_t asked_at_ms; /* when the probes last had to search; 0: not yet */
 };
-struct away_steps {
+struct db_outage_steps {
 	bool ask;  /* let the probes look for another coordinator now */
-	bool tell; /* outages that away_confirms() may be reported */
+	bool tell; /* outages that db_outage_confirms_down() may be reported */
 };
 /* Call about once a second. ANSWERED_AT_MS: when the last successful beat or commit was sent. */
-struct away_steps away_step(
-	struct away *a, const struct away_rules *rules, int64_t answered_at_ms, int64_t now_ms);
+struct db_outage_steps db_outage_step(struct away *a, const struct db_outage_rules *rules,
+	int64_t answered_at_ms, int64_t now_ms);
 /* Whether a quorum of seats is down and a majority has voted, in checks from FROM_MS on. */
-bool away_confirms(const struct watch *w, int64_t from_ms, int64_t now_ms);
+bool db_outage_confirms_down(const struct watch *w, int64_t from_ms, int64_t now_ms);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/mass_flip.h"
 
-void mass_flip_note(struct mass_flip *f, int64_t now_ms)
+void mass_flip_record(struct mass_flip *f, int64_t now_ms)
 {
 	int64_t second = now_ms / 1000;
 	int i = (int)(second % MASS_FLIP_WINDOW_S);
@@ -22,7 +22,7 @@ int mass_flip_count(const struct mass_flip *f, int64_t now_ms)
 	return sum;
 }
 
-bool mass_flip_is_mass(int changed, int enabled)
+bool mass_flip_is_reached(int changed, int enabled)
 {
-	return changed >= MASS_FLIP_LEAST && MASS_FLIP_SHARE * (int64_t)changed >= enabled;
+	return changed >= MASS_FLIP_MONITORS_MIN && MASS_FLIP_SHARE * (int64_t)changed >= enabled;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * Detects a mass flip: so many monitors change their state at once that the cause may be a common
- * fault of the probes. Changes are counted over the last minute. From MASS_FLIP_LEAST monitors and
- * a quarter of all monitors on, each change is checked once more before an alert opens or closes
- * (see watch_doubt()). Pure.
+ * fault of the probes. Changes are counted over the last minute. From MASS_FLIP_MONITORS_MIN
+ * monitors and a quarter of all monitors on, each change is checked once more before an alert opens
+ * or closes (see watch_doubt()). Pure.
  */
 #ifndef QUORATE_CORE_MASS_FLIP_H
 #define QUORATE_CORE_MASS_FLIP_H
@@ -17,8 +17,8 @@
  * The least number of monitors, and their least share (1/4). Lower limits would also delay the
  * alerts of an ordinary server failure; higher ones would miss more faults of the probes.
  */
-#define MASS_FLIP_LEAST 20
-#define MASS_FLIP_SHARE 4
+#define MASS_FLIP_MONITORS_MIN 20
+#define MASS_FLIP_SHARE        4
 
 /* A zeroed struct means that no monitor has changed. */
 struct mass_flip {
@@ -28,10 +28,10 @@ struct mass_flip {
 	int32_t count[MASS_FLIP_WINDOW_S];
 };
 
-void mass_flip_note(struct mass_flip *f, int64_t now_ms);
+void mass_flip_record(struct mass_flip *f, int64_t now_ms);
 /* The number of monitors that changed during the last minute. */
 int mass_flip_count(const struct mass_flip *f, int64_t now_ms);
 /* Whether CHANGED of ENABLED monitors are a mass flip. */
-bool mass_flip_is_mass(int changed, int enabled);
+bool mass_flip_is_reached(int changed, int enabled);
 
 #endif

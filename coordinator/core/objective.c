@@ -107,7 +107,7 @@ static bool exceeds_burn_rate(const struct objective_sums *sums, int i, int64_t 
 	       sums->short_s[i] * 100 * (pace->long_s / pace->short_s) >= allowed;
 }
 
-int objective_burns(const struct objective_sums *sums, int64_t target)
+int objective_exceeded_pace(const struct objective_sums *sums, int64_t target)
 {
 	int64_t whole_s = objective_budget(sums, target).whole_s;
 	int i = 0;
@@ -126,7 +126,7 @@ bool objective_is_exhausted(const struct objective_sums *sums, int64_t target)
 
 enum severity objective_severity(const struct objective_sums *sums, int64_t target)
 {
-	int pace = objective_burns(sums, target);
+	int pace = objective_exceeded_pace(sums, target);
 
 	if (pace < PACE_COUNT)
 		return objective_paces[pace].severity;

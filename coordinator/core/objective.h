@@ -64,7 +64,7 @@ struct error_budget {
 struct error_budget objective_budget(const struct objective_sums *sums, int64_t target);
 
 /* The index of the worst pace that is exceeded in both windows. PACE_COUNT: none is. */
-int objective_burns(const struct objective_sums *sums, int64_t target);
+int objective_exceeded_pace(const struct objective_sums *sums, int64_t target);
 
 /* Whether the downtime has reached the budget. */
 bool objective_is_exhausted(const struct objective_sums *sums, int64_t target);

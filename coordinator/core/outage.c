@@ -48,7 +48,7 @@ static unsigned unsupported_kinds(const struct watch *w, int64_t now_ms)
 
 	/* A partial outage stays open for minutes after its repair. */
 	const struct partial *p = partial_of(w);
-	if (partial_has_alert(w) &&
+	if (partial_has_critical_alert(w) &&
 		(p->phase < PARTIAL_OUTAGE ||
 			(p->successes > 0 && now_ms - p->failed_at_ms > partial_steady_ms(w))))
 		kinds |= 1U << ALERT_FAILURES;
@@ -72,7 +72,7 @@ static bool is_target_fault(const struct watch *w)
 	for (int i = 0; w->slot[ALERT_REGIONAL].open && i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].scheduled;
 		if (vote->verdict == VERDICT_DOWN && !w->voter[i].excluded &&
-			!dispute_is_doubtful(vote))
+			!dispute_is_path_error(vote))
 			return true;
 	}
 	return false;
@@ -159,7 +159,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.blocked = worsening->is_blocked,
 		.reason = reason != REASON_OK ? reason_code((enum reason)reason) : NULL,
 		.break_ms = outage_clock_break_ms(w),
-		.is_partial = partial_goes_on(w),
+		.is_partial = partial_is_ongoing(w),
 		.suspected_at_ms = partial_suspected_since(w),
 		.partial_at_ms = outage_clock_partial_at(w),
 		.clock_of_votes = outage_clock_read(w),
@@ -241,7 +241,7 @@ bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind)
 	return o->is_watched && outage_may_be_carried_by(kind) && !outage_displaces(o, kind);
 }
 
-bool outage_absorbs(const struct outage *o, enum alert_kind kind, enum severity shown)
+bool outage_makes_redundant(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
 	if (o->view != ALERT_FAILURES || kind == ALERT_FAILURES)
 		return false;
@@ -269,7 +269,7 @@ bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum sev
 					       o->view != ALERT_FLAPPING);
 }
 
-bool outage_stands_in(const struct outage *o, enum alert_kind kind, enum severity shown)
+bool outage_replaces_down_alert(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
 	return o->has_wake_after && !is_outage_kind(kind) && outage_is_carried_by(o, kind, shown);
 }
@@ -307,7 +307,7 @@ bool outage_suspends(const struct outage *o, enum alert_kind kind)
 	return o->in_maintenance || o->muted || o->parent_handled;
 }
 
-bool outage_overshadows(const struct outage *o, enum alert_kind kind)
+bool outage_contradicts_recovery(const struct outage *o, enum alert_kind kind)
 {
 	if (o->view == ALERT_FAILURES && alert_traits(kind)->relation == RELATION_PART)
 		return true;
@@ -315,7 +315,7 @@ bool outage_overshadows(const struct outage *o, enum alert_kind kind)
 	       alert_traits(kind)->relation == RELATION_SYMPTOM;
 }
 
-bool outage_outlasts(const struct outage *o, enum alert_kind kind)
+bool outage_continues_after(const struct outage *o, enum alert_kind kind)
 {
 	/* A monitor is not stable while it fails without a quorum. */
 	bool fails = outage_is_down(o) ||

@@ -69,7 +69,7 @@ struct outage {
 	bool blocked;    /* the target bans all seats that vote */
 	const char *reason;      /* the reason code at the start of the outage; NULL: unknown */
 	int64_t break_ms;        /* see outage_clock_break_ms() */
-	bool is_partial;         /* see partial_goes_on() */
+	bool is_partial;         /* see partial_is_ongoing() */
 	int64_t suspected_at_ms; /* since when a partial outage is suspected; 0: none is */
 	int64_t partial_at_ms;   /* see outage_clock_partial_at() */
 	/*
@@ -129,13 +129,13 @@ bool outage_is_partial_in(enum alert_kind kind);
 /* Whether the outage clock determines when the alert pages. */
 bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind);
 /* Whether the alert is a side effect of a partial outage, so that only programs receive it. */
-bool outage_absorbs(const struct outage *o, enum alert_kind kind, enum severity shown);
+bool outage_makes_redundant(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether the alert is about a symptom, and is therefore suspended while the monitor is down. */
 bool outage_displaces(const struct outage *o, enum alert_kind kind);
 /* Whether the alert, whose displayed severity is SHOWN, carries the outage now. */
 bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether wake_after is set, and the alert carries the outage instead of a down alert. */
-bool outage_stands_in(const struct outage *o, enum alert_kind kind, enum severity shown);
+bool outage_replaces_down_alert(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* The kinds that routes and channels match, as 1 << kind for each: for programs, and for people. */
 unsigned outage_kinds(const struct outage *o, enum alert_kind kind);
 unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, enum severity shown);
@@ -146,11 +146,11 @@ bool outage_supports(const struct outage *o, enum alert_kind kind);
 /* Whether the alert is suspended by a mute, maintenance, a handled parent, or the outage itself. */
 bool outage_suspends(const struct outage *o, enum alert_kind kind);
 /* Whether the monitor is still down, so that the closing of the alert is not a recovery. */
-bool outage_outlasts(const struct outage *o, enum alert_kind kind);
+bool outage_continues_after(const struct outage *o, enum alert_kind kind);
 /*
  * Whether the end of the alert would read as a recovery, although an outage goes on or may resume
  * without a message.
  */
-bool outage_overshadows(const struct outage *o, enum alert_kind kind);
+bool outage_contradicts_recovery(const struct outage *o, enum alert_kind kind);
 
 #endif

@@ -188,7 +188,7 @@ static bool has_target_fault(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
 		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, true) &&
-			!dispute_is_doubtful(&s->ballot[i].vote))
+			!dispute_is_path_error(&s->ballot[i].vote))
 			return true;
 	return false;
 }
@@ -268,13 +268,14 @@ static bool votes_show_outage(const struct watch *w, const struct evaluation *s)
 	return w->down && s->decision != DECISION_UNDETERMINED && has_target_fault(w, s);
 }
 
-void outage_clock_follow(struct watch *w, const struct evaluation *s)
+void outage_clock_update(struct watch *w, const struct evaluation *s)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 	bool fails = votes_show_outage(w, s);
 
 	if (s->down != 0) {
-		if (c->series_from_ms == 0 || s->now_ms - c->series_until_ms > PARTIAL_UNBROKEN_MS)
+		if (c->series_from_ms == 0 ||
+			s->now_ms - c->series_until_ms > PARTIAL_STEADY_DOWN_MS)
 			c->series_from_ms = s->now_ms;
 		c->series_until_ms = s->now_ms;
 	}
@@ -293,7 +294,7 @@ void outage_clock_follow(struct watch *w, const struct evaluation *s)
 	}
 }
 
-void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms)
+void outage_clock_update_partial(struct watch *w, bool fills, int64_t now_ms)
 {
 	struct outage_gauge *g = &watch_notes(w)->timing.clock.partial;
 
@@ -306,7 +307,7 @@ void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms)
 /* ---- emptying */
 
 /* The clock keeps running during a mute, because status pages read it and ignore mutes. */
-void outage_clock_attend(struct watch *w, bool is_muted, bool has_pending_page)
+void outage_clock_set_paging_state(struct watch *w, bool is_muted, bool has_pending_page)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 
@@ -334,7 +335,7 @@ static bool has_outage_alert(const struct watch *w, int64_t now_ms)
 }
 
 /* The levels are capped, so that hours of unconfirmed failures do not take hours to drain. */
-void outage_clock_settle(struct watch *w, int64_t now_ms)
+void outage_clock_reset_if_over(struct watch *w, int64_t now_ms)
 {
 	struct outage_clock *c = &watch_notes(w)->timing.clock;
 

@@ -66,12 +66,12 @@ struct outage_gauge {
 struct outage_clock {
 	struct outage_gauge failing, certain, partial;
 	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
-	/* The newest series of down votes without a gap longer than PARTIAL_UNBROKEN_MS. */
+	/* The newest series of down votes without a gap longer than PARTIAL_STEADY_DOWN_MS. */
 	int64_t series_from_ms, series_until_ms;
 	bool was_full;
 	/* outage_clock_is_unsteady() applied when the clock became full. */
 	bool was_unsteady;
-	bool is_muted, has_pending_page; /* see outage_clock_attend() */
+	bool is_muted, has_pending_page; /* see outage_clock_set_paging_state() */
 };
 
 /* The effective start of each gauge that is filling, which is now minus its level; otherwise 0. */
@@ -101,7 +101,7 @@ bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms);
  * Passes the state of the notifications to the clock. Call before an evaluation. HAS_PENDING_PAGE:
  * a page is planned for the outage, but no delivery has begun. W must have notes.
  */
-void outage_clock_attend(struct watch *w, bool is_muted, bool has_pending_page);
+void outage_clock_set_paging_state(struct watch *w, bool is_muted, bool has_pending_page);
 
 /* ---- for the core */
 
@@ -116,11 +116,11 @@ bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
 int64_t outage_clock_long_wait_ms(int64_t wait_ms);
 /* The effective start of the gauge `partial`, whatever the phase is; 0: it is not filling. */
 int64_t outage_clock_partial_at(const struct watch *w);
-void outage_clock_follow_partial(struct watch *w, bool fills, int64_t now_ms);
-/* Updates `failing` and `certain`. Call in each evaluation, after outage_times_follow(). */
-void outage_clock_follow(struct watch *w, const struct evaluation *s);
+void outage_clock_update_partial(struct watch *w, bool fills, int64_t now_ms);
+/* Updates `failing` and `certain`. Call in each evaluation, after outage_times_update(). */
+void outage_clock_update(struct watch *w, const struct evaluation *s);
 /* Empties or limits the gauges if the outage is over. Call after an alert may have closed. */
-void outage_clock_settle(struct watch *w, int64_t now_ms);
+void outage_clock_reset_if_over(struct watch *w, int64_t now_ms);
 /* When the outage of a flapping monitor that is up again ends; INT64_MAX: when its alert closes. */
 int64_t outage_clock_over_at(const struct watch *w);
 

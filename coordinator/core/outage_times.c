@@ -33,7 +33,7 @@ static bool is_same_streak(
 	       !is_between(other->last_ms, from_ms, to_ms);
 }
 
-void outage_times_take(const struct watch *w, struct watch_voter *v, const struct vote *vote)
+void outage_times_record(const struct watch *w, struct watch_voter *v, const struct vote *vote)
 {
 	bool failed = vote->verdict == VERDICT_DOWN;
 	struct streak *own = failed ? &v->failing : &v->working,
@@ -65,14 +65,15 @@ enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote
 	return (enum verdict)watch_admit(w, vote, now_ms).verdict;
 }
 
-void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms)
+void outage_times_record_late(
+	struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms)
 {
 	int i = watch_find(w, key);
 
 	if (i < 0 || outage_times_verdict(w, vote, now_ms) == VERDICT_NONE)
 		return;
 	struct vote taken = watch_admit(w, vote, now_ms);
-	outage_times_take(w, &w->voter[i], &taken);
+	outage_times_record(w, &w->voter[i], &taken);
 }
 
 static bool last_check_failed(const struct watch_voter *v)
@@ -171,7 +172,7 @@ static void forget_overruled(struct watch *w)
 	}
 }
 
-void outage_times_follow(struct watch *w, const struct evaluation *s)
+void outage_times_update(struct watch *w, const struct evaluation *s)
 {
 	int64_t oldest_ms = NEVER;
 
@@ -192,7 +193,7 @@ int64_t outage_times_limit(const struct watch *w, int64_t at_ms)
 	return max_i64(at_ms, time_or_earliest(w->excused_until_ms));
 }
 
-void outage_times_excuse(struct watch *w, int64_t at_ms)
+void outage_times_exclude_before(struct watch *w, int64_t at_ms)
 {
 	w->excused_until_ms = outage_times_limit(w, at_ms);
 	if (w->down && !w->slot[ALERT_DOWN].open)
@@ -231,7 +232,7 @@ void outage_times_decide(struct watch *w, int64_t now_ms)
 		w->up_since_ms = 0;
 		return;
 	}
-	/* Only outage_times_recall() sets up_since_ms during an outage. */
+	/* Only outage_times_restore() sets up_since_ms during an outage. */
 	if (w->up_since_ms == 0 || w->up_since_ms < quorum_failed_until(w))
 		w->up_since_ms = max_i64(recovered_at(w, now_ms), w->down_since_ms);
 	w->onset_ms = w->onset_noticed_ms = 0;
@@ -239,7 +240,7 @@ void outage_times_decide(struct watch *w, int64_t now_ms)
 
 /* ---- after a restart */
 
-bool outage_times_recall(struct watch *w, bool down, int64_t since_ms)
+bool outage_times_restore(struct watch *w, bool down, int64_t since_ms)
 {
 	int64_t worked_ms[VOTERS_MAX];
 

@@ -23,12 +23,13 @@ enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote
  * Takes a result of probe KEY that is too old to vote. Such results should arrive newest first, or
  * oldest first.
  */
-void outage_times_take_late(struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms);
+void outage_times_record_late(
+	struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms);
 /*
  * Excludes failures before AT_MS from outages, because of a maintenance or a pause. No alert starts
  * earlier.
  */
-void outage_times_excuse(struct watch *w, int64_t at_ms);
+void outage_times_exclude_before(struct watch *w, int64_t at_ms);
 
 /* ---- after a restart */
 
@@ -36,7 +37,7 @@ void outage_times_excuse(struct watch *w, int64_t at_ms);
  * Restores a change to DOWN (false: to up) that began at SINCE_MS and was confirmed before the
  * restart. Returns false, and ignores the change, if newer checks contradict it.
  */
-bool outage_times_recall(struct watch *w, bool down, int64_t since_ms);
+bool outage_times_restore(struct watch *w, bool down, int64_t since_ms);
 /*
  * Lets rule.after_ms and rule.recovered_after_ms count from a change before STARTED_AT_MS, the
  * start of the coordinator. Call after watch_tick(). Returns whether another tick is needed.

@@ -33,7 +33,7 @@ static bool explains_failure(const struct watch *ancestor, const struct watch *c
 	return !only_bans || !has_failure(child, false);
 }
 
-enum watch_block parents_judge(
+enum watch_block parents_find_block(
 	const struct watch *child, const struct watch *const *ancestors, int n, int *which)
 {
 	int64_t since_ms = watch_suspects_since(child);
@@ -54,7 +54,8 @@ enum watch_block parents_judge(
 	return block;
 }
 
-void parents_ask(const struct watch *child, struct watch *const *ancestors, int n, bool *asked)
+void parents_request_checks(
+	const struct watch *child, struct watch *const *ancestors, int n, bool *asked)
 {
 	int64_t since_ms = watch_suspects_since(child);
 

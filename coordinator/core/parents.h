@@ -21,12 +21,13 @@
 /* Whether one of the N ancestors (the nearest first) holds back the alerts of CHILD. *WHICH (may be
  * NULL) receives its index. If there are several, this is the farthest one, since that one has the
  * alert. */
-enum watch_block parents_judge(
+enum watch_block parents_find_block(
 	const struct watch *child, const struct watch *const *ancestors, int n, int *which);
 /*
  * Requests a check of each of the N ancestors whose state CHILD needs. If ASKED[i] is set, the
  * caller must evaluate ancestor i now.
  */
-void parents_ask(const struct watch *child, struct watch *const *ancestors, int n, bool *asked);
+void parents_request_checks(
+	const struct watch *child, struct watch *const *ancestors, int n, bool *asked);
 
 #endif

@@ -44,7 +44,7 @@
  *              if a LIKELY one joins a page for its host
  *   NONE       after 30 consecutive successes and wake_after   the alert closes if it was
  *              without a failure (a suspicion ends sooner);    critical
- *              or after PARTIAL_UNBROKEN_MS of a confirmed
+ *              or after PARTIAL_STEADY_DOWN_MS of a confirmed
  *              outage with steady results
  */
 #ifndef QUORATE_CORE_PARTIAL_H
@@ -57,12 +57,12 @@
  * Consecutive successes that end a partial outage. If a quarter of the requests still fail, 30
  * given checks all succeed with a probability of 0.02 %. More would delay the recovery.
  */
-#define PARTIAL_OVER_CHECKS 30
+#define PARTIAL_RECOVERY_CHECKS 30
 /*
  * After this time, a confirmed outage is no longer expected to become partial again. A shorter time
  * would split more incidents; a longer one keeps an outdated `failures` alert open.
  */
-#define PARTIAL_UNBROKEN_MS 600000
+#define PARTIAL_STEADY_DOWN_MS 600000
 
 /* These values are stored, so they must not change. */
 enum partial_phase { PARTIAL_NONE, PARTIAL_SUSPECTED, PARTIAL_LIKELY, PARTIAL_OUTAGE };
@@ -85,7 +85,7 @@ struct partial {
 	/* The suspicion justifies samples, usually because it rests on more than one run. */
 	bool has_recurred;
 	/* The outage became total, and the results have not yet shown that it is partial again. */
-	bool is_assumed;
+	bool became_total;
 
 	/* The measured share of failures, and other details for the text of the alert. */
 	int16_t checks, failed;
@@ -103,9 +103,9 @@ const struct partial *partial_of(const struct watch *w);
  * Whether the target fails some requests, or did too recently to count as recovered. This can be
  * true before the phase OUTAGE.
  */
-bool partial_goes_on(const struct watch *w);
+bool partial_is_ongoing(const struct watch *w);
 /* Whether the `failures` alert has become critical for a partial outage. */
-bool partial_has_alert(const struct watch *w);
+bool partial_has_critical_alert(const struct watch *w);
 /*
  * Whether the `failures` alert carries the outage (outage.h). During a total outage the down alert
  * does. The `failures` alert stays open meanwhile to take the episode back, because a restart would
@@ -113,10 +113,10 @@ bool partial_has_alert(const struct watch *w);
  */
 bool partial_is_carrier(const struct watch *w);
 /* Whether enough checks were counted to report the share of failures. */
-bool partial_has_figures(const struct watch *w);
+bool partial_has_measured_share(const struct watch *w);
 /*
  * How long results must stay the same to count as steady: wake_after, but at least about an
- * interval, and at most PARTIAL_UNBROKEN_MS.
+ * interval, and at most PARTIAL_STEADY_DOWN_MS.
  */
 int64_t partial_steady_ms(const struct watch *w);
 /* When the outage will have been total for partial_steady_ms(); INT64_MAX: it is not total. */
@@ -130,19 +130,21 @@ void partial_resume(struct watch *w, int64_t now_ms);
 /* ---- for the core */
 
 /* Counts a check or sample of V. W need not have notes. */
-void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vote, bool is_round);
+void partial_count_check(
+	struct watch *w, struct watch_voter *v, const struct vote *vote, bool is_round);
 /*
  * Subtracts the runs that led to a confirmed outage from the sum, so that a crash loop does not
  * count as a partial outage.
  */
-void partial_take_back(struct watch *w);
+void partial_discount_outage(struct watch *w);
 /* Whether samples would add evidence. They do not while the failures are steady. */
-bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s);
+bool partial_needs_samples(const struct watch *w, const struct evaluation *s);
 /*
  * Whether a run that began after AFTER_MS looks like a broken path, but could come from a
  * round-robin balancer that always sends the same voter to its dead back end.
  */
-bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms);
+bool partial_may_be_round_robin(
+	const struct watch *w, const struct evaluation *s, int64_t after_ms);
 /* Updates the phase. Call in each evaluation, after w->down may have changed. */
 void partial_follow(struct watch *w, struct evaluation *s);
 void partial_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);

@@ -74,7 +74,7 @@ static void update_cusum(struct partial *p, bool fails, bool begins_run)
 		p->sum = (int16_t)min_i64(p->sum + RUN_WEIGHT, SUM_MAX);
 	if (!fails) {
 		p->sum = (int16_t)max_i64(p->sum - 1, 0);
-		p->successes = (int16_t)min_i64(p->successes + 1, PARTIAL_OVER_CHECKS);
+		p->successes = (int16_t)min_i64(p->successes + 1, PARTIAL_RECOVERY_CHECKS);
 	}
 }
 
@@ -91,7 +91,7 @@ static int64_t longest_chance_run(const struct watch *w, const struct partial *p
 {
 	const struct sampling *sampling = &watch_timing(w)->sampling;
 
-	if (p->resumed_at_ms != 0 && p->checks < PARTIAL_OVER_CHECKS)
+	if (p->resumed_at_ms != 0 && p->checks < PARTIAL_RECOVERY_CHECKS)
 		return CHANCE_RUN_UNKNOWN;
 	if (p->sum >= LIKELY_OF(SUM_FULL))
 		return CHANCE_RUN_MIN +
@@ -116,7 +116,8 @@ static void record_failure(const struct watch *w, struct partial *p, const struc
 		p->reason = vote->reason;
 }
 
-void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vote, bool is_round)
+void partial_count_check(
+	struct watch *w, struct watch_voter *v, const struct vote *vote, bool is_round)
 {
 	bool fails = vote->verdict == VERDICT_DOWN;
 
@@ -144,14 +145,14 @@ void partial_take(struct watch *w, struct watch_voter *v, const struct vote *vot
 	if (!has_recent_failures(p))
 		p->has_recurred = false;
 	if (!fails && p->sum > SUM_ASSUMED)
-		p->is_assumed = false; /* new runs show that the outage is partial again */
+		p->became_total = false; /* new runs show that the outage is partial again */
 	if (fails)
 		p->chance_failures_left = (int16_t)max_i64(p->chance_failures_left - 1, 0);
 	else
 		p->chance_failures_left = (int16_t)longest_chance_run(w, p);
 }
 
-void partial_take_back(struct watch *w)
+void partial_discount_outage(struct watch *w)
 {
 	struct partial *p = &watch_notes(w)->timing.partial;
 
@@ -164,7 +165,7 @@ void partial_take_back(struct watch *w)
 
 bool partial_run_has_path_error(const struct watch_voter *v)
 {
-	return dispute_is_doubtful(&(struct vote){.reason = v->run_reason});
+	return dispute_is_path_error(&(struct vote){.reason = v->run_reason});
 }
 
 bool partial_is_quorum_unsteady(
@@ -182,7 +183,7 @@ bool partial_is_quorum_unsteady(
 				   has_changed_within(w, v, 1, s->now_ms) &&
 				   (with_path_errors || !partial_run_has_path_error(v));
 		ballots[i] = (struct ballot){v->seat, v->excluded,
-			{.present = fate_speaks(s->fate[i]),
+			{.present = fate_is_valid_vote(s->fate[i]),
 				.verdict = is_unsteady ? VERDICT_DOWN : VERDICT_UP,
 				.reason = v->run_reason,
 				.ended_at_ms = s->now_ms,
@@ -235,7 +236,7 @@ const struct watch_voter *partial_find_suspicious_voter(const struct watch *w, i
 	return NULL;
 }
 
-bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, int64_t after_ms)
+bool partial_may_be_round_robin(const struct watch *w, const struct evaluation *s, int64_t after_ms)
 {
 	bool votes_disagree = s->down != 0 && s->working != 0;
 
@@ -251,7 +252,7 @@ bool partial_may_keep_step(const struct watch *w, const struct evaluation *s, in
 	return false;
 }
 
-bool partial_is_in_doubt(const struct watch *w, const struct evaluation *s)
+bool partial_needs_samples(const struct watch *w, const struct evaluation *s)
 {
 	if (partial_of(w)->phase <= PARTIAL_SUSPECTED && !partial_of(w)->has_recurred)
 		return false;

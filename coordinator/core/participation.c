@@ -46,7 +46,7 @@ void participation_add(struct participation *p, const struct watch *w, int index
 	}
 }
 
-enum reason participation_obstacle(
+enum reason participation_exclusion_reason(
 	const struct participation *p, bool self_test_failed, int64_t heard_at_ms)
 {
 	for (int i = 0; i < 2; i++) {

@@ -35,7 +35,7 @@ struct participation {
 void participation_add(struct participation *p, const struct watch *w, int index, bool by_name,
 	int64_t since_ms, int64_t heard_at_ms);
 /* Why the probe is excluded; REASON_OK: it is not. Overdue results are REASON_INTERNAL_OVERLOAD. */
-enum reason participation_obstacle(
+enum reason participation_exclusion_reason(
 	const struct participation *p, bool self_test_failed, int64_t heard_at_ms);
 
 #endif

@@ -21,7 +21,7 @@ enum proof proof_of_vote(const struct vote *vote)
 		return vote->reason == REASON_INTERNAL_POLICY ? PROOF_BLOCKED : PROOF_NONE;
 	if (vote->verdict != VERDICT_DOWN)
 		return PROOF_REACHED;
-	return dispute_is_doubtful(vote) ? PROOF_BLOCKED : PROOF_NONE;
+	return dispute_is_path_error(vote) ? PROOF_BLOCKED : PROOF_NONE;
 }
 
 unsigned proof_seats(const struct watch *w, enum proof proof)
@@ -43,7 +43,7 @@ static bool has_proof(const struct watch *w)
 	return w->rule.proof.was_reached || proof_seats(w, PROOF_REACHED) != 0;
 }
 
-unsigned proof_aside(const struct watch *w)
+unsigned proof_seats_set_aside(const struct watch *w)
 {
 	if (w->rule.proof.seats == 0 || w->rule.proof.suspended || !has_proof(w))
 		return 0;
@@ -56,7 +56,7 @@ bool proof_all_count(const struct watch *w)
 	 * Reserved empty seats can replace those that are set aside, so the count is not enough
 	 * then.
 	 */
-	return w->rule.proof.awaited > 0 ? proof_aside(w) == 0
+	return w->rule.proof.awaited > 0 ? proof_seats_set_aside(w) == 0
 					 : w->rule.quorum.seats >= w->rule.proof.seats;
 }
 
@@ -81,7 +81,7 @@ void proof_apply(struct watch *w)
 	const struct proof_rule *rule = &w->rule.proof;
 	const struct quorum_policy policy = {.down = {(enum share_kind)rule->down_kind, rule->down},
 		.up = {(enum share_kind)rule->up_kind, rule->up}};
-	unsigned aside = proof_aside(w);
+	unsigned aside = proof_seats_set_aside(w);
 
 	if (rule->seats == 0)
 		return;

@@ -4,9 +4,9 @@
  * *proven* once it has reached the target. Pure.
  *
  * While some seat of a watch is proven, each seat that is not, and that has reported an error of a
- * path, a resolver or a firewall (dispute_is_doubtful()) or a refusal by its probe's policy, is SET
- * ASIDE: it does not vote, and the quorum is computed from the policy for the remaining seats. Its
- * voters go on checking, and the seat counts from its first proof on.
+ * path, a resolver or a firewall (dispute_is_path_error()) or a refusal by its probe's policy, is
+ * SET ASIDE: it does not vote, and the quorum is computed from the policy for the remaining seats.
+ * Its voters go on checking, and the seat counts from its first proof on.
  *
  * - A check that succeeds is a proof, which is never lost while the target stays the same. Any
  *   other failure, such as a 5xx, counts but proves nothing: a proxy in front of the target gives
@@ -58,8 +58,8 @@ void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote)
 /* A bit for each seat whose best proof is PROOF. Voters that were replaced are ignored. */
 unsigned proof_seats(const struct watch *w, enum proof proof);
 /* A bit for each seat that is set aside. */
-unsigned proof_aside(const struct watch *w);
-/* Whether no seat is set aside; usually faster than proof_aside(). */
+unsigned proof_seats_set_aside(const struct watch *w);
+/* Whether no seat is set aside; usually faster than proof_seats_set_aside(). */
 bool proof_all_count(const struct watch *w);
 /*
  * Whether no seat is proven, and the first result of some voter could still set the failing seats

@@ -74,24 +74,24 @@ size_t quarantine_count(const struct contradiction *t, size_t n, struct organiza
 
 static void debounce(struct lasting *l, bool found, int64_t interval_ms, int64_t now_ms)
 {
-	int rounds = l->on ? QUARANTINE_CALM_ROUNDS : QUARANTINE_ROUNDS;
+	int rounds = l->on ? QUARANTINE_RELEASE_ROUNDS : QUARANTINE_ROUNDS;
 
 	if (found == l->on) {
-		l->turning_ms = 0;
+		l->opposite_since_ms = 0;
 		return;
 	}
-	if (l->turning_ms == 0)
-		l->turning_ms = now_ms;
-	if (now_ms - l->turning_ms < rounds * interval_ms)
+	if (l->opposite_since_ms == 0)
+		l->opposite_since_ms = now_ms;
+	if (now_ms - l->opposite_since_ms < rounds * interval_ms)
 		return;
 	*l = (struct lasting){.on = found};
 }
 
-void quarantine_follow(
+void quarantine_update_case(
 	struct organization_case *c, const struct organization_tally *found, int64_t now_ms)
 {
 	bool disputes = 2 * found->against > found->networks;
-	bool wide = disputes && found->against >= QUARANTINE_LEAST;
+	bool wide = disputes && found->against >= QUARANTINE_SOURCES_MIN;
 
 	c->organization = found->organization;
 	c->heard_ms = now_ms;
@@ -105,14 +105,14 @@ void quarantine_follow(
 		c->own_since_ms = now_ms;
 }
 
-void quarantine_rest(struct organization_case *c)
+void quarantine_restart_timers(struct organization_case *c)
 {
-	c->disputes.turning_ms = c->wide.turning_ms = 0;
+	c->disputes.opposite_since_ms = c->wide.opposite_since_ms = 0;
 }
 
 bool quarantine_is_idle(const struct organization_case *c)
 {
-	return !c->disputes.on && !c->wide.on && c->disputes.turning_ms == 0;
+	return !c->disputes.on && !c->wide.on && c->disputes.opposite_since_ms == 0;
 }
 
 bool quarantine_is_lapsed(const struct organization_case *c, int64_t now_ms)
@@ -149,11 +149,11 @@ bool quarantine_everywhere(const struct organization_case *c, size_t n, int orga
 		}
 		disputing++;
 		if (c[i].wide.on)
-			networks += QUARANTINE_LEAST;
+			networks += QUARANTINE_SOURCES_MIN;
 		else if (!is_duplicate_network(c, i))
 			networks++;
 	}
-	return disputing >= QUARANTINE_LEAST && networks >= QUARANTINE_LEAST &&
+	return disputing >= QUARANTINE_SOURCES_MIN && networks >= QUARANTINE_SOURCES_MIN &&
 	       2 * disputing > organizations;
 }
 
@@ -164,7 +164,7 @@ static bool is_quarantined_earlier(const struct excluded_voter *a, const struct 
 	return a->since_ms != b->since_ms ? a->since_ms < b->since_ms : a->key < b->key;
 }
 
-void quarantine_take(const struct excluded_voter *voters, int n, int seats, bool *taken)
+void quarantine_choose_excluded(const struct excluded_voter *voters, int n, int seats, bool *taken)
 {
 	int left = (seats - 1) / 3, seat = -1;
 

@@ -6,15 +6,15 @@
  * counts once for each organization and network of targets, by the majority of the monitors there.
  * An organization disputes the probe when more than half of its networks contradict the probe
  * during QUARANTINE_ROUNDS of its longest interval (which counts as QUARANTINE_INTERVAL_MAX_MS at
- * most). The dispute ends after QUARANTINE_CALM_ROUNDS of agreement. The operator's canary monitors
- * count as an organization of their own.
+ * most). The dispute ends after QUARANTINE_RELEASE_ROUNDS of agreement. The operator's canary
+ * monitors count as an organization of their own.
  *
  * The votes of the probe do not count
  *
- * - anywhere, if the canaries dispute it in QUARANTINE_LEAST networks; or if at least
- *   QUARANTINE_LEAST organizations dispute it, in as many networks, and they are more than half of
- *   all organizations that it checks for;
- * - for one organization, if that organization disputes it in QUARANTINE_LEAST networks.
+ * - anywhere, if the canaries dispute it in QUARANTINE_SOURCES_MIN networks; or if at least
+ *   QUARANTINE_SOURCES_MIN organizations dispute it, in as many networks, and they are more than
+ *   half of all organizations that it checks for;
+ * - for one organization, if that organization disputes it in QUARANTINE_SOURCES_MIN networks.
  *
  * So no organization can silence a probe for others: it counts once, however many monitors it
  * has. A monitor never loses more than one seat in this way, nor more than (n - 1) / 3 of its
@@ -30,13 +30,13 @@
 #include <stdint.h>
 
 /* With fewer networks or organizations, a broken path or a ban could quarantine a sound probe. */
-#define QUARANTINE_LEAST 3
+#define QUARANTINE_SOURCES_MIN 3
 /*
  * Intervals until a dispute begins, and until it ends. Fewer would react to transient faults. The
  * end takes longer, so that an unreliable probe does not return too easily.
  */
-#define QUARANTINE_ROUNDS      3
-#define QUARANTINE_CALM_ROUNDS 5
+#define QUARANTINE_ROUNDS         3
+#define QUARANTINE_RELEASE_ROUNDS 5
 /* Keeps a monitor with a long interval from delaying a quarantine beyond 15 minutes. */
 #define QUARANTINE_INTERVAL_MAX_MS 300000
 /*
@@ -78,13 +78,13 @@ size_t quarantine_count(const struct contradiction *t, size_t n, struct organiza
 struct lasting {
 	bool on;
 	/* Since when the evidence has been the opposite of `on`; 0: it is not. */
-	int64_t turning_ms;
+	int64_t opposite_since_ms;
 };
 
 /* The evidence of one organization against a probe, called a case. All zero: there is none. */
 struct organization_case {
 	uint64_t organization, network;
-	/* `wide`: it disputes the probe in QUARANTINE_LEAST networks or more */
+	/* `wide`: it disputes the probe in QUARANTINE_SOURCES_MIN networks or more */
 	struct lasting disputes, wide;
 	/* Since when the votes do not count for this organization's own monitors; 0: they count. */
 	int64_t own_since_ms;
@@ -92,10 +92,10 @@ struct organization_case {
 };
 
 /* Updates the case C with the evidence that its organization has at NOW_MS (never 0). */
-void quarantine_follow(
+void quarantine_update_case(
 	struct organization_case *c, const struct organization_tally *found, int64_t now_ms);
 /* Restarts the timers of C, because a time in which nothing was observed must not count. */
-void quarantine_rest(struct organization_case *c);
+void quarantine_restart_timers(struct organization_case *c);
 /* Whether C can be dropped: there is no dispute, and none is about to begin. */
 bool quarantine_is_idle(const struct organization_case *c);
 /* Whether C has had no evidence for a day: the probe does not check for that organization any
@@ -116,6 +116,6 @@ struct excluded_voter {
 
 /* Chooses which of the N voters on SEATS seats are excluded, and marks them in TAKEN (n entries).
  * Those in quarantine for longest come first, within the limits above. */
-void quarantine_take(const struct excluded_voter *d, int n, int seats, bool *taken);
+void quarantine_choose_excluded(const struct excluded_voter *d, int n, int seats, bool *taken);
 
 #endif

@@ -64,7 +64,7 @@ static int64_t burst_started_at(const struct watch *w)
 		       : INT64_MIN;
 }
 
-void recheck_follow(struct watch *w, const struct evaluation *s)
+void recheck_update(struct watch *w, const struct evaluation *s)
 {
 	struct watch_timing *t = &watch_notes(w)->timing;
 	uint64_t voters = t->clock.failing.from_ms != 0 ? s->down : s->down | s->working;

@@ -163,8 +163,8 @@ static void replay_vote(struct replay *s, const struct rehearsal_vote *v)
 
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		vote.severity[t] = v->severity[t];
-	unusual_judge(&s->unusual[seat_probe(s, v->key, v->seat)], s->w, &v->sample, v->round == 0,
-		&vote);
+	unusual_evaluate(&s->unusual[seat_probe(s, v->key, v->seat)], s->w, &v->sample,
+		v->round == 0, &vote);
 	if (watch_take(s->w, v->key, translate_round(s, v->round, &vote), &vote, s->now_ms))
 		watch_identify(s->w, v->key, &vote, v->certificate);
 }

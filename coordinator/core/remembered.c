@@ -6,16 +6,16 @@
  */
 #include "coordinator/core/watch_internal.h"
 
-bool fate_speaks(enum fate fate)
+bool fate_is_valid_vote(enum fate fate)
 {
 	return fate == FATE_COUNTED || fate == FATE_SAME_SEAT || fate == FATE_OUTVOTED;
 }
 
-void remembered_note(struct watch *w, const struct evaluation *s)
+void remembered_record_votes(struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++) {
 		struct watch_voter *v = &w->voter[i];
-		if (fate_speaks(s->fate[i]))
+		if (fate_is_valid_vote(s->fate[i]))
 			v->last_counted = s->ballot[i].vote;
 		if (v->excluded != EXCLUDED_QUARANTINE && v->excluded != EXCLUDED_REPLACED &&
 			v->excluded != EXCLUDED_UNPROVEN)
@@ -68,7 +68,8 @@ static void add_remembered_votes(const struct watch *w, const struct quorum_view
 
 	for (int i = 0; i < w->n_voters; i++) {
 		merged[i] = ballots[i];
-		if (fate_speaks(fates[i]) || !recall_supporting_vote(&w->voter[i], kind, &vote) ||
+		if (fate_is_valid_vote(fates[i]) ||
+			!recall_supporting_vote(&w->voter[i], kind, &vote) ||
 			(outweighed && vote.ended_at_ms + REMEMBERED_MS < view->now_ms))
 			continue;
 		vote.revision = view->revision;

@@ -46,7 +46,7 @@ bool sampling_is_rejected(const struct vote *vote)
 	       vote->reason == REASON_NTP_REFUSED;
 }
 
-bool sampling_rests(const struct sampling_rest *rest, int64_t now_ms)
+bool sampling_is_resting(const struct sampling_rest *rest, int64_t now_ms)
 {
 	return rest->from_ms > rest->ended_at_ms && now_ms < rest->from_ms + REST_EVERY_MS;
 }
@@ -65,11 +65,12 @@ static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest,
 {
 	const struct partial *p = partial_of(w);
 
-	if (p->phase == PARTIAL_NONE || sampling_rests(rest, now_ms))
+	if (p->phase == PARTIAL_NONE || sampling_is_resting(rest, now_ms))
 		return false;
 	if (rest->from_ms > p->since_ms)
 		return now_ms >= rest->from_ms + REST_EVERY_MS;
-	if (p->phase >= PARTIAL_LIKELY && w->slot[ALERT_FAILURES].open && partial_has_figures(w))
+	if (p->phase >= PARTIAL_LIKELY && w->slot[ALERT_FAILURES].open &&
+		partial_has_measured_share(w))
 		return true;
 	return now_ms - max_i64(p->since_ms, p->resumed_at_ms) >=
 	       (w->down_since_ms >= p->since_ms ? REST_EARLY_MS : REST_LATE_MS);
@@ -79,9 +80,9 @@ static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest,
 static bool failure_ends_rest(
 	const struct sampling_rest *rest, const struct watch_voter *v, const struct vote *vote)
 {
-	bool may_be_broken_path = dispute_is_doubtful(vote) && v->is_in_run;
+	bool may_be_broken_path = dispute_is_path_error(vote) && v->is_in_run;
 
-	return sampling_rests(rest, vote->ended_at_ms) &&
+	return sampling_is_resting(rest, vote->ended_at_ms) &&
 	       vote->started_at_ms >= rest->from_ms + LIMIT_WINDOW_MS && !may_be_broken_path;
 }
 
@@ -89,7 +90,7 @@ static void start_or_end_rest(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
 {
 	struct sampling_rest *rest = &watch_notes(w)->timing.sampling.rest;
-	bool is_path_error = dispute_is_doubtful(vote);
+	bool is_path_error = dispute_is_path_error(vote);
 
 	if (vote->verdict != VERDICT_DOWN || v->excluded != EXCLUDED_NOT ||
 		sampling_is_rejected(vote))
@@ -159,7 +160,7 @@ static void order_sample(struct watch *w, struct evaluation *s, struct sampling 
 {
 	sampling->voter =
 		(sampling->voter + 1 + (pseudo_random(-s->now_ms, SKIP_ONE_IN) == 0)) % w->n_voters;
-	if (!fate_speaks(s->fate[sampling->voter]) ||
+	if (!fate_is_valid_vote(s->fate[sampling->voter]) ||
 		sampling_is_rejected(&w->voter[sampling->voter].scheduled))
 		return;
 	struct watch_action *action = evaluation_act(s, WATCH_ORDER_SAMPLE);
@@ -169,14 +170,15 @@ static void order_sample(struct watch *w, struct evaluation *s, struct sampling 
 	action->first_round = SAMPLE_ROUND_MIN + w->next_round++;
 }
 
-void sampling_follow(struct watch *w, struct evaluation *s)
+void sampling_order_if_due(struct watch *w, struct evaluation *s)
 {
 	struct sampling *sampling = &watch_notes(w)->timing.sampling;
 	/* One extra request shifts the rotation of a round-robin balancer. */
-	bool is_wanted =
-		partial_is_in_doubt(w, s) || partial_may_keep_step(w, s, sampling->ordered_at_ms);
+	bool is_wanted = partial_needs_samples(w, s) ||
+			 partial_may_be_round_robin(w, s, sampling->ordered_at_ms);
 
-	if (!is_wanted || sampling_rests(&sampling->rest, s->now_ms) || !may_sample(w, s->now_ms)) {
+	if (!is_wanted || sampling_is_resting(&sampling->rest, s->now_ms) ||
+		!may_sample(w, s->now_ms)) {
 		sampling->due_at_ms = 0;
 		return;
 	}

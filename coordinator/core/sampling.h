@@ -52,7 +52,7 @@ static inline bool round_is_sample(int64_t round)
 
 /* The mean time between two samples of one voter. */
 int64_t sampling_period_ms(const struct watch *w);
-bool sampling_rests(const struct sampling_rest *rest, int64_t now_ms);
+bool sampling_is_resting(const struct sampling_rest *rest, int64_t now_ms);
 /* Merges the rest of W with SHARED, that of its address, and updates both. */
 void sampling_share_rest(struct watch *w, struct sampling_rest *shared);
 
@@ -67,6 +67,6 @@ bool sampling_is_rejected(const struct vote *vote);
 bool sampling_admits(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote);
 /* Orders a sample if one is due. Call in each evaluation, after other checks were ordered. */
-void sampling_follow(struct watch *w, struct evaluation *s);
+void sampling_order_if_due(struct watch *w, struct evaluation *s);
 
 #endif

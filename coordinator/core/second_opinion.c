@@ -132,7 +132,7 @@ int64_t second_opinion_lapses_at(const struct watch *w, int index)
 	int64_t interval_ms = min_i64(w->rule.interval_ms, QUARANTINE_INTERVAL_MAX_MS);
 
 	return second_opinion_deadline(w, index) +
-	       (QUARANTINE_ROUNDS + QUARANTINE_CALM_ROUNDS) * interval_ms;
+	       (QUARANTINE_ROUNDS + QUARANTINE_RELEASE_ROUNDS) * interval_ms;
 }
 
 enum stance second_opinion_stance(const struct watch *w, int index, int64_t now_ms)
@@ -174,7 +174,7 @@ enum opinion_state second_opinion_of_seat(const struct watch *w, int seat, int64
 	return i < 0 ? OPINION_UNASKED : second_opinion_state(w, i, now_ms);
 }
 
-void second_opinion_want(struct watch *w, struct evaluation *s, const uint32_t voters[SEATS_MAX])
+void second_opinion_request(struct watch *w, struct evaluation *s, const uint32_t voters[SEATS_MAX])
 {
 	struct second_opinions *all = w->opinions;
 

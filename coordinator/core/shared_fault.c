@@ -44,7 +44,7 @@ struct shared_fault shared_fault_of(
 	for (int i = 0; w->rule.waits_for_shared && i < w->n_voters; i++) {
 		if (!agrees_with_seat(fates[i]) || ballots[i].vote.verdict != VERDICT_DOWN)
 			continue;
-		if (!dispute_is_doubtful(&ballots[i].vote))
+		if (!dispute_is_path_error(&ballots[i].vote))
 			return none;
 		seats += fates[i] == FATE_COUNTED;
 		voter = i;

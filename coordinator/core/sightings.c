@@ -77,7 +77,7 @@ enum severity sighting_severity(const struct sighting *c)
 	return c->confirmed ? c->severity : SEVERITY_WARNING;
 }
 
-int sighting_patience(const struct sighting *c, const struct quorum_rule *rule)
+int sighting_miss_limit(const struct sighting *c, const struct quorum_rule *rule)
 {
 	int least = SIGHTINGS_ROUNDS *
 		    (rule->seats > MISS_LIMIT_SEATS_MIN ? rule->seats : MISS_LIMIT_SEATS_MIN);
@@ -156,7 +156,7 @@ static void record_hit(struct sighting *c, const struct quorum_rule *rule,
 	if (is_contradicted(c, votes, n)) {
 		c->intermittent = true;
 		c->hits = 0;
-	} else if (c->returned ? c->hits >= sighting_patience(c, rule)
+	} else if (c->returned ? c->hits >= sighting_miss_limit(c, rule)
 			       : everywhere || c->hits >= SIGHTINGS_STEADY) {
 		c->intermittent = c->returned = false;
 		c->longest_gap = 0;
@@ -281,7 +281,7 @@ static bool is_present(const struct sighting *c, const struct quorum_rule *rule,
 	for (int i = 0; i < n; i++)
 		if (sighting_is_hit(c, &votes[i]))
 			return true;
-	if (c->intermittent && c->misses < sighting_patience(c, rule))
+	if (c->intermittent && c->misses < sighting_miss_limit(c, rule))
 		return true;
 	return c->partial && c->holders != 0 && now_ms - c->last_at_ms < SIGHTINGS_SILENT_MS;
 }

@@ -102,7 +102,7 @@ void sightings_restore(struct sightings *all, const struct quorum_rule *rule,
 bool sighting_is_hit(const struct sighting *c, const struct sighting_vote *vote);
 /* The severity that C gives an alert. */
 enum severity sighting_severity(const struct sighting *c);
-int sighting_patience(const struct sighting *c, const struct quorum_rule *rule);
+int sighting_miss_limit(const struct sighting *c, const struct quorum_rule *rule);
 /* The index of the lead; -1: no certificate is present. */
 int sightings_lead(const struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n, int64_t now_ms);

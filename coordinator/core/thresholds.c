@@ -140,7 +140,7 @@ static struct watch_action *report_certificate(
 	const struct alert_slot *slot = &w->slot[ALERT_CERTIFICATE];
 	bool was_unconfirmed = watch_certificate(w)->is_unconfirmed;
 
-	certificate_alert_judge(w, s, signal);
+	certificate_alert_evaluate(w, s, signal);
 	struct watch_action *action = alerting_report(w, s, ALERT_CERTIFICATE, signal, 0);
 	if (action || !slot->open || watch_certificate(w)->is_unconfirmed == was_unconfirmed)
 		return action;
@@ -187,7 +187,7 @@ static bool can_explain(const struct watch *w, enum threshold t)
 	return w->slot[kind_of(t)].open && t != THRESHOLD_CERTIFICATE;
 }
 
-bool thresholds_tell(const struct watch *w, const struct evaluation *s)
+bool thresholds_explain_failures(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &s->ballot[i].vote;

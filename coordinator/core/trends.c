@@ -11,7 +11,7 @@
  */
 #define CLEAR_WINDOW_DIVISOR 2
 
-void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
+void failures_count_check(struct watch *w, struct watch_voter *v, int64_t now_ms)
 {
 	int verdict = v->scheduled.verdict;
 
@@ -25,13 +25,13 @@ void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 		verdict == VERDICT_DOWN);
 }
 
-void failures_were_an_outage(struct watch *w)
+void failures_discount_outage(struct watch *w)
 {
 	failure_share_forget(w, false);
-	partial_take_back(w);
+	partial_discount_outage(w);
 	for (int i = 0; i < w->n_voters; i++)
 		if (w->voter[i].failures)
-			failures_take_back(w->voter[i].failures);
+			failures_undo_last(w->voter[i].failures);
 }
 
 void failures_forget(struct watch *w)
@@ -47,7 +47,7 @@ struct failure_sum watch_failures(const struct watch *w, int index, int64_t now_
 {
 	if (w->rule.failures.window_ms == 0)
 		return (struct failure_sum){0, 0};
-	return failures_in(
+	return failures_in_window(
 		w->voter[index].failures, &w->rule.failures, now_ms - w->failures_from_ms);
 }
 
@@ -69,7 +69,7 @@ static void failures_ballots(struct watch *w, const struct evaluation *s,
 		};
 		ballots[i].vote.severity[0] = (uint8_t)severity;
 		fates[i] = ballots[i].vote.present ? s->fate[i] : FATE_ABSENT;
-		if (fate_speaks(fates[i]))
+		if (fate_is_valid_vote(fates[i]))
 			w->voter[i].last_failing = severity;
 	}
 }
@@ -105,10 +105,10 @@ static void apply_partial_phase(const struct watch *w, struct alert_signal *sign
 	bool has_just_failed =
 		partial_of(w)->successes == 0 && partial_of(w)->failed_at_ms > w->decided_at_ms;
 
-	if (partial_has_alert(w))
+	if (partial_has_critical_alert(w))
 		*signal = (struct alert_signal){
 			.clear = partial_of(w)->phase < PARTIAL_LIKELY, .superseded = w->down};
-	else if (partial_of(w)->phase < PARTIAL_LIKELY || !partial_has_figures(w))
+	else if (partial_of(w)->phase < PARTIAL_LIKELY || !partial_has_measured_share(w))
 		return;
 	else if (is_outage && has_just_failed && !has_carrier && !watch_is_blocked(w))
 		*signal = (struct alert_signal){.severity = SEVERITY_CRITICAL};
@@ -135,7 +135,7 @@ void failures_apply(struct watch *w, struct evaluation *s)
 {
 	const struct alert_slot *slot = &w->slot[ALERT_FAILURES];
 	struct failure_share *share = &watch_notes(w)->share;
-	bool by_share = failure_share_applies(w), was_outage = partial_has_alert(w);
+	bool by_share = failure_share_applies(w), was_outage = partial_has_critical_alert(w);
 	struct alert_signal signal = by_share ? failure_share_signal(w, s) : rates_signal(w, s);
 
 	if (w->down || s->decision == DECISION_DOWN)
@@ -159,7 +159,7 @@ void failures_apply(struct watch *w, struct evaluation *s)
 	share->has_alert = by_share;
 	action->reason = by_share ? share->reason : alerting_reason(w, s, true);
 	action->started_at_ms = by_share ? outage_times_limit(w, share->first_ms) : s->now_ms;
-	if (!partial_has_figures(w))
+	if (!partial_has_measured_share(w))
 		return;
 	action->is_relapse = true;
 	action->reason = partial_of(w)->reason;

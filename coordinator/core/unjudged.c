@@ -89,7 +89,7 @@ static int count_awaited_voters(const struct watch *w)
  */
 static bool may_open_early(const struct watch *w, int64_t now_ms)
 {
-	if (!w->wake.is_set || now_ms < unjudged_patient_until(w))
+	if (!w->wake.is_set || now_ms < unjudged_awaits_votes_until(w))
 		return false;
 	if (w->down && w->slot[ALERT_FLAPPING].open)
 		return false;
@@ -101,7 +101,7 @@ static bool may_open_early(const struct watch *w, int64_t now_ms)
  * Allows the time of two checks. After a start, the other voters may not check until the first
  * failure triggers a burst, so the wait then counts from that failure.
  */
-int64_t unjudged_patient_until(const struct watch *w)
+int64_t unjudged_awaits_votes_until(const struct watch *w)
 {
 	int64_t from_ms = w->undetermined_since_ms;
 

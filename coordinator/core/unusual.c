@@ -97,7 +97,7 @@ static enum unusual_change count_sample(struct unusual_voter *voter, const struc
 	bool limit_has_risen =
 		sample->limit_us == UNUSUAL_NONE ||
 		(voter->first_limit_us > 0 && sample->response_us > voter->first_limit_us);
-	return limit_has_risen ? UNUSUAL_OUTGROWN : UNUSUAL_RECOVERED;
+	return limit_has_risen ? UNUSUAL_LIMIT_RAISED : UNUSUAL_RECOVERED;
 }
 
 /* A fixed threshold that was crossed keeps its severity and its reason. */
@@ -113,7 +113,7 @@ static void add_slow_warning(struct vote *vote)
 	}
 }
 
-enum unusual_change unusual_judge(struct unusual_voter *voter, const struct watch *w,
+enum unusual_change unusual_evaluate(struct unusual_voter *voter, const struct watch *w,
 	const struct unusual_sample *sample, bool scheduled, struct vote *vote)
 {
 	bool works = vote->verdict == VERDICT_UP || vote->verdict == VERDICT_WARNING;

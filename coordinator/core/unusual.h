@@ -62,7 +62,7 @@ struct unusual_sample {
 	int64_t for_ms; /* 0: alert.unusual is off */
 };
 
-/* The state of one voter. It is zeroed initially, and only unusual_judge() changes it. */
+/* The state of one voter. It is zeroed initially, and only unusual_evaluate() changes it. */
 struct unusual_voter {
 	bool known; /* the state has been initialized by a check */
 	bool slow;
@@ -83,7 +83,7 @@ enum unusual_change {
 	UNUSUAL_BEGAN,
 	UNUSUAL_RECOVERED,
 	/* The voter is no longer slow only because its limit has risen, or is gone. */
-	UNUSUAL_OUTGROWN
+	UNUSUAL_LIMIT_RAISED
 };
 
 /*
@@ -91,7 +91,7 @@ enum unusual_change {
  * slow. A check that is not SCHEDULED gets the warning too, but changes nothing: the rounds of a
  * burst are seconds apart.
  */
-enum unusual_change unusual_judge(struct unusual_voter *voter, const struct watch *w,
+enum unusual_change unusual_evaluate(struct unusual_voter *voter, const struct watch *w,
 	const struct unusual_sample *sample, bool scheduled, struct vote *vote);
 
 #endif

@@ -174,7 +174,7 @@ static void count_votes(const struct watch *w, struct evaluation *s, int64_t now
 	s->down = s->working = 0;
 	for (int i = 0; i < w->n_voters; i++)
 		// NOLINTNEXTLINE(clang-analyzer-core.CallAndMessage): quorum_count() set it
-		if (fate_speaks(s->fate[i]))
+		if (fate_is_valid_vote(s->fate[i]))
 			*(s->ballot[i].vote.verdict == VERDICT_DOWN ? &s->down : &s->working) |=
 				UINT64_C(1) << i;
 }
@@ -187,9 +187,9 @@ static void evaluate(
 		s->reported[kind] = NULL;
 	count_votes(w, s, now_ms);
 	w->has_votes = s->tally.absent < w->rule.quorum.seats;
-	remembered_note(w, s);
+	remembered_record_votes(w, s);
 	decide(w, s);
-	failure_share_follow(w, s);
+	failure_share_update(w, s);
 }
 
 int watch_reason(const struct watch *w, enum alert_kind kind, int64_t now_ms)
@@ -283,7 +283,7 @@ static int64_t next_look(const struct watch *w, const struct evaluation *s)
 	int64_t next_ms = INT64_MAX;
 
 	for (int i = 0; i < w->n_voters; i++)
-		if (fate_speaks(s->fate[i]))
+		if (fate_is_valid_vote(s->fate[i]))
 			next_at(s->ballot[i].vote.ended_at_ms + watch_fresh_ms(&w->rule) + 1,
 				s->now_ms, &next_ms);
 		else if (w->voter[i].last_counted.present)
@@ -310,21 +310,21 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 			w->denied_until_ms = now_ms;
 		burst_cancel(w);
 		w->asked = false;
-		flapping_rest(w, now_ms);
+		flapping_restart_hold_down(w, now_ms);
 		evaluate(w, &s, now_ms, actions);
 		alerting_learn(w, &s);
 		return INT64_MAX;
 	}
 	evaluate(w, &s, now_ms, actions);
-	outage_times_follow(w, &s);
-	outage_clock_follow(w, &s);
+	outage_times_update(w, &s);
+	outage_clock_update(w, &s);
 	burst_advance(w, &s);
 	/* Silent voters count only while the monitor is down, so the decision may have changed. */
 	if (w->down != was_down) {
 		decide(w, &s);
-		outage_clock_follow(w, &s);
+		outage_clock_update(w, &s);
 	}
-	recheck_follow(w, &s);
+	recheck_update(w, &s);
 	burst_begin(w, &s);
 	watch_notes(w)->timing.recheck.needed_at_ms = 0;
 	partial_follow(w, &s);
@@ -333,7 +333,7 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 	w->restored &=
 		s.decision == DECISION_UNDETERMINED || (s.decision == DECISION_DOWN) != w->down;
 	alerting_apply(w, &s);
-	sampling_follow(w, &s);
+	sampling_order_if_due(w, &s);
 	return next_look(w, &s);
 }
 
@@ -416,7 +416,7 @@ bool watch_take(
 	struct watch_voter *v = &w->voter[i];
 	if (!sampling_admits(w, v, round, &taken))
 		return false;
-	partial_take(w, v, &taken, round != 0 && !round_is_sample(round));
+	partial_count_check(w, v, &taken, round != 0 && !round_is_sample(round));
 	if (round_is_sample(round))
 		return true;
 	if (!confirm_pace_admits(w, v, round, &taken, now_ms))
@@ -427,14 +427,14 @@ bool watch_take(
 	if (newest || in_round)
 		proof_take(w, v, taken.verdict == VERDICT_NONE ? &taken : vote);
 	if (newest || in_round)
-		outage_times_take(w, v, &taken);
+		outage_times_record(w, v, &taken);
 	if (newest && round == 0) {
 		v->regular_verdict = taken.verdict;
 		v->regular_started_ms = taken.started_at_ms;
-		failures_note(w, v, now_ms);
+		failures_count_check(w, v, now_ms);
 	}
 	if (newest)
-		failure_share_take(w, v, round == 0);
+		failure_share_record_vote(w, v, round == 0);
 	return newest || in_round;
 }
 

@@ -65,9 +65,9 @@ void notes_copy(struct watch *w, struct watch_notes *notes, struct rare_notes *r
  */
 #define REMEMBERED_MS 3600000
 /* Whether a vote with this fate is fresh and valid, even if its seat outvotes it. */
-bool fate_speaks(enum fate fate);
+bool fate_is_valid_vote(enum fate fate);
 /* Remembers what each voter says now, for the time when it is silent. */
-void remembered_note(struct watch *w, const struct evaluation *s);
+void remembered_record_votes(struct watch *w, const struct evaluation *s);
 /*
  * Like quorum_decide(). But while W is down, a silent seat whose last vote was down still counts as
  * down. If that prevents a recovery, the decision is UNDETERMINED.
@@ -95,9 +95,9 @@ void burst_cancel(struct watch *w);
 void burst_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 /* ---- outage_times.c */
-void outage_times_take(const struct watch *w, struct watch_voter *v, const struct vote *vote);
+void outage_times_record(const struct watch *w, struct watch_voter *v, const struct vote *vote);
 /* Tracks the start of an outage. Call in each evaluation, before w->down may change. */
-void outage_times_follow(struct watch *w, const struct evaluation *s);
+void outage_times_update(struct watch *w, const struct evaluation *s);
 /* Sets the start or end of the outage. Call when w->down has just changed. */
 void outage_times_decide(struct watch *w, int64_t now_ms);
 /* AT_MS, or the end of the last maintenance or pause if that is later. */
@@ -113,7 +113,7 @@ enum burst_outcome dispute_review(
 /* Whether scheduled votes that would confirm an outage without a burst have to wait. */
 bool dispute_delays(struct watch *w, const struct evaluation *s);
 /* Notes the end of a dispute. */
-void dispute_follow(struct watch *w, const struct evaluation *s);
+void dispute_end_if_over(struct watch *w, const struct evaluation *s);
 void dispute_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- shared_fault.c */
@@ -125,7 +125,8 @@ void shared_fault_report(struct watch *w, struct evaluation *s, bool was_open);
 
 /* ---- second_opinion.c: only for a watch that has `opinions` */
 /* Requests a second opinion for each seat whose entry in VOTERS is not 0, once per burst. */
-void second_opinion_want(struct watch *w, struct evaluation *s, const uint32_t voters[SEATS_MAX]);
+void second_opinion_request(
+	struct watch *w, struct evaluation *s, const uint32_t voters[SEATS_MAX]);
 
 /* ---- confirm_pace.c */
 /*
@@ -145,14 +146,14 @@ void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_m
 
 /* ---- flapping.c */
 /* Records a change of w->down. The times of the outage must be set already. */
-void flapping_note(struct watch *w, int64_t now_ms);
+void flapping_record_change(struct watch *w, int64_t now_ms);
 /*
  * Counts the present outage if its down alert is due. Not to be called while the votes show a
  * recovery.
  */
 void flapping_count_outage(struct watch *w, int64_t now_ms);
 /* Restarts the stable period that ends flapping. Call while w->held is set. */
-void flapping_rest(struct watch *w, int64_t now_ms);
+void flapping_restart_hold_down(struct watch *w, int64_t now_ms);
 /* Forgets all changes; an open alert ends in the usual way. */
 void flapping_forget(struct watch *w);
 void flapping_end(struct watch *w, const struct evaluation *s);
@@ -161,10 +162,10 @@ void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- trends.c: the rate of failures */
 /* Counts a scheduled result, which has become the vote of V. */
-void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms);
+void failures_count_check(struct watch *w, struct watch_voter *v, int64_t now_ms);
 /* Takes back the failures that led to the confirmation of down, because the down alert reports
  * them. */
-void failures_were_an_outage(struct watch *w);
+void failures_discount_outage(struct watch *w);
 void failures_forget(struct watch *w);
 void failures_apply(struct watch *w, struct evaluation *s);
 void trends_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
@@ -175,11 +176,11 @@ void thresholds_apply(struct watch *w, struct evaluation *s);
 int thresholds_reason(const struct watch *w, const struct evaluation *s, enum threshold t);
 /* Whether an open alert of a threshold explains all votes that say down. If a target is slow, some
  * of its checks time out. */
-bool thresholds_tell(const struct watch *w, const struct evaluation *s);
+bool thresholds_explain_failures(const struct watch *w, const struct evaluation *s);
 
 /* ---- certificate_alert.c */
 /* Counts the new votes, and adds the sightings to SIGNAL, which is that of the quorum. */
-void certificate_alert_judge(
+void certificate_alert_evaluate(
 	struct watch *w, const struct evaluation *s, struct alert_signal *signal);
 /* Whether no certificate is tracked. */
 bool certificate_alert_is_idle(const struct watch *w);
@@ -195,7 +196,7 @@ struct watch_action *worsening_report(
  * Until when missing votes are awaited before an outage is reported without them; INT64_MAX: none
  * are missing.
  */
-int64_t unjudged_patient_until(const struct watch *w);
+int64_t unjudged_awaits_votes_until(const struct watch *w);
 /* The severity that the undetermined alert should have; NONE: it is not due. */
 enum severity unjudged_severity(struct watch *w, const struct evaluation *s);
 

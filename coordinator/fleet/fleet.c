@@ -79,7 +79,7 @@ static void send_orders(struct connected_probe *m)
 		return;
 	}
 	m->reset = false;
-	limits_take(m, ALLOWANCE_BYTES, (int64_t)size_bytes);
+	limits_charge(m, ALLOWANCE_BYTES, (int64_t)size_bytes);
 	link_reply(poll, text, size_bytes);
 	free(text);
 }
@@ -108,7 +108,7 @@ struct connected_probe *fleet_member(struct fleet *f, uint32_t key)
 	m->key = key;
 	m->fleet = f;
 	timer_init(&m->answer, f->c->loop, answer_due, m);
-	timer_init(&m->silence, f->c->loop, session_silent, m);
+	timer_init(&m->silence, f->c->loop, session_timeout_cb, m);
 	HASH_ADD(hh, f->members, key, sizeof(m->key), m);
 	return m;
 }
@@ -119,7 +119,7 @@ static void free_member(struct connected_probe *m)
 	HASH_DELETE(hh, m->fleet->members, m);
 	timer_clear(&m->answer);
 	timer_clear(&m->silence);
-	tenure_clear(m);
+	limits_clear_former_assignments(m);
 	order_log_clear(&m->orders);
 	schema_clear(&hello_schema, &m->hello);
 	fleet_drop_requests(m);
@@ -151,7 +151,7 @@ void fleet_drop(void *fleet, uint32_t probe_key, const struct id *monitor)
 		return;
 	if (order_log_has(&m->orders, monitor, &revision) &&
 		registry_monitor(m->fleet->c->registry, monitor)) /* others have no history */
-		tenure_add(m, monitor);
+		limits_add_former_assignment(m, monitor);
 	order_log_drop(&m->orders, monitor);
 	fleet_wake(m);
 }
@@ -234,11 +234,11 @@ static void rephase(void *arg)
 static void on_poll(
 	struct fleet *f, struct link_held *held, const struct poll *poll, size_t size_bytes)
 {
-	struct connected_probe *m = session_member(f, poll->session);
+	struct connected_probe *m = session_find_probe(f, poll->session);
 	struct probe *probe = m ? registry_probe_by_key(f->c->registry, m->key) : NULL;
 
 	if (!probe) {
-		session_say_stale(held);
+		session_reply_stale(held);
 		return;
 	}
 	verdicts_heard(f->c->verdicts, probe);
@@ -270,7 +270,7 @@ static void on_unusable(
 	if (stream == LINK_REPORT)
 		report_receipt(held, RECEIPT_INVALID, why);
 	else
-		session_say_stale(held);
+		session_reply_stale(held);
 }
 
 static void on_request(void *arg, enum link_stream stream, struct link_held *held, const void *data,
@@ -287,7 +287,7 @@ static void on_request(void *arg, enum link_stream stream, struct link_held *hel
 	else if (stream == LINK_REPORT && message->type == MESSAGE_HELLO)
 		session_hello(f, held, &message->u.hello, size_bytes);
 	else if (stream == LINK_REPORT && message->type == MESSAGE_REPORT)
-		report_take(f, held, &message->u.report, size_bytes);
+		report_handle(f, held, &message->u.report, size_bytes);
 	else if (stream == LINK_ORDERS && message->type == MESSAGE_POLL)
 		on_poll(f, held, &message->u.poll, size_bytes);
 	else
@@ -340,7 +340,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 	if (change == CHANGED_PROBE)
 		probe_changed(f, probe);
 	if (change == REMOVED_MONITOR) /* the verdicts listen first, and have dropped its seats */
-		tenure_forget(f, &((const struct registered *)object)->m.id);
+		limits_forget_monitor(f, &((const struct registered *)object)->m.id);
 	if (change != REMOVED_PROBE)
 		return;
 	if ((m = fleet_find(f, probe->key)))
@@ -435,7 +435,7 @@ int fleet_listen(struct fleet *f, enum link_stream stream, const char *address)
 
 void fleet_look_around(struct fleet *f)
 {
-	f->look_around++;
+	f->searches_requested++;
 }
 
 void fleet_disconnected(struct fleet *f, uint32_t probe_key)
@@ -469,8 +469,8 @@ static enum probe_standing standing_of(const struct fleet *f, const struct probe
 		return STANDING_LOST;
 	if (verdicts_quarantined(f->c->verdicts, p->key))
 		return STANDING_QUARANTINED;
-	return verdicts_obstacle(f->c->verdicts, p->key) == REASON_OK ? STANDING_VOTING
-								      : STANDING_EXCLUDED;
+	return verdicts_exclusion_reason(f->c->verdicts, p->key) == REASON_OK ? STANDING_VOTING
+									      : STANDING_EXCLUDED;
 }
 
 void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_facts *out)
@@ -489,7 +489,7 @@ void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_fact
 	out->heard_wall_ms = m->heard_wall_ms;
 	out->session_age_ms = m->reported_at_ms - m->opened_at_ms;
 	if (out->standing == STANDING_EXCLUDED)
-		out->obstacle = verdicts_obstacle(f->c->verdicts, p->key);
+		out->obstacle = verdicts_exclusion_reason(f->c->verdicts, p->key);
 	out->software = m->hello.software;
 	out->loop_lag_us = m->loop_lag_us;
 	out->spooled = m->spooled;

@@ -26,15 +26,15 @@
 /* A session survives two missing heartbeats. */
 #define SESSION_SILENT_MS (3 * HEARTBEAT_MS)
 /* Bounds the memory for the former assignments of one probe. The oldest is dropped first. */
-#define TENURES_MAX 50000
+#define FORMER_ASSIGNMENTS_MAX 50000
 /*
  * A check may begin this long after its seat was removed, since the order takes time to arrive. A
  * longer time would accept more results that nobody has ordered.
  */
-#define TENURE_GRACE_MS 60000
+#define ASSIGNMENT_GRACE_MS 60000
 
 /* A former assignment of a monitor to the probe. Its late results are still stored as history. */
-struct probe_tenure {
+struct former_assignment {
 	struct id monitor;
 	int64_t until_ms;
 	UT_hash_handle hh;
@@ -73,9 +73,10 @@ struct connected_probe {
 
 	/* The hello message of the last session, with the token erased. */
 	struct hello hello;
-	bool seen;         /* the probe has opened a session since the coordinator started */
-	bool hung_up;      /* the probe ended its last session; its network did not just fail */
-	int looked_around; /* the value of fleet.look_around that was last applied to this probe */
+	bool seen;    /* the probe has opened a session since the coordinator started */
+	bool hung_up; /* the probe ended its last session; its network did not just fail */
+	/* The value of fleet.searches_requested that was last applied to this probe. */
+	int searches_applied;
 	int64_t heard_wall_ms;
 	int64_t opened_at_ms, reported_at_ms; /* the last session, and the last report in it */
 	int64_t loop_lag_us, spooled, dropped, results;
@@ -87,7 +88,7 @@ struct connected_probe {
 	int links;                  /* connections through the door, which counts their bytes */
 	int64_t refused;            /* messages rejected because the probe ignored its throttling */
 	struct timer silence; /* ends the session when no report has come for SESSION_SILENT_MS */
-	struct probe_tenure
+	struct former_assignment
 		*tenures; /* monitors that were assigned to the probe before, oldest first */
 
 	/* Which results of hello.boot have come, so that a repeated one is dropped: a bit for each
@@ -123,9 +124,9 @@ struct fleet {
 	struct connected_probe *sessions;
 	/* Reports that wait for their commit or their receipt; see report.c. */
 	struct receiving *receiving;
-	struct trial *trials; /* the running trials; see trial.c */
-	int look_around;      /* counts the requests that probes search for another coordinator */
-	struct timer rephase; /* regularly sends the start times of checks again */
+	struct trial *trials;   /* the running trials; see trial.c */
+	int searches_requested; /* counts the requests that probes search for another coordinator */
+	struct timer rephase;   /* regularly sends the start times of checks again */
 	struct fleet_counts counts;
 };
 
@@ -145,7 +146,7 @@ void fleet_wake(struct connected_probe *m);
 
 /* ---- trial.c */
 /* Passes R from PROBE to its trial. Returns false if it belongs to none. */
-bool trial_take(struct fleet *f, const struct probe *probe, const struct result *r);
+bool trial_handle_result(struct fleet *f, const struct probe *probe, const struct result *r);
 
 /* ---- session.c */
 /* Opens a session, or rejects the probe. */
@@ -159,21 +160,22 @@ void session_pins(struct connected_probe *m, struct strings *out, char *storage[
  * Timer callback: ends a session without a report for SESSION_SILENT_MS, and closes its
  * connections.
  */
-void session_silent(void *arg);
+void session_timeout_cb(void *arg);
 void session_end(struct connected_probe *m); /* does nothing without a session */
 /* The probe that has SESSION, compared in constant time; NULL: it is expired or unknown. */
-struct connected_probe *session_member(struct fleet *f, const char *session);
+struct connected_probe *session_find_probe(struct fleet *f, const char *session);
 /* Responds that the session has ended, so that the probe opens a new one. */
-void session_say_stale(struct link_held *held);
+void session_reply_stale(struct link_held *held);
 void session_reply(struct link_held *held, enum message_type type, const void *message);
 
 /* ---- report.c */
-void report_take(struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes);
+void report_handle(
+	struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes);
 void report_receipt(struct link_held *held, enum receipt_status status, const char *detail);
 void report_forget(struct receiving *w);
 
 /* ---- limits.c */
-extern const char limits_words[]; /* the error text for a probe that exceeds its limits */
+extern const char limits_exceeded_text[]; /* the error text for a probe that exceeds its limits */
 /*
  * Charges a message of SIZE_BYTES. Returns false if it must be rejected, because the probe keeps
  * sending without waiting for responses.
@@ -183,15 +185,15 @@ bool limits_admit(struct connected_probe *m, size_t size_bytes);
  * Charges N units of KIND. Reading stops while the probe exceeds its limits. Returns the length of
  * that pause in ms.
  */
-int64_t limits_take(struct connected_probe *m, enum allowance_kind kind, int64_t n);
+int64_t limits_charge(struct connected_probe *m, enum allowance_kind kind, int64_t n);
 int64_t limits_wait_ms(const struct connected_probe *m);
 /* Notes that MONITOR is no longer assigned to the probe. Results of checks that began before now
  * are still stored. */
-void tenure_add(struct connected_probe *m, const struct id *monitor);
+void limits_add_former_assignment(struct connected_probe *m, const struct id *monitor);
 /* Forgets a removed MONITOR for all probes, because its late results have no history. */
-void tenure_forget(struct fleet *f, const struct id *monitor);
-void tenure_clear(struct connected_probe *m);
+void limits_forget_monitor(struct fleet *f, const struct id *monitor);
+void limits_clear_former_assignments(struct connected_probe *m);
 /* Whether R is about a monitor that is assigned to the probe, or was when the check began. */
-bool tenure_covers(const struct connected_probe *m, const struct result *r);
+bool limits_was_assigned(const struct connected_probe *m, const struct result *r);
 
 #endif

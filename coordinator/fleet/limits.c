@@ -17,7 +17,7 @@
 
 /* ---- rate limits */
 
-const char limits_words[] =
+const char limits_exceeded_text[] =
 	"this probe exceeds its rate limit without waiting for responses; see 'limits' in the coordinator's configuration";
 
 int64_t limits_wait_ms(const struct connected_probe *m)
@@ -25,11 +25,11 @@ int64_t limits_wait_ms(const struct connected_probe *m)
 	return allowance_wait_ms(&m->allowance, clock_now_ms());
 }
 
-int64_t limits_take(struct connected_probe *m, enum allowance_kind kind, int64_t n)
+int64_t limits_charge(struct connected_probe *m, enum allowance_kind kind, int64_t n)
 {
 	struct coordinator *c = m->fleet->c;
 	int64_t now_ms = clock_now_ms(), before_ms = allowance_wait_ms(&m->allowance, now_ms),
-		wait_ms = allowance_take(&m->allowance, &c->conf.limits, kind, n, now_ms);
+		wait_ms = allowance_charge(&m->allowance, &c->conf.limits, kind, n, now_ms);
 	const struct probe *probe;
 
 	if (wait_ms <= before_ms)
@@ -49,8 +49,8 @@ bool limits_admit(struct connected_probe *m, size_t size_bytes)
 	bool admitted = limits_wait_ms(m) <= ALLOWANCE_REFUSE_MS;
 
 	if (m->links == 0) { /* otherwise the door has counted it already */
-		limits_take(m, ALLOWANCE_MESSAGES, 1);
-		limits_take(m, ALLOWANCE_BYTES, (int64_t)size_bytes);
+		limits_charge(m, ALLOWANCE_MESSAGES, 1);
+		limits_charge(m, ALLOWANCE_BYTES, (int64_t)size_bytes);
 	}
 	if (admitted)
 		return true;
@@ -63,8 +63,8 @@ void fleet_charge(struct fleet *f, uint32_t probe_key, int64_t messages, int64_t
 {
 	struct connected_probe *m = fleet_member(f, probe_key);
 
-	limits_take(m, ALLOWANCE_MESSAGES, messages);
-	limits_take(m, ALLOWANCE_BYTES, bytes);
+	limits_charge(m, ALLOWANCE_MESSAGES, messages);
+	limits_charge(m, ALLOWANCE_BYTES, bytes);
 }
 
 int64_t fleet_wait_ms(const struct fleet *f, uint32_t probe_key)
@@ -91,33 +91,33 @@ bool fleet_floods(void *fleet, uint32_t probe_key)
 {
 	struct connected_probe *m = fleet_find(fleet, probe_key);
 
-	return m && allowance_persists(&m->allowance, clock_now_ms());
+	return m && allowance_is_often_exceeded(&m->allowance, clock_now_ms());
 }
 
 /* ---- former assignments */
 
-static struct probe_tenure *find_former_assignment(
+static struct former_assignment *find_former_assignment(
 	const struct connected_probe *m, const struct id *monitor)
 {
-	struct probe_tenure *t;
+	struct former_assignment *t;
 
 	HASH_FIND(hh, m->tenures, monitor, sizeof(*monitor), t);
 	return t;
 }
 
-static void remove_former_assignment(struct connected_probe *m, struct probe_tenure *t)
+static void remove_former_assignment(struct connected_probe *m, struct former_assignment *t)
 {
 	HASH_DELETE(hh, m->tenures, t);
 	free(t);
 }
 
-void tenure_add(struct connected_probe *m, const struct id *monitor)
+void limits_add_former_assignment(struct connected_probe *m, const struct id *monitor)
 {
-	struct probe_tenure *t = find_former_assignment(m, monitor);
+	struct former_assignment *t = find_former_assignment(m, monitor);
 
 	if (t)
 		remove_former_assignment(m, t); /* it is added again as the newest */
-	else if (HASH_COUNT(m->tenures) >= TENURES_MAX)
+	else if (HASH_COUNT(m->tenures) >= FORMER_ASSIGNMENTS_MAX)
 		remove_former_assignment(m, m->tenures);
 	t = mem_alloc(sizeof(*t));
 	t->monitor = *monitor;
@@ -125,29 +125,29 @@ void tenure_add(struct connected_probe *m, const struct id *monitor)
 	HASH_ADD(hh, m->tenures, monitor, sizeof(t->monitor), t);
 }
 
-void tenure_forget(struct fleet *f, const struct id *monitor)
+void limits_forget_monitor(struct fleet *f, const struct id *monitor)
 {
 	for (struct connected_probe *m = f->members; m; m = m->hh.next) {
-		struct probe_tenure *t = find_former_assignment(m, monitor);
+		struct former_assignment *t = find_former_assignment(m, monitor);
 
 		if (t)
 			remove_former_assignment(m, t);
 	}
 }
 
-void tenure_clear(struct connected_probe *m)
+void limits_clear_former_assignments(struct connected_probe *m)
 {
 	while (m->tenures)
 		remove_former_assignment(m, m->tenures);
 }
 
-bool tenure_covers(const struct connected_probe *m, const struct result *r)
+bool limits_was_assigned(const struct connected_probe *m, const struct result *r)
 {
-	const struct probe_tenure *t;
+	const struct former_assignment *t;
 	int64_t revision;
 
 	if (order_log_has(&m->orders, &r->monitor, &revision))
 		return true;
 	t = find_former_assignment(m, &r->monitor);
-	return t && clock_now_ms() - r->age_ms - r->duration_ms < t->until_ms + TENURE_GRACE_MS;
+	return t && clock_now_ms() - r->age_ms - r->duration_ms < t->until_ms + ASSIGNMENT_GRACE_MS;
 }

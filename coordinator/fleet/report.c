@@ -69,7 +69,7 @@ static bool accept_without_seat(struct fleet *f, const struct connected_probe *m
 		verdicts_opinion(f->c->verdicts, probe, r);
 		return false;
 	}
-	if (tenure_covers(m, r))
+	if (limits_was_assigned(m, r))
 		return true;
 	f->counts.foreign_results++; /* the probe was not asked to check this monitor */
 	return false;
@@ -96,7 +96,7 @@ static bool take_result(struct fleet *f, struct connected_probe *m, const struct
 	f->counts.results++;
 	m->results++;
 	f->counts.duplicate_results += is_duplicate;
-	if (trial_take(f, probe, r))
+	if (trial_handle_result(f, probe, r))
 		return true;
 	if (round_is_sample(r->round)) {
 		if (!is_earlier_boot && !is_duplicate)
@@ -184,9 +184,10 @@ static void record_self_test(
 	m->self_test = state;
 }
 
-void report_take(struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes)
+void report_handle(
+	struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes)
 {
-	struct connected_probe *m = session_member(f, report->session);
+	struct connected_probe *m = session_find_probe(f, report->session);
 	struct probe *probe = m ? registry_probe_by_key(f->c->registry, m->key) : NULL;
 	const struct result *results = report->results.item;
 	const struct suspicion *suspicions = report->suspicions.item;
@@ -213,7 +214,7 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 		registry_probe_pinned(f->c->registry, probe, m->pins_told);
 	verdicts_heard(f->c->verdicts, probe);
 	if (!limits_admit(m, size_bytes)) {
-		report_receipt(held, RECEIPT_BUSY, limits_words);
+		report_receipt(held, RECEIPT_BUSY, limits_exceeded_text);
 		return;
 	}
 	for (size_t i = 0; i < report->suspicions.n; i++)
@@ -224,8 +225,8 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	if (report->pictures.n > 0)
 		verdicts_picture(f->c->verdicts, probe, report->pictures.item);
 	/* Without a response, the probe tries the other coordinators. */
-	if (m->looked_around != f->look_around) {
-		m->looked_around = f->look_around;
+	if (m->searches_applied != f->searches_requested) {
+		m->searches_applied = f->searches_requested;
 		link_drop(held);
 		held = NULL;
 	}
@@ -243,7 +244,7 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 			pending->incomplete = true;
 	buf_clear(&text);
 	pending->held = held;
-	wait_ms = limits_take(m, ALLOWANCE_RESULTS, (int64_t)report->results.n);
+	wait_ms = limits_charge(m, ALLOWANCE_RESULTS, (int64_t)report->results.n);
 	pending->hold_until_ms = clock_now_ms() + min_i64(wait_ms, RECEIPT_DELAY_MAX_MS);
 	timer_init(&pending->receipt_timer, f->c->loop, receipt_timer_cb, pending);
 	timer_set(&pending->receipt_timer, STORE_TIMEOUT_MS);

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-void session_say_stale(struct link_held *held)
+void session_reply_stale(struct link_held *held)
 {
 	session_reply(held, MESSAGE_ORDERS, &(struct orders){.stale_session = true});
 }
@@ -28,12 +28,12 @@ void session_end(struct connected_probe *m)
 	timer_stop(&m->answer);
 	timer_stop(&m->silence);
 	if (m->poll)
-		session_say_stale(m->poll);
+		session_reply_stale(m->poll);
 	m->poll = NULL;
 	m->fleet->counts.sessions--;
 }
 
-void session_silent(void *arg)
+void session_timeout_cb(void *arg)
 {
 	struct connected_probe *m = arg;
 	struct fleet *f = m->fleet;
@@ -95,7 +95,7 @@ static void begin_session(struct connected_probe *m, struct hello *hello)
 	m->seen = true;
 	m->hung_up = false;
 	m->opened_at_ms = m->reported_at_ms = clock_now_ms();
-	m->looked_around = m->fleet->look_around;
+	m->searches_applied = m->fleet->searches_requested;
 	m->reset = m->snapshot = true;
 	timer_set(&m->silence, SESSION_SILENT_MS);
 	order_log_forget(&m->orders, m->orders.revision);
@@ -156,7 +156,7 @@ static void update_location(
 	struct fleet *f, struct probe *probe, const char *host, const char *address)
 {
 	if (registry_locate_probe(f->c->registry, probe, host, address))
-		verdicts_capable(f->c->verdicts, probe);
+		verdicts_capabilities_changed(f->c->verdicts, probe);
 }
 
 void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address)
@@ -190,7 +190,7 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	}
 	m = fleet_member(f, probe->key);
 	if (!limits_admit(m, size_bytes)) {
-		reject_hello(held, "busy", limits_words, hello);
+		reject_hello(held, "busy", limits_exceeded_text, hello);
 		return;
 	}
 	if (reject_shared_token(f, m, probe, hello, held))
@@ -211,14 +211,14 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 		registry_probe_joined(f->c->registry, probe, welcome.now_wall_ms);
 	if (registry_announce(f->c->registry, probe, &m->hello.capabilities, welcome.now_wall_ms)) {
 		log_info("probe.announced name=%s", probe->name);
-		verdicts_capable(f->c->verdicts, probe);
+		verdicts_capabilities_changed(f->c->verdicts, probe);
 	}
 	/* Only the door knows the address of a probe. */
 	update_location(f, probe, m->hello.host, m->links > 0 ? probe->source_address : NULL);
 	verdicts_heard(f->c->verdicts, probe);
 }
 
-struct connected_probe *session_member(struct fleet *f, const char *session)
+struct connected_probe *session_find_probe(struct fleet *f, const char *session)
 {
 	struct connected_probe *m;
 

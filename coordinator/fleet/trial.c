@@ -75,7 +75,7 @@ static void repeat_cb(void *arg)
 
 	DL_FOREACH (t->fleet->trials, other)
 		for (int i = 0; i < other->n && share_target(t, other); i++)
-			if (other->pending[i].waits && trial_silent(other, i)) {
+			if (other->pending[i].waits && trial_pending_probe(other, i)) {
 				order_check(other, &other->pending[i]);
 				return;
 			}
@@ -98,7 +98,7 @@ static bool should_repeat(
 static bool has_region(const struct trial *t, const char *region)
 {
 	for (int i = 0; i < t->n; i++) {
-		const struct probe *p = trial_silent(t, i);
+		const struct probe *p = trial_pending_probe(t, i);
 		if (p && strcmp(p->region, region) == 0)
 			return true;
 	}
@@ -154,7 +154,7 @@ int trial_pending(const struct trial *t)
 	return t->n;
 }
 
-const struct probe *trial_silent(const struct trial *t, int i)
+const struct probe *trial_pending_probe(const struct trial *t, int i)
 {
 	return registry_probe_by_key(t->fleet->c->registry, t->pending[i].key);
 }
@@ -190,7 +190,7 @@ void trial_stop(struct trial *t)
 	free(t);
 }
 
-bool trial_take(struct fleet *f, const struct probe *probe, const struct result *r)
+bool trial_handle_result(struct fleet *f, const struct probe *probe, const struct result *r)
 {
 	struct trial *t;
 

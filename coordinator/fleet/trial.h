@@ -39,7 +39,7 @@ MUST_CHECK struct trial *trial_start(
 /* The number of probes without a result. */
 int trial_pending(const struct trial *t);
 /* The pending probe with index I; NULL: it was removed meanwhile. */
-const struct probe *trial_silent(const struct trial *t, int i);
+const struct probe *trial_pending_probe(const struct trial *t, int i);
 /* Whether the pending probe I got status 429, and is repeating its check. */
 bool trial_is_throttled(const struct trial *t, int i);
 void trial_stop(struct trial *t);

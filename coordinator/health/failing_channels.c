@@ -60,7 +60,7 @@ static json_t *choose_in(const struct coordinator *c, struct planner_routing *ro
 		candidate.must_inform = false;
 		recipients = fallback_recipients(routing, NULL, is_usable, &candidate, wall_ms);
 	}
-	routing_forget(&alert);
+	routing_clear_alert(&alert);
 	json_decref(message);
 	routing_free(routing);
 	return recipients;

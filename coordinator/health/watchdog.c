@@ -194,7 +194,7 @@ static bool go_on(void *arg)
 {
 	struct watchdog *w = arg;
 
-	if (alerts_read_owed(w->c->alerts, on_recipient, w))
+	if (alerts_scan_planned(w->c->alerts, on_recipient, w))
 		return true;
 	end_pass(w);
 	return false;

@@ -114,7 +114,7 @@ static void tell(struct heartbeat *h)
 	h->news |= h->record.job.state != before;
 	h->said_at_ms = now_ms;
 	finding_tell(h);
-	job_alert_follow(
+	job_alert_update(
 		h->jobs->c->verdicts, &h->id, job_is_excused(&h->record.job), review.informs);
 	h->news = false;
 }

@@ -164,7 +164,7 @@ static char *say_reason(const struct objective *o, const struct standing *s, int
 static void tell(struct objectives *os, const struct objective *o, const struct standing *s,
 	enum alert_step step)
 {
-	int pace = objective_burns(&s->sums, objective_target(o));
+	int pace = objective_exceeded_pace(&s->sums, objective_target(o));
 	char id[ID_TEXT_SIZE], *text = say_reason(o, s, pace);
 	json_t *labels = labels_json(&o->about.labels),
 	       *about = json_pack("{s:s, s:s, s:s*, s:f, s:s, s:o, s:b}", "id",

@@ -43,7 +43,7 @@ static void add_unstable_regions(json_t *findings, const struct watched_monitor 
 	for (int i = 0; i < c->a.n_voters; i++) {
 		const struct agreement_voter *v = &c->a.voter[i];
 		if (!view->counts[i] ||
-			!(agreement_is_restless(v) || agreement_alternates(v, wd->w, now_ms)))
+			!(agreement_is_volatile(v) || agreement_alternates(v, wd->w, now_ms)))
 			continue;
 		char *longer = mem_printf(
 			"%s%s%s", regions ? regions : "", regions ? ", " : "", region_of(wd, i));
@@ -71,7 +71,7 @@ static void add_differing_regions(json_t *findings, const struct watched_monitor
 		if (open && seat_voter < 0 && agreement_is_awaited(&c->a, wd->w, view, i, now_ms))
 			agreement_add_finding(findings, "silent",
 				json_sprintf(SAY_VALUE_AWAITED, region_of(wd, i)));
-		if (!open && seat_voter == i && v->apart_since_ms != 0 && !agreement_is_restless(v))
+		if (!open && seat_voter == i && v->apart_since_ms != 0 && !agreement_is_volatile(v))
 			agreement_add_finding(findings, "waiting",
 				json_sprintf(SAY_HAS_DIFFERED, region_of(wd, i),
 					text_duration(lasted, now_ms - v->apart_since_ms),
@@ -95,7 +95,7 @@ json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now
 
 	if (!c)
 		return NULL;
-	agreement_look(&c->a, wd->w, now_ms, &view);
+	agreement_get_view(&c->a, wd->w, now_ms, &view);
 	json_t *findings = json_array(), *list = agreement_evidence_seats(wd, c, &view);
 	json_t *accepted = agreements_alert(wd->v, ALERT_CHANGED, &c->id) == AGREEMENT_DISMISSED
 				   ? c->announced

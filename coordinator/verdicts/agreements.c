@@ -196,7 +196,7 @@ static bool adopt_revision(struct verdicts *v, struct comparison *c, const struc
 	return true;
 }
 
-void agreements_follow(struct verdicts *v, const struct registered *entry)
+void agreements_update_monitor(struct verdicts *v, const struct registered *entry)
 {
 	const struct monitor *m = &entry->m;
 	struct comparison *c = find_comparison(v, &m->id);
@@ -245,7 +245,7 @@ static void update_voters(struct comparison *c, const struct watch *w)
 	struct agreement old = c->a;
 	json_t *seen = json_array();
 
-	agreement_seat(
+	agreement_set_voters(
 		&c->a, w, mem_array((size_t)w->n_voters + 1, sizeof(*old.voter)), clock_now_ms());
 	for (int i = 0; i < w->n_voters; i++)
 		json_array_append_new(seen, json_null());
@@ -263,12 +263,12 @@ struct comparison *agreements_of(const struct watched_monitor *wd)
 {
 	struct comparison *c = find_comparison(wd->v, &wd->id);
 
-	if (c && !agreement_is_seated(&c->a, wd->w))
+	if (c && !agreement_has_same_voters(&c->a, wd->w))
 		update_voters(c, wd->w);
 	return c;
 }
 
-void agreements_take(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
+void agreements_record_value(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
 	const struct seen_value *seen)
 {
 	struct comparison *c = agreements_of(wd);
@@ -325,8 +325,8 @@ static void apply_alert_step(const struct comparison_outcome *o, enum alert_step
 	f->severity = SEVERITY_WARNING;
 	f->subject = m->id;
 	f->organization = m->organization;
-	f->monitor = carry_out_monitor(m);
-	f->labels = carry_out_labels(m);
+	f->monitor = carry_out_monitor_json(m);
+	f->labels = carry_out_labels_json(m);
 	f->quorum = json_null();
 	f->votes = step == ALERT_STEP_CLOSE ? evidence_votes(o->wd, 0, o->now_ms)
 					    : marked_votes(o, f->kind);
@@ -409,7 +409,7 @@ json_t *agreements_difference(struct watched_monitor *wd, json_t **votes)
 
 	if (!o.c)
 		return NULL;
-	agreement_look(&o.c->a, wd->w, o.now_ms, &o.actions.view);
+	agreement_get_view(&o.c->a, wd->w, o.now_ms, &o.actions.view);
 	if (!sees_difference(&o))
 		return NULL;
 	if (o.actions.view.agreed >= 0)
@@ -421,7 +421,7 @@ json_t *agreements_difference(struct watched_monitor *wd, json_t **votes)
 	return text;
 }
 
-int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms)
+int64_t agreements_evaluate(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms)
 {
 	struct comparison *c = agreements_of(wd);
 	struct verdicts *v = wd->v;

@@ -39,7 +39,7 @@ struct comparison {
  * Updates the comparison from the monitor's definition. Call at startup and after each change,
  * before a pause withdraws the monitor's alerts.
  */
-void agreements_follow(struct verdicts *v, const struct registered *entry);
+void agreements_update_monitor(struct verdicts *v, const struct registered *entry);
 void agreements_remove(struct verdicts *v, const struct id *monitor);
 /*
  * At startup, the first function loads the accepted values, and the second then restores each
@@ -49,7 +49,7 @@ void agreements_load(struct verdicts *v);
 void agreements_restore(struct verdicts *v, const struct alert *alert);
 void agreements_clear(struct verdicts *v);
 /* Records the value SEEN by the probe KEY. Call after watch_take() has accepted its VOTE. */
-void agreements_take(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
+void agreements_record_value(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
 	const struct seen_value *seen);
 /*
  * Returns a sentence that describes the seats' current values, and sets *VOTES; both are new
@@ -60,7 +60,7 @@ json_t *agreements_difference(struct watched_monitor *wd, json_t **votes);
  * Opens, changes or closes the `differs` and `changed` alerts. Call after each evaluation of WD.
  * Returns the time of the next evaluation, which is NEXT_MS or earlier.
  */
-int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms);
+int64_t agreements_evaluate(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms);
 /* Returns the comparison of WD, updated to the current voters, or NULL if it has none. */
 struct comparison *agreements_of(const struct watched_monitor *wd);
 enum agreement_alert agreements_alert(

@@ -145,8 +145,8 @@ static int64_t continue_outage(const struct backfill *b, const struct spans *led
 				to_ms = min_i64(to_ms, run->first_ms);
 		if (to_ms <= stop_ms)
 			break;
-		append_span(derived, ledger_open_past_s(b->wd->v, stop_ms),
-			ledger_open_past_s(b->wd->v, to_ms), LEDGER_DOWN);
+		append_span(derived, ledger_clamp_to_unsealed_s(b->wd->v, stop_ms),
+			ledger_clamp_to_unsealed_s(b->wd->v, to_ms), LEDGER_DOWN);
 		return to_ms;
 	}
 	return from_ms;
@@ -167,9 +167,10 @@ static struct spans spans_from_results(const struct backfill *b, const struct sp
 			hindsight_state(&wd->w->rule, b->runs, b->n, at_ms, &next_ms);
 		if (state == LEDGER_DOWN || (state == LEDGER_UP && derived.n > 0))
 			append_span(&derived,
-				ledger_open_past_s(
+				ledger_clamp_to_unsealed_s(
 					wd->v, derived.n > 0 ? at_ms : outage_start_ms(b, at_ms)),
-				ledger_open_past_s(wd->v, min_i64(next_ms, until_ms)), state);
+				ledger_clamp_to_unsealed_s(wd->v, min_i64(next_ms, until_ms)),
+				state);
 	}
 	resolve_overlaps(&derived);
 	return derived;
@@ -336,7 +337,7 @@ static struct backfill *backfill_new(struct watched_monitor *wd)
 	return b;
 }
 
-void backfill_take(
+void backfill_add_result(
 	struct watched_monitor *wd, uint32_t key, const struct vote *vote, bool is_buffered)
 {
 	if (!is_buffered && !wd->backfill)
@@ -364,7 +365,7 @@ void backfill_take(
 		timer_set(&b->timer, QUIET_MS);
 }
 
-void backfill_outdate(struct watched_monitor *wd)
+void backfill_invalidate_read(struct watched_monitor *wd)
 {
 	if (wd->backfill)
 		wd->backfill->is_outdated = true;

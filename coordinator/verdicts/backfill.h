@@ -13,10 +13,10 @@
  * Records a result of the voter KEY. IS_BUFFERED means that it arrived too late to determine the
  * state at the time of its check.
  */
-void backfill_take(
+void backfill_add_result(
 	struct watched_monitor *wd, uint32_t key, const struct vote *vote, bool is_buffered);
 /* Invalidates a ledger read in progress. Call when the ledger of WD changes. */
-void backfill_outdate(struct watched_monitor *wd);
+void backfill_invalidate_read(struct watched_monitor *wd);
 void backfill_leave(struct watched_monitor *wd);
 void backfill_stop(struct verdicts *v);
 

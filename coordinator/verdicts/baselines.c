@@ -163,7 +163,7 @@ static const struct unusual_policy *policy_of(const struct watched_monitor *wd)
 	return &wd->entry->m.alert.unusual;
 }
 
-void baselines_leave(struct watched_monitor *wd)
+void baselines_remove_monitor(struct watched_monitor *wd)
 {
 	struct baseline *b = wd->baseline;
 
@@ -185,7 +185,7 @@ void baselines_changed(struct watched_monitor *wd)
 	struct verdicts *v = wd->v;
 
 	if (retargeted || !unusual_is_on(policy_of(wd)))
-		baselines_leave(wd);
+		baselines_remove_monitor(wd);
 	if (wd->baseline || !unusual_is_on(policy_of(wd)))
 		return;
 	if (!v->learner) {
@@ -230,8 +230,8 @@ static struct compared_voter *find_or_add_voter(struct baseline *b, uint32_t key
 	return &b->voters[i];
 }
 
-void baselines_judge(struct watched_monitor *wd, const struct probe *probe, const struct result *r,
-	struct vote *vote)
+void baselines_check_result(struct watched_monitor *wd, const struct probe *probe,
+	const struct result *r, struct vote *vote)
 {
 	struct baseline *b = wd->baseline;
 	struct compared_voter *voter = find_or_add_voter(b, probe->key);
@@ -241,18 +241,18 @@ void baselines_judge(struct watched_monitor *wd, const struct probe *probe, cons
 		.limit_us = unusual_limit_us(policy_of(wd), usual_us),
 		.for_ms = policy_of(wd)->for_ms};
 	enum unusual_change change =
-		unusual_judge(&voter->state, wd->w, &sample, r->round == 0, vote);
+		unusual_evaluate(&voter->state, wd->w, &sample, r->round == 0, vote);
 
 	if (vote->verdict != VERDICT_DOWN && sample.response_us >= 0) {
 		voter->response_us = sample.response_us;
 		voter->usual_us = usual_us;
 	}
 	if (change != UNUSUAL_SAME)
-		b->limit_rose_at_ms = change == UNUSUAL_OUTGROWN ? clock_now_ms() : 0;
+		b->limit_rose_at_ms = change == UNUSUAL_LIMIT_RAISED ? clock_now_ms() : 0;
 	learn_if_due(b);
 }
 
-bool baselines_are_outgrown(const struct watched_monitor *wd)
+bool baselines_limit_has_risen(const struct watched_monitor *wd)
 {
 	const struct baseline *b = wd->baseline;
 

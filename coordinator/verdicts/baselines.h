@@ -25,7 +25,7 @@ void baselines_query(struct store *store, const struct monitor *m, int64_t wall_
 
 /* Call the first when WD is new or its monitor has changed, and the second before freeing WD. */
 void baselines_changed(struct watched_monitor *wd);
-void baselines_leave(struct watched_monitor *wd);
+void baselines_remove_monitor(struct watched_monitor *wd);
 /* Call after all monitors are freed. */
 void baselines_stop(struct verdicts *v);
 
@@ -33,13 +33,13 @@ void baselines_stop(struct verdicts *v);
  * Adds a warning to VOTE, the vote for the result R, while PROBE finds the target slower than
  * usual. WD must have a baseline.
  */
-void baselines_judge(struct watched_monitor *wd, const struct probe *probe, const struct result *r,
-	struct vote *vote);
+void baselines_check_result(struct watched_monitor *wd, const struct probe *probe,
+	const struct result *r, struct vote *vote);
 /*
  * Whether a slow alert that closes now does so because a limit has risen, and not because responses
  * are faster.
  */
-bool baselines_are_outgrown(const struct watched_monitor *wd);
+bool baselines_limit_has_risen(const struct watched_monitor *wd);
 
 /*
  * Since when all voters that are slow have been above their limits; OTHERWISE_MS if that is not

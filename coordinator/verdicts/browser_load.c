@@ -19,7 +19,7 @@ static int load_of(const struct monitor *m)
 static void adjust_voter_loads(struct watched_monitor *wd, int delta)
 {
 	for (int i = 0; delta != 0 && i < wd->w->n_voters; i++) {
-		struct probe_record *s = verdicts_record(wd->v, wd->seats[i].key);
+		struct probe_record *s = verdicts_probe_record(wd->v, wd->seats[i].key);
 		if (s)
 			s->browser_load += delta;
 	}
@@ -40,7 +40,7 @@ void browser_load_remove(struct watched_monitor *wd)
 static int64_t load_including(
 	const struct verdicts *v, const struct probe *probe, const struct monitor *m)
 {
-	const struct probe_record *s = verdicts_record(v, probe->key);
+	const struct probe_record *s = verdicts_probe_record(v, probe->key);
 
 	return (s ? s->browser_load : 0) + load_of(m);
 }

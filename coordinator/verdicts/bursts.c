@@ -67,7 +67,7 @@ void bursts_clear(struct verdicts *v)
 static struct probe_record *participant(
 	const struct watched_monitor *wd, const struct burst_cost *cost, int i)
 {
-	return cost->voters >> i & 1 ? verdicts_record(wd->v, wd->w->voter[i].key) : NULL;
+	return cost->voters >> i & 1 ? verdicts_probe_record(wd->v, wd->w->voter[i].key) : NULL;
 }
 
 /* Returns the first voter whose budget cannot cover COST, or NULL. */
@@ -108,7 +108,7 @@ static void log_exhausted_budget(
 		log_quote(probe ? probe->name : host), skipped);
 }
 
-bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost)
+bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost)
 {
 	int64_t now_ms = clock_now_ms(),
 		n_checks = (int64_t)cost->rounds * count_participants(wd, cost);
@@ -135,9 +135,9 @@ bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost)
 	return true;
 }
 
-bool bursts_afford_opinion(struct watched_monitor *wd, uint32_t key)
+bool bursts_try_charge_opinion(struct watched_monitor *wd, uint32_t key)
 {
-	struct probe_record *s = verdicts_record(wd->v, key);
+	struct probe_record *s = verdicts_probe_record(wd->v, key);
 	struct budget *probe_budget = &s->budget[BUDGET_CONFIRMATION];
 	int64_t rate = budget_of_probe(s->scheduled_per_1000_s, BUDGET_CONFIRMATION);
 	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);

@@ -54,7 +54,8 @@ static void order_burst(struct watched_monitor *wd, const struct watch_action *a
 	enum budget_purpose purpose =
 		wd->w->burst.rechecks ? BUDGET_MASS_FLIP : BUDGET_CONFIRMATION;
 
-	if (!bursts_afford(wd, &(struct burst_cost){purpose, action->rounds, BURST_ALL_VOTERS})) {
+	if (!bursts_try_charge(
+		    wd, &(struct burst_cost){purpose, action->rounds, BURST_ALL_VOTERS})) {
 		wd->v->counts.bursts_denied++;
 		wd->denied_at_ms = clock_now_ms();
 		watch_deny_burst(wd->w, wd->denied_at_ms);
@@ -83,12 +84,12 @@ static void change_state(
 {
 	wd->v->counts.transitions++;
 	wd->state_since_wall_ms = state_began_wall_ms(wd->w, action);
-	state_since_recall(wd, action->to);
+	state_since_restore(wd, action->to);
 	log_info("monitor.state name=%s from=%s to=%s", log_quote(m->name),
 		monitor_state_names[action->from], monitor_state_names[action->to]);
 }
 
-json_t *carry_out_labels(const struct monitor *m)
+json_t *carry_out_labels_json(const struct monitor *m)
 {
 	json_t *labels = json_object();
 
@@ -181,7 +182,7 @@ static void write_alert_reason(const struct watched_monitor *wd, const struct wa
 			baselines_reason(wd, text, text_size);
 		break;
 	case ALERT_CERTIFICATE:
-		certificates_name_seat(wd, text, text_size);
+		certificates_append_sole_region(wd, text, text_size);
 		break;
 	case ALERT_ADDRESSES:
 		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, text_size);
@@ -202,8 +203,8 @@ static bool lacks_failure_counts(const struct watched_monitor *wd)
 {
 	int64_t period_ms;
 
-	return failure_share_applies(wd->w) && !partial_has_figures(wd->w) &&
-	       (partial_has_alert(wd->w) ||
+	return failure_share_applies(wd->w) && !partial_has_measured_share(wd->w) &&
+	       (partial_has_critical_alert(wd->w) ||
 		       failure_share_sum(wd->w, clock_now_ms(), &period_ms).failed == 0);
 }
 
@@ -233,7 +234,7 @@ static bool mass_flip_applies(const struct watch_action *action)
 }
 
 /* The result of evidence_monitor(), plus the memo for the alert's recipients. */
-json_t *carry_out_monitor(const struct monitor *m)
+json_t *carry_out_monitor_json(const struct monitor *m)
 {
 	json_t *out = evidence_monitor(m);
 
@@ -298,7 +299,7 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.severity = action->severity,
 		.subject = wd->id,
 		.organization = m->organization,
-		.monitor = carry_out_monitor(m),
+		.monitor = carry_out_monitor_json(m),
 		.started_wall_ms =
 			action->started_at_ms ? clock_to_wall_ms(action->started_at_ms) : UNSET,
 		.ended_wall_ms = action->ended_at_ms ? clock_to_wall_ms(action->ended_at_ms) : 0,
@@ -313,9 +314,9 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 				    : evidence_observed(
 					      wd, action->kind, action->reason, text, sizeof(text)),
 		.quorum = evidence_quorum(wd, last_round, action->rounds, now_ms),
-		.labels = carry_out_labels(m),
+		.labels = carry_out_labels_json(m),
 		.votes = votes,
-		.mass_flip = mass_flip_applies(action) ? mass_flips_words(wd) : NULL,
+		.mass_flip = mass_flip_applies(action) ? mass_flips_json(wd) : NULL,
 	};
 
 	write_alert_reason(wd, action, votes, text, sizeof(text));
@@ -327,9 +328,10 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
 	}
 	if (action->kind == ALERT_FAILURES) {
-		facts.unconfirmed = failure_share_of(wd->w)->has_alert && !partial_has_alert(wd->w);
-		facts.pattern =
-			partial_has_figures(wd->w) ? PATTERN_PARTIAL_OUTAGE : PATTERN_INTERMITTENT;
+		facts.unconfirmed =
+			failure_share_of(wd->w)->has_alert && !partial_has_critical_alert(wd->w);
+		facts.pattern = partial_has_measured_share(wd->w) ? PATTERN_PARTIAL_OUTAGE
+								  : PATTERN_INTERMITTENT;
 	}
 	if (action->kind == ALERT_DOWN)
 		facts.unconfirmed = wd->w->rule.witnessed && wd->is_excused;
@@ -400,7 +402,7 @@ static void execute_action(struct watched_monitor *wd, const struct monitor *m,
 		order_voter(wd, action, action->voter);
 		break;
 	case WATCH_ORDER_SAMPLE:
-		if (samples_afford(wd, action->voter, clock_now_ms()))
+		if (samples_try_charge(wd, action->voter, clock_now_ms()))
 			order_voter(wd, action, action->voter);
 		break;
 	case WATCH_ASK_OPINIONS:
@@ -421,7 +423,7 @@ static void execute_action(struct watched_monitor *wd, const struct monitor *m,
 		call_with_facts(wd, m, action, alerts_change);
 		break;
 	case WATCH_CLOSE:
-		if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
+		if (action->kind == ALERT_SLOW && baselines_limit_has_risen(wd))
 			alerts_withdraw(wd->v->c->alerts, ALERT_SLOW, &wd->id, CLOSED_LIMIT_RISEN);
 		else if (action->kind == ALERT_REGIONAL && wd->w->explained)
 			alerts_withdraw(
@@ -465,8 +467,8 @@ static void refresh_unvoted_alert(struct watched_monitor *wd, enum alert_kind ki
 	struct alert_facts facts = {.kind = kind,
 		.severity = SEVERITY_WARNING,
 		.subject = wd->id,
-		.monitor = carry_out_monitor(&wd->entry->m),
-		.labels = carry_out_labels(&wd->entry->m),
+		.monitor = carry_out_monitor_json(&wd->entry->m),
+		.labels = carry_out_labels_json(&wd->entry->m),
 		.started_wall_ms = UNSET};
 	json_t *text = kind == ALERT_DIFFERS ? agreements_difference(wd, &facts.votes) : NULL;
 

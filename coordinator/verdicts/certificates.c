@@ -74,7 +74,7 @@ json_t *certificates_describe(const struct watched_monitor *wd)
 	return out;
 }
 
-void certificates_name_seat(const struct watched_monitor *wd, char *text, size_t text_size)
+void certificates_append_sole_region(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	const struct probe *observer = sole_observer(wd);
 	size_t used = strlen(text);
@@ -147,19 +147,20 @@ static void set_expired_reason(struct watched_monitor *wd)
 
 static void verify_renewal(struct watched_monitor *wd)
 {
-	if (bursts_check(wd, BURST_ALL_VOTERS, RENEWAL_ROUNDS, watch_renewal_gap_ms(&wd->w->rule)))
+	if (bursts_order_checks(
+		    wd, BURST_ALL_VOTERS, RENEWAL_ROUNDS, watch_renewal_gap_ms(&wd->w->rule)))
 		return;
 	watch_deny_verification(wd->w);
 	verdicts_evaluate(wd);
 }
 
-void certificates_follow(struct watched_monitor *wd)
+void certificates_update(struct watched_monitor *wd)
 {
 	struct certificate_notes *notes = &watch_rare_notes(wd->w)->certificate;
 
 	/* Without these checks the scheduled ones decide, up to an interval later. */
 	if (notes->to_check != 0)
-		(void)bursts_check(wd, notes->to_check, 1, 0);
+		(void)bursts_order_checks(wd, notes->to_check, 1, 0);
 	if (notes->to_verify)
 		verify_renewal(wd);
 	notes->to_check = 0;

@@ -16,12 +16,13 @@ uint32_t certificates_fingerprint(const struct result *r);
  */
 json_t *certificates_describe(const struct watched_monitor *wd);
 /* Appends to TEXT, the reason of an unconfirmed alert, which seat has seen the certificate. */
-void certificates_name_seat(const struct watched_monitor *wd, char *text, size_t text_size);
+void certificates_append_sole_region(
+	const struct watched_monitor *wd, char *text, size_t text_size);
 /*
  * Orders the certificate checks that the watch requests, and stores changes in the alert. Call
  * after each evaluation.
  */
-void certificates_follow(struct watched_monitor *wd);
+void certificates_update(struct watched_monitor *wd);
 void certificates_restore(struct watched_monitor *wd, const struct alert *alert);
 
 #endif

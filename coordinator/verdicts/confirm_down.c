@@ -17,7 +17,7 @@ bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t
 
 	if (!wd || wd->w->held)
 		return false;
-	if (away_confirms(wd->w, from_ms, now_ms))
+	if (db_outage_confirms_down(wd->w, from_ms, now_ms))
 		return true;
 	if (now_ms - wd->w->burst.started_at_ms >= RECHECK_INTERVAL_MS)
 		carry_out_recheck(v, monitor, now_ms);

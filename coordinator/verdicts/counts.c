@@ -16,7 +16,7 @@ static void adjust_counts(struct verdicts *v, const struct counted_as *as, int64
 	v->n_held += n * as->held;
 }
 
-void counts_leave(struct watched_monitor *wd)
+void counts_remove_monitor(struct watched_monitor *wd)
 {
 	adjust_counts(wd->v, &wd->counted_as, -1);
 	wd->counted_as = (struct counted_as){0};
@@ -26,7 +26,7 @@ void counts_update(struct watched_monitor *wd)
 {
 	bool was_checked = wd->w->state != STATE_PENDING;
 
-	counts_leave(wd);
+	counts_remove_monitor(wd);
 	wd->counted_as = (struct counted_as){
 		.state = (uint8_t)(wd->maintained ? STATE_MAINTENANCE : shown_state(wd)),
 		.exists = true,

@@ -277,7 +277,7 @@ static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kin
 		return findings_of(wd, best);
 	for (int i = 0; i < wd->w->n_voters && reason != REASON_OK; i++) {
 		result = evidence_result(wd, wd->w->voter[i].key);
-		if (evidence_addresses_show(result, (enum reason)reason))
+		if (evidence_addresses_have_reason(result, (enum reason)reason))
 			return result;
 		json_decref(result);
 	}
@@ -330,7 +330,7 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 	struct failure_sum all = evidence_count_failures(wd, now_ms, &period_ms);
 	char period[DURATION_TEXT_SIZE];
 
-	if (partial_has_figures(wd->w)) {
+	if (partial_has_measured_share(wd->w)) {
 		share_evidence_partial(wd, text, room);
 		return;
 	}

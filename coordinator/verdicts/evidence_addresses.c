@@ -20,7 +20,7 @@ static const json_t *find_address(const json_t *result, enum reason reason)
 	return NULL;
 }
 
-bool evidence_addresses_show(const json_t *result, enum reason reason)
+bool evidence_addresses_have_reason(const json_t *result, enum reason reason)
 {
 	if (reason == REASON_ADDRESSES_FAILING)
 		return json_object_get(json_object_get(result, "severity"), "addresses") != NULL;

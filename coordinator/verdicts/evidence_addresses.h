@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 /* Whether an address in RESULT has REASON, regardless of the overall reason of RESULT. */
-bool evidence_addresses_show(const json_t *result, enum reason reason);
+bool evidence_addresses_have_reason(const json_t *result, enum reason reason);
 /* If one address of RESULT crossed a threshold with REASON, replaces TEXT by that address and its
  * detail. */
 void evidence_addresses_text(

@@ -74,7 +74,7 @@ static void raise_forecast(struct verdicts *v, const struct monitor *m,
 {
 	char day[CALENDAR_DAY_SIZE], code[32];
 	char *text;
-	json_t *monitor = carry_out_monitor(m), *labels = carry_out_labels(m);
+	json_t *monitor = carry_out_monitor_json(m), *labels = carry_out_labels_json(m);
 	struct alert_facts facts = {.kind = ALERT_FORECAST,
 		.severity = SEVERITY_WARNING,
 		.subject = m->id,
@@ -173,7 +173,7 @@ static void close_forecast(struct watched_monitor *wd, const struct alert *alert
 	struct alerts *alerts = wd->v->c->alerts;
 
 	/* The newest results can miss a certificate that only some servers still have. */
-	if (forecast_came_true(rule, facts, now_s) ||
+	if (forecast_is_reached(rule, facts, now_s) ||
 		(is_forecast_of(alert, FORECAST_CERTIFICATE) &&
 			alerts_case(alerts, ALERT_CERTIFICATE, &wd->id))) {
 		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_CAME_TRUE);
@@ -306,7 +306,7 @@ static void begin_round(void *arg)
 	continue_round(fs);
 }
 
-void forecasts_soon(struct verdicts *v)
+void forecasts_schedule_round(struct verdicts *v)
 {
 	if (v->forecasts->is_running)
 		v->forecasts->needs_retry = true;
@@ -320,7 +320,7 @@ void forecasts_start(struct verdicts *v)
 
 	fs->v = v;
 	timer_init(&fs->timer, v->c->loop, begin_round, fs);
-	forecasts_soon(v);
+	forecasts_schedule_round(v);
 }
 
 void forecasts_stop(struct verdicts *v)

@@ -68,7 +68,7 @@ static void check_long_interval_monitors(const struct watched_monitor *wd)
 	}
 }
 
-void hosts_follow(struct watched_monitor *wd)
+void hosts_update(struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
 	bool was_failing = wd->is_failing;
@@ -82,13 +82,13 @@ void hosts_follow(struct watched_monitor *wd)
 		check_long_interval_monitors(wd);
 }
 
-void hosts_leave(struct watched_monitor *wd)
+void hosts_remove_monitor(struct watched_monitor *wd)
 {
 	wd->v->n_failing -= wd->is_failing;
 	cause_index_set(&wd->v->hosts, &wd->host, wd, NULL);
 }
 
-void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizations)
+void hosts_report_outages(void *verdicts, const struct id *monitor, bool all_organizations)
 {
 	const struct watched_monitor *wd = verdicts_find(verdicts, monitor);
 	const struct cause_member *m = wd ? wd->host.next : NULL;
@@ -96,7 +96,7 @@ void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizatio
 
 	for (int i = 0; m && m != &wd->host && i < CAUSE_VISITS_MAX; i++, m = m->next) {
 		struct watched_monitor *other = m->owner;
-		bool has_outage = other->is_failing || partial_goes_on(other->w);
+		bool has_outage = other->is_failing || partial_is_ongoing(other->w);
 		if (!has_outage || now_ms - other->invited_at_ms < RECENT_MS)
 			continue;
 		if (!all_organizations && !in_same_organization(wd, other))

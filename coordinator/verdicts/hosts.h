@@ -14,9 +14,9 @@ void hosts_note_address(struct watched_monitor *wd, int voter, const char *addre
  * When an outage begins, requests checks of the host's other monitors whose interval is too long to
  * detect it before the page. Call after each evaluation.
  */
-void hosts_follow(struct watched_monitor *wd);
-void hosts_leave(struct watched_monitor *wd);
+void hosts_update(struct watched_monitor *wd);
+void hosts_remove_monitor(struct watched_monitor *wd);
 /* The alert_invite_fn (alerts/alerts.h): evaluates the host's other failing monitors at once. */
-void hosts_invite(void *verdicts, const struct id *monitor, bool all_organizations);
+void hosts_report_outages(void *verdicts, const struct id *monitor, bool all_organizations);
 
 #endif

@@ -28,7 +28,7 @@
 
 void verdicts_heard(struct verdicts *v, const struct probe *probe)
 {
-	struct probe_record *s = verdicts_record(v, probe->key);
+	struct probe_record *s = verdicts_probe_record(v, probe->key);
 
 	probe_health_heard(&s->health, clock_now_ms());
 	if (s->available)
@@ -40,21 +40,21 @@ void verdicts_heard(struct verdicts *v, const struct probe *probe)
 
 void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed)
 {
-	verdicts_record(v, probe->key)->self_test_failed = failed;
+	verdicts_probe_record(v, probe->key)->self_test_failed = failed;
 }
 
-enum reason verdicts_obstacle(const struct verdicts *v, uint32_t probe_key)
+enum reason verdicts_exclusion_reason(const struct verdicts *v, uint32_t probe_key)
 {
-	const struct probe_record *s = verdicts_record(v, probe_key);
+	const struct probe_record *s = verdicts_probe_record(v, probe_key);
 
 	if (!s)
 		return REASON_OK;
 	return s->self_test_failed ? REASON_INTERNAL_SELF_TEST : s->obstacle;
 }
 
-void verdicts_capable(struct verdicts *v, const struct probe *probe)
+void verdicts_capabilities_changed(struct verdicts *v, const struct probe *probe)
 {
-	struct probe_record *s = verdicts_record(v, probe->key);
+	struct probe_record *s = verdicts_probe_record(v, probe->key);
 
 	if (s)
 		s->announced_at_ms = clock_now_ms();
@@ -63,24 +63,24 @@ void verdicts_capable(struct verdicts *v, const struct probe *probe)
 
 void verdicts_takeover(struct verdicts *v, const struct probe *probe)
 {
-	probe_health_takeover(&verdicts_record(v, probe->key)->health, clock_now_ms());
+	probe_health_takeover(&verdicts_probe_record(v, probe->key)->health, clock_now_ms());
 }
 
 void verdicts_renewed(struct verdicts *v, const struct probe *probe)
 {
-	probe_health_forgive(&verdicts_record(v, probe->key)->health);
+	probe_health_forgive(&verdicts_probe_record(v, probe->key)->health);
 }
 
 bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key)
 {
-	const struct probe_record *s = verdicts_record(v, probe_key);
+	const struct probe_record *s = verdicts_probe_record(v, probe_key);
 
 	return s && probe_health_token_is_shared(&s->health, clock_now_ms());
 }
 
 enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
 {
-	const struct probe_record *s = verdicts_record(v, probe_key);
+	const struct probe_record *s = verdicts_probe_record(v, probe_key);
 	const struct probe *probe = registry_probe_by_key(v->c->registry, probe_key);
 
 	/* An enrolled probe that is silent has no alert. */
@@ -110,7 +110,7 @@ static void keep_evidence(
 	newest->family = !r->address               ? FAMILY_AUTO
 			 : strchr(r->address, ':') ? FAMILY_IPV6
 						   : FAMILY_IPV4;
-	newest->measured = measured_in(&wd->entry->m, r);
+	newest->measured = measured_from_result(&wd->entry->m, r);
 	compact_result_set(&newest->compact, &wd->id, text);
 }
 
@@ -193,11 +193,11 @@ enum vote_outcome verdicts_result(
 		return VOTE_NOT_ASSIGNED;
 	struct vote vote = verdicts_vote_of(r, now_ms);
 	if (r->verdict != VERDICT_UP && wd->missed_windows)
-		maintenance_now_recall(wd);
+		maintenance_now_apply_past_windows(wd);
 	bool late = is_late(wd, probe->key, r);
-	backfill_take(wd, probe->key, &vote, late || vote.started_at_ms < v->started_at_ms);
+	backfill_add_result(wd, probe->key, &vote, late || vote.started_at_ms < v->started_at_ms);
 	if (late) {
-		outage_times_take_late(wd->w, probe->key, &vote, now_ms);
+		outage_times_record_late(wd->w, probe->key, &vote, now_ms);
 		return VOTE_LATE;
 	}
 	if (r->ping.received > 0 && r->ping.received < r->ping.sent &&
@@ -205,17 +205,17 @@ enum vote_outcome verdicts_result(
 		vote.lost_tenths =
 			(10 - (10 * r->ping.received + r->ping.sent / 2) / r->ping.sent) & 15;
 	if (wd->baseline)
-		baselines_judge(wd, probe, r, &vote);
+		baselines_check_result(wd, probe, r, &vote);
 	if (r->round <= 0)
-		offline_take(v, probe->key, &wd->w->voter[watch_find(wd->w, probe->key)].scheduled,
-			&vote);
+		offline_record_vote(v, probe->key,
+			&wd->w->voter[watch_find(wd->w, probe->key)].scheduled, &vote);
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));
 		keep_evidence(wd, probe->key, r, text);
-		share_evidence_take(wd, &vote, r);
+		share_evidence_record_status(wd, &vote, r);
 		samples_note_address(wd, r);
-		agreements_take(wd, probe->key, &vote, &r->seen);
+		agreements_record_value(wd, probe->key, &vote, &r->seen);
 		if (vote_is_throttled(&vote))
 			early_checks_throttled(wd, watch_find(wd->w, probe->key));
 		verdicts_evaluate(wd);
@@ -234,7 +234,7 @@ void verdicts_sample(struct verdicts *v, const struct probe *probe, const struct
 	if (!wd || watch_find(wd->w, probe->key) < 0 || is_late(wd, probe->key, r) ||
 		!watch_take(wd->w, probe->key, r->round, &vote, now_ms))
 		return;
-	share_evidence_take(wd, &vote, r);
+	share_evidence_record_status(wd, &vote, r);
 	verdicts_evaluate(wd);
 }
 

@@ -276,7 +276,7 @@ struct verdicts {
 const struct probe *verdicts_voter(const struct verdicts *v, uint32_t key);
 struct watched_monitor *verdicts_find(
 	const struct verdicts *v, const struct id *monitor); /* NULL: there is none */
-struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key);
+struct probe_record *verdicts_probe_record(const struct verdicts *v, uint32_t key);
 /* The vote in R, which has arrived at NOW_MS. */
 struct vote verdicts_vote_of(const struct result *r, int64_t now_ms);
 /* Queues WD for an evaluation, in one of the next turns of the loop. */
@@ -288,7 +288,7 @@ void verdicts_evaluate_now(struct watched_monitor *wd);
 /* To be called when the state, maintenance, hold or margin of WD may have changed. */
 void counts_update(struct watched_monitor *wd);
 /* To be called before WD is removed. */
-void counts_leave(struct watched_monitor *wd);
+void counts_remove_monitor(struct watched_monitor *wd);
 
 /* ---- walk.c */
 /* Starts to load the watch and evidence of WD. With many monitors they have left the cache, and are best loaded at once. */
@@ -297,7 +297,7 @@ void walk_prefetch(const struct watched_monitor *wd);
 void walk_start(struct verdicts *v, enum walk_purpose purpose,
 	void (*visit)(struct watched_monitor *wd), void (*done)(struct verdicts *v));
 /* To be called before WD is removed. */
-void walks_leave_out(struct verdicts *v, const struct watched_monitor *wd);
+void walks_remove_monitor(struct verdicts *v, const struct watched_monitor *wd);
 void walks_stop(struct verdicts *v);
 
 /* ---- carry_out.c */
@@ -306,8 +306,8 @@ void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *a
 /* Carries out a WATCH_CHANGE that the watch has not decided. */
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change);
 /* The members "monitor" and "labels" of an alert about M; new references. */
-json_t *carry_out_monitor(const struct monitor *m);
-json_t *carry_out_labels(const struct monitor *m);
+json_t *carry_out_monitor_json(const struct monitor *m);
+json_t *carry_out_labels_json(const struct monitor *m);
 /* The alert_condition_fn of the alerts; ARG is the verdicts. */
 struct alert_condition carry_out_condition(void *arg, const struct id *subject);
 /* Their alert_restate_fn. */
@@ -320,7 +320,7 @@ void carry_out_reminders(struct verdicts *v);
 /* ---- state_since.c */
 /* WD has just changed to STATE. If that is its first state since the start, and the ledger has the same one before, corrects
  * state_since_wall_ms later, and the beginning or the end of its outage. */
-void state_since_recall(struct watched_monitor *wd, enum monitor_state state);
+void state_since_restore(struct watched_monitor *wd, enum monitor_state state);
 /* Frees the queries that the store, which is closed next, will not complete. */
 void state_since_stop(struct verdicts *v);
 
@@ -347,7 +347,7 @@ struct mass_flips {
 	UT_hash_handle hh;
 };
 /* To be called after each evaluation of WD. WAS_TURNING is w->turning before it. */
-void mass_flips_follow(struct watched_monitor *wd, bool was_turning, int64_t now_ms);
+void mass_flips_update(struct watched_monitor *wd, bool was_turning, int64_t now_ms);
 void mass_flips_session(struct verdicts *v, int64_t now_ms); /* once a second */
 /* To be called when WD is new, or its monitor has changed, and before WD is removed. */
 void mass_flips_count(struct watched_monitor *wd);
@@ -356,7 +356,7 @@ void mass_flips_count_unjudged(struct watched_monitor *wd, bool is_unjudged);
 void mass_flips_clear(struct verdicts *v);
 /* Describes the mass flip in which WD changed: {"id", "of", "since", "changed", "monitors"}, a new
  * reference. NULL: there was none. */
-json_t *mass_flips_words(const struct watched_monitor *wd);
+json_t *mass_flips_json(const struct watched_monitor *wd);
 
 /* ---- bursts.c */
 /* Checks beyond the schedule. */
@@ -369,12 +369,12 @@ struct burst_cost {
 _Static_assert(VOTERS_MAX <= 64, "each voter has a bit");
 /* Takes the checks from the budgets of the voters of WD and of its target. Returns false, and takes nothing, if a budget does not
  * have them. */
-bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost);
+bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost);
 /* The same for one check by the probe KEY, which is no voter. */
-bool bursts_afford_opinion(struct watched_monitor *wd, uint32_t key);
+bool bursts_try_charge_opinion(struct watched_monitor *wd, uint32_t key);
 /* Orders ROUNDS checks of VOTERS, a bit for each, if the pace and the budgets allow it, and returns whether they do. They are not paid
  * from the probes' budget for confirmations. */
-bool bursts_check(struct watched_monitor *wd, uint64_t voters, int rounds, int64_t gap_ms);
+bool bursts_order_checks(struct watched_monitor *wd, uint64_t voters, int rounds, int64_t gap_ms);
 /* Drops full budgets; to be called about once a second. */
 void bursts_sweep(struct verdicts *v, int64_t now_ms);
 void bursts_clear(struct verdicts *v);
@@ -384,12 +384,12 @@ void bursts_clear(struct verdicts *v);
 void parents_changed(struct watched_monitor *wd);
 void parents_leave(struct watched_monitor *wd);
 /* Before WD is evaluated: tells its watch whether parents hold its alerts back. */
-void parents_hold(struct watched_monitor *wd, int64_t now_ms);
+void parents_set_block(struct watched_monitor *wd, int64_t now_ms);
 /* The id of the ancestor whose outage holds back the alerts of WD; NULL: none is down. */
 const struct id *parents_down(struct watched_monitor *wd);
 /* After WD was evaluated: asks for checks of its parents, and evaluates its children if their
  * parent has changed. */
-void parents_follow(struct watched_monitor *wd, bool held_children, bool was_looking);
+void parents_propagate(struct watched_monitor *wd, bool held_children, bool was_looking);
 /* Describes what holds back the alerts of WD: {"by", "since", "case", "words"}. JSON null: nothing
  * does. */
 json_t *parents_explain(struct watched_monitor *wd);
@@ -403,7 +403,7 @@ bool mass_silence_is_subject(const struct id *subject);
 /* ---- unreachable.c */
 /* Unseats the voters of WD that lack the address family of its target, or whose policy refuses it, and lets them try again
  * later. To be called once a second. */
-void unreachable_judge(struct watched_monitor *wd, int64_t now_ms);
+void unreachable_update(struct watched_monitor *wd, int64_t now_ms);
 bool unreachable_has(const struct watched_monitor *wd, uint32_t key);
 
 /* ---- quarantine.c */
@@ -426,14 +426,14 @@ uint64_t quarantine_network(const char *address);
  * the name again while the organization has monitors; otherwise it returns NULL. */
 uint64_t quarantine_organization(const char *name);
 const char *quarantine_organization_name(const struct verdicts *v, uint64_t organization);
-/* Once a second: quarantine_reset() drops the evidence, and quarantine_note() adds that of each monitor to the open cases.
+/* Once a second: quarantine_reset() drops the evidence, and quarantine_add_evidence() adds that of each monitor to the open cases.
  * quarantine_begin() opens further cases; HELD: the time does not count. If it returns true, the evidence has to be collected
- * again, by quarantine_gather(). Then quarantine_judge() returns whether seats may change. */
+ * again, by quarantine_gather(). Then quarantine_evaluate() returns whether seats may change. */
 void quarantine_reset(struct verdicts *v);
-void quarantine_note(const struct watched_monitor *wd, const enum stance *stance);
+void quarantine_add_evidence(const struct watched_monitor *wd, const enum stance *stance);
 bool quarantine_begin(struct verdicts *v, bool held);
 void quarantine_gather(struct watched_monitor *wd);
-bool quarantine_judge(struct verdicts *v, int64_t now_ms);
+bool quarantine_evaluate(struct verdicts *v, int64_t now_ms);
 /* Since when S has been in quarantine as far as monitor M is concerned; 0: it is not. */
 int64_t quarantine_since(const struct probe_record *s, const struct monitor *m);
 /* Determines which voters of WD are excluded, for whatever reason, and tells the watch. */
@@ -447,10 +447,10 @@ void quarantine_clear(struct probe_record *s);
 
 /* ---- quarantine_state.c */
 #define QUARANTINE_WORDS_SIZE 256
-/* Whether the votes of S do not count, at least for some organizations. quarantine_words() says for
- * which ones, as the end of a sentence; "" for all. */
-bool quarantine_lasts(const struct probe_record *s);
-void quarantine_words(
+/* Whether the votes of S do not count, at least for some organizations. quarantine_scope_text() says for
+ * which ones, as the end of a sentence; "" without a quarantine. */
+bool quarantine_is_active(const struct probe_record *s);
+void quarantine_scope_text(
 	const struct verdicts *v, const struct probe_record *s, char *text, size_t room);
 /* Lists the voters of WD that are in quarantine: [{"probe", "region", "since", "set_aside",
  * "replaced", "words"}], a new reference. */
@@ -480,32 +480,32 @@ json_t *unjudged_voters_explain(const struct watched_monitor *wd);
 /* ---- maintenance_now.c */
 /* Before WD is evaluated: tells its watch whether a maintenance, or a parent, holds its alerts
  * back. */
-void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms);
+void maintenance_now_set_block(struct watched_monitor *wd, int64_t now_ms);
 /* Whether WD is in a maintenance that accounts for its state. An outage that began earlier stays one. */
 bool maintenance_now_excuses(const struct watched_monitor *wd);
 /* After WD is evaluated: recovers from the ledger whether its outage is older than its maintenance. */
-void maintenance_now_follow(struct watched_monitor *wd);
+void maintenance_now_find_older_outage(struct watched_monitor *wd);
 /* Frees the queries that the store, which is closed next, will not complete. */
 void maintenance_now_stop(struct verdicts *v);
 /* Finds out whether WD is in maintenance now. M is its monitor. */
-void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m);
+void maintenance_now_update(struct watched_monitor *wd, const struct monitor *m);
 /* To be called when a maintenance was added or removed, begins or ends. */
 void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt);
 /* Before a failure counts after a restart: excuses the windows that ended before it, since buffered results reach back into them. */
-void maintenance_now_recall(struct watched_monitor *wd);
+void maintenance_now_apply_past_windows(struct watched_monitor *wd);
 /* WD is about to be freed. */
-void maintenance_now_leave(struct watched_monitor *wd);
+void maintenance_now_remove_monitor(struct watched_monitor *wd);
 
 /* ---- ledger.c */
 /* After WD was evaluated at NOW_MS: notes its state if it has changed. */
-void ledger_follow(struct watched_monitor *wd, int64_t now_ms);
+void ledger_record_state(struct watched_monitor *wd, int64_t now_ms);
 /* The batch for one more write, which is submitted within a second; borrowed. */
 struct store_batch *ledger_batch(struct verdicts *v);
 /* The monitor is paused or disabled from now on; or it is removed, and no longer watched. */
 void ledger_pause(struct verdicts *v, const struct id *monitor);
-void ledger_leave(struct verdicts *v, const struct id *monitor);
+void ledger_record_unwatched(struct verdicts *v, const struct id *monitor);
 /* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not change. */
-int64_t ledger_open_past_s(struct verdicts *v, int64_t at_ms);
+int64_t ledger_clamp_to_unsealed_s(struct verdicts *v, int64_t at_ms);
 /* Replaces the ledger of WD from FROM_S on by the N SPANS, which have no gaps. The last one is the present state. */
 void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t n, int64_t from_s);
 /* At the start: ends what the ledger had open when the last run ended. */
@@ -523,7 +523,7 @@ void revised_withdraw(struct watched_monitor *wd, enum alert_kind kind, int64_t 
 /* ---- forecasts.c */
 void forecasts_start(struct verdicts *v);
 /* Looks at the monitors that want forecasts in a few seconds, since one of them has changed. */
-void forecasts_soon(struct verdicts *v);
+void forecasts_schedule_round(struct verdicts *v);
 void forecasts_stop(struct verdicts *v);
 
 /* ---- seating.c */
@@ -549,9 +549,9 @@ void probe_health_session(struct verdicts *v, int64_t now_ms);
 enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key);
 enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key);
 /* Soon tells all watches in which the probe votes whether it is a suspect, and whether its votes count.
- * probe_health_tell() tells one of them at once, for all marked probes; it returns whether any of them votes. */
+ * probe_health_update_watch() tells one of them at once, for all marked probes; it returns whether any of them votes. */
 void probe_health_mark(struct verdicts *v, uint32_t key);
-bool probe_health_tell(struct watched_monitor *wd);
+bool probe_health_update_watch(struct watched_monitor *wd);
 void probe_health_load(struct verdicts *v);
 void probe_health_withdraw(struct verdicts *v, const struct probe *probe);
 

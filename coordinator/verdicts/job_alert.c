@@ -4,7 +4,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
 
-void job_alert_follow(struct verdicts *v, const struct id *monitor, bool is_excused, bool has_news)
+void job_alert_update(struct verdicts *v, const struct id *monitor, bool is_excused, bool has_news)
 {
 	struct watched_monitor *wd = verdicts_find(v, monitor);
 	const char *case_id = alerts_case(v->c->alerts, ALERT_DOWN, monitor);

@@ -12,6 +12,6 @@
  * Call after each verdicts_witness() for MONITOR. IS_EXCUSED means that the failure only informs
  * (docs/heartbeats.md). HAS_NEWS sends the recipients an update even if IS_EXCUSED is unchanged.
  */
-void job_alert_follow(struct verdicts *v, const struct id *monitor, bool is_excused, bool has_news);
+void job_alert_update(struct verdicts *v, const struct id *monitor, bool is_excused, bool has_news);
 
 #endif

@@ -113,7 +113,7 @@ static bool is_down(enum ledger_state state)
 	return state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 }
 
-int64_t ledger_open_past_s(struct verdicts *v, int64_t at_ms)
+int64_t ledger_clamp_to_unsealed_s(struct verdicts *v, int64_t at_ms)
 {
 	int64_t now_s = wall_s(), at_s = clock_to_wall_ms(at_ms) / 1000;
 
@@ -141,7 +141,7 @@ static int64_t span_start_s(const struct watched_monitor *wd, enum ledger_state 
 	if (mt && now_s - mt->window.from_wall_ms / 1000 < WINDOW_BACKDATE_S)
 		from_s = mt->window.from_wall_ms / 1000;
 	else if (!window_begins && changed)
-		from_s = ledger_open_past_s(
+		from_s = ledger_clamp_to_unsealed_s(
 			wd->v, wd->w->down ? wd->w->down_since_ms : wd->w->up_since_ms);
 	if (from_s < wd->written_from_s)
 		from_s = wd->written_from_s;
@@ -166,14 +166,14 @@ void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t
 	}
 }
 
-void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
+void ledger_record_state(struct watched_monitor *wd, int64_t now_ms)
 {
 	enum ledger_state state = current_ledger_state(wd);
 	const char *alert_case = is_down(state) ? down_alert_case(wd) : NULL;
 	bool changed = wd->w->decided_at_ms == now_ms;
 
 	if (state != wd->written || (alert_case && !wd->written_case))
-		backfill_outdate(wd);
+		backfill_invalidate_read(wd);
 	if (state == wd->written) {
 		if (alert_case && !wd->written_case)
 			store_name_span(ledger_batch(wd->v), &wd->id, alert_case);
@@ -206,7 +206,7 @@ void ledger_pause(struct verdicts *v, const struct id *monitor)
 	write_span(v, monitor, LEDGER_PAUSED, wall_s(), NULL);
 }
 
-void ledger_leave(struct verdicts *v, const struct id *monitor)
+void ledger_record_unwatched(struct verdicts *v, const struct id *monitor)
 {
 	write_span(v, monitor, LEDGER_NOT_WATCHED, wall_s(), NULL);
 }
@@ -242,7 +242,7 @@ static void restart_monitor_ledger(struct watched_monitor *wd)
 {
 	wd->written = LEDGER_NOT_WATCHED;
 	wd->written_from_s = wd->v->ledger_wall_s;
-	backfill_outdate(wd);
+	backfill_invalidate_read(wd);
 	verdicts_evaluate(wd);
 }
 

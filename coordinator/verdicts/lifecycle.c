@@ -45,15 +45,15 @@ static struct watched_monitor *watched_new(struct verdicts *v, const struct moni
 static void watched_free(struct watched_monitor *wd)
 {
 	browser_load_remove(wd);
-	walks_leave_out(wd->v, wd);
+	walks_remove_monitor(wd->v, wd);
 	wd->v->n_vacant -= wd->has_vacancy;
 	HASH_DEL(wd->v->watched, wd);
-	maintenance_now_leave(wd);
+	maintenance_now_remove_monitor(wd);
 	parents_leave(wd);
-	places_leave(wd);
-	hosts_leave(wd);
-	counts_leave(wd);
-	baselines_leave(wd);
+	places_remove_monitor(wd);
+	hosts_remove_monitor(wd);
+	counts_remove_monitor(wd);
+	baselines_remove_monitor(wd);
 	backfill_leave(wd);
 	proofs_park(wd);
 	mass_flips_uncount(wd);
@@ -93,7 +93,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	parents_changed(wd);
 	mass_flips_count(wd);
 	revised_note(wd, &entry->m);
-	agreements_follow(v, entry);
+	agreements_update_monitor(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
 		withdraw_alerts(wd, CLOSED_MONITOR_PAUSED, dismissal_outlasts_pause(v, &wd->id));
@@ -102,14 +102,14 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 		return;
 	}
 	if (is_new) { /* the monitor was created or resumed */
-		ledger_leave(v, &entry->m.id);
-		outage_times_excuse(wd->w, clock_now_ms());
+		ledger_record_unwatched(v, &entry->m.id);
+		outage_times_exclude_before(wd->w, clock_now_ms());
 		dismissal_resume(v, &wd->id);
 	}
-	maintenance_now_place(wd, &entry->m);
+	maintenance_now_update(wd, &entry->m);
 	baselines_changed(wd);
 	if (entry->m.alert.forecast.within_ms > 0)
-		forecasts_soon(v);
+		forecasts_schedule_round(v);
 	verdicts_evaluate(wd);
 }
 
@@ -138,7 +138,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
 
 	agreements_remove(v, &entry->m.id);
-	ledger_leave(v, &entry->m.id);
+	ledger_record_unwatched(v, &entry->m.id);
 	if (!wd) {
 		dismissal_end(v, &entry->m.id);
 		proofs_remove(v, &entry->m.id);
@@ -189,7 +189,7 @@ void verdicts_reseat_soon(struct verdicts *v)
 	fill_vacancies_soon(v);
 }
 
-struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
+struct probe_record *verdicts_probe_record(const struct verdicts *v, uint32_t key)
 {
 	struct probe_record *s;
 
@@ -209,7 +209,7 @@ static bool is_unused_probe(const struct probe_record *s)
 
 static void probe_changed(struct verdicts *v, const struct probe *probe)
 {
-	struct probe_record *s = verdicts_record(v, probe->key);
+	struct probe_record *s = verdicts_probe_record(v, probe->key);
 
 	if (!s) {
 		s = mem_alloc(sizeof(*s));
@@ -251,7 +251,7 @@ static void withdraw_votes(struct verdicts *v, uint32_t key)
 
 static void probe_removed(struct verdicts *v, const struct probe *probe)
 {
-	struct probe_record *s = verdicts_record(v, probe->key);
+	struct probe_record *s = verdicts_probe_record(v, probe->key);
 
 	if (is_unused_probe(s)) {
 		fill_vacancies_soon(v);
@@ -402,7 +402,7 @@ void verdicts_start(struct verdicts *v)
 	quarantine_load(v);
 	proofs_load(v);
 	while ((entry = registry_next_monitor(v->c->registry, entry ? &entry->m.id : NULL))) {
-		agreements_follow(v, entry);
+		agreements_update_monitor(v, entry);
 		if (!registry_is_checked(entry))
 			continue;
 		wd = watched_new(v, &entry->m);
@@ -413,11 +413,11 @@ void verdicts_start(struct verdicts *v)
 		mass_flips_count(wd);
 		seating_assign(wd, entry, true);
 		verdicts_hold(wd);
-		maintenance_now_place(wd, &entry->m);
+		maintenance_now_update(wd, &entry->m);
 		baselines_changed(wd);
 	}
 	agreements_load(v);
-	alerts_set_invite(v->c->alerts, hosts_invite);
+	alerts_set_invite(v->c->alerts, hosts_report_outages);
 	alerts_set_conditions(
 		v->c->alerts, carry_out_condition, carry_out_restate, carry_out_recheck, v);
 	alerts_each_lasting(v->c->alerts, SUBJECT_MONITOR, restore_alert, v);

@@ -45,20 +45,20 @@ static void list_unplaced(struct watched_monitor *wd, bool listed)
 	}
 }
 
-void maintenance_now_leave(struct watched_monitor *wd)
+void maintenance_now_remove_monitor(struct watched_monitor *wd)
 {
 	list_maintained(wd, false);
 	list_unplaced(wd, false);
 }
 
-void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms)
+void maintenance_now_set_block(struct watched_monitor *wd, int64_t now_ms)
 {
 	bool was_in_maintenance = wd->w->block == BLOCK_MAINTENANCE;
 
 	if (wd->maintained)
 		watch_block(wd->w, BLOCK_MAINTENANCE, now_ms);
 	else
-		parents_hold(wd, now_ms);
+		parents_set_block(wd, now_ms);
 	if (was_in_maintenance && !wd->maintained)
 		wd->looked_again = false;
 }
@@ -91,7 +91,7 @@ static int64_t excused_from_ms(const struct watched_monitor *wd, const struct ma
 	return clock_from_wall_ms(max_i64(mt->window.from_wall_ms, mt->created_wall_ms));
 }
 
-void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
+void maintenance_now_update(struct watched_monitor *wd, const struct monitor *m)
 {
 	const struct maintenance *mt = registry_maintenance_of(wd->v->c->registry, m);
 	bool maintained = mt != NULL;
@@ -101,7 +101,7 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 		return;
 	if (maintenance_now_excuses(wd)) {
 		wd->excused_until_wall_ms = clock_wall_ms();
-		outage_times_excuse(wd->w, clock_now_ms());
+		outage_times_exclude_before(wd->w, clock_now_ms());
 	}
 	wd->maintained = maintained;
 	counts_update(wd);
@@ -114,14 +114,14 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 	verdicts_evaluate(wd);
 }
 
-void maintenance_now_recall(struct watched_monitor *wd)
+void maintenance_now_apply_past_windows(struct watched_monitor *wd)
 {
 	int64_t ended_wall_ms = registry_maintenance_ended_at(
 		wd->v->c->registry, &wd->entry->m, clock_to_wall_ms(wd->v->started_at_ms));
 
 	wd->missed_windows = false;
 	if (ended_wall_ms != UNSET && !wd->w->down)
-		outage_times_excuse(wd->w, clock_from_wall_ms(ended_wall_ms));
+		outage_times_exclude_before(wd->w, clock_from_wall_ms(ended_wall_ms));
 }
 
 static bool update_queued_monitors(void *arg)
@@ -131,7 +131,7 @@ static bool update_queued_monitors(void *arg)
 
 	for (int i = 0; i < UPDATES_PER_STEP && (wd = v->unplaced); i++) {
 		list_unplaced(wd, false);
-		maintenance_now_place(wd, &wd->entry->m);
+		maintenance_now_update(wd, &wd->entry->m);
 	}
 	return v->unplaced != NULL;
 }
@@ -205,7 +205,7 @@ static void spans_cb(void *arg, enum store_error error UNUSED, const json_t *spa
 	verdicts_evaluate(wd);
 }
 
-void maintenance_now_follow(struct watched_monitor *wd)
+void maintenance_now_find_older_outage(struct watched_monitor *wd)
 {
 	const struct maintenance *mt;
 	struct span_filter filter = {

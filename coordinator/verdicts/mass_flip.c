@@ -114,7 +114,7 @@ static uint64_t recheck_voters(const struct watch *w, int64_t now_ms)
 
 static bool order_recheck(struct watched_monitor *wd, int64_t now_ms)
 {
-	return bursts_check(wd, recheck_voters(wd->w, now_ms), 1, 0);
+	return bursts_order_checks(wd, recheck_voters(wd->w, now_ms), 1, 0);
 }
 
 static void require_recheck(struct watched_monitor *wd, const struct mass *mass, int64_t now_ms)
@@ -186,9 +186,9 @@ static void count_state_change(struct verdicts *v, struct mass_flips *f, int64_t
 {
 	int changed;
 
-	mass_flip_note(&f->flip, now_ms);
+	mass_flip_record(&f->flip, now_ms);
 	changed = mass_flip_count(&f->flip, now_ms);
-	if (f->since_ms != 0 || !mass_flip_is_mass(changed, f->enabled))
+	if (f->since_ms != 0 || !mass_flip_is_reached(changed, f->enabled))
 		return;
 	if (!f->organization[0] && count_changed_organizations(v, now_ms) < 2)
 		return;
@@ -238,7 +238,7 @@ static void leave_mass_flip_if_settled(struct watched_monitor *wd)
 		memset(&wd->mass, 0, sizeof(wd->mass));
 }
 
-json_t *mass_flips_words(const struct watched_monitor *wd)
+json_t *mass_flips_json(const struct watched_monitor *wd)
 {
 	char text[ID_TEXT_SIZE];
 	const struct mass *m = &wd->mass;
@@ -250,7 +250,7 @@ json_t *mass_flips_words(const struct watched_monitor *wd)
 		"changed", m->changed, "monitors", m->monitors);
 }
 
-void mass_flips_follow(struct watched_monitor *wd, bool was_turning, int64_t now_ms)
+void mass_flips_update(struct watched_monitor *wd, bool was_turning, int64_t now_ms)
 {
 	struct verdicts *v = wd->v;
 	struct mass_flips *own, *all;
@@ -287,7 +287,7 @@ void mass_flips_session(struct verdicts *v, int64_t now_ms)
 	v->counts.mass_flip = false;
 	HASH_ITER (hh, v->flips, f, f_next) {
 		if (f->since_ms != 0 &&
-			!mass_flip_is_mass(mass_flip_count(&f->flip, now_ms), f->enabled))
+			!mass_flip_is_reached(mass_flip_count(&f->flip, now_ms), f->enabled))
 			end_mass_flip(f, now_ms);
 		if (f->since_ms != 0)
 			v->counts.mass_flip = true;

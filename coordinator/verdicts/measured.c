@@ -9,7 +9,7 @@
 
 #define DAYS_MAX 36600 /* a century; a larger value from a probe is ignored */
 
-struct measured measured_in(const struct monitor *m, const struct result *r)
+struct measured measured_from_result(const struct monitor *m, const struct result *r)
 {
 	bool responded = r->verdict == VERDICT_UP || r->verdict == VERDICT_WARNING;
 	struct measured out = {responded ? result_response_us(r) : UNSET,

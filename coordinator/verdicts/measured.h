@@ -14,7 +14,7 @@ struct measured {
 	int64_t expires_wall_ms; /* of the certificate chain, or of the domain's registration */
 };
 
-struct measured measured_in(const struct monitor *m, const struct result *r);
+struct measured measured_from_result(const struct monitor *m, const struct result *r);
 /* The median response time of the voters of MONITOR, and the earliest expiry. */
 struct measured measured_now(const struct verdicts *v, const struct id *monitor);
 

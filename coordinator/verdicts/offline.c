@@ -17,12 +17,12 @@ static bool is_ongoing(const struct offline_period *p)
 	return p->from_at_ms != 0 && p->to_at_ms == 0;
 }
 
-void offline_take(
+void offline_record_vote(
 	struct verdicts *v, uint32_t key, const struct vote *before, const struct vote *vote)
 {
 	bool discarded = vote->reason == REASON_INTERNAL_SELF_TEST,
 	     was_discarded = before->present && before->reason == REASON_INTERNAL_SELF_TEST;
-	struct probe_record *s = discarded || was_discarded ? verdicts_record(v, key) : NULL;
+	struct probe_record *s = discarded || was_discarded ? verdicts_probe_record(v, key) : NULL;
 	int64_t at_ms = vote->started_at_ms;
 
 	/* A remote probe reports the loss of its own connection only afterwards. */

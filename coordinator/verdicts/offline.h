@@ -24,7 +24,7 @@ struct offline_period {
  * Updates the offline period of the probe KEY from a scheduled VOTE. BEFORE is its previous vote on
  * the same monitor.
  */
-void offline_take(
+void offline_record_vote(
 	struct verdicts *v, uint32_t key, const struct vote *before, const struct vote *vote);
 /*
  * Updates the coordinator's offline state, and reports a change to the outbox. Call once a second,

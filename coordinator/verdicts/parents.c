@@ -120,12 +120,12 @@ static enum watch_block find_blocking_parent(
 
 	for (int k = 0; k < wd->n_ancestors; k++)
 		parents[k] = wd->ancestor[k]->w;
-	enum watch_block block = parents_judge(wd->w, parents, wd->n_ancestors, &i);
+	enum watch_block block = parents_find_block(wd->w, parents, wd->n_ancestors, &i);
 	*blocker = block == BLOCK_NONE ? NULL : wd->ancestor[i];
 	return block;
 }
 
-void parents_hold(struct watched_monitor *wd, int64_t now_ms)
+void parents_set_block(struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct watched_monitor *blocker;
 
@@ -150,7 +150,7 @@ static void request_parent_checks(struct watched_monitor *wd)
 
 	for (int i = 0; i < wd->n_ancestors; i++)
 		parents[i] = wd->ancestor[i]->w;
-	parents_ask(wd->w, parents, wd->n_ancestors, asked);
+	parents_request_checks(wd->w, parents, wd->n_ancestors, asked);
 	for (int i = 0; i < wd->n_ancestors; i++)
 		if (asked[i])
 			verdicts_evaluate(wd->ancestor[i]);
@@ -184,7 +184,7 @@ static void list_in_parent_alert(struct watched_monitor *wd)
 	wd->listed = alerts_hold_back(wd->v->c->alerts, ALERT_DOWN, &blocker->id, entry->m.name);
 }
 
-void parents_follow(struct watched_monitor *wd, bool held_children, bool was_looking)
+void parents_propagate(struct watched_monitor *wd, bool held_children, bool was_looking)
 {
 	find_families(wd->v);
 	if (wd->n_ancestors > 0) {

@@ -49,7 +49,7 @@ static void number_places(const struct watched_monitor *wd, struct placed_voter 
 /* Removes the unproven seats (core/proof.h) from all places, and renumbers the others from 0. */
 static void leave_out_unproven(const struct watch *w, struct placed_voter *voters)
 {
-	unsigned unproven = proof_aside(w);
+	unsigned unproven = proof_seats_set_aside(w);
 
 	for (int i = 0; unproven != 0 && i < w->n_voters; i++)
 		if (unproven >> voters[i].seat & 1)
@@ -65,7 +65,7 @@ static void set_quorum_holder(struct watched_monitor *wd, enum place_kind kind, 
 	wd->quorum_holder[kind] = (uint8_t)holder;
 }
 
-void places_leave(struct watched_monitor *wd)
+void places_remove_monitor(struct watched_monitor *wd)
 {
 	for (enum place_kind kind = 0; kind < PLACE_KIND_COUNT; kind++)
 		set_quorum_holder(wd, kind, 0);
@@ -83,7 +83,7 @@ void places_update(struct watched_monitor *wd)
 			voters[i].place[PLACE_HOST]);
 	leave_out_unproven(wd->w, voters);
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
-	places_leave(wd);
+	places_remove_monitor(wd);
 	for (const struct seat_holder *p = found.shared; p < found.shared + found.n_shared; p++) {
 		if (p->seats < wd->w->rule.quorum.down || p->seats <= max_seats[p->kind])
 			continue;

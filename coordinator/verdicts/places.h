@@ -14,7 +14,7 @@ struct watched_monitor;
 /* Call after each seat assignment of WD, even if no voter changed, since a probe may have moved. */
 void places_update(struct watched_monitor *wd);
 /* To be called before WD is removed. */
-void places_leave(struct watched_monitor *wd);
+void places_remove_monitor(struct watched_monitor *wd);
 /* Adds `shared_places` and `tolerance_left` to the EXPLANATION of WD, if seats share a place. */
 void places_explain(const struct watched_monitor *wd, json_t *explanation);
 

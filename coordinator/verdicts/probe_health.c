@@ -68,7 +68,7 @@ static void gather_opinions(const struct watched_monitor *wd)
 {
 	for (int i = 0; wd->w->opinions && i < wd->w->opinions->n; i++) {
 		enum stance stance = second_opinion_stance(wd->w, i, wd->v->session_at_ms);
-		struct probe_record *s = verdicts_record(wd->v, wd->w->opinions->item[i].key);
+		struct probe_record *s = verdicts_probe_record(wd->v, wd->w->opinions->item[i].key);
 		if (!s || stance == STANCE_NONE)
 			continue;
 		s->gathered.monitors++;
@@ -84,7 +84,7 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 	enum stance stance[VOTERS_MAX];
 	struct tally tally;
 
-	unreachable_judge(wd, wd->v->session_at_ms);
+	unreachable_update(wd, wd->v->session_at_ms);
 	proofs_save(wd, wd->v->session_at_ms);
 	unproven_gather(wd);
 	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
@@ -96,7 +96,7 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 	bool has_undetermined_alert = wd->w->slot[ALERT_UNDETERMINED].open,
 	     is_due_to_silence = false;
 	for (int i = 0; i < wd->w->n_voters; i++) {
-		struct probe_record *s = verdicts_record(wd->v, wd->w->voter[i].key);
+		struct probe_record *s = verdicts_probe_record(wd->v, wd->w->voter[i].key);
 		if (!s)
 			continue;
 		s->gathered.monitors++;
@@ -112,14 +112,14 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 			is_due_to_silence = true;
 	}
 	gather_opinions(wd);
-	quarantine_note(wd, stance);
+	quarantine_add_evidence(wd, stance);
 	if (is_due_to_silence)
 		add_monitor_name(&wd->v->unseen, &wd->v->n_unseen, &entry->m);
 }
 
 enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
 {
-	const struct probe_record *s = verdicts_record(v, key);
+	const struct probe_record *s = verdicts_probe_record(v, key);
 
 	if (s && probe_health_suspect(&s->health) != SUSPECT_NOT)
 		return probe_health_suspect(&s->health);
@@ -130,7 +130,7 @@ enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
  * count, because nobody knows which one is right. A revoked probe's votes do not count either. */
 enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key)
 {
-	const struct probe_record *s = verdicts_record(v, key);
+	const struct probe_record *s = verdicts_probe_record(v, key);
 	const struct probe *probe = registry_probe_by_key(v->c->registry, key);
 
 	if (probe && !probe->token_hash)
@@ -138,13 +138,13 @@ enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key)
 	return s && s->health.fault == FAULT_TWINS ? EXCLUDED_QUARANTINE : EXCLUDED_NOT;
 }
 
-bool probe_health_tell(struct watched_monitor *wd)
+bool probe_health_update_watch(struct watched_monitor *wd)
 {
 	bool has_marked_voter = false;
 
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		uint32_t key = wd->w->voter[i].key;
-		const struct probe_record *s = verdicts_record(wd->v, key);
+		const struct probe_record *s = verdicts_probe_record(wd->v, key);
 		if (!s || s->mark == UNMARKED)
 			continue;
 		watch_suspect(wd->w, key, probe_health_suspects(wd->v, key));
@@ -157,7 +157,7 @@ bool probe_health_tell(struct watched_monitor *wd)
 
 static void apply_probe_marks(struct watched_monitor *wd)
 {
-	if (probe_health_tell(wd))
+	if (probe_health_update_watch(wd))
 		verdicts_evaluate(wd);
 }
 
@@ -172,7 +172,7 @@ static void finish_marks_walk(struct verdicts *v)
 
 void probe_health_mark(struct verdicts *v, uint32_t key)
 {
-	verdicts_record(v, key)->mark = v->walk[WALK_MARKS].walks ? MARKED_AGAIN : MARKED;
+	verdicts_probe_record(v, key)->mark = v->walk[WALK_MARKS].walks ? MARKED_AGAIN : MARKED;
 	walk_start(v, WALK_MARKS, apply_probe_marks, finish_marks_walk);
 }
 
@@ -183,7 +183,7 @@ static void describe_probe_fault(const struct verdicts *v, const struct probe_re
 	int64_t silent_s = (now_ms - s->health.heard_at_ms) / 1000;
 	char where[QUARANTINE_WORDS_SIZE];
 
-	quarantine_words(v, s, where, sizeof(where));
+	quarantine_scope_text(v, s, where, sizeof(where));
 	if (fault == FAULT_LOST)
 		snprintf(text, text_size, SAY_PROBE_LOST, probe->name, probe->region,
 			(long long)silent_s);
@@ -320,10 +320,10 @@ static bool evaluate_probe(struct verdicts *v, struct probe_record *s, int64_t n
 		expire_enrolled_probe(v, s, probe, now_ms);
 	s->facts.drained = probe->drained || !probe->token_hash || probe->joined_wall_ms == UNSET ||
 			   has_enrolled_probe_left(s, probe, now_ms);
-	s->facts.quarantined = quarantine_lasts(s);
+	s->facts.quarantined = quarantine_is_active(s);
 	s->facts.quarantine_changed = s->quarantine && s->quarantine->changed;
 	s->facts.floods = v->hooks.floods(v->hooks.arg, s->key);
-	s->obstacle = participation_obstacle(
+	s->obstacle = participation_exclusion_reason(
 		&s->participation, s->self_test_failed, s->health.heard_at_ms);
 	s->facts.excluded = s->obstacle != REASON_OK;
 	if (s->facts.excluded)
@@ -350,7 +350,7 @@ static void evaluate_probes(struct verdicts *v)
 {
 	struct probe_record *s, *next;
 	int64_t now_ms = v->session_at_ms;
-	bool reseat = quarantine_judge(v, now_ms);
+	bool reseat = quarantine_evaluate(v, now_ms);
 
 	unproven_session(v, is_held(v), now_ms);
 	mass_silence_session(v, is_held(v), now_ms);
@@ -421,9 +421,9 @@ static void restore_probe_alert(void *arg, const struct alert *alert)
 		alerts_withdraw(v->c->alerts, ALERT_PROBE, subject, CLOSED_PROBE_REMOVED);
 		return;
 	}
-	struct probe_record *s = verdicts_record(v, probe->key);
+	struct probe_record *s = verdicts_probe_record(v, probe->key);
 	enum probe_fault fault = parse_fault(alert->probe.fault);
-	if (fault == FAULT_QUARANTINE && !quarantine_lasts(s))
+	if (fault == FAULT_QUARANTINE && !quarantine_is_active(s))
 		fault = FAULT_DISSENT; /* until the probe is evaluated again */
 	probe_health_restore(&s->health, fault, severity, clock_now_ms());
 	HASH_ITER (hh, v->watched, wd, next)

@@ -165,8 +165,8 @@ static bool is_voter(uint32_t key, const struct assigned *seats, int n)
 	return false;
 }
 
-bool proofs_make_room(const struct watched_monitor *wd, struct candidate *c, size_t *n_candidates,
-	const struct assigned *seats, int n)
+bool proofs_prefer_proven_domain(const struct watched_monitor *wd, struct candidate *c,
+	size_t *n_candidates, const struct assigned *seats, int n)
 {
 	const struct proofs *p = &wd->proofs;
 	uint64_t evicted_domain = 0;
@@ -253,7 +253,7 @@ static void complete_record(struct watched_monitor *wd, unsigned reached)
 		proofs_look_up(wd);
 }
 
-void proofs_follow(struct watched_monitor *wd)
+void proofs_update(struct watched_monitor *wd)
 {
 	struct proofs *p = &wd->proofs;
 	const struct watch *w = wd->w;
@@ -265,7 +265,7 @@ void proofs_follow(struct watched_monitor *wd)
 		complete_record(wd, reached);
 	if (reached == p->reached && proof_all_count(w))
 		return;
-	unsigned unproven = proof_aside(w), blocked = p->blocked;
+	unsigned unproven = proof_seats_set_aside(w), blocked = p->blocked;
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct watch_voter *v = &w->voter[i];
 		unsigned seat = 1U << v->seat;

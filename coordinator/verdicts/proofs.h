@@ -66,12 +66,12 @@ void proofs_prepare(struct watched_monitor *wd, enum failure_domain level);
  * If none of the N voters in SEATS is of a proven domain, but an available candidate is, removes
  * candidates so that such a domain gets a seat in the next attempt. Returns whether it did.
  */
-bool proofs_make_room(const struct watched_monitor *wd, struct candidate *c, size_t *n_candidates,
-	const struct assigned *seats, int n);
+bool proofs_prefer_proven_domain(const struct watched_monitor *wd, struct candidate *c,
+	size_t *n_candidates, const struct assigned *seats, int n);
 /* Gives the voters of WD the proofs of their domains. */
 void proofs_restore(struct watched_monitor *wd);
 /* Records the new proofs in the watch of WD. Call after each evaluation. */
-void proofs_follow(struct watched_monitor *wd);
+void proofs_update(struct watched_monitor *wd);
 /* Records PROOF for the domain of the probe KEY, unless a stronger one is recorded. */
 void proofs_add(struct watched_monitor *wd, uint32_t key, enum proof proof);
 /* proofs_add_all() records the result of PROOF_OF for each registered probe. */

@@ -61,12 +61,13 @@ static int64_t undetermined_critical_at(const struct watch *w)
  */
 static int64_t partial_due_at(const struct watch *w)
 {
-	return partial_has_alert(w) ? INT64_MAX
-				    : outage_clock_partial_at(w) +
-					      outage_clock_long_wait_ms(outage_clock_wait_ms(w));
+	return partial_has_critical_alert(w)
+		       ? INT64_MAX
+		       : outage_clock_partial_at(w) +
+				 outage_clock_long_wait_ms(outage_clock_wait_ms(w));
 }
 
-enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m, json_t *out)
+enum waking_status verdicts_predict_pages(struct verdicts *v, const struct monitor *m, json_t *out)
 {
 	struct watched_monitor *wd = verdicts_find(v, &m->id);
 	struct prospect p = {.kind = ALERT_REGIONAL};
@@ -78,7 +79,7 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 	const struct watch *w = wd->w;
 	bool is_down = watch_explain(w, now_ms, NULL, &tally) == DECISION_DOWN || w->down;
 	bool is_partial = partial_is_carrier(w) ||
-			  (partial_goes_on(w) && outage_clock_partial_at(w) != 0 && !w->down);
+			  (partial_is_ongoing(w) && outage_clock_partial_at(w) != 0 && !w->down);
 	if (!is_down && !is_partial && tally.down == 0 && !w->slot[ALERT_UNDETERMINED].open)
 		return WAKING_NO_OUTAGE;
 	if (wd->maintained)
@@ -88,7 +89,7 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 	if (is_partial) {
 		p = predict_alert_at(
 			wd, ALERT_FAILURES, partial_due_at(w), partial_of(w)->since_ms);
-		return alerts_prospect(v->c->alerts, m, &p, out);
+		return alerts_predict_pages(v->c->alerts, m, &p, out);
 	}
 	if (w->rule.opinions == OPINIONS_DECIDE && w->opinions && w->opinions->overruled)
 		return WAKING_REACHED;
@@ -97,7 +98,7 @@ enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m
 	else if (w->slot[ALERT_UNDETERMINED].open || unjudged_most_fail(w, &tally))
 		p = predict_alert_at(wd, ALERT_UNDETERMINED, undetermined_critical_at(w),
 			outage_clock_read(w).failing_at_ms);
-	enum waking_status status = alerts_prospect(v->c->alerts, m, &p, out);
+	enum waking_status status = alerts_predict_pages(v->c->alerts, m, &p, out);
 	if (status != WAKING_PLANNED || json_array_size(out) > 0)
 		return status;
 	if (is_down || !w->has_votes || unjudged_most_fail(w, &tally))

@@ -10,7 +10,7 @@
 
 struct verdicts;
 
-/* Calls alerts_prospect() for the predicted alert of M, or returns why there is none. */
-enum waking_status verdicts_prospect(struct verdicts *v, const struct monitor *m, json_t *out);
+/* Calls alerts_predict_pages() for the predicted alert of M, or returns why there is none. */
+enum waking_status verdicts_predict_pages(struct verdicts *v, const struct monitor *m, json_t *out);
 
 #endif

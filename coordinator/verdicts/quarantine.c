@@ -121,7 +121,7 @@ static void record_stance(
 	const struct watched_monitor *wd, const enum stance *voters, uint32_t key, enum stance own)
 {
 	const struct monitor *m = &wd->entry->m;
-	struct probe_record *s = verdicts_record(wd->v, key);
+	struct probe_record *s = verdicts_probe_record(wd->v, key);
 
 	if (!s || !s->quarantine || own == STANCE_NONE)
 		return;
@@ -143,7 +143,7 @@ void quarantine_reset(struct verdicts *v)
 			s->quarantine->n_contradictions = 0;
 }
 
-void quarantine_note(const struct watched_monitor *wd, const enum stance *stance)
+void quarantine_add_evidence(const struct watched_monitor *wd, const enum stance *stance)
 {
 	const struct watch *w = wd->w;
 	int64_t now_ms = wd->v->session_at_ms;
@@ -161,7 +161,7 @@ void quarantine_gather(struct watched_monitor *wd)
 	struct tally tally;
 
 	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
-	quarantine_note(wd, stance);
+	quarantine_add_evidence(wd, stance);
 }
 
 /* ---- the decision */
@@ -196,7 +196,7 @@ static void update_cases(struct quarantine_case *q, int64_t now_ms)
 	for (size_t i = 0; i < q->n_contradictions;) {
 		i += quarantine_count(&q->contradictions[i], q->n_contradictions - i, &found);
 		organizations += found.organization != QUARANTINE_CANARIES;
-		quarantine_follow(find_or_add_case(q, found.organization), &found, now_ms);
+		quarantine_update_case(find_or_add_case(q, found.organization), &found, now_ms);
 	}
 	drop_idle_cases(q, now_ms);
 	bool everywhere = quarantine_everywhere(q->cases, q->n, organizations);
@@ -252,7 +252,7 @@ static void log_quarantine(const struct verdicts *v, const struct probe_record *
 	const struct probe *probe = registry_probe_by_key(v->c->registry, s->key);
 	char where[QUARANTINE_WORDS_SIZE];
 
-	quarantine_words(v, s, where, sizeof(where));
+	quarantine_scope_text(v, s, where, sizeof(where));
 	log_warning("probe.quarantine name=%s dissents=%d monitors=%d set_aside=%s",
 		log_quote(probe ? probe->name : "?"), s->facts.dissents, s->facts.monitors,
 		log_quote(where[0] ? where : "nowhere any more"));
@@ -264,7 +264,7 @@ static bool update_quarantine(struct verdicts *v, struct probe_record *s, int64_
 	struct quarantine_case *q = s->quarantine;
 	uint64_t extent = quarantine_fingerprint(q, false),
 		 with_evidence = quarantine_fingerprint(q, true);
-	bool was_quarantined = quarantine_lasts(s);
+	bool was_quarantined = quarantine_is_active(s);
 	int n_due_before = q->ripe;
 
 	update_cases(q, now_ms);
@@ -296,7 +296,7 @@ bool quarantine_begin(struct verdicts *v, bool held)
 			continue;
 		s->quarantine->changed = false;
 		for (size_t i = 0; held && i < s->quarantine->n; i++)
-			quarantine_rest(&s->quarantine->cases[i]);
+			quarantine_restart_timers(&s->quarantine->cases[i]);
 	}
 	if (has_opened)
 		quarantine_reset(v);
@@ -304,7 +304,7 @@ bool quarantine_begin(struct verdicts *v, bool held)
 	return has_opened && !held;
 }
 
-bool quarantine_judge(struct verdicts *v, int64_t now_ms)
+bool quarantine_evaluate(struct verdicts *v, int64_t now_ms)
 {
 	struct probe_record *s, *next;
 	bool reseat = false;
@@ -340,7 +340,7 @@ static void find_excluded(const struct verdicts *v, const struct monitor *m,
 {
 	for (int i = 0; i < n; i++) {
 		uint32_t key = seats[i].key;
-		int64_t since_ms = quarantine_since(verdicts_record(v, key), m);
+		int64_t since_ms = quarantine_since(verdicts_probe_record(v, key), m);
 		states[i] = (struct excluded_voter){
 			.seat = seats[i].seat,
 			.wanted = since_ms != 0,
@@ -349,7 +349,7 @@ static void find_excluded(const struct verdicts *v, const struct monitor *m,
 			.key = key,
 		};
 	}
-	quarantine_take(states, n, n_seats, is_excluded);
+	quarantine_choose_excluded(states, n, n_seats, is_excluded);
 }
 
 void quarantine_apply(struct watched_monitor *wd)

@@ -24,12 +24,12 @@
 
 bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key)
 {
-	const struct probe_record *s = verdicts_record(v, probe_key);
+	const struct probe_record *s = verdicts_probe_record(v, probe_key);
 
 	return s && s->quarantine && s->quarantine->everywhere_since_ms != 0;
 }
 
-bool quarantine_lasts(const struct probe_record *s)
+bool quarantine_is_active(const struct probe_record *s)
 {
 	const struct quarantine_case *q = s->quarantine;
 
@@ -39,7 +39,7 @@ bool quarantine_lasts(const struct probe_record *s)
 	return q && q->everywhere_since_ms;
 }
 
-void quarantine_words(
+void quarantine_scope_text(
 	const struct verdicts *v, const struct probe_record *s, char *text, size_t text_size)
 {
 	static const char end[] = " until it agrees again (where there are four seats or more)";
@@ -48,7 +48,7 @@ void quarantine_words(
 	size_t used;
 
 	text[0] = '\0';
-	if (!quarantine_lasts(s))
+	if (!quarantine_is_active(s))
 		return;
 	used = (size_t)snprintf(text, text_size, SAY_QUARANTINED);
 	for (size_t i = 0; !q->everywhere_since_ms && i < q->n; i++) {
@@ -105,7 +105,7 @@ json_t *quarantine_explain(const struct watched_monitor *wd)
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		uint32_t key = wd->w->voter[i].key;
 		const struct probe *probe = registry_probe_by_key(wd->v->c->registry, key);
-		const struct probe_record *s = verdicts_record(wd->v, key);
+		const struct probe_record *s = verdicts_probe_record(wd->v, key);
 		int64_t since_ms = quarantine_since(s, m);
 		if (probe && since_ms != 0 && probe_health_exclusion(wd->v, key) == EXCLUDED_NOT)
 			json_array_append_new(
@@ -163,9 +163,9 @@ void quarantine_save(const struct verdicts *v, const struct probe_record *s, boo
 	struct store_batch *b;
 	json_t *document;
 
-	if (!probe || (!was_quarantined && !quarantine_lasts(s)))
+	if (!probe || (!was_quarantined && !quarantine_is_active(s)))
 		return;
-	if (!quarantine_lasts(s)) {
+	if (!quarantine_is_active(s)) {
 		quarantine_forget(v, probe);
 		return;
 	}
@@ -224,7 +224,7 @@ static void load_quarantine(void *arg, const struct id *id, const json_t *docume
 		;
 	if (!probe) /* the coordinator was stopped between the two commits that removed the probe */
 		return;
-	struct probe_record *s = verdicts_record(v, probe->key);
+	struct probe_record *s = verdicts_probe_record(v, probe->key);
 	q = s->quarantine = mem_alloc(sizeof(*q));
 	q->everywhere_since_ms = read_monotonic_ms(document, "everywhere_since");
 	json_array_foreach (json_object_get(document, "charges"), i, one)

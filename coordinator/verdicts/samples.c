@@ -129,15 +129,15 @@ static bool must_yield_to_other_monitor(const struct sampled_address *a,
 	return false;
 }
 
-void samples_follow(struct watched_monitor *wd)
+void samples_share_rest(struct watched_monitor *wd)
 {
 	if (partial_of(wd->w)->phase != PARTIAL_NONE)
 		sampling_share_rest(wd->w, &sampled_address_of(wd)->rest);
 }
 
-bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms)
+bool samples_try_charge(struct watched_monitor *wd, int index, int64_t now_ms)
 {
-	struct probe_record *probe = verdicts_record(wd->v, wd->w->voter[index].key);
+	struct probe_record *probe = verdicts_probe_record(wd->v, wd->w->voter[index].key);
 
 	if (!probe)
 		return false;
@@ -147,7 +147,7 @@ bool samples_afford(struct watched_monitor *wd, int index, int64_t now_ms)
 	struct sampled_address *a = sampled_address_of(wd);
 	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);
 
-	if (sampling_rests(&a->rest, now_ms) ||
+	if (sampling_is_resting(&a->rest, now_ms) ||
 		must_yield_to_other_monitor(a, wd, organization, now_ms))
 		return false;
 	/* Half of a probe's budget is reserved for monitors that already have a permit. */

@@ -32,7 +32,7 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 	size_t n = 0;
 
 	while ((probe = registry_next_probe(r, probe))) {
-		const struct probe_record *s = verdicts_record(v, probe->key);
+		const struct probe_record *s = verdicts_probe_record(v, probe->key);
 		if (probe->joined_wall_ms == UNSET || !registry_eligible(r, probe, m))
 			continue;
 		const char *provider = registry_provider_of(r, probe);
@@ -206,7 +206,7 @@ static bool has_vacancy(const struct watched_monitor *wd, const struct candidate
 
 static void note_voter(struct watched_monitor *wd, uint32_t key)
 {
-	struct probe_record *s = verdicts_record(wd->v, key);
+	struct probe_record *s = verdicts_probe_record(wd->v, key);
 
 	if (s)
 		s->was_seated = true;
@@ -237,8 +237,8 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 			n = assign_seats(id_hash(&m->id), candidates, n_candidates,
 				(int)m->quorum.seats, (int)m->quorum.per_seat, old, n_old, seats,
 				&n_seats);
-			if (attempt == 0 &&
-				!proofs_make_room(wd, candidates, &n_candidates, seats, n))
+			if (attempt == 0 && !proofs_prefer_proven_domain(
+						    wd, candidates, &n_candidates, seats, n))
 				break;
 		}
 		n = quarantine_reseat(wd->v, m, candidates, n_candidates, seats, n, n_seats);
@@ -300,7 +300,7 @@ bool seating_would_keep(
 	*has_others = false;
 	for (size_t i = 0; i < n_candidates; i++)
 		*has_others |= c[i].available && seat_of(seats, n, c[i].key) &&
-			       verdicts_record(wd->v, c[i].key)->health.fault != FAULT_LOST;
+			       verdicts_probe_record(wd->v, c[i].key)->health.fault != FAULT_LOST;
 	free(c);
 	for (size_t k = 0; k < n_leaving; k++)
 		if (seat_of(seats, n, leaving[k]))

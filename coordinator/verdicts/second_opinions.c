@@ -161,7 +161,7 @@ void second_opinions_release(struct watched_monitor *wd)
 /* Whether the results of the probe would count if it had a seat. */
 static bool is_trusted_probe(const struct watched_monitor *wd, uint32_t key)
 {
-	return quarantine_since(verdicts_record(wd->v, key), &wd->entry->m) == 0 &&
+	return quarantine_since(verdicts_probe_record(wd->v, key), &wd->entry->m) == 0 &&
 	       probe_health_exclusion(wd->v, key) == EXCLUDED_NOT;
 }
 
@@ -169,7 +169,7 @@ static bool can_give_opinion(const struct watched_monitor *wd, uint32_t key)
 {
 	const struct verdicts *v = wd->v;
 
-	return !unreachable_has(wd, key) && verdicts_obstacle(v, key) == REASON_OK &&
+	return !unreachable_has(wd, key) && verdicts_exclusion_reason(v, key) == REASON_OK &&
 	       v->hooks.connected(v->hooks.arg, key) &&
 	       browser_load_fits(v, verdicts_voter(v, key), &wd->entry->m);
 }
@@ -216,7 +216,7 @@ void second_opinions_ask(struct watched_monitor *wd, int first)
 	for (int i = first; i < opinions->core.n; i++) {
 		uint32_t key = second_opinion_choose(wd->w, i, id_hash(&wd->id), c, n);
 		mem_set(&opinions->detail[i], NULL);
-		if (key != 0 && bursts_afford_opinion(wd, key))
+		if (key != 0 && bursts_try_charge_opinion(wd, key))
 			request_opinion(wd, i, key);
 	}
 	free(c);

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-void share_evidence_take(
+void share_evidence_record_status(
 	struct watched_monitor *wd, const struct vote *vote, const struct result *r)
 {
 	if (vote->reason != REASON_HTTP_STATUS || !failure_share_counts(vote))

@@ -10,11 +10,11 @@
 #include "coordinator/verdicts/internal.h"
 
 /* Records the HTTP status of a failed result R. Call after watch_take() of its VOTE. */
-void share_evidence_take(
+void share_evidence_record_status(
 	struct watched_monitor *wd, const struct vote *vote, const struct result *r);
 /* Appends ": HTTP status 502; seen from REGION, …" to TEXT. */
 void share_evidence_append(const struct watched_monitor *wd, char *text, size_t text_size);
-/* Writes the reason of a partial outage to TEXT. Requires partial_has_figures(). */
+/* Writes the reason of a partial outage to TEXT. Requires partial_has_measured_share(). */
 void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t text_size);
 
 #endif

@@ -14,9 +14,9 @@ bool shown_state_is_partial(const struct watched_monitor *wd)
 		return false;
 	/*
 	 * With short intervals, the alert opens while a partial outage is only suspected.
-	 * partial_has_figures() can then alternate, so the last term keeps the state stable.
+	 * partial_has_measured_share() can then alternate, so the last term keeps the state stable.
 	 */
-	return p->phase >= PARTIAL_LIKELY || partial_has_figures(w) ||
+	return p->phase >= PARTIAL_LIKELY || partial_has_measured_share(w) ||
 	       wd->partial_until_wall_ms > clock_to_wall_ms(p->since_ms);
 }
 

@@ -70,7 +70,7 @@ static void scan_span(struct since_lookup *l, const json_t *row)
 static bool backdate_change(struct watched_monitor *wd, bool down, int64_t since_s)
 {
 	verdicts_evaluate(wd);
-	return outage_times_recall(wd->w, down, clock_from_wall_ms(since_s * 1000));
+	return outage_times_restore(wd->w, down, clock_from_wall_ms(since_s * 1000));
 }
 
 /* Applies the result of L. Returns true if older spans are needed, for which it sets the filter. */
@@ -112,7 +112,7 @@ static void spans_cb(void *arg, enum store_error error, const json_t *spans)
 		store_query_spans(v->c->store, &v->since_lookups->filter, spans_cb, v);
 }
 
-void state_since_recall(struct watched_monitor *wd, enum monitor_state state)
+void state_since_restore(struct watched_monitor *wd, enum monitor_state state)
 {
 	static const int states[STATE_MAINTENANCE + 1] = {
 		[STATE_UP] = LEDGER_UP,

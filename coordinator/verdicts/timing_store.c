@@ -117,7 +117,7 @@ void timing_store_remove(struct watched_monitor *wd)
 	wd->stored_timing = 0;
 }
 
-void timing_store_follow(struct watched_monitor *wd, int64_t now_ms)
+void timing_store_update(struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct watch_timing *t = watch_timing(wd->w);
 

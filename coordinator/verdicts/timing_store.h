@@ -15,7 +15,7 @@ struct watched_monitor;
 /* Loads the stored clocks. Call at startup, after the alerts are restored. */
 void timing_store_load(struct verdicts *v);
 /* Stores or deletes the clock of WD as needed. Call after each evaluation. */
-void timing_store_follow(struct watched_monitor *wd, int64_t now_ms);
+void timing_store_update(struct watched_monitor *wd, int64_t now_ms);
 /* Deletes the stored clock of a monitor that is paused or removed. */
 void timing_store_remove(struct watched_monitor *wd);
 

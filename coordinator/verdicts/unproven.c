@@ -140,7 +140,7 @@ static bool has_lost_seat_to_policy(const struct watched_monitor *wd)
 void unproven_gather(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
-	unsigned unproven = proof_all_count(w) ? 0 : proof_aside(w);
+	unsigned unproven = proof_all_count(w) ? 0 : proof_seats_set_aside(w);
 	bool is_listed = (unproven & wd->proofs.blocked) || has_lost_seat_to_policy(wd);
 
 	if (!is_listed && (unproven == 0 || w->down))
@@ -256,7 +256,7 @@ static void add_name(char **text, json_t *names, const char *name)
 
 json_t *unproven_explain(const struct watched_monitor *wd)
 {
-	unsigned unproven = proof_aside(wd->w);
+	unsigned unproven = proof_seats_set_aside(wd->w);
 	char *failing = NULL, *refusing = NULL;
 	json_t *names = json_array(), *out = NULL;
 	const struct probe *probe;

@@ -109,7 +109,7 @@ static bool is_time_to_retry(struct watched_monitor *wd, int64_t now_ms)
 	if (waited_ms >= RETRY_MS || !wd->refusal.is_known)
 		return waited_ms >= RETRY_MS;
 	for (size_t i = 0; i < wd->n_unreachable; i++) {
-		const struct probe_record *s = verdicts_record(wd->v, wd->unreachable[i]);
+		const struct probe_record *s = verdicts_probe_record(wd->v, wd->unreachable[i]);
 		if (s && s->announced_at_ms > wd->unreachable_since_ms)
 			return true;
 	}
@@ -137,7 +137,7 @@ static void add_unreachable(struct watched_monitor *wd, uint32_t key, int64_t no
 	wd->unreachable[wd->n_unreachable++] = key;
 }
 
-void unreachable_judge(struct watched_monitor *wd, int64_t now_ms)
+void unreachable_update(struct watched_monitor *wd, int64_t now_ms)
 {
 	size_t before = wd->n_unreachable;
 	int64_t after_ms = refusals_count_after(wd, now_ms);

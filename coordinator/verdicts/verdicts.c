@@ -63,7 +63,7 @@ static void overtake_walks(struct watched_monitor *wd)
 	if (wd->held_from_ms != wd->v->hold_from_ms)
 		verdicts_hold(wd);
 	if (wd->v->walk[WALK_MARKS].walks)
-		probe_health_tell(wd);
+		probe_health_update_watch(wd);
 }
 
 /* After a start there are no votes from before. So when all voters have one, there is nobody left to wait for. */
@@ -103,7 +103,7 @@ static void attend_clock(struct watched_monitor *wd, int64_t now_ms)
 	const struct coordinator *c = wd->v->c;
 	bool runs = wd->w->wake.is_set && !outage_clock_is_empty(wd->w, now_ms);
 
-	outage_clock_attend(wd->w,
+	outage_clock_set_paging_state(wd->w,
 		runs && registry_mute_of(c->registry, &wd->entry->m, clock_wall_ms()),
 		runs && alerts_owes_waking(c->alerts, outage_carrier(wd->w), &wd->id));
 }
@@ -121,7 +121,7 @@ static void evaluate(struct watched_monitor *wd)
 		wd->w->wake = alerts_wake_after(wd->v->c->alerts, &wd->entry->m);
 	seating_acquire_notes(wd);
 	overtake_walks(wd);
-	maintenance_now_judge(wd, now_ms);
+	maintenance_now_set_block(wd, now_ms);
 	freeze_dismissed(wd);
 	attend_clock(wd, now_ms);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
@@ -137,17 +137,17 @@ static void evaluate(struct watched_monitor *wd)
 		alerts_note_outage(wd->v->c->alerts, &wd->id, wd->w->down);
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
-	hosts_follow(wd);
-	samples_follow(wd);
-	certificates_follow(wd);
-	proofs_follow(wd);
+	hosts_update(wd);
+	samples_share_rest(wd);
+	certificates_update(wd);
+	proofs_update(wd);
 	second_opinions_release(wd);
-	next_ms = agreements_judge(wd, now_ms, next_ms);
-	maintenance_now_follow(wd);
-	timing_store_follow(wd, now_ms);
-	ledger_follow(wd, now_ms);
-	mass_flips_follow(wd, was_turning, now_ms);
-	parents_follow(wd, held_children, was_looking);
+	next_ms = agreements_evaluate(wd, now_ms, next_ms);
+	maintenance_now_find_older_outage(wd);
+	timing_store_update(wd, now_ms);
+	ledger_record_state(wd, now_ms);
+	mass_flips_update(wd, was_turning, now_ms);
+	parents_propagate(wd, held_children, was_looking);
 	seating_release_notes(wd, now_ms);
 	if (next_ms == INT64_MAX)
 		timer_stop(&wd->timer);

@@ -53,7 +53,7 @@ void verdicts_heard(struct verdicts *v, const struct probe *probe);
 /* The report of PROBE says whether its self-test has FAILED. */
 void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed);
 /* The abilities of PROBE have become known, or have changed. */
-void verdicts_capable(struct verdicts *v, const struct probe *probe);
+void verdicts_capabilities_changed(struct verdicts *v, const struct probe *probe);
 bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint32_t probe_key);
 /* Takes a RESULT that has just arrived from PROBE. TEXT is its JSON, which is kept as evidence. A
  * result that was delayed does not vote. */
@@ -88,7 +88,7 @@ enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key);
 
 /* Why the probe does not vote although it is connected (see core/participation.h); REASON_OK: it
  * votes. */
-enum reason verdicts_obstacle(const struct verdicts *v, uint32_t probe_key);
+enum reason verdicts_exclusion_reason(const struct verdicts *v, uint32_t probe_key);
 /* Whether the votes of the probe do not count anywhere. */
 bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key);
 
@@ -141,7 +141,7 @@ void verdicts_follow_ledger(struct verdicts *v, ledger_fn fn, void *arg);
 /* Writes the ledger entries that were passed to FN, and then calls DONE. */
 void verdicts_write_ledger(struct verdicts *v, store_done_fn done, void *arg);
 
-/* Whether the quorum has found MONITOR down since FROM_MS, see away_confirms(). If not, all voters check
+/* Whether the quorum has found MONITOR down since FROM_MS, see db_outage_confirms_down(). If not, all voters check
  * at once, but at most every few seconds. */
 bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t from_ms);
 /* A check that does not vote has succeeded. If MONITOR is down, its voters check once, as far as the budgets allow. */

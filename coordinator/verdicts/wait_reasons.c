@@ -145,7 +145,7 @@ static void explain_certificate_wait(
 		reason->words =
 			mem_printf("only some checks get the expiring certificate, so its alert "
 				   "closes when %d more checks in a row have got another one",
-				sighting_patience(c, &wd->w->rule.quorum) - c->misses);
+				sighting_miss_limit(c, &wd->w->rule.quorum) - c->misses);
 }
 
 static void explain_alert_after(

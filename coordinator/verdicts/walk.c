@@ -60,7 +60,7 @@ void walk_start(struct verdicts *v, enum walk_purpose purpose,
 	task_start(&walk->task, v->c->loop, walk_step, walk);
 }
 
-void walks_leave_out(struct verdicts *v, const struct watched_monitor *wd)
+void walks_remove_monitor(struct verdicts *v, const struct watched_monitor *wd)
 {
 	for (int i = 0; i < N_WALKS; i++)
 		if (v->walk[i].next == wd)

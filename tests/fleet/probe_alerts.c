@@ -28,7 +28,7 @@ static bool wakes(enum severity severity)
 	static const struct planner_routing routing = {.wake = {true, WAKE_AFTER_MS}};
 	const struct planner_alert alert = {.kind = ALERT_PROBE, .severity = severity};
 
-	return waking_wall_ms(&alert, &(struct waking_way){.routing = &routing,
+	return waking_wall_ms(&alert, &(struct waking_path){.routing = &routing,
 					      .channel = &pager}) != WAKING_NEVER;
 }
 

@@ -31,11 +31,11 @@ int64_t quarantines_since(const struct quarantines *c, int probe, int organizati
 
 static int32_t turns_at(const struct quarantines *c, const struct lasting *l)
 {
-	int rounds = l->on ? QUARANTINE_CALM_ROUNDS : QUARANTINE_ROUNDS;
+	int rounds = l->on ? QUARANTINE_RELEASE_ROUNDS : QUARANTINE_ROUNDS;
 
-	return l->turning_ms == 0
+	return l->opposite_since_ms == 0
 		       ? INT32_MAX
-		       : (int32_t)((l->turning_ms + rounds * c->interval_ms + 999) / 1000);
+		       : (int32_t)((l->opposite_since_ms + rounds * c->interval_ms + 999) / 1000);
 }
 
 static int32_t case_due(const struct quarantines *c, const struct organization_case *one)
@@ -91,7 +91,7 @@ static bool follow(struct quarantines *c, int probe, int organization)
 
 	if (found.networks == 0)
 		return false;
-	quarantine_follow(one, &found, c->session * INT64_C(1000));
+	quarantine_update_case(one, &found, c->session * INT64_C(1000));
 	c->turning += (case_due(c, one) != INT32_MAX) - was_turning;
 	return was_ms != one->own_since_ms;
 }

@@ -28,7 +28,7 @@ static struct excluded excluded_of(const struct play *p, const struct quarantine
 			.since_ms = since_ms,
 			.key = seats[i].key};
 	}
-	quarantine_take(d, n, p->s->seats, taken);
+	quarantine_choose_excluded(d, n, p->s->seats, taken);
 	for (int i = 0; i < n; i++)
 		if (taken[i])
 			excluded = (struct excluded){(int)d[i].key - 1,

@@ -306,7 +306,7 @@ static void reach_database(struct world *w, struct place *p)
 		return;
 	}
 	if (run != NOBODY)
-		w->table.run[run].beat += lease_raises(&p->lease);
+		w->table.run[run].beat += lease_may_increment(&p->lease);
 	if (p->answer_shows == w->changes) /* mostly, only the beats have changed */
 		memcpy(&p->answer, &w->table, offsetof(struct lease_table, slot));
 	else
@@ -410,7 +410,7 @@ static void take_answer(struct world *w, struct place *p)
 {
 	int64_t now_ms = clock_of(w, p);
 
-	if (!lease_answered(&p->lease, &p->answer, p->sent_ms, now_ms)) {
+	if (!lease_record_beat(&p->lease, &p->answer, p->sent_ms, now_ms)) {
 		p->owns = 0;
 		p->phase = PHASE_START;
 		p->next_ms = w->now_ms + RESTART_MS;
@@ -437,7 +437,7 @@ static bool seems_to_hang(struct world *w, struct place *p)
 
 	if (w->setup->mutant == MUTANT_HANG_TIME)
 		return now_ms - p->turned_at_ms >= w->rules.hang_beats * w->rules.beat_ms;
-	return lease_hangs(&p->lease);
+	return lease_is_loop_hung(&p->lease);
 }
 
 /* The program ends, and its run leaves the others, if the database is there. */
@@ -462,7 +462,7 @@ static void go_on(struct world *w, struct place *p)
 	switch (p->phase) {
 	case PHASE_SEND:
 		turn(w, p);
-		if (!lease_sees_loop(&p->lease, p->turned_at_ms, clock_of(w, p)) &&
+		if (!lease_check_main_loop(&p->lease, p->turned_at_ms, clock_of(w, p)) &&
 			w->setup->mutant != MUTANT_HANG_TIME) {
 			p->next_ms = w->now_ms + 300;
 			break;
@@ -483,7 +483,7 @@ static void go_on(struct world *w, struct place *p)
 		take_answer(w, p);
 		break;
 	case PHASE_LOST:
-		lease_lost_sight(&p->lease);
+		lease_forget_observations(&p->lease);
 		p->phase = PHASE_SEND;
 		p->next_ms = w->now_ms + 100;
 		break;

@@ -74,7 +74,7 @@ static void note_episode(struct routing *r, const struct routed_alert *a)
 		!outage_may_be_carried_by(a->alert.kind))
 		return;
 	r->woken_wall_ms = e->woken_wall_ms;
-	r->may_outlast = episode_may_outlast(e, &a->alert.outage);
+	r->may_outlast = episode_may_outlast_alert(e, &a->alert.outage);
 }
 
 /* Returns when time alone can end the episode. */
@@ -85,7 +85,7 @@ static int64_t follow_loose(struct routing *r, const struct watch *w, int64_t no
 	if (!e->is_open)
 		return INT64_MAX;
 	const struct outage o = outage_of(w, 0, now_ms);
-	(void)episode_follow(e, o.is_failing, o.is_partial, now_ms);
+	(void)episode_update(e, o.is_failing, o.is_partial, now_ms);
 	return e->works_wall_ms + e->calm_ms > now_ms ? e->works_wall_ms + e->calm_ms : INT64_MAX;
 }
 
@@ -118,7 +118,8 @@ static void change_alert(struct routed_alert *a, const struct watch_action *acti
 static bool informs_only(const struct watch *w, enum alert_kind kind)
 {
 	return (kind == ALERT_REGIONAL && w->shared.informs_only) ||
-	       (kind == ALERT_FAILURES && failure_share_of(w)->has_alert && !partial_has_alert(w));
+	       (kind == ALERT_FAILURES && failure_share_of(w)->has_alert &&
+		       !partial_has_critical_alert(w));
 }
 
 static void take(struct routing *r, const struct watch_action *action, int64_t now_ms)

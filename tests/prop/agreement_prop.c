@@ -154,7 +154,7 @@ static void a_value_for_each_request_opens_nothing(void **state)
 		for (int i; (i = world_next(&w, until_ms)) >= 0;)
 			jury_sees(&w.j, i, 'r', ++version);
 		assert_string_equal(w.j.log, "");
-		assert_true(agreement_is_restless(&w.j.voter[0]));
+		assert_true(agreement_is_volatile(&w.j.voter[0]));
 		kit_clear(&w.j.k);
 	}
 }

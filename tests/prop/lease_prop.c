@@ -109,7 +109,7 @@ static void watch_random(struct rng *r)
 			else
 				memory[i].prompt += now_ms - sent_ms <= rules.prompt_ms;
 		}
-		assert_true(lease_answered(&l, &t, sent_ms, now_ms));
+		assert_true(lease_record_beat(&l, &t, sent_ms, now_ms));
 		assert_int_equal(lease_is_valid(&l, now_ms), now_ms < sent_ms + rules.valid_ms);
 		assert_false(lease_is_valid(&l, sent_ms + rules.valid_ms));
 		bool decided = lease_decide(&l, &t, now_ms, &moves);
@@ -150,7 +150,7 @@ static void test_each_slot_gets_an_owner(void **state)
 			struct lease l;
 			struct lease_moves moves;
 			lease_init(&l, &lease_rules_standard, &t.run[k].boot);
-			assert_true(lease_answered(&l, &t, 0, 10));
+			assert_true(lease_record_beat(&l, &t, 0, 10));
 			(void)lease_decide(&l, &t, 10, &moves);
 			for (int s = 0; s < moves.n_slots; s++)
 				t.slot[moves.slot[s].number].owner = moves.to;

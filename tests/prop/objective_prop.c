@@ -72,7 +72,7 @@ static void check_windows(const struct objective_sums *sums, const struct span *
 static void check_alert(
 	const struct objective_sums *sums, int64_t target, const struct error_budget *b)
 {
-	int pace = objective_burns(sums, target);
+	int pace = objective_exceeded_pace(sums, target);
 
 	for (int i = 0; i < PACE_COUNT; i++) {
 		const struct burn_pace *p = &objective_paces[i];
@@ -106,7 +106,7 @@ static void laws(void **state)
 			check_windows(&sums, span, n);
 		check_alert(&sums, target, &b);
 		kept += share >= target;
-		burning += objective_burns(&sums, target) < PACE_COUNT;
+		burning += objective_exceeded_pace(&sums, target) < PACE_COUNT;
 	}
 	/* Both sides of each law were seen. */
 	assert_in_range(kept, runs / 10, runs - runs / 10);

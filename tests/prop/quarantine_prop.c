@@ -93,7 +93,7 @@ static bool hear(struct all_cases *all, struct contradiction *t, size_t n, int64
 	size_t organizations = count_all(t, n, found);
 
 	for (size_t i = 0; i < organizations; i++)
-		quarantine_follow(&all->cases[found[i].organization], &found[i], now_ms);
+		quarantine_update_case(&all->cases[found[i].organization], &found[i], now_ms);
 	return quarantine_everywhere(all->cases, ORGS + 1, (int)organizations);
 }
 
@@ -166,7 +166,7 @@ static void test_no_electorate_loses_more_than_it_can_spare(void **state)
 					rng_below(&r, 12) == 0, rng_ms(&r, 4), (uint32_t)n + 1};
 				n++;
 			}
-		quarantine_take(d, n, seats, taken);
+		quarantine_choose_excluded(d, n, seats, taken);
 		bool spread = false, any_gone = false;
 		for (int i = 0; i < n; i++) {
 			assert_true(!taken[i] || (d[i].wanted && !d[i].gone));

@@ -29,7 +29,7 @@ static inline void jury_init(struct jury *j, int seats, int per_seat, int64_t in
 	rule.flap_window_ms = 3600000;
 	kit_init(&j->k, &rule, seats * per_seat);
 	j->rule = (struct agreement_rule){DIFFERS_AFTER_DEFAULT_MS, true};
-	agreement_seat(&j->a, j->k.w, j->voter, j->k.now_ms);
+	agreement_set_voters(&j->a, j->k.w, j->voter, j->k.now_ms);
 }
 
 static inline void jury_say(struct jury *j, const char *word, const struct seen_hash *value)

@@ -76,7 +76,7 @@ static void act(struct jury *j, const char *word)
 		w->rule.after_ms = 300000;
 	if (strcmp(word, "restart") == 0) {
 		j->a = (struct agreement){.accepted = j->a.accepted};
-		agreement_seat(&j->a, w, j->voter, j->k.now_ms);
+		agreement_set_voters(&j->a, w, j->voter, j->k.now_ms);
 	}
 	jury_tick(j);
 }
@@ -151,9 +151,9 @@ static void voters_keep_their_values_when_seats_change(void **state)
 	assert_string_equal(jury_live(&j, "baa", 10), "accept a");
 	watch_seat(j.k.w, 2, 2, 1); /* the first and the last voter change places */
 	watch_seat(j.k.w, 0, 0, 3);
-	assert_false(agreement_is_seated(&j.a, j.k.w));
-	agreement_seat(&j.a, j.k.w, other, j.k.now_ms);
-	assert_true(agreement_is_seated(&j.a, j.k.w));
+	assert_false(agreement_has_same_voters(&j.a, j.k.w));
+	agreement_set_voters(&j.a, j.k.w, other, j.k.now_ms);
+	assert_true(agreement_has_same_voters(&j.a, j.k.w));
 	assert_string_equal(jury_live(&j, "aab", 8), "differs");
 	kit_clear(&j.k);
 }

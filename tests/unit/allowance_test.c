@@ -35,7 +35,7 @@ static void a_burst_is_free_and_the_rest_waits(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
 		struct allowance a = {0};
-		int64_t wait_ms = allowance_take(&a, &rates, table[i].kind, table[i].n, AT_MS);
+		int64_t wait_ms = allowance_charge(&a, &rates, table[i].kind, table[i].n, AT_MS);
 		if (wait_ms != table[i].wait_ms)
 			fail_msg("row %zu: %lld ms", i, (long long)wait_ms);
 		assert_int_equal(allowance_wait_ms(&a, AT_MS), wait_ms);
@@ -53,10 +53,10 @@ static void the_rate_itself_never_waits(void **state)
 	(void)state;
 	for (int64_t ms = 0; ms < 600000; ms += 10) {
 		assert_int_equal(
-			allowance_take(&fine, &rates, ALLOWANCE_MESSAGES, 1, AT_MS + ms), 0);
+			allowance_charge(&fine, &rates, ALLOWANCE_MESSAGES, 1, AT_MS + ms), 0);
 		assert_int_equal(
-			allowance_take(&fine, &rates, ALLOWANCE_BYTES, 10000, AT_MS + ms), 0);
-		waited_ms += allowance_take(&more, &rates, ALLOWANCE_BYTES, 10100, AT_MS + ms);
+			allowance_charge(&fine, &rates, ALLOWANCE_BYTES, 10000, AT_MS + ms), 0);
+		waited_ms += allowance_charge(&more, &rates, ALLOWANCE_BYTES, 10100, AT_MS + ms);
 	}
 	assert_true(waited_ms > 0);
 }
@@ -69,7 +69,7 @@ static void waiting_as_told_is_the_rate(void **state)
 
 	(void)state;
 	while (now_ms < AT_MS + 100000) {
-		int64_t wait_ms = allowance_take(&a, &rates, ALLOWANCE_RESULTS, 500, now_ms);
+		int64_t wait_ms = allowance_charge(&a, &rates, ALLOWANCE_RESULTS, 500, now_ms);
 		assert_true(wait_ms < ALLOWANCE_REFUSE_MS);
 		results += 500;
 		now_ms += wait_ms;
@@ -84,9 +84,9 @@ static void the_kinds_are_apart(void **state)
 	struct allowance a = {0};
 
 	(void)state;
-	assert_int_equal(allowance_take(&a, &rates, ALLOWANCE_RESULTS, 8000, AT_MS), 2000);
-	assert_int_equal(allowance_take(&a, &rates, ALLOWANCE_MESSAGES, 1, AT_MS), 2000);
-	assert_int_equal(allowance_take(&a, &rates, ALLOWANCE_BYTES, 5000000, AT_MS), 3000);
+	assert_int_equal(allowance_charge(&a, &rates, ALLOWANCE_RESULTS, 8000, AT_MS), 2000);
+	assert_int_equal(allowance_charge(&a, &rates, ALLOWANCE_MESSAGES, 1, AT_MS), 2000);
+	assert_int_equal(allowance_charge(&a, &rates, ALLOWANCE_BYTES, 5000000, AT_MS), 3000);
 	assert_int_equal(allowance_wait_ms(&a, AT_MS + 2500), 500);
 	assert_int_equal(a.held_ms, 3000);
 }
@@ -99,18 +99,19 @@ static void it_persists(void **state)
 	(void)state;
 	a.window_at_ms = now_ms;
 	for (int i = 0; i < 29; i++, now_ms += 1000) { /* ten times the rate, all the time */
-		(void)allowance_take(&a, &rates, ALLOWANCE_RESULTS, 20000, now_ms);
-		assert_false(allowance_persists(&a, now_ms)); /* not yet */
+		(void)allowance_charge(&a, &rates, ALLOWANCE_RESULTS, 20000, now_ms);
+		assert_false(allowance_is_often_exceeded(&a, now_ms)); /* not yet */
 	}
 	now_ms += 1000;
-	assert_true(allowance_persists(&a, now_ms));
-	assert_true(allowance_persists(&a, now_ms + 1000));
+	assert_true(allowance_is_often_exceeded(&a, now_ms));
+	assert_true(allowance_is_often_exceeded(&a, now_ms + 1000));
 	now_ms += ALLOWANCE_WINDOW_MS; /* quiet, but for what was still held back */
-	assert_false(allowance_persists(&a, now_ms));
+	assert_false(allowance_is_often_exceeded(&a, now_ms));
 	/* 14 s of 30 are not a half, 15 are */
 	for (int s = 14; s <= 15; s++) {
 		struct allowance b = {.window_at_ms = AT_MS, .held_ms = s * 1000};
-		assert_int_equal(allowance_persists(&b, AT_MS + ALLOWANCE_WINDOW_MS), s == 15);
+		assert_int_equal(
+			allowance_is_often_exceeded(&b, AT_MS + ALLOWANCE_WINDOW_MS), s == 15);
 	}
 }
 

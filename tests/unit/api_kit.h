@@ -81,7 +81,7 @@ json_t *verdicts_explain(struct verdicts *v UNUSED, const struct id *monitor)
 	return json_pack("{s:s, s:s}", "sentence", "because", "id", id_format(monitor, id));
 }
 
-enum waking_status verdicts_prospect(
+enum waking_status verdicts_predict_pages(
 	struct verdicts *v UNUSED, const struct monitor *m UNUSED, json_t *out UNUSED)
 {
 	return WAKING_NO_OUTAGE;
@@ -126,7 +126,7 @@ void verdicts_witness(
 {
 }
 
-void job_alert_follow(struct verdicts *v UNUSED, const struct id *monitor UNUSED,
+void job_alert_update(struct verdicts *v UNUSED, const struct id *monitor UNUSED,
 	bool is_excused UNUSED, bool has_news UNUSED)
 {
 }
@@ -199,7 +199,7 @@ int trial_pending(const struct trial *t UNUSED)
 	return 0;
 }
 
-const struct probe *trial_silent(const struct trial *t UNUSED, int i UNUSED)
+const struct probe *trial_pending_probe(const struct trial *t UNUSED, int i UNUSED)
 {
 	return NULL;
 }

@@ -19,8 +19,8 @@ static int be_away(struct away *a, int to_s, char asked[64])
 
 	asked[0] = '\0';
 	for (int s = 1; s <= to_s; s++) {
-		struct away_steps steps =
-			away_step(a, &away_rules_standard, GONE_MS, GONE_MS + s * 1000);
+		struct db_outage_steps steps =
+			db_outage_step(a, &db_outage_rules_standard, GONE_MS, GONE_MS + s * 1000);
 		size_t used = strlen(asked);
 		if (steps.ask)
 			snprintf(asked + used, 64 - used, " %d", s);
@@ -49,11 +49,11 @@ static void test_the_database_is_back(void **state)
 
 	(void)state;
 	assert_int_equal(be_away(&a, 39, asked), -1);
-	struct away_steps steps =
-		away_step(&a, &away_rules_standard, GONE_MS + 40000, GONE_MS + 40100);
+	struct db_outage_steps steps =
+		db_outage_step(&a, &db_outage_rules_standard, GONE_MS + 40000, GONE_MS + 40100);
 	assert_false(steps.tell || steps.ask);
 	assert_int_equal(a.since_ms, 0);
-	steps = away_step(&a, &away_rules_standard, GONE_MS + 40000, GONE_MS + 50000);
+	steps = db_outage_step(&a, &db_outage_rules_standard, GONE_MS + 40000, GONE_MS + 50000);
 	assert_true(steps.ask && !steps.tell);
 	assert_int_equal(a.since_ms, GONE_MS + 40000);
 }
@@ -91,7 +91,7 @@ static void test_who_has_to_answer(void **state)
 		int64_t from_ms = k.now_ms;
 		k.now_ms += k.check_ms;
 		(void)kit_all(&k, 0, cases[i].after);
-		if (away_confirms(k.w, from_ms, k.now_ms + 1000) != cases[i].confirmed)
+		if (db_outage_confirms_down(k.w, from_ms, k.now_ms + 1000) != cases[i].confirmed)
 			fail_msg("%d of %d: %s, then %s", cases[i].down, cases[i].seats,
 				cases[i].before, cases[i].after);
 		kit_clear(&k);

@@ -81,7 +81,7 @@ static void site_vote(struct site *s, int i, char letter, int64_t round)
 		vote.severity[s->row->kind - ALERT_SLOW] =
 			letter == 'w' ? SEVERITY_WARNING : SEVERITY_CRITICAL;
 	}
-	unusual_judge(&s->unusual[i], k->w, &sample, round == 0, &vote);
+	unusual_evaluate(&s->unusual[i], k->w, &sample, round == 0, &vote);
 	watch_take(k->w, k->w->voter[i].key, round, &vote, k->now_ms);
 	site_tick(s);
 }

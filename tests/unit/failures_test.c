@@ -13,7 +13,7 @@ static const struct failure_rule rule = {20000, 5, 20}; /* buckets of a second *
 
 static void expect(const struct failure_ring *ring, int64_t at_ms, int checks, int failed)
 {
-	struct failure_sum sum = failures_in(ring, &rule, at_ms);
+	struct failure_sum sum = failures_in_window(ring, &rule, at_ms);
 
 	assert_int_equal(sum.checks, checks);
 	assert_int_equal(sum.failed, failed);
@@ -52,17 +52,17 @@ static void test_take_back(void **state)
 	struct failure_ring ring = {0};
 
 	(void)state;
-	failures_take_back(&ring);
+	failures_undo_last(&ring);
 	expect(&ring, 0, 0, 0);
 	failures_add(&ring, &rule, 1000, true);
 	failures_add(&ring, &rule, 2000, false);
-	failures_take_back(&ring);
+	failures_undo_last(&ring);
 	expect(&ring, 2000, 2, 1);
 	failures_add(&ring, &rule, 21000, true); /* nineteen buckets on */
 	expect(&ring, 21000, 2, 1);
-	failures_take_back(&ring);
+	failures_undo_last(&ring);
 	expect(&ring, 21000, 1, 0);
-	failures_take_back(&ring);
+	failures_undo_last(&ring);
 	expect(&ring, 21000, 1, 0);
 }
 
@@ -100,7 +100,7 @@ static void test_against_a_list(void **state)
 			sum.checks++;
 			sum.failed += failed[i];
 		}
-		seen = failures_in(&ring, &rule, now_ms);
+		seen = failures_in_window(&ring, &rule, now_ms);
 		assert_int_equal(seen.checks, sum.checks);
 		assert_int_equal(seen.failed, sum.failed);
 	}

@@ -190,12 +190,12 @@ static void a_forecast_comes_true_with_its_own_threshold(void **state)
 		.month_to_s = 31 * DAY_S};
 
 	(void)state;
-	assert_false(forecast_came_true(&rule, &near, 28 * DAY_S));
+	assert_false(forecast_is_reached(&rule, &near, 28 * DAY_S));
 	for (enum forecast_of of = 0; of < ARRAY_LEN(reached); of++) {
 		const struct forecast_rule own = forecast_rule_for(&rule, of);
 		for (size_t i = 0; i < ARRAY_LEN(reached); i++)
 			assert_int_equal(
-				forecast_came_true(&own, &reached[i], 28 * DAY_S), i == of);
+				forecast_is_reached(&own, &reached[i], 28 * DAY_S), i == of);
 	}
 }
 

@@ -34,7 +34,7 @@ static struct lease_moves observe(struct lease *l, const struct lease_table *t, 
 	struct lease_moves moves = {0};
 
 	for (int64_t now_ms = from_ms; now_ms <= to_ms; now_ms += BEAT_MS) {
-		assert_true(lease_answered(l, t, now_ms - late_ms, now_ms));
+		assert_true(lease_record_beat(l, t, now_ms - late_ms, now_ms));
 		(void)lease_decide(l, t, now_ms, &moves);
 	}
 	return moves;
@@ -55,10 +55,10 @@ static void test_lease_counts_from_the_sending(void **state)
 
 	(void)state;
 	assert_false(lease_is_valid(&l, 0));
-	assert_true(lease_answered(&l, &t, 1000, 3000));
+	assert_true(lease_record_beat(&l, &t, 1000, 3000));
 	assert_true(lease_is_valid(&l, 5999));
 	assert_false(lease_is_valid(&l, 6000));
-	assert_true(lease_answered(
+	assert_true(lease_record_beat(
 		&l, &t, 4000, 7000)); /* an answer makes a lapsed lease valid again */
 	assert_true(lease_is_valid(&l, 8999));
 }
@@ -69,8 +69,8 @@ static void test_replaced(void **state)
 	const struct lease_table with = table_of(3, &c), without = table_of(2, &a);
 
 	(void)state;
-	assert_true(lease_answered(&l, &with, 0, 10));
-	assert_false(lease_answered(&l, &without, 500, 510));
+	assert_true(lease_record_beat(&l, &with, 0, 10));
+	assert_false(lease_record_beat(&l, &without, 500, 510));
 	assert_false(lease_is_valid(&l, 511));
 }
 
@@ -122,7 +122,7 @@ static void test_lost_sight(void **state)
 
 	(void)state;
 	(void)observe(&l, &t, 0, 5000, 10);
-	lease_lost_sight(&l);
+	lease_forget_observations(&l);
 	assert_int_equal(observe(&l, &t, 5500, 10500, 10).n_gone, 0);
 	assert_int_equal(observe(&l, &t, 11000, 11000, 10).n_gone, 1);
 }
@@ -163,23 +163,23 @@ static void test_a_loop_that_hangs(void **state)
 	int64_t now_ms = 100000, turned_at_ms;
 
 	(void)state;
-	assert_true(lease_sees_loop(&l, now_ms, now_ms));
+	assert_true(lease_check_main_loop(&l, now_ms, now_ms));
 	for (int turns = 0; turns < 2; turns++) {
 		turned_at_ms = now_ms += BEAT_MS;
-		assert_true(lease_sees_loop(&l, turned_at_ms, now_ms));
+		assert_true(lease_check_main_loop(&l, turned_at_ms, now_ms));
 		for (int i = 1; i < lease_rules_standard.hang_beats; i++)
-			assert_true(lease_sees_loop(&l, turned_at_ms, now_ms += BEAT_MS));
-		assert_false(lease_sees_loop(&l, turned_at_ms, now_ms += BEAT_MS));
-		assert_false(lease_hangs(&l));
-		assert_true(lease_sees_loop(&l, turned_at_ms, now_ms += 300));
-		assert_true(lease_hangs(&l));
+			assert_true(lease_check_main_loop(&l, turned_at_ms, now_ms += BEAT_MS));
+		assert_false(lease_check_main_loop(&l, turned_at_ms, now_ms += BEAT_MS));
+		assert_false(lease_is_loop_hung(&l));
+		assert_true(lease_check_main_loop(&l, turned_at_ms, now_ms += 300));
+		assert_true(lease_is_loop_hung(&l));
 	}
 	turned_at_ms = now_ms += BEAT_MS;
-	assert_true(lease_sees_loop(&l, turned_at_ms, now_ms));
-	assert_false(lease_sees_loop(&l, turned_at_ms, now_ms += 60000));
-	assert_false(lease_hangs(&l));
-	assert_true(lease_sees_loop(&l, now_ms + 250, now_ms + 300));
-	assert_true(lease_raises(&l));
+	assert_true(lease_check_main_loop(&l, turned_at_ms, now_ms));
+	assert_false(lease_check_main_loop(&l, turned_at_ms, now_ms += 60000));
+	assert_false(lease_is_loop_hung(&l));
+	assert_true(lease_check_main_loop(&l, now_ms + 250, now_ms + 300));
+	assert_true(lease_may_increment(&l));
 }
 
 /* The others see no beat of a run whose loop hangs, and its lease ends before they take its slots. */
@@ -190,10 +190,10 @@ static void test_a_loop_that_hangs_shows_no_life(void **state)
 
 	(void)state;
 	for (int64_t now_ms = 10000; now_ms <= 16000; now_ms += BEAT_MS) {
-		if (!lease_sees_loop(&l, 9900, now_ms))
+		if (!lease_check_main_loop(&l, 9900, now_ms))
 			continue;
-		assert_int_equal(lease_raises(&l), now_ms <= 10900);
-		assert_true(lease_answered(&l, &t, now_ms, now_ms));
+		assert_int_equal(lease_may_increment(&l), now_ms <= 10900);
+		assert_true(lease_record_beat(&l, &t, now_ms, now_ms));
 		assert_int_equal(lease_is_valid(&l, now_ms), now_ms < 15500);
 	}
 }
@@ -225,7 +225,7 @@ static void test_handing_over(void **state)
 		for (int64_t now_ms = 0; now_ms <= 3000; now_ms += BEAT_MS) {
 			t.run[1].beat += !cases[i].b_silent;
 			t.run[2].beat++;
-			assert_true(lease_answered(&l, &t, now_ms, now_ms));
+			assert_true(lease_record_beat(&l, &t, now_ms, now_ms));
 		}
 		if (lease_hand_over(&l, &t, 3000, &moves) != !!cases[i].heir)
 			fail_msg("%s: %d slots move", cases[i].what, moves.n_slots);

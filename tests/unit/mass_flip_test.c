@@ -20,7 +20,7 @@ static void test_what_is_a_mass(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++)
 		assert_int_equal(
-			mass_flip_is_mass(table[i].changed, table[i].enabled), table[i].mass);
+			mass_flip_is_reached(table[i].changed, table[i].enabled), table[i].mass);
 }
 
 static void test_counts_a_sliding_minute(void **state)
@@ -29,14 +29,14 @@ static void test_counts_a_sliding_minute(void **state)
 
 	(void)state;
 	for (int s = 0; s < 200; s++) /* one a second */
-		mass_flip_note(&f, 1000000 + s * 1000);
+		mass_flip_record(&f, 1000000 + s * 1000);
 	assert_int_equal(mass_flip_count(&f, 1199999), 60);
 	assert_int_equal(mass_flip_count(&f, 1229000), 30);
 	assert_int_equal(mass_flip_count(&f, 1258000), 1);
 	assert_int_equal(mass_flip_count(&f, 1259000), 0);
 	assert_int_equal(mass_flip_count(&f, 9999999), 0);
-	mass_flip_note(&f, 9999999);
-	mass_flip_note(&f, 9999999);
+	mass_flip_record(&f, 9999999);
+	mass_flip_record(&f, 9999999);
 	assert_int_equal(mass_flip_count(&f, 9999999), 2);
 }
 

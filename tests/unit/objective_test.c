@@ -51,9 +51,9 @@ static void paces_have_exact_limits(void **state)
 			{to_s, NOW_S, UP, ""}};
 		struct objective_sums sums = sums_of(span, 3, &period);
 		assert_int_equal(objective_budget(&sums, TARGET).whole_s, 2592);
-		if (objective_burns(&sums, TARGET) != cases[i].pace)
+		if (objective_exceeded_pace(&sums, TARGET) != cases[i].pace)
 			fail_msg("%s: %d, expected %d", cases[i].what,
-				objective_burns(&sums, TARGET), cases[i].pace);
+				objective_exceeded_pace(&sums, TARGET), cases[i].pace);
 	}
 }
 
@@ -128,7 +128,7 @@ static void a_month_pays_for_itself(void **state)
 
 	(void)state;
 	assert_int_equal(objective_budget(&sums, TARGET).spent_s, 0);
-	assert_int_equal(objective_burns(&sums, TARGET), PACE_COUNT);
+	assert_int_equal(objective_exceeded_pace(&sums, TARGET), PACE_COUNT);
 }
 
 static void other_time_costs_nothing(void **state)
@@ -142,7 +142,7 @@ static void other_time_costs_nothing(void **state)
 		struct objective_sums sums = sums_of(span, 2, &period);
 		bool costs = s == LEDGER_DOWN || s == LEDGER_DOWN_UNSEEN;
 		assert_int_equal(objective_budget(&sums, TARGET).spent_s, costs ? DAY_S : 0);
-		assert_int_equal(objective_burns(&sums, TARGET), costs ? 0 : PACE_COUNT);
+		assert_int_equal(objective_exceeded_pace(&sums, TARGET), costs ? 0 : PACE_COUNT);
 	}
 }
 
@@ -157,7 +157,7 @@ static void a_budget_that_is_used_up_slowly_is_a_warning(void **state)
 	assert_int_equal(objective_severity(&sums, TARGET), SEVERITY_NONE);
 	sums.period.seconds[UP]--;
 	sums.period.seconds[DOWN]++;
-	assert_int_equal(objective_burns(&sums, TARGET), PACE_COUNT);
+	assert_int_equal(objective_exceeded_pace(&sums, TARGET), PACE_COUNT);
 	assert_int_equal(objective_severity(&sums, TARGET), SEVERITY_WARNING);
 	sums.short_s[PACE_COUNT - 1] = 0;
 	assert_true(objective_is_exhausted(&sums, TARGET));

@@ -223,7 +223,7 @@ static void a_banned_parent_explains_only_bans(void **state UNUSED)
 				k[i].w->voter[v].scheduled.refusal = REFUSAL_FORBIDDEN;
 		}
 		const struct watch *parent = k[0].w;
-		assert_int_equal(parents_judge(k[1].w, &parent, 1, NULL),
+		assert_int_equal(parents_find_block(k[1].w, &parent, 1, NULL),
 			bans == 1 ? BLOCK_NONE : BLOCK_PARENT);
 		kit_clear(&k[0]);
 		kit_clear(&k[1]);

@@ -191,10 +191,11 @@ static void test_what_an_outage_does_to_each_kind(void **state)
 	(void)state;
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
 		assert_int_equal(outage_suspends(&down, kind), expected[kind][0]);
-		assert_int_equal(outage_outlasts(&down, kind) || outage_overshadows(&down, kind),
+		assert_int_equal(outage_continues_after(&down, kind) ||
+					 outage_contradicts_recovery(&down, kind),
 			expected[kind][1]);
-		assert_false(outage_suspends(&none, kind) || outage_outlasts(&none, kind) ||
-			     outage_overshadows(&none, kind));
+		assert_false(outage_suspends(&none, kind) || outage_continues_after(&none, kind) ||
+			     outage_contradicts_recovery(&none, kind));
 		for (size_t i = 0; i < sizeof(handled) / sizeof(*handled); i++)
 			assert_true(outage_suspends(&handled[i], kind));
 	}

@@ -22,26 +22,26 @@ static void test_judge(void **state)
 	kit_start_up(&a);
 	kit_start_up(&b);
 	const struct watch *both[] = {a.w, b.w};
-	assert_int_equal(parents_judge(child.w, both, 0, NULL), BLOCK_NONE);
-	assert_int_equal(parents_judge(child.w, both, 2, &which), BLOCK_NONE);
+	assert_int_equal(parents_find_block(child.w, both, 0, NULL), BLOCK_NONE);
+	assert_int_equal(parents_find_block(child.w, both, 2, &which), BLOCK_NONE);
 	b.w->asked = true; /* about somebody else */
-	assert_int_equal(parents_judge(child.w, both, 2, &which), BLOCK_NONE);
+	assert_int_equal(parents_find_block(child.w, both, 2, &which), BLOCK_NONE);
 	assert_int_equal(which, -1);
 	child.w->down = true;
-	assert_int_equal(parents_judge(child.w, both, 2, &which), BLOCK_ASKED);
+	assert_int_equal(parents_find_block(child.w, both, 2, &which), BLOCK_ASKED);
 	assert_int_equal(which, 1);
 	a.w->down = true;
-	assert_int_equal(parents_judge(child.w, both, 2, &which), BLOCK_PARENT);
+	assert_int_equal(parents_find_block(child.w, both, 2, &which), BLOCK_PARENT);
 	assert_int_equal(which, 0);
-	assert_int_equal(parents_judge(child.w, both, 1, NULL), BLOCK_PARENT);
+	assert_int_equal(parents_find_block(child.w, both, 1, NULL), BLOCK_PARENT);
 	b.w->down = true;
-	assert_int_equal(parents_judge(child.w, both, 2, &which), BLOCK_PARENT);
+	assert_int_equal(parents_find_block(child.w, both, 2, &which), BLOCK_PARENT);
 	assert_int_equal(which, 1); /* the farthest */
 	a.w->down = false;
 	b.w->asked = false;
 	b.w->down = true; /* an ancestor that is down holds a child back that is fine, too */
 	child.w->down = false;
-	assert_int_equal(parents_judge(child.w, both, 2, &which), BLOCK_PARENT);
+	assert_int_equal(parents_find_block(child.w, both, 2, &which), BLOCK_PARENT);
 	assert_int_equal(which, 1);
 	kit_clear(&child);
 	kit_clear(&a);
@@ -64,13 +64,13 @@ static void test_older_burst_is_no_answer(void **state)
 	assert_string_equal(kit_says(&child, 1, 0, 'D'), "burst 1+2");
 	kit_all(&parent, 1, "DUU");
 	assert_false(watch_is_looking(parent.w));
-	assert_int_equal(parents_judge(child.w, &ancestor, 1, NULL), BLOCK_ASKED);
+	assert_int_equal(parents_find_block(child.w, &ancestor, 1, NULL), BLOCK_ASKED);
 
-	parents_ask(child.w, &parent.w, 1, &asked);
+	parents_request_checks(child.w, &parent.w, 1, &asked);
 	assert_true(asked);
 	assert_string_equal(kit_tick(&parent, parent.now_ms), "burst 3+2");
 	kit_all(&parent, 3, "DUU");
-	assert_int_equal(parents_judge(child.w, &ancestor, 1, NULL), BLOCK_NONE);
+	assert_int_equal(parents_find_block(child.w, &ancestor, 1, NULL), BLOCK_NONE);
 	kit_clear(&child);
 	kit_clear(&parent);
 }

@@ -102,27 +102,27 @@ static const struct organization_tally three = {1, 5, 3, 7, MINUTE_MS},
 static void test_has_to_last(void **state)
 {
 	const int64_t long_ms = QUARANTINE_ROUNDS * MINUTE_MS,
-		      calm_ms = QUARANTINE_CALM_ROUNDS * MINUTE_MS;
+		      calm_ms = QUARANTINE_RELEASE_ROUNDS * MINUTE_MS;
 	struct organization_case c = {0};
 
 	(void)state;
-	quarantine_follow(&c, &three, NOW_MS);
+	quarantine_update_case(&c, &three, NOW_MS);
 	assert_false(quarantine_is_idle(&c));
-	quarantine_follow(&c, &three, NOW_MS + long_ms - 1);
+	quarantine_update_case(&c, &three, NOW_MS + long_ms - 1);
 	assert_false(c.disputes.on);
 	assert_int_equal(c.own_since_ms, 0);
-	quarantine_follow(&c, &three, NOW_MS + long_ms);
+	quarantine_update_case(&c, &three, NOW_MS + long_ms);
 	assert_true(c.disputes.on && c.wide.on);
 	assert_int_equal(c.own_since_ms, NOW_MS + long_ms);
 	assert_int_equal(c.network, 7);
 	assert_int_equal(c.organization, 1);
 
 	int64_t from_ms = NOW_MS + 2 * long_ms;
-	quarantine_follow(&c, &none, from_ms);
-	quarantine_follow(&c, &none, from_ms + calm_ms - 1);
+	quarantine_update_case(&c, &none, from_ms);
+	quarantine_update_case(&c, &none, from_ms + calm_ms - 1);
 	assert_int_equal(c.own_since_ms, NOW_MS + long_ms); /* of its beginning */
 	assert_int_equal(c.network, 7);
-	quarantine_follow(&c, &none, from_ms + calm_ms);
+	quarantine_update_case(&c, &none, from_ms + calm_ms);
 	assert_int_equal(c.own_since_ms, 0);
 	assert_true(quarantine_is_idle(&c));
 }
@@ -133,10 +133,10 @@ static void test_lapses_without_evidence(void **state)
 	struct organization_case c = {0};
 
 	(void)state;
-	quarantine_follow(&c, &three, NOW_MS);
+	quarantine_update_case(&c, &three, NOW_MS);
 	assert_false(quarantine_is_lapsed(&c, NOW_MS + QUARANTINE_LAPSED_MS));
 	assert_true(quarantine_is_lapsed(&c, NOW_MS + QUARANTINE_LAPSED_MS + 1));
-	quarantine_follow(&c, &none, NOW_MS + QUARANTINE_LAPSED_MS);
+	quarantine_update_case(&c, &none, NOW_MS + QUARANTINE_LAPSED_MS);
 	assert_false(quarantine_is_lapsed(&c, NOW_MS + QUARANTINE_LAPSED_MS + 1));
 }
 
@@ -147,17 +147,17 @@ static void test_starts_over(void **state)
 	struct organization_case c = {0};
 
 	(void)state;
-	quarantine_follow(&c, &three, NOW_MS);
-	quarantine_follow(&c, &half, NOW_MS + 1000);
+	quarantine_update_case(&c, &three, NOW_MS);
+	quarantine_update_case(&c, &half, NOW_MS + 1000);
 	assert_true(quarantine_is_idle(&c));
-	quarantine_follow(&c, &three, NOW_MS + 2000);
-	quarantine_follow(&c, &three, NOW_MS + long_ms);
+	quarantine_update_case(&c, &three, NOW_MS + 2000);
+	quarantine_update_case(&c, &three, NOW_MS + long_ms);
 	assert_false(c.disputes.on);
-	quarantine_rest(&c);
+	quarantine_restart_timers(&c);
 	assert_true(quarantine_is_idle(&c));
-	quarantine_follow(&c, &three, NOW_MS + long_ms + 2000);
+	quarantine_update_case(&c, &three, NOW_MS + long_ms + 2000);
 	assert_false(c.disputes.on || c.wide.on);
-	quarantine_follow(&c, &three, NOW_MS + 2 * long_ms + 2000);
+	quarantine_update_case(&c, &three, NOW_MS + 2 * long_ms + 2000);
 	assert_true(c.disputes.on && c.wide.on);
 }
 
@@ -167,14 +167,15 @@ static void test_two_networks_dispute_but_exclude_nothing(void **state)
 	struct organization_case c = {0};
 
 	(void)state;
-	quarantine_follow(&c, &two, NOW_MS);
-	quarantine_follow(&c, &two, NOW_MS + long_ms);
+	quarantine_update_case(&c, &two, NOW_MS);
+	quarantine_update_case(&c, &two, NOW_MS + long_ms);
 	assert_true(c.disputes.on);
 	assert_false(quarantine_is_idle(&c));
 	assert_int_equal(c.own_since_ms, 0);
-	quarantine_follow(&c, &three, NOW_MS + long_ms + 1); /* being wide has to last as well */
+	quarantine_update_case(
+		&c, &three, NOW_MS + long_ms + 1); /* being wide has to last as well */
 	assert_int_equal(c.own_since_ms, 0);
-	quarantine_follow(&c, &three, NOW_MS + 2 * long_ms + 1);
+	quarantine_update_case(&c, &three, NOW_MS + 2 * long_ms + 1);
 	assert_int_equal(c.own_since_ms, NOW_MS + 2 * long_ms + 1);
 }
 
@@ -185,8 +186,8 @@ static void test_canaries_have_no_monitors_of_their_own(void **state)
 
 	(void)state;
 	found.organization = QUARANTINE_CANARIES;
-	quarantine_follow(&c, &found, NOW_MS);
-	quarantine_follow(&c, &found, NOW_MS + QUARANTINE_ROUNDS * MINUTE_MS);
+	quarantine_update_case(&c, &found, NOW_MS);
+	quarantine_update_case(&c, &found, NOW_MS + QUARANTINE_ROUNDS * MINUTE_MS);
 	assert_true(c.wide.on);
 	assert_int_equal(c.own_since_ms, 0);
 }
@@ -301,7 +302,7 @@ static void test_what_an_electorate_can_spare(void **state)
 				.key = (uint32_t)n + 1};
 			n++;
 		}
-		quarantine_take(d, n, table[i].seats, taken);
+		quarantine_choose_excluded(d, n, table[i].seats, taken);
 		for (int k = 0; k < n; k++)
 			text[k] = taken[k] ? 'x' : '-';
 		text[n] = '\0';

@@ -236,7 +236,7 @@ static char *told(const struct receivers *rc, const char *alert, int64_t wall_ms
 		out = longer;
 	}
 	routing_clear_history(&h);
-	routing_forget(&about);
+	routing_clear_alert(&about);
 	routing_free(routing);
 	json_decref(document);
 	return out;

@@ -187,9 +187,9 @@ static void test_voter(void **state UNUSED)
 				.started_at_ms = v.started_at_ms,
 				.ended_at_ms = v.ended_at_ms};
 			enum unusual_change change =
-				table[t].checks[i] == '.'
-					? UNUSUAL_SAME
-					: unusual_judge(&voter, &w, &v.sample, v.round == 0, &vote);
+				table[t].checks[i] == '.' ? UNUSUAL_SAME
+							  : unusual_evaluate(&voter, &w, &v.sample,
+								    v.round == 0, &vote);
 
 			votes[i] = change > UNUSUAL_BEGAN ? "RO"[change - UNUSUAL_RECOVERED]
 							  : "-?wc"[vote.severity[THRESHOLD_SLOW]];

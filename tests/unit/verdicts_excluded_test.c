@@ -105,7 +105,7 @@ static void report(
 
 static enum reason obstacle(const struct world *w)
 {
-	return verdicts_obstacle(w->k.c.verdicts, probe(w, 0)->key);
+	return verdicts_exclusion_reason(w->k.c.verdicts, probe(w, 0)->key);
 }
 
 static void test_results_that_exclude(void **state)

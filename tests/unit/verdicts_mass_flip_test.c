@@ -21,7 +21,7 @@ void verdicts_evaluate(struct watched_monitor *wd UNUSED)
 	n_evaluated++;
 }
 
-bool bursts_afford(struct watched_monitor *wd UNUSED, const struct burst_cost *cost)
+bool bursts_try_charge(struct watched_monitor *wd UNUSED, const struct burst_cost *cost)
 {
 	assert_int_equal(cost->purpose, BUDGET_MASS_FLIP);
 	return affordable;
@@ -97,14 +97,14 @@ static void stage_free(struct stage *s)
 static void turn(struct stage *s, int i, int64_t at_ms)
 {
 	s->wd[i].w->turning = true;
-	mass_flips_follow(&s->wd[i], false, at_ms);
+	mass_flips_update(&s->wd[i], false, at_ms);
 }
 
 /* What number I's alert would say: "of CHANGED/MONITORS"; the id goes to ID. */
 static const char *says(struct stage *s, int i, char id[ID_TEXT_SIZE])
 {
 	static char text[64];
-	json_t *words = mass_flips_words(&s->wd[i]);
+	json_t *words = mass_flips_json(&s->wd[i]);
 
 	snprintf(text, sizeof(text), "nothing");
 	if (words) {
@@ -242,7 +242,7 @@ static void it_is_said_for_as_long_as_it_matters(void **state)
 		w->turning = table[i].turning;
 		w->down = table[i].down;
 		w->slot[ALERT_DOWN].open = table[i].open;
-		mass_flips_follow(&s->wd[i], true, NOW + 1000);
+		mass_flips_update(&s->wd[i], true, NOW + 1000);
 		if ((strcmp(says(s, (int)i, id), "nothing") != 0) != table[i].said)
 			fail_msg("row %zu: %s", i, says(s, (int)i, id));
 	}
@@ -253,7 +253,7 @@ static void it_is_said_for_as_long_as_it_matters(void **state)
 static int asked(struct watched_monitor *wd, int64_t at_ms)
 {
 	n_bursts = 0;
-	mass_flips_follow(wd, true, at_ms);
+	mass_flips_update(wd, true, at_ms);
 	return n_bursts;
 }
 
@@ -322,7 +322,7 @@ static void the_ordered_checks_open_the_alert(void **state)
 		assert_true(k->w->down && !k->w->slot[ALERT_DOWN].open);
 
 		ordered = 0;
-		mass_flips_follow(&s->wd[i], true, k->now_ms);
+		mass_flips_update(&s->wd[i], true, k->now_ms);
 		k->now_ms += 200;
 		for (uint32_t key = 1; key <= 3; key++)
 			if (ordered >> key & 1 && table[i].during[key - 1] != '-')
@@ -343,7 +343,7 @@ static void the_end_of_a_maintenance_orders_checks(void **state)
 	kit_rounds(k, 1, "DDD");
 	watch_block(k->w, BLOCK_NONE, k->now_ms);
 	ordered = 0;
-	mass_flips_follow(&s->wd[0], true, k->now_ms);
+	mass_flips_update(&s->wd[0], true, k->now_ms);
 	assert_int_equal(__builtin_popcount(ordered), 2);
 	stage_free(s);
 }
@@ -364,7 +364,7 @@ static void it_ends_and_comes_again(void **state)
 	for (int i = 0; i < 20; i++) {
 		s->wd[i].w->doubt_since_ms = 0;
 		s->wd[i].w->turning = false;
-		mass_flips_follow(&s->wd[i], true, NOW + 61000);
+		mass_flips_update(&s->wd[i], true, NOW + 61000);
 		turn(s, i, NOW + 70000);
 	}
 	assert_string_equal(says(s, 0, second), "organization 20/30");

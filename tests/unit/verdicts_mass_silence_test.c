@@ -37,7 +37,7 @@ static struct probe *probe(const struct world *w, int n)
 
 static struct probe_record *record(const struct world *w, int n)
 {
-	return verdicts_record(verdicts(w), probe(w, n)->key);
+	return verdicts_probe_record(verdicts(w), probe(w, n)->key);
 }
 
 /* Virtual time begins now, and every probe is taken to have been heard at that very instant: when

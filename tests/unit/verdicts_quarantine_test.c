@@ -77,7 +77,7 @@ static struct verdicts *verdicts(const struct world *w)
 
 static struct probe_record *liar(const struct world *w)
 {
-	return verdicts_record(verdicts(w), registry_probe(w->k.c.registry, "probe-0")->key);
+	return verdicts_probe_record(verdicts(w), registry_probe(w->k.c.registry, "probe-0")->key);
 }
 
 /* ---- monitors and votes */
@@ -170,7 +170,7 @@ static bool judge_quarantines(struct world *w, int64_t later_ms)
 	assert_false(quarantine_begin(v, false)); /* the case is open already */
 	HASH_ITER (hh, v->watched, wd, next)
 		quarantine_gather(wd);
-	return quarantine_judge(v, w->now_ms);
+	return quarantine_evaluate(v, w->now_ms);
 }
 
 /* Runs a session now, and one after ROUNDS of the longest interval that counts. */
@@ -207,7 +207,7 @@ static void hear_three(struct world *w, enum verdict what)
 
 static void words(const struct world *w, char text[QUARANTINE_WORDS_SIZE])
 {
-	quarantine_words(verdicts(w), liar(w), text, QUARANTINE_WORDS_SIZE);
+	quarantine_scope_text(verdicts(w), liar(w), text, QUARANTINE_WORDS_SIZE);
 }
 
 /* ---- the store */
@@ -288,7 +288,7 @@ static void test_everywhere_and_back(void **state)
 	hear_three(w, VERDICT_DOWN);
 	run_sessions(w, QUARANTINE_ROUNDS - 1);
 	assert_false(verdicts_quarantined(verdicts(w), liar(w)->key));
-	assert_false(quarantine_lasts(liar(w)));
+	assert_false(quarantine_is_active(liar(w)));
 	assert_int_equal(exclusion(w, "acme 1"), EXCLUDED_NOT);
 	assert_int_equal(verdicts_fault(verdicts(w), liar(w)->key), FAULT_NONE);
 	assert_int_equal(count_stored(w), 0);
@@ -306,7 +306,7 @@ static void test_everywhere_and_back(void **state)
 		"more)");
 
 	hear_three(w, VERDICT_UP);
-	run_sessions(w, QUARANTINE_CALM_ROUNDS - 1);
+	run_sessions(w, QUARANTINE_RELEASE_ROUNDS - 1);
 	assert_true(verdicts_quarantined(verdicts(w), liar(w)->key));
 	session(w, ROUND_MS);
 	assert_false(verdicts_quarantined(verdicts(w), liar(w)->key));
@@ -325,7 +325,7 @@ static void test_the_first_dissent_is_evidence(void **state)
 	hear_three(w, VERDICT_UP);
 	hear(w, "acme 1", VERDICT_DOWN, "192.0.2.1:443");
 	run_sessions(w, QUARANTINE_ROUNDS);
-	assert_false(quarantine_lasts(liar(w)));
+	assert_false(quarantine_is_active(liar(w)));
 	hear_three(w, VERDICT_DOWN);
 	hear(w, "acme 1", VERDICT_UP, "192.0.2.1:443");
 	run_sessions(w, QUARANTINE_ROUNDS);
@@ -343,7 +343,7 @@ static void test_one_network_is_one_finding(void **state)
 	hear(w, "initech 1", VERDICT_DOWN, "192.0.2.3:443");
 	say(w, LIAR, &monitor(w, "globex 1")->m, VERDICT_DOWN, "198.51.100.1:443");
 	run_sessions(w, QUARANTINE_ROUNDS);
-	assert_false(quarantine_lasts(liar(w)));
+	assert_false(quarantine_is_active(liar(w)));
 	assert_non_null(liar(w)->quarantine); /* there is evidence against it */
 }
 
@@ -380,7 +380,7 @@ static void test_networks_are_not_those_of_the_suspect(void **state)
 				k == LIAR ? address : NULL);
 	}
 	run_sessions(w, QUARANTINE_ROUNDS);
-	assert_true(quarantine_lasts(liar(w)));
+	assert_true(quarantine_is_active(liar(w)));
 }
 
 static void test_one_organization_for_itself(void **state)
@@ -397,7 +397,7 @@ static void test_one_organization_for_itself(void **state)
 	hear(w, "globex 1", VERDICT_UP, "203.0.113.9:443");
 	run_sessions(w, QUARANTINE_ROUNDS);
 	assert_false(verdicts_quarantined(verdicts(w), liar(w)->key));
-	assert_true(quarantine_lasts(liar(w)));
+	assert_true(quarantine_is_active(liar(w)));
 	assert_int_equal(exclusion(w, "acme 2"), EXCLUDED_QUARANTINE);
 	assert_int_equal(exclusion(w, "globex 1"), EXCLUDED_NOT);
 	words(w, text);
@@ -442,9 +442,9 @@ static void test_held(void **state)
 	verdicts(w)->hold_from_ms = w->now_ms;
 	session(w, 29999);
 	run_sessions(w, QUARANTINE_ROUNDS - 1);
-	assert_false(quarantine_lasts(liar(w)));
+	assert_false(quarantine_is_active(liar(w)));
 	session(w, ROUND_MS);
-	assert_true(quarantine_lasts(liar(w)));
+	assert_true(quarantine_is_active(liar(w)));
 }
 
 /* Makes the quarantine older. */
@@ -529,7 +529,7 @@ static void test_replaced_after_five_minutes(void **state)
 	assert_int_equal(exclusion(w, "acme 1"), EXCLUDED_QUARANTINE);
 
 	/* If a monitor has a shadow, no other voter is excluded, however long it has lied. */
-	struct probe_record *other = verdicts_record(verdicts(w), wd->w->voter[0].key);
+	struct probe_record *other = verdicts_probe_record(verdicts(w), wd->w->voter[0].key);
 	other->quarantine = mem_alloc(sizeof(*other->quarantine));
 	other->quarantine->everywhere_since_ms = clock_now_ms() - 3 * QUARANTINE_REPLACED_MS;
 	quarantine_apply(wd);
@@ -584,8 +584,8 @@ static void test_over_a_restart(void **state)
 	session(w, 31000); /* there are no votes yet */
 	assert_true(verdicts_quarantined(verdicts(w), liar(w)->key));
 	hear_three(w, VERDICT_UP);
-	run_sessions(w, QUARANTINE_CALM_ROUNDS);
-	assert_false(quarantine_lasts(liar(w)));
+	run_sessions(w, QUARANTINE_RELEASE_ROUNDS);
+	assert_false(quarantine_is_active(liar(w)));
 	assert_int_equal(alerts_count_open(w->k.c.alerts), 0);
 	assert_int_equal(count_stored(w), 0);
 }
@@ -601,7 +601,7 @@ static void test_restart_without_the_quarantine(void **state)
 	run_sessions(w, QUARANTINE_ROUNDS);
 	quarantine_forget(verdicts(w), registry_probe(w->k.c.registry, "probe-0"));
 	restart(w);
-	assert_false(quarantine_lasts(liar(w)));
+	assert_false(quarantine_is_active(liar(w)));
 	assert_int_equal(verdicts_fault(verdicts(w), liar(w)->key), FAULT_DISSENT);
 	assert_int_equal(alerts_count_open(w->k.c.alerts), 1);
 }
@@ -636,7 +636,7 @@ static void test_lapses(void **state)
 		loop_run(w->k.c.loop);
 	}
 	session(w, QUARANTINE_LAPSED_MS);
-	assert_true(quarantine_lasts(liar(w)));
+	assert_true(quarantine_is_active(liar(w)));
 	session(w, 1);
 	assert_null(liar(w)->quarantine);
 	assert_int_equal(count_stored(w), 0);
@@ -659,10 +659,10 @@ static void test_words_name_organizations(void **state)
 		if (i != 2)
 			add_monitor(w, organizations[i], 1, false);
 	}
-	quarantine_words(verdicts(w), &s, text, sizeof(text));
+	quarantine_scope_text(verdicts(w), &s, text, sizeof(text));
 	assert_string_equal(text, "");
 	q.n = ARRAY_LEN(organizations);
-	quarantine_words(verdicts(w), &s, text, sizeof(text));
+	quarantine_scope_text(verdicts(w), &s, text, sizeof(text));
 	assert_string_equal(text,
 		"; its votes do not count for monitors of acme, ?, umbrella, others "
 		"until it agrees again (where there are four seats or more)");

@@ -240,7 +240,7 @@ static void test_a_forecast_closes_when_its_threshold_alerts(void **state)
 		entry = registry_next_monitor(c->registry, entry ? &entry->m.id : NULL);
 		const struct monitor *m = &entry->m;
 		enum alert_kind kind = (enum alert_kind)(ALERT_SLOW + table[i].threshold);
-		json_t *monitor = carry_out_monitor(m);
+		json_t *monitor = carry_out_monitor_json(m);
 		struct result r = {.monitor = m->id,
 			.monitor_revision = m->revision,
 			.verdict = VERDICT_WARNING,

@@ -293,10 +293,10 @@ static void the_record_is_read_in_slices_while_alerts_close(void **state UNUSED)
 	open_world(CHAT);
 	for (int i = 1; i <= 100; i++)
 		raise_alert(i, ALERT_DOWN, SEVERITY_CRITICAL);
-	assert_true(alerts_read_owed(w.c.alerts, count, &n));
+	assert_true(alerts_scan_planned(w.c.alerts, count, &n));
 	const struct id next = id_of(n + 1);
 	alerts_withdraw(w.c.alerts, ALERT_DOWN, &next, "removed");
-	while (alerts_read_owed(w.c.alerts, count, &n))
+	while (alerts_scan_planned(w.c.alerts, count, &n))
 		continue;
 	assert_int_equal(n, 99);
 	close_world();

@@ -256,9 +256,9 @@ static bool is_about(const struct api_request *r, const char *case_id)
 	size_t i;
 	json_array_foreach (json_object_get(details_of(r), "cases"), i, one)
 		if (strcmp(json_string_value(one), case_id) == 0 ||
-			alerts_lead_to_same(alerts, json_string_value(one), case_id))
+			alerts_resolve_to_same(alerts, json_string_value(one), case_id))
 			return true;
-	return alerts_lead_to_same(alerts, value_text(details_of(r), "alert", ""), case_id);
+	return alerts_resolve_to_same(alerts, value_text(details_of(r), "alert", ""), case_id);
 }
 
 static void handle_ack_one(struct api_request *r)

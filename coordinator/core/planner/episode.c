@@ -10,7 +10,7 @@ bool episode_applies(const struct planner_alert *alert)
 
 	if (fails && outage_is_carried_by(&alert->outage, alert->kind, alert->severity))
 		return true;
-	return waking_is_measured(alert) && alert->severity == SEVERITY_CRITICAL;
+	return waking_is_threshold_alert(alert) && alert->severity == SEVERITY_CRITICAL;
 }
 
 struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms)
@@ -19,14 +19,14 @@ struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms,
 	int64_t total_at_ms = alert->outage.clock.total_at_ms;
 
 	e.was_total = total_at_ms != 0 && total_at_ms + alert->wall_ahead_ms + wait_ms <= wall_ms;
-	if (waking_is_measured(alert))
+	if (waking_is_threshold_alert(alert))
 		e.calm_ms = 2 * wait_ms;
 	else if (outage_clock_is_unsteady(alert->outage.break_ms, wait_ms))
 		e.calm_ms = wait_ms;
 	return e;
 }
 
-bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall_ms)
+bool episode_update(struct episode *e, bool fails, bool stays_open, int64_t wall_ms)
 {
 	if (fails) {
 		if (e->works_wall_ms != 0 || e->resumed_wall_ms > wall_ms)
@@ -41,7 +41,7 @@ bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall
 	return !e->is_open;
 }
 
-bool episode_may_outlast(const struct episode *e, const struct outage *o)
+bool episode_may_outlast_alert(const struct episode *e, const struct outage *o)
 {
 	return e->is_open && (e->calm_ms > 0 || o->flapping || o->suspected_at_ms != 0);
 }

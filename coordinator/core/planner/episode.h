@@ -71,12 +71,12 @@ bool episode_applies(const struct planner_alert *alert);
 /* Returns the episode that a page for ALERT begins at WALL_MS. WAIT_MS is its wake_after. */
 struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms, int64_t wall_ms);
 /* Whether E, the episode of the outage O, can be expected to pass to another alert. */
-bool episode_may_outlast(const struct episode *e, const struct outage *o);
+bool episode_may_outlast_alert(const struct episode *e, const struct outage *o);
 /*
  * Records whether the monitor of the open episode E fails, and returns whether E ends now. With
  * STAYS_OPEN, only its times change.
  */
-bool episode_follow(struct episode *e, bool fails, bool stays_open, int64_t wall_ms);
+bool episode_update(struct episode *e, bool fails, bool stays_open, int64_t wall_ms);
 /*
  * When the outage O counts as worse and pages again; INT64_MAX: never. AHEAD_MS is the wall clock
  * minus the monotonic clock of O.

@@ -198,7 +198,7 @@ struct planner_alert {
 	/* Notifications are off for the organization [0], or for its provider [1] (law 15). */
 	bool is_silent[2];
 	/* Only the customer handles the outage of the monitor's parent (law 14). */
-	bool customer_has_parent;
+	bool customer_handles_parent;
 	struct planner_wake wake; /* the wake_after of its monitor */
 	int64_t began_wall_ms;    /* when its cause began */
 	int64_t opened_wall_ms;
@@ -264,7 +264,7 @@ struct planner_recipient {
 	 * It reaches the provider's staff, for whom the customer's acknowledgement does not count
 	 * (law 14).
 	 */
-	bool is_providers;
+	bool is_provider_staff;
 	bool relieved; /* a message that is still in the outbox must no longer page it */
 	enum planner_message due;
 	const struct planner_target *target; /* NULL: the channel was removed */

@@ -10,7 +10,7 @@
 
 static bool is_failing(const struct planner_alert *alert)
 {
-	if (waking_is_measured(alert))
+	if (waking_is_threshold_alert(alert))
 		return alert->severity == SEVERITY_CRITICAL &&
 		       !(alert->outage.overstated & 1U << alert->kind);
 	/* An outage that loses its votes has not improved. */
@@ -51,7 +51,7 @@ static bool is_being_acknowledged(const struct planner_pass *r)
 	const struct planner_history *h = r->history;
 
 	for (size_t i = 0; r->alert->by_customer && i < h->n_recipients; i++)
-		if (h->recipients[i].is_providers && planner_is_woken(&h->recipients[i]))
+		if (h->recipients[i].is_provider_staff && planner_is_woken(&h->recipients[i]))
 			return false;
 	return r->alert->by_person && h->state == ALERT_OPEN &&
 	       r->alert->state == ALERT_ACKNOWLEDGED;
@@ -67,7 +67,8 @@ static struct episode reconstruct_episode(const struct planner_pass *r)
 	bool flaps = alert_traits(r->alert->kind)->stands_for_down;
 
 	for (size_t i = 0; i < h->n_recipients && (flaps || episode_applies(r->alert)); i++) {
-		const struct planner_wake *option = waking_option(r->alert, r->routing, NULL);
+		const struct planner_wake *option =
+			waking_effective_wake_after(r->alert, r->routing, NULL);
 		if (!planner_is_woken(&h->recipients[i]) || !option->is_set)
 			continue;
 		struct episode e =
@@ -79,7 +80,7 @@ static struct episode reconstruct_episode(const struct planner_pass *r)
 	return (struct episode){0};
 }
 
-void planner_follow_episode(struct planner_pass *r)
+void planner_update_episode(struct planner_pass *r)
 {
 	struct episode *e = &r->history->episode;
 
@@ -94,9 +95,9 @@ void planner_follow_episode(struct planner_pass *r)
 	 * the votes do not show whether a partial outage is over.
 	 */
 	bool stays_open = episode_applies(r->alert) ||
-			  (r->alert->outage.is_partial && !waking_is_measured(r->alert));
+			  (r->alert->outage.is_partial && !waking_is_threshold_alert(r->alert));
 	r->result.episode_ended =
-		episode_follow(e, is_failing(r->alert), stays_open, r->now_wall_ms);
+		episode_update(e, is_failing(r->alert), stays_open, r->now_wall_ms);
 	if (e->works_wall_ms != 0)
 		next_at(r, e->works_wall_ms + e->calm_ms);
 	r->worse_since_wall_ms = worse_outage_since(r, e);
@@ -113,7 +114,7 @@ void planner_follow_episode(struct planner_pass *r)
 	}
 }
 
-bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel)
+bool planner_episode_delays_page(const struct planner_pass *r, const struct planner_target *channel)
 {
 	const struct planner_recipient *recipient =
 		r->marks[channel - r->routing->targets].recipient;
@@ -127,7 +128,7 @@ bool planner_episode_spares(const struct planner_pass *r, const struct planner_t
 	       !o->is_partial;
 }
 
-bool planner_episode_withholds(
+bool planner_episode_withholds_update(
 	const struct planner_pass *r, const struct planner_recipient *recipient)
 {
 	const struct episode *e = &r->history->episode;

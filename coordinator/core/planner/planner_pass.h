@@ -120,7 +120,7 @@ static inline bool is_redundant_for(
 	const struct planner_pass *r, const struct planner_target *channel)
 {
 	return channel->reach != REACH_PROGRAM &&
-	       outage_absorbs(&r->alert->outage, r->alert->kind, r->alert->severity);
+	       outage_makes_redundant(&r->alert->outage, r->alert->kind, r->alert->severity);
 }
 
 /* The current time for the escalation clocks: now, or when they were stopped. */
@@ -151,23 +151,24 @@ const struct planner_target *planner_find_channel(
  * Prepares the history for a run: keeps the recipients that have received an opening, under the
  * current names of their channels.
  */
-void planner_recall_recipients(struct planner_pass *r);
+void planner_prepare_recipients(struct planner_pass *r);
 /* Plans the messages of VISIT for all channels of the target INDEX. */
-void planner_follow_lead(struct planner_pass *r, size_t index, const struct step_visit *visit);
-void planner_reach_unrouted(struct planner_pass *r);
+void planner_visit_target(struct planner_pass *r, size_t index, const struct step_visit *visit);
+void planner_visit_unrouted(struct planner_pass *r);
 
 /* ---- planner_episode.c */
-void planner_follow_episode(struct planner_pass *r);
+void planner_update_episode(struct planner_pass *r);
 /*
  * Whether the page for CHANNEL, which the episode has not paged yet, waits until the resumed outage
  * has lasted as long as a new one would have to.
  */
-bool planner_episode_spares(const struct planner_pass *r, const struct planner_target *channel);
+bool planner_episode_delays_page(
+	const struct planner_pass *r, const struct planner_target *channel);
 /*
  * Whether RECIPIENT gets no update in this run, because it would look like the end of the failure,
  * or would be a page without news.
  */
-bool planner_episode_withholds(
+bool planner_episode_withholds_update(
 	const struct planner_pass *r, const struct planner_recipient *recipient);
 /*
  * Notifies the woken recipients, other than pagers, of the present state, and lets the next failure
@@ -177,6 +178,6 @@ void planner_end_episode(struct planner_pass *r);
 
 /* ---- planner_routes.c */
 /* Plans the messages of the unrouted channels, and of all routes that match. */
-void planner_reach_all(struct planner_pass *r);
+void planner_visit_all(struct planner_pass *r);
 
 #endif

@@ -54,8 +54,8 @@ static void refresh_recipient(const struct planner_pass *r, struct planner_recip
 
 	if (recipient->address == 0)
 		recipient->address = recipient->target->address;
-	recipient->is_providers = reaches_provider(route, recipient->target);
-	if (is_woken_again(r, recipient) && (recipient->is_providers || !r->only_provider))
+	recipient->is_provider_staff = reaches_provider(route, recipient->target);
+	if (is_woken_again(r, recipient) && (recipient->is_provider_staff || !r->only_provider))
 		recipient->unwoken = true;
 	if (recipient->target->reach < REACH_BOTH)
 		recipient->unwoken = false;
@@ -63,7 +63,7 @@ static void refresh_recipient(const struct planner_pass *r, struct planner_recip
 		recipient->wakes_wall_ms = 0;
 }
 
-void planner_recall_recipients(struct planner_pass *r)
+void planner_prepare_recipients(struct planner_pass *r)
 {
 	struct planner_history *h = r->history;
 	size_t kept = 0;
@@ -157,18 +157,19 @@ static bool awaits_recheck(struct planner_pass *r, const struct planner_target *
  * so a symptom that has paged nobody waits for wake_after again when it resumes. So does an SLO
  * alert, which resumes with each outage.
  */
-static int64_t resumed_wait_end(const struct planner_pass *r, const struct waking_way *path)
+static int64_t resumed_wait_end(const struct planner_pass *r, const struct waking_path *path)
 {
 	const struct planner_recipient *recipient =
 		r->marks[path->channel - r->routing->targets].recipient;
-	const struct planner_wake *wake = waking_option(r->alert, r->routing, path->route);
+	const struct planner_wake *wake =
+		waking_effective_wake_after(r->alert, r->routing, path->route);
 
 	if (!wake->is_set || r->history->resumed_wall_ms == 0)
 		return 0;
 	if (recipient && !recipient->unwoken)
 		return 0;
 	if (!outage_displaces(&r->alert->outage, r->alert->kind) &&
-		!waking_follows_outages(r->alert, path))
+		!waking_requires_outage(r->alert, path))
 		return 0;
 	return r->history->resumed_wall_ms + wake->after_ms;
 }
@@ -194,7 +195,7 @@ static struct step_visit schedule_page(
 	struct planner_pass *r, const struct planner_target *channel, struct step_visit visit)
 {
 	bool has_woken = visit.clock && visit.clock->has_woken;
-	const struct waking_way path = {.routing = r->routing,
+	const struct waking_path path = {.routing = r->routing,
 		.route = visit.route,
 		.channel = channel,
 		.has_woken = has_woken && !r->has_only_joined,
@@ -202,7 +203,7 @@ static struct step_visit schedule_page(
 		.episode = &r->history->episode,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
-		channel->reach >= REACH_BOTH && !planner_episode_spares(r, channel)
+		channel->reach >= REACH_BOTH && !planner_episode_delays_page(r, channel)
 			? waking_wall_ms(r->alert, &path)
 			: WAKING_NEVER;
 
@@ -227,7 +228,7 @@ static struct step_visit schedule_page(
 	if ((!path.has_woken || visit.clock->ahead_ms == 0) &&
 		awaits_recheck(r, channel, &visit, earliest_wall_ms))
 		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
-	if (!has_woken && waking_option(r->alert, r->routing, visit.route)->is_set &&
+	if (!has_woken && waking_effective_wake_after(r->alert, r->routing, visit.route)->is_set &&
 		earliest_wall_ms < clocks_now_wall_ms(r))
 		earliest_wall_ms = clocks_now_wall_ms(r);
 	visit.at_wall_ms += visit.late_ms;
@@ -276,7 +277,8 @@ static void plan_page(
 	recipient->wakes = recipient->due != MESSAGE_NONE;
 	if (!recipient->wakes)
 		return;
-	const struct planner_wake *option = waking_option(r->alert, r->routing, visit->route);
+	const struct planner_wake *option =
+		waking_effective_wake_after(r->alert, r->routing, visit->route);
 	if (option->is_set)
 		recipient->invites = true;
 	if (option->is_set && !r->history->episode.is_open && episode_applies(r->alert))
@@ -325,7 +327,7 @@ static struct planner_recipient *find_or_add_recipient(
 		recipient->reminders = recipient->customer_links = false;
 	mark->named = true;
 	if (reaches_provider(route, channel))
-		recipient->is_providers = true;
+		recipient->is_provider_staff = true;
 	if (!route || route->recoveries)
 		recipient->recoveries = true;
 	if (!route || route->reminders)
@@ -364,8 +366,8 @@ static void visit_channel(struct planner_pass *r, size_t index, const struct ste
 	const struct step_visit page = schedule_page(r, channel, *visit);
 	bool can_wake = page.at_wall_ms != WAKING_NEVER;
 	if (page.due && !visit->follows_waking && strings_have(&r->alert->awake, channel->name) &&
-		waking_follows_outages(r->alert,
-			&(struct waking_way){.route = visit->route, .channel = channel})) {
+		waking_requires_outage(r->alert,
+			&(struct waking_path){.route = visit->route, .channel = channel})) {
 		/*
 		 * The page for the outage counts as this alert's, so later steps keep their times.
 		 */
@@ -417,11 +419,11 @@ static void visit_rota(
 						     ? visit.at_wall_ms
 						     : r->now_wall_ms);
 	if (visit.shift)
-		planner_follow_lead(r, visit.shift->target, &visit);
+		planner_visit_target(r, visit.shift->target, &visit);
 }
 
 /* The depth is bounded by the number of targets, since a step visits each one once. */
-void planner_follow_lead(struct planner_pass *r, size_t index, const struct step_visit *visit)
+void planner_visit_target(struct planner_pass *r, size_t index, const struct step_visit *visit)
 {
 	const struct planner_target *target = &r->routing->targets[index];
 
@@ -434,7 +436,7 @@ void planner_follow_lead(struct planner_pass *r, size_t index, const struct step
 		visit_rota(r, target, *visit);
 	else
 		for (size_t i = 0; i < target->members.n; i++)
-			planner_follow_lead(r, target->members.item[i], visit);
+			planner_visit_target(r, target->members.item[i], visit);
 }
 
 static bool is_notified_without_route(
@@ -447,7 +449,7 @@ static bool is_notified_without_route(
 	return !r->only_provider || reaches_provider(NULL, target);
 }
 
-void planner_reach_unrouted(struct planner_pass *r)
+void planner_visit_unrouted(struct planner_pass *r)
 {
 	for (size_t i = 0; i < r->routing->n_targets; i++) {
 		const struct planner_target *target = &r->routing->targets[i];

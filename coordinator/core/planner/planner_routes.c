@@ -199,7 +199,7 @@ static struct route_progress visit_steps(struct planner_pass *r, const struct pl
 			next_at(r, visit.at_wall_ms);
 		r->visit++;
 		for (size_t k = 0; k < step->to.n; k++)
-			planner_follow_lead(r, step->to.item[k], &visit);
+			planner_visit_target(r, step->to.item[k], &visit);
 		if (i == 0 && (!visit.due || summary.woken.at_wall_ms > r->now_wall_ms))
 			r->awaits_first_step = true;
 		record_step(r, &p, &visit);
@@ -309,7 +309,7 @@ static void visit_routes(struct planner_pass *r)
 	h->n_clocks = n;
 }
 
-void planner_reach_all(struct planner_pass *r)
+void planner_visit_all(struct planner_pass *r)
 {
 	struct planner_history *h = r->history;
 
@@ -320,7 +320,7 @@ void planner_reach_all(struct planner_pass *r)
 		h->clocks[i].can_wake = false;
 	if (r->alert->passed_on_by)
 		r->escalated_by = planner_find_channel(r->routing, r->alert->passed_on_by);
-	planner_reach_unrouted(r);
+	planner_visit_unrouted(r);
 	visit_routes(r);
 	/*
 	 * Only the first pass shows whether anybody can be informed. A second one sends nothing
@@ -329,7 +329,7 @@ void planner_reach_all(struct planner_pass *r)
 	if (r->withholds_waking && !r->result.passed_on && !(r->informs[0] && r->informs[1])) {
 		r->informs_nobody[0] = !r->informs[0];
 		r->informs_nobody[1] = !r->informs[1];
-		planner_reach_unrouted(r);
+		planner_visit_unrouted(r);
 		visit_routes(r);
 	}
 	/* If the alert gets worse again, the first person gets the full time of the step again. */

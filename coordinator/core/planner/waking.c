@@ -9,7 +9,8 @@
  */
 #define RECONNECT_WAIT_MS MINUTE_MS
 
-int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing)
+int64_t waking_regional_delay_ms(
+	const struct planner_alert *alert, const struct planner_routing *routing)
 {
 	if (!alert_traits(alert->kind)->delayed || alert->informs_only)
 		return 0;
@@ -32,7 +33,7 @@ unsigned waking_severities(const struct planner_alert *alert)
 	       (alert->blind ? 1U << SEVERITY_CRITICAL : 0);
 }
 
-const struct planner_wake *waking_option(const struct planner_alert *alert,
+const struct planner_wake *waking_effective_wake_after(const struct planner_alert *alert,
 	const struct planner_routing *routing, const struct planner_route *route)
 {
 	if (alert->wake.is_set)
@@ -53,20 +54,20 @@ bool waking_outlasts_causes(const struct planner_alert *alert)
 	       c->handled + c->unconfirmed + c->unhandled == 0;
 }
 
-static bool is_kind_selected(const struct planner_alert *alert, const struct waking_way *path)
+static bool is_kind_selected(const struct planner_alert *alert, const struct waking_path *path)
 {
 	return (path->channel->named_kinds | (path->route ? path->route->kinds : 0)) &
 	       1U << alert->kind;
 }
 
-bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *path)
+bool waking_requires_outage(const struct planner_alert *alert, const struct waking_path *path)
 {
 	return alert_traits(alert->kind)->follows_outages && !is_kind_selected(alert, path);
 }
 
 /* Whether the route or channel explicitly selects the kind of ALERT, SEVERITY, or its old code. */
 static bool is_explicitly_selected(
-	const struct planner_alert *alert, enum severity severity, const struct waking_way *path)
+	const struct planner_alert *alert, enum severity severity, const struct waking_path *path)
 {
 	if (is_kind_selected(alert, path))
 		return true;
@@ -84,7 +85,7 @@ static bool uses_outage_clock(const struct planner_alert *alert)
 
 /* When the outage clock will be full for the wait AFTER_MS, if ALERT carries the outage. */
 static int64_t outage_due_wall_ms(
-	const struct planner_alert *alert, const struct waking_way *path, int64_t after_ms)
+	const struct planner_alert *alert, const struct waking_path *path, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
 	struct outage_reading clock = o->clock;
@@ -100,7 +101,7 @@ static int64_t outage_due_wall_ms(
 
 /* When ALERT pages according to the table "What wakes" in docs/waking.md. */
 static int64_t page_due_wall_ms(
-	const struct planner_alert *alert, const struct waking_way *path, int64_t after_ms)
+	const struct planner_alert *alert, const struct waking_path *path, int64_t after_ms)
 {
 	const struct outage *o = &alert->outage;
 	/*
@@ -127,7 +128,7 @@ static int64_t page_due_wall_ms(
 		return wall_ms;
 	}
 	/* An SLO alert stays open for minutes after a brief outage, which must not page. */
-	if (waking_outlasts_causes(alert) && waking_follows_outages(alert, path))
+	if (waking_outlasts_causes(alert) && waking_requires_outage(alert, path))
 		return WAKING_NEVER;
 	if (o->distant & 1U << alert->kind && !path->has_woken)
 		return is_explicitly_selected(alert, SEVERITY_WARNING, path)
@@ -147,7 +148,7 @@ static int64_t page_due_wall_ms(
 }
 
 /* Certificates are exempt: one does not recover by itself, and a recheck may get another one. */
-bool waking_is_measured(const struct planner_alert *alert)
+bool waking_is_threshold_alert(const struct planner_alert *alert)
 {
 	return alert->outage.is_watched && alert_traits(alert->kind)->crosses_limit &&
 	       alert->kind != ALERT_CERTIFICATE;
@@ -155,7 +156,7 @@ bool waking_is_measured(const struct planner_alert *alert)
 
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
 {
-	return (uses_outage_clock(alert) || waking_is_measured(alert)) && wall_ms != 0 &&
+	return (uses_outage_clock(alert) || waking_is_threshold_alert(alert)) && wall_ms != 0 &&
 	       wall_ms - alert->wall_ahead_ms > alert->outage.rechecked_at_ms;
 }
 
@@ -164,9 +165,10 @@ bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
  * only after the channels. So a wait that no vote supports begins again with each failed delivery.
  * The first wake-up of a route is exempt, since its later steps would wait for it.
  */
-int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *path)
+int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_path *path)
 {
-	const struct planner_wake *option = waking_option(alert, path->routing, path->route);
+	const struct planner_wake *option =
+		waking_effective_wake_after(alert, path->routing, path->route);
 
 	/* A channel without a name stands for any, and is not among the targets. */
 	if (!alert->failed_wall_ms || !path->channel->name || !option->is_set)
@@ -178,9 +180,10 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 				   : 0;
 }
 
-int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *path)
+int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_path *path)
 {
-	const struct planner_wake *option = waking_option(alert, path->routing, path->route);
+	const struct planner_wake *option =
+		waking_effective_wake_after(alert, path->routing, path->route);
 
 	if (alert->informs_only)
 		return WAKING_NEVER;

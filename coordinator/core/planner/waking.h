@@ -26,7 +26,8 @@
 #define WAKING_NEVER      INT64_MAX
 
 /* The regional delay that applies to ALERT (law 8 of planner.h); 0: none. */
-int64_t waking_delay_ms(const struct planner_alert *alert, const struct planner_routing *routing);
+int64_t waking_regional_delay_ms(
+	const struct planner_alert *alert, const struct planner_routing *routing);
 /* The severities that routes match, as 1 << severity for each. */
 unsigned waking_severities(const struct planner_alert *alert);
 /*
@@ -36,7 +37,7 @@ unsigned waking_severities(const struct planner_alert *alert);
 bool waking_selects_old_code(const struct planner_alert *alert, const struct planner_route *route);
 
 /* One path from an alert to a channel that can wake. */
-struct waking_way {
+struct waking_path {
 	const struct planner_routing *routing;
 	const struct planner_route *route; /* NULL: the channel is unrouted */
 	const struct planner_target *channel;
@@ -47,21 +48,21 @@ struct waking_way {
 };
 
 /* The value of wake_after that applies to ALERT on ROUTE, which may be NULL. */
-const struct planner_wake *waking_option(const struct planner_alert *alert,
+const struct planner_wake *waking_effective_wake_after(const struct planner_alert *alert,
 	const struct planner_routing *routing, const struct planner_route *route);
 /* The earliest wall time at which ALERT may page through PATH; 0: at once; or WAKING_NEVER. */
-int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_way *path);
+int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
 /*
  * The earliest wall time of a page after a failed delivery; 0: no limit. waking_wall_ms() includes
  * this limit, but it also applies to an alert that joins another one's page.
  */
-int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_way *path);
+int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
 /* Whether ALERT is about a number that each check measures anew. */
-bool waking_is_measured(const struct planner_alert *alert);
+bool waking_is_threshold_alert(const struct planner_alert *alert);
 /* Whether a page that is due at WALL_MS still needs a recheck (recheck.h). */
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
 /* Whether ALERT is an SLO alert that pages through PATH only while an outage continues. */
-bool waking_follows_outages(const struct planner_alert *alert, const struct waking_way *path);
+bool waking_requires_outage(const struct planner_alert *alert, const struct waking_path *path);
 /* Whether ALERT is an SLO alert whose outages are over. */
 bool waking_outlasts_causes(const struct planner_alert *alert);
 
