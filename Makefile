@@ -97,10 +97,10 @@ include $(if $(UNITY),tests/unity/unity.mk) coordinator/web/web.mk tests/tests.m
 help:
 	@sed -n 's/^## \{0,1\}//p' Makefile
 
-# ---- dependencies: build/deps/NAME exists once PACKAGES_NAME were found, and build/deps/peers-SET once tests/peers.sh has fetched SET
+# ---- dependencies: build/deps/NAME exists once PACKAGES_NAME were found, and build/deps/peers-SET once tests/systems/peers.sh has fetched SET
 .PRECIOUS: build/deps/%
-$(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers logins pgbouncer registry bench counted): build/deps/peers-%: tests/peers.sh | build/deps/demo
-	$(Q)sh tests/peers.sh $* && touch $@
+$(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers logins pgbouncer registry bench counted): build/deps/peers-%: tests/systems/peers.sh | build/deps/demo
+	$(Q)sh tests/systems/peers.sh $* && touch $@
 build/deps/%: packaging/deps.sh $(filter-out $(BUILD)/%,$(MAKEFILE_LIST))
 	$(if $(PACKAGES_$*),,$(error no list PACKAGES_$*))
 	$(Q)mkdir -p $(@D) && CC="$(CC)" sh packaging/deps.sh $(PACKAGES_$*) && touch $@
@@ -158,7 +158,7 @@ demo-run: build/deps/peers-basic $(WEB_SRC) all
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/demo.py
 
 check:
-	+$(Q)bash tests/summary.sh $@ $(MAKE) QUICK=1 WEB=0 check-parts
+	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) QUICK=1 WEB=0 check-parts
 
 # ---- installing
 MAN_PAGES := $(wildcard docs/man/*.[1-8])

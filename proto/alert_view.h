@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The types of events, and a view of the enums in the document of an alert. The view is for code that passes documents on, and
- * only selects them; all other code decodes them (alert.h). tests/layers.awk rejects comparisons of these members as strings.
+ * only selects them; all other code decodes them (alert.h). tests/lint/layers.awk rejects comparisons of these members as strings.
  */
 #ifndef QUORATE_ALERT_VIEW_H
 #define QUORATE_ALERT_VIEW_H

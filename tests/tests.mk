@@ -68,7 +68,7 @@ $(FUZZ): $(BUILD)/tests/%: $(BUILD)/obj/tests/fuzz/%.o $(call obj,tests/fuzz/rep
 	$(call link,$^ $(USE_SHARED))
 endif
 test-programs: $(UNIT) $(FUZZ) $(SIMULATORS)
-# tests/libraries.sh links the objects of another build with other libraries. This rule precedes the one that compiles.
+# tests/systems/libraries.sh links the objects of another build with other libraries. This rule precedes the one that compiles.
 ifdef OBJECTS_FROM
 $(BUILD)/obj/%.o: $(OBJECTS_FROM)/obj/%.o $(BUILD)/.flags
 	$(Q)mkdir -p $(@D) && cp $< $@
@@ -80,17 +80,17 @@ export SMALL ?= $(if $(SANITIZE)$(FULL)$(T),,$(if $(filter check unit,$(MAKECMDG
 # ASan's default of 256 MB of freed memory takes up to a fifth of a test's time, in page faults and cache misses.
 export ASAN_OPTIONS ?= $(if $(FULL),,quarantine_size_mb=$(if $(SMALL),2,16))
 unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
-	$(Q)bash tests/run.sh $^
-unit-light: $(filter-out $(addprefix %/,$(shell grep '^[a-z]' tests/heavy-programs)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
-	$(Q)bash tests/run.sh $^
+	$(Q)bash tests/runner/run.sh $^
+unit-light: $(filter-out $(addprefix %/,$(shell grep '^[a-z]' tests/runner/heavy-programs)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
+	$(Q)bash tests/runner/run.sh $^
 unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
-	$(Q)bash tests/run.sh $^
+	$(Q)bash tests/runner/run.sh $^
 LIMIT := timeout --kill-after=10 600
 # All scenarios take minutes, so the small size has ten of them.
 check-parts: export SCENARIOS := $(if $(SMALL),outage five_regions lying_up all_lost restart_open_alert parent_holds_child \
 	maintenance_other_kinds opinion_overrules quarantine_canaries threshold_slow)
 # In a suite, a simulation prints its statistics only if it fails.
-brief = $(if $(IN_SUITE),bash tests/brief.sh $(1))
+brief = $(if $(IN_SUITE),bash tests/runner/brief.sh $(1))
 sim: scenarios $(if $(T),,models)
 scenarios: $(BUILD)/tests/sim | $(SHARED)
 	$(Q)echo $(patsubst %,tests/sim/%.scn,$(or $(T),$(SCENARIOS),*)) | $(FAST_ASAN) $(call brief,$@) xargs -P $(shell nproc) -n 20 $(LIMIT) $<
@@ -102,7 +102,7 @@ planner: $(BUILD)/tests/planner
 	$(Q)$< $(MUTANT)
 fuzz-replay: $(FUZZ) | $(SHARED)
 	$(Q)passed=0 failed=0; for t in $^; do \
-		if bash tests/brief.sh $${t##*/} $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); fi; \
+		if bash tests/runner/brief.sh $${t##*/} $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); fi; \
 	done; echo "$$passed passed, $$failed failed"; [ $$failed = 0 ]
 fuzz: | build/deps/fuzz
 	+$(Q)$(MAKE) CC=clang SANITIZE=fuzzer fuzz-run
@@ -117,7 +117,7 @@ year: $(BUILD)/tests/unit/store_year_test | $(SHARED)
 	$(Q)YEAR_MONITORS=$(or $(YEAR_MONITORS),1000) $<
 
 # ---- suites: they end with a summary
-suite = $(Q)bash tests/summary.sh $@ $(MAKE) SANITIZE=address $(1)
+suite = $(Q)bash tests/runner/summary.sh $@ $(MAKE) SANITIZE=address $(1)
 # End-to-end tests mostly wait, so they run in the background while the other tests are compiled and run. Of those, the ones that
 # use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
@@ -130,7 +130,7 @@ check-e2e-parts:
 check-services:
 	+$(call suite,e2e SET=services)
 check-histories:
-	+$(Q)bash tests/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-mutants compare HISTORIES=100
+	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-mutants compare HISTORIES=100
 check-slow:
 	+$(call suite,e2e SET=slow)
 check-released:
@@ -138,14 +138,14 @@ check-released:
 LIBRARIES ?= debian-13
 check-libraries: | build/deps/e2e build/deps/peers-basic
 	+$(Q)MAKE="$(MAKE)" PACKAGES="$(filter %-dev,$(PACKAGES_build) $(PACKAGES_check))" \
-		bash tests/summary.sh $@-$(LIBRARIES) sh tests/libraries.sh $(LIBRARIES)
+		bash tests/runner/summary.sh $@-$(LIBRARIES) sh tests/systems/libraries.sh $(LIBRARIES)
 coverage: | build/deps/coverage
-	+$(Q)MAKE="$(MAKE)" sh tests/coverage.sh
+	+$(Q)MAKE="$(MAKE)" sh tests/runner/coverage.sh
 check-chroot:
-	$(Q)tests/chroot.sh
+	$(Q)tests/systems/chroot.sh
 check-source-stage:
 	$(Q)sh packaging/deps.sh debootstrap
-	$(Q)tests/chroot.sh source-stage
+	$(Q)tests/systems/chroot.sh source-stage
 
 # The arguments of make for each part of check-all. The parts exist because a hosted job ends after six hours.
 ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories SANITIZE=address" "lint LINT_NODES=225000" \
@@ -181,7 +181,7 @@ check-all:
 # ---- the sources
 lint: | build/deps/lint build/web/openapi.d.ts
 	+$(Q)$(MAKE) SANITIZE= QUICK=1 BUILD=build/quick all
-	$(Q)BUILD=build/quick bash tests/summary.sh $@ sh tests/lint.sh $(SOURCES)
+	$(Q)BUILD=build/quick bash tests/runner/summary.sh $@ sh tests/lint/lint.sh $(SOURCES)
 format:
 	$(Q)clang-format -i $(SOURCES)
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write

@@ -60,7 +60,7 @@ $(addprefix $(BUILD)/static/,quorate-probe quorate-coordinator quorate): $(stati
 static-programs: $$(addprefix $(BUILD)/static/,$$(static_names))
 	$(Q)$(PYTHON) packaging/static/linked.py $(ARCH) $(static_names)
 
-build/hosts/.done: tests/hosttree.sh | build/deps/hosts
+build/hosts/.done: tests/systems/hosttree.sh | build/deps/hosts
 	$(Q)sh $< && touch $@
 
 STATIC_TESTS := $(STATIC_ARCHES:%=static_%) $(addprefix static_alert_,$(filter-out armhf,$(STATIC_ARCHES))) static_resolver static_setup static_release \

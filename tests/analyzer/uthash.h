@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * uthash as clang-tidy sees it; tests/tidy.py puts this directory first in the include path.
+ * uthash as clang-tidy sees it; tests/lint/tidy.py puts this directory first in the include path.
  *
  * The analyzer does not know that the links of a table are consistent, and spends its budget
  * for a function on hashing and buckets. So each operation is a call of an unknown function

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * utlist as clang-tidy sees it; tests/tidy.py puts this directory first in the include path.
+ * utlist as clang-tidy sees it; tests/lint/tidy.py puts this directory first in the include path.
  *
  * The analyzer does not know that the links of a list are consistent. It assumes, for example,
  * that a deleted element is still the head, and reports a use after free. So a deletion is a

@@ -65,4 +65,4 @@ bench-detect:
 # With BOUNDS=1 a missed bound fails its test, and the tests run one at a time.
 bench-bounds: export BOUNDS := 1
 bench-bounds: $(call program,$(shell grep -l 'assert_bound' $(UNIT_SRC))) | all $(SHARED) build/deps/peers-basic
-	+$(Q)bash tests/run.sh $^; failed=$$?; $(MAKE) e2e SET=bounds && exit $$failed
+	+$(Q)bash tests/runner/run.sh $^; failed=$$?; $(MAKE) e2e SET=bounds && exit $$failed

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A host with a real Docker: the system of tests/dockertree.sh, booted in user-mode Linux at the end of a wire in the test's network.
+"""A host with a real Docker: the system of tests/systems/dockertree.sh, booted in user-mode Linux at the end of a wire in the test's network.
 
 Its disk is copy-on-write, so each start is fresh. It reaches nothing but the test's own servers, and no registry of images.
 """

@@ -22,9 +22,9 @@ e2e: all | build/deps/check
 	$(Q)$(RUN_E2E) $(CHOSEN)
 
 released: | build/deps/build
-	+$(Q)MAKE="$(MAKE)" sh tests/released.sh
+	+$(Q)MAKE="$(MAKE)" sh tests/systems/released.sh
 released-all: | build/deps/build
-	+$(Q)MAKE="$(MAKE)" FULL=1 sh tests/released.sh
+	+$(Q)MAKE="$(MAKE)" FULL=1 sh tests/systems/released.sh
 
 # The packages of web frameworks, a generated client, the SDKs of notification providers, and an OpenID provider.
 # Node.js may come from elsewhere than Debian.

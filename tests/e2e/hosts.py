@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Bare Debian 12 hosts with a real systemd as PID 1 and sshd, each at the end of a wire of its own (peers.Network).
 
-A host is the tree of tests/hosttree.sh below an overlay, booted by systemd-nspawn: fresh at each start, gone with the test.
+A host is the tree of tests/systems/hosttree.sh below an overlay, booted by systemd-nspawn: fresh at each start, gone with the test.
 """
 import contextlib
 import os
@@ -38,7 +38,7 @@ class Host:
 
     def __init__(self, lab, network, name, *nspawn_options, tree=TREE):
         if os.geteuid() or not os.path.exists(os.path.join(tree, "../.done")):
-            raise Skip("needs root and the tree of tests/hosttree.sh: make hosts")
+            raise Skip("needs root and the tree of tests/systems/hosttree.sh: make hosts")
         self.lab, self.name = lab, name
         self.site = network.site(name)
         self.address = f"10.77.{network.n}.2"

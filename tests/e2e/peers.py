@@ -219,7 +219,7 @@ class Nginx(Child):
             f"http {{\n  access_log off;\n  server_tokens off;\n  default_type text/html;\n{temp}{''.join(servers)}}}\n"))
         program = os.path.join(PEERS, "nginx")
         if not os.path.exists(program):
-            raise Failure("build/peers/bin/nginx is missing: run sh tests/peers.sh")
+            raise Failure("build/peers/bin/nginx is missing: run sh tests/systems/peers.sh")
         super().__init__(lab, name, [program, "-e", "stderr", "-p", folder, "-c", conf], prefix=prefix)
         self.addresses, self.pid_file = [], os.path.join(folder, "pid")
 
@@ -254,7 +254,7 @@ class Squid(Child):
         root = os.path.join(os.path.dirname(PEERS), "root")
         program = os.path.join(PEERS, "squid")
         if not os.path.exists(program):
-            raise Failure("build/peers/bin/squid is missing: run sh tests/peers.sh")
+            raise Failure("build/peers/bin/squid is missing: run sh tests/systems/peers.sh")
         try:
             account = pwd.getpwnam("proxy")
             os.chown(folder, account.pw_uid, account.pw_gid)

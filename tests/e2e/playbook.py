@@ -15,7 +15,7 @@ PATIENT = {"ANSIBLE_TIMEOUT": "120", "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto 
 def environment(lab, **more):
     if not shutil.which("ansible-playbook"):
         raise Skip("needs ansible-core")
-    collections = subprocess.run(["sh", os.path.join(ROOT, "tests/ansible.sh"), "--collections"], capture_output=True, text=True,
+    collections = subprocess.run(["sh", os.path.join(ROOT, "tests/systems/ansible.sh"), "--collections"], capture_output=True, text=True,
                                  check=True).stdout.strip()
     other = os.environ.get("ANSIBLE_BIN")  # the folder with the programs of another ansible-core
     more = {"PATH": f"{other}:{lab.env['PATH']}", **more} if other else more

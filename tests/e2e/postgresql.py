@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A PostgreSQL server of a test: Debian's, unpacked by tests/peers.sh, on a unix socket in its own folder, as an unprivileged user."""
+"""A PostgreSQL server of a test: Debian's, unpacked by tests/systems/peers.sh, on a unix socket in its own folder, as an unprivileged user."""
 from __future__ import annotations
 
 import os

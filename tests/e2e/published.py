@@ -23,7 +23,7 @@ def release(lab: Lab, earlier: str = "none") -> str:
 
 
 def debian_packages(lab: Lab) -> str:
-    """A folder that apt reads as a repository. It has what tests/ansible.sh has downloaded for bare hosts, which reach no other one."""
+    """A folder that apt reads as a repository. It has what tests/systems/ansible.sh has downloaded for bare hosts, which reach no other one."""
     folder = lab.file("debian")
     shutil.copytree(os.path.join(HOSTS, "cache", "bookworm-" + run("dpkg", "--print-architecture").strip(), "archives"), folder)
     write(os.path.join(folder, "Packages"), run("env", "-C", folder, "dpkg-scanpackages", "--multiversion", "."))

@@ -25,7 +25,7 @@ OTHERS = {"prometheus": 992}  # users of other programs
 
 # Programs that cannot run in the laboratory -> why
 ELSEWHERE = {
-    "make": "the laboratory is itself run by make; tests/chroot.sh runs `make demo` and `make check` in an empty Debian",
+    "make": "the laboratory is itself run by make; tests/systems/chroot.sh runs `make demo` and `make check` in an empty Debian",
     "apt": "needs the built packages: `make packages` runs the same page with them",
     "apt-get": "needs a package repository: `make e2e-ansible` runs these commands",
     "ansible-galaxy": "`make e2e-ansible` runs these commands against real hosts",

@@ -20,7 +20,7 @@ class Alertmanager(Child):
         self.url = f"http://127.0.0.1:{self.port}"
         program = os.path.join(PEERS, "prometheus-alertmanager")
         if not os.path.exists(program):
-            raise Failure("build/peers/bin/prometheus-alertmanager is missing: run sh tests/peers.sh")
+            raise Failure("build/peers/bin/prometheus-alertmanager is missing: run sh tests/systems/peers.sh")
         conf = write(lab.file("alertmanager.yml"), json.dumps({
             "global": {"resolve_timeout": f"{resolve_seconds}s"},
             "route": {"receiver": "people", "group_by": ["alertname"], "group_wait": "100ms", "group_interval": "200ms"},

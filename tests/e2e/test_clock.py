@@ -20,7 +20,7 @@ from test_link import NOWHERE, dialler, votes_of, with_door
 def faketime():
     """The library, among the peers."""
     found = glob.glob(os.path.join(os.path.dirname(PEERS), "root/usr/lib/*/faketime/libfaketimeMT.so.1"))
-    check(found, "build/peers lacks libfaketime: run sh tests/peers.sh")
+    check(found, "build/peers lacks libfaketime: run sh tests/systems/peers.sh")
     return found[0]
 
 

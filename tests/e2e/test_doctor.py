@@ -175,7 +175,7 @@ def plain_server(lab, address):
 def fake_clock(seconds):
     """The environment of a program whose wall clock is off. With half a second more, an error of measurement changes no digit before the point."""
     library = glob.glob(os.path.join(os.path.dirname(PEERS), "root/usr/lib/*/faketime/libfaketime.so.1"))
-    check(library, "build/peers lacks libfaketime: run sh tests/peers.sh")
+    check(library, "build/peers lacks libfaketime: run sh tests/systems/peers.sh")
     return {"LD_PRELOAD": library[0], "FAKETIME": f"{seconds:+}s", "DONT_FAKE_MONOTONIC": "1"}
 
 

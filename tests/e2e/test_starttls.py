@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""STARTTLS with the real servers of each protocol: Debian's, unpacked by tests/peers.sh, each beside one without TLS."""
+"""STARTTLS with the real servers of each protocol: Debian's, unpacked by tests/systems/peers.sh, each beside one without TLS."""
 import glob
 import json
 import os
@@ -29,7 +29,7 @@ class Servers:
         self.ca, self.cert, self.key = certificates(lab)
         os.chmod(lab.dir, 0o755)
         if not os.path.isdir(SERVERS):
-            raise Failure("build/peers-servers is missing: run sh tests/peers.sh servers")
+            raise Failure("build/peers-servers is missing: run sh tests/systems/peers.sh servers")
         if read("/proc/self/uid_map").split() != ["0", "0", "4294967295"]:
             raise Skip("needs root: the servers change to accounts of their own")
         etc = lab.file("etc")

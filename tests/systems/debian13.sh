@@ -3,7 +3,7 @@
 # repository with the dependencies of these packages. It stands in for Debian's, which the hosts of a test cannot reach.
 set -eu
 dir=$PWD/build/debian13
-HOSTS=$dir sh tests/hosttree.sh trixie wget,ca-certificates
+HOSTS=$dir sh tests/systems/hosttree.sh trixie wget,ca-certificates
 mkdir -p "$dir/lists/partial" "$dir/mirror/partial"
 apt() {
     apt-get -qq -o Dir::State="$dir" -o Dir::State::status="$dir/tree/var/lib/dpkg/status" -o Dir::Cache="$dir" -o Dir::Cache::archives="$dir/mirror" \

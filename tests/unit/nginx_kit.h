@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A real nginx (tests/peers.sh) as a child on loopback, with a configuration of the test's own. */
+/* A real nginx (tests/systems/peers.sh) as a child on loopback, with a configuration of the test's own. */
 #ifndef TESTS_UNIT_NGINX_KIT_H
 #define TESTS_UNIT_NGINX_KIT_H
 
@@ -19,8 +19,8 @@ struct nginx {
 static const char *nginx_program(void)
 {
 	static const char program[] = "build/peers/bin/nginx";
-	if (access(program, X_OK) != 0 && system("sh tests/peers.sh basic >&2") != 0)
-		fail_msg("tests/peers.sh failed");
+	if (access(program, X_OK) != 0 && system("sh tests/systems/peers.sh basic >&2") != 0)
+		fail_msg("tests/systems/peers.sh failed");
 	return program;
 }
 

@@ -3,7 +3,7 @@
 # What users get: the packages that lie in build/deb/, their units, what they would make on a machine, and the programs in
 # them, run under what their units forbid (for arm64: under qemu). Without test names, a few that go everywhere.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 arch=$1; shift
 native=$(dpkg --print-architecture)
 dir=$(mktemp -d /tmp/quorate-packages.XXXXXX)
@@ -166,7 +166,7 @@ cage() { # that it would be noticed: what the unit denies kills
 }
 
 exec 3>&1
-[ "$arch" != "$native" ] || step "release" tests/release.sh
+[ "$arch" != "$native" ] || step "release" tests/systems/release.sh
 step "lintian" lintian_clean
 step "contents" contents
 step "what the probe pulls in" depends

@@ -2,7 +2,7 @@
 # usage: coverage.sh [--report]   (by make coverage) runs the suites with instrumented programs, and prints the share of executed lines
 # by directory. --report only prints the figures of the last run. A process that a test kills writes no counters, so they are lower bounds.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 build=build/coverage
 
 instrumented() { ${MAKE:-make} BUILD=$build SANITIZE= QUICK= CFLAGS='-O0 -U_FORTIFY_SOURCE --coverage -fprofile-update=atomic' LDFLAGS=--coverage "$@"; }

@@ -1,5 +1,5 @@
 # Who may include whom, and which file is the one door to which library (docs/architecture.md explains the folders).
-# Reads C sources; prints FILE:LINE and the broken rule; exits 1 if there was one. `tests/layers_test.sh` shows that
+# Reads C sources; prints FILE:LINE and the broken rule; exits 1 if there was one. `tests/lint/layers_test.sh` shows that
 # each rule can fail.
 
 function fault(text) {
@@ -133,7 +133,7 @@ layer == "" { next }
 	name = part[2]
 	folder = name; sub(/\/[^\/]*$/, "", folder); sub(/^quorate$/, "include/quorate", folder)
 	if (!(layer in known))
-		fault(layer "/ has no row in the table of tests/layers.awk")
+		fault(layer "/ has no row in the table of tests/lint/layers.awk")
 	else if (!((layer, folder) in may) && !is_context(name))
 		fault("\"" name "\" must not be included by " layer "/")
 	if (name ~ /(_|\/)internal\.h$/) {

@@ -2,17 +2,17 @@
 # What a newcomer does, in an empty Debian 12 root with only git, make and apt: a fresh clone of the current commit,
 # the demo, the tests, and everything a second time (which has to install and rebuild nothing).
 #
-#   make check-chroot            or  sh tests/chroot.sh [TARGET …]; default: demo again check
+#   make check-chroot            or  sh tests/systems/chroot.sh [TARGET …]; default: demo again check
 #   make check-source-stage      the commands of the Containerfile's stage `source`, without git and make
 #
 # Needs root and debootstrap. The mirror is the one of this machine's apt. The empty root is kept as build/chroot/base.tar;
 # the one that was used is removed, KEEP=1 leaves it. Mounts and processes are in namespaces of their own and end with it.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 suite=bookworm cache=$PWD/build/chroot
 
-[ "$(id -u)" = 0 ] || { echo "tests/chroot.sh: needs root" >&2; exit 1; }
-command -v debootstrap >/dev/null || { echo "tests/chroot.sh: needs debootstrap (apt-get install debootstrap)" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "tests/systems/chroot.sh: needs root" >&2; exit 1; }
+command -v debootstrap >/dev/null || { echo "tests/systems/chroot.sh: needs debootstrap (apt-get install debootstrap)" >&2; exit 1; }
 if [ -z "${QUORATE_CHROOT_INSIDE:-}" ]; then
     QUORATE_CHROOT_INSIDE=1 exec unshare --mount --pid --fork --kill-child -- "$0" "$@"
 fi
@@ -21,7 +21,7 @@ fi
 say() { printf '\n==== %s\n' "$*"; }
 
 mirror=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Created-By: Packages' | awk -v s="$suite" '$2 == s { print $1; exit }')
-[ -n "$mirror" ] || { echo "tests/chroot.sh: this machine's apt has no $suite to take packages from" >&2; exit 1; }
+[ -n "$mirror" ] || { echo "tests/systems/chroot.sh: this machine's apt has no $suite to take packages from" >&2; exit 1; }
 
 mkdir -p "$cache"
 root=$(mktemp -d "$cache/root.XXXXXX")
@@ -66,7 +66,7 @@ source_stage() {
         "WORKDIR "*) folder=$arguments; mkdir -p "$root$folder" ;;
         "COPY . .") tar -C "$root/root/quorate" --exclude=./.git -c . | tar -C "$root$folder" -x ;;
         "RUN "*) inside "cd $folder; export VERSION=$version; $arguments" </dev/null ;;
-        *) echo "tests/chroot.sh: cannot run '$instruction $arguments'" >&2; exit 1 ;;
+        *) echo "tests/systems/chroot.sh: cannot run '$instruction $arguments'" >&2; exit 1 ;;
         esac
     done < <(sed -n '/^FROM .* AS source$/,/^FROM /p' "$root/root/quorate/packaging/containers/Containerfile")
     for package in quorate quorate-probe quorate-coordinator browser/quorate-browser; do

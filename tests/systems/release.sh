@@ -2,7 +2,7 @@
 # usage: release.sh      (by `make packages`) makes a release of the packages in build/deb/, signed by a key of its own, and uses it as
 # those do who get it: apt installs from the repository, and Ansible fetches packages from it.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 root=$PWD
 dir=$(mktemp -d /tmp/quorate-release.XXXXXX)
 export GNUPGHOME=$dir/gnupg
@@ -94,7 +94,7 @@ sed -i 's/^Version: .*/Version: 99/' "$dir/2/apt/dists/stable/main/binary-$arch/
 export ANSIBLE_COLLECTIONS_PATH="$dir/collections" ANSIBLE_COLLECTIONS_PATHS="$dir/collections" ANSIBLE_NOCOLOR=1 ANSIBLE_LOCALHOST_WARNING=false
 ansible-galaxy collection install --offline "$dir"/1/quorate-quorate-*.tar.gz >"$dir/log" 2>&1 || fail "$(cat "$dir/log")"
 collection=$dir/collections/ansible_collections/quorate/quorate
-python3 tests/links.py "$collection" || fail "links of the collection"
+python3 tests/lint/links.py "$collection" || fail "links of the collection"
 cmp {"$collection/roles/packages/files",build/deb}/"quorate-probe_${version}_$arch.deb" || fail "the collection lacks the packages"
 [ -e "$collection/docs/ansible.md" ] && cmp LICENSE "$collection/LICENSE" || fail "the collection lacks its manual or its licence"
 grep -q "\"repository\": \"$HOMEPAGE\"" "$collection/MANIFEST.json" || fail "the collection lacks the publisher's address"
@@ -108,5 +108,5 @@ mkdir "$dir/git"
 cp -r ansible "$dir/git"
 (cd "$dir/git" && git init -q && git add -A && git -c user.name=test -c user.email=test@example.net commit -q -m collection)
 ansible-galaxy collection install --force "git+file://$dir/git#/ansible" >"$dir/log" 2>&1 || fail "$(cat "$dir/log")"
-[ ! -e "$collection/docs" ] && python3 tests/links.py "$collection" && cmp LICENSE "$collection/LICENSE" || fail "links or licence of the collection from git"
+[ ! -e "$collection/docs" ] && python3 tests/lint/links.py "$collection" && cmp LICENSE "$collection/LICENSE" || fail "links or licence of the collection from git"
 grep -Fq "\"version\": \"$(sed -n 's/^version: //p' ansible/galaxy.yml)\"" "$collection/MANIFEST.json" || fail "the version of the collection from git"

@@ -4,8 +4,8 @@ set -eu
 checker=$(cd "$(dirname "$0")" && pwd)/suites.py
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
-mkdir -p "$dir/tests/e2e"
-touch "$dir/tests/packages.sh"
+mkdir -p "$dir/tests/e2e" "$dir/tests/systems"
+touch "$dir/tests/systems/packages.sh"
 printf '@needs("by_name")\ndef test_%s(lab):\n' named forgotten >"$dir/tests/e2e/test_a.py"
 cat >"$dir/Makefile" <<'END'
 .PHONY: help check-all first second mentioned

@@ -6,8 +6,8 @@
 #
 # Needs root and mmdebstrap. The bare system is kept as build/systems/SUITE.tar.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-[ "$(id -u)" = 0 ] || { echo "tests/systems.sh: needs root" >&2; exit 1; }
+cd "$(dirname "$0")/../.."
+[ "$(id -u)" = 0 ] || { echo "tests/systems/systems.sh: needs root" >&2; exit 1; }
 if [ -z "${QUORATE_SYSTEMS_INSIDE:-}" ]; then # everything that is started ends with this process
     QUORATE_SYSTEMS_INSIDE=1 exec unshare --mount --pid --fork --kill-child --mount-proc -- "$0" "$@"
 fi
@@ -18,7 +18,7 @@ way=packages
 
 steps=$(awk '/^# 1. a coordinator/ { on = 1 } /^```$/ { on = 0 } on' docs/install.md |
     sed "s|state_dir: %s.n' |state_dir: %s\\\\nallow: [127.0.0.0/8]\\\\n' |; s|https://example.com/|http://127.0.0.1:8000/|")
-[[ $steps == *"allow: [127"*127.0.0.1:8000* ]] || { echo "tests/systems.sh: docs/install.md has other steps" >&2; exit 1; }
+[[ $steps == *"allow: [127"*127.0.0.1:8000* ]] || { echo "tests/systems/systems.sh: docs/install.md has other steps" >&2; exit 1; }
 
 install_packages() { # ROOT
     cp build/deb/quorate{,-probe,-coordinator}_[0-9]*_"$(dpkg --print-architecture)".deb "$1/root/"

@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 Operation = tuple[str, str]  # the method, and the path below /api/v1 with {} for each parameter
 EXEMPT = {
     **dict.fromkeys(("getDoor", "rotateDoor", "listCoordinators", "drainCoordinator"), "operation of the coordinator's hosts"),

@@ -10,7 +10,7 @@
 # With --packages, it also builds what operators installed then: the version's packages, in build/released/VERSION/packages/, and its
 # Ansible collection, in build/released/VERSION/ansible/. A version after --packages limits the run to that version.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 all() { awk '/^[^#]/ { print $1 }' tests/released; }
 wanted() { if [ "${FULL:-}" = 1 ]; then all; else all | tail -n 1; fi; }
@@ -27,7 +27,7 @@ compile() { # FOLDER
     # shellcheck disable=SC2086
     "${MAKE:-make}" -C "$1/source" $unity -f Makefile BUILD=build SANITIZE= CC=gcc CI= T= TEST= CFLAGS=-O0 HARDEN=-fPIE WEB=0 \
         build/quorate build/quorate-probe build/quorate-coordinator >"$1/log" 2>&1 ||
-        { tail -20 "$1/log" >&2; echo "tests/released.sh: $1/log has the rest" >&2; return 1; }
+        { tail -20 "$1/log" >&2; echo "tests/systems/released.sh: $1/log has the rest" >&2; return 1; }
 }
 
 history_lacks() { # VERSION COMMIT: says why its source cannot be had
@@ -74,7 +74,7 @@ package() { # VERSION COMMIT FOLDER
 
 for version in ${2:-$(wanted)}; do
     commit=$(awk -v version="$version" '$1 == version { print $2 }' tests/released)
-    [ -n "$commit" ] || { echo "tests/released.sh: no version $version; accepted: $(all | xargs)" >&2; exit 2; }
+    [ -n "$commit" ] || { echo "tests/systems/released.sh: no version $version; accepted: $(all | xargs)" >&2; exit 2; }
     folder=build/released/$version
     [ "$(cat "$folder/.done" 2>/dev/null)" = "$commit" ] || build "$version" "$commit" "$folder"
     if [ "${1:-}" = --packages ] && [ -e "$folder/.done" ] && [ ! -e "$folder/packages" ]; then package "$version" "$commit" "$folder"; fi

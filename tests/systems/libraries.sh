@@ -88,7 +88,7 @@ for program in $programs; do assert_loads "$program" 0; done
 
 failed=0
 # shellcheck disable=SC2086
-bash tests/run.sh $programs || failed=1
+bash tests/runner/run.sh $programs || failed=1
 make_with_libraries e2e TEST="$end_to_end" || failed=1
 make_with_libraries e2e TEST=matrix || failed=1 # alone, because it keeps two processors busy, and its checks have timeouts
 exit $failed

@@ -8,8 +8,8 @@
 #
 # Needs root, mmdebstrap, micromamba and jq.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-[ "$(id -u)" = 0 ] || { echo "tests/compose.sh: needs root" >&2; exit 1; }
+cd "$(dirname "$0")/../.."
+[ "$(id -u)" = 0 ] || { echo "tests/systems/compose.sh: needs root" >&2; exit 1; }
 if [ -z "${QUORATE_COMPOSE_INSIDE:-}" ]; then # everything that is started ends with this process
     QUORATE_COMPOSE_INSIDE=1 exec unshare --mount --pid --fork --kill-child --mount-proc -- "$0" "$@"
 fi
@@ -85,7 +85,7 @@ export SITE QUORATE_DEMO=1 # three probes, as in systems.sh
 
 prepare
 steps=$(awk '/^```$/ && on { exit } on; /^```sh$/ { on = 1 }' docs/containers.md | sed '/quorate \(dashboard\|alert follow\)/d; s/ *#.*//; s|https://shop.example.com/|http://'$SITE'/|')
-[[ $steps == "cd packaging/containers"*"up --detach"*"$SITE"* ]] || { echo "tests/compose.sh: docs/containers.md has other steps" >&2; exit 1; }
+[[ $steps == "cd packaging/containers"*"up --detach"*"$SITE"* ]] || { echo "tests/systems/compose.sh: docs/containers.md has other steps" >&2; exit 1; }
 began=$SECONDS
 git clone -q . "$HERE/clone"
 cd "$HERE/clone/packaging/containers"

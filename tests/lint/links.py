@@ -61,12 +61,12 @@ def found_files() -> Iterator[str]:
         folders[:] = [f for f in folders if f not in (".git", "build", "corpus")]
         for name in names:
             path = os.path.normpath(os.path.join(folder, name))
-            if name.endswith((".md", ".c", ".h", ".py", ".sh", ".awk", ".1", ".5", ".8", "Makefile")) and path != "tests/links_test.sh":
+            if name.endswith((".md", ".c", ".h", ".py", ".sh", ".awk", ".1", ".5", ".8", "Makefile")) and path != "tests/lint/links_test.sh":
                 yield path
 
 
 def main() -> int:
-    os.chdir(sys.argv[1] if len(sys.argv) > 1 else os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+    os.chdir(sys.argv[1] if len(sys.argv) > 1 else os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
     files = sorted(found_files())
     dead = [(page, *found) for page in files if page.endswith(".md") for found in dead_links(page)]
     dead += [(path, *found) for path in files for found in dead_names(path)]

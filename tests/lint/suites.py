@@ -47,17 +47,17 @@ def reached(starts: dict[str, set[str]], goals: set[str]) -> set[str]:
 
 
 def main() -> int:
-    os.chdir(sys.argv[1] if sys.argv[1:] else pathlib.Path(__file__).parent.parent)
+    os.chdir(sys.argv[1] if sys.argv[1:] else pathlib.Path(__file__).parents[2])
     # The variables of a calling make, such as PART, would narrow what it runs.
     database = subprocess.run(["make", "--dry-run", "--print-data-base", "--no-builtin-rules", "help"], env={"PATH": os.environ["PATH"]},
                               check=True, capture_output=True, text=True).stdout
     starts = rules(database)
     run = reached(starts, {"check-all"})
-    named = run | words(pathlib.Path("tests/packages.sh").read_text())
+    named = run | words(pathlib.Path("tests/systems/packages.sh").read_text())
     tests = {name for file in pathlib.Path("tests/e2e").glob("test_*.py")
              for name in re.findall(r'^@needs\(.*"by_name".*\ndef test_(\w+)', file.read_text(), re.M)}
     suites = starts[".PHONY"] - NOT_SUITES - {"FORCE"}
-    faults = [f"nothing runs `make {name}`: add it to check-all in tests/tests.mk, or to NOT_SUITES in tests/suites.py" for name in suites - run]
+    faults = [f"nothing runs `make {name}`: add it to check-all in tests/tests.mk, or to NOT_SUITES in tests/lint/suites.py" for name in suites - run]
     faults += [f"no target that check-all runs names the end-to-end test {name}" for name in tests - NOT_TESTS - named]
     print(*sorted(faults), sep="\n", end="\n" if faults else "")
     return bool(faults)

@@ -2,7 +2,7 @@
 # Shows that the build's dependencies are found without apt and dpkg, that missing ones are named, that the dashboard's are fetched
 # once, and that `make uninstall` removes what `make install` wrote. Needs the programs in BUILD. Prints nothing when all is well.
 set -eu
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 fail() { echo "make_test: $1"; exit 1; }

@@ -4,9 +4,9 @@
 # test, "ok|FAIL|SKIP NAME … 1.0 s CPU 1.2 s", and "N passed, N failed" at their end. The totals are kept in build/summary/NAME, and
 # the failures in build/failed/NAME.
 #
-# A skipped test is a failure in `make check`, and in any suite when CI is set, unless tests/allowed-skips lists it.
+# A skipped test is a failure in `make check`, and in any suite when CI is set, unless tests/runner/allowed-skips lists it.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 name=$1; shift
 mkdir -p build/summary build/failed
 log=$(mktemp)
@@ -21,7 +21,7 @@ awk '$1 ~ /^(ok|FAIL)$/ && $NF == "s" { print $(NF - 1), $2 }' "$log" | top "The
 awk '$1 ~ /^(ok|FAIL)$/ && / s CPU / { print $3, $2 }' "$log" | top "The most processor time:"
 
 skipped=$(grep -c '^ *SKIP ' "$log")
-allowed=tests/allowed-skips
+allowed=tests/runner/allowed-skips
 [ "$name" != check ] || allowed=/dev/null
 if [ "$name" = check ] || [ -n "${CI:-}" ]; then
     awk -v list=$allowed 'BEGIN { while ((getline <list) > 0) listed[$1] = 1 }

@@ -2,7 +2,7 @@
 # Shows that tidy.py reports memory errors in a file that uses uthash and utlist, and accepts the correct use of their macros.
 # Called by lint.sh, which sets LINT_CFLAGS and LINT_NODES. Prints nothing on success.
 set -eu
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 dir=$(mktemp -d /tmp/tidy.XXXXXX)
 trap 'rm -rf "$dir"' EXIT
 cd "$dir"
@@ -101,7 +101,7 @@ int null_dereference(struct owner *o, int key)
 }
 END
 
-if /usr/bin/python3 tests/tidy.py probe/planted.c >output; then
+if /usr/bin/python3 tests/lint/tidy.py probe/planted.c >output; then
 	echo "tidy_test: tidy.py accepted the planted errors"
 	exit 1
 fi

@@ -2,10 +2,10 @@
 # usage: ansible.sh [--collections | --packages [NAME]]   The short form of the collection's test: ansible-lint with its production profile,
 # syntax of the playbooks with the example inventory, documentation of modules and roles, and that it can be packed.
 # Silent when all is well, and run again only after a change. --collections only makes the folder that
-# ANSIBLE_COLLECTIONS_PATH wants, and prints it; --packages only downloads what a bare host (tests/hosttree.sh) lacks for the
+# ANSIBLE_COLLECTIONS_PATH wants, and prints it; --packages only downloads what a bare host (tests/systems/hosttree.sh) lacks for the
 # three programs in build/deb and for the package NAME, to where the test's controller looks for it when it has no way out.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 folder=$PWD/build/collections
 mkdir -p "$folder/ansible_collections/quorate"
 ln -sfn "$PWD/ansible" "$folder/ansible_collections/quorate/quorate"
@@ -27,7 +27,7 @@ done
 cmp -s LICENSE ansible/LICENSE || { echo "ansible/LICENSE is out of date: cp LICENSE ansible/"; exit 1; }
 stamp=build/lint/ansible
 mkdir -p build/lint
-sum=$(find ansible tests/ansible.sh -type f ! -name '*.pyc' | LC_ALL=C sort | xargs cat | cksum)
+sum=$(find ansible tests/systems/ansible.sh -type f ! -name '*.pyc' | LC_ALL=C sort | xargs cat | cksum)
 [ "$(cat $stamp 2>/dev/null)" = "$sum" ] && exit 0
 
 quiet() { # runs it; what it says is shown when it fails

@@ -1,14 +1,14 @@
 #!/bin/sh
 # Shows that each rule of log_lines.py can fail, and that good calls pass.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 source=$(mktemp)
 trap 'rm -f "$source"' EXIT
 
 expect() { # FAULT CODE   FAULT "": none
     printf '%s\n' "$2" >"$source"
     status=0
-    out=$(python3 -B tests/log_lines.py "$source" 2>&1) || status=$?
+    out=$(python3 -B tests/lint/log_lines.py "$source" 2>&1) || status=$?
     case $status:$out in
     0:) [ -z "$1" ] ;;
     1:*"$1"*) [ -n "$1" ] ;;

@@ -128,7 +128,7 @@ def term_faults(root: Path) -> Iterator[str]:
 
 
 def main() -> int:
-    root = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).resolve().parent.parent
+    root = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).resolve().parents[2]
     faults = [*catalog_faults(root), *term_faults(root)]
     for fault in faults:
         print(fault)

@@ -9,7 +9,7 @@ tree=$dir/tree
 packages=user-mode-linux,kmod,tini,openssh-server,iproute2,iptables,sudo,git,ca-certificates,curl,docker.io,docker-cli,docker-compose,docker-buildx
 
 [ "$(cat "$dir/.done" 2>/dev/null)" = "$packages" ] && exit 0
-[ "$(id -u)" = 0 ] || { echo "tests/dockertree.sh: needs root, to make a tree whose files belong to root" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "tests/systems/dockertree.sh: needs root, to make a tree whose files belong to root" >&2; exit 1; }
 rm -rf --one-file-system "$dir" # an interrupted mmdebstrap may have left mounts
 mkdir -p "$dir"
 echo "Unpacking a Debian 13 with Docker under $tree"

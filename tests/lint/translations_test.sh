@@ -1,7 +1,7 @@
 #!/bin/sh
 # Shows that each rule of translations.py can fail, and that a good catalog passes.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 mkdir -p "$root/coordinator/i18n"
@@ -14,7 +14,7 @@ END
 expect() { # FAULT ENTRIES   FAULT "": none
     printf 'catalog[] = {%s, {0}};\n' "$2" >"$root/coordinator/i18n/ja.c"
     status=0
-    out=$(python3 tests/translations.py "$root" 2>&1) || status=$?
+    out=$(python3 tests/lint/translations.py "$root" 2>&1) || status=$?
     case $status:$1:$out in
     0::) ;;
     1:?*:*"$1"*) [ -n "$1" ] || { echo "$2: $out"; exit 1; } ;;

@@ -11,7 +11,7 @@ dir=${HOSTS:-build/hosts} suite=${1:-bookworm}
 packages=systemd,systemd-sysv,dbus,libpam-systemd,openssh-server,python3,iproute2,sudo,procps,tzdata${2:+,$2}
 
 [ "$(cat "$dir/.done" 2>/dev/null)" = "$packages" ] && exit 0
-[ "$(id -u)" = 0 ] || { echo "tests/hosttree.sh: needs root, to make a tree whose files belong to root" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "tests/systems/hosttree.sh: needs root, to make a tree whose files belong to root" >&2; exit 1; }
 rm -rf "$dir"
 mkdir -p "$dir"
 echo "Unpacking Debian $suite under $dir/tree"

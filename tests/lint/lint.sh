@@ -6,7 +6,7 @@
 # has four times as many, and `make check-all` has clang's own default.
 set -eu
 LINT_NODES=${LINT_NODES:-5000}
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 stamps=build/lint
 mkdir -p $stamps
 
@@ -51,13 +51,13 @@ unique_tags() { # no two headers of the programs define the same struct, union o
 # The C files that are unchanged since the newest release. None without its history, or if the checks have changed.
 released_sources() {
     release=$(tail -n 1 tests/released | cut -d' ' -f2)
-    git diff --quiet "$release" -- .clang-tidy tests/analyzer tests/tidy.py 2>/dev/null || return 0
+    git diff --quiet "$release" -- .clang-tidy tests/analyzer tests/lint/tidy.py 2>/dev/null || return 0
     git ls-tree -r --name-only "$release" | grep '\.c$' | grep -vxF "$(git diff --name-only "$release" -- '*.c')"
 }
 # shellcheck disable=SC2046
 tidy() {
     if [ "${LINT:-}" = changed ]; then released_sources; fi >$stamps/omitted
-    sh tests/tidy_test.sh && /usr/bin/python3 tests/tidy.py $(echo "$sources" | grep -vxFf $stamps/omitted)
+    sh tests/lint/tidy_test.sh && /usr/bin/python3 tests/lint/tidy.py $(echo "$sources" | grep -vxFf $stamps/omitted)
 }
 man_pages() {
     for page in docs/man/*; do
@@ -81,32 +81,32 @@ symbols() {
 # The scripts that this pattern names are older than the check.
 shell_scripts() {
     { find .ci cli packaging tests ansible -type f \( -name '*.sh' -o -name '*.bash' \); grep -rlIE '^#!.*[/ ](ba)?sh$' .ci cli packaging; } |
-        grep -vE '^(\.ci/run|cli/discover/discover-aws|packaging/(debian/sysroot|static/(libraries|sources))\.sh|tests/(ansible|calls|chroot|links_test|lint|make_test|packages|release|summary)\.sh)$' |
+        grep -vE '^(\.ci/run|cli/discover/discover-aws|packaging/(debian/sysroot|static/(libraries|sources))\.sh|tests/[a-z]+/(ansible|calls|chroot|links_test|lint|make_test|packages|release|summary)\.sh)$' |
         sort -u | xargs shellcheck --format=gcc
 }
-calls() { sh tests/calls_test.sh && sh tests/calls.sh "$BUILD/obj"; }
+calls() { sh tests/lint/calls_test.sh && sh tests/lint/calls.sh "$BUILD/obj"; }
 
-step "include layers, and their test" sh -c 'sh tests/layers_test.sh && awk -f tests/layers.awk "$@"' sh "$@"
+step "include layers, and their test" sh -c 'sh tests/lint/layers_test.sh && awk -f tests/lint/layers.awk "$@"' sh "$@"
 step "headers compile alone" headers "$@"
 step "tags of headers are unique" unique_tags "$@"
 step "clang-format" format "$@"
 step "names of libraries" symbols
 step "calls between folders" calls
-step "make without apt; uninstall" env BUILD="$BUILD" sh tests/make_test.sh
+step "make without apt; uninstall" env BUILD="$BUILD" sh tests/lint/make_test.sh
 step "shell scripts" shell_scripts
 step "Python" /usr/bin/python3 -m flake8
 step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
-step "operations that the dashboard uses" python3 tests/web_operations.py
+step "operations that the dashboard uses" python3 tests/lint/web_operations.py
 step "dashboard" sh tests/web/check.sh
-step "translations, and their test" sh -c 'sh tests/translations_test.sh && python3 tests/translations.py'
-step "log lines, and their test" sh -c 'sh tests/log_lines_test.sh && python3 -B tests/log_lines.py "$@"' sh "$@"
-step "every suite runs, and its test" sh -c 'sh tests/suites_test.sh && python3 -B tests/suites.py'
+step "translations, and their test" sh -c 'sh tests/lint/translations_test.sh && python3 tests/lint/translations.py'
+step "log lines, and their test" sh -c 'sh tests/lint/log_lines_test.sh && python3 -B tests/lint/log_lines.py "$@"' sh "$@"
+step "every suite runs, and its test" sh -c 'sh tests/lint/suites_test.sh && python3 -B tests/lint/suites.py'
 step "man pages" man_pages
-step "version" sh tests/version_test.sh
-step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && python3 tests/links.py'
+step "version" sh tests/lint/version_test.sh
+step "links of the pages, and their test" sh -c 'sh tests/lint/links_test.sh && python3 tests/lint/links.py'
 step "figures of the README" python3 tests/bench/page.py --check
 if [ "${LINT:-}" != quick ]; then
-    step "ansible collection" sh tests/ansible.sh
+    step "ansible collection" sh tests/systems/ansible.sh
     step "clang-tidy, and its test" tidy
 fi
 echo "$passed passed, $failed failed"
