@@ -53,11 +53,11 @@ struct agreement_voter {
 	uint32_t key;
 	struct seen_hash value; /* zero: none so far */
 	bool mixed;
-	bool current;    /* the voter's newest result has this value */
+	bool current;    /* the newest result has `value`; false: it failed, or has no value */
 	uint8_t changes; /* checks in a row that saw another value than the one before */
 	uint8_t repeats; /* checks in a row that saw the same value as the one before */
 	uint8_t returns; /* how often it has returned to a value of `past` */
-	bool returned;   /* `value` is such a return */
+	bool returned;   /* it had seen `value` before, with other values in between */
 	/* The other values since it was last steady, the newest first. */
 	struct seen_hash past[AGREEMENT_PAST];
 	int64_t changed_at_ms; /* arrival of the first result with `value` */
@@ -70,7 +70,8 @@ struct agreement_voter {
 struct agreement {
 	struct seen_hash accepted;  /* zero: none so far */
 	struct seen_hash announced; /* the new value in the alert `changed` */
-	struct seen_hash candidate; /* the last agreed value */
+	/* The last agreed value, which is announced after alert.after. */
+	struct seen_hash candidate;
 	int64_t candidate_since_ms;
 	/* The alert `changed` says that its value alternates with the accepted one. */
 	bool alternating;
@@ -95,7 +96,7 @@ struct agreement_actions {
 	/* `accepted` has changed: to the value of the dismissed alert, or to the agreed one. */
 	bool accepted_announced, accepted_agreed;
 	enum alert_step differs, changed;
-	bool same_value;          /* with a CHANGE of `changed`: only `alternating` is new */
+	bool same_value; /* the CHANGE of `changed` reports only that the values alternate */
 	int64_t differs_since_ms; /* if `differs` opens: when the difference began */
 };
 
@@ -105,8 +106,8 @@ bool agreement_has_same_voters(const struct agreement *a, const struct watch *w)
 void agreement_set_voters(
 	struct agreement *a, const struct watch *w, struct agreement_voter *voters, int64_t now_ms);
 /*
- * Takes the value of the result that has just become the newest vote of voter INDEX in W. Returns
- * whether it had one.
+ * Records SEEN, the value in the result that has just become the newest vote of voter INDEX in W.
+ * Returns false if the check failed or has no value.
  */
 bool agreement_take(struct agreement *a, const struct watch *w, int index,
 	const struct seen_value *seen, int64_t now_ms);

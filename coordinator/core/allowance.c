@@ -54,10 +54,10 @@ bool allowance_is_often_exceeded(struct allowance *a, int64_t now_ms)
 	int64_t held_ms, elapsed_ms = now_ms - a->window_at_ms;
 
 	if (elapsed_ms < ALLOWANCE_WINDOW_MS)
-		return a->persists;
-	held_ms = a->held_ms - allowance_wait_ms(a, now_ms); /* without what is still to come */
-	a->persists = (held_ms - a->window_held_ms) * 2 >= elapsed_ms;
+		return a->was_often_exceeded;
+	held_ms = a->held_ms - allowance_wait_ms(a, now_ms); /* only the throttling so far */
+	a->was_often_exceeded = (held_ms - a->window_held_ms) * 2 >= elapsed_ms;
 	a->window_at_ms = now_ms;
 	a->window_held_ms = held_ms;
-	return a->persists;
+	return a->was_often_exceeded;
 }

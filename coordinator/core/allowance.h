@@ -35,11 +35,13 @@ struct allowance_rates {
 struct allowance {
 	/* When the bucket will be full again if nothing more arrives. */
 	int64_t full_at_ns[ALLOWANCE_COUNT];
+	/* The probe is throttled until this time. */
 	int64_t held_until_ms;
 	/* The total time of throttling, including the remainder of the current period. */
 	int64_t held_ms;
+	/* The start of the current window, and `held_ms` at that time. */
 	int64_t window_at_ms, window_held_ms;
-	bool persists;
+	bool was_often_exceeded;
 };
 
 /*
@@ -50,8 +52,8 @@ int64_t allowance_charge(struct allowance *a, const struct allowance_rates *rate
 	enum allowance_kind kind, int64_t n, int64_t now_ms);
 int64_t allowance_wait_ms(const struct allowance *a, int64_t now_ms);
 /*
- * Whether the probe was throttled for half of the last ALLOWANCE_WINDOW_MS. Call about once a
- * second.
+ * Whether the probe was throttled for half of the last complete window of ALLOWANCE_WINDOW_MS. Call
+ * about once a second.
  */
 bool allowance_is_often_exceeded(struct allowance *a, int64_t now_ms);
 

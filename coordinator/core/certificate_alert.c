@@ -87,7 +87,7 @@ static uint64_t awaited_voters(
 	return voters;
 }
 
-/* Asks VOTERS for one check, once for each time that the alert waits for them. */
+/* Requests one check of VOTERS, unless the alert is already waiting for checks. */
 static void request_checks(struct certificate_notes *notes, uint64_t voters)
 {
 	if (!notes->awaits)
@@ -104,8 +104,8 @@ static bool is_expired(const struct evaluation *s, uint64_t hits)
 }
 
 /*
- * Marks the last confirmed certificate as confirmed again. Sightings are lost in a pause, in a
- * restart without an alert, and when the notes are freed.
+ * Marks the last confirmed certificate as confirmed again. The sightings lose that flag when the
+ * monitor is paused, in a restart without an alert, and when the notes are freed.
  */
 static void restore_confirmation(const struct watch *w, struct sightings *all)
 {
@@ -261,6 +261,6 @@ void watch_restore_certificate(struct watch *w, const struct sighting *stored, i
 	*notes = (struct certificate_notes){.has_lead = true, .is_unconfirmed = !stored->confirmed};
 	struct quorum_rule rule = w->rule.quorum;
 
-	rule.seats += __builtin_popcount(proof_seats_set_aside(w)); /* the numbers of all seats */
+	rule.seats += __builtin_popcount(proof_seats_set_aside(w)); /* include unproven seats */
 	sightings_restore(&notes->sightings, &rule, stored, now_ms);
 }

@@ -57,10 +57,10 @@ static int64_t burst_sent_at(const struct watch *w)
 }
 
 /*
- * A check of a staggered burst can meet a scheduled one by chance, which says nothing about the
- * pace.
+ * Handles a status 429 in a burst: slows the pace and cancels the burst. A staggered burst
+ * tolerates a few, because its checks can coincide with scheduled ones by chance.
  */
-static void note_throttled_round(struct watch *w, int64_t now_ms)
+static void handle_throttled_round(struct watch *w, int64_t now_ms)
 {
 	bool staggered = w->burst.stagger_ms > 0;
 
@@ -79,10 +79,10 @@ bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t r
 		return true;
 	if (round != 0) {
 		if (w->burst.goal != BURST_NONE && round >= w->burst.first_round)
-			note_throttled_round(w, now_ms);
+			handle_throttled_round(w, now_ms);
 		return false;
 	}
-	/* After a start of the coordinator, the first results are scheduled ones. */
+	/* A voter's first check is unscheduled, except after a start of the coordinator. */
 	if (!w->held && (!v->scheduled.present || v->scheduled.revision != w->rule.revision)) {
 		slow_down(w, PACE_TOGETHER, now_ms);
 		vote->verdict = VERDICT_NONE;
@@ -154,8 +154,11 @@ bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
 		w->steady_since_ms = s->now_ms;
 	if (s->now_ms < override_at(w) || w->burst.goal != BURST_NONE)
 		return false;
-	/* Votes stay fresh for longer than a short interval, so they have to be renewed. The newest
-	 * votes have to agree too, because they are the evidence of the alert. */
+	/*
+	 * With a short interval, old votes are still fresh, so require checks that began after the
+	 * contradiction did. The newest votes, including those of bursts, must agree too, because
+	 * the alert cites them.
+	 */
 	if (s->decision == DECISION_UNDETERMINED || (s->decision == DECISION_DOWN) == w->down ||
 		!scheduled_contradict(w, w->steady_since_ms, s->now_ms, &tally))
 		return false;

@@ -60,7 +60,7 @@ bool dispute_is_path_error(const struct vote *vote)
 	case REASON_BROWSER_TIMEOUT:
 	case REASON_CONTENT_TIMEOUT:
 	case REASON_PROGRAM_TIMEOUT:
-	/* Thresholds of a path, where they count as down */
+	/* Thresholds that a bad path can cross, with `counts_as: down` */
 	case REASON_L3_LOSS:
 	case REASON_SLOW_RESPONSE:
 	case REASON_SLOW_CONNECT:
@@ -213,8 +213,8 @@ enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum bu
 	struct dispute_seats seats;
 
 	/*
-	 * Opinions are wanted with the last round, so that they and its votes are about the same
-	 * moment.
+	 * Request second opinions only from the last round on, so that they and its votes describe
+	 * the same moment.
 	 */
 	if (outcome == BURST_FAILED ||
 		(outcome == BURST_GOING_ON && s->now_ms < burst_round_at(w, w->burst.rounds - 1)) ||

@@ -32,10 +32,10 @@
 /* Whether the down vote VOTE is a path error: the network path or a ban can be its cause. */
 bool dispute_is_path_error(const struct vote *vote);
 
-/* The instant from which the waits of a dispute count. It is read from the outage clock. */
+/* The start of the dispute: from the outage clock, or else the start of the newest burst. */
 int64_t dispute_since(const struct watch *w);
 
-/* When the dispute of W gets its next burst; 0: it has none to come. */
+/* When the dispute of W needs its next burst; 0: it needs none. */
 int64_t dispute_due_at(const struct watch *w);
 
 /* Sets the fields of RULE that concern disputes from POLICY. rule->rounds must be set already. */

@@ -40,7 +40,7 @@ struct failure_share {
 	uint32_t seats;            /* a bit for each seat that has seen a failure */
 	uint16_t status;           /* the newest unexpected HTTP status; the caller sets it */
 	uint8_t reason;            /* enum reason of the newest failure */
-	bool has_alert;            /* this rule opened the current or last `failures` alert */
+	bool has_alert; /* the current or last `failures` alert is not from expect.failures */
 };
 
 struct evaluation;
@@ -69,7 +69,10 @@ bool failure_share_explains(const struct watch *w, int64_t now_ms);
 void failure_share_record_vote(const struct watch *w, struct watch_voter *v, bool is_scheduled);
 /* Adds the results that the voters have recorded to the share. Call first in an evaluation. */
 void failure_share_update(struct watch *w, const struct evaluation *s);
-/* Forgets the failures that do not count yet, and with ALL the others too. */
+/*
+ * Discards the failures that the voters have not added to the share yet. With ALL, also resets the
+ * share and the packet loss.
+ */
 void failure_share_forget(struct watch *w, bool all);
 struct alert_signal failure_share_signal(const struct watch *w, const struct evaluation *s);
 bool failure_share_needs_notes(const struct watch *w, int64_t now_ms);

@@ -48,8 +48,8 @@ static bool is_crash_loop(const struct watch *w, int64_t now_ms)
 }
 
 /*
- * Counts the brief outages that make up a crash loop. Their list has the end of each, then its
- * beginning.
+ * Counts the brief outages of a crash loop as changes. Their list has a pair of times for each
+ * outage: its end, then its start.
  */
 static void count_brief_outages(struct watch *w, int64_t now_ms)
 {
@@ -147,7 +147,7 @@ static int64_t flapping_ends_at(const struct watch *w)
 	return w->flap_from_ms + watch_calm_ms(&w->rule);
 }
 
-/* To be called before the down alert, which waits for the end of flapping. */
+/* Call before the down alert is evaluated, which cannot open while the monitor flaps. */
 void flapping_end(struct watch *w, const struct evaluation *s)
 {
 	if (w->rule.flap_changes == 0 || s->now_ms >= flapping_ends_at(w))

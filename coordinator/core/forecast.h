@@ -58,8 +58,9 @@ struct forecast_rule {
 	int64_t within_s;
 	int64_t certificate_days; /* negative: no threshold; likewise for response_us */
 	double response_us;
-	double value; /* of a value that counts from the beginning of the month; NAN: none */
-	bool certificate_scaled; /* certificate_days is the default, which follows the lifetime */
+	double value; /* the limit of a monthly counter; NAN: none */
+	/* Certificate_days is the default, and shrinks for short-lived certificates. */
+	bool certificate_scaled;
 };
 
 /* The measurements of one monitor. Zeroed members are unknown. */
@@ -71,7 +72,10 @@ struct forecast_facts {
 	int64_t month_from_s, month_to_s;
 };
 
-/* The days of RULE for the certificate of FACTS. */
+/*
+ * The threshold of RULE in days, scaled to the lifetime of the certificate in FACTS if it is the
+ * default.
+ */
 double forecast_certificate_days(
 	const struct forecast_rule *rule, const struct forecast_facts *facts);
 
@@ -86,15 +90,15 @@ struct forecast {
  */
 bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts *facts, bool open,
 	int64_t now_s, struct forecast *out);
-/* RULE without its thresholds other than that of OF. */
+/* Returns a copy of RULE that has only the threshold OF. */
 struct forecast_rule forecast_rule_for(const struct forecast_rule *rule, enum forecast_of of);
 /* Whether a threshold of RULE has been reached. forecast_find() returns false then, too. */
 bool forecast_is_reached(
 	const struct forecast_rule *rule, const struct forecast_facts *facts, int64_t now_s);
 /*
- * Whether the alert, which is OPEN or not, is to be open after forecast_find() has returned FOUND.
- * The newest results can alternate, for example between two certificates, so it is damped with the
- * monitor's RULE, on a longer scale.
+ * Returns whether the forecast alert should be open. OPEN: it is open now. FOUND: the result of
+ * forecast_find(). Results can alternate, for example between two certificates, so the closing is
+ * damped by the monitor's RULE, as if its interval were an hour.
  */
 bool forecast_is_due(
 	struct damper *d, const struct damping *rule, bool open, bool found, int64_t now_ms);

@@ -11,8 +11,8 @@ _Static_assert(sizeof(monitor_label_names) / sizeof(*monitor_label_names) == LAB
 	"each label has a name");
 
 /*
- * What an alert of KIND says about a monitor that responds. The compiler demands a case for each
- * new kind.
+ * The label that an alert of KIND gives a monitor that is not down. There is no default case, so
+ * that the compiler reports a new kind.
  */
 static enum monitor_label label_of_alert(enum alert_kind kind, enum check_kind type)
 {

@@ -19,7 +19,7 @@ const struct lease_rules lease_rules_standard = {
 	.unchanged_ms = 5500,
 	.prompt_ms = 1000,
 	.prompt_beats = 8,
-	.turn_ms = 1000,
+	.stall_ms = 1000,
 	.hang_beats = 8,
 };
 
@@ -44,12 +44,12 @@ bool lease_is_valid(const struct lease *l, int64_t now_ms)
 
 bool lease_check_main_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms)
 {
-	bool was_frozen = now_ms - l->looked_at_ms > l->rules->turn_ms;
+	bool was_frozen = now_ms - l->loop_checked_at_ms > l->rules->stall_ms;
 	bool is_about_to_hang =
 		turned_at_ms == l->turned_at_ms && l->stalled_beats + 1 == l->rules->hang_beats;
 
-	l->looked_at_ms = now_ms;
-	l->may_increment = now_ms - turned_at_ms <= l->rules->turn_ms;
+	l->loop_checked_at_ms = now_ms;
+	l->may_increment = now_ms - turned_at_ms <= l->rules->stall_ms;
 	l->awaits_loop = !l->may_increment && (was_frozen || (is_about_to_hang && !l->awaits_loop));
 	if (l->awaits_loop)
 		return false;
@@ -210,32 +210,32 @@ bool lease_hand_over(const struct lease *l, const struct lease_table *table, int
  * tries other coordinators after 2 to 4 s. Reports from memory wait well beyond both.
  */
 const struct db_outage_rules db_outage_rules_standard = {
-	.ask_ms = 3000, .search_max_interval_ms = 60000, .tell_ms = 40000};
+	.search_after_ms = 3000, .search_max_interval_ms = 60000, .tell_ms = 40000};
 
 /* Exponential backoff: probes search again whenever the database's downtime has doubled. */
 static bool is_search_due(const struct away *a, const struct db_outage_rules *rules, int64_t now_ms)
 {
-	int64_t pause_ms = a->asked_at_ms - a->since_ms;
+	int64_t pause_ms = a->searched_at_ms - a->since_ms;
 
-	return !a->asked_at_ms ||
-	       now_ms - a->asked_at_ms >= min_i64(pause_ms, rules->search_max_interval_ms);
+	return !a->searched_at_ms ||
+	       now_ms - a->searched_at_ms >= min_i64(pause_ms, rules->search_max_interval_ms);
 }
 
 struct db_outage_steps db_outage_step(
 	struct away *a, const struct db_outage_rules *rules, int64_t answered_at_ms, int64_t now_ms)
 {
-	int64_t away_ms = now_ms - answered_at_ms;
+	int64_t unavailable_ms = now_ms - answered_at_ms;
 
-	if (away_ms < rules->ask_ms) {
+	if (unavailable_ms < rules->search_after_ms) {
 		*a = (struct away){0};
 		return (struct db_outage_steps){0};
 	}
 	if (!a->since_ms)
 		a->since_ms = answered_at_ms;
 	struct db_outage_steps steps = {
-		.ask = is_search_due(a, rules, now_ms), .tell = away_ms >= rules->tell_ms};
+		.ask = is_search_due(a, rules, now_ms), .tell = unavailable_ms >= rules->tell_ms};
 	if (steps.ask)
-		a->asked_at_ms = now_ms;
+		a->searched_at_ms = now_ms;
 	return steps;
 }
 

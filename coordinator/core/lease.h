@@ -42,8 +42,8 @@ struct lease_rules {
 	int64_t unchanged_ms;
 	int64_t prompt_ms;
 	int prompt_beats;
-	int64_t turn_ms; /* a main loop without an iteration for this long stops the counter */
-	int hang_beats;  /* after this many beats without an iteration, the loop counts as hung */
+	int64_t stall_ms; /* a main loop without an iteration for this long stops the counter */
+	int hang_beats;   /* after this many beats without an iteration, the loop counts as hung */
 };
 extern const struct lease_rules lease_rules_standard;
 
@@ -69,12 +69,12 @@ struct lease_table {
 struct lease {
 	const struct lease_rules *rules;
 	struct id boot;
-	int64_t valid_until_ms; /* the end of its lease */
-	int64_t looked_at_ms;   /* when it last checked its main loop */
-	int64_t turned_at_ms;   /* time of the main loop's last iteration, as of the last beat */
-	int stalled_beats;      /* consecutive beats without an iteration */
-	bool awaits_loop;       /* the last check gave the main loop time to run */
-	bool may_increment;     /* the beat may increment the counter */
+	int64_t valid_until_ms;     /* the end of its lease */
+	int64_t loop_checked_at_ms; /* when it last checked its main loop */
+	int64_t turned_at_ms; /* time of the main loop's last iteration, as of the last beat */
+	int stalled_beats;    /* consecutive beats without an iteration */
+	bool awaits_loop;     /* the last check gave the main loop time to run */
+	bool may_increment;   /* the beat may increment the counter */
 	int n_seen;
 	struct lease_seen {
 		struct lease_run run;
@@ -153,18 +153,19 @@ struct db_outage_rules {
 	/*
 	 * Probes first search for another coordinator this long after the database's last response.
 	 */
-	int64_t ask_ms;
+	int64_t search_after_ms;
 	int64_t search_max_interval_ms; /* the longest interval between further searches */
 	int64_t tell_ms; /* outages are reported from memory this long after the last response */
 };
 extern const struct db_outage_rules db_outage_rules_standard;
+/* The state of an outage of the database. */
 struct away {
-	int64_t since_ms;    /* when the database last responded; 0: it is responding */
-	int64_t asked_at_ms; /* when the probes last had to search; 0: not yet */
+	int64_t since_ms;       /* when the database last responded; 0: it is responding */
+	int64_t searched_at_ms; /* when the probes last had to search; 0: not yet */
 };
 struct db_outage_steps {
 	bool ask;  /* let the probes look for another coordinator now */
-	bool tell; /* outages that db_outage_confirms_down() may be reported */
+	bool tell; /* an outage may be reported from memory if db_outage_confirms_down() holds */
 };
 /* Call about once a second. ANSWERED_AT_MS: when the last successful beat or commit was sent. */
 struct db_outage_steps db_outage_step(struct away *a, const struct db_outage_rules *rules,

@@ -10,8 +10,8 @@
 #include <string.h>
 
 /*
- * All watches without notes share these. They are constant, so that a write faults and cannot
- * change other monitors.
+ * The empty notes of all watches that have none allocated. They are constant, so that a write
+ * faults instead of changing other monitors.
  */
 static const int64_t empty[NOTES_SIZE((size_t)VOTERS_MAX * ROUNDS_MAX) / sizeof(int64_t)] = {0};
 _Static_assert(sizeof(empty) >= sizeof(struct rare_notes), "it stands for both kinds of notes");

@@ -61,7 +61,7 @@ static bool counts_remaining_time(const struct span *span, size_t n,
 	       span[n - 1].to_s > period->now_s - objective_paces[PACE_COUNT - 1].short_s;
 }
 
-static void note_last_downtime(struct objective_sums *sums, const struct span *span, size_t n,
+static void record_last_downtime(struct objective_sums *sums, const struct span *span, size_t n,
 	enum objective_member member)
 {
 	bool cut_off = member != MEMBER_CHECKED;
@@ -86,7 +86,7 @@ void objective_add(struct objective_sums *sums, const struct span *span, size_t 
 	}
 	if (counts_remaining_time(span, n, period, member))
 		sums->rest_s += remaining_s(span, n, period);
-	note_last_downtime(sums, span, n, member);
+	record_last_downtime(sums, span, n, member);
 }
 
 struct error_budget objective_budget(const struct objective_sums *sums, int64_t target)
@@ -135,7 +135,7 @@ enum severity objective_severity(const struct objective_sums *sums, int64_t targ
 		       : SEVERITY_NONE;
 }
 
-/* The sum alone is not enough: in a rolling period, old downtime leaves as new downtime arrives. */
+/* Comparing the totals is not enough: a rolling period drops old downtime as it gains new. */
 bool objective_has_new_downtime(
 	const struct objective_sums *before, const struct objective_sums *now)
 {

@@ -47,6 +47,7 @@ struct objective_sums {
 	bool cut_off;         /* that downtime ended because its monitor was paused or retired */
 };
 
+/* The status of a monitor within an objective. */
 enum objective_member {
 	MEMBER_CHECKED,
 	MEMBER_PAUSED, /* or disabled */
@@ -56,11 +57,11 @@ enum objective_member {
 void objective_add(struct objective_sums *sums, const struct span *span, size_t n,
 	const struct objective_period *period, enum objective_member member);
 
-/* TARGET is in thousandths of a percent, as AVAILABILITY_WHOLE is. */
 struct error_budget {
 	int64_t whole_s; /* the downtime allowed in the complete period */
 	int64_t spent_s;
 };
+/* Here and below, TARGET is the required availability in thousandths of a percent. */
 struct error_budget objective_budget(const struct objective_sums *sums, int64_t target);
 
 /* The index of the worst pace that is exceeded in both windows. PACE_COUNT: none is. */

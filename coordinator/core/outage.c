@@ -46,7 +46,7 @@ static unsigned unsupported_kinds(const struct watch *w, int64_t now_ms)
 {
 	unsigned kinds = is_certificate_unsupported(w, now_ms) ? 1U << ALERT_CERTIFICATE : 0;
 
-	/* A partial outage stays open for minutes after its repair. */
+	/* The alert of a partial outage stays open for minutes after the last failure. */
 	const struct partial *p = partial_of(w);
 	if (partial_has_critical_alert(w) &&
 		(p->phase < PARTIAL_OUTAGE ||
@@ -207,8 +207,8 @@ bool outage_has_added_up(const struct outage *o, int64_t wait_ms, int64_t now_ms
 }
 
 /*
- * A full clock is emptied when its alert closes, so this uses the time in which it would have
- * drained.
+ * The clock is emptied when its alert closes, so it cannot be read here. Instead, an outage may
+ * resume for as long as a full gauge would take to drain.
  */
 bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms)
 {
@@ -317,7 +317,7 @@ bool outage_contradicts_recovery(const struct outage *o, enum alert_kind kind)
 
 bool outage_continues_after(const struct outage *o, enum alert_kind kind)
 {
-	/* A monitor is not stable while it fails without a quorum. */
+	/* Flapping must not end as a recovery while seats fail, even without a quorum. */
 	bool fails = outage_is_down(o) ||
 		     (o->has_wake_after && o->is_failing && alert_traits(kind)->stands_for_down);
 

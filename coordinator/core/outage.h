@@ -42,10 +42,10 @@ struct outage {
 	enum severity severity; /* the worst confirmed one, which missing votes do not lower */
 	bool unconfirmed; /* the outage is known only from before a restart, and may be over */
 	bool flapping;    /* the flapping alert is open, so a relapse may send no message */
-	/* A seat of its regional alert sees an error that no path can cause. */
+	/* The regional alert is open, and a seat sees a target error (dispute.h). */
 	bool is_target_fault;
-	bool has_expired; /* a seat says down because the certificate of its alert has expired */
-	unsigned damped;  /* 1 << kind for each open alert whose cause is not seen now */
+	bool has_expired; /* a seat is down because the reported certificate has expired */
+	unsigned damped;  /* 1 << kind for each open alert that the current votes do not support */
 	/* 1 << kind for each alert whose severity damping keeps from falling. */
 	unsigned overstated;
 
@@ -73,13 +73,15 @@ struct outage {
 	int64_t suspected_at_ms; /* since when a partial outage is suspected; 0: none is */
 	int64_t partial_at_ms;   /* see outage_clock_partial_at() */
 	/*
-	 * `clock` includes the gauge `partial` if `failures` is the carrier; the other never does.
+	 * Two readings of the outage clock. `clock_of_votes` ignores the gauge `partial`; `clock`
+	 * includes it while `failures` is the carrier.
 	 */
 	struct outage_reading clock, clock_of_votes;
 	int64_t total_due_at_ms; /* see partial_total_due_at() */
 	/* The total outage began after a success, not after a gap in the votes. */
 	bool follows_success;
-	int64_t least_wait_ms;   /* alert.after, unless that has already delayed the carrier */
+	/* The shortest wait for a page: alert.after, or 0 once the down alert is open. */
+	int64_t least_wait_ms;
 	int64_t silent_since_ms; /* without votes: see unjudged_silent_since() */
 	int64_t rechecked_at_ms; /* see recheck_done_at() */
 	bool is_unchecked;       /* see recheck_has_timed_out() */
@@ -122,13 +124,14 @@ bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms);
 #define OUTAGE_KIND_BIT (1U << ALERT_DOWN)
 
 bool outage_may_be_carried_by(enum alert_kind kind);
-/*
- * Whether an outage that KIND carries is a partial one, which is a milder failure than a total one.
- */
+/* Whether KIND is the alert that carries partial outages, as opposed to total ones. */
 bool outage_is_partial_in(enum alert_kind kind);
 /* Whether the outage clock determines when the alert pages. */
 bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind);
-/* Whether the alert is a side effect of a partial outage, so that only programs receive it. */
+/*
+ * Whether the alert is a side effect of a partial outage. People are then not notified of it; only
+ * channels that software reads are.
+ */
 bool outage_makes_redundant(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether the alert is about a symptom, and is therefore suspended while the monitor is down. */
 bool outage_displaces(const struct outage *o, enum alert_kind kind);
@@ -136,7 +139,10 @@ bool outage_displaces(const struct outage *o, enum alert_kind kind);
 bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* Whether wake_after is set, and the alert carries the outage instead of a down alert. */
 bool outage_replaces_down_alert(const struct outage *o, enum alert_kind kind, enum severity shown);
-/* The kinds that routes and channels match, as 1 << kind for each: for programs, and for people. */
+/*
+ * The kinds under which routes and channels select the alert, as 1 << kind for each. The first
+ * function is for channels that software reads, the second for those that people read.
+ */
 unsigned outage_kinds(const struct outage *o, enum alert_kind kind);
 unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, enum severity shown);
 /* The effective severity of an alert whose displayed severity is SHOWN. */

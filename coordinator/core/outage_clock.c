@@ -27,7 +27,7 @@ static int64_t drained_level_ms(const struct outage_gauge *g, int drain, int64_t
 				: g->level_ms - min_i64(g->level_ms, (at_ms - g->until_ms) / drain);
 }
 
-/* When a continuous outage would have begun to reach the level of G; 0: G is draining. */
+/* When an unbroken outage would have had to start to give G its level; 0: G is draining. */
 static int64_t effective_start(const struct outage_gauge *g, int drain)
 {
 	if (g->from_ms == 0)
@@ -70,8 +70,9 @@ int64_t outage_clock_worked_at(const struct watch *w)
 }
 
 /*
- * Since when all checks have failed; 0: the outage is not total. A single success need not stop the
- * gauges, so after one this is the start of the newest run (partial.h).
+ * Since when all checks have failed; 0: the outage is not total. Normally this is FROM_MS, when the
+ * gauge `failing` began to fill. That gauge can keep filling through a single success, and the
+ * result is then the time at which the last voter began to fail again.
  */
 static int64_t total_outage_since(const struct watch *w, int64_t from_ms)
 {
@@ -81,7 +82,7 @@ static int64_t total_outage_since(const struct watch *w, int64_t from_ms)
 	int64_t worked_ms = outage_clock_worked_at(w), run_ms = 0;
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
 		run_ms = v->is_in_run ? latest_time(v->changed_at_ms, run_ms) : run_ms;
-	if (is_after(partial_of(w)->resumed_at_ms, worked_ms)) /* the runs are not stored */
+	if (is_after(partial_of(w)->resumed_at_ms, worked_ms)) /* a restart has lost the runs */
 		run_ms = worked_ms + 1;
 	if (is_after(from_ms, worked_ms))
 		return from_ms;
@@ -183,8 +184,8 @@ static bool can_dispute(const struct watch *w, const struct watch_voter *v)
 	       v->scheduled.started_at_ms - v->failing.last_ms > 2 * watch_fresh_ms(&w->rule);
 }
 
-/* Whether a seat sees an error that no path can cause. */
-static bool has_target_fault(const struct watch *w, const struct evaluation *s)
+/* Whether a seat sees a target error (dispute.h). */
+static bool has_target_error(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
 		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, true) &&
@@ -199,13 +200,13 @@ static bool is_certain(const struct watch *w, const struct evaluation *s)
 	for (int i = 0; i < w->n_voters; i++)
 		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, false) &&
 			can_dispute(w, &w->voter[i]))
-			return w->rule.dispute_ms == 0 || has_target_fault(w, s);
+			return w->rule.dispute_ms == 0 || has_target_error(w, s);
 	return true;
 }
 
 /*
- * Without a quorum, the outage begins when the last voting seat fails, unless a seat has reached
- * the target since.
+ * The start of the current failure. Without a quorum, that is when the last of the failing voters
+ * began to fail, or now if a check has succeeded since.
  */
 static int64_t failing_since(const struct watch *w, const struct evaluation *s)
 {
@@ -231,7 +232,7 @@ static void record_newest_checks(const struct watch *w, struct outage_clock *c)
 	}
 }
 
-/* A failed check says nothing about the time after the next one was due. */
+/* The end of the failure: now, but at most an interval after the last failed check. */
 static int64_t failed_until(const struct watch *w, const struct outage_clock *c, int64_t now_ms)
 {
 	return c->failed_at_ms == 0 ? 0 : min_i64(now_ms, c->failed_at_ms + w->rule.interval_ms);
@@ -251,8 +252,9 @@ static void fill_gauges(const struct watch *w, const struct evaluation *s, struc
 }
 
 /*
- * Whether the gauges keep filling because votes are still missing after a start or an edit. The
- * success of a seat that may have disputed the outage before does not stop them either.
+ * Whether the gauges keep filling because votes are still missing after a start or an edit. If the
+ * outage was disputed, this holds even when only successes have arrived, since they may come from
+ * the seat that disputed it.
  */
 static bool awaits_votes(const struct watch *w, const struct evaluation *s)
 {
@@ -265,7 +267,7 @@ static bool votes_show_outage(const struct watch *w, const struct evaluation *s)
 {
 	if (s->decision == DECISION_DOWN || unjudged_most_fail(w, &s->tally))
 		return true;
-	return w->down && s->decision != DECISION_UNDETERMINED && has_target_fault(w, s);
+	return w->down && s->decision != DECISION_UNDETERMINED && has_target_error(w, s);
 }
 
 void outage_clock_update(struct watch *w, const struct evaluation *s)

@@ -11,10 +11,14 @@
  * The waits of wake_after, of a dispute and of a critical `undetermined` alert all use this clock.
  *
  *   gauge    fills while, of the seats that vote now            drains          is full after
+ *   gauge    fills while                                        drains          is full after
  *   -------  -------------------------------------------------  --------------  -------------
- *   failing  a quorum fails, or all, or by default a majority   as fast         4 x the wait
+ *   failing  enough seats vote down                             as fast         4 x the wait
  *   certain  the same, and none disputes it (see is_certain())  4 times slower  the wait
  *   partial  a quorum fails some of its checks (see partial.h)  as fast         4 x the wait
+ *
+ * A quorum is always enough. If some seats are silent, all of the voting seats are enough too, and
+ * under a majority policy (the default) so are more than half of them.
  *
  * EXAMPLE. wake_after is 2 minutes. The times are those at which the votes change.
  *
@@ -68,6 +72,7 @@ struct outage_clock {
 	int64_t failed_at_ms, reached_at_ms; /* starts of the newest failed and successful check */
 	/* The newest series of down votes without a gap longer than PARTIAL_STEADY_DOWN_MS. */
 	int64_t series_from_ms, series_until_ms;
+	/* A wait has ended during this outage, and a recheck has confirmed it. */
 	bool was_full;
 	/* outage_clock_is_unsteady() applied when the clock became full. */
 	bool was_unsteady;
@@ -87,7 +92,7 @@ struct watch;
 struct outage_reading outage_clock_read(const struct watch *w);
 /* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
-/* The start of the newest successful check or sample, or 0. partial_resume() counts as one. */
+/* The start of the newest successful check or sample; 0: none is known. */
 int64_t outage_clock_worked_at(const struct watch *w);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
 /*
@@ -105,11 +110,12 @@ void outage_clock_set_paging_state(struct watch *w, bool is_muted, bool has_pend
 
 /* ---- for the core */
 
-/* The wait of W itself: wake_after, or alert.after if that is longer. */
+/* The monitor's wait, regardless of routes: wake_after, or alert.after if that is longer. */
 int64_t outage_clock_wait_ms(const struct watch *w);
 /*
- * Whether an alert may report the outage of W: its wait has ended at AT_MS (see recheck_await()),
- * or it joins a page for its host.
+ * Whether an alert may report the outage of W now. It may if the wait has ended at AT_MS and is
+ * rechecked, or if alert.after is over and another monitor of its host is paging. Otherwise this
+ * schedules the recheck.
  */
 bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
 /* The level at which the gauges `failing` and `partial` are full. */

@@ -57,8 +57,8 @@ void outage_times_record(const struct watch *w, struct watch_voter *v, const str
 enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote, int64_t now_ms)
 {
 	/*
-	 * A confirmation may have caused the status 429, which confirm_pace.c can judge only at the
-	 * time.
+	 * Ignore a status 429: a burst may have caused it, and that cannot be determined
+	 * afterwards.
 	 */
 	if (vote->revision != w->rule.revision || vote_is_throttled(vote))
 		return VERDICT_NONE;
@@ -89,8 +89,9 @@ static bool last_check_succeeded(const struct watch_voter *v)
 /* ---- seats */
 
 /*
- * The lowest limit for which the voters with VALUES up to that limit fill SEATS seats; NEVER: there
- * is none.
+ * VALUES has a number for each voter. Returns the lowest limit such that the voters at or below it
+ * make up SEATS seats; NEVER: there is none. With one voter per seat, this is the SEATS-th smallest
+ * value.
  */
 static int64_t lowest_for_seats(const struct watch *w, const int64_t *values, int seats)
 {

@@ -20,8 +20,8 @@
 /* The verdict of VOTE, which may be too old to count in the quorum; NONE: it is unusable. */
 enum verdict outage_times_verdict(const struct watch *w, const struct vote *vote, int64_t now_ms);
 /*
- * Takes a result of probe KEY that is too old to vote. Such results should arrive newest first, or
- * oldest first.
+ * Records a result of probe KEY that is too old to vote. Pass such results sorted by time, in
+ * either direction.
  */
 void outage_times_record_late(
 	struct watch *w, uint32_t key, const struct vote *vote, int64_t now_ms);

@@ -50,8 +50,10 @@ static void to_down(const struct quorum_rule *rule, const int now[ANSWER_COUNT],
 	t->whoever = true;
 }
 
-/* UP needs down < q and down + warning < q. Moving a seat that says down helps with both, and with
- * `works`. */
+/*
+ * UP needs down < q, down + warning < q, and up + warning >= u. Changing a down seat to up helps
+ * with all three.
+ */
 static void to_up(const struct quorum_rule *rule, const int now[ANSWER_COUNT], struct turn *t)
 {
 	int bad = at_least_zero(now[ANSWER_WARNING] + now[ANSWER_DOWN] - rule->down + 1);

@@ -23,8 +23,8 @@ void packet_loss_take(struct watch_voter *v)
 }
 
 /*
- * The average lags: when the warning opens, it is at the threshold whatever the loss is. So the
- * checks before the loss get no weight.
+ * The moving average starts at 0 and lags, so it understates a new loss. Dividing it by the total
+ * weight of the checks since the loss began corrects that.
  */
 int packet_loss_percent(const struct watch *w)
 {

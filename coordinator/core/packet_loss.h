@@ -4,8 +4,8 @@
  * failure_share.h. Pure.
  *
  * Each voter has a moving average over its scheduled checks. A check without any reply is left out,
- * since it may belong to an outage. A path can lose packets too, so the warning needs a quorum of
- * at least three seats.
+ * since it may belong to an outage. A path can lose packets too, so the monitor must have at least
+ * three seats, and a quorum of them, at least two, must see the loss.
  */
 #ifndef QUORATE_CORE_PACKET_LOSS_H
 #define QUORATE_CORE_PACKET_LOSS_H
@@ -13,8 +13,8 @@
 #include "coordinator/core/watch.h"
 
 /*
- * The levels that open and clear the warning, in thousandths. A loss of a quarter has to open it,
- * although its average fluctuates. It clears at half that level, for hysteresis.
+ * The warning opens at an average loss of 20 %, so that a loss of 25 % is reported despite random
+ * fluctuation. It clears below 10 %, for hysteresis. The values are in thousandths.
  */
 #define PACKET_LOSS_OPENS  200
 #define PACKET_LOSS_CLEARS 100

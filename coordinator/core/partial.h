@@ -14,10 +14,11 @@
  *   so it grows if more than a seventh of the checks fail. It is full at 56. Confirmation rounds do
  *   not count here, since they reach the target together and may overload it.
  * - Where and for how long: a leaky bucket, the gauge `partial` of outage_clock.h, fills while a
- *   quorum of seats is *unsteady*. It is full after 4 x wake_after (outage_clock_long_wait_ms()). A
- *   voter is unsteady while it has had two recent runs, and its result has changed within about an
- *   interval. Path errors (dispute.h) need a majority of at least three seats, and do not count in
- *   a shared fault (shared_fault.h).
+ *   quorum of seats is *unsteady*. It is full after four times the wait, but at most the wait plus
+ *   10 minutes; the wait is the longer of wake_after and alert.after. A voter is unsteady while it
+ *   has had two recent runs, and its result has changed within about an interval. Path errors
+ *   (dispute.h) count only if the monitor has at least three seats, more than half of them are
+ *   unsteady, and the fault is not shared (shared_fault.h).
  *
  * EXAMPLE. Three seats check once a minute, and wake_after is 2 minutes. Every second request of
  * each seat times out, and no confirmation finds the monitor down.
@@ -46,6 +47,8 @@
  *              without a failure (a suspicion ends sooner);    critical
  *              or after PARTIAL_STEADY_DOWN_MS of a confirmed
  *              outage with steady results
+ *
+ * An outage that became total ends without the 30 successes if no check fails after its recovery.
  */
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H

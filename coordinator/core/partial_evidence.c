@@ -7,9 +7,12 @@
 #include "coordinator/core/unjudged.h"
 #include "quorate/minmax.h"
 
-/* The runs that a total outage adds to the sum. Its other runs begin in confirmation rounds. */
+/*
+ * The runs that a total outage adds to the sum. Its other runs begin in confirmation rounds, which
+ * the sum ignores.
+ */
 #define CONFIRMED_RUNS 2
-/* One run can be a broken path or a total outage, so it takes two. */
+/* A voter is unsteady after two runs, since one can be a broken path or a total outage. */
 #define UNSTEADY_RUNS 2
 /*
  * A change of a voter's result is recent for this many sampling periods. Six periods are an
@@ -84,8 +87,9 @@ static bool has_recent_failures(const struct partial *p)
 }
 
 /*
- * The longest run of failures that chance can explain. If the budget denies a monitor its samples,
- * other monitors are failing too, and it has too few checks to know its own share.
+ * The longest run of failures that chance can explain, given the measured share. A fixed length is
+ * assumed where the share is unknown: after a restart, and when the budget denies the samples
+ * because other monitors are failing too.
  */
 static int64_t longest_chance_run(const struct watch *w, const struct partial *p)
 {
@@ -96,7 +100,7 @@ static int64_t longest_chance_run(const struct watch *w, const struct partial *p
 	if (p->sum >= LIKELY_OF(SUM_FULL))
 		return CHANCE_RUN_MIN +
 		       CHANCE_RUN_PER_ODDS * p->failed / (p->checks - p->failed + 1);
-	return sampling->ordered_at_ms > sampling->taken_at_ms + partial_change_window_ms(w)
+	return sampling->ordered_at_ms > sampling->sampled_at_ms + partial_change_window_ms(w)
 		       ? SAMPLING_END_CHECKS
 		       : 0;
 }

@@ -29,8 +29,9 @@ struct participation {
 };
 
 /*
- * Adds voter INDEX of W. The probe has been connected and seated since SINCE_MS. It is judged as of
- * HEARD_AT_MS, its last message, because a silent probe is reported separately, as lost.
+ * Adds the newest result of voter INDEX of W to P. BY_NAME: the target is a host name. The probe
+ * has been connected and seated since SINCE_MS. Ages are measured at HEARD_AT_MS, its last message,
+ * because a silent probe is reported separately, as lost.
  */
 void participation_add(struct participation *p, const struct watch *w, int index, bool by_name,
 	int64_t since_ms, int64_t heard_at_ms);

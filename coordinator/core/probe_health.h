@@ -94,8 +94,10 @@ void probe_health_init(struct probe_health *c, int64_t now_ms);
 void probe_health_heard(struct probe_health *c, int64_t now_ms);
 /* Excuses the probe's silence until NOW_MS, because the coordinator cannot receive reports. */
 void probe_health_excuse(struct probe_health *c, int64_t now_ms);
-/* Notes that the session went back to a program that had lost it before. So two programs use the
- * same token. */
+/*
+ * Records that a process has taken back the session that it had lost to another one, which shows
+ * that both use the same token.
+ */
 void probe_health_takeover(struct probe_health *c, int64_t now_ms);
 /* Forgets the take-overs: the probe has a new token. */
 void probe_health_forgive(struct probe_health *c);
@@ -106,7 +108,7 @@ bool probe_health_token_is_shared(const struct probe_health *c, int64_t now_ms);
  * quarantine. If it is not, it counts as dissenting until it has agreed for long enough. */
 void probe_health_restore(struct probe_health *c, enum probe_fault fault, enum severity severity,
 	int64_t opened_at_ms);
-/* What the state of the probe explains in the watches in which it votes. */
+/* Whether the probe's fault explains its missing votes, or its wrong ones too. */
 enum suspect probe_health_suspect(const struct probe_health *c);
 struct probe_health_action probe_health_tick(
 	struct probe_health *c, const struct probe_health_facts *facts, int64_t now_ms);

@@ -53,8 +53,8 @@ unsigned proof_seats_set_aside(const struct watch *w)
 bool proof_all_count(const struct watch *w)
 {
 	/*
-	 * Reserved empty seats can replace those that are set aside, so the count is not enough
-	 * then.
+	 * Comparing the numbers of seats is enough, unless reserved empty seats may have replaced
+	 * those that are set aside.
 	 */
 	return w->rule.proof.awaited > 0 ? proof_seats_set_aside(w) == 0
 					 : w->rule.quorum.seats >= w->rule.proof.seats;
@@ -87,7 +87,7 @@ void proof_apply(struct watch *w)
 		return;
 	for (int i = 0; i < w->n_voters; i++)
 		update_exclusion(&w->voter[i], aside >> w->voter[i].seat & 1);
-	/* A stated q or u that the remaining seats cannot meet is limited to their number. */
+	/* A configured quorum that exceeds the remaining seats is reduced to their number. */
 	(void)!quorum_resolve(&policy, rule->seats - __builtin_popcount(aside), &w->rule.quorum);
 	quorum_reserve(&policy, rule->awaited, &w->rule.quorum);
 }

@@ -33,7 +33,7 @@ enum proof { PROOF_NONE, PROOF_BLOCKED, PROOF_REACHED };
 /* What is needed to resolve the policy for fewer seats. All zero: no seat is ever set aside. */
 struct proof_rule {
 	uint8_t seats;   /* including those that are set aside */
-	uint8_t awaited; /* see quorum_reserve() */
+	uint8_t awaited; /* seats whose probes have not joined yet; see quorum_reserve() */
 	/* The kind and value of the policy's `down` and `up`. */
 	uint8_t down_kind, down, up_kind, up;
 	/* Some failure domain has reached the target, even if it has no seat now. */
@@ -42,7 +42,7 @@ struct proof_rule {
 };
 
 struct proof_rule proof_rule_of(const struct quorum_policy *policy, int seats);
-/* The proof that VOTE provides, as the probe reported it. */
+/* What VOTE proves. Pass it as the probe reported it, before `counts_as: down` is applied. */
 enum proof proof_of_vote(const struct vote *vote);
 
 /* Sets the proof of voter INDEX. Call proof_apply() afterwards. */

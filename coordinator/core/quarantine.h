@@ -40,13 +40,13 @@
 /* Keeps a monitor with a long interval from delaying a quarantine beyond 15 minutes. */
 #define QUARANTINE_INTERVAL_MAX_MS 300000
 /*
- * After this time other probes get its seats. A shorter time would restore redundancy sooner, but
- * move seats for brief quarantines.
+ * After this time in quarantine, a probe loses its seats to others. A shorter time would restore
+ * redundancy sooner, but move seats for brief quarantines.
  */
 #define QUARANTINE_REPLACED_MS 300000
 /* A case is dropped after a day without evidence. Less would forget rarely checked monitors. */
 #define QUARANTINE_LAPSED_MS 86400000
-/* The canaries, in place of an organization's hash. */
+/* Stands for the canary monitors wherever an organization's hash is expected. */
 #define QUARANTINE_CANARIES UINT64_C(0)
 
 /* What a probe says about one monitor, compared with the decision. */
@@ -84,7 +84,7 @@ struct lasting {
 /* The evidence of one organization against a probe, called a case. All zero: there is none. */
 struct organization_case {
 	uint64_t organization, network;
-	/* `wide`: it disputes the probe in QUARANTINE_SOURCES_MIN networks or more */
+	/* Whether it disputes the probe at all, and in at least QUARANTINE_SOURCES_MIN networks. */
 	struct lasting disputes, wide;
 	/* Since when the votes do not count for this organization's own monitors; 0: they count. */
 	int64_t own_since_ms;

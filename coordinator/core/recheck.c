@@ -14,9 +14,7 @@ int64_t recheck_done_at(const struct watch *w)
 	return at_ms != 0 ? at_ms : INT64_MIN;
 }
 
-/*
- * This examines the votes, because another burst may already have replaced the one that timed out.
- */
+/* Uses the votes and not w->burst, which may already be a later burst. */
 bool recheck_has_timed_out(const struct watch *w)
 {
 	int64_t at_ms = recheck_done_at(w);

@@ -34,8 +34,8 @@ void recheck_request(struct watch *w, int64_t at_ms);
 /* ---- for the core */
 
 /*
- * Whether AT_MS, which may be INT64_MAX, has passed and is rechecked. If not, W is evaluated again
- * when that changes.
+ * Whether AT_MS, which may be INT64_MAX, has passed and is rechecked. If not, this schedules the
+ * recheck and another evaluation of W. Without wake_after, AT_MS only has to have passed.
  */
 bool recheck_await(struct watch *w, int64_t at_ms, int64_t now_ms);
 void recheck_update(struct watch *w, const struct evaluation *s);

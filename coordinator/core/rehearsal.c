@@ -140,7 +140,7 @@ static int seat_probe(struct replay *s, uint32_t key, int seat)
 			if (s->w->voter[i].seat == seat &&
 				(place < 0 || s->heard_at_ms[i] < s->heard_at_ms[place]))
 				place = i;
-		/* The probes of a seat are of one failure domain, whose proof stays. */
+		/* Keep the proof, because all probes of a seat are in one failure domain. */
 		enum proof proof = s->w->voter[place].proof;
 		watch_seat(s->w, place, seat, key);
 		proof_set(s->w, place, proof);

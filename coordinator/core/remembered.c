@@ -20,7 +20,8 @@ void remembered_record_votes(struct watch *w, const struct evaluation *s)
 		if (v->excluded != EXCLUDED_QUARANTINE && v->excluded != EXCLUDED_REPLACED &&
 			v->excluded != EXCLUDED_UNPROVEN)
 			continue;
-		v->last_counted = (struct vote){0}; /* its earlier votes were probably wrong, too */
+		/* An excluded voter's earlier votes are suspect too. */
+		v->last_counted = (struct vote){0};
 		v->last_failing = SEVERITY_NONE;
 	}
 }

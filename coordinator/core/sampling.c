@@ -31,7 +31,10 @@
 #define REST_EARLY_MS (2 * MINUTE_MS)
 #define REST_LATE_MS  (8 * MINUTE_MS)
 
-/* The period is at least the timeout. Otherwise results would overtake it, and runs merge. */
+/*
+ * The period is at least the timeout. Otherwise a success could arrive before an earlier timeout,
+ * and separate runs would be counted as one.
+ */
 int64_t sampling_period_ms(const struct watch *w)
 {
 	int64_t least_ms = max_i64(PERIOD_MIN_MS, (int64_t)w->n_voters * GAP_MIN_MS);
@@ -60,7 +63,10 @@ void sampling_share_rest(struct watch *w, struct sampling_rest *shared)
 	*own = *shared;
 }
 
-/* The first rest waits for the `failures` alert, for a limited time, because it would delay it. */
+/*
+ * Whether the samples should pause now. A rest would delay the `failures` alert, so the first one
+ * waits until that is open, but no longer than REST_EARLY_MS or REST_LATE_MS.
+ */
 static bool is_rest_due(const struct watch *w, const struct sampling_rest *rest, int64_t now_ms)
 {
 	const struct partial *p = partial_of(w);
@@ -109,10 +115,10 @@ bool sampling_admits(
 	struct sampling *sampling = &watch_notes(w)->timing.sampling;
 	start_or_end_rest(w, v, round, vote);
 	if (round_is_sample(round))
-		sampling->taken_at_ms = vote->ended_at_ms;
+		sampling->sampled_at_ms = vote->ended_at_ms;
 	if (!sampling_is_rejected(vote) || sampling_is_rejected(&v->scheduled) ||
-		sampling->taken_at_ms == 0 ||
-		vote->started_at_ms - sampling->taken_at_ms >= LIMIT_WINDOW_MS)
+		sampling->sampled_at_ms == 0 ||
+		vote->started_at_ms - sampling->sampled_at_ms >= LIMIT_WINDOW_MS)
 		return true;
 	sampling->paused_until_ms = vote->ended_at_ms + REJECTED_PAUSE_MS;
 	return round != 0 || !vote_is_throttled(vote);

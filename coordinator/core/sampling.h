@@ -12,7 +12,7 @@
  *   reject a voter, and a status 429 that they may have caused does not vote.
  * - A rate limit that responds with 503 looks like a failure, and samples would keep it exceeded.
  *   So samples pause before a partial outage pages, and periodically during it, until a scheduled
- *   check fails without them. Such a pause is called a *rest*.
+ *   check fails without them. Such a pause is called a *rest*. Path errors (dispute.h) start none.
  */
 #ifndef QUORATE_CORE_SAMPLING_H
 #define QUORATE_CORE_SAMPLING_H
@@ -34,7 +34,7 @@ struct sampling_rest {
 /* Part of struct watch_notes. A time of 0 means none. */
 struct sampling {
 	int64_t due_at_ms, ordered_at_ms;
-	int64_t taken_at_ms; /* when the newest result arrived */
+	int64_t sampled_at_ms; /* the end of the newest sample that has a result */
 	int64_t paused_until_ms;
 	struct sampling_rest rest;
 	int voter; /* the index of the voter that had the last turn */
@@ -53,12 +53,12 @@ static inline bool round_is_sample(int64_t round)
 /* The mean time between two samples of one voter. */
 int64_t sampling_period_ms(const struct watch *w);
 bool sampling_is_resting(const struct sampling_rest *rest, int64_t now_ms);
-/* Merges the rest of W with SHARED, that of its address, and updates both. */
+/* Merges the rest of W with SHARED, the rest of all monitors of its address. Updates both. */
 void sampling_share_rest(struct watch *w, struct sampling_rest *shared);
 
 /* ---- for the core */
 
-/* Whether the target has rejected the probe. Such a result says nothing about its health. */
+/* Whether the target has rejected the probe, which says nothing about the target's health. */
 bool sampling_is_rejected(const struct vote *vote);
 /*
  * Call for each result of V before it becomes a vote. Starts or ends pauses, and returns false if

@@ -62,8 +62,8 @@ static bool has_seat_in(const struct watch *w, uint64_t domain, const struct can
 enum fitness { FIT_NOT, FIT_ELSEWHERE, FIT_SAME_REGION };
 
 /*
- * A probe elsewhere cannot see an outage that only some regions have, so it may only delay an
- * alert.
+ * How suitable CANDIDATE is for a second opinion about VOTER. A probe in another region cannot see
+ * a regional outage, so it qualifies only where opinions merely delay the alert.
  */
 static enum fitness fitness_of(const struct watch *w, const struct candidate *candidate,
 	const struct candidate *voter, const struct candidate *c, size_t n)

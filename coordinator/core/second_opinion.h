@@ -59,16 +59,19 @@ uint32_t second_opinion_choose(const struct watch *w, int index, uint64_t monito
 bool second_opinion_is_possible(
 	const struct watch *w, uint32_t key, const struct candidate *c, size_t n);
 
-/* Takes the result of probe KEY, which was asked in the burst that began with FIRST_ROUND. Returns
- * the index of its opinion, and the caller has to call watch_tick(); or -1 if it does not count. */
+/*
+ * Records the result of probe KEY, which was asked in the burst that began with FIRST_ROUND.
+ * Returns the index of its opinion, or -1 if it does not count. If it counts, the caller must call
+ * watch_tick().
+ */
 int second_opinion_take(struct watch *w, uint32_t key, int64_t first_round, const struct vote *vote,
 	int64_t now_ms);
 
 /*
- * Compares the opinion INDEX with the outage that its burst has confirmed, as evidence for a
- * quarantine. The probe is not asked again, so its stance lasts as long as the outage, but not
- * beyond second_opinion_lapses_at(), which leaves enough time for a dispute. NONE: the burst
- * confirmed nothing.
+ * Whether the opinion INDEX agrees with the outage that its burst has confirmed; NONE: the burst
+ * confirmed nothing. This is evidence for a quarantine. The probe is not asked again, so the stance
+ * lasts until the recovery, or until second_opinion_lapses_at(), which is late enough for a
+ * quarantine to begin.
  */
 enum stance second_opinion_stance(const struct watch *w, int index, int64_t now_ms);
 int64_t second_opinion_lapses_at(const struct watch *w, int index);

@@ -11,9 +11,9 @@
  *    hit.
  * 2. It is *confirmed* once a second seat has seen it, also before it crossed the threshold. One
  *    seat suffices where q is 1. An unconfirmed certificate is a warning at most.
- * 3. It is *intermittent* until it has been seen by all seats at once or SIGHTINGS_STEADY times in
- *    a row, and while a check fails with another certificate. It becomes intermittent again when a
- *    seat gets it after a miss; that takes as many hits in a row to end as its miss limit.
+ * 3. It is *intermittent* until a quorum sees it while no voter has a miss, or it has had
+ *    SIGHTINGS_STEADY hits in a row; and while a check fails with another certificate. If a seat
+ *    gets it again after a miss, it is intermittent until its hits in a row reach its miss limit.
  * 4. The *miss limit* is SIGHTINGS_ROUNDS checks for each seat (at least three seats), or
  *    SIGHTINGS_GAP_FACTOR times the longest run of misses between two hits, if that is more. It
  *    counts checks, so silence and outages do not use it up.
@@ -69,7 +69,7 @@ struct sighting {
 	uint16_t seen, holders;
 	uint16_t checked;                /* a bit for each seat with a hit or a miss */
 	int32_t hits, misses;            /* in a row */
-	int32_t longest_gap;             /* in misses */
+	int32_t longest_gap;             /* the most misses between two hits */
 	int64_t first_at_ms, last_at_ms; /* starts of its first and its newest hit */
 };
 _Static_assert(SEATS_MAX <= 16, "a bit for each seat");

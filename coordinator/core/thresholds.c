@@ -76,8 +76,10 @@ static bool supports_alert(
 	       severity >= (int)w->slot[kind_of(t)].severity;
 }
 
-/* The most frequent reason of threshold T. Votes that cross two thresholds, or say down, have
- * another reason. If there are only such votes, it is the usual reason of T. */
+/*
+ * The most frequent reason among the votes that cross T. A vote has only one reason, which may be
+ * about a failure or another threshold. If none is about T, this returns a default.
+ */
 static int reason_of(const struct watch *w, const struct evaluation *s, enum threshold t)
 {
 	static const int usual[] = {[THRESHOLD_SLOW] = REASON_SLOW_RESPONSE,

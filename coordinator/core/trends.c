@@ -118,8 +118,8 @@ static void apply_partial_phase(const struct watch *w, struct alert_signal *sign
 }
 
 /*
- * Recipients are notified that the outage is over, so its failures and changes must not open or
- * prolong another alert.
+ * Discards the failures and changes of a partial outage whose alert closes. Recipients are notified
+ * that it is over, so these must not open or prolong another alert.
  */
 static void end_partial_outage(struct watch *w, struct watch_action *closing)
 {

@@ -3,9 +3,9 @@
  * The `undetermined` alert, for monitors with too few votes for a decision. Pure. The rule counts
  * only votes, so it covers every cause of their absence.
  *
- * 1. A monitor is *unjudged* while its decision is UNDETERMINED, while fewer than q seats vote, or
- *    while most of the voting seats fail but are fewer than q. In the last two cases it can still
- *    be up, but no outage could be confirmed.
+ * 1. A monitor is *unjudged* while its decision is UNDETERMINED, while fewer seats vote than the
+ *    quorum q, or, with wake_after, while most of the voting seats fail but are fewer than q. In
+ *    the last two cases it can still be up, but no outage could be confirmed.
  * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the
  *    severity UNKNOWN. No alert about a probe replaces it.
  * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It
@@ -32,8 +32,8 @@ int64_t unjudged_silent_since(const struct watch *w);
 /* Whether the decision is undetermined and no seat votes up (rule 4). */
 bool unjudged_lacks_up(enum decision decision, const struct tally *tally);
 /*
- * For the status: whether W, whose tolerance_margin() is MARGIN, could not confirm an outage.
- * Voters that were seated at SEATED_AT_MS get the time for a first result.
+ * Whether too few seats of W vote to confirm an outage. MARGIN is its tolerance_margin(). Voters
+ * that were seated at SEATED_AT_MS count as voting until their first result is overdue.
  */
 bool unjudged_lacks_quorum(const struct watch *w, int margin, int64_t seated_at_ms, int64_t now_ms);
 

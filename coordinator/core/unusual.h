@@ -87,9 +87,9 @@ enum unusual_change {
 };
 
 /*
- * Takes the SAMPLE of VOTE, which W is about to get, and adds a warning to VOTE while VOTER is
- * slow. A check that is not SCHEDULED gets the warning too, but changes nothing: the rounds of a
- * burst are seconds apart.
+ * Updates VOTER from SAMPLE, the response time of VOTE, and adds a warning to VOTE while VOTER is
+ * slow. Call before W gets VOTE. A check that is not SCHEDULED gets the warning too, but does not
+ * update VOTER, because the rounds of a burst are only seconds apart.
  */
 enum unusual_change unusual_evaluate(struct unusual_voter *voter, const struct watch *w,
 	const struct unusual_sample *sample, bool scheduled, struct vote *vote);

@@ -39,12 +39,14 @@ static inline bool lasted(int64_t since_ms, int64_t after_ms, int64_t now_ms)
 }
 
 /* ---- watch.c */
+/* The revision and the age limit by which quorum_count() selects the votes of W. */
 struct quorum_view watch_view(const struct watch *w, int64_t now_ms);
 /*
- * VOTE as the watch keeps it: without instants after NOW_MS, and with rule.counts_as_down applied.
+ * Returns a normalized copy of VOTE: times in the future become NOW_MS, and crossing a critical
+ * threshold with `counts_as: down` makes it a down vote.
  */
 struct vote watch_admit(const struct watch *w, const struct vote *vote, int64_t now_ms);
-/* Appends an action of TYPE. Its other members are zero. */
+/* Appends a zeroed action of TYPE to s->actions, and returns it for the caller to fill in. */
 struct watch_action *evaluation_act(struct evaluation *s, enum watch_action_type type);
 /* The decision from the votes whose checks began after SINCE_MS. */
 enum decision evaluation_decision_since(
@@ -54,7 +56,7 @@ void next_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms);
 
 /* ---- notes.c */
 #define NOTES_SIZE(votes) (sizeof(struct watch_notes) + (votes) * sizeof(struct vote))
-/* Makes W use NOTES, and copies those of FROM there. The votes of rounds are left as they are. */
+/* Copies the notes of FROM, except the votes of rounds, to NOTES and RARE, and makes W use them. */
 void notes_copy(struct watch *w, struct watch_notes *notes, struct rare_notes *rare,
 	const struct watch *from);
 
@@ -76,8 +78,11 @@ enum decision remembered_decide(const struct watch *w, const struct quorum_view 
 	const struct ballot *ballots, const enum fate *fates, const struct tally *tally);
 /* The number of seats that say down now, or are silent and said so last. */
 int remembered_down(const struct watch *w, const struct evaluation *s);
-/* The signal for the alert KIND (a threshold's, or FAILURES) from BALLOTS and their FATES. An open
- * alert neither closes nor becomes milder because voters fall silent. */
+/*
+ * Returns the severity that BALLOTS justify for the alert KIND, and whether it may close. KIND is
+ * ALERT_FAILURES or the kind of a threshold. While the alert is open, silent voters count with
+ * their last votes, so that silence neither closes it nor lowers its severity.
+ */
 struct alert_signal remembered_signal(const struct watch *w, int64_t now_ms, enum alert_kind kind,
 	const struct ballot *ballots, const enum fate *fates);
 
@@ -88,7 +93,8 @@ enum burst_outcome { BURST_GOING_ON, BURST_CONFIRMED, BURST_FAILED };
 int64_t burst_round_at(const struct watch *w, int round);
 /* The instant from which ROUND of the running burst waits for no more results. */
 int64_t burst_deadline(const struct watch *w, int round);
-void burst_advance(struct watch *w, struct evaluation *s); /* closes rounds; may change w->down */
+/* Evaluates the running burst and the scheduled votes. A confirmed change toggles w->down. */
+void burst_advance(struct watch *w, struct evaluation *s);
 /* Orders a burst if a vote needs confirmation. */
 void burst_begin(struct watch *w, struct evaluation *s);
 void burst_cancel(struct watch *w);
@@ -112,7 +118,7 @@ enum burst_outcome dispute_review(
 	struct watch *w, struct evaluation *s, enum burst_outcome outcome);
 /* Whether scheduled votes that would confirm an outage without a burst have to wait. */
 bool dispute_delays(struct watch *w, const struct evaluation *s);
-/* Notes the end of a dispute. */
+/* Ends a dispute when the outage is confirmed, or the votes show that the target works. */
 void dispute_end_if_over(struct watch *w, const struct evaluation *s);
 void dispute_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
@@ -136,11 +142,14 @@ void second_opinion_request(
 bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t round,
 	struct vote *vote, int64_t now_ms);
 /*
- * Whether bursts have failed, and the scheduled checks are so near to their decision at AT_MS that
- * no further burst is to begin.
+ * Whether a new burst at AT_MS must be omitted. It must if an earlier burst has failed, and
+ * scheduled checks are due to override the bursts within an interval (confirm_pace.h).
  */
 bool confirm_pace_awaits_scheduled(const struct watch *w, int64_t at_ms);
-/* Whether the scheduled checks change the confirmed state now, in spite of the bursts. */
+/*
+ * Updates the pace and the timer of the override. Returns true if scheduled checks have
+ * contradicted w->down for long enough to change it without a burst.
+ */
 bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s);
 void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
@@ -163,8 +172,10 @@ void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 /* ---- trends.c: the rate of failures */
 /* Counts a scheduled result, which has become the vote of V. */
 void failures_count_check(struct watch *w, struct watch_voter *v, int64_t now_ms);
-/* Takes back the failures that led to the confirmation of down, because the down alert reports
- * them. */
+/*
+ * Removes the failures that led to a confirmed outage from the rates, because the down alert
+ * reports them.
+ */
 void failures_discount_outage(struct watch *w);
 void failures_forget(struct watch *w);
 void failures_apply(struct watch *w, struct evaluation *s);
@@ -179,7 +190,11 @@ int thresholds_reason(const struct watch *w, const struct evaluation *s, enum th
 bool thresholds_explain_failures(const struct watch *w, const struct evaluation *s);
 
 /* ---- certificate_alert.c */
-/* Counts the new votes, and adds the sightings to SIGNAL, which is that of the quorum. */
+/*
+ * Records the certificates in the new votes (sightings.h). SIGNAL comes in as the quorum's result
+ * for the threshold. An expiring certificate that is still served can raise its severity, and keeps
+ * the alert from closing.
+ */
 void certificate_alert_evaluate(
 	struct watch *w, const struct evaluation *s, struct alert_signal *signal);
 /* Whether no certificate is tracked. */
@@ -197,17 +212,24 @@ struct watch_action *worsening_report(
  * are missing.
  */
 int64_t unjudged_awaits_votes_until(const struct watch *w);
-/* The severity that the undetermined alert should have; NONE: it is not due. */
+/*
+ * Returns the severity that the `undetermined` alert should have; NONE: it is not due. May schedule
+ * a recheck.
+ */
 enum severity unjudged_severity(struct watch *w, const struct evaluation *s);
 
 /* ---- alerting.c: states and alerts */
+/* Updates the state of W, and opens, changes or closes each of its alerts. */
 void alerting_apply(struct watch *w, struct evaluation *s);
 /* Passes SIGNAL to the alert of KIND. Returns the resulting action; NULL: none. */
 struct watch_action *alerting_report(struct watch *w, struct evaluation *s, enum alert_kind kind,
 	const struct alert_signal *signal, int64_t after_ms);
 /* The most frequent reason among the votes that say down (DOWN false: that the target works). */
 int alerting_reason(const struct watch *w, const struct evaluation *s, bool down);
-/* Leaves the state PENDING if the votes allow it, but opens no alert. For use while w->held. */
+/*
+ * Gives a PENDING monitor its first state if the votes allow it, but opens no alert. Replaces
+ * alerting_apply() during the grace period after a start (w->held).
+ */
 void alerting_learn(struct watch *w, struct evaluation *s);
 void alerting_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 

@@ -104,8 +104,10 @@ int watch_find(const struct watch *w, uint32_t key)
 	return -1;
 }
 
-/* Gives the place V to another probe, KEY. The votes stay, but not what was known about the old
- * probe. */
+/*
+ * Assigns the voter V to the probe KEY. That inherits the old probe's vote, unless the old probe
+ * was excluded, but not its location, proof or failure counts.
+ */
 static void replace_probe(const struct watch *w, struct watch_voter *v, uint32_t key)
 {
 	bool inherits_vote = v->key != 0 && v->excluded == EXCLUDED_NOT && v->scheduled.present;
@@ -141,8 +143,10 @@ void watch_seat(struct watch *w, int index, int seat, uint32_t key)
 	v->seat = (int16_t)seat;
 }
 
-/* Finds the voter of OLD that left the seat which the voter INDEX of W has taken. The first
- * newcomer follows the first one that left. */
+/*
+ * Returns the voter of OLD that the voter INDEX of W replaces, or NULL. Within a seat, new and
+ * departed voters are paired in order.
+ */
 static const struct watch_voter *predecessor(
 	const struct watch *w, int index, const struct watch *old)
 {
@@ -171,7 +175,7 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 	if (at < 0)
 		replace_probe(w, v, key);
 	if (at < 0 || old->rule.revision != w->rule.revision)
-		v->waits_since_ms = 0; /* that check was for another revision or by another probe */
+		v->waits_since_ms = 0; /* forget a late check of another revision or probe */
 	if (old->rule.revision != w->rule.revision) {
 		v->regular_verdict = VERDICT_NONE;
 		v->failing = v->working = (struct streak){0};

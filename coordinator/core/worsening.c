@@ -4,7 +4,7 @@
 #include "coordinator/core/unjudged.h"
 #include "coordinator/core/watch_internal.h"
 
-/* One evaluation makes at most one event for each alert. */
+/* Reuses the alert's action if there is one, so that an evaluation emits one event per alert. */
 struct watch_action *worsening_report(
 	const struct watch *w, struct evaluation *s, enum alert_kind kind, int64_t worse_since_ms)
 {

@@ -22,8 +22,9 @@
 
 /* Part of struct watch_notes. A time of 0 means none. */
 struct worsening {
-	int64_t severe_since_ms;  /* since when the outage is worse than its alert says */
-	int64_t recovered_at_ms;  /* the end of an announced outage, while the clock stays full */
+	int64_t severe_since_ms; /* since when the outage is worse than its alert says */
+	/* When the last announced outage ended; reset with the outage clock. */
+	int64_t recovered_at_ms;
 	int reason;               /* enum reason at the start of the outage, or after a ban ended */
 	bool is_blocked;          /* the target bans all seats that vote */
 	bool is_ban, is_disputed; /* what the alert last reported about the outage */

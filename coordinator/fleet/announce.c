@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 /*
- * The ports in door.addresses may be those of a proxy or a router, so a probe on loopback gets the
- * port that the door listens on. A probe at a port that the door never had uses a tunnel, and stays
- * there.
+ * Returns the address for a probe on loopback, or NULL if it should keep its own. The ports in
+ * door.addresses may be those of a proxy or a router, so this uses the port that the door listens
+ * on. A probe at a port that the door never had uses a tunnel, and gets NULL.
  */
 static char *loopback_address(const struct coordinator_conf *conf, const char *reported)
 {
@@ -32,7 +32,10 @@ struct strings announce_addresses(
 		*own = loopback_address(conf, reported);
 		return (struct strings){own, *own != NULL};
 	}
-	/* A probe that has not reported yet may be on loopback, and would leave its tunnel. */
+	/*
+	 * Announce no loopback address to a probe that has not reported its own yet. If it uses a
+	 * tunnel, it would abandon that.
+	 */
 	for (size_t i = 0; !reported && i < conf->door_addresses.n; i++)
 		if (join_address_is_loopback(conf->door_addresses.item[i]))
 			return (struct strings){0};

@@ -6,8 +6,8 @@
 #include "coordinator/conf.h"
 
 /*
- * REPORTED is the address that the probe is connected to; NULL: it has not reported one. The result
- * borrows from CONF, or is the one address in *OWN, which the caller frees.
+ * Returns the addresses to announce. REPORTED is the address that the probe is connected to; NULL:
+ * it has not reported one. The result points into CONF, or to *OWN, which the caller frees.
  */
 struct strings announce_addresses(
 	const struct coordinator_conf *conf, const char *reported, char **own);

@@ -64,7 +64,7 @@ struct connected_probe {
 	struct id past[PAST_BOOTS];
 	unsigned next_past;
 	struct list bursts;   /* of struct burst_order */
-	int64_t burst_at_ms;  /* of the oldest in bursts */
+	int64_t burst_at_ms;  /* when the oldest entry of `bursts` was queued */
 	struct list traces;   /* of struct trace_order */
 	struct list pictures; /* of struct picture_order */
 
@@ -85,11 +85,10 @@ struct connected_probe {
 	enum self_test self_test;
 
 	struct allowance allowance; /* what the probe may send; a new session does not renew it */
-	int links;                  /* connections through the door, which counts their bytes */
+	int links;                  /* its open connections through the door */
 	int64_t refused;            /* messages rejected because the probe ignored its throttling */
 	struct timer silence; /* ends the session when no report has come for SESSION_SILENT_MS */
-	struct former_assignment
-		*tenures; /* monitors that were assigned to the probe before, oldest first */
+	struct former_assignment *former_assignments; /* oldest first */
 
 	/* Which results of hello.boot have come, so that a repeated one is dropped: a bit for each
 	 * of the SEQUENCE_WINDOW sequence numbers up to window_top. */
@@ -172,6 +171,7 @@ void session_reply(struct link_held *held, enum message_type type, const void *m
 void report_handle(
 	struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes);
 void report_receipt(struct link_held *held, enum receipt_status status, const char *detail);
+/* Unlinks and frees W without sending its receipt. */
 void report_forget(struct receiving *w);
 
 /* ---- limits.c */
@@ -187,10 +187,12 @@ bool limits_admit(struct connected_probe *m, size_t size_bytes);
  */
 int64_t limits_charge(struct connected_probe *m, enum allowance_kind kind, int64_t n);
 int64_t limits_wait_ms(const struct connected_probe *m);
-/* Notes that MONITOR is no longer assigned to the probe. Results of checks that began before now
- * are still stored. */
+/*
+ * Records that MONITOR is no longer assigned to the probe. Results of checks that begin up to
+ * ASSIGNMENT_GRACE_MS from now are still stored.
+ */
 void limits_add_former_assignment(struct connected_probe *m, const struct id *monitor);
-/* Forgets a removed MONITOR for all probes, because its late results have no history. */
+/* Forgets a removed MONITOR for all probes, because its late results are not stored. */
 void limits_forget_monitor(struct fleet *f, const struct id *monitor);
 void limits_clear_former_assignments(struct connected_probe *m);
 /* Whether R is about a monitor that is assigned to the probe, or was when the check began. */

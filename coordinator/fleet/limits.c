@@ -101,13 +101,13 @@ static struct former_assignment *find_former_assignment(
 {
 	struct former_assignment *t;
 
-	HASH_FIND(hh, m->tenures, monitor, sizeof(*monitor), t);
+	HASH_FIND(hh, m->former_assignments, monitor, sizeof(*monitor), t);
 	return t;
 }
 
 static void remove_former_assignment(struct connected_probe *m, struct former_assignment *t)
 {
-	HASH_DELETE(hh, m->tenures, t);
+	HASH_DELETE(hh, m->former_assignments, t);
 	free(t);
 }
 
@@ -117,12 +117,12 @@ void limits_add_former_assignment(struct connected_probe *m, const struct id *mo
 
 	if (t)
 		remove_former_assignment(m, t); /* it is added again as the newest */
-	else if (HASH_COUNT(m->tenures) >= FORMER_ASSIGNMENTS_MAX)
-		remove_former_assignment(m, m->tenures);
+	else if (HASH_COUNT(m->former_assignments) >= FORMER_ASSIGNMENTS_MAX)
+		remove_former_assignment(m, m->former_assignments);
 	t = mem_alloc(sizeof(*t));
 	t->monitor = *monitor;
 	t->until_ms = clock_now_ms();
-	HASH_ADD(hh, m->tenures, monitor, sizeof(t->monitor), t);
+	HASH_ADD(hh, m->former_assignments, monitor, sizeof(t->monitor), t);
 }
 
 void limits_forget_monitor(struct fleet *f, const struct id *monitor)
@@ -137,8 +137,8 @@ void limits_forget_monitor(struct fleet *f, const struct id *monitor)
 
 void limits_clear_former_assignments(struct connected_probe *m)
 {
-	while (m->tenures)
-		remove_former_assignment(m, m->tenures);
+	while (m->former_assignments)
+		remove_former_assignment(m, m->former_assignments);
 }
 
 bool limits_was_assigned(const struct connected_probe *m, const struct result *r)

@@ -65,7 +65,7 @@ static bool accept_without_seat(struct fleet *f, const struct connected_probe *m
 	const struct probe *probe, const struct result *r)
 {
 	if (!registry_monitor(f->c->registry, &r->monitor)) {
-		/* A second opinion, or the monitor was removed meanwhile. Neither has a history. */
+		/* This is a second opinion, or its monitor was removed. Neither is stored. */
 		verdicts_opinion(f->c->verdicts, probe, r);
 		return false;
 	}
@@ -80,7 +80,7 @@ static bool accept_without_seat(struct fleet *f, const struct connected_probe *m
  * given to the store again, which counts it once: the first receipt may have been lost, or
  * the first commit have failed.
  */
-static bool take_result(struct fleet *f, struct connected_probe *m, const struct probe *probe,
+static bool handle_result(struct fleet *f, struct connected_probe *m, const struct probe *probe,
 	const struct result *r, struct store_batch *b, struct buf *text)
 {
 	bool is_earlier_boot = !id_is_zero(&r->boot) && !id_equal(&r->boot, &m->hello.boot);
@@ -104,8 +104,8 @@ static bool take_result(struct fleet *f, struct connected_probe *m, const struct
 		return true;
 	}
 	/*
-	 * Nearly all results are from voters, and each further lookup would miss the processor's
-	 * cache.
+	 * Test for a voter first: nearly all results come from one, and the other lookups would
+	 * cause cache misses.
 	 */
 	if (!verdicts_has_voter(f->c->verdicts, &r->monitor, probe->key) &&
 		!accept_without_seat(f, m, probe, r))
@@ -224,7 +224,7 @@ void report_handle(
 			f->c->verdicts, probe, (const struct trace *)report->traces.item + i);
 	if (report->pictures.n > 0)
 		verdicts_picture(f->c->verdicts, probe, report->pictures.item);
-	/* Without a response, the probe tries the other coordinators. */
+	/* If a search was requested, send no receipt, so the probe tries the other coordinators. */
 	if (m->searches_applied != f->searches_requested) {
 		m->searches_applied = f->searches_requested;
 		link_drop(held);
@@ -240,7 +240,7 @@ void report_handle(
 	b = store_batch_new(f->c->store);
 	store_batch_expect(b, report->results.n);
 	for (size_t i = 0; i < report->results.n; i++)
-		if (!take_result(f, m, probe, &results[i], b, &text))
+		if (!handle_result(f, m, probe, &results[i], b, &text))
 			pending->incomplete = true;
 	buf_clear(&text);
 	pending->held = held;

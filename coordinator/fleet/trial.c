@@ -18,7 +18,7 @@
  * more overlaps, but let a silent probe stall the trial.
  */
 #define RESULT_WAIT_MS 3000
-/* A repeated check can still meet a scheduled one, so it is repeated once more. */
+/* The first repetition can coincide with a scheduled check, so a second one is allowed. */
 #define REPEATS_MAX 2
 
 /* A probe that has no final result yet. */

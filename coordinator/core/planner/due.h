@@ -11,7 +11,7 @@
 
 /* Whether the messages of a channel can inform or wake a recipient. */
 enum planner_reach {
-	REACH_PROGRAM, /* a program gets every event, in order */
+	REACH_PROGRAM, /* software reads it, as with a webhook; it gets every event, in order */
 	REACH_INFORMS, /* chat and email */
 	REACH_BOTH,    /* a push notification, which is quiet or loud */
 	REACH_WAKES    /* a call, an SMS or a page, which is never quiet */

@@ -17,7 +17,8 @@
  *   failures less than W apart  when the monitor has worked for W
  *   a critical threshold        when the value has been below it for 2 W, and
  *                               damping (damping.h) has let the severity fall
- *   a partial outage            after W and 30 successes in a row (partial.h)
+ *   a partial outage            when it is over (partial.h): after W and,
+ *                               unless it became total, 30 successes in a row
  *
  * EXAMPLE. W is 2 minutes. This continues the example of outage_clock.h.
  *
@@ -30,7 +31,8 @@
  * Two failures count as worse, and page again within an episode:
  *
  * - a total outage that begins after the last page and acknowledgement and lasts for W (see
- *   partial_total_due_at()), unless the episode has already paged for a total outage;
+ *   partial_total_due_at()). After a page for a total outage, this applies again only when the
+ *   outage has been partial in between;
  * - a failure that resumes and lasts for EPISODE_STEADY_MS, unless the outage is partial.
  *
  * An episode belongs to the outage and not to an alert, so it passes to the alert that carries the
@@ -53,13 +55,18 @@
 /* All zero before the first page. A time of 0 means none. */
 struct episode {
 	bool is_open;
-	bool is_unknown;       /* a version without episodes has stored the alert */
-	bool was_total;        /* it has paged for an outage that had been total for W */
+	bool is_unknown; /* a version without episodes has stored the alert */
+	/* It has paged for a total outage, and the outage has not been partial since. */
+	bool was_total;
 	int64_t woken_wall_ms; /* the first page; kept after the episode ends */
 	int64_t known_wall_ms; /* the last page for a new failure, or the last acknowledgement */
-	int64_t calm_ms;       /* the hold-down time, from the table above */
+	/*
+	 * The hold-down time: 0, W or 2 W, by the first three rows of the table above. A partial
+	 * outage and damping instead keep the episode open through STAYS_OPEN of episode_update().
+	 */
+	int64_t calm_ms;
 	int64_t works_wall_ms; /* when the monitor recovered; 0: it is failing */
-	/* When the failure resumed. Reset when that pages, is acknowledged, or ends. */
+	/* When the failure resumed; 0 once that has paged, was acknowledged, or has ended. */
 	int64_t resumed_wall_ms;
 };
 
@@ -73,8 +80,8 @@ struct episode episode_begin(const struct planner_alert *alert, int64_t wait_ms,
 /* Whether E, the episode of the outage O, can be expected to pass to another alert. */
 bool episode_may_outlast_alert(const struct episode *e, const struct outage *o);
 /*
- * Records whether the monitor of the open episode E fails, and returns whether E ends now. With
- * STAYS_OPEN, only its times change.
+ * Records whether the monitor of the open episode E fails, and returns whether E ends now.
+ * STAYS_OPEN keeps it open even after the hold-down time.
  */
 bool episode_update(struct episode *e, bool fails, bool stays_open, int64_t wall_ms);
 /*

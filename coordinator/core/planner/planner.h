@@ -12,7 +12,8 @@
  *
  * An *opening* is a recipient's first message about an alert, and a *closing* its last. To *wake*
  * is to page; to *inform* is to notify quietly. The *provider* is the organization that runs the
- * monitoring for a customer; its routes and channels are *foreign* to that customer.
+ * monitoring for a customer; its routes and channels are *foreign* to that customer. A *program* is
+ * a channel that software reads, such as a webhook.
  *
  * Code and tests refer to the following rules as laws 1 to 15.
  *
@@ -177,7 +178,8 @@ struct planner_routing {
 /* How many outages cause an SLO alert, by their state. */
 struct planner_causes {
 	size_t handled;
-	size_t unconfirmed, unhandled; /* those that are not handled count in one of these */
+	/* Not handled; `unconfirmed` if known only from before a restart. */
+	size_t unconfirmed, unhandled;
 };
 
 struct planner_alert {
@@ -206,8 +208,8 @@ struct planner_alert {
 	struct strings awake;  /* channels that its causes have paged (law 5) */
 	struct strings spared; /* channels that need no opening, see stand_in.h */
 	/*
-	 * For each target, until when deliveries to it failed, or 0. NULL if a vote shows an
-	 * outage.
+	 * For each target, until when deliveries to it failed, or 0. NULL unless the coordinator's
+	 * own loss of its network may have caused the alert.
 	 */
 	int64_t *failed_wall_ms;
 	struct strings services;
@@ -224,7 +226,7 @@ struct planner_alert {
 	bool by_person;    /* the event is an action of a person */
 	bool was_critical; /* the alert was critical in the last update that was sent */
 	bool got_worse;    /* it has become worse since that update */
-	bool only_resumed; /* it is worse only in that the failure of its episode has resumed */
+	bool only_resumed; /* `got_worse` means only that the failure of the episode has resumed */
 	bool lapsed; /* the event has ended an acknowledgement for a reason other than law 3 */
 	const char *passed_on_by; /* the channel that escalates it by hand (law 11); NULL: none */
 };
@@ -245,7 +247,7 @@ struct planner_recipient {
 	const char *channel;
 	const char *route;  /* the route of the sent or planned opening; NULL: unrouted */
 	bool notified;      /* it has received an opening; false: one is planned */
-	int64_t at_wall_ms; /* of the opening; a planned one moves when the clocks start again */
+	int64_t at_wall_ms; /* when the opening was sent, or is planned */
 	/* When it was woken for the present state, or is going to be; 0: never. */
 	int64_t wakes_wall_ms;
 	uint32_t address;
@@ -259,6 +261,7 @@ struct planner_recipient {
 	/* These are results of a run. */
 	bool invites; /* other alerts may join the page that is due (law 12) */
 	bool wakes;   /* the message that is due is a page */
+	/* A step that is due names it now, or it is unrouted (law 4). */
 	bool on_duty;
 	/*
 	 * It reaches the provider's staff, for whom the customer's acknowledgement does not count
@@ -268,7 +271,7 @@ struct planner_recipient {
 	bool relieved; /* a message that is still in the outbox must no longer page it */
 	enum planner_message due;
 	const struct planner_target *target; /* NULL: the channel was removed */
-	const struct planner_target *rota;   /* that leads to a new or planned opening; or NULL */
+	const struct planner_target *rota;   /* the rota that selected it for an opening; or NULL */
 	const struct planner_span *shift;    /* of that rota */
 };
 
@@ -280,9 +283,9 @@ static inline bool planner_is_woken(const struct planner_recipient *one)
 /* The escalation timer of one route (law 4). */
 struct planner_clock {
 	const char *route;
-	int64_t zero_wall_ms; /* when it would have shown 0, had it never stood still */
-	int64_t done_ms;      /* steps with a delay up to this one are carried out; -1: none is */
-	int64_t ahead_ms;     /* its steps were brought forward by this time (law 11) */
+	int64_t zero_wall_ms; /* the start of the timer, moved forward by each stop */
+	int64_t done_ms;   /* steps with a delay up to this one have been executed; -1: none has */
+	int64_t ahead_ms;  /* its steps were brought forward by this time (law 11) */
 	int64_t late_ms;   /* its first page had to wait this long, so later ones do too (law 10) */
 	int64_t paused_ms; /* its value while it is paused (law 14) */
 	bool is_paused;
@@ -324,7 +327,7 @@ struct planner_history {
 
 /* ---- a run */
 
-/* Working memory, one for each target. Its content before and after a run means nothing. */
+/* Working memory of planner_run(), one entry for each target. It needs no initialization. */
 struct planner_mark {
 	struct planner_recipient *recipient;
 	size_t visit;
@@ -345,6 +348,7 @@ struct planner_result {
 	bool episode_ended;   /* the incident has ended in this run (law 13) */
 	/* The failure of the episode has become a continuous outage, and pages again. */
 	bool unbroken;
+	/* The alert is idle because of its causes, or because it only informs (law 5). */
 	bool follows_causes;
 	/* A reachable channel of a current step, or an unrouted one, is or was woken. */
 	bool wakes_somebody;

@@ -3,8 +3,8 @@
 #include "coordinator/core/planner/planner_pass.h"
 
 /*
- * A down alert replaces a flapping one after the same time as EPISODE_STEADY_MS. The page waits
- * this much longer, so that the replacement does not interrupt a call that has just begun.
+ * With the default settings, a down alert replaces a flapping one just as EPISODE_STEADY_MS ends.
+ * The page waits this much longer, so that the replacement does not interrupt its call.
  */
 #define REPLACEMENT_GRACE_MS 20000
 

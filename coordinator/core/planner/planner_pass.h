@@ -22,6 +22,7 @@ struct planner_pass {
 	bool needs_action;  /* the alert is neither handled nor recovering */
 	bool is_open;       /* the alert is unacknowledged, at least for the provider */
 	bool only_provider; /* the customer handles it, so only the provider is paged (law 14) */
+	/* The organization has routes other than its provider's. */
 	bool has_own_routes;
 	/* In both arrays, [0] is for the organization's recipients and [1] for the provider's. */
 	bool informs[2];        /* some recipient can be notified quietly */
@@ -30,18 +31,21 @@ struct planner_pass {
 	bool withholds_waking;
 	/* The channel that passes the alert on to the next step (law 11); NULL: none. */
 	const struct planner_target *escalated_by;
-	bool has_only_joined;       /* all its pages so far were part of another alert's (law 12) */
-	bool has_substitute;        /* another alert reports it on some channel (law 6) */
-	bool only_first_steps;      /* law 5: only first steps are carried out */
-	bool awaits_first_step;     /* a first step is still to come */
-	unsigned kinds, severities; /* that selectors match: 1 << value for each one */
+	bool has_only_joined;   /* all its pages so far were part of another alert's (law 12) */
+	bool has_substitute;    /* another alert reports it on some channel (law 6) */
+	bool only_first_steps;  /* law 5: only first steps are carried out */
+	bool awaits_first_step; /* a first step is still to come */
+	/* The kinds and severities by which routes select the alert: 1 << value for each. */
+	unsigned kinds, severities;
 	/*
-	 * For people, selectors also match the outage that the alert carries. Programs get only
-	 * `kinds`.
+	 * Replaces `kinds` for channels that people read, as opposed to *programs*, such as
+	 * webhooks. It also includes `down` for a partial outage, and for an outage without a
+	 * quorum.
 	 */
 	unsigned people_kinds;
+	/* The alert reports an outage in place of a down alert. */
 	bool carries_outage;
-	bool skips_programs, skips_people; /* whom the current route leaves out */
+	bool skips_programs, skips_people; /* the current route omits the channels of this type */
 	struct planner_result result;
 };
 
@@ -71,11 +75,15 @@ struct step_visit {
 	int64_t at_wall_ms;                /* when it is due */
 	int64_t late_ms;                   /* its pages are delayed by this time (law 10) */
 	bool due;                          /* the alert may notify, and the delay is over */
-	bool follows_waking;               /* an earlier step wakes */
+	bool is_after_paging_step;         /* an earlier step of the route pages somebody */
 	bool joins;       /* it pages early, together with another alert (law 12) */
 	bool is_later;    /* it is not the first step */
 	bool may_advance; /* it is brought forward if it reaches another person now (law 11) */
-	bool repeats;     /* it is a later step, and carried out in this run */
+	/*
+	 * This run executes the step, and it is not the first, so recipients that already have the
+	 * alert get a reminder.
+	 */
+	bool repeats;
 	const struct planner_target *rota;
 	const struct planner_span *shift;
 	struct step_summary *summary;
@@ -115,7 +123,7 @@ static inline void rerun_at_boundary(struct planner_pass *r, const struct planne
 	next_at(r, span->to_wall_ms);
 }
 
-/* Whether CHANNEL is notified of the outage by another alert, that of a partial outage. */
+/* Whether CHANNEL does not need this alert, because the `failures` alert reports the outage. */
 static inline bool is_redundant_for(
 	const struct planner_pass *r, const struct planner_target *channel)
 {
@@ -130,8 +138,8 @@ static inline int64_t clocks_now_wall_ms(const struct planner_pass *r)
 }
 
 /*
- * Whether CHANNEL reaches the provider's staff, whom a customer's acknowledgement does not release
- * (law 14). ROUTE leads to CHANNEL, and is NULL if that is unrouted.
+ * Whether CHANNEL reaches the provider's staff, who are still paged after a customer's
+ * acknowledgement (law 14). ROUTE leads to CHANNEL, and is NULL if that is unrouted.
  */
 static inline bool reaches_provider(
 	const struct planner_route *route, const struct planner_target *channel)

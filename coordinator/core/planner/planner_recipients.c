@@ -39,7 +39,10 @@ static bool has_new_address(const struct planner_recipient *recipient)
 	       recipient->address != recipient->target->address;
 }
 
-/* A continuous outage does not page a recipient again who was already paged after it began. */
+/*
+ * Whether this run pages RECIPIENT again. It does not if RECIPIENT was already paged after the
+ * worse outage began.
+ */
 static bool is_woken_again(const struct planner_pass *r, const struct planner_recipient *recipient)
 {
 	return r->wakes_again &&
@@ -187,7 +190,7 @@ static bool joins_other_page(const struct planner_pass *r, const struct planner_
 	if (recipient && !recipient->unwoken)
 		return recipient->joined;
 	return strings_have(&r->alert->joins, channel->name) ||
-	       (r->escalated_by && r->has_only_joined && visit->follows_waking);
+	       (r->escalated_by && r->has_only_joined && visit->is_after_paging_step);
 }
 
 /* Returns VISIT with the time at which it pages CHANNEL, which may be WAKING_NEVER. */
@@ -220,7 +223,8 @@ static struct step_visit schedule_page(
 		earliest_wall_ms = waking_retry_wall_ms(r->alert, &path);
 		if (earliest_wall_ms <= r->now_wall_ms)
 			earliest_wall_ms = 0;
-		if (!has_woken && !visit.follows_waking && visit.at_wall_ms > r->now_wall_ms &&
+		if (!has_woken && !visit.is_after_paging_step &&
+			visit.at_wall_ms > r->now_wall_ms &&
 			visit.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
 			visit.at_wall_ms = r->now_wall_ms;
 	}
@@ -365,11 +369,13 @@ static void visit_channel(struct planner_pass *r, size_t index, const struct ste
 		return;
 	const struct step_visit page = schedule_page(r, channel, *visit);
 	bool can_wake = page.at_wall_ms != WAKING_NEVER;
-	if (page.due && !visit->follows_waking && strings_have(&r->alert->awake, channel->name) &&
+	if (page.due && !visit->is_after_paging_step &&
+		strings_have(&r->alert->awake, channel->name) &&
 		waking_requires_outage(r->alert,
 			&(struct waking_path){.route = visit->route, .channel = channel})) {
 		/*
-		 * The page for the outage counts as this alert's, so later steps keep their times.
+		 * The outage behind this SLO alert has already paged the channel. That counts as
+		 * this step's page, so later steps keep their times.
 		 */
 		add_to_summary(r, &(struct planner_recipient){.target = channel}, &page, true);
 		r->history->episode.woken_wall_ms = r->alert->opened_wall_ms;

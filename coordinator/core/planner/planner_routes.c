@@ -124,7 +124,10 @@ static struct planner_clock *find_or_start_clock(
 struct route_progress {
 	int64_t done_ms, late_ms;
 	bool can_wake, has_woken;
-	/* A recipient of a due step has passed the alert on; the current step has no responder. */
+	/*
+	 * The two reasons to escalate early: a recipient of a due step has passed the alert on, or
+	 * no recipient of the current step can respond.
+	 */
 	bool is_passed_on, lacks_responder;
 	bool current_wakes; /* a step that is due pages somebody */
 	/* The next steps that page and that inform another person; 0: there is none. */
@@ -183,7 +186,7 @@ static struct route_progress visit_steps(struct planner_pass *r, const struct pl
 			.at_wall_ms = clock->zero_wall_ms + delay_ms,
 			.late_ms = p.late_ms,
 			.is_later = i > 0,
-			.follows_waking = p.can_wake,
+			.is_after_paging_step = p.can_wake,
 			.may_advance = (p.is_passed_on || p.lacks_responder) && r->needs_action &&
 				       p.next_woken_wall_ms == 0,
 			.summary = &summary};
@@ -227,7 +230,9 @@ static int64_t visit_subsets(
 		r->result.wakes_somebody = true;
 	if (undelayed.can_wake || p.can_wake)
 		clock->can_wake = true;
-	/* This also applies without wake_after, which may be set while the alert is open. */
+	/*
+	 * Record the first page even without wake_after, which may be set while the alert is open.
+	 */
 	if (!clock->has_woken && (undelayed.has_woken || p.has_woken)) {
 		clock->has_woken = true;
 		clock->late_ms = p.has_woken ? p.late_ms : undelayed.late_ms;
@@ -323,8 +328,8 @@ void planner_visit_all(struct planner_pass *r)
 	planner_visit_unrouted(r);
 	visit_routes(r);
 	/*
-	 * Only the first pass shows whether anybody can be informed. A second one sends nothing
-	 * twice.
+	 * An alert pages sooner if nobody can be notified quietly, which is known only now. So
+	 * visit the routes again; that sends no message twice.
 	 */
 	if (r->withholds_waking && !r->result.passed_on && !(r->informs[0] && r->informs[1])) {
 		r->informs_nobody[0] = !r->informs[0];
@@ -332,7 +337,10 @@ void planner_visit_all(struct planner_pass *r)
 		planner_visit_unrouted(r);
 		visit_routes(r);
 	}
-	/* If the alert gets worse again, the first person gets the full time of the step again. */
+	/*
+	 * Reset the routes that no longer page, so that their first step gets its full time if the
+	 * alert becomes worse again.
+	 */
 	for (size_t i = 0; i < h->n_clocks; i++)
 		if (!h->clocks[i].can_wake && !is_episode_interrupted(r)) {
 			h->clocks[i].has_woken = false;

@@ -65,7 +65,7 @@ bool waking_requires_outage(const struct planner_alert *alert, const struct waki
 	return alert_traits(alert->kind)->follows_outages && !is_kind_selected(alert, path);
 }
 
-/* Whether the route or channel explicitly selects the kind of ALERT, SEVERITY, or its old code. */
+/* Whether the route or channel names the kind of ALERT, SEVERITY, or the reason "probe.quorum". */
 static bool is_explicitly_selected(
 	const struct planner_alert *alert, enum severity severity, const struct waking_path *path)
 {
@@ -121,7 +121,8 @@ static int64_t page_due_wall_ms(
 	if (uses_outage_clock(alert) && !alert->blind) {
 		int64_t wall_ms = outage_due_wall_ms(alert, path, after_ms);
 		/*
-		 * The route may have woken for a regional alert, or in a version without episodes.
+		 * A route can have paged without an episode: for a regional alert, or under an
+		 * older version. It need not wait for the outage clock again.
 		 */
 		if (path->has_woken && alert->kind == o->view)
 			return min_i64(began_wall_ms + after_ms, wall_ms);
@@ -147,7 +148,10 @@ static int64_t page_due_wall_ms(
 								  : WAKING_NEVER;
 }
 
-/* Certificates are exempt: one does not recover by itself, and a recheck may get another one. */
+/*
+ * Certificate alerts are excluded: an expiry does not recover by itself, and a recheck may reach a
+ * server with another certificate.
+ */
 bool waking_is_threshold_alert(const struct planner_alert *alert)
 {
 	return alert->outage.is_watched && alert_traits(alert->kind)->crosses_limit &&
@@ -170,7 +174,7 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 	const struct planner_wake *option =
 		waking_effective_wake_after(alert, path->routing, path->route);
 
-	/* A channel without a name stands for any, and is not among the targets. */
+	/* A channel without a name is a placeholder, and has no index in the targets. */
 	if (!alert->failed_wall_ms || !path->channel->name || !option->is_set)
 		return 0;
 	if (path->route && !path->has_woken && !path->has_joined)
