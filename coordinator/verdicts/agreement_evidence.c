@@ -79,6 +79,7 @@ static void add_differing_regions(json_t *findings, const struct watched_monitor
 	}
 }
 
+/* Adds a finding for each reason why a check has produced no value. */
 static void add_refusals(json_t *findings, const struct watched_monitor *wd)
 {
 	json_t *results = verdicts_results(wd->v, &wd->id);

@@ -93,8 +93,8 @@ static void load_accepted(void *arg, const struct id *id, const json_t *document
 	struct seen_hash hash = seen_hash_in(value);
 
 	/*
-	 * The coordinator was stopped between the change of the monitor and the removal of its
-	 * value.
+	 * Drop a value that no longer applies. One remains if the coordinator stopped after
+	 * committing a change of the monitor, but before removing the value.
 	 */
 	if (!c || !c->rule.changed || !seen_hash_is_set(&hash) ||
 		c->revision != json_integer_value(json_object_get(document, "revision"))) {
@@ -162,7 +162,7 @@ void agreements_remove(struct verdicts *v, const struct id *monitor)
  * Hashes the request of M and the part of the response that it compares. The schedule, regions and
  * thresholds are omitted.
  */
-static void hash_source(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENGTH])
+static void hash_value_options(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENGTH])
 {
 	static const char *const paths[] = {
 		"type", "target", "request", "steps", "expect.same", "expect.follow"};
@@ -180,13 +180,13 @@ static void hash_source(const struct monitor *m, uint8_t hash[SHA256_DIGEST_LENG
 }
 
 /* Updates C to the revision of M. Returns false if that revision compares a different value. */
-static bool adopt_revision(struct verdicts *v, struct comparison *c, const struct monitor *m)
+static bool try_update_revision(struct verdicts *v, struct comparison *c, const struct monitor *m)
 {
 	uint8_t source[SHA256_DIGEST_LENGTH];
 
 	if (c->revision == m->revision)
 		return true;
-	hash_source(m, source);
+	hash_value_options(m, source);
 	if (memcmp(source, c->source, sizeof(source)) != 0)
 		return false;
 	c->revision = m->revision;
@@ -200,7 +200,7 @@ void agreements_update_monitor(struct verdicts *v, const struct registered *entr
 {
 	const struct monitor *m = &entry->m;
 	struct comparison *c = find_comparison(v, &m->id);
-	bool starts_over = c && !adopt_revision(v, c, m);
+	bool starts_over = c && !try_update_revision(v, c, m);
 
 	if (c && (starts_over || !m->alert.changed)) {
 		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &m->id, CLOSED_MONITOR_CHANGED);
@@ -217,7 +217,7 @@ void agreements_update_monitor(struct verdicts *v, const struct registered *entr
 		c = mem_alloc(sizeof(*c));
 		c->id = m->id;
 		c->revision = m->revision;
-		hash_source(m, c->source);
+		hash_value_options(m, c->source);
 		HASH_ADD(hh, v->comparisons, id, sizeof(c->id), c);
 	}
 	c->rule = (struct agreement_rule){.changed = m->alert.changed,
@@ -274,7 +274,10 @@ void agreements_record_value(struct watched_monitor *wd, uint32_t key, const str
 	struct comparison *c = agreements_of(wd);
 	int i = c ? watch_find(wd->w, key) : -1;
 
-	/* A late result of a confirmation round is a vote in that round, but not the newest one. */
+	/*
+	 * Ignore a result that is not the voter's newest, such as a late one of a confirmation
+	 * round.
+	 */
 	if (i < 0 || wd->w->voter[i].scheduled.started_at_ms != vote->started_at_ms)
 		return;
 	if (agreement_take(&c->a, wd->w, i, seen, clock_now_ms()))

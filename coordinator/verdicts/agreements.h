@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs core/agreement.c for the monitors with expect.same. For other monitors, these functions do
+ * Compares the value that each seat sees with those of the other seats and with the accepted one,
+ * for monitors with expect.same. core/agreement.c decides. For other monitors, these functions do
  * nothing.
  */
 #ifndef QUORATE_VERDICTS_AGREEMENTS_H
@@ -26,8 +27,8 @@ struct comparison {
 	struct agreement_rule rule;
 	struct agreement a;
 	/*
-	 * The accepted value, and the new one that the `changed` alert reports, as JSON; NULL:
-	 * none. `a` has their hashes.
+	 * The value that changes are measured against, and the new value that the `changed` alert
+	 * reports; NULL: none. The field `a` has their hashes.
 	 */
 	json_t *accepted, *announced;
 	json_t *seen; /* an array with the last value of each voter, or null */
@@ -63,6 +64,7 @@ json_t *agreements_difference(struct watched_monitor *wd, json_t **votes);
 int64_t agreements_evaluate(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms);
 /* Returns the comparison of WD, updated to the current voters, or NULL if it has none. */
 struct comparison *agreements_of(const struct watched_monitor *wd);
+/* Whether the alert of KIND about MONITOR is open, closed manually, or absent. */
 enum agreement_alert agreements_alert(
 	const struct verdicts *v, enum alert_kind kind, const struct id *monitor);
 
@@ -70,7 +72,10 @@ enum agreement_alert agreements_alert(
 /* {"region", "seen"} for each seat that has a value in VIEW. */
 json_t *agreement_evidence_seats(const struct watched_monitor *wd, const struct comparison *c,
 	const struct agreement_view *view);
-/* {"agreed", "accepted", "findings"}; NULL: WD compares nothing. */
+/*
+ * The findings for `quorate explain`: {"agreed", "accepted", "findings"}. NULL if WD has no
+ * expect.same.
+ */
 json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now_ms);
 
 #endif

@@ -24,7 +24,7 @@
  * How long to wait for more buffered results. Probes reconnect within 15 s of each other, and the
  * last one may have reached the target.
  */
-#define QUIET_MS 20000
+#define MORE_RESULTS_WAIT_MS 20000
 /* Limits that wait, because late results never stop on a slow link. */
 #define WAIT_MAX_MS (10 * MINUTE_MS)
 /* How long the results are kept for a voter that is still missing; this costs only memory. */
@@ -45,7 +45,7 @@ struct backfill {
 		 */
 		arrived_at_ms;
 	int64_t complete_from_ms; /* runs before this time were dropped */
-	int64_t deadline_ms;      /* for writing the new results; 0: there are none */
+	int64_t deadline_ms;      /* when to stop waiting for more results; 0: none are pending */
 	bool is_outdated;         /* the ledger or the results have changed since the read began */
 	struct timer timer;
 	struct backfill *prev, *next; /* in verdicts.backfills; `prev` is NULL if not queued */
@@ -177,7 +177,7 @@ static struct spans spans_from_results(const struct backfill *b, const struct sp
 }
 
 /* Downtime that adjoins an alert's downtime gets the case id of that alert. */
-static void adopt_case(struct span *s, const struct span *neighbour)
+static void inherit_case_id(struct span *s, const struct span *neighbour)
 {
 	if (s->state == LEDGER_DOWN && neighbour->alert_case[0] &&
 		(neighbour->to_s == s->from_s || neighbour->from_s == s->to_s))
@@ -203,9 +203,9 @@ static int64_t fill_gaps(struct spans *ledger, const struct spans *derived)
 				continue;
 			struct span *s = append_span(ledger, from_s, to_s, derived->span[k].state);
 			if (i > 0)
-				adopt_case(s, &ledger->span[i - 1]);
+				inherit_case_id(s, &ledger->span[i - 1]);
 			if (i + 1 < n)
-				adopt_case(s, &ledger->span[i + 1]);
+				inherit_case_id(s, &ledger->span[i + 1]);
 			changed_s = min_i64(changed_s, from_s);
 		}
 	}
@@ -250,7 +250,7 @@ static void rows_cb(void *arg, enum store_error error, const json_t *rows)
 	if (!b->wd)
 		free(b);
 	else if (error != STORE_OK || !rows || b->is_outdated)
-		timer_set(&b->timer, QUIET_MS);
+		timer_set(&b->timer, MORE_RESULTS_WAIT_MS);
 	else
 		finish_backfill(b, rows);
 	read_next_ledger(v);
@@ -321,8 +321,8 @@ static void add_run(
 }
 
 /*
- * Starts with the voters' streaks, which summarize the earlier results. A healthy monitor therefore
- * needs to collect nothing.
+ * Seeds the backfill with each voter's latest series of failures and of successes, which the watch
+ * keeps anyway. No results need to be collected while a monitor is healthy.
  */
 static struct backfill *backfill_new(struct watched_monitor *wd)
 {
@@ -362,7 +362,7 @@ void backfill_add_result(
 	if (b->deadline_ms == 0)
 		b->deadline_ms = now_ms + WAIT_MAX_MS;
 	if (now_ms < b->deadline_ms)
-		timer_set(&b->timer, QUIET_MS);
+		timer_set(&b->timer, MORE_RESULTS_WAIT_MS);
 }
 
 void backfill_invalidate_read(struct watched_monitor *wd)

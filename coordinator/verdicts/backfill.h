@@ -17,6 +17,7 @@ void backfill_add_result(
 	struct watched_monitor *wd, uint32_t key, const struct vote *vote, bool is_buffered);
 /* Invalidates a ledger read in progress. Call when the ledger of WD changes. */
 void backfill_invalidate_read(struct watched_monitor *wd);
+/* Discards the results that were collected for WD. Call before freeing WD. */
 void backfill_leave(struct watched_monitor *wd);
 void backfill_stop(struct verdicts *v);
 

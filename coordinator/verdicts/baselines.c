@@ -28,9 +28,10 @@ struct compared_voter {
 
 struct baseline {
 	struct watched_monitor *wd;
-	int64_t retargeted_wall_ms; /* the monitor's value; another one means a new target */
+	/* A copy of the monitor's field, to detect a change of its target. */
+	int64_t retargeted_wall_ms;
 
-	bool learned; /* false: the history has not been read yet */
+	bool is_loaded; /* false: the history has not been read yet */
 	struct usual_region *regions;
 	size_t n_regions;
 	int64_t due_wall_ms; /* when the history is read again */
@@ -53,7 +54,7 @@ struct learner {
 	int64_t valid_until_wall_ms;
 };
 
-/* ---- learning */
+/* ---- loading the baselines */
 
 void baselines_query(struct store *store, const struct monitor *m, int64_t wall_ms,
 	store_list_fn done, void *arg)
@@ -80,7 +81,7 @@ static void clear_regions(struct baseline *b)
 static void load_regions(struct baseline *b, const json_t *list)
 {
 	clear_regions(b);
-	b->learned = true;
+	b->is_loaded = true;
 	b->n_regions = json_array_size(list);
 	b->regions = mem_array(b->n_regions + 1, sizeof(*b->regions));
 	for (size_t i = 0; i < b->n_regions; i++) {
@@ -136,8 +137,11 @@ static void read_next_baseline(struct learner *l)
 	baselines_query(l->v->c->store, m, now_wall_ms, read_cb, l);
 }
 
-/* A due time more than a day ahead means that the clock was set back, and also counts as due. */
-static void learn_if_due(struct baseline *b)
+/*
+ * Queues B for reading if it is due. A due time more than a day ahead means that the clock was set
+ * back, and also counts as due.
+ */
+static void reload_if_due(struct baseline *b)
 {
 	struct learner *l = b->wd->v->learner;
 	int64_t left_ms = b->due_wall_ms - clock_wall_ms();
@@ -153,7 +157,7 @@ static int64_t usual_response_us(const struct baseline *b, const char *region, i
 	for (size_t i = 0; i < b->n_regions; i++)
 		if (strcmp(b->regions[i].name, region) == 0)
 			return b->regions[i].usual_us[unusual_hour_of(wall_ms)];
-	return b->learned ? UNUSUAL_NONE : UNUSUAL_PENDING;
+	return b->is_loaded ? UNUSUAL_NONE : UNUSUAL_PENDING;
 }
 
 /* ---- adding, changing and removing monitors */
@@ -194,8 +198,8 @@ void baselines_changed(struct watched_monitor *wd)
 	}
 	wd->baseline = mem_alloc(sizeof(*wd->baseline));
 	*wd->baseline = (struct baseline){
-		.wd = wd, .retargeted_wall_ms = m->retargeted_wall_ms, .learned = retargeted};
-	learn_if_due(wd->baseline);
+		.wd = wd, .retargeted_wall_ms = m->retargeted_wall_ms, .is_loaded = retargeted};
+	reload_if_due(wd->baseline);
 }
 
 void baselines_stop(struct verdicts *v)
@@ -249,7 +253,7 @@ void baselines_check_result(struct watched_monitor *wd, const struct probe *prob
 	}
 	if (change != UNUSUAL_SAME)
 		b->limit_rose_at_ms = change == UNUSUAL_LIMIT_RAISED ? clock_now_ms() : 0;
-	learn_if_due(b);
+	reload_if_due(b);
 }
 
 bool baselines_limit_has_risen(const struct watched_monitor *wd)
@@ -327,7 +331,7 @@ json_t *baselines_detail(const struct watched_monitor *wd, uint32_t key)
 		ms_text(usual, voter->usual_us));
 }
 
-static json_t *region_words(const char *region, int64_t usual_us, int64_t limit_us, bool slow)
+static json_t *region_limit_text(const char *region, int64_t usual_us, int64_t limit_us, bool slow)
 {
 	char usual[DURATION_TEXT_SIZE], limit[DURATION_TEXT_SIZE];
 
@@ -358,7 +362,7 @@ static json_t *region_json(const struct watched_monitor *wd, const char *region)
 	}
 	return json_pack("{s:s, s:o, s:o, s:b, s:o}", "region", region, "usual_us",
 		time_or_null(usual_us), "limit_us", time_or_null(limit_us), "slow", slow, "words",
-		region_words(region, usual_us, limit_us, slow));
+		region_limit_text(region, usual_us, limit_us, slow));
 }
 
 json_t *baselines_explain(const struct watched_monitor *wd)

@@ -37,7 +37,7 @@ void browser_load_remove(struct watched_monitor *wd)
 	wd->browser_load = 0;
 }
 
-static int64_t load_including(
+static int64_t probe_load_with_monitor(
 	const struct verdicts *v, const struct probe *probe, const struct monitor *m)
 {
 	const struct probe_record *s = verdicts_probe_record(v, probe->key);
@@ -50,7 +50,7 @@ static bool has_capacity(const struct verdicts *v, const struct probe *probe,
 	const struct monitor *m, const json_t *planned)
 {
 	return !check_traits(m->type)->needs_browser || probe->announced_wall_ms == UNSET ||
-	       load_including(v, probe, m) +
+	       probe_load_with_monitor(v, probe, m) +
 			       json_integer_value(json_object_get(planned, probe->name)) <=
 		       probe->announced.browser_checks_per_minute * ONE_PER_MINUTE;
 }
@@ -87,7 +87,7 @@ json_t *browser_load_explain(
 			(long long)probe->announced.browser_checks_per_minute),
 		"remedy",
 		json_sprintf("browser_checks_per_minute: %lld",
-			(long long)((load_including(v, probe, m) + ONE_PER_MINUTE - 1) /
+			(long long)((probe_load_with_monitor(v, probe, m) + ONE_PER_MINUTE - 1) /
 				    ONE_PER_MINUTE)));
 }
 

@@ -19,8 +19,8 @@ struct verdicts;
 struct watched_monitor;
 
 /*
- * Add the load of WD, whose monitor is M, to its voters, and subtract it. Subtract it before the
- * voters change.
+ * The first function adds the load of WD, whose monitor is M, to its voters. The second subtracts
+ * it, and must be called before the voters change.
  */
 void browser_load_add(struct watched_monitor *wd, const struct monitor *m);
 void browser_load_remove(struct watched_monitor *wd);

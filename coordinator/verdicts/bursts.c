@@ -15,7 +15,7 @@
 
 #define EXHAUSTED_LOG_INTERVAL_MS 60000 /* keeps a large outage from flooding the log */
 
-/* The budget of a target. It exists only while it is not full. */
+/* The budget of a target host. The entry is freed once the budget has refilled. */
 struct target_budget {
 	char host[MONITOR_HOST_SIZE];
 	struct budget budget;
@@ -118,7 +118,7 @@ bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost
 		log_exhausted_budget(wd, exhausted, "?");
 		return false;
 	}
-	/* The host is "" if the checks query the probes' own resolvers. */
+	/* DNS checks that query the probes' own resolvers share the budget of the host "". */
 	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);
 	if (!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms)) {
 		log_exhausted_budget(wd, NULL, target->host);

@@ -34,7 +34,8 @@
 
 #define DETAIL_BYTES (RESULT_DETAIL_MAX_BYTES + 1)
 
-static void order_voter(struct watched_monitor *wd, const struct watch_action *action, int voter)
+static void send_order_to_voter(
+	struct watched_monitor *wd, const struct watch_action *action, int voter)
 {
 	struct burst_order order = {
 		.monitor = wd->id,
@@ -50,7 +51,10 @@ static void order_voter(struct watched_monitor *wd, const struct watch_action *a
 
 static void order_burst(struct watched_monitor *wd, const struct watch_action *action)
 {
-	/* The rechecks of a large outage must not use up the confirmations of other monitors. */
+	/*
+	 * Rechecks use a separate budget, so that a large outage cannot exhaust the budget for
+	 * confirming other monitors.
+	 */
 	enum budget_purpose purpose =
 		wd->w->burst.rechecks ? BUDGET_MASS_FLIP : BUDGET_CONFIRMATION;
 
@@ -66,7 +70,7 @@ static void order_burst(struct watched_monitor *wd, const struct watch_action *a
 	wd->v->counts.bursts++;
 	second_opinions_prepare(wd);
 	for (int i = 0; !action->staggered && i < wd->n_seated; i++)
-		order_voter(wd, action, i);
+		send_order_to_voter(wd, action, i);
 }
 
 /* An outage starts and ends with the first check that shows it, not with the confirmation. */
@@ -198,7 +202,9 @@ static void write_alert_reason(const struct watched_monitor *wd, const struct wa
 	}
 }
 
-/* Whether the counts behind the failures alert are gone, as after a restart. */
+/*
+ * Whether no failure counts are available for the text of the `failures` alert, as after a restart.
+ */
 static bool lacks_failure_counts(const struct watched_monitor *wd)
 {
 	int64_t period_ms;
@@ -272,7 +278,10 @@ static struct watch_action with_last_reason(const struct watch *w, struct watch_
 	return action;
 }
 
-/* An undetermined alert starts with the loss of the quorum, which can be long before its outage. */
+/*
+ * Adds the start of the failures to QUORUM. The start time of an `undetermined` alert cannot serve,
+ * because the quorum may have been lost long before checks began to fail.
+ */
 static void add_failing_since(const struct watch *w, json_t *quorum)
 {
 	int64_t at_ms = watch_timing(w)->clock.failing.from_ms;
@@ -379,7 +388,7 @@ static void promote_undetermined(struct alerts *a, const struct alert_facts *fac
 	alerts_promote(a, ALERT_UNDETERMINED, facts);
 }
 
-/* The kind of the alert that continues as the down alert; ALERT_KIND_COUNT: none. */
+/* The kind of the alert that ACTIONS convert into the down alert; ALERT_KIND_COUNT: none. */
 static enum alert_kind promoted_kind(const struct watch_actions *actions)
 {
 	for (int i = 0; i < actions->n; i++) {
@@ -399,11 +408,11 @@ static void execute_action(struct watched_monitor *wd, const struct monitor *m,
 		order_burst(wd, action);
 		break;
 	case WATCH_ORDER_VOTER:
-		order_voter(wd, action, action->voter);
+		send_order_to_voter(wd, action, action->voter);
 		break;
 	case WATCH_ORDER_SAMPLE:
 		if (samples_try_charge(wd, action->voter, clock_now_ms()))
-			order_voter(wd, action, action->voter);
+			send_order_to_voter(wd, action, action->voter);
 		break;
 	case WATCH_ASK_OPINIONS:
 		second_opinions_ask(wd, action->first_opinion);
@@ -459,8 +468,9 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 }
 
 /*
- * Updates the evidence of an alert that the watch does not decide; all such kinds are warnings.
- * Without a current finding, the alert keeps its reason.
+ * Updates the evidence of an alert that the watch does not decide, such as `differs` or `forecast`.
+ * All such alerts are warnings. The reason changes only in a `differs` alert whose seats still
+ * differ.
  */
 static void refresh_unvoted_alert(struct watched_monitor *wd, enum alert_kind kind)
 {
@@ -541,10 +551,10 @@ static void record_cause_ends(const struct watched_monitor *wd)
 {
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
 		const struct damper *d = &wd->w->damper[kind];
-		bool is_seen = wd->w->slot[kind].since_ms != 0;
-		if (wd->w->slot[kind].open && (is_seen || d->holds))
-			alerts_note_cause_end(
-				wd->v->c->alerts, kind, &wd->id, is_seen ? 0 : d->fell_at_ms);
+		bool cause_is_present = wd->w->slot[kind].since_ms != 0;
+		if (wd->w->slot[kind].open && (cause_is_present || d->holds))
+			alerts_note_cause_end(wd->v->c->alerts, kind, &wd->id,
+				cause_is_present ? 0 : d->fell_at_ms);
 	}
 }
 

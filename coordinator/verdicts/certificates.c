@@ -20,7 +20,7 @@ uint32_t certificates_fingerprint(const struct result *r)
 						       c->names, certificate_ends_wall_ms(c));
 }
 
-/* ---- the document */
+/* ---- the field "certificate" of the alert */
 
 static int find_voter_with_certificate(const struct watched_monitor *wd)
 {
@@ -158,7 +158,9 @@ void certificates_update(struct watched_monitor *wd)
 {
 	struct certificate_notes *notes = &watch_rare_notes(wd->w)->certificate;
 
-	/* Without these checks the scheduled ones decide, up to an interval later. */
+	/*
+	 * If these extra checks are denied, the scheduled checks decide, up to an interval later.
+	 */
 	if (notes->to_check != 0)
 		(void)bursts_order_checks(wd, notes->to_check, 1, 0);
 	if (notes->to_verify)

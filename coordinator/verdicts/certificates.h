@@ -15,7 +15,7 @@ uint32_t certificates_fingerprint(const struct result *r);
  * certificate, so the field stays unchanged.
  */
 json_t *certificates_describe(const struct watched_monitor *wd);
-/* Appends to TEXT, the reason of an unconfirmed alert, which seat has seen the certificate. */
+/* If only one probe has seen the certificate, appends its region to TEXT, the alert's reason. */
 void certificates_append_sole_region(
 	const struct watched_monitor *wd, char *text, size_t text_size);
 /*

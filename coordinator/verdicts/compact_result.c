@@ -15,8 +15,8 @@
 #define PHRASE(text) {text, sizeof(text) - 1}
 // clang-format on
 /*
- * The character I + 1 stands for phrase I. They are in the order of result_schema, which only
- * matters for speed.
+ * The byte value I + 1 encodes phrase I. The phrases are in the order of result_schema, which
+ * speeds up find_phrase().
  */
 static const struct phrase {
 	char text[PHRASE_SIZE];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Rechecks a monitor that is down, before its outage is notified while the database is unavailable.
+ * While the database is unavailable, an outage is notified only if recent checks confirm it. This
+ * file tests that condition, and requests those checks.
  */
 #include "coordinator/core/lease.h"
 #include "coordinator/verdicts/internal.h"

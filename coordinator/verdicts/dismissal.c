@@ -39,7 +39,7 @@ void dismissal_resume(struct verdicts *v, const struct id *monitor)
 {
 	struct watched_monitor *wd = verdicts_find(v, monitor);
 
-	if (!dismissal_outlasts_pause(v, monitor)) { /* the type may have changed */
+	if (!dismissal_outlasts_pause(v, monitor)) { /* it may no longer be a heartbeat */
 		alerts_withdraw(v->c->alerts, ALERT_DOWN, monitor, CLOSED_MONITOR_PAUSED);
 		return;
 	}

@@ -22,7 +22,7 @@ bool drain_is_unattended(const struct watched_monitor *wd)
 	return has_probe;
 }
 
-static void add_loss(json_t *loss, const struct monitor *m)
+static void add_affected_monitor(json_t *loss, const struct monitor *m)
 {
 	json_t *count = json_object_get(loss, "count"), *names = json_object_get(loss, "monitors");
 
@@ -44,7 +44,7 @@ void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t
 				has_drained_voter = true;
 		if (has_drained_voter &&
 			(seating_would_keep(wd, keys, n, &has_others) || !has_others))
-			add_loss(has_others ? lose_seat : lose_checks, &wd->entry->m);
+			add_affected_monitor(has_others ? lose_seat : lose_checks, &wd->entry->m);
 	}
 	json_object_set_new(out, "lose_seat", lose_seat);
 	json_object_set_new(out, "lose_checks", lose_checks);

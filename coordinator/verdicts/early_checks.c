@@ -30,14 +30,14 @@ void early_checks_throttled(struct watched_monitor *wd, int i)
 {
 	const struct verdicts_hooks *probes = &wd->v->hooks;
 	const struct watch *w = wd->w;
-	bool were_together = w->pace == PACE_STAGGERED && w->paced_at_ms >= wd->seated_at_ms;
+	bool were_simultaneous = w->pace == PACE_STAGGERED && w->paced_at_ms >= wd->seated_at_ms;
 	/*
-	 * All voters count from the first rejection, because their results arrive at different
-	 * times.
+	 * Measure each voter's delay from the first rejection of any voter, because their own
+	 * results arrive at different times.
 	 */
 	int64_t in_ms = w->paced_at_ms + (i + 1) * EARLY_STAGGER_MS - clock_now_ms();
 
-	if (w->voter[i].scheduled.reason == REASON_INTERNAL_RATE_LIMITED && were_together &&
+	if (w->voter[i].scheduled.reason == REASON_INTERNAL_RATE_LIMITED && were_simultaneous &&
 		has_time_to_stagger(w) && in_ms > 0)
 		probes->assign(probes->arg, w->voter[i].key, &wd->id, wd->seats[i].seat,
 			wd->n_seats, in_ms);

@@ -38,7 +38,7 @@ void evidence_addresses_text(const json_t *result, enum reason reason, char *tex
 	utf8_trim(text);
 }
 
-/* The seats that have a counted vote with the threshold `addresses`. */
+/* Counts the seats whose valid vote reports failing addresses. */
 static int count_seats(const json_t *votes)
 {
 	uint32_t seen = 0;

@@ -9,8 +9,8 @@
 struct watched_monitor;
 
 /*
- * Returns 1 << kind for each critical expiry alert of WD that has the default thresholds, unless a
- * voter's newest result shows that the expiry is near.
+ * Returns 1 << kind for each critical expiry alert of WD that must not page yet: it has the default
+ * thresholds, and no voter's newest result shows that the expiry is near.
  */
 unsigned expiry_distant_kinds(const struct watched_monitor *wd);
 

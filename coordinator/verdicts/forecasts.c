@@ -26,10 +26,13 @@
 
 /* Forecasts look days ahead, so more frequent rounds would gain little. */
 #define ROUND_MS INT64_C(600000)
-/* The shorter pause after a round in which a monitor was skipped or changed. */
+/*
+ * The shorter pause after a round in which a monitor was not ready, was edited, or had its forecast
+ * closed.
+ */
 #define RETRY_MS INT64_C(30000)
 /* The delay after an edit, so that a batch of edits needs one round. */
-#define SOON_MS 5000
+#define EDIT_DELAY_MS 5000
 /* The pause is at least this multiple of the round's work, which gives the 1 % above. */
 #define PAUSE_FACTOR 100
 /* Monitors without forecasts to skip per step. The limit keeps a step short. */
@@ -154,8 +157,11 @@ void forecasts_close_if_reached(struct alerts *alerts, const struct id *monitor)
 	}
 }
 
-/* The history lags behind the votes, so it can still predict a threshold whose alert is open. */
-static void omit_reached(
+/*
+ * Removes from RULE the thresholds that already have an alert. The history lags behind the votes,
+ * so it could still predict that they will be reached.
+ */
+static void omit_reached_thresholds(
 	struct forecast_rule *rule, const struct alerts *alerts, const struct id *monitor)
 {
 	if (is_threshold_reached(alerts, monitor, FORECAST_CERTIFICATE))
@@ -206,8 +212,8 @@ static void evaluate_forecast(struct verdicts *v, const struct monitor *m, const
 		v->forecasts->needs_retry = true;
 	if (!wd || !can_forecast(wd) || !forecast_rule_of(m, &rule))
 		return;
-	omit_reached(&rule, v->c->alerts, &m->id);
-	/* Only the threshold named in its reason can keep an open alert open. */
+	omit_reached_thresholds(&rule, v->c->alerts, &m->id);
+	/* For an open alert, consider only the threshold that its reason names. */
 	for (enum forecast_of of = 0; open && of <= FORECAST_VALUE; of++)
 		if (is_forecast_of(alert, of))
 			rule = forecast_rule_for(&rule, of);
@@ -236,7 +242,7 @@ static void continue_round(struct forecasts *fs)
 	fs->task.watch = &fs->work;
 }
 
-static void days_cb(void *arg, enum store_error error, const json_t *list)
+static void daily_history_cb(void *arg, enum store_error error, const json_t *list)
 {
 	struct forecasts *fs = arg;
 	const struct registered *entry = registry_monitor(fs->v->c->registry, &fs->last);
@@ -255,7 +261,7 @@ static void query_daily_history(struct forecasts *fs, const struct monitor *m)
 		.step_s = DAY_S,
 		.phase = ROLLUP_RESPONSE};
 
-	store_query_history(fs->v->c->store, &filter, days_cb, fs);
+	store_query_history(fs->v->c->store, &filter, daily_history_cb, fs);
 }
 
 static void end_round(struct forecasts *fs)
@@ -311,7 +317,7 @@ void forecasts_schedule_round(struct verdicts *v)
 	if (v->forecasts->is_running)
 		v->forecasts->needs_retry = true;
 	else
-		timer_set(&v->forecasts->timer, SOON_MS);
+		timer_set(&v->forecasts->timer, EDIT_DELAY_MS);
 }
 
 void forecasts_start(struct verdicts *v)

@@ -7,8 +7,8 @@
 #include "quorate/minmax.h"
 
 /*
- * With more failing monitors, no extra checks are requested, because confirmations need the
- * budgets.
+ * If more monitors than this are failing, no extra checks are requested, so that the check budgets
+ * remain available for confirmations.
  */
 #define FAILING_MAX 100
 /*
@@ -20,9 +20,12 @@
  * A monitor is not checked or evaluated for its host again within this time, so that simultaneous
  * outages do not repeat the work.
  */
-#define RECENT_MS 10000
+#define REPEAT_MIN_MS 10000
 
-/* Regions may get different addresses, so the first voter that has a recent one decides. */
+/*
+ * Regions may resolve the name differently, so only the address of the first voter with a fresh
+ * result is indexed.
+ */
 void hosts_note_address(struct watched_monitor *wd, int voter, const char *address)
 {
 	char host[URL_HOST_SIZE] = "";
@@ -48,7 +51,10 @@ static void check_long_interval_monitors(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
 	int64_t since_ms = watch_timing(w)->clock.failing.from_ms;
-	/* Earlier brief outages shorten the wait. */
+	/*
+	 * The time from the start of this outage to its page. Recent brief outages make it shorter
+	 * than wake_after.
+	 */
 	int64_t left_ms = outage_clock_full_at(outage_clock_read(w), w->wake.after_ms) - since_ms;
 	int bursts = 0;
 
@@ -59,11 +65,11 @@ static void check_long_interval_monitors(const struct watched_monitor *wd)
 			other->w->rule.interval_ms <= min_i64(left_ms, w->wake.after_ms) / 2;
 		if (other->maintained || other->is_failing || detects_in_time)
 			continue;
-		if (!watch_owes_look(other->w, since_ms - RECENT_MS) ||
+		if (!watch_owes_look(other->w, since_ms - REPEAT_MIN_MS) ||
 			!in_same_organization(wd, other))
 			continue;
 		bursts++;
-		if (watch_ask(other->w, since_ms - RECENT_MS))
+		if (watch_ask(other->w, since_ms - REPEAT_MIN_MS))
 			verdicts_evaluate(other);
 	}
 }
@@ -97,7 +103,7 @@ void hosts_report_outages(void *verdicts, const struct id *monitor, bool all_org
 	for (int i = 0; m && m != &wd->host && i < CAUSE_VISITS_MAX; i++, m = m->next) {
 		struct watched_monitor *other = m->owner;
 		bool has_outage = other->is_failing || partial_is_ongoing(other->w);
-		if (!has_outage || now_ms - other->invited_at_ms < RECENT_MS)
+		if (!has_outage || now_ms - other->invited_at_ms < REPEAT_MIN_MS)
 			continue;
 		if (!all_organizations && !in_same_organization(wd, other))
 			continue;

@@ -16,7 +16,10 @@ void hosts_note_address(struct watched_monitor *wd, int voter, const char *addre
  */
 void hosts_update(struct watched_monitor *wd);
 void hosts_remove_monitor(struct watched_monitor *wd);
-/* The alert_invite_fn (alerts/alerts.h): evaluates the host's other failing monitors at once. */
+/*
+ * Evaluates the other failing monitors on the host of MONITOR at once, so that their alerts can
+ * join its page. This is the alert_invite_fn of alerts/alerts.h.
+ */
 void hosts_report_outages(void *verdicts, const struct id *monitor, bool all_organizations);
 
 #endif

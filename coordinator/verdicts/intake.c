@@ -83,18 +83,21 @@ enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
 	const struct probe_record *s = verdicts_probe_record(v, probe_key);
 	const struct probe *probe = registry_probe_by_key(v->c->registry, probe_key);
 
-	/* An enrolled probe that is silent has no alert. */
+	/*
+	 * A probe that joined with an enrolment key gets no alert for its silence, but is still
+	 * shown as lost.
+	 */
 	bool is_enrolled = probe && probe->enrolment_key;
 	if (s && is_enrolled && !s->available && s->health.fault == FAULT_NONE)
 		return FAULT_LOST;
-	/* The mass silence is not the probe's fault, but no message arrives from it. */
+	/* A probe in a mass silence (mass_silence.c) has no alert of its own for that either. */
 	if (s && s->in_mass_silence &&
 		(s->health.fault == FAULT_NONE || s->health.fault == FAULT_EXCLUDED))
 		return FAULT_LOST;
 	return s ? s->health.fault : FAULT_NONE;
 }
 
-static void keep_evidence(
+static void record_newest_result(
 	struct watched_monitor *wd, uint32_t key, const struct result *r, const char *text)
 {
 	struct evidence *newest = &wd->evidence[watch_find(wd->w, key)];
@@ -146,8 +149,10 @@ static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct
 
 	if (is_resent_after_start(wd, key, r) || is_awaited_first_vote(wd, key, r))
 		return false;
-	/* A probe holds such a result while its self-test times out. The result can decide nothing,
-	 * but it shows why the probe does not vote. */
+	/*
+	 * A probe delays this result until its self-test has timed out. Allow it more time, since
+	 * it decides nothing, and shows why the probe does not vote.
+	 */
 	if (r->verdict == VERDICT_NONE && r->reason == REASON_INTERNAL_SELF_TEST)
 		return r->age_ms > watch_fresh_ms(&wd->w->rule);
 	return r->age_ms > min_i64(half_ms, 10000);
@@ -176,7 +181,7 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
 
 	if (!wd)
 		return false;
-	walk_prefetch(wd); /* the vote follows */
+	walk_prefetch(wd); /* the caller processes the result next */
 	int i = watch_find(wd->w, probe_key);
 	if (i >= 0)
 		__builtin_prefetch(wd->evidence[i].compact);
@@ -212,7 +217,7 @@ enum vote_outcome verdicts_result(
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));
-		keep_evidence(wd, probe->key, r, text);
+		record_newest_result(wd, probe->key, r, text);
 		share_evidence_record_status(wd, &vote, r);
 		samples_note_address(wd, r);
 		agreements_record_value(wd, probe->key, &vote, &r->seen);

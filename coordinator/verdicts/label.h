@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Collects the facts for the label of a monitor (core/label.h). */
+/* Collects the inputs from which core/label.h chooses the status label of a monitor. */
 #ifndef QUORATE_VERDICTS_LABEL_H
 #define QUORATE_VERDICTS_LABEL_H
 

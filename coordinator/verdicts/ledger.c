@@ -20,9 +20,15 @@
 #include "quorate/duration.h"
 #include "quorate/minmax.h"
 
-/* The longest time between beats. It trades idle writes against the time lost in a crash. */
+/*
+ * The longest time between beats. A shorter one means more writes while idle; a longer one leaves
+ * more time unrecorded after a crash.
+ */
 #define BEAT_MS 10000
-/* A longer forward jump is a gap. A smaller value would turn brief stalls into gaps. */
+/*
+ * If the wall clock advances by more than this between two calls of ledger_session(), that time
+ * counts as not monitored. A smaller value would do the same to brief stalls.
+ */
 #define GAP_S 30
 /* Writes per batch. The limit keeps each transaction short. */
 #define BATCH_WRITES_MAX 500
@@ -37,7 +43,10 @@ static int64_t wall_s(void)
 	return clock_wall_ms() / 1000;
 }
 
-/* An error also counts as a response of the store, because alerting continues without the disk. */
+/*
+ * Records progress for the dead man's switch and the API. A failed write counts too: it shows that
+ * the store does not hang, and alerting continues from memory.
+ */
 static void batch_done_cb(void *arg, enum store_error error UNUSED)
 {
 	struct verdicts *v = arg;
@@ -117,7 +126,7 @@ int64_t ledger_clamp_to_unsealed_s(struct verdicts *v, int64_t at_ms)
 {
 	int64_t now_s = wall_s(), at_s = clock_to_wall_ms(at_ms) / 1000;
 
-	if (now_s - at_s < HOUR_MS / 1000) /* a month cannot be sealed sooner */
+	if (now_s - at_s < HOUR_MS / 1000) /* no sealed month is that recent */
 		return min_i64(at_s, now_s);
 	OBJECTS_FOREACH (v->c->registry, &seal_type, const struct sealed_month, seal)
 		if (seal->to_wall_ms / 1000 > at_s)
@@ -182,8 +191,8 @@ void ledger_record_state(struct watched_monitor *wd, int64_t now_ms)
 		return;
 	}
 	/*
-	 * Forbid backdating into maintenance only once the window is over. An outage that began
-	 * before the window and is confirmed within it may overwrite its start.
+	 * When a maintenance window ends, forbid later states to be backdated into it. Until then,
+	 * an outage that began before the window may still overwrite the maintenance row.
 	 */
 	if (wd->written == LEDGER_MAINTENANCE && !wd->maintained)
 		wd->written_from_s = wall_s();
@@ -211,7 +220,7 @@ void ledger_record_unwatched(struct verdicts *v, const struct id *monitor)
 	write_span(v, monitor, LEDGER_NOT_WATCHED, wall_s(), NULL);
 }
 
-/* ---- the whole ledger */
+/* ---- startup, beats, clock jumps and shutdown */
 
 static void write_paused_monitors(struct verdicts *v)
 {

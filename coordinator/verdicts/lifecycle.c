@@ -153,16 +153,16 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	proofs_remove(v, &entry->m.id);
 }
 
-static void reseat_one(struct watched_monitor *wd)
+static void reassign_seats(struct watched_monitor *wd)
 {
 	seating_assign(wd, wd->entry, false);
 	verdicts_evaluate(wd);
 }
 
-static void fill_vacancy(struct watched_monitor *wd)
+static void fill_vacant_seats(struct watched_monitor *wd)
 {
 	if (wd->has_vacancy)
-		reseat_one(wd);
+		reassign_seats(wd);
 }
 
 static void reseat_cb(void *arg)
@@ -170,9 +170,9 @@ static void reseat_cb(void *arg)
 	struct verdicts *v = arg;
 
 	if (v->reseats_all)
-		walk_start(v, WALK_SEATS, reseat_one, NULL);
+		walk_start(v, WALK_SEATS, reassign_seats, NULL);
 	else if (v->n_vacant > 0)
-		walk_start(v, WALK_VACANCIES, fill_vacancy, NULL);
+		walk_start(v, WALK_VACANCIES, fill_vacant_seats, NULL);
 	v->reseats_all = false;
 }
 
@@ -193,7 +193,7 @@ struct probe_record *verdicts_probe_record(const struct verdicts *v, uint32_t ke
 {
 	struct probe_record *s;
 
-	/* A key is its own hash value, because each second has several lookups for every seat. */
+	/* The key serves as its own hash, because this runs several times per seat and second. */
 	HASH_FIND_BYHASHVALUE(hh, v->probes, &key, sizeof(key), key, s);
 	return s;
 }
@@ -303,12 +303,12 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 		probe_removed(v, object);
 		break;
 	case CHANGED_MAINTENANCE:
-		/* This also follows the removal of a monitor that a maintenance covered. */
+		/* The registry also reports this when a monitor in a maintenance is removed. */
 		if (v->started)
 			maintenance_now_changed(v, object);
 		break;
 	case CHANGED_RECEIVERS:
-		v->parents_known = false; /* a silent route may now match a parent */
+		v->parents_known = false; /* silent routes affect the ancestors */
 		break;
 	case CHANGED_ORGANIZATION:
 	/* Renaming and purging affect only the history of a removed organization. */

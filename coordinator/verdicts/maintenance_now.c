@@ -20,7 +20,10 @@
 #include <utlist.h>
 
 #define UPDATES_PER_STEP 64 /* monitors in one step, as in walk.c */
-/* Ledger rows to read for one window, which has more only after hundreds of restarts or pauses. */
+/*
+ * Ledger rows to read for one maintenance window. Only hundreds of restarts or pauses within the
+ * window would exceed this.
+ */
 #define SPANS_MAX 500
 
 /* Adds WD to the list of monitors in maintenance, or removes it. */
@@ -72,18 +75,24 @@ void maintenance_now_set_block(struct watched_monitor *wd, int64_t now_ms)
 bool maintenance_now_excuses(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
-	/* The onset precedes the last suspicion if earlier bursts were disputed. */
+	/*
+	 * Use the first arrival of failures if it is earlier than the burst that confirmed them, as
+	 * when previous bursts were disputed.
+	 */
 	int64_t noticed_ms = w->onset_noticed_ms != 0 && w->onset_noticed_ms < w->suspected_at_ms
 				     ? w->onset_noticed_ms
 				     : w->suspected_at_ms;
-	/* An alert that waits for alert.recovered_after can outlast its outage. */
+	/* Ignore an alert that alert.recovered_after has kept open from an earlier outage. */
 	bool has_alert =
 		w->slot[ALERT_DOWN].open && w->decided_at_ms <= w->slot[ALERT_DOWN].opened_at_ms;
 
 	return wd->maintained && !(w->down && (has_alert || noticed_ms < wd->excused_from_ms));
 }
 
-/* A window that starts in the past does not turn a known outage into maintenance. */
+/*
+ * The time from which newly noticed failures count as maintenance. It is never before MT was
+ * created, so a backdated window does not excuse a known outage.
+ */
 static int64_t excused_from_ms(const struct watched_monitor *wd, const struct maintenance *mt)
 {
 	if (wd->w->down)
@@ -252,7 +261,7 @@ enum monitor_state verdicts_state(
 	return wd ? shown_state(wd) : STATE_PAUSED;
 }
 
-/* Response times and lost packets are the only thresholds that delay a visitor. */
+/* Whether W has slow responses or packet loss. No other threshold delays a site's visitors. */
 static bool is_slow(const struct watch *w)
 {
 	const struct alert_slot *slow = &w->slot[ALERT_SLOW], *loss = &w->slot[ALERT_LOSS];

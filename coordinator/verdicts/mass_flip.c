@@ -71,9 +71,9 @@ static int count_changed_organizations(struct verdicts *v, int64_t now_ms)
 }
 
 /*
- * How many voters must check to be sure of a quorum. All must if one is silent, is excluded or
- * shares its seat, since it may add nothing. After maintenance, alerts other than an outage also
- * wait for all voters.
+ * The number of voters whose recheck guarantees a quorum. All voters are needed if one is silent,
+ * is excluded or shares its seat, since its result may not count. All are also needed after
+ * maintenance, unless the monitor is down.
  */
 static int voters_needed(const struct watch *w, int64_t now_ms)
 {
@@ -229,7 +229,7 @@ static void run_recheck_queue(struct verdicts *v, int64_t now_ms)
 	}
 }
 
-/* Once the change was announced, or has reverted, the monitor leaves the mass flip. */
+/* Removes WD from its mass flip once its down alert matches its state, and no change is pending. */
 static void leave_mass_flip_if_settled(struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;

@@ -22,7 +22,10 @@ static bool is_silent(const struct probe_record *s, int64_t now_ms)
 	return now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS;
 }
 
-/* Enrolled probes come and go in groups, so their silence says nothing about the network. */
+/*
+ * Probes that joined with an enrolment key are not expected to report: they start and stop in
+ * groups, so their silence does not indicate a network failure.
+ */
 static bool is_expected_to_report(const struct probe_record *s, const struct probe *probe)
 {
 	bool is_in_service =
@@ -71,7 +74,7 @@ static void update_mass_silence_alert(
 }
 
 /* Updates which probes are part of the mass silence. */
-static void update_silent(struct verdicts *v, int64_t now_ms)
+static void mark_silent_probes(struct verdicts *v, int64_t now_ms)
 {
 	struct probe_record *s, *next;
 
@@ -107,7 +110,7 @@ void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms)
 		update_mass_silence_alert(v, step, &facts);
 	if (!held)
 		v->silence_probes = facts.probes;
-	update_silent(v, now_ms);
+	mark_silent_probes(v, now_ms);
 }
 
 bool mass_silence_is_subject(const struct id *subject)

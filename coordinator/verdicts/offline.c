@@ -10,7 +10,7 @@
  * A loss can begin up to one check interval before it is detected. This caps that allowance, so
  * that a long interval does not attribute much earlier failures to the loss.
  */
-#define UNNOTICED_MAX_MS (5 * MINUTE_MS)
+#define DETECTION_DELAY_MAX_MS (5 * MINUTE_MS)
 
 static bool is_ongoing(const struct offline_period *p)
 {
@@ -25,7 +25,10 @@ void offline_record_vote(
 	struct probe_record *s = discarded || was_discarded ? verdicts_probe_record(v, key) : NULL;
 	int64_t at_ms = vote->started_at_ms;
 
-	/* A remote probe reports the loss of its own connection only afterwards. */
+	/*
+	 * Ignore checks from before the probe reconnected. That probe was cut off from the
+	 * coordinator, so it is not in the coordinator's network.
+	 */
 	if (!s || at_ms < s->health.heard_since_ms || at_ms < s->offline.to_at_ms)
 		return;
 	struct offline_period *p = &s->offline;
@@ -35,7 +38,7 @@ void offline_record_vote(
 		return;
 	}
 	if (!is_ongoing(p))
-		*p = (struct offline_period){at_ms - UNNOTICED_MAX_MS, at_ms, 0};
+		*p = (struct offline_period){at_ms - DETECTION_DELAY_MAX_MS, at_ms, 0};
 	if (before->present && !was_discarded && before->started_at_ms < p->from_at_ms)
 		p->worked_at_ms = max_i64(p->worked_at_ms, before->started_at_ms);
 }
@@ -50,7 +53,10 @@ static const struct offline_period *find_shared_period(struct verdicts *v, int64
 	bool is_online = false;
 
 	for (struct probe_record *s = v->probes; s; s = s->hh.next) {
-		/* End a period that no vote ends, as when the affected monitors were removed. */
+		/*
+		 * End the period if the probe works again but no vote has shown it, as when the
+		 * affected monitors were removed.
+		 */
 		if (is_ongoing(&s->offline) && s->obstacle != REASON_INTERNAL_SELF_TEST &&
 			now_ms - s->offline.from_at_ms > MINUTE_MS)
 			s->offline.to_at_ms = now_ms;

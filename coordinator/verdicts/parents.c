@@ -39,6 +39,7 @@ static bool is_parent_or_child(const struct watched_monitor *wd)
 	return wd->has_parents || wd->is_ancestor;
 }
 
+/* Adds WD to the list of all parents and children, unless it is already there. */
 static void join_relatives(struct watched_monitor *wd)
 {
 	if (!is_parent_or_child(wd))
@@ -46,8 +47,9 @@ static void join_relatives(struct watched_monitor *wd)
 }
 
 /*
- * Finds all ancestors of WD, including those beyond a paused parent. A paused parent itself
- * suppresses no alert. A parent on a silent route suppresses no alert that would notify somebody.
+ * Finds all ancestors of WD that can suppress its alerts. Two kinds are skipped, although their own
+ * parents count: a paused monitor, and one whose alerts are silenced by a route while those of WD
+ * are not.
  */
 static void find_ancestors(struct watched_monitor *wd, const struct registered *entry)
 {
@@ -155,7 +157,8 @@ static void request_parent_checks(struct watched_monitor *wd)
 		if (asked[i])
 			verdicts_evaluate(wd->ancestor[i]);
 	/*
-	 * A child that turns out to be up requests no parent check, so no result would unblock it.
+	 * If WD waits for a parent's check but no longer seems down, evaluate it again. It requests
+	 * no such check, so no result would end the wait.
 	 */
 	if (wd->w->block == BLOCK_ASKED && watch_suspects_since(wd->w) == INT64_MAX)
 		verdicts_evaluate(wd);
@@ -173,13 +176,15 @@ static void evaluate_children(struct watched_monitor *wd)
 /* Adds the monitor's name to the alert of the parent that suppresses its own alert. */
 static void list_in_parent_alert(struct watched_monitor *wd)
 {
-	bool held = wd->w->block == BLOCK_PARENT && wd->w->down && !wd->w->slot[ALERT_DOWN].open;
+	bool is_suppressed =
+		wd->w->block == BLOCK_PARENT && wd->w->down && !wd->w->slot[ALERT_DOWN].open;
 	const struct registered *entry = registry_monitor(wd->v->c->registry, &wd->id);
 	const struct watched_monitor *blocker;
 
-	if (!held)
+	if (!is_suppressed)
 		wd->listed = false;
-	if (!held || wd->listed || !entry || find_blocking_parent(wd, &blocker) != BLOCK_PARENT)
+	if (!is_suppressed || wd->listed || !entry ||
+		find_blocking_parent(wd, &blocker) != BLOCK_PARENT)
 		return;
 	wd->listed = alerts_hold_back(wd->v->c->alerts, ALERT_DOWN, &blocker->id, entry->m.name);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The rest of pictures.c is declared in internal.h and verdicts.h. */
+/* Fetches screenshots for alerts. internal.h and verdicts.h declare the other functions. */
 #ifndef QUORATE_VERDICTS_PICTURES_H
 #define QUORATE_VERDICTS_PICTURES_H
 

@@ -27,7 +27,7 @@ static const struct probe *probe_of(const struct watched_monitor *wd, int voter)
 }
 
 /* Fills OUT for all voters of WD. A place is identified by the 1-based index of its first voter. */
-static void number_places(const struct watched_monitor *wd, struct placed_voter *out)
+static void assign_place_numbers(const struct watched_monitor *wd, struct placed_voter *out)
 {
 	const char *names[VOTERS_MAX][PLACE_KIND_COUNT];
 
@@ -77,7 +77,7 @@ void places_update(struct watched_monitor *wd)
 	struct concentration found;
 	int max_seats[PLACE_KIND_COUNT] = {0};
 
-	number_places(wd, voters);
+	assign_place_numbers(wd, voters);
 	for (int i = 0; i < wd->w->n_voters; i++)
 		watch_place(wd->w, wd->w->voter[i].key, voters[i].place[PLACE_PROVIDER],
 			voters[i].place[PLACE_HOST]);
@@ -132,7 +132,7 @@ void places_explain(const struct watched_monitor *wd, json_t *explanation)
 	struct placed_voter voters[VOTERS_MAX] = {{0}};
 	struct concentration found;
 
-	number_places(wd, voters);
+	assign_place_numbers(wd, voters);
 	leave_out_unproven(wd->w, voters);
 	concentration_find(&wd->w->rule.quorum, voters, wd->n_seated, &found);
 	if (found.n_shared == 0)

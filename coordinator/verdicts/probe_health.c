@@ -27,7 +27,7 @@
  */
 #define UNAVAILABLE_AFTER_MS 300000
 /* The grace period for probes after startup or a stall. It equals HOLD_MAX_MS in verdicts.c. */
-#define PROBE_HOLD_MS 30000
+#define GRACE_PERIOD_MS 30000
 /* Monitors named in the alert of a probe. The limit keeps notifications small. */
 #define LISTED_MAX 100
 
@@ -63,7 +63,7 @@ static void gather_participation(struct probe_record *s, const struct watched_mo
 		max_i64(since_ms, wd->seated_at_ms), s->health.heard_at_ms);
 }
 
-/* Counts second opinions about the present outage like votes. */
+/* Adds the second opinions on the current outage of WD to their probes' dissent counts. */
 static void gather_opinions(const struct watched_monitor *wd)
 {
 	for (int i = 0; wd->w->opinions && i < wd->w->opinions->n; i++) {
@@ -161,7 +161,10 @@ static void apply_probe_marks(struct watched_monitor *wd)
 		verdicts_evaluate(wd);
 }
 
-/* A probe that was marked during this walk stays marked for the next one. */
+/*
+ * A mark means that a probe's status must be copied to its watches. This clears the marks, except
+ * those that were set during the walk and need another one.
+ */
 static void finish_marks_walk(struct verdicts *v)
 {
 	struct probe_record *s, *next;
@@ -200,7 +203,7 @@ static void describe_probe_fault(const struct verdicts *v, const struct probe_re
 		snprintf(text, text_size,
 			"probe %s (%s) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them",
 			probe->name, probe->region);
-	else if (s->facts.dissents == 0) /* the alert outlasts its cause */
+	else if (s->facts.dissents == 0) /* the probe agrees again, but its alert is open */
 		snprintf(text, text_size, SAY_DISSENTED "%s", probe->name, probe->region, where);
 	else
 		snprintf(text, text_size, SAY_DISSENTS "%s", probe->name, probe->region,
@@ -277,8 +280,8 @@ static bool has_enrolled_probe_left(
 }
 
 /*
- * The silence that expires a probe is measured from no earlier than startup, the last mass silence,
- * or the last stall of the event loop.
+ * Lets the registry remove an enrolled probe that has been silent for too long. The silence counts
+ * only since startup, the last mass silence, or the last stall of the event loop.
  */
 static void expire_enrolled_probe(
 	struct verdicts *v, const struct probe_record *s, const struct probe *probe, int64_t now_ms)
@@ -329,7 +332,10 @@ static bool evaluate_probe(struct verdicts *v, struct probe_record *s, int64_t n
 	if (s->facts.excluded)
 		s->last_obstacle = s->obstacle;
 	else if (before == FAULT_EXCLUDED)
-		/* After a restart, missing results are not overdue yet. */
+		/*
+		 * Stay excluded until a vote arrives. After a restart, the missing results are not
+		 * overdue yet, which must not look like a recovery.
+		 */
 		s->facts.excluded = s->participation.votes == 0 && s->participation.missing > 0;
 	struct probe_health_action action = probe_health_tick(&s->health, &s->facts, now_ms);
 	if (action.step != ALERT_STEP_NONE)
@@ -340,9 +346,9 @@ static bool evaluate_probe(struct verdicts *v, struct probe_record *s, int64_t n
 	return update_availability(s, probe, now_ms) || reseat;
 }
 
-static bool is_held(const struct verdicts *v)
+static bool is_in_grace_period(const struct verdicts *v)
 {
-	return v->session_at_ms < v->hold_from_ms + PROBE_HOLD_MS;
+	return v->session_at_ms < v->hold_from_ms + GRACE_PERIOD_MS;
 }
 
 /* Runs when the facts of all monitors have been gathered. */
@@ -352,8 +358,8 @@ static void evaluate_probes(struct verdicts *v)
 	int64_t now_ms = v->session_at_ms;
 	bool reseat = quarantine_evaluate(v, now_ms);
 
-	unproven_session(v, is_held(v), now_ms);
-	mass_silence_session(v, is_held(v), now_ms);
+	unproven_session(v, is_in_grace_period(v), now_ms);
+	mass_silence_session(v, is_in_grace_period(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		if (evaluate_probe(v, s, now_ms))
 			reseat = true;
@@ -373,7 +379,7 @@ static void finish_gathering(struct verdicts *v)
 		s->facts = s->gathered;
 		s->scheduled_per_1000_s = s->gathered_per_1000_s;
 	}
-	if (quarantine_begin(v, is_held(v)))
+	if (quarantine_begin(v, is_in_grace_period(v)))
 		walk_start(v, WALK_CASES, quarantine_gather, evaluate_probes);
 	else
 		evaluate_probes(v);
@@ -382,7 +388,7 @@ static void finish_gathering(struct verdicts *v)
 void probe_health_session(struct verdicts *v, int64_t now_ms)
 {
 	v->session_at_ms = now_ms;
-	clear_facts(v, is_held(v));
+	clear_facts(v, is_in_grace_period(v));
 	quarantine_reset(v);
 	walk_start(v, WALK_FACTS, gather_monitor_facts, finish_gathering);
 }

@@ -91,17 +91,20 @@ bool proofs_has_seat(const struct watched_monitor *wd, const struct probe *probe
 
 /* ---- changes of the monitor */
 
-struct former_level {
+struct previous_record {
 	const struct watched_monitor *wd;
 	struct proofs proofs;
 };
 
-static enum proof proof_at_former_level(const void *arg, const struct probe *probe)
+static enum proof proof_in_previous_record(const void *arg, const struct probe *probe)
 {
-	const struct former_level *f = arg;
+	const struct previous_record *f = arg;
 	const struct watch *w = f->wd->w;
 
-	/* That one region of a provider has reached the target proves little about the others. */
+	/*
+	 * A provider's proof passes only to its current voters, since its other regions may be
+	 * unable to reach the target.
+	 */
 	if (f->proofs.level == DOMAIN_PROVIDER && w && watch_find(w, probe->key) < 0)
 		return PROOF_NONE;
 	return recorded_proof(&f->proofs, entry_of_probe(f->wd->v, &f->proofs, probe));
@@ -139,20 +142,20 @@ void proofs_prepare(struct watched_monitor *wd, enum failure_domain level)
 	}
 	if (p->target == target && p->level == level)
 		return;
-	const struct former_level former = {wd, *p};
+	const struct previous_record previous = {wd, *p};
 	*p = (struct proofs){.target = target,
-		.certificate = former.proofs.certificate,
+		.certificate = previous.proofs.certificate,
 		.level = (uint8_t)level,
-		.is_changed = former.proofs.target != 0};
-	if (former.proofs.target == target || former.proofs.target == 0) {
-		p->is_incomplete = former.proofs.is_incomplete;
-		p->is_looked_up = former.proofs.is_looked_up;
+		.is_changed = previous.proofs.target != 0};
+	if (previous.proofs.target == target || previous.proofs.target == 0) {
+		p->is_incomplete = previous.proofs.is_incomplete;
+		p->is_looked_up = previous.proofs.is_looked_up;
 	} else {
 		p->has_new_target = true;
 	}
-	if (former.proofs.target == target)
-		proofs_add_all(wd, proof_at_former_level, &former);
-	free(former.proofs.domain);
+	if (previous.proofs.target == target)
+		proofs_add_all(wd, proof_in_previous_record, &previous);
+	free(previous.proofs.domain);
 }
 
 /* ---- seating */
@@ -225,8 +228,8 @@ void proofs_restore(struct watched_monitor *wd)
 /* ---- recording new proofs */
 
 /*
- * Whether V has failed repeatedly while the target worked. One failure says nothing: a target may
- * come up between two checks.
+ * Whether V has failed repeatedly while the monitor was up. One failure is not enough, because the
+ * target may have started between two voters' checks.
  */
 static bool keeps_failing(const struct watched_monitor *wd, const struct watch_voter *v)
 {

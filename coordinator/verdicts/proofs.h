@@ -41,9 +41,9 @@ struct proofs {
 	uint16_t reached, blocked; /* bit masks of the current seats recorded in `domain` */
 	uint8_t n;                 /* entries in `domain` */
 	uint8_t level;             /* enum failure_domain */
-	bool is_changed : 1;       /* since it was stored */
+	bool is_changed : 1;       /* the record needs to be stored */
 	bool is_incomplete : 1;    /* stored results may show further proofs */
-	bool is_looked_up : 1;     /* these results are being read */
+	bool is_looked_up : 1;     /* a query for those results is pending */
 	bool has_new_target : 1;   /* the voters' proofs are still for the old target */
 };
 
@@ -63,14 +63,15 @@ struct all_proofs {
  */
 void proofs_prepare(struct watched_monitor *wd, enum failure_domain level);
 /*
- * If none of the N voters in SEATS is of a proven domain, but an available candidate is, removes
- * candidates so that such a domain gets a seat in the next attempt. Returns whether it did.
+ * Ensures that a domain which has reached the target gets a seat. If none of the N voters in SEATS
+ * is in such a domain, but an available candidate is, removes competing candidates from C and
+ * returns true. The caller then assigns the seats again.
  */
 bool proofs_prefer_proven_domain(const struct watched_monitor *wd, struct candidate *c,
 	size_t *n_candidates, const struct assigned *seats, int n);
-/* Gives the voters of WD the proofs of their domains. */
+/* Copies the recorded proofs to the voters in the watch of WD. */
 void proofs_restore(struct watched_monitor *wd);
-/* Records the new proofs in the watch of WD. Call after each evaluation. */
+/* Copies new proofs from the watch of WD to its record. Call after each evaluation. */
 void proofs_update(struct watched_monitor *wd);
 /* Records PROOF for the domain of the probe KEY, unless a stronger one is recorded. */
 void proofs_add(struct watched_monitor *wd, uint32_t key, enum proof proof);
@@ -83,7 +84,10 @@ bool proofs_has_seat(const struct watched_monitor *wd, const struct probe *probe
 /* ---- proofs_store.c */
 /* Loads the stored records. Call at startup, before any monitor is watched. */
 void proofs_load(struct verdicts *v);
-/* Move the record from all_proofs.parked to a new WD, and back before WD is freed. */
+/*
+ * The first function moves the record from all_proofs.parked to a new WD. The second moves it back,
+ * before WD is freed.
+ */
 void proofs_adopt(struct watched_monitor *wd);
 void proofs_park(struct watched_monitor *wd);
 /* Deletes the record of a removed MONITOR, whose watch must be freed already. */
@@ -100,7 +104,10 @@ void proofs_look_up(struct watched_monitor *wd);
 void proofs_stop_lookups(struct verdicts *v);
 
 /* ---- unproven.c */
-/* Call once a second for each monitor. unproven_session() then updates the alerts. */
+/*
+ * Adds WD to its organization's list if it has unproven seats. Call once a second for each monitor;
+ * unproven_session() then updates the alerts.
+ */
 void unproven_gather(const struct watched_monitor *wd);
 void unproven_session(struct verdicts *v, bool held, int64_t now_ms);
 /* The number of monitors that the last unproven_session() listed. */

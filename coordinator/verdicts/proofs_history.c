@@ -18,7 +18,7 @@
 #include <utlist.h>
 
 /*
- * If the target was set more recently than this, the query starts at a whole hour instead of a
+ * If the monitor's target changed within this time, the query starts at a whole hour instead of a
  * whole day. That reads more rows, but includes fewer results of the previous target.
  */
 #define HOURLY_HISTORY_S (7 * DAY_S)

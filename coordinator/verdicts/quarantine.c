@@ -65,7 +65,10 @@ const char *quarantine_organization_name(const struct verdicts *v, uint64_t orga
 	return NULL;
 }
 
-/* Whether M is one of the operator's canaries, whose state is known. */
+/*
+ * Whether M is a canary: an operator's monitor of a target whose state is known, used to test the
+ * probes.
+ */
 static bool is_canary(const struct monitor *m)
 {
 	if (strcmp(monitor_organization(m), ORGANIZATION_DEFAULT) != 0)
@@ -114,8 +117,8 @@ static void add_contradiction(struct quarantine_case *q, struct contradiction t)
 }
 
 /*
- * Records OWN, whether the probe KEY agrees with the quorum on WD. VOTERS has the stances of all
- * voters.
+ * Records OWN, which says whether the probe KEY agrees with the quorum on WD. VOTERS has the same
+ * for each voter.
  */
 static void record_stance(
 	const struct watched_monitor *wd, const enum stance *voters, uint32_t key, enum stance own)
@@ -262,14 +265,14 @@ static void log_quarantine(const struct verdicts *v, const struct probe_record *
 static bool update_quarantine(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 {
 	struct quarantine_case *q = s->quarantine;
-	uint64_t extent = quarantine_fingerprint(q, false),
+	uint64_t old_scope = quarantine_fingerprint(q, false),
 		 with_evidence = quarantine_fingerprint(q, true);
 	bool was_quarantined = quarantine_is_active(s);
 	int n_due_before = q->ripe;
 
 	update_cases(q, now_ms);
 	q->ripe = count_due_for_replacement(q, now_ms);
-	q->changed = quarantine_fingerprint(q, false) != extent;
+	q->changed = quarantine_fingerprint(q, false) != old_scope;
 	if (quarantine_fingerprint(q, true) != with_evidence)
 		quarantine_save(v, s, was_quarantined);
 	if (q->changed) {
@@ -316,7 +319,7 @@ bool quarantine_evaluate(struct verdicts *v, int64_t now_ms)
 	return reseat;
 }
 
-/* ---- the voters */
+/* ---- excluding and replacing voters */
 
 int64_t quarantine_since(const struct probe_record *s, const struct monitor *m)
 {
@@ -333,7 +336,10 @@ int64_t quarantine_since(const struct probe_record *s, const struct monitor *m)
 	return since_ms;
 }
 
-/* Determines which of the N voters of M are excluded. Shadows are excluded already. */
+/*
+ * Sets IS_EXCLUDED for those of the N voters of M that quarantine excludes. STATES[i].gone marks
+ * the voters that are excluded in any case, such as shadows.
+ */
 static void find_excluded(const struct verdicts *v, const struct monitor *m,
 	const struct assigned *seats, int n, int n_seats, struct excluded_voter states[VOTERS_MAX],
 	bool is_excluded[VOTERS_MAX])

@@ -20,7 +20,7 @@ void revised_note(struct watched_monitor *wd, const struct monitor *m)
 	/*
 	 * alert.unusual and alert.forecast do not change the revision, but do affect their alerts.
 	 */
-	bool stops_comparing = wd->baseline && !unusual_is_on(&m->alert.unusual);
+	bool unusual_turned_off = wd->baseline && !unusual_is_on(&m->alert.unusual);
 	bool forecast_changed = wd->forecast_within_ms != m->alert.forecast.within_ms ||
 				wd->forecast_value != m->alert.forecast.value;
 
@@ -32,7 +32,7 @@ void revised_note(struct watched_monitor *wd, const struct monitor *m)
 		wd->open_when_revised[ALERT_FORECAST] = has_open_alert(wd, ALERT_FORECAST);
 		wd->w->forecast_damper = (struct damper){0};
 	}
-	if (wd->w->rule.revision == m->revision && !stops_comparing)
+	if (wd->w->rule.revision == m->revision && !unusual_turned_off)
 		return;
 	wd->revised_at_ms = clock_now_ms();
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)

@@ -14,8 +14,8 @@
 #define PERMIT_PERIODS     3
 #define STATUS_UNAVAILABLE 503
 /*
- * How long an address remembers its last pause in sampling. This must exceed the 15 minutes between
- * pauses.
+ * How long the entry of an address is kept after a pause in sampling began. This must exceed the 15
+ * minutes between pauses.
  */
 #define PAUSE_KEPT_MS HOUR_MS
 
@@ -99,7 +99,7 @@ static int count_permits(const struct sampled_address *a, uint64_t organization)
  * Returns a permit that ORGANIZATION may take, or NULL. Each organization pages its own people, so
  * one without a permit takes one from an organization that has several.
  */
-static struct sample_permit *vacant_permit(
+static struct sample_permit *find_available_permit(
 	struct sampled_address *a, uint64_t organization, int64_t now_ms)
 {
 	struct sample_permit *displaceable = NULL;
@@ -152,7 +152,7 @@ bool samples_try_charge(struct watched_monitor *wd, int index, int64_t now_ms)
 		return false;
 	/* Half of a probe's budget is reserved for monitors that already have a permit. */
 	if (!permit && budget_has(budget, rate, 1, now_ms - BUDGET_DEPTH_MS / 2))
-		permit = vacant_permit(a, organization, now_ms);
+		permit = find_available_permit(a, organization, now_ms);
 	if (!permit)
 		return false;
 	if (!budget_has(budget, rate, 1, now_ms)) {

@@ -15,7 +15,8 @@
  * 3. carry_out.c passes that change to the alerts, where the planner pages (alerts/plan.h). A page
  *    for the same host can include the outage earlier (hosts.h).
  * 4. The incident ends after wake_after without a failure and PARTIAL_RECOVERY_CHECKS consecutive
- *    successes (core/partial.h, alerts/episodes.h).
+ *    successes (core/partial.h, alerts/episodes.h). An outage that has become total can end
+ *    without that many successes.
  */
 #ifndef QUORATE_VERDICTS_SAMPLES_H
 #define QUORATE_VERDICTS_SAMPLES_H
@@ -23,8 +24,8 @@
 #include "coordinator/verdicts/internal.h"
 
 /*
- * Monitors of one address that are sampled at a time. More would add load to a failing server; the
- * others detect its partial outage later.
+ * The number of permits for each address. More would add load to a failing server. A monitor
+ * without a permit takes longer to detect the partial outage.
  */
 #define SAMPLED_PER_ADDRESS 4
 

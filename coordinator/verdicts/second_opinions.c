@@ -51,7 +51,7 @@ static void request_free(struct opinion_request *r)
 	free(r);
 }
 
-static void request_drop(struct opinion_request *r, int i)
+static void request_drop_probe(struct opinion_request *r, int i)
 {
 	const struct verdicts_hooks *probes = &r->wd->v->hooks;
 
@@ -64,7 +64,7 @@ static void request_end(void *arg)
 	struct opinion_request *r = arg;
 
 	while (r->n_pending > 0)
-		request_drop(r, 0);
+		request_drop_probe(r, 0);
 	request_free(r);
 }
 
@@ -211,7 +211,7 @@ void second_opinions_ask(struct watched_monitor *wd, int first)
 	struct candidate *c;
 	size_t n = list_opinion_candidates(wd, &c);
 
-	if (first == 0) /* the request of an earlier burst is of no use any more */
+	if (first == 0) /* cancel the request of an earlier burst */
 		second_opinions_withdraw(wd);
 	for (int i = first; i < opinions->core.n; i++) {
 		uint32_t key = second_opinion_choose(wd->w, i, id_hash(&wd->id), c, n);
@@ -249,7 +249,7 @@ void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struc
 		i++;
 	if (!r || i == r->n_pending)
 		return;
-	request_drop(r, i);
+	request_drop_probe(r, i);
 	if (is_trusted_probe(r->wd, probe->key))
 		record_opinion(r->wd, r->first_round, probe, result);
 	if (r->n_pending == 0)

@@ -23,7 +23,7 @@ static const char *failing_region(const struct watched_monitor *wd, int i)
 	return probe && failure_share_of(wd->w)->seats >> voter->seat & 1 ? probe->region : NULL;
 }
 
-static bool is_named_before(const struct watched_monitor *wd, int n, const char *region)
+static bool is_region_listed(const struct watched_monitor *wd, int n, const char *region)
 {
 	for (int i = 0; i < n; i++) {
 		const char *other = failing_region(wd, i);
@@ -47,7 +47,7 @@ void share_evidence_append(const struct watched_monitor *wd, char *text, size_t 
 			reason_text_en((enum reason)share->reason));
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		const char *region = failing_region(wd, i);
-		if (!region || is_named_before(wd, i, region))
+		if (!region || is_region_listed(wd, i, region))
 			continue;
 		used = strlen(text);
 		snprintf(text + used, text_size - used, "%s%s", has_region ? ", " : separator,

@@ -13,8 +13,9 @@ bool shown_state_is_partial(const struct watched_monitor *wd)
 		(w->state != STATE_UP && w->state != STATE_DEGRADED))
 		return false;
 	/*
-	 * With short intervals, the alert opens while a partial outage is only suspected.
-	 * partial_has_measured_share() can then alternate, so the last term keeps the state stable.
+	 * With short intervals, the alert opens while a partial outage is only suspected, and
+	 * partial_has_measured_share() can then alternate. To keep the state stable, an outage that
+	 * was once shown as partial stays so.
 	 */
 	return p->phase >= PARTIAL_LIKELY || partial_has_measured_share(w) ||
 	       wd->partial_until_wall_ms > clock_to_wall_ms(p->since_ms);

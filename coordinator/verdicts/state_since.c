@@ -31,7 +31,7 @@
 struct since_lookup {
 	struct span_filter filter; /* its range ends at the restart */
 	int state;                 /* enum ledger_state */
-	int64_t changed_wall_ms;   /* when the monitor left the state pending */
+	int64_t changed_wall_ms;   /* the monitor's state_since_wall_ms when the lookup began */
 	int64_t from_s, to_s;      /* the latest run of spans in that state; 0: there is none */
 	bool saw_other_state;      /* a span in another state was read */
 	int64_t recovered_s;       /* the end of the last outage; 0: it lasts, or there was none */
@@ -47,7 +47,9 @@ static void scan_span(struct since_lookup *l, const json_t *row)
 	bool down = state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 
 	l->filter.after = json_integer_value(json_object_get(row, "number"));
-	/* An earlier restart leaves an empty span for a restored outage that had already ended. */
+	/*
+	 * Skip an empty span. A restart leaves one if it restores an outage that has already ended.
+	 */
 	if (json_is_integer(to) && json_integer_value(to) <= from_s)
 		return;
 	if (down || l->was_down)

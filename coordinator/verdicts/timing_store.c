@@ -42,8 +42,8 @@ static int64_t get_timing_member(const struct watch_timing *t, const struct memb
 	const void *at = (const char *)t + m->offset;
 
 	/*
-	 * Only a total outage needs the last success, and storing each one would be too many
-	 * writes.
+	 * Omit the time of the last success, except while a partial outage may be turning total.
+	 * Otherwise each success would cause a write.
 	 */
 	if (at == &t->partial.worked_at_ms &&
 		(t->clock.failing.from_ms == 0 || t->partial.phase == PARTIAL_NONE))

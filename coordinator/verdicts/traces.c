@@ -112,7 +112,7 @@ static const struct probe *find_tracing_probe(
 	return NULL;
 }
 
-static bool admit_trace(struct verdicts *v)
+static bool try_charge_trace(struct verdicts *v)
 {
 	int64_t now_ms = clock_now_ms();
 
@@ -134,7 +134,7 @@ void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_
 	monitor_destination(m, host, &port);
 	if (!probe[FAILING] || !probe[PASSING])
 		return;
-	if (!host[0] || m->request->proxy || !admit_trace(v))
+	if (!host[0] || m->request->proxy || !try_charge_trace(v))
 		return;
 	struct inquiry *q = mem_alloc(sizeof(*q));
 	struct trace_order order = {.id = id_new(), .host = host, .family = monitor_family(m)};

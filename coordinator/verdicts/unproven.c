@@ -19,7 +19,7 @@
 
 #define LISTED_MAX 100 /* monitors in the alert's list, to keep it small */
 #define NAMED_MAX  5   /* monitors in its reason, to keep that one sentence */
-#define WHAT_TO_SET                                                                                \
+#define REMEDY_TEXT                                                                                \
 	"'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall"
 /*
  * A new region affects many monitors, one after the other. The alert waits until the list has been
@@ -29,9 +29,12 @@
 #define WAIT_MAX_MS 300000
 
 struct unproven_list {
-	int n, n_unsettled; /* monitors that are listed, and that may soon be */
-	uint64_t sum;       /* of the hashes of the monitors' ids */
-	json_t *names;      /* NULL: none */
+	/*
+	 * Listed monitors, and those whose unproven seats have not failed long enough to be listed.
+	 */
+	int n, n_pending;
+	uint64_t sum;  /* the sum of the monitors' id hashes, to detect changes */
+	json_t *names; /* NULL: none */
 };
 
 /* Exists while an organization has monitors with unproven seats, or an alert about them. */
@@ -96,7 +99,7 @@ bool unproven_restore(struct verdicts *v, const struct alert *alert)
 	if (!text_same(alert->reason.code, "probe.unproven"))
 		return false;
 	struct id subject = subject_of(organization);
-	/* The alerts of a removed organization get another owner. */
+	/* The ids differ if the organization was removed, which gives its alerts another owner. */
 	if (id_equal(&subject, &alert->probe.id))
 		report_of(v, organization)->has_alert = true;
 	else
@@ -148,7 +151,7 @@ void unproven_gather(const struct watched_monitor *wd)
 	struct unproven_list *list =
 		&report_of(wd->v, monitor_organization(&wd->entry->m))->gathered;
 	if (!is_listed) {
-		list->n_unsettled++;
+		list->n_pending++;
 		return;
 	}
 	if (!list->names)
@@ -160,7 +163,7 @@ void unproven_gather(const struct watched_monitor *wd)
 
 /* ---- the alert */
 
-/* The caller frees it. */
+/* Returns the alert's reason text, which the caller frees. */
 static char *describe_unproven(const struct unproven_list *list)
 {
 	char *names = mem_strdup("");
@@ -171,7 +174,7 @@ static char *describe_unproven(const struct unproven_list *list)
 	if (list->n > NAMED_MAX)
 		mem_append(&names, ", ...");
 	char *text = mem_printf(
-		list->n == 1 ? SAY_UNPROVEN_ONE : SAY_UNPROVEN, list->n, names, WHAT_TO_SET);
+		list->n == 1 ? SAY_UNPROVEN_ONE : SAY_UNPROVEN, list->n, names, REMEDY_TEXT);
 	free(names);
 	return text;
 }
@@ -226,7 +229,7 @@ static void report_when_stable(
 	}
 	if (r->due_since_ms == 0)
 		r->due_since_ms = now_ms;
-	if ((r->listed.n_unsettled == 0 && now_ms - r->changed_at_ms >= STEADY_MS) ||
+	if ((r->listed.n_pending == 0 && now_ms - r->changed_at_ms >= STEADY_MS) ||
 		now_ms - r->due_since_ms >= WAIT_MAX_MS)
 		update_unproven_alert(v, r);
 }
@@ -270,7 +273,7 @@ json_t *unproven_explain(const struct watched_monitor *wd)
 			add_name(&refusing, names, probe->name);
 	if (failing || refusing)
 		out = json_pack("{s:O, s:o}", "probes", names, "words",
-			json_sprintf("%s%s%s%sset " WHAT_TO_SET, failing ? failing : "",
+			json_sprintf("%s%s%s%sset " REMEDY_TEXT, failing ? failing : "",
 				failing ? ": not counted before a first response of the target; "
 					: "",
 				refusing ? refusing : "",

@@ -15,8 +15,8 @@
 #include "proto/base/mem.h"
 
 /*
- * When an unseated probe tries again, since the name may have other addresses by then. Each failed
- * try costs the monitor a vote for a while.
+ * The time after which a probe that lost its seat tries again, since the name may have other
+ * addresses by then. Each failed attempt costs the monitor a vote for a while.
  */
 #define RETRY_MS 3600000
 /* The minimum wait if the target has moved, because a name may alternate between networks. */
@@ -65,12 +65,12 @@ static bool is_rejected_by_policy(const struct watched_monitor *wd, const struct
 }
 
 /*
- * A voter loses its seat if its policy refuses a check that began after the returned time. If all
- * voters refuse, any refusal counts: other failure domains get the seats, or else all keep theirs.
- * Otherwise a refusal has to last for about an interval, because the name may just be moving to or
- * from an address that all probes refuse.
+ * A voter loses its seat if its address policy rejects a check that began after the returned time.
+ * If all voters reject the target, that applies at once; they keep their seats only if no other
+ * probe can take them. Otherwise the rejections must last for about an interval, because the name
+ * may be moving to or from an address that all probes reject.
  */
-static int64_t refusals_count_after(struct watched_monitor *wd, int64_t now_ms)
+static int64_t rejection_cutoff_ms(struct watched_monitor *wd, int64_t now_ms)
 {
 	int refusing = 0, reporting = 0;
 
@@ -88,8 +88,8 @@ static int64_t refusals_count_after(struct watched_monitor *wd, int64_t now_ms)
 }
 
 /*
- * The highest hash among the networks that the voters have connected to, which does not depend on
- * how many voters agree. 0: none has connected.
+ * A value that shows when the target moves to another network: the highest network hash among the
+ * voters, which does not depend on how many of them see each network. 0: none has connected.
  */
 static uint32_t target_network_hash(const struct watched_monitor *wd)
 {
@@ -113,7 +113,10 @@ static bool is_time_to_retry(struct watched_monitor *wd, int64_t now_ms)
 		if (s && s->announced_at_ms > wd->unreachable_since_ms)
 			return true;
 	}
-	/* If all candidates refuse, they keep their seats, and one of them may succeed. */
+	/*
+	 * An unreachable probe keeps its seat if there is no replacement. Retry once such a probe
+	 * has connected to the target.
+	 */
 	for (int i = 0; i < wd->n_seated; i++)
 		if (wd->evidence[i].network != 0 && unreachable_has(wd, wd->seats[i].key) &&
 			wd->w->voter[i].scheduled.verdict != VERDICT_NONE)
@@ -140,7 +143,7 @@ static void add_unreachable(struct watched_monitor *wd, uint32_t key, int64_t no
 void unreachable_update(struct watched_monitor *wd, int64_t now_ms)
 {
 	size_t before = wd->n_unreachable;
-	int64_t after_ms = refusals_count_after(wd, now_ms);
+	int64_t after_ms = rejection_cutoff_ms(wd, now_ms);
 
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct watch_voter *voter = &wd->w->voter[i];

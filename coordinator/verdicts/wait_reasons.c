@@ -86,7 +86,7 @@ static void explain_parent_wait(
 	json_decref(parent);
 }
 
-/* ---- the down alert */
+/* ---- reasons for one kind of alert */
 
 static void explain_mass_flip(
 	struct watched_monitor *wd, int64_t now_ms, struct wait_reason *reason)
@@ -264,7 +264,7 @@ static bool is_overruled(const struct watch *w)
 	return w->opinions && w->opinions->overruled;
 }
 
-static void explain_overruled(
+static void explain_overruled_outage(
 	struct watched_monitor *wd, int64_t now_ms, struct wait_reason *reason)
 {
 	char left[WAIT_TEXT_SIZE];
@@ -391,7 +391,7 @@ static const struct {
 	{"unanswered", explain_burst_timeout},
 	{"second_opinion", explain_pending_opinions},
 	{"shared_fault", explain_shared_fault},
-	{"overruled", explain_overruled},
+	{"overruled", explain_overruled_outage},
 	{"dispute", explain_dispute},
 	{"pace", explain_slowed_bursts},
 	{"backoff", explain_backoff},
@@ -403,8 +403,8 @@ static const struct {
 int64_t wait_reasons_down_at(struct watched_monitor *wd, int64_t now_ms)
 {
 	static void (*const delays[])(struct watched_monitor *, int64_t, struct wait_reason *) = {
-		explain_startup_hold, explain_alert_after, explain_shared_fault, explain_overruled,
-		explain_dispute};
+		explain_startup_hold, explain_alert_after, explain_shared_fault,
+		explain_overruled_outage, explain_dispute};
 	int64_t at_ms = now_ms;
 
 	for (size_t i = 0; i < ARRAY_LEN(delays); i++) {

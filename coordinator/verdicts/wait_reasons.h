@@ -14,7 +14,10 @@ struct watched_monitor;
 /* Returns [{"why": "mass_flip", "until": time or null, "words": "…"}], a new reference. The list is
  * usually empty. */
 json_t *wait_reasons_explain(struct watched_monitor *wd, int64_t now_ms);
-/* When the down alert opens if a quorum keeps failing, apart from the seconds of a confirmation. */
+/*
+ * Predicts when the down alert opens if a quorum keeps failing. The few seconds for its
+ * confirmation are not included.
+ */
 int64_t wait_reasons_down_at(struct watched_monitor *wd, int64_t now_ms);
 
 #endif

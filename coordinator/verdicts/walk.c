@@ -3,8 +3,8 @@
 #include "coordinator/verdicts/internal.h"
 
 /*
- * This many take less than a millisecond. Tasks alternate, so a walk with smaller steps would
- * mostly wait for the longer steps of other tasks.
+ * Visiting this many monitors takes less than a millisecond. The event loop runs one step of each
+ * task in turn, so with smaller steps a walk would mostly wait for other tasks.
  */
 #define MONITORS_PER_STEP 64
 
