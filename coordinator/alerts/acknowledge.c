@@ -8,7 +8,10 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-/* The polling interval while the store has a backlog. It trades idle polls against lost time. */
+/*
+ * The polling interval while the store has a backlog. A shorter one polls more often in vain; a
+ * longer one slows the job.
+ */
 #define BACKLOG_WAIT_MS 20
 
 /*
@@ -21,7 +24,7 @@ enum phase {
 	PHASE_CAUSES,     /* collect the causes and recipients of these chosen alerts */
 	PHASE_CLAIM,      /* add the recipients of other alerts with the same causes */
 	PHASE_COVER,      /* store a cover for each cause */
-	PHASE_CHOSEN,     /* acknowledge or escalate the chosen alerts */
+	PHASE_APPLY,      /* acknowledge or escalate the chosen alerts */
 	PHASE_SAME_CAUSE, /* acknowledge the other alerts with the same causes */
 	PHASE_DONE
 };
@@ -37,12 +40,13 @@ struct acknowledgement {
 	struct acknowledge_request request; /* its strings point to the copies below */
 	char *by, *comment, *passed_on_by;
 	enum phase phase;
-	size_t next;            /* index of the next alert in this phase */
-	struct id_list chosen;  /* named or selected */
-	struct id_list open;    /* all open alerts at the beginning of the phase */
-	json_t *causes;         /* the set of cause keys of the chosen alerts */
-	json_t *claim, *covers; /* for causes_add_covers() */
-	size_t n;               /* alerts acknowledged or escalated so far */
+	size_t next;           /* index of the next alert in this phase */
+	struct id_list chosen; /* named or selected */
+	struct id_list open;   /* all open alerts at the beginning of the phase */
+	json_t *causes;        /* the set of cause keys of the chosen alerts */
+	/* The claim that is being built (causes.h), and the set of covers stored so far. */
+	json_t *claim, *covers;
+	size_t n; /* alerts acknowledged or escalated so far */
 	struct task task;
 	struct timer pause; /* runs while the store has a backlog */
 	struct acknowledgement *prev, *next_job;
@@ -87,7 +91,7 @@ static void collect_causes(struct acknowledgement *job, const struct open_alert 
 	causes_extend_claim(job->alerts, alert, job->claim);
 }
 
-static void cover_causes(struct acknowledgement *job, const struct open_alert *alert)
+static void store_covers(struct acknowledgement *job, const struct open_alert *alert)
 {
 	struct causes c = causes_of(job->alerts, alert);
 
@@ -165,9 +169,9 @@ static void apply_phase(struct acknowledgement *job, struct open_alert *alert)
 			causes_extend_claim(job->alerts, alert, job->claim);
 		break;
 	case PHASE_COVER:
-		cover_causes(job, alert);
+		store_covers(job, alert);
 		break;
-	case PHASE_CHOSEN:
+	case PHASE_APPLY:
 		if (job->passed_on_by)
 			escalate_alert(job, alert);
 		else
@@ -185,7 +189,7 @@ static void apply_phase(struct acknowledgement *job, struct open_alert *alert)
 
 static const struct id_list *list_of_phase(const struct acknowledgement *job)
 {
-	return job->phase == PHASE_CAUSES || job->phase == PHASE_COVER || job->phase == PHASE_CHOSEN
+	return job->phase == PHASE_CAUSES || job->phase == PHASE_COVER || job->phase == PHASE_APPLY
 		       ? &job->chosen
 		       : &job->open;
 }
@@ -210,7 +214,10 @@ static struct open_alert *next_alert_of_phase(struct acknowledgement *job)
 		alert = name ? alert_find_current(job->alerts, name) : NULL;
 		if (!alert || alert->doc.case_id)
 			return alert;
-		/* A detached episode (episodes.h) skips the other phases. */
+		/*
+		 * Without a case id, this is an incident whose alert has closed (episodes.h). The
+		 * later phases could not find it, so acknowledge it now.
+		 */
 		if (!job->passed_on_by)
 			acknowledge(job, alert, name, job->comment);
 		return NULL;
@@ -267,7 +274,10 @@ static bool job_step(void *arg)
 		job_finish(job);
 		return false;
 	}
-	/* Only large jobs wait for the store, because it may be unavailable. */
+	/*
+	 * Pause for the store's backlog only in a large job, so that a small one finishes even if
+	 * the store is unavailable.
+	 */
 	if (job->n >= ALERTS_BACKLOG_EVENTS && alerts_has_backlog(job->alerts)) {
 		timer_set(&job->pause, BACKLOG_WAIT_MS);
 		return false;

@@ -15,8 +15,8 @@
 #define CAUSE_COVER_MS INT64_C(180000)
 
 struct acknowledge_result {
-	size_t n;     /* alerts that were not acknowledged before */
-	bool covered; /* a cause was acknowledged */
+	size_t n;     /* the number of alerts newly acknowledged, or escalated */
+	bool covered; /* later alerts of a cause will be acknowledged too */
 };
 
 /*
@@ -33,9 +33,9 @@ struct acknowledge_request {
 	bool (*selects)(void *arg, const struct alert *alert);
 	bool causes; /* also acknowledge the causes of these alerts */
 	/*
-	 * Limits the other open alerts with these causes to those that page only recipients of the
-	 * named alerts. Regardless of this flag, an alert that opens later is acknowledged only if
-	 * it pages nobody but the recipients of the alerts acknowledged now.
+	 * With `causes`: skip an open alert of the same cause if it pages somebody whom the named
+	 * alerts do not. Regardless of this flag, an alert that opens later is acknowledged only if
+	 * all whom it pages are recipients of the alerts acknowledged now.
 	 */
 	bool only_own;
 	/*
@@ -49,8 +49,8 @@ struct acknowledge_request {
 	/* Called at each step of the job; may be NULL. */
 	void (*progress)(void *arg);
 	/*
-	 * Called once from the loop, when everything is in effect. The commits may still be under
-	 * way.
+	 * Called once from the event loop, after all alerts were changed in memory. The commits may
+	 * still be pending.
 	 */
 	void (*done)(void *arg, const struct acknowledge_result *result);
 	void *arg;

@@ -82,11 +82,12 @@ static bool is_valid_snapshot(const json_t *snapshot, struct id *id, struct id *
 }
 
 /*
- * If WITHDRAWS is set, closes the outage alerts of MONITOR that are older than the alert ID: they
- * had ended, but their closing was never committed. Returns an outage alert that remains, or NULL.
+ * If MAY_WITHDRAW is set, closes the outage alerts of MONITOR that are older than the alert ID:
+ * they had ended, but their closing was never committed. Returns an outage alert that remains, or
+ * NULL.
  */
 static const struct open_alert *withdraw_older_outages(
-	struct alerts *a, const struct id *monitor, const struct id *id, bool withdraws)
+	struct alerts *a, const struct id *monitor, const struct id *id, bool may_withdraw)
 {
 	static const enum alert_kind kinds[] = {ALERT_REGIONAL, ALERT_DOWN};
 	const struct open_alert *remaining = NULL;
@@ -95,7 +96,7 @@ static const struct open_alert *withdraw_older_outages(
 		const struct open_alert *other = alert_find(a->open, kinds[i], monitor);
 		if (!other)
 			other = alert_find(a->dismissed, kinds[i], monitor);
-		if (other && withdraws && id_compare(&other->doc.id, id) < 0)
+		if (other && may_withdraw && id_compare(&other->doc.id, id) < 0)
 			alerts_withdraw(a, kinds[i], monitor,
 				"it ended while the database was unavailable");
 		else if (other)

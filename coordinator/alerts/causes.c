@@ -13,7 +13,7 @@
 
 #include <stdlib.h>
 
-#define COVER_LINK "cover"
+#define COVER_URL_KIND "cover"
 /* Claims per cover. This bounds the stored record; older claims are dropped. */
 #define CLAIMS_MAX 16
 
@@ -161,15 +161,18 @@ static bool is_in_current_step(
 }
 
 /*
- * A recipient that has not been paged yet may also be the first contact of another team, so its key
- * includes the route. The caller frees the key.
+ * The key in a claim for a recipient that has not been paged yet. It includes the route, because
+ * the same channel may be the first step of another team's route. The caller frees the key.
  */
 static char *planned_recipient_key(const struct planner_recipient *one)
 {
 	return mem_printf("%s\n%s", one->channel, one->route ? one->route : "");
 }
 
-/* A claim must not depend on which alerts of the cause the customer has acknowledged. */
+/*
+ * A dry run of the planner without the customer's acknowledgement, so that a claim does not depend
+ * on which alerts the customer has acknowledged.
+ */
 static void plan_ignoring_customer_ack(
 	struct alerts *a, const struct open_alert *alert, struct planner_history *h)
 {
@@ -260,7 +263,7 @@ static json_t *earlier_claim(const json_t *claim)
  */
 static char *cover_quota_owner(const struct alert *doc)
 {
-	return mem_printf("%s/" COVER_LINK, scope_of(doc));
+	return mem_printf("%s/" COVER_URL_KIND, scope_of(doc));
 }
 
 static bool has_covers(const struct alerts *a, const struct alert *doc)
@@ -280,10 +283,11 @@ static void put_cover(struct alerts *a, const struct alert *doc, const char *nam
 	char *owner = cover_quota_owner(doc);
 	json_t *details = json_copy(claim), *last = details;
 	const struct secret_url_use use = {
-		COVER_LINK, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
+		COVER_URL_KIND, details, clock_wall_ms() + CAUSE_COVER_MS, owner};
 
 	json_object_set_new(details, "until", json_integer(use.until_wall_ms));
-	json_object_set_new(details, "earlier", secret_urls_find(cover_table(a), COVER_LINK, name));
+	json_object_set_new(
+		details, "earlier", secret_urls_find(cover_table(a), COVER_URL_KIND, name));
 	for (int n = 1; n < CLAIMS_MAX && earlier_claim(last); n++)
 		last = earlier_claim(last);
 	json_object_del(last, "earlier");
@@ -296,7 +300,8 @@ static void put_cover(struct alerts *a, const struct alert *doc, const char *nam
 }
 
 /*
- * A monitor that is down suppresses the alerts of its children, so its own outage needs no cover.
+ * No parent cover is stored for the alert's own monitor: while it is down, the alerts of its
+ * children are suppressed anyway.
  */
 void causes_add_covers(struct alerts *a, const struct open_alert *alert, const struct causes *c,
 	json_t *claim, json_t *seen)
@@ -317,7 +322,7 @@ static void find_cover(struct alerts *a, const struct open_alert *alert, const c
 {
 	for (int severity = SEVERITY_CRITICAL; severity >= (int)cover_severity(alert); severity--) {
 		char *name = cover_key(key, severity);
-		json_t *details = secret_urls_find(cover_table(a), COVER_LINK, name);
+		json_t *details = secret_urls_find(cover_table(a), COVER_URL_KIND, name);
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim)) {
 			bool by_customer = json_is_true(json_object_get(claim, "customer"));
 			if ((ack->by && (by_customer || !ack->by_customer)) ||
@@ -397,13 +402,13 @@ void causes_forget_person(struct alerts *a, const char *by)
 	if (!cover_table(a))
 		return;
 	struct store_batch *b = store_batch_new(a->store);
-	json_t *covers = secret_urls_all(cover_table(a), COVER_LINK), *details;
+	json_t *covers = secret_urls_all(cover_table(a), COVER_URL_KIND), *details;
 	size_t i;
 
 	json_array_foreach (covers, i, details)
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim))
 			if (text_same(value_text(claim, "by", NULL), by))
-				secret_urls_remove(cover_table(a), b, COVER_LINK, details);
+				secret_urls_remove(cover_table(a), b, COVER_URL_KIND, details);
 	json_decref(covers);
 	store_submit_later(a->store, b);
 }

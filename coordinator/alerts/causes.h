@@ -34,7 +34,7 @@ enum cause_type { CAUSE_BY_ADDRESS, CAUSE_BY_PARENT, CAUSE_TYPES };
 struct causes {
 	/* Equal for alerts with the same cause; NULL: the alert has no cause of this type. */
 	char *key[CAUSE_TYPES];
-	bool is_own_parent; /* CAUSE_BY_PARENT is the outage that the alert itself reports */
+	bool is_own_parent; /* the parent key names the alert's own monitor */
 };
 struct causes causes_of(struct alerts *a, const struct open_alert *alert);
 void causes_clear(struct causes *c);
@@ -60,13 +60,13 @@ void causes_add_covers(struct alerts *a, const struct open_alert *alert, const s
  * customer's and the cover is the provider's.
  */
 void causes_find_cover(struct alerts *a, const struct open_alert *alert, struct inherited_ack *ack);
-/* Whether an event of ALERT has reported the present outage. */
+/* Whether ALERT is about an outage, and has been updated since that outage began. */
 bool causes_has_reported_outage(const struct open_alert *alert);
 /*
- * A cover applies when an alert begins to report an outage, but can expire while a flapping or
- * undetermined alert is still waiting to do so. If ALERT is waiting, and another alert of its cause
- * was recently acknowledged, this function has the host's outages reported at once, and returns
- * true. ALERT may then have been freed.
+ * Keeps a cover from expiring unused. A `flapping` or `undetermined` alert reports an outage only
+ * after a wait, and a cover applies only then. If ALERT is in that wait, and another alert of its
+ * cause was recently acknowledged, this function makes the host's monitors report their outages at
+ * once, and returns true. ALERT may then have been freed.
  */
 bool causes_report_outages_while_covered(
 	struct alerts *a, const struct open_alert *alert, const struct outage *o);

@@ -17,8 +17,8 @@
 /* Companions are rechecked this long before the page, which is enough to confirm a recovery. */
 #define RECHECK_AHEAD_MS 5000
 /*
- * The burst size and refill interval of the rate limit on these rechecks, across all causes. They
- * leave enough of the smallest probe budget for the rechecks on which pages wait.
+ * The burst size and refill interval of the rate limit on these rechecks, across all causes. Even
+ * the smallest probe budget then has enough left for the rechecks that a page requires.
  */
 #define RECHECKS_MAX    20
 #define RECHECK_COST_MS 1500
@@ -68,8 +68,9 @@ static bool may_join(struct alerts *a, const struct open_alert *alert,
 	const struct planner_history *h = alert->history;
 	int64_t wall_ms = leader->history->run_wall_ms;
 	/*
-	 * Limit the dry runs: a host can have thousands of customers with separate channels, and an
-	 * opening caused by an event does not indicate a new route.
+	 * Search for a new route only in the leader's organization, and not at an event, which
+	 * explains the leader's opening by itself. Each search is a dry run, and a host can have
+	 * thousands of customers.
 	 */
 	bool may_have_new_route =
 		!is_event && text_same(alert->doc.organization, leader->doc.organization);
@@ -141,7 +142,10 @@ static struct companions plan_companions(struct alerts *a, const struct open_ale
 		if (!c.item)
 			c.item = mem_array(n, sizeof(*c.item));
 		c.item[c.n++] = (struct companion){other, plan_run(a, other, &in, wall_ms)};
-		/* Replan at the next review: this run assumed that later steps join too. */
+		/*
+		 * Replan at the next review: the planned times assume that later steps also page
+		 * early.
+		 */
 		other->next_wall_ms = 0;
 	}
 	for (size_t i = 0; has_companions && i < channels->n; i++)
@@ -155,7 +159,10 @@ struct companions companions_gather(struct alerts *a, struct open_alert *alert, 
 	struct strings channels = groupable_page_channels(a, alert, &has_shared_channel);
 	struct companions c = {0};
 
-	/* If a leader is set, a->invite() has raised ALERT, which joins that leader's page. */
+	/*
+	 * Do not recurse. If a leader is already set, ALERT was raised by the a->invite() below,
+	 * and joins that leader's page.
+	 */
 	if (channels.n > 0 && !a->leader) {
 		a->leader = alert;
 		if (a->invite && alert_carries_outage(a, alert))

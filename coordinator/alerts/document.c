@@ -17,7 +17,7 @@
 
 #include <stdlib.h>
 
-/* Former identities kept per alert. The limit keeps notifications small. */
+/* The most entries in "superseded" (see identity_of()). The limit keeps notifications small. */
 #define SUPERSEDED_MAX 16
 /*
  * The smallest difference that counts as a step of the wall clock. A smaller one may be a delay
@@ -171,7 +171,7 @@ static void record_opening(struct alert *doc)
  * Whether F moves the start time of the alert. A new severity does not, and for most kinds neither
  * does a new reason.
  */
-static bool has_another_cause(const struct alert *doc, const struct alert_facts *f)
+static bool resets_start_time(const struct alert *doc, const struct alert_facts *f)
 {
 	return f->kind != doc->kind || (alert_traits(f->kind)->cause_is_reason && f->reason_code &&
 					       !text_same(f->reason_code, doc->reason.code));
@@ -207,7 +207,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	json_t *before = doc->opened_wall_ms != UNSET ? identity_of(doc) : NULL;
 
 	alert_adjust_for_clock_step(alert);
-	if (f->started_wall_ms != UNSET && (!before || has_another_cause(doc, f)))
+	if (f->started_wall_ms != UNSET && (!before || resets_start_time(doc, f)))
 		doc->started_wall_ms = f->started_wall_ms;
 	doc->severity = f->severity;
 	doc->kind = f->kind;
@@ -284,10 +284,10 @@ void alert_rename_monitor(struct open_alert *alert, const struct alert_condition
 static struct open_alert *update_evidence(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
-	bool is_unchecked = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
+	bool recheck_timed_out = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
 
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
-			      is_unchecked == outage_facts_is_unchecked(&alert->doc) &&
+			      recheck_timed_out == outage_facts_is_unchecked(&alert->doc) &&
 			      part_equals(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
 		return NULL;
 	alert_change_document(a, alert, f);

@@ -14,8 +14,8 @@
 #include <string.h>
 
 /*
- * The alert kinds that can report an outage share one series of episodes per monitor. Each other
- * kind, such as a threshold, has its own.
+ * Episodes are keyed by monitor and alert kind. All kinds that can report an outage use this value
+ * instead of their own, so that an episode can pass between them.
  */
 #define OUTAGE_SERIES ALERT_KIND_COUNT
 
@@ -34,8 +34,12 @@ struct detached_episode {
 	 * fields of the document.
 	 */
 	struct open_alert stub;
-	int64_t known_wall_ms; /* time of the acknowledgement already notified */
-	char *document;        /* the last alert as JSON, without user actions */
+	/*
+	 * The alert's acknowledgement time when it was detached. If the stub has another one, the
+	 * recipients have yet to be notified of that acknowledgement.
+	 */
+	int64_t notified_ack_wall_ms;
+	char *document; /* the last alert as JSON, without user actions */
 	struct deferred *closings;
 	UT_hash_handle hh;
 };
@@ -85,7 +89,11 @@ struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first
 
 /* ---- while an alert has the episode */
 
-/* Whether a due or pending page of PAGING, which may be NULL, shares ONE's incident or digest. */
+/*
+ * PAGING and ONE are the same channel in the histories of two alerts; PAGING may be NULL. Returns
+ * whether PAGING has a page due or pending that can include ONE, through a shared pager incident or
+ * a digest.
+ */
 static bool can_share_page(const struct alerts *a, const struct planner_recipient *paging,
 	const struct planner_recipient *one)
 {
@@ -115,7 +123,10 @@ static void share_page(struct alerts *a, const struct open_alert *alert, struct 
 		if (!planner_is_woken(one))
 			continue;
 		bool is_shared = can_share_page(a, of_alert, one);
-		/* A digest lists only the alerts that join it, so OTHER must be due again. */
+		/*
+		 * A digest lists only alerts with a pending page, so make that of OTHER pending
+		 * again.
+		 */
 		one->unwoken =
 			is_shared && one->incident == 0 && one->wakes_wall_ms < since_wall_ms;
 		if (one->unwoken)
@@ -152,7 +163,10 @@ void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
 		const struct subject_state s =
 			alerts_subject_state(a, &other->subject, clock_wall_ms());
 		const struct outage *o = &s.condition.outage;
-		/* Without samples, a monitor needs longer to show that its outage is total. */
+		/*
+		 * A monitor without extra checks (verdicts/samples.h) is slow to show that its
+		 * partial outage has become total, so failing votes are enough here.
+		 */
 		bool may_be_total = o->is_partial && o->clock.total_at_ms == 0 &&
 				    o->clock_of_votes.failing_at_ms != 0;
 		if (!outage_suspends(o, other->kind) &&
@@ -191,8 +205,8 @@ void episodes_stub_document(
 }
 
 /*
- * Whether the recipient ONE remains in the episode after ALERT closes. An undelivered page ends
- * with its alert, and so does a pager incident whose key is the alert's id.
+ * Whether the recipient ONE remains in the episode after ALERT closes. It does not if its page was
+ * not delivered, or if its pager incident is keyed by the alert's id, which no later alert can use.
  */
 static bool stays_in_episode(
 	const struct alerts *a, const struct open_alert *alert, const struct planner_recipient *one)
@@ -258,7 +272,8 @@ static struct detached_episode *add_detached(
 	doc->organization = mem_strdup(alert->doc.organization);
 	doc->reason.blocked = alert->doc.reason.blocked;
 	doc->acknowledged.by = mem_strdup(alert->doc.acknowledged.by);
-	doc->acknowledged.wall_ms = detached->known_wall_ms = alert->doc.acknowledged.wall_ms;
+	doc->acknowledged.wall_ms = detached->notified_ack_wall_ms =
+		alert->doc.acknowledged.wall_ms;
 	doc->seen_by_customer = alert->doc.seen_by_customer;
 	detached->document = text_without_user_actions(alert->doc);
 	former_alerts_add(a, alert);
@@ -298,7 +313,7 @@ static bool ack_passes_to_successor(const struct alerts *a, const struct open_al
  * Whether an episode can continue after its alert closes for the reason BECAUSE. NULL means a
  * recovery.
  */
-static bool may_resume(const char *because)
+static bool episode_survives_closing(const char *because)
 {
 	return !because || text_same(because, CLOSED_WHILE_DOWN) ||
 	       text_same(because, CLOSED_IN_OUTAGE) || text_same(because, CLOSED_MONITOR_CHANGED);
@@ -306,7 +321,7 @@ static bool may_resume(const char *because)
 
 void episodes_detach(struct alerts *a, const struct open_alert *alert)
 {
-	if (!alert->history || !may_resume(alert->doc.closed_because))
+	if (!alert->history || !episode_survives_closing(alert->doc.closed_because))
 		return;
 	bool passes_ack = ack_passes_to_successor(a, alert);
 	if (!episodes_is_open(alert) && !passes_ack)
@@ -338,8 +353,8 @@ bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
 	if (!one)
 		return false;
 	/*
-	 * Store only the key. The counts of a shared incident would be outdated at delivery, when
-	 * the outbox checks whether the incident is still open.
+	 * Store only the incident's key. Its alert counts would be outdated by the delivery, at
+	 * which the outbox checks whether the incident is still open.
 	 */
 	json_t *incident =
 		one->incident ? json_pack("{s:I}", "key", (json_int_t)one->incident) : NULL;
@@ -392,7 +407,10 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 		return false;
 	const struct open_alert *stub = &detached->stub;
 	const struct outage o = alerts_outage(a, &alert->subject);
-	/* A page for a ban of the probes does not cover a real outage, which must page again. */
+	/*
+	 * Start a new episode, and page again, if the organization has changed, or if a real outage
+	 * follows a page about the target banning the probes.
+	 */
 	if (!text_same(alert->doc.organization, stub->doc.organization) ||
 		(stub->doc.reason.blocked && !o.blocked)) {
 		end_detached(a, detached);
@@ -408,7 +426,8 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 		*ack = (struct inherited_ack){.by = mem_strdup(stub->doc.acknowledged.by),
 			.by_customer = stub->doc.seen_by_customer,
 			.of_episode = true,
-			.is_known = stub->doc.acknowledged.wall_ms == detached->known_wall_ms};
+			.is_known =
+				stub->doc.acknowledged.wall_ms == detached->notified_ack_wall_ms};
 	if (!alert->doc.comments.item) {
 		alert->doc.comments = stub->doc.comments;
 		detached->stub.doc.comments = (struct list){0};

@@ -17,8 +17,9 @@
  * 4. Otherwise episodes_review() ends the episode once the monitor has worked long enough and no
  *    partial outage continues. The closings are then sent, which resolves the pager incidents.
  *
- * An episode ends early if its alert is withdrawn, for example because the monitor is removed, or
- * if an outage follows a page for a ban of the probes.
+ * An episode ends early if its alert is withdrawn for a reason other than an outage or an edit, as
+ * when the monitor is removed. It also ends if it has paged because the target banned the probes,
+ * and a real outage follows.
  *
  * A detached episode exists only in memory, but its closings are stored as pending messages. After
  * a restart, a failover or a rollback, the next coordinator sends them, so no incident stays open.
@@ -50,8 +51,9 @@ bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
  */
 bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inherited_ack *ack);
 /*
- * Returns the alert that now holds the episode of MONITOR which an alert of the kind FIRST began at
- * WOKEN_WALL_MS, or NULL if the episode has ended.
+ * Returns the alert that now holds an episode of MONITOR, or NULL if the episode has ended. The
+ * episode is identified by the time of its first page, WOKEN_WALL_MS, and by FIRST, the kind of any
+ * alert that has held it.
  *
  * For a detached episode, the result is a *stub* of its last alert. A stub has no case id, accepts
  * only acknowledgements and comments, and is never committed.
@@ -59,8 +61,8 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first,
 	const struct id *monitor, int64_t woken_wall_ms);
 /*
- * Builds the full document of STUB, with a closing time but the episode's state. OUT needs
- * alert_clear().
+ * Rebuilds the document of the closed alert that STUB represents. Its state is that of the episode,
+ * open or acknowledged. OUT needs alert_clear().
  */
 void episodes_stub_document(
 	const struct alerts *a, const struct open_alert *stub, struct alert *out);

@@ -20,8 +20,8 @@ struct former_alert {
 	UT_hash_handle hh, hh_id;
 };
 /*
- * The lifetime of an entry. A crash loop may never end, so this trades memory against how long an
- * old link works.
+ * The lifetime of an entry. Without a limit, an endless crash loop would accumulate entries; with a
+ * shorter one, the link in a page would expire sooner.
  */
 #define FORMER_ALERT_MS (24 * 60 * MINUTE_MS)
 

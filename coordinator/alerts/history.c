@@ -112,7 +112,7 @@ static void merge_clock(struct planner_history *h, struct planner_clock clock)
 	h->clocks[i] = clock;
 }
 
-static int64_t escalation_now_wall_ms(const struct planner_history *h, int64_t wall_ms)
+static int64_t stopped_or_now_wall_ms(const struct planner_history *h, int64_t wall_ms)
 {
 	return h->stopped_wall_ms != 0 ? h->stopped_wall_ms : wall_ms;
 }
@@ -132,8 +132,8 @@ struct planner_history *history_merge(
 	}
 	for (size_t i = 0; i < from->n_clocks; i++) {
 		struct planner_clock clock = from->clocks[i];
-		clock.zero_wall_ms += escalation_now_wall_ms(&all, wall_ms) -
-				      escalation_now_wall_ms(from, wall_ms);
+		clock.zero_wall_ms += stopped_or_now_wall_ms(&all, wall_ms) -
+				      stopped_or_now_wall_ms(from, wall_ms);
 		if (clock.has_woken)
 			merge_clock(&all, clock);
 	}
@@ -420,7 +420,7 @@ static void recover_recipients(struct planner_history *h, const json_t *receiver
 struct planner_history *history_recover(const struct alert *doc, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms)
 {
-	const int64_t reminder_bases[] = {
+	const int64_t reminder_start_times[] = {
 		doc->opened_wall_ms, doc->reopened.wall_ms, doc->reminded_wall_ms};
 	const int64_t stopped_wall_ms = doc->acknowledged.wall_ms != UNSET
 						? doc->acknowledged.wall_ms
@@ -441,9 +441,9 @@ struct planner_history *history_recover(const struct alert *doc, const struct pl
 	if (alert->state != ALERT_OPEN)
 		h.stopped_wall_ms = stopped_wall_ms != UNSET ? stopped_wall_ms : 0;
 	h.reminded_wall_ms = 0;
-	for (size_t i = 0; i < ARRAY_LEN(reminder_bases); i++)
-		if (reminder_bases[i] > h.reminded_wall_ms)
-			h.reminded_wall_ms = reminder_bases[i];
+	for (size_t i = 0; i < ARRAY_LEN(reminder_start_times); i++)
+		if (reminder_start_times[i] > h.reminded_wall_ms)
+			h.reminded_wall_ms = reminder_start_times[i];
 	recover_clocks(&h, doc, receivers);
 	recover_recipients(&h, receivers);
 	struct planner_history *out = history_copy(&h);

@@ -44,16 +44,17 @@ struct open_alert {
 	struct id subject;
 	struct id opening_event; /* zero: the alert opened before this process started */
 	bool dismissed;
-	bool unreached; /* reaches nobody; counted in alerts.n_unreached */
+	bool unreached; /* no channel gets it; see alerts.n_unreached */
 	/* The alert has worsened since its recipients were last updated. */
 	bool got_worse;
 	/* That worsening was more than the same failure resuming. */
 	bool is_worse_than_relapse;
 	/* The first page is planned, but no delivery attempt has begun. */
 	bool owes_waking;
-	bool wakes_somebody; /* from the last planner_result */
+	bool wakes_somebody; /* the last planner run found a reachable, paged recipient */
 	/*
-	 * An inherited acknowledgement follows the next planner run, which therefore must not page.
+	 * The alert is about to inherit an acknowledgement from its cause or episode, so the next
+	 * planner run must not page.
 	 */
 	bool covered;
 	bool covered_by_customer; /* that acknowledgement is the customer's */
@@ -165,7 +166,10 @@ json_t *history_organization_recipients(const struct planner_history *h);
 struct planner_history *history_decode(const json_t *stored);
 /* Whether OLD and NEW have the same stored form, apart from the time of the last run. */
 bool history_same(const struct planner_history *old, const struct planner_history *new);
-/* The history of an alert that continues the escalation of H, and has no recipients yet. */
+/*
+ * Returns a history with the escalation clocks of H and no recipients, for an alert that replaces
+ * that of H.
+ */
 struct planner_history *history_continue(const struct planner_history *h);
 /*
  * Returns a copy of H, which may be NULL, merged with the episode of FROM, its recipients, and the
@@ -259,8 +263,8 @@ bool alert_may_still_page(struct alerts *a, const struct open_alert *alert, cons
  */
 bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, const char *channel);
 /*
- * Whether ALERT is due to page on the route to CHANNEL, but no working channel of its current
- * escalation steps is paged.
+ * Whether ALERT has lasted long enough to page, by the wake_after of its route to CHANNEL, but its
+ * current escalation steps page no working channel.
  */
 bool alert_lacks_working_pager(
 	struct alerts *a, const struct open_alert *alert, const char *channel);
@@ -294,7 +298,7 @@ struct inherited_ack {
 	char *by; /* owned; NULL: there is none */
 	bool by_customer;
 	bool of_episode; /* inherited from the episode, not from the cause */
-	bool is_known;   /* the episode's paged recipients were already notified of it */
+	bool is_known;   /* the paged recipients already know of this acknowledgement */
 };
 /* Marks ALERT as acknowledged in memory. The caller commits the change. */
 void alert_set_acknowledged(
@@ -306,6 +310,7 @@ void alert_lapse_acknowledgement(struct open_alert *alert);
 void alert_restore_acknowledgement(struct open_alert *alert);
 
 /* ---- publish.c */
+/* An event of an alert that is about to be committed. */
 struct transition {
 	enum event_type type;
 	int64_t wall_ms;               /* when it happens */
@@ -313,7 +318,10 @@ struct transition {
 	json_t *mass_flip;             /* borrowed; NULL: no mass flip delayed the event */
 	const struct alert_plan *plan; /* who gets which message */
 	bool by_person;                /* a user's action, which a mute does not suppress */
-	/* The event cancels an acknowledgement, for a reason that the planner does not see. */
+	/*
+	 * The event cancels an acknowledgement, for a reason other than a worse kind or severity
+	 * (which the planner detects itself).
+	 */
 	bool lapsed;
 	alert_done_fn done; /* called after the commit; may be NULL */
 	void *arg;
@@ -358,8 +366,8 @@ void alert_rename_monitor(struct open_alert *alert, const struct alert_condition
 /* Updates alerts.n_unreached. Call when doc.reaches_nobody of ALERT may have changed. */
 void alert_count_unreached(struct alerts *a, struct open_alert *alert);
 /*
- * Remove ALERT from the table of open alerts, and insert it. Its kind is part of the hash key, so
- * the kind may change only between these calls.
+ * The first function removes ALERT from the table of open alerts, and the second inserts it. Its
+ * kind is part of the hash key, so the kind may change only between these calls.
  */
 void alert_unlink_open(struct alerts *a, struct open_alert *alert);
 void alert_link_open(struct alerts *a, struct open_alert *alert);

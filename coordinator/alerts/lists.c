@@ -211,7 +211,10 @@ json_t *alerts_recipients(const struct alerts *a, const char *id_or_case)
 	for (size_t i = 0; h && i < h->n_recipients; i++) {
 		struct planner_recipient one = h->recipients[i];
 		bool woken = one.notified && !one.unwoken && one.wakes_wall_ms != 0;
-		/* The recipient was paged, but its calls were cancelled or it missed a change. */
+		/*
+		 * A channel that only pages was paged by its opening, even if `unwoken` was set
+		 * again since, by a cancelled call or a later change.
+		 */
 		if (one.notified && one.unwoken && notify_only_wakes(a->notify, one.channel)) {
 			one.wakes_wall_ms = one.at_wall_ms;
 			woken = true;

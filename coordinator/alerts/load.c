@@ -74,7 +74,10 @@ static int strip_dismissal_markers(struct store *store)
 
 struct history_loader {
 	struct alerts *alerts;
-	/* Removes the histories whose alerts an earlier release has closed. */
+	/*
+	 * A batch that deletes histories without an alert. An earlier release leaves these when it
+	 * closes an alert.
+	 */
 	struct store_batch *orphans;
 };
 
@@ -102,8 +105,8 @@ static void load_history(void *arg, const struct id *id, const json_t *document)
 	alert->got_worse = alert->is_worse_than_relapse =
 		json_is_true(json_object_get(document, "graver"));
 	/*
-	 * The nature of any other suppressed change is not stored. If the change may have been a
-	 * worsening, assume that it was.
+	 * The history records that an update was withheld, as during a mute, but not what has
+	 * changed. If the alert may have become worse, assume that it has.
 	 */
 	if (alert->history->withheld && may_have_worsened(&alert->doc))
 		alert->got_worse = true;

@@ -23,6 +23,7 @@
  */
 #define RECENT_OUTAGE_MS 120000
 
+/* How an outage counts as a cause of an SLO alert; see struct planner_causes. */
 enum cause { CAUSE_NONE, CAUSE_HANDLED, CAUSE_UNCONFIRMED, CAUSE_UNHANDLED };
 
 struct known_outage {
@@ -58,7 +59,7 @@ struct outage alerts_outage(const struct alerts *a, const struct id *monitor)
  * Whether MONITOR has an alert that can report its outage in place of an open down alert. This is
  * cheaper than looking up the outage.
  */
-static bool has_other_carrier(const struct alerts *a, const struct id *monitor)
+static bool has_other_outage_alert(const struct alerts *a, const struct id *monitor)
 {
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 		if (alert_traits(kind)->yields && outage_may_be_carried_by(kind) &&
@@ -71,9 +72,9 @@ static bool has_other_carrier(const struct alerts *a, const struct id *monitor)
 bool alerts_would_carry_outage(const struct alerts *a, enum alert_kind kind,
 	const struct id *subject, enum severity severity)
 {
-	bool needs_outage =
-		outage_may_be_carried_by(kind) &&
-		(alert_traits(kind)->relation != RELATION_OUTAGE || has_other_carrier(a, subject));
+	bool needs_outage = outage_may_be_carried_by(kind) &&
+			    (alert_traits(kind)->relation != RELATION_OUTAGE ||
+				    has_other_outage_alert(a, subject));
 	const struct outage o = needs_outage ? alerts_outage(a, subject) : (struct outage){0};
 
 	return outage_is_carried_by(&o, kind, severity);
@@ -136,7 +137,7 @@ static enum cause classify_cause(const struct subject_state *s)
 		return CAUSE_NONE;
 	if (outage_is_handled(o))
 		return CAUSE_HANDLED;
-	if (!s->view) /* the alert is about to open, or the outage to end */
+	if (!s->view) /* the alert is about to open, or the outage is about to end */
 		return CAUSE_NONE;
 	return o->unconfirmed ? CAUSE_UNCONFIRMED : CAUSE_UNHANDLED;
 }

@@ -29,7 +29,10 @@ static bool has_wake_after(void *a, const char *id, const char *channel)
 	return (id[0] && !alert) || alert_has_wake_after(a, alert, channel);
 }
 
-/* The next review runs the planner, which also updates the document. */
+/*
+ * Adds the corrected history to B, and makes the next review run the planner, which updates the
+ * alert's document.
+ */
 static void store_correction(struct store_batch *b, struct open_alert *alert)
 {
 	alert_put_history(b, alert);
@@ -45,7 +48,10 @@ static void retract_notification(void *arg, struct store_batch *b, const char *i
 	if (!one)
 		return;
 	one->unwoken = true;
-	/* A channel that only pages has no message left whose delivery could clear the flag. */
+	/*
+	 * Only a delivery clears `unreachable`, and a channel that only pages has nothing left to
+	 * deliver. So clear the flag here.
+	 */
 	if (notify_only_wakes(((struct alerts *)arg)->notify, channel))
 		one->unreachable = false;
 	if (what == RETRACT_OPENING)
@@ -66,7 +72,10 @@ static void record_delivery(void *arg, const char *id, const char *channel, bool
 		return;
 	struct store_batch *b = store_batch_new(a->store);
 	one->unreachable = !is_reached;
-	/* The address may have been corrected. The next planner run records the current one. */
+	/*
+	 * The delivery may have succeeded because the channel's address was corrected. Forget the
+	 * old address, so that the planner does not see a new recipient.
+	 */
 	if (is_reached)
 		one->address = 0;
 	store_correction(b, alert);

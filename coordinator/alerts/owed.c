@@ -6,7 +6,7 @@
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
 
-#define OWED_ALERTS_PER_CALL 64 /* this many take less than a millisecond */
+#define ALERTS_PER_CALL 64 /* this many take less than a millisecond */
 
 /* An SLO alert has no votes of its own, so those of the outages that cause it are used. */
 static bool has_only_unconfirmed_causes(const struct alerts *a, const struct open_alert *alert)
@@ -47,7 +47,7 @@ bool alerts_scan_planned(struct alerts *a, alerts_planned_fn fn, void *arg)
 {
 	const struct open_alert *alert = a->owed_cursor ? a->owed_cursor : a->open;
 
-	for (int i = 0; alert && i < OWED_ALERTS_PER_CALL; i++, alert = a->owed_cursor) {
+	for (int i = 0; alert && i < ALERTS_PER_CALL; i++, alert = a->owed_cursor) {
 		const struct planner_history *h = alert->history;
 		size_t n = needs_attention(a, alert) ? h->n_recipients : 0;
 
@@ -56,7 +56,7 @@ bool alerts_scan_planned(struct alerts *a, alerts_planned_fn fn, void *arg)
 			if (provider_state_for_recipient(alert, &h->recipients[k]) == ALERT_OPEN)
 				fn(arg, &alert->doc, h->recipients[k].channel,
 					planned_wall_ms(h, &h->recipients[k]));
-		/* An SLO alert has scanned all outages, which is enough work for one call. */
+		/* Testing an SLO alert scans all outages, so yield to the event loop. */
 		if (alert_traits(alert->kind)->follows_outages)
 			break;
 	}

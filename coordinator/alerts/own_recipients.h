@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds recipients for a problem of the coordinator, such as a full disk, in an installation whose
- * channels are all in the registry.
+ * Finds recipients for a problem of the coordinator, such as a full disk, in an installation that
+ * has no suitable channel in coordinator.yml.
  */
 #ifndef QUORATE_ALERTS_OWN_RECIPIENTS_H
 #define QUORATE_ALERTS_OWN_RECIPIENTS_H

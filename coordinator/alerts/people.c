@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * User actions on alerts: acknowledge, comment, close manually and reopen. A repeated command
- * changes nothing and sends no notification.
+ * User actions on alerts: acknowledge, comment, close manually, reopen, and request a channel's
+ * action. Except for the last, a repeated command changes nothing and sends no notification.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -348,7 +348,8 @@ static enum alert_outcome acknowledge_episode(
 
 /*
  * If the partial outage of ALERT has become total, acknowledges the alert of the total outage too.
- * ALERT stays open in that case, and its page still represents the whole incident.
+ * Both alerts are open then, and the person may be responding to the earlier page, which names
+ * ALERT.
  */
 static void acknowledge_total_outage(
 	struct alerts *a, const struct open_alert *alert, const struct alert_act *act)

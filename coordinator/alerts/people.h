@@ -14,8 +14,8 @@ bool alerts_can_act(
 /*
  * Returns the alert to which an acknowledgement of ID_OR_CASE applies, as a new reference, or NULL.
  * CUSTOMER selects the customer's view instead of the provider's. The result is a later alert if
- * one continues the episode. For a detached episode (episodes.h) it is the last alert, with
- * `closed_at` but the episode's state.
+ * one continues the incident. If the incident is open without an alert, the result is that of
+ * episodes_stub_document().
  */
 json_t *alerts_find_current(const struct alerts *a, const char *id_or_case, bool customer);
 

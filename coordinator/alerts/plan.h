@@ -19,9 +19,9 @@ struct plan_inputs {
 	const struct monitor *monitor; /* NULL: the subject is not a monitor, or was removed */
 	bool muted_by_customer;
 	int64_t muted_until_wall_ms; /* 0: not muted */
-	uint64_t routing_number;     /* see struct cached_routing */
+	uint64_t routing_number;     /* changes when the routing is rebuilt */
 	struct id root;              /* the parent that is down, or else the subject */
-	size_t n_spared;             /* channels on which another alert stands in for this one */
+	size_t n_spared;             /* pagers that get another alert instead (stand_ins.h) */
 };
 
 struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert, int64_t wall_ms);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The position of a new listener in the sequence of events. It is kept in memory, so that it is
- * known while the store is unavailable.
+ * Tracks the sequence number of the last published event, from which a new listener starts. It is
+ * kept in memory, so that it is known while the store is unavailable.
  */
 #ifndef QUORATE_ALERTS_POSITION_H
 #define QUORATE_ALERTS_POSITION_H
@@ -15,8 +15,8 @@ struct alerts;
  */
 void position_advance(struct alerts *a, const char *organization, int64_t sequence);
 /*
- * Returns the sequence number after which the future events of SCOPE follow. Alerts of other
- * organizations do not advance it, because that would reveal them.
+ * Returns the sequence number at which a new listener for the organizations in SCOPE starts. Alerts
+ * of other organizations do not advance it, because that would reveal them.
  */
 int64_t position_of(const struct alerts *a, const char *scope);
 

@@ -34,7 +34,7 @@ static struct open_alert predict_alert(const struct open_alert *existing, const 
 	return alert;
 }
 
-static void list_woken(const struct planner_history *h, json_t *out)
+static void list_paged_recipients(const struct planner_history *h, json_t *out)
 {
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		const struct planner_recipient *one = &h->recipients[i];
@@ -49,8 +49,8 @@ static void list_woken(const struct planner_history *h, json_t *out)
 }
 
 /*
- * Returns P, or the worsening that will follow if the outage has resumed within the acknowledged
- * episode of EXISTING.
+ * Returns P, unless the failure has resumed within the acknowledged incident of EXISTING. In that
+ * case, returns the alert as it will be when the failure has lasted long enough to page again.
  */
 static struct prospect with_worsening(
 	const struct open_alert *existing, const struct outage *o, const struct prospect *p)
@@ -98,7 +98,7 @@ enum waking_status alerts_predict_pages(
 		if (h.recipients[i].is_provider_staff)
 			is_open = true;
 	if (is_open)
-		list_woken(&h, out);
+		list_paged_recipients(&h, out);
 	routing_clear_history(&h);
 	return is_open ? WAKING_PLANNED : WAKING_ACKNOWLEDGED;
 }

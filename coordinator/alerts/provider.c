@@ -10,8 +10,9 @@
 #include <stdlib.h>
 
 /*
- * True unless at least one route of the provider matches, and all that match have shared_ack. The
- * channels of coordinator.yml have no route, and follow this result.
+ * For a customer's alert, this is true unless at least one route of the provider matches, and all
+ * that match have shared_ack. The result also applies to the channels of coordinator.yml, which
+ * have no route.
  */
 bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert)
 {
@@ -78,8 +79,8 @@ void provider_force_closings(const struct alerts *a, struct open_alert *alert)
 }
 
 /*
- * The message has the type of an acknowledgement, since a change would be read as news about the
- * monitor.
+ * The message is an EVENT_ACKNOWLEDGED, because EVENT_CHANGED would suggest that the monitor's
+ * state has changed.
  */
 void provider_report_mute(struct alerts *a, const struct open_alert *alert)
 {

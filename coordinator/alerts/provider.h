@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * Keeps an alert escalating for the provider, the company that operates quorate, when its customer
- * acts on it (law 14 in core/planner/planner.h). The document has one state, which programs and the
- * customer see. The provider's staff get a view in which an alert that only the customer has
- * acknowledged is still open.
+ * acts on it (law 14 in core/planner/planner.h). The alert stores one state, which the customer and
+ * software such as webhooks see. The provider's staff get a view in which an alert that only the
+ * customer has acknowledged is still open.
  */
 #ifndef QUORATE_ALERTS_PROVIDER_H
 #define QUORATE_ALERTS_PROVIDER_H

@@ -161,7 +161,7 @@ static void queue_for_customer_and_provider(struct publication *p, struct store_
 			strings_add(&providers, channel);
 	}
 	queue_for_channels(p, b, key, &message, data, &others);
-	/* An escalation step was due in the same planner run. */
+	/* If an escalation step is due in the same planner run, send its page as a reminder. */
 	if (is_ack && message.wakes)
 		message.type = EVENT_REMINDER;
 	message.alert = provider_view(&alert->doc);
@@ -227,7 +227,7 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct alert 
 		.lapsed = t->lapsed || t->plan->result.lapsed || t->plan->result.caught_up_lapse};
 	char *plain = NULL;
 
-	if (alert->seen_by_customer) { /* events are the same whoever has acknowledged */
+	if (alert->seen_by_customer) { /* events do not expose this flag */
 		event.alert.seen_by_customer = false;
 		data = plain = alert_text(&event.alert);
 	}

@@ -22,8 +22,8 @@
 #define REVIEWS_PER_CALL 64
 
 /*
- * Pages this close together count as one escalation step, whose recipients can become due in
- * consecutive reviews, a second apart.
+ * Pages this close together count as one escalation step. The recipients of one step can become due
+ * in consecutive reviews, which are a second apart.
  */
 #define SAME_STEP_MS 2000
 
@@ -31,9 +31,12 @@
  * The interval of rechecks while a failing channel delays a page. It equals the longest pause
  * between the retries of a channel.
  */
-#define REFRESH_MS 30000
-/* The most such rechecks per REFRESH_MS, which is a small part of a probe's budget. */
-#define REFRESHES_MAX 15
+#define RECHECK_INTERVAL_MS 30000
+/*
+ * The limit on these rechecks per interval, over all alerts. It is a small part of a probe's
+ * budget.
+ */
+#define RECHECKS_MAX 15
 /*
  * A channel counts as failing for this long after a failure, because probes reconnect later than
  * channels recover.
@@ -45,7 +48,7 @@ static void drop_messages(struct alert_plan *plan, enum planner_message type)
 	plan->to[type][false].n = plan->to[type][true].n = 0;
 }
 
-/* Sends the updates of PLAN, and removes them from it. */
+/* Commits the updates and closings of PLAN as one event, and removes them from PLAN. */
 static void commit_withheld_updates(
 	struct alerts *a, struct open_alert *alert, struct alert_plan *plan, int64_t wall_ms)
 {
@@ -213,22 +216,22 @@ static bool awaits_failing_channel(
  * Requests a recheck while a failing channel delays the page. With a long check interval, a retry
  * would otherwise rely on votes that are minutes old. Retries do not wait for the result.
  */
-static void refresh_votes(
+static void recheck_if_page_is_delayed(
 	struct alerts *a, struct open_alert *alert, const struct plan_inputs *in, int64_t wall_ms)
 {
 	int64_t now_ms = clock_now_ms();
 
-	if (!a->recheck || !in->monitor || in->monitor->interval_ms <= 2 * REFRESH_MS)
+	if (!a->recheck || !in->monitor || in->monitor->interval_ms <= 2 * RECHECK_INTERVAL_MS)
 		return;
 	bool reports_outage =
 		alert->kind == in->alert.outage.view && alert->clock.failing_at_ms != 0;
 	if (!reports_outage || !provider_or_customer_must_acknowledge(alert))
 		return;
-	if (now_ms - alert->refreshed_at_ms < REFRESH_MS ||
+	if (now_ms - alert->refreshed_at_ms < RECHECK_INTERVAL_MS ||
 		!awaits_failing_channel(a, alert, wall_ms))
 		return;
 	if (!leaky_bucket_admit(
-		    &a->refresh_debt_ms, now_ms, REFRESHES_MAX, REFRESH_MS / REFRESHES_MAX))
+		    &a->refresh_debt_ms, now_ms, RECHECKS_MAX, RECHECK_INTERVAL_MS / RECHECKS_MAX))
 		return;
 	alert->refreshed_at_ms = now_ms;
 	a->recheck(a->condition_arg, &alert->subject, now_ms);
@@ -248,13 +251,13 @@ static bool review_alert(struct alerts *a, struct open_alert *alert, int64_t wal
 	struct plan_inputs in = plan_gather(a, alert, wall_ms);
 
 	causes_index_by_root(a, alert, &in.root);
-	refresh_votes(a, alert, &in, wall_ms);
+	recheck_if_page_is_delayed(a, alert, &in, wall_ms);
 	if (!is_due && !inputs_have_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
 		return alert_traits(alert->kind)->follows_outages ||
 		       causes_report_outages_while_covered(a, alert, &in.alert.outage);
 	}
-	if (alert_continue_episode(a, alert)) /* its commit can free the routing */
+	if (alert_continue_episode(a, alert)) /* this can free in.routing */
 		in = plan_gather(a, alert, wall_ms);
 	plan_and_commit(a, alert, &in, wall_ms);
 	return true;

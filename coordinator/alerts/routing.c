@@ -93,7 +93,7 @@ static struct pairs pool_add_pairs(struct translation *t, struct pairs list)
 
 static unsigned bit_of(const char *const *names, const char *name)
 {
-	return 1U << name_index(names, name, 31); /* no alert has the value 31 */
+	return 1U << name_index(names, name, 31); /* an unknown name matches no alert */
 }
 
 static unsigned bits_of(const char *const *names, const struct strings *list)

@@ -47,6 +47,7 @@ void routing_free(struct planner_routing *routing);
 void routing_describe(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels);
 void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m);
+/* Records in ALERT whether a silent route of its organization or of the provider matches. */
 void routing_describe_silence(struct planner_alert *alert, struct silent_routes silence);
 /* Sets the services and labels of OUT from DOC, which may be NULL. */
 void routing_describe_document(struct planner_alert *out, const struct alert *doc);

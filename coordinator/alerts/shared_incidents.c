@@ -15,12 +15,15 @@
  * How long a page also counts for other outages of its host. An outage that was delayed for longer,
  * as by a mute, gets its own page. The value trades duplicate pages against missed ones.
  */
-#define JOIN_LATE_MS (5 * MINUTE_MS)
+#define PAGE_COVERS_MS (5 * MINUTE_MS)
 
 struct shared_incident {
 	int64_t key, opened_wall_ms;
-	/* The last repeated page; 0: none since a page last became pending. */
-	int64_t renewed_wall_ms;
+	/*
+	 * When the incident last paged again. Reset to 0 when one of its alerts has a new page
+	 * pending.
+	 */
+	int64_t repaged_wall_ms;
 	int64_t total_paged_wall_ms; /* the newest page for a total outage on its host */
 	int n[ALERT_CLOSED + 1];     /* the number of its alerts in each state */
 	bool is_partial;             /* one of them has reported a partial outage */
@@ -89,7 +92,7 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 		.next = alert->shares};
 	share->is_page_pending = one->unwoken && share->state == ALERT_OPEN;
 	if (share->is_page_pending && !(before && before->is_page_pending))
-		incident->renewed_wall_ms = 0;
+		incident->repaged_wall_ms = 0;
 	incident->n[share->state]++;
 	alert->shares = share;
 }
@@ -132,7 +135,7 @@ static bool page_covers_outage(const struct outage *o, int64_t paged_wall_ms, in
 	int64_t since_at_ms = o->since_at_ms != 0 ? o->since_at_ms : o->clock.failing_at_ms;
 
 	return since_at_ms != 0 &&
-	       paged_wall_ms >= max_i64(clock_to_wall_ms(since_at_ms), wall_ms - JOIN_LATE_MS);
+	       paged_wall_ms >= max_i64(clock_to_wall_ms(since_at_ms), wall_ms - PAGE_COVERS_MS);
 }
 
 /*
@@ -165,16 +168,16 @@ void shared_incidents_renew(const struct alerts *a, const struct open_alert *ale
 		if (!share || !one->wakes ||
 			(one->due != MESSAGE_WAKING && one->due != MESSAGE_UPDATE))
 			continue;
-		int64_t paged_wall_ms = share->incident->renewed_wall_ms;
+		int64_t paged_wall_ms = share->incident->repaged_wall_ms;
 		if (paged_wall_ms >= total_wall_ms ||
 			share->incident->total_paged_wall_ms >=
-				max_i64(total_wall_ms, next->run_wall_ms - JOIN_LATE_MS) ||
+				max_i64(total_wall_ms, next->run_wall_ms - PAGE_COVERS_MS) ||
 			(share->is_page_pending &&
 				page_covers_outage(o, paged_wall_ms, next->run_wall_ms))) {
 			one->due = MESSAGE_OPENING;
 			one->invites = false;
 		} else {
-			share->incident->renewed_wall_ms = next->run_wall_ms;
+			share->incident->repaged_wall_ms = next->run_wall_ms;
 			if (has_become_total)
 				record_total_page(share->incident,
 					*causes_host(alert) &&
@@ -210,8 +213,8 @@ static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *
 		page_covers_outage(o, newest->opened_wall_ms, one->at_wall_ms))
 		return newest->key;
 	/*
-	 * Few monitors of a host are sampled, so the others show the same partial outage much
-	 * later.
+	 * Join also if this partial outage was suspected before the incident opened. Only a few
+	 * monitors of a host get extra checks, so the others confirm the same outage much later.
 	 */
 	if (!may_be_same_partial_outage(newest, o) || o->suspected_at_ms == 0 ||
 		clock_to_wall_ms(o->suspected_at_ms) > newest->opened_wall_ms)
@@ -221,7 +224,7 @@ static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *
 	 * again.
 	 */
 	one->wakes_wall_ms = alert->history->episode.known_wall_ms =
-		max_i64(newest->opened_wall_ms, newest->renewed_wall_ms);
+		max_i64(newest->opened_wall_ms, newest->repaged_wall_ms);
 	alert->history->episode.was_total = false;
 	alert->next_wall_ms = 0;
 	return newest->key;
@@ -245,7 +248,7 @@ static int64_t join_incident_of_cause(const struct alerts *a, struct open_alert 
 void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o)
 {
 	const struct episode *e = &alert->history->episode;
-	/* The later alerts of an episode share its incident, too. */
+	/* An episode that may outlast ALERT needs an incident key, which its later alerts reuse. */
 	bool may_outlast = episode_may_outlast_alert(e, o);
 
 	for (size_t i = 0; i < alert->history->n_recipients; i++) {

@@ -20,10 +20,11 @@
  */
 void shared_incidents_join(struct alerts *a, struct open_alert *alert, const struct outage *o);
 /*
- * Keeps the alerts of one incident from each paging again. A repeated page resolves the incident
- * and triggers it anew, and counts for all alerts whose page was pending then. This function turns
- * their pages into openings, which only trigger. It does the same for an outage that was already
- * total at that page, even in another incident of its host.
+ * Lets an incident page again only once, instead of once for each of its alerts. To page again, the
+ * pager's incident is resolved and triggered anew. For the other alerts whose page was pending at
+ * that time, this function replaces the page by an opening, which the pager merges into the open
+ * incident. It does the same for an outage that was already total at that time, even in another
+ * incident of its host.
  *
  * NEXT is the result of a planner run, and is about to become the history of ALERT.
  */

@@ -10,7 +10,10 @@
 #include "proto/base/url.h"
 
 struct shown_cause {
-	/* "host", "monitor" (which has no host) or "probes"; NULL: there is none. */
+	/*
+	 * "host", "monitor" if the failing monitor has no host, or "probes" if votes are missing.
+	 * NULL: there is no cause.
+	 */
 	const char *type;
 	char name[URL_HOST_SIZE]; /* the host, or the id of that monitor */
 };
