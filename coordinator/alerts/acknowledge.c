@@ -137,7 +137,7 @@ static void acknowledge(struct acknowledgement *job, struct open_alert *alert, c
 	size_t before = count_unacknowledged(job, &subject);
 	bool is_open = alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN;
 
-	(void)!alerts_act(job->alerts, name, &act, NULL, why, NULL, NULL);
+	(void)!alerts_apply_action(job->alerts, name, &act, NULL, why, NULL, NULL);
 	/* Acknowledging a partial outage also acknowledges the alert of the total outage. */
 	size_t after = count_unacknowledged(job, &subject);
 	job->n += before > after ? before - after : is_open;
@@ -146,7 +146,7 @@ static void acknowledge(struct acknowledgement *job, struct open_alert *alert, c
 static void escalate_alert(struct acknowledgement *job, const struct open_alert *alert)
 {
 	job->n++;
-	alerts_pass_on(job->alerts, alert->doc.case_id, job->passed_on_by);
+	alerts_escalate_now(job->alerts, alert->doc.case_id, job->passed_on_by);
 }
 
 static void apply_phase(struct acknowledgement *job, struct open_alert *alert)
@@ -180,7 +180,7 @@ static void apply_phase(struct acknowledgement *job, struct open_alert *alert)
 	default:
 		if (alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN &&
 			has_same_cause(job, alert) &&
-			(!r->only_own || causes_is_claimed(job->alerts, alert, job->claim)))
+			(!r->only_own || causes_claim_includes(job->alerts, alert, job->claim)))
 			acknowledge(job, alert, alert->doc.case_id, NULL);
 	}
 }

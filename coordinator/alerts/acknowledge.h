@@ -40,7 +40,7 @@ struct acknowledge_request {
 	bool only_own;
 	/*
 	 * If not NULL, the alerts are not acknowledged, but escalated to their next step on behalf
-	 * of this channel (alerts_pass_on()).
+	 * of this channel (alerts_escalate_now()).
 	 */
 	const char *passed_on_by;
 	const char *by;

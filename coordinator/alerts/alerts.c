@@ -232,7 +232,7 @@ static struct planner_history *close_replaced(struct alerts *a, const struct ale
 		if (!alert)
 			continue;
 		if (traits->stands_for_down)
-			history = history_continue(alert->history);
+			history = history_copy_escalation(alert->history);
 		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
 	}
 	return history;

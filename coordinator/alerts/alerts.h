@@ -107,7 +107,7 @@ struct alert_condition {
 	const char *memo;
 };
 typedef struct alert_condition (*alert_condition_fn)(void *arg, const struct id *subject);
-/* Called before a message that no event has caused, such as a reminder. It may call alerts_restate() with
+/* Called before a message that no event has caused, such as a reminder. It may call alerts_update_evidence() with
  * the current facts. */
 typedef void (*alert_restate_fn)(void *arg, enum alert_kind kind, const struct id *subject);
 /* Called when somebody is to be woken once checks from AT_MS on have confirmed the alert of SUBJECT. */
@@ -118,15 +118,16 @@ void alerts_set_conditions(struct alerts *a, alert_condition_fn condition, alert
 /* Called when the outage of MONITOR wakes somebody. Before it returns, it raises or changes the alerts of the other outages of that
  * host, so that they can join. It gets the ARG of alerts_set_conditions(). */
 typedef void (*alert_invite_fn)(void *arg, const struct id *monitor, bool all_organizations);
-void alerts_set_invite(struct alerts *a, alert_invite_fn invite);
+void alerts_set_host_outages_callback(struct alerts *a, alert_invite_fn invite);
 /* The outage of MONITOR as the verdicts report it. */
 struct outage alerts_outage(const struct alerts *a, const struct id *monitor);
 /* Whether a wake-up has been planned for the unacknowledged alert of KIND about MONITOR, but no attempt has begun. */
-bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const struct id *monitor);
+bool alerts_has_pending_page(
+	const struct alerts *a, enum alert_kind kind, const struct id *monitor);
 /* Gives the open alert the evidence of FACTS, if their reason or their monitor is new. The message that follows stores it. */
-void alerts_restate(struct alerts *a, const struct alert_facts *facts);
+void alerts_update_evidence(struct alerts *a, const struct alert_facts *facts);
 /* The same if no message follows. */
-void alerts_restate_and_save(struct alerts *a, const struct alert_facts *facts);
+void alerts_update_evidence_and_save(struct alerts *a, const struct alert_facts *facts);
 /* The options of coordinator.yml; REGIONAL_DELAY_DEFAULT_MS and UNSET until this is called. */
 void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms);
 struct routing_delays alerts_delays(const struct alerts *a);
@@ -135,7 +136,7 @@ struct monitor;
 struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m);
 /* Records whether MONITOR is DOWN, with or without an alert. Call it before the monitor's alerts are
  * updated for a change, and periodically while a parent holds them back. */
-void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down);
+void alerts_record_outage(struct alerts *a, const struct id *monitor, bool down);
 /* Sends the notifications that become due without an event: later steps, reminders, and openings for
  * recipients that the routes name now. Each call reviews a few alerts, and returns whether more remain.
  * After the last alert it starts over; a pass should begin about once a second. */
@@ -158,10 +159,10 @@ void alerts_each_lasting(const struct alerts *a, enum alert_subject about,
 	void (*fn)(void *arg, const struct alert *alert), void *arg);
 /* Sends an event about the coordinator itself (EVENT_DEGRADED) to the stream and every channel. Takes
  * ownership of DATA. */
-void alerts_announce(struct alerts *a, enum event_type type, json_t *data);
+void alerts_publish_coordinator_event(struct alerts *a, enum event_type type, json_t *data);
 /* Reports to the outbox that the coordinator has been offline since FROM_AT_MS, and that it no longer is. */
-void alerts_note_offline(struct alerts *a, int64_t from_at_ms);
-void alerts_note_online(struct alerts *a);
+void alerts_report_offline(struct alerts *a, int64_t from_at_ms);
+void alerts_report_online(struct alerts *a);
 
 /* ---- for people (people.c) */
 
@@ -201,13 +202,13 @@ typedef void (*alert_done_fn)(void *arg, enum store_error error);
  * the resulting alert as a new reference; DOCUMENT may be NULL. A manually closed alert stays closed until
  * its cause has ended, and may be reopened until then; only a worsening opens another one.
  */
-MUST_CHECK enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case,
+MUST_CHECK enum alert_outcome alerts_apply_action(struct alerts *a, const char *id_or_case,
 	const struct alert_act *act, json_t **document, char why[ALERT_WHY_SIZE],
 	alert_done_fn done, void *arg);
 /* Whether a later step of the escalation of an alert reaches somebody other than the person of CHANNEL. */
 bool alerts_has_next_step(struct alerts *a, const char *id_or_case, const char *channel);
 /* Makes the next escalation step due now, and stores the change. */
-void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel);
+void alerts_escalate_now(struct alerts *a, const char *id_or_case, const char *channel);
 /* The alert in memory with this id or case, which may be closed by hand; borrowed until it changes. NULL: ask the store. */
 const struct alert *alerts_get(const struct alerts *a, const char *id_or_case);
 /* Like alerts_get(), but returns the document as a new reference. */
@@ -226,12 +227,12 @@ struct id *alerts_all_open_ids(const struct alerts *a, size_t *n);
  * unordered, in a new array. */
 json_t *alerts_open_cases(const struct alerts *a, const char *channel);
 /* Lets the outbox read the open alerts, which it repeats to receivers that forget them. */
-void alerts_offer_to_outbox(struct alerts *a);
+void alerts_register_with_outbox(struct alerts *a);
 /* For notify_set_planner(). */
-struct notify_planner alerts_as_planner(struct alerts *a);
+struct notify_planner alerts_outbox_callbacks(struct alerts *a);
 /* An unhandled critical alert of which CHANNEL has got an opening, and that should wake somebody by now but does not;
  * if possible the case PREFERRED. Borrowed, or NULL. */
-const struct alert *alerts_find_urgent(
+const struct alert *alerts_find_needing_fallback(
 	struct alerts *a, const char *channel, const char *preferred);
 /* The channels of the organization `default` that are recipients of open alerts from outside of SCOPE, as the keys of a new object. */
 json_t *alerts_provider_channels(const struct alerts *a, const char *scope);

@@ -86,7 +86,8 @@ static enum cause_ring first_shared_ring(const struct open_alert *x, const struc
 	return ring;
 }
 
-size_t causes_members(const struct open_alert *alert, struct open_alert **out, size_t max)
+size_t causes_list_related_alerts(
+	const struct open_alert *alert, struct open_alert **out, size_t max)
 {
 	size_t n = 0;
 
@@ -199,7 +200,7 @@ void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_
 	routing_clear_history(&h);
 }
 
-bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const json_t *claim)
+bool causes_claim_includes(struct alerts *a, const struct open_alert *alert, const json_t *claim)
 {
 	const json_t *names = json_object_get(claim, "recipients");
 	struct planner_history h;
@@ -326,7 +327,7 @@ static void find_cover(struct alerts *a, const struct open_alert *alert, const c
 		for (const json_t *claim = details; claim; claim = earlier_claim(claim)) {
 			bool by_customer = json_is_true(json_object_get(claim, "customer"));
 			if ((ack->by && (by_customer || !ack->by_customer)) ||
-				!causes_is_claimed(a, alert, claim))
+				!causes_claim_includes(a, alert, claim))
 				continue;
 			free(ack->by);
 			*ack = (struct inherited_ack){
@@ -368,7 +369,7 @@ bool causes_report_outages_while_covered(
 
 	if (!a->invite || !waits_to_report_outage(alert, o) || !has_covers(a, &alert->doc))
 		return false;
-	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	size_t n = causes_list_related_alerts(alert, members, CAUSE_VISITS_MAX);
 	for (size_t i = 0; i < n; i++) {
 		const struct alert *doc = &members[i]->doc;
 		if (doc->acknowledged.wall_ms > clock_wall_ms() - CAUSE_COVER_MS &&

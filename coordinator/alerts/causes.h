@@ -25,7 +25,8 @@ const char *causes_host(const struct open_alert *alert);
  * Lists up to MAX other alerts that share a cause with ALERT, those of its organization first.
  * Returns their number.
  */
-size_t causes_members(const struct open_alert *alert, struct open_alert **out, size_t max);
+size_t causes_list_related_alerts(
+	const struct open_alert *alert, struct open_alert **out, size_t max);
 
 /* ---- acknowledging a cause */
 
@@ -45,7 +46,7 @@ void causes_clear(struct causes *c);
  * recipients. An alert that pages nobody must inform only these. Claims stored by earlier versions
  * have no `recipients`, and include all alerts.
  */
-bool causes_is_claimed(struct alerts *a, const struct open_alert *alert, const json_t *claim);
+bool causes_claim_includes(struct alerts *a, const struct open_alert *alert, const json_t *claim);
 /* Adds the recipients of ALERT, up to its current escalation step, to CLAIM. */
 void causes_extend_claim(struct alerts *a, const struct open_alert *alert, json_t *claim);
 

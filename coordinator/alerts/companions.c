@@ -120,7 +120,7 @@ static struct companions plan_companions(struct alerts *a, const struct open_ale
 	const struct strings *channels, bool is_event)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
-	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	size_t n = causes_list_related_alerts(alert, members, CAUSE_VISITS_MAX);
 	struct companions c = {0};
 	bool has_companions = false;
 
@@ -137,7 +137,7 @@ static struct companions plan_companions(struct alerts *a, const struct open_ale
 		 */
 		int64_t wall_ms = max_i64(alert->history->run_wall_ms,
 			min_i64(other->history->run_wall_ms, clock_wall_ms()));
-		struct plan_inputs in = plan_gather(a, other, wall_ms);
+		struct plan_inputs in = plan_gather_inputs(a, other, wall_ms);
 		in.alert.joins = *channels;
 		if (!c.item)
 			c.item = mem_array(n, sizeof(*c.item));
@@ -183,7 +183,7 @@ void companions_commit(struct alerts *a, struct companions *c)
 	free(c->item);
 }
 
-void alerts_set_invite(struct alerts *a, alert_invite_fn invite)
+void alerts_set_host_outages_callback(struct alerts *a, alert_invite_fn invite)
 {
 	a->invite = invite;
 }
@@ -224,7 +224,7 @@ void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall
 		return;
 	if (!alert_carries_outage(a, alert) || !any_recipient_has_wake_after(a, alert))
 		return;
-	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	size_t n = causes_list_related_alerts(alert, members, CAUSE_VISITS_MAX);
 	for (size_t i = 0; i < n && n_later < RECHECKS_MAX; i++) {
 		int64_t other_wall_ms = first_wake_wall_ms(members[i]);
 		if (other_wall_ms == INT64_MAX || !is_companion(a, alert, members[i]))

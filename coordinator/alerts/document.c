@@ -295,12 +295,12 @@ static struct open_alert *update_evidence(struct alerts *a, const struct alert_f
 	return alert;
 }
 
-void alerts_restate(struct alerts *a, const struct alert_facts *f)
+void alerts_update_evidence(struct alerts *a, const struct alert_facts *f)
 {
 	(void)update_evidence(a, f);
 }
 
-void alerts_restate_and_save(struct alerts *a, const struct alert_facts *f)
+void alerts_update_evidence_and_save(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = update_evidence(a, f);
 

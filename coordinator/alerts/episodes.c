@@ -71,7 +71,7 @@ static bool holds_episode(const struct open_alert *alert, int64_t woken_wall_ms)
 	       alert->history->episode.woken_wall_ms == woken_wall_ms;
 }
 
-struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first,
+struct open_alert *episodes_find_current_alert(const struct alerts *a, enum alert_kind first,
 	const struct id *monitor, int64_t woken_wall_ms)
 {
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
@@ -150,10 +150,10 @@ static void share_page(struct alerts *a, const struct open_alert *alert, struct 
 }
 
 /* When a server stays down, its monitors worsen one after the other, but should page only once. */
-void episodes_share_worsening(struct alerts *a, const struct open_alert *alert)
+void episodes_share_repeated_page(struct alerts *a, const struct open_alert *alert)
 {
 	struct open_alert *members[CAUSE_VISITS_MAX];
-	size_t n = causes_members(alert, members, CAUSE_VISITS_MAX);
+	size_t n = causes_list_related_alerts(alert, members, CAUSE_VISITS_MAX);
 
 	for (size_t i = 0; i < n; i++) {
 		struct open_alert *other = members[i];
@@ -338,7 +338,7 @@ void episodes_detach(struct alerts *a, const struct open_alert *alert)
 		free(h);
 }
 
-bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
+bool episodes_defer_closing(struct alerts *a, struct store_batch *b, const char *key,
 	const struct alert_event *message, const char *channel)
 {
 	const struct alert *doc = &message->alert;
@@ -419,7 +419,7 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
 	struct planner_history *h = history_merge(alert->history, stub->history, clock_wall_ms());
 	free(alert->history);
 	alert->history = h;
-	alert->owes_waking = false;
+	alert->is_first_page_pending = false;
 	if (stub->doc.state == ALERT_ACKNOWLEDGED &&
 		alert_state_for(&alert->doc, stub->doc.seen_by_customer) == ALERT_OPEN &&
 		episode_worse_wall_ms(&h->episode, &o, clock_to_wall_ms(0)) > clock_wall_ms())
@@ -446,7 +446,7 @@ void episodes_review(struct alerts *a, int64_t wall_ms)
 		if (update_detached_episode(
 			    a, &detached->stub, &detached->stub.history->episode, wall_ms))
 			end_detached(a, detached);
-	former_alerts_review(a);
+	former_alerts_prune(a);
 }
 
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody)

@@ -9,8 +9,8 @@
  * 1. episodes_detach() tests whether the episode is over. After a single outage it is, and the
  *    recovery is sent at once. Otherwise the episode becomes *detached*: it continues without an
  *    alert.
- * 2. episodes_defer() withholds the closing from the recipients that were paged. Other recipients
- *    get it as usual.
+ * 2. episodes_defer_closing() withholds the closing from the recipients that were paged. Other
+ *    recipients get it as usual.
  * 3. If the failure resumes, episodes_continue() moves these recipients to the new alert, with
  *    their pager incidents, the escalation and the acknowledgement. The withheld closings are
  *    discarded.
@@ -35,14 +35,14 @@ bool episodes_is_open(const struct open_alert *alert);
  * Call after a planner run in which the failure of ALERT has become a continuous outage. The
  * resulting page then also counts for the other alerts of its cause.
  */
-void episodes_share_worsening(struct alerts *a, const struct open_alert *alert);
+void episodes_share_repeated_page(struct alerts *a, const struct open_alert *alert);
 /* Call before closing ALERT. Detaches its episode, unless that ends with the alert. */
 void episodes_detach(struct alerts *a, const struct open_alert *alert);
 /*
  * If MESSAGE closes the alert of a detached episode that has paged CHANNEL, adds it to B as a
  * deferred message and returns true. KEY is as for notify_add().
  */
-bool episodes_defer(struct alerts *a, struct store_batch *b, const char *key,
+bool episodes_defer_closing(struct alerts *a, struct store_batch *b, const char *key,
 	const struct alert_event *message, const char *channel);
 /*
  * If ALERT reports a failure whose episode is detached or held by another alert, moves the episode
@@ -58,7 +58,7 @@ bool episodes_continue(struct alerts *a, struct open_alert *alert, struct inheri
  * For a detached episode, the result is a *stub* of its last alert. A stub has no case id, accepts
  * only acknowledgements and comments, and is never committed.
  */
-struct open_alert *episodes_holder(const struct alerts *a, enum alert_kind first,
+struct open_alert *episodes_find_current_alert(const struct alerts *a, enum alert_kind first,
 	const struct id *monitor, int64_t woken_wall_ms);
 /*
  * Rebuilds the document of the closed alert that STUB represents. Its state is that of the episode,

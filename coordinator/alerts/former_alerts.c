@@ -67,7 +67,8 @@ void former_alerts_add(struct alerts *a, const struct open_alert *alert)
 
 static struct open_alert *holder_of(const struct alerts *a, const struct former_alert *former)
 {
-	return episodes_holder(a, former->kind, &former->monitor, former->woken_wall_ms);
+	return episodes_find_current_alert(
+		a, former->kind, &former->monitor, former->woken_wall_ms);
 }
 
 struct open_alert *former_alerts_find_holder(const struct alerts *a, const char *id_or_case)
@@ -77,7 +78,7 @@ struct open_alert *former_alerts_find_holder(const struct alerts *a, const char 
 	return former ? holder_of(a, former) : NULL;
 }
 
-void former_alerts_review(struct alerts *a)
+void former_alerts_prune(struct alerts *a)
 {
 	struct former_alert *former, *next;
 	int64_t now_ms = clock_now_ms();

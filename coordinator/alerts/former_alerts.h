@@ -11,12 +11,12 @@
 
 void former_alerts_add(struct alerts *a, const struct open_alert *alert);
 /*
- * Returns episodes_holder() for the episode that the alert ID_OR_CASE used to hold; NULL if the
- * alert is not in the map.
+ * Returns episodes_find_current_alert() for the episode that the alert ID_OR_CASE used to hold;
+ * NULL if the alert is not in the map.
  */
 struct open_alert *former_alerts_find_holder(const struct alerts *a, const char *id_or_case);
 /* Once a minute, removes the entries that have expired or whose episode has ended. */
-void former_alerts_review(struct alerts *a);
+void former_alerts_prune(struct alerts *a);
 void former_alerts_clear(struct alerts *a);
 
 #endif

@@ -94,7 +94,7 @@ struct planner_history history_working_copy(const struct planner_history *h)
 	return out;
 }
 
-struct planner_history *history_continue(const struct planner_history *h)
+struct planner_history *history_copy_escalation(const struct planner_history *h)
 {
 	return history_copy(&(struct planner_history){.clocks = h->clocks,
 		.n_clocks = h->n_clocks,

@@ -50,7 +50,7 @@ struct open_alert {
 	/* That worsening was more than the same failure resuming. */
 	bool is_worse_than_relapse;
 	/* The first page is planned, but no delivery attempt has begun. */
-	bool owes_waking;
+	bool is_first_page_pending;
 	bool wakes_somebody; /* the last planner run found a reachable, paged recipient */
 	/*
 	 * The alert is about to inherit an acknowledgement from its cause or episode, so the next
@@ -99,10 +99,10 @@ struct alerts {
 	struct open_alert *dismissed; /* by key */
 	/* The next open alert that alerts_review() visits; NULL: the first. */
 	struct open_alert *review_cursor;
-	struct open_alert *owed_cursor; /* the same for alerts_scan_planned() */
-	struct open_alert *cases;       /* open and dismissed alerts, by case id */
-	struct open_alert *ids;         /* open and dismissed alerts, by id */
-	size_t n_unreached;             /* open alerts that reach nobody */
+	struct open_alert *planned_scan_cursor; /* the same for alerts_scan_planned() */
+	struct open_alert *cases;               /* open and dismissed alerts, by case id */
+	struct open_alert *ids;                 /* open and dismissed alerts, by id */
+	size_t n_unreached;                     /* open alerts that reach nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	alert_recheck_fn recheck;
@@ -170,7 +170,7 @@ bool history_same(const struct planner_history *old, const struct planner_histor
  * Returns a history with the escalation clocks of H and no recipients, for an alert that replaces
  * that of H.
  */
-struct planner_history *history_continue(const struct planner_history *h);
+struct planner_history *history_copy_escalation(const struct planner_history *h);
 /*
  * Returns a copy of H, which may be NULL, merged with the episode of FROM, its recipients, and the
  * escalation clocks of its routes that have paged. FROM takes precedence.
@@ -222,7 +222,7 @@ struct planner_causes alerts_count_causes(
 void alerts_list_woken(
 	const struct alerts *a, const struct objective *objective, struct strings *out);
 /* Frees all outage records if ALL is set. Otherwise, periodically frees the expired ones. */
-void alerts_forget_outages(struct alerts *a, bool all);
+void alerts_prune_outages(struct alerts *a, bool all);
 
 /* ---- plan.c, review.c, routing_cache.c */
 /*
@@ -364,7 +364,7 @@ void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
  */
 void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c);
 /* Updates alerts.n_unreached. Call when doc.reaches_nobody of ALERT may have changed. */
-void alert_count_unreached(struct alerts *a, struct open_alert *alert);
+void alert_update_unreached_count(struct alerts *a, struct open_alert *alert);
 /*
  * The first function removes ALERT from the table of open alerts, and the second inserts it. Its
  * kind is part of the hash key, so the kind may change only between these calls.

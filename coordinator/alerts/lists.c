@@ -130,7 +130,7 @@ static const struct alert *find_as_announced(void *arg, const char *id_or_case)
 	return &a->repeated;
 }
 
-void alerts_offer_to_outbox(struct alerts *a)
+void alerts_register_with_outbox(struct alerts *a)
 {
 	notify_set_open_alerts(a->notify, list_cases, find_as_announced, a);
 }
@@ -150,7 +150,8 @@ static bool needs_fallback_page(
 	       alert_lacks_working_pager(a, alert, channel);
 }
 
-const struct alert *alerts_find_urgent(struct alerts *a, const char *channel, const char *preferred)
+const struct alert *alerts_find_needing_fallback(
+	struct alerts *a, const char *channel, const char *preferred)
 {
 	const struct alert *found = NULL;
 

@@ -27,7 +27,7 @@ struct open_alert *alert_find(
 	return alert;
 }
 
-void alert_count_unreached(struct alerts *a, struct open_alert *alert)
+void alert_update_unreached_count(struct alerts *a, struct open_alert *alert)
 {
 	a->n_unreached -= alert->unreached;
 	alert->unreached = !alert->dismissed && alert->doc.reaches_nobody;
@@ -43,8 +43,8 @@ void alert_unlink_open(struct alerts *a, struct open_alert *alert)
 {
 	if (a->review_cursor == alert)
 		a->review_cursor = alert->hh.next;
-	if (a->owed_cursor == alert)
-		a->owed_cursor = alert->hh.next;
+	if (a->planned_scan_cursor == alert)
+		a->planned_scan_cursor = alert->hh.next;
 	HASH_DEL(a->open, alert);
 }
 
@@ -53,7 +53,7 @@ void alert_dismiss(struct alerts *a, struct open_alert *alert)
 	alert_unlink_open(a, alert);
 	HASH_ADD_KEYPTR(hh, a->dismissed, alert, KEY_BYTES, alert);
 	alert->dismissed = true;
-	alert_count_unreached(a, alert);
+	alert_update_unreached_count(a, alert);
 }
 
 void alert_undismiss(struct alerts *a, struct open_alert *alert)
@@ -61,7 +61,7 @@ void alert_undismiss(struct alerts *a, struct open_alert *alert)
 	HASH_DEL(a->dismissed, alert);
 	alert_link_open(a, alert);
 	alert->dismissed = false;
-	alert_count_unreached(a, alert);
+	alert_update_unreached_count(a, alert);
 }
 
 void alert_free_open(struct alerts *a, struct open_alert *alert)
@@ -92,7 +92,7 @@ struct open_alert *alert_add_open(
 	alert_link_open(a, alert);
 	HASH_ADD_KEYPTR(hh_case, a->cases, doc->case_id, ALERT_CASE_SIZE - 1, alert);
 	HASH_ADD(hh_id, a->ids, doc.id, sizeof(doc->id), alert);
-	alert_count_unreached(a, alert);
+	alert_update_unreached_count(a, alert);
 	causes_index_by_host(a, alert);
 	return alert;
 }

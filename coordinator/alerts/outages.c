@@ -85,11 +85,12 @@ bool alert_carries_outage(const struct alerts *a, const struct open_alert *alert
 	return alerts_would_carry_outage(a, alert->kind, &alert->subject, alert->doc.severity);
 }
 
-bool alerts_owes_waking(const struct alerts *a, enum alert_kind kind, const struct id *monitor)
+bool alerts_has_pending_page(const struct alerts *a, enum alert_kind kind, const struct id *monitor)
 {
 	const struct open_alert *alert = alert_find(a->open, kind, monitor);
 
-	return alert && alert->owes_waking && provider_or_customer_must_acknowledge(alert);
+	return alert && alert->is_first_page_pending &&
+	       provider_or_customer_must_acknowledge(alert);
 }
 
 static struct subject_state state_without_parent(
@@ -153,7 +154,7 @@ static bool has_ended_recently(const struct known_outage *known)
 	return clock_now_ms() - known->ended_at_ms < RECENT_OUTAGE_MS;
 }
 
-void alerts_note_outage(struct alerts *a, const struct id *monitor, bool down)
+void alerts_record_outage(struct alerts *a, const struct id *monitor, bool down)
 {
 	struct known_outage *known;
 
@@ -244,7 +245,7 @@ struct shown_cause shown_cause_of_objective(const struct alerts *a, const struct
 	return common;
 }
 
-void alerts_forget_outages(struct alerts *a, bool all)
+void alerts_prune_outages(struct alerts *a, bool all)
 {
 	struct known_outage *known, *next;
 

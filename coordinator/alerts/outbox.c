@@ -67,7 +67,7 @@ static void record_delivery(void *arg, const char *id, const char *channel, bool
 	struct planner_recipient *one = alert ? history_find(alert->history, channel) : NULL;
 
 	if (one && is_reached && planner_is_woken(one))
-		alert->owes_waking = false;
+		alert->is_first_page_pending = false;
 	if (!one || one->unreachable != is_reached)
 		return;
 	struct store_batch *b = store_batch_new(a->store);
@@ -94,7 +94,7 @@ static void record_page_start(void *arg, struct store_batch *b, const char *id, 
 	int64_t wall_ms = clock_wall_ms();
 
 	if (one)
-		alert->owes_waking = false;
+		alert->is_first_page_pending = false;
 	if (!one || one->wakes_wall_ms < one->at_wall_ms ||
 		wall_ms - one->wakes_wall_ms < PAGE_LATE_MS ||
 		HASH_COUNT(a->open) > LARGE_OUTAGE_ALERTS)
@@ -137,12 +137,12 @@ static bool has_woken(void *a, const char *id, const char *channel)
 	return one && !one->unwoken;
 }
 
-void alerts_note_offline(struct alerts *a, int64_t from_at_ms)
+void alerts_report_offline(struct alerts *a, int64_t from_at_ms)
 {
 	offline_message_begin(a->notify, from_at_ms);
 }
 
-void alerts_note_online(struct alerts *a)
+void alerts_report_online(struct alerts *a)
 {
 	offline_message_end(a->notify);
 }
@@ -152,7 +152,7 @@ static bool has_incident(void *a, int64_t key)
 	return shared_incidents_is_open(a, key);
 }
 
-struct notify_planner alerts_as_planner(struct alerts *a)
+struct notify_planner alerts_outbox_callbacks(struct alerts *a)
 {
 	return (struct notify_planner){.needs = may_still_page,
 		.has_wake_after = has_wake_after,

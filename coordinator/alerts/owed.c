@@ -45,13 +45,13 @@ static int64_t planned_wall_ms(const struct planner_history *h, const struct pla
 
 bool alerts_scan_planned(struct alerts *a, alerts_planned_fn fn, void *arg)
 {
-	const struct open_alert *alert = a->owed_cursor ? a->owed_cursor : a->open;
+	const struct open_alert *alert = a->planned_scan_cursor ? a->planned_scan_cursor : a->open;
 
-	for (int i = 0; alert && i < ALERTS_PER_CALL; i++, alert = a->owed_cursor) {
+	for (int i = 0; alert && i < ALERTS_PER_CALL; i++, alert = a->planned_scan_cursor) {
 		const struct planner_history *h = alert->history;
 		size_t n = needs_attention(a, alert) ? h->n_recipients : 0;
 
-		a->owed_cursor = alert->hh.next;
+		a->planned_scan_cursor = alert->hh.next;
 		for (size_t k = 0; k < n; k++)
 			if (provider_state_for_recipient(alert, &h->recipients[k]) == ALERT_OPEN)
 				fn(arg, &alert->doc, h->recipients[k].channel,
@@ -60,5 +60,5 @@ bool alerts_scan_planned(struct alerts *a, alerts_planned_fn fn, void *arg)
 		if (alert_traits(alert->kind)->follows_outages)
 			break;
 	}
-	return a->owed_cursor != NULL;
+	return a->planned_scan_cursor != NULL;
 }

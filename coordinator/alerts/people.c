@@ -142,7 +142,7 @@ void alert_set_acknowledged(
 		archive_action(&alert->doc, "acknowledged", &alert->doc.acknowledged);
 		alert->history->state = ALERT_OPEN; /* so the planner sees a new acknowledgement */
 	}
-	alert->doc.seen_by_customer = by_customer && provider_stays_on_duty(a, alert);
+	alert->doc.seen_by_customer = by_customer && provider_needs_own_ack(a, alert);
 	alert->doc.state = ALERT_ACKNOWLEDGED;
 	set_action(&alert->doc.acknowledged, by);
 }
@@ -280,7 +280,7 @@ static bool is_rejected(struct alerts *a, const struct open_alert *alert,
 	}
 	if (act->verb == VERB_REOPEN && act->by_customer &&
 		alert_state_for(&alert->doc, false) == ALERT_ACKNOWLEDGED &&
-		provider_stays_on_duty(a, alert)) {
+		provider_needs_own_ack(a, alert)) {
 		tr_format(why, ALERT_WHY_SIZE,
 			"alert %s was acknowledged by the provider; only the provider can undo that, unless its routes have shared_ack",
 			alert->doc.case_id);
@@ -310,7 +310,7 @@ static struct open_alert *find_for_verb(
 	return entry && !registry_is_checked(entry) ? NULL : alert;
 }
 
-bool alerts_can_act(
+bool alerts_can_apply_action(
 	struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer)
 {
 	const struct open_alert *alert = find_for_verb(a, id_or_case, verb);
@@ -354,9 +354,9 @@ static enum alert_outcome acknowledge_episode(
 static void acknowledge_total_outage(
 	struct alerts *a, const struct open_alert *alert, const struct alert_act *act)
 {
-	if (!outage_is_partial_in(alert->kind) || !alert->history || episodes_is_open(alert))
+	if (!outage_is_partial_kind(alert->kind) || !alert->history || episodes_is_open(alert))
 		return;
-	struct open_alert *total = episodes_holder(
+	struct open_alert *total = episodes_find_current_alert(
 		a, alert->kind, &alert->subject, alert->history->episode.woken_wall_ms);
 	if (!total || !total->doc.case_id || !has_effect(total, act->verb, act->by_customer))
 		return;
@@ -364,8 +364,9 @@ static void acknowledge_total_outage(
 	alert_commit(a, total, apply_verb(a, total, act), NULL, NULL);
 }
 
-enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
-	json_t **document, char why[ALERT_WHY_SIZE], alert_done_fn done, void *arg)
+enum alert_outcome alerts_apply_action(struct alerts *a, const char *id_or_case,
+	const struct alert_act *act, json_t **document, char why[ALERT_WHY_SIZE],
+	alert_done_fn done, void *arg)
 {
 	struct open_alert *alert = act->verb == VERB_ACKNOWLEDGE
 					   ? alert_find_current(a, id_or_case)

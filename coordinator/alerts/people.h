@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* Queries about user actions on alerts. alerts_act() in alerts.h performs the actions. */
+/* Queries about user actions on alerts. alerts_apply_action() in alerts.h performs the actions. */
 #ifndef QUORATE_ALERTS_PEOPLE_H
 #define QUORATE_ALERTS_PEOPLE_H
 
 #include "coordinator/alerts/alerts.h"
 
 /*
- * Whether alerts_act() would accept VERB for this alert, and change something. Assumes that only
- * VERB_COMMENT has a comment.
+ * Whether alerts_apply_action() would accept VERB for this alert, and change something. Assumes
+ * that only VERB_COMMENT has a comment.
  */
-bool alerts_can_act(
+bool alerts_can_apply_action(
 	struct alerts *a, const char *id_or_case, enum alert_verb verb, bool by_customer);
 /*
  * Returns the alert to which an acknowledgement of ID_OR_CASE applies, as a new reference, or NULL.

@@ -24,7 +24,8 @@ struct plan_inputs {
 	size_t n_spared;             /* pagers that get another alert instead (stand_ins.h) */
 };
 
-struct plan_inputs plan_gather(struct alerts *a, const struct open_alert *alert, int64_t wall_ms);
+struct plan_inputs plan_gather_inputs(
+	struct alerts *a, const struct open_alert *alert, int64_t wall_ms);
 /* A hash of the inputs that can change without an event of the alert. */
 uint64_t plan_fingerprint(const struct plan_inputs *in);
 /*

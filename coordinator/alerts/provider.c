@@ -14,7 +14,7 @@
  * that match have shared_ack. The result also applies to the channels of coordinator.yml, which
  * have no route.
  */
-bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert)
+bool provider_needs_own_ack(struct alerts *a, const struct open_alert *alert)
 {
 	const char *organization = alert->doc.organization;
 	bool is_shared = false;

@@ -11,7 +11,7 @@
 #include "coordinator/alerts/internal.h"
 
 /* Whether ALERT stays open for the provider if its customer acknowledges it now. */
-bool provider_stays_on_duty(struct alerts *a, const struct open_alert *alert);
+bool provider_needs_own_ack(struct alerts *a, const struct open_alert *alert);
 /* The state of ALERT for its recipient ONE, which may be NULL. */
 enum alert_state provider_state_for_recipient(
 	const struct open_alert *alert, const struct planner_recipient *one);

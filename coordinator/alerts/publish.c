@@ -119,7 +119,7 @@ static void queue_for_channels(struct publication *p, struct store_batch *b, con
 	struct notify_choice others = {0};
 
 	for (size_t i = 0; i < channels->n; i++) {
-		if (episodes_defer(p->alerts, b, key, message, channels->item[i]))
+		if (episodes_defer_closing(p->alerts, b, key, message, channels->item[i]))
 			continue;
 		const struct notify_choice pager = {.channels = {&channels->item[i], 1}};
 		json_t *incident = shared_incidents_encode(p->alerts, alert, channels->item[i]);
@@ -262,7 +262,7 @@ void alerts_post(
 	free(data);
 }
 
-void alerts_announce(struct alerts *a, enum event_type type, json_t *data)
+void alerts_publish_coordinator_event(struct alerts *a, enum event_type type, json_t *data)
 {
 	struct alert_event event = {.type = type,
 		.topic = event_topic_of(event_type_names[type]),

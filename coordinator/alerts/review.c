@@ -181,14 +181,14 @@ static void plan_and_commit(
 	companions_commit(a, &c);
 }
 
-void alerts_pass_on(struct alerts *a, const char *id_or_case, const char *channel)
+void alerts_escalate_now(struct alerts *a, const char *id_or_case, const char *channel)
 {
 	struct open_alert *alert = alert_find_by_id_or_case(a, id_or_case);
 	int64_t wall_ms = clock_wall_ms();
 
 	if (!alert || alert->dismissed)
 		return;
-	struct plan_inputs in = plan_gather(a, alert, wall_ms);
+	struct plan_inputs in = plan_gather_inputs(a, alert, wall_ms);
 	in.alert.passed_on_by = channel;
 	plan_and_commit(a, alert, &in, wall_ms);
 }
@@ -248,7 +248,7 @@ static bool review_alert(struct alerts *a, struct open_alert *alert, int64_t wal
 	if (!is_due && wall_ms - alert->reviewed_wall_ms < pause_s * 1000)
 		return false;
 	companions_recheck(a, alert, wall_ms);
-	struct plan_inputs in = plan_gather(a, alert, wall_ms);
+	struct plan_inputs in = plan_gather_inputs(a, alert, wall_ms);
 
 	causes_index_by_root(a, alert, &in.root);
 	recheck_if_page_is_delayed(a, alert, &in, wall_ms);
@@ -258,7 +258,7 @@ static bool review_alert(struct alerts *a, struct open_alert *alert, int64_t wal
 		       causes_report_outages_while_covered(a, alert, &in.alert.outage);
 	}
 	if (alert_continue_episode(a, alert)) /* this can free in.routing */
-		in = plan_gather(a, alert, wall_ms);
+		in = plan_gather_inputs(a, alert, wall_ms);
 	plan_and_commit(a, alert, &in, wall_ms);
 	return true;
 }
@@ -275,7 +275,7 @@ bool alerts_review(struct alerts *a, int64_t wall_ms)
 	if (a->review_cursor)
 		return true;
 	routing_cache_expire(a, wall_ms);
-	alerts_forget_outages(a, false);
+	alerts_prune_outages(a, false);
 	episodes_review(a, wall_ms);
 	return false;
 }

@@ -499,29 +499,29 @@ void routing_free(struct planner_routing *routing)
 
 /* ---- the alert */
 
-void routing_describe(
+void routing_set_attributes(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels)
 {
 	alert->services = normalized_strings(services);
 	alert->labels = normalized_pairs(labels);
 }
 
-void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m)
+void routing_set_monitor_attributes(struct planner_alert *alert, const struct monitor *m)
 {
 	char *service = m->service;
 
-	routing_describe(alert, &(struct strings){&service, service != NULL}, &m->labels);
+	routing_set_attributes(alert, &(struct strings){&service, service != NULL}, &m->labels);
 	alert->wake = wake_of(m->alert.wake_after_ms);
 }
 
-void routing_describe_silence(struct planner_alert *alert, struct silent_routes silence)
+void routing_set_silence(struct planner_alert *alert, struct silent_routes silence)
 {
 	alert->is_silent[0] = silence.own != NULL;
 	alert->is_silent[1] = silence.providers != NULL;
 }
 
 /* The alert of an objective is about all services that the objective covers. */
-void routing_describe_document(struct planner_alert *out, const struct alert *doc)
+void routing_set_document_attributes(struct planner_alert *out, const struct alert *doc)
 {
 	json_t *list = doc ? json_block_load(&doc->objective.services) : NULL,
 	       *object = doc ? json_block_load(&doc->labels) : NULL, *one;
@@ -539,7 +539,7 @@ void routing_describe_document(struct planner_alert *out, const struct alert *do
 		if (json_is_string(one))
 			labels.item[labels.n++] = (struct pair){.name = (char *)(uintptr_t)name,
 				.value = (char *)(uintptr_t)json_string_value(one)};
-	routing_describe(out, &services, &labels);
+	routing_set_attributes(out, &services, &labels);
 	free(services.item);
 	free(labels.item);
 	json_decref(object);

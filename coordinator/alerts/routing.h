@@ -44,13 +44,13 @@ void routing_free(struct planner_routing *routing);
  * These set the services and labels of ALERT, normalized like those of a routing. The variant for a
  * monitor also sets wake_after.
  */
-void routing_describe(
+void routing_set_attributes(
 	struct planner_alert *alert, const struct strings *services, const struct pairs *labels);
-void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m);
+void routing_set_monitor_attributes(struct planner_alert *alert, const struct monitor *m);
 /* Records in ALERT whether a silent route of its organization or of the provider matches. */
-void routing_describe_silence(struct planner_alert *alert, struct silent_routes silence);
+void routing_set_silence(struct planner_alert *alert, struct silent_routes silence);
 /* Sets the services and labels of OUT from DOC, which may be NULL. */
-void routing_describe_document(struct planner_alert *out, const struct alert *doc);
+void routing_set_document_attributes(struct planner_alert *out, const struct alert *doc);
 /* Frees the lists in ALERT. */
 void routing_clear_alert(struct planner_alert *alert);
 

@@ -107,5 +107,5 @@ void alerts_plan_cleanup(struct alerts *a)
 
 	HASH_ITER (hh, a->routings, c, next)
 		drop_routing(a, c);
-	alerts_forget_outages(a, true);
+	alerts_prune_outages(a, true);
 }

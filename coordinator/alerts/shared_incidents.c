@@ -85,7 +85,7 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	if (!text_same(incident->host, causes_host(alert)))
 		incident->host[0] = '\0';
 	incident->opened_wall_ms = min_i64(incident->opened_wall_ms, one->at_wall_ms);
-	if (outage_is_partial_in(alert->kind))
+	if (outage_is_partial_kind(alert->kind))
 		incident->is_partial = true;
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_for_recipient(alert, one),
@@ -151,7 +151,7 @@ static void record_total_page(struct shared_incident *incident, bool for_host, i
 		((struct shared_incident *)m->owner)->total_paged_wall_ms = wall_ms;
 }
 
-void shared_incidents_renew(const struct alerts *a, const struct open_alert *alert,
+void shared_incidents_merge_repeated_pages(const struct alerts *a, const struct open_alert *alert,
 	struct planner_history *next, const struct outage *o)
 {
 	/* Allow a minute, because the page for a total outage may have waited for a recheck. */
@@ -192,7 +192,7 @@ static bool may_be_same_partial_outage(
 {
 	if (incident->n[ALERT_OPEN] > 0)
 		return incident->is_partial || o->is_partial;
-	return incident->is_partial && outage_is_partial_in(o->view) &&
+	return incident->is_partial && outage_is_partial_kind(o->view) &&
 	       incident->n[ALERT_ACKNOWLEDGED] > 0;
 }
 

@@ -28,7 +28,7 @@ void shared_incidents_join(struct alerts *a, struct open_alert *alert, const str
  *
  * NEXT is the result of a planner run, and is about to become the history of ALERT.
  */
-void shared_incidents_renew(const struct alerts *a, const struct open_alert *alert,
+void shared_incidents_merge_repeated_pages(const struct alerts *a, const struct open_alert *alert,
 	struct planner_history *next, const struct outage *o);
 /*
  * Recounts ALERT in its incidents. Call when its history or state has changed. An alert without a

@@ -67,7 +67,7 @@ static void offer(struct offers *o, enum action action, json_t *details)
 static void offer_verb(
 	struct offers *o, const struct alert *alert, enum alert_verb verb, enum action action)
 {
-	if (alerts_can_act(o->r->coordinator->alerts, alert->case_id, verb,
+	if (alerts_can_apply_action(o->r->coordinator->alerts, alert->case_id, verb,
 		    scope_is_customers(caller_scope(o->r))))
 		offer(o, action, json_pack("{s:s}", "alert", alert->case_id));
 }

@@ -124,8 +124,8 @@ static void act(struct api_request *r, enum alert_verb verb, const struct note *
 		.by_customer = scope_is_customers(caller_scope(r))};
 	char why[ALERT_WHY_SIZE];
 	json_t *alert = NULL;
-	enum alert_outcome outcome =
-		alerts_act(r->coordinator->alerts, r->params[0], &what, &alert, why, acted_cb, r);
+	enum alert_outcome outcome = alerts_apply_action(
+		r->coordinator->alerts, r->params[0], &what, &alert, why, acted_cb, r);
 
 	api_keep_json(r, alert);
 	switch (outcome) {

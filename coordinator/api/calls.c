@@ -109,7 +109,8 @@ static void request_action(struct call *call)
 	char why[ALERT_WHY_SIZE];
 
 	if (alert)
-		(void)!alerts_act(call->r->coordinator->alerts, alert, &act, NULL, why, NULL, NULL);
+		(void)!alerts_apply_action(
+			call->r->coordinator->alerts, alert, &act, NULL, why, NULL, NULL);
 	respond_when_stored(call);
 }
 

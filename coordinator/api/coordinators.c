@@ -123,7 +123,7 @@ static void look(void *arg)
 	if (!cluster_heir(h->c->cluster, h->heir, h->why)) {
 		give_up(h, 409, "no-successor");
 	} else if (!channel) {
-		verdicts_write_ledger(h->c->verdicts, on_committed, h);
+		verdicts_flush_ledger(h->c->verdicts, on_committed, h);
 	} else if (clock_now_ms() < h->until_ms) {
 		timer_set(&h->timer, LOOK_MS);
 	} else {

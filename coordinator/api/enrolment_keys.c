@@ -26,7 +26,7 @@ static void add_losses_of_key(struct coordinator *c, const struct enrolment_key 
 			probes = mem_resize(probes, n + 1, sizeof(*probes));
 			probes[n++] = p->key;
 		}
-	drain_add_losses(c->verdicts, probes, n, out);
+	drain_list_affected_monitors(c->verdicts, probes, n, out);
 	free(probes);
 }
 

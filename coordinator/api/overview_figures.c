@@ -86,7 +86,8 @@ static void add_availability(
 /* G is NULL without ?ledger=true. */
 static void add_item(struct figures *f, const struct registered *entry, struct ledger_reading *g)
 {
-	struct measured now = measured_now(f->listing.r->coordinator->verdicts, &entry->m.id);
+	struct measured now =
+		measured_for_monitor(f->listing.r->coordinator->verdicts, &entry->m.id);
 	json_t *out = json_pack("{s:o, s:o, s:o}", "id", json_id(&entry->m.id), "response_us",
 		now.response_us == UNSET ? json_null() : json_integer(now.response_us),
 		"expires_at", json_time(now.expires_wall_ms));

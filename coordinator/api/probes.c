@@ -109,7 +109,7 @@ static void handle_probe_get(struct api_request *r)
 	json_t *out = probe_for(r, probe);
 
 	if (losses && !caller_scope(r)) /* they name monitors of all organizations */
-		drain_add_losses(r->coordinator->verdicts, &probe->key, 1, out);
+		drain_list_affected_monitors(r->coordinator->verdicts, &probe->key, 1, out);
 	api_reply_json(r, 200, out);
 }
 
@@ -200,7 +200,7 @@ static void token_cb(void *arg, enum store_error error, const struct id *id)
 		api_set_header(r, "Location", location);
 		free(location);
 	} else {
-		drain_add_losses(r->coordinator->verdicts, &probe->key, 1, out);
+		drain_list_affected_monitors(r->coordinator->verdicts, &probe->key, 1, out);
 	}
 	api_reply_json(r, r->status, out);
 }
@@ -241,7 +241,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 	}
 	json_t *out = probe_json(r->coordinator, probe);
 	if (r->variant)
-		drain_add_losses(r->coordinator->verdicts, &probe->key, 1, out);
+		drain_list_affected_monitors(r->coordinator->verdicts, &probe->key, 1, out);
 	api_reply_json(r, 200, out);
 }
 

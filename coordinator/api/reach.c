@@ -66,7 +66,7 @@ static bool is_reached(const struct reach_organization *o, const struct monitor 
 	/* Only routes distinguish the monitors of an organization. */
 	if (o->routing->n_routes == 0 && o->reached + o->unreached > 0)
 		return o->reached > 0;
-	routing_describe_monitor(&alert, m);
+	routing_set_monitor_attributes(&alert, m);
 	bool nobody = routing_run(o->routing, &alert, &history, o->wall_ms).reaches_nobody;
 	routing_clear_history(&history);
 	routing_clear_alert(&alert);

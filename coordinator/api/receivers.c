@@ -254,8 +254,8 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 		.blocked = blocked};
 	struct planner_routing *routing = routing_for(r, m->organization, rc, q->wall_ms);
 	const struct silent_routes silence = silence_of(r->coordinator->registry, rc, m);
-	routing_describe_monitor(&alert, m);
-	routing_describe_silence(&alert, silence);
+	routing_set_monitor_attributes(&alert, m);
+	routing_set_silence(&alert, silence);
 	api_reply_json(r, 200,
 		json_pack("{s:s, s:s, s:s, s:s, s:o, s:s*, s:o}", "monitor", m->name,
 			"organization", m->organization, "kind", alert_kind_names[alert.kind],

@@ -23,8 +23,8 @@ static const struct probe *probe_by_id(struct registry *registry, const char *te
 
 	if (!text || id_parse(text, &id) == -1)
 		return NULL;
-	if (id_equal(&verdicts_witness_probe.id, &id))
-		return &verdicts_witness_probe;
+	if (id_equal(&verdicts_local_probe.id, &id))
+		return &verdicts_local_probe;
 	return registry_probe_by_id(registry, &id);
 }
 

@@ -149,7 +149,7 @@ static void send_beat(void *arg)
 	struct follower *f = arg;
 	struct coordinator *c = f->coordinator;
 	int64_t now_ms = clock_wall_ms();
-	int64_t idle_ms = clock_now_ms() - verdicts_worked_at_ms(c->verdicts);
+	int64_t idle_ms = clock_now_ms() - verdicts_last_progress_at_ms(c->verdicts);
 	char at[TIME_TEXT_SIZE], judged[TIME_TEXT_SIZE], mark[32] = "", text[160];
 
 	if (!f->scope) /* others would learn when something of somebody else changes */

@@ -112,8 +112,8 @@ static void count(struct unreached *u, const struct monitor *m)
 	struct planner_alert alert = {.kind = ALERT_DOWN, .severity = SEVERITY_CRITICAL};
 	bool lost = false, kept = false;
 
-	routing_describe_monitor(&alert, m);
-	routing_describe_silence(&alert, silence_of(u->r->coordinator->registry, u->changed, m));
+	routing_set_monitor_attributes(&alert, m);
+	routing_set_silence(&alert, silence_of(u->r->coordinator->registry, u->changed, m));
 	for (size_t i = 0; i < u->n_instants; i++)
 		if (reaches(u->after[i], &alert, u->instant_wall_ms[i]))
 			kept = true;

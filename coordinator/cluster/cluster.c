@@ -157,7 +157,7 @@ static const char *obstacle(const struct cluster *m, char words[RUNS_OBSTACLE_SI
 {
 	if (atomic_load(&m->works))
 		return NULL;
-	if (m->answered_after_ms > lease_rules_standard.prompt_ms)
+	if (m->answered_after_ms > lease_rules_standard.timely_beat_ms)
 		snprintf(words, RUNS_OBSTACLE_SIZE,
 			"the database responds to it only after %" PRId64 " ms",
 			m->answered_after_ms);

@@ -75,7 +75,7 @@ static void record_value_change(struct agreement_voter *v, const struct watch *w
 	v->apart_since_ms = 0;
 }
 
-bool agreement_take(struct agreement *a, const struct watch *w, int index,
+bool agreement_record_value(struct agreement *a, const struct watch *w, int index,
 	const struct seen_value *seen, int64_t now_ms)
 {
 	const struct vote *vote = &w->voter[index].scheduled;

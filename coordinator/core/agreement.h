@@ -109,7 +109,7 @@ void agreement_set_voters(
  * Records SEEN, the value in the result that has just become the newest vote of voter INDEX in W.
  * Returns false if the check failed or has no value.
  */
-bool agreement_take(struct agreement *a, const struct watch *w, int index,
+bool agreement_record_value(struct agreement *a, const struct watch *w, int index,
 	const struct seen_value *seen, int64_t now_ms);
 void agreement_get_view(const struct agreement *a, const struct watch *w, int64_t now_ms,
 	struct agreement_view *view);

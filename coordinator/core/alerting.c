@@ -43,7 +43,7 @@ int alerting_reason(const struct watch *w, const struct evaluation *s, bool down
 
 	for (int i = 0; i < w->n_voters; i++) {
 		int reason = s->ballot[i].vote.reason;
-		if (evaluation_says(s, i, down) && reason > REASON_OK && reason < REASON_COUNT)
+		if (evaluation_has_vote(s, i, down) && reason > REASON_OK && reason < REASON_COUNT)
 			count[reason]++;
 	}
 	for (int r = 0; r < REASON_COUNT; r++)
@@ -92,7 +92,7 @@ static int64_t first_start(const struct watch *w, const struct evaluation *s)
 	int64_t first_ms = s->now_ms;
 
 	for (int i = 0; i < w->n_voters; i++)
-		if (evaluation_says(s, i, true) && s->ballot[i].vote.started_at_ms < first_ms)
+		if (evaluation_has_vote(s, i, true) && s->ballot[i].vote.started_at_ms < first_ms)
 			first_ms = s->ballot[i].vote.started_at_ms;
 	return first_ms;
 }
@@ -166,7 +166,7 @@ static bool is_told(const struct watch *w, const struct evaluation *s, enum aler
 
 	if (kind == ALERT_UNDETERMINED)
 		return disagree && w->slot[ALERT_REGIONAL].open &&
-		       !unjudged_lacks_up(s->decision, &s->tally);
+		       !unjudged_has_no_up_vote(s->decision, &s->tally);
 	if (kind != ALERT_REGIONAL)
 		return false;
 	return (w->slot[ALERT_FAILURES].open && !failure_share_applies(w)) ||
@@ -186,7 +186,7 @@ static bool is_recovering(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; w->burst.goal == BURST_UP && i < w->n_voters; i++) {
 		const struct watch_voter *v = &w->voter[i];
-		if (evaluation_says(s, i, false) && !v->in_vain && v->failing.last_ms != 0 &&
+		if (evaluation_has_vote(s, i, false) && !v->in_vain && v->failing.last_ms != 0 &&
 			v->failing.last_ms >= w->down_since_ms)
 			return true;
 	}
@@ -344,9 +344,9 @@ static void apply_down(struct watch *w, struct evaluation *s)
 {
 	struct alert_signal signal = down_signal(w, s);
 	struct alert_slot trial = w->slot[ALERT_DOWN];
-	int64_t since_ms = precedes_down(w)
-				   ? outage_times_limit(w, watch_timing(w)->clock.failing.from_ms)
-				   : INT64_MAX;
+	int64_t since_ms = precedes_down(w) ? outage_times_clamp_start(
+						      w, watch_timing(w)->clock.failing.from_ms)
+					    : INT64_MAX;
 
 	if (alert_step(&trial, &signal, w->rule.after_ms, s->now_ms) == ALERT_STEP_OPEN)
 		promote(w, s);
@@ -369,7 +369,7 @@ static bool regional_explained(const struct watch *w, const struct evaluation *s
 	int responsible = 0, suspects = 0;
 
 	for (int i = 0; i < w->n_voters; i++) {
-		if (!evaluation_says(s, i, true))
+		if (!evaluation_has_vote(s, i, true))
 			continue;
 		responsible++;
 		suspects += w->voter[i].suspect == SUSPECT_WRONG;
@@ -391,7 +391,7 @@ static int64_t first_failure(const struct watch *w, const struct evaluation *s)
 
 	for (int i = 0; i < w->n_voters; i++) {
 		int64_t since_ms = w->voter[i].failing.first_ms;
-		if (evaluation_says(s, i, true) && since_ms != 0 && since_ms < first_ms)
+		if (evaluation_has_vote(s, i, true) && since_ms != 0 && since_ms < first_ms)
 			first_ms = since_ms;
 	}
 	return first_ms;
@@ -407,7 +407,7 @@ static void apply_regional(struct watch *w, struct evaluation *s)
 	bool is_share = !w->shared.has_held && !w->down && failure_share_explains(w, s->now_ms);
 	int64_t after_ms = w->shared.has_held ? 0 : split_after_ms(w);
 	struct alert_signal signal = {.superseded = part_of_down,
-		.clear = !w->down && works(s->decision) && remembered_down(w, s) == 0};
+		.clear = !w->down && works(s->decision) && remembered_count_down_seats(w, s) == 0};
 	struct watch_action *action = NULL;
 
 	if (is_share) {
@@ -421,7 +421,7 @@ static void apply_regional(struct watch *w, struct evaluation *s)
 	}
 	bool due = on && !is_share && lasted(w->split_since_ms, after_ms, s->now_ms) &&
 		   w->burst.goal == BURST_NONE && !is_unanimous(w, s) &&
-		   !unjudged_lacks_up(s->decision, &s->tally);
+		   !unjudged_has_no_up_vote(s->decision, &s->tally);
 	if (due && explained)
 		signal.clear = signal.superseded = true;
 	else if (due)
@@ -431,7 +431,7 @@ static void apply_regional(struct watch *w, struct evaluation *s)
 	if (due && explained && !w->explained)
 		action = report_explained(w, s, true);
 	if (action && action->type != WATCH_CLOSE) {
-		action->started_at_ms = outage_times_limit(w, w->split_started_ms);
+		action->started_at_ms = outage_times_clamp_start(w, w->split_started_ms);
 		action->reason = alerting_reason(w, s, true);
 	}
 	shared_fault_report(w, s, was_open);
@@ -443,14 +443,14 @@ static void apply_undetermined(struct watch *w, struct evaluation *s)
 	bool part_of_down = w->slot[ALERT_DOWN].open;
 	bool is_known = w->undetermined_since_ms == 0 && w->state != STATE_UNDETERMINED;
 	const struct alert_signal signal = {
-		.severity = part_of_down ? SEVERITY_NONE : unjudged_severity(w, s),
+		.severity = part_of_down ? SEVERITY_NONE : unjudged_decide_alert_severity(w, s),
 		.clear = part_of_down || (is_known && !precedes_down(w)),
 		.superseded = part_of_down};
 	struct watch_action *action = alerting_report(w, s, ALERT_UNDETERMINED, &signal, 0);
 
 	if (!action || action->type == WATCH_CLOSE)
 		return;
-	action->started_at_ms = outage_times_limit(w, w->undetermined_since_ms);
+	action->started_at_ms = outage_times_clamp_start(w, w->undetermined_since_ms);
 	if (action->severity != SEVERITY_CRITICAL)
 		return;
 	action->reason = alerting_reason(w, s, true);
@@ -476,8 +476,8 @@ static void apply_clock(struct watch *w, struct evaluation *s)
 	/* A burst that only lacked answers, as while probes reconnect, has refuted nothing. Its back-off would part the outage from its host. */
 	if (!w->down && s->decision == DECISION_DOWN && clock->failing.from_ms != 0 &&
 		clock->reached_at_ms < w->burst.started_at_ms)
-		(void)recheck_await(w, clock->failing.from_ms, s->now_ms);
-	if (!clock->was_full && recheck_await(w, at_ms, s->now_ms) &&
+		(void)recheck_confirm_due(w, clock->failing.from_ms, s->now_ms);
+	if (!clock->was_full && recheck_confirm_due(w, at_ms, s->now_ms) &&
 		(w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)) {
 		clock->was_full = true;
 		clock->was_unsteady =
@@ -493,18 +493,18 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 	run_timers(w, s);
 	if (w->down && !is_recovering(w, s))
 		flapping_count_outage(w, s->now_ms);
-	flapping_end(w, s);
+	flapping_end_if_stable(w, s);
 	end_release(w, s);
 	end_doubt(w, s);
 	apply_down(w, s);
 	apply_regional(w, s);
 	apply_undetermined(w, s);
-	thresholds_apply(w, s);
-	failures_apply(w, s);
+	thresholds_update_alerts(w, s);
+	failures_update_alert(w, s);
 	apply_clock(w, s);
-	flapping_apply(w, s);
+	flapping_update_alert(w, s);
 	outage_clock_reset_if_over(w, s->now_ms);
-	worsening_apply(w, s);
+	worsening_update_alerts(w, s);
 }
 
 /* Timers that do not run are 0. They result in instants of the past, which next_at() ignores. */

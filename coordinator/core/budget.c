@@ -34,7 +34,7 @@ bool budget_is_full(const struct budget *b, int64_t now_ms)
 	return b->full_at_us <= now_ms * 1000;
 }
 
-int64_t budget_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpose)
+int64_t budget_rate_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpose)
 {
 	static const int percent[BUDGET_PURPOSE_COUNT] = {
 		[BUDGET_CONFIRMATION] = 20, [BUDGET_MASS_FLIP] = 300, [BUDGET_SAMPLE] = 20};

@@ -38,7 +38,7 @@ enum budget_purpose { BUDGET_CONFIRMATION, BUDGET_MASS_FLIP, BUDGET_SAMPLE, BUDG
  * The rate for one probe: 20 % of its SCHEDULED_PER_1000_S, or 300 % in a mass flip, and at least 5
  * checks per second.
  */
-int64_t budget_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpose);
+int64_t budget_rate_of_probe(int64_t scheduled_per_1000_s, enum budget_purpose purpose);
 /*
  * The rate for one target, over all probes: 10 checks a second. It trades the load on a failing
  * host against the time to confirm all its monitors.

@@ -132,7 +132,7 @@ static void decide(struct watch *w, const struct evaluation *s, int rounds)
 	if (rounds == 0)
 		w->suspected_at_ms = w->agreed_since_ms != 0 ? w->agreed_since_ms : s->now_ms;
 	w->confirmed_first = rounds > 0 ? w->burst.first_round : 0;
-	outage_times_decide(w, s->now_ms);
+	outage_times_record_change(w, s->now_ms);
 	flapping_record_change(w, s->now_ms);
 	if (w->down)
 		failures_discount_outage(w);
@@ -148,7 +148,7 @@ static void back_off(struct watch *w, const struct evaluation *s)
 	int64_t most_ms = BACKOFF_MAX * w->rule.interval_ms;
 
 	for (int i = 0; i < w->n_voters; i++)
-		w->voter[i].in_vain |= w->voter[i].called || evaluation_says(s, i, !w->down);
+		w->voter[i].in_vain |= w->voter[i].called || evaluation_has_vote(s, i, !w->down);
 
 	w->backoff_ms = w->backoff_ms == 0 ? w->rule.interval_ms : 2 * w->backoff_ms;
 	if (w->backoff_ms > most_ms)
@@ -181,7 +181,7 @@ static void agree(struct watch *w, const struct evaluation *s)
 	else if (w->agreed_since_ms == 0)
 		w->agreed_since_ms = s->now_ms;
 	else if (s->now_ms - w->agreed_since_ms >= w->rule.gap_ms &&
-		 (w->down || !dispute_delays(w, s)))
+		 (w->down || !dispute_delays_confirmation(w, s)))
 		decide(w, s, 0);
 }
 
@@ -189,7 +189,8 @@ static void agree(struct watch *w, const struct evaluation *s)
 static bool called_for(const struct watch *w, const struct evaluation *s, int64_t since_ms)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		if (evaluation_says(s, i, !w->down) && s->ballot[i].vote.started_at_ms > since_ms)
+		if (evaluation_has_vote(s, i, !w->down) &&
+			s->ballot[i].vote.started_at_ms > since_ms)
 			return true;
 	return false;
 }
@@ -206,7 +207,7 @@ static void conclude(struct watch *w, struct evaluation *s)
 	enum burst_outcome outcome = close_rounds(w, s->now_ms);
 
 	if (w->burst.goal == BURST_DOWN)
-		outcome = dispute_review(w, s, outcome);
+		outcome = dispute_decide_burst(w, s, outcome);
 	switch (outcome) {
 	case BURST_GOING_ON:
 		break;
@@ -234,7 +235,7 @@ void burst_advance(struct watch *w, struct evaluation *s)
 		learn_of_answers(w, s->now_ms);
 		conclude(w, s);
 	}
-	if (confirm_pace_scheduled_decide(w, s))
+	if (confirm_pace_update_override(w, s))
 		decide(w, s, 0);
 	else if (!confirm_pace_allows_bursts(w) || w->unanswered)
 		agree(w, s);
@@ -258,7 +259,8 @@ static bool calls(const struct watch *w, const struct evaluation *s, int i, int6
 {
 	const struct watch_voter *v = &w->voter[i];
 
-	if (evaluation_says(s, i, !w->down) && s->ballot[i].vote.started_at_ms > w->decided_at_ms)
+	if (evaluation_has_vote(s, i, !w->down) &&
+		s->ballot[i].vote.started_at_ms > w->decided_at_ms)
 		return true;
 	return !w->down && at_ms >= w->no_early_before_ms && waits(w, v, at_ms) &&
 	       v->waits_since_ms > w->decided_at_ms;
@@ -310,7 +312,7 @@ static bool is_due(const struct watch *w, const struct evaluation *s, int64_t at
 		       (dispute_at_ms != 0 && at_ms >= dispute_at_ms);
 
 	if (w->burst.goal != BURST_NONE || !confirm_pace_allows_bursts(w) ||
-		at_ms < w->denied_until_ms || confirm_pace_awaits_scheduled(w, at_ms))
+		at_ms < w->denied_until_ms || confirm_pace_blocks_burst(w, at_ms))
 		return false;
 	for (int i = 0; i < w->n_voters; i++)
 		if ((anybody || !w->voter[i].in_vain) && calls(w, s, i, at_ms))

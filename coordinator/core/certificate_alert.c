@@ -170,10 +170,10 @@ void certificate_alert_evaluate(
 	struct fresh_votes votes;
 
 	collect_fresh_votes(w, s, &votes);
-	sightings_take(&notes->sightings, &w->rule.quorum, votes.item, votes.n);
+	sightings_record_votes(&notes->sightings, &w->rule.quorum, votes.item, votes.n);
 	restore_confirmation(w, &notes->sightings);
-	int lead =
-		sightings_lead(&notes->sightings, &w->rule.quorum, votes.item, votes.n, s->now_ms);
+	int lead = sightings_find_lead(
+		&notes->sightings, &w->rule.quorum, votes.item, votes.n, s->now_ms);
 	bool verifies = open && verify_renewal(w, lead, votes.n, s->now_ms);
 	if (verifies && lead < 0)
 		lead = notes->lead;
@@ -246,7 +246,8 @@ bool watch_sees_certificate(const struct watch *w, int index)
 	return c && sighting_is_hit(c, &vote);
 }
 
-void watch_identify(struct watch *w, uint32_t key, const struct vote *vote, uint32_t fingerprint)
+void watch_record_certificate(
+	struct watch *w, uint32_t key, const struct vote *vote, uint32_t fingerprint)
 {
 	int i = watch_find(w, key);
 

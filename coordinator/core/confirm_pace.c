@@ -72,7 +72,7 @@ static void handle_throttled_round(struct watch *w, int64_t now_ms)
 	burst_cancel(w);
 }
 
-bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t round,
+bool confirm_pace_filter_vote(struct watch *w, const struct watch_voter *v, int64_t round,
 	struct vote *vote, int64_t now_ms)
 {
 	if (!vote_is_throttled(vote))
@@ -130,13 +130,13 @@ static int64_t override_at(const struct watch *w)
 	return w->steady_since_ms + STEADY_INTERVALS * w->rule.interval_ms;
 }
 
-bool confirm_pace_awaits_scheduled(const struct watch *w, int64_t at_ms)
+bool confirm_pace_blocks_burst(const struct watch *w, int64_t at_ms)
 {
 	return w->steady_since_ms != 0 && w->backoff_ms != 0 &&
 	       at_ms >= override_at(w) - w->rule.interval_ms;
 }
 
-bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s)
+bool confirm_pace_update_override(struct watch *w, const struct evaluation *s)
 {
 	struct tally tally;
 

@@ -8,7 +8,7 @@
 /* A longer wait would filter out more network faults, but delay the alerts of real outages. */
 #define DISPUTE_DEFAULT_MS 60000
 
-void dispute_resolve(const struct quorum_policy *policy, struct watch_rule *rule)
+void dispute_resolve_policy(const struct quorum_policy *policy, struct watch_rule *rule)
 {
 	bool majority = policy->down.kind == SHARE_MAJORITY || policy->down.kind == SHARE_AUTO;
 	bool defaults = majority && policy->second_opinion == SECOND_OPINION_AUTO;
@@ -208,7 +208,8 @@ static enum burst_outcome decide_disputed_burst(
 	return BURST_FAILED;
 }
 
-enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum burst_outcome outcome)
+enum burst_outcome dispute_decide_burst(
+	struct watch *w, struct evaluation *s, enum burst_outcome outcome)
 {
 	struct dispute_seats seats;
 
@@ -242,13 +243,13 @@ enum burst_outcome dispute_review(struct watch *w, struct evaluation *s, enum bu
 static bool has_newer_success(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		if (evaluation_says(s, i, false) &&
+		if (evaluation_has_vote(s, i, false) &&
 			s->ballot[i].vote.started_at_ms > w->split_started_ms)
 			return true;
 	return false;
 }
 
-bool dispute_delays(struct watch *w, const struct evaluation *s)
+bool dispute_delays_confirmation(struct watch *w, const struct evaluation *s)
 {
 	struct dispute_seats seats = {0};
 

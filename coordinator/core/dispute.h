@@ -39,6 +39,6 @@ int64_t dispute_since(const struct watch *w);
 int64_t dispute_due_at(const struct watch *w);
 
 /* Sets the fields of RULE that concern disputes from POLICY. rule->rounds must be set already. */
-void dispute_resolve(const struct quorum_policy *policy, struct watch_rule *rule);
+void dispute_resolve_policy(const struct quorum_policy *policy, struct watch_rule *rule);
 
 #endif

@@ -94,7 +94,7 @@ void failure_share_record_vote(const struct watch *w, struct watch_voter *v, boo
 	const struct vote *vote = &v->scheduled;
 
 	if (is_scheduled && failure_share_applies(w))
-		packet_loss_take(v);
+		packet_loss_record_vote(v);
 	if (!failure_share_applies(w) || w->down || v->excluded != EXCLUDED_NOT ||
 		v->suspect == SUSPECT_WRONG) {
 		v->share_run = 0;

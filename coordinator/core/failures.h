@@ -7,8 +7,8 @@
  * The rates of several voters are not added up, because one probe with a broken path would then
  * make a third of all checks of three probes fail. Instead, each voter's own rate crosses the
  * thresholds or does not, and q seats are needed for a severity, as for any other threshold (see
- * failures_apply() in trends.c). A voter with fewer than FAILURE_SAMPLES_MIN checks in the window
- * counts as silent.
+ * failures_update_alert() in trends.c). A voter with fewer than FAILURE_SAMPLES_MIN checks in the
+ * window counts as silent.
  */
 #ifndef QUORATE_CORE_FAILURES_H
 #define QUORATE_CORE_FAILURES_H

@@ -35,8 +35,10 @@ static void count_change(struct watch *w, int64_t at_ms, int64_t now_ms)
 	insert_change(w->flaps->changed_at_ms, at_ms);
 	if (at_ms > w->flap_from_ms)
 		w->flap_from_ms = at_ms;
-	/* With flap_changes 0 (never) this is always true, but flapping_end() resets it before it
-	 * has an effect. */
+	/*
+	 * With flap_changes 0 (never) this is always true, but flapping_end_if_stable() resets it
+	 * before it has an effect.
+	 */
 	if (watch_changes(w, now_ms) >= w->rule.flap_changes)
 		w->flapping = true;
 }
@@ -132,7 +134,7 @@ void flapping_forget(struct watch *w)
 
 /* ---- the alert */
 
-int64_t watch_calm_ms(const struct watch_rule *rule)
+int64_t watch_hold_down_ms(const struct watch_rule *rule)
 {
 	return rule->flap_window_ms / DAMPING_HOLD_DOWN_DIVISOR;
 }
@@ -144,17 +146,17 @@ struct damping watch_damping(const struct watch_rule *rule)
 
 static int64_t flapping_ends_at(const struct watch *w)
 {
-	return w->flap_from_ms + watch_calm_ms(&w->rule);
+	return w->flap_from_ms + watch_hold_down_ms(&w->rule);
 }
 
 /* Call before the down alert is evaluated, which cannot open while the monitor flaps. */
-void flapping_end(struct watch *w, const struct evaluation *s)
+void flapping_end_if_stable(struct watch *w, const struct evaluation *s)
 {
 	if (w->rule.flap_changes == 0 || s->now_ms >= flapping_ends_at(w))
 		w->flapping = false;
 }
 
-void flapping_apply(struct watch *w, struct evaluation *s)
+void flapping_update_alert(struct watch *w, struct evaluation *s)
 {
 	/* The alert keeps reporting an outage until the down alert replaces it. */
 	struct alert_signal signal = {

@@ -20,7 +20,8 @@ static int64_t time_after(int64_t now_s, double seconds)
 	return seconds >= 0 && seconds <= FUTURE_MAX_S ? now_s + (int64_t)seconds : FORECAST_NEVER;
 }
 
-int64_t forecast_count(double value, double limit, int64_t from_s, int64_t now_s, int64_t to_s)
+int64_t forecast_monthly_counter(
+	double value, double limit, int64_t from_s, int64_t now_s, int64_t to_s)
 {
 	double passed_s = (double)(now_s - from_s);
 	int64_t at_s;
@@ -139,8 +140,8 @@ static void find_earliest(const struct forecast_rule *rule, const struct forecas
 				rule->response_us * factor, now_s));
 	if (facts->month_to_s > 0)
 		keep_earliest(out, FORECAST_VALUE,
-			forecast_count(facts->value, rule->value * factor, facts->month_from_s,
-				now_s, facts->month_to_s));
+			forecast_monthly_counter(facts->value, rule->value * factor,
+				facts->month_from_s, now_s, facts->month_to_s));
 }
 
 bool forecast_find(const struct forecast_rule *rule, const struct forecast_facts *facts, bool open,
@@ -185,7 +186,7 @@ bool forecast_is_reached(
 	return facts->month_to_s > 0 && facts->value >= rule->value;
 }
 
-bool forecast_is_due(
+bool forecast_damp_alert(
 	struct damper *d, const struct damping *rule, bool open, bool found, int64_t now_ms)
 {
 	struct damping slower = damping_of(2 * rule->falls, rule->window_ms, HOUR_MS);

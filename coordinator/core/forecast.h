@@ -21,7 +21,8 @@
  * month, runs until TO_S, its end, and is VALUE now. NEVER: not in this month, or less than 2 days
  * of the month have passed.
  */
-int64_t forecast_count(double value, double limit, int64_t from_s, int64_t now_s, int64_t to_s);
+int64_t forecast_monthly_counter(
+	double value, double limit, int64_t from_s, int64_t now_s, int64_t to_s);
 
 /* A measured value, of a day for example. */
 struct forecast_point {
@@ -59,7 +60,7 @@ struct forecast_rule {
 	int64_t certificate_days; /* negative: no threshold; likewise for response_us */
 	double response_us;
 	double value; /* the limit of a monthly counter; NAN: none */
-	/* Certificate_days is the default, and shrinks for short-lived certificates. */
+	/* `certificate_days` is the default, and shrinks for short-lived certificates. */
 	bool certificate_scaled;
 };
 
@@ -100,7 +101,7 @@ bool forecast_is_reached(
  * forecast_find(). Results can alternate, for example between two certificates, so the closing is
  * damped by the monitor's RULE, as if its interval were an hour.
  */
-bool forecast_is_due(
+bool forecast_damp_alert(
 	struct damper *d, const struct damping *rule, bool open, bool found, int64_t now_ms);
 
 #endif

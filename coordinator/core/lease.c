@@ -17,8 +17,8 @@ const struct lease_rules lease_rules_standard = {
 	.beat_ms = 500,
 	.valid_ms = 5000,
 	.unchanged_ms = 5500,
-	.prompt_ms = 1000,
-	.prompt_beats = 8,
+	.timely_beat_ms = 1000,
+	.timely_beats_needed = 8,
 	.stall_ms = 1000,
 	.hang_beats = 8,
 };
@@ -122,14 +122,14 @@ bool lease_record_beat(
 	}
 	if (l->may_increment)
 		l->valid_until_ms = sent_ms + l->rules->valid_ms;
-	observe_other_runs(l, table, now_ms - sent_ms <= l->rules->prompt_ms, now_ms);
+	observe_other_runs(l, table, now_ms - sent_ms <= l->rules->timely_beat_ms, now_ms);
 	return true;
 }
 
 static bool is_gone(const struct lease *l, const struct lease_seen *seen, int64_t now_ms)
 {
 	return now_ms - seen->since_ms >= l->rules->unchanged_ms &&
-	       seen->timely_beats >= l->rules->prompt_beats;
+	       seen->timely_beats >= l->rules->timely_beats_needed;
 }
 
 /* ---- taking over */
@@ -175,7 +175,7 @@ bool lease_is_responsive(const struct lease *l, const struct id *boot, int64_t n
 {
 	const struct lease_seen *seen = find_seen(l->seen, l->n_seen, boot);
 
-	return seen && now_ms - seen->since_ms <= l->rules->prompt_ms + 2 * l->rules->beat_ms;
+	return seen && now_ms - seen->since_ms <= l->rules->timely_beat_ms + 2 * l->rules->beat_ms;
 }
 
 /* NULL: no other run can take the slots. */

@@ -36,12 +36,13 @@ struct lease_rules {
 	int64_t beat_ms;  /* from one beat to the next */
 	int64_t valid_ms; /* the duration of a lease, from the sending of a successful beat */
 	/*
-	 * A run is gone if its beat has not changed for unchanged_ms, and meanwhile prompt_beats of
-	 * the observer's own beats have each succeeded within prompt_ms.
+	 * A run is gone if its beat has not changed for unchanged_ms, and meanwhile
+	 * timely_beats_needed of the observer's own beats have each succeeded within
+	 * timely_beat_ms.
 	 */
 	int64_t unchanged_ms;
-	int64_t prompt_ms;
-	int prompt_beats;
+	int64_t timely_beat_ms;
+	int timely_beats_needed;
 	int64_t stall_ms; /* a main loop without an iteration for this long stops the counter */
 	int hang_beats;   /* after this many beats without an iteration, the loop counts as hung */
 };

@@ -67,7 +67,7 @@ static unsigned damped_severity_kinds(const struct watch *w)
 	return kinds;
 }
 
-static bool is_target_fault(const struct watch *w)
+static bool has_regional_target_error(const struct watch *w)
 {
 	for (int i = 0; w->slot[ALERT_REGIONAL].open && i < w->n_voters; i++) {
 		const struct vote *vote = &w->voter[i].scheduled;
@@ -145,7 +145,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = unsupported_kinds(w, now_ms),
 		.overstated = damped_severity_kinds(w),
-		.is_target_fault = is_target_fault(w),
+		.has_regional_target_error = has_regional_target_error(w),
 		.has_expired = watch_certificate(w)->is_expired,
 		.flapping = w->slot[ALERT_FLAPPING].open,
 		.relapsed_at_ms = has_relapsed ? w->down_since_ms : 0,
@@ -171,7 +171,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 
 	o.clock = o.clock_of_votes;
-	int64_t worked_ms = outage_clock_worked_at(w);
+	int64_t worked_ms = outage_clock_last_success_at(w);
 	o.follows_success =
 		worked_ms != 0 && o.clock.total_at_ms - worked_ms < 2 * watch_fresh_ms(&w->rule);
 	outage_set_carrier(&o, outage_carrier(w));
@@ -254,7 +254,7 @@ bool outage_displaces(const struct outage *o, enum alert_kind kind)
 	return alert_traits(kind)->yields && !carries_partial(o, kind);
 }
 
-bool outage_is_partial_in(enum alert_kind kind)
+bool outage_is_partial_kind(enum alert_kind kind)
 {
 	return kind == ALERT_FAILURES;
 }

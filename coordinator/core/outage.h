@@ -43,7 +43,7 @@ struct outage {
 	bool unconfirmed; /* the outage is known only from before a restart, and may be over */
 	bool flapping;    /* the flapping alert is open, so a relapse may send no message */
 	/* The regional alert is open, and a seat sees a target error (dispute.h). */
-	bool is_target_fault;
+	bool has_regional_target_error;
 	bool has_expired; /* a seat is down because the reported certificate has expired */
 	unsigned damped;  /* 1 << kind for each open alert that the current votes do not support */
 	/* 1 << kind for each alert whose severity damping keeps from falling. */
@@ -125,7 +125,7 @@ bool outage_may_resume(const struct outage *o, int64_t wait_ms, int64_t now_ms);
 
 bool outage_may_be_carried_by(enum alert_kind kind);
 /* Whether KIND is the alert that carries partial outages, as opposed to total ones. */
-bool outage_is_partial_in(enum alert_kind kind);
+bool outage_is_partial_kind(enum alert_kind kind);
 /* Whether the outage clock determines when the alert pages. */
 bool outage_sets_wait_of(const struct outage *o, enum alert_kind kind);
 /*

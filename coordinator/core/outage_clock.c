@@ -59,7 +59,7 @@ static void stop_filling(struct outage_gauge *g, int drain, int64_t at_ms)
 
 /* ---- reading */
 
-int64_t outage_clock_worked_at(const struct watch *w)
+int64_t outage_clock_last_success_at(const struct watch *w)
 {
 	int64_t at_ms = partial_of(w)->worked_at_ms;
 
@@ -79,7 +79,7 @@ static int64_t total_outage_since(const struct watch *w, int64_t from_ms)
 	if (from_ms == 0 || watch_timing(w)->worsening.is_blocked ||
 		partial_of(w)->chance_failures_left > 0)
 		return 0;
-	int64_t worked_ms = outage_clock_worked_at(w), run_ms = 0;
+	int64_t worked_ms = outage_clock_last_success_at(w), run_ms = 0;
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
 		run_ms = v->is_in_run ? latest_time(v->changed_at_ms, run_ms) : run_ms;
 	if (is_after(partial_of(w)->resumed_at_ms, worked_ms)) /* a restart has lost the runs */
@@ -159,12 +159,12 @@ int64_t outage_clock_wait_ms(const struct watch *w)
 	return max_i64(w->wake.after_ms, w->rule.after_ms);
 }
 
-bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms)
+bool outage_clock_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms)
 {
 	int64_t since_ms = outage_clock_read(w).failing_at_ms;
 
 	return (w->is_invited && lasted(since_ms, w->rule.after_ms, now_ms)) ||
-	       recheck_await(w, at_ms, now_ms);
+	       recheck_confirm_due(w, at_ms, now_ms);
 }
 
 /* ---- what the votes say */
@@ -188,7 +188,7 @@ static bool can_dispute(const struct watch *w, const struct watch_voter *v)
 static bool has_target_error(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, true) &&
+		if (s->fate[i] == FATE_COUNTED && evaluation_has_vote(s, i, true) &&
 			!dispute_is_path_error(&s->ballot[i].vote))
 			return true;
 	return false;
@@ -198,7 +198,7 @@ static bool has_target_error(const struct watch *w, const struct evaluation *s)
 static bool is_certain(const struct watch *w, const struct evaluation *s)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		if (s->fate[i] == FATE_COUNTED && evaluation_says(s, i, false) &&
+		if (s->fate[i] == FATE_COUNTED && evaluation_has_vote(s, i, false) &&
 			can_dispute(w, &w->voter[i]))
 			return w->rule.dispute_ms == 0 || has_target_error(w, s);
 	return true;
@@ -215,11 +215,11 @@ static int64_t failing_since(const struct watch *w, const struct evaluation *s)
 	if (w->down)
 		return w->down_since_ms;
 	for (int i = 0; w->onset_ms == 0 && i < w->n_voters; i++)
-		if (evaluation_says(s, i, true))
+		if (evaluation_has_vote(s, i, true))
 			since_ms = latest_time(w->voter[i].failing.first_ms, since_ms);
 	if (w->onset_ms == 0 && !is_after(since_ms, watch_timing(w)->clock.reached_at_ms))
 		return s->now_ms;
-	return outage_times_limit(w, since_ms);
+	return outage_times_clamp_start(w, since_ms);
 }
 
 static void record_newest_checks(const struct watch *w, struct outage_clock *c)

@@ -93,7 +93,7 @@ struct outage_reading outage_clock_read(const struct watch *w);
 /* When the wait WAIT_MS is over if the votes stay as they are; INT64_MAX: never. */
 int64_t outage_clock_full_at(struct outage_reading reading, int64_t wait_ms);
 /* The start of the newest successful check or sample; 0: none is known. */
-int64_t outage_clock_worked_at(const struct watch *w);
+int64_t outage_clock_last_success_at(const struct watch *w);
 bool outage_clock_is_empty(const struct watch *w, int64_t now_ms);
 /*
  * How long the monitor had worked before the current failure. 0: it had not failed before. 1: only
@@ -117,7 +117,7 @@ int64_t outage_clock_wait_ms(const struct watch *w);
  * rechecked, or if alert.after is over and another monitor of its host is paging. Otherwise this
  * schedules the recheck.
  */
-bool outage_clock_await(struct watch *w, int64_t at_ms, int64_t now_ms);
+bool outage_clock_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms);
 /* The level at which the gauges `failing` and `partial` are full. */
 int64_t outage_clock_long_wait_ms(int64_t wait_ms);
 /* The effective start of the gauge `partial`, whatever the phase is; 0: it is not filling. */

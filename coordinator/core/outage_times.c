@@ -133,7 +133,7 @@ static int64_t quorum_failing_since(const struct watch *w, const struct evaluati
 	int64_t first_ms[VOTERS_MAX];
 
 	for (int i = 0; i < w->n_voters; i++)
-		first_ms[i] = evaluation_says(s, i, true) && last_check_failed(&w->voter[i])
+		first_ms[i] = evaluation_has_vote(s, i, true) && last_check_failed(&w->voter[i])
 				      ? w->voter[i].failing.first_ms
 				      : NEVER;
 	return lowest_for_seats(w, first_ms, w->rule.quorum.down);
@@ -184,21 +184,21 @@ void outage_times_update(struct watch *w, const struct evaluation *s)
 	if (s->decision != DECISION_DOWN)
 		return;
 	for (int i = 0; i < w->n_voters; i++)
-		if (evaluation_says(s, i, true) && s->ballot[i].vote.started_at_ms < oldest_ms)
+		if (evaluation_has_vote(s, i, true) && s->ballot[i].vote.started_at_ms < oldest_ms)
 			oldest_ms = s->ballot[i].vote.started_at_ms;
 	w->failed_at_ms = max_i64(oldest_ms, time_or_earliest(w->failed_at_ms));
 }
 
-int64_t outage_times_limit(const struct watch *w, int64_t at_ms)
+int64_t outage_times_clamp_start(const struct watch *w, int64_t at_ms)
 {
 	return max_i64(at_ms, time_or_earliest(w->excused_until_ms));
 }
 
 void outage_times_exclude_before(struct watch *w, int64_t at_ms)
 {
-	w->excused_until_ms = outage_times_limit(w, at_ms);
+	w->excused_until_ms = outage_times_clamp_start(w, at_ms);
 	if (w->down && !w->slot[ALERT_DOWN].open)
-		w->down_since_ms = outage_times_limit(w, w->down_since_ms);
+		w->down_since_ms = outage_times_clamp_start(w, w->down_since_ms);
 }
 
 /* ---- the end */
@@ -224,12 +224,12 @@ static int64_t recovered_at(const struct watch *w, int64_t now_ms)
 	return end_ms;
 }
 
-void outage_times_decide(struct watch *w, int64_t now_ms)
+void outage_times_record_change(struct watch *w, int64_t now_ms)
 {
 	if (w->down) {
 		int64_t since_ms = w->onset_ms != 0 ? w->onset_ms : now_ms;
-		w->down_since_ms =
-			outage_times_limit(w, max_i64(since_ms, time_or_earliest(w->up_since_ms)));
+		w->down_since_ms = outage_times_clamp_start(
+			w, max_i64(since_ms, time_or_earliest(w->up_since_ms)));
 		w->up_since_ms = 0;
 		return;
 	}

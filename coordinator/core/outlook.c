@@ -121,7 +121,7 @@ static void insert_sorted(struct turn *turns, int n, const struct turn *turn)
 	turns[i] = *turn;
 }
 
-int outlook_turns(
+int outlook_find_changes(
 	const struct quorum_rule *rule, const struct tally *tally, struct turn turns[TURNS_MAX])
 {
 	const int now[ANSWER_COUNT] = {

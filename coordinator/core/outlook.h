@@ -30,7 +30,7 @@ struct turn {
 
 /* Fills TURNS with the three decisions other than the present one, the one that needs the fewest
  * seats first. Returns their number, 3. */
-int outlook_turns(
+int outlook_find_changes(
 	const struct quorum_rule *rule, const struct tally *tally, struct turn turns[TURNS_MAX]);
 
 #endif

@@ -8,7 +8,7 @@
 /* An average up to this counts as no loss, because rounding keeps it from returning to 0. */
 #define NO_LOSS_PER_MILLE 10
 
-void packet_loss_take(struct watch_voter *v)
+void packet_loss_record_vote(struct watch_voter *v)
 {
 	const struct vote *vote = &v->scheduled;
 	int sum = v->lost_per_mille * (AVERAGED_CHECKS - 1) + 100 * vote->lost_tenths;

@@ -20,7 +20,7 @@
 #define PACKET_LOSS_CLEARS 100
 
 /* Counts the newest vote of V, which is a scheduled one. */
-void packet_loss_take(struct watch_voter *v);
+void packet_loss_record_vote(struct watch_voter *v);
 /* The number of seats that lose at least PER_MILLE, if they are a quorum; otherwise 0. */
 int packet_loss_seats(const struct watch *w, int per_mille, int64_t now_ms);
 /* The mean loss of the affected voters since it began, in steps of 5 %. Only messages use it. */

@@ -149,7 +149,7 @@ bool partial_needs_samples(const struct watch *w, const struct evaluation *s);
 bool partial_may_be_round_robin(
 	const struct watch *w, const struct evaluation *s, int64_t after_ms);
 /* Updates the phase. Call in each evaluation, after w->down may have changed. */
-void partial_follow(struct watch *w, struct evaluation *s);
+void partial_update_phase(struct watch *w, struct evaluation *s);
 void partial_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 #endif

@@ -50,7 +50,7 @@ unsigned proof_seats_set_aside(const struct watch *w)
 	return proof_seats(w, PROOF_BLOCKED);
 }
 
-bool proof_all_count(const struct watch *w)
+bool proof_all_seats_count(const struct watch *w)
 {
 	/*
 	 * Comparing the numbers of seats is enough, unless reserved empty seats may have replaced
@@ -97,7 +97,7 @@ void proof_set(struct watch *w, int index, enum proof proof)
 	w->voter[index].proof = proof;
 }
 
-void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote)
+void proof_record_vote(struct watch *w, struct watch_voter *v, const struct vote *vote)
 {
 	/* A probe in quarantine could otherwise set the other seats aside with a false success. */
 	if (v->proof == PROOF_REACHED ||

@@ -53,14 +53,14 @@ void proof_set(struct watch *w, int index, enum proof proof);
  */
 void proof_apply(struct watch *w);
 /* Updates the proof of voter V from VOTE. */
-void proof_take(struct watch *w, struct watch_voter *v, const struct vote *vote);
+void proof_record_vote(struct watch *w, struct watch_voter *v, const struct vote *vote);
 
 /* A bit for each seat whose best proof is PROOF. Voters that were replaced are ignored. */
 unsigned proof_seats(const struct watch *w, enum proof proof);
 /* A bit for each seat that is set aside. */
 unsigned proof_seats_set_aside(const struct watch *w);
 /* Whether no seat is set aside; usually faster than proof_seats_set_aside(). */
-bool proof_all_count(const struct watch *w);
+bool proof_all_seats_count(const struct watch *w);
 /*
  * Whether no seat is proven, and the first result of some voter could still set the failing seats
  * aside.

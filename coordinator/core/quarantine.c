@@ -135,7 +135,7 @@ static bool is_duplicate_network(const struct organization_case *c, size_t i)
 	return false;
 }
 
-bool quarantine_everywhere(const struct organization_case *c, size_t n, int organizations)
+bool quarantine_applies_everywhere(const struct organization_case *c, size_t n, int organizations)
 {
 	int disputing = 0, networks = 0;
 

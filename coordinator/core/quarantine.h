@@ -104,7 +104,7 @@ bool quarantine_is_lapsed(const struct organization_case *c, int64_t now_ms);
 
 /* Whether the votes of the probe do not count anywhere. C has its N cases; ORGANIZATIONS is the
  * number of organizations that it checks for. */
-bool quarantine_everywhere(const struct organization_case *c, size_t n, int organizations);
+bool quarantine_applies_everywhere(const struct organization_case *c, size_t n, int organizations);
 /* A voter of one monitor whose votes may be excluded. */
 struct excluded_voter {
 	int seat;

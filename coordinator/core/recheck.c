@@ -40,7 +40,7 @@ void recheck_request(struct watch *w, int64_t at_ms)
 		r->requested_at_ms = at_ms;
 }
 
-bool recheck_await(struct watch *w, int64_t at_ms, int64_t now_ms)
+bool recheck_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms)
 {
 	struct recheck *r = &watch_notes(w)->timing.recheck;
 

@@ -166,7 +166,7 @@ static void replay_vote(struct replay *s, const struct rehearsal_vote *v)
 	unusual_evaluate(&s->unusual[seat_probe(s, v->key, v->seat)], s->w, &v->sample,
 		v->round == 0, &vote);
 	if (watch_take(s->w, v->key, translate_round(s, v->round, &vote), &vote, s->now_ms))
-		watch_identify(s->w, v->key, &vote, v->certificate);
+		watch_record_certificate(s->w, v->key, &vote, v->certificate);
 }
 
 static void replay_until(struct replay *s, int64_t end_ms)

@@ -26,7 +26,8 @@ void remembered_record_votes(struct watch *w, const struct evaluation *s)
 	}
 }
 
-void watch_recall(struct watch *w, uint32_t key, const struct vote *vote, enum severity failing)
+void watch_restore_vote(
+	struct watch *w, uint32_t key, const struct vote *vote, enum severity failing)
 {
 	int i = watch_find(w, key);
 
@@ -93,7 +94,7 @@ static int count_down_seats(const struct watch *w, const struct quorum_view *vie
 	return all.down;
 }
 
-int remembered_down(const struct watch *w, const struct evaluation *s)
+int remembered_count_down_seats(const struct watch *w, const struct evaluation *s)
 {
 	struct quorum_view view = watch_view(w, s->now_ms);
 

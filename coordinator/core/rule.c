@@ -54,7 +54,7 @@ void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule)
 	};
 	if (check_traits(m->type)->witnessed)
 		disable_confirmation(rule);
-	dispute_resolve(&m->quorum, rule);
+	dispute_resolve_policy(&m->quorum, rule);
 	if (m->expect->failures.window_ms != UNSET)
 		rule->failures = (struct failure_rule){m->expect->failures.window_ms,
 			m->expect->failures.warning, m->expect->failures.critical};

@@ -107,7 +107,7 @@ static void start_or_end_rest(
 		rest->ended_at_ms = vote->ended_at_ms;
 }
 
-bool sampling_admits(
+bool sampling_filter_vote(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote)
 {
 	if (!watch_notes(w))

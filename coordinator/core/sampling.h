@@ -64,7 +64,7 @@ bool sampling_is_rejected(const struct vote *vote);
  * Call for each result of V before it becomes a vote. Starts or ends pauses, and returns false if
  * the result must be discarded.
  */
-bool sampling_admits(
+bool sampling_filter_vote(
 	struct watch *w, const struct watch_voter *v, int64_t round, const struct vote *vote);
 /* Orders a sample if one is due. Call in each evaluation, after other checks were ordered. */
 void sampling_order_if_due(struct watch *w, struct evaluation *s);

@@ -112,7 +112,7 @@ uint32_t second_opinion_choose(const struct watch *w, int index, uint64_t monito
 	return best ? best->key : 0;
 }
 
-int second_opinion_take(
+int second_opinion_record_result(
 	struct watch *w, uint32_t key, int64_t first_round, const struct vote *vote, int64_t now_ms)
 {
 	int i = w->opinions ? find_opinion_by_probe(w->opinions, key) : -1;

@@ -64,8 +64,8 @@ bool second_opinion_is_possible(
  * Returns the index of its opinion, or -1 if it does not count. If it counts, the caller must call
  * watch_tick().
  */
-int second_opinion_take(struct watch *w, uint32_t key, int64_t first_round, const struct vote *vote,
-	int64_t now_ms);
+int second_opinion_record_result(struct watch *w, uint32_t key, int64_t first_round,
+	const struct vote *vote, int64_t now_ms);
 
 /*
  * Whether the opinion INDEX agrees with the outage that its burst has confirmed; NONE: the burst

@@ -226,7 +226,7 @@ static void track(
 		.last_at_ms = vote->started_at_ms};
 }
 
-void sightings_take(struct sightings *all, const struct quorum_rule *rule,
+void sightings_record_votes(struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n)
 {
 	for (const struct sighting_vote *vote = votes; vote < votes + n; vote++)
@@ -247,7 +247,7 @@ void sightings_take(struct sightings *all, const struct quorum_rule *rule,
 	}
 }
 
-void sightings_revise(struct sightings *all)
+void sightings_clear_intermittent(struct sightings *all)
 {
 	for (struct sighting *c = all->item; c < all->item + SIGHTINGS_MAX; c++)
 		c->intermittent = c->returned = false;
@@ -295,7 +295,7 @@ static bool outranks(const struct sighting *c, const struct sighting *other)
 	return c->first_at_ms < other->first_at_ms;
 }
 
-int sightings_lead(const struct sightings *all, const struct quorum_rule *rule,
+int sightings_find_lead(const struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n, int64_t now_ms)
 {
 	int lead = -1;

@@ -50,7 +50,7 @@ struct sighting_vote {
 	bool fails; /* the check has failed, for any reason */
 	/* It has failed because of this certificate's expiry, which the down alert reports. */
 	bool fatal;
-	bool is_new; /* sightings_take() has not counted this vote yet */
+	bool is_new; /* sightings_record_votes() has not counted this vote yet */
 	int64_t started_at_ms;
 };
 
@@ -88,10 +88,10 @@ uint32_t sightings_fingerprint(
 	const char *subject, const char *issuer, const char *names, int64_t ends_wall_ms);
 
 /* Counts those of the N fresh VOTES that are new. */
-void sightings_take(struct sightings *all, const struct quorum_rule *rule,
+void sightings_record_votes(struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n);
 /* Forgets which certificates are intermittent, since the monitor may have another target now. */
-void sightings_revise(struct sightings *all);
+void sightings_clear_intermittent(struct sightings *all);
 /*
  * Tracks STORED again after a restart. Only its severity, fingerprint, witness, flags and longest
  * gap are read.
@@ -104,7 +104,7 @@ bool sighting_is_hit(const struct sighting *c, const struct sighting_vote *vote)
 enum severity sighting_severity(const struct sighting *c);
 int sighting_miss_limit(const struct sighting *c, const struct quorum_rule *rule);
 /* The index of the lead; -1: no certificate is present. */
-int sightings_lead(const struct sightings *all, const struct quorum_rule *rule,
+int sightings_find_lead(const struct sightings *all, const struct quorum_rule *rule,
 	const struct sighting_vote *votes, int n, int64_t now_ms);
 
 #endif

@@ -13,7 +13,7 @@ static enum alert_kind kind_of(enum threshold t)
 
 static bool has_fresh_vote(const struct evaluation *s, int i)
 {
-	return evaluation_says(s, i, true) || evaluation_says(s, i, false);
+	return evaluation_has_vote(s, i, true) || evaluation_has_vote(s, i, false);
 }
 
 /* Whether VOTE says down for the same cause for which it crosses threshold T. */
@@ -172,7 +172,7 @@ static void apply_threshold(struct watch *w, struct evaluation *s, enum threshol
 	action->started_at_ms = first_crossed_at(w, s, t);
 }
 
-void thresholds_apply(struct watch *w, struct evaluation *s)
+void thresholds_update_alerts(struct watch *w, struct evaluation *s)
 {
 	for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
 		apply_threshold(w, s, t);
@@ -193,7 +193,7 @@ bool thresholds_explain_failures(const struct watch *w, const struct evaluation 
 {
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct vote *vote = &s->ballot[i].vote;
-		bool is_explained = !evaluation_says(s, i, true);
+		bool is_explained = !evaluation_has_vote(s, i, true);
 		for (enum threshold t = 0; t < THRESHOLD_COUNT; t++)
 			if (can_explain(w, t) && is_same_cause(vote, t) &&
 				vote->severity[t] >= SEVERITY_WARNING)

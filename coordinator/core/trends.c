@@ -131,7 +131,7 @@ static void end_partial_outage(struct watch *w, struct watch_action *closing)
 	w->flapping = false;
 }
 
-void failures_apply(struct watch *w, struct evaluation *s)
+void failures_update_alert(struct watch *w, struct evaluation *s)
 {
 	const struct alert_slot *slot = &w->slot[ALERT_FAILURES];
 	struct failure_share *share = &watch_notes(w)->share;
@@ -158,12 +158,12 @@ void failures_apply(struct watch *w, struct evaluation *s)
 		return;
 	share->has_alert = by_share;
 	action->reason = by_share ? share->reason : alerting_reason(w, s, true);
-	action->started_at_ms = by_share ? outage_times_limit(w, share->first_ms) : s->now_ms;
+	action->started_at_ms = by_share ? outage_times_clamp_start(w, share->first_ms) : s->now_ms;
 	if (!partial_has_measured_share(w))
 		return;
 	action->is_relapse = true;
 	action->reason = partial_of(w)->reason;
-	action->started_at_ms = outage_times_limit(w, partial_of(w)->since_ms);
+	action->started_at_ms = outage_times_clamp_start(w, partial_of(w)->since_ms);
 }
 
 /* ---- the time of the next evaluation */

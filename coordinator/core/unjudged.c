@@ -31,7 +31,7 @@ int64_t unjudged_silent_since(const struct watch *w)
 	return at_ms != INT64_MIN ? at_ms + w->rule.interval_ms : 0;
 }
 
-bool unjudged_lacks_up(enum decision decision, const struct tally *tally)
+bool unjudged_has_no_up_vote(enum decision decision, const struct tally *tally)
 {
 	return decision == DECISION_UNDETERMINED && tally->up + tally->warning == 0;
 }
@@ -55,7 +55,7 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL) {
 		if (s->tally.down > 0)
 			return lacks_up || (w->wake.is_set && clock.failing_at_ms != 0);
-		return lacks_up && remembered_down(w, s) > 0 && has_valid_down_vote(w);
+		return lacks_up && remembered_count_down_seats(w, s) > 0 && has_valid_down_vote(w);
 	}
 	if (s->tally.down == 0)
 		return false;
@@ -64,7 +64,7 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 	if (outage_clock_wait_ms(w) < wait_ms)
 		wait_ms = outage_clock_wait_ms(w);
 	return !watch_is_blocked(w) &&
-	       outage_clock_await(w, outage_clock_full_at(clock, wait_ms), s->now_ms);
+	       outage_clock_confirm_due(w, outage_clock_full_at(clock, wait_ms), s->now_ms);
 }
 
 /* The number of voters from which a first result can still be expected. */
@@ -112,7 +112,7 @@ int64_t unjudged_awaits_votes_until(const struct watch *w)
 	return from_ms + 2 * (w->rule.timeout_ms + ROUND_SLACK_MS);
 }
 
-enum severity unjudged_severity(struct watch *w, const struct evaluation *s)
+enum severity unjudged_decide_alert_severity(struct watch *w, const struct evaluation *s)
 {
 	bool stays_open = w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
 			  w->slot[ALERT_UNDETERMINED].open;

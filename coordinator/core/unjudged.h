@@ -30,7 +30,7 @@ bool unjudged_most_fail(const struct watch *w, const struct tally *tally);
 /* When the check after the newest vote was due; 0: no vote is known. */
 int64_t unjudged_silent_since(const struct watch *w);
 /* Whether the decision is undetermined and no seat votes up (rule 4). */
-bool unjudged_lacks_up(enum decision decision, const struct tally *tally);
+bool unjudged_has_no_up_vote(enum decision decision, const struct tally *tally);
 /*
  * Whether too few seats of W vote to confirm an outage. MARGIN is its tolerance_margin(). Voters
  * that were seated at SEATED_AT_MS count as voting until their first result is overdue.

@@ -327,7 +327,7 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 	recheck_update(w, &s);
 	burst_begin(w, &s);
 	watch_notes(w)->timing.recheck.needed_at_ms = 0;
-	partial_follow(w, &s);
+	partial_update_phase(w, &s);
 	w->turning = w->state != STATE_PENDING && s.decision != DECISION_UNDETERMINED &&
 		     (s.decision == DECISION_DOWN) != w->down;
 	w->restored &=
@@ -414,18 +414,18 @@ bool watch_take(
 		return false;
 	struct vote taken = watch_admit(w, vote, now_ms);
 	struct watch_voter *v = &w->voter[i];
-	if (!sampling_admits(w, v, round, &taken))
+	if (!sampling_filter_vote(w, v, round, &taken))
 		return false;
 	partial_count_check(w, v, &taken, round != 0 && !round_is_sample(round));
 	if (round_is_sample(round))
 		return true;
-	if (!confirm_pace_admits(w, v, round, &taken, now_ms))
+	if (!confirm_pace_filter_vote(w, v, round, &taken, now_ms))
 		return false;
 	bool in_round = take_round(w, v, round, &taken);
 	bool newest = take_scheduled(w, v, &taken);
 	/* A vote that only a threshold turns into down has reached the target. */
 	if (newest || in_round)
-		proof_take(w, v, taken.verdict == VERDICT_NONE ? &taken : vote);
+		proof_record_vote(w, v, taken.verdict == VERDICT_NONE ? &taken : vote);
 	if (newest || in_round)
 		outage_times_record(w, v, &taken);
 	if (newest && round == 0) {

@@ -170,7 +170,8 @@ struct watch_voter {
 	bool share_worked : 1;
 	enum proof proof : 2;  /* changed by proof.c */
 	bool is_unsighted : 1; /* the sightings have not counted `scheduled` yet */
-	uint32_t certificate;  /* the fingerprint in its result, see watch_identify(); 0: none */
+	uint32_t
+		certificate; /* the fingerprint in its result, see watch_record_certificate(); 0: none */
 
 	/* watch_take() sets these from the results of the probe, and watch_suspicion() the last. */
 	struct vote scheduled;         /* the newest vote, of a round or not */
@@ -264,7 +265,7 @@ struct rare_notes {
  */
 struct watch {
 	struct watch_rule rule;
-	struct planner_wake wake; /* it has to be current while watch_needs_wake() */
+	struct planner_wake wake; /* it has to be current while watch_needs_wake_after() */
 	/* Room for second opinions, which the caller owns, and watch_carry() passes on. It is needed
 	 * from the order of a burst towards DOWN on. NULL: none are wanted. */
 	struct second_opinions *opinions;
@@ -436,7 +437,7 @@ static inline const struct watch_timing *watch_timing(const struct watch *w)
 	return &((const struct watch_notes *)(const void *)w->slot)->timing;
 }
 /* Whether the next evaluation may read `wake`. A healthy monitor saves its caller the lookup. */
-bool watch_needs_wake(const struct watch *w);
+bool watch_needs_wake_after(const struct watch *w);
 /* Whether the notes say anything that can still have an effect. */
 bool watch_needs_notes(const struct watch *w, int64_t now_ms);
 /* Whether the rare notes say anything at all. */
@@ -462,7 +463,8 @@ void watch_restore_down(struct watch *w, int64_t since_ms);
 
 /* Restores what probe KEY last said before a restart, and the severity of its rate of failures,
  * which were stored with an open alert. If there are several such votes, the newest one counts. */
-void watch_recall(struct watch *w, uint32_t key, const struct vote *vote, enum severity failing);
+void watch_restore_vote(
+	struct watch *w, uint32_t key, const struct vote *vote, enum severity failing);
 
 /* Returns ASKED_MS, or the default if that is negative: two intervals, at least 120 s. */
 int64_t watch_undetermined_after_ms(int64_t interval_ms, int64_t asked_ms);
@@ -511,7 +513,8 @@ int64_t watch_tick(struct watch *w, int64_t now_ms, struct watch_actions *action
 /* ---- certificates, see sightings.h */
 
 /* Gives VOTE, which watch_take() has just taken from probe KEY, the FINGERPRINT of its certificate. */
-void watch_identify(struct watch *w, uint32_t key, const struct vote *vote, uint32_t fingerprint);
+void watch_record_certificate(
+	struct watch *w, uint32_t key, const struct vote *vote, uint32_t fingerprint);
 const struct certificate_notes *watch_certificate(const struct watch *w);
 /* The lead at the last evaluation; NULL: there was none. */
 const struct sighting *watch_leading_certificate(const struct watch *w);
@@ -548,7 +551,7 @@ bool watch_is_blocked(const struct watch *w);
 bool watch_holds_children(const struct watch *w);
 
 /* How long nothing may change before flapping ends. */
-int64_t watch_calm_ms(const struct watch_rule *rule);
+int64_t watch_hold_down_ms(const struct watch_rule *rule);
 struct damping watch_damping(const struct watch_rule *rule);
 /* The number of changes between up and down in the flapping window that ends at NOW_MS. */
 int watch_changes(const struct watch *w, int64_t now_ms);

@@ -27,7 +27,7 @@ struct evaluation {
 _Static_assert(VOTERS_MAX <= 64, "a bit for each voter");
 
 /* Whether voter I has a fresh down vote (DOWN false: a fresh up or warning vote). */
-static inline bool evaluation_says(const struct evaluation *s, int i, bool down)
+static inline bool evaluation_has_vote(const struct evaluation *s, int i, bool down)
 {
 	return (down ? s->down : s->working) >> i & 1;
 }
@@ -77,7 +77,7 @@ void remembered_record_votes(struct watch *w, const struct evaluation *s);
 enum decision remembered_decide(const struct watch *w, const struct quorum_view *view,
 	const struct ballot *ballots, const enum fate *fates, const struct tally *tally);
 /* The number of seats that say down now, or are silent and said so last. */
-int remembered_down(const struct watch *w, const struct evaluation *s);
+int remembered_count_down_seats(const struct watch *w, const struct evaluation *s);
 /*
  * Returns the severity that BALLOTS justify for the alert KIND, and whether it may close. KIND is
  * ALERT_FAILURES or the kind of a threshold. While the alert is open, silent voters count with
@@ -105,19 +105,19 @@ void outage_times_record(const struct watch *w, struct watch_voter *v, const str
 /* Tracks the start of an outage. Call in each evaluation, before w->down may change. */
 void outage_times_update(struct watch *w, const struct evaluation *s);
 /* Sets the start or end of the outage. Call when w->down has just changed. */
-void outage_times_decide(struct watch *w, int64_t now_ms);
+void outage_times_record_change(struct watch *w, int64_t now_ms);
 /* AT_MS, or the end of the last maintenance or pause if that is later. */
-int64_t outage_times_limit(const struct watch *w, int64_t at_ms);
+int64_t outage_times_clamp_start(const struct watch *w, int64_t at_ms);
 
 /* ---- dispute.c */
 /*
  * Applies the rules for disputes to the running burst towards DOWN. OUTCOME is the result of its
  * rounds alone. Returns the final outcome.
  */
-enum burst_outcome dispute_review(
+enum burst_outcome dispute_decide_burst(
 	struct watch *w, struct evaluation *s, enum burst_outcome outcome);
 /* Whether scheduled votes that would confirm an outage without a burst have to wait. */
-bool dispute_delays(struct watch *w, const struct evaluation *s);
+bool dispute_delays_confirmation(struct watch *w, const struct evaluation *s);
 /* Ends a dispute when the outage is confirmed, or the votes show that the target works. */
 void dispute_end_if_over(struct watch *w, const struct evaluation *s);
 void dispute_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
@@ -139,18 +139,18 @@ void second_opinion_request(
  * Returns false if VOTE of V in ROUND must be discarded. A status 429 may instead lose its verdict,
  * and may cancel the burst.
  */
-bool confirm_pace_admits(struct watch *w, const struct watch_voter *v, int64_t round,
+bool confirm_pace_filter_vote(struct watch *w, const struct watch_voter *v, int64_t round,
 	struct vote *vote, int64_t now_ms);
 /*
  * Whether a new burst at AT_MS must be omitted. It must if an earlier burst has failed, and
  * scheduled checks are due to override the bursts within an interval (confirm_pace.h).
  */
-bool confirm_pace_awaits_scheduled(const struct watch *w, int64_t at_ms);
+bool confirm_pace_blocks_burst(const struct watch *w, int64_t at_ms);
 /*
  * Updates the pace and the timer of the override. Returns true if scheduled checks have
  * contradicted w->down for long enough to change it without a burst.
  */
-bool confirm_pace_scheduled_decide(struct watch *w, const struct evaluation *s);
+bool confirm_pace_update_override(struct watch *w, const struct evaluation *s);
 void confirm_pace_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- flapping.c */
@@ -165,8 +165,8 @@ void flapping_count_outage(struct watch *w, int64_t now_ms);
 void flapping_restart_hold_down(struct watch *w, int64_t now_ms);
 /* Forgets all changes; an open alert ends in the usual way. */
 void flapping_forget(struct watch *w);
-void flapping_end(struct watch *w, const struct evaluation *s);
-void flapping_apply(struct watch *w, struct evaluation *s);
+void flapping_end_if_stable(struct watch *w, const struct evaluation *s);
+void flapping_update_alert(struct watch *w, struct evaluation *s);
 void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- trends.c: the rate of failures */
@@ -178,11 +178,11 @@ void failures_count_check(struct watch *w, struct watch_voter *v, int64_t now_ms
  */
 void failures_discount_outage(struct watch *w);
 void failures_forget(struct watch *w);
-void failures_apply(struct watch *w, struct evaluation *s);
+void failures_update_alert(struct watch *w, struct evaluation *s);
 void trends_next_at(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
 
 /* ---- thresholds.c */
-void thresholds_apply(struct watch *w, struct evaluation *s);
+void thresholds_update_alerts(struct watch *w, struct evaluation *s);
 /* The reason of the fresh votes that cross T; REASON_OK: none does. */
 int thresholds_reason(const struct watch *w, const struct evaluation *s, enum threshold t);
 /* Whether an open alert of a threshold explains all votes that say down. If a target is slow, some
@@ -216,7 +216,7 @@ int64_t unjudged_awaits_votes_until(const struct watch *w);
  * Returns the severity that the `undetermined` alert should have; NONE: it is not due. May schedule
  * a recheck.
  */
-enum severity unjudged_severity(struct watch *w, const struct evaluation *s);
+enum severity unjudged_decide_alert_severity(struct watch *w, const struct evaluation *s);
 
 /* ---- alerting.c: states and alerts */
 /* Updates the state of W, and opens, changes or closes each of its alerts. */

@@ -198,7 +198,7 @@ void watch_carry(struct watch *w, const struct watch *old)
 	if (old->rule.revision != rule.revision) {
 		w->state = STATE_PENDING;
 		w->forecast_damper = (struct damper){0};
-		sightings_revise(&rare->certificate.sightings);
+		sightings_clear_intermittent(&rare->certificate.sightings);
 		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
 			w->damper[kind] = (struct damper){0};
 	}

@@ -26,7 +26,7 @@ static bool most_failures_are_bans(const struct watch *w, const struct evaluatio
 	int balance = 0;
 
 	for (int i = 0; i < w->n_voters; i++)
-		if (evaluation_says(s, i, true))
+		if (evaluation_has_vote(s, i, true))
 			balance += vote_is_ban(&s->ballot[i].vote) ? 1 : -1;
 	return balance > 0;
 }
@@ -66,7 +66,7 @@ static void report_worse_outage(struct watch *w, struct evaluation *s, struct wa
 	else if (state->severe_since_ms == 0 && s->down != 0)
 		state->severe_since_ms = s->now_ms;
 	if (state->severe_since_ms == 0 || w->block != BLOCK_NONE ||
-		!recheck_await(w, state->severe_since_ms + w->wake.after_ms, s->now_ms))
+		!recheck_confirm_due(w, state->severe_since_ms + w->wake.after_ms, s->now_ms))
 		return;
 	worsening_report(w, s, kind, state->severe_since_ms);
 	state->is_ban = ban;
@@ -118,7 +118,8 @@ static void report_flapping_outage(struct watch *w, struct evaluation *s, struct
 		state->recovered_at_ms = s->now_ms;
 		worsening_report(w, s, ALERT_FLAPPING, 0);
 	} else if (!state->is_announced && w->down && !watch_is_blocked(w)) {
-		state->is_announced = outage_clock_await(w, announcement_at(w, state), s->now_ms);
+		state->is_announced =
+			outage_clock_confirm_due(w, announcement_at(w, state), s->now_ms);
 		if (state->is_announced)
 			worsening_report(w, s, ALERT_FLAPPING, w->down_since_ms)->is_relapse = true;
 	}
@@ -140,7 +141,7 @@ static void update_reason(
 	if (s->down != 0 && s->working == 0)
 		state->is_blocked = true;
 	for (int i = 0; i < w->n_voters; i++)
-		if (evaluation_says(s, i, true) && !vote_is_ban(&s->ballot[i].vote))
+		if (evaluation_has_vote(s, i, true) && !vote_is_ban(&s->ballot[i].vote))
 			state->is_blocked = false;
 	bool is_unblocked = was_blocked && !state->is_blocked;
 	bool ban_became_error = state->is_ban && !most_failures_are_bans(w, s) && s->down != 0;
@@ -153,13 +154,13 @@ static void report_loss_of_votes(struct watch *w, struct evaluation *s, struct w
 	state->had_votes = w->slot[ALERT_UNDETERMINED].severity == SEVERITY_UNKNOWN &&
 			   (state->had_votes || w->has_votes);
 	if (!state->had_votes || w->has_votes || w->block != BLOCK_NONE ||
-		!recheck_await(w, unjudged_silent_since(w) + w->wake.after_ms, s->now_ms))
+		!recheck_confirm_due(w, unjudged_silent_since(w) + w->wake.after_ms, s->now_ms))
 		return;
 	state->had_votes = false;
 	worsening_report(w, s, ALERT_UNDETERMINED, unjudged_silent_since(w));
 }
 
-void worsening_apply(struct watch *w, struct evaluation *s)
+void worsening_update_alerts(struct watch *w, struct evaluation *s)
 {
 	struct watch_timing *t = &watch_notes(w)->timing;
 

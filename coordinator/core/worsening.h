@@ -36,7 +36,7 @@ struct evaluation;
 struct watch;
 
 /* Reports a worse failure. Call after the other alerts of an evaluation are decided. */
-void worsening_apply(struct watch *w, struct evaluation *s);
+void worsening_update_alerts(struct watch *w, struct evaluation *s);
 /*
  * When the down or flapping alert of W, which is down, reports a worse failure if the votes stay as
  * they are; INT64_MAX: never. *SINCE_MS is the start of the worse failure, or 0 if it is no worse.

@@ -146,7 +146,8 @@ static void end_challenge(struct door_acme *a)
 static void notify(struct door_acme *a, struct host *h, const char *problem)
 {
 	h->notified = problem != NULL;
-	alerts_announce(a->door->c->alerts, problem ? EVENT_DEGRADED : EVENT_RECOVERED,
+	alerts_publish_coordinator_event(a->door->c->alerts,
+		problem ? EVENT_DEGRADED : EVENT_RECOVERED,
 		json_pack("{s:s, s:s?}", "certificate", h->name, "detail", problem));
 }
 

@@ -169,7 +169,8 @@ static void note_source(const struct visitor *v)
 	bool is_loopback = IN6_IS_ADDR_LOOPBACK(&v->address) ||
 			   (IN6_IS_ADDR_V4MAPPED(&v->address) && v->address.s6_addr[12] == 127);
 
-	fleet_note_source(v->door->c->fleet, v->probe_key, is_loopback ? NULL : visitor_address(v));
+	fleet_record_source_address(
+		v->door->c->fleet, v->probe_key, is_loopback ? NULL : visitor_address(v));
 }
 
 static void accept_link(struct visitor *v)

@@ -90,7 +90,7 @@ static int these_seats(char *text, size_t room, int seats, int of, const char *w
 #define TURN_WORDS_SIZE 256
 
 /* "2 more seats saying down make it DOWN", "1 of the 3 up seats falling silent makes it
- * UNDETERMINED"; TURN as outlook_turns() gave it. Returns WORDS. */
+ * UNDETERMINED"; TURN as outlook_find_changes() gave it. Returns WORDS. */
 static const char *turn_words(const struct quorum_rule *rule, const struct tally *tally,
 	const struct turn *turn, char words[TURN_WORDS_SIZE])
 {
@@ -141,7 +141,7 @@ static json_t *turn_json(
 json_t *outlook_json(const struct quorum_rule *rule, const struct tally *tally)
 {
 	struct turn turns[TURNS_MAX];
-	int n = outlook_turns(rule, tally, turns);
+	int n = outlook_find_changes(rule, tally, turns);
 	json_t *out = json_array();
 
 	for (int i = 0; i < n; i++)

@@ -63,7 +63,7 @@ static void send_orders(struct connected_probe *m)
 	m->poll = NULL;
 	if (m->bursts.n && clock_now_ms() - m->burst_at_ms > BURST_STALE_MS)
 		along.bursts = (struct list){0};
-	session_pins(m, &along.pins, pins);
+	session_add_unsent_pins(m, &along.pins, pins);
 	/* Every reply has them, so that the probe tries an address again that did not work yet. In a
 	 * cluster, welcome has them instead. */
 	if (c->door && !c->cluster)
@@ -241,10 +241,11 @@ static void on_poll(
 		session_reply_stale(held);
 		return;
 	}
-	verdicts_heard(f->c->verdicts, probe);
+	verdicts_record_contact(f->c->verdicts, probe);
 	if (m->poll)
-		link_drop(m->poll);        /* the probe has given up waiting for the answer */
-	(void)limits_admit(m, size_bytes); /* the request gets an answer in any case, in time */
+		link_drop(m->poll); /* the probe has given up waiting for the answer */
+	(void)limits_charge_message(
+		m, size_bytes); /* the request gets an answer in any case, in time */
 	m->poll = held;
 	m->poll_revision = poll->revision;
 	if (poll->revision > 0 && !m->snapshot)
@@ -268,7 +269,7 @@ static void on_unusable(
 		log_warning("message.invalid stream=%s why=%s",
 			stream == LINK_REPORT ? "report" : "orders", log_quote(why));
 	if (stream == LINK_REPORT)
-		report_receipt(held, RECEIPT_INVALID, why);
+		report_send_receipt(held, RECEIPT_INVALID, why);
 	else
 		session_reply_stale(held);
 }
@@ -285,7 +286,7 @@ static void on_request(void *arg, enum link_stream stream, struct link_held *hel
 		on_unusable(
 			f, stream, held, problems.n ? problems.item[0].message : "not a message");
 	else if (stream == LINK_REPORT && message->type == MESSAGE_HELLO)
-		session_hello(f, held, &message->u.hello, size_bytes);
+		session_handle_hello(f, held, &message->u.hello, size_bytes);
 	else if (stream == LINK_REPORT && message->type == MESSAGE_REPORT)
 		report_handle(f, held, &message->u.report, size_bytes);
 	else if (stream == LINK_ORDERS && message->type == MESSAGE_POLL)
@@ -307,7 +308,7 @@ static void probe_changed(struct fleet *f, const struct probe *probe)
 	session_end(m);
 	mem_set(&m->token_hash, NULL);
 	memset(m->past, 0, sizeof(m->past));
-	verdicts_renewed(f->c->verdicts, probe);
+	verdicts_record_new_token(f->c->verdicts, probe);
 	log_info("probe.token_%s name=%s", probe->token_hash ? "renewed" : "revoked", probe->name);
 }
 
@@ -404,7 +405,7 @@ struct fleet *fleet_open(struct coordinator *c)
 						.check_once = check_once_hook,
 						.connected = connected_hook,
 						.picture = picture_hook,
-						.floods = fleet_floods,
+						.floods = fleet_is_flooding,
 						.not_judged = not_judged_hook,
 						.hung_up = hung_up_hook,
 						.arg = f});
@@ -453,7 +454,7 @@ void fleet_disconnected(struct fleet *f, uint32_t probe_key)
 
 static enum probe_standing standing_of(const struct fleet *f, const struct probe *p)
 {
-	enum probe_fault fault = verdicts_fault(f->c->verdicts, p->key);
+	enum probe_fault fault = verdicts_probe_fault(f->c->verdicts, p->key);
 	const struct connected_probe *m = fleet_find(f, p->key);
 
 	if (fault == FAULT_TWINS)

@@ -74,13 +74,13 @@ void fleet_disconnected(struct fleet *f, uint32_t probe_key);
 void fleet_link_opened(struct fleet *f, uint32_t probe_key);
 void fleet_link_closed(struct fleet *f, uint32_t probe_key);
 /* The probe has connected from ADDRESS; NULL: it is unknown. */
-void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address);
+void fleet_record_source_address(struct fleet *f, uint32_t probe_key, const char *address);
 /* Counts received MESSAGES and BYTES. The fleet throttles the connection if they exceed its limits. */
 void fleet_charge(struct fleet *f, uint32_t probe_key, int64_t messages, int64_t bytes);
 /* The remaining time for which the probe is throttled. */
 int64_t fleet_wait_ms(const struct fleet *f, uint32_t probe_key);
 /* Whether the probe has exceeded its limits for a long time. To be called once a second. */
-bool fleet_floods(void *fleet, uint32_t probe_key);
+bool fleet_is_flooding(void *fleet, uint32_t probe_key);
 
 /* ---- orders (called by the verdicts); they reach the probe with the next reply, at once if one is
  * held */

@@ -149,12 +149,14 @@ bool trial_handle_result(struct fleet *f, const struct probe *probe, const struc
 
 /* ---- session.c */
 /* Opens a session, or rejects the probe. */
-void session_hello(struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes);
+void session_handle_hello(
+	struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes);
 /*
  * Sets OUT to the pins of the door's keys if M needs them: once in each session, and after a
  * change. OUT then points into STORAGE.
  */
-void session_pins(struct connected_probe *m, struct strings *out, char *storage[FLEET_PINS]);
+void session_add_unsent_pins(
+	struct connected_probe *m, struct strings *out, char *storage[FLEET_PINS]);
 /*
  * Timer callback: ends a session without a report for SESSION_SILENT_MS, and closes its
  * connections.
@@ -170,7 +172,7 @@ void session_reply(struct link_held *held, enum message_type type, const void *m
 /* ---- report.c */
 void report_handle(
 	struct fleet *f, struct link_held *held, struct report *report, size_t size_bytes);
-void report_receipt(struct link_held *held, enum receipt_status status, const char *detail);
+void report_send_receipt(struct link_held *held, enum receipt_status status, const char *detail);
 /* Unlinks and frees W without sending its receipt. */
 void report_forget(struct receiving *w);
 
@@ -180,7 +182,7 @@ extern const char limits_exceeded_text[]; /* the error text for a probe that exc
  * Charges a message of SIZE_BYTES. Returns false if it must be rejected, because the probe keeps
  * sending without waiting for responses.
  */
-bool limits_admit(struct connected_probe *m, size_t size_bytes);
+bool limits_charge_message(struct connected_probe *m, size_t size_bytes);
 /*
  * Charges N units of KIND. Reading stops while the probe exceeds its limits. Returns the length of
  * that pause in ms.

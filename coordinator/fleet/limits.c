@@ -44,7 +44,7 @@ int64_t limits_charge(struct connected_probe *m, enum allowance_kind kind, int64
 	return wait_ms;
 }
 
-bool limits_admit(struct connected_probe *m, size_t size_bytes)
+bool limits_charge_message(struct connected_probe *m, size_t size_bytes)
 {
 	bool admitted = limits_wait_ms(m) <= ALLOWANCE_REFUSE_MS;
 
@@ -87,7 +87,7 @@ void fleet_link_closed(struct fleet *f, uint32_t probe_key)
 		m->links--;
 }
 
-bool fleet_floods(void *fleet, uint32_t probe_key)
+bool fleet_is_flooding(void *fleet, uint32_t probe_key)
 {
 	struct connected_probe *m = fleet_find(fleet, probe_key);
 

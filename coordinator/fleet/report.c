@@ -25,7 +25,7 @@
 
 /* ---- reports */
 
-void report_receipt(struct link_held *held, enum receipt_status status, const char *detail)
+void report_send_receipt(struct link_held *held, enum receipt_status status, const char *detail)
 {
 	struct receipt receipt = {
 		.status = status, .detail = mem_strdup(detail), .now_wall_ms = clock_wall_ms()};
@@ -66,7 +66,7 @@ static bool accept_without_seat(struct fleet *f, const struct connected_probe *m
 {
 	if (!registry_monitor(f->c->registry, &r->monitor)) {
 		/* This is a second opinion, or its monitor was removed. Neither is stored. */
-		verdicts_opinion(f->c->verdicts, probe, r);
+		verdicts_handle_second_opinion(f->c->verdicts, probe, r);
 		return false;
 	}
 	if (limits_was_assigned(m, r))
@@ -100,7 +100,7 @@ static bool handle_result(struct fleet *f, struct connected_probe *m, const stru
 		return true;
 	if (round_is_sample(r->round)) {
 		if (!is_earlier_boot && !is_duplicate)
-			verdicts_sample(f->c->verdicts, probe, r);
+			verdicts_handle_sample(f->c->verdicts, probe, r);
 		return true;
 	}
 	/*
@@ -113,7 +113,7 @@ static bool handle_result(struct fleet *f, struct connected_probe *m, const stru
 	result_write(text, r);
 	/* The age of a result from an earlier boot is not known for sure. */
 	row.late = is_earlier_boot || is_duplicate ||
-		   verdicts_result(f->c->verdicts, probe, r, text->data) != VOTE_TAKEN;
+		   verdicts_handle_result(f->c->verdicts, probe, r, text->data) != VOTE_TAKEN;
 	f->counts.late_results += row.late && !is_duplicate;
 	row.document = text->data;
 	bool has_capacity = store_takes_results(f->c->store);
@@ -134,7 +134,7 @@ void report_forget(struct receiving *w)
 static void finish_report(struct receiving *pending)
 {
 	if (pending->held)
-		report_receipt(pending->held, pending->status, NULL);
+		report_send_receipt(pending->held, pending->status, NULL);
 	report_forget(pending);
 }
 
@@ -161,7 +161,7 @@ static void receipt_timer_cb(void *arg)
 		return;
 	}
 	if (pending->held)
-		report_receipt(pending->held, RECEIPT_SEEN, NULL);
+		report_send_receipt(pending->held, RECEIPT_SEEN, NULL);
 	pending->held =
 		NULL; /* the commit may still succeed, but the probe no longer waits for it */
 }
@@ -197,7 +197,7 @@ void report_handle(
 	int64_t wait_ms;
 
 	if (!probe || link_pipe(held) != m->pipe) {
-		report_receipt(held, RECEIPT_STALE_SESSION, NULL);
+		report_send_receipt(held, RECEIPT_STALE_SESSION, NULL);
 		return;
 	}
 	timer_set(&m->silence, SESSION_SILENT_MS);
@@ -209,16 +209,16 @@ void report_handle(
 	mem_set(&m->address, report->address);
 	record_spool_error(m, probe, report->spool_error);
 	record_self_test(m, probe, (enum self_test)report->self_test);
-	verdicts_self_test(f->c->verdicts, probe, m->self_test == SELF_FAILED);
+	verdicts_record_self_test(f->c->verdicts, probe, m->self_test == SELF_FAILED);
 	if (report->pins_kept && m->pins_told)
 		registry_probe_pinned(f->c->registry, probe, m->pins_told);
-	verdicts_heard(f->c->verdicts, probe);
-	if (!limits_admit(m, size_bytes)) {
-		report_receipt(held, RECEIPT_BUSY, limits_exceeded_text);
+	verdicts_record_contact(f->c->verdicts, probe);
+	if (!limits_charge_message(m, size_bytes)) {
+		report_send_receipt(held, RECEIPT_BUSY, limits_exceeded_text);
 		return;
 	}
 	for (size_t i = 0; i < report->suspicions.n; i++)
-		verdicts_suspicion(f->c->verdicts, probe, &suspicions[i]);
+		verdicts_handle_slow_check(f->c->verdicts, probe, &suspicions[i]);
 	for (size_t i = 0; i < report->traces.n; i++)
 		verdicts_trace(
 			f->c->verdicts, probe, (const struct trace *)report->traces.item + i);
@@ -232,7 +232,7 @@ void report_handle(
 	}
 	if (report->results.n == 0) {
 		if (held)
-			report_receipt(held, RECEIPT_STORED, NULL);
+			report_send_receipt(held, RECEIPT_STORED, NULL);
 		return;
 	}
 	pending = mem_alloc(sizeof(*pending));

@@ -129,7 +129,7 @@ static bool reject_shared_token(struct fleet *f, struct connected_probe *m,
 {
 	if (record_boot(m, &hello->boot)) {
 		f->counts.takeovers++;
-		verdicts_takeover(f->c->verdicts, probe);
+		verdicts_record_session_takeover(f->c->verdicts, probe);
 	}
 	if (!verdicts_token_is_shared(f->c->verdicts, probe->key))
 		return false;
@@ -141,7 +141,8 @@ static bool reject_shared_token(struct fleet *f, struct connected_probe *m,
 	return true;
 }
 
-void session_pins(struct connected_probe *m, struct strings *out, char *storage[FLEET_PINS])
+void session_add_unsent_pins(
+	struct connected_probe *m, struct strings *out, char *storage[FLEET_PINS])
 {
 	const struct fleet_wire *wire = &m->fleet->wire;
 	size_t n = wire->pins ? wire->pins(wire->arg, m->key, storage) : 0;
@@ -159,7 +160,7 @@ static void update_location(
 		verdicts_capabilities_changed(f->c->verdicts, probe);
 }
 
-void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address)
+void fleet_record_source_address(struct fleet *f, uint32_t probe_key, const char *address)
 {
 	struct probe *probe = registry_probe_by_key(f->c->registry, probe_key);
 
@@ -167,7 +168,8 @@ void fleet_note_source(struct fleet *f, uint32_t probe_key, const char *address)
 		update_location(f, probe, probe->host, address);
 }
 
-void session_hello(struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes)
+void session_handle_hello(
+	struct fleet *f, struct link_held *held, struct hello *hello, size_t size_bytes)
 {
 	struct probe *probe = registry_probe(f->c->registry, hello->probe);
 	struct welcome welcome = {.heartbeat_ms = f->c->cluster ? HEARTBEAT_SHORT_MS : HEARTBEAT_MS,
@@ -189,7 +191,7 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 		return;
 	}
 	m = fleet_member(f, probe->key);
-	if (!limits_admit(m, size_bytes)) {
+	if (!limits_charge_message(m, size_bytes)) {
 		reject_hello(held, "busy", limits_exceeded_text, hello);
 		return;
 	}
@@ -203,7 +205,7 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	welcome.session = m->session;
 	welcome.probe_id = probe->id;
 	mem_set(&m->pins_told, NULL);
-	session_pins(m, &welcome.pins, pins);
+	session_add_unsent_pins(m, &welcome.pins, pins);
 	if (f->c->cluster)
 		welcome.addresses = f->c->conf.door_addresses;
 	session_reply(held, MESSAGE_WELCOME, &welcome);
@@ -215,7 +217,7 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	}
 	/* Only the door knows the address of a probe. */
 	update_location(f, probe, m->hello.host, m->links > 0 ? probe->source_address : NULL);
-	verdicts_heard(f->c->verdicts, probe);
+	verdicts_record_contact(f->c->verdicts, probe);
 }
 
 struct connected_probe *session_find_probe(struct fleet *f, const char *session)

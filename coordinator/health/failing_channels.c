@@ -22,7 +22,7 @@ json_t *failing_channel_data(const char *channel, const char *why)
 
 const struct alert *failing_channel_alert(const struct coordinator *c, const json_t *data)
 {
-	return alerts_find_urgent(c->alerts, value_text(data, "channel", ""),
+	return alerts_find_needing_fallback(c->alerts, value_text(data, "channel", ""),
 		value_text(data, "critical_alert.case", ""));
 }
 
@@ -51,7 +51,7 @@ static json_t *choose_in(const struct coordinator *c, struct planner_routing *ro
 		.severity = SEVERITY_CRITICAL,
 		.reason = critical ? critical->reason.code : NULL};
 
-	routing_describe_document(&alert, critical);
+	routing_set_document_attributes(&alert, critical);
 	struct candidate candidate = {c->notify, message, .must_inform = !critical};
 	json_t *recipients = fallback_recipients(
 		routing, critical ? &alert : NULL, is_usable, &candidate, wall_ms);

@@ -131,7 +131,8 @@ static void on_channel_trouble(void *arg, const char *channel, const char *why)
 	} else if (one && json_object_get(one->data, "recipients")) {
 		json_object_set(data, "recipients", json_object_get(one->data, "recipients"));
 	}
-	alerts_announce(all->c->alerts, why ? EVENT_DEGRADED : EVENT_RECOVERED, data);
+	alerts_publish_coordinator_event(
+		all->c->alerts, why ? EVENT_DEGRADED : EVENT_RECOVERED, data);
 }
 
 /* A wait for wake_after ends without an event if the alert has no other channel. */
@@ -230,7 +231,7 @@ static void review(void *arg)
 		json_object_set_new(data, "detail", json_null());
 		json_object_del(data, "critical_alert");
 		one->inherited = false;
-		alerts_announce(all->c->alerts, EVENT_RECOVERED, data);
+		alerts_publish_coordinator_event(all->c->alerts, EVENT_RECOVERED, data);
 	}
 }
 
@@ -253,7 +254,7 @@ static void announce_store(const struct coordinator *c, enum store_part part)
 {
 	const char *detail = c->store_problem[part];
 
-	alerts_announce(c->alerts, detail ? EVENT_DEGRADED : EVENT_RECOVERED,
+	alerts_publish_coordinator_event(c->alerts, detail ? EVENT_DEGRADED : EVENT_RECOVERED,
 		json_pack("{s:s, s:s?}", "store", store_part_names[part], "detail", detail));
 }
 

@@ -81,7 +81,8 @@ static void announce(struct watchdog *w, const struct finding *f)
 			log_quote(f->channel));
 	else
 		log_info("watchdog.recovered");
-	alerts_announce(w->c->alerts, f->alert ? EVENT_DEGRADED : EVENT_RECOVERED, data);
+	alerts_publish_coordinator_event(
+		w->c->alerts, f->alert ? EVENT_DEGRADED : EVENT_RECOVERED, data);
 }
 
 /* A coordinator that has lost its volume starts empty, and must not vouch for the installation whose configuration it has. */

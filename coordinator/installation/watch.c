@@ -63,7 +63,8 @@ static void announce(void)
 	watch.announced = watch.problem != NULL;
 	if (watch.problem)
 		log_error("installation.file_lost error=%s", log_quote_long(watch.problem));
-	alerts_announce(watch.c->alerts, watch.problem ? EVENT_DEGRADED : EVENT_RECOVERED,
+	alerts_publish_coordinator_event(watch.c->alerts,
+		watch.problem ? EVENT_DEGRADED : EVENT_RECOVERED,
 		json_pack("{s:s, s:s?}", "store", INSTALLATION_PART, "detail", watch.problem));
 }
 

@@ -25,7 +25,7 @@ static enum reason reason_of(enum job_state state)
 static void keep(struct heartbeat *h, const struct result *r, const char *text)
 {
 	struct store_batch *b = store_batch_new(h->jobs->c->store);
-	const struct store_result row = {.probe = verdicts_witness_probe.id,
+	const struct store_result row = {.probe = verdicts_local_probe.id,
 		.boot = h->jobs->boot,
 		.monitor = h->id,
 		.sequence = r->sequence,
@@ -59,7 +59,7 @@ void finding_tell(struct heartbeat *h)
 	if (job->state == JOB_FAILED && h->record.output)
 		r.body_excerpt = mem_strdup(output_tail(h->record.output, BODY_EXCERPT_MAX_BYTES));
 	text = result_text(&r);
-	verdicts_witness(h->jobs->c->verdicts, &r, text);
+	verdicts_handle_local_result(h->jobs->c->verdicts, &r, text);
 	if (h->news)
 		keep(h, &r, text);
 	free(text);

@@ -39,7 +39,7 @@ static struct heartbeat *find(const struct jobs *jobs, const struct id *monitor)
 static void look_at_ourselves(struct jobs *jobs)
 {
 	int64_t now_wall_ms = clock_wall_ms(), passed_ms = now_wall_ms - jobs->seen_wall_ms;
-	bool blind = verdicts_sight_is_lost(jobs->c->verdicts);
+	bool blind = verdicts_most_probes_are_silent(jobs->c->verdicts);
 
 	jobs->seen_wall_ms = now_wall_ms;
 	if (blind || jobs->blind || passed_ms > STILL_MS || passed_ms < -SESSION_MS)

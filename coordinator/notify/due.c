@@ -161,7 +161,7 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 		queue->bundled = repeats ? 1 : count_merged(queue);
 	const struct due_backlog backlog = backlog_of(queue);
 	bool needed = repeats || is_needed(queue);
-	queue->due = due_now(reach_of(c), &backlog, needed);
+	queue->due = due_reduce_backlog(reach_of(c), &backlog, needed);
 	queue->due.sends &= needed || !may_open_incident(queue);
 	queue->due.sends &= !resolves_too_early(queue);
 	/* The closing would have replaced these messages, which still say that the monitor is down. */

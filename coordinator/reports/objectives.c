@@ -360,7 +360,7 @@ struct objectives *objectives_new(struct coordinator *c)
 		make_standing(os, &o->id)->at_wall_s = clock_wall_ms() / 1000;
 	alerts_each_lasting(c->alerts, SUBJECT_OBJECTIVE, restore, os);
 	registry_listen(c->registry, on_registry, os);
-	verdicts_follow_ledger(c->verdicts, on_ledger, os);
+	verdicts_set_ledger_listener(c->verdicts, on_ledger, os);
 	objectives_count(os);
 	return os;
 }
@@ -369,7 +369,7 @@ void objectives_free(struct objectives *os)
 {
 	if (!os)
 		return;
-	verdicts_follow_ledger(os->c->verdicts, NULL, NULL);
+	verdicts_set_ledger_listener(os->c->verdicts, NULL, NULL);
 	task_stop(&os->task);
 	timer_clear(&os->timer);
 	forget_all(os);

@@ -179,7 +179,7 @@ void objectives_read(struct objectives *os)
 	os->reading.failed = fail;
 	os->reading.arg = os;
 	if (os->formers_state == FORMERS_KNOWN) {
-		verdicts_write_ledger(os->c->verdicts, written_cb, os);
+		verdicts_flush_ledger(os->c->verdicts, written_cb, os);
 		return;
 	}
 	os->formers_state = FORMERS_READ;

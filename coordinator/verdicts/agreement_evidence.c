@@ -62,7 +62,7 @@ static void add_unstable_regions(json_t *findings, const struct watched_monitor 
 static void add_differing_regions(json_t *findings, const struct watched_monitor *wd,
 	const struct comparison *c, const struct agreement_view *view, int64_t now_ms)
 {
-	bool open = agreements_alert(wd->v, ALERT_DIFFERS, &c->id) != AGREEMENT_NO_ALERT;
+	bool open = agreements_alert_state(wd->v, ALERT_DIFFERS, &c->id) != AGREEMENT_NO_ALERT;
 	char lasted[TEXT_SIZE], after[DURATION_TEXT_SIZE];
 
 	for (int i = 0; i < c->a.n_voters; i++) {
@@ -90,7 +90,7 @@ static void add_refusals(json_t *findings, const struct watched_monitor *wd)
 
 json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now_ms)
 {
-	const struct comparison *c = agreements_of(wd);
+	const struct comparison *c = agreements_get_comparison(wd);
 	int seats = wd->w->rule.quorum.seats;
 	struct agreement_view view;
 
@@ -98,9 +98,10 @@ json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now
 		return NULL;
 	agreement_get_view(&c->a, wd->w, now_ms, &view);
 	json_t *findings = json_array(), *list = agreement_evidence_seats(wd, c, &view);
-	json_t *accepted = agreements_alert(wd->v, ALERT_CHANGED, &c->id) == AGREEMENT_DISMISSED
-				   ? c->announced
-				   : c->accepted;
+	json_t *accepted =
+		agreements_alert_state(wd->v, ALERT_CHANGED, &c->id) == AGREEMENT_DISMISSED
+			? c->announced
+			: c->accepted;
 	agreement_add_values(findings, list, seats);
 	json_decref(list);
 	add_differing_regions(findings, wd, c, &view, now_ms);

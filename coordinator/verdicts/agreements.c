@@ -38,7 +38,7 @@ static void replace_json(json_t **slot, json_t *value)
 	*slot = value;
 }
 
-enum agreement_alert agreements_alert(
+enum agreement_alert agreements_alert_state(
 	const struct verdicts *v, enum alert_kind kind, const struct id *monitor)
 {
 	if (alerts_case(v->c->alerts, kind, monitor))
@@ -226,7 +226,7 @@ void agreements_update_monitor(struct verdicts *v, const struct registered *entr
 	if (registry_is_checked(entry))
 		return;
 	forget_voters(c);
-	if (c->announced && agreements_alert(v, ALERT_CHANGED, &m->id) == AGREEMENT_DISMISSED)
+	if (c->announced && agreements_alert_state(v, ALERT_CHANGED, &m->id) == AGREEMENT_DISMISSED)
 		accept_value(v, c, c->announced);
 }
 
@@ -259,7 +259,7 @@ static void update_voters(struct comparison *c, const struct watch *w)
 	c->seen = seen;
 }
 
-struct comparison *agreements_of(const struct watched_monitor *wd)
+struct comparison *agreements_get_comparison(const struct watched_monitor *wd)
 {
 	struct comparison *c = find_comparison(wd->v, &wd->id);
 
@@ -271,7 +271,7 @@ struct comparison *agreements_of(const struct watched_monitor *wd)
 void agreements_record_value(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
 	const struct seen_value *seen)
 {
-	struct comparison *c = agreements_of(wd);
+	struct comparison *c = agreements_get_comparison(wd);
 	int i = c ? watch_find(wd->w, key) : -1;
 
 	/*
@@ -280,7 +280,7 @@ void agreements_record_value(struct watched_monitor *wd, uint32_t key, const str
 	 */
 	if (i < 0 || wd->w->voter[i].scheduled.started_at_ms != vote->started_at_ms)
 		return;
-	if (agreement_take(&c->a, wd->w, i, seen, clock_now_ms()))
+	if (agreement_record_value(&c->a, wd->w, i, seen, clock_now_ms()))
 		json_array_set_new(c->seen, (size_t)i, seen_encode(seen));
 }
 
@@ -335,7 +335,7 @@ static void apply_alert_step(const struct comparison_outcome *o, enum alert_step
 					    : marked_votes(o, f->kind);
 	f->reason_text = json_string_value(text);
 	if (step == ALERT_STEP_CLOSE)
-		revised_withdraw(o->wd, f->kind, o->now_ms);
+		revised_withdraw_if_edited(o->wd, f->kind, o->now_ms);
 	if (step == ALERT_STEP_OPEN)
 		(void)alerts_raise(alerts, f);
 	else if (step == ALERT_STEP_CHANGE)
@@ -406,9 +406,10 @@ static bool sees_difference(const struct comparison_outcome *o)
 	return false;
 }
 
-json_t *agreements_difference(struct watched_monitor *wd, json_t **votes)
+json_t *agreements_describe_difference(struct watched_monitor *wd, json_t **votes)
 {
-	struct comparison_outcome o = {.wd = wd, .c = agreements_of(wd), .now_ms = clock_now_ms()};
+	struct comparison_outcome o = {
+		.wd = wd, .c = agreements_get_comparison(wd), .now_ms = clock_now_ms()};
 
 	if (!o.c)
 		return NULL;
@@ -426,15 +427,15 @@ json_t *agreements_difference(struct watched_monitor *wd, json_t **votes)
 
 int64_t agreements_evaluate(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms)
 {
-	struct comparison *c = agreements_of(wd);
+	struct comparison *c = agreements_get_comparison(wd);
 	struct verdicts *v = wd->v;
 
 	if (!c)
 		return next_ms;
 	struct comparison_outcome o = {.wd = wd, .c = c, .now_ms = now_ms};
-	int64_t due_ms =
-		agreement_tick(&c->a, &c->rule, wd->w, agreements_alert(v, ALERT_DIFFERS, &c->id),
-			agreements_alert(v, ALERT_CHANGED, &c->id), now_ms, &o.actions);
+	int64_t due_ms = agreement_tick(&c->a, &c->rule, wd->w,
+		agreements_alert_state(v, ALERT_DIFFERS, &c->id),
+		agreements_alert_state(v, ALERT_CHANGED, &c->id), now_ms, &o.actions);
 	if (o.actions.view.agreed >= 0)
 		o.agreed = json_array_get(c->seen, (size_t)o.actions.view.agreed);
 	if (o.actions.accepted_announced || o.actions.accepted_agreed)

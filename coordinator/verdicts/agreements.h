@@ -56,16 +56,16 @@ void agreements_record_value(struct watched_monitor *wd, uint32_t key, const str
  * Returns a sentence that describes the seats' current values, and sets *VOTES; both are new
  * references. Returns NULL if the values do not differ.
  */
-json_t *agreements_difference(struct watched_monitor *wd, json_t **votes);
+json_t *agreements_describe_difference(struct watched_monitor *wd, json_t **votes);
 /*
  * Opens, changes or closes the `differs` and `changed` alerts. Call after each evaluation of WD.
  * Returns the time of the next evaluation, which is NEXT_MS or earlier.
  */
 int64_t agreements_evaluate(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms);
 /* Returns the comparison of WD, updated to the current voters, or NULL if it has none. */
-struct comparison *agreements_of(const struct watched_monitor *wd);
+struct comparison *agreements_get_comparison(const struct watched_monitor *wd);
 /* Whether the alert of KIND about MONITOR is open, closed manually, or absent. */
-enum agreement_alert agreements_alert(
+enum agreement_alert agreements_alert_state(
 	const struct verdicts *v, enum alert_kind kind, const struct id *monitor);
 
 /* ---- agreement_evidence.c: all functions return new references */

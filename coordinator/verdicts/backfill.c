@@ -159,7 +159,7 @@ static struct spans spans_from_results(const struct backfill *b, const struct sp
 	int64_t until_ms = b->arrived_at_ms, next_ms;
 	struct spans derived = {0};
 
-	if (maintenance_now_excuses(wd))
+	if (maintenance_now_excuses_failures(wd))
 		until_ms = min_i64(until_ms, wd->excused_from_ms);
 	for (int64_t at_ms = continue_outage(b, ledger, until_ms, &derived); at_ms < until_ms;
 		at_ms = next_ms) {
@@ -277,7 +277,7 @@ static void read_next_ledger(struct verdicts *v)
 	if (!v->backfills)
 		return;
 	v->backfills->is_outdated = false;
-	verdicts_write_ledger(v, written_cb, v);
+	verdicts_flush_ledger(v, written_cb, v);
 }
 
 static void on_timer(void *arg)

@@ -182,7 +182,7 @@ void baselines_remove_monitor(struct watched_monitor *wd)
 	wd->baseline = NULL;
 }
 
-void baselines_changed(struct watched_monitor *wd)
+void baselines_update_monitor(struct watched_monitor *wd)
 {
 	const struct monitor *m = &wd->entry->m;
 	bool retargeted = wd->baseline && wd->baseline->retargeted_wall_ms != m->retargeted_wall_ms;
@@ -295,7 +295,7 @@ int64_t baselines_slow_since_ms(const struct watched_monitor *wd, int64_t otherw
  * The text quotes the first slow vote that counts, so that a quarantined probe cannot put its
  * figures into an alert.
  */
-void baselines_reason(const struct watched_monitor *wd, char *text, size_t text_size)
+void baselines_format_reason(const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	char took[DURATION_TEXT_SIZE], usual[DURATION_TEXT_SIZE], lasted[DURATION_TEXT_SIZE];
 	const struct compared_voter *example = NULL;
@@ -320,7 +320,7 @@ void baselines_reason(const struct watched_monitor *wd, char *text, size_t text_
 		duration_format(policy_of(wd)->for_ms, lasted));
 }
 
-json_t *baselines_detail(const struct watched_monitor *wd, uint32_t key)
+json_t *baselines_vote_detail_json(const struct watched_monitor *wd, uint32_t key)
 {
 	const struct compared_voter *voter = find_voter(wd->baseline, key);
 	char took[DURATION_TEXT_SIZE], usual[DURATION_TEXT_SIZE];

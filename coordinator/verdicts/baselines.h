@@ -24,7 +24,7 @@ void baselines_query(struct store *store, const struct monitor *m, int64_t wall_
 /* ---- internal to this directory */
 
 /* Call the first when WD is new or its monitor has changed, and the second before freeing WD. */
-void baselines_changed(struct watched_monitor *wd);
+void baselines_update_monitor(struct watched_monitor *wd);
 void baselines_remove_monitor(struct watched_monitor *wd);
 /* Call after all monitors are freed. */
 void baselines_stop(struct verdicts *v);
@@ -50,9 +50,9 @@ int64_t baselines_slow_since_ms(const struct watched_monitor *wd, int64_t otherw
  * Writes the reason of an alert with the code slow.unusual to TEXT. TEXT stays as it is if no voter
  * is slow.
  */
-void baselines_reason(const struct watched_monitor *wd, char *text, size_t text_size);
+void baselines_format_reason(const struct watched_monitor *wd, char *text, size_t text_size);
 /* The detail text of a slow.unusual vote by the probe KEY, as a new reference, or NULL. */
-json_t *baselines_detail(const struct watched_monitor *wd, uint32_t key);
+json_t *baselines_vote_detail_json(const struct watched_monitor *wd, uint32_t key);
 /*
  * [{"region", "usual_us", "limit_us", "slow", "words"}] for the regions that vote, at this hour; a
  * new reference.

@@ -60,7 +60,7 @@ bool browser_load_fits(const struct verdicts *v, const struct probe *probe, cons
 	return has_capacity(v, probe, m, NULL);
 }
 
-size_t browser_load_keep_fitting(const struct verdicts *v, const struct monitor *m,
+size_t browser_load_filter_candidates(const struct verdicts *v, const struct monitor *m,
 	const json_t *planned, struct candidate *c, size_t n)
 {
 	size_t kept = 0;
@@ -141,7 +141,7 @@ void browser_load_plan(
 	size_t n = seating_candidates(v, m, registry_seat_domain(v->c->registry, m), &c);
 	(void)assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
 		NULL, 0, voters, &possible);
-	n = browser_load_keep_fitting(v, m, planned, c, n);
+	n = browser_load_filter_candidates(v, m, planned, c, n);
 	int n_voters =
 		assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
 			wd ? wd->seats : NULL, wd ? wd->w->n_voters : 0, voters, &seats);

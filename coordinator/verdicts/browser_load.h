@@ -37,7 +37,7 @@ json_t *browser_load_explain(
  * Removes the candidates without capacity for M from the N in C, and returns how many remain.
  * PLANNED (see below) may be NULL.
  */
-size_t browser_load_keep_fitting(const struct verdicts *v, const struct monitor *m,
+size_t browser_load_filter_candidates(const struct verdicts *v, const struct monitor *m,
 	const json_t *planned, struct candidate *c, size_t n);
 
 /*

@@ -77,7 +77,7 @@ static const struct probe_record *find_exhausted_voter(
 	for (int i = 0; i < wd->n_seated; i++) {
 		const struct probe_record *s = participant(wd, cost, i);
 		if (s && !budget_has(&s->budget[cost->purpose],
-				 budget_of_probe(s->scheduled_per_1000_s, cost->purpose),
+				 budget_rate_of_probe(s->scheduled_per_1000_s, cost->purpose),
 				 cost->rounds, now_ms))
 			return s;
 	}
@@ -129,7 +129,7 @@ bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost
 		struct probe_record *s = participant(wd, cost, i);
 		if (s)
 			budget_take(&s->budget[cost->purpose],
-				budget_of_probe(s->scheduled_per_1000_s, cost->purpose),
+				budget_rate_of_probe(s->scheduled_per_1000_s, cost->purpose),
 				cost->rounds, now_ms);
 	}
 	return true;
@@ -139,7 +139,7 @@ bool bursts_try_charge_opinion(struct watched_monitor *wd, uint32_t key)
 {
 	struct probe_record *s = verdicts_probe_record(wd->v, key);
 	struct budget *probe_budget = &s->budget[BUDGET_CONFIRMATION];
-	int64_t rate = budget_of_probe(s->scheduled_per_1000_s, BUDGET_CONFIRMATION);
+	int64_t rate = budget_rate_of_probe(s->scheduled_per_1000_s, BUDGET_CONFIRMATION);
 	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);
 	int64_t now_ms = clock_now_ms();
 

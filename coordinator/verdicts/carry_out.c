@@ -4,8 +4,8 @@
  * states, and opens, changes and closes alerts with their evidence (alerts/alerts.h).
  *
  * Opening an alert does not itself page, and closing it does not always end the incident.
- * alerts/plan.h and alerts/episodes.h decide that, from the outage that carry_out_condition()
- * reports to them. samples.h traces the path of a partial outage.
+ * alerts/plan.h and alerts/episodes.h decide that, from the outage that
+ * carry_out_get_subject_state() reports to them. samples.h traces the path of a partial outage.
  */
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/core/shared_fault.h"
@@ -183,13 +183,14 @@ static void write_alert_reason(const struct watched_monitor *wd, const struct wa
 		break;
 	case ALERT_SLOW:
 		if (action->reason == REASON_SLOW_UNUSUAL)
-			baselines_reason(wd, text, text_size);
+			baselines_format_reason(wd, text, text_size);
 		break;
 	case ALERT_CERTIFICATE:
 		certificates_append_sole_region(wd, text, text_size);
 		break;
 	case ALERT_ADDRESSES:
-		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, text_size);
+		evidence_addresses_append_seat_count(
+			votes, wd->w->rule.quorum.seats, text, text_size);
 		break;
 	case ALERT_FAILURES:
 		evidence_failures(wd, clock_now_ms(), text, text_size);
@@ -446,7 +447,7 @@ static void execute_action(struct watched_monitor *wd, const struct monitor *m,
 		forecasts_close_if_reached(wd->v->c->alerts, &wd->id);
 }
 
-struct alert_condition carry_out_condition(void *arg, const struct id *subject)
+struct alert_condition carry_out_get_subject_state(void *arg, const struct id *subject)
 {
 	const struct verdicts *v = arg;
 	/* NULL for the alert of a probe or an objective. */
@@ -458,10 +459,10 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 	struct outage outage = outage_of(wd->w, v->started_at_ms, clock_now_ms());
 	outage.in_maintenance = wd->maintained;
 	outage.is_unattended = !outage.has_votes && wd->w->slot[ALERT_UNDETERMINED].open &&
-			       drain_is_unattended(wd);
+			       drain_no_probe_in_service(wd);
 	outage.distant = expiry_distant_kinds(wd);
 	return (struct alert_condition){.outage = outage,
-		.parent = parents_down(wd),
+		.parent = parents_find_down_ancestor(wd),
 		.name = entry->m.name,
 		.memo = entry->m.memo,
 		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
@@ -480,11 +481,12 @@ static void refresh_unvoted_alert(struct watched_monitor *wd, enum alert_kind ki
 		.monitor = carry_out_monitor_json(&wd->entry->m),
 		.labels = carry_out_labels_json(&wd->entry->m),
 		.started_wall_ms = UNSET};
-	json_t *text = kind == ALERT_DIFFERS ? agreements_difference(wd, &facts.votes) : NULL;
+	json_t *text =
+		kind == ALERT_DIFFERS ? agreements_describe_difference(wd, &facts.votes) : NULL;
 
 	facts.reason_code = text ? "same.differs" : NULL;
 	facts.reason_text = json_string_value(text);
-	alerts_restate(wd->v->c->alerts, &facts);
+	alerts_update_evidence(wd->v->c->alerts, &facts);
 	json_decref(facts.monitor);
 	json_decref(facts.labels);
 	json_decref(facts.votes);
@@ -503,7 +505,7 @@ static void refresh_voted_alert(struct watched_monitor *wd, enum alert_kind kind
 	call_with_facts(wd, &wd->entry->m, &action, fn);
 }
 
-void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject)
+void carry_out_refresh_evidence(void *arg, enum alert_kind kind, const struct id *subject)
 {
 	struct watched_monitor *wd = verdicts_find(arg, subject);
 
@@ -512,7 +514,7 @@ void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject
 	if (kind >= ALERT_VOTED_COUNT)
 		refresh_unvoted_alert(wd, kind);
 	else
-		refresh_voted_alert(wd, kind, alerts_restate);
+		refresh_voted_alert(wd, kind, alerts_update_evidence);
 }
 
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change)
@@ -537,7 +539,7 @@ static bool review_alerts_step(void *arg)
 	return alerts_review(v->c->alerts, clock_wall_ms());
 }
 
-void carry_out_reminders(struct verdicts *v)
+void carry_out_start_alert_review(struct verdicts *v)
 {
 	if (!v->reminders.waits)
 		task_start(&v->reminders, v->c->loop, review_alerts_step, v);
@@ -567,6 +569,6 @@ void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *a
 	record_cause_ends(wd);
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT && wd->fails_differently; kind++)
 		if (alert_traits(kind)->outage)
-			refresh_voted_alert(wd, kind, alerts_restate_and_save);
+			refresh_voted_alert(wd, kind, alerts_update_evidence_and_save);
 	wd->fails_differently = false;
 }

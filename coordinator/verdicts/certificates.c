@@ -141,7 +141,7 @@ static void set_expired_reason(struct watched_monitor *wd)
 			reason_code(REASON_TLS_EXPIRED)) ||
 		watch_reason(wd->w, ALERT_CERTIFICATE, clock_now_ms()) != REASON_TLS_EXPIRED)
 		return;
-	carry_out_restate(wd->v, ALERT_CERTIFICATE, &wd->id);
+	carry_out_refresh_evidence(wd->v, ALERT_CERTIFICATE, &wd->id);
 	alerts_set_certificate(alerts, &wd->id, NULL);
 }
 

@@ -35,7 +35,7 @@ bool dismissal_outlasts_pause(const struct verdicts *v, const struct id *monitor
 	       alerts_dismissed_case(v->c->alerts, ALERT_DOWN, monitor);
 }
 
-void dismissal_resume(struct verdicts *v, const struct id *monitor)
+void dismissal_restore_after_pause(struct verdicts *v, const struct id *monitor)
 {
 	struct watched_monitor *wd = verdicts_find(v, monitor);
 
@@ -45,5 +45,5 @@ void dismissal_resume(struct verdicts *v, const struct id *monitor)
 	}
 	seating_acquire_notes(wd);
 	watch_restore(wd->w, ALERT_DOWN, SEVERITY_CRITICAL, clock_now_ms());
-	alerts_note_outage(v->c->alerts, monitor, true);
+	alerts_record_outage(v->c->alerts, monitor, true);
 }

@@ -20,6 +20,6 @@ void dismissal_end(struct verdicts *v, const struct id *monitor);
  */
 bool dismissal_outlasts_pause(const struct verdicts *v, const struct id *monitor);
 /* Restores the dismissal in the new watch that MONITOR gets after a pause. */
-void dismissal_resume(struct verdicts *v, const struct id *monitor);
+void dismissal_restore_after_pause(struct verdicts *v, const struct id *monitor);
 
 #endif

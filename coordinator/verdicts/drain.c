@@ -6,7 +6,7 @@
 
 #define NAMED_MAX 20 /* keeps the response short; further monitors are only counted */
 
-bool drain_is_unattended(const struct watched_monitor *wd)
+bool drain_no_probe_in_service(const struct watched_monitor *wd)
 {
 	struct registry *r = wd->v->c->registry;
 	int64_t recent_wall_ms = clock_wall_ms() - watch_fresh_ms(&wd->w->rule);
@@ -31,7 +31,7 @@ static void add_affected_monitor(json_t *loss, const struct monitor *m)
 		json_array_append_new(names, json_sprintf("%s/%s", m->organization, m->name));
 }
 
-void drain_add_losses(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out)
+void drain_list_affected_monitors(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out)
 {
 	json_t *lose_seat = json_pack("{s:i, s:[]}", "count", 0, "monitors"),
 	       *lose_checks = json_deep_copy(lose_seat);

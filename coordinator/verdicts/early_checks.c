@@ -26,7 +26,7 @@ int64_t early_checks_delay_ms(const struct watched_monitor *wd, int i)
 	return has_time_to_stagger(wd->w) ? i * EARLY_STAGGER_MS : wd->w->rule.interval_ms;
 }
 
-void early_checks_throttled(struct watched_monitor *wd, int i)
+void early_checks_reschedule(struct watched_monitor *wd, int i)
 {
 	const struct verdicts_hooks *probes = &wd->v->hooks;
 	const struct watch *w = wd->w;

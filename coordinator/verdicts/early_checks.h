@@ -13,6 +13,6 @@
 /* The delay of the early check of voter I, for an assignment that is sent now. */
 int64_t early_checks_delay_ms(const struct watched_monitor *wd, int i);
 /* Reschedules the early check of voter I. Call after watch_take() of a result with status 429. */
-void early_checks_throttled(struct watched_monitor *wd, int i);
+void early_checks_reschedule(struct watched_monitor *wd, int i);
 
 #endif

@@ -99,7 +99,8 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 	silent_votes_write(voter, fate, out);
 	if ((member = second_opinions_of_vote(wd, voter->key, now_ms)))
 		json_object_set_new(out, "second_opinion", member);
-	member = vote->reason == REASON_SLOW_UNUSUAL ? baselines_detail(wd, voter->key) : NULL;
+	member = vote->reason == REASON_SLOW_UNUSUAL ? baselines_vote_detail_json(wd, voter->key)
+						     : NULL;
 	size_t first = member != NULL; /* this detail replaces that of the result */
 	if (member)
 		json_object_set_new(out, "detail", member);
@@ -297,7 +298,7 @@ json_t *evidence_observed(
 	}
 	if ((member = json_object_get(result, "detail")))
 		snprintf(text, room, "%s", json_string_value(member));
-	evidence_addresses_text(result, (enum reason)reason, text, room);
+	evidence_addresses_format_reason(result, (enum reason)reason, text, room);
 	/* The newest votes of a partial outage may all be successes, and its cause needs the address. */
 	if (!result && kind == ALERT_FAILURES && (result = result_with(wd, kind, REASON_OK)) &&
 		(member = json_object_get(result, "address")))
@@ -331,7 +332,7 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 	char period[DURATION_TEXT_SIZE];
 
 	if (partial_has_measured_share(wd->w)) {
-		share_evidence_partial(wd, text, room);
+		share_evidence_format_partial_outage(wd, text, room);
 		return;
 	}
 	int lossy = packet_loss_seats(wd->w, PACKET_LOSS_OPENS, now_ms);

@@ -27,7 +27,8 @@ bool evidence_addresses_have_reason(const json_t *result, enum reason reason)
 	return find_address(result, reason) != NULL;
 }
 
-void evidence_addresses_text(const json_t *result, enum reason reason, char *text, size_t text_size)
+void evidence_addresses_format_reason(
+	const json_t *result, enum reason reason, char *text, size_t text_size)
 {
 	const json_t *one = find_address(result, reason);
 
@@ -54,7 +55,8 @@ static int count_seats(const json_t *votes)
 	return __builtin_popcount(seen);
 }
 
-void evidence_addresses_add_seats(const json_t *votes, int seats, char *text, size_t text_size)
+void evidence_addresses_append_seat_count(
+	const json_t *votes, int seats, char *text, size_t text_size)
 {
 	int n = count_seats(votes);
 	size_t used = strlen(text);

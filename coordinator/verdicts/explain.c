@@ -47,7 +47,7 @@ static json_t *explain_flapping(const struct watched_monitor *wd, int64_t now_ms
 	used = strlen(words);
 	snprintf(words + used, sizeof(words) - used,
 		": one flapping alert covers them, until the state has been stable for %s",
-		duration_format(watch_calm_ms(&wd->w->rule), calm));
+		duration_format(watch_hold_down_ms(&wd->w->rule), calm));
 	return json_pack("{s:i, s:s}", "changes", watch_changes(wd->w, now_ms), "words", words);
 }
 
@@ -70,7 +70,7 @@ static bool is_witnessed(const struct watched_monitor *wd)
 /* The same for a job that reports by itself. */
 static json_t *explain_job(const struct watched_monitor *wd, enum decision decision)
 {
-	json_t *result = evidence_result(wd, verdicts_witness_probe.key), *out;
+	json_t *result = evidence_result(wd, verdicts_local_probe.key), *out;
 	const char *detail = json_string_value(json_object_get(result, "detail"));
 
 	out = detail ? json_sprintf("%s: %s.", decision == DECISION_DOWN ? "DOWN" : "UP", detail)

@@ -187,7 +187,7 @@ static void close_forecast(struct watched_monitor *wd, const struct alert *alert
 		   alert->opened_wall_ms / 1000 < facts->month_from_s) {
 		alerts_withdraw(alerts, ALERT_FORECAST, &wd->id, CLOSED_NEW_MONTH);
 	} else {
-		revised_withdraw(wd, ALERT_FORECAST, clock_now_ms());
+		revised_withdraw_if_edited(wd, ALERT_FORECAST, clock_now_ms());
 		alerts_resolve(
 			alerts, &(struct alert_facts){.kind = ALERT_FORECAST, .subject = wd->id});
 	}
@@ -223,7 +223,7 @@ static void evaluate_forecast(struct verdicts *v, const struct monitor *m, const
 	forecast_take_history(&facts, steps, now_s);
 	set_month_bounds(v, m, now_s, &facts);
 	struct damping damping = watch_damping(&wd->w->rule);
-	bool is_predicted = forecast_is_due(&wd->w->forecast_damper, &damping, open,
+	bool is_predicted = forecast_damp_alert(&wd->w->forecast_damper, &damping, open,
 		forecast_find(&rule, &facts, open, now_s, &found), clock_now_ms());
 	if (is_predicted && !open)
 		raise_forecast(v, m, &facts, &found);

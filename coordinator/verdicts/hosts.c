@@ -26,7 +26,7 @@
  * Regions may resolve the name differently, so only the address of the first voter with a fresh
  * result is indexed.
  */
-void hosts_note_address(struct watched_monitor *wd, int voter, const char *address)
+void hosts_record_address(struct watched_monitor *wd, int voter, const char *address)
 {
 	char host[URL_HOST_SIZE] = "";
 

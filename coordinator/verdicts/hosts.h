@@ -9,7 +9,7 @@
 #include "coordinator/verdicts/internal.h"
 
 /* Records that VOTER of WD has contacted ADDRESS, which may be NULL. */
-void hosts_note_address(struct watched_monitor *wd, int voter, const char *address);
+void hosts_record_address(struct watched_monitor *wd, int voter, const char *address);
 /*
  * When an outage begins, requests checks of the host's other monitors whose interval is too long to
  * detect it before the page. Call after each evaluation.

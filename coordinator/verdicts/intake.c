@@ -26,7 +26,7 @@
  */
 #define LONG_INTERVAL_MS 300000
 
-void verdicts_heard(struct verdicts *v, const struct probe *probe)
+void verdicts_record_contact(struct verdicts *v, const struct probe *probe)
 {
 	struct probe_record *s = verdicts_probe_record(v, probe->key);
 
@@ -34,11 +34,11 @@ void verdicts_heard(struct verdicts *v, const struct probe *probe)
 	if (s->available)
 		return;
 	s->available = true;
-	probe_health_mark(v, s->key);
+	probe_health_queue_watch_update(v, s->key);
 	verdicts_reseat_soon(v);
 }
 
-void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed)
+void verdicts_record_self_test(struct verdicts *v, const struct probe *probe, bool failed)
 {
 	verdicts_probe_record(v, probe->key)->self_test_failed = failed;
 }
@@ -61,12 +61,12 @@ void verdicts_capabilities_changed(struct verdicts *v, const struct probe *probe
 	verdicts_reseat_soon(v);
 }
 
-void verdicts_takeover(struct verdicts *v, const struct probe *probe)
+void verdicts_record_session_takeover(struct verdicts *v, const struct probe *probe)
 {
 	probe_health_takeover(&verdicts_probe_record(v, probe->key)->health, clock_now_ms());
 }
 
-void verdicts_renewed(struct verdicts *v, const struct probe *probe)
+void verdicts_record_new_token(struct verdicts *v, const struct probe *probe)
 {
 	probe_health_forgive(&verdicts_probe_record(v, probe->key)->health);
 }
@@ -78,7 +78,7 @@ bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key)
 	return s && probe_health_token_is_shared(&s->health, clock_now_ms());
 }
 
-enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
+enum probe_fault verdicts_probe_fault(const struct verdicts *v, uint32_t probe_key)
 {
 	const struct probe_record *s = verdicts_probe_record(v, probe_key);
 	const struct probe *probe = registry_probe_by_key(v->c->registry, probe_key);
@@ -108,8 +108,8 @@ static void record_newest_result(
 			wd->fails_differently = true;
 		newest->failure = failure;
 	}
-	hosts_note_address(wd, (int)(newest - wd->evidence), r->address);
-	newest->network = quarantine_network(r->address);
+	hosts_record_address(wd, (int)(newest - wd->evidence), r->address);
+	newest->network = quarantine_network_hash(r->address);
 	newest->family = !r->address               ? FAMILY_AUTO
 			 : strchr(r->address, ':') ? FAMILY_IPV6
 						   : FAMILY_IPV4;
@@ -188,7 +188,7 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
 	return i >= 0;
 }
 
-enum vote_outcome verdicts_result(
+enum vote_outcome verdicts_handle_result(
 	struct verdicts *v, const struct probe *probe, const struct result *r, const char *text)
 {
 	struct watched_monitor *wd = verdicts_find(v, &r->monitor);
@@ -216,13 +216,13 @@ enum vote_outcome verdicts_result(
 			&wd->w->voter[watch_find(wd->w, probe->key)].scheduled, &vote);
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
-		watch_identify(wd->w, probe->key, &vote, certificates_fingerprint(r));
+		watch_record_certificate(wd->w, probe->key, &vote, certificates_fingerprint(r));
 		record_newest_result(wd, probe->key, r, text);
 		share_evidence_record_status(wd, &vote, r);
-		samples_note_address(wd, r);
+		samples_record_address(wd, r);
 		agreements_record_value(wd, probe->key, &vote, &r->seen);
 		if (vote_is_throttled(&vote))
-			early_checks_throttled(wd, watch_find(wd->w, probe->key));
+			early_checks_reschedule(wd, watch_find(wd->w, probe->key));
 		verdicts_evaluate(wd);
 	} else if (vote_is_throttled(&vote)) {
 		verdicts_evaluate(wd);
@@ -230,7 +230,7 @@ enum vote_outcome verdicts_result(
 	return VOTE_TAKEN;
 }
 
-void verdicts_sample(struct verdicts *v, const struct probe *probe, const struct result *r)
+void verdicts_handle_sample(struct verdicts *v, const struct probe *probe, const struct result *r)
 {
 	struct watched_monitor *wd = verdicts_find(v, &r->monitor);
 	int64_t now_ms = clock_now_ms();
@@ -245,26 +245,26 @@ void verdicts_sample(struct verdicts *v, const struct probe *probe, const struct
 
 const struct probe *verdicts_voter(const struct verdicts *v, uint32_t key)
 {
-	return key == verdicts_witness_probe.key ? &verdicts_witness_probe
-						 : registry_probe_by_key(v->c->registry, key);
+	return key == verdicts_local_probe.key ? &verdicts_local_probe
+					       : registry_probe_by_key(v->c->registry, key);
 }
 
-const struct probe verdicts_witness_probe = {.id = STORE_WITNESS_ID,
+const struct probe verdicts_local_probe = {.id = STORE_WITNESS_ID,
 	.name = (char[]){"coordinator"},
 	.region = (char[]){STORE_WITNESS_REGION},
 	.key = UINT32_MAX};
 
-void verdicts_witness(struct verdicts *v, const struct result *r, const char *text)
+void verdicts_handle_local_result(struct verdicts *v, const struct result *r, const char *text)
 {
-	(void)verdicts_result(v, &verdicts_witness_probe, r, text);
+	(void)verdicts_handle_result(v, &verdicts_local_probe, r, text);
 }
 
-bool verdicts_sight_is_lost(const struct verdicts *v)
+bool verdicts_most_probes_are_silent(const struct verdicts *v)
 {
 	return v->silence.lost;
 }
 
-void verdicts_suspicion(
+void verdicts_handle_slow_check(
 	struct verdicts *v, const struct probe *probe, const struct suspicion *suspicion)
 {
 	struct watched_monitor *wd = verdicts_find(v, &suspicion->monitor);

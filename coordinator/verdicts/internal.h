@@ -174,7 +174,11 @@ struct probe_record {
 	enum reason obstacle;  /* why it is excluded, by the last session; REASON_OK: it votes */
 	enum reason last_obstacle; /* the same, kept for the message that closes the alert */
 	json_t *undetermined;      /* names of the monitors in facts.undetermined; NULL: none */
-	enum mark { UNMARKED, MARKED, MARKED_AGAIN } mark; /* see probe_health_mark() */
+	enum mark {
+		UNMARKED,
+		MARKED,
+		MARKED_AGAIN
+	} mark; /* see probe_health_queue_watch_update() */
 	UT_hash_handle hh;
 };
 
@@ -309,13 +313,13 @@ void carry_out_change(struct watched_monitor *wd, const struct watch_action *cha
 json_t *carry_out_monitor_json(const struct monitor *m);
 json_t *carry_out_labels_json(const struct monitor *m);
 /* The alert_condition_fn of the alerts; ARG is the verdicts. */
-struct alert_condition carry_out_condition(void *arg, const struct id *subject);
+struct alert_condition carry_out_get_subject_state(void *arg, const struct id *subject);
 /* Their alert_restate_fn. */
-void carry_out_restate(void *arg, enum alert_kind kind, const struct id *subject);
+void carry_out_refresh_evidence(void *arg, enum alert_kind kind, const struct id *subject);
 /* An alert_recheck_fn; ARG is the verdicts. */
 void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms);
 /* Begins a review of the open alerts, which sends later steps and reminders. */
-void carry_out_reminders(struct verdicts *v);
+void carry_out_start_alert_review(struct verdicts *v);
 
 /* ---- state_since.c */
 /* WD has just changed to STATE. If that is its first state since the start, and the ledger has the same one before, corrects
@@ -348,11 +352,11 @@ struct mass_flips {
 };
 /* To be called after each evaluation of WD. WAS_TURNING is w->turning before it. */
 void mass_flips_update(struct watched_monitor *wd, bool was_turning, int64_t now_ms);
-void mass_flips_session(struct verdicts *v, int64_t now_ms); /* once a second */
+void mass_flips_tick(struct verdicts *v, int64_t now_ms); /* once a second */
 /* To be called when WD is new, or its monitor has changed, and before WD is removed. */
-void mass_flips_count(struct watched_monitor *wd);
-void mass_flips_uncount(struct watched_monitor *wd);
-void mass_flips_count_unjudged(struct watched_monitor *wd, bool is_unjudged);
+void mass_flips_add_monitor(struct watched_monitor *wd);
+void mass_flips_remove_monitor(struct watched_monitor *wd);
+void mass_flips_set_undetermined(struct watched_monitor *wd, bool is_unjudged);
 void mass_flips_clear(struct verdicts *v);
 /* Describes the mass flip in which WD changed: {"id", "of", "since", "changed", "monitors"}, a new
  * reference. NULL: there was none. */
@@ -381,12 +385,12 @@ void bursts_clear(struct verdicts *v);
 
 /* ---- parents.c */
 /* To be called when WD is new, or its monitor has changed, and before WD is removed. */
-void parents_changed(struct watched_monitor *wd);
+void parents_update_monitor(struct watched_monitor *wd);
 void parents_leave(struct watched_monitor *wd);
 /* Before WD is evaluated: tells its watch whether parents hold its alerts back. */
 void parents_set_block(struct watched_monitor *wd, int64_t now_ms);
 /* The id of the ancestor whose outage holds back the alerts of WD; NULL: none is down. */
-const struct id *parents_down(struct watched_monitor *wd);
+const struct id *parents_find_down_ancestor(struct watched_monitor *wd);
 /* After WD was evaluated: asks for checks of its parents, and evaluates its children if their
  * parent has changed. */
 void parents_propagate(struct watched_monitor *wd, bool held_children, bool was_looking);
@@ -396,7 +400,7 @@ json_t *parents_explain(struct watched_monitor *wd);
 
 /* ---- mass_silence.c */
 /* To be called once a second, before the probes are judged one by one. */
-void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms);
+void mass_silence_evaluate(struct verdicts *v, bool held, int64_t now_ms);
 /* Whether the alert is about a mass silence. */
 bool mass_silence_is_subject(const struct id *subject);
 
@@ -421,17 +425,17 @@ struct quarantine_case {
 };
 /* Hash of the network of ADDRESS (IPv4 /24, IPv6 /48), to which a check has connected. 0 for
  * NULL. */
-uint64_t quarantine_network(const char *address);
+uint64_t quarantine_network_hash(const char *address);
 /* Hash of the organization NAME; "" stands for the operator's canaries. The second function finds
  * the name again while the organization has monitors; otherwise it returns NULL. */
-uint64_t quarantine_organization(const char *name);
+uint64_t quarantine_organization_hash(const char *name);
 const char *quarantine_organization_name(const struct verdicts *v, uint64_t organization);
-/* Once a second: quarantine_reset() drops the evidence, and quarantine_add_evidence() adds that of each monitor to the open cases.
- * quarantine_begin() opens further cases; HELD: the time does not count. If it returns true, the evidence has to be collected
+/* Once a second: quarantine_reset_evidence() drops the evidence, and quarantine_add_evidence() adds that of each monitor to the open cases.
+ * quarantine_open_cases() opens further cases; HELD: the time does not count. If it returns true, the evidence has to be collected
  * again, by quarantine_gather(). Then quarantine_evaluate() returns whether seats may change. */
-void quarantine_reset(struct verdicts *v);
+void quarantine_reset_evidence(struct verdicts *v);
 void quarantine_add_evidence(const struct watched_monitor *wd, const enum stance *stance);
-bool quarantine_begin(struct verdicts *v, bool held);
+bool quarantine_open_cases(struct verdicts *v, bool held);
 void quarantine_gather(struct watched_monitor *wd);
 bool quarantine_evaluate(struct verdicts *v, int64_t now_ms);
 /* Since when S has been in quarantine as far as monitor M is concerned; 0: it is not. */
@@ -460,7 +464,7 @@ json_t *quarantine_explain(const struct watched_monitor *wd);
 void quarantine_save(const struct verdicts *v, const struct probe_record *s, bool lasted);
 void quarantine_load(struct verdicts *v);
 /* To be called when PROBE is removed. */
-void quarantine_forget(const struct verdicts *v, const struct probe *probe);
+void quarantine_delete_stored(const struct verdicts *v, const struct probe *probe);
 
 /* ---- silent_votes.c */
 #define SILENT_REGIONS_SIZE 512
@@ -470,7 +474,8 @@ void silent_votes_write(const struct watch_voter *v, enum fate fate, json_t *vot
 /* Restores what the voters of WD said last from the VOTES of an alert that was open before the restart. */
 void silent_votes_load(struct watched_monitor *wd, const json_t *votes);
 /* Writes a list of the regions whose voters are silent to TEXT. Returns their number. */
-int silent_votes_regions(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
+int silent_votes_format_regions(
+	const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
 
 /* ---- unjudged_voters.c */
 /* Lists the voters of WD that cannot judge their own network: {"not_judged": [names], "words"}.
@@ -482,7 +487,7 @@ json_t *unjudged_voters_explain(const struct watched_monitor *wd);
  * back. */
 void maintenance_now_set_block(struct watched_monitor *wd, int64_t now_ms);
 /* Whether WD is in a maintenance that accounts for its state. An outage that began earlier stays one. */
-bool maintenance_now_excuses(const struct watched_monitor *wd);
+bool maintenance_now_excuses_failures(const struct watched_monitor *wd);
 /* After WD is evaluated: recovers from the ledger whether its outage is older than its maintenance. */
 void maintenance_now_find_older_outage(struct watched_monitor *wd);
 /* Frees the queries that the store, which is closed next, will not complete. */
@@ -502,7 +507,7 @@ void ledger_record_state(struct watched_monitor *wd, int64_t now_ms);
 /* The batch for one more write, which is submitted within a second; borrowed. */
 struct store_batch *ledger_batch(struct verdicts *v);
 /* The monitor is paused or disabled from now on; or it is removed, and no longer watched. */
-void ledger_pause(struct verdicts *v, const struct id *monitor);
+void ledger_record_paused(struct verdicts *v, const struct id *monitor);
 void ledger_record_unwatched(struct verdicts *v, const struct id *monitor);
 /* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not change. */
 int64_t ledger_clamp_to_unsealed_s(struct verdicts *v, int64_t at_ms);
@@ -511,14 +516,14 @@ void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t
 /* At the start: ends what the ledger had open when the last run ended. */
 void ledger_start(struct verdicts *v);
 /* Once a second: writes what was noted, and how far the ledger is complete. */
-void ledger_session(struct verdicts *v, int64_t now_ms);
+void ledger_tick(struct verdicts *v, int64_t now_ms);
 void ledger_stop(struct verdicts *v);
 
 /* ---- revised.c */
 /* To be called at the start and after each change of a monitor, before its watch gets the definition M. */
-void revised_note(struct watched_monitor *wd, const struct monitor *m);
+void revised_record_edit(struct watched_monitor *wd, const struct monitor *m);
 /* To be called before the alert of KIND is resolved. Withdraws it if its end is due to a change of the monitor. */
-void revised_withdraw(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms);
+void revised_withdraw_if_edited(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms);
 
 /* ---- forecasts.c */
 void forecasts_start(struct verdicts *v);
@@ -544,16 +549,16 @@ bool seating_would_keep(
 
 /* ---- probe_health.c */
 /* Gathers facts about all probes in the next turns of the loop, judges them, and sets the timer session_rest. */
-void probe_health_session(struct verdicts *v, int64_t now_ms);
+void probe_health_evaluate_all(struct verdicts *v, int64_t now_ms);
 /* What an open alert about the probe KEY explains. */
-enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key);
+enum suspect probe_health_suspect_status(const struct verdicts *v, uint32_t key);
 enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key);
 /* Soon tells all watches in which the probe votes whether it is a suspect, and whether its votes count.
  * probe_health_update_watch() tells one of them at once, for all marked probes; it returns whether any of them votes. */
-void probe_health_mark(struct verdicts *v, uint32_t key);
+void probe_health_queue_watch_update(struct verdicts *v, uint32_t key);
 bool probe_health_update_watch(struct watched_monitor *wd);
 void probe_health_load(struct verdicts *v);
-void probe_health_withdraw(struct verdicts *v, const struct probe *probe);
+void probe_health_withdraw_alert(struct verdicts *v, const struct probe *probe);
 
 /* ---- evidence.c: all functions return new references */
 json_t *evidence_monitor(const struct monitor *m);

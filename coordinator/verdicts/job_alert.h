@@ -9,9 +9,9 @@
 #include "coordinator/verdicts/verdicts.h"
 
 /*
- * Call after each verdicts_witness() for MONITOR. IS_EXCUSED means that the job's missing report is
- * excused (docs/heartbeats.md), so its alert must not page. FORCE_UPDATE sends the recipients an
- * update even if IS_EXCUSED is unchanged.
+ * Call after each verdicts_handle_local_result() for MONITOR. IS_EXCUSED means that the job's
+ * missing report is excused (docs/heartbeats.md), so its alert must not page. FORCE_UPDATE sends
+ * the recipients an update even if IS_EXCUSED is unchanged.
  */
 void job_alert_update(
 	struct verdicts *v, const struct id *monitor, bool is_excused, bool force_update);

@@ -4,7 +4,7 @@
  * batched for at most a second, and committed with a *beat*, a timestamp up to which the ledger is
  * complete. If the coordinator is killed, the open rows end at the last beat.
  *
- * ledger_session() runs once a second. If the wall clock has jumped between two calls, the machine
+ * ledger_tick() runs once a second. If the wall clock has jumped between two calls, the machine
  * was suspended or its clock was changed. All rows then end and begin again, leaving a gap that
  * counts as not monitored. backfill.c adds the outages within such gaps.
  */
@@ -26,7 +26,7 @@
  */
 #define BEAT_MS 10000
 /*
- * If the wall clock advances by more than this between two calls of ledger_session(), that time
+ * If the wall clock advances by more than this between two calls of ledger_tick(), that time
  * counts as not monitored. A smaller value would do the same to brief stalls.
  */
 #define GAP_S 30
@@ -82,13 +82,13 @@ static void write_span(struct verdicts *v, const struct id *monitor, enum ledger
 		v->follow(v->follow_arg, monitor, from_s, state);
 }
 
-void verdicts_follow_ledger(struct verdicts *v, ledger_fn fn, void *arg)
+void verdicts_set_ledger_listener(struct verdicts *v, ledger_fn fn, void *arg)
 {
 	v->follow = fn;
 	v->follow_arg = arg;
 }
 
-void verdicts_write_ledger(struct verdicts *v, store_done_fn done, void *arg)
+void verdicts_flush_ledger(struct verdicts *v, store_done_fn done, void *arg)
 {
 	store_beat(ledger_batch(v), v->ledger_wall_s);
 	store_submit(v->c->store, v->notes, STORE_EVENTUALLY, done, arg);
@@ -109,7 +109,7 @@ static enum ledger_state current_ledger_state(const struct watched_monitor *wd)
 	};
 	enum ledger_state state = states[shown_state(wd)];
 
-	if (maintenance_now_excuses(wd))
+	if (maintenance_now_excuses_failures(wd))
 		return LEDGER_MAINTENANCE;
 	if ((state == LEDGER_NOT_WATCHED || state == LEDGER_UNDETERMINED) &&
 		outage_of(wd->w, wd->v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN)
@@ -210,7 +210,7 @@ void ledger_record_state(struct watched_monitor *wd, int64_t now_ms)
 	wd->written_case = alert_case != NULL;
 }
 
-void ledger_pause(struct verdicts *v, const struct id *monitor)
+void ledger_record_paused(struct verdicts *v, const struct id *monitor)
 {
 	write_span(v, monitor, LEDGER_PAUSED, wall_s(), NULL);
 }
@@ -228,7 +228,7 @@ static void write_paused_monitors(struct verdicts *v)
 
 	while ((entry = registry_follow_monitor(v->c->registry, entry)))
 		if (!registry_is_checked(entry))
-			ledger_pause(v, &entry->m.id);
+			ledger_record_paused(v, &entry->m.id);
 }
 
 static void restart_ledger(struct verdicts *v)
@@ -255,7 +255,7 @@ static void restart_monitor_ledger(struct watched_monitor *wd)
 	verdicts_evaluate(wd);
 }
 
-void ledger_session(struct verdicts *v, int64_t now_ms)
+void ledger_tick(struct verdicts *v, int64_t now_ms)
 {
 	int64_t now_s = wall_s(), passed_s = now_s - v->ledger_wall_s;
 
@@ -285,7 +285,7 @@ void ledger_stop(struct verdicts *v)
 	submit_ledger_batch(v, STORE_EVENTUALLY);
 }
 
-int64_t verdicts_worked_at_ms(const struct verdicts *v)
+int64_t verdicts_last_progress_at_ms(const struct verdicts *v)
 {
 	return v->worked_at_ms;
 }

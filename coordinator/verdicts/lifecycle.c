@@ -38,7 +38,7 @@ static struct watched_monitor *watched_new(struct verdicts *v, const struct moni
 	wd->held_from_ms = v->hold_from_ms;
 	timer_init(&wd->timer, v->c->loop, verdicts_evaluate_due, wd);
 	HASH_ADD(hh, v->watched, id, sizeof(wd->id), wd);
-	proofs_adopt(wd);
+	proofs_unpark(wd);
 	return wd;
 }
 
@@ -56,7 +56,7 @@ static void watched_free(struct watched_monitor *wd)
 	baselines_remove_monitor(wd);
 	backfill_leave(wd);
 	proofs_park(wd);
-	mass_flips_uncount(wd);
+	mass_flips_remove_monitor(wd);
 	verdicts_unready(wd);
 	timer_clear(&wd->timer);
 	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
@@ -74,7 +74,7 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why, bool ke
 {
 	timing_store_remove(wd);
 	if (wd->w && wd->w->down)
-		alerts_note_outage(wd->v->c->alerts, &wd->id, false);
+		alerts_record_outage(wd->v->c->alerts, &wd->id, false);
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
 		if (kind != ALERT_DOWN || !keeps_dismissal)
 			alerts_withdraw(wd->v->c->alerts, kind, &wd->id, why);
@@ -90,24 +90,24 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 
 	if (is_new)
 		wd = watched_new(v, &entry->m);
-	parents_changed(wd);
-	mass_flips_count(wd);
-	revised_note(wd, &entry->m);
+	parents_update_monitor(wd);
+	mass_flips_add_monitor(wd);
+	revised_record_edit(wd, &entry->m);
 	agreements_update_monitor(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
 		withdraw_alerts(wd, CLOSED_MONITOR_PAUSED, dismissal_outlasts_pause(v, &wd->id));
-		ledger_pause(v, &entry->m.id);
+		ledger_record_paused(v, &entry->m.id);
 		watched_free(wd);
 		return;
 	}
 	if (is_new) { /* the monitor was created or resumed */
 		ledger_record_unwatched(v, &entry->m.id);
 		outage_times_exclude_before(wd->w, clock_now_ms());
-		dismissal_resume(v, &wd->id);
+		dismissal_restore_after_pause(v, &wd->id);
 	}
 	maintenance_now_update(wd, &entry->m);
-	baselines_changed(wd);
+	baselines_update_monitor(wd);
 	if (entry->m.alert.forecast.within_ms > 0)
 		forecasts_schedule_round(v);
 	verdicts_evaluate(wd);
@@ -224,7 +224,7 @@ static void probe_changed(struct verdicts *v, const struct probe *probe)
 	}
 	if (v->started)
 		/* The probe may have been revoked, or admitted again. */
-		probe_health_mark(v, probe->key);
+		probe_health_queue_watch_update(v, probe->key);
 	verdicts_reseat_soon(v);
 }
 
@@ -259,8 +259,8 @@ static void probe_removed(struct verdicts *v, const struct probe *probe)
 		withdraw_votes(v, probe->key);
 		verdicts_reseat_soon(v);
 	}
-	probe_health_withdraw(v, probe);
-	quarantine_forget(v, probe);
+	probe_health_withdraw_alert(v, probe);
+	quarantine_delete_stored(v, probe);
 	if (s)
 		record_free(v, s);
 }
@@ -371,7 +371,7 @@ static void restore_alert(void *arg, const struct alert *alert)
 	else if (kind == ALERT_DOWN && alert->started_wall_ms != UNSET)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
-		alerts_note_outage(v->c->alerts, &subject, true);
+		alerts_record_outage(v->c->alerts, &subject, true);
 	if (kind == ALERT_DOWN)
 		watch_notes(wd->w)->timing.worsening.is_ban = alert->reason.blocked;
 	if (kind == ALERT_FAILURES)
@@ -408,18 +408,18 @@ void verdicts_start(struct verdicts *v)
 		wd = watched_new(v, &entry->m);
 		wd->restarted_wall_s = wd->written_from_s;
 		wd->missed_windows = true;
-		revised_note(wd, &entry->m);
-		parents_changed(wd);
-		mass_flips_count(wd);
+		revised_record_edit(wd, &entry->m);
+		parents_update_monitor(wd);
+		mass_flips_add_monitor(wd);
 		seating_assign(wd, entry, true);
 		verdicts_hold(wd);
 		maintenance_now_update(wd, &entry->m);
-		baselines_changed(wd);
+		baselines_update_monitor(wd);
 	}
 	agreements_load(v);
-	alerts_set_invite(v->c->alerts, hosts_report_outages);
-	alerts_set_conditions(
-		v->c->alerts, carry_out_condition, carry_out_restate, carry_out_recheck, v);
+	alerts_set_host_outages_callback(v->c->alerts, hosts_report_outages);
+	alerts_set_conditions(v->c->alerts, carry_out_get_subject_state, carry_out_refresh_evidence,
+		carry_out_recheck, v);
 	alerts_each_lasting(v->c->alerts, SUBJECT_MONITOR, restore_alert, v);
 	timing_store_load(v);
 	probe_health_load(v);
@@ -435,7 +435,7 @@ void verdicts_free(struct verdicts *v)
 	struct watched_monitor *wd, *next;
 	struct probe_record *s, *s_next;
 
-	alerts_set_invite(v->c->alerts, NULL);
+	alerts_set_host_outages_callback(v->c->alerts, NULL);
 	alerts_set_conditions(v->c->alerts, NULL, NULL, NULL, NULL);
 	ledger_stop(v);
 	forecasts_stop(v);

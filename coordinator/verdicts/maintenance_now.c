@@ -72,7 +72,7 @@ void maintenance_now_set_block(struct watched_monitor *wd, int64_t now_ms)
  * of the first failure counts, not the start of its check: a check that is running when the work
  * begins may fail because of that work.
  */
-bool maintenance_now_excuses(const struct watched_monitor *wd)
+bool maintenance_now_excuses_failures(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
 	/*
@@ -108,7 +108,7 @@ void maintenance_now_update(struct watched_monitor *wd, const struct monitor *m)
 	wd->maintained_until_wall_ms = mt ? mt->window.to_wall_ms : 0;
 	if (maintained == wd->maintained)
 		return;
-	if (maintenance_now_excuses(wd)) {
+	if (maintenance_now_excuses_failures(wd)) {
 		wd->excused_until_wall_ms = clock_wall_ms();
 		outage_times_exclude_before(wd->w, clock_now_ms());
 	}
@@ -224,7 +224,7 @@ void maintenance_now_find_older_outage(struct watched_monitor *wd)
 		(!wd->w->down && wd->w->state != STATE_UP && wd->w->state != STATE_DEGRADED))
 		return;
 	wd->joined_window_wall_s = 0;
-	if (!wd->w->down || !maintenance_now_excuses(wd) ||
+	if (!wd->w->down || !maintenance_now_excuses_failures(wd) ||
 		!(mt = registry_maintenance_of(wd->v->c->registry, &wd->entry->m)))
 		return;
 	struct outage_lookup *lookup = mem_alloc(sizeof(*lookup));
@@ -284,8 +284,8 @@ enum monitor_state verdicts_public_state(
 	bool is_down_without_votes =
 		(wd->w->state == STATE_PENDING || wd->w->state == STATE_UNDETERMINED) &&
 		outage_of(wd->w, v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN;
-	bool is_down =
-		state == STATE_MAINTENANCE ? !maintenance_now_excuses(wd) : is_down_without_votes;
+	bool is_down = state == STATE_MAINTENANCE ? !maintenance_now_excuses_failures(wd)
+						  : is_down_without_votes;
 
 	if (is_down)
 		*since_wall_ms = is_down_without_votes && wd->w->down

@@ -155,7 +155,7 @@ static void stop_waiting(struct watched_monitor *wd)
 	wd->waits_for_look = false;
 }
 
-void mass_flips_count_unjudged(struct watched_monitor *wd, bool is_unjudged)
+void mass_flips_set_undetermined(struct watched_monitor *wd, bool is_unjudged)
 {
 	if (!wd->counted)
 		return;
@@ -163,20 +163,20 @@ void mass_flips_count_unjudged(struct watched_monitor *wd, bool is_unjudged)
 	wd->is_unjudged = is_unjudged;
 }
 
-void mass_flips_uncount(struct watched_monitor *wd)
+void mass_flips_remove_monitor(struct watched_monitor *wd)
 {
 	stop_waiting(wd);
 	if (!wd->counted)
 		return;
-	mass_flips_count_unjudged(wd, false);
+	mass_flips_set_undetermined(wd, false);
 	wd->counted->enabled--;
 	mass_flips_of(wd->v, ALL_ORGANIZATIONS)->enabled--;
 	wd->counted = NULL;
 }
 
-void mass_flips_count(struct watched_monitor *wd)
+void mass_flips_add_monitor(struct watched_monitor *wd)
 {
-	mass_flips_uncount(wd);
+	mass_flips_remove_monitor(wd);
 	wd->counted = mass_flips_of(wd->v, organization_of(wd));
 	wd->counted->enabled++;
 	mass_flips_of(wd->v, ALL_ORGANIZATIONS)->enabled++;
@@ -279,7 +279,7 @@ static void end_mass_flip(struct mass_flips *f, int64_t now_ms)
 	f->since_ms = 0;
 }
 
-void mass_flips_session(struct verdicts *v, int64_t now_ms)
+void mass_flips_tick(struct verdicts *v, int64_t now_ms)
 {
 	struct mass_flips *f, *f_next, *all = mass_flips_of(v, ALL_ORGANIZATIONS);
 

@@ -87,11 +87,11 @@ static void mark_silent_probes(struct verdicts *v, int64_t now_ms)
 		if (in_mass_silence == s->in_mass_silence)
 			continue;
 		s->in_mass_silence = in_mass_silence;
-		probe_health_mark(v, s->key);
+		probe_health_queue_watch_update(v, s->key);
 	}
 }
 
-void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms)
+void mass_silence_evaluate(struct verdicts *v, bool held, int64_t now_ms)
 {
 	struct mass_silence_facts facts = {.held = held, .undetermined = v->n_unseen};
 	struct probe_record *s, *next;

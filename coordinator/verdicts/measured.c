@@ -34,7 +34,7 @@ static int compare_times_us(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-struct measured measured_now(const struct verdicts *v, const struct id *monitor)
+struct measured measured_for_monitor(const struct verdicts *v, const struct id *monitor)
 {
 	const struct watched_monitor *wd = verdicts_find(v, monitor);
 	struct measured out = {UNSET, UNSET};

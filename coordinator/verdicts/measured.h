@@ -16,6 +16,6 @@ struct measured {
 
 struct measured measured_from_result(const struct monitor *m, const struct result *r);
 /* The median response time of the voters of MONITOR, and the earliest expiry. */
-struct measured measured_now(const struct verdicts *v, const struct id *monitor);
+struct measured measured_for_monitor(const struct verdicts *v, const struct id *monitor);
 
 #endif

@@ -70,7 +70,7 @@ static const struct offline_period *find_shared_period(struct verdicts *v, int64
 	return is_online ? NULL : latest;
 }
 
-void offline_session(struct verdicts *v, int64_t now_ms)
+void offline_tick(struct verdicts *v, int64_t now_ms)
 {
 	const struct offline_period *shared = find_shared_period(v, now_ms);
 	bool was_offline = is_ongoing(&v->offline);
@@ -79,12 +79,12 @@ void offline_session(struct verdicts *v, int64_t now_ms)
 		v->offline = *shared;
 	if (shared && !was_offline) {
 		log_warning("coordinator.offline detail=\"no connected probe has a network\"");
-		alerts_note_offline(v->c->alerts, shared->from_at_ms);
+		alerts_report_offline(v->c->alerts, shared->from_at_ms);
 	} else if (!shared && was_offline) {
 		v->offline.to_at_ms = now_ms;
 		log_info("coordinator.online offline_ms=%lld",
 			(long long)(now_ms - v->offline.from_at_ms));
-		alerts_note_online(v->c->alerts);
+		alerts_report_online(v->c->alerts);
 	}
 }
 

@@ -30,7 +30,7 @@ void offline_record_vote(
  * Updates the coordinator's offline state, and reports a change to the outbox. Call once a second,
  * after the probes are evaluated.
  */
-void offline_session(struct verdicts *v, int64_t now_ms);
+void offline_tick(struct verdicts *v, int64_t now_ms);
 /*
  * If the latest offline period may overlap the given range, returns its end, or INT64_MAX while it
  * continues. Otherwise returns UNSET.

@@ -95,7 +95,7 @@ static void find_families(struct verdicts *v)
 			find_ancestors(wd, wd->entry);
 }
 
-void parents_changed(struct watched_monitor *wd)
+void parents_update_monitor(struct watched_monitor *wd)
 {
 	parents_leave(wd);
 	if (wd->entry->m.parents.n > 0)
@@ -135,7 +135,7 @@ void parents_set_block(struct watched_monitor *wd, int64_t now_ms)
 	watch_block(wd->w, find_blocking_parent(wd, &blocker), now_ms);
 }
 
-const struct id *parents_down(struct watched_monitor *wd)
+const struct id *parents_find_down_ancestor(struct watched_monitor *wd)
 {
 	const struct watched_monitor *blocker;
 

@@ -92,7 +92,7 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 	wd->lacks_quorum =
 		unjudged_lacks_quorum(wd->w, wd->margin, wd->seated_at_ms, wd->v->session_at_ms);
 	counts_update(wd);
-	mass_flips_count_unjudged(wd, wd->w->undetermined_since_ms != 0);
+	mass_flips_set_undetermined(wd, wd->w->undetermined_since_ms != 0);
 	bool has_undetermined_alert = wd->w->slot[ALERT_UNDETERMINED].open,
 	     is_due_to_silence = false;
 	for (int i = 0; i < wd->w->n_voters; i++) {
@@ -117,7 +117,7 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 		add_monitor_name(&wd->v->unseen, &wd->v->n_unseen, &entry->m);
 }
 
-enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
+enum suspect probe_health_suspect_status(const struct verdicts *v, uint32_t key)
 {
 	const struct probe_record *s = verdicts_probe_record(v, key);
 
@@ -147,7 +147,7 @@ bool probe_health_update_watch(struct watched_monitor *wd)
 		const struct probe_record *s = verdicts_probe_record(wd->v, key);
 		if (!s || s->mark == UNMARKED)
 			continue;
-		watch_suspect(wd->w, key, probe_health_suspects(wd->v, key));
+		watch_suspect(wd->w, key, probe_health_suspect_status(wd->v, key));
 		has_marked_voter = true;
 	}
 	if (has_marked_voter)
@@ -173,7 +173,7 @@ static void finish_marks_walk(struct verdicts *v)
 		s->mark = s->mark == MARKED_AGAIN ? MARKED : UNMARKED;
 }
 
-void probe_health_mark(struct verdicts *v, uint32_t key)
+void probe_health_queue_watch_update(struct verdicts *v, uint32_t key)
 {
 	verdicts_probe_record(v, key)->mark = v->walk[WALK_MARKS].walks ? MARKED_AGAIN : MARKED;
 	walk_start(v, WALK_MARKS, apply_probe_marks, finish_marks_walk);
@@ -341,7 +341,7 @@ static bool evaluate_probe(struct verdicts *v, struct probe_record *s, int64_t n
 	if (action.step != ALERT_STEP_NONE)
 		update_probe_alert(v, s, probe, &action, now_ms);
 	if (s->health.fault != before || probe_health_suspect(&s->health) != suspected)
-		probe_health_mark(v, s->key);
+		probe_health_queue_watch_update(v, s->key);
 	bool reseat = (before == FAULT_TWINS) != (s->health.fault == FAULT_TWINS);
 	return update_availability(s, probe, now_ms) || reseat;
 }
@@ -358,12 +358,12 @@ static void evaluate_probes(struct verdicts *v)
 	int64_t now_ms = v->session_at_ms;
 	bool reseat = quarantine_evaluate(v, now_ms);
 
-	unproven_session(v, is_in_grace_period(v), now_ms);
-	mass_silence_session(v, is_in_grace_period(v), now_ms);
+	unproven_update_alerts(v, is_in_grace_period(v), now_ms);
+	mass_silence_evaluate(v, is_in_grace_period(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		if (evaluate_probe(v, s, now_ms))
 			reseat = true;
-	offline_session(v, now_ms);
+	offline_tick(v, now_ms);
 	if (reseat)
 		v->reseats_all = true;
 	if (reseat && !timer_is_set(&v->reseat))
@@ -379,17 +379,17 @@ static void finish_gathering(struct verdicts *v)
 		s->facts = s->gathered;
 		s->scheduled_per_1000_s = s->gathered_per_1000_s;
 	}
-	if (quarantine_begin(v, is_in_grace_period(v)))
+	if (quarantine_open_cases(v, is_in_grace_period(v)))
 		walk_start(v, WALK_CASES, quarantine_gather, evaluate_probes);
 	else
 		evaluate_probes(v);
 }
 
-void probe_health_session(struct verdicts *v, int64_t now_ms)
+void probe_health_evaluate_all(struct verdicts *v, int64_t now_ms)
 {
 	v->session_at_ms = now_ms;
 	clear_facts(v, is_in_grace_period(v));
-	quarantine_reset(v);
+	quarantine_reset_evidence(v);
 	walk_start(v, WALK_FACTS, gather_monitor_facts, finish_gathering);
 }
 
@@ -433,7 +433,7 @@ static void restore_probe_alert(void *arg, const struct alert *alert)
 		fault = FAULT_DISSENT; /* until the probe is evaluated again */
 	probe_health_restore(&s->health, fault, severity, clock_now_ms());
 	HASH_ITER (hh, v->watched, wd, next)
-		watch_suspect(wd->w, probe->key, probe_health_suspects(v, probe->key));
+		watch_suspect(wd->w, probe->key, probe_health_suspect_status(v, probe->key));
 }
 
 void probe_health_load(struct verdicts *v)
@@ -441,7 +441,7 @@ void probe_health_load(struct verdicts *v)
 	alerts_each_lasting(v->c->alerts, SUBJECT_PROBE, restore_probe_alert, v);
 }
 
-void probe_health_withdraw(struct verdicts *v, const struct probe *probe)
+void probe_health_withdraw_alert(struct verdicts *v, const struct probe *probe)
 {
 	alerts_withdraw(v->c->alerts, ALERT_PROBE, &probe->id, CLOSED_PROBE_REMOVED);
 }

@@ -149,7 +149,7 @@ void proofs_prepare(struct watched_monitor *wd, enum failure_domain level)
 		.is_changed = previous.proofs.target != 0};
 	if (previous.proofs.target == target || previous.proofs.target == 0) {
 		p->is_incomplete = previous.proofs.is_incomplete;
-		p->is_looked_up = previous.proofs.is_looked_up;
+		p->is_lookup_pending = previous.proofs.is_lookup_pending;
 	} else {
 		p->has_new_target = true;
 	}
@@ -199,7 +199,7 @@ bool proofs_prefer_proven_domain(const struct watched_monitor *wd, struct candid
 	return true;
 }
 
-void proofs_restore(struct watched_monitor *wd)
+void proofs_apply_to_watch(struct watched_monitor *wd)
 {
 	struct proofs *p = &wd->proofs;
 	struct watch *w = wd->w;
@@ -266,7 +266,7 @@ void proofs_update(struct watched_monitor *wd)
 		return;
 	if (p->is_incomplete)
 		complete_record(wd, reached);
-	if (reached == p->reached && proof_all_count(w))
+	if (reached == p->reached && proof_all_seats_count(w))
 		return;
 	unsigned unproven = proof_seats_set_aside(w), blocked = p->blocked;
 	for (int i = 0; i < wd->n_seated; i++) {

@@ -36,15 +36,15 @@ struct proofs {
 	 * blocked only after it has failed persistently.
 	 */
 	uint32_t *domain;
-	uint32_t target;           /* the hash of type, host and port; 0: the record is new */
-	uint32_t certificate;      /* the watch's confirmed_certificate */
-	uint16_t reached, blocked; /* bit masks of the current seats recorded in `domain` */
-	uint8_t n;                 /* entries in `domain` */
-	uint8_t level;             /* enum failure_domain */
-	bool is_changed : 1;       /* the record needs to be stored */
-	bool is_incomplete : 1;    /* stored results may show further proofs */
-	bool is_looked_up : 1;     /* a query for those results is pending */
-	bool has_new_target : 1;   /* the voters' proofs are still for the old target */
+	uint32_t target;            /* the hash of type, host and port; 0: the record is new */
+	uint32_t certificate;       /* the watch's confirmed_certificate */
+	uint16_t reached, blocked;  /* bit masks of the current seats recorded in `domain` */
+	uint8_t n;                  /* entries in `domain` */
+	uint8_t level;              /* enum failure_domain */
+	bool is_changed : 1;        /* the record needs to be stored */
+	bool is_incomplete : 1;     /* stored results may show further proofs */
+	bool is_lookup_pending : 1; /* a query for those results is pending */
+	bool has_new_target : 1;    /* the voters' proofs are still for the old target */
 };
 
 /* The state that all monitors share. */
@@ -70,7 +70,7 @@ void proofs_prepare(struct watched_monitor *wd, enum failure_domain level);
 bool proofs_prefer_proven_domain(const struct watched_monitor *wd, struct candidate *c,
 	size_t *n_candidates, const struct assigned *seats, int n);
 /* Copies the recorded proofs to the voters in the watch of WD. */
-void proofs_restore(struct watched_monitor *wd);
+void proofs_apply_to_watch(struct watched_monitor *wd);
 /* Copies new proofs from the watch of WD to its record. Call after each evaluation. */
 void proofs_update(struct watched_monitor *wd);
 /* Records PROOF for the domain of the probe KEY, unless a stronger one is recorded. */
@@ -88,7 +88,7 @@ void proofs_load(struct verdicts *v);
  * The first function moves the record from all_proofs.parked to a new WD. The second moves it back,
  * before WD is freed.
  */
-void proofs_adopt(struct watched_monitor *wd);
+void proofs_unpark(struct watched_monitor *wd);
 void proofs_park(struct watched_monitor *wd);
 /* Deletes the record of a removed MONITOR, whose watch must be freed already. */
 void proofs_remove(struct verdicts *v, const struct id *monitor);
@@ -106,11 +106,11 @@ void proofs_stop_lookups(struct verdicts *v);
 /* ---- unproven.c */
 /*
  * Adds WD to its organization's list if it has unproven seats. Call once a second for each monitor;
- * unproven_session() then updates the alerts.
+ * unproven_update_alerts() then updates the alerts.
  */
 void unproven_gather(const struct watched_monitor *wd);
-void unproven_session(struct verdicts *v, bool held, int64_t now_ms);
-/* The number of monitors that the last unproven_session() listed. */
+void unproven_update_alerts(struct verdicts *v, bool held, int64_t now_ms);
+/* The number of monitors that the last unproven_update_alerts() listed. */
 int unproven_count(const struct verdicts *v);
 /* At startup, adopts the open ALERT if it is about unproven seats. Returns whether it is. */
 bool unproven_restore(struct verdicts *v, const struct alert *alert);

@@ -63,13 +63,13 @@ static enum proof proof_in_history(const void *steps, const struct probe *probe)
  */
 static void apply_history(struct watched_monitor *wd, const json_t *steps)
 {
-	wd->proofs.is_looked_up = false;
+	wd->proofs.is_lookup_pending = false;
 	if (!steps || !wd->proofs.is_incomplete)
 		return;
 	proofs_add_all(wd, proof_in_history, steps);
 	wd->proofs.is_incomplete = false;
 	wd->proofs.is_changed = true;
-	proofs_restore(wd);
+	proofs_apply_to_watch(wd);
 	verdicts_evaluate(wd);
 }
 
@@ -106,9 +106,9 @@ void proofs_look_up(struct watched_monitor *wd)
 {
 	struct verdicts *v = wd->v;
 
-	if (wd->proofs.is_looked_up)
+	if (wd->proofs.is_lookup_pending)
 		return;
-	wd->proofs.is_looked_up = true;
+	wd->proofs.is_lookup_pending = true;
 	struct proof_lookup *l = mem_alloc(sizeof(*l));
 	l->filter = history_filter_of(wd->entry);
 	DL_APPEND(v->proofs.lookups, l);

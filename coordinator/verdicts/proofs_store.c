@@ -94,7 +94,7 @@ static bool unpark(struct verdicts *v, const struct id *monitor, struct proofs *
 	return true;
 }
 
-void proofs_adopt(struct watched_monitor *wd)
+void proofs_unpark(struct watched_monitor *wd)
 {
 	if (!unpark(wd->v, &wd->id, &wd->proofs))
 		wd->proofs.is_incomplete = !wd->v->started;
@@ -103,7 +103,7 @@ void proofs_adopt(struct watched_monitor *wd)
 void proofs_park(struct watched_monitor *wd)
 {
 	store_if_changed(wd->v, &wd->id, &wd->proofs);
-	wd->proofs.is_looked_up = false;
+	wd->proofs.is_lookup_pending = false;
 	park(wd->v, &wd->id, &wd->proofs);
 	wd->proofs = (struct proofs){0};
 }

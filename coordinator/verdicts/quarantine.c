@@ -32,7 +32,7 @@ static uint64_t nonzero_hash(const void *bytes, size_t n)
 	return hash ? hash : 1;
 }
 
-uint64_t quarantine_network(const char *address)
+uint64_t quarantine_network_hash(const char *address)
 {
 	unsigned char raw[16];
 	char host[URL_HOST_SIZE];
@@ -48,7 +48,7 @@ uint64_t quarantine_network(const char *address)
 
 /* ---- collecting the evidence */
 
-uint64_t quarantine_organization(const char *name)
+uint64_t quarantine_organization_hash(const char *name)
 {
 	return *name ? nonzero_hash(name, strlen(name)) : QUARANTINE_CANARIES;
 }
@@ -60,7 +60,7 @@ const char *quarantine_organization_name(const struct verdicts *v, uint64_t orga
 	if (organization == QUARANTINE_CANARIES)
 		return "";
 	while ((entry = registry_next_monitor(v->c->registry, entry ? &entry->m.id : NULL)))
-		if (quarantine_organization(monitor_organization(&entry->m)) == organization)
+		if (quarantine_organization_hash(monitor_organization(&entry->m)) == organization)
 			return monitor_organization(&entry->m);
 	return NULL;
 }
@@ -128,8 +128,9 @@ static void record_stance(
 
 	if (!s || !s->quarantine || own == STANCE_NONE)
 		return;
-	uint64_t organization = is_canary(m) ? QUARANTINE_CANARIES
-					     : quarantine_organization(monitor_organization(m));
+	uint64_t organization = is_canary(m)
+					? QUARANTINE_CANARIES
+					: quarantine_organization_hash(monitor_organization(m));
 	add_contradiction(
 		s->quarantine, (struct contradiction){
 				       .organization = organization,
@@ -139,7 +140,7 @@ static void record_stance(
 			       });
 }
 
-void quarantine_reset(struct verdicts *v)
+void quarantine_reset_evidence(struct verdicts *v)
 {
 	for (struct probe_record *s = v->probes; s; s = s->hh.next)
 		if (s->quarantine)
@@ -202,7 +203,7 @@ static void update_cases(struct quarantine_case *q, int64_t now_ms)
 		quarantine_update_case(find_or_add_case(q, found.organization), &found, now_ms);
 	}
 	drop_idle_cases(q, now_ms);
-	bool everywhere = quarantine_everywhere(q->cases, q->n, organizations);
+	bool everywhere = quarantine_applies_everywhere(q->cases, q->n, organizations);
 	if (everywhere != (q->everywhere_since_ms != 0))
 		q->everywhere_since_ms = everywhere ? now_ms : 0;
 }
@@ -277,7 +278,7 @@ static bool update_quarantine(struct verdicts *v, struct probe_record *s, int64_
 		quarantine_save(v, s, was_quarantined);
 	if (q->changed) {
 		log_quarantine(v, s);
-		probe_health_mark(v, s->key);
+		probe_health_queue_watch_update(v, s->key);
 	}
 	bool reseat = n_due_before != q->ripe || (q->changed && n_due_before > 0);
 	if (q->n == 0 && s->facts.dissents == 0)
@@ -285,7 +286,7 @@ static bool update_quarantine(struct verdicts *v, struct probe_record *s, int64_
 	return reseat;
 }
 
-bool quarantine_begin(struct verdicts *v, bool held)
+bool quarantine_open_cases(struct verdicts *v, bool held)
 {
 	struct probe_record *s, *next;
 	bool has_opened = false;
@@ -302,7 +303,7 @@ bool quarantine_begin(struct verdicts *v, bool held)
 			quarantine_restart_timers(&s->quarantine->cases[i]);
 	}
 	if (has_opened)
-		quarantine_reset(v);
+		quarantine_reset_evidence(v);
 	v->cases_open = !held;
 	return has_opened && !held;
 }
@@ -325,7 +326,7 @@ int64_t quarantine_since(const struct probe_record *s, const struct monitor *m)
 {
 	const struct quarantine_case *q = s ? s->quarantine : NULL;
 	int64_t since_ms = q ? q->everywhere_since_ms : 0;
-	uint64_t organization = quarantine_organization(monitor_organization(m));
+	uint64_t organization = quarantine_organization_hash(monitor_organization(m));
 
 	for (size_t i = 0; q && i < q->n; i++) {
 		const struct organization_case *c = &q->cases[i];

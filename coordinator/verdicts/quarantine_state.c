@@ -149,7 +149,7 @@ static void submit_quarantine_batch(const struct verdicts *v, struct store_batch
 	store_submit(v->c->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-void quarantine_forget(const struct verdicts *v, const struct probe *probe)
+void quarantine_delete_stored(const struct verdicts *v, const struct probe *probe)
 {
 	struct store_batch *b = store_batch_new(v->c->store);
 
@@ -166,7 +166,7 @@ void quarantine_save(const struct verdicts *v, const struct probe_record *s, boo
 	if (!probe || (!was_quarantined && !quarantine_is_active(s)))
 		return;
 	if (!quarantine_is_active(s)) {
-		quarantine_forget(v, probe);
+		quarantine_delete_stored(v, probe);
 		return;
 	}
 	b = store_batch_new(v->c->store);
@@ -202,7 +202,7 @@ static void load_case(struct quarantine_case *q, const json_t *document)
 	q->cases = mem_resize(q->cases, q->n + 1, sizeof(*q->cases));
 	c = &q->cases[q->n++];
 	*c = (struct organization_case){
-		.organization = quarantine_organization(organization),
+		.organization = quarantine_organization_hash(organization),
 		.network = strtoull(network, NULL, 16),
 		.disputes.on = json_is_true(json_object_get(document, "accuses")),
 		.wide.on = json_is_true(json_object_get(document, "wide")),

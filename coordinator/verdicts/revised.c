@@ -15,7 +15,7 @@ static bool has_open_alert(const struct watched_monitor *wd, enum alert_kind kin
 					: alerts_case(wd->v->c->alerts, kind, &wd->id) != NULL;
 }
 
-void revised_note(struct watched_monitor *wd, const struct monitor *m)
+void revised_record_edit(struct watched_monitor *wd, const struct monitor *m)
 {
 	/*
 	 * alert.unusual and alert.forecast do not change the revision, but do affect their alerts.
@@ -50,7 +50,7 @@ static int64_t decided_within_ms(const struct watch_rule *rule, enum alert_kind 
 	return watch_fresh_ms(rule) + (kind == ALERT_DOWN ? rule->recovered_after_ms : 0);
 }
 
-void revised_withdraw(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms)
+void revised_withdraw_if_edited(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms)
 {
 	if (wd->open_when_revised[kind] &&
 		now_ms - wd->revised_at_ms <= decided_within_ms(&wd->w->rule, kind))

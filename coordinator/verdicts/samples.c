@@ -44,7 +44,7 @@ static uint32_t hash_host(const char *host)
  * If the target has several addresses, the recorded one stays fixed during sampling, so that the
  * monitor keeps its permit.
  */
-void samples_note_address(struct watched_monitor *wd, const struct result *r)
+void samples_record_address(struct watched_monitor *wd, const struct result *r)
 {
 	char host[URL_HOST_SIZE];
 
@@ -129,7 +129,7 @@ static bool must_yield_to_other_monitor(const struct sampled_address *a,
 	return false;
 }
 
-void samples_share_rest(struct watched_monitor *wd)
+void samples_sync_pause(struct watched_monitor *wd)
 {
 	if (partial_of(wd->w)->phase != PARTIAL_NONE)
 		sampling_share_rest(wd->w, &sampled_address_of(wd)->rest);
@@ -141,8 +141,8 @@ bool samples_try_charge(struct watched_monitor *wd, int index, int64_t now_ms)
 
 	if (!probe)
 		return false;
-	uint64_t organization = quarantine_organization(monitor_organization(&wd->entry->m));
-	int64_t rate = budget_of_probe(probe->scheduled_per_1000_s, BUDGET_SAMPLE);
+	uint64_t organization = quarantine_organization_hash(monitor_organization(&wd->entry->m));
+	int64_t rate = budget_rate_of_probe(probe->scheduled_per_1000_s, BUDGET_SAMPLE);
 	struct budget *budget = &probe->budget[BUDGET_SAMPLE];
 	struct sampled_address *a = sampled_address_of(wd);
 	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);

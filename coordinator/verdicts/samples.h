@@ -30,7 +30,7 @@
 #define SAMPLED_PER_ADDRESS 4
 
 /* Records the target address of WD. Call for each result R that has become a vote. */
-void samples_note_address(struct watched_monitor *wd, const struct result *r);
+void samples_record_address(struct watched_monitor *wd, const struct result *r);
 /* Charges the budgets for one sample by the voter INDEX. Returns false if it is not allowed. */
 bool samples_try_charge(struct watched_monitor *wd, int index, int64_t now_ms);
 /* Forgets the addresses that are no longer sampled at NOW_MS; with INT64_MAX, all. */
@@ -39,6 +39,6 @@ void samples_sweep(struct verdicts *v, int64_t now_ms);
  * Synchronizes the pauses in sampling among the monitors of an address, because the target's rate
  * limit may count all their requests. Call after each evaluation.
  */
-void samples_share_rest(struct watched_monitor *wd);
+void samples_sync_pause(struct watched_monitor *wd);
 
 #endif

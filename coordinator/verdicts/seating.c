@@ -97,7 +97,7 @@ static void tell_fleet(struct watched_monitor *wd, const struct assigned *old, i
 	}
 	for (int i = 0; i < n; i++) {
 		const struct assigned *before = seat_of(old, n_old, wd->seats[i].key);
-		if (wd->seats[i].key == verdicts_witness_probe.key)
+		if (wd->seats[i].key == verdicts_local_probe.key)
 			continue;
 		if (all || !before || before->seat != wd->seats[i].seat || old_seats != wd->n_seats)
 			probes->assign(probes->arg, wd->seats[i].key, &wd->id, wd->seats[i].seat,
@@ -210,7 +210,7 @@ static void note_voter(struct watched_monitor *wd, uint32_t key)
 
 	if (s)
 		s->was_seated = true;
-	watch_suspect(wd->w, key, probe_health_suspects(wd->v, key));
+	watch_suspect(wd->w, key, probe_health_suspect_status(wd->v, key));
 }
 
 static void assign(struct watched_monitor *wd, const struct registered *entry, bool revised)
@@ -225,13 +225,14 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		wd->n_unreachable = 0;
 	}
 	if (registry_is_checked(entry) && check_traits(m->type)->witnessed) {
-		seats[0].key = verdicts_witness_probe.key;
+		seats[0].key = verdicts_local_probe.key;
 		n = n_seats = 1;
 	} else if (registry_is_checked(entry)) {
 		enum failure_domain level = registry_seat_domain(wd->v->c->registry, m);
 		size_t n_candidates = seating_candidates(wd->v, m, level, &candidates);
 		proofs_prepare(wd, level);
-		n_candidates = browser_load_keep_fitting(wd->v, m, NULL, candidates, n_candidates);
+		n_candidates =
+			browser_load_filter_candidates(wd->v, m, NULL, candidates, n_candidates);
 		n_candidates = keep_reaching(wd, candidates, n_candidates);
 		for (int attempt = 0; attempt < 2; attempt++) {
 			n = assign_seats(id_hash(&m->id), candidates, n_candidates,
@@ -260,8 +261,8 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 	for (int i = 0; i < n; i++)
 		note_voter(wd, seats[i].key);
 	quarantine_apply(wd);
-	proofs_restore(wd);
-	second_opinions_setup(wd, entry);
+	proofs_apply_to_watch(wd);
+	second_opinions_free_if_disabled(wd, entry);
 	carry_evidence(wd, old, n_old);
 	tell_fleet(wd, old, n_old, old_seats, n, revised);
 	free(old);
@@ -287,7 +288,7 @@ bool seating_would_keep(
 	int n_seats;
 
 	browser_load_remove(wd);
-	n_candidates = browser_load_keep_fitting(wd->v, m, NULL, c, n_candidates);
+	n_candidates = browser_load_filter_candidates(wd->v, m, NULL, c, n_candidates);
 	browser_load_add(wd, m);
 	n_candidates = keep_reaching(wd, c, n_candidates);
 	ensure(c != NULL || n_candidates == 0);

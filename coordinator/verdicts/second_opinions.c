@@ -119,7 +119,7 @@ static bool opinions_are_allowed(const struct watched_monitor *wd, const struct 
 	       !monitor_second_opinion_obstacle(&entry->m);
 }
 
-void second_opinions_setup(struct watched_monitor *wd, const struct registered *entry)
+void second_opinions_free_if_disabled(struct watched_monitor *wd, const struct registered *entry)
 {
 	if (!wd->w->opinions || opinions_are_allowed(wd, entry))
 		return;
@@ -147,7 +147,7 @@ static bool opinions_are_current(const struct watch *w)
 	       (w->burst.goal == BURST_DOWN && w->burst.first_round == w->opinions->first_round);
 }
 
-void second_opinions_release(struct watched_monitor *wd)
+void second_opinions_free_if_obsolete(struct watched_monitor *wd)
 {
 	const struct opinions *opinions = opinions_of(wd);
 
@@ -227,7 +227,7 @@ static void record_opinion(struct watched_monitor *wd, int64_t first_round,
 {
 	int64_t now_ms = clock_now_ms();
 	struct vote vote = verdicts_vote_of(result, now_ms);
-	int i = second_opinion_take(wd->w, probe->key, first_round, &vote, now_ms);
+	int i = second_opinion_record_result(wd->w, probe->key, first_round, &vote, now_ms);
 
 	if (i < 0)
 		return;
@@ -239,7 +239,8 @@ static void record_opinion(struct watched_monitor *wd, int64_t first_round,
 	verdicts_evaluate(wd);
 }
 
-void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struct result *result)
+void verdicts_handle_second_opinion(
+	struct verdicts *v, const struct probe *probe, const struct result *result)
 {
 	struct opinion_request *r;
 	int i = 0;

@@ -13,13 +13,13 @@
 #include "coordinator/verdicts/internal.h"
 
 /* Frees the opinion state of WD if its changed monitor no longer allows second opinions. */
-void second_opinions_setup(struct watched_monitor *wd, const struct registered *entry);
+void second_opinions_free_if_disabled(struct watched_monitor *wd, const struct registered *entry);
 /*
  * Few monitors need opinion state at any time. The first function allocates it for a burst that
  * confirms an outage, and the second frees it once the opinions are obsolete.
  */
 void second_opinions_prepare(struct watched_monitor *wd);
-void second_opinions_release(struct watched_monitor *wd);
+void second_opinions_free_if_obsolete(struct watched_monitor *wd);
 /* Withdraws the requests of WD from the probes. */
 void second_opinions_withdraw(struct watched_monitor *wd);
 /* Frees the opinion state without calling the fleet, which may be closed already. */

@@ -59,7 +59,8 @@ void share_evidence_append(const struct watched_monitor *wd, char *text, size_t 
 		text[start] = '\0';
 }
 
-void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t text_size)
+void share_evidence_format_partial_outage(
+	const struct watched_monitor *wd, char *text, size_t text_size)
 {
 	const struct partial *p = partial_of(wd->w);
 	int failing = __builtin_popcount(p->seats), seats = wd->w->rule.quorum.seats;

@@ -15,6 +15,7 @@ void share_evidence_record_status(
 /* Appends ": HTTP status 502; seen from REGION, …" to TEXT. */
 void share_evidence_append(const struct watched_monitor *wd, char *text, size_t text_size);
 /* Writes the reason of a partial outage to TEXT. Requires partial_has_measured_share(). */
-void share_evidence_partial(const struct watched_monitor *wd, char *text, size_t text_size);
+void share_evidence_format_partial_outage(
+	const struct watched_monitor *wd, char *text, size_t text_size);
 
 #endif

@@ -79,7 +79,7 @@ static void load_vote(struct watched_monitor *wd, const json_t *stored)
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		vote.severity[t] = (uint8_t)member_enum(
 			crossed, alert_kind_names[ALERT_SLOW + t], severity_names, SEVERITY_NONE);
-	watch_recall(wd->w, probe->key, &vote,
+	watch_restore_vote(wd->w, probe->key, &vote,
 		(enum severity)member_enum(
 			crossed, alert_kind_names[ALERT_FAILURES], severity_names, SEVERITY_NONE));
 }
@@ -102,7 +102,7 @@ static const char *region_of(const struct watched_monitor *wd, int voter)
 	return probe ? probe->region : "?";
 }
 
-int silent_votes_regions(
+int silent_votes_format_regions(
 	const struct watched_monitor *wd, int64_t now_ms, char *text, size_t text_size)
 {
 	enum fate fates[VOTERS_MAX];

@@ -143,7 +143,7 @@ static bool has_lost_seat_to_policy(const struct watched_monitor *wd)
 void unproven_gather(const struct watched_monitor *wd)
 {
 	const struct watch *w = wd->w;
-	unsigned unproven = proof_all_count(w) ? 0 : proof_seats_set_aside(w);
+	unsigned unproven = proof_all_seats_count(w) ? 0 : proof_seats_set_aside(w);
 	bool is_listed = (unproven & wd->proofs.blocked) || has_lost_seat_to_policy(wd);
 
 	if (!is_listed && (unproven == 0 || w->down))
@@ -234,7 +234,7 @@ static void report_when_stable(
 		update_unproven_alert(v, r);
 }
 
-void unproven_session(struct verdicts *v, bool held, int64_t now_ms)
+void unproven_update_alerts(struct verdicts *v, bool held, int64_t now_ms)
 {
 	struct unproven_report *r, *next;
 

@@ -82,7 +82,7 @@ static void withdraw_revised(
 			continue;
 		if (action->promoted)
 			wd->open_when_revised[action->kind] = false;
-		revised_withdraw(wd, action->kind, now_ms);
+		revised_withdraw_if_edited(wd, action->kind, now_ms);
 	}
 }
 
@@ -105,7 +105,7 @@ static void attend_clock(struct watched_monitor *wd, int64_t now_ms)
 
 	outage_clock_set_paging_state(wd->w,
 		runs && registry_mute_of(c->registry, &wd->entry->m, clock_wall_ms()),
-		runs && alerts_owes_waking(c->alerts, outage_carrier(wd->w), &wd->id));
+		runs && alerts_has_pending_page(c->alerts, outage_carrier(wd->w), &wd->id));
 }
 
 static void evaluate(struct watched_monitor *wd)
@@ -117,7 +117,7 @@ static void evaluate(struct watched_monitor *wd)
 	bool held_children = watch_holds_children(wd->w);
 	bool was_partial = shown_state_is_partial(wd);
 
-	if (watch_needs_wake(wd->w))
+	if (watch_needs_wake_after(wd->w))
 		wd->w->wake = alerts_wake_after(wd->v->c->alerts, &wd->entry->m);
 	seating_acquire_notes(wd);
 	overtake_walks(wd);
@@ -134,14 +134,14 @@ static void evaluate(struct watched_monitor *wd)
 	if (outage_times_resume_delay(wd->w, wd->v->started_at_ms, now_ms))
 		verdicts_evaluate(wd);
 	if (wd->w->down != was_down || (wd->w->down && wd->w->block == BLOCK_PARENT))
-		alerts_note_outage(wd->v->c->alerts, &wd->id, wd->w->down);
+		alerts_record_outage(wd->v->c->alerts, &wd->id, wd->w->down);
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
 	hosts_update(wd);
-	samples_share_rest(wd);
+	samples_sync_pause(wd);
 	certificates_update(wd);
 	proofs_update(wd);
-	second_opinions_release(wd);
+	second_opinions_free_if_obsolete(wd);
 	next_ms = agreements_evaluate(wd, now_ms, next_ms);
 	maintenance_now_find_older_outage(wd);
 	timing_store_update(wd, now_ms);
@@ -216,7 +216,7 @@ void verdicts_session(void *arg)
 		v->hold_from_ms = now_ms;
 		walk_start(v, WALK_HOLD, verdicts_evaluate, NULL);
 	}
-	probe_health_session(v, now_ms);
+	probe_health_evaluate_all(v, now_ms);
 }
 
 void verdicts_session_rest(void *arg)
@@ -225,14 +225,14 @@ void verdicts_session_rest(void *arg)
 	int64_t now_ms = clock_now_ms();
 
 	bursts_sweep(v, now_ms);
-	mass_flips_session(v, now_ms);
-	ledger_session(v, now_ms);
+	mass_flips_tick(v, now_ms);
+	ledger_tick(v, now_ms);
 	proofs_submit(v);
 	registry_end_pauses(v->c->registry, clock_wall_ms());
 	registry_step_maintenances(v->c->registry, clock_wall_ms());
 	registry_expire_mutes(v->c->registry);
 	registry_expire_shared_graphs(v->c->registry);
-	carry_out_reminders(v);
+	carry_out_start_alert_review(v);
 	tick_set(&v->session, SESSION_MS);
 }
 

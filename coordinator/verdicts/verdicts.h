@@ -49,42 +49,45 @@ void verdicts_start(struct verdicts *v);
 /* ---- from the fleet */
 enum vote_outcome { VOTE_TAKEN, VOTE_LATE, VOTE_NOT_ASSIGNED };
 /* A message from PROBE has arrived. */
-void verdicts_heard(struct verdicts *v, const struct probe *probe);
+void verdicts_record_contact(struct verdicts *v, const struct probe *probe);
 /* The report of PROBE says whether its self-test has FAILED. */
-void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed);
+void verdicts_record_self_test(struct verdicts *v, const struct probe *probe, bool failed);
 /* The abilities of PROBE have become known, or have changed. */
 void verdicts_capabilities_changed(struct verdicts *v, const struct probe *probe);
 bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint32_t probe_key);
 /* Takes a RESULT that has just arrived from PROBE. TEXT is its JSON, which is kept as evidence. A
  * result that was delayed does not vote. */
-enum vote_outcome verdicts_result(struct verdicts *v, const struct probe *probe,
+enum vote_outcome verdicts_handle_result(struct verdicts *v, const struct probe *probe,
 	const struct result *result, const char *text);
 /* Takes the RESULT of a sample (core/sampling.h). */
-void verdicts_sample(struct verdicts *v, const struct probe *probe, const struct result *result);
+void verdicts_handle_sample(
+	struct verdicts *v, const struct probe *probe, const struct result *result);
 /* Takes a RESULT about no registered monitor. It counts only if PROBE was asked for it as a second opinion. */
-void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struct result *result);
-/* Like verdicts_result(), for the coordinator's own observation of a monitor that no probe checks. */
-void verdicts_witness(struct verdicts *v, const struct result *result, const char *text);
+void verdicts_handle_second_opinion(
+	struct verdicts *v, const struct probe *probe, const struct result *result);
+/* Like verdicts_handle_result(), for the coordinator's own observation of a monitor that no probe checks. */
+void verdicts_handle_local_result(
+	struct verdicts *v, const struct result *result, const char *text);
 /* The coordinator as the probe of such results: it has a name and a region, and is not registered. */
-extern const struct probe verdicts_witness_probe;
+extern const struct probe verdicts_local_probe;
 /* Whether the coordinator itself may have lost its network: most probes fell silent at the same time. */
-bool verdicts_sight_is_lost(const struct verdicts *v);
+bool verdicts_most_probes_are_silent(const struct verdicts *v);
 /* A check of PROBE takes longer than usual for its target. */
-void verdicts_suspicion(
+void verdicts_handle_slow_check(
 	struct verdicts *v, const struct probe *probe, const struct suspicion *suspicion);
 /* PROBE has traced a path that hooks.trace() asked for. */
 void verdicts_trace(struct verdicts *v, const struct probe *probe, const struct trace *trace);
 /* PROBE has responded to hooks.picture(). */
 void verdicts_picture(struct verdicts *v, const struct probe *probe, const struct picture *picture);
 /* The session of PROBE has gone back to a program that had lost it before. */
-void verdicts_takeover(struct verdicts *v, const struct probe *probe);
+void verdicts_record_session_takeover(struct verdicts *v, const struct probe *probe);
 /* PROBE has a new token. */
-void verdicts_renewed(struct verdicts *v, const struct probe *probe);
+void verdicts_record_new_token(struct verdicts *v, const struct probe *probe);
 /* Whether two processes use the probe's token, so that the token is rejected. */
 bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key);
 /* The fault of a probe: the one that its open alert is about; LOST during a mass silence of which
  * it is a part; or FAULT_NONE. */
-enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key);
+enum probe_fault verdicts_probe_fault(const struct verdicts *v, uint32_t probe_key);
 
 /* Why the probe does not vote although it is connected (see core/participation.h); REASON_OK: it
  * votes. */
@@ -137,18 +140,18 @@ void verdicts_each_result(
  * overrides earlier entries for that time. */
 typedef void (*ledger_fn)(
 	void *arg, const struct id *monitor, int64_t from_s, enum ledger_state state);
-void verdicts_follow_ledger(struct verdicts *v, ledger_fn fn, void *arg);
+void verdicts_set_ledger_listener(struct verdicts *v, ledger_fn fn, void *arg);
 /* Writes the ledger entries that were passed to FN, and then calls DONE. */
-void verdicts_write_ledger(struct verdicts *v, store_done_fn done, void *arg);
+void verdicts_flush_ledger(struct verdicts *v, store_done_fn done, void *arg);
 
 /* Whether the quorum has found MONITOR down since FROM_MS, see db_outage_confirms_down(). If not, all voters check
  * at once, but at most every few seconds. */
 bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t from_ms);
 /* A check that does not vote has succeeded. If MONITOR is down, its voters check once, as far as the budgets allow. */
-void verdicts_confirm_repair(struct verdicts *v, const struct id *monitor);
+void verdicts_recheck_if_down(struct verdicts *v, const struct id *monitor);
 
 /* The last time (monotonic clock) at which monitors were judged and the store responded afterwards. */
-int64_t verdicts_worked_at_ms(const struct verdicts *v);
+int64_t verdicts_last_progress_at_ms(const struct verdicts *v);
 
 struct verdict_counts {
 	int64_t by_state[STATE_MAINTENANCE + 1];

@@ -110,10 +110,10 @@ static void explain_flapping_wait(
 	if (!wd->w->flapping)
 		return;
 	evidence_flapping(wd, now_ms, words, sizeof(words));
-	reason->until_ms = wd->w->flap_from_ms + watch_calm_ms(&wd->w->rule);
+	reason->until_ms = wd->w->flap_from_ms + watch_hold_down_ms(&wd->w->rule);
 	reason->words = mem_printf(
 		"%s: one flapping alert covers them, until the state has been stable for %s%s",
-		words, duration_format(watch_calm_ms(&wd->w->rule), stable),
+		words, duration_format(watch_hold_down_ms(&wd->w->rule), stable),
 		wd->w->wake.is_set ? "; it reports each outage that lasts for wake_after" : "");
 }
 
@@ -186,7 +186,7 @@ static void explain_missing_votes(
 
 	if (!wd->w->down || !wd->w->slot[ALERT_DOWN].open ||
 		watch_explain(wd->w, now_ms, NULL, &tally) != DECISION_UNDETERMINED ||
-		silent_votes_regions(wd, now_ms, regions, sizeof(regions)) == 0)
+		silent_votes_format_regions(wd, now_ms, regions, sizeof(regions)) == 0)
 		return;
 	const char *case_id = alerts_case(wd->v->c->alerts, ALERT_DOWN, &wd->id);
 	reason->words = mem_printf(

@@ -316,8 +316,8 @@ static bool take(struct play *p, const struct arrival *a)
 	};
 
 	if (a->opinion)
-		return second_opinion_take(p->w, play_key(a->probe), a->round, &vote, p->now_ms) >=
-		       0;
+		return second_opinion_record_result(
+			       p->w, play_key(a->probe), a->round, &vote, p->now_ms) >= 0;
 	if (i < 0)
 		return false; /* another probe has the seat now */
 	const struct watch_voter *v = &p->w->voter[i];

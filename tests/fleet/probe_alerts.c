@@ -28,8 +28,8 @@ static bool wakes(enum severity severity)
 	static const struct planner_routing routing = {.wake = {true, WAKE_AFTER_MS}};
 	const struct planner_alert alert = {.kind = ALERT_PROBE, .severity = severity};
 
-	return waking_wall_ms(&alert, &(struct waking_path){.routing = &routing,
-					      .channel = &pager}) != WAKING_NEVER;
+	return waking_earliest_wall_ms(&alert, &(struct waking_path){.routing = &routing,
+						       .channel = &pager}) != WAKING_NEVER;
 }
 
 struct probe_alerts probe_alerts_count(const struct fleet_setup *s)

@@ -104,7 +104,8 @@ static bool update_everywhere(struct quarantines *c, int probe)
 
 	for (int o = 0; o < ORGANIZATIONS; o++)
 		organizations += c->networks[probe][o] > 0;
-	bool everywhere = quarantine_everywhere(c->cases[probe], ORGANIZATIONS, organizations);
+	bool everywhere =
+		quarantine_applies_everywhere(c->cases[probe], ORGANIZATIONS, organizations);
 	if (everywhere == (h->since_ms != 0))
 		return false;
 	if (everywhere) {

@@ -44,7 +44,7 @@ static struct watch_rule default_rule(void)
 	};
 
 	quorum_resolve_unlimited(&policy, SEATS, &rule.quorum);
-	dispute_resolve(&policy, &rule);
+	dispute_resolve_policy(&policy, &rule);
 	return rule;
 }
 

@@ -130,7 +130,7 @@ static void start(struct stage *s, int seats, int64_t interval_ms, int seed)
 
 	*s = (struct stage){.rng = {(uint64_t)seed * 1000003}};
 	assert_int_equal(quorum_resolve(&policy, seats, &rule.quorum), 0);
-	dispute_resolve(&policy, &rule);
+	dispute_resolve_policy(&policy, &rule);
 	rule.interval_ms = interval_ms;
 	rule.flap_changes = 6;
 	rule.flap_window_ms = HOUR_MS;

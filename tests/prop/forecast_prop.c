@@ -37,7 +37,7 @@ static void counts_are_straight_lines(void **state)
 		int64_t from_s = rng_ms(&rng, 1000 * DAY_S), to_s = from_s + 30 * DAY_S,
 			now_s = from_s + rng_ms(&rng, 30 * DAY_S);
 		double value = random_part() * 1e9, limit = random_part() * 1e9;
-		int64_t at_s = forecast_count(value, limit, from_s, now_s, to_s);
+		int64_t at_s = forecast_monthly_counter(value, limit, from_s, now_s, to_s);
 		double end = value / (double)(now_s - from_s) * (double)(to_s - from_s);
 		if (at_s == FORECAST_NEVER) {
 			assert_true(now_s - from_s < 2 * DAY_S || value >= limit ||

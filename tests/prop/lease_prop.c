@@ -66,7 +66,7 @@ static void check_gone(const struct lease_moves *m, const struct lease_table *t,
 			if (!id_equal(&m->gone[i].boot, &t->run[k].boot))
 				continue;
 			assert_true(now_ms - memory[k].since_ms > rules->valid_ms);
-			assert_true(memory[k].prompt >= rules->prompt_beats);
+			assert_true(memory[k].prompt >= rules->timely_beats_needed);
 			assert_int_equal(m->gone[i].beat, t->run[k].beat);
 		}
 }
@@ -107,7 +107,7 @@ static void watch_random(struct rng *r)
 			if (t.run[i].beat != memory[i].beat)
 				memory[i] = (struct memory){t.run[i].beat, now_ms, 0};
 			else
-				memory[i].prompt += now_ms - sent_ms <= rules.prompt_ms;
+				memory[i].prompt += now_ms - sent_ms <= rules.timely_beat_ms;
 		}
 		assert_true(lease_record_beat(&l, &t, sent_ms, now_ms));
 		assert_int_equal(lease_is_valid(&l, now_ms), now_ms < sent_ms + rules.valid_ms);

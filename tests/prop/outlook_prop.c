@@ -136,7 +136,7 @@ static void check(const struct says *s, void *arg)
 		.absent = s->n[ANSWER_SILENT]};
 	struct turn turns[TURNS_MAX];
 	struct says then = *s;
-	int n = outlook_turns(walk->rule, &tally, turns), sum = 0;
+	int n = outlook_find_changes(walk->rule, &tally, turns), sum = 0;
 	const struct turn *t = find_turn(turns, n, walk->to);
 
 	assert_int_equal(n, 3);

@@ -94,7 +94,7 @@ static bool hear(struct all_cases *all, struct contradiction *t, size_t n, int64
 
 	for (size_t i = 0; i < organizations; i++)
 		quarantine_update_case(&all->cases[found[i].organization], &found[i], now_ms);
-	return quarantine_everywhere(all->cases, ORGS + 1, (int)organizations);
+	return quarantine_applies_everywhere(all->cases, ORGS + 1, (int)organizations);
 }
 
 static int disputing_but(const struct all_cases *all, uint64_t tenant)

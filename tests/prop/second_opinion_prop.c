@@ -103,7 +103,8 @@ static void ask(struct stage *s, const char *seconds)
 		if (letter != ' ')
 			o->key = SECOND(o->voter);
 		if (letter != ' ' && letter != '-')
-			assert_int_equal(second_opinion_take(s->w, o->key, 1, &vote, s->now_ms), i);
+			assert_int_equal(
+				second_opinion_record_result(s->w, o->key, 1, &vote, s->now_ms), i);
 	}
 	tick(s);
 }
@@ -232,12 +233,12 @@ static void test_only_the_requested_result_counts(void **state)
 	int64_t last_ms = s.now_ms + DEADLINE_MS - 1;
 	struct vote up = vote_of('U', s.now_ms), revised = up;
 	revised.revision++;
-	assert_int_equal(second_opinion_take(s.w, SECOND(3), 1, &up, last_ms), -1);
-	assert_int_equal(second_opinion_take(s.w, SECOND(1), 3, &up, last_ms), -1);
-	assert_int_equal(second_opinion_take(s.w, SECOND(1), 1, &revised, last_ms), -1);
-	assert_int_equal(second_opinion_take(s.w, SECOND(1), 1, &up, last_ms + 1), -1);
-	assert_int_equal(second_opinion_take(s.w, SECOND(1), 1, &up, last_ms), 0);
-	assert_int_equal(second_opinion_take(s.w, SECOND(1), 1, &up, last_ms), -1);
+	assert_int_equal(second_opinion_record_result(s.w, SECOND(3), 1, &up, last_ms), -1);
+	assert_int_equal(second_opinion_record_result(s.w, SECOND(1), 3, &up, last_ms), -1);
+	assert_int_equal(second_opinion_record_result(s.w, SECOND(1), 1, &revised, last_ms), -1);
+	assert_int_equal(second_opinion_record_result(s.w, SECOND(1), 1, &up, last_ms + 1), -1);
+	assert_int_equal(second_opinion_record_result(s.w, SECOND(1), 1, &up, last_ms), 0);
+	assert_int_equal(second_opinion_record_result(s.w, SECOND(1), 1, &up, last_ms), -1);
 }
 
 static void test_stances(void **state)

@@ -79,7 +79,7 @@ static void begin(struct kit *k, const struct world *world)
 {
 	struct watch_rule rule = kit_rule(world->n, world->n / 2 + 1, 1);
 
-	dispute_resolve(&(struct quorum_policy){.dispute_ms = UNSET}, &rule);
+	dispute_resolve_policy(&(struct quorum_policy){.dispute_ms = UNSET}, &rule);
 	kit_init(k, &rule, world->n);
 	for (int i = 0; i < world->n; i++)
 		watch_place(k->w, (uint32_t)i + 1, world->is_host ? 0 : world->place[i],

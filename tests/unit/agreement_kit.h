@@ -72,7 +72,7 @@ static inline void jury_sees(struct jury *j, int voter, char letter, uint32_t ve
 	memcpy(seen.hash.byte + 4, &version, sizeof(version));
 	if (letter != '-') {
 		assert_true(watch_take(j->k.w, j->k.w->voter[voter].key, 0, &vote, j->k.now_ms));
-		(void)agreement_take(&j->a, j->k.w, voter, &seen, j->k.now_ms);
+		(void)agreement_record_value(&j->a, j->k.w, voter, &seen, j->k.now_ms);
 	}
 	jury_tick(j);
 }

@@ -342,7 +342,8 @@ static void reopening_or_forgetting_ends_a_cover(void **state UNUSED)
 	char why[ALERT_WHY_SIZE];
 
 	acknowledge(named, true);
-	assert_int_equal(alerts_act(alerts, named, &reopen, NULL, why, NULL, NULL), ALERT_ACTED);
+	assert_int_equal(
+		alerts_apply_action(alerts, named, &reopen, NULL, why, NULL, NULL), ALERT_ACTED);
 	restart();
 	assert_false(is_taken(RAISE(OUTAGE)));
 	acknowledge(RAISE(OUTAGE), true);

@@ -203,8 +203,8 @@ static void act(const char *case_id, enum alert_verb verb)
 		.verb = verb, .by = "anna", .comment = verb == VERB_COMMENT ? "why" : NULL};
 	char why[ALERT_WHY_SIZE];
 	json_t *document;
-	assert_int_equal(
-		alerts_act(alerts, case_id, &what, &document, why, NULL, NULL), ALERT_ACTED);
+	assert_int_equal(alerts_apply_action(alerts, case_id, &what, &document, why, NULL, NULL),
+		ALERT_ACTED);
 	json_decref(document);
 }
 
@@ -269,13 +269,13 @@ static void test_an_alert_that_has_joined_is_passed_on(void **state UNUSED)
 	const char *case_id = wake_for_two();
 
 	pass(5000);
-	alerts_pass_on(alerts, case_id, "acme/anna");
+	alerts_escalate_now(alerts, case_id, "acme/anna");
 	assert_told("opened acme/ben");
 }
 
 static void test_the_backup_of_an_unreachable_person_gets_the_cause(void **state UNUSED)
 {
-	const struct notify_planner planner = alerts_as_planner(alerts);
+	const struct notify_planner planner = alerts_outbox_callbacks(alerts);
 	const char *case_id = wake_for_two();
 
 	pass(0);
@@ -571,7 +571,7 @@ static void set_down(bool down)
 {
 	condition.outage.phase = down ? OUTAGE_DOWN : OUTAGE_NONE;
 	condition.outage.severity = down ? SEVERITY_CRITICAL : SEVERITY_NONE;
-	alerts_note_outage(alerts, &monitor_id, down);
+	alerts_record_outage(alerts, &monitor_id, down);
 }
 
 static void raise_objective(void)
@@ -850,7 +850,7 @@ static void test_an_unsent_opening_gets_its_closing(void **state UNUSED)
 static void test_the_record_has_the_time_of_the_call(void **state UNUSED)
 {
 	char name[] = "night", at[TIME_TEXT_SIZE];
-	const struct notify_planner planner = alerts_as_planner(alerts);
+	const struct notify_planner planner = alerts_outbox_callbacks(alerts);
 	struct store_batch *b = store_batch_new(world->store);
 
 	operator_channel = (struct channel_conf){.name = name, .to.schema = phone_channel.options};
@@ -882,7 +882,7 @@ static void test_a_withheld_change_is_not_repeated(void **state UNUSED)
 	static char name[] = "ops";
 	char case_id[16];
 	operator_channel.name = name;
-	alerts_offer_to_outbox(alerts);
+	alerts_register_with_outbox(alerts);
 	snprintf(case_id, sizeof(case_id), "%s", raise_alert(SEVERITY_WARNING));
 	condition.outage.in_maintenance = true;
 	change(SEVERITY_CRITICAL);

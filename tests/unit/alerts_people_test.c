@@ -168,7 +168,7 @@ static enum alert_outcome act(
 	json_decref(after);
 	after = NULL;
 	why[0] = '\0';
-	outcome = alerts_act(alerts, case_id, &what, &after, why, done_cb, NULL);
+	outcome = alerts_apply_action(alerts, case_id, &what, &after, why, done_cb, NULL);
 	if (outcome == ALERT_ACTED)
 		loop_run(loop);
 	return outcome;

@@ -163,7 +163,8 @@ static void test_names(void **state UNUSED)
 	expect_in(VIEWER, "monitors/shop/receivers", "Ken Mori", true);
 	expect_in(VIEWER, "monitors/shop/receivers", "Anna", false);
 	raise_alert(ALERT_DOWN);
-	assert_int_equal(alerts_act(co.alerts, case_id, &act, NULL, why, NULL, NULL), ALERT_ACTED);
+	assert_int_equal(
+		alerts_apply_action(co.alerts, case_id, &act, NULL, why, NULL, NULL), ALERT_ACTED);
 	for (int listed = 0; listed < 2; listed++) {
 		const char *path = listed ? "alerts?state=open" : "alerts/*";
 		expect_in(OPERATOR, path, "\"anna.sms (link)\":\"Anna Weber\"", true);

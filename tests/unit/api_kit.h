@@ -87,7 +87,7 @@ enum waking_status verdicts_predict_pages(
 	return WAKING_NO_OUTAGE;
 }
 
-void drain_add_losses(
+void drain_list_affected_monitors(
 	struct verdicts *v UNUSED, const uint32_t *keys UNUSED, size_t n UNUSED, json_t *out UNUSED)
 {
 }
@@ -121,7 +121,7 @@ json_t *objectives_describe(const struct objectives *os UNUSED, const struct obj
 	return json_null(); /* as before the first count */
 }
 
-void verdicts_witness(
+void verdicts_handle_local_result(
 	struct verdicts *v UNUSED, const struct result *result UNUSED, const char *text UNUSED)
 {
 }
@@ -137,12 +137,12 @@ int64_t offline_until_wall_ms(
 	return UNSET;
 }
 
-bool verdicts_sight_is_lost(const struct verdicts *v UNUSED)
+bool verdicts_most_probes_are_silent(const struct verdicts *v UNUSED)
 {
 	return false;
 }
 
-int64_t verdicts_worked_at_ms(const struct verdicts *v UNUSED)
+int64_t verdicts_last_progress_at_ms(const struct verdicts *v UNUSED)
 {
 	return clock_now_ms();
 }
@@ -182,7 +182,7 @@ const char *notify_sending(const struct notify *notify UNUSED)
 	return NULL;
 }
 
-void verdicts_write_ledger(struct verdicts *v UNUSED, store_done_fn done, void *arg)
+void verdicts_flush_ledger(struct verdicts *v UNUSED, store_done_fn done, void *arg)
 {
 	done(arg, faked_commit);
 }

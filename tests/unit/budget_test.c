@@ -20,9 +20,9 @@ static void test_rate_of_a_probe(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		assert_int_equal(
-			budget_of_probe(table[i].scheduled, BUDGET_CONFIRMATION), table[i].budget);
-		assert_int_equal(budget_of_probe(table[i].scheduled, BUDGET_MASS_FLIP),
+		assert_int_equal(budget_rate_of_probe(table[i].scheduled, BUDGET_CONFIRMATION),
+			table[i].budget);
+		assert_int_equal(budget_rate_of_probe(table[i].scheduled, BUDGET_MASS_FLIP),
 			table[i].in_mass_flip);
 	}
 }

@@ -30,7 +30,7 @@ static inline void kit_find(struct kit *k, int index, char letter)
 	if (letter == 'e')
 		vote.reason = REASON_TLS_EXPIRED;
 	if (letter != '-' && watch_take(k->w, key, 0, &vote, k->now_ms))
-		watch_identify(k->w, key, &vote,
+		watch_record_certificate(k->w, key, &vote,
 			letter == 'D'          ? KIT_NO_CERTIFICATE
 			: strchr("nN", letter) ? KIT_NEW
 			: letter == 'x'        ? KIT_OTHER

@@ -224,8 +224,8 @@ static void test_new_probe_is_offered_only_vacancies(void **state UNUSED)
 	kit_add_monitors(&k, 300, json_pack("{s:{s:i}}", "quorum", "seats", 2));
 	assert_int_equal(registry_plan(r, vacant, NULL, "", &plan, &p), 0);
 	finish(&k, registry_commit(r, plan, kit_done, &k));
-	verdicts_heard(v, registry_probe(r, "probe-0"));
-	verdicts_heard(v, registry_probe(r, "probe-1"));
+	verdicts_record_contact(v, registry_probe(r, "probe-0"));
+	verdicts_record_contact(v, registry_probe(r, "probe-1"));
 	reseat_now(v);
 
 	offered = 0;
@@ -235,7 +235,8 @@ static void test_new_probe_is_offered_only_vacancies(void **state UNUSED)
 	assert_int_equal(
 		verdicts_find(v, &registry_monitor_by_name(r, NULL, "vacant")->m.id)->n_seats, 3);
 
-	verdicts_heard(v, registry_probe(r, "probe-2")); /* now it takes its share of all seats */
+	verdicts_record_contact(
+		v, registry_probe(r, "probe-2")); /* now it takes its share of all seats */
 	reseat_now(v);
 	assert_in_range(offered, 3 * 300, INT32_MAX);
 	json_decref(vacant);

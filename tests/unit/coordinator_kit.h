@@ -174,7 +174,7 @@ static inline void kit_report(struct coordinator_kit *k, int probe, const struct
 	char name[32];
 
 	snprintf(name, sizeof(name), "probe-%d", probe);
-	(void)verdicts_result(k->c.verdicts, registry_probe(k->c.registry, name), &r,
+	(void)verdicts_handle_result(k->c.verdicts, registry_probe(k->c.registry, name), &r,
 		"{\"address\":\"192.0.2.1:443\",\"duration_ms\":1,\"detail\":"
 		"\"connection refused by 192.0.2.1:443\"}");
 }

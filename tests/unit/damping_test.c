@@ -116,7 +116,7 @@ static void site_minute(struct site *s, const char *letters)
 	}
 	if (s->row->kind == ALERT_FORECAST)
 		site_note(s,
-			forecast_is_due(&k->w->forecast_damper, &damping, s->open,
+			forecast_damp_alert(&k->w->forecast_damper, &damping, s->open,
 				letters[0] == 'f', k->now_ms),
 			false);
 	while (k->next_ms < end_ms) {

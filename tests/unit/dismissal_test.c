@@ -46,8 +46,8 @@ static enum alert_outcome act(enum alert_verb verb)
 {
 	char why[ALERT_WHY_SIZE];
 
-	return alerts_act(k.c.alerts, first_case, &(struct alert_act){.verb = verb, .by = "ana"},
-		NULL, why, NULL, NULL);
+	return alerts_apply_action(k.c.alerts, first_case,
+		&(struct alert_act){.verb = verb, .by = "ana"}, NULL, why, NULL, NULL);
 }
 
 static void pause_job(void)

@@ -161,7 +161,7 @@ static void test_a_restored_state_opens_no_down_alert(void **state)
 	start_flaps(&k, 3);
 	watch_restore(k.w, ALERT_FLAPPING, SEVERITY_CRITICAL, k.now_ms - 500000);
 	watch_restore_down(k.w, k.now_ms - 400000);
-	k.w->flap_from_ms = k.now_ms - watch_calm_ms(&k.w->rule);
+	k.w->flap_from_ms = k.now_ms - watch_hold_down_ms(&k.w->rule);
 	kit_tick(&k, k.now_ms + 1);
 	assert_false(k.w->flapping);
 	assert_true(k.w->down);

@@ -32,7 +32,7 @@ static void a_count_reaches_its_commitment(void **state)
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		int64_t at_s = forecast_count(cases[i].value, cases[i].limit, 100 * DAY_S,
+		int64_t at_s = forecast_monthly_counter(cases[i].value, cases[i].limit, 100 * DAY_S,
 			(100 + cases[i].now_d) * DAY_S, 131 * DAY_S);
 		int64_t day = at_s == NEVER ? -1 : at_s / DAY_S - 100;
 		if (day != cases[i].at_d)

@@ -68,10 +68,10 @@ static void open_world(int64_t wake_after_ms)
 	s->receiver.respond = respond;
 	notify_set_times(s->notify, &outbox_times_standard);
 	w.c.alerts = alerts_new(w.c.store, s->notify, "http://q");
-	alerts_offer_to_outbox(w.c.alerts);
+	alerts_register_with_outbox(w.c.alerts);
 	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL, NULL);
 	alerts_set_delays(w.c.alerts, 0, wake_after_ms);
-	notify_set_planner(s->notify, alerts_as_planner(w.c.alerts));
+	notify_set_planner(s->notify, alerts_outbox_callbacks(w.c.alerts));
 	w.own_problems = own_problems_open(&w.c);
 }
 

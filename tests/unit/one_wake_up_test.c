@@ -82,7 +82,7 @@ static struct delivery *speak(
 static void start_alerts(void)
 {
 	alerts = alerts_new(s->f->store, s->notify, "http://q");
-	notify_set_planner(s->notify, alerts_as_planner(alerts));
+	notify_set_planner(s->notify, alerts_outbox_callbacks(alerts));
 	alerts_set_delays(alerts, 0, 2 * MINUTE_MS);
 }
 
@@ -418,7 +418,7 @@ static void act_on_server(enum alert_verb verb)
 
 	for (int n = 1; n <= PING; n++) {
 		const struct id id = id_of(n);
-		assert_int_equal(alerts_act(alerts, alerts_case(alerts, ALERT_DOWN, &id),
+		assert_int_equal(alerts_apply_action(alerts, alerts_case(alerts, ALERT_DOWN, &id),
 					 &(struct alert_act){.verb = verb, .by = "anna"}, NULL, why,
 					 NULL, NULL),
 			ALERT_ACTED);
@@ -471,7 +471,7 @@ static void an_incident_ends_with_its_last_alert(void **state UNUSED)
 	pass(90);
 	alerts_free(alerts);
 	start_alerts();
-	assert_int_equal(alerts_act(alerts, alerts_case(alerts, ALERT_DOWN, &ping),
+	assert_int_equal(alerts_apply_action(alerts, alerts_case(alerts, ALERT_DOWN, &ping),
 				 &(struct alert_act){.verb = VERB_ACKNOWLEDGE, .by = "anna"}, NULL,
 				 why, NULL, NULL),
 		ALERT_ACTED);
@@ -539,7 +539,7 @@ static void an_acknowledged_incident_hides_no_open_alert(void **state UNUSED)
 	char why[ALERT_WHY_SIZE];
 
 	fail_without_quorum(1, "192.0.2.1:443", 120);
-	assert_int_equal(alerts_act(alerts, alerts_case(alerts, ALERT_UNDETERMINED, &id),
+	assert_int_equal(alerts_apply_action(alerts, alerts_case(alerts, ALERT_UNDETERMINED, &id),
 				 &(struct alert_act){.verb = VERB_ACKNOWLEDGE, .by = "anna"}, NULL,
 				 why, NULL, NULL),
 		ALERT_ACTED);

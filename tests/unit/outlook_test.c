@@ -52,7 +52,7 @@ static void test_the_fewest_seats_first(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		struct turn turns[TURNS_MAX];
-		int n = outlook_turns(&rule, &table[i].tally, turns);
+		int n = outlook_find_changes(&rule, &table[i].tally, turns);
 		assert_string_equal(told(turns, n), table[i].turns);
 	}
 }

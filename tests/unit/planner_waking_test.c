@@ -173,7 +173,7 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = "", ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_kinds = 1U << ALERT_DOWN},
 		{.sent = "0 chat opening, 0 push opening, 100 push waking!, 100 ana opening!", ALERT_UNDETERMINED, SEVERITY_CRITICAL, .blind = true, .route_kinds = 1U << ALERT_DOWN},
 		{.sent = "0 hook opening, 900 chat opening, 900 push opening", ALERT_REGIONAL, SEVERITY_WARNING},
-		{.sent = "0 hook opening, 280 chat opening, 280 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.is_target_fault = true},
+		{.sent = "0 hook opening, 280 chat opening, 280 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.has_regional_target_error = true},
 		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true},
 		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true, .unset = true},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_REGIONAL, SEVERITY_WARNING, .uninformed = true},
@@ -216,7 +216,7 @@ static void the_delay_of_a_fault_counts_from_its_beginning(void **state UNUSED)
 		begin(&s, everybody, 1);
 		s.alert.kind = ALERT_REGIONAL;
 		s.alert.severity = SEVERITY_WARNING;
-		s.alert.outage = (struct outage){.is_target_fault = true};
+		s.alert.outage = (struct outage){.has_regional_target_error = true};
 		s.alert.began_wall_ms = s.alert.opened_wall_ms - rows[i].lasted_s * SECOND_MS;
 		s.routing.regional_delay_ms = rows[i].delay_s * SECOND_MS;
 		run_until(&s, 7200);
@@ -423,7 +423,8 @@ static void the_backlog_becomes_one_message(void **state UNUSED)
 	};
 	// clang-format on
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		struct due due = due_now(rows[i].reach, &rows[i].backlog, rows[i].needed);
+		struct due due =
+			due_reduce_backlog(rows[i].reach, &rows[i].backlog, rows[i].needed);
 		if (due.sends != rows[i].due.sends || due.wakes != rows[i].due.wakes ||
 			due.brief != rows[i].due.brief || due.retraction != rows[i].due.retraction)
 			fail_msg("row %zu", i);

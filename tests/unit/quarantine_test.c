@@ -247,7 +247,8 @@ static void test_decision(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		struct organization_case c[8];
 		size_t n = cases_of(table[i].charges, c);
-		if (quarantine_everywhere(c, n, table[i].organizations) != table[i].everywhere)
+		if (quarantine_applies_everywhere(c, n, table[i].organizations) !=
+			table[i].everywhere)
 			fail_msg("%s of %d", table[i].charges, table[i].organizations);
 	}
 }

@@ -224,7 +224,7 @@ static char *told(const struct receivers *rc, const char *alert, int64_t wall_ms
 	json_object_foreach (json_object_get(document, "labels"), name, value)
 		labels[m.labels.n++] = (struct pair){.name = (char *)(uintptr_t)name,
 			.value = (char *)(uintptr_t)json_string_value(value)};
-	routing_describe_monitor(&about, &m);
+	routing_set_monitor_attributes(&about, &m);
 	(void)routing_run(routing, &about, &h, wall_ms);
 	for (size_t i = 0; i < h.n_recipients; i++) {
 		const struct planner_recipient *one = &h.recipients[i];

@@ -238,14 +238,14 @@ static void test_recall(void **state)
 			.started_at_ms = 1000000};
 		kit_init(&k, &rule, 3);
 		watch_restore(k.w, ALERT_FAILURES, SEVERITY_WARNING, k.now_ms);
-		watch_recall(k.w, 1, &last, table[i].failing);
-		watch_recall(k.w, 2, &last, table[i].failing);
-		watch_recall(k.w, 99, &last, table[i].failing); /* nobody */
-		last.started_at_ms--;                           /* of another alert, an older one */
-		watch_recall(k.w, 1, &last, SEVERITY_NONE);
+		watch_restore_vote(k.w, 1, &last, table[i].failing);
+		watch_restore_vote(k.w, 2, &last, table[i].failing);
+		watch_restore_vote(k.w, 99, &last, table[i].failing); /* nobody */
+		last.started_at_ms--; /* of another alert, an older one */
+		watch_restore_vote(k.w, 1, &last, SEVERITY_NONE);
 		last.started_at_ms += 2;
 		last.verdict = VERDICT_DOWN; /* a newer one */
-		watch_recall(k.w, 1, &last, table[i].failing);
+		watch_restore_vote(k.w, 1, &last, table[i].failing);
 		assert_int_equal(k.w->voter[0].last_counted.verdict, VERDICT_DOWN);
 		kit_keep(&k, "--U", k.now_ms + 600000);
 		assert_int_equal(k.w->slot[ALERT_FAILURES].open, table[i].stays);

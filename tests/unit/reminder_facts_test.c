@@ -37,7 +37,7 @@ static void fail_for(int seconds, enum reason reason, int status)
 		"{\"reason\":\"%s\",\"detail\":\"status %d\"}", reason_code(reason), status);
 
 	for (int i = 0; i < seconds; i += 10) {
-		(void)verdicts_result(
+		(void)verdicts_handle_result(
 			kit.c.verdicts, registry_probe(kit.c.registry, "probe-0"), &r, text);
 		test_advance(kit.c.loop, 10000);
 	}

@@ -92,7 +92,8 @@ static void fail_sample(const struct monitor *m)
 		.reason = REASON_HTTP_STATUS,
 		.duration_ms = 1};
 
-	(void)verdicts_result(k.c.verdicts, registry_probe(k.c.registry, "probe-0"), &r, "{}");
+	(void)verdicts_handle_result(
+		k.c.verdicts, registry_probe(k.c.registry, "probe-0"), &r, "{}");
 }
 
 static void play(void **state)
@@ -112,7 +113,8 @@ static void play(void **state)
 	for (step = 0; row->script[step]; step++) {
 		mails[step] = '.';
 		for (int64_t ms = 0; ms < STEP_MS; ms += m->interval_ms) {
-			verdicts_heard(k.c.verdicts, registry_probe(k.c.registry, "probe-0"));
+			verdicts_record_contact(
+				k.c.verdicts, registry_probe(k.c.registry, "probe-0"));
 			kit_report(
 				&k, 0, m, 0, row->script[step] == 'D' ? VERDICT_DOWN : VERDICT_UP);
 			test_advance(k.c.loop, m->interval_ms / 2);

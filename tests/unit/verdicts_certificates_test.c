@@ -152,8 +152,8 @@ static void report(struct world *w, int probe, char letter)
 	}
 	snprintf(name, sizeof(name), "probe-%d", probe);
 	const struct probe *p = registry_probe(w->k.c.registry, name);
-	verdicts_heard(w->k.c.verdicts, p);
-	(void)verdicts_result(w->k.c.verdicts, p, &r, "{}");
+	verdicts_record_contact(w->k.c.verdicts, p);
+	(void)verdicts_handle_result(w->k.c.verdicts, p, &r, "{}");
 }
 
 static void keep(struct world *w, const char *letters, int seconds)
@@ -220,8 +220,8 @@ static void acknowledge(struct world *w, enum alert_kind kind)
 	const struct alert_act act = {.verb = VERB_ACKNOWLEDGE, .by = "anna"};
 	char why[ALERT_WHY_SIZE];
 
-	assert_int_equal(
-		alerts_act(w->k.c.alerts, alert_of(w, kind)->case_id, &act, NULL, why, NULL, NULL),
+	assert_int_equal(alerts_apply_action(w->k.c.alerts, alert_of(w, kind)->case_id, &act, NULL,
+				 why, NULL, NULL),
 		ALERT_ACTED);
 }
 

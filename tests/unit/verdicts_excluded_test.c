@@ -84,7 +84,7 @@ static void session(struct world *w, int64_t later_ms)
 		HASH_ITER (hh, w->k.c.verdicts->probes, s, next)
 			probe_health_heard(&s->health, w->now_ms);
 	}
-	probe_health_session(w->k.c.verdicts, w->now_ms);
+	probe_health_evaluate_all(w->k.c.verdicts, w->now_ms);
 	finish_walks(w->k.c.verdicts);
 }
 
@@ -98,7 +98,8 @@ static void report(
 		.address = (char *)(uintptr_t)address};
 
 	wd->w->voter[watch_find(wd->w, probe(w, n)->key)].scheduled.present = false;
-	assert_int_equal(verdicts_result(w->k.c.verdicts, probe(w, n), &r, "{}"), VOTE_TAKEN);
+	assert_int_equal(
+		verdicts_handle_result(w->k.c.verdicts, probe(w, n), &r, "{}"), VOTE_TAKEN);
 	struct vote *vote = &wd->w->voter[watch_find(wd->w, probe(w, n)->key)].scheduled;
 	vote->started_at_ms = vote->ended_at_ms = w->now_ms;
 }
@@ -141,13 +142,13 @@ static void test_only_a_name_shows_that_the_resolver_works(void **state)
 	report(w, 0, w->by_address, REASON_OK, NULL);
 	session(w, 1000);
 	assert_int_equal(obstacle(w), REASON_INTERNAL_SELF_TEST);
-	assert_int_equal(verdicts_fault(w->k.c.verdicts, probe(w, 0)->key), FAULT_NONE);
+	assert_int_equal(verdicts_probe_fault(w->k.c.verdicts, probe(w, 0)->key), FAULT_NONE);
 	session(w, PROBE_EXCLUDED_MS);
-	assert_int_equal(verdicts_fault(w->k.c.verdicts, probe(w, 0)->key), FAULT_EXCLUDED);
+	assert_int_equal(verdicts_probe_fault(w->k.c.verdicts, probe(w, 0)->key), FAULT_EXCLUDED);
 	report(w, 0, other, REASON_OK, NULL);
 	session(w, 1000);
 	assert_int_equal(obstacle(w), REASON_OK);
-	assert_int_equal(verdicts_fault(w->k.c.verdicts, probe(w, 0)->key), FAULT_NONE);
+	assert_int_equal(verdicts_probe_fault(w->k.c.verdicts, probe(w, 0)->key), FAULT_NONE);
 }
 
 static void test_heartbeats_without_results(void **state)

@@ -76,7 +76,7 @@ static struct stage *stage_new(struct world *w, int n, int of_acme)
 			.v = &s->v,
 			.w = s->kit[i].w,
 			.n_seated = 3};
-		mass_flips_count(&s->wd[i]);
+		mass_flips_add_monitor(&s->wd[i]);
 		HASH_ADD(hh, s->v.watched, id, sizeof(s->wd[i].id), (&s->wd[i]));
 	}
 	n_evaluated = n_bursts = 0;
@@ -280,7 +280,7 @@ static void each_is_looked_at_once_more(void **state)
 	assert_int_equal(asked(&wd[3], then), 0);
 	affordable = true;
 	n_bursts = 0;
-	mass_flips_session(&s->v, then + 1000); /* it has waited for its turn */
+	mass_flips_tick(&s->v, then + 1000); /* it has waited for its turn */
 	assert_int_equal(n_bursts, 2);
 	assert_null(s->v.looks);
 	stage_free(s);
@@ -357,9 +357,9 @@ static void it_ends_and_comes_again(void **state)
 	for (int i = 0; i < 20; i++)
 		turn(s, i, NOW);
 	(void)says(s, 0, first);
-	mass_flips_session(&s->v, NOW + 59000);
+	mass_flips_tick(&s->v, NOW + 59000);
 	assert_true(s->v.counts.mass_flip);
-	mass_flips_session(&s->v, NOW + 61000);
+	mass_flips_tick(&s->v, NOW + 61000);
 	assert_false(s->v.counts.mass_flip);
 	for (int i = 0; i < 20; i++) {
 		s->wd[i].w->doubt_since_ms = 0;

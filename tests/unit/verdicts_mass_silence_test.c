@@ -83,7 +83,7 @@ static void run_session(struct world *w, int64_t later_ms, const char *heard, bo
 	for (int i = 0; heard[i]; i++)
 		if (heard[i] != '-')
 			probe_health_heard(&record(w, i)->health, w->now_ms);
-	mass_silence_session(verdicts(w), held, w->now_ms);
+	mass_silence_evaluate(verdicts(w), held, w->now_ms);
 	finish_walks(verdicts(w));
 }
 
@@ -141,19 +141,20 @@ static void test_lost_and_found(void **state)
 
 	/* The silent probes are explained, and the others are not. */
 	assert_false(record(w, 0)->in_mass_silence || is_suspect(w, 0));
-	assert_int_equal(verdicts_fault(verdicts(w), probe(w, 0)->key), FAULT_NONE);
+	assert_int_equal(verdicts_probe_fault(verdicts(w), probe(w, 0)->key), FAULT_NONE);
 	for (int i = 1; i < PROBES; i++) {
 		assert_true(record(w, i)->in_mass_silence);
-		assert_true(probe_health_suspects(verdicts(w), probe(w, i)->key));
+		assert_true(probe_health_suspect_status(verdicts(w), probe(w, i)->key));
 		assert_true(is_suspect(w, i));
-		assert_int_equal(verdicts_fault(verdicts(w), probe(w, i)->key), FAULT_LOST);
+		assert_int_equal(verdicts_probe_fault(verdicts(w), probe(w, i)->key), FAULT_LOST);
 		assert_int_equal(record(w, i)->health.excused_at_ms, w->now_ms);
 	}
 	run_session(w, 1000, "xx--", false); /* half of them: no mass silence */
 	assert_int_equal(alert(w).n, 0);
 	for (int i = 0; i < PROBES; i++)
 		assert_false(record(w, i)->in_mass_silence);
-	assert_false(probe_health_suspects(verdicts(w), probe(w, 3)->key) || is_suspect(w, 3));
+	assert_false(
+		probe_health_suspect_status(verdicts(w), probe(w, 3)->key) || is_suspect(w, 3));
 }
 
 static bool hung_up(void *arg, uint32_t key)

@@ -73,7 +73,7 @@ static void reseat(struct world *w)
 static void join(struct world *w, int n)
 {
 	registry_probe_joined(w->k.c.registry, probe(w, n), clock_wall_ms());
-	verdicts_heard(w->k.c.verdicts, probe(w, n));
+	verdicts_record_contact(w->k.c.verdicts, probe(w, n));
 	settle(w);
 }
 
@@ -182,7 +182,7 @@ static void check_for_a_minute(struct world *w, unsigned down)
 		for (int i = 0; probe(w, i); i++) {
 			if (probe(w, i)->joined_wall_ms == UNSET)
 				continue;
-			verdicts_heard(w->k.c.verdicts, probe(w, i));
+			verdicts_record_contact(w->k.c.verdicts, probe(w, i));
 			if (watch_find(wd->w, probe(w, i)->key) >= 0)
 				kit_report(&w->k, i, &wd->entry->m, 0,
 					down >> i & 1 ? VERDICT_DOWN : VERDICT_UP);
@@ -336,7 +336,7 @@ static void test_an_upgrade_closes_the_alerts_about_an_unused_seat(void **state)
 	add_probes(w, "ab");
 	save(w, "shop", "{\"rounds\": 0}");
 	for (int turn = 0; turn < 120; turn++) {
-		verdicts_heard(w->k.c.verdicts, probe(w, 0));
+		verdicts_record_contact(w->k.c.verdicts, probe(w, 0));
 		kit_report(&w->k, 0, &watched(w, "shop")->entry->m, 0, VERDICT_UP);
 		test_advance(w->k.c.loop, 5000);
 	}

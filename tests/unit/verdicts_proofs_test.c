@@ -92,7 +92,7 @@ static void report(struct world *w, int n, const struct watched_monitor *wd)
 		.reason = reason,
 		.address = reason == REASON_OK ? (char *)(uintptr_t)w->address : NULL};
 
-	(void)verdicts_result(w->k.c.verdicts, probe(w, n), &r, "{}");
+	(void)verdicts_handle_result(w->k.c.verdicts, probe(w, n), &r, "{}");
 }
 
 static void live(struct world *w, int intervals)
@@ -100,7 +100,7 @@ static void live(struct world *w, int intervals)
 	for (int i = 0; i < intervals; i++) {
 		test_advance(w->k.c.loop, 100);
 		for (int n = 0; n < w->n_probes; n++) {
-			verdicts_heard(w->k.c.verdicts, probe(w, n));
+			verdicts_record_contact(w->k.c.verdicts, probe(w, n));
 			for (struct watched_monitor *wd = w->k.c.verdicts->watched; wd;
 				wd = wd->hh.next)
 				report(w, n, wd);

@@ -33,7 +33,7 @@ static void all_are_heard(struct world *w)
 	struct probe *probe = NULL;
 
 	while ((probe = registry_next_probe(w->k.c.registry, probe)))
-		verdicts_heard(w->k.c.verdicts, probe);
+		verdicts_record_contact(w->k.c.verdicts, probe);
 }
 
 static void open_world(struct world *w)
@@ -131,8 +131,8 @@ static void say(struct world *w, int probe, const struct monitor *m, enum verdic
 
 	snprintf(name, sizeof(name), "probe-%d", probe);
 	kit_prove_voters(verdicts_find(verdicts(w), &m->id)->w);
-	assert_int_equal(verdicts_result(verdicts(w), registry_probe(w->k.c.registry, name), &r,
-				 "{\"duration_ms\":1}"),
+	assert_int_equal(verdicts_handle_result(verdicts(w), registry_probe(w->k.c.registry, name),
+				 &r, "{\"duration_ms\":1}"),
 		VOTE_TAKEN);
 }
 
@@ -155,7 +155,7 @@ static void session(struct world *w, int64_t later_ms)
 	w->now_ms += later_ms;
 	HASH_ITER (hh, verdicts(w)->probes, s, next)
 		probe_health_heard(&s->health, w->now_ms);
-	probe_health_session(verdicts(w), w->now_ms);
+	probe_health_evaluate_all(verdicts(w), w->now_ms);
 	finish_walks(verdicts(w));
 }
 
@@ -166,8 +166,8 @@ static bool judge_quarantines(struct world *w, int64_t later_ms)
 	struct watched_monitor *wd, *next;
 
 	v->session_at_ms = w->now_ms += later_ms;
-	quarantine_reset(v);
-	assert_false(quarantine_begin(v, false)); /* the case is open already */
+	quarantine_reset_evidence(v);
+	assert_false(quarantine_open_cases(v, false)); /* the case is open already */
 	HASH_ITER (hh, v->watched, wd, next)
 		quarantine_gather(wd);
 	return quarantine_evaluate(v, w->now_ms);
@@ -271,12 +271,13 @@ static void test_networks(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		assert_true(quarantine_network(table[i].a) != 0);
-		assert_int_equal(quarantine_network(table[i].a) == quarantine_network(table[i].b),
+		assert_true(quarantine_network_hash(table[i].a) != 0);
+		assert_int_equal(
+			quarantine_network_hash(table[i].a) == quarantine_network_hash(table[i].b),
 			table[i].same);
 	}
 	for (size_t i = 0; i < ARRAY_LEN(nowhere); i++)
-		assert_true(quarantine_network(nowhere[i]) == 0);
+		assert_true(quarantine_network_hash(nowhere[i]) == 0);
 }
 
 static void test_everywhere_and_back(void **state)
@@ -290,14 +291,14 @@ static void test_everywhere_and_back(void **state)
 	assert_false(verdicts_quarantined(verdicts(w), liar(w)->key));
 	assert_false(quarantine_is_active(liar(w)));
 	assert_int_equal(exclusion(w, "acme 1"), EXCLUDED_NOT);
-	assert_int_equal(verdicts_fault(verdicts(w), liar(w)->key), FAULT_NONE);
+	assert_int_equal(verdicts_probe_fault(verdicts(w), liar(w)->key), FAULT_NONE);
 	assert_int_equal(count_stored(w), 0);
 
 	session(w, ROUND_MS);
 	assert_true(verdicts_quarantined(verdicts(w), liar(w)->key));
 	assert_int_equal(exclusion(w, "acme 1"), EXCLUDED_QUARANTINE);
 	assert_int_equal(exclusion(w, "initech 1"), EXCLUDED_QUARANTINE);
-	assert_int_equal(verdicts_fault(verdicts(w), liar(w)->key), FAULT_QUARANTINE);
+	assert_int_equal(verdicts_probe_fault(verdicts(w), liar(w)->key), FAULT_QUARANTINE);
 	assert_int_equal(alerts_count_open(w->k.c.alerts), 1);
 	assert_int_equal(count_stored(w), 1);
 	words(w, text);
@@ -576,7 +577,7 @@ static void test_over_a_restart(void **state)
 	assert_int_equal(liar(w)->quarantine->n, 3);
 	assert_in_range(liar(w)->quarantine->cases[0].heard_ms, since_ms, clock_now_ms());
 	assert_int_equal(exclusion(w, "globex 1"), EXCLUDED_QUARANTINE);
-	assert_int_equal(verdicts_fault(verdicts(w), liar(w)->key), FAULT_QUARANTINE);
+	assert_int_equal(verdicts_probe_fault(verdicts(w), liar(w)->key), FAULT_QUARANTINE);
 	assert_int_equal(alerts_count_open(w->k.c.alerts), 1);
 	words(w, text);
 	assert_true(text[0] != '\0');
@@ -599,10 +600,10 @@ static void test_restart_without_the_quarantine(void **state)
 	three_organizations(w);
 	hear_three(w, VERDICT_DOWN);
 	run_sessions(w, QUARANTINE_ROUNDS);
-	quarantine_forget(verdicts(w), registry_probe(w->k.c.registry, "probe-0"));
+	quarantine_delete_stored(verdicts(w), registry_probe(w->k.c.registry, "probe-0"));
 	restart(w);
 	assert_false(quarantine_is_active(liar(w)));
-	assert_int_equal(verdicts_fault(verdicts(w), liar(w)->key), FAULT_DISSENT);
+	assert_int_equal(verdicts_probe_fault(verdicts(w), liar(w)->key), FAULT_DISSENT);
 	assert_int_equal(alerts_count_open(w->k.c.alerts), 1);
 }
 
@@ -654,7 +655,7 @@ static void test_words_name_organizations(void **state)
 	char text[QUARANTINE_WORDS_SIZE];
 
 	for (size_t i = 0; i < ARRAY_LEN(organizations); i++) {
-		charges[i].organization = quarantine_organization(organizations[i]);
+		charges[i].organization = quarantine_organization_hash(organizations[i]);
 		charges[i].own_since_ms = i != 1;
 		if (i != 2)
 			add_monitor(w, organizations[i], 1, false);

@@ -107,7 +107,7 @@ static void repeat_down(struct world *w, const struct monitor *m, int64_t age_ms
 		.age_ms = age_ms};
 	const struct probe *probe = registry_probe(w->k.c.registry, "probe-0");
 
-	assert_int_equal(verdicts_result(w->k.c.verdicts, probe, &r, "{}"), VOTE_TAKEN);
+	assert_int_equal(verdicts_handle_result(w->k.c.verdicts, probe, &r, "{}"), VOTE_TAKEN);
 }
 
 /* Nothing is decided after a start, until all voters were heard. What they repeat is enough, though it is old. */
@@ -257,7 +257,7 @@ static void test_a_forecast_closes_when_its_threshold_alerts(void **state)
 		r.severity[table[i].threshold] = SEVERITY_WARNING;
 		for (int k = 0; k < 1000 && !alerts_case(c->alerts, kind, &m->id); k++) {
 			assert_non_null(alerts_case(c->alerts, ALERT_FORECAST, &m->id));
-			(void)verdicts_result(
+			(void)verdicts_handle_result(
 				c->verdicts, registry_probe(c->registry, "probe-0"), &r, "{}");
 			timer_set(&w->pulse, 10);
 			loop_run(c->loop);

@@ -109,8 +109,8 @@ static void report(struct world *w, int probe, char letter, int64_t age_s)
 
 	snprintf(name, sizeof(name), "probe-%d", probe);
 	const struct probe *p = registry_probe(w->k.c.registry, name);
-	verdicts_heard(w->k.c.verdicts, p);
-	(void)verdicts_result(w->k.c.verdicts, p, &r, "{}");
+	verdicts_record_contact(w->k.c.verdicts, p);
+	(void)verdicts_handle_result(w->k.c.verdicts, p, &r, "{}");
 }
 
 /* The probes report LETTERS now, and in each interval before UNTIL_S. */

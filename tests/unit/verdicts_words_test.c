@@ -49,7 +49,8 @@ static void report(const char *probe, bool fails)
 		.status = fails ? 502 : 200,
 		.duration_ms = 1};
 
-	(void)verdicts_result(kit.c.verdicts, registry_probe(kit.c.registry, probe), &r, "{}");
+	(void)verdicts_handle_result(
+		kit.c.verdicts, registry_probe(kit.c.registry, probe), &r, "{}");
 }
 
 /* In each of N intervals, the probes with a bit in FAILING say down, and the others up. */

@@ -84,7 +84,7 @@ static void open_world(const char *type, const char *keys)
 	notify_configure(s->notify, &w.conf, 1);
 	notify_set_times(s->notify, &outbox_times_standard);
 	w.c.alerts = alerts_new(w.c.store, s->notify, "http://q");
-	alerts_offer_to_outbox(w.c.alerts);
+	alerts_register_with_outbox(w.c.alerts);
 	alerts_set_conditions(w.c.alerts, condition_of, NULL, NULL, NULL);
 	(void)alerts_listen(w.c.alerts, on_event, NULL);
 	w.c.deadman = deadman_new(w.c.loop, s->curl, worked_at_ms, NULL);
@@ -166,7 +166,7 @@ static void acknowledge(const char *case_id)
 	json_t *document;
 	char why[ALERT_WHY_SIZE];
 
-	assert_int_equal(alerts_act(w.c.alerts, case_id,
+	assert_int_equal(alerts_apply_action(w.c.alerts, case_id,
 				 &(struct alert_act){.verb = VERB_ACKNOWLEDGE, .by = "yuki"},
 				 &document, why, NULL, NULL),
 		ALERT_ACTED);

@@ -225,7 +225,7 @@ static void handle_overview(struct api_request *r)
 	struct coordinator *c = r->coordinator;
 	struct overview *o = api_keep(r, mem_alloc(sizeof(*o)), release);
 	int64_t now_ms = clock_wall_ms();
-	int64_t idle_ms = clock_now_ms() - verdicts_worked_at_ms(c->verdicts);
+	int64_t idle_ms = clock_now_ms() - verdicts_last_progress_at_ms(c->verdicts);
 	char at[TIME_TEXT_SIZE], judged[TIME_TEXT_SIZE], text[160];
 
 	o->r = r;

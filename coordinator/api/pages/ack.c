@@ -199,8 +199,8 @@ static void acknowledge(struct api_request *r)
 	const struct alert_act act = {.verb = VERB_ACKNOWLEDGE,
 		.by = value_text(details_of(r), "by", "?"),
 		.by_customer = is_customers_link(r)};
-	enum alert_outcome outcome =
-		alerts_act(r->coordinator->alerts, subject_of(r), &act, &alert, why, acted_cb, r);
+	enum alert_outcome outcome = alerts_apply_action(
+		r->coordinator->alerts, subject_of(r), &act, &alert, why, acted_cb, r);
 	if (outcome == ALERT_SAME)
 		when_stored(r, acted_cb);
 	else if (outcome != ALERT_ACTED)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/planner/due.h"
 
-struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, bool needed)
+struct due due_reduce_backlog(
+	enum planner_reach reach, const struct due_backlog *backlog, bool needed)
 {
 	struct due due = {.sends = true,
 		.wakes = backlog->wakes && needed && !backlog->closes,

@@ -2,7 +2,7 @@
 /*
  * The last step of the planner: what a channel sends about an alert at the moment when it is ready.
  * Pure. The outbox keeps the messages that the provider has not accepted yet. If people read the
- * channel, due_now() reduces this backlog to at most one message.
+ * channel, due_reduce_backlog() reduces this backlog to at most one message.
  */
 #ifndef QUORATE_CORE_DUE_H
 #define QUORATE_CORE_DUE_H
@@ -45,6 +45,7 @@ struct due {
  * Decides what to send for BACKLOG. NEEDED: the alert is open and unhandled, and the recipient is
  * on duty for it.
  */
-struct due due_now(enum planner_reach reach, const struct due_backlog *backlog, bool needed);
+struct due due_reduce_backlog(
+	enum planner_reach reach, const struct due_backlog *backlog, bool needed);
 
 #endif

@@ -105,7 +105,7 @@ void planner_update_episode(struct planner_pass *r)
 	if (r->result.unbroken && r->alert->outage.clock.total_at_ms != 0)
 		e->was_total = true;
 	/* Recipients now know the outage as partial, so a total one may page again. */
-	if (outage_is_partial_in(r->alert->kind) &&
+	if (outage_is_partial_kind(r->alert->kind) &&
 		outage_supports(&r->alert->outage, r->alert->kind))
 		e->was_total = false;
 	if (r->result.unbroken || is_being_acknowledged(r)) {

@@ -207,7 +207,7 @@ static struct step_visit schedule_page(
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH && !planner_episode_delays_page(r, channel)
-			? waking_wall_ms(r->alert, &path)
+			? waking_earliest_wall_ms(r->alert, &path)
 			: WAKING_NEVER;
 
 	bool is_disputed = r->alert->outage.clock.failing_at_ms != 0 &&

@@ -47,7 +47,7 @@ static bool has_reason(const struct strings *wanted, const char *reason, bool bl
 static bool selects_alert(
 	const struct planner_pass *r, const struct planner_route *route, unsigned kinds)
 {
-	return waking_selects_old_code(r->alert, route) ||
+	return waking_selects_legacy_reason(r->alert, route) ||
 	       (selector_matches(route->kinds, kinds) &&
 		       has_reason(&route->reasons, r->alert->reason, r->alert->blocked));
 }

@@ -17,7 +17,7 @@ int64_t waking_regional_delay_ms(
 	int64_t delay_ms = routing->regional_delay_ms,
 		elapsed_ms = alert->opened_wall_ms - alert->began_wall_ms;
 
-	if (!alert->outage.is_target_fault)
+	if (!alert->outage.has_regional_target_error)
 		return delay_ms;
 	if (delay_ms > REGIONAL_FAULT_DELAY_MS)
 		delay_ms = REGIONAL_FAULT_DELAY_MS;
@@ -41,7 +41,8 @@ const struct planner_wake *waking_effective_wake_after(const struct planner_aler
 	return route && route->wake.is_set ? &route->wake : &routing->wake;
 }
 
-bool waking_selects_old_code(const struct planner_alert *alert, const struct planner_route *route)
+bool waking_selects_legacy_reason(
+	const struct planner_alert *alert, const struct planner_route *route)
 {
 	return alert->blind && strings_have(&route->reasons, "probe.quorum");
 }
@@ -74,7 +75,7 @@ static bool is_explicitly_selected(
 	if (!path->route)
 		return false;
 	return path->route->severities & 1U << severity ||
-	       waking_selects_old_code(alert, path->route);
+	       waking_selects_legacy_reason(alert, path->route);
 }
 
 /* Whether the outage clock determines when ALERT pages. */
@@ -184,7 +185,7 @@ int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct wak
 				   : 0;
 }
 
-int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_path *path)
+int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct waking_path *path)
 {
 	const struct planner_wake *option =
 		waking_effective_wake_after(alert, path->routing, path->route);

@@ -34,7 +34,8 @@ unsigned waking_severities(const struct planner_alert *alert);
  * Whether ALERT is `undetermined`, and ROUTE selects the reason "probe.quorum", with which versions
  * up to 0.3 reported that.
  */
-bool waking_selects_old_code(const struct planner_alert *alert, const struct planner_route *route);
+bool waking_selects_legacy_reason(
+	const struct planner_alert *alert, const struct planner_route *route);
 
 /* One path from an alert to a channel that can wake. */
 struct waking_path {
@@ -51,10 +52,10 @@ struct waking_path {
 const struct planner_wake *waking_effective_wake_after(const struct planner_alert *alert,
 	const struct planner_routing *routing, const struct planner_route *route);
 /* The earliest wall time at which ALERT may page through PATH; 0: at once; or WAKING_NEVER. */
-int64_t waking_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
+int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
 /*
- * The earliest wall time of a page after a failed delivery; 0: no limit. waking_wall_ms() includes
- * this limit, but it also applies to an alert that joins another one's page.
+ * The earliest wall time of a page after a failed delivery; 0: no limit. waking_earliest_wall_ms()
+ * includes this limit, but it also applies to an alert that joins another one's page.
  */
 int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
 /* Whether ALERT is about a number that each check measures anew. */
