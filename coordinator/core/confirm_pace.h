@@ -11,8 +11,9 @@
  *   contradicted the confirmed state for two intervals, they decide: down if no seat says that the
  *   target works, and up by the quorum.
  * - A 429 in a round or a first check, and a recovery that scheduled checks see but bursts do not,
- *   show that the target needs a slower pace: the next of enum confirm_pace. A staggered burst
- *   needs one 429 for each voter. The slower pace lasts for PACE_LASTS_MS.
+ *   show that the target needs a slower pace. Simultaneous bursts become staggered, and staggered
+ *   ones stop, but not before one has had as many 429s as there are voters.
+ *   The slower pace lasts for PACE_LASTS_MS.
  *
  * A staggered burst fits between two scheduled checks. Where that leaves less than a second between
  * two checks, there is no burst.

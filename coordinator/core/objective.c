@@ -34,7 +34,7 @@ static int64_t recent_downtime_s(
 	return down_s(&a);
 }
 
-/* How much time of a monitor will count once the period is complete. */
+/* The time missing from a full period: the rest of the month, or before the monitor existed. */
 static int64_t remaining_s(const struct span *span, size_t n, const struct objective_period *period)
 {
 	if (period->to_s > 0)
@@ -43,9 +43,9 @@ static int64_t remaining_s(const struct span *span, size_t n, const struct objec
 }
 
 /*
- * Whether the rest of the period counts for a monitor. A paused one can resume. A retired one keeps
- * its share while its downtime can support an alert, because that downtime would otherwise be
- * compared with a much smaller budget.
+ * Whether remaining_s() of a monitor adds to the error budget. It does for a paused one, which can
+ * resume. For a retired one it does while its downtime can still raise an alert, because that
+ * downtime would otherwise be compared with a much smaller budget.
  */
 static bool counts_remaining_time(const struct span *span, size_t n,
 	const struct objective_period *period, enum objective_member member)

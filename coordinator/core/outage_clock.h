@@ -10,7 +10,6 @@
  * second while its condition holds, and drains otherwise. A wait is over when one gauge is full.
  * The waits of wake_after, of a dispute and of a critical `undetermined` alert all use this clock.
  *
- *   gauge    fills while, of the seats that vote now            drains          is full after
  *   gauge    fills while                                        drains          is full after
  *   -------  -------------------------------------------------  --------------  -------------
  *   failing  enough seats vote down                             as fast         4 x the wait

@@ -49,7 +49,9 @@ void outage_times_record(const struct watch *w, struct watch_voter *v, const str
 	} else if (at_ms < own->first_ms && is_same_streak(w, other, at_ms, own->first_ms)) {
 		own->first_ms = at_ms;
 	}
-	/* VOTE splits the other streak, of which only the last check is known to be later. */
+	/*
+	 * VOTE splits the other streak. Only its ends are known, so restart it at its last check.
+	 */
 	if (is_between(at_ms, other->first_ms, other->last_ms))
 		other->first_ms = other->last_ms;
 }
@@ -93,7 +95,7 @@ static bool last_check_succeeded(const struct watch_voter *v)
  * make up SEATS seats; NEVER: there is none. With one voter per seat, this is the SEATS-th smallest
  * value.
  */
-static int64_t lowest_for_seats(const struct watch *w, const int64_t *values, int seats)
+static int64_t nth_smallest_by_seat(const struct watch *w, const int64_t *values, int seats)
 {
 	const struct quorum_view view = {0};
 	struct ballot ballots[VOTERS_MAX];
@@ -121,7 +123,7 @@ static int64_t quorum_failed_until(const struct watch *w)
 
 	for (int i = 0; i < w->n_voters; i++)
 		negated[i] = -time_or_earliest(w->voter[i].failing.last_ms);
-	return max_i64(-lowest_for_seats(w, negated, w->rule.quorum.down),
+	return max_i64(-nth_smallest_by_seat(w, negated, w->rule.quorum.down),
 		time_or_earliest(w->failed_at_ms));
 }
 
@@ -136,7 +138,7 @@ static int64_t quorum_failing_since(const struct watch *w, const struct evaluati
 		first_ms[i] = evaluation_has_vote(s, i, true) && last_check_failed(&w->voter[i])
 				      ? w->voter[i].failing.first_ms
 				      : NEVER;
-	return lowest_for_seats(w, first_ms, w->rule.quorum.down);
+	return nth_smallest_by_seat(w, first_ms, w->rule.quorum.down);
 }
 
 /*
@@ -215,7 +217,7 @@ static int64_t recovered_at(const struct watch *w, int64_t now_ms)
 				? w->voter[i].working.first_ms
 				: NEVER;
 	/* Successes from a time when too few seats voted do not date the recovery. */
-	int64_t enough_ms = lowest_for_seats(w, first_ms, needed);
+	int64_t enough_ms = nth_smallest_by_seat(w, first_ms, needed);
 	int64_t after_ms = max_i64(quorum_failed_until(w),
 		(enough_ms != NEVER ? enough_ms : now_ms) - watch_fresh_ms(&w->rule));
 	for (int i = 0; i < w->n_voters; i++)
@@ -257,7 +259,7 @@ bool outage_times_restore(struct watch *w, bool down, int64_t since_ms)
 		return true;
 	for (int i = 0; i < w->n_voters; i++)
 		worked_ms[i] = time_or_earliest(w->voter[i].working.last_ms);
-	if (lowest_for_seats(w, worked_ms, w->rule.quorum.down) > since_ms)
+	if (nth_smallest_by_seat(w, worked_ms, w->rule.quorum.down) > since_ms)
 		return false;
 	w->down_since_ms = since_ms;
 	return true;
@@ -274,8 +276,8 @@ bool outage_times_resume_delay(struct watch *w, int64_t started_at_ms, int64_t n
 		changed_ms >= started_at_ms)
 		return false;
 	/*
-	 * An alert that is overdue must not report the time of the restart as time for which it was
-	 * held back.
+	 * Backdate the timer by at most the delay, so that the coordinator's downtime is not
+	 * reported as time for which the alert was suppressed.
 	 */
 	int64_t from_ms = max_i64(changed_ms, now_ms - delay_ms);
 	if (from_ms == 0) /* 0 would mean that the timer is stopped */

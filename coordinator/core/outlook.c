@@ -66,8 +66,10 @@ static void to_up(const struct quorum_rule *rule, const int now[ANSWER_COUNT], s
 	t->from[ANSWER_SILENT] = at_least_zero(works - down);
 }
 
-/* Changing a silent seat helps with `works` and with the warnings. Changing one that says down
- * helps only with `works`, and one that says up only with the warnings. */
+/*
+ * DEGRADED needs up + warning >= u and down + warning >= q. Changing a silent seat to warning
+ * raises both sums, a down seat only the first, and an up seat only the second.
+ */
 static void to_degraded(const struct quorum_rule *rule, const int now[ANSWER_COUNT], struct turn *t)
 {
 	int excess_down = at_least_zero(now[ANSWER_DOWN] - rule->down + 1);

@@ -49,6 +49,7 @@
  *              outage with steady results
  *
  * An outage that became total ends without the 30 successes if no check fails after its recovery.
+ * Before OUTAGE, maintenance or a parent that is down discards the evidence.
  */
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H

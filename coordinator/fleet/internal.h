@@ -90,8 +90,8 @@ struct connected_probe {
 	struct timer silence; /* ends the session when no report has come for SESSION_SILENT_MS */
 	struct former_assignment *former_assignments; /* oldest first */
 
-	/* Which results of hello.boot have come, so that a repeated one is dropped: a bit for each
-	 * of the SEQUENCE_WINDOW sequence numbers up to window_top. */
+	/* Which results of hello.boot have arrived, so that none votes twice: a bit for each of
+	 * the SEQUENCE_WINDOW sequence numbers up to window_top. */
 	int64_t window_top;
 	uint8_t window[SEQUENCE_WINDOW / 8];
 

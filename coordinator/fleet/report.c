@@ -20,7 +20,7 @@
 
 /* Less than the 2 s after which a probe sends its next report without a receipt. */
 #define STORE_TIMEOUT_MS 1000
-/* The longest delay of a receipt by throttling. A probe with slow receipts waits for 5 s. */
+/* The longest delay of a receipt by throttling. It is below the probe's timeout of 5 s. */
 #define RECEIPT_DELAY_MAX_MS 3000
 
 /* ---- reports */

@@ -7,7 +7,7 @@
  * PROBLEM. A service that crashes every minute opens and closes many alerts, but should page once.
  * Yet an open incident must not hide a new, worse outage.
  *
- * METHOD. Hysteresis with a hold-down timer. The episode ends only when the monitor has worked
+ * METHOD. Hysteresis with a hold-down timer. The episode ends when the monitor has worked
  * without interruption for a time that depends on the failure. Until then, a failure that resumes
  * pages none of these recipients again. Afterwards, the next failure is a new incident.
  *
@@ -18,7 +18,7 @@
  *   a critical threshold        when the value has been below it for 2 W, and
  *                               damping (damping.h) has let the severity fall
  *   a partial outage            when it is over (partial.h): after W and,
- *                               unless it became total, 30 successes in a row
+ *                               as a rule, 30 successes in a row
  *
  * EXAMPLE. W is 2 minutes. This continues the example of outage_clock.h.
  *
@@ -30,13 +30,13 @@
  *
  * Two failures count as worse, and page again within an episode:
  *
- * - a total outage that begins after the last page and acknowledgement and lasts for W (see
- *   partial_total_due_at()). After a page for a total outage, this applies again only when the
+ * - a total outage that begins after the last page and acknowledgement and lasts for about W (see
+ *   partial_steady_ms()). After a page for a total outage, this applies again only when the
  *   outage has been partial in between;
  * - a failure that resumes and lasts for EPISODE_STEADY_MS, unless the outage is partial.
  *
  * An episode belongs to the outage and not to an alert, so it passes to the alert that carries the
- * outage next (alerts/episodes.h).
+ * outage next. alerts/episodes.h does that, and lists the cases in which an episode ends early.
  */
 #ifndef QUORATE_CORE_EPISODE_H
 #define QUORATE_CORE_EPISODE_H
