@@ -7,7 +7,7 @@ set -eu
 folder=$1 registry=$(echo "${2%/}" | tr '[:upper:]' '[:lower:]')
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
-images() { buildah --root "$dir/storage" --runroot "$dir/run" --storage-driver vfs "$@" >/dev/null; }
+images() { buildah --root "$dir/storage" --runroot "$dir/run" --storage-driver vfs "$@"; }
 
 if [ -n "${REGISTRY_USER:-}" ]; then
     export REGISTRY_AUTH_FILE="$dir/auth.json"
@@ -18,13 +18,16 @@ for program in quorate-probe quorate-coordinator; do
     [ -e "$1" ] || { echo "push.sh: $folder has no image of $program; accepted: the files of one release" >&2; exit 1; }
     version=${1##*/"$program"-}
     version=${version%-image-*}
-    images manifest create "$program"
+    images manifest create list-"$program" >/dev/null
     for archive; do
         case $archive in
-        *"-$version-image-"*) images manifest add "$program" "docker-archive:$archive" ;;
+        *"-$version-image-"*) ;;
         *) echo "push.sh: $archive is not of version $version; accepted: the files of one release" >&2; exit 1 ;;
         esac
+        gzip -dc "$archive" >"$dir/image.tar"
+        id=$(images pull --quiet "docker-archive:$dir/image.tar")
+        images manifest add list-"$program" "containers-storage:$id" >/dev/null
     done
-    images manifest push --quiet --all --format v2s2 "$program" "docker://$registry/$program:$version"
+    images manifest push --quiet --all --format v2s2 list-"$program" "docker://$registry/$program:$version"
     echo "  $registry/$program:$version"
 done
