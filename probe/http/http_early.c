@@ -7,13 +7,15 @@
  * that the server receives both together, as it does from newer versions. The cork ends after the
  * first DATA frame (16 KiB), because flow control may make the rest wait for the server.
  *
- * A larger request is repeated by HTTP/1.1, but only if a confirmation would repeat it anyway.
- * For a server that offers only HTTP/2, libcurl's error stands.
+ * If the fault occurs anyway, a response that is provably complete is used. Otherwise the request
+ * is repeated by HTTP/1.1, but only if a confirmation would repeat it anyway. For a server that
+ * offers only HTTP/2, libcurl's error stands.
  */
 #include "probe/http/http_chain.h"
 
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/curl_loop.h"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -62,8 +64,11 @@ static bool body_follows_at_once(const struct http_hop *hop)
 
 void http_early_cork(struct http_hop *hop, const SSL *ssl)
 {
-	if (body_follows_at_once(hop) && uses_http2(ssl) && libcurl_has_fault())
-		set_cork(hop, 1);
+	if (!body_follows_at_once(hop) || !uses_http2(ssl) || !libcurl_has_fault())
+		return;
+	set_cork(hop, 1);
+	/* The kernel's timers can send corked data before a busy loop returns to this socket. */
+	curl_loop_write_again(engine_curl(hop->check->engine));
 }
 
 void http_early_uncork(struct http_hop *hop)
@@ -76,14 +81,27 @@ void http_early_uncork(struct http_hop *hop)
  * Undocumented: the fault leaves part of the body unsent, and has no message. A reset with an error
  * code has one, and is a failure of the server. Tests: loading_early* in tests/e2e.
  */
-static bool has_lost_response(const struct http_hop *hop)
+static bool is_library_fault(const struct http_hop *hop)
 {
 	curl_off_t sent_bytes = 0;
 
-	if (!hop->http2_failed || hop->request.body == NULL || hop->error[0] != '\0')
+	if (hop->request.body == NULL || hop->error[0] != '\0')
 		return false;
 	(void)curl_easy_getinfo(hop->easy, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
 	return (size_t)sent_bytes < strlen(hop->request.body) && libcurl_has_fault();
+}
+
+bool http_early_is_complete(const struct http_hop *hop, CURLcode code)
+{
+	curl_off_t length = -1, received = 0;
+	long status = 0;
+
+	if (!http_strict_http2_failed(hop, code) || !hop->headers_ended || !is_library_fault(hop))
+		return false;
+	(void)curl_easy_getinfo(hop->easy, CURLINFO_RESPONSE_CODE, &status);
+	(void)curl_easy_getinfo(hop->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+	(void)curl_easy_getinfo(hop->easy, CURLINFO_SIZE_DOWNLOAD_T, &received);
+	return status == 204 || received == length;
 }
 
 /* The request has not reached the application. Node.js 18 sends status 403 in place of the alert. */
@@ -111,8 +129,9 @@ bool http_early_repeats(struct http_chain *chain, enum reason reason)
 	}
 	if (!job->may_repeat || job->needs_http2 || http_fallback_states_version(chain))
 		return false;
-	if (chain->bodies_avoid_http2 || reason_class(reason) != REASON_CLASS_DOWN ||
-		!has_lost_response(hop))
+	if (chain->bodies_avoid_http2 || reason_class(reason) != REASON_CLASS_DOWN)
+		return false;
+	if (!hop->http2_failed || !is_library_fault(hop))
 		return false;
 	chain->bodies_avoid_http2 = true;
 	chain->check->lost_us += hop->phases.total_us;

@@ -55,25 +55,33 @@ def test_loading_early(lab: Lab) -> None:
     site = Site(lab, "10.77.0.1")
     monitors = {m["name"]: m for server in (site.nginx(), site.apache(), site.caddy(), site.haproxy()) for m in monitors_of(server)}
     # A server that closes with unread data occasionally resets the connection before its response is read (RFC 9112, section 9.6).
-    # Such a check is repeated once, as a confirmation would repeat it.
-    results = [results_of(site, [monitors[r["name"]]])[0] if r.get("reason") == "tcp.reset" else r for r in results_of(site, list(monitors.values()))]
+    # And the kernel sends the headers alone if the probe is descheduled before it writes the body. Such a check is repeated once,
+    # as a confirmation would repeat it.
+    results = [results_of(site, [monitors[r["name"]]])[0] if r.get("reason") in ("tcp.reset", "http.protocol") else r
+               for r in results_of(site, list(monitors.values()))]
     wrong = [f"\n    {r['name']}: {r['verdict']} {r.get('status')} {r.get('reason')}: {r.get('detail')}"
              for r in results if (r["verdict"], r.get("status")) != expected_of(r["name"])]
     check(not wrong, f"{len(wrong)} of {len(results)} results differ from the configuration:{''.join(wrong)}")
 
 
-@needs()
+def unrepeatable(server: Server) -> list[Json]:
+    url = f"https://{HOST}:{server.ports['h2']}/early/empty?"
+    return [{"name": "plain", "http": url + "plain", "request": POST},
+            {"name": "journey", "journey": url + "journey", "quorum": {"rounds": 2}, "steps": [{"name": "order", **POST}]},
+            {"name": "stated", "http": url + "stated", "quorum": {"rounds": 2}, "request": {**POST, "http_version": "2"}}]
+
+
+@needs("netns", "root", "quic")
 def test_loading_early_once(lab: Lab) -> None:
-    """nginx gets a POST only once if the monitor has no rounds, is a journey, or states a version."""
-    site = Site(lab, "127.0.0.1")
-    url = f"https://{HOST}:{site.nginx().ports['h2']}/early/empty?"
-    monitors: list[Json] = [
-        {"name": "plain", "http": url + "plain", "request": POST},
-        {"name": "journey", "journey": url + "journey", "quorum": {"rounds": 2}, "steps": [{"name": "order", **POST}]},
-        {"name": "stated", "http": url + "stated", "quorum": {"rounds": 2}, "request": {**POST, "http_version": "2"}}]
-    for r in results_of(site, monitors):
-        check(r["verdict"] == "up" or "http_version" in r["detail"], f"a failure names the remedy: {r}")
+    """A POST is sent only once if the monitor has no rounds, is a journey, or states a version. nginx's response is complete, and is used."""
+    Network(lab)
+    site = Site(lab, "10.77.0.1")
+    for r in results_of(site, unrepeatable(site.nginx())):
+        equal(r["verdict"], "up", f"the result of nginx: {r}")
         equal(wait_for(lambda: read(lab.file("early.log")).count("?" + r["name"]), "nginx's log"), 1, f"the requests of {r['name']}")
+    for r in results_of(site, unrepeatable(site.caddy())):
+        check(r["verdict"] == "up" or "http_version" in r["detail"], f"a failure names the remedy: {r}")
+        check(r.get("http_version") != "1.1", f"the request was repeated: {r}")
 
 
 @needs("peers")
