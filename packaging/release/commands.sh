@@ -52,7 +52,7 @@ cat <<END
 The collection contains the packages, so the controller needs only ansible-core 2.14 or newer. See the [guide]($docs/ansible.md).
 
 ${fence}sh
-ansible-galaxy collection install $files/quorate-quorate-$version.tar.gz
+ansible-galaxy collection install --force $files/quorate-quorate-$version.tar.gz
 cp -r ~/.ansible/collections/ansible_collections/quorate/quorate/example fleet && cd fleet
 \${EDITOR:-vi} inventory.yml monitors.yml     # your hosts and channel, your URLs
 ansible-playbook quorate.quorate.site

@@ -390,7 +390,7 @@ def test_page_containers(lab: Lab) -> None:
     """docs/containers.md: its commands for the coordinator; test_docker.py runs those of Compose, and test_containers.py the images."""
     m = Machine(lab).start("tokyo")
     write(os.path.join(m.home, "tokyo-1.join"), "")
-    of_compose = [text for _, _, text in blocks("docs/containers.md") if re.search("docker compose|secrets/", text)]
+    of_compose = [text for _, _, text in blocks("docs/containers.md") if re.search("compose|secrets/", text)]
     Page(m, "docs/containers.md").follow(skip=of_compose)
     equal(set(m.told_elsewhere()), {"docker", "kubectl"}, "what the laboratory cannot run")
 
