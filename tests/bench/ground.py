@@ -78,7 +78,7 @@ def certify(folder, name, kind, issuer=None, authority=False):
     """NAME.key and NAME.pem of a KIND ("P-256", 2048), signed by ISSUER or by itself."""
     at = lambda end, of=name: os.path.join(folder, f"{of}.{end}")
     new_key(at("key"), kind)
-    extensions = "basicConstraints=critical,CA:TRUE\n" if authority else "subjectAltName=DNS:localhost,DNS:" + HOST + ",IP:127.0.0.1\n"
+    extensions = "basicConstraints=critical,CA:TRUE\n" if authority else "subjectAltName=DNS:localhost,DNS:*.bench.test,IP:127.0.0.1\n"
     with open(at("ext"), "w") as f:
         f.write(extensions + "subjectKeyIdentifier=hash\n")
     openssl("req", "-new", "-key", at("key"), "-subj", f"/CN={name}", "-out", at("csr"))

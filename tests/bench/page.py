@@ -7,8 +7,8 @@ A program that finds FIGURES in its environment tells its figures in lines of JS
   figures: {"table": "many", "rows": {"ROW": {"COLUMN": "TEXT", "COLUMN": 1.5, "COLUMN": [MEAN, LEAST, MOST]}}}
 TABLE, ROW and COLUMN are in the page already: a figure without a place there is an error, unless NOT_SHOWN names it. Readers compare
 the figures of a table, so a run that leaves some of them as they were is an error too (PER_COLUMN has the exceptions). The README's
-headline figures are copies of some cells (MEASURED, SIMULATION). Each table gets the version that was measured and, unless it is
-simulated, the processor."""
+headline figures are copies of some cells (MEASURED, SIMULATION). The page's first paragraph names the version and the processor. A
+table of another run names its own; once all figures are new, change that paragraph by hand, and run `page.py true`."""
 import json
 import os
 import re
@@ -26,9 +26,8 @@ NOT_SHOWN = {"five seats, `second_opinion: false`", "five seats, one probe lies,
              "one region, no other faults", "one host, no other faults", "quorate, `wake_after: 1m`", "90th percentile to page",
              "half fails, three probes", "half fails, five seats", "a quarter fails, three probes", "a quarter fails, five seats",
              "back end, three probes", "samples per monitor"}
-# Tables in which each column is a run of its own. Their last row names the version and the processor.
+# Tables in which each column is a run of its own.
 PER_COLUMN = {"coordinator"}
-ORIGIN_ROW = "measured with"
 # The README's columns -> those of the arena
 SYSTEMS = [("three regions", "quorate-3"), ("one server", "quorate-1"), ("Prometheus, three regions", "prometheus-3")]
 # The README's rows -> the rows of the arena whose cells fill the text
@@ -38,6 +37,8 @@ MEASURED = [
     ("Needless pages: for a healthy target; for an outage of 20 or 90 s", "{}; {}", ["Needless pages: healthy target", "Needless pages: outage of 20 or 90 s"]),
     ("Processor time of one run, and memory, of all processes", "{} s, {} MB", ["CPU seconds in one run", "Resident MB, all processes"]),
 ]
+HEALTHY = ("That run is full of outages, which quorate confirms by extra checks. For [healthy HTTPS sites](docs/benchmarks.md#healthy-sites-beside-prometheus),\n"
+           "it takes {} times the processor time of Prometheus with 40 monitors, and {} times with 1,000.\n")
 SIMULATION = ("A monitor wakes somebody needlessly {} times a year with one probe. With three probes it is {} times if their paths fail independently,\n"
               "and {} times in the worst of the [harder worlds](docs/benchmarks.md#harder-worlds).\n"
               "On [recorded Internet paths](docs/benchmarks.md#real-paths), {} wake-ups a year are doubtful with one probe, and {} with three.\n")
@@ -121,7 +122,7 @@ def require_one_run(page: str, table: str, written: set[tuple[str, str]]) -> Non
     """Exits if TABLE has a figure of an earlier run beside WRITTEN, the (row, column) of each new one."""
     begin, end = part(page, table)
     heads, _, *rows = (cells_of(line) for line in page[begin:end].split("\n") if line.startswith("|"))
-    old = {(row[0], head) for row in rows for head, text in zip(heads[1:], row[1:]) if text != "–" and row[0] != ORIGIN_ROW} - written
+    old = {(row[0], head) for row in rows for head, text in zip(heads[1:], row[1:]) if text != "–"} - written
     if table in PER_COLUMN:
         old = {at for at in old if any(at[1] == column for _, column in written)}
     if old:
@@ -135,12 +136,21 @@ def with_part(page: str, table: str, text: str) -> str:
 
 def with_origin(page: str, table: str, written: set[tuple[str, str]]) -> str:
     """PAGE with the origin of the run that has WRITTEN cells of TABLE."""
-    text = origin(table)
-    if table in PER_COLUMN:
-        return put(page, {"table": table, "rows": {ORIGIN_ROW: {column: text for _, column in written}}})
     begin, end = part(page, table)
-    rows = "".join(line for line in page[begin:end].splitlines(True) if line.startswith("|"))
-    return with_part(page, table, f"{rows}\n{'Simulated' if table in SIMULATED else 'Measured'} with {text}.\n")
+    lines = page[begin:end].splitlines(True)
+    verbs = ["Simulated" if table in SIMULATED else "Measured"]
+    if table in PER_COLUMN:
+        verbs = sorted({f"The column {column} was measured" for _, column in written})
+    rows = [line for line in lines if line.startswith("|")]
+    others = [line for line in lines if not line.startswith(("|", "\n", *verbs))]
+    return with_part(page, table, "".join([*rows, "\n", *others, *(f"{verb} with {origin(table)}.\n" for verb in verbs)]))
+
+
+def without_repeated_origin(page: str) -> str:
+    version, processor = map(re.escape, re.findall(r"the figures are those of (\S+) on (.*)\.\n", page)[0])
+    page = re.sub(rf"(?m)^(Simulated|Measured|The column .* was measured) with {version}( on {processor})?\.\n", "", page)
+    page = re.sub(rf"(?m)^(.*easured with \S+) on {processor}\.$", r"\1.", page)
+    return page.replace("\n\n<!-- end -->", "\n<!-- end -->")
 
 
 def with_headlines(readme: str, page: str) -> str:
@@ -148,6 +158,8 @@ def with_headlines(readme: str, page: str) -> str:
     rows += [[words, *(form.format(*(cell(page, "arena", row, system) for row in cells)) for _, system in SYSTEMS)] for words, form, cells in MEASURED]
     head, *lines = (f"| {' | '.join(row)} |\n" for row in rows)
     readme = with_part(readme, "measured", head + "|---" * len(rows[0]) + "|\n" + "".join(lines))
+    shares = (cell(page, "healthy", "processor time ÷ that of Prometheus", f"{n} monitors: quorate") for n in ("40", "1,000"))
+    readme = with_part(readme, "healthy", HEALTHY.format(*shares))
     mild, harder = ({row: text.split()[0] for row, text in column_of(page, table, "needless wake-ups").items()} for table in ("fleet", "harder fleet"))
     worst = max((mean for row, mean in harder.items() if row.endswith(", three probes")), key=lambda mean: float(mean.replace(",", "")))
     recorded = column_of(page, "replay", "doubtful wake-ups")
@@ -184,7 +196,7 @@ def main() -> int:
         for table, cells in written.items():
             require_one_run(page, table, cells)
             page = with_origin(page, table, cells)
-        write(PAGE, page)
+        write(PAGE, without_repeated_origin(page))
         write(README, with_headlines(read(README), page))
     return child.returncode
 

@@ -171,7 +171,7 @@ def redirect(g: ground.Ground) -> None:
 def by_name(_):
     for title, found in resolved.measure_in_namespaces().items():
         table(f"{title}, by host name", found)
-        for name, column in (("quorate", "by host name"), ("blackbox", "blackbox_exporter, by host name")):
+        for name, column in (("… by address", "by address"), ("quorate", "by host name"), ("blackbox", "blackbox_exporter, by host name")):
             figure(title, f"{middle(found[name], 'cpu_us'):,.0f} µs", column, "by name")
         goal(f"{title}: by host name ÷ by address", ratio(found, "quorate", "… by address"), 1.15)
 

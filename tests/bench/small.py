@@ -56,6 +56,15 @@ def usage(children: list[Child]) -> dict[str, float]:
             WAKE_UPS: sum(int(status.split("\nvoluntary_ctxt_switches:")[1].split()[0]) for status in statuses)}
 
 
+def serve_names(lab: Lab, n: int) -> None:
+    records = "".join(f'local-data: "site-{i}.bench.test 300 A 127.0.{1 + i // 250}.{1 + i % 250}"\n' for i in range(n))
+    conf = write(lab.file("unbound.conf"), (
+        f'server:\ndirectory: "{lab.dir}"\nchroot: ""\nusername: ""\npidfile: ""\nuse-syslog: no\ninterface: 127.0.0.1\n'
+        f'module-config: "iterator"\nlocal-zone: "." static\n{records}remote-control:\ncontrol-enable: no\n'))
+    Child(lab, "unbound", [os.path.join(PEERS, "unbound"), "-d", "-c", conf]).start()
+    wait_for(lambda: port_open("127.0.0.1", 53), "unbound")
+
+
 class Sites:
     """Each monitor has its own host name and address."""
 
@@ -65,12 +74,7 @@ class Sites:
             return
         self.ca, *tls = certificates(lab, names="DNS:*.bench.test")
         Nginx(lab, "nginx", [server("80", "return 200 'hello';"), server("443", "return 200 'hello';", tls)]).start(("127.0.0.1", 443))
-        records = "".join(f'local-data: "site-{i}.bench.test 300 A 127.0.1.{i + 1}"\n' for i in range(MONITORS))
-        conf = write(lab.file("unbound.conf"), (
-            f'server:\ndirectory: "{lab.dir}"\nchroot: ""\nusername: ""\npidfile: ""\nuse-syslog: no\ninterface: 127.0.0.1\n'
-            f'module-config: "iterator"\nlocal-zone: "." static\n{records}remote-control:\ncontrol-enable: no\n'))
-        Child(lab, "unbound", [os.path.join(PEERS, "unbound"), "-d", "-c", conf]).start()
-        wait_for(lambda: port_open("127.0.0.1", 53), "unbound")
+        serve_names(lab, MONITORS)
 
 
 class Installation:
