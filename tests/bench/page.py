@@ -147,7 +147,7 @@ def with_origin(page: str, table: str, written: set[tuple[str, str]]) -> str:
 
 
 def without_repeated_origin(page: str) -> str:
-    version, processor = map(re.escape, re.findall(r"the figures are those of (\S+) on (.*)\.\n", page)[0])
+    version, processor = (re.escape(str(text)) for text in re.findall(r"the figures are those of (\S+) on (.*)\.\n", page)[0])
     page = re.sub(rf"(?m)^(Simulated|Measured|The column .* was measured) with {version}( on {processor})?\.\n", "", page)
     page = re.sub(rf"(?m)^(.*easured with \S+) on {processor}\.$", r"\1.", page)
     return page.replace("\n\n<!-- end -->", "\n<!-- end -->")

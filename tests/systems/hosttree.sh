@@ -15,7 +15,7 @@ packages=systemd,systemd-sysv,dbus,libpam-systemd,openssh-server,python3,iproute
 rm -rf "$dir"
 mkdir -p "$dir"
 echo "Unpacking Debian $suite under $dir/tree"
-mmdebstrap --quiet --variant=apt --include=$packages --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
+mmdebstrap --quiet --variant=apt --include="$packages" --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
     --dpkgopt='path-exclude=/usr/share/locale/*' "$suite" "$dir/tree" >"$dir/log" 2>&1 || { tail -20 "$dir/log" >&2; exit 1; }
 tree=$dir/tree
 chroot "$tree" useradd -m -s /bin/bash admin
