@@ -39,7 +39,7 @@ bool confirm_pace_allows_bursts(const struct watch *w)
 		       (w->pace == PACE_STAGGERED && available_gap_ms(w) >= STAGGER_MIN_MS));
 }
 
-/* Switches to the pace after TRIED, which has overloaded the target. */
+/* The pace TRIED has overloaded the target: switches to the next slower one. */
 static void slow_down(struct watch *w, enum confirm_pace tried, int64_t now_ms)
 {
 	if (tried < w->pace || tried == PACE_SCHEDULED)
@@ -96,7 +96,7 @@ bool confirm_pace_filter_vote(struct watch *w, const struct watch_voter *v, int6
 /* ---- scheduled checks that override bursts */
 
 /* Whether the scheduled checks that began after SINCE_MS contradict the confirmed state. */
-static bool scheduled_contradict(
+static bool scheduled_contradict_state(
 	const struct watch *w, int64_t since_ms, int64_t now_ms, struct tally *tally)
 {
 	struct quorum_view view = watch_view(w, now_ms);
@@ -146,7 +146,7 @@ bool confirm_pace_update_override(struct watch *w, const struct evaluation *s)
 		w->was_throttled = false;
 	}
 	if (!confirm_pace_allows_bursts(w) ||
-		!scheduled_contradict(w, w->decided_at_ms, s->now_ms, &tally)) {
+		!scheduled_contradict_state(w, w->decided_at_ms, s->now_ms, &tally)) {
 		w->steady_since_ms = 0;
 		return false;
 	}
@@ -160,7 +160,7 @@ bool confirm_pace_update_override(struct watch *w, const struct evaluation *s)
 	 * the alert cites them.
 	 */
 	if (s->decision == DECISION_UNDETERMINED || (s->decision == DECISION_DOWN) == w->down ||
-		!scheduled_contradict(w, w->steady_since_ms, s->now_ms, &tally))
+		!scheduled_contradict_state(w, w->steady_since_ms, s->now_ms, &tally))
 		return false;
 	/* In a partial outage, bursts fail to confirm a recovery at any pace. */
 	if (w->down && w->backoff_ms != 0 && tally.down == 0 && !partial_is_ongoing(w))

@@ -74,7 +74,7 @@ struct lease {
 	int64_t loop_checked_at_ms; /* when it last checked its main loop */
 	int64_t turned_at_ms; /* time of the main loop's last iteration, as of the last beat */
 	int stalled_beats;    /* consecutive beats without an iteration */
-	bool awaits_loop;     /* the last check gave the main loop time to run */
+	bool awaits_loop;     /* lease_check_main_loop() has asked for a retry */
 	bool may_increment;   /* the beat may increment the counter */
 	int n_seen;
 	struct lease_seen {
@@ -87,8 +87,9 @@ struct lease {
 void lease_init(struct lease *l, const struct lease_rules *rules, const struct id *boot);
 /*
  * Call before each beat. TURNED_AT_MS is the time of the main loop's last iteration. Returns false
- * if the whole process seems to have been frozen, and once before the loop counts as hung. The
- * caller then gives the loop a moment to run before the beat, and calls this again.
+ * if the whole process seems to have been frozen, and, for one retry, if this beat would declare
+ * the loop hung. The caller then gives the loop a moment to run before the beat, and calls this
+ * again.
  */
 MUST_CHECK bool lease_check_main_loop(struct lease *l, int64_t turned_at_ms, int64_t now_ms);
 /*

@@ -26,7 +26,7 @@
  */
 #define SAMPLE_ROUND_MIN (INT64_C(1) << 52)
 
-/* The newest rest. Both times only increase, so the monitors of an address can merge theirs. */
+/* The latest pause. Both times only increase, so monitors of one address can merge their pauses. */
 struct sampling_rest {
 	int64_t from_ms, ended_at_ms;
 };
@@ -53,7 +53,7 @@ static inline bool round_is_sample(int64_t round)
 /* The mean time between two samples of one voter. */
 int64_t sampling_period_ms(const struct watch *w);
 bool sampling_is_resting(const struct sampling_rest *rest, int64_t now_ms);
-/* Merges the rest of W with SHARED, the rest of all monitors of its address. Updates both. */
+/* Merges the pause of W with SHARED, that of all monitors of its address. Updates both. */
 void sampling_share_rest(struct watch *w, struct sampling_rest *shared);
 
 /* ---- for the core */

@@ -3,8 +3,8 @@
  * Second opinions: before a disputed outage is confirmed, other probes check the target. Pure.
  *
  * dispute.h says when the watch requests them (WATCH_ASK_OPINIONS), and what follows from them. An
- * opinion comes from a probe without a seat in the same region, or, with OPINIONS_DELAY, else from
- * a region without a seat.
+ * opinion comes from a probe without a seat in the same region. If there is none, OPINIONS_DELAY
+ * permits one in a region without a seat.
  *
  * - Only a result within timeout + 2 s counts.
  * - An opinion is not a vote. It has no part in a recovery, in a threshold or in a regional alert,
@@ -49,7 +49,7 @@ int64_t second_opinion_deadline(const struct watch *w, int index);
 
 /*
  * The key of the probe to ask for the opinion INDEX; 0: there is none. C has the eligible probes,
- * the voters among them, with their regions as domains. The choice differs from burst to burst, so
+ * including the voters; `domain` is the region of each. The choice differs from burst to burst, so
  * that a probe which lies cannot overrule the same seat every time.
  */
 uint32_t second_opinion_choose(const struct watch *w, int index, uint64_t monitor_hash,

@@ -261,7 +261,7 @@ enum monitor_state verdicts_state(
 	return wd ? shown_state(wd) : STATE_PAUSED;
 }
 
-/* Whether W has slow responses or packet loss. No other threshold delays a site's visitors. */
+/* Whether W has slow responses or packet loss. Only these affect a site's visitors. */
 static bool is_slow(const struct watch *w)
 {
 	const struct alert_slot *slow = &w->slot[ALERT_SLOW], *loss = &w->slot[ALERT_LOSS];

@@ -106,7 +106,7 @@ static uint64_t network_of(const struct watched_monitor *wd, const struct monito
 	return nonzero_hash(host, strlen(host));
 }
 
-static void add_contradiction(struct quarantine_case *q, struct contradiction t)
+static void append_evidence(struct quarantine_case *q, struct contradiction t)
 {
 	if (q->n_contradictions == q->room) {
 		q->room = q->room ? 2 * q->room : 16;
@@ -131,7 +131,7 @@ static void record_stance(
 	uint64_t organization = is_canary(m)
 					? QUARANTINE_CANARIES
 					: quarantine_organization_hash(monitor_organization(m));
-	add_contradiction(
+	append_evidence(
 		s->quarantine, (struct contradiction){
 				       .organization = organization,
 				       .network = network_of(wd, m, voters, watch_find(wd->w, key)),
@@ -338,8 +338,8 @@ int64_t quarantine_since(const struct probe_record *s, const struct monitor *m)
 }
 
 /*
- * Sets IS_EXCLUDED for those of the N voters of M that quarantine excludes. STATES[i].gone marks
- * the voters that are excluded in any case, such as shadows.
+ * Sets IS_EXCLUDED for those of the N voters of M that quarantine excludes. Also fills STATES, with
+ * `gone` set for the voters that are excluded in any case, such as shadows.
  */
 static void find_excluded(const struct verdicts *v, const struct monitor *m,
 	const struct assigned *seats, int n, int n_seats, struct excluded_voter states[VOTERS_MAX],

@@ -3,7 +3,7 @@
  * Takes a probe off a monitor whose host name has addresses only in a family that the probe lacks.
  * The coordinator resolves no names, so it learns this from results: the probe reports that it has
  * no route, and another voter has used an address of that family. No probe can take the seat from
- * another one in this way, since the first result has to come from the probe itself.
+ * another one in this way, since the affected probe must itself report that it has no route.
  *
  * The same happens to a probe whose policy refuses the address to which the name resolves. It tries
  * again when its policy or the monitor changes, or when another voter finds the target in another
