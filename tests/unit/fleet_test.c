@@ -795,7 +795,7 @@ static void test_results_are_taken_for_assigned_monitors_only(void **state)
 	wait_for(w);
 	for (int i = 0; i < 2; i++)
 		assert_null(fleet_find(w->c.fleet, registry_probe(w->c.registry, names[i])->key)
-				    ->tenures);
+				    ->former_assignments);
 }
 
 /* Beyond the limits answers wait; who does not wait for them is refused; a new session changes
