@@ -114,10 +114,12 @@ static struct scn_view look(struct sim_probe *p, int monitor)
 	/* A rate limit on the path is a proxy, which passes the other requests to the target. */
 	if (sight->has_own_view && is_within_rate(monitor, view.per_minute))
 		view = target->view;
-	if (view.every > 0 && (view.in_turn ? (uint64_t)p->checks : rng_next(&sight->rng)) %
-					      (uint64_t)view.every !=
-				      0)
-		return works;
+	if (view.every > 0) {
+		uint64_t number = view.in_turn ? (uint64_t)p->checks : rng_next(&sight->rng);
+		bool is_chosen = number % (uint64_t)view.every == 0;
+		if (is_chosen == view.is_inverted)
+			return works;
+	}
 	if (view.limit_ms > 0 && clock_now_ms() - target->served_at_ms >= view.limit_ms) {
 		target->served_at_ms = clock_now_ms();
 		return works;

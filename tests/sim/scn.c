@@ -13,7 +13,10 @@
 /* up | down REASON (the part after the dot: refused, timeout …) | slow warning|critical */
 static struct scn_view now_and_then(struct reader *r, struct scn_view view)
 {
-	if (reader_accept(r, "one")) {
+	view.is_inverted = reader_accept(r, "except");
+	if (view.is_inverted)
+		reader_need(r, "one");
+	if (view.is_inverted || reader_accept(r, "one")) {
 		reader_need(r, "in");
 		view.every = reader_number(r);
 		view.in_turn = reader_accept(r, "round-robin");

@@ -18,7 +18,7 @@
  *   latency 80ms                   of a check
  *   end 30m                        default: ten minutes after the last step
  *
- * what happens (VIEW: up, down [refused|status|403|429|nxdomain|timeout] [one in N [round-robin]],
+ * what happens (VIEW: up, down [refused|status|403|429|nxdomain|timeout] [[except] one in N [round-robin]],
  * slow warning|critical; one in N: of the checks only, by chance; "down … above one per 1s": the
  * target serves one check in that time, and fails the others; "beyond 12 a minute": the same for all
  * targets of its network together, and after "sees" a proxy that passes so many checks on):
@@ -107,10 +107,11 @@ struct scn_view {
 	int status;
 	int64_t limit_ms; /* down only if the target served another check less than this before; 0: no limit */
 	int per_minute; /* down only if its network has served so many checks in the last minute; 0: no limit */
-	bool hangs;   /* and takes its whole timeout for it */
-	int slow;     /* enum severity of THRESHOLD_SLOW */
-	int every;    /* down at one of so many checks, by chance; 0: always */
-	bool in_turn; /* not by chance, but by the number of the probe's check */
+	bool hangs;       /* and takes its whole timeout for it */
+	int slow;         /* enum severity of THRESHOLD_SLOW */
+	int every;        /* down at one of so many checks, by chance; 0: always */
+	bool in_turn;     /* not by chance, but by the number of the probe's check */
+	bool is_inverted; /* up at that check, and down at the others */
 };
 
 enum scn_what {
