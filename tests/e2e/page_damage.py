@@ -76,6 +76,17 @@ def lost_write(path: str, table: str) -> Damage:
     return Damage(f"{table}: lost write", (root - 1) * PAGE_BYTES, b"\x0d\0\0\0\0" + PAGE_BYTES.to_bytes(2, "big") + b"\0")
 
 
+def lost_row(path: str, table: str) -> Damage:
+    """A leaf of TABLE lacks its last row, but is valid in itself, as when a write has reorganized a page with a lost cell."""
+    with contextlib.closing(sqlite3.connect(path)) as db:
+        leaves = db.execute("SELECT pageno, ncell FROM dbstat WHERE name = ? AND pagetype = 'leaf' AND ncell > 1 AND mx_payload < ? ORDER BY path",
+                            (table, PAGE_BYTES // 2)).fetchall()
+    number, cells = leaves[len(leaves) // 2]
+    # Appended cells fill a page from its end. The start of their area follows the count in the header.
+    content_start = read_page(path, number)[LEAF_CELLS_AT + 2 * (cells - 2):][:2]
+    return Damage(f"{table}: lost row", (number - 1) * PAGE_BYTES + CELL_COUNT_AT, (cells - 1).to_bytes(2, "big") + content_start)
+
+
 def passes_quick_check(path: str) -> bool:
     with contextlib.closing(sqlite3.connect(path)) as db:
         try:

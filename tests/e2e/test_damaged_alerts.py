@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The start does not check the tables of alerts and events. With damage in them, either it stops, or a new outage and the notice of the
-damage are both delivered. SQLite's check of the whole file decides whether a notice is due."""
+damage are both delivered. A notice is due for a lost row, and for all that SQLite's quick check of the whole file finds."""
 import collections
 import contextlib
 import json
@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from lab import Child, Coordinator, Failure, Lab, Probe, check, equal, free_port, read, wait_for, write
 from needs import needs
-from page_damage import Damage, damages, lost_write, passes_quick_check
+from page_damage import Damage, damages, lost_row, lost_write, passes_quick_check
 from past_outages import PastOutages
 from peers import Receiver, Taker
 from test_clock import WallClock
@@ -44,7 +44,8 @@ class Original:
                 past.add(self.shop, int(time.time() - hours * 3600) * 1000, padding=10000 if hours % 100 == 1 else 0)
 
     def damages(self) -> list[Damage]:
-        return [one for table in ("alert", "event") for one in (*damages(self.path, table, "object"), lost_write(self.path, table))]
+        return [one for table in ("alert", "event")
+                for one in (*damages(self.path, table, "object"), lost_write(self.path, table), lost_row(self.path, table))]
 
 
 def state_file(c: Coordinator) -> str:
@@ -68,7 +69,7 @@ def outcome_of(lab: Lab, original: Original, damage: Damage, name: str) -> str:
     probe = Probe(lab, f"{name}-probe", original.token, c.conf["link"])
     shutil.copytree(original.dir, c.dir, dirs_exist_ok=True, ignore=shutil.ignore_patterns("reserve", "*.sock"))
     damage.apply(state_file(c))
-    is_detectable = not passes_quick_check(state_file(c))
+    is_detectable = damage.name.endswith("lost row") or not passes_quick_check(state_file(c))
     try:
         if not starts(c):
             return STOPPED
@@ -106,7 +107,8 @@ def test_damaged_alerts(lab: Lab) -> None:
     by_name = {damage.name: damage for damage in original.damages()}
     try_all(lab, original, [by_name[name] for name in (
         "event, last leaf page: zeros", "alert_open, first leaf page: zeros", "alert_organization, first leaf page: zeros",
-        "event, first leaf page: zeros", "alert, last leaf page: zeros", "event_alert, first internal page: loop", "event: lost write")])
+        "event, first leaf page: zeros", "alert, last leaf page: zeros", "event_alert, first internal page: loop", "event: lost write",
+        "alert: lost row", "event: lost row")])
 
 
 @needs(seconds=20)
