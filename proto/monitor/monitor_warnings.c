@@ -10,6 +10,9 @@
 #include <stdio.h>
 #include <string.h>
 
+/* Such a body fits into one packet with the headers, so no response can precede it. */
+#define SMALL_BODY_BYTES 1000
+
 static void warn_of_family(const struct monitor *m, const char *path, struct problems *warnings)
 {
 	char host[MONITOR_HOST_SIZE];
@@ -159,22 +162,39 @@ static void warn_of_second_opinion(
 			"has no effect, because secrets are sent only to probes with a seat; set it to false here");
 }
 
-static bool sends_body(const struct monitor *m)
+/* The size of a secret is not known here. */
+static bool may_be_large(const struct credential *body)
+{
+	return body->secret || (body->value && strlen(body->value) > SMALL_BODY_BYTES);
+}
+
+/* Approximate: it omits escapes, and the values of secrets and variables. */
+static size_t fields_size_bytes(const struct journey_step *step)
+{
+	size_t size_bytes = step->json ? strlen(step->json) : 0;
+
+	for (size_t i = 0; i < step->form.n; i++) {
+		const struct pair *field = &step->form.item[i];
+		size_bytes += strlen(field->name) + (field->value ? strlen(field->value) : 0);
+	}
+	return size_bytes;
+}
+
+static bool may_send_large_body(const struct monitor *m)
 {
 	const struct journey_step *steps = m->steps.item;
 
 	for (size_t i = 0; i < m->steps.n; i++)
-		if (steps[i].body.value || steps[i].body.secret || steps[i].form.n > 0 ||
-			steps[i].json)
+		if (may_be_large(&steps[i].body) || fields_size_bytes(&steps[i]) > SMALL_BODY_BYTES)
 			return true;
-	return m->request->body.value || m->request->body.secret;
+	return may_be_large(&m->request->body);
 }
 
 void monitor_warn_of_new(const struct monitor *m, const char *path, struct problems *warnings)
 {
 	if (m->request->http_version > HTTP_ANY || m->expect->http_version > HTTP_ANY)
 		return;
-	if (sends_body(m) && url_is_https(m->target) && !monitor_may_repeat_request(m))
+	if (may_send_large_body(m) && url_is_https(m->target) && !monitor_may_repeat_request(m))
 		problems_add_at(warnings, path, "request.http_version",
 			"if the server responds before it reads a large body, a check over HTTP/2 can fail with libcurl 7.88 (Debian 12); 1.1 avoids that");
 }

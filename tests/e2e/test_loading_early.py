@@ -86,7 +86,7 @@ def test_loading_early_once(lab: Lab) -> None:
 
 @needs("peers")
 def test_loading_early_scheduled(lab: Lab) -> None:
-    """With the defaults, a POST that HAProxy does not read is up or down by its status. Only adding the monitor names http_version."""
+    """With the defaults, a POST that HAProxy does not read is up or down by its status."""
     site = Site(lab, "127.0.0.1")
     url = f"https://{HOST}:{site.haproxy().ports['h2']}/early/"
     c = lab.coordinator().start()
@@ -94,9 +94,8 @@ def test_loading_early_scheduled(lab: Lab) -> None:
     lab.probe(c, "tokyo-1", "tokyo", env={"SSL_CERT_FILE": site.ca}, name_servers=[serve_names(lab, [HOST], site.address).address]).start()
     small = {**POST, "body": "ping"}
     monitors = json.dumps({"monitors": [{"name": name, "http": url + name, "request": small, "interval": "10s"} for name in ("page", "broken")]})
-    for warnings in (2, 0):
-        done = lab.cli(c, "apply", "-f", "-", input=monitors)
-        equal((done.stdout + done.stderr).count("request.http_version"), warnings, f"warnings in {done.stderr}")
+    done = lab.cli(c, "apply", "-f", "-", input=monitors)
+    equal(done.returncode, 0, done.stderr)
     ids = {m["name"]: m["id"] for m in c.api.items("/api/v1/monitors")}
     lab.wait_state(c, ids["page"], "up")
     wait_for(lambda: c.alerts(kind="down"), "the outage")

@@ -31,3 +31,22 @@ def test_monitor_warnings(lab: Lab) -> None:
     for i, (schedule, warned) in enumerate([("1d", True), ("30 3 * * *", False)]):
         added = c.api.must("POST", "/api/v1/monitors", {"name": f"job{i}", "heartbeat": schedule, "expect": {"early": "10m"}})
         equal("expect.early" in str(added.get("warnings")), warned, f"{schedule}: {added}")
+
+
+@needs(seconds=3)
+def test_monitor_warnings_body(lab: Lab) -> None:
+    """http_version is suggested only for a body that may exceed one packet, and only when its monitor is added."""
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    c.api.must("PUT", "/api/v1/secrets/body", {"value": "unknown size"})
+    url = "https://127.0.0.1:1/"
+    cases: list[tuple[dict[str, object], int]] = [({"http": url, "request": {"method": "POST", "body": {"secret": "body"}}}, 1)]
+    for text, warnings in ("x" * 900, 0), ("x" * 1500, 1):
+        cases.append(({"http": url, "request": {"method": "POST", "body": text}}, warnings))
+        cases += [({"journey": url, "steps": [{"name": "send", **step}]}, warnings)
+                  for step in ({"body": text}, {"form": {"a": text}}, {"json": {"a": text}})]
+    for i, (monitor, warnings) in enumerate(cases):
+        for expected in warnings, 0:
+            done = lab.cli(c, "apply", "-f", "-", input=json.dumps({"monitors": [{"name": f"m{i}", **monitor}]}))
+            equal(done.returncode, 0, done.stderr)
+            equal((done.stdout + done.stderr).count("request.http_version"), expected, f"warnings for m{i} in {done.stderr}")
