@@ -266,7 +266,7 @@ export default {
   resume: 'Resume',
   check: 'Check now',
   checking: 'Checking …',
-  check_saw: 'Current results by region (not counted as votes)',
+  check_saw: 'Current results by region',
   edit: 'Edit',
   save: 'Save',
   saved: 'Saved.',

@@ -265,7 +265,7 @@ export default {
   resume: '監視を再開',
   check: '今すぐチェック',
   checking: 'チェック中…',
-  check_saw: '現在の各リージョンの結果（判定には使いません）',
+  check_saw: '現在の各リージョンの結果',
   edit: '編集',
   save: '保存',
   saved: '保存しました。',

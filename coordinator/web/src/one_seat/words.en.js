@@ -25,7 +25,7 @@ export default {
   one_chart_by_region: 'Total',
   one_evidence: 'Result when the alert opened',
   one_t_open: 'Opened',
-  one_check_saw: 'Current result (it does not change the state)',
+  one_check_saw: 'Current result',
   one_down_now: 'The check fails now. If that continues, an alert opens soon after you save.',
   one_editor_where: 'Regions and confirmation',
   one_editor_checked: '{n} of {of} {of|check|checks} succeeded with these settings.',

@@ -25,7 +25,7 @@ export default {
   one_chart_by_region: '合計',
   one_evidence: 'アラート発生時の結果',
   one_t_open: 'アラート発生',
-  one_check_saw: '現在の結果（状態には反映されません）',
+  one_check_saw: '現在の結果',
   one_down_now: '現在チェックは失敗しています。このまま続くと、保存後まもなくアラートが発生します。',
   one_editor_where: 'リージョンと再確認',
   one_editor_checked: 'この設定でのチェックは {of} 回中 {n} 回成功しました。',
