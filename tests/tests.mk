@@ -160,7 +160,7 @@ ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL="
 RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts files load)
 ALL_release-slow       := "check-slow FULL= UBSAN="
 ALL_release-versions   := "check-released UBSAN="
-ALL_release-histories  := "whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
+ALL_release-histories  := "--keep-going whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
 ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operations-real UBSAN= RUNS=2" operations-threads
 ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
 ALL_release-hosts      := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags

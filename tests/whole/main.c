@@ -153,10 +153,8 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 		failed++;
 		for (int law = 0; law < LAWS; law++)
 			breaking[law] += (t.ruling.all_broken & BIT(law)) != 0;
-		if (!surveys) {
+		if (!surveys && failed == 1)
 			print_shrunk(&h, &t.ruling);
-			return false;
-		}
 	}
 	printf("%d passed, %d failed\n", n - failed, failed);
 	if (f->draw == history_draw)
