@@ -17,6 +17,7 @@ enum min_version {
 	SINCE_0_5_0 = 16, /* some builds of 0.4.0 accept 15 */
 	SINCE_0_6_0 = 17,
 	SINCE_0_8_0 = 18,
+	SINCE_0_9_0 = 19,
 };
 
 /* The highest version that this program accepts, in any database: that of its newest field, or of its last step of state.db. */

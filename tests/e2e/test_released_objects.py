@@ -47,6 +47,8 @@ channels:
   - {name: mail, email: {secret: acme/address}, from_name: ACME Status, customer: true}
   - {name: pager, pagerduty: {secret: acme/pager}, events_url: "https://pager.example.com/v2/enqueue", incidents: per_cause}
   - {name: push, webhook: {secret: acme/chat}, format: pushover, body: {secret: acme/push}}
+  - {name: tablet, gotify: {secret: acme/pager}, server_url: "https://gotify.example.net"}
+  - {name: room, matrix: {secret: acme/pager}, server_url: "https://matrix.example.net", room_id: "!invented:example.net"}
 senders:
   - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500, customer: true}
   - {name: twilio, account: AC0123456789abcdef0123456789abcdef, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
@@ -62,6 +64,7 @@ routes:
   - {name: shop, services: [shop], to: [chat], then: [{after: 1h, to: [oncall]}]}
   - {name: night, labels: {team: office}, every: day, at: "18:00", for: 15h, zone: Asia/Tokyo, severities: [critical], to: [team], reminders: false}
   - {name: firewall, title: Blocked probes, reasons: [blocked], to: [aiko], wake_after: 10m}
+  - {name: tests, labels: {notify: nobody}, silent: true}
   - {name: rest, default: true, to: [chat], after: 5m, recoveries: false}
 objectives:
   - {name: hours, title: Office hours, services: [office], target: 99.5%}
@@ -104,6 +107,7 @@ COMMANDS = (
     "report seal 2026-11 --org acme",
     "objective add office --service office --label team=office --match all --org acme --target 99.9%",
     "report exclude steady --from 2026-12-03T02:00:00Z --for 2h --reason power",
+    "report exclude steady --from 2026-12-04T02:00:00Z --for 2h --reason firewall --status-pages",
     "status-page add acme --org acme --component Shop=service:shop --component Office=monitor:steady",
     "status-page notice acme Bookings Investigating",
     "status-page notice brand Payments **Cards** --stage identified --component Shop --format markdown",
