@@ -135,6 +135,8 @@ def look(browser: Browser, name: str) -> None:
             equal(browser.faults(), [], f"what axe finds: {name}, {width} px, {theme}, {words}")
         wide = browser.run("return document.documentElement.scrollWidth")
         check(wide <= width, f"{name} in {words} is {wide} px wide in a window of {width}")
+        overflowing = browser.run("return [...document.querySelectorAll('.badge')].filter((x) => x.scrollWidth > x.clientWidth).map((x) => x.textContent)")
+        equal(overflowing, [], f"texts that overflow their badge: {name}, {width} px")
     browser.run(place_bars, "")
     speak(browser, language)
     browser.resize(1440)
