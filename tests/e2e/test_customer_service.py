@@ -137,9 +137,15 @@ def test_dashboard_customer_service(lab: Lab) -> None:
     check(all(words in browser.text("[aria-labelledby=outages]") for words in ("Excluded", "Power cut", "30 min excluded")), "the marks")
     look(browser, "customer-report")
     browser.run("window.print = () => { window.printed = document.querySelector('main').innerText; dispatchEvent(new Event('afterprint')) }")
-    press(browser, "Print in Japanese")
-    browser.wait_run("the Japanese report", "return window.printed?.includes('うち30分を除外')")
-    browser.wait_text("h1", "December 2026")
+    # The English report stays pending, so the second attempt begins with the Japanese one loaded.
+    browser.run("""const fetch = window.fetch;
+        window.fetch = (url, options) => String(url).includes('lang=en') ? new Promise(() => {}) : fetch(url, options)""")
+    for attempt in ("first", "second"):
+        browser.run("window.printed = null")
+        press(browser, "Print in Japanese")
+        browser.wait_run("the printout", "return Boolean(window.printed)")
+        check("うち30分を除外" in browser.run("return window.printed"), f"the {attempt} printout is in Japanese")
+        browser.wait_text("h1", "December 2026")
 
     browser.open(f"{origin}/settings/channels?org=default&list=channels")
     browser.wait_text("main form", "Type")

@@ -23,10 +23,12 @@ export function Print({ language, loaded, error }) {
       void speak(own);
     };
   }, [wanted]);
+  // The report can still be loaded in the wanted language while the page's own words are not.
+  const isReady = wanted === loaded && wanted === lang.value;
   useEffect(() => {
     if (error) want('');
-    else if (wanted && wanted === loaded) print();
-  }, [wanted, loaded, error]);
+    else if (isReady) print();
+  }, [isReady, wanted, error]);
   return (
     <>
       {language && language !== lang.value && (
