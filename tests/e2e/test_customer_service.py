@@ -137,6 +137,8 @@ def test_dashboard_customer_service(lab: Lab) -> None:
     check(all(words in browser.text("[aria-labelledby=outages]") for words in ("Excluded", "Power cut", "30 min excluded")), "the marks")
     look(browser, "customer-report")
     browser.run("window.print = () => { window.printed = document.querySelector('main').innerText; dispatchEvent(new Event('afterprint')) }")
+    can_print = "return ![...document.querySelectorAll('main button')].find((x) => x.textContent === 'Print').disabled"
+    browser.wait_run("the English report", can_print)
     # The English report stays pending, so the second attempt begins with the Japanese one loaded.
     browser.run("""const fetch = window.fetch;
         window.fetch = (url, options) => String(url).includes('lang=en') ? new Promise(() => {}) : fetch(url, options)""")
@@ -146,6 +148,7 @@ def test_dashboard_customer_service(lab: Lab) -> None:
         browser.wait_run("the printout", "return Boolean(window.printed)")
         check("うち30分を除外" in browser.run("return window.printed"), f"the {attempt} printout is in Japanese")
         browser.wait_text("h1", "December 2026")
+    check(not browser.run(can_print), "the Japanese report cannot be printed in an English page")
 
     browser.open(f"{origin}/settings/channels?org=default&list=channels")
     browser.wait_text("main form", "Type")

@@ -36,7 +36,7 @@ export function Print({ language, loaded, error }) {
           {t('report_print_in', { language: t(`o_${language}`) })}
         </Button>
       )}
-      <Button primary icon={Printer} disabled={!loaded} onClick={() => print()}>
+      <Button primary icon={Printer} disabled={loaded !== lang.value} onClick={() => print()}>
         {t('print')}
       </Button>
     </>
