@@ -87,9 +87,18 @@ def lost_row(path: str, table: str) -> Damage:
     return Damage(f"{table}: lost row", (number - 1) * PAGE_BYTES + CELL_COUNT_AT, (cells - 1).to_bytes(2, "big") + content_start)
 
 
-def passes_quick_check(path: str) -> bool:
+def flipped_bit(path: str, index: str, offset: int) -> Damage:
+    """The lowest bit changes in byte OFFSET of the first entry of INDEX. The page stays valid."""
+    with contextlib.closing(sqlite3.connect(path)) as db:
+        number, = db.execute("SELECT pageno FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path", (index,)).fetchone()
+    page = read_page(path, number)
+    at = int.from_bytes(page[LEAF_CELLS_AT:][:2], "big") + offset
+    return Damage(f"{index}: flipped bit", (number - 1) * PAGE_BYTES + at, bytes([page[at] ^ 1]))
+
+
+def passes_integrity_check(path: str) -> bool:
     with contextlib.closing(sqlite3.connect(path)) as db:
         try:
-            return db.execute("PRAGMA quick_check(1)").fetchall() == [("ok",)]
+            return db.execute("PRAGMA integrity_check(1)").fetchall() == [("ok",)]
         except sqlite3.DatabaseError:
             return False

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The start does not check the tables of alerts and events. With damage in them, either it stops, or a new outage and the notice of the
-damage are both delivered. A notice is due for a lost row, and for all that SQLite's quick check of the whole file finds."""
+damage are both delivered. A notice is due for all that SQLite's integrity check of the whole file finds."""
 import collections
 import contextlib
 import json
@@ -11,14 +11,14 @@ from concurrent.futures import ThreadPoolExecutor
 
 from lab import Child, Coordinator, Failure, Lab, Probe, check, equal, free_port, read, wait_for, write
 from needs import needs
-from page_damage import Damage, damages, lost_row, lost_write, passes_quick_check
+from page_damage import Damage, damages, flipped_bit, lost_row, lost_write, passes_integrity_check
 from past_outages import PastOutages
 from peers import Receiver, Taker
 from test_clock import WallClock
 
 OUTAGES = 500  # enough for indexes of several pages
 FIRST_VERIFICATION_S, AT_ONCE = 60, 8
-STOPPED, NOTIFIED, FROM_MEMORY, UNDETECTABLE = "the start stops", "notified", "notified from memory", "outage notified, and quick_check passes"
+STOPPED, NOTIFIED, FROM_MEMORY, UNDETECTABLE = "the start stops", "notified", "notified from memory", "outage notified, and integrity_check passes"
 
 
 class Original:
@@ -45,7 +45,8 @@ class Original:
 
     def damages(self) -> list[Damage]:
         return [one for table in ("alert", "event")
-                for one in (*damages(self.path, table, "object"), lost_write(self.path, table), lost_row(self.path, table))]
+                for one in (*damages(self.path, table, "object"), lost_write(self.path, table), lost_row(self.path, table))
+                ] + [flipped_bit(self.path, "alert_open", 10)]
 
 
 def state_file(c: Coordinator) -> str:
@@ -69,7 +70,7 @@ def outcome_of(lab: Lab, original: Original, damage: Damage, name: str) -> str:
     probe = Probe(lab, f"{name}-probe", original.token, c.conf["link"])
     shutil.copytree(original.dir, c.dir, dirs_exist_ok=True, ignore=shutil.ignore_patterns("reserve", "*.sock"))
     damage.apply(state_file(c))
-    is_detectable = damage.name.endswith("lost row") or not passes_quick_check(state_file(c))
+    is_detectable = not passes_integrity_check(state_file(c))
     try:
         if not starts(c):
             return STOPPED
@@ -108,7 +109,7 @@ def test_damaged_alerts(lab: Lab) -> None:
     try_all(lab, original, [by_name[name] for name in (
         "event, last leaf page: zeros", "alert_open, first leaf page: zeros", "alert_organization, first leaf page: zeros",
         "event, first leaf page: zeros", "alert, last leaf page: zeros", "event_alert, first internal page: loop", "event: lost write",
-        "alert: lost row", "event: lost row")])
+        "alert: lost row", "event: lost row", "alert_open: flipped bit")])
 
 
 @needs(seconds=20)

@@ -241,6 +241,10 @@ int64_t sqlite_used_bytes(sqlite3 *db);
 /* Removes the reserve file; false: there is none. It is recreated when there is enough disk space. */
 bool sqlite_release_reserve(struct sqlite_store *s);
 
+/* ---- outbox_index.c */
+/* Rebuilds the index of the outbox if it differs from its table about the waiting messages. */
+void sqlite_repair_outbox_index(sqlite3 *db);
+
 /* ---- verify.c */
 int sqlite_verify(void *backend, struct verification *v);
 

@@ -43,9 +43,14 @@ static int end_statement(const struct scan *scan, sqlite3_stmt *stmt, int rc, co
 	return code == SQLITE_DONE || code == SQLITE_ROW || scan->v->damage[0] ? 0 : -1;
 }
 
-/* Runs and frees SQL, which returns "ok" unless TABLE is damaged. */
-static int run_check(const struct scan *scan, const char *table, char *sql)
+/*
+ * The pages of TABLE and of its indexes; NULL: all pages. In state.db, the indexes are also compared
+ * with their tables, because a wrong entry hides an object, an open alert or a message.
+ */
+static int check_pages(const struct scan *scan, const char *table)
 {
+	const char *check = scan->queue == QUEUE_STATE ? "integrity_check" : "quick_check";
+	char *sql = sqlite3_mprintf(table ? "PRAGMA %s(%Q)" : "PRAGMA %s(1)", check, table);
 	sqlite3_stmt *stmt = NULL;
 	int rc = sqlite3_prepare_v2(scan->db, sql, -1, &stmt, NULL);
 
@@ -56,27 +61,6 @@ static int run_check(const struct scan *scan, const char *table, char *sql)
 	if (found && strcmp(found, "ok") != 0)
 		note_damage(scan, table);
 	return end_statement(scan, stmt, rc, table);
-}
-
-/* The pages of TABLE and of its indexes; NULL: all pages. */
-static int check_pages(const struct scan *scan, const char *table)
-{
-	return run_check(scan, table,
-		sqlite3_mprintf(table ? "PRAGMA quick_check(%Q)" : "PRAGMA quick_check(1)", table));
-}
-
-/*
- * The start does not check alerts and events, and a write can make a page that has lost a row valid
- * again before the first pass. INDEX still has that row. count(*) could ignore INDEXED BY.
- */
-static int check_row_count(const struct scan *scan, const char *table, const char *index)
-{
-	if (verification_is_over(scan->v))
-		return 0;
-	return run_check(scan, table,
-		sqlite3_mprintf("SELECT iif((SELECT count(rowid) FROM %s NOT INDEXED) = "
-				"(SELECT count(rowid) FROM %s INDEXED BY %s), 'ok', 'damaged')",
-			table, table, index));
 }
 
 static int check_tables(const struct scan *scan)
@@ -156,10 +140,6 @@ static int check_database(
 		return -1;
 	sqlite3_progress_handler(scan.db, PROGRESS_STEPS, has_to_stop, v);
 	int rc = queue == QUEUE_STATE ? check_state_file(&scan) : check_tables(&scan);
-	if (rc == 0 && queue == QUEUE_STATE)
-		rc = check_row_count(&scan, "alert", "alert_monitor");
-	if (rc == 0 && queue == QUEUE_STATE)
-		rc = check_row_count(&scan, "event", "event_alert");
 	if (rc == 0 && queue == QUEUE_RESULTS)
 		rc = check_values(&scan, "rollup",
 			"SELECT series, counts FROM rollup WHERE series = (SELECT min(series) FROM rollup WHERE series > ?1)");
