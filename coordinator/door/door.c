@@ -10,6 +10,7 @@
 #include "coordinator/door/client_network.h"
 #include "coordinator/door/handover.h"
 
+#include "proto/base/descriptors.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/unix_socket.h"
@@ -80,6 +81,16 @@ int64_t door_count_from(const struct door *d, const struct in6_addr *address)
 	return n;
 }
 
+static bool lacks_descriptors(enum descriptor_use use)
+{
+	if (!descriptors_are_short(use))
+		return false;
+	if (log_ratelimit("door.accept", 60000) >= 0)
+		log_error("door.accept_failed detail=\"few file descriptors are left; "
+			  "raise their limit (LimitNOFILE), or lower door.connections\"");
+	return true;
+}
+
 static bool make_room(struct door *d, const struct in6_addr *address, bool front)
 {
 	const struct coordinator_conf *conf = &d->c->conf;
@@ -88,7 +99,8 @@ static bool make_room(struct door *d, const struct in6_addr *address, bool front
 	if (!front && door_count_from(d, address) >= conf->door_per_address)
 		return false;
 	if ((int64_t)(d->counts.strangers + d->counts.links + d->counts.api) <
-		conf->door_connections)
+			conf->door_connections &&
+		!lacks_descriptors(DESCRIPTOR_FOR_STRANGER))
 		return true;
 	DL_FOREACH (d->visitors, v) {
 		if (is_stranger(v)) {
@@ -171,6 +183,9 @@ static void resume_cb(void *arg)
 	for (size_t i = 0; i < ARRAY_LEN(d->former); i++)
 		if (d->former[i].listener)
 			evconnlistener_enable(d->former[i].listener);
+	for (size_t i = 0; i < ARRAY_LEN(d->local); i++)
+		if (d->local[i])
+			evconnlistener_enable(d->local[i]);
 }
 
 /* ---- opening */
@@ -398,14 +413,22 @@ int door_open(struct door **out, struct coordinator *c)
 static void accept_local_cb(struct evconnlistener *listener UNUSED, int fd,
 	struct sockaddr *peer UNUSED, int size UNUSED, void *arg)
 {
-	visitor_new_local(arg, fd);
+	if (lacks_descriptors(DESCRIPTOR_FOR_CLIENT))
+		close(fd);
+	else
+		visitor_new_local(arg, fd);
 }
 
 static struct evconnlistener *listen_locally(struct door *d, const void *address, unsigned size)
 {
-	return evconnlistener_new_bind(loop_base(d->c->loop), accept_local_cb, d,
-		LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE, LISTEN_BACKLOG,
-		address, (int)size);
+	struct evconnlistener *listener =
+		evconnlistener_new_bind(loop_base(d->c->loop), accept_local_cb, d,
+			LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE,
+			LISTEN_BACKLOG, address, (int)size);
+
+	if (listener)
+		evconnlistener_set_error_cb(listener, accept_error_cb);
+	return listener;
 }
 
 /* The API's own places on this machine. */

@@ -10,6 +10,7 @@
  */
 #include "coordinator/door/internal.h"
 
+#include "proto/base/descriptors.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -203,7 +204,8 @@ struct bufferevent *visitor_connect(struct visitor *v, const char *path)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	struct bufferevent *bev;
-	int fd = named_socket(v);
+	/* nanomsg would spin on a connection for which it has no descriptor. */
+	int fd = descriptors_are_short(DESCRIPTOR_FOR_CLIENT) ? -1 : named_socket(v);
 
 	if (fd == -1)
 		return NULL;

@@ -11,11 +11,14 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#define POLL_US 20000
+
 struct loop_waker {
 	struct event *event;
 	void (*run)(void *arg);
 	void *arg;
-	int fd;
+	int fd; /* -1: no descriptor was left, so the loop polls is_woken */
+	atomic_bool is_woken;
 };
 
 /* ---- signals. libevent's own handler loses a signal that arrives in the last turn before its watcher is stopped. */
@@ -76,7 +79,8 @@ static void waker_cb(evutil_socket_t fd, short what, void *arg)
 	uint64_t wakes;
 
 	(void)what;
-	if (read(fd, &wakes, sizeof(wakes)) == sizeof(wakes))
+	if (w->fd == -1 ? atomic_exchange(&w->is_woken, false)
+			: read(fd, &wakes, sizeof(wakes)) == sizeof(wakes))
 		w->run(w->arg);
 }
 
@@ -86,9 +90,12 @@ struct loop_waker *loop_waker_new(struct loop *loop, void (*run)(void *arg), voi
 
 	*w = (struct loop_waker){
 		.run = run, .arg = arg, .fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)};
-	ensure(w->fd != -1);
-	w->event = event_new(loop_base(loop), w->fd, EV_READ | EV_PERSIST, waker_cb, w);
-	ensure(w->event != NULL && event_add(w->event, NULL) == 0);
+	bool polls = w->fd == -1;
+	const struct timeval period = {.tv_usec = POLL_US};
+
+	w->event =
+		event_new(loop_base(loop), w->fd, (polls ? 0 : EV_READ) | EV_PERSIST, waker_cb, w);
+	ensure(w->event != NULL && event_add(w->event, polls ? &period : NULL) == 0);
 	return w;
 }
 
@@ -97,13 +104,19 @@ void loop_waker_free(struct loop_waker *w)
 	if (w == NULL)
 		return;
 	event_free(w->event);
-	close(w->fd);
+	if (w->fd != -1)
+		close(w->fd);
 	free(w);
 }
 
 void loop_waker_wake(struct loop_waker *w)
 {
 	const uint64_t one = 1;
+
+	if (w->fd == -1) {
+		w->is_woken = true;
+		return;
+	}
 	ssize_t written = write(w->fd, &one, sizeof(one));
 
 	(void)written; /* if the counter is full, the loop is about to wake anyway */

@@ -16,6 +16,7 @@
 #include "coordinator/api/http/server.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/descriptors.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/tick.h"
@@ -199,10 +200,11 @@ static void replace_page(struct conn *c)
 	free(body);
 }
 
-/* Whether every place is taken. Streams have places of their own. */
+/* Whether every place is taken, or descriptors are short. Streams have places of their own. */
 static bool is_full(const struct api *api)
 {
-	return api->counts.connections - api->counts.streams >= api->setup.connections_max;
+	return api->counts.connections - api->counts.streams >= api->setup.connections_max ||
+	       descriptors_are_short(DESCRIPTOR_FOR_CLIENT);
 }
 
 /* One that is doing nothing makes room. */
@@ -330,7 +332,7 @@ static void sweep_cb(void *arg)
 			conn_doom(c);
 	DL_FOREACH_SAFE (api->streams, s, next)
 		stream_heartbeat(s, now_ms);
-	if (!is_full(api))
+	if (!api->paused || !is_full(api))
 		api_listeners_pause(api, false);
 }
 

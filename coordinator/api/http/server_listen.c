@@ -21,8 +21,6 @@
 
 void api_listeners_pause(struct api *api, bool pause)
 {
-	if (api->paused == pause)
-		return;
 	api->paused = pause;
 	for (int i = 0; i < api->n_listeners; i++) {
 		if (pause)
@@ -32,12 +30,15 @@ void api_listeners_pause(struct api *api, bool pause)
 	}
 }
 
-/* Out of file descriptors, most likely: without a pause the loop would spin on the listener. */
-static void accept_error_cb(struct evconnlistener *listener UNUSED, void *arg)
+/*
+ * Out of file descriptors, most likely: without a pause the loop would spin on the listener. The
+ * next sweep resumes it. The argument is that of evhttp's own callback, and not the API.
+ */
+static void accept_error_cb(struct evconnlistener *listener, void *http UNUSED)
 {
 	if (log_ratelimit("api.accept", 60000) >= 0)
 		log_errno("api.accept_failed");
-	api_listeners_pause(arg, true);
+	evconnlistener_disable(listener);
 }
 
 static int add_listener(struct api *api, const struct sockaddr *address, socklen_t size_bytes)

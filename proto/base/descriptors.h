@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Keeps the last file descriptors from clients, so that a program that they flood can still open
+ * its files and send its notifications.
+ */
+#ifndef QUORATE_BASE_DESCRIPTORS_H
+#define QUORATE_BASE_DESCRIPTORS_H
+
+#include <stdbool.h>
+
+/* The value is the number of reserves that such a connection must leave free. */
+enum descriptor_use {
+	DESCRIPTOR_FOR_CLIENT = 1,  /* a probe, or a client of the API */
+	DESCRIPTOR_FOR_STRANGER = 2 /* a connection that has not been authenticated */
+};
+
+/*
+ * Whether too few descriptors are left for USE. A reserve is a sixteenth of the process's limit,
+ * and at most 256.
+ */
+bool descriptors_are_short(enum descriptor_use use);
+
+#endif
