@@ -51,9 +51,10 @@ static struct scn_view view(struct reader *r)
 
 	if (strcmp(word, "up") == 0)
 		return (struct scn_view){.verdict = VERDICT_UP, .reason = REASON_OK};
-	if (strcmp(word, "slow") == 0)
+	if (strcmp(word, "slow") == 0 || strcmp(word, "paints_late") == 0)
 		return (struct scn_view){.verdict = VERDICT_WARNING,
-			.reason = REASON_SLOW_RESPONSE,
+			.reason = strcmp(word, "slow") == 0 ? REASON_SLOW_RESPONSE
+							    : REASON_SLOW_PAINT,
 			.slow = reader_one_of(r, severity_names, reader_next(r))};
 	if (strcmp(word, "down") != 0)
 		reader_fail(r, "unknown word '%s'", word);

@@ -19,7 +19,7 @@
  *   end 30m                        default: ten minutes after the last step
  *
  * what happens (VIEW: up, down [refused|status|403|429|nxdomain|timeout] [[except] one in N [round-robin]],
- * slow warning|critical; one in N: of the checks only, by chance; "down … above one per 1s": the
+ * slow|paints_late warning|critical; one in N: of the checks only, by chance; "down … above one per 1s": the
  * target serves one check in that time, and fails the others; "beyond 12 a minute": the same for all
  * targets of its network together, and after "sees" a proxy that passes so many checks on):
  *

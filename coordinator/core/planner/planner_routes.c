@@ -43,13 +43,21 @@ static bool has_reason(const struct strings *wanted, const char *reason, bool bl
 	return wanted->n == 0 || (blocked && strings_have(wanted, "blocked"));
 }
 
+/* Versions up to 0.8 gave the slow alert of a late paint the reason "slow.response". */
+static bool has_former_reason(const struct strings *wanted, const struct planner_alert *alert)
+{
+	return alert->kind == ALERT_SLOW && alert->reason &&
+	       strcmp(alert->reason, "slow.paint") == 0 && strings_have(wanted, "slow.response");
+}
+
 /* Whether the kinds and reasons of ROUTE select the alert, which counts as each of KINDS. */
 static bool selects_alert(
 	const struct planner_pass *r, const struct planner_route *route, unsigned kinds)
 {
 	return waking_selects_legacy_reason(r->alert, route) ||
 	       (selector_matches(route->kinds, kinds) &&
-		       has_reason(&route->reasons, r->alert->reason, r->alert->blocked));
+		       (has_reason(&route->reasons, r->alert->reason, r->alert->blocked) ||
+			       has_former_reason(&route->reasons, r->alert)));
 }
 
 /* Whether ROUTE would select the outage that the alert carries, if that had a down alert. */
