@@ -105,6 +105,9 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	if (c->kind != KIND_CERTIFICATE)
 		j->of[m->subject].relieved[m->to] =
 			m->good_news && !(m->to == TO_CHAT && d->woken_s[m->to] == j->now_s);
+	/* If the next outage begins in the second of this recovery, its steps may begin anew. */
+	if (closes && c->kind == KIND_DOWN && m->to == TO_LOG && m->good_news)
+		memset(d->least_for_s, 0, sizeof(d->least_for_s));
 	/* The closing says that the site is down, and the down alert may follow in the next digest. */
 	if (closes && c->kind == KIND_FLAPPING && !m->good_news)
 		d->owed_for_s[m->to] = 0;

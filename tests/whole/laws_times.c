@@ -76,6 +76,14 @@ static bool is_near(const struct judge *j, const struct cause *cause, int at_s, 
 	return false;
 }
 
+/* An outage or a loss of votes restarts the wait of a damped alert, which then takes that for its end. */
+static bool is_damped_anew(const struct judge *j, const struct message *m, int until_s)
+{
+	return m->at_s > until_s + DETECT_S &&
+	       checks_of(j, m->subject, until_s - DETECT_S, until_s, false) &
+		       (QUORUM_FAILS | INTERRUPTED);
+}
+
 static void require_threshold(struct judge *j, const struct message *m, int until_s)
 {
 	const struct cause *cause = &j->cause[m->subject][m->kind];
@@ -91,7 +99,8 @@ static void require_threshold(struct judge *j, const struct message *m, int unti
 			to, name, kind, m->since_s);
 	if (until_s != -1)
 		judge_require(j, LAW_AGREED,
-			is_near(j, cause, until_s, NO) && is_near(j, cause, until_s, YES),
+			is_near(j, cause, until_s, NO) &&
+				(is_near(j, cause, until_s, YES) || is_damped_anew(j, m, until_s)),
 			"%s reads that %s (%s) ended at second %d, which is wrong", to, name, kind,
 			until_s);
 }

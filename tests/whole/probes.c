@@ -36,6 +36,7 @@ struct voter {
 	struct attempt *checks;
 	int scheduled[MONITORS]; /* numbers of checks */
 	enum finding recorded[MONITORS], voted[MONITORS];
+	bool has_confirmed[MONITORS]; /* a second vote has repeated the finding */
 	int64_t recorded_wall_ms[MONITORS];
 	/* A probe that has outlived the coordinator knows its monitors, and makes no check before their phases. */
 	bool outlived;
@@ -68,6 +69,8 @@ static void record_finding(
 
 	if (started_wall_ms < v->recorded_wall_ms[monitor])
 		return;
+	bool confirms = votes && !is_news && !v->has_confirmed[monitor];
+	v->has_confirmed[monitor] = !is_news && (votes || v->has_confirmed[monitor]);
 	v->recorded_wall_ms[monitor] = started_wall_ms;
 	v->recorded[monitor] = finding;
 	if (votes)
@@ -75,6 +78,8 @@ static void record_finding(
 	if (lab.world->with[WITH_GUARANTEES] && is_news)
 		record_add(json_pack("{s:i, s:i, s:i, s:b}", "seat", v->index, "monitor", monitor,
 			"finds", finding, "votes", votes));
+	if (lab.world->with[WITH_GUARANTEES] && confirms && finding < FINDS_503)
+		record_add(json_pack("{s:i}", "recovered", monitor));
 }
 
 static void attempt_end_cb(void *arg)

@@ -135,6 +135,8 @@ static void judge_second(struct court *c, const struct history *h, const json_t 
 			if (turn == TURN_MESSAGE || json_object_get(entry, "key"))
 				needs_follow(c);
 		}
+		if (c->has_partial_outage)
+			return;
 		if (turn == TURN_EVENT)
 			needs_follow(c);
 	}
@@ -174,7 +176,7 @@ void last_mile_judge(const struct history *h, const json_t *record, bool traces,
 		for (struct trouble *t = c->trouble; t < c->trouble + MONITORS; t++)
 			t->tie[way].needed_s = t->closed_s = t->ack_may_s = t->ack_due_s = NEVER;
 	}
-	for (; c->now_s < h->end_s && !out->broken; c->now_s++) {
+	for (; c->now_s < h->end_s && !out->broken && !c->has_partial_outage; c->now_s++) {
 		size_t first = next;
 		while (next < json_array_size(record) &&
 			second_of(json_array_get(record, next)) <= c->now_s)

@@ -96,8 +96,9 @@ struct court {
 	struct trouble trouble[MONITORS];
 	int worked_s[MONITORS]; /* the last second in which at most one probe failed */
 	int unreported_s
-		[MONITORS]; /* of failures without an alert since the end of a maintenance */
-	int passed_on_s;    /* when somebody last pressed key 2 */
+		[MONITORS];      /* of failures without an alert since the end of a maintenance */
+	bool has_partial_outage; /* its alert can replace the others, which ends the judgement */
+	int passed_on_s;         /* when somebody last pressed key 2 */
 	struct line line[WAYS];
 	struct cover cover[COVERS_MAX];
 	struct incident incident[INCIDENTS_MAX];

@@ -255,7 +255,8 @@ void keys_end_call(struct court *c, enum way way)
 		if (!(line->about & BIT(m)) || t->worse_s > line->placed_s)
 			continue;
 		tie->has = tie->may_know = true;
-		tie->calls += (line->surely & BIT(m)) != 0;
+		/* A call that was ringing when the next step began belongs to the earlier series. */
+		tie->calls += line->surely & BIT(m) && line->placed_s >= tie->counts_s;
 	}
 }
 

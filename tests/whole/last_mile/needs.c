@@ -210,6 +210,10 @@ void needs_take_event(struct court *c, const json_t *body)
 	     seen = strcmp(value_text(body, "data.acknowledged_by", ""), CUSTOMER) == 0,
 	     acknowledged = strcmp(state, "acknowledged") == 0 && !seen;
 
+	if (monitor != -1 && strcmp(kind, kind_names[KIND_FAILURES]) == 0) {
+		c->has_partial_outage = true;
+		return;
+	}
 	court_require(c, LAW_RUNS,
 		monitor != -1 && (down || strcmp(kind, kind_names[KIND_REGIONAL]) == 0),
 		"the judge of the last mile cannot follow an alert of the kind %s", kind);

@@ -34,9 +34,12 @@ struct target {
 	/* What the coordinator surely knows. */
 	int failing_s, failed_at_s;
 	int working_s, worked_at_s;
+	bool is_confirmed; /* a seat has had two successful votes in a row since the last failure */
+	int recovered_at_s; /* it worked, and that was confirmed */
 	int crawling_s, crawled_at_s, below_critical_s;
-	bool is_unsteady; /* the last failure began less than wake_after behind another one */
-	bool is_covered;  /* the present failure is acknowledged in quorate */
+	int relieved_at_s; /* it had been below the critical threshold for longer than any damping */
+	bool is_unsteady;  /* the last failure began less than wake_after behind another one */
+	bool is_covered;   /* the present failure is acknowledged in quorate */
 	/* What it may believe. */
 	int may_fail_at_s, may_fail_from_s, may_be_slow_s, may_be_slow_at_s;
 	int may_be_down_at_s, may_be_down_from_s; /* until votes can confirm a recovery */
@@ -47,7 +50,9 @@ struct target {
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */
 	int healthy_s, failures, banned_at_s;
-	bool had_quorum; /* since the failure began */
+	int all_banned_at_s,
+		partly_banned_at_s; /* all running seats got status 403, or only some */
+	bool had_quorum;            /* since the failure began */
 	struct series series, unmuted, before_outage;
 
 	bool is_hindered; /* the failure has met something that must not hold its page back */
@@ -80,6 +85,7 @@ struct concern {
 	bool is_half_replaced; /* a request to resolve her incident has failed, and may have had its effect */
 	int ready_s;     /* for how long the coordinator has been able and allowed to tell her */
 	const char *key; /* of the incident; borrowed from the record */
+	int told_at_s;   /* when the last end has come */
 	int over_at_s;   /* when the end could last have been sent */
 	int first_woken_at_s, woken_at_s, reminded_s;
 	unsigned had, lacked; /* traits */

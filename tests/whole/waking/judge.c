@@ -94,6 +94,7 @@ static void take_finding(struct bench *b, const json_t *entry)
 	if (finding >= FINDS_503 && finding != t->found[seat])
 		t->seen_at_s = b->now_s;
 	t->found[seat] = finding;
+	t->is_confirmed &= finding < FINDS_503;
 	if (json_is_true(json_object_get(entry, "votes")))
 		t->voted[seat] = finding;
 }
@@ -150,6 +151,8 @@ static void take_entry(struct bench *b, const struct history *h, const json_t *r
 		take_action(b, &h->action[value_int(entry, "action", 0)]);
 	else if (json_object_get(entry, "seat"))
 		take_finding(b, entry);
+	else if (json_object_get(entry, "recovered"))
+		b->target[value_int(entry, "recovered", 0)].is_confirmed = true;
 	else
 		receivers_take(b, record, index);
 }

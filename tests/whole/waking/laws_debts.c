@@ -22,9 +22,12 @@ int guarantees_bound_s(const struct world *w, int monitor, enum law law)
 	return wait_s + interval_s + CHECKS_S;
 }
 
+/* A ban is seen by all running seats. */
 static bool is_routed_away(const struct bench *b, int monitor)
 {
-	return b->world.with[WITH_BANS_TO_CHAT] &&
+	const struct target *t = &b->target[monitor];
+
+	return b->world.with[WITH_BANS_TO_CHAT] && t->all_banned_at_s >= t->may_fail_from_s &&
 	       targets_count(&b->world, b->world.finds[monitor]).banned > 0;
 }
 
@@ -109,7 +112,8 @@ static void demand_repetition(struct bench *b, struct concern *c)
 	c->reminded_s = lasted_s > 0 ? c->reminded_s + 1 : 0;
 	if (!c->is_woken || lasted_s == 0 || !can_wake(b, c))
 		return;
-	if (MIN(t->worked_at_s, t->may_be_down_from_s) > MAX(c->alarmed_at_s, t->acknowledged_at_s))
+	if (MIN(t->recovered_at_s, t->may_be_down_from_s) >
+		MAX(c->alarmed_at_s, t->acknowledged_at_s))
 		bench_require(b, c, LAW_UNASSUMING, lasted_s <= relapse_wait_s(b, c) + CHECKS_S,
 			"an unsteady failure has become an unbroken outage, and nobody is woken");
 	if (b->world.with[WITH_REMINDERS] &&
@@ -118,13 +122,13 @@ static void demand_repetition(struct bench *b, struct concern *c)
 			"no reminder repeats the page");
 }
 
-/* A threshold has no guarantee beside an outage, which overshadows it, or after an acknowledgement. */
+/* A threshold has no guarantee beside an outage, which overshadows it. An acknowledgement covers it until it is over. */
 static void demand_threshold(struct bench *b, const struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
 
-	if (t->crawling_s == 0 || c->is_woken || !can_wake(b, c) ||
-		MAX(t->may_fail_at_s, t->acknowledged_at_s) != LONG_AGO ||
+	if (t->crawling_s == 0 || c->is_woken || !can_wake(b, c) || t->may_fail_at_s != LONG_AGO ||
+		t->acknowledged_at_s > MAX(c->told_at_s, t->relieved_at_s) ||
 		(c->receiver == PAGER && b->world.with[WITH_ONLY_DOWN]))
 		return;
 	bench_require(b, c, c->was_told ? LAW_AGAIN : LAW_TOTAL,

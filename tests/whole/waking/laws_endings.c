@@ -85,6 +85,7 @@ void endings_take(struct bench *b, struct concern *c)
 		hold_s(b, c, true));
 	c->is_woken = false;
 	c->was_told = true;
+	c->told_at_s = MIN(b->now_s, c->over_at_s);
 }
 
 /* An incident is resolved with its last monitor, so it does not show when the failures of the others are over. */

@@ -31,8 +31,10 @@ void pages_judge_length(struct bench *b, const struct concern *c)
 	if (lasted_s >= bench_wait_s(b))
 		bench_require(b, c, LAW_MUTED, unmuted_s >= bench_wait_s(b),
 			"an outage of %d s wakes after a muted one", unmuted_s);
+	/* A wait below a minute can end before the probes have reconnected. */
 	bench_require(b, c, LAW_BRIEF,
-		b->now_s >= b->cut_off_until_s || targets_traits(w, w->finds[c->monitor]) ||
+		b->now_s >= b->cut_off_until_s || bench_wait_s(b) < 60 ||
+			targets_traits(w, w->finds[c->monitor]) ||
 			b->target[c->monitor].seen_at_s > b->blind_until_s - RETURN_S,
 		"the return of the coordinator's network wakes for a working target");
 	bench_require(b, c, LAW_BRIEF,
@@ -70,7 +72,8 @@ static void judge_outage(struct bench *b, const struct concern *c)
 
 	pages_judge_length(b, c);
 	bench_require(b, c, LAW_ALIKE,
-		!b->world.with[WITH_BANS_TO_CHAT] || t->no_ban_at_s >= t->may_fail_from_s,
+		!b->world.with[WITH_BANS_TO_CHAT] ||
+			MAX(t->no_ban_at_s, t->partly_banned_at_s) >= t->may_fail_from_s,
 		"a ban wakes, although it is routed to the chat");
 	if (may_be_worse(b, c))
 		return;
@@ -124,6 +127,17 @@ static void note_neighbors(struct bench *b, const struct concern *c, bool is_fir
 	}
 }
 
+/* Whether a page for C comes together with one for another monitor of its server. */
+static bool joins_neighbor(const struct bench *b, const struct concern *c)
+{
+	for (int m = 0; m < MONITORS; m++)
+		if (m != c->monitor &&
+			world_server(&b->world, m) == world_server(&b->world, c->monitor) &&
+			b->concern[PAGER][m][PROBLEM_OUTAGE].woken_at_s >= b->now_s - TIMEOUT_S)
+			return true;
+	return false;
+}
+
 void pages_note(struct bench *b, struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
@@ -139,10 +153,10 @@ void pages_note(struct bench *b, struct concern *c)
 		c->lacked &= ~targets_traits(&b->world, t->found);
 	}
 	c->had |= t->had | targets_traits(&b->world, t->found) | IS_OUTAGE;
-	/* A page that has waited for its receiver or a digest was decided earlier. */
-	c->knows_total |=
-		c->receiver == PAGER &&
-		MIN(MIN(t->failing_s, c->ready_s), b->now_s - t->banned_at_s) > bench_wait_s(b);
+	/* A page that has waited for its receiver or a digest was decided earlier, and so is one that joins another. */
+	c->knows_total |= c->receiver == PAGER &&
+			  MIN(MIN(t->failing_s, c->ready_s), b->now_s - t->banned_at_s) >
+				  bench_wait_s(b) + (joins_neighbor(b, c) ? TIMEOUT_S : 0);
 	c->woken_at_s = b->now_s;
 	c->reminded_s = 0;
 	c->is_woken = true;

@@ -2,6 +2,8 @@
 /* Follows what each site does, and what its checks show of that. */
 #include "tests/whole/waking/bench.h"
 
+#include <sys/param.h>
+
 #define ROUNDS_S                                                                                   \
 	5 /* for which a target has to work after a successful check, to pass the confirmation */
 
@@ -38,6 +40,7 @@ void targets_init(struct target *t)
 	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_be_slow_at_s = LONG_AGO;
 	t->banned_at_s = t->partly_at_s = t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s =
 		LONG_AGO;
+	t->all_banned_at_s = t->partly_banned_at_s = LONG_AGO;
 	t->series.calm_s = t->unmuted.calm_s = t->before_outage.calm_s = HISTORY_MAX_S;
 }
 
@@ -83,6 +86,11 @@ static void follow_certainties(
 		t->failed_at_s = b->now_s;
 	if (t->working_s >= TIMEOUT_S)
 		t->worked_at_s = b->now_s;
+	if (t->working_s >= TIMEOUT_S && t->is_confirmed)
+		t->recovered_at_s = b->now_s;
+	if (t->below_critical_s >
+		MAX(DAMPED_S, 3 * bench_interval_s(b)) + bench_interval_s(b) + CHECKS_S)
+		t->relieved_at_s = b->now_s;
 	if (t->crawling_s >= CONFIRM_S)
 		t->crawled_at_s = b->now_s;
 	t->is_covered &= real.failing == real.running && !(t->had & ~t->acknowledged);
@@ -109,6 +117,10 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 		t->partly_at_s = b->now_s;
 	if (real.banned + found.banned > 0)
 		t->banned_at_s = b->now_s;
+	if (real.banned > 0 && (real.banned == real.running || found.banned == found.running))
+		t->all_banned_at_s = b->now_s;
+	if (real.banned > 0 && real.banned < real.running)
+		t->partly_banned_at_s = b->now_s;
 	if (real.failing + found.failing > real.banned + found.banned)
 		t->no_ban_at_s = b->now_s;
 }
