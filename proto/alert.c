@@ -99,7 +99,7 @@ static const struct field alert_fields[] = {
 	ROW("still_failing", still_failing, .type = FIELD_BOOL),
 	ROW("seen_by_customer", seen_by_customer, .type = FIELD_BOOL), ROW("muted_by_customer", muted_by_customer, .type = FIELD_BOOL),
 	TIME("muted_until", muted_until_wall_ms, 0), ROW("holds_back", holds_back, .type = FIELD_STRINGS),
-	BLOCK("paths", paths, 0), BLOCK("picture", picture, 0),
+	BLOCK("regions", regions, 0), BLOCK("changes", changes, 0), BLOCK("paths", paths, 0), BLOCK("picture", picture, 0),
 	ROW("opening", opening, .type = FIELD_OBJECT, .sub = &opening_schema), TIME("changed_at", changed_wall_ms, 0),
 	BLOCK("superseded", superseded, 0), TIME("reminded_at", reminded_wall_ms, 0), ROW("reminders", reminders, .type = FIELD_INT),
 	TIME("action_requested_at", action_requested.wall_ms, 0), TEXT("action_requested_by", action_requested.by, 0),

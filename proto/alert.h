@@ -125,6 +125,7 @@ struct alert {
 	struct json_block observed, quorum, votes, labels;
 	struct json_block monitors; /* names that the alert of a probe lists */
 	struct json_block paths, picture;
+	struct json_block regions, changes; /* who sees its outage, and what changed before it */
 	struct alert_opening opening;
 	struct json_block recovery; /* the quorum and the votes that have closed it */
 	struct json_block

@@ -80,6 +80,24 @@ static const struct schema failed_schema = {.name = "failed request", FIELDS(fai
 	.size_bytes = sizeof(struct failed_request)};
 #undef OF
 
+#define OF(member) offsetof(struct response_header, member)
+static const struct field header_fields[] = {
+	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = 64, .doc = "Such as Server or X-Request-Id."},
+	{.name = "value", .type = FIELD_STRING, .offset = OF(value), .flags = FIELD_REQUIRED, .max = RESPONSE_HEADER_MAX_BYTES, .doc = "Its beginning."},
+};
+static const struct schema header_schema = {.name = "response header", FIELDS(header_fields),
+	.size_bytes = sizeof(struct response_header)};
+#undef OF
+
+#define OF(member) offsetof(struct resolved_host, member)
+static const struct field resolved_fields[] = {
+	TEXT(host, 255, "The name."),
+	{.name = "addresses", .type = FIELD_STRINGS, .offset = OF(addresses), .max = ADDRESSES_MAX, .doc = "All of its addresses."},
+};
+static const struct schema resolved_schema = {.name = "resolved host", FIELDS(resolved_fields),
+	.size_bytes = sizeof(struct resolved_host)};
+#undef OF
+
 #define OF(member) offsetof(struct chained, member)
 static const struct field chained_fields[] = {
 	TEXT(subject, CHAINED_NAME_MAX, "Subject."),
@@ -232,6 +250,10 @@ static const struct field result_fields[] = {
 		.doc = "The steps of a journey or of a browser, up to the one that failed."},
 	{.name = "failed_requests", .type = FIELD_LIST, .offset = OF(failed_requests), .flags = FIELD_SPARSE, .sub = &failed_schema,
 		.max = FAILED_REQUESTS_MAX, .doc = "The first requests of a page that failed in the browser."},
+	{.name = "response_headers", .type = FIELD_LIST, .offset = OF(response_headers), .flags = FIELD_SPARSE, .sub = &header_schema,
+		.max = RESPONSE_HEADERS_MAX, .doc = "Of a failed HTTP check: the headers that identify the responding server and the request."},
+	{.name = "resolved", .type = FIELD_LIST, .offset = OF(resolved), .flags = FIELD_SPARSE, .sub = &resolved_schema,
+		.max = RESOLVED_HOSTS_MAX, .doc = "Of a failed or slow check without a proxy: the names that it has resolved."},
 	{.name = "families", .type = FIELD_LIST, .offset = OF(families), .sub = &family_schema, .max = 2,
 		.doc = "With `request.family: both`, what each family found."},
 	{.name = "addresses", .type = FIELD_LIST, .offset = OF(addresses), .sub = &family_schema, .max = ADDRESSES_MAX,

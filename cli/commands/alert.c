@@ -181,6 +181,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	if (value_at(alert, "reason.code"))
 		evidence_printf(cli, "reason", "%s  (%s)", value_text(alert, "reason.text", "?"),
 			value_text(alert, "reason.code", "?"));
+	evidence_print_diagnosis(cli, alert);
 	print_act(cli, alert, "began", "started_at", NULL);
 	print_act(cli, alert, "opened", "opened_at", NULL);
 	print_act(cli, alert, "reminded", "reminded_at", NULL);

@@ -132,6 +132,16 @@ static void print_addresses(struct cli *cli, const json_t *addresses)
 			value_text(one, "detail", "-"));
 }
 
+static void print_response_headers(struct cli *cli, const json_t *headers)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (headers, i, one)
+		evidence_printf(cli, i == 0 ? "headers" : "", "%s: %s",
+			value_text(one, "name", "?"), value_text(one, "value", ""));
+}
+
 static void print_certificate(struct cli *cli, const json_t *certificate)
 {
 	json_t *rest =
@@ -164,7 +174,8 @@ static bool is_known(const char *member)
 			return true;
 	return strcmp(member, "hops") == 0 || strcmp(member, "journey") == 0 ||
 	       strcmp(member, "headers") == 0 || strcmp(member, "certificate") == 0 ||
-	       strcmp(member, "addresses") == 0 || strcmp(member, "failed_requests") == 0;
+	       strcmp(member, "addresses") == 0 || strcmp(member, "failed_requests") == 0 ||
+	       strcmp(member, "response_headers") == 0;
 }
 
 void evidence_print_observed(struct cli *cli, const json_t *observed)
@@ -176,6 +187,7 @@ void evidence_print_observed(struct cli *cli, const json_t *observed)
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(known); i++)
 		evidence_line(cli, known[i].label, value_text(observed, known[i].member, NULL));
+	print_response_headers(cli, value_at(observed, "response_headers"));
 	print_addresses(cli, value_at(observed, "addresses"));
 	print_steps(cli, value_at(observed, "journey"));
 	print_failed_requests(cli, value_at(observed, "failed_requests"));
@@ -189,6 +201,33 @@ void evidence_print_observed(struct cli *cli, const json_t *observed)
 	}
 	evidence_members(cli, "observed", rest);
 	json_decref(rest);
+}
+
+static void print_regions(struct cli *cli, const char *label, const json_t *names)
+{
+	char *list = mem_strdup("");
+	const json_t *name;
+	size_t i;
+
+	json_array_foreach (names, i, name)
+		if (json_is_string(name))
+			mem_append(&list, "%s%s", *list ? ", " : "", json_string_value(name));
+	evidence_line(cli, label, list);
+	free(list);
+}
+
+void evidence_print_diagnosis(struct cli *cli, const json_t *alert)
+{
+	const json_t *change;
+	size_t i;
+
+	json_array_foreach (value_at(alert, "changes"), i, change)
+		evidence_line(cli, i == 0 ? "changed" : "", value_text(change, "words", NULL));
+	if (value_text(alert, "closed_at", NULL))
+		return;
+	print_regions(cli, "seen from", value_at(alert, "regions.failing"));
+	print_regions(cli, "works from", value_at(alert, "regions.working"));
+	print_regions(cli, "no result", value_at(alert, "regions.pending"));
 }
 
 /* "192.0.2.1  1.5 ms", or "*" where nobody answered; nothing behind the end. */

@@ -17,6 +17,8 @@ void evidence_list(struct cli *cli, const char *label, const json_t *list);
 void evidence_print_quorum(struct cli *cli, const json_t *quorum);
 /* Prints the "observed" of an alert: address, status, headers, certificate, redirects, excerpt. */
 void evidence_print_observed(struct cli *cli, const json_t *observed);
+/* What changed before ALERT and, while it is open, which regions see its outage. */
+void evidence_print_diagnosis(struct cli *cli, const json_t *alert);
 /* The paths to the target, side by side, from a probe that fails and from one that does not. */
 void evidence_print_paths(struct cli *cli, const json_t *paths);
 /* Prints votes as a table with their age and fate. */

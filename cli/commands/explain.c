@@ -129,6 +129,7 @@ static void print_page(struct cli *cli, const json_t *x)
 	evidence_line(cli, "waking", value_text(x, "waking", NULL));
 	evidence_line(cli, "warning", value_text(x, "unfollowed_redirect.words", NULL));
 	first_verdict_warn_redirect(cli, x);
+	evidence_print_diagnosis(cli, x);
 	print_rule(cli, value_at(x, "rule"));
 	print_shared_places(cli, x);
 	print_tally(cli, value_at(x, "tally"));
@@ -196,6 +197,7 @@ static void print_alert_page(struct cli *cli, const json_t *x)
 	style_print(cli->out, cli->color, style_of(state), state);
 	fputs("\n\n", cli->out);
 	evidence_line(cli, "why", value_text(x, "sentence", NULL));
+	evidence_print_diagnosis(cli, value_at(x, "alert"));
 	if (value_text(x, "alert.objective.name", NULL))
 		evidence_line(cli, value_text(x, "alert.closed_at", NULL) ? "at the end" : "now",
 			value_text(x, "alert.reason.text", NULL));

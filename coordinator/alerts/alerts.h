@@ -61,7 +61,8 @@ struct alert_facts {
 	int64_t worse_wall_ms; /* for alerts_change(): since then the failure is a worse one; 0: it is not */
 	bool is_relapse; /* it is worse only in that the monitor had worked before */
 	json_t *observed, *quorum, *votes, *labels;
-	json_t *monitors;  /* names listed in a probe's alert */
+	json_t *regions, *changes; /* an empty value removes the field */
+	json_t *monitors;          /* names listed in a probe's alert */
 	json_t *mass_flip; /* that held this transition back, see mass_flips_json; NULL: none */
 };
 

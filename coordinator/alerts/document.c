@@ -52,6 +52,19 @@ static void set_block(struct json_block *block, const json_t *value)
 		json_block_set(block, value);
 }
 
+static void set_optional_block(struct json_block *block, const json_t *value)
+{
+	if (value)
+		json_block_set(
+			block, json_object_size(value) + json_array_size(value) > 0 ? value : NULL);
+}
+
+static void set_diagnosis(struct alert *doc, const struct alert_facts *f)
+{
+	set_optional_block(&doc->regions, f->regions);
+	set_optional_block(&doc->changes, f->changes);
+}
+
 static void set_reason(struct alert_reason *out, const char *code, const char *text, bool blocked)
 {
 	enum reason reason = reason_find(code);
@@ -231,6 +244,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	set_block(&doc->labels, f->labels);
 	set_block(&doc->monitors, f->monitors);
 	set_block(&doc->votes, f->votes);
+	set_diagnosis(doc, f);
 	if (!doc->votes.text) /* an alert about a probe has no votes */
 		json_block_take(&doc->votes, json_array());
 	free(doc->url);
@@ -286,6 +300,9 @@ static struct open_alert *update_evidence(struct alerts *a, const struct alert_f
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 	bool recheck_timed_out = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
 
+	/* The next message has to be true, but these members do not make the alert a changed one. */
+	if (alert)
+		set_diagnosis(&alert->doc, f);
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
 			      recheck_timed_out == outage_facts_is_unchecked(&alert->doc) &&
 			      part_equals(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))

@@ -8,6 +8,7 @@
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/registry/customer_routes.h"
+#include "coordinator/verdicts/verdicts.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -278,10 +279,12 @@ void alert_fetch(struct api_request *r, store_list_fn fn)
 {
 	json_t *open = json_pack("[o*]", alert_find_open(r->coordinator->alerts, r->params[0]));
 
-	if (json_array_size(open) > 0)
+	if (json_array_size(open) > 0) {
+		verdicts_update_diagnosis(r->coordinator->verdicts, json_array_get(open, 0));
 		fn(r, STORE_OK, open);
-	else
+	} else {
 		alert_query(r, fn);
+	}
 	json_decref(open);
 }
 

@@ -87,6 +87,8 @@ static void results_cb(void *arg, enum store_error error UNUSED, const json_t *l
 		}
 		json_array_append_new(items, result_json(r->coordinator->registry, row));
 	}
+	if (caller_scope(r))
+		audience_own_results(items);
 	if (query_enum(r, "lang", language_names, &language) && language == 1)
 		audience_speak_japanese(items);
 	reply_list(r, items, cursor[0] ? cursor : NULL);

@@ -388,8 +388,8 @@ static json_t *head_of(const json_t *alert)
 {
 	static const char *const members[] = {"id", "case", "organization", "kind", "state",
 		"severity", "monitor", "probe", "objective", "reason", "started_at", "opened_at",
-		"ended_at", "closed_at", "url", "paths", "picture", "reaches_nobody",
-		"follows_outages", "muted_until", "delayed_until", NULL};
+		"ended_at", "closed_at", "url", "regions", "changes", "paths", "picture",
+		"reaches_nobody", "follows_outages", "muted_until", "delayed_until", NULL};
 
 	return json_pick(alert, members);
 }

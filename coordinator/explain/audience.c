@@ -5,6 +5,8 @@
  */
 #include "coordinator/explain/audience.h"
 
+#include "coordinator/explain/change_words.h"
+#include "coordinator/explain/changes.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/explain/place_words.h"
 #include "proto/alert_view.h"
@@ -20,6 +22,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 struct shown {
 	const char *name;           /* NULL: the end */
@@ -131,11 +134,51 @@ static const struct shown family_shown[] = {{.name = "family"}, {.name = "verdic
 	{.name = "status"}, {.name = "certificate_days"}, {.name = "sent"}, {.name = "received"},
 	{.name = "rtt_us"}, {0}};
 
+/* Via may name a proxy of the operator. */
+static json_t *without_via(const json_t *headers, const json_t *whole UNUSED)
+{
+	json_t *out = json_array(), *one;
+	size_t i;
+
+	json_array_foreach (headers, i, one)
+		if (strcasecmp(member_text_or_empty(one, "name"), "Via") != 0)
+			json_array_append(out, one);
+	return out;
+}
+
+void audience_own_results(json_t *results)
+{
+	json_t *result, *headers;
+	size_t i;
+
+	json_array_foreach (results, i, result)
+		if ((headers = json_object_get(result, "response_headers")))
+			json_object_set_new(
+				result, "response_headers", without_via(headers, result));
+}
+
+/* Customers learn that an address has changed, but see no addresses. */
+static json_t *own_changes(const json_t *changes, const json_t *whole UNUSED)
+{
+	json_t *out = json_deep_copy(changes), *one;
+	size_t i;
+
+	json_array_foreach (out, i, one) {
+		if (member_enum(one, "what", change_kind_names, -1) != CHANGE_ADDRESS)
+			continue;
+		json_object_del(one, "from");
+		json_object_del(one, "to");
+		change_words_set(one, NOTIFICATION_ENGLISH);
+	}
+	return out;
+}
+
 static const struct shown observed_shown[] = {{.name = "status"}, {.name = "value"},
 	{.name = "seen"}, {.name = "accepted"}, {.name = "headers"}, {.name = "body_excerpt"},
 	{.name = "certificate"}, {.name = "ping"}, {.name = "dns"}, {.name = "measures"},
 	{.name = "hops", .inside = hop_shown}, {.name = "journey"}, {.name = "failed_requests"},
-	{.name = "families", .inside = family_shown}, {0}};
+	{.name = "families", .inside = family_shown},
+	{.name = "response_headers", .make = without_via}, {0}};
 
 /* ---- votes */
 
@@ -212,7 +255,7 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "still_failing"}, {.name = "certificate", .inside = certificate_shown},
 	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
-	{0}};
+	{.name = "regions"}, {.name = "changes", .make = own_changes}, {0}};
 
 bool audience_is_about_probe(const json_t *alert)
 {
@@ -330,6 +373,9 @@ json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert))
 	json_object_set_new(out, "alerts", list);
 	if (traits)
 		json_object_set_new(out, "in_common", without_addresses(traits));
+	if (json_object_get(data, "changes"))
+		json_object_set_new(
+			out, "changes", own_changes(json_object_get(data, "changes"), data));
 	return out;
 }
 
@@ -396,7 +442,8 @@ static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "
 	{.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
 	{.name = "closed_by_hand"}, {.name = "shared_places", .make = shared_places},
 	{.name = "tolerance_left"}, {.name = "unfollowed_redirect"}, {.name = "foreign_redirect"},
-	{.name = "insecure_redirect"}, {.name = "sentence", .make = sentence}, {0}};
+	{.name = "insecure_redirect"}, {.name = "regions"},
+	{.name = "changes", .make = own_changes}, {.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)
 {

@@ -22,6 +22,8 @@ bool audience_is_about_probe(const json_t *alert);
  * customer's private probes are included. NULL: the alert is about a shared probe.
  */
 json_t *audience_own_alert(const json_t *alert);
+/* Removes from RESULTS, an array of the results of a customer's monitors, the headers that customers do not see. */
+void audience_own_results(json_t *results);
 /* Whether EVENT says only that an alert has a new comment. Customers see no comments. */
 bool audience_is_comment(const struct alert_event *event);
 /* Whether the organizations in SCOPE (registry_owns()) may read EVENT, an event of the stream or a message about one. */

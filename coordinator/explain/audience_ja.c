@@ -2,6 +2,7 @@
 /* Puts Japanese in the place of the English sentences in what the API tells of monitors and alerts. */
 #include "coordinator/explain/audience.h"
 
+#include "coordinator/explain/change_words.h"
 #include "coordinator/explain/facts_ja.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -182,7 +183,9 @@ static void say_in_japanese(json_t *object)
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
 	say_wait(object);
-	if (member_text(object, "what") && member_text(object, "words"))
+	if (json_object_get(object, "all_regions"))
+		change_words_set(object, NOTIFICATION_JAPANESE);
+	else if (member_text(object, "what") && member_text(object, "words"))
 		replace(object, "words", facts_japanese(member_text(object, "words")));
 	if (json_object_get(object, "limit_us"))
 		replace(object, "words", facts_japanese(member_text_or_empty(object, "words")));

@@ -43,8 +43,8 @@ void notification_add_row(struct notification *n, enum notification_label label,
 	if (!text || !text[0])
 		return;
 	ensure(n->n < NOTIFICATION_ROWS_MAX);
-	n->row[n->n++] = (struct notification_row){notification_labels[label][n->language],
-		notification_clean(mem_strdup(text), label == LABEL_MEMO)};
+	n->row[n->n++] = (struct notification_row){.label = notification_labels[label][n->language],
+		.text = notification_clean(mem_strdup(text), label == LABEL_MEMO)};
 }
 
 const char *notification_row_text(const struct notification *n, enum notification_label label)
@@ -309,7 +309,8 @@ bool notification_is_for(const struct alert_event *message, const struct notific
 		       alert_traits(message->alert.kind)->subject != SUBJECT_PROBE);
 }
 
-struct notification *notification_of(json_t *message, const struct notification_style *style)
+static struct notification *make(
+	json_t *message, const struct notification_style *style, bool is_short)
 {
 	bool customer = style->audience == NOTIFICATION_FOR_CUSTOMERS;
 	struct notification *n = mem_alloc(sizeof(*n));
@@ -323,6 +324,7 @@ struct notification *notification_of(json_t *message, const struct notification_
 	n->time_zone = e->data ? member_text(e->data, "time_zone") : e->alert.time_zone;
 	n->title = value_text(n->message, "data.organization_title", NULL);
 	n->for_customer = customer;
+	n->is_short = is_short;
 	n->worded_wall_ms = clock_wall_ms();
 	n->wall_ms = e->wall_ms != UNSET ? e->wall_ms : n->worded_wall_ms;
 	n->url_label = notification_labels[LABEL_LINK][n->language];
@@ -336,6 +338,16 @@ struct notification *notification_of(json_t *message, const struct notification_
 	describe(n);
 	n->own_text = notification_fill(n, style->text, NOTIFICATION_MARKED);
 	return n;
+}
+
+struct notification *notification_of(json_t *message, const struct notification_style *style)
+{
+	return make(message, style, false);
+}
+
+struct notification *notification_short_of(json_t *message, const struct notification_style *style)
+{
+	return make(message, style, true);
 }
 
 struct notification *notification_new(const char *body, const struct notification_style *style)

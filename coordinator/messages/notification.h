@@ -47,8 +47,9 @@ enum notification_mood { NOTIFICATION_BAD, NOTIFICATION_GOOD, NOTIFICATION_NEUTR
 struct notification_row {
 	const char *label; /* static */
 	char *text;        /* owned; only that of the memo may have several lines */
+	bool is_optional;  /* it is left out if a receiver has no room for all rows */
 };
-#define NOTIFICATION_ROWS_MAX 16
+#define NOTIFICATION_ROWS_MAX 22
 
 /* An alert that a digest or a bundle lists. It has only the members that the list has. */
 struct notification_item {
@@ -85,6 +86,7 @@ struct notification {
 	const char *title;     /* of its organization; NULL: that has none */
 	bool spoken;           /* the text is for a call */
 	bool for_customer;
+	bool is_short;     /* it is for an SMS or a call, and has no optional rows */
 	bool comment_only; /* the alert has a new comment, and is unchanged otherwise */
 	char *own_text; /* the rendered template of the channel, with marks around the values; NULL: no template applies */
 };
@@ -117,9 +119,11 @@ char *notification_time(char text[TEXT_SIZE], const char *zone, int64_t wall_ms)
 struct notification *notification_new(const char *body, const struct notification_style *style);
 /* Like notification_new(), for a parsed MESSAGE. The notification may keep a reference to it. */
 struct notification *notification_of(json_t *message, const struct notification_style *style);
+/* Like notification_of(), for an SMS or a call. */
+struct notification *notification_short_of(json_t *message, const struct notification_style *style);
 /* The style for receivers that are programs. */
 extern const struct notification_style notification_for_programs;
-/* Adds the beginning of the failed response as a row, if N is about an open alert that has one. Short messages have no space for it. */
+/* Adds the headers and the beginning of the failed response as rows, if N is about an open alert that has one. Short messages have no space for it. */
 void notification_add_response(struct notification *n);
 void notification_free(struct notification *notification);
 /* The mood that the color of NOTIFICATION shows. Every closed alert has a good mood, but only a recovery is green. */

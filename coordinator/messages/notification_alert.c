@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The notification of a message about one alert: its headline, its subject and its rows. */
 #include "coordinator/messages/notification_certificate.h"
+#include "coordinator/messages/notification_diagnosis.h"
 #include "coordinator/messages/notification_digest.h"
 
 #include "coordinator/explain/audience.h"
@@ -410,12 +411,30 @@ static void add_regions(struct notification *n, enum notification_label label, c
 	json_decref(seen);
 }
 
+static void sort_by_region(json_t *votes)
+{
+	for (size_t i = 1; i < json_array_size(votes); i++) {
+		json_t *vote = json_array_get(votes, i);
+		size_t k = i;
+		while (k > 0 && strcmp(value_text(json_array_get(votes, k - 1), "region", ""),
+					value_text(vote, "region", "")) > 0)
+			k--;
+		json_array_insert(votes, k, vote);
+		json_array_remove(votes, i + 1);
+	}
+}
+
+/* The member `regions` is newer than the votes, but only an outage has it. */
 char *notification_list_regions(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
-	json_t *votes = notification_is_closed(n) ? NULL : json_block_load(&alert->votes),
-	       *seen = json_object();
-	char *regions = list_regions(votes, seen, speaks_for,
+	char *regions =
+		notification_is_closed(n) ? mem_strdup("") : notification_failing_regions(alert);
+	if (regions)
+		return regions;
+	json_t *votes = json_block_load(&alert->votes), *seen = json_object();
+	sort_by_region(votes);
+	regions = list_regions(votes, seen, speaks_for,
 		alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : "");
 	json_decref(seen);
 	json_decref(votes);
@@ -533,6 +552,8 @@ static void add_rows(struct notification *n, const struct alert *alert)
 		notification_add_row(n, LABEL_REASON, because);
 	else
 		add_reason(n, alert);
+	if (!closed)
+		notification_add_findings(n);
 	if (notification_is_about_job(alert) && !n->for_customer)
 		add_excerpt(n, LABEL_OUTPUT);
 	add_children(n, &alert->holds_back);
@@ -543,6 +564,8 @@ static void add_rows(struct notification *n, const struct alert *alert)
 					? NULL
 					: notification_list_regions(n);
 		notification_add_row(n, LABEL_REGIONS, regions);
+		if (regions)
+			notification_add_other_regions(n);
 		free(regions);
 		add_regions(n, LABEL_CONFIRMED, votes, has_opinion, "confirms");
 		add_regions(n, LABEL_OVERRULED, votes, has_opinion, "overrules");
@@ -560,6 +583,10 @@ static void add_rows(struct notification *n, const struct alert *alert)
 
 void notification_add_response(struct notification *n)
 {
+	char *headers = notification_response_headers(n);
+
+	notification_add_row(n, LABEL_HEADERS, headers);
+	free(headers);
 	if (!notification_is_about_job(&n->event.alert))
 		add_excerpt(n, LABEL_RESPONSE);
 }

@@ -3,6 +3,7 @@
 
 #include "coordinator/messages/cause.h"
 #include "coordinator/messages/notification_certificate.h"
+#include "coordinator/messages/notification_diagnosis.h"
 #include "proto/base/buf.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
@@ -512,6 +513,7 @@ void notification_describe_digest(struct notification *n)
 	n->url_label = notification_labels[LABEL_LIST][n->language];
 	notification_add_causes(n);
 	add_common(n, data, n->for_customer);
+	notification_add_shared_changes(n);
 	add_certificates(n, data);
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		add_part(n, data, &parts[i]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/messages/notification_template.h"
 
+#include "coordinator/messages/notification_diagnosis.h"
 #include "proto/base/html.h"
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
@@ -22,11 +23,12 @@
 
 const char *const notification_names[] = {"headline", "text", "subject", "time", "monitor",
 	"target", "service", "organization", "organization_title", "probe", "kind", "severity",
-	"state", "case", "reason", "reason_code", "regions", "since", "ended", "duration", "by",
-	"comment", "memo", "url", "repeated", "opened", "closed", "recovered", "acknowledged",
-	"changed", "reminder", "critical", "rows", "rows.label", "rows.text", "alerts",
-	"alerts.monitor", "alerts.case", "alerts.organization", "alerts.kind", "alerts.severity",
-	"alerts.event", "alerts.recovered", "alerts.url", "count", "more", NULL};
+	"state", "case", "reason", "reason_code", "regions", "response_headers", "response_body",
+	"since", "ended", "duration", "by", "comment", "memo", "url", "repeated", "opened",
+	"closed", "recovered", "acknowledged", "changed", "reminder", "critical", "rows",
+	"rows.label", "rows.text", "alerts", "alerts.monitor", "alerts.case", "alerts.organization",
+	"alerts.kind", "alerts.severity", "alerts.event", "alerts.recovered", "alerts.url", "count",
+	"more", NULL};
 
 static bool is_listed(const char *name)
 {
@@ -120,6 +122,19 @@ static void set_alert(const struct notification *n, json_t *out, const struct al
 	json_object_set_new(out, "critical", json_boolean(alert->severity == SEVERITY_CRITICAL));
 }
 
+/* The excerpt of a job is its output, which is no response. */
+static void set_response(const struct notification *n, json_t *out, const struct alert *alert)
+{
+	bool has_body = !notification_is_closed(n) && !notification_is_about_job(alert);
+	json_t *observed = has_body ? json_block_load(&alert->observed) : NULL;
+	char *headers = notification_response_headers(n);
+
+	set(out, "response_headers", *headers ? headers : NULL);
+	set(out, "response_body", member_text(observed, "body_excerpt"));
+	free(headers);
+	json_decref(observed);
+}
+
 static void set_details(const struct notification *n, json_t *out, const struct alert *alert)
 {
 	const char *memo = notification_row_text(n, LABEL_MEMO);
@@ -133,6 +148,7 @@ static void set_details(const struct notification *n, json_t *out, const struct 
 	char *regions = notification_list_regions(n);
 	set(out, "regions", *regions ? regions : NULL);
 	free(regions);
+	set_response(n, out, alert);
 	set(out, "comment", notification_row_text(n, LABEL_COMMENT));
 	set(out, "by", alert->closed.by ? alert->closed.by : alert->acknowledged.by);
 	if (memo) /* the only value with several lines */

@@ -4,6 +4,8 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 
+#include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -53,11 +55,28 @@ static void unindex_monitor(struct registry *r, struct registered *entry)
 	registry_unindex_monitor(r, entry);
 }
 
+static void record_edit(struct registered *entry, const struct monitor *next)
+{
+	json_t *options = monitor_edited_options(&entry->m, next);
+	char *text = json_array_size(options) > 0 ? dump_json(options, JSON_COMPACT) : NULL;
+
+	free(entry->edit);
+	entry->edit = text ? mem_alloc(sizeof(*entry->edit) + strlen(text) + 1) : NULL;
+	if (text) {
+		entry->edit->at_ms = clock_now_ms();
+		memcpy(entry->edit->options, text, strlen(text) + 1);
+	}
+	free(text);
+	json_decref(options);
+}
+
 struct registered *registry_insert_monitor(struct registry *r, struct monitor *take)
 {
 	struct registered *entry = registry_monitor(r, &take->id);
 
 	if (entry) {
+		if (take->revision != entry->m.revision)
+			record_edit(entry, take);
 		unindex_monitor(r, entry);
 		options_release(r, &entry->m);
 		monitor_clear(&entry->m);
@@ -90,6 +109,7 @@ void registry_forget_monitor(struct registry *r, struct registered *entry)
 	unindex_monitor(r, entry);
 	options_release(r, &entry->m);
 	monitor_clear(&entry->m);
+	free(entry->edit);
 	free(entry);
 }
 

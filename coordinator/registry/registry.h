@@ -77,6 +77,11 @@ extern const struct schema pause_schema;
 /* A registered monitor; `m` is the definition that operators wrote. */
 struct registered {
 	struct monitor m;
+	/* The edit that gave it its revision in this run; NULL: none has changed what is checked. */
+	struct monitor_edit {
+		int64_t at_ms;
+		char options[]; /* monitor_edited_options(), as JSON text */
+	} * edit;
 	struct list pauses;                             /* struct pause, oldest first */
 	struct list tenures;                            /* struct tenure, see former.h */
 	struct registered *prev_changed, *next_changed; /* those with tenures */

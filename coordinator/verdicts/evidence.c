@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Describes the evidence of a watch as JSON: its votes with their fates, and what the probes found. Changes nothing. */
+/* Describes the evidence of a watch as JSON: its votes with their fates, and what the probes found. */
 #include "coordinator/core/packet_loss.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -33,6 +33,12 @@ json_t *evidence_result(const struct watched_monitor *wd, uint32_t key)
 	return i < 0 || !wd->evidence[i].compact
 		       ? NULL
 		       : compact_result_load(wd->evidence[i].compact, &wd->id);
+}
+
+void evidence_clear(struct watched_monitor *wd, struct evidence *e)
+{
+	free(e->compact);
+	diagnosis_clear(wd, &e->diagnosis);
 }
 
 /* ---- votes */
@@ -223,7 +229,7 @@ json_t *evidence_quorum(
 #define ALWAYS_OBSERVED 9
 static const char *const observed_members[] = {"address", "status", "value", "body_excerpt",
 	"certificate", "ping", "dns", "hops", "journey", "failed_requests", "measures", "addresses",
-	"detail"};
+	"response_headers", "detail"};
 
 /* These members of the newest result of the voter I. Parsing all of it would take longer. */
 static json_t *findings_of(const struct watched_monitor *wd, int i)

@@ -339,6 +339,7 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 		explain_dismissed(v, monitor), "paths", explain_paths(v, monitor), "held",
 		wd->w->held, "sentence", explain_sentence(wd, decision, &tally));
 	places_explain(wd, out);
+	diagnosis_explain(wd, out);
 	json_t *addresses = target_addresses_words(json_object_get(out, "votes"));
 	if (addresses)
 		json_object_set_new(out, "different_addresses", addresses);

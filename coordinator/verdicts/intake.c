@@ -217,6 +217,7 @@ enum vote_outcome verdicts_handle_result(
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		watch_record_certificate(wd->w, probe->key, &vote, certificates_fingerprint(r));
+		diagnosis_add_result(wd, watch_find(wd->w, probe->key), r, &vote);
 		record_newest_result(wd, probe->key, r, text);
 		share_evidence_record_status(wd, &vote, r);
 		samples_record_address(wd, r);

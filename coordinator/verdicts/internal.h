@@ -8,6 +8,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/alerts/cause_index.h"
 #include "coordinator/registry/registry.h"
+#include "coordinator/verdicts/diagnosis.h"
 #include "coordinator/verdicts/offline.h"
 #include "coordinator/verdicts/measured.h"
 #include "coordinator/verdicts/proofs.h"
@@ -32,6 +33,7 @@ struct evidence {
 	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
 	uint32_t failure; /* the reason and status of its newest failure, as one number; 0: none */
 	struct measured measured;
+	struct diagnosis diagnosis;
 };
 
 /* A mass flip, as messages about it describe it. */
@@ -272,6 +274,7 @@ struct verdicts {
 	struct inquiry *inquiries;
 	int64_t inquiries_since_ms;
 	int n_inquiries;
+	int n_findings;                           /* of diagnosis.c */
 	struct opinion_request *opinion_requests; /* see second_opinions.c */
 	struct picture_request *picture_requests; /* see pictures.c */
 };
@@ -564,6 +567,7 @@ void probe_health_withdraw_alert(struct verdicts *v, const struct probe *probe);
 json_t *evidence_monitor(const struct monitor *m);
 /* The newest result of probe KEY; NULL: there is none. */
 json_t *evidence_result(const struct watched_monitor *wd, uint32_t key);
+void evidence_clear(struct watched_monitor *wd, struct evidence *e);
 json_t *evidence_tally(const struct tally *t);
 struct failure_sum evidence_count_failures(
 	const struct watched_monitor *wd, int64_t now_ms, int64_t *period_ms);

@@ -60,7 +60,7 @@ static void watched_free(struct watched_monitor *wd)
 	verdicts_unready(wd);
 	timer_clear(&wd->timer);
 	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
-		free(wd->evidence[i].compact);
+		evidence_clear(wd, &wd->evidence[i]);
 	free(wd->evidence);
 	free(wd->seats);
 	free(wd->ancestor);

@@ -116,7 +116,7 @@ static void carry_evidence(struct watched_monitor *wd, const struct assigned *ol
 		if (now >= 0)
 			wd->evidence[now] = before[i];
 		else
-			free(before[i].compact);
+			evidence_clear(wd, &before[i]);
 	}
 	free(before);
 }

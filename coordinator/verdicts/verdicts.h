@@ -129,6 +129,8 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor);
 /* The newest result of each voter of MONITOR, with the members "probe" and "region", as a new
  * reference. */
 json_t *verdicts_results(struct verdicts *v, const struct id *monitor);
+/* Brings the members "regions" and "changes" up to date in ALERT, a copy of an open alert. */
+void verdicts_update_diagnosis(struct verdicts *v, json_t *alert);
 /* verdicts_each_result() calls FN with each result of verdicts_results(), and is many times faster. All
  * pointers are borrowed. */
 typedef void (*voter_result_fn)(

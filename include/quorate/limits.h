@@ -99,13 +99,18 @@
 
 /* The link. nanomsg's NN_RCVMAXSIZE must stay above our own limit: if a message exceeds it by
  * one byte, the peers reconnect and resend forever. */
-#define MESSAGE_MAX_BYTES         240000
-#define NANOMSG_RCVMAX_BYTES      262144
-#define MONITOR_MAX_BYTES         131072 /* a monitor's encoded form */
-#define RESULT_DETAIL_MAX_BYTES   256
-#define BODY_EXCERPT_MAX_BYTES    512
-#define RESULTS_PER_REPORT_MAX    500
-#define SUSPICIONS_PER_REPORT_MAX 200
+#define MESSAGE_MAX_BYTES       240000
+#define NANOMSG_RCVMAX_BYTES    262144
+#define MONITOR_MAX_BYTES       131072 /* a monitor's encoded form */
+#define RESULT_DETAIL_MAX_BYTES 256
+#define BODY_EXCERPT_MAX_BYTES  512
+/* The identifying headers of a failed response: their number, one value, and all names and values. */
+#define RESPONSE_HEADERS_MAX       12
+#define RESPONSE_HEADER_MAX_BYTES  160
+#define RESPONSE_HEADERS_MAX_BYTES 512
+#define RESOLVED_HOSTS_MAX         4 /* whose addresses a failed result lists */
+#define RESULTS_PER_REPORT_MAX     500
+#define SUSPICIONS_PER_REPORT_MAX  200
 
 /* The API. */
 #define API_BODY_MAX_BYTES    4194304 /* 4 MiB */

@@ -54,6 +54,17 @@ struct failed_request {
 	char *error; /* "status 404", "not in request.hosts" */
 };
 
+/* A header that identifies the server of a failed response, or its request. */
+struct response_header {
+	char *name, *value;
+};
+
+/* A name that a failed or slow check has resolved, with all of its addresses. */
+struct resolved_host {
+	char *host;
+	struct strings addresses;
+};
+
 /* One certificate of the chain that a server sent. */
 struct chained {
 	char *subject, *issuer;
@@ -183,10 +194,12 @@ struct result {
 	struct certificate certificate;
 	struct ping_facts ping;
 	struct dns_facts dns;
-	struct list measures;        /* of struct measure: of a program */
-	struct list hops;            /* of struct hop; of a journey: those of the failed step */
-	struct list steps;           /* of struct step_facts */
-	struct list failed_requests; /* of struct failed_request: the first ones of a browser */
+	struct list measures;         /* of struct measure: of a program */
+	struct list hops;             /* of struct hop; of a journey: those of the failed step */
+	struct list steps;            /* of struct step_facts */
+	struct list failed_requests;  /* of struct failed_request: the first ones of a browser */
+	struct list response_headers; /* of struct response_header */
+	struct list resolved;         /* of struct resolved_host */
 	struct list families;  /* of struct family_finding: with family "both", IPv4 and IPv6 */
 	struct list addresses; /* of struct family_finding: with addresses "all", each one */
 	int64_t addresses_left_out; /* beyond ADDRESSES_MAX */

@@ -372,6 +372,12 @@ static void print_answer(struct check_command *o, const struct result *r)
 			r->http_version ? ", HTTP/" : "", r->http_version ? r->http_version : "");
 		line(o, "status", text);
 	}
+	for (size_t i = 0; i < r->response_headers.n; i++) {
+		const struct response_header *header = r->response_headers.item;
+		char *both = mem_printf("%s: %s", header[i].name, header[i].value);
+		line(o, i == 0 ? "headers" : "", both);
+		free(both);
+	}
 	if (r->bytes >= 0) {
 		snprintf(text, sizeof(text), "%" PRId64 " byte%s", r->bytes, PLURAL_S(r->bytes));
 		line(o, "body", text);

@@ -5,6 +5,7 @@
 
 #include "probe/engine/average.h"
 #include "probe/engine/engine.h"
+#include "probe/engine/lookups.h"
 #include "probe/net/net.h"
 #include "probe/net/resolver.h"
 #include "proto/base/clock.h"
@@ -279,6 +280,8 @@ void check_end_taking(struct check *check, enum reason reason, char *detail)
 		add_final_url(r);
 	if (check->passed_over != NULL)
 		add_passed_over(check);
+	if (r->verdict == VERDICT_DOWN || r->severity[THRESHOLD_SLOW] >= SEVERITY_WARNING)
+		lookups_write(check->lookups, r);
 	check_trace(check, "ends: %s, %s%s%s", verdict_names[r->verdict],
 		reason_code((enum reason)r->reason), r->detail != NULL ? ": " : "",
 		r->detail != NULL ? r->detail : "");
@@ -337,7 +340,7 @@ static void trace_police(const struct check *check, const char *host, const stru
 	}
 }
 
-enum reason check_police(const struct check *check, const struct check_way *way,
+enum reason check_police(struct check *check, const struct check_way *way,
 	const struct addresses *found, struct addresses *permitted,
 	char detail[RESULT_DETAIL_MAX_BYTES])
 {
@@ -349,6 +352,9 @@ enum reason check_police(const struct check *check, const struct check_way *way,
 		return REASON_INTERNAL_POLICY;
 	}
 	trace_police(check, way->host, found);
+	/* With `addresses: all`, each part of the check has only its own address. */
+	if (!way->is_proxied && check->monitor->request->addresses != ADDRESSES_ALL)
+		lookups_add(&check->lookups, way->host, found);
 	for (int i = 0; i < found->n; i++)
 		if (check_permits(check, (const struct sockaddr *)&found->item[i]))
 			permitted->item[permitted->n++] = found->item[i];

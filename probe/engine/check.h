@@ -138,9 +138,10 @@ struct check {
 	 * but is not part of the response time. */
 	int64_t lost_us;
 	int64_t delay_us; /* the part of `lost_us` that is the probe's own: see check_note_delay() */
-	char *passed_over; /* owned: see check_pass_over(); NULL: no address has failed */
-	bool ended;        /* check_end() was called; later findings are ignored */
-	bool traced;       /* --explain wants the steps: see check_trace() */
+	char *passed_over;      /* owned: see check_pass_over(); NULL: no address has failed */
+	struct lookup *lookups; /* owned: see lookups.h */
+	bool ended;             /* check_end() was called; later findings are ignored */
+	bool traced;            /* --explain wants the steps: see check_trace() */
 
 	/* Confidential values received from the target, such as an access token: see
 	 * check_hide(). */
@@ -222,8 +223,9 @@ int64_t check_left_us(const struct check *check);
 /* The host and port that a check, or one of its redirects, is about to contact. */
 struct check_way {
 	const char *host;
-	int port;      /* 0: there is none */
-	bool redirect; /* the host was named by a redirect, not by the monitor */
+	int port;        /* 0: there is none */
+	bool redirect;   /* the host was named by a redirect, not by the monitor */
+	bool is_proxied; /* the proxy resolves the host again, and may get other addresses */
 };
 /* Whether the address policy lets CHECK contact ADDRESS, or PORT. Anchors may contact all. */
 bool check_permits(const struct check *check, const struct sockaddr *address);
@@ -234,7 +236,7 @@ bool check_permits_port(const struct check *check, int port);
  * DETAIL: internal.policy when the probe's own file forbids it, which says nothing about the
  * target; and dns.forbidden_address when the target redirects to a forbidden address.
  */
-enum reason check_police(const struct check *check, const struct check_way *way,
+enum reason check_police(struct check *check, const struct check_way *way,
 	const struct addresses *found, struct addresses *permitted,
 	char detail[RESULT_DETAIL_MAX_BYTES]);
 /* Adds the times of ONE, a transfer or redirect, to SUM. UNSET times add nothing. */

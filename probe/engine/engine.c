@@ -24,6 +24,7 @@
 #include "probe/engine/rate_limit.h"
 #include "probe/net/net.h"
 #include "probe/net/pinger.h"
+#include "probe/engine/lookups.h"
 #include "probe/engine/redact.h"
 #include "probe/engine/revocation.h"
 #include "probe/engine/same.h"
@@ -374,6 +375,7 @@ static void run_free(struct run *run)
 	if (check->crossed_detail != NULL)
 		free(check->crossed_detail);
 	free(check->revocation_queries.item);
+	lookups_free(check->lookups);
 	if (check->learned.n > 0 || check->passed_over != NULL)
 		check_forget(check);
 	if (run->parts != NULL)

@@ -11,6 +11,7 @@
 #include "proto/monitor/credential_hosts.h"
 #include "proto/monitor/monitor.h"
 #include "probe/http/http_challenge.h"
+#include "probe/http/http_identity.h"
 #include "probe/engine/revocation.h"
 #include "probe/tls/tls_judge.h"
 #include "quorate/sentence.h"
@@ -557,6 +558,11 @@ const char *http_chain_withheld_note(const struct http_chain *chain)
 
 void http_chain_stop(struct http_chain *chain)
 {
+	/* Only now is the verdict known, for all types and at a timeout too. */
+	if (chain->hop.check != NULL && chain->check->ended &&
+		chain->check->result.verdict == VERDICT_DOWN &&
+		check_traits(chain->check->monitor->type)->target == TARGET_URL)
+		http_identity_write(&chain->hop, &chain->check->result);
 	if (chain->hop.check != NULL)
 		http_hop_clear(&chain->hop);
 	free(chain->moved);

@@ -225,6 +225,40 @@ bool monitor_same_check(const struct monitor *a, const struct monitor *b)
 	return same;
 }
 
+/* Appends the names of the members in which the objects A and B differ, each after PREFIX. */
+static void add_differences(json_t *a, json_t *b, const char *prefix, json_t *out)
+{
+	json_t *both = json_object(), *value;
+	const char *name;
+
+	json_object_update(both, a);
+	json_object_update(both, b);
+	json_object_foreach (both, name, value) {
+		json_t *x = json_object_get(a, name), *y = json_object_get(b, name);
+		bool is_group =
+			!*prefix && (strcmp(name, "request") == 0 || strcmp(name, "expect") == 0);
+		char *path = mem_printf("%s%s%s", prefix, name, is_group ? "." : "");
+		if (is_group)
+			add_differences(x, y, path, out);
+		else if (!json_equal(x, y))
+			json_array_append_new(out, json_string(path));
+		free(path);
+	}
+	json_decref(both);
+}
+
+json_t *monitor_edited_options(const struct monitor *a, const struct monitor *b)
+{
+	json_t *x = check_part(a), *y = check_part(b), *out = json_array();
+
+	json_object_set(y, "interval", json_object_get(x, "interval"));
+	json_object_set(y, "quorum", json_object_get(x, "quorum"));
+	add_differences(x, y, "", out);
+	json_decref(x);
+	json_decref(y);
+	return out;
+}
+
 static bool is_organization(const char *name)
 {
 	size_t n = strlen(name);

@@ -56,6 +56,11 @@ const char *monitor_organization(const struct monitor *m);
 /* Whether A and B are equal in everything that could affect a check or a verdict. Otherwise the
  * revision must increase. */
 bool monitor_same_check(const struct monitor *a, const struct monitor *b);
+/*
+ * The options that differ between A and B and can make a check fail, as a new array of paths such as
+ * "expect.status". It has no values, and no names of headers.
+ */
+json_t *monitor_edited_options(const struct monitor *a, const struct monitor *b);
 /* Whether a check of M changes something at the target, as a POST does, so that it must not be repeated freely. */
 bool monitor_changes_target(const struct monitor *m);
 /* Whether a confirmation would send the same request again, so that a check may do so too. */

@@ -22,11 +22,18 @@ class Unbound(Child):
                  'local-zone: "test." nodefault']
         lines += [] if "." in forward else ['local-zone: "." static']
         lines += [f'local-zone: "{zone}" transparent' for zone in forward if zone != "."]
-        lines += [f'local-data: "{host} 0 A {address}"' for host, address in records.items()]
+        self.records_file = os.path.join(folder, "records.conf")
+        self.write_records({host: [address] for host, address in records.items()})
+        lines += ["rrset-roundrobin: no", f'include: "{self.records_file}"']
         for zone, servers in forward.items():
             lines += ["forward-zone:", f'name: "{zone}"', *(f"forward-addr: {server}" for server in servers)]
         conf = write(os.path.join(folder, "unbound.conf"), "\n".join([*lines, "remote-control:", "control-enable: no", ""]))
         super().__init__(lab, name, [os.path.join(PEERS, "unbound"), "-d", "-c", conf])
+
+    def write_records(self, records: Mapping[str, Iterable[str]]) -> None:
+        """RECORDS has the addresses of each name, of both families. A running server reads them at SIGHUP."""
+        write(self.records_file, "".join(f'local-data: "{host} 0 {"AAAA" if ":" in address else "A"} {address}"\n'
+                                         for host, addresses in records.items() for address in addresses))
 
     def run(self) -> "Unbound":
         """Starts the server, and waits until it listens."""

@@ -45,6 +45,10 @@ static bool held;
 static enum store_error faked_commit; /* the outcome of what the fakes would commit */
 static json_t *results;               /* what verdicts_results gives */
 
+void verdicts_update_diagnosis(struct verdicts *v UNUSED, json_t *alert UNUSED)
+{
+}
+
 enum monitor_state verdicts_state(
 	struct verdicts *v UNUSED, const struct id *monitor UNUSED, int64_t *since_wall_ms)
 {

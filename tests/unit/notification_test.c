@@ -140,12 +140,12 @@ static const struct {
 		"Case: K7F-2QX\n"},
 	{EN, CUSTOMER, DISPUTED,
 		"shop has been down since 2026-11-21 18:30:49 UTC\n"
-		"Seen from: tokyo, paris, ohio\n"
+		"Seen from: ohio, paris, tokyo\n"
 		"Second probe fails: tokyo\n"
 		"Second probe succeeds: ohio\n"},
 	{JA, CUSTOMER, DISPUTED,
 		"shopが停止しています（2026-11-21 18:30:49 UTCから）\n"
-		"検知リージョン: tokyo, paris, ohio\n"
+		"検知リージョン: ohio, paris, tokyo\n"
 		"別のプローブも失敗: tokyo\n"
 		"別のプローブは成功: ohio\n"},
 	{EN, CUSTOMER, ALERT("alert.opened", "probe", "", ""), NULL},

@@ -123,6 +123,7 @@ OBJECT(observed) = {
 	{"seen?", "result", "Of an alert `changed`: the new value."},
 	{"accepted?", "compared", "Of an alert `changed`: the value before."},
 	{"failed_requests?", "result", NULL},
+	{"response_headers?", "result", NULL},
 	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
 	END};
@@ -155,6 +156,27 @@ OBJECT(missed) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"title?", "text", NULL}, {"target", "number", "In percent."}, {"period", "objective_range", NULL},
 	{"services", "[text]", "The services that it covers."},
 	{"exhausted?", "boolean", "Its error budget is used up."},
+	END};
+OBJECT(outage_regions) = {
+	{"at", "time", "The time of these votes. getAlert and explainAlert give the present votes of an open alert, and a list those of its last event."},
+	{"failing", "[text]", "The regions whose votes count as down, sorted."},
+	{"working", "[text]", "Those with a successful check that began after the first failure."},
+	{"pending", "[text]", "Those without such a result. A region whose failure does not count is in no list."},
+	END};
+OBJECT(observed_change) = {
+	{"what", "text", "edit, address, certificate, redirect or phase."},
+	{"host?", "text", "Of an address or a certificate: its host, if a redirect leads there."},
+	{"from?", "text", "The steady value. Absent for a new redirect, if the regions had different values, and for an address in a customer's view."},
+	{"to?", "text", "The value in the first failing check. Absent for a redirect that is gone, and for an address in a customer's view."},
+	{"phase?", "text", "The phase that became slow: resolve, connect, tls, first_byte or transfer."},
+	{"from_us?", "integer", "Its duration in the last working check."},
+	{"to_us?", "integer", "Its duration in the first failing check; the lowest among the regions."},
+	{"timed_out?", "boolean", "The check timed out in this phase."},
+	{"options?", "[text]", "Of an edit: the options that it changed."},
+	{"before_ms?", "integer", "Of an edit: how long before the first failure."},
+	{"regions", "[text]", "The regions that saw it, sorted."},
+	{"all_regions", "integer", "The number of the monitor's regions."},
+	{"words", "text", NULL},
 	END};
 OBJECT(path_hop) = {{"address", "text|null", "Of the router, or of the target itself; null: no response."}, {"rtt_us", "integer|null", NULL}, END};
 OBJECT(path) = {
@@ -224,6 +246,8 @@ OBJECT(alert) = {
 	{"quorum", "quorum|null", NULL},
 	{"url?", "text", "The URL of its page in the dashboard."},
 	{"labels", "{text}|null", "Those of the monitor."},
+	{"regions?", "outage_regions", "Of an outage of a monitor with several regions: who sees it."},
+	{"changes?", "[observed_change]", "Of an outage or a slow alert: what differs between the last working checks and the first failing ones."},
 	{"paths?", "paths", "The network paths to the target, when some probes vote down and others do not."},
 	{"picture?", "picture", "Of a browser monitor: a screenshot was stored, shortly after the alert opened. See getAlertPicture."},
 	{"certificate?", "expiring_certificate", "Of an alert of the kind certificate."},
@@ -325,6 +349,8 @@ OBJECT(explanation) = {
 	{"alerts?", "[text]", "The cases of its open alerts."},
 	{"closed_by_hand?", "[text]", "The cases of alerts that were closed while their cause persists."},
 	{"paths?", "paths|null", "Of its open alert: the network paths to the target from a probe that fails, and from one that does not."},
+	{"regions?", "outage_regions", "Of its open alert: who sees the outage."},
+	{"changes?", "[observed_change]", "Of its open alert: what changed when the checks began to fail."},
 	{"held?", "boolean", "No alert is opened or closed: the coordinator has just started."},
 	END};
 OBJECT(alert_head) = {
@@ -332,7 +358,7 @@ OBJECT(alert_head) = {
 	{"state", "alert_state", NULL}, {"severity", "severity", NULL}, {"monitor?", "subject|null", NULL},
 	{"probe?", "faulty_probe|null", NULL}, {"objective?", "missed", NULL}, {"reason?", "cause|null", NULL}, {"started_at?", "time|null", NULL},
 	{"opened_at", "time", NULL}, {"ended_at?", "time", NULL}, {"closed_at?", "time|null", NULL}, {"url?", "text", NULL}, {"paths?", "paths", NULL},
-	{"picture?", "picture", NULL},
+	{"picture?", "picture", NULL}, {"regions?", "outage_regions", NULL}, {"changes?", "[observed_change]", NULL},
 	{"reaches_nobody?", "boolean", NULL}, {"follows_outages?", "boolean", NULL}, {"delayed_until?", "time", NULL}, END};
 OBJECT(moment) = {{"at", "time", NULL}, {"words", "text", NULL}, END};
 OBJECT(story) = {
@@ -370,7 +396,7 @@ const struct object openapi_objects_alerts[] = {
 	PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum),
 	PART(second_opinion), PART(compared), PART(agreement_finding), PART(agreement), PART(observed), PART(cause),
 	PART(faulty_probe), PART(past_act), PART(comment), PART(missed), PART(path_hop), PART(path),
-	PART(paths), PART(picture), PART(expiring_certificate), PART(mass_flip), PART(waiting), PART(quarantined),
+	PART(paths), PART(outage_regions), PART(observed_change), PART(picture), PART(expiring_certificate), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(second_opinions), PART(not_judged), PART(unproven), PART(unfollowed_redirect), PART(foreign_redirect), PART(insecure_redirect),
 	PART(refusal), PART(burst),
 	PART(failures), PART(flapping), PART(learned_limit), PART(held_back), PART(silence), PART(alert_head),

@@ -114,7 +114,7 @@ static json_t *shown(const char *scope, struct alert alert)
 	if (!registry_owns(scope, alert.organization))
 		return NULL;
 	alert.observed = alert.quorum = alert.votes = alert.labels = alert.paths = alert.receivers =
-		alert.opening.votes = (struct json_block){0};
+		alert.regions = alert.opening.votes = (struct json_block){0};
 	json_t *whole = alert_encode(&alert);
 	if (!scope)
 		return whole;

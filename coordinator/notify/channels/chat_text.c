@@ -209,6 +209,7 @@ char *chat_title(const struct notification *notification, const struct chat_mark
 /* How long each text may be: the headline and the rows. */
 struct shares {
 	size_t chars[NOTIFICATION_ROWS_MAX + 1], n, total;
+	bool has_optional_rows;
 };
 
 /* Takes what is too much from the longest texts. The others, such as the case, stay whole. */
@@ -244,12 +245,15 @@ static size_t repeated_chars(const struct writer *w, const struct notification *
 	return text ? chat_width(w->markup, "\n") + chat_width(w->markup, text) : 0;
 }
 
-static struct shares share_out(struct writer *w, const struct notification *notification)
+static struct shares share_out(
+	struct writer *w, const struct notification *notification, bool has_optional_rows)
 {
-	struct shares s = {.n = notification->n + 1};
+	struct shares s = {.n = notification->n + 1, .has_optional_rows = has_optional_rows};
 	s.chars[0] = measure(w, reader_of(notification->headline, false));
 	s.total = s.chars[0] + 1;
 	for (size_t i = 0; i < notification->n; i++) {
+		if (notification->row[i].is_optional && !has_optional_rows)
+			continue;
 		s.chars[i + 1] = measure(w, reader_of(notification->row[i].text, false));
 		s.total += row_chars(w, notification->row[i].label, s.chars[i + 1]);
 	}
@@ -268,14 +272,42 @@ static void add_row(struct writer *w, const char *label, const char *text, size_
 
 static void add_usual_text(struct writer *w, const struct notification *notification)
 {
-	struct shares s = share_out(w, notification);
+	struct shares s = share_out(w, notification, true);
+	if (s.total > w->markup->max_chars)
+		s = share_out(w, notification, false);
 	add_cut(w, reader_of(notification->headline, false), s.chars[0]);
 	for (size_t i = 0; i < notification->n; i++)
-		add_row(w, notification->row[i].label, notification->row[i].text, s.chars[i + 1]);
+		if (s.has_optional_rows || !notification->row[i].is_optional)
+			add_row(w, notification->row[i].label, notification->row[i].text,
+				s.chars[i + 1]);
 	if (notification->ack_url)
 		add_row(w, notification->ack_label, notification->ack_url, SIZE_MAX);
 	if (notification->url)
 		add_row(w, notification->url_label, notification->url, SIZE_MAX);
+}
+
+/* A template such as {{text}} ends with the link to acknowledge, which a cut must not remove. */
+static void add_own_text(struct writer *w, const struct notification *notification)
+{
+	const char *link = notification->ack_url;
+	struct reader text = reader_of(notification->own_text, true);
+	size_t max_chars = w->markup->max_chars - repeated_chars(w, notification),
+	       link_row_chars = link_chars(w, notification->ack_label, link);
+	const char *link_at = link ? strstr(notification->own_text, link) : NULL;
+
+	if (!link_at || measure(w, text) <= max_chars ||
+		link_row_chars + ROW_MIN_CHARS > max_chars) {
+		add_cut(w, text, max_chars);
+		return;
+	}
+	char *before = mem_strndup(
+		notification->own_text, (size_t)(link_at - notification->own_text) + strlen(link));
+	bool survives = measure(w, reader_of(before, true)) + ROW_MIN_CHARS <= max_chars;
+
+	free(before);
+	add_cut(w, text, survives ? max_chars : max_chars - link_row_chars);
+	if (!survives)
+		add_row(w, notification->ack_label, link, SIZE_MAX);
 }
 
 char *chat_text(const struct notification *notification, const struct chat_markup *markup)
@@ -283,8 +315,7 @@ char *chat_text(const struct notification *notification, const struct chat_marku
 	struct writer w;
 	writer_init(&w, notification, markup);
 	if (notification->own_text)
-		add_cut(&w, reader_of(notification->own_text, true),
-			markup->max_chars - repeated_chars(&w, notification));
+		add_own_text(&w, notification);
 	else
 		add_usual_text(&w, notification);
 	if (notification->repeated && !strstr(buf_text(&w.out), notification->repeated))

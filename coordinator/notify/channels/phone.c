@@ -366,7 +366,7 @@ static struct delivery *phone_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	struct phone *phone = state;
-	struct notification *notification = notification_of(m->message, &phone->style);
+	struct notification *notification = notification_short_of(m->message, &phone->style);
 	enum phone_cause cause =
 		notification ? phone_cause_of(notification->event.type, notification->effect)
 			     : PHONE_NO_CAUSE;

@@ -428,7 +428,7 @@ static struct delivery *sms_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	struct sms *sms = state;
-	struct notification *notification = notification_of(m->message, sms->style);
+	struct notification *notification = notification_short_of(m->message, sms->style);
 	int64_t now_ms = clock_now_ms();
 	if (!notification)
 		return NULL;

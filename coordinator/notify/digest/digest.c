@@ -13,6 +13,7 @@
 #include "coordinator/notify/digest/listing.h"
 #include "coordinator/notify/digest/shared_certificates.h"
 #include "coordinator/messages/outage_facts.h"
+#include "coordinator/notify/digest/shared_changes.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -96,6 +97,8 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	read_cause(alert, out);
+	if (alert->state != ALERT_CLOSED)
+		json_block_copy(&out->changes, &alert->changes);
 	if (out->event == DIGEST_OPENED || (out->is_outage && out->event == DIGEST_CHANGED))
 		traits_read(alert, &out->traits);
 }
@@ -103,6 +106,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 void digest_facts_clear(struct digest_facts *facts)
 {
 	traits_clear(&facts->traits);
+	json_block_set(&facts->changes, NULL);
 	free(facts->organization);
 	free(facts->reason);
 	free(facts->cause);
@@ -191,15 +195,25 @@ static json_t *count_groups(const struct digest_item *items, size_t n)
 
 /* ---- what the new alerts have in common */
 
+/* ITEMS are sorted, so the new alerts come first. */
+static size_t count_opened(const struct digest_item *items, size_t n)
+{
+	size_t opened = 0;
+
+	while (opened < n && group_of(&items[opened]) == GROUP_OPENED)
+		opened++;
+	return opened;
+}
+
 static json_t *list_common(
 	const struct digest_item *items, size_t n, const struct digest_frame *frame)
 {
 	const struct traits **all = mem_array(n + 1, sizeof(struct traits *));
 	struct common_trait common[TRAIT_COUNT];
 	json_t *out = json_array();
-	size_t opened = 0, found;
-	for (; opened < n && group_of(&items[opened]) == GROUP_OPENED; opened++)
-		all[opened] = &items[opened].first->traits;
+	size_t opened = count_opened(items, n), found;
+	for (size_t i = 0; i < opened; i++)
+		all[i] = &items[i].first->traits;
 	found = traits_common(all, opened, common);
 	for (size_t i = 0; i < found; i++)
 		if (!frame->stands_out || frame->stands_out(frame->arg, &common[i]))
@@ -365,6 +379,7 @@ char *digest_compose(struct digest_item *items, size_t n, const struct digest_fr
 	json_object_set_new(data, "organization", only_organization(items, n));
 	json_object_set_new(data, "organizations", json_integer((json_int_t)organizations));
 	shared_certificates_add(data, items, n);
+	shared_changes_add(data, items, count_opened(items, n));
 	json_object_set_new(data, "alerts", l.alerts);
 	json_object_set_new(data, "notices", l.notices);
 	json_object_set_new(data, "url", list_url(l.url, frame->id));

@@ -32,11 +32,12 @@ struct digest_facts {
 	char fingerprint[9];
 	bool unconfirmed;
 	int64_t expires_wall_ms;
-	char case_id[8];      /* "K7F-2QX" */
-	char *organization;   /* whose alert it is; NULL: the message is a notice */
-	char *reason;         /* the same for alerts that a message describes in the same words */
-	char *cause;          /* the same for alerts with the same host and reason */
-	struct traits traits; /* only those of DIGEST_OPENED are read */
+	char case_id[8];    /* "K7F-2QX" */
+	char *organization; /* whose alert it is; NULL: the message is a notice */
+	char *reason;       /* the same for alerts that a message describes in the same words */
+	char *cause;        /* the same for alerts with the same host and reason */
+	struct json_block changes; /* those of an alert that is not closed */
+	struct traits traits;      /* only those of DIGEST_OPENED are read */
 };
 /* Extracts the digest facts of MESSAGE. The caller owns OUT. */
 void digest_facts_read(const struct alert_event *message, struct digest_facts *out);

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/messages/notification_diagnosis.h"
+
+#include "coordinator/explain/audience.h"
+#include "coordinator/explain/change_words.h"
+#include "coordinator/messages/notification_digest.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
+#include "quorate/reason.h"
+
+#include <stdlib.h>
+
+#define CHANGES_SHOWN 2
+
+static bool is_japanese(const struct notification *n)
+{
+	return n->language == NOTIFICATION_JAPANESE;
+}
+
+/* Takes TEXT, which may be NULL. */
+static void add_optional_row(struct notification *n, enum notification_label label, char *text)
+{
+	if (!n->is_short && text && *text) {
+		notification_add_row(n, label, text);
+		n->row[n->n - 1].is_optional = true;
+	}
+	free(text);
+}
+
+/* ---- what changed */
+
+static char *list_changes(const struct notification *n, const json_t *changes)
+{
+	char *list = mem_strdup("");
+
+	for (size_t i = 0; i < json_array_size(changes) && i < CHANGES_SHOWN; i++) {
+		const json_t *change = json_array_get(changes, i);
+		char *words = change_words(change, n->language);
+		long long alerts = value_int(change, "alerts", 0), of = value_int(change, "of", 0);
+		if (words)
+			mem_append(&list, "%s%s",
+				!*list           ? ""
+				: is_japanese(n) ? "、"
+						 : "; ",
+				words);
+		if (words && of > 1)
+			mem_append(&list,
+				is_japanese(n) ? "（%lld件／%lld件）" : " (%lld of %lld alerts)",
+				alerts, of);
+		free(words);
+	}
+	return list;
+}
+
+void notification_add_shared_changes(struct notification *n)
+{
+	add_optional_row(
+		n, LABEL_CHANGES, list_changes(n, json_object_get(n->event.data, "changes")));
+}
+
+/* The reason of a regional alert only names its regions, so this takes the error from their votes. */
+static char *regional_error(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+	struct alert_reason error = {.code = alert->reason.code};
+	enum reason reason = error.code ? reason_find(error.code) : REASON_COUNT;
+
+	if (alert->kind != ALERT_REGIONAL || reason == REASON_COUNT ||
+		reason_class(reason) != REASON_CLASS_DOWN)
+		return NULL;
+	json_t *votes = json_block_load(&alert->votes), *vote;
+	size_t i;
+
+	json_array_foreach (votes, i, vote)
+		if (!error.text && text_same(member_text(vote, "reason"), error.code))
+			error.text = mem_strdup(member_text(vote, "detail"));
+	json_decref(votes);
+	char *text = is_japanese(n) ? audience_reason_only_japanese(&error)
+				    : mem_strdup(error.text ? error.text : reason_text_en(reason));
+
+	free(error.text);
+	return text;
+}
+
+void notification_add_findings(struct notification *n)
+{
+	json_t *changes = json_block_load(&n->event.alert.changes);
+
+	add_optional_row(n, LABEL_ERROR, regional_error(n));
+	add_optional_row(n, LABEL_CHANGES, list_changes(n, changes));
+	json_decref(changes);
+}
+
+/* ---- regions */
+
+static char *list_regions(const struct alert *alert, const char *member)
+{
+	json_t *regions = json_block_load(&alert->regions), *name;
+	char *list = regions ? mem_strdup("") : NULL;
+	size_t i;
+
+	json_array_foreach (json_object_get(regions, member), i, name)
+		if (json_is_string(name))
+			mem_append(&list, "%s%s", *list ? ", " : "", json_string_value(name));
+	json_decref(regions);
+	return list;
+}
+
+char *notification_failing_regions(const struct alert *alert)
+{
+	return list_regions(alert, "failing");
+}
+
+void notification_add_other_regions(struct notification *n)
+{
+	add_optional_row(n, LABEL_WORKING, list_regions(&n->event.alert, "working"));
+	add_optional_row(n, LABEL_PENDING, list_regions(&n->event.alert, "pending"));
+}
+
+/* ---- the response */
+
+char *notification_response_headers(const struct notification *n)
+{
+	json_t *observed =
+		       notification_is_closed(n) ? NULL : json_block_load(&n->event.alert.observed),
+	       *header;
+	char *list = mem_strdup("");
+	size_t i;
+
+	json_array_foreach (json_object_get(observed, "response_headers"), i, header)
+		mem_append(&list, "%s%s: %s", *list ? "; " : "",
+			member_text_or_empty(header, "name"),
+			member_text_or_empty(header, "value"));
+	json_decref(observed);
+	return list;
+}

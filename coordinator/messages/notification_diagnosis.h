@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The rows that say where to start: what changed, who does not see the outage, and which server
+ * responded. They are optional (notification.h), so an SMS and a call have none.
+ */
+#ifndef QUORATE_NOTIFICATION_DIAGNOSIS_H
+#define QUORATE_NOTIFICATION_DIAGNOSIS_H
+
+#include "coordinator/messages/notification.h"
+
+/* Adds the error of a regional alert, and what changed. The alert of N is open. */
+void notification_add_findings(struct notification *n);
+/* Adds the regions that do not fail. The alert of N is open. */
+void notification_add_other_regions(struct notification *n);
+/* Adds the changes that the alerts of the digest N share. */
+void notification_add_shared_changes(struct notification *n);
+/* The failing regions of ALERT, as text that the caller frees; NULL: it does not list them. */
+char *notification_failing_regions(const struct alert *alert);
+/* The identifying headers of the failed response as one line, which the caller frees. */
+char *notification_response_headers(const struct notification *n);
+
+#endif
