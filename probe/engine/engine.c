@@ -572,6 +572,7 @@ struct engine *engine_new(
 	curl_memory_init();
 	engine->curl = curl_loop_new(loop);
 	curl_loop_stamp_arrivals(engine->curl);
+	curl_loop_forbid_multiplexing(engine->curl);
 	engine->handles = curl_handles_new();
 	engine->pinger = pinger_new(loop);
 	engine->resolver = resolver_new(loop);
