@@ -91,6 +91,7 @@ static enum reason add_filled(struct journey_request *r, const struct pair *h,
 	if (value == NULL)
 		return too_long(h->name, detail);
 	pairs_add(&r->headers, h->name, value);
+	r->headers.item[r->headers.n - 1].secret = mem_strdup(h->secret);
 	if (!utf8_has_control(value))
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,

@@ -63,6 +63,20 @@ static bool asks_for_compression(const struct http_hop *hop)
 	       !pairs_have_header(headers_of(hop), "Accept-Encoding");
 }
 
+/* A POST or PUT without a body has to say that its length is 0. */
+static bool has_body(const struct http_request *r)
+{
+	return r->method != METHOD_HEAD &&
+	       (r->body != NULL || r->method == METHOD_POST || r->method == METHOD_PUT);
+}
+
+/* A body keeps its type on every host, because libcurl would otherwise declare it a form. */
+static bool may_send_header(const struct http_request *r, const struct pair *h)
+{
+	return r->own_headers || http_header_is_harmless(h->name) ||
+	       (has_body(r) && h->secret == NULL && strcasecmp(h->name, "Content-Type") == 0);
+}
+
 static int set_headers(struct http_hop *hop)
 {
 	const struct pairs *own = headers_of(hop);
@@ -75,7 +89,7 @@ static int set_headers(struct http_hop *hop)
 			return -1;
 		if (hop->request.other_origin && strcasecmp(h->name, "Host") == 0)
 			continue;
-		if (!hop->request.own_headers && !http_header_is_harmless(h->name))
+		if (!may_send_header(&hop->request, h))
 			continue;
 		if (hop->request.closes && strcasecmp(h->name, "Connection") == 0)
 			continue;
@@ -96,11 +110,9 @@ static int set_headers(struct http_hop *hop)
 static void set_method(struct http_hop *hop)
 {
 	const struct http_request *r = &hop->request;
-	bool sends = r->method == METHOD_POST || r->method == METHOD_PUT;
 	if (r->method == METHOD_HEAD) {
 		curl_easy_setopt(hop->easy, CURLOPT_NOBODY, 1L);
-	} else if (r->body != NULL ||
-		   sends) { /* a POST without a body has to say that its length is 0 */
+	} else if (has_body(r)) {
 		const char *body = r->body != NULL ? r->body : "";
 		size_t n = r->body_bytes > 0 ? r->body_bytes : strlen(body);
 		curl_easy_setopt(hop->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)n);

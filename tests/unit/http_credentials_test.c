@@ -42,6 +42,10 @@ static int group_setup(void **state UNUSED)
 		" location /private { if ($got = '') { return 401; } return 200; }\n"
 		" location /host { if ($host != www.site.test) { return 421; } return 200; }\n"
 		" location /open { return 200; }\n"
+		" location /typed { if ($content_type != text/xml) { return 415; } return 200; }\n"
+		" location /307 { return 307 https://www.site.test:$tls/typed; }\n"
+		" location /308 { return 308 https://www.site.test:$tls/typed; }\n"
+		" location /302 { return 302 https://www.site.test:$tls/typed; }\n"
 		" location /www/ { rewrite ^/www(.*) https://www.site.test:$tls$1 redirect; }\n"
 		" location /up/ { rewrite ^/up(.*) https://site.test:$tls$1 redirect; }\n"
 		" location /down/ { rewrite ^/down(.*) http://site.test:$plain$1 redirect; } }\n",
@@ -64,21 +68,26 @@ static int group_teardown(void **state UNUSED)
 	return 0;
 }
 
-static int decode(
-	size_t type, const char *path, const char *request, const char *expect, struct monitor *out)
+static int decode_text(const char *text, struct monitor *out)
 {
-	char text[1024];
 	struct yaml_error error;
 	struct yaml_doc *doc;
 	struct problems problems = {0};
-	snprintf(text, sizeof(text),
-		"name: x\n%s: https://site.test:%d%s\ntimeout: 30s\nrequest: {%s}\nexpect: {%s%s}\n%s\n",
-		types[type].name, tls_port, path, request, types[type].expect, expect,
-		types[type].rest);
 	assert_int_equal(yaml_load_text("", text, strlen(text), &doc, &error), 0);
 	int rc = monitor_decode(yaml_root(doc), SCHEMA_STRICT, "", out, &problems);
 	yaml_doc_free(doc);
 	return rc;
+}
+
+static int decode(
+	size_t type, const char *path, const char *request, const char *expect, struct monitor *out)
+{
+	char text[1024];
+	snprintf(text, sizeof(text),
+		"name: x\n%s: https://site.test:%d%s\ntimeout: 30s\nrequest: {%s}\nexpect: {%s%s}\n%s\n",
+		types[type].name, tls_port, path, request, types[type].expect, expect,
+		types[type].rest);
+	return decode_text(text, out);
 }
 
 #define KEY   "headers: {X-Key: k3y-value}, "
@@ -117,6 +126,45 @@ static void redirects_keep_the_rules_on_every_type(void **state UNUSED)
 				strstr(r->detail, cases[i].detail) == NULL)
 				fail_msg("%s, case %zu: %s (%s)", types[t].name, i, got, r->detail);
 		}
+}
+
+#define XML "headers: {Content-Type: text/xml}"
+
+/* The status 415 means that the other host has not got the type. */
+static void a_body_keeps_its_type_on_another_host(void **state UNUSED)
+{
+	static const struct {
+		const char *path, *request;
+		bool is_secret;
+		int64_t status;
+	} cases[] = {
+		{"/307", "method: POST, body: <a/>, " XML, false, 200},
+		{"/308", "method: POST, body: <a/>, " XML, false, 200},
+		{"/308", "method: POST, " XML, false, 200},
+		{"/302", "method: PUT, body: <a/>, " XML, false, 200},
+		{"/302", "method: POST, body: <a/>, " XML, false, 415}, /* it becomes a GET */
+		{"/308", "method: POST, body: <a/>, " XML, true, 415},
+	};
+	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
+		bool is_journey = i % 2 == 1;
+		char text[512];
+		struct monitor m;
+		snprintf(text, sizeof(text),
+			is_journey
+				? "name: x\njourney: https://site.test:%d%s\nsteps: [{name: a, %s}]"
+				: "name: x\nhttp: https://site.test:%d%s\nrequest: {%s}\n"
+				  "expect: {follow: 1}",
+			tls_port, cases[i / 2].path, cases[i / 2].request);
+		assert_int_equal(decode_text(text, &m), 0);
+		m.timeout_ms = KIT_PATIENT_MS;
+		struct pairs *headers = is_journey ? &((struct journey_step *)m.steps.item)->headers
+						   : &m.request->headers;
+		if (cases[i / 2].is_secret)
+			headers->item[0].secret = mem_strdup("type");
+		const struct result *r = kit_run(&kit, m);
+		if (r->status != cases[i / 2].status)
+			fail_msg("%s: %s", text, r->detail);
+	}
 }
 
 static void only_exact_names_are_accepted(void **state UNUSED)
@@ -180,6 +228,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(redirects_keep_the_rules_on_every_type),
+		cmocka_unit_test(a_body_keeps_its_type_on_another_host),
 		cmocka_unit_test(only_exact_names_are_accepted),
 		cmocka_unit_test(unset_options_are_absent),
 		cmocka_unit_test(origins_are_compared),
