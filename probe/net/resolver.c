@@ -230,11 +230,14 @@ static bool has_no_way_out(const struct config *config)
 	return true;
 }
 
-/* Whether REASON is a fault of one name server, so that another one may know the answer. */
+/*
+ * Whether REASON is a fault of one name server, so that another one may know the answer. For c-ares
+ * 1.34, a REFUSED without the question, as Unbound sends it, is a malformed response.
+ */
 static bool is_of_server(enum reason reason)
 {
 	return reason == REASON_DNS_SERVFAIL || reason == REASON_DNS_REFUSED ||
-	       reason == REASON_DNS_RCODE;
+	       reason == REASON_DNS_RCODE || reason == REASON_DNS_BAD_RESPONSE;
 }
 
 static bool is_open(const struct question *q)

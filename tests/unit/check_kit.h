@@ -303,6 +303,8 @@ UNUSED static void peer_reset(int fd)
 /* An rcode that only one of the two questions gets; the other one is answered. */
 #define DNS_ONLY_A(rcode)    (100 + (rcode))
 #define DNS_ONLY_AAAA(rcode) (200 + (rcode))
+/* REFUSED without the question, as Unbound responds to a client that it does not allow. */
+#define DNS_BARE_REFUSED (-3)
 
 struct dns_entry {
 	const char *name;
@@ -360,6 +362,10 @@ static size_t dns_answer(const struct dns *d, unsigned char *q, size_t n, size_t
 	q[2] = 0x84;
 	q[3] = (unsigned char)(0x80 | (rcode > 0 ? rcode : 0));
 	memset(q + 4, 0, 8);
+	if (rcode == DNS_BARE_REFUSED) {
+		q[3] = 5;
+		return 12;
+	}
 	q[5] = 1;
 	if (rcode == -2) { /* an answer is promised and does not come */
 		q[7] = 9;

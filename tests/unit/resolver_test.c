@@ -17,6 +17,7 @@ static const struct dns_entry names[] = {
 	{"empty.test", NULL, NULL, 0},
 	{"failing.test", NULL, NULL, 2},
 	{"refusing.test", NULL, NULL, 5},
+	{"bare.test", NULL, NULL, DNS_BARE_REFUSED},
 	{"mute.test", NULL, NULL, -1},
 	{"garbage.test", NULL, NULL, -2},
 	/* what RFC 4074 tells of questions for IPv6 addresses */
@@ -30,6 +31,7 @@ static const struct dns_entry names[] = {
 };
 static const struct dns_entry other_names[] = {{"v4.test", "192.0.2.99", NULL, 0},
 	{"failing.test", "192.0.2.98", NULL, 0}, {"fails4.test", "192.0.2.97", NULL, 0},
+	{"bare.test", "192.0.2.96", NULL, 0}, {"garbage.test", "192.0.2.95", NULL, 0},
 	{NULL, NULL, NULL, 3}};
 
 struct found {
@@ -294,6 +296,11 @@ static void the_next_server_is_asked(void **state)
 	assert_string_equal(reason_code(f.reason), "ok");
 	assert_string_equal(
 		net_format((struct sockaddr *)&f.addresses.item[0], text), "192.0.2.97");
+	/* also after a response that c-ares cannot parse, which depends on its version */
+	assert_string_equal(
+		reason_code(find(loop, resolver, "bare.test", FAMILY_AUTO).reason), "ok");
+	assert_string_equal(
+		reason_code(find(loop, resolver, "garbage.test", FAMILY_AUTO).reason), "ok");
 	/* what both say no to keeps the first one's word */
 	dns_write_conf(&dns, "nameserver 127.0.0.1\nnameserver 127.0.0.3\n");
 	assert_string_equal(reason_code(find(loop, resolver, "refusing.test", FAMILY_IPV4).reason),
