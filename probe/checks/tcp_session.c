@@ -60,6 +60,7 @@ struct tcp_session {
 	int64_t tls_at_us;    /* start of STARTTLS or the handshake; 0: not yet */
 	int64_t ready_at_us;  /* start of the dialogue */
 	int64_t first_at_us;  /* when its first byte arrived; 0: not yet */
+	int64_t paused_us;    /* the handshake of a step `starttls` after that byte */
 	int64_t done_at_us;   /* start of PHASE_CONSENT */
 	bool consented;       /* the server has sent data after the handshake */
 	struct timer silence; /* ends PHASE_CONSENT if the server is silent */
@@ -88,7 +89,7 @@ static void measure(struct tcp_session *t)
 		return;
 	p->first_byte_us = (t->first_at_us != 0 ? t->first_at_us : now_us) - t->ready_at_us;
 	if (t->first_at_us != 0)
-		p->transfer_us = now_us - t->first_at_us;
+		p->transfer_us = now_us - t->first_at_us - t->paused_us;
 }
 
 /* A server that expects plain text responds to a handshake with text, or closes the connection, or waits for more. */
@@ -194,9 +195,13 @@ static enum turn handshake(struct tcp_session *t)
 {
 	if (tls_stream_handshake(&t->tls) != 1)
 		return tls_stopped(t, -1);
+	int64_t now_us = clock_now_us();
 	t->phase = PHASE_DIALOGUE;
-	t->ready_at_us = clock_now_us();
-	t->check->result.phases.tls_us = t->ready_at_us - t->tls_at_us;
+	t->check->result.phases.tls_us = now_us - t->tls_at_us;
+	if (t->first_at_us == 0)
+		t->ready_at_us = now_us;
+	else
+		t->paused_us = now_us - t->tls_at_us;
 	return TURN_ON;
 }
 

@@ -376,6 +376,19 @@ static const struct {
 		"must be closed", NULL, false},
 };
 
+/* No phase is negative, and no time counts twice. */
+static bool phases_are_possible(const struct phases *p, int64_t duration_ms)
+{
+	const int64_t each_us[] = {p->tls_us, p->first_byte_us, p->transfer_us};
+	int64_t sum_us = 0;
+	for (size_t i = 0; i < ARRAY_LEN(each_us); i++) {
+		if (each_us[i] < UNSET)
+			return false;
+		sum_us += each_us[i];
+	}
+	return sum_us <= (duration_ms + 1) * 1000;
+}
+
 static void servers_are_judged(void **state)
 {
 	(void)state;
@@ -395,6 +408,8 @@ static void servers_are_judged(void **state)
 			fail_msg("case %zu: certificate", i);
 		assert_bound("check, ms", r->duration_ms, 2999);
 		assert_non_null(r->address);
+		if (!phases_are_possible(&r->phases, r->duration_ms))
+			fail_msg("case %zu: phases", i);
 	}
 }
 
