@@ -21,6 +21,9 @@ e2e: all | build/deps/check
 	+$(Q)targets=$$($(RUN_E2E) --prerequisites $(CHOSEN)) && { [ -z "$$targets" ] || $(MAKE) --silent $$targets; }
 	$(Q)$(RUN_E2E) $(CHOSEN)
 
+$(BUILD)/tests/e2e/decode_results: $(BUILD)/obj/tests/e2e/decode_results.o $(call lib,proto)
+	$(call link,$^)
+
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/systems/released.sh
 released-all: | build/deps/build

@@ -134,6 +134,7 @@ class World:
         self.host = f"shop.{ZONE}"
         self._sites = [(self.addresses[:], rules, "", self.good, True)]
         self._has_apache = False
+        self._results: list[str] = []  # all lines that check() has read
         self._scripts: dict[str, Callable[[socket.socket], None]] = {}
 
     # ---- before start()
@@ -203,7 +204,15 @@ class World:
         results = {result["name"]: result for result in map(json.loads, done.stdout.splitlines())}
         if len(results) != len(named) or done.returncode not in (0, 1, 2, 3):
             raise Failure(f"{len(results)} results and exit status {done.returncode} for {str(monitors)[:500]}: {done.stderr[-1000:]}")
+        self._results += done.stdout.splitlines()
         return [results[monitor["name"]] for monitor in named]
+
+    def invalid_results(self) -> list[str]:
+        """What a coordinator would repair or reject in the results so far. The test needs "decoder"."""
+        done = self.execute([os.path.join(BUILD, "tests/e2e/decode_results")], "\n".join(self._results))
+        check(done.returncode == 0, f"the decoder has failed: {done.stderr[-1000:]}")
+        found = (line.split(" ", 1) for line in done.stdout.splitlines())
+        return [f"an invalid result: {problem}: {self._results[int(number)][:600]}" for number, problem in found]
 
     def execute(self, argv: Sequence[str], stdin: str = "", timeout_s: float = 120) -> "subprocess.CompletedProcess[str]":
         try:

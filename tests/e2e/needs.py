@@ -81,6 +81,7 @@ NEEDS = {
     "mutants": Need("coordinators with deliberate mistakes", "mutants", os.path.join(BUILD, "mutants")),
     "store_tests": built("the unit tests of the store", "tests/unit/store_conformance_test", "tests/unit/store_postgres_test"),
     "rebinding_test": built("the unit test of DNS rebinding", "tests/unit/rebinding_test"),
+    "decoder": built("the coordinator's decoder of results", "tests/e2e/decode_results"),
     "played_probes": built("the benchmark's simulated probes", "tests/bench/played_probes", "tests/bench/turns.so"),
     # These only choose sets.
     "idle": Need("an idle machine to judge its Lab.bound() calls: it is in SET=bounds as well"),

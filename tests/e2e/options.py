@@ -122,4 +122,4 @@ def try_rows(world: Sites, rows: Sequence[Row], chosen: Callable[[Column], bool]
         if check.monitor in results and (found := ", ".join(differences(result := results[check.monitor], check.outcome))):
             problems.append(f"{check.label}: {found} ({result['reason']}: {result.get('detail')})")
     print(f"    {len(checks) // 2} cells, {len(results)} checks")
-    require_none(problems)
+    require_none(problems + world.invalid_results())

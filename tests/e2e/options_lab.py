@@ -4,6 +4,7 @@ import base64
 import os
 import signal
 import socket
+import ssl
 
 from lab import PEERS, Child, Lab, read, wait_for
 from matrix_dns import Fault
@@ -65,6 +66,7 @@ class Sites(World):
         self.site("misnamed", certificate=self.certificate([OTHER_NAME]))
         self.site("tls12", tls="ssl_protocols TLSv1.2;")
         self.site("tls11", tls="ssl_protocols TLSv1.1; ssl_ciphers DEFAULT:@SECLEVEL=0;")
+        self.scripted("upgrading", self._greet_and_start_tls)
         self.name("slow", ALIVE, fault=Fault(delay_s=DELAY_S))
         self.name("slower", ALIVE, fault=Fault(delay_s=4))
         self.name("closed", REFUSED)
@@ -82,6 +84,15 @@ class Sites(World):
         self._start_wrong_clock()
         tcp = self.conf["programs"][0]["command"][0]
         self.conf["programs"].append({"name": "port", "command": [tcp, "-H", "{address}", "-p", "{port}", "-t", "60"], "arguments": {"port": "[0-9]+"}})
+
+    def _greet_and_start_tls(self, client: socket.socket) -> None:
+        """A mock of a protocol that begins in plain text."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(*self.good)
+        client.sendall(b"ready\r\n")
+        with context.wrap_socket(client, server_side=True) as secured:
+            secured.sendall(GREETING.encode())
+            secured.recv(1)
 
     def _firewall(self) -> str:
         """Adds sites that reject the packets with a property, and returns their rules."""

@@ -188,6 +188,8 @@ MESSAGES = [
         instead={"request.dialogue[].expect_regex": "wel.ome"}),
     Row("request.dialogue[].send", "GET /\r\n", FAILS, "ok", given=talk(80), instead={"request.dialogue[].send": "GET /missing\r\n"}, only=PLAIN_TCP),
     Row("request.dialogue[].starttls", True, FAILS, "ok", given=talk(465), instead={"request.dialogue[].send": "hello\r\n"}, only=PLAIN_TCP),
+    Row("request.dialogue[].expect", "ready", FAILS, "ok", instead={"request.dialogue[].send": "\r\n"}, only=PLAIN_TCP,
+        given={"target": f"upgrading.{ZONE}:80", "request.dialogue": [{}, {"starttls": True}, {"expect": GREETING}]}),
     Row("request.send", WORD, TIMES_OUT, "ok", given={"expect.body_contains": f"you said {WORD}"}, only=WS),
     Row("request.send", dns_query(WORD), "content.missing", "ok", given={"target": f"{SHOP}:53", "expect.body_contains": WORD},
         instead={"request.send": dns_query("other")}, only=["udp"]),

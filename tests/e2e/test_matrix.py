@@ -24,7 +24,7 @@ def types_accepting(option):
     return set(re.search(rf"^\| `{re.escape(option)}` .*?\*Only for (.*?)\.\*", reference, re.M)[1].split(", "))
 
 
-@needs(*NEEDS, "chromium", "apache", seconds=70, limit=1800)
+@needs(*NEEDS, "chromium", "apache", "decoder", seconds=70, limit=1800)
 def test_matrix(lab):
     """Each condition of a target gives every check type the verdict of a reference program. ROWS=REGEX selects conditions."""
     world = World(lab)
@@ -35,7 +35,7 @@ def test_matrix(lab):
     for option, trait in TRAIT_OF_OPTION.items():
         equal(types_accepting(option) - types_with(trait), set(), f"the types that accept {option} and have no column with {trait}")
     print(f"    {len(rows)} rows, {sum(len(row.columns(matrix.full)) for row in rows)} cells")
-    require_none(in_parallel(matrix.problems, rows, 20))
+    require_none(in_parallel(matrix.problems, rows, 20) + world.invalid_results())
 
 
 @needs(*NEEDS, "slow", seconds=70)

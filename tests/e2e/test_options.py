@@ -29,7 +29,7 @@ def test_options_complete(lab):
     require_none(problems)
 
 
-@needs(*NEEDS, "slow", seconds=30)
+@needs(*NEEDS, "decoder", "slow", seconds=30)
 def test_options(lab):
     """Each row of options_rows.py has its two results on every type that accepts the option, except browser."""
     sites = Sites(lab)
