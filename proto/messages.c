@@ -397,7 +397,24 @@ static struct message *read_report(const char *data, size_t size_bytes)
 	return NULL;
 }
 
+static struct message *decode_tree(
+	enum message_type type, const json_t *root, struct problems *problems)
+{
+	struct message *message = mem_alloc(sizeof(struct decoded));
+	message->type = type;
+	if (schema_decode(message_schema(type), SCHEMA_WIRE, root, &message->u, problems) == 0)
+		return message;
+	message_free(message);
+	return NULL;
+}
+
 struct message *message_decode(const void *data, size_t size_bytes, struct problems *problems)
+{
+	return message_decode_repairing(data, size_bytes, NULL, NULL, problems);
+}
+
+struct message *message_decode_repairing(const void *data, size_t size_bytes,
+	message_repair_fn repair, void *arg, struct problems *problems)
 {
 	struct message *message = read_report(data, size_bytes);
 	if (message)
@@ -406,14 +423,12 @@ struct message *message_decode(const void *data, size_t size_bytes, struct probl
 	if (!root)
 		return NULL;
 	int type = type_of(root, problems);
-	if (type >= 0) {
-		message = mem_alloc(sizeof(struct decoded));
-		message->type = (enum message_type)type;
-		if (schema_decode(message_schema(message->type), SCHEMA_WIRE, root, &message->u,
-			    problems)) {
-			message_free(message);
-			message = NULL;
-		}
+	if (type >= 0)
+		message = decode_tree((enum message_type)type, root, problems);
+	if (!message && type == MESSAGE_REPORT && repair) {
+		repair(arg, root);
+		problems->n = problems->total = 0;
+		message = decode_tree(MESSAGE_REPORT, root, problems);
 	}
 	json_decref(root);
 	return message;

@@ -175,6 +175,10 @@ struct message {
  * version, which the caller counts.
  */
 struct message *message_decode(const void *data, size_t size_bytes, struct problems *problems);
+/* Like message_decode(). REPAIR may change an invalid report, which is then decoded again. */
+typedef void (*message_repair_fn)(void *arg, json_t *report);
+struct message *message_decode_repairing(const void *data, size_t size_bytes,
+	message_repair_fn repair, void *arg, struct problems *problems);
 void message_free(struct message *message);
 
 #endif

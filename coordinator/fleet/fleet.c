@@ -279,7 +279,8 @@ static void on_request(void *arg, enum link_stream stream, struct link_held *hel
 {
 	struct fleet *f = arg;
 	struct problems problems = {0};
-	struct message *message = message_decode(data, size_bytes, &problems);
+	struct message *message =
+		message_decode_repairing(data, size_bytes, repair_report, f, &problems);
 
 	f->counts.messages++;
 	if (!message)

@@ -176,6 +176,13 @@ void report_send_receipt(struct link_held *held, enum receipt_status status, con
 /* Unlinks and frees W without sending its receipt. */
 void report_forget(struct receiving *w);
 
+/* ---- repair.c */
+/*
+ * A message_repair_fn. Removes impossible durations from the results. A result that is still
+ * invalid becomes one without a vote that says why, or is dropped if its identity is invalid.
+ */
+void repair_report(void *fleet, json_t *report);
+
 /* ---- limits.c */
 extern const char limits_exceeded_text[]; /* the error text for a probe that exceeds its limits */
 /*

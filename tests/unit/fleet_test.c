@@ -305,6 +305,25 @@ static void test_only_the_session_speaks(void **state)
 	assert_string_equal(fate_of(w), "counted");
 }
 
+static void test_a_session_is_bound_to_its_connection(void **state)
+{
+	struct world *w = *state;
+	struct result r = make_result(w, 1, VERDICT_DOWN, REASON_TCP_REFUSED);
+	struct link_client *own = w->link;
+
+	join(w);
+	assert_int_equal(link_client_open(&w->link, w->c.loop, w->c.conf.report_address,
+				 w->c.conf.orders_address, on_reply, w),
+		0);
+	int status = say_report(w, w->session, &r, 1)->u.receipt.status;
+	link_client_close(w->link);
+	w->link = own;
+	assert_int_equal(status, RECEIPT_STALE_SESSION);
+	assert_string_equal(fate_of(w), "absent");
+	assert_int_equal(say_report(w, w->session, &r, 1)->u.receipt.status, RECEIPT_STORED);
+	assert_string_equal(fate_of(w), "counted");
+}
+
 static void test_a_repeat_is_dropped(void **state)
 {
 	struct world *w = *state;
@@ -439,6 +458,55 @@ static void test_nonsense_changes_nothing(void **state)
 	assert_true(counts.invalid_messages >= 5);
 	assert_string_equal(fate_of(w), "absent");
 	assert_int_equal(counts.sessions, 1);
+}
+
+static bool explanation_has(struct world *w, const char *monitor, const char *part)
+{
+	json_t *explained = verdicts_explain(
+		w->c.verdicts, &registry_monitor_by_name(w->c.registry, NULL, monitor)->m.id);
+	char *text = json_dumps(explained, JSON_COMPACT);
+	bool has = strstr(text, part) != NULL;
+
+	free(text);
+	json_decref(explained);
+	return has;
+}
+
+static void test_an_impossible_duration_is_absent(void **state)
+{
+	struct world *w = *state;
+	struct result r = make_result(w, 1, VERDICT_UP, REASON_OK);
+	struct hop hop = {.total_us = INT64_C(3600000001), .phases = {.tls_us = -7654321}};
+
+	join(w);
+	r.phases.first_byte_us = -7654321;
+	r.hops = (struct list){&hop, 1};
+	assert_int_equal(say_report(w, w->session, &r, 1)->u.receipt.status, RECEIPT_STORED);
+	assert_string_equal(fate_of(w), "counted");
+	assert_true(explanation_has(w, "shop", "\"connect_us\":100"));
+	assert_false(explanation_has(w, "shop", "7654321"));
+}
+
+static void test_a_rejected_result_is_explained_and_delays_no_other(void **state)
+{
+	struct world *w = *state;
+	struct result r[3];
+	struct fleet_counts counts;
+
+	add_tcp(w, "mail");
+	join(w);
+	for (int i = 0; i < 3; i++)
+		r[i] = make_result(w, i + 1, VERDICT_UP, REASON_OK);
+	r[0].monitor = registry_monitor_by_name(w->c.registry, NULL, "mail")->m.id;
+	r[0].status = 1000;
+	r[1].sequence = 0;
+	assert_int_equal(say_report(w, w->session, r, 3)->u.receipt.status, RECEIPT_STORED);
+	assert_string_equal(fate_of(w), "counted");
+	assert_true(explanation_has(w, "mail", "rejected the result of mail: status: "));
+	assert_false(explanation_has(w, "mail", "\"fate\":\"counted\""));
+	fleet_counts(w->c.fleet, &counts);
+	assert_int_equal(counts.results, 2);
+	assert_int_equal(counts.invalid_messages, 1);
 }
 
 static void test_orders_come_as_a_snapshot_and_then_as_changes(void **state)
@@ -957,12 +1025,15 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_who_may_join),
 		TEST(test_only_the_session_speaks),
+		TEST(test_a_session_is_bound_to_its_connection),
 		TEST(test_a_repeat_is_dropped),
 		TEST(test_sequences_may_come_in_any_order),
 		TEST(test_what_cannot_be_stored_is_seen_and_votes),
 		TEST(test_a_late_result_is_history),
 		TEST(test_a_result_of_an_earlier_boot_is_history),
 		TEST(test_nonsense_changes_nothing),
+		TEST(test_an_impossible_duration_is_absent),
+		TEST(test_a_rejected_result_is_explained_and_delays_no_other),
 		TEST(test_orders_come_as_a_snapshot_and_then_as_changes),
 		TEST(test_a_result_for_an_old_revision_is_outdated),
 		TEST(test_secrets_reach_voters_alone),
