@@ -263,35 +263,44 @@ static void test_stop(void **state UNUSED)
 
 /* ---- several at once */
 
-static int running_most;
+#define RUNS 12
 
-static void count_cb(void *arg, const struct program_answer *answer)
+/* When each program began and ended, by its own account. */
+struct periods {
+	long long began_ns[RUNS], ended_ns[RUNS];
+	int n;
+};
+
+static void period_cb(void *arg, const struct program_answer *answer)
 {
-	int *left = arg;
+	struct periods *p = arg;
 	assert_non_null(answer);
 	assert_int_equal(answer->end, PROGRAM_EXITED);
-	int others = atoi(answer->output);
-	running_most = others > running_most ? others : running_most;
-	if (--*left == 0)
+	char *output = mem_strndup(answer->output, answer->output_bytes);
+	assert_int_equal(sscanf(output, "%lld %lld", &p->began_ns[p->n], &p->ended_ns[p->n]), 2);
+	free(output);
+	if (++p->n == RUNS)
 		loop_stop(loop);
 }
 
-/* Each says how many others it sees. */
 static void test_bounded(void **state UNUSED)
 {
-	struct program_run run[12];
-	int left = ARRAY_LEN(run);
-	for (size_t i = 0; i < ARRAY_LEN(run); i++) {
-		struct strings command = command_of((const char *const[]){"/bin/sh", "-c",
-			"ps -o args= -u $(id -u) | grep -c '^sleep 0.2[5]'; exec sleep 0.25",
-			NULL});
+	struct program_run run[RUNS];
+	struct periods p = {.n = 0};
+	for (int i = 0; i < RUNS; i++) {
+		struct strings command = command_of((const char *const[]){
+			"/bin/sh", "-c", "date +%s%N; sleep 0.25; date +%s%N", NULL});
 		program_run_start(&run[i], programs, &command, clock_now_us() + LIMIT_MS * 1000,
-			count_cb, &left);
+			period_cb, &p);
 	}
 	loop_run(loop);
-	for (size_t i = 0; i < ARRAY_LEN(run); i++)
+	for (int i = 0; i < RUNS; i++) {
+		int running = 0;
 		program_run_stop(&run[i]);
-	assert_in_range(running_most, 0, 3);
+		for (int k = 0; k < RUNS; k++)
+			running += p.began_ns[k] <= p.began_ns[i] && p.began_ns[i] < p.ended_ns[k];
+		assert_in_range(running, 1, 3);
+	}
 }
 
 static bool is_our_helper(const char *pid)
