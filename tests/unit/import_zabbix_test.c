@@ -103,6 +103,19 @@ static const struct import_case cases[] = {
 		"  service: shop\n",
 		{"5 found, 4 written, 1 not possible", "items.type: ZABBIX_PASSIVE\n",
 			"the host's other ping monitor measures it"}},
+	/* A disabled item must not pause the monitor of an enabled one. */
+	{HOST("    items:\n"
+	      "    - {name: Loss, type: SIMPLE, key: icmppingloss, status: DISABLED}\n"
+	      "    - {name: Ping, type: SIMPLE, key: icmpping}\n"),
+		"monitors:\n"
+		"- name: 'shop: Loss'\n"
+		"  ping: shop.example.com\n"
+		"  enabled: false\n"
+		"  service: shop\n"
+		"- name: 'shop: Ping'\n"
+		"  ping: shop.example.com\n"
+		"  service: shop\n",
+		{"2 found, 2 written"}},
 	/* Triggers say what a problem is. The template is linked through another one. */
 	{HOST("    templates: [{name: Base}]\n"
 	      "    items:\n"
