@@ -115,6 +115,22 @@ static bool is_eligible(const struct trial *t, const struct probe *p)
 	return facts.standing == STANDING_VOTING;
 }
 
+static void choose_probes(struct trial *t)
+{
+	for (struct probe *p = NULL;
+		t->n < TRIAL_PROBES_MAX && (p = registry_next_probe(t->fleet->c->registry, p));)
+		if (is_eligible(t, p))
+			t->pending[t->n++].key = p->key;
+}
+
+int trial_count_probes(struct fleet *f, struct monitor *m)
+{
+	struct trial t = {.fleet = f, .m = m};
+
+	choose_probes(&t);
+	return t.n;
+}
+
 /* Whether another trial of M is within the limits, in total and for its organization. */
 static bool has_capacity(const struct fleet *f, const struct monitor *m)
 {
@@ -140,10 +156,7 @@ struct trial *trial_start(struct fleet *f, struct monitor *m, trial_fn result, v
 	monitor_destination(m, t->host, &port);
 	timer_init(&t->repeat_timer, f->c->loop, repeat_cb, t);
 	DL_APPEND(f->trials, t);
-	for (struct probe *p = NULL;
-		t->n < TRIAL_PROBES_MAX && (p = registry_next_probe(f->c->registry, p));)
-		if (is_eligible(t, p))
-			t->pending[t->n++].key = p->key;
+	choose_probes(t);
 	for (int i = 0; i < t->n; i++)
 		order_check(t, &t->pending[i]);
 	return t;

@@ -36,6 +36,8 @@ typedef void (*trial_fn)(
  */
 MUST_CHECK struct trial *trial_start(
 	struct fleet *f, struct monitor *m, trial_fn result, void *arg);
+/* The number of probes that a trial of M would use now. */
+int trial_count_probes(struct fleet *f, struct monitor *m);
 /* The number of probes without a result. */
 int trial_pending(const struct trial *t);
 /* The pending probe with index I; NULL: it was removed meanwhile. */

@@ -343,6 +343,8 @@ const struct translation catalog_ja[] = {
 		"ほかの人が同じモニターを変更中です。何も保存していません。もう一度お試しください"},
 	{"a check sends hidden credentials only to the saved destination; enter them again, or save this change first",
 		"非表示の認証情報は、保存済みの送信先にのみ送信されます。認証情報を再入力するか、先にこの変更を保存してください"},
+	{"organization '%.64s' has used up its quota of manual checks (quotas.%s); try again in %s s",
+		"組織 '%.64s' の手動チェックが上限（quotas.%s）に達しています。%s 秒後にもう一度お試しください"},
 	{"too many trials are running; try again in a few seconds",
 		"ほかの確認が進行中です。数秒後にもう一度お試しください"},
 	{"the monitor already has %d pauses; resume it first, or use the key and reason of one of them",

@@ -37,6 +37,7 @@ struct registry {
 	struct check_rates *loads; /* of all monitors */
 	struct use *uses;          /* of their organizations */
 	struct quotas quotas;
+	struct trial_bucket *trial_buckets; /* see quota_trials.c */
 	uint64_t generation;      /* +1 with each change of monitors, regions or secrets */
 	struct loop *loop;        /* for work that is too long for one turn; NULL: none is */
 	struct change *committed; /* the oldest that is not in memory yet, or not as a whole */
@@ -282,6 +283,10 @@ void quota_check(struct registry *r, const struct use *changes, struct use **sea
 /* The same for MORE objects of TYPE, of which OWNER (NULL: nobody) has NOW. */
 void quota_check_objects(struct registry *r, const struct object_type *type, const char *owner,
 	int64_t now, int64_t more, struct problems *p);
+
+/* ---- quota_trials.c */
+/* Frees the oldest buckets that are full at NOW_MS; INT64_MAX: all. */
+void quota_forget_trials(struct registry *r, int64_t now_ms);
 
 /* ---- prune.c */
 struct pruning {

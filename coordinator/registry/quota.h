@@ -23,4 +23,14 @@ struct registry;
 /* The quotas of ORGANIZATION: its own, and for the others those of all organizations. */
 struct quotas quotas_of(const struct registry *r, const char *organization);
 
+struct monitor;
+/*
+ * The time until the organization of M has the allowance for a trial by N_PROBES: at most a minute.
+ * Unless that is 0, *QUOTA is set to the static name of the quota that is used up.
+ */
+int64_t quota_trial_wait_ms(const struct registry *r, const struct monitor *m, int n_probes,
+	int64_t now_ms, const char **quota);
+/* Charges a trial for which quota_trial_wait_ms() has returned 0. */
+void quota_charge_trial(struct registry *r, const struct monitor *m, int n_probes, int64_t now_ms);
+
 #endif

@@ -134,6 +134,7 @@ void registry_close(struct registry *r)
 		collection_clear(&r->collection[(*type)->kind], *type);
 	check_rates_clear(&r->loads);
 	uses_clear(&r->uses);
+	quota_forget_trials(r, INT64_MAX);
 	json_decref(r->author);
 	json_decref(r->listed);
 	json_decref(r->reports);

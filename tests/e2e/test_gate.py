@@ -7,6 +7,7 @@ import re
 import socket
 import subprocess
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from browser_socket import BrowserSocket
@@ -267,6 +268,19 @@ def test_gate_busy(lab: Lab) -> None:
     shop.finish(process, 1, "UNDETERMINED")
     for connection in connections:
         connection.close()
+
+
+@needs(seconds=8)
+def test_gate_quota(lab: Lab) -> None:
+    """A customer's test of more monitors than her allowance of manual checks waits for it, and passes."""
+    shop = Shop(lab)
+    shop.publish("front")
+    shop.must("POST", f"{V1}/organizations", {"name": "acme", "quotas": {"checks_of_host": 120}})
+    monitors = [shop.monitor(f"page {i}", "front", organization="acme") for i in range(43)]
+    key, began = shop.key("editor", organization="acme"), time.monotonic()
+    shop.test(shop.file(*monitors), 0, key=key)
+    equal(shop.requests("GET /front"), 129, "the requests")
+    check(time.monotonic() - began >= 4.4, "nine checks above the allowance have waited for half a second each")
 
 
 @needs("slow", seconds=10)

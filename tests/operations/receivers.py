@@ -112,4 +112,4 @@ def settings(t: Turn) -> Json:
     return {"url": URL, "channels": changed_channels(t, t.stage.memory.settings.get("channels", []), ""),
             "receivers": {"allow": ["127.0.0.0/8"] if t.chance(0.95) else [], "ports": [HTTP_PORT, SMTP_PORT]},
             **t.some(0.7, wake_after=t.duration(30, 120), regional_delay=t.duration(0, 60)),
-            **t.some(0.1, retention_days=1, outbox_mib=1, metrics={"labels": ["team"]}, quotas={"mutes": 2, "streams": 2})}
+            **t.some(0.1, retention_days=1, outbox_mib=1, metrics={"labels": ["team"]}, quotas={"mutes": 2, "streams": 2, "checks": 5000})}

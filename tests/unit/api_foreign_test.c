@@ -617,6 +617,92 @@ static void a_busy_organization_waits(void **state UNUSED)
 	expect_status(200, ask("GET", "/api/v1/monitors", ""));
 }
 
+#define OTHER_HOST "{\"name\": \"new\", \"http\": \"https://other.example/\", \"interval\": \"1h\"}"
+
+/* The kit's trials have three probes. */
+static void the_routes_of_trials_share_a_quota(void **state UNUSED)
+{
+	static const struct {
+		const char *path, *body;
+	} routes[] = {{"/api/v1/monitors/twin/check", NULL}, {"/api/v1/monitors/twin/trial", TWIN},
+		{"/api/v1/trial", TWIN}};
+	char own[KEY_TEXT_SIZE + 32];
+	struct quotas quotas = quotas_none;
+
+	add_region_and_probe();
+	expect_status(201, ask("POST", "/api/v1/monitors", TWIN));
+	add_key("own", ROLE_EDITOR, "globex", own);
+	quotas.checks_of_host = 2;
+	registry_set_quotas(co.registry, &quotas);
+	expect_status(200, ask("POST", routes[0].path, NULL)); /* the operator is not charged */
+	expect_status(200, ask_with(own, "POST", routes[0].path, NULL));
+	for (size_t i = 0; i < ARRAY_LEN(routes); i++) {
+		expect_status(429, ask_with(own, "POST", routes[i].path, routes[i].body));
+		assert_non_null(strstr(client_body(&c), "quotas.checks_of_host"));
+		assert_in_range(
+			atoi(strstr(c.in, "Retry-After: ") + strlen("Retry-After: ")), 1, 60);
+	}
+	expect_status(200, ask("POST", routes[0].path, NULL));
+	expect_status(200, ask_with(own, "POST", "/api/v1/trial", OTHER_HOST));
+}
+
+/* Returns how many trials of M by N_PROBES fit at NOW_MS, and sets the wait for one more. */
+static int run_trials(const struct monitor *m, int n_probes, int64_t now_ms, int64_t *wait_ms)
+{
+	const char *quota;
+	int n = 0;
+
+	for (; !(*wait_ms = quota_trial_wait_ms(co.registry, m, n_probes, now_ms, &quota)) &&
+		n < 99;
+		n++)
+		quota_charge_trial(co.registry, m, n_probes, now_ms);
+	return n;
+}
+
+static void trials_have_a_minute_of_each_quota(void **state UNUSED)
+{
+	static const struct {
+		const char *organization;
+		int type, addresses, n_probes;
+		int64_t checks, checks_of_host, browser_checks;
+		int at_once; /* 99: no limit */
+		int64_t wait_ms;
+	} cases[] = {
+		{"a", CHECK_HTTP, 0, 3, 60, UNSET, UNSET, 20, 3000},
+		{"b", CHECK_HTTP, 0, 3, 60, 12, 0, 4, 15000},
+		{"c", CHECK_HTTP, ADDRESSES_ALL, 3, 60, UNSET, UNSET, 5, 12000},
+		{"d", CHECK_BROWSER, 0, 1, 60, 60, 3, 3, 20000},
+		{"e", CHECK_HTTP, 0, 50, 1, 1, UNSET, 1, 60000},
+		{"f", CHECK_HTTP, 0, 3, UNSET, UNSET, 3, 99, 0},
+		{ORGANIZATION_DEFAULT, CHECK_HTTP, 0, 3, 1, 1, 1, 99, 0},
+	};
+	char target[] = "https://shop.example/", organization[16];
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct request request = {.addresses = cases[i].addresses};
+		const struct monitor m = {
+			.organization = strcpy(organization, cases[i].organization),
+			.type = cases[i].type,
+			.target = target,
+			.request = &request};
+		struct quotas quotas = quotas_none;
+		int64_t wait_ms, ignored_ms;
+		int n = cases[i].n_probes;
+
+		quotas.checks = cases[i].checks;
+		quotas.checks_of_host = cases[i].checks_of_host;
+		quotas.browser_checks = cases[i].browser_checks;
+		registry_set_quotas(co.registry, &quotas);
+		assert_int_equal(run_trials(&m, n, 0, &wait_ms), cases[i].at_once);
+		assert_int_equal(wait_ms, cases[i].wait_ms);
+		if (wait_ms == 0)
+			continue;
+		assert_int_equal(run_trials(&m, n, wait_ms - 1, &ignored_ms), 0);
+		assert_int_equal(run_trials(&m, n, wait_ms, &ignored_ms), 1);
+		assert_int_equal(run_trials(&m, n, 600000, &ignored_ms), cases[i].at_once);
+	}
+}
+
 static void a_responder_treats_alerts_and_plans_maintenance(void **state UNUSED)
 {
 	char own[KEY_TEXT_SIZE + 32], path[128];
@@ -649,6 +735,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			a_stream_has_the_own_alerts_only, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(a_busy_organization_waits, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			the_routes_of_trials_share_a_quota, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			trials_have_a_minute_of_each_quota, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			a_responder_treats_alerts_and_plans_maintenance, set_up, tear_down),
 	};

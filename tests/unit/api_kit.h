@@ -198,6 +198,11 @@ struct trial *trial_start(
 	return (struct trial *)m;
 }
 
+int trial_count_probes(struct fleet *f UNUSED, struct monitor *m UNUSED)
+{
+	return 3;
+}
+
 int trial_pending(const struct trial *t UNUSED)
 {
 	return 0;

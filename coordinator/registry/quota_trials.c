@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The allowance of an organization for trials. Each quota of checks has a token bucket that holds
+ * the checks of one minute, beside the scheduled ones. The buckets are kept in memory only.
+ */
+#include "coordinator/registry/internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/url.h"
+#include "quorate/duration.h"
+#include "quorate/minmax.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uthash.h>
+
+#define CHARGES_MAX 3
+
+/* A full bucket needs no entry. The table is in the order of the last charges. */
+struct trial_bucket {
+	int64_t full_at_ms;
+	UT_hash_handle hh;
+	char key[];
+};
+
+/* What a trial takes from one bucket. */
+struct charge {
+	const char *quota;
+	int64_t refill_ms;
+	char key[2 * URL_HOST_SIZE];
+};
+
+/* A trial that exceeds the whole quota takes a full bucket, so that it is possible at all. */
+static int64_t refill_ms(int64_t checks, int64_t per_minute)
+{
+	return checks < per_minute ? (checks * MINUTE_MS + per_minute - 1) / per_minute : MINUTE_MS;
+}
+
+static size_t list_charges(const struct registry *r, const struct monitor *m, int n_probes,
+	struct charge out[CHARGES_MAX])
+{
+	const struct quotas quotas = quotas_of(r, m->organization);
+	char host[URL_HOST_SIZE];
+	const struct {
+		const char *name, *host;
+		int64_t per_minute;
+	} all[CHARGES_MAX] = {{"checks", "", quotas.checks},
+		{"checks_of_host", host, quotas.checks_of_host},
+		{"browser_checks", "",
+			check_traits(m->type)->needs_browser ? quotas.browser_checks : UNSET}};
+	size_t n = 0;
+
+	if (n_probes == 0 || strcmp(m->organization, ORGANIZATION_DEFAULT) == 0)
+		return 0;
+	url_host(m->target, host);
+	for (size_t i = 0; i < CHARGES_MAX; i++) {
+		if (all[i].per_minute == UNSET)
+			continue;
+		out[n].quota = all[i].name;
+		out[n].refill_ms =
+			refill_ms((int64_t)n_probes * check_rates_weight(m), all[i].per_minute);
+		snprintf(out[n].key, sizeof(out[n].key), "%s %s %s", m->organization, all[i].name,
+			all[i].host);
+		n++;
+	}
+	return n;
+}
+
+static struct trial_bucket *find_bucket(const struct registry *r, const char *key)
+{
+	struct trial_bucket *bucket;
+
+	HASH_FIND_STR(r->trial_buckets, key, bucket);
+	return bucket;
+}
+
+int64_t quota_trial_wait_ms(const struct registry *r, const struct monitor *m, int n_probes,
+	int64_t now_ms, const char **quota)
+{
+	struct charge charges[CHARGES_MAX];
+	size_t n = list_charges(r, m, n_probes, charges);
+	int64_t longest_ms = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct trial_bucket *bucket = find_bucket(r, charges[i].key);
+		int64_t wait_ms =
+			bucket ? bucket->full_at_ms + charges[i].refill_ms - MINUTE_MS - now_ms : 0;
+
+		if (wait_ms > longest_ms) {
+			longest_ms = wait_ms;
+			*quota = charges[i].quota;
+		}
+	}
+	return longest_ms;
+}
+
+void quota_forget_trials(struct registry *r, int64_t now_ms)
+{
+	struct trial_bucket *bucket, *next;
+
+	HASH_ITER (hh, r->trial_buckets, bucket, next) {
+		if (bucket->full_at_ms > now_ms)
+			return;
+		HASH_DEL(r->trial_buckets, bucket);
+		free(bucket);
+	}
+}
+
+void quota_charge_trial(struct registry *r, const struct monitor *m, int n_probes, int64_t now_ms)
+{
+	struct charge charges[CHARGES_MAX];
+	size_t n = list_charges(r, m, n_probes, charges);
+
+	quota_forget_trials(r, now_ms);
+	for (size_t i = 0; i < n; i++) {
+		struct trial_bucket *bucket = find_bucket(r, charges[i].key);
+
+		if (bucket) {
+			HASH_DEL(r->trial_buckets, bucket);
+		} else {
+			bucket = mem_alloc(sizeof(*bucket) + strlen(charges[i].key) + 1);
+			memcpy(bucket->key, charges[i].key, strlen(charges[i].key));
+			bucket->full_at_ms = now_ms;
+		}
+		bucket->full_at_ms = max_i64(bucket->full_at_ms, now_ms) + charges[i].refill_ms;
+		HASH_ADD_STR(r->trial_buckets, key, bucket);
+	}
+}
