@@ -3,11 +3,13 @@
 import base64
 
 from browser import Browser
-from lab import Lab, check, equal, wait_for
+from lab import REGIONS, Lab, check, equal, free_port, wait_for
+from names import Unbound
 from needs import needs
-from peers import Network, Receiver, Taker, certificates, in_namespace
+from peers import Network, Nginx, Receiver, Taker, certificates, in_namespace, server
 from shop import Shop, journey
 from test_browser_alerts import MockProbe, fail, link_in, next_request, picture_of
+from test_changes import edit
 from test_dashboard import log_in, look
 from test_faults import ipc
 from test_programs import script
@@ -49,6 +51,30 @@ def test_dashboard_steps_and_values(lab: Lab) -> None:
     browser.wait_text(".chain .bad", "fill the cart", 60)
     equal(browser.run("return document.querySelectorAll('.chain .bad').length"), 1, "steps that are marked as failed")
     look(browser, "journey-alert")
+
+
+@needs("browser", "slow", seconds=25)
+def test_dashboard_diagnosis(lab: Lab) -> None:
+    """The page of an alert says what changed, which region works, and which server responded."""
+    port = free_port()
+    failure = 'add_header X-Request-Id 7f3a9c1e always; return 502 "no live upstreams";'
+    Nginx(lab, "nginx", [server(f"127.0.5.1:{port}", "return 200;"),
+                         server(f"127.0.5.2:{port}", f"location / {{ return 200; }} location /cart {{ {failure} }}")]).start(("127.0.5.1", port))
+    good, bad = (Unbound(lab, f"unbound-{i}", records={"shop.test": f"127.0.5.{i}"}).run() for i in (1, 2))
+    c = lab.coordinator().start()
+    lab.regions(c)
+    lab.wait_connected(c, *[lab.probe(c, city, region, name_servers=[resolver.address]).start()
+                            for (city, region), resolver in zip(REGIONS.items(), (bad, bad, good))])
+    lab.monitor(c, "shop", "http", f"http://shop.test:{port}/", interval="2s", timeout="2s")
+    lab.wait_state(c, "shop", "up", 40)
+    edit(c, "shop", target=f"http://shop.test:{port}/cart")
+    alert = wait_for(lambda: next(iter(c.alerts(kind="down", state="open")), None), "the alert", 60)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    browser.open(f"http://127.0.0.1:{c.port}/alerts/{alert['case']}")
+    for words in "What changed: the monitor was edited", "Works from us-east-1", "X-Request-Id: 7f3a9c1e":
+        browser.wait_text(".summary", words, 60)
+    look(browser, "diagnosis")
 
 
 @needs("netns", "browser", "slow", seconds=60)

@@ -84,7 +84,7 @@ function Page({ id }) {
         />
       </PageHeader>
       <div class="stack">
-        <AlertSummary a={a} votes={live.value?.votes} memo={monitor?.memo} />
+        <AlertSummary a={a} votes={live.value?.votes} regions={live.value?.regions} memo={monitor?.memo} />
         {!may('responder') && !a.closed_at && <p class="quiet">{t('read_only')}</p>}
         {monitor && monitor.type !== 'heartbeat' && <Graph monitor={monitor} start={a.started_at ?? a.opened_at} />}
         <div class="panel-row alert-details">

@@ -9,6 +9,7 @@ import { now } from '../store.js';
 import { Badge, StateIcon, toneOf } from '../ui/badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Runbook, SlowPhase } from './cause.jsx';
+import { Changes, OtherRegions } from './diagnosis.jsx';
 import { placesOf } from './places.js';
 import { Recipients } from './recipients.jsx';
 /** @import { ComponentChildren } from 'preact' */
@@ -56,7 +57,8 @@ const Fact = ({ name, children }) => (
  */
 export function Facts({ seen, isJob, alert, memo }) {
   const status = seen?.status,
-    body = seen?.body_excerpt;
+    body = seen?.body_excerpt,
+    headers = seen?.response_headers ?? [];
   if (!status && !body && !alert && !memo) return null;
   return (
     <div class="summary-facts">
@@ -67,6 +69,15 @@ export function Facts({ seen, isJob, alert, memo }) {
             {Boolean(status) && <b>{status} </b>}
             <bdi>{body}</bdi>
           </pre>
+          {headers.length > 0 && (
+            <ul class="response-headers mono">
+              {headers.map((header) => (
+                <li key={header.name}>
+                  {header.name}: <bdi>{header.value}</bdi>
+                </li>
+              ))}
+            </ul>
+          )}
         </Fact>
       )}
       {alert && (
@@ -120,10 +131,10 @@ function Handling({ a }) {
 }
 
 /**
- * LINKED: the case leads to the alert's page. BRIEF: another summary above it has the response.
- * @param {{ a: Alert, votes?: Vote[], memo?: string | null, linked?: boolean, brief?: boolean }} props
+ * LINKED: the case leads to the alert's page. BRIEF: another summary above it has the response. REGIONS: who sees the monitor's outage now.
+ * @param {{ a: Alert, votes?: Vote[], regions?: Alert['regions'], memo?: string | null, linked?: boolean, brief?: boolean }} props
  */
-export function AlertSummary({ a, votes, memo, linked, brief }) {
+export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
   const start = a.started_at ?? a.opened_at,
     where = whereOf(a, votes),
     isOver = Boolean(a.closed_at),
@@ -159,6 +170,8 @@ export function AlertSummary({ a, votes, memo, linked, brief }) {
           <bdi>{where}</bdi>
         </p>
       )}
+      {!isOver && where && a.regions && <OtherRegions regions={regions} />}
+      <Changes a={a} />
       {a.kind === 'slow' && <SlowPhase a={a} />}
       {a.muted_until && !isOver && !linked && <p role="status">{t('muted_until', { time: moment(a.muted_until, now.value) })}</p>}
       <Facts seen={brief || isUnchecked ? null : a.observed} isJob={a.monitor?.type === 'heartbeat'} alert={a} memo={memo} />

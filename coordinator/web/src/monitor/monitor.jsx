@@ -87,7 +87,7 @@ function Page({ id }) {
       <div class="stack">
         <Silences e={e} m={m} />
         {alerts.map((a, i) => (
-          <AlertSummary key={a.id} a={a} votes={e.votes} memo={i === 0 ? m.memo : undefined} brief={i > 0} linked />
+          <AlertSummary key={a.id} a={a} votes={e.votes} regions={e.regions} memo={i === 0 ? m.memo : undefined} brief={i > 0} linked />
         ))}
         {alerts.length === 0 ? <StateSummary m={m} e={e} results={results} /> : <Dispute e={e} />}
         <Waking e={e} />
