@@ -3,8 +3,9 @@
 """`make demo`: the main job with the real programs, told step by step.
 
 A coordinator, three probes as three regions, nginx as the watched site, unbound for its names. One server is stopped: one quorum alert arrives at
-a webhook and at `quorate alert follow`; it is started again: the alert closes. Then everything stays up to be tried until
-Ctrl-C (DEMO_EXIT=1: ends by itself). URL=https://… watches that page, too. Everything is under build/demo.
+a webhook and at `quorate alert follow`; it is started again: the alert closes. A mistaken edit of a monitor opens an alert
+that names the edit. Then everything stays up to be tried until Ctrl-C (DEMO_EXIT=1: ends by itself).
+URL=https://… watches that page, too. Everything is under build/demo.
 """
 import fcntl
 import json
@@ -220,9 +221,9 @@ class Demo:
         why = lambda v: f" ({v['reason']})" if v["reason"] not in (None, "ok") else ""
         return ", ".join(f"{v['region']} {v['verdict'] or v['fate']}{why(v)}" for v in sorted(votes, key=lambda v: v["region"]))
 
-    def message(self, type, what, timeout):
-        """The first webhook of TYPE that is not about the user's own URL."""
-        wanted = lambda: [d for d in self.receiver.messages(type=type) if (d.alert.get("monitor") or {}).get("name") != "yours"]
+    def message(self, type, what, timeout, monitor="shop"):
+        """The first webhook of TYPE about MONITOR."""
+        wanted = lambda: [d for d in self.receiver.messages(type=type) if (d.alert.get("monitor") or {}).get("name") == monitor]
         wait_for(wanted, f"{what} at the webhook receiver", timeout)
         return wanted()[0]
 
@@ -258,6 +259,19 @@ class Demo:
         self.check(len(opened) == 1, f"one outage, one alert; these came: {opened}")
         self.check(not self.receiver.problems, f"signatures: {self.receiver.problems}")
         say("One outage: one alert, one close. Every webhook's signature was right.")
+
+    def mistaken_edit(self):
+        step("An edit of a monitor has a typo: the alert says what changed")
+        path = f"/api/v1/monitors/{self.monitors['home page']}"
+        correct = self.coordinator.api.must("GET", path)
+        self.coordinator.api.must("PUT", path, {**correct, "expect": {**correct["expect"], "body_contains": "Contakt us"}})
+        say('home page now expects "Contakt us"')
+        message = self.message("alert.opened", "an alert for the home page", 60, "home page")
+        say(message.json["text"].rstrip(), "<")
+        self.check("What changed: the monitor was edited" in message.json["text"], "the alert does not name the edit")
+        self.coordinator.api.must("PUT", path, {**self.coordinator.api.must("GET", path), "expect": correct["expect"]})
+        say("the edit is undone")
+        self.message("alert.closed", "its close", 60, "home page")
 
     @staticmethod
     def check(condition, what):
@@ -312,7 +326,8 @@ class Demo:
                 self.check(child.alive(), f"{child.name} ended by itself; see {short(child.log)}")
 
     def run(self):
-        for act in (self.site, self.start_coordinator, self.start_probes, self.add_monitors, self.wait_up, self.outage, self.recovery):
+        for act in (self.site, self.start_coordinator, self.start_probes, self.add_monitors, self.wait_up, self.outage, self.recovery,
+                    self.mistaken_edit):
             act()
         if os.environ.get("DEMO_EXIT", "") in ("", "0"):
             self.stay()
