@@ -11,7 +11,8 @@
   tags: [probes]
   vars:
     quorate_turn_delegate: >-
-      {{ quorate_probe_coordinator | default('localhost' if quorate_external_coordinator | default({}) else groups['quorate_coordinator'][0]) }}
+      {{ quorate_probe_coordinator | default('localhost' if quorate_external_coordinator | default({}) else groups['quorate_coordinator'][0])
+         or inventory_hostname }}
     # Empty unless this run applies monitors.
     quorate_turn_transactions: >-
       {{ hostvars[groups['quorate_coordinator'][0]].quorate_coordinator_deferred.results | default([]) | selectattr('deferred', 'defined')

@@ -44,7 +44,7 @@
         wait: 0
         fail: false
         external: "{{ quorate_external_coordinator }}"
-      delegate_to: "{{ quorate_probe_coordinator | default('localhost') }}"
+      delegate_to: "{{ quorate_probe_coordinator | default('localhost') or inventory_hostname }}"
       run_once: true
       register: quorate_upgrade_external
       when: quorate_external_coordinator | default({}) | length > 0

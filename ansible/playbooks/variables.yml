@@ -26,5 +26,5 @@
         name: "{{ quorate_probe_name | default(inventory_hostname) }}"
         state: query
         external: "{{ quorate_external_coordinator }}"
-      delegate_to: "{{ quorate_probe_coordinator | default('localhost') }}"
+      delegate_to: "{{ quorate_probe_coordinator | default('localhost') or inventory_hostname }}"
       when: "'quorate_probes' in group_names and quorate_external_coordinator | default({}) | length > 0"

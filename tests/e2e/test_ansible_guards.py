@@ -92,10 +92,25 @@ def tasks_in(items: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
             yield from tasks_in(item.get(key, []))
 
 
+def all_tasks() -> list[dict[str, Any]]:
+    """The plays and tasks of the collection."""
+    paths = [path for pattern in ("roles/*/tasks/*.yml", "playbooks/**/*.yml") for path in glob.glob(os.path.join(ROOT, "ansible", pattern), recursive=True)]
+    return [task for path in paths for task in tasks_in(yaml.safe_load(read(path)))]
+
+
+@needs(seconds=2)
+def test_ansible_delegates(lab: Lab) -> None:
+    """No delegate_to is empty if the coordinator is declared gone. Since 2.19, ansible-core rejects that even in a task that it skips."""
+    delegates = sorted({task["delegate_to"] for task in all_tasks() if "delegate_to" in task})
+    turn, = (task["vars"]["quorate_turn_delegate"] for task in all_tasks() if "quorate_turn_delegate" in task.get("vars", {}))
+    result, = local(lab, [("debug", {"msg": delegates})], quorate_probe_coordinator="", quorate_external_coordinator={"url": "https://q.example.net"},
+                    quorate_turn_delegate=turn, quorate_coordinator_hosts=["server"], item="server")
+    equal([text for text, host in zip(delegates, result["msg"], strict=True) if not host], [], "those that are empty")
+
+
 @needs()
 def test_ansible_controller_unprivileged(lab: Lab) -> None:
     """Every task on the controller overrides the inventory's ansible_become, which the keyword become cannot do."""
-    paths = [path for pattern in ("roles/*/tasks/*.yml", "playbooks/**/*.yml") for path in glob.glob(os.path.join(ROOT, "ansible", pattern), recursive=True)]
-    tasks = [task for path in paths for task in tasks_in(yaml.safe_load(read(path))) if task.get("delegate_to") == "localhost"]
+    tasks = [task for task in all_tasks() if task.get("delegate_to") == "localhost"]
     check(tasks, "tasks on the controller")
     equal([task["name"] for task in tasks if task.get("vars", {}).get("ansible_become") is not False], [], "those that may run sudo")

@@ -11,5 +11,7 @@
          else hostvars[groups['quorate_coordinator'][0]].quorate_upgrade_before.short | default([]) }}
     wait: "{{ quorate_upgrade_patience | default(180) }}"
     external: "{{ quorate_external_coordinator | default({}) }}"
-  delegate_to: "{{ quorate_probe_coordinator | default('localhost') if quorate_external_coordinator | default({}) else groups['quorate_coordinator'][0] }}"
+  delegate_to: >-
+    {{ (quorate_probe_coordinator | default('localhost') or inventory_hostname) if quorate_external_coordinator | default({})
+       else groups['quorate_coordinator'][0] }}
   run_once: true

@@ -31,7 +31,7 @@
         join: "{{ quorate_probe_needs_token }}"
         former_name: "{{ quorate_probe_former_name | default(omit, true) }}"
         external: "{{ quorate_external_coordinator }}"
-      delegate_to: "{{ quorate_probe_coordinator }}"
+      delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
       register: quorate_probe_registered
       failed_when: false
       no_log: true

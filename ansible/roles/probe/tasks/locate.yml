@@ -9,7 +9,7 @@
 - name: Read the addresses that the coordinator announces
   ansible.builtin.slurp:
     src: /etc/quorate/coordinator.yml
-  delegate_to: "{{ quorate_probe_coordinator }}"
+  delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
   register: quorate_probe_coordinator_file
   failed_when: false # a coordinator needs no file
   no_log: true # it may contain secrets of channels

@@ -15,7 +15,7 @@
         name: "{{ quorate_probe_adopted_name }}"
         state: query
         external: "{{ quorate_external_coordinator }}"
-      delegate_to: "{{ quorate_probe_coordinator }}"
+      delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
       register: quorate_probe_adopted_registration
       failed_when: false
       when: quorate_probe_adopted_name != quorate_probe_name

@@ -14,7 +14,7 @@
           {{ quorate_probe_turn | default('') | length > 0 or quorate_probe_registered.join is defined
              or (quorate_turns | default(['']) != [''] and quorate_probe_diagnosis.rc | default(0) != 0) }}
         external: "{{ quorate_external_coordinator }}"
-      delegate_to: "{{ quorate_probe_coordinator }}"
+      delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
 
   rescue:
     - name: Ask on its machine what does not work
@@ -36,7 +36,7 @@
             wait: 0
             fail: false
             external: "{{ quorate_external_coordinator }}"
-          delegate_to: "{{ quorate_probe_coordinator }}"
+          delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
           register: quorate_probe_others
           failed_when: false
 

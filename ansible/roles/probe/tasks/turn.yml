@@ -14,7 +14,7 @@
     organization: "{{ quorate_probe_organization | default(omit, true) }}"
     create_region: true
     external: "{{ quorate_external_coordinator }}"
-  delegate_to: "{{ quorate_probe_coordinator }}"
+  delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
   check_mode: true
   changed_when: false
   register: quorate_probe_registration

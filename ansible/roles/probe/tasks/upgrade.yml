@@ -9,7 +9,7 @@
     wait: "{{ quorate_probe_patience }}"
     anew: "{{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after and not ansible_check_mode }}"
     external: "{{ quorate_external_coordinator }}"
-  delegate_to: "{{ quorate_probe_coordinator }}"
+  delegate_to: "{{ quorate_probe_coordinator or inventory_hostname }}"
 
 - name: Bring its browser up to date
   ansible.builtin.include_tasks: browser.yml
