@@ -100,6 +100,7 @@ struct alert {
 	bool seen_by_customer; /* its latest acknowledgement does not count for the provider */
 	bool still_failing;    /* the monitor is no longer down, but its partial outage continues */
 	bool muted_by_customer; /* only in the message that reports this to the provider */
+	bool own_group; /* it has a groupKey of its own; false: 0.8.0 or older has opened it */
 	struct alert_monitor monitor;
 	struct alert_probe probe;
 	struct alert_objective objective;

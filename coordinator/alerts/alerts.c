@@ -251,6 +251,7 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 	alert_init(&doc);
 	doc.id = id_new();
 	doc.kind = f->kind;
+	doc.own_group = true;
 	make_case(a, case_id);
 	doc.case_id = mem_strdup(case_id);
 	doc.organization = mem_strdup(f->organization ? f->organization : ORGANIZATION_DEFAULT);

@@ -158,6 +158,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_NOTIFIED, "recipients.provider", SINCE_ANY},
 	{STORE_ALERT_KIND, "still_failing", SINCE_ANY},
 	{STORE_ALERT_KIND, "seen_by_customer", SINCE_ANY},
+	{STORE_ALERT_KIND, "own_group", SINCE_ANY}, /* 0.8 sends the groupKey of its kind */
 	{STORE_ALERT_KIND, "reason.pattern", SINCE_ANY},
 	{STORE_ALERT_KIND, "objective.title", SINCE_ANY},
 	{STORE_SEAL, "objectives.title", SINCE_ANY},

@@ -8,6 +8,7 @@ from typing import Any
 from lab import PEERS, Child, Failure, Lab, check, equal, free_port, stays, wait_for, write
 from needs import needs
 from peers import Receiver, Site
+from test_receivers import keep_secrets, said
 
 RESOLVE_SECONDS = 4  # Alertmanager ends an alert that was not repeated for so long
 
@@ -87,13 +88,18 @@ def test_alertmanager(lab: Lab) -> None:
 
 @needs("netns", "peers", seconds=30)
 def test_alertmanager_identities(lab: Lab) -> None:
-    """Every set of labels that was sent is ended, after changes of severity, a restart and a new name: in Alertmanager and in its webhook form."""
-    hook, manager = Receiver(lab, "hook"), Alertmanager(lab, Receiver(lab, "people"), resolve_seconds=3600)
+    """Every set of labels that was sent is ended, after changes of severity, a restart and a new name: in Alertmanager and in its webhook form.
+    In that form the alert keeps one groupKey, also for a customer."""
+    hook, own = Receiver(lab, "hook"), Receiver(lab, "own")
+    manager = Alertmanager(lab, Receiver(lab, "people"), resolve_seconds=3600)
     manager.up()
     value = lab.file("value.json")
     site = Site(lab, rules=f"location = /value {{ alias {value}; open_file_cache off; }}")
     c = lab.coordinator(channels=[{"name": "am", "alertmanager": manager.url, "kinds": ["value"]},
-                                  {**hook.channel, "format": "alertmanager", "kinds": ["value"]}]).start()
+                                  {**hook.channel, "format": "alertmanager", "kinds": ["value"]}],
+                        receivers={"allow": ["127.0.0.1/32"], "ports": [own.port]}).start()
+    keep_secrets(lab, c, own)
+    said(lab, c, "channel", "add", "own", "--org", "acme", "webhook={secret: acme/own}", "secret={secret: acme/own-key}", "format=alertmanager")
 
     def expect(n: int, *severities: str) -> None:
         os.replace(write(value + ".new", json.dumps({"n": n})), value)
@@ -101,7 +107,7 @@ def test_alertmanager_identities(lab: Lab) -> None:
 
     expect(1)
     lab.trio(c)
-    queue = lab.monitor(c, "queue", "http", site.url + "value", labels={"team": "web"},
+    queue = lab.monitor(c, "queue", "http", site.url + "value", organization="acme", labels={"team": "web"},
                         expect={"value": {"json": "/n", "above": {"warning": 100, "critical": 1000}}})
     expect(200, "warning")
     expect(2000, "critical")
@@ -117,3 +123,7 @@ def test_alertmanager_identities(lab: Lab) -> None:
         return {tuple(sorted(a["labels"].values())): a["status"] for d in hook.deliveries for a in d.json["alerts"]}
     wait_for(lambda: set(statuses().values()) == {"resolved"}, "the end of all labels at the webhook")
     check(len(statuses()) >= 4, f"two severities, the new name and the test: {statuses()}")
+    wait_for(lambda: own.deliveries and own.deliveries[-1].json["status"] == "resolved", "the end at the customer's webhook")
+    alert, = c.alerts(kind="value")
+    equal({d.json["groupKey"] for d in hook.deliveries + own.deliveries if d.json["groupLabels"] == {"alertname": "value"}},
+          {f'{{}}:{{incident="{alert["id"]}"}}'}, "the keys of the alert")

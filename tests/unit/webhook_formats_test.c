@@ -96,6 +96,37 @@ static void a_fingerprint_is_that_of_the_labels(void **state UNUSED)
 	free(closed);
 }
 
+#define OWN                ",\"own_group\":true"
+#define WAS_REGIONAL       ",\"superseded\":[{\"kind\":\"regional\",\"severity\":\"warning\"}]"
+#define NOTICE(type, data) "{\"type\":\"" type "\",\"timestamp\":\"T\",\"data\":{" data "}}"
+
+static void each_subject_has_one_group_key(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		const char *body, *label, *value;
+	} cases[] = {
+		{MESSAGE("alert.opened", OWN), "incident", "01a2"},
+		{MESSAGE("alert.changed", OWN WAS_REGIONAL), "incident", "01a2"},
+		{MESSAGE("alert.reminder", OWN WAS_REGIONAL), "incident", "01a2"},
+		{MESSAGE("alert.closed", OWN WAS_REGIONAL), "incident", "01a2"},
+		/* 0.8.0 has opened these. */
+		{CLOSED, "alertname", "down"},
+		{MESSAGE("alert.closed", WAS_REGIONAL), "alertname", "regional"},
+		{NOTICE("coordinator.degraded", "\"channel\":\"chat\""), "incident", "quorate-channel-chat"},
+		{NOTICE("coordinator.recovered", "\"channel\":\"chat\""), "incident", "quorate-channel-chat"},
+		{NOTICE("coordinator.degraded", "\"store\":\"state\""), "incident", "quorate-store-state"},
+		{NOTICE("channel.test", "\"tested\":\"ops\""), "incident", "quorate-tested-ops-T"},
+		{NOTICE("channel.test", "\"tested\":\"ops\",\"ended\":true"), "incident", "quorate-tested-ops-T"},
+	};
+	// clang-format on
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		char *key = mem_printf("\"{}:{%s=\\\"%s\\\"}\"", cases[i].label, cases[i].value);
+		assert_value(PROM, cases[i].body, "groupKey", key);
+		free(key);
+	}
+}
+
 /* ---- a request of one's own */
 
 /* The text TEMPLATE at PLACE. */
@@ -289,6 +320,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_format_is_that_of_its_documents),
 		cmocka_unit_test(a_fingerprint_is_that_of_the_labels),
+		cmocka_unit_test(each_subject_has_one_group_key),
 		cmocka_unit_test(what_is_filled_in_stays_inside),
 		cmocka_unit_test(what_is_filled_in_has_a_limit),
 		STAGED(a_request_of_ones_own_is_sent),

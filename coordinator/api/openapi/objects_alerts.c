@@ -238,6 +238,7 @@ OBJECT(alert) = {
 	{"muted_until?", "time", "Its monitor is muted until then."},
 	{"delayed_until?", "time", "Of a regional alert: it is not sent to people before this time."},
 	{"still_failing?", "boolean", "The outage that it reported is over, but the monitor had an open failures alert then."},
+	{"own_group?", "boolean", "It has its own `groupKey` in webhooks with the format alertmanager. Absent if 0.8.0 or older opened it."},
 	{"down_since?", "time", "Of a flapping alert: its monitor is down now, since then."},
 	{"reminded_at?", "time", NULL},
 	{"reminders?", "integer", "How many were sent."},

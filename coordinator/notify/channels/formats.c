@@ -7,6 +7,7 @@
 
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/alertmanager.h"
+#include "coordinator/notify/channels/incident_key.h"
 #include "coordinator/notify/channels/pushover.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -100,6 +101,21 @@ static json_t *common_to(const json_t *alerts, const char *name)
 	return out;
 }
 
+/*
+ * A receiver may keep one incident for each group, and resolve it with any of its alerts. So the
+ * key is unique, and does not depend on labels, which can change. The incident of an alert that
+ * 0.8.0 or older has opened is found only by the key of its KIND.
+ */
+static char *group_key_of(const struct notification *notification, const char *kind)
+{
+	if (notification->event.topic == TOPIC_ALERT && !notification->event.alert.own_group)
+		return mem_printf("{}:{alertname=\"%s\"}", kind);
+	char *incident = incident_key_of(notification);
+	char *key = mem_printf("{}:{incident=\"%s\"}", incident);
+	free(incident);
+	return key;
+}
+
 static json_t *make_alertmanager(const char *id UNUSED, const struct notification *notification)
 {
 	json_t *alerts = alertmanager_list(notification), *alert;
@@ -112,7 +128,7 @@ static json_t *make_alertmanager(const char *id UNUSED, const struct notificatio
 	json_array_foreach (alerts, i, alert)
 		firing |= complete_alert(alert);
 	const char *kind = value_text(json_array_get(alerts, 0), "labels.alertname", "");
-	char *key = mem_printf("{}:{alertname=\"%s\"}", kind);
+	char *key = group_key_of(notification, kind);
 	json_t *out = json_pack("{s:s, s:s, s:i, s:s, s:s, s:{s:s}, s:o, s:o, s:s, s:O}", "version",
 		"4", "groupKey", key, "truncatedAlerts", 0, "status",
 		firing ? "firing" : "resolved", "receiver", "quorate", "groupLabels", "alertname",

@@ -12,6 +12,7 @@
 #include "coordinator/messages/notification_digest.h"
 #include "coordinator/messages/outage_facts.h"
 #include "coordinator/messages/short_reason.h"
+#include "coordinator/notify/channels/incident_key.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -94,23 +95,6 @@ static bool needs_new_incident(const struct notification *notification)
 	return event->type == EVENT_CHANGED && event->alert.state == ALERT_OPEN;
 }
 
-/* The dedup key: that of an alert, of one test, or of a part of the coordinator such as "channel-chat". */
-static char *incident_of(const struct notification *notification)
-{
-	const json_t *data = notification->event.data;
-	const char *part = notify_part_of(data);
-
-	if (notification->event.incident)
-		return mem_printf("quorate-cause-%lld",
-			(long long)value_int(notification->event.incident, "key", 0));
-	if (notification->alert)
-		return mem_strdup(notification->alert);
-	if (part)
-		return mem_printf("quorate-%s-%.200s", part, value_text(data, part, ""));
-	return mem_printf("quorate-tested-%.200s-%s", value_text(data, "tested", ""),
-		value_text(notification->message, "timestamp", ""));
-}
-
 /* PagerDuty accepts critical, error, warning and info. It rejects quorate's "unknown". */
 static const char *severity_of(enum severity severity)
 {
@@ -172,7 +156,7 @@ static json_t *payload_of(
 static json_t *event_new(const struct pager_options *options,
 	const struct notification *notification, const char *action)
 {
-	char *incident = incident_of(notification);
+	char *incident = incident_key_of(notification);
 	json_t *event = json_pack("{s:s, s:s, s:s}", "routing_key", options->key, "event_action",
 		action, "dedup_key", incident);
 
