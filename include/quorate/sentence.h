@@ -247,6 +247,8 @@
 	ROW(SAY_HTTP_STATUS ": %s", .ja = "HTTPステータス $1") \
 	ROW(SAY_HTTP_STATUS, .ja = "HTTPステータス $1") \
 	NAMED(REDIRECT_REFUSED, "redirects are not followed", .ja = "リダイレクトは追跡しません") \
+	NAMED(RECEIVER_SLOW, "Timeout was reached: the request was sent, but the receiver did not respond within the channel's 'timeout'", \
+		.ja = "タイムアウトしました：リクエストは送信しましたが、チャネルの「timeout」以内に応答がありませんでした") \
 	NAMED(MATRIX_FORBIDDEN, "the account has not joined the room, or may not post in it", .ja = "アカウントがルームに参加していないか、投稿する権限がありません") \
 	NAMED(NTFY_QUOTA, "the daily message quota of the server is used up", .ja = "サーバーの 1 日の送信上限に達しました") \
 	NAMED(PUSHOVER_QUOTA, "the monthly message quota at Pushover is used up", .ja = "Pushoverの月間の送信上限に達しました") \

@@ -297,6 +297,8 @@ static void silence_ends_with_the_timeout(void **state)
 	s->channel[0].timeout_ms = 1000;
 	SCRIPT(s, SILENCE, OK200);
 	send_one(s, 1, 1);
+	fixture_wait(s->f, has_failed, s);
+	assert_non_null(strstr(find_trouble(s).trouble, "within the channel's 'timeout'"));
 	fixture_wait(s->f, has_ended, s);
 	assert_arrived(s, "1 1 ");
 	int64_t waited = s->receiver.request[1].at_ms - s->receiver.request[0].at_ms;

@@ -62,13 +62,15 @@ static void on_transfer(void *arg, CURL *easy, CURLcode code)
 {
 	struct delivery *d = arg;
 	struct delivery_result result = {0};
-	curl_off_t retry_after_s = 0;
+	curl_off_t retry_after_s = 0, sent_bytes = 0;
 	struct post_answer answer = {.code = code, .text = d->text, .arg = d->judge_arg};
 	delivery_fn done = d->done;
 	void *done_arg = d->arg;
 	(void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
 	(void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
 	(void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &answer.proxy_status);
+	(void)curl_easy_getinfo(easy, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
+	answer.sent = sent_bytes > 0;
 	answer.retry_after_s = retry_after_s;
 	if (answer.status == 429 && retry_after_s == 0)
 		answer.retry_after_s = until_reset_s(easy);
@@ -109,6 +111,9 @@ void post_error(const struct post_answer *answer, struct delivery_result *out)
 	else if (answer->proxy_status >= 300)
 		snprintf(out->error, sizeof(out->error), CHANNEL_PROXY_REFUSES,
 			answer->proxy_status);
+	/* A longer `timeout` would not help to connect, which has a limit of its own. */
+	else if (answer->code == CURLE_OPERATION_TIMEDOUT && answer->sent)
+		snprintf(out->error, sizeof(out->error), "%s", SAY_RECEIVER_SLOW);
 	else
 		snprintf(out->error, sizeof(out->error), "%s", curl_easy_strerror(answer->code));
 }

@@ -10,6 +10,7 @@
 struct post_answer {
 	CURLcode code; /* CURLE_OK: the receiver has responded, and `status` is set */
 	long status;
+	bool sent; /* the body of the request, or a part of it, was sent */
 	/* The proxy's status for the tunnel request; 0: there was no such request, or no response. */
 	long proxy_status;
 	/* From Retry-After, or with 429 from X-RateLimit-Reset; 0: the receiver gave no delay. */
