@@ -15,6 +15,7 @@ from test_receivers import said
 
 Json = dict[str, Any]
 GOTIFY_TOKEN, MATRIX_TOKEN, ROOM = "AbCdEf.0123_456", "syt_cXVvcmF0ZQ_0123456789", "!abc:example.test"
+SHORT_LIVED_TOKEN = "mat_invented"
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -32,7 +33,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def matrix(self, path: list[str], content: Json) -> tuple[int, Json]:
         if path == ["login"]:
             return 200, {"access_token": MATRIX_TOKEN, "user_id": "@quorate:example.test", "home_server": "example.test"}
-        if self.headers["Authorization"] != "Bearer " + MATRIX_TOKEN:
+        if self.headers["Authorization"] not in ("Bearer " + MATRIX_TOKEN, "Bearer " + SHORT_LIVED_TOKEN):
             return 401, {"errcode": "M_UNKNOWN_TOKEN"}
         if path in (["join", ROOM], ["logout"]):
             return 200, {"room_id": ROOM}
@@ -80,6 +81,15 @@ def test_gotify_matrix_mock(lab: Lab) -> None:
     done = subprocess.run(["apprise", "-v", "--body", "hello", f"gotify://{mock.host}/gotify/{GOTIFY_TOKEN}", f"matrix://quorate:password@{mock.host}/{ROOM}"],
                           env=lab.env, capture_output=True, text=True)
     equal([m["message"] for m in mock.pushes] + [e["body"].strip() for e in mock.events.values()], ["hello"] * 2, f"the messages: {done}")
+
+
+@needs()
+def test_matrix_short_lived_token(lab: Lab) -> None:
+    """The test of a channel warns of a token that works now, but expires within minutes."""
+    mock, tokens = Mock(lab), {"lasting": MATRIX_TOKEN, "brief": SHORT_LIVED_TOKEN}
+    c = lab.coordinator(channels=[{"name": name, "matrix": lab.secret(token), "server_url": f"http://{mock.host}", "room_id": ROOM}
+                                  for name, token in tokens.items()]).start()
+    equal([name for name in tokens if "expires" in said(lab, c, "channel", "test", name)], ["brief"], "the channels with a warning")
 
 
 @needs(seconds=20)

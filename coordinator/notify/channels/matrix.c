@@ -70,6 +70,20 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 	json_decref(body);
 }
 
+/* The Matrix Authentication Service gives this prefix to tokens that a client has to refresh. */
+static bool is_short_lived(const char *token)
+{
+	return strncmp(token, "mat_", strlen("mat_")) == 0;
+}
+
+static void judge_short_lived(const struct post_answer *answer, struct delivery_result *out)
+{
+	judge(answer, out);
+	if (out->outcome == DELIVERY_DONE)
+		out->warning =
+			"a token that begins with mat_ expires, by default after 5 minutes; use one from a login by password, or from 'mas-cli manage issue-compatibility-token'";
+}
+
 /* KEY is stored with the message, so its transaction id outlasts a restart. */
 static char *make_url(const struct matrix_options *o, const char *key)
 {
@@ -115,7 +129,7 @@ static struct delivery *matrix_start(
 		.headers = post_header(headers, mem_printf("Authorization: Bearer %s", o->token)),
 		.body = make_body(notification),
 		.timeout_ms = m->timeout_ms,
-		.judge = judge};
+		.judge = is_short_lived(o->token) ? judge_short_lived : judge};
 	struct delivery *d = post_start(channel->curl, &post, done, arg);
 	free(url);
 	notification_free(notification);
