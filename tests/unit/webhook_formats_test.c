@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The forms in which webhooks get their messages: those of other products, and the operator's own body and headers. */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/page_kit.h"
 
 #include "coordinator/conf.h"
 #include "coordinator/notify/channels/fill.h"
@@ -150,6 +151,27 @@ static void what_is_filled_in_stays_inside(void **state UNUSED)
 	assert_filled("m={{monitor}}&s={{since}}", FILL_FORM,
 		"m=shop%22%7D%2C%22x%22%3A%7B%0D%0AX-Evil%3A%201%20%3Cb%3E%26%7B%7Burl%7D%7D&s="
 		"2026-11-21T18%3A30%3A49.310Z");
+}
+
+/* GoAlert closes the alert with the key "dedup" if the first "action" is "close". */
+static void the_manuals_body_for_goalert_closes_its_alert(void **state UNUSED)
+{
+	static const char *const cases[][2] = {{OPENED, "&action=open"},
+		{MESSAGE("alert.changed", ",\"closed_at\":null"), "&action=open"},
+		{CLOSED, "&action=close"}};
+	char *page = read_page("docs/webhooks.md"), *body = strstr(page, "dedup=");
+	assert_non_null(body);
+	*strchr(body, '"') = '\0';
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct facts *facts = facts_new("e_ops", kit_message(cases[i][0]));
+		char *form = fill_text(body, facts, FILL_FORM);
+		assert_ptr_equal(strstr(form, "dedup=K7F-2QX&"), form);
+		assert_non_null(strstr(form, cases[i][1]));
+		assert_ptr_equal(strstr(form, "&action="), strstr(form, cases[i][1]));
+		free(form);
+		facts_free(facts);
+	}
+	free(page);
 }
 
 /* However often a name stands in a text, its size has a limit. */
@@ -322,6 +344,7 @@ int main(void)
 		cmocka_unit_test(a_fingerprint_is_that_of_the_labels),
 		cmocka_unit_test(each_subject_has_one_group_key),
 		cmocka_unit_test(what_is_filled_in_stays_inside),
+		cmocka_unit_test(the_manuals_body_for_goalert_closes_its_alert),
 		cmocka_unit_test(what_is_filled_in_has_a_limit),
 		STAGED(a_request_of_ones_own_is_sent),
 		STAGED(a_format_is_sent_with_its_type),
