@@ -2,11 +2,13 @@
 """discover-docker with a real Podman, whose storage belongs to the test."""
 import json
 import os
+import re
 import shutil
 import subprocess
 
 from lab import ROOT, Lab, check, equal, free_port, wait_for, write
 from needs import needs
+from peers import Site
 from test_pages import blocks
 
 SCRIPT = os.path.join(ROOT, "cli/discover/discover-docker")
@@ -70,10 +72,29 @@ def test_discover_docker_labels(lab: Lab) -> None:
         check(done.returncode and done.stderr and not done.stdout, f"{options} {env} is an error: {done}")
 
 
+@needs("netns", "root", "podman", "busybox")
+def test_discover_docker_shared_host(lab: Lab) -> None:
+    """A warning names each container whose path another container's router gets when it stops."""
+    podman = Podman(lab)
+    cases = [("Host(`{}`)", {}, True), ("Host(`{}`) && PathPrefix(`/api`)", {}, True), ("Host(`{}`)", {"quorate.url": ""}, True),
+             ("Host(`{}`) && !PathPrefix(`/api/v1`)", {}, False), ("Host(`{}`) && Path(`/`)", {}, False), ("Host(`{}`) && PathPrefix(`/web`)", {}, False),
+             ("Host(`{}`) && PathPrefix(`/api/v1`)", {}, False), ("Host(`www.{}`)", {}, False), ("Host(`{}`)", {"traefik.enable": "false"}, False)]
+    for i, (rule, labels, _) in enumerate(cases):
+        podman.create(f"api{i}", {ROUTER + "api.rule": f"Host(`{i}.test`) && PathPrefix(`/api/v1`)"})
+        podman.create(f"web{i}", {ROUTER + "web.rule": rule.format(f"{i}.test"), **labels})
+    podman.create("remedied", {ROUTER + "api.rule": "Host(`0.test`) && PathPrefix(`/app`)", "quorate.url": "http://0.test/app/health"})
+    done = subprocess.run([SCRIPT, "--podman"], env=lab.env, capture_output=True, text=True, check=True)
+    equal(re.findall(r"warning: if (\w+) stops.* to (\w+),.*quorate.url", done.stderr),
+          [(f"api{i}", f"web{i}") for i, (_, _, warns) in enumerate(cases) if warns], "the warnings")
+    check({"targets": ["http://0.test/api/v1"], "labels": {"container": "api0"}} in json.loads(done.stdout), "such a container is still listed")
+
+
 @needs("netns", "root", "podman", "busybox", seconds=20)
 def test_discover_docker_outage(lab: Lab) -> None:
-    """With the manual's file, a stopped container alerts, a new one with its URL continues its monitor, and a removed one is paused."""
+    """With the manual's file, a stopped container alerts, a new one with its URL continues its monitor, and a removed one is paused.
+    A site that asks for a password is up."""
     podman, ports = Podman(lab), {"shop": free_port(), "wiki": free_port()}
+    podman.create("proxy", {"quorate.url": Site(lab, rules="location = /admin { return 401; }").url + "admin"})
     recipe = next(text for _, _, text in blocks("docs/discovery.md") if text.startswith("# /etc/quorate/docker.yml"))
     conf = write(lab.file("docker.yml"), recipe.replace("/usr/libexec/quorate/discover-docker", f"'{SCRIPT}', --podman") + "      interval: 2s\n")
     c = lab.coordinator().start()
@@ -90,8 +111,10 @@ def test_discover_docker_outage(lab: Lab) -> None:
 
     for name, port in ports.items():
         start(name, port)
-    shop = discover()["shop"]
+    monitors = discover()
+    shop = monitors["shop"]
     lab.wait_state(c, shop, "up")
+    lab.wait_state(c, monitors["proxy"], "up")
     podman.run("podman", "stop", "--time", "0", "shop")
     discover()
     wait_for(lambda: [a for a in c.alerts(kind="down", state="open") if a["monitor"]["id"] == shop], "the outage of the stopped container")
