@@ -19,6 +19,7 @@ jobs:
     # Without privileges, the container allows no namespaces.
     container: debian:12
     strategy:
+      fail-fast: false
       matrix:
         cc: [gcc, clang]
     steps:

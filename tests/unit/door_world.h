@@ -141,7 +141,7 @@ static inline void client_tls(struct client *c, const char *alpn, int version)
 	SSL_CTX_set_max_proto_version(c->context, version);
 	c->ssl = SSL_new(c->context);
 	if (c->name)
-		SSL_set_tlsext_host_name(c->ssl, c->name);
+		SSL_set_tlsext_host_name(c->ssl, (char *)(uintptr_t)c->name);
 	if (alpn)
 		SSL_set_alpn_protos(c->ssl, (const unsigned char *)alpn, (unsigned)strlen(alpn));
 	SSL_set_fd(c->ssl, c->fd);

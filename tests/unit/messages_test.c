@@ -112,8 +112,8 @@ static const struct {
 
 static const char *const others[] = {
 	"{'type':'coordinator.degraded','data':{'channel':'mail','detail':'HTTP status 500'}}",
-	"{'type':'coordinator.degraded','data':{'notifications':'overdue',"
-		"'detail':'the notification of mail about the alert K7F-2QX is overdue, and no delivery was attempted'}}",
+	("{'type':'coordinator.degraded','data':{'notifications':'overdue',"
+		"'detail':'the notification of mail about the alert K7F-2QX is overdue, and no delivery was attempted'}}"),
 	"{'type':'coordinator.recovered','data':{'store':'disk'}}",
 	"{'type':'organization.jumped','data':{'organization':'acme','monitors_before':10,'monitors':5000}}",
 	"{'type':'alerts.digest','data':{'offline':{'from':'2020-12-29T09:55:00Z','to':'2020-12-29T10:02:00Z'},'more':2,'alerts':[{'monitor':{'name':'shop'}}]}}",

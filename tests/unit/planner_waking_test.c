@@ -157,14 +157,14 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = INFORMED ", 100 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .ana_kinds = 1U << ALERT_SLOW},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_SLOW, SEVERITY_WARNING, .uninformed = true},
 		{.sent = "0 hook opening", ALERT_CERTIFICATE, SEVERITY_WARNING, .informs_only = true, .uninformed = true},
-		{.sent = INFORMED ", 460 push waking!, 460 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}},
-		{.sent = "0 hook opening, 100 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}, .uninformed = true},
-		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}, .unset = true},
-		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage = {WATCHED, .clock = {BEGAN_MS, 0}}},
+		{.sent = INFORMED ", 460 push waking!, 460 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}},
+		{.sent = "0 hook opening, 100 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}, .uninformed = true},
+		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}, .unset = true},
+		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}},
 		{.sent = INFORMED, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED}},
-		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS}}},
-		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS - 100 * SECOND_MS}}},
-		{.sent = INFORMED, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {.is_watched = true, .clock = {BEGAN_MS, BEGAN_MS}, .rechecked_at_ms = BEGAN_MS + 119999}},
+		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS, 0}}},
+		{.sent = AT_ONCE, ALERT_FLAPPING, SEVERITY_WARNING, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS - 100 * SECOND_MS, 0}}},
+		{.sent = INFORMED, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {.is_watched = true, .clock = {BEGAN_MS, BEGAN_MS, 0}, .rechecked_at_ms = BEGAN_MS + 119999}},
 		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage = {WATCHED}},
 		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage = {WATCHED}, .route_kinds = 1U << ALERT_UNDETERMINED},
 		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage.is_unattended = true},
@@ -245,7 +245,7 @@ static void a_late_page_needs_a_late_check(void **state UNUSED)
 	for (int is_muted = 0; is_muted < 2; is_muted++) {
 		struct stage s;
 		begin(&s, is_muted ? three : chat_first, 2);
-		s.alert.outage = (struct outage){WATCHED, .clock = {BEGAN_MS, BEGAN_MS}};
+		s.alert.outage = (struct outage){WATCHED, .clock = {BEGAN_MS, BEGAN_MS, 0}};
 		s.alert.outage.rechecked_at_ms = ZERO_WALL_MS + 299 * SECOND_MS;
 		run_until(&s, 10);
 		s.alert.outage.muted = is_muted;
@@ -265,7 +265,7 @@ static void an_escalation_needs_a_check_too(void **state UNUSED)
 	struct stage s;
 
 	begin(&s, three, 2);
-	s.alert.outage = (struct outage){WATCHED, .clock = {BEGAN_MS, BEGAN_MS}};
+	s.alert.outage = (struct outage){WATCHED, .clock = {BEGAN_MS, BEGAN_MS, 0}};
 	s.alert.outage.rechecked_at_ms = ZERO_WALL_MS + 159 * SECOND_MS;
 	run_until(&s, 162);
 	assert_sent(&s, "0 chat opening, 100 ana opening!");
