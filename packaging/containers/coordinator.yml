@@ -8,4 +8,4 @@ url: https://localhost:7443         # what the links to the dashboard begin with
 # Where alerts are sent.
 # channels:
 #   - name: chat
-#     slack: https://hooks.slack.com/services/T000/B000/XXXX
+#     slack: https://hooks.slack.com/services/TOKEN

@@ -11,7 +11,7 @@ from typing import Any
 from lab import Lab, check, equal, free_port, wait_for, write
 from needs import needs
 
-ID, REGION = "AKIAIOSFODNN7EXAMPLE", "ap-northeast-1"
+ID, REGION = "INVENTEDACCESSKEYID", "ap-northeast-1"
 
 
 def signature(secret: str, day: str, text: str) -> str:
@@ -77,7 +77,7 @@ class EventBridge:
 @needs()
 def test_eventbridge(lab: Lab) -> None:
     """An event with the right signature is taken; one that the answer 200 calls failed is reported; a wrong secret is explained."""
-    secret = lab.secret("wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY")
+    secret = lab.secret("invented/for+tests/not+a+key")
     bridge = EventBridge(lab, secret, [None, "ThrottlingException"])
     channel = {"name": "aws", "eventbridge": "default", "region": REGION, "access_key": ID, "endpoint": f"http://127.0.0.1:{bridge.port}/",
                "secret_key_file": write(lab.file("secret"), secret + "\n", 0o600)}

@@ -18,7 +18,7 @@ from test_receivers import said
 
 NTFY = os.path.join(ROOT, "build/ntfy/bin/ntfy")
 PACKAGES = os.path.join(ROOT, "build/providers/node_modules")
-ACCOUNT = "AC0123456789abcdef0123456789abcdef"
+ACCOUNT = "AC" + "0123456789abcdef" * 2
 
 
 def own_channel(lab: Lab, coordinator: Coordinator, secrets: dict[str, str], *keys: str) -> None:

@@ -254,7 +254,7 @@ def test_page_alerts(lab: Lab) -> None:
     case = wait_for(lambda: re.search(r"\b([0-9A-Z]{3}-[0-9A-Z]{3}) down open", receiver.text()), "the message at the page's receiver", 30).group(1)
     m.env["QUORATE_API_KEY"] = read("/var/lib/quorate-coordinator/admin.key").strip()
     for page in pages:
-        Page(m, page, [("K7F-2QX", case)]).follow()
+        Page(m, page, [("K7F-2QX", case), ("AC" + "X" * 32, "AC" + "0" * 32)]).follow()
     wait_for(lambda: receiver.text().count(case) >= 4, "the messages about what was done with the alert")
 
 

@@ -31,7 +31,7 @@ CHANNELS: dict[str, dict[str, str]] = {
     "teams": {"teams": "{url}"},
     "line": {"line": "TOKEN", "to": "C0123", "api_url": "{url}"},
     "pagerduty": {"pagerduty": "0123456789abcdef" * 2, "events_url": "{url}"},
-    "eventbridge": {"eventbridge": "default", "region": "ap-northeast-1", "access_key": "AKIAIOSFODNN7EXAMPLE", "secret_key_file": "{file}",
+    "eventbridge": {"eventbridge": "default", "region": "ap-northeast-1", "access_key": "INVENTEDACCESSKEYID", "secret_key_file": "{file}",
                     "endpoint": "{url}"},
 }
 

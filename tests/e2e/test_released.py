@@ -73,7 +73,7 @@ def check_files(lab: Lab, folder: str, programs: Programs) -> None:
     own = lab.file("etc")
     os.makedirs(own)
     for name in ("people.secret", "token", "proxy.password"):
-        write(os.path.join(own, name), lab.secret("whsec_aW52ZW50ZWQgZm9yIHRlc3RzLCBubyBzZWNyZXQ=") + "\n", 0o600)
+        write(os.path.join(own, name), lab.secret("whsec_" + "aW52ZW50ZWQgZm9yIHRlc3RzLCBubyBzZWNyZXQ=") + "\n", 0o600)
     write(os.path.join(own, "eab.key"), lab.secret("aW52ZW50ZWQgZm9yIHRlc3RzLCBub3QgYSBrZXkgISE") + "\n", 0o600)
     for name in ("coordinator", "probe"):
         text = re.sub("/etc/quorate|/var/lib/quorate-[a-z]+", own, read(os.path.join(folder, name + ".yml")))

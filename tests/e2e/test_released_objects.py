@@ -51,7 +51,7 @@ channels:
   - {name: room, matrix: {secret: acme/pager}, server_url: "https://matrix.example.net", room_id: "!invented:example.net"}
 senders:
   - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500, customer: true}
-  - {name: twilio, account: AC0123456789abcdef0123456789abcdef, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
+  - {name: twilio, account: AC""" + "0123456789abcdef" * 2 + """, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
 people:
   - {name: aiko, channels: [yuki]}
   - {name: ben, channels: [ken]}

@@ -84,6 +84,14 @@ shell_scripts() {
         grep -vE '^(\.ci/run|cli/discover/discover-aws|packaging/(debian/sysroot|static/(libraries|sources))\.sh|tests/[a-z]+/(ansible|calls|chroot|links_test|lint|make_test|packages|release|summary)\.sh)$' |
         sort -u | xargs shellcheck --format=gcc
 }
+# GitHub blocks a push with text in these forms, or reports it. The records of released versions never change.
+credentials() {
+    ! grep -rnE --exclude-dir=build --exclude-dir=.git --exclude-dir=released-interface --exclude-dir=node_modules --exclude-dir=__pycache__ \
+        -e '\b(AC|SK)[0-9a-fA-F]{32}\b|\b(AKIA|ASIA)[A-Z0-9]{16}\b|whsec_[A-Za-z0-9]{24}|-----BEGIN [A-Z ]*PRIVATE KEY-----' \
+        -e 'hooks\.slack\.com/services/T[A-Z0-9]+/B|xox[a-z]-[0-9]|discord(app)?\.com/api/webhooks/[0-9]|[0-9]{8}:[A-Za-z0-9_-]{35}' \
+        -e '\b([sr]k_(live|test)|gh[opsur]|github_pat)_[A-Za-z0-9]{20}|\bAIza[A-Za-z0-9_-]{35}' . ||
+        { echo "these look like real credentials; use a value in another form, or join it from parts"; return 1; }
+}
 calls() { sh tests/lint/calls_test.sh && sh tests/lint/calls.sh "$BUILD/obj"; }
 
 step "include layers, and their test" sh -c 'sh tests/lint/layers_test.sh && awk -f tests/lint/layers.awk "$@"' sh "$@"
@@ -101,6 +109,7 @@ step "dashboard" sh tests/web/check.sh
 step "translations, and their test" sh -c 'sh tests/lint/translations_test.sh && python3 tests/lint/translations.py'
 step "log lines, and their test" sh -c 'sh tests/lint/log_lines_test.sh && python3 -B tests/lint/log_lines.py "$@"' sh "$@"
 step "every suite runs, and its test" sh -c 'sh tests/lint/suites_test.sh && python3 -B tests/lint/suites.py'
+step "invented credentials" credentials
 step "man pages" man_pages
 step "version" sh tests/lint/version_test.sh
 step "links of the pages, and their test" sh -c 'sh tests/lint/links_test.sh && python3 tests/lint/links.py'

@@ -47,7 +47,7 @@ def channel(t: Turn, name: str, organization: str) -> Json:
         {"telegram": credential("bot", organization), "to": "-100123", "api_url": url, **style},
         {"chatwork": token, "room": 1, "api_url": url, **style},
         {"line": token, "to": "C" + "0" * 32, "api_url": url, **style},
-        {"eventbridge": token, "region": "us-east-1", "access_key": "AKIAIOSFODNN7EXAMPLE", "secret_key": token, "endpoint": url}]
+        {"eventbridge": token, "region": "us-east-1", "access_key": "INVENTEDACCESSKEYID", "secret_key": token, "endpoint": url}]
     if not organization:
         rare.append({"lineworks": "12345a12-b12c-12d3-e123-f0123456789a", "bot": 1, "client_id": "a", "client_secret": token,
                      "service_account": "bot@shop.test", "private_key": private_key(), "api_url": url, "auth_url": url})

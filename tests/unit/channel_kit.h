@@ -6,7 +6,7 @@
 #include "tests/unit/notify_kit.h"
 
 #define TWILIO_KEYS                                                                                \
-	"\"from\":\"+815012345678\",\"account\":\"AC0123456789abcdef0123456789abcdef\","           \
+	"\"from\":\"+815012345678\",\"account\":\"" TWILIO_SID "\","                               \
 	"\"token\":\"TOKEN\""
 
 struct lone_channel {

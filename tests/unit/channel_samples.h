@@ -112,7 +112,7 @@ static const struct channel_sample {
 	{"alertmanager", "alertmanager", NO_KEYS, {NULL}, {ROW(HTTP(401, ""), RETRIED),
 		ROW(HTTP(400, "Client sent an HTTP request to an HTTPS server."), ACCOUNT),
 		ROW(HTTP(400, "\"start time must be before end time\""), MESSAGE)}},
-	{"eventbridge", "endpoint", "\"eventbridge\":\"default\",\"region\":\"us-east-1\",\"access_key\":\"AKIAIOSFODNN7EXAMPLE\",\"secret_key\":\"a\"", {NULL}, {
+	{"eventbridge", "endpoint", "\"eventbridge\":\"default\",\"region\":\"us-east-1\",\"access_key\":\"INVENTEDACCESSKEYID\",\"secret_key\":\"a\"", {NULL}, {
 		ROW(HTTP(400, "{\"__type\":\"UnrecognizedClientException\"}"), ACCOUNT),
 		ROW(HTTP(400, "{\"__type\":\"ThrottlingException\"}"), DELIVERY_BUSY),
 		ROW(HTTP(200, "{\"FailedEntryCount\":1,\"Entries\":[{\"ErrorCode\":\"AccessDeniedException\"}]}"), ACCOUNT),

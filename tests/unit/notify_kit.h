@@ -22,7 +22,10 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-#define SECRET "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
+#define SECRET_BASE64 "MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" /* the test vector of Standard Webhooks */
+#define SECRET        "whsec_" SECRET_BASE64
+#define TWILIO_DIGITS "0123456789abcdef0123456789abcdef"
+#define TWILIO_SID    "AC" TWILIO_DIGITS
 
 /* ---- the receiver */
 

@@ -41,8 +41,8 @@ static void secrets_are_checked(void **state)
 	} cases[] = {
 		{"whsec_" B64_24, 1, 24},
 		{"  whsec_" B64_24 " \n", 1, 24},
-		{"whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", 0, 0}, /* 23 */
-		{"whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA==", 1, 25},
+		{"whsec_AA+AAAAAAAAAAAAAAAAAAAAAAAAAAAA=", 0, 0}, /* 23 */
+		{"whsec_AA+AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA==", 1, 25},
 		{"whsec_" B64_63, 1, 63},
 		{"whsec_" B64_63 "AA==", 1, 64},
 		{"whsec_" B64_63 "AAA=", 0, 0}, /* 65 */
@@ -55,7 +55,7 @@ static void secrets_are_checked(void **state)
 		{B64_24, 0, 0},
 		{"WHSEC_" B64_24, 0, 0},
 		{"whsec_" B64_24 " x", 0, 0},
-		{"whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA!", 0, 0},
+		{"whsec_AA+AAAAAAAAAAAAAAAAAAAAAAAAAAAA!", 0, 0},
 		{"whsec_" B64_24 "A", 0, 0},
 	};
 	(void)state;
@@ -194,7 +194,7 @@ static void openssl_signature(const struct received *q, char out[128])
 	snprintf(command, sizeof(command),
 		"key=$(printf %%s '%s' | base64 -d | od -An -tx1 | tr -d ' \\n'); "
 		"openssl dgst -sha256 -mac HMAC -macopt hexkey:$key -binary '%s' | base64",
-		&SECRET[strlen("whsec_")], path);
+		SECRET_BASE64, path);
 	FILE *p = popen(command, "r");
 	assert_non_null(p);
 	assert_non_null(fgets(out, 128, p));

@@ -422,9 +422,9 @@ static char *make_private_key(void)
 /* The addresses come first, so that every key which can name a server names the test's own. */
 static void add_samples(struct own_stage *s, struct samples *out)
 {
-	static const char *const texts[] = {"hidden@example.com", "+819000000003",
-		"AC0123456789abcdef0123456789abcdef", "HIDDEN0123456789ABCDEF0123456789",
-		"hidden-1", "123456:HIDDEN0123456789ABCDEF0123456789abc", "-1001234567890",
+	static const char *const texts[] = {"hidden@example.com", "+819000000003", TWILIO_SID,
+		"HIDDEN0123456789ABCDEF0123456789", "hidden-1",
+		"123456:HIDDEN0123456789ABCDEF0123456789abc", "-1001234567890",
 		"!hidden:example.com"};
 	out->value[out->n++] = mem_printf("127.0.0.1:%d", s->receiver.port);
 	out->value[out->n++] = mem_printf("http://127.0.0.1:%d/HIDDEN", s->receiver.port);

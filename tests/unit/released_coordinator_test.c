@@ -138,7 +138,7 @@ static void everything_released_is_there(void **state UNUSED)
 static const struct {
 	const char *name, *text;
 } credentials[] = {
-	{"people.secret", "whsec_aW52ZW50ZWQgZm9yIHRlc3RzLCBubyBzZWNyZXQ=\n"},
+	{"people.secret", "whsec_not+a+secret+invented+for+a+test\n"},
 	{"eab.key", "aW52ZW50ZWQgZm9yIHRlc3RzLCBub3QgYSBrZXkgISE\n"},
 };
 

@@ -17,7 +17,7 @@ _Static_assert(HANDOVER_S == 25 * 60, "the rotas hand over at 10:25");
 /* JSON with single quotes. */
 static const char objects[] =
 	"{'senders': [{'name': 'email', 'server': 'mail.example.net', 'from': 'quorate@example.com'},"
-	"  {'name': 'twilio', 'account': 'AC00000000000000000000000000000000', 'token': {'secret': 'twilio'},"
+	"  {'name': 'twilio', 'account': 'AC" TWILIO_TOKEN "', 'token': {'secret': 'twilio'},"
 	"   'from': '+15555550199', 'callback_url': '" DOOR_URL "', 'api_url': '" RECIPIENTS_URL "twilio'}],"
 	" 'people': [" PERSON("yuki", "0") ", " PERSON("ken", "1") "],"
 	" 'channels': [{'name': 'chat', 'slack': {'secret': 'chat'}},"

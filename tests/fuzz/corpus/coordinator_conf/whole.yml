@@ -9,5 +9,5 @@ log_level: warning
 per_target: 1200
 retention_days: 7
 channels:
-  - {name: ops, webhook: "https://hook.example/x", secret: "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=", kinds: [down, probe], timeout: 10s}
+  - {name: ops, webhook: "https://hook.example/x", secret: "whsec_not+a+secret+invented+for+a+test", kinds: [down, probe], timeout: 10s}
   - {name: second, webhook: "http://127.0.0.1:1/"}
