@@ -408,7 +408,7 @@ static void test_only_the_end_of_much_output(void **state UNUSED)
 	assert_memory_equal(out, "\xe6\x97\xa5", 3);
 	free(out);
 	free(much);
-	assert_string_equal(output_tail("first\nsecond\nthird", 12), "second\nthird" + 0);
+	assert_string_equal(output_tail("first\nsecond\nthird", 12), "second\nthird");
 	assert_string_equal(output_tail("first\nsecond\nthird", 11), "third");
 	assert_string_equal(output_tail("a long line", 4), "line");
 }
