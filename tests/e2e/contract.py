@@ -33,10 +33,10 @@ def mistakes(value: Any, schema: Schema) -> Iterator[tuple[str, str]]:
         yield ".".join("[]" if isinstance(part, int) else part for part in error.absolute_path), error.message  # all items of a list are wrong alike
 
 
-def whole(schema: Any, schemas: Schema) -> Any:
-    """SCHEMA with the schemas that it refers to in their places, which makes it much faster, and closed to members that it does not name."""
+def whole(schema: Any, schemas: Schema, closed: bool) -> Any:
+    """SCHEMA with the schemas that it refers to in their places, which makes it much faster. CLOSED: it rejects members that it does not name."""
     if isinstance(schema, list):
-        return [whole(one, schemas) for one in schema]
+        return [whole(one, schemas, closed) for one in schema]
     if not isinstance(schema, dict):
         return schema
     if "$ref" in schema:
@@ -44,10 +44,10 @@ def whole(schema: Any, schemas: Schema) -> Any:
     out: Schema = {}
     for key, value in schema.items():
         if key == "properties":
-            out[key] = {name: whole(one, schemas) for name, one in value.items()}
+            out[key] = {name: whole(one, schemas, closed) for name, one in value.items()}
         elif key not in ("description", "default", "readOnly"):
-            out[key] = whole(value, schemas)
-    if "properties" in out:
+            out[key] = whole(value, schemas, closed)
+    if closed and "properties" in out:
         out.setdefault("additionalProperties", False)
     return out
 
@@ -55,7 +55,8 @@ def whole(schema: Any, schemas: Schema) -> Any:
 class Contract:
     """One document: its operations, and which of their answers were seen."""
 
-    def __init__(self, document: Schema) -> None:
+    def __init__(self, document: Schema, closed: bool) -> None:
+        self.closed = closed
         self.document, self.schemas = document, document["components"]["schemas"]
         self.operations: list[tuple[str, str, str, Schema]] = []
         # a path without captures comes before one that would capture it
@@ -75,7 +76,7 @@ class Contract:
     def complaints_about(self, value: Any, schema: Schema, what: str) -> Iterator[str]:
         """Says where VALUE differs from SCHEMA; WHAT names both."""
         if what not in self.judges:
-            entire = whole(schema, self.schemas)
+            entire = whole(schema, self.schemas, self.closed)
             self.judges[what] = entire, quick_schema.judge(entire, FORMATS)
         entire, is_right = self.judges[what]
         if not is_right(value):
@@ -139,7 +140,8 @@ class Watcher:
         answer = coordinator.api.get("/api/v1/openapi.json", key=None)
         document = answer.json
         if "operationId" in document["paths"]["/healthz"]["get"]:  # the first release described less
-            contract = Contract(document)
+            # After a rollback, a released version passes on the members that a newer one has stored in an alert.
+            contract = Contract(document, closed="build/released/" not in coordinator.argv[0])
             self.contracts.update({place: contract for place in places})
             self.answered(coordinator.api, "GET", "/api/v1/openapi.json", answer)
 
