@@ -209,7 +209,7 @@ static struct monitor monitor_of(const char *json, int port)
 {
 	char text[1024];
 	struct problems problems = {.n = 0};
-	struct monitor m;
+	struct monitor m = {0};
 	snprintf(text, sizeof(text), "{\"name\":\"x\",%s}", json);
 	char *place = strstr(text, "PORT");
 	char digits[8];
