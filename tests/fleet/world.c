@@ -452,7 +452,7 @@ static int64_t next_trouble(const struct fleet_setup *s, int monitor, int probe,
 	walk_begin(&way, path, share[FAULT_600S], at_ms);
 	walk_begin(&outage, target, OUTAGE_LONG, at_ms);
 	for (; at_ms < s->end_ms; at_ms += s->interval_ms) {
-		if (way.faulty | outage.faulty | is_faulty(cell_1s, share[FAULT_1S]) |
+		if ((int)way.faulty | outage.faulty | is_faulty(cell_1s, share[FAULT_1S]) |
 			is_faulty(cell_10s, share[FAULT_10S]) |
 			is_faulty(cell_60s, share[FAULT_60S]) | is_faulty(minute, OUTAGE_MINUTE) |
 			may_be_ill(s, KIND_REGION_BLIND, probe, at_ms) |
