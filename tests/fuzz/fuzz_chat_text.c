@@ -15,9 +15,9 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);
 
-static const struct chat_markup *const markups[] = {&chat_slack, &chat_markdown, &chat_discord,
-	&chat_chatwork, &chat_plain, &chat_lineworks, &chat_google, &chat_telegram, &chat_ntfy,
-	&chat_html, &chat_matrix};
+static const struct chat_markup *const markups[] = {&chat_slack, &chat_markdown, &chat_mattermost,
+	&chat_discord, &chat_chatwork, &chat_plain, &chat_lineworks, &chat_google, &chat_telegram,
+	&chat_ntfy, &chat_html, &chat_matrix};
 
 static void check_and_free(const struct chat_markup *markup, char *result)
 {
@@ -38,8 +38,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	const struct chat_markup *markup = markups[data[0] % ARRAY_LEN(markups)];
 	char *all = utf8_clean((const char *)data + 1, size_bytes - 1, 3 * size_bytes);
 	char *memo = mem_strndup(all, strcspn(all, "\n"));
-	struct notification b = {
-		.n = 1, .row = {{notification_labels[LABEL_MEMO][NOTIFICATION_ENGLISH], memo}}};
+	struct notification b = {.n = 1,
+		.row = {{.label = notification_labels[LABEL_MEMO][NOTIFICATION_ENGLISH],
+			.text = memo}}};
 	json_t *links = chat_links_new(&b);
 
 	for (size_t i = 0, n = strlen(all); i < n; i++)

@@ -136,12 +136,24 @@ static void links_end_where_markup_begins(void **state UNUSED)
 	}
 }
 
+static void mattermost_gets_names_of_options_as_they_are(void **state UNUSED)
+{
+	struct notification *n =
+		notification_new(OPENED(ALERT("a", "", "")), &(struct notification_style){0});
+	char *text = chat_escape(n, &chat_mattermost, "body_contains _a_ a__b a_", CHAT_VALUE);
+
+	assert_string_equal(text, "body_contains \\_a\\_ a\\_\\_b a\\_");
+	free(text);
+	notification_free(n);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(text_stays_text, setup, teardown),
 		cmocka_unit_test_setup_teardown(permitted_links_stay_links, setup, teardown),
 		cmocka_unit_test(links_end_where_markup_begins),
+		cmocka_unit_test(mattermost_gets_names_of_options_as_they_are),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -220,7 +220,7 @@ static void long_texts_are_cut_between_characters(void **state UNUSED)
 		struct notification notification = {.headline = headline,
 			.url = link,
 			.url_label = "Link",
-			.row = {{"Case", id}, {"Memo", memo}},
+			.row = {{.label = "Case", .text = id}, {.label = "Memo", .text = memo}},
 			.n = 2};
 		char *text = chat_text(&notification, &chat_slack);
 		assert_in_range(chars_of(text), 3990, 4000);
@@ -237,7 +237,8 @@ static void links_are_whole_or_absent(void **state UNUSED)
 	static char headline[] = "shop is down";
 	struct chat_markup markup = chat_slack;
 	char memo[] = "see https://wiki.example.com/a/long/way/to/go and then call";
-	struct notification notification = {.headline = headline, .row = {{"Memo", memo}}, .n = 1};
+	struct notification notification = {
+		.headline = headline, .row = {{.label = "Memo", .text = memo}}, .n = 1};
 	markup.max_chars = 60;
 	char *text = chat_text(&notification, &markup);
 	assert_string_equal(text, "shop is down\nMemo: see …");

@@ -97,7 +97,8 @@ static json_t *teams_message(const char *text)
 }
 
 static const struct chat_kind slack = {&chat_slack, slack_message, false, slack_blocks_add, NULL},
-			      mattermost = {&chat_markdown, mattermost_message, false, NULL, NULL},
+			      mattermost = {&chat_mattermost, mattermost_message, false, NULL,
+				      NULL},
 			      discord = {&chat_discord, discord_message, true, NULL, discord_allow},
 			      teams = {&chat_markdown, teams_message, false, NULL, NULL};
 

@@ -65,6 +65,8 @@ static size_t json_bytes(uint32_t c)
 const struct chat_markup chat_slack = {
 	.max_chars = 4000, .escape = escape_slack, .escape_in_links = escape_slack};
 const struct chat_markup chat_markdown = {.max_chars = 4000, .escape = escape_markdown};
+const struct chat_markup chat_mattermost = {
+	.max_chars = 4000, .escape = escape_markdown, .has_plain_snake_case = true};
 const struct chat_markup chat_discord = {.max_chars = 2000, .escape = escape_markdown};
 const struct chat_markup chat_chatwork = {.max_chars = 4000, .escape = escape_chatwork};
 const struct chat_markup chat_plain = {.max_chars = 4000};

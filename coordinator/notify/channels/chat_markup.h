@@ -3,6 +3,7 @@
 #ifndef QUORATE_NOTIFY_CHAT_MARKUP_H
 #define QUORATE_NOTIFY_CHAT_MARKUP_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,9 +22,12 @@ struct chat_markup {
 	const char *separator;
 	/* Appended to truncated text. NULL: "…". */
 	const char *ellipsis;
+	/* An underscore between two letters or digits is no markup, and stays as it is. */
+	bool has_plain_snake_case;
 };
 
-extern const struct chat_markup chat_slack, chat_markdown, chat_discord, chat_chatwork, chat_plain,
-	chat_lineworks, chat_google, chat_telegram, chat_matrix, chat_ntfy, chat_html;
+extern const struct chat_markup chat_slack, chat_markdown, chat_mattermost, chat_discord,
+	chat_chatwork, chat_plain, chat_lineworks, chat_google, chat_telegram, chat_matrix,
+	chat_ntfy, chat_html;
 
 #endif

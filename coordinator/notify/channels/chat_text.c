@@ -139,8 +139,9 @@ static void read_value(struct writer *w, struct reader *r)
 		read_link(w, r, link_bytes);
 		return;
 	}
-	bool split = is_in_address(r);
-	read_char(w, r, w->markup->escape);
+	bool split = is_in_address(r), is_plain = w->markup->has_plain_snake_case && in_word &&
+						  *r->at == '_' && isalnum((unsigned char)r->at[1]);
+	read_char(w, r, is_plain ? NULL : w->markup->escape);
 	if (split)
 		add(&w->piece, w->markup->separator ? w->markup->separator : "\u200b");
 }
