@@ -103,8 +103,9 @@ struct bench {
 	json_t *incidents; /* the second at which each open one began, by key */
 	int quorum_at_s, no_quorum_at_s;
 	int blind_until_s, stopped_until_s, refused_until_s[RECEIVERS];
-	int cut_off_until_s; /* from all probes and channels */
-	int pushed_at_s;     /* loudly */
+	int cut_off_until_s;  /* from all probes and channels */
+	int pushed_at_s;      /* loudly */
+	bool has_page_failed; /* during this cut-off */
 };
 
 static inline int bench_wait_s(const struct bench *b)

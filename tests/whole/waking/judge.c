@@ -174,6 +174,7 @@ static void follow_installation(struct bench *b)
 	if (running == 0 && w->service[WAY_PAGER] != SERVICE_WORKS &&
 		w->service[WAY_CHAT] != SERVICE_WORKS)
 		b->cut_off_until_s = b->now_s + RETURN_S + CHECKS_S;
+	b->has_page_failed &= b->now_s < b->cut_off_until_s;
 }
 
 static void follow_concern(struct bench *b, struct concern *c)

@@ -31,9 +31,9 @@ void pages_judge_length(struct bench *b, const struct concern *c)
 	if (lasted_s >= bench_wait_s(b))
 		bench_require(b, c, LAW_MUTED, unmuted_s >= bench_wait_s(b),
 			"an outage of %d s wakes after a muted one", unmuted_s);
-	/* A wait below a minute can end before the probes have reconnected. */
+	/* A first wait below a minute can end before the probes have reconnected. */
 	bench_require(b, c, LAW_BRIEF,
-		b->now_s >= b->cut_off_until_s || bench_wait_s(b) < 60 ||
+		b->now_s >= b->cut_off_until_s || (bench_wait_s(b) < 60 && !b->has_page_failed) ||
 			targets_traits(w, w->finds[c->monitor]) ||
 			b->target[c->monitor].seen_at_s > b->blind_until_s - RETURN_S,
 		"the return of the coordinator's network wakes for a working target");

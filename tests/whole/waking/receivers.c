@@ -109,6 +109,7 @@ static void take_resolve(struct bench *b, const char *key, const json_t *record,
 
 static void take_failed_request(struct bench *b, const json_t *event)
 {
+	b->has_page_failed |= text_same(value_text(event, "event_action", ""), "trigger");
 	for (int m = 0; m < MONITORS; m++) {
 		struct concern *c = &b->concern[PAGER][m][PROBLEM_OUTAGE];
 		c->is_half_replaced |= c->is_woken && is_event(event, "resolve", c->key);
