@@ -35,6 +35,7 @@ struct run {
 	size_t first; /* the jobs before this one are done and printed */
 	int running;
 	bool browser_running; /* a probe runs one browser at a time, so a second trial would only wait there */
+	bool has_noted_limit;
 	int64_t deadline_at_ms;
 	int64_t accepted_at_ms; /* when the coordinator last was not busy */
 	int64_t resume_at_ms;   /* no request starts earlier */
@@ -161,6 +162,10 @@ static void take_response(struct run *run, const struct pool_response *r)
 
 	run->running--;
 	run->browser_running &= !j->test->needs_browser;
+	if (r->status == 429 && r->error && !run->has_noted_limit) {
+		cli_note(run->cli, "Waiting: %s", r->error);
+		run->has_noted_limit = true;
+	}
 	if (is_busy(r))
 		run->resume_at_ms = now_ms + (r->retry_after_ms > 0 ? r->retry_after_ms : RETRY_MS);
 	else

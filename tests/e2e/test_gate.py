@@ -278,7 +278,9 @@ def test_gate_quota(lab: Lab) -> None:
     shop.must("POST", f"{V1}/organizations", {"name": "acme", "quotas": {"checks_of_host": 120}})
     monitors = [shop.monitor(f"page {i}", "front", organization="acme") for i in range(43)]
     key, began = shop.key("editor", organization="acme"), time.monotonic()
-    shop.test(shop.file(*monitors), 0, key=key)
+    process = shop.start(*shop.file(*monitors), key=key)
+    await_line(process, "quotas.checks_of_host")
+    shop.finish(process, 0)
     equal(shop.requests("GET /front"), 129, "the requests")
     check(time.monotonic() - began >= 4.4, "nine checks above the allowance have waited for half a second each")
 
