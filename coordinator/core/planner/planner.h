@@ -29,7 +29,7 @@
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
  *    severities. It lapses when the alert gets worse, but applies again if the alert returns to
  *    what it covered while law 7 still withholds that change. It ceases to cover a critical
- *    threshold when that failure is over (law 13); without wake_after, only if a pager is closed.
+ *    threshold when its incident ends (law 13).
  * 4. Each route has a clock, which starts at 0 when the route begins to match, and is discarded
  *    when it ceases to. A route is known by its name. Clocks stand still while the alert is not
  *    active, and a step of the wall clock backwards takes no time. A step other than the first one

@@ -37,7 +37,6 @@ struct target {
 	bool is_confirmed; /* a seat has had two successful votes in a row since the last failure */
 	int recovered_at_s; /* it worked, and that was confirmed */
 	int crawling_s, crawled_at_s, below_critical_s;
-	int relieved_at_s; /* it had been below the critical threshold for longer than any damping */
 	bool is_unsteady;  /* the last failure began less than wake_after behind another one */
 	bool is_covered;   /* the present failure is acknowledged in quorate */
 	/* What it may believe. */

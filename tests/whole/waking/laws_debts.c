@@ -122,13 +122,13 @@ static void demand_repetition(struct bench *b, struct concern *c)
 			"no reminder repeats the page");
 }
 
-/* A threshold has no guarantee beside an outage, which overshadows it. An acknowledgement covers it until it is over. */
+/* A threshold has no guarantee beside an outage, which overshadows it. An acknowledgement covers it until an incident ends. */
 static void demand_threshold(struct bench *b, const struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
 
 	if (t->crawling_s == 0 || c->is_woken || !can_wake(b, c) || t->may_fail_at_s != LONG_AGO ||
-		t->acknowledged_at_s > MAX(c->told_at_s, t->relieved_at_s) ||
+		t->acknowledged_at_s > c->told_at_s ||
 		(c->receiver == PAGER && b->world.with[WITH_ONLY_DOWN]))
 		return;
 	bench_require(b, c, c->was_told ? LAW_AGAIN : LAW_TOTAL,

@@ -2,8 +2,6 @@
 /* Follows what each site does, and what its checks show of that. */
 #include "tests/whole/waking/bench.h"
 
-#include <sys/param.h>
-
 #define ROUNDS_S                                                                                   \
 	5 /* for which a target has to work after a successful check, to pass the confirmation */
 
@@ -88,9 +86,6 @@ static void follow_certainties(
 		t->worked_at_s = b->now_s;
 	if (t->working_s >= TIMEOUT_S && t->is_confirmed)
 		t->recovered_at_s = b->now_s;
-	if (t->below_critical_s >
-		MAX(DAMPED_S, 3 * bench_interval_s(b)) + bench_interval_s(b) + CHECKS_S)
-		t->relieved_at_s = b->now_s;
 	if (t->crawling_s >= CONFIRM_S)
 		t->crawled_at_s = b->now_s;
 	t->is_covered &= real.failing == real.running && !(t->had & ~t->acknowledged);
