@@ -7,6 +7,7 @@
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/episodes.h"
 #include "coordinator/alerts/position.h"
+#include "coordinator/explain/paths.h"
 #include "coordinator/store/dismissed.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -28,6 +29,10 @@ struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_
 		alert_clear(&doc);
 		return NULL;
 	}
+	json_t *paths = paths_correct(json_object_get(document, "paths"));
+
+	if (paths)
+		(void)json_block_take(&doc.paths, paths);
 	doc.id = *id;
 	if (doc.severity == SEVERITY_NONE)
 		doc.severity = SEVERITY_WARNING;

@@ -7,6 +7,7 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/paths.h"
 #include "coordinator/registry/customer_routes.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/mem.h"
@@ -58,22 +59,29 @@ static bool alert_is_of(const json_t *alert, const char *scope)
 	return registry_owns(scope, json_string_value(json_object_get(alert, "organization")));
 }
 
-/* Version 0.1.0 stored alerts about probes with null in place of an empty list of votes. */
-static json_t *with_votes(const json_t *alert)
+/*
+ * Corrects what older versions stored: their words about paths, and the null that 0.1.0 had in
+ * place of an empty list of votes.
+ */
+static json_t *for_provider(const json_t *alert)
 {
-	json_t *out;
+	json_t *paths = paths_correct(json_object_get(alert, "paths")), *out;
+	bool lacks_votes = json_is_null(json_object_get(alert, "votes"));
 
-	if (!json_is_null(json_object_get(alert, "votes")))
+	if (!lacks_votes && !paths)
 		return json_incref((json_t *)(uintptr_t)alert);
 	out = json_copy((json_t *)(uintptr_t)alert);
-	json_object_set_new(out, "votes", json_array());
+	if (lacks_votes)
+		json_object_set_new(out, "votes", json_array());
+	if (paths)
+		json_object_set_new(out, "paths", paths);
 	return out;
 }
 
 json_t *alert_for_caller(const struct api_request *r, const json_t *alert)
 {
 	if (!caller_scope(r))
-		return with_votes(alert);
+		return for_provider(alert);
 	return alert_is_of(alert, caller_scope(r)) ? audience_own_alert(alert) : NULL;
 }
 
@@ -100,7 +108,7 @@ static bool next_alert(struct listing *l)
 		return false;
 	const char *id = json_string_value(found);
 	json_t *alert = id ? alert_find_open(l->r->coordinator->alerts, id) : json_incref(found);
-	json_t *seen = !alert ? NULL : l->scope ? audience_own_alert(alert) : with_votes(alert);
+	json_t *seen = !alert ? NULL : l->scope ? audience_own_alert(alert) : for_provider(alert);
 
 	json_decref(alert);
 	if ((seen = person_names_of_alert(l->r, seen)))
@@ -219,7 +227,7 @@ static json_t *shown(const json_t *alert, int how)
 {
 	json_t *out = how & SHOW_OWN        ? audience_own_alert(alert)
 		      : how & SHOW_CUSTOMER ? audience_alert(alert)
-					    : with_votes(alert);
+					    : for_provider(alert);
 
 	if (how & SHOW_JAPANESE)
 		out = json_convert(out, audience_japanese);

@@ -95,12 +95,9 @@ static char *words_of(const char *finding, const json_t *failing, const json_t *
 	if (obstacle_of(failing) != NULL)
 		return mem_printf("%s could not trace its path: %s", a, obstacle_of(failing));
 	if (strcmp(finding, "reached") == 0)
-		return mem_printf(
-			"pings of %s reach the target, so the fault is not on the path", a);
+		return mem_printf("pings of %s reach the target", a);
 	if (strcmp(finding, "silent") == 0)
-		return mem_printf(
-			"no router responds to %s: the fault is near that probe, or the routers do not respond",
-			a);
+		return mem_printf("no router responds to %s", a);
 	common = passing != NULL ? last_router(failing, passing) : NULL;
 	if (strcmp(finding, "unclear") == 0 && passing != NULL)
 		return mem_printf("the paths of %s and %s end at the same router, %s: they do not "
@@ -130,4 +127,15 @@ json_t *paths_compare(json_t *failing, json_t *passing)
 		passing, "finding", finding, "last_common", common, "words", words);
 	free(words);
 	return out;
+}
+
+json_t *paths_correct(const json_t *paths)
+{
+	json_t *passing = json_object_get(paths, "passing");
+
+	if (!strstr(member_text_or_empty(paths, "words"), ", so the fault is not on the path") ||
+		!reaches(json_object_get(paths, "failing")))
+		return NULL;
+	return paths_compare(
+		json_object_get(paths, "failing"), json_is_object(passing) ? passing : NULL);
 }

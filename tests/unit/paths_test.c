@@ -54,8 +54,8 @@ static void test_findings(void **state UNUSED)
 			"10.0.3.1 (hop 5)"},
 		{"10.0.1.1", "10.0.2.1 192.0.2.1 !", "apart", NULL, "no router in common"},
 		{"10.0.1.1 192.0.2.1 !", "10.0.2.1 192.0.2.1 !", "reached", NULL,
-			"not on the path"},
-		{"192.0.2.1 !", "192.0.2.1 !", "reached", NULL, "not on the path"},
+			"pings of a reach the target"},
+		{"192.0.2.1 !", "192.0.2.1 !", "reached", NULL, "pings of a reach the target"},
 		{"* *", "10.0.2.1 192.0.2.1 !", "silent", NULL, "no router responds to a"},
 		{"", "10.0.2.1", "silent", NULL, "no router responds to a"},
 		/* the target answers no pings at all */
@@ -77,7 +77,7 @@ static void test_findings(void **state UNUSED)
 			json_string_value(json_object_get(paths, "finding")), rows[i].finding);
 		assert_string_equal(common != NULL ? common : "-",
 			rows[i].common != NULL ? rows[i].common : "-");
-		if (strstr(words, rows[i].words) == NULL)
+		if (strstr(words, rows[i].words) == NULL || strstr(words, "the fault is"))
 			fail_msg("row %zu: %s", i, words);
 		json_decref(paths);
 		json_decref(passing);
@@ -85,10 +85,26 @@ static void test_findings(void **state UNUSED)
 	}
 }
 
+static void test_a_stored_conclusion_is_removed(void **state UNUSED)
+{
+	json_t *stored = json_pack("{s:o, s:n, s:s, s:n, s:s}", "failing",
+		path_of("a", "192.0.2.1 !"), "passing", "finding", "reached", "last_common",
+		"words", "pings of a reach the target, so the fault is not on the path");
+	json_t *corrected = paths_correct(stored);
+
+	json_object_set_new(stored, "words", json_string("pings of a reach the target"));
+	assert_true(json_equal(corrected, stored));
+	assert_null(paths_correct(corrected));
+	assert_null(paths_correct(NULL));
+	json_decref(corrected);
+	json_decref(stored);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_findings),
+		cmocka_unit_test(test_a_stored_conclusion_is_removed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -186,7 +186,7 @@ OBJECT(path) = {
 	END};
 OBJECT(paths) = {
 	{"failing", "path|null", "From a probe that votes down."}, {"passing", "path|null", "From one that does not."},
-	{"finding", "path_finding", "reached: the fault is not on the path. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
+	{"finding", "path_finding", "reached: pings of the failing probe reach the target. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
 	END};
 OBJECT(picture) = {{"probe?", "text", NULL}, {"region", "text", NULL}, {"taken_at", "time", "By the probe's clock."}, END};

@@ -164,7 +164,7 @@ export default {
   picture: 'Screenshot',
   failed_requests: 'Failed requests',
   hop: 'Hop',
-  path_reached: 'Pings from {a} reach the target, so the fault is not in the network path.',
+  path_reached: 'Pings from {a} reach the target.',
   path_common: 'The last router on both paths is {router}.',
   path_apart: 'The paths have no router in common.',
   path_silent: 'No router responds to {a}.',
