@@ -12,6 +12,7 @@
 #include "probe/engine/schedule.h"
 #include "probe/engine/screenshots.h"
 #include "probe/engine/tracer.h"
+#include "probe/rootless.h"
 #include "probe/link/agent.h"
 #include "probe/link/door_move.h"
 #include "probe/link/uplinks.h"
@@ -36,13 +37,25 @@ void daemon_traced_cb(void *arg, struct trace *found)
 	agent_tell_trace(d->agent, found);
 }
 
+/*
+ * A trace must not send what the configuration forbids to checks. The network of a rootless
+ * container would ignore the TTL, and complete each connection.
+ */
+static bool may_trace_by_tcp(const struct daemon *d)
+{
+	const struct strings *types = &d->conf.types;
+	bool may_connect = types->n == 0;
+	for (size_t i = 0; i < types->n; i++)
+		may_connect |= check_traits(check_kind_find(types->item[i]))->connects;
+	return may_connect && !rootless_detect();
+}
+
 /* WANTED: of struct trace_order */
 static void trace(struct daemon *d, const struct list *wanted)
 {
 	const struct trace_order *order = wanted->item;
 	for (size_t i = 0; i < wanted->n; i++)
-		tracer_start(d->tracer, &order[i].id, order[i].host,
-			(enum address_family)order[i].family);
+		tracer_start(d->tracer, &order[i], may_trace_by_tcp(d));
 }
 
 /* WANTED: of struct picture_order */
@@ -141,6 +154,7 @@ void daemon_capabilities_cb(void *arg, struct capabilities *out)
 		.icmp = engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
 		.traces =
 			engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
+		.tcp_traces = may_trace_by_tcp(d),
 		.compares = true,
 		.types = d->conf.types,
 		.methods = d->conf.methods,

@@ -20,10 +20,15 @@ static bool is_in_user_namespace(void)
 	return is_partial;
 }
 
+bool rootless_detect(void)
+{
+	return (access("/run/.containerenv", F_OK) == 0 || access("/.dockerenv", F_OK) == 0) &&
+	       is_in_user_namespace();
+}
+
 void rootless_warn(void)
 {
-	if ((access("/run/.containerenv", F_OK) == 0 || access("/.dockerenv", F_OK) == 0) &&
-		is_in_user_namespace())
+	if (rootless_detect())
 		log_warning(
 			"probe.rootless detail=\"the network of a rootless container completes every connection, "
 			"so MySQL, MariaDB, VNC and fail2ban may block this host for its tcp checks; "

@@ -118,6 +118,8 @@ static const struct field capabilities_fields[] = {
 	{.name = "icmp", .type = FIELD_BOOL, .offset = OF(icmp), .doc = "The probe may send pings."},
 	{.name = "traces", .type = FIELD_BOOL, .offset = OF(traces),
 	 .doc = "The probe can trace the path to a target."},
+	{.name = "tcp_traces", .type = FIELD_BOOL, .offset = OF(tcp_traces),
+	 .doc = "The probe can trace the path to a port by TCP."},
 	{.name = "compares", .type = FIELD_BOOL, .offset = OF(compares),
 	 .doc = "The probe reports the value of `expect.same`. Others get no seat of such a monitor."},
 	{.name = "types", .type = FIELD_STRINGS, .offset = OF(types), .max = 32,

@@ -14,7 +14,8 @@
 
 struct capabilities {
 	bool ipv4, ipv6, icmp;
-	bool traces;                  /* supports traceroute */
+	bool traces;                  /* supports traceroute by ICMP */
+	bool tcp_traces;              /* and by TCP */
 	bool compares;                /* its release supports expect.same */
 	struct strings types;         /* names of check kinds; none: all */
 	struct strings methods;       /* of HTTP; none: all */

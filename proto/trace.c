@@ -6,6 +6,10 @@
 #define ADDRESS_MAX 64
 #define RTT_MAX_US  INT64_C(60000000)
 
+const char *const trace_outcome_names[] = {
+	"silent", "open", "refused", "unreachable", "prohibited", NULL};
+const char *const trace_ping_names[] = {"unknown", "responds", "silent", NULL};
+
 // clang-format off
 #define OF(member) offsetof(struct trace_order, member)
 static const struct field order_fields[] = {
@@ -14,6 +18,10 @@ static const struct field order_fields[] = {
 	 .doc = "A name or an address, which the probe's configuration has to allow."},
 	{.name = "family", .type = FIELD_ENUM, .offset = OF(family), .names = address_family_names, .fallback = "\"auto\"",
 	 .doc = "Address family to use."},
+	{.name = "port", .type = FIELD_INT, .offset = OF(port), .min = 0, .max = 65535, .fallback = "0",
+	 .doc = "Trace by TCP to this port, which the probe's configuration has to allow; 0: by ICMP."},
+	{.name = "source", .type = FIELD_STRING, .offset = OF(source), .min = 1, .max = ADDRESS_MAX,
+	 .doc = "The source address of a trace by TCP."},
 };
 #undef OF
 const struct schema trace_order_schema = {.name = "trace request", .fields = order_fields, .n_fields = ARRAY_LEN(order_fields),
@@ -38,6 +46,12 @@ static const struct field trace_fields[] = {
 	 .doc = "The nearest first, up to the last one that responded."},
 	{.name = "error", .type = FIELD_STRING, .offset = OF(error), .max = TRACE_ERROR_BYTES,
 	 .doc = "Why there is no path, or why it ends early."},
+	{.name = "port", .type = FIELD_INT, .offset = OF(port), .min = 0, .max = 65535, .fallback = "0",
+	 .doc = "Of a trace by TCP; 0: it used ICMP."},
+	{.name = "outcome", .type = FIELD_ENUM, .offset = OF(outcome), .names = trace_outcome_names, .fallback = "\"silent\"",
+	 .doc = "The final response to a trace by TCP."},
+	{.name = "ping", .type = FIELD_ENUM, .offset = OF(ping), .names = trace_ping_names, .fallback = "\"unknown\"",
+	 .doc = "Whether the host responded to ping during a trace by TCP."},
 };
 #undef OF
 const struct schema trace_schema = {.name = "trace", .fields = trace_fields, .n_fields = ARRAY_LEN(trace_fields),

@@ -10,8 +10,10 @@
 /* Asks a probe for the path to HOST. */
 struct trace_order {
 	struct id id;
-	char *host; /* a name or an address */
-	int family; /* enum address_family */
+	char *host;   /* a name or an address */
+	int family;   /* enum address_family */
+	int64_t port; /* to trace by TCP; less than 1: by ICMP */
+	char *source; /* a local address for a trace by TCP; may be NULL */
 };
 extern const struct schema trace_order_schema, trace_schema;
 void trace_clear(struct trace *trace);

@@ -35,8 +35,10 @@ void fleet_drop_requests(struct connected_probe *m)
 {
 	struct trace_order *all = m->traces.item;
 
-	for (size_t i = 0; i < m->traces.n; i++)
+	for (size_t i = 0; i < m->traces.n; i++) {
 		free(all[i].host);
+		free(all[i].source);
+	}
 	free(all);
 	m->traces = (struct list){0};
 	free(m->bursts.item);
@@ -184,8 +186,10 @@ static void trace_hook(void *arg, uint32_t key, const struct trace_order *order)
 	struct trace_order *copy =
 		m ? queue(m, &m->traces, TRACES_MAX, order, sizeof(*order)) : NULL;
 
-	if (copy)
-		copy->host = mem_strdup(order->host);
+	if (!copy)
+		return;
+	copy->host = mem_strdup(order->host);
+	copy->source = mem_strdup(order->source);
 }
 
 static void picture_hook(void *arg, uint32_t key, const struct picture_order *order)

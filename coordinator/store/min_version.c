@@ -18,6 +18,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_PROBE, "host", SINCE_ANY},
 	{STORE_PROBE, "source_address", SINCE_ANY},
 	{STORE_PROBE, "announced.compares", SINCE_ANY},
+	{STORE_PROBE, "announced.tcp_traces", SINCE_ANY},
 	{STORE_PROBE, "announced.browser_checks_per_minute", SINCE_ANY},
 
 	{STORE_MONITOR, "type=browser", SINCE_0_2_1},

@@ -54,6 +54,7 @@ struct check_traits {
 	enum metrics_group metrics;
 	int max_delay_ms;   /* how long a check may be queued on the probe, beyond its timeout */
 	bool needs_icmp;    /* only probes that may send pings run it */
+	bool connects;      /* it uses TCP, and a result has the address that did not accept it */
 	bool needs_browser; /* it takes a browser's capacity, and its failures have screenshots */
 	bool has_steps;     /* a monitor is incomplete without `steps` */
 	bool measures_rtt;  /* its time is judged by expect.rtt, not by expect.response_time */
@@ -71,16 +72,16 @@ struct check_traits {
 	FIRST(PING, "ping", .target = TARGET_HOST, .word = "HOST", .metrics = METRICS_PING, .needs_icmp = true, .measures_rtt = true, \
 		.accepts = "a host name or an IPv4 or IPv6 address, for example edge.example.net", \
 		.purpose = "check that the host responds to pings") \
-	X(TCP, "tcp", .target = TARGET_HOST_PORT, .word = "HOST:PORT", .tls = TLS_WHEN_ASKED, \
+	X(TCP, "tcp", .target = TARGET_HOST_PORT, .word = "HOST:PORT", .tls = TLS_WHEN_ASKED, .connects = true, \
 		.accepts = "host:port or [IPv6 address]:port with a port from 1 to 65535, for example db.example.com:5432", \
 		.purpose = "check that a connection is accepted (--closed: that it is not)") \
-	X(HTTP, "http", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .one_response = true, \
+	X(HTTP, "http", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .one_response = true, .connects = true, \
 		.accepts = "an absolute URL, for example https://shop.example.com/", \
 		.purpose = "check this http:// or https:// URL") \
-	X(REDIRECT, "redirect", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, \
+	X(REDIRECT, "redirect", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .connects = true, \
 		.accepts = "an absolute URL, for example https://shop.example.com/", \
 		.purpose = "check a chain of redirects") \
-	X(TLS, "tls", .target = TARGET_HOST_PORT, .word = "HOST[:PORT]", .default_port = 443, .tls = TLS_ALWAYS, \
+	X(TLS, "tls", .target = TARGET_HOST_PORT, .word = "HOST[:PORT]", .default_port = 443, .tls = TLS_ALWAYS, .connects = true, \
 		.accepts = "host, host:port or [IPv6 address]:port (443 by default), for example mail.example.com:993", \
 		.purpose = "check TLS and its certificate, on any port (443 by default)") \
 	X(DNS, "dns", .target = TARGET_NAME, .word = "NAME", .default_port = 53, .tls = TLS_WHEN_ASKED, .metrics = METRICS_DNS, \
@@ -92,7 +93,7 @@ struct check_traits {
 	X(PROGRAM, "program", .target = TARGET_PROGRAM, .word = "NAME", .metrics = METRICS_PROGRAM, \
 		.accepts = "the name of a program in the probes' configuration, for example ssh", \
 		.purpose = "run a program from probe.yml, such as a Nagios plugin") \
-	X(JOURNEY, "journey", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .has_steps = true, \
+	X(JOURNEY, "journey", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .has_steps = true, .connects = true, \
 		.accepts = "the absolute URL of the first request, for example https://shop.example.com/", \
 		.purpose = "send a sequence of requests that share values") \
 	X(UDP, "udp", .target = TARGET_HOST_PORT, .word = "HOST:PORT", \
@@ -101,10 +102,10 @@ struct check_traits {
 	X(NTP, "ntp", .target = TARGET_HOST_PORT, .word = "HOST[:PORT]", .default_port = 123, .metrics = METRICS_PROGRAM, \
 		.accepts = "host, host:port or [IPv6 address]:port (123 by default), for example time.example.net", \
 		.purpose = "check the time of an NTP server") \
-	X(GRPC, "grpc", .target = TARGET_HOST_PORT, .word = "HOST:PORT", .tls = TLS_WHEN_ASKED, \
+	X(GRPC, "grpc", .target = TARGET_HOST_PORT, .word = "HOST:PORT", .tls = TLS_WHEN_ASKED, .connects = true, \
 		.accepts = "host:port or [IPv6 address]:port with a port from 1 to 65535, for example api.example.com:50051", \
 		.purpose = "run a gRPC health check") \
-	X(WEBSOCKET, "websocket", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, \
+	X(WEBSOCKET, "websocket", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .connects = true, \
 		.accepts = "an absolute URL, for example wss://chat.example.com/", \
 		.purpose = "check that a server supports the WebSocket protocol") \
 	X(BROWSER, "browser", .target = TARGET_URL, .word = "URL", .metrics = METRICS_PROGRAM, .needs_browser = true, .max_delay_ms = BROWSER_DELAY_MAX_MS, \

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* A traceroute: the routers that respond on the path to a host. A probe runs it once, on
- * request. */
+ * request, with pings or with TCP SYNs to a port. */
 #ifndef QUORATE_TRACE_H
 #define QUORATE_TRACE_H
 
@@ -13,6 +13,23 @@
 #define TRACE_HOPS_MAX    30
 #define TRACES_MAX        16 /* in one message */
 #define TRACE_ERROR_BYTES 200
+/* A probe declines further traces. Those by ICMP and those by TCP are counted separately. */
+#define TRACES_AT_ONCE    4
+#define TRACES_PER_MINUTE 12
+
+/* The final response to a trace by TCP. */
+enum trace_outcome {
+	TRACE_SILENT,      /* there was none, except from the routers on the way */
+	TRACE_OPEN,        /* the port accepts connections */
+	TRACE_REFUSED,     /* a TCP reset */
+	TRACE_UNREACHABLE, /* the last hop sent the ICMP error of this name */
+	TRACE_PROHIBITED,  /* likewise */
+};
+extern const char *const trace_outcome_names[]; /* NULL-terminated */
+
+/* The result of the pings that accompany a trace by TCP. */
+enum trace_ping { TRACE_PING_UNKNOWN, TRACE_PING_RESPONDS, TRACE_PING_SILENT };
+extern const char *const trace_ping_names[]; /* NULL-terminated */
 
 struct trace_hop {
 	char *address;  /* of the responding router or host; NULL: no response */
@@ -27,6 +44,10 @@ struct trace {
 	 * omitted. */
 	struct list hops;
 	char *error; /* why there is no path, or why it ends early; may be NULL */
+	/* The rest is for a trace by TCP. If it has an error, it was not completed. */
+	int64_t port; /* less than 1: the trace used ICMP */
+	int outcome;  /* enum trace_outcome */
+	int ping;     /* enum trace_ping */
 };
 
 #endif

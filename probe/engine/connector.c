@@ -7,7 +7,6 @@
 #include "quorate/sentence.h"
 
 #include <errno.h>
-#include <netinet/tcp.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -119,14 +118,6 @@ static void on_ready(void *arg, int fd, int what)
 		fail_with(a, error);
 }
 
-static void stay_half_open(int fd)
-{
-	static const struct linger reset = {.l_onoff = 1};
-	static const int off = 0;
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof(off));
-	(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-}
-
 static void start_attempt(struct race_attempt *base)
 {
 	struct attempt *a = (struct attempt *)base;
@@ -150,7 +141,7 @@ static void start_attempt(struct race_attempt *base)
 	if (to->sa_family == AF_INET6) /* for IPv4, Linux 5.10 keeps them without being asked */
 		net_want_icmp_errors(a->fd, AF_INET6);
 	if (c->stays_half_open)
-		stay_half_open(a->fd);
+		net_stay_half_open(a->fd);
 	if (net_bind_source(a->fd, source) == -1)
 		race_fail(base, REASON_INTERNAL_SOURCE,
 			mem_printf("this probe cannot check from %s: %s", source, strerror(errno)));

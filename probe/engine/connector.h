@@ -17,9 +17,7 @@ typedef void (*connector_fn)(void *arg, int fd);
 struct connector {
 	/* Set by the caller before the start, like the options of `race`. */
 	bool says_nothing; /* nothing will be sent, so a reset after the handshake is a success */
-	/* The last ACK of the handshake is withheld, and close() resets the connection. Unless 200 ms pass before that, the
-	 * target's kernel forgets the connection, and no program there sees it. */
-	bool stays_half_open;
+	bool stays_half_open; /* see net_stay_half_open() */
 	bool is_proxy; /* the probe's own file names the host, so the address policy does not apply */
 
 	/* The outcome. `to` is the address that won, or that of the reported failure; before that, the first one. */

@@ -6,39 +6,51 @@
 #include "probe/net/net.h"
 #include "probe/net/pinger.h"
 #include "probe/net/resolver.h"
+#include "probe/net/syn.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/policy.h"
 #include "proto/trace.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
 
-#define AT_ONCE    4
-#define PER_MINUTE 12
 #define PASSES     2 /* a router may have dropped the first packet, or its own answer */
 #define SPACING_MS 20
 #define WAIT_MS    1000 /* for answers to the last packet of a pass */
 #define PAYLOAD    32
 
 struct answer {
+	struct path *path;
+	struct syn syn;
 	int64_t sent_at_us;
 	int64_t rtt_us;
-	union net_address by; /* AF_UNSPEC: nobody has answered */
+	char by[NET_ADDRESS_SIZE]; /* empty: nobody has answered */
+};
+
+/* The use of one protocol. */
+struct usage {
+	int n_paths;
+	int64_t began_at_ms[TRACES_PER_MINUTE]; /* when the last paths were begun, in a ring */
+	int next_began;
 };
 
 struct path {
 	struct tracer *tracer;
 	struct trace trace;
-	char *host;
+	struct usage *usage;
+	char *host, *source;
 	struct resolver_query *query;
 	struct ping_listener listener;
-	union net_address to;
+	union net_address to, from; /* `from` is `source`, if that is set */
 	struct answer hop[TRACE_HOPS_MAX];
 	int end;  /* number of hops that say something */
 	int next; /* the hop that the next packet is for */
 	int pass;
+	int64_t began_at_us;
+	int64_t sent_at_ms; /* of the last packet */
 	struct timer turn;
 	struct path *prev, *next_path;
 };
@@ -49,10 +61,18 @@ struct tracer {
 	tracer_done_fn done;
 	void *arg;
 	struct path *paths;
-	int n_paths;
-	int64_t began_at_ms[PER_MINUTE]; /* when the last paths were begun, in a ring */
-	int next_began;
+	struct usage icmp, tcp;
 };
+
+static bool uses_tcp(const struct path *p)
+{
+	return p->trace.port > 0;
+}
+
+static bool is_answered(const struct path *p, int index)
+{
+	return p->hop[index].by[0] != '\0';
+}
 
 /* ---- the end */
 
@@ -60,13 +80,16 @@ static void path_free(struct path *p)
 {
 	struct tracer *t = p->tracer;
 	DL_DELETE2(t->paths, p, prev, next_path);
-	t->n_paths--;
+	p->usage->n_paths--;
 	if (p->query != NULL)
 		resolver_cancel(p->query);
 	pinger_forget(engine_pinger(t->engine), &p->listener);
+	for (int i = 0; i < TRACE_HOPS_MAX; i++)
+		syn_clear(&p->hop[i].syn);
 	timer_clear(&p->turn);
 	trace_clear(&p->trace);
 	free(p->host);
+	free(p->source);
 	free(p);
 }
 
@@ -74,7 +97,7 @@ static void path_free(struct path *p)
 static int answered(const struct path *p)
 {
 	int n = p->end;
-	while (n > 0 && p->hop[n - 1].by.any.sa_family == AF_UNSPEC)
+	while (n > 0 && !is_answered(p, n - 1))
 		n--;
 	return n;
 }
@@ -83,10 +106,9 @@ static void keep_hops(struct path *p)
 {
 	int n = answered(p);
 	struct trace_hop *hops = mem_array((size_t)n + 1, sizeof(*hops));
-	char text[NET_ADDRESS_SIZE];
 	for (int i = 0; i < n; i++) {
-		bool silent = p->hop[i].by.any.sa_family == AF_UNSPEC;
-		hops[i].address = silent ? NULL : mem_strdup(net_format(&p->hop[i].by.any, text));
+		bool silent = !is_answered(p, i);
+		hops[i].address = silent ? NULL : mem_strdup(p->hop[i].by);
 		hops[i].rtt_us = silent ? UNSET : p->hop[i].rtt_us;
 	}
 	p->trace.hops = (struct list){.item = hops, .n = (size_t)n};
@@ -96,6 +118,9 @@ static void finish(struct path *p)
 {
 	struct tracer *t = p->tracer;
 	keep_hops(p);
+	if (p->trace.ping == TRACE_PING_SILENT &&
+		pinger_overflowed(engine_pinger(t->engine), p->to.any.sa_family, p->began_at_us))
+		p->trace.ping = TRACE_PING_UNKNOWN;
 	t->done(t->arg, &p->trace);
 	path_free(p);
 }
@@ -115,12 +140,11 @@ static void fail(struct path *p, const char *why)
 
 /* ---- answers */
 
-static void take_answer(struct path *p, int index, const struct sockaddr *by, int64_t rtt_us)
+static void take_answer(struct answer *hop, const char *by, int64_t rtt_us)
 {
-	struct answer *hop = &p->hop[index % TRACE_HOPS_MAX];
-	if (hop->by.any.sa_family != AF_UNSPEC)
+	if (hop->by[0] != '\0')
 		return;
-	memcpy(&hop->by, by, net_length(by));
+	snprintf(hop->by, sizeof(hop->by), "%s", by);
 	hop->rtt_us = rtt_us;
 }
 
@@ -129,7 +153,7 @@ static void on_reply(void *arg, int index, int64_t rtt_us, int64_t read_at_us UN
 {
 	struct path *p = arg;
 	int distance = index % TRACE_HOPS_MAX + 1;
-	take_answer(p, index, &p->to.any, rtt_us);
+	take_answer(&p->hop[distance - 1], p->trace.address, rtt_us);
 	if (distance <= p->end) {
 		p->end = distance;
 		p->trace.reached = true;
@@ -141,11 +165,13 @@ static void on_error(void *arg, int index, const struct ping_error *error)
 {
 	struct path *p = arg;
 	int distance = index % TRACE_HOPS_MAX + 1;
+	struct answer *hop = &p->hop[distance - 1];
+	char by[NET_ADDRESS_SIZE];
 	if (error->by == NULL) {
 		fail(p, reason_text_en(error->reason));
 		return;
 	}
-	take_answer(p, index, error->by, clock_now_us() - p->hop[distance - 1].sent_at_us);
+	take_answer(hop, net_format(error->by, by), clock_now_us() - hop->sent_at_us);
 	if (error->reason == REASON_L3_TTL_EXCEEDED || distance >= p->end)
 		return;
 	p->end = distance;
@@ -153,56 +179,134 @@ static void on_error(void *arg, int index, const struct ping_error *error)
 	mem_set(&p->trace.error, reason_text_en(error->reason));
 }
 
-/* ---- packets */
+/* ---- answers to a trace by TCP */
 
-static bool send_next(struct path *p)
+static enum trace_outcome outcome_of(enum reason reason)
 {
-	struct answer *hop = &p->hop[p->next];
-	struct ping_packet packet = {.to = &p->to.any,
-		.index = p->pass * TRACE_HOPS_MAX + p->next,
-		.size = PAYLOAD,
-		.ttl = p->next + 1};
-	hop->sent_at_us = clock_now_us();
-	p->next++;
-	enum reason reason = pinger_send(engine_pinger(p->tracer->engine), &packet, &p->listener);
-	if (reason != REASON_OK)
-		fail(p, reason_text_en(reason));
-	return reason == REASON_OK;
+	switch (reason) {
+	case REASON_OK:
+		return TRACE_OPEN;
+	case REASON_TCP_REFUSED:
+		return TRACE_REFUSED;
+	case REASON_L3_PROHIBITED:
+		return TRACE_PROHIBITED;
+	default:
+		return TRACE_UNREACHABLE;
+	}
 }
 
-static void skip_answered(struct path *p)
+static void on_syn_response(void *arg, enum reason reason, const char *by)
 {
-	while (p->next < p->end && p->hop[p->next].by.any.sa_family != AF_UNSPEC)
-		p->next++;
+	struct answer *hop = arg;
+	struct path *p = hop->path;
+	int distance = (int)(hop - p->hop) + 1;
+	if (by == NULL && reason != REASON_OK && reason != REASON_TCP_REFUSED) {
+		fail(p, "the probe's system does not report which router responds");
+		return;
+	}
+	take_answer(hop, by != NULL ? by : p->trace.address, clock_now_us() - hop->sent_at_us);
+	if (reason == REASON_L3_TTL_EXCEEDED || distance > p->end)
+		return;
+	p->end = distance;
+	p->trace.reached = strcmp(hop->by, p->trace.address) == 0;
+	p->trace.outcome = outcome_of(reason);
+}
+
+static void on_host_reply(
+	void *arg, int index UNUSED, int64_t rtt_us UNUSED, int64_t read_at_us UNUSED)
+{
+	struct path *p = arg;
+	p->trace.ping = TRACE_PING_RESPONDS;
+}
+
+/* A ping that has not left this machine says nothing about the host. */
+static void on_host_error(void *arg, int index UNUSED, const struct ping_error *error)
+{
+	struct path *p = arg;
+	if (error->by == NULL && p->trace.ping == TRACE_PING_SILENT)
+		p->trace.ping = TRACE_PING_UNKNOWN;
+}
+
+/* ---- packets */
+
+/* TTL 0 is that of the system. */
+static enum reason send_ping(struct path *p, int index, int ttl)
+{
+	struct ping_packet packet = {.to = &p->to.any,
+		.source = p->source != NULL ? &p->from.any : NULL,
+		.index = index,
+		.size = PAYLOAD,
+		.ttl = ttl};
+	p->sent_at_ms = clock_now_ms();
+	return pinger_send(engine_pinger(p->tracer->engine), &packet, &p->listener);
+}
+
+static enum reason send_syn(struct path *p, struct answer *hop, int ttl)
+{
+	union net_address to = p->to;
+	net_set_port(&to.any, (int)p->trace.port);
+	p->sent_at_ms = clock_now_ms();
+	return syn_send(&hop->syn, &to.any, p->source, ttl);
+}
+
+static void send_next(struct path *p)
+{
+	int index = p->next++;
+	p->hop[index].sent_at_us = clock_now_us();
+	timer_set(&p->turn, SPACING_MS);
+	enum reason reason = uses_tcp(p)
+				     ? send_syn(p, &p->hop[index], index + 1)
+				     : send_ping(p, p->pass * TRACE_HOPS_MAX + index, index + 1);
+	if (reason != REASON_OK)
+		fail(p, reason_text_en(reason));
+}
+
+static void begin_pass(struct path *p)
+{
+	p->next = 0;
+	timer_set(&p->turn, 0);
+	if (!uses_tcp(p) || p->trace.ping == TRACE_PING_RESPONDS)
+		return;
+	p->trace.ping = TRACE_PING_SILENT;
+	if (send_ping(p, p->pass, 0) != REASON_OK)
+		p->trace.ping = TRACE_PING_UNKNOWN;
+}
+
+/* The first hop from INDEX on that has not answered; at least `end` if there is none. */
+static int next_silent(const struct path *p, int index)
+{
+	while (index < p->end && is_answered(p, index))
+		index++;
+	return index;
 }
 
 /* One packet, or the end of a pass. */
 static void take_turn(void *arg)
 {
 	struct path *p = arg;
-	skip_answered(p);
-	if (p->next < p->end) {
-		if (send_next(p))
-			timer_set(&p->turn, p->next < p->end ? SPACING_MS : WAIT_MS);
-		return;
-	}
-	p->next = 0;
-	skip_answered(p);
-	if (++p->pass == PASSES || p->next >= p->end)
-		finish(p);
+	bool is_complete = next_silent(p, 0) >= p->end && p->trace.ping != TRACE_PING_SILENT;
+	int64_t wait_ms = p->sent_at_ms + WAIT_MS - clock_now_ms();
+	p->next = next_silent(p, p->next);
+	if (p->next < p->end)
+		send_next(p);
+	else if (!is_complete && wait_ms > 0)
+		timer_set(&p->turn, wait_ms);
+	else if (!is_complete && ++p->pass < PASSES)
+		begin_pass(p);
 	else
-		timer_set(&p->turn, 0);
+		finish(p);
 }
 
 /* ---- the start */
 
-static const struct sockaddr *choose(const struct tracer *t, const struct addresses *found)
+static const struct sockaddr *choose(const struct path *p, const struct addresses *found)
 {
+	const struct tracer *t = p->tracer;
 	const struct sockaddr *chosen = NULL;
 	for (int i = 0; i < found->n; i++) {
 		const struct sockaddr *a = (const struct sockaddr *)&found->item[i];
 		if (!policy_permits(engine_policy(t->engine), a) ||
-			!engine_can_ping(t->engine, a->sa_family))
+			(!uses_tcp(p) && !engine_can_ping(t->engine, a->sa_family)))
 			continue;
 		if (net_has_route(a))
 			return a;
@@ -211,47 +315,84 @@ static const struct sockaddr *choose(const struct tracer *t, const struct addres
 	return chosen;
 }
 
-static void on_resolved(void *arg, enum reason reason, const struct addresses *found)
+/* Returns false if the source of P is no address of the destination's family. */
+static bool set_addresses(struct path *p, const struct sockaddr *to)
 {
-	struct path *p = arg;
-	const struct sockaddr *to = reason == REASON_OK ? choose(p->tracer, found) : NULL;
+	struct sockaddr_storage address;
 	char text[NET_ADDRESS_SIZE];
-	p->query = NULL;
-	if (to == NULL) {
-		fail(p, reason != REASON_OK ? reason_text_en(reason)
-					    : "the host has no address that this probe may ping");
-		return;
-	}
-	memcpy(&p->to, to, net_length(to));
+	memcpy(&address, to, net_length(to));
+	net_unmap(&address);
+	memcpy(&p->to, &address, net_length((struct sockaddr *)&address));
 	net_set_port(&p->to.any, 0);
 	mem_set(&p->trace.address, net_format(&p->to.any, text));
-	timer_set(&p->turn, 0);
-}
-
-/* Whether another path may be begun now. If so, it is counted. */
-static bool take_place(struct tracer *t)
-{
-	int64_t now_ms = clock_now_ms(), *oldest_ms = &t->began_at_ms[t->next_began];
-	if (t->n_paths > AT_ONCE || (*oldest_ms != 0 && now_ms - *oldest_ms < 60000))
+	if (p->source == NULL)
+		return true;
+	if (!net_parse_literal(p->source, &address) || address.ss_family != p->to.any.sa_family)
 		return false;
-	*oldest_ms = now_ms;
-	t->next_began = (t->next_began + 1) % PER_MINUTE;
+	memcpy(&p->from, &address, net_length(&p->to.any));
 	return true;
 }
 
-void tracer_start(
-	struct tracer *t, const struct id *id, const char *host, enum address_family family)
+static void on_resolved(void *arg, enum reason reason, const struct addresses *found)
+{
+	struct path *p = arg;
+	const struct sockaddr *to = reason == REASON_OK ? choose(p, found) : NULL;
+	p->query = NULL;
+	if (reason != REASON_OK)
+		fail(p, reason_text_en(reason));
+	else if (to == NULL)
+		fail(p, uses_tcp(p) ? "the host has no address that this probe may contact"
+				    : "the host has no address that this probe may ping");
+	else if (!set_addresses(p, to))
+		fail(p, reason_text_en(REASON_INTERNAL_SOURCE));
+	else
+		begin_pass(p);
+}
+
+/* Whether another path may be begun now. If so, it is counted. */
+static bool take_place(struct usage *u)
+{
+	int64_t now_ms = clock_now_ms(), *oldest_ms = &u->began_at_ms[u->next_began];
+	if (u->n_paths > TRACES_AT_ONCE || (*oldest_ms != 0 && now_ms - *oldest_ms < 60000))
+		return false;
+	*oldest_ms = now_ms;
+	u->next_began = (u->next_began + 1) % TRACES_PER_MINUTE;
+	return true;
+}
+
+static struct path *path_new(struct tracer *t, const struct trace_order *order)
 {
 	struct path *p = mem_alloc(sizeof(*p));
 	p->tracer = t;
-	p->trace.id = *id;
-	p->host = mem_strdup(host);
+	p->trace = (struct trace){.id = order->id, .port = order->port};
+	p->usage = uses_tcp(p) ? &t->tcp : &t->icmp;
+	p->host = mem_strdup(order->host);
+	p->source = uses_tcp(p) ? mem_strdup(order->source) : NULL;
 	p->end = TRACE_HOPS_MAX;
-	p->listener = (struct ping_listener){.reply = on_reply, .error = on_error, .arg = p};
+	p->began_at_us = clock_now_us();
+	p->listener = (struct ping_listener){.reply = uses_tcp(p) ? on_host_reply : on_reply,
+		.error = uses_tcp(p) ? on_host_error : on_error,
+		.arg = p};
+	for (int i = 0; i < TRACE_HOPS_MAX; i++) {
+		p->hop[i].path = p;
+		syn_init(&p->hop[i].syn, t->loop, on_syn_response, &p->hop[i]);
+	}
 	timer_init(&p->turn, t->loop, take_turn, p);
 	DL_APPEND2(t->paths, p, prev, next_path);
-	t->n_paths++;
-	if (!take_place(t)) {
+	p->usage->n_paths++;
+	return p;
+}
+
+void tracer_start(struct tracer *t, const struct trace_order *order, bool may_use_tcp)
+{
+	struct path *p = path_new(t, order);
+	enum address_family family = (enum address_family)order->family;
+	if (uses_tcp(p) && (!may_use_tcp || !policy_permits_port(
+						    engine_policy(t->engine), (int)order->port))) {
+		fail(p, "this probe may not trace to this port");
+		return;
+	}
+	if (!take_place(p->usage)) {
 		fail(p, "this probe has reached its rate limit for traces");
 		return;
 	}

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds out the path to a host: sends pings that live for 1, 2, 3 … hops, and learns from the errors of the routers who
- * they are. A path takes four seconds and 60 small packets at most. Only a few are traced at a time, and in a minute.
+ * Traces the path to a host: sends packets with a TTL of 1, 2, 3 …, and learns the routers from
+ * their errors. The packets are pings, or TCP SYNs to a port (probe/net/syn.h). A trace by TCP also
+ * pings the host twice, if the probe may. A trace takes at most four seconds and 62 small packets.
+ * Only a few run at a time, and in a minute.
  */
 #ifndef QUORATE_PROBE_TRACER_H
 #define QUORATE_PROBE_TRACER_H
 
 #include "proto/base/loop.h"
-#include "quorate/monitor.h"
-#include "quorate/trace.h"
+#include "proto/trace.h"
 
 struct engine;
 struct tracer;
@@ -19,9 +20,10 @@ typedef void (*tracer_done_fn)(void *arg, struct trace *trace);
 /* ENGINE is borrowed: its resolver, its address policy and its ping sockets are used. */
 struct tracer *tracer_new(struct loop *loop, struct engine *engine, tracer_done_fn done, void *arg);
 void tracer_free(struct tracer *t); /* to be called before the engine is freed */
-/* Traces the path to HOST, a name or an address, for the request ID. DONE is called once, and never before this has
- * returned. */
-void tracer_start(
-	struct tracer *t, const struct id *id, const char *host, enum address_family family);
+/*
+ * Starts the trace of ORDER, which is borrowed. One by TCP is declined unless MAY_USE_TCP. DONE is
+ * called once, and never before this has returned.
+ */
+void tracer_start(struct tracer *t, const struct trace_order *order, bool may_use_tcp);
 
 #endif

@@ -176,6 +176,14 @@ int net_bind_source(int fd, const char *source)
 	return bind(fd, (struct sockaddr *)&from, net_length((struct sockaddr *)&from));
 }
 
+void net_stay_half_open(int fd)
+{
+	static const struct linger reset = {.l_onoff = 1};
+	static const int off = 0;
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof(off));
+	(void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+}
+
 /* ---- errors */
 
 bool net_has_route(const struct sockaddr *address)

@@ -57,6 +57,11 @@ enum reason net_icmp_reason(int family, int type, int code);
 /* Binds FD to the address SOURCE; NULL leaves the choice to the system. Returns 0, or -1 with
  * errno. */
 MUST_CHECK int net_bind_source(int fd, const char *source);
+/*
+ * Makes the TCP socket FD withhold the last ACK of its handshake, and reset the connection when it
+ * is closed. Unless 200 ms pass before that, no program on the target sees the connection.
+ */
+void net_stay_half_open(int fd);
 /* Whether this machine has a route to ADDRESS. No packet is sent. */
 bool net_has_route(const struct sockaddr *address);
 /* For a target that has addresses of one family only, and no route to ADDRESS, which is one of them. If this machine has

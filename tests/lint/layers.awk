@@ -214,6 +214,7 @@ BEGIN {
 
 	job("(connect|bufferevent_socket_connect(_hostname)?|BIO_(new_|do_)?connect) *[(]", "connections are opened by probe/engine/connector.c")
 	except("probe/engine/connector.c")
+	except("probe/net/syn.c") # the SYN of a trace, which opens no connection
 	except("probe/checks/exchange.c probe/commands/doctor_dns.c") # UDP
 	except("probe/checks/dns.c")           # an attempt of a race that can change between UDP and TCP
 	except("probe/net/resolver_channel.c") # for c-ares

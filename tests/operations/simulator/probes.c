@@ -150,7 +150,7 @@ static void ignore_drop(void *arg UNUSED, const struct id *monitor UNUSED)
 static void announce(struct capabilities *can)
 {
 	can->types = (struct strings){(char **)(uintptr_t)check_kind_names, CHECK_PROBED_COUNT};
-	can->traces = true;
+	can->traces = can->tcp_traces = true;
 	can->browser_checks_per_minute = 60;
 }
 
@@ -168,7 +168,12 @@ static void take_orders(void *arg, const struct orders *orders)
 	}
 	for (size_t i = 0; i < orders->traces.n; i++) {
 		struct trace_hop hop = {address, 1000};
-		struct trace trace = {traces[i].id, address, true, {&hop, 1}, NULL};
+		struct trace trace = {.id = traces[i].id,
+			.address = address,
+			.reached = true,
+			.hops = {&hop, 1},
+			.port = traces[i].port,
+			.outcome = TRACE_OPEN};
 		uplink_report(&v->link, (struct report){.traces = {&trace, 1}});
 	}
 }
