@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/paths.h"
 
+#include "coordinator/explain/stop_words.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -10,13 +11,29 @@
 
 const char *const path_finding_names[] = {"reached", "common", "apart", "silent", "unclear", NULL};
 
+bool paths_can_locate(enum reason reason)
+{
+	return reason == REASON_TCP_TIMEOUT || reason == REASON_L3_NO_ROUTE ||
+	       reason == REASON_L3_HOST_UNREACHABLE || reason == REASON_L3_PROHIBITED ||
+	       reason == REASON_L3_TTL_EXCEEDED;
+}
+
+static bool uses_tcp(const json_t *path)
+{
+	return member_int(path, "port") > 0;
+}
+
+bool path_is_complete_tcp(const json_t *path)
+{
+	return uses_tcp(path) && member_text(path, "address") && !member_text(path, "error");
+}
+
 static size_t length(const json_t *path)
 {
 	return json_array_size(json_object_get(path, "hops"));
 }
 
-/* Of the router at PLACE, from 1; NULL: it did not answer. */
-static const char *address_at(const json_t *path, size_t place)
+const char *path_address_at(const json_t *path, size_t place)
 {
 	return member_text(json_array_get(json_object_get(path, "hops"), place - 1), "address");
 }
@@ -26,18 +43,21 @@ static bool reaches(const json_t *path)
 	return json_is_true(json_object_get(path, "reached"));
 }
 
-/* Why no packet was sent, as after a failed lookup; NULL: the path was traced. */
+/* Why the path says nothing, as after a failed lookup; NULL: it was traced. */
 static const char *obstacle_of(const json_t *path)
 {
-	return member_text(path, "address") == NULL ? member_text(path, "error") : NULL;
+	const char *error = member_text(path, "error");
+
+	if (uses_tcp(path) && !path_is_complete_tcp(path))
+		return error ? error : "it reported no destination";
+	return member_text(path, "address") == NULL ? error : NULL;
 }
 
-/* The place of ADDRESS on PATH; 0: it is not on it. */
-static size_t place_of(const json_t *path, const char *address)
+size_t path_place_of(const json_t *path, const char *address)
 {
 	for (size_t place = 1; place <= length(path); place++)
-		if (address_at(path, place) != NULL &&
-			strcmp(address_at(path, place), address) == 0)
+		if (path_address_at(path, place) != NULL &&
+			strcmp(path_address_at(path, place), address) == 0)
 			return place;
 	return 0;
 }
@@ -47,8 +67,8 @@ static const char *last_router(const json_t *path, const json_t *other)
 {
 	for (size_t place = length(path) - (reaches(path) && length(path) > 0); place > 0;
 		place--) {
-		const char *address = address_at(path, place);
-		if (address != NULL && (other == NULL || place_of(other, address) > 0))
+		const char *address = path_address_at(path, place);
+		if (address != NULL && (other == NULL || path_place_of(other, address) > 0))
 			return address;
 	}
 	return NULL;
@@ -65,8 +85,9 @@ static const char *finding_of(const json_t *failing, const json_t *passing)
 {
 	if (failing == NULL || obstacle_of(failing) != NULL)
 		return "unclear";
+	/* Older versions describe "reached" as a result of pings. */
 	if (reaches(failing))
-		return "reached";
+		return uses_tcp(failing) ? "unclear" : "reached";
 	if (last_router(failing, NULL) == NULL)
 		return "silent";
 	if (passing == NULL || end_together(failing, passing))
@@ -82,7 +103,7 @@ static char *end_of(const json_t *failing, const char *common)
 	if (common != NULL && strcmp(common, last) == 0)
 		return mem_printf("no later hop responds to %s", probe);
 	return mem_printf("the last hop that responds to %s is %s (hop %zu)", probe, last,
-		place_of(failing, last));
+		path_place_of(failing, last));
 }
 
 static char *words_of(const char *finding, const json_t *failing, const json_t *passing)
@@ -112,19 +133,66 @@ static char *words_of(const char *finding, const json_t *failing, const json_t *
 	else
 		words = mem_printf(
 			"the last router on both paths is %s (hop %zu of %s, hop %zu of %s); %s",
-			common, place_of(failing, common), a, place_of(passing, common), b, end);
+			common, path_place_of(failing, common), a, path_place_of(passing, common),
+			b, end);
 	free(end);
 	return words;
 }
 
-json_t *paths_compare(json_t *failing, json_t *passing)
+/* Appends what the path of the passing probe adds to the traces by TCP. */
+static void add_comparison(char **words, const json_t *paths, bool ja)
 {
+	const json_t *failing = json_object_get(paths, "failing"),
+		     *passing = json_object_get(paths, "passing");
+	const char *a = member_text(failing, "probe"), *b = member_text(passing, "probe"),
+		   *common = member_text(paths, "last_common");
+
+	if (common)
+		mem_append(words,
+			ja ? "。両方の経路にある最後のルーターは %s です（ホップ %zu: %s、ホップ %zu: %s）"
+			   : "; the last router on both paths is %s (hop %zu of %s, hop %zu of %s)",
+			common, path_place_of(failing, common), a, path_place_of(passing, common),
+			b);
+	else if (strcmp(member_text_or_empty(paths, "finding"), "apart") == 0)
+		mem_append(words,
+			ja ? "。%s と %s の経路に共通するルーターはありません"
+			   : "; the paths of %s and %s have no router in common",
+			a, b);
+	else if (!reaches(failing) && end_together(failing, passing))
+		mem_append(words,
+			ja ? "。%s と %s の経路は同じルーターで終わります"
+			   : "; the paths of %s and %s end at the same router",
+			a, b);
+}
+
+void paths_set_stop(json_t *paths, enum notification_language language)
+{
+	char *words = stop_words(paths, NULL, language);
+
+	if (!words)
+		return;
+	json_object_set_new(paths, "stop", json_string(words));
+	add_comparison(&words, paths, language == NOTIFICATION_JAPANESE);
+	json_object_set_new(paths, "words", json_string(words));
+	free(words);
+}
+
+json_t *paths_compare(json_t *failing, json_t *also_failing, json_t *passing)
+{
+	if (also_failing && (!failing || (!path_is_complete_tcp(failing) &&
+						 path_is_complete_tcp(also_failing)))) {
+		failing = also_failing;
+		also_failing = NULL;
+	}
 	const json_t *other = obstacle_of(passing) == NULL ? passing : NULL;
 	const char *finding = finding_of(failing, other);
 	const char *common = strcmp(finding, "common") == 0 ? last_router(failing, other) : NULL;
-	char *words = words_of(finding, failing, other);
-	json_t *out = json_pack("{s:O?, s:O?, s:s, s:s?, s:s}", "failing", failing, "passing",
+	char *words = path_is_complete_tcp(failing) ? NULL : words_of(finding, failing, other);
+	json_t *out = json_pack("{s:O?, s:O*, s:O?, s:s, s:s?, s:s?}", "failing", failing,
+		"also_failing", path_is_complete_tcp(also_failing) ? also_failing : NULL, "passing",
 		passing, "finding", finding, "last_common", common, "words", words);
+
+	paths_set_stop(out, NOTIFICATION_ENGLISH);
 	free(words);
 	return out;
 }
@@ -137,5 +205,5 @@ json_t *paths_correct(const json_t *paths)
 		!reaches(json_object_get(paths, "failing")))
 		return NULL;
 	return paths_compare(
-		json_object_get(paths, "failing"), json_is_object(passing) ? passing : NULL);
+		json_object_get(paths, "failing"), NULL, json_is_object(passing) ? passing : NULL);
 }

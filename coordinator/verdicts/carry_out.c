@@ -365,7 +365,7 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 	}
 	fn(wd->v->c->alerts, &facts);
 	if (action->type == WATCH_OPEN && alert_traits(action->kind)->outage) {
-		traces_ask(wd, m, votes);
+		traces_ask(wd, votes);
 		if (check_traits(m->type)->needs_browser)
 			pictures_ask(wd, &facts);
 	}

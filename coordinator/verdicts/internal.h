@@ -208,6 +208,14 @@ struct walk {
 	bool walks, again;
 };
 
+/* The alerts that traces.c has handled since `since_ms`, by the class of their outage. */
+struct trace_budget {
+	int64_t since_ms;
+	struct trace_spending {
+		int examined, charged;
+	} total, disputed;
+};
+
 /* The verdicts of one coordinator. */
 struct verdicts {
 	struct coordinator *c;
@@ -270,10 +278,11 @@ struct verdicts {
 	bool parents_known; /* false: parents.c determines the ancestors at the next use */
 	struct verdict_counts counts;
 	int64_t n_held; /* watches */
-	/* Paths that probes were asked for, and how many in the minute that began then; see traces.c. */
-	struct inquiry *inquiries;
-	int64_t inquiries_since_ms;
-	int n_inquiries;
+	struct {
+		struct inquiry *inquiries;
+		struct recent_trace *recent; /* the oldest first */
+		struct trace_budget budget;
+	} traces;                                 /* see traces.c */
 	int n_findings;                           /* of diagnosis.c */
 	struct opinion_request *opinion_requests; /* see second_opinions.c */
 	struct picture_request *picture_requests; /* see pictures.c */
@@ -332,9 +341,8 @@ void state_since_restore(struct watched_monitor *wd, enum monitor_state state);
 void state_since_stop(struct verdicts *v);
 
 /* ---- traces.c */
-/* An alert about monitor M has opened with VOTES (evidence_votes()). If some of them say down and others do not, asks for the
- * path to the target from one of each. */
-void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_t *votes);
+/* To be called when an outage's alert has opened with VOTES (evidence_votes()), which are borrowed. */
+void traces_ask(struct watched_monitor *wd, const json_t *votes);
 void traces_clear(struct verdicts *v);
 
 /* ---- pictures.c */

@@ -70,7 +70,7 @@ static void test_findings(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		json_t *failing = path_of("a", rows[i].failing),
 		       *passing = path_of("b", rows[i].passing);
-		json_t *paths = paths_compare(failing, passing);
+		json_t *paths = paths_compare(failing, NULL, passing);
 		const char *common = json_string_value(json_object_get(paths, "last_common"));
 		const char *words = json_string_value(json_object_get(paths, "words"));
 		assert_string_equal(

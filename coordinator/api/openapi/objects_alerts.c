@@ -183,9 +183,14 @@ OBJECT(path) = {
 	{"probe", "text", NULL}, {"region", "text", NULL}, {"address", "text|null", "The destination."},
 	{"reached", "boolean", "The target responded: it is the last hop."}, {"hops", "[path_hop]", "The nearest first."},
 	{"error", "text|null", "Why there is no path, or why it ends early."},
+	{"port?", "integer", "The path was traced by TCP to this port. Absent: by ICMP."},
+	{"outcome?", "trace_outcome", "The final response to a trace by TCP. silent: there was none. open, refused: from the port. unreachable, prohibited: an ICMP error from the last hop."},
+	{"responds_to_ping?", "boolean", "Of the destination, during a trace by TCP. Absent: the probe could not ping it."},
 	END};
 OBJECT(paths) = {
 	{"failing", "path|null", "From a probe that votes down."}, {"passing", "path|null", "From one that does not."},
+	{"also_failing?", "path", "From a second probe that votes down, by TCP."},
+	{"stop?", "text", "Where the traces by TCP stop, in words."},
 	{"finding", "path_finding", "reached: pings of the failing probe reach the target. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
 	END};
@@ -249,7 +254,7 @@ OBJECT(alert) = {
 	{"labels", "{text}|null", "Those of the monitor."},
 	{"regions?", "outage_regions", "Of an outage of a monitor with several regions: who sees it."},
 	{"changes?", "[observed_change]", "Of an outage or a slow alert: what differs between the last working checks and the first failing ones."},
-	{"paths?", "paths", "The network paths to the target, when some probes vote down and others do not."},
+	{"paths?", "paths", "The network paths to the target, when connections time out or are unreachable, or when some probes vote down and others do not."},
 	{"picture?", "picture", "Of a browser monitor: a screenshot was stored, shortly after the alert opened. See getAlertPicture."},
 	{"certificate?", "expiring_certificate", "Of an alert of the kind certificate."},
 	{"monitors?", "[text]", "Of an alert about a probe: monitors that are undetermined without it, the first 100."},
@@ -349,7 +354,7 @@ OBJECT(explanation) = {
 	{"confirmation?", "text", "What a change of state requires besides the votes."},
 	{"alerts?", "[text]", "The cases of its open alerts."},
 	{"closed_by_hand?", "[text]", "The cases of alerts that were closed while their cause persists."},
-	{"paths?", "paths|null", "Of its open alert: the network paths to the target from a probe that fails, and from one that does not."},
+	{"paths?", "paths|null", "Of its open alert: the network paths to the target."},
 	{"regions?", "outage_regions", "Of its open alert: who sees the outage."},
 	{"changes?", "[observed_change]", "Of its open alert: what changed when the checks began to fail."},
 	{"held?", "boolean", "No alert is opened or closed: the coordinator has just started."},

@@ -21,6 +21,7 @@
 #include "coordinator/registry/status_notice.h"
 #include "quorate/check_kind.h"
 #include "quorate/reason.h"
+#include "quorate/trace.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -68,6 +69,7 @@ static const struct {
 	{"monitor_state", monitor_state_names},
 	{"opinion_state", opinion_state_names},
 	{"path_finding", path_finding_names},
+	{"trace_outcome", trace_outcome_names},
 	{"objective_range", objective_range_names},
 	{"plan_kind", plan_kind_names},
 	{"reason_class", reason_class_names},
