@@ -244,31 +244,47 @@ static void add_hop(struct table *t, const json_t *path, size_t i)
 		table_printf(t, "%s  %.1f ms", address, (double)value_int(hop, "rtt_us", 0) / 1000);
 }
 
+static char *path_heading(const json_t *path, const char *verdict)
+{
+	int64_t port = value_int(path, "port", 0);
+	const char *probe = value_text(path, "probe", "-");
+
+	return port > 0 ? mem_printf("%s: %s (TCP %d)", probe, verdict, (int)port)
+			: mem_printf("%s: %s (ICMP)", probe, verdict);
+}
+
 void evidence_print_paths(struct cli *cli, const json_t *paths)
 {
-	const json_t *failing = value_at(paths, "failing"), *passing = value_at(paths, "passing");
-	size_t a = json_array_size(value_at(failing, "hops")),
-	       b = json_array_size(value_at(passing, "hops"));
-	char *heads[2];
-	struct table *t;
+	static const char *const sides[][2] = {
+		{"failing", "DOWN"}, {"also_failing", "DOWN"}, {"passing", "UP"}};
+	const json_t *path[ARRAY_LEN(sides)];
+	char *heads[ARRAY_LEN(sides)] = {0};
+	size_t n = 0, n_hops = 0;
 
 	if (!json_is_object(paths))
 		return;
 	fputc('\n', cli->out);
 	evidence_line(cli, "path", value_text(paths, "words", NULL));
-	if (a + b == 0)
-		return;
-	heads[0] = mem_printf("%s: DOWN", value_text(failing, "probe", "-"));
-	heads[1] = mem_printf("%s: UP", value_text(passing, "probe", "-"));
-	t = table_new((const char *const[]){">HOP", heads[0], heads[1], NULL});
-	for (size_t i = 0; i < (a > b ? a : b); i++) {
-		table_printf(t, "%zu", i + 1);
-		add_hop(t, failing, i);
-		add_hop(t, passing, i);
+	for (size_t i = 0; i < ARRAY_LEN(sides); i++) {
+		if (!json_is_object(path[n] = value_at(paths, sides[i][0])))
+			continue;
+		size_t length = json_array_size(value_at(path[n], "hops"));
+		n_hops = length > n_hops ? length : n_hops;
+		heads[n] = path_heading(path[n], sides[i][1]);
+		n++;
 	}
-	table_print(t, cli->out, cli->color, 0);
-	free(heads[0]);
-	free(heads[1]);
+	if (n_hops > 0) {
+		struct table *t = table_new(
+			(const char *const[]){">HOP", heads[0], heads[1], heads[2], NULL});
+		for (size_t i = 0; i < n_hops; i++) {
+			table_printf(t, "%zu", i + 1);
+			for (size_t k = 0; k < n; k++)
+				add_hop(t, path[k], i);
+		}
+		table_print(t, cli->out, cli->color, 0);
+	}
+	for (size_t k = 0; k < n; k++)
+		free(heads[k]);
 }
 
 static void add_vote(struct table *t, const json_t *vote)

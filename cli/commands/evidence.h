@@ -19,7 +19,7 @@ void evidence_print_quorum(struct cli *cli, const json_t *quorum);
 void evidence_print_observed(struct cli *cli, const json_t *observed);
 /* What changed before ALERT and, while it is open, which regions see its outage. */
 void evidence_print_diagnosis(struct cli *cli, const json_t *alert);
-/* The paths to the target, side by side, from a probe that fails and from one that does not. */
+/* The paths to the target, side by side: first from the probes that fail. */
 void evidence_print_paths(struct cli *cli, const json_t *paths);
 /* Prints votes as a table with their age and fate. */
 void evidence_print_votes(struct cli *cli, const json_t *votes);

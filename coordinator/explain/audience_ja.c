@@ -3,6 +3,7 @@
 #include "coordinator/explain/audience.h"
 
 #include "coordinator/explain/change_words.h"
+#include "coordinator/explain/paths.h"
 #include "coordinator/explain/facts_ja.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -187,6 +188,8 @@ static void say_in_japanese(json_t *object)
 		change_words_set(object, NOTIFICATION_JAPANESE);
 	else if (member_text(object, "what") && member_text(object, "words"))
 		replace(object, "words", facts_japanese(member_text(object, "words")));
+	if (json_object_get(object, "stop"))
+		paths_set_stop(object, NOTIFICATION_JAPANESE);
 	if (json_object_get(object, "limit_us"))
 		replace(object, "words", facts_japanese(member_text_or_empty(object, "words")));
 	if (json_object_get(object, "text"))

@@ -49,7 +49,7 @@ struct notification_row {
 	char *text;        /* owned; only that of the memo may have several lines */
 	bool is_optional;  /* it is left out if a receiver has no room for all rows */
 };
-#define NOTIFICATION_ROWS_MAX 22
+#define NOTIFICATION_ROWS_MAX 23
 
 /* An alert that a digest or a bundle lists. It has only the members that the list has. */
 struct notification_item {

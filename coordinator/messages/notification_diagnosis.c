@@ -3,6 +3,8 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/change_words.h"
+#include "coordinator/explain/paths.h"
+#include "coordinator/explain/stop_words.h"
 #include "coordinator/messages/notification_digest.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -83,12 +85,30 @@ static char *regional_error(const struct notification *n)
 	return text;
 }
 
+/* The traces are from the start of the outage, and do not describe a later error of another kind. */
+static char *where_it_stops(const struct notification *n)
+{
+	const struct alert *alert = &n->event.alert;
+
+	if (n->is_short || n->for_customer || !alert->reason.code ||
+		!paths_can_locate(reason_find(alert->reason.code)))
+		return NULL;
+	json_t *paths = json_block_load(&alert->paths),
+	       *observed = paths ? json_block_load(&alert->observed) : NULL;
+	char *words = stop_words(paths, member_text(observed, "address"), n->language);
+
+	json_decref(observed);
+	json_decref(paths);
+	return words;
+}
+
 void notification_add_findings(struct notification *n)
 {
 	json_t *changes = json_block_load(&n->event.alert.changes);
 
 	add_optional_row(n, LABEL_ERROR, regional_error(n));
 	add_optional_row(n, LABEL_CHANGES, list_changes(n, changes));
+	add_optional_row(n, LABEL_PATH, where_it_stops(n));
 	json_decref(changes);
 }
 

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rows that say where to start: what changed, who does not see the outage, and which server
- * responded. They are optional (notification.h), so an SMS and a call have none.
+ * The rows that say where to start: what changed, where connections stop, who does not see the
+ * outage, and which server responded. They are optional (notification.h), so an SMS and a call have
+ * none.
  */
 #ifndef QUORATE_NOTIFICATION_DIAGNOSIS_H
 #define QUORATE_NOTIFICATION_DIAGNOSIS_H
 
 #include "coordinator/messages/notification.h"
 
-/* Adds the error of a regional alert, and what changed. The alert of N is open. */
+/* Adds the error of a regional alert, what changed, and where it stops. The alert of N is open. */
 void notification_add_findings(struct notification *n);
 /* Adds the regions that do not fail. The alert of N is open. */
 void notification_add_other_regions(struct notification *n);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// The ways to the target, side by side: from a probe that fails, and from one that does not.
+// The ways to the target, side by side: from one or two probes that fail, and from one that does not.
 import { t } from '../i18n.js';
 import { title } from '../marks.jsx';
 import { Panel } from '../ui/panel.jsx';
@@ -19,11 +19,14 @@ function finding(p) {
   return t(FINDINGS[p.finding] ?? 'path_unclear', { router: p.last_common ?? '', a: p.failing?.probe ?? '–', b: p.passing?.probe ?? '–' });
 }
 
-/** @param {{ path: Path | null, i: number, common: string | null }} props */
+/** Whether nothing responded after the last hop. @param {Path} path */
+const endsInSilence = (path) => !path.reached && !path.error && (path.outcome ?? 'silent') === 'silent';
+
+/** @param {{ path: Path, i: number, common: string | null }} props */
 function Hop({ path, i, common }) {
-  const hop = path?.hops[i],
-    last = path?.hops.length === i + 1 && path.reached;
-  if (!hop) return <td class="t-down">{path && !path.reached && path.hops.length === i && t('no_reply')}</td>;
+  const hop = path.hops[i],
+    last = path.hops.length === i + 1 && path.reached;
+  if (!hop) return <td class="t-down">{endsInSilence(path) && path.hops.length === i && t('no_reply')}</td>;
   return (
     <td class="mono">
       {hop.address === common && common ? <strong>{hop.address}</strong> : (hop.address ?? '*')}
@@ -32,39 +35,49 @@ function Hop({ path, i, common }) {
   );
 }
 
-/** @param {{ path: Path | null, says: string }} props */
+/** @param {{ path: Path, says: string }} props */
 const Head = ({ path, says }) => (
   <th scope="col">
-    {path ? title(path.region) : '–'}
+    {title(path.region)}
     <small>
-      {path?.probe} · {t(says)}
+      {path.probe} · {t(says)}
     </small>
+    <small>{[path.port ? `TCP ${path.port}` : 'ICMP', path.address].filter(Boolean).join(' · ')}</small>
   </th>
 );
 
-/** @param {{ paths: Both }} props */
+/** The words about traces by TCP come from the API, in the page's language. @param {{ paths: Both }} props */
 export function Paths({ paths }) {
-  const { failing, passing } = paths,
-    n = Math.max(...[failing, passing].map((path) => (path ? path.hops.length + (path.reached ? 0 : 1) : 0)));
+  const all = [paths.failing, paths.also_failing, paths.passing].filter((path) => !!path),
+    n = Math.max(0, ...all.map((path) => path.hops.length + (endsInSilence(path) ? 1 : 0)));
   return (
     <Panel id="paths" title={t('paths')}>
-      <p>
-        <bdi>{finding(paths)}</bdi>
-      </p>
+      {paths.stop && (
+        <p>
+          <b>{t('path_stop')}</b> <bdi>{paths.stop}</bdi>
+        </p>
+      )}
+      {(!paths.stop || ['common', 'apart'].includes(paths.finding)) && (
+        <p>
+          <bdi>{finding(paths)}</bdi>
+        </p>
+      )}
       <table class="paths">
         <thead>
           <tr>
             <th scope="col">{t('hop')}</th>
-            <Head path={failing} says="down" />
-            <Head path={passing} says="up" />
+            {all.map((path) => (
+              <Head key={path.probe} path={path} says={path === paths.passing ? 'up' : 'down'} />
+            ))}
           </tr>
         </thead>
         <tbody>
           {Array.from({ length: n }, (_, i) => (
             <tr key={i}>
               <th scope="row">{i + 1}</th>
-              <Hop path={failing} i={i} common={paths.last_common} />
-              <Hop path={passing} i={i} common={paths.last_common} />
+              {all.map((path) => (
+                <Hop key={path.probe} path={path} i={i} common={paths.last_common} />
+              ))}
             </tr>
           ))}
         </tbody>
