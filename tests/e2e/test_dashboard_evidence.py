@@ -97,6 +97,7 @@ def test_dashboard_paths(lab: Lab) -> None:
     log_in(lab, c, browser)
     browser.open(f"http://127.0.0.1:{c.port}/alerts/{alert['case']}")
     browser.wait_text("main", f"The last router on both paths is {behind.core.address}.", 60)
+    browser.wait_text("main", f"from tokyo, the last router that responds is {behind.core.address} (hop 2)", 60)
     rows = browser.run("return [...document.querySelectorAll('[aria-labelledby=paths] tbody tr')].map((x) => [...x.cells].map((y) => y.innerText.split('\\n')[0]))")
     equal((rows[-1][1], rows[-1][2]), ("no response", TARGET), f"how both paths end: {rows}")
     look(browser, "paths")

@@ -1,17 +1,20 @@
 # SPDX-License-Identifier: MIT
 """The paths to a target, as evidence for a fault on the way: routers and faults are the test's own."""
+import socket
 from typing import Any
 
-from lab import Lab, check, equal, wait_for
+from lab import Coordinator, Lab, check, equal, read, wait_for
 from needs import needs
-from peers import Network, NetworkSite, Taker, in_namespace, run
+from peers import Network, NetworkSite, Receiver, in_namespace, run
 from test_faults import ipc
+from test_goodbye import LOGINS, Targets
 
-TARGET = "10.78.0.2"
+TARGET, TARGET6, CORE6 = "10.78.0.2", "fd00:78::2", "fd00:77:1::2"
+UNPRIVILEGED = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"]
 
 
 def forward(*prefix: str) -> None:
-    run(*prefix, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward")
+    run(*prefix, "sh", "-c", "cd /proc/sys/net; echo 1 >ipv4/ip_forward; echo 0 >ipv4/icmp_ratemask")
 
 
 class Behind:
@@ -31,36 +34,106 @@ class Behind:
         self.far.run("ip", "route", "add", "default", "via", "10.78.0.1")
         run("ip", "route", "add", "10.78.0.0/24", "via", self.core.address)
 
+    def add_ipv6(self, sites: list[NetworkSite]) -> None:
+        """Gives the server TARGET6. The core must be the first site of the network."""
+        for prefix in ([], self.core.prefix):
+            run(*prefix, "sh", "-c", "cd /proc/sys/net/ipv6; echo 1 >conf/all/forwarding; echo >icmp/ratemask")
+        wires = [([], site.wire, site, f"fd00:77:{site.wire[1:]}") for site in (self.core, *sites)]
+        for prefix, wire, site, net in (*wires, (self.core.prefix, "far", self.far, "fd00:78")):
+            # A router solicits its neighbours from a link-local address, which must not be tentative.
+            run(*prefix, "sh", "-ec", f"ip address add {net}::1/64 dev {wire} nodad; ip address add fe80::1/64 dev {wire} nodad")
+            site.run("sh", "-ec", f"ip address add {net}::2/64 dev eth0 nodad; ip address add fe80::2/64 dev eth0 nodad; ip route add default via {net}::1")
+        run("ip", "route", "add", "fd00:78::/64", "via", CORE6)
+
+    def filter(self, *rules: str) -> None:
+        self.core.run("nft", "add table inet lab; add chain inet lab way { type filter hook forward priority 0; }; "
+                      + "; ".join("add rule inet lab way " + rule for rule in rules))
+
     def cut(self, site: NetworkSite) -> None:
         """Nothing of SITE comes through the core any more."""
-        self.core.run("nft", "add table inet lab; add chain inet lab way { type filter hook forward priority 0; }")
-        self.core.run("nft", f"add rule inet lab way ip saddr {site.address} drop")
+        self.filter(f"ip saddr {site.address} drop")
+
+
+def traced_alert(c: Coordinator, monitor: str, kind: str = "down") -> Any:
+    return wait_for(lambda: next((a for a in c.alerts(state="open", kind=kind) if a["monitor"]["name"] == monitor and a.get("paths")), None),
+                    f"the paths of {monitor}", 90)
 
 
 @needs("netns", seconds=40)
 def test_traces(lab: Lab) -> None:
-    """One of three regions cannot reach a site: the alert has its path and that of another one side by side, and the last router on both."""
+    """A router drops a host, a port, or what some regions send. The alerts say where it stops, and so does the delayed page."""
     network = Network(lab)
     behind = Behind(lab, network)
-    in_namespace(behind.far.holder.pid, lambda: Taker(lab, TARGET, 80))
-    c = lab.coordinator(**ipc(lab, "traces")).start()
-    cities = ["tokyo", "frankfurt", "virginia"]
-    lab.regions(c, cities)
-    sites = {city: network.site(city) for city in cities}
-    probes = [lab.probe(c, f"{city}-1", city, prefix=site.prefix, allow=["10.78.0.0/24"]).start() for city, site in sites.items()]
-    lab.wait_connected(c, *probes)
+    sites = {city: network.site(city) for city in ("tokyo", "frankfurt", "virginia")}
+    behind.add_ipv6(list(sites.values()))
+    behind.far.run("ip", "address", "add", "10.78.0.3/24", "dev", "eth0")
+    # The kernel completes connections even if nobody accepts them.
+    for port in (80, 81, 82):
+        lab.closers.append(in_namespace(behind.far.holder.pid, lambda: socket.create_server(("::", port), family=socket.AF_INET6, backlog=4096, dualstack_ipv6=True)).close)
+    pager = Receiver(lab, "pager")
+    c = lab.coordinator(channels=[{"name": "pager", "ntfy": pager.url, "digest": "0s"}], wake_after="10s", **ipc(lab, "traces")).start()
+    lab.regions(c, list(sites))
+    lab.wait_connected(c, *[lab.probe(c, f"{city}-1", city, prefix=site.prefix + (UNPRIVILEGED if city == "virginia" else []),
+                                      allow=["10.78.0.0/24", "fd00:78::/64"]).start() for city, site in sites.items()])
     lab.wait_settled(c)
-    lab.monitor(c, "far", "tcp", f"{TARGET}:80")
-    lab.wait_state(c, "far", "up", 40)
-    lab.wait_all_votes(c, "far")
-    behind.cut(sites["tokyo"])
-    alert = wait_for(lambda: next((a for a in c.alerts(state="open") if a.get("paths")), None), "an alert with the paths", 90)
-    equal(alert["kind"], "regional", "the alert")
+    pinging = {"regions": ["tokyo", "frankfurt"], "quorum": {"seats": 2, "rounds": 2, "gap": "500ms"}}
+    monitors: dict[str, Any] = {"host": ("tcp", "10.78.0.3:80", pinging), "ipv6": ("tcp", f"[{TARGET6}]:80", pinging), "port": ("tcp", f"{TARGET}:80", pinging),
+                                "most": ("tcp", f"{TARGET}:81", {"quorum": {"seats": 3, "rounds": 2, "gap": "500ms", "dispute": "0s"}}),
+                                "one": ("tcp", f"{TARGET}:82", {}), "ping": ("ping", TARGET, pinging)}
+    for name, (kind, target, more) in monitors.items():
+        lab.monitor(c, name, kind, target, **more)
+    for name in monitors:
+        lab.wait_state(c, name, "up", 40)
+        lab.wait_all_votes(c, name)
+    behind.filter("ip daddr 10.78.0.3 drop", "tcp dport 80 drop", f"ip saddr {sites['virginia'].address} tcp dport 82 drop",
+                  f"ip saddr != {sites['frankfurt'].address} tcp dport 81 reject with icmp type admin-prohibited")
+
+    core = f"the last router that responds is {behind.core.address} (hop 2); the host"
+    for name, words in (("host", f"{core} responds neither to ping nor on port 80"), ("port", f"{core} responds to ping, but not on port 80"),
+                        ("ipv6", f"the last router that responds is {CORE6} (hop 2); the host responds to ping, but not on port 80")):
+        stop = traced_alert(c, name)["paths"]["stop"]
+        check(stop in (f"from tokyo and frankfurt, {words}", f"from frankfurt and tokyo, {words}"), f"{name}: {stop}")
+    stop = traced_alert(c, "most")["paths"]["stop"]
+    rejects = f'{behind.core.address} (hop 2) rejects connections to port 81 as "administratively prohibited"'
+    check(f"tokyo, {rejects}; the host responds to ping" in stop and f"virginia, {rejects}" in stop and stop.count("ping") == 1, f"two regions: {stop}")
+
+    alert = traced_alert(c, "one", "regional")
     paths = alert["paths"]
     failing, passing = paths["failing"], paths["passing"]
-    equal([hop["address"] for hop in failing["hops"]], [f"10.77.{sites['tokyo'].address.split('.')[2]}.1", behind.core.address], "the path that fails")
-    equal((failing["probe"], failing["reached"], passing["reached"], passing["hops"][-1]["address"]), ("tokyo-1", False, True, TARGET), "both ends")
+    equal(paths["stop"], f"from virginia, {core} does not respond on port 82", "a probe that may not ping")
+    equal([hop["address"] for hop in failing["hops"]], [sites["virginia"].address[:-1] + "1", behind.core.address], "the path that fails")
+    equal((failing["reached"], passing["reached"], passing["hops"][-1]["address"], passing.get("port")), (False, True, TARGET, None), "both ends")
     equal((paths["finding"], paths["last_common"]), ("common", behind.core.address), "where they part")
-    for words in (lab.cli(c, "explain", "far").stdout, lab.cli(c, "alert", "show", alert["case"]).stdout, lab.cli(c, "explain", alert["case"]).stdout):
-        check(f"the last router on both paths is {behind.core.address}" in words and "tokyo-1: DOWN" in words, f"the paths side by side: {words}")
+    for command in (("explain", "one"), ("alert", "show", alert["case"]), ("explain", alert["case"])):
+        words = " ".join(lab.cli(c, *command).stdout.split())
+        check(f"{paths['stop']}; the last router on both paths is {behind.core.address}" in words and "virginia-1: DOWN (TCP 82)" in words
+              and ": UP (ICMP)" in words, f"the paths side by side: {words}")
     equal(c.api.get("/api/v1/alerts/" + alert["case"] + "?audience=customer").json.get("paths"), None, "what a customer sees of the network")
+    check("ポート 82" in c.api.get(f"/api/v1/alerts/{alert['case']}?lang=ja").json["paths"]["stop"], "the words in Japanese")
+
+    page = wait_for(lambda: next((d.body.decode() for d in pager.deliveries if d.json["priority"] == 5), None), "the page", 60)
+    check("Where it stops: from " in page, f"the page: {page}")
+
+    behind.cut(sites["tokyo"])
+    paths = traced_alert(c, "ping", "regional")["paths"]
+    equal((paths["finding"], paths["last_common"], paths["failing"].get("port"), paths.get("stop")), ("common", behind.core.address, None, None), "two traces by ICMP")
+
+
+@needs("netns", "root", "servers", "logins", seconds=10)
+def test_traces_sshd(lab: Lab) -> None:
+    """A trace that reaches the open port of sshd leaves no line in its log. The firewall admits only the small TTLs of a trace."""
+    site = Network(lab).site("tokyo")
+    log = Targets(lab, LOGINS).sshd()
+    wait_for(lambda: "127.0.0.1" in read(log), "the line about the test's own connection")
+    c = lab.coordinator(**ipc(lab, "traces")).start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", prefix=site.prefix).start())
+    lab.wait_settled(c)
+    run("nft", "add table inet lab; add chain inet lab in { type filter hook input priority 0; }; add rule inet lab in tcp dport 2222 ip ttl > 30 drop")
+    lab.monitor(c, "ssh", "tcp", "10.77.0.1:2222")
+    equal(traced_alert(c, "ssh")["paths"]["stop"], "from tokyo, port 2222 responded at the time of the trace", "the trace")
+    # sshd accepts connections in order, so the line about this one follows any about the trace.
+    with socket.create_connection(("127.0.0.1", 22), 30, ("127.0.0.9", 0)) as client:
+        client.recv(1)
+    wait_for(lambda: "127.0.0.9" in read(log), "the line about a complete connection")
+    check(site.address not in read(log) and read(log).count("kex_exchange_identification") <= 2, f"sshd's log: {read(log)}")

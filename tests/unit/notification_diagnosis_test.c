@@ -23,13 +23,19 @@
 #define HOSTILE  "{'what':'redirect','to':'https://x.example/<!channel>@everyone'," IN_TWO "}"
 #define EDITED   "{'what':'edit','options':['timeout'],'before_ms':5000," IN_TWO "}"
 #define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
+#define PATHS    "'paths':{'failing':{'probe':'tokyo-1','region':'tokyo','address':'192.0.2.1','port':443,'hops':[{'address':'<!here>@everyone'}]}}"
 #define OTHER_ROWS \
+	"'reason':{'code':'tcp.timeout'}," PATHS "," \
 	"'kind':'regional','organization':'acme','url':'https://q.example/alerts/K7F-2QX','holds_back':['wiki'],'certificate':{'name':'c'}," \
 	"'comments':[{'by':'anna','text':'db2'}],'closed_by':'anna','monitor':{'target':'https://shop.example/','service':'s','memo':'m'}," \
 	"'observed':{'failed_requests':[{'url':'u','error':'e'}]},'votes':[{'region':'a','second_opinion':{'state':'confirms'}},{'region':'b','second_opinion':{'state':'overrules'}}]"
 
 static const struct sample plain = {STATUS_503, TWO_DOWN},
 	diagnosed = {STATUS_503, TWO_DOWN REGIONS ",'changes':[" MOVED "," HOSTILE "," EDITED "]," RESPONSE},
+	timed_out = {"down", "tcp.timeout", "no response", TWO_DOWN},
+	traced = {"down", "tcp.timeout", "no response", TWO_DOWN ",'observed':{'address':'192.0.2.1:443'}," PATHS},
+	traced_elsewhere = {"down", "tcp.timeout", "no response", TWO_DOWN ",'observed':{'address':'192.0.2.2:443'}," PATHS},
+	traced_earlier = {STATUS_503, TWO_DOWN "," PATHS},
 	regional = {"regional", "http.status", "down only as seen from tokyo",
 		"'votes':[{'region':'tokyo','verdict':'down','fate':'counted','reason':'http.status','detail':'status 502, expected 200'}]"};
 // clang-format on
@@ -86,6 +92,14 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 			"exhausted"},
 		{&plain, OPENED, {0}, "\nSeen from: paris, tokyo\n", "Works from"},
 		{&regional, OPENED, {0}, "\nError: status 502, expected 200\n", NULL},
+		{&traced, OPENED, {0}, "\nWhere it stops: from tokyo, the last router ", "tokyo-1"},
+		{&traced, OPENED, {.language = NOTIFICATION_JAPANESE},
+			"\n途切れる場所: tokyo からは、", "router"},
+		{&traced_elsewhere, OPENED, {0}, "\nWhere it stops: from tokyo to 192.0.2.1, ",
+			NULL},
+		{&traced_earlier, OPENED, {0}, NULL, "Where it stops"},
+		{&traced, RECOVERED, {0}, NULL, "Where it stops"},
+		{&traced, OPENED, {.audience = NOTIFICATION_FOR_CUSTOMERS}, NULL, "router"},
 		{&diagnosed, RECOVERED, {0}, NULL, "What changed"},
 		{&diagnosed, RECOVERED, {0}, NULL, "Works from"},
 		{&diagnosed, OPENED, {.language = NOTIFICATION_JAPANESE},
@@ -115,6 +129,9 @@ static void a_target_mentions_nobody(void **state UNUSED)
 		assert_text(chat(message_of(&diagnosed, events), style, &chat_slack), NULL, "<!");
 		assert_text(chat(message_of(&diagnosed, events), style, &chat_markdown), NULL,
 			"@everyone");
+		assert_text(chat(message_of(&traced, events), style, &chat_slack), NULL, "<!");
+		assert_text(chat(message_of(&traced, events), style, &chat_markdown), NULL,
+			"@everyone");
 	}
 }
 
@@ -140,6 +157,11 @@ static void short_forms_do_not_change(void **state UNUSED)
 		assert_string_equal(before, after);
 		free(before);
 		free(after);
+		before = short_forms(&timed_out, style);
+		after = short_forms(&traced, style);
+		assert_string_equal(before, after);
+		free(before);
+		free(after);
 	}
 }
 
@@ -159,7 +181,7 @@ static void all_rows_fit(void **state UNUSED)
 		make(notification_of, fullest_message(), (struct notification_style){0});
 
 	notification_add_response(n);
-	assert_in_range(n->n, 17, NOTIFICATION_ROWS_MAX);
+	assert_in_range(n->n, 18, NOTIFICATION_ROWS_MAX);
 	notification_free(n);
 }
 
