@@ -81,7 +81,7 @@ static bool is_target_host(const struct monitor *m, const char *host)
 }
 
 /* The addresses that the failing check has got for HOST; NULL: its result does not list them. */
-static const struct strings *resolved_addresses(const struct comparison *c, const char *host)
+static const struct strings *resolved_addresses(const struct result_comparison *c, const char *host)
 {
 	const struct resolved_host *resolved = c->failing->resolved.item;
 	char destination[MONITOR_HOST_SIZE];
@@ -97,7 +97,7 @@ static const struct strings *resolved_addresses(const struct comparison *c, cons
 	return NULL;
 }
 
-static bool is_address_steady(const struct comparison *c, const struct visit *before)
+static bool is_address_steady(const struct result_comparison *c, const struct visit *before)
 {
 	return steadiness_holds(c->steadiness,
 		before->hop == 0 ? STEADY_FIRST_ADDRESS : STEADY_LATER_ADDRESSES, c->now_ms);
@@ -126,7 +126,7 @@ static char *replacement_of(const char *old, const struct strings *addresses, co
 	return found;
 }
 
-static void find_address(const struct comparison *c, const struct visit *now, json_t *out)
+static void find_address(const struct result_comparison *c, const struct visit *now, json_t *out)
 {
 	const struct strings *addresses = resolved_addresses(c, now->host);
 	struct visit before;
@@ -202,15 +202,15 @@ static char *certificate_label(
 }
 
 /* A renewal keeps the subject, and matters only if the handshake fails with it. */
-static bool is_failed_renewal(
-	const struct comparison *c, const struct certificate *old, const struct certificate *new)
+static bool is_failed_renewal(const struct result_comparison *c, const struct certificate *old,
+	const struct certificate *new)
 {
 	return old && new &&strncmp(reason_code((enum reason)c->failing->reason), "tls.", 4) == 0 &&
 	       old->not_after_wall_ms != UNSET &&new->not_after_wall_ms != UNSET &&
 	       old->not_after_wall_ms != new->not_after_wall_ms;
 }
 
-static void find_certificate(const struct comparison *c, const char *host, json_t *out)
+static void find_certificate(const struct result_comparison *c, const char *host, json_t *out)
 {
 	const struct monitor *m = c->monitor;
 	struct visit before, now;
@@ -242,7 +242,7 @@ static void find_certificate(const struct comparison *c, const char *host, json_
 	free(to);
 }
 
-static void find_at_hosts(const struct comparison *c, json_t *out)
+static void find_at_hosts(const struct result_comparison *c, json_t *out)
 {
 	for (size_t i = 0; i < count_hops(c->failing); i++) {
 		struct visit now = visit_at(c->monitor, c->failing, i), first;
@@ -262,7 +262,7 @@ static char *bare_location(const char *location)
 }
 
 /* Reports the first hop that leads elsewhere. An error cuts the chain short, but changes no redirect. */
-static void find_redirect(const struct comparison *c, json_t *out)
+static void find_redirect(const struct result_comparison *c, json_t *out)
 {
 	const struct hop *before = c->working->hops.item, *now = c->failing->hops.item;
 
@@ -302,7 +302,7 @@ static enum timed_phase stalled_phase(const struct result *r)
 	}
 }
 
-static void find_phase(const struct comparison *c, json_t *out)
+static void find_phase(const struct result_comparison *c, json_t *out)
 {
 	const struct phases *before = &c->working->phases, *now = &c->failing->phases;
 	enum timed_phase stalled = stalled_phase(c->failing);
@@ -351,7 +351,7 @@ static bool is_of_same_part(const struct result *a, const struct result *b)
 }
 
 /* Whether both results describe the same requests to the target. */
-static bool is_comparable(const struct comparison *c)
+static bool is_comparable(const struct result_comparison *c)
 {
 	const struct check_traits *traits = check_traits(c->monitor->type);
 	char host[URL_HOST_SIZE];
@@ -367,7 +367,7 @@ static bool is_comparable(const struct comparison *c)
 	return is_of_same_part(c->working, c->failing);
 }
 
-void changes_find(const struct comparison *c, json_t *out)
+void changes_find(const struct result_comparison *c, json_t *out)
 {
 	if (!is_comparable(c))
 		return;

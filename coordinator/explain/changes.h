@@ -34,7 +34,7 @@ enum change_kind {
 extern const char *const change_kind_names[], *const change_phase_names[]; /* NULL-terminated */
 
 /* All is borrowed. Both results are of one voter, and of one revision of the monitor. */
-struct comparison {
+struct result_comparison {
 	const struct monitor *monitor;
 	const struct result *working, *failing;
 	const struct steadiness *steadiness; /* includes `working` */
@@ -42,7 +42,7 @@ struct comparison {
 	int64_t now_ms;
 };
 /* Appends the changes of C to the array OUT. */
-void changes_find(const struct comparison *c, json_t *out);
+void changes_find(const struct result_comparison *c, json_t *out);
 /* Appends an edit of OPTIONS, an array that is borrowed, BEFORE_MS before the first failure. */
 void changes_add_edit(json_t *options, int64_t before_ms, json_t *out);
 

@@ -66,7 +66,7 @@ static void compare_results(const struct watched_monitor *wd, const struct evide
 	compact_result_read(before->compact, &wd->id, &working);
 	/* A check that the probe could not run may have replaced the last working result. */
 	if (working.result.verdict == VERDICT_UP || working.result.verdict == VERDICT_WARNING)
-		changes_find(&(struct comparison){.monitor = &wd->entry->m,
+		changes_find(&(struct result_comparison){.monitor = &wd->entry->m,
 				     .working = &working.result,
 				     .failing = r,
 				     .steadiness = &before->diagnosis.steadiness,

@@ -157,7 +157,7 @@ static char *compare(const struct steadiness *s, const struct row *row, int64_t 
 	struct monitor m;
 
 	assert_int_equal(monitor_decode(in, SCHEMA_STRICT, "", &m, &problems), 0);
-	changes_find(&(struct comparison){&m, &working, &failing, s,
+	changes_find(&(struct result_comparison){&m, &working, &failing, s,
 			     failing.verdict == VERDICT_WARNING, now_ms},
 		changes);
 	result_clear(&working);
