@@ -264,6 +264,8 @@ void evidence_print_paths(struct cli *cli, const json_t *paths)
 	if (!json_is_object(paths))
 		return;
 	fputc('\n', cli->out);
+	if (value_at(paths, "stop"))
+		evidence_line(cli, "traced", "once, at the start of the outage");
 	evidence_line(cli, "path", value_text(paths, "words", NULL));
 	for (size_t i = 0; i < ARRAY_LEN(sides); i++) {
 		if (!json_is_object(path[n] = value_at(paths, sides[i][0])))

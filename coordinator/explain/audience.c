@@ -134,14 +134,15 @@ static const struct shown family_shown[] = {{.name = "family"}, {.name = "verdic
 	{.name = "status"}, {.name = "certificate_days"}, {.name = "sent"}, {.name = "received"},
 	{.name = "rtt_us"}, {0}};
 
-/* Via may name a proxy of the operator. */
+/* Via and X-Served-By may name machines of the operator. */
 static json_t *without_via(const json_t *headers, const json_t *whole UNUSED)
 {
 	json_t *out = json_array(), *one;
 	size_t i;
 
 	json_array_foreach (headers, i, one)
-		if (strcasecmp(member_text_or_empty(one, "name"), "Via") != 0)
+		if (strcasecmp(member_text_or_empty(one, "name"), "Via") != 0 &&
+			strcasecmp(member_text_or_empty(one, "name"), "X-Served-By") != 0)
 			json_array_append(out, one);
 	return out;
 }

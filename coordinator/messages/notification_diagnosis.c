@@ -85,7 +85,20 @@ static char *regional_error(const struct notification *n)
 	return text;
 }
 
-/* The traces are from the start of the outage, and do not describe a later error of another kind. */
+static bool has_traced_region_recovered(const struct alert *alert, const json_t *paths)
+{
+	json_t *regions = json_block_load(&alert->regions), *name;
+	bool has_recovered = false;
+	size_t i;
+
+	json_array_foreach (json_object_get(regions, "working"), i, name)
+		has_recovered |= json_equal(name, value_at(paths, "failing.region")) ||
+				 json_equal(name, value_at(paths, "also_failing.region"));
+	json_decref(regions);
+	return has_recovered;
+}
+
+/* The traces are from the start of the outage, and do not describe another error, or other regions. */
 static char *where_it_stops(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
@@ -95,7 +108,9 @@ static char *where_it_stops(const struct notification *n)
 		return NULL;
 	json_t *paths = json_block_load(&alert->paths),
 	       *observed = paths ? json_block_load(&alert->observed) : NULL;
-	char *words = stop_words(paths, member_text(observed, "address"), n->language);
+	char *words = has_traced_region_recovered(alert, paths)
+			      ? NULL
+			      : stop_words(paths, member_text(observed, "address"), n->language);
 
 	json_decref(observed);
 	json_decref(paths);

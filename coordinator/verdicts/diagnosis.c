@@ -25,7 +25,9 @@ enum level { LEVEL_UNKNOWN, LEVEL_WORKS, LEVEL_SLOW, LEVEL_DOWN };
 /* What changed when the results of one voter became worse. */
 struct finding {
 	int64_t at_ms; /* start of the first such check */
-	json_t *changes;
+	int reason;    /* of that check, like the status */
+	int64_t status;
+	json_t *changes; /* empty: they no longer describe the failure */
 };
 
 static bool can_be_outage(enum alert_kind kind)
@@ -110,8 +112,15 @@ static void find_changes(struct watched_monitor *wd, struct evidence *newest,
 		return;
 	}
 	d->finding = mem_alloc(sizeof(*d->finding));
-	*d->finding = (struct finding){vote->started_at_ms, changes};
+	*d->finding = (struct finding){vote->started_at_ms, r->reason, r->status, changes};
 	wd->v->n_findings++;
+}
+
+/* After another error or another edit, the change may have been undone, and would mislead. */
+static bool is_outdated(const struct watched_monitor *wd, const struct finding *f,
+	const struct result *r, bool is_revised)
+{
+	return f->reason != r->reason || f->status != r->status || (is_revised && wd->entry->edit);
 }
 
 void diagnosis_add_result(
@@ -132,6 +141,8 @@ void diagnosis_add_result(
 		diagnosis_clear(wd, d);
 	else if (level > d->level && level > LEVEL_WORKS && wd->v->n_findings < FINDINGS_MAX)
 		find_changes(wd, newest, r, vote, is_revised);
+	else if (d->finding && is_outdated(wd, d->finding, r, is_revised))
+		json_array_clear(d->finding->changes);
 	if (level < LEVEL_DOWN)
 		steadiness_add(&d->steadiness, r, level == LEVEL_WORKS, clock_now_ms());
 	d->level = (uint8_t)level;
@@ -287,7 +298,7 @@ json_t *diagnosis_changes(const struct watched_monitor *wd, enum alert_kind kind
 	/* These alerts end with their cause, so their changes stay true after a restart. */
 	bool has_one_cause = alert_traits(kind)->outage || kind == ALERT_SLOW;
 
-	if (json_array_size(changes) > 0 || opens || !has_one_cause)
+	if (n_found > 0 || opens || !has_one_cause)
 		return changes;
 	json_decref(changes);
 	return NULL;

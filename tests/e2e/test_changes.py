@@ -12,7 +12,7 @@ from needs import needs
 from peers import Nginx, Receiver, server
 
 STEADY = 10
-MAIN, SECOND, THIRD, PARKED = "127.0.5.1", "127.0.5.2", "127.0.5.3", "127.0.5.99"
+MAIN, SECOND, THIRD, UNUSED, PARKED = "127.0.5.1", "127.0.5.2", "127.0.5.3", "127.0.5.4", "127.0.5.99"
 WORKS, FAILS = 'location / { return 200 "Add to cart"; }', "return 503;"
 
 
@@ -160,6 +160,13 @@ def test_changes(lab: Lab) -> None:
         words, expected = [change["words"] for change in alert.get("changes", [])], world.cases[name].expected
         check(len(words) == len(expected) and all(map(str.startswith, words, expected)), f"{name}: {words}, and not {expected}")
     judge_views(lab, c, receiver, first_alerts())
+
+    world.cases["moved"] = Case([], addresses=([MAIN], [UNUSED]))
+    world.set_names(1)
+    edit(c, "edited", expect=expect | {"body_contains": "Add to trolley"})
+    for name in "edited", "moved":
+        path = f"/api/v1/alerts/{first_alerts()[name]['case']}"
+        wait_for(lambda path=path: "changes" not in c.api.must("GET", path), f"{name} to fail otherwise, without its old change", 60)
 
 
 def judge_views(lab: Lab, c: Coordinator, receiver: Receiver, alerts: dict[str, Any]) -> None:

@@ -22,14 +22,17 @@
 #define MOVED    "{'what':'address','from':'10.0.0.12','to':'10.0.0.99'," IN_TWO "}"
 #define HOSTILE  "{'what':'redirect','to':'https://x.example/<!channel>@everyone'," IN_TWO "}"
 #define EDITED   "{'what':'edit','options':['timeout'],'before_ms':5000," IN_TWO "}"
-#define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
+#define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'X-Served-By','value':'inner-3'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
 #define PATHS    "'paths':{'failing':{'probe':'tokyo-1','region':'tokyo','address':'192.0.2.1','port':443,'hops':[{'address':'<!here>@everyone'}]}}"
 #define OTHER_ROWS \
 	"'reason':{'code':'tcp.timeout'}," PATHS "," \
 	"'kind':'regional','organization':'acme','url':'https://q.example/alerts/K7F-2QX','holds_back':['wiki'],'certificate':{'name':'c'}," \
 	"'comments':[{'by':'anna','text':'db2'}],'closed_by':'anna','monitor':{'target':'https://shop.example/','service':'s','memo':'m'}," \
 	"'observed':{'failed_requests':[{'url':'u','error':'e'}]},'votes':[{'region':'a','second_opinion':{'state':'confirms'}},{'region':'b','second_opinion':{'state':'overrules'}}]"
+#define TRACED(region) "down", "tcp.timeout", "timed out", TWO_DOWN REGIONS \
+	",'paths':{'failing':{'region':'" region "','address':'10.0.0.12','port':443,'hops':[]}}"
 
+static const struct sample still_stops = {TRACED("tokyo")}, works_again = {TRACED("ohio")};
 static const struct sample plain = {STATUS_503, TWO_DOWN},
 	diagnosed = {STATUS_503, TWO_DOWN REGIONS ",'changes':[" MOVED "," HOSTILE "," EDITED "]," RESPONSE},
 	timed_out = {"down", "tcp.timeout", "no response", TWO_DOWN},
@@ -100,6 +103,8 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		{&traced_earlier, OPENED, {0}, NULL, "Where it stops"},
 		{&traced, RECOVERED, {0}, NULL, "Where it stops"},
 		{&traced, OPENED, {.audience = NOTIFICATION_FOR_CUSTOMERS}, NULL, "router"},
+		{&still_stops, OPENED, {0}, "Where it stops: from tokyo", NULL},
+		{&works_again, OPENED, {0}, "Works from: ohio", "Where it stops"},
 		{&diagnosed, RECOVERED, {0}, NULL, "What changed"},
 		{&diagnosed, RECOVERED, {0}, NULL, "Works from"},
 		{&diagnosed, OPENED, {.language = NOTIFICATION_JAPANESE},
@@ -109,7 +114,8 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		{&diagnosed, OPENED, {.text = as_text}, "\nWorks from: ohio\n", NULL},
 		{&diagnosed, OPENED, {.text = as_rows}, "\nWorks from: ohio\n", NULL},
 		{&diagnosed, OPENED, {.text = as_response},
-			"Via: 1.1 inner; CF-Ray: 8f1-NRT | pool <!here> exhausted", NULL},
+			"Via: 1.1 inner; X-Served-By: inner-3; CF-Ray: 8f1-NRT | pool <!here> exhausted",
+			NULL},
 		{&diagnosed, OPENED, {.text = as_response, .audience = NOTIFICATION_FOR_CUSTOMERS},
 			"CF-Ray: 8f1-NRT", "inner"},
 	};

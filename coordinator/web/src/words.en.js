@@ -164,7 +164,7 @@ export default {
   picture: 'Screenshot',
   failed_requests: 'Failed requests',
   hop: 'Hop',
-  path_stop: 'Where it stops:',
+  path_stop: 'At the start of the outage:',
   path_reached: 'Pings from {a} reach the target.',
   path_common: 'The last router on both paths is {router}.',
   path_apart: 'The paths have no router in common.',

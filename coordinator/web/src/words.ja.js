@@ -163,7 +163,7 @@ export default {
   failed_requests: '失敗したリクエスト',
   paths: '経路（traceroute）',
   hop: 'ホップ',
-  path_stop: '途切れる場所：',
+  path_stop: '障害の発生時：',
   path_reached: '{a} からの ping は対象に届いています。',
   path_common: '両方の経路にある最後のルーターは {router} です。',
   path_apart: '両方の経路に共通するルーターはありません。',
