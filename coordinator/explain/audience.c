@@ -256,7 +256,7 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "still_failing"}, {.name = "certificate", .inside = certificate_shown},
 	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
-	{.name = "regions"}, {.name = "changes", .make = own_changes}, {0}};
+	{.name = "regions"}, {.name = "changes", .make = own_changes}, {.name = "own_group"}, {0}};
 
 bool audience_is_about_probe(const json_t *alert)
 {

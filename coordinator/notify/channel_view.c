@@ -5,7 +5,6 @@
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/notify_internal.h"
 #include "coordinator/registry/customer_guard.h"
-#include "proto/base/member.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
@@ -46,19 +45,10 @@ static void reduce_report(const struct channel *c, json_t *data)
 	free(scope);
 }
 
-/* Reduces MESSAGE to what a customer may see, and what the channel needs to deliver it. */
-static void limit(json_t *message)
-{
-	bool own_group = member_is_true(json_object_get(message, "data"), "own_group");
-	json_object_update_new(message, audience_event(message));
-	if (own_group)
-		json_object_set_new(json_object_get(message, "data"), "own_group", json_true());
-}
-
 void channel_view_apply(const struct channel *c, json_t *message)
 {
 	if (channel_view_is_limited(c))
-		limit(message);
+		json_object_update_new(message, audience_event(message));
 	json_t *data = json_object_get(message, "data");
 	if (json_object_get(data, "channel") && json_object_get(data, "detail"))
 		reduce_report(c, data);

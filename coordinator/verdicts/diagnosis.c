@@ -3,7 +3,6 @@
 
 #include "coordinator/explain/change_lists.h"
 #include "coordinator/explain/changes.h"
-#include "coordinator/explain/json.h"
 #include "coordinator/verdicts/compact_result.h"
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
@@ -250,8 +249,8 @@ json_t *diagnosis_regions(const struct watched_monitor *wd, enum alert_kind kind
 
 	if (began_at_ms == INT64_MAX || count_regions(all, n) < 2)
 		return json_object();
-	json_t *out = json_pack("{s:o, s:[], s:[], s:[]}", "at", json_time(clock_wall_ms()),
-		lists[SIGHT_FAILS], lists[SIGHT_WORKS], lists[SIGHT_PENDING]);
+	json_t *out = json_pack(
+		"{s:[], s:[], s:[]}", lists[SIGHT_FAILS], lists[SIGHT_WORKS], lists[SIGHT_PENDING]);
 
 	for (size_t i = 0; i < n; i++) {
 		sight = (enum sight)max_i64(sight, sight_of(&all[i], began_at_ms));

@@ -60,7 +60,8 @@ def test_messages_of_customers(lab: Lab) -> None:
         check(note in whole.body.decode() and note not in sent.body.decode(), f"only the operator gets '{note}': {sent.body!r}")
     check(" JST\n" in sent.json["text"] and "Memo: Runbook 7" in sent.json["text"], sent.json["text"])
     equal(sent.alert.pop("time_zone"), "Asia/Tokyo", "the zone in the message")
-    equal(sent.alert, customer.api.must("GET", f"{V1}/alerts/{case}"), "the channel and the API")
+    present = customer.api.must("GET", f"{V1}/alerts/{case}")  # has the regions of now, and not those of the event
+    equal({**sent.alert, "regions": None}, {**present, "regions": None}, "the channel and the API")
     equal(sent.alert, stream.wait("the acknowledgement", lambda e: e[2]["type"] == "alert.acknowledged")[2]["data"], "the channel and the stream")
     before = len(repeated)
     wait_for(lambda: len(repeated) >= before + 3, "open alerts to be sent again", 30)

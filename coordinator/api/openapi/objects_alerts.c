@@ -158,7 +158,6 @@ OBJECT(missed) = {
 	{"exhausted?", "boolean", "Its error budget is used up."},
 	END};
 OBJECT(outage_regions) = {
-	{"at", "time", "The time of these votes. getAlert and explainAlert give the present votes of an open alert, and a list those of its last event."},
 	{"failing", "[text]", "The regions whose votes count as down, sorted."},
 	{"working", "[text]", "Those with a successful check that began after the first failure."},
 	{"pending", "[text]", "Those without such a result. A region whose failure does not count is in no list."},
@@ -252,7 +251,7 @@ OBJECT(alert) = {
 	{"quorum", "quorum|null", NULL},
 	{"url?", "text", "The URL of its page in the dashboard."},
 	{"labels", "{text}|null", "Those of the monitor."},
-	{"regions?", "outage_regions", "Of an outage of a monitor with several regions: who sees it."},
+	{"regions?", "outage_regions", "Of an outage of a monitor with several regions: who sees it. getAlert and explainAlert give the present votes of an open alert, and a list those of its last event."},
 	{"changes?", "[observed_change]", "Of an outage or a slow alert: what differs between the last working checks and the first failing ones."},
 	{"paths?", "paths", "The network paths to the target, when connections time out or are unreachable, or when some probes vote down and others do not."},
 	{"picture?", "picture", "Of a browser monitor: a screenshot was stored, shortly after the alert opened. See getAlertPicture."},
