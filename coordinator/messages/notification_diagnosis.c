@@ -132,8 +132,11 @@ void notification_add_findings(struct notification *n)
 static char *list_regions(const struct alert *alert, const char *member)
 {
 	json_t *regions = json_block_load(&alert->regions), *name;
-	char *list = regions ? mem_strdup("") : NULL;
 	size_t i;
+
+	if (!regions)
+		return NULL;
+	char *list = mem_strdup("");
 
 	json_array_foreach (json_object_get(regions, member), i, name)
 		if (json_is_string(name))
