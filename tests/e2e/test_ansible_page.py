@@ -51,7 +51,8 @@ class Controller:
 @needs("netns", "root", "peers", "hosts", "by_name", limit=4800)
 def test_ansible_first_time(lab: Lab) -> None:
     """docs/ansible.md: the first run makes a fleet, a secret from a vault signs its messages, and a release has the same example."""
-    first_time, from_release, secrets = (text for _, language, text in blocks("docs/ansible.md") if language == "sh")
+    first_time, from_release, secrets = (text for _, language, text in blocks("docs/ansible.md")
+                                         if language == "sh" and "KEYS" not in text)  # hosts_redeploy_postgresql runs that block
     published, fleet = release(lab), Fleet(lab)
     controller, folder = Controller(lab, fleet), os.path.join(ROOT, "fleet")
 

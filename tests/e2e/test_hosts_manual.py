@@ -132,7 +132,7 @@ def stage_discover(r: Reader) -> None:
     pin = json.loads(host.sh("quorate door show -o json"))["pin"]
     host.put("/etc/quorate/discover.yml", block("docs/discovery.md", "yaml", "file_sd").replace(PIN, pin))
     host.put("/etc/prometheus/targets/web.yml", "- targets: [shop.example.com]\n  labels: {team: web}\n")
-    r.paste(host, "docs/discovery.md", "enable --now quorate-discover")
+    r.paste(host, "docs/discovery.md", "enable --now quorate-discover\n")
     wait_for(lambda: "web shop.example.com" in host.sh("quorate monitor list"), "the monitor that was discovered")
 
 
@@ -185,6 +185,7 @@ def test_hosts_follow_manual(lab: Lab) -> None:
     reader.pasted |= {block("docs/quickstart.md", "sh", "apt install"), block("docs/install.md", "sh", "-systemd.tar.gz")}  # the next test
     reader.pasted |= {block("docs/operate.md", "sh", words) for words in ("--only-upgrade", "rollback VERSION", "--allow-downgrades")}  # test_hosts_upgrade
     reader.pasted |= {block("docs/postgresql.md", "sh", words) for words in ("libpq5", "import sqlite:")}  # test_hosts_upgrade_postgresql
+    reader.pasted |= {block("docs/discovery.md", "sh", "quorate-discover-docker")}  # these hosts have no Docker
     for name, stage in list(globals().items()):
         if name.startswith("stage_"):
             began = time.monotonic()
