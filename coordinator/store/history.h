@@ -38,14 +38,17 @@ struct history_filter {
 	char measure[MEASURE_NAME_MAX + 1];
 	bool usual; /* the response has the usual times, see below; step_s is an hour, and there are 32 days at most */
 	bool times_only; /* the caller needs no "reasons" and no other phase than the response time, so these may be incomplete */
+	bool failing_only; /* steps without a failed check are omitted; not with `usual` or `columns` */
+	bool with_failures; /* the columns also count the failed checks */
 	bool columns; /* the response is for a chart, see below; `phase` and `measure` are unused */
 	char region[NAME_MAX_BYTES + 1]; /* whose phases the columns have; "": of all together */
 };
 /* Answers with the steps that have results, by region and time:
- * [{"region" ("": not known), "from" (seconds), "verdict" (the worst), "count", "p50_us", "p95_us" (null: none), "reasons": {CODE: count}}], and
+ * [{"region" ("": not known), "from" (seconds), "verdict" (the worst), "count", "succeeded", "failed", "p50_us", "p95_us" (null: none), "reasons": {CODE: count}}], and
  * with a measure "min", "average" and "max" (null: none).
  * With `columns`, "p50_us" and "p95_us" are lists with a value for each step, and there is one such row for the response time of each
- * "region", and one for each "phase" (enum rollup_phase) that has a value.
+ * "region", and one for each "phase" (enum rollup_phase) that has a value. With `with_failures`, a region with failed checks
+ * has their numbers in the list "failed", and has a row even if none succeeded.
  * With `usual`, there is a row for each known region: {"region", "usual_us": [for each hour of the UTC day; null: none]}. */
 void store_query_history(
 	struct store *store, const struct history_filter *filter, store_list_fn done, void *arg);

@@ -259,6 +259,11 @@ static json_t *measure_json(const struct history_step *step, double value)
 	return step->measured ? json_real(value) : json_null();
 }
 
+static json_int_t count_failed(const struct history_step *step)
+{
+	return rollup_get(&step->rollup, ROLLUP_VERDICT(VERDICT_DOWN));
+}
+
 static json_t *step_json(const struct history *h, const struct history_step *step)
 {
 	const struct rollup *r = &step->rollup;
@@ -268,6 +273,10 @@ static json_t *step_json(const struct history *h, const struct history_step *ste
 		quantile_json(h, r, 50), "p95_us", quantile_json(h, r, 95), "reasons",
 		reasons_json(h, r));
 
+	json_object_set_new(out, "succeeded",
+		json_integer(rollup_get(r, ROLLUP_VERDICT(VERDICT_UP)) +
+			     rollup_get(r, ROLLUP_VERDICT(VERDICT_WARNING))));
+	json_object_set_new(out, "failed", json_integer(count_failed(step)));
 	if (!h->filter->measure[0])
 		return out;
 	json_object_set_new(out, "min", measure_json(step, step->least));
@@ -276,44 +285,68 @@ static json_t *step_json(const struct history *h, const struct history_step *ste
 	return out;
 }
 
-/* The quantile of each step of the region that begins with STEP; NULL: no step has one. */
-static json_t *column_json(const struct history *h, const struct history_step *step,
-	enum rollup_phase phase, int percent)
+/* A column has a quantile of a phase in each step, or with a `percent` of 0 the failed checks. */
+struct column {
+	enum rollup_phase phase;
+	int percent;
+};
+
+/* STEP is NULL if it has no results. */
+static json_t *cell_json(const struct history_step *step, struct column c)
+{
+	if (c.percent == 0)
+		return json_integer(step ? count_failed(step) : 0);
+	int64_t us = step ? rollup_quantile_us(&step->rollup, c.phase, c.percent) : -1;
+
+	return us < 0 ? json_null() : json_integer(us);
+}
+
+/* The column of the region that begins with STEP. */
+static json_t *column_json(
+	const struct history *h, const struct history_step *step, struct column c)
 {
 	const struct history_filter *f = h->filter;
 	const char *region = step->region;
 	json_t *out = json_array();
-	bool any = false;
 
 	for (int64_t number = 0; f->from_wall_s + number * f->step_s < f->to_wall_s; number++) {
-		int64_t us = -1;
+		bool exists = step && step->number == number && strcmp(step->region, region) == 0;
 
-		if (step && step->number == number && strcmp(step->region, region) == 0) {
-			us = rollup_quantile_us(&step->rollup, phase, percent);
+		json_array_append_new(out, cell_json(exists ? step : NULL, c));
+		if (exists)
 			step = step->hh.next;
-		}
-		any = any || us >= 0;
-		json_array_append_new(out, us < 0 ? json_null() : json_integer(us));
 	}
-	if (any)
-		return out;
-	json_decref(out);
-	return NULL;
+	return out;
+}
+
+/* Whether a step of the region that begins with FIRST has a value in the column. */
+static bool has_values(const struct history_step *first, struct column c)
+{
+	for (const struct history_step *step = first;
+		step && strcmp(step->region, first->region) == 0; step = step->hh.next)
+		if (c.percent == 0 ? count_failed(step) > 0
+				   : rollup_quantile_us(&step->rollup, c.phase, c.percent) >= 0)
+			return true;
+	return false;
 }
 
 static void add_columns(const struct history *h, const struct history_step *first, json_t *list)
 {
+	const struct column failures = {ROLLUP_RESPONSE, 0};
 	bool phases = strcmp(first->region, PHASES_ROW) == 0;
+	bool fails = !phases && h->filter->with_failures && has_values(first, failures);
 
 	for (int phase = ROLLUP_RESPONSE; phase < (phases ? ROLLUP_PHASE_COUNT : 1); phase++) {
-		json_t *medians = column_json(h, first, (enum rollup_phase)phase, 50);
+		const struct column p50 = {(enum rollup_phase)phase, 50},
+				    p95 = {(enum rollup_phase)phase, 95};
 
-		if (medians)
+		if (fails || has_values(first, p50))
 			json_array_append_new(
-				list, json_pack("{s:s*, s:i, s:o, s:o}", "region",
+				list, json_pack("{s:s*, s:i, s:o, s:o, s:o*}", "region",
 					      phases ? NULL : first->region, "phase", phase,
-					      "p50_us", medians, "p95_us",
-					      column_json(h, first, (enum rollup_phase)phase, 95)));
+					      "p50_us", column_json(h, first, p50), "p95_us",
+					      column_json(h, first, p95), "failed",
+					      fails ? column_json(h, first, failures) : NULL));
 	}
 }
 
@@ -354,6 +387,8 @@ json_t *history_list(struct history *h)
 		before = step, step = step->hh.next) {
 		bool begins_region = !before || strcmp(before->region, step->region) != 0;
 
+		if (h->filter->failing_only && count_failed(step) == 0)
+			continue;
 		if (!h->filter->columns && !h->filter->usual)
 			json_array_append_new(out, step_json(h, step));
 		else if (begins_region && h->filter->usual)
