@@ -95,6 +95,7 @@ static const struct command *const tables[] = {
 	door_commands,
 	enrolment_commands,
 	region_commands,
+	region_status_commands,
 	person_commands,
 	audit_commands,
 	report_commands,

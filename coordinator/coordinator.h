@@ -75,6 +75,7 @@ struct coordinator {
 	struct apply *applying;     /* the requests of api/apply.c that are under way */
 	struct follower *followers; /* the readers of api/stream.c */
 	struct versions *overviews; /* the versions sent to readers of api/overview */
+	json_t *usual_times;        /* the cache of api/overview/usual.c */
 	/* Set while this coordinator is about to hand over to another one, and starts no new delivery;
 	 * otherwise NULL. */
 	struct hand_over *handing_over;

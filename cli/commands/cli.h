@@ -77,9 +77,10 @@ extern const struct command alert_commands[], alert_people_commands[], apply_com
 	key_commands[], login_commands[], maintenance_commands[], monitor_add_commands[],
 	monitor_set_commands[], monitor_commands[], mute_commands[], objective_commands[],
 	org_commands[], person_commands[], probe_commands[], probe_show_commands[],
-	receivers_commands[], receivers_change_commands[], region_commands[], rehearse_commands[],
-	outage_commands[], report_commands[], route_commands[], secret_commands[],
-	status_commands[], status_page_commands[], status_notice_commands[];
+	receivers_commands[], receivers_change_commands[], region_commands[],
+	region_status_commands[], rehearse_commands[], outage_commands[], report_commands[],
+	route_commands[], secret_commands[], status_commands[], status_page_commands[],
+	status_notice_commands[];
 extern const struct cli_option global_options[];
 
 /* An alias for a verb, valid for all nouns that have the verb. The help does not list aliases. */

@@ -174,10 +174,11 @@ static void add_row(struct table *t, const json_t *probe)
 	table_add_ago(t, value_text(probe, "heard_at", NULL));
 	table_add(t, value_text(probe, "monitors", NULL));
 	table_add(t, value_text(probe, "software", NULL));
+	table_add(t, value_text(probe, "address", NULL));
 }
 
 static const char *const columns[] = {
-	"NAME", "REGION", "SERVES", "STANDING", "HEARD", ">MONITORS", "SOFTWARE", NULL};
+	"NAME", "REGION", "SERVES", "STANDING", "HEARD", ">MONITORS", "SOFTWARE", "ADDRESS", NULL};
 
 /* ---- the command line */
 
@@ -205,7 +206,9 @@ const struct command probe_commands[] = {
 		.details = "A coordinator without a TLS port (door) returns a token for the probe's token_file instead."},
 	{"probe", "list", .call = "GET /probes", .columns = columns, .add_row = add_row,
 		.empty = "No probe is registered yet: quorate probe add NAME --region REGION",
-		.summary = "List probes and their health"},
+		.summary = "List probes and their health",
+		.details = "ADDRESS is the one from which the probe connects to the coordinator; only keys that may manage probes get it. "
+			"Checks can leave by another address, for example over IPv6 or a proxy."},
 	{"probe", "token", "PROBE", 1, 1, .options = probe_token_options, .run = command_probe_token,
 		.summary = "Issue a new join string; the old token and its session are revoked"},
 	{"probe", "revoke", "PROBE", 1, 1, .run = command_probe_revoke,

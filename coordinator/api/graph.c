@@ -106,8 +106,8 @@ static void reply(void *arg)
 static void add_series(struct graph *g, const json_t *row)
 {
 	const char *name = json_string_value(json_object_get(row, "region"));
-	json_t *series = json_pack("{s:O, s:O}", "p50_us", json_object_get(row, "p50_us"), "p95_us",
-		json_object_get(row, "p95_us"));
+	json_t *series = json_pack("{s:O, s:O, s:O*}", "p50_us", json_object_get(row, "p50_us"),
+		"p95_us", json_object_get(row, "p95_us"), "failed", json_object_get(row, "failed"));
 
 	if (name) {
 		const struct region *region =
@@ -167,6 +167,7 @@ void graph_reply(struct api_request *r, const struct graph_query *q)
 	g->filter = (struct history_filter){.monitor = m->id,
 		.to_wall_s = q->to_wall_ms / 1000,
 		.ongoing = q->to_wall_ms / 1000 >= now_s,
+		.with_failures = q->with_failures,
 		.columns = true};
 	snprintf(g->filter.region, sizeof(g->filter.region), "%s", region ? region : "");
 	g->states = ledger_reading_for(&g->listing, r, now_s, reply);
@@ -199,7 +200,8 @@ bool graph_query_period(struct api_request *r, struct graph_query *q)
 static void handle_graph(struct api_request *r)
 {
 	int64_t now_ms = clock_wall_ms();
-	struct graph_query q = {.from_wall_ms = now_ms - DAY_MS, .to_wall_ms = now_ms};
+	struct graph_query q = {
+		.from_wall_ms = now_ms - DAY_MS, .to_wall_ms = now_ms, .with_failures = true};
 	const struct registered *found;
 
 	if (!graph_query_period(r, &q) || !(found = find_monitor(r)))

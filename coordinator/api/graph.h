@@ -8,8 +8,9 @@
 struct graph_query {
 	const struct monitor *monitor;
 	int64_t from_wall_ms, to_wall_ms;
-	const char *title; /* NULL: the response has none */
-	size_t *in_flight; /* counts the request for as long as it lasts; may be NULL */
+	const char *title;  /* NULL: the response has none */
+	bool with_failures; /* a shared graph shows only the states of the quorum */
+	size_t *in_flight;  /* counts the request for as long as it lasts; may be NULL */
 };
 /* Responds to R, which may have ?region=. Q is borrowed during the call. */
 void graph_reply(struct api_request *r, const struct graph_query *q);

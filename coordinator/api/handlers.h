@@ -18,6 +18,12 @@ bool query_int(struct api_request *r, const char *name, int64_t min, int64_t max
 	int64_t *out);
 /* ?NAME= as a time in the format of RFC 3339; FALLBACK when absent. */
 bool query_time(struct api_request *r, const char *name, int64_t fallback, int64_t *out_wall_ms);
+/* ?from= and ?to= as a period of at most MAX_DAYS. By default it is a day, and ends at NOW_WALL_MS. */
+bool query_from_to(struct api_request *r, int64_t now_wall_ms, int max_days, int64_t *from_wall_ms,
+	int64_t *to_wall_ms);
+/* ?ids= as the ids of monitors, separated by commas; none when absent. */
+#define QUERY_IDS_MAX 100
+bool query_ids(struct api_request *r, struct id out[QUERY_IDS_MAX], size_t *n);
 /* ?NAME= as one of NAMES (NULL-ended); -1 when absent. */
 bool query_enum(struct api_request *r, const char *name, const char *const *names, int *out);
 /* ?NAME=true or false; false when absent. */

@@ -7,13 +7,11 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/measured.h"
+#include "coordinator/verdicts/region_results.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
-#include <string.h>
-
-#define IDS_MAX  100
 #define AT_ONCE  100 /* ledgers */
 #define HOURS    24
 #define PERIOD_S (30 * HOURS * HOUR_S)
@@ -23,9 +21,9 @@ struct figures {
 	struct ledger_reading slots[AT_ONCE];
 	size_t n_slots, n_reading; /* of the current batch */
 	bool failed;
-	struct id ids[IDS_MAX];
+	struct id ids[QUERY_IDS_MAX];
 	size_t n_ids, next_id; /* no ids: all monitors */
-	bool with_ledger;
+	bool with_ledger, with_regions;
 };
 
 /* The letter of the worst state that has some time in A. */
@@ -83,6 +81,17 @@ static void add_availability(
 	json_object_set_new(out, "available", json_percent(availability_share(&sum)));
 }
 
+static void add_regions(json_t *out, const struct verdicts *verdicts, const struct id *monitor)
+{
+	json_t *list = json_array();
+	struct region_results now;
+
+	region_results_read(verdicts, monitor, &now);
+	for (size_t i = 0; i < now.n; i++)
+		json_array_append_new(list, region_result_json(&now.item[i]));
+	json_object_set_new(out, "regions", list);
+}
+
 /* G is NULL without ?ledger=true. */
 static void add_item(struct figures *f, const struct registered *entry, struct ledger_reading *g)
 {
@@ -92,6 +101,8 @@ static void add_item(struct figures *f, const struct registered *entry, struct l
 		now.response_us == UNSET ? json_null() : json_integer(now.response_us),
 		"expires_at", json_time(now.expires_wall_ms));
 
+	if (f->with_regions)
+		add_regions(out, f->listing.r->coordinator->verdicts, &entry->m.id);
 	if (g) {
 		add_day(out, g);
 		add_availability(out, f, entry, g);
@@ -179,27 +190,6 @@ static bool next_monitors(struct listing *l)
 	return l->suspended || !end;
 }
 
-/* Returns false after responding that ?ids= is invalid. */
-static bool query_ids(struct api_request *r, struct figures *f)
-{
-	for (const char *at = api_query(r, "ids"); at; at = *at ? at + 1 : NULL) {
-		size_t n = strcspn(at, ",");
-		char text[ID_TEXT_SIZE] = "";
-
-		if (n < sizeof(text))
-			memcpy(text, at, n);
-		if (f->n_ids == IDS_MAX || id_parse(text, &f->ids[f->n_ids]) == -1) {
-			api_refuse(r, 400, "bad-query",
-				"ids: item %zu is invalid; accepted: 1 to %d ids of monitors, separated by commas",
-				f->n_ids + 1, IDS_MAX);
-			return false;
-		}
-		f->n_ids++;
-		at += n;
-	}
-	return true;
-}
-
 static void clear(struct listing *l)
 {
 	for (int i = 0; i < AT_ONCE; i++)
@@ -219,13 +209,14 @@ static void handle_figures(struct api_request *r)
 			.failed = reading_failed,
 			.arg = f};
 	listing_keep(&f->listing, r);
-	if (query_ids(r, f) && query_bool(r, "ledger", &f->with_ledger))
+	if (query_ids(r, f->ids, &f->n_ids) && query_bool(r, "ledger", &f->with_ledger) &&
+		query_bool(r, "regions", &f->with_regions))
 		listing_start(&f->listing, r, next_monitors);
 }
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/overview/figures", "listFigures", ROLE_VIEWER, handle_figures,
-		.by_organization = true, .query = "ids ledger", .gives = "[figures]",
+		.by_organization = true, .query = "ids ledger regions", .gives = "[figures]",
 		.statuses = "503",
 		.summary = "The response time and expiry of monitors, and optionally their last 24 "
 			   "hours and their availability in 30 days; in no particular order."},

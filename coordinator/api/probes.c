@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Probes: registering them (the token is shown once), and how each one is doing. */
+#include "coordinator/api/actions.h"
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
@@ -64,6 +65,8 @@ static json_t *probe_for(const struct api_request *r, const struct probe *probe)
 {
 	json_t *whole = probe_json(r->coordinator, probe);
 
+	if (api_permits(r, "drainProbe"))
+		json_set_text(whole, "address", probe->source_address);
 	return caller_scope(r) && !probe->organization ? shared_json(whole) : whole;
 }
 

@@ -6,6 +6,7 @@
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
 #include "proto/base/clock.h"
+#include "quorate/duration.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -55,6 +56,43 @@ static void join_names(char *out, size_t room, const char *const *names, size_t 
 		if (used < room)
 			used += (size_t)snprintf(
 				out + used, room - used, "%s%s", *n ? ", " : "", names[*n]);
+}
+
+bool query_from_to(struct api_request *r, int64_t now_wall_ms, int max_days, int64_t *from_wall_ms,
+	int64_t *to_wall_ms)
+{
+	if (!query_time(r, "to", now_wall_ms, to_wall_ms) ||
+		!query_time(r, "from", *to_wall_ms - DAY_MS, from_wall_ms))
+		return false;
+	/* A client that asks for the longest period has computed its start a moment ago. */
+	if (*from_wall_ms >= 0 && *from_wall_ms < *to_wall_ms &&
+		(*to_wall_ms - *from_wall_ms) / DAY_MS <= max_days)
+		return true;
+	api_refuse(r, 400, "bad-query",
+		"query parameters from and to: accepted: a period of at most %dd, after 1970",
+		max_days);
+	return false;
+}
+
+bool query_ids(struct api_request *r, struct id out[QUERY_IDS_MAX], size_t *n)
+{
+	*n = 0;
+	for (const char *at = api_query(r, "ids"); at; at = *at ? at + 1 : NULL) {
+		size_t length = strcspn(at, ",");
+		char text[ID_TEXT_SIZE] = "";
+
+		if (length < sizeof(text))
+			memcpy(text, at, length);
+		if (*n == QUERY_IDS_MAX || id_parse(text, &out[*n]) == -1) {
+			api_refuse(r, 400, "bad-query",
+				"ids: item %zu is invalid; accepted: 1 to %d ids of monitors, separated by commas",
+				*n + 1, QUERY_IDS_MAX);
+			return false;
+		}
+		++*n;
+		at += length;
+	}
+	return true;
 }
 
 bool query_enum(struct api_request *r, const char *name, const char *const *names, int *out)

@@ -21,6 +21,8 @@
 	X(trial_resource)                                                                          \
 	X(receivers_resource)                                                                      \
 	X(results_resource)                                                                        \
+	X(monitor_regions_resource)                                                                \
+	X(regional_outages_resource)                                                               \
 	X(outages_resource)                                                                        \
 	X(ledger_resource)                                                                         \
 	X(history_resource)                                                                        \
@@ -36,6 +38,7 @@
 	X(choices_resource)                                                                        \
 	X(lists_resource)                                                                          \
 	X(regions_resource)                                                                        \
+	X(region_status_resource)                                                                  \
 	X(probes_resource)                                                                         \
 	X(coordinators_resource)                                                                   \
 	X(door_resource)                                                                           \
@@ -67,6 +70,7 @@
 	X(channels_resource)                                                                       \
 	X(calls_resource)                                                                          \
 	X(figures_resource)                                                                        \
+	X(latest_checks_resource)                                                                  \
 	X(overview_resource)                                                                       \
 	X(status_resource)                                                                         \
 	X(openapi_resource)                                                                        \

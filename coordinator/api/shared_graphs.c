@@ -68,7 +68,7 @@ static void handle_view(struct api_request *r)
 	shared_graph_hide_target(g, &found->m); /* older versions stored the whole URL */
 	const int64_t from_ms = g->last_ms == UNSET ? g->from_wall_ms : now_ms - g->last_ms,
 		      to_ms = g->last_ms == UNSET ? g->to_wall_ms : now_ms;
-	struct graph_query q = {&found->m, from_ms, to_ms, g->title, &views_in_flight};
+	struct graph_query q = {&found->m, from_ms, to_ms, g->title, false, &views_in_flight};
 
 	if (!graph_query_period(r, &q))
 		return;

@@ -899,6 +899,8 @@ const struct translation catalog_ja[] = {
 		"クエリパラメーター region：'%.64s'。指定できる値：リージョンの名前"},
 	{"query parameters from and to: accepted: a period of 1m to 366d, after 1970",
 		"クエリパラメーター from と to：指定できる値：1970 年以降の 1m から 366d までの期間"},
+	{"query parameters from and to: accepted: a period of at most %dd, after 1970",
+		"クエリパラメーター from と to：指定できる値：1970 年以降の %dd までの期間"},
 	{"this link is not valid: it was revoked, or it has expired", "このリンクは無効です。取り消されたか、有効期限が切れています"},
 	{"this graph is requested too often; try again in a few seconds", "このグラフへのリクエストが多すぎます。数秒後にもう一度お試しください"},
 	{"a shared graph is a page for browsers", "共有グラフはブラウザーで開いてください"},

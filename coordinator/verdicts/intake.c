@@ -113,6 +113,7 @@ static void record_newest_result(
 	newest->family = !r->address               ? FAMILY_AUTO
 			 : strchr(r->address, ':') ? FAMILY_IPV6
 						   : FAMILY_IPV4;
+	newest->previous_response_us = newest->compact ? newest->measured.response_us : UNSET;
 	newest->measured = measured_from_result(&wd->entry->m, r);
 	compact_result_set(&newest->compact, &wd->id, text);
 }

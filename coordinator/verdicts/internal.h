@@ -33,6 +33,7 @@ struct evidence {
 	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
 	uint32_t failure; /* the reason and status of its newest failure, as one number; 0: none */
 	struct measured measured;
+	int64_t previous_response_us; /* of the result before; UNSET: none */
 	struct diagnosis diagnosis;
 };
 

@@ -92,7 +92,9 @@ def use_alerts(lab: Lab, c: Coordinator, shop: str) -> None:
         check(must("GET", f"{V1}/overview{since}")["attention"], "the votes about the shop")
     must("GET", f"{V1}/monitors/{shop}/ledger")
     must("GET", f"{V1}/monitors/{shop}/outages")
-    must("GET", f"{V1}/overview/figures?ledger=true&ids={shop}")
+    for path in (f"overview/figures?ledger=true&regions=true&ids={shop}", f"overview/checks?ids={shop}", "overview/regions",
+                 f"monitors/{shop}/regions", f"monitors/{shop}/regional-outages"):
+        must("GET", f"{V1}/{path}")
     must("GET", f"{V1}/monitors/{shop}/history?step=1m&phase=connect")
     must("GET", f"{V1}/monitors/{shop}/usual-times")
     must("GET", f"{V1}/reports/availability?month=2026-12&by=label")

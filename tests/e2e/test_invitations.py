@@ -54,7 +54,8 @@ def test_invitations(lab: Lab) -> None:
     reads = [path for path, methods in api.must("GET", f"{V1}/openapi.json")["paths"].items() if "get" in methods and path.startswith(V1)]
     reads = [re.sub(r"\{\w+\}", "x", path.removeprefix(V1)) for path in reads if not path.endswith("/stream")]
     equal({path for path in reads if api.get(V1 + path, key=None).status == 401 and wall("GET", path).status != 403},
-          {"/session", "/overview", "/overview/figures", "/status", "/probes", "/regions", "/organizations"}, "what a wall screen may read")
+          {"/session", "/overview", "/overview/figures", "/overview/checks", "/overview/regions",
+           "/status", "/probes", "/regions", "/organizations"}, "what a wall screen may read")
     screen = next(s["id"] for s in api.items(f"{V1}/sessions") if s["kind"] == "wall")
     equal(alice("DELETE", f"/sessions/{screen}").status, 404, "ending a foreign session")
     check(screen in lab.cli(c, "session", "list").stdout, "the operator's list has the wall screen")

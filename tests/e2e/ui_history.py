@@ -16,9 +16,9 @@ HOUR, DAY = 3600, 86400
 UP, DOWN, MAINTENANCE = 1, 3, 6  # of enum ledger_state
 
 
-def encode_rollup(checks: list[list[int]]) -> bytes:
-    """The stored form (store/rollup.c) of successful CHECKS, each with the microseconds of its response time and of its five phases."""
-    counts = collections.Counter({1: len(checks)})
+def encode_rollup(checks: list[list[int]], failed: int = 0) -> bytes:
+    """The stored form (store/rollup.c) of FAILED checks and successful CHECKS, each with the microseconds of its response time and of its five phases."""
+    counts = +collections.Counter({1: len(checks), 3: failed})
     for times in checks:
         for phase, us in enumerate(times):
             shift = us.bit_length() - 4

@@ -6,7 +6,7 @@ set -eu
 objects=${1:?usage: calls.sh FOLDER}
 # probe/engine finds the check types, coordinator/notify the channel types, coordinator/store its backends and coordinator/api the
 # routes of its subdirectories in tables: these calls back are the plugs for new ones.
-plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource|openapi_resource)$'
+plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource|region_status_resource|latest_checks_resource|openapi_resource)$'
 
 sources() { [ ! -d "$1" ] || (cd "$1" && find probe coordinator cli proto -name '*.c' ! -name main.c); }
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U). The sources and their groups select the objects,

@@ -86,7 +86,7 @@ BEGIN {
 	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
 	allow("coordinator/statuspages", "core calendar store registry explain notify alerts verdicts reports")
 	allow("coordinator/api", "core calendar store registry signon lists explain notify alerts api/http api/pages verdicts fleet door cluster installation jobs reports statuspages messages")
-	allow("coordinator/api/overview", "registry explain alerts api/http verdicts api")
+	allow("coordinator/api/overview", "store registry explain alerts api/http verdicts api")
 	allow("coordinator/backup", "store store/sqlite store/postgres installation")
 	allow("coordinator/health", "store registry notify alerts verdicts fleet door cluster installation")
 	allow("coordinator", "/proto/proxy /proto/link core store registry signon explain notify alerts verdicts fleet acme door cluster installation jobs reports statuspages api api/overview backup health")

@@ -180,8 +180,9 @@ bool exchange_from_own_page(struct exchange *rq)
 static bool is_on_wall(const struct route *route)
 {
 	static const char *const patterns[] = {API_V1 "/session", API_V1 "/overview",
-		API_V1 "/overview/figures", API_V1 "/stream", API_V1 "/status", API_V1 "/probes",
-		API_V1 "/regions", API_V1 "/organizations"};
+		API_V1 "/overview/figures", API_V1 "/overview/checks", API_V1 "/overview/regions",
+		API_V1 "/stream", API_V1 "/status", API_V1 "/probes", API_V1 "/regions",
+		API_V1 "/organizations"};
 
 	for (size_t i = 0; i < ARRAY_LEN(patterns); i++)
 		if (strcmp(route->pattern, patterns[i]) == 0)

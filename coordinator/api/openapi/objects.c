@@ -24,7 +24,7 @@ static const struct object errors[] = {
 /* The document has the schemas in this order. */
 static const struct object *const subjects[] = {errors, openapi_objects_alerts,
 	openapi_objects_settings, openapi_objects_reports, openapi_objects_operation,
-	openapi_objects_status_pages, openapi_objects_sessions};
+	openapi_objects_regions, openapi_objects_status_pages, openapi_objects_sessions};
 
 const struct object *openapi_find_object(const char *name)
 {

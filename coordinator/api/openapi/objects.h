@@ -20,6 +20,7 @@ extern const struct object openapi_objects_alerts[];
 extern const struct object openapi_objects_settings[];
 extern const struct object openapi_objects_reports[];
 extern const struct object openapi_objects_operation[];
+extern const struct object openapi_objects_regions[];
 extern const struct object openapi_objects_status_pages[];
 extern const struct object openapi_objects_sessions[];
 

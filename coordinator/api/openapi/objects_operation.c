@@ -168,6 +168,7 @@ OBJECT(figures) = {
 	{"id", "id", "Of the monitor."},
 	{"response_us", "integer|null", "The median of the newest results of its probes; failed checks do not count."},
 	{"expires_at", "time|null", "The earliest expiry of its certificates, or that of its domain, which is accurate to a day."},
+	{"regions?", "[region_result]", "With ?regions: the newest result of each of its regions."},
 	{"hours?", "text", "The worst state in each of the last 24 hours, oldest first: d down, g degraded, ? undetermined, m maintenance, u up, p paused, - no data."},
 	{"down_seconds?", "integer", "In those hours."},
 	{"available?", "number|null", "In the last 30 days, in percent, counted as in reports."},
@@ -241,7 +242,9 @@ OBJECT(trial) = {
 OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},
 	{"state", "monitor_state", NULL}, {"label", "monitor_label", "Its condition in one word: the state, refined by its cause."},
-	{"since", "time|null", NULL}, {"service?", "text", NULL}, {"labels?", "{text}", NULL}, END};
+	{"since", "time|null", NULL}, {"service?", "text", NULL}, {"labels?", "{text}", NULL},
+	{"failing_regions?", "[text]", "The regions whose newest results fail, if it has several regions."},
+	{"fails_only_in?", "text", "The only failing region, if another one works."}, END};
 OBJECT(overview_cause) = {
 	{"type", "text", "host, monitor (one without a host) or probes (votes are missing)."}, {"name", "text", "The host, or the id of that monitor."}, END};
 OBJECT(overview_alert) = {

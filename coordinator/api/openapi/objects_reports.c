@@ -23,6 +23,8 @@ OBJECT(history_step) = {
 	{"from", "time", NULL},
 	{"verdict", "verdict", "The worst one; none: no check could be performed."},
 	{"count", "integer", "How many results there are."},
+	{"succeeded?", "integer", "How many of them have the verdict up or warning."},
+	{"failed?", "integer", "How many have the verdict down."},
 	{"p50_us", "integer|null", "The median in microseconds, accurate to 1/16; null: none has reached this phase. Failed checks do not count."},
 	{"p95_us", "integer|null", "The 95th percentile."},
 	{"reasons", "{integer}", "The number of results for each reason other than ok."},
@@ -52,7 +54,8 @@ OBJECT(usual_times) = {
 #define GRAPH_COLUMNS \
 	{"p50_us", "[integer|null]", "The median of each step, in microseconds, accurate to 1/16; null: no check has succeeded."}, \
 	{"p95_us", "[integer|null]", "The 95th percentile."}
-OBJECT(graph_region) = {{"region", "text|null", "null: of a probe that was removed."}, {"title", "text|null", NULL}, GRAPH_COLUMNS, END};
+OBJECT(graph_region) = {{"region", "text|null", "null: of a probe that was removed."}, {"title", "text|null", NULL}, GRAPH_COLUMNS,
+	{"failed?", "[integer]", "The number of failed checks in each step, if there are any. A shared graph does not have it."}, END};
 OBJECT(graph_phase) = {{"phase", "history_phase", NULL}, GRAPH_COLUMNS, END};
 OBJECT(graph_state) = {{"state", "ledger_state", NULL}, {"from", "time", NULL}, {"to", "time", NULL}, END};
 OBJECT(graph) = {

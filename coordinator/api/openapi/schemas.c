@@ -46,6 +46,7 @@ static const struct openapi_member probe_more[] = {
 	{"heard_at", "time|null", "When its last message arrived."},
 	{"session_age_ms?", "integer", "For how long it had been connected at its last report."},
 	{"software", "text|null", "Its version."},
+	{"address?", "text|null", "The source address of its last connection to the door; its checks can leave by another one. null: it has not connected, or only over loopback. Only for keys that may manage probes."},
 	{"monitors?", "integer", "The number of monitors that it checks."},
 	{"lose_seat?", "drain_loss", "With ?losses, and after a drain, a revocation or a new token: the monitors that lose its vote when it stops, since no probe can replace it."},
 	{"lose_checks?", "drain_loss", "With lose_seat: the monitors that no probe checks when it stops."},

@@ -13,6 +13,7 @@
 #include "coordinator/core/quorum.h"
 #include "coordinator/core/second_opinion.h"
 #include "coordinator/explain/paths.h"
+#include "coordinator/explain/region_trouble.h"
 #include "coordinator/registry/choices.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/mem.h"
@@ -66,6 +67,8 @@ static const struct {
 	{"language", language_names},
 	{"ledger_state", ledger_state_names},
 	{"monitor_label", monitor_label_names},
+	{"region_speed", region_speed_names},
+	{"region_trouble", region_trouble_names},
 	{"monitor_state", monitor_state_names},
 	{"opinion_state", opinion_state_names},
 	{"path_finding", path_finding_names},

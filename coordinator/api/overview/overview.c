@@ -61,12 +61,19 @@ static void go_on(struct overview *o, const char *text, bool (*step)(void *arg))
 
 static void add_monitor(struct overview *o, const struct monitor *m)
 {
-	struct overview_row row = {.m = m};
+	struct verdicts *verdicts = o->r->coordinator->verdicts;
+	struct overview_row row; /* too large to be zeroed for each monitor */
 
 	if (!registry_sees(o->r->scope, m->organization))
 		return;
-	row.state = verdicts_state(o->r->coordinator->verdicts, &m->id, &row.since_wall_ms);
-	row.label = verdicts_label(o->r->coordinator->verdicts, m, row.state);
+	row.m = m;
+	row.state = verdicts_state(verdicts, &m->id, &row.since_wall_ms);
+	row.label = verdicts_label(verdicts, m, row.state);
+	row.regions.n = 0;
+	if (region_results_may_fail(verdicts, &m->id))
+		region_results_read(verdicts, &m->id, &row.regions);
+	if (row.regions.n == 1)
+		row.regions.n = 0;
 	o->total++;
 	attention_consider(&o->attention, &m->id, row.state, row.since_wall_ms);
 	if (!reading_wants(&o->reading, &m->id, overview_row_hash(&row)))

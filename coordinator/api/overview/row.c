@@ -28,6 +28,10 @@ uint64_t overview_row_hash(const struct overview_row *row)
 		hash = mix(hash, hash_text(m->labels.item[i].name));
 		hash = mix(hash, hash_text(m->labels.item[i].value));
 	}
+	for (size_t i = 0; i < row->regions.n; i++)
+		if (row->regions.item[i].verdict == VERDICT_DOWN)
+			hash = mix(hash, hash_text(row->regions.item[i].region));
+	hash = mix(hash, region_results_sole_failure(&row->regions) != NULL);
 	return mix(hash, (uint64_t)m->type);
 }
 
@@ -74,6 +78,21 @@ static void put_labels(struct buf *out, const struct monitor *m)
 		put(out, "}");
 }
 
+static void put_regions(struct buf *out, const struct region_results *all)
+{
+	const char *only_in = region_results_sole_failure(all);
+	size_t n = 0;
+
+	for (size_t i = 0; i < all->n; i++)
+		if (all->item[i].verdict == VERDICT_DOWN)
+			put_string(out, n++ == 0 ? ",\"failing_regions\":[" : ",",
+				all->item[i].region);
+	if (n > 0)
+		put(out, "]");
+	if (only_in)
+		put_string(out, ",\"fails_only_in\":", only_in);
+}
+
 void overview_row_write(const struct overview_row *row, struct buf *out)
 {
 	const struct monitor *m = row->m;
@@ -94,5 +113,6 @@ void overview_row_write(const struct overview_row *row, struct buf *out)
 	if (m->service)
 		put_string(out, ",\"service\":", m->service);
 	put_labels(out, m);
+	put_regions(out, &row->regions);
 	put(out, "}");
 }

@@ -5,6 +5,7 @@
 
 #include "coordinator/verdicts/label.h"
 
+#include "coordinator/verdicts/region_results.h"
 #include "proto/base/buf.h"
 
 struct overview_row {
@@ -12,6 +13,7 @@ struct overview_row {
 	enum monitor_state state;
 	int64_t since_wall_ms; /* UNSET: it is not known */
 	enum monitor_label label;
+	struct region_results regions; /* none unless it has several, and one may fail */
 };
 
 /* A hash of everything that overview_row_write() shows. */

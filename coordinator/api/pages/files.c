@@ -93,6 +93,8 @@ static const struct route routes[] = {
 		.gives = "page", .summary = "The dashboard's page about a monitor."},
 	{"GET", "/probes", "showProbes", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
 		.statuses = "404", .summary = "The dashboard's page about probes."},
+	{"GET", "/regions", "showRegions", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
+		.summary = "The dashboard's page about regions."},
 	{"GET", "/new", "showRegistration", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
 		.summary = "The dashboard's page that registers monitors."},
 	{"GET", "/notifications", "showNotifications", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
