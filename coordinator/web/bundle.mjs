@@ -1,11 +1,19 @@
 // SPDX-License-Identifier: MIT
 // How esbuild bundles the dashboard, both for the coordinator (build.mjs) and for the development server (dev.mjs).
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { filesBelow, readWords } from './words.mjs';
 
 /** A module that exports WORDS. Keys and texts are apart, since each compress better among their like. @param {Record<string, string>} words */
 const catalogue = (words) => `const texts = ${JSON.stringify(Object.values(words))};
 export default Object.fromEntries(${JSON.stringify(Object.keys(words).join('|'))}.split('|').map((key, i) => [key, texts[i]]))`;
+
+/** The monitor editor has a third of all texts, so they are loaded with the other pages. @param {string} folder @param {string} path */
+async function wordsFor(folder, path) {
+  const language = path.split('.').at(-2) ?? '',
+    later = await readWords(resolve(folder, 'editor'), language);
+  if (basename(dirname(path)) === 'editor') return later;
+  return Object.fromEntries(Object.entries(await readWords(folder, language)).filter(([key]) => !(key in later)));
+}
 
 /** @param {string} folder @returns {import('esbuild').Plugin} */
 const catalogues = (folder) => ({
@@ -15,7 +23,7 @@ const catalogues = (folder) => ({
       const files = filesBelow(folder);
       const watched = { watchFiles: files.filter((file) => /words\.\w+\.js$/.test(file)), watchDirs: [...new Set(files.map(dirname))] };
       // After an exception, esbuild would not notice that the file has been corrected.
-      return readWords(folder, path.split('.').at(-2) ?? '').then(
+      return wordsFor(folder, path).then(
         (words) => ({ ...watched, contents: catalogue(words) }),
         (error) => ({ ...watched, errors: [{ text: error.message }] }),
       );

@@ -11,6 +11,7 @@ from test_dashboard import log_in, look, speak
 
 # Each released address, and the entries that are marked on its page, from the main navigation down.
 PLACES = {
+    "/regions": "Regions",
     "/settings": "Settings › Users",
     "/settings/channels": "Notifications › Channels",
     "/settings/routes": "Notifications › Who is notified",

@@ -8,10 +8,31 @@ const wanted = new URLSearchParams(location.search).get('lang') ?? localStorage.
 export const lang = signal(wanted.startsWith('ja') ? 'ja' : 'en');
 let words = (await catalogues[lang.value]()).default;
 
+/** @type {typeof catalogues} */
+const editorCatalogues = { en: () => import('./editor/words.en.js'), ja: () => import('./editor/words.ja.js') };
+let needsAllWords = false;
+
+/** @param {string} language */
+async function loadWords(language) {
+  const parts = await Promise.all([catalogues[language](), needsAllWords ? editorCatalogues[language]() : null]);
+  return { ...parts[0].default, ...parts[1]?.default };
+}
+
 /** Goes on in another language. @param {string} language */
 export async function speak(language) {
-  words = (await catalogues[language]()).default;
+  const neededAll = needsAllWords,
+    loaded = await loadWords(language);
+  words = neededAll === needsAllWords ? loaded : await loadWords(language);
   lang.value = language;
+}
+
+/** Waits for a PART of the dashboard that the first page does not load, and for the texts that it may need. @template T @param {Promise<T>} part */
+export async function withAllWords(part) {
+  needsAllWords = true;
+  const language = lang.peek(),
+    [module, loaded] = await Promise.all([part, loadWords(language)]);
+  if (language === lang.peek()) words = loaded;
+  return module;
 }
 
 /** Whether the page is about one seat; one_seat.js sets it. */

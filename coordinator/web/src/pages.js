@@ -26,6 +26,8 @@ export const PAGES = [
   { path: '/new', load: () => import('./management.js').then((m) => m.New), shown: () => may('editor') },
   { path: '/monitors/:id/edit', load: () => import('./management.js').then((m) => m.Edit) },
 
+  { path: '/regions', load: () => import('./regions/page.jsx').then((m) => m.RegionsPage) },
+
   { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
   { path: '/alerts/:id', load: () => import('./details.js').then((m) => m.Alert) },
 

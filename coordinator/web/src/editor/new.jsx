@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Creates monitors. A pasted target or a chosen type opens the editor, and pasted rows open their list. ?from=ID duplicates a monitor.
 import { Play } from 'lucide';
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may } from '../api.js';
 import { IsCopy } from '../forms/controls.jsx';
@@ -10,6 +10,7 @@ import { hasRedacted, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { ownOrganization } from '../organizations.js';
 import { place } from '../place.js';
+import { firstTarget } from '../start/first_target.js';
 import { asType, blankForm, nameOf } from '../targets.js';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
@@ -62,7 +63,7 @@ function Duplicate({ schema, id }) {
 
 /** BEGIN opens the editor, and checks the monitor if it was pasted. @param {{ schema: Schema, begin: (monitor: EditedMonitor, pasted: boolean) => void }} props */
 function Paste({ schema, begin }) {
-  const [text, setText] = useState(''),
+  const [text, setText] = useState(firstTarget.text),
     [asked, setAsked] = useState(/** @type {{ text: string, turn: number, list?: ParsedList }} */ ({ text: '', turn: 0 })),
     turns = useRef(0),
     refusal = useRefusal();
@@ -85,6 +86,10 @@ function Paste({ schema, begin }) {
     read((list, turn, decided) =>
       isSingle(list) ? begin(without(formFor(list.items[0].monitor), decided, list.columns), true) : setAsked({ text, turn, list }),
     );
+  useEffect(() => {
+    if (firstTarget.text) submit();
+    firstTarget.text = '';
+  }, []);
   /** @param {string} type */
   const choose = (type) => {
     const target = text.trim().split('\n')[0],
@@ -127,6 +132,7 @@ function Paste({ schema, begin }) {
 function Add({ schema }) {
   const draft = useNewDraft('monitors/new', /** @type {EditedMonitor} */ ({})),
     [checkFirst, setCheckFirst] = useState(false);
+  const isEdited = draft.dirty && !firstTarget.text; // a target from the first screen replaces an older draft
   /** @param {EditedMonitor} monitor @param {boolean} pasted */
   const begin = (monitor, pasted) => {
     setCheckFirst(pasted);
@@ -134,8 +140,8 @@ function Add({ schema }) {
   };
   return (
     <>
-      <PageHeader title={t('new_title')} description={!draft.dirty && t('editor_new_hint')} />
-      {draft.dirty ? <Editor {...{ draft, schema, checkFirst }} /> : <Paste {...{ schema, begin }} />}
+      <PageHeader title={t('new_title')} description={!isEdited && t('editor_new_hint')} />
+      {isEdited ? <Editor {...{ draft, schema, checkFirst }} /> : <Paste {...{ schema, begin }} />}
     </>
   );
 }

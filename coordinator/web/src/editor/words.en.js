@@ -102,7 +102,6 @@ export default {
   p_plan_create: 'create',
   p_plan_update: 'update',
   p_plan_unchanged: 'unchanged',
-  files_title: 'Files and defaults',
   files_export: 'Export',
   files_export_hint: 'Monitors and all other objects, as a file that can be applied. Credentials are redacted.',
   files_all: 'All',

@@ -102,7 +102,6 @@ export default {
   p_plan_create: '作成',
   p_plan_update: '更新',
   p_plan_unchanged: '変更なし',
-  files_title: 'ファイルとデフォルト',
   files_export: 'エクスポート',
   files_export_hint: 'モニターとその他すべてのオブジェクトを、適用できるファイルとして出力します。認証情報は伏せられます。',
   files_all: 'すべて',

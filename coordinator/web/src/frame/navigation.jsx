@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The main navigation, and the tabs of a section.
-import { Activity, Bell, ChartColumn, Globe, Menu, Settings, Users, Wrench, X } from 'lucide';
+import { Activity, Bell, ChartColumn, Globe, MapPin, Menu, Settings, Users, Wrench, X } from 'lucide';
 import { useEffect, useState } from 'preact/hooks';
 import { session } from '../api.js';
 import { t } from '../i18n.js';
@@ -14,6 +14,7 @@ import { Icon } from '../ui/icon.jsx';
 /** The address of each section, the key of its name, and its icon. @type {[string, string, import('../ui/icon.jsx').IconNode][]} */
 const SECTIONS = [
   ['/', 'overview', Activity],
+  ['/regions', 'regions', MapPin],
   ['/alerts', 'alerts', Bell],
   ['/notifications', 'nav_notifications', Users],
   ['/settings/maintenance', 'maintenance', Wrench],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Loads and shows the page that the address names, below the navigation of its section.
 import { useAnswer } from '../answer.js';
-import { t } from '../i18n.js';
+import { t, withAllWords } from '../i18n.js';
 import { findPage, pagesOf } from '../pages.js';
 import { place } from '../place.js';
 import { Button } from '../ui/button.jsx';
@@ -32,7 +32,7 @@ export const PageFailed = () => (
 
 /** @param {{ page: Page, props: Record<string, string> }} props */
 function Loaded({ page, props }) {
-  const { refused } = useAnswer(async () => loaded.has(page) || loaded.set(page, await page.load()), [page]);
+  const { refused } = useAnswer(async () => loaded.has(page) || loaded.set(page, await withAllWords(page.load())), [page]);
   const Component = loaded.get(page);
   if (Component) return <Component {...props} />;
   if (!refused) return <PageLoading />;

@@ -6,5 +6,6 @@ export default {
   copied: 'Copied',
   reload: 'Reload',
   nav_notifications: 'Notifications',
+  files_title: 'Files and defaults',
   s_advanced: 'Advanced',
 };

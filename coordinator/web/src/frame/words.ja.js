@@ -6,5 +6,6 @@ export default {
   copied: 'コピーしました',
   reload: '再読み込み',
   nav_notifications: '通知',
+  files_title: 'ファイルとデフォルト',
   s_advanced: '詳細設定',
 };

@@ -19,6 +19,14 @@ const PHASES = { resolve: 'phase_dns', connect: 'phase_connect', tls: 'phase_tls
 
 /** Values are exact to 1/16, so more digits would mislead. @param {number | null | undefined} ms */
 const inMs = (ms) => (ms == null ? '–' : t('ms', { n: number(Number(ms.toPrecision(ms < 100 ? 2 : 3))) }));
+/** @param {Line} line @param {number} step */
+function valueText(line, step) {
+  const ms = line.values[step],
+    n = line.failed?.[step];
+  return n ? [ms === null ? '' : inMs(ms), t('chart_failed', { n })].filter(Boolean).join(', ') : inMs(ms);
+}
+/** @param {Line} line @param {number} step */
+const hasResults = (line, step) => line.values[step] !== null || Boolean(line.failed?.[step]);
 /** A date and a time without seconds. @param {string | number} at */
 export const minute = (at) => moment(at, 0).slice(0, -3);
 
@@ -33,6 +41,7 @@ function linesOf(graph, view, byPhase) {
       label: x.label,
       colour: (byPhase ? Object.keys(PHASES).indexOf(x.key) : i) % COLOURS,
       values: (view.percentile === '95' ? x.p95_us : x.p50_us).map((us) => (us === null ? null : us / 1000)),
+      failed: 'failed' in x ? x.failed : undefined,
     }))
     .filter((line) => byPhase || !view.region || line.key === view.region);
 }
@@ -71,7 +80,7 @@ function statesAt(graph, step) {
 
 /** @param {{ graph: Graph, lines: Line[] }} props */
 function Values({ graph, lines }) {
-  const steps = [...(lines[0]?.values.keys() ?? [])].filter((i) => lines.some((l) => l.values[i] !== null) || statesAt(graph, i));
+  const steps = [...(lines[0]?.values.keys() ?? [])].filter((i) => lines.some((l) => hasResults(l, i)) || statesAt(graph, i));
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
     <section class="chart-table" tabIndex={0} aria-label={t('chart_table')}>
@@ -90,7 +99,7 @@ function Values({ graph, lines }) {
             <tr key={i}>
               <th scope="row">{minute(beginOf(graph, i))}</th>
               {lines.map((line) => (
-                <td key={line.key}>{inMs(line.values[i])}</td>
+                <td key={line.key}>{valueText(line, i)}</td>
               ))}
               <td>{statesAt(graph, i)}</td>
             </tr>
@@ -103,7 +112,7 @@ function Values({ graph, lines }) {
 
 /** Without a pointer, it has the latest values. @param {{ graph: Graph, lines: Line[], pointed: number | null }} props */
 function Legend({ graph, lines, pointed }) {
-  const step = pointed ?? Math.max(-1, ...lines.map((line) => line.values.findLastIndex((v) => v !== null)));
+  const step = pointed ?? Math.max(-1, ...lines.map((line) => line.values.findLastIndex((_, i) => hasResults(line, i))));
   return (
     <>
       {step >= 0 && (
@@ -114,7 +123,7 @@ function Legend({ graph, lines, pointed }) {
           {lines.map((line) => (
             <li key={line.key}>
               <i class={`series-${line.colour}`} />
-              <bdi>{line.label}</bdi> <b>{inMs(line.values[step])}</b>
+              <bdi>{line.label}</bdi> <b>{valueText(line, step)}</b>
             </li>
           ))}
         </ul>
@@ -126,6 +135,7 @@ function Legend({ graph, lines, pointed }) {
             {t(state)}
           </li>
         ))}
+        {lines.some((line) => line.failed) && <li>× {t('chart_failures')}</li>}
         {graph.warning_us && (
           <li>
             <i class="limit t-degraded" />
@@ -212,7 +222,7 @@ export function Chart({ graph, view, change }) {
         point={point}
         zoom={zoom}
       />
-      {lines.length === 0 && <p class="quiet">{t('chart_empty')}</p>}
+      {lines.every((line) => line.values.every((ms) => ms === null)) && <p class="quiet">{t('chart_empty')}</p>}
       <Legend graph={graph} lines={lines} pointed={lines.length ? pointed : null} />
       {byPhase && <p class="small">{t('chart_phase_note')}</p>}
       {lines.length > 0 && (
@@ -226,7 +236,7 @@ export function Chart({ graph, view, change }) {
 
 /** When GRAPH has its first result or state; Infinity: it is empty. @param {Graph} graph */
 function firstOf(graph) {
-  const steps = graph.regions.map((r) => r.p50_us.findIndex((us) => us !== null)).filter((step) => step >= 0);
+  const steps = graph.regions.map((r) => r.p50_us.findIndex((us, i) => us !== null || r.failed?.[i])).filter((step) => step >= 0);
   return Math.min(...steps.map((step) => beginOf(graph, step)), ...graph.states.map((s) => Date.parse(s.from)));
 }
 

@@ -97,10 +97,10 @@ function Reasons({ id, from, to }) {
   );
 }
 
-/** @param {{ m: Monitor, range: string }} props */
-function Past({ m, range }) {
+/** @param {{ m: Monitor }} props */
+function Past({ m }) {
   const view = viewOfUrl(),
-    length = RANGES[range] * DAY_MS;
+    { range, length } = chosenRange();
   const { value: graph, error } = useGraph(
     m.id,
     view,
@@ -135,25 +135,35 @@ function Past({ m, range }) {
   );
 }
 
+/** The range in the URL, and its length in milliseconds. */
+export function chosenRange() {
+  const wanted = place.value.searchParams.get('range') ?? '',
+    range = Object.hasOwn(RANGES, wanted) ? wanted : '24h';
+  return { range, length: RANGES[range] * DAY_MS };
+}
+
+/** @param {{ label: string }} props */
+export function RangeSwitch({ label }) {
+  const view = viewOfUrl();
+  return (
+    <Segments
+      label={label}
+      options={Object.fromEntries(Object.entries(RANGES).map(([name, days]) => [name, rangeText(days)]))}
+      value={view.from || view.to ? null : chosenRange().range}
+      choose={(name) => changeUrl({ range: name, from: '', to: '' })}
+    />
+  );
+}
+
 /** @param {{ m: Monitor }} props */
 export function History({ m }) {
-  const view = viewOfUrl(),
-    wanted = place.value.searchParams.get('range') ?? '';
-  const range = Object.hasOwn(RANGES, wanted) ? wanted : '24h';
   return (
     <Panel
       class="history"
       title={t(m.type === 'heartbeat' ? 'period_history' : 'monitor_response_time')}
-      actions={
-        <Segments
-          label={t('share_period')}
-          options={Object.fromEntries(Object.entries(RANGES).map(([name, days]) => [name, rangeText(days)]))}
-          value={view.from || view.to ? null : range}
-          choose={(name) => changeUrl({ range: name, from: '', to: '' })}
-        />
-      }
+      actions={<RangeSwitch label={t('share_period')} />}
     >
-      <Past m={m} range={range} />
+      <Past m={m} />
     </Panel>
   );
 }

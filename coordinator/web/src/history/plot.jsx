@@ -7,6 +7,8 @@ import { colour } from '../marks.jsx';
 /** @import { Graph, Line } from './types' */
 
 const HEIGHT = 240;
+const STATES_PX = 7; // the bar of the states above the plot, with a gap
+const LANES_MAX_PX = 60;
 const DAY_S = 86400;
 
 /** A canvas cannot refer to the variables of the theme. @param {string} name */
@@ -57,6 +59,29 @@ function drawThresholds(u, graph) {
   ctx.restore();
 }
 
+/** Each region with failed checks has a lane of crosses above the plot. @param {uPlot} u @param {Line[]} failing @param {number} lane in px */
+function drawFailures(u, failing, lane) {
+  const { ctx, bbox } = u,
+    arm = (lane / 2 - 1) * devicePixelRatio;
+  ctx.save();
+  ctx.lineWidth = 1.5 * devicePixelRatio;
+  for (const [row, line] of failing.entries()) {
+    const y = bbox.top - (STATES_PX + (failing.length - row - 0.5) * lane) * devicePixelRatio;
+    ctx.strokeStyle = token(`series-${line.colour}`)();
+    ctx.beginPath();
+    for (const [step, n] of line.failed?.entries() ?? []) {
+      const x = u.valToPos(u.data[0][step], 'x', true);
+      if (!n || x < bbox.left) continue;
+      for (const side of [arm, -arm]) {
+        ctx.moveTo(x - arm, y - side);
+        ctx.lineTo(x + arm, y + side);
+      }
+    }
+    ctx.stroke();
+  }
+  ctx.restore();
+}
+
 /** Each series on top of those before it, the highest first, so that the lower ones are painted over it. @param {Line[]} lines */
 function stack(lines) {
   /** @type {Line[]} */
@@ -85,6 +110,8 @@ const isolated = (values) => values.flatMap((v, i) => (v !== null && (values[i -
 function create(parent, props) {
   const { graph, stacked } = props.current,
     lines = stacked ? stack(props.current.lines) : props.current.lines;
+  const failing = lines.filter((line) => line.failed),
+    lane = Math.max(4, Math.min(10, LANES_MAX_PX / failing.length));
   const [from, to] = [seconds(graph.from), seconds(graph.to)];
   // A value is drawn in the middle of the part of its step that is within the period.
   const times = (lines[0]?.values ?? [null]).map((_, i) => {
@@ -99,7 +126,7 @@ function create(parent, props) {
   const options = {
     width: parent.clientWidth,
     height: HEIGHT,
-    padding: [10, 18, 0, 0],
+    padding: [10 + failing.length * lane, 18, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { setScale: false, dist: 8 } },
     scales: { x: { range: [from, to] }, y: { range: (_, __, highest) => [0, top(highest || 100)] } },
@@ -119,6 +146,7 @@ function create(parent, props) {
       draw: [
         (u) => drawStates(u, graph),
         (u) => drawThresholds(u, graph),
+        (u) => drawFailures(u, failing, lane),
         () => {
           parent.dataset.drawn = `${graph.from}/${graph.to}`;
         },

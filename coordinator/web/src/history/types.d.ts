@@ -10,6 +10,8 @@ export interface Line {
   label: string;
   colour: number;
   values: (number | null)[];
+  /** The number of failed checks in each step, if there are any. */
+  failed?: number[];
 }
 /** What the viewer has chosen, as the query of the URL has it; an empty text is the default. */
 export type View = Record<'from' | 'to' | 'region' | 'phase' | 'percentile', string>;

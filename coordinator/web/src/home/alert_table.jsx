@@ -141,9 +141,9 @@ function Row({ entry, selectable, selected, toggle }) {
             <bdi>{withLocalTimes(reason, now.peek())}</bdi>
           </div>
         ))}
-        {c.votes && c.votes.length > 0 && (
+        {(c.tally || Boolean(c.votes?.length)) && (
           <small>
-            <Seats votes={c.votes} /> {c.tally}
+            <Seats votes={c.votes ?? []} /> <bdi>{c.tally}</bdi>
           </small>
         )}
         {!c.several && <Muted alert={alert} />}

@@ -2,9 +2,10 @@
 // What needs attention: monitors that are not healthy or have an alert, the alerts of SLOs, and open incidents. Outages come first.
 import { computed, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import { lang, low, number, t } from '../i18n.js';
+import { lang, low, number, t, withAllWords } from '../i18n.js';
 import { says } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
+import { regionNames } from '../regions/names.js';
 import { alerted, alerts, incidents, monitors, seatsOf, votes } from '../store.js';
 import { Button } from '../ui/button.jsx';
 import { AlertTable, reasonText, severityRank, severityState } from './alert_table.jsx';
@@ -25,15 +26,23 @@ const TIERS = { down: 0, undetermined: 1, critical: 2, other: 3 };
 /** The alert about the partial outage that makes M degraded. It says more than the newest votes. @param {Monitor} m */
 const partialOutageOf = (m) => (m.state === 'degraded' ? alerted.value.get(m.id)?.find((a) => a.partial_outage) : undefined);
 
+/** The failing regions of M, also those whose votes do not count. @param {Monitor} m */
+const failingWords = (m) =>
+  m.failing_regions && t(m.fails_only_in ? 'regions_fail_only' : 'regions_fail', { names: regionNames(m.failing_regions) });
+
 /** The tally of the votes on a monitor, and the finding of a region that sees the problem. One seat has no votes to show. @param {Monitor} m */
 export function evidenceOf(m) {
   const e = votes.value.get(m.id);
-  if (!e || partialOutageOf(m)) return {};
+  if (partialOutageOf(m)) return {};
+  if (!e) return { tally: failingWords(m) };
   const bad = e.votes.find((v) => says(v) === 'down') ?? e.votes.find((v) => says(v) === 'warning'),
     what = e.tally.warning > 0 && e.tally.down === 0 ? 'warning' : 'down';
+  const tally = bad && t('say', { n: e.tally[what], of: e.seats, what: low(what) }),
+    names = regionNames(e.votes.filter((v) => says(v) === what).map((v) => v.region)),
+    isSpread = e.votes.some((v) => v.region !== e.votes[0].region);
   return {
     votes: e.seats > 1 ? e.votes : [],
-    tally: bad && t('say', { n: e.tally[what], of: e.seats, what: low(what) }),
+    tally: !tally || m.fails_only_in ? failingWords(m) : e.seats <= 1 ? '' : isSpread ? t('regions_named', { what: tally, names }) : tally,
     reason:
       (lang.value === 'ja' && bad?.ja) ||
       bad?.detail ||
@@ -123,7 +132,7 @@ const problems = computed(() => {
 /** causes.jsx is loaded with the first outage. Until then, and if that fails, each problem has its own row. */
 const fold = signal((/** @type {Problem[]} */ all) => all);
 const loadFold = async () => {
-  fold.value = (await import('../details.js')).foldCauses;
+  fold.value = (await withAllWords(import('../details.js'))).foldCauses;
 };
 
 const shown = computed(() => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// The monitors that the filter in the URL leaves: its words, its organization and its state.
+// The monitors that the filter in the URL leaves: its words, its organization, its state, and the only region that fails.
 import { computed, effect } from '@preact/signals';
 import { organizations } from '../organizations.js';
 import { place } from '../place.js';
@@ -38,6 +38,7 @@ effect(() => {
 // Other changes of the URL, such as the order, filter nothing again.
 const search = computed(() => query('q')),
   organization = computed(() => query('org')),
+  region = computed(() => query('region')),
   state = computed(() => query('state'));
 const titles = computed(() => new Map([...organizations.value].map(([name, title]) => [name, normalize(title)])));
 
@@ -45,9 +46,10 @@ const titles = computed(() => new Map([...organizations.value].map(([name, title
 export const matches = computed(() => {
   const words = normalize(search.value).split(/\s+/).filter(Boolean),
     org = organization.value,
+    onlyIn = region.value,
     titleOf = titles.value;
   return (/** @type {Monitor} */ m) => {
-    if (org && m.organization !== org) return false;
+    if ((org && m.organization !== org) || (onlyIn && m.fails_only_in !== onlyIn)) return false;
     for (const word of words)
       if (!(texts.get(m) ?? prepare(m)).includes(word) && !titleOf.get(m.organization)?.includes(word)) return false;
     return true;
@@ -55,11 +57,13 @@ export const matches = computed(() => {
 });
 
 /** The headline and the counts are about these. */
-export const scope = computed(() => (search.value || organization.value ? monitors.value.filter(matches.value) : monitors.value));
+export const scope = computed(() =>
+  search.value || organization.value || region.value ? monitors.value.filter(matches.value) : monitors.value,
+);
 export const listed = computed(() => {
   const wanted = state.value;
   return wanted ? scope.value.filter((m) => m.state === wanted) : scope.value;
 });
 /** The user looks for particular monitors, and not only at one organization. */
-export const isSearching = computed(() => Boolean(search.value || state.value));
+export const isSearching = computed(() => Boolean(search.value || state.value || region.value));
 export const isFiltered = computed(() => isSearching.value || Boolean(organization.value));

@@ -32,7 +32,8 @@ export function headline(list) {
     return t('nobody_knows', { a: short(m) + (n.undetermined > 1 ? ` +${n.undetermined - 1}` : ''), seats: seatsOf(m.id) });
   }
   if (n.degraded) return t('is_degraded', { n: n.degraded });
-  if (n.up !== list.length || (alerted.value.size > 0 && list.some((m) => alerted.value.has(m.id)))) return t('no_down');
+  if (n.up !== list.length || list.some((m) => m.failing_regions) || (alerted.value.size > 0 && list.some((m) => alerted.value.has(m.id))))
+    return t('no_down');
   return list.length < monitors.value.length ? t('shown_up', { n: list.length }) : t('all_up');
 }
 

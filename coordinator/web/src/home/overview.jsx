@@ -7,6 +7,7 @@ import { low, number, t } from '../i18n.js';
 import { MonitorList } from '../list/list.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { where } from '../place.js';
+import { RegionTrouble } from '../regions/trouble.jsx';
 import { SharedPlaces } from '../shared_places.jsx';
 import { Steps } from '../start/steps.jsx';
 import { monitors, probes, ready, status } from '../store.js';
@@ -83,6 +84,7 @@ export function Overview() {
       {ready.value ? (
         <>
           <Counts />
+          {probedRegions.value > 1 && <RegionTrouble />}
           <Attention />
           <SharedPlaces places={status.value?.shared_places} />
           {!isFiltered.value && <Steps />}

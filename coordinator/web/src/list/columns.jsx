@@ -3,7 +3,9 @@
 import { present } from '../api.js';
 import { labelRank, labelState, labelText } from '../home/label.js';
 import { day, number, t } from '../i18n.js';
+import { title } from '../marks.jsx';
 import { organizationTitle } from '../organizations.js';
+import { RegionCell, RegionSummary, responseText } from '../regions/result.jsx';
 import { Badge } from '../ui/badge.jsx';
 import { HistoryBar } from './history_bar.jsx';
 import { seatsOf } from '../store.js';
@@ -14,11 +16,6 @@ import { seatsOf } from '../store.js';
 const DAY_MS = 86400000;
 const SOON_DAYS = 21; // the default warning for certificates
 const NONE = '–';
-
-/** @param {Figures} f */
-function response({ response_us: us }) {
-  return us === null ? NONE : t('ms', { n: number(us < 10000 ? Math.round(us / 10) / 100 : Math.round(us / 1000)) });
-}
 
 /** @param {Figures} f */
 function expiry({ expires_at: at }) {
@@ -44,10 +41,11 @@ const name = (m) => (
 /**
  * @typedef {object} Column
  * @property {string} id Its name in the address.
- * @property {string} title
+ * @property {string} title The key of its heading.
+ * @property {string} [region] The region that it shows, which is its heading instead.
  * @property {(m: Monitor, f: Figures) => ComponentChildren} cell
  * @property {(m: Monitor, f: Figures | undefined, index: number) => string | number | null | undefined} value INDEX is in the order of names.
- * @property {'results' | 'ledger'} [needs] What its figures are made of.
+ * @property {'results' | 'regions' | 'ledger'} [needs] What its figures are made of.
  * @property {boolean} [descending] The first click sorts this way, so that the worst come first.
  */
 
@@ -82,9 +80,43 @@ export const COLUMNS = [
     cell: (_, f) => (typeof f.available === 'number' ? `${number(f.available)} %` : NONE),
     value: (_, f) => f?.available,
   },
-  { id: 'response', title: 'response', needs: 'results', descending: true, cell: (_, f) => response(f), value: (_, f) => f?.response_us },
+  {
+    id: 'response',
+    title: 'response',
+    needs: 'results',
+    descending: true,
+    cell: (_, f) => responseText(f.response_us),
+    value: (_, f) => f?.response_us,
+  },
   { id: 'expires', title: 'list_expires', needs: 'results', cell: (_, f) => expiry(f), value: (_, f) => f?.expires_at },
 ];
+
+/** @param {Column} c */
+export const headingOf = (c) => (c.region ? title(c.region) : t(c.title));
+
+/** Failures sort as the slowest responses. @param {string} region @returns {Column} */
+export function regionColumn(region) {
+  const find = (/** @type {Figures | undefined} */ f) => f?.regions?.find((r) => r.region === region);
+  return {
+    id: `region:${region}`,
+    title: 'region',
+    region,
+    needs: 'regions',
+    descending: true,
+    cell: (_, f) => f.regions && <RegionCell r={find(f)} />,
+    value: (_, f) => (find(f)?.verdict === 'down' ? Infinity : find(f)?.response_us),
+  };
+}
+
+/** @type {Column} */
+export const REGIONS_COLUMN = {
+  id: 'regions',
+  title: 'regions',
+  needs: 'regions',
+  descending: true,
+  cell: (_, f) => <RegionSummary results={f.regions ?? []} />,
+  value: (_, f) => f?.regions?.filter((r) => r.verdict === 'down').length,
+};
 
 /**
  * LIST, which is in the order of names, by COLUMN. Monitors without a value come last in both directions.

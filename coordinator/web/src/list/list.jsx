@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 // The list of monitors, of any length: only the rows that can be seen exist.
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import { ChevronDown, ChevronRight, ChevronsDownUp, ChevronsUpDown, SearchX } from 'lucide';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { may } from '../api.js';
-import { isFiltered, isSearching, listed } from '../home/filter.js';
+import { isFiltered, isSearching, listed, query } from '../home/filter.js';
 import { STATES, countStates } from '../home/headline.js';
-import { lang, low, number, t } from '../i18n.js';
-import { organizations, severalOrganizations } from '../organizations.js';
+import { lang, low, number, t, withAllWords } from '../i18n.js';
+import { title as regionTitle } from '../marks.jsx';
+import { organizations } from '../organizations.js';
 import { where } from '../place.js';
 import { monitors } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -16,8 +17,9 @@ import { Button } from '../ui/button.jsx';
 import { Empty } from '../ui/empty.jsx';
 import { Icon } from '../ui/icon.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { COLUMNS, sorted } from './columns.jsx';
+import { COLUMNS, headingOf, sorted } from './columns.jsx';
 import { useAllFigures, useFigures } from './figures.js';
+import { columns, hasRegions, sortable } from './layout.js';
 import { arrange, collapse, collapsed, grouping, groupingTitle, groupings, groupsOf, sort } from './view.js';
 /** @import { RefObject } from 'preact' */
 /** @import { MonitorHead as Monitor } from '../types' */
@@ -30,9 +32,6 @@ const SMALLEST_ROW = 48; // px
 /** The rows that exist. */
 const first = signal(0),
   count = signal(0);
-const columns = computed(() =>
-  COLUMNS.filter((c) => c.id !== 'organization' || (severalOrganizations.value && grouping.value !== 'organization')),
-);
 
 /** Follows the part of BODY that is in the window. The style sheet gives all rows one height. @param {RefObject<HTMLElement | null>} body */
 function useVisibleRows(body) {
@@ -91,7 +90,7 @@ function Check({ list, name, selection: { ids, set } }) {
 }
 
 /** A narrow screen hides some columns, but never the sorted one. @param {Column} c @param {Column} sortedBy */
-const classOf = (c, sortedBy) => `l-${c.id}${c === sortedBy ? ' l-sorted' : ''}`;
+const classOf = (c, sortedBy) => `l-${c.region ? 'region' : c.id}${c === sortedBy ? ' l-sorted' : ''}`;
 
 /**
  * The sorted COLUMN shows the figures that gave the order (SORTING), and so do the others until FRESH ones arrive.
@@ -101,8 +100,8 @@ const classOf = (c, sortedBy) => `l-${c.id}${c === sortedBy ? ' l-sorted' : ''}`
 function Row({ m, index, column, fresh, sorting, selection }) {
   /** @param {Column} c */
   function cell(c) {
-    const known = column.needs === 'ledger' || c.needs === 'results' ? sorting : undefined,
-      f = c === column ? (sorting ?? fresh) : (fresh ?? known),
+    const known = column.needs === c.needs || c.needs === 'results' ? sorting : undefined,
+      f = c === column && sorting ? { ...sorting, checks: fresh?.checks } : (fresh ?? known),
       content = (f || !c.needs) && c.cell(m, /** @type {Figures} */ (f));
     return c.id === 'name' ? (
       <th key={c.id} scope="row" class={classOf(c, column)}>
@@ -173,7 +172,7 @@ function Tools({ column, groups }) {
   return (
     <>
       {isFiltered.value && (
-        <Button ghost class="clear" href={where({ q: '', state: '', org: '' })}>
+        <Button ghost class="clear" href={where({ q: '', state: '', org: '', region: '' })}>
           {t('clear')}
         </Button>
       )}
@@ -181,7 +180,7 @@ function Tools({ column, groups }) {
         name="sort"
         label={t('list_sort')}
         value={sortValue(column)}
-        options={columns.value.map((c) => [sortValue(c), t(c.title)])}
+        options={sortable.value.map((c) => [sortValue(c), headingOf(c)])}
         onChange={(sort) => arrange({ sort })}
       />
       {groupings.value.length > 0 && (
@@ -207,9 +206,15 @@ function Tools({ column, groups }) {
 /** Loads the bulk actions when they are first needed. @param {{ chosen: Monitor[], selection: Selection }} props */
 function LazyBulk({ chosen, selection }) {
   const wanted = chosen.length > 0,
-    { value, error } = useAnswer(async () => (wanted ? import('./bulk.jsx') : null), [wanted]);
+    { value, error } = useAnswer(async () => (wanted ? withAllWords(import('./bulk.jsx')) : null), [wanted]);
   if (error) return <p role="alert">{t('no_answer')}</p>;
   return value && <value.Bulk chosen={chosen} deselect={(list) => selection.set(list, false)} />;
+}
+
+/** New monitors show their latest checks instead of their hours. @param {Map<string, Figures> | null} figures of the visible rows */
+function historyHeading(figures) {
+  const n = [...(figures?.values() ?? [])].filter((f) => f.checks).length;
+  return t(n === 0 ? 'list_day' : n === figures?.size ? 'list_checks' : 'list_mixed');
 }
 
 export function MonitorList() {
@@ -237,10 +242,18 @@ export function MonitorList() {
     figures = useFigures(visible.filter((row) => 'name' in row)),
     error = all.error || figures.error,
     busy = Boolean(column.needs && !all.value && !error);
-  const title = isFiltered.value ? t('matches', { n: number(list.length), of: number(monitors.value.length) }) : t('monitors');
+  const counts = { n: number(list.length), of: number(monitors.value.length), name: regionTitle(query('region')) },
+    title = query('region') ? t('regions_filter', counts) : isFiltered.value ? t('matches', counts) : t('monitors'),
+    kinds = ['monitor-list', hasRegions.value && 'with-regions', columns.value.length < sortable.value.length && 'with-omissions'];
 
   return (
-    <Panel flush class="monitor-list" id={isFiltered.value ? 'found' : 'all'} title={title} actions={<Tools {...{ column, groups }} />}>
+    <Panel
+      flush
+      class={kinds.filter(Boolean).join(' ')}
+      id={isFiltered.value ? 'found' : 'all'}
+      title={title}
+      actions={<Tools {...{ column, groups }} />}
+    >
       <p role="status" class={error ? 'l-error t-down' : 'unseen'}>
         {error || (busy ? t('list_sorting') : '')}
       </p>
@@ -258,7 +271,7 @@ export function MonitorList() {
                 aria-sort={c === column ? (descending ? 'descending' : 'ascending') : undefined}
               >
                 <button type="button" onClick={() => arrange({ sort: c === column ? sortValue(c, !descending) : sortValue(c) })}>
-                  {t(c.title)}
+                  <bdi>{c.id === 'day' ? historyHeading(figures.value) : headingOf(c)}</bdi>
                 </button>
               </th>
             ))}

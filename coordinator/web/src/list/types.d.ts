@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 import type { Api, MonitorHead, Status } from '../types';
 
-export type Figures = Api<'figures'>;
+export type Figures = Api<'figures'> & Partial<Api<'latest_checks'>>;
 export type Reach = NonNullable<Status['notifications']>;
 export interface Group {
   id: string;

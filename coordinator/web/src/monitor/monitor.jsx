@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// One monitor: first what is wrong and what to do about it, then its history, each region's results, and the details.
+// One monitor: first its regions, what is wrong and what to do about it, then its history, its recent checks, and the details.
 import { AlertSummary } from '../alert/summary.jsx';
 import { useAnswer } from '../answer.js';
 import { get, present } from '../api.js';
@@ -10,6 +10,8 @@ import { Runs } from '../history/runs.jsx';
 import { labelState, labelText } from '../home/label.js';
 import { lang, t } from '../i18n.js';
 import { isNamed, organizationTitle } from '../organizations.js';
+import { RegionalOutages } from '../regions/outages.jsx';
+import { RegionTiles } from '../regions/tiles.jsx';
 import { monitors } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
 import { Loading } from '../ui/loading.jsx';
@@ -39,7 +41,8 @@ async function load(id) {
   if (open instanceof Error) throw open; // after the others, whose error for an unknown monitor is clearer
   /** @type {Alert[]} */
   const alerts = open.items;
-  return { m, e, alerts: alerts.sort((x, y) => rank(x) - rank(y)), offers: offers.items };
+  const regions = (await get(`/overview/figures?regions=true&ids=${m.id}`)).items[0]?.regions ?? [];
+  return { m, e, alerts: alerts.sort((x, y) => rank(x) - rank(y)), offers: offers.items, regions };
 }
 
 /** @param {string} id */
@@ -62,7 +65,7 @@ function Page({ id }) {
         <Loading rows={6} />
       </>
     );
-  const { m, e, alerts, offers } = value,
+  const { m, e, alerts, offers, regions } = value,
     results = recent.value?.items ?? [],
     urgent = alerts.length > 0 || isTroubled(e),
     organization = m.organization ?? '';
@@ -85,6 +88,7 @@ function Page({ id }) {
         <Actions offers={offers} monitor={m} alert={alerts[0]} urgent={urgent} onChange={() => load(id).then(replace, () => {})} />
       </PageHeader>
       <div class="stack">
+        {regions.length > 1 && <RegionTiles id={m.id} results={regions} />}
         <Silences e={e} m={m} />
         {alerts.map((a, i) => (
           <AlertSummary key={a.id} a={a} votes={e.votes} regions={e.regions} memo={i === 0 ? m.memo : undefined} brief={i > 0} linked />
@@ -101,6 +105,7 @@ function Page({ id }) {
         {m.type === 'heartbeat' && <Runs id={m.id} state={e.state} />}
         <History m={m} />
         <Outages m={m} state={e.state} alerts={alerts.length} />
+        {m.type !== 'heartbeat' && <RegionalOutages id={m.id} states={regions.map((r) => r.verdict).join() + alerts.length} />}
         {m.type !== 'heartbeat' && <Regions m={m} recent={recent.value} error={recent.error} explained={e} />}
         <Details m={m} e={e} results={results} memo={urgent ? undefined : m.memo} />
       </div>

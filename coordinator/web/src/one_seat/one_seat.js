@@ -6,7 +6,10 @@ import { useLayoutEffect } from 'preact/hooks';
 import { hasOneSeat, lang, t } from '../i18n.js';
 import { probes } from '../store.js';
 
-export const probedRegions = computed(() => new Set(probes.value.filter((p) => p.standing !== 'revoked').map((p) => p.region)).size);
+export const probedRegionNames = computed(() =>
+  [...new Set(probes.value.filter((p) => p.standing !== 'revoked').map((p) => p.region))].sort(),
+);
+export const probedRegions = computed(() => probedRegionNames.value.length);
 const pageSeats = signal(/** @type {number | undefined} */ (undefined));
 
 effect(() => {

@@ -51,6 +51,7 @@ export function ProbePage({ name }) {
     self_test: p.heard_at && t(`st_${p.self_test}`),
     checks: p.monitors && number(p.monitors),
     version: p.software,
+    regions_address: p.address,
   };
   return (
     <>

@@ -25,7 +25,7 @@ const SIGN = {
 const LOCAL = ['lost', 'never-seen', 'excluded'];
 
 /** A customer does not operate the shared probes, and knows them by their regions, as in alerts. @param {Probe} p */
-const isOwn = (p) => session.value?.organizations === null || Boolean(p.organization);
+export const isOwn = (p) => session.value?.organizations === null || Boolean(p.organization);
 
 /** @param {{ p: Probe }} props */
 export const Standing = ({ p }) => <Badge state={SIGN[p.standing] ?? 'undetermined'}>{t(p.standing)}</Badge>;

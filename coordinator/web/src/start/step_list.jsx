@@ -7,6 +7,8 @@ import { t } from '../i18n.js';
 import { knowsTimeZones, ownOrganization, timeZoneOf } from '../organizations.js';
 import { monitors, probes, ready } from '../store.js';
 
+export { FirstMonitor } from './first_monitor.jsx';
+
 /** A quorum tolerates a faulty region from this number on. */
 const REGIONS = 3;
 const dismissed = signal(localStorage.getItem('steps') === 'dismissed');
