@@ -160,7 +160,7 @@ def use_pages(c: Coordinator) -> None:
     for step in ("preview", "accept"):
         must("POST", f"{V1}/invitation/{step}", {"secret": invitations[0]["url"].partition("=")[2]}, key=None)
     must("DELETE", f"{V1}/sessions/{must('GET', f'{V1}/sessions')['items'][0]['id']}")
-    for page in ("/", "/monitors/shop", "/probes", "/new", "/notifications", "/reports", "/settings", "/assets/icon.svg", "/monitors/shop/edit",
+    for page in ("/", "/monitors/shop", "/probes", "/regions", "/new", "/notifications", "/reports", "/settings", "/assets/icon.svg", "/monitors/shop/edit",
                  "/probes/tokyo-1", "/reports/slos", "/settings/channels", "/settings/channels/chat"):
         equal(c.api.get(page, key=None).status, 200, page)
 

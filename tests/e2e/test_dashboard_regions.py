@@ -68,9 +68,11 @@ def test_dashboard_regions(lab: Lab) -> None:
     visit(browser, "/monitors/docs")
     browser.wait_text("[aria-labelledby=regional-outages]", "so far")
     browser.wait_text(".region-tiles .is-down", "% of checks succeeded")
-    browser.wait_text(".chart-values", "failed")
+    browser.wait_text(".chart-keys", "Failed checks")
     browser.wait_text(".availability", "100 %")
     look(browser, "regions-3-monitor")
+    browser.click(".chart .chart-fold summary")
+    browser.wait_text(".chart-table", " failed")
     w.repair()
 
     visit(browser, "/?sort=name")

@@ -20,6 +20,7 @@ const width = signal(innerWidth);
 addEventListener('resize', () => {
   width.value = innerWidth;
 });
+export const isPhone = computed(() => width.value <= PHONE_PX);
 const isWall = computed(() => place.value.searchParams.has('wall'));
 const hasOrganization = computed(() => severalOrganizations.value && grouping.value !== 'organization');
 
@@ -32,7 +33,7 @@ const room = computed(() => {
 /** As text, so that a resize that changes no column draws nothing again. A wall screen has no headings, so its rows name the regions. */
 const ownColumns = computed(() => {
   const names = probedRegionNames.value,
-    fit = names.length > 1 && width.value > PHONE_PX && !isWall.value && names.length * WIDTHS.region <= room.value;
+    fit = names.length > 1 && !isPhone.value && !isWall.value && names.length * WIDTHS.region <= room.value;
   return fit ? names.join(' ') : '';
 });
 export const hasRegions = computed(() => probedRegionNames.value.length > 1);

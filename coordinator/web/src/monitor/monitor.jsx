@@ -11,6 +11,7 @@ import { labelState, labelText } from '../home/label.js';
 import { lang, t } from '../i18n.js';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { RegionalOutages } from '../regions/outages.jsx';
+import { isPhone } from '../list/layout.js';
 import { RegionTiles } from '../regions/tiles.jsx';
 import { monitors } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -68,7 +69,10 @@ function Page({ id }) {
   const { m, e, alerts, offers, regions } = value,
     results = recent.value?.items ?? [],
     urgent = alerts.length > 0 || isTroubled(e),
-    organization = m.organization ?? '';
+    organization = m.organization ?? '',
+    tiles = regions.length > 1 && <RegionTiles id={m.id} results={regions} />,
+    // On a phone, an alert needs the whole first screen, and it names the regions too.
+    isAlertFirst = isPhone.value && alerts.length > 0;
   return (
     <div class="monitor">
       <PageHeader
@@ -88,11 +92,12 @@ function Page({ id }) {
         <Actions offers={offers} monitor={m} alert={alerts[0]} urgent={urgent} onChange={() => load(id).then(replace, () => {})} />
       </PageHeader>
       <div class="stack">
-        {regions.length > 1 && <RegionTiles id={m.id} results={regions} />}
+        {!isAlertFirst && tiles}
         <Silences e={e} m={m} />
         {alerts.map((a, i) => (
           <AlertSummary key={a.id} a={a} votes={e.votes} regions={e.regions} memo={i === 0 ? m.memo : undefined} brief={i > 0} linked />
         ))}
+        {isAlertFirst && tiles}
         {alerts.length === 0 ? <StateSummary m={m} e={e} results={results} /> : <Dispute e={e} />}
         <Waking e={e} />
         <Weaknesses e={e} />

@@ -40,7 +40,7 @@ export function RegionTiles({ id, results }) {
     to ? undefined : RENEW_MS,
   );
   return (
-    <section class="region-tiles history" aria-labelledby="region-tiles">
+    <section class="region-tiles" aria-labelledby="region-tiles">
       <div class="cluster">
         <h2 id="region-tiles">{t('regions')}</h2>
         {isZoomed && value && <small>{`${minute(value.from)} – ${minute(value.to)}`}</small>}
