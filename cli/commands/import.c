@@ -145,8 +145,9 @@ static bool is_zone(const char *name)
 static int command_import(struct cli *cli, const struct args *args)
 {
 	const char *format = args->operand[0], *organization = args_value(args, "org"), *why;
-	const struct import_options options = {
-		.organization = organization, .zone = args_value(args, "zone")};
+	const struct import_options options = {.organization = organization,
+		.zone = args_value(args, "zone"),
+		.all = args_has(args, "all")};
 	struct import *im;
 	int status = CLI_OK;
 
@@ -159,6 +160,11 @@ static int command_import(struct cli *cli, const struct args *args)
 	im = import_new(format, &options);
 	if (!im)
 		return refuse_format(cli, format);
+	if (options.all && !import_has_all(im)) {
+		import_free(im);
+		return cli_usage(
+			cli, "import: --all is not for '%s'; accepted: uptime-kuma", format);
+	}
 	for (int i = 1; i < args->n_operands && status == CLI_OK; i++)
 		if (import_read(im, args->operand[i], cli->err) == -1)
 			status = CLI_USAGE;
@@ -181,6 +187,7 @@ static const struct cli_option import_options[] = {
 	{"secrets", 0, "FILE", "write the credentials to the new FILE (0600) as a shell script; default: omit them"},
 	{"org", 0, "ORG", "the organization that the monitors belong to"},
 	{"zone", 0, "ZONE", "the time zone of the other system, for its maintenance windows: Asia/Tokyo; default UTC"},
+	{"all", 0, NULL, "uptime-kuma: also convert the notifications, their routes and the status pages"},
 	{0},
 };
 

@@ -307,10 +307,9 @@ static void satisfy_schema(struct import *im)
 	}
 }
 
-/* TEXT as the schema wants a name: one line of limited length. The caller frees it. */
-static char *proper_name(const char *text)
+char *import_line(const char *text, size_t max_bytes)
 {
-	char *name = mem_strndup(text, NAME_MAX_BYTES);
+	char *name = mem_strndup(text, max_bytes);
 
 	utf8_trim(name);
 	return utf8_replace_controls(name, ' ');
@@ -343,7 +342,8 @@ static void settle_name(struct import *im)
 {
 	const char *own = value_text(im->monitor, "name", ""),
 		   *given = *own ? own : json_string_value(im->item);
-	char *proper = proper_name(given), *name = import_unique(im->names, proper, NAME_MAX_BYTES);
+	char *proper = import_line(given, NAME_MAX_BYTES),
+	     *name = import_unique(im->names, proper, NAME_MAX_BYTES);
 	struct import_line *line = line_of(im, "name");
 
 	if (line && strcmp(name, given) != 0) {
@@ -497,6 +497,11 @@ void import_end(struct import *im)
 		json_array_append_new(im->monitors, in_order(im->monitor));
 	end(im);
 	add_companions(im, companions);
+}
+
+void import_add_object(struct import *im, const char *list, json_t *object)
+{
+	json_array_append_new(member_or_add(im->objects, list, json_array), object);
 }
 
 void import_end_other(struct import *im)

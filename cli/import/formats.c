@@ -39,6 +39,8 @@ struct import *import_new(const char *format, const struct import_options *optio
 		im->options = *options;
 		im->defaults = json_object();
 		im->monitors = json_array();
+		im->objects = json_object();
+		im->object_names = json_object();
 		im->notes = json_object();
 		im->names = json_object();
 		im->external_ids = json_object();
@@ -48,6 +50,11 @@ struct import *import_new(const char *format, const struct import_options *optio
 		return im;
 	}
 	return NULL;
+}
+
+bool import_has_all(const struct import *im)
+{
+	return im->format->all_tables != NULL;
 }
 
 void import_free(struct import *im)
@@ -65,6 +72,8 @@ void import_free(struct import *im)
 		free(im->command[i]);
 	json_decref(im->defaults);
 	json_decref(im->monitors);
+	json_decref(im->objects);
+	json_decref(im->object_names);
 	json_decref(im->notes);
 	json_decref(im->names);
 	json_decref(im->external_ids);
@@ -112,9 +121,10 @@ static int add_document(struct import *im, const char *name, json_t *root, FILE 
 
 int import_read(struct import *im, const char *path, FILE *err)
 {
-	if (im->format->tables && strcmp(path, "-") != 0 && import_is_sqlite(path))
-		return add_document(
-			im, path, import_load_sqlite(path, im->format->tables, err), err);
+	const char *const *tables = im->options.all ? im->format->all_tables : im->format->tables;
+
+	if (tables && strcmp(path, "-") != 0 && import_is_sqlite(path))
+		return add_document(im, path, import_load_sqlite(path, tables, err), err);
 	return add_document(
 		im, strcmp(path, "-") == 0 ? "standard input" : path, import_load(path, err), err);
 }

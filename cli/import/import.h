@@ -23,12 +23,15 @@ struct import;
 struct import_options {
 	const char *organization; /* of all monitors; NULL: "default" */
 	const char *zone;         /* the time zone of the other system's schedules; NULL: UTC */
+	bool all;                 /* notifications and status pages too; see import_has_all() */
 };
 
 /* Creates an import for FORMAT, a name in the table of formats. Returns NULL if the format is
  * unknown. The strings of OPTIONS are borrowed. */
 struct import *import_new(const char *format, const struct import_options *options);
 void import_free(struct import *im);
+/* Whether the format of IM has the option `all`. */
+bool import_has_all(const struct import *im);
 /* For the help and for error messages: the format name most similar to FORMAT (or NULL), and a
  * list of all formats with their inputs. */
 const char *import_nearest_format(const char *format);

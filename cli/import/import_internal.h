@@ -61,6 +61,8 @@ struct import_format {
 	const char *(*convert)(struct import *im);
 	/* The tables to read from an SQLite file, ended by NULL; NULL: the system has no such file. */
 	const char *const *tables;
+	/* The same with the option `all`; NULL: the format lacks that option. */
+	const char *const *all_tables;
 	enum import_redirects redirects;
 	struct import_client client;
 };
@@ -124,6 +126,7 @@ struct import_secret {
 	char *name, *value;
 	char *use; /* "Authorization of shop front" */
 	bool in_files; /* `value` is not the credential, but the shell words of the files that have it */
+	bool is_literal; /* `value` is no variable of the other system, whatever it looks like */
 };
 
 /* What import_end() will add to the report about the monitor that is being made. */
@@ -143,6 +146,9 @@ struct import {
 	size_t *part; /* the end of each file in `monitors` */
 	size_t n_parts;
 	json_t *names, *external_ids; /* those in use */
+	json_t *objects;              /* the other lists of a file, by their names */
+	json_t *object_names;         /* those in use, for each of these lists */
+	const char *advice;           /* paragraphs for the report, each on one line; may be NULL */
 	size_t n_found;
 	struct import_report *report;
 	json_t *notes;  /* what an importer remembers from one document to the next */
@@ -152,6 +158,7 @@ struct import {
 	struct import_secret *secret;
 	size_t n_secrets;
 	json_t *secret_of_value, *secret_names;
+	const char *secret_prefix; /* of new secrets, while they are those of channels; or NULL */
 
 	/* The monitor that is being made. */
 	json_t *item;         /* its name for the report, a text */
@@ -195,6 +202,10 @@ void import_end(struct import *im);
 /* TEXT, or with a number behind it ("shop-2") if USED has it already; USED has the result then. The
  * caller frees it. */
 char *import_unique(json_t *used, const char *text, size_t max_bytes);
+/* TEXT as one line of at most MAX_BYTES. The caller frees it. */
+char *import_line(const char *text, size_t max_bytes);
+/* Adds OBJECT, which is taken, to LIST ("channels") of the file. */
+void import_add_object(struct import *im, const char *list, json_t *object);
 /* Ends an object that is no monitor. */
 void import_end_other(struct import *im);
 /* Adds a command to run after `quorate apply`. LINE is taken. */

@@ -6,15 +6,17 @@
 #include "cli/import/kuma_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 #include "quorate/limits.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define GROUP_DEPTH_MAX 32 /* groups in a damaged file may contain each other */
+#define SLUG_MAX_BYTES 56
 
 double kuma_number(const struct import *im, const char *name)
 {
@@ -40,6 +42,33 @@ const json_t *kuma_find(const struct import *im, const char *list, const json_t 
 		if (json_equal(json_object_get(one, "id"), id))
 			return one;
 	return NULL;
+}
+
+static void append_slug(char **name, const char *text)
+{
+	bool gap = true;
+
+	for (; *text && strlen(*name) + 2 < SLUG_MAX_BYTES; text++) {
+		unsigned char c = (unsigned char)*text;
+		bool is_kept = c < 128 && isalnum(c);
+
+		if (is_kept)
+			mem_append(name, "%s%c", gap ? "-" : "", tolower(c));
+		gap = !is_kept;
+	}
+}
+
+char *kuma_name(struct import *im, const char *list, const char *text, const char *fallback)
+{
+	char *slug = mem_strdup(KUMA_PREFIX), *name;
+
+	append_slug(&slug, text);
+	if (strcmp(slug, KUMA_PREFIX) == 0)
+		append_slug(&slug, fallback);
+	name = import_unique(
+		member_or_add(im->object_names, list, json_object), slug, SLUG_MAX_BYTES);
+	free(slug);
+	return name;
 }
 
 static void set_seconds(struct import *im, const char *path, double seconds)
@@ -74,7 +103,7 @@ static void take_parent(struct import *im, const char *field, const json_t *valu
 		import_map(im, field, "service", json_string(value_text(group, "name", "?")));
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "in no group");
-	for (int depth = 0; group && depth < GROUP_DEPTH_MAX; depth++) {
+	for (int depth = 0; group && depth < KUMA_GROUP_DEPTH_MAX; depth++) {
 		if (json_is_false(json_object_get(group, "active"))) {
 			import_map(im, field, "enabled", json_false());
 			return;
@@ -149,7 +178,9 @@ static void take_tags(struct import *im, const char *field, const json_t *value)
 
 static void take_notifications(struct import *im, const char *field, const json_t *value)
 {
-	if (import_is_empty(value))
+	if (im->options.all) /* kuma_routes.c reports on them */
+		import_beside(im, field, value);
+	else if (import_is_empty(value))
 		import_say(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, IMPORT_CHANNELS);
@@ -358,6 +389,32 @@ static void take_fields(struct import *im, const json_t *source, const struct im
 	free(names);
 }
 
+/* Ends the current monitor, and notes it for the routes and the pages. Monitors in one domain share
+ * the monitor of its registration, which notifies the recipients of all of them. */
+static void end_and_note(struct import *im)
+{
+	json_t *companions = json_incref(im->companions), *one;
+	json_t *domains = member_or_add(im->notes, "domains", json_object);
+	const json_t *source = im->source;
+	size_t i = json_array_size(im->monitors);
+
+	import_end(im);
+	for (; (one = json_array_get(im->monitors, i)); i++) {
+		if (member_text(one, "registration"))
+			json_object_set(domains, member_text(one, "registration"), one);
+		else
+			kuma_note_shown(im, source, one);
+		kuma_note_notifications(im, source, one);
+	}
+	json_array_foreach (companions, i, one) {
+		json_t *written =
+			json_object_get(domains, member_text_or_empty(one, "registration"));
+		if (written)
+			kuma_note_notifications(im, source, written);
+	}
+	json_decref(companions);
+}
+
 static void convert_monitor(struct import *im, const json_t *source)
 {
 	const char *type = value_text(source, "type", "?");
@@ -375,7 +432,10 @@ static void convert_monitor(struct import *im, const json_t *source)
 	for (size_t i = 0; i < ARRAY_LEN(types); i++)
 		if (strcmp(type, types[i].type) == 0) {
 			take_fields(im, source, types[i].fields);
-			import_end(im);
+			if (im->options.all)
+				end_and_note(im);
+			else
+				import_end(im);
 			return;
 		}
 	char *field = mem_printf("type: %s", type);
@@ -412,22 +472,42 @@ static const char *recognize(const json_t *root)
 		       : NULL;
 }
 
-static void convert_backup(struct import *im, json_t *backup)
+static void report_root(struct import *im, json_t *backup)
+{
+	json_t *rest = json_copy(backup);
+
+	if (im->options.all) {
+		json_object_del(rest, "notificationList");
+		json_object_del(rest, "status_page");
+	}
+	import_begin(im, backup, "the backup");
+	import_fields(im, rest, "", root_fields);
+	import_end_other(im);
+	json_decref(rest);
+}
+
+/* TABLES are those of the database; NULL: the file is a backup. */
+static void convert_backup(struct import *im, json_t *backup, json_t *tables)
 {
 	json_t *list = json_object_get(backup, "monitorList"), *groups = json_array(), *monitor;
 	size_t i;
 
-	import_begin(im, backup, "the backup");
-	import_fields(im, backup, "", root_fields);
-	import_end_other(im);
+	report_root(im, backup);
 	json_array_foreach (list, i, monitor)
 		if (strcmp(value_text(monitor, "type", ""), "group") == 0)
 			json_array_append(groups, monitor);
 	json_object_clear(im->notes);
 	json_object_update(im->notes, backup);
 	json_object_set_new(im->notes, "groups", groups);
+	/* These replace any members of the file that have the same names. */
+	json_object_update_new(im->notes, json_pack("{s:{}, s:{}, s:{}, s:O?}", "uses", "shown",
+						  "domains", "tables", tables));
 	json_array_foreach (list, i, monitor)
 		convert_monitor(im, monitor);
+	if (im->options.all) {
+		kuma_convert_notifications(im);
+		kuma_convert_pages(im);
+	}
 }
 
 static const char *convert(struct import *im)
@@ -437,7 +517,7 @@ static const char *convert(struct import *im)
 
 	while ((root = import_document(im, &at, "backup"))) {
 		json_t *backup = kuma_backup(root);
-		convert_backup(im, backup);
+		convert_backup(im, backup, json_object_get(root, "sqlite"));
 		json_decref(backup);
 	}
 	return im->n_found > 0
@@ -450,6 +530,7 @@ const struct import_format import_kuma = {
 	.title = "Uptime Kuma",
 	.reads = "the SQLite database kuma.db, or the backup that version 1 writes",
 	.tables = kuma_tables,
+	.all_tables = kuma_all_tables,
 	.recognize = recognize,
 	.convert = convert,
 	.redirects = REDIRECTS_LOGIN_TO_SUBDOMAINS,

@@ -5,8 +5,11 @@
 
 #include "cli/import/import_internal.h"
 
+#define KUMA_PREFIX          "kuma" /* of the names of channels, routes, pages and their secrets */
+#define KUMA_GROUP_DEPTH_MAX 32     /* groups in a damaged file may contain each other */
+
 /* ---- kuma_read.c */
-extern const char *const kuma_tables[];
+extern const char *const kuma_tables[], *const kuma_all_tables[];
 /* A backup or a database in one form, that of a backup: monitorList is a list, and numbers and flags
  * have their types. A new reference. */
 json_t *kuma_backup(const json_t *root);
@@ -19,6 +22,9 @@ bool kuma_is_set(const struct import *im, const char *name);
 bool kuma_is_type(const struct import *im, const char *type);
 /* The item of the backup's LIST that has this id, borrowed, or NULL. */
 const json_t *kuma_find(const struct import *im, const char *list, const json_t *id);
+/* An unused name for an object of LIST, such as "kuma-ops-chat": the prefix, and the ASCII letters and
+ * digits of TEXT, or else of FALLBACK. The caller frees it. */
+char *kuma_name(struct import *im, const char *list, const char *text, const char *fallback);
 /* The field expiryNotification. */
 void kuma_expiry(struct import *im, const char *field, const json_t *value);
 
@@ -29,5 +35,16 @@ extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], ku
 
 /* ---- kuma_database.c */
 extern const struct import_field kuma_database_fields[];
+
+/* ---- kuma_channel.c */
+/* The keys of a channel for the settings of a notification, a new reference, or NULL. Either way, the
+ * current item of the report says what became of them. CONFIG may be any value, or NULL. */
+json_t *kuma_channel(struct import *im, const json_t *config);
+
+/* ---- kuma_routes.c and kuma_pages.c. Each written MONITOR is noted with its SOURCE first. */
+void kuma_note_notifications(struct import *im, const json_t *source, json_t *monitor);
+void kuma_convert_notifications(struct import *im);
+void kuma_note_shown(struct import *im, const json_t *source, const json_t *monitor);
+void kuma_convert_pages(struct import *im);
 
 #endif

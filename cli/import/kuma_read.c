@@ -11,8 +11,12 @@
 #include <string.h>
 #include <strings.h>
 
-const char *const kuma_tables[] = {"monitor", "tag", "monitor_tag", "monitor_notification",
-	"notification", "proxy", "maintenance", "status_page", "setting", NULL};
+#define TABLES                                                                                     \
+	"monitor", "tag", "monitor_tag", "monitor_notification", "notification", "proxy",          \
+		"maintenance", "status_page", "setting"
+const char *const kuma_tables[] = {TABLES, NULL};
+const char *const kuma_all_tables[] = {
+	TABLES, "group", "monitor_group", "status_page_cname", "incident", NULL};
 
 static const char *const numbers[] = {"id", "parent", "port", "interval", "retryInterval",
 	"resendInterval", "timeout", "maxretries", "maxredirects", "packetSize", "ping_count",

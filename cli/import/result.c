@@ -9,11 +9,13 @@
 #include "proto/base/text.h"
 #include "quorate/limits.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* Of a part, in compact JSON: as YAML, or with the defaults in each monitor, it is larger. */
 #define PART_MAX_BYTES  (API_BODY_MAX_BYTES * 5 / 8)
 #define PART_MAX_VALUES 150000 /* the YAML reader takes 200,000 */
+#define ADVICE_COLUMNS  96
 
 struct size {
 	size_t bytes, values;
@@ -79,6 +81,17 @@ size_t import_parts(const struct import *im)
 	return im->n_parts;
 }
 
+/* Routes must exist before the first alert of their monitors, and a page needs all of its monitors. */
+static void add_objects(const struct import *im, size_t part, json_t *file)
+{
+	const char *name;
+	json_t *list;
+
+	json_object_foreach (im->objects, name, list)
+		if (part == (strcmp(name, "status_pages") == 0 ? im->n_parts - 1 : 0))
+			json_object_set(file, name, list);
+}
+
 json_t *import_part(const struct import *im, size_t i)
 {
 	json_t *file = json_object(), *monitors = json_array();
@@ -90,6 +103,7 @@ json_t *import_part(const struct import *im, size_t i)
 	if (json_object_size(im->defaults) > 0)
 		json_object_set(file, "defaults", im->defaults);
 	json_object_set_new(file, "monitors", monitors);
+	add_objects(im, i, file);
 	return file;
 }
 
@@ -109,6 +123,18 @@ static void print_secrets(const struct import *im, FILE *out, const char *secret
 	}
 }
 
+static void print_advice(const char *advice, FILE *out)
+{
+	for (const char *end; advice && (end = strchr(advice, '\n')); advice = end + 1) {
+		char *paragraph = mem_strndup(advice, (size_t)(end - advice));
+
+		fputc('\n', out);
+		text_print_wrapped(out, paragraph, ADVICE_COLUMNS, 0);
+		fputc('\n', out);
+		free(paragraph);
+	}
+}
+
 void import_print_report(
 	const struct import *im, FILE *out, int names_max, const char *secrets_file)
 {
@@ -117,6 +143,7 @@ void import_print_report(
 	fprintf(out, "%s: %zu found, %zu written", im->format->title, im->n_found, written);
 	fprintf(out, written < im->n_found ? ", %zu not possible\n" : "\n", im->n_found - written);
 	import_report_print(im->report, out, names_max);
+	print_advice(im->advice, out);
 	print_secrets(im, out, secrets_file);
 	if (im->n_parts > 1)
 		fprintf(out,

@@ -129,6 +129,7 @@ static char *new_name(struct import *im, const char *what)
 	const char *organization = im->options.organization;
 	char part[PART_MAX] = "", *name, *unique;
 
+	add_part(part, im->secret_prefix ? im->secret_prefix : "");
 	add_part(part, json_string_value(im->item));
 	if (strlen(part) > PART_MAX / 2)
 		part[PART_MAX / 2] = '\0';
@@ -155,6 +156,7 @@ json_t *import_secret(struct import *im, const char *what, const char *value)
 		s = &im->secret[im->n_secrets++];
 		*s = (struct import_secret){.name = new_name(im, what),
 			.value = mem_strdup(value),
+			.is_literal = im->secret_prefix != NULL,
 			.use = mem_printf("%s of %s", what, json_string_value(im->item))};
 		known = json_string(s->name);
 		json_object_set_new(im->secret_of_value, value, known);
@@ -199,7 +201,7 @@ void import_print_secrets(const struct import *im, FILE *out)
 		}
 		/* printf is a part of the shell, so the value is no argument that others can see. */
 		char *word = import_shell_word(im->secret[i].value);
-		if (is_unknown(im->secret[i].value))
+		if (!im->secret[i].is_literal && is_unknown(im->secret[i].value))
 			fprintf(out, "# its value is not in the imported files: ");
 		fprintf(out, "printf '%%s\\n' %s | quorate secret set %s\n", word,
 			im->secret[i].name);

@@ -29,9 +29,10 @@ static void check_monitors(const json_t *file)
 	}
 }
 
-static void import_as(const char *format, const char *text, size_t size, FILE *out)
+static void import_as(const char *format, const char *text, size_t size, bool all, FILE *out)
 {
-	static const struct import_options options = {.organization = "acme", .zone = "Asia/Tokyo"};
+	const struct import_options options = {
+		.organization = "acme", .zone = "Asia/Tokyo", .all = all};
 	struct import *im = import_new(format, &options);
 
 	ensure(im != NULL);
@@ -55,7 +56,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		size_t said_bytes = 0;
 		FILE *out = open_memstream(&said, &said_bytes);
 
-		import_as(formats[i], (const char *)data, size, out);
+		import_as(formats[i], (const char *)data, size, false, out);
+		if (strcmp(formats[i], "uptime-kuma") == 0)
+			import_as(formats[i], (const char *)data, size, true, out);
 		fclose(out);
 		ensure(said_bytes > 0);
 		free(said);
