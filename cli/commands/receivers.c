@@ -108,13 +108,34 @@ json_t *receivers_list(const json_t *document, const char *noun)
 
 /* ---- one item */
 
+/*
+ * The warnings of `quorate apply` about ROUTE, as a new object with "warnings". There are none if the
+ * coordinator cannot apply routes; it reports any error when the route is stored.
+ */
+static json_t *route_warnings(struct client *client, const json_t *document, const json_t *route)
+{
+	json_t *item = json_deep_copy(route), *response = NULL, *warnings = json_array(), *one;
+	json_t *body = json_pack("{s:b, s:[o]}", "dry_run", true, "routes", item);
+	size_t i;
+
+	json_object_set(item, "organization", json_object_get(document, "organization"));
+	(void)!client_request(client, "POST", "/api/v1/apply", body, &response);
+	json_array_foreach (
+		value_at(json_array_get(value_at(response, "objects"), 0), "warnings"), i, one)
+		if (!text_same(member_text(one, "path"), "source")) /* only an apply changes that */
+			json_array_append(warnings, one);
+	json_decref(body);
+	json_decref(response);
+	return json_pack("{s:o}", "warnings", warnings);
+}
+
 /* Adds ITEM to the list of the command's noun, or (ITEM NULL) removes the item that the operand names. */
 static int change(struct cli *cli, const struct args *args, json_t *item)
 {
 	const char *noun = cli->command->noun, *name = args->operand[0];
 	struct client *client = cli_client(cli);
 	json_t *document = client ? receivers_fetch(client, args_value(args, "org")) : NULL,
-	       *answer = NULL;
+	       *answer = NULL, *warnings = NULL;
 	json_t *before = json_deep_copy(document), *items = receivers_list(document, noun);
 	size_t i = find(items, name);
 	const char *done = !item ? "removed" : i < json_array_size(items) ? "replaced" : "added";
@@ -125,6 +146,8 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 		receivers_fail_missing(cli, document, name);
 		goto out;
 	}
+	if (item && strcmp(noun, "route") == 0)
+		warnings = route_warnings(client, document, item);
 	if (item)
 		receivers_put(items, item);
 	else
@@ -139,7 +162,10 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 			name, done);
 	if (result == CLI_OK && !cli->json)
 		note_changed_rotas(cli, before, answer);
+	if (result == CLI_OK)
+		cli_print_warnings(cli, name, warnings);
 out:
+	json_decref(warnings);
 	json_decref(before);
 	json_decref(document);
 	json_decref(answer);

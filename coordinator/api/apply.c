@@ -8,6 +8,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/first_route.h"
 #include "coordinator/api/objects.h"
 #include "coordinator/api/omissions.h"
 #include "coordinator/api/status_pages.h"
@@ -15,6 +16,7 @@
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/apply.h"
+#include "coordinator/registry/emptied.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/registry/receivers_people.h"
@@ -58,7 +60,14 @@ static json_t *item_json(struct registry *registry, const struct plan_item *item
 #define APPLY_ANSWER_MAX_BYTES (64 << 20)
 
 /* Objects that monitors refer to are staged before them, and those that refer to monitors afterwards. */
-enum phase { PHASE_EARLY, PHASE_MONITORS, PHASE_LATE, PHASE_SHOW };
+enum phase {
+	PHASE_EARLY,
+	PHASE_MONITORS,
+	PHASE_LATE,
+	PHASE_EMPTIED,
+	PHASE_FIRST_ROUTE,
+	PHASE_SHOW
+};
 
 /* What the API is doing for one request. Each pass takes one object after the other. */
 struct apply {
@@ -79,7 +88,9 @@ struct apply {
 	json_t *inputs; /* the monitors as the registry takes them */
 	struct problems problems;
 	struct planning *planning;
-	struct plan *plan;    /* the transaction owns it, if there is one */
+	struct plan *plan;       /* the transaction owns it, if there is one */
+	struct emptied *emptied; /* this and the next one are NULL before their phases */
+	struct first_route *first_route;
 	json_t *browser_load; /* of the items that were shown; NULL before the first browser monitor */
 	size_t shown, cleared;
 	bool settled; /* the plan is what is done: from here on the inputs are not needed any more */
@@ -173,6 +184,10 @@ static bool read_body(struct api_request *r, const json_t **monitors, struct pla
 
 static void drop_plans(struct apply *a)
 {
+	if (a->emptied)
+		emptied_free(a->emptied);
+	if (a->first_route)
+		first_route_free(a->first_route);
 	if (a->planning)
 		registry_planning_free(a->planning);
 	if (a->objects)
@@ -183,6 +198,8 @@ static void drop_plans(struct apply *a)
 		registry_plan_free(a->plan);
 	json_decref(a->browser_load);
 	a->browser_load = NULL;
+	a->emptied = NULL;
+	a->first_route = NULL;
 	a->planning = NULL;
 	a->objects = NULL;
 	a->transaction = NULL;
@@ -275,6 +292,7 @@ static void show_one(struct apply *a)
 		warn_of_listings(a, &item->m, shown);
 	else if (check_traits(item->m.type)->needs_browser)
 		plan_browser(a, &item->m, shown);
+	emptied_warn(a->emptied, a->shown, shown);
 	char *text = json_text(shown, 0);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;
 	if (buf_printf(&a->answer, "%s%s", a->shown > 0 ? "," : "", text) == -1)
@@ -448,6 +466,25 @@ static bool plan_step(struct apply *a)
 	return false;
 }
 
+static bool find_emptied_step(struct apply *a)
+{
+	if (a->problems.total)
+		return false;
+	if (!a->emptied)
+		a->emptied = emptied_new(a->r->coordinator->registry, a->plan, a->scope, "prune");
+	return emptied_step(a->emptied);
+}
+
+static bool find_first_route_step(struct apply *a)
+{
+	if (a->problems.total || !a->objects)
+		return false;
+	if (!a->first_route)
+		a->first_route = first_route_new(
+			a->r->coordinator, a->transaction, apply_results(a->objects));
+	return first_route_step(a->first_route);
+}
+
 static bool show_step(struct apply *a)
 {
 	if (a->problems.total || a->shown == a->plan->n)
@@ -483,6 +520,10 @@ static bool phase_step(struct apply *a)
 		if (a->objects)
 			apply_check(a->objects, &a->problems);
 		return false;
+	case PHASE_EMPTIED:
+		return in_transaction(a, find_emptied_step);
+	case PHASE_FIRST_ROUTE:
+		return find_first_route_step(a);
 	case PHASE_SHOW:
 		return in_transaction(a, show_step);
 	}

@@ -9,14 +9,17 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/registry/emptied.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/referrers.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/registry/silent_routes.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/label.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/limits.h"
 #include "proto/monitor/monitor_warnings.h"
 
@@ -118,6 +121,7 @@ void monitor_set_warnings(struct registry *registry, json_t *out, const struct m
 	zones_check_monitor(m, "", &warnings);
 	zones_warn_of_utc(registry, m, &warnings);
 	warn_of_empty_regions(registry, m, &warnings);
+	silence_warn_of_label(registry, m, &warnings);
 	monitor_warn(m, "", &warnings);
 	monitor_warn_of_check(m, "", &warnings);
 	if (is_new)
@@ -260,6 +264,7 @@ static void handle_monitor_get(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
+/* The context of R, if it has one, is an object with the warnings that needed the former monitor. */
 static void reply_stored(
 	struct api_request *r, enum store_error error, const struct id *id, bool moved)
 {
@@ -281,6 +286,9 @@ static void reply_stored(
 	out = monitor_json(r->coordinator, found, false);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
 	set_warnings_of_request(r, out, &found->m);
+	if (json_object_get(r->context, "warnings"))
+		json_array_extend(member_or_add(out, "warnings", json_array),
+			json_object_get(r->context, "warnings"));
 	if (moved && tenures_former_id(found, &former))
 		listings_warn(r->coordinator->registry, &former, "organization", out);
 	api_reply_json(r, r->status, out);
@@ -394,6 +402,8 @@ static void handle_monitor_put(struct api_request *r)
 		stored_cb(r, STORE_OK, &id);
 		return;
 	}
+	api_keep_json(r, json_object());
+	emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), r->context);
 	if (registry_commit(r->coordinator->registry, plan,
 		    is_move(plan, found) ? moved_cb : stored_cb, r) == -1)
 		reply_collision(r);
@@ -409,6 +419,7 @@ static void handle_monitor_dry_run(struct api_request *r)
 		return;
 	out = json_pack("{s:o}", "changes", monitor_changes(&found->m, &plan->item[0].m));
 	set_warnings_of_request(r, out, &plan->item[0].m);
+	emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), out);
 	if (is_move(plan, found))
 		listings_warn(r->coordinator->registry, &found->m.id, "organization", out);
 	registry_plan_free(plan);
@@ -443,6 +454,7 @@ static void handle_removal_warnings(struct api_request *r)
 	out = json_pack("{s:[], s:o}", "warnings", "children",
 		referrers_children(r->coordinator->registry, &found->m));
 	listings_warn(r->coordinator->registry, &found->m.id, "name", out);
+	emptied_warn_of_removal(r->coordinator->registry, &found->m, caller_scope(r), out);
 	api_reply_json(r, 200, out);
 }
 
@@ -498,7 +510,7 @@ static const struct route routes[] = {
 		.statuses = "409 412 422 503", .summary = "Removes a monitor, unless it is a parent. Selectors that list it keep its id."},
 	{"GET", API_V1 "/monitors/{monitor}/removal-warnings", "getMonitorRemovalWarnings", ROLE_VIEWER, handle_removal_warnings,
 		.by_organization = true, .gives = "removal_warnings", .statuses = "409",
-		.summary = "The status pages and objectives that would lose the monitor if it were removed, and the monitors that prevent its removal."},
+		.summary = "The routes, status pages and objectives that would lose the monitor if it were removed, and the monitors that prevent its removal."},
 	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER, handle_monitor_explain,
 		.by_organization = true, .query = "audience lang", .gives = "explanation", .statuses = "409",
 		.summary = "The votes, whether they count, the rule, the decision and what would change it."},

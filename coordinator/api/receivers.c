@@ -7,6 +7,7 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/api/person_names.h"
+#include "coordinator/api/routed_monitor.h"
 #include "coordinator/api/unreached.h"
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/json.h"
@@ -243,10 +244,10 @@ static bool read_question(struct api_request *r, struct question *q)
 	return q->entry != NULL;
 }
 
-/* Responds with who is notified if the organization of the monitor has RC (NULL: none). */
-static void reply_told(struct api_request *r, const struct question *q, const struct receivers *rc)
+/* Responds with who is notified if the organization of M has RC (NULL: none). M may lack a name. */
+static void reply_told(struct api_request *r, const struct question *q, const struct monitor *m,
+	const struct receivers *rc)
 {
-	const struct monitor *m = &q->entry->m;
 	bool blocked = q->reason && strcmp(q->reason, ROUTE_REASON_BLOCKED) == 0;
 	struct planner_alert alert = {.kind = q->kind < 0 ? ALERT_DOWN : (enum alert_kind)q->kind,
 		.severity = q->severity < 0 ? SEVERITY_CRITICAL : (enum severity)q->severity,
@@ -257,7 +258,7 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 	routing_set_monitor_attributes(&alert, m);
 	routing_set_silence(&alert, silence);
 	api_reply_json(r, 200,
-		json_pack("{s:s, s:s, s:s, s:s, s:o, s:s*, s:o}", "monitor", m->name,
+		json_pack("{s:s*, s:s, s:s, s:s, s:o, s:s*, s:o}", "monitor", m->name,
 			"organization", m->organization, "kind", alert_kind_names[alert.kind],
 			"severity", severity_names[alert.severity], "at", json_time(q->wall_ms),
 			"silent_route", silence.own ? silence.own->name : NULL, "receivers",
@@ -270,7 +271,7 @@ static void handle_monitor_receivers(struct api_request *r)
 {
 	struct question q;
 	if (read_question(r, &q))
-		reply_told(r, &q,
+		reply_told(r, &q, &q.entry->m,
 			registry_receivers(r->coordinator->registry, q.entry->m.organization));
 }
 
@@ -290,8 +291,27 @@ static void handle_monitor_receivers_try(struct api_request *r)
 		return;
 	}
 	decode_checked(registry, organization, r->body, &rc);
-	reply_told(r, &q, &rc);
+	reply_told(r, &q, &q.entry->m, &rc);
 	schema_clear(&receivers_schema, &rc);
+}
+
+static void handle_receivers_preview(struct api_request *r)
+{
+	const struct question q = {.kind = -1, .severity = -1, .wall_ms = clock_wall_ms()};
+	struct registry *registry = r->coordinator->registry;
+	struct problems problems = {0};
+	struct monitor m = {0};
+
+	if (!is_own(r))
+		return;
+	if (routed_monitor_decode(registry, r->params[0], r->body, &m, &problems) == -1) {
+		reply_invalid(r, &problems);
+	} else {
+		m.organization = mem_strdup(r->params[0]);
+		reply_told(r, &q, &m, registry_receivers(registry, m.organization));
+		free(m.organization);
+	}
+	schema_clear(&routed_monitor_schema, &m);
 }
 
 /* The document of an alert lacks the operator's channels, because customers get it. An organization sees its own channels only. */
@@ -341,6 +361,9 @@ static const struct route routes[] = {
 		.summary = "Replaces the people, channels, groups, routes and rotas of an organization, all or nothing."},
 	{"GET", API_V1 "/receivers/{organization}/status", "getReceiversStatus", ROLE_VIEWER, handle_receivers_status,
 		.by_organization = true, .gives = "receivers_status", .summary = "Who gets the alerts of an organization now, and who gets none."},
+	{"POST", API_V1 "/receivers/{organization}/preview", "previewReceivers", ROLE_EDITOR, handle_receivers_preview, .by_organization = true,
+		.takes = "routed_monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "receivers_preview", .statuses = "422",
+		.summary = "Who would be notified of an outage of a monitor with this service and these labels. Nothing is stored."},
 	{"POST", API_V1 "/receivers/{organization}/consequences", "listConsequences", ROLE_EDITOR, handle_receivers_consequences,
 		.query = "time_zone",
 		.by_organization = true, .takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .gives = "[consequence]", .statuses = "422",

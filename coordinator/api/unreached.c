@@ -18,8 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INSTANTS_MAX 32
-#define AHEAD_MS     (7 * DAY_MS)
+#define AHEAD_MS (7 * DAY_MS)
 
 struct tally {
 	size_t n;
@@ -31,8 +30,7 @@ struct unreached {
 	struct task task;
 	struct receivers *changed;
 	json_t *consequences;
-	int64_t instant_wall_ms[INSTANTS_MAX];
-	size_t n_instants;
+	struct instants instants;
 	char *organization; /* that the routings are for */
 	struct planner_routing *before[INSTANTS_MAX], *after[INSTANTS_MAX];
 	json_t *organizations; /* whose monitors are still to be counted */
@@ -40,20 +38,25 @@ struct unreached {
 	struct tally always, sometimes;
 };
 
-static void add_instant(struct unreached *u, int64_t wall_ms)
+void instants_init(struct instants *at)
 {
-	for (size_t i = 0; i < u->n_instants; i++)
-		if (u->instant_wall_ms[i] == wall_ms)
-			return;
-	if (u->n_instants < INSTANTS_MAX && wall_ms > u->instant_wall_ms[0])
-		u->instant_wall_ms[u->n_instants++] = wall_ms;
+	*at = (struct instants){.wall_ms = {clock_wall_ms()}, .n = 1};
 }
 
-static void add_hours(struct unreached *u, const struct receivers *rc)
+static void add_instant(struct instants *at, int64_t wall_ms)
+{
+	for (size_t i = 0; i < at->n; i++)
+		if (at->wall_ms[i] == wall_ms)
+			return;
+	if (at->n < INSTANTS_MAX && wall_ms > at->wall_ms[0])
+		at->wall_ms[at->n++] = wall_ms;
+}
+
+void instants_add_hours(struct instants *at, const struct receivers *rc)
 {
 	for (size_t i = 0; rc && i < rc->routes.n; i++) {
 		const struct alert_route *route = (const struct alert_route *)rc->routes.item + i;
-		struct window w = {.to_wall_ms = u->instant_wall_ms[0]};
+		struct window w = {.to_wall_ms = at->wall_ms[0]};
 
 		if (route->every.n == 0)
 			continue;
@@ -63,10 +66,10 @@ static void add_hours(struct unreached *u, const struct receivers *rc)
 			.zone = receivers_zone(rc, route->zone),
 			.from_wall_ms = -1,
 			.to_wall_ms = -1};
-		while (w.to_wall_ms < u->instant_wall_ms[0] + AHEAD_MS &&
+		while (w.to_wall_ms < at->wall_ms[0] + AHEAD_MS &&
 			recurrence_window(&hours, w.to_wall_ms, &w)) {
-			add_instant(u, w.from_wall_ms);
-			add_instant(u, w.to_wall_ms);
+			add_instant(at, w.from_wall_ms);
+			add_instant(at, w.to_wall_ms);
 		}
 	}
 }
@@ -88,7 +91,7 @@ static struct planner_routing *routing_with(
 
 static void end_organization(struct unreached *u)
 {
-	for (size_t i = 0; i < u->n_instants; i++) {
+	for (size_t i = 0; i < u->instants.n; i++) {
 		routing_free(u->before[i]);
 		routing_free(u->after[i]);
 		u->before[i] = u->after[i] = NULL;
@@ -114,11 +117,11 @@ static void count(struct unreached *u, const struct monitor *m)
 
 	routing_set_monitor_attributes(&alert, m);
 	routing_set_silence(&alert, silence_of(u->r->coordinator->registry, u->changed, m));
-	for (size_t i = 0; i < u->n_instants; i++)
-		if (reaches(u->after[i], &alert, u->instant_wall_ms[i]))
+	for (size_t i = 0; i < u->instants.n; i++)
+		if (reaches(u->after[i], &alert, u->instants.wall_ms[i]))
 			kept = true;
 		else
-			lost |= reaches(u->before[i], &alert, u->instant_wall_ms[i]);
+			lost |= reaches(u->before[i], &alert, u->instants.wall_ms[i]);
 	routing_clear_alert(&alert);
 	struct tally *tally = kept ? &u->sometimes : &u->always;
 	if (lost && tally->n++ == 0)
@@ -161,12 +164,12 @@ static bool step(void *arg)
 		u->organization = mem_strdup(json_object_iter_key(next));
 		json_object_del(u->organizations, u->organization);
 	}
-	for (size_t i = 0; i < u->n_instants; i++)
+	for (size_t i = 0; i < u->instants.n; i++)
 		if (!u->after[i]) {
 			u->before[i] = routing_with(u,
 				registry_receivers(registry, u->changed->organization),
-				u->instant_wall_ms[i]);
-			u->after[i] = routing_with(u, u->changed, u->instant_wall_ms[i]);
+				u->instants.wall_ms[i]);
+			u->after[i] = routing_with(u, u->changed, u->instants.wall_ms[i]);
 			return true;
 		}
 	const struct registered *entry = registry_next_monitor(registry, &u->last);
@@ -223,9 +226,10 @@ void unreached_reply(struct api_request *r, const struct receivers *changed, jso
 	u->changed = object_copy(&receivers_type, changed);
 	u->changed->zone = mem_strdup(changed->zone);
 	u->organizations = affected(r, changed->organization);
-	u->instant_wall_ms[u->n_instants++] = clock_wall_ms();
-	add_hours(u, changed);
-	add_hours(u, registry_receivers(r->coordinator->registry, changed->organization));
+	instants_init(&u->instants);
+	instants_add_hours(&u->instants, changed);
+	instants_add_hours(
+		&u->instants, registry_receivers(r->coordinator->registry, changed->organization));
 	api_keep(r, u, unreached_free);
 	api_start_task(r, &u->task, step, u);
 }

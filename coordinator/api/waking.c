@@ -2,6 +2,7 @@
 #include "coordinator/api/waking.h"
 
 #include "coordinator/api/person_names.h"
+#include "coordinator/registry/silent_routes.h"
 #include "coordinator/verdicts/prospect.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
@@ -21,12 +22,20 @@ void api_add_waking(struct api_request *r, const struct api_view *view, const st
 		if (!registry_owns_named(
 			    scope, member_text(json_array_get(all, i), "channel"), NULL))
 			json_array_remove(all, i);
+	const struct alert_route *silent =
+		status == WAKING_PLANNED && json_array_size(all) == 0
+			? silence_of(r->coordinator->registry, NULL, m).own
+			: NULL;
+	enum notification_language language =
+		view->japanese ? NOTIFICATION_JAPANESE : NOTIFICATION_ENGLISH;
 	if (status == WAKING_PLANNED && scope)
 		status = WAKING_NONE_OF_YOURS;
 	if (status != WAKING_NO_OUTAGE) {
 		char *words =
-			waking_words(status, person_names_of_channels(r, all), clock_wall_ms(),
-				view->japanese ? NOTIFICATION_JAPANESE : NOTIFICATION_ENGLISH);
+			silent ? waking_words_silent(
+					 silent->title ? silent->title : silent->name, language)
+			       : waking_words(status, person_names_of_channels(r, all),
+					 clock_wall_ms(), language);
 		json_object_set_new(explanation, "waking", json_string(words));
 		free(words);
 	}

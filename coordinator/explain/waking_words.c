@@ -116,3 +116,12 @@ char *waking_words(enum waking_status status, const json_t *recipients, int64_t 
 	free(next);
 	return text;
 }
+
+char *waking_words_silent(const char *route, enum notification_language language)
+{
+	return mem_printf(
+		language == NOTIFICATION_JAPANESE
+			? "ルート「%s」により、この組織の担当者とチャネルには通知されません。"
+			: "The silent route “%s” keeps this from your people and channels.",
+		route);
+}

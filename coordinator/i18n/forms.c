@@ -12,6 +12,10 @@
 static const struct {
 	const char *key, *english, *japanese;
 } rows[] = {
+	/* ---- warnings */
+	{"this label silences nothing without a silent route; add one: quorate route add quiet 'labels={notify: nobody}' silent=true --org %s",
+		"%.0sThis label silences nothing without a silent route. The monitor's form can add one.",
+		"%.0s誰にも通知しないルートがないため、このラベルでは通知は止まりません。ルートはモニターのフォームで追加できます。"},
 	/* ---- the decoder */
 	{"is required; accepted: %s",
 		"This field is required.", "この項目は必須です。"},

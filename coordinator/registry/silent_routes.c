@@ -65,6 +65,35 @@ bool silence_hides_parent(
 	return (above.own && !below.own) || (above.providers && !below.providers);
 }
 
+const struct alert_route *silence_for(
+	struct registry *r, const char *scope, const struct monitor *m)
+{
+	const struct silent_routes s = silence_of(r, NULL, m);
+
+	if (s.own && !s.providers && !scope_is_customers(scope) &&
+		customer_routes_of(r, m->organization))
+		return NULL;
+	return s.own;
+}
+
+bool silent_route_is_of_label(const struct alert_route *route)
+{
+	return route->silent && route->services.n == 0 && route->labels.n == 1 &&
+	       text_same(route->labels.item[0].name, SILENT_LABEL_NAME) &&
+	       text_same(route->labels.item[0].value, SILENT_LABEL_VALUE);
+}
+
+void silence_warn_of_label(struct registry *r, const struct monitor *m, struct problems *warnings)
+{
+	char name[] = SILENT_LABEL_NAME, value[] = SILENT_LABEL_VALUE;
+
+	if (has_label(m, &(struct pair){.name = name, .value = value}) &&
+		!find(r, NULL, m->organization, m))
+		problems_add(warnings, "labels." SILENT_LABEL_NAME,
+			"this label silences nothing without a silent route; add one: quorate route add quiet 'labels={notify: nobody}' silent=true --org %s",
+			m->organization);
+}
+
 void silent_route_check(const struct alert_route *route, const char *path, struct problems *p)
 {
 	const struct {

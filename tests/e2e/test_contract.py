@@ -268,6 +268,7 @@ def use_receivers(lab: Lab, c: Coordinator) -> None:
     for path in ("channels", "receivers", "receivers/default", "receivers/default/status", "monitors/shop/receivers", "choices/recipient"):
         must("GET", f"{V1}/{path}")
     must("POST", f"{V1}/receivers/default/consequences", {**own, "routes": []})
+    must("POST", f"{V1}/receivers/default/preview", {"service": "shop", "labels": {"team": "a"}})
     must("POST", f"{V1}/next-run", {"schedule": "0 3 * * *"})
     other: dict[str, object] = {**own, "routes": [{"name": "all", "to": ["hook"]}]}
     would = must("POST", f"{V1}/monitors/shop/receivers?severity=warning", other)

@@ -147,6 +147,7 @@ BODY: dict[str, Callable[[Turn], Json | str]] = {
     "receivers": receivers.receivers,
     "region": lambda t: {"name": f"spare{t.r.randrange(30)}", **t.some(0.3, title=t.text(), provider="cloud", sets=["asia"], organization=t.one(*ORGANIZATIONS))},
     "resume_request": lambda t: t.some(0.3, reason=t.text()),
+    "routed_monitor": lambda t: t.some(0.6, service=t.one(*monitors.SERVICES), labels=t.one({"team": "a"}, {"notify": "nobody"}), wake_after="1m"),
     "schedule_draft": lambda t: {"schedule": t.one("0 3 * * *", "*/5 * 29 2 *"), **t.some(0.5, zone="Europe/Berlin")},
     "seal": lambda t: {"organization": t.organization, "month": t.time(-20 * DAY_S, -40 * DAY_S, -80 * DAY_S)[:7]},
     "shared_graph": lambda t: {"monitor": t.monitor()["id"], **t.some(0.5, last="1d", title=t.text(), expires_at=t.time(120))},

@@ -155,6 +155,7 @@ static const struct sample samples[] = {
 	{"previewTemplates", STORES_NOTHING, "alerts/$alert/preview", "{}"},
 	{"testChannel", STORES_NOTHING, "channels/ops/test"},
 	{"listConsequences", STORES_NOTHING, "receivers/default/consequences", RECEIVERS},
+	{"previewReceivers", STORES_NOTHING, "receivers/default/preview", "{\"service\":\"shop\"}"},
 	{"getNextRun", STORES_NOTHING, "next-run", "{\"schedule\":\"0 3 * * *\"}"},
 	{"testChannelDraft", STORES_NOTHING, "receivers/default/test", "{\"name\":\"new\",\"slack\":{\"secret\":\"hook\"}}"},
 	{"previewInvitation", STORES_NOTHING, "invitation/preview", "{\"secret\":\"$invited\"}"},

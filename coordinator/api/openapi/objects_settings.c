@@ -16,7 +16,7 @@ OBJECT(applied_one) = {
 	END};
 OBJECT(dry_run) = {{"changes", "[change]", NULL}, {"warnings?", "[mistake]", NULL}, END};
 OBJECT(removal_warnings) = {
-	{"warnings", "[mistake]", "One for each status page and objective that lists the monitor."},
+	{"warnings", "[mistake]", "One for each status page and objective that lists the monitor, and for each route, component and objective whose last monitor it is."},
 	{"children", "{text}", "The names of the monitors that have it as a parent, by their ids. They prevent its removal."},
 	END};
 OBJECT(yaml_text) = {{"text", "text", NULL}, END};
@@ -119,6 +119,14 @@ OBJECT(told) = {
 	{"at", "time", "When the alert would open."},
 	{"receivers", "[receiver]", "In the order of notification."},
 	END};
+OBJECT(receivers_preview) = {
+	{"organization", "text", NULL},
+	{"silent_route?", "text", "The silent route of that organization which would select the monitor."},
+	{"kind", "alert_kind", NULL},
+	{"severity", "severity", NULL},
+	{"at", "time", "When the alert would open."},
+	{"receivers", "[receiver]", "In the order of notification."},
+	END};
 OBJECT(consequence) = {
 	{"kind", "text", "silenced: a person or channel gets no more alerts; unfiltered: one gets all alerts; unused: no route leads to a rota any more; "
 		"left: something that is removed leaves a route, group or rota; unreached: monitors notify nobody; on_call: the present shift changes; "
@@ -178,6 +186,7 @@ const struct object openapi_objects_settings[] = {
 	{"told", told, "Which channels would get an alert."},
 	{"consequence", consequence, "Something else that a change would change."},
 	{"receivers_status", receivers_status, "The effect of an organization's routes."},
+	{"receivers_preview", receivers_preview, "Who would be notified of an outage of a monitor that is not saved."},
 	{"next_run", next_run, "The next run of a schedule."},
 	{"rota_feed", rota_feed, "The URL of a rota's calendar."},
 	{"channel", channel, "The state of a channel."},

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/next_run.h"
+#include "coordinator/api/routed_monitor.h"
 #include "coordinator/api/openapi/openapi.h"
 #include "coordinator/api/pages/pages.h"
 #include "coordinator/api/people.h"
@@ -171,6 +172,7 @@ static const struct {
 	{"rota", &rota_schema, rota_more, "name members from turn at zone"},
 	{"take_over", &take_over_schema, NULL, NULL},
 	{"role_change", &role_change_schema, NULL, NULL},
+	{"routed_monitor", &routed_monitor_schema, NULL, NULL},
 	{"schedule_draft", &schedule_draft_schema, NULL, NULL},
 };
 // clang-format on

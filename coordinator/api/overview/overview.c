@@ -74,6 +74,8 @@ static void add_monitor(struct overview *o, const struct monitor *m)
 		region_results_read(verdicts, &m->id, &row.regions);
 	if (row.regions.n == 1)
 		row.regions.n = 0;
+	row.is_silent =
+		row.label != LABEL_UP && silence_for(o->r->coordinator->registry, o->r->scope, m);
 	o->total++;
 	attention_consider(&o->attention, &m->id, row.state, row.since_wall_ms);
 	if (!reading_wants(&o->reading, &m->id, overview_row_hash(&row)))

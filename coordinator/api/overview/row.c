@@ -20,6 +20,7 @@ uint64_t overview_row_hash(const struct overview_row *row)
 	uint64_t hash = mix((uint64_t)row->state, (uint64_t)row->since_wall_ms);
 
 	hash = mix(hash, (uint64_t)row->label);
+	hash = mix(hash, row->is_silent);
 	hash = mix(hash, hash_text(m->name));
 	hash = mix(hash, hash_text(m->organization));
 	hash = mix(hash, hash_text(m->target));
@@ -114,5 +115,7 @@ void overview_row_write(const struct overview_row *row, struct buf *out)
 		put_string(out, ",\"service\":", m->service);
 	put_labels(out, m);
 	put_regions(out, &row->regions);
+	if (row->is_silent)
+		put(out, ",\"silent\":true");
 	put(out, "}");
 }
