@@ -15,7 +15,7 @@ V1 = "/api/v1"
 WATCH = """const original = fetch;
     window.fetch = async (url, options) => {
         const response = await original(url, options);
-        if (options.method !== 'GET' && !/previews|\\/monitors\\/.*\\/receivers/.test(url) && !(response.ok && url.endsWith('/consequences')))
+        if (options.method !== 'GET' && !/preview|dry-run|\\/monitors\\/.*\\/receivers/.test(url) && !(response.ok && url.endsWith('/consequences')))
             window.saves?.push(response.ok ? 'saved' : await response.clone().text());
         return response;
     }"""

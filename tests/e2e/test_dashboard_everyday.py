@@ -8,10 +8,12 @@ from lab import Lab, check, equal, wait_for
 from needs import needs
 from peers import Receiver, Site
 from test_dashboard import V1, log_in, look
+from test_lost_selection import start as start_with_channels
 from test_mobile_channels import Mock
 from ui_editor import save, visit
 from ui_notifications import save as save_item
 
+NOTIFIED = ".panel:has(#notified)"
 KEEP_DOWNLOAD = "URL.createObjectURL = (blob) => { blob.text().then((x) => { window.saved = x; }); return '#'; }; HTMLAnchorElement.prototype.click = () => {}"
 
 
@@ -29,12 +31,13 @@ def test_dashboard_everyday_monitors(lab: Lab) -> None:
 
     visit(browser, f"/monitors/{shop}/edit")
     fill(browser, "Notify nobody", "true")
-    browser.wait_text(".options", "Still notified: ops")
+    browser.wait_text(NOTIFIED, "keeps its alerts from")
+    browser.wait_text(NOTIFIED, "ops")
     look(browser, "everyday-silent")
     save(browser)
     check("silent_route" in c.api.must("GET", f"{V1}/monitors/{shop}/receivers"), "the monitor is silent")
     visit(browser, "/notifications")
-    browser.wait_text(".route", "notify nobody")
+    browser.wait_text(".route", "Send no notifications for")
     look(browser, "everyday-route")
 
     lab.wait_state(c, shop, "down")
@@ -101,3 +104,43 @@ def test_dashboard_everyday_channels(lab: Lab) -> None:
     lab.cli(c, "channel", "test", "default/pushover")
     sent = receiver.got["pushover"][0].body
     equal((sent["token"], sent["user"]), ("app", "me"), "the keys in the request")
+
+
+@needs("browser", "slow", seconds=25)
+def test_dashboard_notified(lab: Lab) -> None:
+    """A monitor's form shows its recipients and its silence as they are, and what an edit leaves empty. The overview marks a silent outage."""
+    c = start_with_channels(lab)
+    must = c.api.must
+    must("POST", f"{V1}/apply", {"monitors": [{"name": "shop", "heartbeat": "1d", "service": "store"}, {"name": "lab", "heartbeat": "1d", "labels": {"notify": "nobody"}}],
+                                 "routes": [{"name": "wakeup", "services": ["store"], "to": ["phone"]}, {"name": "rest", "default": True, "to": ["chat"]}]})
+    shop, quiet = (must("GET", f"{V1}/monitors/{name}")["id"] for name in ("shop", "lab"))
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit(browser, f"/new?from={shop}")
+    browser.wait_text(NOTIFIED, "phone")
+    visit(browser, f"/monitors/{shop}/edit")
+    browser.wait_text(NOTIFIED, "phone")
+    browser.click("[data-option=service] .chip button, [data-option=service] > .button")
+    browser.wait_text(NOTIFIED, "chat")
+    browser.wait_text(NOTIFIED, "'wakeup' loses its last monitor")
+    look(browser, "notified-emptied")
+    press(browser, "Discard my changes")
+
+    visit(browser, f"/monitors/{quiet}/edit")
+    browser.wait_text(NOTIFIED, "has no effect")
+    fill(browser, "Name", "test system")
+    save(browser)
+    check("silent_route" not in must("GET", f"{V1}/monitors/{quiet}/receivers"), "another edit has silenced the monitor")
+    look(browser, "notified-label")
+    press(browser, "Add the silent route")
+    browser.wait_text(NOTIFIED, "keeps its alerts from")
+
+    for monitor in (shop, quiet):
+        c.api.get(urllib.parse.urlsplit(must("GET", f"{V1}/monitors/{monitor}/heartbeat")["address"]).path + "/fail", key=None)
+        lab.wait_state(c, monitor, "down")
+    visit(browser, "/")
+    browser.wait_text("h1", "shop and test system (silent)")
+    browser.wait_text(".problems tbody tr:last-child", "test system (silent)")
+    look(browser, "notified-overview")
+    visit(browser, f"/monitors/{quiet}")
+    browser.wait_text(".waking", "The silent route “Notify nobody”")

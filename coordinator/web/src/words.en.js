@@ -44,6 +44,7 @@ export default {
   is_down: '{a} is down',
   two_down: '{a} and {b} are down',
   many_down: '{a}, {b} and {n} more are down',
+  is_silent: '{a} (silent)',
   nobody_knows: 'The state of {a} is undetermined',
   is_degraded: 'Nothing is down, {n} degraded',
   loading: 'Loading',

@@ -44,6 +44,7 @@ export default {
   is_down: '{a} が停止しています',
   two_down: '{a} と {b} が停止しています',
   many_down: '{a}、{b} ほか {n}\u00a0件が停止しています',
+  is_silent: '{a}（通知なし）',
   nobody_knows: '{a} は判定できません',
   is_degraded: '停止はありません。低下 {n}\u00a0件',
   loading: '読み込み中',

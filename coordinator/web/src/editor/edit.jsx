@@ -11,6 +11,7 @@ import { Button } from '../ui/button.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Editor, useStoredDraft } from './editor.jsx';
 import { NoEditor, Pending } from './gate.jsx';
+import { isOfLabel } from './silence.jsx';
 import { Warnings } from './yaml.jsx';
 /** @import { Schema } from '../forms/types' */
 /** @import { Monitor } from '../types' */
@@ -20,7 +21,7 @@ function Stored({ schema, stored, saved }) {
   const draft = useStoredDraft(schema, stored, saved);
   return (
     <Editor {...{ draft, schema, stored }}>
-      <Warnings warnings={stored.warnings} />
+      <Warnings warnings={stored.warnings?.filter((w) => !isOfLabel(w))} />
     </Editor>
   );
 }

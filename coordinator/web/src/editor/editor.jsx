@@ -17,7 +17,7 @@ import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { MonitorFields, defaultName } from './fields.jsx';
-import { addSilentRoute } from './silence.jsx';
+import { addSilentRoute, addsSilentRoute, isOfLabel } from './silence.jsx';
 import { TrialResult, isSameCheck, tally, useTrial } from './trial.jsx';
 import { Plan, YamlText, format, withParsed } from './yaml.jsx';
 /** @import { ComponentChildren } from 'preact' */
@@ -105,7 +105,7 @@ export const useStoredDraft = (schema, stored, saved) =>
     read: () => get(`/monitors/${stored.id}`),
     editable: (latest) => editable(schema, latest),
     store: (monitor, latest) =>
-      addSilentRoute(monitor).then(() => send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest))),
+      addSilentRoute(monitor, latest).then(() => send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest))),
     saved,
   });
 
@@ -164,7 +164,10 @@ export function Editor({ draft, schema, stored, checkFirst, children }) {
     write(text);
     return null;
   });
-  const plan = action(async (x) => <Plan items={[await dryRun(x, stored)]} />);
+  const plan = action(async (x) => {
+    const item = await dryRun(x, stored);
+    return <Plan items={[{ ...item, warnings: item.warnings?.filter((w) => !(isOfLabel(w) && addsSilentRoute(x, stored))) }]} />;
+  });
   /** @param {string} label @param {() => Promise<void>} open @param {boolean} pressed */
   const tab = (label, open, pressed) => (
     <Button compact disabled={draft.busy} aria-pressed={pressed} onClick={pressed ? undefined : () => void open()}>
@@ -215,6 +218,7 @@ export function Editor({ draft, schema, stored, checkFirst, children }) {
         <MonitorFields
           {...{ schema, value, write, refusal, offers }}
           id={stored?.id}
+          stored={stored && editable(schema, stored)}
           check={canCheck ? check : undefined}
           button={checkButton}
           result={seen}

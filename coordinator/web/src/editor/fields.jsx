@@ -19,7 +19,7 @@ import { Panel } from '../ui/panel.jsx';
 import { OptionSearch, optionLabel } from './option_search.jsx';
 import { COMPRESSION, DOWNGRADE } from './list.js';
 import { SLOW, isWithin, only, optionsOf, valueAt, withDefaultsOf } from './options.js';
-import { SilenceSwitch } from './silence.jsx';
+import { Notified } from './notified.jsx';
 import { TypeField, TypeSummary } from './types.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ControlProps, FormOptions, Refusal, Schema } from '../forms/types' */
@@ -102,11 +102,11 @@ const Addresses = ({ label, value, write, error, count, schema }) => (
 );
 
 /**
- * BUTTON is shown beside the target, RESULT beside the form, and CHILDREN at its end. ID is that of a stored monitor. CHECK runs a check of the monitor that it is given.
+ * BUTTON is shown beside the target, RESULT beside the form, and CHILDREN at its end. STORED and ID are those of an existing monitor. CHECK runs a check of the monitor that it is given.
  * @param {{ schema: Schema, value: EditedMonitor, write: (value: EditedMonitor) => void, refusal: Refusal, id?: string, offers: Offers,
- *   check?: (monitor: EditedMonitor) => void, button: ComponentChildren, result: ComponentChildren, children: ComponentChildren }} props
+ *   stored?: EditedMonitor, check?: (monitor: EditedMonitor) => void, button: ComponentChildren, result: ComponentChildren, children: ComponentChildren }} props
  */
-export function MonitorFields({ schema: builtIn, value, write: store, refusal, id, offers, check, button, result, children }) {
+export function MonitorFields({ schema: builtIn, value, write: store, refusal, stored, id, offers, check, button, result, children }) {
   const { type } = value,
     isNew = !id,
     organization = value.organization ?? ownOrganization.value;
@@ -246,10 +246,7 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, i
         </div>
       </Panel>
       {result}
-      <Panel title={t('editor_settings')}>
-        {rows(usual)}
-        <SilenceSwitch {...{ value, write, organization, id }} />
-      </Panel>
+      <Panel title={t('editor_settings')}>{rows(usual)}</Panel>
       <Panel title={t('form_more')}>
         {rows([...added].filter((path) => !usual.includes(path)))}
         {hasCertificate && !added.has(CERTIFICATE) && (
@@ -262,6 +259,7 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, i
         )}
         <OptionSearch {...{ schema, type, shown }} hidden={usual.includes('organization') ? [] : ['organization']} choose={add} />
       </Panel>
+      <Notified {...{ value, write, organization, stored, id }} />
       {children}
     </div>
   );

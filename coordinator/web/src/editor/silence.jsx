@@ -1,29 +1,38 @@
 // SPDX-License-Identifier: MIT
-// The switch "Notify nobody" of a monitor. It sets a label, and saving adds the silent route for that label if there is none.
-import { recipientWords, byPerson } from '../alert/recipients.jsx';
-import { useAnswer } from '../answer.js';
-import { get, session } from '../api.js';
+// The switch "Notify nobody" of a monitor. It sets a label, and saving then adds the silent route for that label if there is none.
 import { Control } from '../forms/controls.jsx';
 import { namesOf } from '../forms/identifier.js';
 import { t } from '../i18n.js';
 import { change, read, takenNames } from '../notifications/document.js';
 import { ownOrganization } from '../organizations.js';
+import { Button } from '../ui/button.jsx';
+import { Callout } from '../ui/callout.jsx';
 /** @import { Route } from '../notifications/types' */
 /** @import { EditedMonitor } from '../types' */
 
+/** @typedef {{ labels?: Record<string, string | null> | null, organization?: string | null }} Labelled */
+
 const LABELS = { notify: 'nobody' };
 
-/** @param {Pick<EditedMonitor, 'labels'> | undefined} monitor */
-const hasLabel = (monitor) => monitor?.labels?.notify === LABELS.notify;
+/** @param {Labelled | undefined} monitor */
+export const hasLabel = (monitor) => monitor?.labels?.notify === LABELS.notify;
+
+/**
+ * Whether saving MONITOR adds the route. A label that STORED has already may be from a file, and another edit must not make it effective.
+ * @param {Labelled} monitor @param {Labelled} [stored]
+ */
+export const addsSilentRoute = (monitor, stored) =>
+  hasLabel(monitor) && (!hasLabel(stored) || monitor.organization !== stored?.organization);
+
+/** The coordinator's warning of the missing route. @param {{ path: string }} warning */
+export const isOfLabel = ({ path }) => path === 'labels.notify';
 
 /** @param {Route} r */
 const isRouteOfSwitch = (r) =>
   r.silent && !r.services?.length && !r.organizations?.length && JSON.stringify(r.labels) === JSON.stringify(LABELS);
 
-/** To be called before MONITOR is saved, so that its first alert is silent too. @param {EditedMonitor} monitor */
-export async function addSilentRoute(monitor) {
-  if (!hasLabel(monitor)) return;
-  const organization = monitor.organization ?? ownOrganization.value;
+/** @param {string} organization */
+async function addRoute(organization) {
   if ((await read(organization)).routes.some(isRouteOfSwitch)) return;
   await change(organization, (latest) => {
     const route = {
@@ -35,17 +44,17 @@ export async function addSilentRoute(monitor) {
   });
 }
 
-/** ID is that of a stored monitor. @param {{ value: EditedMonitor, write: (value: EditedMonitor) => void, organization: string, id?: string }} props */
-export function SilenceSwitch({ value, write, organization, id }) {
+/** To be called before MONITOR is saved, so that its first alert is silent too. @param {Labelled} monitor @param {Labelled} [stored] */
+export async function addSilentRoute(monitor, stored) {
+  if (addsSilentRoute(monitor, stored)) await addRoute(monitor.organization ?? ownOrganization.value);
+}
+
+/**
+ * LACKS_ROUTE: the label has no effect, and saving would not change that. ADDED is called when the route exists.
+ * @param {{ value: EditedMonitor, write: (value: EditedMonitor) => void, organization: string, lacksRoute: boolean, added: () => void }} props
+ */
+export function SilenceSwitch({ value, write, organization, lacksRoute, added }) {
   const isOn = hasLabel(value);
-  const { value: preview } = useAnswer(
-    async () => isOn && (id ? get(`/monitors/${id}/receivers`) : get(`/receivers/${encodeURIComponent(organization)}/status`)),
-    [id, organization, isOn],
-  );
-  const others = preview ? preview.receivers.filter((r) => !r.channel.startsWith(`${organization}/`)) : [],
-    who = byPerson(others, () => []).map(recipientWords);
-  // A customer does not see the operator's channels.
-  const rest = who.length ? t('silent_still', { who: who.join(', ') }) : session.value?.organizations && t('silent_provider');
   /** @param {unknown} on */
   const toggle = (on) => {
     const { notify: _, ...kept } = value.labels ?? {},
@@ -54,12 +63,22 @@ export function SilenceSwitch({ value, write, organization, id }) {
   };
   // The switch must not overwrite a label that means something else.
   if (value.labels?.notify && !isOn) return null;
+  if (lacksRoute)
+    return (
+      <>
+        <Callout tone="degraded">{t('silent_no_route')}</Callout>
+        <div class="cluster">
+          <Button onClick={() => addRoute(organization).then(added)}>{t('silent_add_route')}</Button>
+          <Button onClick={() => toggle(false)}>{t('silent_remove_label')}</Button>
+        </div>
+      </>
+    );
   return (
     <div class="option">
       <Control
         schema={{ type: 'boolean', default: false }}
         label={t('silent_switch')}
-        hint={[t('silent_hint'), isOn && rest].filter(Boolean).join(' ')}
+        hint={t('silent_hint')}
         value={isOn}
         write={toggle}
       />

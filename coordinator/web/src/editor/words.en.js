@@ -50,7 +50,10 @@ export default {
   how_retry_only: 'All kinds of failure are confirmed in the same way, and “An alert opens after” delays the alerts of all.',
   silent_switch: 'Notify nobody',
   silent_hint: 'The monitor is still checked, and its alerts are shown.',
-  silent_still: 'Still notified: {who}.',
+  silent_no_route:
+    'The label “notify: nobody” has no effect, because no silent route exists. Adding one silences every monitor with this label.',
+  silent_add_route: 'Add the silent route',
+  silent_remove_label: 'Remove the label',
   silent_provider: 'Your provider may still be notified.',
   how_notifications: 'Routes decide who is notified, by a monitor’s service and labels. A monitor has no list of its own.',
   how_json: 'Name the value by a JSON Pointer, such as /data/status.',

@@ -50,7 +50,10 @@ export default {
   how_retry_only: 'どの種類の障害も同じ方法で確認され、アラートの遅延もすべてに適用されます。',
   silent_switch: '誰にも通知しない',
   silent_hint: 'チェックは続き、アラートも表示されます。',
-  silent_still: '引き続き通知される宛先：{who}',
+  silent_no_route:
+    '誰にも通知しないルートがないため、ラベル「notify: nobody」は無効です。ルートを追加すると、このラベルのモニターはすべて通知されなくなります。',
+  silent_add_route: 'ルートを追加',
+  silent_remove_label: 'ラベルを削除',
   silent_provider: 'サービス提供者には引き続き通知される場合があります。',
   how_notifications: '通知先は、モニターのサービスとラベルに応じてルートで決まります。モニターごとの通知先の一覧はありません。',
   how_json: '値は JSON Pointer（例：/data/status）で指定します。',

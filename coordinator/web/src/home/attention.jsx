@@ -10,6 +10,7 @@ import { alerted, alerts, incidents, monitors, seatsOf, votes } from '../store.j
 import { Button } from '../ui/button.jsx';
 import { AlertTable, reasonText, severityRank, severityState } from './alert_table.jsx';
 import { isSearching, matches, query } from './filter.js';
+import { marked } from './headline.js';
 import { labelRank, labelState, labelText } from './label.js';
 import { silenceWords } from '../one_seat/one_seat.js';
 /** @import { AlertHead, MonitorHead as Monitor, Overview } from '../types' */
@@ -18,8 +19,8 @@ import { silenceWords } from '../one_seat/one_seat.js';
 const FIRST = 10; // rows
 const MORE = 100; // with each press of the button
 
-/** Outages, what cannot be judged, other critical alerts and incidents, and warnings. */
-const TIERS = { down: 0, undetermined: 1, critical: 2, other: 3 };
+/** Outages, what cannot be judged, other critical alerts and incidents, warnings, and monitors that notify nobody. */
+const TIERS = { down: 0, undetermined: 1, critical: 2, other: 3, silent: 4 };
 
 /** @typedef {Entry & { tier: number, rank: number, since: string, monitor?: Monitor, organization?: string }} Problem */
 
@@ -67,7 +68,7 @@ function ofMonitor(m) {
     return {
       state,
       label: labelText(m.label, seatsOf(m.id)),
-      name: m.name,
+      name: marked(m, m.name),
       href: `/monitors/${m.id}`,
       note: noteOf(m.organization, m.service, m.type === 'heartbeat' ? '' : m.target),
       reason: reason || (open[0] ? reasonText(partialOutageOf(m) ?? open[0]) : ''),
@@ -76,7 +77,7 @@ function ofMonitor(m) {
     };
   };
   const tier = state === 'down' || state === 'undetermined' ? state : open[0]?.severity === 'critical' ? 'critical' : 'other';
-  return { id: m.id, monitor: m, alerts: open, cells, tier: TIERS[tier], rank: labelRank(m.label), since };
+  return { id: m.id, monitor: m, alerts: open, cells, tier: TIERS[m.silent ? 'silent' : tier], rank: labelRank(m.label), since };
 }
 
 /** The alert of an SLO has no monitor, and may be open while all monitors are up. @param {AlertHead} a @returns {Problem} */

@@ -8,8 +8,15 @@ import { distinctName } from '../organizations.js';
 /** The worst comes first. */
 export const STATES = ['down', 'undetermined', 'degraded', 'pending', 'maintenance', 'paused', 'up'];
 
+/** TEXT, marked if M notifies nobody. @param {Monitor} m @param {string} text */
+export const marked = (m, text) => (m.silent ? t('is_silent', { a: text }) : text);
+
 /** @param {Monitor} m */
-const short = (m) => distinctName(m, (name) => (name.length > 34 ? `${name.slice(0, 32)}…` : name));
+const short = (m) =>
+  marked(
+    m,
+    distinctName(m, (name) => (name.length > 34 ? `${name.slice(0, 32)}…` : name)),
+  );
 
 /** @param {Monitor[]} down */
 function downWords(down) {
@@ -25,7 +32,8 @@ export function headline(list) {
   if (!list.length) return t('no_match');
   const n = countStates(list);
   /** @param {string} state */
-  const inState = (state) => list.filter((m) => m.state === state).sort((a, b) => ((a.since ?? '') < (b.since ?? '') ? 1 : -1));
+  const inState = (state) =>
+    list.filter((m) => m.state === state).sort((a, b) => +!b.silent - +!a.silent || ((a.since ?? '') < (b.since ?? '') ? 1 : -1));
   if (n.down) return downWords(inState('down'));
   if (n.undetermined) {
     const [m] = inState('undetermined');

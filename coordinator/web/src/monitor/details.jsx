@@ -1,23 +1,21 @@
 // SPDX-License-Identifier: MIT
 // The panels at the end of a monitor's page: its evidence, past alerts, recipients and settings.
-import { Bell } from 'lucide';
 import { Runbook } from '../alert/cause.jsx';
-import { byPerson, recipientWords } from '../alert/recipients.jsx';
 import { kindOf, lastedOf, signOf } from '../alerts.jsx';
 import { useAnswer } from '../answer.js';
-import { get, session } from '../api.js';
+import { get } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { milliseconds } from '../history.js';
-import { deliveryWords, duration, has, hasOneSeat, moment, t } from '../i18n.js';
+import { duration, has, hasOneSeat, moment, t } from '../i18n.js';
 import { byRegion } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { now } from '../store.js';
 import { Badge, StateIcon } from '../ui/badge.jsx';
-import { Icon } from '../ui/icon.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
 import { Measures, measuresOf } from './measures.jsx';
+import { RecipientList } from './recipient_list.jsx';
 import { withoutSeats } from '../one_seat/one_seat.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, Explanation, Monitor, Result } from '../types' */
@@ -85,29 +83,7 @@ function Recipients({ id }) {
     <Panel id="told" title={t('monitor_recipients')}>
       <Problem error={error} />
       {!value && !error && <Loading />}
-      {value?.silent_route && <p class="quiet">{t('monitor_silent', { name: value.silent_route })}</p>}
-      {!value?.silent_route &&
-        value?.receivers.length === 0 && // a customer does not see the operator's channels
-        (session.value?.organizations ? (
-          <p class="quiet">{t('none_of_yours')}</p>
-        ) : (
-          <p class="t-degraded">
-            {t('nobody_told')} <a href="/settings/channels">{t('s_channels')}</a>
-          </p>
-        ))}
-      {value && value.receivers.length > 0 && (
-        <ul class="icon-list">
-          {byPerson(value.receivers, (r) => [r.at, r.wakes_at]).map((group) => (
-            <li key={group[0].channel}>
-              <Icon of={Bell} />
-              <div>
-                <bdi class="recipient">{recipientWords(group)}</bdi>
-                <small>{deliveryWords(group[0], value.at)}</small>
-              </div>
-            </li>
-          ))}
-        </ul>
-      )}
+      {value && <RecipientList of={value} />}
     </Panel>
   );
 }

@@ -5,7 +5,7 @@ export default {
   route_title: 'Who is notified',
   route_first: 'Alerts of {monitors} go to {to}',
   'l_routes.silent': 'Notify nobody',
-  route_silent: 'Alerts of {monitors} notify nobody',
+  route_silent: 'Send no notifications for {monitors}',
   route_rest: 'Alerts that match no other route go to {to}',
   route_then: 'If nobody acknowledges within {after} notify {to}',
   route_later: 'After another {after} notify {to}',
