@@ -78,6 +78,7 @@ static const struct command *const tables[] = {
 	monitor_add_commands,
 	monitor_set_commands,
 	monitor_commands,
+	monitor_check_commands,
 	maintenance_commands,
 	mute_commands,
 	alert_commands,

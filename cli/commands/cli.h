@@ -75,9 +75,9 @@ extern const struct command alert_commands[], alert_people_commands[], apply_com
 	follow_commands[], gate_commands[], completion_commands[], help_commands[],
 	graph_commands[], history_commands[], import_commands[], invitation_commands[],
 	key_commands[], login_commands[], maintenance_commands[], monitor_add_commands[],
-	monitor_set_commands[], monitor_commands[], mute_commands[], objective_commands[],
-	org_commands[], person_commands[], probe_commands[], probe_show_commands[],
-	receivers_commands[], receivers_change_commands[], region_commands[],
+	monitor_check_commands[], monitor_set_commands[], monitor_commands[], mute_commands[],
+	objective_commands[], org_commands[], person_commands[], probe_commands[],
+	probe_show_commands[], receivers_commands[], receivers_change_commands[], region_commands[],
 	region_status_commands[], rehearse_commands[], outage_commands[], report_commands[],
 	route_commands[], secret_commands[], status_commands[], status_page_commands[],
 	status_notice_commands[];

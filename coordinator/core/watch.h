@@ -466,6 +466,12 @@ void watch_restore_down(struct watch *w, int64_t since_ms);
 void watch_restore_vote(
 	struct watch *w, uint32_t key, const struct vote *vote, enum severity failing);
 
+/*
+ * Returns a normalized copy of VOTE: times in the future become NOW_MS, and crossing a critical
+ * threshold with `counts_as: down` makes it a down vote.
+ */
+struct vote watch_admit(const struct watch *w, const struct vote *vote, int64_t now_ms);
+
 /* Returns ASKED_MS, or the default if that is negative: two intervals, at least 120 s. */
 int64_t watch_undetermined_after_ms(int64_t interval_ms, int64_t asked_ms);
 /*

@@ -41,11 +41,6 @@ static inline bool lasted(int64_t since_ms, int64_t after_ms, int64_t now_ms)
 /* ---- watch.c */
 /* The revision and the age limit by which quorum_count() selects the votes of W. */
 struct quorum_view watch_view(const struct watch *w, int64_t now_ms);
-/*
- * Returns a normalized copy of VOTE: times in the future become NOW_MS, and crossing a critical
- * threshold with `counts_as: down` makes it a down vote.
- */
-struct vote watch_admit(const struct watch *w, const struct vote *vote, int64_t now_ms);
 /* Appends a zeroed action of TYPE to s->actions, and returns it for the caller to fill in. */
 struct watch_action *evaluation_act(struct evaluation *s, enum watch_action_type type);
 /* The decision from the votes whose checks began after SINCE_MS. */

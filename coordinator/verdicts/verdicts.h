@@ -149,8 +149,6 @@ void verdicts_flush_ledger(struct verdicts *v, store_done_fn done, void *arg);
 /* Whether the quorum has found MONITOR down since FROM_MS, see db_outage_confirms_down(). If not, all voters check
  * at once, but at most every few seconds. */
 bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t from_ms);
-/* A check that does not vote has succeeded. If MONITOR is down, its voters check once, as far as the budgets allow. */
-void verdicts_recheck_if_down(struct verdicts *v, const struct id *monitor);
 
 /* The last time (monotonic clock) at which monitors were judged and the store responded afterwards. */
 int64_t verdicts_last_progress_at_ms(const struct verdicts *v);

@@ -96,3 +96,18 @@ def test_certificate_in_one_region(lab: Lab) -> None:
     wait_for(lambda: any(b"the new certificate is valid until" in d.body for d in chat.deliveries), "the new date in the chat", 30)
     for front in fronts:
         front.shutdown()
+
+
+@needs(seconds=15)
+def test_certificate_check_now(lab: Lab) -> None:
+    """`monitor check` closes the alert of a renewed certificate long before the next scheduled check."""
+    hook = Receiver(lab)
+    c, fronts = start(lab, hook, Receiver(lab, "chat"))
+    for front in fronts:
+        front.serve("old")
+    lab.monitor(c, "shop", "http", f"https://localhost:{free_port()}/", request={"proxy": "way"}, interval="1d")
+    hook.wait("the alert", 60, kind="certificate")
+    for front in fronts:
+        front.serve("new")
+    check("so new votes were requested" in lab.cli(c, "monitor", "check", "shop").stdout, "the command requests votes")
+    hook.wait("the recovery", 120, type="alert.closed", kind="certificate")

@@ -29,6 +29,7 @@ OBJECT(delivery) = {
 	{"at", "time", "When the message was created."},
 	{"state", "text", "waiting, sending, delivered, withdrawn, or given up. delivered means that the receiver accepted the message, and withdrawn that it was no longer due."},
 	{"confirmed", "boolean", "The provider has confirmed the delivery to the people. Only SMS and phone calls can be confirmed."},
+	{"woke?", "boolean", "It was delivered as a call, an SMS, a page or a loud push. False for messages that a version before 0.9.0 sent."},
 	{"attempts", "integer", "How many have failed."},
 	{"error", "text|null", "Why the last one failed, or why the channel sends nothing."},
 	END};
@@ -235,6 +236,9 @@ OBJECT(trial) = {
 	{"votes", "[trial_vote]", "One for each region of the monitor, including those that could not be asked."},
 	{"quorum", "trial_quorum", "The monitor's quorum for the regions that count."},
 	{"changes_target", "boolean", "The check changes something at the target, as a POST does."},
+	{"refresh?", "refresh_outcome", "With the parameter refresh: requested, or why no votes were. unchanged: the results agree with the state; "
+		"inactive: the monitor is paused or has no probes; confirming: a confirmation is running; no_rounds: it has rounds 0; "
+		"sends_data: its steps change the target; limited: a budget, or the target's rate limit, allows no extra checks."},
 	{"unfollowed_redirect?", "unfollowed_redirect", "As in the explanation of a monitor."},
 	{"foreign_redirect?", "foreign_redirect", "As in the explanation of a monitor."},
 	{"insecure_redirect?", "insecure_redirect", "As in the explanation of a monitor."},

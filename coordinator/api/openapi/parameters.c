@@ -147,6 +147,8 @@ static const struct openapi_member parameters[] = {
 	{"at", "time", "When the alert opens; the default is now."},
 	{"listReceivers.sources", "boolean", "Adds the source of each item that comes from a file."},
 	{"dry_run", "boolean", "Only validates the request. The response shows what the result would be."},
+	{"checkMonitor.refresh", "boolean",
+		"If the results differ from the monitor's votes or state, requests one round of votes, which can open or close alerts."},
 	{"testChannel.quiet", "boolean", "Sends a push without sound. A call, an SMS or a page is then not sent, and the test fails."},
 	{"testChannel.channel", "text",
 		"The name of a channel in coordinator.yml, or of one of the caller's organization; "

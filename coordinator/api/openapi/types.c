@@ -16,6 +16,7 @@
 #include "coordinator/explain/region_trouble.h"
 #include "coordinator/registry/choices.h"
 #include "coordinator/registry/objectives.h"
+#include "coordinator/verdicts/refresh.h"
 #include "proto/base/mem.h"
 #include "proto/messages.h"
 #include "coordinator/jobs/job.h"
@@ -76,6 +77,7 @@ static const struct {
 	{"objective_range", objective_range_names},
 	{"plan_kind", plan_kind_names},
 	{"reason_class", reason_class_names},
+	{"refresh_outcome", refresh_outcome_names},
 	{"role", role_names},
 	{"self_test", self_test_names},
 	{"severity", severity_names},

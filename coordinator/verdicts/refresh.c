@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/refresh.h"
+
+#include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/certificates.h"
+#include "proto/base/clock.h"
+#include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
+#include "proto/seen.h"
+
+#include <string.h>
+
+const char *const refresh_outcome_names[] = {"requested", "unchanged", "no_results", "inactive",
+	"confirming", "no_rounds", "sends_data", "limited", NULL};
+
+static bool value_differs(const struct watched_monitor *wd, int voter, const struct result *r)
+{
+	const struct comparison *c = agreements_get_comparison(wd);
+
+	if (!c || !seen_hash_is_set(&r->seen.hash))
+		return false;
+	struct seen_hash last = seen_hash_in(json_array_get(c->seen, (size_t)voter));
+	return memcmp(&last, &r->seen.hash, sizeof(last)) != 0;
+}
+
+static bool vote_differs(const struct watched_monitor *wd, int voter, const struct result *r)
+{
+	const struct watch *w = wd->w;
+	const struct vote *last = &w->voter[voter].scheduled;
+	int64_t now_ms = clock_now_ms();
+	struct vote raw = verdicts_vote_of(r, now_ms), vote = watch_admit(w, &raw, now_ms);
+
+	if (!last->present || last->revision != w->rule.revision ||
+		now_ms - last->ended_at_ms > watch_fresh_ms(&w->rule))
+		return true;
+	/* A renewed certificate can have the same severity as the old one. */
+	if (w->slot[ALERT_CERTIFICATE].open &&
+		w->voter[voter].certificate != certificates_fingerprint(r))
+		return true;
+	return last->verdict != vote.verdict || last->reason != vote.reason ||
+	       memcmp(last->severity, vote.severity, sizeof(vote.severity)) != 0 ||
+	       value_differs(wd, voter, r);
+}
+
+void refresh_add_result(struct refresh *refresh, const struct verdicts *v, const struct id *monitor,
+	const struct probe *probe, const struct result *r)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	if (r->verdict == VERDICT_NONE)
+		return;
+	if (r->verdict == VERDICT_DOWN)
+		refresh->n_down++;
+	else
+		refresh->n_working++;
+	/* Another probe than the region's voter may have run the manual check. */
+	for (int i = 0; wd && i < wd->n_seated; i++) {
+		const struct probe *voter = verdicts_voter(v, wd->w->voter[i].key);
+		if (voter && text_same(voter->region, probe->region) && vote_differs(wd, i, r))
+			refresh->differs = true;
+	}
+}
+
+static enum refresh_outcome order_round(struct watched_monitor *wd)
+{
+	const struct monitor *m = &wd->entry->m;
+
+	if (wd->w->burst.goal != BURST_NONE)
+		return REFRESH_CONFIRMING;
+	if (wd->w->rule.rounds == 0)
+		return REFRESH_NO_ROUNDS;
+	if (m->steps.n > 0 && monitor_changes_target(m))
+		return REFRESH_SENDS_DATA;
+	return bursts_order_checks(wd, BURST_ALL_VOTERS, 1, 0) ? REFRESH_REQUESTED
+							       : REFRESH_LIMITED;
+}
+
+static bool is_repaired(const struct refresh *refresh, const struct watch *w)
+{
+	return w->down && refresh->n_working > refresh->n_down;
+}
+
+enum refresh_outcome refresh_request(
+	const struct refresh *refresh, struct verdicts *v, const struct id *monitor)
+{
+	struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	if (refresh->n_working + refresh->n_down == 0)
+		return REFRESH_NO_RESULTS;
+	if (!wd || wd->n_seated == 0)
+		return REFRESH_INACTIVE;
+	/* The votes can agree with the results although their confirmation has failed. */
+	bool is_unconfirmed = !wd->w->down && refresh->n_down >= wd->w->rule.quorum.down;
+	bool is_outdated = is_repaired(refresh, wd->w) && wd->w->turning;
+	return refresh->differs || is_unconfirmed || is_outdated ? order_round(wd)
+								 : REFRESH_UNCHANGED;
+}
+
+void refresh_request_if_repaired(
+	const struct refresh *refresh, struct verdicts *v, const struct id *monitor)
+{
+	struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	if (wd && is_repaired(refresh, wd->w))
+		(void)order_round(wd);
+}
