@@ -165,12 +165,12 @@ static json_t *delivery_json(const struct api_request *r, const json_t *row)
 			 notify_is_confirmed(member_text(row, "last_error"));
 	bool withdrawn = notify_is_withdrawn(member_text(row, "last_error"));
 	bool is_plain = confirmed || (withdrawn && member_text(row, "last_error")[0] == '[');
-	return json_pack("{s:O, s:O, s:o, s:s, s:b, s:O, s:s?}", "channel",
+	return json_pack("{s:O, s:O, s:o, s:s, s:b, s:b, s:O, s:s?}", "channel",
 		json_object_get(row, "channel"), "event", json_object_get(row, "type"), "at",
 		json_time(member_int(row, "created_wall_ms")), "state",
 		withdrawn ? "withdrawn" : state_words[member_int(row, "state")], "confirmed",
-		confirmed, "attempts", json_object_get(row, "attempts"), "error",
-		is_plain ? NULL : problem_of(r, row));
+		confirmed, "woke", member_is_true(row, "woke"), "attempts",
+		json_object_get(row, "attempts"), "error", is_plain ? NULL : problem_of(r, row));
 }
 
 /* An organization sees its own channels only. */

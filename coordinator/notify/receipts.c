@@ -6,6 +6,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/store/deliveries.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -39,10 +40,22 @@ bool notify_is_withdrawn(const char *last_error)
 	return last_error && strstr(last_error, OPENING RECEIPTS_WITHDRAWN "]");
 }
 
+/* A message that was queued to wake can be sent quietly in the end, or be withdrawn. */
+static bool is_waking(const struct queued_message *m)
+{
+	const struct channel_type *type = m->queue->channel->type;
+
+	return type && type->reach >= REACH_BOTH && m->queue->due.wakes &&
+	       m->content->effect == EFFECT_WAKES;
+}
+
 void message_store_state(struct store_batch *b, const struct queued_message *m,
 	enum message_state state, const char *error)
 {
 	char *stored = receipts_join(error, m->receipts);
-	store_mark_message(b, m->key, state, m->attempts, stored);
+	if (state == OUTBOX_SENT && is_waking(m) && !notify_is_withdrawn(stored))
+		store_mark_message_woke(b, m->key, m->attempts, stored);
+	else
+		store_mark_message(b, m->key, state, m->attempts, stored);
 	free(stored);
 }

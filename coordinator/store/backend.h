@@ -85,6 +85,7 @@ struct op {
 			const char *key, *last_error;
 			enum message_state state;
 			int64_t attempts;
+			int woke; /* 0 or 1 */
 		} mark;
 		struct {
 			const char *key;

@@ -207,8 +207,8 @@ static void select_ledgers(struct select *s, const struct query *q)
 static void select_deliveries(struct select *s, const struct query *q)
 {
 	ADD(s,
-		"SELECT m.channel, e.type, m.created_wall_ms, m.state, m.attempts, m.last_error "
-		"FROM event e CROSS JOIN message m WHERE e.alert = $%d AND m.state IN (0, 1, 2, 3) "
+		"SELECT m.channel, e.type, m.created_wall_ms, m.state, m.attempts, m.last_error, "
+		"m.waits_since_wall_ms FROM event e CROSS JOIN message m WHERE e.alert = $%d AND m.state IN (0, 1, 2, 3) "
 		"AND m.sequence = e.sequence ORDER BY e.sequence, m.channel",
 		ID(s, &q->before));
 }
@@ -339,9 +339,10 @@ static void append_ledger_row(void *select, const void *row)
 
 static json_t *delivery_row(const struct select *s, const void *row)
 {
-	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:s?}", "channel", text_at(s, row, 0), "type",
-		text_at(s, row, 1), "created_wall_ms", int_at(s, row, 2), "state",
-		int_at(s, row, 3), "attempts", int_at(s, row, 4), "last_error", text_at(s, row, 5));
+	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:s?, s:b}", "channel", text_at(s, row, 0),
+		"type", text_at(s, row, 1), "created_wall_ms", int_at(s, row, 2), "state",
+		int_at(s, row, 3), "attempts", int_at(s, row, 4), "last_error", text_at(s, row, 5),
+		"woke", int_at(s, row, 6) == -1);
 }
 
 static json_t *object_row(const struct select *s, const void *row)

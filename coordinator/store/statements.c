@@ -107,11 +107,16 @@ static const struct {
 		{TEXT(message.key), {P_SEQUENCE, 0}, TEXT(message.channel), TEXT(message.body),
 		 INT(message.created_wall_ms), INT(message.attempts),
 		 INT(message.waits_since_wall_ms), FOREIGN(message.last_error)}},
-	/* A message that was sent is kept without its text for some days. */
+	/*
+	 * A message that was sent is kept without its text for some days. No version reads its
+	 * waits_since_wall_ms, so the value -1 there records that it woke its recipient.
+	 */
 	[OP_MARK] = {
 		{"UPDATE message SET state = $2::smallint, attempts = $3, last_error = $4, "
+		 "waits_since_wall_ms = CASE WHEN $5::smallint = 1 THEN -1 ELSE waits_since_wall_ms END, "
 		 "body = CASE WHEN $2::smallint = 1 THEN '' ELSE body END WHERE key = $1"},
-		{TEXT(mark.key), INT(mark.state), INT(mark.attempts), FOREIGN(mark.last_error)}},
+		{TEXT(mark.key), INT(mark.state), INT(mark.attempts), FOREIGN(mark.last_error),
+		 INT(mark.woke)}},
 	[OP_BUNDLE] = {
 		{"UPDATE message SET bundle = $2 WHERE key = $1"},
 		{TEXT(bundle.key), ID(bundle.id)}},

@@ -4,6 +4,7 @@
  * writer.
  */
 #include "coordinator/store/backend.h"
+#include "coordinator/store/deliveries.h"
 #include "coordinator/store/store_clock.h"
 #include "coordinator/store/expect.h"
 #include "coordinator/store/min_version.h"
@@ -244,6 +245,13 @@ void store_mark_message(struct store_batch *b, const char *key, enum message_sta
 	op->u.mark.state = state;
 	op->u.mark.attempts = attempts;
 	op->u.mark.last_error = op_text(op, last_error);
+}
+
+void store_mark_message_woke(
+	struct store_batch *b, const char *key, int64_t attempts, const char *last_error)
+{
+	store_mark_message(b, key, OUTBOX_SENT, attempts, last_error);
+	b->ops[b->n_ops - 1].u.mark.woke = 1;
 }
 
 void store_add_audit(struct store_batch *b, int64_t wall_ms, const char *organization,
