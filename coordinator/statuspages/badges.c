@@ -26,9 +26,9 @@ struct stems {
 };
 
 /* "europe-web-shop". A hash tells names apart that lose characters, such as C++ or Japanese ones. */
-static void make_stem(const struct status_component *c, char out[STEM_SIZE])
+static void make_stem(const char *group, const char *component, char out[STEM_SIZE])
 {
-	char *name = c->group ? mem_printf("%s %s", c->group, c->name) : mem_strdup(c->name);
+	char *name = group ? mem_printf("%s %s", group, component) : mem_strdup(component);
 	unsigned char hash[SHA256_DIGEST_LENGTH];
 	bool is_whole = true;
 	size_t n = 0;
@@ -60,7 +60,7 @@ static void make_stems(const struct status_page *page, struct stems *out)
 
 	out->n_badges = (int)page->components.n * BADGES_OF_COMPONENT;
 	for (size_t i = 0; i < page->components.n; i++)
-		make_stem(&component[i], out->of[i]);
+		make_stem(component[i].group, component[i].name, out->of[i]);
 	for (size_t i = page->components.n; i-- > 0;) {
 		size_t end = strlen(out->of[i]);
 		int place = 1;
@@ -83,16 +83,35 @@ static const char *name_of(const struct stems *stems, int number, char name[FILE
 	return name;
 }
 
-int badges_find(const struct status_page *page, const char *name)
+/* The number of the only badge with NAME; -1: there is none, or more than one. */
+static int find_only(const struct stems *stems, const char *name)
 {
 	char other[FILE_NAME_SIZE];
+	int found = -1;
+
+	for (int number = 0; number < stems->n_badges; number++) {
+		if (strcmp(name_of(stems, number, other), name) != 0)
+			continue;
+		if (found >= 0)
+			return -1;
+		found = number;
+	}
+	return found;
+}
+
+int badges_find(const struct status_page *page, const char *name)
+{
+	const struct status_component *component = page->components.item;
 	struct stems stems;
 
 	make_stems(page, &stems);
-	for (int number = 0; number < stems.n_badges; number++)
-		if (strcmp(name_of(&stems, number, other), name) == 0)
-			return number;
-	return -1;
+	int number = find_only(&stems, name);
+	if (number >= 0)
+		return number;
+	/* Other sites may still link to the name that a badge had before it joined a group. */
+	for (size_t i = 0; i < page->components.n; i++)
+		make_stem(NULL, component[i].name, stems.of[i]);
+	return find_only(&stems, name);
 }
 
 static void write_badge(struct buf *out, const struct view *v, int number)

@@ -33,6 +33,12 @@ def test_badges(lab: Lab) -> None:
     check(any(label.startswith(HOSTILE + ": ") for label in labels.values()), "a name stays text")
     equal(visit(c, "/s/acme/badge.web-shop.8d.svg").status, 404, "another period")
 
+    def shop_badge(*groups: str) -> int:
+        c.api.must("PUT", f"{V1}/status-pages/moved", {"components": [{"name": "Shop", "group": g, "monitors": ["shop"]} for g in groups]})
+        return int(visit(c, "/s/moved/badge.shop.30d.svg").status)
+
+    equal((shop_badge("Europe"), shop_badge("Europe", "Asia")), (200, 404), "the URL without the group, while it is unambiguous")
+
     folder = lab.file("www")
     cli(lab, c, "export", folder, "acme")
     check(set(labels) <= set(os.listdir(folder)), "the export has the badges")
