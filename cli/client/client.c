@@ -352,6 +352,17 @@ static void print_detail(const struct client *c, const char *detail)
 	text_print(c->err, detail);
 }
 
+/* Paths, methods and parameters are this program's own, so a coordinator of its version knows them. */
+static bool is_unknown_request(int status, const char *detail)
+{
+	const char *start = status == 404   ? "there is no such path"
+			    : status == 405 ? "method "
+			    : status == 400 ? "unknown query parameter"
+					    : NULL;
+
+	return detail && start && strncmp(detail, start, strlen(start)) == 0;
+}
+
 void client_print_problem(struct client *c, int status, const json_t *answer)
 {
 	const json_t *errors = value_at(answer, "errors");
@@ -369,6 +380,10 @@ void client_print_problem(struct client *c, int status, const json_t *answer)
 	else
 		fprintf(c->err, "the coordinator responded with status %d", status);
 	fputc('\n', c->err);
+	if (is_unknown_request(status, detail))
+		client_say(c,
+			"the coordinator is probably older than this program, and needs an upgrade for this command; "
+			"'quorate version' shows both versions");
 	one = json_array_get(errors, 0); /* often the detail has it all */
 	if (json_array_size(errors) == 1 && detail &&
 		strstr(detail, value_text(one, "message", "?")))
