@@ -11,6 +11,7 @@
 #include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
+#include "proto/seat_noun.h"
 #include "quorate/alert_kind.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -74,9 +75,10 @@ static void print_alert(struct cli *cli, const char *what, const json_t *alert)
 	if (reason)
 		text_printf(cli->out, ": %s", reason);
 	if (alert_traits(kind)->counts_down && json_is_object(value_at(alert, "quorum.counted")))
-		text_printf(cli->out, ", %s of %s seats say down",
+		text_printf(cli->out, ", %s of %s %s report down",
 			value_text(alert, "quorum.counted.down", "?"),
-			value_text(alert, "quorum.seats", "?"));
+			value_text(alert, "quorum.seats", "?"),
+			seats_are_regions(value_at(alert, "votes")) ? "regions" : "locations");
 }
 
 static void print_event(struct cli *cli, const json_t *event)

@@ -45,8 +45,8 @@ void place_words_set(json_t *place)
 
 	if (monitors > 0)
 		words = json_sprintf(
-			"%s holds the quorum of %lld monitor%s, which tolerate%s no fault there",
-			name, monitors, monitors == 1 ? "" : "s", monitors == 1 ? "s" : "");
+			"%s alone decides the state of %lld monitor%s: one fault there can open a false alert",
+			name, monitors, monitors == 1 ? "" : "s");
 	else if (json_is_true(json_object_get(place, "holds_quorum")))
 		words = json_sprintf(
 			"%s holds %lld seats, a quorum: one fault there can open a false alert",

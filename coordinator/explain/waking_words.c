@@ -15,7 +15,7 @@
 // clang-format off
 static const char *const why_nobody[][NOTIFICATION_LANGUAGES] = {
 	[WAKING_PLANNED] = {"no call, SMS, pager or loud push is set up for this alert", "このアラートで呼び出す通知先がない"},
-	[WAKING_MINORITY] = {"too few seats fail", "失敗しているリージョンが少ない"},
+	[WAKING_MINORITY] = {"not enough probes see the failure", "失敗を検知したプローブが少ない"},
 	[WAKING_REACHED] = {"probes still reach the target", "対象に到達できるプローブがある"},
 	[WAKING_MAINTENANCE] = {"the monitor is in maintenance", "メンテナンス中の"},
 	[WAKING_MUTED] = {"the monitor is muted", "ミュート中の"},
@@ -99,10 +99,12 @@ char *waking_words(enum waking_status status, const json_t *recipients, int64_t 
 	char *text;
 
 	if (woken && next)
-		text = mem_printf(ja ? "%sを呼び出し済みで、%s。" : "This has woken %s, and %s.",
+		text = mem_printf(ja ? "%sを呼び出し済みで、%s。"
+				     : "A wake-up alert was sent to %s. This %s.",
 			woken, next);
 	else if (woken)
-		text = mem_printf(ja ? "%sを呼び出し済みです。" : "This has woken %s.", woken);
+		text = mem_printf(
+			ja ? "%sを呼び出し済みです。" : "A wake-up alert was sent to %s.", woken);
 	else if (next)
 		text = mem_printf(ja ? "%s。" : "This %s.", next);
 	else if (status == WAKING_NONE_OF_YOURS)

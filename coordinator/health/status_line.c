@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* For example "3 of 4 probes voting; 12 monitors: 11 up, 1 down; 1 alert open". */
+/* For example "3 of 4 probes active; 12 monitors: 11 up, 1 down; 1 alert open". */
 #include "coordinator/health/status_line.h"
 
 #include "coordinator/store/store.h"
@@ -31,7 +31,7 @@ static void add_probes(char text[SERVICE_STATUS_SIZE], const struct coordinator 
 		fleet_facts(c->fleet, p, &facts);
 		voting += facts.standing == STANDING_VOTING;
 	}
-	add(text, "%" PRId64 " of %" PRId64 " probes voting", voting, total);
+	add(text, "%" PRId64 " of %" PRId64 " probes active", voting, total);
 }
 
 static void add_monitors(char text[SERVICE_STATUS_SIZE], const struct coordinator *c)

@@ -324,6 +324,7 @@ static struct notification *make(
 	n->time_zone = e->data ? member_text(e->data, "time_zone") : e->alert.time_zone;
 	n->title = value_text(n->message, "data.organization_title", NULL);
 	n->for_customer = customer;
+	n->for_program = style == &notification_for_programs;
 	n->is_short = is_short;
 	n->worded_wall_ms = clock_wall_ms();
 	n->wall_ms = e->wall_ms != UNSET ? e->wall_ms : n->worded_wall_ms;

@@ -86,6 +86,7 @@ struct notification {
 	const char *title;     /* of its organization; NULL: that has none */
 	bool spoken;           /* the text is for a call */
 	bool for_customer;
+	bool for_program;  /* its texts stay as released, since a program may parse them */
 	bool is_short;     /* it is for an SMS or a call, and has no optional rows */
 	bool comment_only; /* the alert has a new comment, and is unchanged otherwise */
 	char *own_text; /* the rendered template of the channel, with marks around the values; NULL: no template applies */

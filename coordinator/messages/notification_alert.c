@@ -6,6 +6,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
+#include "coordinator/messages/seat_words.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/messages/one_seat.h"
 #include "coordinator/messages/cause.h"
@@ -17,6 +18,7 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -95,13 +97,19 @@ char *notification_say_subject(const struct notification *n, bool leading)
 			      : mem_printf("%s of %s", name, owner);
 }
 
+/* Takes REASON, a text about the alert of N. */
+static char *without_seats(const struct notification *n, char *reason)
+{
+	return n->for_program ? reason : seat_words_reword(&n->event.alert, reason);
+}
+
 char *notification_say_reason(const struct notification *n)
 {
 	long silent, all;
 	if (count_silent(&n->event.alert, &silent, &all) && silent == all)
 		return mem_strdup(
 			is_japanese(n) ? "何も監視できていません" : "nothing is being monitored");
-	return short_reason(&n->event.alert, n->language);
+	return without_seats(n, short_reason(&n->event.alert, n->language));
 }
 
 /* Whoever has used a link or a phone is recorded with a few English words. A name has no blank. */
@@ -353,9 +361,31 @@ static void add_reason(struct notification *n, const struct alert *alert)
 	}
 	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
 	const char *text = ja ? ja : alert->reason.text;
-	char *local = notification_is_about_job(alert) ? with_local_times(n, text) : NULL;
-	notification_add_row(n, LABEL_REASON, local ? local : text);
-	free(local);
+	char *shown = notification_is_about_job(alert) ? with_local_times(n, text)
+						       : without_seats(n, mem_strdup(text));
+	notification_add_row(n, LABEL_REASON, shown ? shown : text);
+	free(shown);
+	free(ja);
+}
+
+/* The target of a job is its schedule: a cron expression, or a period such as 1m. */
+static void add_target(struct notification *n, const struct alert *alert)
+{
+	const char *target = alert->monitor.target;
+	int64_t period_ms;
+
+	if (n->for_program || !target || !notification_is_about_job(alert)) {
+		notification_add_row(n, LABEL_TARGET, target);
+		return;
+	}
+	if (duration_parse(target, &period_ms) != 0) {
+		notification_add_row(n, LABEL_SCHEDULE, target);
+		return;
+	}
+	char *ja = is_japanese(n) ? facts_japanese_term(target) : NULL;
+	char *text = mem_printf(is_japanese(n) ? "%sごと" : "every %s", ja ? ja : target);
+	notification_add_row(n, LABEL_SCHEDULE, text);
+	free(text);
 	free(ja);
 }
 
@@ -545,7 +575,7 @@ static void add_rows(struct notification *n, const struct alert *alert)
 	bool closed = notification_is_closed(n);
 	const char *because = notification_closed_because(alert, n->language);
 	enum severity severity = alert->severity;
-	notification_add_row(n, LABEL_TARGET, alert->monitor.target);
+	add_target(n, alert);
 	if (!closed)
 		notification_add_row(n, LABEL_CERTIFICATE, alert->certificate.name);
 	if (closed && because && !notification_is_brief(n))
@@ -610,7 +640,7 @@ static char *say_mail_subject(const struct notification *n, const struct alert *
 	char *noun = notification_knows_expiry(alert)
 			     ? notification_expiry_noun(n, &alert->certificate)
 			     : mem_strdup(notification_words_of(alert)->noun[n->language]);
-	char *reason = short_reason_constant(alert, n->language);
+	char *reason = without_seats(n, short_reason_constant(alert, n->language));
 	char *text = mem_printf(ja ? "%s%s: %s%s%s（%s）" : "%s%s: %s%s%s (%s)",
 		subject_tag(n, alert), subject, noun,
 		!reason ? ""

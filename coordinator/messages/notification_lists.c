@@ -5,6 +5,7 @@
  */
 #include "coordinator/messages/notification_certificate.h"
 #include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/seat_words.h"
 #include "coordinator/messages/short_reason.h"
 
 #include "coordinator/messages/outage_facts.h"
@@ -69,6 +70,8 @@ static char *say_cause(const struct naming *g, const struct alert *alert, bool f
 {
 	char *reason = (figures ? short_reason : short_reason_shared)(alert, g->n->language);
 
+	if (!g->n->for_program)
+		reason = seat_words_reword(alert, reason);
 	if (!reason && alert->kind == ALERT_UNDETERMINED)
 		return mem_strdup(g->ja ? "投票するプローブが足りません" : "too few probes vote");
 	return reason;

@@ -131,6 +131,7 @@ static const struct {
 
 const char *const notification_labels[LABEL_COUNT][NOTIFICATION_LANGUAGES] = {
 	[LABEL_TARGET] = {"Target", "対象"},
+	[LABEL_SCHEDULE] = {"Schedule", "スケジュール"},
 	[LABEL_CERTIFICATE] = {"Certificate", "証明書"},
 	[LABEL_REASON] = {"Reason", "原因"},
 	[LABEL_ERROR] = {"Error", "エラー"},

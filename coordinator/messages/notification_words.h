@@ -52,6 +52,7 @@ static inline const char *notification_or_unknown(const char *text)
 
 enum notification_label {
 	LABEL_TARGET,
+	LABEL_SCHEDULE,
 	LABEL_CERTIFICATE,
 	LABEL_REASON,
 	LABEL_ERROR,

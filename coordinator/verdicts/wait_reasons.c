@@ -207,7 +207,7 @@ static void explain_exhausted_budget(
 	if (wd->w->denied_until_ms > now_ms)
 		reason->until_ms = wd->w->denied_until_ms;
 	reason->words = mem_printf(
-		"the last confirmation burst was skipped %s ago: too many were running for its probes or its target; "
+		"the last confirmation was skipped %s ago: too many were running for its probes or its target; "
 		"scheduled checks confirm instead",
 		wait_text(now_ms - wd->denied_at_ms, left));
 }
@@ -217,7 +217,7 @@ static void explain_burst_timeout(
 {
 	if (wd->w->unanswered && wd->denied_at_ms == 0)
 		reason->words = mem_strdup(
-			"no probe responded to its last confirmation burst: until one does, scheduled checks confirm instead");
+			"no probe responded to its last request for a confirmation: until one does, scheduled checks confirm instead");
 }
 
 static void explain_pending_opinions(
@@ -324,7 +324,7 @@ static void explain_backoff(struct watched_monitor *wd, int64_t now_ms, struct w
 		return;
 	reason->until_ms = w->no_burst_before_ms;
 	reason->words = mem_printf(
-		"the last burst did not confirm that it is %s, which some votes still report: the next one starts in %s at the latest",
+		"some probes report that it is %s, but repeated checks did not agree: they are repeated again in %s at the latest",
 		w->down ? "up" : "down", wait_text(reason->until_ms - now_ms, left));
 }
 

@@ -95,7 +95,7 @@ def test_terminal_commands(lab: Lab) -> None:
             (quorate("monitor", "add", f"{new}{columns}", "--interval", "1s"), [f"{new}{columns}"], "503"),
             (quorate("alert", "list"), [case, down], "503"),
             (quorate("alert", "show", case), [case, down], MEMO),
-            (quorate("alert", "follow", "--after", "0", "--count", "1"), [case, down], "seats say down"),
+            (quorate("alert", "follow", "--after", "0", "--count", "1"), [case, down], "regions report down"),
             (quorate("explain", down), [down, probe.name], "503"),
             (quorate("explain", case), [case, down], "503"),
             (quorate("history", down), [case], "http.status"),

@@ -32,6 +32,8 @@
 
 /* ---- what people are told */
 
+#define OLDER "the coordinator is probably older than this program"
+
 static void problems_are_for_people(void **state UNUSED)
 {
 	static const struct {
@@ -40,6 +42,9 @@ static void problems_are_for_people(void **state UNUSED)
 		{ANSWER("404", "{\"title\": \"Not Found\", \"status\": 404, \"detail\": \"there is "
 			       "no monitor 'x'\"}"),
 			"quorate: there is no monitor 'x'\n"},
+		{ANSWER("404", "{\"detail\": \"there is no such path; see the list\"}"), OLDER},
+		{ANSWER("405", "{\"detail\": \"method GET is not allowed here\"}"), OLDER},
+		{ANSWER("400", "{\"detail\": \"unknown query parameter 'a'\"}"), OLDER},
 		{ANSWER("403", "{\"title\": \"Forbidden\", \"status\": 403}"),
 			"quorate: Forbidden\n"},
 		{ANSWER("422",
@@ -654,7 +659,7 @@ static void follow_reconnects_with_the_last_id(void **state UNUSED)
 	assert_contains(server.request[2], "Last-Event-ID: 41\r\n");
 	assert_contains(r.out,
 		"opened        K7F-2QX  critical down: shop front (https://shop.example.com/): the "
-		"connection was refused, 3 of 3 seats say down\n");
+		"connection was refused, 3 of 3 regions report down\n");
 	assert_contains(r.out, "closed        K7F-2QX  critical down: shop front "
 			       "(https://shop.example.com/), after 64 s\n");
 	assert_contains(r.err, "reconnecting");

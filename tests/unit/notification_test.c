@@ -72,7 +72,7 @@ static const struct {
 		"原因: ステータスコードが期待と異なります\n"},
 	{EN, CUSTOMER, DIFFERS,
 		"shop has returned different values to different regions since 2026-11-21 18:30:49 UTC\n"
-		"Reason: 2 of 3 seats see \"42\"; others: \"41\" (tokyo)\n"
+		"Reason: 2 of 3 regions see \"42\"; others: \"41\" (tokyo)\n"
 		"Seen from: tokyo\nSeverity: warning\nCase: K7F-2QX\n"},
 	{JA, OPERATOR, DIFFERS,
 		"shopの値がリージョンによって異なります（2026-11-21 18:30:49 UTCから）\n"
@@ -198,6 +198,43 @@ static void each_message_has_its_text(void **state UNUSED)
 }
 
 /* The first words say what has happened. */
+#define SEATS(second_region)                                                                         \
+	"{\"type\":\"alert.opened\",\"data\":{\"kind\":\"differs\",\"monitor\":{\"name\":\"shop\"}," \
+	"\"reason\":{\"code\":\"same.differs\",\"text\":\"2 of 3 seats see 4 seats; others: 5\"},"   \
+	"\"votes\":[{\"seat\":0,\"region\":\"a\"},{\"seat\":1,\"region\":\"" second_region           \
+	"\"}]}}"
+#define JOB(schedule)                                                                              \
+	"{\"type\":\"alert.opened\",\"data\":{\"kind\":\"down\",\"monitor\":{\"name\":\"backup\"," \
+	"\"target\":\"" schedule                                                                   \
+	"\"},\"reason\":{\"code\":\"heartbeat.failed\",\"text\":\"exit status 1\"}}}"
+
+static void people_get_plain_words_and_programs_the_stored_ones(void **state UNUSED)
+{
+	static const struct notification_style en = {.language = EN}, ja = {.language = JA};
+	static const struct {
+		const struct notification_style *style;
+		const char *body, *part;
+	} rows[] = {
+		{&en, SEATS("b"), "Reason: 2 of 3 regions see 4 seats;"},
+		{&en, SEATS("a"), "Reason: 2 of 3 locations see 4 seats;"},
+		{&ja, SEATS("a"), "3ロケーション中2"},
+		{&notification_for_programs, SEATS("b"), "Reason: 2 of 3 seats see"},
+		{&en, JOB("1m"), "Schedule: every 1m\n"},
+		{&ja, JOB("1m"), "スケジュール: 1分ごと\n"},
+		{&en, JOB("30 3 * * *"), "Schedule: 30 3 * * *\n"},
+		{&notification_for_programs, JOB("1m"), "Target: 1m\n"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct notification *notification = notification_new(rows[i].body, rows[i].style);
+		char *text = notification_text(notification);
+		if (!strstr(text, rows[i].part))
+			fail_msg("'%s' lacks '%s'", text, rows[i].part);
+		free(text);
+		notification_free(notification);
+	}
+}
+
 static void each_event_says_so(void **state UNUSED)
 {
 	static const struct {
@@ -409,6 +446,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_message_has_its_text),
+		cmocka_unit_test(people_get_plain_words_and_programs_the_stored_ones),
 		cmocka_unit_test(each_event_says_so),
 		cmocka_unit_test(subjects_and_headlines_are_true),
 		cmocka_unit_test(short_forms_stand_alone),

@@ -19,12 +19,12 @@ static void it_counts_what_there_is(void **state)
 	(void)state;
 	kit_open(&k, "memory:", NULL);
 	status_line(&k.c, text);
-	assert_string_equal(text, "0 of 0 probes voting; 0 monitors");
+	assert_string_equal(text, "0 of 0 probes active; 0 monitors");
 	kit_add_probe(&k, 1);
 	kit_add_monitors(&k, 2, json_object());
 	status_line(&k.c, text);
 	assert_string_equal(
-		text, "0 of 1 probes voting; 2 monitors: 2 pending"); /* not heard yet */
+		text, "0 of 1 probes active; 2 monitors: 2 pending"); /* not heard yet */
 	kit_close(&k);
 }
 
@@ -39,7 +39,7 @@ static void a_problem_is_told_and_a_long_one_is_cut(void **state)
 	kit_open(&k, "memory:", NULL);
 	mem_set(&k.c.store_problem[STORE_PART_STATE], "disk full");
 	status_line(&k.c, text);
-	assert_string_equal(text, "0 of 0 probes voting; 0 monitors; store: state: disk full");
+	assert_string_equal(text, "0 of 0 probes active; 0 monitors; store: state: disk full");
 	mem_set(&k.c.store_problem[STORE_PART_STATE], problem);
 	status_line(&k.c, text);
 	assert_int_equal(strlen(text), SERVICE_STATUS_SIZE - 1);

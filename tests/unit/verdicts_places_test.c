@@ -428,15 +428,15 @@ static void test_warnings_name_the_place(void **state)
 
 	json_t *all = places_list_all(v), *counts = json_object();
 	assert_words(all, 0,
-		"the provider big (probe-0, probe-1) holds the quorum of 1 monitor, which tolerates no fault there");
+		"the provider big (probe-0, probe-1) alone decides the state of 1 monitor: one fault there can open a false alert");
 	assert_words(all, 1,
-		"one host (probe-1, probe-2) holds the quorum of 1 monitor, which tolerates no fault there");
+		"one host (probe-1, probe-2) alone decides the state of 1 monitor: one fault there can open a false alert");
 	assert_words(all, 2,
-		"the address 203.0.113.9 (probe-0, probe-1, probe-2) holds the quorum of 2 monitors, which tolerate no fault there");
+		"the address 203.0.113.9 (probe-0, probe-1, probe-2) alone decides the state of 2 monitors: one fault there can open a false alert");
 	places_count(v, id, counts);
 	json_t *own = places_list(v, counts, "default");
 	assert_words(own, 2,
-		"one address (a, b, c) holds the quorum of 1 monitor, which tolerates no fault there");
+		"one address (a, b, c) alone decides the state of 1 monitor: one fault there can open a false alert");
 	assert_anonymous(own);
 
 	json_t *explanation = verdicts_explain(v, id), *reduced = audience_explanation(explanation);

@@ -192,15 +192,15 @@ static const struct {
 		"its down alert closes when it has been up for 2m, as configured "
 		"(alert.recovered_after): in 1 s"},
 	{budget, "budget", NOW + 3000,
-		"the last confirmation burst was skipped 2 s ago: too many were running "
+		"the last confirmation was skipped 2 s ago: too many were running "
 		"for its probes or its target; scheduled checks confirm instead"},
 	{budget_of_old, NULL, 0, NULL},
 	{unanswered, "unanswered", 0,
-		"no probe responded to its last confirmation burst: until one does, scheduled "
+		"no probe responded to its last request for a confirmation: until one does, scheduled "
 		"checks confirm instead"},
 	{backoff, "backoff", NOW + 45000,
-		"the last burst did not confirm that it is down, which some votes still report: "
-		"the next one starts in 45 s at the latest"},
+		"some probes report that it is down, but repeated checks did not agree: "
+		"they are repeated again in 45 s at the latest"},
 	{backoff_and_calm, NULL, 0, NULL},
 	{undetermined, "undetermined_after", NOW + 90000,
 		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
